@@ -1,5 +1,11 @@
 import { expect, test } from 'vitest';
-import { nodeAt, nodeBeside, placeHalves, placeNodes } from '../../web/shared/node-layout.ts';
+import {
+  nodeAt,
+  nodeBeside,
+  nodeInNextRow,
+  placeHalves,
+  placeNodes,
+} from '../../web/shared/node-layout.ts';
 
 test.each([1, 2, 5, 24, 25, 100, 1000, 10_000, 50_000])(
   '%i nodes have their own place',
@@ -33,9 +39,9 @@ test('a point or an arrow key leads to a node', () => {
   expect(nodeAt(layout, 0, 0)).toBeUndefined();
 
   let node = 0;
-  for (let step = 0; step < 20; step++) node = nodeBeside(layout, node, 1, 0);
+  for (let step = 0; step < 20; step++) node = nodeBeside(layout, node, 1);
   expect(x[node]).toBeGreaterThan(400); // The arrow crosses the picture, and ends at its side.
-  expect(x[nodeBeside(layout, node, -1, 0)]).toBeLessThan(x[node]!);
+  expect(x[nodeBeside(layout, node, -1)]).toBeLessThan(x[node]!);
 });
 
 test.each([2, 15, 30, 1000])('a cut between the halves of %i nodes touches none', (count) => {
@@ -43,4 +49,17 @@ test.each([2, 15, 30, 1000])('a cut between the halves of %i nodes touches none'
   const half = Math.floor(count / 2);
   expect(Math.max(...x.slice(0, half)) + size / 2).toBeLessThan(299);
   expect(Math.min(...x.slice(half)) - size / 2).toBeGreaterThan(301);
+});
+
+test.each([6, 15, 24, 100, 1000])('up, up, down, down returns among %i nodes', (count) => {
+  for (const layout of [placeNodes(count, 640, 501), placeHalves(count, 640, 501)]) {
+    const paths = Array.from(layout.x, (_, start) => {
+      const path = [start];
+      for (const dy of [-1, -1, 1, 1]) path.push(nodeInNextRow(layout, path.at(-1)!, dy, start));
+      return path;
+    });
+    const belowTop = paths.filter((path) => path[1] !== path[2]);
+    expect(belowTop.length).toBeGreaterThanOrEqual(count / 3);
+    for (const path of belowTop) expect(path).toEqual(path.toReversed());
+  }
 });

@@ -196,3 +196,23 @@ test('the tour goes forward and back, on a phone and in Chinese', async (context
   expect(width).toBe(360);
   expect(await accessibilityProblems(page)).toEqual([]);
 });
+
+test('up and down keep the column', async (context) => {
+  const page = await open(context, '#v1&nodes=100');
+  const node = page.getByLabel('Node', { exact: true });
+  await node.fill('47');
+  await node.press('Enter');
+  const mark = page.locator('.node-mark.selected');
+  const pressTwice = async (key: string) => {
+    for (let i = 0; i < 2; i++) await page.getByRole('application').press(key);
+    return mark.evaluate(({ style }: { style: { left: string; top: string } }) => [
+      style.left,
+      style.top,
+    ]);
+  };
+  const start = await pressTwice('ArrowDown');
+  const [left, top] = await pressTwice('ArrowUp');
+  expect(left).toBe(start[0]);
+  expect(top).not.toBe(start[1]);
+  expect(await pressTwice('ArrowDown')).toEqual(start);
+});

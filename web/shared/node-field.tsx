@@ -1,7 +1,14 @@
 import type { CSSProperties, JSX } from 'preact';
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import './node-field.css';
-import { nodeAt, nodeBeside, placeHalves, placeNodes, type NodeLayout } from './node-layout.ts';
+import {
+  nodeAt,
+  nodeBeside,
+  nodeInNextRow,
+  placeHalves,
+  placeNodes,
+  type NodeLayout,
+} from './node-layout.ts';
 import { NodePainter } from './node-painter.ts';
 import type { NodeLook } from './node-sprites.ts';
 import { shade } from './theme.ts';
@@ -48,13 +55,7 @@ export function NodeField(props: NodeFieldProps): JSX.Element {
 
   const nodeUnder = (event: MouseEvent): number | undefined =>
     nodeAt(layout, event.offsetX * scale, event.offsetY * scale);
-  const onKeyDown = (event: KeyboardEvent): void => {
-    const step = STEPS[event.key];
-    if (event.key === 'Escape') onSelect?.(undefined);
-    if (step === undefined) return;
-    event.preventDefault();
-    onSelect?.(selected === undefined ? 0 : nodeBeside(layout, selected, ...step));
-  };
+  const onKeyDown = useArrowKeys(layout, props);
 
   const marks = { selected, hovered };
   const described = hovered ?? selected;
@@ -118,6 +119,27 @@ const STEPS: Readonly<Record<string, readonly [dx: number, dy: number]>> = {
   ArrowUp: [0, -1],
   ArrowDown: [0, 1],
 };
+
+/** Moves the selection. Up and down keep the column in which they began, as in a text editor. */
+function useArrowKeys(
+  layout: NodeLayout,
+  { onSelect, selected }: NodeFieldProps,
+): (event: KeyboardEvent) => void {
+  const column = useRef<{ readonly start: number; readonly end: number }>(null);
+  const move = (node: number, dx: number, dy: number): number => {
+    const start = column.current?.end === node ? column.current.start : node;
+    const end = dy === 0 ? nodeBeside(layout, node, dx) : nodeInNextRow(layout, node, dy, start);
+    column.current = dy === 0 ? null : { start, end };
+    return end;
+  };
+  return (event) => {
+    const step = STEPS[event.key];
+    if (event.key === 'Escape') onSelect?.(undefined);
+    if (step === undefined) return;
+    event.preventDefault();
+    onSelect?.(selected === undefined ? 0 : move(selected, ...step));
+  };
+}
 
 /** Keeps a canvas up to date. */
 function usePainter(

@@ -43,15 +43,13 @@ export function nodeAt(layout: NodeLayout, x: number, y: number, reach = 4): num
   return nearest;
 }
 
-/** Returns the nearest node in a direction, for the arrow keys. */
-export function nodeBeside(layout: NodeLayout, node: number, dx: number, dy: number): number {
+/** Returns the nearest node to the left (-1) or right (1). */
+export function nodeBeside(layout: NodeLayout, node: number, dx: number): number {
   let found = node;
   let best = Infinity;
   for (let other = 0; other < layout.x.length; other++) {
-    const x = layout.x[other]! - layout.x[node]!;
-    const y = layout.y[other]! - layout.y[node]!;
-    const ahead = x * dx + y * dy;
-    const aside = Math.abs(x * dy) + Math.abs(y * dx);
+    const ahead = (layout.x[other]! - layout.x[node]!) * dx;
+    const aside = Math.abs(layout.y[other]! - layout.y[node]!);
     if (ahead <= 0 || aside > ahead * 2) continue;
     const distance = ahead + 2 * aside;
     if (distance >= best) continue;
@@ -59,6 +57,18 @@ export function nodeBeside(layout: NodeLayout, node: number, dx: number, dy: num
     found = other;
   }
   return found;
+}
+
+/** Returns the node of the row above (-1) or below (1) that is nearest to the column of `start`. */
+export function nodeInNextRow(layout: NodeLayout, node: number, dy: number, start: number): number {
+  const { size, x, y } = layout;
+  const tolerance = size / 4; // Rounding can move the two nodes in a row of a ring apart.
+  const ahead = (other: number): number => (y[other]! - y[node]!) * dy;
+  const aside = (other: number): number => Math.abs(x[other]! - x[start]!);
+  const candidates = [...x.keys()].filter((other) => ahead(other) > tolerance);
+  const nearest = candidates.reduce((min, other) => Math.min(min, ahead(other)), Infinity);
+  const row = candidates.filter((other) => ahead(other) <= nearest + tolerance);
+  return row.toSorted((a, b) => aside(a) - aside(b))[0] ?? node;
 }
 
 type Point = readonly [x: number, y: number];
