@@ -216,3 +216,19 @@ test('up and down keep the column', async (context) => {
   expect(top).not.toBe(start[1]);
   expect(await pressTwice('ArrowDown')).toEqual(start);
 });
+
+test.for([1280, 360])(
+  'many faults do not enlarge the side card at %i px',
+  async (width, context) => {
+    const heights = [];
+    for (const length of [1, 30]) {
+      const faults = Array.from({ length }, (_, i) => `crash:1@${i + 1}`).join(',');
+      const viewport = { width, height: 800 };
+      const page = await open(context, `#v1&nodes=30&do=${faults}`, { viewport });
+      await page.getByText('In this run: all know').waitFor();
+      heights.push((await page.locator('.side').boundingBox())!.height);
+      await page.getByRole('button', { name: 'Remove' }).last().click();
+    }
+    expect(heights[1]).toBe(heights[0]);
+  },
+);

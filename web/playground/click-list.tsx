@@ -42,7 +42,7 @@ export function ClickList(): JSX.Element | null {
     return texts[click.type](nodes.length === 1 ? `n${nodes[0]}` : texts.nodes(nodes.length));
   };
   return (
-    <section>
+    <section class="click-list">
       <h2>{texts.title}</h2>
       <ol class="clicks">
         {inOrder.map((click) => (
