@@ -290,3 +290,15 @@ test('a token decides what the page shows', async (context) => {
   await signIn(admin);
   await page.getByRole('button', { name: 'Leave' }).waitFor();
 });
+
+test('an error of the agent is translated, and keeps its detail', async (context) => {
+  const [a] = await start(['a']);
+  const page = await browser.open(context, `${a!.http}/#/map`, { locale: 'zh-CN' });
+  page.removeAllListeners('console'); // Chromium reports each refused request.
+  await page.getByLabel('键', { exact: true }).fill('键'.repeat(100));
+  await page.getByLabel('值').fill('1');
+  await page.keyboard.press('Enter');
+  const problem = page.locator('.problem');
+  expect(await problem.textContent()).toMatch(/^键必须是 1 到 256 字节的文本。/);
+  expect(await problem.locator('[lang=en]').textContent()).toContain('256 bytes');
+});

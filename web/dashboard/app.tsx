@@ -60,7 +60,7 @@ export function App(): JSX.Element {
       </p>
       <Announcement />
       {value.state === 'refused' ? (
-        <SignIn problem={value.message} />
+        <SignIn problem={value.problem} />
       ) : (
         info.value !== undefined && <Page route={route.value} />
       )}

@@ -41,7 +41,7 @@ export function ConfirmedAction(props: ConfirmedActionProps): JSX.Element {
           <p>
             <bdi>{consequence}</bdi>
           </p>
-          <Problem text={action.problem} />
+          <Problem error={action.problem} />
           <div class="row">
             <button class="main" disabled={action.isRunning}>
               {label}

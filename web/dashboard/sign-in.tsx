@@ -19,7 +19,7 @@ const TEXTS = {
   },
 };
 
-export function SignIn({ problem }: { problem: string | undefined }): JSX.Element {
+export function SignIn({ problem }: { problem: Error | undefined }): JSX.Element {
   const texts = textsOf(TEXTS);
   const token = useSignal('');
   return (
@@ -33,7 +33,7 @@ export function SignIn({ problem }: { problem: string | undefined }): JSX.Elemen
       >
         <h2>{texts.title}</h2>
         <p>{texts.about}</p>
-        <Problem text={problem} />
+        <Problem error={problem} />
         <div class="row">
           <label>
             {texts.token}{' '}

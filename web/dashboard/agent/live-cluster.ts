@@ -20,7 +20,7 @@ export type Connection =
   /** The agent has said that it ends. */
   | { readonly state: 'ended'; readonly event: ClosedEvent }
   /** The agent requires a token, or has refused it. */
-  | { readonly state: 'refused'; readonly message?: string };
+  | { readonly state: 'refused'; readonly problem?: Error };
 
 type ClosedEvent = Extract<AgentEvent, { readonly type: 'closed' }>;
 
@@ -69,8 +69,9 @@ export async function followAgent(): Promise<void> {
     try {
       await connect();
     } catch (error) {
-      const { code, message } = error as HearsayError;
-      connection.value = code === 'NO_ACCESS' ? { state: 'refused', message } : { state: 'lost' };
+      const problem = error as HearsayError;
+      connection.value =
+        problem.code === 'NO_ACCESS' ? { state: 'refused', problem } : { state: 'lost' };
     }
     if (!stream.signal.aborted) await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
   }

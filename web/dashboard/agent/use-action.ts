@@ -5,7 +5,7 @@ export interface Action {
   readonly run: (event: Event) => void;
   readonly isRunning: boolean;
   /** Why the last request failed. */
-  readonly problem?: string;
+  readonly problem?: Error;
 }
 
 /** Sends a request when a person asks for it. */
@@ -17,7 +17,7 @@ export function useAction(send: () => Promise<unknown>): Action {
       await send();
       setState({ isRunning: false });
     } catch (error) {
-      setState({ isRunning: false, problem: (error as Error).message });
+      setState({ isRunning: false, problem: error as Error });
     }
   };
   const run = (event: Event): void => {

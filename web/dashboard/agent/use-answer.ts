@@ -4,7 +4,7 @@ export interface Answer<T> {
   /** Undefined until the agent has answered. */
   readonly value?: T;
   /** Why the last request failed. */
-  readonly problem?: string;
+  readonly problem?: Error;
 }
 
 /** Sends a request when the page opens, and again when one of the `reasons` changes. */
@@ -17,7 +17,7 @@ export function useAnswer<T>(ask: () => Promise<T>, reasons: readonly unknown[])
         const value = await ask();
         if (isLatest) setAnswer({ value });
       } catch (error) {
-        if (isLatest) setAnswer((before) => ({ ...before, problem: (error as Error).message }));
+        if (isLatest) setAnswer((before) => ({ ...before, problem: error as Error }));
       }
     };
     void load();

@@ -1,5 +1,6 @@
 import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
+import { HearsayError, type ErrorCode } from '../../../src/client/index.ts';
 import { textsOf } from '../../shared/language.ts';
 import { members } from '../agent/live-cluster.ts';
 import { useAction } from '../agent/use-action.ts';
@@ -81,7 +82,7 @@ function DemoButton(props: {
       <button disabled={disabled || action.isRunning} onClick={action.run}>
         {label}
       </button>
-      <Problem text={action.problem} />
+      <Problem error={action.problem} />
     </>
   );
 }
@@ -89,7 +90,7 @@ function DemoButton(props: {
 async function askDemo(command?: object): Promise<DemoAnswer> {
   const request = { method: 'POST', body: JSON.stringify(command) };
   const response = await fetch('./v1/demo', command === undefined ? {} : request);
-  const answer = (await response.json()) as DemoAnswer & { readonly detail?: string };
-  if (!response.ok) throw new Error(answer.detail);
+  const answer = (await response.json()) as DemoAnswer & { code: ErrorCode; detail: string };
+  if (!response.ok) throw new HearsayError(answer.code, answer.detail);
   return answer;
 }

@@ -114,7 +114,7 @@ function WriteForm(): JSX.Element {
         </label>
       ))}
       <button disabled={write.isRunning}>{texts.write}</button>
-      <Problem text={write.problem} />
+      <Problem error={write.problem} />
     </form>
   );
 }

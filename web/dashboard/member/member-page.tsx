@@ -41,7 +41,7 @@ function KnownMember({ name }: { name: string }): JSX.Element {
   if (value === undefined)
     return (
       <main tabIndex={-1}>
-        <Problem text={problem} />
+        <Problem error={problem} />
       </main>
     );
   const { member, history, entries } = value;

@@ -25,7 +25,7 @@ export function KeysPanel(): JSX.Element {
     <section class="panel">
       <h2>{texts.keys}</h2>
       <p class="quiet">{isOpen ? texts.noKeys : texts.keysAbout}</p>
-      <Problem text={problem} />
+      <Problem error={problem} />
       <ul class="plain">
         {shown.map(({ fingerprint, used }) => (
           <li key={fingerprint} class="row">

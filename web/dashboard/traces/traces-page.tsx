@@ -75,7 +75,7 @@ export function TracesPage({ origin, seq }: TracesPageProps): JSX.Element {
       </section>
       <div>
         {isKnown || trace.problem === undefined ? (
-          <Problem text={trace.problem ?? problem} />
+          <Problem error={trace.problem ?? problem} />
         ) : (
           <p class="panel">{texts.forgotten}</p>
         )}
@@ -104,7 +104,7 @@ function PublishForm({ onPublished }: { onPublished: () => void }): JSX.Element 
         />
       </label>
       <button disabled={publish.isRunning}>{texts.publish}</button>
-      <Problem text={publish.problem} />
+      <Problem error={publish.problem} />
     </form>
   );
 }
