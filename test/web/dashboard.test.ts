@@ -302,3 +302,14 @@ test('an error of the agent is translated, and keeps its detail', async (context
   expect(await problem.textContent()).toMatch(/^键必须是 1 到 256 字节的文本。/);
   expect(await problem.locator('[lang=en]').textContent()).toContain('256 bytes');
 });
+
+test('traffic is collected on another page of a hidden tab', async (context) => {
+  const [a] = await start(['a']);
+  const page = await browser.open(context, a!.http);
+  await member(page, /^a alive/).waitFor();
+  await page.evaluate(`void Object.defineProperty(document, 'hidden', { value: true })`);
+  for (let i = 0; i < 3; i++) await page.waitForResponse(/\/v1\/info/);
+  await page.getByRole('link', { name: 'Traffic' }).click();
+  await page.locator('[aria-current=page]', { hasText: 'Traffic' }).waitFor();
+  expect(await page.getByRole('heading', { name: 'Bytes per second' }).count()).toBe(1);
+});

@@ -42,7 +42,7 @@ export const members = signal<MembersByName>(new Map());
 export const history = signal<readonly NamedHistoryEntry[]>([]);
 /** Events since then, oldest first. */
 export const events = signal<readonly ArrivedEvent[]>([]);
-/** Reports since the page was opened, at most of ten minutes, oldest first. */
+/** Latest reports since the dashboard was opened, oldest first. */
 export const samples = signal<readonly Sample[]>([]);
 
 /** True if `events` has changes of the state and the map. They can be many. */
@@ -98,12 +98,13 @@ async function connect(): Promise<void> {
 /** Reads what events do not report: counters, and from time to time the round trips. */
 async function refresh(): Promise<void> {
   const { state } = connection.value;
-  if (document.hidden || (state !== 'live' && state !== 'lost')) return;
+  if (state !== 'live' && state !== 'lost') return;
   try {
     const report = await client.info();
     setInfo(report);
     // A calm cluster sends no event that would show that the connection is back.
     if (report.phase === 'running') connection.value = { state: 'live' };
+    if (document.hidden) return; // A hidden tab only collects samples for the charts.
     if (Date.now() - membersReadAt > members.value.size * MS_PER_MEMBER) await readMembers();
   } catch {
     // The stream of events reports a lost connection.
@@ -188,5 +189,5 @@ const DRAW_MS = 30;
 const DRAW_MS_PER_MEMBER = 0.07;
 /** Some minutes of a busy cluster. */
 const EVENTS_MAX = 2000;
-/** Ten minutes. */
+/** Ten minutes, or more if the browser slows the timers of a hidden tab. */
 const SAMPLES_MAX = 120;

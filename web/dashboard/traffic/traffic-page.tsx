@@ -17,7 +17,7 @@ const TEXTS = {
     failed: 'failed',
     health: 'Health score of this agent: 0 is healthy, 8 is worst',
     score: 'score',
-    wait: 'Collecting values. The charts begin ten seconds after this page was opened.',
+    wait: 'Collecting values. The charts begin ten seconds after the dashboard was opened.',
   },
   zh: {
     time: '时间',
@@ -30,7 +30,7 @@ const TEXTS = {
     failed: '失败',
     health: '本代理的健康分数：0 为健康，8 为最差',
     score: '分数',
-    wait: '正在收集数值。打开此页十秒钟后开始绘图。',
+    wait: '正在收集数值。打开仪表板十秒钟后开始绘图。',
   },
 };
 
