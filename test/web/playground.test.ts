@@ -232,3 +232,11 @@ test.for([1280, 360])(
     expect(heights[1]).toBe(heights[0]);
   },
 );
+
+test('a slow question shows progress, and a new one replaces it', async (context) => {
+  const page = await open(context, '#v1&question=members&preset=consul&nodes=500');
+  await page.getByText(/The first run is at \d+\.\d s/).waitFor();
+  await page.getByLabel('Number of agents').fill('10');
+  await page.getByRole('button', { name: 'Copy as comment' }).waitFor();
+  expect(await page.getByText('The first run is at').count()).toBe(0);
+});

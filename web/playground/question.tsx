@@ -13,7 +13,7 @@ import { NumberField } from '../shared/number-field.tsx';
 import { currentLink } from './address.ts';
 import { lossField } from './loss-field.ts';
 import { change, rival, secondsUntilKnown, settings, shownRuns } from './playground.ts';
-import { answer, isAnswerComplete, rivalAnswer } from './survey.ts';
+import { answer, firstRunMs, isAnswerComplete, rivalAnswer, rivalFirstRunMs } from './survey.ts';
 
 const TEXTS = {
   en: {
@@ -27,6 +27,7 @@ const TEXTS = {
     end: '?',
     copy: 'Copy as comment',
     asking: 'Simulating …',
+    progress: (seconds: string) => `The first run is at ${seconds} s.`,
     known: (seconds: string) => `In this run: all know after ${seconds} s.`,
     unknown: 'In this run: not all know yet.',
   },
@@ -41,6 +42,7 @@ const TEXTS = {
     end: '？',
     copy: '复制为注释',
     asking: '正在模拟…',
+    progress: (seconds: string) => `第一次运行已模拟 ${seconds} 秒。`,
     known: (seconds: string) => `本次运行：${seconds} 秒后全部知道。`,
     unknown: '本次运行：尚未全部知道。',
   },
@@ -51,6 +53,7 @@ export function Question(): JSX.Element {
   const texts = textsOf(TEXTS);
   const { nodes, preset, question } = settings.value;
   const sentence = answer.value && answerText(answer.value, language.value);
+  const cost = answer.value && costText(answer.value, language.value);
   return (
     <section class="question">
       <h2>
@@ -85,17 +88,27 @@ export function Question(): JSX.Element {
         )}
       </p>
       <p class="quiet details">
-        {answer.value && costText(answer.value, language.value)}{' '}
-        {rival.value === undefined && <ThisRun />}
+        {cost ?? progressText(firstRunMs.value)} {rival.value === undefined && <ThisRun />}
       </p>
-      {rival.value !== undefined && rivalAnswer.value !== undefined && (
-        <p>
-          {PRESETS[rival.value].title}: {answerText(rivalAnswer.value, language.value)}{' '}
-          <span class="quiet">{costText(rivalAnswer.value, language.value)}</span>
-        </p>
-      )}
+      {rival.value !== undefined && <RivalAnswer title={PRESETS[rival.value].title} />}
     </section>
   );
+}
+
+function RivalAnswer({ title }: { title: string }): JSX.Element {
+  const { value } = rivalAnswer;
+  return (
+    <p>
+      {title}: {value ? answerText(value, language.value) : textsOf(TEXTS).asking}{' '}
+      <span class="quiet">
+        {value ? costText(value, language.value) : progressText(rivalFirstRunMs.value)}
+      </span>
+    </p>
+  );
+}
+
+function progressText(ms: number): string {
+  return ms === 0 ? '' : textsOf(TEXTS).progress((ms / 1000).toFixed(1));
 }
 
 /** Says how long it takes in the shown run, because the answer is about runs without faults. */

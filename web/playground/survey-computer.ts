@@ -1,7 +1,7 @@
 import { Survey } from '../../src/lab/playground/index.ts';
 import type { SurveyRequest, WorkerNotice } from './worker-messages.ts';
 
-/** Time between two answers. The first comes after one run. */
+/** Time between two reports. The first answer comes after one run. */
 const REPORT_MS = 200;
 
 /** Answers again and again, with more runs each time. A new question ends the last one. */
@@ -14,9 +14,12 @@ export function answerSurvey(
   const step = (): void => {
     if (current !== survey) return;
     const startedAt = performance.now();
-    do survey.step();
-    while (!survey.isDone && survey.done > 1 && performance.now() - startedAt < REPORT_MS);
-    notify({ type: 'answer', id, answer: survey.result, isComplete: survey.isDone });
+    const runsMax = survey.done === 0 ? 1 : survey.runs;
+    let ms: number | undefined;
+    do ms = survey.step();
+    while (survey.done < runsMax && performance.now() - startedAt < REPORT_MS);
+    if (survey.done === 0) notify({ type: 'first-run', id, ms: ms! });
+    else notify({ type: 'answer', id, answer: survey.result, isComplete: survey.isDone });
     if (!survey.isDone) setTimeout(step);
   };
   setTimeout(step); // Only the newest of the waiting questions gets here.

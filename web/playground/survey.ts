@@ -9,27 +9,33 @@ export const answer = signal<SurveyResult | undefined>(undefined);
 export const isAnswerComplete = signal(false);
 /** The same for the second system, if two are compared. */
 export const rivalAnswer = signal<SurveyResult | undefined>(undefined);
+/** Simulated time of the first run, as progress before the first answer. */
+export const firstRunMs = signal(0);
+export const rivalFirstRunMs = signal(0);
 
 export function startSurvey(): void {
-  keepAsking(() => settings.value, answer, isAnswerComplete);
-  keepAsking(() => shownRuns.value[1]?.settings, rivalAnswer);
+  keepAsking(() => settings.value, answer, firstRunMs, isAnswerComplete);
+  keepAsking(() => shownRuns.value[1]?.settings, rivalAnswer, rivalFirstRunMs);
 }
 
 /** Asks again after each change of the settings. */
 function keepAsking(
   current: () => PlaygroundSettings | undefined,
   result: Signal<SurveyResult | undefined>,
+  progressMs: Signal<number>,
   isComplete = signal(false),
 ): void {
   let worker: Worker | undefined;
   let id = 0;
   const receive = ({ data }: MessageEvent<WorkerNotice>): void => {
+    if (data.type === 'first-run' && data.id === id) progressMs.value = data.ms;
     if (data.type !== 'answer' || data.id !== id) return;
     result.value = data.answer;
     isComplete.value = data.isComplete;
   };
   effect(() => {
     id++;
+    progressMs.value = 0;
     result.value = undefined;
     isComplete.value = false;
     const asked = current();

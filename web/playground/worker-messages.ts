@@ -38,6 +38,8 @@ export interface SurveyRequest {
 export type WorkerNotice =
   | { readonly type: 'progress'; readonly id: number; readonly progress: RunProgress }
   | ({ readonly type: 'frame' } & Frame)
+  /** Simulated time of a survey that has no answer yet. */
+  | { readonly type: 'first-run'; readonly id: number; readonly ms: number }
   | {
       readonly type: 'answer';
       readonly id: number;

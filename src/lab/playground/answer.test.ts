@@ -33,3 +33,12 @@ test('a survey counts false suspicions and the messages of a node', () => {
   expect(calm!.messagesPerNode).toBeLessThan(50);
   expect(calm!.bytesPerNode).toBeGreaterThan(10 * calm!.messagesPerNode);
 });
+
+test('a run reports its time, and counts only when it has ended', () => {
+  const survey = new Survey(completeSettings({ question: 'members', nodes: 20 }), 2);
+  while (survey.done === 0) survey.step();
+  const { result } = survey;
+  expect(survey.step()).toBe(survey.settings.intervalMs);
+  expect(survey.step()).toBeLessThan(survey.step()!);
+  expect(survey.result).toEqual(result);
+});

@@ -24,11 +24,12 @@ export interface SurveyResult {
   readonly bytesPerNode: number;
 }
 
-/** Answers a question by many runs, one at each call of `step`. */
+/** Answers a question by many runs, one round at each call of `step`. */
 export class Survey {
   readonly settings: PlaygroundSettings;
   readonly runs: number;
   readonly #times: number[] = [];
+  #rounds: Generator<number, void> | undefined;
   #done = 0;
   #missedMax = 0;
   #falseSuspicions = 0;
@@ -50,16 +51,30 @@ export class Survey {
     return this.#done === this.runs;
   }
 
-  step(): void {
+  /** Returns the simulated milliseconds of the current run; undefined if this step has ended it. */
+  step(): number | undefined {
+    this.#rounds ??= this.#simulateRun();
+    const { done, value } = this.#rounds.next();
+    if (done !== true) return value;
+    this.#rounds = undefined;
+    return undefined;
+  }
+
+  *#simulateRun(): Generator<number, void> {
     const { intervalMs, nodes, question } = this.settings;
     const seed = this.settings.seed + this.#done;
     const clicks = askedClicks(this.settings);
     const startMs = clicks[0]?.atMs ?? 0;
     const run = new PlaygroundRun({ ...this.settings, seed }, clicks);
+    for (let atMs = intervalMs; atMs < startMs; atMs += intervalMs) {
+      run.advanceTo(atMs);
+      yield atMs;
+    }
     run.advanceTo(startMs);
-    this.#countTraffic(run, -1);
-    while (run.allKnowSinceMs === undefined && advanceToEnd(run, intervalMs));
-    this.#countTraffic(run, 1);
+    const before = { ...run.counters };
+    while (run.allKnowSinceMs === undefined && advanceToEnd(run, intervalMs)) yield run.elapsedMs;
+    this.#countTraffic(before, -1);
+    this.#countTraffic(run.counters, 1);
     this.#done++;
     if (run.hasFalseSuspicion) this.#falseSuspicions++;
     if (run.allKnowSinceMs !== undefined) {
@@ -70,7 +85,7 @@ export class Survey {
     this.#missedMax = Math.max(this.#missedMax, running - run.knownAt(run.elapsedMs));
   }
 
-  #countTraffic({ counters }: PlaygroundRun, factor: 1 | -1): void {
+  #countTraffic(counters: PlaygroundRun['counters'], factor: 1 | -1): void {
     this.#messages += factor * (counters.packets + counters.streamMessages);
     this.#bytes += factor * counters.bytes;
   }
