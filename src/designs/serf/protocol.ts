@@ -446,8 +446,9 @@ export class SerfProtocol
     const size = this.#members.size;
     for (const member of this.#members.values()) {
       const { name, incarnation, state, changedMs, accusers } = member;
+      if (state !== 'suspect') continue;
       const endMs = changedMs + suspicionMs(this.config, size, accusers.size);
-      if (state === 'suspect' && env.now >= endMs)
+      if (env.now >= endMs)
         this.#handleDead(env, member, { type: 'dead', name, incarnation, from: this.config.name });
     }
   }
