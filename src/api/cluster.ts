@@ -3,28 +3,35 @@ import {
   checkTags,
   checkTopic,
   type ResourceCounts,
+  type RunOnceResult,
   type Tags,
   type Traced,
 } from '../designs/hearsay/index.ts';
 import type { Answers } from './answers.ts';
 import type { ClusterOptions, JoinRequest } from './join-cluster-options.ts';
 import type { Content } from './content.ts';
+import { DirectMessages, type MessageHandler, type SendOptions } from './direct-messages.ts';
+import { Everywhere } from './everywhere.ts';
 import { EventStream } from './event-stream.ts';
 import { largeBytesOf } from './event-translator.ts';
 import type { Closed, ClusterEvent, ClusterEventType } from './events.ts';
 import type { ClusterCounters } from './node-instance.ts';
 import type { Listener } from './event-listeners.ts';
 import { InstanceManager } from './instance-manager.ts';
+import { LiveMembers } from './live-members.ts';
 import { SILENT } from './logger.ts';
 import type { Member } from './member.ts';
 import { Members } from './members.ts';
 import type { Platform } from './platform.ts';
 import { Queries, type QueryHandler, type QueryOptions } from './queries.ts';
+import { Ring, type RingOptions } from './ring.ts';
+import { JobRunner, type RunOnceOptions } from './run-once.ts';
 import { SharedMap } from './shared-map.ts';
 import { MemberState, OwnState } from './state.ts';
 import { Topic } from './topic.ts';
 import { collectTrace, type Trace } from './trace.ts';
 import { TopicListeners } from './topic-listeners.ts';
+import { WriteWaits } from './write-waits.ts';
 
 /**
  * Node in a cluster. Gives access to members, events, shared state and queries.
@@ -40,7 +47,12 @@ export class Cluster implements AsyncDisposable {
   readonly state: OwnState;
   /** Map that all members can read and write. */
   readonly map: SharedMap;
+  /** Index over the state of all live members. */
+  readonly everywhere: Everywhere;
   readonly #instances: InstanceManager;
+  readonly #live: LiveMembers;
+  readonly #messages: DirectMessages;
+  readonly #jobs: JobRunner;
   readonly #queries: Queries;
   readonly #topics: TopicListeners;
 
@@ -52,13 +64,19 @@ export class Cluster implements AsyncDisposable {
     this.#instances = new InstanceManager(platform, options);
     this.#queries = new Queries(this.#instances, logger, platform.builtInAnswers);
     this.#topics = new TopicListeners(this.#instances, logger);
+    this.#messages = new DirectMessages(this.#instances, logger);
+    this.#jobs = new JobRunner(this.#instances, logger);
+    this.#live = new LiveMembers(this.#instances, platform);
     this.members = new Members(
       () => this.#instances.last?.allMembers() ?? [],
       (member) => this.#instances.last?.member(member),
       () => this.#instances.last?.live ?? 0,
+      this.#live,
     );
-    this.state = new OwnState(this.#instances, name);
-    this.map = new SharedMap(this.#instances);
+    const waits = new WriteWaits(this.#instances, platform);
+    this.state = new OwnState(this.#instances, name, waits);
+    this.map = new SharedMap(this.#instances, waits);
+    this.everywhere = new Everywhere(this.#instances, this.#live);
   }
 
   /**
@@ -115,6 +133,15 @@ export class Cluster implements AsyncDisposable {
    */
   get checksum(): number {
     return this.#instances.lastInstance('checksum').checksum;
+  }
+
+  /**
+   * Wall clock of this node: `Date.now()`, or the simulated time in a test.
+   *
+   * @throws HearsayError NOT_RUNNING
+   */
+  get wallMs(): number {
+    return this.#instances.command('wallMs', (_, env) => Math.floor(env.wallMs));
   }
 
   /** Resolves when the node has left or stopped and its sockets are closed. Never rejects. */
@@ -201,6 +228,7 @@ export class Cluster implements AsyncDisposable {
    */
   setTags(tags: Tags): void {
     this.#instances.setTags(tags);
+    this.#live.handleEvent('member-updated');
   }
 
   /**
@@ -233,6 +261,57 @@ export class Cluster implements AsyncDisposable {
    */
   answer<T = Content>(name: string, handler: QueryHandler<T>): () => void {
     return this.#queries.addHandler(name, handler as QueryHandler<unknown>);
+  }
+
+  /**
+   * Sends a message to one member, which may be this node, and resolves to the result of its
+   * handler. Handlers start at most once for each message, in the order of its sender.
+   *
+   * Rejects with NO_SUCH_MEMBER, MEMBER_UNREACHABLE, SEND_TIMEOUT, NO_HANDLER, HANDLER_FAILED,
+   * MESSAGE_TOO_LARGE, QUEUE_FULL, VALUE_UNUSABLE, BAD_OPTION or NOT_RUNNING.
+   *
+   * @param name text of 1 to 128 bytes
+   * @param payload JSON or a Uint8Array, at most 1 MiB
+   */
+  send<R = Content | undefined>(
+    member: string | Pick<Member, 'name'> | undefined,
+    name: string,
+    payload?: unknown,
+    options: SendOptions = {},
+  ): Promise<R> {
+    const result = this.#messages.send(member, name, payload, options);
+    return this.#instances.wrapPromise(result as Promise<R>);
+  }
+
+  /**
+   * Adds the handler for messages with this name. Returns a function that removes it.
+   *
+   * @throws UsageError HANDLER_TAKEN or BAD_OPTION
+   */
+  receive<T = Content | undefined>(name: string, handler: MessageHandler<T>): () => void {
+    return this.#messages.addHandler(name, handler as MessageHandler<unknown>);
+  }
+
+  /**
+   * Calls and awaits `run` if a majority of the voters chooses this call. At most one call with
+   * this key runs. Without a majority none does.
+   *
+   * Rejects with the error of `run`, VOTERS_DIFFER, JOB_TOO_OLD, QUEUE_FULL, BAD_OPTION or
+   * NOT_RUNNING.
+   *
+   * @param key names one run of a job, such as `report/2026-03-01`; 1 to 256 bytes
+   */
+  runOnce(key: string, options: RunOnceOptions, run: () => unknown): Promise<RunOnceResult> {
+    return this.#instances.wrapPromise(this.#jobs.runOnce(key, options, run));
+  }
+
+  /**
+   * Returns a ring, which assigns each key to one live member.
+   *
+   * @throws UsageError BAD_OPTION
+   */
+  ring(name: string, options: RingOptions = {}): Ring {
+    return new Ring(name, options, this.name, this.#live);
   }
 
   /**

@@ -5,7 +5,9 @@ import { describeError, type Logger } from './logger.ts';
 
 export type Listener<T extends ClusterEventType> = (event: ClusterEventOf<T>) => unknown;
 
-export type OnListenerError = (type: ClusterEventType, error: unknown) => void;
+type ListenerType = ClusterEventType | 'change or moved';
+
+export type OnListenerError = (type: ListenerType, error: unknown) => void;
 
 /**
  * Logs events and calls the program's listeners.
@@ -70,6 +72,20 @@ export class EventListeners {
     void Promise.resolve().then(() => this.#drain());
   }
 
+  /** Calls a listener of the program, and reports its error or rejection. */
+  call(type: ListenerType, listener: () => unknown): void {
+    const report = (error: unknown): void => {
+      this.#logger.error(`a listener of ${type} threw: ${describeError(error)}`);
+      this.#onListenerError(type, error);
+    };
+    try {
+      const result = listener();
+      if (result instanceof Promise) result.catch(report);
+    } catch (error) {
+      report(error);
+    }
+  }
+
   #drain(): void {
     while (this.#queue.length > 0) {
       const events = this.#queue;
@@ -84,18 +100,8 @@ export class EventListeners {
     for (const [listener, first] of this.#allEventListeners) if (number >= first) listener(event);
     for (const registration of this.#byType.get(event.type) ?? []) {
       if (registration.once) this.remove(event.type, registration.listener);
-      try {
-        const result = registration.listener(event);
-        if (result instanceof Promise) result.catch((error) => this.#reportError(event, error));
-      } catch (error) {
-        this.#reportError(event, error);
-      }
+      this.call(event.type, () => registration.listener(event));
     }
-  }
-
-  #reportError(event: ClusterEvent, error: unknown): void {
-    this.#logger.error(`a listener of ${event.type} threw: ${describeError(error)}`);
-    this.#onListenerError(event.type, error);
   }
 }
 

@@ -75,24 +75,7 @@ export class EventTranslator {
         const { from: source, ...rest } = event;
         return { ...rest, source };
       }
-      case 'introduced':
-      case 'join-failed':
-      case 'departed':
-      case 'failed':
-      case 'stopped':
-      // `cluster.query` returns the answers.
-      case 'query-received':
-      case 'query-acknowledged':
-      case 'query-answered':
-      case 'query-refused':
-      case 'query-ended':
-      case 'map-ready':
-      case 'map-unavailable':
-      case 'synced':
-      // `TopicListeners` takes these.
-      case 'event-published':
-      case 'events-missed':
-      case 'events-drained':
+      default: // The other classes of this folder listen for the rest themselves.
         return undefined;
     }
   }
@@ -109,13 +92,13 @@ export class EventTranslator {
 }
 
 /** Size of the large values in an event. Small ones count as 0. */
-export function largeBytesOf(event: ClusterEvent): number {
+export function largeBytesOf(event: object): number {
   return LARGE_BYTES.get(event) ?? 0;
 }
 
-const LARGE_BYTES = new WeakMap<ClusterEvent, number>();
+const LARGE_BYTES = new WeakMap<object, number>();
 
-function withLargeBytes<E extends ClusterEvent>(
+export function withLargeBytes<E extends object>(
   event: E,
   values: readonly (HeldValue | undefined)[],
 ): E {

@@ -1,5 +1,6 @@
 import type { HeldValue } from '../blocks/data/index.ts';
 import { UsageError } from '../core/index.ts';
+import { checkCount } from './arguments.ts';
 import { fromValue, type Content } from './content.ts';
 import { EventStream } from './event-stream.ts';
 import { largeBytesOf } from './event-translator.ts';
@@ -100,9 +101,7 @@ export class KeyValueView<C extends KeyValueChange, E extends KeyValueEntry> {
     const { label, type, toChange, includesChange } = this.#source;
     const { bufferMax = CHANGES_MAX, present = false } = options;
     checkText(`${label}.watch: prefix`, prefix);
-    if (!Number.isInteger(bufferMax) || bufferMax < 1) {
-      throw new UsageError('BAD_OPTION', `bufferMax: give a whole number from 1, not ${bufferMax}`);
-    }
+    checkCount('bufferMax', bufferMax, 1);
     const existing = present ? [...this.#entries(prefix)].map(toChange) : [];
     const isChange = (event: ClusterEvent): event is C => event.type === type;
     const listener = (event: ClusterEvent): void => {
@@ -135,4 +134,4 @@ export function checkText(what: string, key: unknown): void {
   throw new UsageError('KEY_UNUSABLE', `${what}: give a string, not ${type}`);
 }
 
-const CHANGES_MAX = 4096;
+export const CHANGES_MAX = 4096;

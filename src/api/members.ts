@@ -1,5 +1,6 @@
 import type { Tags } from '../designs/hearsay/index.ts';
-import type { Member } from './member.ts';
+import { Subscriptions, type LiveMembers, type MembersChange } from './live-members.ts';
+import { hasTags, isLive, type Member } from './member.ts';
 
 /**
  * Members of the cluster that this node knows, itself included.
@@ -14,15 +15,25 @@ export class Members implements Iterable<Member> {
   readonly #all: () => Iterable<Member>;
   readonly #get: (name: string) => Member | undefined;
   readonly #live: () => number;
+  readonly #subscriptions: Subscriptions<MembersChange>;
 
   constructor(
     all: () => Iterable<Member>,
     get: (name: string) => Member | undefined,
     live: () => number,
+    changes?: LiveMembers,
   ) {
     this.#all = all;
     this.#get = get;
     this.#live = live;
+    this.#subscriptions = new Subscriptions(
+      'change',
+      (listener) =>
+        changes?.observe(
+          () => [...this],
+          (change) => listener(change),
+        ) ?? (() => {}),
+    );
   }
 
   *[Symbol.iterator](): Iterator<Member> {
@@ -41,19 +52,26 @@ export class Members implements Iterable<Member> {
 
   /** Returns the live members that have all of these tags: `where({ role: 'db' })`. */
   where(tags: Tags): Member[] {
-    const wanted = Object.entries(tags);
-    return [...this].filter((member) =>
-      wanted.every(([key, value]) => Object.hasOwn(member.tags, key) && member.tags[key] === value),
-    );
+    return [...this].filter((member) => hasTags(member, tags));
   }
 
   /** Returns all known members, also dead, left and evicted ones. */
   all(): Member[] {
     return [...this.#all()];
   }
-}
 
-/** True if the member is alive, or suspect but not yet declared dead. */
-export function isLive(member: Pick<Member, 'status'>): boolean {
-  return member.status === 'alive' || member.status === 'suspect';
+  /**
+   * Adds a listener for `change`: the set of live members has changed, and then has had no change
+   * for half a second and has no suspect member. The event comes after 5 s at the latest.
+   */
+  on(type: 'change', listener: (change: MembersChange) => unknown): this {
+    this.#subscriptions.add(type, listener);
+    return this;
+  }
+
+  /** Removes a listener. */
+  off(type: 'change', listener: (change: MembersChange) => unknown): this {
+    if (type === 'change') this.#subscriptions.remove(listener);
+    return this;
+  }
 }

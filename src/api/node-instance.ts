@@ -25,6 +25,7 @@ export class NodeInstance {
   readonly #protocol: HearsayProtocol;
   /** Set when the instance has ended. */
   #finalSnapshot: InstanceSnapshot | undefined;
+  readonly #endListeners = new Set<() => void>();
   #isLeaving = false;
   #resolveClosed: (closed: Closed) => void = () => {};
   #resolveSynced: () => void = () => {};
@@ -60,6 +61,17 @@ export class NodeInstance {
   /** Adds a listener for the events of protocol and host. Returns a function that removes it. */
   listen(listener: (event: HearsayEvent | HostEvent) => void): () => void {
     return this.#host.on(listener);
+  }
+
+  /** Calls `listener` when this instance ends. Returns a function that removes it. */
+  onEnd(listener: () => void): () => void {
+    this.#endListeners.add(listener);
+    return () => this.#endListeners.delete(listener);
+  }
+
+  /** Runs a command that completes earlier work, also while this node is leaving. */
+  commandUnlessStopped(run: (protocol: HearsayProtocol, env: HearsayEnv) => void): void {
+    if (this.phase !== 'stopped') this.#host.call(run);
   }
 
   /** @throws HearsayError NOT_RUNNING */
@@ -155,6 +167,7 @@ export class NodeInstance {
     const { counts } = this.#protocol;
     const resources = this.#protocol.holdings();
     this.#finalSnapshot = { members, self, live, checksum, health, load, counts, resources };
+    for (const listener of this.#endListeners) listener();
     void this.#stopHost(closed);
   }
 

@@ -55,6 +55,8 @@ export interface Platform {
   ): () => void;
   /** True if the data directory has all state and map entries of the last instance. */
   readonly hasSavedData?: boolean;
+  /** Resolves when all saved records are on disk. Undefined without a data directory. */
+  readonly syncDisk?: (() => Promise<void>) | undefined;
   /** Answers queries with a reserved name, such as `hearsay:keys`. */
   readonly builtInAnswers?: BuiltInAnswers;
   /** In a simulation, returns promises that reject if the simulation is not running. */

@@ -1,6 +1,6 @@
 /** Sends queries and runs the handlers for received ones. */
 import { HearsayError, UsageError, type HostEvent } from '../core/index.ts';
-import { checkQueryName, OWN_PREFIX, QUERY_BYTES_MAX } from '../designs/hearsay/index.ts';
+import { checkQueryName, OWN_PREFIX } from '../designs/hearsay/index.ts';
 import type {
   HearsayEvent,
   QueryCounts,
@@ -9,14 +9,13 @@ import type {
   Refusal,
   Tags,
 } from '../designs/hearsay/index.ts';
-import { ByteReader, ByteWriter } from '../wire/index.ts';
 import { Answers, type QuerySummary } from './answers.ts';
 import type { Content } from './content.ts';
 import type { InstanceManager } from './instance-manager.ts';
 import type { NodeInstance } from './node-instance.ts';
 import { describeError, type Logger } from './logger.ts';
 import type { AbortSignalLike, BuiltInAnswers } from './platform.ts';
-import { encodePayload, decodePayload } from './query-payload.ts';
+import { decodeErrorText, decodePayload, encodeErrorText, encodePayload } from './payload.ts';
 
 export interface QueryOptions {
   /** Only members with all of these tags. At most 512 bytes. */
@@ -137,7 +136,7 @@ export class Queries {
         const { id, by: from, why, value } = event;
         const answers = this.#openQueries.get(id)?.answers;
         if (why === 'no-handler') answers?.acknowledge(from);
-        else answers?.push({ from, error: { why, text: decodeText(value) } });
+        else answers?.push({ from, error: { why, text: decodeErrorText(value) } });
         return;
       }
       case 'query-ended':
@@ -163,8 +162,7 @@ export class Queries {
     } catch (error) {
       const isTooLarge = error instanceof HearsayError && error.code === 'QUERY_TOO_LARGE';
       this.#logger.warn(`the handler of query "${name}" threw: ${describeError(error)}`);
-      const text = error instanceof Error ? error.message : String(error);
-      sendRefusal(instance, id, isTooLarge ? 'too-large' : 'failed', text);
+      sendRefusal(instance, id, isTooLarge ? 'too-large' : 'failed', error);
     }
   }
 }
@@ -178,22 +176,10 @@ interface OpenQuery {
   readonly counts: () => QueryCounts;
 }
 
-function sendRefusal(instance: NodeInstance, id: QueryId, why: Refusal, text: string): void {
+function sendRefusal(instance: NodeInstance, id: QueryId, why: Refusal, error: unknown): void {
   if (instance.phase !== 'running') return;
-  const writer = new ByteWriter();
-  writer.text(truncate(text));
-  instance.command('answer', ({ queries }, env) => queries.refuse(env, id, why, writer.copy()));
-}
-
-/** Shortens a text so that it fits into an answer. */
-function truncate(text: string): string {
-  return text.length > TEXT_MAX ? `${text.slice(0, TEXT_MAX)}…` : text;
-}
-
-function decodeText(bytes: Uint8Array): string {
-  return new ByteReader(bytes).text(QUERY_BYTES_MAX);
+  const text = encodeErrorText(error);
+  instance.command('answer', ({ queries }, env) => queries.refuse(env, id, why, text));
 }
 
 const TIMEOUT_MS = 5000;
-/** UTF-16 units. Each takes at most three bytes, and an answer has 1,023. */
-const TEXT_MAX = 300;

@@ -7,6 +7,7 @@ import type { InstanceManager } from './instance-manager.ts';
 import { checkText, KeyValueView } from './key-value-view.ts';
 import { notRunningError } from './node-instance.ts';
 import type { HearsayEnv } from './platform.ts';
+import type { WriteOptions, WriteWaits } from './write-waits.ts';
 
 /** Event: a key of the shared map has changed. */
 export type MapChange = ClusterEventOf<'map-changed'>;
@@ -24,8 +25,9 @@ export type MapChange = ClusterEventOf<'map-changed'>;
  */
 export class SharedMap extends KeyValueView<MapChange, VisibleEntry<MapEntry>> {
   readonly #node: InstanceManager;
+  readonly #waits: WriteWaits;
 
-  constructor(node: InstanceManager) {
+  constructor(node: InstanceManager, waits: WriteWaits) {
     super(node, {
       label: 'map',
       type: 'map-changed',
@@ -42,6 +44,7 @@ export class SharedMap extends KeyValueView<MapChange, VisibleEntry<MapEntry>> {
       includesChange: () => true,
     });
     this.#node = node;
+    this.#waits = waits;
   }
 
   /**
@@ -53,14 +56,21 @@ export class SharedMap extends KeyValueView<MapChange, VisibleEntry<MapEntry>> {
    *
    * @param key text of 1 to 256 bytes
    * @param content JSON or a Uint8Array, at most 16 MB (`tuning.valueBytesMax`)
+   * @param options to wait for other members or the disk; the write stays after a WRITE_TIMEOUT
    */
-  set(key: string, content: Content | object): Promise<void> {
-    return this.#node.wrapPromise(this.#set(key, content));
+  set(key: string, content: Content | object, options?: WriteOptions): Promise<void> {
+    const write = async (): Promise<void> => this.#set(key, content);
+    return this.#node.wrapPromise(
+      options === undefined ? write() : this.#waits.write('map.set', key, options, write),
+    );
   }
 
   /** Deletes a key, even if this node does not know it yet. Resolves and rejects like `set`. */
-  delete(key: string): Promise<void> {
-    return this.#node.wrapPromise(this.#delete(key));
+  delete(key: string, options?: WriteOptions): Promise<void> {
+    const write = async (): Promise<void> => this.#delete(key);
+    return this.#node.wrapPromise(
+      typeof options === 'object' ? this.#waits.write('map.delete', key, options, write) : write(),
+    );
   }
 
   async #set(key: string, content: Content | object): Promise<void> {

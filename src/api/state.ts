@@ -4,6 +4,7 @@ import { fromValue, toValue, type Content } from './content.ts';
 import type { ClusterEventOf } from './events.ts';
 import type { InstanceManager } from './instance-manager.ts';
 import { checkText, KeyValueView } from './key-value-view.ts';
+import type { WriteOptions, WriteWaits } from './write-waits.ts';
 
 /** Event: a key of a member's state has changed. */
 export type StateChange = ClusterEventOf<'state-changed'>;
@@ -41,9 +42,11 @@ export class MemberState extends KeyValueView<StateChange, VisibleEntry<StateEnt
 /** State of this node. All members can read it. */
 export class OwnState extends MemberState {
   readonly #node: InstanceManager;
+  readonly #waits: WriteWaits;
 
-  constructor(node: InstanceManager, name: string) {
+  constructor(node: InstanceManager, name: string, waits: WriteWaits) {
     super(node, name);
+    this.#waits = waits;
     this.#node = node;
   }
 
@@ -55,10 +58,20 @@ export class OwnState extends MemberState {
    * @param content JSON or a Uint8Array, at most 16 MB (`tuning.valueBytesMax`)
    * @throws HearsayError NOT_RUNNING, KEY_UNUSABLE, VALUE_UNUSABLE, VALUE_TOO_LARGE, DATA_FULL
    */
-  set(key: string, content: Content | object): void {
+  set(key: string, content: Content | object): void;
+  /**
+   * Sets a key, and resolves when other members or the disk have it. May reject with WRITE_TIMEOUT.
+   */
+  set(key: string, content: Content | object, options: WriteOptions): Promise<void>;
+  set(key: string, content: Content | object, options?: WriteOptions): void | Promise<void> {
+    if (options !== undefined) {
+      return this.#node.wrapPromise(
+        this.#waits.write('state.set', key, options, () => this.set(key, content)),
+      );
+    }
     checkText('state.set: key', key);
     const value = toValue(`state.set ${key}`, content);
-    this.#node.command('state.set', (protocol, env) => protocol.data.set(env, key, value));
+    return this.#node.command('state.set', (protocol, env) => protocol.data.set(env, key, value));
   }
 
   /**
@@ -66,7 +79,16 @@ export class OwnState extends MemberState {
    *
    * @throws HearsayError NOT_RUNNING, KEY_UNUSABLE
    */
-  delete(key: string): boolean {
+  delete(key: string): boolean;
+  /** Deletes a key, and waits like `set`. */
+  delete(key: string, options: WriteOptions): Promise<boolean>;
+  delete(key: string, options?: WriteOptions): boolean | Promise<boolean> {
+    // `keys.forEach` passes an index.
+    if (typeof options === 'object') {
+      return this.#node.wrapPromise(
+        this.#waits.write('state.delete', key, options, () => this.delete(key)),
+      );
+    }
     checkText('state.delete: key', key);
     return this.#node.command('state.delete', (protocol, env) => protocol.data.delete(env, key));
   }

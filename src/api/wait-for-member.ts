@@ -3,7 +3,7 @@ import type { HearsayEvent } from '../designs/hearsay/index.ts';
 import { notRunningError, type NodeInstance } from './node-instance.ts';
 import type { Logger } from './logger.ts';
 import type { Member } from './member.ts';
-import { isLive } from './members.ts';
+import { isLive } from './member.ts';
 import type { AbortSignalLike, Platform } from './platform.ts';
 
 export interface WaitOptions {

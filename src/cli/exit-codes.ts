@@ -51,6 +51,8 @@ export function exitCodeOf(code: ErrorCode | undefined): number {
     case 'VALUE_UNUSABLE':
     case 'BAD_TOPIC':
     case 'EVENT_TOO_LARGE':
+    case 'VOTERS_DIFFER':
+    case 'JOB_TOO_OLD':
       return ExitCode.Usage;
     case 'NO_AGENT':
       return ExitCode.NoAgent;
@@ -87,6 +89,12 @@ export function exitCodeOf(code: ErrorCode | undefined): number {
     case 'DATA_FULL':
     case 'QUEUE_FULL':
     case 'NO_SUCH_TRACE':
+    case 'MEMBER_UNREACHABLE':
+    case 'NO_HANDLER':
+    case 'HANDLER_FAILED':
+    case 'SEND_TIMEOUT':
+    case 'WRITE_TIMEOUT':
+    case 'NO_MAJORITY':
     case undefined:
       return ExitCode.Failed;
   }

@@ -283,3 +283,20 @@ test('a durable record throws if the disk cannot sync', async () => {
   fails('fdatasyncSync', 'EIO');
   expect(() => dir.append(record('generation'), true)).toThrow(/the disk has failed; replace it/);
 });
+
+test('sync resolves when the disk has confirmed, and serves many callers at once', async () => {
+  const dir = await dataDir();
+  const fdatasync = vi.spyOn(fs, 'fdatasync');
+  const names = ['a', 'b', 'c', 'd'];
+  await Promise.all(names.map(async (name) => (dir.append(record(name), false), dir.sync())));
+  expect(onDisk()).toEqual(names);
+  expect(fdatasync).toHaveBeenCalledTimes(2);
+});
+
+test('sync rejects while the disk is full', async () => {
+  const dir = await dataDir();
+  fails('writeSync', 'ENOSPC');
+  dir.append(record('a'), false);
+  await expect(dir.sync()).rejects.toMatchObject({ code: 'DATA_DIR_UNUSABLE' });
+  await expect(dir.sync()).rejects.toMatchObject({ code: 'DATA_DIR_UNUSABLE' });
+});

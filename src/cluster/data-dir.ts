@@ -9,8 +9,7 @@
  *   Other records are written within {@link FLUSH_MS}.
  * - If a write fails or the disk does not answer, other records are dropped. The directory reports
  *   this once, and tries to write a new snapshot from time to time.
- * - If a durable record cannot be written, `append` throws and the node stops. Otherwise a later
- *   instance could not supersede this one.
+ * - If a durable record cannot be written, `append` throws.
  */
 import { join, resolve } from 'node:path';
 import type { Content } from '../blocks/data/index.ts';
@@ -55,6 +54,8 @@ export class DataDir {
   #task: Promise<void> | undefined;
   /** Fires if the task makes no progress. */
   #stallTimer: NodeJS.Timeout | undefined;
+  /** Calls of `sync`, each with the number of pending records before it. */
+  #syncs: { before: number; resolve: () => void; reject: (error: Error) => void }[] = [];
   #isClosed = false;
   #isBlocked = false;
   /** Number of failed writes. */
@@ -138,6 +139,17 @@ export class DataDir {
     this.#timer ??= setTimeout(() => this.#flush(), this.#isBlocked ? RETRY_MS : FLUSH_MS).unref();
   }
 
+  /** Resolves when all records so far are on disk. Rejects with DATA_DIR_UNUSABLE. */
+  async sync(): Promise<void> {
+    if (this.#isBlocked || this.#isClosed) {
+      throw unusableError(this.path, new Error('it does not accept writes at present'));
+    }
+    return new Promise((resolve, reject) => {
+      this.#syncs.push({ before: this.#pending.length, resolve, reject });
+      this.#flush();
+    });
+  }
+
   /** Writes the pending records, unless the disk does not answer, and releases the lock. */
   async close(): Promise<void> {
     this.#flush();
@@ -182,11 +194,21 @@ export class DataDir {
     try {
       const value = this.#writePending();
       if (this.#task !== undefined) return; // Calls #flush again at its end.
-      if (value !== undefined) this.#startTask(async () => this.#values.write(value));
-      else if (this.#needsCompaction) this.#startTask(async () => this.#compact());
+      if (value === undefined && this.#needsCompaction)
+        this.#startTask(async () => this.#compact());
+      else if (this.#syncs[0]?.before === 0) this.#startTask(async () => this.#syncLog());
+      else if (value !== undefined) this.#startTask(async () => this.#values.write(value));
     } catch (error) {
       this.#handleWriteError(error);
     }
+  }
+
+  /** Serves all waiting calls of `sync` with one request to the disk. */
+  async #syncLog(): Promise<void> {
+    const served = new Set(this.#syncs.filter(({ before }) => before === 0));
+    await this.#log.syncInBackground();
+    this.#syncs = this.#syncs.filter((sync) => !served.has(sync));
+    for (const { resolve } of served) resolve();
   }
 
   /** Writes pending records up to the first value without a file, and returns that value. */
@@ -196,6 +218,7 @@ export class DataDir {
     const end = this.#pending.findIndex(isMissing);
     const written = end < 0 ? this.#pending : this.#pending.slice(0, end);
     if (written.length > 0) this.#log.append(written.map((item) => this.#encodePending(item)));
+    for (const sync of this.#syncs) sync.before = Math.max(0, sync.before - written.length);
     this.#pending = end < 0 ? [] : this.#pending.slice(end);
     if (end < 0) this.#pendingBytes = 0;
     const [next] = this.#pending;
@@ -272,6 +295,7 @@ export class DataDir {
     this.#pending = [];
     this.#pendingBytes = 0;
     this.#failures++;
+    for (const { reject } of this.#syncs.splice(0)) reject(unusableError(this.path, error));
     if (!this.#isBlocked) this.#options.onBlocked(true, unusableError(this.path, error).message);
     this.#isBlocked = true;
     this.#timer ??= setTimeout(() => this.#flush(), RETRY_MS).unref();

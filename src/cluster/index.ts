@@ -12,6 +12,10 @@ export type { Content, Json, MapChange, StateChange, WatchOptions } from '../api
 export { Topic } from '../api/index.ts';
 export type { ListenOptions, PublishOptions } from '../api/index.ts';
 export type { TopicListener, TopicNotice, Trace, Traced, TraceNode } from '../api/index.ts';
+export { Everywhere, Ring } from '../api/index.ts';
+export type { EverywhereChange, MembersChange, MemberValue } from '../api/index.ts';
+export type { MessageHandler, ReceivedMessage, SendOptions } from '../api/index.ts';
+export type { RingMove, RingOptions, RunOnceOptions, WriteOptions } from '../api/index.ts';
 export { ERROR_CODES, HearsayError, UsageError, type ErrorCode } from '../core/index.ts';
 export type { Address, HostCounters, MessageCounts, NodeId, Status } from '../core/index.ts';
 export type {
@@ -22,6 +26,7 @@ export type {
   Preset,
   ProbePath,
   ProbeRecord,
+  RunOnceResult,
   Streams,
   Tags,
   Undelivered,

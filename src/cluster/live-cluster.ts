@@ -8,8 +8,13 @@ import type {
   ResolvedSeeds,
 } from '../api/index.ts';
 import { KEYS_QUERY, NO_ENCRYPTION, type Keyring } from '../blocks/security/keyring.ts';
-import { HearsayError, type Address } from '../core/index.ts';
-import { hearsay, hearsayConfig, type HearsayMessage } from '../designs/hearsay/index.ts';
+import { HearsayError, type Address, type LogRecord } from '../core/index.ts';
+import {
+  hearsay,
+  hearsayConfig,
+  isFeatureRecord,
+  type HearsayMessage,
+} from '../designs/hearsay/index.ts';
 import type { HearsayEvent, HearsayProtocol } from '../designs/hearsay/index.ts';
 import { Counters, Impairments, keyringOf, openHost } from '../net/index.ts';
 import type { Bind, NetHost, NodeKey } from '../net/index.ts';
@@ -78,6 +83,10 @@ export class LiveCluster implements Platform {
 
   get hasSavedData(): boolean {
     return this.dataDir?.info.blocked === false;
+  }
+
+  get syncDisk(): Platform['syncDisk'] {
+    return this.dataDir?.sync.bind(this.dataDir);
   }
 
   async open(options: NodeInstanceOptions): Promise<HearsayHost> {
@@ -156,7 +165,7 @@ export class LiveCluster implements Platform {
         keyring: this.#keyring,
         ...(dir && {
           saved: () => dir.records,
-          log: (record, durable) => dir.append(record, durable),
+          log: (record, durable) => saveRecord(dir, record, durable),
           onClosed: async () => dir.close(),
         }),
       });
@@ -235,6 +244,19 @@ export class LiveCluster implements Platform {
 const INTERFACES_INTERVAL_MS = 2000;
 
 type LiveHost = NetHost<HearsayProtocol, HearsayMessage, HearsayEvent>;
+
+/**
+ * Throws, and so stops the node, if its generation cannot be saved: a later instance could not
+ * supersede it. Votes are safe without a disk, and `saving-blocked` reports the failure.
+ */
+function saveRecord(dir: DataDir, record: LogRecord, durable: boolean): void {
+  if (!durable || !isFeatureRecord(record)) return dir.append(record, durable);
+  try {
+    dir.append(record, !dir.info.blocked);
+  } catch {
+    // The next snapshot contains the record.
+  }
+}
 
 function parseBind(text: string): Bind {
   const { host, port } = parseHostPort(text, PORT_DEFAULT) ?? { host: text, port: 0 };

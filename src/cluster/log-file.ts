@@ -6,6 +6,7 @@
  */
 import fs from 'node:fs';
 import { dirname, join } from 'node:path';
+import { promisify } from 'node:util';
 import { createFile, syncFolder, writeFully } from './disk.ts';
 import { decodeFrames, encodeFrame, LOG_LINE, LOG_VERSION, versionOf } from './log-frames.ts';
 import { PieceWriter } from './piece-writer.ts';
@@ -105,6 +106,11 @@ export class LogFile {
   /** Blocks until all appended records are on disk. */
   sync(): void {
     fs.fdatasyncSync(this.#fd);
+  }
+
+  /** Does the same without blocking. Must not overlap with `replace`. */
+  async syncInBackground(): Promise<void> {
+    await promisify(fs.fdatasync)(this.#fd);
   }
 
   /**

@@ -42,13 +42,22 @@ export const ERROR_CODES = {
   DATA_FULL: 'The state of this node, the shared map or the queue of writes is full.',
   QUERY_TOO_LARGE: 'The payload of a query, or an answer to it, exceeds 1 kB.',
   TOO_MANY_QUERIES: 'This node has too many open queries. Wait until one is finished.',
-  HANDLER_TAKEN: 'Another handler already answers queries with this name.',
+  HANDLER_TAKEN: 'There is already a handler for queries or messages with this name.',
   NO_SUCH_TRACE:
     'This node has not recently received a traced event with this publisher and number.',
   BAD_TOPIC: 'A topic must be text of 1 to 128 bytes.',
   EVENT_TOO_LARGE: 'An event exceeds 64,512 bytes. Use the state or the map for larger values.',
-  QUEUE_FULL: 'The send queue is full. Await `drained()`, then try again.',
-  MESSAGE_TOO_LARGE: 'A message exceeds the size limit of a packet or a stream message.',
+  QUEUE_FULL: 'The send queue is full. Await `drained()` or earlier calls, then try again.',
+  MESSAGE_TOO_LARGE:
+    'A direct message or its result exceeds 1 MiB, or a message of a design exceeds its packet.',
+  MEMBER_UNREACHABLE: 'The receiver of a message has failed, left or restarted.',
+  NO_HANDLER: 'The receiver has no handler for messages with this name.',
+  HANDLER_FAILED: 'The handler of a message threw an error.',
+  SEND_TIMEOUT: 'No reply to a message arrived in time. Its handler may have run.',
+  WRITE_TIMEOUT: 'Too few members, or the disk, confirmed a write in time. The write stays.',
+  VOTERS_DIFFER: 'Two calls of `runOnce` in this cluster have different lists of voters.',
+  NO_MAJORITY: 'Too few voters replied, so a task of node-cron is skipped.',
+  JOB_TOO_OLD: 'The job was due more than 24 hours ago, so its voters have forgotten it.',
 } as const;
 
 export type ErrorCode = keyof typeof ERROR_CODES;

@@ -17,6 +17,7 @@ export class SimulatedPlatform implements Platform {
   readonly #findHost: FindHost;
   /** Result of the last `resolve`, by seed. */
   readonly #resolved = new Map<string, Address>();
+  #host: HearsayHost | undefined;
 
   constructor(machine: Machine, run: ProgramRun, options: NormalizedOptions, find: FindHost) {
     this.#machine = machine;
@@ -29,9 +30,16 @@ export class SimulatedPlatform implements Platform {
     return this.#options.dataDir !== undefined;
   }
 
+  /** Saves a durable record that no node reads, so that a crash cannot cut the one before. */
+  get syncDisk(): Platform['syncDisk'] {
+    if (!this.hasSavedData) return undefined;
+    return async () => this.#host?.call((_, env) => env.save(Uint8Array.of(0), true));
+  }
+
   async open(instanceStart: NodeInstanceOptions): Promise<HearsayHost> {
     if (!this.#run.isAlive) return new Promise(() => {});
-    return this.#machine.open(this.#run, this.#options, instanceStart);
+    this.#host = this.#machine.open(this.#run, this.#options, instanceStart);
+    return this.#host;
   }
 
   async resolve(seeds: readonly string[]): Promise<ResolvedSeeds> {

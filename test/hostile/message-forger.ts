@@ -119,6 +119,13 @@ export class MessageForger {
         return { ...message, generation: this.#start(message.generation, random) };
       case 'sync':
         return { ...message, checksum: random.u32() };
+      // extended-messages.test.ts changes these.
+      case 'direct-fragments':
+      case 'direct-dial':
+      case 'vote-request':
+      case 'vote-reply':
+      case 'replica-request':
+      case 'replica-ack':
       case 'digest-offer':
         return message;
       case 'digest':

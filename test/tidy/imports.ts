@@ -19,6 +19,7 @@ export const importTable: Readonly<Record<string, readonly string[]>> = {
   'lab/pool': ['lab', 'sim', ...designsAndBelow],
   interop: ['api', 'net', ...designsAndBelow],
   cluster: ['interop', 'api', 'net', ...designsAndBelow],
+  adapters: ['cluster', 'api', 'core', 'blocks', 'wire'],
   testing: ['api', 'sim', ...designsAndBelow],
   agent: ['client', 'cluster', 'interop', 'api', 'net', ...designsAndBelow],
   cli: [...live, 'testing', 'lab', 'lab/pool', 'sim', ...designsAndBelow],
@@ -40,12 +41,23 @@ export const hearsayTable: Readonly<Record<string, readonly string[]>> = {
   features: hearsayBase,
   'features/state': [...hearsayBase, 'membership', 'features'],
   'features/topics': [...hearsayBase, 'membership', 'features'],
+  'features/direct': [...hearsayBase, 'membership', 'features'],
+  'features/voting': [...hearsayBase, 'membership', 'features'],
   'features/queries': [...hearsayBase, 'membership', 'features'],
 };
 const assemblyFiles = /^(protocol|usage|index|deprecated|features\/features)\.ts$/;
 
 /** Folders that may import packages and `node:` modules. */
-const withPackages = new Set(['net', 'interop', 'cluster', 'agent', 'cli', 'lab/pool', 'web']);
+const withPackages = new Set([
+  'net',
+  'interop',
+  'cluster',
+  'adapters',
+  'agent',
+  'cli',
+  'lab/pool',
+  'web',
+]);
 
 /** Packages without input or output, which also work in a simulation. */
 const purePackages: Readonly<Record<string, readonly string[]>> = { api: ['zod'] };

@@ -16,6 +16,7 @@ import type { HearsayMessage, MembershipMessage } from './messages.ts';
 import type { ProcessSharedData } from './process-shared-data.ts';
 import { chunkCodec } from './wire/chunk-codec.ts';
 import { digestCodec } from './wire/digest-codec.ts';
+import { directCodec } from './wire/direct-codec.ts';
 import type { FeatureCodec } from './wire/feature-codec.ts';
 import {
   internMemberInfo,
@@ -34,8 +35,10 @@ import {
   type UpdateDraft,
 } from './wire/member-codec.ts';
 import { queryCodec } from './wire/query-codec.ts';
+import { replicaCodec } from './wire/replica-codec.ts';
 import { stateCodec } from './wire/state-codec.ts';
 import { topicCodec } from './wire/topic-codec.ts';
+import { voteCodec } from './wire/vote-codec.ts';
 
 export function hearsayCodec({ book, interner }: ProcessSharedData): Codec<HearsayMessage> {
   return {
@@ -235,7 +238,16 @@ export const EXTENDED_TYPE = 24;
 const CODEC_BY_TYPE = new Map<string, FeatureCodec<OtherMessage>>();
 /** Types of the features by their number on the wire. */
 export const FEATURE_TYPES: (OtherMessage['type'] | undefined)[] = [];
-for (const one of [stateCodec, queryCodec, topicCodec, chunkCodec, digestCodec]) {
+for (const one of [
+  stateCodec,
+  queryCodec,
+  topicCodec,
+  chunkCodec,
+  digestCodec,
+  directCodec,
+  voteCodec,
+  replicaCodec,
+]) {
   const codec = one as unknown as FeatureCodec<OtherMessage>;
   for (const [type, number] of Object.entries(codec.numbers)) {
     const isFree = number !== EXTENDED_TYPE && FEATURE_TYPES[number] === undefined;

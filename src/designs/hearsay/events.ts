@@ -2,10 +2,18 @@
 import type { HeldValue, Stamp } from '../../blocks/data/index.ts';
 import type { Accusation, ProbeFailure, Streams, Tags } from '../../blocks/membership/index.ts';
 import type { Address, NodeId, Peer, Status } from '../../core/index.ts';
+import type { ReplyKind } from './wire/direct-messages.ts';
 import type { Format, Origin } from './wire/published-event.ts';
 import type { QueryId, Refusal } from './wire/query-messages.ts';
 
-export type HearsayEvent = MembershipEvent | StateEvent | QueryEvent | TopicEvent | EventsDrained;
+export type HearsayEvent =
+  | MembershipEvent
+  | StateEvent
+  | QueryEvent
+  | TopicEvent
+  | EventsDrained
+  | DirectEvent
+  | JobDecided;
 
 /** Snapshot of a member for the application. */
 export interface Member {
@@ -185,6 +193,8 @@ export type StateEvent =
       /** Size of the value in bytes. */
       readonly length: number;
     }
+  /** One more member has a write that this node waits for. */
+  | { readonly type: 'write-confirmed'; readonly id: number; readonly replicas: number }
   /** This node has the entries of the member that accepted it. Only after `syncWithServer`. */
   | { readonly type: 'synced' }
   /**
@@ -286,3 +296,44 @@ export type TopicEvent =
 export interface EventsDrained {
   readonly type: 'events-drained';
 }
+
+/** Events of direct messages. */
+export type DirectEvent =
+  /** A member sent a request. Call `reply` with its `number` before `leftMs` is over. */
+  | {
+      readonly type: 'direct-received';
+      readonly number: number;
+      readonly name: string;
+      readonly payload: Uint8Array;
+      readonly from: string;
+      readonly leftMs: number;
+    }
+  /** A request of this node has its reply, or will get none. */
+  | {
+      readonly type: 'direct-ended';
+      readonly id: number;
+      readonly outcome: DirectOutcome;
+      readonly value: Uint8Array;
+    };
+
+export type DirectOutcome = ReplyKind | 'timeout' | 'unreachable';
+
+/** The voters have decided on a job that this node applied for, or cannot decide. */
+export interface JobDecided {
+  readonly type: 'job-decided';
+  readonly id: number;
+  readonly outcome: JobOutcome;
+}
+
+export type JobOutcome =
+  /** `ran`: this node may run the job. `dueMs`: the due time that the winner gave. */
+  | { readonly result: 'ran' | 'elsewhere'; readonly dueMs: number }
+  | { readonly result: 'no-majority'; readonly states: readonly string[] }
+  | {
+      readonly result: 'voters-differ';
+      readonly member: string;
+      readonly voters: readonly string[];
+    };
+
+/** `elsewhere`: the voters chose another call. `no-majority`: this call learnt of no choice. */
+export type RunOnceResult = 'ran' | 'elsewhere' | 'no-majority';

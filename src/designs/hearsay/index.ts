@@ -48,6 +48,9 @@ export {
 } from './features/queries/query-feature.ts';
 export { checkQueryName, type QuerySpec } from './features/queries/sent-queries.ts';
 export * from './wire/query-messages.ts';
+export * from './wire/direct-messages.ts';
+export * from './wire/vote-messages.ts';
+export { isFeatureRecord } from './membership/saved-records.ts';
 export { HearsayProtocol } from './protocol.ts';
 export * from './wire/topic-messages.ts';
 export { checkTopic, EMPTY_KEY, type PublishedEvent } from './wire/published-event.ts';

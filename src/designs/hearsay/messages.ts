@@ -6,13 +6,23 @@ import type { StateMessage } from './wire/state-messages.ts';
 import type { QueryMessage } from './wire/query-messages.ts';
 import type { ChunkMessage } from './wire/chunk-messages.ts';
 import type { TopicMessage } from './wire/topic-messages.ts';
+import type { DirectMessage } from './wire/direct-messages.ts';
+import type { ReplicaMessage } from './wire/replica-messages.ts';
+import type { VoteMessage } from './wire/vote-messages.ts';
 
 export type HearsayMessage = MembershipMessage | MemberDigestMessage | FeatureMessage;
 
 export type MembershipMessage = PacketMessage | StreamMessage;
 
-/** Messages of state, queries, topics and large values. */
-export type FeatureMessage = StateMessage | QueryMessage | TopicMessage | ChunkMessage;
+/** Messages of the features. */
+export type FeatureMessage =
+  | StateMessage
+  | QueryMessage
+  | TopicMessage
+  | ChunkMessage
+  | ReplicaMessage
+  | DirectMessage
+  | VoteMessage;
 
 /** Sent by `send`: one packet, filled up with member updates. */
 export type PacketMessage = Ping | Ack | PingRequest | Nack | Gossip | PushPullRequest;

@@ -16,10 +16,12 @@ import type {
 import { checkTags, LEAVE_TIMEOUT_MS, type HearsayConfig } from './config.ts';
 import type { HearsayEnv } from './env.ts';
 import type { HearsayEvent, Member } from './events.ts';
+import type { DirectFeature } from './features/direct/direct-feature.ts';
 import { Features } from './features/features.ts';
 import type { QueryFeature } from './features/queries/query-feature.ts';
 import type { StateFeature } from './features/state/state-feature.ts';
 import type { TopicFeature } from './features/topics/topic-feature.ts';
+import type { VotingFeature } from './features/voting/voting-feature.ts';
 import { AbsenceDetector } from './joining/absence-detector.ts';
 import { JoinClient } from './joining/join-client.ts';
 import { JoinServer } from './joining/join-server.ts';
@@ -294,6 +296,14 @@ export class HearsayProtocol implements Protocol<HearsayMessage, HearsayEvent>, 
 
   get topics(): TopicFeature {
     return this.#ensureFeatures().topics;
+  }
+
+  get direct(): DirectFeature {
+    return this.#ensureFeatures().direct;
+  }
+
+  get voting(): VotingFeature {
+    return this.#ensureFeatures().voting;
   }
 
   /** Removes another member permanently; its process stops. Returns false for an unknown name. */

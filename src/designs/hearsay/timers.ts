@@ -51,6 +51,8 @@ export const Timer = {
   InitialSync: 24,
   /** Goes on with the comparison of a large map. */
   SymbolPreparation: 25,
+  /** Sends a write again that waits for other members [number of the wait]. */
+  ReplicaRetry: 26,
 
   /** Sends or retransmits packets on an overlay link [index]. */
   LinkSend: 30,
@@ -75,4 +77,10 @@ export const Timer = {
   QueryReply: 44,
   /** Removes old queries. */
   QueryExpiry: 45,
+
+  /** Checks the acknowledgements and deadlines of direct messages. */
+  DirectCheck: 50,
+
+  /** Asks the voters of a job, or gives up [number of the job]. */
+  VoteRound: 60,
 } as const;

@@ -43,7 +43,7 @@ export class Convergence implements Checker {
     }
   }
 
-  #isSame(a: LiveMembers, b: LiveMembers): boolean {
+  #isSame(a: LiveInstances, b: LiveInstances): boolean {
     if (a.size !== b.size) return false;
     for (const [name, { peer, start, counter }] of a) {
       const member = b.get(name);
@@ -65,9 +65,9 @@ function byCluster(run: Observed): Map<string, ObservedNode[]> {
   return clusters;
 }
 
-type LiveMembers = ReadonlyMap<string, MemberView>;
+type LiveInstances = ReadonlyMap<string, MemberView>;
 
-function liveMembersOf(members: readonly MemberView[]): LiveMembers {
+function liveMembersOf(members: readonly MemberView[]): LiveInstances {
   const living = members.filter(({ status }) => isLive(status));
   return new Map(living.map((member) => [member.name, member]));
 }

@@ -1,6 +1,6 @@
 /**
- * Interface of a feature: state, topics or queries. Each has its own messages, timers, events and
- * saved records. A feature leaves out the methods that it does not need.
+ * Interface of a feature: state, topics, queries, direct messages or voting. Each has its own
+ * messages, timers, events and saved records, and leaves out the methods that it does not need.
  */
 import type { ResourceUsage, LogRecord, Peer, SendFailure } from '../../../core/index.ts';
 import type { Member } from '../events.ts';
@@ -15,11 +15,11 @@ export interface Feature<M> {
   /** Returns false if the timer belongs to another feature. */
   handleTimer(env: HearsayEnv, timer: number, arg: number): boolean;
   /** A send failed. Token 0 stands for any packet to this peer; other tokens name one message. */
-  handleSendFailure(env: HearsayEnv, peer: Peer, token: number, why: SendFailure): void;
+  handleSendFailure?(env: HearsayEnv, peer: Peer, token: number, why: SendFailure): void;
   /** Another member was added, changed or removed. */
-  handleMemberChange(env: HearsayEnv, before: Member | undefined, after: Member | undefined): void;
+  handleMemberChange?(env: HearsayEnv, before: Member | undefined, after: Member | undefined): void;
   /** This node was offline for too long: it has cleared its member list and rejoins. */
-  forgetAll(env: HearsayEnv): void;
+  forgetAll?(env: HearsayEnv): void;
   /** Starts anti-entropy with a member; `isJoining`: with a joining node that this node serves. */
   syncWith?(env: HearsayEnv, to: Peer, isJoining: boolean): void;
   /** Called once a minute. */

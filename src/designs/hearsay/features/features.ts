@@ -1,5 +1,5 @@
 /**
- * State, topics and queries. Each feature is created on first use, by a command, a message or saved
+ * All features of a node. Each of them is created on first use, by a command, a message or saved
  * records, so that a node that only needs membership neither stores nor sends anything for them.
  */
 import type {
@@ -23,6 +23,11 @@ import { isOfTopics } from '../wire/topic-messages.ts';
 import { TopicFeature } from './topics/topic-feature.ts';
 import type { EventCounters } from '../membership/counters.ts';
 import type { MembershipView } from '../membership/membership-view.ts';
+import { isDirect } from '../wire/direct-messages.ts';
+import { isOfVoting } from '../wire/vote-messages.ts';
+import { DirectFeature } from './direct/direct-feature.ts';
+import { isVoteRecord } from './voting/voter.ts';
+import { VotingFeature } from './voting/voting-feature.ts';
 
 export class Features {
   readonly #view: MembershipView;
@@ -31,6 +36,8 @@ export class Features {
   #data: StateFeature | undefined;
   #queries: QueryFeature | undefined;
   #topics: TopicFeature | undefined;
+  #direct: DirectFeature | undefined;
+  #voting: VotingFeature | undefined;
 
   constructor(view: MembershipView, shared: ProcessSharedData) {
     this.#view = view;
@@ -58,6 +65,14 @@ export class Features {
     return (this.#topics ??= this.#add(new TopicFeature(this.#view)));
   }
 
+  get direct(): DirectFeature {
+    return (this.#direct ??= this.#add(new DirectFeature(this.#view)));
+  }
+
+  get voting(): VotingFeature {
+    return (this.#voting ??= this.#add(new VotingFeature(this.#view)));
+  }
+
   get eventCounters(): EventCounters | undefined {
     if (this.#topics === undefined) return undefined;
     const { published, delivered, payloads, duplicates, gaps } = this.#topics.counters;
@@ -73,11 +88,15 @@ export class Features {
   start(env: HearsayEnv, records: readonly LogRecord[], absentMs: number): void {
     const stateRecords = records.filter(isStateRecord);
     if (stateRecords.length > 0) this.data.restore(env, stateRecords, absentMs);
+    const votes = records.filter(isVoteRecord);
+    if (votes.length > 0) this.voting.voter.restore(env, votes);
   }
 
   handleMessage(env: HearsayEnv, from: Peer, message: FeatureMessage): void {
     if (isOfQueries(message)) this.queries.handleMessage(env, from, message);
     else if (isOfTopics(message)) this.topics.handleMessage(env, from, message);
+    else if (isDirect(message)) this.direct.handleMessage(env, from, message);
+    else if (isOfVoting(message)) this.voting.handleMessage(env, from, message);
     else this.data.handleMessage(env, from, message);
   }
 
@@ -94,15 +113,15 @@ export class Features {
   }
 
   handleSendFailure(env: HearsayEnv, peer: Peer, token: number, why: SendFailure): void {
-    for (const feature of this.#created) feature.handleSendFailure(env, peer, token, why);
+    for (const feature of this.#created) feature.handleSendFailure?.(env, peer, token, why);
   }
 
   handleMemberChange(env: HearsayEnv, before: Member | undefined, after: Member | undefined): void {
-    for (const feature of this.#created) feature.handleMemberChange(env, before, after);
+    for (const feature of this.#created) feature.handleMemberChange?.(env, before, after);
   }
 
   forgetAll(env: HearsayEnv): void {
-    for (const feature of this.#created) feature.forgetAll(env);
+    for (const feature of this.#created) feature.forgetAll?.(env);
   }
 
   syncWith(env: HearsayEnv, to: Peer, isJoining: boolean): void {

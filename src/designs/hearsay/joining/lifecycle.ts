@@ -69,6 +69,7 @@ export class Lifecycle {
   completeJoin(env: HearsayEnv, server?: Peer): void {
     const { joinClient, peerSnapshot, pushPull, view } = this.#parts;
     joinClient.markJoined();
+    view.self.joined = { now: env.now, wallMs: env.wallMs };
     view.self.saveGeneration(env);
     peerSnapshot.saveTime(env);
     view.announce(env);

@@ -24,6 +24,8 @@ export class LocalMember {
   currentUpdate: MemberUpdate;
   /** True once a member with the cluster time accepted this node, or took over its time. */
   isClockConfirmed = false;
+  /** Both clocks when this instance last became a member. */
+  joined: { readonly now: number; readonly wallMs: number } | undefined;
   /** Lowest generation above the one saved by the previous instance. */
   #generationMin = 0;
   #savedGeneration = -1;

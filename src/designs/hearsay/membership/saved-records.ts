@@ -88,6 +88,6 @@ export function* encodeSaved({
 const GENERATION = 1;
 const ADDRESS = 2;
 const TIME = 3;
-/** State: 16 … 23; topics: 24 … 31. */
+/** State: 16 … 23; topics: 24 … 31; voting: 32. */
 const FIRST_FEATURE_KIND = 16;
 const WALL_MS_MAX = 2 ** 48 - 1;

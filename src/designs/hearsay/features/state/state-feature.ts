@@ -35,14 +35,17 @@ import { REJECTIONS_MAX } from './rejected-stamps.ts';
 import type { LargeValues } from './large-values.ts';
 import { StateReplica } from './state-replica.ts';
 import { PENDING_WRITES_MAX, PendingMapWrites } from './pending-map-writes.ts';
-import type { StateClockSkew, StateGossip, StateMessage } from '../../wire/state-messages.ts';
+import type { StateClockSkew, StateMessage } from '../../wire/state-messages.ts';
 import type { ChunkMessage } from '../../wire/chunk-messages.ts';
 import { referenceOf, type VisibleEntry } from './available-values.ts';
 import { heldEntry, ROW_BYTES, type KeySpace } from './entry-table.ts';
 import { InitialSync } from './initial-sync.ts';
+import type { ReplicaMessage } from '../../wire/replica-messages.ts';
+import { ReplicaWaits } from './replica-waits.ts';
 import { StateHandOver } from './state-hand-over.ts';
 
-export class StateFeature implements Feature<StateMessage | ChunkMessage> {
+export class StateFeature implements Feature<StateMessage | ChunkMessage | ReplicaMessage> {
+  readonly replicaWaits: ReplicaWaits;
   readonly #view: MembershipView;
   readonly #shared: ProcessSharedData;
   readonly #replica: StateReplica;
@@ -59,6 +62,7 @@ export class StateFeature implements Feature<StateMessage | ChunkMessage> {
     this.#largeValues = this.#replica.visible.largeValues;
     this.#antiEntropy = new AntiEntropy(view, this.#replica);
     this.#pendingWrites = new PendingMapWrites(view, this.#replica, this.#antiEntropy);
+    this.replicaWaits = new ReplicaWaits(view, this.#replica);
     this.#initialSync = new InitialSync(view, this.#antiEntropy, this.#largeValues.fetcher);
   }
 
@@ -189,7 +193,11 @@ export class StateFeature implements Feature<StateMessage | ChunkMessage> {
     this.#antiEntropy.scheduleSync(env);
   }
 
-  handleMessage(env: HearsayEnv, from: Peer, message: StateMessage | ChunkMessage): void {
+  handleMessage(
+    env: HearsayEnv,
+    from: Peer,
+    message: StateMessage | ChunkMessage | ReplicaMessage,
+  ): void {
     this.#correctStamps(env);
     switch (message.type) {
       case 'want':
@@ -197,8 +205,14 @@ export class StateFeature implements Feature<StateMessage | ChunkMessage> {
       case 'lack':
         return this.#largeValues.handleChunkMessage(env, from, message);
       case 'data-gossip':
-        this.#handleGossip(env, from, message);
+        this.#handleGossip(env, from, message.entries);
         break;
+      case 'replica-request':
+        this.#handleGossip(env, from, [message.entry]);
+        this.replicaWaits.handleRequest(env, from, message);
+        break;
+      case 'replica-ack':
+        return this.replicaWaits.handleAck(env, from, message);
       case 'data-ahead':
         this.#handleClockSkew(env, from, message);
         break;
@@ -220,6 +234,7 @@ export class StateFeature implements Feature<StateMessage | ChunkMessage> {
   handleTimer(env: HearsayEnv, timer: number, arg: number): boolean {
     this.#correctStamps(env);
     if (timer === Timer.ChunkRetry) this.#largeValues.handleChunkRetry(env, arg);
+    else if (timer === Timer.ReplicaRetry) this.replicaWaits.sendRequests(env, arg);
     else if (timer === Timer.InitialSync) this.#initialSync.handleTimer(env);
     else if (timer === Timer.SymbolPreparation)
       this.#handleOutcome(env, this.#antiEntropy.handlePreparationTimer(env));
@@ -309,7 +324,7 @@ export class StateFeature implements Feature<StateMessage | ChunkMessage> {
     this.#initialSync.handleOutcome(env);
   }
 
-  #handleGossip(env: HearsayEnv, from: Peer, { entries }: StateGossip): void {
+  #handleGossip(env: HearsayEnv, from: Peer, entries: readonly Entry[]): void {
     for (const entry of entries) {
       const result = this.#replica.applyEntry(env, entry, from, true);
       // The owner is probably about to join. The next sync brings the entry again.

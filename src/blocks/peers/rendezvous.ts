@@ -1,0 +1,47 @@
+/**
+ * Rendezvous hashing (Thaler and Ravishankar 1996): each member has a score for each key, and the
+ * highest wins. If a member is added or removed, only its own keys move.
+ *
+ * The scores never change between releases, because all members must agree on them.
+ */
+import { hashText, mix32 } from '../../core/index.ts';
+
+export class Rendezvous<M extends { readonly name: string }> {
+  /** Sorted by name, which breaks ties. */
+  readonly members: readonly M[];
+  readonly #seed: number;
+  readonly #hashes: Uint32Array;
+
+  /** @param name selects one of many independent distributions */
+  constructor(name: string, members: readonly M[]) {
+    this.members = members.toSorted((a, b) => (a.name < b.name ? -1 : 1));
+    this.#seed = hashText(name);
+    this.#hashes = Uint32Array.from(this.members, (member) => hashText(member.name));
+  }
+
+  first(key: string): M | undefined {
+    const keyHash = hashText(key, this.#seed);
+    let best = 0;
+    let bestScore = -1;
+    for (let i = 0; i < this.#hashes.length; i++) {
+      const score = this.#score(i, keyHash);
+      if (score <= bestScore) continue;
+      best = i;
+      bestScore = score;
+    }
+    return this.members[best];
+  }
+
+  /** All members, highest score first. */
+  ranked(key: string): M[] {
+    const keyHash = hashText(key, this.#seed);
+    return this.members
+      .map((member, i) => ({ member, score: this.#score(i, keyHash) }))
+      .sort((a, b) => b.score - a.score)
+      .map(({ member }) => member);
+  }
+
+  #score(index: number, keyHash: number): number {
+    return mix32(this.#hashes[index]! ^ keyHash);
+  }
+}

@@ -1,0 +1,128 @@
+/** Direct messages, votes and waiting writes: their bytes, changed bytes, and floods. */
+import { expect, test } from 'vitest';
+import { RouteBook } from '../../src/blocks/peers/route-book.ts';
+import { Xoshiro128 } from '../../src/core/index.ts';
+import { hearsay, type HearsayMessage } from '../../src/designs/hearsay/index.ts';
+import { ByteReader, ByteWriter } from '../../src/wire/index.ts';
+import { IsolatedNode } from '../isolated-node.ts';
+
+const ID = '0123456789abcdef';
+const book = new RouteBook({ permanent: true });
+const codec = hearsay.codec(hearsay.share(book, { sha256: () => new Uint8Array(32) }));
+const fragment = {
+  id: 1,
+  kind: 'request',
+  name: 'n',
+  remainingMs: 100,
+  length: 2,
+  offset: 0,
+  bytes: Uint8Array.of(0, 9),
+} as const;
+const direct = {
+  type: 'direct-fragments',
+  ack: 3,
+  hasGap: false,
+  wantsAck: true,
+  oldest: 4,
+  seq: 4,
+  fragments: [fragment],
+} as const;
+const request = {
+  type: 'vote-request',
+  ticket: ID,
+  voteFor: ID,
+  key: 'k',
+  dueMs: 2,
+  voters: ['a'],
+  isNewList: true,
+  sentMs: 1,
+} as const;
+
+const GOLDEN: [HearsayMessage, string][] = [
+  [direct, '3803 02 03 04 04 01 00 016e 01 64 02 00 020009'],
+  [{ type: 'direct-dial' }, '3804'],
+  [request, `3805 ${ID} 000000000001 010161 03 016b 000000000002 ${ID}`],
+  [
+    {
+      type: 'vote-reply',
+      ticket: ID,
+      sentMs: 1,
+      vote: { ticket: ID, dueMs: 2 },
+      abstains: false,
+      wallMs: 3,
+      uptimeMs: 4,
+      voters: [],
+    },
+    `3806 ${ID} 000000000001 00 01 000000000003 000000000004 ${ID} 000000000002`,
+  ],
+  [
+    {
+      type: 'replica-request',
+      id: 5,
+      entry: { type: 'state', owner: ID, key: 'k', version: 1, value: undefined, ageMs: 0 },
+    },
+    `3807 05 08 016b ${ID} 01 00`,
+  ],
+  [{ type: 'replica-ack', id: 5 }, '3808 05'],
+];
+const bytesOf = (hex: string) => new Uint8Array(Buffer.from(hex.replaceAll(' ', ''), 'hex'));
+const exceeded = ({ node }: IsolatedNode) =>
+  node.holdings().filter(({ count, countMax }) => count > countMax);
+
+test.each(GOLDEN)('the bytes never change: %o', (message, hex) => {
+  const to = new ByteWriter();
+  codec.encode(message, to, book);
+  expect(to.copy()).toEqual(bytesOf(hex));
+  expect(codec.sizeOf(message)).toBe(to.length);
+  expect(codec.decode(new ByteReader(bytesOf(hex)), book)).toEqual(message);
+});
+
+test('changed bytes never throw', () => {
+  const random = new Xoshiro128(1);
+  let accepted = 0;
+  for (let run = 0; run < 200; run++) {
+    const isolated = new IsolatedNode().startAmong('a');
+    isolated.command((node, env) =>
+      node.direct.send(env, {
+        id: 1,
+        to: 'a',
+        name: 'n',
+        payload: new Uint8Array(9),
+        timeoutMs: 500,
+      }),
+    );
+    for (let i = 0; i < 100; i++) {
+      const bytes = bytesOf(GOLDEN[random.below(GOLDEN.length)]![1]);
+      for (let n = random.below(4); n > 0; n--)
+        bytes[2 + random.below(bytes.length)] = random.below(n === 1 ? 8 : 256);
+      const message = codec.decode(new ByteReader(bytes), book);
+      if (message === undefined) continue;
+      accepted++;
+      isolated.receive(i % 10 === 0 ? 'stranger' : 'a', message);
+      isolated.run(5);
+    }
+    expect(exceeded(isolated)).toEqual([]);
+  }
+  expect(accepted).toBeGreaterThan(5000);
+});
+
+test('a flood of requests is refused and counted', () => {
+  const isolated = new IsolatedNode().startAmong('a');
+  const fragments = Array.from({ length: 1000 }, () => fragment);
+  for (let seq = 4; seq < 70_000; seq += 1000) isolated.receive('a', { ...direct, seq, fragments });
+  expect(exceeded(isolated)).toEqual([]);
+  expect(isolated.node.direct.rejectionCounts()['directMessages']).toBe(70_000 - 65_536);
+});
+
+test('a flood of jobs does not free an earlier key for a second vote', () => {
+  const isolated = new IsolatedNode().startAmong('a');
+  const { env, node } = isolated;
+  const vote = (key: string) => {
+    env.take();
+    return node.voting.voter.handleRequest(env, { ...request, key, dueMs: Math.floor(env.wallMs) });
+  };
+  expect(vote('first').vote).toBeDefined();
+  for (let i = 0; i < 200_000; i++) vote(String(i));
+  expect(exceeded(isolated)).toEqual([]);
+  expect(vote('first')).toMatchObject({ vote: undefined, abstains: true });
+});
