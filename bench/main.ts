@@ -27,6 +27,7 @@ import { live } from './live.ts';
 import { massCrash } from './mass-crash.ts';
 import { security } from './security.ts';
 import { joinStorms } from './join-storm.ts';
+import { STORMS } from './storms.ts';
 import { sync } from './sync.ts';
 import { systems } from './systems/systems.ts';
 import { testing } from './testing.ts';
@@ -47,6 +48,7 @@ const GROUPS: Readonly<Record<string, Bench>> = {
   sync,
   values: largeValues,
   queries,
+  ...STORMS,
   data: stateHealing,
   determinism,
   events,
