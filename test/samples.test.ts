@@ -28,7 +28,10 @@ const PROJECT = {
     module: 'nodenext',
     types: ['node'],
     allowImportingTsExtensions: true,
-    paths: { hearsay: ['../../src/cluster/index.ts'], 'hearsay/*': ['../../src/*/index.ts'] },
+    paths: {
+      hearsay: ['../../src/cluster/index.ts'],
+      'hearsay/*': ['../../src/*/index.ts', '../../src/adapters/*/index.ts'],
+    },
   },
 };
 

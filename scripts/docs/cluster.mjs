@@ -46,7 +46,7 @@ export function clusterMembers() {
   return table(['', 'what it does or is'], rows);
 }
 
-/** Methods and properties of state, shared map and topics. */
+/** Methods and properties of state, shared map, topics and rings. */
 export function sharingMembers() {
   const rows = [
     ...publicMembers('src/api/state.ts', 'MemberState', 'cluster.stateOf(member)'),
@@ -55,6 +55,8 @@ export function sharingMembers() {
     ...publicMembers('src/api/key-value-view.ts', 'KeyValueView', 'cluster.map'),
     ...publicMembers('src/api/shared-map.ts', 'SharedMap', 'cluster.map'),
     ...publicMembers('src/api/topic.ts', 'Topic', 'topic'),
+    ...publicMembers('src/api/everywhere.ts', 'Everywhere', 'cluster.everywhere'),
+    ...publicMembers('src/api/ring.ts', 'Ring', 'ring'),
   ];
   return table(['', 'what it does or is'], rows);
 }
@@ -64,6 +66,7 @@ function publicMembers(path, name, object) {
   const { body } = declarations(source).get(name).body;
   return body
     .filter(({ key, kind }) => key.type === 'Identifier' && kind !== 'constructor')
+    .filter((member, i, all) => !member.value?.body || all[i - 1]?.key.name !== member.key.name)
     .map((member) => {
       const isMethod = member.type === 'MethodDefinition' && member.kind === 'method';
       const takes = isMethod ? `(${parameters(member, source)})` : '';

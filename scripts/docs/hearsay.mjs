@@ -31,10 +31,10 @@ export async function hearsayMessages() {
   });
 }
 
-/** Messages of state, large values, events and queries, by their number on the wire. */
+/** Messages of the features, by their number on the wire. */
 export async function featureMessages() {
   const rows = [];
-  for (const feature of ['state', 'chunk', 'topic', 'query']) {
+  for (const feature of ['state', 'chunk', 'topic', 'query', 'direct', 'vote', 'replica']) {
     const path = `designs/hearsay/wire/${feature}`;
     const { [`${feature}Codec`]: codec } = await compiled(`${path}-codec.js`);
     const source = parse(`src/${path}-messages.ts`);

@@ -19,6 +19,7 @@ const folders = {
   testing: { column: 1.4, what: 'API in the simulator' },
   'lab/pool': { column: 3.3, what: 'experiments on many cores' },
   web: { column: 3.7, what: 'dashboard and playground' },
+  adapters: { column: 0.9, what: 'plug-ins for other libraries' },
   agent: { column: 0, what: 'agent and its control API' },
   cli: { column: 1.4, what: 'command line' },
 };
@@ -66,6 +67,8 @@ const hearsayFolders = {
   features: 'interface of a feature',
   'features/state': 'state of each node, shared map, large values',
   'features/topics': 'events in the order of their publisher',
+  'features/direct': 'messages to one member, and their replies',
+  'features/voting': 'votes that choose the one member that runs a job',
   'features/queries': 'questions to many members, and their answers',
 };
 
