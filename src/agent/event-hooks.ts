@@ -168,7 +168,8 @@ export class EventHooks {
     const environment = { ...options.environment, HEARSAY_NAME: cluster.name };
     const command = new ShellCommand({
       ...options,
-      environment: { ...environment, HEARSAY_SOCKET: socket() },
+      // An inherited HEARSAY_AGENT would send `hearsay` commands to another agent.
+      environment: { ...environment, HEARSAY_SOCKET: socket(), HEARSAY_AGENT: '' },
     });
     this.#running.add(command);
     try {

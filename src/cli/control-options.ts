@@ -3,7 +3,7 @@ import { ControlClient } from '../agent/control-client.ts';
 import { checkPathLength } from '../agent/socket-path.ts';
 import type { HearsayClient } from '../client/index.ts';
 import { expandHome } from '../cluster/text-file.ts';
-import { HearsayError } from '../core/index.ts';
+import { HearsayError, UsageError } from '../core/index.ts';
 import { findSocket, selectionHint } from './find-agent.ts';
 import { writeJson, writeLines, type Line } from './output.ts';
 import { remoteClient, withRemoteAdvice, type RemoteFlags } from './remote-agent.ts';
@@ -39,7 +39,31 @@ export function addControlOptions(command: Command): Command {
       ),
     )
     .addOption(new Option('--ca <path>', 'authority of its certificate').env('HEARSAY_CA'))
-    .option('--json', 'print JSON');
+    .option('--json', 'print JSON')
+    .hook('preAction', preferFlags);
+}
+
+/** Ignores the variables that select an agent, if `--agent` or `--socket` is given. */
+function preferFlags(command: Command): void {
+  const given = ['agent', 'socket'].filter((key) => command.getOptionValueSource(key) === 'cli');
+  if (given.length === 0) return;
+  if (given.length > 1) {
+    throw new UsageError('BAD_OPTION', '--agent and --socket each select an agent: give only one');
+  }
+  for (const key of ['agent', 'socket', 'name']) {
+    if (command.getOptionValueSource(key) === 'env') command.setOptionValue(key, undefined);
+  }
+}
+
+/** @throws UsageError BAD_OPTION if a URL or socket leads to an agent with another name */
+async function checkName(client: HearsayClient, flags: ControlFlags): Promise<HearsayClient> {
+  if (flags.name === undefined || (flags.agent ?? flags.socket) === undefined) return client;
+  const { name } = await client.info();
+  if (name === flags.name) return client;
+  const source =
+    flags.agent === undefined ? '--socket or HEARSAY_SOCKET' : '--agent or HEARSAY_AGENT';
+  const problem = `the agent at ${client.url} is "${name}", not "${flags.name}"`;
+  throw new UsageError('BAD_OPTION', `${problem}: remove ${source} to select by name`);
 }
 
 /** Runs `run` with a client for the selected agent. An error NO_AGENT names the other agents. */
@@ -49,14 +73,16 @@ export async function withAgent<T>(
 ): Promise<T> {
   if (flags.agent !== undefined) {
     const client = remoteClient(flags.agent, flags);
-    return run(client).catch((error) => {
-      throw withRemoteAdvice(withMemberAdvice(error));
-    });
+    return checkName(client, flags)
+      .then(run)
+      .catch((error) => {
+        throw withRemoteAdvice(withMemberAdvice(error));
+      });
   }
   const path = flags.socket ?? (await findSocket(flags.name));
   checkPathLength(path);
   try {
-    return await run(new ControlClient(path));
+    return await run(await checkName(new ControlClient(path), flags));
   } catch (error) {
     if (!(error instanceof HearsayError) || error.code !== 'NO_AGENT')
       throw withMemberAdvice(error);

@@ -38,3 +38,25 @@ test('--agent with a token and the authority of the certificate', async (context
   expect(wrong.error).toMatch(/: it does not use TLS: give http:\/\/\n$/);
   expect(program.run(['info', '--agent', 'a:1']).error).toMatch(/^hearsay: --agent: give a URL/);
 });
+
+test('a command never acts on another agent than the selected one', async () => {
+  const a = await program.agent('a', ['--http', '0']);
+  const remote = { HEARSAY_AGENT: a.http! };
+  const b = await program.agent('b', ['--on', 'url=echo "[$HEARSAY_AGENT]"'], { env: remote });
+  for (const [env, ...flags] of [
+    [remote, '--name', 'b'],
+    [{ HEARSAY_SOCKET: a.socket }, '--name', 'b'],
+    [{ ...remote, HEARSAY_NAME: 'b' }],
+    [{}, '--agent', a.http!, '--name', 'b'],
+  ] as const) {
+    const { code, error } = program.run(['leave', ...flags], { env });
+    expect([code, error]).toEqual([2, expect.stringContaining('is "a", not "b": remove --')]);
+  }
+  expect(program.run(['leave', '--agent', a.http!, '--socket', b.socket]).code).toBe(2);
+  const info = (env: NodeJS.ProcessEnv, ...flags: string[]): unknown =>
+    JSON.parse(program.run(['info', '--json', ...flags], { env }).out);
+  expect(info(remote, '--socket', b.socket)).toMatchObject({ name: 'b' });
+  expect(info({ HEARSAY_NAME: 'b' }, '--agent', a.http!)).toMatchObject({ name: 'a' });
+  expect(info({ HEARSAY_SOCKET: a.socket }, '--name', 'a')).toMatchObject({ name: 'a' });
+  expect(program.run(['query', 'url', '--name', 'b']).out).toContain('[]');
+});
