@@ -8,6 +8,7 @@ import { ControlSocket } from './control-socket.ts';
 import type { AgentInfo } from '../client/index.ts';
 import { joinOptionsOf, type AgentOptions } from './agent-options.ts';
 import { EventHooks } from './event-hooks.ts';
+import { ClientLimits } from './http/client-limits.ts';
 import { httpApp } from './http/http-app.ts';
 import { exposureOf, httpSettings, type HttpSettings } from './http/http-options.ts';
 import { HttpServer } from './http/http-server.ts';
@@ -27,6 +28,7 @@ export class Agent {
   readonly #eventCommands: EventHooks;
   readonly #reloader: Reloader;
   readonly #api: Hono<ApiEnv>;
+  readonly #clients = new ClientLimits();
   #socket: ControlSocket | undefined;
   #http: HttpServer | undefined;
   #httpSettings: HttpSettings | undefined;
@@ -174,7 +176,11 @@ export class Agent {
     const paths = socket === undefined ? socketPaths(name) : [socket];
     this.#socket = await ControlSocket.open({ server: controlServer(this.#api), paths, logger });
     if (settings === undefined) return;
-    const app = httpApp({ api: this.#api, settings: () => this.#httpSettings ?? settings });
+    const app = httpApp({
+      api: this.#api,
+      settings: () => this.#httpSettings ?? settings,
+      clients: this.#clients,
+    });
     this.#http = await HttpServer.open(settings, app.fetch);
     this.#httpSettings = settings;
     const exposure = exposureOf(settings);
@@ -184,6 +190,7 @@ export class Agent {
   #useHttpSettings(settings: HttpSettings): void {
     this.#http?.renewCertificate(settings);
     this.#httpSettings = settings;
+    this.#clients.closeRevokedStreams();
   }
 }
 

@@ -1,5 +1,7 @@
 /** Tokens, certificates and limits of the HTTP API. */
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { once } from 'node:events';
+import { request } from 'node:http';
+import { expect, test } from 'vitest';
 import { Agents } from '../../../test/agents.ts';
 import { createCertificate } from '../../../test/peers/certificate.ts';
 import { skipWithout } from '../../../test/required-tool.ts';
@@ -57,18 +59,30 @@ test('HTTPS with the certificate of the agent', async (context) => {
   await expect(wrong).rejects.toThrow(/^httpCert: certificate and key do not work: /);
 });
 
-test('the stream of a revoked token ends', async () => {
+test('the streams of a revoked token end at once, and others go on', async () => {
   const options = { name: 'a', bind: '127.0.0.1:0', http: '0' };
   const { agent } = await agents.start({ ...options, httpTokens });
-  vi.useFakeTimers({ toFake: ['setInterval'] });
-  onTestFinished(() => void vi.useRealTimers());
+  await agent.cluster.map.set('early', 1);
   const client = new HearsayClient({ url: agent.url, token: token('r') });
-  const events = client.events();
-  expect((await events.next()).value).toMatchObject({ type: 'snapshot' });
+  const revoked = [client.events({ data: true }), client.watch('map')];
+  const kept = new HearsayClient({ url: agent.url, token: token('w') }).watch('map');
+  for (const stream of [...revoked, kept]) await stream.next();
   agent.reload({ ...options, socket: agent.socket, httpTokens: httpTokens.slice(1) });
-  vi.advanceTimersByTime(60_000);
-  expect(await events.next()).toEqual({ done: true, value: undefined });
+  await agent.cluster.map.set('late', 1);
+  for (const stream of revoked) await expect(stream.next()).rejects.toThrow('has broken');
+  expect((await kept.next()).value).toMatchObject({ key: 'late' });
   await expect(client.info()).rejects.toMatchObject({ code: 'NO_ACCESS' });
+});
+
+test('a request is refused if its token is revoked before its body arrives', async () => {
+  const options = { name: 'a', bind: '127.0.0.1:0', http: '0' };
+  const { agent } = await agents.start({ ...options, httpTokens });
+  const headers = { authorization: `Bearer ${token('w')}`, expect: '100-continue' };
+  const call = request(`${agent.url}/v1/map/x`, { method: 'PUT', headers, agent: false });
+  await once(call, 'continue');
+  agent.reload({ ...options, socket: agent.socket, httpTokens: httpTokens.slice(2) });
+  expect(await once(call.end('1'), 'response')).toMatchObject([{ statusCode: 401 }]);
+  expect(agent.cluster.map.has('x')).toBe(false);
 });
 
 test('with tokens, the agent can have any host name', async () => {

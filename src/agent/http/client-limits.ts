@@ -18,7 +18,8 @@ export interface ClientLimitOptions {
 export class ClientLimits {
   readonly #options: Required<ClientLimitOptions>;
   readonly #requests = new BoundedMap<string, RateLimit>(CLIENTS_MAX);
-  readonly #streams = new Set<ServerResponse>();
+  /** Open streams, each with the check of its token. */
+  readonly #streams = new Map<ServerResponse, () => boolean>();
 
   constructor(options: ClientLimitOptions = {}) {
     this.#options = { requestsMax: 500, streamsMax: 512, stallMs: 30_000, ...options };
@@ -32,13 +33,18 @@ export class ClientLimits {
   }
 
   /** Counts a stream until it is closed. Returns false if there are too many. */
-  allowStream(response: ServerResponse): boolean {
+  allowStream(response: ServerResponse, isRevoked = () => false): boolean {
     const { stallMs, streamsMax } = this.#options;
     if (this.#streams.size >= streamsMax) return false;
-    this.#streams.add(response);
+    this.#streams.set(response, isRevoked);
     response.once('close', () => this.#streams.delete(response));
     response.setTimeout(stallMs, () => response.destroy());
     return true;
+  }
+
+  /** Cuts the streams of revoked tokens, and drops their unsent events. */
+  closeRevokedStreams(): void {
+    for (const [response, isRevoked] of this.#streams) if (isRevoked()) response.destroy();
   }
 }
 

@@ -4,7 +4,7 @@ import { Hono, type Context } from 'hono';
 import { HearsayError } from '../../core/index.ts';
 import type { ApiEnv, Caller } from '../routes/route.ts';
 import { errorResponse, unknownRoute } from '../routes/send-error.ts';
-import { ClientLimits, type ClientLimitOptions } from './client-limits.ts';
+import { ClientLimits } from './client-limits.ts';
 import type { HttpSettings } from './http-options.ts';
 import { foreignHost, foreignOrigin } from './origin-guard.ts';
 import { WebPages } from './web-pages.ts';
@@ -13,15 +13,15 @@ export interface HttpAppOptions {
   readonly api: Hono<ApiEnv>;
   /** Returns the current settings, because they can change at run time. */
   readonly settings: () => HttpSettings;
-  readonly limits?: ClientLimitOptions | undefined;
+  readonly clients?: ClientLimits;
 }
 
 interface HttpEnv {
   readonly Bindings: HttpBindings;
 }
 
-export function httpApp({ api, settings, limits }: HttpAppOptions): Hono<HttpEnv> {
-  const clients = new ClientLimits(limits);
+export function httpApp(options: HttpAppOptions): Hono<HttpEnv> {
+  const { api, settings, clients = new ClientLimits() } = options;
   const app = new Hono<HttpEnv>();
   app.onError((error) => errorResponse(error));
   app.notFound(({ req }) => unknownRoute(req));

@@ -23,7 +23,7 @@ export interface Caller {
   /** True if it has lost this role since. Then its streams end. */
   readonly isRevoked?: () => boolean;
   /** Limits its streams. Undefined for the control socket. */
-  readonly streams?: { allowStream(response: ServerResponse): boolean };
+  readonly streams?: { allowStream(response: ServerResponse, isRevoked?: () => boolean): boolean };
 }
 
 export interface ApiEnv {

@@ -1,6 +1,6 @@
 import type { ReadableStreamDefaultController, UnderlyingSource } from 'node:stream/web';
 import { HearsayError } from '../../core/index.ts';
-import type { ApiContext, Caller } from './route.ts';
+import type { ApiContext } from './route.ts';
 import { eventFrame } from '../events/event-frame.ts';
 
 /**
@@ -27,11 +27,11 @@ export function sendFrames(
   stop: () => void,
 ): Response {
   const { outgoing, caller } = context.env;
-  if (caller.streams?.allowStream(outgoing) === false) {
+  if (caller.streams?.allowStream(outgoing, caller.isRevoked) === false) {
     stop();
     throw new HearsayError('TOO_MANY_REQUESTS', 'too many streams are open: close one');
   }
-  const body = new ReadableStream<Uint8Array>(new FrameSource(frames, stop, caller));
+  const body = new ReadableStream<Uint8Array>(new FrameSource(frames, stop));
   return new Response(body, {
     headers: { 'content-type': 'text/event-stream', 'cache-control': 'no-cache' },
   });
@@ -41,20 +41,17 @@ export function sendFrames(
 class FrameSource implements UnderlyingSource<Uint8Array> {
   readonly #frames: AsyncIterator<string>;
   readonly #stop: () => void;
-  readonly #caller: Caller;
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(frames: AsyncIterable<string>, stop: () => void, caller: Caller) {
+  constructor(frames: AsyncIterable<string>, stop: () => void) {
     this.#frames = frames[Symbol.asyncIterator]();
     this.#stop = stop;
-    this.#caller = caller;
   }
 
   start(controller: ReadableStreamDefaultController<Uint8Array>): void {
     controller.enqueue(encoder.encode(': start\n\n')); // Sends the headers at once.
     this.#timer = setInterval(() => {
-      if (this.#caller.isRevoked?.() === true) this.#stop();
-      else if (controller.desiredSize! > 0) controller.enqueue(encoder.encode(':\n\n'));
+      if (controller.desiredSize! > 0) controller.enqueue(encoder.encode(':\n\n'));
     }, HEARTBEAT_MS);
   }
 

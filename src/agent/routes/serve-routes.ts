@@ -52,6 +52,10 @@ async function respond(context: ApiContext, route: Route, agent: AgentParts): Pr
   const given = env.caller.isLocal ? releasedQuery(req, shape) : queryOf(req);
   const query = checked(fields(shape), given, 'query') as Record<string, unknown>;
   const body = route.method === 'GET' ? {} : await readBody(context, route.body);
+  // A body can take a minute to arrive.
+  if (env.caller.isRevoked?.() === true) {
+    return errorResponse(new HearsayError('NO_ACCESS', 'this token is not valid'), 401);
+  }
   const answer = await route.handle({ agent, path: req.param(), query, body, context });
   return answer instanceof Response ? answer : context.json(answer);
 }
