@@ -102,3 +102,9 @@ test('a wrong file changes nothing', async () => {
   expect(await client.tags()).toEqual({ zone: 'a' });
   expect(program.run(['query', 'up', '--name', 'a']).code).toBe(11);
 });
+
+test('the result is logged even at the level error', async () => {
+  const { reload } = await startAgent({ log: 'error' });
+  configure({ log: 'error', tags: { zone: 'b' } });
+  expect(await reload()).toBe('info reloaded: tags changed');
+});

@@ -19,10 +19,10 @@ export async function reloadAgent(
     };
     const { applied, needRestart } = await withAgentOptions(command, flags, reload, true);
     const text = `reloaded: ${applied.join(', ') || 'nothing'} changed`;
-    if (needRestart.length === 0) log.info(text);
-    else log.warn(`${text}; restart the agent to change ${needRestart.join(', ')}`);
+    if (needRestart.length === 0) log.result('info', text);
+    else log.result('warn', `${text}; restart the agent to change ${needRestart.join(', ')}`);
   } catch (error) {
     const text = error instanceof HearsayError ? error.message : String(error);
-    log.error(`not reloaded, nothing changed: ${text}`);
+    log.result('error', `not reloaded, nothing changed: ${text}`);
   }
 }

@@ -52,6 +52,11 @@ export class StderrLog implements Logger {
     this.#write(level, text, eventFields(event));
   }
 
+  /** Writes the result of an operator's request, at any level except `silent`. */
+  result(level: LogLevel, text: string): void {
+    if (this.level !== 'silent') this.#writer.write(this.#lineOf(level, text));
+  }
+
   /** Writes the error that ends the process, at any level. */
   fatal(text: string, code: string | undefined): void {
     this.#writer.write(this.#lineOf('error', text, { code }));
