@@ -32,10 +32,17 @@ export class AgentConnection {
 
   /** @throws UsageError BAD_OPTION */
   constructor({ url = '.', token, fetch = globalThis.fetch }: HearsayClientOptions) {
-    if (url === '.' && !('location' in globalThis)) {
-      throw new UsageError('BAD_OPTION', 'url: give the address of an agent');
+    const isAbsolute = /^https?:\/\/[^/]/i.test(url) && URL.canParse(url);
+    const isRelative = 'location' in globalThis && !url.includes(':');
+    // Another `fetch` can take other addresses, such as the path of a socket.
+    const isCustom = fetch !== globalThis.fetch && url !== '.';
+    if (!isAbsolute && !isRelative && !isCustom) {
+      const advice = 'give the address of an agent, such as http://127.0.0.1:8080';
+      throw new UsageError('BAD_OPTION', `url: ${advice}`);
     }
-    this.url = url.replace(/\/+$/, '');
+    // An address from a browser can end with a page of the agent.
+    const base = isAbsolute ? url.replace(/((?<!\/)\/playground\/)?([?#].*)?$/, '') : url;
+    this.url = base.replace(/\/+$/, '');
     // A browser requires that `fetch` is called without an object.
     this.#fetch = async (...request) => fetch(...request);
     this.#headers = token === undefined ? {} : { authorization: `Bearer ${token}` };
@@ -68,7 +75,8 @@ export class AgentConnection {
       const text = `no agent answers at ${this.url}: ${whyUnreachable(error)}`;
       throw new HearsayError('NO_AGENT', text, { cause: error });
     });
-    if (response.status === 200) return response;
+    const isPage = response.headers.get('content-type')?.startsWith('text/html') === true;
+    if (response.status === 200 && !isPage) return response;
     const text = await response.text();
     throw errorIn(text) ?? this.#foreignAnswer(text);
   }
@@ -119,7 +127,7 @@ export class AgentConnection {
   }
 
   #foreignAnswer(text: string): HearsayError {
-    const start = text.slice(0, 200);
+    const start = text.slice(0, 200).replaceAll(/\s+/g, ' ');
     return new HearsayError('NO_AGENT', `another program answers at ${this.url}: ${start}`);
   }
 }

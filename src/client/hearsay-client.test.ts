@@ -76,3 +76,13 @@ test('live events connect again, and end with the signal', async () => {
   stop.abort();
   expect(await last).toBeUndefined();
 });
+
+test('an address from a browser works, and a wrong one is refused', async () => {
+  const { url } = (await start('a')).client;
+  for (const page of ['/#/overview', '?x=1', '/playground/#v1&nodes=20']) {
+    expect(await new HearsayClient({ url: url + page }).info()).toMatchObject({ name: 'a' });
+  }
+  for (const wrong of ['127.0.0.1:21000', 'localhost:21000', 'http://', '']) {
+    expect(() => new HearsayClient({ url: wrong })).toThrow('such as http://');
+  }
+});

@@ -27,6 +27,8 @@ test('a wrong field is named, with what to give', async () => {
     ['PUT /v1/impairments', '{"mode":"x"}', 'mode: give one of drop, reject, not x'],
     ['POST /v1/topics/x', '{"value":1,"base64":"AAAA"}', 'an event has one content: give `value` '],
     ['POST /v1/topics/x', '{"base64":"?"}', 'base64: give bytes in base64'],
+    ['PUT /v1/map/x', 'hello', 'the body is not valid JSON: send JSON (text in double quotes)'],
+    ['PUT /v1/map/x', undefined, 'the body is missing: send JSON'],
     ['POST /v1/traces', '{"seq":1.5}', 'seq: give a whole number, not 1.5'],
     ['GET /v1/members?all&all=0', undefined, 'all: is there more than once: give it once'],
   ] as const;
@@ -53,6 +55,9 @@ test('an unknown route says what exists', async () => {
     '405 /v1/tags does not allow PUT: use GET or POST or PATCH',
   );
   expect(await send('GET /v2/info')).toBe('404 unknown route GET /v2/info');
+  for (const path of ['map', 'state', 'topics', 'members/a/state']) {
+    expect(await send(`GET /v1/${path}/limits/rate`)).toMatch(/^404 .* as %2F$/);
+  }
   const name = 'a name in a path cannot be empty, `.` or `..`';
   expect(await send('PUT /v1/state/%2e', '1')).toBe(`404 unknown route PUT /v1/state/: ${name}`);
   expect(await send('PUT /v1/state/..', '1')).toBe(`404 unknown route PUT /v1/: ${name}`);

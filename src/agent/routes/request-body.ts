@@ -21,8 +21,9 @@ export async function readBody({ req }: ApiContext, schema: Route['body'] = NONE
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
     if (!isContent) throw new UsageError('BAD_OPTION', 'the body is not valid JSON');
-    const advice = `the body is not valid JSON: send bytes with the content type ${BYTES_TYPE}`;
-    throw new UsageError('VALUE_UNUSABLE', advice);
+    const problem = text === '' ? 'the body is missing' : 'the body is not valid JSON';
+    const advice = `send JSON (text in double quotes), or bytes as ${BYTES_TYPE}`;
+    throw new UsageError('VALUE_UNUSABLE', `${problem}: ${advice}`);
   }
 }
 

@@ -20,10 +20,16 @@ export function errorResponse(error: Error, status = httpStatus(error)): Respons
   return Response.json({ ...problem, error: { code, message } }, { status, headers });
 }
 
-/** Responds with 404. Clients resolve `.` and `..` in a path, even if they are encoded. */
 export function unknownRoute({ method, path }: HonoRequest): Response {
-  const why = /.\/$/.test(path) ? ': a name in a path cannot be empty, `.` or `..`' : '';
-  return errorResponse(new UsageError('BAD_OPTION', `unknown route ${method} ${path}${why}`), 404);
+  const text = `unknown route ${method} ${path}${pathAdvice(path)}`;
+  return errorResponse(new UsageError('BAD_OPTION', text), 404);
+}
+
+function pathAdvice(path: string): string {
+  // Clients resolve `.` and `..` in a path, even if they are encoded.
+  if (/.\/$/.test(path)) return ': a name in a path cannot be empty, `.` or `..`';
+  const hasSlash = /^\/v1\/(map|members|state|topics)\/.*\//.test(path);
+  return hasSlash ? ': write a / in a key or name as %2F' : '';
 }
 
 function httpStatus(error: Error): number {
