@@ -3,7 +3,7 @@ import type { Cluster, ClusterEvent } from '../api/index.ts';
 import { MemberHistory } from './member-history.ts';
 
 /** Cluster with events and times from the test. */
-function createHistory() {
+function createHistory(more: object = {}) {
   const listeners = new Map<string, (event: ClusterEvent) => void>();
   const clock = { ms: 1000 };
   const cluster = {
@@ -12,6 +12,7 @@ function createHistory() {
     health: 2,
     load: { suspicions: 3 },
     members: { size: 9 },
+    ...more,
   };
   const history = new MemberHistory(cluster as unknown as Cluster, () => clock.ms);
   const emit = (event: object): void => {
@@ -111,4 +112,26 @@ test('the latest entries of all members are in order', () => {
     { name: 'z', type: 'joined' },
     { name: 'x', type: 'left' },
   ]);
+});
+
+test('a suspicion counts the other suspects that refuse connections', () => {
+  const { history, emit } = createHistory();
+  const suspect = (name: string, met: string) => {
+    emit({ type: 'member-suspected', member: member(name), accusers: [{ by: 'a', met }] });
+    return history.entriesOf(name).at(-1);
+  };
+  expect(suspect('x', 'refused')).not.toHaveProperty('refusing');
+  expect(suspect('y', 'silence')).toHaveProperty('refusing', 1);
+  emit({ type: 'member-failed', member: member('x') });
+  expect(suspect('z', 'silence')).not.toHaveProperty('refusing');
+});
+
+test('the status `left` of this node does not count from its join', () => {
+  const { history, emit } = createHistory({
+    name: 'me',
+    members: new Map([['me', member('me', 'm1', 'left')]]),
+  });
+  emit({ type: 'joined' });
+  emit({ type: 'member-joined', member: member('x') });
+  expect(history.since('me')).toBe(1020);
 });

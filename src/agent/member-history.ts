@@ -17,6 +17,9 @@ export class MemberHistory {
   #entryCount = 0;
   /** Time of the last packet with another key, by sender. */
   readonly #otherKeys = new BoundedMap<string, number>(SENDERS_MAX);
+  /** Suspects with a closed port or another instance at their address. */
+  readonly #refusing = new Set<string>();
+  #leftAt: number | undefined;
 
   /** @param clock milliseconds since 1970 */
   constructor(cluster: Cluster, clock: () => number = Date.now) {
@@ -48,6 +51,10 @@ export class MemberHistory {
 
   /** Returns the time of the last status change in ms since 1970; undefined if not recorded. */
   since(name: string): number | undefined {
+    // No event reports that this node begins to leave, so the first call records the time.
+    if (name === this.#cluster.name && this.#cluster.members.get(name)?.status === 'left') {
+      return (this.#leftAt ??= this.#clock());
+    }
     return this.#members.get(name)?.since;
   }
 
@@ -74,7 +81,9 @@ export class MemberHistory {
         const { health, load, members } = this.#cluster;
         const here = { suspects: load.suspicions, members: members.size, health };
         const key = this.#keyProblem(event.member);
-        return { type: 'suspected', accuser, accusers, path, again, ...here, ...key };
+        const refusing = this.#refusing.size - Number(this.#refusing.has(event.member.name));
+        const signs = { ...here, ...key, ...(refusing > 0 && { refusing }) };
+        return { type: 'suspected', accuser, accusers, path, again, ...signs };
       }
       case 'member-refuted':
         return { type: 'refuted', afterMs: event.afterMs };
@@ -117,7 +126,13 @@ export class MemberHistory {
     const log = this.#members.get(name) ?? { entries: [], since: entry.at };
     this.#members.delete(name);
     this.#members.set(name, log);
-    if (!isSameStatus(entry)) log.since = entry.at;
+    if (!isSameStatus(entry)) {
+      log.since = entry.at;
+      this.#refusing.delete(name);
+    }
+    if (entry.type === 'suspected' && entry.accusers.some(({ met }) => met !== 'silence')) {
+      this.#refusing.add(name);
+    }
     log.entries.push(entry);
     this.#entryCount++;
     if (log.entries.length > ENTRIES_PER_MEMBER_MAX) this.#dropOldest(name, log);

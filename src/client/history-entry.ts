@@ -25,6 +25,8 @@ export type HistoryEvent =
       /** Number of suspected members at that time, this one included, and of live members. */
       readonly suspects: number;
       readonly members: number;
+      /** Number of other suspects with a closed port or another instance. Missing if 0. */
+      readonly refusing?: number;
       /** Health score of this agent, from 0 (healthy) to 8. */
       readonly health: number;
       /** True if this agent has just rejected packets from the member, because of their key. */

@@ -313,3 +313,14 @@ test('traffic is collected on another page of a hidden tab', async (context) => 
   await page.locator('[aria-current=page]', { hasText: 'Traffic' }).waitFor();
   expect(await page.getByRole('heading', { name: 'Bytes per second' }).count()).toBe(1);
 });
+
+test('an agent that joins after a failure shows the timelines of the others', async (context) => {
+  const [a, b] = await start(['a', 'b', 'c']);
+  const page = await browser.open(context, a!.http);
+  b!.kill();
+  await member(page, /^b dead/).waitFor();
+  const late = await program.agent('late', ['--http', '0', '--join', a!.address]);
+  await page.goto(`${late.http}/#/members/b`);
+  await page.getByText('Ask an agent that has run longer.').waitFor();
+  await page.locator('.timeline-bar .dead').first().waitFor();
+});

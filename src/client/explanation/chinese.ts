@@ -10,6 +10,8 @@ export const chinese: ExplanationTexts = {
   time: (at) => new Date(at).toISOString(),
   neverSuspected: (name, since) =>
     `${since === undefined ? '' : `自 ${since} 起，`}没有记录到对 ${name} 的怀疑。`,
+  unrecorded: (name) =>
+    `本代理没有记录 ${name} 被怀疑的原因，可能是因为本代理加入较晚。请查看运行更久的代理。`,
   departed: (time, name, how) => `${time}，${name} ${departure[how]}。在此之前的最近一次怀疑：`,
   own: {
     reported: (time, by, status, health) =>
@@ -87,8 +89,8 @@ export const chinese: ExplanationTexts = {
     noHelperReplied: '代为 ping 的成员也没有回应。本节点可能被隔离或缺少 CPU。请先检查它。',
   },
   sign: {
-    manySuspects: (others, members, suspects) =>
-      `${members} 个成员中另有 ${others} 个同时被怀疑。与 ${suspects} 个节点同时故障相比，` +
+    manySuspects: (suspects, members) =>
+      `${members} 个成员中有 ${suspects} 个同时被怀疑。与 ${suspects} 个节点同时故障相比，` +
       '更可能是网络分区或本节点的问题。',
     slowHere: (health) => `本节点的健康分数是 ${health}（0 为健康，8 为最差）：它自己可能也很慢。`,
     oneAccuser: (by) => `只有 ${by} 怀疑它。也请检查这两者之间的网络。`,

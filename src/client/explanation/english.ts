@@ -14,6 +14,9 @@ export const english: ExplanationTexts = {
   time: (at) => new Date(at).toISOString(),
   neverSuspected: (name, since) =>
     `No suspicion of ${name} was recorded${since === undefined ? '' : ` since ${since}`}.`,
+  unrecorded: (name) =>
+    `This agent has no record of why ${name} was suspected. It may have joined later. ` +
+    'Ask an agent that has run longer.',
   departed: (time, name, how) =>
     `At ${time} ${name} ${how === 'left' ? 'left' : 'was evicted by an operator'}. Its last ` +
     'suspicion was before:',
@@ -97,8 +100,8 @@ export const english: ExplanationTexts = {
       'No helper replied either. This node may be cut off or short of CPU. Check it first.',
   },
   sign: {
-    manySuspects: (others, members, suspects) =>
-      `${others} of ${members} other members were suspected at the same time. A network ` +
+    manySuspects: (suspects, members) =>
+      `${suspects} of ${members} members were suspected at the same time. A network ` +
       `partition or a problem of this node is more likely than ${suspects} failures.`,
     slowHere: (health) =>
       `This node's health score was ${health} of 8 (0 is healthy): it may have been slow itself.`,

@@ -128,7 +128,7 @@ test('a member that rejoins was restarted (new instance) or cut off (same instan
 
 test('names many suspects at once, a single accuser, and repeated suspicions', () => {
   expect(explain(suspected({ suspects: 4 })).join('\n')).toContain(
-    '3 of 10 other members were suspected at the same time',
+    '4 of 10 members were suspected at the same time',
   );
   const accusers = all('silence', 'me');
   const often = explain(
@@ -162,4 +162,12 @@ test('the same sentences exist in Chinese', () => {
     '间接 ping：b、c 没有收到它的回应，d 自己没有回答。',
     'x 在任何路径上都没有回应，而 b、c 有回应。它的进程挂起了，或者它的机器或网络停止了工作。',
   ]);
+});
+
+test('refused connections are no sign of a partition', () => {
+  for (const more of [{ refusing: 1 }, { accusers: all('refused', 'me') }]) {
+    expect(explain(suspected({ suspects: 2, members: 4, ...more })).join()).not.toContain(
+      'partition',
+    );
+  }
 });

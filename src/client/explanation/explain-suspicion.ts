@@ -10,7 +10,7 @@ import type { ExplanationTexts, SuspicionStart } from './explanation-texts.ts';
 
 type HistoryEntryOf<T extends HistoryEntry['type']> = Extract<HistoryEntry, { readonly type: T }>;
 
-type NamedMember = Pick<Member, 'name' | 'address'>;
+type NamedMember = Pick<Member, 'name' | 'address' | 'status'>;
 
 /** A suspicion from its first accuser to its end. */
 interface Episode {
@@ -39,6 +39,7 @@ export function explainSuspicion(
   if (accused.length > 0) return explainOwnSuspicion(accused, now, texts);
   const episode = lastEpisode(member, history);
   if (episode === undefined) {
+    if (member.status === 'dead' || member.status === 'suspect') return [texts.unrecorded(name)];
     return [texts.neverSuspected(name, history[0] && texts.time(history[0].at))];
   }
   const last = history.at(-1);
@@ -193,12 +194,14 @@ function timeoutConclusion(episode: Episode, texts: ExplanationTexts): string[] 
 
 /** Lists signs that this node, not the member, had a problem. */
 function localCauses({ first, accusers }: Episode, { sign }: ExplanationTexts): string[] {
-  const { health, members, suspects } = first;
-  const others = suspects - 1;
-  const isCommon = others > 0 && suspects * 3 >= members;
+  const { health, members, refusing = 0, suspects } = first;
+  // A machine that refuses connections is reachable, so it is no sign of a partition.
+  const silent = suspects - refusing;
+  const isSilent = accusers.every(({ met }) => met === 'silence');
+  const isCommon = isSilent && silent > 1 && silent * 3 >= members;
   const [only, ...more] = accusers;
   return [
-    ...(isCommon ? [sign.manySuspects(others, members, suspects)] : []),
+    ...(isCommon ? [sign.manySuspects(silent, members)] : []),
     ...(health > 0 ? [sign.slowHere(health)] : []),
     ...(only !== undefined && more.length === 0 && members > 3 ? [sign.oneAccuser(only.by)] : []),
   ];

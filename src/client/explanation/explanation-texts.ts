@@ -7,6 +7,7 @@ export interface ExplanationTexts {
   /** Time of an event, in ms since 1970. */
   readonly time: (at: number) => string;
   readonly neverSuspected: (name: string, since: string | undefined) => string;
+  readonly unrecorded: (name: string) => string;
   readonly departed: (time: string, name: string, how: 'left' | 'evicted') => string;
   readonly own: OwnSuspicionTexts;
   readonly outcome: OutcomeTexts;
@@ -74,7 +75,7 @@ interface ConclusionTexts {
 
 /** Signs that the member had no problem of its own, and earlier suspicions. */
 interface SignTexts {
-  readonly manySuspects: (others: number, members: number, suspects: number) => string;
+  readonly manySuspects: (suspects: number, members: number) => string;
   readonly slowHere: (health: number) => string;
   readonly oneAccuser: (by: string) => string;
   readonly repeated: (name: string, count: number, by: string | undefined) => string;

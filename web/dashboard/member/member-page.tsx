@@ -72,6 +72,7 @@ function KnownMember({ name }: { name: string }): JSX.Element {
         </Panel>
       )}
       <Panel title={texts.events}>
+        {history.length === 0 && <p class="quiet">{texts.noEvents}</p>}
         <ol class="history">
           {history.toReversed().map((entry, i) => (
             <li key={history.length - i}>

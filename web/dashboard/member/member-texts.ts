@@ -12,6 +12,7 @@ interface MemberTexts {
   readonly timeline: string;
   readonly details: string;
   readonly events: string;
+  readonly noEvents: string;
   readonly state: string;
   readonly noState: string;
   readonly address: string;
@@ -37,6 +38,7 @@ const en: MemberTexts = {
   timeline: 'Status, as members saw it',
   details: 'Details',
   events: 'Events',
+  noEvents: 'This agent has recorded no event of this member.',
   state: 'State',
   noState: 'This member has written no state.',
   address: 'Address',
@@ -68,6 +70,7 @@ const zh: MemberTexts = {
   timeline: '各成员看到的状态',
   details: '详情',
   events: '事件',
+  noEvents: '本代理没有记录到该成员的事件。',
   state: '状态数据',
   noState: '该成员没有写入状态数据。',
   address: '地址',

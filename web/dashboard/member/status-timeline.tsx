@@ -36,7 +36,8 @@ export function StatusTimeline(props: {
   const { self, history, views, now } = props;
   const texts = textsOf(TEXTS);
   const own = statusSpans(history, now);
-  const from = Math.max(own[0]?.from ?? now, now - WINDOW_MS);
+  const starts = views.map(({ changes }) => changes[0]?.at ?? now);
+  const from = Math.max(Math.min(own[0]?.from ?? now, ...starts), now - WINDOW_MS);
   if (from === now) return null;
   const known = new Set([self, ...views.map((view) => view.from)]);
   const others = accuserSpans(history, now).filter(({ accuser, spans }) => {
