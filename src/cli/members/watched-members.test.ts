@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { ListedMember } from '../../client/index.ts';
+import type { AgentEvent, ListedMember } from '../../client/index.ts';
 import { memberFilter, parseStatuses, type MemberFilter } from './member-filter.ts';
 import { WatchedMembers } from './watched-members.ts';
 
@@ -68,4 +68,12 @@ test('tags and statuses select members, and a change that ends the match is show
   expect(change('a', { tags })).toEqual(['member-refuted']);
   expect(shown()).toEqual([]);
   expect(() => parseStatuses('alive,ded')).toThrow('Give one of alive, suspect, dead');
+});
+
+test('the watched agent is shown as left when it has left', () => {
+  const watched = new WatchedMembers(memberFilter({}));
+  const snapshot = { type: 'snapshot', info: { name: 'a' }, members: [listed('a'), listed('b')] };
+  watched.apply(snapshot as unknown as AgentEvent, 1000);
+  watched.apply({ type: 'closed', reason: 'left' }, 5000);
+  expect(watched.list).toMatchObject([{ status: 'left', since: 5000 }, { status: 'alive' }]);
 });

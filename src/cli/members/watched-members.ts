@@ -10,6 +10,7 @@ export class WatchedMembers {
   #members: ReadonlyMap<string, ListedMember> = new Map();
   /** Names of all members that were live at some time. */
   readonly #live = new Set<string>();
+  #agentName = '';
 
   constructor(filter: IsWanted) {
     this.#filter = filter;
@@ -30,7 +31,18 @@ export class WatchedMembers {
 
   /** Applies an event of the agent. Returns the changes of wanted members. */
   apply(event: AgentEvent, now: number): ObservedEvent[] {
-    if (event.type === 'snapshot') return this.replaceAll(event.members);
+    if (event.type === 'snapshot') {
+      this.#agentName = event.info.name;
+      return this.replaceAll(event.members);
+    }
+    if (event.type === 'closed' && (event.reason === 'left' || event.reason === 'evicted')) {
+      const status = event.reason;
+      return this.replaceAll(
+        [...this.#members.values()].map((member) =>
+          member.name === this.#agentName ? { ...member, status, since: now } : member,
+        ),
+      );
+    }
     if (!('member' in event)) return [];
     const { name } = event.member;
     const known = this.#members.get(name);

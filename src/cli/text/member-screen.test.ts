@@ -28,8 +28,15 @@ test('the screen shows totals and as many members as fit', () => {
   expect(full.at(-1)).toMatch(/^✓ {2}d/);
   const cut = linesOf(6, 'no agent answers');
   expect(cut[1]).toBe('out of date, trying again: no agent answers');
-  expect(cut.slice(-2)).toEqual([
-    expect.stringMatching(/^✓ {2}b/),
+  expect(cut.slice(-3)).toEqual([
+    expect.stringMatching(/^✗ {2}c/),
+    expect.stringMatching(/^✓ {2}a/),
     '… 2 more: select some with --tag or --status',
   ]);
+});
+
+test('a long problem is wrapped', () => {
+  const lines = linesOf(7, 'no agent answers at http://127.0.0.1:21000: it is not running');
+  expect(lines).toHaveLength(7);
+  expect(lines[2]).toBe('running');
 });

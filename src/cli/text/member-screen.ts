@@ -1,7 +1,9 @@
 import type { ListedMember } from '../../client/index.ts';
+import type { Status } from '../../core/index.ts';
 import { counted } from './counted.ts';
-import { memberTable } from './member-table.ts';
+import { cutLine, memberTable } from './member-table.ts';
 import { span, type StyledLine } from './paint.ts';
+import { wrap } from './width.ts';
 
 export interface MemberScreen {
   readonly members: readonly ListedMember[];
@@ -16,17 +18,28 @@ export interface MemberScreen {
 export function memberScreen(screen: MemberScreen): StyledLine[] {
   const { members, problem, now, rows, columns } = screen;
   const time = new Date(now).toLocaleTimeString('en-GB');
+  const notice =
+    problem === undefined ? [''] : wrap(`out of date, trying again: ${problem}`, columns);
   const head = [
     [span(`${time}  ${totalsText(members)}`, 'strong')],
-    problem === undefined ? [] : [span(`out of date, trying again: ${problem}`, 'bad')],
+    ...notice.map((text) => [span(text, 'bad')]),
   ];
-  const table = memberTable(members, now, columns);
-  const room = rows - head.length;
-  if (table.length <= room) return [...head, ...table];
-  const hidden = table.length - room + 1;
-  const more = `… ${hidden} more: select some with --tag or --status`;
-  return [...head, ...table.slice(0, room - 1), [span(more, 'faint')]];
+  const room = rows - head.length - 1; // The table has a line of titles.
+  const shown = members.length <= room ? members : mostUrgent(members, Math.max(0, room - 1));
+  const lines = [...head, ...memberTable(shown, now)];
+  const hidden = members.length - shown.length;
+  if (hidden > 0)
+    lines.push([span(`… ${hidden} more: select some with --tag or --status`, 'faint')]);
+  return lines.map((line) => cutLine(line, columns));
 }
+
+function mostUrgent(members: readonly ListedMember[], count: number): ListedMember[] {
+  const rank = ({ status }: ListedMember): number => URGENCY.indexOf(status);
+  return members.toSorted((a, b) => rank(a) - rank(b)).slice(0, count);
+}
+
+/** Members that need attention come first, as in the dashboard. */
+const URGENCY: readonly Status[] = ['suspect', 'dead', 'alive', 'left', 'evicted'];
 
 /** `12 members: 10 alive, 1 suspect, 1 dead`. */
 function totalsText(members: readonly ListedMember[]): string {

@@ -91,7 +91,7 @@ function statusTable(
 }
 
 /** Cuts a line that is too long, and marks the cut with `…`. */
-function cutLine(line: StyledLine, columns: number): StyledLine {
+export function cutLine(line: StyledLine, columns: number): StyledLine {
   const text = line.map((part) => part.text).join('');
   if (widthOf(text.trimEnd()) <= columns) return line;
   let left = columns - 1;
