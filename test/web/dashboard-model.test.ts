@@ -7,7 +7,7 @@ import { accuserSpans, statusSpans } from '../../web/dashboard/member/status-spa
 import { layoutPicture } from '../../web/dashboard/overview/picture-layout.ts';
 import { selectMembers, type Selection } from '../../web/dashboard/overview/select-members.ts';
 import { flattenTrace, reachOf } from '../../web/dashboard/traces/flatten-trace.ts';
-import { parseTagLines, problemOfTagLines } from '../../web/dashboard/settings/parse-tags.ts';
+import { parseTagLines, wrongTagLine } from '../../web/dashboard/settings/parse-tags.ts';
 
 const member = (name: string, fields: Partial<ListedMember> = {}): ListedMember => ({
   name,
@@ -127,7 +127,7 @@ test('a trace counts neither the publisher nor members that joined later', () =>
 test('tags are read from lines', () => {
   const tags = { zone: 'eu', query: 'a=b', list: 'x, y=1', empty: '' };
   expect(parseTagLines('zone=eu\n\n query = a=b \nlist=x, y=1\nempty=')).toEqual(tags);
-  expect(problemOfTagLines('zone=eu')).toBe('');
-  expect(problemOfTagLines('zone=eu\nnonsense')).toBe('give tags as key=value, not nonsense');
-  expect(problemOfTagLines('=x')).toBe('give tags as key=value, not =x');
+  expect(wrongTagLine('zone=eu\n')).toBeUndefined();
+  expect(wrongTagLine('zone=eu\nnonsense')).toBe('nonsense');
+  expect(wrongTagLine('=x')).toBe('=x');
 });

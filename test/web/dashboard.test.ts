@@ -205,7 +205,7 @@ test('the settings show active faults, and refuse wrong values', async (context)
     expect(await dialog.count()).toBe(0);
     return input.evaluate((field: { validationMessage?: string }) => field.validationMessage);
   };
-  expect(await refuse('One for each line', 'x', 'Save')).toBe('give tags as key=value, not x');
+  expect(await refuse('One for each line', 'x', 'Save')).toBe('Give tags as key=value, not x');
   expect(await refuse('Lost packets', '150', 'Apply')).toBe('Give 0 to 100.');
   await page.getByLabel('Lost packets').fill('20');
   await page.keyboard.press('Enter');
@@ -323,4 +323,14 @@ test('an agent that joins after a failure shows the timelines of the others', as
   await page.goto(`${late.http}/#/members/b`);
   await page.getByText('Ask an agent that has run longer.').waitFor();
   await page.locator('.timeline-bar .dead').first().waitFor();
+});
+
+test('the check of the tags is translated', async (context) => {
+  const [a] = await start(['a']);
+  const page = await browser.open(context, `${a!.http}/#/settings`, { locale: 'zh-CN' });
+  await page.getByLabel('每行一个').fill('x');
+  const message = page
+    .locator('textarea:invalid')
+    .evaluate((field: { validationMessage?: string }) => field.validationMessage);
+  expect(await message).toBe('标签的格式应为 键=值，而不是 x');
 });

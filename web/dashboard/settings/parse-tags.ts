@@ -9,12 +9,7 @@ export function parseTagLines(text: string): Record<string, string> {
   return parseTags(text.split('\n').map((line) => line.replaceAll(',', '\\,')));
 }
 
-/** Says what is wrong with the lines. Empty if they are tags. */
-export function problemOfTagLines(text: string): string {
-  try {
-    parseTagLines(text);
-    return '';
-  } catch (error) {
-    return (error as Error).message;
-  }
+/** Returns the first line that is neither empty nor a tag. */
+export function wrongTagLine(text: string): string | undefined {
+  return text.split('\n').find((line) => line.trim() !== '' && line.trim().indexOf('=') < 1);
 }

@@ -1,6 +1,7 @@
 const en = {
   tags: 'Tags of this agent',
   tagsHint: 'One for each line, such as zone=eu',
+  wrongTag: (line: string) => `Give tags as key=value, not ${line}`,
   save: 'Save tags',
   saveAsk: (name: string) => `All members will see these tags of ${name}. Old ones are removed.`,
   cluster: 'Cluster',
@@ -39,6 +40,7 @@ const en = {
 const zh: typeof en = {
   tags: '本代理的标签',
   tagsHint: '每行一个，例如 zone=eu',
+  wrongTag: (line: string) => `标签的格式应为 键=值，而不是 ${line}`,
   save: '保存标签',
   saveAsk: (name) => `所有成员都会看到 ${name} 的这些标签。旧标签会被移除。`,
   cluster: '集群',

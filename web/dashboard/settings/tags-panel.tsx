@@ -3,7 +3,7 @@ import type { JSX } from 'preact';
 import { textsOf } from '../../shared/language.ts';
 import { client, info, members } from '../agent/live-cluster.ts';
 import { ConfirmedAction } from '../confirmed-action.tsx';
-import { parseTagLines, problemOfTagLines } from './parse-tags.ts';
+import { parseTagLines, wrongTagLine } from './parse-tags.ts';
 import { SETTINGS_TEXTS } from './settings-texts.ts';
 
 export function TagsPanel(): JSX.Element {
@@ -13,6 +13,7 @@ export function TagsPanel(): JSX.Element {
   /** Undefined until a person changes it. */
   const edited = useSignal<string | undefined>(undefined);
   const text = edited.value ?? current.map(([key, value]) => `${key}=${value}`).join('\n');
+  const wrong = wrongTagLine(text);
   const save = async (): Promise<void> => {
     await client.setTags(parseTagLines(text));
     edited.value = undefined;
@@ -24,7 +25,9 @@ export function TagsPanel(): JSX.Element {
         <label class="wide">
           <span class="quiet">{texts.tagsHint}</span>
           <textarea
-            ref={(field) => field?.setCustomValidity(problemOfTagLines(text))}
+            ref={(field) =>
+              field?.setCustomValidity(wrong === undefined ? '' : texts.wrongTag(wrong))
+            }
             rows={Math.min(12, Math.max(3, text.split('\n').length))}
             value={text}
             onInput={(event) => (edited.value = event.currentTarget.value)}
