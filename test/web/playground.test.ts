@@ -240,3 +240,14 @@ test('a slow question shows progress, and a new one replaces it', async (context
   await page.getByRole('button', { name: 'Copy as comment' }).waitFor();
   expect(await page.getByText('The first run is at').count()).toBe(0);
 });
+
+test('a comment names both answers, and says that they ignore added faults', async (context) => {
+  const page = await open(context, '#v1&nodes=20&rival=consul&do=partition:0-9@1');
+  for (const name of [/^hearsay: All 20/, /^Consul: All 20/]) await page.getByText(name).waitFor();
+  await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
+  await page.getByRole('button', { name: 'Copy as comment' }).click();
+  await page.getByRole('button', { name: 'Copied' }).waitFor();
+  expect(await page.evaluate('navigator.clipboard.readText()')).toMatch(
+    /^\/\/ hearsay: .*Without added faults.*\n\/\/ Consul: .*Without added faults.*\n\/\/ http/,
+  );
+});

@@ -1,5 +1,5 @@
 /** Files of the shown run. */
-import { answerText, PRESETS, theoryCurve } from '../../src/lab/playground/index.ts';
+import { PRESETS, theoryCurve } from '../../src/lab/playground/index.ts';
 import { language } from '../shared/language.ts';
 import { drawShape } from '../shared/node-sprites.ts';
 import { colour } from '../shared/theme.ts';
@@ -8,7 +8,7 @@ import { curveTimes, expectedAt, knownAt } from './curve-points.ts';
 import { curveLines } from './curve.tsx';
 import { legendOf } from './node-looks.ts';
 import { settings, shownRuns, type ShownRun } from './playground.ts';
-import { answer } from './survey.ts';
+import { answerLines } from './survey.ts';
 
 export async function downloadScenario({ session }: ShownRun): Promise<void> {
   const text = JSON.stringify(await session.scenarioFile(), null, 2);
@@ -37,7 +37,9 @@ export async function downloadPicture(): Promise<void> {
   const gap = 20 * scale;
   const canvas = document.createElement('canvas');
   canvas.width = parts.reduce((sum, { width }) => sum + width + gap, gap);
-  canvas.height = Math.max(...parts.map(({ height }) => height)) + 6.5 * gap;
+  const answers = answerLines.value;
+  const legendY = Math.max(...parts.map(({ height }) => height)) + 3.3 * gap;
+  canvas.height = legendY + (2.2 + answers.length) * gap;
   const context = canvas.getContext('2d')!;
   context.fillStyle = colour('panel');
   context.fillRect(0, 0, canvas.width, canvas.height);
@@ -67,14 +69,14 @@ export async function downloadPicture(): Promise<void> {
   for (const look of legendOf(settings.value.question, language.value)) {
     const size = 12 * scale;
     context.save();
-    context.translate(left, canvas.height - 3.2 * gap - size);
+    context.translate(left, legendY - size);
     drawShape(context, look, size);
     context.restore();
-    write(look.label, 12, 'text', left + 1.4 * size, canvas.height - 3.2 * gap);
+    write(look.label, 12, 'text', left + 1.4 * size, legendY);
     left += 1.4 * size + context.measureText(look.label).width + gap;
   }
-  const sentence = answer.value === undefined ? '' : answerText(answer.value, language.value);
-  write(sentence, 15, 'text', gap, canvas.height - 1.8 * gap);
+  for (const [i, line] of answers.entries())
+    write(line, 15, 'text', gap, legendY + (1.4 + i) * gap);
   write(currentLink(), 11, 'quiet', gap, canvas.height - 0.8 * gap);
   const blob = await new Promise<Blob | null>((resolve) => canvas.toBlob(resolve));
   if (blob !== null) download(blob, 'hearsay.png');

@@ -26,6 +26,10 @@ const chosenClicks = signal<readonly Click[] | undefined>(undefined);
 export const settings = computed(() => completeSettings(given.value, rival.value));
 /** What happens to the cluster. */
 export const clicks = computed(() => clicksFor(settings.value, chosenClicks.value, rival.value));
+/** True if the run has other faults than those that the question asks about. */
+export const hasOwnFaults = computed(
+  () => !isEqual(clicks.value, askedClicks(settings.value, rival.value)),
+);
 export const selected = signal<number | undefined>(undefined);
 export const player = new Player();
 

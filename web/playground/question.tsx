@@ -1,10 +1,8 @@
 import type { JSX } from 'preact';
 import {
-  answerText,
   costText,
   LIMITS,
   nodesMaxOf,
-  PRESETS,
   type Question as Topic,
 } from '../../src/lab/playground/index.ts';
 import { CopyButton } from '../shared/copy-button.tsx';
@@ -13,7 +11,14 @@ import { NumberField } from '../shared/number-field.tsx';
 import { currentLink } from './address.ts';
 import { lossField } from './loss-field.ts';
 import { change, rival, secondsUntilKnown, settings, shownRuns } from './playground.ts';
-import { answer, firstRunMs, isAnswerComplete, rivalAnswer, rivalFirstRunMs } from './survey.ts';
+import {
+  answer,
+  answerLines,
+  firstRunMs,
+  isAnswerComplete,
+  rivalAnswer,
+  rivalFirstRunMs,
+} from './survey.ts';
 
 const TEXTS = {
   en: {
@@ -26,7 +31,6 @@ const TEXTS = {
     members: 'of a crash',
     end: '?',
     copy: 'Copy as comment',
-    asking: 'Simulating …',
     progress: (seconds: string) => `The first run is at ${seconds} s.`,
     known: (seconds: string) => `In this run: all know after ${seconds} s.`,
     unknown: 'In this run: not all know yet.',
@@ -41,7 +45,6 @@ const TEXTS = {
     members: '有节点崩溃',
     end: '？',
     copy: '复制为注释',
-    asking: '正在模拟…',
     progress: (seconds: string) => `第一次运行已模拟 ${seconds} 秒。`,
     known: (seconds: string) => `本次运行：${seconds} 秒后全部知道。`,
     unknown: '本次运行：尚未全部知道。',
@@ -52,7 +55,6 @@ const TEXTS = {
 export function Question(): JSX.Element {
   const texts = textsOf(TEXTS);
   const { nodes, preset, question } = settings.value;
-  const sentence = answer.value && answerText(answer.value, language.value);
   const cost = answer.value && costText(answer.value, language.value);
   return (
     <section class="question">
@@ -81,25 +83,27 @@ export function Question(): JSX.Element {
       </h2>
       <p class="answer">
         <span role="status" aria-busy={!isAnswerComplete.value}>
-          {sentence ?? texts.asking}
+          {answerLines.value[0]}
         </span>
-        {sentence !== undefined && (
-          <CopyButton text={() => `// ${sentence}\n// ${currentLink()}\n`}>{texts.copy}</CopyButton>
-        )}
+        {answer.value !== undefined && <CopyButton text={commentText}>{texts.copy}</CopyButton>}
       </p>
       <p class="quiet details">
         {cost ?? progressText(firstRunMs.value)} {rival.value === undefined && <ThisRun />}
       </p>
-      {rival.value !== undefined && <RivalAnswer title={PRESETS[rival.value].title} />}
+      {rival.value !== undefined && <RivalAnswer />}
     </section>
   );
 }
 
-function RivalAnswer({ title }: { title: string }): JSX.Element {
+function commentText(): string {
+  return [...answerLines.value, currentLink()].map((line) => `// ${line}\n`).join('');
+}
+
+function RivalAnswer(): JSX.Element {
   const { value } = rivalAnswer;
   return (
     <p>
-      {title}: {value ? answerText(value, language.value) : textsOf(TEXTS).asking}{' '}
+      {answerLines.value[1]}{' '}
       <span class="quiet">
         {value ? costText(value, language.value) : progressText(rivalFirstRunMs.value)}
       </span>

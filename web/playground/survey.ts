@@ -1,6 +1,12 @@
-import { effect, signal, type Signal } from '@preact/signals';
-import type { PlaygroundSettings, SurveyResult } from '../../src/lab/playground/index.ts';
-import { settings, shownRuns } from './playground.ts';
+import { computed, effect, signal, type Signal } from '@preact/signals';
+import {
+  answerText,
+  PRESETS,
+  type PlaygroundSettings,
+  type SurveyResult,
+} from '../../src/lab/playground/index.ts';
+import { language, textsOf } from '../shared/language.ts';
+import { hasOwnFaults, settings, shownRuns } from './playground.ts';
 import { startWorker } from './run-session.ts';
 import type { WorkerNotice, WorkerRequest } from './worker-messages.ts';
 
@@ -12,6 +18,22 @@ export const rivalAnswer = signal<SurveyResult | undefined>(undefined);
 /** Simulated time of the first run, as progress before the first answer. */
 export const firstRunMs = signal(0);
 export const rivalFirstRunMs = signal(0);
+
+const TEXTS = {
+  en: { asking: 'Simulating …', undisturbed: ' (Without added faults.)' },
+  zh: { asking: '正在模拟…', undisturbed: '（不计添加的故障。）' },
+};
+
+/** Answer for each shown system, for the page and its exports. */
+export const answerLines = computed(() => {
+  const { asking, undisturbed } = textsOf(TEXTS);
+  const scope = hasOwnFaults.value ? undisturbed : '';
+  return shownRuns.value.map((run, i, runs) => {
+    const { value } = i === 0 ? answer : rivalAnswer;
+    const name = runs.length > 1 ? `${PRESETS[run.settings.preset].title}: ` : '';
+    return value === undefined ? name + asking : name + answerText(value, language.value) + scope;
+  });
+});
 
 export function startSurvey(): void {
   keepAsking(() => settings.value, answer, firstRunMs, isAnswerComplete);
