@@ -50,7 +50,7 @@ export class LockSocket {
   async #listen(path: string): Promise<void> {
     await new Promise<void>((resolve, reject) => {
       this.#server.once('error', reject);
-      this.#server.listen(path, () => {
+      this.#server.listen({ path, exclusive: true }, () => {
         // Later errors concern single connections.
         this.#server.off('error', reject).on('error', () => {});
         resolve();
