@@ -12,6 +12,7 @@ import { flaps, restarts } from './restarts-and-flaps.ts';
 import type { Bench, BenchOptions, Measurement } from './measurement.ts';
 import { mutationSearch } from './mutations.ts';
 import { closedPorts } from './closed-ports.ts';
+import { coordination } from './coordination.ts';
 import { http } from './http.ts';
 import { pages } from './pages.ts';
 import { queries } from './queries.ts';
@@ -63,6 +64,7 @@ const GROUPS: Readonly<Record<string, Bench>> = {
   systems,
   testing,
   live,
+  coordination,
   interop,
   security,
   http,

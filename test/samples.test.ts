@@ -38,7 +38,9 @@ const PROJECT = {
 test('all samples compile', () => {
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true });
-  const docs = readdirSync(join(root, 'docs')).filter((name) => name.endsWith('.md'));
+  const docs = readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' }).filter(
+    (name) => name.endsWith('.md'),
+  );
   const samples = ['README.md', ...docs.map((name) => `docs/${name}`)].flatMap(samplesOf);
   expect(samples.length).toBeGreaterThan(10);
   for (const { name, text } of samples) writeFileSync(join(folder, name), text);

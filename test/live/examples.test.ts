@@ -1,48 +1,37 @@
-/** Runs the examples as processes. */
-import { spawn, type ChildProcess } from 'node:child_process';
-import { once } from 'node:events';
-import { join } from 'node:path';
-import { createInterface, type Interface } from 'node:readline';
-import { afterEach, beforeAll, expect, test } from 'vitest';
-import { BUILD_MS_MAX, ensureBuilt, root } from '../ensure-built.ts';
-
-const children: ChildProcess[] = [];
+import { readFileSync } from 'node:fs';
+import { beforeAll, expect, onTestFinished, test } from 'vitest';
+import { AppProcess } from '../app-process.ts';
+import { BUILD_MS_MAX, ensureBuilt } from '../ensure-built.ts';
 
 beforeAll(ensureBuilt, BUILD_MS_MAX);
 
-afterEach(() => {
-  for (const child of children.splice(0)) child.kill('SIGKILL');
+/** Returns the output before the first kill, and after each. */
+async function run(name: string): Promise<string[]> {
+  const path = `examples/${name}.mjs`;
+  expect(readFileSync(path, 'utf8').split('\n').length).toBeLessThanOrEqual(80);
+  const app = new AppProcess([path]);
+  onTestFinished(async () => app.kill());
+  expect([await app.ended(), app.lines]).toEqual([0, app.lines]);
+  return app.lines.join('\n').split(' is killed');
+}
+
+test('a job runs once while a majority is up', async () => {
+  const [three, two, one] = await run('run-once');
+  const keys = `${three}${two}${one}`.match(/\S+(?= runs on)/g);
+  expect(keys).toEqual([...new Set(keys)]);
+  expect(two).toMatch(/runs on [bc]/);
+  expect(one).toContain('c finds no majority');
 });
 
-function start(args: readonly string[]) {
-  const child = spawn(process.execPath, [join(root, 'examples', 'members.js'), ...args], {
-    cwd: root,
-    stdio: ['ignore', 'pipe', 'inherit'],
-  });
-  children.push(child);
-  return { child, lines: createInterface(child.stdout) };
-}
+test('only the keys of a killed worker move', async () => {
+  const [before, after] = await run('worker-pool');
+  const keys = before!.match(/\w+(?=: visit 1 on w1)/g)!;
+  expect(after).toContain(`moved: ${keys.join(', ')}\n`);
+  expect(after!.match(/\w+(?=: visit 1 )/g)).toEqual(keys);
+});
 
-/** Resolves with the first match in the output. */
-async function read(lines: Interface, pattern: RegExp): Promise<RegExpExecArray> {
-  return new Promise((resolve) => {
-    lines.on('line', (line) => {
-      const match = pattern.exec(line);
-      if (match !== null) resolve(match);
-    });
-  });
-}
-
-test('members.js: two processes find each other, then one leaves', async () => {
-  const a = start(['a', '127.0.0.1:0']);
-  const [, address = ''] = await read(a.lines, /^a is up at (\S+), 1 in all$/);
-  const joined = read(a.lines, /^member b \(instance [0-9a-f]+\) joined at /);
-  const left = read(a.lines, /^member b \(instance [0-9a-f]+\) left$/);
-  const b = start(['b', '127.0.0.1:0', address]);
-  await read(b.lines, /^b is up at \S+, 2 in all$/);
-  await joined;
-  const ended = once(b.child, 'exit');
-  b.child.kill('SIGINT');
-  await left;
-  expect(await ended).toEqual([0, null]);
+test('skills disappear with their agent', async () => {
+  const [before, after] = await run('skills');
+  expect(before).toContain('count by ash: 3 words');
+  expect(after).toContain('shout by elm: NEWS TRAVELS FAST\n  count: no agent has this skill');
 });

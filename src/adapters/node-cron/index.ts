@@ -34,4 +34,5 @@ export function createRunCoordinator(
 
 /** A key of node-cron is the name of the task, a colon, and this. */
 const SCHEDULED_TIME = /\d{4}-\d\d-\d\dT[\d:.]+Z$/;
+/** A background task of node-cron waits only 5 s for its coordinator. */
 const TIMEOUT_MS = 4000;
