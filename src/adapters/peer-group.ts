@@ -1,0 +1,122 @@
+/** The other live members that run the same adapter. Each has a key in its state that says so. */
+import { checkName } from '../api/arguments.ts';
+import { isLive, type Cluster, type ClusterEvent } from '../api/index.ts';
+import { HearsayError, UsageError, type NodeId } from '../core/index.ts';
+
+/** A restarted member is removed, then added. */
+export interface PeerListener {
+  added(peer: string): void;
+  removed(peer: string): void;
+  /** Returns the result for the sender. A sender that was declared dead is not in the group. */
+  received(from: string, payload: unknown): unknown;
+}
+
+export class PeerGroup implements Iterable<string> {
+  readonly #cluster: Cluster;
+  /** Key in the state, and name of the messages. */
+  readonly #key: string;
+  readonly #listener: PeerListener;
+  readonly #peers = new Map<string, NodeId>();
+  #removeHandler: (() => void) | undefined;
+
+  /** @throws UsageError BAD_OPTION */
+  constructor(cluster: Cluster, adapter: string, name: string, listener: PeerListener) {
+    checkName(`${adapter}: name`, name, GROUP_NAME_BYTES_MAX);
+    this.#cluster = cluster;
+    this.#key = `hearsay/${adapter}/${name}`;
+    this.#listener = listener;
+  }
+
+  [Symbol.iterator](): Iterator<string> {
+    return this.#peers.keys();
+  }
+
+  has(member: string): boolean {
+    return this.#peers.has(member);
+  }
+
+  /** @throws UsageError HANDLER_TAKEN */
+  open(): void {
+    try {
+      this.#removeHandler = this.#cluster.receive(this.#key, ({ from, payload }) => {
+        // A message can arrive before the key.
+        if (!this.has(from)) this.#update(from, true);
+        return this.#listener.received(from, payload);
+      });
+    } catch {
+      const text = `this node already uses ${this.#key}: give each one its own option "name"`;
+      throw new UsageError('HANDLER_TAKEN', text);
+    }
+    for (const type of GROUP_EVENTS) this.#cluster.on(type, this.#handleEvent);
+    this.#announce();
+  }
+
+  close(): void {
+    if (this.#removeHandler === undefined) return;
+    this.#removeHandler();
+    this.#removeHandler = undefined;
+    for (const type of GROUP_EVENTS) this.#cluster.off(type, this.#handleEvent);
+    if (this.#cluster.phase === 'running') this.#cluster.state.delete(this.#key);
+    for (const peer of this) this.#remove(peer);
+  }
+
+  async send(peer: string, payload: unknown): Promise<unknown> {
+    try {
+      return await this.#cluster.send(peer, this.#key, payload, { timeoutMs: SEND_TIMEOUT_MS });
+    } catch (error) {
+      // The last message of a closed adapter can arrive after the deletion of its key.
+      const isClosed = error instanceof HearsayError && error.code === 'NO_HANDLER';
+      if (isClosed && !this.#cluster.stateOf(peer).has(this.#key)) this.#remove(peer);
+      throw error;
+    }
+  }
+
+  readonly #handleEvent = (event: ClusterEvent): void => {
+    if ('member' in event) this.#update(event.member.name);
+    else if (event.type === 'joined') this.#announce();
+    else if (event.type !== 'state-changed') for (const peer of this) this.#remove(peer);
+    else if (event.key === this.#key) {
+      if (event.value === undefined) this.#remove(event.name);
+      this.#update(event.name);
+    }
+  };
+
+  #announce(): void {
+    if (this.#cluster.phase !== 'running') return;
+    // The value names the instance, because a data directory keeps the key across restarts.
+    this.#cluster.state.set(this.#key, this.#cluster.self.nodeId);
+    for (const { name } of this.#cluster.members) this.#update(name);
+  }
+
+  #update(name: string, hasSent = false): void {
+    const member = this.#cluster.members.get(name);
+    const nodeId = member && isLive(member) ? member.nodeId : undefined;
+    if (name === this.#cluster.name || this.#peers.get(name) === nodeId) return;
+    this.#remove(name);
+    if (nodeId === undefined || this.#cluster.phase !== 'running') return;
+    if (!hasSent && this.#cluster.stateOf(name).get(this.#key) !== nodeId) return;
+    this.#peers.set(name, nodeId);
+    this.#listener.added(name);
+  }
+
+  #remove(name: string): void {
+    if (this.#peers.delete(name)) this.#listener.removed(name);
+  }
+}
+
+/** Not `members.on('change')`, because it waits until changes have settled. */
+const GROUP_EVENTS = [
+  'member-joined',
+  'member-rejoined',
+  'member-failed',
+  'member-left',
+  'member-evicted',
+  'state-changed',
+  'joined',
+  'slept',
+  'closed',
+] as const;
+/** Leaves room for the prefix in the 128 bytes of a message name. */
+const GROUP_NAME_BYTES_MAX = 100;
+/** Longer than failure detection, so a pause that a member survives loses no message. */
+const SEND_TIMEOUT_MS = 30_000;

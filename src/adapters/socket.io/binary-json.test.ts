@@ -1,0 +1,27 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { decodeBinaryJson, encodeBinaryJson } from './binary-json.ts';
+
+test('keeps nested binary values, and strings that look like them', () => {
+  const { tree } = fc.letrec((tie) => ({
+    tree: fc.oneof(
+      { maxDepth: 3 },
+      fc.constantFrom('\u00001', '\0\0', '', null, 1.5),
+      fc.uint8Array().map((bytes) => Buffer.from(bytes)),
+      fc.array(tie('tree')),
+      fc.dictionary(fc.constantFrom('b', 'a', '2', '1'), tie('tree')),
+    ),
+  }));
+  fc.assert(
+    fc.property(fc.array(tree), (value) => {
+      expect(decodeBinaryJson(encodeBinaryJson(value))).toEqual(value);
+    }),
+  );
+});
+
+test('converts views and dates, and refuses truncated input', () => {
+  const view = Int8Array.of(1, 2).subarray(1);
+  const bytes = encodeBinaryJson([view, view.buffer, new Date(0)]);
+  expect(decodeBinaryJson(bytes)).toEqual([Buffer.of(2), Buffer.of(1, 2), new Date(0).toJSON()]);
+  for (const end of bytes.keys()) expect(decodeBinaryJson(bytes.subarray(0, end))).toBeUndefined();
+});

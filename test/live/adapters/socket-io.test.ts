@@ -1,0 +1,76 @@
+import { randomBytes } from 'node:crypto';
+import { io, type Socket } from 'socket.io-client';
+import { afterEach, expect, test } from 'vitest';
+import { expectSoon, webServers } from './web-servers.ts';
+
+const startServer = webServers('socket-io-app.mjs');
+const sockets: Socket[] = [];
+afterEach(() => sockets.splice(0).forEach((socket) => socket.close()));
+
+function connect(url: string, name: string) {
+  const socket = io(url, { transports: ['websocket'], forceNew: true, reconnection: false });
+  sockets.push(socket);
+  const news: unknown[] = [];
+  socket.on('news', (value) => news.push(value));
+  socket.on('name', (reply) => reply(Buffer.from(name)));
+  const names = async (command: string) =>
+    (await socket.emitWithAck(command)).map(String).sort().join('');
+  const emit = (value: unknown, rooms: string[] = []) => socket.emitWithAck('emit', rooms, value);
+  return { socket, news, names, emit };
+}
+
+async function start(name: string, ...seeds: string[]) {
+  const server = await startServer(name, ...seeds);
+  return { ...server, ...connect(server.url, name) };
+}
+
+async function startThree() {
+  const a = await start('a');
+  const [b, c] = await Promise.all([start('b', a.address), start('c', a.address)]);
+  for (const server of [a, b, c]) await expectSoon(() => server.names('sockets')).toBe('abc');
+  return { a, b, c };
+}
+
+test('rooms and namespaces select clients on other servers', async () => {
+  const { a, b, c } = await startThree();
+  const [adminA, adminC] = [connect(`${a.url}/admin`, 'a'), connect(`${c.url}/admin`, 'c')];
+  await expectSoon(() => adminA.names('sockets')).toBe('ac');
+  await a.socket.emitWithAck('join', b.socket.id, 'room');
+  await a.emit('room', ['room']);
+  await adminA.emit('admin');
+  await a.emit('all');
+  await expectSoon(() => [b.news, c.news, adminC.news]).toEqual([
+    ['room', 'all'],
+    ['all'],
+    ['admin'],
+  ]);
+});
+
+test('large broadcasts keep their order; one above the limit stays local and warns', async () => {
+  const { a, b } = await startThree();
+  const large = randomBytes(15_000_000);
+  const rest = [1, 'é'.repeat(100_000), { file: Buffer.from('x') }, 2];
+  await Promise.all([large, Buffer.alloc(16_000_000), ...rest].map((value) => a.emit(value)));
+  await expectSoon(() => [a.news.length, b.news.length]).toEqual([6, 5]);
+  expect(large.equals(b.news[0] as Buffer)).toBe(true);
+  expect(b.news.slice(1)).toEqual(rest);
+  await a.app.line(/MESSAGE_TOO_LARGE.*exceeds 16 MB/);
+});
+
+test('SIGKILL ends waiting requests and loses no broadcast; a restart counts again', async () => {
+  const { a, b, c } = await startThree();
+  const askAll = () => Promise.all(['sockets', 'clients', 'servers'].map(a.names));
+  expect(await askAll()).toEqual(['abc', 'abc', 'bc']);
+  c.app.child.kill('SIGSTOP');
+  const waiting = askAll();
+  const numbers = [...Array(200).keys()];
+  for (const number of numbers) {
+    await a.emit(number);
+    if (number === 20) await c.app.kill();
+  }
+  expect(await waiting).toEqual(['ab', 'ab', 'b']);
+  await expectSoon(() => b.news).toEqual(numbers);
+  const restarted = await start('c', a.address);
+  await expectSoon(askAll).toEqual(['abc', 'abc', 'bc']);
+  await expectSoon(() => restarted.names('sockets')).toBe('abc');
+});
