@@ -1,0 +1,82 @@
+import { afterEach, expect, test, vi } from 'vitest';
+import { worldCluster } from '../../../test/world-cluster.ts';
+import { createStore, type RateLimitStoreOptions } from './index.ts';
+
+const KEY = 'hearsay/rate-limit/default';
+afterEach(() => void vi.useRealTimers());
+
+async function twoStores(options?: RateLimitStoreOptions) {
+  const { world, nodes, settle } = await worldCluster(['a', 'b', 'c']);
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval', 'Date'], now: 0 });
+  const [a, b] = [createStore(nodes.a, options), createStore(nodes.b, options)];
+  /** Lets the membership settle, then the stores send once. Returns their hits of `ada`. */
+  const sync = async () => {
+    await world.run(60_000);
+    await Promise.all([world.run(1000), Promise.resolve(vi.advanceTimersByTime(100))]);
+    return [a, b].map((store) => store.get('ada')?.totalHits);
+  };
+  await sync();
+  return { world, nodes, settle, a, b, sync };
+}
+
+test('shares increments, decrements and concurrent resets until the window ends', async () => {
+  const { a, b, sync } = await twoStores();
+  for (const store of [a, a, b]) store.increment('ada');
+  expect(await sync()).toEqual([3, 3]);
+  for (const store of [b, b]) store.decrement('ada');
+  expect(await sync()).toEqual([2, 2]);
+  for (const store of [a, b]) store.resetKey('ada');
+  expect(b.increment('ada')).toEqual({ totalHits: 1, resetTime: new Date(60_000) });
+  expect(await sync()).toEqual([1, 1]);
+  vi.setSystemTime(60_000);
+  expect(await sync()).toEqual([undefined, undefined]);
+});
+
+test('counts on both sides of a partition, and adds the counts afterwards', async () => {
+  const { world, a, b, sync } = await twoStores();
+  a.increment('ada');
+  await sync();
+  world.partition([['a']]);
+  for (const store of [a, b, b]) store.increment('ada');
+  expect(await sync()).toEqual([2, 3]);
+  world.heal();
+  expect(await sync()).toEqual([4, 4]);
+});
+
+test('a flood of keys is bounded, and neither evicts nor delays a frequent client', async () => {
+  const { a, b, sync } = await twoStores({ countersMax: 5000 });
+  const keys = Array.from({ length: 20_000 }, (_, i) => `client-${i}`);
+  for (const key of ['ada', 'ada', ...keys, 'ada']) a.increment(key);
+  expect(await sync()).toEqual([3, 3]);
+  expect(keys.filter((key) => a.get(key)).length).toBeLessThan(5000);
+  expect(keys.filter((key) => b.get(key))).toHaveLength(999);
+});
+
+test('repeats a batch until the clock of the receiver has reached its window', async () => {
+  const { world, a, b, sync } = await twoStores();
+  vi.setSystemTime(60_000);
+  a.increment('ada');
+  const running = world.run(1000);
+  vi.advanceTimersByTime(100).setSystemTime(59_000);
+  await running;
+  vi.setSystemTime(60_200);
+  expect(b.get('ada')).toBeUndefined();
+  expect(await sync()).toEqual([1, 1]);
+});
+
+test('shutdown sends the last hits', async () => {
+  const { a, sync } = await twoStores();
+  a.increment('ada');
+  a.shutdown();
+  expect(await sync()).toEqual([1, 1]);
+});
+
+test('ignores garbage and explains misuse', async () => {
+  const { nodes, settle } = await twoStores();
+  const garbage = [null, new Uint8Array(9), { windowMs: 60_000, endMs: 60_000, clients: [{}] }];
+  const results = await settle(...garbage.map((payload) => nodes.c.send('a', KEY, payload)));
+  expect(results).toEqual([true, true, true]);
+  expect(() => createStore(nodes.a)).toThrow('its own option "name"');
+  expect(() => createStore(nodes.c, { syncMs: 2 ** 31 })).toThrow('syncMs: give at most');
+  expect(() => createStore(nodes.c, { countersMax: 0 })).toThrow('countersMax');
+});

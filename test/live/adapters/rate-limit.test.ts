@@ -1,0 +1,20 @@
+import { expect, test } from 'vitest';
+import { expectSoon, webServers } from './web-servers.ts';
+
+const start = webServers('rate-limit-app.mjs');
+const hit = async ({ url }: { url: string }) => (await fetch(url)).status;
+const hits = async ({ url }: { url: string }) => (await fetch(`${url}/hits`)).json();
+
+test('three processes share a limit, across a SIGKILL and a restart', async () => {
+  const a = await start('a');
+  const [b, c] = await Promise.all([start('b', a.address), start('c', a.address)]);
+  for (const server of [a, b, c, c, c]) expect(await hit(server)).toBe(200);
+  await expectSoon(() => Promise.all([a, b, c].map(hits))).toEqual([5, 5, 5]);
+  await c.app.kill();
+  expect(await hit(a)).toBe(200);
+  const restarted = await start('c', a.address);
+  await expectSoon(() => Promise.all([b, restarted].map(hits))).toEqual([6, 6]);
+  expect(await Promise.all([a, b, restarted].map(hit))).toEqual([429, 429, 429]);
+  await expectSoon(() => hits(a)).toBe(9);
+  expect(a.app.lines.slice(1), 'complaints of express-rate-limit').toEqual([]);
+});
