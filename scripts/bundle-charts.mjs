@@ -5,11 +5,34 @@ import { join } from 'node:path';
 import { rolldown } from 'rolldown';
 import { root } from './checkout.mjs';
 
+/** Packages for maps, layouts, fits and data files. No chart uses them, so they are left out. */
+const UNUSED = [
+  'd3-dsv',
+  'd3-geo',
+  'topojson-client',
+  'vega-crossfilter',
+  'vega-force',
+  'vega-geo',
+  'vega-hierarchy',
+  'vega-label',
+  'vega-projection',
+  'vega-regression',
+  'vega-voronoi',
+  'vega-wordcloud',
+];
+const isUnused = (path) => UNUSED.some((name) => path.includes(join('node_modules', name, '/')));
+
 const folder = join(root, 'dist', 'cli', 'charts');
 const file = join(folder, 'vega.js');
 if (/from ['"]vega['"]/.test(readFileSync(file, 'utf8'))) {
   // `canvas` is optional, and only needed to draw without SVG.
-  const bundle = await rolldown({ input: file, platform: 'node', external: ['canvas'] });
+  const bundle = await rolldown({
+    input: file,
+    platform: 'node',
+    external: ['canvas'],
+    shimMissingExports: true,
+    plugins: [{ name: 'unused', load: (path) => (isUnused(path) ? 'export {};' : null) }],
+  });
   const { output } = await bundle.write({ file, format: 'esm', minify: true });
   writeFileSync(join(folder, 'LICENSES.txt'), licences(output[0].moduleIds));
   rmSync(`${file}.map`, { force: true });

@@ -94,6 +94,8 @@ export function ensureBuilt() {
     if (done.status !== 0) fail('tsc -b', done);
     dropOrphans(at('dist'), at('src'));
     runScript('bundle-charts.mjs'); // Puts the chart library into the one file that uses it.
+    runScript('bundle.mjs');
+    runScript('package-types.mjs');
     runScript('web.mjs');
     mkdirSync(at('dist'), { recursive: true });
     writeFileSync(stamp, before);
@@ -108,9 +110,12 @@ function runScript(name) {
 /** Name, size and time of all files that the build reads. */
 function fingerprint() {
   const hash = createHash('sha256');
-  const files = ['package-lock.json', 'tsconfig.build.json', 'tsconfig.base.json'].map((name) =>
-    at(name),
-  );
+  const files = [
+    'package.json',
+    'package-lock.json',
+    'tsconfig.build.json',
+    'tsconfig.base.json',
+  ].map((name) => at(name));
   for (const folder of ['src', 'web']) {
     const entries = readdirSync(at(folder), { recursive: true }).toSorted((a, b) =>
       a < b ? -1 : 1,

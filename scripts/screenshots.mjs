@@ -1,5 +1,6 @@
-// `npm run screenshots`: takes the pictures of the web pages for the docs. Needs Chromium.
-import { spawn } from 'node:child_process';
+// `npm run screenshots`: takes the pictures of the web pages for the docs. Needs Chromium and
+// pngquant.
+import { execFileSync, spawn } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -61,9 +62,12 @@ async function take(name, { command, height, link, prepare }) {
   await page.evaluate('document.activeElement.blur()');
   await page.mouse.move(0, 0);
   await page.waitForTimeout(500); // The last frame is drawn.
-  await page.screenshot({ path: join(folder, `${name}.png`) });
+  const path = join(folder, `${name}.png`);
+  await page.screenshot({ path });
   await page.close();
   server.kill('SIGINT');
+  // Reduces the colours, because the pictures are part of the package.
+  execFileSync('pngquant', ['--force', '--nofs', '--speed=1', '--output', path, '64', path]);
 }
 
 /** Returns the first address that a program prints. */
