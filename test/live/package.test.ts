@@ -1,31 +1,87 @@
-/** Installs the packed package in another project and runs the program of the README there. */
-import { execFileSync, spawn } from 'node:child_process';
+/** Uses the packed package in another project. CI repeats this with several versions of Node.js. */
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { beforeAll, expect, test } from 'vitest';
-import { BUILD_MS_MAX, ensureBuilt, root } from '../ensure-built.ts';
-import { temporaryFolder } from '../temporary-folder.ts';
+import { beforeAll, describe, expect, test } from 'vitest';
+import { BUILD_MS_MAX, ensureBuilt } from '../ensure-built.ts';
+import { ENTRIES, PackageProject } from './package-project.ts';
 
-const project = temporaryFolder();
+const project = new PackageProject();
 
-beforeAll(ensureBuilt, BUILD_MS_MAX);
+beforeAll(() => {
+  ensureBuilt();
+  project.install();
+}, BUILD_MS_MAX);
 
 test('the program of the README runs in another project and leaves on SIGTERM', async () => {
-  execFileSync('npm', ['pack', '--pack-destination', project], { cwd: root, stdio: 'pipe' });
-  const [file = ''] = readdirSync(project);
-  writeFileSync(join(project, 'package.json'), '{}');
-  const install = ['install', '--prefer-offline', join(project, file)];
-  execFileSync('npm', install, { cwd: project, stdio: 'pipe' });
-
   const [, text = ''] =
-    /```js\n(.*?)```/s.exec(readFileSync(join(root, 'README.md'), 'utf8')) ?? [];
-  writeFileSync(join(project, 'app.mjs'), text);
-  const app = spawn(process.execPath, ['app.mjs', 'a', '0'], { cwd: project });
+    /```js\n(.*?)```/s.exec(project.read('node_modules/hearsay/README.md')) ?? [];
+  project.write('app.mjs', text);
+  const app = spawn(process.execPath, ['app.mjs', 'a', '0'], { cwd: project.folder });
   const ended = once(app, 'exit');
   for await (const line of createInterface(app.stdout)) {
     if (line === `a runs ${process.version}`) app.kill('SIGTERM');
   }
   expect(await ended).toEqual([0, null]);
 });
+
+test('an uncaught error is short and names its functions', () => {
+  project.write(
+    'wrong.mjs',
+    `import { joinCluster } from 'hearsay';`,
+    'await joinCluster({ x: 1 });',
+  );
+  const { stderr } = project.attempt('node', 'wrong.mjs');
+  expect(stderr).toMatch(/UsageError.*at check\w+ .*at (async )?joinCluster /s);
+  expect(stderr.length).toBeLessThan(3000);
+});
+
+test('import and require share their classes across import paths', () => {
+  project.write(
+    'same.cjs',
+    `const { UsageError } = require('hearsay/core');`,
+    `import('hearsay').then((main) => console.log(String(main.UsageError === UsageError)));`,
+  );
+  expect(project.run('node', 'same.cjs')).toBe('true\n');
+});
+
+test('the command finds a packed example and draws its chart', () => {
+  const example = join('examples', 'scenarios', 'crash-under-loss.yaml');
+  const packed = join('node_modules', 'hearsay', example);
+  expect(project.attempt(project.main, 'sim', 'run', example).stderr).toContain(`use ${packed}`);
+  project.run(project.main, 'sim', 'run', packed, '--nodes=20', '--runs=1', '--chart=a.svg');
+  expect(project.read('a.svg')).toContain('role-mark');
+});
+
+test('all but the adapters load without the optional peers', () => {
+  expectExports(ENTRIES.filter(({ isAdapter }) => !isAdapter));
+});
+
+describe('with the optional peers', () => {
+  beforeAll(() => project.linkPeers());
+
+  test('the adapters load', () => {
+    expectExports(ENTRIES.filter(({ isAdapter }) => isAdapter));
+  });
+});
+
+/** Compares the exports and their function names with those before bundling. */
+function expectExports(entries: typeof ENTRIES): void {
+  const load = (how: string, paths: string[]): string => {
+    project.write(
+      'load.cjs',
+      `Promise.all(process.argv.slice(2).map((path) => ${how}(path))).then((modules) => {`,
+      '  for (const [key, value] of modules.flatMap(Object.entries))',
+      `    if (key !== '__esModule') console.log(key, typeof value, value?.name);`,
+      '});',
+    );
+    return project.run('node', 'load.cjs', ...paths);
+  };
+  const names = entries.map(({ name }) => name);
+  const files = entries.map(({ compiled }) => compiled);
+  const wanted = load('import', files);
+  expect(wanted).toContain(' function ');
+  expect(load('import', names)).toBe(wanted);
+  expect(load('require', names)).toBe(wanted);
+}
