@@ -95,7 +95,7 @@ export function ensureBuilt() {
     dropOrphans(at('dist'), at('src'));
     runScript('bundle-charts.mjs'); // Puts the chart library into the one file that uses it.
     runScript('bundle.mjs');
-    runScript('package-types.mjs');
+    runScript('package-files.mjs');
     runScript('web.mjs');
     mkdirSync(at('dist'), { recursive: true });
     writeFileSync(stamp, before);

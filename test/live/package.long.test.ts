@@ -90,9 +90,9 @@ describe('a bundle with all import paths joins a cluster', () => {
       ...IMPORTS,
       `import { joinCluster } from 'hearsay';`,
       `globalThis.kept = [${ENTRIES.map((_, index) => `entry${index}`).join()}];`,
-      `joinCluster({ name: 'b', bind: '127.0.0.1:0', seeds: [process.argv[2]] }).then((cluster) => {`,
-      '  console.log(String(cluster.members.size));',
-      '  return cluster.leave();',
+      `joinCluster({ name: 'b', bind: '127.0.0.1:0', seeds: [process.argv[2]] }).then((node) => {`,
+      '  console.log(String(node.members.size));',
+      '  return node.leave();',
       '});',
     );
     project.write(
