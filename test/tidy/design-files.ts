@@ -29,7 +29,7 @@ interface Manifest {
 export function deadExports(manifest: Manifest, paths: readonly string[]): Problem[] {
   return [...targets(manifest.exports), ...targets(manifest.bin)].flatMap((target) => {
     const path = target.replace(/^\.\//, '');
-    const source = path.replace(/^dist\//, 'src/').replace(/(\.d\.ts|\.js)$/, '.ts');
+    const source = path.replace(/^dist\/(bundle\/)?/, 'src/').replace(/(\.d\.c?ts|\.c?js)$/, '.ts');
     const [before = '', after = ''] = source.split('*');
     const found = source.includes('*')
       ? paths.some((one) => one.startsWith(before) && one.endsWith(after))
