@@ -1,0 +1,97 @@
+import { text } from 'node:stream/consumers';
+import { expect, test } from 'vitest';
+import { UsageError } from '../../core/index.ts';
+import { createIncrementalHandler } from './incremental-cache.ts';
+import { createCacheHandler } from './index.ts';
+import { SharedTags } from './shared-tags.ts';
+import { nowMs } from './tag-table.ts';
+import { createUseCacheHandler, type UseCacheEntry } from './use-cache-handler.ts';
+
+const PAGE = { kind: 'APP_PAGE' };
+
+function page(html: string) {
+  return { ...PAGE, html, headers: { 'x-next-cache-tags': 'x,y' } };
+}
+
+async function result(value = new Blob(['text']).stream()): Promise<UseCacheEntry> {
+  return { value, tags: ['x'], timestamp: nowMs(), stale: 1, revalidate: 60, expire: 600 };
+}
+
+function setUp() {
+  const tags = new SharedTags(console);
+  const Handler = createIncrementalHandler(tags, Promise.resolve(), 10_000, async (_, key) =>
+    key === 'built' ? { value: page('built'), lastModified: nowMs() + 3_600_000 } : null,
+  );
+  return {
+    tags,
+    pages: new Handler({}),
+    data: createUseCacheHandler(tags, Promise.resolve(), 10_000),
+  };
+}
+
+test('an update expires a prerendered page whose file time is ahead', async () => {
+  const { pages } = setUp();
+  expect((await pages.get('built', PAGE))?.value).toEqual(page('built'));
+  await pages.revalidateTag('y');
+  expect(await pages.get('built', PAGE)).toBeNull();
+});
+
+test('evicts the least recently used page, and does not fall back to the build', async () => {
+  const { pages } = setUp();
+  await pages.get('built', PAGE);
+  for (const key of ['used', 'built', 'new']) {
+    await pages.get('used', PAGE);
+    await pages.set(key, page('.'.repeat(4000)), {});
+  }
+  await pages.set('too large', page('.'.repeat(10_000)), {});
+  expect(await pages.get('built', PAGE)).toBeNull();
+  expect(await pages.get('used', PAGE)).not.toBeNull();
+});
+
+test('an update expires a page that is being rendered, but not the next rendering', async () => {
+  const { pages } = setUp();
+  await pages.get('key', PAGE);
+  await pages.revalidateTag('x');
+  await pages.set('key', page('old'), {});
+  expect(await pages.get('key', PAGE)).toBeNull();
+  await pages.set('key', page('new'), {});
+  expect((await pages.get('key', PAGE))?.value).toEqual(page('new'));
+});
+
+test('a page stays stale after a failed regeneration', async () => {
+  const { pages } = setUp();
+  await pages.revalidateTag('x', {});
+  const { value } = (await pages.get('built', PAGE))!;
+  await pages.set('built', value, {});
+  await pages.revalidateTag('x', {});
+  expect(value).not.toEqual(page('built'));
+  expect((await pages.get('built', PAGE))?.value).toEqual(value);
+});
+
+test('an outdated result expires a page that started while it was computed', async () => {
+  const { tags, pages, data } = setUp();
+  const outdated = result();
+  await tags.update(['x']);
+  await pages.get('key', PAGE);
+  await data.set('key', outdated);
+  await pages.set('key', page('old'), {});
+  expect(await data.get('key', [])).toBeUndefined();
+  expect(await pages.get('key', PAGE)).toBeNull();
+});
+
+test('a read waits for a pending result, and a failed stream replaces nothing', async () => {
+  const { data } = setUp();
+  void data.set('key', result());
+  expect(await text((await data.get('key', []))!.value)).toBe('text');
+  await data.set('key', result(new ReadableStream({ pull: (stream) => stream.error('failed') })));
+  expect(await text((await data.get('key', []))!.value)).toBe('text');
+});
+
+test.each([{ cacheBytesMax: -1 }, { seed: [] }, { name: '' }, { signal: undefined }])(
+  'refuses %o',
+  (wrong) => {
+    expect(() => createCacheHandler({ name: 'a', bind: '127.0.0.1:0', ...wrong })).toThrow(
+      UsageError,
+    );
+  },
+);

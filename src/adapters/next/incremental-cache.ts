@@ -1,0 +1,128 @@
+/** Handler for `cacheHandler`: pages, route handlers, `fetch` and `unstable_cache`. */
+import { LruCache } from './lru-cache.ts';
+import type { Durations, SharedTags } from './shared-tags.ts';
+import { nowMs } from './tag-table.ts';
+
+export interface CachedValue {
+  readonly kind: string;
+  readonly headers?: Readonly<Record<string, unknown>>;
+}
+
+export interface IncrementalEntry {
+  /** Null for a page that was not found. */
+  readonly value: CachedValue | null;
+  readonly lastModified: number;
+  readonly cacheControl?: unknown;
+}
+
+export interface EntryContext {
+  readonly kind?: string;
+  readonly tags?: readonly string[];
+  readonly softTags?: readonly string[];
+  readonly cacheControl?: unknown;
+}
+
+export interface IncrementalHandler {
+  get(key: string, context: EntryContext): Promise<IncrementalEntry | null>;
+  set(key: string, value: CachedValue | null, context: EntryContext): Promise<void>;
+  revalidateTag(tags: string | readonly string[], durations?: Durations): Promise<void>;
+  resetRequestCache(): void;
+}
+
+/** Next.js creates a handler for each request. */
+export type IncrementalHandlerClass = new (server: object) => IncrementalHandler;
+
+export type ReadPrerendered = (
+  server: object,
+  key: string,
+  context: EntryContext,
+) => Promise<IncrementalEntry | null>;
+
+interface StoredEntry extends IncrementalEntry {
+  readonly tags: readonly string[];
+  readonly startedMs: number;
+}
+
+export function createIncrementalHandler(
+  tags: SharedTags,
+  ready: Promise<void>,
+  bytesMax: number,
+  readPrerendered: ReadPrerendered,
+): IncrementalHandlerClass {
+  const entries = new LruCache<StoredEntry>(bytesMax);
+  /** Pages of the build. A replaced page must not return after an eviction. */
+  const prerendered = new Map<string, 'current' | 'replaced'>();
+  /** Next.js stores a served value again if its regeneration fails. */
+  const served = new WeakMap<CachedValue, StoredEntry>();
+
+  return class implements IncrementalHandler {
+    readonly #server: object;
+    readonly #createdMs = nowMs();
+    /** Time of the first `get` of each key, because `set` lacks the start of the computation. */
+    readonly #readMs = new LruCache<number>(READ_TIMES_BYTES_MAX);
+
+    constructor(server: object) {
+      this.#server = server;
+    }
+
+    async get(key: string, context: EntryContext): Promise<IncrementalEntry | null> {
+      await ready;
+      if (this.#readMs.get(key) === undefined) this.#readMs.set(key, nowMs());
+      const entry = entries.get(key) ?? (await this.#load(key, context));
+      if (entry === undefined) return null;
+      const all = [...entry.tags, ...(context.tags ?? []), ...(context.softTags ?? [])];
+      const freshness = tags.freshness(all, entry.startedMs);
+      if (freshness === 'expired') return null;
+      const result = freshness === 'stale' ? markStale(entry) : entry;
+      if (result.value !== null) served.set(result.value, entry);
+      return result;
+    }
+
+    async set(key: string, value: CachedValue | null, context: EntryContext): Promise<void> {
+      const startedMs = this.#readMs.get(key) ?? this.#createdMs;
+      this.#readMs.delete(key);
+      const computed = { value, startedMs, tags: context.tags ?? tagsOf(value) };
+      const entry = (value && served.get(value)) ?? computed;
+      entries.set(key, { ...entry, lastModified: nowMs(), cacheControl: context.cacheControl });
+      if (prerendered.has(key)) prerendered.set(key, 'replaced');
+    }
+
+    async revalidateTag(updated: string | readonly string[], durations?: Durations): Promise<void> {
+      return tags.update(typeof updated === 'string' ? [updated] : updated, durations);
+    }
+
+    /** Keeps the times of reads, because their computations may still run. */
+    resetRequestCache(): void {}
+
+    async #load(key: string, context: EntryContext): Promise<StoredEntry | undefined> {
+      if (!PAGE_KINDS.has(context.kind) || prerendered.get(key) === 'replaced') return undefined;
+      const page = await readPrerendered(this.#server, key, context);
+      if (page === null || prerendered.get(key) === 'replaced') return entries.get(key);
+      // The page counts as older than every update, because file times come from another clock.
+      const entry = { ...page, tags: tagsOf(page.value), startedMs: 0 };
+      prerendered.set(key, 'current');
+      entries.set(key, entry);
+      return entry;
+    }
+  };
+}
+
+function tagsOf(value: CachedValue | null): string[] {
+  const header = value?.headers?.[TAGS_HEADER];
+  return typeof header === 'string' ? header.split(',') : [];
+}
+
+/** Data is stale by its age. A page needs a tag, because its lifetime can be unlimited. */
+function markStale(entry: StoredEntry): StoredEntry {
+  const { value, tags } = entry;
+  if (value?.headers === undefined) return { ...entry, lastModified: Number.MIN_SAFE_INTEGER };
+  const headers = { ...value.headers, [TAGS_HEADER]: [...tags, STALE_TAG].join(',') };
+  return { ...entry, value: { ...value, headers } };
+}
+
+/** Registered with Next.js as always stale. */
+export const STALE_TAG = 'hearsay/next/stale';
+const TAGS_HEADER = 'x-next-cache-tags';
+const PAGE_KINDS = new Set<unknown>(['APP_PAGE', 'APP_ROUTE', 'PAGES']);
+/** Some 10,000 keys. The handler for images lasts as long as the process. */
+const READ_TIMES_BYTES_MAX = 2 ** 20;

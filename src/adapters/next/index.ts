@@ -1,0 +1,63 @@
+/** Cache handlers for Next.js. Each process has its own cache, and updated tags reach all. */
+import { badArgument, checkCount } from '../../api/arguments.ts';
+import type { Cluster, JoinClusterOptions } from '../../api/index.ts';
+import { SILENT, withoutErrors } from '../../api/logger.ts';
+import { LiveCluster } from '../../cluster/live-cluster.ts';
+import { createIncrementalHandler, type IncrementalHandlerClass } from './incremental-cache.ts';
+import { isServer, readPrerendered } from './next-internals.ts';
+import { SharedTags } from './shared-tags.ts';
+import { stayJoined } from './stay-joined.ts';
+import { createUseCacheHandler, type UseCacheHandler } from './use-cache-handler.ts';
+
+export interface CacheHandlerOptions extends Omit<JoinClusterOptions, 'signal'> {
+  /** Memory for the entries of each of the two caches, in bytes. Default: 50 MiB. */
+  readonly cacheBytesMax?: number | undefined;
+}
+
+/** Class for `cacheHandler`. Its static methods are the handler for `cacheHandlers`. */
+export interface CacheHandler extends IncrementalHandlerClass, UseCacheHandler {
+  /** Resolves with the node of this process. Undefined in a build and while it is not joined. */
+  getCluster(): Promise<Cluster | undefined>;
+}
+
+/**
+ * Starts the node of this process, except in a build. Later calls return the first handler, because
+ * Next.js loads a module once for each bundle.
+ *
+ * @throws UsageError for a wrong option
+ */
+export function createCacheHandler(options: CacheHandlerOptions): CacheHandler {
+  if (typeof options !== 'object' || options === null || 'signal' in options) {
+    throw badArgument('createCacheHandler', 'give the options of joinCluster, without signal');
+  }
+  const globals = globalThis as Record<symbol, CacheHandler | undefined>;
+  return (globals[Symbol.for('hearsay/next')] ??= start(options));
+}
+
+function start({
+  cacheBytesMax = CACHE_BYTES_MAX,
+  startAloneAfterMs = START_ALONE_AFTER_MS,
+  logger = { ...SILENT, warn: console.warn, error: console.error },
+  ...options
+}: CacheHandlerOptions): CacheHandler {
+  checkCount('createCacheHandler: cacheBytesMax', cacheBytesMax, 0);
+  const node = isServer() ? new LiveCluster({ ...options, startAloneAfterMs, logger }) : undefined;
+  const log = withoutErrors(logger);
+  const tags = new SharedTags(log);
+  const ready = node ? stayJoined(node.cluster, tags, log) : Promise.resolve();
+  return Object.assign(
+    createIncrementalHandler(tags, ready, cacheBytesMax, readPrerendered),
+    createUseCacheHandler(tags, ready, cacheBytesMax),
+    {
+      async getCluster() {
+        await ready;
+        return node?.cluster.phase === 'running' ? node.cluster : undefined;
+      },
+    },
+  );
+}
+
+/** The default of Next.js for its own caches. */
+const CACHE_BYTES_MAX = 50 * 2 ** 20;
+/** Lets the first process of a site start before its requests stop waiting. */
+const START_ALONE_AFTER_MS = 2000;

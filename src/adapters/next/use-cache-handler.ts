@@ -1,0 +1,69 @@
+/** Handler for `cacheHandlers`: results of `'use cache'`. */
+import { buffer } from 'node:stream/consumers';
+import { LruCache } from './lru-cache.ts';
+import type { Durations, SharedTags } from './shared-tags.ts';
+
+export interface UseCacheEntry {
+  readonly value: ReadableStream<Uint8Array>;
+  readonly tags: string[];
+  /** Start of the computation, in ms. The other times are durations in seconds. */
+  readonly timestamp: number;
+  readonly stale: number;
+  readonly revalidate: number;
+  readonly expire: number;
+}
+
+export interface UseCacheHandler {
+  get(key: string, softTags: readonly string[]): Promise<UseCacheEntry | undefined>;
+  set(key: string, entry: Promise<UseCacheEntry>): Promise<void>;
+  refreshTags(): Promise<void>;
+  getExpiration(): Promise<number>;
+  updateTags(tags: readonly string[], durations?: Durations): Promise<void>;
+}
+
+export function createUseCacheHandler(
+  tags: SharedTags,
+  ready: Promise<void>,
+  bytesMax: number,
+): UseCacheHandler {
+  const entries = new LruCache<Omit<UseCacheEntry, 'value'> & { value: Uint8Array }>(bytesMax);
+  const writes = new Map<string, Promise<void>>();
+
+  async function store(key: string, pending: Promise<UseCacheEntry>): Promise<void> {
+    try {
+      const entry = await pending;
+      const value = await buffer(entry.value);
+      tags.handleComputed(entry.tags, entry.timestamp);
+      entries.set(key, { ...entry, value });
+    } catch {
+      // Next.js reports the failed computation. The previous entry stays.
+    }
+  }
+
+  return {
+    async get(key, softTags) {
+      await writes.get(key);
+      const entry = entries.get(key);
+      if (entry === undefined) return undefined;
+      const freshness = tags.freshness([...entry.tags, ...softTags], entry.timestamp);
+      if (freshness === 'expired') return undefined;
+      const value = new ReadableStream<Uint8Array>({
+        start(controller) {
+          controller.enqueue(new Uint8Array(entry.value));
+          controller.close();
+        },
+      });
+      return { ...entry, value, revalidate: freshness === 'stale' ? -1 : entry.revalidate };
+    },
+    async set(key, pending) {
+      const write = store(key, pending);
+      writes.set(key, write);
+      await write;
+      if (writes.get(key) === write) writes.delete(key);
+    },
+    refreshTags: async () => ready,
+    // With `Infinity`, Next.js leaves the tags of paths to `get`.
+    getExpiration: async () => Infinity,
+    updateTags: async (updated, durations) => tags.update(updated, durations),
+  };
+}
