@@ -1,0 +1,8 @@
+// oxlint-disable-next-line import/no-default-export -- Next.js requires it.
+export default function Layout({ children }) {
+  return (
+    <html lang="en">
+      <body>{children}</body>
+    </html>
+  );
+}
