@@ -9,7 +9,7 @@ import { entryPoints } from './entry-points.mjs';
 
 /** Modules that are started by their path, as a process or in a worker. */
 const STARTED = [
-  'cli/main',
+  'cli/program',
   'cli/live/agent-program',
   'lab/membership/detect',
   'lab/scenario/measure-scenario',

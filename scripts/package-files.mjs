@@ -41,5 +41,6 @@ function writeIgnoreFiles(folder) {
     else if (path.endsWith('.d.ts') && !reached.has(path.replace('.d.ts', '')))
       ignored.push(`/${entry.name}`);
   }
+  if (folder === 'cli') ignored.push('!/main.js');
   write(`${folder}/.npmignore`, ['/.*', '/*.js', '/*.map', '/*.tsbuildinfo', '/*.txt', ...ignored]);
 }

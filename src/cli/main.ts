@@ -1,72 +1,7 @@
 #!/usr/bin/env node
-/** The program `hearsay`. */
-import { Command } from 'commander';
-import { version } from '../agent/version.ts';
-import { cleanVariables } from './environment.ts';
-import { EXIT_CODES_HELP } from './exit-codes.ts';
-import { writeError } from './output.ts';
-import { loadCommands, type CommandModules } from './load-commands.ts';
-import { reportError, usageText } from './report-error.ts';
+/** Starts the program. Services name this file, so its path is the same in every package. */
+import { existsSync } from 'node:fs';
 
-const program = new Command('hearsay')
-  .description('Cluster membership, shared state, events and queries without a central server.')
-  .version(version)
-  .exitOverride()
-  .configureOutput({
-    outputError: (text) => writeError(usageText(text, knownFlags())),
-  })
-  .addHelpText('after', EXIT_CODES_HELP);
-
-/** In the order of the help. */
-const COMMANDS: CommandModules = {
-  agent: async () => (await import('./commands/agent.ts')).registerAgent,
-  members: async () => (await import('./commands/members.ts')).registerMembers,
-  join: async () => (await import('./commands/join.ts')).registerJoin,
-  leave: async () => (await import('./commands/leave.ts')).registerLeave,
-  evict: async () => (await import('./commands/evict.ts')).registerEvict,
-  tags: async () => (await import('./commands/tags.ts')).registerTags,
-  info: async () => (await import('./commands/info.ts')).registerInfo,
-  'event trace': async () => (await import('./commands/event.ts')).registerEvent,
-  query: async () => (await import('./commands/query.ts')).registerQuery,
-  'get set delete watch map': async () => (await import('./commands/state.ts')).registerState,
-  observe: async () => (await import('./commands/observe.ts')).registerObserve,
-  keygen: async () => (await import('./commands/keygen.ts')).registerKeygen,
-  keys: async () => (await import('./commands/keys.ts')).registerKeys,
-  impair: async () => (await import('./commands/impair.ts')).registerImpair,
-  demo: async () => (await import('./commands/demo.ts')).registerDemo,
-  playground: async () => (await import('./commands/playground.ts')).registerPlayground,
-  sim: async () => (await import('./commands/sim.ts')).loadSim(subcommand),
-};
-
-/** Returns the flags and arguments of the wanted command and its subcommands. */
-function knownFlags(): string[] {
-  const command = program.commands.find((one) => one.name() === wanted);
-  const commands = command === undefined ? [] : [command, ...command.commands];
-  return commands.flatMap(({ options, registeredArguments }) => [
-    ...options.flatMap(({ long }) => long ?? []),
-    ...registeredArguments.map((argument) => argument.name()),
-  ]);
-}
-
-cleanVariables(process.env);
-const [wanted, subcommand] = process.argv.slice(2).filter((word) => !word.startsWith('-'));
-const isAgent = wanted === 'agent';
-/** Time for the reader of an ended agent. */
-const LAST_LINES_MS = 500;
-
-process.stdout.on('error', (error: NodeJS.ErrnoException) => {
-  if (isAgent) return; // An agent does not need its readers.
-  // A reader such as `head` may close its pipe early.
-  if (error.code !== 'EPIPE') reportError(error, knownFlags());
-  process.exit();
-});
-process.stderr.on('error', () => {}); // The exit code still reports the failure.
-
-try {
-  for (const register of await loadCommands(COMMANDS, wanted)) register(program);
-  await program.parseAsync();
-} catch (error) {
-  reportError(error, knownFlags());
-}
-// Unread lines would keep the process running.
-if (isAgent) setTimeout(() => process.exit(), LAST_LINES_MS).unref();
+// A checkout has the compiled files, a package only their bundle.
+const isCheckout = existsSync(new URL('program.js', import.meta.url));
+await import(isCheckout ? './program.js' : '../bundle/cli/program.js');

@@ -2,7 +2,7 @@ import { importsOf } from './imports.ts';
 import type { Problem, Source } from './source.ts';
 
 /** Commands that take less time than loading the whole lab. */
-const QUICK_COMMANDS = ['src/cli/main.ts', 'src/cli/commands/sim/rumor.ts'];
+const QUICK_COMMANDS = ['src/cli/program.ts', 'src/cli/commands/sim/rumor.ts'];
 const SLOW_MODULE = 'src/lab/index.ts';
 
 /** Quick commands that load the lab, directly or through others. */

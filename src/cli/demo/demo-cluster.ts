@@ -192,7 +192,7 @@ export class DemoCluster {
   }
 }
 
-const PROGRAM = fileURLToPath(new URL('../main.js', import.meta.url));
+const PROGRAM = fileURLToPath(new URL('../program.js', import.meta.url));
 const ANY_PORT = '127.0.0.1:0';
 /** Seeds of a started node. One would be enough. */
 const SEEDS = 3;
