@@ -14,6 +14,9 @@ import { mutationSearch } from './mutations.ts';
 import { closedPorts } from './closed-ports.ts';
 import { coordination } from './coordination.ts';
 import { http } from './http.ts';
+import { nextCache } from './next-cache.ts';
+import { rateLimits } from './rate-limit.ts';
+import { socketIo } from './socket-io.ts';
 import { pages } from './pages.ts';
 import { queries } from './queries.ts';
 import { BenchResults } from './results.ts';
@@ -65,6 +68,9 @@ const GROUPS: Readonly<Record<string, Bench>> = {
   testing,
   live,
   coordination,
+  'socket-io': socketIo,
+  'next-cache': nextCache,
+  'rate-limit': rateLimits,
   interop,
   security,
   http,
