@@ -8,7 +8,7 @@ import { ServerProcesses } from './server-processes.ts';
 type ConnectedServer = Awaited<ReturnType<typeof startConnected>>;
 
 export async function* socketIo({ quick }: BenchOptions): AsyncIterable<Measurement> {
-  yield* await withServers('hearsay', (servers) => broadcasts(servers, quick ? 200 : 2000));
+  yield* await withServers('hearsay', (servers) => broadcasts(servers, quick ? 800 : 8000));
   // Two clusters run at once, because starting the processes takes most of the time.
   const halves = [1, 2].map(() => recoveries('hearsay', 'SIGKILL', quick ? 5 : 50));
   const kills = sorted((await Promise.all(halves)).flat());
@@ -51,23 +51,28 @@ async function broadcasts(servers: ConnectedServer[], total: number): Promise<Me
     await pause(5);
   }
   await pause(1000);
-  const times = sorted(latenciesMs);
+  // New processes compile their code while they serve.
+  const split = latenciesMs.length / 4;
+  const parts = {
+    'first quarter, in new processes': sorted(latenciesMs.slice(0, split)),
+    'the rest': sorted(latenciesMs.slice(split)),
+  };
   const expected = total * (SERVERS - 1);
   const on = `${SERVERS} processes, ${count(total)} broadcasts of 200 B, 5 ms apart, encrypted`;
   return [
-    {
-      what: 'from a client to the clients of the other servers, p50 and p99',
+    ...Object.entries(parts).map(([part, times]) => ({
+      what: `from a client to the clients of the other servers, p50 and p99: ${part}`,
       on,
       measured: [0.5, 0.99].map((q) => `${quantile(times, q).toFixed(1)} ms`).join(', '),
       target: 'p99 < 10 ms',
       met: quantile(times, 0.99) < 10,
-    },
+    })),
     {
       what: 'delivered once and in order',
       on,
       measured: `${count(inOrder)} of ${count(expected)}`,
       target: 'all',
-      met: inOrder === expected && times.length === expected,
+      met: inOrder === expected && latenciesMs.length === expected,
     },
   ];
 }
