@@ -12,7 +12,7 @@ async function schedule() {
   const cluster = await joinCluster({ name, bind: '127.0.0.1:0', seeds });
   process.on('disconnect', () => process.exit()).send(cluster.self.address);
   await once(process, 'message'); // All voters have started.
-  for (;;) {
+  while (cluster.phase === 'running') {
     const due = new Date(Math.floor(Date.now() / 1000 + 1) * 1000); // The next full second.
     const key = `report/${due.toISOString()}`;
     const result = await cluster.runOnce(key, { due, voters, timeoutMs: 800 }, () => {

@@ -111,3 +111,12 @@ test('a silent member fills only its own queue', async () => {
   const results = await settle(sends.pop()!, a.send('b', 'echo', 1));
   expect(results).toEqual(['QUEUE_FULL', 1]);
 });
+
+test('leave() waits for a running handler', async () => {
+  const { a, b, settle, world } = await pair();
+  b.receive('slow', async () => {
+    void b.leave();
+    return new Promise((resolve) => world.at(world.elapsedMs + 3000, () => resolve('done')));
+  });
+  expect(await settle(a.send('b', 'slow'))).toEqual(['done']);
+});

@@ -70,7 +70,7 @@ export class DirectMessages {
     if (outcome === 'answered') return decodePayload(value);
     const unknown = 'the handler may have run';
     const errors = {
-      failed: ['HANDLER_FAILED', `the handler threw: ${decodeErrorText(value)}`],
+      failed: ['HANDLER_FAILED', `the handler failed: ${decodeErrorText(value)}`],
       'too-large': ['MESSAGE_TOO_LARGE', 'the result of the handler exceeds 1 MiB'],
       'no-handler': ['NO_HANDLER', 'it has no handler: call receive() there'],
       busy: ['QUEUE_FULL', 'it has too many unanswered messages: try again later'],
@@ -113,7 +113,7 @@ export class DirectMessages {
       hasReturned = true;
       return ['answered', encodePayload('result', result, LIMIT)];
     } catch (error) {
-      this.#logger.warn(`the handler of message "${name}" threw: ${describeError(error)}`);
+      this.#logger.warn(`the handler of message "${name}" failed: ${describeError(error)}`);
       const isTooLarge = hasReturned && error instanceof HearsayError && error.code === LIMIT.code;
       return [isTooLarge ? 'too-large' : 'failed', encodeErrorText(error)];
     }

@@ -1,5 +1,5 @@
 import { compareValues, type HeldValue } from '../blocks/data/index.ts';
-import { checkCount, checkFunction } from './arguments.ts';
+import { checkCount, checkFunction, checkOptionNames } from './arguments.ts';
 import { fromValue, type Content } from './content.ts';
 import { EventStream } from './event-stream.ts';
 import { largeBytesOf, withLargeBytes } from './event-translator.ts';
@@ -77,6 +77,7 @@ export class Everywhere {
    * @throws HearsayError NOT_RUNNING, KEY_UNUSABLE, BAD_OPTION
    */
   watch<T = Content>(prefix = '', options: WatchOptions = {}): EventStream<EverywhereChange<T>> {
+    checkOptionNames('everywhere.watch', options, ['present', 'bufferMax']);
     const { bufferMax = CHANGES_MAX, present = false } = options;
     checkText('everywhere.watch: prefix', prefix);
     checkCount('bufferMax', bufferMax, 1);

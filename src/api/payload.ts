@@ -32,7 +32,7 @@ export function decodePayload(encoded: Uint8Array): Content | undefined {
 
 /** Encodes the message of an error, shortened so that it fits into an answer. */
 export function encodeErrorText(error: unknown): Uint8Array {
-  const text = error instanceof Error ? error.message : String(error);
+  const text = String((error as { message?: unknown } | null)?.message ?? error);
   const writer = new ByteWriter();
   writer.text(text.length > TEXT_MAX ? `${text.slice(0, TEXT_MAX)}…` : text);
   return writer.copy();

@@ -38,7 +38,9 @@ test('a minority runs nothing, says why, and uses up no vote', async () => {
   const { call, settle, world } = await four();
   world.partition([['a']]);
   expect(await settle(call('a'))).toEqual(['no-majority']);
-  expect(JSON.stringify(world.log)).toContain('a could vote, b did not reply, c did not reply');
+  expect(JSON.stringify(world.log)).toContain(
+    'a could vote, b has not replied yet, c has not replied yet',
+  );
   world.heal();
   world.crash('c');
   expect(await settle(call('b'))).toEqual(['ran']);
@@ -132,4 +134,18 @@ test.each([
 ])('%o is refused', async (changes) => {
   const { call, settle } = await four();
   expect(await settle(call('a', changes))).toEqual(['BAD_OPTION']);
+});
+
+test('a misspelled list is named in the log, and blocks no later job', async () => {
+  const { call, settle, world } = await four();
+  expect(await settle(call('a', { voters: ['A'] }))).toEqual(['no-majority']);
+  expect(JSON.stringify(world.log)).toContain('A is not a known member');
+  expect(await settle(call('b'))).toEqual(['ran']);
+});
+
+test('a leaving node leaves its waiting job to the others', async () => {
+  const { call, due, nodes, settle } = await four();
+  const calls = [call('a', { due: due + 100 }), call('d', { due: due + 100 })];
+  void nodes.a.leave();
+  expect(await settle(...calls)).toEqual(['no-majority', 'ran']);
 });

@@ -57,7 +57,8 @@ export class JobRunner {
     if (outcome.result === 'voters-differ') {
       const [own, other] = [JSON.stringify(job.voters), JSON.stringify(outcome.voters)];
       const text = `this call has the voters ${own}, but ${outcome.member} uses ${other}`;
-      throw new UsageError('VOTERS_DIFFER', `runOnce: ${text}: give the same list everywhere`);
+      const advice = 'use one list for all jobs, and restart the members that have used another';
+      throw new UsageError('VOTERS_DIFFER', `runOnce: ${text}: ${advice}`);
     }
     if (outcome.result === 'no-majority') {
       this.#logger.warn(`no majority for job "${key}": ${outcome.states.join(', ')}`);

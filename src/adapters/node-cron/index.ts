@@ -4,6 +4,7 @@ import { badArgument, checkOptionNames, checkTimeout } from '../../api/arguments
 import type { Cluster, RunOnceOptions } from '../../api/index.ts';
 import { sortedVoters } from '../../api/run-once.ts';
 import { HearsayError } from '../../core/index.ts';
+import { checkCluster } from '../check-cluster.ts';
 
 /**
  * Returns a coordinator for `setRunCoordinator`. It uses `cluster.runOnce`. Without a majority the
@@ -15,6 +16,7 @@ export function createRunCoordinator(
   cluster: Cluster,
   options: Omit<RunOnceOptions, 'due'>,
 ): RunCoordinator {
+  checkCluster('createRunCoordinator', cluster);
   checkOptionNames('createRunCoordinator', options, ['voters', 'timeoutMs']);
   const voters = sortedVoters(options.voters);
   const { timeoutMs = TIMEOUT_MS } = options;

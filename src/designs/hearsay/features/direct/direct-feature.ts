@@ -153,10 +153,13 @@ export class DirectFeature implements Feature<DirectMessage> {
   }
 
   /**
-   * Waits for acknowledgements. The timer retransmits, and each request reports its own failure.
+   * Waits for running handlers and for acknowledgements. The timer retransmits, and each request
+   * reports its own failure.
    */
   startHandOver(): FeatureHandOver {
-    const isDone = (): boolean => this.#totals.queuedBytes === 0;
+    const running = [...this.#received.keys()];
+    const isDone = (): boolean =>
+      this.#totals.queuedBytes === 0 && !running.some((number) => this.#received.has(number));
     return { isDone, sendTo: () => {}, undelivered: () => ({}) };
   }
 

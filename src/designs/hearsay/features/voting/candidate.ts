@@ -87,11 +87,12 @@ export class Candidate {
   }
 
   /** The state of each voter, for the log. */
-  get voterStates(): string[] {
+  voterStates(isKnown: (name: string) => boolean): string[] {
     const eligible = this.#eligible();
     return this.job.voters.map((name) => {
       const report = this.#reports.get(name);
-      if (report === undefined) return `${name} did not reply`;
+      if (report === undefined)
+        return `${name} ${isKnown(name) ? 'has not replied yet' : 'is not a known member'}`;
       if (report.vote?.ticket === this.ticket) return `${name} voted for this node`;
       if (report.vote !== undefined) return `${name} voted for another call`;
       if (report.earlyMs > 0) return `${name} has a clock that is behind`;

@@ -9,6 +9,9 @@ export class VoterList {
   /** Members that have not replied yet. */
   readonly unchecked: Set<string>;
 
+  /** True once its voters have decided a job. Until then it may be a typing error. */
+  hasDecided = false;
+
   constructor(names: readonly string[], members: Iterable<string>) {
     this.names = names;
     this.unchecked = new Set(members);

@@ -9,7 +9,7 @@ import { Rendezvous } from '../../../../blocks/peers/rendezvous.ts';
 import { HearsayError, UsageError } from '../../../../core/index.ts';
 import type { LogRecord, Peer, ResourceUsage } from '../../../../core/index.ts';
 import { nodeId } from '../../../../wire/index.ts';
-import type { HearsayEnv } from '../../env.ts';
+import type { FeatureHandOver, HearsayEnv } from '../../env.ts';
 import type { JobOutcome } from '../../events.ts';
 import type { MembershipView } from '../../membership/membership-view.ts';
 import { Timer } from '../../timers.ts';
@@ -72,8 +72,20 @@ export class VotingFeature implements Feature<VoteMessage> {
     const candidate = this.#byId.get(id);
     if (candidate === undefined || env.now + 1 < candidate.nextRoundMs) return true;
     if (env.now + 1 < candidate.deadlineMs) this.#startRound(env, candidate);
-    else this.#end(env, candidate, { result: 'no-majority', states: candidate.voterStates });
+    else this.#giveUp(env, candidate);
     return true;
+  }
+
+  /** Leaves undecided jobs to other members, unless votes for this node are on their way. */
+  startHandOver(env: HearsayEnv): FeatureHandOver {
+    const withdraw = (current: HearsayEnv): void => {
+      for (const candidate of this.#byId.values()) {
+        if (candidate.asked.size > 0) continue;
+        this.#end(current, candidate, { result: 'no-majority', states: ['this node is leaving'] });
+      }
+    };
+    withdraw(env);
+    return { isDone: () => this.#byId.size === 0, sendTo: withdraw, undelivered: () => ({}) };
   }
 
   removeExpired({ now }: HearsayEnv): void {
@@ -144,9 +156,8 @@ export class VotingFeature implements Feature<VoteMessage> {
     this.#list?.unchecked.delete(from.name);
     candidate.applyReply(from.name, from.nodeId, reply, env.now);
     const { result, winner, job } = candidate;
-    if (result === 'no-majority') {
-      return this.#end(env, candidate, { result, states: candidate.voterStates });
-    }
+    if (result === 'no-majority') return this.#giveUp(env, candidate);
+    if (result !== undefined && this.#list !== undefined) this.#list.hasDecided = true;
     if (result !== undefined) return this.#end(env, candidate, { result, dueMs: winner!.dueMs });
     // The clock of this voter is behind: asks again when the job is due there.
     if (reply.wallMs < job.dueMs) this.#scheduleRound(env, candidate, job.dueMs - reply.wallMs + 1);
@@ -168,6 +179,12 @@ export class VotingFeature implements Feature<VoteMessage> {
     for (const candidate of this.#byId.values()) {
       this.#end(env, candidate, { result: 'voters-differ', member, voters });
     }
+  }
+
+  #giveUp(env: HearsayEnv, candidate: Candidate): void {
+    const states = candidate.voterStates((name) => this.#infoOf(name) !== undefined);
+    this.#end(env, candidate, { result: 'no-majority', states });
+    if (this.#byId.size === 0 && this.#list?.hasDecided === false) this.#list = undefined;
   }
 
   #end(env: HearsayEnv, { job, ticket }: Candidate, outcome: JobOutcome): void {
@@ -207,7 +224,7 @@ export class VotingFeature implements Feature<VoteMessage> {
 
 function checkDueTime({ key, dueMs }: JobSpec, wallMs: number): void {
   if (Math.abs(dueMs - wallMs) <= VOTE_MS) return;
-  const advice = 'give `due` as a Date or in ms since 1970, and check the clock';
+  const advice = 'give `due` as a Date or in ms since 1970, near `cluster.wallMs`';
   throw dueMs < wallMs
     ? new UsageError('JOB_TOO_OLD', `runOnce: "${key}" was due over 24 hours ago: ${advice}`)
     : new UsageError('BAD_OPTION', `runOnce: "${key}" is due in over 24 hours: ${advice}`);
