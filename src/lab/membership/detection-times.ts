@@ -21,10 +21,16 @@ export class DetectionTimes {
     this.#trial = trial;
     this.#stoppedMs = trial.elapsedMs;
     this.#viewers = viewers;
-    const name = trial.nameOf(node);
-    trial.watch((viewer, change) => {
-      if (change?.name === name) this.#handleStatusChange(viewer, change.verdict);
-    });
+    let all = BY_TRIAL.get(trial);
+    if (all === undefined) {
+      const byName = (all = new Map<string, DetectionTimes>());
+      BY_TRIAL.set(trial, all);
+      trial.watch((viewer, change) => {
+        const times = change && byName.get(change.name);
+        if (times !== undefined) times.#handleStatusChange(viewer, change!.verdict);
+      });
+    }
+    all.set(trial.nameOf(node), this);
   }
 
   #handleStatusChange(viewer: number, verdict: string): void {
@@ -40,3 +46,6 @@ export class DetectionTimes {
     }
   }
 }
+
+/** One listener serves all stopped members of a trial, because there can be hundreds. */
+const BY_TRIAL = new WeakMap<Trial, Map<string, DetectionTimes>>();
