@@ -29,6 +29,6 @@ export class CatchUp {
 
 /** Two nodes may lack the same members, so one push-pull without a difference is not enough. */
 const ROUNDS = 3;
-/** Limits the traffic of long lists: 600 members are compared every 3 s. */
-const MS_PER_MEMBER = 5;
+/** Limits the traffic of long lists: their digests cost 2 kB/s. */
+const MS_PER_MEMBER = 2;
 const MS_MIN = 1000;

@@ -210,15 +210,11 @@ export class MemberList {
   /** Sends queued updates to a few members. Returns false if there are none. */
   sendGossip(env: HearsayEnv): boolean {
     if (!this.broadcasts.startRound(env)) return false;
-    const slots = this.roster.pickSome(this.config.gossipFanout, env.random, this.selfSlot);
-    // If most members have crashed, random ones would rarely include another survivor.
-    if (slots.every((slot) => this.roster.status(slot) === 'suspect')) {
-      this.includeLastSender(slots);
-    }
-    const updates = this.takeBroadcasts('gossip', Math.max(1, slots.length));
-    if (updates.length === 0) return true;
-    const message = { type: 'gossip', updates } as const;
-    for (const slot of slots) env.send((this.roster.info(slot) as MemberInfo).peer, message);
+    // After a mass failure, one packet in each round would need many seconds for all updates.
+    const failures = Math.min(this.broadcasts.size, this.suspicions.size + this.tombstones.size);
+    let packets = Math.min(GOSSIP_PACKETS_MAX, failures / FAILURES_PER_PACKET);
+    do this.#sendGossipPacket(env);
+    while (--packets >= 1 && this.broadcasts.size > 0);
     return true;
   }
 
@@ -266,6 +262,18 @@ export class MemberList {
     this.#suspectedRoutes |= 1 << (peer & ROUTES_MASK);
   }
 
+  #sendGossipPacket(env: HearsayEnv): void {
+    const slots = this.roster.pickSome(this.config.gossipFanout, env.random, this.selfSlot);
+    // If most members have crashed, random ones would rarely include another survivor.
+    if (slots.every((slot) => this.roster.status(slot) === 'suspect')) {
+      this.includeLastSender(slots);
+    }
+    const updates = this.takeBroadcasts('gossip', Math.max(1, slots.length));
+    if (updates.length === 0) return;
+    const message = { type: 'gossip', updates } as const;
+    for (const slot of slots) env.send((this.roster.info(slot) as MemberInfo).peer, message);
+  }
+
   #roomForUpdates(type: PacketType): number {
     return this.config.packetBytesMax - MESSAGE_BYTES[type];
   }
@@ -277,6 +285,10 @@ export function seqAfter(seq: number): number {
 }
 
 const NO_UPDATES: readonly MemberUpdate[] = [];
+/** A packet holds about 16, so each update is sent in every second round. */
+const FAILURES_PER_PACKET = 32;
+/** With the preset `lan`, a node then sends 170 kB/s for some seconds. */
+const GOSSIP_PACKETS_MAX = 8;
 /** With a quarter of the members suspected, one pick in 64 is suspected, too. */
 const PICK_RETRIES = 2;
 /** Number of bits, less one, in the bitmap of suspected routes. */
