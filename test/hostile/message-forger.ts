@@ -171,6 +171,7 @@ export class MessageForger {
       case 'data-word':
         return forgeState(message, random, this.#options.wallMs);
       case 'topic-link':
+      case 'topic-fan-out':
       case 'topic-flow':
       case 'topic-page':
       case 'topic-digest':

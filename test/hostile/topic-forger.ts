@@ -33,6 +33,8 @@ export function forgeTopic(
     return [...of, ...repeated(random, of[0] ?? invented)].map(span);
   };
   switch (message.type) {
+    case 'topic-fan-out':
+      return { ...message, first: '0000000000000000' };
     case 'topic-link': {
       const step = pick(['ask', 'urge', 'grant', 'refuse', 'end'] as const, random);
       return { ...message, step, degree: random.below(256) };

@@ -76,6 +76,8 @@ function categoryOf(message: TopicMessage): Exclude<keyof EventBytes, 'bodies' |
     case 'topic-flow':
       if (message.runs.length > 0) return 'headers';
       return message.notes.length > 0 ? 'announcements' : 'acknowledgements';
+    case 'topic-fan-out':
+      return 'headers';
     case 'topic-want':
     case 'topic-page':
     case 'topic-doubt':
@@ -88,7 +90,7 @@ function categoryOf(message: TopicMessage): Exclude<keyof EventBytes, 'bodies' |
 }
 
 function bodyBytes(message: TopicMessage): number {
-  if (message.type !== 'topic-flow' && message.type !== 'topic-page') return 0;
+  if (!('runs' in message)) return 0;
   let bytes = 0;
   for (const { events } of message.runs) for (const { body } of events) bytes += body.length;
   return bytes;

@@ -38,7 +38,7 @@ export interface EventsResult {
   readonly events: number;
   /** Event bodies sent for each expected delivery, including copies. */
   readonly copiesPerNode: number;
-  /** The same without the first event of each origin, which builds the broadcast tree. */
+  /** The same without the first event of each origin. Below 128 nodes it builds the tree. */
   readonly copiesAfterFirst: number;
   /** Time from publishing to the last delivery: mean and maximum over the events. */
   readonly lastMs: number;

@@ -11,7 +11,7 @@
  */
 import type { PacketAck } from '../../../blocks/overlay/index.ts';
 import { NODE_ID_BYTES, type Reader, type Writer } from '../../../core/index.ts';
-import { decodeChoice, varintBytes, writeNodeId } from '../../../wire/index.ts';
+import { decodeChoice, readNodeId, varintBytes, writeNodeId } from '../../../wire/index.ts';
 import { readInstanceId, readRun, runsBytes, SEQ_MAX, writeRuns } from './event-codec.ts';
 import type { FeatureCodec } from './feature-codec.ts';
 import type {
@@ -33,6 +33,7 @@ export const topicCodec: FeatureCodec<TopicMessage> = {
     'topic-want': 21,
     'topic-doubt': 22,
     'topic-word': 23,
+    'topic-fan-out': 41,
   },
   sizeOf,
   write,
@@ -50,6 +51,8 @@ function sizeOf(message: TopicMessage): number {
   switch (message.type) {
     case 'topic-link':
       return 3;
+    case 'topic-fan-out':
+      return 2 + 2 * NODE_ID_BYTES + 1 + runsBytes(message.runs);
     case 'topic-flow':
       return flowBytes(message) + runsBytes(message.runs);
     case 'topic-page':
@@ -89,6 +92,11 @@ function write(message: TopicMessage, to: Writer): void {
       to.u8(message.pressure);
       to.varint(message.notes.length);
       for (const note of message.notes) writeNote(note, to);
+      writeRuns(message.runs, to);
+      return;
+    case 'topic-fan-out':
+      writeNodeId(to, message.first);
+      writeNodeId(to, message.last);
       writeRuns(message.runs, to);
       return;
     case 'topic-page':
@@ -147,6 +155,11 @@ function writeNumbers({ first, last }: Omit<EventRange, 'nodeId'>, to: Writer): 
 
 function read(type: TopicMessage['type'], from: Reader): TopicMessage | undefined {
   switch (type) {
+    case 'topic-fan-out': {
+      const [first, last] = [readNodeId(from), readNodeId(from)];
+      if (from.varint() !== 1) from.fail();
+      return { type, first, last, runs: [readRun(from)] };
+    }
     case 'topic-link':
       return { type, step: decodeChoice(STEPS, from.u8(), from), degree: from.u8() };
     case 'topic-flow': {

@@ -6,6 +6,7 @@ import type { Origin, PublishedEvent } from './published-event.ts';
 export type TopicMessage =
   | TopicLink
   | TopicFlow
+  | TopicFanOut
   | TopicFetchReply
   | TopicDigest
   | TopicFetch
@@ -35,6 +36,14 @@ export interface TopicFlow {
   readonly pressure: number;
   readonly notes: readonly LinkNote[];
   readonly runs: readonly EventRun[];
+}
+
+/** An event that the receiver forwards to the members from nodeId `first` to `last`. By packet. */
+export interface TopicFanOut {
+  readonly type: 'topic-fan-out';
+  readonly first: NodeId;
+  readonly last: NodeId;
+  readonly runs: readonly [EventRun];
 }
 
 /** Events of one publisher, in ascending order. */

@@ -11,7 +11,7 @@ import { Timer } from '../../timers.ts';
 import type { MembershipView } from '../../membership/membership-view.ts';
 import { queryCodec } from '../../wire/query-codec.ts';
 import { isWithin, type Query, type QueryId } from '../../wire/query-messages.ts';
-import { hasTags, pickDelegate, splitRange } from './fan-out-tree.ts';
+import { hasTags, pickDelegate, splitRange } from '../fan-out-tree.ts';
 
 interface QueryCopy {
   readonly query: Query;

@@ -23,7 +23,7 @@ import {
   type QueryAnswer,
   type QueryId,
 } from '../../wire/query-messages.ts';
-import { hasTags } from './fan-out-tree.ts';
+import { hasTags } from '../fan-out-tree.ts';
 import { FANOUT, type QueryForwarder } from './query-forwarder.ts';
 import { QueryProgress } from './query-progress.ts';
 

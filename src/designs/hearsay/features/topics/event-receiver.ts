@@ -7,7 +7,7 @@ import type { HearsayEnv } from '../../env.ts';
 import type { PublishedEvent } from '../../wire/published-event.ts';
 import type { EventRun, LinkNote, TopicFetchReply } from '../../wire/topic-messages.ts';
 import type { EventFetcher } from './event-fetcher.ts';
-import type { LinkSender } from './link-sender.ts';
+import { HAVE_DELAY_MS, type LinkSender } from './link-sender.ts';
 import type { OriginLog } from './origin-log.ts';
 import type { OverlayLink } from './overlay-link.ts';
 import type { TopicContext } from './topic-context.ts';
@@ -49,21 +49,28 @@ export class EventReceiver {
     }
   }
 
-  /** Handles events of one publisher. `link` is undefined if they were fetched. */
+  /**
+   * Handles events of one publisher. Returns true if one of them is new.
+   *
+   * @param by undefined if they were fetched
+   */
   handleRun(
     env: HearsayEnv,
     { origin: publisher, events }: EventRun,
     from: Peer,
-    link: OverlayLink | undefined,
-  ): void {
+    by: OverlayLink | 'fan-out' | undefined,
+  ): boolean {
+    const link = by === 'fan-out' ? undefined : by;
     const { counters, origins } = this.#topics;
     const origin = origins.getOrCreate(publisher.nodeId, publisher.name);
     if (origin === undefined) {
       counters.rejected += events.length;
-      return;
+      return false;
     }
     const newEvents = events.filter((event) => this.#acceptEvent(env, origin, event, from, link));
-    if (link === undefined && newEvents.length > FORWARDED_MAX) {
+    if (by === 'fan-out') {
+      this.#sender.announce(env, origin, from, HAVE_DELAY_MS);
+    } else if (link === undefined && newEvents.length > FORWARDED_MAX) {
       this.#sender.announce(env, origin, from);
     } else {
       for (const event of newEvents) this.#sender.forward(env, origin, event, from);
@@ -73,6 +80,7 @@ export class EventReceiver {
     counters.delivered += origin.log.next - next;
     if (origin.claimedLast >= origin.log.next)
       this.#fetcher.scheduleFetch(env, origin, GAP_FETCH_DELAY_MS);
+    return newEvents.length > 0;
   }
 
   /** Stores an event. Returns true if it is new and must be forwarded. */

@@ -58,9 +58,9 @@ export class LinkSender {
   }
 
   /** Queues only the sequence numbers of a publisher's events on each link. */
-  announce(env: HearsayEnv, origin: OriginLog, from: Peer): void {
+  announce(env: HearsayEnv, origin: OriginLog, from: Peer, delayMs = 0): void {
     for (const link of this.#overlay.links()) {
-      if (link.peer !== from) this.queueHave(env, link, origin, 0);
+      if (link.peer !== from) this.queueHave(env, link, origin, delayMs);
     }
   }
 
@@ -251,6 +251,6 @@ const BATCHING_MS = 4;
 /** RFC 9000, 13.2.2. */
 const PACKETS_PER_ACK = 2;
 /** Longer than most retransmissions take, so that a lost event is not fetched as well. */
-const HAVE_DELAY_MS = 100;
+export const HAVE_DELAY_MS = 100;
 /** Three quarters of the events that a log keeps, so that the rest can still be fetched. */
 const QUEUE_MAX = 3072;

@@ -4,6 +4,7 @@
  * - `OriginLogs` stores the events of all publishers and delivers them to the application.
  * - `Overlay` keeps links to some members. `LinkSender` sends events on them, along a tree for each
  *   publisher. `LinkMonitor` handles acknowledgements and closes broken links.
+ * - `EventFanOut` spreads the events of a rare publisher without such a tree.
  * - `EventReceiver` accepts events. `EventFetcher` requests missing ones from other members, which
  *   reply with `FetchResponder`. `PublisherRangeRequests` asks a publisher which events exist.
  * - `EventAntiEntropy` compares what random pairs of members have stored.
@@ -33,12 +34,13 @@ import type { TopicFlow, TopicMessage } from '../../wire/topic-messages.ts';
 import type { TraceQuestion, TraceReport } from '../../wire/trace-report.ts';
 import type { Feature } from '../feature.ts';
 import { EventAntiEntropy } from './event-anti-entropy.ts';
+import { EventFanOut } from './event-fan-out.ts';
 import { EventHandOver } from './event-hand-over.ts';
 import { EventFetcher } from './event-fetcher.ts';
 import { EventReceiver } from './event-receiver.ts';
 import { FetchResponder } from './fetch-responder.ts';
 import { LinkMonitor } from './link-monitor.ts';
-import { LinkSender } from './link-sender.ts';
+import { HAVE_DELAY_MS, LinkSender } from './link-sender.ts';
 import { ORIGINS_MAX, type OriginLogs } from './origin-logs.ts';
 import { LINKS_MAX, type Overlay } from './overlay.ts';
 import { PublishBackpressure } from './publish-backpressure.ts';
@@ -62,6 +64,7 @@ export class TopicFeature implements Feature<TopicMessage> {
   readonly #origins: OriginLogs;
   readonly #overlay: Overlay;
   readonly #sender: LinkSender;
+  readonly #fanOut: EventFanOut;
   readonly #linkMonitor: LinkMonitor;
   readonly #publishBackpressure: PublishBackpressure;
   readonly #receiver: EventReceiver;
@@ -79,6 +82,7 @@ export class TopicFeature implements Feature<TopicMessage> {
     this.#origins = topics.origins;
     this.#overlay = topics.overlay;
     this.#sender = sender;
+    this.#fanOut = new EventFanOut(topics);
     this.#linkMonitor = new LinkMonitor(topics, sender);
     this.#publishBackpressure = new PublishBackpressure(topics, sender);
     this.#receiver = new EventReceiver(topics, sender, fetcher);
@@ -119,7 +123,9 @@ export class TopicFeature implements Feature<TopicMessage> {
     this.#topics.traces.record(env, own.publisher, event);
 
     this.#origins.deliverEvents(env, own); // To the application of this node.
-    this.#sender.forwardSince(env, own, seq); // Queues it on each link.
+    if (this.#fanOut.publish(env, own, event))
+      this.#sender.announce(env, own, env.self, HAVE_DELAY_MS);
+    else this.#sender.forwardSince(env, own, seq); // Queues it on each link.
     this.#flush(env);
     return seq;
   }
@@ -160,6 +166,10 @@ export class TopicFeature implements Feature<TopicMessage> {
         break;
       case 'topic-flow':
         this.#handleLinkPacket(env, from, message);
+        break;
+      case 'topic-fan-out':
+        if (this.#receiver.handleRun(env, message.runs[0], from, 'fan-out'))
+          this.#fanOut.forward(env, message);
         break;
       case 'topic-page':
         this.#receiver.handleFetchReply(env, from, message);

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { makeMemberInfo, type MemberInfo } from '../../../../blocks/membership/index.ts';
-import { Xoshiro128 } from '../../../../core/index.ts';
-import { isWithin, NO_RANGE } from '../../wire/query-messages.ts';
+import { makeMemberInfo, type MemberInfo } from '../../../blocks/membership/index.ts';
+import { Xoshiro128 } from '../../../core/index.ts';
+import { isWithin, NO_RANGE } from '../wire/query-messages.ts';
 import { pickDelegate, hasTags, splitRange } from './fan-out-tree.ts';
 
 function memberInfo(nodeId: string): MemberInfo {

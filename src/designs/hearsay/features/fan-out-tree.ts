@@ -1,11 +1,11 @@
 /**
- * Fan-out tree of a query: splits the members, in the order of their nodeIds, into parts of about
- * equal size. One member of each part receives the query and forwards it to the others in the same
- * way (El-Ansary et al. 2003). So each member receives about one copy, and no node sends many.
+ * Fan-out tree of a query or event: splits the members, in the order of their nodeIds, into parts
+ * of about equal size. One member of each part receives it and forwards it to the others in the
+ * same way (El-Ansary et al. 2003). So each member receives about one copy, and no node sends many.
  */
-import type { MemberInfo, Tags } from '../../../../blocks/membership/index.ts';
-import type { Random } from '../../../../core/index.ts';
-import type { Range } from '../../wire/query-messages.ts';
+import type { MemberInfo, Tags } from '../../../blocks/membership/index.ts';
+import type { Random } from '../../../core/index.ts';
+import type { Range } from '../wire/query-messages.ts';
 
 /** True if `tags` contains all of `where`. */
 export function hasTags(tags: Tags, where: Tags): boolean {
