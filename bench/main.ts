@@ -29,6 +29,7 @@ import { speed } from './speed.ts';
 import { starvation } from './starvation.ts';
 import { live } from './live.ts';
 import { massCrash } from './mass-crash.ts';
+import { scale } from './scale.ts';
 import { security } from './security.ts';
 import { joinStorms } from './join-storm.ts';
 import { STORMS } from './storms.ts';
@@ -47,6 +48,7 @@ const GROUPS: Readonly<Record<string, Bench>> = {
   ports: closedPorts,
   starve: starvation,
   storm: joinStorms,
+  scale,
   flapping: flaps,
   'mass-restart': restarts,
   sync,
