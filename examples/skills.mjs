@@ -47,7 +47,8 @@ async function useAllSkills(text) {
     if (found === undefined) console.log(`  ${skill}: no agent has this skill`);
     else
       console.log(
-        `  ${skill} by ${found.member.name}: ${await cluster.send(found.member, skill, text)}`,
+        `  ${skill} by ${found.member.name}:`,
+        await cluster.send(found.member, skill, text),
       );
   }
 }

@@ -25,7 +25,7 @@ async function gateway() {
     );
   const visitAll = async () => {
     for (const key of keys)
-      console.log(`  ${key}: ${await cluster.send(ring.ownerOf(key), 'visit', key)}`);
+      console.log(`  ${key}:`, await cluster.send(ring.ownerOf(key), 'visit', key));
   };
 
   const start = (worker) => fork(import.meta.filename, [worker, cluster.self.address]);

@@ -290,7 +290,9 @@ test('sync resolves when the disk has confirmed, and serves many callers at once
   const names = ['a', 'b', 'c', 'd'];
   await Promise.all(names.map(async (name) => (dir.append(record(name), false), dir.sync())));
   expect(onDisk()).toEqual(names);
-  expect(fdatasync).toHaveBeenCalledTimes(2);
+  // An abandoned compaction of an earlier test may sync its own file.
+  const files = fdatasync.mock.calls.map(([fd]) => fd);
+  expect(files.filter((fd) => fd === files[0])).toHaveLength(2);
 });
 
 test('sync rejects while the disk is full', async () => {
