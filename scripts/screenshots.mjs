@@ -23,7 +23,7 @@ const PICTURES = {
     link: '#v1&question=members&rival=consul&nodes=50&do=crash:49@5000',
     height: 900,
     async prepare(page) {
-      await page.getByText('20 runs').waitFor();
+      await page.getByText('20 runs').nth(1).waitFor();
       await page.getByLabel('Time', { exact: true }).fill('14000');
     },
   },
@@ -56,6 +56,7 @@ await browser.close();
 
 async function take(name, { command, height, link, prepare }) {
   const server = spawn(process.execPath, [join(root, 'dist', 'cli', 'main.js'), ...command]);
+  process.on('exit', () => server.kill('SIGINT')); // Also after an error.
   const page = await browser.newPage({ viewport: { width: 1200, height }, locale: 'en-US' });
   await page.goto(`${await addressIn(server.stdout)}${link}`);
   await prepare(page);
