@@ -53,7 +53,8 @@ test('a number counts when people have typed it', async (context) => {
   const page = await open(context);
   const nodes = page.getByRole('slider', { name: 'Nodes', includeHidden: true });
   const field = page.getByLabel('Number of agents');
-  await page.clock.install(); // Stops the time: no pause ends.
+  await page.clock.install({ time: 0 });
+  await page.clock.pauseAt(3_600_000); // Stops the time: no pause ends.
   await field.fill('2');
   expect(await nodes.getAttribute('aria-valuetext')).toMatch(/^1000\b/);
   await field.fill('200');

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import { useEffect, useId, useLayoutEffect, useState } from 'preact/hooks';
+import { useId, useLayoutEffect, useState } from 'preact/hooks';
 import { textsOf } from './language.ts';
 import './number-field.css';
 
@@ -37,7 +37,8 @@ export function NumberField(props: NumberFieldProps): JSX.Element {
   const report = (): void => {
     if (Number(draft) !== value && isInRange(draft, props)) props.onChange(Number(draft));
   };
-  useEffect(() => {
+  // Not `useEffect`: until the next paint, the timer of the previous draft could still fire.
+  useLayoutEffect(() => {
     const timer = setTimeout(report, PAUSE_MS);
     return () => clearTimeout(timer);
   }, [draft]);
