@@ -1,5 +1,6 @@
 /** Checks of arguments, for programs in JavaScript. Each throws a UsageError BAD_OPTION. */
 import { UsageError } from '../core/index.ts';
+import { DIRECT_MS_MAX } from '../designs/hearsay/index.ts';
 import { textBytes } from '../wire/index.ts';
 
 export function badArgument(what: string, advice: string): UsageError {
@@ -21,8 +22,8 @@ export function checkCount(what: string, value: number, min: number): void {
 }
 
 export function checkTimeout(what: string, ms: unknown): void {
-  if (typeof ms === 'number' && ms >= 1 && ms <= TIMEOUT_MS_MAX) return;
-  throw badArgument(`${what}: timeoutMs`, `give 1 to ${TIMEOUT_MS_MAX}, not ${shown(ms)}`);
+  if (typeof ms === 'number' && ms >= 1 && ms <= DIRECT_MS_MAX) return;
+  throw badArgument(`${what}: timeoutMs`, `give 1 to ${DIRECT_MS_MAX}, not ${shown(ms)}`);
 }
 
 /** Refuses unknown options, because a misspelled one would silently drop a guarantee. */
@@ -38,6 +39,3 @@ export function checkOptionNames(what: string, options: unknown, known: readonly
 function shown(value: unknown): string {
   return typeof value === 'number' || value === null ? String(value) : typeof value;
 }
-
-/** Ten minutes, the longest deadline that messages carry. */
-const TIMEOUT_MS_MAX = 600_000;

@@ -1,4 +1,4 @@
-import type { Member as Snapshot, ProbeRecord, Tags } from '../designs/hearsay/index.ts';
+import type { Member as Snapshot, ProbeRecord } from '../designs/hearsay/index.ts';
 
 /** Snapshot of a member. It does not change; read the member again for current values. */
 export interface Member extends Omit<Snapshot, 'peer'> {
@@ -21,11 +21,4 @@ export function publicMember(snapshot: Snapshot, probe?: ProbeRecord): Member {
 /** True if the member is alive, or suspect but not yet declared dead. */
 export function isLive(member: Pick<Member, 'status'>): boolean {
   return member.status === 'alive' || member.status === 'suspect';
-}
-
-/** True if the member has all of these tags. */
-export function hasTags({ tags }: Member, wanted: Tags): boolean {
-  return Object.entries(wanted).every(
-    ([key, value]) => Object.hasOwn(tags, key) && tags[key] === value,
-  );
 }

@@ -1,6 +1,7 @@
+import { hasTags } from '../blocks/membership/index.ts';
 import type { Tags } from '../designs/hearsay/index.ts';
 import { Subscriptions, type LiveMembers, type MembersChange } from './live-members.ts';
-import { hasTags, isLive, type Member } from './member.ts';
+import { isLive, type Member } from './member.ts';
 
 /**
  * Members of the cluster that this node knows, itself included.
@@ -52,7 +53,7 @@ export class Members implements Iterable<Member> {
 
   /** Returns the live members that have all of these tags: `where({ role: 'db' })`. */
   where(tags: Tags): Member[] {
-    return [...this].filter((member) => hasTags(member, tags));
+    return [...this].filter((member) => hasTags(member.tags, tags));
   }
 
   /** Returns all known members, also dead, left and evicted ones. */

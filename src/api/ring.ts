@@ -1,9 +1,10 @@
+import { hasTags } from '../blocks/membership/index.ts';
 import { Rendezvous } from '../blocks/peers/rendezvous.ts';
 import { checkTags, type Tags } from '../designs/hearsay/index.ts';
 import { checkCount, checkName, checkOptionNames } from './arguments.ts';
 import { checkText } from './key-value-view.ts';
 import { Subscriptions, type LiveMembers, type MembersChange } from './live-members.ts';
-import { hasTags, type Member } from './member.ts';
+import type { Member } from './member.ts';
 
 export interface RingOptions {
   /** Only members with all of these tags own keys. Default: all live members. */
@@ -92,7 +93,7 @@ export class Ring {
   get #hashing(): Rendezvous<Member> {
     const { list } = this.#live;
     if (this.#cache?.of !== list) {
-      const members = list.filter((member) => hasTags(member, this.#where));
+      const members = list.filter((member) => hasTags(member.tags, this.#where));
       this.#cache = { of: list, hashing: new Rendezvous(this.name, members) };
     }
     return this.#cache.hashing;

@@ -103,3 +103,10 @@ export function equalTags(a: Tags, b: Tags): boolean {
     keys.every((key) => Object.hasOwn(b, key) && a[key] === b[key])
   );
 }
+
+/** True if `tags` contains all of `where`. */
+export function hasTags(tags: Tags, where: Tags): boolean {
+  return Object.entries(where).every(
+    ([key, value]) => Object.hasOwn(tags, key) && tags[key] === value,
+  );
+}

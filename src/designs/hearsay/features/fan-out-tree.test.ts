@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { makeMemberInfo, type MemberInfo } from '../../../blocks/membership/index.ts';
+import { hasTags, makeMemberInfo, type MemberInfo } from '../../../blocks/membership/index.ts';
 import { Xoshiro128 } from '../../../core/index.ts';
 import { isWithin, NO_RANGE } from '../wire/query-messages.ts';
-import { pickDelegate, hasTags, splitRange } from './fan-out-tree.ts';
+import { pickDelegate, splitRange } from './fan-out-tree.ts';
 
 function memberInfo(nodeId: string): MemberInfo {
   return makeMemberInfo({

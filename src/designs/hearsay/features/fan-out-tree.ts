@@ -3,14 +3,9 @@
  * of about equal size. One member of each part receives it and forwards it to the others in the
  * same way (El-Ansary et al. 2003). So each member receives about one copy, and no node sends many.
  */
-import type { MemberInfo, Tags } from '../../../blocks/membership/index.ts';
+import type { MemberInfo } from '../../../blocks/membership/index.ts';
 import type { Random } from '../../../core/index.ts';
 import type { Range } from '../wire/query-messages.ts';
-
-/** True if `tags` contains all of `where`. */
-export function hasTags(tags: Tags, where: Tags): boolean {
-  return Object.entries(where).every(([key, value]) => tags[key] === value);
-}
 
 export interface RangePart {
   readonly range: Range;

@@ -4,14 +4,14 @@
  * If a receiver does not acknowledge, another member of its part of the tree takes its place, and
  * forwards the query to it as well.
  */
-import type { MemberInfo } from '../../../../blocks/membership/index.ts';
+import { hasTags, type MemberInfo } from '../../../../blocks/membership/index.ts';
 import { coverageMark, type Peer } from '../../../../core/index.ts';
 import type { HearsayEnv } from '../../env.ts';
 import { Timer } from '../../timers.ts';
 import type { MembershipView } from '../../membership/membership-view.ts';
 import { queryCodec } from '../../wire/query-codec.ts';
 import { isWithin, type Query, type QueryId } from '../../wire/query-messages.ts';
-import { hasTags, pickDelegate, splitRange } from '../fan-out-tree.ts';
+import { pickDelegate, splitRange } from '../fan-out-tree.ts';
 
 interface QueryCopy {
   readonly query: Query;

@@ -5,7 +5,12 @@
  * after a while this node sends it directly to the members that have not replied, because a member
  * that forwards may have failed or may not know them.
  */
-import { TAGS_BYTES_MAX, type MemberInfo, type Tags } from '../../../../blocks/membership/index.ts';
+import {
+  hasTags,
+  TAGS_BYTES_MAX,
+  type MemberInfo,
+  type Tags,
+} from '../../../../blocks/membership/index.ts';
 import { coverageMark, UsageError } from '../../../../core/index.ts';
 import { nodeId, textBytes } from '../../../../wire/index.ts';
 import { checkTags } from '../../config.ts';
@@ -23,7 +28,6 @@ import {
   type QueryAnswer,
   type QueryId,
 } from '../../wire/query-messages.ts';
-import { hasTags } from '../fan-out-tree.ts';
 import { FANOUT, type QueryForwarder } from './query-forwarder.ts';
 import { QueryProgress } from './query-progress.ts';
 
