@@ -83,7 +83,9 @@ test.each(GOLDEN)('the bytes never change: %o', (message, hex) => {
   const to = new ByteWriter();
   codec.encode(message, to, book);
   expect(to.copy()).toEqual(bytesOf(hex));
-  expect(codec.sizeOf(message)).toBeGreaterThanOrEqual(to.length);
+  // Only the size of events is an upper bound.
+  if ('runs' in message) expect(codec.sizeOf(message)).toBeGreaterThanOrEqual(to.length);
+  else expect(codec.sizeOf(message)).toBe(to.length);
   expect(codec.decode(new ByteReader(bytesOf(hex)), book)).toEqual(message);
 });
 
