@@ -20,6 +20,7 @@ export const NOT_TUNABLE = [
   'knownAddresses',
   'streams',
   'packetBytesMax',
+  'identity',
 ] as const satisfies readonly (keyof HearsayConfig)[];
 
 /** Values that replace those of the preset, such as `{ probeIntervalMs: 2000 }`. */

@@ -42,6 +42,7 @@ export function exitCodeOf(code: ErrorCode | undefined): number {
     case 'NOT_LOOPBACK':
     case 'BAD_SECRET':
     case 'BAD_KEY':
+    case 'BAD_IDENTITY':
     case 'SOCKET_UNUSABLE':
     case 'DATA_DIR_FOREIGN':
     case 'QUERY_TOO_LARGE':
@@ -67,6 +68,7 @@ export function exitCodeOf(code: ErrorCode | undefined): number {
     case 'STREAM_BLOCKED':
     case 'WRONG_CLUSTER':
     case 'WRONG_KEY':
+    case 'IDENTITY_REFUSED':
     case 'NO_ANSWER':
     case 'BAD_ANSWER':
       return ExitCode.NotJoined;
@@ -78,6 +80,7 @@ export function exitCodeOf(code: ErrorCode | undefined): number {
       return ExitCode.DataDirUnusable;
     case 'ABORTED':
     case 'NO_ACCESS':
+    case 'NOT_PERMITTED':
     case 'TOO_MANY_REQUESTS':
     case 'NOT_RUNNING':
     case 'FAILED':

@@ -1,5 +1,5 @@
 import type { Reader, Writer } from './bytes.ts';
-import type { Book } from './identity.ts';
+import type { Book, NodeId } from './identity.ts';
 import type { LogRecord } from './log-record.ts';
 import type { Membership } from './membership.ts';
 import type { Protocol } from './protocol.ts';
@@ -64,6 +64,8 @@ export interface Design<C, M, E, S, P extends Protocol<M, E> & Membership> {
    * `Env.save`. Routes interned here stay valid until `start` returns.
    */
   create(config: C, shared: S, saved?: Iterable<LogRecord>): P;
+  /** Returns the nodeId of a new instance. Default: the random one that the host has drawn. */
+  nodeIdFor?(config: C, drawn: NodeId): NodeId;
   /** Disposes of a protocol that is no longer used: releases its shared data. */
   bury?(protocol: P): void;
 }

@@ -14,3 +14,4 @@ export * from './random.ts';
 export * from './recording-env.ts';
 export * from './deprecated.ts';
 export * from './duration-counts.ts';
+export * from './signatures.ts';

@@ -20,6 +20,8 @@ export interface Protocol<M, E> {
    * that save records.
    */
   snapshot?(): Iterable<LogRecord>;
+  /** Returns the environment that the host passes to a command. Default: that of the host. */
+  wrapEnv?(env: Env<M, E>): Env<M, E>;
 }
 
 /**

@@ -4,6 +4,7 @@ import { definedOnly } from '../../core/defined-only.ts';
 import { PACKET_BYTES_MAX, UsageError, type Address } from '../../core/index.ts';
 import { textBytes } from '../../wire/index.ts';
 import { LARGE_TAGS_BYTES_MAX, tagsBytes } from './wire/tags.ts';
+import type { Identity } from './trust.ts';
 
 export type Preset = 'lan' | 'wan' | 'local';
 
@@ -116,6 +117,8 @@ export interface HearsayConfig extends ProtocolOptions {
   readonly knownAddresses: readonly Address[];
   /** `no` if the TCP port of this node is known to be closed to others. */
   readonly streams: Streams;
+  /** Signs all that this node sends, and demands the same of others. Default: no signatures. */
+  readonly identity?: Identity | undefined;
 }
 
 /** Half of the time that `docker stop` gives a container. */

@@ -1,0 +1,15 @@
+/** Reasons to refuse an identity or its data. Never reordered: the index is on the wire. */
+export const IDENTITY_FAULTS = {
+  missing: 'the sender has no identity, but the receiver demands one',
+  unexpected: 'the sender has an identity, but the receiver uses none',
+  unknown: 'the receiver has not seen the certificate of the sender yet',
+  untrusted: 'the key is neither on the allow list nor certified by a trusted authority',
+  'other-key': 'the allow list has another key for this name',
+  revoked: 'the key is revoked',
+  expired: 'the certificate has expired, or a clock is ahead',
+  'not-yet-valid': 'the certificate is not valid yet, or a clock is behind',
+  forged: 'the signature is not that of the author',
+  role: 'the role of the author does not allow this',
+} as const;
+
+export type IdentityFault = keyof typeof IDENTITY_FAULTS;
