@@ -1,9 +1,9 @@
-import { X509Certificate } from 'node:crypto';
-import { createSecureContext, type ConnectionOptions } from 'node:tls';
+import type { ConnectionOptions } from 'node:tls';
 import { z } from 'zod';
 import { groupSetting, settingsObject, textSetting } from '../api/setting-schema.ts';
 import { UsageError } from '../core/index.ts';
 import { parseSwitch } from '../core/setting-text.ts';
+import { checkedSecureContext } from '../net/secure-context.ts';
 import type { ObserveTls } from './observe-options.ts';
 
 const PEM = 'give the text of a PEM file, which contains -----BEGIN';
@@ -35,8 +35,7 @@ export function tlsConnectionOptions(tls: z.infer<typeof tlsGroup>): ConnectionO
     throw new UsageError('BAD_OPTION', 'tls: give `cert` and `key` together');
   }
   try {
-    if (ca !== undefined) void new X509Certificate(ca); // The next line ignores a damaged one.
-    const secureContext = createSecureContext({ ca, cert, key });
+    const secureContext = checkedSecureContext({ ca, cert, key });
     return servername === undefined ? { secureContext } : { secureContext, servername };
   } catch (error) {
     const why = (error as Error).message;

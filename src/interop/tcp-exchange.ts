@@ -1,8 +1,9 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { addAbortSignal } from 'node:stream';
-import { connect as connectTls, type ConnectionOptions } from 'node:tls';
+import type { ConnectionOptions } from 'node:tls';
 import { HearsayError } from '../core/index.ts';
+import { nodeTls } from '../net/secure-context.ts';
 import { codeOf } from '../net/sockets.ts';
 import type { HostPort } from '../wire/index.ts';
 import { tlsFailure } from './tls-failure.ts';
@@ -48,7 +49,7 @@ export class TcpExchange {
     { tls, signal, question = 'does it speak this protocol?' }: ExchangeOptions = {},
   ): Promise<TcpExchange> {
     const to = { host, port, noDelay: true };
-    const socket = tls === undefined ? connect(to) : connectTls({ ...tls, ...to });
+    const socket = tls === undefined ? connect(to) : nodeTls().connect({ ...tls, ...to });
     if (signal !== undefined) addAbortSignal(signal, socket);
     const exchange = new TcpExchange(socket, placeText(to), question, timeoutMs);
     try {

@@ -12,6 +12,7 @@ import {
   encodeGone,
   encodeOpen,
   FrameKind,
+  ipOf,
   streamed,
   type Frame,
   type StreamOpen,
@@ -24,6 +25,7 @@ import type { InstanceContext } from './instance-context.ts';
 import { UnconfirmedSends, type EncodedSend, type SendListener } from './unconfirmed-sends.ts';
 import { codeOf } from './sockets.ts';
 import { StreamFrames } from './stream-frames.ts';
+import { startsTls, TlsSession } from './stream-tls.ts';
 
 /** Maximum number of bytes that Node.js reads from a socket in one piece. */
 const READ_BYTES_MAX = 64 * 1024;
@@ -62,6 +64,7 @@ export class Connection {
   readonly #socket: Socket;
   readonly #listener: ConnectionListener;
   readonly #frames: StreamFrames;
+  readonly #tls: TlsSession | undefined;
   readonly #pending: UnconfirmedSends;
   /** Callbacks of `afterSent`, in the order of their positions in the stream. */
   #sentCallbacks: { readonly endOffset: number; readonly onSent: () => void }[] = [];
@@ -76,6 +79,7 @@ export class Connection {
   /** Set if this side has closed the connection with a reason. */
   #closeReason: SendFailure | undefined;
   #hasOpened = false;
+  #hasReceived = false;
   #errorCode = '';
   #partialFrameSince: number | undefined;
   #drainedBytes = 0;
@@ -105,6 +109,8 @@ export class Connection {
     this.#frames = new StreamFrames(context.keyring, dialled !== undefined, (frame) => {
       this.#writeBytes(frame);
     });
+    const tls = context.tls?.();
+    this.#tls = tls && new TlsSession(tls, socket);
     socket.setNoDelay(true);
     socket.on('data', (chunk) => {
       if (chunk.length >= READ_BYTES_MAX) this.#pauseReading();
@@ -144,7 +150,7 @@ export class Connection {
 
   /** True for an accepted connection without a valid `open` frame. */
   get isUnidentified(): boolean {
-    return this.#dialledNodeId === undefined && !this.#hasOpened && this.#state !== 'closed';
+    return this.#dialledNodeId === undefined && !this.#hasOpened && !this.#socket.destroyed;
   }
 
   /** Key of the connection. Undefined: none, or not known yet. */
@@ -194,6 +200,7 @@ export class Connection {
       this.#rejectAndDestroy('stalled');
     } else if (this.#isStalled(now)) this.destroy('lost');
     else if (now - this.lastFrameAt > IDLE_MS) this.end(this.hasPending ? 'lost' : undefined);
+    else if (this.isOpen && this.#tls?.isOutdated(this.#context.tls?.())) this.handleKeyRemoved();
   }
 
   /** Closes the connection when all bytes are sent. Pending sends fail with `why`, if given. */
@@ -246,7 +253,9 @@ export class Connection {
   #handleData(chunk: Uint8Array): void {
     this.#context.counters.inputs++;
     this.#context.counters.streamBytesIn += chunk.length;
-    if (!this.isUsable) return;
+    if (!this.isUsable || this.#tls?.isVerified === false) return;
+    if (!this.#hasReceived && startsTls(chunk)) return this.#rejectAndDestroy('tls-unexpected');
+    this.#hasReceived = true;
     this.#frames.push(chunk);
     for (;;) {
       const frame = this.#frames.next();
@@ -403,7 +412,9 @@ export class Connection {
   }
 
   #countRejection(reason: string): void {
-    this.#context.rejections.count(reason, this.source, this.#context.now());
+    // A member with wrong TLS options dials again and again, each time from another port.
+    const source = reason.startsWith('tls-') && !this.isDialled ? ipOf(this.source) : this.source;
+    this.#context.rejections.count(reason, source, this.#context.now());
   }
 
   #setState(state: ConnectionState): void {
@@ -414,12 +425,15 @@ export class Connection {
   #handleClose(): void {
     this.#context.counters.inputs++;
     const wasDialling = this.#state === 'dialling';
+    const isUnanswered = this.#state === 'opening' && !this.#hasReceived;
     this.#state = 'closed';
     this.#listener.onClosed(this);
     const why = this.#closeReason ?? (wasDialling ? dialFailure(this.#errorCode) : 'lost');
     const closedLocally = this.#closeReason !== undefined;
     if (this.#dialledNodeId !== undefined && !this.#hasOpened)
       this.#context.counters.dialsFailed[why]++;
+    const tlsFailure = isUnanswered && this.#tls?.failure(this.#errorCode, this.isDialled);
+    if (tlsFailure) this.#countRejection(tlsFailure);
     this.#pending.failAll(why, closedLocally);
     this.#callAfterSent();
   }

@@ -6,6 +6,7 @@ import type { ObservedAddresses } from './observed-addresses.ts';
 import type { Impairments } from './impairments.ts';
 import type { Rejections } from './rejections.ts';
 import type { NodeKey } from './secret.ts';
+import type { StreamTls } from './stream-tls.ts';
 import type { TcpBlockDetector } from './tcp-block-detector.ts';
 import type { Timers } from './timers.ts';
 
@@ -14,6 +15,8 @@ export interface HostContext {
   readonly book: RouteBook;
   readonly clusterHash: string;
   readonly keyring: Keyring<NodeKey>;
+  /** Returns the current certificates, if streams use TLS. */
+  readonly tls?: (() => StreamTls | undefined) | undefined;
   readonly counters: Counters;
   readonly rejections: Rejections;
   readonly impairments: Impairments;

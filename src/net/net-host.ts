@@ -36,10 +36,13 @@ export interface NetHostOptions<P, M, E> extends Pick<
   | 'impairments'
   | 'keyring'
   | 'log'
+  | 'tls'
 > {
   readonly sockets: Sockets;
   /** Seed of the protocol's random stream. Undefined: a random seed. */
   readonly seed: number | undefined;
+  /** Default: an instance has the drawn nodeId. */
+  readonly nodeIdFor?: (drawn: NodeId) => NodeId;
   /** Releases the shared state of an ended protocol object. */
   readonly bury: (protocol: P) => void;
   readonly onClosed: (() => Promise<void>) | undefined;
@@ -146,7 +149,9 @@ export class NetHost<P extends Protocol<M, E>, M, E> implements Host<P, M, E> {
   /** Throws the command's own errors, and NOT_RUNNING after the end. */
   call<R>(command: (protocol: P, env: Env<M, E>) => R): R {
     this.#checkRunning();
-    return this.#node.runner.command(command);
+    return this.#node.runner.command((protocol, env) =>
+      command(protocol, protocol.wrapEnv?.(env) ?? env),
+    );
   }
 
   /**
@@ -203,7 +208,9 @@ export class NetHost<P extends Protocol<M, E>, M, E> implements Host<P, M, E> {
     const nonces = this.#random;
     const seed = this.#options.seed ?? nonces.u32();
     const random = new Xoshiro128(seed, `life ${++this.#instanceCount}`);
-    return new LiveInstance(this.#nodeOptions, { nodeId: randomNodeId(nonces), random, nonces });
+    const drawn = randomNodeId(nonces);
+    const nodeId = this.#options.nodeIdFor?.(drawn) ?? drawn;
+    return new LiveInstance(this.#nodeOptions, { nodeId, random, nonces });
   }
 
   #attachSockets(): void {

@@ -20,6 +20,7 @@ import { NetHost } from './net-host.ts';
 import { acceptsPlain, keyringOf, type NodeKey } from './secret.ts';
 import { sharedContextOf } from './shared-context.ts';
 import { closeSockets, openSockets, type Bind, type Transport } from './sockets.ts';
+import type { StreamTls } from './stream-tls.ts';
 
 /** Address of a host, known before its protocol object exists. */
 export interface Place {
@@ -48,6 +49,8 @@ export interface OpenHostOptions<C, M, E, S, P extends Protocol<M, E> & Membersh
   readonly secret?: string | readonly string[];
   /** Instead of `secret`. Several hosts can use the same keyring one after another. */
   readonly keyring?: Keyring<NodeKey>;
+  /** Returns the current certificates for streams. Default: no TLS. */
+  readonly tls?: (() => StreamTls | undefined) | undefined;
   /** Allows other addresses than loopback without a secret. Default false. */
   readonly insecure?: boolean;
   /** Seed for the random numbers of the protocol. Default: random. NodeIds are always random. */
@@ -97,11 +100,13 @@ export async function openHost<C, M, E, S, P extends Protocol<M, E> & Membership
       sockets,
       clusterHash: hashCluster(options.cluster),
       create: () => design.create(config(place), shared, saved?.()),
+      nodeIdFor: (drawn) => design.nodeIdFor?.(config(place), drawn) ?? drawn,
       bury: (protocol) => design.bury?.(protocol),
       impairments: options.impairments ?? new Impairments(),
       log: options.log,
       onClosed: options.onClosed,
       seed: options.seed,
+      tls: options.tls,
     });
   } catch (error) {
     await closeSockets(sockets);

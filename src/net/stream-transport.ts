@@ -117,7 +117,8 @@ export class StreamTransport implements ConnectionListener {
     counters.accepts++;
     this.#limitUnidentified(ipOf(source));
     if (this.#makeRoom()) {
-      this.#add(new Connection(this.#context, socket, this, source));
+      const stream = this.#context.tls?.()?.accept(socket) ?? socket;
+      this.#add(new Connection(this.#context, stream, this, source));
     } else {
       rejections.count('connections', source, now());
       destroySocket(socket);
@@ -241,7 +242,8 @@ export class StreamTransport implements ConnectionListener {
     const address = book.addressOf(send.peer);
     const nodeId = book.nodeIdOf(send.peer);
     const target = observedAddresses.reachableAddress(address) ?? address;
-    const socket = connect({ host: ipOf(target), port: portOf(target) });
+    const [host, port] = [ipOf(target), portOf(target)];
+    const socket = this.#context.tls?.()?.dial(host, port) ?? connect({ host, port });
     const dialled = { lane: send.lane, nodeId };
     const connection = new Connection(this.#context, socket, this, address, dialled);
     counters.dials++;

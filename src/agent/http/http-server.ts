@@ -2,9 +2,9 @@ import { createAdaptorServer } from '@hono/node-server';
 import type { Server } from 'node:http';
 import { createServer as createTlsServer, Server as TlsServer } from 'node:https';
 import { isIPv6, type AddressInfo } from 'node:net';
-import { createSecureContext } from 'node:tls';
 import { HearsayError, UsageError } from '../../core/index.ts';
 import { reachableIp } from '../../net/interface-address.ts';
+import { checkedSecureContext } from '../../net/secure-context.ts';
 import type { HttpSettings } from './http-options.ts';
 
 type FetchCallback = (request: Request, env: object) => Response | Promise<Response>;
@@ -69,7 +69,7 @@ function createServer(settings: HttpSettings, fetch: FetchCallback): Server {
 export function checkCertificate({ tls }: HttpSettings): void {
   if (tls === undefined) return;
   try {
-    createSecureContext(tls);
+    checkedSecureContext(tls);
   } catch (error) {
     const text = `httpCert: certificate and key do not work: ${(error as Error).message}`;
     throw new UsageError('BAD_OPTION', text, { cause: error });

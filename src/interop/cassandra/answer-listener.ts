@@ -1,7 +1,8 @@
 import { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';
-import { TLSSocket, type ConnectionOptions } from 'node:tls';
+import type { ConnectionOptions } from 'node:tls';
 import { HearsayError, type Address } from '../../core/index.ts';
+import { nodeTls } from '../../net/secure-context.ts';
 import { closeSockets, openSockets, type Bind, type Sockets } from '../../net/sockets.ts';
 import { formatAddress, portOf } from '../../wire/index.ts';
 import { AnswerStream } from './answer-stream.ts';
@@ -64,7 +65,9 @@ export class AnswerListener extends EventEmitter<{
 
   #accept(plain: Socket): void {
     const { secureContext } = this.#tls ?? {};
-    const socket = secureContext ? new TLSSocket(plain, { isServer: true, secureContext }) : plain;
+    const socket = secureContext
+      ? new (nodeTls().TLSSocket)(plain, { isServer: true, secureContext })
+      : plain;
     const [oldest] = this.#connections;
     if (this.#connections.size === CONNECTIONS_MAX) oldest?.destroy();
     this.#connections.add(socket);

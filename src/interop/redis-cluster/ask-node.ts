@@ -1,6 +1,7 @@
 import { isIP } from 'node:net';
-import { checkServerIdentity, type ConnectionOptions } from 'node:tls';
+import type { ConnectionOptions } from 'node:tls';
 import { HearsayError } from '../../core/index.ts';
+import { nodeTls } from '../../net/secure-context.ts';
 import type { ReaderOptions } from '../reader-options.ts';
 import { placeText, TcpExchange } from '../tcp-exchange.ts';
 import { parseClusterView, type ClusterView, type Contact } from './cluster-view.ts';
@@ -77,7 +78,8 @@ function tlsTo(
       ...tls,
       servername: hostName,
       checkServerIdentity: (name, certificate) =>
-        checkServerIdentity(name, certificate) && checkServerIdentity(to.host, certificate),
+        nodeTls().checkServerIdentity(name, certificate) &&
+        nodeTls().checkServerIdentity(to.host, certificate),
     }
   );
 }
