@@ -1,12 +1,17 @@
 /** CPU load of this process. Measured times depend on it. */
 export class CpuLoad {
-  readonly #cpu = process.cpuUsage();
+  readonly #cpuMs = cpuMs();
   readonly #begun = performance.now();
 
   /** One core is 100 %. */
   get text(): string {
-    const { user, system } = process.cpuUsage(this.#cpu);
-    const share = (user + system) / 1000 / (performance.now() - this.#begun);
+    const share = (cpuMs() - this.#cpuMs) / (performance.now() - this.#begun);
     return `process ${Math.round(100 * share)} % busy`;
   }
+}
+
+/** CPU time of all threads of this process so far. */
+export function cpuMs(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1000;
 }

@@ -28,6 +28,7 @@ import { scenarioRuns } from './lab/runs.ts';
 import { speed } from './speed.ts';
 import { starvation } from './starvation.ts';
 import { live } from './live.ts';
+import { liveScale } from './live-scale.ts';
 import { massCrash } from './mass-crash.ts';
 import { scale } from './scale.ts';
 import { security } from './security.ts';
@@ -69,6 +70,7 @@ const GROUPS: Readonly<Record<string, Bench>> = {
   systems,
   testing,
   live,
+  'live-scale': liveScale,
   coordination,
   'socket-io': socketIo,
   'next-cache': nextCache,
