@@ -31,6 +31,8 @@ import { live } from './live.ts';
 import { liveScale } from './live-scale.ts';
 import { massCrash } from './mass-crash.ts';
 import { scale } from './scale.ts';
+import { adaptive } from './adaptive.ts';
+import { zones } from './zones.ts';
 import { security } from './security.ts';
 import { joinStorms } from './join-storm.ts';
 import { STORMS } from './storms.ts';
@@ -50,6 +52,8 @@ const GROUPS: Readonly<Record<string, Bench>> = {
   starve: starvation,
   storm: joinStorms,
   scale,
+  zones,
+  adaptive,
   flapping: flaps,
   'mass-restart': restarts,
   sync,

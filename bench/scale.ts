@@ -1,13 +1,14 @@
 /** Five hard situations of large clusters, simulated, beside the best known results of others. */
 import { detect, joinStorm, spreadEvents } from '../src/lab/index.ts';
-import { openTrial } from '../src/lab/trial.ts';
+import { isLive } from '../src/api/index.ts';
+import { LargeCluster } from '../test/large-cluster.ts';
 import { worldCluster } from '../test/world-cluster.ts';
 import { count, lossText, seconds, type BenchOptions, type Measurement } from './measurement.ts';
 
 export async function* scale({ quick }: BenchOptions): AsyncGenerator<Measurement> {
   const nodes = quick ? 600 : 2000;
-  yield halfBroken(nodes / 2, '80 % loss');
-  yield halfBroken(nodes / 2, 'no input for 20 s of every 40 s');
+  yield halfBroken(nodes / 2, 'lossy');
+  yield halfBroken(nodes / 2, 'deaf');
   yield await settledChanges(nodes / 10);
   const crash = nodes / 4 - 1;
   const { allDeadMs } = detect({ design: 'hearsay', nodes, crash, loss: 0, seed: 1 });
@@ -25,35 +26,26 @@ export async function* scale({ quick }: BenchOptions): AsyncGenerator<Measuremen
   for (const loss of [0, 0.05]) yield manyPublishers(nodes / 4, loss);
 }
 
-function halfBroken(
-  nodes: number,
-  fault: '80 % loss' | 'no input for 20 s of every 40 s',
-): Measurement {
-  const trial = openTrial({ design: 'hearsay', nodes, seed: 1, start: 'converged' });
-  const names = Array.from({ length: nodes }, (_, node) => trial.nameOf(node));
+function halfBroken(nodes: number, fault: 'lossy' | 'deaf'): Measurement {
+  const cluster = new LargeCluster(nodes);
+  const { names, simulation } = cluster;
   const [broken, healthy] = [names.slice(0, 10), names.slice(10)];
-  const [settledMs, endMs] = [30_000, 330_000];
-  if (fault === '80 % loss')
-    for (const node of broken) trial.apply({ type: 'loss', node, loss: 0.8 });
-  else {
-    for (let atMs = 1; atMs < endMs; atMs += 40_000) {
-      trial.at(atMs, () => trial.apply({ type: 'one-way-cut', from: names, to: broken }));
-      trial.at(atMs + 20_000, () => trial.apply({ type: 'heal' }));
-    }
-  }
-  trial.runUntil(settledMs);
-  const sizes = names.map((_, node) => trial.live(node));
-  const right = sizes.slice(broken.length).filter((size) => size === healthy.length).length;
-  let changes = 0;
-  trial.watch((viewer) => {
-    if (viewer >= broken.length) changes += Math.abs(trial.live(viewer) - sizes[viewer]!);
-    sizes[viewer] = trial.live(viewer);
+  cluster.halfBreak(broken, fault, 330_000);
+  simulation.runUntil(30_000);
+  const right = healthy.filter((name) => cluster.soundAt(name).join() === healthy.join()).length;
+  let [changes, deaths] = [0, 0];
+  simulation.on(({ index }, event) => {
+    if (index < broken.length || !('member' in event)) return;
+    const isCounted = isLive(event.member) && event.member.quality === 'sound';
+    if (isCounted === broken.includes(event.member.name)) changes++;
+    if (event.type === 'member-failed') deaths++;
   });
-  trial.runUntil(endMs);
+  simulation.runUntil(330_000);
+  const text = fault === 'lossy' ? '80 % loss' : 'no input for 20 s of every 40 s';
   return {
-    what: `10 nodes have ${fault} (Rapid removes each once)`,
-    on: `${count(nodes)} nodes; views after 30 s, their changes in the next 5 min`,
-    measured: `${right} of ${healthy.length} right, ${count(changes)} changes`,
+    what: `10 nodes have ${text} (Rapid, ATC '18: removes each once)`,
+    on: `${count(nodes)} nodes; sound members after 30 s, then 5 min`,
+    measured: `${right} of ${healthy.length} right, ${count(changes)} changes, ${deaths} deaths`,
     target: 'all right, no change',
     met: right === healthy.length && changes === 0,
   };

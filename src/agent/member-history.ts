@@ -103,6 +103,10 @@ export class MemberHistory {
       }
       case 'slept':
         return { type: 'slept', forMs: event.forMs };
+      case 'member-unsound':
+      case 'member-sound':
+      case 'zone-lost':
+      case 'zone-returned':
       case 'closed':
       case 'isolated':
       case 'name-conflict':

@@ -50,6 +50,11 @@ export class EventTranslator {
         const members = memberAndBefore(event);
         return { type: event.type, ...members, changed: changedFields(members) };
       }
+      case 'member-unsound':
+      case 'member-sound':
+        return { type: event.type, member: publicMember(event.member) };
+      case 'zone-lost':
+      case 'zone-returned':
       case 'accused':
       case 'name-conflict':
       case 'isolated':

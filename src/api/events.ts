@@ -53,6 +53,14 @@ export type ClusterEvent =
       readonly before: Member;
       readonly changed: readonly ('address' | 'streams' | 'tags')[];
     }
+  /** Many members suspect this member again and again. It can be this node. */
+  | { readonly type: 'member-unsound'; readonly member: Member }
+  /** An unsound member has not been suspected for some time, or has restarted. */
+  | { readonly type: 'member-sound'; readonly member: Member }
+  /** The last live member of a zone has failed. Only with the option `zones`. */
+  | { readonly type: 'zone-lost'; readonly zone: string }
+  /** A lost zone has a live member again. */
+  | { readonly type: 'zone-returned'; readonly zone: string }
   /** Other members suspected this node or declared it dead. It has refuted that. */
   | {
       readonly type: 'accused';

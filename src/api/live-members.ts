@@ -1,10 +1,10 @@
 /** The live members as a cached list, and the moments at which its changes have settled. */
 import { badArgument, checkFunction } from './arguments.ts';
 import type { InstanceManager } from './instance-manager.ts';
-import { isLive, type Member } from './member.ts';
+import { isLive, preferSound, type Member } from './member.ts';
 import type { Platform } from './platform.ts';
 
-/** Event: the set of live members has changed. A restarted member is both removed and added. */
+/** Event: the set of sound members has changed. A restarted member is both removed and added. */
 export interface MembersChange {
   readonly added: readonly Member[];
   /** Snapshots from before the change. */
@@ -72,7 +72,8 @@ export class LiveMembers {
     this.#cancelTimer ??= this.#platform.after(TICK_MS, () => {
       this.#cancelTimer = undefined;
       const isQuiet = ++this.#quietTicks >= QUIET_TICKS;
-      const hasSettled = isQuiet && this.list.every(({ status }) => status === 'alive');
+      const hasSettled =
+        isQuiet && preferSound(this.list).every(({ status }) => status === 'alive');
       if (hasSettled || ++this.#ticks >= TICKS_MAX) this.#notify();
       else this.#startTimer();
     });

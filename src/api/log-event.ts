@@ -1,4 +1,5 @@
 import { INLINE_BYTES_MAX } from '../blocks/data/index.ts';
+import { zoneOf } from '../blocks/membership/index.ts';
 import type { Accusation, ProbePath, Undelivered } from '../designs/hearsay/index.ts';
 import { EVENT_LEVELS } from './event-types.ts';
 import type { ClusterEvent, ClusterEventOf, Closed } from './events.ts';
@@ -16,8 +17,13 @@ export function logEvent(logger: Logger, event: ClusterEvent): void {
 
 function levelOf(event: ClusterEvent): LogMethod {
   if (isReturnFromDeath(event)) return 'warn';
+  if (hasMoved(event)) return 'info';
   if (event.type !== 'closed' || event.reason !== 'left') return EVENT_LEVELS[event.type];
   return event.undelivered === undefined ? 'info' : 'warn';
+}
+
+function hasMoved(event: ClusterEvent): boolean {
+  return event.type === 'member-updated' && zoneOf(event.member) !== zoneOf(event.before);
 }
 
 /** Logged at the level of `member-failed`, so that a log with the failure also has its end. */
@@ -25,7 +31,7 @@ function isReturnFromDeath(event: ClusterEvent): boolean {
   return event.type === 'member-rejoined' && event.before.status === 'dead';
 }
 
-function eventText(event: ClusterEvent): string {
+function memberEventText(event: Extract<ClusterEvent, { member: Member }>): string {
   switch (event.type) {
     case 'member-joined':
       return `${memberText(event.member)} joined at ${event.member.address}`;
@@ -48,8 +54,24 @@ function eventText(event: ClusterEvent): string {
       return `${memberText(event.member)} left`;
     case 'member-evicted':
       return `${memberText(event.member)} was evicted`;
-    case 'member-updated':
-      return `${memberText(event.member)} changed: ${event.changed.join(', ')}`;
+    case 'member-updated': {
+      const zone = hasMoved(event) ? `; its zone is now ${zoneOf(event.member) || 'none'}` : '';
+      return `${memberText(event.member)} changed: ${event.changed.join(', ')}${zone}`;
+    }
+    case 'member-unsound':
+      return `${memberText(event.member)} is unsound: check its network and CPU`;
+    case 'member-sound':
+      return `${memberText(event.member)} is sound again`;
+  }
+}
+
+function eventText(event: ClusterEvent): string {
+  if ('member' in event) return memberEventText(event);
+  switch (event.type) {
+    case 'zone-lost':
+      return `zone ${event.zone} is lost: none of its members answers`;
+    case 'zone-returned':
+      return `zone ${event.zone} has a live member again`;
     case 'accused': {
       const claim = event.status === 'dead' ? 'declared this node dead' : 'suspected this node';
       const reasons = accusersText(event.accusers);

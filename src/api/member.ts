@@ -10,8 +10,18 @@ export interface Member extends Omit<Snapshot, 'peer'> {
 
 /** Removes `peer`, which is only valid inside this process. */
 export function publicMember(snapshot: Snapshot, probe?: ProbeRecord): Member {
-  const { name, address, nodeId, status, tags, streams, start, counter } = snapshot;
-  const member = { name, address, nodeId, status, tags, streams, start, counter };
+  const {
+    name,
+    address,
+    nodeId,
+    status,
+    quality = 'sound',
+    tags,
+    streams,
+    start,
+    counter,
+  } = snapshot;
+  const member = { name, address, nodeId, status, quality, tags, streams, start, counter };
   if (probe === undefined) return member;
   return probe.rttMs === undefined
     ? { ...member, probe }
@@ -21,4 +31,10 @@ export function publicMember(snapshot: Snapshot, probe?: ProbeRecord): Member {
 /** True if the member is alive, or suspect but not yet declared dead. */
 export function isLive(member: Pick<Member, 'status'>): boolean {
   return member.status === 'alive' || member.status === 'suspect';
+}
+
+/** The sound members; all if none is sound, because an unsound member is better than none. */
+export function preferSound(members: readonly Member[]): readonly Member[] {
+  const sound = members.filter(({ quality }) => quality !== 'unsound');
+  return sound.length > 0 ? sound : members;
 }

@@ -1,7 +1,8 @@
-import { hasTags } from '../blocks/membership/index.ts';
+import { hasTags, type Quality } from '../blocks/membership/index.ts';
 import type { Tags } from '../designs/hearsay/index.ts';
+import { badArgument, checkOptionNames } from './arguments.ts';
 import { Subscriptions, type LiveMembers, type MembersChange } from './live-members.ts';
-import { isLive, type Member } from './member.ts';
+import { isLive, preferSound, type Member } from './member.ts';
 
 /**
  * Members of the cluster that this node knows, itself included.
@@ -31,7 +32,7 @@ export class Members implements Iterable<Member> {
       'change',
       (listener) =>
         changes?.observe(
-          () => [...this],
+          () => preferSound([...this]),
           (change) => listener(change),
         ) ?? (() => {}),
     );
@@ -51,9 +52,19 @@ export class Members implements Iterable<Member> {
     return this.#get(name);
   }
 
-  /** Returns the live members that have all of these tags: `where({ role: 'db' })`. */
-  where(tags: Tags): Member[] {
-    return [...this].filter((member) => hasTags(member.tags, tags));
+  /**
+   * Returns the live members that have all of these tags, and this quality if one is given:
+   * `where({ role: 'db' }, { quality: 'sound' })`.
+   */
+  where(tags: Tags, options: { readonly quality?: Quality | undefined } = {}): Member[] {
+    checkOptionNames('where', options, ['quality']);
+    const { quality } = options;
+    if (![undefined, 'sound', 'unsound'].includes(quality)) {
+      throw badArgument('where: quality', 'give sound or unsound');
+    }
+    return [...this].filter(
+      (member) => hasTags(member.tags, tags) && member.quality === (quality ?? member.quality),
+    );
   }
 
   /** Returns all known members, also dead, left and evicted ones. */
@@ -62,8 +73,8 @@ export class Members implements Iterable<Member> {
   }
 
   /**
-   * Adds a listener for `change`: the set of live members has changed, and then has had no change
-   * for half a second and has no suspect member. The event comes after 5 s at the latest.
+   * Adds a listener for `change`: the set of live, sound members has changed. Then it had no
+   * change for half a second and has no suspect member. The event comes after 5 s at the latest.
    */
   on(type: 'change', listener: (change: MembersChange) => unknown): this {
     this.#subscriptions.add(type, listener);

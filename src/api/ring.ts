@@ -4,7 +4,7 @@ import { checkTags, type Tags } from '../designs/hearsay/index.ts';
 import { checkCount, checkName, checkOptionNames } from './arguments.ts';
 import { checkText } from './key-value-view.ts';
 import { Subscriptions, type LiveMembers, type MembersChange } from './live-members.ts';
-import type { Member } from './member.ts';
+import { preferSound, type Member } from './member.ts';
 
 export interface RingOptions {
   /** Only members with all of these tags own keys. Default: all live members. */
@@ -18,7 +18,7 @@ export interface RingMove extends MembersChange {
 }
 
 /**
- * Assigns each key to a live member, by rendezvous hashing. Members with the same member list
+ * Assigns each key to a sound member, by rendezvous hashing. Members with the same member list
  * agree. A key can have two owners for moments after a change, and one on each side of a partition.
  *
  * @example
@@ -94,7 +94,7 @@ export class Ring {
     const { list } = this.#live;
     if (this.#cache?.of !== list) {
       const members = list.filter((member) => hasTags(member.tags, this.#where));
-      this.#cache = { of: list, hashing: new Rendezvous(this.name, members) };
+      this.#cache = { of: list, hashing: new Rendezvous(this.name, preferSound(members)) };
     }
     return this.#cache.hashing;
   }

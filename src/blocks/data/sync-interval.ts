@@ -46,11 +46,15 @@ export class SyncInterval {
 
   /** Returns the time until the next sync. */
   nextMs(live: number, random: Random): number {
-    const steps = this.#isAdaptive ? Math.max(0, Math.ceil(log2(live / SCALE_THRESHOLD))) : 0;
-    const longestMs = this.#baseMs * (1 + steps);
+    const longestMs = this.#baseMs * (this.#isAdaptive ? sizeFactor(live) : 1);
     this.#waitMs = Math.min(this.#waitMs, longestMs);
     return this.#waitMs * (1 - JITTER + 2 * JITTER * random.float());
   }
+}
+
+/** Factor of the longest interval: 1 up to 32 members, 3 for 100, 6 for 1,000. */
+export function sizeFactor(live: number): number {
+  return 1 + Math.max(0, Math.ceil(log2(live / SCALE_THRESHOLD)));
 }
 
 /** Part of `baseMs` for the shortest interval: about a second by default. */

@@ -1,5 +1,5 @@
 import { ln, log10 } from '../../core/logarithm.ts';
-import { isConclusive, type Accusation } from '../membership/index.ts';
+import { isConclusive, type Accusation, type Quality } from '../membership/index.ts';
 
 export interface SuspicionOptions {
   readonly intervalMs: number;
@@ -30,14 +30,17 @@ export function suspicionTimeoutMs(
   options: SuspicionOptions,
   live: number,
   accusers: readonly Accusation[],
+  quality: Quality = 'sound',
 ): number {
   const minMs = suspicionTimeoutMinMs(options, live);
   if (options.refusal && hasConclusiveAccusers(accusers, live)) return minMs / CONCLUSIVE_DIVISOR;
+  const maxMs = options.beta * minMs;
+  // Timeouts are normal for an unsound member, so they confirm nothing.
+  if (quality === 'unsound') return maxMs;
   const { confirmations } = options;
   // A small cluster has too few members to confirm, so do not wait for them (as memberlist does).
   const othersThanAccuserAndSuspect = live - 2;
   if (confirmations === 0 || confirmations > othersThanAccuserAndSuspect) return minMs;
-  const maxMs = options.beta * minMs;
   const confirmed = Math.max(0, accusers.length - 1);
   const shrunkMs = maxMs - ((maxMs - minMs) * ln(confirmed + 1)) / ln(confirmations + 1);
   return Math.max(minMs, shrunkMs);

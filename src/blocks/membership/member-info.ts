@@ -110,3 +110,8 @@ export function hasTags(tags: Tags, where: Tags): boolean {
     ([key, value]) => Object.hasOwn(tags, key) && tags[key] === value,
   );
 }
+
+/** The tag `zone`. Members without it share the zone with the empty name. */
+export function zoneOf({ tags }: { readonly tags: Tags }): string {
+  return tags['zone'] ?? '';
+}

@@ -1,4 +1,4 @@
-import { assert, slotOf, type Peer } from '../../core/index.ts';
+import { assert, hashText, slotOf, type Peer } from '../../core/index.ts';
 import { equalAccusations } from './accusation.ts';
 import { equalMemberInfo, type MemberInfo, type MemberUpdate } from './member-info.ts';
 
@@ -29,6 +29,8 @@ export class MemberInterner {
   #slotByPeer = new Int32Array(64);
   /** Further slots of an instance that is listed under several names. */
   readonly #conflictingSlots = new Map<Peer, Set<number>>();
+  /** Slot of the next name in the ring, by slot. Computed on first use after a new name. */
+  #successors: Int32Array | undefined;
 
   /** One more than the highest slot so far. */
   get capacity(): number {
@@ -127,6 +129,20 @@ export class MemberInterner {
     return this.#conflictingSlots.get(peer) ?? NO_SLOTS;
   }
 
+  /**
+   * The next slot in a ring of all names, which may be free by now. The order is that of their
+   * hashes, so it is the same in all processes, and machines of one rack are apart.
+   */
+  successorOf(slot: number): number {
+    if (this.#successors === undefined) {
+      const ring = Array.from(this.#slotByName, ([name, at]) => ({ at, hash: hashText(name) }));
+      ring.sort((a, b) => a.hash - b.hash);
+      this.#successors = new Int32Array(this.capacity);
+      for (const [i, { at }] of ring.entries()) this.#successors[ring.at(i - 1)!.at] = at;
+    }
+    return this.#successors[slot]!;
+  }
+
   #indexPeer(peer: Peer, slot: number): void {
     const index = slotOf(peer);
     if (index >= this.#slotByPeer.length) {
@@ -176,6 +192,7 @@ export class MemberInterner {
   #assignSlot(name: string): number {
     const slot = this.#takeFreeSlot();
     this.#slotByName.set(name, slot);
+    this.#successors = undefined;
     this.#names[slot] = name;
     this.#firstVersions[slot] = undefined;
     this.#holderCounts[slot] = [];

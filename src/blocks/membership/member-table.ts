@@ -1,5 +1,6 @@
 import { invariantBroken, type Peer, type Random, type Status } from '../../core/index.ts';
 import type { MemberInfo } from './member-info.ts';
+import { qualityOf } from './quality.ts';
 import { VERSIONS_PER_SLOT, type MemberInterner } from './member-interner.ts';
 
 /**
@@ -60,6 +61,11 @@ export class MemberTable {
   isLive(slot: number): boolean {
     const code = (this.#entries[slot] ?? 0) & STATUS_MASK;
     return code === ALIVE || code === SUSPECT;
+  }
+
+  isUnsound(slot: number): boolean {
+    const info = this.info(slot);
+    return info !== undefined && qualityOf(info) === 'unsound';
   }
 
   /** Returns −1 for an unknown name. */

@@ -1,9 +1,9 @@
-import { NAME_BYTES_MAX } from '../../blocks/membership/index.ts';
+import { NAME_BYTES_MAX, zoneOf } from '../../blocks/membership/index.ts';
 import type { Streams, Tags } from '../../blocks/membership/index.ts';
 import { definedOnly } from '../../core/defined-only.ts';
 import { PACKET_BYTES_MAX, UsageError, type Address } from '../../core/index.ts';
 import { textBytes } from '../../wire/index.ts';
-import { LARGE_TAGS_BYTES_MAX, tagsBytes } from './wire/tags.ts';
+import { inlineTags, LARGE_TAGS_BYTES_MAX, tagsBytes } from './wire/tags.ts';
 import type { Identity } from './trust.ts';
 
 export type Preset = 'lan' | 'wan' | 'local';
@@ -58,9 +58,16 @@ const OPTIONS = {
   /** @deprecated Use `tombstonesMax`. */
   certificatesMax: { lan: 16_384 },
 
+  /** Keeps probes and most gossip among the members with the same tag `zone`. */
+  zones: { lan: false },
+  /** Members of each zone that gossip with other zones. */
+  zoneRelays: { lan: 3, range: [1, 16] },
+  /** Marks this node as unsound if many members suspect it again and again. */
+  quality: { lan: true },
+
   /** Interval between comparisons of the state with a random member, while nothing differs. */
   compareIntervalMs: { lan: 30_000, wan: 60_000, local: 15_000, range: [100, DAY_MS] },
-  /** Makes that interval shorter while states differ, and longer in large clusters. */
+  /** Adapts the intervals of comparisons, push-pull and gossip to cluster size and activity. */
   adaptivePace: { lan: true },
   /** Maximum number of keys in the state of one node. As many deleted ones are remembered. */
   stateEntriesMax: { lan: 4096, range: [0, 1_000_000] },
@@ -95,6 +102,8 @@ const OPTIONS = {
   doubt: { lan: true },
   /** Ignores refused connections while more than 10 % of the members refuse (a firewall). */
   massRefusal: { lan: false },
+  /** Members from which rare events use a fan-out tree. With fewer, a flood costs little. */
+  fanOutMembersMin: { lan: 128, range: [2, 1_000_000] },
   /** Accusers needed to declare a death; all other live members, if there are fewer. */
   accusers: { lan: 1, range: [1, 16] },
 } satisfies Record<string, OptionValues>;
@@ -167,6 +176,7 @@ export function hearsayConfig(
   }
   checkText('name', config.name);
   checkTags(config.tags);
+  checkZone(config, config.tags);
   for (const [option, { range }] of Object.entries<OptionValues>(OPTIONS)) {
     if (range === undefined) continue;
     const [low, high] = range;
@@ -226,6 +236,16 @@ export function checkTags(tags: Tags, bytesMax = LARGE_TAGS_BYTES_MAX): void {
       `tags: ${bytes} bytes, with 2 for each pair, exceed the limit of ${bytesMax}`,
     );
   }
+}
+
+/** @throws UsageError BAD_OPTION if the option `zones` is on and the tags name no zone */
+export function checkZone({ zones }: Pick<HearsayConfig, 'zones'>, tags: Tags): void {
+  if (!zones || zoneOf({ tags: inlineTags(tags, 'unsound') }) !== '') return;
+  const advice =
+    zoneOf({ tags }) === ''
+      ? 'add a tag such as zone=eu-1'
+      : 'the tag zone and all shorter tags must fit 502 bytes';
+  throw new UsageError('BAD_OPTION', `tags: the option zones is on: ${advice}`);
 }
 
 /** Refuses half a surrogate pair, because UTF-8 cannot encode it. */

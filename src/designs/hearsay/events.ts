@@ -1,6 +1,12 @@
 /** Events that this design sends to the application. */
 import type { HeldValue, Stamp } from '../../blocks/data/index.ts';
-import type { Accusation, ProbeFailure, Streams, Tags } from '../../blocks/membership/index.ts';
+import type {
+  Accusation,
+  ProbeFailure,
+  Quality,
+  Streams,
+  Tags,
+} from '../../blocks/membership/index.ts';
 import type { Address, NodeId, Peer, Status } from '../../core/index.ts';
 import type { ReplyKind } from './wire/direct-messages.ts';
 import type { Format, Origin } from './wire/published-event.ts';
@@ -22,6 +28,8 @@ export interface Member {
   readonly nodeId: NodeId;
   readonly peer: Peer;
   readonly status: Status;
+  /** `unsound` if the member runs, but others often fail to reach it. Agents of 0.1.0 omit it. */
+  readonly quality?: Quality;
   readonly tags: Tags;
   /** `yes` if others can open TCP connections to it. */
   readonly streams: Streams;
@@ -94,6 +102,14 @@ export type MembershipEvent =
   | { readonly type: 'member-evicted'; readonly member: Member }
   /** Tags, address or `streams` changed. */
   | { readonly type: 'member-updated'; readonly member: Member; readonly before: Member }
+  /** Many members suspect this member again and again. It can be this node. */
+  | { readonly type: 'member-unsound'; readonly member: Member }
+  /** An unsound member has not been suspected for some time, or has restarted. */
+  | { readonly type: 'member-sound'; readonly member: Member }
+  /** The last live member of a zone has failed. Only with the option `zones`. */
+  | { readonly type: 'zone-lost'; readonly zone: string }
+  /** A lost zone has a live member again. */
+  | { readonly type: 'zone-returned'; readonly zone: string }
   /** Other members suspected this node or declared it dead; it has refuted that. */
   | {
       readonly type: 'accused';

@@ -13,7 +13,7 @@ import type {
   Protocol,
   SendFailure,
 } from '../../core/index.ts';
-import { checkTags, LEAVE_TIMEOUT_MS, type HearsayConfig } from './config.ts';
+import { checkTags, checkZone, LEAVE_TIMEOUT_MS, type HearsayConfig } from './config.ts';
 import type { HearsayEnv } from './env.ts';
 import type { HearsayEvent, Member } from './events.ts';
 import type { DirectFeature } from './features/direct/direct-feature.ts';
@@ -42,7 +42,7 @@ import { SuspicionTimeoutHandler } from './probing/suspicion-timeout-handler.ts'
 import type { ProcessSharedData } from './process-shared-data.ts';
 import { Timer } from './timers.ts';
 import { resourceUsage, resourceCounts, type ResourceCounts } from './usage.ts';
-import { inlineTags, fitInline } from './wire/tags.ts';
+import { fitInline } from './wire/tags.ts';
 
 export class HearsayProtocol implements Protocol<HearsayMessage, HearsayEvent>, Membership {
   // The fields that every event reads come first, so that they share a cache line.
@@ -157,6 +157,7 @@ export class HearsayProtocol implements Protocol<HearsayMessage, HearsayEvent>, 
       case Timer.ProbePeriod:
         this.#checkSilence(env);
         this.#lifecycle.changeAddress(env);
+        this.#view.handlePeriod(env);
         return this.#prober.startPeriod(env);
       case Timer.PingTimeout:
         return this.#prober.startIndirectProbe(env, arg);
@@ -169,17 +170,13 @@ export class HearsayProtocol implements Protocol<HearsayMessage, HearsayEvent>, 
       case Timer.IndirectPingExpiry:
         return this.#pingRequests.remove(env, arg);
       case Timer.Gossip:
-        this.#view.suspicions.updateDeadlines(env);
-        if (this.#view.sendGossip(env)) return;
-        this.#pushPull.handleEmptyQueue(env);
-        return this.#lifecycle.handleEmptyQueue(env);
+        return this.#handleGossipTimer(env, arg);
       case Timer.FinalProbe:
         return this.#suspicionTimeouts.handleFinalProbe(env, arg);
       case Timer.SuspicionTimeout:
         return this.#suspicionTimeouts.handleSuspicionTimeout(env, arg);
       case Timer.PushPull:
-        this.#pushPull.sendRequestToRandomMember(env);
-        return env.after(this.#config.exchangeIntervalMs, Timer.PushPull);
+        return this.#pushPull.handleTimer(env);
       case Timer.CatchUp:
         this.#view.catchUp.handleTimer(env, this.live);
         this.#pushPull.sendRequestToRandomMember(env);
@@ -245,10 +242,11 @@ export class HearsayProtocol implements Protocol<HearsayMessage, HearsayEvent>, 
   /** @throws UsageError TAGS_TOO_LARGE or BAD_OPTION */
   setTags(env: HearsayEnv, tags: Tags): void {
     checkTags(tags);
+    checkZone(this.#config, tags);
     if (this.#lifecycle.isLeaving)
       throw new UsageError('NOT_RUNNING', 'setTags: this node is leaving');
     this.#publishLargeTags(env, tags);
-    this.#view.self.changeInfo({ tags: inlineTags(tags) });
+    this.#view.self.setTags(tags);
     this.#view.announceChange(env);
   }
 
@@ -442,6 +440,15 @@ export class HearsayProtocol implements Protocol<HearsayMessage, HearsayEvent>, 
 
   #applyAndRefute(env: HearsayEnv, from: Peer, updates: readonly MemberUpdate[]): void {
     if (this.#applyUpdates(env, from, updates)) this.#pingSender.sendRefutation(env, from);
+  }
+
+  #handleGossipTimer(env: HearsayEnv, number: number): void {
+    if (number !== this.#view.broadcasts.timerNumber) return;
+    this.#view.suspicions.updateDeadlines(env);
+    this.#prober.sweep(env);
+    if (this.#view.sendGossip(env)) return;
+    this.#pushPull.handleEmptyQueue(env);
+    this.#lifecycle.handleEmptyQueue(env);
   }
 
   #handleAck(env: HearsayEnv, from: Peer, seq: number): void {

@@ -12,7 +12,7 @@ export const Timer = {
   Nack: 4,
   /** Removes an indirect ping [seq]. */
   IndirectPingExpiry: 5,
-  /** Sends queued member updates to a few members. */
+  /** Sends queued member updates to a few members [number of the timer]. */
   Gossip: 6,
   /** Sends the final probe to a suspected member [slot]. */
   FinalProbe: 7,

@@ -36,7 +36,12 @@ const hearsayRuns = scenarioDesign(
     /** Argument: the name of a member. */
     evict: (protocol, env, name = '') => void protocol.evict(env, name),
     /** Argument: any text, which becomes a tag. */
-    update: (protocol, env, text = '') => protocol.setTags(env, { text }),
+    update(protocol, env, text = '') {
+      const { zone } = protocol.self.tags;
+      protocol.setTags(env, zone === undefined ? { text } : { text, zone });
+    },
+    /** Argument: the new value of the tag `zone`. */
+    zone: (protocol, env, zone = '') => protocol.setTags(env, { ...protocol.self.tags, zone }),
     /** Argument of the state commands: `key=value`, or a key to delete. */
     set: (protocol, env, text = '') => protocol.data.set(env, ...valueOf(entryOf(text))),
     /** Argument: `key=number*bytes`. Each number gives other bytes. */

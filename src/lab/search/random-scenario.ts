@@ -67,6 +67,7 @@ export function randomScenario(options: RandomScenarioOptions): Scenario {
     untilMs: untilMs - calmMs,
     isSeedReplaced: isFounded,
     hasFewFaults: isSparse,
+    zones: design === 'hearsay' ? zoneCount(new Xoshiro128(seed, 'zones')) : undefined,
   });
   const kinds = kindsOf(target.faults);
   const count = isSparse ? random.below(FEW) : 1 + random.below(FAULTS_MAX);
@@ -126,7 +127,17 @@ function initialNodes(choices: ScenarioChoices, nodes: number): ScenarioNode[] {
     address: choices.initialAddress(`n${i}`),
     atMs: i * apartMs,
     zone: i % 3 === 0 ? 'far' : 'near',
+    ...zoneConfig(choices.zoneOf(`n${i}`)),
   }));
+}
+
+function zoneCount(random: Xoshiro128): number | undefined {
+  return random.float() < ZONED ? 2 + random.below(3) : undefined;
+}
+
+/** Nodes that start later have no zone, so mixed clusters are searched, too. */
+function zoneConfig(zone: string | undefined): Pick<ScenarioNode, 'config'> {
+  return zone === undefined ? {} : { config: { zones: true, tags: { zone } } };
 }
 
 /** Repeats faults that lead to rare branches, so that they are drawn more often. */
@@ -162,6 +173,8 @@ const CHECKS: readonly ScenarioCheck[] = [
   { type: 'no-ghosts' },
 ];
 
+/** Fraction of scenarios with the option `zones`. */
+const ZONED = 0.25;
 /** Fraction of scenarios in which the only seed is replaced at the end. */
 const SEED_REPLACED = 0.2;
 /** Fraction of scenarios in which a wrong clock is set right, without a replaced seed. */

@@ -27,9 +27,13 @@ export interface ScenarioChoicesOptions {
   readonly hasFewFaults: boolean;
   /** One seed only, which is replaced at the end by a machine with a wrong clock. */
   readonly isSeedReplaced: boolean;
+  /** Number of zones, if the nodes use the option `zones`. */
+  readonly zones?: number | undefined;
 }
 
 export class ScenarioChoices {
+  /** Nodes that start at the beginning. */
+  readonly allNames: readonly string[];
   /** Nodes that may have faults. All of them recover. */
   readonly names: readonly string[];
   /** The node with a clock that may be wrong by a year, if any. The seeds then have no faults. */
@@ -46,6 +50,7 @@ export class ScenarioChoices {
   readonly untilMs: number;
   readonly #random: Random;
   readonly #seeds: number;
+  readonly #zones: number | undefined;
   /** Nodes without UDP. */
   readonly #streamOnly: ReadonlySet<string>;
   #addresses: number;
@@ -55,6 +60,8 @@ export class ScenarioChoices {
     const { nodes, seeds, network, fromMs, untilMs, isSeedReplaced, hasFewFaults } = options;
     this.#seeds = seeds;
     const all = Array.from({ length: nodes }, (_, i) => `n${i}`);
+    this.allNames = all;
+    this.#zones = options.zones;
     const spare = Math.max(0, nodes - Math.max(seeds, NODES_MIN));
     const doomed = Math.min(EXPENDABLE_MAX, this.below(spare + 1));
     const names = all.slice(0, nodes - doomed);
@@ -123,6 +130,11 @@ export class ScenarioChoices {
   /** True if the node may change its address. Seeds may not. */
   mayMove(node: string): boolean {
     return Number(node.slice(1)) >= this.#seeds;
+  }
+
+  /** Undefined in a scenario without zones. */
+  zoneOf(node: string): string | undefined {
+    return this.#zones === undefined ? undefined : `z${Number(node.slice(1)) % this.#zones}`;
   }
 
   /** An address that no node has used. A node without UDP keeps that limitation. */

@@ -5,6 +5,7 @@ import { EVERYDAY_FAULTS } from './everyday-faults.ts';
 import { NETWORK_FAULTS } from './network-faults.ts';
 import { NODE_FAULTS } from './node-faults.ts';
 import { RARE_FAULTS, type RareFault } from './rare-faults.ts';
+import { SCALE_FAULTS } from './scale-faults.ts';
 import type { FaultGenerator, ScenarioChoices } from './scenario-choices.ts';
 
 /** Time to recover after the last fault. */
@@ -34,7 +35,7 @@ export interface SearchTarget {
 export const SEARCH_TARGETS: Readonly<Record<string, SearchTarget>> = {
   hearsay: {
     faults: { ...NODE_FAULTS, ...NETWORK_FAULTS, ...OPERATOR_FAULTS },
-    rare: [...RARE_FAULTS, ...EVERYDAY_FAULTS],
+    rare: [...RARE_FAULTS, ...EVERYDAY_FAULTS, ...SCALE_FAULTS],
     hasQueries: true,
     hasTopics: true,
     config(choices) {
@@ -46,6 +47,8 @@ export const SEARCH_TARGETS: Readonly<Record<string, SearchTarget>> = {
       if (choices.chance(0.1)) config[choices.pick(SWITCHES)] = false;
       if (choices.chance(0.2)) config['tags'] = { text: 'x'.repeat(choices.between(1, 500)) };
       if (choices.chance(0.2)) config['streams'] = 'yes';
+      if (choices.chance(0.5)) config['fanOutMembersMin'] = 2;
+      if (choices.chance(0.3)) config['zoneRelays'] = choices.between(1, 2);
       return config;
     },
     hasState: true,

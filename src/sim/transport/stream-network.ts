@@ -103,7 +103,12 @@ export class StreamNetwork<P extends Protocol<M, E>, M, E> {
     }
     this.#world.counters.streamMessages++;
     this.#world.countSent(node.index, 1, 0);
-    this.#world.messageObserver?.handleSend(message, bytes + SEALED_FRAME_OVERHEAD_BYTES);
+    this.#world.messageObserver?.handleSend(
+      message,
+      bytes + SEALED_FRAME_OVERHEAD_BYTES,
+      node.index,
+      to,
+    );
     const number = LANES.indexOf(lane);
     this.#sendOrDial(node, {
       to,

@@ -61,7 +61,11 @@ export class AbsenceDetector {
       this.#messagesSeen = messagesReceived;
       this.#lastMessageAt = now;
     }
-    const absentMs = (Math.max(clockJump, (now - this.#lastMessageAt) | 0) - 1) * 1000;
+    const silence = (now - this.#lastMessageAt) | 0;
+    if (silence > 1 && silence * 1000 >= CUT_OFF_PERIODS * config.probeIntervalMs) {
+      this.#view.quality.noteSilence(env.now, silence * 1000);
+    }
+    const absentMs = (Math.max(clockJump, silence) - 1) * 1000;
     return absentMs > config.tombstoneMs ? absentMs : 0;
   }
 
@@ -87,3 +91,5 @@ const INTERVALS = 16;
 const QUIET_PERIODS = HEALTH_SCORE_MAX + 2;
 /** Far above the longest pause of a node that has not joined yet. */
 const QUIET_MS = 60_000;
+/** A connected node receives two messages in each period. */
+const CUT_OFF_PERIODS = 5;

@@ -5,11 +5,13 @@
  * over a stream, and the initiator returns the updates that were missing there. Of a long list, the
  * responder sends only hashes, and each side then gets the updates that it lacks.
  */
+import { sizeFactor } from '../../../blocks/data/index.ts';
 import { RateLimit } from '../../../blocks/limits/index.ts';
 import { compareUpdates, type MemberUpdate } from '../../../blocks/membership/index.ts';
 import {
   ENVELOPE_BYTES,
   coverageMark,
+  hashText,
   NOBODY,
   STREAM_BYTES_MAX,
   type Peer,
@@ -20,6 +22,7 @@ import type { ProtocolCounters } from '../membership/counters.ts';
 import type { PushPullState, PushPullRequest } from '../messages.ts';
 import { DIGEST_HASHES_MAX, type MemberDigest, type MemberRequest } from '../wire/digest-codec.ts';
 import { ListPages, preparedPages } from '../wire/pages.ts';
+import { Timer } from '../timers.ts';
 import type { HearsayEnv } from '../env.ts';
 import type { MembershipView } from '../membership/membership-view.ts';
 
@@ -28,6 +31,9 @@ export class PushPull {
   /** Incomplete member lists, by sender. */
   #incoming: Map<Peer, IncomingState> | undefined;
   #requestsSent = 0;
+  #intervals = 0;
+  /** Time of the last push-pull that changed the member list. */
+  #repairedAtMs = -Infinity;
   #equal = 0;
   #differing = 0;
   readonly #replyLimit = new RateLimit(REPLIES_PER_SECOND_MAX);
@@ -62,9 +68,20 @@ export class PushPull {
     env.send(to, { type: 'sync', checksum: this.#view.roster.checksum });
   }
 
+  /** Starts a push-pull. A large cluster skips intervals without suspicions and repairs. */
+  handleTimer(env: HearsayEnv): void {
+    const { config, roster, suspicions } = this.#view;
+    const calmMs = env.now - Math.max(this.#repairedAtMs, suspicions.latestMs);
+    const isCalm = config.adaptivePace && calmMs > CALM_INTERVALS * config.exchangeIntervalMs;
+    // The hash spreads the requests of nodes that became calm together.
+    const turn = hashText(this.#view.self.name) + this.#intervals++;
+    if (!isCalm || turn % sizeFactor(roster.live) === 0) this.sendRequestToRandomMember(env);
+    env.after(config.exchangeIntervalMs, Timer.PushPull);
+  }
+
   /** Compares member lists after many updates, because gossip may have missed this node. */
   handleEmptyQueue(env: HearsayEnv): void {
-    if (this.#view.broadcasts.burstSize >= BURST_MIN) this.sendRequestToRandomMember(env);
+    if (this.#view.broadcasts.isBurst) this.sendRequestToRandomMember(env);
   }
 
   /** Returns the receiver, or `NOBODY`. */
@@ -184,12 +201,14 @@ export class PushPull {
   handleState(env: HearsayEnv, from: Peer, page: PushPullState, broadcast: boolean): boolean {
     const incoming = this.#incoming?.get(from) ?? { lastPageMs: 0, updates: new Map() };
     incoming.lastPageMs = env.now;
+    const { version } = this.#view.roster;
     const needsRefutation = this.#view.applyUpdates(env, page.updates, {
       from,
       broadcast,
       verifyDeaths: broadcast,
     });
     const { roster } = this.#view;
+    if (roster.version !== version) this.#repairedAtMs = env.now;
     for (const update of page.updates) {
       // Only names known here can be missing at the sender.
       if (roster.slotOfInfo(update.info) >= 0) incoming.updates.set(update.info.name, update);
@@ -245,8 +264,6 @@ interface IncomingState {
 export const PAGE_BYTES_MAX = STREAM_BYTES_MAX - ENVELOPE_BYTES - MESSAGE_BYTES.page;
 /** Shorter lists are sent at once, because a digest takes one more round trip. */
 const DIGEST_MEMBERS_MIN = 128;
-/** Fewer updates fit into each packet, so they do not compete. */
-const BURST_MIN = 16;
 /** Slot that stands for the local member, which may not be in its own list yet. */
 const LOCAL_MEMBER = -1;
 /** The next page follows as soon as the page before has left. */
@@ -259,3 +276,5 @@ export const BUFFERED_UPDATES_MAX = 131_072;
  * request per push-pull interval, and more while nodes join or after a partition.
  */
 const REPLIES_PER_SECOND_MAX = 64;
+/** Longer than the longest suspicion with the preset `lan`, so that its result is compared. */
+const CALM_INTERVALS = 4;

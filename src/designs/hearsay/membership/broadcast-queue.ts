@@ -1,9 +1,14 @@
 /**
  * Queue of membership updates to broadcast. Updates are piggybacked on every packet and sent in
  * gossip rounds. The gossip timer stops while the queue is empty.
+ *
+ * After ln N + c copies from each node, all have an update with probability exp(−e^−c) (Kermarrec et
+ * al. 2003). Later rounds come slowly, so that pings and acks carry most of the remaining copies.
  */
 import type { MemberUpdate } from '../../../blocks/membership/index.ts';
 import { TransmitQueue } from '../../../blocks/rumors/index.ts';
+import { sizeFactor } from '../../../blocks/data/index.ts';
+import { ln } from '../../../core/logarithm.ts';
 import { trimAccusers, updateListBytes, updateBytes } from '../wire/member-codec.ts';
 import { MESSAGE_BYTES } from '../codec.ts';
 import type { HearsayEnv } from '../env.ts';
@@ -17,6 +22,10 @@ export class BroadcastQueue {
   /** Number of updates queued since the queue was empty. */
   burstSize = 0;
   #nextRoundMs = 0;
+  /** Number of the gossip timer that counts. A new update replaces the timer of a slow round. */
+  timerNumber = 0;
+  #roundsSinceUpdate = 0;
+  #isSlow = false;
   gossipRounds = 0;
   queuedTotal = 0;
   sentTotal = 0;
@@ -29,6 +38,11 @@ export class BroadcastQueue {
     return this.#queue.size;
   }
 
+  /** True if so many updates came at once that they competed for packets. */
+  get isBurst(): boolean {
+    return this.burstSize >= BURST_MIN;
+  }
+
   /** True if updates wait so long that push-pull is faster, and costs less. */
   get isOverloaded(): boolean {
     return this.#queue.bytes > PACKETS_QUEUED_MAX * this.#config.packetBytesMax;
@@ -39,14 +53,17 @@ export class BroadcastQueue {
     const trimmed = trimAccusers(update, this.#config.packetBytesMax - MESSAGE_BYTES.ping);
     this.#queue.push(slot, trimmed, updateBytes(trimmed));
     this.queuedTotal++;
-    this.burstSize = this.isGossiping ? this.burstSize + 1 : 1;
-    if (this.isGossiping) return;
+    this.burstSize = this.isGossiping && !this.#isSlow ? this.burstSize + 1 : 1;
+    this.#roundsSinceUpdate = 0;
+    if (this.isGossiping && !this.#isSlow) return;
+    if (this.#isSlow) this.timerNumber = (this.timerNumber + 1) & 0xffff;
+    this.#isSlow = false;
     this.isGossiping = true;
     // The first round comes soon, but at least one interval after the previous round. A short delay
     // gathers updates that arrive together.
     const waitMs = Math.max(0, this.#nextRoundMs - env.now);
     const gatherMs = env.random.float() * this.#config.gossipIntervalMs * GATHER_SHARE;
-    env.after(waitMs + gatherMs, Timer.Gossip);
+    env.after(waitMs + gatherMs, Timer.Gossip, this.timerNumber);
   }
 
   delete(slot: number): void {
@@ -58,12 +75,19 @@ export class BroadcastQueue {
   }
 
   /** Starts a gossip round. Returns false, and stops the timer, if the queue is empty. */
-  startRound(env: HearsayEnv): boolean {
+  startRound(env: HearsayEnv, live: number, isLeaving = false): boolean {
     this.isGossiping = this.#queue.size > 0;
     if (!this.isGossiping) return false;
     this.gossipRounds++;
-    this.#nextRoundMs = env.now + this.#config.gossipIntervalMs;
-    env.after(this.#config.gossipIntervalMs, Timer.Gossip);
+    const { adaptivePace, gossipFanout, gossipIntervalMs } = this.#config;
+    const copies = ++this.#roundsSinceUpdate * gossipFanout;
+    const mayBeSlow = adaptivePace && !isLeaving && !this.isBurst && sizeFactor(live) > 1;
+    this.#isSlow =
+      mayBeSlow &&
+      copies >= ln(live) + SPARE_COPIES &&
+      this.#queue.bytes < this.#config.packetBytesMax;
+    this.#nextRoundMs = env.now + gossipIntervalMs;
+    env.after(gossipIntervalMs * (this.#isSlow ? SLOW_FACTOR : 1), Timer.Gossip, this.timerNumber);
     return true;
   }
 
@@ -97,3 +121,9 @@ export function transmitLimit(lambda: number, live: number): number {
 const PACKETS_QUEUED_MAX = 10;
 /** A tenth of the interval: 20 ms by default. */
 const GATHER_SHARE = 0.1;
+/** Fewer updates fit into each packet, so they do not compete. */
+const BURST_MIN = 16;
+/** c: with whole rounds, about one update in 50 needs the slow copies. */
+const SPARE_COPIES = 3;
+/** Two seconds by default: pings and acks carry four copies meanwhile. */
+const SLOW_FACTOR = 10;

@@ -32,7 +32,8 @@ export interface UpdateSource {
  *
  * - the reporter is itself suspect or dead, because it is probably cut off or out of CPU;
  * - all accusers had timeouts and no suspicion came before, because suspicions last for seconds and
- *   are broadcast to all members.
+ *   are broadcast to all members;
+ * - all accusers had timeouts and the reporter is unsound, because it may have missed a refutation.
  */
 export function verifyDeath(
   env: HearsayEnv,
@@ -49,7 +50,9 @@ export function verifyDeath(
   if (suspicions.get(slot)?.awaitsAccusers === true && !isReporterSuspected) return update;
   const hasOnlyTimeouts = !update.accusers.some(({ met }) => isConclusive(met));
   const isUnreliable =
-    isReporterSuspected || (hasOnlyTimeouts && suspicions.isRecent(slot, env.now));
+    isReporterSuspected ||
+    (hasOnlyTimeouts &&
+      (suspicions.isRecent(slot, env.now) || roster.isUnsound(roster.slotOfPeer(from))));
   if (!verifyDeaths && !(list.config.doubt && isUnreliable)) return update;
   // A suspicion would bring back another instance of this name, in conflict with the live one.
   if (roster.info(slot)?.nodeId !== update.info.nodeId) return update;

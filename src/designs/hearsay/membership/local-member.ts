@@ -6,6 +6,8 @@ import {
   GENERATION_MAX,
   type MemberInfo,
   type MemberUpdate,
+  qualityOf,
+  type Quality,
   type Tags,
 } from '../../../blocks/membership/index.ts';
 import type { Streams } from '../../../blocks/membership/index.ts';
@@ -29,10 +31,12 @@ export class LocalMember {
   /** Lowest generation above the one saved by the previous instance. */
   #generationMin = 0;
   #savedGeneration = -1;
+  #tags: Tags;
 
   constructor(config: HearsayConfig, shared: ProcessSharedData) {
     this.name = config.name;
     this.#shared = shared;
+    this.#tags = config.tags;
     this.currentUpdate = aliveUpdate(
       withBytes({
         name: config.name,
@@ -104,6 +108,15 @@ export class LocalMember {
   /** Raises the incarnation above that of a suspicion. */
   refute(incarnation: number, streams: Streams): void {
     this.#raiseIncarnation(Math.max(this.info.incarnation, incarnation), { streams });
+  }
+
+  setTags(tags: Tags, quality = qualityOf(this.info)): void {
+    this.#tags = { ...tags };
+    this.changeInfo({ tags: inlineTags(tags, quality) });
+  }
+
+  setQuality(quality: Quality): void {
+    this.setTags(this.#tags, quality);
   }
 
   changeInfo(changes: { readonly tags?: Tags; readonly streams?: Streams }): void {

@@ -1,5 +1,11 @@
 /** Builds the application events for a change of one member. */
-import { equalTags, type Accusation, type MemberInfo } from '../../../blocks/membership/index.ts';
+import {
+  equalTags,
+  qualityOf,
+  withoutQuality,
+  type Accusation,
+  type MemberInfo,
+} from '../../../blocks/membership/index.ts';
 import type { Book, Status } from '../../../core/index.ts';
 import type { HearsayEvent, Member, ProbePath } from '../events.ts';
 
@@ -20,6 +26,10 @@ export function eventsForChange(change: MemberChange): HearsayEvent[] {
   const { before, after, accusers, path, own, afterMs } = change;
   if (isLive(after.status)) {
     const events = eventsForLiveMember(before, after, afterMs);
+    const { quality = 'sound' } = after;
+    if (quality !== (before?.quality ?? 'sound')) {
+      events.push({ type: `member-${quality}`, member: after });
+    }
     if (after.status === 'suspect') {
       events.push({ type: 'member-suspected', member: after, accusers, path, again: false });
     }
@@ -69,7 +79,8 @@ export function memberSnapshot(
     nodeId,
     peer,
     status,
-    tags,
+    quality: qualityOf(info),
+    tags: withoutQuality(tags),
     streams,
     start: generation,
     counter: incarnation,

@@ -19,7 +19,7 @@ import { MESSAGE_BYTES } from '../codec.ts';
 import type { HearsayConfig } from '../config.ts';
 import type { FeatureHandOver, HearsayEnv } from '../env.ts';
 import type { Member } from '../events.ts';
-import type { PacketMessage } from '../messages.ts';
+import type { HearsayMessage, PacketMessage } from '../messages.ts';
 import type { SharedConfig, ProcessSharedData } from '../process-shared-data.ts';
 import { StreamSender } from '../stream-sender.ts';
 import { updateListBytes } from '../wire/member-codec.ts';
@@ -31,6 +31,7 @@ import type { LocalMember } from './local-member.ts';
 import { memberSnapshot } from './member-events.ts';
 import { Suspicions } from './suspicions.ts';
 import { Tombstones } from './tombstones.ts';
+import { Zones } from './zones.ts';
 
 /** Notified of membership changes; the features implement it, see `features/feature.ts`. */
 export interface MembershipListener {
@@ -62,6 +63,8 @@ export class MemberList {
   #suspectedRoutes = 0;
   readonly suspicions: Suspicions;
   readonly tombstones: Tombstones;
+  /** Undefined without the option `zones`. */
+  readonly zones: Zones | undefined;
   readonly clusterClock: ClusterClock;
   readonly health: LocalHealth;
   readonly book: Book;
@@ -97,6 +100,7 @@ export class MemberList {
     this.broadcasts = new BroadcastQueue(this.config);
     this.suspicions = new Suspicions(this.config, this.roster, shared.interner);
     this.tombstones = new Tombstones(this.config);
+    this.zones = config.zones ? new Zones(this.roster, self, config.zoneRelays) : undefined;
   }
 
   nextSeq(): number {
@@ -123,6 +127,7 @@ export class MemberList {
     }
     this.selfSlot = this.roster.set(this.self.info, this.self.currentUpdate.status);
     this.self.intern(this.roster.info(this.selfSlot) as MemberInfo);
+    this.zones?.handleChange(env, this.selfSlot);
     this.broadcasts.push(env, this.selfSlot, this.self.currentUpdate);
   }
 
@@ -178,16 +183,33 @@ export class MemberList {
 
   /** Returns a random other member. Undefined if alone. */
   pickPeer(random: Random): Peer | undefined {
-    return this.roster.info(this.roster.pick(random, this.selfSlot))?.peer;
+    return this.roster.info(this.#pickPartner(random))?.peer;
   }
 
   /** Slot of a random other member, preferably of one that is not suspected. −1 if alone. */
   pickReachable(random: Random): number {
-    let slot = this.roster.pick(random, this.selfSlot);
+    let slot = this.#pickPartner(random);
     for (let i = 0; i < PICK_RETRIES && slot >= 0 && this.roster.status(slot) === 'suspect'; i++) {
-      slot = this.roster.pick(random, this.selfSlot);
+      slot = this.#pickPartner(random);
     }
     return slot;
+  }
+
+  /** Picks other members, from the own zone if possible. Any zone helps to probe a remote `target`. */
+  pickNear(count: number, random: Random, target = -1): number[] {
+    const zones = target < 0 || this.zones?.isLocal(target) === true ? this.zones : undefined;
+    return (
+      zones?.pickLocal(count, random, target) ??
+      this.roster.pickSome(count, random, this.selfSlot, target)
+    );
+  }
+
+  /** Sends gossip to these members. A relay also sends it to relays of other zones. */
+  gossipTo(env: HearsayEnv, slots: readonly number[], message: HearsayMessage): void {
+    const relays = this.zones?.pickRelays(this.config.gossipFanout, env.random);
+    for (const slot of relays === undefined ? slots : new Set([...slots, ...relays])) {
+      env.send(this.roster.info(slot)!.peer, message);
+    }
   }
 
   /** Puts the last sender, which is probably alive, in place of the first of these members. */
@@ -209,7 +231,10 @@ export class MemberList {
 
   /** Sends queued updates to a few members. Returns false if there are none. */
   sendGossip(env: HearsayEnv): boolean {
-    if (!this.broadcasts.startRound(env)) return false;
+    if (
+      !this.broadcasts.startRound(env, this.roster.live, this.self.currentUpdate.status === 'left')
+    )
+      return false;
     // After a mass failure, one packet in each round would need many seconds for all updates.
     const failures = Math.min(this.broadcasts.size, this.suspicions.size + this.tombstones.size);
     let packets = Math.min(GOSSIP_PACKETS_MAX, failures / FAILURES_PER_PACKET);
@@ -263,15 +288,18 @@ export class MemberList {
   }
 
   #sendGossipPacket(env: HearsayEnv): void {
-    const slots = this.roster.pickSome(this.config.gossipFanout, env.random, this.selfSlot);
+    const slots = this.pickNear(this.config.gossipFanout, env.random);
     // If most members have crashed, random ones would rarely include another survivor.
     if (slots.every((slot) => this.roster.status(slot) === 'suspect')) {
       this.includeLastSender(slots);
     }
     const updates = this.takeBroadcasts('gossip', Math.max(1, slots.length));
-    if (updates.length === 0) return;
-    const message = { type: 'gossip', updates } as const;
-    for (const slot of slots) env.send((this.roster.info(slot) as MemberInfo).peer, message);
+    if (updates.length > 0) this.gossipTo(env, slots, { type: 'gossip', updates });
+  }
+
+  #pickPartner(random: Random): number {
+    const zones = this.zones?.drawRemoteSync(random) === false ? this.zones : undefined;
+    return zones?.pickLocal(1, random)?.[0] ?? this.roster.pick(random, this.selfSlot);
   }
 
   #roomForUpdates(type: PacketType): number {

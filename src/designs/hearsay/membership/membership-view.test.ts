@@ -34,6 +34,7 @@ test('a live member with a new name has joined', () => {
         nodeId: world.info('z').nodeId,
         peer: world.route('z'),
         status: 'alive',
+        quality: 'sound',
         tags: { role: 'cache' },
         streams: 'yes',
         start: world.info('z').generation,

@@ -24,18 +24,30 @@ import type { ProbePath } from '../events.ts';
 import { countEvent } from './counters.ts';
 import { verifyDeath, reconcileWithKnown, type UpdateSource } from './incoming-update.ts';
 import { eventsForChange, isLive } from './member-events.ts';
+import { LocalQuality } from './local-quality.ts';
 import { MemberList } from './member-list.ts';
 import { handleUpdateAboutSelf } from './refutation.ts';
 import { encodeAddress, SAVED_ADDRESSES_MAX } from './saved-records.ts';
 
 export class MembershipView extends MemberList {
   readonly #recentUpdates: (MemberUpdate | undefined)[] = Array.from({ length: RECENT_MASK + 1 });
+  #quality: LocalQuality | undefined;
+
+  get quality(): LocalQuality {
+    return (this.#quality ??= new LocalQuality(this));
+  }
+
+  handlePeriod(env: HearsayEnv): void {
+    this.#quality?.handlePeriod(env);
+  }
 
   /** Adds members as if received by push-pull, without a broadcast. */
   loadMembers(env: HearsayEnv, members: Iterable<MemberInfo>): void {
     for (const info of members) {
       if (info.name === this.self.name || this.roster.slotOfInfo(info) >= 0) continue;
-      if (env.keep(info.peer)) this.roster.set(info, 'alive');
+      if (!env.keep(info.peer)) continue;
+      const slot = this.roster.set(info, 'alive');
+      this.zones?.handleChange(env, slot);
     }
     this.broadcasts.clear();
   }
@@ -56,6 +68,7 @@ export class MembershipView extends MemberList {
     }
     this.selfSlot = -1;
     this.tombstones.clear();
+    this.zones?.clear();
     this.replacedInstances = undefined;
     this.broadcasts.clear();
     this.#recentUpdates.fill(undefined);
@@ -210,6 +223,7 @@ export class MembershipView extends MemberList {
       }
     }
     const slot = this.roster.set(info, status);
+    this.zones?.handleChange(env, slot);
     const suspectedAt = this.suspicions.get(slot)?.sinceMs;
     this.suspicions.delete(slot);
     this.tombstones.delete(slot);

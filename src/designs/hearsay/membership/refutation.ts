@@ -10,13 +10,14 @@ import {
 import { coverageMark } from '../../../core/index.ts';
 import { memberSnapshot } from './member-events.ts';
 import type { HearsayEnv } from '../env.ts';
+import type { LocalQuality } from './local-quality.ts';
 import type { MemberList } from './member-list.ts';
 
 /** Returns true if the sender needs a refutation in return. */
 export function handleUpdateAboutSelf(
   env: HearsayEnv,
   update: MemberUpdate,
-  list: MemberList,
+  list: MemberList & { readonly quality: LocalQuality },
 ): boolean {
   const { self } = list;
   const { info, status } = update;
@@ -42,6 +43,7 @@ export function handleUpdateAboutSelf(
     env.emit({ type: 'accused', status, accusers, health: list.health.score });
     const isPortClosed = accusers.some(({ met }) => met === 'refused');
     self.refute(info.incarnation, isPortClosed ? 'no' : self.info.streams);
+    list.quality.handleRefutation(env, update);
   } else {
     if (equalMemberInfo(info, self.info)) return false;
     coverageMark('forgery');

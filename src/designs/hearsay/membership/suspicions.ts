@@ -10,7 +10,7 @@ import {
 import {
   NO_ACCUSERS,
   mergeAccusations,
-  type Accusation,
+  qualityOf,
   type MemberUpdate,
   type MemberInterner,
   type MemberTable,
@@ -38,6 +38,8 @@ export interface Suspicion {
 export class Suspicions extends Map<number, Suspicion> {
   readonly timeouts = new MemberTimers(Timer.SuspicionTimeout);
   readonly finalProbes = new MemberTimers(Timer.FinalProbe);
+  /** Start of the latest suspicion of a sound member. */
+  latestMs = -Infinity;
   readonly #config: SharedConfig;
   readonly #roster: MemberTable;
   readonly #interner: MemberInterner;
@@ -73,10 +75,15 @@ export class Suspicions extends Map<number, Suspicion> {
     return this.#roster.live - Math.max(0, this.size - 1);
   }
 
+  /** Shortest suspicion by timeouts alone. */
+  get minMs(): number {
+    return suspicionTimeoutMinMs(this.#options, this.live);
+  }
+
   /** True if the suspicion is too young for any node to have declared a death by timeouts alone. */
   isRecent(slot: number, now: number): boolean {
     const sinceMs = this.get(slot)?.sinceMs ?? now;
-    return now - sinceMs < suspicionTimeoutMinMs(this.#options, this.live) / 2;
+    return now - sinceMs < this.minMs / 2;
   }
 
   start(env: HearsayEnv, slot: number, update: MemberUpdate): void {
@@ -90,6 +97,7 @@ export class Suspicions extends Map<number, Suspicion> {
       postponedUntilMs: undefined,
     };
     this.set(slot, suspicion);
+    if (qualityOf(update.info) === 'sound') this.latestMs = env.now;
     this.#setDeadline(env, slot, suspicion);
   }
 
@@ -108,7 +116,7 @@ export class Suspicions extends Map<number, Suspicion> {
   updateDeadlines(env: HearsayEnv): void {
     if (this.size < 2) return;
     for (const [slot, suspicion] of this) {
-      const endMs = suspicion.sinceMs + this.durationMs(env.now, suspicion.update.accusers);
+      const endMs = suspicion.sinceMs + this.durationMs(env.now, suspicion.update);
       const isMuchSooner = endMs - env.now < (suspicion.deadlineMs - env.now) * SHORTENED_SHARE;
       if (isMuchSooner) this.#setDeadline(env, slot, suspicion);
     }
@@ -138,9 +146,9 @@ export class Suspicions extends Map<number, Suspicion> {
   }
 
   /** Duration of a suspicion with these accusers at the present cluster size. */
-  durationMs(now: number, accusers: readonly Accusation[]): number {
+  durationMs(now: number, { accusers, info }: MemberUpdate): number {
     const refusal = this.#options.refusal && !this.isFirewallSuspected(now);
-    return suspicionTimeoutMs({ ...this.#options, refusal }, this.live, accusers);
+    return suspicionTimeoutMs({ ...this.#options, refusal }, this.live, accusers, qualityOf(info));
   }
 
   /** True if so many members refuse connections that a refusal proves nothing. */
@@ -158,7 +166,7 @@ export class Suspicions extends Map<number, Suspicion> {
       this.#firewallDetector?.noteRefusal(slot, env.now);
     const soonestMs = env.now + (lastQuestion ? probeTimeoutMs : 0);
     const durationMs = Math.min(
-      this.durationMs(env.now, accusers),
+      this.durationMs(env.now, suspicion.update),
       suspicion.isReportedDead ? this.#options.intervalMs : Infinity,
     );
     const deadlineMs = Math.max(soonestMs, suspicion.sinceMs + durationMs);

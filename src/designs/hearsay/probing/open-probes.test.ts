@@ -34,7 +34,7 @@ test('a failed probe leads to four extra ones, and those that succeed to none', 
   const world = afterFailure(MEMBERS);
   expect(world.sentOf('ping')).toHaveLength(1 + 4);
   world.run(900);
-  expect(world.sentOf('ping')).toHaveLength(1 + 4);
+  expect(world.sentOf('ping')).toHaveLength(1 + 4 + 1); // One more for the successor.
   expect(suspects(world)).toEqual([]);
 });
 

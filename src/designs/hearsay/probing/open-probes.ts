@@ -10,6 +10,8 @@ export class OpenProbes {
   readonly #order = new ProbeOrder();
   /** The probe of this period. */
   regular: ActiveProbe | undefined;
+  /** The last probe of a successor. */
+  sweep: ActiveProbe | undefined;
   #extra: readonly ActiveProbe[] = NO_PROBES;
 
   constructor(view: MembershipView) {
@@ -46,23 +48,68 @@ export class OpenProbes {
 
   /** Opens a probe of the next member. `cause`: the failed probe that leads to an extra one. */
   open(env: HearsayEnv, cause?: ActiveProbe): ActiveProbe | undefined {
-    const { roster, selfSlot } = this.#view;
+    const { zones } = this.#view;
+    let slot = cause === undefined ? (zones?.nextRemoteTarget(env.random) ?? -1) : -1;
+    if (slot < 0) slot = this.#nextInOrder(env, cause);
+    return this.#openAt(env, slot, cause !== undefined, cause?.receivedBefore);
+  }
+
+  /**
+   * Opens an extra probe of the successor after a new suspicion. All members do that, so each member
+   * is probed at once. Random probes would miss one of ten crashed members for seconds.
+   */
+  openSweep(env: HearsayEnv): ActiveProbe | undefined {
+    const { config, roster, suspicions } = this.#view;
+    const isNew = env.now - suspicions.latestMs < config.probeIntervalMs;
+    const sinceMs = env.now - (this.sweep?.sentAtMs ?? -Infinity);
+    const isDue = isNew && sinceMs >= SWEEP_PERIODS * config.probeIntervalMs;
+    return isDue && roster.live >= SWEEP_MEMBERS_MIN ? this.openSuccessor(env) : undefined;
+  }
+
+  /** Opens an extra probe of the next member in the ring that is not suspected. */
+  openSuccessor(env: HearsayEnv): ActiveProbe | undefined {
+    const { interner, roster, selfSlot, zones } = this.#view;
+    if (selfSlot < 0) return undefined;
+    let slot = selfSlot;
+    while ((slot = interner.successorOf(slot)) !== selfSlot) {
+      const isAlive = roster.isLive(slot) && roster.status(slot) === 'alive';
+      if (isAlive && (zones?.isLocal(slot) ?? true)) {
+        return (this.sweep = this.#openAt(env, slot, true));
+      }
+    }
+    return undefined;
+  }
+
+  #nextInOrder(env: HearsayEnv, cause: ActiveProbe | undefined): number {
+    const { roster, selfSlot, zones } = this.#view;
     const { passes } = this.#order;
-    const isLive = (candidate: number) => candidate !== selfSlot && roster.isLive(candidate);
-    const slot = this.#order.next(
+    const isInScope = zones?.probeScope(cause?.info);
+    const next = this.#order.next(
       roster.capacity,
       env.random,
-      cause === undefined ? isLive : (candidate) => isLive(candidate) && this.#isNew(candidate),
+      (slot) =>
+        slot !== selfSlot &&
+        roster.isLive(slot) &&
+        (isInScope === undefined || isInScope(slot)) &&
+        (cause === undefined || this.#isNew(slot)),
     );
     if (this.#order.passes !== passes) roster.startPass();
-    const info = slot < 0 ? undefined : roster.info(slot);
+    return next;
+  }
+
+  #openAt(
+    env: HearsayEnv,
+    slot: number,
+    isExtra: boolean,
+    receivedBefore = this.#view.receivedCount,
+  ): ActiveProbe | undefined {
+    const info = slot < 0 ? undefined : this.#view.roster.info(slot);
     if (info === undefined) return undefined;
     const seq = this.#view.nextSeq();
     this.#view.nextSeq(); // For the stream ping.
-    const receivedBefore = cause?.receivedBefore ?? this.#view.receivedCount;
-    const probe = new ActiveProbe(seq, slot, info, env.now, receivedBefore, cause !== undefined);
-    if (cause === undefined) this.regular = probe;
-    else this.#extra = [...this.#extra, probe];
+    const probe = new ActiveProbe(seq, slot, info, env.now, receivedBefore, isExtra);
+    if (isExtra) this.#extra = [...this.#extra, probe];
+    else this.regular = probe;
     return probe;
   }
 
@@ -75,3 +122,7 @@ export class OpenProbes {
 
 /** Shared, because in a large simulation each empty list would cost memory. */
 const NO_PROBES: readonly ActiveProbe[] = [];
+/** Permanent suspicions add at most a fifth to the probes. */
+const SWEEP_PERIODS = 5;
+/** In a smaller cluster, the extra probes after a failure reach most members. */
+const SWEEP_MEMBERS_MIN = 10;

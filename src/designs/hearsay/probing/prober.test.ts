@@ -141,7 +141,7 @@ test('silent helpers raise the health score, so period and timeout grow', () => 
   expect(timersSet(world, 'ProbePeriod').at(-1)).toBe(4000);
   world.clearEffects();
   world.runTo(atMs + 1000 + 4001); // The next ping has four times the timeout.
-  expect(timersSet(world, 'PingTimeout')).toHaveLength(1);
+  expect(timersSet(world, 'PingTimeout')).toEqual([500, 3500]); // The first is for the successor.
   expect(world.node.health).toBeGreaterThan(3);
   const [ping] = world.sentOf('ping');
   expect(timersSet(world, 'PingTimeout')[0]).toBe(500 * (world.node.health + 1));

@@ -88,8 +88,13 @@ export class Prober {
       this.#finishProbe(env);
     }
     this.#probes.endPeriod(env.now - EXTRA_PROBE_PERIODS * config.probeIntervalMs);
-    this.#startProbe(env, health.multiplier);
+    this.#startProbe(env, this.#probes.open(env), health.multiplier);
     this.#schedulePeriod(env, config.probeIntervalMs * health.multiplier);
+  }
+
+  /** Probes the successor in the ring, if a member was suspected a moment ago. */
+  sweep(env: HearsayEnv): void {
+    this.#startProbe(env, this.#probes.openSweep(env));
   }
 
   /** Asks helpers after the ping timeout; a stream ping follows soon. */
@@ -106,7 +111,7 @@ export class Prober {
     probe.stage = 'indirect';
     const asked: ProbeHelper[] = [];
     probe.helpers = asked;
-    const slots = roster.pickSome(config.helpers, env.random, this.#view.selfSlot, probe.slot);
+    const slots = this.#view.pickNear(config.helpers, env.random, probe.slot);
     this.#view.includeLastSender(slots, probe.slot);
     for (const slot of slots) {
       const helper = roster.info(slot);
@@ -213,13 +218,8 @@ export class Prober {
     env.after(delayMs, Timer.ProbePeriod);
   }
 
-  /**
-   * Probes the next member. Returns false if there is none.
-   *
-   * @param cause the failed probe that leads to an extra one
-   */
-  #startProbe(env: HearsayEnv, multiplier: number, cause?: ActiveProbe): boolean {
-    const probe = this.#probes.open(env, cause);
+  /** Returns false if there is no member to probe. */
+  #startProbe(env: HearsayEnv, probe: ActiveProbe | undefined, multiplier = 1): boolean {
     if (probe === undefined) return false;
     this.#pingsSent++;
     this.#pingSender.sendPing(env, probe.info.peer, probe.seq);
@@ -235,8 +235,12 @@ export class Prober {
   #startExtraProbes(env: HearsayEnv, cause: ActiveProbe): void {
     const hasReply = isConclusive(cause.failure ?? 'silence') || cause.hasNack;
     const room = EXTRA_PROBES_MAX - this.#probes.extraCount;
-    const count = Math.min(hasReply ? EXTRA_PROBES : EXTRA_PROBES_MAX, room);
-    for (let i = 0; i < count; i++) if (!this.#startProbe(env, 1, cause)) return;
+    // Only relays probe other zones, so each must find out by itself if the zone is lost.
+    const isRemote = this.#view.zones?.isWatchedByRelay(cause.slot) === true;
+    const count = Math.min(hasReply && !isRemote ? EXTRA_PROBES : EXTRA_PROBES_MAX, room);
+    for (let i = 0; i < count; i++) {
+      if (!this.#startProbe(env, this.#probes.open(env, cause))) return;
+    }
   }
 
   #completeProbe(env: HearsayEnv, probe: ActiveProbe, from: Peer, seq: number): void {
@@ -321,6 +325,7 @@ export class Prober {
     const path = probe.path(env.now, rttMs, health.score);
     this.#recordResult(env, probe, met);
     this.#view.suspectMember(env, probe.slot, accusers, path);
+    if (probe === this.#probes.sweep) this.#startProbe(env, this.#probes.openSuccessor(env));
     this.#startExtraProbes(env, probe);
   }
 

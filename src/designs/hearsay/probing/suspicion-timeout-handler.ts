@@ -63,7 +63,7 @@ export class SuspicionTimeoutHandler {
       return config.probeIntervalMs;
     }
     const { accusers } = suspicion.update;
-    const dueMs = suspicion.sinceMs + suspicions.durationMs(env.now, accusers);
+    const dueMs = suspicion.sinceMs + suspicions.durationMs(env.now, suspicion.update);
     if (suspicions.isFirewallSuspected(env.now) && env.now < dueMs - ROUNDING_MS) {
       coverageMark('mass-refusal');
       return dueMs - env.now;

@@ -2,7 +2,12 @@
  * Tags of a member. Up to 512 bytes travel inline, in every update about the member. If there are
  * more, all tags are also a value of the member's own state, under a reserved key.
  */
-import { TAGS_BYTES_MAX, type Tags } from '../../../blocks/membership/index.ts';
+import {
+  TAGS_BYTES_MAX,
+  UNSOUND_TAG,
+  type Quality,
+  type Tags,
+} from '../../../blocks/membership/index.ts';
 import type { Reader, Writer } from '../../../core/index.ts';
 import { ByteReader, ByteWriter, textBytes, varintBytes } from '../../../wire/index.ts';
 
@@ -24,16 +29,17 @@ export function tagsBytes(tags: Tags): number {
   return bytes;
 }
 
+/** True if the tags fit inline, also beside the mark of an unsound member. */
 export function fitInline(tags: Tags): boolean {
-  return tagsBytes(tags) <= TAGS_BYTES_MAX;
+  return tagsBytes(tags) + pairBytes(UNSOUND_TAG, '') <= TAGS_BYTES_MAX;
 }
 
-/** All tags if they fit inline, otherwise the smallest ones. */
-export function inlineTags(tags: Tags): Tags {
-  if (fitInline(tags)) return { ...tags };
+/** The mark of the quality, and all tags if they fit inline, otherwise the smallest ones. */
+export function inlineTags(tags: Tags, quality: Quality = 'sound'): Tags {
+  const inline: Record<string, string> = quality === 'sound' ? {} : { [UNSOUND_TAG]: '' };
+  let bytes = tagsBytes(inline);
+  if (bytes + tagsBytes(tags) <= TAGS_BYTES_MAX) return { ...tags, ...inline };
   const pairs = Object.entries(tags).sort((a, b) => pairBytes(...a) - pairBytes(...b));
-  const inline: Record<string, string> = {};
-  let bytes = 0;
   for (const [key, value] of pairs) {
     bytes += pairBytes(key, value);
     if (bytes > TAGS_BYTES_MAX) break;

@@ -79,15 +79,11 @@ export class EntryBroadcast {
   }
 
   #sendPacket(env: HearsayEnv): void {
-    const { config, roster, selfSlot } = this.#view;
-    const slots = roster.pickSome(config.gossipFanout, env.random, selfSlot);
+    const slots = this.#view.pickNear(this.#view.config.gossipFanout, env.random);
     const entries = this.#takeRows(Math.max(1, slots.length)).map((row) =>
       entryWithAge(row, env.now),
     );
-    if (entries.length === 0) return;
-    // One object for all members, so that it is encoded once.
-    const message = { type: 'data-gossip', entries } as const;
-    for (const slot of slots) env.send(roster.info(slot)!.peer, message);
+    if (entries.length > 0) this.#view.gossipTo(env, slots, { type: 'data-gossip', entries });
   }
 
   /** Takes the rows for one packet to this number of members. */

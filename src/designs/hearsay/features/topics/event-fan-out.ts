@@ -27,7 +27,8 @@ export class EventFanOut {
   /** Sends an own event. Returns false if it must use the broadcast tree instead. */
   publish(env: HearsayEnv, own: OriginLog, event: PublishedEvent): boolean {
     const { overlay, view } = this.#topics;
-    const isRare = env.now >= this.#nextMs && view.roster.live >= MEMBERS_MIN;
+    if (view.zones !== undefined) return false; // Ranges of nodeIds cross all zones.
+    const isRare = env.now >= this.#nextMs && view.roster.live >= view.config.fanOutMembersMin;
     this.#nextMs = Infinity;
     if (!isRare || overlay.degree === 0 || event.trace !== undefined) return false;
     const runs = [{ origin: own.publisher, events: [event] }] as const;
@@ -61,7 +62,5 @@ export class EventFanOut {
 const ALL_MEMBERS = { first: '0000000000000000', last: 'ffffffffffffffff' };
 /** About the number of links, so that no member sends more than in a flood. */
 const FANOUT = 8;
-/** A smaller cluster has few publishers, so their floods cost little. */
-const MEMBERS_MIN = 128;
 /** More frequent events get a broadcast tree, because links batch and retransmit them. */
 const RARE_MS = 10_000;

@@ -79,12 +79,14 @@ export class Overlay {
     this.#dropLostRequests(env.now);
     this.#contactNextInRing(env);
     this.#linkToReturned(env);
-    const { roster, selfSlot } = this.#view;
+    const { roster, selfSlot, zones } = this.#view;
+    const bridge = zones && roster.info(zones.bridge);
+    if (bridge !== undefined) this.#requestLink(env, bridge.peer, 'urge');
     const target = selfSlot < 0 ? 1 : degreeTarget(roster.live);
     const missing = target - this.degree - this.#requested.size;
     if (selfSlot >= 0 && missing > 0) {
-      const peers = roster
-        .pickSome(missing + this.degree, env.random, selfSlot)
+      const peers = this.#view
+        .pickNear(missing + this.degree, env.random)
         .map((slot) => roster.info(slot)!.peer)
         .filter((peer) => !this.#links.has(peer) && !this.#requested.has(peer));
       const priority = this.#activeView.priorityFor(this.degree);
@@ -150,11 +152,13 @@ export class Overlay {
   }
 
   #contactNextInRing(env: HearsayEnv): void {
-    const { roster, self, selfSlot } = this.#view;
+    const { roster, self, selfSlot, zones } = this.#view;
     const isUnchanged = roster.version === this.#ringVersion;
     if (selfSlot < 0 || (isUnchanged && this.#contactedNext !== undefined)) return;
     this.#ringVersion = roster.version;
-    const next = nextInRing(self.info.nodeId, this.#view.liveMembers())?.peer;
+    const members = this.#view.liveMembers();
+    const ring = zones ? [...members].filter(({ slot }) => zones.isLocal(slot)) : members;
+    const next = nextInRing(self.info.nodeId, ring)?.peer;
     if (next === undefined || next === this.#contactedNext) return;
     this.#contactedNext = next;
     this.#requestLink(env, next, this.#activeView.priorityFor(this.degree));

@@ -1,0 +1,89 @@
+import { expect, test } from 'vitest';
+import { LargeCluster } from '../../../../test/large-cluster.ts';
+
+/** Records the events of `n0` at `n1`, without suspicions. */
+function watched(nodes: number, options = {}) {
+  const cluster = new LargeCluster(nodes, options);
+  const { simulation } = cluster;
+  const events: string[] = [];
+  simulation.on(({ name }, event) => {
+    if (name !== 'n1' || !('member' in event) || event.member.name !== 'n0') return;
+    if (!/suspected|refuted/.test(event.type)) events.push(event.type);
+  });
+  return { cluster, simulation, events };
+}
+
+test.each([3, 5, 30])('a lossy member of %i stays unsound until the loss ends', (nodes) => {
+  const { cluster, simulation, events } = watched(nodes);
+  cluster.halfBreak(['n0'], 'lossy', 400_000);
+  simulation.runUntil(400_000);
+  for (const name of cluster.names.slice(1)) {
+    expect(cluster.soundAt(name).sort()).toEqual(cluster.names.slice(1).sort());
+  }
+  simulation.run(100_000);
+  expect(events.filter((type) => type.endsWith('sound'))).toEqual([
+    'member-unsound',
+    'member-sound',
+  ]);
+});
+
+test('a member without input for half of the time fails once, and returns unsound', () => {
+  const { cluster, simulation, events } = watched(30);
+  cluster.halfBreak(['n0'], 'deaf', 300_000);
+  simulation.runUntil(300_000);
+  expect(events).toEqual(['member-failed', 'member-rejoined', 'member-unsound']);
+});
+
+test('the stable time doubles with each relapse', () => {
+  const { cluster, simulation } = watched(20);
+  const minutes = [1, 2, 3].map(() => {
+    cluster.halfBreak(['n0'], 'deaf', simulation.elapsedMs + 1);
+    cluster.timeOf('member-unsound', 20);
+    const fromMs = simulation.elapsedMs;
+    simulation.runUntil(() => cluster.soundAt('n1').includes('n0'), 600_000);
+    return Math.round((simulation.elapsedMs - fromMs) / 60_000);
+  });
+  expect(minutes).toEqual([1, 2, 4]);
+});
+
+test('an unsound member that crashes is found at once, and restarts sound', () => {
+  const { cluster, simulation, events } = watched(20);
+  cluster.halfBreak(['n0'], 'lossy', 30_000);
+  simulation.runUntil(35_000);
+  expect(cluster.fail(['n0'])).toBeLessThan(6000);
+  simulation.apply({ type: 'restart', node: 'n0' });
+  simulation.run(30_000);
+  expect(events.slice(-2)).toEqual(['member-rejoined', 'member-sound']);
+});
+
+test.each([0, 508, 2000])('the mark leaves a tag of %i bytes as it is', (bytes) => {
+  const tags = { a: 'x'.repeat(bytes) };
+  const { cluster, simulation } = watched(12);
+  simulation.host('n0').call((node, env) => node.setTags(env, tags));
+  simulation.run(30_000);
+  cluster.halfBreak(['n0'], 'lossy', 90_000);
+  simulation.runUntil(90_000);
+  const member = simulation.host('n1').protocol.member('n0');
+  expect([member?.quality, member?.tags]).toEqual(['unsound', tags]);
+});
+
+test('one long pause, or a partition into halves, marks no member', () => {
+  const { cluster, simulation } = watched(30);
+  simulation.schedule(5000, { type: 'pause', node: 'n0' });
+  simulation.schedule(25_000, { type: 'resume', node: 'n0' });
+  simulation.schedule(40_000, { type: 'partition', groups: [cluster.names.slice(15)] });
+  simulation.schedule(80_000, { type: 'heal' });
+  expect(cluster.timeOf('member-unsound', 1)).toBe(Infinity);
+});
+
+test('most members stay sound if the whole network is bad', () => {
+  const { cluster, simulation } = watched(30, { loss: 0.5 });
+  simulation.run(200_000);
+  expect(cluster.soundAt('n1').length).toBeGreaterThanOrEqual(18);
+});
+
+test('the option turns it off', () => {
+  const { cluster } = watched(12, { config: { quality: false } });
+  cluster.halfBreak(['n0'], 'lossy', 120_000);
+  expect(cluster.timeOf('member-unsound', 1)).toBe(Infinity);
+});

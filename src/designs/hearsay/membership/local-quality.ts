@@ -1,0 +1,124 @@
+/**
+ * Decides if this node is unsound: many members suspect it, and it refutes again and again.
+ *
+ * The node decides itself, because only it receives all suspicions about it. The mark is part of
+ * the refutation, so no member sees it alive without the mark. The time until it is sound again
+ * doubles with each relapse, like the route flap damping of BGP (RFC 2439).
+ */
+import { qualityOf, type MemberUpdate, type Quality } from '../../../blocks/membership/index.ts';
+import { coverageMark } from '../../../core/index.ts';
+import type { HearsayEnv } from '../env.ts';
+import { HEALTH_SCORE_MAX, type MemberList } from './member-list.ts';
+
+export class LocalQuality {
+  readonly #list: MemberList;
+  /** The latest refutations, oldest first. */
+  #refutations: readonly { readonly atMs: number; readonly update: MemberUpdate }[] = [];
+  /** The last time without any input: its start, and the latest possible end. */
+  #silence: { readonly fromMs: number; readonly untilMs: number } | undefined;
+  #stablePeriods = 0;
+  /** End of the present or last time as an unsound member. */
+  #unsoundUntilMs = -Infinity;
+
+  constructor(list: MemberList) {
+    this.#list = list;
+  }
+
+  /** Notes that this node runs, but has received nothing for this time. Call it each period. */
+  noteSilence(now: number, forMs: number): void {
+    const periodMsMax = (HEALTH_SCORE_MAX + 1) * this.#list.config.probeIntervalMs;
+    this.#silence = { fromMs: now - forMs, untilMs: now + periodMsMax };
+  }
+
+  /** Call it before the refutation of this update is broadcast. */
+  handleRefutation(env: HearsayEnv, update: MemberUpdate): void {
+    const { config, self } = this.#list;
+    if (!config.quality || !this.#isCredible(update)) return;
+    const periodMs = config.probeIntervalMs;
+    if (qualityOf(self.info) === 'sound') {
+      const sinceMs = env.now - WINDOW_PERIODS * periodMs;
+      this.#refutations = [...this.#refutations, { atMs: env.now, update }]
+        .filter((each) => each.atMs >= sinceMs && this.#isCredible(each.update))
+        .slice(-REFUTATIONS_KEPT);
+      const hasEvidence = this.#isOftenSuspected() || this.#wasCutOff(sinceMs, env.now);
+      if (!hasEvidence || this.#areTooMany()) return;
+      const isRelapse = env.now - this.#unsoundUntilMs < STABLE_PERIODS_MAX * periodMs;
+      const doubled = Math.min(2 * this.#stablePeriods, STABLE_PERIODS_MAX);
+      this.#stablePeriods = isRelapse ? doubled : STABLE_PERIODS_MIN;
+      coverageMark('unsound');
+      this.#setQuality(env, 'unsound');
+    }
+    this.#unsoundUntilMs = env.now + this.#stablePeriods * periodMs;
+  }
+
+  /** Makes this node sound after its stable time, or if the fault is not its own. */
+  handlePeriod(env: HearsayEnv): void {
+    const { self } = this.#list;
+    if (qualityOf(self.info) === 'sound' || self.currentUpdate.status === 'left') return;
+    if (env.now < this.#unsoundUntilMs && !this.#areTooMany()) return;
+    this.#refutations = [];
+    this.#silence = undefined;
+    this.#setQuality(env, 'sound');
+    this.#list.announceChange(env);
+  }
+
+  #setQuality(env: HearsayEnv, quality: Quality): void {
+    this.#list.self.setQuality(quality);
+    env.emit({ type: `member-${quality}`, member: this.#list.localMember() });
+  }
+
+  #isOftenSuspected(): boolean {
+    const { live } = this.#list.roster;
+    const updates = this.#refutations.map(({ update }) => update);
+    const accusers = new Set(updates.flatMap((update) => this.#soundAccusers(update)));
+    const isByMany =
+      updates.some(({ status }) => status === 'dead') ||
+      accusers.size >= Math.max(2, Math.min(ACCUSERS_MIN, live - 1));
+    // Of two members, neither can know which one has the fault.
+    const canCompare = this.#list.roster.size > 2;
+    return canCompare && isByMany && updates.length >= REFUTATIONS_MIN;
+  }
+
+  /** True if this node had no input for so long that others may have declared it dead. */
+  #wasCutOff(sinceMs: number, now: number): boolean {
+    const { roster, suspicions } = this.#list;
+    if (this.#silence === undefined || roster.live < CUT_OFF_MEMBERS_MIN) return false;
+    const { fromMs, untilMs } = this.#silence;
+    return untilMs >= sinceMs && Math.min(now, untilMs) - fromMs >= suspicions.minMs;
+  }
+
+  /** False if all accusers are unsound. A tombstone names none. */
+  #isCredible(update: MemberUpdate): boolean {
+    return update.accusers.length === 0 || this.#soundAccusers(update).length > 0;
+  }
+
+  #soundAccusers({ accusers }: MemberUpdate): string[] {
+    const { roster } = this.#list;
+    return accusers.map(({ by }) => by).filter((name) => !roster.isUnsound(roster.slot(name)));
+  }
+
+  /** True if other unsound members and this node together exceed their share. */
+  #areTooMany(): boolean {
+    const { roster, self } = this.#list;
+    let others = 0;
+    for (const info of this.#list.liveMembers()) {
+      if (info.name !== self.name && qualityOf(info) === 'unsound') others++;
+    }
+    return others > 0 && others + 1 > roster.live * SHARE_MAX;
+  }
+}
+
+/** Two minutes by default. A healthy member is suspected far less often than once in that time. */
+const WINDOW_PERIODS = 120;
+const REFUTATIONS_MIN = 3;
+/** More than the minimum, because one member may cause several in a row. */
+const REFUTATIONS_KEPT = 8;
+/** One or two accusers may have a broken path. */
+const ACCUSERS_MIN = 3;
+/** A cluster of this size can spare a member after its first outage. */
+const CUT_OFF_MEMBERS_MIN = 10;
+/** One to 16 minutes by default. */
+const STABLE_PERIODS_MIN = 60;
+const STABLE_PERIODS_MAX = 960;
+/** The sound members must take over the work. If more are affected, the network has the fault. */
+const SHARE_MAX = 1 / 3;

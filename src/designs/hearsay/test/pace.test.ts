@@ -1,0 +1,31 @@
+import { expect, test } from 'vitest';
+import { LargeCluster } from '../../../../test/large-cluster.ts';
+
+function pushPullsIn90s({ simulation, running }: LargeCluster): number {
+  const sum = () => running.reduce((all, { protocol }) => all + protocol.counts.exchanges.asked, 0);
+  const before = sum();
+  simulation.run(90_000);
+  return (sum() - before) / running.length;
+}
+
+test('push-pull is rarer in a large, calm cluster, but not after a failure', () => {
+  expect(pushPullsIn90s(new LargeCluster(30))).toBe(3);
+  expect(pushPullsIn90s(new LargeCluster(100, { config: { adaptivePace: false } }))).toBe(3);
+  const cluster = new LargeCluster(100);
+  expect(pushPullsIn90s(cluster)).toBe(1);
+  cluster.fail(['n0']);
+  expect(pushPullsIn90s(cluster)).toBeGreaterThanOrEqual(3);
+});
+
+test('the last copies of an update need no gossip rounds, and do not delay the next update', () => {
+  const [adaptive, fixed] = [true, false].map((adaptivePace) => {
+    const cluster = new LargeCluster(100, { config: { adaptivePace } });
+    for (const [i, waitMs] of [500, 5000, 5000].entries()) {
+      cluster.simulation.host('n0').call((node, env) => node.setTags(env, { i: `${i}` }));
+      expect(cluster.timeOf('member-updated', 99)).toBeLessThan(1000);
+      cluster.simulation.run(waitMs);
+    }
+    return cluster.running.reduce((sum, { protocol }) => sum + protocol.gossipRounds, 0);
+  });
+  expect(adaptive! / fixed!).toBeLessThan(0.9);
+});
