@@ -34,7 +34,16 @@ export async function hearsayMessages() {
 /** Messages of the features, by their number on the wire. */
 export async function featureMessages() {
   const rows = [];
-  for (const feature of ['state', 'chunk', 'topic', 'query', 'direct', 'vote', 'replica']) {
+  for (const feature of [
+    'state',
+    'chunk',
+    'topic',
+    'query',
+    'direct',
+    'vote',
+    'replica',
+    'identity',
+  ]) {
     const path = `designs/hearsay/wire/${feature}`;
     const { [`${feature}Codec`]: codec } = await compiled(`${path}-codec.js`);
     const source = parse(`src/${path}-messages.ts`);

@@ -2,6 +2,7 @@
 import {
   checkTags,
   checkTopic,
+  type Grant,
   type ResourceCounts,
   type RunOnceResult,
   type Tags,
@@ -86,6 +87,11 @@ export class Cluster implements AsyncDisposable {
    */
   get self(): Member {
     return this.#instances.lastInstance('self').self;
+  }
+
+  /** Public key, role and period of validity of this node. Undefined without identities. */
+  get identity(): Grant | undefined {
+    return this.#instances.last?.grant;
   }
 
   /** Returns the state of a member. It is empty if the member is unknown. */
@@ -200,7 +206,7 @@ export class Cluster implements AsyncDisposable {
    * If the node is running, contacts the given seeds and resolves when it knows a member there.
    *
    * @throws HearsayError JOIN_TIMEOUT, NAME_TAKEN, STREAM_BLOCKED, WRONG_CLUSTER, WRONG_KEY,
-   * ABORTED, PORT_IN_USE or ADDRESS_UNAVAILABLE
+   * IDENTITY_REFUSED, ABORTED, PORT_IN_USE or ADDRESS_UNAVAILABLE
    */
   join(request: JoinRequest = {}): Promise<void> {
     return this.#instances.wrapPromise(this.#instances.join(request));
@@ -235,7 +241,7 @@ export class Cluster implements AsyncDisposable {
    * Removes a member from the cluster and stops its node. The member can return after a restart.
    * Returns false if the name is unknown.
    *
-   * @throws HearsayError NOT_RUNNING
+   * @throws HearsayError NOT_RUNNING, NOT_PERMITTED or BAD_IDENTITY
    */
   evict(name: string): boolean {
     return this.#instances.command('evict', (protocol, env) => protocol.evict(env, name));

@@ -68,6 +68,10 @@ export class EventTranslator {
         const { from: source, count } = event;
         return { type: 'rejected', reason: 'start-in-future', source, count };
       }
+      case 'identity-rejected': {
+        const { fault, from: source, count } = event;
+        return { type: 'rejected', reason: `identity-${fault}`, source, count };
+      }
       case 'own-address-claimed':
         return { type: 'rejected', reason: 'own-address', source: event.name, count: 1 };
       case 'state-changed':

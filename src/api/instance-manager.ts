@@ -1,6 +1,11 @@
 import { bytesOf } from '../blocks/data/index.ts';
 import { HearsayError, type Address } from '../core/index.ts';
-import type { StateFeature, HearsayProtocol, Tags } from '../designs/hearsay/index.ts';
+import {
+  faultText,
+  type StateFeature,
+  type HearsayProtocol,
+  type Tags,
+} from '../designs/hearsay/index.ts';
 import { JoinDeadline } from './wait-for-data.ts';
 import { waitForMember } from './wait-for-member.ts';
 import type { ClusterOptions, JoinRequest } from './join-cluster-options.ts';
@@ -221,6 +226,13 @@ export class InstanceManager {
   #handleInstanceOpened(instance: NodeInstance): void {
     this.#last = instance;
     instance.listen(new EventTranslator(this.#options.name, this.listeners).handleEvent);
+    instance.listen((event) => {
+      if (event.type !== 'identity-refused') return;
+      const why = faultText(event.fault);
+      if (event.by === undefined) this.#logger.error(`this node is cut off: ${why}`);
+      // A join reports its seeds itself.
+      else if (this.phase !== 'joining') this.#logger.warn(`${event.by} refuses this node: ${why}`);
+    });
     for (const listener of this.#instanceListeners) listener(instance);
   }
 

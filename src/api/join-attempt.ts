@@ -6,10 +6,16 @@
  * seeds are resolved again meanwhile, because a wrong DNS entry may be the cause.
  */
 import { HearsayError, type Address, type HostEvent } from '../core/index.ts';
-import type { HearsayEvent, Tags } from '../designs/hearsay/index.ts';
+import {
+  IDENTITY_FAULTS,
+  type HearsayEvent,
+  type IdentityEvent,
+  type Tags,
+} from '../designs/hearsay/index.ts';
 import { NodeInstance } from './node-instance.ts';
 import type { Logger } from './logger.ts';
 import type { AbortSignalLike, Platform } from './platform.ts';
+import { rejectionText } from './rejection-text.ts';
 
 export interface JoinAttemptOptions {
   readonly seeds: readonly string[];
@@ -227,12 +233,25 @@ export class JoinAttempt {
     if (event.type === 'rejected' && this.#addresses.includes(event.source)) {
       if (event.reason === 'wrong-cluster') this.#noteProblem(event.source, 'WRONG_CLUSTER');
       if (event.reason === 'wrong-key') this.#noteProblem(event.source, 'WRONG_KEY');
+      if (event.reason.startsWith('tls-')) {
+        const why = `cannot be used: ${rejectionText(event.reason)}`;
+        this.#noteProblem(event.source, 'STREAM_BLOCKED', why);
+      }
     }
+    if ('fault' in event) this.#noteIdentityProblem(event);
     if (event.type !== 'join-failed') return;
     const { code, seed } = event;
     if (code !== 'NAME_TAKEN') return this.#noteProblem(seed, code);
     const text = `a live member already has the name ${instance.self.name}, according to ${seed}`;
     this.#fail(new HearsayError('NAME_TAKEN', `${text}: choose another name`));
+  }
+
+  #noteIdentityProblem(event: IdentityEvent): void {
+    const isRefused = event.type === 'identity-refused';
+    const seed = isRefused ? event.by : event.isSender ? event.from : undefined;
+    if (seed === undefined) return;
+    const what = isRefused ? PROBLEMS.IDENTITY_REFUSED : 'is refused by this node';
+    this.#noteProblem(seed, 'IDENTITY_REFUSED', `${what}: ${IDENTITY_FAULTS[event.fault]}`);
   }
 
   /** The only seed can be this node itself, perhaps because all nodes have the same options. */
@@ -319,13 +338,14 @@ const PROBLEMS = {
   UNRESOLVED: 'cannot be resolved',
   UNREACHABLE: 'does not answer',
   STREAM_BLOCKED: 'answers by UDP but not by TCP',
+  IDENTITY_REFUSED: 'refuses this node',
   WRONG_KEY: 'has another key, or none',
   WRONG_CLUSTER: 'belongs to another cluster',
 };
 type ProblemCode = keyof typeof PROBLEMS;
 
 /** Waiting cannot help with these. If seeds differ, the error has the first code. */
-const FINAL_CODES = ['STREAM_BLOCKED', 'WRONG_KEY', 'WRONG_CLUSTER'] as const;
+const FINAL_CODES = ['STREAM_BLOCKED', 'WRONG_KEY', 'WRONG_CLUSTER', 'IDENTITY_REFUSED'] as const;
 type FinalCode = (typeof FINAL_CODES)[number];
 
 function isFinal(code: ProblemCode | undefined): boolean {
@@ -335,7 +355,9 @@ function isFinal(code: ProblemCode | undefined): boolean {
 const HINTS: Readonly<Record<FinalCode, string>> = {
   WRONG_CLUSTER: 'check the option `cluster` and the addresses of the seeds',
   WRONG_KEY: 'check the option `secret` and the keys of the seeds',
-  STREAM_BLOCKED: 'open the TCP port of the seeds, not only the UDP port',
+  IDENTITY_REFUSED: 'check the option `identity` and the clock, here and at the seeds',
+  STREAM_BLOCKED:
+    'open the TCP port of the seeds, not only the UDP port, and compare their TLS options',
 };
 
 /** Interval for resolving the seeds. DNS usually answers within a second. */

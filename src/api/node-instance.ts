@@ -2,6 +2,7 @@ import { HearsayError, type Address, type HostCounters, type HostEvent } from '.
 import type { ResourceUsage } from '../core/index.ts';
 import type {
   ProtocolCounters,
+  Grant,
   HearsayEvent,
   HearsayProtocol,
   Undelivered,
@@ -116,6 +117,10 @@ export class NodeInstance {
 
   get self(): Member {
     return this.#finalSnapshot?.self ?? publicMember(this.#protocol.self);
+  }
+
+  get grant(): Grant | undefined {
+    return this.#protocol.grant;
   }
 
   get checksum(): number {

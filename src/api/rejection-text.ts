@@ -1,6 +1,9 @@
+import { IDENTITY_FAULTS } from '../designs/hearsay/index.ts';
+
 /** Explains why input was rejected. */
 export function rejectionText(reason: string): string {
-  return REASONS[reason] ?? 'invalid input';
+  const faults: Readonly<Record<string, string>> = IDENTITY_FAULTS;
+  return REASONS[reason] ?? faults[reason.replace('identity-', '')] ?? 'invalid input';
 }
 
 const INVALID = 'not a valid packet or frame';
@@ -35,6 +38,12 @@ const REASONS: Readonly<Record<string, string>> = {
   unknown: TOO_MANY,
   connections: TOO_MANY,
   source: 'a packet from port 0',
+  'tls-expired': 'its TLS certificate has expired, or the clock of this node is wrong',
+  'tls-not-yet-valid': 'its TLS certificate is not valid yet, or the clock of this node is wrong',
+  'tls-untrusted': 'it has no TLS certificate of a trusted authority for both server and client',
+  'tls-refused': 'it closed the stream, probably because of the TLS certificate of this node',
+  'tls-handshake': 'the TLS handshake failed, probably because it does not use TLS',
+  'tls-unexpected': 'it uses TLS, but this node does not',
 };
 
 export const REJECTION_REASONS: readonly string[] = Object.keys(REASONS);

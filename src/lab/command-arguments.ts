@@ -1,10 +1,12 @@
 import { ByteWriter } from '../wire/index.ts';
+import { FORGERY_KINDS } from './forgeries.ts';
 import { largeBytes } from './large-bytes.ts';
 
 /** Arguments that the commands of scenarios accept, with an example. Others accept any text. */
 const ARGUMENTS: Readonly<Record<string, readonly [pattern: RegExp, example: string]>> = {
   join: [/^\S+:\d+$/, 'an address such as 10.0.0.1:7946'],
   evict: [/./, 'the name of a member'],
+  forge: [new RegExp(`^(${FORGERY_KINDS.join('|')})=.`), 'kind=member, such as state=n1'],
   set: [/^[^=]+=/, 'key=value'],
   'map-set': [/^[^=]+=/, 'key=value'],
   'set-large': [/^[^=]+=\d+\*\d+$/, 'key=number*bytes, such as photo=1*50000'],

@@ -9,7 +9,7 @@ import {
 import type { RouteLifetimeChecker } from './route-lifetime-checker.ts';
 import { FaultInjector } from './fault-injector.ts';
 import { HandlerRunner } from './handler-runner.ts';
-import { SimLifecycle, type CreateProtocol } from './sim-lifecycle.ts';
+import { SimLifecycle, type InstanceFactory } from './sim-lifecycle.ts';
 import { PacketNetwork } from './transport/packet-network.ts';
 import { MessageEncoder, type EncoderOptions } from './message-encoder.ts';
 import { SimReplayGuard } from './transport/sim-replay-guard.ts';
@@ -47,7 +47,7 @@ export class Engine<P extends Protocol<M, E>, M, E> implements Effects<P, M, E> 
   constructor(
     world: SimWorld<P, E>,
     codec: Codec<M>,
-    create: CreateProtocol<P>,
+    create: InstanceFactory<P>,
     options: EngineOptions<P>,
   ) {
     this.world = world;

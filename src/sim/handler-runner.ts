@@ -119,7 +119,7 @@ export class HandlerRunner<P extends Protocol<M, E>, M, E> {
     const marksBefore = collectMarks(this.marks);
     let result: R;
     try {
-      result = command(node.protocol!, this.#env);
+      result = command(node.protocol!, node.protocol!.wrapEnv?.(this.#env) ?? this.#env);
     } catch (error) {
       // The command is code of the caller, which may catch the error and continue.
       this.#env.detach();

@@ -4,6 +4,7 @@ import {
   Xoshiro128,
   type Address,
   type LogRecord,
+  type NodeId,
   type Protocol,
 } from '../core/index.ts';
 import { nodeId } from '../wire/node-id.ts';
@@ -13,15 +14,18 @@ import { NodeState, type SimNode } from './sim-node.ts';
 import type { StreamNetwork } from './transport/stream-network.ts';
 import type { SimWorld } from './world.ts';
 
-/** Creates a protocol object: the design's `create` with its shared part. */
-export type CreateProtocol<P> = (config: unknown, saved: Iterable<LogRecord> | undefined) => P;
+/** Methods of the design that create an instance, with its shared part. */
+export interface InstanceFactory<P> {
+  nodeId(config: unknown, drawn: NodeId): NodeId;
+  protocol(config: unknown, saved: Iterable<LogRecord> | undefined): P;
+}
 
 /** Starts and ends instances of nodes. */
 export class SimLifecycle<P extends Protocol<M, E>, M, E> {
   readonly #world: SimWorld<P, E>;
   readonly #handlers: HandlerRunner<P, M, E>;
   readonly #streams: StreamNetwork<P, M, E>;
-  readonly #create: CreateProtocol<P>;
+  readonly #create: InstanceFactory<P>;
   readonly #checkedBook: RouteLifetimeChecker | undefined;
   readonly #dispose: ((protocol: P) => void) | undefined;
 
@@ -29,7 +33,7 @@ export class SimLifecycle<P extends Protocol<M, E>, M, E> {
     world: SimWorld<P, E>,
     handlers: HandlerRunner<P, M, E>,
     streams: StreamNetwork<P, M, E>,
-    create: CreateProtocol<P>,
+    create: InstanceFactory<P>,
     checkedBook: RouteLifetimeChecker | undefined,
     dispose: ((protocol: P) => void) | undefined,
   ) {
@@ -48,9 +52,9 @@ export class SimLifecycle<P extends Protocol<M, E>, M, E> {
     node.instance++;
     node.stopReason = undefined;
     node.random = new Xoshiro128(this.#world.seed, `life ${node.instance} of ${node.name}`);
-    node.nodeId = nodeId(node.random.u32(), node.random.u32());
+    node.nodeId = this.#create.nodeId(node.config, nodeId(node.random.u32(), node.random.u32()));
     this.#world.registerAddress(node);
-    node.protocol = this.#create(node.config, node.log && [...node.log.records]);
+    node.protocol = this.#create.protocol(node.config, node.log && [...node.log.records]);
     this.#checkedBook?.resetNode(node.index);
     node.state = NodeState.Starting;
     node.instanceChangedAt = this.#world.now;

@@ -121,7 +121,10 @@ export class Simulation<C, M, E, S, P extends Protocol<M, E> & Membership> {
     this.#engine = new Engine(
       this.#world,
       design.codec(shared),
-      (config, saved) => design.create(config as C, shared, saved),
+      {
+        nodeId: (config, drawn) => design.nodeIdFor?.(config as C, drawn) ?? drawn,
+        protocol: (config, saved) => design.create(config as C, shared, saved),
+      },
       {
         wire: checkedBook !== undefined || corrupt !== undefined || (options.wire ?? false),
         corrupt: corrupt && ((bytes) => corrupt(bytes, corruptionRandom)),

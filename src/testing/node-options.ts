@@ -1,7 +1,12 @@
 import { PORT_DEFAULT, type JoinClusterOptions } from '../api/index.ts';
 import type { CheckedOptions } from '../api/join-cluster-options.ts';
 import { checkOptions } from '../api/options-schema.ts';
-import { hearsayConfig, type HearsayConfig } from '../designs/hearsay/index.ts';
+import {
+  hearsayConfig,
+  simulatedIdentity,
+  type HearsayConfig,
+  type Role,
+} from '../designs/hearsay/index.ts';
 import { parseHostPort, type HostPort } from '../wire/index.ts';
 
 /** Options of a node in a simulated world. `dns` and `transport` have no effect there. */
@@ -13,15 +18,20 @@ export interface NormalizedOptions extends Omit<CheckedOptions, 'bind' | 'advert
 }
 
 /** @throws UsageError for the same options as on a real network, except a bad `secret` */
-export function normalizeOptions(given: JoinClusterOptions): NormalizedOptions {
+export function normalizeOptions(
+  given: JoinClusterOptions,
+  role: boolean | Role = false,
+): NormalizedOptions {
   const options = checkOptions(given);
   const { name, tags, preset, tuning, advertise } = options;
   // A simulated machine has one address, so only the first `bind` counts.
   const [bind = ''] = [options.bind].flat();
+  const identity =
+    role === false ? undefined : simulatedIdentity(name, role === true ? {} : { role });
   return {
     ...options,
     bind: parseHostPort(bind, PORT_DEFAULT)!,
     advertise: advertise === undefined ? undefined : parseHostPort(advertise, 0),
-    config: hearsayConfig({ ...tuning, name, tags }, preset),
+    config: hearsayConfig({ ...tuning, name, tags, identity }, preset),
   };
 }

@@ -7,6 +7,7 @@ import { normalizeOptions } from './node-options.ts';
 import { MachineClock, type WorldClock } from './machine-clock.ts';
 import { ProgramRun } from './program-run.ts';
 import { SimulatedPlatform, type FindHost } from './simulated-platform.ts';
+import type { Role } from '../designs/hearsay/index.ts';
 
 /** A program on its own machine. */
 export interface Process {
@@ -28,6 +29,8 @@ export interface StartOptions {
    * throws fails the test.
    */
   readonly restartAfterMs?: number;
+  /** Gives the nodes of this program signed identities with this role; `true`: with all rights. */
+  readonly identity?: boolean | Role;
 }
 
 export interface ProcessContext {
@@ -148,7 +151,7 @@ export class SimulatedProcess implements Process {
   }
 
   async #join(run: ProgramRun, given: JoinClusterOptions): Promise<Cluster> {
-    const options = normalizeOptions(given);
+    const options = normalizeOptions(given, this.#options.identity);
     const { worldLog, findHost } = this.#context;
     const platform = new SimulatedPlatform(this.machine, run, options, findHost);
     const logger = worldLog.logger(this.name, options.logger);

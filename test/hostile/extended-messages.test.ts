@@ -65,6 +65,17 @@ const GOLDEN: [HearsayMessage, string][] = [
     `3807 05 08 016b ${ID} 01 00`,
   ],
   [{ type: 'replica-ack', id: 5 }, '3808 05'],
+  [{ type: 'identity-refusal', fault: 'expired' }, '380f 06'],
+  [
+    {
+      type: 'signed',
+      isForAnyone: true,
+      certificate: Uint8Array.of(7),
+      signature: new Uint8Array(64),
+      body: Uint8Array.of(8, 9),
+    },
+    `380e 01 0107 ${'00'.repeat(64)} 0809`,
+  ],
   [
     {
       type: 'topic-fan-out',

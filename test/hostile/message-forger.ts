@@ -126,6 +126,8 @@ export class MessageForger {
       case 'vote-reply':
       case 'replica-request':
       case 'replica-ack':
+      case 'signed':
+      case 'identity-refusal':
       case 'digest-offer':
         return message;
       case 'digest':

@@ -4,7 +4,7 @@
  * The newer of two entries with the same key wins: in state, the one with the higher version; in
  * the map, the one with the higher stamp. A tombstone is an entry without a value.
  */
-import type { NodeId } from '../../core/index.ts';
+import type { NodeId, Proof } from '../../core/index.ts';
 import { compareStamps, type Stamp } from './hybrid-clock.ts';
 import { compareValues, type Value } from './value.ts';
 
@@ -22,6 +22,8 @@ export interface StateEntry {
   readonly value: Value | undefined;
   /** Time since the deletion, in ms, when the tombstone was sent; 0 with a value. */
   readonly ageMs: number;
+  /** Only with identities. */
+  readonly proof?: Proof | undefined;
 }
 
 export interface MapEntry {
@@ -30,6 +32,8 @@ export interface MapEntry {
   readonly stamp: Stamp;
   readonly value: Value | undefined;
   readonly ageMs: number;
+  /** Only with identities. */
+  readonly proof?: Proof | undefined;
 }
 
 /**

@@ -1,4 +1,12 @@
-import { hashText, mix32, type NodeId, type Peer, type Status } from '../../core/index.ts';
+import {
+  equalBytes,
+  hashText,
+  mix32,
+  type NodeId,
+  type Peer,
+  type Proof,
+  type Status,
+} from '../../core/index.ts';
 import type { Accusation } from './accusation.ts';
 
 /**
@@ -28,6 +36,8 @@ export interface MemberInfo {
   readonly bytes: number;
   /** 32-bit hash of (name, instance, incarnation). Checksums are sums of these hashes. */
   readonly hash: number;
+  /** Only with identities. It also covers `left` and `evicted`; the evicting member signs that. */
+  readonly proof?: Proof | undefined;
 }
 
 /**
@@ -91,6 +101,7 @@ export function equalMemberInfo(a: MemberInfo, b: MemberInfo): boolean {
       a.peer === b.peer &&
       a.firstGeneration === b.firstGeneration &&
       a.streams === b.streams &&
+      equalBytes(a.proof?.signature, b.proof?.signature) &&
       equalTags(a.tags, b.tags))
   );
 }

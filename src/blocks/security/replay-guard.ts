@@ -61,6 +61,11 @@ export class ReplayGuard {
     return this.#counter++;
   }
 
+  /** Sets the first counter. A random one keeps nonces unique if a nodeId has few random bits. */
+  startCounterAt(counter: number): void {
+    this.#counter = counter;
+  }
+
   /** Checks a packet to this instance, after it was decrypted. */
   checkPacket(sender: NodeId, counter: number): PacketDecision {
     const window = this.#windows.get(sender);

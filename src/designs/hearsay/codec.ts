@@ -39,6 +39,7 @@ import { replicaCodec } from './wire/replica-codec.ts';
 import { stateCodec } from './wire/state-codec.ts';
 import { topicCodec } from './wire/topic-codec.ts';
 import { voteCodec } from './wire/vote-codec.ts';
+import { identityCodec } from './wire/identity-codec.ts';
 
 export function hearsayCodec({ book, interner }: ProcessSharedData): Codec<HearsayMessage> {
   return {
@@ -247,6 +248,7 @@ for (const one of [
   directCodec,
   voteCodec,
   replicaCodec,
+  identityCodec,
 ]) {
   const codec = one as unknown as FeatureCodec<OtherMessage>;
   for (const [type, number] of Object.entries(codec.numbers)) {

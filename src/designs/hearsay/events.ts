@@ -11,6 +11,7 @@ import type { Address, NodeId, Peer, Status } from '../../core/index.ts';
 import type { ReplyKind } from './wire/direct-messages.ts';
 import type { Format, Origin } from './wire/published-event.ts';
 import type { QueryId, Refusal } from './wire/query-messages.ts';
+import type { IdentityFault } from './wire/identity-faults.ts';
 
 export type HearsayEvent =
   | MembershipEvent
@@ -19,6 +20,7 @@ export type HearsayEvent =
   | TopicEvent
   | EventsDrained
   | DirectEvent
+  | IdentityEvent
   | JobDecided;
 
 /** Snapshot of a member for the application. */
@@ -312,6 +314,23 @@ export type TopicEvent =
 export interface EventsDrained {
   readonly type: 'events-drained';
 }
+
+/** Events of identities, at most one a minute for each fault. */
+export type IdentityEvent =
+  /** This node has rejected input. `isSender`: a whole message, not an item in it. */
+  | {
+      readonly type: 'identity-rejected';
+      readonly fault: IdentityFault;
+      readonly from: Address;
+      readonly isSender: boolean;
+      readonly count: number;
+    }
+  /** Another node refuses this one. Without `by`: the own certificate is not valid at this time. */
+  | {
+      readonly type: 'identity-refused';
+      readonly fault: IdentityFault;
+      readonly by: Address | undefined;
+    };
 
 /** Events of direct messages. */
 export type DirectEvent =

@@ -3,6 +3,7 @@ import type { Design } from '../../core/index.ts';
 import { hearsayCodec } from './codec.ts';
 import type { HearsayConfig } from './config.ts';
 import type { HearsayEvent } from './events.ts';
+import { bindNodeId } from './identity/statements.ts';
 import type { HearsayMessage } from './messages.ts';
 import { HearsayProtocol } from './protocol.ts';
 import { ProcessSharedData } from './process-shared-data.ts';
@@ -18,6 +19,7 @@ export const hearsay: Design<
   share: (book, crypto) => new ProcessSharedData(book, crypto),
   codec: hearsayCodec,
   create: (config, shared, saved) => new HearsayProtocol(config, shared, saved),
+  nodeIdFor: ({ identity, name }, drawn) => (identity ? bindNodeId(name, drawn) : drawn),
   bury: (protocol) => protocol.dispose(),
 };
 
@@ -63,3 +65,4 @@ export { checkIdentity, faultText, grantOf } from './trust.ts';
 export type { AllowedMember, Identity, Trust, TrustedKey } from './trust.ts';
 export * from './wire/certificate.ts';
 export * from './wire/identity-faults.ts';
+export { simulatedIdentity } from './identity/simulated-identity.ts';

@@ -9,8 +9,13 @@ import type { TopicMessage } from './wire/topic-messages.ts';
 import type { DirectMessage } from './wire/direct-messages.ts';
 import type { ReplicaMessage } from './wire/replica-messages.ts';
 import type { VoteMessage } from './wire/vote-messages.ts';
+import type { IdentityMessage } from './wire/identity-messages.ts';
 
-export type HearsayMessage = MembershipMessage | MemberDigestMessage | FeatureMessage;
+export type HearsayMessage =
+  | MembershipMessage
+  | MemberDigestMessage
+  | FeatureMessage
+  | IdentityMessage;
 
 export type MembershipMessage = PacketMessage | StreamMessage;
 

@@ -3,7 +3,7 @@
  * handles it. `README.md` shows the messages and the reading order.
  */
 import type { MemberInfo, MemberUpdate, Tags } from '../../blocks/membership/index.ts';
-import { UsageError, type LogRecord, type MemberView } from '../../core/index.ts';
+import { equalBytes, UsageError, type LogRecord, type MemberView } from '../../core/index.ts';
 import type {
   Address,
   HeldEntry,
@@ -14,6 +14,7 @@ import type {
   SendFailure,
 } from '../../core/index.ts';
 import { checkTags, checkZone, LEAVE_TIMEOUT_MS, type HearsayConfig } from './config.ts';
+import { hearsayCodec } from './codec.ts';
 import type { HearsayEnv } from './env.ts';
 import type { HearsayEvent, Member } from './events.ts';
 import type { DirectFeature } from './features/direct/direct-feature.ts';
@@ -22,6 +23,8 @@ import type { QueryFeature } from './features/queries/query-feature.ts';
 import type { StateFeature } from './features/state/state-feature.ts';
 import type { TopicFeature } from './features/topics/topic-feature.ts';
 import type { VotingFeature } from './features/voting/voting-feature.ts';
+import { Gate } from './identity/gate.ts';
+import { Signer } from './identity/signer.ts';
 import { AbsenceDetector } from './joining/absence-detector.ts';
 import { JoinClient } from './joining/join-client.ts';
 import { JoinServer } from './joining/join-server.ts';
@@ -33,6 +36,7 @@ import type { ProtocolCounters } from './membership/counters.ts';
 import { LocalMember } from './membership/local-member.ts';
 import { MembershipView } from './membership/membership-view.ts';
 import { isFeatureRecord, loadSaved, type SavedMembership } from './membership/saved-records.ts';
+import { removeUntrustedMembers } from './membership/untrusted-members.ts';
 import type { HearsayMessage, JoinReply, PushPullState } from './messages.ts';
 import { PingRequestHandler } from './probing/ping-request-handler.ts';
 import { PingSender } from './probing/ping-sender.ts';
@@ -41,12 +45,16 @@ import { Prober } from './probing/prober.ts';
 import { SuspicionTimeoutHandler } from './probing/suspicion-timeout-handler.ts';
 import type { ProcessSharedData } from './process-shared-data.ts';
 import { Timer } from './timers.ts';
+import { checkIdentity, type Identity } from './trust.ts';
 import { resourceUsage, resourceCounts, type ResourceCounts } from './usage.ts';
 import { fitInline } from './wire/tags.ts';
+import type { Grant } from './wire/certificate.ts';
 
 export class HearsayProtocol implements Protocol<HearsayMessage, HearsayEvent>, Membership {
   // The fields that every event reads come first, so that they share a cache line.
   readonly #view: MembershipView;
+  /** Undefined without identities. */
+  readonly #gate: Gate | undefined;
   readonly #prober: Prober;
   readonly #absenceDetector: AbsenceDetector;
   readonly #lifecycle: Lifecycle;
@@ -74,6 +82,7 @@ export class HearsayProtocol implements Protocol<HearsayMessage, HearsayEvent>, 
     const featureRecords = records.filter(isFeatureRecord);
     if (featureRecords.length > 0) this.#featureRecords = featureRecords;
     this.#view = new MembershipView(config, shared, new LocalMember(config, shared));
+    this.#gate = config.identity && new Gate(this.#view, hearsayCodec(shared));
     this.#pingSender = new PingSender(this.#view);
     this.#pingRequests = new PingRequestHandler(this.#view, this.#pingSender);
     this.#prober = new Prober(this.#view, this.#pingSender, this.#pingRequests);
@@ -97,7 +106,12 @@ export class HearsayProtocol implements Protocol<HearsayMessage, HearsayEvent>, 
 
   // Inputs.
 
-  start(env: HearsayEnv): void {
+  wrapEnv(env: HearsayEnv): HearsayEnv {
+    return this.#gate === undefined ? env : this.#gate.wrap(env);
+  }
+
+  start(hostEnv: HearsayEnv): void {
+    const env = this.wrapEnv(hostEnv);
     this.#absenceDetector.start(env);
     this.#view.self.start(env, this.#saved.generation);
     this.#joinClient.addSeeds(env, this.#config.seeds);
@@ -107,7 +121,10 @@ export class HearsayProtocol implements Protocol<HearsayMessage, HearsayEvent>, 
     this.#lifecycle.tryJoin(env, 0);
   }
 
-  receive(env: HearsayEnv, from: Peer, message: HearsayMessage): void {
+  receive(hostEnv: HearsayEnv, from: Peer, received: HearsayMessage): void {
+    const message = this.#gate === undefined ? received : this.#gate.open(hostEnv, from, received);
+    if (message === undefined) return;
+    const env = this.wrapEnv(hostEnv);
     // After a long absence, messages from the kernel's queue are as old as the member list.
     if (this.#absenceDetector.checkGap(env) > 0) return;
     this.#view.messagesReceived++;
@@ -144,13 +161,18 @@ export class HearsayProtocol implements Protocol<HearsayMessage, HearsayEvent>, 
         return this.#pushPull.handleDigest(env, from, message);
       case 'digest-want':
         return this.#pushPull.handleMemberRequest(env, from, message);
+      case 'signed':
+        return this.#view.refusals.rejectSender(env, from, 'unexpected');
+      case 'identity-refusal':
+        return this.#view.refusals.handleRefusal(env, from, message.fault);
       default:
         this.#ensureFeatures().handleMessage(env, from, message);
         return this.#lifecycle.checkHandOver(env);
     }
   }
 
-  wake(env: HearsayEnv, timer: number, arg: number): void {
+  wake(hostEnv: HearsayEnv, timer: number, arg: number): void {
+    const env = this.wrapEnv(hostEnv);
     const absentMs = this.#absenceDetector.checkGap(env);
     if (absentMs > 0) this.#lifecycle.rejoinAfterAbsence(env, absentMs);
     switch (timer) {
@@ -206,7 +228,8 @@ export class HearsayProtocol implements Protocol<HearsayMessage, HearsayEvent>, 
     }
   }
 
-  unreachable(env: HearsayEnv, peer: Peer, token: number, why: SendFailure): void {
+  unreachable(hostEnv: HearsayEnv, peer: Peer, token: number, why: SendFailure): void {
+    const env = this.wrapEnv(hostEnv);
     if (why === 'refused' || why === 'gone') this.#view.refusalsReceived++;
     this.#features?.handleSendFailure(env, peer, token, why);
     this.#view.streamSender.handleSendFailure(env, peer, token);
@@ -248,6 +271,27 @@ export class HearsayProtocol implements Protocol<HearsayMessage, HearsayEvent>, 
     this.#publishLargeTags(env, tags);
     this.#view.self.setTags(tags);
     this.#view.announceChange(env);
+  }
+
+  /**
+   * Replaces key, certificate and trust. Removes members and entries that are no longer trusted.
+   *
+   * @throws UsageError BAD_IDENTITY
+   */
+  setIdentity(env: HearsayEnv, identity: Identity): void {
+    if (this.#gate === undefined) {
+      throw new UsageError('BAD_IDENTITY', 'identity: this node started without one: restart it');
+    }
+    const { self } = this.#view;
+    checkIdentity(identity, self.name, env.wallMs);
+    self.signer = new Signer(identity, self.name, this.#shared);
+    if (!equalBytes(self.signer.certificate, self.info.proof?.certificate)) {
+      this.#gate.introduce(env);
+      self.changeInfo({});
+      this.#view.announceChange(env);
+    }
+    removeUntrustedMembers(env, this.#view, self.signer);
+    this.#features?.data.handleTrustChange(env);
   }
 
   /** Gets the state and the map of the member that accepted this node. `synced` follows. */
@@ -306,6 +350,7 @@ export class HearsayProtocol implements Protocol<HearsayMessage, HearsayEvent>, 
 
   /** Removes another member permanently; its process stops. Returns false for an unknown name. */
   evict(env: HearsayEnv, name: string): boolean {
+    this.#view.self.signer?.checkPermission('evict', name, env.wallMs);
     const slot = this.#view.roster.slot(name);
     const info = this.#view.roster.info(slot);
     if (info === undefined || slot === this.#view.selfSlot) return false;
@@ -332,6 +377,20 @@ export class HearsayProtocol implements Protocol<HearsayMessage, HearsayEvent>, 
 
   get info(): MemberInfo {
     return this.#view.self.info;
+  }
+
+  /** Role and period of validity of this node. Undefined without identities. */
+  get grant(): Grant | undefined {
+    return this.#view.self.signer?.grant;
+  }
+
+  /** The same of a live member, which may be this node. */
+  grantOf(name: string): Grant | undefined {
+    const { roster, self } = this.#view;
+    const slot = roster.slot(name);
+    const proof = roster.isLive(slot) ? roster.info(slot)?.proof : undefined;
+    const author = proof && self.signer?.authorOf(proof.certificate);
+    return typeof author === 'object' ? author : undefined;
   }
 
   get self(): Member {
@@ -417,7 +476,8 @@ export class HearsayProtocol implements Protocol<HearsayMessage, HearsayEvent>, 
   }
 
   holdings(): ResourceUsage[] {
-    return [...resourceUsage(this.load), ...(this.#features?.resourceUsage() ?? [])];
+    const parts = [this.#features, this.#view.self.signer];
+    return [...resourceUsage(this.load), ...parts.flatMap((part) => part?.resourceUsage() ?? [])];
   }
 
   heldData(): Iterable<HeldEntry> {

@@ -75,6 +75,7 @@ export function resourceCounts({
       admissions: joinServer.rejectedCount,
       exchanges: pushPull.rejectedRequests,
       readings: pushPull.abandonedStates,
+      ...view.refusalCounts,
       ...features?.rejectionCounts(),
     },
   };

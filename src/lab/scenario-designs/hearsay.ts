@@ -4,11 +4,13 @@ import {
   hearsay,
   hearsayConfig,
   PRESETS,
+  simulatedIdentity,
   type HearsayConfig,
 } from '../../designs/hearsay/index.ts';
-import { scenarioDesign } from '../../sim/index.ts';
+import { scenarioDesign, type GivenConfig } from '../../sim/index.ts';
 import { hearsayAdapter } from '../adapters/hearsay.ts';
 import { auditDepartures } from '../audits/departure-audit.ts';
+import { auditForgeries } from '../audits/forgery-audit.ts';
 import { auditValues } from '../audits/large-value-audit.ts';
 import { auditQueries } from '../audits/query-audit.ts';
 import { auditReplacements } from '../audits/replacement-audit.ts';
@@ -23,18 +25,20 @@ import {
   TOPIC,
   type KeyValue,
 } from '../command-arguments.ts';
+import { forge } from '../forgeries.ts';
 import { checkedConfig } from './checked-config.ts';
 import { convergedStart } from './converged-start.ts';
 
 const hearsayRuns = scenarioDesign(
   hearsay,
-  (given) => hearsayConfig(checkedConfig<HearsayConfig>(given, PRESETS.lan)),
+  configOf,
   {
     leave: (protocol, env) => protocol.leave(env),
     /** Argument: an address. */
     join: (protocol, env, seed = '') => protocol.join(env, [seed]),
     /** Argument: the name of a member. */
     evict: (protocol, env, name = '') => void protocol.evict(env, name),
+    forge,
     /** Argument: any text, which becomes a tag. */
     update(protocol, env, text = '') {
       const { zone } = protocol.self.tags;
@@ -95,6 +99,7 @@ const hearsayRuns = scenarioDesign(
     auditWrites(simulation),
     auditDepartures(simulation),
     auditReplacements(simulation),
+    auditForgeries(simulation),
   ],
   {
     ...convergedStart(hearsayAdapter),
@@ -105,8 +110,18 @@ const hearsayRuns = scenarioDesign(
 
 export const hearsayScenarios = { ...hearsayRuns, argumentAdvice };
 
+function configOf(given: GivenConfig): HearsayConfig {
+  const { identities, ...options } = checkedConfig<HearsayConfig & { identities: boolean }>(
+    given,
+    DEFAULTS,
+  );
+  const identity = identities === true ? simulatedIdentity(options.name) : undefined;
+  return hearsayConfig({ ...options, identity });
+}
+
 function valueOf([key, bytes]: KeyValue): readonly [string, InlineValue] {
   return [key, { kind: 'bytes', bytes }];
 }
 
+const DEFAULTS = { ...PRESETS.lan, identities: false };
 const NOTHING = new Uint8Array();

@@ -21,6 +21,7 @@ import {
   isStateWrite,
   type ProgramOptions,
 } from './data-writes.ts';
+import { forgedData } from './forged-data.ts';
 import { largeWrites } from './large-writes.ts';
 import { queryAsks } from './query-asks.ts';
 import { correctedClock, LAST_WRITES_MS } from './everyday-faults.ts';
@@ -86,6 +87,8 @@ export function randomScenario(options: RandomScenarioOptions): Scenario {
   const { tombstoneMs: rememberedMs = DAY_MS } = config;
   const errorMs = clockErrorMs([...faults, ...writes], Number(rememberedMs));
   const data = { type: 'data', boundMs: BOUND_MS, rememberedMs, errorMs } as ScenarioCheck;
+  const forged = design === 'hearsay' ? forgedData(seed, place) : [];
+  if (forged.length > 0) config['identities'] = true;
   const seedAddresses = Array.from({ length: seeds }, (_, i) => addressOf(i));
   return {
     version: 1,
@@ -95,7 +98,7 @@ export function randomScenario(options: RandomScenarioOptions): Scenario {
     config: { seeds: seedAddresses, ...config, ...bounds },
     nodes: [...initialNodes(choices, nodes), ...choices.extraNodes],
     network: { ...network, ...bandwidth },
-    faults: [...faults, ...writes, ...asks, ...events].sort((a, b) => a.atMs - b.atMs),
+    faults: [...faults, ...writes, ...asks, ...events, ...forged].sort((a, b) => a.atMs - b.atMs),
     untilMs: Math.max(LENGTH_MS_MIN, untilMs + BOUND_MS + AFTER_MS),
     checks: [...CHECKS, ...target.checks, ...(isChecked ? [data] : [])],
     security,

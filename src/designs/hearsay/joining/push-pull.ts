@@ -186,7 +186,7 @@ export class PushPull {
   ): void {
     const view = this.#view;
     const pages = new ListPages(slots, {
-      bytesMax: PAGE_BYTES_MAX,
+      bytesMax: PAGE_BYTES_MAX - view.config.signedBytes,
       read: (slot, now) =>
         slot === LOCAL_MEMBER ? view.self.currentUpdate : view.updateFor(slot, now),
       bytesOf: updateBytes,

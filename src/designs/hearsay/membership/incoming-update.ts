@@ -75,15 +75,19 @@ function isSuspected(peer: Peer, list: MemberList): boolean {
  * - An evicted instance stays evicted, also with a higher generation. Only a new nodeId returns.
  * - The known info wins if generation and incarnation are equal. Otherwise a forged suspicion could
  *   change the member's address.
+ *
+ * A signed update cannot be corrected. The result is undefined if it must be ignored.
  */
 export function reconcileWithKnown(
   known: MemberInfo,
   knownStatus: Status,
   update: MemberUpdate,
-): MemberUpdate {
+): MemberUpdate | undefined {
   const { info, status } = update;
   if (known === info || known.nodeId !== info.nodeId) return update;
-  if (knownStatus === 'evicted' && status !== 'evicted') {
+  const staysEvicted = knownStatus === 'evicted' && status !== 'evicted';
+  if (info.proof !== undefined) return staysEvicted ? undefined : update;
+  if (staysEvicted) {
     return { info, status: 'evicted', accusers: NO_ACCUSERS, ageMs: 0 };
   }
   const isSame = known.generation === info.generation && known.incarnation === info.incarnation;

@@ -19,11 +19,14 @@ import type { HearsayEnv } from '../env.ts';
 import { encodeGeneration } from './saved-records.ts';
 import type { ProcessSharedData } from '../process-shared-data.ts';
 import { inlineTags } from '../wire/tags.ts';
+import { Signer } from '../identity/signer.ts';
 
 export class LocalMember {
   readonly name: string;
   readonly #shared: ProcessSharedData;
   currentUpdate: MemberUpdate;
+  /** Undefined without identities. */
+  signer: Signer | undefined;
   /** True once a member with the cluster time accepted this node, or took over its time. */
   isClockConfirmed = false;
   /** Both clocks when this instance last became a member. */
@@ -37,6 +40,7 @@ export class LocalMember {
     this.name = config.name;
     this.#shared = shared;
     this.#tags = config.tags;
+    this.signer = config.identity && new Signer(config.identity, config.name, shared);
     this.currentUpdate = aliveUpdate(
       withBytes({
         name: config.name,
@@ -132,6 +136,7 @@ export class LocalMember {
 
   leave(): void {
     this.currentUpdate = { ...this.currentUpdate, status: 'left' };
+    if (this.signer !== undefined) this.#setInfo({}); // Signs the new status.
   }
 
   /** Takes over the equal object that the process shares, so that comparisons are fast. */
@@ -158,7 +163,8 @@ export class LocalMember {
 
   #setInfo(changes: Partial<MemberInfo>): void {
     const changed = { ...this.info, ...changes };
-    const info = withBytes(changed, this.#shared.book.addressOf(changed.peer));
+    const plain = withBytes(changed, this.#shared.book.addressOf(changed.peer));
+    const info = this.signer?.signInfo(plain, this.currentUpdate.status) ?? plain;
     this.currentUpdate = { ...this.currentUpdate, info };
   }
 }

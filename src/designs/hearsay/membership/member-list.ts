@@ -20,6 +20,7 @@ import type { HearsayConfig } from '../config.ts';
 import type { FeatureHandOver, HearsayEnv } from '../env.ts';
 import type { Member } from '../events.ts';
 import type { HearsayMessage, PacketMessage } from '../messages.ts';
+import { Refusals } from '../identity/refusals.ts';
 import type { SharedConfig, ProcessSharedData } from '../process-shared-data.ts';
 import { StreamSender } from '../stream-sender.ts';
 import { updateListBytes } from '../wire/member-codec.ts';
@@ -88,6 +89,7 @@ export class MemberList {
   /** Tombstones dropped because they were too old or too many. */
   expiredTombstones = 0;
   #counters: RareCounters | undefined;
+  #refusals: Refusals | undefined;
 
   constructor(config: HearsayConfig, shared: ProcessSharedData, self: LocalMember) {
     this.config = shared.sharedConfigOf(config);
@@ -111,6 +113,14 @@ export class MemberList {
   /** Number of messages and refusals. Both show that the network works. */
   get receivedCount(): number {
     return this.messagesReceived + this.refusalsReceived;
+  }
+
+  get refusals(): Refusals {
+    return (this.#refusals ??= new Refusals(this));
+  }
+
+  get refusalCounts(): Readonly<Record<string, number>> | undefined {
+    return this.#refusals?.counts;
   }
 
   get counters(): RareCounters {

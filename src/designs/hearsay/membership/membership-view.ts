@@ -122,7 +122,8 @@ export class MembershipView extends MemberList {
     if (order < 0) return isFinal;
     let isStored = true;
     if (order > 0) {
-      isStored = this.#setMember(env, slot, reconcileWithKnown(known, before, update), source);
+      const reconciled = reconcileWithKnown(known, before, update);
+      isStored = reconciled === undefined || this.#setMember(env, slot, reconciled, source);
     } else if (status === 'suspect') {
       this.#addAccusers(env, slot, update, source.path);
     } else {
@@ -158,8 +159,9 @@ export class MembershipView extends MemberList {
   }
 
   evict(env: HearsayEnv, slot: number): void {
-    const info = this.roster.info(slot);
-    if (info === undefined) return;
+    const known = this.roster.info(slot);
+    if (known === undefined) return;
+    const info = this.self.signer?.signInfo(known, 'evicted') ?? known;
     const update: MemberUpdate = { info, status: 'evicted', accusers: NO_ACCUSERS, ageMs: 0 };
     this.applyUpdate(env, update, { from: env.self, broadcast: true });
   }

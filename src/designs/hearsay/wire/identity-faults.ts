@@ -10,6 +10,7 @@ export const IDENTITY_FAULTS = {
   'not-yet-valid': 'the certificate is not valid yet, or a clock is behind',
   forged: 'the signature is not that of the author',
   role: 'the role of the author does not allow this',
+  malformed: 'a signed message cannot be decoded, perhaps from a later release',
 } as const;
 
 export type IdentityFault = keyof typeof IDENTITY_FAULTS;

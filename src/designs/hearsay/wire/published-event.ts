@@ -1,5 +1,11 @@
 /** An event of a topic, as sent and as stored. Immutable. */
-import { NODE_ID_BYTES, UsageError, type NodeId } from '../../../core/index.ts';
+import {
+  NODE_ID_BYTES,
+  proofBytes,
+  UsageError,
+  type NodeId,
+  type Proof,
+} from '../../../core/index.ts';
 import { textBytes, varintBytes } from '../../../wire/index.ts';
 
 export interface PublishedEvent {
@@ -22,6 +28,8 @@ export interface PublishedEvent {
   readonly body: Uint8Array;
   /** The path so far, if tracing was requested. */
   readonly trace: readonly Hop[] | undefined;
+  /** Only with identities. */
+  readonly proof?: Proof | undefined;
   /** Maximum size on the wire. */
   readonly bytes: number;
 }
@@ -71,7 +79,7 @@ function publishedEventBytes(event: Omit<PublishedEvent, 'bytes' | 'last'>): num
     varintBytes(topicBytes) + topicBytes + varintBytes(event.body.length) + event.body.length;
   if (event.key !== '') bytes += varintBytes(textBytes(event.key)) + textBytes(event.key);
   if (event.trace !== undefined) bytes += 1 + event.trace.length * HOP_BYTES;
-  return bytes;
+  return bytes + proofBytes(event.proof);
 }
 
 /** @throws UsageError BAD_TOPIC */
@@ -92,11 +100,12 @@ export function checkKey(key: string): void {
 }
 
 /** @throws UsageError EVENT_TOO_LARGE */
-export function checkBody(body: Uint8Array): void {
-  if (body.length <= BODY_BYTES_MAX) return;
+export function checkBody(body: Uint8Array, isSigned = false): void {
+  const bytesMax = isSigned ? SIGNED_BODY_BYTES_MAX : BODY_BYTES_MAX;
+  if (body.length <= bytesMax) return;
   throw new UsageError(
     'EVENT_TOO_LARGE',
-    `an event of ${body.length} bytes exceeds ${BODY_BYTES_MAX}: keep larger things in ` +
+    `an event of ${body.length} bytes exceeds ${bytesMax}: keep larger things in ` +
       'cluster.state, and publish their key',
   );
 }
@@ -107,6 +116,8 @@ export const KEY_BYTES_MAX = 128;
 export const EMPTY_KEY = '';
 /** Size of a stream message, less 1 kB for topic, key and trace. */
 export const BODY_BYTES_MAX = 63 * 1024;
+/** Leaves another kB for signatures and a certificate. */
+const SIGNED_BODY_BYTES_MAX = 62 * 1024;
 /** A longer path would mean that the event runs in circles. */
 export const HOPS_MAX = 32;
 

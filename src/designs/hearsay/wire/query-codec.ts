@@ -9,7 +9,7 @@
  * | query-answer  | id 8, outcome 1, value                                                      |
  */
 import { NAME_BYTES_MAX, type Tags } from '../../../blocks/membership/index.ts';
-import { NODE_ID_BYTES, type Reader, type Writer } from '../../../core/index.ts';
+import { NODE_ID_BYTES, proofBytes, type Reader, type Writer } from '../../../core/index.ts';
 import {
   decodeChoice,
   readNodeId,
@@ -59,6 +59,7 @@ function sizeOf(message: QueryMessage): number {
   const { asker, name, payload, remainingMs, spreadMs } = message;
   let sum = bytes + prefixedBytes(textBytes(asker)) + prefixedBytes(textBytes(name));
   sum += prefixedBytes(payload.length) + varintBytes(remainingMs) + varintBytes(spreadMs);
+  sum += proofBytes(message.proof);
   if (!hasNoTags(message.where)) sum += 1 + encodedTagsBytes(message.where);
   return hasRange(message) ? sum + 2 * NODE_ID_BYTES : sum;
 }

@@ -1,5 +1,5 @@
 import type { Tags } from '../../../blocks/membership/index.ts';
-import type { NodeId } from '../../../core/index.ts';
+import type { NodeId, Proof } from '../../../core/index.ts';
 
 export function isOfQueries(message: { readonly type: string }): message is QueryMessage {
   return message.type.startsWith('query');
@@ -42,6 +42,8 @@ export interface Query extends Range {
   readonly spreadMs: number;
   /** Requests an acknowledgement before the answer. */
   readonly acknowledge: boolean;
+  /** Only with identities. */
+  readonly proof?: Proof | undefined;
 }
 
 /** Confirms a message, so that the sender stops retransmitting it. */

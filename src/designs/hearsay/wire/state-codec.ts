@@ -33,7 +33,14 @@ import {
   type SaltKey,
   type SetChecksum,
 } from '../../../blocks/reconcile/index.ts';
-import { ANYONE, assert, NODE_ID_BYTES, type Reader, type Writer } from '../../../core/index.ts';
+import {
+  ANYONE,
+  assert,
+  NODE_ID_BYTES,
+  proofBytes,
+  type Reader,
+  type Writer,
+} from '../../../core/index.ts';
 import { readNodeId, textBytes, varintBytes, writeNodeId } from '../../../wire/index.ts';
 import { readHash, writeHash } from './hash.ts';
 import type { FeatureCodec } from './feature-codec.ts';
@@ -83,7 +90,7 @@ export function entryBytes(entry: Entry): number {
   const keyBytes = textBytes(entry.key);
   const rankBytes = entry.type === 'map' ? STAMP_BYTES : NODE_ID_BYTES + varintBytes(entry.version);
   const rest = entry.value === undefined ? AGE_BYTES_MAX : valueBytes(entry.value);
-  return 1 + varintBytes(keyBytes) + keyBytes + rankBytes + rest;
+  return 1 + varintBytes(keyBytes) + keyBytes + rankBytes + rest + proofBytes(entry.proof);
 }
 
 function valueBytes(value: Value): number {

@@ -101,8 +101,9 @@ export class SentQueries {
       spreadMs: Math.floor(spreadMs),
       acknowledge,
     };
+    const proof = this.#view.self.signer?.sign({ kind: 'query', item: query });
     const sent: SentQuery = {
-      query,
+      query: proof === undefined ? query : { ...query, proof },
       progress: new QueryProgress(targets, spec.answersMax ?? Infinity),
       expiresMs: env.now + remainingMs,
       timerNumber: this.#view.nextSeq(),

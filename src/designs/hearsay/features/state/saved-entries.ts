@@ -16,18 +16,20 @@ import { isContent, type LogRecord } from '../../../../core/index.ts';
 import { ByteReader, ByteWriter } from '../../../../wire/index.ts';
 import { entryBytes, readEntry, writeEntry } from '../../wire/state-codec.ts';
 import type { MapStatus } from '../../wire/state-messages.ts';
+import { readProof, writeProof } from '../../wire/identity-codec.ts';
 
 /** The first byte of a record is its kind. Other features have other kinds. */
 export function isStateRecord(record: LogRecord): boolean {
-  return isContent(record) || (record[0]! >= 16 && record[0]! <= 23);
+  return isContent(record) || (record[0]! >= 16 && record[0]! <= 23) || record[0] === SIGNED_ENTRY;
 }
 
 /** @param deletedMs wall clock time of the deletion; ignored for a value */
 export function encodeEntry(entry: Entry, deletedMs: number): Uint8Array {
   const to = new ByteWriter(entryBytes(entry) + 8);
-  to.u8(ENTRY);
+  to.u8(entry.proof === undefined ? ENTRY : SIGNED_ENTRY);
   to.u48(Math.min(WALL_MS_MAX, Math.max(0, Math.floor(deletedMs))));
   writeEntry(entry, to);
+  if (entry.proof !== undefined) writeProof(entry.proof, to);
   return to.copy();
 }
 
@@ -68,8 +70,8 @@ export function loadState(records: readonly LogRecord[], wallMs: number): SavedS
     if (kind === DROPPED) {
       const key = from.text(KEY_BYTES_MAX);
       if (from.ok) map.delete(key);
-    } else if (kind === ENTRY) {
-      const entry = readSavedEntry(from, wallMs);
+    } else if (kind === ENTRY || kind === SIGNED_ENTRY) {
+      const entry = readSavedEntry(from, wallMs, kind === SIGNED_ENTRY);
       if (entry?.type === 'state') addEntry(state, entry, contents);
       else if (entry !== undefined) addEntry(map, entry, contents);
     }
@@ -88,9 +90,9 @@ function addEntry<E extends Entry>(
   entries.set(entry.key, [...before, entry]);
 }
 
-function readSavedEntry(from: ByteReader, wallMs: number): Entry | undefined {
+function readSavedEntry(from: ByteReader, wallMs: number, isSigned: boolean): Entry | undefined {
   const deletedMs = from.u48();
-  const entry = readEntry(from);
+  const entry = isSigned ? { ...readEntry(from), proof: readProof(from) } : readEntry(from);
   if (!from.ok || from.left > 0) return undefined;
   if (entry.value !== undefined) return entry;
   return { ...entry, ageMs: Math.max(0, Math.floor(wallMs - deletedMs)) };
@@ -100,4 +102,5 @@ const ENTRY = 16;
 const DROPPED = 17;
 const MAP_COMPLETE = 18;
 const MAP_STALE = 20;
+const SIGNED_ENTRY = 33;
 const WALL_MS_MAX = 2 ** 48 - 1;

@@ -112,6 +112,7 @@ export class StateFeature implements Feature<StateMessage | ChunkMessage | Repli
    */
   mapSet(env: HearsayEnv, key: string, value: InlineValue): boolean {
     checkStateKey(key);
+    this.#view.self.signer?.checkPermission('write', key, env.wallMs);
     return this.#writeMap(env, key, this.#storeIfLarge(env, value, false));
   }
 
@@ -123,6 +124,7 @@ export class StateFeature implements Feature<StateMessage | ChunkMessage | Repli
    */
   mapDelete(env: HearsayEnv, key: string): boolean {
     checkStateKey(key);
+    this.#view.self.signer?.checkPermission('write', key, env.wallMs);
     return this.#writeMap(env, key, undefined);
   }
 
@@ -181,6 +183,11 @@ export class StateFeature implements Feature<StateMessage | ChunkMessage | Repli
 
   restore(env: HearsayEnv, records: readonly LogRecord[], absentMs: number): void {
     this.#replica.restore(env, records, absentMs);
+  }
+
+  handleTrustChange(env: HearsayEnv): void {
+    this.#replica.removeUntrusted(env);
+    this.#antiEntropy.syncNow(env);
   }
 
   startHandOver(): FeatureHandOver {

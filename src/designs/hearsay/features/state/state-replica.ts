@@ -37,6 +37,7 @@ import { encodeDropped, encodeEntry, encodeMapStatus, loadState } from './saved-
 import { RejectedStamps } from './rejected-stamps.ts';
 import { EntryBroadcast } from './entry-broadcast.ts';
 import { EntryTable, type EntryRow } from './entry-table.ts';
+import { adoptedEntry, restoredEntry, signedEntry } from './signed-entries.ts';
 
 export class StateReplica {
   readonly table: EntryTable;
@@ -90,7 +91,7 @@ export class StateReplica {
     for (const record of records) {
       if (isContent(record)) this.visible.largeValues.put(env, record, true);
     }
-    for (const entry of map) {
+    for (const entry of map.flatMap((saved) => restoredEntry(env, saved, this.#view) ?? [])) {
       this.#mapClock.update(entry.stamp);
       if (entry.ageMs > tombstoneMs) continue;
       this.visible.restoreEntry(env, this.table.put(entry, env.now));
@@ -102,7 +103,7 @@ export class StateReplica {
     for (const entry of state) {
       if (entry.value === undefined) continue;
       const ownEntry = { ...entry, owner: this.ownNodeId, version: ++this.version };
-      this.visible.restoreEntry(env, this.table.put(ownEntry, env.now));
+      this.visible.restoreEntry(env, this.table.put(signedEntry(ownEntry, this.#view), env.now));
     }
     this.restoredMs = env.now;
   }
@@ -146,7 +147,7 @@ export class StateReplica {
    */
   writeMap(env: HearsayEnv, key: string, value: Value | undefined): void {
     const stamp = this.#mapClock.next(env);
-    const entry: Entry = { type: 'map', key, stamp, value, ageMs: 0 };
+    const entry = signedEntry({ type: 'map', key, stamp, value, ageMs: 0 }, this.#view);
     this.#checkRoom(entry);
     this.#storeEntry(env, entry, env.self);
   }
@@ -156,10 +157,11 @@ export class StateReplica {
     return this.table.exceededLimit(entry, this.ownNodeId) === undefined;
   }
 
+  /** Also false if the role of this node does not allow the write. */
   mapHasRoom(key: string, value: Value | undefined): boolean {
     const stamp = { wallMs: 0, count: 0, by: this.ownNodeId };
-    const entry: Entry = { type: 'map', key, stamp, value, ageMs: 0 };
-    return this.table.exceededLimit(entry, this.ownNodeId) === undefined;
+    const entry = adoptedEntry({ type: 'map', key, stamp, value, ageMs: 0 }, this.#view);
+    return entry !== undefined && this.table.exceededLimit(entry, this.ownNodeId) === undefined;
   }
 
   /**
@@ -234,10 +236,19 @@ export class StateReplica {
   /** Removes the state of an instance that has ended or is no longer known. */
   forgetOwner(env: HearsayEnv, owner: NodeId, name: string): void {
     for (const row of this.table.stateOf(owner)?.rows.values() ?? []) {
-      const before = this.#removeRow(env, row);
-      const { key } = row.entry;
-      if (before === undefined || isReserved(key)) continue;
-      env.emit({ type: 'state-changed', name, key, value: undefined, before, version: 0 });
+      this.#dropState(env, row, name);
+    }
+  }
+
+  /** Removes the entries that new members would refuse after a change of trust. */
+  removeUntrusted(env: HearsayEnv): void {
+    for (const row of this.table.rows()) {
+      const { entry } = row;
+      const valid = this.#view.self.signer!.revalidate(entry, this.ownNodeId);
+      if (valid === entry) continue;
+      if (valid !== undefined) this.#replaceEntry(env, valid);
+      else if (entry.type === 'map') this.dropStale(env, row);
+      else this.#dropState(env, row, this.owners.nameOf(entry.owner) ?? '');
     }
   }
 
@@ -327,7 +338,14 @@ export class StateReplica {
     return row.entry.stamp.by === this.ownNodeId && this.rejectedStamps.isNewer(row, entry);
   }
 
-  #replaceStamp(env: HearsayEnv, entry: MapEntry): void {
+  #replaceStamp(env: HearsayEnv, restamped: MapEntry): void {
+    const entry = adoptedEntry(restamped, this.#view);
+    if (entry === undefined) this.dropStale(env, this.table.rowOf(restamped)!);
+    else this.#replaceEntry(env, entry);
+  }
+
+  /** Replaces an entry with one of the same value, without an event. */
+  #replaceEntry(env: HearsayEnv, entry: Entry): void {
     const { entry: before, visible, writtenMs } = this.table.rowOf(entry)!;
     const row = this.table.put(entry, env.now);
     row.writtenMs = writtenMs;
@@ -347,7 +365,15 @@ export class StateReplica {
 
   #nextStateEntry(key: string, value: Value | undefined): StateEntry {
     const version = this.version + 1;
-    return { type: 'state', owner: this.ownNodeId, key, version, value, ageMs: 0 };
+    const owner = this.ownNodeId;
+    return signedEntry({ type: 'state', owner, key, version, value, ageMs: 0 }, this.#view);
+  }
+
+  #dropState(env: HearsayEnv, row: EntryRow, name: string): void {
+    const before = this.#removeRow(env, row);
+    const { key } = row.entry;
+    if (before === undefined || isReserved(key)) return;
+    env.emit({ type: 'state-changed', name, key, value: undefined, before, version: 0 });
   }
 
   /** Returns the value that was visible. */

@@ -98,7 +98,7 @@ export class SyncResponder {
     const byPacket = !wantsReply && 2 * bytes <= PACKETS_MAX * packetRoom;
     const bySize = (a: EntryRow, b: EntryRow): number => a.bytes - b.bytes || a.id - b.id;
     const pages = new ListPages(byPacket ? [...rows].sort(bySize) : rows, {
-      bytesMax: byPacket ? packetRoom : STREAM_ENTRY_BYTES,
+      bytesMax: byPacket ? packetRoom : STREAM_ENTRY_BYTES - this.#view.config.signedBytes,
       read: (row, now) => (table.rowOf(row.entry) === row ? entryWithAge(row, now) : undefined),
       bytesOf: entryBytes,
       toMessage: (entries, last): StateEntries => {

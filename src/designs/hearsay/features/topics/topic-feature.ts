@@ -107,7 +107,9 @@ export class TopicFeature implements Feature<TopicMessage> {
     const { topic, body, format, key = '', trace = false } = options;
     checkTopic(topic);
     checkKey(key);
-    checkBody(body);
+    const { signer } = this.#topics.view.self;
+    checkBody(body, signer !== undefined);
+    signer?.checkPermission('publish', topic, env.wallMs);
     this.start(env);
     this.#publishBackpressure.checkRoom(env);
 
@@ -117,7 +119,9 @@ export class TopicFeature implements Feature<TopicMessage> {
     }
     const seq = own.log.next;
     const content = { topic, key, format, body, trace: trace ? [] : undefined };
-    const event = makePublishedEvent({ seq, form: 'whole', ...content });
+    const item = makePublishedEvent({ seq, form: 'whole', ...content });
+    const proof = signer?.sign({ kind: 'event', item, origin: own.publisher });
+    const event = proof === undefined ? item : makePublishedEvent({ ...item, proof });
     own.log.add(event);
     this.counters.published++;
     this.#topics.traces.record(env, own.publisher, event);

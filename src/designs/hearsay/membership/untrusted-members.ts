@@ -1,0 +1,26 @@
+import { NO_ACCUSERS } from '../../../blocks/membership/index.ts';
+import type { HearsayEnv } from '../env.ts';
+import type { Signer } from '../identity/signer.ts';
+import type { MembershipView } from './membership-view.ts';
+
+/**
+ * Evicts members after a change of trust, in this view only. They get no tombstone, because their
+ * updates are refused anyway, and they may return when they are trusted again.
+ */
+export function removeUntrustedMembers(
+  env: HearsayEnv,
+  view: MembershipView,
+  signer: Signer,
+): void {
+  const { config, roster, selfSlot, tombstones } = view;
+  const ageMs = config.tombstoneMs + 1;
+  for (const slot of roster.slots()) {
+    const info = roster.info(slot)!;
+    const status = roster.status(slot);
+    if (slot === selfSlot || signer.stillAccepts({ kind: 'member', item: info, status })) continue;
+    const update = { info, status: 'evicted', accusers: NO_ACCUSERS, ageMs } as const;
+    if (roster.isLive(slot)) view.applyUpdate(env, update, { from: env.self, broadcast: false });
+    else tombstones.backdate(slot, env.now - ageMs);
+  }
+  view.expireTombstones(env);
+}

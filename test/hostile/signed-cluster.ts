@@ -1,0 +1,80 @@
+/** Simulated nodes with real Ed25519 identities. */
+import { bytesOf } from '../../src/blocks/data/index.ts';
+import type { HostEvent } from '../../src/core/index.ts';
+import { hearsay, hearsayConfig, simulatedIdentity } from '../../src/designs/hearsay/index.ts';
+import type {
+  Grant,
+  HearsayConfig,
+  HearsayEvent,
+  Identity,
+} from '../../src/designs/hearsay/index.ts';
+import { ed25519 } from '../../src/net/index.ts';
+import { addressOf, Simulation } from '../../src/sim/index.ts';
+
+export function identityOf(name: string, grant: Partial<Grant> = {}): Identity {
+  return simulatedIdentity(name, grant, ed25519);
+}
+
+export class SignedCluster {
+  readonly simulation = new Simulation({
+    design: hearsay,
+    seed: 1,
+    network: { latency: { type: 'constant', ms: 1 } },
+    checkRoutes: true,
+  });
+  readonly #events: [string, HearsayEvent | HostEvent][] = [];
+
+  constructor(...names: string[]) {
+    this.simulation.on(({ name }, event) => this.#events.push([name, event]));
+    for (const name of names) this.add(name);
+  }
+
+  /** Adds a node, and gives it time to join. */
+  add(name: string, config: Partial<HearsayConfig> = {}) {
+    const defaults = { name, seeds: [addressOf(0)], identity: identityOf(name) };
+    const host = this.simulation.add(name, hearsayConfig({ ...defaults, ...config }));
+    this.run(5000);
+    return host;
+  }
+
+  run(ms: number): void {
+    this.simulation.runUntil(this.simulation.elapsedMs + ms);
+  }
+
+  get wallMs(): number {
+    return this.simulation.hosts[0]!.call((_, env) => Math.floor(env.wallMs));
+  }
+
+  node(name: string) {
+    return this.simulation.host(name).protocol;
+  }
+
+  setIdentity(name: string, identity: Identity): void {
+    this.simulation.host(name).call((node, env) => node.setIdentity(env, identity));
+  }
+
+  /** Writes a key of the state and the map, and publishes to the topic of that name. */
+  write(name: string, key: string, length = 1): void {
+    const value = { kind: 'bytes', bytes: new Uint8Array(length) } as const;
+    this.simulation.host(name).call(({ data, topics }, env) => {
+      data.mapSet(env, key, value);
+      data.set(env, key, value);
+      topics.publish(env, { topic: key.slice(0, 128), format: 'bytes', body: value.bytes });
+    });
+  }
+
+  /** Lengths of the values in the map. */
+  map(name: string): Record<string, number> {
+    const entries = [...this.node(name).data.mapEntries()];
+    return Object.fromEntries(entries.map(({ key, value }) => [key, bytesOf(value).length]));
+  }
+
+  alive(name: string): string[] {
+    const members = [...this.node(name).members()].filter(({ status }) => status === 'alive');
+    return members.map((member) => member.name).sort();
+  }
+
+  events(name: string, type: HearsayEvent['type']): unknown[] {
+    return this.#events.flatMap(([by, event]) => (by === name && event.type === type ? event : []));
+  }
+}
