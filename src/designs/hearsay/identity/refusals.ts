@@ -46,7 +46,7 @@ export class Refusals {
 
   /** A joining node reports each seed, because the join fails when all have refused. */
   #countReport(env: HearsayEnv, reason: string, address: Address | undefined): number {
-    const key = this.#node.selfSlot < 0 ? `${reason} ${address}` : reason;
+    const key = this.#node.selfSlot < 0 || address === undefined ? `${reason} ${address}` : reason;
     const limit = this.#reports.get(key) ?? new ReportLimit(REPORT_INTERVAL_MS);
     this.#reports.set(key, limit);
     return limit.add(env.now);
