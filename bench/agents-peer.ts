@@ -25,16 +25,8 @@ process.on('message', ({ names, seeds }: AgentsCommand) => {
 
 async function start(name: string, seeds: readonly string[]): Promise<void> {
   const socket = join(folder, `${name}.sock`);
-  // With the default of 10 s, a slow run would end without a result.
-  const joinTimeoutMs = 120_000;
-  const agent = await Agent.open({
-    name,
-    secret,
-    seeds,
-    socket,
-    joinTimeoutMs,
-    bind: '127.0.0.1:0',
-  });
+  // Without `retry`, a run that takes more than 10 s would have no result.
+  const agent = await Agent.open({ name, secret, seeds, socket, retry: true, bind: '127.0.0.1:0' });
   const { cluster } = agent;
   cluster.on('member-suspected', () => counts.suspicions++);
   cluster.on('member-failed', () => counts.deaths++);

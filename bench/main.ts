@@ -19,6 +19,7 @@ import { rateLimits } from './rate-limit.ts';
 import { socketIo } from './socket-io.ts';
 import { pages } from './pages.ts';
 import { queries } from './queries.ts';
+import { released } from './released.ts';
 import { BenchResults } from './results.ts';
 import { falseAlarms } from './false-alarms.ts';
 import { flagship } from './lab/flagship.ts';
@@ -67,6 +68,7 @@ const GROUPS: Readonly<Record<string, Bench>> = {
   'events-live': eventsLive,
   planted: mutationSearch,
   speed,
+  released,
   rumor,
   flagship,
   scenarios: scenarioRuns,

@@ -1,5 +1,6 @@
 import { median, openTrial, sorted, SimulatorBenchmark } from '../src/lab/index.ts';
 import { CpuLoad } from './cpu-load.ts';
+import { heldBytes } from './held-bytes.ts';
 import { randomReadNs } from './memory-latency.ts';
 import { count, seeds, type BenchOptions, type Measurement } from './measurement.ts';
 
@@ -100,12 +101,4 @@ function bytesPerEntry(): number {
   const after = heldBytes();
   // The trial must outlive the measurement.
   return trial.live(0) === NODES ? (after - before) / (NODES * (NODES - 1)) : Number.NaN;
-}
-
-function heldBytes(): number {
-  if (globalThis.gc === undefined) throw new Error('run with --expose-gc');
-  globalThis.gc();
-  globalThis.gc();
-  const { heapUsed, arrayBuffers } = process.memoryUsage();
-  return heapUsed + arrayBuffers;
 }

@@ -61,6 +61,7 @@ export function folderTable() {
 const hearsayFolders = {
   wire: 'messages and codecs of the features, codec of member updates',
   root: 'files beside the folders: messages, codec, options, events, timers',
+  identity: 'signing and verifying of messages and their data',
   membership: 'member list, updates, suspicions, tombstones, broadcasts',
   probing: 'pings, indirect pings, suspicion timeouts',
   joining: 'join, push-pull, reconnect, rejoin, leave',
