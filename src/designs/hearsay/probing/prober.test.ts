@@ -143,8 +143,8 @@ test('silent helpers raise the health score, so period and timeout grow', () => 
   world.runTo(atMs + 1000 + 4001); // The next ping has four times the timeout.
   expect(timersSet(world, 'PingTimeout')).toEqual([500, 3500]); // The first is for the successor.
   expect(world.node.health).toBeGreaterThan(3);
-  const [ping] = world.sentOf('ping');
-  expect(timersSet(world, 'PingTimeout')[0]).toBe(500 * (world.node.health + 1));
+  const [, ping] = world.sentOf('ping');
+  expect(timersSet(world, 'PingTimeout')[1]).toBe(500 * (world.node.health + 1));
   expect(ping?.atMs).toBeCloseTo(atMs + 5000, 3);
 });
 
