@@ -81,6 +81,22 @@ test('two tables with one interner behave like plain maps', () => {
   );
 });
 
+test('tables that share their entries change independently', () => {
+  const changes = fc.array(fc.tuple(fc.nat(2), step), { maxLength: 150 });
+  fc.assert(
+    fc.property(fc.array(step), changes, (before, after) => {
+      const interner = new MemberInterner();
+      const tables = [0, 1, 2].map(() => new MemberTable(interner));
+      const common: Model = new Map();
+      for (const one of before) apply(tables[0]!, common, one);
+      for (const table of tables.slice(1)) table.share(tables[0]!);
+      const models = tables.map(() => new Map(common));
+      for (const [view, one] of after) apply(tables[view]!, models[view]!, one);
+      tables.forEach((table, view) => expectEqual(table, models[view]!));
+    }),
+  );
+});
+
 function expectEqual(table: MemberTable, model: Model): void {
   const live = [...model.values()].filter(
     ({ status }) => status === 'alive' || status === 'suspect',

@@ -1,4 +1,4 @@
-import { invariantBroken, type Peer, type Random, type Status } from '../../core/index.ts';
+import { assert, invariantBroken, type Peer, type Random, type Status } from '../../core/index.ts';
 import type { MemberInfo } from './member-info.ts';
 import { qualityOf } from './quality.ts';
 import { VERSIONS_PER_SLOT, type MemberInterner } from './member-interner.ts';
@@ -12,6 +12,8 @@ import { VERSIONS_PER_SLOT, type MemberInterner } from './member-interner.ts';
 export class MemberTable {
   readonly #interner: MemberInterner;
   #entries = new Uint16Array(0);
+  /** Entries written since {@link share}. Undefined if this table owns its array. */
+  #changes: Map<number, number> | undefined;
   /** Slots freed since the current pass started, with their names. */
   #freed: Map<number, string> | undefined;
   #size = 0;
@@ -49,17 +51,17 @@ export class MemberTable {
   }
 
   info(slot: number): MemberInfo | undefined {
-    const entry = this.#entries[slot];
+    const entry = this.#read(slot);
     return entry ? this.#interner.info(slot, (entry >>> STATUS_BITS) - 1) : undefined;
   }
 
   /** Only for slots that have a member. */
   status(slot: number): Status {
-    return STATUSES[(this.#entries[slot] ?? 0) & STATUS_MASK] ?? 'alive';
+    return STATUSES[this.#read(slot) & STATUS_MASK] ?? 'alive';
   }
 
   isLive(slot: number): boolean {
-    const code = (this.#entries[slot] ?? 0) & STATUS_MASK;
+    const code = this.#read(slot) & STATUS_MASK;
     return code === ALIVE || code === SUSPECT;
   }
 
@@ -101,7 +103,7 @@ export class MemberTable {
     const slotAndVersion = this.#interner.retain(info);
     const slot = Math.floor(slotAndVersion / VERSIONS_PER_SLOT);
     if (slot >= this.#entries.length) this.#grow();
-    if (this.#entries[slot] === 0) {
+    if (this.#read(slot) === 0) {
       this.#size++;
       const formerName = this.#freed?.get(slot);
       if (formerName !== undefined && formerName !== info.name)
@@ -109,8 +111,8 @@ export class MemberTable {
     } else {
       this.#releaseEntry(slot);
     }
-    this.#entries[slot] =
-      (((slotAndVersion % VERSIONS_PER_SLOT) + 1) << STATUS_BITS) | STATUS_CODES[status];
+    const version = slotAndVersion % VERSIONS_PER_SLOT;
+    this.#write(slot, ((version + 1) << STATUS_BITS) | STATUS_CODES[status]);
     if (this.isLive(slot)) {
       this.#live++;
       this.#checksum = (this.#checksum + info.hash) | 0;
@@ -123,9 +125,24 @@ export class MemberTable {
     if (name === undefined) return;
     this.#version++;
     this.#releaseEntry(slot);
-    this.#entries[slot] = 0;
+    this.#write(slot, 0);
     (this.#freed ??= new Map()).set(slot, name);
     this.#size--;
+  }
+
+  /**
+   * Becomes a copy-on-write copy of a table with the same interner. Both then store only their
+   * changes, because 100,000 simulated tables would take 25 GB. Shared members stay interned.
+   */
+  share(source: MemberTable): void {
+    assert(!source.#changes?.size, 'the shared table has changed');
+    source.#changes ??= new Map();
+    this.#changes = new Map();
+    this.#entries = source.#entries;
+    this.#size = source.#size;
+    this.#live = source.#live;
+    this.#checksum = source.#checksum;
+    this.#version++;
   }
 
   /** Starts a pass over all slots: free slots may be reused from now on. */
@@ -136,7 +153,7 @@ export class MemberTable {
   /** Slots of all known members, in ascending order. */
   *slots(): Generator<number> {
     for (let slot = 0; slot < this.#entries.length; slot++) {
-      if (this.#entries[slot] !== 0) yield slot;
+      if (this.#read(slot) !== 0) yield slot;
     }
   }
 
@@ -182,19 +199,29 @@ export class MemberTable {
     return picked;
   }
 
+  #read(slot: number): number {
+    return this.#changes?.get(slot) ?? this.#entries[slot] ?? 0;
+  }
+
+  #write(slot: number, entry: number): void {
+    if (this.#changes === undefined) this.#entries[slot] = entry;
+    else this.#changes.set(slot, entry);
+  }
+
   #slotIfKnown(slot: number): number {
-    return this.#entries[slot] ? slot : -1;
+    return this.#read(slot) ? slot : -1;
   }
 
   /** Removes an entry from all counts. The caller overwrites it. */
   #releaseEntry(slot: number): void {
-    const entry = this.#entries[slot] ?? 0;
+    const entry = this.#read(slot);
     const code = entry & STATUS_MASK;
     if (code === ALIVE || code === SUSPECT) {
       this.#live--;
       this.#checksum = (this.#checksum - (this.info(slot)?.hash ?? 0)) | 0;
     }
-    this.#interner.release(slot, (entry >>> STATUS_BITS) - 1);
+    const isShared = this.#changes?.has(slot) === false;
+    if (!isShared) this.#interner.release(slot, (entry >>> STATUS_BITS) - 1);
   }
 
   #grow(): void {

@@ -367,6 +367,12 @@ export class HearsayProtocol implements Protocol<HearsayMessage, HearsayEvent>, 
     this.#view.loadMembers(env, members);
   }
 
+  /** Like `loadMembers` with the list of a simulated node, in constant time. Keeps no routes. */
+  shareMembers(source: HearsayProtocol): void {
+    this.#view.roster.share(source.#view.roster);
+    this.#view.broadcasts.clear();
+  }
+
   /** Releases shared memory after this node has stopped. */
   dispose(): void {
     const { roster } = this.#view;
