@@ -17,6 +17,7 @@ const ARGUMENTS: Readonly<Record<string, readonly [pattern: RegExp, example: str
   'map-fill': [/^[^=]*=\d+\*\d+$/, 'prefix=count*bytes, such as k=100*20'],
   query: [/^[1-9]\d*$/, 'the deadline in milliseconds'],
   publish: [/^[^*]*(\*\d+)?$/, 'key=text or key=text*times'],
+  zone: [/./, 'the name of a zone'],
   'publish-many': [/^\d+$/, 'the number of events'],
 };
 

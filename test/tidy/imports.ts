@@ -35,7 +35,8 @@ const hearsayBase = ['wire', 'root'];
 export const hearsayTable: Readonly<Record<string, readonly string[]>> = {
   wire: [],
   root: ['wire'],
-  membership: hearsayBase,
+  identity: hearsayBase,
+  membership: [...hearsayBase, 'identity'],
   probing: [...hearsayBase, 'membership'],
   joining: [...hearsayBase, 'membership', 'probing'],
   features: hearsayBase,
