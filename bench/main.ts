@@ -14,6 +14,7 @@ import { mutationSearch } from './mutations.ts';
 import { closedPorts } from './closed-ports.ts';
 import { coordination } from './coordination.ts';
 import { http } from './http.ts';
+import { identities } from './identities.ts';
 import { nextCache } from './next-cache.ts';
 import { rateLimits } from './rate-limit.ts';
 import { socketIo } from './socket-io.ts';
@@ -83,6 +84,7 @@ const GROUPS: Readonly<Record<string, Bench>> = {
   'rate-limit': rateLimits,
   interop,
   security,
+  identities,
   http,
   pages,
   chaos,
