@@ -2,6 +2,7 @@ import { createAdaptorServer } from '@hono/node-server';
 import type { Server } from 'node:http';
 import type { Hono } from 'hono';
 import { SILENT, type Closed, type Cluster, type Json } from '../api/index.ts';
+import { grantInfo } from '../cluster/identity/grant-info.ts';
 import { LiveCluster } from '../cluster/live-cluster.ts';
 import type { Impairments } from '../net/index.ts';
 import { ControlSocket } from './control-socket.ts';
@@ -79,6 +80,7 @@ export class Agent {
     this.#reloader = new Reloader({
       cluster: this.cluster,
       keys: this.#liveCluster.keys,
+      credentials: this.#liveCluster.credentials,
       eventCommands: this.#eventCommands,
       options,
       http: {
@@ -124,6 +126,7 @@ export class Agent {
   info(): AgentInfo {
     const { cluster } = this;
     const { options, counters, impairments } = this.#liveCluster;
+    const { grant, tls } = this.#liveCluster.credentials;
     const { phase } = cluster;
     const self = phase === 'running' || phase === 'leaving' ? cluster.self : undefined;
     return {
@@ -143,6 +146,8 @@ export class Agent {
       pid: process.pid,
       version,
       http: this.url ?? null,
+      identity: grant === undefined ? null : grantInfo(grant),
+      tls: tls === undefined ? null : { expires: tls.expiresMs },
       impairments: impairments.settings ?? null,
       handlers: this.#eventCommands.counts,
       protocol: self === undefined ? null : cluster.counters().protocol,

@@ -88,7 +88,7 @@ test('an old option name is accepted, but not with another value than the new na
     const text = `name: a\ntuning:\n  tombstoneMs: 5000\n  certificateMs: ${oldValue}\n`;
     const file = read(text);
     try {
-      return checkOptions({ ...file.config, name: 'a' }).tuning.certificateMs;
+      return checkOptions({ tuning: file.config.tuning, name: 'a' }).tuning.certificateMs;
     } catch (error) {
       throw file.withLocation(error);
     }

@@ -1,18 +1,18 @@
 /** Reads the options of an agent from a YAML file. Errors have the file, line and column. */
 import { dirname, resolve } from 'node:path';
 import { z } from 'zod';
-import { issueText, optionsSchema } from '../api/options-schema.ts';
+import { identitySchema, optionsSchema, tlsSchema } from '../api/options-schema.ts';
 import {
-  adviceFor,
   choiceSetting,
   groupSetting,
   listSetting,
-  requiredText,
   secretsSetting,
   settingsObject,
   switchSetting,
   textSetting,
 } from '../api/setting-schema.ts';
+import { isPemText } from '../cluster/pem-file.ts';
+import { parseSettings } from '../cluster/settings-file.ts';
 import { expandHome } from '../cluster/text-file.ts';
 import { YamlFile } from '../cluster/yaml-file.ts';
 import { UsageError } from '../core/index.ts';
@@ -24,7 +24,9 @@ const { signal: _signal, logger: _logger, ...joinOptions } = optionsSchema.shape
 const schema = settingsObject({
   ...joinOptions,
   name: optionsSchema.shape.name.optional(),
-  secretFile: requiredText('give the path of a file with keys').optional(),
+  // Flags can give the other files.
+  tls: tlsSchema.partial().optional(),
+  identity: identitySchema.partial().optional(),
   socket: textSetting,
   http: textSetting,
   httpHosts: listSetting(z.string()),
@@ -58,9 +60,7 @@ export class ConfigFile {
   constructor(path: string) {
     // All values stay text, because the schema reads them like flags.
     this.#file = new YamlFile(path, { textOnly: true });
-    const checked = schema.safeParse(this.#file.data, { error: adviceFor });
-    if (!checked.success) throw this.#schemaError(checked.error.issues[0]!);
-    this.config = this.#withAbsolutePaths(checked.data);
+    this.config = this.#withAbsolutePaths(parseSettings(this.#file, schema));
   }
 
   /** Adds the position in this file to an error about an option that the file sets. */
@@ -72,22 +72,20 @@ export class ConfigFile {
     return this.#file.errorAt(offset, error.message, error);
   }
 
-  #schemaError(issue: z.core.$ZodIssue): UsageError {
-    const file = this.#file;
-    const path = issue.path.map(String);
-    const offset =
-      issue.code === 'unrecognized_keys'
-        ? file.keyOffset(path, issue.keys[0] ?? '')
-        : file.nearestOffset(path);
-    return file.errorAt(offset, issueText(issue, file.data));
-  }
-
   #withAbsolutePaths(config: AgentConfig): AgentConfig {
     const folder = dirname(this.#file.path);
+    const absolute = (path: string | undefined): string | undefined =>
+      path === undefined || isPemText(path) ? path : resolve(folder, expandHome(path));
     const paths = PATH_OPTIONS.flatMap((option) => {
       const path = config[option];
-      return path === undefined ? [] : [[option, resolve(folder, expandHome(path))] as const];
+      return path === undefined ? [] : [[option, absolute(path)] as const];
     });
-    return { ...config, ...Object.fromEntries(paths) };
+    const groups = (['tls', 'identity'] as const).flatMap((option) => {
+      const files = Object.entries(config[option] ?? {}).map(
+        ([name, path]) => [name, absolute(path)] as const,
+      );
+      return files.length === 0 ? [] : [[option, Object.fromEntries(files)] as const];
+    });
+    return { ...config, ...Object.fromEntries(paths), ...Object.fromEntries(groups) };
   }
 }

@@ -15,10 +15,10 @@ const agents = new Agents();
 
 test('a node that others can reach keeps its encryption until it restarts', () => {
   const options = { name: 'a', bind: '0.0.0.0:0', secret: drawSecret() };
-  const { cluster, keys } = new LiveCluster(options); // Opens no socket.
+  const { cluster, credentials, keys } = new LiveCluster(options); // Opens no socket.
   const eventCommands = new EventHooks({}, { cluster, logger: SILENT, socket: () => '' });
   const http = { settings: () => undefined, use: () => {} };
-  const reloader = new Reloader({ cluster, keys, eventCommands, options, http });
+  const reloader = new Reloader({ cluster, credentials, keys, eventCommands, options, http });
   expect(() => reloader.apply({ name: 'a', bind: '127.0.0.1:0', secret: 'none' })).toThrow(
     /no encryption/,
   );

@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Cluster } from '../api/index.ts';
 import { checkOptions } from '../api/options-schema.ts';
 import { NO_ENCRYPTION } from '../blocks/security/keyring.ts';
+import type { Credentials } from '../cluster/credentials.ts';
 import type { Keys } from '../cluster/keys.ts';
 import { HearsayError } from '../core/index.ts';
 import { keyringOf } from '../net/index.ts';
@@ -20,6 +21,7 @@ export interface ReloadedOptions {
 export interface ReloaderOptions {
   readonly cluster: Cluster;
   readonly keys: Keys;
+  readonly credentials: Credentials;
   readonly eventCommands: EventHooks;
   /** Options that the agent started with. */
   readonly options: AgentOptions;
@@ -46,7 +48,7 @@ export class Reloader {
    * @throws HearsayError if an option is wrong or the node is leaving, and nothing changes
    */
   apply(next: AgentOptions): ReloadedOptions {
-    const { cluster, eventCommands, http, keys } = this.#agent;
+    const { cluster, credentials, eventCommands, http, keys } = this.#agent;
     const changed = changedOptions(this.#options, next);
     const options = { ...this.#options, ...optionsAtRunTime(this.#options, next) };
     const { on = {}, secret = NO_ENCRYPTION.fingerprint, tags = {} } = options;
@@ -58,7 +60,10 @@ export class Reloader {
     if (settings !== undefined) checkCertificate(settings);
     keyringOf(secret);
     if (cluster.phase !== 'running') throw new HearsayError('NOT_RUNNING', 'this node is leaving');
+    const useCredentials = credentials.read(options);
     if (changed.includes('on')) eventCommands.replaceAll(on);
+    changed.push(...useCredentials().filter((option) => !changed.includes(option)));
+    keys.file = options.secretFile;
     if (changed.includes('secret')) keys.replaceAll(secret);
     if (changed.includes('tags')) cluster.setTags(tags);
     const isRenewed = !isDeepStrictEqual(http.settings()?.tls, settings?.tls);
@@ -75,8 +80,12 @@ function optionsAtRunTime(before: AgentOptions, next: AgentOptions): Partial<Age
   const { allowImpairments, httpHosts, on, tags } = next;
   // A file that is damaged or half written must not remove the protection of this node.
   const { httpTokens = before.httpTokens, secret = before.secret } = next;
-  const options = { allowImpairments, httpHosts, httpTokens, on, secret, tags };
-  // HTTPS can begin and end only with a restart.
+  const { secretFile } = next.secret === undefined ? before : next;
+  // TLS, identities and HTTPS can begin and end only with a restart.
+  const tls = before.tls && (next.tls ?? before.tls);
+  const identity = before.identity && (next.identity ?? before.identity);
+  const protection = { httpTokens, identity, secret, secretFile, tls };
+  const options = { allowImpairments, httpHosts, on, tags, ...protection };
   if (before.httpCert === undefined || next.httpCert === undefined) return options;
   return { ...options, httpCert: next.httpCert, httpKey: next.httpKey };
 }
@@ -84,6 +93,6 @@ function optionsAtRunTime(before: AgentOptions, next: AgentOptions): Partial<Age
 function changedOptions(before: AgentOptions, next: AgentOptions): string[] {
   const names = new Set([...Object.keys(before), ...Object.keys(next)] as (keyof AgentOptions)[]);
   return [...names]
-    .filter((name) => name !== 'logger' && name !== 'signal')
+    .filter((name) => name !== 'logger' && name !== 'signal' && name !== 'secretFile')
     .filter((name) => !isDeepStrictEqual(before[name], next[name]));
 }

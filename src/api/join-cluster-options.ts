@@ -104,8 +104,29 @@ export interface JoinClusterOptions {
    * keys, the first encrypts and all decrypt. `none` stands for no encryption.
    */
   readonly secret?: string | readonly string[] | undefined;
+  /** File with one key on each line, instead of `secret`. A rotation of the keys rewrites it. */
+  readonly secretFile?: string | undefined;
+  /** Mutual TLS for streams: `cert`, its `key` and the authorities `ca`, as PEM files or text. */
+  readonly tls?: TlsOptions | undefined;
+  /** Signed identity: the files `key`, `trust` and, without an allow list, `cert`. */
+  readonly identity?: IdentityOptions | undefined;
   /** Allow a `bind` address beyond loopback without a `secret`. Default: false. */
   readonly insecure?: boolean | undefined;
+}
+
+export interface TlsOptions {
+  readonly cert: string;
+  readonly key: string;
+  readonly ca: string;
+}
+
+export interface IdentityOptions {
+  /** Ed25519 private key of this node: a PEM file or its text. */
+  readonly key: string;
+  /** Certificate from `hearsay identity issue`: a file or its text. */
+  readonly cert?: string | undefined;
+  /** YAML file with the authorities, the allow list and revoked keys. */
+  readonly trust: string;
 }
 
 type WithoutDefault =
@@ -115,7 +136,10 @@ type WithoutDefault =
   | 'startAloneAfterMs'
   | 'signal'
   | 'logger'
-  | 'secret';
+  | 'secret'
+  | 'secretFile'
+  | 'tls'
+  | 'identity';
 
 /** Options with all defaults filled in. */
 export type CheckedOptions = Pick<JoinClusterOptions, WithoutDefault> & {

@@ -39,10 +39,11 @@ import {
 export function checkOptions(given: JoinClusterOptions): CheckedOptions {
   const parsed = parseOptions(optionsSchema, given);
   const options = { ...OPTION_DEFAULTS, ...definedOnly(parsed) } as CheckedOptions;
-  const { name, tags, tuning, preset, bind, insecure, secret } = options;
+  const { name, tags, tuning, preset, bind, insecure, secret, secretFile } = options;
   hearsayConfig({ ...tuning, name, tags }, preset); // Checks the ranges.
   const publicBind = [bind].flat().find((text) => !isLoopback(hostOf(text)));
-  const isEncrypted = ![secret ?? NO_ENCRYPTION.fingerprint]
+  // The host checks the keys of a file.
+  const isEncrypted = ![secret ?? secretFile ?? NO_ENCRYPTION.fingerprint]
     .flat()
     .includes(NO_ENCRYPTION.fingerprint);
   if (!isEncrypted && !insecure && publicBind !== undefined) {
@@ -118,6 +119,16 @@ const tuningSchema = settingsObject(
   ),
 );
 
+const tlsFile = requiredText('give a PEM file: TLS needs a certificate, its key and an authority');
+export const tlsSchema = settingsObject({ cert: tlsFile, key: tlsFile, ca: tlsFile });
+
+const identityFile = requiredText('give a file: an identity needs a key and a trust file');
+export const identitySchema = settingsObject({
+  key: identityFile,
+  cert: textSetting,
+  trust: identityFile,
+});
+
 const DAY_MS = 86_400_000;
 
 /** Without defaults, so that the options of several sources can be merged. */
@@ -149,5 +160,8 @@ export const optionsSchema = settingsObject({
     .transform(withoutErrors)
     .optional(),
   secret: secretsSetting('give a key in base64'),
+  secretFile: requiredText('give the path of a file with keys').optional(),
+  tls: tlsSchema.optional(),
+  identity: identitySchema.optional(),
   insecure: switchSetting,
 } satisfies Record<keyof JoinClusterOptions, z.ZodType>);

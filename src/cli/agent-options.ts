@@ -5,10 +5,10 @@ import type { AgentConfig } from '../agent/config-file.ts';
 import type { CheckedOptions } from '../api/join-cluster-options.ts';
 import { parseSwitch, parseTags, splitList } from '../core/setting-text.ts';
 import { savedName } from '../cluster/data-dir-owner.ts';
-import { readTextFile, withoutComments } from '../cluster/text-file.ts';
+import { readSecretFile } from '../cluster/secret-file.ts';
+import { readTextFile } from '../cluster/text-file.ts';
 import { definedOnly } from '../core/defined-only.ts';
-import { HearsayError, UsageError } from '../core/index.ts';
-import { keyringOf } from '../net/secret.ts';
+import { UsageError } from '../core/index.ts';
 import { ignoredVariables } from './environment.ts';
 import { StderrLog, type LogFormat, type LogLevel } from './stderr-log.ts';
 
@@ -34,6 +34,12 @@ export interface AgentFlags extends Pick<
   readonly on: Readonly<Record<string, string>>;
   readonly secret?: readonly string[];
   readonly secretFile?: string;
+  readonly tlsCert?: string;
+  readonly tlsKey?: string;
+  readonly tlsCa?: string;
+  readonly identityKey?: string;
+  readonly identityCert?: string;
+  readonly identityTrust?: string;
   readonly insecure?: boolean;
   readonly log: LogLevel;
   readonly logFormat: LogFormat;
@@ -131,9 +137,28 @@ function agentOptions(command: Command, flags: AgentFlags, file: AgentConfig): A
     secret:
       readSecrets(list('secret'), '--secret-file', flags.secretFile) ??
       readSecrets(secret, 'secretFile', secretFile),
+    secretFile: flags.secretFile ?? (given('secret') ? undefined : secretFile),
+    ...credentialOptions(flags, file),
     httpTokens:
       tokensIn(given('httpTokenFile') ?? httpTokenFile) ?? tokensOf(process.env) ?? httpTokens,
     logger,
+  };
+}
+
+/** A group can lack a file. The node refuses it then. */
+function credentialOptions(
+  flags: AgentFlags,
+  file: AgentConfig,
+): Required<Pick<AgentOptions, 'tls' | 'identity'>> {
+  const merged = (inFile: object | undefined, fromFlags: object): object | undefined => {
+    const given = definedOnly(fromFlags);
+    return Object.keys(given).length === 0 ? inFile : { ...inFile, ...given };
+  };
+  const tls = { cert: flags.tlsCert, key: flags.tlsKey, ca: flags.tlsCa };
+  const identity = { key: flags.identityKey, cert: flags.identityCert, trust: flags.identityTrust };
+  return {
+    tls: merged(file.tls, tls) as AgentOptions['tls'],
+    identity: merged(file.identity, identity) as AgentOptions['identity'],
   };
 }
 
@@ -167,22 +192,6 @@ function readSecrets(
     throw new UsageError('BAD_OPTION', 'secret: give --secret or --secret-file, not both');
   }
   return readSecretFile(option, path);
-}
-
-/** @throws HearsayError FAILED if the file cannot be read, otherwise BAD_OPTION or BAD_SECRET */
-function readSecretFile(option: string, path: string): string[] {
-  if (path.trim() === '') {
-    throw new UsageError('BAD_OPTION', `${option}: is empty: give the path of a file with keys`);
-  }
-  try {
-    const secrets = withoutComments(readTextFile(path));
-    keyringOf(secrets); // Checks them here, because only this message can name the file.
-    return secrets;
-  } catch (error) {
-    const { cause, code, message } = error as UsageError;
-    const text = `${option}: ${message.replace(/^secret: /, `${path} `)}`;
-    throw new HearsayError(cause === undefined ? code : 'FAILED', text, { cause: error });
-  }
 }
 
 /** Reads a switch from the environment. Undefined if it is not set. */

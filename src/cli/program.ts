@@ -31,6 +31,7 @@ const COMMANDS: CommandModules = {
   observe: async () => (await import('./commands/observe.ts')).registerObserve,
   keygen: async () => (await import('./commands/keygen.ts')).registerKeygen,
   keys: async () => (await import('./commands/keys.ts')).registerKeys,
+  identity: async () => (await import('./commands/identity.ts')).registerIdentity,
   impair: async () => (await import('./commands/impair.ts')).registerImpair,
   demo: async () => (await import('./commands/demo.ts')).registerDemo,
   playground: async () => (await import('./commands/playground.ts')).registerPlayground,

@@ -47,8 +47,8 @@ export function usageText(text: string, flags: readonly string[]): string {
 /** Replaces `bind: …` by `--bind: …`, if the command has this flag. */
 function withFlags(text: string, flags: readonly string[]): string {
   const named = text.replace(/^(\w+)(?:\.[\w.]+)?(?=: )/, (whole, option: string) => {
-    const flag = flagOf(option) ?? '';
-    return flags.includes(flag) ? flag : whole;
+    const meant = [flagOf(option) ?? '', whole.replace(/^(\w+)\./, '--$1-')];
+    return meant.find((flag) => flags.includes(flag)) ?? whole;
   });
   return withFlagNames(named);
 }

@@ -1,7 +1,7 @@
 import type { Cluster } from '../api/index.ts';
 import type { ImpairmentSettings } from '../blocks/network/index.ts';
 import type { HostCounters, NodeId } from '../core/index.ts';
-import type { ProtocolCounters, ResourceCounts } from '../designs/hearsay/index.ts';
+import type { ProtocolCounters, ResourceCounts, Role } from '../designs/hearsay/index.ts';
 
 /** State of an agent. */
 export interface AgentInfo {
@@ -26,6 +26,10 @@ export interface AgentInfo {
   readonly version: string;
   /** URL of the HTTP API; null without the option `http`. */
   readonly http: string | null;
+  /** Null without a signed identity. */
+  readonly identity: IdentityInfo | null;
+  /** End of the certificate for streams, in ms since 1970; null without TLS. */
+  readonly tls: { readonly expires: number } | null;
   /** Simulated network faults; null if there are none. */
   readonly impairments: ImpairmentSettings | null;
   /** Null without a data directory. */
@@ -36,6 +40,13 @@ export interface AgentInfo {
   readonly protocol: ProtocolCounters | null;
   /** Network traffic since the start of the instance. */
   readonly counters: HostCounters;
+}
+
+export interface IdentityInfo {
+  readonly publicKey: string;
+  readonly role: Role;
+  /** In ms since 1970; null if it never expires. */
+  readonly expires: number | null;
 }
 
 /** Data directory of an agent. */

@@ -1,13 +1,14 @@
 import type { AbortSignalLike, Closed, ClusterCounters, Content, Json } from '../api/index.ts';
 import type { PublishResult, Trace, Traced } from '../api/index.ts';
+import type { RotatedKeys, RotateKeysOptions } from '../api/key-rotation.ts';
 import type { ImpairmentSettings } from '../blocks/network/index.ts';
 import type { ListedKey } from '../blocks/security/keyring.ts';
-import { UsageError } from '../core/index.ts';
+import { HearsayError, UsageError } from '../core/index.ts';
 import type { Tags } from '../designs/hearsay/index.ts';
 import type { AgentInfo } from './agent-info.ts';
 import type { RecordedView, NamedHistoryEntry } from './history-entry.ts';
 import type { Access, AgentEvent, ListedEntry, ListedMember } from './messages.ts';
-import type { MemberDetails } from './messages.ts';
+import type { MemberDetails, RotationNotice } from './messages.ts';
 import type { FollowNotice, PublishRequest, QueryNotice, QueryRequest } from './messages.ts';
 import type { KeyChanged, TagsChanged, TraceRequest, WatchNotice } from './messages.ts';
 import { BYTES_TYPE, AgentConnection } from './agent-connection.ts';
@@ -160,6 +161,20 @@ export class HearsayClient {
    */
   async removeKey(fingerprint: string, force?: boolean): Promise<KeyChanged> {
     return this.#connection.request('POST', '/v1/keys/remove', { fingerprint, force });
+  }
+
+  /** Replaces the key on all members. Rejects with the errors of `rotateKeys`. */
+  async rotateKeys({ onProgress, ...body }: RotateKeysOptions = {}): Promise<RotatedKeys> {
+    const notices = this.#connection.events<RotationNotice>('POST', '/v1/keys/rotate', { body });
+    for await (const notice of notices) {
+      if (notice.type === 'stopped') throw new HearsayError(notice.code, notice.message);
+      if (notice.type === 'rotated') {
+        const { type: _type, ...result } = notice;
+        return result;
+      }
+      onProgress?.({ step: notice.step, members: notice.members });
+    }
+    throw new HearsayError('NO_AGENT', `the agent at ${this.url} has ended: rotate again`);
   }
 
   /** Simulated network faults. Empty if there are none. */

@@ -1,4 +1,6 @@
 /** Requests and answers of an agent. */
+import type { RotatedKeys, RotationProgress } from '../api/key-rotation.ts';
+import type { ErrorCode } from '../core/index.ts';
 import type { AnswerError, ClusterEvent, Json, MapChange, Member } from '../api/index.ts';
 import type { Overflow, QuerySummary, StateChange, TopicNotice } from '../api/index.ts';
 import type { Tags } from '../designs/hearsay/index.ts';
@@ -113,3 +115,9 @@ export interface Access {
   /** True if the client may simulate network faults. */
   readonly mayImpair: boolean;
 }
+
+/** Progress of a key rotation, then its result. */
+export type RotationNotice =
+  | ({ readonly type: 'progress' } & RotationProgress)
+  | ({ readonly type: 'rotated' } & RotatedKeys)
+  | { readonly type: 'stopped'; readonly code: ErrorCode; readonly message: string };

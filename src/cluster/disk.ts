@@ -1,4 +1,5 @@
 /** File operations that survive a kill or a power failure. They throw system errors. */
+import { randomUUID } from 'node:crypto';
 import fs from 'node:fs';
 import { dirname } from 'node:path';
 
@@ -18,8 +19,8 @@ export function makeFolder(path: string): void {
 }
 
 /** Creates a file and returns when it is on disk. Throws if the path exists. */
-export function createFile(path: string, data: Uint8Array): void {
-  const fd = fs.openSync(path, 'wx', 0o600);
+export function createFile(path: string, data: Uint8Array, mode = 0o600): void {
+  const fd = fs.openSync(path, 'wx', mode);
   try {
     writeFully(fd, data, 0);
     fs.fsyncSync(fd);
@@ -27,6 +28,22 @@ export function createFile(path: string, data: Uint8Array): void {
     fs.closeSync(fd);
   }
   syncFolder(dirname(path));
+}
+
+/** Replaces a file atomically. Keeps its mode, its owner and symbolic links to it. */
+export function replaceFile(path: string, data: Uint8Array): void {
+  const file = fs.realpathSync(path);
+  const { gid, mode, uid } = fs.statSync(file);
+  const temporary = `${file}.${randomUUID()}`;
+  try {
+    createFile(temporary, data);
+    fs.chownSync(temporary, uid, gid);
+    fs.chmodSync(temporary, mode);
+    fs.renameSync(temporary, file);
+  } finally {
+    fs.rmSync(temporary, { force: true });
+  }
+  syncFolder(dirname(file));
 }
 
 /** Repeats the write, because the system may write fewer bytes than requested. */

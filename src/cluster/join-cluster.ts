@@ -1,5 +1,6 @@
 import type { Cluster, JoinClusterOptions } from '../api/index.ts';
-import { LiveCluster } from './live-cluster.ts';
+import { UsageError } from '../core/index.ts';
+import { LiveCluster, liveClusterOf } from './live-cluster.ts';
 
 /**
  * Starts a node on this machine and joins it to a cluster.
@@ -18,10 +19,23 @@ import { LiveCluster } from './live-cluster.ts';
  * @throws HearsayError JOIN_TIMEOUT if no seed accepts the node in time. STREAM_BLOCKED,
  * WRONG_CLUSTER or WRONG_KEY, without waiting, if that is the reason of every seed. With `retry`,
  * none of these.
+ * @throws HearsayError BAD_IDENTITY or IDENTITY_REFUSED if this node or a seed refuses `identity`
  * @throws HearsayError ABORTED if `signal` is aborted
  */
 export async function joinCluster(options: JoinClusterOptions): Promise<Cluster> {
+  if (options?.secret !== undefined && options.secretFile !== undefined) {
+    throw new UsageError('BAD_OPTION', 'secret: give `secret` or `secretFile`, not both');
+  }
   const { cluster } = new LiveCluster(options);
   await cluster.join({ signal: options.signal });
   return cluster;
+}
+
+/**
+ * Reads the files of the options `tls` and `identity` again. Returns the options that have changed.
+ *
+ * @throws UsageError BAD_OPTION or BAD_IDENTITY, and nothing changes
+ */
+export function reloadCertificates(cluster: Cluster): ('tls' | 'identity')[] {
+  return liveClusterOf('reloadCertificates', cluster).credentials.read()();
 }

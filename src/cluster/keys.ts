@@ -1,6 +1,9 @@
 import type { Keyring, ListedKey } from '../blocks/security/keyring.ts';
 import { parseKey, parseKeys, type NodeKey } from '../net/index.ts';
 
+/** An id has one byte. */
+const KEY_IDS = 256;
+
 /**
  * Encryption keys of a node. They stay when it leaves and joins again. `none` stands for no
  * encryption, so a running cluster can begin to encrypt: add a key, use it, and remove `none`.
@@ -8,6 +11,8 @@ import { parseKey, parseKeys, type NodeKey } from '../net/index.ts';
  * Methods throw BAD_KEY if the node does not have the key.
  */
 export class Keys {
+  /** Secret file that a rotation rewrites. */
+  file: string | undefined;
   readonly #ring: Keyring<NodeKey>;
   readonly #onRemoved: (fingerprint: string) => void;
 
@@ -19,6 +24,13 @@ export class Keys {
 
   list(): ListedKey[] {
     return this.#ring.list();
+  }
+
+  /** Returns the keys as `replaceAll` takes them. */
+  secrets(): string[] {
+    const all = Array.from({ length: KEY_IDS }, (_, id) => this.#ring.find(id) ?? []).flat();
+    const keys = [...new Set([this.#ring.current, ...all])];
+    return keys.map((key) => key.material?.export().toString('base64') ?? key.fingerprint);
   }
 
   /**

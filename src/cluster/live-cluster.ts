@@ -8,7 +8,7 @@ import type {
   ResolvedSeeds,
 } from '../api/index.ts';
 import { KEYS_QUERY, NO_ENCRYPTION, type Keyring } from '../blocks/security/keyring.ts';
-import { HearsayError, type Address, type LogRecord } from '../core/index.ts';
+import { HearsayError, UsageError, type Address, type LogRecord } from '../core/index.ts';
 import {
   hearsay,
   hearsayConfig,
@@ -29,6 +29,7 @@ import {
   streamed,
 } from '../wire/index.ts';
 import { isWildcard, reachableIp } from '../net/interface-address.ts';
+import { Credentials } from './credentials.ts';
 import { DataDir, type DataDirOptions } from './data-dir.ts';
 import { Keys } from './keys.ts';
 import { watchNames } from './name-watch.ts';
@@ -36,6 +37,9 @@ import { createNameResolver } from './name-resolver.ts';
 import type { CheckedOptions } from '../api/join-cluster-options.ts';
 import { checkOptions } from '../api/options-schema.ts';
 import type { BuiltInAnswers } from '../api/platform.ts';
+import { ROTATION_MESSAGE } from './rotation/messages.ts';
+import { RotationParticipant } from './rotation/participant.ts';
+import { readSecretFile } from './secret-file.ts';
 import { Seeds, type OnFound } from './seeds.ts';
 import { expandHome } from './text-file.ts';
 
@@ -57,23 +61,39 @@ export class LiveCluster implements Platform {
   readonly keys: Keys;
   readonly #keyring: Keyring<NodeKey>;
   readonly builtInAnswers: BuiltInAnswers;
-  #forgetKey: ((fingerprint: string) => void) | undefined;
+  readonly credentials: Credentials;
+  /** Host of the running instance, or of the last one. */
+  #host: LiveHost | undefined;
 
   /**
    * @param answers to queries with further reserved names
    * @throws UsageError for a wrong option
    */
   constructor(given: JoinClusterOptions, answers: BuiltInAnswers = {}) {
-    const options = checkOptions(given);
+    const options = withSecretOfFile(checkOptions(given));
     this.options = options;
     this.#binds = [options.bind].flat().map((text) => parseBind(text));
     this.#lastBinds = this.#binds;
     const families = this.#binds.map(({ ip }) => familyOf(formatAddress(ip, 1) ?? ''));
     this.#seeds = new Seeds({ names: createNameResolver(options.dns), families });
     this.#keyring = keyringOf(options.secret ?? NO_ENCRYPTION.fingerprint);
-    this.keys = new Keys(this.#keyring, (fingerprint) => this.#forgetKey?.(fingerprint));
+    this.keys = new Keys(this.#keyring, (fingerprint) => this.#host?.forgetKey(fingerprint));
+    this.keys.file = options.secretFile;
+    this.credentials = new Credentials(options, (identity) => {
+      if (this.#host?.isStopped !== false) return;
+      this.#host.call((protocol, env) => protocol.setIdentity(env, identity));
+    });
     this.builtInAnswers = { ...answers, [KEYS_QUERY]: () => this.#keyring.fingerprints() };
     this.cluster = new Cluster(this, options);
+    const participant = new RotationParticipant({
+      cluster: this.cluster,
+      keys: this.keys,
+      logger: options.logger,
+      mayRotate: (name) =>
+        !options.identity || this.#host?.protocol.grantOf(name)?.role.evict === true,
+    });
+    this.cluster.receive(ROTATION_MESSAGE, (message) => participant.handleMessage(message));
+    liveClusters.set(this.cluster, this);
   }
 
   /** Addresses of the sockets. Before they are open, those from the options. */
@@ -90,6 +110,7 @@ export class LiveCluster implements Platform {
   }
 
   async open(options: NodeInstanceOptions): Promise<HearsayHost> {
+    await this.credentials.load();
     let host: LiveHost | undefined;
     const dir = await this.#openDataDir((blocked, why) => {
       host?.tell({ type: 'saving-blocked', blocked, why });
@@ -106,7 +127,7 @@ export class LiveCluster implements Platform {
     this.counters = host.counters;
     this.#watchAdvertisedName(host);
     this.#watchInterfaces(host);
-    this.#forgetKey = (fingerprint) => host.forgetKey(fingerprint);
+    this.#host = host;
     return host;
   }
 
@@ -151,11 +172,15 @@ export class LiveCluster implements Platform {
   async #openHost(start: NodeInstanceOptions, dir: DataDir | undefined): Promise<LiveHost> {
     const { name, cluster, preset, tuning, insecure, transport } = this.options;
     const advertise = await this.#resolveAdvertised();
+    const { identity } = this.credentials;
     const openAt = async (bind: readonly Bind[]): Promise<LiveHost> =>
       openHost({
         design: hearsay,
         config: ({ packetBytesMax }) =>
-          hearsayConfig({ ...tuning, ...start, name, packetBytesMax }, preset),
+          hearsayConfig(
+            { ...tuning, ...start, name, packetBytesMax, ...(identity && { identity }) },
+            preset,
+          ),
         cluster,
         bind,
         transport,
@@ -163,6 +188,7 @@ export class LiveCluster implements Platform {
         impairments: this.impairments,
         ...(advertise && { advertise }),
         keyring: this.#keyring,
+        tls: () => this.credentials.tls,
         ...(dir && {
           saved: () => dir.records,
           log: (record, durable) => saveRecord(dir, record, durable),
@@ -238,6 +264,21 @@ export class LiveCluster implements Platform {
     host.readdress(isStreamed(host.address) ? streamed(place) : place);
     host.call((protocol, env) => protocol.changeAddress(env));
   }
+}
+
+const liveClusters = new WeakMap<Cluster, LiveCluster>();
+
+/** @throws UsageError BAD_OPTION for a simulated node, which has no keys */
+export function liveClusterOf(what: string, cluster: Cluster): LiveCluster {
+  const live = liveClusters.get(cluster);
+  if (live !== undefined) return live;
+  throw new UsageError('BAD_OPTION', `${what}: give the result of joinCluster on a real network`);
+}
+
+/** An agent gives both options, because it has read the file already. */
+function withSecretOfFile(options: CheckedOptions): CheckedOptions {
+  if (options.secretFile === undefined || options.secret !== undefined) return options;
+  return { ...options, secret: readSecretFile('secretFile', options.secretFile) };
 }
 
 /** An interface gets its address seconds after the start of a machine. */

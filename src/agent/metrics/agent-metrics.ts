@@ -35,6 +35,24 @@ export const AGENT_METRICS: readonly Metric<AgentInfo>[] = [
     read: ({ dataDir }) => (dataDir === null ? [] : [[dataDir.logBytes + dataDir.valueBytes]]),
   },
   {
+    name: 'hearsay_identity_info',
+    type: 'gauge',
+    help: 'Always 1. Absent without a signed identity.',
+    labels: ['public_key'],
+    read: ({ identity }) => (identity ? [[1, identity.publicKey]] : []),
+  },
+  {
+    name: 'hearsay_certificate_expiry_timestamp_seconds',
+    type: 'gauge',
+    help: 'End of the certificates of this node, in seconds since 1970: identity, tls.',
+    labels: ['kind'],
+    read: (info) =>
+      (['identity', 'tls'] as const).flatMap((kind) => {
+        const expires = info[kind]?.expires;
+        return expires ? [[expires / 1000, kind]] : [];
+      }),
+  },
+  {
     name: 'hearsay_commands_total',
     type: 'counter',
     help: 'Commands of the option --on that have ended, by result.',

@@ -1,5 +1,6 @@
 /** Answers of the routes, for the documentation. The types are in `src/client`. */
 import { z } from 'zod';
+import { ROTATION_STEPS } from '../../api/key-rotation.ts';
 import { json } from './fields.ts';
 
 const count = z.int().nonnegative();
@@ -56,6 +57,8 @@ export const agentInfo = z
     pid: count,
     version: z.string(),
     http: z.string().nullable(),
+    identity: z.looseObject({ publicKey: z.string(), expires: milliseconds.nullable() }).nullable(),
+    tls: z.object({ expires: milliseconds }).nullable(),
     impairments: z.record(z.string(), z.unknown()).nullable(),
     dataDir: z.record(z.string(), z.unknown()).nullable(),
     handlers: counters,
@@ -110,4 +113,15 @@ export const clusterCounters = z.object({
 export const keyChanged = z.object({
   unconfirmed: z.array(z.string()).describe('Members that did not report their keys'),
 });
+export const rotationNotice = z.discriminatedUnion('type', [
+  z.object({ type: z.literal('progress'), step: z.enum(ROTATION_STEPS), members: count }),
+  z.object({
+    type: z.literal('rotated'),
+    fingerprint: z.string(),
+    members: count,
+    unsaved: z.array(z.string()).describe('Members that have the key only in memory'),
+    excluded: z.array(z.string()).describe('Members that need the key to return'),
+  }),
+  z.object({ type: z.literal('stopped'), code: z.string(), message: z.string() }),
+]);
 export const listedKeys = z.array(z.object({ fingerprint: z.string(), used: z.boolean() }));

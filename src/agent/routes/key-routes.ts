@@ -5,6 +5,7 @@ import * as answers from './answers.ts';
 import { fields } from './fields.ts';
 import { checkRemoval, checkUse } from './key-check.ts';
 import { route, type ApiContext } from './route.ts';
+import { sendRotation } from './send-rotation.ts';
 
 const fingerprint = fields({ fingerprint: z.string() });
 const change = fields({ fingerprint: z.string(), force: z.boolean().optional() });
@@ -52,6 +53,19 @@ export const keyRoutes = [
       agent.keys.remove(fingerprint);
       return { unconfirmed };
     },
+  }),
+  route({
+    method: 'POST',
+    path: '/v1/keys/rotate',
+    role: 'admin',
+    summary: 'Replace the key on all members, and receive the progress',
+    body: fields({
+      secret: z.string().optional(),
+      force: z.boolean().optional(),
+      timeoutMs: z.number().optional(),
+    }),
+    events: answers.rotationNotice,
+    handle: async ({ agent, body, context }) => sendRotation(context, agent.cluster, body),
   }),
 ];
 

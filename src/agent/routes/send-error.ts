@@ -39,6 +39,7 @@ function httpStatus(error: Error): number {
 
 const STATUS_BY_CODE: Readonly<Partial<Record<ErrorCode, number>>> = {
   NO_ACCESS: 403,
+  NOT_PERMITTED: 403,
   NO_SUCH_KEY: 404,
   NO_SUCH_MEMBER: 404,
   NO_SUCH_TRACE: 404,

@@ -53,6 +53,8 @@ const VALUES: Required<Omit<AgentConfig, 'secretFile' | 'httpTokenFile' | 'log' 
   retry: true,
   secret: SECRETS,
   insecure: true,
+  tls: { cert: join(folder, 'a.pem'), key: join(folder, 'a-key.pem'), ca: join(folder, 'ca.pem') },
+  identity: { key: join(folder, 'a.key'), trust: join(folder, 'trust.yaml') },
   socket: join(folder, 'control.sock'),
   http: '127.0.0.1:8080',
   httpHosts: ['hearsay.example'],
@@ -88,7 +90,7 @@ async function optionsBy(config: AgentConfig, ...flags: string[]): Promise<Agent
 
 test('VALUES covers every option of joinCluster that a file can contain', () => {
   const options = Object.keys(optionsSchema.shape);
-  expect([...Object.keys(VALUES), 'signal', 'logger'].sort()).toEqual(
+  expect([...Object.keys(VALUES), 'secretFile', 'signal', 'logger'].sort()).toEqual(
     [...options, ...ONLY_OF_AGENTS].sort(),
   );
   const given = Object.fromEntries(

@@ -61,6 +61,7 @@ export function registerAgent(program: Command): void {
   );
   addHttpOptions(command);
   addSecretOptions(command);
+  addCertificateOptions(command);
   addOutputOptions(command);
   command
     .addOption(new Option('--with-parent', 'leave when standard input ends').hideHelp())
@@ -140,6 +141,21 @@ function addSecretOptions(command: Command): void {
     );
 }
 
+function addCertificateOptions(command: Command): void {
+  const descriptions = {
+    'tls-cert': 'X.509 certificate for TLS between the nodes',
+    'tls-key': 'key of this certificate',
+    'tls-ca': 'authorities of the TLS certificates of all nodes',
+    'identity-key': 'key that signs the data of this node',
+    'identity-cert': 'its certificate, from `hearsay identity issue`',
+    'identity-trust': 'YAML file with authorities or an allow list',
+  };
+  for (const [flag, description] of Object.entries(descriptions)) {
+    const variable = `HEARSAY_${flag.replace('-', '_').toUpperCase()}`;
+    command.addOption(new Option(`--${flag} <path>`, description).env(variable));
+  }
+}
+
 function addHttpOptions(command: Command): void {
   command
     .addOption(
@@ -159,7 +175,9 @@ function addHttpOptions(command: Command): void {
       ),
     )
     .addOption(
-      new Option('--http-cert <path>', 'TLS certificate as a PEM file').env('HEARSAY_HTTP_CERT'),
+      new Option('--http-cert <path>', 'TLS certificate of the HTTP API, in PEM').env(
+        'HEARSAY_HTTP_CERT',
+      ),
     )
     .addOption(new Option('--http-key <path>', 'key of the certificate').env('HEARSAY_HTTP_KEY'))
     .option('--allow-impairments', 'let HTTP clients simulate network faults at this node');
@@ -202,16 +220,19 @@ Without --join the agent starts a new cluster.
 Environment variables for the options:
   HEARSAY_ADVERTISE HEARSAY_CLUSTER HEARSAY_CONFIG HEARSAY_DATA_DIR
   HEARSAY_HTTP HEARSAY_HTTP_CERT HEARSAY_HTTP_KEY HEARSAY_HTTP_TOKEN_FILE
+  HEARSAY_IDENTITY_CERT HEARSAY_IDENTITY_KEY HEARSAY_IDENTITY_TRUST
   HEARSAY_INSECURE=1 HEARSAY_JOIN_TIMEOUT HEARSAY_LEAVE_TIMEOUT
   HEARSAY_LOG_FORMAT HEARSAY_NAME
   HEARSAY_PRESET HEARSAY_RETRY=1 HEARSAY_SECRET_FILE HEARSAY_SOCKET
-  HEARSAY_START_ALONE_AFTER HEARSAY_TRANSPORT
+  HEARSAY_START_ALONE_AFTER HEARSAY_TLS_CA HEARSAY_TLS_CERT HEARSAY_TLS_KEY
+  HEARSAY_TRANSPORT
 Separate several values by commas in:
   HEARSAY_BIND HEARSAY_DNS HEARSAY_HTTP_HOST HEARSAY_HTTP_TOKENS HEARSAY_JOIN
   HEARSAY_SECRET HEARSAY_TAGS
 
 In the YAML file, --start-alone-after 30 is startAloneAfterMs: 30000, and so on.
-Only --join and --tag have other names there: seeds and tags.
+--join and --tag are seeds and tags there. --tls-key is key in the group tls,
+and --identity-key is key in the group identity.
 
 Names for --on:
   disk           a query "disk"; the output of the command is the answer

@@ -1,11 +1,19 @@
 import type { Command } from 'commander';
+import type { RotationProgress } from '../../api/key-rotation.ts';
 import { loadTextFile, withoutComments } from '../../cluster/text-file.ts';
 import { listedNames } from '../../core/listed-names.ts';
 import { addControlOptions, print, withAgent, type ControlFlags } from '../control-options.ts';
-import { writeError } from '../output.ts';
+import { parseSeconds } from '../flags.ts';
+import { writeError, writeLines } from '../output.ts';
+import { counted } from '../text/counted.ts';
 
 interface ChangeFlags extends ControlFlags {
   readonly force?: boolean;
+}
+
+interface RotateFlags extends ChangeFlags {
+  readonly keyFile?: string;
+  readonly timeout: number;
 }
 
 export function registerKeys(program: Command): void {
@@ -13,23 +21,26 @@ export function registerKeys(program: Command): void {
   keys.addHelpText(
     'after',
     `
-To change the key of a running cluster:
+\`keys rotate\` changes the key of the whole cluster. To do it by hand:
   1. Run \`keys add\` with the new key on every agent.
   2. Then run \`keys use\` on every agent.
   3. Then run \`keys remove\` with the old key on every agent.
   4. Change the key in the configuration of the agents, for their next start.
 Steps 2 and 3 are refused while another member is not ready for them.
 
-An agent without encryption has the key \`none\`. To begin to encrypt, follow the same steps.
+An agent without encryption has the key \`none\`. To begin to encrypt, follow
+these steps.
 
 Fingerprints identify keys and reveal nothing about them.
 
 Examples:
+  hearsay keys rotate
   hearsay keygen > new.key
   hearsay keys add < new.key
   hearsay keys use 5f0c1a2b
   hearsay keys remove 90d3e671`,
   );
+  registerRotate(keys);
   addControlOptions(keys.command('list'))
     .description('list the fingerprints of the keys')
     .action(async (flags: ControlFlags) => {
@@ -41,7 +52,7 @@ Examples:
     .description('add a key for decryption')
     .argument('[secret]', 'output of `hearsay keygen` (default: standard input)')
     .action(async (given: string | undefined, flags: ControlFlags) => {
-      const secret = given ?? withoutComments(await loadTextFile('-')).join(' ');
+      const secret = given ?? (await loadSecret('-'));
       const fingerprint = await withAgent(flags, async (client) => client.addKey(secret));
       print(flags, { fingerprint }, [`added ${fingerprint}`]);
     });
@@ -67,6 +78,53 @@ Examples:
       warnAbout(unconfirmed, `uses another key than ${fingerprint}`);
       print(flags, { removed: fingerprint }, [`removed ${fingerprint}`]);
     });
+}
+
+function registerRotate(keys: Command): void {
+  addControlOptions(keys.command('rotate'))
+    .description('replace the key on all members')
+    .option('--key-file <path>', 'the new key; - is standard input (default: a random key)')
+    .option('--force', 'also if failed members are locked out')
+    .option('--timeout <seconds>', 'time for a member to confirm a step', parseSeconds, 5)
+    .addHelpText(
+      'after',
+      `
+Each member saves the new key in its secret file. If a member cannot, you must
+supply the key with --key-file, and give it to that member for its next start.
+If the rotation stops, the cluster goes on working, and you can run it again.
+
+Examples:
+  hearsay keys rotate
+  hearsay keygen > new.key && hearsay keys rotate --key-file new.key`,
+    )
+    .action(rotate);
+}
+
+async function rotate(flags: RotateFlags): Promise<void> {
+  const secret = flags.keyFile === undefined ? undefined : await loadSecret(flags.keyFile);
+  const onProgress = ({ members, step }: RotationProgress): void => {
+    if (flags.json !== true) writeLines([`${STEP_TEXTS[step]} ${counted(members, 'member')}`]);
+  };
+  const options = { secret, force: flags.force, timeoutMs: flags.timeout * 1000, onProgress };
+  const result = await withAgent(flags, async (client) => client.rotateKeys(options));
+  print(flags, result, [`${result.fingerprint} is the key of the cluster`]);
+  const warn = (names: readonly string[], what: string): void => {
+    if (names.length === 0) return;
+    writeError(`warning: ${listedNames(names)} ${what} the key: set it for the next start`);
+  };
+  warn(result.unsaved, 'could not save');
+  warn(result.excluded, 'did not get');
+}
+
+const STEP_TEXTS: Readonly<Record<RotationProgress['step'], string>> = {
+  prepare: '1/4 checked',
+  install: '2/4 installed the new key on',
+  use: '3/4 switched to it on',
+  remove: '4/4 removed all other keys on',
+};
+
+async function loadSecret(path: string): Promise<string> {
+  return withoutComments(await loadTextFile(path)).join(' ');
 }
 
 function warnAbout(unconfirmed: readonly string[], what: string): void {

@@ -5,6 +5,7 @@ import type { ProtocolCounters, RequestCounts } from '../../designs/hearsay/inde
 import { textTable } from '../../lab/table.ts';
 import { counterText, messageName } from '../../api/counter-names.ts';
 import { durationText } from './duration.ts';
+import { expiryText, identityFields } from './identity-text.ts';
 import { impairmentsText } from './impairments-text.ts';
 import { type StyledLine } from './paint.ts';
 import { paragraph } from './width.ts';
@@ -37,6 +38,8 @@ function nodeFields(info: AgentInfo): Field[] {
     ['health', `${info.health} of 8 (${info.health === 0 ? 'healthy' : 'slow or cut off'})`],
     ['process', `${info.pid}, ${Math.round(info.rssBytes / 2 ** 20)} MB, version ${info.version}`],
     ...(info.http ? [['dashboard', info.http] as const] : []), // Missing in older agents.
+    ...(info.identity ? identityFields(info.identity) : []),
+    ...(info.tls ? [['TLS certificate', expiryText(info.tls.expires)] as const] : []),
     ...(dataDir === null ? [] : [['data', dataDirText(dataDir)] as const]),
     ...(impairments === null ? [] : [['impaired', impairmentsText(impairments)] as const]),
     ...(commands === NONE ? [] : [['commands', commands] as const]),

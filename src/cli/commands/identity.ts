@@ -1,0 +1,183 @@
+import { existsSync } from 'node:fs';
+import { InvalidArgumentError, type Command } from 'commander';
+import { createFile, replaceFile } from '../../cluster/disk.ts';
+import { grantInfo } from '../../cluster/identity/grant-info.ts';
+import * as keyFiles from '../../cluster/identity/key-files.ts';
+import { readTrustFile, ROLE_DEFAULT, unknownRoleText } from '../../cluster/identity/trust-file.ts';
+import { expandHome, readTextFile } from '../../cluster/text-file.ts';
+import { equalBytes, UsageError } from '../../core/index.ts';
+import { parseDuration } from '../../core/setting-text.ts';
+import { faultText, grantOf, issueCertificate, type Grant } from '../../designs/hearsay/index.ts';
+import { ed25519 } from '../../net/ed25519.ts';
+import { print } from '../control-options.ts';
+import { identityFields } from '../text/identity-text.ts';
+import { terminalColumns } from '../text/terminal.ts';
+import { paragraph } from '../text/width.ts';
+
+interface OutputFlags {
+  readonly json?: boolean;
+}
+
+interface AuthorityFlags extends OutputFlags {
+  readonly authority: string;
+  readonly trust: string;
+}
+
+interface IssueFlags extends AuthorityFlags {
+  readonly role: string;
+  readonly valid: number;
+  readonly publicKey?: Uint8Array;
+}
+
+export function registerIdentity(program: Command): void {
+  const identity = program
+    .command('identity')
+    .description('create keys and certificates for signed identities')
+    .addHelpText('after', HELP);
+  const withAuthority = (name: string): Command =>
+    identity
+      .command(name)
+      .option('--authority <path>', 'private key of the authority', expandHome, 'authority.key')
+      .option('--trust <path>', 'file with authorities and roles', expandHome, 'trust.yaml');
+  withAuthority('authority')
+    .description('create an authority and a trust file')
+    .action(createAuthority);
+  withAuthority('issue')
+    .description('write NAME.cert, and NAME.key if it is missing')
+    .argument('<name>', 'name of the node')
+    .option('--role <role>', 'admin, member, reader, or a role of the trust file', ROLE_DEFAULT)
+    .addOption(
+      identity
+        .createOption('--valid <time>', 'period of validity from now')
+        .argParser(parseValidity)
+        .default(parseValidity(VALIDITY_DEFAULT), VALIDITY_DEFAULT),
+    )
+    .option('--public-key <key>', 'certify a key that stays on its machine', parseKeyFlag)
+    .action(issue);
+  identity
+    .command('key')
+    .description('create NAME.key, and print its entry for an allow list')
+    .argument('<name>', 'name of the node')
+    .action(createNodeKey);
+  identity
+    .command('show')
+    .description('show a certificate, or the public key of a key')
+    .argument('<file>', 'certificate or private key')
+    .action(show);
+  for (const command of identity.commands) command.option('--json', 'print JSON');
+}
+
+const VALIDITY_DEFAULT = '365d';
+
+const HELP = `
+Files are created in the current folder. No command overwrites a key.
+
+Examples:
+  hearsay identity authority
+  hearsay identity issue a --role admin --valid 90d
+  hearsay agent --name a --identity-key a.key --identity-cert a.cert \\
+    --identity-trust trust.yaml`;
+
+function createAuthority(flags: AuthorityFlags): void {
+  const { authority, trust } = flags;
+  const publicKey = createKey(authority);
+  const entry = `  - key: ${publicKey}`;
+  const isNew = !existsSync(trust);
+  if (isNew) createFile(trust, Buffer.from(`authorities:\n${entry}\n`), PUBLIC_MODE);
+  print(flags, { publicKey, files: isNew ? [authority, trust] : [authority] }, [
+    `created ${authority}: keep it secret, and away from the nodes`,
+    ...(isNew
+      ? [`created ${trust}: give it to each node`]
+      : [`add this to \`authorities\` in ${trust}:`, entry]),
+  ]);
+}
+
+function createNodeKey(name: string, flags: OutputFlags): void {
+  const file = fileOf(name, 'key');
+  const publicKey = createKey(file);
+  print(flags, { name, publicKey, files: [file] }, [
+    `  # Created ${file}. Add this to \`members\` in the trust file:`,
+    `  - name: ${JSON.stringify(name)}`,
+    `    key: ${publicKey}`,
+    `    role: ${ROLE_DEFAULT}`,
+  ]);
+}
+
+function issue(name: string, flags: IssueFlags): void {
+  const authority = keyFiles.readPrivateKey(flags.authority);
+  const { roles, trust } = readTrustFile(flags.trust);
+  const role = roles.get(flags.role);
+  if (role === undefined) throw new UsageError('BAD_OPTION', `--role: ${unknownRoleText(roles)}`);
+  const [keyFile, certFile] = [fileOf(name, 'key'), fileOf(name, 'cert')];
+  const newKey = flags.publicKey || existsSync(keyFile) ? undefined : keyFiles.drawPrivateKey();
+  const publicKey = flags.publicKey ?? publicKeyIn(newKey ?? keyFile);
+  if (equalBytes(publicKey, ed25519.publicKeyOf(authority))) {
+    throw new UsageError('BAD_IDENTITY', 'this is the key of the authority: choose another name');
+  }
+  const period = { notBeforeMs: Date.now(), notAfterMs: Date.now() + flags.valid };
+  const certificate = issueCertificate({ name, publicKey, role, ...period }, authority, ed25519);
+  const grant = grantOf(certificate, { scheme: ed25519, trust });
+  if (typeof grant === 'string') {
+    throw new UsageError('BAD_IDENTITY', `${flags.trust} would refuse it: ${faultText(grant)}`);
+  }
+  const isRenewal = existsSync(certFile);
+  if (isRenewal) keyFiles.readCertificate(certFile); // Refuses to overwrite any other file.
+  if (newKey !== undefined) createKey(keyFile, newKey);
+  const bytes = Buffer.from(keyFiles.certificateText(certificate));
+  if (isRenewal) replaceFile(certFile, bytes);
+  else createFile(certFile, bytes, PUBLIC_MODE);
+  printGrant(flags, certificate, newKey === undefined ? [certFile] : [keyFile, certFile]);
+}
+
+function show(file: string, flags: OutputFlags): void {
+  if (readTextFile(file).includes(keyFiles.CERTIFICATE_START)) {
+    return printGrant(flags, keyFiles.readCertificate(file));
+  }
+  const publicKey = keyFiles.publicKeyText(publicKeyIn(file));
+  print(flags, { publicKey }, [publicKey]);
+}
+
+function printGrant(flags: OutputFlags, grant: Grant, files?: readonly string[]): void {
+  const info = { name: grant.name, ...grantInfo(grant), issued: grant.notBeforeMs, files };
+  const fields: [string, string][] = [['name', grant.name], ...identityFields(info)];
+  if (files !== undefined) fields.push(['written', files.join(', ')]);
+  const columns = terminalColumns();
+  const lines = fields.flatMap(([name, text]) => paragraph(name.padEnd(10), text, columns));
+  print(flags, info, lines);
+}
+
+/** Returns the public key as text. */
+function createKey(path: string, key = keyFiles.drawPrivateKey()): string {
+  if (existsSync(path)) {
+    throw new UsageError('BAD_OPTION', `${path} exists: choose another name, or move it away`);
+  }
+  createFile(path, Buffer.from(key));
+  return keyFiles.publicKeyText(publicKeyIn(key));
+}
+
+function publicKeyIn(privateKey: string): Uint8Array {
+  return ed25519.publicKeyOf(keyFiles.readPrivateKey(privateKey));
+}
+
+/** Keeps the file in the current folder, whatever the name contains. */
+function fileOf(name: string, extension: string): string {
+  if (name === '' || name !== name.trim()) {
+    throw new UsageError('BAD_OPTION', 'give the name of the node, without spaces around it');
+  }
+  return `${name.replaceAll(/[%/\\\p{Cc}]/gu, encodeURIComponent)}.${extension}`;
+}
+
+function parseValidity(text: string): number {
+  const ms = /[a-z]$/i.test(text) ? Math.round(parseDuration(text) ?? 0) : 0;
+  if (ms > 0) return ms;
+  throw new InvalidArgumentError('Give a time with its unit, such as 12h or 90d.');
+}
+
+function parseKeyFlag(text: string): Uint8Array {
+  const publicKey = keyFiles.parsePublicKey(text);
+  if (publicKey !== undefined) return publicKey;
+  throw new UsageError('BAD_OPTION', `--public-key: ${keyFiles.PUBLIC_KEY_ADVICE}`);
+}
+
+/** Certificates and the trust file contain no secret. */
+const PUBLIC_MODE = 0o644;

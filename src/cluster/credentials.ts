@@ -1,0 +1,75 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { JoinClusterOptions } from '../api/index.ts';
+import { checkIdentity, type Grant, type Identity } from '../designs/hearsay/index.ts';
+import { ed25519, StreamTls, type TlsTexts } from '../net/index.ts';
+import { readCertificate, readPrivateKey } from './identity/key-files.ts';
+import type { TrustFile } from './identity/trust-file.ts';
+import { readPem } from './pem-file.ts';
+
+export type CredentialOptions = Pick<JoinClusterOptions, 'tls' | 'identity'>;
+
+/** TLS certificates and signed identity of a node, as last read from their files. */
+export class Credentials {
+  tls: StreamTls | undefined;
+  identity: Identity | undefined;
+  grant: Grant | undefined;
+  readonly #name: string;
+  readonly #onIdentity: (identity: Identity) => void;
+  #options: CredentialOptions;
+  #tlsTexts: TlsTexts | undefined;
+  #readTrustFile: ((path: string) => TrustFile) | undefined;
+
+  /** @param onIdentity passes a changed identity to the running instance */
+  constructor(options: JoinClusterOptions, onIdentity: (identity: Identity) => void) {
+    this.#name = options.name;
+    this.#options = options;
+    this.#onIdentity = onIdentity;
+  }
+
+  /** Reads the files for a new instance. Only a node with an identity loads the YAML parser. */
+  async load(): Promise<void> {
+    if (this.#options.identity !== undefined) {
+      this.#readTrustFile = (await import('./identity/trust-file.ts')).readTrustFile;
+    }
+    this.read()();
+  }
+
+  /**
+   * Reads and checks the files. Returns a function that uses them and names the changed options.
+   *
+   * @throws UsageError BAD_OPTION or BAD_IDENTITY
+   */
+  read(options = this.#options): () => (keyof CredentialOptions)[] {
+    const texts = options.tls && readTls(options.tls);
+    const tls = isDeepStrictEqual(texts, this.#tlsTexts) ? this.tls : texts && new StreamTls(texts);
+    const identity = this.#readIdentity(options);
+    const grant = identity && checkIdentity(identity, this.#name, Date.now());
+    return () => {
+      const changed: (keyof CredentialOptions)[] = tls === this.tls ? [] : ['tls'];
+      if (identity && !isDeepStrictEqual(identity, this.identity)) {
+        this.#onIdentity(identity);
+        this.identity = identity;
+        this.grant = grant;
+        changed.push('identity');
+      }
+      this.tls = tls;
+      this.#tlsTexts = texts;
+      this.#options = options;
+      return changed;
+    };
+  }
+
+  #readIdentity({ identity }: CredentialOptions): Identity | undefined {
+    if (identity === undefined) return undefined;
+    return {
+      scheme: ed25519,
+      privateKey: readPrivateKey(identity.key),
+      certificate: identity.cert === undefined ? undefined : readCertificate(identity.cert),
+      trust: this.#readTrustFile!(identity.trust).trust,
+    };
+  }
+}
+
+function readTls({ cert, key, ca }: TlsTexts): TlsTexts {
+  return { cert: readPem(cert), key: readPem(key), ca: readPem(ca) };
+}

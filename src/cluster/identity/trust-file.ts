@@ -1,0 +1,78 @@
+/** The YAML file that says who belongs to a cluster: authorities, allow list, roles, revocations. */
+import { z } from 'zod';
+import { checkedTextSetting, groupSetting, listSetting } from '../../api/setting-schema.ts';
+import {
+  requiredText,
+  settingsObject,
+  switchSetting,
+  textSetting,
+} from '../../api/setting-schema.ts';
+import { FULL_ROLE, type Role, type Trust, type TrustedKey } from '../../designs/hearsay/index.ts';
+import { parseSettings } from '../settings-file.ts';
+import { YamlFile } from '../yaml-file.ts';
+import { parsePublicKey, PUBLIC_KEY_ADVICE } from './key-files.ts';
+
+export const ROLE_DEFAULT = 'member';
+
+const NO_RIGHTS: Role = { publish: [], write: [], evict: false };
+const BUILT_IN_ROLES: Readonly<Record<string, Role>> = {
+  admin: FULL_ROLE,
+  member: { ...FULL_ROLE, evict: false },
+  reader: NO_RIGHTS,
+};
+
+/** Never prints the value, because it can be a secret by mistake. */
+const key = z
+  .string(PUBLIC_KEY_ADVICE)
+  .transform(parsePublicKey)
+  .pipe(z.custom<Uint8Array>((bytes) => bytes !== undefined, PUBLIC_KEY_ADVICE));
+/** A time needs its zone, because all nodes must agree on it. */
+const until = checkedTextSetting(
+  (text) => z.union([z.iso.date(), z.iso.datetime({ offset: true })]).safeParse(text).success,
+  'a time such as 2030-01-31 or 2030-01-31T12:00:00Z',
+);
+const patterns = listSetting(z.string().regex(/^[^*]*\*?$/, 'write * only at the end'));
+const role = settingsObject({ publish: patterns, write: patterns, evict: switchSetting });
+const name = requiredText('give the name of the node');
+
+const schema = settingsObject({
+  authorities: groupSetting(z.array(settingsObject({ key, until }))),
+  members: groupSetting(z.array(settingsObject({ name, key, role: textSetting, until }))),
+  revoked: groupSetting(z.array(key)),
+  roles: groupSetting(z.record(z.string(), groupSetting(role))),
+});
+
+export interface TrustFile {
+  readonly trust: Trust;
+  readonly roles: ReadonlyMap<string, Role>;
+}
+
+/** @throws UsageError BAD_OPTION; names file, line and column */
+export function readTrustFile(path: string): TrustFile {
+  const file = new YamlFile(path, { textOnly: true });
+  const { authorities = [], members = [], revoked, roles: own = {} } = parseSettings(file, schema);
+  if (authorities.length + members.length === 0) {
+    throw file.errorAt(0, 'no node is trusted: list `authorities` or `members`');
+  }
+  const roles = new Map(Object.entries(BUILT_IN_ROLES));
+  for (const [name, { publish = [], write = [], evict = false } = NO_RIGHTS] of Object.entries(
+    own,
+  )) {
+    roles.set(name, { publish, write, evict });
+  }
+  const allowed = members.map((member, index) => {
+    const role = roles.get(member.role ?? ROLE_DEFAULT);
+    if (role !== undefined) return { ...trustedKey(member), name: member.name, role };
+    throw file.errorAt(file.nearestOffset(['members', `${index}`, 'role']), unknownRoleText(roles));
+  });
+  return { trust: { authorities: authorities.map(trustedKey), members: allowed, revoked }, roles };
+}
+
+export function unknownRoleText(roles: TrustFile['roles']): string {
+  return `unknown role: choose one of ${[...roles.keys()].join(', ')}, or add it to \`roles\``;
+}
+
+function trustedKey(entry: { key: Uint8Array; until?: string | undefined }): TrustedKey {
+  const notAfterMs = entry.until === undefined ? undefined : Date.parse(entry.until);
+  return { publicKey: entry.key, notAfterMs };
+}
