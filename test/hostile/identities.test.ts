@@ -7,6 +7,8 @@ import {
   hearsayConfig,
   type Identity,
 } from '../../src/designs/hearsay/index.ts';
+import { Signer } from '../../src/designs/hearsay/identity/signer.ts';
+import { nodeCrypto } from '../../src/net/index.ts';
 import { identityOf, SignedCluster } from './signed-cluster.ts';
 
 const keyOf = (name: string) => identityOf(name).certificate!.publicKey;
@@ -213,4 +215,16 @@ test.each([true, false])('the saved map survives a restart with identities: %s',
   host.restart();
   cluster.add('b', { identity: identity('b', isOn) });
   expect(cluster.map('b')).toEqual({ k: 1 });
+});
+
+test('an expired certificate evicts no live member', () => {
+  const cluster = new SignedCluster('a', 'b', 'x');
+  const { book } = cluster.simulation;
+  const old = new Signer(identityOf('x', { notAfterMs: 1 }), 'x', { book, crypto: nodeCrypto });
+  const info = old.signInfo(cluster.node('b').info, 'evicted');
+  const updates = [{ info, status: 'evicted', accusers: [], ageMs: 0 }] as const;
+  cluster.simulation.host('x').call((_, env) => env.send(info.peer, { type: 'gossip', updates }));
+  cluster.run(5000);
+  expect(cluster.events('b', 'identity-rejected')).toMatchObject([{ fault: 'expired' }]);
+  expect(cluster.events('b', 'member-evicted')).toEqual([]);
 });

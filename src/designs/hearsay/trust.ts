@@ -98,5 +98,5 @@ const ADVICE: Partial<Record<IdentityFault, string>> = {
   'not-yet-valid': 'wait, or correct the clock',
 };
 
-/** A new certificate works at once on machines whose clocks are five minutes behind. */
+/** A new certificate works at once with a clock that is five minutes behind. */
 const EARLY_MS_MAX = 300_000;

@@ -119,7 +119,7 @@ export class Signer {
     return rightsFault(author, statement) ?? author;
   }
 
-  /** Like `verify`, for a stored item whose signature was verified before. */
+  /** Like `verify`, for a stored item that was verified before. */
   stillAccepts(statement: ItemStatement): boolean {
     const { proof } = statement.item;
     const author = proof && this.authorOf(proof.certificate);

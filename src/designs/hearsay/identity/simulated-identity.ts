@@ -1,4 +1,4 @@
-/** Identities for simulations. They protect nothing: anyone can compute these signatures. */
+/** Identities for simulations. They protect nothing: these signatures need no secret. */
 import {
   equalBytes,
   hashText,

@@ -3,7 +3,7 @@
  *
  * | part   | bytes                                                                              |
  * | ------ | ---------------------------------------------------------------------------------- |
- * | signed | for anyone 1, length and certificate, signature 64, proofs, message                |
+ * | signed | isForAnyone 1, length and certificate, signature 64, proofs, message               |
  * | proofs | count, then of each: length and certificate (0: the previous one), signature 64    |
  */
 import {
