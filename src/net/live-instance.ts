@@ -42,6 +42,7 @@ export interface LiveNodeOptions<P, M, E> extends HostContext {
 /** Randomness of one instance. */
 export interface InstanceRandomness {
   readonly nodeId: NodeId;
+  readonly firstCounter: number;
   /** The protocol's own stream. */
   readonly random: Random;
   readonly nonces: Random;
@@ -98,6 +99,7 @@ export class LiveInstance<P extends Protocol<M, E>, M, E> {
       udp,
       pacer: options.pacer,
       claims: options.claims,
+      firstCounter: randomness.firstCounter,
       keepsRouteTo: (receiver) => this.#retainedRoutes.includes(receiver),
       listener: runner,
     });

@@ -210,7 +210,9 @@ export class NetHost<P extends Protocol<M, E>, M, E> implements Host<P, M, E> {
     const random = new Xoshiro128(seed, `life ${++this.#instanceCount}`);
     const drawn = randomNodeId(nonces);
     const nodeId = this.#options.nodeIdFor?.(drawn) ?? drawn;
-    return new LiveInstance(this.#nodeOptions, { nodeId, random, nonces });
+    // A derived nodeId has fewer random bits. If it repeats, the nonces of packets must not.
+    const firstCounter = nodeId === drawn ? 0 : nonces.u32() * 2 ** 15;
+    return new LiveInstance(this.#nodeOptions, { nodeId, firstCounter, random, nonces });
   }
 
   #attachSockets(): void {
