@@ -37,6 +37,8 @@ test('released and new members form one encrypted cluster', async (context) => {
   const all = ['old', 'other', 'young'].map((name) => ({ name, status: 'alive' }));
   await eventually(released, old, ['members'], all);
   await eventually(now, young, ['members'], all);
+  const rotation = now.run(['keys', 'rotate', '--socket', young.socket]);
+  expect(rotation.error).toMatch(/stopped before any change .*old, other: no answer/);
 
   for (const [program, from, to, key] of [
     [released, old, young, 'a'],

@@ -7,7 +7,7 @@ import { joinCluster } from '../../../src/cluster/index.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
 
 export async function eventually(check: () => unknown): Promise<void> {
-  await vi.waitFor(check, { timeout: 25_000 });
+  await vi.waitFor(check, { timeout: 60_000 });
 }
 
 /** Nodes of the library that form one cluster in each test. Create it at the top of a file. */

@@ -150,4 +150,4 @@ test('the command stops for a paused or failed agent, and can be run again', asy
   });
   program.run(['evict', 'b', '--name', 'a']);
   expect(rotate('--key-file', fileA)).toMatchObject({ code: 0, error: '' });
-}, 90_000);
+});

@@ -1,0 +1,149 @@
+import { spawnSync } from 'node:child_process';
+import { appendFileSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test, vi } from 'vitest';
+import { ReplayGuard } from '../../../src/blocks/security/replay-guard.ts';
+import * as keyFiles from '../../../src/cluster/identity/key-files.ts';
+import { reloadCertificates, rotateKeys } from '../../../src/cluster/index.ts';
+import { FULL_ROLE, issueCertificate, type Grant } from '../../../src/designs/hearsay/index.ts';
+import { drawSecret, ed25519 } from '../../../src/net/index.ts';
+import { Agents } from '../../agents.ts';
+import { root } from '../../ensure-built.ts';
+import { Program } from '../../program.ts';
+import { eventually, Nodes } from './nodes.ts';
+import { DAY_MS } from './tls-authority.ts';
+
+const [nodes, agents, program] = [new Nodes(), new Agents(), new Program()];
+const { drawPrivateKey, readPrivateKey } = keyFiles;
+const publicKeyOf = (key: string): Uint8Array => ed25519.publicKeyOf(readPrivateKey(key));
+const listed = (key: string): string => keyFiles.publicKeyText(publicKeyOf(key));
+const AUTHORITY = drawPrivateKey();
+const WEB = { publish: ['web.*'], write: ['web/*'], evict: false };
+
+/** The node trusts its own issuer and {@link AUTHORITY}. */
+function certified(name: string, changes: Partial<Grant> = {}, issuer = AUTHORITY) {
+  const key = drawPrivateKey();
+  const period = { notBeforeMs: 0, notAfterMs: Date.now() + 2 * DAY_MS };
+  const grant = { name, publicKey: publicKeyOf(key), role: FULL_ROLE, ...period, ...changes };
+  const cert = keyFiles.certificateText(issueCertificate(grant, readPrivateKey(issuer), ed25519));
+  const trust = `authorities:\n- key: ${listed(AUTHORITY)}\n- key: ${listed(issuer)}\n`;
+  return { identity: { key: nodes.file(key), cert: nodes.file(cert), trust: nodes.file(trust) } };
+}
+
+test('a role limits topics, map keys, eviction and rotation', async () => {
+  const counters = vi.spyOn(ReplayGuard.prototype, 'startCounterAt');
+  const secretFile = nodes.file(drawSecret());
+  const a = await nodes.join('a', { ...certified('a'), secretFile });
+  const options = { ...certified('b', { role: WEB }), secretFile, seeds: [a.self.address] };
+  const { agent, client } = await agents.start({ name: 'b', http: '0', ...options });
+  expect(new Set([0, ...counters.mock.calls.flat()]).size).toBe(3); // Keeps nonces unique.
+  await client.set('map', 'web/color', 'red');
+  await client.publish('web.deploy', { value: 1 });
+  await eventually(() => expect(a.map.get('web/color')).toBe('red'));
+  for (const [method, path, body] of [
+    ['PUT', 'map/db', '1'],
+    ['POST', 'topics/db', '{"value":1}'],
+    ['POST', 'evict', '{"name":"a"}'],
+    ['POST', 'keys/rotate', '{}'],
+  ] as const) {
+    const headers = { 'content-type': 'application/json' };
+    const response = await fetch(`${agent.url}/v1/${path}`, { method, body, headers });
+    expect(await response.json()).toMatchObject({ status: 403, code: 'NOT_PERMITTED' });
+  }
+  const prepare = { step: 'prepare', rotation: '', mustSave: true };
+  expect(await agent.cluster.send('a', 'hearsay:rotate', prepare)).toEqual({
+    refused: 'the role of b does not allow it',
+  });
+  expect(await rotateKeys(a)).toMatchObject({ members: 2 });
+  const metrics = await (await fetch(`${agent.url}/metrics`)).text();
+  expect(metrics).toContain(`{kind="identity"} ${agent.info().identity!.expires! / 1000}`);
+});
+
+test('a node does not start with a wrong file, or outside its period of validity', async () => {
+  const { identity: good } = certified('a');
+  const trusting = (text: string) => ({ ...good, trust: nodes.file(text) });
+  for (const [identity, text] of [
+    [certified('a', { notAfterMs: Date.now() - 1 }).identity, /has expired/],
+    [certified('a', { notBeforeMs: Date.now() + DAY_MS }).identity, /not valid yet/],
+    [certified('b').identity, /for another name/],
+    [{ ...good, key: drawPrivateKey() }, /for another key/],
+    [{ ...good, key: good.cert }, /is not an Ed25519 private key/],
+    [{ ...good, cert: good.key }, /is not a complete hearsay certificate/],
+    [trusting(''), /no node is trusted/],
+    [trusting('authorities:\n- key: abc'), /:2:8: .*give a public key/],
+    [trusting(`authorities:\n- key: ${listed(AUTHORITY)}\n  until: 2020-01-31`), /has expired/],
+    [trusting(`members:\n- name: a\n  role: x\n  key: ${listed(good.key)}`), /:3:9: unknown role/],
+  ] as const) {
+    await expect(nodes.join('a', { identity })).rejects.toThrow(text);
+  }
+});
+
+test('a seed refuses wrong identities, without harm to its members', async () => {
+  const [own, retired, key] = [certified('a'), drawPrivateKey(), drawPrivateKey()];
+  const allowed = `members:\n- name: b\n  key: ${listed(key)}\n`;
+  appendFileSync(own.identity.trust, `- key: ${listed(retired)}\n  until: 2020-01-31\n${allowed}`);
+  const a = await nodes.join('a', own);
+  const b = await nodes.join('b', { identity: { key, trust: own.identity.trust } });
+  for (const [name, options, text] of [
+    ['c', certified('c', {}, drawPrivateKey()), /trusted authority/],
+    ['d', certified('d', {}, retired), /has expired/],
+    ['b', certified('b'), /another key for this name/],
+    ['e', {}, /no identity/],
+  ] as const) {
+    const joining = nodes.join(name, options);
+    await expect(joining).rejects.toThrow(text);
+    await expect(joining).rejects.toMatchObject({ code: 'IDENTITY_REFUSED' });
+  }
+  expect(a.members.all().map(({ nodeId }) => nodeId)).toEqual([a.self.nodeId, b.self.nodeId]);
+  expect(nodes.log).not.toContain('suspect');
+});
+
+test('a member is cut off when its certificate expires, and returns after a reload', async () => {
+  const a = await nodes.join('a', { ...certified('a'), preset: 'local' });
+  const { identity } = certified('b');
+  const b = await nodes.join('b', { identity, preset: 'local' });
+  const renew = (forMs: number): void => {
+    const changes = { publicKey: publicKeyOf(identity.key), notAfterMs: Date.now() + forMs };
+    writeFileSync(identity.cert, readFileSync(certified('b', changes).identity.cert));
+    expect(reloadCertificates(b)).toEqual(['identity']);
+  };
+  expect(reloadCertificates(b)).toEqual([]);
+  renew(3000);
+  await eventually(() => expect(a.members.size).toBe(1));
+  expect(nodes.log).toMatch(/b: .*has expired/);
+  renew(DAY_MS);
+  b.map.set('back', true);
+  await eventually(() => expect([a.members.size, a.map.get('back')]).toEqual([2, true]));
+});
+
+test('the commands create files for agents, and SIGHUP revokes a key', async () => {
+  const cwd = program.folder;
+  const run = (line: string) =>
+    spawnSync(process.execPath, [join(root, 'dist/cli/main.js'), ...line.split(' ')], {
+      cwd,
+      encoding: 'utf8',
+    });
+  run('identity authority');
+  run('identity issue a');
+  const key = readFileSync(join(cwd, 'a.key'), 'utf8');
+  expect(run('identity issue a --role admin --valid 90d').stdout).toMatch(/written +a.cert\n/);
+  for (const wrong of ['authority', 'key a', 'issue authority', 'issue a --role x']) {
+    expect(run(`identity ${wrong}`).status).toBe(2);
+  }
+  expect(run('identity show a.key').stdout).toBe(`${listed(key)}\n`);
+  expect(statSync(join(cwd, 'a.key')).mode & 0o777).toBe(0o600);
+  const trust = join(cwd, 'trust.yaml');
+  appendFileSync(trust, `members:\n${run('identity key b').stdout}`);
+  writeFileSync(join(cwd, 'a.yaml'), 'identity: { key: a.key, cert: a.cert }');
+  const env = { HEARSAY_IDENTITY_TRUST: trust };
+  const a = await program.agent('a', ['--config', join(cwd, 'a.yaml')], { env });
+  await program.agent('b', ['--identity-key', join(cwd, 'b.key'), '--join', a.address], { env });
+  expect(program.run(['info', '--name', 'a']).out).toMatch(
+    /rotate keys\nvalidity +until .*89 d left/,
+  );
+  appendFileSync(trust, `revoked:\n- ${listed(join(cwd, 'b.key'))}`);
+  a.child.kill('SIGHUP');
+  await eventually(() =>
+    expect(JSON.parse(program.run(['members', '--name', 'a', '--json']).out)).toHaveLength(1),
+  );
+});
