@@ -103,3 +103,18 @@ groups:
           action: >-
             Free disk space or correct the permissions. The node writes the missing data by itself. If
             it restarts before, that data is lost.
+
+      - alert: HearsayMemberUnsound
+        expr: max by (job) (hearsay_members_unsound) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: Members of {{ $labels.job }} run, but are suspected again and again.
+          action: Run `hearsay members --status unsound`, and check their network and CPU.
+
+      - alert: HearsayCertificateExpires
+        expr: hearsay_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        labels: { severity: warning }
+        annotations:
+          summary: The {{ $labels.kind }} certificate of {{ $labels.instance }} expires within two weeks.
+          action: Replace its file with a new certificate, and send SIGHUP to the agent.

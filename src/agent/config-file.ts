@@ -27,6 +27,7 @@ const schema = settingsObject({
   // Flags can give the other files.
   tls: tlsSchema.partial().optional(),
   identity: identitySchema.partial().optional(),
+  zone: textSetting,
   socket: textSetting,
   http: textSetting,
   httpHosts: listSetting(z.string()),

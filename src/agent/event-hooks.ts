@@ -11,7 +11,7 @@ import { EVENT_LEVELS, unknownEventText } from '../api/event-types.ts';
 import { HearsayError, UsageError } from '../core/index.ts';
 import { ShellCommand, ShellCommandError, type CommandOptions } from './shell-command.ts';
 import type { CommandCounts } from '../client/index.ts';
-import { MEMBER_EVENTS } from './member-events.ts';
+import { HOOK_EVENTS } from './member-events.ts';
 
 /** Commands by query name, member event or `event:TOPIC`. */
 export type CommandsByEvent = Readonly<Record<string, string>>;
@@ -78,12 +78,12 @@ export class EventHooks {
   #addHook(name: string, command: string): EventHook {
     const { cluster } = this.#options;
     const hook: EventHook = { command, remove: () => {} };
-    const type = MEMBER_EVENTS.find((event) => event === name);
+    const type = HOOK_EVENTS.find((event) => event === name);
     if (type !== undefined) {
-      const queue = this.#newQueue<MemberEvent>(name, async (event) =>
-        this.#runForMember(hook.command, event),
+      const queue = this.#newQueue<HookEvent>(name, async (event) =>
+        this.#runForMemberOrZone(hook.command, event),
       );
-      const listener = (event: MemberEvent): void => queue.push(event);
+      const listener = (event: HookEvent): void => queue.push(event);
       cluster.on(type, listener);
       hook.remove = () => cluster.off(type, listener);
     } else if (name.startsWith(TOPIC_PREFIX)) {
@@ -127,7 +127,12 @@ export class EventHooks {
     return outputContent(output);
   }
 
-  async #runForMember(command: string, event: MemberEvent): Promise<void> {
+  async #runForMemberOrZone(command: string, event: HookEvent): Promise<void> {
+    if ('zone' in event) {
+      // HEARSAY_ZONE is the zone of the agent itself.
+      const environment = { HEARSAY_EVENT: event.type, HEARSAY_EVENT_ZONE: event.zone };
+      return this.#runForEvent(command, `${JSON.stringify(event)}\n`, environment);
+    }
     const { type, member } = event;
     const { name, address, status, tags } = member;
     const input = `${JSON.stringify({ type, name, address, status, tags })}\n`;
@@ -187,7 +192,7 @@ export class EventHooks {
   }
 }
 
-type MemberEvent = Extract<ClusterEvent, { readonly type: (typeof MEMBER_EVENTS)[number] }>;
+type HookEvent = Extract<ClusterEvent, { readonly type: (typeof HOOK_EVENTS)[number] }>;
 
 /** Runs a command for one event after another. */
 class EventHookQueue<E> {
@@ -227,7 +232,7 @@ class EventHookQueue<E> {
 /** Refuses a misspelt event, because its command would wait for a query that never comes. */
 function checkQueryName(name: string): void {
   if (!name.startsWith('member-') && !Object.hasOwn(EVENT_LEVELS, name)) return;
-  throw new UsageError('BAD_OPTION', `on: ${unknownEventText(name, MEMBER_EVENTS)}`);
+  throw new UsageError('BAD_OPTION', `on: ${unknownEventText(name, HOOK_EVENTS)}`);
 }
 
 /**

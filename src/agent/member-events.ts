@@ -8,4 +8,9 @@ export const MEMBER_EVENTS = [
   'member-left',
   'member-evicted',
   'member-updated',
+  'member-unsound',
+  'member-sound',
 ] as const;
+
+/** Events that can start a command. */
+export const HOOK_EVENTS = [...MEMBER_EVENTS, 'zone-lost', 'zone-returned'] as const;

@@ -7,6 +7,7 @@
 import type { Cluster, ClusterEvent, ClusterEventType, Member } from '../api/index.ts';
 import { BoundedMap } from '../blocks/limits/index.ts';
 import type { HistoryEntry, HistoryEvent, NamedHistoryEntry } from '../client/index.ts';
+import { STATUS_AFTER } from '../client/status-after.ts';
 import { MEMBER_EVENTS } from './member-events.ts';
 
 export class MemberHistory {
@@ -104,7 +105,9 @@ export class MemberHistory {
       case 'slept':
         return { type: 'slept', forMs: event.forMs };
       case 'member-unsound':
+        return { type: 'unsound' };
       case 'member-sound':
+        return { type: 'sound' };
       case 'zone-lost':
       case 'zone-returned':
       case 'closed':
@@ -157,12 +160,7 @@ export class MemberHistory {
 
 /** True if the entry does not change the status of the member. */
 function isSameStatus(entry: HistoryEntry): boolean {
-  return (
-    entry.type === 'updated' ||
-    entry.type === 'accused' ||
-    entry.type === 'slept' ||
-    (entry.type === 'suspected' && entry.again)
-  );
+  return STATUS_AFTER[entry.type] === undefined || (entry.type === 'suspected' && entry.again);
 }
 
 interface MemberLog {

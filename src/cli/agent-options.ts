@@ -20,6 +20,7 @@ export interface AgentFlags extends Pick<
   readonly dns?: readonly string[];
   readonly join: readonly string[];
   readonly tag: readonly string[];
+  readonly zone?: string;
   readonly joinTimeout: number;
   readonly leaveTimeout: number;
   readonly startAloneAfter?: number;
@@ -82,7 +83,7 @@ export async function withAgentOptions<R>(
  * @throws UsageError BAD_OPTION
  */
 function agentOptions(command: Command, flags: AgentFlags, file: AgentConfig): AgentCommandOptions {
-  const { log, logFormat, secret, secretFile, httpTokens, httpTokenFile, ...others } = file;
+  const { log, logFormat, secret, secretFile, httpTokens, httpTokenFile, zone, ...others } = file;
   /** Undefined unless the flag is set on the command line or in the environment. */
   const given = <K extends keyof AgentFlags>(flag: K): AgentFlags[K] | undefined =>
     ['cli', 'env'].includes(command.getOptionValueSource(flag) ?? '') ? flags[flag] : undefined;
@@ -132,6 +133,7 @@ function agentOptions(command: Command, flags: AgentFlags, file: AgentConfig): A
   return {
     ...others,
     ...definedOnly(fromFlags),
+    ...zoneOptions(flags.zone?.trim() || zone, fromFlags.tags ?? file.tags, file.tuning),
     name,
     socket: flags.socket ?? file.socket,
     secret:
@@ -143,6 +145,14 @@ function agentOptions(command: Command, flags: AgentFlags, file: AgentConfig): A
       tokensIn(given('httpTokenFile') ?? httpTokenFile) ?? tokensOf(process.env) ?? httpTokens,
     logger,
   };
+}
+
+function zoneOptions(
+  zone: string | undefined,
+  tags: AgentOptions['tags'],
+  tuning: AgentOptions['tuning'],
+): Pick<AgentOptions, 'tags' | 'tuning'> {
+  return zone === undefined ? {} : { tags: { ...tags, zone }, tuning: { ...tuning, zones: true } };
 }
 
 /** A group can lack a file. The node refuses it then. */

@@ -1,9 +1,8 @@
-import type { ObservedEvent } from '../interop/index.ts';
 import { writeJson, writeLines } from './output.ts';
-import { observedEventText } from './text/observed-event-text.ts';
+import { observedEventText, type ListChange } from './text/observed-event-text.ts';
 
 /** Prints a change of a member list with its time, as a line or as JSON. */
-export function writeObservedEvent(event: ObservedEvent, isJson: boolean): void {
+export function writeObservedEvent(event: ListChange, isJson: boolean): void {
   if (isJson) {
     const error = event.type === 'unreachable' ? { error: event.error.message } : {};
     writeJson({ at: new Date().toISOString(), ...event, ...error });

@@ -39,6 +39,7 @@ export type HistoryEvent =
       readonly otherKey?: boolean;
     })
   | { readonly type: 'left' | 'evicted' }
+  | { readonly type: 'unsound' | 'sound' }
   | (EventFields<'member-updated', 'changed'> & {
       readonly type: 'updated';
       readonly address: string;

@@ -69,6 +69,8 @@ const CAUSES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'hearsay_buffer_max_bytes{buffer="state-and-map"}': '100x40',
   },
   HearsayDataNotSaved: { hearsay_data_dir_writable: '0x40' },
+  HearsayMemberUnsound: { hearsay_members_unsound: '1x40' },
+  HearsayCertificateExpires: { hearsay_certificate_expiry_timestamp_seconds: '86400x40' },
 };
 
 test('each alert has a cause that fires only this alert', (context) => {

@@ -1,6 +1,7 @@
 import type { JSX } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import { textsOf } from '../shared/language.ts';
+import { shownStatus } from '../../src/client/shown-status.ts';
 import { PageHeader } from '../shared/page-header.tsx';
 import { access, connection, events, hasToken, info } from './agent/live-cluster.ts';
 import type { Connection } from './agent/live-cluster.ts';
@@ -80,7 +81,7 @@ function Announcement(): JSX.Element {
   const text =
     last === undefined || !('member' in last)
       ? ''
-      : `${last.member.name}: ${statusText(last.member.status)}`;
+      : `${last.member.name}: ${statusText(shownStatus(last.member))}`;
   return (
     <p class="spoken" aria-live="polite">
       {text}

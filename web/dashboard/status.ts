@@ -1,4 +1,3 @@
-import type { ListedMember } from '../../src/client/index.ts';
+export type { ShownStatus as Status } from '../../src/client/shown-status.ts';
 
-export type Status = ListedMember['status'];
-export const STATUSES = ['alive', 'suspect', 'dead', 'left', 'evicted'] as const;
+export const STATUSES = ['alive', 'unsound', 'suspect', 'dead', 'left', 'evicted'] as const;

@@ -1,11 +1,11 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
 import { withoutComments } from '../../cluster/text-file.ts';
 import { UsageError } from '../../core/index.ts';
-import { ROLES, type Role } from '../routes/route.ts';
+import { ROLES, type TokenRole } from '../routes/route.ts';
 
 /** Bearer tokens of the HTTP API. Only their hashes are kept. */
 export class Tokens {
-  readonly #roles: readonly { readonly hash: Uint8Array; readonly role: Role }[];
+  readonly #roles: readonly { readonly hash: Uint8Array; readonly role: TokenRole }[];
 
   /**
    * @param lines a role and a token each, such as `read:2f9c…`. `#` starts a comment
@@ -33,7 +33,7 @@ export class Tokens {
    *
    * @param authorization header of the request
    */
-  roleOf(authorization: string | null): Role | undefined {
+  roleOf(authorization: string | null): TokenRole | undefined {
     if (this.size === 0) return 'admin'; // Without tokens, the address is the only protection.
     if (authorization === null) return 'none';
     const hash = hashOf(authorization.replace(/^Bearer +/i, ''));

@@ -18,6 +18,12 @@ export const MEMBERSHIP_METRICS: readonly Metric<JoinedCluster>[] = [
     read: ({ cluster }) => membersByStatus(cluster),
   },
   {
+    name: 'hearsay_members_unsound',
+    type: 'gauge',
+    help: 'Live members that many others suspect again and again.',
+    read: ({ cluster }) => [[cluster.members.where({}, { quality: 'unsound' }).length]],
+  },
+  {
     name: 'hearsay_members_checksum',
     type: 'gauge',
     help: 'Checksum of the live members. It is equal on nodes with the same member list.',

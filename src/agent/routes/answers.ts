@@ -13,6 +13,7 @@ const memberFields = {
   address: z.string().describe('ip:port'),
   nodeId: z.string(),
   status: z.enum(['alive', 'suspect', 'dead', 'left', 'evicted']),
+  quality: z.enum(['sound', 'unsound']).describe('Unsound: it runs, but is often suspected'),
   tags,
   streams: z.string().describe('Whether TCP connections reach it'),
   start: milliseconds,

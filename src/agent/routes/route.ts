@@ -11,11 +11,11 @@ import type { MemberHistory } from '../member-history.ts';
 
 /** Rights of a caller. Each role includes the ones before it. Without a token it is `none`. */
 export const ROLES = ['none', 'read', 'write', 'admin'] as const;
-export type Role = (typeof ROLES)[number];
+export type TokenRole = (typeof ROLES)[number];
 
 /** Sender of a request. */
 export interface Caller {
-  readonly role: Role;
+  readonly role: TokenRole;
   /** True for the control socket. Its answers stay as in version 0.1.0. */
   readonly isLocal: boolean;
   /** True if it may simulate network faults. */
@@ -63,7 +63,7 @@ export interface RouteDefinition<P extends string, Q extends z.ZodRawShape, B ex
   /** Path with names in braces, such as `/v1/members/{name}`. */
   readonly path: P;
   /** Role that a caller needs. */
-  readonly role: Role;
+  readonly role: TokenRole;
   readonly summary: string;
   readonly query?: Q;
   /** Without a schema, the body is empty or `{}`. */

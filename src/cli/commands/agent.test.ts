@@ -34,7 +34,9 @@ const ONLY_OF_AGENTS = [
 ];
 
 /** One value for each option, none of them its default. */
-const VALUES: Required<Omit<AgentConfig, 'secretFile' | 'httpTokenFile' | 'log' | 'logFormat'>> = {
+const VALUES: Required<
+  Omit<AgentConfig, 'secretFile' | 'httpTokenFile' | 'zone' | 'log' | 'logFormat'>
+> = {
   name: 'api-1',
   cluster: 'prod',
   bind: ['10.0.0.4:7000', '[2001:db8::4]:7000'],

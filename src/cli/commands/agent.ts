@@ -2,7 +2,7 @@ import { hostname } from 'node:os';
 import { isatty } from 'node:tty';
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { LOG_FORMATS, LOG_LEVELS } from '../../agent/log-levels.ts';
-import { MEMBER_EVENTS } from '../../agent/member-events.ts';
+import { HOOK_EVENTS } from '../../agent/member-events.ts';
 import { printable } from '../../api/printable.ts';
 import { OPTION_DEFAULTS } from '../../api/join-cluster-options.ts';
 import { expandHome } from '../../cluster/text-file.ts';
@@ -41,6 +41,11 @@ export function registerAgent(program: Command): void {
       new Option('--tag <key=value...>', 'tags of the node, visible to all members')
         .env('HEARSAY_TAGS')
         .default([], 'none'),
+    )
+    .addOption(
+      new Option('--zone <name>', 'keep most traffic in this zone; sets the tag zone').env(
+        'HEARSAY_ZONE',
+      ),
     )
     .addOption(
       new Option('--preset <preset>', 'timeouts and intervals for this kind of network')
@@ -225,7 +230,7 @@ Environment variables for the options:
   HEARSAY_LOG_FORMAT HEARSAY_NAME
   HEARSAY_PRESET HEARSAY_RETRY=1 HEARSAY_SECRET_FILE HEARSAY_SOCKET
   HEARSAY_START_ALONE_AFTER HEARSAY_TLS_CA HEARSAY_TLS_CERT HEARSAY_TLS_KEY
-  HEARSAY_TRANSPORT
+  HEARSAY_TRANSPORT HEARSAY_ZONE
 Separate several values by commas in:
   HEARSAY_BIND HEARSAY_DNS HEARSAY_HTTP_HOST HEARSAY_HTTP_TOKENS HEARSAY_JOIN
   HEARSAY_SECRET HEARSAY_TAGS
@@ -237,9 +242,10 @@ and --identity-key is key in the group identity.
 Names for --on:
   disk           a query "disk"; the output of the command is the answer
   event:deploy   an event of the topic "deploy"
-  member-failed  an event about a member, one of:
-    ${MEMBER_EVENTS.slice(0, 4).join(' ')}
-    ${MEMBER_EVENTS.slice(4).join(' ')}
+  member-failed  an event about a member or zone, one of:
+    ${HOOK_EVENTS.slice(0, 4).join(' ')}
+    ${HOOK_EVENTS.slice(4, 8).join(' ')}
+    ${HOOK_EVENTS.slice(8).join(' ')}
 
 Examples:
   hearsay agent --name a

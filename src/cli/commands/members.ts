@@ -31,6 +31,7 @@ export function registerMembers(program: Command): void {
       `
 "rtt" is the usual round trip of the agent's pings, "since" the time since the
 status changed. The status "dead" means: declared failed (event member-failed).
+An "unsound" member runs, but is often suspected; in JSON this is its "quality".
 For one member: its history, why it was last suspected, and what to check.
 With --watch, members that fail or leave stay in the list.
 

@@ -1,7 +1,7 @@
 import { InvalidArgumentError } from 'commander';
 import { isLive } from '../../api/index.ts';
+import { shownStatus, type ShownStatus } from '../../client/shown-status.ts';
 import type { ListedMember } from '../../client/index.ts';
-import type { Status } from '../../core/index.ts';
 import { parseTags, splitList } from '../../core/setting-text.ts';
 
 export interface MemberFilter {
@@ -9,11 +9,11 @@ export interface MemberFilter {
   /** Each as `key=value`. A member needs all of them. */
   readonly tag?: readonly string[];
   /** A member has one of them. */
-  readonly status?: readonly Status[];
+  readonly status?: readonly ShownStatus[];
 }
 
 export type IsWanted = (
-  member: Pick<ListedMember, 'status' | 'tags'>,
+  member: Pick<ListedMember, 'status' | 'quality' | 'tags'>,
   wasLive?: boolean,
 ) => boolean;
 
@@ -25,13 +25,17 @@ export function memberFilter({ all, status, tag = [] }: MemberFilter): IsWanted 
   const tags = Object.entries(parseTags(tag));
   return (member, wasLive = false) => {
     const isListed = all === true || wasLive || isLive(member);
-    const hasStatus = status === undefined ? isListed : status.includes(member.status);
+    const hasStatus =
+      status?.some((one) => one === member.status || one === shownStatus(member)) ?? isListed;
     return hasStatus && tags.every(([key, value]) => member.tags[key] === value);
   };
 }
 
 /** Parses a further `--status`: one or more statuses, separated by commas. */
-export function parseStatuses(text: string, before: readonly Status[] = []): readonly Status[] {
+export function parseStatuses(
+  text: string,
+  before: readonly ShownStatus[] = [],
+): readonly ShownStatus[] {
   const given = splitList(text).map((word) => {
     const status = STATUSES.find((one) => one === word);
     if (status !== undefined) return status;
@@ -40,4 +44,4 @@ export function parseStatuses(text: string, before: readonly Status[] = []): rea
   return [...before, ...given];
 }
 
-const STATUSES: readonly Status[] = ['alive', 'suspect', 'dead', 'left', 'evicted'];
+const STATUSES: readonly ShownStatus[] = ['alive', 'suspect', 'dead', 'left', 'evicted', 'unsound'];

@@ -1,7 +1,7 @@
 import { isLive } from '../../api/index.ts';
 import type { AgentEvent, ListedMember } from '../../client/index.ts';
-import type { ObservedEvent } from '../../interop/index.ts';
 import { memberChanges } from '../../interop/member-changes.ts';
+import type { ListChange } from '../text/observed-event-text.ts';
 import type { IsWanted } from './member-filter.ts';
 
 /** Member list of an agent, kept current by its events. */
@@ -23,14 +23,14 @@ export class WatchedMembers {
   }
 
   /** Replaces the whole list. Returns the changes of wanted members. */
-  replaceAll(members: readonly ListedMember[]): ObservedEvent[] {
+  replaceAll(members: readonly ListedMember[]): ListChange[] {
     const before = this.#members;
     this.#members = new Map(members.map((member) => [member.name, member]));
     return this.#changes(before, this.#members);
   }
 
   /** Applies an event of the agent. Returns the changes of wanted members. */
-  apply(event: AgentEvent, now: number): ObservedEvent[] {
+  apply(event: AgentEvent, now: number): ListChange[] {
     if (event.type === 'snapshot') {
       this.#agentName = event.info.name;
       return this.replaceAll(event.members);
@@ -56,12 +56,15 @@ export class WatchedMembers {
   #changes(
     before: ReadonlyMap<string, ListedMember>,
     after: ReadonlyMap<string, ListedMember>,
-  ): ObservedEvent[] {
+  ): ListChange[] {
     for (const member of after.values()) if (isLive(member)) this.#live.add(member.name);
     const instances = [...before].map(
       ([name, member]) => [name, endedIfReplaced(member, after.get(name))] as const,
     );
-    return memberChanges(new Map(instances), after).filter(
+    const qualities = [...after.values()]
+      .filter(({ name, quality = 'sound' }) => quality !== (before.get(name)?.quality ?? 'sound'))
+      .map((member) => ({ type: `member-${member.quality ?? 'sound'}` as const, member }));
+    return [...memberChanges(new Map(instances), after), ...qualities].filter(
       (event) =>
         'member' in event &&
         [before, after].some((members) => {

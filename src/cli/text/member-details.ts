@@ -1,4 +1,5 @@
 import type { HistoryEntry, MemberDetails } from '../../client/index.ts';
+import { shownStatus } from '../../client/shown-status.ts';
 import { accusersText, probeText } from '../../api/log-event.ts';
 import type { ProbeRecord } from '../../designs/hearsay/index.ts';
 import { durationText } from './duration.ts';
@@ -13,9 +14,10 @@ import { paragraph } from './width.ts';
 export function memberDetails(details: MemberDetails, now: number, columns: number): StyledLine[] {
   const { member, history, why } = details;
   const since = member.since === null ? '' : ` for ${durationText(now - member.since)}`;
+  const quality = shownStatus(member) === 'unsound' ? ', unsound' : '';
   const fields: [string, string][] = [
     ['name', member.name],
-    ['status', `${member.status}${since}`],
+    ['status', `${member.status}${since}${quality}`],
     ['address', member.address],
     ['instance', `${member.nodeId}, started ${new Date(member.start).toISOString()}`],
     ['TCP', streamsText(member)],
@@ -81,6 +83,10 @@ function historyText(entry: HistoryEntry): string {
       const by = entry.own ? 'this node' : 'another member';
       return `declared dead by ${by}: ${accusersText(entry.accusers)}`;
     }
+    case 'unsound':
+      return 'became unsound: many members suspect it again and again';
+    case 'sound':
+      return 'became sound again';
     case 'left':
       return 'left';
     case 'evicted':

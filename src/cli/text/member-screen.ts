@@ -1,5 +1,5 @@
 import type { ListedMember } from '../../client/index.ts';
-import type { Status } from '../../core/index.ts';
+import { byUrgency, shownStatus } from '../../client/shown-status.ts';
 import { counted } from './counted.ts';
 import { cutLine, memberTable } from './member-table.ts';
 import { span, type StyledLine } from './paint.ts';
@@ -25,7 +25,8 @@ export function memberScreen(screen: MemberScreen): StyledLine[] {
     ...notice.map((text) => [span(text, 'bad')]),
   ];
   const room = rows - head.length - 1; // The table has a line of titles.
-  const shown = members.length <= room ? members : mostUrgent(members, Math.max(0, room - 1));
+  const shown =
+    members.length <= room ? members : members.toSorted(byUrgency).slice(0, Math.max(0, room - 1));
   const lines = [...head, ...memberTable(shown, now)];
   const hidden = members.length - shown.length;
   if (hidden > 0)
@@ -33,18 +34,10 @@ export function memberScreen(screen: MemberScreen): StyledLine[] {
   return lines.map((line) => cutLine(line, columns));
 }
 
-function mostUrgent(members: readonly ListedMember[], count: number): ListedMember[] {
-  const rank = ({ status }: ListedMember): number => URGENCY.indexOf(status);
-  return members.toSorted((a, b) => rank(a) - rank(b)).slice(0, count);
-}
-
-/** Members that need attention come first, as in the dashboard. */
-const URGENCY: readonly Status[] = ['suspect', 'dead', 'alive', 'left', 'evicted'];
-
 /** `12 members: 10 alive, 1 suspect, 1 dead`. */
 function totalsText(members: readonly ListedMember[]): string {
   const totals = new Map<string, number>();
-  for (const { status } of members) totals.set(status, (totals.get(status) ?? 0) + 1);
+  for (const status of members.map(shownStatus)) totals.set(status, (totals.get(status) ?? 0) + 1);
   const parts = [...totals].map(([status, count]) => `${count} ${status}`);
   return [counted(members.length, 'member'), parts.join(', ')]
     .filter((text) => text !== '')

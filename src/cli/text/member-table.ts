@@ -1,13 +1,16 @@
 import type { ListedMember } from '../../client/index.ts';
-import type { Status } from '../../core/index.ts';
+import { shownStatus, type ShownStatus } from '../../client/shown-status.ts';
 import type { ObservedMember } from '../../interop/index.ts';
 import { durationText } from './duration.ts';
 import { span, type StyledLine, type Style } from './paint.ts';
 import { fit, padEnd, widthOf } from './width.ts';
 
-const STATUS_GLYPHS: Readonly<Record<Status, { readonly glyph: string; readonly style: Style }>> = {
+const STATUS_GLYPHS: Readonly<
+  Record<ShownStatus, { readonly glyph: string; readonly style: Style }>
+> = {
   alive: { glyph: '✓', style: 'good' },
   suspect: { glyph: '?', style: 'doubt' },
+  unsound: { glyph: '!', style: 'doubt' },
   dead: { glyph: '✗', style: 'bad' },
   left: { glyph: '-', style: 'faint' },
   evicted: { glyph: '-', style: 'faint' },
@@ -24,7 +27,8 @@ export function memberTable(
   columns = Infinity,
 ): StyledLine[] {
   const rows = members.map((member) => {
-    const { name, status, address, rttMs, since, tags } = member;
+    const { name, address, rttMs, since, tags } = member;
+    const status = shownStatus(member);
     // Release 0.1.0 omits an unknown round trip.
     const rtt = typeof rttMs === 'number' ? durationText(rttMs) : '-';
     const age = since === null ? '-' : durationText(now - since);
@@ -60,7 +64,7 @@ function tagsText(
 }
 
 interface StatusRow {
-  readonly status: Status;
+  readonly status: ShownStatus;
   /** Name and status come first. */
   readonly cells: readonly string[];
 }

@@ -2,7 +2,12 @@
 import type { ObservedEvent, ObservedMember } from '../../interop/index.ts';
 import { shortName } from './member-table.ts';
 
-export function observedEventText(event: ObservedEvent): string {
+/** Only members of hearsay have a quality. */
+export type ListChange =
+  | ObservedEvent
+  | { readonly type: 'member-unsound' | 'member-sound'; readonly member: ObservedMember };
+
+export function observedEventText(event: ListChange): string {
   switch (event.type) {
     case 'unreachable':
       return `no node answers: ${event.error.message}`;
@@ -21,6 +26,8 @@ const STATUS_TEXTS = {
   'member-suspected': 'is suspected',
   'member-refuted': 'is alive: it refuted the suspicion',
   'member-failed': 'failed',
+  'member-unsound': 'is unsound',
+  'member-sound': 'is sound again',
   'member-left': 'left',
   'member-removed': 'is not listed any more',
 } as const;

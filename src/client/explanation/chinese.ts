@@ -10,6 +10,9 @@ export const chinese: ExplanationTexts = {
   time: (at) => new Date(at).toISOString(),
   neverSuspected: (name, since) =>
     `${since === undefined ? '' : `自 ${since} 起，`}没有记录到对 ${name} 的怀疑。`,
+  unsound: (name) =>
+    `${name} 不稳定：它仍在运行，但被多个成员反复怀疑。` +
+    '请检查它的网络和 CPU。一段时间不被怀疑后，它会恢复稳定。',
   unrecorded: (name) =>
     `本代理没有记录 ${name} 被怀疑的原因，可能是因为本代理加入较晚。请查看运行更久的代理。`,
   departed: (time, name, how) => `${time}，${name} ${departure[how]}。在此之前的最近一次怀疑：`,

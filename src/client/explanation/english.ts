@@ -14,6 +14,9 @@ export const english: ExplanationTexts = {
   time: (at) => new Date(at).toISOString(),
   neverSuspected: (name, since) =>
     `No suspicion of ${name} was recorded${since === undefined ? '' : ` since ${since}`}.`,
+  unsound: (name) =>
+    `${name} is unsound: it runs, but many members suspect it again and again. ` +
+    'Check its network and CPU. It becomes sound after a time without suspicion.',
   unrecorded: (name) =>
     `This agent has no record of why ${name} was suspected. It may have joined later. ` +
     'Ask an agent that has run longer.',

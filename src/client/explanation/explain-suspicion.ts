@@ -5,12 +5,13 @@
 import type { Member } from '../../api/index.ts';
 import type { Accusation, ProbePath } from '../../designs/hearsay/index.ts';
 import type { HistoryEntry } from '../history-entry.ts';
+import { shownStatus } from '../shown-status.ts';
 import { english } from './english.ts';
 import type { ExplanationTexts, SuspicionStart } from './explanation-texts.ts';
 
 type HistoryEntryOf<T extends HistoryEntry['type']> = Extract<HistoryEntry, { readonly type: T }>;
 
-type NamedMember = Pick<Member, 'name' | 'address' | 'status'>;
+type NamedMember = Pick<Member, 'name' | 'address' | 'status' | 'quality'>;
 
 /** A suspicion from its first accuser to its end. */
 interface Episode {
@@ -33,6 +34,16 @@ export function explainSuspicion(
   history: readonly HistoryEntry[],
   now: number,
   texts: ExplanationTexts = english,
+): string[] {
+  const quality = shownStatus(member) === 'unsound' ? [texts.unsound(member.name)] : [];
+  return [...quality, ...explainHistory(member, history, now, texts)];
+}
+
+function explainHistory(
+  member: NamedMember,
+  history: readonly HistoryEntry[],
+  now: number,
+  texts: ExplanationTexts,
 ): string[] {
   const { name } = member;
   const accused = history.filter((entry) => entry.type === 'accused');

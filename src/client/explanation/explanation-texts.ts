@@ -7,6 +7,7 @@ export interface ExplanationTexts {
   /** Time of an event, in ms since 1970. */
   readonly time: (at: number) => string;
   readonly neverSuspected: (name: string, since: string | undefined) => string;
+  readonly unsound: (name: string) => string;
   readonly unrecorded: (name: string) => string;
   readonly departed: (time: string, name: string, how: 'left' | 'evicted') => string;
   readonly own: OwnSuspicionTexts;

@@ -25,6 +25,10 @@ export const chinese: EventTexts = {
   'member-left': () => '离开了集群',
   'member-evicted': () => '被管理员移除',
   'member-updated': ({ changed }) => `更改了${changed.map((what) => CHANGED[what]).join('、')}`,
+  'member-unsound': () => '不稳定：被多个成员反复怀疑',
+  'member-sound': () => '已恢复稳定',
+  'zone-lost': ({ zone }) => `联系不上区域 ${zone} 的任何成员`,
+  'zone-returned': ({ zone }) => `与区域 ${zone} 恢复了联系`,
   accused: ({ status, accusers, health }) =>
     `被其他成员报告为${STATUSES[status]}（${reasons(accusers)}），已反驳。健康分数：${health}`,
   'name-conflict': ({ name, yields }) =>

@@ -26,6 +26,10 @@ export const english: EventTexts = {
   'member-evicted': () => 'evicted by an operator',
   'member-updated': ({ changed }) =>
     `changed its ${changed.map((what) => CHANGED[what]).join(', ')}`,
+  'member-unsound': () => 'is unsound: many members suspect it again and again',
+  'member-sound': () => 'is sound again',
+  'zone-lost': ({ zone }) => `reaches no member of the zone ${zone}`,
+  'zone-returned': ({ zone }) => `reaches the zone ${zone} again`,
   accused: ({ status, accusers, health }) =>
     `reported ${status} by others (${reasons(accusers)}), and refuted it. Health score: ${health}`,
   'name-conflict': ({ name, yields }) =>

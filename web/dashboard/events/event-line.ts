@@ -1,5 +1,6 @@
 import { computed } from '@preact/signals';
 import type { NamedHistoryEntry } from '../../../src/client/index.ts';
+import { shownStatus } from '../../../src/client/shown-status.ts';
 import { STATUS_AFTER } from '../../../src/client/status-after.ts';
 import { events, history, members } from '../agent/live-cluster.ts';
 import type { ArrivedEvent } from '../agent/member-changes.ts';
@@ -42,7 +43,7 @@ function lineOfEvent({ id, at, event }: ArrivedEvent): EventLine {
     key: `${id}`,
     at,
     name: subjectOf(event),
-    status: member?.status,
+    status: member && shownStatus(member),
     text: eventText(event),
   };
 }

@@ -24,5 +24,7 @@ const MEMBER = {
   failed: 'member-failed',
   left: 'member-left',
   evicted: 'member-evicted',
+  unsound: 'member-unsound',
+  sound: 'member-sound',
   updated: 'member-updated',
 } as const;

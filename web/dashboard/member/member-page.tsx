@@ -1,5 +1,6 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { chinese } from '../../../src/client/explanation/chinese.ts';
+import { shownStatus } from '../../../src/client/shown-status.ts';
 import { english } from '../../../src/client/explanation/english.ts';
 import { explainSuspicion } from '../../../src/client/explanation/explain-suspicion.ts';
 import type { MemberDetails } from '../../../src/client/index.ts';
@@ -100,6 +101,7 @@ function Title({ member }: { member: MemberDetails['member'] }): JSX.Element {
       <h2 class="member-name">
         <bdi>{name}</bdi>
       </h2>
+      {shownStatus(member) === 'unsound' && <StatusLabel status="unsound" />}
       <StatusLabel status={status} />
       {since !== null && <span class="quiet">{texts.since(durationText(Date.now() - since))}</span>}
       {access.value.role === 'admin' && canBeEvicted(member) && (

@@ -1,5 +1,6 @@
 import type { JSX } from 'preact';
 import type { ListedMember } from '../../../src/client/index.ts';
+import { shownStatus } from '../../../src/client/shown-status.ts';
 import { durationText } from '../../shared/format.ts';
 import { memberHref } from '../route.ts';
 import { StatusShape, statusText } from '../status-mark.tsx';
@@ -20,7 +21,7 @@ export function FewMembers({ places }: { places: readonly Place[] }): JSX.Elemen
           onClick={() => (location.hash = memberHref(member.name))}
         >
           <title>{summaryOf(member)}</title>
-          <StatusShape status={member.status} />
+          <StatusShape status={shownStatus(member)} />
           <text y={y < 0 ? -11 : 20}>{shortName(member.name)}</text>
         </g>
       ))}
@@ -28,9 +29,9 @@ export function FewMembers({ places }: { places: readonly Place[] }): JSX.Elemen
   );
 }
 
-export function summaryOf({ name, status, rttMs }: ListedMember): string {
+export function summaryOf({ name, rttMs, ...member }: ListedMember): string {
   const rtt = rttMs === null ? '' : `, ${durationText(rttMs)}`;
-  return `${name}: ${statusText(status)}${rtt}`;
+  return `${name}: ${statusText(shownStatus(member))}${rtt}`;
 }
 
 export function shortName(name: string): string {

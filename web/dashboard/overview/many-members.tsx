@@ -1,6 +1,7 @@
 import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { memberHref } from '../route.ts';
+import { shownStatus } from '../../../src/client/shown-status.ts';
 import { STATUS_SHAPES } from '../status-mark.tsx';
 import { STATUSES, type Status } from '../status.ts';
 import { summaryOf } from './few-members.tsx';
@@ -36,7 +37,7 @@ export function ManyMembers({ places }: { places: readonly Place[] }): JSX.Eleme
 
 function outlines(places: readonly Place[], status: Status): string {
   const shape = STATUS_SHAPES[status];
-  const drawn = places.filter(({ member }) => member.status === status);
+  const drawn = places.filter(({ member }) => shownStatus(member) === status);
   const at = (position: number): string => (position / SCALE).toFixed(1);
   return drawn.map(({ x, y }) => `M${at(x)} ${at(y)}${shape}`).join('');
 }

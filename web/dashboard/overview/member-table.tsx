@@ -1,6 +1,7 @@
 import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import type { ListedMember } from '../../../src/client/index.ts';
+import { shownStatus } from '../../../src/client/shown-status.ts';
 import { durationText } from '../../shared/format.ts';
 import { textsOf } from '../../shared/language.ts';
 import { memberHref } from '../route.ts';
@@ -85,7 +86,7 @@ function TableHead(props: Omit<MemberTableProps, 'members'>): JSX.Element {
 }
 
 function MemberRow(props: { member: ListedMember; now: number; index: number }): JSX.Element {
-  const { name, status, address, rttMs, since, tags } = props.member;
+  const { name, address, rttMs, since, tags } = props.member;
   const tagged = tagsText(tags).slice(0, TAGS_MAX);
   return (
     <tr aria-rowindex={props.index}>
@@ -95,7 +96,7 @@ function MemberRow(props: { member: ListedMember; now: number; index: number }):
         </a>
       </td>
       <td class="status">
-        <StatusLabel status={status} />
+        <StatusLabel status={shownStatus(props.member)} />
       </td>
       <td class="rtt">{rttMs === null ? '–' : durationText(rttMs)}</td>
       <td class="since">{since === null ? '–' : durationText(props.now - since)}</td>

@@ -1,6 +1,7 @@
 import { computed, signal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { numberText } from '../../shared/format.ts';
+import { shownStatus } from '../../../src/client/shown-status.ts';
 import { textsOf } from '../../shared/language.ts';
 import { access, info, members } from '../agent/live-cluster.ts';
 import { DemoPanel } from '../demo/demo-panel.tsx';
@@ -88,7 +89,7 @@ export function OverviewPage(): JSX.Element {
 function StatusFilter(): JSX.Element {
   const { statuses } = selection.value;
   const counts = new Map<Status, number>();
-  for (const { status } of members.value.values()) {
+  for (const status of Array.from(members.value.values(), shownStatus)) {
     counts.set(status, (counts.get(status) ?? 0) + 1);
   }
   const isShown = (status: Status): boolean =>

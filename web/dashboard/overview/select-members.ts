@@ -1,5 +1,6 @@
 /** Search, filter and order of the members table. */
 import type { ListedMember } from '../../../src/client/index.ts';
+import { byUrgency, shownStatus } from '../../../src/client/shown-status.ts';
 import type { MembersByName } from '../agent/member-changes.ts';
 import type { Status } from '../status.ts';
 
@@ -19,7 +20,7 @@ export function selectMembers(all: MembersByName, selection: Selection): ListedM
   const words = selection.search.toLowerCase().split(/\s+/).filter(Boolean);
   const { statuses, sort, isDescending } = selection;
   const found = [...all.values()].filter((member) => {
-    if (statuses.size > 0 && !statuses.has(member.status)) return false;
+    if (statuses.size > 0 && !statuses.has(shownStatus(member))) return false;
     return words.every((word) => searchText(member).includes(word));
   });
   // Members with equal values stay in the order of their names.
@@ -40,13 +41,10 @@ function searchText({ name, address, tags }: ListedMember): string {
 const ORDERS: Readonly<
   Record<Exclude<Column, 'name'>, (a: ListedMember, b: ListedMember) => number>
 > = {
-  status: (a, b) => URGENCY.indexOf(a.status) - URGENCY.indexOf(b.status),
+  status: byUrgency,
   rtt: (a, b) => (a.rttMs ?? 1e9) - (b.rttMs ?? 1e9),
   since: (a, b) => (b.since ?? 0) - (a.since ?? 0),
   address: (a, b) => compare(a.address, b.address),
   tags: (a, b) => compare(tagsText(a.tags), tagsText(b.tags)),
 };
 const { compare } = new Intl.Collator('en', { numeric: true });
-
-/** Members that need attention come first. */
-const URGENCY: readonly Status[] = ['suspect', 'dead', 'alive', 'left', 'evicted'];
