@@ -2,7 +2,7 @@ import { hasTags, type Quality } from '../blocks/membership/index.ts';
 import type { Tags } from '../designs/hearsay/index.ts';
 import { badArgument, checkOptionNames } from './arguments.ts';
 import { Subscriptions, type LiveMembers, type MembersChange } from './live-members.ts';
-import { isLive, preferSound, type Member } from './member.ts';
+import { isLive, type Member } from './member.ts';
 
 /**
  * Members of the cluster that this node knows, itself included.
@@ -32,7 +32,7 @@ export class Members implements Iterable<Member> {
       'change',
       (listener) =>
         changes?.observe(
-          () => preferSound([...this]),
+          () => this.where({}, { quality: 'sound' }),
           (change) => listener(change),
         ) ?? (() => {}),
     );

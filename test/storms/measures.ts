@@ -69,7 +69,9 @@ export async function measureChanges(storm: Storm) {
   await storm.run((cluster) => {
     const count = (what: 'events' | 'changes') =>
       storm.world.elapsedMs >= FROM_MS && counts[what]++;
-    const ids = new Set([...cluster.members].map(({ nodeId }) => nodeId));
+    const ids = new Set(
+      cluster.members.where({}, { quality: 'sound' }).map(({ nodeId }) => nodeId),
+    );
     sets.set(cluster.name, ids);
     for (const type of ['member-joined', 'member-rejoined', 'member-failed'] as const) {
       cluster.on(type, () => count('events'));
@@ -82,7 +84,7 @@ export async function measureChanges(storm: Storm) {
   });
   counts.wrongAtEnd = countOthers(
     sets.values(),
-    storm.running.map(({ self }) => self.nodeId),
+    storm.running.filter(({ self }) => self.quality === 'sound').map(({ self }) => self.nodeId),
   );
   return counts;
 }

@@ -2,8 +2,8 @@
  * Queue of membership updates to broadcast. Updates are piggybacked on every packet and sent in
  * gossip rounds. The gossip timer stops while the queue is empty.
  *
- * After ln N + c copies from each node, all have an update with probability exp(−e^−c) (Kermarrec et
- * al. 2003). Later rounds come slowly, so that pings and acks carry most of the remaining copies.
+ * After ln N + c copies from each node, all have an update with probability exp(−e^−c) (Kermarrec
+ * et al. 2003). Later rounds come slowly, so that pings and acks carry the remaining copies.
  */
 import type { MemberUpdate } from '../../../blocks/membership/index.ts';
 import { TransmitQueue } from '../../../blocks/rumors/index.ts';

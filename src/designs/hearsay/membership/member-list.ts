@@ -205,7 +205,7 @@ export class MemberList {
     return slot;
   }
 
-  /** Picks other members, from the own zone if possible. Any zone helps to probe a remote `target`. */
+  /** Picks other members, from the own zone if possible. For a remote `target`, from any zone. */
   pickNear(count: number, random: Random, target = -1): number[] {
     const zones = target < 0 || this.zones?.isLocal(target) === true ? this.zones : undefined;
     return (

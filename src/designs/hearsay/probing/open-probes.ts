@@ -55,8 +55,8 @@ export class OpenProbes {
   }
 
   /**
-   * Opens an extra probe of the successor after a new suspicion. All members do that, so each member
-   * is probed at once. Random probes would miss one of ten crashed members for seconds.
+   * Opens an extra probe of the successor after a new suspicion. All members do that, so all
+   * are probed at once. Random probes would miss one of ten crashed members for seconds.
    */
   openSweep(env: HearsayEnv): ActiveProbe | undefined {
     const { config, roster, suspicions } = this.#view;
