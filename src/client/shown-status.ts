@@ -2,7 +2,7 @@ import type { Member } from '../api/index.ts';
 
 export type ShownStatus = Member['status'] | 'unsound';
 
-/** Returns one word for people. An unsound member changes between alive and suspect all the time. */
+/** Returns one word for people. An unsound member often changes between alive and suspect. */
 export function shownStatus({ quality, status }: Pick<Member, 'status' | 'quality'>): ShownStatus {
   return quality === 'unsound' && (status === 'alive' || status === 'suspect') ? quality : status;
 }

@@ -34,7 +34,7 @@ export type {
 export * from '../interop/index.ts';
 export * from './join-cluster.ts';
 export { liveIo } from './live-io.ts';
-export { rotateKeys } from './rotation/rotate-keys.ts';
+export { rotateKeys } from './rotate-keys.ts';
 export type { RotatedKeys, RotateKeysOptions, RotationProgress } from '../api/key-rotation.ts';
 export type { IdentityOptions, TlsOptions } from '../api/join-cluster-options.ts';
 export type * from './deprecated.ts';

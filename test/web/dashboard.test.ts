@@ -51,6 +51,17 @@ test('a killed agent becomes suspect, then dead, on the page', async (context) =
   await page.getByText('No process listens on').waitFor();
 });
 
+test('a member that loses most packets is shown as unsound', async (context) => {
+  const [a] = await start(['a', 'b', 'c', 'd', 'e', 'f']);
+  const page = await browser.open(context, a!.http);
+  program.run(['impair', '--name', 'f', '--loss', '0.7']);
+  await member(page, /^f unsound/)
+    .getByRole('link')
+    .click({ timeout: 120_000 });
+  await page.getByText(/^f is unsound: it runs/).waitFor();
+  expect(await accessibilityProblems(page)).toEqual([]);
+});
+
 test('names, tags and values stay text', async (context) => {
   const image = '<img src=x onerror=alert(1)>';
   const hostile = ['a', image, '\u202Etxt.exe', '"><script>alert(1)</script>'];

@@ -3,7 +3,7 @@ import { PassThrough } from 'node:stream';
 import type { Cluster } from '../../api/index.ts';
 import type { RotateKeysOptions } from '../../api/key-rotation.ts';
 import type { RotationNotice } from '../../client/index.ts';
-import { rotateKeys } from '../../cluster/rotation/rotate-keys.ts';
+import { rotateKeys } from '../../cluster/rotate-keys.ts';
 import type { HearsayError } from '../../core/index.ts';
 import type { ApiContext } from './route.ts';
 import { sendEvents } from './send-events.ts';

@@ -14,17 +14,17 @@ import { identityFields } from '../text/identity-text.ts';
 import { terminalColumns } from '../text/terminal.ts';
 import { paragraph } from '../text/width.ts';
 
-interface OutputFlags {
+interface IdentityFlags {
   readonly json?: boolean;
 }
 
-interface AuthorityFlags extends OutputFlags {
+interface AuthorityFlags extends IdentityFlags {
   readonly authority: string;
   readonly trust: string;
 }
 
 interface IssueFlags extends AuthorityFlags {
-  readonly role: string;
+  readonly role?: string;
   readonly valid: number;
   readonly publicKey?: Uint8Array;
 }
@@ -45,7 +45,10 @@ export function registerIdentity(program: Command): void {
   withAuthority('issue')
     .description('write NAME.cert, and NAME.key if it is missing')
     .argument('<name>', 'name of the node')
-    .option('--role <role>', 'admin, member, reader, or a role of the trust file', ROLE_DEFAULT)
+    .option(
+      '--role <role>',
+      'admin, member, reader, or a role of the trust file (default: as before, or member)',
+    )
     .addOption(
       identity
         .createOption('--valid <time>', 'period of validity from now')
@@ -92,7 +95,7 @@ function createAuthority(flags: AuthorityFlags): void {
   ]);
 }
 
-function createNodeKey(name: string, flags: OutputFlags): void {
+function createNodeKey(name: string, flags: IdentityFlags): void {
   const file = fileOf(name, 'key');
   const publicKey = createKey(file);
   print(flags, { name, publicKey, files: [file] }, [
@@ -106,9 +109,11 @@ function createNodeKey(name: string, flags: OutputFlags): void {
 function issue(name: string, flags: IssueFlags): void {
   const authority = keyFiles.readPrivateKey(flags.authority);
   const { roles, trust } = readTrustFile(flags.trust);
-  const role = roles.get(flags.role);
-  if (role === undefined) throw new UsageError('BAD_OPTION', `--role: ${unknownRoleText(roles)}`);
   const [keyFile, certFile] = [fileOf(name, 'key'), fileOf(name, 'cert')];
+  // Also refuses to overwrite a file that is no certificate.
+  const before = existsSync(certFile) ? keyFiles.readCertificate(certFile) : undefined;
+  const role = before && !flags.role ? before.role : roles.get(flags.role ?? ROLE_DEFAULT);
+  if (role === undefined) throw new UsageError('BAD_OPTION', `--role: ${unknownRoleText(roles)}`);
   const newKey = flags.publicKey || existsSync(keyFile) ? undefined : keyFiles.drawPrivateKey();
   const publicKey = flags.publicKey ?? publicKeyIn(newKey ?? keyFile);
   if (equalBytes(publicKey, ed25519.publicKeyOf(authority))) {
@@ -120,16 +125,14 @@ function issue(name: string, flags: IssueFlags): void {
   if (typeof grant === 'string') {
     throw new UsageError('BAD_IDENTITY', `${flags.trust} would refuse it: ${faultText(grant)}`);
   }
-  const isRenewal = existsSync(certFile);
-  if (isRenewal) keyFiles.readCertificate(certFile); // Refuses to overwrite any other file.
   if (newKey !== undefined) createKey(keyFile, newKey);
   const bytes = Buffer.from(keyFiles.certificateText(certificate));
-  if (isRenewal) replaceFile(certFile, bytes);
+  if (before !== undefined) replaceFile(certFile, bytes);
   else createFile(certFile, bytes, PUBLIC_MODE);
   printGrant(flags, certificate, newKey === undefined ? [certFile] : [keyFile, certFile]);
 }
 
-function show(file: string, flags: OutputFlags): void {
+function show(file: string, flags: IdentityFlags): void {
   if (readTextFile(file).includes(keyFiles.CERTIFICATE_START)) {
     return printGrant(flags, keyFiles.readCertificate(file));
   }
@@ -137,7 +140,7 @@ function show(file: string, flags: OutputFlags): void {
   print(flags, { publicKey }, [publicKey]);
 }
 
-function printGrant(flags: OutputFlags, grant: Grant, files?: readonly string[]): void {
+function printGrant(flags: IdentityFlags, grant: Grant, files?: readonly string[]): void {
   const info = { name: grant.name, ...grantInfo(grant), issued: grant.notBeforeMs, files };
   const fields: [string, string][] = [['name', grant.name], ...identityFields(info)];
   if (files !== undefined) fields.push(['written', files.join(', ')]);

@@ -6,9 +6,9 @@ import { padEnd, padStart, widthOf, wrap } from '../text/width.ts';
 import type { DemoScript } from './demo-script.ts';
 import type { DemoTexts } from './demo-texts.ts';
 
-type ShownStatus = 'alive' | 'suspect' | 'dead' | 'unknown';
+type DemoStatus = 'alive' | 'suspect' | 'dead' | 'unknown';
 
-const GLYPHS: Readonly<Record<ShownStatus, StyledText>> = {
+const GLYPHS: Readonly<Record<DemoStatus, StyledText>> = {
   alive: span('✓', 'good'),
   suspect: span('?', 'doubt'),
   dead: span('✗', 'bad'),
@@ -120,7 +120,7 @@ function statusCells(
   });
 }
 
-function shownStatus(status: Status | undefined): ShownStatus {
+function shownStatus(status: Status | undefined): DemoStatus {
   if (status === 'alive' || status === 'suspect') return status;
   return status === undefined ? 'unknown' : 'dead';
 }

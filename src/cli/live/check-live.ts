@@ -28,6 +28,7 @@ export function checkLive(scenario: Scenario, data: object): void {
   }
   const fixed = NOT_TUNABLE.find((option) => option !== 'seeds' && Object.hasOwn(config, option));
   if (fixed !== undefined) refuse(['config', fixed], 'real agents decide it themselves');
+  if ('identities' in config) refuse(['config', 'identities'], 'real agents need key files');
   const [key, entries] = timelineOf(data);
   const impossible = entries.findIndex((entry) => !isPossible(entry));
   if (impossible >= 0) refuse([key, impossible, 'type'], IN_SIMULATOR);

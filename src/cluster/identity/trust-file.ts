@@ -1,4 +1,4 @@
-/** The YAML file that says who belongs to a cluster: authorities, allow list, roles, revocations. */
+/** The YAML file with the trust of a node: authorities, allow list, roles, revocations. */
 import { z } from 'zod';
 import { checkedTextSetting, groupSetting, listSetting } from '../../api/setting-schema.ts';
 import {

@@ -112,7 +112,7 @@ test('a member is cut off when its certificate expires, and returns after a relo
   await eventually(() => expect(a.members.size).toBe(1));
   expect(nodes.log).toMatch(/b: .*has expired/);
   renew(DAY_MS);
-  b.map.set('back', true);
+  void b.map.set('back', true);
   await eventually(() => expect([a.members.size, a.map.get('back')]).toEqual([2, true]));
 });
 
@@ -124,9 +124,9 @@ test('the commands create files for agents, and SIGHUP revokes a key', async () 
       encoding: 'utf8',
     });
   run('identity authority');
-  run('identity issue a');
+  run('identity issue a --role admin');
   const key = readFileSync(join(cwd, 'a.key'), 'utf8');
-  expect(run('identity issue a --role admin --valid 90d').stdout).toMatch(/written +a.cert\n/);
+  expect(run('identity issue a --valid 90d').stdout).toMatch(/written +a.cert\n/);
   for (const wrong of ['authority', 'key a', 'issue authority', 'issue a --role x']) {
     expect(run(`identity ${wrong}`).status).toBe(2);
   }
@@ -135,7 +135,7 @@ test('the commands create files for agents, and SIGHUP revokes a key', async () 
   const trust = join(cwd, 'trust.yaml');
   appendFileSync(trust, `members:\n${run('identity key b').stdout}`);
   writeFileSync(join(cwd, 'a.yaml'), 'identity: { key: a.key, cert: a.cert }');
-  const env = { HEARSAY_IDENTITY_TRUST: trust };
+  const env = { HEARSAY_IDENTITY_TRUST: trust, HEARSAY_SECRET_FILE: nodes.file(drawSecret()) };
   const a = await program.agent('a', ['--config', join(cwd, 'a.yaml')], { env });
   await program.agent('b', ['--identity-key', join(cwd, 'b.key'), '--join', a.address], { env });
   expect(program.run(['info', '--name', 'a']).out).toMatch(
@@ -146,4 +146,6 @@ test('the commands create files for agents, and SIGHUP revokes a key', async () 
   await eventually(() =>
     expect(JSON.parse(program.run(['members', '--name', 'a', '--json']).out)).toHaveLength(1),
   );
+  const rotated = program.run(['keys', 'rotate', '--name', 'a']);
+  expect(rotated.out + rotated.error).toContain('removed all other keys on 1 member');
 });

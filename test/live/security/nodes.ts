@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, expect, vi } from 'vitest';
+import { afterEach, assert, vi } from 'vitest';
 import type { Cluster, JoinClusterOptions } from '../../../src/cluster/index.ts';
 import { joinCluster } from '../../../src/cluster/index.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
@@ -43,7 +43,7 @@ export class Nodes {
       for await (const event of node.events()) write(JSON.stringify(event));
     })();
     for (const { members } of running) {
-      await eventually(() => expect(members.get(name)?.nodeId).toBe(node.self.nodeId));
+      await eventually(() => assert.equal(members.get(name)?.nodeId, node.self.nodeId));
     }
     return node;
   }

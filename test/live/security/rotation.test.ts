@@ -23,7 +23,7 @@ test.each(['udp', 'tcp'] as const)('a rotation over %s loses no message', async 
   const calls: Promise<unknown>[] = [];
   c.receive('echo', ({ payload }) => payload);
   const timer = setInterval(() => {
-    b.map.set(`key/${calls.length}`, 1);
+    void b.map.set(`key/${calls.length}`, 1);
     calls.push(b.send('c', 'echo', calls.length));
   }, 5);
   const steps: string[] = [];

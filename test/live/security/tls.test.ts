@@ -108,7 +108,7 @@ test.each(['udp', 'tcp'] as const)(
     const reason = transport === 'udp' ? /TLS/ : /does not answer/;
     await expect(nodes.join('d', { ...options, tls: undefined })).rejects.toThrow(reason);
     expect(nodes.log).toMatch(/a: rejected input .* does not use TLS/);
-    a.map.set('large', 'x'.repeat(3_000_000));
+    void a.map.set('large', 'x'.repeat(3_000_000));
     expect(await rotateKeys(a)).toMatchObject({ members: 2 });
     await eventually(() => expect(b.map.get('large')).toHaveLength(3_000_000));
     expect(nodes.log).not.toContain('suspect');

@@ -1,15 +1,15 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { checkFunction, checkOptionNames, checkTimeout } from '../../api/arguments.ts';
-import type { Cluster, Member } from '../../api/index.ts';
-import { ROTATION_STEPS } from '../../api/key-rotation.ts';
-import type { RotatedKeys, RotateKeysOptions, RotationProgress } from '../../api/key-rotation.ts';
-import { HearsayError, UsageError, type NodeId } from '../../core/index.ts';
-import { drawSecret, parseSecret } from '../../net/index.ts';
-import { liveClusterOf } from '../live-cluster.ts';
-import { KeyExchange } from './key-exchange.ts';
-import { BUSY, replySchema, ROTATION_MESSAGE } from './messages.ts';
-import type { Confirmation, RotationRequest } from './messages.ts';
-import { HAS_FAILED, NO_ANSWER, stoppedError } from './stopped-error.ts';
+import { checkFunction, checkOptionNames, checkTimeout } from '../api/arguments.ts';
+import type { Cluster, Member } from '../api/index.ts';
+import { ROTATION_STEPS } from '../api/key-rotation.ts';
+import type { RotatedKeys, RotateKeysOptions, RotationProgress } from '../api/key-rotation.ts';
+import { HearsayError, UsageError, type NodeId } from '../core/index.ts';
+import { drawSecret, parseSecret } from '../net/index.ts';
+import { liveClusterOf } from './live-cluster.ts';
+import { KeyExchange } from './rotation/key-exchange.ts';
+import { BUSY, replySchema, ROTATION_MESSAGE } from './rotation/messages.ts';
+import type { Confirmation, RotationRequest } from './rotation/messages.ts';
+import { HAS_FAILED, NO_ANSWER, stoppedError } from './rotation/stopped-error.ts';
 
 /**
  * Replaces the encryption key on all members. If it rejects, the cluster goes on working, and it
@@ -26,7 +26,8 @@ export async function rotateKeys(
   checkOptionNames('rotateKeys', options, ['secret', 'force', 'timeoutMs', 'onProgress']);
   if (options.timeoutMs !== undefined) checkTimeout('rotateKeys', options.timeoutMs);
   if (options.onProgress !== undefined) checkFunction('onProgress', options.onProgress);
-  if (options.secret !== undefined) parseSecret(String(options.secret as unknown));
+  const { secret } = options;
+  if (secret !== undefined) parseSecret(typeof secret === 'string' ? secret : '');
   if (credentials.grant?.role.evict === false) {
     const text = 'the role of this node may not rotate the keys: use a node that may evict';
     throw new UsageError('NOT_PERMITTED', text);
@@ -166,7 +167,7 @@ class Rotation {
     return this.#cluster.send(to, ROTATION_MESSAGE, request, { timeoutMs });
   }
 
-  /** Returns a key whose one-byte id no other key of any member has. */
+  /** Returns a key with a one-byte id that no other key of any member has. */
   #chooseSecret(): string {
     const { secret: given } = this.#options;
     const known = [...this.#confirmed.values()].flatMap(({ keys }) => keys);
