@@ -13,6 +13,7 @@ import type { Bench, BenchOptions, Measurement } from './measurement.ts';
 import { mutationSearch } from './mutations.ts';
 import { closedPorts } from './closed-ports.ts';
 import { coordination } from './coordination.ts';
+import { growth } from './growth.ts';
 import { http } from './http.ts';
 import { identities } from './identities.ts';
 import { nextCache } from './next-cache.ts';
@@ -54,6 +55,7 @@ const GROUPS: Readonly<Record<string, Bench>> = {
   starve: starvation,
   storm: joinStorms,
   scale,
+  growth,
   zones,
   adaptive,
   flapping: flaps,
