@@ -33,7 +33,7 @@ async function start(name: string, seeds: readonly string[]): Promise<void> {
   for (const change of ['joined', 'rejoined', 'failed', 'left', 'evicted'] as const) {
     cluster.on(`member-${change}`, () => counts.viewChanges++);
   }
-  await cluster.join();
+  await cluster.join({ signal: AbortSignal.timeout(300_000) });
   agents.push(agent);
 }
 

@@ -16,7 +16,7 @@ const PROCESSES = 4;
 const CLUSTER = `${AGENTS} encrypted agents in ${PROCESSES} processes`;
 /** Error of the measured time. Shorter intervals take CPU time from the agents. */
 const POLL_MS = 250;
-const JOIN_TIMEOUT_MS = 120_000;
+const JOIN_TIMEOUT_MS = 300_000;
 
 type Reports = readonly AgentsReport[];
 

@@ -9,7 +9,8 @@ export function benchResults() {
 
 /** Measurements of one group beside their targets. */
 export function benchTable(group) {
-  if (group.startsWith('storms-')) return stormTable(benchResults()[group].lines);
+  if (group.startsWith('storms-')) return columnTable('fault', benchResults()[group].lines);
+  if (group === 'growth') return columnTable('members', benchResults()[group].lines);
   const rows = benchResults()[group].lines.map(({ what, on, measured, target, met }) => {
     const aim = met === undefined ? '–' : target;
     return [what, on, measured, met === false ? `**missed: ${target}**` : aim];
@@ -17,11 +18,14 @@ export function benchTable(group) {
   return table(['what', 'conditions', 'result', 'target'], rows);
 }
 
-/** A row for each kind of fault. Results have the form `jobs: 120; skipped: 0`. */
-function stormTable(lines) {
-  const columns = ({ measured }) => measured.split('; ').map((column) => column.split(': '));
-  const head = ['fault', ...columns(lines[0]).map(([name]) => name)];
-  const rows = lines.map((line) => [line.what, ...columns(line).map(([, value]) => value)]);
+/** Names and values of a result of the form `jobs: 120; skipped: 0`. */
+export function columnsOf({ measured }) {
+  return measured.split('; ').map((column) => column.split(': '));
+}
+
+function columnTable(firstColumn, lines) {
+  const head = [firstColumn, ...columnsOf(lines[0]).map(([name]) => name)];
+  const rows = lines.map((line) => [line.what, ...columnsOf(line).map(([, value]) => value)]);
   return table(head, rows, { right: head.map((_, i) => i > 0) });
 }
 

@@ -9,6 +9,7 @@ import { convergePicture } from './converge.mjs';
 import { errorCodes, exitCodes } from './errors.mjs';
 import { eventBytes, eventPicture, eventRates, eventWays } from './event-cost.mjs';
 import { eventHealing, healingPicture } from './event-healing.mjs';
+import { growthPicture } from './growth.mjs';
 import { featureMessages, hearsayMessages, hearsayOptions, hearsayTimers } from './hearsay.mjs';
 import { grafanaDashboard } from './grafana-dashboard.mjs';
 import { folderTable, hearsayFolderTable, importChart } from './import-graph.mjs';
@@ -123,6 +124,7 @@ export const charts = {
   'docs/charts/imports.svg': { make: importChart },
   'examples/monitoring/grafana.json': { make: grafanaDashboard },
   'docs/scenario.schema.json': { make: scenarioSchemaFile },
+  'docs/charts/growth.svg': { make: growthPicture },
   'docs/charts/sync-bytes.svg': { make: syncPicture },
   'docs/charts/event-cost.svg': { make: eventPicture, slow: true },
   'docs/charts/event-healing.svg': { make: healingPicture, slow: true },
