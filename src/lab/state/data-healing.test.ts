@@ -7,8 +7,8 @@ test('after a fault all nodes agree, faster and cheaper with an adaptive sync in
   expect(adaptive.agreedMs).toBeLessThan(15_000);
   const fixed = dataHealing({ ...of, trouble: 'cut', hearsay: { adaptivePace: false } });
   const totalMs = (adaptivePace: boolean): number => {
-    const runs = [1, 2, 3].map((seed) =>
-      dataHealing({ ...of, seed, trouble: 'cut', hearsay: { adaptivePace } }),
+    const runs = [1, 2, 3, 4, 5, 6, 7, 8].map((seed) =>
+      dataHealing({ ...of, seed, trouble: 'cut', calm: false, hearsay: { adaptivePace } }),
     );
     return runs.reduce((sum, { agreedMs }) => sum + agreedMs!, 0);
   };
