@@ -43,6 +43,7 @@ import { sync } from './sync.ts';
 import { systems } from './systems/systems.ts';
 import { testing } from './testing.ts';
 import { textbook } from './textbook.ts';
+import { tls } from './tls.ts';
 import { interop } from './systems/interop.ts';
 import { values as largeValues } from './large-values.ts';
 
@@ -87,6 +88,7 @@ const GROUPS: Readonly<Record<string, Bench>> = {
   interop,
   security,
   identities,
+  tls,
   http,
   pages,
   chaos,
