@@ -228,3 +228,11 @@ test('an expired certificate evicts no live member', () => {
   expect(cluster.events('b', 'identity-rejected')).toMatchObject([{ fault: 'expired' }]);
   expect(cluster.events('b', 'member-evicted')).toEqual([]);
 });
+
+test('a node joins with a clock that is months ahead, but within the period', () => {
+  const cluster = new SignedCluster('a', 'x');
+  cluster.simulation.apply({ type: 'wall-jump', node: 'x', byMs: 1e10 });
+  cluster.simulation.host('x').restart();
+  cluster.run(5000);
+  expect(cluster.alive('x')).toEqual(['a', 'x']);
+});

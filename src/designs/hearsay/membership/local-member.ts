@@ -88,8 +88,10 @@ export class LocalMember {
     this.isClockConfirmed = clusterMs > 0;
     // No other member has accepted a generation that was saved while the clock was wrong.
     const generationMin = isAhead(this.#generationMin) ? 0 : this.#generationMin;
-    if (isAhead(this.info.generation))
-      this.#setInfo({ generation: Math.max(clusterMs, generationMin) });
+    if (isAhead(this.info.generation)) {
+      const corrected = Math.max(clusterMs, generationMin);
+      this.#setInfo({ generation: corrected, firstGeneration: corrected });
+    }
     this.raiseGenerationAbove(generation);
     this.#setInfo({ firstGeneration: this.info.generation });
     // Raises the incarnation, because a node that joins at the same time may know the old info.
