@@ -42,14 +42,14 @@ const IMPERSONATIONS = {
     type: 'data-gossip',
     entries: [{ type: 'map', stamp: { wallMs, count: 0, by }, ...CONTENT }],
   }),
-  event({ name }) {
+  event: ({ name }) => {
     // The first event of an earlier instance, because the next number of this one is unknown.
     const origin = { name, nodeId: bindNodeId(name, '1'.repeat(16)) };
     const content = { topic: FORGED, key: FORGED, body: CONTENT.value.bytes, trace: undefined };
     const event = makePublishedEvent({ seq: 1, form: 'whole', format: 'bytes', ...content });
     return { type: 'topic-page', ranges: [], runs: [{ origin, events: [event] }] };
   },
-  query({ name: asker, nodeId: id }) {
+  query: ({ name: asker, nodeId: id }) => {
     const question = { id, asker, name: FORGED, payload: CONTENT.value.bytes, where: {} };
     const timing = { remainingMs: 1000, spreadMs: 0, acknowledge: false };
     return { type: 'query', ...question, ...timing, ...NO_RANGE };

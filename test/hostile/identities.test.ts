@@ -195,7 +195,7 @@ test('a restart verifies the saved map', () => {
   host.call((node, env) => {
     for (const record of node.snapshot()) {
       if (isContent(record) || !Buffer.from(record).includes('changed')) continue;
-      env.save(record.with(-1, record.at(-1)! ^ 1), true);
+      env.save(record.with(record.length - 1, record.at(-1)! ^ 1), true);
     }
   });
   host.restart();
