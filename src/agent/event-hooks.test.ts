@@ -114,7 +114,7 @@ test('invalid handlers are rejected before the agent starts', async () => {
   });
   const start = async (event: string) => agents.start({ name: 'f', on: { [event]: 'x' } });
   await expect(start('member-fail')).rejects.toThrow(
-    /^on: unknown event member-fail: did you mean member-failed\? .* member-joined, .*-updated$/,
+    /^on: unknown event member-fail: did you mean member-failed\? .* member-joined, .*-returned$/,
   );
   await expect(start('member-dead')).rejects.toThrow(/^on: unknown event member-dead: choose/);
   await expect(start('isolated')).rejects.toMatchObject({ code: 'BAD_OPTION' });

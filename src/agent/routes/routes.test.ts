@@ -30,6 +30,7 @@ const OTHERS = [
   'POST /v1/keys',
   'POST /v1/keys/use',
   'POST /v1/keys/remove',
+  'POST /v1/keys/rotate',
 ];
 
 test('each route answers as its schema says', async () => {
