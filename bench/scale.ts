@@ -41,12 +41,13 @@ function halfBroken(nodes: number, fault: 'lossy' | 'deaf'): Measurement {
     if (event.type === 'member-failed') deaths++;
   });
   simulation.runUntil(330_000);
+  const views = `${right} of ${healthy.length} right, ${count(changes)} changes`;
   const traffic = `${count(simulation.counters.bytes / nodes / 330)} B/s`;
   const text = fault === 'lossy' ? '80 % loss' : 'no input for 20 s of every 40 s';
   return {
     what: `10 nodes have ${text} (Rapid, ATC '18: removes each once)`,
     on: `${count(nodes)} nodes; sound members after 30 s, then 5 min`,
-    measured: `${right} of ${healthy.length} right, ${count(changes)} changes, ${deaths} deaths; ${traffic} a node`,
+    measured: `${views}, ${deaths} deaths; ${traffic} a node`,
     target: 'all right, no change',
     met: right === healthy.length && changes === 0,
   };

@@ -67,7 +67,8 @@ export class LargeCluster {
       simulation.apply({ type: 'loss', node, loss: 0.8 });
       simulation.schedule(untilMs, { type: 'loss', node, loss: 0 });
     }
-    for (let atMs = simulation.elapsedMs; fault === 'deaf' && atMs < untilMs; atMs += 40_000) {
+    if (fault !== 'deaf') return;
+    for (let atMs = simulation.elapsedMs; atMs < untilMs; atMs += 40_000) {
       simulation.schedule(atMs, { type: 'one-way-cut', from: this.names, to: names });
       simulation.schedule(atMs + 20_000, { type: 'heal' });
     }

@@ -55,7 +55,7 @@ test('an unsound member stays live, but leaves the settled set and the rings', a
   const { members } = nodes.a;
   const sizes: number[] = [];
   members.on('change', (change) => sizes.push(change.members.length));
-  await nodes.f.setTags({ role: 'only' });
+  nodes.f.setTags({ role: 'only' });
   world.apply({ type: 'loss', node: 'f', loss: 0.7 });
   await world.run(120_000);
   expect(members.where({})).toHaveLength(6);

@@ -246,6 +246,13 @@ export const MUTATIONS: readonly Mutation[] = [
     instead: 'this.table.deletedBefore(env.now - tombstoneMs / 2)',
   },
   {
+    id: 'signature-unchecked',
+    what: 'signatures are not verified',
+    file: 'designs/hearsay/identity/signer.ts',
+    text: 'if (!isValid()) return false;',
+    instead: '',
+  },
+  {
     id: 'stale-entries-kept',
     what: 'a node that was offline for long keeps entries that others have deleted',
     file: 'designs/hearsay/features/state/sync-initiator.ts',
