@@ -13,8 +13,6 @@ export type GrowthCosts = ReturnType<typeof measure>;
 /** Long enough for the gossip and the push-pulls after a change. */
 const SETTLE_MS = 10_000;
 const TIMEOUT_MS = 120_000;
-/** Larger clusters push-pull less often. With the default, 100,000 nodes take more than 12 GB. */
-const DEFAULTS_NODES_MAX = 30_000;
 
 process.stdout.write(JSON.stringify(measure(Number(process.argv[2]), Number(process.argv[3]))));
 
@@ -59,9 +57,8 @@ function measure(nodes: number, seed: number) {
 function convergedCluster(nodes: number, seed: number): HearsaySimulation {
   const network = { latency: LATENCY_DEFAULT, loss: 0 };
   const simulation: HearsaySimulation = new Simulation({ design: hearsay, seed, network });
-  const tuning = nodes > DEFAULTS_NODES_MAX ? { hearsay: { exchangeIntervalMs: 600_000 } } : {};
   for (let node = 0; node < nodes; node++) {
-    simulation.add(`node-${node}`, hearsayAdapter.config(`node-${node}`, [], tuning));
+    simulation.add(`node-${node}`, hearsayAdapter.config(`node-${node}`, [], {}));
   }
   const [first, ...others] = simulation.hosts;
   hearsayAdapter.introduce([first!], simulation.hosts);

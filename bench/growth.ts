@@ -4,14 +4,13 @@ import { inFreshProcess } from './fresh-process.ts';
 import type { GrowthCosts } from './growth-peer.ts';
 import { count, seconds, type BenchOptions, type Measurement } from './measurement.ts';
 
-/** Members and runs. The largest run takes minutes. */
+/** Members and runs. 30,000 take a minute and 2 GB; 100,000 take more than 12 GB. */
 const SIZES = [
   [10, 5],
   [100, 5],
   [1000, 5],
   [10_000, 3],
   [30_000, 1],
-  [100_000, 1],
 ] as const;
 
 const DAY_SECONDS = 86_400;

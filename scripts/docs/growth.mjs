@@ -21,7 +21,7 @@ const frame = { left: 62, top: 72, width: 210, height: 220, step: 300 };
 const strokes = [`stroke="${VERMILION}" stroke-dasharray="7 4"`, `stroke="${BLUE}"`];
 const note = [
   'All members are simulated. Traffic with replacement is calculated from one join and one crash.',
-  'Memory is that of one member list, outside the simulation. Above 30,000, push-pull is rarer.',
+  'Memory is that of one member list, measured outside the simulation.',
 ];
 
 export function growthPicture() {
