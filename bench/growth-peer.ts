@@ -61,6 +61,8 @@ function convergedCluster(nodes: number, seed: number): HearsaySimulation {
     simulation.add(`node-${node}`, hearsayAdapter.config(`node-${node}`, [], {}));
   }
   const [first, ...others] = simulation.hosts;
+  // A node starts with a table of its own. All of them together would take 12 GB.
+  for (const host of others) host.call((protocol) => protocol.shareMembers(others[0]!.protocol));
   hearsayAdapter.introduce([first!], simulation.hosts);
   for (const host of others) host.call((protocol) => protocol.shareMembers(first!.protocol));
   return simulation;

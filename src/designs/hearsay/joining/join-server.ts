@@ -66,7 +66,8 @@ export class JoinServer {
       this.#pingSender.sendPing(env, holder.peer, pendingJoin.holderSeq);
       this.#pingSender.sendStreamPing(env, holder.peer, pendingJoin.holderSeq);
     }
-    env.after(this.#view.config.probeTimeoutMs, Timer.JoinReplyTimeout, dialSeq);
+    const { broadcasts, config } = this.#view;
+    env.after(config.probeTimeoutMs * broadcasts.lag.factor, Timer.JoinReplyTimeout, dialSeq);
     this.#replyWhenReady(env, pendingJoin);
   }
 

@@ -14,6 +14,7 @@ import { MESSAGE_BYTES } from '../codec.ts';
 import type { HearsayEnv } from '../env.ts';
 import type { SharedConfig } from '../process-shared-data.ts';
 import { Timer } from '../timers.ts';
+import { TimerLag } from './timer-lag.ts';
 
 export class BroadcastQueue {
   readonly #config: SharedConfig;
@@ -26,12 +27,15 @@ export class BroadcastQueue {
   timerNumber = 0;
   #roundsSinceUpdate = 0;
   #isSlow = false;
+  #dueMs = 0;
+  readonly lag: TimerLag;
   gossipRounds = 0;
   queuedTotal = 0;
   sentTotal = 0;
 
   constructor(config: SharedConfig) {
     this.#config = config;
+    this.lag = new TimerLag(config);
   }
 
   get size(): number {
@@ -45,7 +49,7 @@ export class BroadcastQueue {
 
   /** True if updates wait so long that push-pull is faster, and costs less. */
   get isOverloaded(): boolean {
-    return this.#queue.bytes > PACKETS_QUEUED_MAX * this.#config.packetBytesMax;
+    return this.#queue.bytes * this.lag.factor > PACKETS_QUEUED_MAX * this.#config.packetBytesMax;
   }
 
   /** Queues an update instead of the previous one about this member; starts the gossip timer. */
@@ -63,7 +67,7 @@ export class BroadcastQueue {
     // gathers updates that arrive together.
     const waitMs = Math.max(0, this.#nextRoundMs - env.now);
     const gatherMs = env.random.float() * this.#config.gossipIntervalMs * GATHER_SHARE;
-    env.after(waitMs + gatherMs, Timer.Gossip, this.timerNumber);
+    this.#setTimer(env, waitMs + gatherMs);
   }
 
   delete(slot: number): void {
@@ -86,8 +90,10 @@ export class BroadcastQueue {
       mayBeSlow &&
       copies >= ln(live) + SPARE_COPIES &&
       this.#queue.bytes < this.#config.packetBytesMax;
-    this.#nextRoundMs = env.now + gossipIntervalMs;
-    env.after(gossipIntervalMs * (this.#isSlow ? SLOW_FACTOR : 1), Timer.Gossip, this.timerNumber);
+    this.lag.note(env.now - this.#dueMs, live);
+    const pauseMs = gossipIntervalMs * (isLeaving ? 1 : this.lag.factor);
+    this.#nextRoundMs = env.now + pauseMs;
+    this.#setTimer(env, this.#isSlow ? gossipIntervalMs * SLOW_FACTOR : pauseMs);
     return true;
   }
 
@@ -107,6 +113,11 @@ export class BroadcastQueue {
     this.sentTotal += taken.length * times;
     if (urgent.length === 0) return taken;
     return [...urgent, ...taken.filter((update) => !urgent.includes(update))];
+  }
+
+  #setTimer(env: HearsayEnv, delayMs: number): void {
+    this.#dueMs = env.now + delayMs;
+    env.after(delayMs, Timer.Gossip, this.timerNumber);
   }
 }
 

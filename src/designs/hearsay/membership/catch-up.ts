@@ -16,13 +16,13 @@ export class CatchUp {
   }
 
   /** Call it with each push-pull. */
-  handleTimer(env: HearsayEnv, live: number): void {
+  handleTimer(env: HearsayEnv, live: number, lagFactor: number): void {
     this.#roundsLeft--;
-    if (this.#roundsLeft > 0) this.#setTimer(env, live);
+    if (this.#roundsLeft > 0) this.#setTimer(env, live, lagFactor);
   }
 
-  #setTimer(env: HearsayEnv, live: number): void {
-    const meanMs = Math.max(MS_MIN, live * MS_PER_MEMBER);
+  #setTimer(env: HearsayEnv, live: number, lagFactor = 1): void {
+    const meanMs = Math.max(MS_MIN, (MS_MIN * lagFactor) / 2, live * MS_PER_MEMBER);
     env.after((0.5 + env.random.float()) * meanMs, Timer.CatchUp);
   }
 }

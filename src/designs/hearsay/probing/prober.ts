@@ -88,12 +88,15 @@ export class Prober {
       this.#finishProbe(env);
     }
     this.#probes.endPeriod(env.now - EXTRA_PROBE_PERIODS * config.probeIntervalMs);
-    this.#startProbe(env, this.#probes.open(env), health.multiplier);
-    this.#schedulePeriod(env, config.probeIntervalMs * health.multiplier);
+    this.#view.broadcasts.lag.note(lateMs, this.#view.roster.live);
+    const multiplier = Math.max(health.multiplier, this.#lagFactor);
+    this.#startProbe(env, this.#probes.open(env), multiplier);
+    this.#schedulePeriod(env, config.probeIntervalMs * multiplier);
   }
 
   /** Probes the successor in the ring, if a member was suspected a moment ago. */
   sweep(env: HearsayEnv): void {
+    if (this.#lagFactor > 1) return;
     this.#startProbe(env, this.#probes.openSweep(env));
   }
 
@@ -233,6 +236,7 @@ export class Prober {
    * probably most members have crashed, or this node is cut off: the pings find a live helper.
    */
   #startExtraProbes(env: HearsayEnv, cause: ActiveProbe): void {
+    if (this.#lagFactor > 1) return;
     const hasReply = isConclusive(cause.failure ?? 'silence') || cause.hasNack;
     const room = EXTRA_PROBES_MAX - this.#probes.extraCount;
     // Only relays probe other zones, so each must find out by itself if the zone is lost.
@@ -327,6 +331,11 @@ export class Prober {
     this.#view.suspectMember(env, probe.slot, accusers, path);
     if (probe === this.#probes.sweep) this.#startProbe(env, this.#probes.openSuccessor(env));
     this.#startExtraProbes(env, probe);
+  }
+
+  /** Probes slow down half as much as gossip, so one late timer does not affect them. */
+  get #lagFactor(): number {
+    return this.#view.broadcasts.lag.factor >> 1;
   }
 
   get #rareCounters(): ReturnType<typeof newRareProbeCounters> {

@@ -29,3 +29,23 @@ test('the last copies of an update need no gossip rounds, and do not delay the n
   });
   expect(adaptive! / fixed!).toBeLessThan(0.9);
 });
+
+test('nodes with late timers probe less often, and recover their pace', () => {
+  const { names, running, simulation } = new LargeCluster(40);
+  const pingsIn30s = (): number => {
+    const sum = () =>
+      running.reduce((all, host) => all + host.protocol.counts.probes.direct.sent, 0);
+    const before = sum();
+    simulation.run(30_000);
+    return (sum() - before) / running.length;
+  };
+  for (let atMs = 1; atMs < 30_000; atMs += 137) {
+    for (const node of names) {
+      simulation.schedule(atMs, { type: 'pause', node });
+      simulation.schedule(atMs + 136, { type: 'resume', node });
+    }
+  }
+  expect(pingsIn30s()).toBeLessThan(15);
+  simulation.run(30_000);
+  expect(pingsIn30s()).toBe(30);
+});
