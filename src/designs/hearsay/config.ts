@@ -1,4 +1,4 @@
-import { NAME_BYTES_MAX, zoneOf } from '../../blocks/membership/index.ts';
+import { NAME_BYTES_MAX, UNSOUND_TAG, zoneOf } from '../../blocks/membership/index.ts';
 import type { Streams, Tags } from '../../blocks/membership/index.ts';
 import { definedOnly } from '../../core/defined-only.ts';
 import { PACKET_BYTES_MAX, UsageError, type Address } from '../../core/index.ts';
@@ -228,6 +228,8 @@ export function checkTags(tags: Tags, bytesMax = LARGE_TAGS_BYTES_MAX): void {
       throw new UsageError('BAD_OPTION', `tags.${key}: give a string, not a ${typeof value}`);
     }
     if (key === '__proto__') throw new UsageError('BAD_OPTION', 'tags: __proto__ cannot be a key');
+    if (key === UNSOUND_TAG)
+      throw new UsageError('BAD_OPTION', `tags: ${key} is reserved: use another key`);
     checkText('tags', key + value);
   }
   const bytes = tagsBytes(tags);

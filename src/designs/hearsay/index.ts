@@ -66,3 +66,4 @@ export type { AllowedMember, Identity, Trust, TrustedKey } from './trust.ts';
 export * from './wire/certificate.ts';
 export * from './wire/identity-faults.ts';
 export { simulatedIdentity } from './identity/simulated-identity.ts';
+export type { ZoneSummary } from './membership/zones.ts';

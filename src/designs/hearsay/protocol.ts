@@ -37,6 +37,7 @@ import { LocalMember } from './membership/local-member.ts';
 import { MembershipView } from './membership/membership-view.ts';
 import { isFeatureRecord, loadSaved, type SavedMembership } from './membership/saved-records.ts';
 import { removeUntrustedMembers } from './membership/untrusted-members.ts';
+import type { ZoneSummary } from './membership/zones.ts';
 import type { HearsayMessage, JoinReply, PushPullState } from './messages.ts';
 import { PingRequestHandler } from './probing/ping-request-handler.ts';
 import { PingSender } from './probing/ping-sender.ts';
@@ -435,6 +436,11 @@ export class HearsayProtocol implements Protocol<HearsayMessage, HearsayEvent>, 
   /** Number of alive and suspect members, including this node. */
   get live(): number {
     return this.#view.roster.live;
+  }
+
+  /** Undefined without the option `zones`. */
+  get zones(): ZoneSummary[] | undefined {
+    return this.#view.zones?.summaries();
   }
 
   /** Lifeguard's local health score: 0 is good, 8 the worst. */

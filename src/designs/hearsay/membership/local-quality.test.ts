@@ -87,3 +87,7 @@ test('the option turns it off', () => {
   cluster.halfBreak(['n0'], 'lossy', 120_000);
   expect(cluster.timeOf('member-unsound', 1)).toBe(Infinity);
 });
+
+test('a program cannot set the mark', () => {
+  expect(() => watched(2, { config: { tags: { '~unsound': '' } } })).toThrow('is reserved');
+});

@@ -39,6 +39,8 @@ export class MembershipView extends MemberList {
 
   handlePeriod(env: HearsayEnv): void {
     this.#quality?.handlePeriod(env);
+    const relay = this.zones && this.roster.info(this.zones.takeNewRelay());
+    if (relay !== undefined) this.listener?.syncWith(env, relay.peer, false);
   }
 
   /** Adds members as if received by push-pull, without a broadcast. */

@@ -5,6 +5,8 @@ import { Rendezvous } from '../../../blocks/peers/rendezvous.ts';
 export class Zone {
   readonly name: string;
   readonly slots: number[] = [];
+  /** Slot of the relay that this node last compared its data with. */
+  comparedRelay = -1;
   readonly #roster: MemberTable;
   readonly #relayCount: number;
   readonly #suspects = new Set<number>();
@@ -33,6 +35,11 @@ export class Zone {
       .map(({ slot }) => slot)
       .sort((a, b) => Number(isUnfit(a)) - Number(isUnfit(b)))
       .slice(0, this.#relayCount));
+  }
+
+  /** The relay with this rank. A small zone has one relay for several ranks. */
+  relayAt(rank: number): number {
+    return this.relays[rank % this.relays.length]!;
   }
 
   add(slot: number): void {

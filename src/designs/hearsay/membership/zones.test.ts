@@ -70,3 +70,16 @@ test('refuses a node without a zone, and zones without relays', () => {
   const host = zoned(2, 1).simulation.host('n0');
   expect(() => host.call((node, env) => node.setTags(env, {}))).toThrow('add a tag such as zone=');
 });
+
+test.each([1, 2, 3, 4, 5, 6])(
+  'survivors get a write that went to failed relays (seed %i)',
+  (seed) => {
+    const cluster = new LargeCluster(36, { seed, zoneSize: 12, config: { zones: true } });
+    const { names, simulation } = cluster;
+    simulation.run(10_000);
+    for (const node of names.slice(12, 22)) simulation.apply({ type: 'power-off', node });
+    const value = { kind: 'bytes', bytes: new Uint8Array(1) } as const;
+    simulation.host('n0').call(({ data }, env) => data.set(env, 'key', value));
+    expect(cluster.timeOf('state-changed', 25)).toBeLessThan(15_000);
+  },
+);

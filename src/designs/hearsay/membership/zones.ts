@@ -12,6 +12,14 @@ import type { HearsayEnv } from '../env.ts';
 import type { LocalMember } from './local-member.ts';
 import { Zone } from './zone.ts';
 
+/** A zone with live members. Members without the tag `zone` share the empty name. */
+export interface ZoneSummary {
+  readonly name: string;
+  /** Number of live members. */
+  readonly members: number;
+  readonly relays: readonly string[];
+}
+
 export class Zones {
   readonly #roster: MemberTable;
   readonly #self: LocalMember;
@@ -104,8 +112,23 @@ export class Zones {
     const names = [...this.#byName.keys()].sort();
     const distance = 1 + (((1 << rank) - 1) % (names.length - 1));
     const name = names[(names.indexOf(this.#own!.name) + distance) % names.length]!;
-    const { relays } = this.#byName.get(name)!;
-    return relays[rank % relays.length]!;
+    return this.#byName.get(name)!.relayAt(rank);
+  }
+
+  /** Returns a new relay of another zone, once; otherwise −1. Gossip to the old one may be lost. */
+  takeNewRelay(): number {
+    const rank = this.#relayRank;
+    if (rank < 0) return -1;
+    const zone = this.#others.find((each) => each.relayAt(rank) !== each.comparedRelay);
+    return zone === undefined ? -1 : (zone.comparedRelay = zone.relayAt(rank));
+  }
+
+  summaries(): ZoneSummary[] {
+    return [...this.#byName.keys()].sort().map((name) => {
+      const { relays, slots } = this.#byName.get(name)!;
+      const names = relays.map((slot) => this.#roster.info(slot)!.name);
+      return { name, members: slots.length, relays: names };
+    });
   }
 
   get #selfSlot(): number {
