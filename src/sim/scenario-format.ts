@@ -148,7 +148,7 @@ const nodeList = list(
     'stepMs?': described('Time from the start of one node to the next. Default: 0.', time),
     'address?': described('Default: 10.0.0.1:7946 and so on.', address),
     'cluster?': described('Name of the cluster, if there are several.', text),
-    'zone?': described('Zone for latencies by zone.', text),
+    'zone?': described('Zone for latencies. With the option `zones`, also the tag `zone`.', text),
     'config?': described('Options of this node, in addition to those of all nodes.', config),
   }),
 );

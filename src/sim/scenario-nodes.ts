@@ -21,5 +21,7 @@ export function givenConfig(
   node: ScenarioNode,
 ): GivenConfig {
   const seeds = [first.address ?? addressOf(0)];
-  return { seeds, ...config, ...node.config, name: node.member ?? node.name };
+  const given: GivenConfig = { seeds, ...config, ...node.config, name: node.member ?? node.name };
+  if (given['zones'] !== true || node.zone === undefined) return given;
+  return { ...given, tags: { zone: node.zone, ...(given['tags'] as object | undefined) } };
 }

@@ -132,3 +132,14 @@ test('the calm traffic is that before the first change', () => {
   expect(calm).toBeGreaterThan(0);
   expect(calm).toBeLessThan(mean!);
 });
+
+test('the option `zones` takes the zones of the nodes, and saves messages between them', () => {
+  const nodes = ['a', 'b'].map((zone) => ({ name: `${zone}1..${zone}12`, zone }));
+  const between = (config: object) =>
+    measureScenario(parseScenario({ nodes, config, untilMs: '60s' })).measures[
+      'messagesBetweenZonesPerSecond'
+    ]!;
+  expect(between({ zones: true })).toBeGreaterThan(0);
+  expect(between({ zones: true })).toBeLessThan(between({}) / 2);
+  expect(measure()).not.toHaveProperty('messagesBetweenZonesPerSecond');
+});

@@ -14,6 +14,10 @@ export interface MessageTotal {
 export class TrafficMeasures implements MessageObserver {
   readonly events: EventRecorder;
   readonly #run: ObservedRun;
+  /** Zone of each node; undefined if there are no zones. */
+  readonly #zones: readonly (string | undefined)[] | undefined;
+  #receipts = 0;
+  #receiptsBetweenZones = 0;
   readonly #traffic: ReturnType<ObservedRun['measureTraffic']>;
   readonly #totals = new Map<string, { count: number; bytes: number }>();
   /** Mean of the running nodes, before the first change. */
@@ -21,6 +25,8 @@ export class TrafficMeasures implements MessageObserver {
 
   constructor(run: ObservedRun, scenario: Scenario) {
     this.#run = run;
+    const zones = typeof scenario.nodes === 'number' ? [] : scenario.nodes.map(({ zone }) => zone);
+    this.#zones = new Set(zones).size > 1 ? zones : undefined;
     this.#traffic = run.measureTraffic();
     this.events = new EventRecorder(run.hosts.length);
     run.observeMessages?.(this);
@@ -45,6 +51,8 @@ export class TrafficMeasures implements MessageObserver {
   }
 
   handleReceipt(node: number, sender: number, message: unknown): void {
+    this.#receipts++;
+    if (this.#zones?.[node] !== this.#zones?.[sender]) this.#receiptsBetweenZones++;
     this.events.handleMessage(node, sender, message as HearsayMessage, this.#run.elapsedMs);
   }
 
@@ -66,6 +74,10 @@ export class TrafficMeasures implements MessageObserver {
       messagesPerSecondMax: Math.max(...messages),
       bytesPerNodePerSecond: mean(bytes),
       bytesPerSecondMax: Math.max(...bytes),
+      ...(this.#zones &&
+        this.#receipts > 0 && {
+          messagesBetweenZonesPerSecond: this.#receiptsBetweenZones / seconds,
+        }),
       ...(this.#calmBytesPerSecond !== undefined && {
         calmBytesPerNodePerSecond: this.#calmBytesPerSecond,
       }),

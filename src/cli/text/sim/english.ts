@@ -83,6 +83,7 @@ export const english = {
     messagesPerNodePerSecond: 'messages/s, mean node',
     messagesPerSecondMax: 'messages/s, busiest node',
     bytesPerNodePerSecond: 'bytes/s, mean node',
+    messagesBetweenZonesPerSecond: 'messages/s between zones',
     bytesPerSecondMax: 'bytes/s, busiest node',
   },
   known: (change: string, percent: number) => `${change} known to ${percent} %, ms`,
