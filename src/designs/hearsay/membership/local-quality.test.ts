@@ -34,6 +34,30 @@ test('a member without input for half of the time fails once, and returns unsoun
   expect(events).toEqual(['member-failed', 'member-rejoined', 'member-unsound']);
 });
 
+test.each(['lossy', 'deaf'] as const)('a %s member causes few suspicions', (fault) => {
+  const { cluster, simulation } = watched(30);
+  cluster.halfBreak(['n0'], fault, 300_000);
+  simulation.runUntil(60_000);
+  const suspected: string[] = [];
+  simulation.on(({ name }, event) => {
+    if (name === 'n1' && event.type === 'member-suspected' && !event.again)
+      suspected.push(event.member.name);
+  });
+  simulation.run(200_000);
+  expect(new Set(suspected)).toEqual(new Set(['n0']));
+  expect(suspected.length).toBeLessThanOrEqual(11);
+});
+
+test('an unsound member notices that all others have lost power', () => {
+  const { cluster, simulation } = watched(5);
+  cluster.halfBreak(['n0'], 'lossy', 100_000);
+  simulation.runUntil(100_000);
+  const { protocol } = simulation.host('n0');
+  expect(protocol.self.quality).toBe('unsound');
+  for (const node of cluster.names.slice(1)) simulation.apply({ type: 'power-off', node });
+  expect(simulation.runUntil(() => protocol.live === 1, 180_000)).toBe(true);
+});
+
 test('the stable time doubles with each relapse', () => {
   const { cluster, simulation } = watched(20);
   const minutes = [1, 2, 3].map(() => {

@@ -30,6 +30,14 @@ export class LocalQuality {
     this.#silence = { fromMs: now - forMs, untilMs: now + periodMsMax };
   }
 
+  /** True while this node is unsound, unless a long silence shows that it may be alone. */
+  isUnreliable(now: number): boolean {
+    const { config, self } = this.#list;
+    const { fromMs = now, untilMs = now } = this.#silence ?? {};
+    const mayBeAlone = now <= untilMs && now - fromMs >= ALONE_PERIODS * config.probeIntervalMs;
+    return qualityOf(self.info) === 'unsound' && !mayBeAlone;
+  }
+
   /** Call it before the refutation of this update is broadcast. */
   handleRefutation(env: HearsayEnv, update: MemberUpdate): void {
     const { config, self } = this.#list;
@@ -117,6 +125,8 @@ const REFUTATIONS_KEPT = 8;
 const ACCUSERS_MIN = 3;
 /** A cluster of this size can spare a member after its first outage. */
 const CUT_OFF_MEMBERS_MIN = 10;
+/** Half a minute by default. */
+const ALONE_PERIODS = 30;
 /** One to 16 minutes by default. */
 const STABLE_PERIODS_MIN = 60;
 const STABLE_PERIODS_MAX = 960;

@@ -37,6 +37,11 @@ export class MembershipView extends MemberList {
     return (this.#quality ??= new LocalQuality(this));
   }
 
+  /** True if timeouts at this node are probably its own fault. */
+  isUnreliable(now: number): boolean {
+    return this.#quality?.isUnreliable(now) ?? false;
+  }
+
   handlePeriod(env: HearsayEnv): void {
     this.#quality?.handlePeriod(env);
     const relay = this.zones && this.roster.info(this.zones.takeNewRelay());
@@ -229,10 +234,9 @@ export class MembershipView extends MemberList {
     const slot = this.roster.set(info, status);
     this.zones?.handleChange(env, slot);
     const suspectedAt = this.suspicions.get(slot)?.sinceMs;
-    this.suspicions.delete(slot);
+    this.suspicions.handleChange(env, slot, update);
     this.tombstones.delete(slot);
-    if (status === 'suspect') this.suspicions.start(env, slot, update);
-    else if (status !== 'alive') this.tombstones.set(slot, env.now - update.ageMs);
+    if (!isLive(status)) this.tombstones.set(slot, env.now - update.ageMs);
     if (status !== 'alive') this.noteSuspectedRoute(info.peer);
     else if (before !== undefined && before.status !== 'alive') this.rebuildSuspectedRoutes();
     const isNew = before === undefined && status === 'alive';

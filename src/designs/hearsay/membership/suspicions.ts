@@ -46,6 +46,8 @@ export class Suspicions extends Map<number, Suspicion> {
   readonly #options: SuspicionOptions;
   readonly #accusersMax: number;
   readonly #firewallDetector: RejectingFirewallDetector | undefined;
+  /** Time of the last refutation of each unsound member, by slot. */
+  #refutedAtMs: Map<number, number> | undefined;
 
   constructor(config: SharedConfig, roster: MemberTable, interner: MemberInterner) {
     super();
@@ -86,19 +88,20 @@ export class Suspicions extends Map<number, Suspicion> {
     return now - sinceMs < this.minMs / 2;
   }
 
-  start(env: HearsayEnv, slot: number, update: MemberUpdate): void {
-    const suspicion: Suspicion = {
-      update,
-      sinceMs: env.now,
-      deadlineMs: Infinity,
-      receivedAtFinalProbe: undefined,
-      isReportedDead: false,
-      awaitsAccusers: false,
-      postponedUntilMs: undefined,
-    };
-    this.set(slot, suspicion);
-    if (qualityOf(update.info) === 'sound') this.latestMs = env.now;
-    this.#setDeadline(env, slot, suspicion);
+  /** True if the member is unsound and has just refuted, so another timeout is no news. */
+  isHeldDown(slot: number, now: number): boolean {
+    const sinceMs = now - (this.#refutedAtMs?.get(slot) ?? -Infinity);
+    return sinceMs < HOLD_DOWN_PERIODS * this.#config.probeIntervalMs;
+  }
+
+  /** Call it after each change of another member. Ends its suspicion, and may start one. */
+  handleChange(env: HearsayEnv, slot: number, update: MemberUpdate): void {
+    this.delete(slot);
+    this.#refutedAtMs?.delete(slot);
+    if (update.status === 'suspect') this.#start(env, slot, update);
+    else if (update.status === 'alive' && qualityOf(update.info) === 'unsound') {
+      (this.#refutedAtMs ??= new Map()).set(slot, env.now);
+    }
   }
 
   /** Checks a reported death soon, instead of waiting for the whole suspicion timeout again. */
@@ -154,6 +157,21 @@ export class Suspicions extends Map<number, Suspicion> {
   /** True if so many members refuse connections that a refusal proves nothing. */
   isFirewallSuspected(now: number): boolean {
     return this.#firewallDetector?.isFirewallSuspected(now, this.#roster) ?? false;
+  }
+
+  #start(env: HearsayEnv, slot: number, update: MemberUpdate): void {
+    const suspicion: Suspicion = {
+      update,
+      sinceMs: env.now,
+      deadlineMs: Infinity,
+      receivedAtFinalProbe: undefined,
+      isReportedDead: false,
+      awaitsAccusers: false,
+      postponedUntilMs: undefined,
+    };
+    this.set(slot, suspicion);
+    if (qualityOf(update.info) === 'sound') this.latestMs = env.now;
+    this.#setDeadline(env, slot, suspicion);
   }
 
   /** Moves the deadline earlier, never later. Returns true if it moved. */
@@ -235,6 +253,8 @@ class RejectingFirewallDetector {
 
 /** Three accusers by refusal shorten a suspicion, also if K is smaller. */
 const CONCLUSIVE_ACCUSERS_KEPT = 3;
+/** A third of the shortest stable time, so that a lasting fault keeps its member unsound. */
+const HOLD_DOWN_PERIODS = 20;
 const REFUSED_SHARE = 0.1;
 /** A suspicion is shortened a few times at most, also if hundreds of members fail at once. */
 const SHORTENED_SHARE = 0.75;

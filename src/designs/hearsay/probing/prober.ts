@@ -328,9 +328,17 @@ export class Prober {
     const rttMs = this.recordFor(probe.slot, probe.info.peer)?.rttMs;
     const path = probe.path(env.now, rttMs, health.score);
     this.#recordResult(env, probe, met);
+    if (!accusers.some((each) => isConclusive(each.met)) && this.#expectsTimeout(env, probe))
+      return;
     this.#view.suspectMember(env, probe.slot, accusers, path);
     if (probe === this.#probes.sweep) this.#startProbe(env, this.#probes.openSuccessor(env));
     this.#startExtraProbes(env, probe);
+  }
+
+  /** True if the known fault of an unsound node, this one or the target, explains the timeout. */
+  #expectsTimeout(env: HearsayEnv, { hasNack, slot }: ActiveProbe): boolean {
+    const view = this.#view;
+    return view.suspicions.isHeldDown(slot, env.now) || (!hasNack && view.isUnreliable(env.now));
   }
 
   /** Probes slow down half as much as gossip, so one late timer does not affect them. */
