@@ -19,6 +19,11 @@ export class RttEstimator {
     this.smoothedMs += error / 8;
   }
 
+  /** Timeout without the variation, which is far too high on a link with few samples. */
+  get shortTimeoutMs(): number {
+    return (this.smoothedMs ?? INITIAL_TIMEOUT_MS) + VARIATION_MS_MIN;
+  }
+
   get timeoutMs(): number {
     if (this.smoothedMs === undefined) return INITIAL_TIMEOUT_MS;
     return this.smoothedMs + Math.max(VARIATION_MS_MIN, 4 * this.#variationMs);

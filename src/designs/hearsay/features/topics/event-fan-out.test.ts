@@ -14,6 +14,13 @@ test.each([
   expect(result.lastMs).toBeLessThanOrEqual(result.floodingMs);
 });
 
+test('members that a rare event misses fetch it without a flood', () => {
+  const result = spreadEvents({ ...large, loss: 0.05, origins: 20, events: 20 });
+  expect(result).toMatchObject({ lost: 0, disordered: 0 });
+  expect(result.fetchesPerDelivery).toBeGreaterThan(0.05);
+  expect(result.copiesPerNode).toBeLessThan(1.15);
+});
+
 test.each([200, 5000])(
   'events of %i B keep their order with loss, when a broadcast tree takes over',
   (payloadBytes) => {

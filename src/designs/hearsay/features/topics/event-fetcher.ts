@@ -116,7 +116,7 @@ export class EventFetcher {
     const ranges = rangesToFetch(missing, last);
     const count = ranges.reduce((sum, range) => sum + range.to - range.from + 1, 0);
     const fitsPacket = count <= EVENTS_PER_PACKET;
-    const deadlineMs = env.now + this.#replyTimeoutMs(to, failures, fitsPacket);
+    const deadlineMs = env.now + this.#replyTimeoutMs(origin, to, fitsPacket);
     origin.openFetch = { peer: to, next, to: ranges.at(-1)?.to ?? next, deadlineMs };
     counters.fetches++;
     const { nodeId } = origin;
@@ -150,10 +150,14 @@ export class EventFetcher {
   }
 
   /** Doubles with each failure. A small fetch over a link has a short timeout. */
-  #replyTimeoutMs(peer: Peer, failures: number, fitsPacket: boolean): number {
+  #replyTimeoutMs(origin: OriginLog, peer: Peer, fitsPacket: boolean): number {
+    const { failures } = origin.claims.get(peer)!;
     const rtt = fitsPacket ? this.#topics.overlay.linkTo(peer)?.sendWindow.rtt : undefined;
     const maxMs = REPLY_MS_MAX * (1 + Math.min(failures, BACKOFF_STEPS_MAX));
-    const firstMs = rtt === undefined ? maxMs : LINK_TIMEOUT_FACTOR * rtt.timeoutMs;
+    // No link retransmits an event of a fan-out tree, and a second copy costs only one packet.
+    const isUrgent = this.#topics.usesFanOut(origin) && origin.log.next > origin.replayedTo;
+    const firstMs =
+      LINK_TIMEOUT_FACTOR * ((isUrgent ? rtt?.shortTimeoutMs : rtt?.timeoutMs) ?? maxMs);
     return Math.min(firstMs * (1 << Math.min(failures, 8)), maxMs);
   }
 

@@ -68,9 +68,12 @@ export class EventReceiver {
       return false;
     }
     const newEvents = events.filter((event) => this.#acceptEvent(env, origin, event, from, link));
+    if (link !== undefined) origin.usesLinks = true;
+    // Forwarding a fetched event of a fan-out tree would start a flood.
+    const isAnnounced = newEvents.length > FORWARDED_MAX || this.#topics.usesFanOut(origin);
     if (by === 'fan-out') {
       this.#sender.announce(env, origin, from, HAVE_DELAY_MS);
-    } else if (link === undefined && newEvents.length > FORWARDED_MAX) {
+    } else if (link === undefined && isAnnounced) {
       this.#sender.announce(env, origin, from);
     } else {
       for (const event of newEvents) this.#sender.forward(env, origin, event, from);

@@ -38,6 +38,8 @@ export class OriginLog {
   publisher: Origin;
   readonly log: PublisherEventLog<PublishedEvent>;
   readonly tree = new BroadcastTree();
+  /** True once an event has arrived on a link. */
+  usesLinks = false;
   lastEventMs = -Infinity;
   /** The last event that was queued on a link. Later ones are sent to the next link that opens. */
   offeredTo = 0;

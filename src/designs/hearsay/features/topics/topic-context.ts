@@ -1,4 +1,5 @@
 import type { MembershipView } from '../../membership/membership-view.ts';
+import type { OriginLog } from './origin-log.ts';
 import { OriginLogs } from './origin-logs.ts';
 import { Overlay } from './overlay.ts';
 import { TopicCounters } from './topic-counters.ts';
@@ -17,5 +18,11 @@ export class TopicContext {
     this.origins = new OriginLogs(view);
     this.overlay = new Overlay(view);
     this.traces = new TracedEvents(view);
+  }
+
+  /** True if the events of this publisher probably travel along a fan-out tree. */
+  usesFanOut(origin: OriginLog): boolean {
+    const { config, roster, zones } = this.view;
+    return !origin.usesLinks && zones === undefined && roster.live >= config.fanOutMembersMin;
   }
 }
