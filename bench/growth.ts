@@ -4,7 +4,7 @@ import { inFreshProcess } from './fresh-process.ts';
 import type { GrowthCosts } from './growth-peer.ts';
 import { count, seconds, type BenchOptions, type Measurement } from './measurement.ts';
 
-/** Members and runs. 30,000 take a minute and 2 GB; 100,000 take more than 12 GB. */
+/** Members and runs. 100,000 take some minutes and 2 GB. */
 const SIZES = [
   [10, 5],
   [100, 5],

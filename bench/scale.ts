@@ -9,7 +9,7 @@ export async function* scale({ quick }: BenchOptions): AsyncGenerator<Measuremen
   const nodes = quick ? 600 : 2000;
   yield halfBroken(nodes / 2, 'lossy');
   yield halfBroken(nodes / 2, 'deaf');
-  yield await settledChanges(nodes / 10);
+  yield await settledChanges(nodes / 2);
   const crash = nodes / 4 - 1;
   const { allDeadMs } = detect({ design: 'hearsay', nodes, crash, loss: 0, seed: 1 });
   yield within10s(
@@ -66,7 +66,7 @@ async function settledChanges(size: number): Promise<Measurement> {
   const once = changes.filter((removals) => removals.join() === '10').length;
   return {
     what: '10 crash at once: members that report one change (Rapid: all)',
-    on: `${size} nodes`,
+    on: `${count(size)} nodes`,
     measured: `${once} of ${changes.length}`,
     target: 'all',
     met: once === changes.length,
