@@ -34,6 +34,17 @@ test('a member without input for half of the time fails once, and returns unsoun
   expect(events).toEqual(['member-failed', 'member-rejoined', 'member-unsound']);
 });
 
+test.each([5, 30])('a member of %i that stands still every 40 s fails only twice', (nodes) => {
+  const { simulation, events } = watched(nodes);
+  for (let atMs = 1000; atMs < 400_000; atMs += 40_000) {
+    simulation.schedule(atMs, { type: 'pause', node: 'n0' });
+    simulation.schedule(atMs + 20_000, { type: 'resume', node: 'n0' });
+  }
+  simulation.runUntil(400_000);
+  const twice = ['member-failed', 'member-rejoined', 'member-failed', 'member-rejoined'];
+  expect(events).toEqual([...twice, 'member-unsound']);
+});
+
 test.each(['lossy', 'deaf'] as const)('a %s member causes few suspicions', (fault) => {
   const { cluster, simulation } = watched(30);
   cluster.halfBreak(['n0'], fault, 300_000);

@@ -16,6 +16,9 @@ export class LocalQuality {
   #refutations: readonly { readonly atMs: number; readonly update: MemberUpdate }[] = [];
   /** The last time without any input: its start, and the latest possible end. */
   #silence: { readonly fromMs: number; readonly untilMs: number } | undefined;
+  /** Ends of the last two pauses that were long enough for a death. */
+  #earlierPauseMs = -Infinity;
+  #lastPauseMs = -Infinity;
   #stablePeriods = 0;
   /** End of the present or last time as an unsound member. */
   #unsoundUntilMs = -Infinity;
@@ -40,23 +43,19 @@ export class LocalQuality {
 
   /** Call it before the refutation of this update is broadcast. */
   handleRefutation(env: HearsayEnv, update: MemberUpdate): void {
-    const { config, self } = this.#list;
-    if (!config.quality || !this.#isCredible(update)) return;
-    const periodMs = config.probeIntervalMs;
-    if (qualityOf(self.info) === 'sound') {
-      const sinceMs = env.now - WINDOW_PERIODS * periodMs;
-      this.#refutations = [...this.#refutations, { atMs: env.now, update }]
-        .filter((each) => each.atMs >= sinceMs && this.#isCredible(each.update))
-        .slice(-REFUTATIONS_KEPT);
-      const hasEvidence = this.#isOftenSuspected() || this.#wasCutOff(sinceMs, env.now);
-      if (!hasEvidence || this.#areTooMany()) return;
-      const isRelapse = env.now - this.#unsoundUntilMs < STABLE_PERIODS_MAX * periodMs;
-      const doubled = Math.min(2 * this.#stablePeriods, STABLE_PERIODS_MAX);
-      this.#stablePeriods = isRelapse ? doubled : STABLE_PERIODS_MIN;
-      coverageMark('unsound');
-      this.#setQuality(env, 'unsound');
-    }
-    this.#unsoundUntilMs = env.now + this.#stablePeriods * periodMs;
+    if (!this.#list.config.quality || !this.#isCredible(update)) return;
+    if (qualityOf(this.#list.self.info) === 'unsound') return this.#startStableTime(env.now);
+    this.#refutations = [...this.#refutations, { atMs: env.now, update }].slice(-REFUTATIONS_KEPT);
+    this.#checkEvidence(env);
+  }
+
+  /** Call it after this process has stood still. Its refutation comes first, or soon. */
+  handlePause(env: HearsayEnv, forMs: number): void {
+    const { self, suspicions } = this.#list;
+    if (forMs < suspicions.minMs || self.currentUpdate.status === 'left') return;
+    [this.#earlierPauseMs, this.#lastPauseMs] = [this.#lastPauseMs, env.now];
+    if (qualityOf(self.info) === 'sound' && this.#checkEvidence(env))
+      this.#list.announceChange(env);
   }
 
   /** Makes this node sound after its stable time, or if the fault is not its own. */
@@ -68,6 +67,32 @@ export class LocalQuality {
     this.#silence = undefined;
     this.#setQuality(env, 'sound');
     this.#list.announceChange(env);
+  }
+
+  /** Returns true if this sound node has become unsound. */
+  #checkEvidence(env: HearsayEnv): boolean {
+    const periodMs = this.#list.config.probeIntervalMs;
+    const sinceMs = env.now - WINDOW_PERIODS * periodMs;
+    this.#refutations = this.#refutations.filter(
+      ({ atMs, update }) => atMs >= sinceMs && this.#isCredible(update),
+    );
+    const { length } = this.#refutations;
+    const hasEvidence =
+      this.#isOftenSuspected() ||
+      (length >= 1 && this.#wasCutOff(sinceMs, env.now)) ||
+      (length >= 2 && this.#earlierPauseMs >= sinceMs);
+    if (!hasEvidence || this.#areTooMany()) return false;
+    const isRelapse = env.now - this.#unsoundUntilMs < STABLE_PERIODS_MAX * periodMs;
+    const doubled = Math.min(2 * this.#stablePeriods, STABLE_PERIODS_MAX);
+    this.#stablePeriods = isRelapse ? doubled : STABLE_PERIODS_MIN;
+    coverageMark('unsound');
+    this.#setQuality(env, 'unsound');
+    this.#startStableTime(env.now);
+    return true;
+  }
+
+  #startStableTime(now: number): void {
+    this.#unsoundUntilMs = now + this.#stablePeriods * this.#list.config.probeIntervalMs;
   }
 
   #setQuality(env: HearsayEnv, quality: Quality): void {

@@ -84,6 +84,7 @@ export class Prober {
     if (paused) {
       coverageMark('pause-guard');
       this.#view.counters.held.paused++;
+      this.#view.quality.handlePause(env, lateMs);
     } else {
       this.#finishProbe(env);
     }
