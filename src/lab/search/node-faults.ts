@@ -139,7 +139,8 @@ export function restartOf(
 function crashLoop(choices: ScenarioChoices): ScenarioFault[] {
   const node = choices.pickNode();
   const everyMs = choices.between(50, choices.pick([600, 5_000]));
-  const times = choices.between(2, 10);
+  const timesMax = Math.floor((choices.untilMs - choices.fromMs) / everyMs);
+  const times = Math.min(choices.between(2, 10), timesMax);
   const atMs = choices.between(choices.fromMs, choices.untilMs - times * everyMs);
   const saved = choices.chance(0.6) ? 'wiped' : 'kept';
   const restarts = Array.from({ length: times }, (_, i): ScenarioFault => {

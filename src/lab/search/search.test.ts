@@ -18,6 +18,10 @@ test('a seed always gives the same valid scenario of at least five minutes', () 
   }
 });
 
+test('a long crash loop fits a short scenario', () => {
+  for (const { atMs } of scenarioOf(18_551_822).faults) expect(atMs).toBeGreaterThanOrEqual(0);
+});
+
 test('all faults end two minutes before the end', () => {
   for (let seed = 0; seed < 300; seed++) {
     const { faults, untilMs } = scenarioOf(seed);

@@ -13,22 +13,26 @@ import {
  * Accuracy (Chandra and Toueg 1996): no healthy node lists a healthy member as dead.
  *
  * Both must have been free of faults for `graceMs`. A member accepted later than that may still be
- * listed as dead because of an earlier instance.
+ * listed as dead because of an earlier instance. It may also hold the tombstones of a faulty seed.
  */
 export class Accuracy implements Checker {
   readonly name = 'accuracy';
   readonly #graceMs: number;
   /** First time at which each instance was a member. */
   readonly #acceptedMs = new Map<Peer, number>();
+  /** Dead members in the first list of each instance. */
+  readonly #inherited = new Map<Peer, ReadonlySet<Peer>>();
 
   constructor(options: { readonly graceMs: number }) {
     this.#graceMs = options.graceMs;
   }
 
   observe(run: Observed, report: Report): void {
+    const deadMembersOf = onceForEachList((list) => list.filter(({ status }) => status === 'dead'));
     for (const node of run.nodes) {
       if (node.isUp && !this.#acceptedMs.has(node.self) && isMember(node)) {
         this.#acceptedMs.set(node.self, run.elapsedMs);
+        this.#inherited.set(node.self, new Set(deadMembersOf(node).map(({ peer }) => peer)));
       }
     }
     const healthy = healthyFor(run, this.#graceMs);
@@ -37,12 +41,12 @@ export class Accuracy implements Checker {
     for (const node of run.nodes) {
       if (node.isUp && members.get(node.member) !== node) members.delete(node.member);
     }
-    const deadMembersOf = onceForEachList((list) => list.filter(({ status }) => status === 'dead'));
     for (const node of healthy) {
       for (const { name, peer } of deadMembersOf(node)) {
         const member = members.get(name);
         if (member?.cluster !== node.cluster) continue;
         if (member.self !== peer && !this.#isLongAccepted(run, member)) continue;
+        if (this.#inherited.get(node.self)?.has(peer) && !this.#isLongAccepted(run, node)) continue;
         report(node.name, `${name} is listed as dead, but it is healthy`);
       }
     }

@@ -189,7 +189,7 @@ test('no resurrection: after the tombstone is dropped, only running members retu
   simulation.run(100);
   a.protocol.view = [];
   simulation.apply({ type: 'crash', node: 'b' });
-  simulation.run(100);
+  simulation.run(16_000); // Until then, other nodes may not know of the crash.
   claim(a, b, 'alive', 0, 1);
   simulation.run(100);
   expect(simulation.violations).toHaveLength(1);

@@ -22,23 +22,23 @@ interface ViewHistory {
 /**
  * No resurrection by old gossip: a member that a node listed as dead, left or evicted returns only
  * with a newer generation or a higher incarnation. After the node has dropped the tombstone, any
- * running instance may return.
+ * running instance may return, and one that other nodes cannot know to have ended.
  */
 export class NoResurrection implements Checker {
   readonly name = 'no-resurrection';
   readonly #histories = new Map<string, ViewHistory>();
-  /** Instances that ran at the last check. */
-  #lastAlive: ReadonlySet<Peer> = new Set();
+  /** Time of the last check at which each instance ran. */
+  readonly #lastUpMs = new Map<Peer, number>();
+  #previousCheckMs = 0;
 
   observe(run: Observed, report: Report): void {
     const up = run.nodes.filter(({ isUp }) => isUp);
-    const living = new Set(up.map(({ self }) => self));
-    const recentlyAlive = new Set([...this.#lastAlive, ...living]);
-    this.#lastAlive = living;
-    for (const node of up) this.#checkView(node, recentlyAlive, report);
+    for (const { self } of up) this.#lastUpMs.set(self, run.elapsedMs);
+    for (const node of up) this.#checkView(node, report);
+    this.#previousCheckMs = run.elapsedMs;
   }
 
-  #checkView(node: ObservedNode, living: ReadonlySet<Peer>, report: Report): void {
+  #checkView(node: ObservedNode, report: Report): void {
     let history = this.#histories.get(node.name);
     if (history?.self !== node.self) {
       history = { self: node.self, forgettings: node.forgettings, ended: new Map() };
@@ -63,7 +63,9 @@ export class NoResurrection implements Checker {
       if (ended === undefined || isNewer(member, ended.member)) continue;
       history.settledList = undefined;
       const isAllowed = ended.forgotten || isSameGeneration(member, ended.member);
-      if (isAllowed && living.has(member.peer)) ended.returnedAs = member.peer;
+      const sinceMs = this.#previousCheckMs - (ended.forgotten ? DETECTION_MS : 0);
+      const hasRun = (this.#lastUpMs.get(member.peer) ?? -Infinity) >= sinceMs;
+      if (isAllowed && hasRun) ended.returnedAs = member.peer;
       if (ended.returnedAs === member.peer) continue;
       const version = `generation ${member.start}, incarnation ${member.counter}`;
       const before = ended.member.status;
@@ -82,3 +84,6 @@ function isNewer(member: MemberView, ended: MemberView): boolean {
 function isSameGeneration(member: MemberView, ended: MemberView): boolean {
   return member.start === ended.start && member.peer !== ended.peer;
 }
+
+/** Other nodes may list an ended instance as live for this long. */
+const DETECTION_MS = 15_000;
