@@ -1,4 +1,5 @@
 /** Compatibility with the released program: clusters, data directories, JSON. */
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test, vi, type TestContext } from 'vitest';
 import { Program } from '../../program.ts';
@@ -66,6 +67,33 @@ test('released and new members form one encrypted cluster', async (context) => {
   await eventually(now, young, ['members', '--all'], last);
   await eventually(released, old, ['members', '--all'], last);
 });
+
+test.for(['tuning: { fanOutMembersMin: 2 }', 'zone: east'])(
+  'one event of a member with %s reaches released members',
+  async (options, context) => {
+    needsReleased(context);
+    const config = join(now.folder, 'large.yaml');
+    writeFileSync(config, options);
+    const young = await now.agent('young', ['--config', config]);
+    const outputs = ['', ''];
+    for (const i of outputs.keys()) {
+      const old = await released.agent(`old-${i}`, ['--join', young.address]);
+      const follow = released.spawn(['event', 'deploys', '--follow', '--socket', old.socket]);
+      follow.stdout.on('data', (chunk) => (outputs[i] += String(chunk)));
+      // Opens the links, and shows that the command listens.
+      await vi.waitFor(() => {
+        ask(released, old, 'event', 'deploys', `by ${old.name}`);
+        expect(outputs[i]).toContain(`by ${old.name}`);
+      }, 60_000);
+    }
+    await eventually(now, young, ['members'], [{}, {}, {}]);
+    ask(now, young, 'event', 'deploys', 'v2');
+    await vi.waitFor(
+      () => expect(outputs.filter((out) => !out.includes('v2'))).toEqual([]),
+      60_000,
+    );
+  },
+);
 
 test('a new member that leaves hands its data over to a released one', async (context) => {
   needsReleased(context);
