@@ -17,7 +17,7 @@ export interface Trust {
   readonly authorities?: readonly TrustedKey[] | undefined;
   /** The allow list. A name can have several keys. It overrides certificates for that name. */
   readonly members?: readonly AllowedMember[] | undefined;
-  /** Public keys of nodes. */
+  /** Public keys of nodes and authorities. */
   readonly revoked?: readonly Uint8Array[] | undefined;
 }
 
@@ -38,7 +38,9 @@ export function grantOf(
   { scheme, trust }: Pick<Identity, 'scheme' | 'trust'>,
 ): Grant | IdentityFault {
   const { authorities = [], members = [], revoked = [] } = trust;
-  if (revoked.some((key) => equalBytes(key, presented.publicKey))) return 'revoked';
+  const isRevoked = ({ publicKey }: TrustedKey): boolean =>
+    revoked.some((key) => equalBytes(key, publicKey));
+  if (isRevoked(presented)) return 'revoked';
   const listed = members.filter(({ name }) => name === presented.name);
   if (listed.length > 0) {
     const member = listed.find(({ publicKey }) => equalBytes(publicKey, presented.publicKey));
@@ -48,6 +50,7 @@ export function grantOf(
   if (!('signature' in presented)) return 'untrusted';
   const issuer = authorities.find(({ publicKey }) => isIssuedBy(presented, publicKey, scheme));
   if (issuer === undefined) return 'untrusted';
+  if (isRevoked(issuer)) return 'revoked';
   return {
     ...presented,
     notAfterMs: Math.min(presented.notAfterMs, issuer.notAfterMs ?? Infinity),
@@ -94,6 +97,7 @@ const ALL_OR_NONE = 'give all nodes an identity, or none';
 const ADVICE: Partial<Record<IdentityFault, string>> = {
   missing: ALL_OR_NONE,
   unexpected: ALL_OR_NONE,
+  revoked: 'use another key, or a certificate of another authority',
   expired: 'renew it, or correct the clock',
   'not-yet-valid': 'wait, or correct the clock',
 };

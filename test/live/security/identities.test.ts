@@ -5,30 +5,18 @@ import { expect, test, vi } from 'vitest';
 import { ReplayGuard } from '../../../src/blocks/security/replay-guard.ts';
 import * as keyFiles from '../../../src/cluster/identity/key-files.ts';
 import { reloadCertificates, rotateKeys } from '../../../src/cluster/index.ts';
-import { FULL_ROLE, issueCertificate, type Grant } from '../../../src/designs/hearsay/index.ts';
-import { drawSecret, ed25519 } from '../../../src/net/index.ts';
+import { drawSecret } from '../../../src/net/index.ts';
 import { Agents } from '../../agents.ts';
 import { root } from '../../ensure-built.ts';
 import { Program } from '../../program.ts';
+import { AUTHORITY, certifier, listed, publicKeyOf } from './certifier.ts';
 import { eventually, Nodes } from './nodes.ts';
 import { DAY_MS } from './tls-authority.ts';
 
 const [nodes, agents, program] = [new Nodes(), new Agents(), new Program()];
-const { drawPrivateKey, readPrivateKey } = keyFiles;
-const publicKeyOf = (key: string): Uint8Array => ed25519.publicKeyOf(readPrivateKey(key));
-const listed = (key: string): string => keyFiles.publicKeyText(publicKeyOf(key));
-const AUTHORITY = drawPrivateKey();
+const { drawPrivateKey } = keyFiles;
+const certified = certifier(nodes);
 const WEB = { publish: ['web.*'], write: ['web/*'], evict: false };
-
-/** The node trusts its own issuer and {@link AUTHORITY}. */
-function certified(name: string, changes: Partial<Grant> = {}, issuer = AUTHORITY) {
-  const key = drawPrivateKey();
-  const period = { notBeforeMs: 0, notAfterMs: Date.now() + 2 * DAY_MS };
-  const grant = { name, publicKey: publicKeyOf(key), role: FULL_ROLE, ...period, ...changes };
-  const cert = keyFiles.certificateText(issueCertificate(grant, readPrivateKey(issuer), ed25519));
-  const trust = `authorities:\n- key: ${listed(AUTHORITY)}\n- key: ${listed(issuer)}\n`;
-  return { identity: { key: nodes.file(key), cert: nodes.file(cert), trust: nodes.file(trust) } };
-}
 
 test('a role limits topics, map keys, eviction and rotation', async () => {
   const counters = vi.spyOn(ReplayGuard.prototype, 'startCounterAt');

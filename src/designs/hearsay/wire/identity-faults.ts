@@ -5,7 +5,7 @@ export const IDENTITY_FAULTS = {
   unknown: 'the receiver has not seen the certificate of the sender yet',
   untrusted: 'the key is neither on the allow list nor certified by a trusted authority',
   'other-key': 'the allow list has another key for this name',
-  revoked: 'the key is revoked',
+  revoked: 'the key or its authority is revoked',
   expired: 'the certificate has expired, or a clock is ahead',
   'not-yet-valid': 'the certificate is not valid yet, or a clock is behind',
   forged: 'the signature is not that of the author',

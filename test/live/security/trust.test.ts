@@ -1,0 +1,23 @@
+import { appendFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { drawPrivateKey } from '../../../src/cluster/identity/key-files.ts';
+import { reloadCertificates } from '../../../src/cluster/index.ts';
+import { AUTHORITY, certifier, listed } from './certifier.ts';
+import { Nodes } from './nodes.ts';
+
+const nodes = new Nodes();
+const certified = certifier(nodes);
+
+test('a revoked authority locks out all that it certified', async () => {
+  const [own, other] = [certified('a'), drawPrivateKey()];
+  appendFileSync(own.identity.trust, `- key: ${listed(other)}\n`);
+  const a = await nodes.join('a', own);
+  const b = await nodes.join('b', certified('b', {}, other));
+  await b.map.set('k', 1, { replicas: 1 });
+  appendFileSync(own.identity.trust, `revoked:\n- ${listed(other)}\n`);
+  reloadCertificates(a);
+  expect([a.members.size, a.map.size]).toEqual([1, 0]);
+  await expect(nodes.join('c', certified('c', {}, other))).rejects.toThrow(/authority is revoked/);
+  appendFileSync(own.identity.trust, `- ${listed(AUTHORITY)}\n`);
+  expect(() => reloadCertificates(a)).toThrow(/authority is revoked/);
+});
