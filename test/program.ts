@@ -34,8 +34,9 @@ export class Program {
     });
   }
 
-  run(args: readonly string[], { env = {}, input = '' }: RunOptions = {}) {
+  run(args: readonly string[], { cwd, env = {}, input = '' }: RunOptions = {}) {
     const done = spawnSync(process.execPath, [this.#main, ...args], {
+      cwd,
       encoding: 'utf8',
       env: { ...this.#environment, ...env },
       input,
@@ -79,6 +80,8 @@ const RUN_MS_MAX = 60_000;
 
 export interface RunOptions {
   readonly env?: NodeJS.ProcessEnv;
+  /** Working folder of `run`. */
+  readonly cwd?: string;
   /** Text for the standard input. */
   readonly input?: string;
 }

@@ -43,7 +43,7 @@ export function registerIdentity(program: Command): void {
     .description('create an authority and a trust file')
     .action(createAuthority);
   withAuthority('issue')
-    .description('write NAME.cert, and NAME.key if it is missing')
+    .description('write or renew NAME.cert; a new node also gets NAME.key')
     .argument('<name>', 'name of the node')
     .option(
       '--role <role>',
@@ -112,10 +112,12 @@ function issue(name: string, flags: IssueFlags): void {
   const [keyFile, certFile] = [fileOf(name, 'key'), fileOf(name, 'cert')];
   // Also refuses to overwrite a file that is no certificate.
   const before = existsSync(certFile) ? keyFiles.readCertificate(certFile) : undefined;
-  const role = before && !flags.role ? before.role : roles.get(flags.role ?? ROLE_DEFAULT);
+  const role =
+    before && flags.role === undefined ? before.role : roles.get(flags.role ?? ROLE_DEFAULT);
   if (role === undefined) throw new UsageError('BAD_OPTION', `--role: ${unknownRoleText(roles)}`);
-  const newKey = flags.publicKey || existsSync(keyFile) ? undefined : keyFiles.drawPrivateKey();
-  const publicKey = flags.publicKey ?? publicKeyIn(newKey ?? keyFile);
+  const knownKey = flags.publicKey ?? existingKey(keyFile, certFile, before);
+  const newKey = knownKey === undefined ? keyFiles.drawPrivateKey() : undefined;
+  const publicKey = knownKey ?? publicKeyIn(newKey!);
   if (equalBytes(publicKey, ed25519.publicKeyOf(authority))) {
     throw new UsageError('BAD_IDENTITY', 'this is the key of the authority: choose another name');
   }
@@ -130,6 +132,15 @@ function issue(name: string, flags: IssueFlags): void {
   if (before !== undefined) replaceFile(certFile, bytes);
   else createFile(certFile, bytes, PUBLIC_MODE);
   printGrant(flags, certificate, newKey === undefined ? [certFile] : [keyFile, certFile]);
+}
+
+/** A renewal keeps the key of the certificate, also if the private key is on another machine. */
+function existingKey(keyFile: string, certFile: string, before?: Grant): Uint8Array | undefined {
+  if (!existsSync(keyFile)) return before?.publicKey;
+  const publicKey = publicKeyIn(keyFile);
+  if (before === undefined || equalBytes(publicKey, before.publicKey)) return publicKey;
+  const text = `${certFile} is for another key than ${keyFile}`;
+  throw new UsageError('BAD_IDENTITY', `${text}: move one away, or choose with --public-key`);
 }
 
 function show(file: string, flags: IdentityFlags): void {
