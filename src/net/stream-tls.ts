@@ -6,6 +6,7 @@ import { constants, X509Certificate } from 'node:crypto';
 import type { Socket } from 'node:net';
 import type { SecureContext, TLSSocket } from 'node:tls';
 import { UsageError } from '../core/index.ts';
+import { chainFault } from './certificate-chain.ts';
 import { checkedSecureContext, nodeTls } from './secure-context.ts';
 
 /** PEM texts. */
@@ -23,6 +24,7 @@ export class StreamTls {
 
   /** @throws UsageError BAD_OPTION */
   constructor(texts: TlsTexts) {
+    let fault: string | undefined;
     try {
       // Without tickets no session is resumed, so each handshake checks the certificates.
       const secureOptions = constants.SSL_OP_NO_TICKET;
@@ -31,17 +33,13 @@ export class StreamTls {
         minVersion: 'TLSv1.3',
         secureOptions,
       });
+      fault = chainFault(texts.cert, texts.ca);
     } catch (cause) {
       const text = `tls: ${(cause as Error).message}: check the three files`;
       throw new UsageError('BAD_OPTION', text, { cause });
     }
-    const { validFrom, validTo } = new X509Certificate(texts.cert);
-    this.expiresMs = Date.parse(validTo);
-    const isExpired = Date.now() > this.expiresMs;
-    if (!isExpired && Date.now() >= Date.parse(validFrom)) return;
-    const fault = isExpired ? `expired on ${validTo}` : `is not valid before ${validFrom}`;
-    const advice = 'give a valid one, or correct the clock';
-    throw new UsageError('BAD_OPTION', `tls: the certificate ${fault}: ${advice}`);
+    if (fault !== undefined) throw new UsageError('BAD_OPTION', `tls: ${fault}`);
+    this.expiresMs = Date.parse(new X509Certificate(texts.cert).validTo);
   }
 
   /** Node.js sends written data only after it has verified the other certificate. */

@@ -25,7 +25,11 @@ beforeEach((context) => {
   valid ??= authority.issue();
 });
 
-const foreign = (): TlsTexts => ({ ...new TlsAuthority(nodes.folder).issue(), ca: valid.ca });
+/** Accepts the others, but they do not accept it. */
+function foreign(): TlsTexts {
+  const texts = new TlsAuthority(nodes.folder).issue();
+  return { ...texts, ca: texts.ca + valid.ca };
+}
 
 /** @param clockDays error of the clock while the host reads its certificate */
 async function open(texts: TlsTexts | undefined, clockDays = 0): Promise<EchoHost> {

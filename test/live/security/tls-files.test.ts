@@ -1,0 +1,62 @@
+import { execSync } from 'node:child_process';
+import { X509Certificate } from 'node:crypto';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeEach, expect, test } from 'vitest';
+import { reloadCertificates } from '../../../src/cluster/index.ts';
+import { root } from '../../ensure-built.ts';
+import { skipWithout } from '../../required-tool.ts';
+import { Nodes } from './nodes.ts';
+import { TlsAuthority } from './tls-authority.ts';
+
+const nodes = new Nodes();
+let authority: TlsAuthority;
+
+beforeEach((context) => {
+  skipWithout(context, 'openssl');
+  authority ??= new TlsAuthority(nodes.folder);
+});
+
+test('start and reload refuse a certificate that the own authority refuses', async () => {
+  const valid = authority.issue();
+  const tls = { cert: nodes.file(valid.cert), key: nodes.file(valid.key), ca: valid.ca };
+  const a = await nodes.join('a', { tls, transport: 'tcp' });
+  const chained = new TlsAuthority(nodes.folder, authority).issue();
+  for (const [{ cert, key }, text] of [
+    [new TlsAuthority(nodes.folder).issue(), /does not accept the certificate from "CN=ca-/],
+    [{ ...chained, cert: new X509Certificate(chained.cert).toString() }, /append intermediates/],
+    [new TlsAuthority(nodes.folder, authority, [-3, -1]).issue(), /authority "CN=.*" expired on/],
+    [authority.issue(-1, 1, 'serverAuth'), /not for both server and client/],
+    [authority.issue(-1, 1, 'clientAuth'), /not for both server and client/],
+  ] as const) {
+    writeFileSync(tls.cert, cert);
+    writeFileSync(tls.key, key);
+    expect(() => reloadCertificates(a)).toThrow(text);
+    await expect(nodes.join('b', { tls })).rejects.toMatchObject({ code: 'BAD_OPTION' });
+  }
+  expect((await nodes.join('b', { tls: valid, transport: 'tcp' })).members.size).toBe(2);
+});
+
+test('intermediates work beside the certificate, and beside the authority', async () => {
+  const issuer = new TlsAuthority(nodes.folder, new TlsAuthority(nodes.folder, authority));
+  const { cert, key, ca } = issuer.issue();
+  const own = new X509Certificate(cert).toString();
+  const all = ca + cert.replace(own, '');
+  await nodes.join('a', { tls: { cert, key, ca: all } });
+  await nodes.join('b', { tls: { cert, key, ca } });
+  expect((await nodes.join('c', { tls: { cert: own, key, ca: all } })).members.size).toBe(3);
+});
+
+test('the recipe of the manual works, and so does one self-signed certificate', async () => {
+  const manual = readFileSync(join(root, 'docs/security.md'), 'utf8');
+  execSync(/```sh\n(openssl .*?)```/s.exec(manual)![1]!, { cwd: nodes.folder, stdio: 'pipe' });
+  const file = (name: string): string => join(nodes.folder, `${name}.pem`);
+  for (const [cert, key] of [
+    ['node', 'node-key'],
+    ['ca', 'ca-key'],
+  ] as const) {
+    const tls = { cert: file(cert), key: file(key), ca: file('ca') };
+    await nodes.join(`${cert}-1`, { tls });
+    await nodes.join(`${cert}-2`, { tls });
+  }
+});
