@@ -1,5 +1,7 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { Keyring, ListedKey } from '../blocks/security/keyring.ts';
 import { parseKey, parseKeys, type NodeKey } from '../net/index.ts';
+import { isRegularFile, readSecretFile, writeSecretFile } from './secret-file.ts';
 
 /** An id has one byte. */
 const KEY_IDS = 256;
@@ -13,6 +15,8 @@ const KEY_IDS = 256;
 export class Keys {
   /** Secret file that a rotation rewrites. */
   file: string | undefined;
+  /** Keys of the options or the file, as last read or saved. Commands do not change them. */
+  #configured: readonly string[];
   readonly #ring: Keyring<NodeKey>;
   readonly #onRemoved: (fingerprint: string) => void;
 
@@ -20,6 +24,7 @@ export class Keys {
   constructor(ring: Keyring<NodeKey>, onRemoved: (fingerprint: string) => void) {
     this.#ring = ring;
     this.#onRemoved = onRemoved;
+    this.#configured = this.secrets();
   }
 
   list(): ListedKey[] {
@@ -64,4 +69,38 @@ export class Keys {
     const removed = this.#ring.replaceAll(parseKeys(secrets));
     for (const { fingerprint } of removed) this.#onRemoved(fingerprint);
   }
+
+  /** True if the options or the file had these keys when they were last read or saved. */
+  isConfigured(secrets: readonly string[]): boolean {
+    return areSameKeys(secrets, this.#configured);
+  }
+
+  /**
+   * Uses the keys of the options or the file, if they have changed there. Returns true if this node
+   * has other keys afterwards.
+   */
+  configure(secrets: readonly string[]): boolean {
+    if (this.isConfigured(secrets)) return false;
+    const before = this.secrets();
+    this.replaceAll(secrets);
+    this.#configured = secrets;
+    return !areSameKeys(secrets, before);
+  }
+
+  /** Writes the file. Throws if it cannot. */
+  save(secrets: readonly string[]): void {
+    writeSecretFile(this.file ?? '', secrets);
+    this.#configured = secrets;
+  }
+
+  /** Skips a pipe and a deleted file. Throws like `readSecretFile`. */
+  readFileAgain(): void {
+    if (this.file === undefined || !isRegularFile(this.file)) return;
+    this.configure(readSecretFile('secretFile', this.file));
+  }
+}
+
+/** Only the place of the first key matters. */
+function areSameKeys(some: readonly string[], others: readonly string[]): boolean {
+  return some[0] === others[0] && isDeepStrictEqual(new Set(some), new Set(others));
 }

@@ -111,6 +111,7 @@ export class LiveCluster implements Platform {
 
   async open(options: NodeInstanceOptions): Promise<HearsayHost> {
     await this.credentials.load();
+    if (this.#host !== undefined) this.#readSecretFileAgain();
     let host: LiveHost | undefined;
     const dir = await this.#openDataDir((blocked, why) => {
       host?.tell({ type: 'saving-blocked', blocked, why });
@@ -129,6 +130,15 @@ export class LiveCluster implements Platform {
     this.#watchInterfaces(host);
     this.#host = host;
     return host;
+  }
+
+  /** A rotation may have replaced the keys while this node was no member. */
+  #readSecretFileAgain(): void {
+    try {
+      this.keys.readFileAgain();
+    } catch (error) {
+      this.options.logger?.warn(`this node keeps its keys: ${(error as Error).message}`);
+    }
   }
 
   async #openDataDir(onBlocked: DataDirOptions['onBlocked']): Promise<DataDir | undefined> {

@@ -22,6 +22,10 @@ export function readSecretFile(option: string, path: string): string[] {
   }
 }
 
+export function isRegularFile(path: string): boolean {
+  return fs.statSync(expandHome(path), { throwIfNoEntry: false })?.isFile() === true;
+}
+
 /** False for a pipe, and if the file or its folder is read-only. The mode also holds for root. */
 export function isReplaceable(path: string): boolean {
   try {

@@ -4,7 +4,7 @@ import { printable } from '../../api/printable.ts';
 import { KEYS_MAX, NO_ENCRYPTION } from '../../blocks/security/keyring.ts';
 import { keyringOf, parseKey, parseKeys, parseSecret } from '../../net/index.ts';
 import type { Keys } from '../keys.ts';
-import { isReplaceable, writeSecretFile } from '../secret-file.ts';
+import { isReplaceable } from '../secret-file.ts';
 import { KeyExchange } from './key-exchange.ts';
 import { BUSY, CANNOT_SAVE, requestSchema } from './messages.ts';
 import type { RotationReply, RotationRequest } from './messages.ts';
@@ -123,7 +123,7 @@ export class RotationParticipant {
     const secrets = [...new Set(wanted)];
     keyringOf(secrets); // A file with two keys of one id would prevent a start.
     try {
-      if (session.isSaved) writeSecretFile(keys.file ?? '', secrets);
+      if (session.isSaved) keys.save(secrets);
     } catch (error) {
       session.isSaved = false;
       logger?.warn(`the secret file cannot be replaced: ${(error as Error).message}`);

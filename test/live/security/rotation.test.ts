@@ -59,6 +59,23 @@ test('a shared file keeps its mode, comment and link, and serves a restart', asy
   expect((await start('b', file)).members.size).toBe(2);
 });
 
+test('a join after a leave reads a changed secret file again', async () => {
+  const file = nodes.file(OLD);
+  const [a, b] = [await start('a', file), await start('b', file)];
+  await b.leave();
+  await rotateKeys(a);
+  await b.join();
+  expect(keysOf(b)).toEqual(keysOf(a));
+  fs.chmodSync(file, 0o400);
+  await rotateKeys(a, { secret: NEW });
+  for (const change of [() => {}, () => fs.rmSync(file), () => fs.writeFileSync(file, 'damaged')]) {
+    await b.leave();
+    change();
+    await b.join();
+    expect(keysOf(b)).toEqual([NEW]);
+  }
+});
+
 test('members that cannot save get only a key that the operator has', async () => {
   const readOnly = nodes.file(OLD, 0o400);
   const all = [
