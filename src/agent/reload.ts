@@ -2,20 +2,20 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Cluster } from '../api/index.ts';
 import { checkOptions } from '../api/options-schema.ts';
-import { NO_ENCRYPTION } from '../blocks/security/keyring.ts';
 import type { Credentials } from '../cluster/credentials.ts';
 import type { Keys } from '../cluster/keys.ts';
 import { HearsayError } from '../core/index.ts';
-import { keyringOf } from '../net/index.ts';
 import { joinOptionsOf, type AgentOptions } from './agent-options.ts';
 import type { EventHooks } from './event-hooks.ts';
 import { httpSettings, type HttpSettings } from './http/http-options.ts';
 import { checkCertificate } from './http/http-server.ts';
+import { checkReloadedKeys, staleKeysWarning } from './reloaded-keys.ts';
 
 /** Names of the options that have changed. */
 export interface ReloadedOptions {
   readonly applied: readonly string[];
   readonly needRestart: readonly string[];
+  readonly warning?: string | undefined;
 }
 
 export interface ReloaderOptions {
@@ -49,29 +49,33 @@ export class Reloader {
    */
   apply(next: AgentOptions): ReloadedOptions {
     const { cluster, credentials, eventCommands, http, keys } = this.#agent;
-    const changed = changedOptions(this.#options, next);
+    let changed = changedOptions(this.#options, next);
     const options = { ...this.#options, ...optionsAtRunTime(this.#options, next) };
-    const { on = {}, secret = NO_ENCRYPTION.fingerprint, tags = {} } = options;
-    checkOptions(joinOptionsOf(next));
+    const { on = {}, tags = {} } = options;
+    const { secret } = checkOptions(joinOptionsOf(next));
+    const secrets = secret === undefined ? undefined : [secret].flat();
     httpSettings(next);
     // The new keys and tokens must also suit the addresses of this process.
-    checkOptions(joinOptionsOf(options));
+    const checked = checkOptions(joinOptionsOf(options));
     const settings = httpSettings(options);
     if (settings !== undefined) checkCertificate(settings);
-    keyringOf(secret);
+    if (secrets !== undefined) checkReloadedKeys(secrets, keys, cluster.members.size);
     if (cluster.phase !== 'running') throw new HearsayError('NOT_RUNNING', 'this node is leaving');
-    const useCredentials = credentials.read(options);
+    const useCredentials = credentials.read(checked);
     if (changed.includes('on')) eventCommands.replaceAll(on);
-    changed.push(...useCredentials().filter((option) => !changed.includes(option)));
+    changed.push(...useCredentials());
     keys.file = options.secretFile;
-    if (changed.includes('secret')) keys.replaceAll(secret);
+    // A rotation changes keys and file without a reload, so the last options do not count here.
+    if (secrets !== undefined && keys.configure(secrets)) changed.push('secret');
+    else changed = changed.filter((option) => option !== 'secret');
     if (changed.includes('tags')) cluster.setTags(tags);
     const isRenewed = !isDeepStrictEqual(http.settings()?.tls, settings?.tls);
-    if (isRenewed && !changed.includes('httpCert')) changed.push('httpCert');
+    if (isRenewed) changed.push('httpCert');
     if (settings !== undefined) http.use(settings);
     this.#options = options;
     const needRestart = changedOptions(options, next);
-    return { applied: changed.filter((option) => !needRestart.includes(option)), needRestart };
+    const applied = [...new Set(changed)].filter((option) => !needRestart.includes(option));
+    return { applied, needRestart, warning: secrets && staleKeysWarning(secrets, keys) };
   }
 }
 

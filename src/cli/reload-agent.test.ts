@@ -1,5 +1,5 @@
 /** SIGHUP makes an agent read its configuration file again. */
-import { writeFileSync } from 'node:fs';
+import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { expect, test } from 'vitest';
@@ -11,7 +11,7 @@ import { parseSecret } from '../net/index.ts';
 
 const program = new Program();
 const file = join(program.folder, 'agent.yaml');
-const [first, second] = [1, 2].map((byte) => Buffer.alloc(32, byte).toString('base64'));
+const [first, second, third] = [1, 2, 3].map((byte) => Buffer.alloc(32, byte).toString('base64'));
 const configure = (config: object): void => writeFileSync(file, stringify(config));
 
 async function startAgent(config: object) {
@@ -88,6 +88,33 @@ test('a file without a key keeps the encryption, and an empty one changes nothin
   );
   expect(await client.keys()).toEqual(keys);
   expect(await client.tags()).toEqual({ zone: 'b' });
+});
+
+test('a secret file from before a rotation does not replace the keys', async () => {
+  const secretFile = join(program.folder, 'cluster.key');
+  writeFileSync(secretFile, first!);
+  const { client, reload } = await startAgent({ secretFile });
+  for (const secret of [second, third]) await client.rotateKeys({ secret });
+  const keys = await client.keys();
+  expect(await reload()).toBe('info reloaded: nothing changed');
+  for (const old of [first, second]) {
+    writeFileSync(secretFile, old!);
+    expect(await reload()).toMatch(/^error not reloaded, .*no key in common with this agent/);
+  }
+  expect(await client.keys()).toEqual(keys);
+});
+
+test('a reload warns of a secret that a rotation could not replace', async () => {
+  const secretFile = join(program.folder, 'read-only.key');
+  writeFileSync(secretFile, first!);
+  chmodSync(secretFile, 0o400);
+  const { client, reload } = await startAgent({ secretFile, log: 'error' });
+  await client.rotateKeys({ secret: second });
+  const keys = await client.keys();
+  expect(await reload()).toMatch(/^warn reloaded: nothing changed; the configured secret is stale/);
+  configure({ tags: { zone: 'b' }, log: 'error' });
+  expect(await reload()).toBe('warn reloaded: tags changed; restart the agent to change secret');
+  expect(await client.keys()).toEqual(keys);
 });
 
 test('a wrong file changes nothing', async () => {

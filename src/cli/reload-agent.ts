@@ -17,10 +17,12 @@ export async function reloadAgent(
       const changed = agent.reload(next);
       return { ...changed, applied: [...changed.applied, ...log.copySettings(next.logger)] };
     };
-    const { applied, needRestart } = await withAgentOptions(command, flags, reload, true);
+    const { applied, needRestart, warning } = await withAgentOptions(command, flags, reload, true);
     const text = `reloaded: ${applied.join(', ') || 'nothing'} changed`;
-    if (needRestart.length === 0) log.result('info', text);
-    else log.result('warn', `${text}; restart the agent to change ${needRestart.join(', ')}`);
+    const restart =
+      needRestart.length > 0 && `restart the agent to change ${needRestart.join(', ')}`;
+    const warnings = [restart, warning].filter(Boolean);
+    log.result(warnings.length === 0 ? 'info' : 'warn', [text, ...warnings].join('; '));
   } catch (error) {
     const text = error instanceof HearsayError ? error.message : String(error);
     log.result('error', `not reloaded, nothing changed: ${text}`);
