@@ -5,7 +5,7 @@
  * Each seed is contacted as soon as it has an address, so a slow name delays no other seed. The
  * seeds are resolved again meanwhile, because a wrong DNS entry may be the cause.
  */
-import { HearsayError, type Address, type HostEvent } from '../core/index.ts';
+import { HearsayError, type Address, type HostEvent, type NodeId } from '../core/index.ts';
 import {
   IDENTITY_FAULTS,
   type HearsayEvent,
@@ -38,6 +38,8 @@ export class JoinAttempt {
   readonly #onOpened: (instance: NodeInstance) => void;
   /** Why a seed has not accepted this node, by address or by seed as given. */
   readonly #problems = new Map<string, SeedProblem>();
+  /** Contacted address of each seed that has answered. It can advertise another one. */
+  readonly #contactedAt = new Map<NodeId, Address>();
   #seeds: readonly string[] = [];
   /** Known addresses of each seed, perhaps not all of them yet. */
   readonly #found = new Map<string, ReadonlySet<Address>>();
@@ -238,6 +240,9 @@ export class JoinAttempt {
         this.#noteProblem(event.source, 'STREAM_BLOCKED', why);
       }
     }
+    if (event.type === 'introduced' && this.#addresses.includes(event.address)) {
+      this.#contactedAt.set(event.nodeId, event.address);
+    }
     if ('fault' in event) this.#noteIdentityProblem(event);
     if (event.type !== 'join-failed') return;
     const { code, seed } = event;
@@ -248,8 +253,9 @@ export class JoinAttempt {
 
   #noteIdentityProblem(event: IdentityEvent): void {
     const isRefused = event.type === 'identity-refused';
-    const seed = isRefused ? event.by : event.isSender ? event.from : undefined;
-    if (seed === undefined) return;
+    const advertised = isRefused ? event.by : event.isSender ? event.from : undefined;
+    if (advertised === undefined) return;
+    const seed = this.#contactedAt.get(event.nodeId) ?? advertised;
     const what = isRefused ? PROBLEMS.IDENTITY_REFUSED : 'is refused by this node';
     this.#noteProblem(seed, 'IDENTITY_REFUSED', `${what}: ${IDENTITY_FAULTS[event.fault]}`);
   }

@@ -322,6 +322,7 @@ export type IdentityEvent =
       readonly type: 'identity-rejected';
       readonly fault: IdentityFault;
       readonly from: Address;
+      readonly nodeId: NodeId;
       readonly isSender: boolean;
       readonly count: number;
     }
@@ -330,6 +331,7 @@ export type IdentityEvent =
       readonly type: 'identity-refused';
       readonly fault: IdentityFault;
       readonly by: Address | undefined;
+      readonly nodeId: NodeId;
     };
 
 /** Events of direct messages. */

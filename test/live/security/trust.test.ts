@@ -21,3 +21,28 @@ test('a revoked authority locks out all that it certified', async () => {
   appendFileSync(own.identity.trust, `- ${listed(AUTHORITY)}\n`);
   expect(() => reloadCertificates(a)).toThrow(/authority is revoked/);
 });
+
+test.each([
+  ['tcp', 'tcp'],
+  ['tcp', 'udp'],
+  ['udp', 'tcp'],
+] as const)(
+  'a seed over %s refuses a node over %s without a timeout',
+  async (atSeed, transport) => {
+    const [own, other] = [certified('a'), drawPrivateKey()];
+    const allowed = `members:\n- name: b\n  key: ${listed(drawPrivateKey())}\n`;
+    appendFileSync(own.identity.trust, `- key: ${listed(other)}\n${allowed}`);
+    const a = await nodes.join('a', { ...own, transport: atSeed });
+    const seeds = [a.self.address.replace('tcp://', '')];
+    const trust = nodes.file(`authorities:\n- key: ${listed(other)}`);
+    for (const [name, options, text] of [
+      ['b', certified('b'), /another key for this name/],
+      ['c', {}, /no identity/],
+      ['d', { identity: { ...certified('d', {}, other).identity, trust } }, /refused by this node/],
+    ] as const) {
+      const joining = nodes.join(name, { ...options, transport, seeds });
+      await expect(joining).rejects.toThrow(text);
+      await expect(joining).rejects.toMatchObject({ code: 'IDENTITY_REFUSED' });
+    }
+  },
+);

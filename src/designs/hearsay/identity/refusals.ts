@@ -34,14 +34,15 @@ export class Refusals {
     if (fault === 'unknown') return; // The sender then attaches its certificate.
     const from = this.#node.book.addressOf(peer);
     const count = this.#countReport(env, reason, from);
-    if (count > 0) env.emit({ type: 'identity-rejected', fault, from, isSender, count });
+    const nodeId = this.#node.book.nodeIdOf(peer);
+    if (count > 0) env.emit({ type: 'identity-rejected', fault, from, nodeId, isSender, count });
   }
 
   /** Reports that a node does not accept this one. `peer` may be this node itself. */
   handleRefusal(env: HearsayEnv, peer: Peer, fault: IdentityFault): void {
     const by = peer === env.self ? undefined : this.#node.book.addressOf(peer);
     if (fault === 'unknown' || this.#countReport(env, fault, by) === 0) return;
-    env.emit({ type: 'identity-refused', fault, by });
+    env.emit({ type: 'identity-refused', fault, by, nodeId: this.#node.book.nodeIdOf(peer) });
   }
 
   /** A joining node reports each seed, because the join fails when all have refused. */
