@@ -16,6 +16,8 @@ import { NodeInstance } from './node-instance.ts';
 import type { Logger } from './logger.ts';
 import type { AbortSignalLike, Platform } from './platform.ts';
 import { rejectionText } from './rejection-text.ts';
+import { adviceForSeeds, FINAL_CODES, isFinal, PROBLEMS } from './seed-problems.ts';
+import type { FinalCode, ProblemCode, SeedProblem } from './seed-problems.ts';
 
 export interface JoinAttemptOptions {
   readonly seeds: readonly string[];
@@ -236,16 +238,21 @@ export class JoinAttempt {
       if (event.reason === 'wrong-cluster') this.#noteProblem(event.source, 'WRONG_CLUSTER');
       if (event.reason === 'wrong-key') this.#noteProblem(event.source, 'WRONG_KEY');
       if (event.reason.startsWith('tls-')) {
-        const why = `cannot be used: ${rejectionText(event.reason)}`;
-        this.#noteProblem(event.source, 'STREAM_BLOCKED', why);
+        const why = `${PROBLEMS.TLS_REFUSED}: ${rejectionText(event.reason)}`;
+        this.#noteProblem(event.source, 'TLS_REFUSED', why);
       }
     }
     if (event.type === 'introduced' && this.#addresses.includes(event.address)) {
       this.#contactedAt.set(event.nodeId, event.address);
     }
+    if (event.type === 'stream-unanswered') this.#noteProblem(event.address, 'STREAM_CLOSED');
     if ('fault' in event) this.#noteIdentityProblem(event);
     if (event.type !== 'join-failed') return;
     const { code, seed } = event;
+    if (code === 'STREAM_BLOCKED' && this.#problems.get(seed)?.code === 'STREAM_CLOSED') {
+      // The seed runs, and its TCP port is open.
+      return this.#noteProblem(seed, 'TLS_REFUSED', PROBLEMS.STREAM_CLOSED);
+    }
     if (code !== 'NAME_TAKEN') return this.#noteProblem(seed, code);
     const text = `a live member already has the name ${instance.self.name}, according to ${seed}`;
     this.#fail(new HearsayError('NAME_TAKEN', `${text}: choose another name`));
@@ -272,11 +279,12 @@ export class JoinAttempt {
     const existing = this.#problems.get(seed);
     if (existing !== undefined && codes.indexOf(existing.code) >= codes.indexOf(code)) return;
     this.#problems.set(seed, { code, why });
-    this.#options.logger.warn(`seed ${seed} ${why}`);
+    if (why !== existing?.why) this.#options.logger.warn(`seed ${seed} ${why}`);
     if (this.#options.retry) return;
     const finalCode = this.#findFinalCode();
-    if (finalCode !== undefined)
-      this.#fail(new HearsayError(finalCode, this.#describeSeeds(this.#advice())));
+    if (finalCode === undefined) return;
+    const errorCode = finalCode === 'TLS_REFUSED' ? 'STREAM_BLOCKED' : finalCode;
+    this.#fail(new HearsayError(errorCode, this.#describeSeeds(this.#advice())));
   }
 
   /** Returns the reason if no seed can accept this node, however long it waits. */
@@ -296,16 +304,11 @@ export class JoinAttempt {
     return `no seed accepted this node within ${waitMs / 1000} s: ${seeds}`;
   }
 
-  /** A rejection is certain, so its hint goes before guesses about silent seeds. */
   #advice(): string {
     if (this.#addresses.length === 0) {
       return 'correct these names, or the DNS server or file that defines them';
     }
-    const codes = this.#otherSeeds().map((seed) => this.#problems.get(seed)?.code);
-    const hints = FINAL_CODES.filter((code) => codes.includes(code)).map((code) => HINTS[code]);
-    return hints.length > 0
-      ? hints.join(', and ')
-      : 'check that a seed is running and that its port is open for UDP and TCP';
+    return adviceForSeeds(this.#otherSeeds().map((seed) => this.#problems.get(seed)?.code));
   }
 
   /** True if a seed has answered, but cannot accept this node. */
@@ -333,38 +336,6 @@ export class JoinAttempt {
     return [...new Set([...this.#addresses, ...unresolved])].filter((seed) => seed !== own);
   }
 }
-
-interface SeedProblem {
-  readonly code: ProblemCode;
-  readonly why: string;
-}
-
-/** Later codes are more precise. A seed keeps the most precise one. */
-const PROBLEMS = {
-  UNRESOLVED: 'cannot be resolved',
-  UNREACHABLE: 'does not answer',
-  STREAM_BLOCKED: 'answers by UDP but not by TCP',
-  IDENTITY_REFUSED: 'refuses this node',
-  WRONG_KEY: 'has another key, or none',
-  WRONG_CLUSTER: 'belongs to another cluster',
-};
-type ProblemCode = keyof typeof PROBLEMS;
-
-/** Waiting cannot help with these. If seeds differ, the error has the first code. */
-const FINAL_CODES = ['STREAM_BLOCKED', 'WRONG_KEY', 'WRONG_CLUSTER', 'IDENTITY_REFUSED'] as const;
-type FinalCode = (typeof FINAL_CODES)[number];
-
-function isFinal(code: ProblemCode | undefined): boolean {
-  return FINAL_CODES.some((finalCode) => finalCode === code);
-}
-
-const HINTS: Readonly<Record<FinalCode, string>> = {
-  WRONG_CLUSTER: 'check the option `cluster` and the addresses of the seeds',
-  WRONG_KEY: 'check the option `secret` and the keys of the seeds',
-  IDENTITY_REFUSED: 'check the option `identity` and the clock, here and at the seeds',
-  STREAM_BLOCKED:
-    'open the TCP port of the seeds, not only the UDP port, and compare their TLS options',
-};
 
 /** Interval for resolving the seeds. DNS usually answers within a second. */
 const RESOLVE_WAIT_MS = 1000;

@@ -19,6 +19,8 @@ export type HostEvent =
       readonly blocked: boolean;
       readonly direction: 'in' | 'out';
     }
+  /** A dialled connection was accepted, and then closed without data, as a TLS port does. */
+  | { readonly type: 'stream-unanswered'; readonly address: Address }
   /** A node answered at an address of which only the IP and port were known. */
   | { readonly type: 'introduced'; readonly address: Address; readonly nodeId: NodeId }
   /** Records cannot be written, or can be written again. `why`: the cause, for people. */

@@ -61,6 +61,7 @@ function createContext(): InstanceContext {
     observedAddresses: new ObservedAddresses([4]),
     tcpBlockDetector: new TcpBlockDetector(() => {}),
     onIntroduced: () => {},
+    onUnanswered: () => {},
     now: () => clock,
   };
 }

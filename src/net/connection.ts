@@ -434,7 +434,10 @@ export class Connection {
       this.#context.counters.dialsFailed[why]++;
     const tlsFailure = isUnanswered && this.#tls?.failure(this.#errorCode, this.isDialled);
     if (tlsFailure) this.#countRejection(tlsFailure);
+    const wasAccepted = isUnanswered && this.isDialled;
+    if (wasAccepted && this.#tls === undefined) this.#context.onUnanswered(this.source);
     this.#pending.failAll(why, closedLocally);
+    if (wasAccepted) this.#context.tcpBlockDetector.handleDialAccepted(this.source);
     this.#callAfterSent();
   }
 }

@@ -35,6 +35,8 @@ export interface InstanceContext extends HostContext {
   readonly tcpBlockDetector: TcpBlockDetector;
   /** Called when a node answers at an address of which the nodeId was unknown. */
   readonly onIntroduced: (address: Address, nodeId: NodeId) => void;
+  /** Called when the other side closes a dialled connection without TLS before its first data. */
+  readonly onUnanswered: (address: Address) => void;
   /** Milliseconds with fractions. Never goes back. */
   readonly now: () => number;
 }

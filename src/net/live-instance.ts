@@ -80,6 +80,7 @@ export class LiveInstance<P extends Protocol<M, E>, M, E> {
       onIntroduced: (place, receiver) => {
         onHostEvent({ type: 'introduced', address: place, nodeId: receiver });
       },
+      onUnanswered: (place) => onHostEvent({ type: 'stream-unanswered', address: place }),
       now,
     };
     const runner = new ProtocolRunner<P, M, E>(this.#context, {

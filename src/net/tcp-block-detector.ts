@@ -30,6 +30,11 @@ export class TcpBlockDetector {
     if (this.#failedTargets.size < FAILED_TARGETS_MAX) this.#failedTargets.add(address);
   }
 
+  /** Takes back the last failure, because the port was open: TLS may have refused the stream. */
+  handleDialAccepted(address: Address): void {
+    this.#failedTargets.delete(address);
+  }
+
   handlePacketFrom(address: Address): void {
     if (this.#failedTargets.size === 0 || !this.#failedTargets.delete(address)) return;
     this.#failures++;

@@ -105,12 +105,14 @@ test.each(['udp', 'tcp'] as const)(
   async (transport) => {
     const options = { tls: valid, transport, secretFile: nodes.file(drawSecret()) };
     const [a, b] = [await nodes.join('a', options), await nodes.join('b', options)];
-    await expect(nodes.join('c', { ...options, tls: foreign() })).rejects.toThrow(
-      /TLS certificate/,
+    const seeds = [`127.0.0.1:${portOf(a.self.address)}`];
+    await expect(nodes.join('c', { ...options, seeds, tls: foreign() })).rejects.toThrow(
+      /TLS certificate of this node; compare the TLS options of this node and the seeds$/,
     );
-    // Without UDP, only the seed knows the reason.
-    const reason = transport === 'udp' ? /TLS/ : /does not answer/;
-    await expect(nodes.join('d', { ...options, tls: undefined })).rejects.toThrow(reason);
+    await expect(nodes.join('d', { ...options, seeds, tls: undefined })).rejects.toThrow(
+      /only it uses TLS; compare the TLS options/,
+    );
+    expect(nodes.log).not.toMatch(/blocked|does not answer|not by TCP/);
     expect(nodes.log).toMatch(/a: rejected input .* does not use TLS/);
     void a.map.set('large', 'x'.repeat(3_000_000));
     expect(await rotateKeys(a)).toMatchObject({ members: 2 });
