@@ -412,9 +412,10 @@ export class Connection {
   }
 
   #countRejection(reason: string): void {
-    // A member with wrong TLS options dials again and again, each time from another port.
-    const source = reason.startsWith('tls-') && !this.isDialled ? ipOf(this.source) : this.source;
-    this.#context.rejections.count(reason, source, this.#context.now());
+    // A node with wrong options dials again and again, each time from another port.
+    const sender = this.isDialled ? this.source : ipOf(this.source);
+    const source = reason.startsWith('tls-') ? sender : this.source;
+    this.#context.rejections.count(reason, source, this.#context.now(), sender);
   }
 
   #setState(state: ConnectionState): void {

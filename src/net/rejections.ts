@@ -33,13 +33,14 @@ export class Rejections {
     return this.#entries.size;
   }
 
-  count(reason: string, source: string, now: number): void {
+  /** @param sender sources with the same sender share their reports */
+  count(reason: string, source: string, now: number, sender = source): void {
     const { rejected } = this.#counters;
     rejected[reason] = (rejected[reason] ?? 0) + 1;
-    const existing = this.#entries.get(`${reason} ${source}`);
+    const existing = this.#entries.get(`${reason} ${sender}`);
     if (existing !== undefined) this.#add(existing, reason, source, now);
     else if (this.#entries.size < ENTRIES_MAX || this.#expireEntries(now)) {
-      this.#add(this.#create(reason, source), reason, source, now);
+      this.#add(this.#create(reason, sender), reason, source, now);
     } else {
       const shared =
         this.#entries.get(`${reason} ${OTHER_SOURCES}`) ?? this.#create(reason, OTHER_SOURCES);

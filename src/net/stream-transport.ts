@@ -120,7 +120,7 @@ export class StreamTransport implements ConnectionListener {
       const stream = this.#context.tls?.()?.accept(socket) ?? socket;
       this.#add(new Connection(this.#context, stream, this, source));
     } else {
-      rejections.count('connections', source, now());
+      rejections.count('connections', source, now(), ipOf(source));
       destroySocket(socket);
     }
   }
@@ -296,7 +296,12 @@ export class StreamTransport implements ConnectionListener {
           ? unidentified[0]
           : undefined;
     if (oldest === undefined) return;
-    this.#context.rejections.count('unknown', oldest.source, this.#context.now());
+    this.#context.rejections.count(
+      'unknown',
+      oldest.source,
+      this.#context.now(),
+      ipOf(oldest.source),
+    );
     oldest.destroy('lost');
   }
 

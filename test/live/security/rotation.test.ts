@@ -76,6 +76,16 @@ test('a join after a leave reads a changed secret file again', async () => {
   }
 });
 
+test('a locked-out node is reported once, from whatever port it dials', async () => {
+  const a = await nodes.join('a', { secret: NEW, transport: 'tcp' });
+  for (let i = 0; i < 3; i++) {
+    const joining = nodes.join('b', { secret: OLD, transport: 'tcp' });
+    await expect(joining).rejects.toMatchObject({ code: 'WRONG_KEY' });
+  }
+  expect(a.counters().host!.rejected['key']).toBeGreaterThan(2);
+  expect(nodes.log.match(/^a: rejected input/gm)).toHaveLength(1);
+});
+
 test('members that cannot save get only a key that the operator has', async () => {
   const readOnly = nodes.file(OLD, 0o400);
   const all = [
