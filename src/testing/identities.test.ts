@@ -51,3 +51,22 @@ test.each([
   ]);
   expect(world.log.filter(({ text }) => text.includes(why))).toHaveLength(2);
 });
+
+test('a role is partial or has a name, as in the trust file', async () => {
+  const { a, b } = await start({ a: 'reader', b: { write: 'jobs/*' } });
+  expect(a.identity?.role).toEqual({ publish: [], write: [], evict: false });
+  expect(b.identity?.role).toEqual({ publish: [], write: ['jobs/*'], evict: false });
+});
+
+test.each([
+  [{ writes: ['jobs/*'] }, 'did you mean `write`?'],
+  [{ write: '*/jobs' }, 'write * only at the end'],
+  ['root', 'choose one of admin, member, reader'],
+  [null, 'give an object'],
+])('the role %j is refused, and the name stays free', (identity, text) => {
+  const world = new World();
+  expect(() => world.start('a', () => {}, { identity } as StartOptions)).toThrow(
+    expect.objectContaining({ code: 'BAD_OPTION', message: expect.stringContaining(text) }),
+  );
+  world.start('a', () => {});
+});

@@ -3,7 +3,7 @@ import { Xoshiro128 } from '../core/index.ts';
 import type { VirtualClockDriver } from './virtual-clock-driver.ts';
 import type { WorldLog, LogLine } from './world-log.ts';
 import type { Machine } from './machine.ts';
-import { normalizeOptions } from './node-options.ts';
+import { normalizeOptions, parseRole, type RoleOption } from './node-options.ts';
 import { MachineClock, type WorldClock } from './machine-clock.ts';
 import { ProgramRun } from './program-run.ts';
 import { SimulatedPlatform, type FindHost } from './simulated-platform.ts';
@@ -30,7 +30,7 @@ export interface StartOptions {
    */
   readonly restartAfterMs?: number;
   /** Gives the nodes of this program signed identities with this role; `true`: with all rights. */
-  readonly identity?: boolean | Role;
+  readonly identity?: RoleOption;
 }
 
 export interface ProcessContext {
@@ -50,6 +50,7 @@ export class SimulatedProcess implements Process {
   readonly clock: MachineClock;
   readonly #program: Program;
   readonly #options: StartOptions;
+  readonly #role: Role | undefined;
   readonly #context: ProcessContext;
   #run: ProgramRun | undefined;
   #isPaused = false;
@@ -60,6 +61,7 @@ export class SimulatedProcess implements Process {
     this.clock = new MachineClock(context.clock);
     this.#program = program;
     this.#options = options;
+    this.#role = parseRole(options.identity);
     this.#context = context;
   }
 
@@ -151,7 +153,7 @@ export class SimulatedProcess implements Process {
   }
 
   async #join(run: ProgramRun, given: JoinClusterOptions): Promise<Cluster> {
-    const options = normalizeOptions(given, this.#options.identity);
+    const options = normalizeOptions(given, this.#role);
     const { worldLog, findHost } = this.#context;
     const platform = new SimulatedPlatform(this.machine, run, options, findHost);
     const logger = worldLog.logger(this.name, options.logger);

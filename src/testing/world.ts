@@ -23,6 +23,7 @@ import { VirtualClockDriver } from './virtual-clock-driver.ts';
 import { FaultMethods } from './fault-methods.ts';
 import { WorldLog, type LogLine } from './world-log.ts';
 import { Machine } from './machine.ts';
+import { parseRole } from './node-options.ts';
 import { SimulatedProcess, type Process, type StartOptions } from './simulated-process.ts';
 import { WorldError, type WorldStatus, type TimedFault } from './world-error.ts';
 
@@ -133,6 +134,7 @@ export class World extends FaultMethods {
    */
   start(name: string, program: Program, options: StartOptions = {}): Process {
     if (this.#processes.has(name)) throwBadOption(`there is a process "${name}" already`);
+    parseRole(options.identity); // Throws before the simulation has the machine.
     const ip = ipOf(addressOf(this.#processes.size));
     const zone = options.zone === undefined ? {} : { zone: options.zone };
     const machine = new Machine(name, ip, (node) => {

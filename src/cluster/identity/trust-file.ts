@@ -1,25 +1,14 @@
 /** The YAML file with the trust of a node: authorities, allow list, roles, revocations. */
 import { z } from 'zod';
-import { checkedTextSetting, groupSetting, listSetting } from '../../api/setting-schema.ts';
-import {
-  requiredText,
-  settingsObject,
-  switchSetting,
-  textSetting,
-} from '../../api/setting-schema.ts';
-import { FULL_ROLE, type Role, type Trust, type TrustedKey } from '../../designs/hearsay/index.ts';
+import { BUILT_IN_ROLES, NO_RIGHTS, roleSchema } from '../../api/role-schema.ts';
+import { checkedTextSetting, groupSetting } from '../../api/setting-schema.ts';
+import { requiredText, settingsObject, textSetting } from '../../api/setting-schema.ts';
+import type { Role, Trust, TrustedKey } from '../../designs/hearsay/index.ts';
 import { parseSettings } from '../settings-file.ts';
 import { YamlFile } from '../yaml-file.ts';
 import { parsePublicKey, PUBLIC_KEY_ADVICE } from './key-files.ts';
 
 export const ROLE_DEFAULT = 'member';
-
-const NO_RIGHTS: Role = { publish: [], write: [], evict: false };
-const BUILT_IN_ROLES: Readonly<Record<string, Role>> = {
-  admin: FULL_ROLE,
-  member: { ...FULL_ROLE, evict: false },
-  reader: NO_RIGHTS,
-};
 
 /** Never prints the value, because it can be a secret by mistake. */
 const key = z
@@ -31,15 +20,13 @@ const until = checkedTextSetting(
   (text) => z.union([z.iso.date(), z.iso.datetime({ offset: true })]).safeParse(text).success,
   'a time such as 2030-01-31 or 2030-01-31T12:00:00Z',
 );
-const patterns = listSetting(z.string().regex(/^[^*]*\*?$/, 'write * only at the end'));
-const role = settingsObject({ publish: patterns, write: patterns, evict: switchSetting });
 const name = requiredText('give the name of the node');
 
 const schema = settingsObject({
   authorities: groupSetting(z.array(settingsObject({ key, until }))),
   members: groupSetting(z.array(settingsObject({ name, key, role: textSetting, until }))),
   revoked: groupSetting(z.array(key)),
-  roles: groupSetting(z.record(z.string(), groupSetting(role))),
+  roles: groupSetting(z.record(z.string(), groupSetting(roleSchema))),
 });
 
 export interface TrustFile {
@@ -54,12 +41,8 @@ export function readTrustFile(path: string): TrustFile {
   if (authorities.length + members.length === 0) {
     throw file.errorAt(0, 'no node is trusted: list `authorities` or `members`');
   }
-  const roles = new Map(Object.entries(BUILT_IN_ROLES));
-  for (const [name, { publish = [], write = [], evict = false } = NO_RIGHTS] of Object.entries(
-    own,
-  )) {
-    roles.set(name, { publish, write, evict });
-  }
+  const roles = new Map<string, Role>(Object.entries(BUILT_IN_ROLES));
+  for (const [name, role = NO_RIGHTS] of Object.entries(own)) roles.set(name, role);
   const allowed = members.map((member, index) => {
     const role = roles.get(member.role ?? ROLE_DEFAULT);
     if (role !== undefined) return { ...trustedKey(member), name: member.name, role };
