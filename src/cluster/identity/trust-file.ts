@@ -1,8 +1,7 @@
 /** The YAML file with the trust of a node: authorities, allow list, roles, revocations. */
 import { z } from 'zod';
 import { BUILT_IN_ROLES, NO_RIGHTS, roleSchema } from '../../api/role-schema.ts';
-import { checkedTextSetting, groupSetting } from '../../api/setting-schema.ts';
-import { requiredText, settingsObject, textSetting } from '../../api/setting-schema.ts';
+import { groupSetting, requiredText, settingsObject } from '../../api/setting-schema.ts';
 import type { Role, Trust, TrustedKey } from '../../designs/hearsay/index.ts';
 import { parseSettings } from '../settings-file.ts';
 import { YamlFile } from '../yaml-file.ts';
@@ -15,16 +14,19 @@ const key = z
   .string(PUBLIC_KEY_ADVICE)
   .transform(parsePublicKey)
   .pipe(z.custom<Uint8Array>((bytes) => bytes !== undefined, PUBLIC_KEY_ADVICE));
+const TIME_ADVICE = 'give a time such as 2030-01-31 or 2030-01-31T12:00:00Z, or leave it out';
 /** A time needs its zone, because all nodes must agree on it. */
-const until = checkedTextSetting(
-  (text) => z.union([z.iso.date(), z.iso.datetime({ offset: true })]).safeParse(text).success,
-  'a time such as 2030-01-31 or 2030-01-31T12:00:00Z',
-);
+const time = z.union([z.iso.date(), z.iso.datetime({ offset: true })]);
+// An empty value is refused, because the default may grant more than was meant.
+const until = requiredText(TIME_ADVICE)
+  .refine((text) => time.safeParse(text).success, TIME_ADVICE)
+  .optional();
+const role = requiredText(`give a role, or leave it out for ${ROLE_DEFAULT}`).optional();
 const name = requiredText('give the name of the node');
 
 const schema = settingsObject({
   authorities: groupSetting(z.array(settingsObject({ key, until }))),
-  members: groupSetting(z.array(settingsObject({ name, key, role: textSetting, until }))),
+  members: groupSetting(z.array(settingsObject({ name, key, role, until }))),
   revoked: groupSetting(z.array(key)),
   roles: groupSetting(z.record(z.string(), groupSetting(roleSchema))),
 });

@@ -46,3 +46,14 @@ test.each([
     }
   },
 );
+
+test.each(['role:', 'role: ""', 'until:', 'until: " "'])(
+  'an empty `%s` is refused',
+  async (line) => {
+    const key = drawPrivateKey();
+    const trust = nodes.file(`members:\n- name: a\n  key: ${listed(key)}\n  ${line}\n`);
+    await expect(nodes.join('a', { identity: { key, trust } })).rejects.toThrow(
+      /:4:.*leave it out/,
+    );
+  },
+);
