@@ -4,6 +4,7 @@ import { checkIdentity, type Grant, type Identity } from '../designs/hearsay/ind
 import { ed25519, StreamTls, type TlsTexts } from '../net/index.ts';
 import { readCertificate, readPrivateKey } from './identity/key-files.ts';
 import type { TrustFile } from './identity/trust-file.ts';
+import { checkValidity } from './identity/validity.ts';
 import { readPem } from './pem-file.ts';
 
 export type CredentialOptions = Pick<JoinClusterOptions, 'tls' | 'identity'>;
@@ -43,7 +44,8 @@ export class Credentials {
     const texts = options.tls && readTls(options.tls);
     const tls = isDeepStrictEqual(texts, this.#tlsTexts) ? this.tls : texts && new StreamTls(texts);
     const identity = this.#readIdentity(options);
-    const grant = identity && checkIdentity(identity, this.#name, Date.now());
+    const grant = identity && checkIdentity(identity, this.#name);
+    if (grant !== undefined) checkValidity(grant);
     return () => {
       const changed: (keyof CredentialOptions)[] = tls === this.tls ? [] : ['tls'];
       if (identity && !isDeepStrictEqual(identity, this.identity)) {

@@ -4,6 +4,7 @@ import { createFile, replaceFile } from '../../cluster/disk.ts';
 import { grantInfo } from '../../cluster/identity/grant-info.ts';
 import * as keyFiles from '../../cluster/identity/key-files.ts';
 import { readTrustFile, ROLE_DEFAULT, unknownRoleText } from '../../cluster/identity/trust-file.ts';
+import { invalidityText } from '../../cluster/identity/validity.ts';
 import { expandHome, readTextFile } from '../../cluster/text-file.ts';
 import { equalBytes, UsageError } from '../../core/index.ts';
 import { parseDuration } from '../../core/setting-text.ts';
@@ -124,8 +125,9 @@ function issue(name: string, flags: IssueFlags): void {
   const period = { notBeforeMs: Date.now(), notAfterMs: Date.now() + flags.valid };
   const certificate = issueCertificate({ name, publicKey, role, ...period }, authority, ed25519);
   const grant = grantOf(certificate, { scheme: ed25519, trust });
-  if (typeof grant === 'string') {
-    throw new UsageError('BAD_IDENTITY', `${flags.trust} would refuse it: ${faultText(grant)}`);
+  const fault = typeof grant === 'string' ? faultText(grant) : invalidityText(grant);
+  if (fault !== undefined) {
+    throw new UsageError('BAD_IDENTITY', `${flags.trust} would refuse it: ${fault}`);
   }
   if (newKey !== undefined) createKey(keyFile, newKey);
   const bytes = Buffer.from(keyFiles.certificateText(certificate));
@@ -153,7 +155,7 @@ function show(file: string, flags: IdentityFlags): void {
 
 function printGrant(flags: IdentityFlags, grant: Grant, files?: readonly string[]): void {
   const info = { name: grant.name, ...grantInfo(grant), issued: grant.notBeforeMs, files };
-  const fields: [string, string][] = [['name', grant.name], ...identityFields(info)];
+  const fields: [string, string][] = [['name', grant.name], ...identityFields(info, info.issued)];
   if (files !== undefined) fields.push(['written', files.join(', ')]);
   const columns = terminalColumns();
   const lines = fields.flatMap(([name, text]) => paragraph(name.padEnd(10), text, columns));

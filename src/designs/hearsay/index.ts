@@ -61,7 +61,7 @@ export type { Traced } from './features/topics/traced-events.ts';
 export { TopicFeature } from './features/topics/topic-feature.ts';
 export { ProcessSharedData } from './process-shared-data.ts';
 export * from './deprecated.ts';
-export { checkIdentity, faultText, grantOf } from './trust.ts';
+export { checkIdentity, faultText, grantOf, periodFault } from './trust.ts';
 export type { AllowedMember, Identity, Trust, TrustedKey } from './trust.ts';
 export * from './wire/certificate.ts';
 export * from './wire/identity-faults.ts';

@@ -45,21 +45,27 @@ export function grantOf(
   if (listed.length > 0) {
     const member = listed.find(({ publicKey }) => equalBytes(publicKey, presented.publicKey));
     if (member === undefined) return 'other-key';
-    return { ...member, notBeforeMs: 0, notAfterMs: member.notAfterMs ?? NO_EXPIRY_MS };
+    return limitedBy(member, { ...member, notBeforeMs: 0, notAfterMs: NO_EXPIRY_MS });
   }
   if (!('signature' in presented)) return 'untrusted';
   const issuer = authorities.find(({ publicKey }) => isIssuedBy(presented, publicKey, scheme));
   if (issuer === undefined) return 'untrusted';
   if (isRevoked(issuer)) return 'revoked';
-  return {
-    ...presented,
-    notAfterMs: Math.min(presented.notAfterMs, issuer.notAfterMs ?? Infinity),
-  };
+  return limitedBy(issuer, presented);
+}
+
+function limitedBy({ notAfterMs = Infinity }: TrustedKey, grant: Grant): Grant {
+  return notAfterMs < grant.notAfterMs ? { ...grant, notAfterMs, endsByTrust: true } : grant;
+}
+
+/** Returns the fault of a grant after its end. */
+export function endFault({ endsByTrust }: Grant): IdentityFault {
+  return endsByTrust === true ? 'retired' : 'expired';
 }
 
 /** Undefined within the period of validity. */
 export function periodFault(grant: Grant, wallMs: number): IdentityFault | undefined {
-  if (wallMs > grant.notAfterMs) return 'expired';
+  if (wallMs > grant.notAfterMs) return endFault(grant);
   return wallMs < grant.notBeforeMs - EARLY_MS_MAX ? 'not-yet-valid' : undefined;
 }
 
@@ -89,8 +95,9 @@ export function identityError(fault: IdentityFault): UsageError {
 }
 
 /** Says what is wrong, and what to do. */
-export function faultText(fault: IdentityFault): string {
-  return `${IDENTITY_FAULTS[fault]}: ${ADVICE[fault] ?? 'check key, certificate and trust'}`;
+export function faultText(fault: IdentityFault, detail?: string): string {
+  const what = IDENTITY_FAULTS[fault] + (detail === undefined ? '' : ` (${detail})`);
+  return `${what}: ${ADVICE[fault] ?? 'check key, certificate and trust'}`;
 }
 
 const ALL_OR_NONE = 'give all nodes an identity, or none';
@@ -99,6 +106,7 @@ const ADVICE: Partial<Record<IdentityFault, string>> = {
   unexpected: ALL_OR_NONE,
   revoked: 'use another key, or a certificate of another authority',
   expired: 'renew it, or correct the clock',
+  retired: 'change `until`, or use another key or authority',
   'not-yet-valid': 'wait, or correct the clock',
 };
 

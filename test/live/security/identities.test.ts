@@ -52,14 +52,21 @@ test('a node does not start with a wrong file, or outside its period of validity
   const trusting = (text: string) => ({ ...good, trust: nodes.file(text) });
   for (const [identity, text] of [
     [certified('a', { notAfterMs: Date.now() - 1 }).identity, /has expired/],
-    [certified('a', { notBeforeMs: Date.now() + DAY_MS }).identity, /not valid yet/],
+    [
+      certified('a', { notBeforeMs: Date.now() + DAY_MS }).identity,
+      /not valid yet.*valid from 2\d+-/,
+    ],
     [certified('b').identity, /for another name/],
     [{ ...good, key: drawPrivateKey() }, /for another key/],
     [{ ...good, key: good.cert }, /is not an Ed25519 private key/],
     [{ ...good, cert: good.key }, /is not a complete hearsay certificate/],
+    [trusting(`members:\n- { name: a, key: ${listed(good.key)}, until: 2020-01-31 }`), /`until`/],
     [trusting(''), /no node is trusted/],
     [trusting('authorities:\n- key: abc'), /:2:8: .*give a public key/],
-    [trusting(`authorities:\n- key: ${listed(AUTHORITY)}\n  until: 2020-01-31`), /has expired/],
+    [
+      trusting(`authorities:\n- key: ${listed(AUTHORITY)}\n  until: 2020-01-31`),
+      /`until` in the trust file \(ended at 2020-01-31T00:00:00Z/,
+    ],
     [trusting(`members:\n- name: a\n  role: x\n  key: ${listed(good.key)}`), /:3:9: unknown role/],
   ] as const) {
     await expect(nodes.join('a', { identity })).rejects.toThrow(text);
@@ -74,7 +81,7 @@ test('a seed refuses wrong identities, without harm to its members', async () =>
   const b = await nodes.join('b', { identity: { key, trust: own.identity.trust } });
   for (const [name, options, text] of [
     ['c', certified('c', {}, drawPrivateKey()), /trusted authority/],
-    ['d', certified('d', {}, retired), /has expired/],
+    ['d', certified('d', {}, retired), /past its `until`/],
     ['b', certified('b'), /another key for this name/],
     ['e', {}, /no identity/],
   ] as const) {

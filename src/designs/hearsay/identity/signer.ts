@@ -12,7 +12,8 @@ import {
 } from '../../../core/index.ts';
 import { ByteWriter } from '../../../wire/index.ts';
 import type { ProcessSharedData } from '../process-shared-data.ts';
-import { checkIdentity, grantOf, identityError, periodFault, type Identity } from '../trust.ts';
+import { checkIdentity, endFault, grantOf, identityError, periodFault } from '../trust.ts';
+import type { Identity } from '../trust.ts';
 import {
   CERTIFICATE_BYTES_MAX,
   decodePresented,
@@ -175,7 +176,7 @@ function rightsFault(grant: Grant, statement: Statement): IdentityFault | undefi
   if (!isWithinRole(grant.role, statement)) return 'role';
   if (statement.kind !== 'entry' || statement.item.type !== 'map') return undefined;
   return statement.item.stamp.wallMs > grant.notAfterMs + STAMP_AHEAD_MS_MAX
-    ? 'expired'
+    ? endFault(grant)
     : undefined;
 }
 

@@ -31,6 +31,8 @@ export interface Grant extends NamedKey {
   readonly role: Role;
   readonly notBeforeMs: number;
   readonly notAfterMs: number;
+  /** True if `notAfterMs` is from the trust of this node, not from a certificate. */
+  readonly endsByTrust?: boolean;
 }
 
 /** A grant with the signature of an authority. */

@@ -11,6 +11,7 @@ export const IDENTITY_FAULTS = {
   forged: 'the signature is not that of the author',
   role: 'the role of the author does not allow this',
   malformed: 'a signed message cannot be decoded, perhaps from a later release',
+  retired: 'the key or its authority is past its `until` in the trust file',
 } as const;
 
 export type IdentityFault = keyof typeof IDENTITY_FAULTS;
