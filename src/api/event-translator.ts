@@ -1,7 +1,7 @@
 import { isInline, type HeldValue } from '../blocks/data/index.ts';
 import { equalTags } from '../blocks/membership/index.ts';
 import type { HostEvent } from '../core/index.ts';
-import type { HearsayEvent } from '../designs/hearsay/index.ts';
+import { rejectionReason, type HearsayEvent } from '../designs/hearsay/index.ts';
 import { fromValue } from './content.ts';
 import type { EventListeners } from './event-listeners.ts';
 import type { ClusterEvent, ClusterEventOf } from './events.ts';
@@ -69,8 +69,8 @@ export class EventTranslator {
         return { type: 'rejected', reason: 'start-in-future', source, count };
       }
       case 'identity-rejected': {
-        const { fault, from: source, count } = event;
-        return { type: 'rejected', reason: `identity-${fault}`, source, count };
+        const { fault, from: source, isSender, count } = event;
+        return { type: 'rejected', reason: rejectionReason(fault, isSender), source, count };
       }
       case 'own-address-claimed':
         return { type: 'rejected', reason: 'own-address', source: event.name, count: 1 };

@@ -3,7 +3,9 @@ import { IDENTITY_FAULTS } from '../designs/hearsay/index.ts';
 /** Explains why input was rejected. */
 export function rejectionText(reason: string): string {
   const faults: Readonly<Record<string, string>> = IDENTITY_FAULTS;
-  return REASONS[reason] ?? faults[reason.replace('identity-', '')] ?? 'invalid input';
+  const [, ofAuthor, fault = ''] = /^identity-(author-)?(.*)/.exec(reason) ?? [];
+  const text = REASONS[reason] ?? faults[fault] ?? 'invalid input';
+  return ofAuthor === undefined ? text : `it passed on data of another member, for which ${text}`;
 }
 
 const INVALID = 'not a valid packet or frame';

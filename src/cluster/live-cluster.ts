@@ -15,7 +15,7 @@ import {
   isFeatureRecord,
   type HearsayMessage,
 } from '../designs/hearsay/index.ts';
-import type { HearsayEvent, HearsayProtocol } from '../designs/hearsay/index.ts';
+import type { Grant, HearsayEvent, HearsayProtocol } from '../designs/hearsay/index.ts';
 import { Counters, Impairments, keyringOf, openHost } from '../net/index.ts';
 import type { Bind, NetHost, NodeKey } from '../net/index.ts';
 import {
@@ -31,10 +31,12 @@ import {
 import { isWildcard, reachableIp } from '../net/interface-address.ts';
 import { Credentials } from './credentials.ts';
 import { DataDir, type DataDirOptions } from './data-dir.ts';
+import { logTrustChange } from './identity/identity-log.ts';
 import { Keys } from './keys.ts';
 import { watchNames } from './name-watch.ts';
 import { createNameResolver } from './name-resolver.ts';
 import type { CheckedOptions } from '../api/join-cluster-options.ts';
+import { isLive } from '../api/member.ts';
 import { checkOptions } from '../api/options-schema.ts';
 import type { BuiltInAnswers } from '../api/platform.ts';
 import { ROTATION_MESSAGE } from './rotation/messages.ts';
@@ -81,7 +83,8 @@ export class LiveCluster implements Platform {
     this.keys.file = options.secretFile;
     this.credentials = new Credentials(options, (identity) => {
       if (this.#host?.isStopped !== false) return;
-      this.#host.call((protocol, env) => protocol.setIdentity(env, identity));
+      const change = this.#host.call((protocol, env) => protocol.setIdentity(env, identity));
+      logTrustChange(options.logger, change);
     });
     this.builtInAnswers = { ...answers, [KEYS_QUERY]: () => this.#keyring.fingerprints() };
     this.cluster = new Cluster(this, options);
@@ -89,11 +92,20 @@ export class LiveCluster implements Platform {
       cluster: this.cluster,
       keys: this.keys,
       logger: options.logger,
-      mayRotate: (name) =>
-        !options.identity || this.#host?.protocol.grantOf(name)?.role.evict === true,
+      mayRotate: (name) => !options.identity || this.#mayEvict(name),
     });
     this.cluster.receive(ROTATION_MESSAGE, (message) => participant.handleMessage(message));
     liveClusters.set(this.cluster, this);
+  }
+
+  /** Role and period of validity of a member. Undefined without identities. */
+  grantOf(name: string): Grant | undefined {
+    return this.#host?.protocol.grantOf(name);
+  }
+
+  #mayEvict(name: string): boolean {
+    const member = this.cluster.members.get(name);
+    return member !== undefined && isLive(member) && this.grantOf(name)?.role.evict === true;
   }
 
   /** Addresses of the sockets. Before they are open, those from the options. */

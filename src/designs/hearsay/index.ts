@@ -62,7 +62,7 @@ export { TopicFeature } from './features/topics/topic-feature.ts';
 export { ProcessSharedData } from './process-shared-data.ts';
 export * from './deprecated.ts';
 export { checkIdentity, faultText, grantOf, periodFault } from './trust.ts';
-export type { AllowedMember, Identity, Trust, TrustedKey } from './trust.ts';
+export type { AllowedMember, Identity, Trust, TrustChange, TrustedKey } from './trust.ts';
 export * from './wire/certificate.ts';
 export * from './wire/identity-faults.ts';
 export { simulatedIdentity } from './identity/simulated-identity.ts';

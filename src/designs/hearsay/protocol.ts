@@ -3,7 +3,7 @@
  * handles it. `README.md` shows the messages and the reading order.
  */
 import type { MemberInfo, MemberUpdate, Tags } from '../../blocks/membership/index.ts';
-import { equalBytes, UsageError, type LogRecord, type MemberView } from '../../core/index.ts';
+import { UsageError, type LogRecord, type MemberView } from '../../core/index.ts';
 import type {
   Address,
   HeldEntry,
@@ -24,7 +24,7 @@ import type { StateFeature } from './features/state/state-feature.ts';
 import type { TopicFeature } from './features/topics/topic-feature.ts';
 import type { VotingFeature } from './features/voting/voting-feature.ts';
 import { Gate } from './identity/gate.ts';
-import { Signer } from './identity/signer.ts';
+import { memberGrant, replaceSigner } from './identity/node-identity.ts';
 import { AbsenceDetector } from './joining/absence-detector.ts';
 import { JoinClient } from './joining/join-client.ts';
 import { JoinServer } from './joining/join-server.ts';
@@ -46,7 +46,7 @@ import { Prober } from './probing/prober.ts';
 import { SuspicionTimeoutHandler } from './probing/suspicion-timeout-handler.ts';
 import type { ProcessSharedData } from './process-shared-data.ts';
 import { Timer } from './timers.ts';
-import { checkIdentity, type Identity } from './trust.ts';
+import type { Identity, TrustChange } from './trust.ts';
 import { resourceUsage, resourceCounts, type ResourceCounts } from './usage.ts';
 import { fitInline } from './wire/tags.ts';
 import type { Grant } from './wire/certificate.ts';
@@ -279,20 +279,10 @@ export class HearsayProtocol implements Protocol<HearsayMessage, HearsayEvent>, 
    *
    * @throws UsageError BAD_IDENTITY
    */
-  setIdentity(env: HearsayEnv, identity: Identity): void {
-    if (this.#gate === undefined) {
-      throw new UsageError('BAD_IDENTITY', 'identity: this node started without one: restart it');
-    }
-    const { self } = this.#view;
-    checkIdentity(identity, self.name, env.wallMs);
-    self.signer = new Signer(identity, self.name, this.#shared);
-    if (!equalBytes(self.signer.certificate, self.info.proof?.certificate)) {
-      this.#gate.introduce(env);
-      self.changeInfo({});
-      this.#view.announceChange(env);
-    }
-    removeUntrustedMembers(env, this.#view, self.signer);
-    this.#features?.data.handleTrustChange(env);
+  setIdentity(env: HearsayEnv, identity: Identity): TrustChange {
+    const signer = replaceSigner(env, this.#view, this.#gate, identity, this.#shared);
+    const members = removeUntrustedMembers(env, this.#view, signer);
+    return { members, mapEntries: this.#features?.data.handleTrustChange(env) ?? 0 };
   }
 
   /** Gets the state and the map of the member that accepted this node. `synced` follows. */
@@ -391,13 +381,9 @@ export class HearsayProtocol implements Protocol<HearsayMessage, HearsayEvent>, 
     return this.#view.self.signer?.grant;
   }
 
-  /** The same of a live member, which may be this node. */
+  /** The same of a member, which may be this node. Undefined after its eviction. */
   grantOf(name: string): Grant | undefined {
-    const { roster, self } = this.#view;
-    const slot = roster.slot(name);
-    const proof = roster.isLive(slot) ? roster.info(slot)?.proof : undefined;
-    const author = proof && self.signer?.authorOf(proof.certificate);
-    return typeof author === 'object' ? author : undefined;
+    return memberGrant(this.#view, name);
   }
 
   get self(): Member {

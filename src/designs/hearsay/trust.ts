@@ -21,6 +21,13 @@ export interface Trust {
   readonly revoked?: readonly Uint8Array[] | undefined;
 }
 
+/** Data that a new trust has removed. */
+export interface TrustChange {
+  /** Names of live members. */
+  readonly members: readonly string[];
+  readonly mapEntries: number;
+}
+
 export interface TrustedKey {
   readonly publicKey: Uint8Array;
   /** Retires the key at this time, in ms since 1970. Earlier map entries stay valid. */

@@ -1,9 +1,9 @@
-import { appendFileSync } from 'node:fs';
+import { appendFileSync, writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { drawPrivateKey } from '../../../src/cluster/identity/key-files.ts';
 import { reloadCertificates } from '../../../src/cluster/index.ts';
 import { AUTHORITY, certifier, listed } from './certifier.ts';
-import { Nodes } from './nodes.ts';
+import { eventually, Nodes } from './nodes.ts';
 
 const nodes = new Nodes();
 const certified = certifier(nodes);
@@ -57,3 +57,22 @@ test.each(['role:', 'role: ""', 'until:', 'until: " "'])(
     );
   },
 );
+
+test('a reload names what it removes, and does not blame a member for passing it on', async () => {
+  const keys = { a: drawPrivateKey(), b: drawPrivateKey(), c: drawPrivateKey() };
+  const lines = Object.entries(keys).map(
+    ([name, key]) => `- { name: ${name}, key: ${listed(key)} }`,
+  );
+  const text = ['members:', ...lines].join('\n');
+  const trust = nodes.file(text);
+  const join = async (name: keyof typeof keys) =>
+    nodes.join(name, { identity: { key: keys[name], trust } });
+  const [a, b, c] = [await join('a'), await join('b'), await join('c')];
+  for (const key of ['x', 'y']) await c.map.set(key, 1, { replicas: 2 });
+  writeFileSync(trust, text.replace('name: c', 'name: typo'));
+  reloadCertificates(a);
+  expect(nodes.log).toContain('a: no longer trusted: c; removed with 2 map entries: if that');
+  const passedOn = `a: rejected input from ${b.self.address}: it passed on data of another member`;
+  await eventually(() => expect(nodes.log).toContain(passedOn));
+  expect(nodes.log).not.toContain(`${b.self.address}: the key`);
+});

@@ -2,7 +2,7 @@
 import { BoundedMap, RateLimit, ReportLimit } from '../../../blocks/limits/index.ts';
 import { coverageMark, type Address, type Book, type Peer } from '../../../core/index.ts';
 import type { HearsayEnv } from '../env.ts';
-import type { IdentityFault } from '../wire/identity-faults.ts';
+import { rejectionReason, type IdentityFault } from '../wire/identity-faults.ts';
 
 interface RefusingNode {
   readonly book: Book;
@@ -28,7 +28,7 @@ export class Refusals {
   }
 
   reject(env: HearsayEnv, peer: Peer, fault: IdentityFault, isSender = false): void {
-    const reason = `identity-${fault}`;
+    const reason = rejectionReason(fault, isSender);
     coverageMark(reason);
     this.counts[reason] = (this.counts[reason] ?? 0) + 1;
     if (fault === 'unknown') return; // The sender then attaches its certificate.

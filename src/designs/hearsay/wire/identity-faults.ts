@@ -15,3 +15,14 @@ export const IDENTITY_FAULTS = {
 } as const;
 
 export type IdentityFault = keyof typeof IDENTITY_FAULTS;
+
+/**
+ * Returns the reason under which rejected input is counted and reported. A fault of a key gets
+ * another one if the key is that of an item's author, because the sender may be correct.
+ */
+export function rejectionReason(fault: IdentityFault, isSender: boolean): string {
+  const isOfAuthor = !isSender && !FAULTS_OF_DATA.includes(fault);
+  return `identity-${isOfAuthor ? 'author-' : ''}${fault}`;
+}
+
+const FAULTS_OF_DATA: readonly IdentityFault[] = ['forged', 'role', 'malformed'];

@@ -185,9 +185,12 @@ export class StateFeature implements Feature<StateMessage | ChunkMessage | Repli
     this.#replica.restore(env, records, absentMs);
   }
 
-  handleTrustChange(env: HearsayEnv): void {
+  /** Returns the number of values that it has removed from the map. */
+  handleTrustChange(env: HearsayEnv): number {
+    const before = [...this.mapEntries()].length;
     this.#replica.removeUntrusted(env);
     this.#antiEntropy.syncNow(env);
+    return before - [...this.mapEntries()].length;
   }
 
   startHandOver(): FeatureHandOver {
