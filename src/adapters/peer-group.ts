@@ -56,8 +56,13 @@ export class PeerGroup implements Iterable<string> {
     this.#removeHandler();
     this.#removeHandler = undefined;
     for (const type of GROUP_EVENTS) this.#cluster.off(type, this.#handleEvent);
-    if (this.#cluster.phase === 'running') this.#cluster.state.delete(this.#key);
     for (const peer of this) this.#remove(peer);
+    try {
+      if (this.#cluster.phase === 'running') this.#cluster.state.delete(this.#key);
+    } catch (error) {
+      // A node with an expired certificate cannot write, but must be able to shut down.
+      if (!(error instanceof HearsayError && error.code === 'BAD_IDENTITY')) throw error;
+    }
   }
 
   async send(peer: string, payload: unknown): Promise<unknown> {

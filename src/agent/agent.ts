@@ -69,7 +69,9 @@ export class Agent {
       [VIEWS_QUERY]: ({ payload }) => answerView(history.entriesOf(String(payload))),
     });
     this.cluster = this.#liveCluster.cluster;
-    const history = new MemberHistory(this.cluster);
+    const history = new MemberHistory(this.cluster, Date.now, (name) =>
+      this.#liveCluster.grantOf(name),
+    );
     this.cluster.answer('info', () => this.#shortInfo());
     const { logger = SILENT } = this.#liveCluster.options;
     this.#eventCommands = new EventHooks(options.on ?? {}, {

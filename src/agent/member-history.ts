@@ -7,12 +7,17 @@
 import type { Cluster, ClusterEvent, ClusterEventType, Member } from '../api/index.ts';
 import { BoundedMap } from '../blocks/limits/index.ts';
 import type { HistoryEntry, HistoryEvent, NamedHistoryEntry } from '../client/index.ts';
+import type { Expiry } from '../client/history-entry.ts';
 import { STATUS_AFTER } from '../client/status-after.ts';
+import type { Grant } from '../designs/hearsay/index.ts';
 import { MEMBER_EVENTS } from './member-events.ts';
+
+type GrantOf = (member: string) => Grant | undefined;
 
 export class MemberHistory {
   readonly #cluster: Cluster;
   readonly #clock: () => number;
+  readonly #grantOf: GrantOf | undefined;
   /** Sorted by the time of the last entry, oldest first. */
   readonly #members = new Map<string, MemberLog>();
   #entryCount = 0;
@@ -23,9 +28,10 @@ export class MemberHistory {
   #leftAt: number | undefined;
 
   /** @param clock milliseconds since 1970 */
-  constructor(cluster: Cluster, clock: () => number = Date.now) {
+  constructor(cluster: Cluster, clock: () => number = Date.now, grantOf?: GrantOf) {
     this.#cluster = cluster;
     this.#clock = clock;
+    this.#grantOf = grantOf;
     for (const type of RECORDED_EVENTS) cluster.on(type, (event) => this.#handleEvent(event));
     cluster.on('rejected', ({ reason, source }) => {
       if (KEY_REASONS.has(reason)) this.#otherKeys.setNewest(source, this.#clock());
@@ -83,14 +89,20 @@ export class MemberHistory {
         const here = { suspects: load.suspicions, members: members.size, health };
         const key = this.#keyProblem(event.member);
         const refusing = this.#refusing.size - Number(this.#refusing.has(event.member.name));
-        const signs = { ...here, ...key, ...(refusing > 0 && { refusing }) };
+        const signs = {
+          ...here,
+          ...key,
+          ...this.#expiry(event.member),
+          ...(refusing > 0 && { refusing }),
+        };
         return { type: 'suspected', accuser, accusers, path, again, ...signs };
       }
       case 'member-refuted':
         return { type: 'refuted', afterMs: event.afterMs };
       case 'member-failed': {
         const { accusers, own, afterMs } = event;
-        return { type: 'failed', accusers, own, afterMs, ...this.#keyProblem(event.member) };
+        const signs = { ...this.#keyProblem(event.member), ...this.#expiry(event.member) };
+        return { type: 'failed', accusers, own, afterMs, ...signs };
       }
       case 'member-left':
         return { type: 'left' };
@@ -127,6 +139,11 @@ export class MemberHistory {
   #keyProblem({ address }: Member): { readonly otherKey?: true } {
     const at = this.#otherKeys.get(address) ?? -Infinity;
     return this.#clock() - at < KEY_PROBLEM_MS ? { otherKey: true } : {};
+  }
+
+  #expiry({ name }: Member): { readonly expired?: Expiry } {
+    const { notAfterMs: at = Infinity, endsByTrust } = this.#grantOf?.(name) ?? {};
+    return at < this.#clock() ? { expired: { at, by: endsByTrust ? 'until' : 'certificate' } } : {};
   }
 
   #add(name: string, entry: HistoryEntry): void {

@@ -31,12 +31,15 @@ export type HistoryEvent =
       readonly health: number;
       /** True if this agent has just rejected packets from the member, because of their key. */
       readonly otherKey?: boolean;
+      /** Set if the identity of the member had ended by then. */
+      readonly expired?: Expiry;
     })
   | (EventFields<'member-refuted', 'afterMs'> & { readonly type: 'refuted' })
   | (EventFields<'member-failed', 'accusers' | 'own' | 'afterMs'> & {
       readonly type: 'failed';
-      /** The same mark. */
+      /** The same marks. */
       readonly otherKey?: boolean;
+      readonly expired?: Expiry;
     })
   | { readonly type: 'left' | 'evicted' }
   | { readonly type: 'unsound' | 'sound' }
@@ -64,4 +67,11 @@ export interface RecordedStatus {
   /** Time on that agent, in ms since 1970. */
   readonly at: number;
   readonly status: Status;
+}
+
+/** End of an identity, by its certificate or by `until` in the trust file. */
+export interface Expiry {
+  /** Milliseconds since 1970. */
+  readonly at: number;
+  readonly by: 'certificate' | 'until';
 }

@@ -31,7 +31,7 @@ import {
 import { isWildcard, reachableIp } from '../net/interface-address.ts';
 import { Credentials } from './credentials.ts';
 import { DataDir, type DataDirOptions } from './data-dir.ts';
-import { logTrustChange } from './identity/identity-log.ts';
+import { logExpiry, logTrustChange } from './identity/identity-log.ts';
 import { Keys } from './keys.ts';
 import { watchNames } from './name-watch.ts';
 import { createNameResolver } from './name-resolver.ts';
@@ -95,6 +95,11 @@ export class LiveCluster implements Platform {
       mayRotate: (name) => !options.identity || this.#mayEvict(name),
     });
     this.cluster.receive(ROTATION_MESSAGE, (message) => participant.handleMessage(message));
+    if (options.identity !== undefined) {
+      this.cluster.on('member-failed', ({ member }) => {
+        logExpiry(options.logger, member, this.grantOf(member.name));
+      });
+    }
     liveClusters.set(this.cluster, this);
   }
 

@@ -86,6 +86,14 @@ export const chinese: ExplanationTexts = {
     otherKey: (address) =>
       `本节点拒绝了来自 ${address} 的包，因为它们用了另一个密钥，或没有加密。` +
       '请比较两边的密钥：`hearsay keys list`。',
+    expired: {
+      certificate: (time) =>
+        `它的证书已于 ${time} 过期，因此它被隔离。` +
+        '请用 `hearsay identity issue` 签发新证书，然后重新加载。',
+      until: (time) =>
+        `它的密钥或签发机构已于 ${time} 超过信任文件中的 \`until\`，因此它被隔离。` +
+        '请推迟 `until`，或换用其他密钥或签发机构。',
+    },
     hangs: (name, answered) =>
       `${name} 在任何路径上都没有回应，而 ${answered} 有回应。它的进程挂起了，` +
       '或者它的机器或网络停止了工作。',

@@ -96,6 +96,14 @@ export const english: ExplanationTexts = {
     otherKey: (address) =>
       `This node rejected packets from ${address}, because they have another key, or none. ` +
       'Compare the keys of both: `hearsay keys list`.',
+    expired: {
+      certificate: (time) =>
+        `Its certificate expired at ${time}, which cuts it off. ` +
+        'It needs a new one from `hearsay identity issue`, and then a reload.',
+      until: (time) =>
+        `Its key or authority passed its \`until\` in the trust file at ${time}, which cuts it ` +
+        'off. It needs a later `until`, or another key or authority.',
+    },
     hangs: (name, answered) =>
       `${name} replied on no path, while ${answered} replied. Its process hangs, or its machine ` +
       'or network is down.',

@@ -4,7 +4,7 @@
  */
 import type { Member } from '../../api/index.ts';
 import type { Accusation, ProbePath } from '../../designs/hearsay/index.ts';
-import type { HistoryEntry } from '../history-entry.ts';
+import type { Expiry, HistoryEntry } from '../history-entry.ts';
 import { shownStatus } from '../shown-status.ts';
 import { english } from './english.ts';
 import type { ExplanationTexts, SuspicionStart } from './explanation-texts.ts';
@@ -21,6 +21,7 @@ interface Episode {
   /** The latest list. */
   readonly accusers: readonly Accusation[];
   readonly hasOtherKey: boolean;
+  readonly expired: Expiry | undefined;
   /** How this agent's own probe failed, if it is one of the accusers. */
   readonly path: ProbePath | undefined;
   readonly end: HistoryEntryOf<'refuted' | 'failed' | 'rejoined' | 'left' | 'evicted'> | undefined;
@@ -105,6 +106,7 @@ function lastEpisode(member: NamedMember, history: readonly HistoryEntry[]): Epi
     first,
     accusers: finalAccusers.length > last.accusers.length ? finalAccusers : last.accusers,
     hasOtherKey: [...suspected, end].some((entry) => entry && 'otherKey' in entry),
+    expired: (end?.type === 'failed' ? end : last).expired,
     path: suspected.find(({ path }) => path !== undefined)?.path,
     end: isEnd(end) ? end : undefined,
     rejoined: end?.type === 'failed' ? rejoined : undefined,
@@ -168,6 +170,8 @@ function probeResults(
 function conclusion(episode: Episode, texts: ExplanationTexts): string[] {
   const { accusers, address, end, rejoined: back, first } = episode;
   const { conclusion: causes, duration } = texts;
+  const { expired } = episode;
+  if (expired !== undefined) return [causes.expired[expired.by](texts.time(expired.at))];
   const gone = accusers.some(({ met }) => met === 'gone') || end?.type === 'rejoined';
   const refused = accusers.some(({ met }) => met === 'refused');
   if (gone || back?.why === 'restarted') return [causes.restarted];

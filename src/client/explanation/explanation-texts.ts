@@ -70,6 +70,7 @@ interface ConclusionTexts {
   readonly returned: (after: string) => string;
   readonly noListener: (address: string) => string;
   readonly otherKey: (address: string) => string;
+  readonly expired: Readonly<Record<'certificate' | 'until', (time: string) => string>>;
   readonly hangs: (name: string, answered: string) => string;
   readonly noHelperReplied: string;
 }

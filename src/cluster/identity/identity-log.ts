@@ -1,8 +1,9 @@
 /** Log lines about the identities of other members. */
-import type { Logger } from '../../api/index.ts';
+import type { Logger, Member } from '../../api/index.ts';
 import { printable } from '../../api/printable.ts';
 import { listedNames } from '../../core/listed-names.ts';
-import type { TrustChange } from '../../designs/hearsay/index.ts';
+import type { Grant, TrustChange } from '../../designs/hearsay/index.ts';
+import { invalidityText } from './validity.ts';
 
 export function logTrustChange(logger: Logger | undefined, change: TrustChange): void {
   const { mapEntries, members } = change;
@@ -13,4 +14,10 @@ export function logTrustChange(logger: Logger | undefined, change: TrustChange):
       ? `removed ${entries} that the trust file no longer allows`
       : `no longer trusted: ${printable(listedNames(members))}; removed with ${entries}`;
   logger?.warn(`${text}: if that is a mistake, correct the trust file and reload`);
+}
+
+/** A member with an expired identity sends nothing, so its failure looks like a crash. */
+export function logExpiry(logger: Logger | undefined, member: Member, grant?: Grant): void {
+  const why = grant && invalidityText(grant);
+  if (why !== undefined) logger?.warn(`member ${printable(member.name)} is cut off: ${why}`);
 }

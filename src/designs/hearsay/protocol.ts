@@ -263,12 +263,13 @@ export class HearsayProtocol implements Protocol<HearsayMessage, HearsayEvent>, 
     this.#lifecycle.leave(env, timeoutMs);
   }
 
-  /** @throws UsageError TAGS_TOO_LARGE or BAD_OPTION */
+  /** @throws UsageError TAGS_TOO_LARGE, BAD_OPTION or BAD_IDENTITY */
   setTags(env: HearsayEnv, tags: Tags): void {
     checkTags(tags);
     checkZone(this.#config, tags);
     if (this.#lifecycle.isLeaving)
       throw new UsageError('NOT_RUNNING', 'setTags: this node is leaving');
+    this.#view.self.signer?.checkPeriod(env.wallMs);
     this.#publishLargeTags(env, tags);
     this.#view.self.setTags(tags);
     this.#view.announceChange(env);

@@ -111,6 +111,30 @@ test('a member is cut off when its certificate expires, and returns after a relo
   await eventually(() => expect([a.members.size, a.map.get('back')]).toEqual([2, true]));
 });
 
+test('members say that a certificate has expired, and its node refuses all writes', async () => {
+  const { agent, client, address } = await agents.start({
+    name: 'a',
+    ...certified('a'),
+    preset: 'local',
+  });
+  const options = { preset: 'local', seeds: [address] } as const;
+  await nodes.join('b', { ...certified('b'), ...options });
+  const c = await nodes.join('c', {
+    ...certified('c', { notAfterMs: Date.now() + 4000 }),
+    ...options,
+  });
+  await eventually(() => expect(agent.cluster.members.get('c')?.status).toBe('dead'));
+  await eventually(() =>
+    expect(nodes.log).toMatch(/b: member c is cut off: .*has expired.*ended at/),
+  );
+  const why = (await client.member('c')).why.join('\n');
+  expect(why).toContain('Its certificate expired at');
+  expect(why).not.toContain('machine');
+  expect(() => c.state.set('k', 1)).toThrow(/has expired/);
+  expect(() => c.state.delete('k')).toThrow(/has expired/);
+  expect(() => c.setTags({ k: 'v' })).toThrow(/has expired/);
+});
+
 test('the commands create files for agents, and SIGHUP revokes a key', async () => {
   const cwd = program.folder;
   const run = (line: string) =>

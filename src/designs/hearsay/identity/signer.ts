@@ -102,10 +102,15 @@ export class Signer {
     return permits(this.grant.role, 'write', key);
   }
 
-  /** @throws UsageError BAD_IDENTITY or NOT_PERMITTED */
-  checkPermission(action: keyof Role, target: string, wallMs: number): void {
+  /** @throws UsageError BAD_IDENTITY */
+  checkPeriod(wallMs: number): void {
     const fault = periodFault(this.grant, wallMs);
     if (fault !== undefined) throw identityError(fault);
+  }
+
+  /** @throws UsageError BAD_IDENTITY or NOT_PERMITTED */
+  checkPermission(action: keyof Role, target: string, wallMs: number): void {
+    this.checkPeriod(wallMs);
     if (permits(this.grant.role, action, target)) return;
     const text = `this node may not ${action} ${JSON.stringify(target)}: give it a role that may`;
     throw new UsageError('NOT_PERMITTED', text);

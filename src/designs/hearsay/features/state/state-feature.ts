@@ -73,6 +73,7 @@ export class StateFeature implements Feature<StateMessage | ChunkMessage | Repli
    */
   set(env: HearsayEnv, key: string, value: InlineValue): void {
     checkStateKey(key);
+    this.#view.self.signer?.checkPeriod(env.wallMs);
     this.#replica.writeState(env, key, this.#storeIfLarge(env, value, true));
     this.#antiEntropy.scheduleSync(env);
   }
@@ -99,6 +100,7 @@ export class StateFeature implements Feature<StateMessage | ChunkMessage | Repli
    */
   delete(env: HearsayEnv, key: string): boolean {
     checkStateKey(key);
+    this.#view.self.signer?.checkPeriod(env.wallMs);
     if (this.get(this.#view.self.name, key) === undefined) return false;
     this.#replica.writeState(env, key, undefined);
     return true;
