@@ -125,7 +125,7 @@ export interface IdentityOptions {
   readonly key: string;
   /** Certificate from `hearsay identity issue`: a file or its text. */
   readonly cert?: string | undefined;
-  /** YAML file with the authorities, the allow list and revoked keys. */
+  /** Authorities, allow list and revoked keys: a YAML file or its text. */
   readonly trust: string;
 }
 

@@ -6,6 +6,7 @@ import { readCertificate, readPrivateKey } from './identity/key-files.ts';
 import type { TrustFile } from './identity/trust-file.ts';
 import { checkValidity } from './identity/validity.ts';
 import { readPem } from './pem-file.ts';
+import { readOption } from './text-file.ts';
 
 export type CredentialOptions = Pick<JoinClusterOptions, 'tls' | 'identity'>;
 
@@ -63,15 +64,21 @@ export class Credentials {
 
   #readIdentity({ identity }: CredentialOptions): Identity | undefined {
     if (identity === undefined) return undefined;
+    const { cert, key, trust } = identity;
     return {
       scheme: ed25519,
-      privateKey: readPrivateKey(identity.key),
-      certificate: identity.cert === undefined ? undefined : readCertificate(identity.cert),
-      trust: this.#readTrustFile!(identity.trust).trust,
+      privateKey: readOption('identity.key', key, readPrivateKey),
+      certificate: cert === undefined ? cert : readOption('identity.cert', cert, readCertificate),
+      trust: readOption('identity.trust', trust, this.#readTrustFile!).trust,
     };
   }
 }
 
 function readTls({ cert, key, ca }: TlsTexts): TlsTexts {
-  return { cert: readPem(cert), key: readPem(key), ca: readPem(ca) };
+  const readCertificates = (given: string): string => readPem(given, 'a TLS certificate');
+  return {
+    cert: readOption('tls.cert', cert, readCertificates),
+    key: readOption('tls.key', key, (given) => readPem(given, 'a private key')),
+    ca: readOption('tls.ca', ca, readCertificates),
+  };
 }

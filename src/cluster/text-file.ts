@@ -41,7 +41,7 @@ export async function loadBytes(path: string, bytesMax: number): Promise<Uint8Ar
 }
 
 /** Reads until the end, because a pipe has no size. */
-function readBytes(path: string, bytesMax: number): Uint8Array {
+export function readBytes(path: string, bytesMax = TEXT_BYTES_MAX): Uint8Array {
   const buffer = new Uint8Array(bytesMax + 1);
   let length = 0;
   try {
@@ -58,6 +58,29 @@ function readBytes(path: string, bytesMax: number): Uint8Array {
   }
   if (length > bytesMax) throw tooLargeError(path, bytesMax);
   return buffer.subarray(0, length);
+}
+
+/** Adds the name of an option to an error about its file, and advice if the file is unreadable. */
+export function withOptionName(option: string, error: unknown): unknown {
+  if (!(error instanceof UsageError)) return error;
+  const isUnreadable = error.cause instanceof Error && 'syscall' in error.cause;
+  const text = `${option}: ${error.message}${isUnreadable ? ': check the path and its mode' : ''}`;
+  return new UsageError(error.code, text, { cause: error });
+}
+
+/** Calls `read` with the value of an option. Errors name the option. */
+export function readOption<T>(option: string, path: string, read: (path: string) => T): T {
+  checkPathGiven(option, path);
+  try {
+    return read(path);
+  } catch (error) {
+    throw withOptionName(option, error);
+  }
+}
+
+/** @throws UsageError BAD_OPTION */
+export function checkPathGiven(option: string, path: string): void {
+  if (path.trim() === '') throw new UsageError('BAD_OPTION', `${option}: is empty: give a file`);
 }
 
 /** Returns the lines with content. `#` starts a comment. */

@@ -6,6 +6,8 @@ import { readTextFile } from './text-file.ts';
 
 export interface YamlFileOptions {
   readonly bytesMax?: number;
+  /** Content that is known already. The path then only names it. */
+  readonly content?: string;
   /** True: all values stay text, such as `1.10`. Default false. */
   readonly textOnly?: boolean;
 }
@@ -23,10 +25,10 @@ export class YamlFile {
   #parsed: Document | undefined;
 
   /** @throws UsageError BAD_OPTION; names file, line and column */
-  constructor(path: string, { bytesMax, textOnly = false }: YamlFileOptions = {}) {
+  constructor(path: string, { bytesMax, content, textOnly = false }: YamlFileOptions = {}) {
     this.path = path;
     this.#types = textOnly ? { schema: 'failsafe', customTags: ['null'] } : {};
-    const text = readTextFile(path, bytesMax);
+    const text = content ?? readTextFile(path, bytesMax);
     this.#text = text;
     // The YAML parser needs seconds for a file of some megabytes.
     const json = textOnly ? undefined : parseJsonObject(text);
@@ -37,6 +39,9 @@ export class YamlFile {
     const { contents, errors } = this.#document;
     const [error] = errors;
     if (error !== undefined) {
+      if (error.code === 'BAD_ALIAS' && text.slice(...error.pos) === '*') {
+        throw this.errorAt(error.pos[0], 'YAML reads * as an alias: write "*", with the quotes');
+      }
       const space = text.indexOf(NO_BREAK_SPACE);
       if (space < 0) throw this.errorAt(error.pos[0], error.message);
       throw this.errorAt(space, 'replace this no-break space by a normal space');

@@ -5,7 +5,8 @@ import { grantInfo } from '../../cluster/identity/grant-info.ts';
 import * as keyFiles from '../../cluster/identity/key-files.ts';
 import { readTrustFile, ROLE_DEFAULT, unknownRoleText } from '../../cluster/identity/trust-file.ts';
 import { invalidityText } from '../../cluster/identity/validity.ts';
-import { expandHome, readTextFile } from '../../cluster/text-file.ts';
+import { contentOf, pemKindOf, placeOf } from '../../cluster/pem-file.ts';
+import { expandHome, readOption } from '../../cluster/text-file.ts';
 import { equalBytes, UsageError } from '../../core/index.ts';
 import { parseDuration } from '../../core/setting-text.ts';
 import { faultText, grantOf, issueCertificate, type Grant } from '../../designs/hearsay/index.ts';
@@ -108,8 +109,8 @@ function createNodeKey(name: string, flags: IdentityFlags): void {
 }
 
 function issue(name: string, flags: IssueFlags): void {
-  const authority = keyFiles.readPrivateKey(flags.authority);
-  const { roles, trust } = readTrustFile(flags.trust);
+  const authority = readOption('--authority', flags.authority, keyFiles.readPrivateKey);
+  const { roles, trust } = readOption('--trust', flags.trust, readTrustFile);
   const [keyFile, certFile] = [fileOf(name, 'key'), fileOf(name, 'cert')];
   // Also refuses to overwrite a file that is no certificate.
   const before = existsSync(certFile) ? keyFiles.readCertificate(certFile) : undefined;
@@ -146,8 +147,11 @@ function existingKey(keyFile: string, certFile: string, before?: Grant): Uint8Ar
 }
 
 function show(file: string, flags: IdentityFlags): void {
-  if (readTextFile(file).includes(keyFiles.CERTIFICATE_START)) {
-    return printGrant(flags, keyFiles.readCertificate(file));
+  const kind = pemKindOf(readOption('identity show', file, contentOf));
+  if (kind === 'a hearsay certificate') return printGrant(flags, keyFiles.readCertificate(file));
+  if (kind !== 'a private key') {
+    const text = `${placeOf(file)} is neither a hearsay certificate nor a private key`;
+    throw new UsageError('BAD_IDENTITY', `${text}: give NAME.cert or NAME.key`);
   }
   const publicKey = keyFiles.publicKeyText(publicKeyIn(file));
   print(flags, { publicKey }, [publicKey]);

@@ -1,6 +1,11 @@
 import type { Command } from 'commander';
 import type { RotationProgress } from '../../api/key-rotation.ts';
-import { loadTextFile, withoutComments } from '../../cluster/text-file.ts';
+import {
+  checkPathGiven,
+  loadTextFile,
+  withOptionName,
+  withoutComments,
+} from '../../cluster/text-file.ts';
 import { listedNames } from '../../core/listed-names.ts';
 import { addControlOptions, print, withAgent, type ControlFlags } from '../control-options.ts';
 import { parseSeconds } from '../flags.ts';
@@ -101,7 +106,7 @@ Examples:
 }
 
 async function rotate(flags: RotateFlags): Promise<void> {
-  const secret = flags.keyFile === undefined ? undefined : await loadSecret(flags.keyFile);
+  const secret = flags.keyFile === undefined ? undefined : await loadKeyFile(flags.keyFile);
   const onProgress = ({ members, step }: RotationProgress): void => {
     if (flags.json !== true) writeLines([`${STEP_TEXTS[step]} ${counted(members, 'member')}`]);
   };
@@ -122,6 +127,13 @@ const STEP_TEXTS: Readonly<Record<RotationProgress['step'], string>> = {
   use: '3/4 switched to it on',
   remove: '4/4 removed all other keys on',
 };
+
+async function loadKeyFile(path: string): Promise<string> {
+  checkPathGiven('--key-file', path);
+  return loadSecret(path).catch((error) => {
+    throw withOptionName('--key-file', error);
+  });
+}
 
 async function loadSecret(path: string): Promise<string> {
   return withoutComments(await loadTextFile(path)).join(' ');

@@ -3,7 +3,7 @@ import { createPrivateKey, generateKeyPairSync } from 'node:crypto';
 import { UsageError } from '../../core/index.ts';
 import { decodeCertificate, encodeCertificate } from '../../designs/hearsay/index.ts';
 import type { Certificate } from '../../designs/hearsay/index.ts';
-import { isPemText, readPem } from '../pem-file.ts';
+import { placeOf, readPem } from '../pem-file.ts';
 
 /** Returns a new private key in PEM, as `openssl genpkey -algorithm ed25519` does. */
 export function drawPrivateKey(): string {
@@ -15,7 +15,7 @@ export function drawPrivateKey(): string {
 
 /** @param given path or text */
 export function readPrivateKey(given: string): Uint8Array {
-  const text = readPem(given);
+  const text = readPem(given, 'a private key');
   try {
     const { crv, d = '' } = createPrivateKey(text).export({ format: 'jwk' });
     if (crv === 'Ed25519') return new Uint8Array(Buffer.from(d, 'base64url'));
@@ -25,7 +25,7 @@ export function readPrivateKey(given: string): Uint8Array {
   throw wrongFileError(given, 'an Ed25519 private key without a passphrase', 'key');
 }
 
-export const CERTIFICATE_START = '-----BEGIN HEARSAY CERTIFICATE-----';
+const CERTIFICATE_START = '-----BEGIN HEARSAY CERTIFICATE-----';
 const CERTIFICATE_END = '-----END HEARSAY CERTIFICATE-----';
 
 export function certificateText(certificate: Certificate): string {
@@ -35,7 +35,8 @@ export function certificateText(certificate: Certificate): string {
 
 /** @param given path or text */
 export function readCertificate(given: string): Certificate {
-  const base64 = readPem(given).split(CERTIFICATE_START)[1]?.split(CERTIFICATE_END)[0] ?? '';
+  const text = readPem(given, 'a hearsay certificate');
+  const base64 = text.split(CERTIFICATE_START)[1]?.split(CERTIFICATE_END)[0] ?? '';
   const certificate = decodeCertificate(new Uint8Array(Buffer.from(base64, 'base64')));
   if (certificate !== undefined) return certificate;
   throw wrongFileError(given, 'a complete hearsay certificate', 'issue');
@@ -54,7 +55,6 @@ export function parsePublicKey(text: string): Uint8Array | undefined {
 }
 
 function wrongFileError(given: string, what: string, command: string): UsageError {
-  const place = isPemText(given) ? 'the text' : given;
-  const advice = `create one with \`hearsay identity ${command}\``;
-  return new UsageError('BAD_IDENTITY', `identity: ${place} is not ${what}: ${advice}`);
+  const advice = `give the file that \`hearsay identity ${command}\` has written`;
+  return new UsageError('BAD_IDENTITY', `${placeOf(given)} is not ${what}: ${advice}`);
 }

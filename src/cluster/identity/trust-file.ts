@@ -2,8 +2,11 @@
 import { z } from 'zod';
 import { BUILT_IN_ROLES, NO_RIGHTS, roleSchema } from '../../api/role-schema.ts';
 import { groupSetting, requiredText, settingsObject } from '../../api/setting-schema.ts';
+import { UsageError } from '../../core/index.ts';
 import type { Role, Trust, TrustedKey } from '../../designs/hearsay/index.ts';
+import { contentOf, pemKindOf, placeOf } from '../pem-file.ts';
 import { parseSettings } from '../settings-file.ts';
+import { withoutComments } from '../text-file.ts';
 import { YamlFile } from '../yaml-file.ts';
 import { parsePublicKey, PUBLIC_KEY_ADVICE } from './key-files.ts';
 
@@ -36,9 +39,12 @@ export interface TrustFile {
   readonly roles: ReadonlyMap<string, Role>;
 }
 
-/** @throws UsageError BAD_OPTION; names file, line and column */
-export function readTrustFile(path: string): TrustFile {
-  const file = new YamlFile(path, { textOnly: true });
+/**
+ * @param given path or text
+ * @throws UsageError BAD_OPTION; names file, line and column
+ */
+export function readTrustFile(given: string): TrustFile {
+  const file = new YamlFile(placeOf(given), { content: trustText(given), textOnly: true });
   const { authorities = [], members = [], revoked, roles: own = {} } = parseSettings(file, schema);
   if (authorities.length + members.length === 0) {
     throw file.errorAt(0, 'no node is trusted: list `authorities` or `members`');
@@ -55,6 +61,15 @@ export function readTrustFile(path: string): TrustFile {
 
 export function unknownRoleText(roles: TrustFile['roles']): string {
   return `unknown role: choose one of ${[...roles.keys()].join(', ')}, or add it to \`roles\``;
+}
+
+function trustText(given: string): string {
+  const text = contentOf(given);
+  const lines = withoutComments(text);
+  if (lines.length === 0 || lines.some((line) => line.includes(':'))) return text;
+  const kind = pemKindOf(text);
+  const what = `${placeOf(given)} is ${kind === undefined ? '' : `${kind}, `}not a trust file`;
+  throw new UsageError('BAD_OPTION', `${what}: give YAML with \`authorities\` or \`members\``);
 }
 
 function trustedKey(entry: { key: Uint8Array; until?: string | undefined }): TrustedKey {

@@ -91,6 +91,10 @@ export function checkIdentity(identity: Identity, name: string, wallMs?: number)
     throw new UsageError('BAD_IDENTITY', text);
   }
   const grant = grantOf(presented, identity);
+  if (grant === 'untrusted' && identity.certificate === undefined) {
+    const text = `no certificate is given, and the allow list has no ${JSON.stringify(name)}`;
+    throw new UsageError('BAD_IDENTITY', `identity.cert: ${text}: give one, or list this node`);
+  }
   if (typeof grant === 'string') throw identityError(grant);
   const fault = wallMs === undefined ? undefined : periodFault(grant, wallMs);
   if (fault !== undefined) throw identityError(fault);

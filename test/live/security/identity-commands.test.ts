@@ -1,4 +1,4 @@
-import { appendFileSync, existsSync, mkdtempSync } from 'node:fs';
+import { appendFileSync, existsSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from 'vitest';
 import { drawPrivateKey } from '../../../src/cluster/identity/key-files.ts';
@@ -32,4 +32,31 @@ test('a certificate that is not valid now is neither shown as valid nor issued',
   expect(run(`identity show ${cert}`).out).toMatch(/validity +NOT VALID before 2200-01-01T00:00/);
   appendFileSync(join(cwd, 'trust.yaml'), '    until: 2020-01-31\n');
   expect(run('identity issue a').error).toMatch(/would refuse it: .*`until`/);
+});
+
+test('a message about a wrong file names the option, the file and the remedy', () => {
+  run('identity issue d');
+  writeFileSync(join(cwd, 'c.der'), Uint8Array.of(0x30, 0x82, 0x01, 0x06, 0xff));
+  writeFileSync(join(cwd, 'c.pem'), '-----BEGIN CERTIFICATE-----\n');
+  writeFileSync(join(cwd, 'star.yaml'), 'roles: { all: { publish: [*] } }');
+  const agent = 'agent --name d --bind 127.0.0.1:0';
+  const signed = (key: string, cert: string, trust: string): string =>
+    `${agent} --identity-key ${key} --identity-cert ${cert} --identity-trust ${trust}`;
+  const tls = (cert: string, key: string): string =>
+    `${agent} --tls-cert ${cert} --tls-key ${key} --tls-ca c.pem`;
+  for (const [line, text] of [
+    [signed('d.key', 'd.cert', 'd.key'), /--identity-trust: d.key is a private key, not a trust/],
+    [signed('d.key', 'x', 'trust.yaml'), /--identity-cert: x cannot be read: .*check the path/],
+    [signed('d.cert', 'd.key', 'trust.yaml'), /--identity-key: d.cert is a hearsay cert.*swapped/],
+    [signed('d.key', '', 'trust.yaml'), /--identity-cert: no certificate is given/],
+    [signed('d.key', 'd.cert', 'star.yaml'), /--identity-trust: star.yaml:1:27: .*write "\*"/],
+    [tls('c.der', 'd.key'), /--tls-cert: c.der is .*convert it to PEM/],
+    [tls('d.key', 'c.pem'), /--tls-cert: d.key is a private key, not a TLS certificate.*swapped/],
+    ['identity show trust.yaml', /trust.yaml is neither .*: give NAME.cert or NAME.key/],
+    ['identity issue e --authority x', /--authority: x cannot be read/],
+    ['keys rotate --key-file ', /--key-file: is empty: give a file/],
+    ['keys rotate --key-file x', /--key-file: x cannot be read/],
+  ] as const) {
+    expect.soft(run(line)).toMatchObject({ code: 2, error: expect.stringMatching(text) });
+  }
 });

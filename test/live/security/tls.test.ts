@@ -94,7 +94,7 @@ test('a node does not start with unusable files', async () => {
     [authority.issue(-3, -1), 'the certificate expired on'],
     [authority.issue(1, 3), 'the certificate is not valid before'],
     [{ ...valid, key: authority.issue().key }, 'the key belongs to another certificate'],
-    [{ ...valid, ca: valid.key }, 'the authority is not a PEM certificate'],
+    [{ ...valid, ca: 'no\ncertificate' }, 'the authority is not a PEM certificate'],
   ] as const) {
     await expect(nodes.join('a', { tls })).rejects.toThrow(`tls: ${text}`);
   }

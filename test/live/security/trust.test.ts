@@ -76,3 +76,14 @@ test('a reload names what it removes, and does not blame a member for passing it
   await eventually(() => expect(nodes.log).toContain(passedOn));
   expect(nodes.log).not.toContain(`${b.self.address}: the key`);
 });
+
+test('the trust can be a text, which errors do not repeat', async () => {
+  const key = drawPrivateKey();
+  const line = `members: [{ name: a, key: ${listed(key)} }]`;
+  for (const trust of [line, `${line}\nrevoked: []`]) {
+    await (await nodes.join('a', { identity: { key, trust } })).leave();
+  }
+  await expect(
+    nodes.join('a', { identity: { key, trust: `${line}\nrevoked: [x]` } }),
+  ).rejects.toThrow(/^identity.trust: the text:2:11: revoked.0: give a public key/);
+});
