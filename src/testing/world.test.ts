@@ -271,3 +271,10 @@ test('a program that waits for a real timer gets a warning', async () => {
   expect(warned.mock.lastCall?.[0]).toContain('use `io.sleep(ms)`');
   warned.mockRestore();
 });
+
+test.each([true, undefined, null, {}])('until(%s) is refused, and time can move', async (wrong) => {
+  const world = new World();
+  await expect(world.until(wrong as never)).rejects.toMatchObject({ code: 'BAD_OPTION' });
+  await world.run(1000);
+  expect(world.elapsedMs).toBe(1000);
+});

@@ -181,6 +181,9 @@ export class World extends FaultMethods {
         `the condition did not hold within ${maxMs / 1000} s: ${String(what)}`,
       );
     }
+    if (typeof (what as Partial<Promise<T>> | undefined)?.then !== 'function') {
+      throwBadOption('until: got no function or promise: give one, such as () => count === 3');
+    }
     let isSettled = false;
     const settle = (): void => {
       isSettled = true;
