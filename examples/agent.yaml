@@ -21,7 +21,10 @@ retry: true
 # Visible to all members.
 tags:
   role: worker
-  zone: 1
+  rack: 1
+
+# Keeps most traffic among the agents with the same zone.
+# zone: eu-1
 
 # Keeps members and state across restarts.
 dataDir: api-1.data

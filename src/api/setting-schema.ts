@@ -161,6 +161,10 @@ export function settingsObject<S extends z.core.$ZodLooseShape>(shape: S) {
 function unknownNameText(name: string, known: readonly string[]): string {
   const other = FLAG_NAMES[name] ?? '';
   if (known.length === 0) return `unknown option \`${name}\`: there is none`;
+  if (known.includes('tuning') && /^zone(s|Relays)?$/.test(name)) {
+    const advice = name === 'zoneRelays' ? '`tuning.zoneRelays`' : '`tags.zone` and `tuning.zones`';
+    return `unknown option \`${name}\`: use ${advice}`;
+  }
   const nearest = known.includes(other) ? other : nearestName(name, known);
   const advice =
     nearest === undefined ? `choose one of ${known.join(', ')}` : `did you mean \`${nearest}\`?`;

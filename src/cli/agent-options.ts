@@ -9,6 +9,7 @@ import { readSecretFile } from '../cluster/secret-file.ts';
 import { readTextFile } from '../cluster/text-file.ts';
 import { definedOnly } from '../core/defined-only.ts';
 import { UsageError } from '../core/index.ts';
+import { zoneOptions } from './agent-zone.ts';
 import { ignoredVariables } from './environment.ts';
 import { StderrLog, type LogFormat, type LogLevel } from './stderr-log.ts';
 
@@ -83,10 +84,20 @@ export async function withAgentOptions<R>(
  * @throws UsageError BAD_OPTION
  */
 function agentOptions(command: Command, flags: AgentFlags, file: AgentConfig): AgentCommandOptions {
-  const { log, logFormat, secret, secretFile, httpTokens, httpTokenFile, zone, ...others } = file;
+  const {
+    log,
+    logFormat,
+    secret,
+    secretFile,
+    httpTokens,
+    httpTokenFile,
+    zone: _,
+    ...others
+  } = file;
+  const sourceOf = (flag: keyof AgentFlags) => command.getOptionValueSource(flag);
   /** Undefined unless the flag is set on the command line or in the environment. */
   const given = <K extends keyof AgentFlags>(flag: K): AgentFlags[K] | undefined =>
-    ['cli', 'env'].includes(command.getOptionValueSource(flag) ?? '') ? flags[flag] : undefined;
+    ['cli', 'env'].includes(sourceOf(flag) ?? '') ? flags[flag] : undefined;
   const list = (flag: 'bind' | 'dns' | 'httpHost' | 'join' | 'secret'): string[] | undefined => {
     const texts = given(flag);
     return texts === undefined ? undefined : [texts].flat().flatMap(splitList);
@@ -133,7 +144,7 @@ function agentOptions(command: Command, flags: AgentFlags, file: AgentConfig): A
   return {
     ...others,
     ...definedOnly(fromFlags),
-    ...zoneOptions(flags.zone?.trim() || zone, fromFlags.tags ?? file.tags, file.tuning),
+    ...zoneOptions({ zone: flags.zone, tags: fromFlags.tags, sourceOf }, file, logger),
     name,
     socket: flags.socket ?? file.socket,
     secret:
@@ -145,14 +156,6 @@ function agentOptions(command: Command, flags: AgentFlags, file: AgentConfig): A
       tokensIn(given('httpTokenFile') ?? httpTokenFile) ?? tokensOf(process.env) ?? httpTokens,
     logger,
   };
-}
-
-function zoneOptions(
-  zone: string | undefined,
-  tags: AgentOptions['tags'],
-  tuning: AgentOptions['tuning'],
-): Pick<AgentOptions, 'tags' | 'tuning'> {
-  return zone === undefined ? {} : { tags: { ...tags, zone }, tuning: { ...tuning, zones: true } };
 }
 
 /** A group can lack a file. The node refuses it then. */

@@ -185,6 +185,13 @@ export function hearsayConfig(
       throw new UsageError('BAD_OPTION', `${option}: give ${low} to ${high}, not ${value}`);
     }
   }
+  // With `zones: false` the choice is deliberate, or comes from a spread preset.
+  if (given.zoneRelays !== undefined && given.zones === undefined) {
+    throw new UsageError(
+      'BAD_OPTION',
+      'zoneRelays: zones are off: turn them on, or remove this option',
+    );
+  }
   const { probeIntervalMs, probeTimeoutMs } = config;
   if (probeTimeoutMs >= probeIntervalMs) {
     const text = `${probeTimeoutMs} must be below probeIntervalMs, ${probeIntervalMs}`;
@@ -241,14 +248,22 @@ export function checkTags(tags: Tags, bytesMax = LARGE_TAGS_BYTES_MAX): void {
   }
 }
 
-/** @throws UsageError BAD_OPTION if the option `zones` is on and the tags name no zone */
+/** @throws UsageError BAD_OPTION if the option `zones` is on and the tags name no usable zone */
 export function checkZone({ zones }: Pick<HearsayConfig, 'zones'>, tags: Tags): void {
-  if (!zones || zoneOf({ tags: inlineTags(tags, 'unsound') }) !== '') return;
-  const advice =
-    zoneOf({ tags }) === ''
-      ? 'add a tag such as zone=eu-1'
-      : 'the tag zone and all shorter tags must fit 502 bytes';
-  throw new UsageError('BAD_OPTION', `tags: the option zones is on: ${advice}`);
+  const problem = zones ? zoneProblem(tags) : undefined;
+  if (problem !== undefined) throw new UsageError('BAD_OPTION', `tags: ${problem}`);
+}
+
+/** Says why the tag `zone` does not suit the option `zones`. Undefined if it does. */
+export function zoneProblem(tags: Tags): string | undefined {
+  const zone = zoneOf({ tags });
+  if (zone === '')
+    return 'the option zones is on, but there is no zone: add a tag such as zone=eu-1';
+  if (/^\s|\s$|[\p{Cc}\p{Cf}\u2028\u2029]/u.test(zone)) {
+    return 'the zone has a space at one end, or a control character: remove it';
+  }
+  if (zoneOf({ tags: inlineTags(tags, 'unsound') }) === zone) return undefined;
+  return 'the zone and all shorter tags exceed 502 bytes: shorten them';
 }
 
 /** Refuses half a surrogate pair, because UTF-8 cannot encode it. */
