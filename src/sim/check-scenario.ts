@@ -75,7 +75,8 @@ function checkConfig(scenario: Scenario, design: ScenarioDesign): void {
   if (nodes.length === 0) fail(['nodes'], 'at least one node', []);
   if (nodes.length > nodesMax) fail(['nodes'], `at most ${nodesMax} nodes`, nodes.length);
   for (const [i, node] of nodes.entries()) {
-    if (i > 0 && node.config === undefined) continue;
+    // With zones, each node has tags of its own.
+    if (i > 0 && node.config === undefined && scenario.config?.['zones'] !== true) continue;
     const place = (option: string): (string | number)[] =>
       Object.hasOwn(node.config ?? {}, option) ? ['nodes', i, 'config'] : ['config'];
     const given = givenConfig(scenario, nodes[0]!, node);

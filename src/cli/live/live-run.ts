@@ -2,6 +2,7 @@
  * Runs a scenario with real agents on this machine: processes on loopback with simulated packet
  * loss and latency. The measurements of simulated runs observe it in the same way.
  */
+import type { Tags } from '../../designs/hearsay/index.ts';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -96,7 +97,7 @@ class LiveRun implements ObservedRun {
     };
     const secret = drawSecret();
     this.hosts = nodes.map((node, index) => {
-      const { name, seeds, ...tuning } = givenConfig(scenario, nodes[0]!, node);
+      const { name, seeds, tags, ...tuning } = givenConfig(scenario, nodes[0]!, node);
       const { cluster } = node;
       const bind = addresses[index]!;
       const agent = {
@@ -105,6 +106,7 @@ class LiveRun implements ObservedRun {
         bind,
         seeds: seeds.map(realAddress),
         secret,
+        tags: tags as Tags | undefined,
         tuning,
         retry: true,
       };

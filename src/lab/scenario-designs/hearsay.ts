@@ -1,10 +1,13 @@
 import type { InlineValue } from '../../blocks/data/index.ts';
-import { HearsayError } from '../../core/index.ts';
+import { zoneOf } from '../../blocks/membership/index.ts';
+import { HearsayError, UsageError } from '../../core/index.ts';
 import {
+  checkTags,
   hearsay,
   hearsayConfig,
   PRESETS,
   simulatedIdentity,
+  zoneProblem,
   type HearsayConfig,
 } from '../../designs/hearsay/index.ts';
 import { scenarioDesign, type GivenConfig } from '../../sim/index.ts';
@@ -115,8 +118,19 @@ function configOf(given: GivenConfig): HearsayConfig {
     given,
     DEFAULTS,
   );
+  if (options.zones === true) checkNodeZone(options);
   const identity = identities === true ? simulatedIdentity(options.name) : undefined;
   return hearsayConfig({ ...options, identity });
+}
+
+/** A scenario sets zones in `nodes`, so advice about tags would mislead. */
+function checkNodeZone({ name, tags = {} }: Partial<HearsayConfig>): void {
+  checkTags(tags);
+  const problem =
+    zoneOf({ tags }) === ''
+      ? 'it has no zone: give each entry of `nodes` one, as in { name: a1..a6, zone: a }'
+      : zoneProblem(tags);
+  if (problem !== undefined) throw new UsageError('BAD_OPTION', `zones: node ${name}: ${problem}`);
 }
 
 function valueOf([key, bytes]: KeyValue): readonly [string, InlineValue] {

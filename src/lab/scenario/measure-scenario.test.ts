@@ -143,3 +143,11 @@ test('the option `zones` takes the zones of the nodes, and saves messages betwee
   expect(between({ zones: true })).toBeLessThan(between({}) / 2);
   expect(measure()).not.toHaveProperty('messagesBetweenZonesPerSecond');
 });
+
+test('the option `zones` names a node without a zone', () => {
+  const parse = (nodes: unknown) => () =>
+    parseScenario({ nodes, config: { zones: true } }, SCENARIO_DESIGNS);
+  expect(parse(6)).toThrow(/^config.zones: node n0: it has no zone: give each entry of `nodes`/);
+  expect(parse([{ name: 'a1..a3', zone: 'a' }, { name: 'b' }])).toThrow('node b: it has no zone');
+  expect(parse([{ name: 'a', zone: 'a ' }])).toThrow('node a: the zone has a space');
+});
