@@ -112,6 +112,16 @@ groups:
           summary: Members of {{ $labels.job }} run, but are suspected again and again.
           action: Run `hearsay members --status unsound`, and check their network and CPU.
 
+      - alert: HearsayZoneLost
+        expr: max by (job, zone) (hearsay_zone_members) == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: Zone {{ $labels.zone }} of {{ $labels.job }} has no live member.
+          action: >-
+            Check power and network of the zone. If it will not return, remove its members with
+            `hearsay evict NAME`. `hearsay members --status dead` lists them.
+
       - alert: HearsayCertificateExpires
         expr: hearsay_certificate_expiry_timestamp_seconds - time() < 14 * 86400
         labels: { severity: warning }

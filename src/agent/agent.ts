@@ -14,6 +14,7 @@ import { httpApp } from './http/http-app.ts';
 import { exposureOf, httpSettings, type HttpSettings } from './http/http-options.ts';
 import { HttpServer } from './http/http-server.ts';
 import { EventLogs } from './events/event-logs.ts';
+import { listZones } from './listed-zones.ts';
 import { MemberHistory } from './member-history.ts';
 import { answerView, VIEWS_QUERY } from './member-views.ts';
 import { Reloader, type ReloadedOptions } from './reload.ts';
@@ -131,6 +132,7 @@ export class Agent {
     const { grant, tls } = this.#liveCluster.credentials;
     const { phase } = cluster;
     const self = phase === 'running' || phase === 'leaving' ? cluster.self : undefined;
+    const zone = (self ?? options).tags['zone'] ?? null;
     return {
       name: options.name,
       cluster: options.cluster,
@@ -140,6 +142,11 @@ export class Agent {
       start: self?.start ?? null,
       members: cluster.members.size,
       health: self === undefined ? 0 : cluster.health,
+      quality: self?.quality ?? null,
+      zone,
+      ...(options.tuning?.zones === true
+        ? listZones(cluster, zone)
+        : { zones: null, zonesOmitted: 0 }),
       load: self === undefined ? null : cluster.load,
       checksum: self === undefined ? 0 : cluster.checksum,
       dataDir: this.#liveCluster.dataDir?.info ?? null,

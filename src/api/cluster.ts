@@ -7,6 +7,7 @@ import {
   type RunOnceResult,
   type Tags,
   type Traced,
+  type ZoneSummary,
 } from '../designs/hearsay/index.ts';
 import type { Answers } from './answers.ts';
 import type { ClusterOptions, JoinRequest } from './join-cluster-options.ts';
@@ -92,6 +93,14 @@ export class Cluster implements AsyncDisposable {
   /** Public key, role and period of validity of this node. Undefined without identities. */
   get identity(): Grant | undefined {
     return this.#instances.last?.grant;
+  }
+
+  /**
+   * Zones by name, each with its number of live `members` and the names of its `relays`. Undefined
+   * without the option `zones`.
+   */
+  get zones(): readonly ZoneSummary[] | undefined {
+    return this.#instances.last?.zones;
   }
 
   /** Returns the state of a member. It is empty if the member is unknown. */

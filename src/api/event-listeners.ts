@@ -1,6 +1,6 @@
 import { checkEventType } from './event-types.ts';
 import type { ClusterEvent, ClusterEventOf, ClusterEventType } from './events.ts';
-import { logEvent } from './log-event.ts';
+import { logEvent, type LocalNode } from './log-event.ts';
 import { describeError, type Logger } from './logger.ts';
 
 export type Listener<T extends ClusterEventType> = (event: ClusterEventOf<T>) => unknown;
@@ -22,6 +22,7 @@ export class EventListeners {
   readonly #allEventListeners = new Map<(event: ClusterEvent) => void, number>();
   readonly #logger: Logger;
   readonly #onListenerError: OnListenerError;
+  readonly #local: LocalNode | undefined;
   #queue: ClusterEvent[] = [];
   /** Number of delivered events. */
   #delivered = 0;
@@ -30,7 +31,8 @@ export class EventListeners {
   #isDraining = false;
 
   /** @param onListenerError called after the error was logged */
-  constructor(logger: Logger, onListenerError: OnListenerError = () => {}) {
+  constructor(logger: Logger, onListenerError: OnListenerError = () => {}, local?: LocalNode) {
+    this.#local = local;
     this.#logger = logger;
     this.#onListenerError = onListenerError;
   }
@@ -64,7 +66,7 @@ export class EventListeners {
   }
 
   emit(event: ClusterEvent): void {
-    logEvent(this.#logger, event);
+    logEvent(this.#logger, event, this.#local);
     this.#queue.push(event);
     this.#emitted++;
     if (this.#isDraining) return;

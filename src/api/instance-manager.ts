@@ -15,7 +15,9 @@ import { JoinAttempt, type JoinAttemptOptions } from './join-attempt.ts';
 import { notRunningError, type NodeInstance } from './node-instance.ts';
 import { EventListeners } from './event-listeners.ts';
 import { SILENT, type Logger } from './logger.ts';
+import { isLive } from './member.ts';
 import type { AbortSignalLike, HearsayEnv, Platform, WrapPromise } from './platform.ts';
+import { ZoneSpelling } from './zone-spelling.ts';
 
 /** Starts and ends the instances of one node. A new one keeps seeds, tags and own state. */
 export class InstanceManager {
@@ -26,6 +28,7 @@ export class InstanceManager {
   readonly #logger: Logger;
   readonly #seeds: Set<string>;
   readonly #instanceListeners: ((instance: NodeInstance) => void)[] = [];
+  readonly #zoneSpelling: ZoneSpelling;
   #tags: Tags;
   #last: NodeInstance | undefined;
   #attempt:
@@ -43,7 +46,9 @@ export class InstanceManager {
     this.#platform = platform;
     this.#options = options;
     this.#logger = logger;
-    this.listeners = new EventListeners(logger, onListenerError);
+    const local = { name: options.name, hasZones: () => this.#last?.zones !== undefined };
+    this.listeners = new EventListeners(logger, onListenerError, local);
+    this.#zoneSpelling = new ZoneSpelling(logger);
     this.#seeds = new Set(seeds);
     this.#tags = tags;
   }
@@ -115,6 +120,7 @@ export class InstanceManager {
   setTags(tags: Tags): void {
     this.command('setTags', (protocol, env) => protocol.setTags(env, tags));
     this.#tags = { ...tags };
+    this.#zoneSpelling.check(this.lastInstance('setTags'), { tags });
   }
 
   async join(request: JoinRequest): Promise<void> {
@@ -226,6 +232,11 @@ export class InstanceManager {
   #handleInstanceOpened(instance: NodeInstance): void {
     this.#last = instance;
     instance.listen(new EventTranslator(this.#options.name, this.listeners).handleEvent);
+    instance.listen((event) => {
+      if (event.type === 'joined') this.#zoneSpelling.check(instance, instance.self);
+      else if ('member' in event && isLive(event.member))
+        this.#zoneSpelling.check(instance, event.member);
+    });
     instance.listen((event) => {
       if (event.type !== 'identity-refused') return;
       const why = faultText(event.fault);

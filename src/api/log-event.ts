@@ -8,22 +8,30 @@ import type { Member } from './member.ts';
 import { printable } from './printable.ts';
 import { rejectionText } from './rejection-text.ts';
 
-export function logEvent(logger: Logger, event: ClusterEvent): void {
-  const text = printable(eventText(event));
-  const level = levelOf(event);
+/** The node that writes the log. */
+export interface LocalNode {
+  readonly name: string;
+  /** True with the option `zones`. Without it, `zone` is an ordinary tag. */
+  readonly hasZones: () => boolean;
+}
+
+export function logEvent(logger: Logger, event: ClusterEvent, local?: LocalNode): void {
+  const text = printable(eventText(event, local));
+  const level = levelOf(event, local);
   if (logger.logEvent === undefined) logger[level](text);
   else logger.logEvent(level, text, event);
 }
 
-function levelOf(event: ClusterEvent): LogMethod {
+function levelOf(event: ClusterEvent, local?: LocalNode): LogMethod {
   if (isReturnFromDeath(event)) return 'warn';
-  if (hasMoved(event)) return 'info';
+  if (hasMoved(event, local)) return 'info';
   if (event.type !== 'closed' || event.reason !== 'left') return EVENT_LEVELS[event.type];
   return event.undelivered === undefined ? 'info' : 'warn';
 }
 
-function hasMoved(event: ClusterEvent): boolean {
-  return event.type === 'member-updated' && zoneOf(event.member) !== zoneOf(event.before);
+function hasMoved(event: ClusterEvent, local?: LocalNode): boolean {
+  if (event.type !== 'member-updated') return false;
+  return zoneOf(event.member) !== zoneOf(event.before) && local?.hasZones() === true;
 }
 
 /** Logged at the level of `member-failed`, so that a log with the failure also has its end. */
@@ -31,7 +39,11 @@ function isReturnFromDeath(event: ClusterEvent): boolean {
   return event.type === 'member-rejoined' && event.before.status === 'dead';
 }
 
-function memberEventText(event: Extract<ClusterEvent, { member: Member }>): string {
+function memberEventText(
+  event: Extract<ClusterEvent, { member: Member }>,
+  local?: LocalNode,
+): string {
+  const isLocal = event.member.name === local?.name;
   switch (event.type) {
     case 'member-joined':
       return `${memberText(event.member)} joined at ${event.member.address}`;
@@ -55,18 +67,20 @@ function memberEventText(event: Extract<ClusterEvent, { member: Member }>): stri
     case 'member-evicted':
       return `${memberText(event.member)} was evicted`;
     case 'member-updated': {
-      const zone = hasMoved(event) ? `; its zone is now ${zoneOf(event.member) || 'none'}` : '';
+      const zone = hasMoved(event, local)
+        ? `; its zone is now ${zoneOf(event.member) || 'none'}`
+        : '';
       return `${memberText(event.member)} changed: ${event.changed.join(', ')}${zone}`;
     }
     case 'member-unsound':
-      return `${memberText(event.member)} is unsound: check its network and CPU`;
+      return `${isLocal ? 'this node' : memberText(event.member)} is unsound: check its network and CPU`;
     case 'member-sound':
-      return `${memberText(event.member)} is sound again`;
+      return `${isLocal ? 'this node' : memberText(event.member)} is sound again`;
   }
 }
 
-function eventText(event: ClusterEvent): string {
-  if ('member' in event) return memberEventText(event);
+function eventText(event: ClusterEvent, local?: LocalNode): string {
+  if ('member' in event) return memberEventText(event, local);
   switch (event.type) {
     case 'zone-lost':
       return `zone ${event.zone} is lost: none of its members answers`;

@@ -6,6 +6,7 @@ import type {
   HearsayEvent,
   HearsayProtocol,
   Undelivered,
+  ZoneSummary,
 } from '../designs/hearsay/index.ts';
 import type { StateFeature, ResourceCounts, Member as Snapshot } from '../designs/hearsay/index.ts';
 import type { Closed } from './events.ts';
@@ -123,6 +124,10 @@ export class NodeInstance {
     return this.#protocol.grant;
   }
 
+  get zones(): ZoneSummary[] | undefined {
+    return this.#finalSnapshot?.zones ?? this.#protocol.zones;
+  }
+
   get checksum(): number {
     return this.#finalSnapshot?.checksum ?? this.#protocol.checksum();
   }
@@ -168,10 +173,10 @@ export class NodeInstance {
     if (this.#finalSnapshot !== undefined) return;
     this.#resolveSynced();
     const members = new Map([...this.#currentMembers()].map((member) => [member.name, member]));
-    const { self, live, checksum, health, load } = this;
+    const { self, live, checksum, health, load, zones } = this;
     const { counts } = this.#protocol;
     const resources = this.#protocol.holdings();
-    this.#finalSnapshot = { members, self, live, checksum, health, load, counts, resources };
+    this.#finalSnapshot = { members, self, live, checksum, health, load, counts, resources, zones };
     for (const listener of this.#endListeners) listener();
     void this.#stopHost(closed);
   }
@@ -209,6 +214,7 @@ interface InstanceSnapshot {
   readonly members: ReadonlyMap<string, Member>;
   readonly self: Member;
   readonly live: number;
+  readonly zones: ZoneSummary[] | undefined;
   readonly checksum: number;
   readonly health: number;
   readonly load: ResourceCounts;

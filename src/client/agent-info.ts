@@ -1,7 +1,13 @@
 import type { Cluster } from '../api/index.ts';
+import type { Quality } from '../blocks/membership/index.ts';
 import type { ImpairmentSettings } from '../blocks/network/index.ts';
 import type { HostCounters, NodeId } from '../core/index.ts';
-import type { ProtocolCounters, ResourceCounts, Role } from '../designs/hearsay/index.ts';
+import type {
+  ProtocolCounters,
+  ResourceCounts,
+  Role,
+  ZoneSummary,
+} from '../designs/hearsay/index.ts';
 
 /** State of an agent. */
 export interface AgentInfo {
@@ -17,6 +23,14 @@ export interface AgentInfo {
   readonly members: number;
   /** Lifeguard's local health score, from 0 (healthy) to 8. */
   readonly health: number;
+  /** `unsound` if other members suspect this node again and again. Agents of 0.1.0 omit it. */
+  readonly quality?: Quality | null;
+  /** Tag `zone` of this node, or null. Agents of 0.1.0 omit it and the next two fields. */
+  readonly zone?: string | null;
+  /** At most 64 zones: the own one, lost ones with 0 members, then others. Null if zones are off. */
+  readonly zones?: readonly ZoneSummary[] | null;
+  /** Number of zones beyond that limit. */
+  readonly zonesOmitted?: number;
   readonly checksum: number;
   /** Items in memory, and items refused for lack of room. */
   readonly load: ResourceCounts | null;

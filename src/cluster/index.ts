@@ -30,6 +30,7 @@ export type {
   Streams,
   Tags,
   Undelivered,
+  ZoneSummary,
 } from '../designs/hearsay/index.ts';
 export * from '../interop/index.ts';
 export * from './join-cluster.ts';

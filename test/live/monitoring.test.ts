@@ -70,6 +70,7 @@ const CAUSES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   HearsayDataNotSaved: { hearsay_data_dir_writable: '0x40' },
   HearsayMemberUnsound: { hearsay_members_unsound: '1x40' },
+  HearsayZoneLost: { 'hearsay_zone_members{zone="west"}': '3x20 0x20' },
   HearsayCertificateExpires: { hearsay_certificate_expiry_timestamp_seconds: '86400x40' },
 };
 
@@ -87,7 +88,8 @@ test('each alert has a cause that fires only this alert', (context) => {
 
 async function agentMetrics(context: TestContext): Promise<string[]> {
   skipWithout(context, 'promtool');
-  const { agent, client, address } = await agents.start({ name: 'a', http: '0' });
+  const zoned = { tags: { zone: 'east' }, tuning: { zones: true } };
+  const { agent, client, address } = await agents.start({ name: 'a', http: '0', ...zoned });
   await agents.start({ name: 'b', seeds: [address] });
   await client.set('map', 'key', 1);
   const text = await (await fetch(`${agent.url}/metrics`)).text();

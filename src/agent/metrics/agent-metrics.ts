@@ -1,3 +1,4 @@
+import { printable } from '../../api/printable.ts';
 import type { AgentInfo } from '../../client/index.ts';
 import { samplesOf, type Metric } from './metric.ts';
 
@@ -58,5 +59,20 @@ export const AGENT_METRICS: readonly Metric<AgentInfo>[] = [
     help: 'Commands of the option --on that have ended, by result.',
     labels: ['result'],
     read: ({ handlers }) => samplesOf({ ...handlers }),
+  },
+  {
+    name: 'hearsay_zone_members',
+    type: 'gauge',
+    help: 'Live members of at most 64 zones; 0 for a lost zone. Absent if zones are off.',
+    labels: ['zone'],
+    read: ({ zones }) => {
+      // Two names can have the same printable form, and a series must not appear twice.
+      const counts = new Map<string, number>();
+      for (const { name, members } of zones ?? []) {
+        const label = printable(name);
+        counts.set(label, (counts.get(label) ?? 0) + members);
+      }
+      return [...counts].map(([label, count]) => [count, label]);
+    },
   },
 ];

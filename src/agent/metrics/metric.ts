@@ -14,7 +14,7 @@ interface Description {
 
 interface NumberMetric<T> extends Description {
   readonly type: 'counter' | 'gauge';
-  /** Their values come from fixed sets, never from other members. */
+  /** Their values come from fixed sets. Only zones come from other members, with a limit. */
   readonly labels?: readonly string[];
   readonly read: (source: T) => readonly Sample[];
 }

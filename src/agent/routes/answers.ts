@@ -51,6 +51,13 @@ export const agentInfo = z
     start: milliseconds.nullable(),
     members: count.describe('Live members, this node included'),
     health: count.describe('Local health score, from 0 (healthy) to 8'),
+    quality: memberFields.quality.nullable(),
+    zone: z.string().nullable().describe('Tag zone of this node'),
+    zones: z
+      .array(z.object({ name: z.string(), members: count, relays: z.array(z.string()) }))
+      .nullable()
+      .describe('At most 64 zones with their live members; null if zones are off'),
+    zonesOmitted: count.describe('Zones beyond that limit'),
     checksum: z.number(),
     load: counters.nullable(),
     uptimeMs: z.number(),

@@ -9,6 +9,7 @@ export function registerInfo(program: Command): void {
       'after',
       `
 Counters start at 0 with the agent. Some rows:
+  zones           live members of each zone; its relays gossip with other zones
   declared dead   failed members, by the node that declared them dead
   declared later  such decisions that waited because this node had a problem
   ignored         messages over a limit, or that this node did not expect

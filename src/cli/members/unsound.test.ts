@@ -21,5 +21,12 @@ test('filter, table, changes, history and explanation show an unsound member', a
   expect(rows.slice(1)).toEqual([expect.stringMatching(/^! +f +unsound /)]);
   expect(explainSuspicion(watched.list[0]!, [], 0)[0]).toMatch(/^f is unsound/);
   expect(await changesWith(0)).toContain('member-sound');
+  const ownLines = world.log
+    .map(({ text }) => text)
+    .filter((text) => /^this node is \w*sound/.test(text));
+  expect(ownLines).toEqual([
+    'this node is unsound: check its network and CPU',
+    'this node is sound again',
+  ]);
   expect(history.entriesOf('f').map(({ type }) => type)).toContain('sound');
 });

@@ -9,6 +9,7 @@ import { expiryText, identityFields } from './identity-text.ts';
 import { impairmentsText } from './impairments-text.ts';
 import { type StyledLine } from './paint.ts';
 import { paragraph } from './width.ts';
+import { zoneFields } from './zones-text.ts';
 
 type Field = readonly [name: string, text: string];
 
@@ -36,6 +37,8 @@ function nodeFields(info: AgentInfo): Field[] {
     ['instance', instance],
     ['members', `${info.members}, checksum ${info.checksum.toString(16).padStart(8, '0')}`],
     ['health', `${info.health} of 8 (${info.health === 0 ? 'healthy' : 'slow or cut off'})`],
+    ...(info.quality ? [['quality', QUALITY_TEXTS[info.quality]] as const] : []),
+    ...zoneFields(info),
     ['process', `${info.pid}, ${Math.round(info.rssBytes / 2 ** 20)} MB, version ${info.version}`],
     ...(info.http ? [['dashboard', info.http] as const] : []), // Missing in older agents.
     ...(info.identity ? identityFields(info.identity) : []),
@@ -110,6 +113,10 @@ function rejectedText(rejected: HostCounters['rejected']): string {
 }
 
 const NONE = 'none';
+const QUALITY_TEXTS = {
+  sound: 'sound',
+  unsound: 'UNSOUND: other members suspect this node again and again: check its network and CPU',
+};
 const LATE_TEXT = 'by more than 20 ms: this process was paused or short of CPU';
 
 /** Number and size of messages by type, over UDP and TCP together. */

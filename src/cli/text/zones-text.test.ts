@@ -1,0 +1,18 @@
+import { expect, test } from 'vitest';
+import { zoneFields } from './zones-text.ts';
+
+test('zones that are off are shown as off, also for an older agent', () => {
+  expect(zoneFields({})).toEqual([['zones', 'off']]);
+  expect(zoneFields({ zone: 'a', zones: null })).toEqual([
+    ['zones', 'off; zone=a is an ordinary tag'],
+  ]);
+});
+
+test('many zones and long names are cut, and names stay text', () => {
+  const zone = { name: `\u001B${'x'.repeat(400)}`, members: 2, relays: ['a', 'b'] };
+  const zones = Array.from({ length: 64 }, () => zone);
+  const rows = zoneFields({ zone: 'a', zones, zonesOmitted: 6 }).map(([, text]) => text);
+  expect(rows).toHaveLength(12);
+  expect(rows[1]).toMatch(/^\\u\{1b\}x{33}…: 2 members, relays a, b$/);
+  expect(rows.at(-1)).toBe('and 60 more');
+});
