@@ -65,6 +65,11 @@ export class MemberHistory {
     return this.#members.get(name)?.since;
   }
 
+  /** Returns the time at which a member last became unsound, or returned as unsound. */
+  unsoundSince(name: string): number | undefined {
+    return this.#members.get(name)?.unsoundSince;
+  }
+
   #handleEvent(event: ClusterEvent): void {
     const { name, nodeId } = 'member' in event ? event.member : this.#cluster.self;
     const historyEvent = this.#historyEvent(event);
@@ -147,13 +152,14 @@ export class MemberHistory {
   }
 
   #add(name: string, entry: HistoryEntry): void {
-    const log = this.#members.get(name) ?? { entries: [], since: entry.at };
+    const log: MemberLog = this.#members.get(name) ?? { entries: [], since: entry.at };
     this.#members.delete(name);
     this.#members.set(name, log);
     if (!isSameStatus(entry)) {
       log.since = entry.at;
       this.#refusing.delete(name);
     }
+    if (entry.type === 'unsound' || entry.type === 'rejoined') log.unsoundSince = entry.at;
     if (entry.type === 'suspected' && entry.accusers.some(({ met }) => met !== 'silence')) {
       this.#refusing.add(name);
     }
@@ -183,6 +189,7 @@ function isSameStatus(entry: HistoryEntry): boolean {
 interface MemberLog {
   readonly entries: HistoryEntry[];
   since: number;
+  unsoundSince?: number;
 }
 
 const RECORDED_EVENTS = [

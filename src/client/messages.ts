@@ -13,6 +13,8 @@ export interface ListedMember extends Omit<Member, 'rttMs'> {
   readonly rttMs: number | null;
   /** Time of the last status change, in ms since 1970; null if no longer recorded. */
   readonly since: number | null;
+  /** Time at which it became unsound. Absent for other members, and if it is not recorded. */
+  readonly unsoundSince?: number;
 }
 
 /** Member with its recorded events, oldest first. */

@@ -25,6 +25,7 @@ export const listedMember = z
   .object({
     ...memberFields,
     since: milliseconds.nullable().describe('Time of the last change of the status'),
+    unsoundSince: milliseconds.optional().describe('Time at which it became unsound'),
   })
   .meta({ id: 'Member' });
 

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import type { Cluster, Member } from '../../api/index.ts';
 import type { ListedMember, MemberDetails } from '../../client/index.ts';
 import { explainSuspicion } from '../../client/explanation/explain-suspicion.ts';
+import { shownStatus } from '../../client/shown-status.ts';
 import { HearsayError } from '../../core/index.ts';
 import { collectViews } from '../member-views.ts';
 import * as answers from './answers.ts';
@@ -59,7 +60,10 @@ export function listedMembers(agent: AgentParts, all: boolean): ListedMember[] {
 
 function listedMember({ history }: AgentParts, member: Member): ListedMember {
   const since = history.since(member.name) ?? null;
-  return { ...member, rttMs: member.rttMs ?? null, since };
+  const listed = { ...member, rttMs: member.rttMs ?? null, since };
+  const unsoundSince =
+    shownStatus(member) === 'unsound' ? history.unsoundSince(member.name) : undefined;
+  return unsoundSince === undefined ? listed : { ...listed, unsoundSince };
 }
 
 /** @throws HearsayError NO_SUCH_MEMBER */

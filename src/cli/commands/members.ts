@@ -32,6 +32,7 @@ export function registerMembers(program: Command): void {
 "rtt" is the usual round trip of the agent's pings, "since" the time since the
 status changed. The status "dead" means: declared failed (event member-failed).
 An "unsound" member runs, but is often suspected; in JSON this is its "quality".
+--status sound lists the live members that are not unsound.
 For one member: its history, why it was last suspected, and what to check.
 With --watch, members that fail or leave stay in the list.
 
@@ -40,7 +41,7 @@ Examples:
   hearsay members web-2
   hearsay members --tag role=web --status suspect,dead
   hearsay members --watch
-  hearsay members --all --json | jq -r '.[] | select(.status != "alive") | .name'`,
+  hearsay members --all --json | jq -r '.[] | select(.status == "dead").name'`,
     )
     .action(async (member: string | undefined, flags: MembersFlags) => {
       await withAgent(flags, async (client) => {

@@ -1,15 +1,18 @@
 import { InvalidArgumentError } from 'commander';
 import { isLive } from '../../api/index.ts';
-import { shownStatus, type ShownStatus } from '../../client/shown-status.ts';
+import type { ShownStatus } from '../../client/shown-status.ts';
 import type { ListedMember } from '../../client/index.ts';
 import { parseTags, splitList } from '../../core/setting-text.ts';
+
+/** `sound` and `unsound` select live members by their quality. */
+type WantedStatus = ShownStatus | 'sound';
 
 export interface MemberFilter {
   readonly all?: boolean;
   /** Each as `key=value`. A member needs all of them. */
   readonly tag?: readonly string[];
   /** A member has one of them. */
-  readonly status?: readonly ShownStatus[];
+  readonly status?: readonly WantedStatus[];
 }
 
 export type IsWanted = (
@@ -25,8 +28,8 @@ export function memberFilter({ all, status, tag = [] }: MemberFilter): IsWanted 
   const tags = Object.entries(parseTags(tag));
   return (member, wasLive = false) => {
     const isListed = all === true || wasLive || isLive(member);
-    const hasStatus =
-      status?.some((one) => one === member.status || one === shownStatus(member)) ?? isListed;
+    const quality = isLive(member) ? (member.quality ?? 'sound') : undefined;
+    const hasStatus = status?.some((one) => one === member.status || one === quality) ?? isListed;
     return hasStatus && tags.every(([key, value]) => member.tags[key] === value);
   };
 }
@@ -34,8 +37,8 @@ export function memberFilter({ all, status, tag = [] }: MemberFilter): IsWanted 
 /** Parses a further `--status`: one or more statuses, separated by commas. */
 export function parseStatuses(
   text: string,
-  before: readonly ShownStatus[] = [],
-): readonly ShownStatus[] {
+  before: readonly WantedStatus[] = [],
+): readonly WantedStatus[] {
   const given = splitList(text).map((word) => {
     const status = STATUSES.find((one) => one === word);
     if (status !== undefined) return status;
@@ -44,4 +47,12 @@ export function parseStatuses(
   return [...before, ...given];
 }
 
-const STATUSES: readonly ShownStatus[] = ['alive', 'suspect', 'dead', 'left', 'evicted', 'unsound'];
+const STATUSES: readonly WantedStatus[] = [
+  'alive',
+  'suspect',
+  'dead',
+  'left',
+  'evicted',
+  'sound',
+  'unsound',
+];

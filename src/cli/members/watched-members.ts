@@ -1,5 +1,6 @@
 import { isLive } from '../../api/index.ts';
 import type { AgentEvent, ListedMember } from '../../client/index.ts';
+import { timesAfter } from '../../client/shown-status.ts';
 import { memberChanges } from '../../interop/member-changes.ts';
 import type { ListChange } from '../text/observed-event-text.ts';
 import type { IsWanted } from './member-filter.ts';
@@ -47,8 +48,8 @@ export class WatchedMembers {
     const { name } = event.member;
     const known = this.#members.get(name);
     // Events have neither the round trip nor the time.
-    const since = known?.status === event.member.status ? known.since : now;
-    const member = { ...event.member, rttMs: known?.rttMs ?? null, since };
+    const times = timesAfter(known, event.member, now);
+    const member = { ...event.member, rttMs: known?.rttMs ?? null, ...times };
     this.#members = new Map(this.#members).set(name, member);
     return this.#changes(new Map(known && [[name, known]]), new Map([[name, member]]));
   }

@@ -1,5 +1,5 @@
 import type { HistoryEntry, MemberDetails } from '../../client/index.ts';
-import { shownStatus } from '../../client/shown-status.ts';
+import { shownSince, shownStatus } from '../../client/shown-status.ts';
 import { accusersText, probeText } from '../../api/log-event.ts';
 import type { ProbeRecord } from '../../designs/hearsay/index.ts';
 import { durationText } from './duration.ts';
@@ -13,11 +13,11 @@ import { paragraph } from './width.ts';
  */
 export function memberDetails(details: MemberDetails, now: number, columns: number): StyledLine[] {
   const { member, history, why } = details;
-  const since = member.since === null ? '' : ` for ${durationText(now - member.since)}`;
-  const quality = shownStatus(member) === 'unsound' ? ', unsound' : '';
+  const age = (since: number | null) => (since === null ? '' : ` for ${durationText(now - since)}`);
+  const quality = shownStatus(member) === 'unsound' ? `, unsound${age(shownSince(member))}` : '';
   const fields: [string, string][] = [
     ['name', member.name],
-    ['status', `${member.status}${since}${quality}`],
+    ['status', `${member.status}${age(member.since)}${quality}`],
     ['address', member.address],
     ['instance', `${member.nodeId}, started ${new Date(member.start).toISOString()}`],
     ['TCP', streamsText(member)],

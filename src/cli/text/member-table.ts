@@ -1,5 +1,5 @@
 import type { ListedMember } from '../../client/index.ts';
-import { shownStatus, type ShownStatus } from '../../client/shown-status.ts';
+import { shownSince, shownStatus, type ShownStatus } from '../../client/shown-status.ts';
 import type { ObservedMember } from '../../interop/index.ts';
 import { durationText } from './duration.ts';
 import { span, type StyledLine, type Style } from './paint.ts';
@@ -27,7 +27,8 @@ export function memberTable(
   columns = Infinity,
 ): StyledLine[] {
   const rows = members.map((member) => {
-    const { name, address, rttMs, since, tags } = member;
+    const { name, address, rttMs, tags } = member;
+    const since = shownSince(member);
     const status = shownStatus(member);
     // Release 0.1.0 omits an unknown round trip.
     const rtt = typeof rttMs === 'number' ? durationText(rttMs) : '-';

@@ -65,6 +65,7 @@ function explainHistory(
     ...probeResults(episode, texts),
     ...conclusion(episode, texts),
     ...localCauses(episode, texts),
+    ...(shownStatus(member) === 'unsound' ? [] : singleAccuser(episode, texts)),
     ...recentSuspicions(name, history, now, texts),
   ];
 }
@@ -214,12 +215,18 @@ function localCauses({ first, accusers }: Episode, { sign }: ExplanationTexts): 
   const silent = suspects - refusing;
   const isSilent = accusers.every(({ met }) => met === 'silence');
   const isCommon = isSilent && silent > 1 && silent * 3 >= members;
-  const [only, ...more] = accusers;
   return [
     ...(isCommon ? [sign.manySuspects(silent, members)] : []),
     ...(health > 0 ? [sign.slowHere(health)] : []),
-    ...(only !== undefined && more.length === 0 && members > 3 ? [sign.oneAccuser(only.by)] : []),
   ];
+}
+
+/** Points to one path. That would mislead for an unsound member, which many others suspect. */
+function singleAccuser({ first, accusers }: Episode, { sign }: ExplanationTexts): string[] {
+  const [only, ...more] = accusers;
+  return only !== undefined && more.length === 0 && first.members > 3
+    ? [sign.oneAccuser(only.by)]
+    : [];
 }
 
 function recentSuspicions(

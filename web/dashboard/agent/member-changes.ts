@@ -1,4 +1,5 @@
 import type { AgentEvent, ListedMember } from '../../../src/client/index.ts';
+import { timesAfter } from '../../../src/client/shown-status.ts';
 
 /** Members in the order of their names. */
 export type MembersByName = ReadonlyMap<string, ListedMember>;
@@ -31,14 +32,13 @@ export function applyEvents(
     if (!('member' in event)) continue;
     const { member } = event;
     const before = result.get(member.name);
-    const isSame = before?.status === member.status && before.nodeId === member.nodeId;
     // Events have no round trips, so the last known ones stay.
     const { rttMs = null, probe } = before ?? {};
     result.set(member.name, {
       ...member,
       rttMs,
       ...(probe !== undefined && { probe }),
-      since: isSame ? before.since : at,
+      ...timesAfter(before, member, at),
     });
   }
   return result.size === members.size ? result : membersByName(result.values());

@@ -1,7 +1,7 @@
 import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import type { ListedMember } from '../../../src/client/index.ts';
-import { shownStatus } from '../../../src/client/shown-status.ts';
+import { shownSince, shownStatus } from '../../../src/client/shown-status.ts';
 import { durationText } from '../../shared/format.ts';
 import { textsOf } from '../../shared/language.ts';
 import { memberHref } from '../route.ts';
@@ -86,7 +86,8 @@ function TableHead(props: Omit<MemberTableProps, 'members'>): JSX.Element {
 }
 
 function MemberRow(props: { member: ListedMember; now: number; index: number }): JSX.Element {
-  const { name, address, rttMs, since, tags } = props.member;
+  const { name, address, rttMs, tags } = props.member;
+  const since = shownSince(props.member);
   const tagged = tagsText(tags).slice(0, TAGS_MAX);
   return (
     <tr aria-rowindex={props.index}>

@@ -1,6 +1,6 @@
 /** Search, filter and order of the members table. */
 import type { ListedMember } from '../../../src/client/index.ts';
-import { byUrgency, shownStatus } from '../../../src/client/shown-status.ts';
+import { byUrgency, shownSince, shownStatus } from '../../../src/client/shown-status.ts';
 import type { MembersByName } from '../agent/member-changes.ts';
 import type { Status } from '../status.ts';
 
@@ -43,7 +43,7 @@ const ORDERS: Readonly<
 > = {
   status: byUrgency,
   rtt: (a, b) => (a.rttMs ?? 1e9) - (b.rttMs ?? 1e9),
-  since: (a, b) => (b.since ?? 0) - (a.since ?? 0),
+  since: (a, b) => (shownSince(b) ?? 0) - (shownSince(a) ?? 0),
   address: (a, b) => compare(a.address, b.address),
   tags: (a, b) => compare(tagsText(a.tags), tagsText(b.tags)),
 };
