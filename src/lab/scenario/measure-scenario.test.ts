@@ -133,15 +133,15 @@ test('the calm traffic is that before the first change', () => {
   expect(calm).toBeLessThan(mean!);
 });
 
-test('the option `zones` takes the zones of the nodes, and saves messages between them', () => {
+test('the option `zones` takes the zones of the nodes, and saves bytes between them', () => {
   const nodes = ['a', 'b'].map((zone) => ({ name: `${zone}1..${zone}12`, zone }));
   const between = (config: object) =>
     measureScenario(parseScenario({ nodes, config, untilMs: '60s' })).measures[
-      'messagesBetweenZonesPerSecond'
+      'bytesBetweenZonesPerSecond'
     ]!;
   expect(between({ zones: true })).toBeGreaterThan(0);
   expect(between({ zones: true })).toBeLessThan(between({}) / 2);
-  expect(measure()).not.toHaveProperty('messagesBetweenZonesPerSecond');
+  expect(measure()).not.toHaveProperty('bytesBetweenZonesPerSecond');
 });
 
 test('the option `zones` names a node without a zone', () => {
@@ -150,4 +150,12 @@ test('the option `zones` names a node without a zone', () => {
   expect(parse(6)).toThrow(/^config.zones: node n0: it has no zone: give each entry of `nodes`/);
   expect(parse([{ name: 'a1..a3', zone: 'a' }, { name: 'b' }])).toThrow('node b: it has no zone');
   expect(parse([{ name: 'a', zone: 'a ' }])).toThrow('node a: the zone has a space');
+});
+
+test('with one node in each zone, all bytes of all nodes are between zones', () => {
+  const nodes = ['a', 'b', 'c'].map((name) => ({ name, zone: name }));
+  const scenario = parseScenario({ nodes, start: 'converged', untilMs: '60s' });
+  const { measures, messages } = measureScenario(scenario);
+  const bytes = Object.values(messages).reduce((sum, total) => sum + total.bytes, 0);
+  expect(measures['bytesBetweenZonesPerSecond']).toBeCloseTo(bytes / 60);
 });

@@ -1,3 +1,4 @@
+import type { Peer } from '../../core/index.ts';
 import type { HearsayMessage } from '../../designs/hearsay/index.ts';
 import type { MessageObserver, ObservedRun, Scenario } from '../../sim/index.ts';
 import { mean } from '../statistics.ts';
@@ -16,8 +17,8 @@ export class TrafficMeasures implements MessageObserver {
   readonly #run: ObservedRun;
   /** Zone of each node; undefined if there are no zones. */
   readonly #zones: readonly (string | undefined)[] | undefined;
-  #receipts = 0;
-  #receiptsBetweenZones = 0;
+  /** Sent bytes with envelopes, without TCP handshakes. */
+  #bytesBetweenZones = 0;
   readonly #traffic: ReturnType<ObservedRun['measureTraffic']>;
   readonly #totals = new Map<string, { count: number; bytes: number }>();
   /** Mean of the running nodes, before the first change. */
@@ -42,17 +43,17 @@ export class TrafficMeasures implements MessageObserver {
     });
   }
 
-  handleSend(message: unknown, bytes: number): void {
+  handleSend(message: unknown, bytes: number, node: number, _to: Peer, receiver: number): void {
     const { type } = message as HearsayMessage;
     let total = this.#totals.get(type);
     if (total === undefined) this.#totals.set(type, (total = { count: 0, bytes: 0 }));
     total.count++;
     total.bytes += bytes;
+    if (receiver >= 0 && this.#zones?.[node] !== this.#zones?.[receiver])
+      this.#bytesBetweenZones += bytes;
   }
 
   handleReceipt(node: number, sender: number, message: unknown): void {
-    this.#receipts++;
-    if (this.#zones?.[node] !== this.#zones?.[sender]) this.#receiptsBetweenZones++;
     this.events.handleMessage(node, sender, message as HearsayMessage, this.#run.elapsedMs);
   }
 
@@ -75,8 +76,8 @@ export class TrafficMeasures implements MessageObserver {
       bytesPerNodePerSecond: mean(bytes),
       bytesPerSecondMax: Math.max(...bytes),
       ...(this.#zones &&
-        this.#receipts > 0 && {
-          messagesBetweenZonesPerSecond: this.#receiptsBetweenZones / seconds,
+        this.#totals.size > 0 && {
+          bytesBetweenZonesPerSecond: this.#bytesBetweenZones / seconds,
         }),
       ...(this.#calmBytesPerSecond !== undefined && {
         calmBytesPerNodePerSecond: this.#calmBytesPerSecond,

@@ -58,7 +58,13 @@ export class PacketNetwork<P extends Protocol<M, E>, M, E> {
         `a message of ${bytes} B exceeds a packet's ${this.#bytesMax}: use sendReliably`,
       );
     }
-    this.#world.messageObserver?.handleSend(message, bytes + ENVELOPE_BYTES, node.index, to);
+    this.#world.messageObserver?.handleSend(
+      message,
+      bytes + ENVELOPE_BYTES,
+      node.index,
+      to,
+      this.#world.receiverOf(to),
+    );
     this.#sendEncoded(node, to, payload, bytes);
   }
 

@@ -108,6 +108,7 @@ export class StreamNetwork<P extends Protocol<M, E>, M, E> {
       bytes + SEALED_FRAME_OVERHEAD_BYTES,
       node.index,
       to,
+      this.#world.receiverOf(to),
     );
     const number = LANES.indexOf(lane);
     this.#sendOrDial(node, {

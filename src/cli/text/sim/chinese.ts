@@ -68,7 +68,7 @@ export const chinese: SimTexts = {
     messagesPerNodePerSecond: '每秒消息数，节点平均',
     messagesPerSecondMax: '每秒消息数，最忙节点',
     bytesPerNodePerSecond: '每秒字节数，节点平均',
-    messagesBetweenZonesPerSecond: '区域之间每秒消息数',
+    bytesBetweenZonesPerSecond: '区域间每秒字节数，总计',
     bytesPerSecondMax: '每秒字节数，最忙节点',
   },
   known: (change, percent) => `${change}，${percent}% 节点得知 (ms)`,

@@ -83,8 +83,8 @@ export const english = {
     messagesPerNodePerSecond: 'messages/s, mean node',
     messagesPerSecondMax: 'messages/s, busiest node',
     bytesPerNodePerSecond: 'bytes/s, mean node',
-    messagesBetweenZonesPerSecond: 'messages/s between zones',
     bytesPerSecondMax: 'bytes/s, busiest node',
+    bytesBetweenZonesPerSecond: 'bytes/s between zones, total',
   },
   known: (change: string, percent: number) => `${change} known to ${percent} %, ms`,
   columns: {

@@ -19,7 +19,7 @@ const DIGITS: Readonly<Record<keyof SimTexts['measures'], number>> = {
   messagesPerSecondMax: 1,
   bytesPerNodePerSecond: 0,
   bytesPerSecondMax: 0,
-  messagesBetweenZonesPerSecond: 1,
+  bytesBetweenZonesPerSecond: 0,
 };
 
 /** Shares of the live nodes for which the table says when they knew of a change. */
