@@ -106,6 +106,7 @@ const HEIGHT_MAX = 1200;
 const COLOURS: Readonly<Record<Opinion, string>> = {
   unknown: '#c8ccd2',
   alive: '#56b4e9',
+  unsound: '#f0e442',
   suspect: '#e69f00',
   dead: '#a33b00',
   left: '#cc79a7',

@@ -1,5 +1,5 @@
 import type { Peer } from '../../core/index.ts';
-import type { ProbePath } from '../../designs/hearsay/index.ts';
+import type { Member, ProbePath } from '../../designs/hearsay/index.ts';
 
 /** A change of a member's status in the list of one node. */
 export interface StatusChange {
@@ -27,7 +27,7 @@ const STATUS_OF_EVENT: Readonly<Record<string, Verdict | undefined>> = {
 /** The fields of an event that experiments read. */
 export interface DesignEvent {
   readonly type: string;
-  readonly member?: Omit<StatusChange, 'verdict'>;
+  readonly member?: Omit<StatusChange, 'verdict'> & Partial<Pick<Member, 'status' | 'quality'>>;
   /** True if the member was already suspect, and a further node suspects it. */
   readonly again?: boolean;
   /** The failed probe, if the design reports it and this node suspects the member itself. */

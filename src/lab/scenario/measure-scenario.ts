@@ -64,8 +64,10 @@ export function startMeasures(run: ObservedRun, scenario: Scenario): () => Measu
   const changes: ((viewer: number, change: StatusChange) => void)[] = [];
   const spread = new SpreadTracker(run, scenario);
   const traffic = new TrafficMeasures(run, scenario);
+  const unsound = new Set<string>();
   run.on(({ index }, event) => {
-    const { type } = event as DesignEvent;
+    const { type, member } = event as DesignEvent;
+    if (type === 'member-unsound') unsound.add(member!.name);
     if (type === 'informed') spread.handleEvent(index, type);
     if (type === 'event-published') {
       const { origin, seq } = event as DeliveredEvent;
@@ -101,6 +103,7 @@ export function startMeasures(run: ObservedRun, scenario: Scenario): () => Measu
       ...separation.measures,
       ...alarms.counts,
       ...(pausedDeaths.count !== undefined && { pausedDeaths: pausedDeaths.count }),
+      unsoundMembers: unsound.size,
       resurrections: resurrections.count,
       ...(queue.length !== undefined && { updatesQueuedMax: queue.length }),
     };

@@ -7,8 +7,11 @@ import { SCENARIO_DESIGNS } from '../scenario-designs.ts';
 import { milliseconds } from '../statistics.ts';
 import { hasMemberLists } from './spread-tracker.ts';
 
-/** `unknown`: not in the list yet. `down`: the viewer itself does not run. */
-export type Opinion = Verdict | 'unknown' | 'down';
+/**
+ * `unsound`: alive with that quality. `unknown`: not in the list yet. `down`: the viewer itself does
+ * not run.
+ */
+export type Opinion = Verdict | 'unsound' | 'unknown' | 'down';
 
 export interface OpinionSpan {
   readonly viewer: string;
@@ -59,14 +62,14 @@ export function recordTimeline(scenario: Scenario, member?: string): Timeline {
       introduced = run.hosts.filter(({ isUp }) => isUp).map(({ name }) => name);
     }
     run.on((viewer, event) => {
-      const change = statusChangeOf(event as DesignEvent);
-      if (change === undefined) return;
-      const { counter, name, start, verdict } = change;
+      const opinion = opinionAfter(event as DesignEvent);
+      if (opinion === undefined) return;
+      const { counter, name, start } = (event as DesignEvent).member!;
       changes.push({
         atMs: run.elapsedMs,
         viewer: viewer.name,
         member: name,
-        opinion: verdict,
+        opinion,
         incarnation: `${start} ${counter}`,
         path: (event as DesignEvent).path,
       });
@@ -92,6 +95,15 @@ export function recordTimeline(scenario: Scenario, member?: string): Timeline {
     return spansOf(viewer, shown, changes, untilMs, isIntroduced ? 'alive' : 'unknown');
   });
   return { member: shown, untilMs, spans, alarms: alarmsAbout(shown, changes) };
+}
+
+/** Undefined if the event changes no opinion. */
+function opinionAfter(event: DesignEvent): Opinion | undefined {
+  const { type, member } = event;
+  const isQuality = type === 'member-unsound' || type === 'member-sound';
+  const verdict =
+    isQuality && member?.status === 'alive' ? 'alive' : statusChangeOf(event)?.verdict;
+  return verdict === 'alive' && member?.quality === 'unsound' ? 'unsound' : verdict;
 }
 
 function alarmsAbout(shown: string, changes: readonly Change[]): Alarm[] {

@@ -45,6 +45,7 @@ export const chinese: SimTexts = {
   faults: chineseFaults,
   opinions: {
     alive: '在线',
+    unsound: '不稳定',
     suspect: '被怀疑',
     dead: '已失效',
     left: '已离开',
@@ -62,6 +63,7 @@ export const chinese: SimTexts = {
     falseSuspicions: '误怀疑次数',
     falseDeaths: '误判失效次数',
     pausedDeaths: '暂停时判定失效次数',
+    unsoundMembers: '标记为不稳定的成员数',
     resurrections: '失效成员重现次数',
     updatesQueuedMax: '更新队列最大长度',
     probesPerNodePerSecond: '每秒 ping 和 ack 数',

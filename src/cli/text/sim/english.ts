@@ -18,6 +18,7 @@ const changes: Readonly<Record<ChangeKind, string>> = {
 
 const opinions: Readonly<Record<Opinion, string>> = {
   alive: 'alive',
+  unsound: 'unsound',
   suspect: 'suspect',
   dead: 'dead',
   left: 'left',
@@ -77,6 +78,7 @@ export const english = {
     falseSuspicions: 'false suspicions',
     falseDeaths: 'false deaths',
     pausedDeaths: 'deaths while paused',
+    unsoundMembers: 'members marked unsound',
     resurrections: 'resurrections',
     updatesQueuedMax: 'longest update queue',
     probesPerNodePerSecond: 'pings and acks/s',

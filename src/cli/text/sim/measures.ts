@@ -12,6 +12,7 @@ const DIGITS: Readonly<Record<keyof SimTexts['measures'], number>> = {
   falseSuspicions: 1,
   falseDeaths: 1,
   pausedDeaths: 1,
+  unsoundMembers: 1,
   resurrections: 1,
   updatesQueuedMax: 0,
   probesPerNodePerSecond: 2,
@@ -49,6 +50,11 @@ export function shownMeasures({ changes, known, measures }: SimTexts): ShownMeas
     return [...more, ...spread];
   });
   return [...byChange, ...others];
+}
+
+/** True if a value gives its measure a row in a table. Most runs have no unsound member. */
+export function needsRow(key: string, value: number | null | undefined): boolean {
+  return value !== undefined && (key !== 'unsoundMembers' || value !== 0);
 }
 
 export function shownMeasure(key: string, texts: SimTexts): ShownMeasure {

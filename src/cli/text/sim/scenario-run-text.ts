@@ -12,7 +12,7 @@ import type { Scenario } from '../../../sim/index.ts';
 import { messageName } from '../../../api/counter-names.ts';
 import type { SimTexts } from './english.ts';
 import { measureTable, type MeasuredValues } from './measure-table.ts';
-import { shownMeasures } from './measures.ts';
+import { needsRow, shownMeasures } from './measures.ts';
 import { scenarioText } from './replay-text.ts';
 import { alignedTable, numberText, runLabel, wrapped } from './results.ts';
 import { curvesText, earlyFaultText, runSummary } from './run-summary.ts';
@@ -30,7 +30,7 @@ export function scenarioRunText(
   const { title, design } = scenario;
   const theory = expectedMeasures(scenario);
   const measures = shownMeasures(texts)
-    .filter(({ key }) => runs.some((run) => run.measures[key] !== undefined))
+    .filter(({ key }) => runs.some((run) => needsRow(key, run.measures[key])))
     .map((shown) => ({
       ...shown,
       values: runs.map((run) => run.measures[shown.key] ?? null),
@@ -91,8 +91,10 @@ export function comparisonText(
   texts: SimTexts,
 ): string {
   const { columns, run } = texts;
-  const shown = shownMeasures(texts).filter(({ key }) => live.some((measures) => key in measures));
   const simulated = runs.map(({ measures }) => measures);
+  const shown = shownMeasures(texts)
+    .filter(({ key }) => live.some((measures) => key in measures))
+    .filter(({ key }) => [...live, ...simulated].some((measures) => needsRow(key, measures[key])));
   const rows = shown.map(({ digits, key, label }): Row => {
     const [predicted, real] = [valuesOf(simulated, key), valuesOf(live, key)];
     const text = (value = Number.NaN): string | null => numberText(value, digits);

@@ -5,6 +5,7 @@ import type { SimTexts } from './english.ts';
 const SIGNS: Readonly<Record<Opinion, string>> = {
   unknown: ' ',
   alive: '.',
+  unsound: '!',
   left: '-',
   suspect: '?',
   dead: 'X',
@@ -30,16 +31,19 @@ export function timelineText({ member, spans, untilMs }: Timeline, texts: SimTex
   );
   const end = texts.seconds(`${untilMs / 1000}`);
   const axis = `${' '.repeat(NAMES_COLUMNS + 1)}0${padStart(end, COLUMNS - 1)}`;
-  const legend = Object.entries(texts.opinions).map(([opinion, name]) => {
+  const { unsound, ...usual } = texts.opinions;
+  const legend = Object.entries(usual).map(([opinion, name]) => {
     const sign = SIGNS[opinion as Opinion];
     return `${sign === ' ' ? texts.show.blank : sign} ${name}`;
   });
+  // The first line of the legend is full.
+  const hasUnsound = spans.some(({ opinion }) => opinion === 'unsound');
   return `${texts.show.title(member)}
 
 ${rows.join('\n')}
 ${axis}
 
-${legend.join('   ')}
+${legend.join('   ')}${hasUnsound ? `\n${SIGNS.unsound} ${unsound}` : ''}
 `;
 }
 
