@@ -39,3 +39,13 @@ test('what real agents cannot do is refused before the run, with its line', () =
   );
   expect(refusal('nodes: 51')).toContain('at most 50 nodes');
 });
+
+test('real agents take the zones of a scenario', () => {
+  const nodes = 'nodes: [{ name: a, zone: a }, { name: b, zone: b }]';
+  const file = scenario(`${nodes}\nconfig: { zones: true }\nuntilMs: 3s`);
+  const { code, error, out } = program.run(['sim', 'run', file, '--live', '--runs', '1']);
+  expect([code, error]).toEqual([0, '']);
+  expect(out.split('with real agents: medians')[1]).toMatch(
+    /start known to 100 %, ms +\d+ +[\d–]+ +\d+ /,
+  );
+}, 60_000);
