@@ -321,7 +321,7 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Returns a ring, which assigns each key to one live member.
+   * Returns a ring, which assigns each key to one live member, a sound one if there is any.
    *
    * @throws UsageError BAD_OPTION
    */
