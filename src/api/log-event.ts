@@ -43,7 +43,7 @@ function memberEventText(
   event: Extract<ClusterEvent, { member: Member }>,
   local?: LocalNode,
 ): string {
-  const isLocal = event.member.name === local?.name;
+  const subject = event.member.name === local?.name ? 'this node' : memberText(event.member);
   switch (event.type) {
     case 'member-joined':
       return `${memberText(event.member)} joined at ${event.member.address}`;
@@ -73,9 +73,9 @@ function memberEventText(
       return `${memberText(event.member)} changed: ${event.changed.join(', ')}${zone}`;
     }
     case 'member-unsound':
-      return `${isLocal ? 'this node' : memberText(event.member)} is unsound: check its network and CPU`;
+      return `${subject} is unsound: check its network and CPU`;
     case 'member-sound':
-      return `${isLocal ? 'this node' : memberText(event.member)} is sound again`;
+      return `${subject} is sound again`;
   }
 }
 

@@ -5,7 +5,7 @@ import type { Member } from './member.ts';
 import type { NodeInstance } from './node-instance.ts';
 import { printable } from './printable.ts';
 
-/** Warns once of zones whose names differ only in case, because that is probably a mistake. */
+/** Warns once of zone names that differ only in case, because that is probably a mistake. */
 export class ZoneSpelling {
   readonly #logger: Logger;
   /** Last checked spelling by the name in lower case; `true` after the warning. */

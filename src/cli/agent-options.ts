@@ -84,16 +84,7 @@ export async function withAgentOptions<R>(
  * @throws UsageError BAD_OPTION
  */
 function agentOptions(command: Command, flags: AgentFlags, file: AgentConfig): AgentCommandOptions {
-  const {
-    log,
-    logFormat,
-    secret,
-    secretFile,
-    httpTokens,
-    httpTokenFile,
-    zone: _,
-    ...others
-  } = file;
+  const { log, logFormat, secret, secretFile, httpTokens, httpTokenFile, zone, ...others } = file;
   const sourceOf = (flag: keyof AgentFlags) => command.getOptionValueSource(flag);
   /** Undefined unless the flag is set on the command line or in the environment. */
   const given = <K extends keyof AgentFlags>(flag: K): AgentFlags[K] | undefined =>
@@ -137,14 +128,15 @@ function agentOptions(command: Command, flags: AgentFlags, file: AgentConfig): A
     given('log') ?? log ?? flags.log,
     given('logFormat') ?? logFormat ?? flags.logFormat,
   );
-  for (const text of ignoredVariables(process.env, settingsOf(command))) logger.warn(text);
-  if (flags.config !== undefined && Object.keys(file).length === 0) {
-    logger.warn(`${flags.config} sets no option: the defaults are used`);
-  }
+  warnOfUnusedSources(logger, command, flags, file);
   return {
     ...others,
     ...definedOnly(fromFlags),
-    ...zoneOptions({ zone: flags.zone, tags: fromFlags.tags, sourceOf }, file, logger),
+    ...zoneOptions(
+      { zone: flags.zone, tags: fromFlags.tags, sourceOf },
+      { ...others, zone },
+      logger,
+    ),
     name,
     socket: flags.socket ?? file.socket,
     secret:
@@ -156,6 +148,18 @@ function agentOptions(command: Command, flags: AgentFlags, file: AgentConfig): A
       tokensIn(given('httpTokenFile') ?? httpTokenFile) ?? tokensOf(process.env) ?? httpTokens,
     logger,
   };
+}
+
+function warnOfUnusedSources(
+  logger: StderrLog,
+  command: Command,
+  flags: AgentFlags,
+  file: AgentConfig,
+): void {
+  for (const text of ignoredVariables(process.env, settingsOf(command))) logger.warn(text);
+  if (flags.config !== undefined && Object.keys(file).length === 0) {
+    logger.warn(`${flags.config} sets no option: the defaults are used`);
+  }
 }
 
 /** A group can lack a file. The node refuses it then. */

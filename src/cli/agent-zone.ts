@@ -29,7 +29,7 @@ interface ZoneSetting {
 }
 
 /**
- * Returns tags and tuning for zones; nothing if zones are off, because `zone` is an ordinary tag then.
+ * Returns tags and tuning for zones; nothing if zones are off, because `zone` is an ordinary tag.
  *
  * @throws UsageError BAD_OPTION; names the option that has the fault
  */

@@ -14,9 +14,8 @@ test('an agent keeps its --zone, and runs a command when another zone is lost', 
   expect(program.run(['tags', '--name', 'a', '--remove', 'zone']).code).toBe(2);
   expect(program.run(['members', '--name', 'b']).out).toContain('role=db zone=east');
   const info = (): string => program.run(['info', '--name', 'a']).out;
-  expect(info()).toMatch(
-    /quality +sound\nzones +on; this node is in east\n +east: 1 member, relay a\n +west: 1 member, relay b\n/,
-  );
+  expect(info()).toMatch(/quality +sound\nzones +on; this node is in east\n/);
+  expect(info()).toMatch(/ east: 1 member, relay a\n +west: 1 member, relay b\n/);
   b.child.kill('SIGKILL');
   await eventually(() => expect(readFileSync(file, 'utf8')).toBe('west\n'));
   expect(info()).toContain('west: LOST');

@@ -30,7 +30,8 @@ function zoneText({ name, members, relays }: ZoneSummary): string {
   const title = name === '' ? '(no zone)' : shortened(name);
   if (members === 0) return `${title}: LOST, no live member`;
   const names = relays.map(shortened).join(', ');
-  return `${title}: ${counted(members, 'member')}, ${relays.length === 1 ? 'relay' : 'relays'} ${names}`;
+  const noun = relays.length === 1 ? 'relay' : 'relays';
+  return `${title}: ${counted(members, 'member')}, ${noun} ${names}`;
 }
 
 function shortened(name: string): string {

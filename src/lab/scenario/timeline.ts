@@ -8,8 +8,8 @@ import { milliseconds } from '../statistics.ts';
 import { hasMemberLists } from './spread-tracker.ts';
 
 /**
- * `unsound`: alive with that quality. `unknown`: not in the list yet. `down`: the viewer itself does
- * not run.
+ * `unsound`: alive with that quality. `unknown`: not in the list yet. `down`: the viewer itself
+ * does not run.
  */
 export type Opinion = Verdict | 'unsound' | 'unknown' | 'down';
 
