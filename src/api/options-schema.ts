@@ -41,6 +41,13 @@ export function checkOptions(given: JoinClusterOptions): CheckedOptions {
   const options = { ...OPTION_DEFAULTS, ...definedOnly(parsed) } as CheckedOptions;
   const { name, tags, tuning, preset, bind, insecure, secret, secretFile } = options;
   hearsayConfig({ ...tuning, name, tags }, preset); // Checks the ranges.
+  // With `zones: false` the choice is deliberate, or comes from a spread preset.
+  if (tuning?.zoneRelays !== undefined && tuning.zones === undefined) {
+    throw new UsageError(
+      'BAD_OPTION',
+      'zoneRelays: zones are off: turn them on, or remove this option',
+    );
+  }
   const publicBind = [bind].flat().find((text) => !isLoopback(hostOf(text)));
   // The host checks the keys of a file.
   const isEncrypted = ![secret ?? secretFile ?? NO_ENCRYPTION.fingerprint]

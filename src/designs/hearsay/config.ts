@@ -185,13 +185,6 @@ export function hearsayConfig(
       throw new UsageError('BAD_OPTION', `${option}: give ${low} to ${high}, not ${value}`);
     }
   }
-  // With `zones: false` the choice is deliberate, or comes from a spread preset.
-  if (given.zoneRelays !== undefined && given.zones === undefined) {
-    throw new UsageError(
-      'BAD_OPTION',
-      'zoneRelays: zones are off: turn them on, or remove this option',
-    );
-  }
   const { probeIntervalMs, probeTimeoutMs } = config;
   if (probeTimeoutMs >= probeIntervalMs) {
     const text = `${probeTimeoutMs} must be below probeIntervalMs, ${probeIntervalMs}`;
