@@ -14,7 +14,8 @@ export const ERROR_CODES = {
   BAD_IDENTITY: 'The key or certificate of this node is unusable, expired or not trusted.',
   IDENTITY_REFUSED: 'This node and the seed do not accept the identity of each other.',
   NOT_PERMITTED: 'The role of this node does not allow this topic, map key or eviction.',
-  STREAM_BLOCKED: 'A seed answers by UDP but not by TCP. Open the port for both protocols.',
+  STREAM_BLOCKED:
+    'A seed answers by UDP but not by TCP. Open the port for both, or compare the TLS options.',
   JOIN_TIMEOUT: 'No seed answered in time.',
   NO_ANSWER: 'No node of the observed cluster answered in time.',
   BAD_ANSWER: 'A node of the observed cluster sent something that hearsay cannot read.',
