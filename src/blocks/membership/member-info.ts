@@ -70,6 +70,13 @@ export function aliveUpdate(info: MemberInfo): MemberUpdate {
   return { info, status: 'alive', accusers: NO_ACCUSERS, ageMs: 0 };
 }
 
+/** Copies an update. A spread would give it another hidden class in V8, which slows all readers. */
+export function changedUpdate(update: MemberUpdate, changes: Partial<MemberUpdate>): MemberUpdate {
+  const { info = update.info, status = update.status } = changes;
+  const { accusers = update.accusers, ageMs = update.ageMs } = changes;
+  return { info, status, accusers, ageMs };
+}
+
 export function makeMemberInfo(fields: Omit<MemberInfo, 'hash'>): MemberInfo {
   const { name, nodeId, generation, incarnation } = fields;
   const generationBits = mix32(generation % 2 ** 32) ^ Math.floor(generation / 2 ** 32);

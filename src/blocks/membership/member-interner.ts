@@ -1,6 +1,7 @@
 import { assert, hashText, slotOf, type Peer } from '../../core/index.ts';
 import { equalAccusations } from './accusation.ts';
-import { equalMemberInfo, type MemberInfo, type MemberUpdate } from './member-info.ts';
+import { equalMemberInfo, makeMemberInfo } from './member-info.ts';
+import type { MemberInfo, MemberUpdate } from './member-info.ts';
 
 /**
  * Interns member names and their data for all views of one process or simulation.
@@ -73,7 +74,7 @@ export class MemberInterner {
       version = holders.indexOf(0);
       if (version < 0) version = holders.push(0) - 1;
       assert(version < VERSIONS_PER_SLOT, 'more versions of one member than views can tell apart');
-      this.#setVersion(slot, version, info.slot === slot ? info : { ...info, slot });
+      this.#setVersion(slot, version, info.slot === slot ? info : withSlot(info, slot));
       this.#indexPeer(info.peer, slot);
     }
     holders[version] = (holders[version] ?? 0) + 1;
@@ -232,3 +233,8 @@ const RECENT_UPDATES_MAX = 8;
 const FREE_SLOTS_MIN = 64;
 
 const NO_SLOTS: readonly number[] = [];
+
+/** Keeps the hidden class of unsigned data, which a spread would change. */
+function withSlot(info: MemberInfo, slot: number): MemberInfo {
+  return info.proof === undefined ? makeMemberInfo({ ...info, slot }) : { ...info, slot };
+}

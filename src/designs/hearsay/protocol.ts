@@ -201,7 +201,7 @@ export class HearsayProtocol implements Protocol<HearsayMessage, HearsayEvent>, 
       case Timer.PushPull:
         return this.#pushPull.handleTimer(env);
       case Timer.CatchUp:
-        this.#view.catchUp.handleTimer(env, this.live, this.#view.broadcasts.lag.factor);
+        this.#view.catchUp.handleTimer(env, this.live, this.#view.broadcasts.lagFactor);
         this.#pushPull.sendRequestToRandomMember(env);
         return;
       case Timer.JoinPushPull:

@@ -67,7 +67,7 @@ export class JoinServer {
       this.#pingSender.sendStreamPing(env, holder.peer, pendingJoin.holderSeq);
     }
     const { broadcasts, config } = this.#view;
-    env.after(config.probeTimeoutMs * broadcasts.lag.factor, Timer.JoinReplyTimeout, dialSeq);
+    env.after(config.probeTimeoutMs * broadcasts.lagFactor, Timer.JoinReplyTimeout, dialSeq);
     this.#replyWhenReady(env, pendingJoin);
   }
 

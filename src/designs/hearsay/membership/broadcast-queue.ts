@@ -14,12 +14,14 @@ import { MESSAGE_BYTES } from '../codec.ts';
 import type { HearsayEnv } from '../env.ts';
 import type { SharedConfig } from '../process-shared-data.ts';
 import { Timer } from '../timers.ts';
-import { TimerLag } from './timer-lag.ts';
+import { nextLagFactor } from './timer-lag.ts';
 
 export class BroadcastQueue {
   readonly #config: SharedConfig;
   readonly #queue = new TransmitQueue<MemberUpdate>();
   isGossiping = false;
+  /** Factor for intervals and timeouts: above 1 while timers are late. */
+  lagFactor = 1;
   /** Number of updates queued since the queue was empty. */
   burstSize = 0;
   #nextRoundMs = 0;
@@ -28,14 +30,12 @@ export class BroadcastQueue {
   #roundsSinceUpdate = 0;
   #isSlow = false;
   #dueMs = 0;
-  readonly lag: TimerLag;
   gossipRounds = 0;
   queuedTotal = 0;
   sentTotal = 0;
 
   constructor(config: SharedConfig) {
     this.#config = config;
-    this.lag = new TimerLag(config);
   }
 
   get size(): number {
@@ -49,7 +49,7 @@ export class BroadcastQueue {
 
   /** True if updates wait so long that push-pull is faster, and costs less. */
   get isOverloaded(): boolean {
-    return this.#queue.bytes * this.lag.factor > PACKETS_QUEUED_MAX * this.#config.packetBytesMax;
+    return this.#queue.bytes * this.lagFactor > PACKETS_QUEUED_MAX * this.#config.packetBytesMax;
   }
 
   /** Queues an update instead of the previous one about this member; starts the gossip timer. */
@@ -68,6 +68,10 @@ export class BroadcastQueue {
     const waitMs = Math.max(0, this.#nextRoundMs - env.now);
     const gatherMs = env.random.float() * this.#config.gossipIntervalMs * GATHER_SHARE;
     this.#setTimer(env, waitMs + gatherMs);
+  }
+
+  noteLag(lateMs: number, live: number): void {
+    this.lagFactor = nextLagFactor(this.lagFactor, lateMs, live, this.#config);
   }
 
   delete(slot: number): void {
@@ -90,8 +94,8 @@ export class BroadcastQueue {
       mayBeSlow &&
       copies >= ln(live) + SPARE_COPIES &&
       this.#queue.bytes < this.#config.packetBytesMax;
-    this.lag.note(env.now - this.#dueMs, live);
-    const pauseMs = gossipIntervalMs * (isLeaving ? 1 : this.lag.factor);
+    this.noteLag(env.now - this.#dueMs, live);
+    const pauseMs = gossipIntervalMs * (isLeaving ? 1 : this.lagFactor);
     this.#nextRoundMs = env.now + pauseMs;
     this.#setTimer(env, this.#isSlow ? gossipIntervalMs * SLOW_FACTOR : pauseMs);
     return true;

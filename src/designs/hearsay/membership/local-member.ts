@@ -1,6 +1,7 @@
 /** The local member: its generation, incarnation, address and tags. No other file changes them. */
 import {
   aliveUpdate,
+  changedUpdate,
   INCARNATION_MAX,
   makeMemberInfo,
   GENERATION_MAX,
@@ -143,7 +144,7 @@ export class LocalMember {
 
   /** Takes over the equal object that the process shares, so that comparisons are fast. */
   intern(info: MemberInfo): void {
-    this.currentUpdate = { ...this.currentUpdate, info };
+    this.currentUpdate = changedUpdate(this.currentUpdate, { info });
   }
 
   saveGeneration(env: HearsayEnv): void {
@@ -167,7 +168,7 @@ export class LocalMember {
     const changed = { ...this.info, ...changes };
     const plain = withBytes(changed, this.#shared.book.addressOf(changed.peer));
     const info = this.signer?.signInfo(plain, this.currentUpdate.status) ?? plain;
-    this.currentUpdate = { ...this.currentUpdate, info };
+    this.currentUpdate = changedUpdate(this.currentUpdate, { info });
   }
 }
 

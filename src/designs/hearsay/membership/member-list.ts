@@ -52,7 +52,6 @@ export class MemberList {
   readonly config: SharedConfig;
   readonly roster: MemberTable;
   readonly broadcasts: BroadcastQueue;
-  readonly catchUp = new CatchUp();
   readonly self: LocalMember;
   /** Slot of this node; −1 until it has announced itself. */
   selfSlot = -1;
@@ -62,12 +61,15 @@ export class MemberList {
   #seq = 0;
   /** Bitmap of routes, see {@link mayBeSuspected}. */
   #suspectedRoutes = 0;
-  readonly suspicions: Suspicions;
-  readonly tombstones: Tombstones;
+  /** Refused connections and replaced instances. A firewall may refuse, too. */
+  refusalsReceived = 0;
   /** Undefined without the option `zones`. */
   readonly zones: Zones | undefined;
-  readonly clusterClock: ClusterClock;
   readonly health: LocalHealth;
+  readonly suspicions: Suspicions;
+  readonly tombstones: Tombstones;
+  readonly clusterClock: ClusterClock;
+  readonly catchUp = new CatchUp();
   readonly book: Book;
   readonly interner: MemberInterner;
   readonly streamSender = new StreamSender(() => this.nextSeq());
@@ -82,8 +84,6 @@ export class MemberList {
   protected largeTags: Map<NodeId, Tags> | undefined;
   /** Last sender with a generation too far in the future: its clock is wrong. */
   rejectedFutureInfo: MemberInfo | undefined;
-  /** Refused connections and replaced instances. A firewall may refuse, too. */
-  refusalsReceived = 0;
   /** Updates rejected because the address book was full. */
   rejectedByAddressBook = 0;
   /** Tombstones dropped because they were too old or too many. */

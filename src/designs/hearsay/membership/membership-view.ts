@@ -6,6 +6,7 @@
  */
 import { BoundedMap } from '../../../blocks/limits/index.ts';
 import {
+  changedUpdate,
   compareUpdates,
   equalTags,
   mergeAccusations,
@@ -161,7 +162,7 @@ export class MembershipView extends MemberList {
   declareDead(env: HearsayEnv, slot: number): void {
     const suspicion = this.suspicions.get(slot);
     if (suspicion === undefined) return;
-    const update = this.#intern({ ...suspicion.update, status: 'dead', ageMs: 0 });
+    const update = this.#intern(changedUpdate(suspicion.update, { status: 'dead', ageMs: 0 }));
     this.applyUpdate(env, update, { from: env.self, broadcast: true });
   }
 

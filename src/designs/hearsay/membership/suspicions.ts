@@ -8,6 +8,7 @@ import {
   type SuspicionOptions,
 } from '../../../blocks/failure/index.ts';
 import {
+  changedUpdate,
   NO_ACCUSERS,
   mergeAccusations,
   qualityOf,
@@ -46,6 +47,8 @@ export class Suspicions extends Map<number, Suspicion> {
   readonly #options: SuspicionOptions;
   readonly #accusersMax: number;
   readonly #firewallDetector: RejectingFirewallDetector | undefined;
+  /** Most live members at the start of a suspicion, since none was open. */
+  #liveMax = 0;
   /** Time of the last refutation of each unsound member, by slot. */
   #refutedAtMs: Map<number, number> | undefined;
 
@@ -117,7 +120,7 @@ export class Suspicions extends Map<number, Suspicion> {
    * because each change needs new timers.
    */
   updateDeadlines(env: HearsayEnv): void {
-    if (this.size < 2) return;
+    if (this.size < 2 || this.live > this.#liveMax * UNCHANGED_SHARE) return;
     for (const [slot, suspicion] of this) {
       const endMs = suspicion.sinceMs + this.durationMs(env.now, suspicion.update);
       const isMuchSooner = endMs - env.now < (suspicion.deadlineMs - env.now) * SHORTENED_SHARE;
@@ -135,7 +138,9 @@ export class Suspicions extends Map<number, Suspicion> {
     coverageMark('confirmation');
     // Keeps the known info: an accuser must not change the address of the member.
     const isComplete = accusers === update.accusers && update.info === before.info;
-    suspicion.update = isComplete ? update : this.#interner.internUpdate({ ...before, accusers });
+    suspicion.update = isComplete
+      ? update
+      : this.#interner.internUpdate(changedUpdate(before, { accusers }));
     const isSooner = this.#setDeadline(env, slot, suspicion);
     // Replacing one accuser by another of equal weight is not worth a broadcast.
     return isSooner || accusers.length > before.accusers.length ? suspicion.update : undefined;
@@ -145,13 +150,14 @@ export class Suspicions extends Map<number, Suspicion> {
   limitAccusers(update: MemberUpdate): MemberUpdate {
     if (update.accusers.length <= this.#accusersMax) return update;
     const accusers = mergeAccusations(NO_ACCUSERS, update.accusers, this.#accusersMax);
-    return { ...update, accusers };
+    return changedUpdate(update, { accusers });
   }
 
   /** Duration of a suspicion with these accusers at the present cluster size. */
   durationMs(now: number, { accusers, info }: MemberUpdate): number {
-    const refusal = this.#options.refusal && !this.isFirewallSuspected(now);
-    return suspicionTimeoutMs({ ...this.#options, refusal }, this.live, accusers, qualityOf(info));
+    const isDoubted = this.#options.refusal && this.isFirewallSuspected(now);
+    const options = isDoubted ? { ...this.#options, refusal: false } : this.#options;
+    return suspicionTimeoutMs(options, this.live, accusers, qualityOf(info));
   }
 
   /** True if so many members refuse connections that a refusal proves nothing. */
@@ -169,6 +175,7 @@ export class Suspicions extends Map<number, Suspicion> {
       awaitsAccusers: false,
       postponedUntilMs: undefined,
     };
+    this.#liveMax = Math.max(this.size === 0 ? 0 : this.#liveMax, this.#roster.live);
     this.set(slot, suspicion);
     if (qualityOf(update.info) === 'sound') this.latestMs = env.now;
     this.#setDeadline(env, slot, suspicion);
@@ -258,5 +265,7 @@ const HOLD_DOWN_PERIODS = 20;
 const REFUSED_SHARE = 0.1;
 /** A suspicion is shortened a few times at most, also if hundreds of members fail at once. */
 const SHORTENED_SHARE = 0.75;
+/** With more of the members left, a suspicion would be at most a few percent shorter. */
+const UNCHANGED_SHARE = 0.95;
 /** All nodes notice a cut within this: their first probes across it end after 2 s. */
 const WINDOW_MS = 10_000;

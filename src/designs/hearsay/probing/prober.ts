@@ -89,7 +89,7 @@ export class Prober {
       this.#finishProbe(env);
     }
     this.#probes.endPeriod(env.now - EXTRA_PROBE_PERIODS * config.probeIntervalMs);
-    this.#view.broadcasts.lag.note(lateMs, this.#view.roster.live);
+    this.#view.broadcasts.noteLag(lateMs, this.#view.roster.live);
     const multiplier = Math.max(health.multiplier, this.#lagFactor);
     this.#startProbe(env, this.#probes.open(env), multiplier);
     this.#schedulePeriod(env, config.probeIntervalMs * multiplier);
@@ -344,7 +344,7 @@ export class Prober {
 
   /** Probes slow down half as much as gossip, so one late timer does not affect them. */
   get #lagFactor(): number {
-    return this.#view.broadcasts.lag.factor >> 1;
+    return this.#view.broadcasts.lagFactor >> 1;
   }
 
   get #rareCounters(): ReturnType<typeof newRareProbeCounters> {
