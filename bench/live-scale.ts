@@ -13,7 +13,6 @@ import { count, seconds, type BenchOptions, type Measurement } from './measureme
 
 const AGENTS = 500;
 const PROCESSES = 4;
-const CLUSTER = `${AGENTS} encrypted agents in ${PROCESSES} processes`;
 /** Error of the measured time. Shorter intervals take CPU time from the agents. */
 const POLL_MS = 250;
 const JOIN_TIMEOUT_MS = 300_000;
@@ -21,21 +20,35 @@ const JOIN_TIMEOUT_MS = 300_000;
 type Reports = readonly AgentsReport[];
 
 export async function* liveScale({ quick }: BenchOptions): AsyncIterable<Measurement> {
+  // The smaller cluster shows how the time grows while the cores are the limit.
+  yield* inProcesses((peers) => joining(peers, AGENTS / 2));
+  yield* inProcesses(async function* (peers) {
+    yield* joining(peers, AGENTS);
+    yield* steady(peers, quick ? 30_000 : 600_000);
+  });
+}
+
+async function* inProcesses(
+  measure: (peers: readonly ChildProcess[]) => AsyncIterable<Measurement>,
+): AsyncIterable<Measurement> {
   const folder = mkdtempSync(join(tmpdir(), 'hearsay-'));
   const args = [folder, randomBytes(32).toString('base64')];
   const script = join(import.meta.dirname, 'agents-peer.js');
   const peers = Array.from({ length: PROCESSES }, () => fork(script, args));
   try {
-    yield* joining(peers);
-    yield* steady(peers, quick ? 30_000 : 600_000);
+    yield* measure(peers);
   } finally {
     for (const peer of peers) peer.kill('SIGKILL');
     rmSync(folder, { recursive: true });
   }
 }
 
-async function* joining(peers: readonly ChildProcess[]): AsyncIterable<Measurement> {
-  const names = Array.from({ length: AGENTS }, (_, i) => `agent-${i}`);
+async function* joining(
+  peers: readonly ChildProcess[],
+  agents: number,
+): AsyncIterable<Measurement> {
+  const on = `${agents} encrypted agents in ${PROCESSES} processes`;
+  const names = Array.from({ length: agents }, (_, i) => `agent-${i}`);
   const { seed } = await ask(peers[0]!, { names: names.slice(0, 1), seeds: [] });
   const before = await askAll(peers);
   const begunMs = performance.now();
@@ -45,22 +58,22 @@ async function* joining(peers: readonly ChildProcess[]): AsyncIterable<Measureme
       return ask(peer, { names: own, seeds: [seed!] });
     }),
   );
-  while (completeViews(after) < AGENTS && performance.now() - begunMs < JOIN_TIMEOUT_MS) {
+  while (completeViews(after, agents) < agents && performance.now() - begunMs < JOIN_TIMEOUT_MS) {
     await pause(POLL_MS);
     after = await askAll(peers);
   }
   const tookMs = performance.now() - begunMs;
   yield {
     what: 'all start at once and join through one seed: until all know all',
-    on: CLUSTER,
-    measured: `${completeViews(after) < AGENTS ? 'not within ' : ''}${seconds(tookMs, 1)}`,
+    on,
+    measured: `${completeViews(after, agents) < agents ? 'not within ' : ''}${seconds(tookMs, 1)}`,
     target: '≤ 10 s',
     met: tookMs <= 10_000,
   };
   const { cpuMs, bytes, suspicions, deaths } = increase(before, after);
   yield {
     what: 'joining: CPU time and bytes of all; suspicions and deaths in all views',
-    on: CLUSTER,
+    on,
     measured: `${seconds(cpuMs, 1)}, ${count(bytes / 1e6)} MB; ${suspicions}, ${deaths}`,
     target: '–',
   };
@@ -97,8 +110,8 @@ async function* steady(peers: readonly ChildProcess[], ms: number): AsyncIterabl
   };
 }
 
-function completeViews(reports: Reports): number {
-  return reports.flatMap(({ viewSizes }) => viewSizes).filter((size) => size === AGENTS).length;
+function completeViews(reports: Reports, agents = AGENTS): number {
+  return reports.flatMap(({ viewSizes }) => viewSizes).filter((size) => size === agents).length;
 }
 
 const COUNTS = ['suspicions', 'deaths', 'viewChanges', 'bytes', 'cpuMs', 'rssBytes'] as const;
