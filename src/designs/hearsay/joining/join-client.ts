@@ -142,7 +142,7 @@ export class JoinClient {
    */
   sendJoins(env: HearsayEnv, triesBefore: number): void {
     if (this.hasJoined) return;
-    const candidates = [...this.#candidates(env)];
+    const candidates = [...this.#candidates(env, triesBefore)];
     if (!this.#isReceiving) this.#sendRound(env, candidates, triesBefore);
     this.#isReceiving = false;
     this.#round = triesBefore;
@@ -302,12 +302,14 @@ export class JoinClient {
     return new Set([...this.seeds, ...this.previousAddresses]);
   }
 
-  /** Includes nodes that this one has accepted, because no other candidate may be left. */
-  #candidates(env: HearsayEnv): Set<Address> {
+  /** Includes some known members in turn, because no other candidate may be left. */
+  #candidates(env: HearsayEnv, round: number): Set<Address> {
     const { book } = this.#view;
     const candidates = this.#allAddresses();
-    for (const { peer } of this.#view.liveMembers()) {
-      if (candidates.size < CANDIDATES_MAX) candidates.add(book.addressOf(peer));
+    const members = [...this.#view.liveMembers()];
+    for (let i = 0; i < Math.min(members.length, MEMBERS_EACH_ROUND); i++) {
+      const { peer } = members[(round * MEMBERS_EACH_ROUND + i) % members.length]!;
+      candidates.add(book.addressOf(peer));
     }
     candidates.delete(book.addressOf(env.self));
     return candidates;
@@ -333,6 +335,8 @@ interface SeedPing {
 const NO_ADDRESSES: ReadonlySet<Address> = new Set();
 /** One member among them is enough. */
 const CANDIDATES_MAX = 64;
+/** An ack of a slow seed names dozens of members, and each would send its whole list. */
+const MEMBERS_EACH_ROUND = 2;
 /** Requests in one round. A silent seed holds a connection for 5 s, and a host has 512. */
 const REQUESTS_MAX = 64;
 const PREVIOUS_ADDRESS_TRIES = 3;

@@ -8,6 +8,7 @@ import type { Prober } from '../probing/prober.ts';
 import type { HearsayEnv } from '../env.ts';
 import type { Reconnector } from './reconnector.ts';
 import type { PeerSnapshot } from './peer-snapshot.ts';
+import { firstLagFactor } from '../membership/timer-lag.ts';
 import { Timer } from '../timers.ts';
 import type { MembershipView } from '../membership/membership-view.ts';
 
@@ -28,6 +29,7 @@ export class Lifecycle {
   #handOver: HandOver | undefined;
   #finishedHandOver: HandOver | undefined;
   #hasStartedTimers = false;
+  #joinSinceMs = 0;
   rejoins = 0;
 
   constructor(parts: LifecycleParts) {
@@ -38,6 +40,7 @@ export class Lifecycle {
   tryJoin(env: HearsayEnv, triesBefore: number): void {
     const { joinClient } = this.#parts;
     if (joinClient.hasJoined) return;
+    if (triesBefore === 0) this.#joinSinceMs = env.now;
     this.changeAddress(env);
     if (joinClient.hasCandidates(triesBefore)) joinClient.sendJoins(env, triesBefore);
     else this.completeJoin(env);
@@ -72,6 +75,8 @@ export class Lifecycle {
     view.self.joined = { now: env.now, wallMs: env.wallMs };
     view.self.saveGeneration(env);
     peerSnapshot.saveTime(env);
+    const lagFactor = firstLagFactor(env.now - this.#joinSinceMs, view.roster.live, view.config);
+    view.broadcasts.lagFactor = lagFactor;
     view.announce(env);
     env.emit({ type: 'joined', members: view.roster.live });
     view.listener?.handleJoined(env);
@@ -79,7 +84,7 @@ export class Lifecycle {
     this.#startTimers(env);
     if (server === undefined) return;
     pushPull.sendOwnUpdate(env, server);
-    env.after(JOIN_PUSH_PULL_MS, Timer.JoinPushPull, 0);
+    env.after(lagFactor > 1 ? SLOW_JOIN_PUSH_PULL_MS : JOIN_PUSH_PULL_MS, Timer.JoinPushPull, 0);
   }
 
   /**
@@ -194,6 +199,8 @@ export class Lifecycle {
 
 export const EXPIRY_INTERVAL_MS = 60_000;
 const JOIN_PUSH_PULL_MS = 1000;
+/** After a slow join, other nodes probably still wait for theirs. */
+const SLOW_JOIN_PUSH_PULL_MS = 3000;
 const JOIN_PUSH_PULLS = 3;
 /** Time to broadcast that this node leaves. */
 const LEAVE_MS_MAX = 2000;

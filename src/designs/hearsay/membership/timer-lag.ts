@@ -16,6 +16,12 @@ export function nextLagFactor(
   return isLate ? Math.min(FACTOR_MAX, 2 * factor) : Math.max(1, factor - 1);
 }
 
+/** A slow join shows an overloaded seed or machine, so the node starts at the slowest pace. */
+export function firstLagFactor(joinMs: number, live: number, config: SharedConfig): number {
+  const isSlow = joinMs > config.probeTimeoutMs && config.adaptivePace && sizeFactor(live) > 1;
+  return isSlow ? FACTOR_MAX : 1;
+}
+
 /** 20 ms by default. */
 const LATE_SHARE = 0.1;
 const FACTOR_MAX = 10;

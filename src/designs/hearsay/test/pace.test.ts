@@ -1,5 +1,8 @@
 import { expect, test } from 'vitest';
 import { LargeCluster } from '../../../../test/large-cluster.ts';
+import { hearsayAdapter } from '../../../lab/adapters/hearsay.ts';
+import { addressOf } from '../../../sim/index.ts';
+import type { HearsayMessage } from '../messages.ts';
 
 function pushPullsIn90s({ simulation, running }: LargeCluster): number {
   const sum = () => running.reduce((all, { protocol }) => all + protocol.counts.exchanges.asked, 0);
@@ -48,4 +51,37 @@ test('nodes with late timers probe less often, and recover their pace', () => {
   expect(pingsIn30s()).toBeLessThan(15);
   simulation.run(30_000);
   expect(pingsIn30s()).toBe(30);
+});
+
+/** A node joins through `n0`, whose TCP port drops all packets. Its acks name other members. */
+function joinThroughSlowSeed(config = {}) {
+  const cluster = new LargeCluster(40, { config });
+  const { simulation } = cluster;
+  simulation.apply({ type: 'tcp-port', node: 'n0', is: 'drops' });
+  for (const host of cluster.running) {
+    for (const atMs of [500, 1000]) {
+      simulation.at(atMs, () => host.call((node, env) => node.setTags(env, { t: `${atMs}` })));
+    }
+  }
+  const host = simulation.add(
+    'new',
+    hearsayAdapter.config('new', [addressOf(0)], { hearsay: config }),
+  );
+  let lists = 0;
+  simulation.observeMessages({
+    handleSend: (message) => void ((message as HearsayMessage).type === 'admit' && lists++),
+    handleReceipt() {},
+  });
+  expect(cluster.timeOf('joined', 1)).toBeLessThan(10_000);
+  simulation.run(10_000);
+  return { lists, pings: host.protocol.counts.probes.direct.sent };
+}
+
+test('a node with a slow seed asks only a few other members for their lists', () => {
+  expect(joinThroughSlowSeed().lists).toBeLessThanOrEqual(4);
+});
+
+test('a node starts at a slow pace after a slow join', () => {
+  expect(joinThroughSlowSeed().pings).toBeLessThan(7);
+  expect(joinThroughSlowSeed({ adaptivePace: false }).pings).toBeGreaterThanOrEqual(9);
 });
