@@ -7,6 +7,8 @@ import type { BenchOptions, Measurement } from './measurement.ts';
 import type { Costs, LoadName } from './released-peer.ts';
 
 const RATIO_MAX = 1.05;
+/** Single pairs differ by a quarter on a shared machine. */
+const PAIRS = 21;
 
 export function* released({ quick }: BenchOptions): Iterable<Measurement> {
   if (!hasReleasedCommit(process.cwd())) {
@@ -14,10 +16,10 @@ export function* released({ quick }: BenchOptions): Iterable<Measurement> {
     yield { what: 'comparison with the release', on: 'a clone without it', measured, target: '–' };
     return;
   }
-  yield* compare('simulator', 1000, quick ? 2 : 9);
+  yield* compare('simulator', 1000, quick ? 2 : PAIRS);
   yield* compare('detection', 100, 1);
   if (!quick) yield* compare('detection', 500, 1);
-  yield* compare('live', 10, quick ? 2 : 7);
+  yield* compare('live', 10, quick ? 2 : PAIRS);
 }
 
 function* compare(load: LoadName, nodes: number, times: number): Iterable<Measurement> {
