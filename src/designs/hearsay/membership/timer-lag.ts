@@ -18,10 +18,12 @@ export function nextLagFactor(
 
 /** A slow join shows an overloaded seed or machine, so the node starts at the slowest pace. */
 export function firstLagFactor(joinMs: number, live: number, config: SharedConfig): number {
-  const isSlow = joinMs > config.probeTimeoutMs && config.adaptivePace && sizeFactor(live) > 1;
-  return isSlow ? FACTOR_MAX : 1;
+  const isSlow = joinMs > SLOW_JOIN_PERIODS * config.probeIntervalMs;
+  return isSlow && config.adaptivePace && sizeFactor(live) > 1 ? FACTOR_MAX : 1;
 }
 
 /** 20 ms by default. */
 const LATE_SHARE = 0.1;
+/** Allows one repeated request, because a seed ignores some if a thousand nodes join at once. */
+const SLOW_JOIN_PERIODS = 1.5;
 const FACTOR_MAX = 10;
