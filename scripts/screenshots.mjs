@@ -1,5 +1,5 @@
 // `npm run screenshots`: takes the pictures of the web pages for the docs. Needs Chromium and
-// pngquant.
+// pngquant and zopflipng.
 import { execFileSync, spawn } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -69,6 +69,7 @@ async function take(name, { command, height, link, prepare }) {
   server.kill('SIGINT');
   // Reduces the colours, because the pictures are part of the package.
   execFileSync('pngquant', ['--force', '--nofs', '--speed=1', '--output', path, '64', path]);
+  execFileSync('zopflipng', ['-y', '-m', path, path]);
 }
 
 /** Returns the first address that a program prints. */
