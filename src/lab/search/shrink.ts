@@ -133,8 +133,10 @@ function faultsAmong(nodes: readonly ScenarioNode[], faults: readonly ScenarioFa
 
 function simplify(shrinker: Shrinker): void {
   const current = (): Scenario => shrinker.best.scenario;
+  // Without identities, each forgery would be a violation.
+  const forges = current().faults.some((fault) => 'command' in fault && fault.command === 'forge');
   for (const option of Object.keys(current().config)) {
-    if (option === 'seeds') continue;
+    if (option === 'seeds' || (option === 'identities' && forges)) continue;
     const { [option]: _, ...config } = current().config;
     shrinker.try({ ...current(), config });
   }

@@ -53,7 +53,7 @@ test('nodes with late timers probe less often, and recover their pace', () => {
   expect(pingsIn30s()).toBe(30);
 });
 
-/** A node joins through `n0`, whose TCP port drops all packets. Its acks name other members. */
+/** A node joins through `n0`, which drops all TCP packets. Its acks name other members. */
 function joinThroughSlowSeed(config = {}) {
   const cluster = new LargeCluster(40, { config });
   const { simulation } = cluster;
