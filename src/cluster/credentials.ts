@@ -3,7 +3,7 @@ import type { JoinClusterOptions } from '../api/index.ts';
 import { checkIdentity, type Grant, type Identity } from '../designs/hearsay/index.ts';
 import { ed25519, StreamTls, type TlsTexts } from '../net/index.ts';
 import { readCertificate, readPrivateKey } from './identity/key-files.ts';
-import type { TrustFile } from './identity/trust-file.ts';
+import { readTrustFile } from './identity/trust-file.ts';
 import { checkValidity } from './identity/validity.ts';
 import { readPem } from './pem-file.ts';
 import { readOption } from './text-file.ts';
@@ -19,7 +19,6 @@ export class Credentials {
   readonly #onIdentity: (identity: Identity) => void;
   #options: CredentialOptions;
   #tlsTexts: TlsTexts | undefined;
-  #readTrustFile: ((path: string) => TrustFile) | undefined;
 
   /** @param onIdentity passes a changed identity to the running instance */
   constructor(options: JoinClusterOptions, onIdentity: (identity: Identity) => void) {
@@ -28,11 +27,8 @@ export class Credentials {
     this.#onIdentity = onIdentity;
   }
 
-  /** Reads the files for a new instance. Only a node with an identity loads the YAML parser. */
-  async load(): Promise<void> {
-    if (this.#options.identity !== undefined) {
-      this.#readTrustFile = (await import('./identity/trust-file.ts')).readTrustFile;
-    }
+  /** Reads the files for a new instance. */
+  load(): void {
     this.read()();
   }
 
@@ -69,7 +65,7 @@ export class Credentials {
       scheme: ed25519,
       privateKey: readOption('identity.key', key, readPrivateKey),
       certificate: cert === undefined ? cert : readOption('identity.cert', cert, readCertificate),
-      trust: readOption('identity.trust', trust, this.#readTrustFile!).trust,
+      trust: readOption('identity.trust', trust, readTrustFile).trust,
     };
   }
 }

@@ -127,7 +127,7 @@ export class LiveCluster implements Platform {
   }
 
   async open(options: NodeInstanceOptions): Promise<HearsayHost> {
-    await this.credentials.load();
+    this.credentials.load();
     if (this.#host !== undefined) this.#readSecretFileAgain();
     let host: LiveHost | undefined;
     const dir = await this.#openDataDir((blocked, why) => {
