@@ -1,4 +1,4 @@
-// `npm run screenshots`: takes the pictures of the web pages for the docs. Needs Chromium and
+// `npm run screenshots`: takes the pictures of the web pages for the docs. Needs Chromium,
 // pngquant and zopflipng.
 import { execFileSync, spawn } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
