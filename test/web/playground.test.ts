@@ -134,8 +134,8 @@ test('the address follows what people do, and gives the same run', async (contex
 
 test('a run that has ended continues with the next action', async (context) => {
   const page = await open(context, '#v1&nodes=30&do=partition:0-14@1');
+  await traceHash(page); // The slider reaches only as far as the run is computed.
   await page.getByLabel('Time').fill('1000000');
-  await traceHash(page); // An action before the end would come at the last computed moment.
   await page.getByRole('button', { name: 'Heal' }).click();
   await page.waitForURL(/&do=partition:0-14@1,heal@\d{3,}&/);
 });
