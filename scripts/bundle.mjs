@@ -1,6 +1,6 @@
 // Writes dist/bundle/, the code of the package: the compiled files, joined and minified. Each
 // module is in one chunk, so all import paths share their classes.
-import { copyFileSync } from 'node:fs';
+import { copyFileSync, writeFileSync } from 'node:fs';
 import { dirname, isAbsolute, join, relative } from 'node:path';
 import { parseSync, Visitor } from 'oxc-parser';
 import { build } from 'rolldown';
@@ -28,7 +28,7 @@ await build({
   platform: 'node',
   external: (name) => name === './vega.js' || !(name.startsWith('.') || isAbsolute(name)),
   makeAbsoluteExternalsRelative: false,
-  plugins: [relativeUrls(), shortLines()],
+  plugins: [lazyYaml(), relativeUrls(), shortLines()],
   output: {
     dir: bundle,
     cleanDir: true,
@@ -40,6 +40,17 @@ await build({
 });
 for (const name of ['vega.js', 'LICENSES.txt'])
   copyFileSync(join(dist, 'cli', 'charts', name), join(bundle, name));
+
+/** Replaces load-yaml.js by a plain `require`, because bundlers do not follow `createRequire`. */
+function lazyYaml() {
+  const id = './load-yaml.cjs';
+  return {
+    name: 'lazy-yaml',
+    resolveId: { filter: { id: /\/load-yaml\.js$/ }, handler: () => ({ id, external: true }) },
+    writeBundle: () =>
+      writeFileSync(join(bundle, id), `exports.loadYaml = () => require('yaml');\n`),
+  };
+}
 
 /** Corrects `new URL('../…', import.meta.url)`. A path within dist/ then leads into the bundle. */
 function relativeUrls() {

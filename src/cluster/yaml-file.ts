@@ -1,7 +1,7 @@
 /** Reads YAML files, and JSON, which is YAML. Errors have the file, line and column. */
-import { isMap, isScalar, LineCounter, parseDocument } from 'yaml';
 import type { Document, Node, SchemaOptions } from 'yaml';
 import { UsageError } from '../core/index.ts';
+import { loadYaml } from './load-yaml.ts';
 import { readTextFile } from './text-file.ts';
 
 export interface YamlFileOptions {
@@ -21,7 +21,8 @@ export class YamlFile {
   readonly data: object;
   readonly #text: string;
   readonly #types: SchemaOptions;
-  readonly #lines = new LineCounter();
+  readonly #yaml = loadYaml();
+  readonly #lines = new this.#yaml.LineCounter();
   #parsed: Document | undefined;
 
   /** @throws UsageError BAD_OPTION; names file, line and column */
@@ -46,7 +47,7 @@ export class YamlFile {
       if (space < 0) throw this.errorAt(error.pos[0], error.message);
       throw this.errorAt(space, 'replace this no-break space by a normal space');
     }
-    if (contents !== null && !isMap(contents)) {
+    if (contents !== null && !this.#yaml.isMap(contents)) {
       throw this.errorAt(contents.range?.[0] ?? 0, 'give options, each as `name: value`');
     }
     this.data = this.#parsedValue();
@@ -55,7 +56,7 @@ export class YamlFile {
   get #document(): Document {
     // Pretty errors repeat the lines and have the position in another form.
     const options = { ...this.#types, lineCounter: this.#lines, prettyErrors: false };
-    return (this.#parsed ??= parseDocument(this.#text, options));
+    return (this.#parsed ??= this.#yaml.parseDocument(this.#text, options));
   }
 
   /** Returns the offset of a value; undefined if the file does not have it. */
@@ -69,8 +70,10 @@ export class YamlFile {
   /** Returns the offset of a key in the object at `path`; 0 if the file does not have it. */
   keyOffset(path: readonly string[], key: string): number {
     const map = path.length === 0 ? this.#document.contents : this.#document.getIn(path, true);
-    if (!isMap(map)) return 0;
-    const pair = map.items.find((item) => isScalar(item.key) && String(item.key.value) === key);
+    if (!this.#yaml.isMap(map)) return 0;
+    const pair = map.items.find(
+      (item) => this.#yaml.isScalar(item.key) && String(item.key.value) === key,
+    );
     return (pair?.key as Node | undefined)?.range?.[0] ?? 0;
   }
 

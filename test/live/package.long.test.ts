@@ -1,4 +1,5 @@
 /** Uses the packed package with compilers and bundlers, and runs its commands. */
+import { generateKeyPairSync } from 'node:crypto';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { root } from '../ensure-built.ts';
@@ -88,12 +89,18 @@ describe('a bundle with all import paths joins a cluster', () => {
     project.write(
       'app.mjs',
       ...IMPORTS,
-      `import { joinCluster } from 'hearsay';`,
+      `import './join.mjs';`,
       `globalThis.kept = [${ENTRIES.map((_, index) => `entry${index}`).join()}];`,
-      `joinCluster({ name: 'b', bind: '127.0.0.1:0', seeds: [process.argv[2]] }).then((node) => {`,
+    );
+    project.write(
+      'join.mjs',
+      `import { joinCluster } from 'hearsay';`,
+      'const [seed, key] = process.argv.slice(2);',
+      `const identity = key && { key, trust: 'members: 1\\nroles:' };`,
+      `joinCluster({ name: 'b', bind: '127.0.0.1:0', seeds: [seed], identity }).then((node) => {`,
       '  console.log(String(node.members.size));',
       '  return node.leave();',
-      '});',
+      '}, (error) => console.log(error.message));',
     );
     project.write(
       'webpack.cjs',
@@ -109,16 +116,35 @@ describe('a bundle with all import paths joins a cluster', () => {
 
   // This folder has no node_modules. Next.js stays external, because it is not installed.
   const out = (file: string) => join(program.folder, file);
-  const esbuild = [tool(project.folder, 'esbuild'), 'app.mjs', '--bundle', '--platform=node'];
+  const esbuild = (entry: string, file: string, ...flags: string[]) => [
+    tool(project.folder, 'esbuild'),
+    entry,
+    '--bundle',
+    '--platform=node',
+    '--external:next',
+    `--outfile=${out(file)}`,
+    ...flags,
+  ];
   const rolldown = [tool(root, 'rolldown'), 'app.mjs', '--platform=node'];
+  const banner = `--banner:js=const require = process.getBuiltinModule('module').createRequire(import.meta.url);`;
+
+  test('the main path needs no `require` in an ES module of esbuild', async () => {
+    const [command, ...args] = esbuild('join.mjs', 'join.mjs', '--format=esm');
+    project.run(command!, ...args);
+    const { address } = await program.agent('a');
+    expect(project.run('node', out('join.mjs'), address)).toBe('2\n');
+  });
 
   test.each([
-    ['esbuild.cjs', [...esbuild, '--external:next', `--outfile=${out('esbuild.cjs')}`]],
+    ['esbuild.cjs', esbuild('app.mjs', 'esbuild.cjs')],
+    ['esbuild.mjs', esbuild('app.mjs', 'esbuild.mjs', '--format=esm', banner)],
     ['rolldown.mjs', [...rolldown, `--file=${out('rolldown.mjs')}`]],
     ['webpack.cjs', ['node', 'webpack.cjs', program.folder]],
-  ])('%s', async (file, [command, ...args]) => {
+  ])('%s, and it contains the YAML parser', async (file, [command, ...args]) => {
     project.run(command!, ...args);
     const { address } = await program.agent('a');
     expect(project.run('node', out(file), address)).toBe('2\n');
+    const key = generateKeyPairSync('ed25519').privateKey.export({ type: 'pkcs8', format: 'pem' });
+    expect(project.run('node', out(file), address, String(key))).toMatch(/:1:10: members: /);
   });
 });
