@@ -27,9 +27,9 @@ export class Credentials {
     this.#onIdentity = onIdentity;
   }
 
-  /** Reads the files for a new instance. */
-  load(): void {
-    this.read()();
+  /** Reads the files and uses them. Returns the names of the changed options. */
+  load(): (keyof CredentialOptions)[] {
+    return this.read()();
   }
 
   /**

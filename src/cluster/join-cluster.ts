@@ -37,5 +37,5 @@ export async function joinCluster(options: JoinClusterOptions): Promise<Cluster>
  * @throws UsageError BAD_OPTION or BAD_IDENTITY, and nothing changes
  */
 export function reloadCertificates(cluster: Cluster): ('tls' | 'identity')[] {
-  return liveClusterOf('reloadCertificates', cluster).credentials.read()();
+  return liveClusterOf('reloadCertificates', cluster).credentials.load();
 }

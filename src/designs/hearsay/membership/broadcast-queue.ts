@@ -7,14 +7,13 @@
  */
 import type { MemberUpdate } from '../../../blocks/membership/index.ts';
 import { TransmitQueue } from '../../../blocks/rumors/index.ts';
-import { sizeFactor } from '../../../blocks/data/index.ts';
 import { ln } from '../../../core/logarithm.ts';
 import { trimAccusers, updateListBytes, updateBytes } from '../wire/member-codec.ts';
 import { MESSAGE_BYTES } from '../codec.ts';
 import type { HearsayEnv } from '../env.ts';
 import type { SharedConfig } from '../process-shared-data.ts';
 import { Timer } from '../timers.ts';
-import { nextLagFactor } from './timer-lag.ts';
+import { maySlowDown, nextLagFactor } from './timer-lag.ts';
 
 export class BroadcastQueue {
   readonly #config: SharedConfig;
@@ -87,9 +86,9 @@ export class BroadcastQueue {
     this.isGossiping = this.#queue.size > 0;
     if (!this.isGossiping) return false;
     this.gossipRounds++;
-    const { adaptivePace, gossipFanout, gossipIntervalMs } = this.#config;
+    const { gossipFanout, gossipIntervalMs } = this.#config;
     const copies = ++this.#roundsSinceUpdate * gossipFanout;
-    const mayBeSlow = adaptivePace && !isLeaving && !this.isBurst && sizeFactor(live) > 1;
+    const mayBeSlow = !isLeaving && !this.isBurst && maySlowDown(this.#config, live);
     this.#isSlow =
       mayBeSlow &&
       copies >= ln(live) + SPARE_COPIES &&

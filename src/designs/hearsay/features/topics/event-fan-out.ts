@@ -27,8 +27,7 @@ export class EventFanOut {
   /** Sends an own event. Returns false if it must use the broadcast tree instead. */
   publish(env: HearsayEnv, own: OriginLog, event: PublishedEvent): boolean {
     const { overlay, view } = this.#topics;
-    if (view.zones !== undefined) return false; // Ranges of nodeIds cross all zones.
-    const isRare = env.now >= this.#nextMs && view.roster.live >= view.config.fanOutMembersMin;
+    const isRare = env.now >= this.#nextMs && this.#topics.allowsFanOut;
     this.#nextMs = Infinity;
     if (!isRare || overlay.degree === 0 || event.trace !== undefined) return false;
     const runs = [{ origin: own.publisher, events: [event] }] as const;

@@ -20,9 +20,14 @@ export class TopicContext {
     this.traces = new TracedEvents(view);
   }
 
+  /** True if the cluster is large and has no zones, because ranges of nodeIds cross all zones. */
+  get allowsFanOut(): boolean {
+    const { config, roster, zones } = this.view;
+    return zones === undefined && roster.live >= config.fanOutMembersMin;
+  }
+
   /** True if the events of this publisher probably travel along a fan-out tree. */
   usesFanOut(origin: OriginLog): boolean {
-    const { config, roster, zones } = this.view;
-    return !origin.usesLinks && zones === undefined && roster.live >= config.fanOutMembersMin;
+    return !origin.usesLinks && this.allowsFanOut;
   }
 }
