@@ -45,6 +45,22 @@ test.each([5, 30])('a member of %i that stands still every 40 s fails only twice
   expect(events).toEqual([...twice, 'member-unsound']);
 });
 
+test('a member with short pauses is unsound if all three others have suspected it', () => {
+  for (let seed = 1; seed <= 20; seed++) {
+    const { simulation, events } = watched(4, { seed });
+    const accusers = new Set();
+    simulation.on(({ name }, event) => {
+      if (event.type === 'member-suspected' && event.path !== undefined) accusers.add(name);
+    });
+    for (let atMs = 1000; atMs < 30_000; atMs += 6500) {
+      simulation.schedule(atMs, { type: 'pause', node: 'n0' });
+      simulation.schedule(atMs + 3500, { type: 'resume', node: 'n0' });
+    }
+    simulation.runUntil(40_000);
+    expect(events, `seed ${seed}`).toEqual(accusers.size === 3 ? ['member-unsound'] : []);
+  }
+});
+
 test.each(['lossy', 'deaf'] as const)('a %s member causes few suspicions', (fault) => {
   const { cluster, simulation } = watched(30);
   cluster.halfBreak(['n0'], fault, 300_000);

@@ -5,7 +5,8 @@
  * the refutation, so no member sees it alive without the mark. The time until it is sound again
  * doubles with each relapse, like the route flap damping of BGP (RFC 2439).
  */
-import { qualityOf, type MemberUpdate, type Quality } from '../../../blocks/membership/index.ts';
+import { mergeAccusations, qualityOf } from '../../../blocks/membership/index.ts';
+import type { MemberUpdate, Quality } from '../../../blocks/membership/index.ts';
 import { coverageMark } from '../../../core/index.ts';
 import type { HearsayEnv } from '../env.ts';
 import { HEALTH_SCORE_MAX, type MemberList } from './member-list.ts';
@@ -13,7 +14,7 @@ import { HEALTH_SCORE_MAX, type MemberList } from './member-list.ts';
 export class LocalQuality {
   readonly #list: MemberList;
   /** The latest refutations, oldest first. */
-  #refutations: readonly { readonly atMs: number; readonly update: MemberUpdate }[] = [];
+  #refutations: readonly { readonly atMs: number; update: MemberUpdate }[] = [];
   /** The last time without any input: its start, and the latest possible end. */
   #silence: { readonly fromMs: number; readonly untilMs: number } | undefined;
   /** Ends of the last two pauses that were long enough for a death. */
@@ -47,6 +48,18 @@ export class LocalQuality {
     if (qualityOf(this.#list.self.info) === 'unsound') return this.#startStableTime(env.now);
     this.#refutations = [...this.#refutations, { atMs: env.now, update }].slice(-REFUTATIONS_KEPT);
     this.#checkEvidence(env);
+  }
+
+  /** Adds the accusers of a refuted suspicion, because its first copy often names only one. */
+  handleLateAccusers(env: HearsayEnv, { accusers, info }: MemberUpdate): void {
+    const refuted = this.#refutations.findLast(
+      ({ update }) => update.info.incarnation === info.incarnation,
+    );
+    if (refuted === undefined || qualityOf(this.#list.self.info) === 'unsound') return;
+    const merged = mergeAccusations(refuted.update.accusers, accusers, ACCUSERS_MIN);
+    if (merged === refuted.update.accusers) return;
+    refuted.update = { ...refuted.update, accusers: merged };
+    if (this.#checkEvidence(env)) this.#list.announceChange(env);
   }
 
   /** Call it after this process has stood still. Its refutation comes first, or soon. */

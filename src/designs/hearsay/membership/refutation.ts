@@ -34,7 +34,10 @@ export function handleUpdateAboutSelf(
   if (info.generation > self.info.generation || status === 'left') {
     return raiseGeneration(env, info.generation, list); // Forged: only a newer generation wins.
   }
-  if (info.incarnation < self.info.incarnation) return isSuspected;
+  if (info.incarnation < self.info.incarnation) {
+    if (status === 'suspect') list.quality.handleLateAccusers(env, update);
+    return isSuspected;
+  }
   if (isSuspected) {
     coverageMark('refutation');
     const { accusers } = update;
