@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import { isDeepStrictEqual } from 'node:util';
 import { InvalidArgumentError, type Command } from 'commander';
 import { createFile, replaceFile } from '../../cluster/disk.ts';
 import { grantInfo } from '../../cluster/identity/grant-info.ts';
@@ -12,6 +13,7 @@ import { parseDuration } from '../../core/setting-text.ts';
 import { faultText, grantOf, issueCertificate, type Grant } from '../../designs/hearsay/index.ts';
 import { ed25519 } from '../../net/ed25519.ts';
 import { print } from '../control-options.ts';
+import { writeError } from '../output.ts';
 import { identityFields } from '../text/identity-text.ts';
 import { terminalColumns } from '../text/terminal.ts';
 import { paragraph } from '../text/width.ts';
@@ -135,6 +137,23 @@ function issue(name: string, flags: IssueFlags): void {
   if (before !== undefined) replaceFile(certFile, bytes);
   else createFile(certFile, bytes, PUBLIC_MODE);
   printGrant(flags, certificate, newKey === undefined ? [certFile] : [keyFile, certFile]);
+
+  const isKnownRole = [...roles.values()].some((known) => isDeepStrictEqual(known, role));
+  const isSameKey = before !== undefined && equalBytes(publicKey, before.publicKey);
+  if (before === undefined && knownKey !== undefined && flags.role === undefined) {
+    writeError(
+      `the key has no earlier ${certFile}, so its role is ${ROLE_DEFAULT}: choose with --role`,
+    );
+  } else if (!isKnownRole) {
+    writeError(`the rights are kept, but no role in ${flags.trust} has them: choose with --role`);
+  } else if (isSameKey && !isDeepStrictEqual(before.role, role)) {
+    writeError(
+      'the earlier certificate stays valid: to take rights away, revoke this key and use another',
+    );
+  }
+  if (existsSync(keyFile) && !equalBytes(publicKey, publicKeyIn(keyFile))) {
+    writeError(`${certFile} is now for another key than ${keyFile}: move that key away`);
+  }
 }
 
 /** A renewal keeps the key of the certificate, also if the private key is on another machine. */

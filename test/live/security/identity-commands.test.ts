@@ -1,4 +1,11 @@
-import { appendFileSync, existsSync, mkdtempSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  existsSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from 'vitest';
 import { drawPrivateKey } from '../../../src/cluster/identity/key-files.ts';
@@ -24,6 +31,22 @@ test('a renewal keeps a key that is on another machine', () => {
   run('identity key p');
   expect(run('identity issue p').error).toMatch(/p.cert is for another key than p.key: move/);
   expect(run('identity show p.cert').out).toContain(publicKey);
+});
+
+test('issue warns if rights or key may not be the intended ones', () => {
+  const trust = readFileSync(join(cwd, 'trust.yaml'), 'utf8');
+  const setRole = (write: string) =>
+    writeFileSync(join(cwd, 'trust.yaml'), `${trust}roles: { web: { write: [${write}] } }`);
+  setRole('web/*, db/*');
+  expect(run('identity issue w --role web').error).toBe('');
+  expect(run('identity issue w').error).toBe('');
+  setRole('web/*');
+  expect(run('identity issue w').error).toMatch(/no role in trust.yaml has them/);
+  expect(run('identity issue w --role web').error).toMatch(/earlier certificate stays valid/);
+  rmSync(join(cwd, 'w.cert'));
+  expect(run('identity issue w').error).toMatch(/no earlier w.cert, so its role is member/);
+  const other = run(`identity issue w --public-key ${listed(drawPrivateKey())}`);
+  expect(other).toMatchObject({ code: 0, error: expect.stringMatching(/another key than w.key/) });
 });
 
 test('a certificate that is not valid now is neither shown as valid nor issued', () => {

@@ -55,7 +55,8 @@ export function issueCertificate(
 ): Certificate {
   const { notBeforeMs: from, notAfterMs: to } = grant;
   if (![from, to].every(Number.isInteger) || from < 0 || to <= from || to > NO_EXPIRY_MS) {
-    throw new UsageError('BAD_IDENTITY', 'certificate: give a period that ends after its start');
+    const text = 'certificate: give a period that ends after its start, and before the year 10000';
+    throw new UsageError('BAD_IDENTITY', text);
   }
   const certificate = { ...grant, signature: scheme.sign(signedPart(grant), authorityPrivateKey) };
   const bytes = encodeCertificate(certificate);
