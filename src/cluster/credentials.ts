@@ -39,7 +39,8 @@ export class Credentials {
    */
   read(options = this.#options): () => (keyof CredentialOptions)[] {
     const texts = options.tls && readTls(options.tls);
-    const tls = isDeepStrictEqual(texts, this.#tlsTexts) ? this.tls : texts && new StreamTls(texts);
+    const checked = texts && new StreamTls(texts); // The same certificate may have expired.
+    const tls = isDeepStrictEqual(texts, this.#tlsTexts) ? this.tls : checked;
     const identity = this.#readIdentity(options);
     const grant = identity && checkIdentity(identity, this.#name);
     if (grant !== undefined) checkValidity(grant);

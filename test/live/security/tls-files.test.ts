@@ -2,7 +2,7 @@ import { execSync } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeEach, expect, test } from 'vitest';
+import { beforeEach, expect, test, vi } from 'vitest';
 import { reloadCertificates } from '../../../src/cluster/index.ts';
 import { root } from '../../ensure-built.ts';
 import { skipWithout } from '../../required-tool.ts';
@@ -35,6 +35,17 @@ test('start and reload refuse a certificate that the own authority refuses', asy
     await expect(nodes.join('b', { tls })).rejects.toMatchObject({ code: 'BAD_OPTION' });
   }
   expect((await nodes.join('b', { tls: valid, transport: 'tcp' })).members.size).toBe(2);
+});
+
+test('a reload refuses the unchanged certificate after its end', async () => {
+  const a = await nodes.join('a', { tls: authority.issue(-1, 1) });
+  vi.setSystemTime(Date.now() + 2 * 86_400_000);
+  try {
+    expect(() => reloadCertificates(a)).toThrow('the certificate expired on');
+  } finally {
+    vi.useRealTimers();
+  }
+  expect(reloadCertificates(a)).toEqual([]);
 });
 
 test('intermediates work beside the certificate, and beside the authority', async () => {
