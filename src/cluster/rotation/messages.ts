@@ -9,6 +9,9 @@ export const CANNOT_SAVE = 'cannot save the new key';
 /** Start of the refusal of a member that follows another leader. */
 export const BUSY = 'busy with a rotation';
 
+/** Time without a step after which another node may lead. A step takes a few seconds. */
+export const LEASE_MS = 30_000;
+
 /** The public key of the leader's `KeyExchange` identifies a rotation. */
 const rotation = z.string().max(64);
 const fingerprint = z.string().max(8);

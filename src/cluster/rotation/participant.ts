@@ -6,7 +6,7 @@ import { keyringOf, parseKey, parseKeys, parseSecret } from '../../net/index.ts'
 import type { Keys } from '../keys.ts';
 import { isReplaceable } from '../secret-file.ts';
 import { KeyExchange } from './key-exchange.ts';
-import { BUSY, CANNOT_SAVE, requestSchema } from './messages.ts';
+import { BUSY, CANNOT_SAVE, LEASE_MS, requestSchema } from './messages.ts';
 import type { RotationReply, RotationRequest } from './messages.ts';
 
 export interface ParticipantOptions {
@@ -132,6 +132,3 @@ export class RotationParticipant {
     keys.replaceAll(secrets);
   }
 }
-
-/** Time without a step after which another node may lead. A step takes a few seconds. */
-const LEASE_MS = 30_000;

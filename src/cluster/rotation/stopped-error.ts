@@ -1,7 +1,7 @@
 import type { RotationProgress } from '../../api/key-rotation.ts';
 import { HearsayError } from '../../core/index.ts';
 import { listedNames } from '../../core/listed-names.ts';
-import { CANNOT_SAVE } from './messages.ts';
+import { BUSY, CANNOT_SAVE, LEASE_MS } from './messages.ts';
 
 export const NO_ANSWER = 'no answer';
 export const HAS_FAILED = 'failed, and would be locked out';
@@ -9,6 +9,7 @@ export const HAS_FAILED = 'failed, and would be locked out';
 const ADVICE: ReadonlyMap<string, string> = new Map([
   [NO_ANSWER, 'resume, upgrade or evict such members'],
   [HAS_FAILED, 'restart or evict such members, or set `force`'],
+  [BUSY, `wait for its end, or ${LEASE_MS / 1000} s if it has stopped`],
   [CANNOT_SAVE, 'give such members a writable secret file, or supply a key that you keep'],
 ]);
 
@@ -23,7 +24,10 @@ export function stoppedError(
     return `${listedNames(names.sort())}: ${reason}`;
   });
   const where = step === 'prepare' ? 'before any change' : `at the step "${step}"`;
-  const advice = [...reasons.flatMap((reason) => ADVICE.get(reason) ?? []), 'rotate again'];
+  const advice = [...ADVICE]
+    .filter(([start]) => reasons.some((reason) => reason.startsWith(start)))
+    .map(([, text]) => text)
+    .concat('rotate again');
   const isUnreachable = reasons.includes(NO_ANSWER) || reasons.includes(HAS_FAILED);
   return new HearsayError(
     isUnreachable ? 'MEMBER_UNREACHABLE' : 'HANDLER_FAILED',

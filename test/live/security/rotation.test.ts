@@ -131,7 +131,7 @@ test('a member that joins during a rotation gets the key', async () => {
 test('only one of several rotations at once runs', async () => {
   const [a, b, c] = [await start('a'), await start('b'), await start('c')];
   const results = await Promise.all([b, c, c].map(async (node) => rotateKeys(node).catch(String)));
-  const busy: unknown = expect.stringMatching(/before any change .*busy with a rotation/);
+  const busy: unknown = expect.stringMatching(/before any change .*busy with a rotation.*or 30 s/);
   expect(results.filter((result) => typeof result === 'string')).toEqual([busy, busy]);
   expect(new Set([a, b, c].flatMap(keysOf)).size).toBe(1);
 });
