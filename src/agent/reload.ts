@@ -5,6 +5,7 @@ import { checkOptions } from '../api/options-schema.ts';
 import type { Credentials } from '../cluster/credentials.ts';
 import type { Keys } from '../cluster/keys.ts';
 import { HearsayError } from '../core/index.ts';
+import type { Tags } from '../designs/hearsay/index.ts';
 import { joinOptionsOf, type AgentOptions } from './agent-options.ts';
 import type { EventHooks } from './event-hooks.ts';
 import { httpSettings, type HttpSettings } from './http/http-options.ts';
@@ -68,7 +69,7 @@ export class Reloader {
     // A rotation changes keys and file without a reload, so the last options do not count here.
     if (secrets !== undefined && keys.configure(secrets)) changed.push('secret');
     else changed = changed.filter((option) => option !== 'secret');
-    if (changed.includes('tags')) cluster.setTags(tags);
+    if (changed.includes('tags')) cluster.setTags({ ...tags, ...this.#keptZone(tags) });
     const isRenewed = !isDeepStrictEqual(http.settings()?.tls, settings?.tls);
     if (isRenewed) changed.push('httpCert');
     if (settings !== undefined) http.use(settings);
@@ -76,6 +77,14 @@ export class Reloader {
     const needRestart = changedOptions(options, next);
     const applied = [...new Set(changed)].filter((option) => !needRestart.includes(option));
     return { applied, needRestart, warning: secrets && staleKeysWarning(secrets, keys) };
+  }
+
+  /** The zone is an option of its own, so a change of other tags does not move the node back. */
+  #keptZone(next: Tags): Tags {
+    const { tags, tuning } = this.#options;
+    const { zone } = this.#agent.cluster.self.tags;
+    const isKept = tuning?.zones === true && tags?.['zone'] === next['zone'];
+    return isKept && zone !== undefined ? { zone } : {};
   }
 }
 
@@ -96,7 +105,9 @@ function optionsAtRunTime(before: AgentOptions, next: AgentOptions): Partial<Age
 
 function changedOptions(before: AgentOptions, next: AgentOptions): string[] {
   const names = new Set([...Object.keys(before), ...Object.keys(next)] as (keyof AgentOptions)[]);
+  const togglesZones = before.tuning?.zones !== next.tuning?.zones;
   return [...names]
     .filter((name) => name !== 'logger' && name !== 'signal' && name !== 'secretFile')
-    .filter((name) => !isDeepStrictEqual(before[name], next[name]));
+    .filter((name) => !isDeepStrictEqual(before[name], next[name]))
+    .map((name) => (name === 'tuning' && togglesZones ? 'zone' : name));
 }

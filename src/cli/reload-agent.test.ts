@@ -56,6 +56,19 @@ test('changed options are applied, or need a restart', async () => {
   expect(await client.tags()).toEqual({ zone: 'b', draining: 'yes' });
 });
 
+test('a reload keeps a zone that a command has set, unless the file has another', async () => {
+  const { client, reload } = await startAgent({ zone: 'us', tags: { r: '1' } });
+  await client.changeTags({ zone: 'moved' });
+  configure({ zone: 'us', tags: { r: '2' } });
+  await reload();
+  expect(await client.tags()).toEqual({ zone: 'moved', r: '2' });
+  configure({ zone: 'eu', tags: { r: '2' } });
+  await reload();
+  expect(await client.tags()).toEqual({ zone: 'eu', r: '2' });
+  configure({ tags: { zone: 'eu', r: '2' } });
+  expect(await reload()).toMatch(/restart the agent to change zone$/);
+});
+
 test('an agent that is joining reloads afterwards', async () => {
   configure({ seeds: [await silentAddress()], retry: true, joinTimeoutMs: 500 });
   const flags = ['--name', 'b', '--bind', '127.0.0.1:0', '--config', file];
