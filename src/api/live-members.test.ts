@@ -63,6 +63,9 @@ test('an unsound member stays live, but leaves the settled set and the rings', a
   expect(nodes.a.ring('all').members).toHaveLength(5);
   expect(nodes.a.ring('one', { where: { role: 'only' } }).ownerOf('key')?.name).toBe('f');
   expect(() => members.where({}, { quality: 'good' as never })).toThrow('give sound or unsound');
+  for (const tags of [undefined, { tags: { role: 'only' } }]) {
+    expect(() => members.where(tags as never)).toThrow('where: give tags such as');
+  }
   world.apply({ type: 'loss', node: 'f', loss: 0 });
   await world.run(90_000);
   expect(sizes).toEqual([5, 6]);

@@ -57,6 +57,9 @@ export class Members implements Iterable<Member> {
    * `where({ role: 'db' }, { quality: 'sound' })`.
    */
   where(tags: Tags, options: { readonly quality?: Quality | undefined } = {}): Member[] {
+    if (!isObject(tags) || Object.values(tags).some(isObject)) {
+      throw badArgument('where', "give tags such as { role: 'db' }, or {} for all");
+    }
     checkOptionNames('where', options, ['quality']);
     const { quality } = options;
     if (![undefined, 'sound', 'unsound'].includes(quality)) {
@@ -86,4 +89,8 @@ export class Members implements Iterable<Member> {
     if (type === 'change') this.#subscriptions.remove(listener);
     return this;
   }
+}
+
+function isObject(value: unknown): boolean {
+  return typeof value === 'object' && value !== null;
 }
