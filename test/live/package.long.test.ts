@@ -126,7 +126,8 @@ describe('a bundle with all import paths joins a cluster', () => {
     ...flags,
   ];
   const rolldown = [tool(root, 'rolldown'), 'app.mjs', '--platform=node'];
-  const banner = `--banner:js=const require = process.getBuiltinModule('module').createRequire(import.meta.url);`;
+  const require = `process.getBuiltinModule('module').createRequire(import.meta.url)`;
+  const banner = `--banner:js=const require = ${require};`;
 
   test('the main path needs no `require` in an ES module of esbuild', async () => {
     const [command, ...args] = esbuild('join.mjs', 'join.mjs', '--format=esm');

@@ -213,6 +213,10 @@ export class HearsayProtocol implements Protocol<HearsayMessage, HearsayEvent>, 
         return;
       case Timer.JoinReplyTimeout:
         return this.#joinServer.handleReplyTimeout(env, arg);
+      case Timer.JoinBurst:
+        return this.#joinServer.handleBurstTimer(env);
+      case Timer.JoinBurstTimeout:
+        return this.#lifecycle.endBurst(env);
       case Timer.ExpireTombstones:
         this.#view.expireTombstones(env);
         this.#features?.removeExpired(env);
@@ -527,7 +531,8 @@ export class HearsayProtocol implements Protocol<HearsayMessage, HearsayEvent>, 
     const broadcast = this.#joinClient.hasJoined;
     const needsRefutation = this.#pushPull.handleState(env, from, page, broadcast);
     if (needsRefutation) this.#pingSender.sendRefutation(env, from);
-    if (this.#joinClient.handlePage(from, page.last)) this.#lifecycle.completeJoin(env, from);
+    if (this.#joinClient.handlePage(from, page)) this.#lifecycle.completeJoin(env, from);
+    else if (page.last && from === this.#joinClient.server) this.#lifecycle.endBurst(env);
     this.#joinServer.sendTimeIfAhead(env, from);
   }
 

@@ -83,4 +83,9 @@ export const Timer = {
 
   /** Asks the voters of a job, or gives up [number of the job]. */
   VoteRound: 60,
+
+  /** Checks at a seed if a burst of joins has ended, and sends the missing members. */
+  JoinBurst: 70,
+  /** Ends the wait for the members that have joined in the same burst. */
+  JoinBurstTimeout: 71,
 } as const;

@@ -2,6 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test, vi, type TestContext } from 'vitest';
+import { joinCluster } from '../../../src/cluster/index.ts';
 import { Program } from '../../program.ts';
 import { skipWithout } from '../../required-tool.ts';
 import { buildReleased, hasReleasedCommit } from './build.ts';
@@ -94,6 +95,25 @@ test.for(['tuning: { fanOutMembersMin: 2 }', 'zone: east'])(
     );
   },
 );
+
+test('released nodes join in a burst, beside new ones', async (context) => {
+  needsReleased(context);
+  const path = join(buildReleased(), '..', '..', 'cluster', 'index.js');
+  const old: { joinCluster: typeof joinCluster } = await import(path);
+  const options = { secret: SECRET, bind: '127.0.0.1:0', retry: true };
+  const seed = await joinCluster({ ...options, name: 'seed' });
+  const nodes = await Promise.all(
+    Array.from({ length: 60 }, async (_, i) => {
+      const own = { ...options, name: `n${i}`, seeds: [seed.self.address] };
+      return i % 2 === 0 ? old.joinCluster(own) : joinCluster(own);
+    }),
+  );
+  context.onTestFinished(async () => {
+    await Promise.all([seed, ...nodes].map(async (node) => node.leave()));
+  });
+  const sizes = () => new Set(nodes.map(({ members }) => members.size));
+  await vi.waitFor(() => expect(sizes()).toEqual(new Set([61])), 60_000);
+});
 
 test('a new member that leaves hands its data over to a released one', async (context) => {
   needsReleased(context);

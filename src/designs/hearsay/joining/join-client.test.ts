@@ -554,6 +554,20 @@ test('before the join, a node replies to pings, and stream pings do not announce
   expect([...world.node.members()]).toEqual([]);
 });
 
+test('other members are asked only when the request to a seed that answers has failed', () => {
+  const world = newcomer({ seeds: SEEDS.slice(0, 1) });
+  world.run(1300);
+  const [ping] = world.sentOf('ping');
+  world.receive('s1', { type: 'ack', seq: ping!.message.seq, updates: [world.update('b')] });
+  world.run(2600);
+  const asked = () => world.sentOf('join').map(({ to }) => world.book.addressOf(to));
+  expect(asked()).not.toContain(world.address('b'));
+  const { to, token } = world.sentOf('join').at(-1)!;
+  world.command((node, env) => node.unreachable(env, to, token!, 'lost'));
+  world.run(5100);
+  expect(asked()).toContain(world.address('b'));
+});
+
 // Commands.
 
 test('join() adds seeds, and a joining node contacts them at once', () => {

@@ -10,10 +10,11 @@ import {
   type SendFailure,
 } from '../../../core/index.ts';
 import { AHEAD_MS_MAX } from '../membership/cluster-clock.ts';
-import type { JoinReply } from '../messages.ts';
+import type { JoinReply, PushPullState } from '../messages.ts';
 import type { HearsayEnv } from '../env.ts';
 import { sample } from '../membership/saved-records.ts';
 import { Timer } from '../timers.ts';
+import { isBurstNotice } from './join-burst.ts';
 import type { MembershipView } from '../membership/membership-view.ts';
 
 export class JoinClient {
@@ -38,6 +39,8 @@ export class JoinClient {
   /** True if the next round asks seeds that were not asked yet. */
   #hasMoreSeeds = false;
   hasJoined = false;
+  /** True until the accepting seed has sent the members that joined in the same burst. */
+  awaitsBurst = false;
   /** True if this instance was a member before. */
   #isRejoin = false;
   /** Members that reported a time far before this node's generation. */
@@ -158,6 +161,7 @@ export class JoinClient {
     this.#joinsSent = undefined;
     this.#pinged = undefined;
     this.#acceptedBy = undefined;
+    this.awaitsBurst = false;
     const count = Math.min(candidates.length, REQUESTS_MAX);
     for (let i = 0; i < count; i++) {
       const seed = candidates[(triesBefore * count + i) % candidates.length] as Address;
@@ -240,14 +244,21 @@ export class JoinClient {
   }
 
   /** Handles a page of a member list. Returns true if that completes the join. */
-  handlePage(from: Peer, isLast: boolean): boolean {
+  handlePage(from: Peer, page: PushPullState): boolean {
     if (this.hasJoined || this.#acceptedBy !== from) return false;
     this.#isReceiving = true;
-    if (!isLast) return false;
+    if (isBurstNotice(page)) this.awaitsBurst = true;
+    if (!page.last) return false;
     // No longer needed: the reconnector tries the dead members of the received view.
     this.previousAddresses = NO_ADDRESSES;
-    this.markJoined();
     return true;
+  }
+
+  /** Seeds other than the accepting one with a request that has not failed. */
+  otherSeeds(): Peer[] {
+    const asked = new Set(this.#joinsSent?.values());
+    if (this.#acceptedBy !== undefined) asked.delete(this.#view.book.addressOf(this.#acceptedBy));
+    return [...asked].map((seed) => this.#anyPeerAt(seed));
   }
 
   markJoined(): void {
@@ -302,11 +313,16 @@ export class JoinClient {
     return new Set([...this.seeds, ...this.previousAddresses]);
   }
 
-  /** Includes some known members in turn, because no other candidate may be left. */
+  /**
+   * Includes some known members in turn, because no other candidate may be left. A seed that
+   * answers pings and has an open request is only busy, so it stays the only one.
+   */
   #candidates(env: HearsayEnv, round: number): Set<Address> {
     const { book } = this.#view;
     const candidates = this.#allAddresses();
-    const members = [...this.#view.liveMembers()];
+    const asked = [...(this.#joinsSent?.values() ?? [])];
+    const isSeedBusy = asked.some((seed) => this.#answered?.has(seed) === true);
+    const members = isSeedBusy ? [] : [...this.#view.liveMembers()];
     for (let i = 0; i < Math.min(members.length, MEMBERS_EACH_ROUND); i++) {
       const { peer } = members[(round * MEMBERS_EACH_ROUND + i) % members.length]!;
       candidates.add(book.addressOf(peer));

@@ -7,6 +7,7 @@
 import { coverageMark, NOBODY, type Peer, type SendFailure } from '../../../core/index.ts';
 import type { Streams } from '../../../blocks/membership/index.ts';
 import type { PingSender } from '../probing/ping-sender.ts';
+import { BURST_NOTICE, JoinBurst } from './join-burst.ts';
 import type { PushPull } from './push-pull.ts';
 import { AHEAD_MS_MAX } from '../membership/cluster-clock.ts';
 import type { JoinReply, Join } from '../messages.ts';
@@ -20,6 +21,7 @@ export class JoinServer {
   readonly #pushPull: PushPull;
   /** Created on the first request, because most nodes never get one. */
   #pending: Map<number, PendingJoin> | undefined;
+  #burst: JoinBurst | undefined;
   /** Requests ignored because too many were open. */
   rejectedCount = 0;
 
@@ -143,6 +145,11 @@ export class JoinServer {
     this.#replyWhenReady(env, pendingJoin);
   }
 
+  handleBurstTimer(env: HearsayEnv): void {
+    this.#burst?.handleTimer(env);
+    if (this.#burst?.isOver(env.now) === true) this.#burst = undefined; // Frees its memory.
+  }
+
   #allPending(): Iterable<PendingJoin> {
     return this.#pending?.values() ?? [];
   }
@@ -161,9 +168,19 @@ export class JoinServer {
   }
 
   #sendEverything(env: HearsayEnv, joiningNode: Peer): void {
+    if (this.#view.config.adaptivePace && this.#addToBurst(env, joiningNode)) {
+      env.sendReliably(joiningNode, BURST_NOTICE, this.#view.nextSeq(), 'bulk');
+    }
     this.#pushPull.sendAllUpdates(env, joiningNode, false, (later) => {
       this.#view.listener?.syncWith(later, joiningNode, true);
     });
+  }
+
+  #addToBurst(env: HearsayEnv, joiningNode: Peer): boolean {
+    if (this.#burst === undefined || this.#burst.isOver(env.now)) {
+      this.#burst = new JoinBurst(this.#view, this.#pushPull, env.now);
+    }
+    return this.#burst.add(env, joiningNode, this.pendingCount);
   }
 
   #sendJoinReply(

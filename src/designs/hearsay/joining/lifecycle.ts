@@ -2,6 +2,7 @@
 import { coverageMark, NOBODY, type Address, type Peer } from '../../../core/index.ts';
 import type { AbsenceDetector } from './absence-detector.ts';
 import { HandOver } from './hand-over.ts';
+import { BURST_WAIT_MS_MAX } from './join-burst.ts';
 import type { PushPull } from './push-pull.ts';
 import type { JoinClient } from './join-client.ts';
 import type { Prober } from '../probing/prober.ts';
@@ -73,6 +74,9 @@ export class Lifecycle {
   /** Announces this node as a member. `server`: the seed that accepted it, unless it is alone. */
   completeJoin(env: HearsayEnv, server?: Peer): void {
     const { joinClient, peerSnapshot, pushPull, view } = this.#parts;
+    const isInBurst = server !== undefined && joinClient.awaitsBurst;
+    // They have accepted this node, too, and end their bursts when it has announced itself.
+    const otherSeeds = isInBurst ? joinClient.otherSeeds() : [];
     joinClient.markJoined();
     view.self.joined = { now: env.now, wallMs: env.wallMs };
     view.self.saveGeneration(env);
@@ -80,13 +84,24 @@ export class Lifecycle {
     const lagFactor = firstLagFactor(env.now - this.#joinSinceMs, view.roster.live, view.config);
     view.broadcasts.lagFactor = lagFactor;
     view.announce(env);
+    if (isInBurst) view.broadcasts.hold();
     env.emit({ type: 'joined', members: view.roster.live });
     view.listener?.handleJoined(env);
     if (server === undefined && joinClient.hasCandidates(0)) env.emit({ type: 'isolated' });
     this.#startTimers(env);
     if (server === undefined) return;
-    pushPull.sendOwnUpdate(env, server);
-    env.after(lagFactor > 1 ? SLOW_JOIN_PUSH_PULL_MS : JOIN_PUSH_PULL_MS, Timer.JoinPushPull, 0);
+    for (const seed of [server, ...otherSeeds]) pushPull.sendOwnUpdate(env, seed);
+    if (isInBurst) env.after(BURST_WAIT_MS_MAX, Timer.JoinBurstTimeout);
+    else this.#schedulePushPull(env);
+  }
+
+  /** Starts gossip and push-pull after a burst of joins, see `join-burst.ts`. */
+  endBurst(env: HearsayEnv): void {
+    const { joinClient, view } = this.#parts;
+    if (!joinClient.awaitsBurst || !joinClient.hasJoined) return;
+    joinClient.awaitsBurst = false;
+    view.broadcasts.release(env);
+    this.#schedulePushPull(env);
   }
 
   /**
@@ -188,6 +203,11 @@ export class Lifecycle {
     }
     env.emit({ type: 'departed', ...(undelivered && { undelivered }) });
     env.stop('left');
+  }
+
+  #schedulePushPull(env: HearsayEnv): void {
+    const isSlow = this.#parts.view.broadcasts.lagFactor > 1;
+    env.after(isSlow ? SLOW_JOIN_PUSH_PULL_MS : JOIN_PUSH_PULL_MS, Timer.JoinPushPull, 0);
   }
 
   #startTimers(env: HearsayEnv): void {

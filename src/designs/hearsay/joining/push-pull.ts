@@ -118,7 +118,7 @@ export class PushPull {
     const missing = [...this.#view.roster.slots()].filter(
       (slot) => !theirs.delete(this.#hash(slot)),
     );
-    if (missing.length > 0) this.#sendUpdates(env, from, missing, false);
+    if (missing.length > 0) this.sendUpdates(env, from, missing, false);
     if (theirs.size > 0) this.#sendHashes(env, from, 'digest-want', [...theirs]);
   }
 
@@ -126,7 +126,7 @@ export class PushPull {
     if (this.#view.streamSender.isSending(from, 'page') || !this.#replyLimit.allow(env.now)) return;
     const wanted = new Set(hashes);
     const slots = [...this.#view.roster.slots()].filter((slot) => wanted.has(this.#hash(slot)));
-    if (slots.length > 0) this.#sendUpdates(env, from, slots, false);
+    if (slots.length > 0) this.sendUpdates(env, from, slots, false);
   }
 
   /** True if hashes cost much less than the member list, and fit one message. */
@@ -170,14 +170,14 @@ export class PushPull {
     const slots = [...this.#view.roster.slots()];
     // Two nodes that join through each other are not in their own lists yet.
     if (this.#view.selfSlot < 0) slots.push(LOCAL_MEMBER);
-    this.#sendUpdates(env, to, slots, wantsReply, onDone);
+    this.sendUpdates(env, to, slots, wantsReply, onDone);
   }
 
   sendOwnUpdate(env: HearsayEnv, to: Peer): void {
-    this.#sendUpdates(env, to, [LOCAL_MEMBER], false);
+    this.sendUpdates(env, to, [LOCAL_MEMBER], false);
   }
 
-  #sendUpdates(
+  sendUpdates(
     env: HearsayEnv,
     to: Peer,
     slots: readonly number[],
@@ -220,7 +220,7 @@ export class PushPull {
     }
     this.#incoming?.delete(from);
     if (page.wantsReply && this.#replyLimit.allow(env.now)) {
-      this.#sendUpdates(env, from, this.#slotsMissingFrom(env, incoming), false);
+      this.sendUpdates(env, from, this.#slotsMissingFrom(env, incoming), false);
     }
     return needsRefutation;
   }

@@ -19,6 +19,8 @@ export class BroadcastQueue {
   readonly #config: SharedConfig;
   readonly #queue = new TransmitQueue<MemberUpdate>();
   isGossiping = false;
+  /** True while this node waits for the end of a burst of joins. */
+  isHeld = false;
   /** Factor for intervals and timeouts: above 1 while timers are late. */
   lagFactor = 1;
   /** Number of updates queued since the queue was empty. */
@@ -58,15 +60,18 @@ export class BroadcastQueue {
     this.queuedTotal++;
     this.burstSize = this.isGossiping && !this.#isSlow ? this.burstSize + 1 : 1;
     this.#roundsSinceUpdate = 0;
-    if (this.isGossiping && !this.#isSlow) return;
-    if (this.#isSlow) this.timerNumber = (this.timerNumber + 1) & 0xffff;
-    this.#isSlow = false;
-    this.isGossiping = true;
-    // The first round comes soon, but at least one interval after the previous round. A short delay
-    // gathers updates that arrive together.
-    const waitMs = Math.max(0, this.#nextRoundMs - env.now);
-    const gatherMs = env.random.float() * this.#config.gossipIntervalMs * GATHER_SHARE;
-    this.#setTimer(env, waitMs + gatherMs);
+    if (!this.isGossiping || this.#isSlow) this.#startGossip(env);
+  }
+
+  /** Stops gossip until `release` or the next `push`. */
+  hold(): void {
+    this.#cancelTimer();
+    this.isGossiping = false;
+    this.isHeld = true;
+  }
+
+  release(env: HearsayEnv): void {
+    if (this.isHeld) this.#startGossip(env);
   }
 
   noteLag(lateMs: number, live: number): void {
@@ -116,6 +121,22 @@ export class BroadcastQueue {
     this.sentTotal += taken.length * times;
     if (urgent.length === 0) return taken;
     return [...urgent, ...taken.filter((update) => !urgent.includes(update))];
+  }
+
+  #startGossip(env: HearsayEnv): void {
+    if (this.#isSlow) this.#cancelTimer();
+    this.#isSlow = false;
+    this.isHeld = false;
+    this.isGossiping = true;
+    // The first round comes soon, but at least one interval after the previous round. A short delay
+    // gathers updates that arrive together.
+    const waitMs = Math.max(0, this.#nextRoundMs - env.now);
+    const gatherMs = env.random.float() * this.#config.gossipIntervalMs * GATHER_SHARE;
+    this.#setTimer(env, waitMs + gatherMs);
+  }
+
+  #cancelTimer(): void {
+    this.timerNumber = (this.timerNumber + 1) & 0xffff;
   }
 
   #setTimer(env: HearsayEnv, delayMs: number): void {

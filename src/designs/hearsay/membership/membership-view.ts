@@ -241,7 +241,7 @@ export class MembershipView extends MemberList {
     if (status !== 'alive') this.noteSuspectedRoute(info.peer);
     else if (before !== undefined && before.status !== 'alive') this.rebuildSuspectedRoutes();
     const isNew = before === undefined && status === 'alive';
-    if (!source.broadcast) this.broadcasts.delete(slot);
+    if (!source.broadcast || (isNew && this.broadcasts.isHeld)) this.broadcasts.delete(slot);
     else if (isNew && this.broadcasts.isOverloaded) this.catchUp.start(env, this.roster.live);
     else this.broadcasts.push(env, slot, update);
     const after = this.snapshot(info, status);
