@@ -563,7 +563,7 @@ test('other members are asked only when the request to a seed that answers has f
   const asked = () => world.sentOf('join').map(({ to }) => world.book.addressOf(to));
   expect(asked()).not.toContain(world.address('b'));
   const { to, token } = world.sentOf('join').at(-1)!;
-  world.command((node, env) => node.unreachable(env, to, token!, 'lost'));
+  world.command((node, env) => node.unreachable(env, to, token, 'lost'));
   world.run(5100);
   expect(asked()).toContain(world.address('b'));
 });
