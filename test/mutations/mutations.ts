@@ -20,8 +20,8 @@ export const MUTATIONS: readonly Mutation[] = [
     id: 'suspicion-not-refuted',
     what: 'a node does not refute a suspicion of its current incarnation',
     file: 'designs/hearsay/membership/refutation.ts',
-    text: 'if (info.incarnation < self.info.incarnation) return isSuspected;',
-    instead: 'if (info.incarnation <= self.info.incarnation) return isSuspected;',
+    text: 'if (info.incarnation < self.info.incarnation) {',
+    instead: 'if (info.incarnation <= self.info.incarnation) {',
   },
   {
     id: 'member-tombstones-short',
