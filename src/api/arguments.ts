@@ -29,11 +29,15 @@ export function checkTimeout(what: string, ms: unknown): void {
 /** Refuses unknown options, because a misspelled one would silently drop a guarantee. */
 export function checkOptionNames(what: string, options: unknown, known: readonly string[]): void {
   const list = known.join(', ');
-  if (typeof options !== 'object' || options === null) {
+  if (!isObject(options)) {
     throw badArgument(what, `give the options as an object: { ${list} }`);
   }
   const unknown = Object.keys(options).find((name) => !known.includes(name));
   if (unknown !== undefined) throw badArgument(what, `unknown option ${unknown}: use ${list}`);
+}
+
+export function isObject(value: unknown): value is object {
+  return typeof value === 'object' && value !== null;
 }
 
 function shown(value: unknown): string {

@@ -1,6 +1,6 @@
 import { hasTags, type Quality } from '../blocks/membership/index.ts';
 import type { Tags } from '../designs/hearsay/index.ts';
-import { badArgument, checkOptionNames } from './arguments.ts';
+import { badArgument, checkOptionNames, isObject } from './arguments.ts';
 import { Subscriptions, type LiveMembers, type MembersChange } from './live-members.ts';
 import { isLive, type Member } from './member.ts';
 
@@ -89,8 +89,4 @@ export class Members implements Iterable<Member> {
     if (type === 'change') this.#subscriptions.remove(listener);
     return this;
   }
-}
-
-function isObject(value: unknown): boolean {
-  return typeof value === 'object' && value !== null;
 }
