@@ -5,6 +5,7 @@ import { createFile, replaceFile } from '../../cluster/disk.ts';
 import { grantInfo } from '../../cluster/identity/grant-info.ts';
 import * as keyFiles from '../../cluster/identity/key-files.ts';
 import { readTrustFile, ROLE_DEFAULT, unknownRoleText } from '../../cluster/identity/trust-file.ts';
+import type { TrustFile } from '../../cluster/identity/trust-file.ts';
 import { invalidityText } from '../../cluster/identity/validity.ts';
 import { contentOf, pemKindOf, placeOf } from '../../cluster/pem-file.ts';
 import { expandHome, readOption } from '../../cluster/text-file.ts';
@@ -137,22 +138,27 @@ function issue(name: string, flags: IssueFlags): void {
   if (before !== undefined) replaceFile(certFile, bytes);
   else createFile(certFile, bytes, PUBLIC_MODE);
   printGrant(flags, certificate, newKey === undefined ? [certFile] : [keyFile, certFile]);
-
-  const isKnownRole = [...roles.values()].some((known) => isDeepStrictEqual(known, role));
-  const isSameKey = before !== undefined && equalBytes(publicKey, before.publicKey);
-  if (before === undefined && knownKey !== undefined && flags.role === undefined) {
-    writeError(
-      `the key has no earlier ${certFile}, so its role is ${ROLE_DEFAULT}: choose with --role`,
-    );
-  } else if (!isKnownRole) {
-    writeError(`the rights are kept, but no role in ${flags.trust} has them: choose with --role`);
-  } else if (isSameKey && !isDeepStrictEqual(before.role, role)) {
-    writeError(
-      'the earlier certificate stays valid: to take rights away, revoke this key and use another',
-    );
+  if (before !== undefined) {
+    warnOfRights(before, certificate, roles, flags.trust);
+  } else if (knownKey !== undefined && flags.role === undefined) {
+    const text = `the key has no earlier ${certFile}, so its role is ${ROLE_DEFAULT}`;
+    writeError(`${text}: choose with --role`);
   }
-  if (existsSync(keyFile) && !equalBytes(publicKey, publicKeyIn(keyFile))) {
+  if (flags.publicKey && existsSync(keyFile) && !equalBytes(publicKey, publicKeyIn(keyFile))) {
     writeError(`${certFile} is now for another key than ${keyFile}: move that key away`);
+  }
+}
+
+/** Warns if a renewal keeps outdated rights, or seems to take rights away. */
+function warnOfRights(before: Grant, now: Grant, roles: TrustFile['roles'], trust: string): void {
+  if (![...roles.values()].some((role) => isDeepStrictEqual(role, now.role))) {
+    writeError(`the rights are kept, but no role in ${trust} has them: choose with --role`);
+  } else if (
+    equalBytes(now.publicKey, before.publicKey) &&
+    !isDeepStrictEqual(before.role, now.role)
+  ) {
+    const advice = 'to take rights away, revoke this key and use another';
+    writeError(`the earlier certificate stays valid: ${advice}`);
   }
 }
 
