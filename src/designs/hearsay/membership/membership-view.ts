@@ -127,6 +127,7 @@ export class MembershipView extends MemberList {
       return isFinal; // The most frequent case.
     }
     const order = compareUpdates(info, status, known, before);
+    if (order < 0 && status === 'dead' && source.broadcast) this.#repeatDeparture(env, slot);
     if (order < 0) return isFinal;
     let isStored = true;
     if (order > 0) {
@@ -260,6 +261,14 @@ export class MembershipView extends MemberList {
     }
     if (wasLive && this.roster.live === 1) env.emit({ type: 'isolated' });
     return true;
+  }
+
+  /** Corrects nodes that missed a departure, because push-pull compares only live members. */
+  #repeatDeparture(env: HearsayEnv, slot: number): void {
+    const update = this.updateFor(slot, env.now);
+    if (update?.status === 'left' || update?.status === 'evicted') {
+      this.broadcasts.push(env, slot, update);
+    }
   }
 
   /** Saves a random sample of addresses, because in a large cluster a few are enough. */
