@@ -521,8 +521,7 @@ export class HearsayProtocol implements Protocol<HearsayMessage, HearsayEvent>, 
   }
 
   #handleJoinReply(env: HearsayEnv, from: Peer, reply: JoinReply): void {
-    if (this.#joinClient.hasFalseClock(env, from, reply))
-      this.#lifecycle.rejoinAfterClockError(env);
+    this.#lifecycle.handleReportedTime(env, from, reply.wallMs);
     this.#joinClient.handleJoinReply(env, from, reply);
     if (this.#joinClient.hasJoined) this.#joinServer.sendTimeIfBehind(env, from, reply.wallMs);
   }

@@ -321,6 +321,21 @@ test('a node with a wrong cluster time rejoins if as many members as it knows di
   expect(world.node.member('x')).toBeUndefined();
 });
 
+test('a node rejoins if it has accepted a generation that most of its members reject', () => {
+  const world = newcomer();
+  const trueMs = Math.floor(world.env.wallMs);
+  const reply = { type: 'admit', outcome: 'welcome', generation: 0, streams: 'yes' } as const;
+  world.receive('s1', { ...reply, wallMs: trueMs + YEAR_MS });
+  lastPage(world, 's1', 'x', 'y', 'z');
+  world.gossip('x', world.update('x', 'alive', { generation: trueMs + YEAR_MS }));
+  world.clearEffects();
+  for (const by of ['y', 'z', 'z']) admit(world, by);
+  expect(world.events).toEqual([]);
+  expect(world.sentOf('sync')).toHaveLength(6); // Three for each reporter.
+  admit(world, 'x');
+  expect(world.events).toContainEqual({ type: 'slept', forMs: 0, forgotten: 4 });
+});
+
 test('a node keeps its generation if its own clock disagrees with the reports', () => {
   const world = new IsolatedNode().startAmong('a');
   const wallMs = Math.floor(world.env.wallMs) - YEAR_MS;

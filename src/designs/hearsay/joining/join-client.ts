@@ -43,8 +43,6 @@ export class JoinClient {
   awaitsBurst = false;
   /** True if this instance was a member before. */
   #isRejoin = false;
-  /** Members that reported a time far before this node's generation. */
-  #clockReporters: Set<Peer> | undefined;
 
   constructor(view: MembershipView) {
     this.#view = view;
@@ -105,22 +103,6 @@ export class JoinClient {
     this.#isRejoin ||= this.hasJoined;
     this.hasJoined = false;
     this.addPreviousAddresses(env, sample(addresses), env.now + this.#view.config.tombstoneMs);
-  }
-
-  /**
-   * True if this node has adopted a wrong cluster time: its own clock disagrees, and as many
-   * members as are live in its view. Without a key, one forged join reply can cause that.
-   * Generations from the future would then win over all correct ones.
-   */
-  hasFalseClock(env: HearsayEnv, from: Peer, { wallMs }: JoinReply): boolean {
-    const { roster, self } = this.#view;
-    const latestMs = Math.max(wallMs, env.wallMs) + AHEAD_MS_MAX;
-    if (!this.hasJoined || wallMs === 0 || self.info.generation <= latestMs) return false;
-    const reporters = (this.#clockReporters ??= new Set()).add(from);
-    if (reporters.size < roster.live) return false;
-    coverageMark('misled');
-    this.#clockReporters = undefined;
-    return true;
   }
 
   /** Makes the next join reply set the generation as for a new instance. */

@@ -106,14 +106,14 @@ export class JoinServer {
     return isOurs;
   }
 
-  /** Sends the cluster time to a node with a generation too far in the future. */
+  /** Sends the cluster time to a node that has sent a generation too far in the future. */
   sendTimeIfAhead(env: HearsayEnv, to: Peer): void {
-    const info = this.#view.rejectedFutureInfo;
-    this.#view.rejectedFutureInfo = undefined;
-    if (info?.peer !== to) return;
+    const { peer, ownInfo } = this.#view.futureSender ?? {};
+    this.#view.futureSender = undefined;
+    if (peer !== to) return;
     coverageMark('time-told');
-    const { generation } = this.#findNameHolder(env, to, info.name);
-    this.#sendJoinReply(env, to, 'welcome', generation, info.streams);
+    const { generation } = ownInfo ? this.#findNameHolder(env, to, ownInfo.name) : NO_HOLDER;
+    this.#sendJoinReply(env, to, 'welcome', generation, ownInfo?.streams ?? 'unknown');
   }
 
   /**

@@ -1,6 +1,7 @@
 /** Lifecycle of the local node: join, rejoin after a long absence, change address, leave. */
 import { coverageMark, NOBODY, type Address, type Peer } from '../../../core/index.ts';
 import type { AbsenceDetector } from './absence-detector.ts';
+import { FalseClockDetector } from './false-clock-detector.ts';
 import { HandOver } from './hand-over.ts';
 import { BURST_WAIT_MS_MAX } from './join-burst.ts';
 import type { PushPull } from './push-pull.ts';
@@ -31,6 +32,8 @@ export class Lifecycle {
   /** Set while this node leaves and hands over its data. */
   #handOver: HandOver | undefined;
   #finishedHandOver: HandOver | undefined;
+  /** Created on first use. */
+  #falseClockDetector: FalseClockDetector | undefined;
   #hasStartedTimers = false;
   #joinSinceMs = 0;
   rejoins = 0;
@@ -135,9 +138,12 @@ export class Lifecycle {
     this.tryJoin(env, 0);
   }
 
-  /** Clears the member list and rejoins, because the list came with a wrong cluster time. */
-  rejoinAfterClockError(env: HearsayEnv): void {
-    const { joinClient, view } = this.#parts;
+  /** Clears the member list and rejoins, if the list came with a wrong cluster time. */
+  handleReportedTime(env: HearsayEnv, from: Peer, wallMs: number): void {
+    const { joinClient, pushPull, view } = this.#parts;
+    if (!joinClient.hasJoined) return;
+    this.#falseClockDetector ??= new FalseClockDetector(view, pushPull);
+    if (!this.#falseClockDetector.handleTime(env, from, wallMs)) return;
     view.clusterClock.clearClusterTime();
     view.self.isClockConfirmed = false;
     this.rejoinAfterAbsence(env, 0);

@@ -82,8 +82,8 @@ export class MemberList {
   protected replacedInstances: BoundedMap<number, Peer> | undefined;
   /** All tags of members that have too many to send inline, by nodeId. */
   protected largeTags: Map<NodeId, Tags> | undefined;
-  /** Last sender with a generation too far in the future: its clock is wrong. */
-  rejectedFutureInfo: MemberInfo | undefined;
+  /** Last sender of a generation too far in the future: its cluster time is wrong. */
+  futureSender: { readonly peer: Peer; readonly ownInfo?: MemberInfo } | undefined;
   /** Updates rejected because the address book was full. */
   rejectedByAddressBook = 0;
   /** Tombstones dropped because they were too old or too many. */

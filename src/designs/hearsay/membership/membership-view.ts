@@ -94,7 +94,9 @@ export class MembershipView extends MemberList {
       const place = update.info.slot & RECENT_MASK;
       if (this.#recentUpdates[place] === update) continue;
       if (!this.clusterClock.acceptsGeneration(env, update.info, source.from)) {
-        if (update.info.peer === source.from) this.rejectedFutureInfo = update.info;
+        const { from: peer } = source;
+        if (update.info.peer === peer) this.futureSender = { peer, ownInfo: update.info };
+        else if (this.futureSender?.peer !== peer) this.futureSender = { peer };
         continue;
       }
       if (this.#isSelf(update.info)) {

@@ -62,7 +62,7 @@ test('a node that was always alone does not rejoin', () => {
 
 // Clocks.
 
-test('a node with a generation one year ahead is sent the cluster time', () => {
+test('a node that sends a generation one year ahead is sent the cluster time', () => {
   const world = new IsolatedNode().startAmong('b');
   const start = Math.floor(world.env.wallMs) + YEAR_MS;
   const news = [world.update('c', 'alive', { generation: start })];
@@ -72,6 +72,9 @@ test('a node with a generation one year ahead is sent the cluster time', () => {
   ]);
   world.clearEffects();
   world.receive('b', { type: 'page', updates: news, last: true, wantsReply: true });
+  expect(world.sentOf('admit', 'b')).toMatchObject([{ message: { generation: 0 } }]);
+  world.clearEffects();
+  world.receive('b', { type: 'page', updates: [], last: true, wantsReply: true });
   expect(world.sentOf('admit')).toEqual([]);
 });
 
