@@ -210,7 +210,7 @@ async function forEachLimited<T>(
   await Promise.all(Array.from({ length: MEMBERS_AT_ONCE }, work));
 }
 
-/** Each needs a connection, and a node has at most 512. */
+/** Each needs a connection, and a node may have only 512. */
 const MEMBERS_AT_ONCE = 64;
 /** Longer than a packet travels, and several rounds of gossip. */
 const SETTLE_MS = 1000;

@@ -6,6 +6,7 @@ import type { EchoEvent } from '../../test/live/echo.ts';
 import { answerOpen, dial, openFrame, RawServer, RAW_NODE_ID } from '../../test/live/raw-peer.ts';
 import { ANYONE, STREAM_QUEUE_BYTES_MAX } from '../core/index.ts';
 import { encodeFrame, FRAME_BYTES_MAX, FrameKind, ipOf, portOf } from '../wire/index.ts';
+import { connectionLimits } from './connection-limits.ts';
 import { dialFailure } from './dial-failure.ts';
 
 const closing: (() => unknown)[] = [];
@@ -215,12 +216,13 @@ test('a connection without a valid open frame is rejected', async () => {
 
 test('connections without an open frame are closed if there are too many', async () => {
   const [a, b] = [await host(), await host()];
-  const silent = await Promise.all(Array.from({ length: 80 }, async () => dial(a.address)));
+  const limit = connectionLimits().unidentifiedPerIp;
+  const silent = await Promise.all(Array.from({ length: limit + 16 }, async () => dial(a.address)));
   for (const socket of silent) socket.resume();
   b.ask(a, 'served', 'control');
   await b.received('served');
   expect(a.host.counters.rejected['unknown']).toBeGreaterThanOrEqual(16);
-  expect(a.host.streamCount).toBeLessThanOrEqual(65);
+  expect(a.host.streamCount).toBeLessThanOrEqual(limit + 1);
   for (const socket of silent) socket.destroy();
 });
 

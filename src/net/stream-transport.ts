@@ -8,20 +8,12 @@ import {
   type SendFailure,
 } from '../core/index.ts';
 import { formatAddress, ipOf, portOf, type StreamOpen, type StreamLane } from '../wire/index.ts';
+import { connectionLimits } from './connection-limits.ts';
 import { Connection, type ConnectionListener } from './connection.ts';
 import type { InstanceContext } from './instance-context.ts';
 import type { EncodedSend } from './unconfirmed-sends.ts';
 
 const DIAL_TIMEOUT_MS = 5_000;
-
-/** Half of the usual limit of open files of a process. */
-const CONNECTIONS_MAX = 512;
-
-/** Accepted connections without an `open` frame. The oldest is closed for a new one. */
-const UNIDENTIFIED_MAX = 128;
-
-/** Half of the limit, so that one IP cannot use all of it. */
-const UNIDENTIFIED_PER_IP_MAX = 64;
 
 /** Time to send the remaining data when the instance ends. */
 const FLUSH_TIMEOUT_MS = 1_000;
@@ -55,6 +47,7 @@ export interface StreamTransportOptions {
 export class StreamTransport implements ConnectionListener {
   readonly #context: InstanceContext;
   readonly #options: StreamTransportOptions;
+  readonly #limits = connectionLimits();
   readonly #connections = new Set<Connection>();
   readonly #routes: Readonly<Record<StreamLane, Map<Peer, Connection>>> = {
     control: new Map(),
@@ -290,9 +283,9 @@ export class StreamTransport implements ConnectionListener {
     const unidentified = [...this.#connections].filter((connection) => connection.isUnidentified);
     const sameIp = unidentified.filter((connection) => ipOf(connection.source) === ip);
     const oldest =
-      sameIp.length >= UNIDENTIFIED_PER_IP_MAX
+      sameIp.length >= this.#limits.unidentifiedPerIp
         ? sameIp[0]
-        : unidentified.length >= UNIDENTIFIED_MAX
+        : unidentified.length >= this.#limits.unidentified
           ? unidentified[0]
           : undefined;
     if (oldest === undefined) return;
@@ -318,7 +311,7 @@ export class StreamTransport implements ConnectionListener {
   /** Closes an unused connection if there are too many. Returns false if there is none. */
   #makeRoom(): boolean {
     if (this.#isClosed) return false;
-    if (this.#connections.size < CONNECTIONS_MAX) return true;
+    if (this.#connections.size < this.#limits.all) return true;
     const idle = [...this.#connections].filter(({ hasPending, isOpen }) => isOpen && !hasPending);
     closeLongestUnused(idle);
     return idle.length > 0;

@@ -5,6 +5,7 @@ import { connect, type Socket } from 'node:net';
 import { platform } from 'node:os';
 import { expect, test } from 'vitest';
 import { encodeFrame, encodeOpen, FrameKind, ipOf, portOf } from '../../../src/wire/index.ts';
+import { connectionLimits } from '../../../src/net/connection-limits.ts';
 import { hashCluster } from '../../../src/net/index.ts';
 import { skipWithout } from '../../required-tool.ts';
 import {
@@ -16,6 +17,7 @@ import {
   TargetNode,
 } from './target-node.ts';
 
+const { unidentifiedPerIp } = connectionLimits();
 const secret = randomBytes(32).toString('base64');
 
 test('unauthenticated connections do not keep members out', async (context) => {
@@ -42,14 +44,14 @@ test('unauthenticated connections do not keep members out', async (context) => {
   for (let i = 0; i < 2000; i++) {
     await dial([undefined, open, randomBytes(5), randomBytes(200)][i % 4]);
     if (i % 64 === 0) await nextTurn();
-    if (sockets.length > 300) sockets.shift()?.destroy();
+    if (sockets.length > 5 * unidentifiedPerIp) sockets.shift()?.destroy();
     // The limit of unauthenticated connections for one IP address, and those that are closing.
-    expect(target.host.streamCount).toBeLessThan(100);
+    expect(target.host.streamCount).toBeLessThan(unidentifiedPerIp + 36);
   }
   const { rejected } = target.host.counters;
   expect(rejected['plain']).toBeGreaterThan(100);
   expect(rejected['unknown']).toBeGreaterThan(0);
-  for (let i = 0; i < 150; i++) await dial(undefined);
+  for (let i = 0; i < 2 * unidentifiedPerIp; i++) await dial(undefined);
   const member = await TargetNode.open('b', [target.address], { secret, ip: '127.0.0.2' });
   await waitUntil(() => target.alive.length === 2 && member.alive.length === 2);
   expect(target.host.protocol.member('b')?.streams).toBe('yes');

@@ -5,6 +5,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { RouteBook } from '../../../src/blocks/peers/route-book.ts';
 import { Xoshiro128, type NodeId } from '../../../src/core/index.ts';
 import { hearsay, type HearsayMessage } from '../../../src/designs/hearsay/index.ts';
+import { connectionLimits } from '../../../src/net/connection-limits.ts';
 import { hashCluster, nodeCrypto } from '../../../src/net/index.ts';
 import {
   ByteWriter,
@@ -26,6 +27,7 @@ import {
   TargetNode,
 } from './target-node.ts';
 
+const LIMITS = connectionLimits();
 const BOTH = ['a', 'b'];
 const random = new Xoshiro128(2, 'hostile');
 const book = new RouteBook({ permanent: true });
@@ -143,8 +145,8 @@ test('with too many connections, unauthenticated ones are closed and members sta
     const socket = await dial();
     if (i % 2 === 0) socket.write(noise(4));
     if (i % 64 === 0) await nextTurn();
-    if (sockets.length > 200) sockets.shift()?.destroy();
-    expect(a.host.streamCount).toBeLessThan(80);
+    if (sockets.length > 2 * LIMITS.unidentifiedPerIp) sockets.shift()?.destroy();
+    expect(a.host.streamCount).toBeLessThan(LIMITS.unidentifiedPerIp + 16);
   }
   expect(a.host.counters.rejected['unknown']).toBeGreaterThan(0);
   for (const socket of sockets.splice(0)) socket.destroy();
@@ -155,12 +157,13 @@ test('with too many connections, unauthenticated ones are closed and members sta
 
 test('connections of false senders are limited, and members can still join', async () => {
   const all: Socket[] = [];
-  for (let i = 0; i < 700; i++) {
+  for (let i = 0; i < LIMITS.all + 200; i++) {
     const socket = await dial();
     all.push(socket);
     socket.write(open({ sender: `${i}`.padStart(16, 'e'), address: `127.0.0.1:${10_000 + i}` }));
     if (i % 16 === 0) await nextTurn();
-    expect(a.host.streamCount).toBeLessThanOrEqual(512 + 16); // Closing connections still count.
+    // Closing connections still count.
+    expect(a.host.streamCount).toBeLessThanOrEqual(LIMITS.all + 16);
   }
   const c = await TargetNode.open('c', [a.address]);
   await expect.poll(() => c.alive, { timeout: 20_000 }).toEqual(['a', 'b', 'c']);

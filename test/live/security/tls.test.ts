@@ -6,6 +6,7 @@ import { connect as connectTls } from 'node:tls';
 import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { ControlClient } from '../../../src/agent/index.ts';
 import { reloadCertificates, rotateKeys } from '../../../src/cluster/index.ts';
+import { connectionLimits } from '../../../src/net/connection-limits.ts';
 import { drawSecret, StreamTls, type TlsTexts } from '../../../src/net/index.ts';
 import { portOf } from '../../../src/wire/index.ts';
 import { Program } from '../../program.ts';
@@ -77,7 +78,8 @@ test('a client without a certificate is refused, and handshakes are limited', as
     .on('error', () => {})
     .resume();
   await a.rejected('tls-untrusted');
-  for (let i = 0; i < 70; i++) {
+  const limit = connectionLimits().unidentifiedPerIp;
+  for (let i = 0; i < limit + 6; i++) {
     const socket = connect(to).on('error', () => {});
     socket.resume().write(Uint8Array.of(22, 3, 1));
     await once(socket, 'connect');
@@ -85,7 +87,7 @@ test('a client without a certificate is refused, and handshakes are limited', as
   await eventually(() => expect(a.host.counters.rejected['unknown']).toBe(6));
   b.ask(a, 'unharmed', 'control');
   await b.received('unharmed');
-  await eventually(() => expect(a.host.counters.rejected['unopened']).toBe(63));
+  await eventually(() => expect(a.host.counters.rejected['unopened']).toBe(limit - 1));
   await eventually(() => expect(a.host.streamCount).toBe(1));
 });
 
@@ -146,7 +148,7 @@ test('an agent takes flags, variables and its file, and renews on SIGHUP', async
   const config = nodes.file(`tls:\n  ca: ${basename(nodes.file(valid.ca))}`);
   const flags = ['--config', config, '--tls-cert', cert];
   const refused = program.run(['agent', '--bind', '127.0.0.1:0', ...flags]);
-  expect(refused.error).toMatch(/^hearsay: --tls-key: give a PEM file/);
+  expect(refused.error).toMatch(/^hearsay: --tls-key: give the PEM file/);
   const a = await program.agent('a', flags, { env: { HEARSAY_TLS_KEY: key } });
   const renewed = authority.issue(-1, 9.5);
   writeFileSync(cert, renewed.cert);

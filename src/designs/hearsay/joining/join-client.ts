@@ -335,7 +335,7 @@ const NO_ADDRESSES: ReadonlySet<Address> = new Set();
 const CANDIDATES_MAX = 64;
 /** An ack of a slow seed names dozens of members, and each would send its whole list. */
 const MEMBERS_EACH_ROUND = 2;
-/** Requests in one round. A silent seed holds a connection for 5 s, and a host has 512. */
+/** Requests in one round. A silent seed holds a connection for 5 s, and a host may have 512. */
 const REQUESTS_MAX = 64;
 const PREVIOUS_ADDRESS_TRIES = 3;
 /** A connection request that got no reply is sent again after 1 and 3 s. */
