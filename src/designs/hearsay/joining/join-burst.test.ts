@@ -70,6 +70,19 @@ test('a node that crashes before it has announced itself delays the others by 2 
   expect(sizes()).toEqual(new Set([100]));
 });
 
+test('a burst goes on while the seed waits for the check of a joining node', () => {
+  const { simulation, gossips } = burst({ overMs: 0 });
+  simulation.run(250);
+  simulation.add('late', hearsayAdapter.config('late', [addressOf(0)], {}));
+  simulation.runUntil(() => simulation.host('n0').protocol.load.admissions > 0, 1000);
+  simulation.apply({ type: 'pause', node: 'late' });
+  simulation.run(450);
+  simulation.apply({ type: 'resume', node: 'late' });
+  expect(gossips.count).toBeLessThan(100); // After the end, each node sends three at once.
+  simulation.run(500);
+  expect(simulation.host('m50').protocol.member('late')).toBeDefined();
+});
+
 test('a node that leaves during the burst is known as left', () => {
   const { simulation, running } = burst({ overMs: 1000 });
   simulation.host('m60').call((node, env) => node.leave(env));

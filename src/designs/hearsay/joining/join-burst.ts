@@ -35,6 +35,7 @@ export class JoinBurst {
   readonly #view: MembershipView;
   readonly #pushPull: PushPull;
   readonly #startMs: number;
+  /** Last time with an open join request. */
   #lastMs: number;
   /** Nodes accepted in quick succession, oldest first. */
   readonly #accepted: Receiver[] = [];
@@ -70,7 +71,8 @@ export class JoinBurst {
     return this.#isActive;
   }
 
-  handleTimer(env: HearsayEnv): void {
+  handleTimer(env: HearsayEnv, pendingJoins: number): void {
+    if (pendingJoins > 0) this.#lastMs = env.now;
     if (this.#unserved !== undefined || this.#hasEnded(env.now)) this.#sendMissingMembers(env);
     if (!this.isOver(env.now)) env.after(CHECK_MS, Timer.JoinBurst);
   }
@@ -131,7 +133,7 @@ const CALM_MS = 300;
 const ANNOUNCE_MS_MAX = 2000;
 const DURATION_MS_MAX = 10_000;
 const CHECK_MS = 50;
-/** Each needs a connection, and a node has at most 512. */
+/** Each needs a connection, and a node may have only 512. */
 const SENDS_AT_ONCE = 128;
 /** A joining node waits for the longest burst, and for the sends after it. */
 export const BURST_WAIT_MS_MAX = DURATION_MS_MAX + (NODES_MAX / SENDS_AT_ONCE) * CHECK_MS;

@@ -146,7 +146,7 @@ export class JoinServer {
   }
 
   handleBurstTimer(env: HearsayEnv): void {
-    this.#burst?.handleTimer(env);
+    this.#burst?.handleTimer(env, this.pendingCount);
     if (this.#burst?.isOver(env.now) === true) this.#burst = undefined; // Frees its memory.
   }
 
