@@ -81,7 +81,7 @@ export class PushPull {
 
   /** Compares member lists after many updates, because gossip may have missed this node. */
   handleEmptyQueue(env: HearsayEnv): void {
-    if (this.#view.broadcasts.isBurst) this.sendRequestToRandomMember(env);
+    if (this.#view.broadcasts.isCrowded) this.sendRequestToRandomMember(env);
   }
 
   /** Returns the receiver, or `NOBODY`. */

@@ -24,7 +24,7 @@ export class BroadcastQueue {
   /** Factor for intervals and timeouts: above 1 while timers are late. */
   lagFactor = 1;
   /** Number of updates queued since the queue was empty. */
-  burstSize = 0;
+  #queuedSinceIdle = 0;
   #nextRoundMs = 0;
   /** Number of the gossip timer that counts. A new update replaces the timer of a slow round. */
   timerNumber = 0;
@@ -44,8 +44,8 @@ export class BroadcastQueue {
   }
 
   /** True if so many updates came at once that they competed for packets. */
-  get isBurst(): boolean {
-    return this.burstSize >= BURST_MIN;
+  get isCrowded(): boolean {
+    return this.#queuedSinceIdle >= CROWDED_MIN;
   }
 
   /** True if updates wait so long that push-pull is faster, and costs less. */
@@ -58,7 +58,7 @@ export class BroadcastQueue {
     const trimmed = trimAccusers(update, this.#config.packetBytesMax - MESSAGE_BYTES.ping);
     this.#queue.push(slot, trimmed, updateBytes(trimmed));
     this.queuedTotal++;
-    this.burstSize = this.isGossiping && !this.#isSlow ? this.burstSize + 1 : 1;
+    this.#queuedSinceIdle = this.isGossiping && !this.#isSlow ? this.#queuedSinceIdle + 1 : 1;
     this.#roundsSinceUpdate = 0;
     if (!this.isGossiping || this.#isSlow) this.#startGossip(env);
   }
@@ -93,7 +93,7 @@ export class BroadcastQueue {
     this.gossipRounds++;
     const { gossipFanout, gossipIntervalMs } = this.#config;
     const copies = ++this.#roundsSinceUpdate * gossipFanout;
-    const mayBeSlow = !isLeaving && !this.isBurst && maySlowDown(this.#config, live);
+    const mayBeSlow = !isLeaving && !this.isCrowded && maySlowDown(this.#config, live);
     this.#isSlow =
       mayBeSlow &&
       copies >= ln(live) + SPARE_COPIES &&
@@ -157,7 +157,7 @@ const PACKETS_QUEUED_MAX = 10;
 /** A tenth of the interval: 20 ms by default. */
 const GATHER_SHARE = 0.1;
 /** Fewer updates fit into each packet, so they do not compete. */
-const BURST_MIN = 16;
+const CROWDED_MIN = 16;
 /** c: with whole rounds, about one update in 50 needs the slow copies. */
 const SPARE_COPIES = 3;
 /** Two seconds by default: pings and acks carry four copies meanwhile. */
