@@ -20,7 +20,7 @@ export function serveRoutes(agent: AgentParts): Hono<ApiEnv> {
   });
   api.notFound(({ req }) => unknownRoute(req));
   for (const route of ROUTES) {
-    const path = honoPath(route);
+    const path = honoPath(route.path);
     api.on(route.method, path, async (context, next) => checkRole(context, route) ?? next());
     api.on(route.method, path, limitBody(route));
     api.on(route.method, path, async (context) => respond(context, route, agent));
@@ -31,9 +31,9 @@ export function serveRoutes(agent: AgentParts): Hono<ApiEnv> {
 
 /** Responds with the allowed methods if a path exists. */
 function refuseOtherMethods(api: Hono<ApiEnv>): void {
-  for (const path of new Set(ROUTES.map(honoPath))) {
-    const methods = ROUTES.filter((route) => honoPath(route) === path).map(({ method }) => method);
-    api.all(path, ({ req }) => {
+  for (const path of new Set(ROUTES.map((route) => route.path))) {
+    api.all(honoPath(path), ({ req }) => {
+      const methods = ROUTES.filter((route) => route.path === path).map(({ method }) => method);
       const text = `${req.path} does not allow ${req.method}: use ${methods.join(' or ')}`;
       const response = errorResponse(new UsageError('BAD_OPTION', text), 405);
       response.headers.set('allow', methods.join(', '));
@@ -42,7 +42,7 @@ function refuseOtherMethods(api: Hono<ApiEnv>): void {
   }
 }
 
-function honoPath({ path }: Route): string {
+function honoPath(path: string): string {
   return path.replaceAll(/\{(\w+)\}/g, ':$1');
 }
 
@@ -90,8 +90,8 @@ function limitBody({ body }: Route) {
   const isContent = body === content;
   const maxSize = isContent ? VALUE_BYTES_MAX : BODY_BYTES_MAX;
   const code = isContent ? 'VALUE_TOO_LARGE' : 'BAD_OPTION';
-  const error = new UsageError(code, `the body exceeds ${maxSize} bytes: send less`);
-  return bodyLimit({ maxSize, onError: () => errorResponse(error, 413) });
+  const text = `the body exceeds ${maxSize} bytes: send less`;
+  return bodyLimit({ maxSize, onError: () => errorResponse(new UsageError(code, text), 413) });
 }
 
 /** The largest body has 1 MiB of tags with JSON escapes. */
