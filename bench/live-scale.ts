@@ -7,47 +7,51 @@ import { randomBytes } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { median, sorted } from '../src/lab/index.ts';
 import type { AgentsCommand, AgentsReport } from './agents-peer.ts';
 import { pause } from './live-agents.ts';
 import { count, seconds, type BenchOptions, type Measurement } from './measurement.ts';
 
 const AGENTS = 500;
 const PROCESSES = 4;
+const JOIN_RUNS = 9;
 /** Error of the measured time. Shorter intervals take CPU time from the agents. */
 const POLL_MS = 250;
 const JOIN_TIMEOUT_MS = 300_000;
 
 type Reports = readonly AgentsReport[];
+type JoinRun = Record<Count | 'tookMs', number>;
 
 export async function* liveScale({ quick }: BenchOptions): AsyncIterable<Measurement> {
   // The smaller cluster shows how the time grows while the cores are the limit.
-  yield* inProcesses((peers) => joining(peers, AGENTS / 2));
-  yield* inProcesses(async function* (peers) {
-    yield* joining(peers, AGENTS);
-    yield* steady(peers, quick ? 30_000 : 600_000);
+  for (const agents of [AGENTS / 2, AGENTS]) {
+    const runs: JoinRun[] = [];
+    while (runs.length < (quick ? 1 : JOIN_RUNS)) {
+      runs.push(await inProcesses(async (peers) => joinAll(peers, agents)));
+    }
+    yield* joinMeasurements(agents, runs);
+  }
+  yield* await inProcesses(async (peers) => {
+    await joinAll(peers, AGENTS);
+    return steady(peers, quick ? 30_000 : 600_000);
   });
 }
 
-async function* inProcesses(
-  measure: (peers: readonly ChildProcess[]) => AsyncIterable<Measurement>,
-): AsyncIterable<Measurement> {
+async function inProcesses<T>(measure: (peers: readonly ChildProcess[]) => Promise<T>): Promise<T> {
   const folder = mkdtempSync(join(tmpdir(), 'hearsay-'));
   const args = [folder, randomBytes(32).toString('base64')];
   const script = join(import.meta.dirname, 'agents-peer.js');
   const peers = Array.from({ length: PROCESSES }, () => fork(script, args));
   try {
-    yield* measure(peers);
+    return await measure(peers);
   } finally {
     for (const peer of peers) peer.kill('SIGKILL');
     rmSync(folder, { recursive: true });
   }
 }
 
-async function* joining(
-  peers: readonly ChildProcess[],
-  agents: number,
-): AsyncIterable<Measurement> {
-  const on = `${agents} encrypted agents in ${PROCESSES} processes`;
+/** Starts all agents at once, and waits until all know all. */
+async function joinAll(peers: readonly ChildProcess[], agents: number): Promise<JoinRun> {
   const names = Array.from({ length: agents }, (_, i) => `agent-${i}`);
   const { seed } = await ask(peers[0]!, { names: names.slice(0, 1), seeds: [] });
   const before = await askAll(peers);
@@ -58,33 +62,49 @@ async function* joining(
       return ask(peer, { names: own, seeds: [seed!] });
     }),
   );
-  while (completeViews(after, agents) < agents && performance.now() - begunMs < JOIN_TIMEOUT_MS) {
+  while (completeViews(after, agents) < agents) {
+    if (performance.now() - begunMs > JOIN_TIMEOUT_MS) throw new Error('the views stay incomplete');
     await pause(POLL_MS);
     after = await askAll(peers);
   }
-  const tookMs = performance.now() - begunMs;
+  return { tookMs: performance.now() - begunMs, ...increase(before, after) };
+}
+
+function* joinMeasurements(agents: number, runs: readonly JoinRun[]): Iterable<Measurement> {
+  const on = `${agents} encrypted agents in ${PROCESSES} processes, ${runs.length} runs`;
+  const all = (key: keyof JoinRun): Float64Array => sorted(runs.map((run) => run[key]));
+  const times = all('tookMs');
+  const range = `${seconds(Math.min(...times), 1)} to ${seconds(Math.max(...times), 1)}`;
   yield {
-    what: 'all start at once and join through one seed: until all know all',
+    what: 'all start at once and join through one seed: until all know all, median and range',
     on,
-    measured: `${completeViews(after, agents) < agents ? 'not within ' : ''}${seconds(tookMs, 1)}`,
+    measured: `${seconds(median(times), 1)}; ${range}`,
     target: '≤ 10 s',
-    met: tookMs <= 10_000,
+    met: median(times) <= 10_000,
   };
-  const { cpuMs, bytes, suspicions, deaths } = increase(before, after);
+  const cost = `${seconds(median(all('cpuMs')), 1)}, ${count(median(all('bytes')) / 1e6)} MB`;
   yield {
-    what: 'joining: CPU time and bytes of all; suspicions and deaths in all views',
+    what: 'joining: median CPU time and bytes of all; most suspicions and deaths in all views',
     on,
-    measured: `${seconds(cpuMs, 1)}, ${count(bytes / 1e6)} MB; ${suspicions}, ${deaths}`,
+    measured: `${cost}; ${Math.max(...all('suspicions'))}, ${Math.max(...all('deaths'))}`,
     target: '–',
   };
 }
 
-async function* steady(peers: readonly ChildProcess[], ms: number): AsyncIterable<Measurement> {
+async function steady(peers: readonly ChildProcess[], ms: number): Promise<Iterable<Measurement>> {
   const first = await askAll(peers);
   await pause(ms / 2);
   const middle = await askAll(peers);
   await pause(ms / 2);
-  const last = await askAll(peers);
+  return steadyMeasurements(first, middle, await askAll(peers), ms);
+}
+
+function* steadyMeasurements(
+  first: Reports,
+  middle: Reports,
+  last: Reports,
+  ms: number,
+): Iterable<Measurement> {
   const { suspicions, deaths, viewChanges } = increase(first, last);
   yield {
     what: 'suspicions, deaths and changes in all views; complete views at the end',
