@@ -126,14 +126,16 @@ const tuningSchema = settingsObject(
   ),
 );
 
-const tlsFile = requiredText('give a PEM file: TLS needs a certificate, its key and an authority');
-export const tlsSchema = settingsObject({ cert: tlsFile, key: tlsFile, ca: tlsFile });
+export const tlsSchema = settingsObject({
+  cert: requiredText('give the PEM file with the certificate of this node'),
+  key: requiredText('give the PEM file with the key of the certificate'),
+  ca: requiredText('give the PEM file with the certificate of the authority'),
+});
 
-const identityFile = requiredText('give a file: an identity needs a key and a trust file');
 export const identitySchema = settingsObject({
-  key: identityFile,
+  key: requiredText('give the file with the key of this node'),
   cert: textSetting,
-  trust: identityFile,
+  trust: requiredText('give the trust file'),
 });
 
 const DAY_MS = 86_400_000;

@@ -46,7 +46,7 @@ export function usageText(text: string, flags: readonly string[]): string {
 
 /** Replaces `bind: …` by `--bind: …`, if the command has this flag. */
 function withFlags(text: string, flags: readonly string[]): string {
-  const named = text.replace(/^(\w+)(?:\.[\w.]+)?(?=: )/, (whole, option: string) => {
+  const named = text.replaceAll(/(?<=^|; )(\w+)(?:\.[\w.]+)?(?=: )/g, (whole, option: string) => {
     const meant = [flagOf(option) ?? '', whole.replace(/^(\w+)\./, '--$1-')];
     return meant.find((flag) => flags.includes(flag)) ?? whole;
   });

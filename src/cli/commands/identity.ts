@@ -144,8 +144,16 @@ function issue(name: string, flags: IssueFlags): void {
     const text = `the key has no earlier ${certFile}, so its role is ${ROLE_DEFAULT}`;
     writeError(`${text}: choose with --role`);
   }
-  if (flags.publicKey && existsSync(keyFile) && !equalBytes(publicKey, publicKeyIn(keyFile))) {
+  if (flags.publicKey && existsSync(keyFile) && !hasKey(keyFile, publicKey)) {
     writeError(`${certFile} is now for another key than ${keyFile}: move that key away`);
+  }
+}
+
+function hasKey(keyFile: string, publicKey: Uint8Array): boolean {
+  try {
+    return equalBytes(publicKey, publicKeyIn(keyFile));
+  } catch {
+    return false; // The certificate is written already, so this is no reason to fail.
   }
 }
 

@@ -7,8 +7,8 @@ export const NO_ANSWER = 'no answer';
 export const HAS_FAILED = 'failed, and would be locked out';
 
 const ADVICE: ReadonlyMap<string, string> = new Map([
-  [NO_ANSWER, 'resume, upgrade or evict such members'],
-  [HAS_FAILED, 'restart or evict such members, or set `force`'],
+  [NO_ANSWER, 'resume, upgrade or evict such members, or renew their certificates'],
+  [HAS_FAILED, 'restart or evict such members, renew their certificates, or set `force`'],
   [BUSY, `wait for its end, or ${LEASE_MS / 1000} s if it has stopped`],
   [CANNOT_SAVE, 'give such members a writable secret file, or supply a key that you keep'],
 ]);

@@ -47,6 +47,8 @@ test('issue warns if rights or key may not be the intended ones', () => {
   expect(run('identity issue w').error).toMatch(/no earlier w.cert, so its role is member/);
   const other = run(`identity issue w --public-key ${listed(drawPrivateKey())}`);
   expect(other).toMatchObject({ code: 0, error: expect.stringMatching(/another key than w.key/) });
+  writeFileSync(join(cwd, 'w.key'), 'no key');
+  expect(run(`identity issue w --public-key ${listed(drawPrivateKey())}`).code).toBe(0);
 });
 
 test('a certificate that is not valid now is neither shown as valid nor issued', () => {
@@ -68,6 +70,7 @@ test('a message about a wrong file names the option, the file and the remedy', (
   const tls = (cert: string, key: string): string =>
     `${agent} --tls-cert ${cert} --tls-key ${key} --tls-ca c.pem`;
   for (const [line, text] of [
+    [`${agent} --tls-cert c.pem`, /--tls-key: give .* key of .*; --tls-ca: give .* authority/],
     [signed('d.key', 'd.cert', 'd.key'), /--identity-trust: d.key is a private key, not a trust/],
     [signed('d.key', 'x', 'trust.yaml'), /--identity-cert: x cannot be read: .*check the path/],
     [signed('d.cert', 'd.key', 'trust.yaml'), /--identity-key: d.cert is a hearsay cert.*swapped/],
