@@ -497,7 +497,7 @@ export class HearsayProtocol implements Protocol<HearsayMessage, HearsayEvent>, 
   }
 
   #applyUpdates(env: HearsayEnv, from: Peer, updates: readonly MemberUpdate[]): boolean {
-    if (updates.length === 0) return false;
+    if (updates.length === 0 || this.#joinClient.ignoresUpdates) return false;
     return this.#view.applyUpdates(env, updates, { from, broadcast: this.#joinClient.hasJoined });
   }
 
@@ -527,6 +527,7 @@ export class HearsayProtocol implements Protocol<HearsayMessage, HearsayEvent>, 
   }
 
   #handlePushPullState(env: HearsayEnv, from: Peer, page: PushPullState): void {
+    if (this.#joinClient.ignoresUpdates) return;
     const broadcast = this.#joinClient.hasJoined;
     const needsRefutation = this.#pushPull.handleState(env, from, page, broadcast);
     if (needsRefutation) this.#pingSender.sendRefutation(env, from);

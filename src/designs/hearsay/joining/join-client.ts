@@ -102,6 +102,7 @@ export class JoinClient {
   restart(env: HearsayEnv, addresses: readonly Address[]): void {
     this.#isRejoin ||= this.hasJoined;
     this.hasJoined = false;
+    this.#acceptedBy = undefined;
     this.addPreviousAddresses(env, sample(addresses), env.now + this.#view.config.tombstoneMs);
   }
 
@@ -113,6 +114,14 @@ export class JoinClient {
   /** True if a seed has accepted this node and is sending its member list. */
   get isAccepted(): boolean {
     return this.#acceptedBy !== undefined;
+  }
+
+  /**
+   * True from an absence until a member accepts this node again. Updates that arrive meanwhile may
+   * have waited in a queue since before the absence.
+   */
+  get ignoresUpdates(): boolean {
+    return this.#isRejoin && !this.hasJoined && !this.isAccepted;
   }
 
   /** False if there are no seeds, and a few attempts with saved addresses have failed. */
