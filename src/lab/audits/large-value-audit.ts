@@ -37,6 +37,9 @@ interface ValueSnapshot {
   /** Time of the first check. */
   readonly sinceMs: number;
   readonly shown: LargeValuesView;
+  readonly bytes: number;
+  /** Time at which `bytes` last grew. It shows a value that was replaced between two checks. */
+  readonly grownMs: number;
 }
 
 export class LargeValueAudit implements Checker {
@@ -66,7 +69,10 @@ export class LargeValueAudit implements Checker {
     if (quietMs < BOUND_MS) return;
     const healthy = membersFor(run, BOUND_MS).filter(({ name }) => this.#snapshots.has(name));
     this.#checkFetched(healthy, report);
-    if (quietMs >= KEPT_MS) for (const node of healthy) this.#checkUnreferenced(node, report);
+    for (const node of healthy) {
+      const sameMs = run.elapsedMs - this.#snapshots.get(node.name)!.grownMs;
+      if (Math.min(quietMs, sameMs) >= KEPT_MS) this.#checkUnreferenced(node, report);
+    }
   }
 
   #observeNode(node: ObservedNode, elapsedMs: number, report: Report): void {
@@ -91,7 +97,9 @@ export class LargeValueAudit implements Checker {
     }
     if (before?.instance !== instance || hasOtherEntries(before.shown, shown))
       this.#referencesChangedMs = elapsedMs;
-    this.#snapshots.set(name, { instance, sinceMs, shown });
+    const bytes = largeValueUsage(node).count;
+    const grownMs = before === undefined || bytes > before.bytes ? elapsedMs : before.grownMs;
+    this.#snapshots.set(name, { instance, sinceMs, shown, bytes, grownMs });
   }
 
   #checkFetched(healthy: readonly ObservedNode[], report: Report): void {
