@@ -195,6 +195,7 @@ export class JoinClient {
     const claimed = { name: self.name, generation: reply.generation };
     if (!clusterClock.acceptsGeneration(env, claimed, from)) return;
     if (this.hasJoined) {
+      if (from === self.greeter) self.greeter = undefined;
       // Members resolve name conflicts by `refutation.ts`.
       if (reply.outcome === 'welcome') this.#correctGeneration(env, reply);
       return;

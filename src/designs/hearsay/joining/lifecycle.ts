@@ -82,6 +82,7 @@ export class Lifecycle {
     const otherSeeds = isInBurst ? joinClient.otherSeeds() : [];
     joinClient.markJoined();
     view.self.joined = { now: env.now, wallMs: env.wallMs };
+    view.self.greeter = server;
     view.self.saveGeneration(env);
     peerSnapshot.saveTime(env);
     const lagFactor = firstLagFactor(env.now - this.#joinSinceMs, view.roster.live, view.config);

@@ -12,7 +12,7 @@ import {
   type Tags,
 } from '../../../blocks/membership/index.ts';
 import type { Streams } from '../../../blocks/membership/index.ts';
-import { coverageMark, NOBODY, type Address } from '../../../core/index.ts';
+import { coverageMark, NOBODY, type Address, type Peer } from '../../../core/index.ts';
 import { memberInfoBytes } from '../wire/member-codec.ts';
 import type { HearsayConfig } from '../config.ts';
 import { AHEAD_MS_MAX } from './cluster-clock.ts';
@@ -32,6 +32,8 @@ export class LocalMember {
   isClockConfirmed = false;
   /** Both clocks when this instance last became a member. */
   joined: { readonly now: number; readonly wallMs: number } | undefined;
+  /** The seed that sent the member list of the last join, until it accepts this node again. */
+  greeter: Peer | undefined;
   /** Lowest generation above the one saved by the previous instance. */
   #generationMin = 0;
   #savedGeneration = -1;

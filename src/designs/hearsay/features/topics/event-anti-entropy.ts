@@ -26,8 +26,6 @@ export class EventAntiEntropy {
   #isStarted = false;
   /** Index of the first publisher in the next digest, if not all fit a packet. */
   #nextIndex = 0;
-  /** Undefined if this feature was created after this node joined. */
-  #joinedMs: number | undefined;
 
   constructor({ origins, view }: TopicContext, fetcher: EventFetcher) {
     this.#view = view;
@@ -39,10 +37,6 @@ export class EventAntiEntropy {
     if (this.#isStarted) return;
     this.#isStarted = true;
     env.after(ACTIVE_MS * env.random.float(), Timer.EventAntiEntropy);
-  }
-
-  handleJoined(env: HearsayEnv): void {
-    this.#joinedMs = env.now;
   }
 
   handleDigestTimer(env: HearsayEnv): void {
@@ -79,11 +73,12 @@ export class EventAntiEntropy {
       for (const origin of this.#origins.all()) origin.sharedTo = origin.last;
       return;
     }
-    const hasJustJoined = env.now - (this.#joinedMs ?? env.now) < JOINING_MS;
+    // A later greeting may name events that were published after the application began to listen.
+    const { self, selfSlot } = this.#view;
+    const isBeforeJoin = purpose === 'greeting' && (selfSlot < 0 || from === self.greeter);
     for (const range of ranges) {
       if (!isNonEmpty(range)) continue;
-      const isReplay =
-        purpose === 'greeting' && hasJustJoined && this.#origins.startReplay(env, range);
+      const isReplay = isBeforeJoin && this.#origins.startReplay(env, range);
       const delayMs = isReplay ? 0 : FETCH_DELAY_MS;
       const isMissing = this.#fetcher.noteAvailable(env, from, range, delayMs);
       if (isMissing) coverageMark('event-compared');
@@ -134,8 +129,6 @@ function isNonEmpty({ first, last }: EventRange): boolean {
 const ACTIVE_MS = 5000;
 const IDLE_MS = 30_000;
 const RECENT_MS = 60_000;
-/** A greeting can wait behind other messages on its stream. */
-const JOINING_MS = 10_000;
 /** The event may be on its way along the tree. */
 const FETCH_DELAY_MS = 500;
 const PAGE_BYTES_MAX = STREAM_BYTES_MAX - ENVELOPE_BYTES - LIST_BYTES;

@@ -263,6 +263,22 @@ test('events published between two greetings are not marked as replayed', () => 
   expect(world.receivedBy(joining)).toEqual([...past, ...numberedEvents(origin, 3, 5)]);
 });
 
+test.each(['another seed', 'the same seed'])('a later greeting of %s is no replay', (which) => {
+  const world = new TopicCluster(14);
+  const [seed, origin, joining] = world.addJoined(3) as [Node, Node, Node];
+  const from = which === 'the same seed' ? seed.self : origin.self;
+  const { nodeId } = origin.call((protocol) => protocol.self);
+  publish(origin, '1');
+  joining.call((protocol, env) => {
+    const reply = { type: 'admit', outcome: 'welcome', generation: 0, streams: 'yes' } as const;
+    protocol.receive(env, from, { ...reply, wallMs: Math.floor(env.wallMs) });
+    const ranges = [{ nodeId, first: 1, last: 1 }];
+    protocol.receive(env, from, { type: 'topic-digest', purpose: 'greeting', checksum: 1, ranges });
+  });
+  world.simulation.run(2000);
+  expect(world.receivedBy(joining)).toEqual(['n1 1']);
+});
+
 test('an event that arrives before the greeting of a joining node is delivered after it', () => {
   const world = new TopicCluster(16);
   const [origin, joining] = world.addJoined(2) as [Node, Node];

@@ -227,10 +227,6 @@ export class TopicFeature implements Feature<TopicMessage> {
     if (token === 0 && why === 'gone') this.#overlay.closeLinkTo(env, peer);
   }
 
-  handleJoined(env: HearsayEnv): void {
-    this.#antiEntropy.handleJoined(env);
-  }
-
   forgetAll(env: HearsayEnv): void {
     for (const link of this.#overlay.links()) this.#overlay.closeLinkTo(env, link.peer);
   }
