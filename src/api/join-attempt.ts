@@ -16,7 +16,13 @@ import { NodeInstance } from './node-instance.ts';
 import type { Logger } from './logger.ts';
 import type { AbortSignalLike, Platform } from './platform.ts';
 import { rejectionText } from './rejection-text.ts';
-import { adviceForSeeds, FINAL_CODES, isFinal, PROBLEMS } from './seed-problems.ts';
+import {
+  adviceForSeeds,
+  FINAL_CODES,
+  isFinal,
+  ONLY_SEED_USES_TLS,
+  PROBLEMS,
+} from './seed-problems.ts';
 import type { FinalCode, ProblemCode, SeedProblem } from './seed-problems.ts';
 
 export interface JoinAttemptOptions {
@@ -251,7 +257,7 @@ export class JoinAttempt {
     const { code, seed } = event;
     if (code === 'STREAM_BLOCKED' && this.#problems.get(seed)?.code === 'STREAM_CLOSED') {
       // The seed runs, and its TCP port is open.
-      return this.#noteProblem(seed, 'TLS_REFUSED', PROBLEMS.STREAM_CLOSED);
+      return this.#noteProblem(seed, 'TLS_REFUSED', ONLY_SEED_USES_TLS);
     }
     if (code !== 'NAME_TAKEN') return this.#noteProblem(seed, code);
     const text = `a live member already has the name ${instance.self.name}, according to ${seed}`;

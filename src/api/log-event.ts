@@ -88,8 +88,8 @@ function eventText(event: ClusterEvent, local?: LocalNode): string {
       return `zone ${event.zone} has a live member again`;
     case 'accused': {
       const claim = event.status === 'dead' ? 'declared this node dead' : 'suspected this node';
-      const reasons = accusersText(event.accusers);
-      return `other members ${claim} (${reasons}); it refuted that; health score ${event.health}`;
+      const reasons = event.accusers.length > 0 ? ` (${accusersText(event.accusers)})` : '';
+      return `other members ${claim}${reasons}; it refuted that; health score ${event.health}`;
     }
     case 'name-conflict': {
       const result = event.yields ? 'this node stops; ' : '';

@@ -9,7 +9,7 @@ export interface SeedProblem {
 export const PROBLEMS = {
   UNRESOLVED: 'cannot be resolved',
   UNREACHABLE: 'does not answer',
-  STREAM_CLOSED: 'closes TCP connections without a reply, probably because only it uses TLS',
+  STREAM_CLOSED: 'closes TCP connections without a reply: it has stopped, or only it uses TLS',
   STREAM_BLOCKED: 'answers by UDP but not by TCP',
   TLS_REFUSED: 'cannot be used',
   IDENTITY_REFUSED: 'refuses this node',
@@ -28,6 +28,9 @@ export const FINAL_CODES = [
 ] as const;
 export type FinalCode = (typeof FINAL_CODES)[number];
 
+export const ONLY_SEED_USES_TLS =
+  'closes TCP connections without a reply, probably because only it uses TLS';
+
 export function isFinal(code: ProblemCode | undefined): boolean {
   return FINAL_CODES.some((finalCode) => finalCode === code);
 }
@@ -37,7 +40,7 @@ export function adviceForSeeds(codes: readonly (ProblemCode | undefined)[]): str
   const hints = FINAL_CODES.filter((code) => codes.includes(code)).map((code) => HINTS[code]);
   if (hints.length > 0) return hints.join(', and ');
   return codes.includes('STREAM_CLOSED')
-    ? `${HINTS.TLS_REFUSED}, or check that a seed is running behind its proxy`
+    ? `check that a seed is running, also behind a proxy, and ${HINTS.TLS_REFUSED}`
     : 'check that a seed is running and that its port is open for UDP and TCP';
 }
 

@@ -6,6 +6,7 @@ import {
   withOptionName,
   withoutComments,
 } from '../../cluster/text-file.ts';
+import { UsageError } from '../../core/index.ts';
 import { listedNames } from '../../core/listed-names.ts';
 import { addControlOptions, print, withAgent, type ControlFlags } from '../control-options.ts';
 import { parseSeconds } from '../flags.ts';
@@ -130,9 +131,11 @@ const STEP_TEXTS: Readonly<Record<RotationProgress['step'], string>> = {
 
 async function loadKeyFile(path: string): Promise<string> {
   checkPathGiven('--key-file', path);
-  return loadSecret(path).catch((error) => {
+  const secret = await loadSecret(path).catch((error) => {
     throw withOptionName('--key-file', error);
   });
+  if (secret !== '') return secret;
+  throw new UsageError('BAD_SECRET', `--key-file: ${path} is empty: use \`hearsay keygen\``);
 }
 
 async function loadSecret(path: string): Promise<string> {
