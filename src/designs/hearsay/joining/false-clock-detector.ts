@@ -1,7 +1,7 @@
 /**
- * Detects that this node has adopted a wrong cluster time: its own clock disagrees, and so do most
- * members. Without a key, one forged join reply can cause that. Generations from the future would
- * then win over all correct ones, at this node only.
+ * Detects that this node has a wrong cluster time: most members disagree. A wrong clock can
+ * cause that, or a forged join reply. Generations from the future would then win over all correct
+ * ones, at this node only.
  */
 import { coverageMark, type Peer } from '../../../core/index.ts';
 import type { HearsayEnv } from '../env.ts';
@@ -25,14 +25,17 @@ export class FalseClockDetector {
     if (wallMs === 0 || this.#reporters?.has(from) === true) return false;
     const { roster, self } = this.#view;
     const slots = [...roster.slots()];
-    const latestMs = Math.max(wallMs, env.wallMs) + AHEAD_MS_MAX;
     const infos = [self.info, ...slots.map((slot) => roster.info(slot)!)];
-    if (infos.every(({ generation }) => generation <= latestMs)) return false;
+    const newest = infos.reduce((max, { generation }) => Math.max(max, generation), 0);
+    if (newest <= wallMs + AHEAD_MS_MAX) return false;
+    const isOwnClockAhead = newest <= env.wallMs + AHEAD_MS_MAX;
+    if (isOwnClockAhead && !roster.isLivePeer(from)) return false;
     const reporters = (this.#reporters ??= new Set()).add(from);
     const others = slots.filter(
       (slot) => roster.isLive(slot) && !reporters.has(roster.info(slot)!.peer),
     );
-    if (reporters.size < others.length) {
+    // The own clock decides a tie.
+    if (reporters.size < others.length + (isOwnClockAhead ? 1 : 0)) {
       // A member reports its time if it rejects a generation in a push-pull.
       for (let i = 0; i < REQUESTS; i++) this.#pushPull.sendRequestToRandomMember(env);
       return false;
