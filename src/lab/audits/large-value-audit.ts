@@ -37,6 +37,7 @@ interface ValueSnapshot {
   /** Time of the first check. */
   readonly sinceMs: number;
   readonly shown: LargeValuesView;
+  readonly forgettings: number;
   readonly bytes: number;
   /** Time at which `bytes` last grew. It shows a value that was replaced between two checks. */
   readonly grownMs: number;
@@ -76,13 +77,15 @@ export class LargeValueAudit implements Checker {
   }
 
   #observeNode(node: ObservedNode, elapsedMs: number, report: Report): void {
-    const { name } = node;
+    const { forgettings, name } = node;
     const before = this.#snapshots.get(name);
     const { instance, large } = this.#valuesOf(name);
     const shown: LargeValuesView = new Map(large);
     const sinceMs = before?.instance === instance ? before.sinceMs : elapsedMs;
     for (const [entry, value] of shown) {
-      const had = before?.instance === instance ? before.shown.get(entry) : undefined;
+      // A node that clears its member list drops the state of the other members, too.
+      const isKept = entry.type === 'map' || before?.forgettings === forgettings;
+      const had = before?.instance === instance && isKept ? before.shown.get(entry) : undefined;
       if (value !== undefined && !isInline(value) && !this.#matchesHash(value.content)) {
         report(name, `${nameOf(entry)} has other bytes than were written`);
       }
@@ -99,7 +102,7 @@ export class LargeValueAudit implements Checker {
       this.#referencesChangedMs = elapsedMs;
     const bytes = largeValueUsage(node).count;
     const grownMs = before === undefined || bytes > before.bytes ? elapsedMs : before.grownMs;
-    this.#snapshots.set(name, { instance, sinceMs, shown, bytes, grownMs });
+    this.#snapshots.set(name, { instance, sinceMs, shown, bytes, grownMs, forgettings });
   }
 
   #checkFetched(healthy: readonly ObservedNode[], report: Report): void {
