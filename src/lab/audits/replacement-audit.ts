@@ -15,6 +15,8 @@ export class ReplacementAudit implements Checker {
   readonly #violations = new ViolationBuffer();
   /** Names of running nodes, and the instances that list them as dead. */
   #deadAt = new Map<string, Set<Peer>>();
+  /** The same one check earlier, because a member list may have been sent before the last one. */
+  #deadAtBefore = new Map<string, Set<Peer>>();
   /** Running instances of each name that no node lists as dead. */
   #undoubted = new Map<string, Set<Peer>>();
   /** The last node that joined with each name, if it has replaced a dead one. */
@@ -28,7 +30,10 @@ export class ReplacementAudit implements Checker {
     if (event.type === 'joined') {
       const deadAt = this.#deadAt.get(name);
       const met = [...protocol.members()].filter(({ peer }) => peer !== self);
-      const isAccepted = met.every(({ peer, status }) => status !== 'alive' || deadAt?.has(peer));
+      const before = this.#deadAtBefore.get(name);
+      const isAccepted = met.every(
+        ({ peer, status }) => status !== 'alive' || (deadAt?.has(peer) && before?.has(peer)),
+      );
       const hasRival = [...(this.#undoubted.get(name) ?? [])].some((peer) => peer !== self);
       const isChecked = deadAt !== undefined && met.length > 0 && isAccepted && !hasRival;
       if (isChecked) this.#replacements.set(name, self);
@@ -41,6 +46,7 @@ export class ReplacementAudit implements Checker {
 
   observe({ nodes }: Observed, report: Report): void {
     this.#violations.flush(report);
+    this.#deadAtBefore = this.#deadAt;
     this.#deadAt = new Map();
     this.#undoubted = new Map();
     const dead = new Set<Peer>();
