@@ -1,11 +1,12 @@
 // `npm run bench [-- args]`: compiles bench/ together with src/ (so it may import anything) and
 // runs bench/main.ts with the collector exposed.
-import { ensureInstalled, requireNode, root, run, tool } from './checkout.mjs';
+import { ensureBuilt, ensureInstalled, requireNode, root, run, tool } from './checkout.mjs';
 import { copyFileSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 
 requireNode();
 ensureInstalled();
+ensureBuilt(); // The group `released` runs the built package.
 const tsc = [tool('typescript/bin/tsc'), '-p', 'bench'];
 const output = join(root, '.cache', 'bench');
 const main = join(output, 'bench', 'main.js');
