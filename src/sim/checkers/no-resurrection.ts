@@ -55,6 +55,8 @@ export class NoResurrection implements Checker {
     const unseen = new Map(history.ended);
     for (const member of members) {
       unseen.delete(member.name);
+      // An instance that ran only between two checks first shows in a member list.
+      if (!this.#lastUpMs.has(member.peer)) this.#lastUpMs.set(member.peer, this.#previousCheckMs);
       if (!isLive(member.status)) {
         history.ended.set(member.name, { member, forgotten: false });
         continue;
