@@ -69,7 +69,8 @@ test('an accepted replacement must not stop for the dead member', () => {
   const listed = { name: 'member', peer: old.host.self, status: 'dead' };
   const listsDead = { ...other.observed, members: () => [listed] } as unknown as ObservedNode;
   const audit = new ReplacementAudit();
-  expect(reports(audit, [old.observed, listsDead])).toEqual([]);
+  // Two checks, because the list may have been sent before the last one.
+  for (let i = 0; i < 2; i++) expect(reports(audit, [old.observed, listsDead])).toEqual([]);
   const met = [{ peer: other.host.self, status: 'alive' }];
   const protocol = { info: { name: 'member' }, members: () => met };
   const host = { ...next.host, protocol } as unknown as HearsaySimulationHost;

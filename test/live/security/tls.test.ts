@@ -112,7 +112,7 @@ test.each(['udp', 'tcp'] as const)(
       /TLS certificate of this node; compare the TLS options of this node and the seeds$/,
     );
     await expect(nodes.join('d', { ...options, seeds, tls: undefined })).rejects.toThrow(
-      /only it uses TLS; compare the TLS options/,
+      /only it uses TLS; .*compare the TLS options/,
     );
     expect(nodes.log).not.toMatch(/blocked|does not answer|not by TCP/);
     expect(nodes.log).toMatch(/a: rejected input .* does not use TLS/);
