@@ -199,9 +199,9 @@ test('packets with forged nodeIds use no memory', async () => {
     const forged = data.slice();
     forged.set([i >> 8, i & 255], 4);
     middle.send(forged, b);
-    if (i % 20 === 0) await new Promise((resolve) => void setImmediate(resolve));
+    // Waits for each batch, because a full receive buffer would drop packets.
+    if (i % 20 === 19) await until(() => rejected(b, 'auth') + rejected(b, 'unknown') > i);
   }
-  await until(() => rejected(b, 'auth') + rejected(b, 'unknown') === 2000);
   expect(b.host.book.stats).toEqual(before);
   expect(b.host.counters.challenges).toBe(0);
   expect(b.events.filter((event) => event.type === 'rejected').length).toBeLessThan(5);
