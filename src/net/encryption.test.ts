@@ -200,7 +200,7 @@ test('packets with forged nodeIds use no memory', async () => {
     forged.set([i >> 8, i & 255], 4);
     middle.send(forged, b);
     // Waits for each batch, because a full receive buffer would drop packets.
-    if (i % 20 === 19) await until(() => rejected(b, 'auth') + rejected(b, 'unknown') > i);
+    if (i % 20 === 19) await until(() => rejected(b, 'auth') + rejected(b, 'unknown') === i + 1);
   }
   expect(b.host.book.stats).toEqual(before);
   expect(b.host.counters.challenges).toBe(0);

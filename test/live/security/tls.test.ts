@@ -111,8 +111,10 @@ test.each(['udp', 'tcp'] as const)(
     await expect(nodes.join('c', { ...options, seeds, tls: foreign() })).rejects.toThrow(
       /TLS certificate of this node; compare the TLS options of this node and the seeds$/,
     );
+    const first =
+      transport === 'tcp' ? 'check that a seed is running, also behind a proxy, and ' : '';
     await expect(nodes.join('d', { ...options, seeds, tls: undefined })).rejects.toThrow(
-      /only it uses TLS; .*compare the TLS options/,
+      `only it uses TLS; ${first}compare the TLS options`,
     );
     expect(nodes.log).not.toMatch(/blocked|does not answer|not by TCP/);
     expect(nodes.log).toMatch(/a: rejected input .* does not use TLS/);
