@@ -57,7 +57,10 @@ export interface Origin {
 }
 
 export function makePublishedEvent(event: Omit<PublishedEvent, 'bytes' | 'last'>): PublishedEvent {
-  return { ...event, last: event.seq, bytes: publishedEventBytes(event) };
+  // No spread: V8 is slow to add fields to a copy, and this runs for each received event.
+  const { body, form, format, key, proof, seq, topic, trace } = event;
+  const bytes = publishedEventBytes(event);
+  return { seq, last: seq, form, topic, key, format, body, trace, proof, bytes };
 }
 
 /** Stands for events that newer ones with the same keys have replaced. */
