@@ -23,15 +23,17 @@ export class FalseClockDetector {
   /** Takes the time of another node. Returns true if this node must rejoin. */
   handleTime(env: HearsayEnv, from: Peer, wallMs: number): boolean {
     if (wallMs === 0 || this.#reporters?.has(from) === true) return false;
-    const { roster, self } = this.#view;
-    const slots = [...roster.slots()];
-    const infos = [self.info, ...slots.map((slot) => roster.info(slot)!)];
-    const newest = infos.reduce((max, { generation }) => Math.max(max, generation), 0);
+    const { roster } = this.#view;
+    const newest = this.#newestGeneration();
     if (newest <= wallMs + AHEAD_MS_MAX) return false;
     const isOwnClockAhead = newest <= env.wallMs + AHEAD_MS_MAX;
     if (isOwnClockAhead && !roster.isLivePeer(from)) return false;
     const reporters = (this.#reporters ??= new Set()).add(from);
-    const others = slots.filter(
+    // Otherwise one machine with a wrong clock would gain a vote with each restart.
+    for (const peer of reporters) {
+      if (isOwnClockAhead && !roster.isLivePeer(peer)) reporters.delete(peer);
+    }
+    const others = [...roster.slots()].filter(
       (slot) => roster.isLive(slot) && !reporters.has(roster.info(slot)!.peer),
     );
     // The own clock decides a tie.
@@ -43,6 +45,13 @@ export class FalseClockDetector {
     coverageMark('misled');
     this.#reporters = undefined;
     return true;
+  }
+
+  #newestGeneration(): number {
+    const { roster, self } = this.#view;
+    let newest = self.info.generation;
+    for (const slot of roster.slots()) newest = Math.max(newest, roster.info(slot)!.generation);
+    return newest;
   }
 }
 

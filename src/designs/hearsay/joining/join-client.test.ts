@@ -1,39 +1,9 @@
 import { expect, test } from 'vitest';
 import { GENERATION_MAX } from '../../../blocks/membership/index.ts';
 import type { Peer } from '../../../core/index.ts';
-import {
-  IsolatedNode,
-  timersSet,
-  type IsolatedNodeOptions,
-} from '../../../../test/isolated-node.ts';
-import type { HearsayConfig } from '../config.ts';
+import { IsolatedNode, timersSet } from '../../../../test/isolated-node.ts';
+import { admit, lastPage, newcomer, SEEDS } from '../../../../test/joining-node.ts';
 import { encodeAddress, encodeGeneration, loadSaved } from '../membership/saved-records.ts';
-
-const YEAR_MS = 365 * 86_400_000;
-
-/** Addresses of the simulated nodes s1 and s2. */
-const SEEDS = ['10.0.1.1:7946', '10.0.1.2:7946'];
-
-/** A joining node that has sent a request to both seeds. */
-function newcomer(
-  config: Partial<HearsayConfig> = {},
-  options: IsolatedNodeOptions = {},
-): IsolatedNode {
-  const world = new IsolatedNode({ seeds: SEEDS, ...config }, options);
-  expect(['s1', 's2'].map((name) => world.address(name))).toEqual(SEEDS);
-  return world.start();
-}
-
-function admit(world: IsolatedNode, by = 's1', start = 0, streams: 'yes' | 'no' = 'yes'): void {
-  const wallMs = Math.floor(world.env.wallMs);
-  world.receive(by, { type: 'admit', outcome: 'welcome', generation: start, streams, wallMs });
-}
-
-/** The last page of a member list: the seed itself and these members. */
-function lastPage(world: IsolatedNode, by = 's1', ...names: string[]): void {
-  const news = [by, ...names].map((name) => world.update(name));
-  world.receive(by, { type: 'page', updates: news, last: true, wantsReply: false });
-}
 
 function silent(world: IsolatedNode): boolean {
   return world.sent.every(({ message }) => message.type === 'join');
@@ -295,55 +265,6 @@ test('a node with a clock one year ahead uses the cluster time for its generatio
   });
   lastPage(world);
   expect(world.node.info).toMatchObject({ generation: yearAgoMs, firstGeneration: yearAgoMs });
-});
-
-test('a node with a wrong cluster time rejoins if as many members as it knows disagree', () => {
-  const world = newcomer();
-  const trueMs = Math.floor(world.env.wallMs);
-  const falseMs = trueMs + YEAR_MS;
-  world.receive('s1', {
-    type: 'admit',
-    outcome: 'welcome',
-    generation: falseMs,
-    streams: 'yes',
-    wallMs: falseMs,
-  });
-  lastPage(world, 's1', 'x');
-  expect(world.node.info.generation).toBeGreaterThan(falseMs);
-  expect(world.node.live).toBe(3);
-  for (const by of ['y', 'z', 'z']) admit(world, by);
-  expect(world.node.live).toBe(3); // Two reporters are fewer than its members.
-  world.clearEffects();
-  admit(world, 's2', trueMs + 5);
-  expect(world.events).toContainEqual({ type: 'slept', forMs: 0, forgotten: 2 });
-  lastPage(world, 's2');
-  expect(world.node.info.generation).toBe(trueMs + 6);
-  expect(world.node.member('x')).toBeUndefined();
-});
-
-test('a node rejoins if it has accepted a generation that most of its members reject', () => {
-  const world = newcomer();
-  const trueMs = Math.floor(world.env.wallMs);
-  const reply = { type: 'admit', outcome: 'welcome', generation: 0, streams: 'yes' } as const;
-  world.receive('s1', { ...reply, wallMs: trueMs + YEAR_MS });
-  lastPage(world, 's1', 'x', 'y', 'z');
-  world.gossip('x', world.update('x', 'alive', { generation: trueMs + YEAR_MS }));
-  world.clearEffects();
-  for (const by of ['y', 'z', 'z']) admit(world, by);
-  expect(world.events).toEqual([]);
-  expect(world.sentOf('sync')).toHaveLength(6); // Three for each reporter.
-  admit(world, 'x');
-  expect(world.events).toContainEqual({ type: 'slept', forMs: 0, forgotten: 4 });
-});
-
-test('a node keeps its generation if its own clock disagrees with the reports', () => {
-  const world = new IsolatedNode().startAmong('a');
-  const wallMs = Math.floor(world.env.wallMs) - YEAR_MS;
-  for (const by of ['x', 'y', 'z']) {
-    world.receive(by, { type: 'admit', outcome: 'welcome', generation: 0, streams: 'yes', wallMs });
-  }
-  expect(world.node.live).toBe(2);
-  expect(world.events).toEqual([]);
 });
 
 test('an old generation in a join reply changes nothing', () => {
