@@ -83,7 +83,7 @@ export class LargeValueAudit implements Checker {
     const shown: LargeValuesView = new Map(large);
     const sinceMs = before?.instance === instance ? before.sinceMs : elapsedMs;
     for (const [entry, value] of shown) {
-      // A node that clears its member list drops the state of the other members, too.
+      // A node drops the state of a member that it forgets. Both may return between two checks.
       const isKept = entry.type === 'map' || before?.forgettings === forgettings;
       const had = before?.instance === instance && isKept ? before.shown.get(entry) : undefined;
       if (value !== undefined && !isInline(value) && !this.#matchesHash(value.content)) {
