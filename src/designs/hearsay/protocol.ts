@@ -222,6 +222,8 @@ export class HearsayProtocol implements Protocol<HearsayMessage, HearsayEvent>, 
         this.#features?.removeExpired(env);
         this.#peerSnapshot.saveTime(env);
         return env.after(EXPIRY_INTERVAL_MS, Timer.ExpireTombstones);
+      case Timer.SaveTime:
+        return this.#peerSnapshot.handleTimer(env);
       case Timer.PageSent:
         return this.#view.streamSender.handlePageSent(env, arg);
       case Timer.LeaveTimeout:

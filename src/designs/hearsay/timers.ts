@@ -38,6 +38,8 @@ export const Timer = {
   HandOver: 17,
   /** Starts a push-pull, because gossip about new members is overloaded. */
   CatchUp: 18,
+  /** Saves the time, because this node has run long enough for a sync. */
+  SaveTime: 19,
 
   /** Sends recent entries to a few members. */
   StateGossip: 20,

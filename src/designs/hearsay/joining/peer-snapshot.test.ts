@@ -64,8 +64,28 @@ test('the time is saved at the first start, then at intervals', () => {
   expect(stamps()).toBeGreaterThan(20);
   expect(stamps()).toBeLessThan(26);
   world.env.wallMs -= 365 * 24 * HOUR_MS;
-  world.run(61_000);
+  world.run(71_000);
   expect(Math.abs(loadSaved(world.saved).wallMs! - world.env.wallMs)).toBeLessThan(61_000);
+});
+
+test('after a restart, the time is saved only when the node has run for 10 s', () => {
+  const saved = [encodeGeneration(7), encodeTime(WALL_MS - 20 * HOUR_MS)];
+  const world = new IsolatedNode(CALM, { saved }).start();
+  world.run(9000);
+  expect(known(world).wallMs).toBe(WALL_MS - 20 * HOUR_MS);
+  world.run(2000);
+  expect(loadSaved(world.saved).wallMs).toBe(WALL_MS + 10_000);
+});
+
+test('after pauses, the time is saved only when the node has run for 10 s', () => {
+  const world = new IsolatedNode(CALM).start();
+  for (let pause = 0; pause < 2; pause++) {
+    world.stall(10 * HOUR_MS);
+    world.run(9000);
+    expect(known(world).wallMs).toBe(WALL_MS);
+  }
+  world.run(1000);
+  expect(loadSaved(world.saved).wallMs).toBe(world.env.wallMs);
 });
 
 test('before the join, a snapshot repeats the loaded records', () => {

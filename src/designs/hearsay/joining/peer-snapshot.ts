@@ -15,11 +15,14 @@ import {
   type SavedMembership,
 } from '../membership/saved-records.ts';
 import type { MembershipView } from '../membership/membership-view.ts';
+import { Timer } from '../timers.ts';
 
 export class PeerSnapshot {
   readonly #view: MembershipView;
   readonly #joinClient: JoinClient;
   #saved: SavedMembership;
+  /** Start of the wait before the time is saved. */
+  #waitSinceMs: number | undefined;
 
   constructor(view: MembershipView, joinClient: JoinClient, saved: SavedMembership) {
     this.#view = view;
@@ -36,13 +39,22 @@ export class PeerSnapshot {
     this.#joinClient.addPreviousAddresses(env, all, env.now + tombstoneMs - ageMs);
   }
 
-  /** Saves the time now and then, so that a restarted node knows the age of its records. */
+  /**
+   * Saves the time now and then, so that a restarted node knows the age of its records. It waits
+   * first, because after a restart or a pause they lack the latest deletions until the next sync.
+   */
   saveTime(env: HearsayEnv): void {
     const { wallMs } = this.#saved;
     const intervalMs = this.#view.config.tombstoneMs / SAVES_PER_TOMBSTONE;
-    if (wallMs !== undefined && Math.abs(env.wallMs - wallMs) < intervalMs) return;
-    env.save(encodeTime(env.wallMs));
-    this.#saved = { ...this.#saved, wallMs: Math.max(0, Math.floor(env.wallMs)) };
+    if (wallMs === undefined) return this.#save(env);
+    const isDue = Math.abs(env.wallMs - wallMs) >= intervalMs;
+    if (isDue && this.#waitSinceMs === undefined) this.#wait(env);
+  }
+
+  /** Waits again if the timer is late, because this node was paused. */
+  handleTimer(env: HearsayEnv): void {
+    if (env.now - this.#waitSinceMs! > 2 * WAIT_MS) this.#wait(env);
+    else this.#save(env);
   }
 
   /** Records that can replace the log. */
@@ -50,6 +62,17 @@ export class PeerSnapshot {
     const { self, selfSlot } = this.#view;
     const generation = selfSlot < 0 ? this.#saved.generation : self.info.generation;
     return encodeSaved({ generation, addresses: this.#addresses(), wallMs: this.#saved.wallMs });
+  }
+
+  #wait(env: HearsayEnv): void {
+    this.#waitSinceMs = env.now;
+    env.after(WAIT_MS, Timer.SaveTime);
+  }
+
+  #save(env: HearsayEnv): void {
+    this.#waitSinceMs = undefined;
+    env.save(encodeTime(env.wallMs));
+    this.#saved = { ...this.#saved, wallMs: Math.max(0, Math.floor(env.wallMs)) };
   }
 
   /**
@@ -70,3 +93,5 @@ export class PeerSnapshot {
 
 /** Gives the age with an error of about 4 %. */
 const SAVES_PER_TOMBSTONE = 24;
+/** Long enough for one sync. */
+const WAIT_MS = 10_000;
