@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { rolldown } from 'rolldown';
 import { root } from './checkout.mjs';
 
-/** Packages for maps, layouts, fits and data files. No chart uses them, so they are left out. */
+/** Packages for maps, layouts, fits, selections and data files. No chart uses them. */
 const UNUSED = [
   'd3-dsv',
   'd3-geo',
@@ -17,6 +17,7 @@ const UNUSED = [
   'vega-label',
   'vega-projection',
   'vega-regression',
+  'vega-selections',
   'vega-voronoi',
   'vega-wordcloud',
 ];
