@@ -235,12 +235,13 @@ export class JoinAttempt {
     const instance = this.#instance;
     if (this.#isOver || instance === undefined) return;
     if (event.type === 'joined') {
-      if (event.members === 1) this.#warnAboutOwnSeeds(instance);
+      if (event.members === 1) this.#warnAboutNewCluster(instance);
       this.#succeed(instance);
     }
     if (event.type === 'failed') this.#fail(toHearsayError(event.error));
     if (event.type === 'stopped') this.cancel(`the node stopped (${event.reason})`);
-    if (event.type === 'rejected' && this.#addresses.includes(event.source)) {
+    const asksKnownMembers = this.#seeds.length === 0;
+    if (event.type === 'rejected' && (asksKnownMembers || this.#addresses.includes(event.source))) {
       if (event.reason === 'wrong-cluster') this.#noteProblem(event.source, 'WRONG_CLUSTER');
       if (event.reason === 'wrong-key') this.#noteProblem(event.source, 'WRONG_KEY');
       if (event.reason.startsWith('tls-')) {
@@ -273,11 +274,16 @@ export class JoinAttempt {
     this.#noteProblem(seed, 'IDENTITY_REFUSED', `${what}: ${IDENTITY_FAULTS[event.fault]}`);
   }
 
-  /** The only seed can be this node itself, perhaps because all nodes have the same options. */
-  #warnAboutOwnSeeds({ self }: NodeInstance): void {
-    if (this.#seeds.length === 0 || this.#addresses.some((seed) => seed !== self.address)) return;
-    const text = 'this node started a new cluster, because its seeds lead to no other node';
-    this.#options.logger.warn(`${text}: to join a cluster, give the address of a member`);
+  #warnAboutNewCluster({ self }: NodeInstance): void {
+    const warn = (why: string, advice: string): void =>
+      this.#options.logger.warn(`this node started a new cluster, because ${why}: ${advice}`);
+    if (this.#seeds.length === 0) {
+      const codes = [...this.#problems.values()].map(({ code }) => code);
+      if (codes.some(isFinal)) warn('the members that it knew reject it', adviceForSeeds(codes));
+    } else if (this.#addresses.every((seed) => seed === self.address)) {
+      // Perhaps all nodes have the same options.
+      warn('its seeds lead to no other node', 'to join a cluster, give the address of a member');
+    }
   }
 
   #noteProblem(seed: string, code: ProblemCode, why: string = PROBLEMS[code]): void {

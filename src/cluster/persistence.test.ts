@@ -48,6 +48,20 @@ async function agent(name: string, ...more: string[]) {
   return { child, ...(JSON.parse(line) as { address: string; members: number; start: number }) };
 }
 
+test('a node with another key than its saved members says why it starts alone', async () => {
+  const secret = Buffer.alloc(32, 1).toString('base64');
+  const a = await start('a', { secret });
+  const b = await start('b', { secret, seeds: [a.self.address] });
+  await b.leave();
+  const warnings: string[] = [];
+  const logger = { debug() {}, info() {}, error() {}, warn: (text: string) => warnings.push(text) };
+  const other = Buffer.alloc(32, 3).toString('base64');
+  expect((await start('b', { secret: other, logger })).members.size).toBe(1);
+  expect(warnings).toContain(`seed ${a.self.address} has another key, or none`);
+  expect(warnings.join()).toMatch(/new cluster, because .* reject it: check the option `secret`/);
+  expect(warnings.join()).not.toContain('does not answer');
+});
+
 test('a killed agent rejoins with only its data directory', async () => {
   const a = await start('a');
   const [b, c] = [await agent('b', '--join', a.self.address), await agent('c')];
