@@ -42,7 +42,8 @@ const REASONS: Readonly<Record<string, string>> = {
   source: 'a packet from port 0',
   'tls-expired': 'its TLS certificate has expired, or the clock of this node is wrong',
   'tls-not-yet-valid': 'its TLS certificate is not valid yet, or the clock of this node is wrong',
-  'tls-untrusted': 'it has no TLS certificate of a trusted authority for both server and client',
+  'tls-untrusted':
+    'it has no TLS certificate for server and client from an authority that this node trusts',
   'tls-refused': 'it closed the stream, probably because of the TLS certificate of this node',
   'tls-handshake': 'the TLS handshake failed, probably because it does not use TLS',
   'tls-unexpected': 'it uses TLS, but this node does not',
