@@ -10,7 +10,13 @@ import { mix32, type Random } from '../../core/index.ts';
  * which increased the detection time by 15 % in a prototype.
  */
 export class ProbeOrder {
-  readonly #keys: number[] = Array.from({ length: ROUNDS }, () => 0);
+  // Fields, because in a large simulation an array costs two cache misses for each probe.
+  #key1 = 0;
+  #key2 = 0;
+  #key3 = 0;
+  #key4 = 0;
+  #key5 = 0;
+  #key6 = 0;
   #capacity = 0;
   #halfBits = 1;
   #position = 0;
@@ -38,7 +44,12 @@ export class ProbeOrder {
   }
 
   #startPass(capacity: number, random: Random): void {
-    for (let i = 0; i < ROUNDS; i++) this.#keys[i] = random.u32() | 0;
+    this.#key1 = random.u32() | 0;
+    this.#key2 = random.u32() | 0;
+    this.#key3 = random.u32() | 0;
+    this.#key4 = random.u32() | 0;
+    this.#key5 = random.u32() | 0;
+    this.#key6 = random.u32() | 0;
     this.#passes++;
     this.#capacity = capacity;
     this.#position = 0;
@@ -58,13 +69,12 @@ export class ProbeOrder {
     const mask = (1 << bits) - 1;
     let left = block >>> bits;
     let right = block & mask;
-    for (let i = 0; i < ROUNDS; i++) {
-      const next = left ^ (mix32(right ^ (this.#keys[i] ?? 0)) & mask);
-      left = right;
-      right = next;
-    }
+    left ^= mix32(right ^ this.#key1) & mask;
+    right ^= mix32(left ^ this.#key2) & mask;
+    left ^= mix32(right ^ this.#key3) & mask;
+    right ^= mix32(left ^ this.#key4) & mask;
+    left ^= mix32(right ^ this.#key5) & mask;
+    right ^= mix32(left ^ this.#key6) & mask;
     return ((left << bits) | right) >>> 0;
   }
 }
-
-const ROUNDS = 6;
