@@ -38,7 +38,8 @@ export class Reconnector {
     const first = env.random.below(Math.max(1, length));
     for (let i = 0; i < count; i++) {
       coverageMark('reconnect');
-      this.#pushPull.sendRequest(env, candidates[(first + i) % length] as Peer);
+      const peer = candidates[(first + i) % length] as Peer;
+      this.#pushPull.sendRequest(env, this.#view.book.anyoneAt(peer));
     }
     this.schedule(env);
   }
@@ -65,7 +66,7 @@ export class Reconnector {
   #candidates(now: number): Peer[] {
     const { book } = this.#view;
     const candidates: Peer[] = [];
-    for (const info of this.#view.deadMembers()) candidates.push(book.anyoneAt(info.peer));
+    for (const { peer } of this.#view.deadMembers()) candidates.push(peer);
     const missing = this.#joinClient.expectedAddresses(now);
     for (const { peer } of this.#view.liveMembers()) {
       if (missing.size === 0) break;
