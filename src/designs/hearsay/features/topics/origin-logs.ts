@@ -128,6 +128,7 @@ export class OriginLogs {
   skipGap(env: HearsayEnv, origin: OriginLog, next: number): void {
     const from = origin.unreportedGapTo > 0 ? 1 : origin.log.next;
     origin.skipTo(next);
+    origin.lastEventMs = env.now; // Keeps the log, so that the gap is not reported again.
     coverageMark('events-missed');
     this.#emitMissed(env, origin, from, next - 1);
     this.deliverEvents(env, origin);
