@@ -188,9 +188,10 @@ export class JoinClient {
 
   /** Handles the reply of a seed. Only the first acceptance counts. */
   handleJoinReply(env: HearsayEnv, from: Peer, reply: JoinReply): void {
-    const { self, clusterClock } = this.#view;
-    // A node that started a cluster alone takes over the time, too, until its clock is confirmed.
-    const adoptsTime = this.hasJoined ? !self.isClockConfirmed : this.#acceptedBy === undefined;
+    const { self, clusterClock, roster } = this.#view;
+    // A node that started a cluster alone takes over the time, too, until a member shares its own.
+    const isTimeShared = self.isClockConfirmed && roster.size > 1;
+    const adoptsTime = this.hasJoined ? !isTimeShared : this.#acceptedBy === undefined;
     if (adoptsTime) clusterClock.receiveTime(env, reply.wallMs);
     const claimed = { name: self.name, generation: reply.generation };
     if (!clusterClock.acceptsGeneration(env, claimed, from)) return;
