@@ -200,7 +200,7 @@ export class StateFeature implements Feature<StateMessage | ChunkMessage | Repli
   }
 
   handleJoined(env: HearsayEnv): void {
-    this.#replica.broadcastOwnState(env);
+    this.#replica.handleJoined(env);
     this.#pendingWrites.handleJoined(env);
     this.#antiEntropy.scheduleSync(env);
   }

@@ -59,6 +59,8 @@ export class StateReplica {
   /** Wall clock minus steady clock. */
   #clockOffsetMs = 0;
   #joinedMs = -Infinity;
+  /** Time at which the restored map becomes stale, if this node has not joined by then. */
+  #staleAtMs = Infinity;
 
   constructor(view: MembershipView, shared: ProcessSharedData) {
     this.#view = view;
@@ -106,6 +108,7 @@ export class StateReplica {
       this.visible.restoreEntry(env, this.table.put(signedEntry(ownEntry, this.#view), env.now));
     }
     this.restoredMs = env.now;
+    this.#staleAtMs = env.now + tombstoneMs - absentMs;
   }
 
   /** Records that restore all saved entries. */
@@ -120,7 +123,10 @@ export class StateReplica {
     if (this.mapStatus !== 'fresh') yield encodeMapStatus(this.mapStatus);
   }
 
-  broadcastOwnState(env: HearsayEnv): void {
+  /** Broadcasts the own state. */
+  handleJoined(env: HearsayEnv): void {
+    if (env.now > this.#staleAtMs) this.markMapStale(env);
+    this.#staleAtMs = Infinity;
     this.#joinedMs = env.now;
     for (const row of this.table.stateOf(this.ownNodeId)?.rows.values() ?? []) {
       this.broadcast.enqueue(env, row);
