@@ -5,9 +5,10 @@
  *
  * After a long period, the node needs a complete replica: another node that was never offline for
  * long, and has had data for longer than tombstones are kept. Only such a node knows all deletions.
+ * A node that ran alone does not ask one, because it cannot know that the others went on.
  */
 import type { Peer } from '../../core/index.ts';
-import type { Observed, ObservedNode } from './checker.ts';
+import { isLive, isMember, type Observed, type ObservedNode } from './checker.ts';
 
 export interface OfflinePeriodsOptions {
   /** Time for which nodes keep tombstones. */
@@ -22,6 +23,8 @@ interface NodePresence {
   /** Last time at which the node was in contact with others. */
   inTouchMs: number;
   longestMs: number;
+  /** True if it was the only live member of its list at some time since then. */
+  hasRunAlone?: boolean;
   self: Peer;
   /** Time since which the current instance has data. */
   dataSinceMs: number | undefined;
@@ -91,12 +94,14 @@ export class OfflinePeriods {
       const isInTouch = run.elapsedMs - (node.healthySinceMs ?? Infinity) >= TOUCH_MS;
       presence.longestMs = Math.max(presence.longestMs, awayMs);
       if (awayMs > 0) (isInTouch ? this.#periods : open).push([presence.inTouchMs, backMs]);
+      const hasRunAlone = presence.hasRunAlone === true;
+      presence.hasRunAlone = !isInTouch && (hasRunAlone || isAlone(node));
       if (!isInTouch) continue;
       presence.inTouchMs = run.elapsedMs;
       if (awayMs < this.#retentionMinMs) continue;
-      this.#foundCompleteReplica &&= run.nodes.some((other) =>
-        this.#isCompleteReplica(other, node, run.elapsedMs),
-      );
+      this.#foundCompleteReplica &&=
+        !hasRunAlone &&
+        run.nodes.some((other) => this.#isCompleteReplica(other, node, run.elapsedMs));
     }
     this.#openPeriods = open;
   }
@@ -127,6 +132,10 @@ export class OfflinePeriods {
       elapsedMs - dataSinceMs >= this.#completeAfterMs
     );
   }
+}
+
+function isAlone(node: ObservedNode): boolean {
+  return isMember(node) && node.members().filter(({ status }) => isLive(status)).length === 1;
 }
 
 /** Maximum age of the last time saved in a log, plus some seconds for a lost end of the log. */
