@@ -79,6 +79,8 @@ export function randomScenario(options: RandomScenarioOptions): Scenario {
   if (isFounded) faults.push(...firstSeedFails(choices));
   if (isClockCorrected) faults.push(...correctedClock(choices));
   const config = target.config(choices);
+  // Tombstones protect only against messages that are younger than they are.
+  if (longestStarvationMs(faults) >= Number(config['tombstoneMs'])) delete config['tombstoneMs'];
   const names = Array.from({ length: nodes }, (_, i) => `n${i}`);
   const place = { names, fromMs: FROM_MS, untilMs: isFounded ? untilMs : choices.untilMs, faults };
   const { asks, bandwidth, bounds, events, writes } = programs(target, seed, place);
@@ -120,6 +122,18 @@ function programs(target: SearchTarget, seed: number, place: ProgramOptions) {
     bandwidth: large?.bandwidth,
     bounds: large?.config,
   };
+}
+
+/** The longest time for which a starved node queues its messages. */
+function longestStarvationMs(faults: Scenario['faults']): number {
+  const spans = faults.map((start) => {
+    if (start.type !== 'starve') return 0;
+    const ends = faults.filter(
+      (end) => end.type === 'feed' && end.node === start.node && end.atMs >= start.atMs,
+    );
+    return Math.min(...ends.map(({ atMs }) => atMs)) - start.atMs;
+  });
+  return Math.max(0, ...spans);
 }
 
 /** All nodes start within a second, or one after the other. */
