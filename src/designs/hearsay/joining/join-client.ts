@@ -242,8 +242,8 @@ export class JoinClient {
     this.#isReceiving = true;
     if (isBurstNotice(page)) this.awaitsBurst = true;
     if (!page.last) return false;
-    // No longer needed: the reconnector tries the dead members of the received view.
-    this.previousAddresses = NO_ADDRESSES;
+    // No longer needed if the received view is complete: the reconnector tries its dead members.
+    if (this.#view.rejectedByAddressBook === 0) this.previousAddresses = NO_ADDRESSES;
     return true;
   }
 
