@@ -16,7 +16,7 @@ export function leftovers(sources: readonly Source[]): Problem[] {
   });
 }
 
-/** `test.skip`, `describe.concurrent.meanRow`, `test.prop(…).only` and the like. */
+/** `test.skip`, `describe.concurrent.todo`, `test.prop(…).only` and the like. */
 function switchOf(node: Node): string | undefined {
   if (node.type !== 'MemberExpression' || !isNode(node['property'])) return undefined;
   const name = String(node['property']['name']);

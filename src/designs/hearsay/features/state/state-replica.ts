@@ -123,7 +123,7 @@ export class StateReplica {
     if (this.mapStatus !== 'fresh') yield encodeMapStatus(this.mapStatus);
   }
 
-  /** Broadcasts the own state. */
+  /** Marks the map as stale if the join took too long, and broadcasts the own state. */
   handleJoined(env: HearsayEnv): void {
     if (env.now > this.#staleAtMs) this.markMapStale(env);
     this.#staleAtMs = Infinity;
