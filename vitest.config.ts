@@ -2,7 +2,7 @@ import { defineConfig } from 'vitest/config';
 
 /** Tests that open sockets or start processes. */
 const live = [
-  'src/{client,net,interop,cluster,adapters,agent,cli}/**/*.test.ts',
+  'src/{live,adapters,agent,cli,lab/cli,systems/observe,systems/*/live}/**/*.test.ts',
   'test/{live,peers,hostile/live,web}/**/*.test.ts',
 ];
 /** Searches, mutations and chaos that take minutes: `npm run test:long`. */

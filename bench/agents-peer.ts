@@ -1,6 +1,6 @@
 /** A process with many agents for `live-scale.ts`. It answers each command with a report. */
 import { join } from 'node:path';
-import { Agent } from '../src/agent/index.ts';
+import { Agent } from '../src/agent/agent.ts';
 import { cpuMs } from './cpu-load.ts';
 
 /** Starts these agents at once. Without names, it only asks for a report. */

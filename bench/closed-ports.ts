@@ -1,4 +1,4 @@
-import { falseAlarmRun, type QuietResult, type ShutPorts } from '../src/lab/index.ts';
+import { falseAlarmRun, type QuietResult, type ShutPorts } from '../src/entries/lab.ts';
 import { seeds, type BenchOptions, type Measurement } from './measurement.ts';
 import { total } from './false-alarms.ts';
 

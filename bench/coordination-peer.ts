@@ -1,5 +1,6 @@
 /** A process for `coordination.ts`. It prints its address, and each change of its ring. */
-import { joinCluster, type JoinClusterOptions, type RunOnceOptions } from '../src/cluster/index.ts';
+import { joinCluster } from '../src/entries/hearsay.ts';
+import type { JoinClusterOptions, RunOnceOptions } from '../src/entries/hearsay.ts';
 
 const cluster = await joinCluster(JSON.parse(process.argv[2]!) as JoinClusterOptions);
 const ring = cluster.ring('keys');

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { joinCluster, type JoinClusterOptions } from '../src/cluster/index.ts';
+import { joinCluster, type JoinClusterOptions } from '../src/entries/hearsay.ts';
 import { mean, median, quantile, sorted } from '../src/lab/statistics.ts';
 import { AppProcess } from '../test/app-process.ts';
 import { worldCluster } from '../test/world-cluster.ts';

@@ -1,4 +1,4 @@
-import { detect, mean, median, quantile, sorted, type DetectResult } from '../src/lab/index.ts';
+import { detect, mean, median, quantile, sorted, type DetectResult } from '../src/entries/lab.ts';
 import { lossText, seconds, seeds, type BenchOptions, type Measurement } from './measurement.ts';
 
 /** Min = α · log10 N · interval = 4 · 2 · 1 s at N = 100. */

@@ -1,4 +1,4 @@
-import { DESIGN_NAMES, openTrial, type DesignName, type TrialOptions } from '../src/lab/index.ts';
+import { DESIGN_NAMES, openTrial, type DesignName, type TrialOptions } from '../src/entries/lab.ts';
 import { seeds, type BenchOptions, type Measurement } from './measurement.ts';
 
 export function* determinism(options: BenchOptions): Iterable<Measurement> {

@@ -1,6 +1,6 @@
 /** A process with one node for `events-live.ts`, which controls it. */
-import { joinCluster } from '../src/cluster/index.ts';
-import type { TopicNotice } from '../src/api/index.ts';
+import { joinCluster } from '../src/entries/hearsay.ts';
+import type { TopicNotice } from '../src/features/topics/api/topic-notice.ts';
 
 export interface PeerReport {
   readonly type: 'report';

@@ -1,9 +1,9 @@
-import { dataHealing, eventsHealing, spreadEvents } from '../src/lab/index.ts';
+import { dataHealing, eventsHealing, spreadEvents } from '../src/entries/lab.ts';
 import type {
   DataHealingOptions,
   EventsHealingOptions,
   EventsHealingResult,
-} from '../src/lab/index.ts';
+} from '../src/entries/lab.ts';
 import { count, seconds, type BenchOptions, type Measurement } from './measurement.ts';
 
 /** Ten of a thousand nodes publish while a part of the cluster fails. */

@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { loadavg } from 'node:os';
 import { join } from 'node:path';
-import { quantile, sorted } from '../src/lab/index.ts';
+import { quantile, sorted } from '../src/entries/lab.ts';
 import type { PeerCommand, PeerReport } from './event-peer.ts';
 import { count, type BenchOptions, type Measurement } from './measurement.ts';
 import { pause } from './live-agents.ts';

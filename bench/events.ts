@@ -1,4 +1,4 @@
-import { spreadEvents, type EventsResult } from '../src/lab/index.ts';
+import { spreadEvents, type EventsResult } from '../src/entries/lab.ts';
 import { count, lossText, type BenchOptions, type Measurement } from './measurement.ts';
 
 /** Events with payloads among a thousand nodes, 20 ms links. */

@@ -1,4 +1,4 @@
-import { falseAlarmRun, type QuietResult, type Tuning } from '../src/lab/index.ts';
+import { falseAlarmRun, type QuietResult, type Tuning } from '../src/entries/lab.ts';
 import { seeds, type BenchOptions, type Measurement } from './measurement.ts';
 
 /** Suspicions and deaths in hours without any failure. */

@@ -1,11 +1,12 @@
 /** A process that simulates one cluster for `growth.ts`, and prints its costs as JSON. */
-import { MemberInterner, MemberTable } from '../src/blocks/membership/index.ts';
-import { RouteBook } from '../src/blocks/peers/route-book.ts';
-import { hearsay } from '../src/designs/hearsay/index.ts';
-import { internMemberInfo } from '../src/designs/hearsay/wire/member-codec.ts';
+import { MemberInterner } from '../src/membership/members/member-interner.ts';
+import { MemberTable } from '../src/membership/members/member-table.ts';
+import { RouteBook } from '../src/core/transport/route-book.ts';
+import { hearsay } from '../src/entries/designs/hearsay.ts';
+import { internMemberInfo } from '../src/membership/wire/member-codec.ts';
 import { hearsayAdapter } from '../src/lab/adapters/hearsay.ts';
 import type { HearsaySimulation } from '../src/lab/hearsay-simulation.ts';
-import { addressOf, LATENCY_DEFAULT, Simulation } from '../src/sim/index.ts';
+import { addressOf, LATENCY_DEFAULT, Simulation } from '../src/entries/sim.ts';
 import { heldBytes } from './held-bytes.ts';
 
 export type GrowthCosts = ReturnType<typeof measure>;

@@ -1,18 +1,18 @@
-import { RouteBook } from '../src/blocks/peers/route-book.ts';
-import { Signer } from '../src/designs/hearsay/identity/signer.ts';
-import { bindNodeId, type Statement } from '../src/designs/hearsay/identity/statements.ts';
+import { RouteBook } from '../src/core/transport/route-book.ts';
+import { Signer } from '../src/membership/identity/signer.ts';
+import { bindNodeId, type Statement } from '../src/membership/identity/statements.ts';
 import {
   FULL_ROLE,
   hearsay,
   hearsayConfig,
   simulatedIdentity,
-  type Identity,
-} from '../src/designs/hearsay/index.ts';
-import { SIGNED_BYTES, writeProofs } from '../src/designs/hearsay/wire/identity-codec.ts';
-import { median, sorted } from '../src/lab/index.ts';
-import { ed25519, nodeCrypto } from '../src/net/index.ts';
-import { addressOf, Simulation } from '../src/sim/index.ts';
-import { ByteWriter } from '../src/wire/index.ts';
+} from '../src/entries/designs/hearsay.ts';
+import type { Identity } from '../src/entries/designs/hearsay.ts';
+import { SIGNED_BYTES, writeProofs } from '../src/membership/identity/identity-codec.ts';
+import { median, sorted } from '../src/entries/lab.ts';
+import { ed25519, nodeCrypto } from '../src/entries/net.ts';
+import { addressOf, Simulation } from '../src/entries/sim.ts';
+import { ByteWriter } from '../src/core/index.ts';
 import { count, seconds, seeds, type BenchOptions, type Measurement } from './measurement.ts';
 
 const NAME = 'api-17';

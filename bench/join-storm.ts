@@ -1,4 +1,4 @@
-import { median, sorted, joinStorm } from '../src/lab/index.ts';
+import { median, sorted, joinStorm } from '../src/entries/lab.ts';
 import { seconds, seeds, type BenchOptions, type Measurement } from './measurement.ts';
 
 export function* joinStorms(options: BenchOptions): Iterable<Measurement> {

@@ -1,4 +1,4 @@
-import { largeValue } from '../src/lab/index.ts';
+import { largeValue } from '../src/entries/lab.ts';
 import { count, seconds, seeds, type BenchOptions, type Measurement } from './measurement.ts';
 
 const LAN = { readers: 10, bitsPerSecond: 1e8, latencyMs: 5 } as const;

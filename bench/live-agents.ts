@@ -1,12 +1,11 @@
 import type { Address } from '../src/core/index.ts';
-import {
-  hearsay,
-  hearsayConfig,
-  type HearsayEvent,
-  type HearsayMessage,
-  type HearsayProtocol,
-} from '../src/designs/hearsay/index.ts';
-import { openHost, type NetHost } from '../src/net/index.ts';
+import { hearsay, hearsayConfig } from '../src/entries/designs/hearsay.ts';
+import type {
+  HearsayEvent,
+  HearsayMessage,
+  HearsayProtocol,
+} from '../src/entries/designs/hearsay.ts';
+import { openHost, type NetHost } from '../src/entries/net.ts';
 
 type Host = NetHost<HearsayProtocol, HearsayMessage, HearsayEvent>;
 

@@ -7,7 +7,7 @@ import { randomBytes } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { median, sorted } from '../src/lab/index.ts';
+import { median, sorted } from '../src/entries/lab.ts';
 import type { AgentsCommand, AgentsReport } from './agents-peer.ts';
 import { pause } from './live-agents.ts';
 import { count, seconds, type BenchOptions, type Measurement } from './measurement.ts';

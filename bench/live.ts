@@ -1,4 +1,4 @@
-import { median, sorted } from '../src/lab/index.ts';
+import { median, sorted } from '../src/entries/lab.ts';
 import { CpuLoad } from './cpu-load.ts';
 import { count, seconds, type BenchOptions, type Measurement } from './measurement.ts';
 import { idleAgent } from './idle-agent.ts';

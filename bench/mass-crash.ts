@@ -1,4 +1,4 @@
-import { detect, median, sorted } from '../src/lab/index.ts';
+import { detect, median, sorted } from '../src/entries/lab.ts';
 import { seconds, seeds, type BenchOptions, type Measurement } from './measurement.ts';
 
 /** Many members crash within a second. */

@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { joinCluster } from '../src/cluster/index.ts';
-import { quantile, sorted } from '../src/lab/index.ts';
+import { joinCluster } from '../src/entries/hearsay.ts';
+import { quantile, sorted } from '../src/entries/lab.ts';
 import { NextSite, pathsOf, type NextServer } from '../test/live/adapters/next-site.ts';
 import { pause } from './live-agents.ts';
 import { seeds, type BenchOptions, type Measurement } from './measurement.ts';

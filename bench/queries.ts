@@ -1,4 +1,4 @@
-import { queryRun, type AskResult } from '../src/lab/index.ts';
+import { queryRun, type AskResult } from '../src/entries/lab.ts';
 import {
   count,
   lossText,

@@ -1,6 +1,6 @@
 /** Four processes with express-rate-limit and the default options of the store. */
 import { randomUUID } from 'node:crypto';
-import { quantile, sorted } from '../src/lab/index.ts';
+import { quantile, sorted } from '../src/entries/lab.ts';
 import { pause } from './live-agents.ts';
 import { count, type BenchOptions, type Measurement } from './measurement.ts';
 import { ServerProcesses } from './server-processes.ts';

@@ -3,8 +3,8 @@ import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
-import type * as Library from '../src/cluster/index.ts';
-import type * as Lab from '../src/lab/index.ts';
+import type * as Library from '../src/entries/hearsay.ts';
+import type * as Lab from '../src/entries/lab.ts';
 import { cpuMs } from './cpu-load.ts';
 import { heldBytes } from './held-bytes.ts';
 

@@ -1,6 +1,6 @@
 /** Costs of this build beside those of the released one, each with the files of its package. */
 import { join } from 'node:path';
-import { median, sorted } from '../src/lab/index.ts';
+import { median, sorted } from '../src/entries/lab.ts';
 import { buildReleased, hasReleasedCommit } from '../test/live/released/build.ts';
 import { inFreshProcess } from './fresh-process.ts';
 import type { BenchOptions, Measurement } from './measurement.ts';

@@ -1,4 +1,4 @@
-import { flapping, massRestart, median, sorted } from '../src/lab/index.ts';
+import { flapping, massRestart, median, sorted } from '../src/entries/lab.ts';
 import { seconds, seeds, type BenchOptions, type Measurement } from './measurement.ts';
 import { total } from './false-alarms.ts';
 

@@ -1,6 +1,6 @@
 /** Five hard situations of large clusters, simulated, beside the best known results of others. */
-import { detect, joinStorm, spreadEvents } from '../src/lab/index.ts';
-import { isLive } from '../src/api/index.ts';
+import { detect, joinStorm, spreadEvents } from '../src/entries/lab.ts';
+import { isLive } from '../src/membership/api/member.ts';
 import { LargeCluster } from '../test/large-cluster.ts';
 import { worldCluster } from '../test/world-cluster.ts';
 import { count, lossText, seconds, type BenchOptions, type Measurement } from './measurement.ts';

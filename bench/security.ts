@@ -1,18 +1,19 @@
-import { Keyring } from '../src/blocks/security/keyring.ts';
-import { ENVELOPE_BYTES, type Address, type NodeId } from '../src/core/index.ts';
-import { hearsay, hearsayConfig } from '../src/designs/hearsay/index.ts';
-import { median, sorted } from '../src/lab/index.ts';
-import { drawSecret, parseSecret } from '../src/net/index.ts';
-import { PacketCipher } from '../src/net/packet-cipher.ts';
-import { Simulation } from '../src/sim/index.ts';
+import { Keyring } from '../src/core/transport/keyring.ts';
 import {
+  ENVELOPE_BYTES,
   startPacket,
   ByteReader,
   ByteWriter,
   endPacket,
   decodePacket,
   PacketKind,
-} from '../src/wire/index.ts';
+} from '../src/core/index.ts';
+import type { Address, NodeId } from '../src/core/index.ts';
+import { hearsay, hearsayConfig } from '../src/entries/designs/hearsay.ts';
+import { median, sorted } from '../src/entries/lab.ts';
+import { drawSecret, parseSecret } from '../src/entries/net.ts';
+import { PacketCipher } from '../src/live/net/packet-cipher.ts';
+import { Simulation } from '../src/entries/sim.ts';
 import { crc32 } from 'node:zlib';
 import { flood } from '../test/hostile/flood.ts';
 import { CpuLoad } from './cpu-load.ts';

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import type { Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { joinCluster, type Cluster } from '../src/cluster/index.ts';
+import { joinCluster, type Cluster } from '../src/entries/hearsay.ts';
 import { AppProcess } from '../test/app-process.ts';
 
 /** Web servers in one encrypted cluster with the default preset. Their script calls `runServer`. */

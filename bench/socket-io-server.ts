@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 import { Server } from 'socket.io';
 import { ClusterAdapterWithHeartbeat, type ClusterMessage } from 'socket.io-adapter';
 import { createAdapter } from '../src/adapters/socket.io/index.ts';
-import type { Cluster } from '../src/cluster/index.ts';
+import type { Cluster } from '../src/entries/hearsay.ts';
 import { runServer } from './server-processes.ts';
 
 /** Uses the cluster only to carry messages, with the default heartbeats of socket.io. */

@@ -1,6 +1,6 @@
 /** Four socket.io servers, each in its own process and with one client in this process. */
 import { io } from 'socket.io-client';
-import { quantile, sorted } from '../src/lab/index.ts';
+import { quantile, sorted } from '../src/entries/lab.ts';
 import { pause } from './live-agents.ts';
 import { count, seconds, type BenchOptions, type Measurement } from './measurement.ts';
 import { ServerProcesses } from './server-processes.ts';

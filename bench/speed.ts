@@ -1,4 +1,4 @@
-import { median, openTrial, sorted, SimulatorBenchmark } from '../src/lab/index.ts';
+import { median, openTrial, sorted, SimulatorBenchmark } from '../src/entries/lab.ts';
 import { CpuLoad } from './cpu-load.ts';
 import { heldBytes } from './held-bytes.ts';
 import { randomReadNs } from './memory-latency.ts';

@@ -1,4 +1,4 @@
-import { starve, type StarveResult, type Tuning } from '../src/lab/index.ts';
+import { starve, type StarveResult, type Tuning } from '../src/entries/lab.ts';
 import { total } from './false-alarms.ts';
 import { count, seconds, seeds, type BenchOptions, type Measurement } from './measurement.ts';
 

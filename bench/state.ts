@@ -1,4 +1,5 @@
-import { dataHealing, type DataHealingOptions, type DataHealingResult } from '../src/lab/index.ts';
+import { dataHealing } from '../src/entries/lab.ts';
+import type { DataHealingOptions, DataHealingResult } from '../src/entries/lab.ts';
 import { count, seconds, seeds, type BenchOptions, type Measurement } from './measurement.ts';
 
 /** State and map: time until all nodes agree after a fault, and cost of a write. */

@@ -1,11 +1,5 @@
-import {
-  mean,
-  median,
-  sorted,
-  SyncTrial,
-  type SyncResult,
-  type SyncWay,
-} from '../src/lab/index.ts';
+import { mean, median, sorted, SyncTrial } from '../src/entries/lab.ts';
+import type { SyncResult, SyncWay } from '../src/entries/lab.ts';
 import { count, seeds, type BenchOptions, type Measurement } from './measurement.ts';
 
 const FACTS = 10_000;

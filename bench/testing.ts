@@ -1,4 +1,4 @@
-import { World } from '../src/testing/index.ts';
+import { World } from '../src/entries/testing.ts';
 import { CpuLoad } from './cpu-load.ts';
 import { count, type BenchOptions, type Measurement } from './measurement.ts';
 

@@ -1,4 +1,4 @@
-import { converge, median, openTrial, sorted, type DesignName } from '../src/lab/index.ts';
+import { converge, median, openTrial, sorted, type DesignName } from '../src/entries/lab.ts';
 import { seeds, type BenchOptions, type Measurement } from './measurement.ts';
 
 export function* textbook(options: BenchOptions): Iterable<Measurement> {

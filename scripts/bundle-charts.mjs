@@ -1,4 +1,4 @@
-// Replaces dist/cli/charts/vega.js with a bundle that contains Vega and Vega-Lite, and writes their
+// Replaces the compiled vega.js with a bundle that contains Vega and Vega-Lite, and writes their
 // licences beside it. So users of the library install none of their packages.
 import { readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -23,7 +23,7 @@ const UNUSED = [
 ];
 const isUnused = (path) => UNUSED.some((name) => path.includes(join('node_modules', name, '/')));
 
-const folder = join(root, 'dist', 'cli', 'charts');
+const folder = join(root, 'dist', 'lab', 'cli', 'charts');
 const file = join(folder, 'vega.js');
 if (/from ['"]vega['"]/.test(readFileSync(file, 'utf8'))) {
   // `canvas` is optional, and only needed to draw without SVG.

@@ -9,8 +9,8 @@ import { entryPoints } from './entry-points.mjs';
 
 /** Modules that are started by their path, as a process or in a worker. */
 const STARTED = [
-  'cli/program',
-  'cli/live/agent-program',
+  'entries/program',
+  'lab/cli/live/agent-program',
   'lab/membership/detect',
   'lab/scenario/measure-scenario',
 ];
@@ -39,7 +39,7 @@ await build({
   },
 });
 for (const name of ['vega.js', 'LICENSES.txt'])
-  copyFileSync(join(dist, 'cli', 'charts', name), join(bundle, name));
+  copyFileSync(join(dist, 'lab', 'cli', 'charts', name), join(bundle, name));
 
 /** Replaces load-yaml.js by a plain `require`, because bundlers do not follow `createRequire`. */
 function lazyYaml() {

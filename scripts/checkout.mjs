@@ -83,14 +83,10 @@ export function ensureBuilt() {
     if (!stale()) return;
     say('building …');
     const before = fingerprint(); // Files edited during the build are built next time.
-    const done = spawnSync(
-      process.execPath,
-      [tool('typescript/bin/tsc'), '-b', 'tsconfig.build.json'],
-      {
-        cwd: root,
-        encoding: 'utf8',
-      },
-    );
+    const done = spawnSync(process.execPath, [tool('typescript/bin/tsc'), '-b', 'src'], {
+      cwd: root,
+      encoding: 'utf8',
+    });
     if (done.status !== 0) fail('tsc -b', done);
     dropOrphans(at('dist'), at('src'));
     runScript('bundle-charts.mjs'); // Puts the chart library into the one file that uses it.
@@ -110,12 +106,7 @@ function runScript(name) {
 /** Name, size and time of all files that the build reads. */
 function fingerprint() {
   const hash = createHash('sha256');
-  const files = [
-    'package.json',
-    'package-lock.json',
-    'tsconfig.build.json',
-    'tsconfig.base.json',
-  ].map((name) => at(name));
+  const files = ['package.json', 'package-lock.json', 'tsconfig.base.json'].map((name) => at(name));
   for (const folder of ['src', 'web']) {
     const entries = readdirSync(at(folder), { recursive: true }).toSorted((a, b) =>
       a < b ? -1 : 1,

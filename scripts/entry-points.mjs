@@ -1,6 +1,6 @@
 // Compiled modules behind `exports` of package.json, as paths in dist/ without an extension.
-import { existsSync, readFileSync, readdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { readFileSync, readdirSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { root } from './checkout.mjs';
 
 const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
@@ -10,6 +10,5 @@ export const entryPoints = Object.values(manifest.exports)
   .flatMap((path) => {
     if (!path.includes('*')) return path;
     const folder = join(root, 'src', path.split('*')[0]);
-    return readdirSync(folder).map((name) => path.replace('*', name));
-  })
-  .filter((path) => existsSync(join(root, 'src', `${path}.ts`)));
+    return readdirSync(folder).map((name) => path.replace('*', basename(name, '.ts')));
+  });

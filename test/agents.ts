@@ -1,7 +1,9 @@
 /** Agents in this process, each with a client. They stop after each test. */
 import { join } from 'node:path';
 import { afterEach } from 'vitest';
-import { Agent, ControlClient, type AgentOptions } from '../src/agent/index.ts';
+import { Agent } from '../src/agent/agent.ts';
+import { ControlClient } from '../src/agent/control-client.ts';
+import type { AgentOptions } from '../src/agent/agent-options.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 
 export class Agents {

@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { createServer, type AddressInfo, type Server } from 'node:net';
 import { onTestFinished } from 'vitest';
-import { pack } from '../src/interop/serf/msgpack.ts';
-import { ByteWriter } from '../src/wire/index.ts';
+import { pack } from '../src/systems/serf/live/msgpack.ts';
+import { ByteWriter } from '../src/core/index.ts';
 
 /**
  * Member of memberlist that answers with a member list until the test ends.

@@ -5,40 +5,31 @@
  * Checks that each message fits its codec and its size limit, and that each `forget` follows a
  * `keep`.
  */
-import {
-  makeMemberInfo,
-  NO_ACCUSERS,
-  type Accusation,
-  type MemberInfo,
-  type ProbeFailure,
-  type MemberUpdate,
-} from '../src/blocks/membership/index.ts';
-import { RouteBook } from '../src/blocks/peers/route-book.ts';
+import { makeMemberInfo, NO_ACCUSERS } from '../src/membership/members/member-info.ts';
+import type { MemberInfo, MemberUpdate } from '../src/membership/members/member-info.ts';
+import type { Accusation, ProbeFailure } from '../src/membership/members/accusation.ts';
+import { RouteBook } from '../src/core/transport/route-book.ts';
 import {
   assert,
   ENVELOPE_BYTES,
   PACKET_BYTES_MAX,
   RecordingEnv,
   STREAM_BYTES_MAX,
-  type Effect,
-  type LogRecord,
-  type Peer,
-  type Status,
-  type SendFailure,
+  ByteReader,
+  ByteWriter,
 } from '../src/core/index.ts';
-import { memberInfoBytes } from '../src/designs/hearsay/wire/member-codec.ts';
-import { hearsayCodec } from '../src/designs/hearsay/codec.ts';
-import {
-  hearsayConfig,
-  HearsayProtocol,
-  type HearsayConfig,
-  type HearsayEvent,
-  type HearsayMessage,
-} from '../src/designs/hearsay/index.ts';
-import { Timer } from '../src/designs/hearsay/timers.ts';
+import type { Effect, LogRecord, Peer, Status, SendFailure } from '../src/core/index.ts';
+import { memberInfoBytes } from '../src/membership/wire/member-codec.ts';
+import { hearsayCodec } from '../src/cluster/protocol/codec.ts';
+import { hearsayConfig, HearsayProtocol } from '../src/entries/designs/hearsay.ts';
+import type {
+  HearsayConfig,
+  HearsayEvent,
+  HearsayMessage,
+} from '../src/entries/designs/hearsay.ts';
+import { Timer } from '../src/membership/timers.ts';
 import { pureCrypto } from '../src/sim/sha256.ts';
-import { ByteReader, ByteWriter } from '../src/wire/index.ts';
-import { ProcessSharedData } from '../src/designs/hearsay/process-shared-data.ts';
+import { ProcessSharedData } from '../src/membership/process-shared-data.ts';
 
 type HearsayEffect = Effect<HearsayMessage, HearsayEvent>;
 type MessageOf<T extends HearsayMessage['type']> = Extract<HearsayMessage, { readonly type: T }>;

@@ -1,6 +1,6 @@
 /** An isolated node that joins through two seeds, and the replies of those seeds. */
 import { expect } from 'vitest';
-import type { HearsayConfig } from '../src/designs/hearsay/config.ts';
+import type { HearsayConfig } from '../src/membership/config.ts';
 import { IsolatedNode, type IsolatedNodeOptions } from './isolated-node.ts';
 
 /** Addresses of the simulated nodes s1 and s2. */

@@ -29,8 +29,8 @@ const PROJECT = {
     types: ['node'],
     allowImportingTsExtensions: true,
     paths: {
-      hearsay: ['../../src/cluster/index.ts'],
-      'hearsay/*': ['../../src/*/index.ts', '../../src/adapters/*/index.ts'],
+      hearsay: ['../../src/entries/hearsay.ts'],
+      'hearsay/*': ['../../src/entries/*.ts'],
     },
   },
 };

@@ -1,17 +1,14 @@
 /** A simulated cluster in which all nodes have joined, for tests of state and map. */
 import { expect } from 'vitest';
-import {
-  hearsay,
-  hearsayConfig,
-  type HearsayConfig,
-  type StateFeature,
-} from '../src/designs/hearsay/index.ts';
+import { hearsay, hearsayConfig } from '../src/entries/designs/hearsay.ts';
 import type {
+  HearsayConfig,
+  StateFeature,
   HearsayEvent,
   HearsayMessage,
   HearsayProtocol,
-} from '../src/designs/hearsay/index.ts';
-import { Simulation, type SimHost } from '../src/sim/index.ts';
+} from '../src/entries/designs/hearsay.ts';
+import { Simulation, type SimHost } from '../src/entries/sim.ts';
 import { addressOf } from '../src/sim/simulation.ts';
 
 export type Node = SimHost<HearsayProtocol, HearsayMessage, HearsayEvent>;

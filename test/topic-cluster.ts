@@ -1,12 +1,11 @@
 /** A simulated cluster for tests of events. */
-import { Simulation, type SimHost } from '../src/sim/index.ts';
-import {
-  hearsay,
-  hearsayConfig,
-  type HearsayEvent,
-  type HearsayMessage,
-  type HearsayProtocol,
-} from '../src/designs/hearsay/index.ts';
+import { Simulation, type SimHost } from '../src/entries/sim.ts';
+import { hearsay, hearsayConfig } from '../src/entries/designs/hearsay.ts';
+import type {
+  HearsayEvent,
+  HearsayMessage,
+  HearsayProtocol,
+} from '../src/entries/designs/hearsay.ts';
 
 export type Node = SimHost<HearsayProtocol, HearsayMessage, HearsayEvent>;
 

@@ -1,10 +1,6 @@
 /** Joined nodes in a simulated world, for tests of the API. */
-import {
-  World,
-  type Cluster,
-  type JoinClusterOptions,
-  type WorldOptions,
-} from '../src/testing/index.ts';
+import { World } from '../src/entries/testing.ts';
+import type { Cluster, JoinClusterOptions, WorldOptions } from '../src/entries/testing.ts';
 
 /** `nodes[name]` is the latest instance, also after a restart. */
 export async function worldCluster<N extends string>(

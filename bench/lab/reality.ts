@@ -1,12 +1,12 @@
 /** Compares predictions of the simulator with real agents on this machine. */
 import { loadavg } from 'node:os';
-import { withAgentConditions } from '../../src/cli/live/agent-conditions.ts';
-import { runLive } from '../../src/cli/live/live-run.ts';
-import { median, SCENARIO_DESIGNS, sorted } from '../../src/lab/index.ts';
+import { withAgentConditions } from '../../src/lab/cli/live/agent-conditions.ts';
+import { runLive } from '../../src/lab/cli/live/live-run.ts';
+import { median, SCENARIO_DESIGNS, sorted } from '../../src/entries/lab.ts';
 import { HealingTime } from '../../src/lab/scenario/healing-time.ts';
 import { SpreadTracker } from '../../src/lab/scenario/spread-tracker.ts';
 import { statusChangeOf, type DesignEvent } from '../../src/lab/adapters/status-change.ts';
-import { parseScenario, runScenario, type ObservedRun } from '../../src/sim/index.ts';
+import { parseScenario, runScenario, type ObservedRun } from '../../src/entries/sim.ts';
 import { count, seconds, seeds, type BenchOptions, type Measurement } from '../measurement.ts';
 
 const NODES = 20;

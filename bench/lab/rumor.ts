@@ -1,9 +1,9 @@
 /** Large epidemics: one rumor among a million nodes. */
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import { median, sorted } from '../../src/lab/index.ts';
+import { median, sorted } from '../../src/entries/lab.ts';
 import { LatencySimulation } from '../../src/lab/rumor/latency-simulation.ts';
-import { stopRule } from '../../src/blocks/rumors/stop-rule.ts';
+import { stopRule } from '../../src/systems/rumor/stop-rule.ts';
 import { buildReleased, hasReleasedCommit } from '../../test/live/released/build.ts';
 import { CpuLoad } from '../cpu-load.ts';
 import { count, seeds, type BenchOptions, type Measurement } from '../measurement.ts';

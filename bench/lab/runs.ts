@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { median, sorted } from '../../src/lab/index.ts';
+import { median, sorted } from '../../src/entries/lab.ts';
 import { count, seconds, type BenchOptions, type Measurement } from '../measurement.ts';
 
 const CHECKS = [

@@ -1,7 +1,9 @@
 /** Observers and members among real programs on loopback. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { joinSerf, observeCluster, type ObserveOptions } from '../../src/interop/index.ts';
-import { median, sorted } from '../../src/lab/index.ts';
+import { joinSerf } from '../../src/systems/serf/live/join-serf.ts';
+import { observeCluster } from '../../src/systems/observe/observe-cluster.ts';
+import type { ObserveOptions } from '../../src/systems/observe/observe-options.ts';
+import { median, sorted } from '../../src/entries/lab.ts';
 import { startProcess, until, type RealProgram } from '../../test/peers/program-process.ts';
 import type { BenchOptions, Measurement } from '../measurement.ts';
 import { REDIS_PORT, RedisServers } from './redis-cluster.ts';

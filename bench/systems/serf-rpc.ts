@@ -1,6 +1,6 @@
-import { pack } from '../../src/interop/serf/msgpack.ts';
-import { TcpExchange } from '../../src/interop/tcp-exchange.ts';
-import { ByteWriter } from '../../src/wire/index.ts';
+import { pack } from '../../src/systems/serf/live/msgpack.ts';
+import { TcpExchange } from '../../src/systems/observe/tcp-exchange.ts';
+import { ByteWriter } from '../../src/core/index.ts';
 
 /** Tells a Serf agent through its RPC port to join a cluster. Resolves when it has answered. */
 export async function requestJoin(rpcPort: number, seed: string): Promise<void> {

@@ -1,13 +1,9 @@
 /** The recorded crashes, joins and idle minutes, with the designs in the simulator. */
 import { statusChangeOf, type DesignEvent } from '../../src/lab/adapters/status-change.ts';
-import { SCENARIO_DESIGNS } from '../../src/lab/index.ts';
+import { SCENARIO_DESIGNS } from '../../src/entries/lab.ts';
 import { SpreadTracker } from '../../src/lab/scenario/spread-tracker.ts';
-import {
-  parseScenario,
-  runScenario,
-  type ObservedRun,
-  type Scenario,
-} from '../../src/sim/index.ts';
+import { parseScenario, runScenario } from '../../src/entries/sim.ts';
+import type { ObservedRun, Scenario } from '../../src/entries/sim.ts';
 import type { Sample } from './real-cluster.ts';
 
 /** All nodes have joined. In three minutes, each agent of Serf exchanges its list twice. */

@@ -3,14 +3,14 @@ import { declarations, parse } from './syntax.mjs';
 import { table } from './table.mjs';
 
 export function joinOptions() {
-  const source = parse('src/api/join-cluster-options.ts');
+  const source = parse('src/cluster/options/join-cluster-options.ts');
   const { body } = declarations(source).get('JoinClusterOptions').body;
   const rows = body.map((property) => [`\`${property.key.name}\``, source.docOf(property)]);
   return table(['option', 'meaning'], rows);
 }
 
 export function clusterEvents() {
-  const source = parse('src/api/events.ts');
+  const source = parse('src/cluster/events/events.ts');
   const known = declarations(source);
   const fieldsOf = (node) => {
     switch (node.type) {
@@ -40,8 +40,8 @@ export function clusterEvents() {
 /** Methods and properties of a cluster and of its member list. */
 export function clusterMembers() {
   const rows = [
-    ...publicMembers('src/api/cluster.ts', 'Cluster', 'cluster'),
-    ...publicMembers('src/api/members.ts', 'Members', 'cluster.members'),
+    ...publicMembers('src/cluster/cluster.ts', 'Cluster', 'cluster'),
+    ...publicMembers('src/membership/api/members.ts', 'Members', 'cluster.members'),
   ];
   return table(['', 'what it does or is'], rows);
 }
@@ -49,14 +49,18 @@ export function clusterMembers() {
 /** Methods and properties of state, shared map, topics and rings. */
 export function sharingMembers() {
   const rows = [
-    ...publicMembers('src/api/state.ts', 'MemberState', 'cluster.stateOf(member)'),
-    ...publicMembers('src/api/key-value-view.ts', 'KeyValueView', 'cluster.stateOf(member)'),
-    ...publicMembers('src/api/state.ts', 'OwnState', 'cluster.state'),
-    ...publicMembers('src/api/key-value-view.ts', 'KeyValueView', 'cluster.map'),
-    ...publicMembers('src/api/shared-map.ts', 'SharedMap', 'cluster.map'),
-    ...publicMembers('src/api/topic.ts', 'Topic', 'topic'),
-    ...publicMembers('src/api/everywhere.ts', 'Everywhere', 'cluster.everywhere'),
-    ...publicMembers('src/api/ring.ts', 'Ring', 'ring'),
+    ...publicMembers('src/features/state/api/state.ts', 'MemberState', 'cluster.stateOf(member)'),
+    ...publicMembers(
+      'src/features/state/api/key-value-view.ts',
+      'KeyValueView',
+      'cluster.stateOf(member)',
+    ),
+    ...publicMembers('src/features/state/api/state.ts', 'OwnState', 'cluster.state'),
+    ...publicMembers('src/features/state/api/key-value-view.ts', 'KeyValueView', 'cluster.map'),
+    ...publicMembers('src/features/state/api/shared-map.ts', 'SharedMap', 'cluster.map'),
+    ...publicMembers('src/features/topics/api/topic.ts', 'Topic', 'topic'),
+    ...publicMembers('src/features/state/api/everywhere.ts', 'Everywhere', 'cluster.everywhere'),
+    ...publicMembers('src/features/ring/api.ts', 'Ring', 'ring'),
   ];
   return table(['', 'what it does or is'], rows);
 }

@@ -5,10 +5,10 @@ const nodes = [5, 10, 20, 50, 100, 200, 500, 1000];
 const seeds = Array.from({ length: 40 }, (_, i) => i + 1);
 
 export async function convergePicture() {
-  const { estimateConverge } = await compiled('lab');
-  const { convergeChart } = await compiled('cli/charts/converge-chart.js');
-  const { chartSvg } = await compiled('cli/charts/render-chart.js');
-  const { english } = await compiled('cli/text/sim/english.js');
+  const { estimateConverge } = await compiled('entries/lab.js');
+  const { convergeChart } = await compiled('lab/cli/charts/converge-chart.js');
+  const { chartSvg } = await compiled('lab/cli/charts/render-chart.js');
+  const { english } = await compiled('lab/cli/text/english.js');
   const results = [0, 0.1, 0.3].flatMap((loss) =>
     nodes.flatMap((size) =>
       [1, 2, 3, 5].flatMap((fanout) =>

@@ -25,7 +25,7 @@ const ways = [
 let measured;
 
 async function costs() {
-  const { spreadEvents } = await compiled('lab');
+  const { spreadEvents } = await compiled('entries/lab.js');
   measured ??= cases.map((what) => costOf(spreadEvents({ ...what, seed: 1 })));
   return measured;
 }
@@ -75,7 +75,7 @@ export async function eventWays() {
 
 /** Cost of an event at higher rates, when several share a packet. */
 export async function eventRates() {
-  const { spreadEvents } = await compiled('lab');
+  const { spreadEvents } = await compiled('entries/lab.js');
   const rows = [1000, 100, 10, 1].map((intervalMs) => {
     const events = Math.max(400, 4000 / intervalMs);
     const cost = costOf(spreadEvents({ nodes: 100, intervalMs, events, seed: 1 }));

@@ -13,7 +13,7 @@ const troubles = [
 ];
 
 async function run(of) {
-  const { eventsHealing } = await compiled('lab');
+  const { eventsHealing } = await compiled('entries/lab.js');
   const result = eventsHealing({ nodes: NODES, ...of });
   const { again, disordered, gaps, lost } = result;
   if (lost + disordered + again + gaps > 0) throw new Error('events: not all, in order, once');

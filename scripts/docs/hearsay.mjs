@@ -3,11 +3,11 @@ import { compiled } from './files.mjs';
 import { declarations, literal, parse } from './syntax.mjs';
 import { table } from './table.mjs';
 
-const design = 'src/designs/hearsay';
+const design = 'src/membership';
 
 /** Membership messages. Bytes exclude the updates. */
 export async function hearsayMessages() {
-  const { MESSAGE_BYTES } = await compiled('designs/hearsay/codec.js');
+  const { MESSAGE_BYTES } = await compiled('cluster/protocol/codec.js');
   const source = parse(`${design}/messages.ts`);
   const known = declarations(source);
   const names = (union) =>
@@ -34,19 +34,21 @@ export async function hearsayMessages() {
 /** Messages of the features, by their number on the wire. */
 export async function featureMessages() {
   const rows = [];
-  for (const feature of [
+  const folders = [
     'state',
-    'chunk',
-    'topic',
-    'query',
-    'direct',
-    'vote',
-    'replica',
-    'identity',
+    'state/large-values',
+    'state/replicas',
+    'topics',
+    'queries',
+    'send',
+    'run-once',
+  ];
+  for (const path of [
+    ...folders.map((name) => `features/${name}/`),
+    'membership/identity/identity-',
   ]) {
-    const path = `designs/hearsay/wire/${feature}`;
-    const { [`${feature}Codec`]: codec } = await compiled(`${path}-codec.js`);
-    const source = parse(`src/${path}-messages.ts`);
+    const codec = Object.values(await compiled(`${path}codec.js`)).find(({ numbers }) => numbers);
+    const source = parse(`src/${path}messages.ts`);
     for (const statement of source.program.body) {
       const { body, type } = statement.declaration ?? {};
       const [first, ...members] = type === 'TSInterfaceDeclaration' ? body.body : [];
@@ -77,7 +79,7 @@ export function hearsayTimers() {
 
 /** Every option with its presets, its range and what it means. */
 export async function hearsayOptions() {
-  const { PRESETS } = await compiled('designs/hearsay');
+  const { PRESETS } = await compiled('entries/designs/hearsay.js');
   const source = parse(`${design}/config.ts`);
   const known = declarations(source);
   const imported = Object.entries(await compiled('core'));

@@ -33,7 +33,7 @@ export async function designComparison(language) {
 }
 
 async function measure() {
-  const { detect, mean, quantile, sorted } = await compiled('lab');
+  const { detect, mean, quantile, sorted } = await compiled('entries/lab.js');
   return cases.flatMap((what) =>
     designs.map((design) => {
       const { powerOff = false, loss = 0 } = what;

@@ -4,11 +4,11 @@ import { table } from './table.mjs';
 
 const statuses = ['alive', 'suspect', 'dead', 'left', 'evicted'];
 const { RecordingEnv } = await compiled('core');
-const { RouteBook } = await compiled('blocks/peers/route-book.js');
-const { hearsayConfig, ProcessSharedData } = await compiled('designs/hearsay');
-const { internMemberInfo } = await compiled('designs/hearsay/wire/member-codec.js');
-const { LocalMember } = await compiled('designs/hearsay/membership/local-member.js');
-const { MembershipView } = await compiled('designs/hearsay/membership/membership-view.js');
+const { RouteBook } = await compiled('core/transport/route-book.js');
+const { hearsayConfig, ProcessSharedData } = await compiled('entries/designs/hearsay.js');
+const { internMemberInfo } = await compiled('membership/wire/member-codec.js');
+const { LocalMember } = await compiled('membership/members/local-member.js');
+const { MembershipView } = await compiled('membership/members/membership-view.js');
 
 /** Name of each input, and its effect on the view of another node. */
 const inputs = {

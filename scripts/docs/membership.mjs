@@ -12,13 +12,14 @@ const incarnations = [
 
 /** From the comment of the source. */
 export function mergeOrder() {
-  const [{ head, rows }] = commentTables('src/blocks/membership/merge-order.ts');
+  const [{ head, rows }] = commentTables('src/membership/members/merge-order.ts');
   return table(head, rows);
 }
 
 /** With which incarnation a received status (columns) replaces the known one (rows). */
 export async function mergeTable() {
-  const { compareUpdates, makeMemberInfo } = await compiled('blocks/membership');
+  const { compareUpdates } = await compiled('membership/members/merge-order.js');
+  const { makeMemberInfo } = await compiled('membership/members/member-info.js');
   const info = (incarnation) =>
     makeMemberInfo({
       name: 'a',
@@ -52,8 +53,10 @@ function words(winning) {
 
 /** Suspicion timeouts of the preset `lan`, by live members and accusers. */
 export async function suspicionTable() {
-  const { suspicionTimeoutMs, suspicionTimeoutMinMs } = await compiled('blocks/failure');
-  const { PRESETS } = await compiled('designs/hearsay');
+  const { suspicionTimeoutMs, suspicionTimeoutMinMs } = await compiled(
+    'membership/members/suspicion-timeout.js',
+  );
+  const { PRESETS } = await compiled('entries/designs/hearsay.js');
   const silent = (count) => accusers(count, 'silence');
   const rows = [3, 10, 100, 1000, 10_000].map((live) => {
     const options = suspicionOptions(PRESETS.lan);
@@ -70,8 +73,8 @@ export async function suspicionTable() {
 
 /** Min and Max of each preset. */
 export async function suspicionPresets() {
-  const { suspicionTimeoutMinMs } = await compiled('blocks/failure');
-  const { PRESETS } = await compiled('designs/hearsay');
+  const { suspicionTimeoutMinMs } = await compiled('membership/members/suspicion-timeout.js');
+  const { PRESETS } = await compiled('entries/designs/hearsay.js');
   const sizes = [10, 100, 1000];
   const rows = ['lan', 'wan', 'local'].map((name) => {
     const options = suspicionOptions(PRESETS[name]);

@@ -7,7 +7,7 @@ const SIZES = new Set([1000, 100_000]);
 
 /** Rounds until all nodes know the rumor, by mode and fanout. */
 export async function rumorRounds() {
-  const { REFERENCES, compare, roundsInTheory, runsFor } = await compiled('lab');
+  const { REFERENCES, compare, roundsInTheory, runsFor } = await compiled('entries/lab.js');
   const rows = REFERENCES.filter(({ nodes, stop }) => stop === 'none' && SIZES.has(nodes)).map(
     (reference) => {
       const { fanout, mode, nodes } = reference;

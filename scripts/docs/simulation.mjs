@@ -9,8 +9,8 @@ import { table } from './table.mjs';
 
 /** The page's scenario, recorded here and replayed by the command line. */
 export async function replay() {
-  const { recordReplay, runScenario } = await compiled('sim');
-  const { SCENARIO_DESIGNS } = await compiled('lab');
+  const { recordReplay, runScenario } = await compiled('entries/sim.js');
+  const { SCENARIO_DESIGNS } = await compiled('entries/lab.js');
   const [, json] = read('docs/testing.md').match(/```json\n(\{\s+"version"[\s\S]*?)```/);
   const scenario = JSON.parse(json);
   const recorded = recordReplay(scenario, runScenario(scenario, SCENARIO_DESIGNS));

@@ -21,7 +21,7 @@ const grid = [1, 3, 10, 30, 100, 300, 1000, 3000, 10_000];
 
 /** Bytes to find the differences, by strategy and their number. */
 export async function syncTable() {
-  const { SYNC_STRATEGIES, SyncTrial } = await compiled('lab');
+  const { SYNC_STRATEGIES, SyncTrial } = await compiled('entries/lab.js');
   const rows = [0, 1, 10, 100, 1000, 10_000].map((differences) => {
     const trial = new SyncTrial({ facts: FACTS, differences, seed: SEED });
     const results = SYNC_STRATEGIES.map((strategy) => trial.run({ strategy }));
@@ -54,7 +54,7 @@ export async function syncPicture() {
 }
 
 async function measure() {
-  const { SyncTrial } = await compiled('lab');
+  const { SyncTrial } = await compiled('entries/lab.js');
   const curves = lines.map((line) => ({ ...line, points: [] }));
   for (const differences of grid) {
     const trials = new Map();

@@ -4,9 +4,9 @@ import { compiled } from './files.mjs';
 const network = { latency: { type: 'uniform', minMs: 1, maxMs: 20 }, loss: 0 };
 
 async function draw(title, caption, makeView) {
-  const { chartSvg } = await compiled('cli/charts/render-chart.js');
-  const rows = await compiled('cli/charts/row-charts.js');
-  const { labelledLines } = await compiled('cli/charts/labelled-lines.js');
+  const { chartSvg } = await compiled('lab/cli/charts/render-chart.js');
+  const rows = await compiled('lab/cli/charts/row-charts.js');
+  const { labelledLines } = await compiled('lab/cli/charts/labelled-lines.js');
   const spec = await makeView({ ...rows, labelledLines });
   return `${await chartSvg({ title, caption, spec })}\n`;
 }
@@ -17,8 +17,8 @@ export function phiPicture() {
     'Which φ for Cassandra?',
     'Each point is a phi_convict_threshold. 11 pauses of 10 to 30 s, in a cluster of 12 nodes.',
     async () => {
-      const { measureScenario, SCENARIO_DESIGNS } = await compiled('lab');
-      const { parseScenario } = await compiled('sim');
+      const { measureScenario, SCENARIO_DESIGNS } = await compiled('entries/lab.js');
+      const { parseScenario } = await compiled('entries/sim.js');
       const pauses = Array.from({ length: 11 }, (_, i) => [
         { atMs: 60_000 + i * 90_000, type: 'pause', node: `n${i + 1}` },
         { atMs: 70_000 + i * 92_000, type: 'resume', node: `n${i + 1}` },
@@ -67,7 +67,7 @@ export function slotsPicture() {
     'What would more slots cost Redis Cluster?',
     'Each message contains a bit for each slot, and a tenth of the nodes.',
     async ({ labelledLines }) => {
-      const { openTrial } = await compiled('lab');
+      const { openTrial } = await compiled('entries/lab.js');
       const sizes = [10, 30, 100, 200];
       const traffic = sizes.map((nodes) => {
         const trial = openTrial({ design: 'redis-cluster', nodes, seed: 1, start: 'converged' });
@@ -95,8 +95,10 @@ export function failoverPicture() {
     'Redis Cluster: who answers after the crash of a master?',
     'Three masters and three replicas, with a node timeout of 15 s.',
     async ({ phaseRows }) => {
-      const { redisCluster, redisClusterConfig } = await compiled('designs/redis-cluster');
-      const { Simulation } = await compiled('sim');
+      const { redisCluster, redisClusterConfig } = await compiled(
+        'entries/designs/redis-cluster.js',
+      );
+      const { Simulation } = await compiled('entries/sim.js');
       const slots = ['0-5460', '5461-10922', '10923-16383'];
       const end = 40;
       const rows = [5, 10, 25, undefined].flatMap((seconds) => {
@@ -135,7 +137,7 @@ export function rumorPicture() {
     'How many seconds are O(log N) rounds?',
     'Time until all nodes know a rumor: means of three runs.',
     async ({ labelledLines }) => {
-      const { rumor } = await compiled('lab');
+      const { rumor } = await compiled('entries/lab.js');
       const sizes = [10, 100, 1000, 10_000, 100_000, 1_000_000];
       const lines = [
         { name: 'Cassandra: 1 node each 1 s', mode: 'push-pull', fanout: 1, interval: 1 },
@@ -158,8 +160,8 @@ export function joinPicture() {
     'Akka: how long does a new member wait?',
     'Ten nodes. One of them lost its power 10 s before the new member came.',
     async ({ barRows }) => {
-      const { akka, akkaConfig } = await compiled('designs/akka');
-      const { Simulation } = await compiled('sim');
+      const { akka, akkaConfig } = await compiled('entries/designs/akka.js');
+      const { Simulation } = await compiled('entries/sim.js');
       const waits = (isBroken, stableAfterMs) => {
         const run = new Simulation({ design: akka, seed: 1, network });
         const add = (name) => {
@@ -190,8 +192,8 @@ export function blocksPicture() {
     'Fabric: when does a peer get a block?',
     '20 blocks among 100 peers: pushed to three others each, once, and then pulled.',
     async () => {
-      const { fabric, fabricConfig } = await compiled('designs/fabric');
-      const { Simulation } = await compiled('sim');
+      const { fabric, fabricConfig } = await compiled('entries/designs/fabric.js');
+      const { Simulation } = await compiled('entries/sim.js');
       const run = new Simulation({ design: fabric, seed: 1, network });
       for (let i = 0; i < 100; i++) {
         const seeds = i === 0 ? [] : [run.host(0).address];
@@ -229,9 +231,9 @@ export function writesPicture() {
     'Dynamo: do writes succeed while nodes are down?',
     'Eight nodes; three store each value, and two must confirm. 40 writes for each point.',
     async () => {
-      const { dynamo, dynamoConfig } = await compiled('designs/dynamo');
-      const { HashRing } = await compiled('designs/dynamo/ring.js');
-      const { Simulation } = await compiled('sim');
+      const { dynamo, dynamoConfig } = await compiled('entries/designs/dynamo.js');
+      const { HashRing } = await compiled('systems/dynamo/ring.js');
+      const { Simulation } = await compiled('entries/sim.js');
       const names = Array.from({ length: 8 }, (_, i) => `n${i}`);
       const keys = Array.from({ length: 40 }, (_, i) => `key ${i}`);
       const ring = new HashRing(names, 16);

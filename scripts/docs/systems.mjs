@@ -18,7 +18,7 @@ const names = {
 let results;
 
 async function compare() {
-  const lab = await compiled('lab');
+  const lab = await compiled('entries/lab.js');
   const { measureAll } = await compiled('lab/pool/measure-pool.js');
   const plan = lab.planComparison({
     designs: lab.COMPARED_DESIGNS,
@@ -33,9 +33,9 @@ async function compare() {
 }
 
 export async function systemsTable() {
-  const { systemResults } = await compiled('lab');
+  const { systemResults } = await compiled('entries/lab.js');
   const rows = systemResults(await (results ??= compare())).map((system) => [
-    `[${names[system.design]}](../src/designs/${system.design}/README.md)`,
+    `[${names[system.design]}](../src/systems/${system.design}/README.md)`,
     seconds(system.powerOffMs),
     seconds(system.joinMs),
     String(system.falseDeaths),
@@ -55,9 +55,9 @@ export async function systemsTable() {
 }
 
 export async function systemsPicture() {
-  const { comparisonCharts, overviewChart } = await compiled('cli/charts/system-charts.js');
-  const { chartSvg } = await compiled('cli/charts/render-chart.js');
-  const { english } = await compiled('cli/text/sim/english.js');
+  const { comparisonCharts, overviewChart } = await compiled('lab/cli/charts/system-charts.js');
+  const { chartSvg } = await compiled('lab/cli/charts/render-chart.js');
+  const { english } = await compiled('lab/cli/text/english.js');
   const charts = comparisonCharts(await (results ??= compare()), english);
   return `${await chartSvg(overviewChart(charts, english))}\n`;
 }

@@ -16,7 +16,7 @@ export function together() {
 }
 
 export function io() {
-  const source = parse('src/api/io.ts');
+  const source = parse('src/cluster/io.ts');
   const { body } = declarations(source).get('Io').body;
   const rows = body.map((member) => [`\`io.${member.key.name}\``, source.docOf(member)]);
   return table(['', 'what it does or is'], rows);

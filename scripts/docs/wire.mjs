@@ -8,13 +8,13 @@ const headTable = (path) => {
   return table(head, rows);
 };
 
-export const packetBytes = () => headTable('src/wire/envelope.ts');
-export const frameBytes = () => headTable('src/wire/stream.ts');
-export const updateBytes = () => headTable('src/designs/hearsay/wire/member-codec.ts');
-export const logBytes = () => headTable('src/cluster/log-frames.ts');
+export const packetBytes = () => headTable('src/core/transport/envelope.ts');
+export const frameBytes = () => headTable('src/core/transport/stream.ts');
+export const updateBytes = () => headTable('src/membership/wire/member-codec.ts');
+export const logBytes = () => headTable('src/live/disk/log-frames.ts');
 
 export async function packetKinds() {
-  const { PacketKind, FrameKind } = await compiled('wire');
+  const { PacketKind, FrameKind } = await compiled('core');
   const names = new Set([...Object.keys(PacketKind), ...Object.keys(FrameKind)]);
   const rows = [...names]
     .map((name) => ({ number: PacketKind[name] ?? FrameKind[name], name }))
@@ -29,7 +29,7 @@ export async function packetKinds() {
 }
 
 export async function wireLimits() {
-  const wire = await compiled('wire');
+  const wire = await compiled('core');
   const core = await compiled('core');
   const limits = [
     ['a datagram', wire.DATAGRAM_BYTES_MAX],

@@ -1,5 +1,5 @@
-import { badArgument } from '../api/arguments.ts';
-import type { Cluster } from '../api/index.ts';
+import { badArgument } from '../core/arguments.ts';
+import type { Cluster } from '../cluster/cluster.ts';
 
 /** @throws UsageError BAD_OPTION, usually because `await` is missing */
 export function checkCluster(what: string, cluster: Cluster | undefined): void {

@@ -1,6 +1,8 @@
 /** The other live members that run the same adapter. Each has a key in its state that says so. */
-import { checkName } from '../api/arguments.ts';
-import { isLive, type Cluster, type ClusterEvent } from '../api/index.ts';
+import { checkName } from '../core/arguments.ts';
+import { isLive } from '../membership/api/member.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import type { ClusterEvent } from '../cluster/events/events.ts';
 import { HearsayError, UsageError, type NodeId } from '../core/index.ts';
 
 /** A restarted member is removed, then added. */

@@ -1,5 +1,5 @@
-import type { JoinClusterOptions } from '../api/index.ts';
-import { optionsSchema } from '../api/options-schema.ts';
+import type { JoinClusterOptions } from '../cluster/options/join-cluster-options.ts';
+import { optionsSchema } from '../cluster/options/options-schema.ts';
 import type { CommandsByEvent } from './event-hooks.ts';
 import type { HttpOptions } from './http/http-options.ts';
 

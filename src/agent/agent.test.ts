@@ -4,8 +4,8 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { Agents } from '../../test/agents.ts';
 import { FakeDns } from '../../test/live/fake-dns.ts';
 import { silentAddress } from '../../test/silent-address.ts';
-import { HearsayClient } from '../client/index.ts';
-import { ControlClient } from './index.ts';
+import { HearsayClient } from '../entries/client.ts';
+import { ControlClient } from './control-client.ts';
 
 const agents = new Agents();
 

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { root } from '../../test/ensure-built.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { UsageError } from '../core/index.ts';
-import { checkOptions } from '../api/options-schema.ts';
+import { checkOptions } from '../cluster/options/options-schema.ts';
 import { ConfigFile } from './config-file.ts';
 
 const folder = temporaryFolder();

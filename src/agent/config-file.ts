@@ -1,7 +1,7 @@
 /** Reads the options of an agent from a YAML file. Errors have the file, line and column. */
 import { dirname, resolve } from 'node:path';
 import { z } from 'zod';
-import { identitySchema, optionsSchema, tlsSchema } from '../api/options-schema.ts';
+import { identitySchema, optionsSchema, tlsSchema } from '../cluster/options/options-schema.ts';
 import {
   choiceSetting,
   groupSetting,
@@ -10,11 +10,11 @@ import {
   settingsObject,
   switchSetting,
   textSetting,
-} from '../api/setting-schema.ts';
-import { isPemText } from '../cluster/pem-file.ts';
-import { parseSettings } from '../cluster/settings-file.ts';
-import { expandHome } from '../cluster/text-file.ts';
-import { YamlFile } from '../cluster/yaml-file.ts';
+} from '../cluster/options/setting-schema.ts';
+import { isPemText } from '../live/keys/pem-file.ts';
+import { parseSettings } from '../live/files/settings-file.ts';
+import { expandHome } from '../live/files/text-file.ts';
+import { YamlFile } from '../live/files/yaml-file.ts';
 import { UsageError } from '../core/index.ts';
 import { LOG_FORMATS, LOG_LEVELS } from './log-levels.ts';
 

@@ -1,7 +1,5 @@
-import { HearsayClient } from '../client/index.ts';
+import { HearsayClient } from './client/hearsay-client.ts';
 import { socketFetch } from './node-fetch.ts';
-
-export type { DataScope } from '../client/index.ts';
 
 /**
  * Client for the control socket of an agent.

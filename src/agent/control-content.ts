@@ -1,6 +1,9 @@
 /** Encodes values for the control socket: JSON as `value`, bytes as `base64`. */
-import type { Content, MapChange, Overflow, StateChange } from '../api/index.ts';
-import type { JsonContent, WatchNotice } from '../client/index.ts';
+import type { Content } from '../features/kit/content.ts';
+import type { MapChange } from '../features/state/api/shared-map.ts';
+import type { Overflow } from '../features/kit/event-stream.ts';
+import type { StateChange } from '../features/state/api/state.ts';
+import type { JsonContent, WatchNotice } from './client/messages.ts';
 
 export function encodeContent(content: Content | undefined): JsonContent {
   if (content === undefined) return {};

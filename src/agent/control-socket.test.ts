@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, test, vi } from 'vitest';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
-import { SILENT } from '../api/index.ts';
-import { isListening } from '../cluster/lock-socket.ts';
+import { SILENT } from '../core/logger.ts';
+import { isListening } from '../live/disk/lock-socket.ts';
 import { ControlSocket, listenOn } from './control-socket.ts';
 import { socketPaths } from './socket-path.ts';
 

@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { Agents } from '../../test/agents.ts';
-import type { ControlClient } from './index.ts';
-import type { QueryNotice, QueryRequest } from '../client/index.ts';
+import type { ControlClient } from './control-client.ts';
+import type { QueryNotice, QueryRequest } from '../entries/client.ts';
 
 const agents = new Agents();
 

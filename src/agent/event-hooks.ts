@@ -5,12 +5,16 @@
  * - `--on event:TOPIC=COMMAND` handles the events of a topic, one after another.
  * - `--on member-failed=COMMAND` handles events of members, one after another.
  */
-import type { Cluster, ClusterEvent, ReceivedQuery } from '../api/index.ts';
-import type { Content, Logger, TopicNotice } from '../api/index.ts';
-import { EVENT_LEVELS, unknownEventText } from '../api/event-types.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import type { ClusterEvent } from '../cluster/events/events.ts';
+import type { ReceivedQuery } from '../features/queries/api/queries.ts';
+import type { Content } from '../features/kit/content.ts';
+import type { Logger } from '../cluster/events/logger.ts';
+import type { TopicNotice } from '../features/topics/api/topic-notice.ts';
+import { EVENT_LEVELS, unknownEventText } from '../cluster/events/event-types.ts';
 import { HearsayError, UsageError } from '../core/index.ts';
 import { ShellCommand, ShellCommandError, type CommandOptions } from './shell-command.ts';
-import type { CommandCounts } from '../client/index.ts';
+import type { CommandCounts } from './client/agent-info.ts';
 import { HOOK_EVENTS } from './member-events.ts';
 
 /** Commands by query name, member event or `event:TOPIC`. */

@@ -1,6 +1,6 @@
-import type { Cluster } from '../api/index.ts';
-import { zoneOf } from '../blocks/membership/index.ts';
-import type { ZoneSummary } from '../designs/hearsay/index.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import { zoneOf } from '../membership/members/member-info.ts';
+import type { ZoneSummary } from '../membership/zones/zones.ts';
 
 /** Limits answers and the labels of metrics, because other members choose the names. */
 const ZONES_MAX = 64;

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Cluster, ClusterEvent } from '../api/index.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import type { ClusterEvent } from '../cluster/events/events.ts';
 import { MemberHistory } from './member-history.ts';
 
 /** Cluster with events and times from the test. */

@@ -4,12 +4,18 @@
  * The number of entries is limited for each member and in total. Above the total limit, the member
  * without news for the longest time loses its oldest entry.
  */
-import type { Cluster, ClusterEvent, ClusterEventType, Member } from '../api/index.ts';
-import { BoundedMap } from '../blocks/limits/index.ts';
-import type { HistoryEntry, HistoryEvent, NamedHistoryEntry } from '../client/index.ts';
-import type { Expiry } from '../client/history-entry.ts';
-import { STATUS_AFTER } from '../client/status-after.ts';
-import type { Grant } from '../designs/hearsay/index.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import type { ClusterEvent, ClusterEventType } from '../cluster/events/events.ts';
+import type { Member } from '../membership/api/member.ts';
+import { BoundedMap } from '../core/index.ts';
+import type {
+  HistoryEntry,
+  HistoryEvent,
+  NamedHistoryEntry,
+  Expiry,
+} from './client/history-entry.ts';
+import { STATUS_AFTER } from './client/status-after.ts';
+import type { Grant } from '../membership/identity/certificate.ts';
 import { MEMBER_EVENTS } from './member-events.ts';
 
 type GrantOf = (member: string) => Grant | undefined;

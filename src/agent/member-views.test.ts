@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { Agents } from '../../test/agents.ts';
-import type { HistoryEntry } from '../client/index.ts';
+import type { HistoryEntry } from '../entries/client.ts';
 import { answerView } from './member-views.ts';
 
 const agents = new Agents();

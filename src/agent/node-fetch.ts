@@ -3,7 +3,7 @@ import { request as requestHttps } from 'node:https';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { urlToHttpOptions } from 'node:url';
-import type { FetchLike, FetchResponse } from '../client/index.ts';
+import type { FetchLike, FetchResponse } from './client/fetch.ts';
 
 /** Returns a `fetch` for URLs that start with the path of a Unix socket. */
 export function socketFetch(socketPath: string): FetchLike {

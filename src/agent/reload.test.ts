@@ -1,12 +1,12 @@
 import { writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { SILENT } from '../api/index.ts';
-import { LiveCluster } from '../cluster/live-cluster.ts';
-import { drawSecret } from '../net/index.ts';
+import { SILENT } from '../core/logger.ts';
+import { LiveCluster } from '../live/live-cluster.ts';
+import { drawSecret } from '../entries/net.ts';
 import { Agents } from '../../test/agents.ts';
 import { createCertificate } from '../../test/peers/certificate.ts';
 import { skipWithout } from '../../test/required-tool.ts';
-import { HearsayClient } from '../client/index.ts';
+import { HearsayClient } from '../entries/client.ts';
 import { EventHooks } from './event-hooks.ts';
 import { tlsFetch } from './node-fetch.ts';
 import { Reloader } from './reload.ts';

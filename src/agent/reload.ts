@@ -1,11 +1,11 @@
 /** Changes options of a running agent. */
 import { isDeepStrictEqual } from 'node:util';
-import type { Cluster } from '../api/index.ts';
-import { checkOptions } from '../api/options-schema.ts';
-import type { Credentials } from '../cluster/credentials.ts';
-import type { Keys } from '../cluster/keys.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import { checkOptions } from '../cluster/options/options-schema.ts';
+import type { Credentials } from '../live/keys/credentials.ts';
+import type { Keys } from '../live/keys/keys.ts';
 import { HearsayError } from '../core/index.ts';
-import type { Tags } from '../designs/hearsay/index.ts';
+import type { Tags } from '../membership/members/member-info.ts';
 import { joinOptionsOf, type AgentOptions } from './agent-options.ts';
 import type { EventHooks } from './event-hooks.ts';
 import { httpSettings, type HttpSettings } from './http/http-options.ts';

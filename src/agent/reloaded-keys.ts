@@ -1,8 +1,8 @@
 /** Compares the keys of a reload with those in use, because a file can be older than a rotation. */
-import { NO_ENCRYPTION } from '../blocks/security/keyring.ts';
-import type { Keys } from '../cluster/keys.ts';
+import { NO_ENCRYPTION } from '../core/transport/keyring.ts';
+import type { Keys } from '../live/keys/keys.ts';
 import { UsageError } from '../core/index.ts';
-import { keyringOf } from '../net/index.ts';
+import { keyringOf } from '../live/net/secret.ts';
 
 /**
  * @param members number of live members, including this node

@@ -1,8 +1,8 @@
 import { existsSync, lstatSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { makeFolder } from '../cluster/disk.ts';
-import { SOCKET_PATH_BYTES_MAX } from '../cluster/lock-socket.ts';
+import { makeFolder } from '../live/disk/disk.ts';
+import { SOCKET_PATH_BYTES_MAX } from '../live/disk/lock-socket.ts';
 import { UsageError } from '../core/index.ts';
 
 /**

@@ -2,11 +2,11 @@
 import type { Command } from 'commander';
 import type { AgentOptions } from '../agent/agent-options.ts';
 import type { AgentConfig } from '../agent/config-file.ts';
-import type { CheckedOptions } from '../api/join-cluster-options.ts';
+import type { CheckedOptions } from '../cluster/options/join-cluster-options.ts';
 import { parseSwitch, parseTags, splitList } from '../core/setting-text.ts';
-import { savedName } from '../cluster/data-dir-owner.ts';
-import { readSecretFile } from '../cluster/secret-file.ts';
-import { readTextFile } from '../cluster/text-file.ts';
+import { savedName } from '../live/disk/data-dir-owner.ts';
+import { readSecretFile } from '../live/keys/secret-file.ts';
+import { readTextFile } from '../live/files/text-file.ts';
 import { definedOnly } from '../core/defined-only.ts';
 import { UsageError } from '../core/index.ts';
 import { zoneOptions } from './agent-zone.ts';

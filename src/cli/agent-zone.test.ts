@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, expect, test, vi } from 'vitest';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { joinOptionsOf } from '../agent/agent-options.ts';
-import { checkOptions } from '../api/options-schema.ts';
+import { checkOptions } from '../cluster/options/options-schema.ts';
 import { withAgentOptions, type AgentFlags } from './agent-options.ts';
 import { registerAgent } from './commands/agent.ts';
 import { StderrLog } from './stderr-log.ts';

@@ -1,11 +1,11 @@
 /** Chooses the zone of an agent. Both the option `zone` and the tag `zone` can name it. */
 import type { AgentOptions } from '../agent/agent-options.ts';
 import type { AgentConfig } from '../agent/config-file.ts';
-import type { Logger } from '../api/index.ts';
-import { printable } from '../api/printable.ts';
+import type { Logger } from '../cluster/events/logger.ts';
+import { printable } from '../cluster/events/printable.ts';
 import { UsageError } from '../core/index.ts';
-import { zoneProblem } from '../designs/hearsay/config.ts';
-import type { Tags } from '../designs/hearsay/index.ts';
+import { zoneProblem } from '../membership/config.ts';
+import type { Tags } from '../membership/members/member-info.ts';
 
 /** Places of an option, by rising precedence. */
 const SOURCES = ['file', 'env', 'cli'] as const;

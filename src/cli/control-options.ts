@@ -1,8 +1,8 @@
 import { Option, type Command } from 'commander';
 import { ControlClient } from '../agent/control-client.ts';
 import { checkPathLength } from '../agent/socket-path.ts';
-import type { HearsayClient } from '../client/index.ts';
-import { expandHome } from '../cluster/text-file.ts';
+import type { HearsayClient } from '../agent/client/hearsay-client.ts';
+import { expandHome } from '../live/files/text-file.ts';
 import { HearsayError, UsageError } from '../core/index.ts';
 import { findSocket, selectionHint } from './find-agent.ts';
 import { writeJson, writeLines, type Line } from './output.ts';

@@ -8,7 +8,7 @@ import {
   searchedFolders,
   socketPaths,
 } from '../agent/socket-path.ts';
-import { isListening } from '../cluster/lock-socket.ts';
+import { isListening } from '../live/disk/lock-socket.ts';
 
 /**
  * Returns the control socket of the agent with this name. Without a name: of the only running agent

@@ -3,5 +3,5 @@
 import { existsSync } from 'node:fs';
 
 // A checkout has the compiled files, a package only their bundle.
-const isCheckout = existsSync(new URL('program.js', import.meta.url));
-await import(isCheckout ? './program.js' : '../bundle/cli/program.js');
+const isCheckout = existsSync(new URL('../entries/program.js', import.meta.url));
+await import(isCheckout ? '../entries/program.js' : '../bundle/entries/program.js');

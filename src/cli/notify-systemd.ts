@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import type { Logger } from '../api/index.ts';
+import type { Logger } from '../cluster/events/logger.ts';
 
 /**
  * Reports to systemd that a service with `Type=notify` is ready. Uses the program of systemd,

@@ -2,8 +2,8 @@
  * Writes to standard output and standard error. Everything that a command prints goes through here,
  * so that text from other members cannot control the terminal.
  */
-import type { Content } from '../api/index.ts';
-import { printable } from '../api/printable.ts';
+import type { Content } from '../features/kit/content.ts';
+import { printable } from '../cluster/events/printable.ts';
 import { jsonText } from './json-text.ts';
 import { span, type StyledLine } from './text/paint.ts';
 import { terminalText } from './text/terminal.ts';

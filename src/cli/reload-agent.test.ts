@@ -6,8 +6,8 @@ import { expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { Program } from '../../test/program.ts';
 import { silentAddress } from '../../test/silent-address.ts';
-import { ControlClient } from '../agent/index.ts';
-import { parseSecret } from '../net/index.ts';
+import { ControlClient } from '../agent/control-client.ts';
+import { parseSecret } from '../entries/net.ts';
 
 const program = new Program();
 const file = join(program.folder, 'agent.yaml');

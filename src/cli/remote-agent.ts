@@ -1,7 +1,7 @@
 /** Connects a command to an agent on another machine. */
 import { tlsFetch } from '../agent/node-fetch.ts';
-import { HearsayClient } from '../client/index.ts';
-import { readTextFile, withoutComments } from '../cluster/text-file.ts';
+import { HearsayClient } from '../agent/client/hearsay-client.ts';
+import { readTextFile, withoutComments } from '../live/files/text-file.ts';
 import { HearsayError, UsageError } from '../core/index.ts';
 
 export interface RemoteFlags {

@@ -1,6 +1,6 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import { Program } from '../../test/program.ts';
-import { logEvent } from '../api/log-event.ts';
+import { logEvent } from '../cluster/events/log-event.ts';
 import { StderrLog } from './stderr-log.ts';
 
 const program = new Program();

@@ -1,6 +1,7 @@
 import { LOG_LEVELS, type LOG_FORMATS } from '../agent/log-levels.ts';
-import type { ClusterEvent, Logger } from '../api/index.ts';
-import { printable } from '../api/printable.ts';
+import type { ClusterEvent } from '../cluster/events/events.ts';
+import type { Logger } from '../cluster/events/logger.ts';
+import { printable } from '../cluster/events/printable.ts';
 import { withFlagNames } from './flag-names.ts';
 import { jsonText } from './json-text.ts';
 import { LineWriter } from './line-writer.ts';

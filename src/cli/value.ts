@@ -1,8 +1,8 @@
 /** Reads the value of `set`, `event` and `query`: text, JSON or the bytes of a file. */
 import { Option, type Command } from 'commander';
-import type { Content } from '../api/index.ts';
-import { parseValue, type ValueType } from '../client/parse-value.ts';
-import { decodeText, loadBytes } from '../cluster/text-file.ts';
+import type { Content } from '../features/kit/content.ts';
+import { parseValue, type ValueType } from '../agent/client/parse-value.ts';
+import { decodeText, loadBytes } from '../live/files/text-file.ts';
 import { UsageError } from '../core/index.ts';
 
 export interface ValueFlags {

@@ -1,4 +1,4 @@
-import type { Reader, Writer } from './bytes.ts';
+import type { Reader, Writer } from './bytes/bytes.ts';
 import type { Book, NodeId } from './identity.ts';
 import type { LogRecord } from './log-record.ts';
 import type { Membership } from './membership.ts';

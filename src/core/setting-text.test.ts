@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { checkOptions } from '../api/options-schema.ts';
+import { checkOptions } from '../cluster/options/options-schema.ts';
 import { nearestName, parseDuration, parseSwitch, parseTags, splitList } from './setting-text.ts';
 
 test('lists are split at commas and line breaks, without spaces and empty items', () => {

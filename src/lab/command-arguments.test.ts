@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { parseScenario } from '../sim/index.ts';
+import { parseScenario } from '../entries/sim.ts';
 import { SCENARIO_DESIGNS } from './scenario-designs.ts';
-import { randomScenario } from './search/index.ts';
+import { randomScenario } from './search/random-scenario.ts';
 
 function refusal(command: string, argument?: string): string {
   const timeline = [{ atMs: 0, node: 'n0', command, ...(argument !== undefined && { argument }) }];

@@ -1,4 +1,4 @@
-import { ByteWriter } from '../wire/index.ts';
+import { ByteWriter } from '../core/index.ts';
 import { FORGERY_KINDS } from './forgeries.ts';
 import { largeBytes } from './large-bytes.ts';
 

@@ -1,24 +1,18 @@
 /** Messages of a member with modified code. Each contains {@link FORGED}, so audits find it. */
-import { makeMemberInfo, NO_ACCUSERS } from '../blocks/membership/index.ts';
+import { makeMemberInfo, NO_ACCUSERS } from '../membership/members/member-info.ts';
 import type { Book, Proof, Status } from '../core/index.ts';
-import { withProofs } from '../designs/hearsay/identity/message-items.ts';
-import { Signer } from '../designs/hearsay/identity/signer.ts';
-import { bindNodeId, type ItemStatement } from '../designs/hearsay/identity/statements.ts';
-import {
-  encodeCertificate,
-  FULL_ROLE,
-  NO_RANGE,
-  simulatedIdentity,
-} from '../designs/hearsay/index.ts';
-import type {
-  HearsayEnv,
-  HearsayMessage,
-  HearsayProtocol,
-  Member,
-  Role,
-} from '../designs/hearsay/index.ts';
-import { makePublishedEvent } from '../designs/hearsay/wire/published-event.ts';
-import { pureCrypto } from '../sim/index.ts';
+import { withProofs } from '../membership/identity/message-items.ts';
+import { Signer } from '../membership/identity/signer.ts';
+import { bindNodeId, type ItemStatement } from '../membership/identity/statements.ts';
+import { encodeCertificate, FULL_ROLE, type Role } from '../membership/identity/certificate.ts';
+import { NO_RANGE } from '../features/queries/messages.ts';
+import { simulatedIdentity } from '../membership/identity/simulated-identity.ts';
+import type { HearsayEnv } from '../cluster/protocol/env.ts';
+import type { HearsayMessage } from '../membership/messages.ts';
+import type { HearsayProtocol } from '../cluster/protocol/protocol.ts';
+import type { Member } from '../membership/events.ts';
+import { makePublishedEvent } from '../features/topics/published-event.ts';
+import { pureCrypto } from '../sim/sha256.ts';
 
 export const FORGED = 'forged by a member';
 const NO_ROLE: Role = { publish: [], write: [], evict: false };

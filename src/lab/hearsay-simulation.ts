@@ -1,11 +1,9 @@
-import type {
-  HearsayConfig,
-  HearsayEvent,
-  HearsayMessage,
-  HearsayProtocol,
-  ProcessSharedData,
-} from '../designs/hearsay/index.ts';
-import type { Simulation } from '../sim/index.ts';
+import type { HearsayConfig } from '../membership/config.ts';
+import type { HearsayEvent } from '../membership/events.ts';
+import type { HearsayMessage } from '../membership/messages.ts';
+import type { HearsayProtocol } from '../cluster/protocol/protocol.ts';
+import type { ProcessSharedData } from '../membership/process-shared-data.ts';
+import type { Simulation } from '../sim/simulation.ts';
 
 /** A simulation of the hearsay design. */
 export type HearsaySimulation = Simulation<

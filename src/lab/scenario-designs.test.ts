@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { runScenario, type Scenario } from '../sim/index.ts';
+import { runScenario, type Scenario } from '../entries/sim.ts';
 import { SCENARIO_DESIGNS } from './scenario-designs.ts';
 
 const scenario: Scenario = {

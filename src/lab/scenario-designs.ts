@@ -1,5 +1,5 @@
 /** Designs for scenarios, with their options and commands. */
-import type { SteerableDesign } from '../sim/index.ts';
+import type { SteerableDesign } from '../sim/scenario-design.ts';
 import { akkaScenarios } from './scenario-designs/akka.ts';
 import { cassandraScenarios } from './scenario-designs/cassandra.ts';
 import { dynamoScenarios } from './scenario-designs/dynamo.ts';

@@ -1,15 +1,11 @@
 import type { HostEvent, Membership, MemberView, Protocol } from '../core/index.ts';
-import {
-  addressOf,
-  LATENCY_DEFAULT,
-  Simulation,
-  type Checker,
-  type Counters,
-  type Fault,
-  type LatencyModel,
-  type SimHost,
-  type Violation,
-} from '../sim/index.ts';
+import { addressOf, Simulation } from '../sim/simulation.ts';
+import { LATENCY_DEFAULT } from '../sim/parse-scenario.ts';
+import type { Checker, Violation } from '../sim/checkers/checker.ts';
+import type { Counters } from '../sim/counters.ts';
+import type { Fault } from '../sim/fault.ts';
+import type { LatencyModel } from '../core/network/latency.ts';
+import type { SimHost } from '../sim/sim-host.ts';
 import type { DesignAdapter, Tuning } from './adapters/adapter.ts';
 import { statusChangeOf, type StatusChange, type DesignEvent } from './adapters/status-change.ts';
 import { akkaAdapter } from './adapters/akka.ts';

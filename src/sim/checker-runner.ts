@@ -1,5 +1,5 @@
 import type { Membership } from '../core/index.ts';
-import type { Checker, Observed, ObservedNode, Report, Violation } from './checkers/index.ts';
+import type { Checker, Observed, ObservedNode, Report, Violation } from './checkers/checker.ts';
 import { MemberLists } from './member-lists.ts';
 import { RunError } from './run-error.ts';
 import type { SimNode } from './sim-node.ts';

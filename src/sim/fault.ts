@@ -1,5 +1,7 @@
 import type { Address } from '../core/index.ts';
-import type { CutMode, LatencyModel, ZoneLatency } from '../blocks/network/index.ts';
+import type { CutMode } from '../core/network/partitions.ts';
+import type { LatencyModel } from '../core/network/latency.ts';
+import type { ZoneLatency } from '../core/network/zone-latency.ts';
 import type { TcpFault } from './sim-node.ts';
 
 /** A fault, or the end of one, as JSON data. Nodes are given by name. */

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { openTrial } from '../lab/index.ts';
+import { openTrial } from '../entries/lab.ts';
 import type { Membership, MemberView, Status } from '../core/index.ts';
-import type { Checker } from './checkers/index.ts';
+import type { Checker } from './checkers/checker.ts';
 import { MemberLists } from './member-lists.ts';
 
 function membership(...statuses: readonly Status[]): Membership & { membersVersion: number } {

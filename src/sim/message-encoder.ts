@@ -1,6 +1,6 @@
 import { assert, type Book, type Codec, type Random } from '../core/index.ts';
-import { ByteReader } from '../wire/reader.ts';
-import { ByteWriter } from '../wire/writer.ts';
+import { ByteReader } from '../core/bytes/reader.ts';
+import { ByteWriter } from '../core/bytes/writer.ts';
 import type { Counters } from './counters.ts';
 
 /**

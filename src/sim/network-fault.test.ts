@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { NetworkModel } from '../blocks/network/index.ts';
+import type { NetworkModel } from '../core/network/network.ts';
 import { isWorseThanModel, type NetworkFault } from './network-fault.ts';
 
 const MODEL: NetworkModel = {

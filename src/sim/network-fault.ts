@@ -1,4 +1,5 @@
-import type { CutMode, Network, NetworkModel } from '../blocks/network/index.ts';
+import type { CutMode } from '../core/network/partitions.ts';
+import type { Network, NetworkModel } from '../core/network/network.ts';
 import type { Fault } from './fault.ts';
 
 /** A fault of the whole network or of the traffic of one node. */

@@ -1,5 +1,5 @@
-import { NodeIdDiscovery } from '../blocks/security/node-id-discovery.ts';
-import { ReplayGuard } from '../blocks/security/replay-guard.ts';
+import { NodeIdDiscovery } from '../core/transport/node-id-discovery.ts';
+import { ReplayGuard } from '../core/transport/replay-guard.ts';
 import type { NodeId, Peer } from '../core/index.ts';
 import type { EncodedMessage } from './message-encoder.ts';
 

@@ -1,4 +1,4 @@
-import type { LatencyModel } from '../blocks/network/index.ts';
+import type { LatencyModel } from '../core/network/latency.ts';
 import { checkScenario } from './check-scenario.ts';
 import { FieldError } from './field-error.ts';
 import { fail } from './json-shape.ts';

@@ -1,5 +1,5 @@
 import { UsageError, type Design, type Membership, type Protocol } from '../core/index.ts';
-import type { Checker } from './checkers/index.ts';
+import type { Checker } from './checkers/checker.ts';
 import type {
   ConvergedStart,
   ObservedRun,

@@ -1,17 +1,15 @@
-import {
-  Accuracy,
-  Bounded,
-  Completeness,
-  Convergence,
-  DataAgreement,
-  Departure,
-  Invariants,
-  NoGhosts,
-  NoResurrection,
-  NoStuckSuspicion,
-  OneLife,
-  type Checker,
-} from './checkers/index.ts';
+import { Accuracy } from './checkers/accuracy.ts';
+import { Bounded } from './checkers/bounded.ts';
+import { Completeness } from './checkers/completeness.ts';
+import { Convergence } from './checkers/convergence.ts';
+import { DataAgreement } from './checkers/data-agreement.ts';
+import { Departure } from './checkers/departure.ts';
+import { Invariants } from './checkers/invariants.ts';
+import { NoGhosts } from './checkers/no-ghosts.ts';
+import { NoResurrection } from './checkers/no-resurrection.ts';
+import { NoStuckSuspicion } from './checkers/no-stuck-suspicion.ts';
+import { OneLife } from './checkers/one-life.ts';
+import type { Checker } from './checkers/checker.ts';
 import { UsageError } from '../core/index.ts';
 import type { ScenarioCheck } from './scenario.ts';
 

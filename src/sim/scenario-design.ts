@@ -1,6 +1,6 @@
 /** Interface between scenarios and designs, and results of a run. */
 import type { Env, Membership, Peer, Protocol } from '../core/index.ts';
-import type { Violation } from './checkers/index.ts';
+import type { Violation } from './checkers/checker.ts';
 import type { Counters } from './counters.ts';
 import type { MessageObserver } from './message-observer.ts';
 import type { NodeTraffic } from './node-traffic.ts';

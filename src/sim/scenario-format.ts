@@ -1,5 +1,5 @@
 /** Format of scenario files. Checks them, and is the source of their JSON schema. */
-import { parseAddress } from '../wire/address.ts';
+import { parseAddress } from '../core/bytes/address.ts';
 import {
   described,
   duration,

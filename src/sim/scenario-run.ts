@@ -6,7 +6,7 @@ import {
   type NodeId,
   type Protocol,
 } from '../core/index.ts';
-import type { Checker } from './checkers/index.ts';
+import type { Checker } from './checkers/checker.ts';
 import { RunError } from './run-error.ts';
 import type {
   ConvergedStart,

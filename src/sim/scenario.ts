@@ -1,7 +1,7 @@
 /** Scenarios: complete runs as JSON data. */
 import type { Address } from '../core/index.ts';
-import type { NetworkModel } from '../blocks/network/index.ts';
-import type { DataAgreementOptions } from './checkers/index.ts';
+import type { NetworkModel } from '../core/network/network.ts';
+import type { DataAgreementOptions } from './checkers/data-agreement.ts';
 import type { Fault } from './fault.ts';
 
 export interface Scenario {

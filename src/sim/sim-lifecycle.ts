@@ -7,7 +7,7 @@ import {
   type NodeId,
   type Protocol,
 } from '../core/index.ts';
-import { nodeId } from '../wire/node-id.ts';
+import { nodeId } from '../core/bytes/node-id.ts';
 import type { RouteLifetimeChecker } from './route-lifetime-checker.ts';
 import type { HandlerRunner } from './handler-runner.ts';
 import { NodeState, type SimNode } from './sim-node.ts';

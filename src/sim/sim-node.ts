@@ -8,7 +8,7 @@ import {
   type NodeId,
   type Peer,
 } from '../core/index.ts';
-import type { NodeIdDiscovery } from '../blocks/security/node-id-discovery.ts';
+import type { NodeIdDiscovery } from '../core/transport/node-id-discovery.ts';
 import type { DriftingClock } from './drifting-clock.ts';
 import type { NodeSession } from './node-session.ts';
 import type { ConnectionTable } from './sim-connection.ts';

@@ -12,9 +12,9 @@ import {
   type Membership,
   type Protocol,
 } from '../core/index.ts';
-import type { NetworkModel } from '../blocks/network/index.ts';
+import type { NetworkModel } from '../core/network/network.ts';
 import { RouteLifetimeChecker } from './route-lifetime-checker.ts';
-import type { Checker, Violation } from './checkers/index.ts';
+import type { Checker, Violation } from './checkers/checker.ts';
 import { NodeLogCompactor } from './node-log-compactor.ts';
 import type { Counters } from './counters.ts';
 import { Engine } from './engine.ts';

@@ -1,7 +1,6 @@
-import { slotOf, UsageError, type Address, type Peer } from '../core/index.ts';
-import { Network, type NetworkModel } from '../blocks/network/index.ts';
-import { RouteBook } from '../blocks/peers/route-book.ts';
-import { isStreamed } from '../wire/index.ts';
+import { slotOf, UsageError, type Address, type Peer, isStreamed } from '../core/index.ts';
+import { Network, type NetworkModel } from '../core/network/network.ts';
+import { RouteBook } from '../core/transport/route-book.ts';
 import { zeroCounters, type Counters } from './counters.ts';
 import { EventPool } from './queue/event-pool.ts';
 import type { EventQueue } from './queue/event-queue.ts';

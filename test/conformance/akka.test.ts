@@ -1,4 +1,4 @@
-import { akka, akkaConfig } from '../../src/designs/akka/index.ts';
+import { akka, akkaConfig } from '../../src/entries/designs/akka.ts';
 import { testConformance } from './suite.ts';
 
 testConformance({

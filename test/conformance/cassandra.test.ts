@@ -1,4 +1,4 @@
-import { cassandra, cassandraConfig } from '../../src/designs/cassandra/index.ts';
+import { cassandra, cassandraConfig } from '../../src/entries/designs/cassandra.ts';
 import { testConformance } from './suite.ts';
 
 testConformance({

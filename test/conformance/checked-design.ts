@@ -2,16 +2,8 @@
  * Wraps a design for tests. Throws if a handler's Env is used after the handler has returned, or if
  * a message does not survive its codec.
  */
-import { ByteReader, ByteWriter } from '../../src/wire/index.ts';
-import {
-  assert,
-  type Book,
-  type Codec,
-  type Design,
-  type Env,
-  type Membership,
-  type Protocol,
-} from '../../src/core/index.ts';
+import { ByteReader, ByteWriter, assert } from '../../src/core/index.ts';
+import type { Book, Codec, Design, Env, Membership, Protocol } from '../../src/core/index.ts';
 
 /** Messages and log records of a run. */
 export interface RunRecording {

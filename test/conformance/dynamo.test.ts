@@ -1,4 +1,4 @@
-import { dynamo, dynamoConfig } from '../../src/designs/dynamo/index.ts';
+import { dynamo, dynamoConfig } from '../../src/entries/designs/dynamo.ts';
 import { testConformance } from './suite.ts';
 
 testConformance({

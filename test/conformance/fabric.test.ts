@@ -1,4 +1,4 @@
-import { fabric, fabricConfig } from '../../src/designs/fabric/index.ts';
+import { fabric, fabricConfig } from '../../src/entries/designs/fabric.ts';
 import { testConformance } from './suite.ts';
 
 testConformance({

@@ -1,4 +1,4 @@
-import { hearsay, hearsayConfig } from '../../src/designs/hearsay/index.ts';
+import { hearsay, hearsayConfig } from '../../src/entries/designs/hearsay.ts';
 import { testConformance } from './suite.ts';
 
 testConformance({

@@ -1,4 +1,4 @@
-import { heartbeat, heartbeatConfig } from '../../src/designs/heartbeat/index.ts';
+import { heartbeat, heartbeatConfig } from '../../src/entries/designs/heartbeat.ts';
 import { testConformance } from './suite.ts';
 
 testConformance({

@@ -1,4 +1,4 @@
-import { redisCluster, redisClusterConfig } from '../../src/designs/redis-cluster/index.ts';
+import { redisCluster, redisClusterConfig } from '../../src/entries/designs/redis-cluster.ts';
 import { testConformance } from './suite.ts';
 
 testConformance({

@@ -1,4 +1,4 @@
-import { serf, serfConfig } from '../../src/designs/serf/index.ts';
+import { serf, serfConfig } from '../../src/entries/designs/serf.ts';
 import { testConformance } from './suite.ts';
 
 testConformance({

@@ -1,21 +1,16 @@
 /** Tests that every design must pass. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { RouteBook } from '../../src/blocks/peers/route-book.ts';
-import { RecordingEnv, type HostEvent, type Membership } from '../../src/core/index.ts';
-import type { Crypto, MemberView, Protocol } from '../../src/core/index.ts';
+import { RouteBook } from '../../src/core/transport/route-book.ts';
+import { RecordingEnv, ByteReader, ByteWriter } from '../../src/core/index.ts';
+import type { HostEvent, Membership, Crypto, MemberView, Protocol } from '../../src/core/index.ts';
 import {
   statusChangeOf,
   type DesignEvent,
   type Verdict,
 } from '../../src/lab/adapters/status-change.ts';
-import {
-  Simulation,
-  type Restart,
-  type SimHost,
-  type SimulationOptions,
-} from '../../src/sim/index.ts';
-import { ByteReader, ByteWriter } from '../../src/wire/index.ts';
+import { Simulation } from '../../src/entries/sim.ts';
+import type { Restart, SimHost, SimulationOptions } from '../../src/entries/sim.ts';
 import type { DesignUnderTest } from './design-under-test.ts';
 import { newRecording, checkedDesign, type RunRecording } from './checked-design.ts';
 

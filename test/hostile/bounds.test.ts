@@ -1,6 +1,6 @@
 /** Limits for data that other nodes can create in a node's memory. Rejections are counted. */
 import { expect, test } from 'vitest';
-import type { MemberUpdate } from '../../src/blocks/membership/index.ts';
+import type { MemberUpdate } from '../../src/membership/members/member-info.ts';
 import { IsolatedNode, timersSet } from '../isolated-node.ts';
 
 const CALM = {

@@ -8,8 +8,8 @@
  */
 import { expect, test } from 'vitest';
 import type { MemberView } from '../../src/core/index.ts';
-import { hearsay, hearsayConfig } from '../../src/designs/hearsay/index.ts';
-import { Simulation } from '../../src/sim/index.ts';
+import { hearsay, hearsayConfig } from '../../src/entries/designs/hearsay.ts';
+import { Simulation } from '../../src/entries/sim.ts';
 import { FORGED_NAMES, MessageForger } from './message-forger.ts';
 
 /** 2026-01-01: the start time of every simulation. */

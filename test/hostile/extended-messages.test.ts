@@ -1,10 +1,9 @@
 /** Messages of features with numbers from 35 on: their bytes, changed bytes, and floods. */
 import { expect, test } from 'vitest';
-import { RouteBook } from '../../src/blocks/peers/route-book.ts';
-import { Xoshiro128 } from '../../src/core/index.ts';
-import { hearsay, type HearsayMessage } from '../../src/designs/hearsay/index.ts';
-import { withoutBody } from '../../src/designs/hearsay/wire/published-event.ts';
-import { ByteReader, ByteWriter } from '../../src/wire/index.ts';
+import { RouteBook } from '../../src/core/transport/route-book.ts';
+import { Xoshiro128, ByteReader, ByteWriter } from '../../src/core/index.ts';
+import { hearsay, type HearsayMessage } from '../../src/entries/designs/hearsay.ts';
+import { withoutBody } from '../../src/features/topics/published-event.ts';
 import { IsolatedNode } from '../isolated-node.ts';
 
 const ID = '0123456789abcdef';

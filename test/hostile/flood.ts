@@ -6,21 +6,20 @@
 import type { Socket as UdpSocket } from 'node:dgram';
 import type { Server } from 'node:net';
 import { Duplex } from 'node:stream';
-import { Keyring } from '../../src/blocks/security/keyring.ts';
-import { Xoshiro128 } from '../../src/core/index.ts';
-import { hearsay, hearsayConfig } from '../../src/designs/hearsay/index.ts';
+import { Keyring } from '../../src/core/transport/keyring.ts';
+import { Xoshiro128, encodeOpen, FrameKind, portOf } from '../../src/core/index.ts';
+import { hearsay, hearsayConfig } from '../../src/entries/designs/hearsay.ts';
 import {
   drawSecret,
   hashCluster,
   openHost,
   parseSecret,
   sharedContextOf,
-} from '../../src/net/index.ts';
-import { Impairments } from '../../src/net/impairments.ts';
-import { NetHost } from '../../src/net/net-host.ts';
-import { openSockets, type Sockets } from '../../src/net/sockets.ts';
-import { StreamFrames } from '../../src/net/stream-frames.ts';
-import { encodeOpen, FrameKind, portOf } from '../../src/wire/index.ts';
+} from '../../src/entries/net.ts';
+import { Impairments } from '../../src/live/net/impairments.ts';
+import { NetHost } from '../../src/live/net/net-host.ts';
+import { openSockets, type Sockets } from '../../src/live/net/sockets.ts';
+import { StreamFrames } from '../../src/live/net/stream-frames.ts';
 
 export interface FloodOptions {
   readonly packets: number;

@@ -5,10 +5,10 @@ import {
   encodeCertificate,
   FULL_ROLE,
   hearsayConfig,
-  type Identity,
-} from '../../src/designs/hearsay/index.ts';
-import { Signer } from '../../src/designs/hearsay/identity/signer.ts';
-import { nodeCrypto } from '../../src/net/index.ts';
+} from '../../src/entries/designs/hearsay.ts';
+import type { Identity } from '../../src/entries/designs/hearsay.ts';
+import { Signer } from '../../src/membership/identity/signer.ts';
+import { nodeCrypto } from '../../src/entries/net.ts';
 import { identityOf, SignedCluster } from './signed-cluster.ts';
 
 const keyOf = (name: string) => identityOf(name).certificate!.publicKey;

@@ -1,16 +1,12 @@
 /** Members that send false chunks of large values, do not reply, or send too many requests. */
 import { expect, test } from 'vitest';
-import {
-  bytesOf,
-  chunkCount,
-  ChunkSet,
-  contentOf,
-  HASH_LIST,
-  type Content,
-  type ContentReference,
-  type StateEntry,
-} from '../../src/blocks/data/index.ts';
-import type { HearsayMessage } from '../../src/designs/hearsay/index.ts';
+import { bytesOf } from '../../src/features/state/value.ts';
+import { chunkCount, contentOf } from '../../src/features/state/large-values/content.ts';
+import { ChunkSet } from '../../src/features/state/large-values/chunk-set.ts';
+import { HASH_LIST } from '../../src/features/state/large-values/content-fetch.ts';
+import type { Content, ContentReference } from '../../src/core/index.ts';
+import type { StateEntry } from '../../src/features/state/entry.ts';
+import type { HearsayMessage } from '../../src/entries/designs/hearsay.ts';
 import { pureCrypto } from '../../src/sim/sha256.ts';
 import { IsolatedNode } from '../isolated-node.ts';
 

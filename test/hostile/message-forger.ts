@@ -9,22 +9,20 @@ import {
   INCARNATION_MAX,
   makeMemberInfo,
   GENERATION_MAX,
-  type Accusation,
-  type MemberInfo,
-  type ProbeFailure,
-  type MemberUpdate,
-  type Streams,
-} from '../../src/blocks/membership/index.ts';
-import { chunkCount } from '../../src/blocks/data/index.ts';
-import { RouteBook } from '../../src/blocks/peers/route-book.ts';
+} from '../../src/membership/members/member-info.ts';
+import type {
+  MemberInfo,
+  MemberUpdate,
+  Streams,
+} from '../../src/membership/members/member-info.ts';
+import type { Accusation, ProbeFailure } from '../../src/membership/members/accusation.ts';
+import { chunkCount } from '../../src/features/state/large-values/content.ts';
+import { RouteBook } from '../../src/core/transport/route-book.ts';
+import { ByteReader, ByteWriter } from '../../src/core/index.ts';
 import type { Peer, Random, Status } from '../../src/core/index.ts';
-import { memberInfoBytes } from '../../src/designs/hearsay/wire/member-codec.ts';
-import {
-  hearsay,
-  type HearsayMessage,
-  type QueryMessage,
-} from '../../src/designs/hearsay/index.ts';
-import { ByteReader, ByteWriter } from '../../src/wire/index.ts';
+import { memberInfoBytes } from '../../src/membership/wire/member-codec.ts';
+import { hearsay } from '../../src/entries/designs/hearsay.ts';
+import type { HearsayMessage, QueryMessage } from '../../src/entries/designs/hearsay.ts';
 import { forgeState } from './state-forger.ts';
 import { forgeTopic, type KnownPublishers } from './topic-forger.ts';
 

@@ -1,19 +1,18 @@
 /** A single forged packet about another member. All member lists are correct a minute later. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { compareInstances } from '../../src/membership/members/merge-order.ts';
 import {
-  compareInstances,
   INCARNATION_MAX,
   makeMemberInfo,
   GENERATION_MAX,
-  type Accusation,
-  type MemberInfo,
-  type MemberUpdate,
-} from '../../src/blocks/membership/index.ts';
+} from '../../src/membership/members/member-info.ts';
+import type { MemberInfo, MemberUpdate } from '../../src/membership/members/member-info.ts';
+import type { Accusation } from '../../src/membership/members/accusation.ts';
 import type { NodeId, Status } from '../../src/core/index.ts';
-import { memberInfoBytes } from '../../src/designs/hearsay/wire/member-codec.ts';
-import { hearsay, hearsayConfig } from '../../src/designs/hearsay/index.ts';
-import { Simulation } from '../../src/sim/index.ts';
+import { memberInfoBytes } from '../../src/membership/wire/member-codec.ts';
+import { hearsay, hearsayConfig } from '../../src/entries/designs/hearsay.ts';
+import { Simulation } from '../../src/entries/sim.ts';
 
 const DAY_MS = 86_400_000;
 const RECOVERY_MS = 60_000;

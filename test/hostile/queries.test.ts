@@ -3,8 +3,8 @@
  * from an unknown member, and every query ends.
  */
 import { expect, test } from 'vitest';
-import { hearsay, hearsayConfig } from '../../src/designs/hearsay/index.ts';
-import { Simulation } from '../../src/sim/index.ts';
+import { hearsay, hearsayConfig } from '../../src/entries/designs/hearsay.ts';
+import { Simulation } from '../../src/entries/sim.ts';
 import { MessageForger } from './message-forger.ts';
 
 const NODES = 12;

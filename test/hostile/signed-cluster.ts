@@ -1,15 +1,15 @@
 /** Simulated nodes with real Ed25519 identities. */
-import { bytesOf } from '../../src/blocks/data/index.ts';
+import { bytesOf } from '../../src/features/state/value.ts';
 import type { HostEvent } from '../../src/core/index.ts';
-import { hearsay, hearsayConfig, simulatedIdentity } from '../../src/designs/hearsay/index.ts';
+import { hearsay, hearsayConfig, simulatedIdentity } from '../../src/entries/designs/hearsay.ts';
 import type {
   Grant,
   HearsayConfig,
   HearsayEvent,
   Identity,
-} from '../../src/designs/hearsay/index.ts';
-import { ed25519 } from '../../src/net/index.ts';
-import { addressOf, Simulation } from '../../src/sim/index.ts';
+} from '../../src/entries/designs/hearsay.ts';
+import { ed25519 } from '../../src/entries/net.ts';
+import { addressOf, Simulation } from '../../src/entries/sim.ts';
 
 export function identityOf(name: string, grant: Partial<Grant> = {}): Identity {
   return simulatedIdentity(name, grant, ed25519);

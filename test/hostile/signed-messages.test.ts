@@ -1,19 +1,14 @@
 /** The gate of one node, with messages that no honest member sends. */
 import { expect, test, vi } from 'vitest';
-import { RouteBook } from '../../src/blocks/peers/route-book.ts';
-import { Xoshiro128 } from '../../src/core/index.ts';
-import { Signer } from '../../src/designs/hearsay/identity/signer.ts';
-import { bindNodeId, type Statement } from '../../src/designs/hearsay/identity/statements.ts';
-import {
-  decodeCertificate,
-  hearsay,
-  NO_RANGE,
-  type HearsayMessage,
-} from '../../src/designs/hearsay/index.ts';
-import { writeProofs } from '../../src/designs/hearsay/wire/identity-codec.ts';
-import { makePublishedEvent } from '../../src/designs/hearsay/wire/published-event.ts';
-import { ed25519, nodeCrypto as crypto } from '../../src/net/index.ts';
-import { ByteWriter } from '../../src/wire/index.ts';
+import { RouteBook } from '../../src/core/transport/route-book.ts';
+import { Xoshiro128, ByteWriter } from '../../src/core/index.ts';
+import { Signer } from '../../src/membership/identity/signer.ts';
+import { bindNodeId, type Statement } from '../../src/membership/identity/statements.ts';
+import { decodeCertificate, hearsay, NO_RANGE } from '../../src/entries/designs/hearsay.ts';
+import type { HearsayMessage } from '../../src/entries/designs/hearsay.ts';
+import { writeProofs } from '../../src/membership/identity/identity-codec.ts';
+import { makePublishedEvent } from '../../src/features/topics/published-event.ts';
+import { ed25519, nodeCrypto as crypto } from '../../src/entries/net.ts';
 import { identityOf, SignedCluster } from './signed-cluster.ts';
 
 const book = new RouteBook({ permanent: true });

@@ -1,7 +1,7 @@
 /** Changes messages about state: extreme versions, other keys, other times. */
-import { VERSION_MAX, type Entry } from '../../src/blocks/data/index.ts';
+import { VERSION_MAX, type Entry } from '../../src/features/state/entry.ts';
 import type { Random } from '../../src/core/index.ts';
-import type { StateMessage, MapStatus } from '../../src/designs/hearsay/index.ts';
+import type { StateMessage, MapStatus } from '../../src/entries/designs/hearsay.ts';
 
 /** @param wallMs time for forged timestamps */
 export function forgeState(message: StateMessage, random: Random, wallMs: number): StateMessage {

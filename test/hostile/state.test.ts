@@ -5,8 +5,8 @@
  * A changed value of a member's state may stay, because without a key no node can detect it.
  */
 import { expect, test } from 'vitest';
-import { hearsay, hearsayConfig } from '../../src/designs/hearsay/index.ts';
-import { Simulation } from '../../src/sim/index.ts';
+import { hearsay, hearsayConfig } from '../../src/entries/designs/hearsay.ts';
+import { Simulation } from '../../src/entries/sim.ts';
 import { MessageForger } from './message-forger.ts';
 
 /** 2026-01-01: the start time of every simulation. */

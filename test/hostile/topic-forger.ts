@@ -6,12 +6,12 @@ import type {
   EventRange,
   TopicFlow,
   TopicMessage,
-} from '../../src/designs/hearsay/index.ts';
+} from '../../src/entries/designs/hearsay.ts';
 import {
   makePublishedEvent,
   supersededRange,
   type PublishedEvent,
-} from '../../src/designs/hearsay/wire/published-event.ts';
+} from '../../src/features/topics/published-event.ts';
 
 /** Publishers to name in forged messages. */
 export interface KnownPublishers {

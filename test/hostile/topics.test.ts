@@ -4,8 +4,8 @@
  * node once and in order.
  */
 import { expect, test } from 'vitest';
-import { hearsay, hearsayConfig, type HearsayEvent } from '../../src/designs/hearsay/index.ts';
-import { Simulation } from '../../src/sim/index.ts';
+import { hearsay, hearsayConfig, type HearsayEvent } from '../../src/entries/designs/hearsay.ts';
+import { Simulation } from '../../src/entries/sim.ts';
 import { publish, textOf } from '../topic-cluster.ts';
 import { MessageForger } from './message-forger.ts';
 

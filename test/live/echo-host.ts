@@ -1,6 +1,6 @@
 /** A node of the echo design on real sockets, with a record of its events. */
 import type { Address, Book, HostEvent, NodeId, Peer } from '../../src/core/index.ts';
-import { openHost, type NetHost, type OpenHostOptions } from '../../src/net/index.ts';
+import { openHost, type NetHost, type OpenHostOptions } from '../../src/entries/net.ts';
 import { echo, type EchoEvent, type EchoMessage, type EchoProtocol, type EchoWay } from './echo.ts';
 
 type EchoHostEvent = EchoEvent | HostEvent;

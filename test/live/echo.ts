@@ -2,6 +2,7 @@
  * A design for tests of the live host. It answers each message by the same transport, and emits an
  * event for every input.
  */
+import { textBytes, varintBytes } from '../../src/core/index.ts';
 import type {
   Address,
   Book,
@@ -16,7 +17,6 @@ import type {
   Protocol,
   SendFailure,
 } from '../../src/core/index.ts';
-import { textBytes, varintBytes } from '../../src/wire/index.ts';
 
 export type EchoWay = 'packet' | Lane;
 

@@ -17,11 +17,14 @@ export const PEERS = Object.keys(manifest.peerDependencies);
 export const ENTRIES = Object.entries(manifest.exports).flatMap(([key, target]) => {
   if (typeof target === 'string') return [];
   const file = target.default.replace('./dist/bundle/', '');
-  const stars = key.includes('*') ? foldersIn(join(root, 'src', file.split('*')[0]!)) : [''];
+  const stars = key.includes('*') ? modulesIn(join(root, 'src', file.split('*')[0]!)) : [''];
   return stars.map((star) => ({
     name: `hearsay${key.slice(1).replace('*', star)}`,
     compiled: join(root, 'dist', file.replace('*', star)),
-    isAdapter: file.startsWith('adapters/'),
+    isAdapter: readFileSync(
+      join(root, 'src', file.replace('*', star).replace(/js$/, 'ts')),
+      'utf8',
+    ).includes('../adapters/'),
   }));
 });
 
@@ -72,7 +75,6 @@ export class PackageProject {
 /** A longer command hangs. */
 const RUN_MS_MAX = 170_000;
 
-function foldersIn(path: string): string[] {
-  const entries = readdirSync(path, { withFileTypes: true });
-  return entries.filter((entry) => entry.isDirectory()).map(({ name }) => name);
+function modulesIn(path: string): string[] {
+  return readdirSync(path).map((name) => name.replace(/\.ts$/, ''));
 }

@@ -1,8 +1,6 @@
 /** A scripted peer for tests of a live host: it sends and receives single frames. */
 import { once } from 'node:events';
 import { createServer, connect, type Server, type Socket } from 'node:net';
-import type { Address, NodeId } from '../../src/core/index.ts';
-import { hashCluster } from '../../src/net/index.ts';
 import {
   decodeOpen,
   encodeFrame,
@@ -11,9 +9,9 @@ import {
   FrameKind,
   ipOf,
   portOf,
-  type StreamLane,
-  type Frame,
-} from '../../src/wire/index.ts';
+} from '../../src/core/index.ts';
+import type { Address, NodeId, StreamLane, Frame } from '../../src/core/index.ts';
+import { hashCluster } from '../../src/entries/net.ts';
 
 export const RAW_NODE_ID: NodeId = 'aaaaaaaaaaaaaaaa';
 

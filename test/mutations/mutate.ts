@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Outcome, Violation } from '../../src/sim/index.ts';
+import type { Outcome, Violation } from '../../src/entries/sim.ts';
 import type { Mutation } from './mutations.ts';
 
 /** A copy of the product with a planted bug. Call `remove` at the end. */

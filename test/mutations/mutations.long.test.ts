@@ -1,8 +1,8 @@
 import { copyFileSync, existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
-import { SCENARIO_DESIGNS } from '../../src/lab/index.ts';
-import { parseReplay, runScenario } from '../../src/sim/index.ts';
+import { SCENARIO_DESIGNS } from '../../src/entries/lab.ts';
+import { parseReplay, runScenario } from '../../src/entries/sim.ts';
 import { BUILD_MS_MAX, ensureBuilt, root } from '../ensure-built.ts';
 import { compiled, occurrences, MutatedBuild } from './mutate.ts';
 import { MUTATIONS } from './mutations.ts';

@@ -2,7 +2,8 @@
 import { expect, test } from 'vitest';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { joinSerf, observeCluster } from '../../src/interop/index.ts';
+import { joinSerf } from '../../src/systems/serf/live/join-serf.ts';
+import { observeCluster } from '../../src/systems/observe/observe-cluster.ts';
 import { skipWithout } from '../required-tool.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { freePorts, startProgram, until } from './real-programs.ts';

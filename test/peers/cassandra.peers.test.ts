@@ -2,11 +2,9 @@ import { join } from 'node:path';
 import { nextEvent } from '../next-event.ts';
 import { expect, onTestFinished, test } from 'vitest';
 import { cassandraArguments, STORAGE_PORT } from '../../bench/systems/cassandra-options.ts';
-import {
-  observeCluster,
-  type ClusterObserver,
-  type ObserveOptions,
-} from '../../src/interop/index.ts';
+import { observeCluster } from '../../src/systems/observe/observe-cluster.ts';
+import type { ClusterObserver } from '../../src/systems/observe/cluster-observer.ts';
+import type { ObserveOptions } from '../../src/systems/observe/observe-options.ts';
 import { skipWithout } from '../required-tool.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { createCertificate } from './certificate.ts';

@@ -1,8 +1,8 @@
 /** Compares the design `fabric` with real peers of Hyperledger Fabric's gossip. */
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { fabric, fabricConfig } from '../../src/designs/fabric/index.ts';
-import { LATENCY_DEFAULT, Simulation } from '../../src/sim/index.ts';
+import { fabric, fabricConfig } from '../../src/entries/designs/fabric.ts';
+import { LATENCY_DEFAULT, Simulation } from '../../src/entries/sim.ts';
 import { skipWithout } from '../required-tool.ts';
 import { goProgram } from './installed-packages.ts';
 import { RealCluster, type Step } from './real-cluster.ts';

@@ -1,9 +1,9 @@
 /** Compares the design `akka` with a real cluster of Apache Pekko. */
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { EMPTY_STATE, unreachableIn } from '../../src/designs/akka/cluster-state.ts';
-import { akka, akkaConfig, type ClusterState } from '../../src/designs/akka/index.ts';
-import { LATENCY_DEFAULT, Simulation } from '../../src/sim/index.ts';
+import { EMPTY_STATE, unreachableIn } from '../../src/systems/akka/cluster-state.ts';
+import { akka, akkaConfig, type ClusterState } from '../../src/entries/designs/akka.ts';
+import { LATENCY_DEFAULT, Simulation } from '../../src/entries/sim.ts';
 import { skipWithout } from '../required-tool.ts';
 import { mavenJars } from './installed-packages.ts';
 import { RealCluster, type Step } from './real-cluster.ts';

@@ -1,12 +1,10 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, type TestContext } from 'vitest';
-import {
-  observeCluster,
-  type ClusterObserver,
-  type ObservedMember,
-  type ObserveOptions,
-} from '../../src/interop/index.ts';
+import { observeCluster } from '../../src/systems/observe/observe-cluster.ts';
+import type { ClusterObserver } from '../../src/systems/observe/cluster-observer.ts';
+import type { ObservedMember } from '../../src/systems/observe/observed-member.ts';
+import type { ObserveOptions } from '../../src/systems/observe/observe-options.ts';
 import { skipWithout } from '../required-tool.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { createCertificate } from './certificate.ts';

@@ -1,7 +1,9 @@
 /** Real Serf agents, plain and encrypted. */
 import { nextEvent } from '../next-event.ts';
 import { expect, test, type TestContext } from 'vitest';
-import { joinSerf, observeCluster, type SerfNode } from '../../src/interop/index.ts';
+import { joinSerf } from '../../src/systems/serf/live/join-serf.ts';
+import { observeCluster } from '../../src/systems/observe/observe-cluster.ts';
+import type { SerfNode } from '../../src/systems/serf/live/serf-node.ts';
 import { skipWithout } from '../required-tool.ts';
 import { freePorts, runProgram, startProgram, until } from './real-programs.ts';
 

@@ -58,4 +58,4 @@ export {
   slotOf,
   unreachable,
   varintBytes,
-} from '../../src/core/index.ts';
+} from '../../src/entries/core.ts';

@@ -106,4 +106,4 @@ export {
   isOfQueries,
   isOfTopics,
   isWithin,
-} from '../../src/designs/hearsay/index.ts';
+} from '../../src/entries/designs/hearsay.ts';

@@ -60,4 +60,4 @@ export {
   type WatchOptions,
   joinCluster,
   liveIo,
-} from '../../src/cluster/index.ts';
+} from '../../src/entries/hearsay.ts';

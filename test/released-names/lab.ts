@@ -108,4 +108,4 @@ export {
   storm,
   sweepSync,
   textTable,
-} from '../../src/lab/index.ts';
+} from '../../src/entries/lab.ts';

@@ -18,4 +18,4 @@ export {
   openHost,
   parseSecret,
   shareOf,
-} from '../../src/net/index.ts';
+} from '../../src/entries/net.ts';

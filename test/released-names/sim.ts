@@ -60,4 +60,4 @@ export {
   runReplay,
   runScenario,
   scenarioDesign,
-} from '../../src/sim/index.ts';
+} from '../../src/entries/sim.ts';

@@ -40,4 +40,4 @@ export {
   explore,
   healthyFor,
   membersFor,
-} from '../../src/testing/index.ts';
+} from '../../src/entries/testing.ts';

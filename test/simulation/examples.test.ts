@@ -3,9 +3,9 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { z } from 'zod';
-import { YamlFile } from '../../src/cluster/yaml-file.ts';
-import { measureScenario, SCENARIO_DESIGNS } from '../../src/lab/index.ts';
-import { parseScenario } from '../../src/sim/index.ts';
+import { YamlFile } from '../../src/live/files/yaml-file.ts';
+import { measureScenario, SCENARIO_DESIGNS } from '../../src/entries/lab.ts';
+import { parseScenario } from '../../src/entries/sim.ts';
 import { scenarioSchema } from '../../src/sim/scenario-format.ts';
 import { root } from '../ensure-built.ts';
 

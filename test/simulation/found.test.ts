@@ -4,8 +4,8 @@
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { SCENARIO_DESIGNS } from '../../src/lab/index.ts';
-import { parseReplay, runScenario } from '../../src/sim/index.ts';
+import { SCENARIO_DESIGNS } from '../../src/entries/lab.ts';
+import { parseReplay, runScenario } from '../../src/entries/sim.ts';
 
 const folder = new URL('found/', import.meta.url);
 const files = readdirSync(folder).filter((file) => file.endsWith('.json'));

@@ -1,6 +1,6 @@
 /** The hearsay design with each kind of network and clock fault, observed by all checkers. */
 import { expect, test } from 'vitest';
-import { hearsay, hearsayConfig } from '../../src/designs/hearsay/index.ts';
+import { hearsay, hearsayConfig } from '../../src/entries/designs/hearsay.ts';
 import {
   Accuracy,
   Bounded,
@@ -11,10 +11,8 @@ import {
   NoStuckSuspicion,
   OneLife,
   Simulation,
-  type Fault,
-  type NetworkModel,
-  type SimulationOptions,
-} from '../../src/sim/index.ts';
+} from '../../src/entries/sim.ts';
+import type { Fault, NetworkModel, SimulationOptions } from '../../src/entries/sim.ts';
 
 const NODES = Array.from({ length: 9 }, (_, i) => `n${i}`);
 /** Time for the cluster to recover. */

@@ -1,7 +1,7 @@
 /** `joinCluster` resolves when the node can be used: members, map and states are there. */
 import { expect, test } from 'vitest';
-import type { TopicNotice } from '../../src/api/index.ts';
-import { World, type Cluster, type Program } from '../../src/testing/index.ts';
+import type { TopicNotice } from '../../src/features/topics/api/topic-notice.ts';
+import { World, type Cluster, type Program } from '../../src/entries/testing.ts';
 
 function textOf(notice: TopicNotice<string>): string {
   const text = notice.type === 'event' ? notice.value : notice.type;

@@ -1,6 +1,6 @@
 /** What a node has published and written arrives, also if the node leaves at once. */
 import { expect, test } from 'vitest';
-import { World, type Cluster } from '../../src/testing/index.ts';
+import { World, type Cluster } from '../../src/entries/testing.ts';
 import { runLeavingScript } from './leaving-script.ts';
 
 async function writeEverything(cluster: Cluster): Promise<void> {

@@ -1,5 +1,5 @@
 /** A short program in a simulated world: it joins, writes and leaves at once. */
-import { World, type Cluster } from '../../src/testing/index.ts';
+import { World, type Cluster } from '../../src/entries/testing.ts';
 
 export interface LeavingScript {
   readonly seed: number;

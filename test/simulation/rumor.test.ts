@@ -1,15 +1,9 @@
 /** The lab's synchronous simulation gives the same numbers as event-driven nodes. */
 import { expect, test } from 'vitest';
-import { rumor, rumorConfig } from '../../src/designs/rumor/index.ts';
-import {
-  deviation,
-  mean,
-  spreadRumors,
-  type RumorMeasure,
-  type RumorMode,
-  type StopRuleName,
-} from '../../src/lab/index.ts';
-import { Simulation } from '../../src/sim/index.ts';
+import { rumor, rumorConfig } from '../../src/entries/designs/rumor.ts';
+import { deviation, mean, spreadRumors } from '../../src/entries/lab.ts';
+import type { RumorMeasure, RumorMode, StopRuleName } from '../../src/entries/lab.ts';
+import { Simulation } from '../../src/entries/sim.ts';
 
 interface Setting {
   readonly mode: RumorMode;

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { hearsay, hearsayConfig } from '../../src/designs/hearsay/index.ts';
-import { randomScenario } from '../../src/lab/index.ts';
-import { Simulation } from '../../src/sim/index.ts';
+import { hearsay, hearsayConfig } from '../../src/entries/designs/hearsay.ts';
+import { randomScenario } from '../../src/entries/lab.ts';
+import { Simulation } from '../../src/entries/sim.ts';
 import { expectKeptPromises } from './kept-promises.ts';
 
 test('nothing breaks a promise in 10 random scenarios', () => {

@@ -2,10 +2,12 @@
  * Runs the API in the simulator. Unlike `hearsay/testing`, errors of sockets and host names can be
  * injected.
  */
-import { Cluster, type ClusterOptions, type Platform } from '../../src/api/index.ts';
+import { Cluster } from '../../src/cluster/cluster.ts';
+import type { ClusterOptions } from '../../src/cluster/options/join-cluster-options.ts';
+import type { Platform } from '../../src/cluster/platform.ts';
 import type { Address } from '../../src/core/index.ts';
-import { hearsay, hearsayConfig } from '../../src/designs/hearsay/index.ts';
-import { Simulation } from '../../src/sim/index.ts';
+import { hearsay, hearsayConfig } from '../../src/entries/designs/hearsay.ts';
+import { Simulation } from '../../src/entries/sim.ts';
 
 /** Time passes only in `run` and `until`. */
 export class SimulatedWorld {

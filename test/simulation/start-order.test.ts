@@ -1,6 +1,6 @@
 /** Nodes with equal options become one cluster, in whichever order they start. */
 import { expect, test } from 'vitest';
-import { World, type Cluster, type JoinClusterOptions } from '../../src/testing/index.ts';
+import { World, type Cluster, type JoinClusterOptions } from '../../src/entries/testing.ts';
 
 const NAMES = ['a', 'b', 'c'];
 

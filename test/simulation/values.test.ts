@@ -1,10 +1,10 @@
 /** Large values reach all nodes although nodes crash, restart, pause and are cut off. */
 import { expect, test } from 'vitest';
-import { bytesOf } from '../../src/blocks/data/index.ts';
+import { bytesOf } from '../../src/features/state/value.ts';
 import { Xoshiro128 } from '../../src/core/index.ts';
-import { hearsay, hearsayConfig } from '../../src/designs/hearsay/index.ts';
+import { hearsay, hearsayConfig } from '../../src/entries/designs/hearsay.ts';
 import { pendingBytes } from '../state-cluster.ts';
-import { addressOf, Bounded, Simulation, type Fault } from '../../src/sim/index.ts';
+import { addressOf, Bounded, Simulation, type Fault } from '../../src/entries/sim.ts';
 
 const NODES = Array.from({ length: 6 }, (_, i) => `n${i}`);
 const WRITES = 12;

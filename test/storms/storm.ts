@@ -2,8 +2,8 @@
  * A storm: five programs run for two simulated minutes, under six overlapping faults of one kind.
  */
 import { Xoshiro128 } from '../../src/core/index.ts';
-import { World, type Cluster, type Io, type TimedFault } from '../../src/testing/index.ts';
-import { drawTroubles } from '../../src/testing/troubles.ts';
+import { World, type Cluster, type Io, type TimedFault } from '../../src/entries/testing.ts';
+import { drawTroubles } from '../../src/sim/testing/troubles.ts';
 
 export const NAMES = ['a', 'b', 'c', 'd', 'e'];
 export const STORM_KINDS = [

@@ -1,7 +1,7 @@
 /** Random faults find the bug in the first version of `examples/leader.ts`. */
 import { expect, test } from 'vitest';
 import { hastyLeader, leader } from '../../examples/leader.ts';
-import { explore, ExploreError, type Exploration, type World } from '../../src/testing/index.ts';
+import { explore, ExploreError, type Exploration, type World } from '../../src/entries/testing.ts';
 
 const NAMES = ['a', 'b', 'c', 'd', 'e'];
 

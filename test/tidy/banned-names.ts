@@ -2,12 +2,8 @@
  * Global names that pure folders must not use. Without them, a simulation depends only on its seed
  * and gives the same result in Node.js and in every browser.
  */
-import { folderOf } from './imports.ts';
+import { kindOf, partOf } from './imports.ts';
 import { isNode, type Node, type Problem, problemAt, type Source, walk } from './source.ts';
-
-const pure = new Set(['core', 'blocks', 'wire', 'designs', 'sim', 'lab']);
-/** Folders that may use promises, but get time, random numbers and effects from a host. */
-const withoutNode = new Set(['api', 'testing']);
 
 /** Parts of the language, which are always banned. */
 const language = new Set(['Date', 'Intl', 'Temporal', 'WeakRef', 'FinalizationRegistry']);
@@ -27,15 +23,15 @@ function words(text: string): ReadonlySet<string> {
 
 export function bannedNames(sources: readonly Source[]): Problem[] {
   return sources.flatMap((source) => {
-    const folder = source.path.startsWith('src/') ? folderOf(source.path) : undefined;
-    const isPure = folder !== undefined && pure.has(folder);
-    if (folder === undefined || !(isPure || withoutNode.has(folder))) return [];
+    const folder = partOf(source.path);
+    const kind = kindOf(source.path);
+    if (folder === undefined || kind === 'platform') return [];
     const problems: Problem[] = [];
     const declared = declaredNames(source);
     walk(source.program, (node, parent, field) => {
       let what = bannedName(node, parent, field, declared);
-      if (folder === 'testing' && what === 'setImmediate') what = undefined;
-      if (isPure) what ??= asynchrony(node, parent, field) ?? inexact(node);
+      if (folder === 'sim/testing' && what === 'setImmediate') what = undefined;
+      if (kind === 'pure') what ??= asynchrony(node, parent, field) ?? inexact(node);
       if (what !== undefined) problems.push(problemAt(source, node, `${folder} uses ${what}`));
     });
     return problems;

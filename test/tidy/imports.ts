@@ -1,67 +1,64 @@
-/** Allowed imports between folders. Type imports count too. */
+/** Allowed imports between the parts of the code. Type imports count too. */
 import { posix } from 'node:path';
 import { isNode, isTest, type Node, type Problem, problemAt, type Source, walk } from './source.ts';
 
-const designsAndBelow = ['core', 'blocks', 'wire', 'designs'];
-const live = ['net', 'api', 'client', 'interop', 'cluster', 'agent'];
+/**
+ * - `pure`: no promises, clocks or randomness of its own.
+ * - `portable`: may use promises, and gets time and effects from a host.
+ * - `platform`: may use Node.js or a browser, and any package.
+ */
+export type Kind = 'pure' | 'portable' | 'platform';
 
-/** Folder → the folders it may import, itself apart. The tsconfig references repeat this. */
+const features = ['core', 'membership', 'features/kit'];
+const cluster = [...features, 'features/*', 'cluster'];
+const live = [...cluster, 'live/net', 'live'];
+const lab = [...cluster, 'sim', 'systems', 'lab'];
+const cli = [...live, 'systems', 'systems/*/live', 'agent/client', 'agent', 'cli'];
+
+/** Each part with the other parts that it may import. `*` stands for one folder. */
 export const importTable: Readonly<Record<string, readonly string[]>> = {
   core: [],
-  blocks: ['core'],
-  wire: ['core'],
-  designs: ['core', 'blocks', 'wire'],
-  sim: ['core', 'wire', 'blocks'],
-  net: ['core', 'wire', 'blocks'],
-  api: designsAndBelow,
-  client: ['api', ...designsAndBelow],
-  lab: ['sim', ...designsAndBelow],
-  'lab/pool': ['lab', 'sim', ...designsAndBelow],
-  interop: ['api', 'net', ...designsAndBelow],
-  cluster: ['interop', 'api', 'net', ...designsAndBelow],
-  adapters: ['cluster', 'api', 'core', 'blocks', 'wire'],
-  testing: ['api', 'sim', ...designsAndBelow],
-  agent: ['client', 'cluster', 'interop', 'api', 'net', ...designsAndBelow],
-  cli: [...live, 'testing', 'lab', 'lab/pool', 'sim', ...designsAndBelow],
-  web: ['client', 'sim', 'designs', 'lab', 'core'],
+  membership: ['core', 'features/kit', 'features/*', 'cluster'],
+  'features/kit': cluster,
+  'features/*': cluster,
+  cluster,
+  sim: ['core'],
+  'sim/testing': [...cluster, 'sim'],
+  'live/net': ['core'],
+  live,
+  systems: cluster,
+  'systems/*/live': [...live, 'systems', 'systems/*/live'],
+  adapters: live,
+  'agent/client': cluster,
+  agent: [...live, 'agent/client'],
+  cli,
+  lab,
+  'lab/pool': lab,
+  'lab/cli': [...cli, ...lab, 'lab/pool'],
+  entries: [...cli, ...lab, 'sim/testing', 'adapters', 'lab/cli'],
+  web: [...lab, 'agent/client'],
 };
 
-const hearsayBase = ['wire', 'root'];
+/** A file belongs to the first part that matches, or else to its top folder. */
+const INNER_PARTS: readonly (readonly [RegExp, string])[] = [
+  [/^features\/(?!kit\/)/, 'features/*'],
+  [/^systems\/(observe|[^/]+\/live)\//, 'systems/*/live'],
+  [/^(features\/kit|sim\/testing|live\/net|agent\/client|lab\/(pool|cli))\//, '$1'],
+];
 
-/**
- * The same for the folders of `src/designs/hearsay`. `root` stands for the files beside them. The
- * files in `assembly` put everything together: they may import all others, and none imports them.
- */
-export const hearsayTable: Readonly<Record<string, readonly string[]>> = {
-  wire: [],
-  root: ['wire'],
-  identity: hearsayBase,
-  membership: [...hearsayBase, 'identity'],
-  probing: [...hearsayBase, 'membership'],
-  joining: [...hearsayBase, 'membership', 'probing'],
-  features: hearsayBase,
-  'features/state': [...hearsayBase, 'membership', 'features'],
-  'features/topics': [...hearsayBase, 'membership', 'features'],
-  'features/direct': [...hearsayBase, 'membership', 'features'],
-  'features/voting': [...hearsayBase, 'membership', 'features'],
-  'features/queries': [...hearsayBase, 'membership', 'features'],
-};
-const assemblyFiles = /^(protocol|usage|index|deprecated|features\/features)\.ts$/;
-
-/** Folders that may import packages and `node:` modules. */
-const withPackages = new Set([
-  'net',
-  'interop',
-  'cluster',
-  'adapters',
-  'agent',
-  'cli',
-  'lab/pool',
-  'web',
-]);
-
+const PORTABLE = [
+  /^src\/(membership|features\/[^/]+)\/api[/.]/,
+  /^src\/features\/kit\/(event-stream|pending-calls|feature-handle|handlers)\.ts$/,
+  /^src\/(cluster\/(?!protocol\/)|sim\/testing\/)/,
+];
+const PURE_PARTS = new Set([...cluster, 'sim', 'systems', 'lab']);
 /** Packages without input or output, which also work in a simulation. */
-const purePackages: Readonly<Record<string, readonly string[]>> = { api: ['zod'] };
+const PURE_PACKAGES = new Set(['zod']);
+
+export function kindOf(path: string): Kind {
+  if (PORTABLE.some((pattern) => pattern.test(path))) return 'portable';
+  return PURE_PARTS.has(partOf(path) ?? '') ? 'pure' : 'platform';
+}
 
 export interface Import {
   readonly node: Node;
@@ -100,16 +97,20 @@ function moduleName(node: Node): Node | undefined {
   }
 }
 
-/** The row of the table a path belongs to; undefined outside it (tests, benchmarks, scripts). */
-export function folderOf(path: string): string | undefined {
+/** The row of the table that a path belongs to; undefined for a test. */
+export function partOf(path: string): string | undefined {
   if (isTest(path)) return undefined;
-  if (path.startsWith('src/lab/pool/')) return 'lab/pool';
-  return path.match(/^(?:src\/)?([^/]+)\//)?.[1];
+  const inside = path.replace(/^src\//, '');
+  for (const [pattern, part] of INNER_PARTS) {
+    const match = inside.match(pattern);
+    if (match !== null) return part === '$1' ? match[1] : part;
+  }
+  return inside.match(/^([^/]+)\//)?.[1];
 }
 
 export function forbiddenImports(sources: readonly Source[]): Problem[] {
   return sources.flatMap((source) => {
-    const from = folderOf(source.path);
+    const from = partOf(source.path);
     if (from === undefined || !/^(src|web)\//.test(source.path)) return [];
     if (importTable[from] === undefined) {
       return [{ path: source.path, line: 1, what: `folder ${from} is not in the import table` }];
@@ -122,56 +123,31 @@ export function forbiddenImports(sources: readonly Source[]): Problem[] {
 }
 
 function objection(path: string, from: string, imported: Import): string | undefined {
-  const { specifier, target } = imported;
-  if (specifier === undefined) {
-    return withPackages.has(from) ? undefined : `${from} imports what is known only at run time`;
+  const { node, specifier, target } = imported;
+  if (from === 'entries' && node.type === 'ExportAllDeclaration') {
+    return 'an entry lists its names: no export *';
   }
   if (target === undefined) {
-    const isAllowed = withPackages.has(from) || purePackages[from]?.includes(specifier) === true;
-    return isAllowed ? undefined : `${from} may not import ${specifier}`;
+    if (kindOf(path) === 'platform' || PURE_PACKAGES.has(specifier ?? '')) return undefined;
+    return `${from} may not import ${specifier ?? 'what is known only at run time'}`;
   }
   if (!/\.(ts|tsx|json|mjs|css)$/.test(target)) return `${specifier} lacks its extension (.ts)`;
   if (isTest(target)) return `${specifier} is a test`;
-  const to = folderOf(target) ?? target;
-  if (to !== from) {
-    return importTable[from]?.includes(to) === true ? undefined : `${from} may not import ${to}`;
+  const to = partOf(target) ?? target;
+  if (to !== from && importTable[from]?.includes(to) !== true) {
+    return `${from} may not import ${to}`;
   }
-  const [mine, theirs] = [designOf(path), designOf(target)];
-  if (mine !== undefined && theirs !== undefined && mine !== theirs) {
-    return target.endsWith(`/${theirs}/index.ts`)
-      ? undefined
-      : `another design is imported by its index.ts, not by ${specifier}`;
-  }
-  return hearsayObjection(path, target) ?? cliObjection(path, target);
+  return cliObjection(path, target);
 }
 
 /** Texts do not depend on commands, and commands do not depend on each other. */
 function cliObjection(path: string, target: string): string | undefined {
+  if (!target.startsWith('src/cli/')) return undefined;
   if (path.startsWith('src/cli/text/') && !target.startsWith('src/cli/text/')) {
     return 'cli/text may not import other files of cli';
   }
   const isCommand = (file: string): boolean => /^src\/cli\/commands\/[^/]+$/.test(file);
   return isCommand(path) && isCommand(target) ? 'a command may not import another one' : undefined;
-}
-
-function hearsayObjection(path: string, target: string): string | undefined {
-  const [from, to] = [hearsayFolder(path), hearsayFolder(target)];
-  if (from === undefined || from === 'assembly' || to === undefined || from === to) {
-    return undefined;
-  }
-  return hearsayTable[from]?.includes(to) ? undefined : `${from} may not import ${to} in hearsay`;
-}
-
-/** The row of `hearsayTable` a path belongs to, or `assembly`; undefined outside the design. */
-function hearsayFolder(path: string): string | undefined {
-  const inside = path.match(/^src\/designs\/hearsay\/(.+)$/)?.[1];
-  if (inside === undefined) return undefined;
-  if (assemblyFiles.test(inside)) return 'assembly';
-  return inside.match(/^(.+)\//)?.[1] ?? 'root';
-}
-
-function designOf(path: string): string | undefined {
-  return path.match(/^src\/designs\/([^/]+)\//)?.[1];
 }
 
 /** A folder's `index.ts` is for those outside; inside, it would tie all its files into one knot. */

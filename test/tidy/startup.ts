@@ -2,8 +2,8 @@ import { importsOf } from './imports.ts';
 import type { Problem, Source } from './source.ts';
 
 /** Commands that take less time than loading the whole lab. */
-const QUICK_COMMANDS = ['src/cli/program.ts', 'src/cli/commands/sim/rumor.ts'];
-const SLOW_MODULE = 'src/lab/index.ts';
+const QUICK_COMMANDS = ['src/entries/program.ts', 'src/lab/cli/commands/rumor.ts'];
+const SLOW_MODULE = 'src/lab/scenario-designs.ts';
 
 /** Quick commands that load the lab, directly or through others. */
 export function slowStarts(sources: readonly Source[]): Problem[] {

@@ -1,6 +1,6 @@
 /** Calculations of the dashboard, without a browser. */
 import { describe, expect, test } from 'vitest';
-import type { HistoryEntry, ListedMember, Trace, TraceNode } from '../../src/client/index.ts';
+import type { HistoryEntry, ListedMember, Trace, TraceNode } from '../../src/entries/client.ts';
 import { applyEvents, membersByName } from '../../web/dashboard/agent/member-changes.ts';
 import { ratesOf, type Sample } from '../../web/dashboard/agent/rates.ts';
 import { accuserSpans, statusSpans } from '../../web/dashboard/member/status-spans.ts';

@@ -4,7 +4,7 @@ import { Hono } from 'hono';
 import { streamSSE } from 'hono/streaming';
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
-import type { ListedMember } from '../../src/client/index.ts';
+import type { ListedMember } from '../../src/entries/client.ts';
 
 export class LargeCluster {
   readonly members: ListedMember[];

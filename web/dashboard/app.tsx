@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import { textsOf } from '../shared/language.ts';
-import { shownStatus } from '../../src/client/shown-status.ts';
+import { shownStatus } from '../../src/agent/client/shown-status.ts';
 import { PageHeader } from '../shared/page-header.tsx';
 import { access, connection, events, hasToken, info } from './agent/live-cluster.ts';
 import type { Connection } from './agent/live-cluster.ts';

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import { HearsayError, type ErrorCode } from '../../src/client/index.ts';
+import { HearsayError, type ErrorCode } from '../../src/core/index.ts';
 import { textsOf } from '../shared/language.ts';
 
 /** Says why a request failed. The English detail from the agent follows a translated summary. */

@@ -1,3 +1,3 @@
-export type { ShownStatus as Status } from '../../src/client/shown-status.ts';
+export type { ShownStatus as Status } from '../../src/agent/client/shown-status.ts';
 
 export const STATUSES = ['alive', 'unsound', 'suspect', 'dead', 'left', 'evicted'] as const;

@@ -1,8 +1,10 @@
 /** Cache handlers for Next.js. Each process has its own cache, and updated tags reach all. */
-import { badArgument, checkCount } from '../../api/arguments.ts';
-import type { Cluster, JoinClusterOptions } from '../../api/index.ts';
-import { SILENT, withoutErrors } from '../../api/logger.ts';
-import { LiveCluster } from '../../cluster/live-cluster.ts';
+import { badArgument, checkCount } from '../../core/arguments.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import type { JoinClusterOptions } from '../../cluster/options/join-cluster-options.ts';
+import { SILENT } from '../../core/logger.ts';
+import { withoutErrors } from '../../cluster/events/logger.ts';
+import { LiveCluster } from '../../live/live-cluster.ts';
 import { createIncrementalHandler, type IncrementalHandlerClass } from './incremental-cache.ts';
 import { isServer, readPrerendered } from './next-internals.ts';
 import { SharedTags } from './shared-tags.ts';

@@ -4,7 +4,8 @@
  */
 import { randomInt } from 'node:crypto';
 import { z } from 'zod';
-import type { Cluster, Logger } from '../../api/index.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import type { Logger } from '../../cluster/events/logger.ts';
 import { HearsayError } from '../../core/index.ts';
 import { ALL_TAGS, hashTag, slotOf, TagTable, type EntryFreshness } from './tag-table.ts';
 

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Cluster, Logger } from '../../api/index.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import type { Logger } from '../../cluster/events/logger.ts';
 import { HearsayError } from '../../core/index.ts';
 import type { SharedTags } from './shared-tags.ts';
 

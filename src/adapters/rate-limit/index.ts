@@ -1,8 +1,8 @@
 /** A store for express-rate-limit that shares its counts with the other members. */
 import type { ClientRateLimitInfo, Store } from 'express-rate-limit';
 import { createHash, randomInt } from 'node:crypto';
-import { badArgument, checkCount, checkOptionNames } from '../../api/arguments.ts';
-import type { Cluster } from '../../api/index.ts';
+import { badArgument, checkCount, checkOptionNames } from '../../core/arguments.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
 import { checkCluster } from '../check-cluster.ts';
 import { totalHits, type ClientHits } from './hit-table.ts';
 import { HASH_LENGTH, SharedHits } from './shared-hits.ts';

@@ -1,6 +1,6 @@
 /** Keeps the hits of the current window, and exchanges them with the other stores. */
 import { z } from 'zod';
-import type { Cluster } from '../../api/index.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
 import { PeerGroup } from '../peer-group.ts';
 import { HitQueue } from './hit-queue.ts';
 import { BATCH_COUNTERS_MAX, HitTable, type ClientHits } from './hit-table.ts';

@@ -1,7 +1,7 @@
 import { Server } from 'socket.io';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { worldCluster } from '../../../test/world-cluster.ts';
-import type { Cluster } from '../../api/index.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
 import { encodeBinaryJson } from './binary-json.ts';
 import { MessageChunks } from './chunks.ts';
 import { createAdapter, type SocketAdapterOptions } from './index.ts';

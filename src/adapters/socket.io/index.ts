@@ -1,8 +1,8 @@
 /** Connects the socket.io servers of a cluster. */
 import type { Adapter } from 'socket.io-adapter';
-import { badArgument, checkFunction, checkOptionNames } from '../../api/arguments.ts';
-import type { Cluster } from '../../api/index.ts';
-import { printable } from '../../api/printable.ts';
+import { badArgument, checkFunction, checkOptionNames } from '../../core/arguments.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import { printable } from '../../cluster/events/printable.ts';
 import type { HearsayError } from '../../core/index.ts';
 import { checkCluster } from '../check-cluster.ts';
 import { NamespaceAdapter } from './namespace-adapter.ts';

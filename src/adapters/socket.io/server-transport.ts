@@ -1,6 +1,6 @@
 /** Carries the messages of all namespaces of one socket.io server, in one order. */
-import type { Cluster } from '../../api/index.ts';
-import { describeError } from '../../api/logger.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import { describeError } from '../../core/logger.ts';
 import { HearsayError, UsageError } from '../../core/index.ts';
 import { PeerGroup } from '../peer-group.ts';
 import { decodeBinaryJson, encodeBinaryJson } from './binary-json.ts';

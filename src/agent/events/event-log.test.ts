@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { ClusterEvent } from '../../api/index.ts';
-import { EventStream } from '../../api/event-stream.ts';
+import type { ClusterEvent } from '../../cluster/events/events.ts';
+import { EventStream } from '../../features/kit/event-stream.ts';
 import { EventLog, type EventLogOptions, type TakeSnapshot } from './event-log.ts';
 
 const takeSnapshot = ((missed) => ({ type: 'snapshot', missed })) as TakeSnapshot;

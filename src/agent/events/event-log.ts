@@ -1,6 +1,8 @@
 import { randomBytes } from 'node:crypto';
-import type { Cluster, ClusterEvent, EventStream } from '../../api/index.ts';
-import type { AgentEvent } from '../../client/index.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import type { ClusterEvent } from '../../cluster/events/events.ts';
+import type { EventStream } from '../../features/kit/event-stream.ts';
+import type { AgentEvent } from '../client/messages.ts';
 import { encodeChange } from '../control-content.ts';
 import { eventFrame } from './event-frame.ts';
 

@@ -1,4 +1,4 @@
-import type { Cluster } from '../../api/index.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
 import { EventLog, type TakeSnapshot } from './event-log.ts';
 
 export interface EventStreamRequest {

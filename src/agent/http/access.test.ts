@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { Agents } from '../../../test/agents.ts';
 import { createCertificate } from '../../../test/peers/certificate.ts';
 import { skipWithout } from '../../../test/required-tool.ts';
-import { HearsayClient } from '../../client/index.ts';
+import { HearsayClient } from '../../entries/client.ts';
 import { tlsFetch } from '../node-fetch.ts';
 
 const agents = new Agents();

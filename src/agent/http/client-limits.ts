@@ -1,6 +1,6 @@
 import type { ServerResponse } from 'node:http';
-import { BoundedMap } from '../../blocks/limits/bounded-map.ts';
-import { RateLimit } from '../../blocks/limits/rate-limit.ts';
+import { BoundedMap } from '../../core/limits/bounded-map.ts';
+import { RateLimit } from '../../core/limits/rate-limit.ts';
 
 export interface ClientLimitOptions {
   /** Requests of one IP address in a second. */

@@ -1,7 +1,6 @@
 import { isIP } from 'node:net';
-import { readTextFile } from '../../cluster/text-file.ts';
-import { UsageError } from '../../core/index.ts';
-import { isLoopback, parseHostPort } from '../../wire/index.ts';
+import { readTextFile } from '../../live/files/text-file.ts';
+import { UsageError, isLoopback, parseHostPort } from '../../core/index.ts';
 import { Tokens } from './tokens.ts';
 
 /** Options of an agent for its HTTP API. */

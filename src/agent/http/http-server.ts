@@ -3,8 +3,8 @@ import type { Server } from 'node:http';
 import { createServer as createTlsServer, Server as TlsServer } from 'node:https';
 import { isIPv6, type AddressInfo } from 'node:net';
 import { HearsayError, UsageError } from '../../core/index.ts';
-import { reachableIp } from '../../net/interface-address.ts';
-import { checkedSecureContext } from '../../net/secure-context.ts';
+import { reachableIp } from '../../live/net/interface-address.ts';
+import { checkedSecureContext } from '../../live/net/secure-context.ts';
 import type { HttpSettings } from './http-options.ts';
 
 type FetchCallback = (request: Request, env: object) => Response | Promise<Response>;

@@ -1,6 +1,6 @@
 /** Refuses requests of other websites, also those with a name that leads to this machine. */
 import { isIP } from 'node:net';
-import { parseHostPort } from '../../wire/index.ts';
+import { parseHostPort } from '../../core/index.ts';
 
 /**
  * Returns why the `Host` of a request is refused; undefined if it is allowed.

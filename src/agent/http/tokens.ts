@@ -1,5 +1,5 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
-import { withoutComments } from '../../cluster/text-file.ts';
+import { withoutComments } from '../../live/files/text-file.ts';
 import { UsageError } from '../../core/index.ts';
 import { ROLES, type TokenRole } from '../routes/route.ts';
 

@@ -1,5 +1,5 @@
-import { printable } from '../../api/printable.ts';
-import type { AgentInfo } from '../../client/index.ts';
+import { printable } from '../../cluster/events/printable.ts';
+import type { AgentInfo } from '../client/agent-info.ts';
 import { samplesOf, type Metric } from './metric.ts';
 
 /** Metrics of the agent. They exist before it has joined a cluster. */

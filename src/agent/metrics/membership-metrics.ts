@@ -1,7 +1,8 @@
-import { counterName } from '../../api/counter-names.ts';
-import type { Cluster, ClusterCounters } from '../../api/index.ts';
+import { counterName } from '../../cluster/counter-names.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import type { ClusterCounters } from '../../cluster/node-instance.ts';
 import type { ResourceUsage, Status } from '../../core/index.ts';
-import type { ProtocolCounters } from '../../designs/hearsay/index.ts';
+import type { ProtocolCounters } from '../../membership/counters.ts';
 import { samplesOf, type Metric, type Sample } from './metric.ts';
 
 /** A cluster that this node has joined, with its counters. */

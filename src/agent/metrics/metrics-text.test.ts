@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { Agents } from '../../../test/agents.ts';
 import { skipWithout } from '../../../test/required-tool.ts';
 import { silentAddress } from '../../../test/silent-address.ts';
-import { ControlClient } from '../index.ts';
+import { ControlClient } from '../control-client.ts';
 
 const agents = new Agents();
 

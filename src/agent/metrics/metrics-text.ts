@@ -1,5 +1,5 @@
-import type { Cluster } from '../../api/index.ts';
-import type { AgentInfo } from '../../client/index.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import type { AgentInfo } from '../client/agent-info.ts';
 import { AGENT_METRICS } from './agent-metrics.ts';
 import { MEMBERSHIP_METRICS } from './membership-metrics.ts';
 import { metricText, type Metric } from './metric.ts';

@@ -1,5 +1,5 @@
-import { messageName } from '../../api/counter-names.ts';
-import { REJECTION_REASONS } from '../../api/rejection-text.ts';
+import { messageName } from '../../cluster/counter-names.ts';
+import { REJECTION_REASONS } from '../../cluster/joining/rejection-text.ts';
 import type { HostCounters, MessageCounts } from '../../core/index.ts';
 import { samplesOf, type Metric, type Sample } from './metric.ts';
 

@@ -1,6 +1,6 @@
 /** Answers of the routes, for the documentation. The types are in `src/client`. */
 import { z } from 'zod';
-import { ROTATION_STEPS } from '../../api/key-rotation.ts';
+import { ROTATION_STEPS } from '../../cluster/key-rotation.ts';
 import { json } from './fields.ts';
 
 const count = z.int().nonnegative();

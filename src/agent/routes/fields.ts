@@ -1,7 +1,7 @@
 /** Schemas for the bodies and parameters of requests. */
 import { z } from 'zod';
-import type { Content, Json } from '../../api/index.ts';
-import { settingsObject, tagsSchema } from '../../api/setting-schema.ts';
+import type { Content, Json } from '../../features/kit/content.ts';
+import { settingsObject, tagsSchema } from '../../cluster/options/setting-schema.ts';
 
 /** Object that refuses unknown fields, with the nearest known one. */
 export const fields = settingsObject;

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { Agents } from '../../../test/agents.ts';
-import type { Cluster } from '../../api/index.ts';
-import { HearsayClient } from '../../client/index.ts';
-import type { Keys } from '../../cluster/keys.ts';
-import { parseSecret } from '../../net/index.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import { HearsayClient } from '../../entries/client.ts';
+import type { Keys } from '../../live/keys/keys.ts';
+import { parseSecret } from '../../entries/net.ts';
 import { checkRemoval, checkUse } from './key-check.ts';
 
 const agents = new Agents();

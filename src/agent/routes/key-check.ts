@@ -2,8 +2,8 @@
  * Checks a change of keys with the other members first: one that has another key rejects the
  * messages of this node, and this node rejects its messages.
  */
-import type { Cluster } from '../../api/index.ts';
-import { KEYS_QUERY } from '../../blocks/security/keyring.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import { KEYS_QUERY } from '../../core/transport/keyring.ts';
 import { UsageError } from '../../core/index.ts';
 import { listedNames } from '../../core/listed-names.ts';
 import type { AgentParts } from './route.ts';

@@ -1,6 +1,6 @@
 /** Routes for the keys that encrypt the traffic between the nodes. */
 import { z } from 'zod';
-import type { KeyChanged } from '../../client/index.ts';
+import type { KeyChanged } from '../client/messages.ts';
 import * as answers from './answers.ts';
 import { fields } from './fields.ts';
 import { checkRemoval, checkUse } from './key-check.ts';

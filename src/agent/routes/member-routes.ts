@@ -1,8 +1,9 @@
 import { z } from 'zod';
-import type { Cluster, Member } from '../../api/index.ts';
-import type { ListedMember, MemberDetails } from '../../client/index.ts';
-import { explainSuspicion } from '../../client/explanation/explain-suspicion.ts';
-import { shownStatus } from '../../client/shown-status.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import type { Member } from '../../membership/api/member.ts';
+import type { ListedMember, MemberDetails } from '../client/messages.ts';
+import { explainSuspicion } from '../client/explanation/explain-suspicion.ts';
+import { shownStatus } from '../client/shown-status.ts';
 import { HearsayError } from '../../core/index.ts';
 import { collectViews } from '../member-views.ts';
 import * as answers from './answers.ts';

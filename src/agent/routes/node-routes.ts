@@ -1,7 +1,7 @@
 /** Routes for the agent itself: its state, its tags, joining and leaving. */
 import { z } from 'zod';
-import { seedSchema } from '../../api/options-schema.ts';
-import type { Access, TagsChanged } from '../../client/index.ts';
+import { seedSchema } from '../../cluster/options/options-schema.ts';
+import type { Access, TagsChanged } from '../client/messages.ts';
 import { UsageError } from '../../core/index.ts';
 import * as answers from './answers.ts';
 import { fields, tags } from './fields.ts';

@@ -1,6 +1,6 @@
 /** Describes the routes for other programs, from the schemas that check their requests. */
 import { z } from 'zod';
-import { BYTES_TYPE } from '../../client/index.ts';
+import { BYTES_TYPE } from '../client/agent-connection.ts';
 import { version } from '../version.ts';
 import { content } from './fields.ts';
 import type { Route } from './route.ts';

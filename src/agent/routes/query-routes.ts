@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import type { Answer, Answers } from '../../api/index.ts';
-import type { QueryNotice } from '../../client/index.ts';
+import type { Answer, Answers } from '../../features/queries/api/answers.ts';
+import type { QueryNotice } from '../client/messages.ts';
 import { encodeContent } from '../control-content.ts';
 import { sendEvents } from './send-events.ts';
 import * as answers from './answers.ts';

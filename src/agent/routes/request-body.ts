@@ -1,7 +1,7 @@
 import type { z } from 'zod';
-import { BYTES_TYPE } from '../../client/index.ts';
+import { BYTES_TYPE } from '../client/agent-connection.ts';
 import { UsageError } from '../../core/index.ts';
-import { adviceFor } from '../../api/setting-schema.ts';
+import { adviceFor } from '../../cluster/options/setting-schema.ts';
 import { content, fields } from './fields.ts';
 import type { ApiContext, Route } from './route.ts';
 

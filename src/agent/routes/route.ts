@@ -2,10 +2,12 @@
 import type { Context } from 'hono';
 import type { ServerResponse } from 'node:http';
 import type { z } from 'zod';
-import type { Closed, Cluster, Logger } from '../../api/index.ts';
-import type { AgentInfo } from '../../client/index.ts';
-import type { Keys } from '../../cluster/keys.ts';
-import type { Impairments } from '../../net/index.ts';
+import type { Closed } from '../../cluster/events/events.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import type { Logger } from '../../cluster/events/logger.ts';
+import type { AgentInfo } from '../client/agent-info.ts';
+import type { Keys } from '../../live/keys/keys.ts';
+import type { Impairments } from '../../live/net/impairments.ts';
 import type { EventLogs } from '../events/event-logs.ts';
 import type { MemberHistory } from '../member-history.ts';
 

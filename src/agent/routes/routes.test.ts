@@ -1,7 +1,7 @@
 /** Each route on a real agent, against its own description. */
 import { expect, test } from 'vitest';
 import { Agents } from '../../../test/agents.ts';
-import { drawSecret } from '../../net/index.ts';
+import { drawSecret } from '../../entries/net.ts';
 import { content } from './fields.ts';
 import { openApi } from './openapi.ts';
 import type { Route } from './route.ts';

@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { PassThrough } from 'node:stream';
-import type { Cluster } from '../../api/index.ts';
-import type { RotateKeysOptions } from '../../api/key-rotation.ts';
-import type { RotationNotice } from '../../client/index.ts';
-import { rotateKeys } from '../../cluster/rotate-keys.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import type { RotateKeysOptions } from '../../cluster/key-rotation.ts';
+import type { RotationNotice } from '../client/messages.ts';
+import { rotateKeys } from '../../live/keys/rotate-keys.ts';
 import type { HearsayError } from '../../core/index.ts';
 import type { ApiContext } from './route.ts';
 import { sendEvents } from './send-events.ts';

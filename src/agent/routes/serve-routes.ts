@@ -1,7 +1,7 @@
 import { Hono } from 'hono';
 import { bodyLimit } from 'hono/body-limit';
 import type { z } from 'zod';
-import { describeError } from '../../api/logger.ts';
+import { describeError } from '../../core/logger.ts';
 import { HearsayError, UsageError } from '../../core/index.ts';
 import { content, fields, flag } from './fields.ts';
 import { checked, readBody } from './request-body.ts';

@@ -1,7 +1,10 @@
 /** Routes for the state and the map. The body of a key is its value, as JSON or as bytes. */
 import { z } from 'zod';
-import type { MapChange, MemberState, Overflow, SharedMap, StateChange } from '../../api/index.ts';
-import { BYTES_TYPE, type WatchNotice } from '../../client/index.ts';
+import type { MapChange, SharedMap } from '../../features/state/api/shared-map.ts';
+import type { MemberState, StateChange } from '../../features/state/api/state.ts';
+import type { Overflow } from '../../features/kit/event-stream.ts';
+import { BYTES_TYPE } from '../client/agent-connection.ts';
+import type { WatchNotice } from '../client/messages.ts';
 import { HearsayError } from '../../core/index.ts';
 import { encodeChange, encodeContent } from '../control-content.ts';
 import { sendEvents } from './send-events.ts';

@@ -1,6 +1,8 @@
 import { z } from 'zod';
-import type { Content, EventStream, TopicNotice } from '../../api/index.ts';
-import type { FollowNotice } from '../../client/index.ts';
+import type { Content } from '../../features/kit/content.ts';
+import type { EventStream } from '../../features/kit/event-stream.ts';
+import type { TopicNotice } from '../../features/topics/api/topic-notice.ts';
+import type { FollowNotice } from '../client/messages.ts';
 import { HearsayError, UsageError } from '../../core/index.ts';
 import { decodeContent, encodeContent } from '../control-content.ts';
 import { sendEvents } from './send-events.ts';

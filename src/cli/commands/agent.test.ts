@@ -8,11 +8,11 @@ import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import type { AgentOptions } from '../../agent/agent-options.ts';
 import { Agent } from '../../agent/agent.ts';
 import type { AgentConfig } from '../../agent/config-file.ts';
-import type { JoinClusterOptions, Tuning } from '../../api/index.ts';
-import { NOT_TUNABLE } from '../../api/join-cluster-options.ts';
-import { checkOptions, optionsSchema } from '../../api/options-schema.ts';
-import { DataDir } from '../../cluster/data-dir.ts';
-import { PRESETS } from '../../designs/hearsay/index.ts';
+import { NOT_TUNABLE } from '../../cluster/options/join-cluster-options.ts';
+import type { JoinClusterOptions, Tuning } from '../../cluster/options/join-cluster-options.ts';
+import { checkOptions, optionsSchema } from '../../cluster/options/options-schema.ts';
+import { DataDir } from '../../live/disk/data-dir.ts';
+import { PRESETS } from '../../entries/designs/hearsay.ts';
 import { registerAgent } from './agent.ts';
 
 const folder = temporaryFolder();

@@ -13,7 +13,7 @@ Examples:
   hearsay agent --secret-file cluster.key --bind 0.0.0.0:7946`,
     )
     .action(async ({ json }: { readonly json?: boolean }) => {
-      const { drawSecret, parseSecret } = await import('../../net/secret.ts');
+      const { drawSecret, parseSecret } = await import('../../live/net/secret.ts');
       const secret = drawSecret();
       const { fingerprint } = parseSecret(secret);
       process.stdout.write(

@@ -3,9 +3,9 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { Program } from '../../../test/program.ts';
-import { ControlClient } from '../../agent/index.ts';
-import { joinCluster } from '../../cluster/index.ts';
-import { drawSecret, parseSecret } from '../../net/index.ts';
+import { ControlClient } from '../../agent/control-client.ts';
+import { joinCluster } from '../../entries/hearsay.ts';
+import { drawSecret, parseSecret } from '../../entries/net.ts';
 
 const program = new Program();
 const { folder } = program;

@@ -1,11 +1,11 @@
 import type { Command } from 'commander';
-import type { RotationProgress } from '../../api/key-rotation.ts';
+import type { RotationProgress } from '../../cluster/key-rotation.ts';
 import {
   checkPathGiven,
   loadTextFile,
   withOptionName,
   withoutComments,
-} from '../../cluster/text-file.ts';
+} from '../../live/files/text-file.ts';
 import { UsageError } from '../../core/index.ts';
 import { listedNames } from '../../core/listed-names.ts';
 import { addControlOptions, print, withAgent, type ControlFlags } from '../control-options.ts';

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { undeliveredText } from '../../api/log-event.ts';
+import { undeliveredText } from '../../cluster/events/log-event.ts';
 import { addControlOptions, print, withAgent, type ControlFlags } from '../control-options.ts';
 
 export function registerLeave(program: Command): void {

@@ -1,5 +1,5 @@
 import { Option, type Command } from 'commander';
-import type { HearsayClient } from '../../client/index.ts';
+import type { HearsayClient } from '../../agent/client/hearsay-client.ts';
 import { UsageError } from '../../core/index.ts';
 import { addControlOptions, print, withAgent, type ControlFlags } from '../control-options.ts';
 import { memberFilter, parseStatuses } from '../members/member-filter.ts';

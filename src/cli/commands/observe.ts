@@ -1,12 +1,9 @@
 import { Argument, InvalidArgumentError, Option, type Command } from 'commander';
-import {
-  OBSERVED_SYSTEMS,
-  observeCluster,
-  type ObservedSystem,
-  type ObserveOptions,
-} from '../../interop/index.ts';
+import { OBSERVED_SYSTEMS } from '../../systems/observe/observe-options.ts';
+import type { ObservedSystem, ObserveOptions } from '../../systems/observe/observe-options.ts';
+import { observeCluster } from '../../systems/observe/observe-cluster.ts';
 import { definedOnly } from '../../core/defined-only.ts';
-import { readTextFile } from '../../cluster/text-file.ts';
+import { readTextFile } from '../../live/files/text-file.ts';
 import { parseMilliseconds } from '../flags.ts';
 import { writeJson, writeLines } from '../output.ts';
 import { observedTable } from '../text/member-table.ts';

@@ -1,5 +1,5 @@
 import { Option, type Command } from 'commander';
-import { parseValue } from '../../client/parse-value.ts';
+import { parseValue } from '../../agent/client/parse-value.ts';
 import { UsageError } from '../../core/index.ts';
 import { parseTags } from '../../core/setting-text.ts';
 import { addControlOptions, print, withAgent, type ControlFlags } from '../control-options.ts';

@@ -1,8 +1,8 @@
 /** The commands `get`, `set`, `delete` and `watch` for state, and the same under `map`. */
 import type { Command } from 'commander';
 import { encodeContent } from '../../agent/control-content.ts';
-import type { DataScope, HearsayClient } from '../../client/index.ts';
-import type { ListedEntry } from '../../client/index.ts';
+import type { DataScope, HearsayClient } from '../../agent/client/hearsay-client.ts';
+import type { ListedEntry } from '../../agent/client/messages.ts';
 import { UsageError } from '../../core/index.ts';
 import { addControlOptions, print, withAgent, type ControlFlags } from '../control-options.ts';
 import { ExitCode } from '../exit-codes.ts';

@@ -1,7 +1,8 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { createInterface, type Interface } from 'node:readline';
 import { ControlClient } from '../../agent/control-client.ts';
-import type { AgentInfo, AgentEvent } from '../../client/index.ts';
+import type { AgentInfo } from '../../agent/client/agent-info.ts';
+import type { AgentEvent } from '../../agent/client/messages.ts';
 
 export interface AgentProcessOptions {
   /** Program with its arguments, which prints its `AgentInfo` when it is ready. */

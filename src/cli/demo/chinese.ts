@@ -1,4 +1,4 @@
-import type { ProbeFailure } from '../../designs/hearsay/index.ts';
+import type { ProbeFailure } from '../../membership/members/accusation.ts';
 import { chineseDuration } from '../text/duration.ts';
 import {
   groupByResult,

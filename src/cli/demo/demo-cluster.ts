@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { AgentEvent } from '../../client/index.ts';
+import type { AgentEvent } from '../../agent/client/messages.ts';
 import type { NodeId } from '../../core/index.ts';
-import type { ImpairmentSettings } from '../../net/index.ts';
+import type { ImpairmentSettings } from '../../core/network/impairment-settings.ts';
 import { ExitCode } from '../exit-codes.ts';
 import { AgentProcess, StartError } from './agent-process.ts';
 import { ReportedStatuses } from './reported-statuses.ts';
@@ -192,7 +192,7 @@ export class DemoCluster {
   }
 }
 
-const PROGRAM = fileURLToPath(new URL('../program.js', import.meta.url));
+const PROGRAM = fileURLToPath(new URL('../../entries/program.js', import.meta.url));
 const ANY_PORT = '127.0.0.1:0';
 /** Seeds of a started node. One would be enough. */
 const SEEDS = 3;

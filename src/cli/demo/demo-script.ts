@@ -2,7 +2,7 @@
  * The steps of the demo. All nodes start and join. One is killed, declared dead and restarted, then
  * the network is partitioned and heals. After that, or before, a person can take over.
  */
-import type { AgentEvent } from '../../client/index.ts';
+import type { AgentEvent } from '../../agent/client/messages.ts';
 import type { NodeId } from '../../core/index.ts';
 import { DemoCluster, type DemoNode } from './demo-cluster.ts';
 import { StepWaiter } from './step-waiter.ts';

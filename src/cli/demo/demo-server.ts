@@ -13,7 +13,7 @@ import { fields } from '../../agent/routes/fields.ts';
 import { readBody } from '../../agent/routes/request-body.ts';
 import type { ApiEnv } from '../../agent/routes/route.ts';
 import { errorResponse } from '../../agent/routes/send-error.ts';
-import type { Access } from '../../client/index.ts';
+import type { Access } from '../../agent/client/messages.ts';
 import { HearsayError } from '../../core/index.ts';
 import type { DemoNode } from './demo-cluster.ts';
 import type { DemoControls } from './demo-controls.ts';

@@ -1,4 +1,5 @@
-import type { Accusation, ProbeFailure, ProbePath } from '../../designs/hearsay/index.ts';
+import type { Accusation, ProbeFailure } from '../../membership/members/accusation.ts';
+import type { ProbePath } from '../../membership/events.ts';
 
 /** Texts of the demo in one language. */
 export interface DemoTexts {

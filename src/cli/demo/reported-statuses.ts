@@ -1,4 +1,4 @@
-import type { AgentEvent } from '../../client/index.ts';
+import type { AgentEvent } from '../../agent/client/messages.ts';
 import type { NodeId, Status } from '../../core/index.ts';
 
 /** Status of a member as another node sees it. */

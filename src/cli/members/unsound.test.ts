@@ -4,7 +4,7 @@ import { worldCluster } from '../../../test/world-cluster.ts';
 import { MemberHistory } from '../../agent/member-history.ts';
 import { listedMembers } from '../../agent/routes/member-routes.ts';
 import type { AgentParts } from '../../agent/routes/route.ts';
-import { explainSuspicion } from '../../client/explanation/explain-suspicion.ts';
+import { explainSuspicion } from '../../agent/client/explanation/explain-suspicion.ts';
 import { registerMembers } from '../commands/members.ts';
 import { memberDetails } from '../text/member-details.ts';
 import { memberTable } from '../text/member-table.ts';

@@ -1,5 +1,5 @@
 /** The command `hearsay members --watch`. */
-import type { HearsayClient } from '../../client/index.ts';
+import type { HearsayClient } from '../../agent/client/hearsay-client.ts';
 import { ExitCode } from '../exit-codes.ts';
 import { writeJson, writeLines } from '../output.ts';
 import { Screen } from '../screen.ts';

@@ -1,7 +1,7 @@
-import { isLive } from '../../api/index.ts';
-import type { AgentEvent, ListedMember } from '../../client/index.ts';
-import { timesAfter } from '../../client/shown-status.ts';
-import { memberChanges } from '../../interop/member-changes.ts';
+import { isLive } from '../../membership/api/member.ts';
+import type { AgentEvent, ListedMember } from '../../agent/client/messages.ts';
+import { timesAfter } from '../../agent/client/shown-status.ts';
+import { memberChanges } from '../../systems/observe/member-changes.ts';
 import type { ListChange } from '../text/observed-event-text.ts';
 import type { IsWanted } from './member-filter.ts';
 

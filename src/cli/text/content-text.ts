@@ -1,5 +1,10 @@
 /** Keys, values and events as text. */
-import type { FollowNotice, JsonContent, ListedEntry, WatchNotice } from '../../client/index.ts';
+import type {
+  FollowNotice,
+  JsonContent,
+  ListedEntry,
+  WatchNotice,
+} from '../../agent/client/messages.ts';
 
 /** `load  0.7` */
 export function entryLine(entry: ListedEntry): string {

@@ -1,5 +1,5 @@
-import type { IdentityInfo } from '../../client/index.ts';
-import { timeText } from '../../cluster/identity/validity.ts';
+import type { IdentityInfo } from '../../agent/client/agent-info.ts';
+import { timeText } from '../../live/keys/validity.ts';
 import { durationText } from './duration.ts';
 
 /** @param startMs start of the validity */

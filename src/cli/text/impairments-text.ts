@@ -1,4 +1,4 @@
-import type { ImpairmentSettings } from '../../net/index.ts';
+import type { ImpairmentSettings } from '../../core/network/impairment-settings.ts';
 import { durationText } from './duration.ts';
 
 /** The settings in one line. */

@@ -1,9 +1,9 @@
-import type { AgentInfo } from '../../client/index.ts';
-import { rejectionText } from '../../api/rejection-text.ts';
+import type { AgentInfo } from '../../agent/client/agent-info.ts';
+import { rejectionText } from '../../cluster/joining/rejection-text.ts';
 import type { HostCounters, MessageCounts } from '../../core/index.ts';
-import type { ProtocolCounters, RequestCounts } from '../../designs/hearsay/index.ts';
-import { textTable } from '../../lab/table.ts';
-import { counterText, messageName } from '../../api/counter-names.ts';
+import type { ProtocolCounters, RequestCounts } from '../../membership/counters.ts';
+import { textTable } from '../../core/table.ts';
+import { counterText, messageName } from '../../cluster/counter-names.ts';
 import { durationText } from './duration.ts';
 import { expiryText, identityFields } from './identity-text.ts';
 import { impairmentsText } from './impairments-text.ts';

@@ -1,7 +1,8 @@
-import type { HistoryEntry, MemberDetails } from '../../client/index.ts';
-import { shownSince, shownStatus } from '../../client/shown-status.ts';
-import { accusersText, probeText } from '../../api/log-event.ts';
-import type { ProbeRecord } from '../../designs/hearsay/index.ts';
+import type { HistoryEntry } from '../../agent/client/history-entry.ts';
+import type { MemberDetails } from '../../agent/client/messages.ts';
+import { shownSince, shownStatus } from '../../agent/client/shown-status.ts';
+import { accusersText, probeText } from '../../cluster/events/log-event.ts';
+import type { ProbeRecord } from '../../membership/probing/probe-records.ts';
 import { durationText } from './duration.ts';
 import { span, type StyledLine } from './paint.ts';
 import { paragraph } from './width.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { ListedMember } from '../../client/index.ts';
+import type { ListedMember } from '../../entries/client.ts';
 import { memberScreen } from './member-screen.ts';
 import { paint, paletteOf } from './paint.ts';
 

@@ -1,5 +1,5 @@
-import type { ListedMember } from '../../client/index.ts';
-import { byUrgency, shownStatus } from '../../client/shown-status.ts';
+import type { ListedMember } from '../../agent/client/messages.ts';
+import { byUrgency, shownStatus } from '../../agent/client/shown-status.ts';
 import { counted } from './counted.ts';
 import { cutLine, memberTable } from './member-table.ts';
 import { span, type StyledLine } from './paint.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { ListedMember } from '../../client/index.ts';
+import type { ListedMember } from '../../entries/client.ts';
 import { memberTable } from './member-table.ts';
 import { paint, paletteOf } from './paint.ts';
 import { widthOf } from './width.ts';

@@ -1,6 +1,6 @@
-import type { ListedMember } from '../../client/index.ts';
-import { shownSince, shownStatus, type ShownStatus } from '../../client/shown-status.ts';
-import type { ObservedMember } from '../../interop/index.ts';
+import type { ListedMember } from '../../agent/client/messages.ts';
+import { shownSince, shownStatus, type ShownStatus } from '../../agent/client/shown-status.ts';
+import type { ObservedMember } from '../../systems/observe/observed-member.ts';
 import { durationText } from './duration.ts';
 import { span, type StyledLine, type Style } from './paint.ts';
 import { fit, padEnd, widthOf } from './width.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { ObservedMember } from '../../interop/index.ts';
+import type { ObservedMember } from '../../systems/observe/observed-member.ts';
 import { observedTable } from './member-table.ts';
 import { differingViews, observedEventText } from './observed-event-text.ts';
 import { paint, paletteOf } from './paint.ts';

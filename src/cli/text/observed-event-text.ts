@@ -1,5 +1,5 @@
 /** Texts for the changes of a cluster of another system. */
-import type { ObservedEvent, ObservedMember } from '../../interop/index.ts';
+import type { ObservedEvent, ObservedMember } from '../../systems/observe/observed-member.ts';
 import { shortName } from './member-table.ts';
 
 /** Only members of hearsay have a quality. */

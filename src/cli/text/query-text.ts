@@ -1,4 +1,4 @@
-import type { QueryNotice } from '../../client/index.ts';
+import type { QueryNotice } from '../../agent/client/messages.ts';
 import { durationText } from './duration.ts';
 import { padEnd } from './width.ts';
 

@@ -1,4 +1,4 @@
-import type { Trace, TraceNode } from '../../api/index.ts';
+import type { Trace, TraceNode } from '../../features/topics/api/trace.ts';
 
 /** The members that an event reached, as a tree: each below the member that sent it. */
 export function traceLines({ origin, roots, seq, silent, topic }: Trace): string[] {

@@ -1,8 +1,8 @@
-import type { AgentInfo } from '../../client/index.ts';
-import type { ZoneSummary } from '../../designs/hearsay/index.ts';
+import type { AgentInfo } from '../../agent/client/agent-info.ts';
+import type { ZoneSummary } from '../../membership/zones/zones.ts';
 import { counted } from './counted.ts';
 import { fit, widthOf } from './width.ts';
-import { printable } from '../../api/printable.ts';
+import { printable } from '../../cluster/events/printable.ts';
 
 /** Keeps `hearsay info` readable. `--json` has more zones, and whole names. */
 const ZONES_SHOWN = 10;

@@ -1,13 +1,13 @@
 import type { Address, Design, Membership, Protocol } from '../../core/index.ts';
-import type { AkkaConfig } from '../../designs/akka/index.ts';
-import type { CassandraConfig } from '../../designs/cassandra/index.ts';
-import type { DynamoConfig } from '../../designs/dynamo/index.ts';
-import type { FabricConfig } from '../../designs/fabric/index.ts';
-import type { HearsayConfig } from '../../designs/hearsay/index.ts';
-import type { HeartbeatConfig, HeartbeatMode } from '../../designs/heartbeat/index.ts';
-import type { RedisClusterConfig } from '../../designs/redis-cluster/index.ts';
-import type { SerfConfig } from '../../designs/serf/index.ts';
-import type { SimHost } from '../../sim/index.ts';
+import type { AkkaConfig } from '../../systems/akka/config.ts';
+import type { CassandraConfig } from '../../systems/cassandra/config.ts';
+import type { DynamoConfig } from '../../systems/dynamo/config.ts';
+import type { FabricConfig } from '../../systems/fabric/config.ts';
+import type { HearsayConfig } from '../../membership/config.ts';
+import type { HeartbeatConfig, HeartbeatMode } from '../../systems/heartbeat/config.ts';
+import type { RedisClusterConfig } from '../../systems/redis-cluster/config.ts';
+import type { SerfConfig } from '../../systems/serf/config.ts';
+import type { SimHost } from '../../sim/sim-host.ts';
 
 /** The parts of a design that experiments need, in addition to the contract. */
 export interface DesignAdapter<C, M, E, S, P extends Protocol<M, E> & Membership> {

@@ -1,12 +1,8 @@
 import type { Book } from '../../core/index.ts';
-import {
-  akka,
-  akkaConfig,
-  type AkkaConfig,
-  type AkkaEvent,
-  type AkkaMessage,
-  type AkkaProtocol,
-} from '../../designs/akka/index.ts';
+import { akka } from '../../systems/akka/index.ts';
+import { akkaConfig, type AkkaConfig } from '../../systems/akka/config.ts';
+import type { AkkaEvent, AkkaMessage } from '../../systems/akka/messages.ts';
+import type { AkkaProtocol } from '../../systems/akka/protocol.ts';
 import type { DesignAdapter } from './adapter.ts';
 
 export const akkaAdapter: DesignAdapter<AkkaConfig, AkkaMessage, AkkaEvent, Book, AkkaProtocol> = {

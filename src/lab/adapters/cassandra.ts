@@ -1,12 +1,8 @@
 import type { Book } from '../../core/index.ts';
-import {
-  cassandra,
-  cassandraConfig,
-  type CassandraConfig,
-  type CassandraEvent,
-  type CassandraMessage,
-  type CassandraProtocol,
-} from '../../designs/cassandra/index.ts';
+import { cassandra } from '../../systems/cassandra/index.ts';
+import { cassandraConfig, type CassandraConfig } from '../../systems/cassandra/config.ts';
+import type { CassandraEvent, CassandraMessage } from '../../systems/cassandra/messages.ts';
+import type { CassandraProtocol } from '../../systems/cassandra/protocol.ts';
 import type { DesignAdapter } from './adapter.ts';
 
 export const cassandraAdapter: DesignAdapter<

@@ -1,12 +1,8 @@
 import type { Book } from '../../core/index.ts';
-import {
-  dynamo,
-  dynamoConfig,
-  type DynamoConfig,
-  type DynamoEvent,
-  type DynamoMessage,
-  type DynamoProtocol,
-} from '../../designs/dynamo/index.ts';
+import { dynamo } from '../../systems/dynamo/index.ts';
+import { dynamoConfig, type DynamoConfig } from '../../systems/dynamo/config.ts';
+import type { DynamoEvent, DynamoMessage } from '../../systems/dynamo/messages.ts';
+import type { DynamoProtocol } from '../../systems/dynamo/protocol.ts';
 import type { DesignAdapter } from './adapter.ts';
 
 export const dynamoAdapter: DesignAdapter<

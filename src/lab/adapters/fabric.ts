@@ -1,12 +1,8 @@
 import type { Book } from '../../core/index.ts';
-import {
-  fabric,
-  fabricConfig,
-  type FabricConfig,
-  type FabricEvent,
-  type FabricMessage,
-  type FabricProtocol,
-} from '../../designs/fabric/index.ts';
+import { fabric } from '../../systems/fabric/index.ts';
+import { fabricConfig, type FabricConfig } from '../../systems/fabric/config.ts';
+import type { FabricEvent, FabricMessage } from '../../systems/fabric/messages.ts';
+import type { FabricProtocol } from '../../systems/fabric/protocol.ts';
 import type { DesignAdapter } from './adapter.ts';
 
 export const fabricAdapter: DesignAdapter<

@@ -1,13 +1,9 @@
-import {
-  hearsay,
-  hearsayConfig,
-  PRESETS,
-  type HearsayConfig,
-  type HearsayEvent,
-  type HearsayMessage,
-  type HearsayProtocol,
-  type ProcessSharedData,
-} from '../../designs/hearsay/index.ts';
+import { hearsay } from '../../cluster/protocol/index.ts';
+import { hearsayConfig, PRESETS, type HearsayConfig } from '../../membership/config.ts';
+import type { HearsayEvent } from '../../membership/events.ts';
+import type { HearsayMessage } from '../../membership/messages.ts';
+import type { HearsayProtocol } from '../../cluster/protocol/protocol.ts';
+import type { ProcessSharedData } from '../../membership/process-shared-data.ts';
 import type { DesignAdapter } from './adapter.ts';
 
 export const hearsayAdapter: DesignAdapter<

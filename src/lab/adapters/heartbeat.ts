@@ -1,13 +1,9 @@
 import type { Book } from '../../core/index.ts';
-import {
-  HEARTBEAT_DEFAULTS,
-  heartbeat,
-  heartbeatConfig,
-  type HeartbeatConfig,
-  type HeartbeatEvent,
-  type HeartbeatMessage,
-  type HeartbeatProtocol,
-} from '../../designs/heartbeat/index.ts';
+import { HEARTBEAT_DEFAULTS, heartbeatConfig } from '../../systems/heartbeat/config.ts';
+import type { HeartbeatConfig } from '../../systems/heartbeat/config.ts';
+import { heartbeat } from '../../systems/heartbeat/index.ts';
+import type { HeartbeatEvent, HeartbeatMessage } from '../../systems/heartbeat/messages.ts';
+import type { HeartbeatProtocol } from '../../systems/heartbeat/protocol.ts';
 import type { DesignAdapter } from './adapter.ts';
 
 export const heartbeatAdapter: DesignAdapter<

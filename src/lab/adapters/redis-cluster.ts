@@ -1,12 +1,11 @@
 import type { Book } from '../../core/index.ts';
-import {
-  redisCluster,
-  redisClusterConfig,
-  type RedisClusterConfig,
-  type RedisClusterEvent,
-  type RedisClusterMessage,
-  type RedisClusterProtocol,
-} from '../../designs/redis-cluster/index.ts';
+import { redisCluster } from '../../systems/redis-cluster/index.ts';
+import { redisClusterConfig, type RedisClusterConfig } from '../../systems/redis-cluster/config.ts';
+import type {
+  RedisClusterEvent,
+  RedisClusterMessage,
+} from '../../systems/redis-cluster/messages.ts';
+import type { RedisClusterProtocol } from '../../systems/redis-cluster/protocol.ts';
 import type { DesignAdapter } from './adapter.ts';
 
 export const redisClusterAdapter: DesignAdapter<

@@ -1,12 +1,8 @@
 import type { Book } from '../../core/index.ts';
-import {
-  serf,
-  serfConfig,
-  type SerfConfig,
-  type SerfEvent,
-  type SerfMessage,
-  type SerfProtocol,
-} from '../../designs/serf/index.ts';
+import { serf } from '../../systems/serf/index.ts';
+import { serfConfig, type SerfConfig } from '../../systems/serf/config.ts';
+import type { SerfEvent, SerfMessage } from '../../systems/serf/messages.ts';
+import type { SerfProtocol } from '../../systems/serf/protocol.ts';
 import type { DesignAdapter } from './adapter.ts';
 
 export const serfAdapter: DesignAdapter<SerfConfig, SerfMessage, SerfEvent, Book, SerfProtocol> = {

@@ -3,8 +3,8 @@
  * when it stops, or is reported as undelivered.
  */
 import type { HeldEntry, NodeId, Peer } from '../../core/index.ts';
-import type { HearsayEvent, Undelivered } from '../../designs/hearsay/index.ts';
-import type { Checker, Observed, Report } from '../../sim/index.ts';
+import type { HearsayEvent, Undelivered } from '../../membership/events.ts';
+import type { Checker, Observed, Report } from '../../sim/checkers/checker.ts';
 import type { HearsaySimulationHost, HearsaySimulation } from '../hearsay-simulation.ts';
 import { ViolationBuffer } from './violation-buffer.ts';
 

@@ -1,6 +1,6 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { Signer } from '../../designs/hearsay/identity/signer.ts';
-import { runScenario, type Scenario } from '../../sim/index.ts';
+import { Signer } from '../../membership/identity/signer.ts';
+import { runScenario, type Scenario } from '../../entries/sim.ts';
 import { FORGERY_KINDS } from '../forgeries.ts';
 import { SCENARIO_DESIGNS } from '../scenario-designs.ts';
 

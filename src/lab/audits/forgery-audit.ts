@@ -1,5 +1,5 @@
 /** Checks that no program sees the data of the command `forge`. */
-import type { Checker } from '../../sim/index.ts';
+import type { Checker } from '../../sim/checkers/checker.ts';
 import { FORGED } from '../forgeries.ts';
 import type { HearsaySimulation } from '../hearsay-simulation.ts';
 import { ViolationBuffer } from './violation-buffer.ts';

@@ -1,6 +1,9 @@
 import { expect, test } from 'vitest';
-import { contentOf, type Content, type Entry, type HeldValue } from '../../blocks/data/index.ts';
-import { pureCrypto, type Observed, type ObservedNode } from '../../sim/index.ts';
+import { contentOf } from '../../features/state/large-values/content.ts';
+import type { Content } from '../../core/index.ts';
+import type { Entry } from '../../features/state/entry.ts';
+import type { HeldValue } from '../../features/state/value.ts';
+import { pureCrypto, type Observed, type ObservedNode } from '../../entries/sim.ts';
 import { largeBytes } from '../large-bytes.ts';
 import { LargeValueAudit } from './large-value-audit.ts';
 

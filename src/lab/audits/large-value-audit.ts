@@ -8,19 +8,13 @@
  *
  * A value that no node has any more stays missing.
  */
-import {
-  HASH_BYTES,
-  contentHash,
-  isInline,
-  contentKey,
-  type Content,
-  type Entry,
-  type HeldValue,
-  type Value,
-} from '../../blocks/data/index.ts';
-import type { NodeId } from '../../core/index.ts';
-import { membersFor, pureCrypto, type Checker, type Observed } from '../../sim/index.ts';
-import type { ObservedNode, Report } from '../../sim/index.ts';
+import { HASH_BYTES, contentHash, contentKey } from '../../features/state/large-values/content.ts';
+import { isInline, type HeldValue, type Value } from '../../features/state/value.ts';
+import type { Content, NodeId } from '../../core/index.ts';
+import type { Entry } from '../../features/state/entry.ts';
+import { membersFor } from '../../sim/checkers/checker.ts';
+import type { Checker, Observed, ObservedNode, Report } from '../../sim/checkers/checker.ts';
+import { pureCrypto } from '../../sim/sha256.ts';
 import type { HearsaySimulation } from '../hearsay-simulation.ts';
 
 /** The entries of an instance with large values, and the value that it shows for each. */

@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
-import type { HearsayEvent } from '../../designs/hearsay/index.ts';
-import type { Observed, ObservedNode } from '../../sim/index.ts';
-import { runScenario, type Scenario } from '../../sim/index.ts';
+import type { HearsayEvent } from '../../entries/designs/hearsay.ts';
+import { type Observed, type ObservedNode, runScenario, type Scenario } from '../../entries/sim.ts';
 import { SCENARIO_DESIGNS } from '../scenario-designs.ts';
 import { QueryAudit, type QueryEventSource } from './query-audit.ts';
 

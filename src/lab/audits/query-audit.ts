@@ -5,8 +5,8 @@
  *
  * The audit also answers the queries for all members.
  */
-import type { HearsayEvent } from '../../designs/hearsay/index.ts';
-import type { Checker, Observed, Report } from '../../sim/index.ts';
+import type { HearsayEvent } from '../../membership/events.ts';
+import type { Checker, Observed, Report } from '../../sim/checkers/checker.ts';
 import type { HearsaySimulation } from '../hearsay-simulation.ts';
 import { ViolationBuffer } from './violation-buffer.ts';
 

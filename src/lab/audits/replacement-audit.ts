@@ -4,9 +4,9 @@
  * running instance that no member lists as dead can.
  */
 import type { HostEvent, Peer } from '../../core/index.ts';
-import type { HearsayEvent } from '../../designs/hearsay/index.ts';
+import type { HearsayEvent } from '../../membership/events.ts';
 import { onceForEachList } from '../../sim/checkers/checker.ts';
-import type { Checker, Observed, Report } from '../../sim/index.ts';
+import type { Checker, Observed, Report } from '../../sim/checkers/checker.ts';
 import type { HearsaySimulationHost, HearsaySimulation } from '../hearsay-simulation.ts';
 import { ViolationBuffer } from './violation-buffer.ts';
 

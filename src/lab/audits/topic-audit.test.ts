@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { MemberView } from '../../core/index.ts';
-import type { HearsayEvent } from '../../designs/hearsay/index.ts';
-import { runScenario, type Observed, type ObservedNode, type Scenario } from '../../sim/index.ts';
+import type { HearsayEvent } from '../../entries/designs/hearsay.ts';
+import { runScenario, type Observed, type ObservedNode, type Scenario } from '../../entries/sim.ts';
 import { SCENARIO_DESIGNS } from '../scenario-designs.ts';
 import { TopicAudit, type TopicEventSource } from './topic-audit.ts';
 

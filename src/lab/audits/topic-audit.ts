@@ -4,9 +4,9 @@
  * has its key. After some time without faults, all nodes have the same events of each origin.
  */
 import type { NodeId } from '../../core/index.ts';
-import type { HearsayEvent } from '../../designs/hearsay/index.ts';
-import { membersFor, type Checker, type Observed, type ObservedNode } from '../../sim/index.ts';
-import type { Report } from '../../sim/index.ts';
+import type { HearsayEvent } from '../../membership/events.ts';
+import { membersFor } from '../../sim/checkers/checker.ts';
+import type { Checker, Observed, ObservedNode, Report } from '../../sim/checkers/checker.ts';
 import type { HearsaySimulation } from '../hearsay-simulation.ts';
 import { ViolationBuffer } from './violation-buffer.ts';
 

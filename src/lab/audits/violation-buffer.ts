@@ -1,4 +1,4 @@
-import type { Report } from '../../sim/index.ts';
+import type { Report } from '../../sim/checkers/checker.ts';
 
 /** Violations found between two checks of an audit. */
 export class ViolationBuffer {

@@ -3,8 +3,9 @@
  * disturbed holds at every member a minute later, whatever an earlier clock wrote.
  */
 import type { HeldEntry, Peer } from '../../core/index.ts';
-import type { HearsayEvent } from '../../designs/hearsay/index.ts';
-import { membersFor, type Checker, type Observed, type Report } from '../../sim/index.ts';
+import type { HearsayEvent } from '../../membership/events.ts';
+import { membersFor } from '../../sim/checkers/checker.ts';
+import type { Checker, Observed, Report } from '../../sim/checkers/checker.ts';
 import type { HearsaySimulationHost, HearsaySimulation } from '../hearsay-simulation.ts';
 
 interface LastWrite {

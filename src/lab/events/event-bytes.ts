@@ -2,9 +2,9 @@
  * Counts the bytes sent for events, by purpose. Each topic message is encoded once more when it is
  * sent. Membership is left out, because it costs the same without events.
  */
-import { ENVELOPE_BYTES } from '../../core/index.ts';
-import { hearsay, isOfTopics, type TopicMessage } from '../../designs/hearsay/index.ts';
-import { ByteWriter } from '../../wire/index.ts';
+import { ENVELOPE_BYTES, ByteWriter } from '../../core/index.ts';
+import { hearsay } from '../../cluster/protocol/index.ts';
+import { isOfTopics, type TopicMessage } from '../../features/topics/messages.ts';
 
 /** Encoded bytes. Envelopes are counted separately. */
 export interface EventBytes {

@@ -1,6 +1,9 @@
 /** A converged cluster with an overlay. It publishes events and counts what each node receives. */
-import type { HearsayEvent, HearsayMessage, HearsayProtocol } from '../../designs/hearsay/index.ts';
-import { Simulation, type SimHost } from '../../sim/index.ts';
+import type { HearsayEvent } from '../../membership/events.ts';
+import type { HearsayMessage } from '../../membership/messages.ts';
+import type { HearsayProtocol } from '../../cluster/protocol/protocol.ts';
+import { Simulation } from '../../sim/simulation.ts';
+import type { SimHost } from '../../sim/sim-host.ts';
 import { hearsayAdapter } from '../adapters/hearsay.ts';
 import { EventByteCounter } from './event-bytes.ts';
 import type { HearsaySimulation } from '../hearsay-simulation.ts';

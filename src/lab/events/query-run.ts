@@ -1,6 +1,7 @@
 /** One member queries all others. Measures how many answer, when, and at what cost. */
-import { hearsay, type HearsayEvent, type QueryEnd } from '../../designs/hearsay/index.ts';
-import { Simulation } from '../../sim/index.ts';
+import { hearsay } from '../../cluster/protocol/index.ts';
+import type { HearsayEvent, QueryEnd } from '../../membership/events.ts';
+import { Simulation } from '../../sim/simulation.ts';
 import { hearsayAdapter } from '../adapters/hearsay.ts';
 import { median, milliseconds, sorted } from '../statistics.ts';
 import { LATENCY } from '../trial.ts';

@@ -3,7 +3,7 @@
  * knows. It follows the `heartbeat` design without failures, a thousand times faster.
  */
 import { Xoshiro128, type Random } from '../../core/index.ts';
-import type { HeartbeatMode } from '../../designs/heartbeat/index.ts';
+import type { HeartbeatMode } from '../../systems/heartbeat/config.ts';
 import { TraceHash } from '../../sim/trace-hash.ts';
 
 export interface ConvergeRoundsOptions {

@@ -1,6 +1,6 @@
 /** Time until every node knows every other, if all start at once and know one seed. */
 import { UsageError } from '../../core/index.ts';
-import { HEARTBEAT_DEFAULTS, type HeartbeatMode } from '../../designs/heartbeat/index.ts';
+import { HEARTBEAT_DEFAULTS, type HeartbeatMode } from '../../systems/heartbeat/config.ts';
 import { milliseconds } from '../statistics.ts';
 import { openTrial, type DesignName, type Trial } from '../trial.ts';
 import { convergeRounds, type ConvergeRoundsOptions } from './converge-rounds.ts';

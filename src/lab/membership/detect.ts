@@ -1,6 +1,6 @@
 /** Time until a crash is detected, its cost, and false alarms during the run. */
 import { UsageError, Xoshiro128 } from '../../core/index.ts';
-import type { LatencyModel } from '../../sim/index.ts';
+import type { LatencyModel } from '../../core/network/latency.ts';
 import type { Tuning } from '../adapters/adapter.ts';
 import { FalseAlarms, type FalseAlarmCounts } from './false-alarms.ts';
 import { DetectionTimes } from './detection-times.ts';

@@ -3,7 +3,7 @@
  * recover after the last partition, and members that stay wrong.
  */
 import { Xoshiro128 } from '../../core/index.ts';
-import { NoResurrection } from '../../sim/index.ts';
+import { NoResurrection } from '../../sim/checkers/no-resurrection.ts';
 import { allAlive, notAlive } from './convergence-check.ts';
 import type { Tuning } from '../adapters/adapter.ts';
 import { milliseconds } from '../statistics.ts';

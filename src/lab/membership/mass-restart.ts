@@ -3,7 +3,7 @@
  * wrong. So some new instances have an older generation than the one before.
  */
 import { Xoshiro128 } from '../../core/index.ts';
-import { NoResurrection } from '../../sim/index.ts';
+import { NoResurrection } from '../../sim/checkers/no-resurrection.ts';
 import { allAlive } from './convergence-check.ts';
 import type { Tuning } from '../adapters/adapter.ts';
 import { milliseconds } from '../statistics.ts';

@@ -1,8 +1,8 @@
 /** Gossip of known systems, with their documented defaults. */
-import type { StopRuleName } from '../../blocks/rumors/stop-rule.ts';
-import type { RumorMode } from '../../designs/rumor/index.ts';
-import { pushPullMs } from '../../designs/serf/member-list.ts';
-import type { SteerableDesign } from '../../sim/index.ts';
+import type { StopRuleName } from '../../systems/rumor/stop-rule.ts';
+import type { RumorMode } from '../../systems/rumor/config.ts';
+import { pushPullMs } from '../../systems/serf/member-list.ts';
+import type { SteerableDesign } from '../../sim/scenario-design.ts';
 import { cassandraScenarios } from '../scenario-designs/cassandra.ts';
 import { hearsayScenarios } from '../scenario-designs/hearsay.ts';
 import { heartbeatScenarios } from '../scenario-designs/heartbeat.ts';

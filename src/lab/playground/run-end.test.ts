@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { parseScenario, runScenario } from '../../sim/index.ts';
+import { parseScenario, runScenario } from '../../entries/sim.ts';
 import { SCENARIO_DESIGNS } from '../scenario-designs.ts';
 import type { Click } from './clicks.ts';
 import { advanceToEnd, wholeScenarioFile } from './run-end.ts';

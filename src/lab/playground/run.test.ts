@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { parseScenario, runScenario } from '../../sim/index.ts';
+import { parseScenario, runScenario } from '../../entries/sim.ts';
 import { SCENARIO_DESIGNS } from '../scenario-designs.ts';
 import { firstHalf } from './clicks.ts';
 import { NodeState } from './node-history.ts';

@@ -1,4 +1,5 @@
-import type { Counters, SteeredRun } from '../../sim/index.ts';
+import type { Counters } from '../../sim/counters.ts';
+import type { SteeredRun } from '../../sim/scenario-design.ts';
 import { faultsOf, type Action, type Click } from './clicks.ts';
 import { MESSAGE_NODES_MAX, MessageLog } from './message-log.ts';
 import { historyOf, type NodeHistory } from './node-history.ts';

@@ -6,7 +6,7 @@
  * group sends in each step.
  */
 import { exp, ln } from '../../core/index.ts';
-import type { RumorMode } from '../../designs/rumor/index.ts';
+import type { RumorMode } from '../../systems/rumor/config.ts';
 import type { LatencyRange } from './latency-simulation.ts';
 
 export interface ExpectedCurveOptions {

@@ -3,7 +3,7 @@ import { deviation, mean } from '../statistics.ts';
 import { LatencySimulation } from './latency-simulation.ts';
 import { rumorBytes } from './memory.ts';
 import { spreadRumors, type RumorMeasure, type RumorOptions } from './rumor.ts';
-import { stopRule } from '../../blocks/rumors/stop-rule.ts';
+import { stopRule } from '../../systems/rumor/stop-rule.ts';
 
 type Setting = Pick<RumorOptions, 'mode' | 'fanout' | 'stop' | 'k' | 'loss'>;
 

@@ -1,6 +1,6 @@
 import type { RumorOptions } from './rumor.ts';
 import { StopProgress } from './stop-progress.ts';
-import { stopRule } from '../../blocks/rumors/stop-rule.ts';
+import { stopRule } from '../../systems/rumor/stop-rule.ts';
 
 const MESSAGE_BYTES = 8;
 

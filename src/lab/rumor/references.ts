@@ -9,9 +9,9 @@
  * reference's last digit. The standard errors of the references are not known. They count as zero,
  * which is stricter.
  */
-import type { StopRuleName } from '../../blocks/rumors/stop-rule.ts';
+import type { StopRuleName } from '../../systems/rumor/stop-rule.ts';
 import { deviation, mean } from '../statistics.ts';
-import type { RumorMode } from '../../designs/rumor/index.ts';
+import type { RumorMode } from '../../systems/rumor/config.ts';
 import { spreadRumors, type RumorMeasure } from './rumor.ts';
 import { roundsInTheory } from './theory.ts';
 

@@ -14,10 +14,10 @@
  * Without a stop rule, even the number of new nodes in a round can be drawn at once.
  */
 import { Xoshiro128 } from '../../core/index.ts';
-import type { RumorMode } from '../../designs/rumor/index.ts';
+import type { RumorMode } from '../../systems/rumor/config.ts';
 import { binomial, cellsHit } from './random-counts.ts';
 import { StopProgress } from './stop-progress.ts';
-import type { StopRule } from '../../blocks/rumors/stop-rule.ts';
+import type { StopRule } from '../../systems/rumor/stop-rule.ts';
 
 export interface RumorSimulationOptions {
   readonly mode: RumorMode;

@@ -1,7 +1,7 @@
 /** Many runs of one kind of rumor, with their means: `hearsay sim rumor`. */
-import { stopRule, type StopRuleName } from '../../blocks/rumors/stop-rule.ts';
+import { stopRule, type StopRuleName } from '../../systems/rumor/stop-rule.ts';
 import { UsageError } from '../../core/index.ts';
-import type { RumorMode } from '../../designs/rumor/index.ts';
+import type { RumorMode } from '../../systems/rumor/config.ts';
 import { deviation, mean } from '../statistics.ts';
 import { LatencySimulation, type LatencyRange } from './latency-simulation.ts';
 import { RumorSimulation } from './rumor-simulation.ts';

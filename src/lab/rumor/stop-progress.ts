@@ -1,5 +1,5 @@
 import type { Random } from '../../core/index.ts';
-import { COOLED, type RoundFeedback, type StopRule } from '../../blocks/rumors/stop-rule.ts';
+import { COOLED, type RoundFeedback, type StopRule } from '../../systems/rumor/stop-rule.ts';
 
 /** Counters of each node that spreads the rumor, for its stop rule. */
 export class StopProgress {

@@ -10,8 +10,8 @@
  * "Randomized Rumor Spreading Revisited" (ICALP 2017).
  */
 import { exp, ln, log2 } from '../../core/index.ts';
-import type { StopRuleName } from '../../blocks/rumors/stop-rule.ts';
-import type { RumorMode } from '../../designs/rumor/index.ts';
+import type { StopRuleName } from '../../systems/rumor/stop-rule.ts';
+import type { RumorMode } from '../../systems/rumor/config.ts';
 
 export interface Prediction {
   readonly value: number;

@@ -1,5 +1,6 @@
-import { akka, AKKA_DEFAULTS, akkaConfig, type AkkaConfig } from '../../designs/akka/index.ts';
-import { scenarioDesign } from '../../sim/index.ts';
+import { akka } from '../../systems/akka/index.ts';
+import { AKKA_DEFAULTS, akkaConfig, type AkkaConfig } from '../../systems/akka/config.ts';
+import { scenarioDesign } from '../../sim/run-scenario.ts';
 import { akkaAdapter } from '../adapters/akka.ts';
 import { checkedConfig } from './checked-config.ts';
 import { convergedStart } from './converged-start.ts';

@@ -1,10 +1,7 @@
-import {
-  cassandra,
-  CASSANDRA_DEFAULTS,
-  cassandraConfig,
-  type CassandraConfig,
-} from '../../designs/cassandra/index.ts';
-import { scenarioDesign } from '../../sim/index.ts';
+import { cassandra } from '../../systems/cassandra/index.ts';
+import { CASSANDRA_DEFAULTS, cassandraConfig } from '../../systems/cassandra/config.ts';
+import type { CassandraConfig } from '../../systems/cassandra/config.ts';
+import { scenarioDesign } from '../../sim/run-scenario.ts';
 import { cassandraAdapter } from '../adapters/cassandra.ts';
 import { checkedConfig } from './checked-config.ts';
 import { convergedStart } from './converged-start.ts';

@@ -1,7 +1,6 @@
-import { UsageError } from '../../core/index.ts';
+import { UsageError, parseAddress } from '../../core/index.ts';
 import { nearestName } from '../../core/setting-text.ts';
-import type { GivenConfig } from '../../sim/index.ts';
-import { parseAddress } from '../../wire/index.ts';
+import type { GivenConfig } from '../../sim/scenario-nodes.ts';
 
 /** Checks names and types of options. The design checks their ranges. */
 export function checkedConfig<C>(

@@ -1,5 +1,5 @@
 import type { Address, Membership, Protocol } from '../../core/index.ts';
-import type { ConvergedStart } from '../../sim/index.ts';
+import type { ConvergedStart } from '../../sim/scenario-design.ts';
 import type { DesignAdapter } from '../adapters/adapter.ts';
 
 /** Lets nodes start without seeds, and introduces them as in experiments. */

@@ -1,10 +1,6 @@
-import {
-  dynamo,
-  DYNAMO_DEFAULTS,
-  dynamoConfig,
-  type DynamoConfig,
-} from '../../designs/dynamo/index.ts';
-import { scenarioDesign } from '../../sim/index.ts';
+import { dynamo } from '../../systems/dynamo/index.ts';
+import { DYNAMO_DEFAULTS, dynamoConfig, type DynamoConfig } from '../../systems/dynamo/config.ts';
+import { scenarioDesign } from '../../sim/run-scenario.ts';
 import { dynamoAdapter } from '../adapters/dynamo.ts';
 import { checkedConfig } from './checked-config.ts';
 import { convergedStart } from './converged-start.ts';

@@ -1,10 +1,6 @@
-import {
-  fabric,
-  FABRIC_DEFAULTS,
-  fabricConfig,
-  type FabricConfig,
-} from '../../designs/fabric/index.ts';
-import { scenarioDesign } from '../../sim/index.ts';
+import { fabric } from '../../systems/fabric/index.ts';
+import { FABRIC_DEFAULTS, fabricConfig, type FabricConfig } from '../../systems/fabric/config.ts';
+import { scenarioDesign } from '../../sim/run-scenario.ts';
 import { fabricAdapter } from '../adapters/fabric.ts';
 import { checkedConfig } from './checked-config.ts';
 import { convergedStart } from './converged-start.ts';

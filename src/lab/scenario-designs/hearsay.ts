@@ -1,16 +1,12 @@
-import type { InlineValue } from '../../blocks/data/index.ts';
-import { zoneOf } from '../../blocks/membership/index.ts';
+import type { InlineValue } from '../../features/state/value.ts';
+import { zoneOf } from '../../membership/members/member-info.ts';
 import { HearsayError, UsageError } from '../../core/index.ts';
-import {
-  checkTags,
-  hearsay,
-  hearsayConfig,
-  PRESETS,
-  simulatedIdentity,
-  zoneProblem,
-  type HearsayConfig,
-} from '../../designs/hearsay/index.ts';
-import { scenarioDesign, type GivenConfig } from '../../sim/index.ts';
+import { checkTags, hearsayConfig, PRESETS, zoneProblem } from '../../membership/config.ts';
+import type { HearsayConfig } from '../../membership/config.ts';
+import { hearsay } from '../../cluster/protocol/index.ts';
+import { simulatedIdentity } from '../../membership/identity/simulated-identity.ts';
+import { scenarioDesign } from '../../sim/run-scenario.ts';
+import type { GivenConfig } from '../../sim/scenario-nodes.ts';
 import { hearsayAdapter } from '../adapters/hearsay.ts';
 import { auditDepartures } from '../audits/departure-audit.ts';
 import { auditForgeries } from '../audits/forgery-audit.ts';

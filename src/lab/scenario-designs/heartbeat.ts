@@ -1,10 +1,7 @@
-import {
-  heartbeat,
-  HEARTBEAT_DEFAULTS,
-  heartbeatConfig,
-  type HeartbeatConfig,
-} from '../../designs/heartbeat/index.ts';
-import { scenarioDesign } from '../../sim/index.ts';
+import { heartbeat } from '../../systems/heartbeat/index.ts';
+import { HEARTBEAT_DEFAULTS, heartbeatConfig } from '../../systems/heartbeat/config.ts';
+import type { HeartbeatConfig } from '../../systems/heartbeat/config.ts';
+import { scenarioDesign } from '../../sim/run-scenario.ts';
 import { heartbeatAdapter } from '../adapters/heartbeat.ts';
 import { checkedConfig } from './checked-config.ts';
 import { convergedStart } from './converged-start.ts';

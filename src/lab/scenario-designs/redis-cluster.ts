@@ -1,10 +1,7 @@
-import {
-  redisCluster,
-  REDIS_CLUSTER_DEFAULTS,
-  redisClusterConfig,
-  type RedisClusterConfig,
-} from '../../designs/redis-cluster/index.ts';
-import { scenarioDesign } from '../../sim/index.ts';
+import { redisCluster } from '../../systems/redis-cluster/index.ts';
+import { REDIS_CLUSTER_DEFAULTS, redisClusterConfig } from '../../systems/redis-cluster/config.ts';
+import type { RedisClusterConfig } from '../../systems/redis-cluster/config.ts';
+import { scenarioDesign } from '../../sim/run-scenario.ts';
 import { redisClusterAdapter } from '../adapters/redis-cluster.ts';
 import { checkedConfig } from './checked-config.ts';
 import { convergedStart } from './converged-start.ts';

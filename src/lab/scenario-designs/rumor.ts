@@ -1,5 +1,6 @@
-import { RUMOR_DEFAULTS, rumor, rumorConfig, type RumorConfig } from '../../designs/rumor/index.ts';
-import { scenarioDesign } from '../../sim/index.ts';
+import { RUMOR_DEFAULTS, rumorConfig, type RumorConfig } from '../../systems/rumor/config.ts';
+import { rumor } from '../../systems/rumor/index.ts';
+import { scenarioDesign } from '../../sim/run-scenario.ts';
 import { checkedConfig } from './checked-config.ts';
 
 const rumorRuns = scenarioDesign(

@@ -1,5 +1,6 @@
-import { serf, SERF_DEFAULTS, serfConfig, type SerfConfig } from '../../designs/serf/index.ts';
-import { scenarioDesign } from '../../sim/index.ts';
+import { serf } from '../../systems/serf/index.ts';
+import { SERF_DEFAULTS, serfConfig, type SerfConfig } from '../../systems/serf/config.ts';
+import { scenarioDesign } from '../../sim/run-scenario.ts';
 import { serfAdapter } from '../adapters/serf.ts';
 import { checkedConfig } from './checked-config.ts';
 import { convergedStart } from './converged-start.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { HearsayMessage } from '../../designs/hearsay/index.ts';
+import type { HearsayMessage } from '../../entries/designs/hearsay.ts';
 import { copyMeasures, EventRecorder, type DeliveredEvent } from './event-receipts.ts';
 
 const ORIGIN = { nodeId: 7, name: 'a' };

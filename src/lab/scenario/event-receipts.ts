@@ -1,4 +1,5 @@
-import type { HearsayEvent, HearsayMessage } from '../../designs/hearsay/index.ts';
+import type { HearsayEvent } from '../../membership/events.ts';
+import type { HearsayMessage } from '../../membership/messages.ts';
 
 export type DeliveredEvent = Extract<HearsayEvent, { readonly type: 'event-published' }>;
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { parseScenario } from '../../sim/index.ts';
+import { parseScenario } from '../../entries/sim.ts';
 import { recordEventRoute } from './event-route.ts';
 
 const scenario = parseScenario({

@@ -1,4 +1,5 @@
-import type { ObservedRun, Scenario } from '../../sim/index.ts';
+import type { ObservedRun } from '../../sim/scenario-design.ts';
+import type { Scenario } from '../../sim/scenario.ts';
 import { milliseconds } from '../statistics.ts';
 
 /** Precision of the measured times. */

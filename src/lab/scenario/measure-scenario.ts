@@ -1,11 +1,7 @@
 /** Runs a scenario and measures what its nodes know, and what that costs. */
-import {
-  runScenario,
-  type ObservedRun,
-  type Outcome,
-  type Scenario,
-  type ScenarioDesigns,
-} from '../../sim/index.ts';
+import { runScenario } from '../../sim/run-scenario.ts';
+import type { ObservedRun, Outcome, ScenarioDesigns } from '../../sim/scenario-design.ts';
+import type { Scenario } from '../../sim/scenario.ts';
 import { statusChangeOf, type DesignEvent, type StatusChange } from '../adapters/status-change.ts';
 import { FalseAlarms } from '../membership/false-alarms.ts';
 import { SCENARIO_DESIGNS } from '../scenario-designs.ts';

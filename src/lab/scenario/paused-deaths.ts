@@ -1,4 +1,5 @@
-import type { ObservedRun, Scenario } from '../../sim/index.ts';
+import type { ObservedRun } from '../../sim/scenario-design.ts';
+import type { Scenario } from '../../sim/scenario.ts';
 import type { StatusChange } from '../adapters/status-change.ts';
 
 /** Counts how often a paused node was declared dead. Such deaths are not false, but they end. */

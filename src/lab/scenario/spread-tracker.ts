@@ -1,5 +1,6 @@
 import type { Peer } from '../../core/index.ts';
-import type { ObservedHost, ObservedRun, Scenario, ScenarioFault } from '../../sim/index.ts';
+import type { ObservedHost, ObservedRun } from '../../sim/scenario-design.ts';
+import type { Scenario, ScenarioFault } from '../../sim/scenario.ts';
 import type { StatusChange } from '../adapters/status-change.ts';
 import { ChangeSpread, SPREAD_PERCENTS, spreadTimes, type SpreadTimes } from './change-spread.ts';
 

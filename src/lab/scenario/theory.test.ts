@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { parseScenario } from '../../sim/index.ts';
+import { parseScenario } from '../../entries/sim.ts';
 import { measureScenario } from './measure-scenario.ts';
 import { SCENARIO_DESIGNS } from '../scenario-designs.ts';
 import { expectedMeasures, isUnexpected } from './theory.ts';

@@ -3,9 +3,10 @@
  * one crash. For any other scenario there are none, because a wrong expectation would mislead.
  */
 import { ln, log10 } from '../../core/index.ts';
-import { hearsayConfig } from '../../designs/hearsay/index.ts';
-import { heartbeatConfig, type HeartbeatConfig } from '../../designs/heartbeat/index.ts';
-import type { NetworkModel, Scenario, ScenarioFault } from '../../sim/index.ts';
+import { hearsayConfig } from '../../membership/config.ts';
+import { heartbeatConfig, type HeartbeatConfig } from '../../systems/heartbeat/config.ts';
+import type { NetworkModel } from '../../core/network/network.ts';
+import type { Scenario, ScenarioFault } from '../../sim/scenario.ts';
 import { deviation, mean } from '../statistics.ts';
 
 /** Expected range of the mean over many runs. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { parseScenario } from '../../sim/index.ts';
+import { parseScenario } from '../../entries/sim.ts';
 import { recordTimeline } from './timeline.ts';
 
 const crash = parseScenario({

@@ -1,7 +1,8 @@
 /** Opinions of all nodes about one member over time. They show why a member flapped. */
 import { UsageError } from '../../core/index.ts';
-import type { ProbePath } from '../../designs/hearsay/index.ts';
-import { runScenario, type Scenario } from '../../sim/index.ts';
+import type { ProbePath } from '../../membership/events.ts';
+import { runScenario } from '../../sim/run-scenario.ts';
+import type { Scenario } from '../../sim/scenario.ts';
 import { statusChangeOf, type DesignEvent, type Verdict } from '../adapters/status-change.ts';
 import { SCENARIO_DESIGNS } from '../scenario-designs.ts';
 import { milliseconds } from '../statistics.ts';

@@ -1,6 +1,8 @@
 import type { Peer } from '../../core/index.ts';
-import type { HearsayMessage } from '../../designs/hearsay/index.ts';
-import type { MessageObserver, ObservedRun, Scenario } from '../../sim/index.ts';
+import type { HearsayMessage } from '../../membership/messages.ts';
+import type { MessageObserver } from '../../sim/message-observer.ts';
+import type { ObservedRun } from '../../sim/scenario-design.ts';
+import type { Scenario } from '../../sim/scenario.ts';
 import { mean } from '../statistics.ts';
 import { copyMeasures, EventRecorder } from './event-receipts.ts';
 

@@ -1,6 +1,6 @@
 /** Identities in some of the random scenarios, with members that forge data. */
 import { Xoshiro128 } from '../../core/index.ts';
-import type { ScenarioFault } from '../../sim/index.ts';
+import type { ScenarioFault } from '../../sim/scenario.ts';
 import { FORGERY_KINDS } from '../forgeries.ts';
 import type { ProgramOptions } from './data-writes.ts';
 

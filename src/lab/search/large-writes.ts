@@ -4,7 +4,8 @@
  * crashes or during partitions.
  */
 import type { Random } from '../../core/index.ts';
-import type { NetworkModel, ScenarioFault } from '../../sim/index.ts';
+import type { NetworkModel } from '../../core/network/network.ts';
+import type { ScenarioFault } from '../../sim/scenario.ts';
 import type { ProgramOptions } from './data-writes.ts';
 
 export interface LargeWrites {

@@ -2,7 +2,8 @@
  * Faults of machines, processes and clocks for random scenarios. All end before `untilMs`, so that
  * every guarantee must hold some time later.
  */
-import type { Fault, ScenarioFault } from '../../sim/index.ts';
+import type { Fault } from '../../sim/fault.ts';
+import type { ScenarioFault } from '../../sim/scenario.ts';
 import type { FaultGenerator, ScenarioChoices } from './scenario-choices.ts';
 
 export const NODE_FAULTS: Readonly<Record<string, FaultGenerator>> = {

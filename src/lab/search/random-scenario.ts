@@ -6,14 +6,10 @@
  * simulator, or in the checker.
  */
 import { UsageError, Xoshiro128 } from '../../core/index.ts';
-import { addressOf } from '../../sim/index.ts';
-import type {
-  LatencyModel,
-  NetworkModel,
-  Scenario,
-  ScenarioCheck,
-  ScenarioNode,
-} from '../../sim/index.ts';
+import { addressOf } from '../../sim/simulation.ts';
+import type { LatencyModel } from '../../core/network/latency.ts';
+import type { NetworkModel } from '../../core/network/network.ts';
+import type { Scenario, ScenarioCheck, ScenarioNode } from '../../sim/scenario.ts';
 import {
   areClocksNear,
   clockErrorMs,

@@ -1,12 +1,8 @@
 /** Random choices for one scenario: times, nodes and addresses. */
-import type { Address, Random } from '../../core/index.ts';
-import {
-  addressOf,
-  type NetworkModel,
-  type ScenarioFault,
-  type ScenarioNode,
-} from '../../sim/index.ts';
-import { streamed } from '../../wire/index.ts';
+import { type Address, type Random, streamed } from '../../core/index.ts';
+import { addressOf } from '../../sim/simulation.ts';
+import type { NetworkModel } from '../../core/network/network.ts';
+import type { ScenarioFault, ScenarioNode } from '../../sim/scenario.ts';
 
 export type TimeSpan = readonly [fromMs: number, untilMs: number];
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { parseScenario, runScenario, type Scenario } from '../../sim/index.ts';
+import { parseScenario, runScenario, type Scenario } from '../../entries/sim.ts';
 import { SCENARIO_DESIGNS } from '../scenario-designs.ts';
 import { SearchCoverage } from './search-coverage.ts';
 import { randomScenario } from './random-scenario.ts';

@@ -1,5 +1,8 @@
 /** Runs random scenarios and finds their first violation. */
-import { runScenario, type Outcome, type Scenario, type Violation } from '../../sim/index.ts';
+import { runScenario } from '../../sim/run-scenario.ts';
+import type { Outcome } from '../../sim/scenario-design.ts';
+import type { Scenario } from '../../sim/scenario.ts';
+import type { Violation } from '../../sim/checkers/checker.ts';
 import { SCENARIO_DESIGNS } from '../scenario-designs.ts';
 import { randomScenario, type RandomScenarioOptions } from './random-scenario.ts';
 

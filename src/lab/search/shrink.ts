@@ -9,8 +9,10 @@
  * deterministic.
  */
 import { UsageError, type Address } from '../../core/index.ts';
-import { runScenario } from '../../sim/index.ts';
-import type { Outcome, Scenario, ScenarioFault, ScenarioNode, Violation } from '../../sim/index.ts';
+import { runScenario } from '../../sim/run-scenario.ts';
+import type { Outcome } from '../../sim/scenario-design.ts';
+import type { Scenario, ScenarioFault, ScenarioNode } from '../../sim/scenario.ts';
+import type { Violation } from '../../sim/checkers/checker.ts';
 import { SCENARIO_DESIGNS } from '../scenario-designs.ts';
 import { firstViolation } from './search.ts';
 

@@ -4,14 +4,14 @@
  * bytes sent for it.
  */
 import { ENVELOPE_BYTES, Xoshiro128, type Design } from '../../core/index.ts';
-import { hearsay, type HearsayProtocol } from '../../designs/hearsay/index.ts';
-import type {
-  HearsayConfig,
-  HearsayEvent,
-  HearsayMessage,
-  ProcessSharedData,
-} from '../../designs/hearsay/index.ts';
-import { addressOf, Simulation, type SimHost } from '../../sim/index.ts';
+import { hearsay } from '../../cluster/protocol/index.ts';
+import type { HearsayProtocol } from '../../cluster/protocol/protocol.ts';
+import type { HearsayConfig } from '../../membership/config.ts';
+import type { HearsayEvent } from '../../membership/events.ts';
+import type { HearsayMessage } from '../../membership/messages.ts';
+import type { ProcessSharedData } from '../../membership/process-shared-data.ts';
+import { addressOf, Simulation } from '../../sim/simulation.ts';
+import type { SimHost } from '../../sim/sim-host.ts';
 import { hearsayAdapter } from '../adapters/hearsay.ts';
 import type { HearsaySimulation } from '../hearsay-simulation.ts';
 import { LATENCY } from '../trial.ts';

@@ -1,6 +1,6 @@
 /** Deletions while some nodes are offline. Tombstones are kept for 90 s here. */
 import { expect, test } from 'vitest';
-import { runScenario, type ScenarioFault } from '../../sim/index.ts';
+import { runScenario, type ScenarioFault } from '../../entries/sim.ts';
 import { SCENARIO_DESIGNS } from '../scenario-designs.ts';
 
 const CERTIFICATE_MS = 90_000;

@@ -3,8 +3,9 @@
  * keys are written. Measures the time for the value, and the delay of the small keys.
  */
 import { Xoshiro128 } from '../../core/index.ts';
-import { hearsay, hearsayConfig } from '../../designs/hearsay/index.ts';
-import { addressOf, Simulation } from '../../sim/index.ts';
+import { hearsay } from '../../cluster/protocol/index.ts';
+import { hearsayConfig } from '../../membership/config.ts';
+import { addressOf, Simulation } from '../../sim/simulation.ts';
 import { largeBytes } from '../large-bytes.ts';
 import { milliseconds, quantile, sorted } from '../statistics.ts';
 

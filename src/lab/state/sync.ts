@@ -5,24 +5,19 @@
  * lacks the latest versions of an owner, and only one of the nodes lacks entries of the same owner,
  * because version digests could not tell other differences. Messages arrive at once and in order.
  */
-import { entryDigest, symbolCount } from '../../blocks/reconcile/index.ts';
-import {
-  checksumFirst,
-  fullState,
-  rateless,
-  Replica,
-  threeWay,
-  versionDigests,
-  type ReplicaEntry,
-  type SyncPeer,
-  type ReconcileStrategy,
-  type SyncMessage,
-  type SyncMode,
-} from './strategies/index.ts';
+import { entryDigest } from '../../features/state/reconcile/reconciliation-set.ts';
+import { symbolCount } from '../../features/state/reconcile/symbols.ts';
+import { checksumFirst } from './strategies/checksum-first.ts';
+import { fullState } from './strategies/full-state.ts';
+import { rateless } from './strategies/rateless.ts';
+import { Replica, type ReplicaEntry } from './strategies/replica.ts';
+import { threeWay } from './strategies/three-way.ts';
+import { versionDigests } from './strategies/version-digests.ts';
+import type { SyncPeer, ReconcileStrategy, SyncMessage, SyncMode } from './strategies/strategy.ts';
 import { ENVELOPE_BYTES, PACKET_BYTES_MAX, UsageError, Xoshiro128 } from '../../core/index.ts';
-import { pureCrypto } from '../../sim/index.ts';
+import { pureCrypto } from '../../sim/sha256.ts';
 
-export type { SyncMode } from './strategies/index.ts';
+export type { SyncMode } from './strategies/strategy.ts';
 
 /** The strategies, and two systems that use one of them with their own message sizes. */
 export const SYNC_STRATEGIES = [

@@ -2,7 +2,8 @@
 import { hashText, UsageError } from '../../core/index.ts';
 import { parseDuration } from '../../core/setting-text.ts';
 import { combinations } from '../combinations.ts';
-import { parseScenario, type Scenario } from '../../sim/index.ts';
+import { parseScenario } from '../../sim/parse-scenario.ts';
+import type { Scenario } from '../../sim/scenario.ts';
 import { SCENARIO_DESIGNS } from '../scenario-designs.ts';
 import { withCommonCommands } from './common-commands.ts';
 

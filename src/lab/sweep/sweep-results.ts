@@ -1,6 +1,6 @@
 /** Results of a sweep, without the plan's scenarios. */
 import type { MeasuredRun } from '../scenario/measure-scenario.ts';
-import type { Row } from '../table.ts';
+import type { Row } from '../../core/table.ts';
 import type { SweepParameter, SweepPlan, SweepRun, SweepValue } from './sweep-plan.ts';
 
 export interface SweepHead {

@@ -3,7 +3,7 @@ import {
   NodeIdDiscovery,
   RECENT_SEND_MS,
   type HelloToSend,
-} from '../../blocks/security/node-id-discovery.ts';
+} from '../../core/transport/node-id-discovery.ts';
 import type { HandlerRunner } from '../handler-runner.ts';
 import type { EncodedMessage, MessageEncoder } from '../message-encoder.ts';
 import type { ChallengedMessage, SealedPacket } from '../node-session.ts';

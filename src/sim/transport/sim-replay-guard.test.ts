@@ -5,7 +5,7 @@ import {
   sendReliably,
   type ScriptedHost,
 } from '../../../test/simulation/scripted-design.ts';
-import { hearsay, hearsayConfig } from '../../designs/hearsay/index.ts';
+import { hearsay, hearsayConfig } from '../../entries/designs/hearsay.ts';
 import { ANYONE } from '../../core/index.ts';
 import { Simulation, type SimulationOptions } from '../simulation.ts';
 

@@ -1,4 +1,4 @@
-import type { PacketDecision } from '../../blocks/security/replay-guard.ts';
+import type { PacketDecision } from '../../core/transport/replay-guard.ts';
 import type { NodeId, Peer } from '../../core/index.ts';
 import { createSession, type NodeSession, type SealedPacket } from '../node-session.ts';
 import type { EncodedMessage } from '../message-encoder.ts';
@@ -6,7 +6,7 @@ import type { SimNode } from '../sim-node.ts';
 import type { SimWorld } from '../world.ts';
 
 /**
- * Replay protection of all nodes, with the same rules from `blocks/security` as on live hosts.
+ * Replay protection of all nodes, with the same rules from `core/transport` as on live hosts.
  * Nothing is really encrypted.
  */
 export class SimReplayGuard<P, E> {

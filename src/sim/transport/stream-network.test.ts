@@ -7,7 +7,7 @@ import {
   type ScriptedHost,
 } from '../../../test/simulation/scripted-design.ts';
 import { ANYONE, type Peer } from '../../core/index.ts';
-import type { NetworkModel } from '../../blocks/network/index.ts';
+import type { NetworkModel } from '../../core/network/network.ts';
 import { Simulation } from '../simulation.ts';
 
 /** A round trip is 20 ms: a first message arrives after 30, a later one after 10. */

@@ -6,7 +6,7 @@ import {
   type Protocol,
   type SendFailure,
 } from '../../core/index.ts';
-import { SEALED_FRAME_OVERHEAD_BYTES } from '../../wire/stream.ts';
+import { SEALED_FRAME_OVERHEAD_BYTES } from '../../core/transport/stream.ts';
 import type { HandlerRunner } from '../handler-runner.ts';
 import type { MessageEncoder } from '../message-encoder.ts';
 import type { TransportContext } from './packet-network.ts';

@@ -1,4 +1,4 @@
-import { LOST, REJECTED } from '../../blocks/network/index.ts';
+import { LOST, REJECTED } from '../../core/network/network.ts';
 import { SEGMENT_BYTES, type CongestionWindow } from '../congestion-window.ts';
 import type { SimNode } from '../sim-node.ts';
 import type { TrafficShaper } from './traffic-shaper.ts';

@@ -6,7 +6,7 @@ import {
   type ScriptedProtocol,
   type ScriptedHost,
 } from '../../../test/simulation/scripted-design.ts';
-import type { NetworkModel } from '../../blocks/network/index.ts';
+import type { NetworkModel } from '../../core/network/network.ts';
 import { Simulation } from '../simulation.ts';
 
 const NETWORK: NetworkModel = { latency: { type: 'constant', ms: 10 } };

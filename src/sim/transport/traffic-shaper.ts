@@ -1,5 +1,5 @@
 import { Xoshiro128 } from '../../core/index.ts';
-import { DROPPED } from '../../blocks/network/index.ts';
+import { DROPPED } from '../../core/network/bandwidth-queue.ts';
 import type { SimNode } from '../sim-node.ts';
 import type { SimWorld } from '../world.ts';
 

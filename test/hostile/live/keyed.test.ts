@@ -4,9 +4,9 @@ import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { platform } from 'node:os';
 import { expect, test } from 'vitest';
-import { encodeFrame, encodeOpen, FrameKind, ipOf, portOf } from '../../../src/wire/index.ts';
-import { connectionLimits } from '../../../src/net/connection-limits.ts';
-import { hashCluster } from '../../../src/net/index.ts';
+import { encodeFrame, encodeOpen, FrameKind, ipOf, portOf } from '../../../src/core/index.ts';
+import { connectionLimits } from '../../../src/live/net/connection-limits.ts';
+import { hashCluster } from '../../../src/entries/net.ts';
 import { skipWithout } from '../../required-tool.ts';
 import {
   ATTACKER,

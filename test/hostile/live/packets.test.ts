@@ -1,12 +1,17 @@
 /** Invalid UDP packets to a live node are counted and reported at a limited rate. */
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { makeMemberInfo, type MemberUpdate } from '../../../src/blocks/membership/index.ts';
-import { RouteBook } from '../../../src/blocks/peers/route-book.ts';
-import { Xoshiro128 } from '../../../src/core/index.ts';
-import { memberInfoBytes } from '../../../src/designs/hearsay/wire/member-codec.ts';
-import { hearsay, type HearsayMessage } from '../../../src/designs/hearsay/index.ts';
-import { nodeCrypto } from '../../../src/net/index.ts';
-import { ByteWriter, DATAGRAM_BYTES_MAX, PacketKind, portOf } from '../../../src/wire/index.ts';
+import { makeMemberInfo, type MemberUpdate } from '../../../src/membership/members/member-info.ts';
+import { RouteBook } from '../../../src/core/transport/route-book.ts';
+import {
+  Xoshiro128,
+  ByteWriter,
+  DATAGRAM_BYTES_MAX,
+  PacketKind,
+  portOf,
+} from '../../../src/core/index.ts';
+import { memberInfoBytes } from '../../../src/membership/wire/member-codec.ts';
+import { hearsay, type HearsayMessage } from '../../../src/entries/designs/hearsay.ts';
+import { nodeCrypto } from '../../../src/entries/net.ts';
 import { silentAddress } from '../../silent-address.ts';
 import { MessageForger } from '../message-forger.ts';
 import {

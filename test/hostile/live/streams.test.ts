@@ -2,20 +2,20 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { RouteBook } from '../../../src/blocks/peers/route-book.ts';
-import { Xoshiro128, type NodeId } from '../../../src/core/index.ts';
-import { hearsay, type HearsayMessage } from '../../../src/designs/hearsay/index.ts';
-import { connectionLimits } from '../../../src/net/connection-limits.ts';
-import { hashCluster, nodeCrypto } from '../../../src/net/index.ts';
+import { RouteBook } from '../../../src/core/transport/route-book.ts';
 import {
+  Xoshiro128,
   ByteWriter,
   encodeFrame,
   encodeOpen,
   FrameKind,
   ipOf,
   portOf,
-  type StreamOpen,
-} from '../../../src/wire/index.ts';
+} from '../../../src/core/index.ts';
+import type { NodeId, StreamOpen } from '../../../src/core/index.ts';
+import { hearsay, type HearsayMessage } from '../../../src/entries/designs/hearsay.ts';
+import { connectionLimits } from '../../../src/live/net/connection-limits.ts';
+import { hashCluster, nodeCrypto } from '../../../src/entries/net.ts';
 import {
   ATTACKER,
   CLUSTER,

@@ -2,15 +2,6 @@
 import { createSocket, type Socket } from 'node:dgram';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import type { Address, HostEvent, NodeId } from '../../../src/core/index.ts';
-import {
-  hearsay,
-  hearsayConfig,
-  type HearsayEvent,
-  type HearsayMessage,
-  type HearsayProtocol,
-} from '../../../src/designs/hearsay/index.ts';
-import { openHost, type NetHost } from '../../../src/net/index.ts';
 import {
   startPacket,
   ByteWriter,
@@ -18,8 +9,15 @@ import {
   ipOf,
   PacketKind,
   portOf,
-  type PacketHeader,
-} from '../../../src/wire/index.ts';
+} from '../../../src/core/index.ts';
+import type { Address, HostEvent, NodeId, PacketHeader } from '../../../src/core/index.ts';
+import { hearsay, hearsayConfig } from '../../../src/entries/designs/hearsay.ts';
+import type {
+  HearsayEvent,
+  HearsayMessage,
+  HearsayProtocol,
+} from '../../../src/entries/designs/hearsay.ts';
+import { openHost, type NetHost } from '../../../src/entries/net.ts';
 
 export const CLUSTER = 'hostile';
 export const ATTACKER: NodeId = 'eeeeeeeeeeeeeeee';

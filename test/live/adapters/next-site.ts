@@ -6,7 +6,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
-import type { Cluster } from '../../../src/cluster/index.ts';
+import type { Cluster } from '../../../src/entries/hearsay.ts';
 import { AppProcess } from '../../app-process.ts';
 import { freePorts } from '../../peers/program-process.ts';
 

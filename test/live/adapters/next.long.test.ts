@@ -1,7 +1,7 @@
 import { EventEmitter, once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { joinCluster } from '../../../src/cluster/index.ts';
+import { joinCluster } from '../../../src/entries/hearsay.ts';
 import { BUILD_MS_MAX } from '../../ensure-built.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
 import { NextSite, pathsOf, type NextServer } from './next-site.ts';

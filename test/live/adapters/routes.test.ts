@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { listedMember } from '../../../src/agent/routes/answers.ts';
-import { HearsayClient } from '../../../src/client/index.ts';
+import { HearsayClient } from '../../../src/entries/client.ts';
 import { expectSoon, webServers } from './web-servers.ts';
 
 const start = webServers('routes-app.mjs');

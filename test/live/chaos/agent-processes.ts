@@ -7,7 +7,7 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ControlClient } from '../../../src/agent/control-client.ts';
-import type { AgentInfo } from '../../../src/client/index.ts';
+import type { AgentInfo } from '../../../src/entries/client.ts';
 
 const main = join(process.cwd(), 'dist', 'cli', 'main.js');
 const JOINED_MS_MAX = 60_000;

@@ -3,7 +3,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { chmodSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
-import { drawSecret } from '../../../src/net/index.ts';
+import { drawSecret } from '../../../src/entries/net.ts';
 import { BUILD_MS_MAX, ensureBuilt, root } from '../../ensure-built.ts';
 import { skipWithout } from '../../required-tool.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';

@@ -1,11 +1,8 @@
 /** Rolling upgrade: a member with the wire format of the first release among current nodes. */
 import { afterEach, expect, test, vi } from 'vitest';
-import {
-  hearsay,
-  hearsayConfig,
-  type HearsayProtocol,
-} from '../../../src/designs/hearsay/index.ts';
-import { openHost } from '../../../src/net/index.ts';
+import { hearsay, hearsayConfig } from '../../../src/entries/designs/hearsay.ts';
+import type { HearsayProtocol } from '../../../src/entries/designs/hearsay.ts';
+import { openHost } from '../../../src/entries/net.ts';
 import { GoldenMember } from './member.ts';
 
 const opened: { stop(): Promise<void> }[] = [];

@@ -1,6 +1,6 @@
 /** Three members on loopback, and short programs that join, write and leave. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { joinCluster, type Cluster } from '../../../src/cluster/index.ts';
+import { joinCluster, type Cluster } from '../../../src/entries/hearsay.ts';
 
 const BIND = { bind: '127.0.0.1:0' };
 

@@ -2,8 +2,8 @@
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
-import { createNameResolver } from '../../../src/cluster/name-resolver.ts';
-import { Seeds } from '../../../src/cluster/seeds.ts';
+import { createNameResolver } from '../../../src/live/discovery/name-resolver.ts';
+import { Seeds } from '../../../src/live/discovery/seeds.ts';
 import { BUILD_MS_MAX, ensureBuilt } from '../../ensure-built.ts';
 import { skipWithout } from '../../required-tool.ts';
 import { Dnsmasq, type Records } from '../dnsmasq.ts';

@@ -2,8 +2,7 @@
 import { createSocket, type Socket as UdpSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
-import type { Address } from '../../../src/core/index.ts';
-import { formatAddress, ipOf, portOf } from '../../../src/wire/index.ts';
+import { type Address, formatAddress, ipOf, portOf } from '../../../src/core/index.ts';
 
 export class Nat {
   /** Public address. */

@@ -1,8 +1,8 @@
 /** Clusters with IPv4 and IPv6, NAT, changing names, blocked UDP or TCP. */
 import { afterEach, expect, test } from 'vitest';
-import type { Cluster, JoinClusterOptions } from '../../../src/cluster/index.ts';
-import { LiveCluster } from '../../../src/cluster/live-cluster.ts';
-import { portOf } from '../../../src/wire/index.ts';
+import type { Cluster, JoinClusterOptions } from '../../../src/entries/hearsay.ts';
+import { LiveCluster } from '../../../src/live/live-cluster.ts';
+import { portOf } from '../../../src/core/index.ts';
 import { skipWithout } from '../../required-tool.ts';
 import { FakeDns } from '../fake-dns.ts';
 import { hasIpv6 } from '../ipv6.ts';

@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test, vi, type TestContext } from 'vitest';
-import { joinCluster } from '../../../src/cluster/index.ts';
+import { joinCluster } from '../../../src/entries/hearsay.ts';
 import { Program } from '../../program.ts';
 import { skipWithout } from '../../required-tool.ts';
 import { buildReleased, hasReleasedCommit } from './build.ts';

@@ -1,6 +1,6 @@
-import * as keyFiles from '../../../src/cluster/identity/key-files.ts';
-import { FULL_ROLE, issueCertificate, type Grant } from '../../../src/designs/hearsay/index.ts';
-import { ed25519 } from '../../../src/net/index.ts';
+import * as keyFiles from '../../../src/live/keys/key-files.ts';
+import { FULL_ROLE, issueCertificate, type Grant } from '../../../src/entries/designs/hearsay.ts';
+import { ed25519 } from '../../../src/entries/net.ts';
 import type { Nodes } from './nodes.ts';
 import { DAY_MS } from './tls-authority.ts';
 

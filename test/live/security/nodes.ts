@@ -2,8 +2,8 @@ import { randomUUID } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, assert, vi } from 'vitest';
-import type { Cluster, JoinClusterOptions } from '../../../src/cluster/index.ts';
-import { joinCluster } from '../../../src/cluster/index.ts';
+import { joinCluster } from '../../../src/entries/hearsay.ts';
+import type { Cluster, JoinClusterOptions } from '../../../src/entries/hearsay.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
 
 export async function eventually(check: () => unknown): Promise<void> {

@@ -1,9 +1,9 @@
 import fs from 'node:fs';
 import { expect, test, vi } from 'vitest';
-import { rotateKeys, type Cluster, type RotationProgress } from '../../../src/cluster/index.ts';
-import { liveClusterOf } from '../../../src/cluster/live-cluster.ts';
-import { readSecretFile } from '../../../src/cluster/secret-file.ts';
-import { drawSecret, parseSecret } from '../../../src/net/index.ts';
+import { rotateKeys, type Cluster, type RotationProgress } from '../../../src/entries/hearsay.ts';
+import { liveClusterOf } from '../../../src/live/live-cluster.ts';
+import { readSecretFile } from '../../../src/live/keys/secret-file.ts';
+import { drawSecret, parseSecret } from '../../../src/entries/net.ts';
 import { Program } from '../../program.ts';
 import { eventually, Nodes } from './nodes.ts';
 

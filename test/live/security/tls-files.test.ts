@@ -3,7 +3,7 @@ import { X509Certificate } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, test, vi } from 'vitest';
-import { reloadCertificates } from '../../../src/cluster/index.ts';
+import { reloadCertificates } from '../../../src/entries/hearsay.ts';
 import { root } from '../../ensure-built.ts';
 import { skipWithout } from '../../required-tool.ts';
 import { Nodes } from './nodes.ts';

@@ -1,7 +1,7 @@
 import { appendFileSync, writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { drawPrivateKey } from '../../../src/cluster/identity/key-files.ts';
-import { reloadCertificates } from '../../../src/cluster/index.ts';
+import { drawPrivateKey } from '../../../src/live/keys/key-files.ts';
+import { reloadCertificates } from '../../../src/entries/hearsay.ts';
 import { AUTHORITY, certifier, listed } from './certifier.ts';
 import { eventually, Nodes } from './nodes.ts';
 

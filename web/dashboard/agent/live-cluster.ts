@@ -1,14 +1,11 @@
 /** The cluster as the agent sees it, kept up to date by its events. */
 import { batch, signal } from '@preact/signals';
-import {
-  HearsayClient,
-  type AgentEvent,
-  type Access,
-  type AgentInfo,
-  type Disconnected,
-  type HearsayError,
-  type NamedHistoryEntry,
-} from '../../../src/client/index.ts';
+import { HearsayClient } from '../../../src/agent/client/hearsay-client.ts';
+import type { AgentEvent, Access } from '../../../src/agent/client/messages.ts';
+import type { AgentInfo } from '../../../src/agent/client/agent-info.ts';
+import type { Disconnected } from '../../../src/agent/client/agent-connection.ts';
+import type { HearsayError } from '../../../src/core/index.ts';
+import type { NamedHistoryEntry } from '../../../src/agent/client/history-entry.ts';
 import { applyEvents, membersByName } from './member-changes.ts';
 import type { ArrivedEvent, MembersByName } from './member-changes.ts';
 import type { Sample } from './rates.ts';

@@ -1,5 +1,5 @@
-import type { AgentEvent, ListedMember } from '../../../src/client/index.ts';
-import { timesAfter } from '../../../src/client/shown-status.ts';
+import type { AgentEvent, ListedMember } from '../../../src/agent/client/messages.ts';
+import { timesAfter } from '../../../src/agent/client/shown-status.ts';
 
 /** Members in the order of their names. */
 export type MembersByName = ReadonlyMap<string, ListedMember>;

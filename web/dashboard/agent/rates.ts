@@ -1,5 +1,5 @@
 /** Turns counters that only grow into values for each second. */
-import type { AgentInfo } from '../../../src/client/index.ts';
+import type { AgentInfo } from '../../../src/agent/client/agent-info.ts';
 
 export interface Sample {
   /** Milliseconds since 1970. */

@@ -1,6 +1,6 @@
 import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
-import { HearsayError, type ErrorCode } from '../../../src/client/index.ts';
+import { HearsayError, type ErrorCode } from '../../../src/core/index.ts';
 import { textsOf } from '../../shared/language.ts';
 import { members } from '../agent/live-cluster.ts';
 import { useAction } from '../agent/use-action.ts';

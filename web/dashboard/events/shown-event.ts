@@ -1,4 +1,4 @@
-import type { AgentEvent } from '../../../src/client/index.ts';
+import type { AgentEvent } from '../../../src/agent/client/messages.ts';
 
 export type ShownEvent = Exclude<AgentEvent, { readonly type: 'snapshot' }>;
 type EventType = ShownEvent['type'];

@@ -1,4 +1,4 @@
-import type { ListedEntry } from '../../../src/client/index.ts';
+import type { ListedEntry } from '../../../src/agent/client/messages.ts';
 import { client } from '../agent/live-cluster.ts';
 
 export type Entries = ReadonlyMap<string, ListedEntry>;

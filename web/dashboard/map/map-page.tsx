@@ -1,7 +1,7 @@
 import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
-import { parseValue } from '../../../src/client/parse-value.ts';
+import { parseValue } from '../../../src/agent/client/parse-value.ts';
 import { numberText } from '../../shared/format.ts';
 import { textsOf } from '../../shared/language.ts';
 import { access, client, connection } from '../agent/live-cluster.ts';

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import type { ListedEntry } from '../../../src/client/index.ts';
+import type { ListedEntry } from '../../../src/agent/client/messages.ts';
 import { bytesText } from '../../shared/format.ts';
 import { textsOf } from '../../shared/language.ts';
 

@@ -1,9 +1,9 @@
 import type { ComponentChildren, JSX } from 'preact';
-import { chinese } from '../../../src/client/explanation/chinese.ts';
-import { shownStatus } from '../../../src/client/shown-status.ts';
-import { english } from '../../../src/client/explanation/english.ts';
-import { explainSuspicion } from '../../../src/client/explanation/explain-suspicion.ts';
-import type { MemberDetails } from '../../../src/client/index.ts';
+import { chinese } from '../../../src/agent/client/explanation/chinese.ts';
+import { shownStatus } from '../../../src/agent/client/shown-status.ts';
+import { english } from '../../../src/agent/client/explanation/english.ts';
+import { explainSuspicion } from '../../../src/agent/client/explanation/explain-suspicion.ts';
+import type { MemberDetails } from '../../../src/agent/client/messages.ts';
 import { durationText, timeText } from '../../shared/format.ts';
 import { textsOf } from '../../shared/language.ts';
 import { access, client, info, members } from '../agent/live-cluster.ts';

@@ -1,4 +1,4 @@
-import type { MemberDetails } from '../../../src/client/index.ts';
+import type { MemberDetails } from '../../../src/agent/client/messages.ts';
 
 type Member = MemberDetails['member'];
 type ProbeResult = NonNullable<Member['probe']>['path'];

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
-import type { ListedMember } from '../../../src/client/index.ts';
+import type { ListedMember } from '../../../src/agent/client/messages.ts';
 import { textsOf } from '../../shared/language.ts';
 import { LineChart } from '../../shared/line-chart.tsx';
 

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import type { HistoryEntry, RecordedView } from '../../../src/client/index.ts';
+import type { HistoryEntry, RecordedView } from '../../../src/agent/client/history-entry.ts';
 import { durationText, timeText } from '../../shared/format.ts';
 import { textsOf } from '../../shared/language.ts';
 import { statusText } from '../status-mark.tsx';

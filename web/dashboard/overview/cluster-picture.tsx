@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import type { ListedMember } from '../../../src/client/index.ts';
+import type { ListedMember } from '../../../src/agent/client/messages.ts';
 import { durationText } from '../../shared/format.ts';
 import { textsOf } from '../../shared/language.ts';
 import { FewMembers, shortName } from './few-members.tsx';

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
-import type { ListedMember } from '../../../src/client/index.ts';
-import { shownStatus } from '../../../src/client/shown-status.ts';
+import type { ListedMember } from '../../../src/agent/client/messages.ts';
+import { shownStatus } from '../../../src/agent/client/shown-status.ts';
 import { durationText } from '../../shared/format.ts';
 import { memberHref } from '../route.ts';
 import { StatusShape, statusText } from '../status-mark.tsx';

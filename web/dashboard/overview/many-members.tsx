@@ -1,7 +1,7 @@
 import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { memberHref } from '../route.ts';
-import { shownStatus } from '../../../src/client/shown-status.ts';
+import { shownStatus } from '../../../src/agent/client/shown-status.ts';
 import { STATUS_SHAPES } from '../status-mark.tsx';
 import { STATUSES, type Status } from '../status.ts';
 import { summaryOf } from './few-members.tsx';

@@ -1,7 +1,7 @@
 import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
-import type { ListedMember } from '../../../src/client/index.ts';
-import { shownSince, shownStatus } from '../../../src/client/shown-status.ts';
+import type { ListedMember } from '../../../src/agent/client/messages.ts';
+import { shownSince, shownStatus } from '../../../src/agent/client/shown-status.ts';
 import { durationText } from '../../shared/format.ts';
 import { textsOf } from '../../shared/language.ts';
 import { memberHref } from '../route.ts';

@@ -1,7 +1,7 @@
 import { computed, signal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { numberText } from '../../shared/format.ts';
-import { shownStatus } from '../../../src/client/shown-status.ts';
+import { shownStatus } from '../../../src/agent/client/shown-status.ts';
 import { textsOf } from '../../shared/language.ts';
 import { access, info, members } from '../agent/live-cluster.ts';
 import { DemoPanel } from '../demo/demo-panel.tsx';

@@ -1,5 +1,5 @@
 /** Places members around the agent: the longer the round trip, the farther away. */
-import type { ListedMember } from '../../../src/client/index.ts';
+import type { ListedMember } from '../../../src/agent/client/messages.ts';
 
 export interface PictureLayout {
   /** Circles of equal round trips. */

@@ -1,6 +1,6 @@
 /** Search, filter and order of the members table. */
-import type { ListedMember } from '../../../src/client/index.ts';
-import { byUrgency, shownSince, shownStatus } from '../../../src/client/shown-status.ts';
+import type { ListedMember } from '../../../src/agent/client/messages.ts';
+import { byUrgency, shownSince, shownStatus } from '../../../src/agent/client/shown-status.ts';
 import type { MembersByName } from '../agent/member-changes.ts';
 import type { Status } from '../status.ts';
 

@@ -1,4 +1,4 @@
-import type { Trace, TraceNode } from '../../../src/client/index.ts';
+import type { Trace, TraceNode } from '../../../src/features/topics/api/trace.ts';
 
 export interface TraceRow {
   readonly node: TraceNode;

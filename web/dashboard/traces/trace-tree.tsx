@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import type { Trace } from '../../../src/client/index.ts';
+import type { Trace } from '../../../src/features/topics/api/trace.ts';
 import { durationText, numberText } from '../../shared/format.ts';
 import { textsOf } from '../../shared/language.ts';
 import { memberHref } from '../route.ts';

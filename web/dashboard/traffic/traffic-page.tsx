@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import type { AgentInfo } from '../../../src/client/index.ts';
+import type { AgentInfo } from '../../../src/agent/client/agent-info.ts';
 import { textsOf } from '../../shared/language.ts';
 import { LineChart, type Line } from '../../shared/line-chart.tsx';
 import { samples } from '../agent/live-cluster.ts';

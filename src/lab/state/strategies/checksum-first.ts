@@ -2,7 +2,10 @@
  * Compares one checksum over all entries. If it differs, the responder sends all entries. In
  * push-pull mode the initiator then sends those that the responder lacks.
  */
-import { isSameChecksum, type SetChecksum } from '../../../blocks/reconcile/index.ts';
+import {
+  isSameChecksum,
+  type SetChecksum,
+} from '../../../features/state/reconcile/reconciliation-set.ts';
 import type { ReplicaEntry, Replica } from './replica.ts';
 import {
   HEAD_BYTES,

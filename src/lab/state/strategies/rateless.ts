@@ -8,19 +8,20 @@
 import { varintBytes, type Random } from '../../../core/index.ts';
 import {
   isSameChecksum,
-  randomSaltKey,
-  SALT_BYTES,
+  type SetChecksum,
+} from '../../../features/state/reconcile/reconciliation-set.ts';
+import { randomSaltKey, SALT_BYTES, type SaltKey } from '../../../features/state/reconcile/salt.ts';
+import {
   sizeOfSymbols,
   symbolCount,
-  SymbolDecoder,
-  SymbolEncoder,
-  SYMBOLS_FIRST,
-  SYMBOLS_MAX,
-  symbolsWorthSending,
-  type SaltKey,
-  type SetChecksum,
   type Symbols,
-} from '../../../blocks/reconcile/index.ts';
+} from '../../../features/state/reconcile/symbols.ts';
+import { SymbolDecoder } from '../../../features/state/reconcile/symbol-decoder.ts';
+import { SymbolEncoder, SYMBOLS_MAX } from '../../../features/state/reconcile/symbol-encoder.ts';
+import {
+  SYMBOLS_FIRST,
+  symbolsWorthSending,
+} from '../../../features/state/reconcile/symbol-plan.ts';
 import { CHECKSUM_BYTES } from './checksum-first.ts';
 import type { ReplicaEntry, Replica } from './replica.ts';
 import {

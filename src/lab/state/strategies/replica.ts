@@ -1,5 +1,5 @@
 /** The entries of a node, indexed by digest and by owner and version. */
-import { ReconciliationSet } from '../../../blocks/reconcile/index.ts';
+import { ReconciliationSet } from '../../../features/state/reconcile/reconciliation-set.ts';
 
 /** An entry. Versions of an owner start at 1 and increase by 1. */
 export interface ReplicaEntry {

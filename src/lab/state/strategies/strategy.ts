@@ -6,7 +6,7 @@
  * al. ("Efficient Reconciliation and Flow Control for Anti-Entropy Protocols", LADIS 2008).
  */
 import { ENVELOPE_BYTES, STREAM_BYTES_MAX, type Random } from '../../../core/index.ts';
-import type { Symbols } from '../../../blocks/reconcile/index.ts';
+import type { Symbols } from '../../../features/state/reconcile/symbols.ts';
 import type { ReplicaEntry, Replica } from './replica.ts';
 
 export type SyncMode = 'push' | 'pull' | 'push-pull';

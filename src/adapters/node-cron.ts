@@ -1,0 +1,40 @@
+/** Lets one process run each scheduled time of a distributed task of node-cron. */
+import type { RunCoordinator } from 'node-cron';
+import { badArgument, checkOptionNames, checkTimeout } from '../core/arguments.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import { type RunOnceOptions, sortedVoters } from '../features/run-once/api.ts';
+import { HearsayError } from '../core/index.ts';
+import { checkCluster } from './check-cluster.ts';
+
+/**
+ * Returns a coordinator for `setRunCoordinator`. It uses `cluster.runOnce`. Without a majority the
+ * task is skipped with the reason `coordinator-error`.
+ *
+ * @throws UsageError BAD_OPTION
+ */
+export function createRunCoordinator(
+  cluster: Cluster,
+  options: Omit<RunOnceOptions, 'due'>,
+): RunCoordinator {
+  checkCluster('createRunCoordinator', cluster);
+  checkOptionNames('createRunCoordinator', options, ['voters', 'timeoutMs']);
+  const voters = sortedVoters(options.voters);
+  const { timeoutMs = TIMEOUT_MS } = options;
+  checkTimeout('createRunCoordinator', timeoutMs);
+  return {
+    async shouldRun(key) {
+      const due = Date.parse(SCHEDULED_TIME.exec(key)?.[0] ?? '');
+      if (Number.isNaN(due))
+        throw badArgument(`node-cron: key "${key}"`, 'it must end with a time');
+      const result = await cluster.runOnce(key, { due, voters, timeoutMs }, () => {});
+      if (result !== 'no-majority') return result === 'ran';
+      const text = `no majority of the voters ${voters.join(', ')} decided on "${key}"`;
+      throw new HearsayError('NO_MAJORITY', `${text}: check that they run and reach each other`);
+    },
+  };
+}
+
+/** A key of node-cron is the name of the task, a colon, and this. */
+const SCHEDULED_TIME = /\d{4}-\d\d-\d\dT[\d:.]+Z$/;
+/** A background task of node-cron waits only 5 s for its coordinator. */
+const TIMEOUT_MS = 4000;

@@ -1,0 +1,19 @@
+import { Router } from 'express';
+import type { Cluster } from '../../cluster/cluster.ts';
+import { routeHandlers, type ClusterRoutesOptions } from './cluster-routes.ts';
+
+/**
+ * Returns the health and member routes: `app.use(clusterRoutes(cluster))`.
+ *
+ * @throws UsageError BAD_OPTION
+ */
+export function clusterRoutes(cluster: Cluster, options?: ClusterRoutesOptions): Router {
+  const router = Router();
+  for (const [path, handle] of routeHandlers(cluster, options)) {
+    router.get(path, (request, response) => {
+      const { status, headers, body } = handle(request.url);
+      response.writeHead(status, headers).end(body);
+    });
+  }
+  return router;
+}

@@ -1,0 +1,23 @@
+import type { FastifyPluginAsync } from 'fastify';
+import type { Cluster } from '../../cluster/cluster.ts';
+import { routeHandlers, type ClusterRoutesOptions } from './cluster-routes.ts';
+
+/**
+ * Returns the health and member routes: `app.register(clusterRoutes(cluster))`.
+ *
+ * @throws UsageError BAD_OPTION
+ */
+export function clusterRoutes(
+  cluster: Cluster,
+  options?: ClusterRoutesOptions,
+): FastifyPluginAsync {
+  const handlers = routeHandlers(cluster, options);
+  return async (app) => {
+    for (const [path, handle] of handlers) {
+      app.get(path, (request, reply) => {
+        const { status, headers, body } = handle(request.url);
+        return reply.code(status).headers(headers).send(body);
+      });
+    }
+  };
+}

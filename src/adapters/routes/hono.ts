@@ -1,0 +1,29 @@
+import type { Cluster } from '../../cluster/cluster.ts';
+import { routeHandlers, type ClusterRoutesOptions } from './cluster-routes.ts';
+
+/** Not the type of Hono, because it does not match if the program has another version. */
+type HonoMiddleware = (
+  context: {
+    readonly req: Readonly<Record<'method' | 'url' | 'path' | 'routePath', string>>;
+    newResponse(body: string, status: 200 | 400 | 503, headers: Record<string, string>): Response;
+  },
+  next: () => Promise<void>,
+) => Promise<Response | void>;
+
+/**
+ * Returns the health and member routes: `app.use(clusterRoutes(cluster))`.
+ *
+ * @throws UsageError BAD_OPTION
+ */
+export function clusterRoutes(cluster: Cluster, options?: ClusterRoutesOptions): HonoMiddleware {
+  const handlers = routeHandlers(cluster, options);
+  return async (context, next) => {
+    const { method, url, path, routePath } = context.req;
+    // `routePath` is the prefix and a star.
+    const segments = path.split('/').slice(routePath.split('/').length - 1);
+    const handle = handlers.get(`/${segments.join('/')}`);
+    if (handle === undefined || (method !== 'GET' && method !== 'HEAD')) return next();
+    const { status, headers, body } = handle(url);
+    return context.newResponse(body, status, headers);
+  };
+}

@@ -1,0 +1,160 @@
+import type { AbortSignalLike } from '../../cluster/platform.ts';
+import type { Content } from '../../features/kit/content.ts';
+import { HearsayError, UsageError, type ErrorCode } from '../../core/index.ts';
+import type { FetchLike, FetchResponse } from './fetch.ts';
+import { readServerSentEvents, type ReadOptions } from './server-sent-events.ts';
+
+export interface HearsayClientOptions {
+  /** Address of the agent, such as `http://127.0.0.1:8080`. Default: that of the web page. */
+  readonly url?: string | undefined;
+  /** Bearer token, if the agent requires one. */
+  readonly token?: string | undefined;
+  /** Sends the requests. Default: the global `fetch`. */
+  readonly fetch?: FetchLike | undefined;
+}
+
+/** Comes once when a stream has lost its connection. The next event shows that it is back. */
+export interface Disconnected {
+  readonly type: 'disconnected';
+  /** Reason, as a sentence. */
+  readonly message: string;
+}
+
+interface RequestOptions extends ReadOptions {
+  readonly body?: Content | object | undefined;
+  readonly headers?: Readonly<Record<string, string>> | undefined;
+}
+
+/** Sends requests to an agent, and turns its errors into a {@link HearsayError}. */
+export class AgentConnection {
+  readonly url: string;
+  readonly #fetch: FetchLike;
+  readonly #headers: Readonly<Record<string, string>>;
+
+  /** @throws UsageError BAD_OPTION */
+  constructor({ url = '.', token, fetch = globalThis.fetch }: HearsayClientOptions) {
+    const isAbsolute = /^https?:\/\/[^/]/i.test(url) && URL.canParse(url);
+    const isRelative = 'location' in globalThis && !url.includes(':');
+    // Another `fetch` can take other addresses, such as the path of a socket.
+    const isCustom = fetch !== globalThis.fetch && url !== '.';
+    if (!isAbsolute && !isRelative && !isCustom) {
+      const advice = 'give the address of an agent, such as http://127.0.0.1:8080';
+      throw new UsageError('BAD_OPTION', `url: ${advice}`);
+    }
+    // An address from a browser can end with a page of the agent.
+    const base = isAbsolute ? url.replace(/((?<!\/)\/playground\/)?([?#].*)?$/, '') : url;
+    this.url = base.replace(/\/+$/, '');
+    // A browser requires that `fetch` is called without an object.
+    this.#fetch = async (...request) => fetch(...request);
+    this.#headers = token === undefined ? {} : { authorization: `Bearer ${token}` };
+  }
+
+  /** Returns a JSON answer. */
+  async request<T>(method: string, route: string, body?: Content | object): Promise<T> {
+    const text = await (await this.send(method, route, { body })).text();
+    try {
+      return JSON.parse(text) as T;
+    } catch {
+      throw this.#foreignAnswer(text);
+    }
+  }
+
+  /** Rejects with the error of the agent, unless the status is 200. */
+  async send(
+    method: string,
+    route: string,
+    { body, headers }: RequestOptions = {},
+  ): Promise<FetchResponse> {
+    const isBytes = body instanceof Uint8Array;
+    const type = { 'content-type': isBytes ? BYTES_TYPE : 'application/json' };
+    const encoded = isBytes ? new Uint8Array(body).buffer : JSON.stringify(body);
+    const response = await this.#fetch(`${this.url}${route}`, {
+      method,
+      headers: { ...this.#headers, ...type, ...headers },
+      ...(body === undefined ? {} : { body: encoded }),
+    }).catch((error: unknown) => {
+      const text = `no agent answers at ${this.url}: ${whyUnreachable(error)}`;
+      throw new HearsayError('NO_AGENT', text, { cause: error });
+    });
+    const isPage = response.headers.get('content-type')?.startsWith('text/html') === true;
+    if (response.status === 200 && !isPage) return response;
+    const text = await response.text();
+    throw errorIn(text) ?? this.#foreignAnswer(text);
+  }
+
+  /** Returns server-sent events until the agent ends them. */
+  async *events<T>(
+    method: string,
+    route: string,
+    options: RequestOptions = {},
+    onId?: (id: string) => void,
+  ): AsyncGenerator<T, void> {
+    const response = await this.send(method, route, options);
+    const events = readServerSentEvents(response, options);
+    try {
+      for await (const { data, id } of events) {
+        if (id !== undefined) onId?.(id);
+        yield JSON.parse(data) as T;
+      }
+    } catch (error) {
+      const text = `the connection to the agent at ${this.url} has broken`;
+      throw new HearsayError('NO_AGENT', text, { cause: error });
+    }
+  }
+
+  /** The same, but connects again until `signal` is aborted or the agent refuses. */
+  async *liveEvents<T>(route: string, signal?: AbortSignalLike): AsyncGenerator<T | Disconnected> {
+    let headers: Record<string, string> | undefined;
+    let isConnected = true;
+    const isStopped = (): boolean => signal?.aborted === true;
+    while (!isStopped()) {
+      let message = `the agent at ${this.url} has closed the connection`;
+      try {
+        const onId = (id: string): void => void (headers = { 'last-event-id': id });
+        const options = { headers, signal, silenceMsMax: SILENCE_MS_MAX };
+        for await (const event of this.events<T>('GET', route, options, onId)) {
+          isConnected = true;
+          yield event;
+        }
+      } catch (error) {
+        if (!(error instanceof HearsayError) || error.code !== 'NO_AGENT') throw error;
+        message = error.message;
+      }
+      if (isStopped()) return;
+      if (isConnected) yield { type: 'disconnected', message };
+      isConnected = false;
+      await new Promise((resolve) => setTimeout(resolve, RECONNECT_MS));
+    }
+  }
+
+  #foreignAnswer(text: string): HearsayError {
+    const start = text.slice(0, 200).replaceAll(/\s+/g, ' ');
+    return new HearsayError('NO_AGENT', `another program answers at ${this.url}: ${start}`);
+  }
+}
+
+/** Returns the error of an agent; undefined if the text has none. */
+function errorIn(text: string): HearsayError | undefined {
+  try {
+    const { error } = JSON.parse(text) as { error: { code: ErrorCode; message: string } };
+    return new HearsayError(error.code, error.message);
+  } catch {
+    return undefined;
+  }
+}
+
+/** Node.js gives the reason in `cause`, browsers give none. */
+function whyUnreachable(error: unknown): string {
+  const { message, cause = error } = error as Error;
+  const { code, message: reason = message } = cause as { code?: string; message?: string };
+  if (code === 'EPROTO') return 'it does not use TLS'; // The reason has the source of OpenSSL.
+  return code === 'ENOENT' || code === 'ECONNREFUSED' ? 'it is not running' : reason;
+}
+
+/** Content type of a body with bytes. All other bodies are JSON. */
+export const BYTES_TYPE = 'application/octet-stream';
+
+/** The agent writes at least every 15 s. A lost network can hide the end of a connection. */
+const SILENCE_MS_MAX = 40_000;
+/** Short, because a dashboard has few clients and should be current. */
+const RECONNECT_MS = 1000;

@@ -1,0 +1,173 @@
+import { expect, test } from 'vitest';
+import type { Member } from '../../../membership/api/member.ts';
+import type { ProbeFailure, ProbePath } from '../../../entries/designs/hearsay.ts';
+import type { HistoryEntry } from '../history-entry.ts';
+import { chinese } from './chinese.ts';
+import { explainSuspicion } from './explain-suspicion.ts';
+
+const member = { name: 'x', address: '10.0.0.9:1' } as Member;
+const all = (met: ProbeFailure, ...names: string[]) => names.map((by) => ({ by, met }));
+const joined = { at: 0, life: '1', type: 'joined', address: '10.0.0.2:1' } as const;
+
+const path: ProbePath = {
+  tookMs: 1000.4,
+  stream: 'silence',
+  helpers: [
+    { name: 'b', met: 'silence', tookMs: 401 },
+    { name: 'c', met: 'silence', tookMs: 402 },
+    { name: 'd', met: undefined, tookMs: undefined },
+  ],
+  rttMs: 0.4123,
+  health: 0,
+};
+
+function suspected(more: Partial<Extract<HistoryEntry, { type: 'suspected' }>> = {}): HistoryEntry {
+  return {
+    at: 1000,
+    life: '1',
+    type: 'suspected',
+    accuser: 'me',
+    accusers: all('silence', 'me', 'b', 'c'),
+    path,
+    again: false,
+    suspects: 1,
+    members: 10,
+    health: 0,
+    ...more,
+  };
+}
+
+function refuted(afterMs: number): HistoryEntry {
+  return { at: 1000 + afterMs, life: '1', type: 'refuted', afterMs };
+}
+
+function failed(own = true): HistoryEntry {
+  const accusers = all('silence', 'me', 'b', 'c');
+  return { at: 5000, life: '1', type: 'failed', accusers, own, afterMs: 4000 };
+}
+
+const explain = (...history: HistoryEntry[]) =>
+  explainSuspicion(member, [joined, ...history], 10_000);
+
+test('a member that replies on no path while helpers do: it hangs, or its network is down', () => {
+  expect(explain(suspected(), failed())).toEqual([
+    'At 1970-01-01T00:00:01.000Z x was suspected by me, b and c; 4.0 s later this node declared ' +
+      'it dead.',
+    'me, b and c got no reply.',
+    "This node's ping got no reply within 1000 ms (usual round trip: 0.41 ms); a probe by TCP " +
+      'got none either.',
+    'Indirect pings: b and c got no reply from it, d did not respond.',
+    'x replied on no path, while b and c replied. Its process hangs, or its machine or network ' +
+      'is down.',
+  ]);
+});
+
+test('a member with another key is no hanging process', () => {
+  const text = explain(suspected(), { ...failed(), otherKey: true } as HistoryEntry).join('\n');
+  expect(text).toContain('This node rejected packets from 10.0.0.2:1, because they have another');
+  expect(text).not.toContain('hangs');
+});
+
+test('if no helper replies either, the advice is to check this node first', () => {
+  const helpers = [{ name: 'b', met: undefined, tookMs: undefined }];
+  const text = explain(suspected({ path: { ...path, helpers, health: 5 }, health: 5 }));
+  expect(text[0]).toMatch(/, and still is\.$/);
+  expect(text.join('\n')).toContain('No helper replied either. This node may be cut off');
+  expect(text.join('\n')).toContain("This node's health score was 5 of 8");
+});
+
+test('a refuted suspicion without a reply from any helper points at this node', () => {
+  const helpers = [{ name: 'b', met: undefined, tookMs: undefined }];
+  const text = explain(suspected({ path: { ...path, helpers } }), refuted(4200)).join('\n');
+  expect(text).toContain('no helper replied to this node either');
+  const noHelpers = { ...path, helpers: [] };
+  expect(explain(suspected({ path: noHelpers, health: 6 }), refuted(9)).join('\n')).toContain(
+    'first.',
+  );
+  expect(explain(suspected({ path: noHelpers }), refuted(9)).join('\n')).not.toContain('first.');
+});
+
+test('a refuted suspicion: the member was paused or short of CPU for that time', () => {
+  const text = explain(suspected(), refuted(4200)).join('\n');
+  expect(text).toContain('4.2 s later it refuted the suspicion.');
+  expect(text).toContain('For 4.2 s it was paused or short of CPU, or packets to it were lost');
+  expect(text).not.toContain('hangs');
+});
+
+test('a refused connection: the port is closed, or the process has ended', () => {
+  const accusers = all('refused', 'me', 'b');
+  const alive = explain(suspected({ accusers }), refuted(300)).join('\n');
+  expect(alive).toContain('TCP connections to 10.0.0.2:1 are refused. Open or publish that port');
+  const dead = explain(suspected({ accusers }), { ...failed(), accusers } as HistoryEntry).join(
+    '\n',
+  );
+  expect(dead).toContain('me and b had the connection refused');
+  expect(dead).toContain('No process listens on 10.0.0.2:1');
+});
+
+test('a member that rejoins was restarted (new instance) or cut off (same instance)', () => {
+  const before = { status: 'dead', life: '1' };
+  const back = { at: 8000, type: 'rejoined', address: '10.0.0.2:1', before } as const;
+  const restarted = explain(suspected(), failed(), { ...back, life: '2', why: 'restarted' });
+  expect(restarted[0]).toMatch(/dead; 3\.0 s after that it rejoined as a new instance\.$/);
+  expect(restarted.join('\n')).toContain('Find out why it ended');
+  const soon = explain(suspected(), failed(), { ...back, at: 5010, life: '1', why: 'returned' });
+  expect(soon[0]).toMatch(/dead; right after that it rejoined as the same instance\.$/);
+  const left = explain(
+    suspected(),
+    failed(),
+    { ...back, life: '2', why: 'restarted' },
+    { at: 9000, life: '2', type: 'left' },
+  );
+  expect(left[0]).toBe('At 1970-01-01T00:00:09.000Z x left. Its last suspicion was before:');
+  expect(left.join('\n')).not.toContain('Find out why it ended');
+  const returned = explain(suspected(), failed(false), { ...back, life: '1', why: 'returned' });
+  expect(returned.join('\n')).toContain('another member declared it dead');
+  expect(returned.join('\n')).toContain('For 7.0 s it was paused, or cut off from this node');
+});
+
+test('names many suspects at once, a single accuser, and repeated suspicions', () => {
+  expect(explain(suspected({ suspects: 4 })).join('\n')).toContain(
+    '4 of 10 members were suspected at the same time',
+  );
+  const accusers = all('silence', 'me');
+  const often = explain(
+    suspected({ accusers }),
+    refuted(100),
+    suspected({ at: 3000, accusers }),
+    { ...refuted(100), at: 3100 },
+    suspected({ at: 6000, accusers, again: true }),
+  ).join('\n');
+  expect(often).toContain('Only me suspected it');
+  expect(often).toContain('x was suspected 2 times in the last hour, first by me each time.');
+});
+
+test('explains that nothing was recorded, and why others suspected this node', () => {
+  expect(explain()).toEqual(['No suspicion of x was recorded since 1970-01-01T00:00:00.000Z.']);
+  const accused = { at: 2000, life: '1', type: 'accused', status: 'suspect', health: 3 } as const;
+  const slow = explain({ ...accused, accusers: all('silence', 'b', 'c') }).join('\n');
+  expect(slow).toContain('b and c reported this node as suspect; it refuted that');
+  expect(slow).toContain('Its health score was 3 of 8 (0 is healthy).');
+  expect(slow).toContain('paused or short of CPU');
+  const shut = explain({ ...accused, accusers: all('refused', 'b') }, { ...accused, accusers: [] });
+  expect(shut.join('\n')).toContain('2 times in the last hour');
+});
+
+test('the same sentences exist in Chinese', () => {
+  const history = [joined, suspected(), failed()];
+  expect(explainSuspicion(member, history, 10_000, chinese)).toEqual([
+    '1970-01-01T00:00:01.000Z，x 被 me、b、c 怀疑；4.0 秒后本节点宣布它死亡。',
+    'me、b、c 没有收到回应。',
+    '本节点的 ping 在 1000 毫秒内没有回应（平时的往返时间：0.41 毫秒）；TCP 探测也没有回应。',
+    '间接 ping：b、c 没有收到它的回应，d 自己没有回答。',
+    'x 在任何路径上都没有回应，而 b、c 有回应。它的进程挂起了，或者它的机器或网络停止了工作。',
+  ]);
+});
+
+test('refused connections are no sign of a partition', () => {
+  for (const more of [{ refusing: 1 }, { accusers: all('refused', 'me') }]) {
+    expect(explain(suspected({ suspects: 2, members: 4, ...more })).join()).not.toContain(
+      'partition',
+    );
+  }
+});

@@ -1,0 +1,258 @@
+/**
+ * Explains in sentences why a member was suspected: how the probes failed, what happened next, and
+ * what to check. Uses only the events that this agent received.
+ */
+import type { Member } from '../../../membership/api/member.ts';
+import type { Accusation } from '../../../membership/members/accusation.ts';
+import type { ProbePath } from '../../../membership/events.ts';
+import type { Expiry, HistoryEntry } from '../history-entry.ts';
+import { shownStatus } from '../shown-status.ts';
+import { english } from './english.ts';
+import type { ExplanationTexts, SuspicionStart } from './explanation-texts.ts';
+
+type HistoryEntryOf<T extends HistoryEntry['type']> = Extract<HistoryEntry, { readonly type: T }>;
+
+type NamedMember = Pick<Member, 'name' | 'address' | 'status' | 'quality'>;
+
+/** A suspicion from its first accuser to its end. */
+interface Episode {
+  readonly name: string;
+  readonly address: string;
+  readonly first: HistoryEntryOf<'suspected'>;
+  /** The latest list. */
+  readonly accusers: readonly Accusation[];
+  readonly hasOtherKey: boolean;
+  readonly expired: Expiry | undefined;
+  /** How this agent's own probe failed, if it is one of the accusers. */
+  readonly path: ProbePath | undefined;
+  readonly end: HistoryEntryOf<'refuted' | 'failed' | 'rejoined' | 'left' | 'evicted'> | undefined;
+  /** The return after a death. */
+  readonly rejoined: HistoryEntryOf<'rejoined'> | undefined;
+}
+
+/** Sentences, the most important first. */
+export function explainSuspicion(
+  member: NamedMember,
+  history: readonly HistoryEntry[],
+  now: number,
+  texts: ExplanationTexts = english,
+): string[] {
+  const quality = shownStatus(member) === 'unsound' ? [texts.unsound(member.name)] : [];
+  return [...quality, ...explainHistory(member, history, now, texts)];
+}
+
+function explainHistory(
+  member: NamedMember,
+  history: readonly HistoryEntry[],
+  now: number,
+  texts: ExplanationTexts,
+): string[] {
+  const { name } = member;
+  const accused = history.filter((entry) => entry.type === 'accused');
+  if (accused.length > 0) return explainOwnSuspicion(accused, now, texts);
+  const episode = lastEpisode(member, history);
+  if (episode === undefined) {
+    if (member.status === 'dead' || member.status === 'suspect') return [texts.unrecorded(name)];
+    return [texts.neverSuspected(name, history[0] && texts.time(history[0].at))];
+  }
+  const last = history.at(-1);
+  if (last !== episode.end && (last?.type === 'left' || last?.type === 'evicted')) {
+    // Advice about the earlier suspicion would seem to be about the departure.
+    const departure = texts.departed(texts.time(last.at), name, last.type);
+    return [departure, outcome(episode, texts), ...probeResults(episode, texts)];
+  }
+  return [
+    outcome(episode, texts),
+    ...probeResults(episode, texts),
+    ...conclusion(episode, texts),
+    ...localCauses(episode, texts),
+    ...(shownStatus(member) === 'unsound' ? [] : singleAccuser(episode, texts)),
+    ...recentSuspicions(name, history, now, texts),
+  ];
+}
+
+/** Explains why other members suspected this agent's own node. */
+function explainOwnSuspicion(
+  accused: readonly HistoryEntryOf<'accused'>[],
+  now: number,
+  { nameList, own, time }: ExplanationTexts,
+): string[] {
+  const { accusers, at, health, status } = accused[accused.length - 1] as HistoryEntryOf<'accused'>;
+  const lately = accused.filter((entry) => now - entry.at < HOUR_MS).length;
+  const refused = accusers.some(({ met }) => met === 'refused');
+  return [
+    own.reported(time(at), nameList(accusers.map(({ by }) => by)), status, health),
+    refused ? own.portClosed : own.slow,
+    ...(lately > 1 ? [own.repeated(lately)] : []),
+  ];
+}
+
+function lastEpisode(member: NamedMember, history: readonly HistoryEntry[]): Episode | undefined {
+  const start = history.findLastIndex((entry) => entry.type === 'suspected' && !entry.again);
+  const first = history[start];
+  if (first?.type !== 'suspected') return undefined;
+  const rest = history.slice(start + 1);
+  const endAt = rest.findIndex(({ type }) => END_TYPES.has(type));
+  const during = endAt < 0 ? rest : rest.slice(0, endAt);
+  const suspected = [first, ...during.filter((entry) => entry.type === 'suspected')];
+  const end = rest[endAt];
+  const rejoined = rest.slice(endAt + 1).find((entry) => entry.type === 'rejoined');
+  const finalAccusers = end?.type === 'failed' ? end.accusers : [];
+  const last = suspected[suspected.length - 1] as HistoryEntryOf<'suspected'>;
+  const joined = history.slice(0, start).findLast((entry) => 'address' in entry) as
+    | HistoryEntryOf<'joined'>
+    | undefined;
+  return {
+    name: member.name,
+    address: joined?.address ?? member.address,
+    first,
+    accusers: finalAccusers.length > last.accusers.length ? finalAccusers : last.accusers,
+    hasOtherKey: [...suspected, end].some((entry) => entry && 'otherKey' in entry),
+    expired: (end?.type === 'failed' ? end : last).expired,
+    path: suspected.find(({ path }) => path !== undefined)?.path,
+    end: isEnd(end) ? end : undefined,
+    rejoined: end?.type === 'failed' ? rejoined : undefined,
+  };
+}
+
+function isEnd(entry: HistoryEntry | undefined): entry is NonNullable<Episode['end']> {
+  return entry !== undefined && END_TYPES.has(entry.type);
+}
+
+/** Names the accusers and the end of the suspicion. */
+function outcome(episode: Episode, texts: ExplanationTexts): string {
+  const { name, first, accusers, end, rejoined: back } = episode;
+  const by = texts.nameList(accusers.map((accusation) => accusation.by));
+  const start: SuspicionStart = { time: texts.time(first.at), name, by };
+  if (end === undefined) return texts.outcome.open(start);
+  const after = texts.duration(end.at - first.at);
+  switch (end.type) {
+    case 'refuted':
+      return texts.outcome.refuted(start, after);
+    case 'failed': {
+      const backMs = (back?.at ?? end.at) - end.at;
+      const rejoined = back && {
+        after: backMs < 50 ? undefined : texts.duration(backMs),
+        isRestarted: back.why === 'restarted',
+      };
+      return texts.outcome.failed(start, after, end.own, rejoined);
+    }
+    case 'rejoined':
+      return texts.outcome.rejoined(start, after);
+    case 'left':
+    case 'evicted':
+      return texts.outcome.departed(start, after, end.type);
+  }
+}
+
+/** Describes how the probes failed, by path. */
+function probeResults(
+  { accusers, path }: Episode,
+  { nameList, probe }: ExplanationTexts,
+): string[] {
+  const results = (['refused', 'gone', 'silence'] as const).flatMap((result) => {
+    const names = accusers.filter(({ met }) => met === result).map(({ by }) => by);
+    return names.length === 0 ? [] : [probe.accusers[result](nameList(names))];
+  });
+  const sentences = [`${results.join(probe.separator)}${probe.end}`];
+  if (path === undefined) return sentences;
+  const { helpers, rttMs, stream, tookMs } = path;
+  const indirect = (['gone', 'refused', 'silence', undefined] as const).flatMap((result) => {
+    const names = helpers.filter(({ met }) => met === result).map(({ name }) => name);
+    return names.length === 0 ? [] : [probe.helper[result ?? 'none'](nameList(names))];
+  });
+  return [
+    ...sentences,
+    probe.ping(tookMs, rttMs, stream),
+    indirect.length === 0 ? probe.noHelper : probe.helpers(indirect),
+  ];
+}
+
+/** Names the probable cause, and what to check. */
+function conclusion(episode: Episode, texts: ExplanationTexts): string[] {
+  const { accusers, address, end, rejoined: back, first } = episode;
+  const { conclusion: causes, duration } = texts;
+  const { expired } = episode;
+  if (expired !== undefined) return [causes.expired[expired.by](texts.time(expired.at))];
+  const gone = accusers.some(({ met }) => met === 'gone') || end?.type === 'rejoined';
+  const refused = accusers.some(({ met }) => met === 'refused');
+  if (gone || back?.why === 'restarted') return [causes.restarted];
+  if (end?.type === 'refuted') {
+    if (refused) return [causes.portClosed(address)];
+    if (isProbablyCutOff(episode)) return [causes.aliveButCutOff];
+    return [causes.aliveButSlow(duration(end.at - first.at))];
+  }
+  if (back !== undefined) {
+    const after = duration(back.at - first.at);
+    return [isProbablyCutOff(episode) ? causes.returnedAfterCut(after) : causes.returned(after)];
+  }
+  if (end?.type === 'left' || end?.type === 'evicted') return [];
+  if (episode.hasOtherKey) return [causes.otherKey(address)];
+  if (refused) return [causes.noListener(address)];
+  return timeoutConclusion(episode, texts);
+}
+
+/** True if this node's own probe failed and no helper replied to it either. */
+function isProbablyCutOff({ first, path }: Episode): boolean {
+  if (path === undefined) return false;
+  const isUnanswered = path.helpers.every(({ met }) => met === undefined);
+  return isUnanswered && (path.helpers.length > 0 || first.health >= HEALTH_BAD);
+}
+
+function timeoutConclusion(episode: Episode, texts: ExplanationTexts): string[] {
+  const { conclusion: causes, nameList } = texts;
+  const answered = episode.path?.helpers
+    .filter(({ met }) => met !== undefined)
+    .map((helper) => helper.name);
+  if (answered === undefined) return [];
+  if (answered.length > 0) return [causes.hangs(episode.name, nameList(answered))];
+  return [causes.noHelperReplied];
+}
+
+/** Lists signs that this node, not the member, had a problem. */
+function localCauses({ first, accusers }: Episode, { sign }: ExplanationTexts): string[] {
+  const { health, members, refusing = 0, suspects } = first;
+  // A machine that refuses connections is reachable, so it is no sign of a partition.
+  const silent = suspects - refusing;
+  const isSilent = accusers.every(({ met }) => met === 'silence');
+  const isCommon = isSilent && silent > 1 && silent * 3 >= members;
+  return [
+    ...(isCommon ? [sign.manySuspects(silent, members)] : []),
+    ...(health > 0 ? [sign.slowHere(health)] : []),
+  ];
+}
+
+/** Points to one path. That would mislead for an unsound member, which many others suspect. */
+function singleAccuser({ first, accusers }: Episode, { sign }: ExplanationTexts): string[] {
+  const [only, ...more] = accusers;
+  return only !== undefined && more.length === 0 && first.members > 3
+    ? [sign.oneAccuser(only.by)]
+    : [];
+}
+
+function recentSuspicions(
+  name: string,
+  history: readonly HistoryEntry[],
+  now: number,
+  { sign }: ExplanationTexts,
+): string[] {
+  const suspicions = history.filter(
+    (entry): entry is HistoryEntryOf<'suspected'> =>
+      entry.type === 'suspected' && !entry.again && now - entry.at < HOUR_MS,
+  );
+  if (suspicions.length < 2) return [];
+  const accusers = new Set(suspicions.map(({ accuser }) => accuser));
+  const [only] = accusers;
+  return [sign.repeated(name, suspicions.length, accusers.size === 1 ? only : undefined)];
+}
+
+const END_TYPES: ReadonlySet<string> = new Set([
+  'refuted',
+  'failed',
+  'rejoined',
+  'left',
+  'evicted',
+]);
+/** A node that gets no replies at all reaches this score in two or three probe periods. */
+const HEALTH_BAD = 3;
+const HOUR_MS = 3_600_000;

@@ -1,0 +1,263 @@
+import type { AbortSignalLike } from '../../cluster/platform.ts';
+import type { Closed } from '../../cluster/events/events.ts';
+import type { ClusterCounters } from '../../cluster/node-instance.ts';
+import type { Content, Json } from '../../features/kit/content.ts';
+import type { PublishResult } from '../../features/topics/api/topic-notice.ts';
+import type { Trace } from '../../features/topics/api/trace.ts';
+import type { Traced } from '../../features/topics/trace/traced-events.ts';
+import type { RotatedKeys, RotateKeysOptions } from '../../cluster/key-rotation.ts';
+import type { ImpairmentSettings } from '../../core/network/impairment-settings.ts';
+import type { ListedKey } from '../../core/transport/keyring.ts';
+import { HearsayError, UsageError } from '../../core/index.ts';
+import type { Tags } from '../../membership/members/member-info.ts';
+import type { AgentInfo } from './agent-info.ts';
+import type { RecordedView, NamedHistoryEntry } from './history-entry.ts';
+import type { Access, AgentEvent, ListedEntry, ListedMember } from './messages.ts';
+import type { MemberDetails, RotationNotice } from './messages.ts';
+import type { FollowNotice, PublishRequest, QueryNotice, QueryRequest } from './messages.ts';
+import type { KeyChanged, TagsChanged, TraceRequest, WatchNotice } from './messages.ts';
+import { BYTES_TYPE, AgentConnection } from './agent-connection.ts';
+import type { Disconnected, HearsayClientOptions } from './agent-connection.ts';
+
+/**
+ * Client for the HTTP API of an agent, in Node.js and in browsers.
+ *
+ * Each method rejects with NO_AGENT if no agent answers, or with the error of the agent.
+ */
+export class HearsayClient {
+  readonly #connection: AgentConnection;
+
+  /** @throws UsageError BAD_OPTION */
+  constructor(options: HearsayClientOptions = {}) {
+    this.#connection = new AgentConnection(options);
+  }
+
+  /** Address of the agent. */
+  get url(): string {
+    return this.#connection.url;
+  }
+
+  /** Rights of this client. Rejects with NO_ACCESS if its token is wrong. */
+  async access(): Promise<Access> {
+    return this.#connection.request('GET', '/v1/access');
+  }
+
+  async info(): Promise<AgentInfo> {
+    return this.#connection.request('GET', '/v1/info');
+  }
+
+  async counters(): Promise<ClusterCounters> {
+    return this.#connection.request('GET', '/v1/counters');
+  }
+
+  async members(all = false): Promise<ListedMember[]> {
+    return this.#connection.request('GET', all ? '/v1/members?all' : '/v1/members');
+  }
+
+  /** Rejects with NO_SUCH_MEMBER. */
+  async member(name: string): Promise<MemberDetails> {
+    return this.#connection.request('GET', `/v1/members/${pathSegment('member', name)}`);
+  }
+
+  /** Status changes of a member as other agents recorded them. */
+  async views(name: string): Promise<RecordedView[]> {
+    return this.#connection.request('GET', `/v1/members/${pathSegment('member', name)}/views`);
+  }
+
+  /** Latest recorded events of all members, oldest first. */
+  async history(): Promise<NamedHistoryEntry[]> {
+    return this.#connection.request('GET', '/v1/history');
+  }
+
+  /** Resolves when the agent knows a member at one of the seeds. */
+  async join(seeds: readonly string[]): Promise<{ readonly members: number }> {
+    return this.#connection.request('POST', '/v1/join', { seeds });
+  }
+
+  /** Resolves when the agent has left its cluster. */
+  async leave(): Promise<Pick<Closed, 'undelivered'>> {
+    return this.#connection.request('POST', '/v1/leave', {});
+  }
+
+  /** Tags of the agent. */
+  async tags(): Promise<Tags> {
+    return (await this.#connection.request<{ tags: Tags }>('GET', '/v1/tags')).tags;
+  }
+
+  /** Replaces all tags of the agent. */
+  async setTags(tags: Tags): Promise<void> {
+    await this.#connection.request('POST', '/v1/tags', { tags });
+  }
+
+  /** Removes and sets some tags of the agent. All others stay. */
+  async changeTags(tags: Tags, remove: readonly string[] = []): Promise<TagsChanged> {
+    return this.#connection.request('PATCH', '/v1/tags', { tags, remove });
+  }
+
+  /** Resolves to false if the member is unknown. */
+  async evict(name: string): Promise<boolean> {
+    return (await this.#connection.request<{ evicted: boolean }>('POST', '/v1/evict', { name }))
+      .evicted;
+  }
+
+  /** Keys that start with `prefix`. Rejects with NO_SUCH_MEMBER. */
+  async entries(scope: DataScope, prefix = ''): Promise<ListedEntry[]> {
+    return this.#connection.request(
+      'GET',
+      `${dataRoute(scope)}?prefix=${encodeURIComponent(prefix)}`,
+    );
+  }
+
+  /** Rejects with NO_SUCH_KEY, NO_SUCH_MEMBER. */
+  async get(scope: DataScope, key: string): Promise<Content> {
+    const response = await this.#connection.send('GET', dataRoute(scope, key));
+    if (response.headers.get('content-type') === BYTES_TYPE) {
+      return new Uint8Array(await response.arrayBuffer());
+    }
+    return JSON.parse(await response.text()) as Json;
+  }
+
+  /** Writes a key. Rejects with the errors of `state.set` or `map.set`. */
+  async set(scope: 'state' | 'map', key: string, content: Content): Promise<void> {
+    await this.#connection.request('PUT', dataRoute(scope, key), content);
+  }
+
+  /** Resolves to false if the key did not exist. */
+  async delete(scope: 'state' | 'map', key: string): Promise<boolean> {
+    return (await this.#connection.request<{ deleted: boolean }>('DELETE', dataRoute(scope, key)))
+      .deleted;
+  }
+
+  /** Existing keys, then changes, until the agent ends or `signal` is aborted. */
+  watch(
+    scope: DataScope,
+    prefix = '',
+    signal?: AbortSignalLike,
+  ): AsyncGenerator<WatchNotice, void> {
+    const route = `${dataRoute(scope)}?watch&prefix=${encodeURIComponent(prefix)}`;
+    return this.#connection.events('GET', route, { signal });
+  }
+
+  async keys(): Promise<ListedKey[]> {
+    return this.#connection.request('GET', '/v1/keys');
+  }
+
+  /** Resolves to the fingerprint. Rejects with BAD_SECRET or BAD_KEY. */
+  async addKey(secret: string): Promise<string> {
+    const answer = await this.#connection.request<{ fingerprint: string }>('POST', '/v1/keys', {
+      secret,
+    });
+    return answer.fingerprint;
+  }
+
+  /**
+   * Rejects with BAD_KEY, also if another member does not have the key.
+   *
+   * @param force true to skip this check. Default: only by the control socket
+   */
+  async useKey(fingerprint: string, force?: boolean): Promise<KeyChanged> {
+    return this.#connection.request('POST', '/v1/keys/use', { fingerprint, force });
+  }
+
+  /**
+   * Rejects with BAD_KEY, also if another member encrypts with the key.
+   *
+   * @param force true to skip this check. Default: only by the control socket
+   */
+  async removeKey(fingerprint: string, force?: boolean): Promise<KeyChanged> {
+    return this.#connection.request('POST', '/v1/keys/remove', { fingerprint, force });
+  }
+
+  /** Replaces the key on all members. Rejects with the errors of `rotateKeys`. */
+  async rotateKeys({ onProgress, ...body }: RotateKeysOptions = {}): Promise<RotatedKeys> {
+    const notices = this.#connection.events<RotationNotice>('POST', '/v1/keys/rotate', { body });
+    for await (const notice of notices) {
+      if (notice.type === 'stopped') throw new HearsayError(notice.code, notice.message);
+      if (notice.type === 'rotated') {
+        const { type: _type, ...result } = notice;
+        return result;
+      }
+      onProgress?.({ step: notice.step, members: notice.members });
+    }
+    throw new HearsayError('NO_AGENT', `the agent at ${this.url} has ended: rotate again`);
+  }
+
+  /** Simulated network faults. Empty if there are none. */
+  async impairments(): Promise<ImpairmentSettings> {
+    return this.#connection.request('GET', '/v1/impairments');
+  }
+
+  /** Replaces all simulated network faults. Resolves to the current ones. */
+  async impair(settings: ImpairmentSettings): Promise<ImpairmentSettings> {
+    return this.#connection.request('PUT', '/v1/impairments', settings);
+  }
+
+  /** A snapshot, then all events until the agent ends. */
+  events(options: AgentEventsOptions = {}): AsyncGenerator<AgentEvent, void> {
+    return this.#connection.events('GET', eventsRoute(options), options);
+  }
+
+  /**
+   * The same, but connects again after a lost connection. Then `disconnected` comes first, and a
+   * new snapshot only if events are missing.
+   */
+  liveEvents(options: AgentEventsOptions = {}): AsyncGenerator<AgentEvent | Disconnected, void> {
+    return this.#connection.liveEvents(eventsRoute(options), options.signal);
+  }
+
+  /** Rejects with the errors of `topic.publish`. */
+  async publish(topic: string, request: PublishRequest): Promise<PublishResult> {
+    return this.#connection.request('POST', `/v1/topics/${pathSegment('topic', topic)}`, request);
+  }
+
+  /** Events of a topic until the agent ends. With `replay`, stored events come first. */
+  follow(topic: string, replay: boolean): AsyncGenerator<FollowNotice, void> {
+    const route = `/v1/topics/${pathSegment('topic', topic)}`;
+    return this.#connection.events('GET', replay ? `${route}?replay` : route);
+  }
+
+  /** Latest traced events, newest first. */
+  async traced(): Promise<Traced[]> {
+    return this.#connection.request('GET', '/v1/traces');
+  }
+
+  /** Path of a traced event to each member. Rejects with NO_SUCH_TRACE. */
+  async trace(request: TraceRequest): Promise<Trace> {
+    return this.#connection.request('POST', '/v1/traces', request);
+  }
+
+  /** Answers as they arrive, then the summary. Rejects with the errors of `cluster.query`. */
+  query(request: QueryRequest): AsyncGenerator<QueryNotice, void> {
+    return this.#connection.events('POST', '/v1/query', { body: request });
+  }
+}
+
+export interface AgentEventsOptions {
+  /** True to include changes of the state and the map. */
+  readonly data?: boolean | undefined;
+  /** Ends the stream. */
+  readonly signal?: AbortSignalLike | undefined;
+}
+
+function eventsRoute({ data = false }: AgentEventsOptions): string {
+  return data ? '/v1/events?data' : '/v1/events';
+}
+
+/** State of the agent, the shared map, or the state of another member. */
+export type DataScope = 'state' | 'map' | { readonly member: string };
+
+function dataRoute(scope: DataScope, key?: string): string {
+  const route =
+    typeof scope === 'string'
+      ? `/v1/${scope}`
+      : `/v1/members/${pathSegment('member', scope.member)}/state`;
+  return key === undefined ? route : `${route}/${pathSegment('key', key)}`;
+}
+
+/** Rejects `.` and `..`, because URLs resolve them even if they are encoded (URL standard, 4.4). */
+function pathSegment(what: string, text: string): string {
+  if (!['', '.', '..'].includes(text)) return encodeURIComponent(text);
+  const why =
+    text === '' ? 'it is empty: give a name' : `"${text}" is not allowed: give another name`;
+  throw new UsageError('BAD_OPTION', `${what}: ${why}`);
+}

@@ -1,0 +1,77 @@
+import type { ClusterEventOf, ClusterEventType } from '../../cluster/events/events.ts';
+import type { NodeId, Status } from '../../core/index.ts';
+
+/** Recorded event of a member. */
+export type HistoryEntry = {
+  /** Time on this agent, in ms since 1970. */
+  readonly at: number;
+  /** `nodeId` of the instance. */
+  readonly life: NodeId;
+} & HistoryEvent;
+
+/** The same with the name of the member. */
+export type NamedHistoryEntry = HistoryEntry & { readonly name: string };
+
+export type HistoryEvent =
+  | { readonly type: 'joined'; readonly address: string }
+  | {
+      readonly type: 'rejoined';
+      readonly address: string;
+      readonly why: ClusterEventOf<'member-rejoined'>['why'];
+      readonly before: { readonly status: string; readonly life: NodeId };
+    }
+  | (EventFields<'member-suspected', 'accuser' | 'accusers' | 'path' | 'again'> & {
+      readonly type: 'suspected';
+      /** Number of suspected members at that time, this one included, and of live members. */
+      readonly suspects: number;
+      readonly members: number;
+      /** Number of other suspects with a closed port or another instance. Missing if 0. */
+      readonly refusing?: number;
+      /** Health score of this agent, from 0 (healthy) to 8. */
+      readonly health: number;
+      /** True if this agent has just rejected packets from the member, because of their key. */
+      readonly otherKey?: boolean;
+      /** Set if the identity of the member had ended by then. */
+      readonly expired?: Expiry;
+    })
+  | (EventFields<'member-refuted', 'afterMs'> & { readonly type: 'refuted' })
+  | (EventFields<'member-failed', 'accusers' | 'own' | 'afterMs'> & {
+      readonly type: 'failed';
+      /** The same marks. */
+      readonly otherKey?: boolean;
+      readonly expired?: Expiry;
+    })
+  | { readonly type: 'left' | 'evicted' }
+  | { readonly type: 'unsound' | 'sound' }
+  | (EventFields<'member-updated', 'changed'> & {
+      readonly type: 'updated';
+      readonly address: string;
+    })
+  /** Other members suspected this node. */
+  | (EventFields<'accused', 'status' | 'accusers' | 'health'> & { readonly type: 'accused' })
+  | (EventFields<'slept', 'forMs'> & { readonly type: 'slept' });
+
+type EventFields<T extends ClusterEventType, K extends keyof ClusterEventOf<T>> = Pick<
+  ClusterEventOf<T>,
+  K
+>;
+
+/** Status changes of a member as another agent recorded them, oldest first. */
+export interface RecordedView {
+  /** Name of the member with that agent. */
+  readonly from: string;
+  readonly changes: readonly RecordedStatus[];
+}
+
+export interface RecordedStatus {
+  /** Time on that agent, in ms since 1970. */
+  readonly at: number;
+  readonly status: Status;
+}
+
+/** End of an identity, by its certificate or by `until` in the trust file. */
+export interface Expiry {
+  /** Milliseconds since 1970. */
+  readonly at: number;
+  readonly by: 'certificate' | 'until';
+}

@@ -1,2 +1,0 @@
-export * from './local-health.ts';
-export * from './suspicion-timeout.ts';

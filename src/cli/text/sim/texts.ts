@@ -1,5 +1,0 @@
-import type { Language } from '../language.ts';
-import { chinese } from './chinese.ts';
-import { english, type SimTexts } from './english.ts';
-
-export const SIM_TEXTS: Readonly<Record<Language, SimTexts>> = { en: english, zh: chinese };

@@ -1,0 +1,366 @@
+/// <reference lib="esnext.disposable" preserve="true" />
+import { checkTags } from '../membership/config.ts';
+import { checkTopic } from '../features/topics/published-event.ts';
+import type { Grant } from '../membership/identity/certificate.ts';
+import type { ResourceCounts } from './protocol/usage.ts';
+import type { RunOnceResult } from '../membership/events.ts';
+import type { Tags } from '../membership/members/member-info.ts';
+import type { Traced } from '../features/topics/trace/traced-events.ts';
+import type { ZoneSummary } from '../membership/zones/zones.ts';
+import type { Answers } from '../features/queries/api/answers.ts';
+import type { ClusterOptions, JoinRequest } from './options/join-cluster-options.ts';
+import type { Content } from '../features/kit/content.ts';
+import { DirectMessages, type MessageHandler, type SendOptions } from '../features/send/api.ts';
+import { Everywhere } from '../features/state/api/everywhere.ts';
+import { EventStream } from '../features/kit/event-stream.ts';
+import { largeBytesOf } from './events/event-translator.ts';
+import type { Closed, ClusterEvent, ClusterEventType } from './events/events.ts';
+import type { ClusterCounters } from './node-instance.ts';
+import type { Listener } from './events/event-listeners.ts';
+import { InstanceManager } from './instance-manager.ts';
+import { LiveMembers } from '../membership/api/live-members.ts';
+import { SILENT } from '../core/logger.ts';
+import type { Member } from '../membership/api/member.ts';
+import { Members } from '../membership/api/members.ts';
+import type { Platform } from './platform.ts';
+import { Queries, type QueryHandler, type QueryOptions } from '../features/queries/api/queries.ts';
+import { Ring, type RingOptions } from '../features/ring/api.ts';
+import { JobRunner, type RunOnceOptions } from '../features/run-once/api.ts';
+import { SharedMap } from '../features/state/api/shared-map.ts';
+import { MemberState, OwnState } from '../features/state/api/state.ts';
+import { Topic } from '../features/topics/api/topic.ts';
+import { collectTrace, type Trace } from '../features/topics/api/trace.ts';
+import { TopicListeners } from '../features/topics/api/topic-listeners.ts';
+import { WriteWaits } from '../features/state/api/write-waits.ts';
+
+/**
+ * Node in a cluster. Gives access to members, events, shared state and queries.
+ *
+ * After `leave()` or an eviction the last known data stays readable. `join()` then starts a new
+ * instance of the node.
+ */
+export class Cluster implements AsyncDisposable {
+  readonly name: string;
+  /** Members that this node knows, itself included. */
+  readonly members: Members;
+  /** Keys and values of this node that all members can read. */
+  readonly state: OwnState;
+  /** Map that all members can read and write. */
+  readonly map: SharedMap;
+  /** Index over the state of all live members. */
+  readonly everywhere: Everywhere;
+  readonly #instances: InstanceManager;
+  readonly #live: LiveMembers;
+  readonly #messages: DirectMessages;
+  readonly #jobs: JobRunner;
+  readonly #queries: Queries;
+  readonly #topics: TopicListeners;
+
+  /** Does not open sockets yet; `join()` does. */
+  constructor(platform: Platform, options: ClusterOptions) {
+    checkTags(options.tags);
+    const { logger = SILENT, name } = options;
+    this.name = name;
+    this.#instances = new InstanceManager(platform, options);
+    this.#queries = new Queries(this.#instances, logger, platform.builtInAnswers);
+    this.#topics = new TopicListeners(this.#instances, logger);
+    this.#messages = new DirectMessages(this.#instances, logger);
+    this.#jobs = new JobRunner(this.#instances, logger);
+    this.#live = new LiveMembers(this.#instances, platform);
+    this.members = new Members(
+      () => this.#instances.last?.allMembers() ?? [],
+      (member) => this.#instances.last?.member(member),
+      () => this.#instances.last?.live ?? 0,
+      this.#live,
+    );
+    const waits = new WriteWaits(this.#instances, platform);
+    this.state = new OwnState(this.#instances, name, waits);
+    this.map = new SharedMap(this.#instances, waits);
+    this.everywhere = new Everywhere(this.#instances, this.#live);
+  }
+
+  /**
+   * This node as a member of the cluster.
+   *
+   * @throws HearsayError NOT_RUNNING before the first join
+   */
+  get self(): Member {
+    return this.#instances.lastInstance('self').self;
+  }
+
+  /** Public key, role and period of validity of this node. Undefined without identities. */
+  get identity(): Grant | undefined {
+    return this.#instances.last?.grant;
+  }
+
+  /**
+   * Zones by name, each with its number of live `members` and the names of its `relays`. Undefined
+   * without the option `zones`.
+   */
+  get zones(): readonly ZoneSummary[] | undefined {
+    return this.#instances.last?.zones;
+  }
+
+  /** Returns the state of a member. It is empty if the member is unknown. */
+  stateOf(member: string | Pick<Member, 'name'>): MemberState {
+    return new MemberState(this.#instances, typeof member === 'string' ? member : member.name);
+  }
+
+  /** Phase of this node. Most methods need `running`; `setTags` also works while `joining`. */
+  get phase(): 'joining' | 'running' | 'leaving' | 'stopped' {
+    return this.#instances.phase;
+  }
+
+  /**
+   * Lifeguard's local health score, from 0 (healthy) to 8. It rises if this node is slow or cannot
+   * reach others.
+   *
+   * @throws HearsayError NOT_RUNNING before the first join
+   */
+  get health(): number {
+    return this.#instances.lastInstance('health').health;
+  }
+
+  /**
+   * Number of items that this node has in memory, and of those it refused for lack of room.
+   *
+   * @throws HearsayError NOT_RUNNING before the first join
+   */
+  get load(): ResourceCounts {
+    return this.#instances.lastInstance('load').load;
+  }
+
+  /**
+   * Counters of the protocol and the network since the last join. For a rate, subtract two results.
+   *
+   * @throws HearsayError NOT_RUNNING before the first join
+   */
+  counters(): ClusterCounters {
+    return this.#instances.lastInstance('counters').counters;
+  }
+
+  /**
+   * 32-bit checksum of the live members. Equal on all nodes with the same member list.
+   *
+   * @throws HearsayError NOT_RUNNING before the first join
+   */
+  get checksum(): number {
+    return this.#instances.lastInstance('checksum').checksum;
+  }
+
+  /**
+   * Wall clock of this node: `Date.now()`, or the simulated time in a test.
+   *
+   * @throws HearsayError NOT_RUNNING
+   */
+  get wallMs(): number {
+    return this.#instances.command('wallMs', (_, env) => Math.floor(env.wallMs));
+  }
+
+  /** Resolves when the node has left or stopped and its sockets are closed. Never rejects. */
+  get closed(): Promise<Closed> {
+    return this.#instances.wrapPromise(this.#instances.closed);
+  }
+
+  /**
+   * Resolves when this node has the state and the map that the cluster had when it joined, or has
+   * left. `joinCluster` waits for that, but not longer than `joinTimeoutMs`. Never rejects.
+   */
+  get synced(): Promise<void> {
+    return this.#instances.wrapPromise(this.#instances.synced);
+  }
+
+  /** Adds a listener for one type of event. It may call any method, also `leave()`. */
+  on<T extends ClusterEventType>(type: T, listener: Listener<T>): this {
+    this.#instances.listeners.add(type, listener, false);
+    return this;
+  }
+
+  /** Adds a listener that is removed after the first event. */
+  once<T extends ClusterEventType>(type: T, listener: Listener<T>): this {
+    this.#instances.listeners.add(type, listener, true);
+    return this;
+  }
+
+  /** Removes a listener. */
+  off<T extends ClusterEventType>(type: T, listener: Listener<T>): this {
+    this.#instances.listeners.remove(type, listener);
+    return this;
+  }
+
+  /**
+   * Returns all events for a `for await` loop, until the node leaves. If more than `bufferMax`
+   * events are unread (default: 1,024), `overflow` replaces the oldest.
+   *
+   * @throws HearsayError NOT_RUNNING
+   */
+  events(options: { readonly bufferMax?: number } = {}): EventStream<ClusterEvent> {
+    const onEnd = this.#instances.listenToAll('events', (event) => {
+      stream.push(event);
+      if (event.type === 'closed') stream.end();
+    });
+    const stream = new EventStream<ClusterEvent>({
+      bufferMax: options.bufferMax ?? EVENTS_MAX,
+      bytesOf: largeBytesOf,
+      wrapPromise: this.#instances.wrapPromise,
+      onEnd,
+    });
+    return stream;
+  }
+
+  /**
+   * Joins the cluster again after `leave()`, and resolves after the first push-pull with a member.
+   * If the node is running, contacts the given seeds and resolves when it knows a member there.
+   *
+   * @throws HearsayError JOIN_TIMEOUT, NAME_TAKEN, STREAM_BLOCKED, WRONG_CLUSTER, WRONG_KEY,
+   * IDENTITY_REFUSED, ABORTED, PORT_IN_USE or ADDRESS_UNAVAILABLE
+   */
+  join(request: JoinRequest = {}): Promise<void> {
+    return this.#instances.wrapPromise(this.#instances.join(request));
+  }
+
+  /**
+   * Leaves the cluster. First, another member gets what this node has published and written and no
+   * other member has; that takes at most `leaveTimeoutMs`. Then the others are informed, for at
+   * most 2 s, and the sockets are closed. Resolves like `closed`; `undelivered` names what did not
+   * arrive in time. Cancels a join that is in progress. Never rejects.
+   */
+  leave(): Promise<void & Closed> {
+    // `void` keeps programs valid that return this promise as `Promise<void>`.
+    return this.#instances.wrapPromise(this.#instances.leave()) as Promise<void & Closed>;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.leave();
+  }
+
+  /**
+   * Replaces all tags of this node. They are kept when this object joins again.
+   *
+   * @throws HearsayError TAGS_TOO_LARGE, BAD_OPTION, NOT_RUNNING
+   */
+  setTags(tags: Tags): void {
+    this.#instances.setTags(tags);
+    this.#live.handleEvent('member-updated');
+  }
+
+  /**
+   * Removes a member from the cluster and stops its node. The member can return after a restart.
+   * Returns false if the name is unknown.
+   *
+   * @throws HearsayError NOT_RUNNING, NOT_PERMITTED or BAD_IDENTITY
+   */
+  evict(name: string): boolean {
+    return this.#instances.command('evict', (protocol, env) => protocol.evict(env, name));
+  }
+
+  /**
+   * Sends a query to all members, this node included, and returns their answers as they arrive.
+   * `options` can select members.
+   *
+   * @param name text of 1 to 128 bytes
+   * @param payload JSON or a Uint8Array, at most 1,023 bytes
+   * @throws HearsayError NOT_RUNNING, QUERY_TOO_LARGE, TOO_MANY_QUERIES, VALUE_UNUSABLE, BAD_OPTION
+   * or TAGS_TOO_LARGE
+   */
+  query<T = Content>(name: string, payload?: unknown, options: QueryOptions = {}): Answers<T> {
+    return this.#queries.sendQuery(name, payload, options) as Answers<unknown> as Answers<T>;
+  }
+
+  /**
+   * Adds the handler that answers queries with this name. Returns a function that removes it.
+   *
+   * @throws UsageError HANDLER_TAKEN, or BAD_OPTION if the name starts with `hearsay:`
+   */
+  answer<T = Content>(name: string, handler: QueryHandler<T>): () => void {
+    return this.#queries.addHandler(name, handler as QueryHandler<unknown>);
+  }
+
+  /**
+   * Sends a message to one member, which may be this node, and resolves to the result of its
+   * handler. Handlers start at most once for each message, in the order of its sender.
+   *
+   * Rejects with NO_SUCH_MEMBER, MEMBER_UNREACHABLE, SEND_TIMEOUT, NO_HANDLER, HANDLER_FAILED,
+   * MESSAGE_TOO_LARGE, QUEUE_FULL, VALUE_UNUSABLE, BAD_OPTION or NOT_RUNNING.
+   *
+   * @param name text of 1 to 128 bytes
+   * @param payload JSON or a Uint8Array, at most 1 MiB
+   */
+  send<R = Content | undefined>(
+    member: string | Pick<Member, 'name'> | undefined,
+    name: string,
+    payload?: unknown,
+    options: SendOptions = {},
+  ): Promise<R> {
+    const result = this.#messages.send(member, name, payload, options);
+    return this.#instances.wrapPromise(result as Promise<R>);
+  }
+
+  /**
+   * Adds the handler for messages with this name. Returns a function that removes it.
+   *
+   * @throws UsageError HANDLER_TAKEN or BAD_OPTION
+   */
+  receive<T = Content | undefined>(name: string, handler: MessageHandler<T>): () => void {
+    return this.#messages.addHandler(name, handler as MessageHandler<unknown>);
+  }
+
+  /**
+   * Calls and awaits `run` if a majority of the voters chooses this call. At most one call with
+   * this key runs. Without a majority none does.
+   *
+   * Rejects with the error of `run`, VOTERS_DIFFER, JOB_TOO_OLD, QUEUE_FULL, BAD_OPTION or
+   * NOT_RUNNING.
+   *
+   * @param key names one run of a job, such as `report/2026-03-01`; 1 to 256 bytes
+   */
+  runOnce(key: string, options: RunOnceOptions, run: () => unknown): Promise<RunOnceResult> {
+    return this.#instances.wrapPromise(this.#jobs.runOnce(key, options, run));
+  }
+
+  /**
+   * Returns a ring, which assigns each key to one live member, a sound one if there is any.
+   *
+   * @throws UsageError BAD_OPTION
+   */
+  ring(name: string, options: RingOptions = {}): Ring {
+    return new Ring(name, options, this.name, this.#live);
+  }
+
+  /**
+   * Returns a topic, to publish events and to listen to them.
+   *
+   * @param name text of 1 to 128 bytes
+   * @throws UsageError BAD_TOPIC
+   */
+  topic<T = Content>(name: string): Topic<T> {
+    checkTopic(name);
+    return new Topic<T>(name, this.#topics, this.#instances.wrapPromise);
+  }
+
+  /**
+   * Returns the latest events that were published with `trace`, newest first.
+   *
+   * @throws HearsayError NOT_RUNNING
+   */
+  traced(): Traced[] {
+    return this.#instances.command('traced', ({ topics }) => topics.tracedEvents());
+  }
+
+  /**
+   * Asks all members how a traced event reached them. Resolves when all have answered, or after
+   * `timeoutMs` (default: 5,000). Rejects with NOT_RUNNING.
+   */
+  trace(
+    traced: Traced,
+    { timeoutMs = 5000 }: { readonly timeoutMs?: number } = {},
+  ): Promise<Trace> {
+    const sendQuery = this.query.bind(this);
+    return this.#instances.wrapPromise(
+      collectTrace(traced, [...this.members.all()], sendQuery, timeoutMs),
+    );
+  }
+}
+
+/** Some 300 bytes each. */
+const EVENTS_MAX = 1024;

@@ -1,0 +1,116 @@
+import { checkEventType } from './event-types.ts';
+import type { ClusterEvent, ClusterEventOf, ClusterEventType } from './events.ts';
+import { logEvent, type LocalNode } from './log-event.ts';
+import { describeError } from '../../core/logger.ts';
+import type { Logger } from './logger.ts';
+
+export type Listener<T extends ClusterEventType> = (event: ClusterEventOf<T>) => unknown;
+
+type ListenerType = ClusterEventType | 'change or moved';
+
+export type OnListenerError = (type: ListenerType, error: unknown) => void;
+
+/**
+ * Logs events and calls the program's listeners.
+ *
+ * Listeners run in a microtask, in the order of the events: the call that caused an event has
+ * returned, so a listener may call the cluster. Errors of a listener are logged, and the other
+ * listeners still get the event.
+ */
+export class EventListeners {
+  readonly #byType = new Map<ClusterEventType, EventRegistration[]>();
+  /** Listeners for all events, with the number of the first event that each gets. */
+  readonly #allEventListeners = new Map<(event: ClusterEvent) => void, number>();
+  readonly #logger: Logger;
+  readonly #onListenerError: OnListenerError;
+  readonly #local: LocalNode | undefined;
+  #queue: ClusterEvent[] = [];
+  /** Number of delivered events. */
+  #delivered = 0;
+  /** Number of emitted events. */
+  #emitted = 0;
+  #isDraining = false;
+
+  /** @param onListenerError called after the error was logged */
+  constructor(logger: Logger, onListenerError: OnListenerError = () => {}, local?: LocalNode) {
+    this.#local = local;
+    this.#logger = logger;
+    this.#onListenerError = onListenerError;
+  }
+
+  /**
+   * A listener that is added twice is called twice, as with Node's EventEmitter.
+   *
+   * @throws UsageError BAD_OPTION if there is no such event
+   */
+  add<T extends ClusterEventType>(type: T, listener: Listener<T>, once: boolean): void {
+    checkEventType(type);
+    const registration: EventRegistration = { listener: listener as AnyListener, once };
+    this.#byType.set(type, [...(this.#byType.get(type) ?? []), registration]);
+  }
+
+  /** Removes the latest registration of this listener, if there is one. */
+  remove<T extends ClusterEventType>(type: T, listener: Listener<T>): void {
+    const all = this.#byType.get(type) ?? [];
+    const index = all.findLastIndex((registration) => registration.listener === listener);
+    if (index >= 0) this.#byType.set(type, all.toSpliced(index, 1));
+  }
+
+  /**
+   * Adds a listener for all events, called before the others. Returns a function to remove it.
+   *
+   * @param skipsQueued true to skip events that have happened but are not delivered yet
+   */
+  listenToAll(listener: (event: ClusterEvent) => void, skipsQueued = false): () => void {
+    this.#allEventListeners.set(listener, skipsQueued ? this.#emitted : 0);
+    return () => this.#allEventListeners.delete(listener);
+  }
+
+  emit(event: ClusterEvent): void {
+    logEvent(this.#logger, event, this.#local);
+    this.#queue.push(event);
+    this.#emitted++;
+    if (this.#isDraining) return;
+    this.#isDraining = true;
+    void Promise.resolve().then(() => this.#drain());
+  }
+
+  /** Calls a listener of the program, and reports its error or rejection. */
+  call(type: ListenerType, listener: () => unknown): void {
+    const report = (error: unknown): void => {
+      this.#logger.error(`a listener of ${type} threw: ${describeError(error)}`);
+      this.#onListenerError(type, error);
+    };
+    try {
+      const result = listener();
+      if (result instanceof Promise) result.catch(report);
+    } catch (error) {
+      report(error);
+    }
+  }
+
+  #drain(): void {
+    while (this.#queue.length > 0) {
+      const events = this.#queue;
+      this.#queue = [];
+      for (const event of events) this.#deliver(event);
+    }
+    this.#isDraining = false;
+  }
+
+  #deliver(event: ClusterEvent): void {
+    const number = this.#delivered++;
+    for (const [listener, first] of this.#allEventListeners) if (number >= first) listener(event);
+    for (const registration of this.#byType.get(event.type) ?? []) {
+      if (registration.once) this.remove(event.type, registration.listener);
+      this.call(event.type, () => registration.listener(event));
+    }
+  }
+}
+
+type AnyListener = (event: ClusterEvent) => unknown;
+
+interface EventRegistration {
+  readonly listener: AnyListener;
+  readonly once: boolean;
+}

@@ -1,0 +1,34 @@
+import type { Cluster } from './cluster.ts';
+import type { JoinClusterOptions } from './options/join-cluster-options.ts';
+import type { AbortSignalLike } from './platform.ts';
+
+/** AbortSignal type of the platform, so that it can be passed to `fetch`. */
+export type Signal = typeof globalThis extends { AbortSignal: { prototype: infer Own } }
+  ? Own
+  : AbortSignalLike;
+
+/**
+ * Access to the network, time and random numbers for a {@link Program}. A program that uses only
+ * this object runs unchanged in a simulated world, and each run with the same seed is identical.
+ */
+export interface Io {
+  /** Name of the program. */
+  readonly name: string;
+  /** Starts a node and joins it to a cluster. */
+  readonly joinCluster: (options: JoinClusterOptions) => Promise<Cluster>;
+  /** Monotonic time in ms, like `performance.now()`. */
+  readonly now: () => number;
+  /** Resolves after `ms` milliseconds. */
+  readonly sleep: (ms: number) => Promise<void>;
+  /** Random number from 0 up to 1, like `Math.random()`. */
+  readonly random: () => number;
+  /** Aborted when the program ends. Use it to close files, servers and connections. */
+  readonly signal: Signal;
+  /** Waits for a real file or server. A simulated world stops its clock meanwhile. */
+  readonly external: <T>(promise: Promise<T>) => Promise<T>;
+  /** Prints a line. */
+  readonly log: (text: string) => void;
+}
+
+/** Program that runs on a real network or in a simulated world. */
+export type Program = (io: Io) => unknown;

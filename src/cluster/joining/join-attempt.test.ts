@@ -1,0 +1,296 @@
+import { expect, test } from 'vitest';
+import type { HearsayError, HostEvent } from '../../core/index.ts';
+import type { HearsayEvent } from '../../entries/designs/hearsay.ts';
+import { JoinAttempt, type JoinAttemptOptions } from './join-attempt.ts';
+import { SILENT } from '../../core/logger.ts';
+import type { HearsayHost, NodeInstanceOptions, Platform, ResolvedSeeds } from '../platform.ts';
+
+const seeds = ['10.0.0.1:7946', '10.0.0.2:7946'] as const;
+const [first, second] = seeds;
+const own = '10.0.0.9:7946';
+const TIMEOUT_MS = 5000;
+const ALONE_MS = 3000;
+
+const turn = async (): Promise<void> => {
+  for (let i = 0; i < 3; i++) await new Promise((resolve) => setImmediate(resolve));
+};
+
+/** Addresses of each seed, or why it has none. A seed that is left out is still being resolved. */
+type Names = Readonly<Record<string, readonly string[] | string>>;
+
+type JoinFailed = Extract<HearsayEvent, { type: 'join-failed' }>;
+
+/** Starts an attempt. The test emits the events of its host. */
+async function attempt(
+  options: Partial<JoinAttemptOptions> = {},
+  names: Names = { [first]: [first], [second]: [second] },
+) {
+  const listeners: ((event: HearsayEvent | HostEvent) => void)[] = [];
+  const emit = (event: HearsayEvent | HostEvent): void => {
+    for (const listener of listeners) listener(event);
+  };
+  let expire = (): void => {};
+  let startAlone = (): void => {};
+  const resolveAgain: (() => void)[] = [];
+  const state = {
+    stopped: false,
+    aloneStarts: 0,
+    starts: [] as NodeInstanceOptions[],
+    reseeds: [] as string[],
+  };
+  const resolution = { names };
+  const resolve = async ([seed = '']: readonly string[]): Promise<ResolvedSeeds> => {
+    const found = resolution.names[seed] ?? new Promise<never>(() => {});
+    if (typeof found === 'string') return { addresses: [], unresolved: [{ seed, why: found }] };
+    return { addresses: await found, unresolved: [] };
+  };
+  const protocol = {
+    self: { address: own },
+    allMembers: () => [],
+    checksum: () => 0,
+    holdings: () => [],
+    health: 0,
+    enableProbeRecords() {},
+    replaceSeeds: (_: unknown, addresses: readonly string[]) =>
+      state.reseeds.push(addresses.join()),
+    startAlone: () => state.aloneStarts++,
+  };
+  const host = {
+    protocol,
+    call: (command: (protocol: object) => unknown) => command(protocol),
+    on: (listener: typeof emit) => listeners.push(listener),
+    stop: () => {
+      state.stopped = true;
+    },
+  } as unknown as HearsayHost;
+  const platform: Platform = {
+    open: async (start) => {
+      state.starts.push(start);
+      return host;
+    },
+    resolve,
+    after: (delayMs, callback) => {
+      if (delayMs >= TIMEOUT_MS) expire = callback;
+      else if (delayMs === ALONE_MS) startAlone = callback;
+      else if (delayMs === 0) setImmediate(callback);
+      else resolveAgain.push(callback);
+      return () => {};
+    },
+  };
+  const joining = new JoinAttempt(
+    platform,
+    {
+      seeds,
+      knownAddresses: [],
+      tags: {},
+      timeoutMs: TIMEOUT_MS,
+      startAloneAfterMs: undefined,
+      retry: false,
+      signal: undefined,
+      logger: SILENT,
+      ...options,
+    },
+    () => {},
+  );
+  const outcome = joining.run().then(
+    () => 'joined',
+    (error: HearsayError) => `${error.code}: ${error.message}`,
+  );
+  await turn();
+  const fail = (seed: string, code: JoinFailed['code']) =>
+    emit({ type: 'join-failed', code, seed, final: code === 'NAME_TAKEN' });
+  const reject = (source: string) =>
+    emit({ type: 'rejected', reason: 'wrong-cluster', source, count: 1 });
+  return {
+    joining,
+    outcome,
+    state,
+    fail,
+    reject,
+    emit,
+    expire: () => expire(),
+    startAlone: () => startAlone(),
+    /** Resolves the names again, with another result. */
+    find: async (found: Names) => {
+      resolution.names = found;
+      for (const callback of resolveAgain.splice(0)) callback();
+      await turn();
+    },
+  };
+}
+
+test('the join succeeds as soon as one seed accepts the node', async () => {
+  const { outcome, state, fail, emit } = await attempt();
+  fail(first, 'STREAM_BLOCKED');
+  emit({ type: 'joined', members: 2 });
+  expect(await outcome).toBe('joined');
+  expect(state.stopped).toBe(false);
+});
+
+test('the join fails at once if TCP to every seed is blocked', async () => {
+  const { outcome, state, fail } = await attempt();
+  fail(first, 'UNREACHABLE');
+  fail(first, 'STREAM_BLOCKED');
+  fail(second, 'STREAM_BLOCKED');
+  expect(await outcome).toMatch(
+    /^STREAM_BLOCKED: 10\.0\.0\.1:7946 answers by UDP but not by TCP, /,
+  );
+  expect(state.stopped).toBe(true);
+});
+
+test('the join fails at once if every seed belongs to another cluster', async () => {
+  const { outcome, fail, reject } = await attempt();
+  reject(first);
+  fail(first, 'UNREACHABLE'); // Less precise, so it is ignored.
+  reject('10.9.9.9:1'); // Not a seed.
+  reject(second);
+  expect(await outcome).toMatch(/^WRONG_CLUSTER: .*10\.0\.0\.2:7946 belongs to another cluster/);
+});
+
+test('the join waits while a seed may still answer, then reports all seeds', async () => {
+  const { outcome, fail, reject, expire } = await attempt();
+  reject(first);
+  fail(second, 'UNREACHABLE');
+  expire();
+  const error = await outcome;
+  expect(error).toMatch(/^JOIN_TIMEOUT: no seed accepted this node within 5 s: /);
+  expect(error).toContain(`${first} belongs to another cluster, ${second} does not answer; `);
+});
+
+test('a forgotten seed is not contacted or resolved again', async () => {
+  const names = { [first]: [first], [second]: [second], added: ['10.0.0.5:7946'] };
+  const { joining, state, find } = await attempt({}, names);
+  joining.addSeeds(['added']);
+  await turn();
+  expect(state.reseeds.at(-1)).toBe(`${first},${second},10.0.0.5:7946`);
+  joining.forgetSeeds(['added']);
+  await find({ ...names, added: ['10.0.0.6:7946'] });
+  expect(state.reseeds.at(-1)).toBe(`${first},${second}`);
+});
+
+test('with `retry`, warnings say what the node waits for', async () => {
+  const warnings: string[] = [];
+  const logger = { ...SILENT, warn: (text: string) => warnings.push(text) };
+  const { expire } = await attempt({ retry: true, logger });
+  expire();
+  expire();
+  const text = /^no seed accepted this node .* has not answered yet.*; this node keeps trying$/;
+  expect(warnings).toEqual([expect.stringMatching(text), expect.stringMatching(text)]);
+});
+
+test('the advice fits the reason of a seed, also with `retry`', async () => {
+  const warnings: string[] = [];
+  const logger = { ...SILENT, warn: (text: string) => warnings.push(text) };
+  const { emit, expire, fail } = await attempt({ retry: true, logger });
+  emit({ type: 'rejected', reason: 'wrong-key', source: first, count: 1 });
+  fail(second, 'UNREACHABLE');
+  expire();
+  expect(warnings.at(-1)).toBe(
+    `no seed accepted this node within 5 s: ${first} has another key, or none, ${second} does ` +
+      'not answer; check the option `secret` and the keys of the seeds; this node keeps trying',
+  );
+});
+
+test('a warning says that the seeds lead only to this node', async () => {
+  const warnings: string[] = [];
+  const logger = { ...SILENT, warn: (text: string) => warnings.push(text) };
+  const alone = await attempt({ seeds: [first], logger }, { [first]: [own] });
+  alone.emit({ type: 'joined', members: 1 });
+  const isNew = /^this node started a new cluster, because its seeds .* of a member$/;
+  expect(warnings).toEqual([expect.stringMatching(isNew)]);
+  const others = await attempt({ logger }, { [first]: [own], [second]: [second] });
+  others.emit({ type: 'joined', members: 1 }); // `isolated` reports that.
+  const seedless = await attempt({ seeds: [], logger });
+  seedless.emit({ type: 'joined', members: 1 });
+  expect(warnings).toHaveLength(1);
+});
+
+test('with `retry`, only a taken name ends the join', async () => {
+  const { outcome, fail, reject } = await attempt({ retry: true });
+  reject(first);
+  reject(second);
+  fail(first, 'STREAM_BLOCKED');
+  fail(second, 'NAME_TAKEN');
+  expect(await outcome).toMatch(/^NAME_TAKEN: .*10\.0\.0\.2:7946/);
+});
+
+const UNKNOWN = 'cannot be resolved (ENOTFOUND)';
+
+test('seed names are resolved again during the join, and new addresses are contacted', async () => {
+  const { outcome, state, fail, find, emit } = await attempt();
+  const reseeds = state.reseeds.length;
+  await find({ [first]: [second, first], [second]: [second] });
+  expect(state.reseeds).toHaveLength(reseeds); // The same, in another order.
+  await find({ [first]: ['10.0.0.3:7946'], [second]: [second] });
+  fail(second, 'STREAM_BLOCKED');
+  fail(first, 'STREAM_BLOCKED'); // Of no interest any more.
+  expect(state.reseeds.at(-1)).toBe(`10.0.0.3:7946,${second}`);
+  emit({ type: 'joined', members: 2 });
+  expect(await outcome).toBe('joined');
+});
+
+test('a slow name does not delay the other seeds, and the error mentions it', async () => {
+  const { outcome, state, expire } = await attempt({}, { [second]: [second] });
+  expect(state.starts).toEqual([{ tags: {}, awaitsSeeds: true, knownAddresses: [] }]);
+  expect(state.reseeds).toEqual([second]);
+  expire();
+  expect(await outcome).toContain(
+    `${second} has not answered yet, ${first} is not resolved yet; check that`,
+  );
+});
+
+test('without any seed address the instance starts, but no new cluster', async () => {
+  const { outcome, state, find, emit } = await attempt({}, { [first]: UNKNOWN, [second]: UNKNOWN });
+  expect(state.reseeds).toEqual([]);
+  await find({ [first]: UNKNOWN, [second]: [second] });
+  expect(state.reseeds).toEqual([second]);
+  emit({ type: 'joined', members: 2 });
+  expect(await outcome).toBe('joined');
+});
+
+test('the timeout error lists names that were never resolved', async () => {
+  const { outcome, expire } = await attempt({}, { [first]: UNKNOWN, [second]: UNKNOWN });
+  expire();
+  expect(await outcome).toBe(
+    `JOIN_TIMEOUT: no seed accepted this node within 5 s: ${first} ${UNKNOWN}, ${second} ` +
+      `${UNKNOWN}; correct these names, or the DNS server or file that defines them, or set ` +
+      '`startAloneAfterMs` to start a new cluster, or set `retry` to keep trying',
+  );
+});
+
+test('the join does not fail early while a seed name is unresolved', async () => {
+  const { outcome, fail, find } = await attempt({}, { [first]: UNKNOWN, [second]: [second] });
+  fail(second, 'STREAM_BLOCKED');
+  await find({ [first]: UNKNOWN, [second]: [second] });
+  await find({ [first]: ['10.0.0.3:7946'], [second]: [second] });
+  fail('10.0.0.3:7946', 'STREAM_BLOCKED');
+  expect(await outcome).toMatch(/^STREAM_BLOCKED: 10\.0\.0\.3:7946 answers by UDP/);
+});
+
+test('the error lists some of many seeds', async () => {
+  const many = Array.from({ length: 600 }, (_, i) => `10.1.${i >> 8}.${i & 255}:7946`);
+  const names = Object.fromEntries(many.map((seed) => [seed, [seed]]));
+  const { outcome, expire } = await attempt({ seeds: many }, names);
+  expire();
+  expect(await outcome).toContain('10.1.0.7:7946 has not answered yet, and 592 more; check');
+});
+
+test('without seeds there is no timeout, because the node starts a cluster by itself', async () => {
+  const { outcome, emit, expire } = await attempt({ seeds: [], knownAddresses: [first] });
+  expire();
+  emit({ type: 'joined', members: 1 });
+  expect(await outcome).toBe('joined');
+});
+
+test('with `startAloneAfterMs` the node starts alone, unless a seed rejects it', async () => {
+  const silent = await attempt({ startAloneAfterMs: ALONE_MS });
+  silent.fail(first, 'UNREACHABLE');
+  silent.startAlone();
+  expect(silent.state.aloneStarts).toBe(1);
+  const rejected = await attempt({ startAloneAfterMs: ALONE_MS });
+  rejected.reject(first);
+  rejected.startAlone();
+  expect(rejected.state.aloneStarts).toBe(0);
+  rejected.expire();
+  expect(await rejected.outcome).toMatch(/^JOIN_TIMEOUT: .* within 8 s: /);
+});

@@ -1,0 +1,367 @@
+/**
+ * Joins a cluster: opens an instance, resolves the seeds, waits until a seed accepts it. Fails
+ * early if no seed can accept the node. A failed attempt closes all sockets.
+ *
+ * Each seed is contacted as soon as it has an address, so a slow name delays no other seed. The
+ * seeds are resolved again meanwhile, because a wrong DNS entry may be the cause.
+ */
+import { HearsayError, type Address, type HostEvent, type NodeId } from '../../core/index.ts';
+import { IDENTITY_FAULTS } from '../../membership/identity/identity-faults.ts';
+import type { HearsayEvent, IdentityEvent } from '../../membership/events.ts';
+import type { Tags } from '../../membership/members/member-info.ts';
+import { NodeInstance } from '../node-instance.ts';
+import type { Logger } from '../events/logger.ts';
+import type { AbortSignalLike, Platform } from '../platform.ts';
+import { rejectionText } from './rejection-text.ts';
+import {
+  adviceForSeeds,
+  FINAL_CODES,
+  isFinal,
+  ONLY_SEED_USES_TLS,
+  PROBLEMS,
+} from './seed-problems.ts';
+import type { FinalCode, ProblemCode, SeedProblem } from './seed-problems.ts';
+
+export interface JoinAttemptOptions {
+  readonly seeds: readonly string[];
+  /** Members of the previous instance, contacted a few times in addition to the seeds. */
+  readonly knownAddresses: readonly Address[];
+  readonly tags: Tags;
+  readonly timeoutMs: number;
+  /** Time without an answer after which the node starts a cluster alone. Undefined: never. */
+  readonly startAloneAfterMs: number | undefined;
+  /** Ignore the timeout. Only a taken name, a local error or the signal ends the attempt. */
+  readonly retry: boolean;
+  readonly signal: AbortSignalLike | undefined;
+  readonly logger: Logger;
+}
+
+export class JoinAttempt {
+  readonly #platform: Platform;
+  readonly #options: JoinAttemptOptions;
+  /** Called with the new instance before its first event. */
+  readonly #onOpened: (instance: NodeInstance) => void;
+  /** Why a seed has not accepted this node, by address or by seed as given. */
+  readonly #problems = new Map<string, SeedProblem>();
+  /** Contacted address of each seed that has answered. It can advertise another one. */
+  readonly #contactedAt = new Map<NodeId, Address>();
+  #seeds: readonly string[] = [];
+  /** Known addresses of each seed, perhaps not all of them yet. */
+  readonly #found = new Map<string, ReadonlySet<Address>>();
+  /** Seeds that were resolved at least once. */
+  readonly #resolved = new Set<string>();
+  /** Addresses that the instance contacts. */
+  #addresses: readonly Address[] = [];
+  /** True until each seed was resolved once, and one has an address. */
+  #awaitsSeeds = true;
+  #isContactDue = false;
+  #instance: NodeInstance | undefined;
+  #isOver = false;
+  readonly #timers = new Set<() => void>();
+  #succeed: (instance: NodeInstance) => void = () => {};
+  #fail: (error: unknown) => void = () => {};
+
+  constructor(
+    platform: Platform,
+    options: JoinAttemptOptions,
+    onOpened: (instance: NodeInstance) => void,
+  ) {
+    this.#platform = platform;
+    this.#options = options;
+    this.#onOpened = onOpened;
+  }
+
+  /** Resolves when a seed has accepted this node. Rejects after the sockets are closed. */
+  async run(): Promise<NodeInstance> {
+    const { signal } = this.#options;
+    const outcome = new Promise<NodeInstance>((resolve, reject) => {
+      this.#succeed = resolve;
+      this.#fail = reject;
+    });
+    const abort = (): void => this.cancel('the signal was aborted', signal?.reason);
+    signal?.addEventListener('abort', abort);
+    try {
+      if (signal?.aborted === true) abort();
+      else void this.#openInstance().catch((error) => this.#fail(error));
+      return await outcome;
+    } catch (error) {
+      this.#isOver = true;
+      await this.#instance?.close();
+      throw error;
+    } finally {
+      this.#isOver = true;
+      for (const stopTimer of this.#timers) stopTimer();
+      signal?.removeEventListener('abort', abort);
+    }
+  }
+
+  cancel(why: string, cause?: unknown): void {
+    this.#fail(new HearsayError('ABORTED', `the join was cancelled: ${why}`, { cause }));
+  }
+
+  /** Contacts more seeds. */
+  addSeeds(seeds: readonly string[]): void {
+    this.#seeds = [...this.#seeds, ...seeds];
+    for (const seed of seeds) void this.#watchSeed(seed).catch((error) => this.#fail(error));
+  }
+
+  /** Stops contacting these seeds. */
+  forgetSeeds(seeds: readonly string[]): void {
+    this.#seeds = this.#seeds.filter((seed) => !seeds.includes(seed));
+    for (const seed of seeds) this.#found.delete(seed);
+    this.#contactSeeds();
+  }
+
+  async #openInstance(): Promise<void> {
+    const { knownAddresses, tags } = this.#options;
+    this.addSeeds(this.#options.seeds);
+    const awaitsSeeds = this.#seeds.length > 0;
+    const host = await this.#platform.open({ tags, awaitsSeeds, knownAddresses });
+    const instance = new NodeInstance(host, this.#platform);
+    this.#instance = instance;
+    if (this.#isOver) return instance.close();
+    instance.listen((event) => this.#handleEvent(event));
+    this.#onOpened(instance);
+    // The first command starts a simulated node, so all listeners must be there.
+    instance.command('join', (protocol) => protocol.enableProbeRecords());
+    this.#startTimeouts(instance);
+    this.#contactSeeds();
+  }
+
+  /** Starts the timeouts now, because loading a large data directory takes seconds. */
+  #startTimeouts(instance: NodeInstance): void {
+    const { retry, startAloneAfterMs, timeoutMs } = this.#options;
+    if (startAloneAfterMs !== undefined) {
+      this.#after(startAloneAfterMs, () => this.#startAlone(instance));
+    }
+    const waitMs = (startAloneAfterMs ?? 0) + timeoutMs;
+    this.#after(waitMs, () => {
+      // Without seeds, a node asks the members that it knew, and then starts a cluster.
+      if (this.#seeds.length === 0) return;
+      if (retry) this.#reportWaiting(waitMs);
+      else this.#fail(new HearsayError('JOIN_TIMEOUT', this.#timeoutText(waitMs)));
+    });
+  }
+
+  /** Warns now, after as long again, and then less often. */
+  #reportWaiting(waitedMs: number): void {
+    if (this.#isOver) return;
+    this.#options.logger.warn(this.#timeoutText(waitedMs));
+    this.#after(Math.min(waitedMs, REPORT_WAIT_MS_MAX), () => {
+      this.#reportWaiting(waitedMs + Math.min(waitedMs, REPORT_WAIT_MS_MAX));
+    });
+  }
+
+  /** Starts a cluster, unless a seed answers. One that rejects this node does answer. */
+  #startAlone(instance: NodeInstance): void {
+    if (this.#isOver || instance.phase !== 'running') return;
+    if (!this.#isRejected()) instance.command('join', (protocol, env) => protocol.startAlone(env));
+    this.#after(START_ALONE_RETRY_MS, () => this.#startAlone(instance));
+  }
+
+  /** Resolves a seed again and again until the attempt is over. */
+  async #watchSeed(seed: string): Promise<void> {
+    const next = (waitMs: number): number => Math.min(waitMs * 2, RESOLVE_WAIT_MS_MAX);
+    for (let waitMs = RESOLVE_WAIT_MS; this.#seeds.includes(seed); waitMs = next(waitMs)) {
+      const all = new Set(this.#found.get(seed));
+      this.#found.set(seed, all);
+      const { addresses, unresolved } = await this.#platform.resolve([seed], (found) => {
+        for (const address of found) all.add(address);
+        this.#contactSeedsSoon();
+      });
+      if (this.#isOver || !this.#found.has(seed)) return; // Or it was forgotten.
+      this.#found.set(seed, new Set(addresses));
+      this.#resolved.add(seed);
+      const [problem] = unresolved;
+      if (problem !== undefined) this.#noteProblem(seed, 'UNRESOLVED', problem.why);
+      else if (this.#problems.get(seed)?.code === 'UNRESOLVED') this.#problems.delete(seed);
+      this.#contactSeedsSoon();
+      await new Promise<void>((resolve) => this.#after(waitMs, resolve));
+    }
+  }
+
+  /** Waits a turn, because thousands of addresses can be found at once. */
+  #contactSeedsSoon(): void {
+    if (this.#isContactDue) return;
+    this.#isContactDue = true;
+    this.#after(0, () => {
+      this.#isContactDue = false;
+      this.#contactSeeds();
+    });
+  }
+
+  /** Passes the addresses of the seeds to the instance, if they have changed. */
+  #contactSeeds(): void {
+    const instance = this.#instance;
+    if (this.#isOver || instance?.phase !== 'running') return;
+    const addresses = [...new Set([...this.#found.values()].flatMap((found) => [...found]))];
+    if (addresses.length === 0) return;
+    const awaitsSeeds = this.#seeds.some((seed) => this.#isAwaited(seed));
+    const isSame = haveSameAddresses(addresses, this.#addresses);
+    if (isSame && awaitsSeeds === this.#awaitsSeeds) return;
+    if (!this.#awaitsSeeds) this.#options.logger.info(`seeds are now at ${addresses.join(', ')}`);
+    for (const address of this.#addresses) {
+      if (!addresses.includes(address)) this.#problems.delete(address);
+    }
+    this.#addresses = addresses;
+    this.#awaitsSeeds = awaitsSeeds;
+    instance.command('reseed', (protocol, env) => {
+      protocol.replaceSeeds(env, addresses, awaitsSeeds);
+    });
+  }
+
+  /**
+   * True if more addresses of a seed may follow. A node that only knows itself starts a
+   * cluster if the other names are unknown, but waits for them if it has a time to do so.
+   */
+  #isAwaited(seed: string): boolean {
+    if (!this.#resolved.has(seed)) return true;
+    const isUnresolved = this.#problems.get(seed)?.code === 'UNRESOLVED';
+    return isUnresolved && this.#options.startAloneAfterMs !== undefined;
+  }
+
+  #after(delayMs: number, callback: () => void): void {
+    const stopTimer = this.#platform.after(delayMs, () => {
+      this.#timers.delete(stopTimer);
+      callback();
+    });
+    this.#timers.add(stopTimer);
+  }
+
+  #handleEvent(event: HearsayEvent | HostEvent): void {
+    const instance = this.#instance;
+    if (this.#isOver || instance === undefined) return;
+    if (event.type === 'joined') {
+      if (event.members === 1) this.#warnAboutNewCluster(instance);
+      this.#succeed(instance);
+    }
+    if (event.type === 'failed') this.#fail(toHearsayError(event.error));
+    if (event.type === 'stopped') this.cancel(`the node stopped (${event.reason})`);
+    const asksKnownMembers = this.#seeds.length === 0;
+    if (event.type === 'rejected' && (asksKnownMembers || this.#addresses.includes(event.source))) {
+      if (event.reason === 'wrong-cluster') this.#noteProblem(event.source, 'WRONG_CLUSTER');
+      if (event.reason === 'wrong-key') this.#noteProblem(event.source, 'WRONG_KEY');
+      if (event.reason.startsWith('tls-')) {
+        const why = `${PROBLEMS.TLS_REFUSED}: ${rejectionText(event.reason)}`;
+        this.#noteProblem(event.source, 'TLS_REFUSED', why);
+      }
+    }
+    if (event.type === 'introduced' && this.#addresses.includes(event.address)) {
+      this.#contactedAt.set(event.nodeId, event.address);
+    }
+    if (event.type === 'stream-unanswered') this.#noteProblem(event.address, 'STREAM_CLOSED');
+    if ('fault' in event) this.#noteIdentityProblem(event);
+    if (event.type !== 'join-failed') return;
+    const { code, seed } = event;
+    if (code === 'STREAM_BLOCKED' && this.#problems.get(seed)?.code === 'STREAM_CLOSED') {
+      // The seed runs, and its TCP port is open.
+      return this.#noteProblem(seed, 'TLS_REFUSED', ONLY_SEED_USES_TLS);
+    }
+    if (code !== 'NAME_TAKEN') return this.#noteProblem(seed, code);
+    const text = `a live member already has the name ${instance.self.name}, according to ${seed}`;
+    this.#fail(new HearsayError('NAME_TAKEN', `${text}: choose another name`));
+  }
+
+  #noteIdentityProblem(event: IdentityEvent): void {
+    const isRefused = event.type === 'identity-refused';
+    const advertised = isRefused ? event.by : event.isSender ? event.from : undefined;
+    if (advertised === undefined) return;
+    const seed = this.#contactedAt.get(event.nodeId) ?? advertised;
+    const what = isRefused ? PROBLEMS.IDENTITY_REFUSED : 'is refused by this node';
+    this.#noteProblem(seed, 'IDENTITY_REFUSED', `${what}: ${IDENTITY_FAULTS[event.fault]}`);
+  }
+
+  #warnAboutNewCluster({ self }: NodeInstance): void {
+    const warn = (why: string, advice: string): void =>
+      this.#options.logger.warn(`this node started a new cluster, because ${why}: ${advice}`);
+    if (this.#seeds.length === 0) {
+      const codes = [...this.#problems.values()].map(({ code }) => code);
+      if (codes.some(isFinal)) warn('the members that it knew reject it', adviceForSeeds(codes));
+    } else if (this.#addresses.every((seed) => seed === self.address)) {
+      // Perhaps all nodes have the same options.
+      warn('its seeds lead to no other node', 'to join a cluster, give the address of a member');
+    }
+  }
+
+  #noteProblem(seed: string, code: ProblemCode, why: string = PROBLEMS[code]): void {
+    const codes = Object.keys(PROBLEMS);
+    const existing = this.#problems.get(seed);
+    if (existing !== undefined && codes.indexOf(existing.code) >= codes.indexOf(code)) return;
+    this.#problems.set(seed, { code, why });
+    if (why !== existing?.why) this.#options.logger.warn(`seed ${seed} ${why}`);
+    if (this.#options.retry) return;
+    const finalCode = this.#findFinalCode();
+    if (finalCode === undefined) return;
+    const errorCode = finalCode === 'TLS_REFUSED' ? 'STREAM_BLOCKED' : finalCode;
+    this.#fail(new HearsayError(errorCode, this.#describeSeeds(this.#advice())));
+  }
+
+  /** Returns the reason if no seed can accept this node, however long it waits. */
+  #findFinalCode(): FinalCode | undefined {
+    if (this.#addresses.length === 0) return undefined;
+    const codes = this.#otherSeeds().map((seed) => this.#problems.get(seed)?.code);
+    if (!codes.every(isFinal)) return undefined;
+    return FINAL_CODES.find((code) => codes.includes(code));
+  }
+
+  #timeoutText(waitMs: number): string {
+    const { retry, startAloneAfterMs } = this.#options;
+    const canStartAlone = startAloneAfterMs === undefined && !this.#isRejected();
+    const alone = canStartAlone ? ', or set `startAloneAfterMs` to start a new cluster' : '';
+    const next = retry ? '; this node keeps trying' : ', or set `retry` to keep trying';
+    const seeds = this.#describeSeeds(this.#advice() + alone + next);
+    return `no seed accepted this node within ${waitMs / 1000} s: ${seeds}`;
+  }
+
+  #advice(): string {
+    if (this.#addresses.length === 0) {
+      return 'correct these names, or the DNS server or file that defines them';
+    }
+    return adviceForSeeds(this.#otherSeeds().map((seed) => this.#problems.get(seed)?.code));
+  }
+
+  /** True if a seed has answered, but cannot accept this node. */
+  #isRejected(): boolean {
+    return [...this.#problems.values()].some(({ code }) => isFinal(code));
+  }
+
+  #describeSeeds(hint: string): string {
+    const seeds = this.#otherSeeds();
+    const parts = seeds.slice(0, SEEDS_LISTED).map((seed) => {
+      const isPending = this.#addresses.includes(seed) || this.#resolved.has(seed);
+      const state = isPending ? 'has not answered yet' : 'is not resolved yet';
+      return `${seed} ${this.#problems.get(seed)?.why ?? state}`;
+    });
+    if (seeds.length > SEEDS_LISTED) parts.push(`and ${seeds.length - SEEDS_LISTED} more`);
+    return `${parts.join(', ')}; ${hint}`;
+  }
+
+  /** Addresses of the seeds without this node, and the seeds that are not fully resolved. */
+  #otherSeeds(): string[] {
+    const unresolved = this.#seeds.filter(
+      (seed) => !this.#resolved.has(seed) || this.#problems.get(seed)?.code === 'UNRESOLVED',
+    );
+    const own = this.#instance?.self.address;
+    return [...new Set([...this.#addresses, ...unresolved])].filter((seed) => seed !== own);
+  }
+}
+
+/** Interval for resolving the seeds. DNS usually answers within a second. */
+const RESOLVE_WAIT_MS = 1000;
+const RESOLVE_WAIT_MS_MAX = 10_000;
+/** Interval of further attempts to start alone, because a seed that answered can fail. */
+const START_ALONE_RETRY_MS = 1000;
+const REPORT_WAIT_MS_MAX = 600_000;
+/** Seeds in an error message. */
+const SEEDS_LISTED = 8;
+
+function haveSameAddresses(some: readonly Address[], others: readonly Address[]): boolean {
+  const all = new Set(others);
+  return some.length === all.size && some.every((address) => all.has(address));
+}
+
+function toHearsayError(cause: unknown): HearsayError {
+  if (cause instanceof HearsayError) return cause;
+  const text = cause instanceof Error ? cause.message : String(cause);
+  return new HearsayError('FAILED', `the node has stopped: ${text}`, { cause });
+}

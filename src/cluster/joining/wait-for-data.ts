@@ -1,0 +1,37 @@
+import type { NodeInstance } from '../node-instance.ts';
+import type { Logger } from '../events/logger.ts';
+import type { AbortSignalLike, Platform } from '../platform.ts';
+
+/** Time limit for a join. The data of the cluster must arrive within the rest of it. */
+export class JoinDeadline {
+  readonly #passed: Promise<'passed'>;
+  readonly cancel: () => void;
+
+  constructor(platform: Platform, timeoutMs: number) {
+    let cancel = (): void => {};
+    this.#passed = new Promise((resolve) => {
+      cancel = platform.after(timeoutMs, () => resolve('passed'));
+    });
+    this.cancel = cancel;
+  }
+
+  /** Resolves when state and map of the cluster have arrived, or at this deadline. */
+  async waitForData(
+    instance: NodeInstance,
+    signal: AbortSignalLike | undefined,
+    logger: Logger,
+  ): Promise<void> {
+    if (signal?.aborted === true) return;
+    let stopListening = (): void => {};
+    const aborted = new Promise<void>((resolve) => {
+      const abort = (): void => resolve();
+      signal?.addEventListener('abort', abort);
+      stopListening = () => signal?.removeEventListener('abort', abort);
+    });
+    const result = await Promise.race([instance.synced, this.#passed, aborted]);
+    stopListening();
+    if (result === 'passed') {
+      logger.warn('joined, but the state and map of the cluster are still arriving');
+    }
+  }
+}

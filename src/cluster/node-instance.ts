@@ -1,0 +1,233 @@
+import { HearsayError, type Address, type HostCounters, type HostEvent } from '../core/index.ts';
+import type { ResourceUsage } from '../core/index.ts';
+import type { ProtocolCounters } from '../membership/counters.ts';
+import type { Grant } from '../membership/identity/certificate.ts';
+import type { HearsayEvent, Undelivered, Member as Snapshot } from '../membership/events.ts';
+import type { HearsayProtocol } from './protocol/protocol.ts';
+import type { ZoneSummary } from '../membership/zones/zones.ts';
+import type { StateFeature } from '../features/state/protocol.ts';
+import type { ResourceCounts } from './protocol/usage.ts';
+import type { Closed } from './events/events.ts';
+import { publicMember, type Member } from '../membership/api/member.ts';
+import type { HearsayEnv, HearsayHost, Platform } from './platform.ts';
+
+/**
+ * One instance of the node, from open sockets to closed ones. Its last member list and counters
+ * stay readable afterwards.
+ */
+export class NodeInstance {
+  /** Resolves when the sockets are closed. Never rejects. */
+  readonly closed: Promise<Closed>;
+  /** Resolves when state and map of the cluster have arrived, or the instance has ended. */
+  readonly synced: Promise<void>;
+  readonly #host: HearsayHost;
+  readonly #platform: Platform;
+  readonly #protocol: HearsayProtocol;
+  /** Set when the instance has ended. */
+  #finalSnapshot: InstanceSnapshot | undefined;
+  readonly #endListeners = new Set<() => void>();
+  #isLeaving = false;
+  #resolveClosed: (closed: Closed) => void = () => {};
+  #resolveSynced: () => void = () => {};
+
+  constructor(host: HearsayHost, platform: Platform) {
+    this.#host = host;
+    this.#platform = platform;
+    this.#protocol = host.protocol;
+    this.closed = new Promise((resolve) => {
+      this.#resolveClosed = resolve;
+    });
+    this.synced = new Promise((resolve) => {
+      this.#resolveSynced = resolve;
+    });
+    let undelivered: Undelivered | undefined;
+    host.on((event) => {
+      if (event.type === 'synced') this.#resolveSynced();
+      if (event.type === 'departed') undelivered = event.undelivered;
+      if (event.type === 'stopped')
+        this.#handleEnd({
+          reason: closedReason(event.reason),
+          ...(undelivered && { undelivered }),
+        });
+      if (event.type === 'failed') this.#handleEnd({ reason: 'failed', error: event.error });
+    });
+  }
+
+  get phase(): 'running' | 'leaving' | 'stopped' {
+    if (this.#finalSnapshot !== undefined) return 'stopped';
+    return this.#isLeaving ? 'leaving' : 'running';
+  }
+
+  /** Adds a listener for the events of protocol and host. Returns a function that removes it. */
+  listen(listener: (event: HearsayEvent | HostEvent) => void): () => void {
+    return this.#host.on(listener);
+  }
+
+  /** Calls `listener` when this instance ends. Returns a function that removes it. */
+  onEnd(listener: () => void): () => void {
+    this.#endListeners.add(listener);
+    return () => this.#endListeners.delete(listener);
+  }
+
+  /** Runs a command that completes earlier work, also while this node is leaving. */
+  commandUnlessStopped(run: (protocol: HearsayProtocol, env: HearsayEnv) => void): void {
+    if (this.phase !== 'stopped') this.#host.call(run);
+  }
+
+  /** @throws HearsayError NOT_RUNNING */
+  command<R>(what: string, run: (protocol: HearsayProtocol, env: HearsayEnv) => R): R {
+    if (this.phase !== 'running') throw notRunningError(what);
+    return this.#host.call(run);
+  }
+
+  /** Hands data over for up to `timeoutMs`, informs the other members, and closes the sockets. */
+  async leave(timeoutMs?: number): Promise<Closed> {
+    if (this.phase === 'running') {
+      this.#isLeaving = true;
+      try {
+        this.#host.call((protocol, env) => protocol.leave(env, timeoutMs));
+      } catch {
+        this.#handleEnd({ reason: 'left' }); // The host has stopped already.
+      }
+    }
+    return this.closed;
+  }
+
+  /** Closes the sockets without a message to the other members. */
+  async close(): Promise<void> {
+    this.#handleEnd({ reason: 'left' });
+    await this.closed;
+  }
+
+  allMembers(): Iterable<Member> {
+    return this.#finalSnapshot?.members.values() ?? this.#currentMembers();
+  }
+
+  /** Number of live members. */
+  get live(): number {
+    return this.#finalSnapshot?.live ?? this.#protocol.live;
+  }
+
+  member(name: string): Member | undefined {
+    if (this.#finalSnapshot !== undefined) return this.#finalSnapshot.members.get(name);
+    const member = this.#protocol.member(name);
+    return member && this.#publicMember(member);
+  }
+
+  get self(): Member {
+    return this.#finalSnapshot?.self ?? publicMember(this.#protocol.self);
+  }
+
+  get grant(): Grant | undefined {
+    return this.#protocol.grant;
+  }
+
+  get zones(): ZoneSummary[] | undefined {
+    return this.#finalSnapshot?.zones ?? this.#protocol.zones;
+  }
+
+  get checksum(): number {
+    return this.#finalSnapshot?.checksum ?? this.#protocol.checksum();
+  }
+
+  get health(): number {
+    return this.#finalSnapshot?.health ?? this.#protocol.health;
+  }
+
+  get counters(): ClusterCounters {
+    const { counts, health } = this.#finalSnapshot ?? this.#protocol;
+    const resources = this.#finalSnapshot?.resources ?? this.#protocol.holdings();
+    return { health, protocol: counts, resources, host: this.#host.counters };
+  }
+
+  get load(): ResourceCounts {
+    return this.#finalSnapshot?.load ?? this.#protocol.load;
+  }
+
+  /** Own state and the shared map. */
+  get data(): StateFeature {
+    return this.#protocol.data;
+  }
+
+  /** Addresses of the other live members. */
+  liveAddresses(): Address[] {
+    const own = this.self.name;
+    const addresses: Address[] = [];
+    for (const { name, status, address } of this.allMembers()) {
+      if (name !== own && (status === 'alive' || status === 'suspect')) addresses.push(address);
+    }
+    return addresses;
+  }
+
+  *#currentMembers(): Generator<Member> {
+    for (const member of this.#protocol.allMembers()) yield this.#publicMember(member);
+  }
+
+  #publicMember(member: Snapshot): Member {
+    return publicMember(member, this.#protocol.lastProbeOf(member.name));
+  }
+
+  #handleEnd(closed: Closed): void {
+    if (this.#finalSnapshot !== undefined) return;
+    this.#resolveSynced();
+    const members = new Map([...this.#currentMembers()].map((member) => [member.name, member]));
+    const { self, live, checksum, health, load, zones } = this;
+    const { counts } = this.#protocol;
+    const resources = this.#protocol.holdings();
+    this.#finalSnapshot = { members, self, live, checksum, health, load, counts, resources, zones };
+    for (const listener of this.#endListeners) listener();
+    void this.#stopHost(closed);
+  }
+
+  async #stopHost(closed: Closed): Promise<void> {
+    await Promise.resolve(); // The other listeners of this event come first.
+    try {
+      await this.#host.stop();
+    } catch {
+      // The socket was closed before.
+    }
+    const isSaved = this.liveAddresses().length === 0 && this.#platform.hasSavedData === true;
+    this.#resolveClosed(isSaved ? withoutSaved(closed) : closed);
+  }
+}
+
+/** Events are not saved. */
+function withoutSaved({ undelivered, ...closed }: Closed): Closed {
+  const events = undelivered?.events ?? 0;
+  return events === 0
+    ? closed
+    : { ...closed, undelivered: { events, tags: false, state: [], map: [] } };
+}
+
+export function notRunningError(what: string): HearsayError {
+  const text = `${what}: this node has left or stopped: call join() first`;
+  return new HearsayError('NOT_RUNNING', text);
+}
+
+function closedReason(reason: string): Closed['reason'] {
+  return reason === 'evicted' || reason === 'name-taken' ? reason : 'left';
+}
+
+interface InstanceSnapshot {
+  readonly members: ReadonlyMap<string, Member>;
+  readonly self: Member;
+  readonly live: number;
+  readonly zones: ZoneSummary[] | undefined;
+  readonly checksum: number;
+  readonly health: number;
+  readonly load: ResourceCounts;
+  readonly counts: ProtocolCounters;
+  readonly resources: readonly ResourceUsage[];
+}
+
+/** Counters of this node since it joined. */
+export interface ClusterCounters {
+  /** Lifeguard's local health score: 0 is good, 8 the worst. */
+  readonly health: number;
+  /** Probes, suspicions, failures and push-pulls. */
+  readonly protocol: ProtocolCounters;
+  /** Items and bytes in queues and tables, with their limits. */
+  readonly resources: readonly ResourceUsage[];
+  /** Packets, streams and rejected input. Undefined in a simulation. */
+  readonly host: HostCounters | undefined;
+}

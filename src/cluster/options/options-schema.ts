@@ -1,0 +1,175 @@
+import { z } from 'zod';
+import { NO_ENCRYPTION } from '../../core/transport/keyring.ts';
+import { definedOnly } from '../../core/defined-only.ts';
+import { UsageError, formatAddress, isLoopback, parseHostPort } from '../../core/index.ts';
+import { hearsayConfig, PRESETS } from '../../membership/config.ts';
+import {
+  NOT_TUNABLE,
+  OPTION_DEFAULTS,
+  PORT_DEFAULT,
+  type CheckedOptions,
+  type JoinClusterOptions,
+} from './join-cluster-options.ts';
+import { withoutErrors, type Logger } from '../events/logger.ts';
+import type { AbortSignalLike } from '../platform.ts';
+import { parseSeed } from './seed.ts';
+import {
+  adviceFor,
+  checkedText,
+  checkedTextSetting,
+  choiceSetting,
+  durationSetting,
+  groupSetting,
+  listSetting,
+  numberSetting,
+  requiredText,
+  secretsSetting,
+  settingsObject,
+  switchSetting,
+  tagsSetting,
+  textSetting,
+} from './setting-schema.ts';
+
+/**
+ * Checks the options of `joinCluster` and fills in defaults. Real and simulated nodes use it.
+ *
+ * @throws UsageError BAD_OPTION, TAGS_TOO_LARGE or NOT_LOOPBACK. The message names the option.
+ */
+export function checkOptions(given: JoinClusterOptions): CheckedOptions {
+  const parsed = parseOptions(optionsSchema, given);
+  const options = { ...OPTION_DEFAULTS, ...definedOnly(parsed) } as CheckedOptions;
+  const { name, tags, tuning, preset, bind, insecure, secret, secretFile } = options;
+  hearsayConfig({ ...tuning, name, tags }, preset); // Checks the ranges.
+  // With `zones: false` the choice is deliberate, or comes from a spread preset.
+  if (tuning?.zoneRelays !== undefined && tuning.zones === undefined) {
+    throw new UsageError(
+      'BAD_OPTION',
+      'zoneRelays: zones are off: turn them on, or remove this option',
+    );
+  }
+  const publicBind = [bind].flat().find((text) => !isLoopback(hostOf(text)));
+  // The host checks the keys of a file.
+  const isEncrypted = ![secret ?? secretFile ?? NO_ENCRYPTION.fingerprint]
+    .flat()
+    .includes(NO_ENCRYPTION.fingerprint);
+  if (!isEncrypted && !insecure && publicBind !== undefined) {
+    throw new UsageError(
+      'NOT_LOOPBACK',
+      `bind: other machines can reach ${publicBind}, but there is no encryption: give a ` +
+        '`secret`, bind 127.0.0.1, or set `insecure` if you trust the whole network',
+    );
+  }
+  return options;
+}
+
+/** @throws UsageError BAD_OPTION. The message names all wrong options. */
+export function parseOptions<T extends z.ZodType>(schema: T, given: object): z.infer<T> {
+  const checked = schema.safeParse(given, { error: adviceFor });
+  if (checked.success) return checked.data;
+  const texts = checked.error.issues.map((issue) => issueText(issue, given));
+  throw new UsageError('BAD_OPTION', texts.join('; '));
+}
+
+/** Names the option and what to give. Values that are not in a list have no index. */
+export function issueText({ message, path }: z.core.$ZodIssue, given: object): string {
+  const [option = '', ...rest] = path;
+  if (path.length === 0) return message;
+  const hasItems = typeof (given as Record<PropertyKey, unknown>)[option] === 'object';
+  return `${[option, ...(hasItems ? rest : [])].join('.')}: ${message}`;
+}
+
+function hostOf(text: string, port = PORT_DEFAULT): string {
+  return parseHostPort(text, port)?.host ?? '';
+}
+
+function isIp(host: string): boolean {
+  return formatAddress(host, 1) !== undefined;
+}
+
+export const seedSchema = checkedText(
+  (text) => parseSeed(text) !== undefined,
+  'host:port, such as 10.0.0.4:7946, [2001:db8::4]:7946 or db.internal',
+);
+const bindSchema = checkedText(
+  (text) => isIp(hostOf(text)),
+  'an IP address and port, such as 127.0.0.1:7946 or [::1]:7946',
+);
+const dnsServerSchema = checkedText(
+  (text) => isIp(hostOf(text, 53)),
+  'ip:port of a DNS server, such as 10.0.0.2:53',
+);
+
+function withMethods<T>(methods: readonly string[], what: string): z.ZodType<T> {
+  return z.custom<T>(
+    (value) =>
+      typeof value === 'object' &&
+      value !== null &&
+      methods.every((method) => typeof (value as Record<string, unknown>)[method] === 'function'),
+    `give ${what}`,
+  );
+}
+
+/** `hearsayConfig` checks the ranges. */
+const tuningSchema = settingsObject(
+  Object.fromEntries(
+    Object.entries(PRESETS.lan)
+      .filter(([option]) => !NOT_TUNABLE.some((name) => name === option))
+      .map(([option, value]) => [
+        option,
+        typeof value === 'boolean'
+          ? switchSetting
+          : option.endsWith('Ms')
+            ? durationSetting()
+            : numberSetting,
+      ]),
+  ),
+);
+
+export const tlsSchema = settingsObject({
+  cert: requiredText('give the PEM file with the certificate of this node'),
+  key: requiredText('give the PEM file with the key of the certificate'),
+  ca: requiredText('give the PEM file with the certificate of the authority'),
+});
+
+export const identitySchema = settingsObject({
+  key: requiredText('give the file with the key of this node'),
+  cert: textSetting,
+  trust: requiredText('give the trust file'),
+});
+
+const DAY_MS = 86_400_000;
+
+/** Without defaults, so that the options of several sources can be merged. */
+export const optionsSchema = settingsObject({
+  name: requiredText('give the node a name, such as api-1'),
+  cluster: textSetting,
+  bind: listSetting(bindSchema, 2),
+  advertise: checkedTextSetting(
+    (text) => (parseHostPort(text, PORT_DEFAULT)?.port ?? 0) > 0,
+    'host:port, such as 203.0.113.7:7946 or edge-1.example',
+  ),
+  transport: choiceSetting(['udp', 'tcp']),
+  seeds: listSetting(seedSchema),
+  dns: listSetting(dnsServerSchema),
+  resolveIntervalMs: durationSetting(100, DAY_MS),
+  tags: tagsSetting,
+  preset: choiceSetting(['lan', 'wan', 'local']),
+  tuning: groupSetting(tuningSchema),
+  dataDir: textSetting,
+  joinTimeoutMs: durationSetting(1, DAY_MS),
+  leaveTimeoutMs: durationSetting(0, DAY_MS),
+  startAloneAfterMs: durationSetting(1, DAY_MS),
+  retry: switchSetting,
+  signal: withMethods<AbortSignalLike>(['addEventListener'], 'an AbortSignal').optional(),
+  logger: withMethods<Logger>(
+    ['debug', 'info', 'warn', 'error'],
+    'a logger with debug, info, warn and error',
+  )
+    .transform(withoutErrors)
+    .optional(),
+  secret: secretsSetting('give a key in base64'),
+  secretFile: requiredText('give the path of a file with keys').optional(),
+  tls: tlsSchema.optional(),
+  identity: identitySchema.optional(),
+  insecure: switchSetting,
+} satisfies Record<keyof JoinClusterOptions, z.ZodType>);

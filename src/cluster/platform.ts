@@ -1,0 +1,77 @@
+import type { Address, Host } from '../core/index.ts';
+import type { HearsayEvent } from '../membership/events.ts';
+import type { HearsayMessage } from '../membership/messages.ts';
+import type { HearsayProtocol } from './protocol/protocol.ts';
+import type { Tags } from '../membership/members/member-info.ts';
+
+/** Runs one instance of the hearsay protocol. */
+export interface HearsayHost extends Host<HearsayProtocol, HearsayMessage, HearsayEvent> {
+  /** For reading. */
+  readonly protocol: HearsayProtocol;
+}
+
+export type { HearsayEnv } from './protocol/env.ts';
+
+/** Start values of a new instance of the node. */
+export interface NodeInstanceOptions {
+  readonly tags: Tags;
+  /** True if there are seeds. Their addresses follow when the instance is open. */
+  readonly awaitsSeeds: boolean;
+  /** Members that the previous instance knew. */
+  readonly knownAddresses: readonly Address[];
+}
+
+/** Addresses of seeds, and the seeds that could not be resolved. */
+export interface ResolvedSeeds {
+  readonly addresses: readonly Address[];
+  readonly unresolved: readonly { readonly seed: string; readonly why: string }[];
+}
+
+/** Converts a promise of this library into the one that the program gets. */
+export type WrapPromise = <T>(promise: Promise<T>) => Promise<T>;
+
+/** Sockets, DNS and timers for the API. A simulated world has its own implementation. */
+export interface Platform {
+  /** Opens the sockets and starts an instance. Uses the addresses of the previous instance. */
+  open(options: NodeInstanceOptions): Promise<HearsayHost>;
+  /**
+   * Resolves seeds. If one fails, its last known addresses are returned. Calls `onFound` as soon as
+   * a part of the addresses is known, because other names can take long.
+   */
+  resolve(
+    seeds: readonly string[],
+    onFound?: (addresses: readonly Address[]) => void,
+  ): Promise<ResolvedSeeds>;
+  /**
+   * Resolves the seeds again from time to time, more often while `isAlone`, and reports changed
+   * addresses. Returns a function that stops this. Optional.
+   */
+  watch?(
+    seeds: () => readonly string[],
+    onChange: (addresses: readonly Address[]) => void,
+    isAlone: () => boolean,
+  ): () => void;
+  /** True if the data directory has all state and map entries of the last instance. */
+  readonly hasSavedData?: boolean;
+  /** Resolves when all saved records are on disk. Undefined without a data directory. */
+  readonly syncDisk?: (() => Promise<void>) | undefined;
+  /** Answers queries with a reserved name, such as `hearsay:keys`. */
+  readonly builtInAnswers?: BuiltInAnswers;
+  /** In a simulation, returns promises that reject if the simulation is not running. */
+  readonly wrapPromise?: WrapPromise;
+  /** Calls `callback` after a delay. Returns a function that cancels this. */
+  after(delayMs: number, callback: () => void): () => void;
+}
+
+/** Part of the standard AbortSignal that this library uses. */
+export interface AbortSignalLike {
+  readonly aborted: boolean;
+  readonly reason?: unknown;
+  addEventListener(type: 'abort', listener: () => void): void;
+  removeEventListener(type: 'abort', listener: () => void): void;
+}
+
+/** Answers by the name of the query. */
+export type BuiltInAnswers = Readonly<
+  Record<string, (query: { readonly payload: unknown }) => unknown>
+>;

@@ -1,0 +1,98 @@
+import type { ResourceUsage } from '../../core/index.ts';
+import { PENDING_JOINS_MAX, type JoinServer } from '../../membership/joining/join-server.ts';
+import { RECENT_DIALS_MAX, type PingSender } from '../../membership/probing/ping-sender.ts';
+import { BUFFERED_UPDATES_MAX, type PushPull } from '../../membership/joining/push-pull.ts';
+import {
+  INDIRECT_PINGS_MAX,
+  type PingRequestHandler,
+} from '../../membership/probing/ping-request-handler.ts';
+import type { Features } from './features.ts';
+import type { MembershipView } from '../../membership/members/membership-view.ts';
+
+/** Number of items in memory, and of those rejected because of a limit. */
+export interface ResourceCounts {
+  /** Known members of any status; at most as many as the address book has routes. */
+  readonly members: number;
+  readonly suspicions: number;
+  /** Tombstones: dead, left and evicted members. */
+  readonly certificates: number;
+  /** Members in the broadcast queue. */
+  readonly hot: number;
+  /** Indirect pings for other nodes; at most 1,024. */
+  readonly relays: number;
+  /** Open join requests; at most 1,024. */
+  readonly admissions: number;
+  /** Updates in incomplete push-pulls; at most 131,072. */
+  readonly told: number;
+  /** Members to which this node recently opened a stream; at most 4,096. */
+  readonly dialled: number;
+  /** Items of the features in use. */
+  readonly parts: Readonly<Record<string, number>>;
+  /** Rejected since the start of this instance. */
+  readonly turnedAway: {
+    /** Updates with a generation more than a day in the future. */
+    readonly starts: number;
+    /** Updates about members for which the address book had no room. */
+    readonly members: number;
+    readonly relays: number;
+    readonly admissions: number;
+    /** Push-pull requests. */
+    readonly exchanges: number;
+    /** Push-pulls dropped because too many or too large ones were incomplete. */
+    readonly readings: number;
+    /** Rejected by the features. */
+    readonly [what: string]: number;
+  };
+}
+
+export function resourceCounts({
+  features,
+  pingRequests,
+  joinServer,
+  pingSender,
+  pushPull,
+  view,
+}: {
+  readonly features: Features | undefined;
+  readonly pingRequests: PingRequestHandler;
+  readonly joinServer: JoinServer;
+  readonly pingSender: PingSender;
+  readonly pushPull: PushPull;
+  readonly view: MembershipView;
+}): ResourceCounts {
+  const featureUsage = features?.resourceUsage() ?? [];
+  return {
+    members: view.roster.size,
+    suspicions: view.suspicions.size,
+    certificates: view.tombstones.size,
+    hot: view.broadcasts.size,
+    relays: pingRequests.openCount,
+    admissions: joinServer.pendingCount,
+    told: pushPull.bufferedUpdates,
+    dialled: pingSender.recentDialCount,
+    parts: Object.fromEntries(featureUsage.map(({ what, count }) => [what, count])),
+    turnedAway: {
+      starts: view.clusterClock.rejected,
+      members: view.rejectedByAddressBook,
+      relays: pingRequests.rejectedCount,
+      admissions: joinServer.rejectedCount,
+      exchanges: pushPull.rejectedRequests,
+      readings: pushPull.abandonedStates,
+      ...view.refusalCounts,
+      ...features?.rejectionCounts(),
+    },
+  };
+}
+
+/** The same numbers with their limits, without those of the features. */
+export function resourceUsage(counts: ResourceCounts): ResourceUsage[] {
+  return [
+    { what: 'suspicions', count: counts.suspicions, countMax: counts.members },
+    { what: 'tombstones', count: counts.certificates, countMax: counts.members },
+    { what: 'queued updates', count: counts.hot, countMax: counts.members },
+    { what: 'indirect pings', count: counts.relays, countMax: INDIRECT_PINGS_MAX },
+    { what: 'join requests', count: counts.admissions, countMax: PENDING_JOINS_MAX },
+    { what: 'buffered updates', count: counts.told, countMax: BUFFERED_UPDATES_MAX },
+    { what: 'recent streams', count: counts.dialled, countMax: RECENT_DIALS_MAX },
+  ];
+}

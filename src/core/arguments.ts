@@ -1,0 +1,47 @@
+/** Checks of arguments, for programs in JavaScript. Each throws a UsageError BAD_OPTION. */
+import { textBytes } from './bytes/writer.ts';
+import { UsageError } from './errors.ts';
+
+/** Longest time that a call may wait: ten minutes. */
+export const TIMEOUT_MS_MAX = 600_000;
+
+export function badArgument(what: string, advice: string): UsageError {
+  return new UsageError('BAD_OPTION', `${what}: ${advice}`);
+}
+
+export function checkName(what: string, name: unknown, bytesMax: number): void {
+  const bytes = typeof name === 'string' && !/\p{Surrogate}/u.test(name) ? textBytes(name) : 0;
+  if (bytes < 1 || bytes > bytesMax) throw badArgument(what, `give text of 1 to ${bytesMax} bytes`);
+}
+
+export function checkFunction(what: string, value: unknown): void {
+  if (typeof value !== 'function') throw badArgument(what, `give a function, not ${shown(value)}`);
+}
+
+export function checkCount(what: string, value: number, min: number): void {
+  if (Number.isInteger(value) && value >= min) return;
+  throw badArgument(what, `give a whole number from ${min}, not ${shown(value)}`);
+}
+
+export function checkTimeout(what: string, ms: unknown): void {
+  if (typeof ms === 'number' && ms >= 1 && ms <= TIMEOUT_MS_MAX) return;
+  throw badArgument(`${what}: timeoutMs`, `give 1 to ${TIMEOUT_MS_MAX}, not ${shown(ms)}`);
+}
+
+/** Refuses unknown options, because a misspelled one would silently drop a guarantee. */
+export function checkOptionNames(what: string, options: unknown, known: readonly string[]): void {
+  const list = known.join(', ');
+  if (!isObject(options)) {
+    throw badArgument(what, `give the options as an object: { ${list} }`);
+  }
+  const unknown = Object.keys(options).find((name) => !known.includes(name));
+  if (unknown !== undefined) throw badArgument(what, `unknown option ${unknown}: use ${list}`);
+}
+
+export function isObject(value: unknown): value is object {
+  return typeof value === 'object' && value !== null;
+}
+
+function shown(value: unknown): string {
+  return typeof value === 'number' || value === null ? String(value) : typeof value;
+}

@@ -1,0 +1,40 @@
+/** The API of the client for agents, in Node.js and in browsers. */
+export type {
+  AgentInfo,
+  IdentityInfo,
+  DataDirInfo,
+  CommandCounts,
+} from '../agent/client/agent-info.ts';
+export type {
+  HistoryEntry,
+  NamedHistoryEntry,
+  HistoryEvent,
+  RecordedView,
+  RecordedStatus,
+  Expiry,
+} from '../agent/client/history-entry.ts';
+export { HearsayClient } from '../agent/client/hearsay-client.ts';
+export type { AgentEventsOptions, DataScope } from '../agent/client/hearsay-client.ts';
+export type {
+  ListedMember,
+  MemberDetails,
+  JsonContent,
+  ListedEntry,
+  WatchNotice,
+  AgentEvent,
+  QueryNotice,
+  QueryRequest,
+  PublishRequest,
+  TraceRequest,
+  FollowNotice,
+  TagsChanged,
+  KeyChanged,
+  Access,
+  RotationNotice,
+} from '../agent/client/messages.ts';
+export { BYTES_TYPE } from '../agent/client/agent-connection.ts';
+export type { Disconnected, HearsayClientOptions } from '../agent/client/agent-connection.ts';
+export type { FetchLike, FetchOptions, FetchResponse, FetchReader } from '../agent/client/fetch.ts';
+export type { Trace, TraceNode } from '../features/topics/api/trace.ts';
+export type { Traced } from '../features/topics/trace/traced-events.ts';
+export { HearsayError, UsageError, type ErrorCode } from '../core/errors.ts';

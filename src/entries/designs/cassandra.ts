@@ -1,0 +1,15 @@
+export { cassandraCodec } from '../../systems/cassandra/codec.ts';
+export { CASSANDRA_DEFAULTS, cassandraConfig } from '../../systems/cassandra/config.ts';
+export type { CassandraConfig } from '../../systems/cassandra/config.ts';
+export { VERSION_MAX, versionOf, digestOf, updateAfter } from '../../systems/cassandra/messages.ts';
+export type {
+  EndpointState,
+  EndpointDetails,
+  EndpointStatus,
+  Digest,
+  StateUpdate,
+  CassandraMessage,
+  CassandraEvent,
+} from '../../systems/cassandra/messages.ts';
+export { type CassandraEnv, CassandraProtocol } from '../../systems/cassandra/protocol.ts';
+export { cassandra } from '../../systems/cassandra/index.ts';

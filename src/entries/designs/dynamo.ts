@@ -1,0 +1,11 @@
+export { dynamoCodec } from '../../systems/dynamo/codec.ts';
+export { type DynamoConfig, DYNAMO_DEFAULTS, dynamoConfig } from '../../systems/dynamo/config.ts';
+export type { DynamoEnv } from '../../systems/dynamo/env.ts';
+export type {
+  MembershipChange,
+  ValueVersion,
+  DynamoMessage,
+  DynamoEvent,
+} from '../../systems/dynamo/messages.ts';
+export { DynamoProtocol } from '../../systems/dynamo/protocol.ts';
+export { dynamo } from '../../systems/dynamo/index.ts';

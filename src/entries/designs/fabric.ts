@@ -1,0 +1,11 @@
+export { fabricCodec } from '../../systems/fabric/codec.ts';
+export { type FabricConfig, FABRIC_DEFAULTS, fabricConfig } from '../../systems/fabric/config.ts';
+export type {
+  AliveMessage,
+  LedgerBlock,
+  PushedItem,
+  FabricMessage,
+  FabricEvent,
+} from '../../systems/fabric/messages.ts';
+export { type FabricEnv, FabricProtocol } from '../../systems/fabric/protocol.ts';
+export { fabric } from '../../systems/fabric/index.ts';

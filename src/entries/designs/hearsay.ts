@@ -1,0 +1,304 @@
+/** Building blocks: the protocol of hearsay. */
+export { hearsay } from '../../cluster/protocol/index.ts';
+export type { Accusation, ProbeFailure } from '../../membership/members/accusation.ts';
+export type {
+  MemberInfo,
+  MemberUpdate,
+  Streams,
+  Tags,
+} from '../../membership/members/member-info.ts';
+export { memberInfoBytes } from '../../membership/wire/member-codec.ts';
+export {
+  LEAVE_TIMEOUT_MS,
+  PRESETS,
+  hearsayConfig,
+  checkTags,
+  checkZone,
+  zoneProblem,
+} from '../../membership/config.ts';
+export type { Preset, HearsayConfig } from '../../membership/config.ts';
+export type { HearsayEnv } from '../../cluster/protocol/env.ts';
+export type { RequestCounts, ProtocolCounters } from '../../membership/counters.ts';
+export { StateFeature } from '../../features/state/protocol.ts';
+export type { VisibleEntry } from '../../features/state/large-values/available-values.ts';
+export type {
+  HearsayEvent,
+  Member,
+  ProbePath,
+  AskedHelper,
+  MembershipEvent,
+  Undelivered,
+  StateEvent,
+  QueryEvent,
+  QueryEnd,
+  QueryCounts,
+  TopicEvent,
+  EventsDrained,
+  IdentityEvent,
+  DirectEvent,
+  DirectOutcome,
+  JobDecided,
+  JobOutcome,
+  RunOnceResult,
+} from '../../membership/events.ts';
+export type {
+  StateMessage,
+  StateGossip,
+  StateChecksum,
+  StateEqual,
+  StateSymbols,
+  StateRequest,
+  StateEntries,
+  StateClockSkew,
+  StateVersion,
+  MapStatus,
+} from '../../features/state/messages.ts';
+export type { ResourceCounts } from '../../cluster/protocol/usage.ts';
+export type {
+  HearsayMessage,
+  MembershipMessage,
+  FeatureMessage,
+  PacketMessage,
+  StreamMessage,
+  Ping,
+  Ack,
+  PingRequest,
+  Nack,
+  Gossip,
+  StreamPing,
+  Join,
+  JoinReply,
+  PushPullRequest,
+  PushPullState,
+} from '../../membership/messages.ts';
+export type { ProbeAnswer, ProbeRecord } from '../../membership/probing/probe-records.ts';
+export { OWN_PREFIX, QueryFeature } from '../../features/queries/protocol.ts';
+export type { OwnAnswer, QueriesCounts } from '../../features/queries/protocol.ts';
+export { checkQueryName } from '../../features/queries/sent-queries.ts';
+export type { QuerySpec } from '../../features/queries/sent-queries.ts';
+export {
+  isOfQueries,
+  NO_RANGE,
+  isWithin,
+  NO_VALUE,
+  QUERY_BYTES_MAX,
+  QUERY_NAME_BYTES_MAX,
+  QUERY_MS_MAX,
+} from '../../features/queries/messages.ts';
+export type {
+  QueryId,
+  QueryMessage,
+  Range,
+  Query,
+  QueryAck,
+  QueryAnswer,
+  QueryOutcome,
+  Refusal,
+} from '../../features/queries/messages.ts';
+export {
+  isDirect,
+  DIRECT_BYTES_MAX,
+  DIRECT_NAME_BYTES_MAX,
+  DIRECT_MS_MAX,
+} from '../../features/send/messages.ts';
+export type {
+  DirectMessage,
+  DirectFragments,
+  DirectDial,
+  DirectHeader,
+  ReplyKind,
+  Fragment,
+} from '../../features/send/messages.ts';
+export {
+  isOfVoting,
+  JOB_KEY_BYTES_MAX,
+  VOTERS_MAX,
+  VOTERS_BYTES_MAX,
+  VOTE_MS,
+} from '../../features/run-once/messages.ts';
+export type {
+  VoteMessage,
+  Ticket,
+  Vote,
+  VoteRequest,
+  VoteReply,
+} from '../../features/run-once/messages.ts';
+export { isFeatureRecord } from '../../membership/saved-records.ts';
+export { HearsayProtocol } from '../../cluster/protocol/protocol.ts';
+export { isOfTopics } from '../../features/topics/messages.ts';
+export type {
+  TopicMessage,
+  TopicLink,
+  LinkStep,
+  TopicFlow,
+  TopicFanOut,
+  EventRun,
+  LinkNote,
+  EventRange,
+  TopicFetchReply,
+  TopicDigest,
+  TopicFetch,
+  FetchRange,
+  LogRangeRequest,
+  LogRange,
+} from '../../features/topics/messages.ts';
+export { checkTopic, EMPTY_KEY } from '../../features/topics/published-event.ts';
+export type { PublishedEvent } from '../../features/topics/published-event.ts';
+export {
+  encodeTraceQuestion,
+  decodeTraceQuestion,
+  encodeTraceReport,
+  decodeTraceReport,
+  TRACE_QUERY,
+} from '../../features/topics/trace/trace-report.ts';
+export type { TraceReport, TraceQuestion } from '../../features/topics/trace/trace-report.ts';
+export type { Traced } from '../../features/topics/trace/traced-events.ts';
+export { TopicFeature } from '../../features/topics/protocol.ts';
+export { ProcessSharedData } from '../../membership/process-shared-data.ts';
+export { checkIdentity, faultText, grantOf, periodFault } from '../../membership/identity/trust.ts';
+export type {
+  AllowedMember,
+  Identity,
+  Trust,
+  TrustChange,
+  TrustedKey,
+} from '../../membership/identity/trust.ts';
+export {
+  FULL_ROLE,
+  CERTIFICATE_BYTES_MAX,
+  NO_EXPIRY_MS,
+  issueCertificate,
+  isIssuedBy,
+  encodeCertificate,
+  decodeCertificate,
+  decodePresented,
+} from '../../membership/identity/certificate.ts';
+export type { Role, NamedKey, Grant, Certificate } from '../../membership/identity/certificate.ts';
+export { IDENTITY_FAULTS, rejectionReason } from '../../membership/identity/identity-faults.ts';
+export type { IdentityFault } from '../../membership/identity/identity-faults.ts';
+export { simulatedIdentity } from '../../membership/identity/simulated-identity.ts';
+export type { ZoneSummary } from '../../membership/zones/zones.ts';
+
+export type {
+  /** @deprecated Use `MemberInfo`. */ MemberInfo as Fact,
+} from '../../membership/members/member-info.ts';
+export type {
+  /** @deprecated Use `MemberUpdate`. */ MemberUpdate as News,
+} from '../../membership/members/member-info.ts';
+export type {
+  /** @deprecated Use `ProbeFailure`. */ ProbeFailure as Met,
+} from '../../membership/members/accusation.ts';
+export type {
+  /** @deprecated Use `StateEvent`. */ StateEvent as DataEvent,
+} from '../../membership/events.ts';
+export type {
+  /** @deprecated Use `TopicEvent`. */ TopicEvent as Told,
+} from '../../membership/events.ts';
+export {
+  /** @deprecated Use `QueryFeature`. */ QueryFeature as Queries,
+} from '../../features/queries/protocol.ts';
+export type {
+  /** @deprecated Use `QuerySpec`. */ QuerySpec as Question,
+} from '../../features/queries/sent-queries.ts';
+export {
+  /** @deprecated Use `StateFeature`. */ StateFeature as Data,
+} from '../../features/state/protocol.ts';
+export type {
+  /** @deprecated Use `VisibleEntry`. */ VisibleEntry as Shown,
+} from '../../features/state/large-values/available-values.ts';
+export {
+  /** @deprecated Use `TopicFeature`. */ TopicFeature as Topics,
+} from '../../features/topics/protocol.ts';
+export type {
+  /** @deprecated Use `ProtocolCounters`. */ ProtocolCounters as HearsayCounts,
+} from '../../membership/counters.ts';
+export type {
+  /** @deprecated Use `RequestCounts`. */ RequestCounts as Asked,
+} from '../../membership/counters.ts';
+export type {
+  /** @deprecated Use `FeatureMessage`. */ FeatureMessage as PartMessage,
+} from '../../membership/messages.ts';
+export type {
+  /** @deprecated Use `JoinReply`. */ JoinReply as Admit,
+} from '../../membership/messages.ts';
+export type {
+  /** @deprecated Use `PushPullRequest`. */ PushPullRequest as Sync,
+} from '../../membership/messages.ts';
+export type {
+  /** @deprecated Use `PushPullState`. */ PushPullState as Page,
+} from '../../membership/messages.ts';
+export type {
+  /** @deprecated Use `StreamPing`. */ StreamPing as Probe,
+} from '../../membership/messages.ts';
+export {
+  /** @deprecated Use `ProcessSharedData`. */ ProcessSharedData as HearsayShared,
+} from '../../membership/process-shared-data.ts';
+export type {
+  /** @deprecated Use `ResourceCounts`. */ ResourceCounts as Load,
+} from '../../cluster/protocol/usage.ts';
+export {
+  /** @deprecated Use `memberInfoBytes`. */ memberInfoBytes as factBytes,
+} from '../../membership/wire/member-codec.ts';
+export type {
+  /** @deprecated Use `PublishedEvent`. */ PublishedEvent as Publication,
+} from '../../features/topics/published-event.ts';
+export type {
+  /** @deprecated Use `QueryAck`. */ QueryAck as QueryReceipt,
+} from '../../features/queries/messages.ts';
+export type {
+  /** @deprecated Use `QueryOutcome`. */ QueryOutcome as Verdict,
+} from '../../features/queries/messages.ts';
+export type {
+  /** @deprecated Use `MapStatus`. */ MapStatus as Memory,
+} from '../../features/state/messages.ts';
+export type {
+  /** @deprecated Use `StateChecksum`. */ StateChecksum as DataCompare,
+} from '../../features/state/messages.ts';
+export type {
+  /** @deprecated Use `StateClockSkew`. */ StateClockSkew as DataAhead,
+} from '../../features/state/messages.ts';
+export type {
+  /** @deprecated Use `StateEntries`. */ StateEntries as DataPage,
+} from '../../features/state/messages.ts';
+export type {
+  /** @deprecated Use `StateEqual`. */ StateEqual as DataAgree,
+} from '../../features/state/messages.ts';
+export type {
+  /** @deprecated Use `StateGossip`. */ StateGossip as DataGossip,
+} from '../../features/state/messages.ts';
+export type {
+  /** @deprecated Use `StateMessage`. */ StateMessage as DataMessage,
+} from '../../features/state/messages.ts';
+export type {
+  /** @deprecated Use `StateRequest`. */ StateRequest as DataAsk,
+} from '../../features/state/messages.ts';
+export type {
+  /** @deprecated Use `StateSymbols`. */ StateSymbols as DataSymbols,
+} from '../../features/state/messages.ts';
+export type {
+  /** @deprecated Use `StateVersion`. */ StateVersion as DataWord,
+} from '../../features/state/messages.ts';
+export type {
+  /** @deprecated Use `EventRange`. */ EventRange as Span,
+} from '../../features/topics/messages.ts';
+export type {
+  /** @deprecated Use `EventRun`. */ EventRun as Run,
+} from '../../features/topics/messages.ts';
+export type {
+  /** @deprecated Use `FetchRange`. */ FetchRange as Wanted,
+} from '../../features/topics/messages.ts';
+export type {
+  /** @deprecated Use `LinkNote`. */ LinkNote as Note,
+} from '../../features/topics/messages.ts';
+export type {
+  /** @deprecated Use `LogRange`. */ LogRange as TopicWord,
+} from '../../features/topics/messages.ts';
+export type {
+  /** @deprecated Use `LogRangeRequest`. */ LogRangeRequest as TopicDoubt,
+} from '../../features/topics/messages.ts';
+export type {
+  /** @deprecated Use `TopicFetch`. */ TopicFetch as TopicWant,
+} from '../../features/topics/messages.ts';
+export type {
+  /** @deprecated Use `TopicFetchReply`. */ TopicFetchReply as TopicPage,
+} from '../../features/topics/messages.ts';

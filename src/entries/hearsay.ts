@@ -1,0 +1,97 @@
+/** The API: `joinCluster` and what it returns. */
+import type { ProtocolCounters } from '../membership/counters.ts';
+import type { ProbeFailure } from '../membership/members/accusation.ts';
+
+export { Cluster } from '../cluster/cluster.ts';
+export { Members } from '../membership/api/members.ts';
+export { MemberState, OwnState, type StateChange } from '../features/state/api/state.ts';
+export { SharedMap, type MapChange } from '../features/state/api/shared-map.ts';
+export type {
+  Closed,
+  ClusterEvent,
+  ClusterEventOf,
+  ClusterEventType,
+} from '../cluster/events/events.ts';
+export type { ClusterCounters } from '../cluster/node-instance.ts';
+export type { Io, Program } from '../cluster/io.ts';
+export type { EventStream, Overflow } from '../features/kit/event-stream.ts';
+export type {
+  JoinClusterOptions,
+  JoinRequest,
+  Tuning,
+  IdentityOptions,
+  TlsOptions,
+} from '../cluster/options/join-cluster-options.ts';
+export type { Listener } from '../cluster/events/event-listeners.ts';
+export type { Logger } from '../cluster/events/logger.ts';
+export type { Member } from '../membership/api/member.ts';
+export {
+  Answers,
+  type Answer,
+  type AnswerError,
+  type QuerySummary,
+} from '../features/queries/api/answers.ts';
+export type { QueryHandler, QueryOptions, ReceivedQuery } from '../features/queries/api/queries.ts';
+export type { Content, Json } from '../features/kit/content.ts';
+export type { WatchOptions } from '../features/state/api/key-value-view.ts';
+export { Topic, type ListenOptions } from '../features/topics/api/topic.ts';
+export type {
+  PublishOptions,
+  TopicListener,
+  TopicNotice,
+} from '../features/topics/api/topic-notice.ts';
+export type { Trace, TraceNode } from '../features/topics/api/trace.ts';
+export type { Traced } from '../features/topics/trace/traced-events.ts';
+export {
+  Everywhere,
+  type EverywhereChange,
+  type MemberValue,
+} from '../features/state/api/everywhere.ts';
+export { Ring, type RingMove, type RingOptions } from '../features/ring/api.ts';
+export type { MembersChange } from '../membership/api/live-members.ts';
+export type { MessageHandler, ReceivedMessage, SendOptions } from '../features/send/api.ts';
+export type { RunOnceOptions } from '../features/run-once/api.ts';
+export type { WriteOptions } from '../features/state/api/write-waits.ts';
+export { ERROR_CODES, HearsayError, UsageError, type ErrorCode } from '../core/errors.ts';
+export type { Address, NodeId } from '../core/identity.ts';
+export type { HostCounters, MessageCounts } from '../core/host-counters.ts';
+export type { Status } from '../core/membership.ts';
+export type { Accusation, ProbeFailure } from '../membership/members/accusation.ts';
+export type { AskedHelper, ProbePath, RunOnceResult, Undelivered } from '../membership/events.ts';
+export type { ProtocolCounters } from '../membership/counters.ts';
+export type { Preset } from '../membership/config.ts';
+export type { ProbeRecord } from '../membership/probing/probe-records.ts';
+export type { Streams, Tags } from '../membership/members/member-info.ts';
+export type { ZoneSummary } from '../membership/zones/zones.ts';
+export { ClusterObserver } from '../systems/observe/cluster-observer.ts';
+export { observeCluster } from '../systems/observe/observe-cluster.ts';
+export { OBSERVED_SYSTEMS } from '../systems/observe/observe-options.ts';
+export type {
+  ObserveOptions,
+  ObservedSystem,
+  ObserveTls,
+} from '../systems/observe/observe-options.ts';
+export { joinSerf, type JoinSerfOptions } from '../systems/serf/live/join-serf.ts';
+export { SerfNode, metaOf } from '../systems/serf/live/serf-node.ts';
+export type {
+  SerfUserEvent,
+  SerfQueryHandler,
+  SerfAnswer,
+  SerfNodeEvents,
+  SerfNodeHost,
+} from '../systems/serf/live/serf-node.ts';
+export type {
+  ObservedEvent,
+  ObservedEventOf,
+  ObservedEventType,
+  ObservedMember,
+} from '../systems/observe/observed-member.ts';
+export { joinCluster, reloadCertificates } from '../live/join-cluster.ts';
+export { liveIo } from '../live/live-io.ts';
+export { rotateKeys } from '../live/keys/rotate-keys.ts';
+export type { RotatedKeys, RotateKeysOptions, RotationProgress } from '../cluster/key-rotation.ts';
+
+/** @deprecated Use `ProtocolCounters`. */
+export type HearsayCounts = ProtocolCounters;
+/** @deprecated Use `ProbeFailure`. */
+export type Met = ProbeFailure;

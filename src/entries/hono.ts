@@ -1,0 +1,2 @@
+export type { ClusterRoutesOptions } from '../adapters/routes/cluster-routes.ts';
+export { clusterRoutes } from '../adapters/routes/hono.ts';

@@ -1,0 +1,20 @@
+/** Building blocks: the host on real UDP and TCP sockets. */
+import { type SharedDesign, sharedContextOf } from '../live/net/shared-context.ts';
+
+export { Counters } from '../live/net/counters.ts';
+export { ed25519 } from '../live/net/ed25519.ts';
+export { hashCluster, nodeCrypto } from '../live/net/system-random.ts';
+export type { Direction, ImpairmentSettings } from '../core/network/impairment-settings.ts';
+export { Impairments } from '../live/net/impairments.ts';
+export { NetHost } from '../live/net/net-host.ts';
+export { drawSecret, keyringOf, parseKey, parseKeys, parseSecret } from '../live/net/secret.ts';
+export type { NodeKey, SecretKey } from '../live/net/secret.ts';
+export { openHost, type OpenHostOptions, type Place } from '../live/net/open-host.ts';
+export type { Bind, Transport } from '../live/net/sockets.ts';
+export { sharedContextOf, type SharedDesign } from '../live/net/shared-context.ts';
+export { StreamTls, type TlsTexts } from '../live/net/stream-tls.ts';
+
+/** @deprecated Use `SharedDesign`. */
+export type Shared<M, S> = SharedDesign<M, S>;
+/** @deprecated Use `sharedContextOf`. */
+export const shareOf = sharedContextOf;

@@ -1,0 +1,1 @@
+export { createRunCoordinator } from '../adapters/node-cron.ts';

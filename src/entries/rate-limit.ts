@@ -1,0 +1,1 @@
+export { type RateLimitStoreOptions, createStore } from '../adapters/rate-limit/index.ts';

@@ -1,0 +1,66 @@
+/** Building blocks: the host in virtual time. */
+import type { InstanceOptions } from '../sim/sim-host.ts';
+
+export type { Bandwidth } from '../core/network/bandwidth-queue.ts';
+export type { CutMode } from '../core/network/partitions.ts';
+export type { LatencyModel } from '../core/network/latency.ts';
+export type { NetworkModel } from '../core/network/network.ts';
+export type { ZoneLatency } from '../core/network/zone-latency.ts';
+export { Accuracy } from '../sim/checkers/accuracy.ts';
+export { healthyFor, membersFor } from '../sim/checkers/checker.ts';
+export type {
+  Checker,
+  Observed,
+  ObservedNode,
+  Report,
+  Violation,
+} from '../sim/checkers/checker.ts';
+export { Bounded } from '../sim/checkers/bounded.ts';
+export { Completeness } from '../sim/checkers/completeness.ts';
+export { Convergence } from '../sim/checkers/convergence.ts';
+export { DataAgreement, type DataAgreementOptions } from '../sim/checkers/data-agreement.ts';
+export { Departure } from '../sim/checkers/departure.ts';
+export { Invariants } from '../sim/checkers/invariants.ts';
+export { NoGhosts } from '../sim/checkers/no-ghosts.ts';
+export { NoResurrection } from '../sim/checkers/no-resurrection.ts';
+export { NoStuckSuspicion } from '../sim/checkers/no-stuck-suspicion.ts';
+export { OneLife } from '../sim/checkers/one-life.ts';
+export type { Counters } from '../sim/counters.ts';
+export type {
+  Fault,
+  LinkBandwidth,
+  OneWayCut,
+  PairCut,
+  Partition,
+  Reordering,
+  Restart,
+} from '../sim/fault.ts';
+export type { Corrupt } from '../sim/message-encoder.ts';
+export type { MessageObserver } from '../sim/message-observer.ts';
+export { parseReplay, recordReplay, runReplay } from '../sim/replay.ts';
+export type { Replay, ReplayResult } from '../sim/replay.ts';
+export { RunError } from '../sim/run-error.ts';
+export { scenarioDesign, runScenario } from '../sim/run-scenario.ts';
+export type {
+  Outcome,
+  ObservedRun,
+  SteeredRun,
+  ObservedHost,
+  ScenarioDesign,
+  SteerableDesign,
+  ScenarioCommand,
+  ScenarioDesigns,
+  ConvergedStart,
+} from '../sim/scenario-design.ts';
+export type { Scenario, ScenarioNode, ScenarioFault, ScenarioCheck } from '../sim/scenario.ts';
+export { LATENCY_DEFAULT, parseScenario } from '../sim/parse-scenario.ts';
+export type { GivenConfig } from '../sim/scenario-nodes.ts';
+export { pureCrypto } from '../sim/sha256.ts';
+export { SimHost, type InstanceOptions } from '../sim/sim-host.ts';
+export type { TcpFault } from '../sim/sim-node.ts';
+export { addressOf, Simulation } from '../sim/simulation.ts';
+export type { NodeOptions, SimulationOptions } from '../sim/simulation.ts';
+export type { WatchOptions } from '../sim/checker-runner.ts';
+
+/** @deprecated Use `InstanceOptions`. */
+export type Birth = InstanceOptions;

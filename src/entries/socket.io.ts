@@ -1,0 +1,1 @@
+export { type SocketAdapterOptions, createAdapter } from '../adapters/socket.io/index.ts';

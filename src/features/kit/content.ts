@@ -1,0 +1,62 @@
+/** Conversion between the values of a program, JSON or bytes, and those of the protocol. */
+import { bytesOf, type HeldValue, type InlineValue } from '../state/value.ts';
+import { UsageError } from '../../core/index.ts';
+import { findJsonLoss } from './json-loss.ts';
+
+export type Json =
+  | null
+  | boolean
+  | number
+  | string
+  | readonly Json[]
+  | { readonly [key: string]: Json | undefined };
+
+/** Value of the state, the map, an event or a query. A Uint8Array stays bytes. */
+export type Content = Json | Uint8Array;
+
+/**
+ * @param what operation for the error message, such as `map.set`
+ * @throws UsageError VALUE_UNUSABLE if JSON cannot represent a part of the value: undefined, NaN, a
+ * cycle, a Map or an ArrayBuffer
+ */
+export function toValue(what: string, content: unknown): InlineValue {
+  // Not `slice()`, because a slice of a Buffer shares its memory.
+  if (content instanceof Uint8Array) return { kind: 'bytes', bytes: new Uint8Array(content) };
+  let text: string | undefined;
+  let loss: string | undefined;
+  try {
+    loss = findJsonLoss(content);
+    if (loss === undefined) text = JSON.stringify(content);
+  } catch (error) {
+    // V8 reports a full stack as a RangeError.
+    if (error instanceof RangeError) loss = 'it is nested too deeply';
+    else loss = error instanceof Error ? error.message : 'toJSON threw';
+  }
+  if (text === undefined) throw unusableError(what, loss ?? 'it has no text');
+  return { kind: 'json', bytes: encoder.encode(text) };
+}
+
+/** Returns a copy of bytes. Invalid JSON from another program is returned as text. */
+export function fromValue(value: HeldValue): Content {
+  const { kind } = value;
+  const bytes = bytesOf(value);
+  if (kind === 'bytes') return 'bytes' in value ? new Uint8Array(bytes) : bytes;
+  const text = decoder.decode(bytes);
+  try {
+    return JSON.parse(text) as Json;
+  } catch {
+    return text;
+  }
+}
+
+function unusableError(what: string, why: string): UsageError {
+  return new UsageError(
+    'VALUE_UNUSABLE',
+    `${what}: JSON cannot keep this value: ${why}: give JSON or a Uint8Array`,
+  );
+}
+
+declare const TextEncoder: new () => { encode(text: string): Uint8Array };
+declare const TextDecoder: new () => { decode(bytes: Uint8Array): string };
+const encoder = new TextEncoder();
+const decoder = new TextDecoder();

@@ -1,0 +1,80 @@
+import type { Tags } from '../../membership/members/member-info.ts';
+import type { NodeId, Proof } from '../../core/index.ts';
+
+export function isOfQueries(message: { readonly type: string }): message is QueryMessage {
+  return message.type.startsWith('query');
+}
+
+/** 64 random bits, as 16 hexadecimal digits. */
+export type QueryId = string;
+
+/** Sent by packet, or by stream if too large for a packet. */
+export type QueryMessage = Query | QueryAck | QueryAnswer;
+
+/** NodeIds from `first` to `last`, both included. Empty if `first` is greater. */
+export interface Range {
+  readonly first: NodeId;
+  readonly last: NodeId;
+}
+
+export const NO_RANGE: Range = { first: 'ffffffffffffffff', last: '0000000000000000' };
+
+export function isWithin(nodeId: NodeId, { first, last }: Range): boolean {
+  return nodeId >= first && nodeId <= last;
+}
+
+/**
+ * A query for the receiver, which also forwards it to the members in the range. The answer goes to
+ * `asker`, not to the sender.
+ */
+export interface Query extends Range {
+  readonly type: 'query';
+  readonly id: QueryId;
+  /** Name of the node that started the query. */
+  readonly asker: string;
+  readonly name: string;
+  readonly payload: Uint8Array;
+  /** Only members with these tags answer. */
+  readonly where: Tags;
+  /** Whole milliseconds until the deadline. */
+  readonly remainingMs: number;
+  /** The receiver delays its reply by a random time up to this. */
+  readonly spreadMs: number;
+  /** Requests an acknowledgement before the answer. */
+  readonly acknowledge: boolean;
+  /** Only with identities. */
+  readonly proof?: Proof | undefined;
+}
+
+/** Confirms a message, so that the sender stops retransmitting it. */
+export interface QueryAck {
+  readonly type: 'query-receipt';
+  readonly id: QueryId;
+  readonly of: 'query' | 'acknowledgement' | 'answer';
+}
+
+/** Result of a query, sent to its `asker`. Another one follows an acknowledgement. */
+export interface QueryAnswer {
+  readonly type: 'query-answer';
+  readonly id: QueryId;
+  readonly outcome: QueryOutcome;
+  /** The answer, or the error text of a failure. */
+  readonly value: Uint8Array;
+}
+
+export type QueryOutcome = 'acknowledged' | 'answered' | Refusal;
+
+/**
+ * - `failed`: the handler threw an error, or its command failed.
+ * - `no-handler`: the member has no handler for this name.
+ * - `busy`: too many queries are open at the member.
+ * - `too-large`: the answer exceeds the limit.
+ */
+export type Refusal = 'failed' | 'no-handler' | 'busy' | 'too-large';
+
+export const NO_VALUE: Uint8Array = new Uint8Array();
+/** Limit of payload and answer. A message with both headers fits one packet. */
+export const QUERY_BYTES_MAX = 1024;
+export const QUERY_NAME_BYTES_MAX = 128;
+/** 10 minutes. */
+export const QUERY_MS_MAX = 600_000;

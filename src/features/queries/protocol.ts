@@ -1,0 +1,262 @@
+/**
+ * Queries: a request to many members, answered until a deadline.
+ *
+ * `SentQueries` starts the queries of this node and collects the answers. `ReceivedQueries` answers
+ * the queries of other nodes. `QueryForwarder` delivers copies along a tree of members.
+ */
+import { UsageError, type Peer, type ResourceUsage } from '../../core/index.ts';
+import type { HearsayEnv } from '../../cluster/protocol/env.ts';
+import type { Member, QueryCounts } from '../../membership/events.ts';
+import { isLive } from '../../membership/members/member-events.ts';
+import type { MembershipView } from '../../membership/members/membership-view.ts';
+import { Timer } from '../../membership/timers.ts';
+import {
+  NO_VALUE,
+  QUERY_BYTES_MAX,
+  type Query,
+  type QueryAnswer,
+  type QueryId,
+  type QueryMessage,
+  type QueryOutcome,
+  type Refusal,
+} from './messages.ts';
+import type { Feature } from '../kit/feature.ts';
+import { QueryForwarder, QUERY_COPIES_MAX } from './query-forwarder.ts';
+import { ReceivedQueries, OPEN_QUERIES_MAX, REMEMBERED_QUERIES_MAX } from './received-queries.ts';
+import { SENT_QUERIES_MAX, SentQueries, type QuerySpec } from './sent-queries.ts';
+
+/**
+ * Answers queries without the application: at most 1,024 bytes, or undefined if the application
+ * must answer.
+ */
+export type OwnAnswer = (env: HearsayEnv, payload: Uint8Array) => Uint8Array | undefined;
+
+/** Prefix of query names that the protocol itself answers. */
+export const OWN_PREFIX = 'hearsay:';
+
+/** Counts since this instance started. */
+export interface QueriesCounts {
+  readonly received: number;
+  /** Copies of queries that were already received. */
+  readonly repeated: number;
+  /** Queries refused because too many were open. */
+  readonly busy: number;
+  /** Answers to unknown or ended queries, or of members that were not asked. */
+  readonly strayAnswers: number;
+  /** Messages of nodes that are not in the member list. */
+  readonly strangers: number;
+  /** Copies not forwarded because too many were pending. */
+  readonly notPassedOn: number;
+}
+
+export class QueryFeature implements Feature<QueryMessage> {
+  readonly #view: MembershipView;
+  readonly #forwarder: QueryForwarder;
+  readonly #receivedQueries: ReceivedQueries;
+  readonly #sentQueries: SentQueries;
+  readonly #builtInAnswers = new Map<string, OwnAnswer>([[`${OWN_PREFIX}ping`, () => NO_VALUE]]);
+  #receivedCount = 0;
+  #repeatedCount = 0;
+  #strayAnswers = 0;
+  #strangers = 0;
+
+  constructor(view: MembershipView) {
+    this.#view = view;
+    this.#forwarder = new QueryForwarder(view);
+    this.#receivedQueries = new ReceivedQueries(view);
+    this.#sentQueries = new SentQueries(view, this.#forwarder);
+  }
+
+  // Commands.
+
+  /**
+   * Starts a query. Its results are events; `query-ended` is the last.
+   *
+   * @throws UsageError QUERY_TOO_LARGE, TOO_MANY_QUERIES, BAD_OPTION, TAGS_TOO_LARGE
+   */
+  ask(env: HearsayEnv, spec: QuerySpec): QueryId {
+    return this.#sentQueries.startQuery(env, spec);
+  }
+
+  /** Returns a function that gives the current counts of an open query, also after its end. */
+  countsOf(id: QueryId): () => QueryCounts {
+    return this.#sentQueries.countsOf(id);
+  }
+
+  /** Returns false if the query has already ended. */
+  cancel(env: HearsayEnv, id: QueryId): boolean {
+    return this.#sentQueries.cancel(env, id);
+  }
+
+  /**
+   * Answers a received query. Returns false if it is too late, or if it was already answered.
+   *
+   * @throws UsageError QUERY_TOO_LARGE; the query is then refused as `too-large`
+   */
+  respond(env: HearsayEnv, id: QueryId, value: Uint8Array): boolean {
+    if (value.length <= QUERY_BYTES_MAX) return this.#reply(env, id, 'answered', value);
+    this.#reply(env, id, 'too-large', NO_VALUE);
+    const text = `an answer of ${value.length} bytes exceeds ${QUERY_BYTES_MAX}`;
+    throw new UsageError('QUERY_TOO_LARGE', text);
+  }
+
+  /** Refuses a received query. `value`: the text of an error, cut to 1,024 bytes. */
+  refuse(env: HearsayEnv, id: QueryId, why: Refusal, value: Uint8Array = NO_VALUE): boolean {
+    return this.#reply(env, id, why, value.subarray(0, QUERY_BYTES_MAX));
+  }
+
+  /** Answers all queries of this name. It must begin with `hearsay:`. */
+  provide(name: string, answer: OwnAnswer): void {
+    this.#builtInAnswers.set(name, answer);
+  }
+
+  get counts(): QueriesCounts {
+    return {
+      received: this.#receivedCount,
+      repeated: this.#repeatedCount,
+      busy: this.#receivedQueries.rejected,
+      strayAnswers: this.#strayAnswers,
+      strangers: this.#strangers,
+      notPassedOn: this.#forwarder.rejected,
+    };
+  }
+
+  // Inputs.
+
+  handleMessage(env: HearsayEnv, from: Peer, message: QueryMessage): void {
+    const { roster } = this.#view;
+    const sender = roster.info(roster.slotOfPeer(from))?.name;
+    if (sender === undefined) {
+      this.#strangers++;
+      return;
+    }
+    const { id } = message;
+    switch (message.type) {
+      case 'query':
+        return this.#handleQuery(env, from, message);
+      case 'query-receipt':
+        if (message.of !== 'query') this.#receivedQueries.handleReplyAck(from, id, message.of);
+        else if (this.#forwarder.handleQueryAck(from, id))
+          this.#sentQueries.noteDelivered(env, id, sender);
+        return;
+      case 'query-answer': {
+        const of = message.outcome === 'acknowledged' ? 'acknowledgement' : 'answer';
+        env.send(from, { type: 'query-receipt', id, of });
+        const result = this.#sentQueries.handleAnswer(env, sender, message);
+        if (result === 'not-asked') this.#strayAnswers++;
+      }
+    }
+  }
+
+  handleTimer(env: HearsayEnv, timer: number, arg: number): boolean {
+    switch (timer) {
+      case Timer.QueryStart: {
+        const query = this.#sentQueries.queryForSelf(arg);
+        if (query !== undefined) {
+          this.#acceptQuery(env, query);
+          this.#sentQueries.noteDelivered(env, query.id, query.asker);
+        }
+        this.#sentQueries.sendQuery(env, arg);
+        return true;
+      }
+      case Timer.QueryFollowUp:
+        this.#sentQueries.sendFollowUps(env, arg);
+        return true;
+      case Timer.QueryDeadline:
+        this.#sentQueries.handleDeadline(env, arg);
+        return true;
+      case Timer.QueryRetransmit:
+        this.#forwarder.handleRetransmit(env, arg);
+        return true;
+      case Timer.QueryReply:
+        this.#receivedQueries.handleReplyTimer(env, arg);
+        return true;
+      case Timer.QueryExpiry:
+        this.#receivedQueries.expireQueries(env);
+        return true;
+    }
+    return false;
+  }
+
+  /** Only for copies of queries. Replies are sent again by their timer. */
+  handleSendFailure(env: HearsayEnv, peer: Peer, token: number): void {
+    this.#forwarder.handleSendFailure(env, peer, token);
+  }
+
+  handleMemberChange(env: HearsayEnv, before: Member | undefined, after: Member | undefined): void {
+    const isLiveNow = after !== undefined && isLive(after.status);
+    if (before !== undefined && !isLiveNow) this.#sentQueries.handleMemberLost(env, before.name);
+  }
+
+  forgetAll(env: HearsayEnv): void {
+    this.#sentQueries.cancelAll(env);
+  }
+
+  // Status.
+
+  resourceUsage(): readonly ResourceUsage[] {
+    const { openCount, size } = this.#receivedQueries;
+    const { openCopies } = this.#forwarder;
+    return [
+      {
+        what: 'queries of its own',
+        count: this.#sentQueries.openCount,
+        countMax: SENT_QUERIES_MAX,
+      },
+      { what: 'queries to be answered', count: openCount, countMax: OPEN_QUERIES_MAX },
+      { what: 'queries remembered', count: size, countMax: REMEMBERED_QUERIES_MAX },
+      { what: 'queries on their way', count: openCopies, countMax: QUERY_COPIES_MAX },
+    ];
+  }
+
+  rejectionCounts(): Readonly<Record<string, number>> {
+    const { busy, strayAnswers, strangers, notPassedOn } = this.counts;
+    return {
+      queries: busy,
+      strayAnswers,
+      queriesOfStrangers: strangers,
+      copiesOfQueries: notPassedOn,
+    };
+  }
+
+  #handleQuery(env: HearsayEnv, from: Peer, query: Query): void {
+    const { id, asker } = query;
+    const { roster, self } = this.#view;
+    const askerInfo = roster.info(roster.slot(asker));
+    if (askerInfo === undefined || asker === self.name) {
+      this.#strangers++;
+      return;
+    }
+    const result = this.#acceptQuery(env, query);
+    if (result === 'busy') {
+      env.send(askerInfo.peer, { type: 'query-answer', id, outcome: 'busy', value: NO_VALUE });
+      return;
+    }
+    if (result === 'again') this.#repeatedCount++;
+    env.send(from, { type: 'query-receipt', id, of: 'query' });
+    const isForThisNodeOnly =
+      query.first > query.last || (query.first === query.last && query.first === self.info.nodeId);
+    if (!isForThisNodeOnly && this.#receivedQueries.markForwarded(id, query))
+      this.#forwarder.forwardQuery(env, query);
+  }
+
+  /** Gives a query to the application, or answers it if the protocol itself can. */
+  #acceptQuery(env: HearsayEnv, query: Query): 'new' | 'again' | 'busy' {
+    const result = this.#receivedQueries.addQuery(env, query);
+    if (result !== 'new') return result;
+    this.#receivedCount++;
+    const { id, name, payload, asker: from, remainingMs } = query;
+    const answer = this.#builtInAnswers.get(name)?.(env, payload);
+    if (answer !== undefined) this.#reply(env, id, 'answered', answer);
+    else env.emit({ type: 'query-received', id, name, payload, from, leftMs: remainingMs });
+    return result;
+  }
+
+  #reply(env: HearsayEnv, id: QueryId, outcome: QueryOutcome, value: Uint8Array): boolean {
+    const answer: QueryAnswer = { type: 'query-answer', id, outcome, value };
+    const isAccepted = this.#receivedQueries.reply(env, answer);
+    // Has no effect unless this node itself started the query.
+    if (isAccepted) this.#sentQueries.handleAnswer(env, this.#view.self.name, answer);
+    return isAccepted;
+  }
+}

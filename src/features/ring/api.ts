@@ -1,0 +1,108 @@
+import { hasTags, type Tags } from '../../membership/members/member-info.ts';
+import { Rendezvous } from '../../membership/members/rendezvous.ts';
+import { checkTags } from '../../membership/config.ts';
+import { checkCount, checkName, checkOptionNames } from '../../core/arguments.ts';
+import { checkText } from '../state/api/key-value-view.ts';
+import {
+  Subscriptions,
+  type LiveMembers,
+  type MembersChange,
+} from '../../membership/api/live-members.ts';
+import { preferSound, type Member } from '../../membership/api/member.ts';
+
+export interface RingOptions {
+  /** Only members with all of these tags own keys. Default: all live members. */
+  readonly where?: Tags | undefined;
+}
+
+/** Event: members of a ring have changed, so keys have other owners. */
+export interface RingMove extends MembersChange {
+  /** Returns the owner of a key before this change. */
+  readonly ownerBefore: (key: string) => Member | undefined;
+}
+
+/**
+ * Assigns each key to a sound member, by rendezvous hashing. Members with the same member list
+ * agree. A key can have two owners for moments after a change, and one on each side of a partition.
+ *
+ * @example
+ * const ring = cluster.ring('rooms', { where: { role: 'worker' } });
+ * await cluster.send(ring.ownerOf('lobby'), 'enter', 'lobby');
+ */
+export class Ring {
+  /** Rings with different names spread the same keys differently. */
+  readonly name: string;
+  readonly #self: string;
+  readonly #where: Tags;
+  readonly #live: LiveMembers;
+  readonly #subscriptions: Subscriptions<RingMove>;
+  #cache: { readonly of: readonly Member[]; readonly hashing: Rendezvous<Member> } | undefined;
+
+  constructor(name: string, options: RingOptions, self: string, live: LiveMembers) {
+    checkName('ring: name', name, RING_NAME_BYTES_MAX);
+    checkOptionNames('ring', options, ['where']);
+    checkTags(options.where ?? {});
+    this.name = name;
+    this.#self = self;
+    this.#where = { ...options.where };
+    this.#live = live;
+    this.#subscriptions = new Subscriptions('moved', (listener) =>
+      live.observe(
+        () => this.members,
+        (change, members) => {
+          const before = new Rendezvous(name, members);
+          return listener({ ...change, ownerBefore: (key) => before.first(key) });
+        },
+      ),
+    );
+  }
+
+  /** Members that own keys, sorted by name. Empty after this node has left. */
+  get members(): readonly Member[] {
+    return [...this.#hashing.members];
+  }
+
+  /** Returns the owner of a key; undefined if the ring has no members. */
+  ownerOf(key: string): Member | undefined {
+    checkText('ring: key', key);
+    return this.#hashing.first(key);
+  }
+
+  /** Returns up to `count` members: the owner, then those that take the key over in turn. */
+  owners(key: string, count: number): Member[] {
+    checkText('ring: key', key);
+    checkCount('ring.owners: count', count, 0);
+    return this.#hashing.ranked(key).slice(0, count);
+  }
+
+  /** True if this node owns the key. */
+  isMine(key: string): boolean {
+    return this.ownerOf(key)?.name === this.#self;
+  }
+
+  /**
+   * Adds a listener for `moved`: the members have changed and settled, or this node has stopped.
+   */
+  on(type: 'moved', listener: (move: RingMove) => unknown): this {
+    this.#subscriptions.add(type, listener);
+    return this;
+  }
+
+  /** Removes a listener. */
+  off(type: 'moved', listener: (move: RingMove) => unknown): this {
+    if (type === 'moved') this.#subscriptions.remove(listener);
+    return this;
+  }
+
+  get #hashing(): Rendezvous<Member> {
+    const { list } = this.#live;
+    if (this.#cache?.of !== list) {
+      const members = list.filter((member) => hasTags(member.tags, this.#where));
+      this.#cache = { of: list, hashing: new Rendezvous(this.name, preferSound(members)) };
+    }
+    return this.#cache.hashing;
+  }
+}
+
+/** The same as for topics and queries. */
+const RING_NAME_BYTES_MAX = 128;

@@ -1,0 +1,151 @@
+import { expect, test, vi } from 'vitest';
+import { worldCluster } from '../../../test/world-cluster.ts';
+
+const voters = ['a', 'b', 'c'];
+const DAY_MS = 86_400_000;
+
+async function four(options = {}, worldOptions = {}) {
+  const all = await worldCluster(['a', 'b', 'c', 'd'], options, worldOptions);
+  const run = vi.fn<() => unknown>();
+  const due = Math.floor(all.nodes.a.wallMs);
+  const call = (name: keyof typeof all.nodes, changes = {}, key = 'job') =>
+    all.nodes[name].runOnce(key, { due, voters, ...changes }, run);
+  return { ...all, run, due, call };
+}
+
+test('one of all calls runs, and no later one', async () => {
+  const { call, run, settle } = await four();
+  const results = await settle(call('a'), call('a'), call('b'), call('c'), call('d'));
+  expect(results.filter((result) => result !== 'elsewhere')).toEqual(['ran']);
+  expect(await settle(call('a'), call('b'), call('c'))).toEqual(Array(3).fill('elsewhere'));
+  expect(run).toHaveBeenCalledOnce();
+});
+
+test('a job waits until it is due, and voters need not call', async () => {
+  const { call, due, nodes, settle } = await four();
+  expect(await settle(call('d', { due: new Date(due + 60_000) }))).toEqual(['ran']);
+  expect(nodes.d.wallMs).toBeGreaterThan(due + 60_000);
+});
+
+test('a job that throws rejects, and does not run again', async () => {
+  const { call, run, settle } = await four();
+  run.mockRejectedValue(new Error('out of ink'));
+  expect(await settle(call('a'))).toEqual([new Error('out of ink')]);
+  expect(await settle(call('b'))).toEqual(['elsewhere']);
+});
+
+test('a minority runs nothing, says why, and uses up no vote', async () => {
+  const { call, settle, world } = await four();
+  world.partition([['a']]);
+  expect(await settle(call('a'))).toEqual(['no-majority']);
+  expect(JSON.stringify(world.log)).toContain(
+    'a could vote, b has not replied yet, c has not replied yet',
+  );
+  world.heal();
+  world.crash('c');
+  expect(await settle(call('b'))).toEqual(['ran']);
+});
+
+test('a split vote ends with one run', async () => {
+  const { call, settle, world } = await four(
+    {},
+    { network: { latency: { type: 'constant', ms: 150 } } },
+  );
+  world.crash('c');
+  expect(new Set(await settle(call('a'), call('b')))).toEqual(new Set(['ran', 'elsewhere']));
+});
+
+test('voters with a data directory remember their votes', async () => {
+  const { call, settle, world } = await four({ dataDir: '/data' });
+  await settle(call('a'));
+  for (const name of voters) world.restart(name);
+  await world.run(20_000);
+  expect(await settle(call('a'))).toEqual(['elsewhere']);
+});
+
+test.each([0, -15_000])(
+  'a voter that lost its vote does not vote again, with a clock step of %i ms',
+  async (byMs) => {
+    const { call, settle, world } = await four();
+    world.partition([['c']]);
+    expect(await settle(call('a'))).toEqual(['ran']);
+    await world.run(100);
+    world.heal();
+    world.crash('a');
+    world.apply({ type: 'wall-jump', node: 'b', byMs });
+    world.restart('b', { saved: 'wiped' });
+    await world.run(20_000);
+    expect(await settle(call('b'), call('c'))).toEqual(['no-majority', 'no-majority']);
+  },
+);
+
+test.each([-3_600_000, 3_600_000])(
+  'one clock that is wrong by %i ms stops no job',
+  async (byMs) => {
+    const { call, settle, world } = await four();
+    world.apply({ type: 'wall-jump', node: 'b', byMs });
+    expect(await settle(call('a'))).toEqual(['ran']);
+  },
+);
+
+test('after a day a job is refused, even if all clocks go back', async () => {
+  const { call, nodes, settle, world } = await four({ preset: 'wan' });
+  await settle(call('a'));
+  await world.run(DAY_MS + 120_000);
+  expect(nodes.a.counters().resources).toContainEqual(
+    expect.objectContaining({ what: 'votes', count: 0 }),
+  );
+  expect(await settle(call('b'))).toEqual(['JOB_TOO_OLD']);
+  for (const node of voters) world.apply({ type: 'wall-jump', node, byMs: -DAY_MS });
+  expect(await settle(call('b'))).toEqual(['no-majority']);
+});
+
+test('another list of voters is refused with both lists, and the others go on', async () => {
+  const { call, settle, world } = await four();
+  await settle(call('a'));
+  await expect(world.until(call('d', { voters: ['d'] }))).rejects.toThrow(
+    'the voters ["d"], but a uses ["a","b","c"]',
+  );
+  expect(await settle(call('a', { voters: ['a'] }))).toEqual(['VOTERS_DIFFER']);
+  expect(
+    await settle(
+      call('b', { voters: ['b'] }, 'next'),
+      call('a', { voters: ['c', 'b', 'a'] }, 'next'),
+    ),
+  ).toEqual(['VOTERS_DIFFER', 'ran']);
+});
+
+test('two new lists without a common voter do not both run', async () => {
+  const { call, settle } = await four();
+  expect(await settle(call('a', { voters: ['a'] }), call('b', { voters: ['b'] }))).toContain(
+    'VOTERS_DIFFER',
+  );
+});
+
+test.each([
+  { due: undefined },
+  { due: 'today' },
+  { due: new Date(NaN) },
+  { due: 2 ** 50 },
+  { voters: [] },
+  { voters: 'abc' },
+  { voters: ['a', 'a'] },
+  { timeoutMs: 0 },
+])('%o is refused', async (changes) => {
+  const { call, settle } = await four();
+  expect(await settle(call('a', changes))).toEqual(['BAD_OPTION']);
+});
+
+test('a misspelled list is named in the log, and blocks no later job', async () => {
+  const { call, settle, world } = await four();
+  expect(await settle(call('a', { voters: ['A'] }))).toEqual(['no-majority']);
+  expect(JSON.stringify(world.log)).toContain('A is not a known member');
+  expect(await settle(call('b'))).toEqual(['ran']);
+});
+
+test('a leaving node leaves its waiting job to the others', async () => {
+  const { call, due, nodes, settle } = await four();
+  const calls = [call('a', { due: due + 100 }), call('d', { due: due + 100 })];
+  void nodes.a.leave();
+  expect(await settle(...calls)).toEqual(['no-majority', 'ran']);
+});

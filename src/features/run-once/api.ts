@@ -1,0 +1,95 @@
+/** Runs a job on the one member that a majority of voters chooses. */
+import { NAME_BYTES_MAX } from '../../membership/members/member-info.ts';
+import { UsageError, textBytes } from '../../core/index.ts';
+import { JOB_KEY_BYTES_MAX, VOTERS_BYTES_MAX, VOTERS_MAX } from './messages.ts';
+import type { JobOutcome, RunOnceResult } from '../../membership/events.ts';
+import {
+  badArgument,
+  checkFunction,
+  checkName,
+  checkOptionNames,
+  checkTimeout,
+} from '../../core/arguments.ts';
+import type { InstanceManager } from '../../cluster/instance-manager.ts';
+import type { TextLogger } from '../../core/logger.ts';
+import { PendingCalls } from '../kit/pending-calls.ts';
+
+export interface RunOnceOptions {
+  /** Time for which the job is scheduled, the same on all members: a Date or ms since 1970. */
+  readonly due: { getTime(): number } | number;
+  /** Names of 1 to 15 members, usually three or five. The list is the same on all members. */
+  readonly voters: readonly string[];
+  /** Time to find a majority: 1 to 600,000 ms. Default: 30,000. */
+  readonly timeoutMs?: number | undefined;
+}
+
+export class JobRunner {
+  readonly #logger: TextLogger;
+  readonly #calls: PendingCalls<JobOutcome>;
+
+  constructor(node: InstanceManager, logger: TextLogger) {
+    this.#logger = logger;
+    this.#calls = new PendingCalls(node, 'runOnce');
+    node.onInstance((instance) =>
+      instance.listen((event) => {
+        if (event.type === 'job-decided') this.#calls.resolve(event.id, event.outcome);
+      }),
+    );
+  }
+
+  /** See `Cluster.runOnce`. */
+  async runOnce(key: string, options: RunOnceOptions, run: () => unknown): Promise<RunOnceResult> {
+    checkName('runOnce: key', key, JOB_KEY_BYTES_MAX);
+    checkOptionNames('runOnce', options, ['due', 'voters', 'timeoutMs']);
+    checkFunction('runOnce: run', run);
+    const { timeoutMs = TIMEOUT_MS } = options;
+    checkTimeout('runOnce', timeoutMs);
+    const job = {
+      key,
+      dueMs: dueMsOf(options.due),
+      voters: sortedVoters(options.voters),
+      timeoutMs,
+    };
+    const outcome = await this.#calls.start(({ voting }, env, id) =>
+      voting.apply(env, { ...job, id }),
+    );
+    if (outcome.result === 'voters-differ') {
+      const [own, other] = [JSON.stringify(job.voters), JSON.stringify(outcome.voters)];
+      const text = `this call has the voters ${own}, but ${outcome.member} uses ${other}`;
+      const advice = 'use one list for all jobs, and restart the members that have used another';
+      throw new UsageError('VOTERS_DIFFER', `runOnce: ${text}: ${advice}`);
+    }
+    if (outcome.result === 'no-majority') {
+      this.#logger.warn(`no majority for job "${key}": ${outcome.states.join(', ')}`);
+    } else if (outcome.dueMs !== job.dueMs) {
+      const advice = 'give the same `due` everywhere, and each run of a job a key of its own';
+      this.#logger.warn(`job "${key}" was decided with another due time: ${advice}`);
+    }
+    if (outcome.result === 'ran') await run();
+    return outcome.result;
+  }
+}
+
+/** @throws UsageError BAD_OPTION */
+export function sortedVoters(voters: readonly string[]): string[] {
+  const what = 'runOnce: voters';
+  const names: string[] = Array.isArray(voters) ? [...voters] : [];
+  for (const name of names) checkName(`${what}: each name`, name, NAME_BYTES_MAX);
+  if (names.length < 1 || names.length > VOTERS_MAX) {
+    throw badArgument(what, `give a list of 1 to ${VOTERS_MAX} member names`);
+  }
+  if (new Set(names).size < names.length) throw badArgument(what, 'name each member once');
+  if (textBytes(names.join('')) > VOTERS_BYTES_MAX) {
+    throw badArgument(what, `the names exceed ${VOTERS_BYTES_MAX} bytes together: use fewer`);
+  }
+  return names.sort();
+}
+
+function dueMsOf(due: RunOnceOptions['due'] | undefined): number {
+  const ms: unknown = due?.valueOf();
+  if (typeof ms === 'number' && ms >= 0 && Number.isFinite(ms)) return Math.floor(ms);
+  throw badArgument('runOnce: due', 'give the scheduled time as a Date or in ms since 1970');
+}
+
+/** Outlasts most pauses and short partitions. */
+const TIMEOUT_MS = 30_000;

@@ -1,0 +1,240 @@
+/**
+ * Voting: a majority of named voters chooses the one call of `runOnce` that runs a job.
+ *
+ * `Voter` casts and remembers the votes of this node. Each call is a `Candidate`. Candidates begin
+ * in turns, so that votes are rarely split. The member list only orders the turns.
+ */
+import type { MemberInfo } from '../../membership/members/member-info.ts';
+import { Rendezvous } from '../../membership/members/rendezvous.ts';
+import { HearsayError, UsageError, nodeId } from '../../core/index.ts';
+import type { LogRecord, Peer, ResourceUsage } from '../../core/index.ts';
+import type { FeatureHandOver, HearsayEnv } from '../../cluster/protocol/env.ts';
+import type { JobOutcome } from '../../membership/events.ts';
+import type { MembershipView } from '../../membership/members/membership-view.ts';
+import { Timer } from '../../membership/timers.ts';
+import { VOTE_MS } from './messages.ts';
+import type { Ticket, VoteMessage, VoteReply, VoteRequest } from './messages.ts';
+import type { Feature } from '../kit/feature.ts';
+import { Candidate, type JobSpec } from './candidate.ts';
+import { VoterList } from './voter-list.ts';
+import { Voter, VOTES_MAX } from './voter.ts';
+
+export class VotingFeature implements Feature<VoteMessage> {
+  readonly voter: Voter;
+  readonly #view: MembershipView;
+  readonly #byId = new Map<number, Candidate>();
+  readonly #byTicket = new Map<Ticket, Candidate>();
+  #list: VoterList | undefined;
+  #strangers = 0;
+
+  constructor(view: MembershipView) {
+    this.#view = view;
+    this.voter = new Voter(view.self);
+  }
+
+  /**
+   * Applies for a job within the limits of `vote-messages.ts`. The event `job-decided` follows.
+   *
+   * @throws HearsayError JOB_TOO_OLD, BAD_OPTION or QUEUE_FULL
+   */
+  apply(env: HearsayEnv, job: JobSpec): void {
+    const waitMs = Math.max(0, job.dueMs - env.wallMs);
+    checkDueTime(job, env.wallMs);
+    if (this.#byId.size >= CANDIDATES_MAX) {
+      const text = `runOnce: ${CANDIDATES_MAX} jobs are undecided: await earlier ones`;
+      throw new HearsayError('QUEUE_FULL', text);
+    }
+    const startMs = waitMs + this.#turnOf(env, job) * this.#turnMs;
+    const ticket = nodeId(env.random.u32(), env.random.u32());
+    const candidate = new Candidate(job, ticket, env.now + startMs + job.timeoutMs);
+    this.#list ??= new VoterList(job.voters, this.#membersToCompare(env));
+    if (!this.#list.equals(job.voters)) {
+      const outcome = { member: this.#view.self.name, voters: this.#list.names };
+      return this.#end(env, candidate, { result: 'voters-differ', ...outcome });
+    }
+    this.#byId.set(job.id, candidate);
+    this.#byTicket.set(ticket, candidate);
+    if (startMs === 0) this.#startRound(env, candidate);
+    else this.#scheduleRound(env, candidate, startMs);
+  }
+
+  handleMessage(env: HearsayEnv, from: Peer, message: VoteMessage): void {
+    const { roster } = this.#view;
+    const sender = roster.info(roster.slotOfPeer(from));
+    if (sender === undefined) this.#strangers++;
+    else if (message.type === 'vote-request') env.send(from, this.#replyTo(env, message));
+    else this.#handleReply(env, sender, message);
+  }
+
+  handleTimer(env: HearsayEnv, timer: number, id: number): boolean {
+    if (timer !== Timer.VoteRound) return false;
+    const candidate = this.#byId.get(id);
+    if (candidate === undefined || env.now + 1 < candidate.nextRoundMs) return true;
+    if (env.now + 1 < candidate.deadlineMs) this.#startRound(env, candidate);
+    else this.#giveUp(env, candidate);
+    return true;
+  }
+
+  /** Leaves undecided jobs to other members, unless votes for this node are on their way. */
+  startHandOver(env: HearsayEnv): FeatureHandOver {
+    const withdraw = (current: HearsayEnv): void => {
+      for (const candidate of this.#byId.values()) {
+        if (candidate.asked.size > 0) continue;
+        this.#end(current, candidate, { result: 'no-majority', states: ['this node is leaving'] });
+      }
+    };
+    withdraw(env);
+    return { isDone: () => this.#byId.size === 0, sendTo: withdraw, undelivered: () => ({}) };
+  }
+
+  removeExpired({ now }: HearsayEnv): void {
+    this.voter.removeExpired(now);
+  }
+
+  snapshot(): Iterable<LogRecord> {
+    return this.voter.snapshot();
+  }
+
+  resourceUsage(): readonly ResourceUsage[] {
+    return [
+      { what: 'undecided jobs', count: this.#byId.size, countMax: CANDIDATES_MAX },
+      { what: 'votes', count: this.voter.size, countMax: VOTES_MAX },
+    ];
+  }
+
+  rejectionCounts(): Readonly<Record<string, number>> {
+    return { oldVotes: this.voter.evicted, votesOfNonMembers: this.#strangers };
+  }
+
+  #startRound(env: HearsayEnv, candidate: Candidate): void {
+    candidate.startRound();
+    // Members that are unreachable, or of release 0.1.0, never reply.
+    if (candidate.rounds > COMPARE_ROUNDS) this.#list?.unchecked.clear();
+    const turns = Math.min(candidate.rounds, ROUND_TURNS_MAX) * (1 + env.random.float());
+    candidate.nextRoundMs = Infinity;
+    this.#scheduleRound(env, candidate, turns * this.#turnMs);
+    for (const name of new Set([...candidate.job.voters, ...(this.#list?.unchecked ?? [])])) {
+      const info = this.#infoOf(name);
+      if (info !== undefined) this.#sendRequest(env, candidate, info, undefined);
+    }
+  }
+
+  #scheduleRound(env: HearsayEnv, candidate: Candidate, delayMs: number): void {
+    const atMs = Math.max(env.now, Math.min(env.now + delayMs, candidate.deadlineMs));
+    if (atMs >= candidate.nextRoundMs) return;
+    candidate.nextRoundMs = atMs;
+    env.after(atMs - env.now, Timer.VoteRound, candidate.job.id);
+  }
+
+  #sendRequest(env: HearsayEnv, by: Candidate, to: MemberInfo, voteFor: Ticket | undefined): void {
+    const { key, dueMs, voters } = by.job;
+    const request: VoteRequest = {
+      type: 'vote-request',
+      ticket: by.ticket,
+      voteFor,
+      key,
+      dueMs,
+      voters,
+      isNewList: this.#list?.isNew ?? true,
+      sentMs: Math.floor(env.now),
+    };
+    if (to.name === this.#view.self.name) this.#handleReply(env, to, this.#replyTo(env, request));
+    else env.send(to.peer, request);
+  }
+
+  #replyTo(env: HearsayEnv, request: VoteRequest): VoteReply {
+    if (!this.#list?.conflictsWith(request)) return this.voter.handleRequest(env, request);
+    const reply = this.voter.handleRequest(env, { ...request, voteFor: undefined });
+    return { ...reply, voters: this.#list.names };
+  }
+
+  #handleReply(env: HearsayEnv, from: MemberInfo, reply: VoteReply): void {
+    const candidate = this.#byTicket.get(reply.ticket);
+    if (candidate === undefined) return;
+    if (reply.voters.length > 0) return this.#refuseList(env, from.name, reply.voters);
+    this.#list?.unchecked.delete(from.name);
+    candidate.applyReply(from.name, from.nodeId, reply, env.now);
+    const { result, winner, job } = candidate;
+    if (result === 'no-majority') return this.#giveUp(env, candidate);
+    if (result !== undefined && this.#list !== undefined) this.#list.hasDecided = true;
+    if (result !== undefined) return this.#end(env, candidate, { result, dueMs: winner!.dueMs });
+    // The clock of this voter is behind: asks again when the job is due there.
+    if (reply.wallMs < job.dueMs) this.#scheduleRound(env, candidate, job.dueMs - reply.wallMs + 1);
+    if (this.#list?.isNew !== true) this.#requestVotes(env, candidate);
+  }
+
+  #requestVotes(env: HearsayEnv, candidate: Candidate): void {
+    const voters = candidate.votersToAsk();
+    for (const { name } of voters) candidate.asked.add(name);
+    for (const { name, nodeId: checkedId } of voters) {
+      const info = this.#infoOf(name);
+      if (info?.nodeId === checkedId) this.#sendRequest(env, candidate, info, candidate.voteFor);
+    }
+  }
+
+  /** Gives the own list up, so that the members with the other one can go on. */
+  #refuseList(env: HearsayEnv, member: string, voters: readonly string[]): void {
+    this.#list = undefined;
+    for (const candidate of this.#byId.values()) {
+      this.#end(env, candidate, { result: 'voters-differ', member, voters });
+    }
+  }
+
+  #giveUp(env: HearsayEnv, candidate: Candidate): void {
+    const states = candidate.voterStates((name) => this.#infoOf(name) !== undefined);
+    this.#end(env, candidate, { result: 'no-majority', states });
+    if (this.#byId.size === 0 && this.#list?.hasDecided === false) this.#list = undefined;
+  }
+
+  #end(env: HearsayEnv, { job, ticket }: Candidate, outcome: JobOutcome): void {
+    this.#byId.delete(job.id);
+    this.#byTicket.delete(ticket);
+    env.emit({ type: 'job-decided', id: job.id, outcome });
+  }
+
+  /** Alive voters come first, in an order that differs for each key. Other members follow. */
+  #turnOf(env: HearsayEnv, { key, voters }: JobSpec): number {
+    const { roster, self } = this.#view;
+    const alive = voters
+      .flatMap((name) => this.#infoOf(name) ?? [])
+      .filter(({ name }) => roster.status(roster.slot(name)) === 'alive');
+    const rank = new Rendezvous('', alive).ranked(key).findIndex(({ name }) => name === self.name);
+    return rank >= 0 ? rank : alive.length + env.random.float() * OTHER_TURNS;
+  }
+
+  #membersToCompare(env: HearsayEnv): string[] {
+    const { roster, selfSlot } = this.#view;
+    return roster
+      .pickSome(COMPARED_MAX, env.random, selfSlot)
+      .map((slot) => roster.info(slot)!.name);
+  }
+
+  /** Also returns a dead member, because it may only be cut off from other nodes. */
+  #infoOf(name: string): MemberInfo | undefined {
+    const { roster } = this.#view;
+    return roster.info(roster.slot(name));
+  }
+
+  /** Time for two round trips and a write to disk: 50 ms with the preset `lan`. */
+  get #turnMs(): number {
+    return this.#view.config.probeTimeoutMs / 10;
+  }
+}
+
+function checkDueTime({ key, dueMs }: JobSpec, wallMs: number): void {
+  if (Math.abs(dueMs - wallMs) <= VOTE_MS) return;
+  const advice = 'give `due` as a Date or in ms since 1970, near `cluster.wallMs`';
+  throw dueMs < wallMs
+    ? new UsageError('JOB_TOO_OLD', `runOnce: "${key}" was due over 24 hours ago: ${advice}`)
+    : new UsageError('BAD_OPTION', `runOnce: "${key}" is due in over 24 hours: ${advice}`);
+}
+
+/** Their requests of one round fit the receive buffer of a voter. */
+const CANDIDATES_MAX = 1024;
+/** Rounds take longer each time, up to twice this number of turns. */
+const ROUND_TURNS_MAX = 5;
+/** Members that are not voters spread their start over this number of turns. */
+const OTHER_TURNS = 2;
+/** Members that a new list is compared with, and rounds in which they may reply. */
+const COMPARED_MAX = 64;
+const COMPARE_ROUNDS = 3;

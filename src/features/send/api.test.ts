@@ -1,0 +1,122 @@
+import { expect, test, vi } from 'vitest';
+import { worldCluster } from '../../../test/world-cluster.ts';
+
+const MIB = 2 ** 20;
+
+async function pair() {
+  const all = await worldCluster(['a', 'b', 'c']);
+  const got: unknown[] = [];
+  all.nodes.b.receive('echo', ({ payload }) => (got.push(payload), payload));
+  all.nodes.b.receive('hang', async () => new Promise(() => {}));
+  return { ...all, ...all.nodes, got };
+}
+
+test('the sender gets the result, also from its own handler', async () => {
+  const { a, b, settle } = await pair();
+  a.receive('who', async ({ from, leftMs }) => [from, leftMs]);
+  expect(
+    await settle(a.send('b', 'echo', { x: 1 }), a.send(b.self, 'echo'), a.send('a', 'who')),
+  ).toEqual([{ x: 1 }, undefined, ['a', 5000]]);
+});
+
+test('1 MiB arrives whole, before a later small message', async () => {
+  const { a, settle, got } = await pair();
+  const bytes = Uint8Array.from({ length: MIB }, (_, i) => i % 251);
+  const [large] = await settle(a.send('b', 'echo', bytes), a.send('b', 'echo', 2));
+  expect(Buffer.compare(large as Uint8Array, bytes)).toBe(0);
+  expect(got[1]).toBe(2);
+});
+
+test('each failure has its code', async () => {
+  const { a, b, settle, world } = await pair();
+  b.receive('throw', () => {
+    throw new Error('out of ink');
+  });
+  b.receive('large', () => new Uint8Array(MIB + 1));
+  for (const [code, send] of [
+    ['NO_SUCH_MEMBER', () => a.send('z', 'echo')],
+    ['NO_SUCH_MEMBER', () => a.send(undefined, 'echo')],
+    ['NO_HANDLER', () => a.send('c', 'echo')],
+    ['HANDLER_FAILED', () => a.send('b', 'throw')],
+    ['SEND_TIMEOUT', () => a.send('b', 'hang')],
+    ['MESSAGE_TOO_LARGE', () => a.send('b', 'large')],
+    ['MESSAGE_TOO_LARGE', () => a.send('b', 'echo', new Uint8Array(MIB + 1))],
+    ['VALUE_UNUSABLE', () => a.send('b', 'echo', new Map())],
+    ['BAD_OPTION', () => a.send('b', '')],
+    ['BAD_OPTION', () => a.send('b', 'echo', 1, { timeoutMs: NaN })],
+    ['BAD_OPTION', () => a.send('b', 'echo', 1, { timeout: 1 } as never)],
+  ] as const)
+    expect(await settle(send())).toEqual([code]);
+  await expect(world.until(a.send('b', 'throw'))).rejects.toThrow('out of ink');
+  expect(() => b.receive('echo', vi.fn())).toThrow('already has a handler');
+  await world.run(100);
+  const open = [a, b]
+    .flatMap((node) => node.counters().resources)
+    .filter(({ what }) => what.endsWith(' messages'));
+  expect(open.map(({ count }) => count)).toEqual(Array(10).fill(0));
+});
+
+test('a crashed member is unreachable before it is declared dead', async () => {
+  const { a, settle, world } = await pair();
+  await settle(a.send('b', 'echo'));
+  world.crash('b');
+  expect(await settle(a.send('b', 'echo'))).toEqual(['MEMBER_UNREACHABLE']);
+  expect(a.members.size).toBe(3);
+});
+
+test.each([
+  ['b', 'MEMBER_UNREACHABLE'],
+  ['a', 'NOT_RUNNING'],
+] as const)('a request ends when %s leaves', async (name, code) => {
+  const { a, nodes, settle } = await pair();
+  const reply = a.send('b', 'hang', 0, { timeoutMs: 60_000 });
+  void nodes[name].leave();
+  expect(await settle(reply)).toEqual([code]);
+});
+
+test('messages that were sent before leave() arrive', async () => {
+  const { a, settle, world, got } = await pair();
+  world.apply({ type: 'bandwidth', node: 'a', bitsPerSecond: 4_000_000 });
+  await settle(a.send('b', 'echo', new Uint8Array(MIB)), a.leave());
+  expect(got).toHaveLength(1);
+});
+
+test('messages outlast a partition that breaks the connection, unless they expire', async () => {
+  const { world, nodes, settle } = await worldCluster(['a', 'b'], { preset: 'wan' });
+  const got: unknown[] = [];
+  nodes.b.receive('note', ({ payload }) => got.push(payload));
+  const send = (n: number, timeoutMs: number) => nodes.a.send('b', 'note', n, { timeoutMs });
+  await settle(send(1, 1000));
+  world.partition([['a']]);
+  world.schedule({ atMs: world.elapsedMs + 15_000, type: 'heal' });
+  const [before, expiring, after] = [send(2, 60_000), send(3, 1000), send(4, 60_000)];
+  expect(await settle(expiring, before, after)).toEqual(['SEND_TIMEOUT', 2, 3]);
+  expect(got).toEqual([1, 2, 4]);
+});
+
+test('a member that TCP does not reach opens the connection itself', async () => {
+  const { a, nodes, settle, world } = await pair();
+  world.apply({ type: 'tcp-port', node: 'c', is: 'rejects' });
+  world.restart('c');
+  await world.run(120_000);
+  nodes.c.receive('ping', () => 'pong');
+  expect(a.members.get('c')?.streams).toBe('no');
+  expect(await settle(a.send('c', 'ping'))).toEqual(['pong']);
+});
+
+test('a silent member fills only its own queue', async () => {
+  const { a, settle, world } = await pair();
+  world.pause('c');
+  const sends = Array.from({ length: 32 }, () => a.send('c', 'echo', new Uint8Array(MIB)));
+  const results = await settle(sends.pop()!, a.send('b', 'echo', 1));
+  expect(results).toEqual(['QUEUE_FULL', 1]);
+});
+
+test('leave() waits for a running handler', async () => {
+  const { a, b, settle, world } = await pair();
+  b.receive('slow', async () => {
+    void b.leave();
+    return new Promise((resolve) => world.at(world.elapsedMs + 3000, () => resolve('done')));
+  });
+  expect(await settle(a.send('b', 'slow'))).toEqual(['done']);
+});

@@ -1,0 +1,152 @@
+import { compareValues, type HeldValue } from '../value.ts';
+import { checkCount, checkFunction, checkOptionNames } from '../../../core/arguments.ts';
+import { fromValue, type Content } from '../../kit/content.ts';
+import { EventStream } from '../../kit/event-stream.ts';
+import { largeBytesOf, withLargeBytes } from '../../../cluster/events/event-translator.ts';
+import type { InstanceManager } from '../../../cluster/instance-manager.ts';
+import { CHANGES_MAX, checkText, type WatchOptions } from './key-value-view.ts';
+import type { LiveMembers } from '../../../membership/api/live-members.ts';
+import { isLive, type Member } from '../../../membership/api/member.ts';
+import type { NodeInstance } from '../../../cluster/node-instance.ts';
+
+/** Value of a key in the state of one member. */
+export interface MemberValue<T = Content> {
+  readonly member: Member;
+  readonly value: T;
+}
+
+/** Event: an entry has appeared, changed or disappeared. */
+export interface EverywhereChange<T = Content> {
+  readonly type: 'entry-changed';
+  readonly member: Member;
+  readonly key: string;
+  /** Undefined if the key was deleted, or if its member is no longer live. */
+  readonly value: T | undefined;
+  readonly before: T | undefined;
+}
+
+/**
+ * Index over the state of all live members, this node included. Entries disappear with their
+ * member.
+ *
+ * @example
+ * cluster.state.set('users/ada', { since: Date.now() });
+ * const isOnline = cluster.everywhere.get('users/ada').length > 0;
+ */
+export class Everywhere {
+  readonly #node: InstanceManager;
+  readonly #live: LiveMembers;
+
+  constructor(node: InstanceManager, live: LiveMembers) {
+    this.#node = node;
+    this.#live = live;
+  }
+
+  /** Returns the live members that have this key, with their values, sorted by name. */
+  get<T = Content>(key: string): MemberValue<T>[] {
+    checkText('everywhere: key', key);
+    const found: MemberValue<T>[] = [];
+    for (const member of this.#live.list) {
+      const value = this.#node.data?.get(member.name, key);
+      if (value !== undefined) found.push({ member, value: fromValue(value) as T });
+    }
+    return found.sort((a, b) => (a.member.name < b.member.name ? -1 : 1));
+  }
+
+  /** Returns all entries of `get(key)` for which `predicate(value, member)` is true. */
+  find<T = Content>(
+    key: string,
+    predicate: (value: T, member: Member) => unknown,
+  ): MemberValue<T>[] {
+    checkFunction('everywhere.find: predicate', predicate);
+    return this.get<T>(key).filter(({ value, member }) => predicate(value, member));
+  }
+
+  /** Iterates over the entries with keys that start with `prefix`, in no particular order. */
+  *entries<T = Content>(prefix = ''): Generator<MemberValue<T> & { readonly key: string }> {
+    for (const member of this.#live.list) {
+      for (const { key, value } of this.#node.data?.entries(member.name) ?? []) {
+        if (key.startsWith(prefix)) yield { member, key, value: fromValue(value) as T };
+      }
+    }
+  }
+
+  /**
+   * Returns the changes of all keys that start with `prefix`, until the node leaves.
+   *
+   * @throws HearsayError NOT_RUNNING, KEY_UNUSABLE, BAD_OPTION
+   */
+  watch<T = Content>(prefix = '', options: WatchOptions = {}): EventStream<EverywhereChange<T>> {
+    checkOptionNames('everywhere.watch', options, ['present', 'bufferMax']);
+    const { bufferMax = CHANGES_MAX, present = false } = options;
+    checkText('everywhere.watch: prefix', prefix);
+    checkCount('bufferMax', bufferMax, 1);
+    const instance = this.#node.runningInstance('everywhere.watch');
+    const entries = new ReportedEntries<T>(instance, prefix);
+    const existing = this.#live.list.flatMap(({ name }) => entries.updateMember(name));
+    const push = (changes: readonly EverywhereChange<T>[]): void => {
+      for (const change of changes) stream.push(change);
+    };
+    const stops = [
+      instance.listen((event) => {
+        if (event.type === 'state-changed') push(entries.updateKey(event.name, event.key));
+        else if (event.type === 'slept') push(entries.updateAll());
+        else if ('member' in event) push(entries.updateMember(event.member.name));
+      }),
+      instance.onEnd(() => stream.end()),
+    ];
+    const stream = new EventStream<EverywhereChange<T>>({
+      bufferMax: Math.max(bufferMax, present ? existing.length : 0),
+      bytesOf: largeBytesOf,
+      wrapPromise: this.#node.wrapPromise,
+      onEnd: () => stops.forEach((stop) => stop()),
+    });
+    if (present) push(existing);
+    return stream;
+  }
+}
+
+/** The entries that one watcher knows. Each method returns the differences to the current ones. */
+class ReportedEntries<T> {
+  readonly #instance: NodeInstance;
+  readonly #prefix: string;
+  readonly #byName = new Map<string, { member: Member; values: Map<string, HeldValue> }>();
+
+  constructor(instance: NodeInstance, prefix: string) {
+    this.#instance = instance;
+    this.#prefix = prefix;
+  }
+
+  updateAll(): EverywhereChange<T>[] {
+    return [...this.#byName.keys()].flatMap((name) => this.updateMember(name));
+  }
+
+  updateMember(name: string): EverywhereChange<T>[] {
+    const keys = new Set(this.#byName.get(name)?.values.keys());
+    for (const { key } of this.#instance.data.entries(name)) keys.add(key);
+    return [...keys].flatMap((key) => this.updateKey(name, key));
+  }
+
+  updateKey(name: string, key: string): EverywhereChange<T>[] {
+    if (!key.startsWith(this.#prefix)) return [];
+    const known = this.#byName.get(name);
+    const current = this.#instance.member(name);
+    const member = current ?? known?.member;
+    const value = current && isLive(current) ? this.#instance.data.get(name, key) : undefined;
+    const values = known?.values ?? new Map<string, HeldValue>();
+    const before = values.get(key);
+    if (member === undefined || compareValues(value, before) === 0) return [];
+    if (value === undefined) values.delete(key);
+    else values.set(key, value);
+    if (values.size === 0) this.#byName.delete(name);
+    else this.#byName.set(name, { member, values });
+    const change: EverywhereChange<T> = {
+      type: 'entry-changed',
+      member,
+      key,
+      value: value && (fromValue(value) as T),
+      before: before && (fromValue(before) as T),
+    };
+    return [withLargeBytes(change, [value, before])];
+  }
+}

@@ -1,0 +1,137 @@
+import type { HeldValue } from '../value.ts';
+import { UsageError } from '../../../core/index.ts';
+import { checkCount } from '../../../core/arguments.ts';
+import { fromValue, type Content } from '../../kit/content.ts';
+import { EventStream } from '../../kit/event-stream.ts';
+import { largeBytesOf } from '../../../cluster/events/event-translator.ts';
+import type { ClusterEvent, ClusterEventOf } from '../../../cluster/events/events.ts';
+import type { InstanceManager } from '../../../cluster/instance-manager.ts';
+
+export type KeyValueChange = ClusterEventOf<'state-changed' | 'map-changed'>;
+
+/** Change `C` of a value of type `T`. */
+export type ChangeTo<C extends KeyValueChange, T> = Omit<C, 'value' | 'before'> & {
+  readonly [key in 'value' | 'before']: T | undefined;
+};
+
+export interface WatchOptions {
+  /** Starts with a change for each existing key. Default: false. */
+  readonly present?: boolean;
+  /** Maximum number of unread changes; `overflow` replaces further ones. Default: 4,096. */
+  readonly bufferMax?: number;
+}
+
+/** Data source of a {@link KeyValueView}. */
+export interface KeyValueSource<C extends KeyValueChange, E extends KeyValueEntry> {
+  /** For error messages. */
+  readonly label: string;
+  readonly type: C['type'];
+  value(key: string): HeldValue | undefined;
+  entries(): Iterable<E>;
+  /** Returns the change event for an existing entry. */
+  readonly toChange: (entry: E) => C;
+  /** True if the change belongs to this source. */
+  readonly includesChange: (change: C) => boolean;
+}
+
+export interface KeyValueEntry {
+  readonly key: string;
+  readonly value: HeldValue;
+}
+
+/** Read access to keys and values. Base class of {@link MemberState} and {@link SharedMap}. */
+export class KeyValueView<C extends KeyValueChange, E extends KeyValueEntry> {
+  readonly #node: InstanceManager;
+  readonly #source: KeyValueSource<C, E>;
+
+  constructor(node: InstanceManager, source: KeyValueSource<C, E>) {
+    this.#node = node;
+    this.#source = source;
+  }
+
+  /** Number of keys. */
+  get size(): number {
+    let size = 0;
+    for (const _ of this.#source.entries()) size++;
+    return size;
+  }
+
+  /**
+   * Returns the value of a key; undefined if the key does not exist. After a change of a value
+   * above 512 bytes, returns the previous value until the new one has arrived.
+   *
+   * @typeParam T type that the writers give to the value; not checked
+   */
+  get<T = Content>(key: string): T | undefined {
+    const value = this.#source.value(key);
+    return value && (fromValue(value) as T);
+  }
+
+  /** True if the key has a value. */
+  has(key: string): boolean {
+    return this.#source.value(key) !== undefined;
+  }
+
+  /** Iterates over the keys that start with `prefix`, in no particular order. */
+  *keys(prefix = ''): Generator<string> {
+    for (const { key } of this.#entries(prefix)) yield key;
+  }
+
+  /** Iterates over the values of the keys that start with `prefix`. */
+  *values<T = Content>(prefix = ''): Generator<T> {
+    for (const { value } of this.#entries(prefix)) yield fromValue(value) as T;
+  }
+
+  /** Iterates over the keys that start with `prefix` and their values. */
+  *entries<T = Content>(prefix = ''): Generator<[string, T]> {
+    for (const { key, value } of this.#entries(prefix)) yield [key, fromValue(value) as T];
+  }
+
+  /** Iterates over all keys and their values, as a JavaScript `Map` does. */
+  [Symbol.iterator](): Generator<[string, Content]> {
+    return this.entries();
+  }
+
+  /**
+   * Returns the changes of all keys that start with `prefix`, until the node leaves.
+   *
+   * @throws HearsayError NOT_RUNNING, KEY_UNUSABLE, BAD_OPTION
+   */
+  watch<T = Content>(prefix = '', options: WatchOptions = {}): EventStream<ChangeTo<C, T>> {
+    const { label, type, toChange, includesChange } = this.#source;
+    const { bufferMax = CHANGES_MAX, present = false } = options;
+    checkText(`${label}.watch: prefix`, prefix);
+    checkCount('bufferMax', bufferMax, 1);
+    const existing = present ? [...this.#entries(prefix)].map(toChange) : [];
+    const isChange = (event: ClusterEvent): event is C => event.type === type;
+    const listener = (event: ClusterEvent): void => {
+      if (event.type === 'closed') stream.end();
+      else if (isChange(event) && event.key.startsWith(prefix) && includesChange(event)) {
+        stream.push(event);
+      }
+    };
+    // Queued changes are older than the existing entries, or equal.
+    const onEnd = this.#node.listenToAll('watch', listener, present);
+    const stream = new EventStream<C>({
+      bufferMax: Math.max(bufferMax, existing.length),
+      bytesOf: largeBytesOf,
+      wrapPromise: this.#node.wrapPromise,
+      onEnd,
+    });
+    for (const change of existing) stream.push(change);
+    return stream as EventStream<unknown> as EventStream<ChangeTo<C, T>>;
+  }
+
+  *#entries(prefix: string): Generator<E> {
+    for (const entry of this.#source.entries()) if (entry.key.startsWith(prefix)) yield entry;
+  }
+}
+
+/** @throws UsageError KEY_UNUSABLE if a JavaScript program gives another type than string */
+export function checkText(what: string, key: unknown): void {
+  if (typeof key === 'string') return;
+  const type = key === null ? 'null' : typeof key;
+  throw new UsageError('KEY_UNUSABLE', `${what}: give a string, not ${type}`);
+}
+
+export const CHANGES_MAX = 4096;

@@ -1,0 +1,116 @@
+/**
+ * Broadcasts new entries by gossip, in packets of their own, so that state and membership do not
+ * delay each other. State and map share each packet fairly.
+ *
+ * Each entry is sent as often as a membership update, each time to other random members. If the
+ * queue is full, anti-entropy brings the entry instead.
+ */
+import { FairShare } from './fair-share.ts';
+import { TransmitQueue } from '../../membership/members/transmit-queue.ts';
+import { coverageMark, type ResourceUsage } from '../../core/index.ts';
+import { STATE_MESSAGE_BYTES } from './codec.ts';
+import { transmitLimit } from '../../membership/members/broadcast-queue.ts';
+import type { HearsayEnv } from '../../cluster/protocol/env.ts';
+import { Timer } from '../../membership/timers.ts';
+import type { MembershipView } from '../../membership/members/membership-view.ts';
+import { entryWithAge, type EntryRow } from './entry-table.ts';
+
+export class EntryBroadcast {
+  /** Number of entries not broadcast because the queue was full. */
+  droppedEntries = 0;
+  readonly #view: MembershipView;
+  readonly #stateQueue = new TransmitQueue<EntryRow>();
+  readonly #mapQueue = new TransmitQueue<EntryRow>();
+  readonly #fairShare = new FairShare([1, 1]);
+  #isActive = false;
+  #nextRoundMs = 0;
+
+  constructor(view: MembershipView) {
+    this.#view = view;
+  }
+
+  /** True while the gossip timer runs. */
+  get isActive(): boolean {
+    return this.#isActive;
+  }
+
+  resourceUsage(): ResourceUsage[] {
+    return [
+      { what: 'bytes of state to tell', count: this.#stateQueue.bytes, countMax: QUEUE_BYTES_MAX },
+      { what: 'bytes of the map to tell', count: this.#mapQueue.bytes, countMax: QUEUE_BYTES_MAX },
+    ];
+  }
+
+  enqueue(env: HearsayEnv, row: EntryRow): void {
+    const queue = this.#queueOf(row);
+    queue.delete(row.id);
+    if (queue.bytes + row.bytes > QUEUE_BYTES_MAX) {
+      coverageMark('hot-data-full');
+      this.droppedEntries++;
+      return;
+    }
+    queue.push(row.id, row, row.bytes);
+    this.startGossip(env);
+  }
+
+  dequeue(row: EntryRow): void {
+    this.#queueOf(row).delete(row.id);
+  }
+
+  /** Starts the gossip timer, if this node is a member and the queue is not empty. */
+  startGossip(env: HearsayEnv): void {
+    if (this.#isActive || this.#queued === 0 || this.#view.selfSlot < 0) return;
+    this.#isActive = true;
+    const waitMs = Math.max(0, this.#nextRoundMs - env.now);
+    const batchingMs = env.random.float() * this.#view.config.gossipIntervalMs * BATCHING_SHARE;
+    env.after(waitMs + batchingMs, Timer.StateGossip);
+  }
+
+  sendRound(env: HearsayEnv): void {
+    const { config, selfSlot } = this.#view;
+    this.#isActive = this.#queued > 0 && selfSlot >= 0;
+    if (!this.#isActive) return;
+    this.#nextRoundMs = env.now + config.gossipIntervalMs;
+    env.after(config.gossipIntervalMs, Timer.StateGossip);
+    for (let packet = 0; packet < PACKETS_MAX && this.#queued > 0; packet++) this.#sendPacket(env);
+  }
+
+  get #queued(): number {
+    return this.#stateQueue.size + this.#mapQueue.size;
+  }
+
+  #sendPacket(env: HearsayEnv): void {
+    const slots = this.#view.pickNear(this.#view.config.gossipFanout, env.random);
+    const entries = this.#takeRows(Math.max(1, slots.length)).map((row) =>
+      entryWithAge(row, env.now),
+    );
+    if (entries.length > 0) this.#view.gossipTo(env, slots, { type: 'data-gossip', entries });
+  }
+
+  /** Takes the rows for one packet to this number of members. */
+  #takeRows(recipients: number): EntryRow[] {
+    const { config, roster } = this.#view;
+    const limit = transmitLimit(config.transmitLambda, roster.live);
+    const queues = [this.#stateQueue, this.#mapQueue];
+    const taken: EntryRow[] = [];
+    const room = config.packetBytesMax - STATE_MESSAGE_BYTES['data-gossip'];
+    const queuedBytes = queues.map(({ bytes }) => bytes);
+    this.#fairShare.divide(room, queuedBytes, (kind, bytesMax) => {
+      const rows = queues[kind]!.take(bytesMax, recipients, limit);
+      taken.push(...rows);
+      return rows.reduce((bytes, row) => bytes + row.bytes, 0);
+    });
+    return taken;
+  }
+
+  #queueOf({ entry }: EntryRow): TransmitQueue<EntryRow> {
+    return entry.type === 'map' ? this.#mapQueue : this.#stateQueue;
+  }
+}
+
+/** Content of a few seconds of gossip. Anti-entropy costs less for more than that. */
+const QUEUE_BYTES_MAX = 128 * 1024;
+/** With three members for each packet and five rounds a second: at most 80 kB/s. */
+const PACKETS_MAX = 4;
+/** Delays a round by up to a tenth of the interval, so that it has all entries written together. */
+const BATCHING_SHARE = 0.1;

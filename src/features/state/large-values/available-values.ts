@@ -1,0 +1,175 @@
+/**
+ * Values that the application sees, and the events when they change.
+ *
+ * If the newest entry of a key has a large value that has not arrived yet, the application still
+ * sees the previous value. Both values stay in memory until then.
+ */
+import { bytesOf, isInline, type HeldValue, type Value } from '../value.ts';
+import type { Content, ContentReference, Peer } from '../../../core/index.ts';
+import type { Entry, StateEntry } from '../entry.ts';
+import type { HearsayEnv } from '../../../cluster/protocol/env.ts';
+import type { ProcessSharedData } from '../../../membership/process-shared-data.ts';
+import { decodeTags, isReserved, TAGS_KEY } from '../../../membership/wire/tags.ts';
+import type { MembershipView } from '../../../membership/members/membership-view.ts';
+import type { OwnerNames } from '../owner-names.ts';
+import type { EntryRow, KeySpace } from '../entry-table.ts';
+import { LargeValues } from './large-values.ts';
+import { PendingRows } from '../sync/pending-rows.ts';
+
+/** An entry with its value in memory. */
+export type VisibleEntry<E extends Entry> = Omit<E, 'value'> & { readonly value: HeldValue };
+
+export class AvailableValues {
+  readonly largeValues: LargeValues;
+  readonly #view: MembershipView;
+  readonly #owners: OwnerNames;
+  readonly #pending = new PendingRows();
+
+  constructor(view: MembershipView, shared: ProcessSharedData, owners: OwnerNames) {
+    this.#view = view;
+    this.#owners = owners;
+    this.largeValues = new LargeValues(view, shared.crypto, {
+      handleValueArrived: (env, content) => this.#handleValueArrived(env, content),
+      handleValueRefused: (env, reference) => this.#handleValueRefused(env, reference),
+    });
+  }
+
+  entryOf<E extends Entry>(row: EntryRow<E> | undefined): VisibleEntry<E> | undefined {
+    const entry = row?.visible;
+    const value = entry && this.#withContent(entry.value);
+    return entry && value && { ...entry, value };
+  }
+
+  *entriesIn<E extends Entry>(keySpace: KeySpace<E> | undefined): Generator<VisibleEntry<E>> {
+    for (const row of keySpace?.rows.values() ?? []) {
+      const visible = this.entryOf(row);
+      if (visible !== undefined) yield visible;
+    }
+  }
+
+  /** The newest value of a key if it has not arrived yet. */
+  pendingReference(row: EntryRow | undefined): ContentReference | undefined {
+    return row && this.#pending.referenceOf(row);
+  }
+
+  /** Rows without their newest value. */
+  pendingRows(): readonly EntryRow[] {
+    return this.#pending.all();
+  }
+
+  /** Shows an entry restored from a log, without an event. */
+  restoreEntry(env: HearsayEnv, row: EntryRow): void {
+    if (!this.#showNewest(env, row, undefined, [])) return;
+    const { entry } = row;
+    if (entry.type === 'state') this.#updateTags(env, entry, this.#withContent(entry.value));
+  }
+
+  /** Shows the new entry of a row that had `before`, as soon as its value is in memory. */
+  replaceEntry(env: HearsayEnv, row: EntryRow, before: Entry | undefined, from: Peer): void {
+    const visibleValue = this.#withContent(row.visible?.value);
+    if (!this.#showNewest(env, row, before, this.#holdersOf(row.entry, from))) return;
+    this.#emitChange(env, row.entry, visibleValue);
+  }
+
+  /** Returns the value that was visible. */
+  removeEntry(env: HearsayEnv, row: EntryRow): HeldValue | undefined {
+    const value = this.#withContent(row.visible?.value);
+    if (this.#pending.delete(row)) this.#removeReference(env, row.entry);
+    this.#removeReference(env, row.visible);
+    if (row.entry.type === 'state') this.#updateTags(env, row.entry, undefined);
+    return value;
+  }
+
+  /** Own state and the map are restored after a restart. */
+  isSaved(entry: Entry): boolean {
+    return entry.type === 'map' || entry.owner === this.#view.self.info.nodeId;
+  }
+
+  largeContentOf(entry: Entry): Content | undefined {
+    const reference = referenceOf(entry);
+    return reference && this.largeValues.get(reference);
+  }
+
+  /** Returns true if the newest entry of the row is visible now. */
+  #showNewest(
+    env: HearsayEnv,
+    row: EntryRow,
+    before: Entry | undefined,
+    holders: readonly Peer[],
+  ): boolean {
+    const { visible } = row;
+    const wasPending = this.#pending.delete(row);
+    const reference = referenceOf(row.entry);
+    const isStored = reference === undefined || this.largeValues.get(reference) !== undefined;
+    if (isStored) row.visible = row.entry;
+    else this.#pending.add(row, reference);
+    if (reference !== undefined) this.largeValues.addReference(env, reference, holders);
+    if (wasPending) this.#removeReference(env, before);
+    if (isStored) this.#removeReference(env, visible);
+    return isStored;
+  }
+
+  #handleValueArrived(env: HearsayEnv, content: Content): void {
+    for (const row of this.#pending.waitingFor(content.reference)) {
+      const before = this.#withContent(row.visible?.value);
+      this.#pending.delete(row);
+      this.#removeReference(env, row.visible);
+      row.visible = row.entry;
+      if (this.isSaved(row.entry)) env.save(content);
+      this.#emitChange(env, row.entry, before);
+    }
+  }
+
+  #handleValueRefused(env: HearsayEnv, reference: ContentReference): void {
+    const [row] = this.#pending.waitingFor(reference);
+    if (row === undefined) return;
+    const { entry } = row;
+    const name = entry.type === 'map' ? undefined : (this.#owners.nameOf(entry.owner) ?? '');
+    env.emit({ type: 'value-refused', name, key: entry.key, length: reference.length });
+  }
+
+  #emitChange(env: HearsayEnv, entry: Entry, before: HeldValue | undefined): void {
+    const { key } = entry;
+    const value = this.#withContent(entry.value);
+    if (value === undefined && before === undefined) return;
+    if (entry.type === 'map') {
+      env.emit({ type: 'map-changed', key, value, before, stamp: entry.stamp });
+      return;
+    }
+    this.#updateTags(env, entry, value);
+    if (isReserved(key)) return;
+    const name = this.#owners.nameOf(entry.owner) ?? '';
+    env.emit({ type: 'state-changed', name, key, value, before, version: entry.version });
+  }
+
+  #updateTags(env: HearsayEnv, { key, owner }: StateEntry, value: HeldValue | undefined): void {
+    if (key !== TAGS_KEY) return;
+    const tags = value && decodeTags(bytesOf(value));
+    this.#view.setLargeTags(env, owner, this.#owners.nameOf(owner) ?? '', tags);
+  }
+
+  /** Members that probably have the value of an entry: its author and the sender. */
+  #holdersOf(entry: Entry, from: Peer): Peer[] {
+    if (referenceOf(entry) === undefined) return [];
+    const author = this.#owners.infoOf(entry.type === 'map' ? entry.stamp.by : entry.owner);
+    return author === undefined ? [from] : [author.peer, from];
+  }
+
+  #removeReference(env: HearsayEnv, entry: Entry | undefined): void {
+    const reference = referenceOf(entry);
+    if (reference !== undefined) this.largeValues.removeReference(env, reference);
+  }
+
+  /** Undefined if the value has not arrived yet. */
+  #withContent(value: Value | undefined): HeldValue | undefined {
+    if (value === undefined || isInline(value)) return value;
+    const content = this.largeValues.get(value);
+    return content && { ...value, content };
+  }
+}
+
+/** Reference to the value of an entry if it is a large one. */
+export function referenceOf(entry: Entry | undefined): ContentReference | undefined {
+  const value: Value | undefined = entry?.value;
+  return value === undefined || isInline(value) ? undefined : value;
+}

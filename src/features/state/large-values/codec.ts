@@ -1,0 +1,95 @@
+/**
+ * Messages of large values as bytes.
+ *
+ * | part  | bytes                                                           |
+ * | ----- | --------------------------------------------------------------- |
+ * | want  | value, have, number of indices 1, indices                       |
+ * | chunk | value, have, index, bytes to the end                            |
+ * | lack  | value, have, busy 1                                             |
+ * | value | hash 32, length                                                 |
+ * | have  | number of bytes, 0 or one for each 8 chunks of the value; bits  |
+ * | index | 0 for the list of chunk hashes, otherwise the chunk's index + 1 |
+ *
+ * Lengths, numbers of bytes and indices are varints.
+ */
+import { CHUNK_BYTES, chunkCount, CONTENT_BYTES_MAX, HASH_BYTES } from './content.ts';
+import { ChunkSet } from './chunk-set.ts';
+import { HASH_LIST } from './content-fetch.ts';
+import { varintBytes } from '../../../core/index.ts';
+import type { ContentReference, Reader, Writer } from '../../../core/index.ts';
+import { readHash, writeHash } from '../hash.ts';
+import type { FeatureCodec } from '../../../membership/wire/feature-codec.ts';
+import { REQUESTED_CHUNKS_MAX, type ChunkMessage } from './messages.ts';
+
+export const chunkCodec: FeatureCodec<ChunkMessage> = {
+  numbers: { want: 14, chunk: 15, lack: 16 },
+  sizeOf,
+  write,
+  read,
+};
+
+function sizeOf(message: ChunkMessage): number {
+  const { have, of, type } = message;
+  const bytes = 1 + HASH_BYTES + varintBytes(of.length) + varintBytes(have.length) + have.length;
+  if (type === 'want') return bytes + 1 + message.indices.length * INDEX_BYTES_MAX;
+  return type === 'chunk' ? bytes + INDEX_BYTES_MAX + message.bytes.length : bytes + 1;
+}
+
+function write(message: ChunkMessage, to: Writer): void {
+  writeHash(message.of.hash, to);
+  to.varint(message.of.length);
+  to.varint(message.have.length);
+  to.bytes(message.have);
+  switch (message.type) {
+    case 'want':
+      to.u8(message.indices.length);
+      for (const index of message.indices) to.varint(index - HASH_LIST);
+      return;
+    case 'chunk':
+      to.varint(message.index - HASH_LIST);
+      to.bytes(message.bytes);
+      return;
+    case 'lack':
+      to.u8(message.isBusy ? 1 : 0);
+  }
+}
+
+function read(type: ChunkMessage['type'], from: Reader): ChunkMessage {
+  const of: ContentReference = { hash: readHash(from), length: from.varint() };
+  const count = chunkCount(of.length);
+  if (of.length < 1 || of.length > CONTENT_BYTES_MAX) from.fail();
+  const bits = from.varint();
+  if (bits !== 0 && bits !== ChunkSet.byteCount(count)) from.fail();
+  const have = from.bytes(from.ok ? bits : 0).slice();
+  switch (type) {
+    case 'want':
+      return { type, of, have, indices: readIndices(count, from) };
+    case 'chunk': {
+      const index = readIndex(count, from);
+      if (from.left > CHUNK_BYTES) from.fail();
+      return { type, of, have, index, bytes: from.bytes(from.left).slice() };
+    }
+    case 'lack': {
+      const busy = from.u8();
+      if (busy > 1) from.fail();
+      return { type, of, have, isBusy: busy === 1 };
+    }
+  }
+}
+
+function readIndices(count: number, from: Reader): readonly number[] {
+  const indices: number[] = [];
+  const length = from.u8();
+  if (length > REQUESTED_CHUNKS_MAX) from.fail();
+  for (let i = 0; i < length && from.ok; i++) indices.push(readIndex(count, from));
+  return indices;
+}
+
+function readIndex(count: number, from: Reader): number {
+  const index = from.varint() + HASH_LIST;
+  if (index >= count) from.fail();
+  return index;
+}
+
+/** Index of the last chunk of the largest value. */
+const INDEX_BYTES_MAX = 2;

@@ -1,0 +1,79 @@
+/**
+ * Large values, split into chunks and identified by a hash.
+ *
+ * The hash is over the length and the list of chunk hashes: a hash tree with two levels (Merkle
+ * 1987), as in BitTorrent v2. So each chunk can be checked when it arrives, and a node can serve
+ * the chunks that it already has. The list takes 32 bytes for each chunk and is fetched first,
+ * except for a value with only one chunk.
+ */
+import type { Content, ContentReference, Crypto } from '../../../core/index.ts';
+
+export type { Content, ContentReference };
+
+/** A chunk and its header fit into one stream message of 64 kB. */
+export const CHUNK_BYTES = 60_000;
+
+export const HASH_BYTES = 32;
+
+/** 112.5 MB: the list of chunk hashes must fit into one message, too. */
+export const CONTENT_BYTES_MAX = Math.floor(CHUNK_BYTES / HASH_BYTES) * CHUNK_BYTES;
+
+export function chunkCount(length: number): number {
+  return Math.ceil(length / CHUNK_BYTES);
+}
+
+/** Bytes of one chunk; `length` is that of the value. */
+export function chunkLength(length: number, index: number): number {
+  return Math.min(CHUNK_BYTES, length - index * CHUNK_BYTES);
+}
+
+/** Splits a value into chunks. The bytes are not copied, so they must not change. */
+export function contentOf(bytes: Uint8Array, crypto: Crypto): Content {
+  const chunks: Uint8Array[] = [];
+  for (let start = 0; start < bytes.length; start += CHUNK_BYTES) {
+    chunks.push(bytes.subarray(start, start + CHUNK_BYTES));
+  }
+  const list = new Uint8Array(chunks.length * HASH_BYTES);
+  for (const [i, chunk] of chunks.entries()) list.set(crypto.sha256(chunk), i * HASH_BYTES);
+  const { length } = bytes;
+  return { reference: { length, hash: contentHash(length, list, crypto) }, list, chunks };
+}
+
+/** Hash of a value: SHA-256 over its length, in 6 bytes, and its list of chunk hashes. */
+export function contentHash(length: number, list: Uint8Array, crypto: Crypto): string {
+  const input = new Uint8Array(LENGTH_BYTES + list.length);
+  let left = length;
+  for (let i = LENGTH_BYTES - 1; i >= 0; i--) {
+    input[i] = left % 256;
+    left = Math.floor(left / 256);
+  }
+  input.set(list, LENGTH_BYTES);
+  let hash = '';
+  for (const byte of crypto.sha256(input)) hash += byte.toString(16).padStart(2, '0');
+  return hash;
+}
+
+/** True if the chunk has the hash at this index of the list. */
+export function matchesHashList(
+  chunk: Uint8Array,
+  list: Uint8Array,
+  index: number,
+  crypto: Crypto,
+): boolean {
+  const hash = crypto.sha256(chunk);
+  return hash.every((byte, i) => byte === list[index * HASH_BYTES + i]);
+}
+
+/** Map key for a reference. */
+export function contentKey({ hash, length }: ContentReference): string {
+  return `${hash} ${length}`;
+}
+
+/** Returns a copy of the whole value. */
+export function joinChunks({ reference, chunks }: Content): Uint8Array {
+  const bytes = new Uint8Array(reference.length);
+  for (const [i, chunk] of chunks.entries()) bytes.set(chunk, i * CHUNK_BYTES);
+  return bytes;
+}
+
+const LENGTH_BYTES = 6;

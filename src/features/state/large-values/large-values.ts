@@ -1,0 +1,216 @@
+/**
+ * Large values of this node, which its entries refer to. Other members get chunks of them, also
+ * while this node still fetches the rest.
+ */
+import { chunkCount, contentKey } from './content.ts';
+import { ChunkService, REQUESTERS_MAX } from './chunk-service.ts';
+import { ChunkSet } from './chunk-set.ts';
+import { ContentStore } from './content-store.ts';
+import { HASH_LIST } from './content-fetch.ts';
+import { coverageMark } from '../../../core/index.ts';
+import type {
+  Content,
+  ContentReference,
+  Crypto,
+  Peer,
+  ResourceUsage,
+} from '../../../core/index.ts';
+import type { HearsayEnv } from '../../../cluster/protocol/env.ts';
+import type { MembershipView } from '../../../membership/members/membership-view.ts';
+import { Timer } from '../../../membership/timers.ts';
+import type { ChunkMessage, ChunkRequest } from './messages.ts';
+import { preparedPages } from '../../../membership/wire/pages.ts';
+import { FETCHES_MAX, NO_CHUNKS, ValueFetcher } from './value-fetcher.ts';
+import type { LargeValueListener } from './value-fetcher.ts';
+
+export class LargeValues {
+  readonly fetcher: ValueFetcher;
+  readonly #view: MembershipView;
+  readonly #listener: LargeValueListener;
+  readonly #store: ContentStore;
+  readonly #chunkService = new ChunkService();
+  /** Number of messages from nodes that are not members. */
+  #strangers = 0;
+  #timerMs = Infinity;
+  /** Number of the current timer; earlier ones are ignored. */
+  #timerNumber = 0;
+
+  constructor(view: MembershipView, crypto: Crypto, listener: LargeValueListener) {
+    this.#view = view;
+    this.#listener = listener;
+    this.#store = new ContentStore(view.config.valuesBytesMax, UNREFERENCED_MS);
+    this.fetcher = new ValueFetcher(view, crypto, this.#store, listener);
+  }
+
+  /**
+   * Stores a whole value, before an entry refers to it. Returns false if there is no room. Own
+   * state has room of its own, so that other members cannot fill it.
+   */
+  put(env: HearsayEnv, content: Content, isOwnState: boolean): boolean {
+    const { reference } = content;
+    if (this.#store.has(reference)) return true;
+    const extraBytes = isOwnState ? this.#ownBytesMax : 0;
+    this.fetcher.makeRoom(env, content, reference.length - extraBytes);
+    if (!this.#store.put(content, env.now, extraBytes)) return false;
+    // An entry of another member may refer to the same value.
+    if (this.fetcher.remove(env, reference)) this.#listener.handleValueArrived(env, content);
+    return true;
+  }
+
+  get(reference: ContentReference): Content | undefined {
+    return this.#store.get(reference);
+  }
+
+  /** Adds a reference from an entry. Fetches the value if it is missing; `holders` may have it. */
+  addReference(env: HearsayEnv, reference: ContentReference, holders: readonly Peer[]): void {
+    this.#store.addReference(reference);
+    if (this.#store.has(reference)) return;
+    this.fetcher.add(env, reference, holders);
+    this.#setTimer(env);
+  }
+
+  removeReference(env: HearsayEnv, reference: ContentReference): void {
+    this.#store.removeReference(reference, env.now);
+    if (!this.#store.isReferenced(reference)) this.fetcher.remove(env, reference);
+  }
+
+  /** Deletes unreferenced values and uses the room for missing ones. */
+  deleteExpired(env: HearsayEnv): void {
+    this.#store.deleteExpired(env.now);
+    this.fetcher.startFetches(env);
+    this.#setTimer(env);
+  }
+
+  handleChunkMessage(env: HearsayEnv, from: Peer, message: ChunkMessage): void {
+    if (!this.#view.isOtherMember(from)) {
+      this.#strangers++;
+      return;
+    }
+    const { have, of } = message;
+    const chunks = ChunkSet.fromBits(chunkCount(of.length), have);
+    if (chunks.isFull) this.#store.addHolder(of, from);
+    if (message.type === 'want') {
+      this.#handleChunkRequest(env, from, message);
+      this.fetcher.handleChunkSet(env, from, of, chunks);
+      this.#setTimer(env);
+    } else if (message.type === 'lack') {
+      this.fetcher.handleUnavailable(env, from, message, chunks);
+    } else if (message.index === HASH_LIST && this.#store.has(of)) {
+      // Ends the request of `requestHolders`.
+      env.send(from, { type: 'want', of, have: this.#chunkBits(of), indices: [] });
+    } else if (this.fetcher.handleChunk(env, from, message, chunks)) this.#setTimer(env);
+  }
+
+  /** Repeats requests and chunks, as long as chunks are in transfer. */
+  handleChunkRetry(env: HearsayEnv, number: number): void {
+    if (number !== this.#timerNumber) return;
+    this.#timerMs = Infinity;
+    this.#chunkService.expire(env.now);
+    this.#sendChunks(env);
+    this.fetcher.retry(env);
+    this.#setTimer(env);
+  }
+
+  /** Values that no other member is known to have, by `contentKey`. */
+  get unsharedKeys(): ReadonlySet<string> {
+    return new Set([...this.#store.unshared()].map(contentKey));
+  }
+
+  /** Asks a member for the list of chunk hashes of values that only this node may have. */
+  requestHolders(env: HearsayEnv, to: Peer): void {
+    let count = 0;
+    for (const of of this.#store.unshared()) {
+      if (count++ >= HOLDER_REQUESTS_MAX) return;
+      env.send(to, { type: 'want', of, have: this.#chunkBits(of), indices: [HASH_LIST] });
+    }
+  }
+
+  /** Call if a member has left or cannot be reached. */
+  removePeer(peer: Peer): void {
+    this.#chunkService.forget(peer);
+    this.#store.removeHolder(peer);
+    this.fetcher.removePeer(peer);
+  }
+
+  removeAllPeers(): void {
+    this.#chunkService.clear();
+    this.fetcher.removeAllPeers();
+  }
+
+  resourceUsage(): ResourceUsage[] {
+    const { bytesMax } = this.#store;
+    const bytes = this.#store.bytes + this.fetcher.bytes;
+    const served = this.#chunkService.size;
+    return [
+      { what: 'bytes of large values', count: bytes, countMax: bytesMax + this.#ownBytesMax },
+      { what: 'large values being fetched', count: this.fetcher.size, countMax: FETCHES_MAX },
+      { what: 'members served large values', count: served, countMax: REQUESTERS_MAX },
+    ];
+  }
+
+  rejectionCounts(): Readonly<Record<string, number>> {
+    const { rejected } = this.fetcher;
+    const { refused: busy } = this.#chunkService;
+    return { ...rejected, 'values-strangers': this.#strangers, 'values-busy': busy };
+  }
+
+  get #ownBytesMax(): number {
+    return Math.floor(this.#store.bytesMax * OWN_SHARE);
+  }
+
+  #handleChunkRequest(env: HearsayEnv, from: Peer, { indices, of }: ChunkRequest): void {
+    const available = indices.filter((index) => this.#chunkOrList(of, index) !== undefined);
+    const isBusy = !this.#chunkService.handleRequest(from, of, available);
+    if (isBusy || available.length < indices.length) {
+      if (isBusy) coverageMark('values-busy');
+      env.send(from, { type: 'lack', of, have: this.#chunkBits(of), isBusy });
+    }
+    this.#sendChunks(env);
+  }
+
+  /** Sends requested chunks until enough are in flight. */
+  #sendChunks(env: HearsayEnv): void {
+    const { streamSender } = this.#view;
+    for (let i = 0; i < CHUNKS_SENT_AT_ONCE_MAX; i++) {
+      const next = this.#chunkService.next(env.now);
+      if (next === undefined) return;
+      const { index, reference: of, to } = next;
+      const bytes = this.#chunkOrList(of, index);
+      if (bytes === undefined) continue; // Deleted since the request.
+      // On a slow link, chunks are requested again before they have left.
+      if (streamSender.waitingCount(to, 'chunk') >= CHUNKS_WAITING_MAX) continue;
+      const chunk = { type: 'chunk', of, index, have: this.#chunkBits(of), bytes } as const;
+      streamSender.send(env, to, 'chunk', preparedPages([chunk]));
+    }
+  }
+
+  #chunkOrList(reference: ContentReference, index: number): Uint8Array | undefined {
+    const content = this.#store.get(reference);
+    if (content === undefined) return this.fetcher.fetchOf(reference)?.chunkOrList(index);
+    return index === HASH_LIST ? content.list : content.chunks[index];
+  }
+
+  /** Bitmap of the chunks in memory. */
+  #chunkBits(reference: ContentReference): Uint8Array {
+    if (this.#store.has(reference)) return ChunkSet.full(chunkCount(reference.length)).bits;
+    return this.fetcher.fetchOf(reference)?.have.bits ?? NO_CHUNKS;
+  }
+
+  #setTimer(env: HearsayEnv): void {
+    if (this.fetcher.size + this.#chunkService.size === 0) return;
+    const { retryMs } = this.fetcher;
+    if (this.#timerMs <= env.now + retryMs) return;
+    this.#timerMs = env.now + retryMs;
+    env.after(retryMs, Timer.ChunkRetry, ++this.#timerNumber);
+  }
+}
+
+const UNREFERENCED_MS = 60_000;
+/** Additional room for own state, as a share of `valuesBytesMax`. */
+const OWN_SHARE = 0.25;
+/** Small packets, sent several times a second. */
+const HOLDER_REQUESTS_MAX = 128;
+/** A member requests four chunks of a value at once. */
+const CHUNKS_WAITING_MAX = 4;
+/** More than may be in flight. */
+const CHUNKS_SENT_AT_ONCE_MAX = 16;

@@ -1,0 +1,281 @@
+/**
+ * Fetches missing large values from other members.
+ *
+ * It fetches a few values at a time, the smallest first. A value for which there is no room, or
+ * that no member has, stays missing and is tried again.
+ */
+import { ContentFetch } from './content-fetch.ts';
+import { contentKey } from './content.ts';
+import type { ChunkSet } from './chunk-set.ts';
+import { coverageMark } from '../../../core/index.ts';
+import type { Content, ContentReference, Crypto, Peer } from '../../../core/index.ts';
+import type { ContentStore } from './content-store.ts';
+import type { HearsayEnv } from '../../../cluster/protocol/env.ts';
+import type { MembershipView } from '../../../membership/members/membership-view.ts';
+import type { Chunk, ChunkUnavailable } from './messages.ts';
+import { MissingValues } from './missing-values.ts';
+
+export interface LargeValueListener {
+  /** A missing value is in memory now. */
+  handleValueArrived(env: HearsayEnv, content: Content): void;
+  /** There is no room for a value. Called once for each value. */
+  handleValueRefused(env: HearsayEnv, reference: ContentReference): void;
+}
+
+export class ValueFetcher {
+  readonly rejected = { 'values-no-room': 0, 'chunks-false': 0, 'chunks-unasked': 0 };
+  readonly #view: MembershipView;
+  readonly #crypto: Crypto;
+  readonly #store: ContentStore;
+  readonly #listener: LargeValueListener;
+  readonly #fetches = new Map<string, ContentFetch>();
+  /** Referenced values that are not in memory, including those being fetched. */
+  readonly #missing = new MissingValues();
+  /** Calls of `retry` since the last chunk or the start of a fetch. */
+  #idleTicks = 0;
+
+  constructor(
+    view: MembershipView,
+    crypto: Crypto,
+    store: ContentStore,
+    listener: LargeValueListener,
+  ) {
+    this.#view = view;
+    this.#crypto = crypto;
+    this.#store = store;
+    this.#listener = listener;
+  }
+
+  /** Number of values being fetched. */
+  get size(): number {
+    return this.#fetches.size;
+  }
+
+  /** Total size of the values being fetched. */
+  get bytes(): number {
+    let bytes = 0;
+    for (const { reference } of this.#fetches.values()) bytes += reference.length;
+    return bytes;
+  }
+
+  /** Referenced values that are not in memory, by `contentKey`. */
+  get missingKeys(): string[] {
+    return this.#missing.keys;
+  }
+
+  /** @param key see `contentKey` */
+  isMissing(key: string): boolean {
+    return this.#missing.has(key);
+  }
+
+  /** True if a chunk has arrived within the last 3 s. */
+  get isReceiving(): boolean {
+    return this.#fetches.size > 0 && this.#idleTicks <= RECENT_TICKS;
+  }
+
+  /** Time until the next call of `retry`. */
+  get retryMs(): number {
+    const extraTicks = Math.max(0, this.#idleTicks - IDLE_TICKS);
+    return Math.min(TICK_MS_MAX, TICK_MS * (1 + extraTicks));
+  }
+
+  fetchOf(reference: ContentReference): ContentFetch | undefined {
+    return this.#fetches.get(contentKey(reference));
+  }
+
+  /** True if a value has been missing for minutes, and no member has any part of it. */
+  isLost(env: HearsayEnv, reference: ContentReference): boolean {
+    const missing = this.#missing.get(reference);
+    if (missing === undefined || env.now - missing.sinceMs < LOST_MS) return false;
+    return missing.lackedBy.size >= Math.min(this.#view.roster.live - 1, LACKED_BY_MIN);
+  }
+
+  /** Adds a missing value; `holders` may have it. */
+  add(env: HearsayEnv, reference: ContentReference, holders: readonly Peer[]): void {
+    const missing = this.#missing.get(reference) ?? this.#missing.add(reference, env.now);
+    for (const peer of holders) {
+      if (missing.holders.size < HOLDERS_MAX) missing.holders.add(peer);
+      if (this.#view.isOtherMember(peer)) this.fetchOf(reference)?.addPartner(peer);
+    }
+    this.startFetches(env);
+  }
+
+  /** Call if a value is no longer missing or needed. Returns false if it was not missing. */
+  remove(env: HearsayEnv, reference: ContentReference): boolean {
+    this.#cancelFetch(env, contentKey(reference));
+    return this.#missing.delete(reference);
+  }
+
+  /** Cancels fetches until there are `bytes` for a value that is written on this node. */
+  makeRoom(env: HearsayEnv, { reference }: Content, bytes: number): void {
+    this.#cancelFetch(env, contentKey(reference));
+    if (!this.#store.fits(bytes)) return;
+    for (const key of this.#fetches.keys()) {
+      if (this.#store.makeRoom(bytes, this.bytes)) return;
+      this.#cancelFetch(env, key);
+    }
+  }
+
+  /** Repeats requests and looks for further partners. */
+  retry(env: HearsayEnv): void {
+    this.#idleTicks++;
+    for (const [key, fetch] of this.#fetches) {
+      if (this.#missing.size > this.#fetches.size && fetch.isStalled(env.now)) {
+        coverageMark('fetch-set-aside');
+        this.#cancelFetch(env, key); // Other missing values come first now.
+        continue;
+      }
+      for (const peer of fetch.checkPartners(env.now)) this.#requestChunks(env, peer, fetch);
+      this.#addRandomSource(env, fetch);
+    }
+    this.startFetches(env);
+  }
+
+  /** Starts fetches of missing values for which there is room, and continues the others. */
+  startFetches(env: HearsayEnv): void {
+    const { queue } = this.#missing;
+    for (let next = 0; next < queue.length && this.#fetches.size < FETCHES_MAX;) {
+      const missing = queue[next]!;
+      const { holders, isRefused, reference } = missing;
+      missing.isRefused = !this.#store.fits(reference.length);
+      if (missing.isRefused && !isRefused) {
+        coverageMark('value-refused');
+        this.rejected['values-no-room']++;
+        this.#listener.handleValueRefused(env, reference);
+      }
+      if (!this.#store.makeRoom(reference.length, this.bytes)) {
+        next++;
+        continue;
+      }
+      this.#missing.startFetch(reference, env.now); // Takes it out of the queue.
+      const fetch = new ContentFetch(reference, this.#crypto, env.now);
+      for (const peer of holders) if (this.#view.isOtherMember(peer)) fetch.addPartner(peer);
+      this.#fetches.set(contentKey(reference), fetch);
+      this.#idleTicks = 0;
+      this.#addRandomSource(env, fetch);
+    }
+    for (const fetch of this.#fetches.values()) this.#requestMore(env, fetch);
+  }
+
+  /** Notes which chunks a member has. */
+  handleChunkSet(env: HearsayEnv, from: Peer, of: ContentReference, chunks: ChunkSet): void {
+    const fetch = this.fetchOf(of);
+    if (fetch === undefined) return;
+    fetch.handleChunkSet(from, chunks, env.now);
+    this.#requestMore(env, fetch);
+  }
+
+  /** Returns true if the value is complete. */
+  handleChunk(env: HearsayEnv, from: Peer, message: Chunk, chunks: ChunkSet): boolean {
+    const { bytes, index, of } = message;
+    const fetch = this.fetchOf(of);
+    const result = fetch?.handleChunk(from, index, bytes, env.now) ?? 'unasked';
+    if (result === 'false') coverageMark('chunk-false');
+    if (result !== 'taken') this.rejected[`chunks-${result}`]++;
+    if (fetch === undefined || result !== 'taken') return false;
+    this.#missing.get(of)?.lackedBy.clear();
+    this.#idleTicks = 0;
+    fetch.handleChunkSet(from, chunks, env.now);
+    if (fetch.isDone) return this.#finishFetch(env, fetch);
+    this.#requestMore(env, fetch, from);
+    return false;
+  }
+
+  handleUnavailable(
+    env: HearsayEnv,
+    from: Peer,
+    message: ChunkUnavailable,
+    chunks: ChunkSet,
+  ): void {
+    const { isBusy, of } = message;
+    const fetch = this.fetchOf(of);
+    if (fetch === undefined) return;
+    const lackedBy = this.#missing.get(of)?.lackedBy;
+    if (isBusy || chunks.size > 0) lackedBy?.clear();
+    else if (lackedBy !== undefined && lackedBy.size < LACKED_BY_MIN) lackedBy.add(from);
+    fetch.handleUnavailable(from, chunks, isBusy, env.now);
+    this.#requestMore(env, fetch);
+  }
+
+  /** Call if a member has left or cannot be reached. */
+  removePeer(peer: Peer): void {
+    for (const fetch of this.#fetches.values()) fetch.forget(peer);
+    for (const { holders, lackedBy } of this.#missing.all()) {
+      holders.delete(peer);
+      lackedBy.delete(peer);
+    }
+  }
+
+  removeAllPeers(): void {
+    for (const fetch of this.#fetches.values()) {
+      for (const peer of fetch.partners) fetch.forget(peer);
+    }
+    for (const { holders } of this.#missing.all()) holders.clear();
+  }
+
+  #finishFetch(env: HearsayEnv, fetch: ContentFetch): boolean {
+    const { content, reference } = fetch;
+    this.#fetches.delete(contentKey(reference));
+    if (!this.#store.put(content, env.now)) {
+      this.#missing.endFetch(reference);
+      return false;
+    }
+    this.#missing.delete(reference);
+    const message = { type: 'want', of: reference, have: fetch.have.bits, indices: [] } as const;
+    for (const peer of fetch.partners) env.send(peer, message);
+    this.#listener.handleValueArrived(env, content);
+    this.startFetches(env);
+    return true;
+  }
+
+  #cancelFetch(env: HearsayEnv, key: string): void {
+    const fetch = this.#fetches.get(key);
+    if (fetch === undefined) return;
+    this.#fetches.delete(key);
+    const { partners, reference: of } = fetch;
+    this.#missing.endFetch(of);
+    for (const peer of partners) {
+      if (fetch.requestedFrom(peer).length === 0) continue;
+      env.send(peer, { type: 'want', of, have: NO_CHUNKS, indices: [] });
+    }
+  }
+
+  #addRandomSource(env: HearsayEnv, fetch: ContentFetch): void {
+    const peer = this.#view.pickPeer(env.random);
+    if (peer !== undefined) fetch.addPartner(peer);
+  }
+
+  /** Requests more chunks if few are outstanding. Always sends a status to `chunkSender`. */
+  #requestMore(env: HearsayEnv, fetch: ContentFetch, chunkSender?: Peer): void {
+    let outstanding = 0;
+    for (const other of this.#fetches.values()) outstanding += other.outstanding;
+    const outstandingMax = fetch.outstanding + Math.max(0, OUTSTANDING_MAX - outstanding);
+    const changed = fetch.chooseRequests(env.now, env.random, outstandingMax);
+    if (chunkSender !== undefined && !changed.includes(chunkSender)) changed.push(chunkSender);
+    for (const peer of changed) this.#requestChunks(env, peer, fetch);
+  }
+
+  #requestChunks(env: HearsayEnv, to: Peer, fetch: ContentFetch): void {
+    fetch.noteStatusSent(to, env.now);
+    const { have, reference } = fetch;
+    const indices = fetch.requestedFrom(to);
+    env.send(to, { type: 'want', of: reference, have: have.bits, indices });
+  }
+}
+
+export const NO_CHUNKS: Uint8Array = new Uint8Array(0);
+/** Number of values being fetched at a time. */
+export const FETCHES_MAX = 4;
+/** Total number of outstanding chunks: 240 kB, or 19 ms of a link of 100 Mbit/s. */
+const OUTSTANDING_MAX = 4;
+const HOLDERS_MAX = 8;
+/** A value spreads within seconds. A writer that was cut off has some minutes to come back. */
+const LOST_MS = 5 * 60_000;
+/** If a tenth of the members had the value, one of so many would have it with 97 %. */
+const LACKED_BY_MIN = 32;
+const TICK_MS = 200;
+/** Lost packets delay a chunk by up to 3 s. */
+const RECENT_TICKS = 15;
+/** After 5 s without a chunk, which is the timeout of a partner, the ticks get slower. */
+const IDLE_TICKS = 25;
+const TICK_MS_MAX = 10_000;

@@ -1,0 +1,66 @@
+/**
+ * Creates and checks the stamps of map entries.
+ *
+ * A stamp stays in the future if the clock of its writer was ahead and was corrected since. Other
+ * members reject such an entry until its time has come, and then it would win over later writes. So
+ * a node corrects the stamps that it holds as soon as two clocks agree that they are in the future.
+ */
+import { HybridClock, STAMP_AHEAD_MS_MAX } from './hybrid-clock.ts';
+import type { Stamp } from './hybrid-clock.ts';
+import type { MapEntry } from '../entry.ts';
+import type { HearsayEnv } from '../../../cluster/protocol/env.ts';
+import type { MembershipView } from '../../../membership/members/membership-view.ts';
+import type { EntryRow } from '../entry-table.ts';
+
+export class MapClock {
+  readonly #view: MembershipView;
+  #clock = new HybridClock();
+
+  constructor(view: MembershipView) {
+    this.#view = view;
+  }
+
+  /** Creates the stamp of a new write. */
+  next(env: HearsayEnv): Stamp {
+    const { clusterClock, self } = this.#view;
+    // Other members reject times in the future. A time that is too early does no lasting harm.
+    const isAhead = !clusterClock.isConfirmed(env) && env.wallMs > clusterClock.receivedTimeMs(env);
+    const wallMs = isAhead ? clusterClock.receivedTimeMs(env) : env.wallMs;
+    return this.#clock.next(wallMs, self.info.nodeId);
+  }
+
+  update(stamp: Stamp): void {
+    this.#clock.update(stamp);
+  }
+
+  /** Returns the entries with a stamp in the future, with a corrected one. */
+  correctStamps(env: HearsayEnv, rows: Iterable<EntryRow<MapEntry>>): MapEntry[] {
+    const { clusterClock } = this.#view;
+    const latestMs = clusterClock.clusterTimeMs(env) + STAMP_AHEAD_MS_MAX;
+    if (this.#clock.wallMs <= latestMs || !clusterClock.isConfirmed(env)) return [];
+    this.#clock = new HybridClock();
+    const corrected: MapEntry[] = [];
+    for (const row of rows) {
+      let { stamp } = row.entry;
+      if (stamp.wallMs > latestMs) {
+        stamp = this.#correctedStamp(env, row);
+        corrected.push({ ...row.entry, stamp });
+      }
+      this.#clock.update(stamp);
+    }
+    return corrected;
+  }
+
+  /**
+   * An entry of this instance gets the time at which it was written. That of others is unknown:
+   * their entries get a very early time, in the same order, so that each other write wins.
+   */
+  #correctedStamp(env: HearsayEnv, { entry: { stamp }, writtenMs }: EntryRow<MapEntry>): Stamp {
+    const isOwn = stamp.by === this.#view.self.info.nodeId;
+    const wallMs = isOwn ? env.wallMs - (env.now - writtenMs) : stamp.wallMs / EARLY_DIVISOR;
+    return { ...stamp, wallMs: Math.max(0, Math.floor(wallMs)) };
+  }
+}
+
+/** Turns milliseconds since 1970 into seconds: a time in January 1970. */
+const EARLY_DIVISOR = 1000;

@@ -1,0 +1,88 @@
+import type { Entry } from './entry.ts';
+import type { SaltKey } from './reconcile/salt.ts';
+import type { SetChecksum } from './reconcile/reconciliation-set.ts';
+import type { Symbols } from './reconcile/symbols.ts';
+
+/** Messages of own state and the shared map. */
+export type StateMessage =
+  | StateGossip
+  | StateChecksum
+  | StateEqual
+  | StateEntries
+  | StateSymbols
+  | StateRequest
+  | StateClockSkew
+  | StateVersion;
+
+/** Recently written entries. By packet. */
+export interface StateGossip {
+  readonly type: 'data-gossip';
+  readonly entries: readonly Entry[];
+}
+/** Starts a comparison of all entries. Answered by `data-agree` or `data-symbols`. */
+export interface StateChecksum {
+  readonly type: 'data-compare';
+  readonly checksum: SetChecksum;
+  readonly mapStatus: MapStatus;
+}
+/** Both nodes have the same entries. */
+export interface StateEqual {
+  readonly type: 'data-agree';
+  readonly checksum: SetChecksum;
+  readonly mapStatus: MapStatus;
+}
+/** Coded symbols of the sender's entries, if the checksums differ. By packet or by stream. */
+export interface StateSymbols {
+  readonly type: 'data-symbols';
+  readonly mapStatus: MapStatus;
+  /** The same in all messages of one comparison. */
+  readonly salt: SaltKey;
+  /** Number of the sender's entries. */
+  readonly entryCount: number;
+  readonly symbols: Symbols;
+}
+/** Requests more symbols, up to `symbolsEnd`; or, if that is 0, the entries in `ids`. */
+export interface StateRequest {
+  readonly type: 'data-ask';
+  readonly symbolsEnd: number;
+  /** First 32 bits of salted digests. */
+  readonly ids: readonly number[];
+}
+/**
+ * Entries that a comparison has shown to be lacking there. `last` ends them; `wantsReply`: they are
+ * part of all that I hold, so answer the last ones with what I lack.
+ */
+export interface StateEntries {
+  readonly type: 'data-page';
+  readonly entries: readonly Entry[];
+  readonly last: boolean;
+  readonly wantsReply: boolean;
+  readonly mapStatus: MapStatus;
+}
+/** Rejects a write to the map, because the clock of the writer is too far ahead. */
+export interface StateClockSkew {
+  readonly type: 'data-ahead';
+  readonly key: string;
+  /** Whole milliseconds. */
+  readonly aheadMs: number;
+}
+/**
+ * Latest version of the sender's own state. `wantsReply`: requests that of the receiver. Only nodes
+ * of release 0.1.0 request it.
+ */
+export interface StateVersion {
+  readonly type: 'data-word';
+  /** 0 if it has written nothing. */
+  readonly version: number;
+  readonly wantsReply: boolean;
+}
+
+/**
+ * Completeness of a node's map.
+ *
+ * - `whole`: the node has seen every deletion. It, or a node it synced with, was online for longer
+ *   than tombstones are kept.
+ * - `doubtful`: it was offline for longer than that, so it may have entries that others deleted.
+ * - `fresh`: neither is known.
+ */
+export type MapStatus = 'fresh' | 'whole' | 'doubtful';

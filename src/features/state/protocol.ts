@@ -1,0 +1,401 @@
+/** Own state of each member, and the shared map. The entries themselves are in `StateReplica`. */
+import { contentOf } from './large-values/content.ts';
+import { INLINE_BYTES_MAX } from './value.ts';
+import type { HeldValue, InlineValue, Value } from './value.ts';
+import { KEY_BYTES_MAX } from './entry.ts';
+import type { Entry, MapEntry, StateEntry } from './entry.ts';
+import type { Tags } from '../../membership/members/member-info.ts';
+import type { SetChecksum } from './reconcile/reconciliation-set.ts';
+import { UsageError, textBytes } from '../../core/index.ts';
+import type { HeldEntry, ResourceUsage, LogRecord, Peer } from '../../core/index.ts';
+import { isLive } from '../../membership/members/member-events.ts';
+import type { Member } from '../../membership/events.ts';
+import type { Feature } from '../kit/feature.ts';
+import type { FeatureHandOver, HearsayEnv } from '../../cluster/protocol/env.ts';
+import type { ProcessSharedData } from '../../membership/process-shared-data.ts';
+import { encodeTags, isReserved, TAGS_KEY, fitInline } from '../../membership/wire/tags.ts';
+import { Timer } from '../../membership/timers.ts';
+import type { MembershipView } from '../../membership/members/membership-view.ts';
+import { AntiEntropy } from './sync/anti-entropy.ts';
+import type { SyncOutcome } from './sync/sync-initiator.ts';
+import { replaceLostValues } from './large-values/lost-values.ts';
+import { REJECTIONS_MAX } from './map/rejected-stamps.ts';
+import type { LargeValues } from './large-values/large-values.ts';
+import { StateReplica } from './state-replica.ts';
+import { PENDING_WRITES_MAX, PendingMapWrites } from './map/pending-map-writes.ts';
+import type { StateClockSkew, StateMessage } from './messages.ts';
+import type { ChunkMessage } from './large-values/messages.ts';
+import { referenceOf, type VisibleEntry } from './large-values/available-values.ts';
+import { heldEntry, ROW_BYTES, type KeySpace } from './entry-table.ts';
+import { InitialSync } from './sync/initial-sync.ts';
+import type { ReplicaMessage } from './replicas/messages.ts';
+import { ReplicaWaits } from './replicas/replica-waits.ts';
+import { StateHandOver } from './state-hand-over.ts';
+
+export class StateFeature implements Feature<StateMessage | ChunkMessage | ReplicaMessage> {
+  readonly replicaWaits: ReplicaWaits;
+  readonly #view: MembershipView;
+  readonly #shared: ProcessSharedData;
+  readonly #replica: StateReplica;
+  readonly #largeValues: LargeValues;
+  readonly #antiEntropy: AntiEntropy;
+  readonly #pendingWrites: PendingMapWrites;
+  readonly #initialSync: InitialSync;
+  #heldCache: { readonly changes: number; readonly entries: readonly HeldEntry[] } | undefined;
+
+  constructor(view: MembershipView, shared: ProcessSharedData) {
+    this.#view = view;
+    this.#shared = shared;
+    this.#replica = new StateReplica(view, shared);
+    this.#largeValues = this.#replica.visible.largeValues;
+    this.#antiEntropy = new AntiEntropy(view, this.#replica);
+    this.#pendingWrites = new PendingMapWrites(view, this.#replica, this.#antiEntropy);
+    this.replicaWaits = new ReplicaWaits(view, this.#replica);
+    this.#initialSync = new InitialSync(view, this.#antiEntropy, this.#largeValues.fetcher);
+  }
+
+  /**
+   * Writes a key of own state. The bytes of the value must not change afterwards.
+   *
+   * @throws UsageError KEY_UNUSABLE, VALUE_TOO_LARGE or DATA_FULL
+   */
+  set(env: HearsayEnv, key: string, value: InlineValue): void {
+    checkStateKey(key);
+    this.#view.self.signer?.checkPeriod(env.wallMs);
+    this.#replica.writeState(env, key, this.#storeIfLarge(env, value, true));
+    this.#antiEntropy.scheduleSync(env);
+  }
+
+  /**
+   * Writes all tags to own state if they do not fit inline.
+   *
+   * @throws UsageError DATA_FULL
+   */
+  setTags(env: HearsayEnv, tags: Tags): void {
+    if (!fitInline(tags)) {
+      const value = this.#storeIfLarge(env, { kind: 'bytes', bytes: encodeTags(tags) }, true);
+      this.#replica.writeState(env, TAGS_KEY, value);
+      this.#antiEntropy.scheduleSync(env);
+    } else if (this.get(this.#view.self.name, TAGS_KEY) !== undefined) {
+      this.#replica.writeState(env, TAGS_KEY, undefined);
+    }
+  }
+
+  /**
+   * Deletes a key of own state. Returns false if it had no value.
+   *
+   * @throws UsageError KEY_UNUSABLE
+   */
+  delete(env: HearsayEnv, key: string): boolean {
+    checkStateKey(key);
+    this.#view.self.signer?.checkPeriod(env.wallMs);
+    if (this.get(this.#view.self.name, key) === undefined) return false;
+    this.#replica.writeState(env, key, undefined);
+    return true;
+  }
+
+  /**
+   * Writes a key of the shared map. Returns false if the write is delayed until the event
+   * `map-ready`, see `PendingMapWrites`. The bytes of the value must not change afterwards.
+   *
+   * @throws UsageError KEY_UNUSABLE, VALUE_TOO_LARGE or DATA_FULL
+   */
+  mapSet(env: HearsayEnv, key: string, value: InlineValue): boolean {
+    checkStateKey(key);
+    this.#view.self.signer?.checkPermission('write', key, env.wallMs);
+    return this.#writeMap(env, key, this.#storeIfLarge(env, value, false));
+  }
+
+  /**
+   * Deletes a key of the shared map, even if this node does not know it. Returns false if that is
+   * delayed, like a write.
+   *
+   * @throws UsageError KEY_UNUSABLE or DATA_FULL
+   */
+  mapDelete(env: HearsayEnv, key: string): boolean {
+    checkStateKey(key);
+    this.#view.self.signer?.checkPermission('write', key, env.wallMs);
+    return this.#writeMap(env, key, undefined);
+  }
+
+  /** Value in the state of a member, which may be this node. */
+  get(name: string, key: string): HeldValue | undefined {
+    return this.#replica.visible.entryOf(this.#stateOf(name)?.rows.get(key))?.value;
+  }
+
+  /** State of a member of any status. */
+  *entries(name: string): Generator<VisibleEntry<StateEntry>> {
+    for (const entry of this.#replica.visible.entriesIn(this.#stateOf(name))) {
+      if (!isReserved(entry.key)) yield entry;
+    }
+  }
+
+  mapGet(key: string): HeldValue | undefined {
+    return this.#replica.visible.entryOf(this.#replica.table.map.rows.get(key))?.value;
+  }
+
+  mapEntries(): Generator<VisibleEntry<MapEntry>> {
+    return this.#replica.visible.entriesIn(this.#replica.table.map);
+  }
+
+  /** All entries, including tombstones. */
+  *allEntries(): Generator<Entry> {
+    for (const { entry } of this.#replica.table.rows()) yield entry;
+  }
+
+  /** Entries with a large value, here or not, and the visible value of their keys. */
+  *largeEntries(): Generator<readonly [Entry, HeldValue | undefined]> {
+    for (const row of this.#replica.table.rows()) {
+      if (referenceOf(row.entry) === undefined) continue;
+      yield [row.entry, this.#replica.visible.entryOf(row)?.value];
+    }
+  }
+
+  /** All entries for the checkers of the simulator. Returns the same list until one changes. */
+  heldEntries(): readonly HeldEntry[] {
+    const { ownNodeId, table } = this.#replica;
+    if (this.#heldCache?.changes !== table.changes) {
+      const entries = [...this.allEntries()].map((entry) => heldEntry(entry, ownNodeId));
+      this.#heldCache = { changes: table.changes, entries };
+    }
+    return this.#heldCache.entries;
+  }
+
+  /** Equal for nodes with equal entries. */
+  get checksum(): SetChecksum {
+    return this.#replica.table.digests.checksum;
+  }
+
+  /** Syncs with the member that accepted this node. The event `synced` follows. */
+  startInitialSync(env: HearsayEnv, server: Peer | undefined): void {
+    this.#initialSync.start(env, server);
+  }
+
+  restore(env: HearsayEnv, records: readonly LogRecord[], absentMs: number): void {
+    this.#replica.restore(env, records, absentMs);
+  }
+
+  /** Returns the number of values that it has removed from the map. */
+  handleTrustChange(env: HearsayEnv): number {
+    const before = [...this.mapEntries()].length;
+    this.#replica.removeUntrusted(env);
+    this.#antiEntropy.syncNow(env);
+    return before - [...this.mapEntries()].length;
+  }
+
+  startHandOver(): FeatureHandOver {
+    return new StateHandOver(this.#replica, this.#antiEntropy, this.#pendingWrites);
+  }
+
+  handleJoined(env: HearsayEnv): void {
+    this.#replica.handleJoined(env);
+    this.#pendingWrites.handleJoined(env);
+    this.#antiEntropy.scheduleSync(env);
+  }
+
+  handleMessage(
+    env: HearsayEnv,
+    from: Peer,
+    message: StateMessage | ChunkMessage | ReplicaMessage,
+  ): void {
+    this.#correctStamps(env);
+    switch (message.type) {
+      case 'want':
+      case 'chunk':
+      case 'lack':
+        return this.#largeValues.handleChunkMessage(env, from, message);
+      case 'data-gossip':
+        this.#handleGossip(env, from, message.entries);
+        break;
+      case 'replica-request':
+        this.#handleGossip(env, from, [message.entry]);
+        this.replicaWaits.handleRequest(env, from, message);
+        break;
+      case 'replica-ack':
+        return this.replicaWaits.handleAck(env, from, message);
+      case 'data-ahead':
+        this.#handleClockSkew(env, from, message);
+        break;
+      case 'data-word': {
+        // Nodes of release 0.1.0 reject the state of a member that wrote 2^24 times more than they
+        // know of, until that member reports its version.
+        const { version } = this.#replica;
+        if (message.wantsReply) env.send(from, { type: 'data-word', version, wantsReply: false });
+        break;
+      }
+      default: {
+        this.#handleOutcome(env, this.#antiEntropy.handleMessage(env, from, message));
+        this.#initialSync.handleMessage(env, from, message);
+      }
+    }
+    this.#antiEntropy.scheduleSync(env);
+  }
+
+  handleTimer(env: HearsayEnv, timer: number, arg: number): boolean {
+    this.#correctStamps(env);
+    if (timer === Timer.ChunkRetry) this.#largeValues.handleChunkRetry(env, arg);
+    else if (timer === Timer.ReplicaRetry) this.replicaWaits.sendRequests(env, arg);
+    else if (timer === Timer.InitialSync) this.#initialSync.handleTimer(env);
+    else if (timer === Timer.SymbolPreparation)
+      this.#handleOutcome(env, this.#antiEntropy.handlePreparationTimer(env));
+    else if (timer === Timer.StateGossip) this.#replica.broadcast.sendRound(env);
+    else if (timer === Timer.StateAntiEntropy) this.#antiEntropy.handleSyncTimer(env, arg);
+    else if (timer === Timer.MapReadyTimeout) {
+      this.#pendingWrites.handleMapReadyTimeout(env, arg);
+      this.#antiEntropy.scheduleSync(env);
+    } else return false;
+    return true;
+  }
+
+  handleSendFailure(_env: HearsayEnv, peer: Peer, token: number): void {
+    if (token !== 0) this.#largeValues.removePeer(peer);
+  }
+
+  handleMemberChange(env: HearsayEnv, before: Member | undefined, after: Member | undefined): void {
+    if (before !== undefined && (after?.peer !== before.peer || !isLive(after.status))) {
+      this.#largeValues.removePeer(before.peer);
+    }
+    const endedOwner = this.#replica.owners.applyMemberChange(before, after);
+    if (endedOwner !== undefined) this.#replica.forgetOwner(env, endedOwner, before?.name ?? '');
+    if (before === undefined || after?.status !== 'alive') return;
+    // After a partition, or the restart of a seed without saved state, entries probably differ.
+    const hasReturned = before.status === 'dead' || before.nodeId !== after.nodeId;
+    if (hasReturned) this.#antiEntropy.syncNow(env);
+  }
+
+  forgetAll(env: HearsayEnv): void {
+    const { table, owners, ownNodeId } = this.#replica;
+    for (const owner of table.owners()) {
+      if (owner !== ownNodeId) this.#replica.forgetOwner(env, owner, owners.nameOf(owner) ?? '');
+    }
+    owners.clear();
+    this.#largeValues.removeAllPeers();
+    this.#antiEntropy.clear();
+    this.#replica.markMapStale(env);
+    this.#pendingWrites.markNotReady();
+  }
+
+  syncWith(env: HearsayEnv, to: Peer, isJoining: boolean): void {
+    this.#antiEntropy.syncWith(env, to, isJoining);
+  }
+
+  removeExpired(env: HearsayEnv): void {
+    this.#correctStamps(env);
+    this.#replica.expireTombstones(env);
+    replaceLostValues(env, this.#replica);
+  }
+
+  resourceUsage(): readonly ResourceUsage[] {
+    const { dataBytesMax, stateBytesMax, stateEntriesMax } = this.#view.config;
+    const ownBytesMax = stateBytesMax + stateEntriesMax * ROW_BYTES;
+    const { table, broadcast, rejectedStamps } = this.#replica;
+    const { size } = this.#pendingWrites;
+    return [
+      { what: 'bytes of data', count: table.bytes, countMax: dataBytesMax + ownBytesMax },
+      { what: 'bytes of deleted keys', count: table.tombstoneBytes, countMax: dataBytesMax },
+      { what: 'writes that wait', count: size, countMax: PENDING_WRITES_MAX },
+      { what: 'rejected map writes', count: rejectedStamps.size, countMax: REJECTIONS_MAX },
+      ...broadcast.resourceUsage(),
+      ...this.#antiEntropy.resourceUsage(),
+      ...this.#largeValues.resourceUsage(),
+      ...REMOVED_USAGE,
+    ];
+  }
+
+  rejectionCounts(): Readonly<Record<string, number>> {
+    const { rejected, broadcast } = this.#replica;
+    return {
+      ...rejected,
+      ...REMOVED_COUNTS,
+      'data-not-told': broadcast.droppedEntries,
+      'data-writes': this.#pendingWrites.dropped,
+      ...this.#antiEntropy.rejectionCounts(),
+      ...this.#largeValues.rejectionCounts(),
+    };
+  }
+
+  snapshot(): Iterable<LogRecord> {
+    return this.#replica.snapshot();
+  }
+
+  #handleOutcome(env: HearsayEnv, outcome: SyncOutcome | undefined): void {
+    if (outcome === undefined) return;
+    this.#pendingWrites.markReady(env);
+    this.#initialSync.handleOutcome(env);
+  }
+
+  #handleGossip(env: HearsayEnv, from: Peer, entries: readonly Entry[]): void {
+    for (const entry of entries) {
+      const result = this.#replica.applyEntry(env, entry, from, true);
+      // The owner is probably about to join. The next sync brings the entry again.
+      if (result === 'unknown-life') this.#antiEntropy.syncNow(env);
+      else if (result === 'new') this.#antiEntropy.syncSoon(env);
+    }
+  }
+
+  /** Another member has rejected an entry of this node, because its stamp is in the future. */
+  #handleClockSkew(env: HearsayEnv, from: Peer, { aheadMs, key }: StateClockSkew): void {
+    const entry = this.#replica.table.map.rows.get(key)?.entry;
+    if (entry !== undefined) {
+      this.#view.clusterClock.receiveTime(env, entry.stamp.wallMs - aheadMs);
+      this.#correctStamps(env);
+    }
+    this.#replica.clockSkew.emitStampRefused(env, key, aheadMs, from, true);
+  }
+
+  #correctStamps(env: HearsayEnv): void {
+    if (!this.#replica.correctStamps(env)) return;
+    // This node has ignored newer entries of other members. It must know them before it writes.
+    this.#pendingWrites.markNotReady();
+    this.#antiEntropy.syncNow(env);
+  }
+
+  #writeMap(env: HearsayEnv, key: string, value: Value | undefined): boolean {
+    this.#correctStamps(env);
+    const isDone = this.#pendingWrites.writeOrQueue(env, key, value);
+    this.#antiEntropy.scheduleSync(env);
+    return isDone;
+  }
+
+  #stateOf(name: string): KeySpace<StateEntry> | undefined {
+    const nodeId = this.#replica.owners.nodeIdOf(name);
+    return nodeId === undefined ? undefined : this.#replica.table.stateOf(nodeId);
+  }
+
+  /** Stores a large value and returns its reference. Returns a small value as it is. */
+  #storeIfLarge(env: HearsayEnv, value: InlineValue, isOwnState: boolean): Value {
+    const { bytes, kind } = value;
+    const { valueBytesMax, valuesBytesMax } = this.#view.config;
+    if (bytes.length > valueBytesMax) {
+      const text = `value: ${bytes.length} B exceed ${valueBytesMax} B (tuning.valueBytesMax)`;
+      throw new UsageError('VALUE_TOO_LARGE', text);
+    }
+    if (bytes.length <= INLINE_BYTES_MAX) return value;
+    const content = contentOf(bytes, this.#shared.crypto);
+    if (!this.#largeValues.put(env, content, isOwnState)) {
+      const text = `large values have no room for ${bytes.length} B: at most ${valuesBytesMax} B`;
+      throw new UsageError('DATA_FULL', text);
+    }
+    return { kind, ...content.reference };
+  }
+}
+
+/** Counters of release 0.1.0 that are always 0 now. Their JSON keys stay. */
+const REMOVED_COUNTS = { 'data-denials': 0, 'data-words': 0 };
+const REMOVED_USAGE: readonly ResourceUsage[] = [
+  { what: 'forged versions to answer', count: 0, countMax: 0 },
+  { what: 'owners asked for a version', count: 0, countMax: 0 },
+];
+
+/** @throws UsageError KEY_UNUSABLE */
+function checkStateKey(key: string): void {
+  const bytes = typeof key === 'string' ? textBytes(key) : 0;
+  if (bytes < 1 || bytes > KEY_BYTES_MAX) {
+    throw new UsageError('KEY_UNUSABLE', `key: give 1 to ${KEY_BYTES_MAX} bytes, not ${bytes}`);
+  }
+  if (isReserved(key)) {
+    throw new UsageError('KEY_UNUSABLE', 'key: begins with a zero character, as reserved ones do');
+  }
+  if (!/\p{Surrogate}/u.test(key)) return;
+  throw new UsageError('KEY_UNUSABLE', 'key: holds half a surrogate pair, which is no text');
+}

@@ -1,0 +1,17 @@
+/** Messages with which a writer learns that other members have its entry. */
+import type { Entry } from '../entry.ts';
+
+export type ReplicaMessage = ReplicaRequest | ReplicaAck;
+
+/** An entry that its writer waits for. By packet. */
+export interface ReplicaRequest {
+  readonly type: 'replica-request';
+  readonly id: number;
+  readonly entry: Entry;
+}
+
+/** The sender has this entry with its value, or a newer one. By packet. */
+export interface ReplicaAck {
+  readonly type: 'replica-ack';
+  readonly id: number;
+}

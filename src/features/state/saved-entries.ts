@@ -1,0 +1,101 @@
+/**
+ * Log records of own state and the shared map.
+ *
+ * A later record of a key replaces an earlier one. A tombstone is saved with the wall clock time of
+ * the deletion. Large values have records of their own, see `Content`.
+ */
+import { contentKey } from './large-values/content.ts';
+import { isInline } from './value.ts';
+import { KEY_BYTES_MAX } from './entry.ts';
+import type { Entry, MapEntry, StateEntry } from './entry.ts';
+import { isContent, type LogRecord, ByteReader, ByteWriter } from '../../core/index.ts';
+import { entryBytes, readEntry, writeEntry } from './codec.ts';
+import type { MapStatus } from './messages.ts';
+import { readProof, writeProof } from '../../membership/identity/identity-codec.ts';
+
+/** The first byte of a record is its kind. Other features have other kinds. */
+export function isStateRecord(record: LogRecord): boolean {
+  return isContent(record) || (record[0]! >= 16 && record[0]! <= 23) || record[0] === SIGNED_ENTRY;
+}
+
+/** @param deletedMs wall clock time of the deletion; ignored for a value */
+export function encodeEntry(entry: Entry, deletedMs: number): Uint8Array {
+  const to = new ByteWriter(entryBytes(entry) + 8);
+  to.u8(entry.proof === undefined ? ENTRY : SIGNED_ENTRY);
+  to.u48(Math.min(WALL_MS_MAX, Math.max(0, Math.floor(deletedMs))));
+  writeEntry(entry, to);
+  if (entry.proof !== undefined) writeProof(entry.proof, to);
+  return to.copy();
+}
+
+/** Record of a map key that was removed without a tombstone. */
+export function encodeDropped(key: string): Uint8Array {
+  const to = new ByteWriter(8);
+  to.u8(DROPPED);
+  to.text(key);
+  return to.copy();
+}
+
+export function encodeMapStatus(status: 'whole' | 'doubtful'): Uint8Array {
+  return Uint8Array.of(status === 'whole' ? MAP_COMPLETE : MAP_STALE);
+}
+
+export interface SavedState {
+  /** Own state. The owner is the previous instance. */
+  readonly state: readonly StateEntry[];
+  /**
+   * For each key the newest entry. If its large value was not saved, the one before precedes it.
+   */
+  readonly map: readonly MapEntry[];
+  readonly mapStatus: MapStatus;
+}
+
+/** Reads records, oldest first. Ignores damaged ones. */
+export function loadState(records: readonly LogRecord[], wallMs: number): SavedState {
+  const state = new Map<string, readonly StateEntry[]>();
+  const map = new Map<string, readonly MapEntry[]>();
+  const contents = new Set(records.filter(isContent).map(({ reference }) => contentKey(reference)));
+  let mapStatus: MapStatus = 'fresh';
+  for (const record of records) {
+    if (isContent(record)) continue;
+    const from = new ByteReader(record);
+    const kind = from.u8();
+    if (kind === MAP_COMPLETE) mapStatus = 'whole';
+    if (kind === MAP_STALE) mapStatus = 'doubtful';
+    if (kind === DROPPED) {
+      const key = from.text(KEY_BYTES_MAX);
+      if (from.ok) map.delete(key);
+    } else if (kind === ENTRY || kind === SIGNED_ENTRY) {
+      const entry = readSavedEntry(from, wallMs, kind === SIGNED_ENTRY);
+      if (entry?.type === 'state') addEntry(state, entry, contents);
+      else if (entry !== undefined) addEntry(map, entry, contents);
+    }
+  }
+  return { state: [...state.values()].flat(), map: [...map.values()].flat(), mapStatus };
+}
+
+function addEntry<E extends Entry>(
+  entries: Map<string, readonly E[]>,
+  entry: E,
+  contents: ReadonlySet<string>,
+): void {
+  const isSaved = ({ value }: E): boolean =>
+    value === undefined || isInline(value) || contents.has(contentKey(value));
+  const before = isSaved(entry) ? [] : (entries.get(entry.key) ?? []).filter(isSaved);
+  entries.set(entry.key, [...before, entry]);
+}
+
+function readSavedEntry(from: ByteReader, wallMs: number, isSigned: boolean): Entry | undefined {
+  const deletedMs = from.u48();
+  const entry = isSigned ? { ...readEntry(from), proof: readProof(from) } : readEntry(from);
+  if (!from.ok || from.left > 0) return undefined;
+  if (entry.value !== undefined) return entry;
+  return { ...entry, ageMs: Math.max(0, Math.floor(wallMs - deletedMs)) };
+}
+
+const ENTRY = 16;
+const DROPPED = 17;
+const MAP_COMPLETE = 18;
+const MAP_STALE = 20;
+const SIGNED_ENTRY = 33;
+const WALL_MS_MAX = 2 ** 48 - 1;

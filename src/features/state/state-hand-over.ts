@@ -1,0 +1,63 @@
+/** Hands entries and large values over when this node leaves. */
+import { contentKey } from './large-values/content.ts';
+import type { Entry } from './entry.ts';
+import type { Peer } from '../../core/index.ts';
+import type { FeatureHandOver, HearsayEnv } from '../../cluster/protocol/env.ts';
+import type { Undelivered } from '../../membership/events.ts';
+import { TAGS_KEY } from '../../membership/wire/tags.ts';
+import type { AntiEntropy } from './sync/anti-entropy.ts';
+import { referenceOf } from './large-values/available-values.ts';
+import type { PendingMapWrites } from './map/pending-map-writes.ts';
+import type { StateReplica } from './state-replica.ts';
+
+export class StateHandOver implements FeatureHandOver {
+  readonly #replica: StateReplica;
+  readonly #antiEntropy: AntiEntropy;
+  readonly #pendingWrites: PendingMapWrites;
+  /** Later changes come from other members. Undefined while writes of this node are delayed. */
+  #lastChange: number | undefined;
+
+  constructor(replica: StateReplica, antiEntropy: AntiEntropy, pendingWrites: PendingMapWrites) {
+    this.#replica = replica;
+    this.#antiEntropy = antiEntropy;
+    this.#pendingWrites = pendingWrites;
+    replica.table.markAllUnshared();
+  }
+
+  isDone(): boolean {
+    if (this.#pendingWrites.size > 0) return false;
+    const { table, visible } = this.#replica;
+    this.#lastChange ??= table.changes;
+    return this.#hasSharedEntries && visible.largeValues.unsharedKeys.size === 0;
+  }
+
+  sendTo(env: HearsayEnv, to: Peer): void {
+    if (!this.#hasSharedEntries) this.#antiEntropy.syncWith(env, to, true);
+    this.#replica.visible.largeValues.requestHolders(env, to);
+  }
+
+  undelivered(): Partial<Undelivered> {
+    const { table, visible } = this.#replica;
+    const state = new Set<string>();
+    const map = new Set<string>();
+    const add = (entry: Entry): void => {
+      if (this.#isOwn(entry)) (entry.type === 'map' ? map : state).add(entry.key);
+    };
+    for (const { entry } of table.unsharedRows()) add(entry);
+    const { unsharedKeys } = visible.largeValues;
+    for (const { entry } of unsharedKeys.size === 0 ? [] : table.rows()) {
+      const reference = referenceOf(entry);
+      if (reference !== undefined && unsharedKeys.has(contentKey(reference))) add(entry);
+    }
+    const tags = state.delete(TAGS_KEY);
+    return { tags, state: [...state], map: [...map] };
+  }
+
+  get #hasSharedEntries(): boolean {
+    return this.#replica.table.unsharedRows(this.#lastChange).next().done === true;
+  }
+
+  #isOwn(entry: Entry): boolean {
+    return (entry.type === 'map' ? entry.stamp.by : entry.owner) === this.#replica.ownNodeId;
+  }
+}

@@ -1,0 +1,227 @@
+/**
+ * Syncs all entries with a random member from time to time, because gossip may lose some.
+ *
+ * `SyncInterval` decides when. `SyncInitiator` and `SyncResponder` are the two sides of a sync.
+ */
+import { compareEntries } from '../entry.ts';
+import { SyncInterval } from '../../../membership/members/sync-interval.ts';
+import type { ResourceUsage, Peer } from '../../../core/index.ts';
+import type {
+  StateChecksum,
+  StateEntries,
+  StateEqual,
+  StateRequest,
+  StateSymbols,
+} from '../messages.ts';
+import type { HearsayEnv } from '../../../cluster/protocol/env.ts';
+import { Timer } from '../../../membership/timers.ts';
+import type { MembershipView } from '../../../membership/members/membership-view.ts';
+import { PACKETS_MAX, SyncResponder, RESPONDER_SESSIONS_MAX } from './sync-responder.ts';
+import { SyncInitiator, INITIATOR_SESSIONS_MAX, type SyncOutcome } from './sync-initiator.ts';
+import type { StateReplica } from '../state-replica.ts';
+import type { EntryRow } from '../entry-table.ts';
+import { SymbolPreparation } from './symbol-preparation.ts';
+
+type StateSyncMessage = StateChecksum | StateEqual | StateSymbols | StateRequest | StateEntries;
+
+export class AntiEntropy {
+  readonly #view: MembershipView;
+  readonly #replica: StateReplica;
+  readonly #preparation = new SymbolPreparation<SyncOutcome>();
+  readonly #initiator: SyncInitiator;
+  readonly #responder: SyncResponder;
+  readonly #syncInterval: SyncInterval;
+  /** Entries received from members that are sending all their entries. */
+  readonly #receivedRows = new Map<Peer, Set<EntryRow>>();
+  /** Number of the current timer; earlier ones are ignored. 0: none. */
+  #timerNumber = 0;
+  #timersSet = 0;
+  #abandonedSyncs = 0;
+  /** Number of pages since the last end of a transfer to this node, and the time of the latest. */
+  #pagesReceived = 0;
+  #lastPageMs = -Infinity;
+
+  constructor(view: MembershipView, replica: StateReplica) {
+    this.#view = view;
+    this.#replica = replica;
+    this.#responder = new SyncResponder(view, replica, this.#preparation);
+    this.#initiator = new SyncInitiator(view, replica, this.#responder, this.#preparation);
+    const { adaptivePace, compareIntervalMs } = view.config;
+    this.#syncInterval = new SyncInterval(compareIntervalMs, adaptivePace);
+  }
+
+  resourceUsage(): ResourceUsage[] {
+    const asked = this.#initiator.sessions.size;
+    const answered = this.#responder.sessions.size;
+    return [
+      { what: 'comparisons asked for', count: asked, countMax: INITIATOR_SESSIONS_MAX },
+      { what: 'comparisons answered', count: answered, countMax: RESPONDER_SESSIONS_MAX },
+      { what: 'keys being compared', count: this.#receivedCount, countMax: RECEIVED_ROWS_MAX },
+    ];
+  }
+
+  rejectionCounts(): Readonly<Record<string, number>> {
+    return {
+      comparisons: this.#responder.replyLimit.rejected,
+      'data-symbols': this.#initiator.invalidSyncs,
+      'data-readings': this.#abandonedSyncs,
+    };
+  }
+
+  /** Starts the timer, if it is not running and there are entries. */
+  scheduleSync(env: HearsayEnv): void {
+    if (this.#timerNumber === 0) this.#setTimer(env);
+  }
+
+  /** Shortens the interval to its minimum, because there are probably differences. */
+  syncNow(env: HearsayEnv): void {
+    if (this.#syncInterval.syncNow()) this.#setTimer(env);
+  }
+
+  /** Shortens the interval after a write, because gossip may not reach all members. */
+  syncSoon(env: HearsayEnv): void {
+    if (this.#syncInterval.syncSoon()) this.#setTimer(env);
+  }
+
+  handleSyncTimer(env: HearsayEnv, timerNumber: number): void {
+    if (timerNumber !== this.#timerNumber) return;
+    this.#timerNumber = 0;
+    this.syncWithRandomMember(env);
+    this.#setTimer(env);
+  }
+
+  syncWithRandomMember(env: HearsayEnv): void {
+    const peer = this.#view.pickPeer(env.random);
+    if (peer !== undefined) this.syncWith(env, peer, false);
+  }
+
+  syncWith(env: HearsayEnv, to: Peer, byStream: boolean): void {
+    if (this.#isTransferring(env, to)) return;
+    this.#replica.expireTombstones(env); // Otherwise tombstones expired on one side would differ.
+    this.#initiator.sendChecksum(env, to, byStream);
+  }
+
+  /** Ignores further messages of a sync that this node has started. */
+  cancelSync(peer: Peer): void {
+    this.#initiator.sessions.delete(peer);
+  }
+
+  /** Returns the outcome, if the message completes a sync that this node started. */
+  handleMessage(env: HearsayEnv, from: Peer, message: StateSyncMessage): SyncOutcome | undefined {
+    switch (message.type) {
+      case 'data-compare':
+        this.#handleChecksum(env, from, message);
+        return undefined;
+      case 'data-agree':
+        return this.#finishSync(env, this.#initiator.handleEqual(from, message));
+      case 'data-symbols':
+        return this.#finishSync(env, this.#initiator.handleSymbols(env, from, message));
+      case 'data-ask':
+        this.#responder.handleRequest(env, from, message);
+        return undefined;
+      case 'data-page':
+        return this.#handleEntries(env, from, message);
+    }
+  }
+
+  /** Returns the outcome, if that completes a sync that this node started. */
+  handlePreparationTimer(env: HearsayEnv): SyncOutcome | undefined {
+    return this.#finishSync(env, this.#preparation.handleTimer(env));
+  }
+
+  clear(): void {
+    this.#initiator.sessions.clear();
+    this.#responder.sessions.clear();
+    this.#receivedRows.clear();
+  }
+
+  /**
+   * True while many entries are on their way to this node, or from it to the peer. A sync would
+   * find the same differences and send these entries again.
+   */
+  #isTransferring(env: HearsayEnv, peer: Peer): boolean {
+    const isReceiving = env.now - this.#lastPageMs < PAGE_MS_MAX;
+    if (isReceiving && this.#pagesReceived > PACKETS_MAX) return true;
+    return this.#view.streamSender.isSending(peer, 'data-page');
+  }
+
+  #handleChecksum(env: HearsayEnv, from: Peer, message: StateChecksum): void {
+    if (this.#isTransferring(env, from)) return;
+    this.#replica.expireTombstones(env);
+    // The node with a stale map must be the initiator, because only the initiator drops entries.
+    const isStale = this.#replica.mapStatus === 'doubtful';
+    if (!isStale || message.mapStatus === 'doubtful') {
+      this.#responder.handleChecksum(env, from, message);
+    } else if (this.#responder.replyLimit.allow(env.now)) this.syncWith(env, from, false);
+  }
+
+  #handleEntries(env: HearsayEnv, from: Peer, page: StateEntries): SyncOutcome | undefined {
+    this.#pagesReceived = page.last ? 0 : this.#pagesReceived + 1;
+    this.#lastPageMs = env.now;
+    const mayBroadcast = page.last && page.entries.length <= BROADCAST_MAX;
+    const added = this.#replica.applyEntries(env, page.entries, from, mayBroadcast, page.mapStatus);
+    const outcome = this.#finishSync(env, this.#initiator.handleEntries(env, from, page, added));
+    if (outcome !== undefined) return outcome;
+    if (added > 0) this.syncNow(env);
+    if (page.wantsReply) this.#replyToAllEntries(env, from, page);
+    return undefined;
+  }
+
+  /** Replies to the last page of all entries of a member with the entries that it lacks. */
+  #replyToAllEntries(env: HearsayEnv, from: Peer, page: StateEntries): void {
+    const { table } = this.#replica;
+    const receivedRows = this.#receivedRows.get(from) ?? new Set<EntryRow>();
+    for (const entry of page.entries) {
+      const row = table.rowOf(entry);
+      if (row !== undefined && compareEntries(row.entry, entry) === 0) receivedRows.add(row);
+    }
+    if (!page.last) {
+      this.#receivedRows.set(from, receivedRows);
+      this.#limitReceivedRows();
+      return;
+    }
+    this.#receivedRows.delete(from);
+    if (!this.#responder.replyLimit.allow(env.now)) return;
+    const missingRows = [...table.rows()].filter((row) => !receivedRows.has(row));
+    this.#responder.sendEntries(env, from, missingRows);
+  }
+
+  #finishSync(env: HearsayEnv, outcome: SyncOutcome | undefined): SyncOutcome | undefined {
+    if (outcome === undefined) return undefined;
+    if (outcome.theirStatus === 'whole') this.#replica.completeness.markComplete();
+    this.#replica.completeness.saveStatus(env);
+    if (outcome.added > 0) this.syncNow(env);
+    else this.#syncInterval.backOff();
+    return outcome;
+  }
+
+  #setTimer(env: HearsayEnv): void {
+    this.#timerNumber = 0;
+    const { roster, selfSlot } = this.#view;
+    if (selfSlot < 0 || this.#replica.table.digests.size === 0) return;
+    this.#timerNumber = ++this.#timersSet;
+    const delayMs = this.#syncInterval.nextMs(roster.live, env.random);
+    env.after(delayMs, Timer.StateAntiEntropy, this.#timerNumber);
+  }
+
+  get #receivedCount(): number {
+    let count = 0;
+    for (const rows of this.#receivedRows.values()) count += rows.size;
+    return count;
+  }
+
+  #limitReceivedRows(): void {
+    for (const peer of this.#receivedRows.keys()) {
+      if (this.#receivedCount <= RECEIVED_ROWS_MAX) return;
+      this.#abandonedSyncs++;
+      this.#receivedRows.delete(peer);
+    }
+  }
+}
+
+/** Twice the number of entries that the map of one node may have. */
+const RECEIVED_ROWS_MAX = 131_072;
+/** Maximum time between two pages. After that, the transfer has failed. */
+const PAGE_MS_MAX = 5_000;
+/** Broadcasts the results of a sync only if they are few: otherwise further syncs cost less. */
+const BROADCAST_MAX = 256;

@@ -1,0 +1,183 @@
+/**
+ * Requesting side of a sync: sends a checksum and, if it differs, requests symbols until it knows
+ * the entries that only one of the two nodes has. Then it sends and requests these entries. If they
+ * are too many, both nodes send all entries.
+ */
+import { isSameChecksum } from '../reconcile/reconciliation-set.ts';
+import { SymbolDecoder } from '../reconcile/symbol-decoder.ts';
+import { symbolsWorthSending } from '../reconcile/symbol-plan.ts';
+import { coverageMark, type Peer } from '../../../core/index.ts';
+import type {
+  StateEqual,
+  StateChecksum,
+  StateEntries,
+  StateSymbols,
+  MapStatus,
+} from '../messages.ts';
+import type { HearsayEnv } from '../../../cluster/protocol/env.ts';
+import type { MembershipView } from '../../../membership/members/membership-view.ts';
+import { removeOldSessions, type SyncResponder } from './sync-responder.ts';
+import type { StateReplica } from '../state-replica.ts';
+import type { EntryRow } from '../entry-table.ts';
+import type { SymbolPreparation } from './symbol-preparation.ts';
+
+/** Result of a completed sync. */
+export interface SyncOutcome {
+  /** Number of entries that were new to this node. */
+  readonly added: number;
+  readonly theirStatus: MapStatus;
+}
+
+export class SyncInitiator {
+  readonly sessions = new Map<Peer, InitiatorSession>();
+  /** Number of syncs that ended because of invalid symbols. */
+  invalidSyncs = 0;
+  readonly #view: MembershipView;
+  readonly #replica: StateReplica;
+  readonly #responder: SyncResponder;
+  readonly #preparation: SymbolPreparation<SyncOutcome>;
+
+  constructor(
+    view: MembershipView,
+    replica: StateReplica,
+    responder: SyncResponder,
+    preparation: SymbolPreparation<SyncOutcome>,
+  ) {
+    this.#view = view;
+    this.#replica = replica;
+    this.#responder = responder;
+    this.#preparation = preparation;
+  }
+
+  /** @param byStream for a joining node, so that the checksum arrives after the member list */
+  sendChecksum(env: HearsayEnv, to: Peer, byStream: boolean): void {
+    removeOldSessions(this.sessions, env.now, INITIATOR_SESSIONS_MAX);
+    this.sessions.delete(to);
+    this.sessions.set(to, { activeMs: env.now, decoder: undefined, changes: 0, added: 0 });
+    const { mapStatus, table } = this.#replica;
+    const { checksum } = table.digests;
+    const message: StateChecksum = { type: 'data-compare', checksum, mapStatus };
+    if (byStream) env.sendReliably(to, message, this.#view.nextSeq(), 'bulk');
+    else env.send(to, message);
+  }
+
+  handleEqual(from: Peer, { checksum, mapStatus }: StateEqual): SyncOutcome | undefined {
+    const { table } = this.#replica;
+    if (isSameChecksum(checksum, table.digests.checksum)) table.markShared();
+    return this.sessions.delete(from) ? { added: 0, theirStatus: mapStatus } : undefined;
+  }
+
+  handleSymbols(env: HearsayEnv, from: Peer, message: StateSymbols): SyncOutcome | undefined {
+    const session = this.sessions.get(from);
+    if (session === undefined) return undefined;
+    const { bytes, changes, digests } = this.#replica.table;
+    if (session.decoder === undefined) {
+      session.decoder = new SymbolDecoder(digests, message.salt, symbolsWorthSending(bytes));
+      session.changes = changes;
+    }
+    const { decoder } = session;
+    const isSameSync = decoder.saltKey.every((word, i) => word === message.salt[i]);
+    if (!isSameSync || decoder.state !== 'more') return undefined;
+    const useSymbols = (later: HearsayEnv): SyncOutcome | undefined =>
+      this.sessions.get(from) === session
+        ? this.#useSymbols(later, from, session, decoder, message)
+        : undefined;
+    if (decoder.isHopeless(message.symbols)) return useSymbols(env);
+    return this.#preparation.run(env, from, decoder, useSymbols);
+  }
+
+  #useSymbols(
+    env: HearsayEnv,
+    from: Peer,
+    session: InitiatorSession,
+    decoder: SymbolDecoder,
+    message: StateSymbols,
+  ): SyncOutcome | undefined {
+    switch (decoder.addSymbols(message.symbols)) {
+      case 'more':
+        env.send(from, { type: 'data-ask', symbolsEnd: decoder.symbolsWanted, ids: [] });
+        return undefined;
+      case 'done':
+        return this.#exchangeDifference(env, from, session, message.mapStatus);
+      case 'exhausted':
+        this.#sendAllEntries(env, from, message.mapStatus);
+        return undefined;
+      case 'invalid':
+        this.invalidSyncs++;
+        this.sessions.delete(from);
+        return undefined;
+    }
+  }
+
+  /** @param added number of entries on this page that were new to this node */
+  handleEntries(
+    env: HearsayEnv,
+    from: Peer,
+    { last, mapStatus: theirStatus }: StateEntries,
+    added: number,
+  ): SyncOutcome | undefined {
+    const session = this.sessions.get(from);
+    if (session?.decoder === undefined) return undefined;
+    session.added += added;
+    session.activeMs = env.now;
+    this.sessions.delete(from);
+    if (!last) {
+      this.sessions.set(from, session); // The oldest session stays the first one.
+      return undefined;
+    }
+    return { added: session.added, theirStatus };
+  }
+
+  #exchangeDifference(
+    env: HearsayEnv,
+    to: Peer,
+    { changes, decoder }: InitiatorSession,
+    theirStatus: MapStatus,
+  ): SyncOutcome | undefined {
+    const { onlyHere, onlyThereIds: ids } = decoder!.difference!;
+    const { completeness, table } = this.#replica;
+    const rows: EntryRow[] = [];
+    for (const slot of onlyHere) {
+      const row = table.digests.at(slot);
+      if (row === undefined) continue; // Removed since the sync started.
+      if (theirStatus === 'whole' && completeness.isStale(row)) this.#replica.dropStale(env, row);
+      else rows.push(row);
+    }
+    table.markShared(changes, new Set(rows));
+    if (rows.length > 0) this.#responder.sendEntries(env, to, rows);
+    if (ids.length === 0) {
+      this.sessions.delete(to);
+      return { added: 0, theirStatus };
+    }
+    const request = { type: 'data-ask', symbolsEnd: 0, ids } as const;
+    if (ids.length <= IDS_PER_PACKET) env.send(to, request);
+    else env.sendReliably(to, request, this.#view.nextSeq(), 'bulk');
+    return undefined;
+  }
+
+  #sendAllEntries(env: HearsayEnv, to: Peer, theirStatus: MapStatus): void {
+    coverageMark('data-all');
+    const { completeness, table } = this.#replica;
+    if (theirStatus === 'whole') {
+      for (const row of table.map.rows.values()) {
+        if (completeness.isStale(row)) this.#replica.dropStale(env, row);
+      }
+    }
+    this.#responder.sendEntries(env, to, [...table.rows()], true);
+  }
+}
+
+interface InitiatorSession {
+  /** Time of the start, or of the last page. */
+  activeMs: number;
+  /** Undefined until symbols arrive. */
+  decoder: SymbolDecoder | undefined;
+  /** Changes of the table when the decoder was created. */
+  changes: number;
+  added: number;
+}
+
+/** A node syncs with one member at a time, and with each joining node that it serves. */
+export const INITIATOR_SESSIONS_MAX = 64;
+/** With four bytes for each id. */
+const IDS_PER_PACKET = 256;

@@ -1,0 +1,143 @@
+/**
+ * Replying side of a sync: compares the checksum, sends symbols of the local entries as long as the
+ * initiator requests more, and then the entries that the initiator lacks.
+ */
+import { RateLimit, ENVELOPE_BYTES, coverageMark, STREAM_BYTES_MAX } from '../../../core/index.ts';
+import type { Peer } from '../../../core/index.ts';
+import { randomSaltKey } from '../reconcile/salt.ts';
+import { isSameChecksum } from '../reconcile/reconciliation-set.ts';
+import { SymbolEncoder } from '../reconcile/symbol-encoder.ts';
+import { SYMBOLS_FIRST } from '../reconcile/symbol-plan.ts';
+import { ListPages } from '../../../membership/wire/pages.ts';
+import { entryBytes, STATE_MESSAGE_BYTES, stateCodec } from '../codec.ts';
+import type { StateRequest, StateChecksum, StateEntries, StateSymbols } from '../messages.ts';
+import type { HearsayEnv } from '../../../cluster/protocol/env.ts';
+import type { MembershipView } from '../../../membership/members/membership-view.ts';
+import type { StateReplica } from '../state-replica.ts';
+import type { SymbolPreparation } from './symbol-preparation.ts';
+import { entryWithAge, type EntryRow } from '../entry-table.ts';
+
+export class SyncResponder {
+  readonly sessions = new Map<Peer, ResponderSession>();
+  /** For replies that may cost much more than the request. */
+  readonly replyLimit = new RateLimit(REPLIES_PER_SECOND_MAX);
+  readonly #view: MembershipView;
+  readonly #replica: StateReplica;
+  readonly #preparation: SymbolPreparation<unknown>;
+
+  constructor(
+    view: MembershipView,
+    replica: StateReplica,
+    preparation: SymbolPreparation<unknown>,
+  ) {
+    this.#view = view;
+    this.#replica = replica;
+    this.#preparation = preparation;
+  }
+
+  handleChecksum(env: HearsayEnv, from: Peer, { checksum }: StateChecksum): void {
+    const { mapStatus, table } = this.#replica;
+    if (isSameChecksum(checksum, table.digests.checksum)) {
+      table.markShared();
+      env.send(from, { type: 'data-agree', checksum, mapStatus });
+      return;
+    }
+    if (!this.replyLimit.allow(env.now)) return;
+    coverageMark('data-differ');
+    removeOldSessions(this.sessions, env.now, RESPONDER_SESSIONS_MAX);
+    const encoder = new SymbolEncoder(table.digests, randomSaltKey(env.random));
+    this.sessions.delete(from);
+    const session = { activeMs: env.now, encoder };
+    this.sessions.set(from, session);
+    this.#preparation.run(env, from, encoder, (later) => {
+      if (this.sessions.get(from) === session)
+        this.#sendSymbols(later, from, encoder, SYMBOLS_FIRST);
+      return undefined;
+    });
+  }
+
+  handleRequest(env: HearsayEnv, from: Peer, { ids, symbolsEnd }: StateRequest): void {
+    const encoder = this.sessions.get(from)?.encoder;
+    if (encoder === undefined) return;
+    if (symbolsEnd > encoder.made) {
+      const end = Math.min(symbolsEnd, encoder.made + SYMBOLS_PER_MESSAGE_MAX);
+      this.#sendSymbols(env, from, encoder, end);
+    }
+    if (symbolsEnd > 0) return;
+    this.sessions.delete(from);
+    const rows = encoder.slotsOf(ids).map((slot) => this.#replica.table.digests.at(slot));
+    this.sendEntries(
+      env,
+      from,
+      rows.filter((row) => row !== undefined),
+    );
+  }
+
+  /**
+   * Sends entries: a few by packet, the smallest first, and otherwise by stream. Without entries,
+   * it sends an empty page, because the last page ends the sync. `wantsReply`: see `StateEntries`.
+   */
+  sendEntries(env: HearsayEnv, to: Peer, rows: readonly EntryRow[], wantsReply = false): void {
+    const { table } = this.#replica;
+    let bytes = 0;
+    for (const row of rows) bytes += row.bytes;
+    const packetRoom = this.#view.config.packetBytesMax - STATE_MESSAGE_BYTES['data-page'];
+    // Large entries may leave half of a packet unused.
+    const byPacket = !wantsReply && 2 * bytes <= PACKETS_MAX * packetRoom;
+    const bySize = (a: EntryRow, b: EntryRow): number => a.bytes - b.bytes || a.id - b.id;
+    const pages = new ListPages(byPacket ? [...rows].sort(bySize) : rows, {
+      bytesMax: byPacket ? packetRoom : STREAM_ENTRY_BYTES - this.#view.config.signedBytes,
+      read: (row, now) => (table.rowOf(row.entry) === row ? entryWithAge(row, now) : undefined),
+      bytesOf: entryBytes,
+      toMessage: (entries, last): StateEntries => {
+        return { type: 'data-page', entries, last, wantsReply, mapStatus: this.#replica.mapStatus };
+      },
+    });
+    if (!byPacket) this.#view.streamSender.send(env, to, 'data-page', pages);
+    else while (!pages.isDone) env.send(to, pages.next(env.now));
+  }
+
+  #sendSymbols(env: HearsayEnv, to: Peer, encoder: SymbolEncoder, end: number): void {
+    const message: StateSymbols = {
+      type: 'data-symbols',
+      mapStatus: this.#replica.mapStatus,
+      salt: encoder.salt.key,
+      entryCount: encoder.setSize,
+      symbols: encoder.symbols(encoder.made, end),
+    };
+    if (stateCodec.sizeOf(message) <= this.#view.config.packetBytesMax) env.send(to, message);
+    else env.sendReliably(to, message, this.#view.nextSeq(), 'bulk');
+  }
+}
+
+interface ResponderSession {
+  /** Time of the request. */
+  readonly activeMs: number;
+  readonly encoder: SymbolEncoder;
+}
+
+/** Ends old sessions. Ends further ones if there is no room for a new session. */
+export function removeOldSessions(
+  sessions: Map<Peer, { readonly activeMs: number }>,
+  now: number,
+  sessionsMax: number,
+): void {
+  for (const [peer, { activeMs }] of sessions) {
+    if (now - activeMs <= SESSION_MS && sessions.size < sessionsMax) return;
+    sessions.delete(peer);
+  }
+}
+
+/** Time without a message after which a session has failed. */
+const SESSION_MS = 60_000;
+/** Each takes 40 bytes for each entry: 2.6 MB with 65,536 entries. */
+export const RESPONDER_SESSIONS_MAX = 16;
+/** Usually a node gets one request in each sync interval, but more after a partition. */
+const REPLIES_PER_SECOND_MAX = 32;
+/** With at most 29 bytes for each symbol. */
+const SYMBOLS_PER_MESSAGE_MAX = Math.floor(
+  (STREAM_BYTES_MAX - ENVELOPE_BYTES - STATE_MESSAGE_BYTES['data-symbols']) / 29,
+);
+const STREAM_ENTRY_BYTES = STREAM_BYTES_MAX - ENVELOPE_BYTES - STATE_MESSAGE_BYTES['data-page'];
+/** For more packets, a stream costs less than repeating the lost ones. */
+export const PACKETS_MAX = 8;

@@ -1,0 +1,173 @@
+/** Listeners of all topics. They stay when the node leaves and joins again. */
+import type { HostEvent } from '../../../core/index.ts';
+import { EMPTY_KEY } from '../published-event.ts';
+import type { HearsayEvent, TopicEvent } from '../../../membership/events.ts';
+import { fromValue, toValue } from '../../kit/content.ts';
+import type { InstanceManager } from '../../../cluster/instance-manager.ts';
+import { notRunningError, type NodeInstance } from '../../../cluster/node-instance.ts';
+import { describeError, type TextLogger } from '../../../core/logger.ts';
+import type { PublishResult, PublishOptions, TopicListener, TopicNotice } from './topic-notice.ts';
+
+export class TopicListeners {
+  readonly #node: InstanceManager;
+  readonly #logger: TextLogger;
+  readonly #byTopic = new Map<string, Set<TopicSubscription>>();
+  /** Called when the send queue has room, or with an error when the node stops. */
+  #drainWaiters: ((error?: Error) => void)[] = [];
+  #queue: { readonly to: readonly TopicSubscription[]; readonly notice: TopicNotice<unknown> }[] =
+    [];
+  #instance: NodeInstance | undefined;
+
+  constructor(node: InstanceManager, logger: TextLogger) {
+    this.#node = node;
+    this.#logger = logger;
+    node.onInstance((instance) => this.#handleInstance(instance));
+  }
+
+  /** @throws HearsayError like `Topic.publish` */
+  publish(topic: string, value: unknown, { key, trace }: PublishOptions): PublishResult {
+    const { bytes: body, kind: format } = toValue('publish', value);
+    return this.#node.command('publish', ({ self, topics }, env) => ({
+      origin: self.name,
+      seq: topics.publish(env, {
+        topic,
+        body,
+        format,
+        ...(key !== undefined && { key }),
+        ...(trace !== undefined && { trace }),
+      }),
+    }));
+  }
+
+  async drained(): Promise<void> {
+    const hasRoom = this.#node.command('drained', ({ topics }, env) => topics.awaitRoom(env));
+    if (hasRoom) return;
+    await new Promise<void>((resolve, reject) => {
+      this.#drainWaiters.push((error) => (error === undefined ? resolve() : reject(error)));
+    });
+  }
+
+  /** True if the node has left or stopped, and does not join again. */
+  get hasEnded(): boolean {
+    return this.#instance !== undefined && this.#node.phase === 'stopped';
+  }
+
+  /**
+   * Adds a listener. Returns a function that removes it.
+   *
+   * @param onEnd called when the node has left or stopped
+   */
+  listen(
+    topic: string,
+    listener: TopicListener<unknown>,
+    replay: boolean,
+    onEnd?: () => void,
+  ): () => void {
+    const subscription: TopicSubscription = { listener, ...(onEnd && { onEnd }) };
+    const all = this.#byTopic.get(topic) ?? new Set();
+    this.#byTopic.set(topic, all.add(subscription));
+    const instance = this.#instance;
+    if (instance?.phase === 'running') {
+      this.#startTopics(instance);
+      if (replay) this.#replayTo(instance, topic, subscription);
+    }
+    if (replay) subscription.wantsReplay = true;
+    return () => {
+      subscription.isEnded = true;
+      all.delete(subscription);
+      if (all.size === 0 && this.#byTopic.get(topic) === all) this.#byTopic.delete(topic);
+    };
+  }
+
+  #handleInstance(instance: NodeInstance): void {
+    this.#instance = instance;
+    instance.listen((event) => this.#handleEvent(event));
+    if (this.#byTopic.size > 0) this.#startTopics(instance);
+  }
+
+  #startTopics(instance: NodeInstance): void {
+    if (instance.phase === 'running')
+      instance.command('topic', ({ topics }, env) => topics.start(env));
+  }
+
+  #replayTo(instance: NodeInstance, topic: string, subscription: TopicSubscription): void {
+    const kept = instance.command('topic', ({ topics }) => [...topics.storedEvents(topic)]);
+    for (const event of kept) this.#queueNotice([subscription], noticeOf(event));
+  }
+
+  #handleEvent(event: HearsayEvent | HostEvent): void {
+    if (event.type === 'event-published' || event.type === 'events-missed') {
+      const to = this.#subscriptionsFor(event);
+      if (to.length > 0) this.#queueNotice(to, noticeOf(event));
+    } else if (event.type === 'events-drained') {
+      this.#resolveDrained();
+    } else if (event.type === 'stopped' || event.type === 'failed') {
+      this.#resolveDrained(notRunningError('drained'));
+      void Promise.resolve().then(() => this.#endReaders()); // After the queued events.
+    }
+  }
+
+  #endReaders(): void {
+    for (const set of this.#byTopic.values()) for (const { onEnd } of set) onEnd?.();
+  }
+
+  /** Sequence numbers count all topics, so lost events may belong to any topic. */
+  #subscriptionsFor(event: TopicEvent): TopicSubscription[] {
+    const all =
+      event.type === 'event-published'
+        ? [...(this.#byTopic.get(event.topic) ?? [])]
+        : [...this.#byTopic.values()].flatMap((set) => [...set]);
+    return event.replayed ? all.filter(({ wantsReplay }) => wantsReplay === true) : all;
+  }
+
+  #resolveDrained(error?: Error): void {
+    const waiting = this.#drainWaiters;
+    this.#drainWaiters = [];
+    for (const resolve of waiting) resolve(error);
+  }
+
+  /** Delivers in a microtask, because a listener may call any method of the cluster. */
+  #queueNotice(to: readonly TopicSubscription[], notice: TopicNotice<unknown>): void {
+    if (to.length === 0) return;
+    this.#queue.push({ to, notice });
+    if (this.#queue.length === 1) void Promise.resolve().then(() => this.#deliverNotices());
+  }
+
+  #deliverNotices(): void {
+    const queue = this.#queue;
+    this.#queue = [];
+    for (const { notice, to } of queue) {
+      for (const subscription of to)
+        if (subscription.isEnded !== true) this.#callListener(subscription, notice);
+    }
+  }
+
+  #callListener({ listener }: TopicSubscription, notice: TopicNotice<unknown>): void {
+    const report = (error: unknown): void => {
+      this.#logger.error(`a topic listener threw: ${describeError(error)}`);
+    };
+    try {
+      const result = listener(notice);
+      if (result instanceof Promise) result.catch(report);
+    } catch (error) {
+      report(error);
+    }
+  }
+}
+
+interface TopicSubscription {
+  readonly listener: TopicListener<unknown>;
+  readonly onEnd?: () => void;
+  wantsReplay?: boolean;
+  isEnded?: boolean;
+}
+
+function noticeOf(event: TopicEvent): TopicNotice<unknown> {
+  const { origin, replayed } = event;
+  const common = { origin: origin.name, nodeId: origin.nodeId, replayed };
+  if (event.type === 'events-missed')
+    return { type: 'gap', ...common, from: event.from, to: event.to };
+  const { body, format, key, seq } = event;
+  const value = fromValue({ kind: format, bytes: body });
+  return { type: 'event', value, key: key === EMPTY_KEY ? undefined : key, ...common, seq };
+}

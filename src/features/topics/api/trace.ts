@@ -1,0 +1,83 @@
+/** Shows the path of an event to each member as a tree, from the reports of all members. */
+import type { NodeId } from '../../../core/index.ts';
+import { decodeTraceReport, encodeTraceQuestion, TRACE_QUERY } from '../trace/trace-report.ts';
+import type { TraceReport } from '../trace/trace-report.ts';
+import type { Traced } from '../trace/traced-events.ts';
+import type { Answers } from '../../queries/api/answers.ts';
+import type { Member } from '../../../membership/api/member.ts';
+import type { QueryOptions } from '../../queries/api/queries.ts';
+
+/** Member on the path of an event, and the members that got the event from it. */
+export interface TraceNode {
+  readonly member: string;
+  /** How the event arrived. Undefined for the publisher. */
+  readonly path: TraceReport['path'] | undefined;
+  /** Time between arrival at the sender and sending, in ms. */
+  readonly heldMs: number;
+  /** Time since publication, in ms. Includes the difference between the clocks. */
+  readonly atMs: number;
+  readonly children: readonly TraceNode[];
+}
+
+export interface Trace extends Traced {
+  /** The publisher. If it did not answer, the first members after it. */
+  readonly roots: readonly TraceNode[];
+  /** Members that did not answer or no longer know the event. */
+  readonly silent: readonly string[];
+}
+
+/** Asks all members how a traced event came to them. */
+export async function collectTrace(
+  traced: Traced,
+  members: readonly Member[],
+  sendQuery: (name: string, payload: Uint8Array, options: QueryOptions) => Answers,
+  timeoutMs: number,
+): Promise<Trace> {
+  const reports = new Map<string, TraceReport>();
+  const answers = sendQuery(TRACE_QUERY, encodeTraceQuestion(traced), { timeoutMs });
+  for await (const answer of answers) {
+    const { from } = answer;
+    const value = 'value' in answer ? answer.value : undefined;
+    const report = value instanceof Uint8Array ? decodeTraceReport(value) : undefined;
+    if (report !== undefined) reports.set(from, report);
+  }
+  const names = new Map(members.map(({ name, nodeId }) => [nodeId, name]));
+  const live = members.filter(({ status }) => status === 'alive').map(({ name }) => name);
+  return buildTrace(traced, reports, (nodeId) => names.get(nodeId), live);
+}
+
+/** @param reports report of each member, by name */
+export function buildTrace(
+  traced: Traced,
+  reports: ReadonlyMap<string, TraceReport>,
+  nameOf: (nodeId: NodeId) => string | undefined,
+  members: readonly string[] = [],
+): Trace {
+  const origin = reports.get(traced.origin);
+  const times = [...reports.values()].map(({ wallMs }) => wallMs);
+  const publishedMs = origin?.wallMs ?? Math.min(...times);
+  const byParent = new Map<string, string[]>();
+  const roots: string[] = [];
+  for (const [member, { parent }] of reports) {
+    const from = nameOf(parent);
+    const isRoot = member === traced.origin || from === undefined || !reports.has(from);
+    if (isRoot || from === member) roots.push(member);
+    else byParent.set(from, [...(byParent.get(from) ?? []), member]);
+  }
+  const seen = new Set<string>();
+  const nodeOf = (member: string): TraceNode => {
+    seen.add(member); // False reports could form a cycle.
+    const { heldMs, path, wallMs } = reports.get(member)!;
+    const children = (byParent.get(member) ?? []).filter((child) => !seen.has(child));
+    const isOrigin = member === traced.origin;
+    return {
+      member,
+      path: isOrigin ? undefined : path,
+      heldMs: isOrigin ? 0 : heldMs,
+      atMs: wallMs - publishedMs,
+      children: children.map(nodeOf).toSorted((a, b) => a.atMs - b.atMs),
+    };
+  };
+  const trees = roots.map(nodeOf).toSorted((a, b) => a.atMs - b.atMs);
+  return { ...traced, roots: trees, silent: members.filter((name) => !reports.has(name)) };
+}

@@ -1,0 +1,112 @@
+import type { NodeId } from '../../core/index.ts';
+import type { PacketAck } from './overlay/send-window.ts';
+import type { Origin, PublishedEvent } from './published-event.ts';
+
+/** Messages of topics. A publisher (origin) is identified by its nodeId. */
+export type TopicMessage =
+  | TopicLink
+  | TopicFlow
+  | TopicFanOut
+  | TopicFetchReply
+  | TopicDigest
+  | TopicFetch
+  | LogRangeRequest
+  | LogRange;
+
+export function isOfTopics(message: { readonly type: string }): message is TopicMessage {
+  return message.type.startsWith('topic');
+}
+
+/** Opens or closes an overlay link. `degree`: number of links of the sender. By packet. */
+export interface TopicLink {
+  readonly type: 'topic-link';
+  readonly step: LinkStep;
+  readonly degree: number;
+}
+/** `urge`: a request that is accepted also by a node with enough links. `end`: there is no link. */
+export type LinkStep = 'ask' | 'urge' | 'grant' | 'refuse' | 'end';
+
+/** Events and notes on an overlay link. By packet. */
+export interface TopicFlow {
+  readonly type: 'topic-flow';
+  /** Number of the packet, for its acknowledgement; 0 if it needs none. */
+  readonly number: number;
+  readonly ack: PacketAck | undefined;
+  /** Fill level of the queues behind the sender, 0 … 255. */
+  readonly pressure: number;
+  readonly notes: readonly LinkNote[];
+  readonly runs: readonly EventRun[];
+}
+
+/** An event that the receiver forwards to the members from nodeId `first` to `last`. By packet. */
+export interface TopicFanOut {
+  readonly type: 'topic-fan-out';
+  readonly first: NodeId;
+  readonly last: NodeId;
+  readonly runs: readonly [EventRun];
+}
+
+/** Events of one publisher, in ascending order. */
+export interface EventRun {
+  readonly origin: Origin;
+  readonly events: readonly PublishedEvent[];
+}
+
+export type LinkNote =
+  /** Stops (`prune`) or resumes (`graft`) events of a publisher on this link, as in Plumtree. */
+  | { readonly type: 'prune' | 'graft'; readonly nodeId: NodeId }
+  /** Announces events that the sender has (Plumtree's IHAVE). */
+  | ({ readonly type: 'have' } & EventRange);
+
+/** Events of one publisher that a node stores without a gap. Empty if `last` < `first`. */
+export interface EventRange {
+  readonly nodeId: NodeId;
+  readonly first: number;
+  readonly last: number;
+}
+
+/**
+ * Requested events, and the ranges that the sender has. By packet, or by stream if there are many.
+ */
+export interface TopicFetchReply {
+  readonly type: 'topic-page';
+  readonly ranges: readonly EventRange[];
+  readonly runs: readonly EventRun[];
+}
+
+/** Ranges of events that the sender has. By packet, or by stream to a joining node. */
+export interface TopicDigest {
+  readonly type: 'topic-digest';
+  /** `greeting`: to a joining node. `question`: requests the ranges of the receiver. */
+  readonly purpose: 'greeting' | 'question' | 'answer';
+  /** 32-bit checksum of all ranges. */
+  readonly checksum: number;
+  readonly ranges: readonly EventRange[];
+}
+
+/** Requests events. Answered by `topic-page`s. By packet. */
+export interface TopicFetch {
+  readonly type: 'topic-want';
+  readonly ranges: readonly FetchRange[];
+}
+export interface FetchRange {
+  readonly nodeId: NodeId;
+  readonly from: number;
+  readonly to: number;
+}
+
+/** Asks a publisher which of its events it still has. */
+export interface LogRangeRequest {
+  readonly type: 'topic-doubt';
+  /** Repeated in the reply, because release 0.1.0 rejects any other. */
+  readonly nonce: number;
+}
+
+/** Reply of a publisher: its first event that is still stored, and its last one. */
+export interface LogRange {
+  readonly type: 'topic-word';
+  readonly nonce: number;
+  readonly first: number;
+  /** Below `first` if there are none. */
+  readonly last: number;
+}

@@ -1,0 +1,13 @@
+import { expect, test } from 'vitest';
+import { makePublishedEvent } from './published-event.ts';
+import { OriginLog } from './origin-log.ts';
+
+test('the total size counts no events that arrived before a later start', () => {
+  const total = { bytes: 0 };
+  const origin = new OriginLog({ nodeId: '00000000000000aa', name: 'a' }, total);
+  const content = { topic: 't', key: '', format: 'bytes', body: new Uint8Array(1) } as const;
+  origin.log.add(makePublishedEvent({ seq: 5, form: 'whole', ...content, trace: undefined }));
+  expect(total.bytes).toBeGreaterThan(0);
+  origin.startAt(10, 20);
+  expect(total.bytes).toBe(0);
+});

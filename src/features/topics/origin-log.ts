@@ -1,0 +1,151 @@
+/**
+ * State of one publisher at this node: its events, its broadcast tree, and the events that other
+ * members claim to have.
+ */
+import { BoundedMap, hashText, coverageMark } from '../../core/index.ts';
+import type { NodeId, Peer } from '../../core/index.ts';
+import { LOG_LIMITS, PublisherEventLog } from './publisher-event-log.ts';
+import type { PlaceholderFactory } from './publisher-event-log.ts';
+import { BroadcastTree } from './overlay/broadcast-tree.ts';
+import type { EventRange } from './messages.ts';
+import { supersededRange, type Origin, type PublishedEvent } from './published-event.ts';
+
+/** The events that a member claims to have. */
+interface PeerClaim {
+  readonly first: number;
+  readonly last: number;
+  /** Fetches from this member that did not bring the event. */
+  failures: number;
+}
+
+/** A request for missing events that is not fully answered. */
+interface OpenFetch {
+  readonly peer: Peer;
+  /** The next event when the request was sent, or when its last reply arrived. */
+  next: number;
+  readonly to: number;
+  deadlineMs: number;
+}
+
+export class OriginLog {
+  readonly nodeId: NodeId;
+  /** Part of the checksum of all logs. */
+  readonly hash: number;
+  /** The name is empty until an event has arrived. */
+  publisher: Origin;
+  readonly log: PublisherEventLog<PublishedEvent>;
+  readonly tree = new BroadcastTree();
+  /** True once an event has arrived on a link. */
+  usesLinks = false;
+  lastEventMs = -Infinity;
+  /** The last event that was queued on a link. Later ones are sent to the next link that opens. */
+  offeredTo = 0;
+  /** The last event that another member is known to have. */
+  sharedTo = 0;
+  /** Sequence number of the latest stored event for each topic and key. */
+  #latestByKey: Map<string, number> | undefined;
+
+  // Events published before this node joined. The first greeting sets them.
+
+  replayedTo = 0;
+  /** Events up to this one were no longer available. Reported as a gap with the first event. */
+  unreportedGapTo = 0;
+
+  // Missing events.
+
+  readonly claims = new BoundedMap<Peer, PeerClaim>(CLAIMS_MAX);
+  openFetch: OpenFetch | undefined;
+  nextFetchMs = Infinity;
+  /** Time since when the next event is known to exist and missing here. */
+  missingSinceMs: number | undefined;
+  /** Fetches in a row without a new event. */
+  failedFetches = 0;
+  /** Fetches since an event last arrived on a link. */
+  fetchesSincePush = 0;
+
+  // Reports of the publisher.
+
+  /** The first event that the publisher still has. */
+  publisherFirst = 1;
+  requestedMs = -Infinity;
+  /** Requests since the latest report. */
+  openRequests = 0;
+
+  /** @param total size of all logs of this node */
+  constructor(publisher: Origin, total = { bytes: 0 }) {
+    this.nodeId = publisher.nodeId;
+    this.publisher = publisher;
+    this.log = new PublisherEventLog(PLACEHOLDERS, LOG_LIMITS, total);
+    this.hash = hashText(publisher.nodeId);
+  }
+
+  /** The last delivered event. */
+  get last(): number {
+    return this.log.next - 1;
+  }
+
+  get range(): EventRange {
+    return { nodeId: this.nodeId, first: this.log.first, last: this.last };
+  }
+
+  /** This node has just joined: events up to `last` are a replay, those before `first` are gone. */
+  startAt(first: number, last: number): void {
+    this.log.startAt(first);
+    this.replayedTo = last;
+    this.unreportedGapTo = first - 1;
+  }
+
+  /** Gives up missing events before this number. */
+  skipTo(next: number): void {
+    this.forgetKeysOf(this.log.skipTo(next));
+    this.missingSinceMs = undefined;
+  }
+
+  /** @param hasAnswered the member has just sent events or a report, so its failures are reset */
+  addClaim(peer: Peer, first: number, last: number, hasAnswered = false): void {
+    const failures = hasAnswered ? 0 : (this.claims.get(peer)?.failures ?? 0);
+    this.sharedTo = Math.max(this.sharedTo, last);
+    this.claims.setNewest(peer, { first, last, failures });
+  }
+
+  /** The members that had the stored events may be gone. */
+  markUnshared(): void {
+    this.sharedTo = Math.min(this.sharedTo, this.log.first - 1);
+  }
+
+  /** The highest event that is stored here or claimed by a member. */
+  get claimedLast(): number {
+    let last = this.log.highest;
+    for (const claim of this.claims.values()) last = Math.max(last, claim.last);
+    return last;
+  }
+
+  /** Replaces the previous event of the same topic and key by a placeholder. */
+  supersedePrevious({ topic, key, seq }: PublishedEvent): void {
+    if (key === '') return;
+    const latestByKey = (this.#latestByKey ??= new Map());
+    const id = `${topic}\0${key}`;
+    const before = latestByKey.get(id);
+    latestByKey.set(id, seq);
+    if (before === undefined) return;
+    coverageMark('event-skipped');
+    this.log.supersede(before);
+  }
+
+  /** Call it with events that the log has removed. */
+  forgetKeysOf(events: readonly PublishedEvent[]): void {
+    if (this.#latestByKey === undefined) return;
+    for (const { topic, key, seq } of events) {
+      const id = `${topic}\0${key}`;
+      if (this.#latestByKey.get(id) === seq) this.#latestByKey.delete(id);
+    }
+  }
+}
+
+const PLACEHOLDERS: PlaceholderFactory<PublishedEvent> = {
+  isPlaceholder: ({ form }) => form === 'skipped',
+  make: supersededRange,
+};
+
+/** All links, and a few members from anti-entropy. */
+const CLAIMS_MAX = 16;

@@ -1,0 +1,244 @@
+/**
+ * The logs of all publishers, and the delivery of their events to the application.
+ *
+ * The number of publishers and the total size are limited. If the size is exceeded, the largest log
+ * loses its oldest events.
+ */
+import { coverageMark, mix32, type NodeId, type Peer } from '../../core/index.ts';
+import type { HearsayEnv } from '../../cluster/protocol/env.ts';
+import type { TopicEvent } from '../../membership/events.ts';
+import type { MembershipView } from '../../membership/members/membership-view.ts';
+import type { EventRange } from './messages.ts';
+import type { Origin, PublishedEvent } from './published-event.ts';
+import { OriginLog } from './origin-log.ts';
+
+export class OriginLogs {
+  readonly #view: MembershipView;
+  readonly #origins = new Map<NodeId, OriginLog>();
+  readonly #total = { bytes: 0 };
+  /** Incomplete replays and their start. Earlier instances come first, as in the greeting. */
+  readonly #replays = new Map<OriginLog, number>();
+  /**
+   * This node started alone and has met an older cluster, as after the restart of its first member.
+   * Until this time, events that others have already are a replay.
+   */
+  replayUntilMs = -Infinity;
+
+  constructor(view: MembershipView) {
+    this.#view = view;
+  }
+
+  get size(): number {
+    return this.#origins.size;
+  }
+
+  get bytes(): number {
+    return this.#total.bytes;
+  }
+
+  all(): IterableIterator<OriginLog> {
+    return this.#origins.values();
+  }
+
+  get(nodeId: NodeId): OriginLog | undefined {
+    return this.#origins.get(nodeId);
+  }
+
+  get own(): OriginLog | undefined {
+    return this.#origins.get(this.#view.self.info.nodeId);
+  }
+
+  /** Undefined if there are too many publishers. Live members replace those that are gone. */
+  getOrCreate(nodeId: NodeId, name = ''): OriginLog | undefined {
+    const known = this.#origins.get(nodeId);
+    if (known !== undefined) {
+      if (known.publisher.name === '') known.publisher = { nodeId, name };
+      return known;
+    }
+    const { self } = this.#view;
+    const publisher = { nodeId, name: nodeId === self.info.nodeId ? self.name : name };
+    if (this.#origins.size >= ORIGINS_MAX) {
+      if (!this.isMember(publisher) || !this.#makeRoom()) return undefined;
+    }
+    const origin = new OriginLog(publisher, this.#total);
+    this.#origins.set(nodeId, origin);
+    return origin;
+  }
+
+  /**
+   * Marks the events that a publisher has published so far as a replay. Returns false if events of
+   * this publisher are known already, because the range may contain newer ones.
+   */
+  startReplay(env: HearsayEnv, { nodeId, first, last }: EventRange): boolean {
+    const origin = nodeId === this.#view.self.info.nodeId ? undefined : this.getOrCreate(nodeId);
+    if (origin === undefined || origin.replayedTo > 0 || origin.log.next > 1) return false;
+    origin.startAt(first, last);
+    this.#replays.set(origin, env.now);
+    this.deliverEvents(env, origin); // Some may have arrived before.
+    return true;
+  }
+
+  /**
+   * Sends the application all events that are next in order. The replay of a restarted publisher
+   * waits for that of its earlier instances, which may be any publisher without a known name.
+   */
+  deliverEvents(env: HearsayEnv, origin: OriginLog): void {
+    if (!this.#replays.has(origin)) return this.#deliverNext(env, origin);
+    const incomplete = new Set<string>();
+    for (const [replay, startMs] of this.#replays) {
+      const { name } = replay.publisher;
+      if (!incomplete.has(name) && !incomplete.has('')) this.#deliverNext(env, replay);
+      const idleMs = env.now - Math.max(startMs, replay.lastEventMs);
+      if (replay.last >= replay.replayedTo) this.#replays.delete(replay);
+      else if (idleMs < REPLAY_WAIT_MS_MAX) incomplete.add(name);
+    }
+  }
+
+  #deliverNext(env: HearsayEnv, origin: OriginLog): void {
+    let event = origin.log.deliver();
+    if (event === undefined) return;
+    origin.lastEventMs = env.now;
+    origin.missingSinceMs = undefined;
+    origin.failedFetches = 0;
+    if (origin.unreportedGapTo > 0) this.#emitMissed(env, origin, 1, origin.unreportedGapTo);
+    for (; event !== undefined; event = origin.log.deliver()) {
+      if (event.form === 'skipped') continue;
+      origin.supersedePrevious(event);
+      env.emit(eventPublished(origin.publisher, event, event.seq <= origin.replayedTo));
+    }
+    this.#trim(origin);
+  }
+
+  /** All stored events of a topic and the gaps before them, each publisher's in order. */
+  *replay(topic: string): Generator<TopicEvent> {
+    for (const { unreportedGapTo, last, log, publisher: origin } of this.#origins.values()) {
+      const { first } = log;
+      // An unreported gap is emitted with the first event.
+      if (first > 1 && unreportedGapTo === 0) {
+        yield { type: 'events-missed', origin, from: 1, to: first - 1, replayed: true };
+      }
+      for (const event of log.between(first, last)) {
+        if (event.topic === topic && event.form === 'whole')
+          yield eventPublished(origin, event, true);
+      }
+    }
+  }
+
+  /** Gives up missing events before `next`. */
+  skipGap(env: HearsayEnv, origin: OriginLog, next: number): void {
+    const from = origin.unreportedGapTo > 0 ? 1 : origin.log.next;
+    origin.skipTo(next);
+    origin.lastEventMs = env.now; // Keeps the log, so that the gap is not reported again.
+    coverageMark('events-missed');
+    this.#emitMissed(env, origin, from, next - 1);
+    this.deliverEvents(env, origin);
+  }
+
+  /** 32 bits, equal for members that have delivered the same events. */
+  get checksum(): number {
+    let sum = 0;
+    for (const { hash, last } of this.#origins.values()) {
+      if (last > 0) sum = (sum + mix32((hash + Math.imul(last, 0x9e3779b1)) | 0)) | 0;
+    }
+    return sum >>> 0;
+  }
+
+  /**
+   * Removes the logs of instances that are no longer live and published nothing for ten minutes.
+   */
+  removeIdle(now: number): void {
+    const { roster, self } = this.#view;
+    const live = new Set([self.info.nodeId]);
+    for (const slot of roster.slots()) {
+      if (roster.isLive(slot)) live.add(roster.info(slot)?.nodeId ?? '');
+    }
+    for (const origin of this.#origins.values()) {
+      const idleMs = now - origin.lastEventMs;
+      if (idleMs < IDLE_MS_MAX || live.has(origin.nodeId)) continue;
+      this.#remove(origin);
+    }
+  }
+
+  /** The route to a publisher. Undefined if it is this node or not a live member. */
+  peerOf({ nodeId }: OriginLog): Peer | undefined {
+    const { roster, selfSlot } = this.#view;
+    const slot = this.#slotOf(nodeId);
+    return slot !== selfSlot && roster.isLive(slot) ? roster.info(slot)?.peer : undefined;
+  }
+
+  /** True if this is the current instance of a live member. */
+  isMember({ name, nodeId }: Origin): boolean {
+    const { roster, self } = this.#view;
+    if (nodeId === self.info.nodeId) return true;
+    const slot = roster.slot(name);
+    return roster.isLive(slot) && roster.info(slot)?.nodeId === nodeId;
+  }
+
+  /**
+   * Removes the log of the publisher that has been idle for longest, if it is not a live member.
+   */
+  #makeRoom(): boolean {
+    let idle: OriginLog | undefined;
+    for (const origin of this.#origins.values()) {
+      if (this.isMember(origin.publisher)) continue;
+      if (idle === undefined || origin.lastEventMs < idle.lastEventMs) idle = origin;
+    }
+    if (idle === undefined) return false;
+    coverageMark('origin-replaced');
+    this.#remove(idle);
+    return true;
+  }
+
+  #remove(origin: OriginLog): void {
+    this.#origins.delete(origin.nodeId);
+    this.#replays.delete(origin);
+    this.#total.bytes -= origin.log.bytes;
+  }
+
+  #emitMissed(env: HearsayEnv, origin: OriginLog, from: number, to: number): void {
+    origin.unreportedGapTo = 0;
+    const { nodeId, name } = origin.publisher;
+    const listedName = () => this.#view.roster.info(this.#slotOf(nodeId))?.name ?? '';
+    const publisher: Origin = { nodeId, name: name || listedName() };
+    const replayed = to <= origin.replayedTo;
+    env.emit({ type: 'events-missed', origin: publisher, from, to, replayed });
+  }
+
+  /** Slot of an instance in the member list, or −1. */
+  #slotOf(nodeId: NodeId): number {
+    const { roster } = this.#view;
+    for (const slot of roster.slots()) if (roster.info(slot)?.nodeId === nodeId) return slot;
+    return -1;
+  }
+
+  #trim(origin: OriginLog): void {
+    origin.forgetKeysOf(origin.log.trim());
+    while (this.bytes > BYTES_MAX && this.#trimLargest());
+  }
+
+  #trimLargest(): boolean {
+    let largest: OriginLog | undefined;
+    for (const origin of this.#origins.values()) {
+      if (largest === undefined || origin.log.bytes > largest.log.bytes) largest = origin;
+    }
+    const dropped = largest?.log.dropOldest();
+    if (largest === undefined || dropped === undefined) return false;
+    coverageMark('events-pushed-out');
+    largest.forgetKeysOf([dropped]);
+    return true;
+  }
+}
+
+function eventPublished(origin: Origin, event: PublishedEvent, replayed: boolean): TopicEvent {
+  const { body, format, key, seq, topic } = event;
+  return { type: 'event-published', topic, key, format, body, origin, seq, replayed };
+}
+
+/** More than the members of the largest cluster that was measured with full membership. */
+export const ORIGINS_MAX = 4096;
+/** The documented limit for a whole node. */
+const BYTES_MAX = 64 * 1024 * 1024;
+/** Enough to fetch an event a second time. */
+const REPLAY_WAIT_MS_MAX = 2000;
+/** Minimum time that the events of a departed publisher can be fetched. */
+const IDLE_MS_MAX = 600_000;

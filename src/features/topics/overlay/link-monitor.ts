@@ -1,0 +1,127 @@
+/**
+ * Watches the overlay links: brings new links up to date, handles acknowledgements and timeouts,
+ * and closes links that no longer answer.
+ */
+import { ACK_DELAY_MS } from './send-window.ts';
+import { coverageMark, ROUNDING_MS } from '../../../core/index.ts';
+import type { HearsayEnv } from '../../../cluster/protocol/env.ts';
+import type { TopicFlow } from '../messages.ts';
+import { updateIsSlow } from '../backpressure.ts';
+import type { LinkSender } from './link-sender.ts';
+import type { OriginLogs } from '../origin-logs.ts';
+import type { Overlay, OverlayListener } from './overlay.ts';
+import type { OverlayLink, PacketContent } from './overlay-link.ts';
+import type { TopicContext } from '../topic-context.ts';
+
+export class LinkMonitor implements OverlayListener {
+  readonly #origins: OriginLogs;
+  readonly #overlay: Overlay;
+  readonly #sender: LinkSender;
+
+  constructor({ origins, overlay }: TopicContext, sender: LinkSender) {
+    this.#origins = origins;
+    this.#overlay = overlay;
+    this.#sender = sender;
+    overlay.listener = this;
+  }
+
+  /** Handles the header of a packet. Returns false if the packet is a duplicate. */
+  handlePacket(env: HearsayEnv, link: OverlayLink, { ack, number, pressure }: TopicFlow): boolean {
+    link.lastReceivedMs = env.now;
+    link.pressure = pressure;
+    if (ack !== undefined) this.#handleAck(env, link, ack);
+    if (number === 0) return true;
+    const isNew = link.receiveWindow.record(number);
+    link.unacked++;
+    link.lastArrivalMs = env.now;
+    link.ackDueMs = Math.min(link.ackDueMs, env.now + ACK_DELAY_MS);
+    // A duplicate means that the acknowledgement was lost; a gap, that a packet was lost.
+    const hasGap = (link.receiveWindow.missing & RECENT_PACKETS) !== 0;
+    if (!isNew || hasGap) link.ackDueMs = env.now;
+    return isNew;
+  }
+
+  handleSendTimer(env: HearsayEnv, link: OverlayLink): void {
+    const { sendWindow } = link;
+    // Ignores a timer that an earlier one has replaced.
+    if (env.now >= link.timerMs - ROUNDING_MS) link.timerMs = Infinity;
+    // If the timer is late, this node was paused, so missing acknowledgements mean nothing.
+    if (env.now - sendWindow.timeoutAtMs > LATE_MS) sendWindow.lastAckMs = env.now;
+    const lost = sendWindow.takeTimedOut(env.now);
+    if (lost.length > 0) this.#sender.requeueLost(link, lost);
+    this.#sender.flush(env, link);
+  }
+
+  /** Called once a second. Hosts deliver received packets before timers, so silence is real. */
+  checkLink(env: HearsayEnv, link: OverlayLink): void {
+    const silentMs = link.sendWindow.silentMs(env.now);
+    link.isStalled = silentMs > STALLED_MS;
+    updateIsSlow(link, env.now);
+    if (silentMs > BROKEN_MS) {
+      coverageMark('link-broken');
+      this.#overlay.endLink(env, link);
+    } else if (env.now - link.lastReceivedMs > IDLE_MS && link.sendWindow.inFlight === 0) {
+      this.#sender.requestAck(env, link);
+    }
+  }
+
+  /** Sends own events that no link has carried yet, and the sequence numbers of all others. */
+  handleLinkOpened(env: HearsayEnv, link: OverlayLink): void {
+    const { own } = this.#origins;
+    link.ownAckedSeq = own?.last ?? 0; // Events that it still lacks wait in its queue.
+    for (const origin of this.#origins.all()) {
+      origin.tree.reset(link.index);
+      const { log } = origin;
+      if (log.next === log.first) continue;
+      const pushedFrom = origin === own ? Math.max(log.first, origin.offeredTo + 1) : log.next;
+      for (const event of log.between(pushedFrom, origin.last)) {
+        this.#sender.queueEvent(link, origin, event, 'eager');
+      }
+      if (pushedFrom > log.first) this.#sender.queueHave(env, link, origin, 0);
+    }
+    if (own !== undefined) own.offeredTo = own.last;
+    if (link.queued === 0) this.#sender.requestAck(env, link);
+  }
+
+  /** Repairs the trees in which this link led to the publisher. */
+  handleLinkClosed(env: HearsayEnv, link: OverlayLink): void {
+    for (const origin of this.#origins.all()) {
+      origin.claims.delete(link.peer);
+      const wasParent = origin.tree.reset(link.index);
+      if (!wasParent || env.now - origin.lastEventMs > ACTIVE_MS) continue;
+      coverageMark('tree-orphan');
+      const unprunedLinks = origin.tree.unpruneAll();
+      for (const other of this.#overlay.links()) {
+        if (((unprunedLinks >>> other.index) & 1) === 1) other.treeUpdates.add(origin);
+      }
+    }
+  }
+
+  #handleAck(env: HearsayEnv, link: OverlayLink, ack: NonNullable<TopicFlow['ack']>): void {
+    const { arrived, lost } = link.sendWindow.handleAck(env.now, ack);
+    if (arrived.length > 0) this.#noteAcked(link, arrived);
+    if (lost.length > 0) this.#sender.requeueLost(link, lost);
+  }
+
+  #noteAcked(link: OverlayLink, contents: readonly PacketContent[]): void {
+    link.isStalled = false;
+    const { own } = this.#origins;
+    for (const { events } of contents) {
+      for (const { origin, seq } of events) {
+        if (origin === own && seq > link.ownAckedSeq) link.ownAckedSeq = seq;
+      }
+    }
+  }
+}
+
+/** Bits of the three packets before the last: after three later packets one counts as lost. */
+const RECENT_PACKETS = 0b111;
+/** A healthy node answers within this time, even on a busy machine. */
+const STALLED_MS = 1000;
+/** Longer than membership needs to detect most failures. */
+const BROKEN_MS = 3000;
+/** A link without traffic is tested after this time. */
+const IDLE_MS = 30_000;
+const LATE_MS = 500;
+/** Trees of publishers that were silent for longer are repaired by their next event. */
+const ACTIVE_MS = 30_000;

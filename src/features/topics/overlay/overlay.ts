@@ -1,0 +1,255 @@
+/**
+ * Keeps links to six to eight members. Links are requested, granted and ended by packets that can
+ * be lost or duplicated. A packet on an unknown link is answered with `end`.
+ *
+ * A node that does not use topics joins the overlay when another one contacts it. So each node
+ * contacts the next member in the ring of nodeIds. Random requests alone miss one node in 1,000.
+ */
+import { RateLimit, coverageMark, type Peer } from '../../../core/index.ts';
+import { ActiveViewPolicy, degreeMax, degreeTarget, shouldBridge } from './active-view-policy.ts';
+import { nextInRing } from './next-in-ring.ts';
+import type { HearsayEnv } from '../../../cluster/protocol/env.ts';
+import { Timer } from '../../../membership/timers.ts';
+import type { MembershipView } from '../../../membership/members/membership-view.ts';
+import { OverlayLink } from './overlay-link.ts';
+import type { LinkStep, TopicLink } from '../messages.ts';
+
+export interface OverlayListener {
+  handleLinkOpened(env: HearsayEnv, link: OverlayLink): void;
+  handleLinkClosed(env: HearsayEnv, link: OverlayLink): void;
+}
+
+export class Overlay {
+  readonly #view: MembershipView;
+  listener: OverlayListener | undefined;
+  readonly #activeView = new ActiveViewPolicy();
+  readonly #links = new Map<Peer, OverlayLink>();
+  /** Members that were asked for a link, with the time. */
+  readonly #requested = new Map<Peer, number>();
+  /** The next member in the ring, if this node has contacted it. */
+  #contactedNext: Peer | undefined;
+  /** Version of the member list in which `#contactedNext` was the next one. */
+  #ringVersion = -1;
+  /** Members that returned from the dead since the last check. */
+  #returned: Peer[] = [];
+  #isStarted = false;
+  /** Packet numbers never restart, so that late packets of a closed link are recognized. */
+  #nextNumber = 1;
+  readonly #endLimit = new RateLimit(ENDS_PER_SECOND_MAX);
+
+  constructor(view: MembershipView) {
+    this.#view = view;
+  }
+
+  get degree(): number {
+    return this.#links.size;
+  }
+
+  get requestedCount(): number {
+    return this.#requested.size;
+  }
+
+  links(): IterableIterator<OverlayLink> {
+    return this.#links.values();
+  }
+
+  linkAt(index: number): OverlayLink | undefined {
+    for (const link of this.#links.values()) if (link.index === index) return link;
+    return undefined;
+  }
+
+  linkTo(peer: Peer): OverlayLink | undefined {
+    return this.#links.get(peer);
+  }
+
+  start(env: HearsayEnv): void {
+    if (this.#isStarted) return;
+    this.#isStarted = true;
+    this.handleOverlayCheck(env);
+  }
+
+  /** Requests links if there are too few, and sets the timer for the next check. */
+  handleOverlayCheck(env: HearsayEnv): void {
+    this.#dropLostRequests(env.now);
+    this.#contactNextInRing(env);
+    this.#linkToReturned(env);
+    const { roster, selfSlot, zones } = this.#view;
+    const bridge = zones && roster.info(zones.bridge);
+    if (bridge !== undefined) this.#requestLink(env, bridge.peer, 'urge');
+    const target = selfSlot < 0 ? 1 : degreeTarget(roster.live);
+    const missing = target - this.degree - this.#requested.size;
+    if (selfSlot >= 0 && missing > 0) {
+      const peers = this.#view
+        .pickNear(missing + this.degree, env.random)
+        .map((slot) => roster.info(slot)!.peer)
+        .filter((peer) => !this.#links.has(peer) && !this.#requested.has(peer));
+      const priority = this.#activeView.priorityFor(this.degree);
+      for (const peer of peers.slice(0, missing)) this.#requestLink(env, peer, priority);
+    }
+    const isSearching = this.degree < target || this.#requested.size > 0;
+    env.after(isSearching ? SEARCH_INTERVAL_MS : CHECK_INTERVAL_MS, Timer.OverlayCheck);
+  }
+
+  handleLinkMessage(env: HearsayEnv, from: Peer, { step }: TopicLink): void {
+    switch (step) {
+      case 'ask':
+      case 'urge':
+        return this.#handleRequest(env, from, step);
+      case 'grant':
+        return this.#handleGrant(env, from);
+      case 'refuse':
+        this.#requested.delete(from);
+        return;
+      case 'end':
+        this.closeLinkTo(env, from);
+    }
+  }
+
+  /**
+   * Handles a packet on a link that this node does not have. If the link was requested, the grant
+   * was lost and the link opens now.
+   */
+  handleUnknownLink(env: HearsayEnv, from: Peer): OverlayLink | undefined {
+    if (this.#requested.has(from)) {
+      this.#handleGrant(env, from);
+      return this.#links.get(from);
+    }
+    coverageMark('link-unknown');
+    this.#sendEnd(env, from);
+    return undefined;
+  }
+
+  /** Closes a link and notifies the other side. */
+  endLink(env: HearsayEnv, link: OverlayLink): void {
+    this.#sendEnd(env, link.peer);
+    this.#closeLink(env, link);
+  }
+
+  /** Closes a link without a notice, because the other side has closed it or has ended. */
+  closeLinkTo(env: HearsayEnv, peer: Peer): void {
+    this.#requested.delete(peer);
+    const link = this.#links.get(peer);
+    if (link !== undefined) this.#closeLink(env, link);
+  }
+
+  /** A dead member returned, so the overlay may have been partitioned. */
+  noteReturned(peer: Peer): void {
+    if (this.#isStarted && this.#returned.length < RETURNED_MAX) this.#returned.push(peer);
+  }
+
+  #dropLostRequests(now: number): void {
+    for (const [peer, requestedMs] of this.#requested) {
+      if (now - requestedMs < REQUEST_TIMEOUT_MS) continue;
+      this.#requested.delete(peer);
+      if (peer === this.#contactedNext) this.#contactedNext = undefined; // It is contacted again.
+    }
+  }
+
+  #contactNextInRing(env: HearsayEnv): void {
+    const { roster, self, selfSlot, zones } = this.#view;
+    const isUnchanged = roster.version === this.#ringVersion;
+    if (selfSlot < 0 || (isUnchanged && this.#contactedNext !== undefined)) return;
+    this.#ringVersion = roster.version;
+    const members = this.#view.liveMembers();
+    const ring = zones ? [...members].filter(({ slot }) => zones.isLocal(slot)) : members;
+    const next = nextInRing(self.info.nodeId, ring)?.peer;
+    if (next === undefined || next === this.#contactedNext) return;
+    this.#contactedNext = next;
+    this.#requestLink(env, next, this.#activeView.priorityFor(this.degree));
+  }
+
+  #linkToReturned(env: HearsayEnv): void {
+    const returned = this.#returned;
+    if (returned.length === 0) return;
+    this.#returned = [];
+    const { roster } = this.#view;
+    if (!shouldBridge(returned.length, roster.live, env.random)) return;
+    const peer = returned[env.random.below(returned.length)];
+    if (peer === undefined || !this.#isLive(peer)) return;
+    coverageMark('link-bridge');
+    this.#requestLink(env, peer, 'urge');
+  }
+
+  #requestLink(env: HearsayEnv, peer: Peer, step: 'ask' | 'urge'): void {
+    if (this.#links.has(peer) || this.#requested.has(peer)) return;
+    this.#requested.set(peer, env.now);
+    this.#sendStep(env, peer, step);
+  }
+
+  #handleRequest(env: HearsayEnv, from: Peer, step: 'ask' | 'urge'): void {
+    const known = this.#links.get(from);
+    if (known !== undefined) this.#closeLink(env, known); // The other side has lost it.
+    const { live } = this.#view.roster;
+    const canLink = this.degree < LINKS_MAX && this.#isLive(from);
+    const decision = canLink && this.#activeView.decide(env.now, this.degree, live, step);
+    if (decision === false || decision === 'refuse') {
+      this.#sendStep(env, from, 'refuse');
+      return;
+    }
+    if (decision === 'swap') this.#endRandomLink(env);
+    this.#requested.delete(from);
+    this.#sendStep(env, from, 'grant');
+    this.#openLink(env, from, undefined);
+  }
+
+  #handleGrant(env: HearsayEnv, from: Peer): void {
+    const requestedMs = this.#requested.get(from);
+    this.#requested.delete(from);
+    if (this.#links.has(from)) return;
+    if (requestedMs === undefined || this.degree >= LINKS_MAX || !this.#isLive(from)) {
+      this.#sendEnd(env, from);
+      return;
+    }
+    if (this.degree >= degreeMax(this.#view.roster.live)) this.#endRandomLink(env);
+    this.#openLink(env, from, env.now - requestedMs);
+  }
+
+  /** Ends a random link, but not the newest. */
+  #endRandomLink(env: HearsayEnv): void {
+    const links = [...this.#links.values()];
+    const link = links[env.random.below(Math.max(1, links.length - 1))];
+    if (link === undefined) return;
+    coverageMark('link-swap');
+    this.endLink(env, link);
+  }
+
+  #openLink(env: HearsayEnv, peer: Peer, roundTripMs: number | undefined): void {
+    let index = 0;
+    while (this.linkAt(index) !== undefined) index++;
+    const link = new OverlayLink(peer, index, this.#nextNumber, env.now);
+    if (roundTripMs !== undefined) link.sendWindow.rtt.addSample(roundTripMs);
+    this.#links.set(peer, link);
+    this.start(env);
+    this.listener?.handleLinkOpened(env, link);
+  }
+
+  #closeLink(env: HearsayEnv, link: OverlayLink): void {
+    this.#nextNumber = Math.max(this.#nextNumber, link.sendWindow.next);
+    this.#links.delete(link.peer);
+    this.listener?.handleLinkClosed(env, link);
+  }
+
+  #isLive(peer: Peer): boolean {
+    return this.#view.roster.isLivePeer(peer);
+  }
+
+  /** Notifies a node that there is no link. Rate-limited, because any sender can trigger it. */
+  #sendEnd(env: HearsayEnv, peer: Peer): void {
+    if (this.#endLimit.allow(env.now)) this.#sendStep(env, peer, 'end');
+  }
+
+  #sendStep(env: HearsayEnv, peer: Peer, step: LinkStep): void {
+    env.send(peer, { type: 'topic-link', step, degree: this.degree });
+  }
+}
+
+/** A full mesh has 8. Requests and grants that cross can add a few more. */
+export const LINKS_MAX = 16;
+/** After this time a request counts as lost. */
+const REQUEST_TIMEOUT_MS = 400;
+/** Time between checks while links or replies are missing. */
+const SEARCH_INTERVAL_MS = 200;
+const CHECK_INTERVAL_MS = 1000;
+/** When a partition heals, many members return at once. A sample of them is enough. */
+const RETURNED_MAX = 256;
+const ENDS_PER_SECOND_MAX = 32;

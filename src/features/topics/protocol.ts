@@ -1,0 +1,300 @@
+/**
+ * Topics: events that any member publishes and all members receive, in the order of each publisher.
+ *
+ * - `OriginLogs` stores the events of all publishers and delivers them to the application.
+ * - `Overlay` keeps links to some members. `LinkSender` sends events on them, along a tree for each
+ *   publisher. `LinkMonitor` handles acknowledgements and closes broken links.
+ * - `EventFanOut` spreads the events of a rare publisher without such a tree.
+ * - `EventReceiver` accepts events. `EventFetcher` requests missing ones from other members, which
+ *   reply with `FetchResponder`. `PublisherRangeRequests` asks a publisher which events exist.
+ * - `EventAntiEntropy` compares what random pairs of members have stored.
+ * - `PublishBackpressure` makes a publisher wait that is faster than its links.
+ *
+ * All members store and forward all events, whether or not they listen to the topic.
+ */
+import { HearsayError, type ResourceUsage, type Peer, type SendFailure } from '../../core/index.ts';
+import type { FeatureHandOver, HearsayEnv } from '../../cluster/protocol/env.ts';
+import type { Member, TopicEvent } from '../../membership/events.ts';
+import { isLive } from '../../membership/members/member-events.ts';
+import type { MembershipView } from '../../membership/members/membership-view.ts';
+import { Timer } from '../../membership/timers.ts';
+import {
+  checkBody,
+  checkKey,
+  checkTopic,
+  makePublishedEvent,
+  type Format,
+} from './published-event.ts';
+import type { TopicFlow, TopicMessage } from './messages.ts';
+import type { TraceQuestion, TraceReport } from './trace/trace-report.ts';
+import type { Feature } from '../kit/feature.ts';
+import { EventAntiEntropy } from './repair/event-anti-entropy.ts';
+import { EventFanOut } from './event-fan-out.ts';
+import { EventHandOver } from './event-hand-over.ts';
+import { EventFetcher } from './repair/event-fetcher.ts';
+import { EventReceiver } from './event-receiver.ts';
+import { FetchResponder } from './repair/fetch-responder.ts';
+import { LinkMonitor } from './overlay/link-monitor.ts';
+import { HAVE_DELAY_MS, LinkSender } from './overlay/link-sender.ts';
+import { ORIGINS_MAX, type OriginLogs } from './origin-logs.ts';
+import { LINKS_MAX, type Overlay } from './overlay/overlay.ts';
+import { PublishBackpressure } from './publish-backpressure.ts';
+import { PublisherRangeRequests } from './repair/publisher-range-requests.ts';
+import { TopicContext } from './topic-context.ts';
+import type { TopicCounters } from './topic-counters.ts';
+import type { Traced } from './trace/traced-events.ts';
+
+export interface EventToPublish {
+  readonly topic: string;
+  readonly body: Uint8Array;
+  readonly format: Format;
+  /** Replaces older events of this topic and key that are not sent yet. */
+  readonly key?: string;
+  /** Records the path to each member. */
+  readonly trace?: boolean;
+}
+
+export class TopicFeature implements Feature<TopicMessage> {
+  readonly #topics: TopicContext;
+  readonly #origins: OriginLogs;
+  readonly #overlay: Overlay;
+  readonly #sender: LinkSender;
+  readonly #fanOut: EventFanOut;
+  readonly #linkMonitor: LinkMonitor;
+  readonly #publishBackpressure: PublishBackpressure;
+  readonly #receiver: EventReceiver;
+  readonly #rangeRequests: PublisherRangeRequests;
+  readonly #fetcher: EventFetcher;
+  readonly #fetchResponder: FetchResponder;
+  readonly #antiEntropy: EventAntiEntropy;
+
+  constructor(view: MembershipView) {
+    const topics = new TopicContext(view);
+    const sender = new LinkSender(topics);
+    const rangeRequests = new PublisherRangeRequests(topics);
+    const fetcher = new EventFetcher(topics, sender, rangeRequests);
+    this.#topics = topics;
+    this.#origins = topics.origins;
+    this.#overlay = topics.overlay;
+    this.#sender = sender;
+    this.#fanOut = new EventFanOut(topics);
+    this.#linkMonitor = new LinkMonitor(topics, sender);
+    this.#publishBackpressure = new PublishBackpressure(topics, sender);
+    this.#receiver = new EventReceiver(topics, sender, fetcher);
+    this.#rangeRequests = rangeRequests;
+    this.#fetcher = fetcher;
+    this.#fetchResponder = new FetchResponder(topics);
+    this.#antiEntropy = new EventAntiEntropy(topics, fetcher);
+  }
+
+  get counters(): TopicCounters {
+    return this.#topics.counters;
+  }
+
+  // Commands.
+
+  /**
+   * Publishes an event to all members, this one included. Returns its sequence number.
+   *
+   * @throws UsageError BAD_TOPIC, BAD_OPTION, EVENT_TOO_LARGE; HearsayError QUEUE_FULL
+   */
+  publish(env: HearsayEnv, options: EventToPublish): number {
+    const { topic, body, format, key = '', trace = false } = options;
+    checkTopic(topic);
+    checkKey(key);
+    const { signer } = this.#topics.view.self;
+    checkBody(body, signer !== undefined);
+    signer?.checkPermission('publish', topic, env.wallMs);
+    this.start(env);
+    this.#publishBackpressure.checkRoom(env);
+
+    const own = this.#origins.getOrCreate(this.#topics.view.self.info.nodeId);
+    if (own === undefined) {
+      throw new HearsayError('QUEUE_FULL', `publish: ${ORIGINS_MAX} other members publish already`);
+    }
+    const seq = own.log.next;
+    const content = { topic, key, format, body, trace: trace ? [] : undefined };
+    const item = makePublishedEvent({ seq, form: 'whole', ...content });
+    const proof = signer?.sign({ kind: 'event', item, origin: own.publisher });
+    const event = proof === undefined ? item : makePublishedEvent({ ...item, proof });
+    own.log.add(event);
+    this.counters.published++;
+    this.#topics.traces.record(env, own.publisher, event);
+
+    this.#origins.deliverEvents(env, own); // To the application of this node.
+    if (this.#fanOut.publish(env, own, event))
+      this.#sender.announce(env, own, env.self, HAVE_DELAY_MS);
+    else this.#sender.forwardSince(env, own, seq); // Queues it on each link.
+    this.#flush(env);
+    return seq;
+  }
+
+  /** Returns false if `publish` would be refused now. `events-drained` follows. */
+  awaitRoom(env: HearsayEnv): boolean {
+    return this.#publishBackpressure.awaitRoom(env);
+  }
+
+  /** The stored events of a topic and the gaps before them, each publisher's in order. */
+  storedEvents(topic: string): Generator<TopicEvent> {
+    return this.#origins.replay(topic);
+  }
+
+  /** Joins the overlay. Before the first event this saves the time to open links. */
+  start(env: HearsayEnv): void {
+    this.#overlay.start(env);
+    this.#antiEntropy.start(env);
+  }
+
+  /** Newest first. */
+  tracedEvents(): Traced[] {
+    return this.#topics.traces.list();
+  }
+
+  /** How a traced event reached this node. */
+  traceReport(question: TraceQuestion): TraceReport | undefined {
+    return this.#topics.traces.report(question);
+  }
+
+  // Inputs.
+
+  handleMessage(env: HearsayEnv, from: Peer, message: TopicMessage): void {
+    this.start(env);
+    switch (message.type) {
+      case 'topic-link':
+        this.#overlay.handleLinkMessage(env, from, message);
+        break;
+      case 'topic-flow':
+        this.#handleLinkPacket(env, from, message);
+        break;
+      case 'topic-fan-out':
+        if (this.#receiver.handleRun(env, message.runs[0], from, 'fan-out'))
+          this.#fanOut.forward(env, message);
+        break;
+      case 'topic-page':
+        this.#receiver.handleFetchReply(env, from, message);
+        break;
+      case 'topic-digest':
+        this.#antiEntropy.handleDigest(env, from, message);
+        break;
+      case 'topic-want':
+        this.#fetchResponder.handleFetch(env, from, message);
+        break;
+      case 'topic-doubt':
+        this.#rangeRequests.handleRangeRequest(env, from, message);
+        break;
+      case 'topic-word': {
+        const origin = this.#rangeRequests.handleRange(from, message);
+        if (origin !== undefined) this.#fetcher.scheduleFetch(env, origin, 0);
+      }
+    }
+    this.#flush(env);
+  }
+
+  handleTimer(env: HearsayEnv, timer: number, arg: number): boolean {
+    switch (timer) {
+      case Timer.LinkSend: {
+        const link = this.#overlay.linkAt(arg);
+        if (link !== undefined) this.#linkMonitor.handleSendTimer(env, link);
+        break;
+      }
+      case Timer.OverlayCheck:
+        this.#overlay.handleOverlayCheck(env);
+        for (const link of this.#overlay.links()) this.#linkMonitor.checkLink(env, link);
+        break;
+      case Timer.EventFetch:
+        this.#fetcher.handleFetchTimer(env);
+        break;
+      case Timer.PublishQueue:
+        this.#flush(env);
+        this.#publishBackpressure.handleQueueTimer(env);
+        break;
+      case Timer.EventAntiEntropy:
+        this.#antiEntropy.handleDigestTimer(env);
+        break;
+      default:
+        return false;
+    }
+    this.#flush(env);
+    return true;
+  }
+
+  handleSendFailure(env: HearsayEnv, peer: Peer, token: number, why: SendFailure): void {
+    if (token === 0 && why === 'gone') this.#overlay.closeLinkTo(env, peer);
+  }
+
+  forgetAll(env: HearsayEnv): void {
+    for (const link of this.#overlay.links()) this.#overlay.closeLinkTo(env, link.peer);
+  }
+
+  handleMemberChange(env: HearsayEnv, before: Member | undefined, after: Member | undefined): void {
+    const wasLive = before !== undefined && isLive(before.status);
+    const isLiveNow = after !== undefined && isLive(after.status);
+    if (wasLive && (!isLiveNow || after.peer !== before.peer))
+      this.#overlay.closeLinkTo(env, before.peer);
+    if (isLiveNow && !wasLive && before !== undefined) this.#overlay.noteReturned(after.peer);
+    const { roster, self, selfSlot } = this.#topics.view;
+    const wasAlone = selfSlot >= 0 && roster.live === 2;
+    if (isLiveNow && before === undefined && wasAlone && after.start < self.info.generation) {
+      this.#origins.replayUntilMs = env.now + MEETING_MS;
+    }
+    this.#flush(env);
+  }
+
+  startHandOver(env: HearsayEnv): FeatureHandOver {
+    return new EventHandOver(env, this.#topics, this.#antiEntropy);
+  }
+
+  syncWith(env: HearsayEnv, to: Peer, isJoining: boolean): void {
+    if (this.#origins.size === 0) return;
+    if (isJoining) this.#antiEntropy.sendGreeting(env, to);
+    else this.#antiEntropy.requestDigest(env, to);
+  }
+
+  removeExpired(env: HearsayEnv): void {
+    this.#origins.removeIdle(env.now);
+  }
+
+  // Status.
+
+  get degree(): number {
+    return this.#overlay.degree;
+  }
+
+  neighbours(): Peer[] {
+    return [...this.#overlay.links()].map(({ peer }) => peer);
+  }
+
+  resourceUsage(): ResourceUsage[] {
+    const { degree, requestedCount } = this.#overlay;
+    return [
+      { what: 'links', count: degree, countMax: LINKS_MAX },
+      { what: 'members asked for a link', count: requestedCount, countMax: LINKS_MAX * 2 },
+      { what: 'origins of events', count: this.#origins.size, countMax: ORIGINS_MAX },
+      { what: 'bytes of events', count: this.#origins.bytes, countMax: EVENT_BYTES_MAX },
+    ];
+  }
+
+  rejectionCounts(): Record<string, number> {
+    const { rejected, unansweredFetches } = this.counters;
+    // Release 0.1.0 counted `claims` and `words`; programs may read these keys.
+    return { events: rejected, claims: 0, words: 0, wants: unansweredFetches };
+  }
+
+  #handleLinkPacket(env: HearsayEnv, from: Peer, message: TopicFlow): void {
+    const link = this.#overlay.linkTo(from) ?? this.#overlay.handleUnknownLink(env, from);
+    if (link === undefined || !this.#linkMonitor.handlePacket(env, link, message)) return;
+    for (const note of message.notes) this.#receiver.handleLinkNote(env, link, note);
+    for (const run of message.runs) this.#receiver.handleRun(env, run, from, link);
+  }
+
+  /** Sends what is queued, which may make room for a publisher that waits. */
+  #flush(env: HearsayEnv): void {
+    this.#sender.flushAll(env);
+    this.#publishBackpressure.emitDrainedIfRoom(env);
+  }
+}
+
+/** Time in which a node that has met a cluster opens its first links. */
+const MEETING_MS = 5000;
+/** The documented limit, with room for events that wait to be delivered. */
+const EVENT_BYTES_MAX = 96 * 1024 * 1024;

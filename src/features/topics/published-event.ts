@@ -1,0 +1,130 @@
+/** An event of a topic, as sent and as stored. Immutable. */
+import { NODE_ID_BYTES, proofBytes, UsageError, textBytes, varintBytes } from '../../core/index.ts';
+import type { NodeId, Proof } from '../../core/index.ts';
+
+export interface PublishedEvent {
+  readonly seq: number;
+  /** Last sequence number that this object stands for; above `seq` only for a `skipped` range. */
+  readonly last: number;
+  /**
+   * - `whole`: with its body.
+   * - `skipped`: without a body, because newer events of the same keys have replaced it.
+   * - `named`: without its body, which is too large for a packet. Receivers fetch it.
+   */
+  readonly form: 'whole' | 'skipped' | 'named';
+  readonly topic: string;
+  /**
+   * Newer events of the same topic and key replace older unsent ones. '' for an event without a
+   * key.
+   */
+  readonly key: string;
+  readonly format: Format;
+  readonly body: Uint8Array;
+  /** The path so far, if tracing was requested. */
+  readonly trace: readonly Hop[] | undefined;
+  /** Only with identities. */
+  readonly proof?: Proof | undefined;
+  /** Maximum size on the wire. */
+  readonly bytes: number;
+}
+
+/** Encoding of a body: raw bytes, or JSON in UTF-8. */
+export type Format = 'bytes' | 'json';
+
+/** Never reordered: the index is the number on the wire. */
+export const EVENT_PATHS = ['eager', 'retransmit', 'fetch', 'replay'] as const;
+/** The way an event reached the next node. */
+export type EventPath = (typeof EVENT_PATHS)[number];
+
+/** One node on the path of a traced event. */
+export interface Hop {
+  readonly by: NodeId;
+  /** Whole milliseconds between receipt and forwarding. */
+  readonly heldMs: number;
+  readonly path: EventPath;
+}
+
+/** The publisher: one instance of a member. */
+export interface Origin {
+  readonly nodeId: NodeId;
+  readonly name: string;
+}
+
+export function makePublishedEvent(event: Omit<PublishedEvent, 'bytes' | 'last'>): PublishedEvent {
+  // No spread: V8 is slow to add fields to a copy, and this runs for each received event.
+  const { body, form, format, key, proof, seq, topic, trace } = event;
+  const bytes = publishedEventBytes(event);
+  return { seq, last: seq, form, topic, key, format, body, trace, proof, bytes };
+}
+
+/** Stands for events that newer ones with the same keys have replaced. */
+export function supersededRange(seq: number, last = seq): PublishedEvent {
+  const event = makePublishedEvent({ ...EMPTY_EVENT, form: 'skipped', seq });
+  return last === seq ? event : { ...event, last, bytes: event.bytes + varintBytes(last - seq) };
+}
+
+/** Announces an event with a body too large for a packet. */
+export function withoutBody(seq: number): PublishedEvent {
+  return makePublishedEvent({ ...EMPTY_EVENT, form: 'named', seq });
+}
+
+function publishedEventBytes(event: Omit<PublishedEvent, 'bytes' | 'last'>): number {
+  let bytes = 1 + varintBytes(event.seq);
+  if (event.form !== 'whole') return bytes;
+  const topicBytes = textBytes(event.topic);
+  bytes +=
+    varintBytes(topicBytes) + topicBytes + varintBytes(event.body.length) + event.body.length;
+  if (event.key !== '') bytes += varintBytes(textBytes(event.key)) + textBytes(event.key);
+  if (event.trace !== undefined) bytes += 1 + event.trace.length * HOP_BYTES;
+  return bytes + proofBytes(event.proof);
+}
+
+/** @throws UsageError BAD_TOPIC */
+export function checkTopic(topic: string): void {
+  const bytes = typeof topic === 'string' ? textBytes(topic) : 0;
+  if (bytes >= 1 && bytes <= TOPIC_BYTES_MAX && !/\p{Surrogate}/u.test(topic)) return;
+  throw new UsageError(
+    'BAD_TOPIC',
+    `topic: give 1 to ${TOPIC_BYTES_MAX} bytes of text, not ${bytes} bytes of ${typeof topic}`,
+  );
+}
+
+/** @throws UsageError BAD_OPTION */
+export function checkKey(key: string): void {
+  const isText = typeof key === 'string' && !/\p{Surrogate}/u.test(key);
+  if (isText && textBytes(key) <= KEY_BYTES_MAX) return;
+  throw new UsageError('BAD_OPTION', `key: give at most ${KEY_BYTES_MAX} bytes of text`);
+}
+
+/** @throws UsageError EVENT_TOO_LARGE */
+export function checkBody(body: Uint8Array, isSigned = false): void {
+  const bytesMax = isSigned ? SIGNED_BODY_BYTES_MAX : BODY_BYTES_MAX;
+  if (body.length <= bytesMax) return;
+  throw new UsageError(
+    'EVENT_TOO_LARGE',
+    `an event of ${body.length} bytes exceeds ${bytesMax}: keep larger things in ` +
+      'cluster.state, and publish their key',
+  );
+}
+
+export const TOPIC_BYTES_MAX = 128;
+export const KEY_BYTES_MAX = 128;
+/** Key of an event without a key. */
+export const EMPTY_KEY = '';
+/** Size of a stream message, less 1 kB for topic, key and trace. */
+export const BODY_BYTES_MAX = 63 * 1024;
+/** Leaves another kB for signatures and a certificate. */
+const SIGNED_BODY_BYTES_MAX = 62 * 1024;
+/** A longer path would mean that the event runs in circles. */
+export const HOPS_MAX = 32;
+
+/** NodeId, path and `heldMs`. */
+const HOP_BYTES = NODE_ID_BYTES + 1 + 4;
+
+const EMPTY_EVENT: Omit<PublishedEvent, 'bytes' | 'seq' | 'last' | 'form'> = {
+  topic: '',
+  key: '',
+  format: 'bytes',
+  body: new Uint8Array(0),
+  trace: undefined,
+};

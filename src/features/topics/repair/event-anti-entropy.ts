@@ -1,0 +1,134 @@
+/**
+ * Compares the stored events with those of a random member, every 5 s while events arrive and every
+ * 30 s otherwise. So each event reaches all members, even if links or the overlay fail.
+ */
+import {
+  ENVELOPE_BYTES,
+  coverageMark,
+  STREAM_BYTES_MAX,
+  type NodeId,
+  type Peer,
+} from '../../../core/index.ts';
+import type { HearsayEnv } from '../../../cluster/protocol/env.ts';
+import { Timer } from '../../../membership/timers.ts';
+import type { MembershipView } from '../../../membership/members/membership-view.ts';
+import { LIST_BYTES, EVENT_RANGE_BYTES } from '../codec.ts';
+import { ListPages } from '../../../membership/wire/pages.ts';
+import type { EventFetcher } from './event-fetcher.ts';
+import type { EventRange, TopicDigest } from '../messages.ts';
+import type { OriginLogs } from '../origin-logs.ts';
+import type { TopicContext } from '../topic-context.ts';
+
+export class EventAntiEntropy {
+  readonly #view: MembershipView;
+  readonly #origins: OriginLogs;
+  readonly #fetcher: EventFetcher;
+  #isStarted = false;
+  /** Index of the first publisher in the next digest, if not all fit a packet. */
+  #nextIndex = 0;
+
+  constructor({ origins, view }: TopicContext, fetcher: EventFetcher) {
+    this.#view = view;
+    this.#origins = origins;
+    this.#fetcher = fetcher;
+  }
+
+  start(env: HearsayEnv): void {
+    if (this.#isStarted) return;
+    this.#isStarted = true;
+    env.after(ACTIVE_MS * env.random.float(), Timer.EventAntiEntropy);
+  }
+
+  handleDigestTimer(env: HearsayEnv): void {
+    const peer = this.#view.pickPeer(env.random);
+    if (peer !== undefined && this.#origins.size > 0) this.requestDigest(env, peer);
+    env.after(this.#isActive(env) ? ACTIVE_MS : IDLE_MS, Timer.EventAntiEntropy);
+  }
+
+  /** Sends a joining node the ranges of all stored events. */
+  sendGreeting(env: HearsayEnv, to: Peer): void {
+    const ranges = [...this.#origins.all()].map(({ range }) => range).filter(isNonEmpty);
+    const { checksum } = this.#origins;
+    const pages = new ListPages(ranges, {
+      bytesMax: PAGE_BYTES_MAX,
+      read: (range) => range,
+      bytesOf: () => EVENT_RANGE_BYTES,
+      toMessage: (page): TopicDigest => {
+        return { type: 'topic-digest', purpose: 'greeting', checksum, ranges: page };
+      },
+    });
+    this.#view.streamSender.send(env, to, 'topic-digest', pages);
+  }
+
+  /** Asks a member for its ranges, and sends own ones. */
+  requestDigest(env: HearsayEnv, to: Peer): void {
+    const { checksum } = this.#origins;
+    const ranges = this.#nextRanges();
+    env.send(to, { type: 'topic-digest', purpose: 'question', checksum, ranges });
+  }
+
+  /** Fetches what a member has and this node lacks. Replies to a question. */
+  handleDigest(env: HearsayEnv, from: Peer, { purpose, checksum, ranges }: TopicDigest): void {
+    if (purpose === 'question' && checksum === this.#origins.checksum) {
+      for (const origin of this.#origins.all()) origin.sharedTo = origin.last;
+      return;
+    }
+    // A later greeting may name events that were published after the application began to listen.
+    const { self, selfSlot } = this.#view;
+    const isBeforeJoin = purpose === 'greeting' && (selfSlot < 0 || from === self.greeter);
+    for (const range of ranges) {
+      if (!isNonEmpty(range)) continue;
+      const isReplay = isBeforeJoin && this.#origins.startReplay(env, range);
+      const delayMs = isReplay ? 0 : FETCH_DELAY_MS;
+      const isMissing = this.#fetcher.noteAvailable(env, from, range, delayMs);
+      if (isMissing) coverageMark('event-compared');
+    }
+    if (purpose === 'question') this.#sendDigestReply(env, from, ranges);
+  }
+
+  /** Sends the ranges in which this node has later events. */
+  #sendDigestReply(env: HearsayEnv, to: Peer, theirs: readonly EventRange[]): void {
+    const theirLast = new Map(theirs.map(({ nodeId, last }) => [nodeId, last]));
+    const own = theirs.map(({ nodeId }) => this.#origins.get(nodeId)?.range);
+    const later = new Map<NodeId, EventRange>();
+    for (const range of [...this.#nextRanges(), ...own]) {
+      if (range === undefined || range.last <= (theirLast.get(range.nodeId) ?? 0)) continue;
+      later.set(range.nodeId, range);
+    }
+    if (later.size === 0) return;
+    const { checksum } = this.#origins;
+    const ranges = [...later.values()].slice(0, this.#packetRangesMax);
+    env.send(to, { type: 'topic-digest', purpose: 'answer', checksum, ranges });
+  }
+
+  /** The ranges of as many publishers as fit a packet, in rotation. */
+  #nextRanges(): EventRange[] {
+    const all = [...this.#origins.all()];
+    const count = Math.min(all.length, this.#packetRangesMax);
+    const next = [...all.slice(this.#nextIndex), ...all].slice(0, count);
+    this.#nextIndex = (this.#nextIndex + count) % Math.max(1, all.length);
+    return next.map(({ range }) => range).filter(isNonEmpty);
+  }
+
+  get #packetRangesMax(): number {
+    return Math.floor((this.#view.config.packetBytesMax - LIST_BYTES) / EVENT_RANGE_BYTES);
+  }
+
+  #isActive(env: HearsayEnv): boolean {
+    for (const { lastEventMs } of this.#origins.all())
+      if (env.now - lastEventMs < RECENT_MS) return true;
+    return false;
+  }
+}
+
+function isNonEmpty({ first, last }: EventRange): boolean {
+  return last >= first;
+}
+
+/** Time between comparisons if an event arrived within the last minute, or not. */
+const ACTIVE_MS = 5000;
+const IDLE_MS = 30_000;
+const RECENT_MS = 60_000;
+/** The event may be on its way along the tree. */
+const FETCH_DELAY_MS = 500;
+const PAGE_BYTES_MAX = STREAM_BYTES_MAX - ENVELOPE_BYTES - LIST_BYTES;

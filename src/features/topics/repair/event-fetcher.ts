@@ -1,0 +1,279 @@
+/**
+ * Fetches missing events from members that claim to have them, one member at a time. The first
+ * fetch waits a little, because most lost events are retransmitted on their link.
+ *
+ * If no reachable member has an event any more, it becomes a gap: at once if the publisher or two
+ * members confirm it, otherwise after two minutes.
+ */
+import { RateLimit, coverageMark, type Peer, ROUNDING_MS } from '../../../core/index.ts';
+import type { SeqRange } from '../publisher-event-log.ts';
+import type { HearsayEnv } from '../../../cluster/protocol/env.ts';
+import { Timer } from '../../../membership/timers.ts';
+import type { EventRange, TopicFetch } from '../messages.ts';
+import { RANGE_EVENTS_MAX, RANGES_MAX } from './fetch-responder.ts';
+import type { LinkSender } from '../overlay/link-sender.ts';
+import type { OriginLog } from '../origin-log.ts';
+import type { PublisherRangeRequests } from './publisher-range-requests.ts';
+import type { TopicContext } from '../topic-context.ts';
+
+export class EventFetcher {
+  readonly #topics: TopicContext;
+  readonly #sender: LinkSender;
+  readonly #rangeRequests: PublisherRangeRequests;
+  /** Publishers with missing events. */
+  readonly #incomplete = new Set<OriginLog>();
+  /** Time of the earliest timer that is set. */
+  #timerMs = Infinity;
+  /** For publishers that are not live members. A joining node can miss events of thousands. */
+  readonly #nonMemberLimit = new RateLimit(NON_MEMBER_FETCHES_PER_SECOND_MAX);
+
+  constructor(topics: TopicContext, sender: LinkSender, rangeRequests: PublisherRangeRequests) {
+    this.#topics = topics;
+    this.#sender = sender;
+    this.#rangeRequests = rangeRequests;
+  }
+
+  /** A member announced events. Returns true if some of them are missing here. */
+  noteAvailable(env: HearsayEnv, from: Peer, range: EventRange, delayMs: number): boolean {
+    const { first, last, nodeId } = range;
+    if (last < first) return false;
+    const { origins } = this.#topics;
+    if (env.now < origins.replayUntilMs) origins.startReplay(env, range);
+    const origin = origins.getOrCreate(nodeId);
+    if (origin === undefined) return false;
+    origin.addClaim(from, first, last);
+    // A publisher has all of its own events.
+    if (origin === origins.own || origin.log.next > last) return false;
+    this.scheduleFetch(env, origin, delayMs);
+    return true;
+  }
+
+  /** Fetches missing events of a publisher after a delay, if there are any. */
+  scheduleFetch(env: HearsayEnv, origin: OriginLog, delayMs: number): void {
+    if (origin.claimedLast < origin.log.next) return this.#stopFetching(origin);
+    this.#incomplete.add(origin);
+    origin.missingSinceMs ??= env.now;
+    const atMs = Math.max(env.now + delayMs, origin.openFetch?.deadlineMs ?? 0);
+    if (origin.nextFetchMs <= atMs) return;
+    origin.nextFetchMs = atMs;
+    this.#setTimer(env, atMs);
+  }
+
+  handleFetchTimer(env: HearsayEnv): void {
+    if (env.now >= this.#timerMs - ROUNDING_MS) this.#timerMs = Infinity;
+    let nextMs = Infinity;
+    // With many publishers the timer fires less often, because each call visits all of them.
+    const pauseMs = Math.floor(this.#incomplete.size / ORIGINS_PER_MS);
+    for (const origin of this.#incomplete) {
+      if (origin.nextFetchMs <= env.now + ROUNDING_MS) this.#fetch(env, origin);
+      nextMs = Math.min(nextMs, origin.nextFetchMs);
+    }
+    this.#setTimer(env, Math.max(nextMs, env.now + pauseMs));
+  }
+
+  /** Call it after the events of a reply were stored. Fetches the rest at once. */
+  handleFetchReply(env: HearsayEnv, origin: OriginLog, from: Peer): void {
+    const { openFetch } = origin;
+    if (openFetch?.peer !== from) return;
+    const hasProgress = origin.log.next > openFetch.next;
+    // A reply without progress counts as a failure, so that another member is asked next.
+    if (!hasProgress) this.#noteFailure(origin);
+    const hasMore = hasProgress && origin.log.next <= openFetch.to;
+    openFetch.next = origin.log.next;
+    if (hasMore) openFetch.deadlineMs = env.now + REPLY_MS_MAX; // The next page is on its way.
+    else origin.openFetch = undefined;
+    origin.nextFetchMs = Infinity;
+    this.scheduleFetch(env, origin, 0);
+  }
+
+  #fetch(env: HearsayEnv, origin: OriginLog): void {
+    const { origins } = this.#topics;
+    origin.nextFetchMs = Infinity;
+    const missing = origin.log.missing(origin.claimedLast, RANGES_MAX);
+    const isStored = origins.get(origin.nodeId) === origin;
+    if (missing.length === 0 && isStored) {
+      origins.deliverEvents(env, origin); // They may wait for those of an earlier instance.
+      if (origin.log.highest > origin.last) return this.scheduleFetch(env, origin, RETRY_MS);
+    }
+    if (missing.length === 0 || !isStored) return this.#stopFetching(origin);
+    if (!origins.isMember(origin.publisher) && !this.#nonMemberLimit.allow(env.now)) {
+      coverageMark('fetch-postponed');
+      const delayMs = (1000 * this.#incomplete.size) / NON_MEMBER_FETCHES_PER_SECOND_MAX;
+      return this.scheduleFetch(env, origin, delayMs);
+    }
+    if (origin.openFetch !== undefined) this.#noteFailure(origin); // It timed out.
+    origin.openFetch = undefined;
+    const source = this.#chooseSource(origin);
+    if (source === undefined) this.#skipGapOrRetry(env, origin);
+    else this.#sendFetch(env, origin, source, missing);
+  }
+
+  #sendFetch(env: HearsayEnv, origin: OriginLog, to: Peer, missing: readonly SeqRange[]): void {
+    const { counters, view } = this.#topics;
+    const { next } = origin.log;
+    const { failures, last } = origin.claims.get(to)!;
+    const ranges = rangesToFetch(missing, last);
+    const count = ranges.reduce((sum, range) => sum + range.to - range.from + 1, 0);
+    const fitsPacket = count <= EVENTS_PER_PACKET;
+    const deadlineMs = env.now + this.#replyTimeoutMs(origin, to, fitsPacket);
+    origin.openFetch = { peer: to, next, to: ranges.at(-1)?.to ?? next, deadlineMs };
+    counters.fetches++;
+    const { nodeId } = origin;
+    const message: TopicFetch = {
+      type: 'topic-want',
+      ranges: ranges.map((range) => ({ nodeId, ...range })),
+    };
+    // Every second attempt goes by stream, in case packets do not arrive. So does its reply.
+    if (fitsPacket && failures % 2 === 0) env.send(to, message);
+    else env.sendReliably(to, message, view.nextSeq(), 'bulk');
+    if (origin.failedFetches >= FAILURES_BEFORE_CHECK)
+      this.#rangeRequests.requestRange(env, origin);
+    if (next > origin.replayedTo) this.#graftLink(env, origin, to);
+    origin.nextFetchMs = deadlineMs;
+    this.#setTimer(env, deadlineMs);
+  }
+
+  /**
+   * Grafts the link to a member that has events which did not arrive over the tree. The first time
+   * it does nothing if the tree has a parent, because that retransmits lost events.
+   */
+  #graftLink(env: HearsayEnv, origin: OriginLog, peer: Peer): void {
+    const link = this.#topics.overlay.linkTo(peer);
+    if (link === undefined || link.index === origin.tree.parent) return;
+    if (origin.tree.parent >= 0 && ++origin.fetchesSincePush < FETCHES_BEFORE_GRAFT) return;
+    origin.fetchesSincePush = 0;
+    coverageMark('graft');
+    origin.tree.graft(link.index);
+    link.treeUpdates.add(origin);
+    this.#sender.flush(env, link);
+  }
+
+  /** Doubles with each failure. A small fetch over a link has a short timeout. */
+  #replyTimeoutMs(origin: OriginLog, peer: Peer, fitsPacket: boolean): number {
+    const { failures } = origin.claims.get(peer)!;
+    const rtt = fitsPacket ? this.#topics.overlay.linkTo(peer)?.sendWindow.rtt : undefined;
+    const maxMs = REPLY_MS_MAX * (1 + Math.min(failures, BACKOFF_STEPS_MAX));
+    // No link retransmits an event of a fan-out tree, and a second copy costs only one packet.
+    const isUrgent = this.#topics.usesFanOut(origin) && origin.log.next > origin.replayedTo;
+    const firstMs =
+      LINK_TIMEOUT_FACTOR * ((isUrgent ? rtt?.shortTimeoutMs : rtt?.timeoutMs) ?? maxMs);
+    return Math.min(firstMs * (1 << Math.min(failures, 8)), maxMs);
+  }
+
+  #noteFailure(origin: OriginLog): void {
+    coverageMark('fetch-failed');
+    origin.failedFetches++;
+    const claim = origin.openFetch && origin.claims.get(origin.openFetch.peer);
+    if (claim !== undefined) claim.failures++;
+  }
+
+  /** The live member that claims to have the next event and has failed least. */
+  #chooseSource({ claims, log, publisherFirst }: OriginLog): Peer | undefined {
+    const { roster } = this.#topics.view;
+    let least = publisherFirst > log.next ? FAILURES_MAX_EXPIRED : FAILURES_MAX;
+    let best: Peer | undefined;
+    for (const [peer, { failures, first, last }] of claims) {
+      const hasNext = first <= log.next && last >= log.next;
+      if (!hasNext || failures >= least || !roster.isLivePeer(peer)) continue;
+      best = peer;
+      least = failures;
+    }
+    return best;
+  }
+
+  /** No reachable member has the next event. Skips it if that is certain enough. */
+  #skipGapOrRetry(env: HearsayEnv, origin: OriginLog): void {
+    const { counters, origins } = this.#topics;
+    const { log, missingSinceMs = env.now, publisherFirst } = origin;
+    const laterStarts = this.#laterStarts(origin);
+    let resumeAt = Math.min(lowestStored(origin), ...laterStarts);
+    if (resumeAt === Infinity) return this.#stopFetching(origin); // No later events are known.
+    const waitedMs = env.now - missingSinceMs;
+    const isConfirmed = publisherFirst > log.next;
+    if (isConfirmed) resumeAt = Math.min(resumeAt, publisherFirst);
+    if (!isConfirmed && !this.#isLost(env, origin, laterStarts.length, waitedMs)) {
+      const delayMs = Math.min(RETRY_MS_MAX, RETRY_MS + waitedMs / 4);
+      return this.scheduleFetch(env, origin, delayMs);
+    }
+    counters.gaps++;
+    origins.skipGap(env, origin, resumeAt);
+    this.scheduleFetch(env, origin, 0);
+    // Events behind the gap have been missing for as long.
+    if (this.#incomplete.has(origin)) origin.missingSinceMs = missingSinceMs;
+  }
+
+  /** The first events of all live members that have only events after the next one. */
+  #laterStarts({ claims, log }: OriginLog): number[] {
+    const { roster } = this.#topics.view;
+    return [...claims].flatMap(([peer, { first }]) =>
+      first > log.next && roster.isLivePeer(peer) ? [first] : [],
+    );
+  }
+
+  /**
+   * True if the next event is probably lost, without a report of its publisher.
+   *
+   * @param witnesses number of members that have only later events
+   */
+  #isLost(env: HearsayEnv, origin: OriginLog, witnesses: number, waitedMs: number): boolean {
+    const isPublisherLive = this.#rangeRequests.requestRange(env, origin);
+    if (waitedMs >= GAP_MS) return witnesses > 0 || !isPublisherLive;
+    const others = this.#topics.view.roster.live - 1;
+    const hasEnoughWitnesses = witnesses > 0 && witnesses >= Math.min(WITNESSES_MIN, others);
+    return !isPublisherLive && hasEnoughWitnesses && waitedMs >= GAP_MS_MIN;
+  }
+
+  #stopFetching(origin: OriginLog): void {
+    this.#incomplete.delete(origin);
+    origin.openFetch = undefined;
+    origin.nextFetchMs = Infinity;
+    origin.missingSinceMs = undefined;
+  }
+
+  #setTimer(env: HearsayEnv, atMs: number): void {
+    if (atMs >= this.#timerMs) return;
+    this.#timerMs = atMs;
+    env.after(Math.max(0, atMs - env.now), Timer.EventFetch);
+  }
+}
+
+/** The missing events up to `last`, as many as one fetch may request. */
+function rangesToFetch(missing: readonly SeqRange[], last: number): SeqRange[] {
+  const ranges: SeqRange[] = [];
+  let left = RANGE_EVENTS_MAX;
+  for (const { from, to: end } of missing) {
+    const to = Math.min(end, last, from + left - 1);
+    if (to < from) break;
+    ranges.push({ from, to });
+    left -= to - from + 1;
+  }
+  return ranges;
+}
+
+function lowestStored({ log }: OriginLog): number {
+  for (const { seq } of log.between(log.next, Infinity)) return seq;
+  return Infinity;
+}
+
+/** A round trip around the world, with a stream that must be opened first. */
+const REPLY_MS_MAX = 1000;
+/** Times the acknowledgement timeout of the link, because the other side may be busy. */
+const LINK_TIMEOUT_FACTOR = 1.5;
+const RETRY_MS = 500;
+const RETRY_MS_MAX = 5000;
+/** A joining node needs the events of all departed publishers. There are rarely more than this. */
+const NON_MEMBER_FETCHES_PER_SECOND_MAX = 256;
+const ORIGINS_PER_MS = 16;
+/** Most events are small enough that five fit a packet. */
+const EVENTS_PER_PACKET = 5;
+/** Reached after about ten minutes. */
+const FAILURES_MAX = 150;
+/** For events that the publisher itself no longer has. */
+const FAILURES_MAX_EXPIRED = 8;
+const FAILURES_BEFORE_CHECK = 2;
+const FETCHES_BEFORE_GRAFT = 2;
+const BACKOFF_STEPS_MAX = 3;
+const WITNESSES_MIN = 2;
+const GAP_MS_MIN = 500;
+/** Longer than the partitions during which no event may be lost. */
+const GAP_MS = 120_000;

@@ -1,0 +1,79 @@
+/** Sends stored events to members that fetch them, at a limited rate. */
+import { RateLimit, ENVELOPE_BYTES, STREAM_BYTES_MAX, type Peer } from '../../../core/index.ts';
+import type { HearsayEnv } from '../../../cluster/protocol/env.ts';
+import type { Origin, PublishedEvent } from '../published-event.ts';
+import { runBytes } from '../event-codec.ts';
+import { LIST_BYTES, EVENT_RANGE_BYTES } from '../codec.ts';
+import type { EventRange, TopicFetchReply, TopicFetch } from '../messages.ts';
+import { preparedPages } from '../../../membership/wire/pages.ts';
+import type { TopicContext } from '../topic-context.ts';
+
+export class FetchResponder {
+  readonly #topics: TopicContext;
+  readonly #byteLimit = new RateLimit(REPLY_BYTES_PER_SECOND_MAX);
+
+  constructor(topics: TopicContext) {
+    this.#topics = topics;
+  }
+
+  handleFetch(env: HearsayEnv, from: Peer, { ranges }: TopicFetch): void {
+    const { counters, origins, traces, view } = this.#topics;
+    const available: EventRange[] = [];
+    const pages = new EventPages();
+    for (const { nodeId, from: first, to } of ranges.slice(0, RANGES_MAX)) {
+      const origin = origins.get(nodeId);
+      if (origin === undefined) continue;
+      available.push(origin.range);
+      let left = RANGE_EVENTS_MAX;
+      for (const event of origin.log.between(first, to)) {
+        if (left-- === 0) break;
+        if (pages.areFull || !this.#byteLimit.allow(env.now, event.bytes)) {
+          counters.unansweredFetches++;
+          break;
+        }
+        if (event.form === 'whole') counters.payloads.fetch++;
+        pages.add(origin.publisher, traces.addHop(env, nodeId, event, 'fetch'));
+      }
+    }
+    if (available.length === 0) return;
+    const bytes = pages.lastPageBytes + available.length * EVENT_RANGE_BYTES;
+    const fitsPacket = pages.list.length === 1 && bytes <= view.config.packetBytesMax;
+    const replies = pages.list.map((runs, i): TopicFetchReply => {
+      return { type: 'topic-page', ranges: i === 0 ? available : [], runs };
+    });
+    if (fitsPacket) env.send(from, replies[0]!);
+    else view.streamSender.send(env, from, 'topic-page', preparedPages(replies));
+  }
+}
+
+/** Splits events into messages for a stream. */
+class EventPages {
+  readonly list: { readonly origin: Origin; readonly events: PublishedEvent[] }[][] = [[]];
+  lastPageBytes = LIST_BYTES;
+
+  get areFull(): boolean {
+    return this.list.length >= PAGES_MAX && this.lastPageBytes > PAGE_BYTES_MAX / 2;
+  }
+
+  add(origin: Origin, event: PublishedEvent): void {
+    const bytes = event.bytes + runBytes(origin);
+    if (this.lastPageBytes + bytes > PAGE_BYTES_MAX && this.lastPageBytes > LIST_BYTES) {
+      this.list.push([]);
+      this.lastPageBytes = LIST_BYTES;
+    }
+    this.lastPageBytes += bytes;
+    const runs = this.list.at(-1)!;
+    const run = runs.at(-1);
+    if (run?.origin === origin && run.events.at(-1)!.last < event.seq) run.events.push(event);
+    else runs.push({ origin, events: [event] });
+  }
+}
+
+/** Limits for one fetch: ranges, and events in each. */
+export const RANGES_MAX = 16;
+export const RANGE_EVENTS_MAX = 1024;
+/** More would take longer than the fetching node waits for the next page. */
+const PAGES_MAX = 4;
+const PAGE_BYTES_MAX = STREAM_BYTES_MAX - ENVELOPE_BYTES - RANGES_MAX * EVENT_RANGE_BYTES;
+/** For all members together. */
+const REPLY_BYTES_PER_SECOND_MAX = 8 * 1024 * 1024;

@@ -1,0 +1,66 @@
+import { readFileSync, statSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Command } from 'commander';
+import { expect, onTestFinished, test } from 'vitest';
+import { estimateConverge } from '../../../entries/lab.ts';
+import { SIM_TEXTS } from '../text/texts.ts';
+import { convergeChart } from './converge-chart.ts';
+import { htmlReport } from './html-report.ts';
+import { pngProblem } from './png-problem.ts';
+import { chartSvg } from './render-chart.ts';
+import { checkOutputFlags, writeResultFiles, type OutputFlags } from './result-files.ts';
+
+const results = [5, 50].flatMap((nodes) =>
+  [1, 2, 3].map((seed) => estimateConverge({ mode: 'push', nodes, fanout: 3, loss: 0.1, seed })),
+);
+const chart = convergeChart(results, SIM_TEXTS.en);
+const report = { title: 'A question?', summary: 'An answer.', charts: [chart], table: 'a  b' };
+
+test('a chart is the same SVG each time, with its labels and units', async () => {
+  const svg = await chartSvg(chart);
+  expect(svg).toMatch(/^<svg /);
+  for (const text of [chart.title, 'nodes (logarithmic)', 'rounds', 'fanout', '10 % lost'])
+    expect(svg).toContain(text);
+  expect(await chartSvg(chart)).toBe(svg);
+});
+
+test('a report is one file that loads nothing, and texts stay texts', async () => {
+  const title = '<script>alert(1)</script>';
+  const page = await htmlReport({ ...report, title, table: 'a & <b>' }, SIM_TEXTS.en);
+  expect(page).toContain('&lt;script&gt;');
+  expect(page).toContain('a &amp; &lt;b&gt;');
+  expect(page).toContain(chart.caption);
+  expect(page.replaceAll('http://www.w3.org/', '')).not.toMatch(/https?:|<script|<link|src=/);
+});
+
+test('files are written in the format of their name', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'hearsay-charts-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const flags: OutputFlags = {
+    csv: join(folder, 'a.csv'),
+    chart: join(folder, 'a.PNG'),
+    report: join(folder, 'a.html'),
+    lang: 'en',
+  };
+  await writeResultFiles(new Command(), flags, [{ x: 1 }], () => report);
+  expect(readFileSync(flags.csv!, 'utf8')).toBe('x\n1\n');
+  expect(readFileSync(flags.chart!).subarray(1, 4).toString()).toBe('PNG');
+  expect(statSync(flags.report!).size).toBeGreaterThan(5000);
+});
+
+test.each([{ chart: 'a.jpg' }, { report: 'a.txt' }])('%j is refused before a run', (flags) => {
+  const command = new Command().exitOverride().configureOutput({ writeErr: () => {} });
+  expect(() => checkOutputFlags(command, { ...flags, lang: 'en' })).toThrow(
+    /give a file name that ends in/,
+  );
+});
+
+test('a Chinese PNG needs a font that has the characters', () => {
+  const noFonts = { loadSystemFonts: false };
+  expect(pngProblem('zh', noFonts)).toMatch(
+    /no installed font has Chinese characters: install one/,
+  );
+  expect(pngProblem('en', noFonts)).toBeUndefined();
+});

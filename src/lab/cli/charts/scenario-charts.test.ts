@@ -1,0 +1,75 @@
+import { expect, test } from 'vitest';
+import {
+  headOf,
+  measureScenario,
+  planSweep,
+  recordEventRoute,
+  sweepRow,
+} from '../../../entries/lab.ts';
+import type { SweepParameter, SweepResults } from '../../../entries/lab.ts';
+import { parseScenario } from '../../../entries/sim.ts';
+import { shownMeasure } from '../text/measures.ts';
+import { SIM_TEXTS } from '../text/texts.ts';
+import type { Chart } from './chart.ts';
+import { detectionChart } from './detection-chart.ts';
+import { eventRouteChart } from './event-route-chart.ts';
+import { chartSvg } from './render-chart.ts';
+import { spreadChart } from './spread-chart.ts';
+import { sweepCharts } from './sweep-chart.ts';
+
+const texts = SIM_TEXTS.en;
+const data = {
+  nodes: 4,
+  timeline: [{ atMs: '10s', type: 'crash', node: 'n2' }],
+  untilMs: '30s',
+};
+
+function sweep(...parameters: readonly SweepParameter[]): SweepResults {
+  const plan = planSweep({ data, parameters, seeds: [1, 2] });
+  const rows = plan.runs.map((run) => sweepRow(run, measureScenario(run.scenario)));
+  return { head: headOf(plan), rows };
+}
+
+/** Draws the charts and returns their texts. */
+async function drawn(charts: readonly Chart[]): Promise<string[][]> {
+  const pictures = await Promise.all(charts.map(chartSvg));
+  return pictures.map((svg) => {
+    expect(svg).not.toMatch(/NaN|undefined|Infinity/);
+    return Array.from(svg.matchAll(/<text[^>]*>([^<]*)</g), ([, text]) => text!);
+  });
+}
+
+test('a run has a curve for each kind of change, and its detection times', async () => {
+  const { runs } = planSweep({ data, parameters: [], seeds: [1, 2] });
+  const measured = runs.map(({ scenario }) => measureScenario(scenario));
+  const [curves, bars] = await drawn([
+    spreadChart(measured, texts),
+    detectionChart(measured, texts),
+  ]);
+  expect(curves).toEqual(expect.arrayContaining(['start', 'crash', 'seconds after the change']));
+  expect(curves).not.toContain('leave');
+  expect(bars).toContain('seconds after the crash');
+});
+
+test('the charts of a sweep depend on its parameters', async () => {
+  const nodes = { name: 'nodes', values: [4, 6] };
+  const loss = { name: 'loss', values: [0, 0.1] };
+  const design = { name: 'design', values: ['hearsay', 'heartbeat'] };
+  const measure = shownMeasure('crashKnown100Ms', texts);
+  const titles = (results: SweepResults) =>
+    sweepCharts(results, measure, texts).map(({ title }) => title);
+  const lines = ['crash known to 100 %, ms, by nodes', 'bytes/s, mean node, by nodes'];
+  expect(titles(sweep(nodes))).toEqual(lines);
+  expect(titles(sweep(nodes, loss))).toEqual([...lines, 'crash known to 100 %, ms, shaded']);
+  const [compared] = await drawn(sweepCharts(sweep(design), measure, texts));
+  expect(compared).toEqual(expect.arrayContaining(['hearsay', 'heartbeat', 'false deaths']));
+  const [panels] = await drawn(sweepCharts(sweep(nodes, loss, design), measure, texts));
+  expect(panels).toEqual(expect.arrayContaining(['design hearsay', 'design heartbeat']));
+});
+
+test('an event has a chart of its way to the nodes', async () => {
+  const timeline = [{ atMs: '10s', command: 'publish', node: 'n1', argument: '=hello' }];
+  const scenario = parseScenario({ nodes: 4, timeline, untilMs: '20s' });
+  const [labels] = await drawn([eventRouteChart(recordEventRoute(scenario, 1), texts)]);
+  expect(labels).toContain('nodes that have the event');
+});

@@ -1,0 +1,112 @@
+import { Option, type Command } from 'commander';
+import { ADVICE_RUNS_MAX, type Advice, type AdviceOptions } from '../../advice/advise.ts';
+import { adviseInPool } from '../../pool/advise-pool.ts';
+import { runBytes } from '../../pool/run-cost.ts';
+import { adviceChart } from '../charts/advice-chart.ts';
+import { addOutputFlags, checkOutputFlags, writeResultFiles } from '../charts/result-files.ts';
+import type { OutputFlags } from '../charts/result-files.ts';
+import type { ResultReport } from '../charts/html-report.ts';
+import { ExitCode } from '../../../cli/exit-codes.ts';
+import { integerBetween, parseFraction, parseMilliseconds } from '../../../cli/flags.ts';
+import { writeText } from '../../../cli/output.ts';
+import { adviceSummary, adviceText } from '../text/advice-text.ts';
+import type { SimTexts } from '../text/english.ts';
+import { SIM_TEXTS } from '../text/texts.ts';
+import { checkMemory } from './check-memory.ts';
+import { workersOption } from './measure-runs.ts';
+import { printJson } from './print-json.ts';
+import { Progress } from './progress.ts';
+
+interface AdviseFlags extends OutputFlags {
+  readonly nodes: number;
+  readonly loss: number;
+  readonly rtt: number;
+  readonly detectWithin: number;
+  readonly bytesPerSecond: number;
+  readonly seed: number;
+  readonly workers: number;
+  readonly json?: boolean;
+}
+
+const EXAMPLES = `
+Simulates failures of machines with different probe intervals. Crashed processes
+are detected sooner, because their machine refuses connections. Bytes include no
+headers of IP and UDP (28 bytes per packet). Exit code 1: no settings keep both
+limits.
+
+Example:
+  hearsay sim advise --nodes 500 --loss 0.02 --rtt 40 --detect-within 5s \\
+    --bytes-per-second 2000`;
+
+export function registerAdvise(sim: Command): void {
+  const command = sim.command('advise');
+  addOutputFlags(command)
+    .description('find settings that detect failures in time with little traffic')
+    .addOption(
+      new Option('--nodes <n>', 'cluster size').argParser(integerBetween(2, 2000)).default(100),
+    )
+    .addOption(
+      new Option('--loss <p>', 'fraction of packets lost, 0 to below 1')
+        .argParser(parseFraction)
+        .default(0),
+    )
+    .addOption(
+      new Option('--rtt <time>', 'round-trip time, in ms or as 40ms')
+        .argParser(parseMilliseconds)
+        .default(20),
+    )
+    .addOption(
+      new Option('--detect-within <time>', 'time in which all members know of a failure')
+        .argParser(parseMilliseconds)
+        .default(10_000, '10s'),
+    )
+    .addOption(
+      new Option('--bytes-per-second <b>', 'most that a node may send each second')
+        .argParser(integerBetween(1, 10 ** 9))
+        .default(1000),
+    )
+    .addOption(
+      new Option('--seed <s>', 'random seed; equal seeds give equal runs')
+        .argParser(integerBetween(0, 2 ** 52))
+        .default(1),
+    )
+    .addOption(workersOption())
+    .option('--json', 'print JSON')
+    .addHelpText('after', EXAMPLES)
+    .action(async (flags: AdviseFlags) => {
+      checkOutputFlags(command, flags);
+      const options: AdviceOptions = {
+        nodes: flags.nodes,
+        loss: flags.loss,
+        rttMs: flags.rtt,
+        detectWithinMs: flags.detectWithin,
+        bytesPerSecond: flags.bytesPerSecond,
+        seed: flags.seed,
+      };
+      const workers = Math.min(flags.workers, checkMemory(command, runBytes(options)));
+      const progress = new Progress(ADVICE_RUNS_MAX, 'runs');
+      const advice = await adviseInPool(options, workers, () => progress.step());
+      progress.clear();
+      const texts = SIM_TEXTS[flags.lang];
+      const text = adviceText(advice, options, texts);
+      if (flags.json === true) printJson([{ ...advice }], true);
+      else writeText(text);
+      const rows = advice.tradeOff.map((settings) => ({ ...settings }));
+      await writeResultFiles(command, flags, rows, () => reportOf(advice, options, text, texts));
+      if (!advice.isFastEnough || !advice.isCheapEnough) process.exitCode = ExitCode.Failed;
+    });
+}
+
+function reportOf(
+  advice: Advice,
+  options: AdviceOptions,
+  table: string,
+  texts: SimTexts,
+): ResultReport {
+  return {
+    title: texts.advise.question,
+    summary: adviceSummary(advice, options, texts),
+    charts: [adviceChart(advice, options, texts)],
+    table,
+  };
+}

@@ -1,0 +1,56 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Command } from 'commander';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { COMPARED_DESIGNS, SCENARIO_DESIGNS, type SweepRow } from '../../../entries/lab.ts';
+import { widthOf } from '../../../cli/text/width.ts';
+import { registerCompare } from './compare.ts';
+
+/** Runs `hearsay sim compare …` without a file and returns its output. */
+async function compare(...words: string[]): Promise<string> {
+  let out = '';
+  const write = vi.spyOn(process.stdout, 'write').mockImplementation((text) => {
+    out += String(text);
+    return true;
+  });
+  onTestFinished(() => write.mockRestore());
+  const program = new Command().exitOverride().configureOutput({ writeErr: () => {} });
+  registerCompare(program);
+  await program.parseAsync(['compare', '--runs', '1', ...words], { from: 'user' });
+  return out;
+}
+
+test('the comparison has every protocol with members', () => {
+  const { rumor: _rumor, ...others } = SCENARIO_DESIGNS;
+  expect([...COMPARED_DESIGNS].sort()).toEqual(Object.keys(others).sort());
+});
+
+test('without a file, a row of 80 columns answers all questions about a protocol', async () => {
+  const vary = ['--vary', 'design=hearsay,akka', '--vary', 'nodes=4,6,8'];
+  const folder = mkdtempSync(join(tmpdir(), 'hearsay-compare-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const again = ['--resume', '--out', join(folder, 'results.jsonl')];
+  for (const language of ['en', 'zh']) {
+    const out = await compare(...vary, ...again, '--lang', language);
+    expect(out.split('\n').filter((line) => widthOf(line) > 80)).toEqual([]);
+    expect(out).toMatch(/^hearsay( +\d+(\.\d)?){9}$/m);
+    expect(out).toMatch(/n=4 +n=6 +n=8/);
+  }
+});
+
+test('each run of the standard comparison names its situation', async () => {
+  const vary = ['--vary', 'design=serf', '--vary', 'nodes=4'];
+  const rows = JSON.parse(await compare(...vary, '--json')) as SweepRow[];
+  const situations = rows.map(({ settings }) => settings['situation']);
+  expect(situations).toEqual(['join', 'crash', 'power-off', 'overload', 'partition']);
+});
+
+test.each([
+  ['loss=0.1', /loss needs a scenario file/],
+  ['nodes=3', /whole numbers from 4, not 3/],
+  ['nodes=many', /not many/],
+  ['design=raft', /no design "raft"/],
+])('--vary %s is refused without a file', async (vary, message) => {
+  await expect(compare('--vary', vary)).rejects.toThrow(message);
+});

@@ -1,0 +1,160 @@
+import { InvalidArgumentError, Option, type Command } from 'commander';
+import { compare, REFERENCES, runsFor, type Comparison } from '../../rumor/references.ts';
+import { LATENCY_MAX, RUMOR_NODES_MAX, spreadRumors } from '../../rumor/rumor.ts';
+import type { RumorOptions } from '../../rumor/rumor.ts';
+import { RUMOR_MODES, type RumorMode } from '../../../systems/rumor/config.ts';
+import { rumorBytes } from '../../rumor/memory.ts';
+import { STOP_RULES, type StopRuleName } from '../../../systems/rumor/stop-rule.ts';
+import type { LatencyRange } from '../../rumor/latency-simulation.ts';
+import { exitWithUsageError, integerBetween, parseFraction } from '../../../cli/flags.ts';
+import { checkMemory } from './check-memory.ts';
+import { Progress } from './progress.ts';
+import { referencesText, rumorText } from '../text/rumor-text.ts';
+import { writeError, writeText } from '../../../cli/output.ts';
+import { printJson } from './print-json.ts';
+
+interface RumorFlags {
+  readonly mode: RumorMode;
+  readonly fanout: number;
+  readonly stop: StopRuleName;
+  readonly k?: number;
+  readonly nodes: number;
+  readonly loss: number;
+  readonly latency?: LatencyRange;
+  readonly runs?: number;
+  readonly seed: number;
+  readonly references?: boolean;
+  readonly json?: boolean;
+}
+
+const FANOUT_MAX = 1000;
+const K_MAX = 1000;
+const RUNS_MAX = 100_000;
+/** Gives a standard error of a tenth of the standard deviation. */
+const RUNS_DEFAULT = 100;
+
+const EXAMPLES = `
+Rounds are synchronous. In each round a node draws its contacts at random from
+all nodes, itself included. Rounds are counted until all nodes know the rumor,
+or with a stop rule until no node sends it any more. Messages are transmissions
+of the rumor; requests for it are not counted. With --loss, requests and the
+replies that a stop rule needs are lost, too. With --latency, each message takes
+a random time; a node still spreads the rumor from the round after it arrived.
+
+A node stops sending by one of these rules:
+  none              never
+  infect-and-die    after one round
+  blind-coin        after each round with probability 1/k
+  blind-counter     after k rounds
+  feedback-coin     with probability 1/k for each contact that knew the rumor
+  feedback-counter  after k successive rounds in which all contacts knew it
+  transmit-limited  after the round of its k-th transmission
+
+Examples:
+  hearsay sim rumor --mode push --nodes 100000 --runs 20
+  hearsay sim rumor --fanout 3 --stop infect-and-die --loss 0.1
+  hearsay sim rumor --mode push-pull --latency 0.1..2
+  hearsay sim rumor --stop feedback-counter --k 2 --runs 1000 --json
+  hearsay sim rumor --references             compare with published values`;
+
+export function registerRumor(sim: Command): void {
+  const command = sim
+    .command('rumor')
+    .description('simulate how one rumor spreads: rounds, nodes not reached, messages')
+    .addOption(
+      new Option('--mode <mode>', 'direction in which the rumor travels')
+        .choices(RUMOR_MODES)
+        .default('push'),
+    )
+    .addOption(
+      new Option('--fanout <k>', 'number of contacts of a node in each round')
+        .argParser(integerBetween(1, FANOUT_MAX))
+        .default(1),
+    )
+    .addOption(
+      new Option('--stop <rule>', 'rule by which a node stops sending')
+        .choices(STOP_RULES)
+        .default('none'),
+    )
+    .addOption(
+      new Option('--k <c>', 'parameter k of the stop rule').argParser(integerBetween(1, K_MAX)),
+    )
+    .addOption(
+      new Option('--nodes <n>', 'number of nodes')
+        .argParser(integerBetween(1, RUMOR_NODES_MAX))
+        .default(1000),
+    )
+    .addOption(
+      new Option('--loss <p>', 'fraction of messages lost, 0 to below 1')
+        .argParser(parseFraction)
+        .default(0),
+    )
+    .addOption(
+      new Option(
+        '--latency <min..max>',
+        'time that a message travels, in rounds, such as 0.1..0.5 (default: within the round)',
+      ).argParser(parseLatency),
+    )
+    .addOption(
+      new Option(
+        '--runs <r>',
+        `number of runs, with seeds s, s+1, … (default: ${RUNS_DEFAULT})`,
+      ).argParser(integerBetween(1, RUNS_MAX)),
+    )
+    .addOption(
+      new Option('--seed <s>', 'random seed; equal seeds give equal runs')
+        .argParser(integerBetween(0, Number.MAX_SAFE_INTEGER - RUNS_MAX))
+        .default(1),
+    )
+    .option('--references', 'compare with theory and published measurements')
+    .option('--json', 'print JSON: one object; with --references an array')
+    .addHelpText('after', EXAMPLES)
+    .action((flags: RumorFlags) => {
+      if (flags.references === true) runReferences(flags);
+      else runOne(command, flags);
+    });
+}
+
+function runOne(command: Command, flags: RumorFlags): void {
+  const { mode, fanout, stop, nodes, loss, latency, seed, runs = RUNS_DEFAULT } = flags;
+  const hasK = stop !== 'none' && stop !== 'infect-and-die';
+  if (hasK && flags.k === undefined)
+    exitWithUsageError(command, '--k', `${stop} needs a value, such as --k 2`);
+  if (!hasK && flags.k !== undefined)
+    writeError(`--k is ignored: the rule ${stop} has no parameter`);
+  const k = hasK ? flags.k : undefined;
+  const options: RumorOptions = { mode, fanout, stop, k, nodes, loss, latency, runs, seed };
+  checkMemory(command, rumorBytes(options));
+  const progress = new Progress(runs, 'runs');
+  const sample = spreadRumors(options, () => progress.step());
+  progress.clear();
+  if (flags.json === true) printJson([sample.result], true);
+  else writeText(rumorText(sample, seed));
+}
+
+/** Parses `0.1..0.5`, or one number for a constant latency. */
+function parseLatency(text: string): LatencyRange {
+  const [min, max = min, ...more] = text
+    .split('..')
+    .map((part) => (part === '' ? NaN : Number(part)));
+  if (more.length === 0 && min! >= 0 && min! <= max! && max! <= LATENCY_MAX) return [min!, max!];
+  throw new InvalidArgumentError(`Give rounds such as 0.1..0.5, from 0 to ${LATENCY_MAX}.`);
+}
+
+function runReferences(flags: RumorFlags): void {
+  const progress = new Progress(REFERENCES.length, 'settings');
+  const comparisons = REFERENCES.flatMap((reference) => {
+    const compared = compare(reference, flags.runs ?? runsFor(reference), flags.seed);
+    progress.step();
+    return compared;
+  });
+  progress.clear();
+  if (comparisons.some(({ agrees }) => !agrees)) process.exitCode = 1;
+  if (flags.json === true) printJson(comparisons.map(comparisonJson), false);
+  else writeText(referencesText(comparisons));
+}
+
+function comparisonJson({ reference, ...measured }: Comparison): object {
+  const { source, mode, fanout, stop, k, nodes } = reference;
+  return { source, mode, fanout, stop, k, nodes, ...measured };
+}

@@ -1,0 +1,158 @@
+import { availableParallelism, loadavg } from 'node:os';
+import { Option, type Command } from 'commander';
+import { hasMemberLists } from '../../scenario/spread-tracker.ts';
+import { recordTimeline } from '../../scenario/timeline.ts';
+import { startMeasures } from '../../scenario/measure-scenario.ts';
+import type { MeasuredRun, Measures } from '../../scenario/measure-scenario.ts';
+import type { Scenario } from '../../../sim/scenario.ts';
+import type { Chart } from '../charts/chart.ts';
+import { addOutputFlags, checkOutputFlags, writeResultFiles } from '../charts/result-files.ts';
+import type { OutputFlags } from '../charts/result-files.ts';
+import { detectionChart } from '../charts/detection-chart.ts';
+import { spreadChart } from '../charts/spread-chart.ts';
+import { timelineChart } from '../charts/timeline-chart.ts';
+import { ExitCode } from '../../../cli/exit-codes.ts';
+import { exitWithUsageError, integerBetween } from '../../../cli/flags.ts';
+import { withAgentConditions } from '../live/agent-conditions.ts';
+import { checkLive } from '../live/check-live.ts';
+import { runLive } from '../live/live-run.ts';
+import { writeText } from '../../../cli/output.ts';
+import { faultMarks } from '../text/replay-text.ts';
+import {
+  comparisonText,
+  measuredRow,
+  scenarioRunText,
+  type LiveRuns,
+} from '../text/scenario-run-text.ts';
+import type { SimTexts } from '../text/english.ts';
+import { runSummary } from '../text/run-summary.ts';
+import { SIM_TEXTS } from '../text/texts.ts';
+import { NODES_MAX, RUNS_MAX, SEED_MAX } from './common-flags.ts';
+import { printJson } from './print-json.ts';
+import { measureRuns, workersOption } from './measure-runs.ts';
+import { Progress } from './progress.ts';
+import { readScenarioFile, scenarioIn } from './scenario-file.ts';
+
+interface RunFlags extends OutputFlags {
+  readonly runs: number;
+  readonly workers: number;
+  readonly seed?: number;
+  readonly nodes?: number;
+  readonly live?: number;
+  readonly json?: boolean;
+}
+
+const RUNS_DEFAULT = 5;
+
+const HELP = `
+FILE describes a cluster, its network, and faults and commands on a timeline, in
+YAML or JSON. docs/scenarios.md has the format, examples/scenarios/ has examples.
+Exit code 1: a run violated a check of the file.
+
+Examples:
+  hearsay sim run examples/scenarios/crash-under-loss.yaml
+  hearsay sim run crash.yaml --runs 20 --nodes 50 --csv crash.csv`;
+
+export function registerRun(sim: Command): void {
+  const command = addOutputFlags(sim.command('run'))
+    .argument('<file>', 'a scenario in YAML or JSON')
+    .description('run a scenario file with several seeds and measure the cluster')
+    .addOption(
+      new Option('--runs <r>', 'number of runs, with seeds s, s+1, …')
+        .argParser(integerBetween(1, RUNS_MAX))
+        .default(RUNS_DEFAULT),
+    )
+    .addOption(
+      new Option('--seed <s>', 'first seed (default: that of the file, or 1)').argParser(
+        integerBetween(0, SEED_MAX),
+      ),
+    )
+    .addOption(
+      new Option('--nodes <n>', 'cluster size, instead of that of the file').argParser(
+        integerBetween(1, NODES_MAX),
+      ),
+    )
+    .addOption(workersOption())
+    .addOption(
+      new Option('--live [runs]', 'also run it with real agents on this machine, and compare')
+        .argParser(integerBetween(1, LIVE_RUNS_MAX))
+        .preset('1'),
+    )
+    .option('--json', 'print JSON: an array with one object for each run')
+    .addHelpText('after', HELP)
+    .action(async (file: string, flags: RunFlags) => {
+      checkOutputFlags(command, flags);
+      const scenario = readScenario(command, file, flags);
+      const { seed: first = scenario.seed } = flags;
+      const measured = flags.live === undefined ? scenario : withAgentConditions(scenario);
+      const plan = Array.from({ length: flags.runs }, (_, i) => ({ ...measured, seed: first + i }));
+      const advice = 'a smaller --runs takes less';
+      const runs: MeasuredRun[] = [];
+      for await (const run of measureRuns(command, plan, flags.workers, advice)) runs.push(run);
+      const texts = SIM_TEXTS[flags.lang];
+      const print = (text: string): void => void (flags.json !== true && writeText(text));
+      let text = scenarioRunText(scenario, runs, texts);
+      print(text);
+      const live = await measureLive(scenario, flags.live ?? 0);
+      if (live.measures.length > 0) {
+        const comparison = comparisonText(runs, live, texts);
+        print(comparison);
+        text += comparison;
+      }
+      const liveRuns = live.measures.map((measures) => ({ live: true, measures }));
+      if (flags.json === true) printJson([...runs, ...liveRuns], false);
+      const isSound = runs.every(
+        ({ violations, failure }) => violations.length === 0 && failure === undefined,
+      );
+      if (!isSound) process.exitCode = ExitCode.Failed;
+      return writeResultFiles(command, flags, runs.map(measuredRow), () => ({
+        title: scenario.title ?? texts.run.question,
+        summary: [scenario.description, runSummary(runs, texts)].join(' '),
+        charts: [
+          spreadChart(runs, texts),
+          ...(runs.some(({ spread }) => spread.crash) ? [detectionChart(runs, texts)] : []),
+          ...(flags.report === undefined ? [] : timelinesOf({ ...scenario, seed: first }, texts)),
+        ],
+        table: text,
+      }));
+    });
+}
+
+function readScenario(command: Command, file: string, { live, nodes }: RunFlags): Scenario {
+  return readScenarioFile(command, file, (data) => {
+    if (nodes !== undefined && 'nodes' in data && Array.isArray(data.nodes)) {
+      const text = 'the file lists its nodes by name: change it there';
+      exitWithUsageError(command, '--nodes', text);
+    }
+    const scenario = scenarioIn(data, nodes === undefined ? {} : { nodes });
+    if (live !== undefined) checkLive(scenario, data);
+    return scenario;
+  });
+}
+
+/** How the nodes saw one member in the first run, if anything happened in it. */
+function timelinesOf(scenario: Scenario, texts: SimTexts): Chart[] {
+  if (scenario.faults.length === 0 || !hasMemberLists(scenario)) return [];
+  return [timelineChart(recordTimeline(scenario), faultMarks(scenario, texts), texts)];
+}
+
+/** Runs the scenario with real agents, one run after the other. */
+async function measureLive(scenario: Scenario, runs: number): Promise<LiveRuns> {
+  const seconds = Math.floor(scenario.untilMs / 1000);
+  const progress = new Progress(runs * seconds, 'seconds with real agents');
+  const all: Measures[] = [];
+  while (all.length < runs) {
+    progress.show('starting the agents');
+    const { measures } = await runLive(
+      scenario,
+      (run) => startMeasures(run, scenario),
+      () => progress.step(),
+    );
+    all.push(measures);
+  }
+  progress.clear();
+  return { measures: all, load: loadavg()[0]!, cores: availableParallelism() };
+}
+
+/** Each run takes as long as the scenario says. */
+const LIVE_RUNS_MAX = 1000;

@@ -1,0 +1,154 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { Option, type Command } from 'commander';
+import { SearchCoverage } from '../../search/search-coverage.ts';
+import { searchSeed, type SeedResult } from '../../search/search.ts';
+import { shrink } from '../../search/shrink.ts';
+import { SUBJECT_NAMES } from '../../search/search-targets.ts';
+import { recordReplay } from '../../../sim/replay.ts';
+import type { Violation } from '../../../sim/checkers/checker.ts';
+import { ExitCode } from '../../../cli/exit-codes.ts';
+import { exitWithUsageError, integerBetween } from '../../../cli/flags.ts';
+import { counted } from '../../../cli/text/counted.ts';
+import { searchText, violationText } from '../text/search-text.ts';
+import { BUILD } from '../../../cli/build-name.ts';
+import { writeText } from '../../../cli/output.ts';
+import { printJson } from './print-json.ts';
+import { Progress } from './progress.ts';
+import { designOption } from './design-option.ts';
+
+interface SearchFlags {
+  readonly seeds: number;
+  readonly from: number;
+  readonly nodes?: number;
+  readonly design: string;
+  readonly out: string;
+  readonly shrinkRuns: number;
+  readonly first?: boolean;
+  readonly json?: boolean;
+}
+
+/** A violation with the size of its smallest scenario. */
+interface FoundViolation {
+  readonly seed: number;
+  readonly violation: Violation;
+  readonly scenario: { readonly nodes: number; readonly faults: number; readonly untilMs: number };
+  /** Number of scenarios tried to find the smallest one. */
+  readonly shrinkRuns: number;
+  readonly file: string;
+}
+
+const SEEDS_DEFAULT = 200;
+const SEEDS_MAX = 10_000_000;
+/** Larger clusters are slow and have shown no other bugs. */
+const NODES_MAX = 1_000;
+
+const HELP = `
+Each seed gives a cluster and some minutes of faults: crashes, pauses,
+partitions, wrong clocks, name conflicts. Afterwards the checkers look for
+violations of the guarantees. A scenario with a violation is reduced to a small
+one and written to a file for "hearsay sim replay FILE". Exit code 1: there was
+a violation.
+
+Examples:
+  hearsay sim search --seeds 2000
+  hearsay sim search --from 194 --seeds 1 --json
+  hearsay sim search --design heartbeat --nodes 5`;
+
+export function registerSearch(sim: Command): void {
+  const command = sim
+    .command('search')
+    .description('look for bugs: run random scenarios and check the guarantees')
+    .addOption(
+      new Option('--seeds <n>', 'number of scenarios')
+        .argParser(integerBetween(1, SEEDS_MAX))
+        .default(SEEDS_DEFAULT),
+    )
+    .addOption(
+      new Option('--from <s>', 'first seed')
+        .argParser(integerBetween(0, Number.MAX_SAFE_INTEGER - SEEDS_MAX))
+        .default(1),
+    )
+    .addOption(
+      new Option('--nodes <n>', 'cluster size (default: random, 2 to 40)').argParser(
+        integerBetween(2, NODES_MAX),
+      ),
+    )
+    .addOption(designOption('protocol to test', SUBJECT_NAMES).default('hearsay'))
+    .addOption(
+      new Option('--shrink-runs <n>', 'maximum number of runs to reduce a scenario')
+        .argParser(integerBetween(0, 1_000_000))
+        .default(400),
+    )
+    .option('--first', 'stop after the first violation')
+    .option('--out <dir>', 'directory for recorded scenarios', '.')
+    .option('--json', 'print JSON')
+    .addHelpText('after', HELP)
+    .action((flags: SearchFlags) => {
+      const { design, from } = flags;
+      const { found, coverage, seeds, seconds } = search(command, flags);
+      if (flags.json === true) {
+        printJson([{ design, from, seeds, seconds, found, coverage }], true);
+      } else {
+        const violations = found.length;
+        writeText(searchText({ design, from, seeds, seconds, violations, coverage }));
+      }
+      if (found.length > 0) process.exitCode = ExitCode.Failed;
+    });
+}
+
+function search(command: Command, flags: SearchFlags) {
+  const { design, from, nodes, seeds } = flags;
+  const startMs = Date.now();
+  const progress = new Progress(seeds, 'seeds');
+  const coverage = new SearchCoverage();
+  const found: FoundViolation[] = [];
+  let end = from;
+  while (end < from + seeds && !(flags.first === true && found.length > 0)) {
+    const seed = end++;
+    const result = searchSeed({
+      seed,
+      design,
+      build: BUILD,
+      ...(nodes !== undefined && { nodes }),
+    });
+    coverage.add(result);
+    if (result.violation !== undefined) found.push(saveViolation(command, flags, result, progress));
+    progress.step(found.length > 0 ? counted(found.length, 'violation') : '');
+  }
+  progress.clear();
+  const seconds = (Date.now() - startMs) / 1000;
+  return { found, coverage: coverage.list(), seeds: end - from, seconds };
+}
+
+/** Reduces the scenario, writes it to a file, and prints the violation. */
+function saveViolation(
+  command: Command,
+  flags: SearchFlags,
+  result: SeedResult,
+  progress: Progress,
+): FoundViolation {
+  const { seed, scenario, violation } = result;
+  const shrunk = shrink(scenario, violation!.checker, {
+    runsMax: Math.max(1, flags.shrinkRuns), // The first run repeats the scenario.
+  });
+  const file = join(flags.out, `${flags.design}-${seed}.json`);
+  const replay = recordReplay(shrunk.scenario, shrunk.outcome);
+  try {
+    mkdirSync(flags.out, { recursive: true });
+    writeFileSync(file, `${JSON.stringify(replay, undefined, 2)}\n`);
+  } catch (error) {
+    exitWithUsageError(command, '--out', error instanceof Error ? error.message : String(error));
+  }
+  progress.clear();
+  if (flags.json !== true) writeText(violationText(seed, shrunk, file));
+  const { nodes, faults, untilMs } = shrunk.scenario;
+  const size = typeof nodes === 'number' ? nodes : nodes.length;
+  return {
+    seed,
+    violation: shrunk.violation,
+    scenario: { nodes: size, faults: faults.length, untilMs },
+    shrinkRuns: shrunk.runs,
+    file,
+  };
+}

@@ -1,0 +1,105 @@
+import { Option, type Command } from 'commander';
+import { recordEventRoute } from '../../scenario/event-route.ts';
+import { recordTimeline } from '../../scenario/timeline.ts';
+import type { Row } from '../../../core/table.ts';
+import type { Scenario } from '../../../sim/scenario.ts';
+import { eventRouteChart } from '../charts/event-route-chart.ts';
+import type { ResultReport } from '../charts/html-report.ts';
+import { addOutputFlags, checkOutputFlags, writeResultFiles } from '../charts/result-files.ts';
+import type { OutputFlags } from '../charts/result-files.ts';
+import { timelineChart } from '../charts/timeline-chart.ts';
+import { integerBetween } from '../../../cli/flags.ts';
+import { writeText } from '../../../cli/output.ts';
+import type { SimTexts } from '../text/english.ts';
+import { eventRouteText } from '../text/event-route-text.ts';
+import { faultMarks } from '../text/replay-text.ts';
+import { SIM_TEXTS } from '../text/texts.ts';
+import { causesText, timelineText } from '../text/timeline-text.ts';
+import { SEED_MAX } from './common-flags.ts';
+import { printJson } from './print-json.ts';
+import { readScenarioFile, scenarioIn } from './scenario-file.ts';
+
+interface ShowFlags extends OutputFlags {
+  readonly member?: string;
+  readonly event?: number;
+  readonly seed?: number;
+  readonly json?: boolean;
+}
+
+const HELP = `
+Runs a scenario or a recorded run, and draws what each node thought of one
+member over time. By default that is the member that the others suspected or
+listed as dead for the longest time. With --event, it shows when an event
+reached each node, and which node sent it.
+
+Examples:
+  hearsay sim show flapping-link.yaml
+  hearsay sim show violation.json --member n3 --report why.html
+  hearsay sim show broadcast-storm.yaml --event 1`;
+
+export function registerShow(sim: Command): void {
+  const command = addOutputFlags(sim.command('show'))
+    .argument('<file>', 'a scenario or a recorded run')
+    .description('draw what each node thought of a member over time')
+    .option('--member <name>', 'the member to show')
+    .addOption(
+      new Option('--event <n>', 'show the n-th published event instead')
+        .argParser(integerBetween(1, 1_000_000))
+        .conflicts('member'),
+    )
+    .addOption(
+      new Option('--seed <s>', 'random seed, instead of that of the file').argParser(
+        integerBetween(0, SEED_MAX),
+      ),
+    )
+    .option('--json', 'print JSON')
+    .addHelpText('after', HELP)
+    .action(async (file: string, flags: ShowFlags) => {
+      checkOutputFlags(command, flags);
+      const scenario = readScenarioFile(command, file, (data) =>
+        scenarioIn(data, flags.seed === undefined ? {} : { seed: flags.seed }),
+      );
+      const texts = SIM_TEXTS[flags.lang];
+      const { event, member } = flags;
+      const shown =
+        event === undefined
+          ? showMember(scenario, member, texts)
+          : showEvent(scenario, event, texts);
+      if (flags.json === true) printJson([shown.result], true);
+      else writeText(shown.table);
+      const { charts, rows, table, title } = shown;
+      const summary =
+        scenario.title ?? `${scenario.design}, ${texts.seeds(scenario.seed, scenario.seed)}`;
+      await writeResultFiles(command, flags, rows, () => ({ title, summary, charts, table }));
+    });
+}
+
+interface Shown extends Omit<ResultReport, 'summary'> {
+  /** Printed as JSON. */
+  readonly result: object;
+  /** Written as CSV. */
+  readonly rows: readonly Row[];
+}
+
+function showMember(scenario: Scenario, member: string | undefined, texts: SimTexts): Shown {
+  const timeline = recordTimeline(scenario, member);
+  const faults = faultMarks(scenario, texts);
+  return {
+    result: timeline,
+    rows: timeline.spans.map((span) => ({ ...span })),
+    title: texts.show.question(timeline.member),
+    charts: [timelineChart(timeline, faults, texts)],
+    table: `${timelineText(timeline, texts)}\n${causesText(timeline, faults, texts)}`,
+  };
+}
+
+function showEvent(scenario: Scenario, number: number, texts: SimTexts): Shown {
+  const route = recordEventRoute(scenario, number);
+  return {
+    result: route,
+    rows: route.receipts.map((receipt) => ({ ...receipt })),
+    title: texts.show.event.question(number),
+    charts: [eventRouteChart(route, texts)],
+    table: eventRouteText(route, texts),
+  };
+}

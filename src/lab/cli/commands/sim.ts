@@ -1,0 +1,50 @@
+import {
+  loadCommands,
+  type CommandModules,
+  type RegisterCommand,
+} from '../../../cli/load-commands.ts';
+
+const COMMANDS: CommandModules = {
+  advise: async () => (await import('./advise.ts')).registerAdvise,
+  compare: async () => (await import('./compare.ts')).registerCompare,
+  converge: async () => (await import('./converge.ts')).registerConverge,
+  detect: async () => (await import('./detect.ts')).registerDetect,
+  merge: async () => (await import('./merge.ts')).registerMerge,
+  replay: async () => (await import('./replay.ts')).registerReplay,
+  rumor: async () => (await import('./rumor.ts')).registerRumor,
+  run: async () => (await import('./run.ts')).registerRun,
+  search: async () => (await import('./search.ts')).registerSearch,
+  show: async () => (await import('./show.ts')).registerShow,
+  sweep: async () => (await import('./sweep.ts')).registerSweep,
+  sync: async () => (await import('./sync.ts')).registerSync,
+};
+
+/** Loads `sim` with the command `name`, or with all its commands. */
+export async function loadSim(name?: string): Promise<RegisterCommand> {
+  const commands = await loadCommands(COMMANDS, name);
+  return (program) => {
+    const sim = program
+      .command('sim')
+      .description('simulate a cluster in virtual time')
+      .addHelpText(
+        'after',
+        `
+Examples:
+  hearsay sim converge                 time until all nodes know each other
+  hearsay sim converge --nodes 100 --mode push --seed 7
+  hearsay sim detect --design hearsay --loss 0.05 --runs 20
+  hearsay sim advise --nodes 500 --detect-within 5s
+                                       settings for a cluster
+  hearsay sim rumor --nodes 100000     spread of one rumor
+  hearsay sim run crash.yaml           measure a scenario that you wrote
+  hearsay sim show crash.yaml          why a member flapped, over time
+  hearsay sim sweep crash.yaml --vary nodes=10,100
+                                       the same with many settings
+  hearsay sim compare                  the protocols of known systems
+  hearsay sim search --seeds 2000      random faults; finds violations
+  hearsay sim sync                     cost to synchronize two nodes
+  hearsay sim replay violation.json    repeat a recorded run`,
+      );
+    for (const register of commands) register(sim);
+  };
+}

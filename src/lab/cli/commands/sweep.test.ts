@@ -1,0 +1,186 @@
+import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Command } from 'commander';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import type { SweepRow } from '../../../entries/lab.ts';
+import { parseShard } from '../sweep/shard.ts';
+import { registerMerge } from './merge.ts';
+import { registerCompare } from './compare.ts';
+import { registerSweep } from './sweep.ts';
+
+const SCENARIO = `
+nodes: 4
+timeline:
+  - { atMs: 10s, type: crash, node: n2 }
+untilMs: 30s
+`;
+
+/** A folder with the scenario, and a function that runs `hearsay sim …` there. */
+function workplace(): {
+  at: (name: string) => string;
+  sim: (...words: string[]) => Promise<string>;
+} {
+  const folder = mkdtempSync(join(tmpdir(), 'hearsay-sweep-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const at = (name: string): string => join(folder, name);
+  writeFileSync(at('crash.yaml'), SCENARIO);
+  const sim = async (...words: string[]): Promise<string> => {
+    let out = '';
+    const write = vi.spyOn(process.stdout, 'write').mockImplementation((text) => {
+      out += String(text);
+      return true;
+    });
+    const program = new Command().exitOverride().configureOutput({ writeErr: () => {} });
+    registerSweep(program);
+    registerCompare(program);
+    registerMerge(program);
+    try {
+      await program.parseAsync(words, { from: 'user' });
+    } finally {
+      write.mockRestore();
+    }
+    return out;
+  };
+  return { at, sim };
+}
+
+const VARY = ['--vary', 'nodes=4,6', '--vary', 'loss=0,0.2', '--runs', '2', '--workers', '1'];
+
+test('a sweep prints a row for each setting, and its parts join to the same file', async () => {
+  const { at, sim } = workplace();
+  const out = await sim('sweep', at('crash.yaml'), ...VARY, '--out', at('all.jsonl'));
+  expect(out.match(/^ +[46] +0(\.2)? .* 2$/gm)).toHaveLength(4);
+  for (const part of ['1', '2', '3']) {
+    const file = at(`${part}.jsonl`);
+    await sim('sweep', at('crash.yaml'), ...VARY, '--shard', `${part}/3`, '--out', file);
+  }
+  const again = sim('sweep', at('crash.yaml'), ...VARY, '--out', at('all.jsonl'));
+  await expect(again).rejects.toThrow(/exists: continue it with --resume/);
+  const parts = ['3', '1', '2'].map((part) => at(`${part}.jsonl`));
+  expect(await sim('merge', ...parts, '--out', at('merged.jsonl'))).toBe(out);
+  expect(readFileSync(at('merged.jsonl'), 'utf8')).toBe(readFileSync(at('all.jsonl'), 'utf8'));
+  expect(await sim('merge', parts[0]!)).toContain('6 of 8 runs are missing');
+});
+
+test('an interrupted sweep goes on after the last complete line', async () => {
+  const { at, sim } = workplace();
+  const sweep = ['sweep', at('crash.yaml'), ...VARY, '--out', at('all.jsonl')];
+  await sim(...sweep);
+  const whole = readFileSync(at('all.jsonl'), 'utf8');
+  writeFileSync(at('all.jsonl'), whole.slice(0, whole.length / 2));
+  await sim(...sweep, '--resume');
+  expect(readFileSync(at('all.jsonl'), 'utf8')).toBe(whole);
+  const other = sim(...sweep, '--seed', '5', '--resume');
+  await expect(other).rejects.toThrow(/results of another sweep/);
+  expect(readFileSync(at('all.jsonl'), 'utf8')).toBe(whole);
+});
+
+test('a part may have no runs', async () => {
+  const { at, sim } = workplace();
+  const sweep = ['sweep', at('crash.yaml'), '--vary', 'nodes=4', '--runs', '2', '--shard', '3/3'];
+  expect((await sim(...sweep, '--out', at('3.jsonl'))).trim()).toBe('2 of 2 runs are missing.');
+  expect(await sim('merge', at('3.jsonl'), '--json')).toBe('[]\n');
+});
+
+test('parts may be joined, repeated, incomplete, or saved by an editor', async () => {
+  const { at, sim } = workplace();
+  const sweep = ['sweep', at('crash.yaml'), '--vary', 'nodes=4,6', '--runs', '2'];
+  const out = await sim(...sweep, '--out', at('all.jsonl'));
+  const whole = readFileSync(at('all.jsonl'), 'utf8');
+  const merged = async (content: string | Uint8Array): Promise<string> => {
+    writeFileSync(at('part.jsonl'), content);
+    const text = await sim('merge', at('part.jsonl'));
+    expect(readFileSync(at('part.jsonl'))).toEqual(Buffer.from(content));
+    return text;
+  };
+  const windows = `\uFEFF${whole.replaceAll('\n', '\r\n')}`;
+  const lines = whole.split('\n');
+  const forms = [windows, Buffer.from(windows, 'utf16le'), whole.trimEnd(), whole + windows];
+  for (const form of [...forms, `${whole}{"run":3,"se`]) expect(await merged(form)).toBe(out);
+  expect(await merged(whole.slice(0, -2))).toContain('1 of 4 runs are missing');
+  await expect(merged(lines[0]!.slice(0, 30))).rejects.toThrow('no results yet');
+  await expect(merged(`${lines[0]}\n{\n${lines[1]}`)).rejects.toThrow(/part.jsonl:2: is not/);
+  const other = lines[1]!.replace(/"traceHash":"\w+"/, '"traceHash":"0"');
+  await expect(merged(`${whole}${other}\n`)).rejects.toThrow(/:6: .* one version of hearsay/);
+});
+
+test('a sweep that was killed at its start resumes, but no other file is overwritten', async () => {
+  const { at, sim } = workplace();
+  const sweep = ['sweep', at('crash.yaml'), '--vary', 'nodes=4', '--runs', '1', '--resume'];
+  for (const start of ['', '{"type":"hearsay-sweep","ver']) {
+    writeFileSync(at('part.jsonl'), start);
+    await sim(...sweep, '--out', at('part.jsonl'));
+    expect(readFileSync(at('part.jsonl'), 'utf8').split('\n')).toHaveLength(3);
+  }
+  writeFileSync(at('other.yaml'), SCENARIO);
+  await expect(sim(...sweep, '--out', at('other.yaml'))).rejects.toThrow(/yaml:2: is not a result/);
+  expect(readFileSync(at('other.yaml'), 'utf8')).toBe(SCENARIO);
+});
+
+test('no result overwrites the input or another result', async () => {
+  const { at, sim } = workplace();
+  symlinkSync(at('crash.yaml'), at('link.yaml'));
+  const sweep = ['sweep', at('crash.yaml'), '--vary', 'nodes=4', '--runs', '1'];
+  for (const flags of [
+    ['--csv', at('crash.yaml')],
+    ['--csv', at('link.yaml')],
+    ['--resume', '--out', at('crash.yaml')],
+    ['--csv', at('new.html'), '--report', at('new.html')],
+  ]) {
+    await expect(sim(...sweep, ...flags)).rejects.toThrow(/would be overwritten/);
+  }
+  expect(readFileSync(at('crash.yaml'), 'utf8')).toBe(SCENARIO);
+});
+
+test('designs are compared with the same scenario', async () => {
+  const { at, sim } = workplace();
+  const out = await sim('compare', at('crash.yaml'), '--runs', '1', '--workers', '1');
+  expect(out).toMatch(/^hearsay .*\n(.*\n)*heartbeat /m);
+});
+
+test('a comparison has only the given protocols', async () => {
+  const { at, sim } = workplace();
+  const vary = ['--vary', 'design=hearsay,cassandra', '--runs', '1', '--workers', '1'];
+  const rows = JSON.parse(await sim('compare', at('crash.yaml'), ...vary, '--json')) as SweepRow[];
+  expect(rows.map(({ settings }) => settings['design'])).toEqual(['hearsay', 'cassandra']);
+});
+
+test('violated checks are named, and fail a complete sweep', async () => {
+  const { at, sim } = workplace();
+  onTestFinished(() => void (process.exitCode = undefined));
+  const check = 'checks: [{ type: completeness, boundMs: 1 }]';
+  writeFileSync(at('strict.yaml'), `${SCENARIO}${check}`);
+  const vary = ['--vary', 'nodes=4,5', '--runs', '1', '--workers', '1'];
+  await sim('sweep', at('strict.yaml'), ...vary, '--shard', '1/2');
+  await sim('compare', at('strict.yaml'), '--vary', 'design=hearsay', '--runs', '1');
+  expect(process.exitCode).toBeUndefined();
+  const out = await sim('sweep', at('strict.yaml'), ...vary);
+  expect(out).toMatch(/first is completeness, with nodes 4\./);
+  expect(process.exitCode).toBe(1);
+});
+
+test.each([
+  ['nodes=2', /nodes=2: .*n2/],
+  ['probeIntervalMs=500', /500 must be below probeIntervalMs, 500/],
+  ['nodes+loss=4', /nodes\+loss=4: give values such as 1\+2/],
+  ['nodes', /name and values/],
+  ['probeIntervalMs=1', /probeIntervalMs=1: /],
+])('--vary %s is refused', async (vary, message) => {
+  const { at, sim } = workplace();
+  await expect(sim('sweep', at('crash.yaml'), '--vary', vary)).rejects.toThrow(message);
+});
+
+test('the part comes from the option or from a job array', () => {
+  expect(parseShard('3/8')).toEqual({ index: 2, count: 8 });
+  expect(parseShard('auto/8', { JOB_COMPLETION_INDEX: '0' })).toEqual({ index: 0, count: 8 });
+  const slurm = {
+    SLURM_ARRAY_TASK_ID: '4',
+    SLURM_ARRAY_TASK_MIN: '1',
+    SLURM_ARRAY_TASK_COUNT: '4',
+  };
+  expect(parseShard('auto', slurm)).toEqual({ index: 3, count: 4 });
+  for (const wrong of ['0/8', '9/8', '3', 'auto', 'x/2']) {
+    expect(() => parseShard(wrong, {})).toThrow(/part such as 3\/8/);
+  }
+});

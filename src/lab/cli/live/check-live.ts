@@ -1,0 +1,48 @@
+import { NOT_TUNABLE } from '../../../cluster/options/join-cluster-options.ts';
+import { FieldError, type FieldPath } from '../../../sim/field-error.ts';
+import type { Scenario, ScenarioFault } from '../../../sim/scenario.ts';
+import { nodesOf } from '../../../sim/scenario-nodes.ts';
+import { isPossible } from './live-faults.ts';
+
+/**
+ * Refuses before the run what real agents cannot do.
+ *
+ * @param data the scenario as written
+ * @throws FieldError
+ */
+export function checkLive(scenario: Scenario, data: object): void {
+  const { config, design, network } = scenario;
+  const refuse = (path: FieldPath, why: string): never => {
+    throw new FieldError(path, `--live cannot do this: ${why}`);
+  };
+  if (design !== 'hearsay') refuse(['design'], 'real agents run hearsay');
+  if (scenario.start === 'converged') refuse(['start'], 'real agents have to join');
+  const nodes = nodesOf(scenario);
+  if (nodes.length > NODES_MAX) {
+    refuse(['nodes'], `each agent is a process of 70 MB, so give at most ${NODES_MAX} nodes`);
+  }
+  const renamed = nodes.findIndex(({ member }) => member !== undefined);
+  if (renamed >= 0) refuse(['nodes', renamed, 'member'], 'each agent has a name of its own');
+  for (const option of ['bandwidth', 'duplication', 'reordering'] as const) {
+    if (network[option] !== undefined) refuse(['network', option], IN_SIMULATOR);
+  }
+  const fixed = NOT_TUNABLE.find((option) => option !== 'seeds' && Object.hasOwn(config, option));
+  if (fixed !== undefined) refuse(['config', fixed], 'real agents decide it themselves');
+  if ('identities' in config) refuse(['config', 'identities'], 'real agents need key files');
+  const [key, entries] = timelineOf(data);
+  const impossible = entries.findIndex((entry) => !isPossible(entry));
+  if (impossible >= 0) refuse([key, impossible, 'type'], IN_SIMULATOR);
+}
+
+/** The entries of the timeline as written, and the name of their field. */
+function timelineOf(data: object): readonly [key: string, readonly ScenarioFault[]] {
+  const written = data as { readonly timeline?: object[]; readonly faults?: object[] };
+  const key = written.timeline === undefined ? 'faults' : 'timeline';
+  // An entry with a command may omit its type.
+  const entries = (written[key] ?? []).map((entry) => ({ type: 'command', ...entry }));
+  return [key, entries as object[] as ScenarioFault[]];
+}
+
+const IN_SIMULATOR = 'only the simulator has this fault';
+/** More would need more memory and CPU time than most machines have. */
+const NODES_MAX = 50;

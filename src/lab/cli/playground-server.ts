@@ -1,0 +1,52 @@
+/** The playground's page on this machine, or as a folder. */
+import { spawn } from 'node:child_process';
+import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { httpSettings } from '../../agent/http/http-options.ts';
+import { HttpServer } from '../../agent/http/http-server.ts';
+import { PAGES_FOLDER, WebPages } from '../../agent/http/web-pages.ts';
+import { HearsayError, UsageError } from '../../core/index.ts';
+
+/** Serves the page until the process is stopped, and prints its address. */
+export async function servePlayground(port: number, isOpened: boolean): Promise<void> {
+  const pages = new WebPages('playground');
+  const settings = httpSettings({ http: `127.0.0.1:${port}` })!;
+  const server = await HttpServer.open(settings, async (request) =>
+    pages.respond(request, new URL(request.url).pathname.slice(1)),
+  );
+  const url = `${server.url}/`;
+  process.stdout.write(`The playground is at ${url} until you press Ctrl-C.\n`);
+  if (isOpened) openBrowser(url);
+}
+
+/**
+ * Writes the page to a new folder, or over an earlier version.
+ *
+ * @throws UsageError BAD_OPTION if the folder contains something else
+ */
+export function writePlayground(folder: string): void {
+  const source = join(PAGES_FOLDER, 'playground');
+  if (!existsSync(source)) {
+    throw new HearsayError('FAILED', 'the playground is not built: run `npm run build`');
+  }
+  if (existsSync(folder) && readdirSync(folder).length > 0 && !hasPlayground(folder)) {
+    throw new UsageError('BAD_OPTION', `--out: ${folder} has other files: give an empty folder`);
+  }
+  cpSync(source, folder, { recursive: true });
+  process.stdout.write(`The playground is in ${folder}. Any web server can serve it.\n`);
+}
+
+function hasPlayground(folder: string): boolean {
+  const index = join(folder, 'index.html');
+  return existsSync(index) && readFileSync(index, 'utf8').includes('<title>hearsay playground');
+}
+
+function openBrowser(url: string): void {
+  const [command, ...args] = {
+    darwin: ['open', url],
+    win32: ['cmd', '/c', 'start', url],
+  }[process.platform as string] ?? ['xdg-open', url];
+  const browser = spawn(command!, args, { stdio: 'ignore', detached: true });
+  browser.on('error', () => process.stderr.write(`No browser opened. Open ${url} yourself.\n`));
+  browser.unref();
+}

@@ -1,0 +1,283 @@
+import type { ProbePath } from '../../../membership/events.ts';
+import { chineseDuration } from '../../../cli/text/duration.ts';
+import { percentText } from '../../../cli/text/percent.ts';
+import type { Formula } from '../../scenario/theory.ts';
+import { chineseComparison } from './chinese-comparison.ts';
+import { chineseFaults } from './chinese-faults.ts';
+import type { SimTexts } from './english.ts';
+
+/** `4 个节点` */
+const nodesText = (nodes: number): string => `${nodes} 个节点`;
+
+const formulas: Readonly<Record<Formula, string>> = {
+  'ping-ack': '每个节点在每个探测间隔内发送一个 ping 和一个 ack（SWIM，Das 等，2002）',
+  flooding:
+    '各链路同样快时为 ln n / ln 7 跳，差别很大时最多 1.25 ln n 跳' +
+    '（每个节点有 6 到 8 条链路的随机图，Bhamidi 等，2010）',
+  'first-probe':
+    '一个探测间隔后有节点探测该成员，再过一个间隔探测失败；连接被拒绝时更短（SWIM，Das 等，2002）',
+  suspicion:
+    '首次怀疑之后，再经过怀疑超时的最小值到最大值；连接被拒绝时更短（Lifeguard，Dadgar 等，2017）',
+  heartbeat:
+    '最后一次心跳之后的超时；该心跳最多比崩溃早一个间隔，并且需要时间传播（van Renesse 等，1998）',
+  push: '2 ln n / fanout 轮 gossip（Janson，1999），加上种子节点认识所有节点所需的大约一轮',
+  'push-pull': '两轮 gossip：第一轮后种子节点认识所有节点，并会回复',
+};
+
+const probeResults: Readonly<Record<ProbePath['stream'] | 'unanswered', string>> = {
+  silence: '无应答',
+  refused: '连接被拒绝',
+  gone: '已换成新的实例',
+  open: '尚无应答',
+  untried: '未尝试',
+  unanswered: '自身未回复',
+};
+
+function probeText({ helpers, stream, tookMs }: ProbePath): string {
+  const indirect = helpers.map(({ met, name }) => `${name} ${probeResults[met ?? 'unanswered']}`);
+  const results = [`TCP ${probeResults[stream]}`, ...indirect].join('，');
+  return `探测在 ${Math.round(tookMs)} ms 后失败：${results}`;
+}
+
+export const chinese: SimTexts = {
+  locale: 'zh-CN',
+  changes: { start: '启动', join: '加入', crash: '崩溃', leave: '离开', event: '事件' },
+  faults: chineseFaults,
+  opinions: {
+    alive: '在线',
+    unsound: '不稳定',
+    suspect: '被怀疑',
+    dead: '已失效',
+    left: '已离开',
+    down: '自身未运行',
+    unknown: '未知',
+  },
+  measures: {
+    crashDetectedMs: '崩溃，首次被怀疑 (ms)',
+    eventCopiesPerNode: '事件副本数，节点平均',
+    eventCopiesMax: '事件副本数，最多',
+    eventHopsPerNode: '事件跳数，节点平均',
+    eventHopsMax: '事件跳数，最多',
+    separatedMs: '另一侧全部判为离线 (ms)',
+    healedMs: '分区恢复用时 (ms)',
+    falseSuspicions: '误怀疑次数',
+    falseDeaths: '误判失效次数',
+    pausedDeaths: '暂停时判定失效次数',
+    unsoundMembers: '标记为不稳定的成员数',
+    resurrections: '失效成员重现次数',
+    updatesQueuedMax: '更新队列最大长度',
+    probesPerNodePerSecond: '每秒 ping 和 ack 数',
+    messagesPerNodePerSecond: '每秒消息数，节点平均',
+    messagesPerSecondMax: '每秒消息数，最忙节点',
+    bytesPerNodePerSecond: '每秒字节数，节点平均',
+    bytesBetweenZonesPerSecond: '区域间每秒字节数，总计',
+    bytesPerSecondMax: '每秒字节数，最忙节点',
+  },
+  known: (change, percent) => `${change}，${percent}% 节点得知 (ms)`,
+  columns: {
+    measure: '指标',
+    value: '值',
+    mean: '平均',
+    confidence: '± 95%',
+    theory: '理论',
+    median: '中位数',
+    p95: 'p95',
+    max: '最大',
+    runs: '次数',
+    nodes: '节点数',
+    fanout: 'fanout',
+    rounds: '轮数',
+    range: '最小–最大',
+    timeMs: '用时 (ms)',
+    messagesPerNode: '消息/节点',
+    kilobytesPerNode: 'kB/节点',
+    predicted: '预测',
+    live: '真实 agent',
+    ratio: '比值',
+    change: '变化',
+    curve: '得知变化的节点，随时间',
+    until: '直到',
+    probeInterval: '探测间隔',
+    detectedAfter: '平均检测时间',
+    slowest: '最慢',
+    bytesPerSecond: '字节/节点/秒',
+    falseDeaths: '误判失效',
+  },
+  partOf: (part, all) => `${part}/${all}`,
+  percent: (fraction) => percentText(fraction).replace(' ', ''),
+  duration: chineseDuration,
+  seconds: (seconds) => `${seconds} 秒`,
+  seeds: (first, last) => (first === last ? `种子 ${first}` : `种子 ${first}–${last}`),
+  trace: (hash) => `，轨迹 ${hash}`,
+  scenario: (nodes, faults, commands, seconds) =>
+    [
+      nodesText(nodes),
+      `${faults} 个故障`,
+      ...(commands === 0 ? [] : [`${commands} 条命令`]),
+      `${seconds} 秒`,
+    ].join('，'),
+  textbookProtocol: '这是 heartbeat 协议。测量 hearsay 的协议：--design hearsay',
+  madeBy: (build) => `由 ${build} 生成：`,
+
+  converge: {
+    question: '所有节点要多久才能互相认识？',
+    fanout: (fanout) => `fanout ${fanout}`,
+    loss: (percent) => `消息丢失率 ${percent}`,
+    textbook: (mode) =>
+      '教科书式 gossip：所有节点互相认识需要多少轮。每一轮，每个节点把成员列表发给另外 k 个节点' +
+      `（fanout k）${mode === 'push' ? '' : '，对方回复自己的列表'}。开始时，大家只认识同一个种子节点。`,
+    hint: '以上是模型的结果。要模拟 hearsay 自己的协议，请加 --design hearsay',
+    simulated: (design, percent) => `${design}，消息丢失率 ${percent}：所有节点互相认识所需的时间`,
+    spread: (runs) => `数值为 ${runs} 次运行的平均值 ± 标准差。`,
+    summary: ({ fanout, small, large, lossy, pushPull }) =>
+      [
+        `fanout 为 ${fanout} 时，${nodesText(small.nodes)}需要 ${small.rounds} 轮`,
+        large === undefined ? '。' : `，${nodesText(large.nodes)}需要 ${large.rounds} 轮。`,
+        lossy && `如果 ${lossy.percent} 的消息丢失，则需要 ${lossy.rounds} 轮。`,
+        pushPull && `如果接收方也回复自己的列表（--mode push-pull），只需 ${pushPull} 轮。`,
+      ].join(''),
+    chart: {
+      title: '所有节点互相认识需要多少轮',
+      caption: '线：各次运行的平均值。色带：一个标准差。',
+      nodes: '节点数（对数刻度）',
+      rounds: '轮数',
+      fanout: 'fanout',
+      lost: (percent) => `丢失 ${percent}`,
+    },
+  },
+
+  detect: {
+    head: (nodes, crashes, isPowerOff, percent) =>
+      `${nodesText(nodes)}，其中 ${crashes} 个${isPowerOff ? '断电' : '崩溃'}，丢包率 ${percent}`,
+    measures: {
+      firstSuspectedMs: '首次被怀疑 (ms)',
+      firstDeadMs: '首次被判定失效 (ms)',
+      allDeadMs: '所有节点得知失效 (ms)',
+      falseSuspicions: '误怀疑次数',
+      falseSuspicionViews: '相信误怀疑的节点数',
+      falseDeaths: '误判失效次数',
+      falseDeathViews: '相信误判的节点数',
+      messagesPerNodePerSecond: '消息/节点/秒',
+      bytesPerNodePerSecond: '字节/节点/秒',
+    },
+  },
+
+  run: {
+    question: '这个场景会给集群带来什么影响？',
+    answers: {
+      healed: '分区结束后，所有成员列表恢复正确',
+      crash: '所有在线节点得知崩溃',
+      leave: '所有其他节点得知有节点离开',
+      join: '所有节点得知新节点',
+      event: '所有节点收到事件',
+      start: '所有节点互相认识',
+    },
+    answer: (what, median, slowest) =>
+      `${what}，用时 ${median}${slowest ? `，最慢的一次运行用时 ${slowest}` : ''}。`,
+    unanswered: (what, missing, all) => `${what}：${all} 次运行中有 ${missing} 次没有做到。`,
+    early: (first, formed) =>
+      `时间线在 ${first}就有事件，而节点${formed === undefined ? '始终没有互相认识' : `在 ${formed}后才互相认识`}。` +
+      '因此测得的结果不准确：请把它推迟，例如 10s。',
+    explanation:
+      '“90% 节点得知”是指从变化发生到 90% 的在线节点得知它所用的时间；' +
+      '每次运行取最慢的一次变化，各列再汇总所有运行。“± 95%”是平均值的置信区间。',
+    bytes: (shares) => `各类消息所占字节 (%)：${shares.join('，')}`,
+    otherMessages: '其他',
+    theory: (measure, formula) => `“${measure}”的理论值：${formulas[formula]}。`,
+    contradiction: (isAbove) =>
+      `平均值${isAbove ? '高于' : '低于'}该范围。增加 --runs 可以判断是否出于偶然。`,
+    violations: (count) => `违反检查项 ${count} 次`,
+    violation: (checker, node) => `${node} 违反 ${checker}`,
+    moreViolations: (count) => `另有 ${count} 次：用 --json 查看全部`,
+    comparison: (runs) => `预测值与 ${runs} 次真实 agent 运行的对比（中位数）`,
+    comparisonExplanation: '“最小–最大”是各次模拟运行的范围；“!”表示真实 agent 超出该范围。',
+    busy: (load, cores) => `这台机器很忙（${cores} 个核，负载 ${load}），因此真实 agent 更慢。`,
+    spreadChart: {
+      title: '节点多快得知变化？',
+      caption:
+        '得知变化的在线节点比例，每次运行取最慢的一次变化。' +
+        '线：各次运行的中位数。色带：从最快到最慢的一次运行。',
+      seconds: '变化发生后的时间（秒）',
+      nodes: '已得知的节点 (%)',
+    },
+    detectionChart: {
+      title: '节点在什么时候得知崩溃？',
+      caption: '每个柱是在该时间把崩溃节点判定为失效的节点比例，汇总所有崩溃和所有运行。',
+      seconds: '崩溃后的时间（秒）',
+      nodes: '节点 (%)',
+    },
+  },
+
+  sweep: {
+    designQuestion: '各协议有什么差别？',
+    question: (parameters) => `${parameters.join('、')} 会带来什么影响？`,
+    summary: (measure, least, most) =>
+      `${measure}：从 ${least.value}（${least.settings}）到 ${most.value}（${most.settings}）。`,
+    spread: '数值为各种子的平均值 ± 95% 置信区间。',
+    unmeasured: (measure) => `没有一次运行得到“${measure}”的值。`,
+    missing: (missing, all) => `${all} 次运行中缺少 ${missing} 次。`,
+    violations: (count, first, settings) =>
+      `违反检查项：${count} 次。第一次是 ${first}（${settings}）。`,
+    lineChart: {
+      title: (measure, parameter) => `${measure}，随 ${parameter} 变化`,
+      caption: '线：各种子的平均值。色带：一个标准差。',
+    },
+    heatMap: {
+      title: (measure) => `${measure}，颜色深浅表示大小`,
+      caption: '每一格是各种子的平均值，颜色越深数值越大。',
+    },
+    comparisonChart: {
+      title: '各设置对比',
+      caption: '柱：各种子的平均值。细线：一个标准差。每个指标使用各自的刻度。',
+    },
+  },
+
+  comparison: chineseComparison,
+
+  advise: {
+    question: '我的集群该用什么设置？',
+    cluster: (nodes, percent, rttMs) =>
+      `${nodesText(nodes)}，丢包率 ${percent}，往返时间 ${rttMs} ms`,
+    paste: '用于 agent.yaml，或 joinCluster({ tuning: { … } })',
+    measured: (bytes, slowest, runs) =>
+      (slowest === null
+        ? '部分成员几分钟后仍不知道机器失效'
+        : `在 ${runs} 次运行中最慢的一次，所有成员在 ${slowest}后得知机器失效`) +
+      `，每个节点每秒发送 ${bytes} 字节。`,
+    choice: '标记的设置：在所有运行中都足够快，且流量最少。',
+    possible: '使用这些设置，',
+    tooSlow: (seconds) => `无法满足：没有设置能在 ${seconds} 秒内检测到。使用最接近的设置，`,
+    tooCostly: (bytes) => `无法满足：每秒 ${bytes} 字节不够用。使用最接近的设置，`,
+    chart: {
+      title: (nodes) => `${nodesText(nodes)}的检测时间与流量`,
+      caption: '每个点是一种探测间隔。大的点是建议值，虚线是你给出的限制。',
+      bytes: '每个节点每秒发送的字节数',
+      seconds: '最慢的检测时间（秒）',
+    },
+  },
+
+  show: {
+    question: (member) => `其他节点怎么看 ${member}？`,
+    title: (member) => `其他节点对 ${member} 的看法`,
+    more: (viewers) => ` 等 ${viewers + 1} 个`,
+    blank: '（空白）',
+    suspected: (node, member, path) =>
+      `${node} 怀疑 ${member}${path === undefined ? '' : `：${probeText(path)}`}`,
+    dead: (node, member) => `${node} 判定 ${member} 失效`,
+    event: {
+      question: (event) => `事件 ${event} 是怎样到达各节点的？`,
+      published: (event, publisher, time) => `事件 ${event}，由 ${publisher} 在 ${time} 发布`,
+      missing: (nodes) => `没有收到该事件的节点：${nodes.join('，')}`,
+      columns: { afterMs: '用时 (ms)', node: '节点', from: '来自', hops: '跳数', copies: '副本数' },
+      chart: {
+        caption: '每个点表示一个节点收到第一份副本的时间，连线来自发送方。',
+        nodes: '已收到事件的节点数',
+      },
+    },
+    chart: {
+      caption: '每一行是一个节点。虚线是场景中的故障。',
+      viewer: '观察者',
+      seconds: '秒',
+    },
+  },
+};

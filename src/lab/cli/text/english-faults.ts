@@ -1,0 +1,70 @@
+import type { LatencyModel } from '../../../core/network/latency.ts';
+import type { ZoneLatency } from '../../../core/network/zone-latency.ts';
+import { percentText } from '../../../cli/text/percent.ts';
+import type { SeparatingFault, FaultTexts } from './fault-text.ts';
+
+export const englishFaults: FaultTexts = {
+  crash: ({ node }) => `crash ${node}`,
+  'power-off': ({ node }) => `power-off ${node}`,
+  pause: ({ node }) => `pause ${node}`,
+  resume: ({ node }) => `resume ${node}`,
+  starve: ({ node }) => `${node} is short of CPU`,
+  feed: ({ node }) => `${node} has enough CPU`,
+  restart: ({ address, node, saved = 'kept' }) =>
+    `restart ${node}, log ${saved}${address === undefined ? '' : `, at ${address}`}`,
+  command: ({ argument, command, node }) =>
+    `${node}: ${[command, argument].filter(Boolean).join(' ')}`,
+  'tcp-port': ({ is, node }) => `TCP port of ${node} ${is === 'sound' ? 'works' : is}`,
+  descriptors: ({ are, node }) =>
+    `${node} has ${are === 'short' ? 'no' : 'enough'} file descriptors`,
+  book: ({ is, node }) => `address book of ${node} ${is === 'full' ? 'is full' : 'has room'}`,
+  'listener-restart': ({ forMs, node }) =>
+    `TCP listener of ${node} restarts, closed for ${forMs} ms`,
+  'wall-jump': ({ byMs, node }) => `wall clock of ${node} jumps by ${byMs} ms`,
+  drift: ({ node, rate }) => `clock of ${node} runs ${rate} times as fast as time`,
+  move: ({ address, node }) => `${node} moves to ${address}`,
+  partition: (fault) =>
+    `${cutText(fault)} ${fault.groups.map((group) => group.join(' ')).join(' | ')} | the rest`,
+  'one-way-cut': (fault) => `${cutText(fault)} ${fault.from.join(' ')} → ${fault.to.join(' ')}`,
+  'pair-cut': (fault) =>
+    `${cutText(fault)} ${fault.pairs.map((pair) => pair.join(' – ')).join(', ')}`,
+  heal: ({ name }) => `heal ${name === undefined ? 'all' : `"${name}"`}`,
+  loss: ({ loss, node }) => `loss${of(node)} ${percentText(loss)}`,
+  duplication: ({ fraction, node }) => `duplication${of(node)} ${percentText(fraction)}`,
+  reordering: ({ byMs, fraction, node }) =>
+    `reordering${of(node)} ${percentText(fraction)}, held up to ${byMs} ms`,
+  bandwidth: ({ bitsPerSecond, node, queueBytesMax }) => {
+    if (bitsPerSecond === 0) return `bandwidth${of(node)} unlimited`;
+    const queue = queueBytesMax === undefined ? '' : `, queue ${queueBytesMax} B`;
+    return `bandwidth${of(node)} ${bitsPerSecond / 1_000} kbit/s${queue}`;
+  },
+  slow: ({ byMs, node }) => `traffic${of(node)} slower by ${byMs} ms`,
+  latency: ({ latency }) => `latency ${latencyText(latency)}`,
+};
+
+function cutText({ mode, name, type }: SeparatingFault): string {
+  const start = name === undefined ? type : `${type} "${name}"`;
+  return `${start}, ${mode === 'reject' ? 'rejecting' : 'dropping'}:`;
+}
+
+function of(node: string | undefined): string {
+  return node === undefined ? '' : ` of ${node}`;
+}
+
+function latencyText(latency: LatencyModel | ZoneLatency): string {
+  switch (latency.type) {
+    case 'constant':
+      return `${latency.ms} ms`;
+    case 'uniform':
+      return `${latency.minMs} to ${latency.maxMs} ms`;
+    case 'lognormal':
+      return `lognormal, median ${latency.medianMs} ms, sigma ${latency.sigma}`;
+    case 'zones': {
+      const pairs = (latency.pairs ?? []).map(
+        ({ zones, latency: pair }) => `, ${zones.join(' – ')} ${latencyText(pair)}`,
+      );
+      const within = latencyText(latency.within);
+      return `within zones ${within}, between ${latencyText(latency.between)}${pairs.join('')}`;
+    }
+  }
+}

@@ -1,0 +1,323 @@
+import { probeText } from '../../../cluster/events/log-event.ts';
+import type { ProbePath } from '../../../membership/events.ts';
+import type { HeartbeatMode } from '../../../systems/heartbeat/config.ts';
+import type { ChangeKind } from '../../scenario/spread-tracker.ts';
+import type { Formula } from '../../scenario/theory.ts';
+import type { Opinion } from '../../scenario/timeline.ts';
+import { counted } from '../../../cli/text/counted.ts';
+import { durationText } from '../../../cli/text/duration.ts';
+import { englishComparison } from './english-comparison.ts';
+import { englishFaults } from './english-faults.ts';
+import { percentText } from '../../../cli/text/percent.ts';
+
+const changes: Readonly<Record<ChangeKind, string>> = {
+  start: 'start',
+  join: 'join',
+  crash: 'crash',
+  leave: 'leave',
+  event: 'event',
+};
+
+const opinions: Readonly<Record<Opinion, string>> = {
+  alive: 'alive',
+  unsound: 'unsound',
+  suspect: 'suspect',
+  dead: 'dead',
+  left: 'left',
+  down: 'does not run itself',
+  unknown: 'unknown',
+};
+
+const formulas: Readonly<Record<Formula, string>> = {
+  'ping-ack': 'one ping and one ack for each node and probe interval (SWIM, Das et al. 2002)',
+  flooding:
+    'ln n / ln 7 hops if all links are equally fast, up to 1.25 ln n if they differ much (random ' +
+    'graph with 6 to 8 links, Bhamidi et al. 2010)',
+  'first-probe':
+    'one probe interval until a node probes the member, and one until the probe fails, or less ' +
+    'if connections are refused (SWIM, Das et al. 2002)',
+  suspicion:
+    'first suspicion, then the minimum to the maximum of the suspicion timeout, or less if ' +
+    'connections are refused (Lifeguard, Dadgar et al. 2017)',
+  heartbeat:
+    'the timeout after the last heartbeat, which is up to one interval older than the crash and ' +
+    'needs time to spread (van Renesse et al. 1998)',
+  push: '2 ln n / fanout gossip rounds (Janson 1999), and about one until the seed knows all',
+  'push-pull': 'two gossip rounds, because the seed knows all after the first, and answers',
+};
+
+/** The first sizes and settings for which `sim converge` says the number of rounds. */
+export interface ConvergeFacts {
+  readonly fanout: number;
+  readonly small: { readonly nodes: number; readonly rounds: string };
+  readonly large?: { readonly nodes: number; readonly rounds: string } | undefined;
+  readonly lossy?: { readonly percent: string; readonly rounds: string } | undefined;
+  /** Rounds if receivers answer. */
+  readonly pushPull?: string | undefined;
+}
+
+/** The mean of a measure with some settings, such as `nodes 10, loss 0.1`. */
+export interface SettingValue {
+  readonly settings: string;
+  readonly value: string;
+}
+
+/** Texts of `hearsay sim`. Those of the other languages have the type of this object. */
+export const english = {
+  locale: 'en',
+  changes,
+  faults: englishFaults,
+  opinions,
+  /** Measures by their names in JSON. */
+  measures: {
+    crashDetectedMs: 'crash suspected, ms',
+    eventCopiesPerNode: 'event copies, mean node',
+    eventCopiesMax: 'event copies, most',
+    eventHopsPerNode: 'event hops, mean node',
+    eventHopsMax: 'event hops, most',
+    separatedMs: 'other side given up, ms',
+    healedMs: 'partition healed, ms',
+    falseSuspicions: 'false suspicions',
+    falseDeaths: 'false deaths',
+    pausedDeaths: 'deaths while paused',
+    unsoundMembers: 'members marked unsound',
+    resurrections: 'resurrections',
+    updatesQueuedMax: 'longest update queue',
+    probesPerNodePerSecond: 'pings and acks/s',
+    messagesPerNodePerSecond: 'messages/s, mean node',
+    messagesPerSecondMax: 'messages/s, busiest node',
+    bytesPerNodePerSecond: 'bytes/s, mean node',
+    bytesPerSecondMax: 'bytes/s, busiest node',
+    bytesBetweenZonesPerSecond: 'bytes/s between zones, total',
+  },
+  known: (change: string, percent: number) => `${change} known to ${percent} %, ms`,
+  columns: {
+    measure: 'measure',
+    value: 'value',
+    mean: 'mean',
+    confidence: '± 95 %',
+    theory: 'theory',
+    median: 'median',
+    p95: 'p95',
+    max: 'max',
+    runs: 'runs',
+    nodes: 'nodes',
+    fanout: 'fanout',
+    rounds: 'rounds',
+    range: 'min–max',
+    timeMs: 'time, ms',
+    messagesPerNode: 'messages/node',
+    kilobytesPerNode: 'kB/node',
+    predicted: 'predicted',
+    live: 'real agents',
+    ratio: 'ratio',
+    change: 'change',
+    curve: 'nodes that know of it, over time',
+    until: 'until',
+    probeInterval: 'probe interval',
+    detectedAfter: 'detected after',
+    slowest: 'slowest',
+    bytesPerSecond: 'bytes/node/s',
+    falseDeaths: 'false deaths',
+  },
+  partOf: (part: number, all: number) => `${part} of ${all}`,
+  percent: percentText,
+  duration: durationText,
+  seconds: (seconds: string) => `${seconds} s`,
+  seeds: (first: number, last: number) =>
+    first === last ? `seed ${first}` : `seeds ${first}–${last}`,
+  trace: (hash: string) => `, trace ${hash}`,
+  scenario: (nodes: number, faults: number, commands: number, seconds: number) =>
+    [
+      counted(nodes, 'node'),
+      counted(faults, 'fault'),
+      ...(commands === 0 ? [] : [counted(commands, 'command')]),
+      `${seconds} s`,
+    ].join(', '),
+  textbookProtocol: 'This is the heartbeat protocol. To measure that of hearsay: --design hearsay',
+  madeBy: (build: string) => `Made by ${build}:`,
+
+  converge: {
+    question: 'How fast does every node know every node?',
+    fanout: (fanout: number) => `fanout ${fanout}`,
+    loss: (percent: string) => `${percent} of the messages lost`,
+    textbook: (mode: HeartbeatMode) =>
+      'Textbook gossip: rounds until every node knows every node. In each round, a node sends ' +
+      'its member list to k others (fanout k)' +
+      (mode === 'push' ? '. ' : ', which answer with theirs. ') +
+      'At first, all know one seed.',
+    hint: 'This is a model. To simulate the protocol of hearsay itself: --design hearsay',
+    simulated: (design: string, percent: string) =>
+      `${design}, ${percent} of the messages lost: time until every node knows every node`,
+    spread: (runs: number) => `Mean ± deviation of ${runs} runs.`,
+    summary: ({ fanout, small, large, lossy, pushPull }: ConvergeFacts) =>
+      [
+        `With fanout ${fanout}, ${small.nodes} nodes need ${small.rounds} rounds`,
+        large && ` and ${large.nodes} nodes ${large.rounds}`,
+        lossy && `, or ${lossy.rounds} if ${lossy.percent} of the messages are lost`,
+        '.',
+        pushPull &&
+          ` If receivers answer with their lists (--mode push-pull), ${pushPull} are enough.`,
+      ].join(''),
+    chart: {
+      title: 'Rounds until every node knows every node',
+      caption: 'Lines: mean of all runs. Bands: one standard deviation.',
+      nodes: 'nodes (logarithmic)',
+      rounds: 'rounds',
+      fanout: 'fanout',
+      lost: (percent: string) => `${percent} lost`,
+    },
+  },
+
+  detect: {
+    head: (nodes: number, crashes: number, isPowerOff: boolean, percent: string) =>
+      `${nodes} nodes, ${crashes} ${isPowerOff ? 'powered off' : 'crashed'}, loss ${percent}`,
+    measures: {
+      firstSuspectedMs: 'first suspicion, ms',
+      firstDeadMs: 'first declared dead, ms',
+      allDeadMs: 'listed as dead by all, ms',
+      falseSuspicions: 'false suspicions',
+      falseSuspicionViews: 'nodes that believed them',
+      falseDeaths: 'false deaths',
+      falseDeathViews: 'nodes that believed them',
+      messagesPerNodePerSecond: 'messages/node/s',
+      bytesPerNodePerSecond: 'bytes/node/s',
+    },
+  },
+
+  run: {
+    question: 'What does this scenario do to a cluster?',
+    answers: {
+      healed: 'After the partition, all member lists were right again',
+      crash: 'All live nodes knew of a crash',
+      leave: 'All other nodes knew that a node had left',
+      join: 'All nodes knew of a new node',
+      event: 'All nodes had an event',
+      start: 'All nodes knew each other',
+    },
+    answer: (what: string, median: string, slowest?: string) =>
+      `${what} after ${median}${slowest ? `, or ${slowest} in the slowest run` : ''}.`,
+    unanswered: (what: string, missing: number, all: number) =>
+      `${what}: this did not happen in ${missing} of ${all} runs.`,
+    early: (first: string, formed?: string) =>
+      `Something happens at ${first}, but the nodes ` +
+      (formed === undefined
+        ? 'never knew each other. '
+        : `knew each other only after ${formed}. `) +
+      'So its effect is measured wrongly: let it happen later, such as at 10s.',
+    explanation:
+      '"known to 90 %" is the time until 90 % of the live nodes knew of a change, for the ' +
+      'slowest such change in each run; the columns summarize the runs. "± 95 %" is the ' +
+      'confidence interval of the mean.',
+    bytes: (shares: readonly string[]) => `Bytes by message, in %: ${shares.join(', ')}`,
+    otherMessages: 'others',
+    theory: (measure: string, formula: Formula) => `Theory for "${measure}": ${formulas[formula]}.`,
+    contradiction: (isAbove: boolean) =>
+      ` The mean is ${isAbove ? 'above' : 'below'} that. More --runs show if this is chance.`,
+    violations: (count: number) => counted(count, 'violation'),
+    violation: (checker: string, node: string) => `violation of ${checker} at ${node}`,
+    moreViolations: (count: number) => `and ${count} more: --json shows all`,
+    comparison: (runs: number) =>
+      `Prediction, and ${counted(runs, 'run')} with real agents: medians`,
+    comparisonExplanation:
+      '"min–max" is the range of the simulated runs; "!" marks real agents outside of it.',
+    busy: (load: string, cores: number) =>
+      `This machine was busy, so real agents were slower: load ${load}, ${counted(cores, 'core')}.`,
+    spreadChart: {
+      title: 'How fast do the nodes learn of a change?',
+      caption:
+        'Live nodes that know of a change, for the slowest such change in each run. ' +
+        'Line: median of the runs. Band: from the fastest to the slowest run.',
+      seconds: 'seconds after the change',
+      nodes: 'nodes that know, %',
+    },
+    detectionChart: {
+      title: 'When do the nodes know of a crash?',
+      caption:
+        'Each bar is the share of the nodes that listed the crashed node as dead at this time, ' +
+        'over all crashes and runs.',
+      seconds: 'seconds after the crash',
+      nodes: 'nodes, %',
+    },
+  },
+
+  sweep: {
+    designQuestion: 'How do the protocols compare?',
+    question: (parameters: readonly string[]) => `What changes with ${parameters.join(' and ')}?`,
+    summary: (measure: string, least: SettingValue, most: SettingValue) =>
+      `${measure}: from ${least.value} (${least.settings}) to ${most.value} (${most.settings}).`,
+    spread: 'Mean over the seeds ± its 95 % confidence interval.',
+    unmeasured: (measure: string) => `No run has a value for "${measure}".`,
+    missing: (missing: number, all: number) => `${missing} of ${all} runs are missing.`,
+    violations: (count: number, first: string, settings: string) =>
+      `Violated checks: ${count}. The first is ${first}, with ${settings}.`,
+    lineChart: {
+      title: (measure: string, parameter: string) => `${measure}, by ${parameter}`,
+      caption: 'Lines: mean over the seeds. Bands: one standard deviation.',
+    },
+    heatMap: {
+      title: (measure: string) => `${measure}, shaded`,
+      caption: 'Each field is the mean over the seeds. Darker is more.',
+    },
+    comparisonChart: {
+      title: 'The settings compared',
+      caption:
+        'Bars: mean over the seeds. Lines: one standard deviation. Each measure has its own scale.',
+    },
+  },
+
+  comparison: englishComparison,
+
+  advise: {
+    question: 'Which settings for my cluster?',
+    cluster: (nodes: number, percent: string, rttMs: number) =>
+      `${nodes} nodes, ${percent} of packets lost, round trips of ${rttMs} ms`,
+    paste: 'For agent.yaml, or joinCluster({ tuning: { … } })',
+    measured: (bytes: string, slowest: string | null, runs: number) =>
+      (slowest === null
+        ? 'some members did not know of a failed machine for minutes'
+        : `all members knew of a failed machine after ${slowest} in the slowest of ${runs} runs`) +
+      `, for ${bytes} bytes per node and second.`,
+    choice:
+      'Marked: the settings with the least traffic of those that were fast enough in all runs.',
+    possible: 'With these settings, ',
+    tooSlow: (seconds: number) =>
+      `Not possible: no settings detect it within ${seconds} s. With the nearest settings, `,
+    tooCostly: (bytes: number) =>
+      `Not possible: ${bytes} bytes per second are too few for that. With the nearest settings, `,
+    chart: {
+      title: (nodes: number) => `Detection time and traffic of ${nodes} nodes`,
+      caption: 'Each point is a probe interval, the large one the advice. Dashed: your limits.',
+      bytes: 'bytes per node and second',
+      seconds: 'slowest detection, seconds',
+    },
+  },
+
+  show: {
+    question: (member: string) => `What did the others think of ${member}?`,
+    title: (member: string) => `What the others thought of ${member}`,
+    more: (viewers: number) => ` and ${viewers} more`,
+    blank: '(blank)',
+    suspected: (node: string, member: string, path?: ProbePath) =>
+      `${node} suspected ${member}${path === undefined ? '' : `: ${probeText(path)}`}`,
+    dead: (node: string, member: string) => `${node} declared ${member} dead`,
+    event: {
+      question: (event: number) => `How did event ${event} reach the nodes?`,
+      published: (event: number, publisher: string, time: string) =>
+        `Event ${event}, published by ${publisher} at ${time}`,
+      missing: (nodes: readonly string[]) => `Nodes without the event: ${nodes.join(', ')}`,
+      columns: { afterMs: 'after, ms', node: 'node', from: 'from', hops: 'hops', copies: 'copies' },
+      chart: {
+        caption: 'A point for each node, when it got its first copy. Lines come from the sender.',
+        nodes: 'nodes that have the event',
+      },
+    },
+    chart: {
+      caption: 'A row for each node. Dashed lines are the faults of the scenario.',
+      viewer: 'seen by',
+      seconds: 'seconds',
+    },
+  },
+};
+
+export type SimTexts = typeof english;

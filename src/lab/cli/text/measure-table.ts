@@ -1,0 +1,45 @@
+import { confidence95, mean, median, quantile, sorted } from '../../statistics.ts';
+import type { Expectation } from '../../scenario/theory.ts';
+import type { Row } from '../../../core/table.ts';
+import type { SimTexts } from './english.ts';
+import type { ShownMeasure } from './measures.ts';
+import { alignedTable, numberText } from './results.ts';
+
+/** Values of one measure in all runs. Null: it did not happen in that run. */
+export interface MeasuredValues extends Pick<ShownMeasure, 'label' | 'digits'> {
+  readonly values: readonly (number | null)[];
+  readonly theory?: Expectation | undefined;
+}
+
+/** A table with the statistics of each measure. A single run has values instead. */
+export function measureTable(
+  measures: readonly MeasuredValues[],
+  runs: number,
+  { columns }: SimTexts,
+): string {
+  const hasTheory = measures.some(({ theory }) => theory !== undefined);
+  const rows = measures.map(({ digits, label, theory, values }): Row => {
+    const found = sorted(values.filter((value) => value !== null));
+    const text = (value: number): string | null => numberText(value, digits);
+    const range = hasTheory && { [columns.theory]: theory ? rangeText(theory, digits) : null };
+    if (runs === 1) {
+      return { [columns.measure]: label, [columns.value]: text(mean(found)), ...range };
+    }
+    return {
+      [columns.measure]: label,
+      [columns.mean]: text(mean(found)),
+      [columns.confidence]: text(confidence95(found)),
+      ...range,
+      [columns.median]: text(median(found)),
+      [columns.p95]: text(quantile(found, 0.95)),
+      [columns.max]: text(found.at(-1) ?? Number.NaN),
+      [columns.runs]: found.length,
+    };
+  });
+  return alignedTable(rows);
+}
+
+function rangeText({ low, high }: Expectation, digits: number): string {
+  const [from, to] = [low.toFixed(digits), high.toFixed(digits)];
+  return from === to ? from : `${from}–${to}`;
+}

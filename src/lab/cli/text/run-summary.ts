@@ -1,0 +1,82 @@
+import { mainMeasure } from '../../sweep/sweep-summary.ts';
+import { median, sorted } from '../../statistics.ts';
+import { SPREAD_PERCENTS } from '../../scenario/change-spread.ts';
+import type { ChangeKind } from '../../scenario/spread-tracker.ts';
+import type { MeasuredRun } from '../../scenario/measure-scenario.ts';
+import type { Row } from '../../../core/table.ts';
+import type { Scenario } from '../../../sim/scenario.ts';
+import { sparkline } from '../../../cli/text/sparkline.ts';
+import type { SimTexts } from './english.ts';
+import { alignedTable } from './results.ts';
+
+const COLUMNS = 40;
+
+/** Infection curves as rows of bars: the nodes that know of a change, in the median run. */
+export function curvesText(runs: readonly MeasuredRun[], texts: SimTexts): string {
+  const rows = Object.entries(texts.changes).flatMap(([kind, change]): Row[] => {
+    const timesMs = SPREAD_PERCENTS.map((_, i) => {
+      const times = runs.map(({ spread }) => spread[kind as ChangeKind]?.slowestMs[i] ?? Infinity);
+      return median(sorted(times));
+    });
+    const endMs = Math.max(...timesMs.filter(Number.isFinite));
+    if (endMs <= 0) return [];
+    const shares = Array.from({ length: COLUMNS }, (_, column) => {
+      const known = timesMs.findLastIndex((ms) => ms * COLUMNS <= (column + 1) * endMs);
+      return (SPREAD_PERCENTS[known] ?? 0) / 100;
+    });
+    const { columns, duration } = texts;
+    return [
+      {
+        [columns.change]: change,
+        [columns.curve]: sparkline(shares),
+        [columns.until]: duration(endMs),
+      },
+    ];
+  });
+  return rows.length === 0 ? '' : `\n${alignedTable(rows)}`;
+}
+
+/** Answers how long it took until all nodes knew, for the most important change of the scenario. */
+export function runSummary(runs: readonly MeasuredRun[], texts: SimTexts): string {
+  const { answer, answers, unanswered } = texts.run;
+  const key = mainMeasure(runs);
+  const kind = key.replace(/(Known100)?Ms$/, '') as keyof typeof answers;
+  if (answers[kind] === undefined) return '';
+  const times = sorted(runs.flatMap(({ measures }) => measures[key] ?? []));
+  const missing = runs.length - times.length;
+  const slowest = times.length > 1 ? texts.duration(times.at(-1)!) : undefined;
+  return [
+    ...(times.length === 0 ? [] : [answer(answers[kind], texts.duration(median(times)), slowest)]),
+    ...(missing === 0 ? [] : [unanswered(answers[kind], missing, runs.length)]),
+  ].join(' ');
+}
+
+/** Warns if something happened before the nodes knew each other: its times are too short. */
+export function earlyFaultText(
+  { faults }: Scenario,
+  runs: readonly MeasuredRun[],
+  { duration, run }: SimTexts,
+): string {
+  const times = faults
+    .filter((fault) => NEEDS_CLUSTER.has(fault.type === 'command' ? fault.command : fault.type))
+    .map(({ atMs }) => atMs);
+  const firstMs = times.reduce((a, b) => Math.min(a, b), Infinity);
+  const formedMs = runs
+    .map(({ measures: { startKnown100Ms = 0 } }) => startKnown100Ms ?? Infinity)
+    .reduce((a, b) => Math.max(a, b), 0);
+  if (firstMs >= formedMs) return '';
+  return run.early(duration(firstMs), formedMs === Infinity ? undefined : duration(formedMs));
+}
+
+/** Faults and commands with an effect that is measured at the other nodes. */
+const NEEDS_CLUSTER: ReadonlySet<string> = new Set([
+  'crash',
+  'power-off',
+  'pause',
+  'partition',
+  'one-way-cut',
+  'pair-cut',
+  'leave',
+  'publish',
+  'publish-many',
+]);

@@ -1,0 +1,142 @@
+import { expectedMeasures, isUnexpected } from '../../scenario/theory.ts';
+import { mean, median, sorted } from '../../statistics.ts';
+import type { MeasuredRun, Measures } from '../../scenario/measure-scenario.ts';
+import type { Row } from '../../../core/table.ts';
+import type { Scenario } from '../../../sim/scenario.ts';
+import { messageName } from '../../../cluster/counter-names.ts';
+import type { SimTexts } from './english.ts';
+import { measureTable, type MeasuredValues } from './measure-table.ts';
+import { needsRow, shownMeasures } from './measures.ts';
+import { scenarioText } from './replay-text.ts';
+import { alignedTable, numberText, runLabel, wrapped } from './results.ts';
+import { curvesText, earlyFaultText, runSummary } from './run-summary.ts';
+
+const VIOLATIONS_SHOWN = 5;
+/** Smaller shares of the bytes are shown together. */
+const PERCENT_MIN = 5;
+
+/** The measures of all runs in a table, and the violated checks. */
+export function scenarioRunText(
+  scenario: Scenario,
+  runs: readonly MeasuredRun[],
+  texts: SimTexts,
+): string {
+  const { title, design } = scenario;
+  const theory = expectedMeasures(scenario);
+  const measures = shownMeasures(texts)
+    .filter(({ key }) => runs.some((run) => needsRow(key, run.measures[key])))
+    .map((shown) => ({
+      ...shown,
+      values: runs.map((run) => run.measures[shown.key] ?? null),
+      theory: theory[shown.key],
+    }));
+  return [
+    title === undefined ? '' : `${title}\n`,
+    `${design}, ${scenarioText(scenario, texts)}\n\n`,
+    measureTable(measures, runs.length, texts),
+    ...measures.map((measure) => theoryText(measure, texts)),
+    curvesText(runs, texts),
+    `\n${wrapped(texts.run.bytes(bytesByMessage(runs, texts)))}`,
+    runLabel(runs, texts),
+    ...violationLines(runs, texts).map((line) => `${line}\n`),
+    `\n${wrapped(texts.run.explanation)}`,
+    wrapped(runSummary(runs, texts)),
+    wrapped(earlyFaultText(scenario, runs, texts)),
+  ].join('');
+}
+
+/** The formula of the theory for a measure, and if the mean contradicts it. */
+function theoryText({ label, theory, values }: MeasuredValues, { run }: SimTexts): string {
+  if (theory === undefined) return '';
+  const found = sorted(values.filter((value) => value !== null));
+  const contradiction = isUnexpected(theory, found)
+    ? run.contradiction(mean(found) > theory.high)
+    : '';
+  return `\n${wrapped(run.theory(label, theory.formula) + contradiction)}`;
+}
+
+/** The types of messages that need the most bytes over all runs: `ping 43`, in percent. */
+function bytesByMessage(runs: readonly MeasuredRun[], { run }: SimTexts): string[] {
+  const bytes = new Map<string, number>();
+  for (const [type, total] of runs.flatMap(({ messages }) => Object.entries(messages))) {
+    bytes.set(type, (bytes.get(type) ?? 0) + total.bytes);
+  }
+  const all = [...bytes.values()].reduce((a, b) => a + b, 0);
+  const shares = [...bytes]
+    .toSorted(([, a], [, b]) => b - a)
+    .map(([type, sum]) => [messageName(type), Math.round((100 * sum) / all)] as const)
+    .filter(([, percent]) => percent >= PERCENT_MIN);
+  const rest = 100 - shares.reduce((sum, [, percent]) => sum + percent, 0);
+  const texts = [...shares, ...(rest > 0 ? [[run.otherMessages, rest] as const] : [])];
+  return texts.map((part) => part.join(' '));
+}
+
+/** Runs with real agents, and the load of the machine at their end. */
+export interface LiveRuns {
+  readonly measures: readonly Measures[];
+  readonly load: number;
+  readonly cores: number;
+}
+
+/** The medians of the simulated runs beside those of real agents. */
+export function comparisonText(
+  runs: readonly MeasuredRun[],
+  { measures: live, load, cores }: LiveRuns,
+  texts: SimTexts,
+): string {
+  const { columns, run } = texts;
+  const simulated = runs.map(({ measures }) => measures);
+  const shown = shownMeasures(texts)
+    .filter(({ key }) => live.some((measures) => key in measures))
+    .filter(({ key }) => [...live, ...simulated].some((measures) => needsRow(key, measures[key])));
+  const rows = shown.map(({ digits, key, label }): Row => {
+    const [predicted, real] = [valuesOf(simulated, key), valuesOf(live, key)];
+    const text = (value = Number.NaN): string | null => numberText(value, digits);
+    const [low, middle, high] = [predicted[0], median(predicted), predicted.at(-1)].map(text);
+    const shownReal = text(median(real));
+    const isOutside = Number(shownReal) < Number(low) || Number(shownReal) > Number(high);
+    return {
+      [columns.measure]: label,
+      [columns.predicted]: middle ?? null,
+      [columns.range]: predicted.length === 0 ? null : `${low}–${high}`,
+      [columns.live]: shownReal,
+      [columns.ratio]: numberText(median(real) / median(predicted), 2),
+      '': isOutside && real.length > 0 && predicted.length > 0 ? '!' : '',
+    };
+  });
+  const busy = load > cores ? `\n${wrapped(run.busy(load.toFixed(1), cores))}` : '';
+  const explanation = wrapped(run.comparisonExplanation);
+  return `\n${run.comparison(live.length)}\n\n${alignedTable(rows)}\n${explanation}${busy}`;
+}
+
+function valuesOf(runs: readonly Measures[], key: string): ReturnType<typeof sorted> {
+  return sorted(runs.map((measures) => measures[key] ?? null).filter((value) => value !== null));
+}
+
+/** One line of the CSV file. */
+export function measuredRow(run: MeasuredRun): Row {
+  const { seed, measures, messages, violations, traceHash } = run;
+  const totals = Object.entries(messages).flatMap(([type, { count, bytes }]) => [
+    [`messages.${type}.count`, count],
+    [`messages.${type}.bytes`, bytes],
+  ]);
+  const row = { seed, ...measures, violations: violations.length, traceHash };
+  return { ...row, ...Object.fromEntries(totals) };
+}
+
+function violationLines(runs: readonly MeasuredRun[], texts: SimTexts): string[] {
+  const { moreViolations, violation, violations: countText } = texts.run;
+  const lines = runs.flatMap(({ seed, violations, failure }) => [
+    ...violations.map(({ atMs, checker, node, text }) => {
+      const start = `${texts.seeds(seed, seed)}, ${Math.round(atMs)} ms`;
+      return `${start}: ${violation(checker, node)}: ${text}`;
+    }),
+    ...(failure === undefined ? [] : [`${texts.seeds(seed, seed)}: ${failure.text}`]),
+  ]);
+  const more = lines.length - VIOLATIONS_SHOWN;
+  return [
+    countText(lines.length),
+    ...lines.slice(0, VIOLATIONS_SHOWN),
+    ...(more > 0 ? [moreViolations(more)] : []),
+  ];
+}

@@ -1,0 +1,78 @@
+import { expect, test } from 'vitest';
+import { detect, estimateConverge, SPREAD_PERCENTS } from '../../../entries/lab.ts';
+import type { MeasuredRun } from '../../../entries/lab.ts';
+import { parseScenario, type Scenario } from '../../../entries/sim.ts';
+import { convergeTableText } from './converge-table-text.ts';
+import { detectText } from './detect-text.ts';
+import { shownMeasure } from './measures.ts';
+import { widthOf } from '../../../cli/text/width.ts';
+import { curvesText, earlyFaultText, runSummary } from './run-summary.ts';
+import { sweepSummary } from './sweep-text.ts';
+import { SIM_TEXTS } from './texts.ts';
+
+/** A run in which the nodes learned of a crash one after the other. */
+function crashRun(allKnownMs: number | null): MeasuredRun {
+  const timesMs = SPREAD_PERCENTS.map((percent) => allKnownMs && (percent / 100) * allKnownMs);
+  return {
+    seed: 1,
+    traceHash: '',
+    measures: { crashKnown100Ms: allKnownMs },
+    messages: {},
+    spread: { crash: { slowestMs: timesMs, quantilesMs: timesMs } },
+    violations: [],
+  };
+}
+
+test('a run ends with the answer that most people ask for', () => {
+  const { en, zh } = SIM_TEXTS;
+  const runs = [crashRun(4000), crashRun(2000), crashRun(6000)];
+  const answer = 'All live nodes knew of a crash after 4 s, or 6 s in the slowest run.';
+  expect(runSummary(runs, en)).toBe(answer);
+  expect(runSummary(runs, zh)).toBe('所有在线节点得知崩溃，用时 4 秒，最慢的一次运行用时 6 秒。');
+  expect(runSummary([crashRun(999)], en)).toBe('All live nodes knew of a crash after 999 ms.');
+  const never = 'All live nodes knew of a crash: this did not happen in 1 of 1 runs.';
+  expect(runSummary([crashRun(null)], en)).toBe(never);
+  expect(curvesText(runs, en)).toMatch(/\ncrash +▁+▂+▃+▄+▅+▆+▇+█ +4 s\n$/);
+  expect(curvesText([crashRun(null)], en)).toBe('');
+});
+
+test('a fault before the nodes know each other has a warning', () => {
+  const crashAt = (atMs: number | string): Scenario =>
+    parseScenario({ nodes: 3, timeline: [{ atMs, type: 'crash', node: 'n1' }] });
+  const textOf = (atMs: number | string, startKnown100Ms: number | null): string => {
+    const run = { ...crashRun(0), measures: { startKnown100Ms } };
+    return earlyFaultText(crashAt(atMs), [run], SIM_TEXTS.en);
+  };
+  expect(textOf(10, 400)).toMatch(/happens at 10 ms, .* knew each other only after 400 ms\./);
+  expect(textOf(10, null)).toMatch(/the nodes never knew each other/);
+  expect(textOf('10s', 400)).toBe('');
+});
+
+test('a sweep names the settings with the least and the most', () => {
+  const measure = shownMeasure('bytesPerNodePerSecond', SIM_TEXTS.en);
+  const summaries = [30, 10, 20].map((mean) => {
+    return { settings: { nodes: mean }, found: 1, runs: 1, mean, deviation: 0, confidence: 0 };
+  });
+  const summary = 'bytes/s, mean node: from 10 (nodes 10) to 30 (nodes 30).';
+  expect(sweepSummary(summaries, measure, SIM_TEXTS.en)).toBe(summary);
+  expect(sweepSummary(summaries.slice(0, 1), measure, SIM_TEXTS.en)).toBe('');
+});
+
+test('the default protocol of sim detect says how to measure the one of the cluster', () => {
+  const textOf = (design: 'heartbeat' | 'hearsay'): string =>
+    detectText([detect({ design, nodes: 3, crash: 0, loss: 0, seed: 1 })], false, SIM_TEXTS.en);
+  expect(textOf('heartbeat')).toMatch(/^This is the heartbeat protocol.*--design hearsay\n/);
+  expect(textOf('hearsay')).toMatch(/^hearsay, 3 nodes/);
+});
+
+test.each(['en', 'zh'] as const)('the table of converge fits into 80 columns: %s', (language) => {
+  const results = [10, 100].flatMap((nodes) =>
+    [1, 5].flatMap((fanout) =>
+      [1, 2].map((seed) => estimateConverge({ mode: 'push', nodes, fanout, loss: 0, seed })),
+    ),
+  );
+  const lines = convergeTableText(results, SIM_TEXTS[language]).split('\n');
+  expect(Math.max(...lines.map(widthOf))).toBeLessThanOrEqual(80);
+  const bars = lines.findIndex((line) => /^ +[▁-▇]*█ +[▁-█]+$/.test(line));
+  expect(lines[bars]!.length).toBe(lines[bars - 1]!.length);
+});

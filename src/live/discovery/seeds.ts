@@ -1,0 +1,133 @@
+/** Resolves seeds to addresses: host names, DNS SRV records and files. */
+import { isIP } from 'node:net';
+import type { ResolvedSeeds } from '../../cluster/platform.ts';
+import { UsageError, type Address, familyOf, formatAddress, streamed } from '../../core/index.ts';
+import type { NameResolver } from './name-resolver.ts';
+import { parseSeed, type Seed } from '../../cluster/options/seed.ts';
+import { splitList } from '../../core/setting-text.ts';
+import { loadTextFile, withoutComments } from '../files/text-file.ts';
+
+/** Called with a part of the addresses as soon as it is known. */
+export type OnFound = (addresses: readonly Address[]) => void;
+
+/** Resolves seeds and keeps their last known addresses. */
+export class Seeds {
+  readonly #options: SeedsOptions;
+  readonly #lastKnown = new Map<string, readonly Address[]>();
+
+  constructor(options: SeedsOptions) {
+    this.#options = options;
+  }
+
+  /** Resolves all seeds in parallel. If one fails, its last known addresses are used. */
+  async resolve(seeds: readonly string[], onFound?: OnFound): Promise<ResolvedSeeds> {
+    const unresolved: { seed: string; why: string }[] = [];
+    const addresses = new Set<Address>();
+    await Promise.all(
+      seeds.map(async (seed) => {
+        const { why } = await this.resolveOne(seed, onFound);
+        for (const address of this.lastKnown([seed])) addresses.add(address);
+        if (why !== undefined) unresolved.push({ seed, why });
+      }),
+    );
+    return { addresses: [...addresses], unresolved };
+  }
+
+  /** Never rejects. */
+  async resolveOne(seed: string, onFound: OnFound = () => {}): Promise<ResolvedSeed> {
+    const result = await resolveSeed(seed, this.#options, onFound);
+    if (result.addresses.length > 0) this.#lastKnown.set(seed, result.addresses);
+    return result;
+  }
+
+  /** Returns the addresses of the last successful lookups. */
+  lastKnown(seeds: readonly string[]): Address[] {
+    return [...new Set(seeds.flatMap((seed) => this.#lastKnown.get(seed) ?? []))];
+  }
+}
+
+export interface SeedsOptions {
+  readonly names: NameResolver;
+  /** IP families of this node's sockets. Other addresses are ignored. */
+  readonly families: readonly (4 | 6)[];
+}
+
+/** `why` is set if the seed has no address or only a part of them. */
+export interface ResolvedSeed {
+  readonly addresses: readonly Address[];
+  readonly why?: string | undefined;
+}
+
+async function resolveSeed(
+  text: string,
+  options: SeedsOptions,
+  onFound: OnFound,
+): Promise<ResolvedSeed> {
+  const seed = parseSeed(text);
+  if (seed === undefined) return { addresses: [], why: 'is not host:port' };
+  try {
+    if (seed.type === 'file') return await resolveFile(seed.path, options, onFound);
+    const addresses = await resolve(seed, options, onFound);
+    return addresses.length > 0 ? { addresses } : { addresses, why: noAddressText(options) };
+  } catch (error) {
+    if (error instanceof UsageError)
+      return { addresses: [], why: `is not usable: ${error.message}` };
+    const code = (error as NodeJS.ErrnoException).code ?? String(error);
+    return { addresses: [], why: `cannot be resolved (${code})` };
+  }
+}
+
+function noAddressText({ families }: SeedsOptions): string {
+  return `has no ${families.map((family) => `IPv${family}`).join(' or ')} address`;
+}
+
+async function resolve(
+  seed: Exclude<Seed, { type: 'file' }>,
+  options: SeedsOptions,
+  onFound: OnFound,
+): Promise<Address[]> {
+  if (seed.type === 'service') {
+    const services = await options.names.services(seed.name);
+    const all = await Promise.allSettled(
+      services.map(async ({ host, port }) => {
+        const places = await placesOf(host, port, options);
+        onFound(places);
+        return places;
+      }),
+    );
+    const resolved = all.flatMap((result) => (result.status === 'fulfilled' ? result.value : []));
+    const failed = all.find((result) => result.status === 'rejected');
+    if (resolved.length === 0 && failed !== undefined) throw failed.reason;
+    return resolved;
+  }
+  const places = await placesOf(seed.host, seed.port, options);
+  const addresses = seed.isStreamed ? places.map(streamed) : places;
+  onFound(addresses);
+  return addresses;
+}
+
+async function placesOf(
+  host: string,
+  port: number,
+  { families, names }: SeedsOptions,
+): Promise<Address[]> {
+  const ips = isIP(host) === 0 ? await names.addresses(host, families) : [host];
+  return ips
+    .flatMap((ip) => formatAddress(ip, port) ?? [])
+    .filter((address) => families.includes(familyOf(address)));
+}
+
+/** Reads a file with one seed in each line. Ignores references to other files. */
+async function resolveFile(
+  path: string,
+  options: SeedsOptions,
+  onFound: OnFound,
+): Promise<ResolvedSeed> {
+  const lines = withoutComments(await loadTextFile(path))
+    .flatMap(splitList)
+    .filter((line) => parseSeed(line)?.type !== 'file');
+  const { addresses, unresolved } = await new Seeds(options).resolve(lines, onFound);
+  const parts = unresolved.map(({ seed, why }) => `${seed} ${why}`);
+  if (lines.length === 0) parts.push('contains no seed');
+  return { addresses, why: parts.length === 0 ? undefined : parts.join(', ') };
+}

@@ -1,0 +1,59 @@
+/** Errors and reports of the data directory, with advice for the operator. */
+import { HearsayError, UsageError } from '../../core/index.ts';
+import type { LogContents, saveDamagedLog } from './log-file.ts';
+import { LOCK_NAME_BYTES, SOCKET_PATH_BYTES_MAX } from './lock-socket.ts';
+
+export function checkPathLength(path: string): void {
+  const bytes = Buffer.byteLength(path);
+  const max = SOCKET_PATH_BYTES_MAX - LOCK_NAME_BYTES;
+  if (bytes <= max) return;
+  throw new UsageError(
+    'DATA_DIR_UNUSABLE',
+    `data directory ${path}: the path has ${bytes} bytes, but the lock socket in it allows only ` +
+      `${max}: choose a shorter path`,
+  );
+}
+
+export function takenError(path: string): HearsayError {
+  const text = `data directory ${path} is used by another process: stop it or choose another`;
+  return new HearsayError('DATA_DIR_TAKEN', text);
+}
+
+export function unusableError(path: string, cause: unknown): HearsayError {
+  const { code = '', message } = cause as NodeJS.ErrnoException;
+  const text = `data directory ${path}: ${REMEDIES[code] ?? 'it cannot be used'} (${message})`;
+  return new HearsayError('DATA_DIR_UNUSABLE', text, { cause });
+}
+
+export function lostValueText(path: string, hash: string, isDamaged: boolean): string {
+  const what = isDamaged ? 'is damaged and was renamed' : 'is missing';
+  return (
+    `data directory ${path}: the large value values/${hash} ${what}; this node asks the ` +
+    'other members for it, and deletes a key of its own state after a minute without it'
+  );
+}
+
+export function damagedLogText(
+  path: string,
+  { damaged, records }: LogContents,
+  { file, deleted }: ReturnType<typeof saveDamagedLog>,
+): string {
+  const deletedText =
+    deleted.length === 0 ? '' : `, and the oldest was deleted (${deleted.join(', ')})`;
+  return (
+    `data directory ${path}: the last ${damaged.length} bytes of the log are damaged and ` +
+    `were moved to ${file}${deletedText}; the ${records.length} records before them are used`
+  );
+}
+
+const REMEDIES: Readonly<Record<string, string>> = {
+  ENOENT: 'the directory cannot be created; choose another path',
+  EACCES: 'let this user read and write it',
+  EPERM: 'let this user read and write it',
+  EROFS: 'the disk is read-only; mount it for writing or choose another',
+  ENOSPC: 'the disk is full; free some space',
+  EDQUOT: 'the disk quota is used up; free some space',
+  EISDIR: 'it contains a directory in place of a file; choose another path',
+  ENOTDIR: 'this is not a directory; choose another path',
+  EIO: 'the disk has failed; replace it',
+};

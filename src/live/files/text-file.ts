@@ -1,0 +1,158 @@
+/** Reads files that people write: up to a size limit, and in UTF-8 or UTF-16. */
+import { closeSync, createReadStream, openSync, readSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { join } from 'node:path';
+import { UsageError } from '../../core/index.ts';
+
+/** Enough for any settings, and for thousands of seeds. */
+const TEXT_BYTES_MAX = 2 ** 20;
+const LINE_END = /\r\n?/g;
+
+/**
+ * Returns the text of a file, with `\n` at the end of each line.
+ *
+ * @throws UsageError BAD_OPTION; names the file and the reason
+ */
+export function readTextFile(path: string, bytesMax = TEXT_BYTES_MAX): string {
+  return decodeText(readBytes(path, bytesMax), path).replaceAll(LINE_END, '\n');
+}
+
+/** The same without blocking the process, also for standard input: `-`. */
+export async function loadTextFile(path: string, bytesMax = TEXT_BYTES_MAX): Promise<string> {
+  return decodeText(await loadBytes(path, bytesMax), path).replaceAll(LINE_END, '\n');
+}
+
+/** Returns the content of a file, or of standard input for `-`. */
+export async function loadBytes(path: string, bytesMax: number): Promise<Uint8Array> {
+  const options = { end: bytesMax }; // One byte more than allowed.
+  const stream = path === '-' ? process.stdin : createReadStream(expandHome(path), options);
+  const chunks: Uint8Array[] = [];
+  let length = 0;
+  try {
+    for await (const chunk of stream as AsyncIterable<Uint8Array>) {
+      length += chunk.length;
+      if (length > bytesMax) throw tooLargeError(path, bytesMax);
+      chunks.push(chunk);
+    }
+  } catch (error) {
+    throw error instanceof UsageError ? error : unreadableError(path, error as Error);
+  }
+  return new Uint8Array(Buffer.concat(chunks));
+}
+
+/** Reads until the end, because a pipe has no size. */
+export function readBytes(path: string, bytesMax = TEXT_BYTES_MAX): Uint8Array {
+  const buffer = new Uint8Array(bytesMax + 1);
+  let length = 0;
+  try {
+    const file = openSync(expandHome(path), 'r');
+    try {
+      for (let count = -1; count !== 0 && length <= bytesMax; length += count) {
+        count = readSync(file, buffer, length, buffer.length - length, null);
+      }
+    } finally {
+      closeSync(file);
+    }
+  } catch (error) {
+    throw unreadableError(path, error as Error);
+  }
+  if (length > bytesMax) throw tooLargeError(path, bytesMax);
+  return buffer.subarray(0, length);
+}
+
+/** Adds the name of an option to an error about its file, and advice if the file is unreadable. */
+export function withOptionName(option: string, error: unknown): unknown {
+  if (!(error instanceof UsageError)) return error;
+  const isUnreadable = error.cause instanceof Error && 'syscall' in error.cause;
+  const text = `${option}: ${error.message}${isUnreadable ? ': check the path and its mode' : ''}`;
+  return new UsageError(error.code, text, { cause: error });
+}
+
+/** Calls `read` with the value of an option. Errors name the option. */
+export function readOption<T>(option: string, path: string, read: (path: string) => T): T {
+  checkPathGiven(option, path);
+  try {
+    return read(path);
+  } catch (error) {
+    throw withOptionName(option, error);
+  }
+}
+
+/** @throws UsageError BAD_OPTION */
+export function checkPathGiven(option: string, path: string): void {
+  if (path.trim() === '') throw new UsageError('BAD_OPTION', `${option}: is empty: give a file`);
+}
+
+/** Returns the lines with content. `#` starts a comment. */
+export function withoutComments(text: string): string[] {
+  const lines = text.split('\n').map((line) => line.replace(/#.*/, '').trim());
+  return lines.filter((line) => line !== '');
+}
+
+/**
+ * Replaces `~` at the start, which only a shell expands.
+ *
+ * @throws UsageError BAD_OPTION if there is no home folder, as for most users of containers
+ */
+export function expandHome(path: string): string {
+  if (!/^~(?=$|[/\\])/.test(path)) return path;
+  const home = homeFolder();
+  if (home !== '') return join(home, path.slice(1));
+  throw new UsageError('BAD_OPTION', `${path}: this user has no home folder: give a full path`);
+}
+
+function homeFolder(): string {
+  try {
+    return homedir();
+  } catch {
+    return '';
+  }
+}
+
+/**
+ * Decodes UTF-8, or UTF-16 as Windows programs write it.
+ *
+ * @throws UsageError BAD_OPTION if it is in another encoding
+ */
+export function decodeText(bytes: Uint8Array, path: string): string {
+  const encoding = encodingOf(bytes);
+  let text: string;
+  try {
+    text = new TextDecoder(encoding, { fatal: true }).decode(bytes);
+  } catch {
+    throw new UsageError('BAD_OPTION', `${path}${undecodableText(bytes, encoding)}`);
+  }
+  if (text.includes('\0')) {
+    throw new UsageError('BAD_OPTION', `${path} is not a text file: save it as UTF-8 text`);
+  }
+  return text;
+}
+
+/** Without a byte-order mark, zeros beside the first two letters show UTF-16. */
+export function encodingOf([a = 1, b = 1, c = 1, d = 1]: Uint8Array):
+  | 'utf-8'
+  | 'utf-16le'
+  | 'utf-16be' {
+  if ((a === 0xff && b === 0xfe) || (a > 0 && b === 0 && c > 0 && d === 0)) return 'utf-16le';
+  if ((a === 0xfe && b === 0xff) || (a === 0 && b > 0 && c === 0 && d > 0)) return 'utf-16be';
+  return 'utf-8';
+}
+
+/** Names the place of the first byte that is not UTF-8, such as a letter in Latin-1. */
+function undecodableText(bytes: Uint8Array, encoding: string): string {
+  if (encoding !== 'utf-8') return ` is damaged UTF-16 text: save it as UTF-8`;
+  const valid = new TextDecoder().decode(bytes).split('\uFFFD', 1)[0] ?? '';
+  const lines = valid.split(/\r\n?|\n/);
+  const place = `:${lines.length}:${(lines.at(-1) ?? '').length + 1}`;
+  return `${place}: this letter is not in UTF-8, perhaps in Latin-1: save the file as UTF-8`;
+}
+
+function tooLargeError(path: string, bytesMax: number): UsageError {
+  const limit = bytesMax < 2 ** 20 ? `${bytesMax >> 10} kB` : `${bytesMax >> 20} MB`;
+  return new UsageError('BAD_OPTION', `${path} is larger than ${limit}: give a smaller file`);
+}
+
+function unreadableError(path: string, error: Error): UsageError {
+  const reason = error.message.replace(/, \w+(?: '.*')?$/, ''); // Without `, open 'PATH'`.
+  return new UsageError('BAD_OPTION', `${path} cannot be read: ${reason}`, { cause: error });
+}

@@ -1,0 +1,29 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { temporaryFolder } from '../../../test/temporary-folder.ts';
+import { YamlFile } from './yaml-file.ts';
+
+const path = join(temporaryFolder(), 'file');
+
+function read(text: string): YamlFile {
+  writeFileSync(path, text);
+  return new YamlFile(path);
+}
+
+test('JSON and YAML give the same data and positions', () => {
+  const json = '{ "a": "x\\": \\\\",\n  "b": [{ "c": 1 }, { "c": "c\\":" }] }';
+  const [fromJson, fromYaml] = [read(json), read(`# YAML\n${json}`)];
+  expect(fromJson.data).toEqual({ a: 'x": \\', b: [{ c: 1 }, { c: 'c":' }] });
+  expect(fromYaml.data).toEqual(fromJson.data);
+  const offset = fromJson.nearestOffset(['b', '1', 'c']);
+  expect(fromJson.errorAt(offset, 'wrong').message).toMatch(/:2:28: wrong$/);
+});
+
+test.each([
+  ['{ "a": 1,\n  "a": 2 }', /:2:3: .*unique/],
+  ['{ "a": 1,\n  "b": ] }', /:2:8: /],
+  ['[1]', /:1:1: /],
+])('%s is refused with its place', (text, message) => {
+  expect(() => read(text)).toThrow(message);
+});

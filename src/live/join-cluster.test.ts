@@ -1,0 +1,189 @@
+import { createServer } from 'node:net';
+import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
+import { afterEach, expect, test } from 'vitest';
+import { FakeDns } from '../../test/live/fake-dns.ts';
+import { silentAddress } from '../../test/silent-address.ts';
+import { joinCluster } from './join-cluster.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import type { JoinClusterOptions } from '../cluster/options/join-cluster-options.ts';
+
+const bind = '127.0.0.1:0';
+const open: Cluster[] = [];
+
+async function join(options: JoinClusterOptions): Promise<Cluster> {
+  const cluster = await joinCluster({ bind, ...options });
+  open.push(cluster);
+  return cluster;
+}
+
+afterEach(async () => {
+  await Promise.all(open.splice(0).map(async (cluster) => cluster.leave()));
+});
+
+const names = (all: Iterable<{ readonly name: string }>) => [...all].map(({ name }) => name).sort();
+
+/** Resolves when the node knows these live members. */
+async function untilKnown(cluster: Cluster, wanted: readonly string[]): Promise<void> {
+  const events = cluster.events();
+  while (names(cluster.members).join() !== [...wanted].sort().join()) await events.next();
+  await events.return();
+}
+
+test('three nodes know each other', async () => {
+  const a = await join({ name: 'a' });
+  const seeds = [a.self.address];
+  const b = await join({ name: 'b', seeds, tags: { role: 'worker' } });
+  const c = await join({ name: 'c', seeds: [b.self.address] });
+  for (const one of [a, b, c]) await untilKnown(one, ['a', 'b', 'c']);
+  expect(names(a.members.where({ role: 'worker' }))).toEqual(['b']);
+  expect(new Set([a, b, c].map(({ checksum }) => checksum)).size).toBe(1);
+});
+
+test('joining again after leaving starts a new instance at the same address', async () => {
+  const a = await join({ name: 'a' });
+  const b = await join({ name: 'b', seeds: [a.self.address] });
+  await untilKnown(a, ['a', 'b']);
+  const { address, nodeId } = b.self;
+  const events = a.events();
+  await b.leave();
+  await expect(b.closed).resolves.toEqual({ reason: 'left' });
+  await untilKnown(a, ['a']);
+  expect(a.members.get('b')?.status).toBe('left');
+  expect(names(b.members)).toContain('a');
+  expect(() => b.setTags({})).toThrow(expect.objectContaining({ code: 'NOT_RUNNING' }));
+  await b.join();
+  await untilKnown(a, ['a', 'b']);
+  expect(b.self.address).toBe(address);
+  expect(b.self.nodeId).not.toBe(nodeId);
+  const types: string[] = [];
+  for await (const event of events) {
+    types.push(event.type);
+    if (event.type === 'member-rejoined') break;
+  }
+  expect(types).toContain('member-left');
+});
+
+test('a node can leave right after joining', async () => {
+  const a = await join({ name: 'a' });
+  await a.leave();
+  expect(a.self.status).toBeDefined();
+  expect(names(a.members.all())).toContain('a');
+});
+
+test('a seed can be a host name', async () => {
+  const a = await join({ name: 'a' });
+  const port = a.self.address.split(':')[1];
+  const b = await join({ name: 'b', seeds: [`localhost:${port}`] });
+  await untilKnown(b, ['a', 'b']);
+  expect(b.members.get('a')?.address).toBe(a.self.address);
+});
+
+test('the name of a live member is taken', async () => {
+  const a = await join({ name: 'a' });
+  const seeds = [a.self.address];
+  const b = await join({ name: 'b', seeds });
+  await untilKnown(a, ['a', 'b']);
+  await expect(join({ name: 'b', seeds })).rejects.toMatchObject({ code: 'NAME_TAKEN' });
+  await expect(join({ name: 'a', seeds: [b.self.address] })).rejects.toMatchObject({
+    code: 'NAME_TAKEN',
+  });
+  expect(b.phase).toBe('running');
+});
+
+test('a node of another cluster is rejected', async () => {
+  const a = await join({ name: 'a', cluster: 'red' });
+  const joining = join({ name: 'b', cluster: 'blue', seeds: [a.self.address] });
+  await expect(joining).rejects.toMatchObject({ code: 'WRONG_CLUSTER' });
+  expect(names(a.members)).toEqual(['a']);
+});
+
+test('joining fails after the timeout if no seed answers', async () => {
+  const quiet = createSocket('udp4').bind(0, '127.0.0.1');
+  await once(quiet, 'listening');
+  const seeds = [`127.0.0.1:${quiet.address().port}`];
+  const joining = join({ name: 'a', seeds, joinTimeoutMs: 300 });
+  await expect(joining).rejects.toMatchObject({ code: 'JOIN_TIMEOUT' });
+  quiet.close();
+});
+
+test('the error names a seed that cannot be resolved', async () => {
+  const server = await FakeDns.open();
+  const dns = [server.server];
+  const joining = join({ name: 'a', seeds: ['unknown.internal'], dns, joinTimeoutMs: 300 });
+  await expect(joining).rejects.toThrow(/unknown\.internal cannot be resolved/);
+  await server.close();
+});
+
+test('an AbortSignal cancels joining', async () => {
+  const controller = new AbortController();
+  const joining = join({
+    name: 'a',
+    seeds: [await silentAddress()],
+    retry: true,
+    signal: controller.signal,
+  });
+  controller.abort();
+  await expect(joining).rejects.toMatchObject({ code: 'ABORTED' });
+});
+
+test('a port in use is reported for TCP and UDP, and all sockets are closed', async () => {
+  const tcp = createServer().listen(0, '127.0.0.1');
+  await once(tcp, 'listening');
+  const { port } = tcp.address() as { port: number };
+  const place = `127.0.0.1:${port}`;
+  await expect(join({ name: 'a', bind: place })).rejects.toMatchObject({ code: 'PORT_IN_USE' });
+  await new Promise((resolve) => tcp.close(resolve));
+  const a = await join({ name: 'a', bind: place });
+  await expect(join({ name: 'b', bind: place })).rejects.toMatchObject({ code: 'PORT_IN_USE' });
+  expect(a.self.address).toBe(place);
+});
+
+test('the error names the wrong option', async () => {
+  const refuses = async (options: object, code: string, text: RegExp) => {
+    const joining = join(options as JoinClusterOptions);
+    await expect(joining).rejects.toMatchObject({ code });
+    await expect(joining).rejects.toThrow(text);
+  };
+  await refuses({}, 'BAD_OPTION', /^name: /);
+  await refuses({ name: '' }, 'BAD_OPTION', /^name: /);
+  await refuses({ name: 'a', nmae: 'b' }, 'BAD_OPTION', /nmae/);
+  await refuses({ name: 'a', bind: 'localhost:1' }, 'BAD_OPTION', /^bind: .*localhost:1/);
+  await refuses({ name: 'a', bind: 21030 }, 'BAD_OPTION', /^bind: give .*127\.0\.0\.1:7946/);
+  await refuses(
+    { name: 'a', tuning: 5 },
+    'BAD_OPTION',
+    /^tuning: give an object with options, not 5$/,
+  );
+  await refuses({ name: 'a', bind: '127.0.0.1:99999' }, 'BAD_OPTION', /^bind: /);
+  await refuses({ name: 'a', seeds: ['x:y:z'] }, 'BAD_OPTION', /^seeds\.0: .*x:y:z/);
+  await refuses({ name: 'a', preset: 'moon' }, 'BAD_OPTION', /^preset: /);
+  await refuses({ name: 'a', tuning: { helpers: 'many' } }, 'BAD_OPTION', /^tuning\.helpers: /);
+  await refuses({ name: 'a', tuning: { helper: 3 } }, 'BAD_OPTION', /tuning: .*helper/);
+  await refuses({ name: 'a', tuning: { helpers: -1 } }, 'BAD_OPTION', /^helpers: /);
+  await refuses({ name: 'a', tags: { load: 1 } }, 'BAD_OPTION', /^tags\.load: /);
+  await refuses({ name: 'a', tags: { x: 'y'.repeat(2 ** 20) } }, 'TAGS_TOO_LARGE', /^tags: /);
+  await refuses({ name: 'a', bind: '0.0.0.0:0' }, 'NOT_LOOPBACK', /^bind: .*insecure/);
+  await refuses({ name: 'a', bind: '192.0.2.1:0', insecure: true }, 'ADDRESS_UNAVAILABLE', /192/);
+  await refuses({ name: 'a', logger: {} }, 'BAD_OPTION', /^logger: /);
+});
+
+test('events are written to the logger', async () => {
+  const lines: string[] = [];
+  const note = (text: string): void => {
+    lines.push(text);
+  };
+  const logger = { debug: note, info: note, warn: note, error: note };
+  const a = await join({ name: 'a', logger });
+  const b = await join({ name: 'b', seeds: [a.self.address] });
+  await untilKnown(a, ['a', 'b']);
+  const member = `member b (instance ${b.self.nodeId.slice(0, 8)})`;
+  await b.leave();
+  await untilKnown(a, ['a']);
+  expect(lines).toEqual([
+    'joined the cluster, live members: 1',
+    `${member} joined at ${b.self.address}`,
+    `${member} left`,
+    'this node knows no other live member',
+  ]);
+});

@@ -1,0 +1,42 @@
+import type { Cluster } from '../cluster/cluster.ts';
+import type { JoinClusterOptions } from '../cluster/options/join-cluster-options.ts';
+import { UsageError } from '../core/index.ts';
+import { LiveCluster, liveClusterOf } from './live-cluster.ts';
+
+/**
+ * Starts a node on this machine and joins it to a cluster.
+ *
+ * Resolves when a seed has accepted the node and sent its member list. Without seeds, starts a new
+ * cluster and resolves at once. If it rejects, all sockets are closed.
+ *
+ * @example
+ * const cluster = await joinCluster({ name: 'api-1', seeds: ['10.0.0.4:7946'] });
+ * cluster.on('member-failed', ({ member }) => console.log(member.name, 'failed'));
+ *
+ * @throws UsageError BAD_OPTION, BAD_SECRET, TAGS_TOO_LARGE or NOT_LOOPBACK for a wrong option
+ * @throws HearsayError PORT_IN_USE or ADDRESS_UNAVAILABLE if `bind` fails
+ * @throws HearsayError DATA_DIR_TAKEN, DATA_DIR_FOREIGN or DATA_DIR_UNUSABLE if `dataDir` fails
+ * @throws HearsayError NAME_TAKEN if a live member has this name
+ * @throws HearsayError JOIN_TIMEOUT if no seed accepts the node in time. STREAM_BLOCKED,
+ * WRONG_CLUSTER or WRONG_KEY, without waiting, if that is the reason of every seed. With `retry`,
+ * none of these.
+ * @throws HearsayError BAD_IDENTITY or IDENTITY_REFUSED if this node or a seed refuses `identity`
+ * @throws HearsayError ABORTED if `signal` is aborted
+ */
+export async function joinCluster(options: JoinClusterOptions): Promise<Cluster> {
+  if (options?.secret !== undefined && options.secretFile !== undefined) {
+    throw new UsageError('BAD_OPTION', 'secret: give `secret` or `secretFile`, not both');
+  }
+  const { cluster } = new LiveCluster(options);
+  await cluster.join({ signal: options.signal });
+  return cluster;
+}
+
+/**
+ * Reads the files of the options `tls` and `identity` again. Returns the options that have changed.
+ *
+ * @throws UsageError BAD_OPTION or BAD_IDENTITY, and nothing changes
+ */
+export function reloadCertificates(cluster: Cluster): ('tls' | 'identity')[] {
+  return liveClusterOf('reloadCertificates', cluster).credentials.load();
+}

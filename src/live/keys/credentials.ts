@@ -1,0 +1,83 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { JoinClusterOptions } from '../../cluster/options/join-cluster-options.ts';
+import { checkIdentity, type Identity } from '../../membership/identity/trust.ts';
+import type { Grant } from '../../membership/identity/certificate.ts';
+import { ed25519 } from '../net/ed25519.ts';
+import { StreamTls, type TlsTexts } from '../net/stream-tls.ts';
+import { readCertificate, readPrivateKey } from './key-files.ts';
+import { readTrustFile } from './trust-file.ts';
+import { checkValidity } from './validity.ts';
+import { readPem } from './pem-file.ts';
+import { readOption } from '../files/text-file.ts';
+
+export type CredentialOptions = Pick<JoinClusterOptions, 'tls' | 'identity'>;
+
+/** TLS certificates and signed identity of a node, as last read from their files. */
+export class Credentials {
+  tls: StreamTls | undefined;
+  identity: Identity | undefined;
+  grant: Grant | undefined;
+  readonly #name: string;
+  readonly #onIdentity: (identity: Identity) => void;
+  #options: CredentialOptions;
+  #tlsTexts: TlsTexts | undefined;
+
+  /** @param onIdentity passes a changed identity to the running instance */
+  constructor(options: JoinClusterOptions, onIdentity: (identity: Identity) => void) {
+    this.#name = options.name;
+    this.#options = options;
+    this.#onIdentity = onIdentity;
+  }
+
+  /** Reads the files and uses them. Returns the names of the changed options. */
+  load(): (keyof CredentialOptions)[] {
+    return this.read()();
+  }
+
+  /**
+   * Reads and checks the files. Returns a function that uses them and names the changed options.
+   *
+   * @throws UsageError BAD_OPTION or BAD_IDENTITY
+   */
+  read(options = this.#options): () => (keyof CredentialOptions)[] {
+    const texts = options.tls && readTls(options.tls);
+    const checked = texts && new StreamTls(texts); // The same certificate may have expired.
+    const tls = isDeepStrictEqual(texts, this.#tlsTexts) ? this.tls : checked;
+    const identity = this.#readIdentity(options);
+    const grant = identity && checkIdentity(identity, this.#name);
+    if (grant !== undefined) checkValidity(grant);
+    return () => {
+      const changed: (keyof CredentialOptions)[] = tls === this.tls ? [] : ['tls'];
+      if (identity && !isDeepStrictEqual(identity, this.identity)) {
+        this.#onIdentity(identity);
+        this.identity = identity;
+        this.grant = grant;
+        changed.push('identity');
+      }
+      this.tls = tls;
+      this.#tlsTexts = texts;
+      this.#options = options;
+      return changed;
+    };
+  }
+
+  #readIdentity({ identity }: CredentialOptions): Identity | undefined {
+    if (identity === undefined) return undefined;
+    const { cert, key, trust } = identity;
+    return {
+      scheme: ed25519,
+      privateKey: readOption('identity.key', key, readPrivateKey),
+      certificate: cert === undefined ? cert : readOption('identity.cert', cert, readCertificate),
+      trust: readOption('identity.trust', trust, readTrustFile).trust,
+    };
+  }
+}
+
+function readTls({ cert, key, ca }: TlsTexts): TlsTexts {
+  const readCertificates = (given: string): string => readPem(given, 'a TLS certificate');
+  return {
+    cert: readOption('tls.cert', cert, readCertificates),
+    key: readOption('tls.key', key, (given) => readPem(given, 'a private key')),
+    ca: readOption('tls.ca', ca, readCertificates),
+  };
+}

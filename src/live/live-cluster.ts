@@ -1,0 +1,341 @@
+import { isIP } from 'node:net';
+import { Cluster } from '../cluster/cluster.ts';
+import { PORT_DEFAULT } from '../cluster/options/join-cluster-options.ts';
+import type {
+  JoinClusterOptions,
+  CheckedOptions,
+} from '../cluster/options/join-cluster-options.ts';
+import type {
+  HearsayHost,
+  NodeInstanceOptions,
+  Platform,
+  ResolvedSeeds,
+  BuiltInAnswers,
+} from '../cluster/platform.ts';
+import { KEYS_QUERY, NO_ENCRYPTION, type Keyring } from '../core/transport/keyring.ts';
+import {
+  HearsayError,
+  UsageError,
+  familyOf,
+  formatAddress,
+  ipOf,
+  isLoopback,
+  isStreamed,
+  parseHostPort,
+  portOf,
+  streamed,
+} from '../core/index.ts';
+import type { Address, LogRecord } from '../core/index.ts';
+import { hearsay } from '../cluster/protocol/index.ts';
+import { hearsayConfig } from '../membership/config.ts';
+import { isFeatureRecord } from '../membership/saved-records.ts';
+import type { HearsayMessage } from '../membership/messages.ts';
+import type { Grant } from '../membership/identity/certificate.ts';
+import type { HearsayEvent } from '../membership/events.ts';
+import type { HearsayProtocol } from '../cluster/protocol/protocol.ts';
+import { Counters } from './net/counters.ts';
+import { Impairments } from './net/impairments.ts';
+import { keyringOf, type NodeKey } from './net/secret.ts';
+import { openHost } from './net/open-host.ts';
+import type { Bind } from './net/sockets.ts';
+import type { NetHost } from './net/net-host.ts';
+import { isWildcard, reachableIp } from './net/interface-address.ts';
+import { Credentials } from './keys/credentials.ts';
+import { DataDir, type DataDirOptions } from './disk/data-dir.ts';
+import { logExpiry, logTrustChange } from './keys/identity-log.ts';
+import { Keys } from './keys/keys.ts';
+import { watchNames } from './discovery/name-watch.ts';
+import { createNameResolver } from './discovery/name-resolver.ts';
+import { isLive } from '../membership/api/member.ts';
+import { checkOptions } from '../cluster/options/options-schema.ts';
+import { ROTATION_MESSAGE } from './keys/messages.ts';
+import { RotationParticipant } from './keys/participant.ts';
+import { readSecretFile } from './keys/secret-file.ts';
+import { Seeds, type OnFound } from './discovery/seeds.ts';
+import { expandHome } from './files/text-file.ts';
+
+/** Platform with real sockets, DNS and timers, and the {@link Cluster} that runs on it. */
+export class LiveCluster implements Platform {
+  /** Not joined yet. */
+  readonly cluster: Cluster;
+  readonly options: CheckedOptions;
+  readonly #seeds: Seeds;
+  /** Addresses from the option `bind`. */
+  readonly #binds: readonly Bind[];
+  /** The same with the real ports, so that the next instance uses the same addresses. */
+  #lastBinds: readonly Bind[];
+  /** Network counters of the running instance, or of the last one. */
+  counters = new Counters();
+  readonly impairments = new Impairments();
+  /** Data directory of the running instance, or of the last one. */
+  dataDir: DataDir | undefined;
+  readonly keys: Keys;
+  readonly #keyring: Keyring<NodeKey>;
+  readonly builtInAnswers: BuiltInAnswers;
+  readonly credentials: Credentials;
+  /** Host of the running instance, or of the last one. */
+  #host: LiveHost | undefined;
+
+  /**
+   * @param answers to queries with further reserved names
+   * @throws UsageError for a wrong option
+   */
+  constructor(given: JoinClusterOptions, answers: BuiltInAnswers = {}) {
+    const options = withSecretOfFile(checkOptions(given));
+    this.options = options;
+    this.#binds = [options.bind].flat().map((text) => parseBind(text));
+    this.#lastBinds = this.#binds;
+    const families = this.#binds.map(({ ip }) => familyOf(formatAddress(ip, 1) ?? ''));
+    this.#seeds = new Seeds({ names: createNameResolver(options.dns), families });
+    this.#keyring = keyringOf(options.secret ?? NO_ENCRYPTION.fingerprint);
+    this.keys = new Keys(this.#keyring, (fingerprint) => this.#host?.forgetKey(fingerprint));
+    this.keys.file = options.secretFile;
+    this.credentials = new Credentials(options, (identity) => {
+      if (this.#host?.isStopped !== false) return;
+      const change = this.#host.call((protocol, env) => protocol.setIdentity(env, identity));
+      logTrustChange(options.logger, change);
+    });
+    this.builtInAnswers = { ...answers, [KEYS_QUERY]: () => this.#keyring.fingerprints() };
+    this.cluster = new Cluster(this, options);
+    const participant = new RotationParticipant({
+      cluster: this.cluster,
+      keys: this.keys,
+      logger: options.logger,
+      mayRotate: (name) => !options.identity || this.#mayEvict(name),
+    });
+    this.cluster.receive(ROTATION_MESSAGE, (message) => participant.handleMessage(message));
+    if (options.identity !== undefined) {
+      this.cluster.on('member-failed', ({ member }) => {
+        logExpiry(options.logger, member, this.grantOf(member.name));
+      });
+    }
+    liveClusters.set(this.cluster, this);
+  }
+
+  /** Role and period of validity of a member. Undefined without identities. */
+  grantOf(name: string): Grant | undefined {
+    return this.#host?.protocol.grantOf(name);
+  }
+
+  #mayEvict(name: string): boolean {
+    const member = this.cluster.members.get(name);
+    return member !== undefined && isLive(member) && this.grantOf(name)?.role.evict === true;
+  }
+
+  /** Addresses of the sockets. Before they are open, those from the options. */
+  get places(): readonly Address[] {
+    return this.#lastBinds.map(({ ip, port }) => formatAddress(ip, port) ?? ip);
+  }
+
+  get hasSavedData(): boolean {
+    return this.dataDir?.info.blocked === false;
+  }
+
+  get syncDisk(): Platform['syncDisk'] {
+    return this.dataDir?.sync.bind(this.dataDir);
+  }
+
+  async open(options: NodeInstanceOptions): Promise<HearsayHost> {
+    this.credentials.load();
+    if (this.#host !== undefined) this.#readSecretFileAgain();
+    let host: LiveHost | undefined;
+    const dir = await this.#openDataDir((blocked, why) => {
+      host?.tell({ type: 'saving-blocked', blocked, why });
+    });
+    try {
+      host = await this.#openHost(options, dir);
+    } catch (error) {
+      await dir?.close();
+      throw error;
+    }
+    const { protocol } = host;
+    dir?.setSnapshotSource(() => protocol.snapshot());
+    this.#lastBinds = host.places.map((place) => ({ ip: ipOf(place), port: portOf(place) }));
+    this.counters = host.counters;
+    this.#watchAdvertisedName(host);
+    this.#watchInterfaces(host);
+    this.#host = host;
+    return host;
+  }
+
+  /** A rotation may have replaced the keys while this node was no member. */
+  #readSecretFileAgain(): void {
+    try {
+      this.keys.readFileAgain();
+    } catch (error) {
+      this.options.logger?.warn(`this node keeps its keys: ${(error as Error).message}`);
+    }
+  }
+
+  async #openDataDir(onBlocked: DataDirOptions['onBlocked']): Promise<DataDir | undefined> {
+    const { cluster, name, dataDir, logger } = this.options;
+    if (dataDir === undefined) return undefined;
+    const path = expandHome(dataDir);
+    const onDamage = (text: string): void => logger?.warn(text);
+    this.dataDir = await DataDir.open({ path, cluster, name, onDamage, onBlocked });
+    return this.dataDir;
+  }
+
+  async resolve(seeds: readonly string[], onFound?: OnFound): Promise<ResolvedSeeds> {
+    return this.#seeds.resolve(seeds, onFound);
+  }
+
+  watch(
+    names: () => readonly string[],
+    onChange: (addresses: readonly Address[]) => void,
+    isUrgent: () => boolean,
+  ): () => void {
+    const { resolveIntervalMs: intervalMs } = this.options;
+    let isOver = false;
+    watchNames({
+      seeds: this.#seeds,
+      names,
+      onChange,
+      intervalMs,
+      isUrgent,
+      isOver: () => isOver,
+    });
+    return () => {
+      isOver = true;
+    };
+  }
+
+  after(delayMs: number, callback: () => void): () => void {
+    const timer = setTimeout(callback, delayMs);
+    return () => clearTimeout(timer);
+  }
+
+  async #openHost(start: NodeInstanceOptions, dir: DataDir | undefined): Promise<LiveHost> {
+    const { name, cluster, preset, tuning, insecure, transport } = this.options;
+    const advertise = await this.#resolveAdvertised();
+    const { identity } = this.credentials;
+    const openAt = async (bind: readonly Bind[]): Promise<LiveHost> =>
+      openHost({
+        design: hearsay,
+        config: ({ packetBytesMax }) =>
+          hearsayConfig(
+            { ...tuning, ...start, name, packetBytesMax, ...(identity && { identity }) },
+            preset,
+          ),
+        cluster,
+        bind,
+        transport,
+        insecure,
+        impairments: this.impairments,
+        ...(advertise && { advertise }),
+        keyring: this.#keyring,
+        tls: () => this.credentials.tls,
+        ...(dir && {
+          saved: () => dir.records,
+          log: (record, durable) => saveRecord(dir, record, durable),
+          onClosed: async () => dir.close(),
+        }),
+      });
+    try {
+      return await openAt(this.#lastBinds);
+    } catch (error) {
+      const isPortInUse = error instanceof HearsayError && error.code === 'PORT_IN_USE';
+      if (this.#lastBinds === this.#binds || !isPortInUse) throw error;
+      return openAt(this.#binds); // `bind` allows any port, and the last one is in use now.
+    }
+  }
+
+  async #resolveAdvertised(): Promise<{ ip: string; port?: number } | undefined> {
+    const { advertise: text } = this.options;
+    if (text === undefined) return undefined;
+    const { host, port } = parseHostPort(text, 0) ?? { host: text, port: 0 };
+    const ip = isIP(host) === 0 ? await this.#lookUp(host) : host;
+    // Without a port, the host advertises the port of its socket.
+    return port === 0 ? { ip } : { ip, port };
+  }
+
+  async #lookUp(host: string): Promise<string> {
+    const { addresses, why } = await this.#seeds.resolveOne(host);
+    const [first] = addresses;
+    if (first !== undefined) return ipOf(first);
+    throw new HearsayError(
+      'ADDRESS_UNAVAILABLE',
+      `advertise: ${host} ${why ?? 'has no address'}: correct the name or give an IP address`,
+    );
+  }
+
+  /** Changes the address of this node when the advertised host name gets a new one. */
+  #watchAdvertisedName(host: LiveHost): void {
+    const { advertise = '', resolveIntervalMs: intervalMs } = this.options;
+    const name = parseHostPort(advertise, 0)?.host ?? '';
+    if (name === '' || isIP(name) !== 0) return;
+    watchNames({
+      seeds: this.#seeds,
+      intervalMs,
+      names: () => [name],
+      onChange: (addresses) => {
+        const ips = addresses.map(ipOf);
+        if (!ips.includes(ipOf(host.address))) this.#changeIp(host, ips[0] ?? '');
+      },
+      isOver: () => host.isStopped,
+    });
+  }
+
+  /** Follows the interfaces of this machine, if the node listens on all of them. */
+  #watchInterfaces(host: LiveHost): void {
+    const { advertise, logger } = this.options;
+    const bindIp = ipOf(host.places[0] ?? '');
+    if (advertise !== undefined || !isWildcard(bindIp)) return;
+    if (isLoopback(ipOf(host.address))) {
+      const text = 'this machine has only loopback addresses, so others cannot reach this node';
+      logger?.warn(`${text}: it waits for a network interface, or set \`advertise\``);
+    }
+    const timer = setInterval(() => {
+      if (host.isStopped) return clearInterval(timer);
+      const ip = reachableIp(bindIp, ipOf(host.address));
+      if (ip !== ipOf(host.address)) this.#changeIp(host, ip);
+    }, INTERFACES_INTERVAL_MS);
+    timer.unref();
+  }
+
+  #changeIp(host: LiveHost, ip: string): void {
+    const place = formatAddress(ip, portOf(host.address));
+    if (place === undefined) return;
+    this.options.logger?.info(`this node is now at ${place}`);
+    host.readdress(isStreamed(host.address) ? streamed(place) : place);
+    host.call((protocol, env) => protocol.changeAddress(env));
+  }
+}
+
+const liveClusters = new WeakMap<Cluster, LiveCluster>();
+
+/** @throws UsageError BAD_OPTION for a simulated node, which has no keys */
+export function liveClusterOf(what: string, cluster: Cluster): LiveCluster {
+  const live = liveClusters.get(cluster);
+  if (live !== undefined) return live;
+  throw new UsageError('BAD_OPTION', `${what}: give the result of joinCluster on a real network`);
+}
+
+/** An agent gives both options, because it has read the file already. */
+function withSecretOfFile(options: CheckedOptions): CheckedOptions {
+  if (options.secretFile === undefined || options.secret !== undefined) return options;
+  return { ...options, secret: readSecretFile('secretFile', options.secretFile) };
+}
+
+/** An interface gets its address seconds after the start of a machine. */
+const INTERFACES_INTERVAL_MS = 2000;
+
+type LiveHost = NetHost<HearsayProtocol, HearsayMessage, HearsayEvent>;
+
+/**
+ * Throws, and so stops the node, if its generation cannot be saved: a later instance could not
+ * supersede it. Votes are safe without a disk, and `saving-blocked` reports the failure.
+ */
+function saveRecord(dir: DataDir, record: LogRecord, durable: boolean): void {
+  if (!durable || !isFeatureRecord(record)) return dir.append(record, durable);
+  try {
+    dir.append(record, !dir.info.blocked);
+  } catch {
+    // The next snapshot contains the record.
+  }
+}
+
+function parseBind(text: string): Bind {
+  const { host, port } = parseHostPort(text, PORT_DEFAULT) ?? { host: text, port: 0 };
+  return { ip: host, port };
+}

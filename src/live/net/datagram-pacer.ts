@@ -1,0 +1,119 @@
+import type { Socket } from 'node:dgram';
+import { type Address, familyOf, ipOf, portOf } from '../../core/index.ts';
+import type { Counters } from './counters.ts';
+import type { ObservedAddresses } from './observed-addresses.ts';
+import type { Impairments } from './impairments.ts';
+
+const PER_TURN_MAX = 32;
+
+/** For 128 turns, at most 6 MB. */
+const WAITING_MAX = 4096;
+
+interface Datagram {
+  readonly data: Uint8Array;
+  readonly to: Address;
+}
+
+export interface OutboxOptions {
+  readonly counters: Counters;
+  readonly observedAddresses: ObservedAddresses;
+  readonly impairments: Impairments;
+}
+
+/**
+ * Sends datagrams, at most 32 in each turn of the event loop.
+ *
+ * Node.js reads at most 32 datagrams per turn, so larger bursts overflow the buffer of the
+ * receiver. Measured: of 256 datagrams per turn 87 % were lost, of 32 none.
+ */
+export class DatagramPacer {
+  readonly #sockets = new Map<4 | 6, Socket>();
+  readonly #counters: Counters;
+  readonly #observedAddresses: ObservedAddresses;
+  readonly #impairments: Impairments;
+  readonly #delayed = new Map<NodeJS.Timeout, Datagram>();
+  #waiting: Datagram[] = [];
+  #firstWaiting = 0;
+  #sentThisTurn = 0;
+  #turnTimer: NodeJS.Immediate | undefined;
+
+  constructor(sockets: readonly Socket[], options: OutboxOptions) {
+    for (const socket of sockets) this.#sockets.set(familyOfSocket(socket), socket);
+    this.#counters = options.counters;
+    this.#observedAddresses = options.observedAddresses;
+    this.#impairments = options.impairments;
+  }
+
+  /** The data must not change afterwards. */
+  send(data: Uint8Array, address: Address): void {
+    const to = this.#observedAddresses.reachableAddress(address);
+    if (to === undefined || this.#sockets.size === 0) this.#counters.unroutable++;
+    else if (this.#impairments.isOn) this.#sendImpaired({ data, to });
+    else this.#sendPaced({ data, to });
+  }
+
+  /** Sends all waiting datagrams at once, before the sockets are closed. */
+  flush(): void {
+    clearImmediate(this.#turnTimer);
+    for (const [timeout, datagram] of this.#delayed) {
+      clearTimeout(timeout);
+      this.#sendNow(datagram);
+    }
+    this.#delayed.clear();
+    for (const datagram of this.#waiting.slice(this.#firstWaiting)) this.#sendNow(datagram);
+    this.#waiting = [];
+    this.#firstWaiting = 0;
+  }
+
+  #sendImpaired(datagram: Datagram): void {
+    const delayMs = this.#impairments.packetMs('out', datagram.to);
+    if (delayMs < 0 || this.#delayed.size >= WAITING_MAX) {
+      this.#counters.packetsImpaired++;
+      this.#counters.packetBytesOut += datagram.data.length; // Lost on its way.
+    } else if (delayMs === 0) {
+      this.#sendPaced(datagram);
+    } else {
+      const timeout = setTimeout(() => {
+        this.#delayed.delete(timeout);
+        this.#sendPaced(datagram);
+      }, delayMs);
+      this.#delayed.set(timeout, datagram);
+    }
+  }
+
+  #sendPaced(datagram: Datagram): void {
+    this.#turnTimer ??= setImmediate(() => this.#handleTurn());
+    if (this.#sentThisTurn < PER_TURN_MAX) {
+      this.#sentThisTurn++;
+      this.#sendNow(datagram);
+    } else if (this.#waiting.length - this.#firstWaiting < WAITING_MAX) {
+      this.#waiting.push(datagram);
+    } else {
+      this.#counters.packetsDropped++;
+    }
+  }
+
+  #handleTurn(): void {
+    this.#turnTimer = undefined;
+    this.#sentThisTurn = 0;
+    while (this.#firstWaiting < this.#waiting.length && this.#sentThisTurn < PER_TURN_MAX) {
+      this.#sentThisTurn++;
+      this.#sendNow(this.#waiting[this.#firstWaiting++]!);
+    }
+    if (this.#firstWaiting === this.#waiting.length) {
+      this.#waiting = [];
+      this.#firstWaiting = 0;
+    }
+    if (this.#sentThisTurn > 0) this.#turnTimer = setImmediate(() => this.#handleTurn());
+  }
+
+  #sendNow({ data, to }: Datagram): void {
+    this.#counters.packetBytesOut += data.length;
+    // Without a callback, errors of single datagrams are ignored.
+    this.#sockets.get(familyOf(to))?.send(data, portOf(to), ipOf(to));
+  }
+}
+
+function familyOfSocket(socket: Socket): 4 | 6 {
+  return socket.address().family === 'IPv6' ? 6 : 4;
+}

@@ -1,0 +1,246 @@
+import type { Keyring } from '../../core/transport/keyring.ts';
+import type { RouteBook } from '../../core/transport/route-book.ts';
+import { assert, UsageError, Xoshiro128, familyOf } from '../../core/index.ts';
+import type { Address, Env, Host, HostEvent, NodeId, Peer, Protocol } from '../../core/index.ts';
+import { ObservedAddresses } from './observed-addresses.ts';
+import { Counters } from './counters.ts';
+import type { Impairments } from './impairments.ts';
+import { LiveInstance, type LiveNodeOptions } from './live-instance.ts';
+import { DatagramPacer } from './datagram-pacer.ts';
+import { HostEventQueue } from './protocol-runner.ts';
+import { Rejections } from './rejections.ts';
+import type { NodeKey } from './secret.ts';
+import { closeSockets, isTransientError, type Sockets } from './sockets.ts';
+import { randomNodeId, SystemRandom } from './system-random.ts';
+
+/** Prepared by `openHost`. */
+export interface NetHostOptions<P, M, E> extends Pick<
+  LiveNodeOptions<P, M, E>,
+  | 'book'
+  | 'codec'
+  | 'create'
+  | 'address'
+  | 'claims'
+  | 'clusterHash'
+  | 'impairments'
+  | 'keyring'
+  | 'log'
+  | 'tls'
+> {
+  readonly sockets: Sockets;
+  /** Seed of the protocol's random stream. Undefined: a random seed. */
+  readonly seed: number | undefined;
+  /** Default: an instance has the drawn nodeId. */
+  readonly nodeIdFor?: (drawn: NodeId) => NodeId;
+  /** Releases the shared state of an ended protocol object. */
+  readonly bury: (protocol: P) => void;
+  readonly onClosed: (() => Promise<void>) | undefined;
+}
+
+/** A node on Node.js: its sockets, and one instance after another that uses them. */
+export class NetHost<P extends Protocol<M, E>, M, E> implements Host<P, M, E> {
+  readonly book: RouteBook;
+  readonly counters = new Counters();
+  /** Simulated faults of this node's network. They can be changed at any time. */
+  readonly impairments: Impairments;
+  readonly #options: NetHostOptions<P, M, E>;
+  readonly #events = new HostEventQueue<E | HostEvent>();
+  readonly #pacer: DatagramPacer;
+  readonly #random = new SystemRandom();
+  #nodeOptions: LiveNodeOptions<P, M, E>;
+  #node: LiveInstance<P, M, E>;
+  #instanceCount = 0;
+  #stopped: Promise<void> | undefined;
+
+  /** Starts the first instance. Throws the errors of `create`. */
+  constructor(options: NetHostOptions<P, M, E>) {
+    const { counters } = this;
+    const { book, impairments, sockets } = options;
+    this.#options = options;
+    this.book = book;
+    this.impairments = impairments;
+    const observedAddresses = new ObservedAddresses(sockets.places.map(familyOf));
+    this.#pacer = new DatagramPacer(sockets.udp, { counters, observedAddresses, impairments });
+    const onHostEvent = (event: HostEvent): void => this.tell(event);
+    this.#nodeOptions = {
+      ...options,
+      counters,
+      observedAddresses,
+      udp: sockets.udp,
+      rejections: new Rejections(counters, (reason, source, count) => {
+        onHostEvent({ type: 'rejected', reason, source, count });
+      }),
+      pacer: this.#pacer,
+      events: this.#events,
+      onHostEvent,
+      onStop: (reason) => void this.#close({ type: 'stopped', reason }),
+      onFailed: (error) => void this.#close({ type: 'failed', error }),
+    };
+    book.startHandler();
+    try {
+      this.#node = this.#createInstance();
+      this.#node.runner.start();
+    } finally {
+      book.endHandler();
+    }
+    this.#attachSockets();
+  }
+
+  /** The advertised address, with the real port. */
+  get address(): Address {
+    return this.#nodeOptions.address;
+  }
+
+  /** True after `stop`, and after the node has stopped by itself. */
+  get isStopped(): boolean {
+    return this.#stopped !== undefined;
+  }
+
+  /** The addresses of its sockets, in the order of the binds. */
+  get places(): readonly Address[] {
+    return this.#options.sockets.places;
+  }
+
+  /** The route to the current instance. */
+  get self(): Peer {
+    return this.#node.runner.self;
+  }
+
+  get nodeId(): NodeId {
+    return this.#node.nodeId;
+  }
+
+  /** The protocol object of the current instance, for reading. */
+  get protocol(): P {
+    return this.#node.protocol;
+  }
+
+  /** The clock of `Env.now`: milliseconds with fractions. */
+  get now(): number {
+    return performance.now();
+  }
+
+  /** Open TCP connections of the current instance. */
+  get streamCount(): number {
+    return this.#node.streams.count;
+  }
+
+  /** Call `forgetKey` after `remove`. */
+  get keyring(): Keyring<NodeKey> {
+    return this.#options.keyring;
+  }
+
+  /** Closes the streams under a key that was removed from the keyring. */
+  forgetKey(fingerprint: string): void {
+    this.#node.forgetKey(fingerprint);
+  }
+
+  /** Throws the command's own errors, and NOT_RUNNING after the end. */
+  call<R>(command: (protocol: P, env: Env<M, E>) => R): R {
+    this.#checkRunning();
+    return this.#node.runner.command((protocol, env) =>
+      command(protocol, protocol.wrapEnv?.(env) ?? env),
+    );
+  }
+
+  /**
+   * Listeners get an event after its handler has returned and the handler's messages are sent. They
+   * may call the host: new events wait until all listeners have the current one.
+   */
+  on(listener: (event: E | HostEvent) => void): () => void {
+    return this.#events.listen(listener);
+  }
+
+  restart(): void {
+    this.#checkRunning();
+    assert(!this.#node.runner.isBusy, 'restart was called inside a handler');
+    this.book.startHandler();
+    try {
+      const next = this.#createInstance();
+      void this.#stopAndDispose(this.#node);
+      this.#node = next;
+      next.runner.start();
+    } finally {
+      this.book.endHandler();
+    }
+  }
+
+  /**
+   * Changes the advertised address, for hosts opened with `advertise`. `env.self` is then another
+   * route, and the protocol must announce it.
+   *
+   * Throws NOT_RUNNING.
+   */
+  readdress(address: Address): void {
+    this.#checkRunning();
+    assert(
+      this.#options.claims || this.#options.sockets.udp.length === 0,
+      'readdress needs a host that was opened with `advertise`',
+    );
+    this.#nodeOptions = { ...this.#nodeOptions, address };
+    this.#node.changeAddress(address);
+  }
+
+  /** Sends an event of the host, or of the code around it, to all listeners. */
+  tell(event: HostEvent): void {
+    this.#events.push(event);
+    // During a handler the event waits, because the handler's own events come at its end.
+    if (this.#node !== undefined && !this.#node.runner.isBusy) this.#events.deliver();
+  }
+
+  /** Flushes and closes the sockets. Resolves when their ports are free. */
+  async stop(): Promise<void> {
+    await this.#close();
+  }
+
+  #createInstance(): LiveInstance<P, M, E> {
+    const nonces = this.#random;
+    const seed = this.#options.seed ?? nonces.u32();
+    const random = new Xoshiro128(seed, `life ${++this.#instanceCount}`);
+    const drawn = randomNodeId(nonces);
+    const nodeId = this.#options.nodeIdFor?.(drawn) ?? drawn;
+    // A derived nodeId has fewer random bits. If it repeats, the nonces of packets must not.
+    const firstCounter = nodeId === drawn ? 0 : nonces.u32() * 2 ** 15;
+    return new LiveInstance(this.#nodeOptions, { nodeId, firstCounter, random, nonces });
+  }
+
+  #attachSockets(): void {
+    const { tcp, udp } = this.#options.sockets;
+    for (const server of tcp) {
+      server.on('connection', (socket) => this.#node.streams.accept(socket));
+    }
+    for (const socket of [...udp, ...tcp]) {
+      socket.on('error', (error) => {
+        if (!isTransientError(error)) void this.#close({ type: 'failed', error });
+      });
+    }
+  }
+
+  #checkRunning(): void {
+    if (this.#stopped === undefined) return;
+    throw new UsageError('NOT_RUNNING', 'this host has stopped: open a new one');
+  }
+
+  #close(lastEvent?: HostEvent): Promise<void> {
+    if (this.#stopped === undefined && lastEvent !== undefined) this.tell(lastEvent);
+    this.#stopped ??= this.#shutDown();
+    return this.#stopped;
+  }
+
+  async #shutDown(): Promise<void> {
+    this.#pacer.flush();
+    await Promise.all([this.#node.stop(), closeSockets(this.#options.sockets)]);
+    await this.#options.onClosed?.();
+    this.#dispose(this.#node);
+  }
+
+  async #stopAndDispose(node: LiveInstance<P, M, E>): Promise<void> {
+    await node.stop();
+    this.#dispose(node);
+  }
+
+  /** Waits a turn, because listeners that get the last event may still read the protocol. */
+  #dispose(node: LiveInstance<P, M, E>): void {
+    setImmediate(() => this.#options.bury(node.protocol));
+  }
+}

@@ -1,0 +1,197 @@
+import { createSocket, type Socket as UdpSocket } from 'node:dgram';
+import { createServer, isIPv6, type Server } from 'node:net';
+import { HearsayError, type Address, formatAddress } from '../../core/index.ts';
+
+/**
+ * Large enough for packets of hundreds of nodes at once. Linux limits it to `net.core.rmem_max`.
+ */
+const RECEIVE_BUFFER_BYTES = 4 * 1024 * 1024;
+
+/** Attempts to find a port that is free for all sockets. */
+const ATTEMPTS_MAX = 32;
+
+/** Local address. Port 0: any free port. */
+export interface Bind {
+  readonly ip: string;
+  readonly port: number;
+}
+
+/** `tcp`: without UDP, for networks that block it. */
+export type Transport = 'udp' | 'tcp';
+
+export interface Sockets {
+  /** One for each IP family. Empty if the transport is TCP. */
+  readonly udp: readonly UdpSocket[];
+  readonly tcp: readonly Server[];
+  /** Addresses with the real ports, in the order of the binds. */
+  readonly places: readonly Address[];
+}
+
+/**
+ * Opens UDP and TCP sockets on the same port. All binds with port 0 get the same free port.
+ *
+ * Rejects with PORT_IN_USE or ADDRESS_UNAVAILABLE.
+ */
+export async function openSockets(
+  binds: readonly Bind[],
+  transport: Transport = 'udp',
+): Promise<Sockets> {
+  for (let attempt = 1; ; attempt++) {
+    const opener = new SocketOpener(transport);
+    try {
+      return await opener.openAll(binds);
+    } catch (error) {
+      await opener.close();
+      const mayRetry = binds.some(({ port }) => port === 0);
+      if (mayRetry && codeOf(error) === 'EADDRINUSE' && attempt < ATTEMPTS_MAX) continue;
+      throw bindError(error, opener.current);
+    }
+  }
+}
+
+/** Resolves when the ports are free. */
+export async function closeSockets({ tcp, udp }: Pick<Sockets, 'tcp' | 'udp'>): Promise<void> {
+  await Promise.all(
+    [...tcp, ...udp].map(
+      async (socket) =>
+        new Promise<void>((resolve) => {
+          socket.close(() => resolve());
+        }),
+    ),
+  );
+}
+
+/** Returns the code of a system error, such as `ECONNREFUSED`, or an empty text. */
+export function codeOf(error: unknown): string {
+  const code = error instanceof Error && 'code' in error ? error.code : undefined;
+  return typeof code === 'string' ? code : '';
+}
+
+/**
+ * Errors that do not affect later packets and connections: too few descriptors or buffers, a
+ * connection that was closed early, an ICMP reply to a sent datagram.
+ */
+const TRANSIENT_ERRORS: ReadonlySet<string> = new Set([
+  'EMFILE',
+  'ENFILE',
+  'ENOBUFS',
+  'ENOMEM',
+  'ECONNABORTED',
+  'ECONNREFUSED',
+  'ECONNRESET',
+  'EHOSTUNREACH',
+  'ENETUNREACH',
+]);
+
+/** True if the socket still works after this error. */
+export function isTransientError(error: unknown): boolean {
+  return TRANSIENT_ERRORS.has(codeOf(error));
+}
+
+/** One attempt to open all sockets. */
+class SocketOpener {
+  /** The last bind, for error messages. */
+  current: Bind = { ip: '', port: 0 };
+  readonly #transport: Transport;
+  readonly #udp: UdpSocket[] = [];
+  readonly #tcp: Server[] = [];
+
+  constructor(transport: Transport) {
+    this.#transport = transport;
+  }
+
+  async openAll(binds: readonly Bind[]): Promise<Sockets> {
+    const places: Address[] = [];
+    let sharedPort = 0;
+    for (const bind of binds) {
+      this.current = bind;
+      const port = await this.#openBind(bind.ip, bind.port === 0 ? sharedPort : bind.port);
+      if (bind.port === 0) sharedPort = port;
+      places.push(formatAddress(bind.ip, port) ?? '');
+    }
+    return { udp: this.#udp, tcp: this.#tcp, places };
+  }
+
+  async close(): Promise<void> {
+    await closeSockets({ udp: this.#udp, tcp: this.#tcp });
+  }
+
+  /** Returns the real port. */
+  async #openBind(ip: string, port: number): Promise<number> {
+    let boundPort = port;
+    if (this.#transport === 'udp') {
+      const udp = await openUdp(ip, port);
+      this.#udp.push(udp);
+      boundPort = udp.address().port;
+    }
+    const tcp = await openTcp(ip, boundPort);
+    this.#tcp.push(tcp);
+    const bound = tcp.address();
+    return bound === null || typeof bound === 'string' ? boundPort : bound.port;
+  }
+}
+
+async function openUdp(ip: string, port: number): Promise<UdpSocket> {
+  const family = isIPv6(ip) ? 6 : 4;
+  const udp = createSocket({
+    type: `udp${family}`,
+    ipv6Only: family === 6,
+    recvBufferSize: RECEIVE_BUFFER_BYTES,
+    // Destinations are IP addresses. The default lookup would delay each packet by a turn.
+    lookup: (host, _options, done) => done(null, host, family),
+  });
+  return new Promise((resolve, reject) => {
+    const fail = (error: Error): void => {
+      udp.close(); // A server closes itself then, a datagram socket does not.
+      reject(error);
+    };
+    udp.once('error', fail);
+    udp.bind({ address: ip, port, exclusive: true }, () => {
+      udp.off('error', fail);
+      resolve(udp);
+    });
+  });
+}
+
+/**
+ * Exclusive, like the UDP socket: a shared listener would accept connections to a dead process, but
+ * failure detection relies on refused connections.
+ */
+async function openTcp(ip: string, port: number): Promise<Server> {
+  const tcp = createServer({ noDelay: true });
+  return new Promise((resolve, reject) => {
+    tcp.once('error', reject);
+    tcp.listen({ host: ip, port, exclusive: true, ipv6Only: isIPv6(ip) }, () => {
+      tcp.off('error', reject);
+      resolve(tcp);
+    });
+  });
+}
+
+function bindError(error: unknown, { ip, port }: Bind): unknown {
+  switch (codeOf(error)) {
+    case 'EADDRINUSE':
+      return new HearsayError(
+        'PORT_IN_USE',
+        `another process uses ${ip}:${port} (UDP or TCP): choose another port, or 0 for any`,
+        { cause: error },
+      );
+    case 'EADDRNOTAVAIL':
+    case 'EAFNOSUPPORT': // No IPv6 on this machine.
+    case 'ENOTFOUND':
+      return new HearsayError(
+        'ADDRESS_UNAVAILABLE',
+        `this machine does not have the address ${ip}: ` +
+          'bind one of its own, or bind 0.0.0.0 and advertise this one',
+        { cause: error },
+      );
+    case 'EACCES':
+      return new HearsayError(
+        'ADDRESS_UNAVAILABLE',
+        `no permission to listen on port ${port}: choose a port above 1023`,
+        { cause: error },
+      );
+    default:
+      return error;
+  }
+}

@@ -1,0 +1,215 @@
+import { createCipheriv, createDecipheriv, randomBytes } from 'node:crypto';
+import { crc32 } from 'node:zlib';
+import { NO_ENCRYPTION, type Keyring } from '../../core/transport/keyring.ts';
+import {
+  decodeStreamGreeting,
+  encodeFrame,
+  encodeSealedFrame,
+  encodeStreamGreeting,
+  FrameDecoder,
+  FrameKind,
+  GREETING_BYTES_MAX,
+  OPEN_BYTES_MAX,
+  SEALED_FRAME_OVERHEAD_BYTES,
+  STREAM_NONCE_BYTES,
+  TAG_BYTES,
+} from '../../core/index.ts';
+import type { Frame, FrameFlaw, SealFrame, UnsealFrame } from '../../core/index.ts';
+import { acceptsPlain, deriveBytes, SECRET_BYTES, type NodeKey, type SecretKey } from './secret.ts';
+
+/** `wrong-key`: the dialled node has another key, or none. */
+export type StreamFlaw =
+  | FrameFlaw
+  | 'version'
+  | 'header'
+  | 'unopened'
+  | 'plain'
+  | 'key'
+  | 'wrong-key';
+
+const CIPHER = 'aes-256-gcm';
+const CIPHER_OPTIONS = { authTagLength: TAG_BYTES };
+const NONCE_BYTES = 12;
+
+/**
+ * Frames of one connection. The dialler decides if they are encrypted.
+ *
+ * With encryption, each side first sends a greeting with a nonce. Both nonces and the ring key give
+ * one key for each direction, so frames of an earlier connection are invalid on this one. The
+ * number of a frame is its nonce for AES-256-GCM. Frames written before the keys are known wait.
+ */
+export class StreamFrames {
+  readonly #decoder = new FrameDecoder(crc32);
+  readonly #keyring: Keyring<NodeKey>;
+  readonly #isDialler: boolean;
+  readonly #emit: (bytes: Uint8Array) => void;
+  readonly #nonce: Uint8Array = randomBytes(STREAM_NONCE_BYTES);
+  /** Undefined until an accepted connection has sent its first frame. */
+  #ringKey: NodeKey | undefined;
+  #seal: SealFrame | undefined;
+  #waiting: { readonly kind: FrameKind; readonly body: Uint8Array }[] = [];
+  #waitingBytes = 0;
+  #flaw: StreamFlaw | undefined;
+
+  /** @param emit sends bytes. A dialler that encrypts sends its greeting at once. */
+  constructor(keyring: Keyring<NodeKey>, isDialler: boolean, emit: (bytes: Uint8Array) => void) {
+    this.#keyring = keyring;
+    this.#isDialler = isDialler;
+    this.#emit = emit;
+    if (isDialler) this.#ringKey = keyring.current;
+    const mayBePlain = isDialler ? this.#isPlain : acceptsPlain(keyring);
+    if (mayBePlain) return;
+    this.#decoder.bodyMax = GREETING_BYTES_MAX;
+    if (isDialler) this.#sendGreeting(keyring.current);
+  }
+
+  /** Id of the ring key, or 0. */
+  get keyId(): number {
+    return this.#ringKey?.id ?? 0;
+  }
+
+  /** Fingerprint of the ring key. Undefined: none, or not known yet. */
+  get fingerprint(): string | undefined {
+    return this.#ringKey?.fingerprint;
+  }
+
+  get #isPlain(): boolean {
+    return this.#ringKey === NO_ENCRYPTION;
+  }
+
+  /** Bytes that wait until the keys are known. */
+  get waitingBytes(): number {
+    return this.#waitingBytes;
+  }
+
+  /** Set if no further frame can be read. */
+  get flaw(): StreamFlaw | undefined {
+    return this.#flaw ?? this.#decoder.flaw;
+  }
+
+  /** Bytes of an incomplete frame, after `next` has returned undefined. */
+  get held(): number {
+    return this.#decoder.held;
+  }
+
+  /** Sets the maximum size of the next frames. */
+  set bodyMax(bytes: number) {
+    this.#decoder.bodyMax = bytes;
+  }
+
+  write(kind: FrameKind, body: Uint8Array): void {
+    if (this.#isPlain) {
+      this.#emit(encodeFrame(kind, body, crc32));
+    } else if (this.#seal === undefined) {
+      this.#waiting.push({ kind, body });
+      this.#waitingBytes += body.length + SEALED_FRAME_OVERHEAD_BYTES;
+    } else {
+      this.#emit(encodeSealedFrame(kind, body, this.#seal));
+    }
+  }
+
+  /** Adds received bytes. They must not change afterwards. */
+  push(chunk: Uint8Array): void {
+    this.#decoder.push(chunk);
+  }
+
+  /** Returns undefined if the next frame is incomplete, or after a flaw. */
+  next(): Frame | undefined {
+    if (this.#flaw !== undefined) return undefined;
+    const frame = this.#decoder.next();
+    if (frame === undefined || this.#isPlain || this.#seal !== undefined) return frame;
+    this.#flaw = this.#handleGreeting(frame);
+    return this.#isPlain ? frame : this.next();
+  }
+
+  #handleGreeting({ kind, body }: Frame): StreamFlaw | undefined {
+    if (kind !== FrameKind.Open && !this.#isDialler && acceptsPlain(this.#keyring)) {
+      this.#ringKey = NO_ENCRYPTION; // The connection itself rejects the frame.
+      return undefined;
+    }
+    if (kind !== FrameKind.Open) return 'unopened';
+    const greeting = decodeStreamGreeting(body);
+    if (this.#isDialler) {
+      if (greeting === 'plain') return 'wrong-key';
+      if (typeof greeting === 'string') return greeting;
+      if (greeting.keyId !== this.keyId) return 'wrong-key';
+      this.#deriveKeys(greeting.nonce);
+      return undefined;
+    }
+    if (greeting === 'version' || greeting === 'header') return greeting;
+    const { current } = this.#keyring;
+    const ringKey = this.#keyring.find(greeting === 'plain' ? NO_ENCRYPTION.id : greeting.keyId);
+    // Without encryption, the connection itself rejects a greeting with an unknown key.
+    this.#ringKey = ringKey ?? (current === NO_ENCRYPTION ? current : undefined);
+    if (this.#isPlain) {
+      this.#writeWaiting();
+      return undefined;
+    }
+    this.#sendGreeting(ringKey ?? current);
+    if (greeting === 'plain') return 'plain';
+    if (ringKey === undefined) return 'key';
+    this.#deriveKeys(greeting.nonce);
+    return undefined;
+  }
+
+  #sendGreeting(ringKey: NodeKey): void {
+    const body = encodeStreamGreeting({ keyId: ringKey.id, nonce: this.#nonce });
+    this.#emit(encodeFrame(FrameKind.Open, body, crc32));
+  }
+
+  /** Derives the keys of both directions, and sends the waiting frames. */
+  #deriveKeys(otherNonce: Uint8Array): void {
+    const nonces = this.#isDialler ? [this.#nonce, otherNonce] : [otherNonce, this.#nonce];
+    const salt = Buffer.concat(nonces);
+    const [own, other] = this.#isDialler ? ['dialler', 'acceptor'] : ['acceptor', 'dialler'];
+    const { material } = this.#ringKey as SecretKey;
+    const keyFor = (side: string) =>
+      new Uint8Array(deriveBytes(material, salt, `stream ${side}`, SECRET_BYTES));
+    this.#seal = frameSealer(keyFor(own));
+    this.#decoder.unseal = frameUnsealer(keyFor(other));
+    this.#decoder.bodyMax = OPEN_BYTES_MAX;
+    this.#writeWaiting();
+  }
+
+  #writeWaiting(): void {
+    const waiting = this.#waiting;
+    this.#waiting = [];
+    this.#waitingBytes = 0;
+    for (const { kind, body } of waiting) this.write(kind, body);
+  }
+}
+
+function frameSealer(key: Uint8Array): SealFrame {
+  let count = 0;
+  return (head, body) => {
+    const cipher = createCipheriv(CIPHER, key, nonceOf(count++), CIPHER_OPTIONS);
+    cipher.setAAD(head);
+    const sealed = cipher.update(body);
+    cipher.final(); // Always empty in GCM.
+    return Buffer.concat([sealed, cipher.getAuthTag()]);
+  };
+}
+
+function frameUnsealer(key: Uint8Array): UnsealFrame {
+  let count = 0;
+  return (head, sealed) => {
+    const decipher = createDecipheriv(CIPHER, key, nonceOf(count++), CIPHER_OPTIONS);
+    decipher.setAAD(head);
+    const end = sealed.length - TAG_BYTES;
+    decipher.setAuthTag(sealed.subarray(end));
+    const body = decipher.update(sealed.subarray(0, end));
+    try {
+      decipher.final();
+    } catch {
+      return undefined;
+    }
+    return body;
+  };
+}
+
+/** Returns the number of a frame as a nonce. */
+function nonceOf(count: number): Uint8Array {
+  const nonce = Buffer.alloc(NONCE_BYTES);
+  nonce.writeUIntBE(count, NONCE_BYTES - 6, 6);
+  return nonce;
+}

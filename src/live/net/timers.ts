@@ -1,0 +1,142 @@
+import { countDuration } from '../../core/index.ts';
+import type { Counters } from './counters.ts';
+
+/** A longer delay means that the process was paused or lacked CPU. */
+const LATE_MS = 20;
+
+/** 128 turns read 4,096 datagrams, as many as the receive buffer of 4 MiB can hold. */
+const TURNS_MAX = 128;
+
+/** Maximum of `setTimeout`. */
+const DELAY_MS_MAX = 2 ** 31 - 1;
+
+interface TimerEntry {
+  readonly at: number;
+  readonly order: number;
+  readonly run: () => void;
+}
+
+export interface TimersOptions {
+  /** Milliseconds with fractions. Never goes back. */
+  readonly now: () => number;
+  readonly counters: Counters;
+}
+
+/**
+ * Timers of one instance. They run in the order of their due times.
+ *
+ * After a pause of the process, Node.js runs timers before it reads sockets. Then a ping would time
+ * out although its reply has arrived. So timers that are more than 20 ms late wait until a turn of
+ * the event loop brings no input, for at most 128 turns.
+ */
+export class Timers {
+  readonly #options: TimersOptions;
+  /** Binary heap. */
+  #heap: TimerEntry[] = [];
+  #order = 0;
+  #timeout: NodeJS.Timeout | undefined;
+  #timeoutAt = Number.POSITIVE_INFINITY;
+  #immediate: NodeJS.Immediate | undefined;
+
+  constructor(options: TimersOptions) {
+    this.#options = options;
+  }
+
+  get pending(): number {
+    return this.#heap.length;
+  }
+
+  /** Calls `run` once after `delayMs`, at most 2^31 − 1 ms. */
+  after(delayMs: number, run: () => void): void {
+    const delay = Math.min(Math.max(delayMs, 0), DELAY_MS_MAX);
+    this.#push({ at: this.#options.now() + delay, order: this.#order++, run });
+    this.#arm();
+  }
+
+  clear(): void {
+    this.#heap = [];
+    clearTimeout(this.#timeout);
+    clearImmediate(this.#immediate);
+    this.#timeout = undefined;
+    this.#immediate = undefined;
+  }
+
+  #arm(): void {
+    const first = this.#heap[0];
+    if (first === undefined || this.#immediate !== undefined || first.at >= this.#timeoutAt) return;
+    clearTimeout(this.#timeout);
+    this.#timeoutAt = first.at;
+    const delay = Math.max(0, Math.ceil(first.at - this.#options.now()));
+    this.#timeout = setTimeout(() => this.#handleTimeout(), delay);
+  }
+
+  #handleTimeout(): void {
+    this.#timeout = undefined;
+    this.#timeoutAt = Number.POSITIVE_INFINITY;
+    const first = this.#heap[0];
+    if (first === undefined) return;
+    const { counters, now } = this.#options;
+    const delayMs = Math.max(0, now() - first.at);
+    countDuration(counters.loopDelays, delayMs);
+    if (delayMs > LATE_MS) this.#waitForInput(counters.inputs, TURNS_MAX);
+    else this.#runDue();
+  }
+
+  /** Waits until a turn of the event loop brings no input, then runs the late timers. */
+  #waitForInput(inputs: number, turnsLeft: number): void {
+    this.#immediate = setImmediate(() => {
+      this.#immediate = undefined;
+      const { counters } = this.#options;
+      counters.turnsWaited++;
+      if (counters.inputs !== inputs && turnsLeft > 1)
+        this.#waitForInput(counters.inputs, turnsLeft - 1);
+      else this.#runDue();
+    });
+  }
+
+  /** Runs the due timers, but none that they create. */
+  #runDue(): void {
+    const now = this.#options.now();
+    const orderEnd = this.#order;
+    for (;;) {
+      const first = this.#heap[0];
+      if (first === undefined || first.at > now || first.order >= orderEnd) break;
+      this.#pop();
+      if (now - first.at > LATE_MS) this.#options.counters.timersLate++;
+      first.run();
+    }
+    this.#arm();
+  }
+
+  #push(entry: TimerEntry): void {
+    const heap = this.#heap;
+    let at = heap.length;
+    while (at > 0) {
+      const parent = (at - 1) >> 1;
+      if (isBefore(heap[parent]!, entry)) break;
+      heap[at] = heap[parent]!;
+      at = parent;
+    }
+    heap[at] = entry;
+  }
+
+  #pop(): void {
+    const heap = this.#heap;
+    const last = heap.pop()!;
+    if (heap.length === 0) return;
+    let at = 0;
+    for (;;) {
+      let child = 2 * at + 1;
+      if (child >= heap.length) break;
+      if (child + 1 < heap.length && isBefore(heap[child + 1]!, heap[child]!)) child++;
+      if (isBefore(last, heap[child]!)) break;
+      heap[at] = heap[child]!;
+      at = child;
+    }
+    heap[at] = last;
+  }
+}
+
+function isBefore(a: TimerEntry, b: TimerEntry): boolean {
+  return a.at < b.at || (a.at === b.at && a.order < b.order);
+}

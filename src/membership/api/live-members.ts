@@ -1,0 +1,125 @@
+/** The live members as a cached list, and the moments at which its changes have settled. */
+import { badArgument, checkFunction } from '../../core/arguments.ts';
+import type { InstanceManager } from '../../cluster/instance-manager.ts';
+import { isLive, preferSound, type Member } from './member.ts';
+import type { Platform } from '../../cluster/platform.ts';
+
+/** Event: the set of sound members has changed. A restarted member is both removed and added. */
+export interface MembersChange {
+  readonly added: readonly Member[];
+  /** Snapshots from before the change. */
+  readonly removed: readonly Member[];
+  /** The new set. */
+  readonly members: readonly Member[];
+}
+
+export class LiveMembers {
+  readonly #node: InstanceManager;
+  readonly #platform: Platform;
+  readonly #observers = new Set<() => unknown>();
+  #list: readonly Member[] | undefined;
+  /** Time without a change, and since the first change, in ticks of the timer. */
+  #quietTicks = 0;
+  #ticks = 0;
+  #cancelTimer: (() => void) | undefined;
+
+  constructor(node: InstanceManager, platform: Platform) {
+    this.#node = node;
+    this.#platform = platform;
+    node.onInstance((instance) => {
+      instance.listen(({ type }) => this.handleEvent(type));
+      instance.onEnd(() => void Promise.resolve().then(() => this.#notify()));
+    });
+  }
+
+  /** The same array until a member changes. Empty after this node has stopped. */
+  get list(): readonly Member[] {
+    const instance = this.#node.last;
+    if (instance === undefined || instance.phase === 'stopped') return NO_MEMBERS;
+    return (this.#list ??= [...instance.allMembers()].filter(isLive));
+  }
+
+  /**
+   * Calls `listener` when the members that `select` returns have changed and settled. Returns a
+   * function that ends this.
+   */
+  observe(
+    select: () => readonly Member[],
+    listener: (change: MembersChange, before: readonly Member[]) => unknown,
+  ): () => void {
+    let members = select();
+    const observer = (): unknown => {
+      const before = members;
+      members = select();
+      const [added, removed] = [without(members, before), without(before, members)];
+      return added.length + removed.length > 0 && listener({ added, removed, members }, before);
+    };
+    this.#observers.add(observer);
+    return () => void this.#observers.delete(observer);
+  }
+
+  /** Call with `member-updated` after a change of the own tags, which emits no event. */
+  handleEvent(type: string): void {
+    if (!type.startsWith('member-') && type !== 'joined' && type !== 'slept') return;
+    this.#list = undefined;
+    if (type === 'member-suspected' || type === 'member-refuted') return;
+    // Tags that change all the time must not delay the event.
+    if (type !== 'member-updated') this.#quietTicks = 0;
+    if (this.#observers.size > 0) this.#startTimer();
+  }
+
+  #startTimer(): void {
+    this.#cancelTimer ??= this.#platform.after(TICK_MS, () => {
+      this.#cancelTimer = undefined;
+      const isQuiet = ++this.#quietTicks >= QUIET_TICKS;
+      const hasSettled =
+        isQuiet && preferSound(this.list).every(({ status }) => status === 'alive');
+      if (hasSettled || ++this.#ticks >= TICKS_MAX) this.#notify();
+      else this.#startTimer();
+    });
+  }
+
+  #notify(): void {
+    this.#cancelTimer?.();
+    this.#cancelTimer = undefined;
+    this.#ticks = this.#quietTicks = 0;
+    this.#list = undefined;
+    for (const observer of this.#observers) this.#node.listeners.call('change or moved', observer);
+  }
+}
+
+/** The `on` and `off` of an object with one type of event. */
+export class Subscriptions<E> {
+  readonly #type: string;
+  readonly #subscribe: (listener: (event: E) => unknown) => () => void;
+  readonly #stops = new Map<unknown, () => void>();
+
+  constructor(type: string, subscribe: (listener: (event: E) => unknown) => () => void) {
+    this.#type = type;
+    this.#subscribe = subscribe;
+  }
+
+  /** @throws UsageError BAD_OPTION */
+  add(type: string, listener: (event: E) => unknown): void {
+    if (type !== this.#type) throw badArgument('on', `unknown event ${type}: use ${this.#type}`);
+    checkFunction('on: listener', listener);
+    if (!this.#stops.has(listener)) this.#stops.set(listener, this.#subscribe(listener));
+  }
+
+  remove(listener: (event: E) => unknown): void {
+    this.#stops.get(listener)?.();
+    this.#stops.delete(listener);
+  }
+}
+
+function without(members: readonly Member[], others: readonly Member[]): Member[] {
+  const ids = new Set(others.map(({ nodeId }) => nodeId));
+  return members.filter(({ nodeId }) => !ids.has(nodeId));
+}
+
+const NO_MEMBERS: readonly Member[] = [];
+const TICK_MS = 100;
+/** Half a second: updates about members that fail together arrive within some gossip rounds. */
+const QUIET_TICKS = 5;
+/** Five seconds, because a large cluster may never be quiet. */
+const TICKS_MAX = 50;

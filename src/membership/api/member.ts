@@ -1,0 +1,41 @@
+import type { Member as Snapshot } from '../events.ts';
+import type { ProbeRecord } from '../probing/probe-records.ts';
+
+/** Snapshot of a member. It does not change; read the member again for current values. */
+export interface Member extends Omit<Snapshot, 'peer'> {
+  /** Smoothed round-trip time of this node's pings, in ms. Absent before the first reply. */
+  readonly rttMs?: number;
+  /** Last probe by this node. Absent before the first probe, and in events. */
+  readonly probe?: ProbeRecord;
+}
+
+/** Removes `peer`, which is only valid inside this process. */
+export function publicMember(snapshot: Snapshot, probe?: ProbeRecord): Member {
+  const {
+    name,
+    address,
+    nodeId,
+    status,
+    quality = 'sound',
+    tags,
+    streams,
+    start,
+    counter,
+  } = snapshot;
+  const member = { name, address, nodeId, status, quality, tags, streams, start, counter };
+  if (probe === undefined) return member;
+  return probe.rttMs === undefined
+    ? { ...member, probe }
+    : { ...member, rttMs: probe.rttMs, probe };
+}
+
+/** True if the member is alive, or suspect but not yet declared dead. */
+export function isLive(member: Pick<Member, 'status'>): boolean {
+  return member.status === 'alive' || member.status === 'suspect';
+}
+
+/** The sound members; all if none is sound, because an unsound member is better than none. */
+export function preferSound(members: readonly Member[]): readonly Member[] {
+  const sound = members.filter(({ quality }) => quality !== 'unsound');
+  return sound.length > 0 ? sound : members;
+}

@@ -1,0 +1,142 @@
+/**
+ * Certificates of nodes as bytes.
+ *
+ * | part        | bytes                                                                     |
+ * | ----------- | ------------------------------------------------------------------------- |
+ * | certificate | version 1, name, public key 32, grant unless an allow list has the node   |
+ * | grant       | not before 6, not after 6, evict 1, publish, write, signature 64          |
+ * | patterns    | count, then length and UTF-8 of each                                      |
+ */
+import { NAME_BYTES_MAX } from '../members/member-info.ts';
+import {
+  SIGNATURE_BYTES,
+  SIGNING_KEY_BYTES,
+  UsageError,
+  ByteReader,
+  ByteWriter,
+  decodeChoice,
+} from '../../core/index.ts';
+import type { Reader, SignatureScheme } from '../../core/index.ts';
+
+/** Rights of a node. A pattern is a whole name, or a prefix followed by `*`. */
+export interface Role {
+  /** Patterns of topics. */
+  readonly publish: readonly string[];
+  /** Patterns of map keys. */
+  readonly write: readonly string[];
+  readonly evict: boolean;
+}
+
+export interface NamedKey {
+  readonly name: string;
+  readonly publicKey: Uint8Array;
+}
+
+/** A role for the key of a node, and its period of validity in ms since 1970. */
+export interface Grant extends NamedKey {
+  readonly role: Role;
+  readonly notBeforeMs: number;
+  readonly notAfterMs: number;
+  /** True if `notAfterMs` is from the trust of this node, not from a certificate. */
+  readonly endsByTrust?: boolean;
+}
+
+/** A grant with the signature of an authority. */
+export interface Certificate extends Grant {
+  readonly signature: Uint8Array;
+}
+
+export const FULL_ROLE: Role = { publish: ['*'], write: ['*'], evict: true };
+/** A packet has room for such a certificate beside the largest member update or entry. */
+export const CERTIFICATE_BYTES_MAX = 400;
+/** Latest end of a period of validity: the year 10889. */
+export const NO_EXPIRY_MS = 2 ** 48 - 1;
+const VERSION = 1;
+
+/** @throws UsageError BAD_IDENTITY */
+export function issueCertificate(
+  grant: Grant,
+  authorityPrivateKey: Uint8Array,
+  scheme: SignatureScheme,
+): Certificate {
+  const { notBeforeMs: from, notAfterMs: to } = grant;
+  if (![from, to].every(Number.isInteger) || from < 0 || to <= from || to > NO_EXPIRY_MS) {
+    const text = 'certificate: give a period that ends after its start, and before the year 10000';
+    throw new UsageError('BAD_IDENTITY', text);
+  }
+  const certificate = { ...grant, signature: scheme.sign(signedPart(grant), authorityPrivateKey) };
+  const bytes = encodeCertificate(certificate);
+  if (decodeCertificate(bytes) !== undefined) return certificate;
+  const advice =
+    bytes.length > CERTIFICATE_BYTES_MAX
+      ? `${bytes.length} bytes exceed ${CERTIFICATE_BYTES_MAX}: give fewer or shorter patterns`
+      : `give a name of 1 to ${NAME_BYTES_MAX} bytes and a key of ${SIGNING_KEY_BYTES}`;
+  throw new UsageError('BAD_IDENTITY', `certificate: ${advice}`);
+}
+
+export function isIssuedBy(
+  certificate: Certificate,
+  authorityPublicKey: Uint8Array,
+  scheme: SignatureScheme,
+): boolean {
+  return scheme.verify(signedPart(certificate), certificate.signature, authorityPublicKey);
+}
+
+/** A node of an allow list presents only its name and key. */
+export function encodeCertificate(certificate: Certificate | NamedKey): Uint8Array {
+  const to = new ByteWriter(CERTIFICATE_BYTES_MAX);
+  writeGrant(certificate, to);
+  if ('signature' in certificate) to.bytes(certificate.signature);
+  return to.copy();
+}
+
+/** Returns undefined for malformed input. Does not verify the signature. */
+export function decodeCertificate(bytes: Uint8Array): Certificate | undefined {
+  const decoded = decodePresented(bytes);
+  return decoded && 'signature' in decoded ? decoded : undefined;
+}
+
+/** Decodes both results of {@link encodeCertificate}. */
+export function decodePresented(bytes: Uint8Array): Certificate | NamedKey | undefined {
+  const from = new ByteReader(bytes);
+  if (from.u8() !== VERSION || bytes.length > CERTIFICATE_BYTES_MAX) return undefined;
+  const key = { name: from.text(NAME_BYTES_MAX), publicKey: from.bytes(SIGNING_KEY_BYTES) };
+  const decoded = from.left === 0 ? key : readCertificate(key, from);
+  return from.ok && from.left === 0 && key.name !== '' ? decoded : undefined;
+}
+
+function readCertificate(key: NamedKey, from: Reader): Certificate {
+  const period = { notBeforeMs: from.u48(), notAfterMs: from.u48() };
+  const evict = decodeChoice([false, true], from.u8(), from);
+  const role = { publish: readPatterns(from), write: readPatterns(from), evict };
+  return { ...key, ...period, role, signature: from.bytes(SIGNATURE_BYTES) };
+}
+
+function readPatterns(from: Reader): string[] {
+  const patterns: string[] = [];
+  for (let left = from.varint(); left > 0 && from.ok; left--) {
+    patterns.push(from.text(CERTIFICATE_BYTES_MAX));
+  }
+  return patterns;
+}
+
+function signedPart(grant: Grant): Uint8Array {
+  const to = new ByteWriter(CERTIFICATE_BYTES_MAX);
+  to.text('hearsay certificate');
+  writeGrant(grant, to);
+  return to.view();
+}
+
+function writeGrant(grant: Grant | NamedKey, to: ByteWriter): void {
+  to.u8(VERSION);
+  to.text(grant.name);
+  to.bytes(grant.publicKey);
+  if (!('role' in grant)) return;
+  to.u48(grant.notBeforeMs);
+  to.u48(grant.notAfterMs);
+  to.u8(Number(grant.role.evict));
+  for (const patterns of [grant.role.publish, grant.role.write]) {
+    to.varint(patterns.length);
+    for (const pattern of patterns) to.text(pattern);
+  }
+}

@@ -1,0 +1,183 @@
+/**
+ * All messages of a node with an identity pass here. Outgoing ones are signed. Incoming ones reach
+ * the protocol only from a trusted sender, and only with the items that their authors have signed.
+ */
+import { BoundedMap, ANYONE, invariantBroken, ByteReader, ByteWriter } from '../../core/index.ts';
+import type { Book, Codec, NodeId, Peer, Proof } from '../../core/index.ts';
+import type { MemberTable } from '../members/member-table.ts';
+import type { HearsayEnv } from '../../cluster/protocol/env.ts';
+import type { HearsayMessage } from '../messages.ts';
+import { periodFault } from './trust.ts';
+import { identityCodec, NO_CERTIFICATE, readProofs, writeProofs } from './identity-codec.ts';
+import type { IdentityFault } from './identity-faults.ts';
+import type { SignedMessage } from './identity-messages.ts';
+import { withProofs } from './message-items.ts';
+import type { Refusals } from './refusals.ts';
+import type { Author, Signer } from './signer.ts';
+import { signingEnv } from './signing-env.ts';
+import type { ItemStatement, Statement } from './statements.ts';
+
+interface GatedNode {
+  readonly book: Book;
+  readonly roster: MemberTable;
+  readonly refusals: Refusals;
+  readonly selfSlot: number;
+  readonly self: { readonly signer: Signer | undefined };
+}
+
+export class Gate {
+  readonly #node: GatedNode;
+  readonly #codec: Codec<HearsayMessage>;
+  /** Certificates that senders have attached. The member list has the others. */
+  readonly #senders = new BoundedMap<NodeId, Uint8Array>(SENDERS_MAX);
+  #introduceUntilMs = -Infinity;
+
+  constructor(node: GatedNode, codec: Codec<HearsayMessage>) {
+    this.#node = node;
+    this.#codec = codec;
+  }
+
+  wrap(env: HearsayEnv): HearsayEnv {
+    if (this.#node.selfSlot < 0) this.introduce(env);
+    // With a wrong clock, this node would reject all members, and then accuse them.
+    if (!this.#isValid(env)) return signingEnv(env, () => undefined);
+    return signingEnv(env, (to, message, bytesMax) => this.#seal(env, to, message, bytesMax));
+  }
+
+  /** Attaches the certificate of this node to its messages, until gossip has spread it. */
+  introduce(env: HearsayEnv): void {
+    this.#introduceUntilMs = env.now + INTRODUCTION_MS;
+  }
+
+  /** Returns the content of a message, or undefined if it is refused. */
+  open(env: HearsayEnv, from: Peer, message: HearsayMessage): HearsayMessage | undefined {
+    const { refusals } = this.#node;
+    if (!this.#isValid(env)) return undefined;
+    if (message.type === 'identity-refusal') {
+      this.introduce(env);
+      refusals.handleRefusal(env, from, message.fault);
+    } else if (message.type === 'signed') {
+      const fault = this.#senderFault(env, from, message);
+      if (fault === undefined) return this.#readBody(env, from, message.body);
+      refusals.rejectSender(env, from, fault);
+    } else refusals.rejectSender(env, from, 'missing');
+    return undefined;
+  }
+
+  get #signer(): Signer {
+    return this.#node.self.signer!;
+  }
+
+  #isValid(env: HearsayEnv): boolean {
+    const fault = periodFault(this.#signer.grant, env.wallMs);
+    if (fault !== undefined) this.#node.refusals.handleRefusal(env, env.self, fault);
+    return fault === undefined;
+  }
+
+  #seal(
+    env: HearsayEnv,
+    peer: Peer,
+    message: HearsayMessage,
+    bytesMax: number,
+  ): SignedMessage | undefined {
+    const { book, roster } = this.#node;
+    const body = this.#writeBody(message);
+    if (body === undefined) return undefined;
+    const to = book.nodeIdOf(peer);
+    const proof = this.#signer.sign({ kind: 'message', from: book.nodeIdOf(env.self), to, body });
+    const full: SignedMessage = { type: 'signed', isForAnyone: to === ANYONE, ...proof, body };
+    const isKnown = env.now >= this.#introduceUntilMs && roster.isLivePeer(peer);
+    if (!isKnown && identityCodec.sizeOf(full) <= bytesMax) return full;
+    const short = { ...full, certificate: NO_CERTIFICATE };
+    if (identityCodec.sizeOf(short) <= bytesMax) return short;
+    invariantBroken('a message has no room for its signature');
+    return undefined;
+  }
+
+  #writeBody(message: HearsayMessage): Uint8Array | undefined {
+    const proofs: Proof[] = [];
+    const proven = withProofs(message, ({ kind, item: { proof } }) => {
+      if (proof === undefined) return 'drop';
+      // A change of trust removes members and entries, but events stay in their logs.
+      if (kind === 'event' && typeof this.#signer.authorOf(proof.certificate) === 'string') {
+        return 'skip';
+      }
+      proofs.push(proof);
+      return proof;
+    });
+    if (proven === undefined) return undefined;
+    scratch.clear();
+    writeProofs(proofs, scratch);
+    this.#codec.encode(proven, scratch, this.#node.book);
+    return scratch.copy();
+  }
+
+  #senderFault(env: HearsayEnv, peer: Peer, message: SignedMessage): IdentityFault | undefined {
+    const { book } = this.#node;
+    const { body, certificate: attached, isForAnyone, signature } = message;
+    const from = book.nodeIdOf(peer);
+    const to = isForAnyone ? ANYONE : book.nodeIdOf(env.self);
+    let fault: IdentityFault = 'unknown';
+    for (const certificate of attached.length > 0 ? [attached] : this.#certificatesOf(peer)) {
+      const author = this.#verify(
+        env,
+        { kind: 'message', from, to, body },
+        { certificate, signature },
+      );
+      if (typeof author === 'object') {
+        if (attached.length > 0) this.#senders.setNewest(from, author.certificate);
+        return undefined;
+      }
+      fault = author;
+    }
+    return fault;
+  }
+
+  /** Two during a renewal. The proof of an evicted member is that of the evicting one. */
+  #certificatesOf(peer: Peer): Set<Uint8Array> {
+    const { book, roster } = this.#node;
+    const slot = roster.slotOfPeer(peer);
+    const info = slot < 0 || roster.status(slot) === 'evicted' ? undefined : roster.info(slot);
+    const known = [info?.proof?.certificate, this.#senders.get(book.nodeIdOf(peer))];
+    return new Set(known.filter((certificate) => certificate !== undefined));
+  }
+
+  #readBody(env: HearsayEnv, from: Peer, body: Uint8Array): HearsayMessage | undefined {
+    const { book, refusals } = this.#node;
+    const reader = new ByteReader(body);
+    const proofs = readProofs(reader).values();
+    const message = this.#codec.decode(reader, book);
+    if (message === undefined || message.type === 'signed') {
+      refusals.reject(env, from, 'malformed');
+      return undefined;
+    }
+    return withProofs(message, (statement) => {
+      const proof = proofs.next().value;
+      const author = proof === undefined ? 'forged' : this.#verify(env, statement, proof);
+      if (typeof author === 'object') return { ...proof!, certificate: author.certificate };
+      refusals.reject(env, from, author);
+      return author === 'role' ? 'skip' : 'drop';
+    });
+  }
+
+  #verify(env: HearsayEnv, statement: Statement, proof: Proof): Author | IdentityFault {
+    const author = this.#signer.verify(statement, proof);
+    if (typeof author === 'string') return author;
+    if (statement.kind !== 'message' && this.#mayBeOld(statement)) return author;
+    return periodFault(author, env.wallMs) ?? author;
+  }
+
+  /** True for items that stay valid after the certificate of their author has expired. */
+  #mayBeOld(statement: ItemStatement): boolean {
+    if (statement.kind !== 'member') return statement.kind !== 'query';
+    const { roster } = this.#node;
+    const { item, status } = statement;
+    return status === 'evicted' ? !roster.isLive(roster.slot(item.name)) : status !== 'alive';
+  }
+}
+
+const scratch = new ByteWriter();
+/** Gossip reaches thousands of members in a third of this time. */
+const INTRODUCTION_MS = 30_000;
+/** Twice the nodes that can wait for the reply to their join. */
+const SENDERS_MAX = 2048;

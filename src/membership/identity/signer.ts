@@ -1,0 +1,187 @@
+/** Signs the statements of this node, and verifies those of others. One for each `Identity`. */
+import { STAMP_AHEAD_MS_MAX } from '../../features/state/map/hybrid-clock.ts';
+import type { Entry, MapEntry } from '../../features/state/entry.ts';
+import { BoundedMap, equalBytes, UsageError, ByteWriter } from '../../core/index.ts';
+import type { NodeId, Proof, ResourceUsage, Status } from '../../core/index.ts';
+import type { MemberInfo } from '../members/member-info.ts';
+import type { ProcessSharedData } from '../process-shared-data.ts';
+import { checkIdentity, endFault, grantOf, identityError, periodFault } from './trust.ts';
+import type { Identity } from './trust.ts';
+import {
+  CERTIFICATE_BYTES_MAX,
+  decodePresented,
+  encodeCertificate,
+  type Grant,
+  type Role,
+} from './certificate.ts';
+import type { IdentityFault } from './identity-faults.ts';
+import { infoWithProof } from './message-items.ts';
+import {
+  isAuthor,
+  isWithinRole,
+  ownsNodeId,
+  permits,
+  writeStatement,
+  type ItemStatement,
+  type Statement,
+} from './statements.ts';
+
+/** A trusted key. All stored proofs of the author share its `certificate`. */
+export interface Author extends Grant {
+  readonly certificate: Uint8Array;
+}
+
+export class Signer {
+  readonly grant: Grant;
+  readonly certificate: Uint8Array;
+  readonly #identity: Identity;
+  readonly #shared: Pick<ProcessSharedData, 'book' | 'crypto'>;
+  /** By certificate. */
+  readonly #authors = new BoundedMap<string, Author>(CACHED_MAX);
+  /** Hashes of statements with their valid proofs. */
+  readonly #verified = new BoundedMap<string, true>(CACHED_MAX);
+
+  /** @throws UsageError BAD_IDENTITY */
+  constructor(
+    identity: Identity,
+    name: string,
+    shared: Pick<ProcessSharedData, 'book' | 'crypto'>,
+  ) {
+    this.grant = checkIdentity(identity, name);
+    const { publicKey } = this.grant;
+    this.certificate = encodeCertificate(identity.certificate ?? { name, publicKey });
+    this.#identity = identity;
+    this.#shared = shared;
+  }
+
+  sign(statement: Statement): Proof {
+    const { privateKey, scheme } = this.#identity;
+    const signature = scheme.sign(this.#encode(statement, this.certificate), privateKey);
+    return { certificate: this.certificate, signature };
+  }
+
+  signInfo(info: MemberInfo, status: Status): MemberInfo {
+    return infoWithProof(info, this.sign({ kind: 'member', item: info, status }));
+  }
+
+  signEntry<E extends Entry>(entry: E): E {
+    return { ...entry, proof: this.sign({ kind: 'entry', item: entry }) };
+  }
+
+  /** Makes this node the writer of an entry. Returns undefined if its role does not allow that. */
+  adopt(entry: MapEntry, self: NodeId): MapEntry | undefined {
+    if (!this.mayWrite(entry.key)) return undefined;
+    const by = ownsNodeId(this.grant.name, entry.stamp.by) ? entry.stamp.by : self;
+    return this.signEntry({ ...entry, stamp: { ...entry.stamp, by } });
+  }
+
+  /**
+   * Checks an entry that was stored under other trust. Signs it again if this node wrote it.
+   * Returns undefined if it must be removed.
+   */
+  revalidate<E extends Entry>(entry: E, self: NodeId): E | undefined {
+    const statement = { kind: 'entry', item: entry } as const;
+    if (this.stillAccepts(statement)) return entry;
+    const { publicKey } = (entry.proof && decodePresented(entry.proof.certificate)) ?? {};
+    const isOwnState = entry.type === 'state' && entry.owner === self;
+    // Another key of this name may have been stolen.
+    const isOwn =
+      isOwnState ||
+      (equalBytes(publicKey, this.grant.publicKey) && isAuthor(this.grant.name, statement));
+    return isOwn && !rightsFault(this.grant, statement) ? this.signEntry(entry) : undefined;
+  }
+
+  mayWrite(key: string): boolean {
+    return permits(this.grant.role, 'write', key);
+  }
+
+  /** @throws UsageError BAD_IDENTITY */
+  checkPeriod(wallMs: number): void {
+    const fault = periodFault(this.grant, wallMs);
+    if (fault !== undefined) throw identityError(fault);
+  }
+
+  /** @throws UsageError BAD_IDENTITY or NOT_PERMITTED */
+  checkPermission(action: keyof Role, target: string, wallMs: number): void {
+    this.checkPeriod(wallMs);
+    if (permits(this.grant.role, action, target)) return;
+    const text = `this node may not ${action} ${JSON.stringify(target)}: give it a role that may`;
+    throw new UsageError('NOT_PERMITTED', text);
+  }
+
+  /** Returns the author, if it is trusted, has signed the statement and had the right to. */
+  verify(statement: Statement, proof: Proof): Author | IdentityFault {
+    const author = this.authorOf(proof.certificate);
+    if (typeof author === 'string') return author;
+    if (!isAuthor(author.name, statement)) return 'forged';
+    if (!this.#isSignedBy(author, statement, proof.signature)) return 'forged';
+    return rightsFault(author, statement) ?? author;
+  }
+
+  /** Like `verify`, for a stored item that was verified before. */
+  stillAccepts(statement: ItemStatement): boolean {
+    const { proof } = statement.item;
+    const author = proof && this.authorOf(proof.certificate);
+    return typeof author === 'object' && rightsFault(author, statement) === undefined;
+  }
+
+  authorOf(certificate: Uint8Array): Author | IdentityFault {
+    if (certificate.length > CERTIFICATE_BYTES_MAX) return 'untrusted';
+    const key = cacheKey(certificate);
+    const known = this.#authors.get(key);
+    if (known !== undefined) return known;
+    const presented = decodePresented(certificate);
+    const grant = presented === undefined ? 'untrusted' : grantOf(presented, this.#identity);
+    if (typeof grant === 'string') return grant;
+    const author = { ...grant, certificate };
+    this.#authors.set(key, author);
+    return author;
+  }
+
+  resourceUsage(): ResourceUsage[] {
+    return [
+      { what: 'cached certificates', count: this.#authors.size, countMax: CACHED_MAX },
+      { what: 'cached signatures', count: this.#verified.size, countMax: CACHED_MAX },
+    ];
+  }
+
+  #isSignedBy(author: Author, statement: Statement, signature: Uint8Array): boolean {
+    const data = this.#encode(statement, author.certificate);
+    const isValid = (): boolean => this.#identity.scheme.verify(data, signature, author.publicKey);
+    if (statement.kind === 'message') return isValid(); // It arrives only once.
+    scratch.bytes(signature);
+    const key = cacheKey(this.#shared.crypto.sha256(scratch.view()));
+    if (this.#verified.has(key)) return true;
+    if (!isValid()) return false;
+    this.#verified.set(key, true);
+    return true;
+  }
+
+  /** Includes the certificate of an item, so that no member can swap it for an older one. */
+  #encode(statement: Statement, certificate: Uint8Array): Uint8Array {
+    scratch.clear();
+    writeStatement(statement, scratch, this.#shared.book);
+    if (statement.kind !== 'message') {
+      scratch.bytes(certificate);
+      scratch.u16(certificate.length);
+    }
+    return scratch.view();
+  }
+}
+
+/** A map entry outlives the certificate of its writer, so the time of the write counts. */
+function rightsFault(grant: Grant, statement: Statement): IdentityFault | undefined {
+  if (!isWithinRole(grant.role, statement)) return 'role';
+  if (statement.kind !== 'entry' || statement.item.type !== 'map') return undefined;
+  return statement.item.stamp.wallMs > grant.notAfterMs + STAMP_AHEAD_MS_MAX
+    ? endFault(grant)
+    : undefined;
+}
+
+function cacheKey(bytes: Uint8Array): string {
+  return Reflect.apply(String.fromCharCode, undefined, bytes) as string;
+}
+
+const scratch = new ByteWriter();
+/** More than the members of a large cluster, and than the items that gossip repeats at a time. */
+const CACHED_MAX = 8192;

@@ -1,0 +1,31 @@
+import { PACKET_BYTES_MAX, STREAM_BYTES_MAX, type Peer } from '../../core/index.ts';
+import type { HearsayEnv } from '../../cluster/protocol/env.ts';
+import type { HearsayMessage } from '../messages.ts';
+
+/** Returns undefined if the message cannot be sent. */
+type Seal = (to: Peer, message: HearsayMessage, bytesMax: number) => HearsayMessage | undefined;
+
+/** Environment for one handler that passes each message through `seal`. */
+export function signingEnv(env: HearsayEnv, seal: Seal): HearsayEnv {
+  return {
+    self: env.self,
+    now: env.now,
+    wallMs: env.wallMs,
+    random: env.random,
+    send(to, message) {
+      const sealed = seal(to, message, PACKET_BYTES_MAX);
+      if (sealed !== undefined) env.send(to, sealed);
+    },
+    sendReliably(to, message, token, lane) {
+      const sealed = seal(to, message, STREAM_BYTES_MAX);
+      if (sealed !== undefined) env.sendReliably(to, sealed, token, lane);
+    },
+    after: (delayMs, timer, arg) => env.after(delayMs, timer, arg),
+    afterSent: (to, lane, timer, arg) => env.afterSent(to, lane, timer, arg),
+    keep: (peer) => env.keep(peer),
+    forget: (peer) => env.forget(peer),
+    save: (record, durable) => env.save(record, durable),
+    emit: (event) => env.emit(event),
+    stop: (reason) => env.stop(reason),
+  };
+}

@@ -1,0 +1,97 @@
+/**
+ * Hands the data of a leaving node over, before it announces that it leaves. Until then it is a
+ * live member: others keep their links to it and fetch from it.
+ *
+ * One other member is asked again and again what it has, and gets what it lacks. Earlier copies do
+ * not count, because their members may have failed or left since.
+ */
+import type { MemberInfo } from '../members/member-info.ts';
+import type { FeatureHandOver, HearsayEnv } from '../../cluster/protocol/env.ts';
+import type { Undelivered } from '../events.ts';
+import type { MembershipView } from '../members/membership-view.ts';
+
+export class HandOver {
+  readonly #view: MembershipView;
+  readonly #endMs: number;
+  #features: readonly FeatureHandOver[] = [];
+  #successorSlot = -1;
+  #nextSuccessorMs = 0;
+  #rounds = 0;
+  /** Rounds since a message arrived. Counted instead of time, because this node may be paused. */
+  #silentRounds = 0;
+  #messagesReceived: number;
+
+  constructor(env: HearsayEnv, view: MembershipView, timeoutMs: number) {
+    this.#view = view;
+    this.#endMs = env.now + timeoutMs;
+    this.#messagesReceived = view.messagesReceived;
+    this.#chooseSuccessor(env);
+  }
+
+  /** True if there is no other live member. */
+  get isAlone(): boolean {
+    const { roster, selfSlot } = this.#view;
+    return selfSlot < 0 || roster.live === (roster.isLive(selfSlot) ? 1 : 0);
+  }
+
+  /** The member that gets the data. */
+  get successor(): MemberInfo | undefined {
+    return this.#view.roster.info(this.#successorSlot);
+  }
+
+  /** True if others have everything, or if there is no use in waiting. */
+  isOver({ now }: HearsayEnv): boolean {
+    const { messagesReceived } = this.#view;
+    if (this.isAlone || now >= this.#endMs) return true;
+    if (messagesReceived !== this.#messagesReceived) {
+      this.#messagesReceived = messagesReceived;
+      this.#silentRounds = 0;
+    }
+    if (this.#silentRounds >= SILENT_ROUNDS_MAX) return true;
+    return this.#features.every((feature) => feature.isDone());
+  }
+
+  /** Sends the next questions. Returns the delay until the following ones. */
+  sendRound(env: HearsayEnv): number {
+    const { roster } = this.#view;
+    if (env.now >= this.#nextSuccessorMs || !roster.isLive(this.#successorSlot)) {
+      this.#chooseSuccessor(env);
+    }
+    const { successor } = this;
+    for (const feature of this.#features) {
+      if (successor !== undefined && !feature.isDone()) feature.sendTo(env, successor.peer);
+    }
+    this.#silentRounds++;
+    const delayMs = Math.min(ROUND_MS * (1 << Math.min(this.#rounds++, 8)), ROUND_MS_MAX);
+    return Math.min(delayMs, this.#endMs - env.now);
+  }
+
+  /** Undefined if other members have everything. */
+  undelivered(env: HearsayEnv): Undelivered | undefined {
+    if (this.isAlone) this.#startFeatures(env); // Members that received data have left since.
+    const parts = this.#features.map((feature) => feature.undelivered());
+    const all: Undelivered = Object.assign({ ...NOTHING }, ...parts);
+    const isEmpty = !all.tags && all.events + all.state.length + all.map.length === 0;
+    return isEmpty ? undefined : all;
+  }
+
+  #chooseSuccessor(env: HearsayEnv): void {
+    // A successor that is gone may have been the only member with the data.
+    if (!this.#view.roster.isLive(this.#successorSlot)) this.#startFeatures(env);
+    this.#successorSlot = this.#view.pickReachable(env.random);
+    this.#nextSuccessorMs = env.now + SUCCESSOR_MS;
+  }
+
+  #startFeatures(env: HearsayEnv): void {
+    this.#features = this.#view.listener?.startHandOver(env) ?? [];
+  }
+}
+
+const NOTHING: Undelivered = { events: 0, tags: false, state: [], map: [] };
+/** Two round trips in a data centre. */
+const ROUND_MS = 20;
+const ROUND_MS_MAX = 500;
+/** Then another member is asked, because this one may be overloaded. */
+const SUCCESSOR_MS = 2000;
+/** Two seconds after the start, four seconds later. Then no member can be reached. */
+const SILENT_ROUNDS_MAX = 8;

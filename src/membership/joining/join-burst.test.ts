@@ -1,0 +1,100 @@
+import { expect, test } from 'vitest';
+import { LargeCluster } from '../../../test/large-cluster.ts';
+import { hearsayAdapter } from '../../lab/adapters/hearsay.ts';
+import { addressOf } from '../../entries/sim.ts';
+
+/** Lets nodes join a running cluster within `overMs`, through its first members. */
+function burst({ older = 1, joining = 100, seeds = 1, overMs = 10, loss = 0, seed = 1 } = {}) {
+  const { simulation } = new LargeCluster(older, { loss, seed });
+  const addresses = Array.from({ length: seeds }, (_, node) => addressOf(node));
+  const gossips = { count: 0 };
+  simulation.run(5000);
+  simulation.observeMessages({
+    handleSend({ type }, _bytes, node) {
+      if (type === 'gossip' && node >= older) gossips.count++;
+    },
+    handleReceipt() {},
+  });
+  for (let node = 0; node < joining; node++) {
+    simulation.add(`m${node}`, hearsayAdapter.config(`m${node}`, addresses, {}));
+    simulation.run(overMs / joining);
+  }
+  const running = () => simulation.hosts.flatMap((host) => (host.isUp ? host.protocol : []));
+  const sizes = () => new Set(running().map(({ live }) => live));
+  return { simulation, running, sizes, gossips };
+}
+
+test.each([
+  { older: 1, seeds: 1 },
+  { older: 3, seeds: 3 },
+  { older: 150, seeds: 1 },
+])('$older members and 100 new ones agree without gossip, with $seeds seeds', (options) => {
+  const { simulation, sizes, gossips } = burst(options);
+  simulation.run(300);
+  expect(gossips.count).toBe(0);
+  simulation.run(400); // The first push-pull comes after a second.
+  expect(sizes()).toEqual(new Set([options.older + 100]));
+});
+
+test('a few new members of a large cluster announce themselves after the burst', () => {
+  const { simulation, sizes, gossips } = burst({ older: 300, joining: 40 });
+  simulation.run(3000);
+  expect(sizes()).toEqual(new Set([340]));
+  expect(gossips.count).toBeGreaterThan(40);
+});
+
+test('nodes that join one after another do not wait', () => {
+  const { simulation } = burst({ overMs: 10_000 });
+  const viewers = simulation.hosts.filter(({ protocol }) => protocol.member('m80') !== undefined);
+  expect(viewers).toHaveLength(101);
+});
+
+test('a burst has an end while nodes go on joining', () => {
+  const { simulation } = burst({ joining: 440, overMs: 11_000 });
+  expect(simulation.host('m50').protocol.member('m380')).toBeDefined();
+});
+
+test('the nodes agree if the seed crashes before the end', () => {
+  const { simulation, sizes } = burst();
+  simulation.run(200);
+  simulation.apply({ type: 'crash', node: 'n0' });
+  simulation.run(30_000);
+  expect(sizes()).toEqual(new Set([100]));
+});
+
+test('a node that crashes before it has announced itself delays the others by 2 s', () => {
+  const { simulation, sizes } = burst({ overMs: 0 });
+  simulation.runUntil(() => simulation.host('n0').protocol.load.admissions > 90, 1000);
+  simulation.apply({ type: 'crash', node: 'm50' });
+  simulation.run(3500);
+  expect(sizes()).toEqual(new Set([100]));
+});
+
+test('a burst goes on while the seed waits for the check of a joining node', () => {
+  const { simulation, gossips } = burst({ overMs: 0 });
+  simulation.run(250);
+  simulation.add('late', hearsayAdapter.config('late', [addressOf(0)], {}));
+  simulation.runUntil(() => simulation.host('n0').protocol.load.admissions > 0, 1000);
+  simulation.apply({ type: 'pause', node: 'late' });
+  simulation.run(450);
+  simulation.apply({ type: 'resume', node: 'late' });
+  expect(gossips.count).toBeLessThan(100); // After the end, each node sends three at once.
+  simulation.run(500);
+  expect(simulation.host('m50').protocol.member('late')).toBeDefined();
+});
+
+test('a node that leaves during the burst is known as left', () => {
+  const { simulation, running } = burst({ overMs: 1000 });
+  simulation.host('m60').call((node, env) => node.leave(env));
+  simulation.run(5000);
+  const statuses = running().map((node) => node.member('m60')?.status);
+  expect(new Set(statuses)).toEqual(new Set(['left']));
+});
+
+test('nodes agree with 10 % loss', () => {
+  for (let seed = 1; seed <= 5; seed++) {
+    const { simulation, sizes } = burst({ older: 20, seeds: 2, loss: 0.1, seed });
+    simulation.run(10_000);
+    expect(sizes(), `seed ${seed}`).toEqual(new Set([120]));
+  }
+});

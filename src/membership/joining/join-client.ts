@@ -1,0 +1,357 @@
+/** The joining node: asks all seeds at once, and joins through the first one that accepts it. */
+import {
+  type Address,
+  ANYONE,
+  invariantBroken,
+  coverageMark,
+  type NodeId,
+  type Peer,
+  ROUNDING_MS,
+  type SendFailure,
+} from '../../core/index.ts';
+import { AHEAD_MS_MAX } from '../clock/cluster-clock.ts';
+import type { JoinReply, PushPullState } from '../messages.ts';
+import type { HearsayEnv } from '../../cluster/protocol/env.ts';
+import { sample } from '../saved-records.ts';
+import { Timer } from '../timers.ts';
+import { isBurstNotice } from './join-burst.ts';
+import type { MembershipView } from '../members/membership-view.ts';
+
+export class JoinClient {
+  readonly #view: MembershipView;
+  seeds: ReadonlySet<Address> = NO_ADDRESSES;
+  /** True if seeds are configured, but their names are not resolved yet. */
+  #awaitsSeeds: boolean;
+  /** Saved addresses, until a seed accepts this node. */
+  previousAddresses: ReadonlySet<Address> = NO_ADDRESSES;
+  #previousUntilMs = -Infinity;
+  /** Open join requests, by token. */
+  #joinsSent: Map<number, Address> | undefined;
+  /** Pings to seeds, by sequence number. */
+  #pinged: Map<number, SeedPing> | undefined;
+  /** The instance that answered a ping at each seed, and the time of its first answer. */
+  #answered: Map<Address, { readonly nodeId: NodeId; readonly sinceMs: number }> | undefined;
+  #acceptedBy: Peer | undefined;
+  /** True if the accepting seed has sent something since the last round. */
+  #isReceiving = false;
+  #nextRoundMs = 0;
+  #round = 0;
+  /** True if the next round asks seeds that were not asked yet. */
+  #hasMoreSeeds = false;
+  hasJoined = false;
+  /** True until the accepting seed has sent the members that joined in the same burst. */
+  awaitsBurst = false;
+  /** True if this instance was a member before. */
+  #isRejoin = false;
+
+  constructor(view: MembershipView) {
+    this.#view = view;
+    this.#awaitsSeeds = view.config.awaitsSeeds;
+  }
+
+  /** The member that accepted this node. */
+  get server(): Peer | undefined {
+    return this.#acceptedBy;
+  }
+
+  /** Returns the new ones. */
+  addSeeds(env: HearsayEnv, seeds: Iterable<Address>): Address[] {
+    const given = [...seeds];
+    if (given.length === 0) return [];
+    const before = this.seeds;
+    this.#awaitsSeeds = false;
+    this.seeds = this.#withoutOwn(env, [...before, ...given]);
+    return [...this.seeds].filter((seed) => !before.has(seed));
+  }
+
+  forgetSeeds(seeds: readonly Address[]): void {
+    this.seeds = new Set([...this.seeds].filter((seed) => !seeds.includes(seed)));
+  }
+
+  /** Call it when this node has another address, which may be that of a seed. */
+  excludeOwnAddress(env: HearsayEnv): void {
+    this.seeds = this.#withoutOwn(env, [...this.seeds]);
+  }
+
+  /** Addresses at which a live member should be; the reconnector tries the missing ones. */
+  expectedAddresses(now: number): Set<Address> {
+    return now < this.#previousUntilMs ? this.#allAddresses() : new Set(this.seeds);
+  }
+
+  /**
+   * Replaces the seeds after their names resolved to other addresses, and sends join requests to
+   * the new ones if this node has not joined yet. Returns the new ones.
+   */
+  replaceSeeds(env: HearsayEnv, seeds: readonly Address[], awaitsSeeds: boolean): Address[] {
+    const before = this.seeds;
+    this.seeds = this.#withoutOwn(env, seeds);
+    this.#awaitsSeeds = awaitsSeeds;
+    const newSeeds = [...this.seeds].filter((seed) => !before.has(seed));
+    if (!this.hasJoined && this.#acceptedBy === undefined) {
+      for (const seed of newSeeds.slice(0, REQUESTS_MAX)) this.#sendJoin(env, seed);
+    }
+    return newSeeds;
+  }
+
+  addPreviousAddresses(env: HearsayEnv, addresses: Iterable<Address>, untilMs: number): void {
+    this.#previousUntilMs = untilMs;
+    this.previousAddresses = this.#withoutOwn(env, [...this.previousAddresses, ...addresses]);
+  }
+
+  /** Joins again with the same instance, through a sample of the addresses known before. */
+  restart(env: HearsayEnv, addresses: readonly Address[]): void {
+    this.#isRejoin ||= this.hasJoined;
+    this.hasJoined = false;
+    this.#acceptedBy = undefined;
+    this.addPreviousAddresses(env, sample(addresses), env.now + this.#view.config.tombstoneMs);
+  }
+
+  /** Makes the next join reply set the generation as for a new instance. */
+  forgetJoin(): void {
+    this.#isRejoin = false;
+  }
+
+  /** True if a seed has accepted this node and is sending its member list. */
+  get isAccepted(): boolean {
+    return this.#acceptedBy !== undefined;
+  }
+
+  /**
+   * True from an absence until a member accepts this node again. Updates that arrive meanwhile may
+   * have waited in a queue since before the absence.
+   */
+  get ignoresUpdates(): boolean {
+    return this.#isRejoin && !this.hasJoined && !this.isAccepted;
+  }
+
+  /** False if there are no seeds, and a few attempts with saved addresses have failed. */
+  hasCandidates(triesBefore: number): boolean {
+    if (this.seeds.size > 0 || this.#awaitsSeeds || this.#isReceiving) return true;
+    return this.previousAddresses.size > 0 && triesBefore < PREVIOUS_ADDRESS_TRIES;
+  }
+
+  /**
+   * Sends join requests to the next seeds: all of them, or {@link REQUESTS_MAX} in each round.
+   * Repeats that until this node has joined, with backoff after each pass through all seeds.
+   */
+  sendJoins(env: HearsayEnv, triesBefore: number): void {
+    if (this.hasJoined) return;
+    const candidates = [...this.#candidates(env, triesBefore)];
+    if (!this.#isReceiving) this.#sendRound(env, candidates, triesBefore);
+    this.#isReceiving = false;
+    this.#round = triesBefore;
+    this.#hasMoreSeeds = (triesBefore + 1) * REQUESTS_MAX < candidates.length;
+    const passes = (triesBefore * REQUESTS_MAX) / Math.max(candidates.length, REQUESTS_MAX);
+    const waitMs = Math.min(RETRY_MS * (1 << Math.min(passes, 8)), RETRY_MS_MAX);
+    const delayMs = waitMs * (1 + env.random.float() / 4);
+    this.#nextRoundMs = env.now + delayMs;
+    env.after(delayMs, Timer.JoinRetry, triesBefore + 1);
+  }
+
+  #sendRound(env: HearsayEnv, candidates: readonly Address[], triesBefore: number): void {
+    this.#joinsSent = undefined;
+    this.#pinged = undefined;
+    this.#acceptedBy = undefined;
+    this.awaitsBurst = false;
+    const count = Math.min(candidates.length, REQUESTS_MAX);
+    for (let i = 0; i < count; i++) {
+      const seed = candidates[(triesBefore * count + i) % candidates.length] as Address;
+      this.#sendJoin(env, seed);
+      if (triesBefore > 0) this.#sendPing(env, seed, -Infinity);
+    }
+  }
+
+  /**
+   * Joins through a member that sent a push-pull request to the previous instance. It may be the
+   * only known member, if no seed is left and the saved addresses were lost.
+   */
+  handleContact(env: HearsayEnv, from: Peer): void {
+    const address = this.#view.book.addressOf(from);
+    if (this.hasJoined || this.#acceptedBy !== undefined) return;
+    const joinsSentTo = [...(this.#joinsSent?.values() ?? [])];
+    if (joinsSentTo.includes(address) || joinsSentTo.length >= CANDIDATES_MAX) return;
+    coverageMark('approached');
+    this.#sendJoin(env, address);
+  }
+
+  #sendJoin(env: HearsayEnv, seed: Address): void {
+    const token = this.#view.nextSeq();
+    (this.#joinsSent ??= new Map()).set(token, seed);
+    const message = { type: 'join', info: this.#view.self.info } as const;
+    env.sendReliably(this.#anyPeerAt(seed), message, token, 'bulk');
+  }
+
+  /** False for the timer of an earlier round. */
+  isDue(now: number): boolean {
+    return now >= this.#nextRoundMs - ROUNDING_MS;
+  }
+
+  /** Handles the reply of a seed. Only the first acceptance counts. */
+  handleJoinReply(env: HearsayEnv, from: Peer, reply: JoinReply): void {
+    const { self, clusterClock, roster } = this.#view;
+    // A node that started a cluster alone takes over the time, too, until a member shares its own.
+    const isTimeShared = self.isClockConfirmed && roster.size > 1;
+    const adoptsTime = this.hasJoined ? !isTimeShared : this.#acceptedBy === undefined;
+    if (adoptsTime) clusterClock.receiveTime(env, reply.wallMs);
+    const claimed = { name: self.name, generation: reply.generation };
+    if (!clusterClock.acceptsGeneration(env, claimed, from)) return;
+    if (this.hasJoined) {
+      if (from === self.greeter) self.greeter = undefined;
+      // Members resolve name conflicts by `refutation.ts`.
+      if (reply.outcome === 'welcome') this.#correctGeneration(env, reply);
+      return;
+    }
+    if (reply.outcome === 'name-taken') {
+      coverageMark('name-taken');
+      const seed = this.#view.book.addressOf(from);
+      env.emit({ type: 'name-conflict', name: self.name, yields: true });
+      env.emit({ type: 'join-failed', code: 'NAME_TAKEN', seed, final: true });
+      env.stop('name-taken');
+      return;
+    }
+    if (this.#acceptedBy !== undefined) return;
+    // One of the seeds is this node, at another address than it advertises.
+    if (from === env.self && this.seeds.size > 1 && this.#round < ROUNDS_FOR_OTHERS) return;
+    if (this.#isRejoin) self.raiseGenerationAbove(reply.generation);
+    else self.startGenerationAbove(reply.generation, reply.streams, reply.wallMs);
+    if (self.info.generation <= reply.generation)
+      invariantBroken('a new instance with an old generation');
+    this.#acceptedBy = from;
+    this.#isReceiving = true;
+  }
+
+  /** Announces a new generation if another member knows a later one, or the clock was wrong. */
+  #correctGeneration(env: HearsayEnv, { generation, wallMs }: JoinReply): void {
+    const { self } = this.#view;
+    const { info, isClockConfirmed } = self;
+    if (!isClockConfirmed && wallMs > 0 && info.generation > wallMs + AHEAD_MS_MAX) {
+      coverageMark('clock-corrected');
+      self.startGenerationAbove(generation, info.streams, wallMs);
+    } else if (generation >= info.generation) {
+      self.raiseGenerationAbove(generation);
+    } else {
+      return;
+    }
+    self.saveGeneration(env);
+    this.#view.announce(env);
+  }
+
+  /** Handles a page of a member list. Returns true if that completes the join. */
+  handlePage(from: Peer, page: PushPullState): boolean {
+    if (this.hasJoined || this.#acceptedBy !== from) return false;
+    this.#isReceiving = true;
+    if (isBurstNotice(page)) this.awaitsBurst = true;
+    if (!page.last) return false;
+    // No longer needed if the received view is complete: the reconnector tries its dead members.
+    if (this.#view.rejectedByAddressBook === 0) this.previousAddresses = NO_ADDRESSES;
+    return true;
+  }
+
+  /** Seeds other than the accepting one with a request that has not failed. */
+  otherSeeds(): Peer[] {
+    const asked = new Set(this.#joinsSent?.values());
+    if (this.#acceptedBy !== undefined) asked.delete(this.#view.book.addressOf(this.#acceptedBy));
+    return [...asked].map((seed) => this.#anyPeerAt(seed));
+  }
+
+  markJoined(): void {
+    this.hasJoined = true;
+    this.#isReceiving = false;
+    this.#joinsSent = undefined;
+    this.#pinged = undefined;
+    this.#answered = undefined;
+  }
+
+  /**
+   * Reports a seed that answers packets, but no streams. A stream that failed before the seed was
+   * up proves nothing, so the first answer repeats the request. Returns false for other acks.
+   */
+  handleAck(env: HearsayEnv, from: Peer, seq: number): boolean {
+    const ping = this.#pinged?.get(seq);
+    if (ping === undefined) return false;
+    this.#pinged?.delete(seq);
+    const { seed, failedAtMs } = ping;
+    const nodeId = this.#view.book.nodeIdOf(from);
+    const answered = this.#answered?.get(seed);
+    if (answered?.nodeId !== nodeId) {
+      (this.#answered ??= new Map()).set(seed, { nodeId, sinceMs: env.now });
+      if (this.#acceptedBy === undefined) this.#sendJoin(env, seed);
+    } else if (failedAtMs - answered.sinceMs >= STREAM_BLOCKED_MS) {
+      coverageMark('stream-blocked');
+      env.emit({ type: 'join-failed', code: 'STREAM_BLOCKED', seed, final: false });
+    }
+    return true;
+  }
+
+  /** Pings a seed that no stream reached. Returns false for other sends. */
+  handleSendFailure(env: HearsayEnv, token: number, why: SendFailure): boolean {
+    const seed = this.#joinsSent?.get(token);
+    if (seed === undefined) return false;
+    this.#joinsSent?.delete(token);
+    env.emit({ type: 'join-failed', code: 'UNREACHABLE', seed, final: false });
+    if (why !== 'local') this.#sendPing(env, seed, env.now);
+    const haveAllFailed = this.#joinsSent?.size === 0;
+    if (haveAllFailed && this.#hasMoreSeeds) this.sendJoins(env, this.#round + 1);
+    return true;
+  }
+
+  /** @param failedAtMs time at which a stream to the seed failed */
+  #sendPing(env: HearsayEnv, seed: Address, failedAtMs: number): void {
+    const seq = this.#view.nextSeq();
+    (this.#pinged ??= new Map()).set(seq, { seed, failedAtMs });
+    env.send(this.#anyPeerAt(seed), { type: 'ping', seq, updates: [] });
+  }
+
+  #allAddresses(): Set<Address> {
+    return new Set([...this.seeds, ...this.previousAddresses]);
+  }
+
+  /**
+   * Includes some known members in turn, because no other candidate may be left. A seed that
+   * answers pings and has an open request is only busy, so it stays the only one.
+   */
+  #candidates(env: HearsayEnv, round: number): Set<Address> {
+    const { book } = this.#view;
+    const candidates = this.#allAddresses();
+    const asked = [...(this.#joinsSent?.values() ?? [])];
+    const isSeedBusy = asked.some((seed) => this.#answered?.has(seed) === true);
+    const members = isSeedBusy ? [] : [...this.#view.liveMembers()];
+    for (let i = 0; i < Math.min(members.length, MEMBERS_EACH_ROUND); i++) {
+      const { peer } = members[(round * MEMBERS_EACH_ROUND + i) % members.length]!;
+      candidates.add(book.addressOf(peer));
+    }
+    candidates.delete(book.addressOf(env.self));
+    return candidates;
+  }
+
+  #withoutOwn(env: HearsayEnv, addresses: readonly Address[]): ReadonlySet<Address> {
+    const own = this.#view.book.addressOf(env.self);
+    return new Set(addresses.filter((address) => address !== own));
+  }
+
+  #anyPeerAt(seed: Address): Peer {
+    return this.#view.book.peer(seed, ANYONE);
+  }
+}
+
+interface SeedPing {
+  readonly seed: Address;
+  /** Time at which a stream to the seed failed; -Infinity if none did. */
+  readonly failedAtMs: number;
+}
+
+/** Shared, because in a large simulation each empty set would cost memory. */
+const NO_ADDRESSES: ReadonlySet<Address> = new Set();
+/** One member among them is enough. */
+const CANDIDATES_MAX = 64;
+/** An ack of a slow seed names dozens of members, and each would send its whole list. */
+const MEMBERS_EACH_ROUND = 2;
+/** Requests in one round. A silent seed holds a connection for 5 s, and a host may have 512. */
+const REQUESTS_MAX = 64;
+const PREVIOUS_ADDRESS_TRIES = 3;
+/** A connection request that got no reply is sent again after 1 and 3 s. */
+const STREAM_BLOCKED_MS = 2000;
+/** Rounds in which only other nodes can accept this one. They take 3 s. */
+const ROUNDS_FOR_OTHERS = 2;
+const RETRY_MS = 1000;
+const RETRY_MS_MAX = 10_000;

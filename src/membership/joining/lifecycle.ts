@@ -1,0 +1,237 @@
+/** Lifecycle of the local node: join, rejoin after a long absence, change address, leave. */
+import { coverageMark, NOBODY, type Address, type Peer } from '../../core/index.ts';
+import type { AbsenceDetector } from '../clock/absence-detector.ts';
+import { FalseClockDetector } from '../clock/false-clock-detector.ts';
+import { HandOver } from './hand-over.ts';
+import { BURST_WAIT_MS_MAX } from './join-burst.ts';
+import type { PushPull } from './push-pull.ts';
+import type { JoinClient } from './join-client.ts';
+import type { Prober } from '../probing/prober.ts';
+import type { HearsayEnv } from '../../cluster/protocol/env.ts';
+import type { Reconnector } from './reconnector.ts';
+import type { PeerSnapshot } from './peer-snapshot.ts';
+import { firstLagFactor } from '../members/timer-lag.ts';
+import { Timer } from '../timers.ts';
+import type { MembershipView } from '../members/membership-view.ts';
+
+interface LifecycleParts {
+  readonly view: MembershipView;
+  readonly absenceDetector: AbsenceDetector;
+  readonly prober: Prober;
+  readonly pushPull: PushPull;
+  readonly joinClient: JoinClient;
+  readonly reconnector: Reconnector;
+  readonly peerSnapshot: PeerSnapshot;
+}
+
+export class Lifecycle {
+  readonly #parts: LifecycleParts;
+  /** Last seen `env.self`. It saves a large simulation four cache misses in each period. */
+  #checkedPeer = NOBODY;
+  isLeaving = false;
+  /** Set while this node leaves and hands over its data. */
+  #handOver: HandOver | undefined;
+  #finishedHandOver: HandOver | undefined;
+  /** Created on first use. */
+  #falseClockDetector: FalseClockDetector | undefined;
+  #hasStartedTimers = false;
+  #joinSinceMs = 0;
+  rejoins = 0;
+
+  constructor(parts: LifecycleParts) {
+    this.#parts = parts;
+  }
+
+  /** Sends join requests; without any seed, starts a cluster of its own. */
+  tryJoin(env: HearsayEnv, triesBefore: number): void {
+    const { joinClient } = this.#parts;
+    if (joinClient.hasJoined) return;
+    if (triesBefore === 0) this.#joinSinceMs = env.now;
+    this.changeAddress(env);
+    if (joinClient.hasCandidates(triesBefore)) joinClient.sendJoins(env, triesBefore);
+    else this.completeJoin(env);
+  }
+
+  /** Returns the new ones. */
+  addSeeds(env: HearsayEnv, seeds: readonly Address[]): Address[] {
+    const { joinClient, reconnector } = this.#parts;
+    const newSeeds = joinClient.addSeeds(env, seeds);
+    if (joinClient.hasJoined) reconnector.trySeeds(env, seeds);
+    else joinClient.sendJoins(env, 0);
+    return newSeeds;
+  }
+
+  replaceSeeds(env: HearsayEnv, seeds: readonly Address[], awaitsSeeds: boolean): void {
+    const { joinClient, reconnector } = this.#parts;
+    const newSeeds = joinClient.replaceSeeds(env, seeds, awaitsSeeds);
+    if (joinClient.hasJoined) reconnector.trySeeds(env, newSeeds);
+    else if (!joinClient.hasCandidates(0)) this.completeJoin(env); // It is the only seed.
+  }
+
+  /** Starts a cluster although there are seeds, unless one of them is accepting this node. */
+  startAlone(env: HearsayEnv): void {
+    const { joinClient } = this.#parts;
+    if (!joinClient.hasJoined && !joinClient.isAccepted) this.completeJoin(env);
+  }
+
+  /** Announces this node as a member. `server`: the seed that accepted it, unless it is alone. */
+  completeJoin(env: HearsayEnv, server?: Peer): void {
+    const { joinClient, peerSnapshot, pushPull, view } = this.#parts;
+    const isInBurst = server !== undefined && joinClient.awaitsBurst;
+    // They have accepted this node, too, and end their bursts when it has announced itself.
+    const otherSeeds = isInBurst ? joinClient.otherSeeds() : [];
+    joinClient.markJoined();
+    view.self.joined = { now: env.now, wallMs: env.wallMs };
+    view.self.greeter = server;
+    view.self.saveGeneration(env);
+    peerSnapshot.saveTime(env);
+    const lagFactor = firstLagFactor(env.now - this.#joinSinceMs, view.roster.live, view.config);
+    view.broadcasts.lagFactor = lagFactor;
+    view.announce(env);
+    if (isInBurst) view.broadcasts.hold();
+    env.emit({ type: 'joined', members: view.roster.live });
+    view.listener?.handleJoined(env);
+    if (server === undefined && joinClient.hasCandidates(0)) env.emit({ type: 'isolated' });
+    this.#startTimers(env);
+    if (server === undefined) return;
+    for (const seed of [server, ...otherSeeds]) pushPull.sendOwnUpdate(env, seed);
+    if (isInBurst) env.after(BURST_WAIT_MS_MAX, Timer.JoinBurstTimeout);
+    else this.#schedulePushPull(env);
+  }
+
+  /** Starts gossip and push-pull after a burst of joins, see `join-burst.ts`. */
+  endBurst(env: HearsayEnv): void {
+    const { joinClient, view } = this.#parts;
+    if (!joinClient.awaitsBurst || !joinClient.hasJoined) return;
+    joinClient.awaitsBurst = false;
+    view.broadcasts.release(env);
+    this.#schedulePushPull(env);
+  }
+
+  /**
+   * Repeats the push-pull with random members 1, 2 and 4 s after joining. Equal views do not end
+   * that, because two nodes that join at the same time may lack the same members.
+   */
+  repeatPushPull(env: HearsayEnv, roundsBefore: number): void {
+    const { pushPull, view } = this.#parts;
+    const peer = pushPull.sendRequestToRandomMember(env);
+    if (peer !== NOBODY) view.listener?.syncWith(env, peer, false);
+    const rounds = roundsBefore + 1;
+    if (rounds >= JOIN_PUSH_PULLS) return;
+    env.after(JOIN_PUSH_PULL_MS * (1 << roundsBefore), Timer.JoinPushPull, rounds);
+  }
+
+  /**
+   * Clears the member list and rejoins. The other members have already dropped their tombstones, so
+   * old entries of this node could resurrect dead members.
+   */
+  rejoinAfterAbsence(env: HearsayEnv, forMs: number): void {
+    const { absenceDetector, joinClient, prober, view } = this.#parts;
+    coverageMark('slept');
+    this.rejoins++;
+    absenceDetector.reset(env);
+    const addresses = view.forgetAll(env);
+    view.listener?.forgetAll(env);
+    prober.cancelProbes();
+    env.emit({ type: 'slept', forMs, forgotten: addresses.length });
+    if (this.isLeaving) return;
+    joinClient.restart(env, addresses);
+    this.tryJoin(env, 0);
+  }
+
+  /** Clears the member list and rejoins, if the list came with a wrong cluster time. */
+  handleReportedTime(env: HearsayEnv, from: Peer, wallMs: number): void {
+    const { joinClient, pushPull, view } = this.#parts;
+    if (!joinClient.hasJoined) return;
+    this.#falseClockDetector ??= new FalseClockDetector(view, pushPull);
+    if (!this.#falseClockDetector.handleTime(env, from, wallMs)) return;
+    view.clusterClock.clearClusterTime();
+    view.self.isClockConfirmed = false;
+    this.rejoinAfterAbsence(env, 0);
+    joinClient.forgetJoin();
+  }
+
+  changeAddress(env: HearsayEnv): void {
+    if (env.self === this.#checkedPeer) return;
+    this.#checkedPeer = env.self;
+    const { joinClient, view } = this.#parts;
+    if (this.isLeaving || !view.self.changeAddress(env)) return;
+    coverageMark('readdress');
+    joinClient.excludeOwnAddress(env);
+    view.announceChange(env);
+  }
+
+  /**
+   * Hands data over for up to `timeoutMs`. Then broadcasts that this node leaves, and stops when
+   * that has spread, or after 2 s.
+   */
+  leave(env: HearsayEnv, timeoutMs: number): void {
+    if (this.isLeaving) return;
+    this.isLeaving = true;
+    this.#handOver = new HandOver(env, this.#parts.view, timeoutMs);
+    this.sendHandOver(env);
+  }
+
+  /** Continues the hand-over, and sets the timer for the next call. */
+  sendHandOver(env: HearsayEnv): void {
+    this.checkHandOver(env);
+    if (this.#handOver !== undefined) env.after(this.#handOver.sendRound(env), Timer.HandOver);
+  }
+
+  /** Announces that this node leaves, if it has handed over its data. Call it after messages. */
+  checkHandOver(env: HearsayEnv): void {
+    const handOver = this.#handOver;
+    if (handOver?.isOver(env) !== true) return;
+    this.#finishedHandOver = handOver;
+    this.#handOver = undefined;
+    const { view } = this.#parts;
+    view.self.leave();
+    if (handOver.isAlone) {
+      this.stop(env);
+      return;
+    }
+    view.announceChange(env);
+    env.after(LEAVE_MS_MAX, Timer.LeaveTimeout);
+  }
+
+  /** Stops a leaving node after the last gossip round. */
+  handleEmptyQueue(env: HearsayEnv): void {
+    if (this.isLeaving && this.#handOver === undefined) this.stop(env);
+  }
+
+  stop(env: HearsayEnv): void {
+    const handOver = this.#finishedHandOver;
+    const undelivered = handOver?.undelivered(env);
+    const { successor } = handOver ?? {};
+    if (handOver?.isAlone === true && successor !== undefined) {
+      // It is leaving, too, and may have counted on the copy of its data at this node.
+      const updates = [this.#parts.view.self.currentUpdate];
+      env.send(successor.peer, { type: 'gossip', updates });
+    }
+    env.emit({ type: 'departed', ...(undelivered && { undelivered }) });
+    env.stop('left');
+  }
+
+  #schedulePushPull(env: HearsayEnv): void {
+    const isSlow = this.#parts.view.broadcasts.lagFactor > 1;
+    env.after(isSlow ? SLOW_JOIN_PUSH_PULL_MS : JOIN_PUSH_PULL_MS, Timer.JoinPushPull, 0);
+  }
+
+  #startTimers(env: HearsayEnv): void {
+    if (this.#hasStartedTimers) return;
+    this.#hasStartedTimers = true;
+    const { prober, reconnector, view } = this.#parts;
+    prober.start(env);
+    reconnector.schedule(env);
+    env.after(view.config.exchangeIntervalMs * env.random.float(), Timer.PushPull);
+    env.after(EXPIRY_INTERVAL_MS, Timer.ExpireTombstones);
+  }
+}
+
+export const EXPIRY_INTERVAL_MS = 60_000;
+const JOIN_PUSH_PULL_MS = 1000;
+/** After a slow join, other nodes probably still wait for theirs. */
+const SLOW_JOIN_PUSH_PULL_MS = 3000;
+const JOIN_PUSH_PULLS = 3;
+/** Time to broadcast that this node leaves. */
+const LEAVE_MS_MAX = 2000;

@@ -1,0 +1,76 @@
+import { expect, test } from 'vitest';
+import { IsolatedNode } from '../../../test/isolated-node.ts';
+
+const CALM = { probeIntervalMs: 1_000_000, exchangeIntervalMs: 86_400_000 } as const;
+
+test('dead members are contacted again and again, whichever instance is there', () => {
+  const world = new IsolatedNode(CALM).startAmong('b', 'c');
+  world.gossip('b', world.update('c', 'dead'));
+  world.run(600_000);
+  const asked = world.sentOf('sync');
+  expect(new Set(asked.map(({ to }) => to))).toEqual(new Set([world.anyoneAt('c')]));
+  // Every 5 to 15 s, 10 on average.
+  expect(asked.length).toBeGreaterThan(40);
+  expect(asked.length).toBeLessThan(80);
+});
+
+test('members that left, were evicted or are alive are not contacted', () => {
+  const world = new IsolatedNode(CALM).startAmong('b', 'c', 'd', 'e');
+  world.gossip('b', world.update('c', 'left'), world.update('d', 'evicted'));
+  world.gossip('b', world.suspicion('e', ['b']));
+  world.run(20_000);
+  expect(world.sentOf('sync')).toEqual([]);
+});
+
+test('a seed is contacted as long as no live member is at its address', () => {
+  const world = new IsolatedNode({ ...CALM, seeds: ['10.0.1.1:7946', '10.0.1.2:7946'] });
+  expect([world.address('s1'), world.address('s2')]).toEqual(['10.0.1.1:7946', '10.0.1.2:7946']);
+  world.start();
+  world.receive('s1', {
+    type: 'admit',
+    outcome: 'welcome',
+    generation: 0,
+    streams: 'yes',
+    wallMs: 1_700_000_000_000,
+  });
+  world.receive('s1', {
+    type: 'page',
+    updates: [world.update('s1')],
+    last: true,
+    wantsReply: false,
+  });
+  world.responsive.add('s1');
+  world.clearEffects();
+  world.run(7 * 86_400_000 - 1000);
+  world.clearEffects();
+  world.run(600_000);
+  const asked = world.sentOf('sync').filter(({ to }) => to === world.anyoneAt('s2'));
+  expect(asked.length).toBeGreaterThan(40);
+  expect(world.sentOf('sync').some(({ to }) => to === world.anyoneAt('s1'))).toBe(false);
+});
+
+test('in a large cluster, each node makes fewer attempts', () => {
+  const world = new IsolatedNode(CALM).startAmong(...Array.from({ length: 79 }, (_, i) => `n${i}`));
+  world.gossip('n0', world.update('x', 'dead'));
+  world.run(3_600_000);
+  // 360 ticks with a chance of 1/20: four attempts per interval by eighty nodes together.
+  expect(world.sentOf('sync').length).toBeGreaterThan(5);
+  expect(world.sentOf('sync').length).toBeLessThan(40);
+});
+
+test('a new instance at the address of a member is contacted at once, and once only', () => {
+  const world = new IsolatedNode(CALM).startAmong('b', 'c');
+  const asked = (): number =>
+    world.sentOf('sync').filter(({ to }) => to === world.anyoneAt('c')).length;
+  for (let i = 0; i < 10; i++) world.failSend(world.route('c'), 0, 'gone');
+  expect(asked()).toBe(1);
+  world.run(200);
+  world.failSend(world.route('c'), 0, 'gone');
+  expect(asked()).toBe(2);
+});
+
+test('a new instance at an unknown address is ignored', () => {
+  const world = new IsolatedNode(CALM).startAmong('b');
+  world.failSend(world.route('z'), 0, 'gone');
+  expect(world.sentOf('sync')).toEqual([]);
+});

@@ -1,0 +1,83 @@
+/**
+ * Contacts dead members, and seeds without a live member, again and again. So the two sides of a
+ * partition find each other when it has healed, however long it lasted.
+ */
+import { ANYONE, coverageMark, type Address, type Peer } from '../../core/index.ts';
+import type { PushPull } from './push-pull.ts';
+import type { JoinClient } from './join-client.ts';
+import type { HearsayEnv } from '../../cluster/protocol/env.ts';
+import { Timer } from '../timers.ts';
+import type { MembershipView } from '../members/membership-view.ts';
+
+export class Reconnector {
+  readonly #view: MembershipView;
+  readonly #joinClient: JoinClient;
+  readonly #pushPull: PushPull;
+  #nextReplacementMs = -Infinity;
+
+  constructor(view: MembershipView, joinClient: JoinClient, pushPull: PushPull) {
+    this.#view = view;
+    this.#joinClient = joinClient;
+    this.#pushPull = pushPull;
+  }
+
+  schedule(env: HearsayEnv): void {
+    const { reconnectIntervalMs } = this.#view.config;
+    env.after(reconnectIntervalMs * (0.5 + env.random.float()), Timer.Reconnect);
+  }
+
+  /**
+   * Contacts missing members: a lone node some of them each time, a node of a large cluster one of
+   * them now and then.
+   */
+  handleTimer(env: HearsayEnv): void {
+    const candidates = this.#joinClient.hasJoined ? this.#candidates(env.now) : [];
+    const { length } = candidates;
+    const share = (length * TRIES_PER_CANDIDATE) / Math.max(1, this.#view.roster.live);
+    const count = Math.floor(Math.min(share, length, TRIES_MAX) + env.random.float());
+    const first = env.random.below(Math.max(1, length));
+    for (let i = 0; i < count; i++) {
+      coverageMark('reconnect');
+      const peer = candidates[(first + i) % length] as Peer;
+      this.#pushPull.sendRequest(env, this.#view.book.anyoneAt(peer));
+    }
+    this.schedule(env);
+  }
+
+  trySeeds(env: HearsayEnv, seeds: readonly Address[]): void {
+    for (const seed of seeds) {
+      if (this.#joinClient.seeds.has(seed)) {
+        this.#pushPull.sendRequest(env, this.#view.book.peer(seed, ANYONE));
+      }
+    }
+  }
+
+  /**
+   * Contacts a new instance at the address of a member. Usually that is the restarted member, and
+   * it may know others that restarted. The hosts reject nodes of other clusters.
+   */
+  handleReplacedInstance(env: HearsayEnv, peer: Peer): void {
+    if (env.now < this.#nextReplacementMs || this.#view.roster.slotOfPeer(peer) < 0) return;
+    coverageMark('tenant-asked');
+    this.#nextReplacementMs = env.now + this.#view.config.gossipIntervalMs;
+    this.#pushPull.sendRequest(env, this.#view.book.anyoneAt(peer));
+  }
+
+  #candidates(now: number): Peer[] {
+    const { book } = this.#view;
+    const candidates: Peer[] = [];
+    for (const { peer } of this.#view.deadMembers()) candidates.push(peer);
+    const missing = this.#joinClient.expectedAddresses(now);
+    for (const { peer } of this.#view.liveMembers()) {
+      if (missing.size === 0) break;
+      missing.delete(book.addressOf(peer));
+    }
+    for (const seed of missing) candidates.push(book.peer(seed, ANYONE));
+    return candidates;
+  }
+}
+
+/** Attempts per missing member and interval, by all live members together. */
+const TRIES_PER_CANDIDATE = 4;
+/** Attempts of one node in each interval. */
+const TRIES_MAX = 16;

@@ -1,0 +1,91 @@
+/** Checks of an update from another node against the member list, before it is applied. */
+import { equalMemberInfo, NO_ACCUSERS } from './member-info.ts';
+import type { MemberInfo, MemberUpdate } from './member-info.ts';
+import { isConclusive } from './accusation.ts';
+import { coverageMark, type Peer, type Status } from '../../core/index.ts';
+import type { HearsayEnv } from '../../cluster/protocol/env.ts';
+import type { ProbePath } from '../events.ts';
+import type { MemberList } from './member-list.ts';
+
+/** Where an update comes from, and if it is broadcast. */
+export interface UpdateSource {
+  /** The sender; the local node for its own probes and timers. */
+  readonly from: Peer;
+  /** False for the first push-pull of a joining node, because all others know these updates. */
+  readonly broadcast: boolean;
+  /** The failed probe, if that is the cause. */
+  readonly path?: ProbePath;
+  /**
+   * Turns reported deaths into suspicions. After a partition each half reports the other half as
+   * dead; without this check, members would accept that for their own neighbours.
+   */
+  readonly verifyDeaths?: boolean;
+}
+
+/**
+ * Returns a reported death, or a suspicion instead of it. A live member becomes suspect instead of
+ * dead if
+ *
+ * - the reporter is itself suspect or dead, because it is probably cut off or out of CPU;
+ * - all accusers had timeouts and no suspicion came before, because suspicions last for seconds and
+ *   are broadcast to all members;
+ * - all accusers had timeouts and the reporter is unsound, because it may have missed a refutation.
+ */
+export function verifyDeath(
+  env: HearsayEnv,
+  slot: number,
+  update: MemberUpdate,
+  source: UpdateSource,
+  list: MemberList,
+): MemberUpdate {
+  const { roster, self, suspicions } = list;
+  const { from, verifyDeaths = false } = source;
+  if (!roster.isLive(slot)) return update;
+  const isReporterSuspected = isSuspected(from, list);
+  // Members that declared it dead send no more accusations, so the missing accusers never come.
+  if (suspicions.get(slot)?.awaitsAccusers === true && !isReporterSuspected) return update;
+  const hasOnlyTimeouts = !update.accusers.some(({ met }) => isConclusive(met));
+  const isUnreliable =
+    isReporterSuspected ||
+    (hasOnlyTimeouts &&
+      (suspicions.isRecent(slot, env.now) || roster.isUnsound(roster.slotOfPeer(from))));
+  if (!verifyDeaths && !(list.config.doubt && isUnreliable)) return update;
+  // A suspicion would bring back another instance of this name, in conflict with the live one.
+  if (roster.info(slot)?.nodeId !== update.info.nodeId) return update;
+  coverageMark('doubted-death');
+  const reporter = roster.info(roster.slotOfPeer(from)) ?? self.info;
+  const accusers = [{ by: reporter.name, met: 'silence' }] as const;
+  return list.interner.internUpdate({ info: update.info, status: 'suspect', accusers, ageMs: 0 });
+}
+
+function isSuspected(peer: Peer, list: MemberList): boolean {
+  if (!list.mayBeSuspected(peer)) return false;
+  const { roster } = list;
+  const slot = roster.slotOfPeer(peer);
+  return slot >= 0 && roster.status(slot) !== 'alive';
+}
+
+/**
+ * Corrects an update by the known entry of the same instance:
+ *
+ * - An evicted instance stays evicted, also with a higher generation. Only a new nodeId returns.
+ * - The known info wins if generation and incarnation are equal. Otherwise a forged suspicion could
+ *   change the member's address.
+ *
+ * A signed update cannot be corrected. The result is undefined if it must be ignored.
+ */
+export function reconcileWithKnown(
+  known: MemberInfo,
+  knownStatus: Status,
+  update: MemberUpdate,
+): MemberUpdate | undefined {
+  const { info, status } = update;
+  if (known === info || known.nodeId !== info.nodeId) return update;
+  const staysEvicted = knownStatus === 'evicted' && status !== 'evicted';
+  if (info.proof !== undefined) return staysEvicted ? undefined : update;
+  if (staysEvicted) {
+    return { info, status: 'evicted', accusers: NO_ACCUSERS, ageMs: 0 };
+  }
+  const isSame = known.generation === info.generation && known.incarnation === info.incarnation;
+  return isSame && !equalMemberInfo(known, info) ? { ...update, info: known } : update;
+}

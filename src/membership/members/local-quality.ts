@@ -1,0 +1,173 @@
+/**
+ * Decides if this node is unsound: many members suspect it, and it refutes again and again.
+ *
+ * The node decides itself, because only it receives all suspicions about it. The mark is part of
+ * the refutation, so no member sees it alive without the mark. The time until it is sound again
+ * doubles with each relapse, like the route flap damping of BGP (RFC 2439).
+ */
+import { mergeAccusations } from './accusation.ts';
+import { qualityOf, type Quality } from './quality.ts';
+import type { MemberUpdate } from './member-info.ts';
+import { coverageMark } from '../../core/index.ts';
+import type { HearsayEnv } from '../../cluster/protocol/env.ts';
+import { HEALTH_SCORE_MAX, type MemberList } from './member-list.ts';
+
+export class LocalQuality {
+  readonly #list: MemberList;
+  /** The latest refutations, oldest first. */
+  #refutations: readonly { readonly atMs: number; update: MemberUpdate }[] = [];
+  /** The last time without any input: its start, and the latest possible end. */
+  #silence: { readonly fromMs: number; readonly untilMs: number } | undefined;
+  /** Ends of the last two pauses that were long enough for a death. */
+  #earlierPauseMs = -Infinity;
+  #lastPauseMs = -Infinity;
+  #stablePeriods = 0;
+  /** End of the present or last time as an unsound member. */
+  #unsoundUntilMs = -Infinity;
+
+  constructor(list: MemberList) {
+    this.#list = list;
+  }
+
+  /** Notes that this node runs, but has received nothing for this time. Call it each period. */
+  noteSilence(now: number, forMs: number): void {
+    const periodMsMax = (HEALTH_SCORE_MAX + 1) * this.#list.config.probeIntervalMs;
+    this.#silence = { fromMs: now - forMs, untilMs: now + periodMsMax };
+  }
+
+  /** True while this node is unsound, unless a long silence shows that it may be alone. */
+  isUnreliable(now: number): boolean {
+    const { config, self } = this.#list;
+    const { fromMs = now, untilMs = now } = this.#silence ?? {};
+    const mayBeAlone = now <= untilMs && now - fromMs >= ALONE_PERIODS * config.probeIntervalMs;
+    return qualityOf(self.info) === 'unsound' && !mayBeAlone;
+  }
+
+  /** Call it before the refutation of this update is broadcast. */
+  handleRefutation(env: HearsayEnv, update: MemberUpdate): void {
+    if (!this.#list.config.quality || !this.#isCredible(update)) return;
+    if (qualityOf(this.#list.self.info) === 'unsound') return this.#startStableTime(env.now);
+    this.#refutations = [...this.#refutations, { atMs: env.now, update }].slice(-REFUTATIONS_KEPT);
+    this.#checkEvidence(env);
+  }
+
+  /** Adds the accusers of a refuted suspicion, because its first copy often names only one. */
+  handleLateAccusers(env: HearsayEnv, { accusers, info }: MemberUpdate): void {
+    const refuted = this.#refutations.findLast(
+      ({ update }) => update.info.incarnation === info.incarnation,
+    );
+    if (refuted === undefined || qualityOf(this.#list.self.info) === 'unsound') return;
+    const merged = mergeAccusations(refuted.update.accusers, accusers, ACCUSERS_MIN);
+    if (merged === refuted.update.accusers) return;
+    refuted.update = { ...refuted.update, accusers: merged };
+    if (this.#checkEvidence(env)) this.#list.announceChange(env);
+  }
+
+  /** Call it after this process has stood still. Its refutation comes first, or soon. */
+  handlePause(env: HearsayEnv, forMs: number): void {
+    const { self, suspicions } = this.#list;
+    if (forMs < suspicions.minMs || self.currentUpdate.status === 'left') return;
+    [this.#earlierPauseMs, this.#lastPauseMs] = [this.#lastPauseMs, env.now];
+    if (qualityOf(self.info) === 'sound' && this.#checkEvidence(env))
+      this.#list.announceChange(env);
+  }
+
+  /** Makes this node sound after its stable time, or if the fault is not its own. */
+  handlePeriod(env: HearsayEnv): void {
+    const { self } = this.#list;
+    if (qualityOf(self.info) === 'sound' || self.currentUpdate.status === 'left') return;
+    if (env.now < this.#unsoundUntilMs && !this.#areTooMany()) return;
+    this.#refutations = [];
+    this.#silence = undefined;
+    this.#setQuality(env, 'sound');
+    this.#list.announceChange(env);
+  }
+
+  /** Returns true if this sound node has become unsound. */
+  #checkEvidence(env: HearsayEnv): boolean {
+    const periodMs = this.#list.config.probeIntervalMs;
+    const sinceMs = env.now - WINDOW_PERIODS * periodMs;
+    this.#refutations = this.#refutations.filter(
+      ({ atMs, update }) => atMs >= sinceMs && this.#isCredible(update),
+    );
+    const { length } = this.#refutations;
+    const hasEvidence =
+      this.#isOftenSuspected() ||
+      (length >= 1 && this.#wasCutOff(sinceMs, env.now)) ||
+      (length >= 2 && this.#earlierPauseMs >= sinceMs);
+    if (!hasEvidence || this.#areTooMany()) return false;
+    const isRelapse = env.now - this.#unsoundUntilMs < STABLE_PERIODS_MAX * periodMs;
+    const doubled = Math.min(2 * this.#stablePeriods, STABLE_PERIODS_MAX);
+    this.#stablePeriods = isRelapse ? doubled : STABLE_PERIODS_MIN;
+    coverageMark('unsound');
+    this.#setQuality(env, 'unsound');
+    this.#startStableTime(env.now);
+    return true;
+  }
+
+  #startStableTime(now: number): void {
+    this.#unsoundUntilMs = now + this.#stablePeriods * this.#list.config.probeIntervalMs;
+  }
+
+  #setQuality(env: HearsayEnv, quality: Quality): void {
+    this.#list.self.setQuality(quality);
+    env.emit({ type: `member-${quality}`, member: this.#list.localMember() });
+  }
+
+  #isOftenSuspected(): boolean {
+    const { live } = this.#list.roster;
+    const updates = this.#refutations.map(({ update }) => update);
+    const accusers = new Set(updates.flatMap((update) => this.#soundAccusers(update)));
+    const isByMany =
+      updates.some(({ status }) => status === 'dead') ||
+      accusers.size >= Math.max(2, Math.min(ACCUSERS_MIN, live - 1));
+    // Of two members, neither can know which one has the fault.
+    const canCompare = this.#list.roster.size > 2;
+    return canCompare && isByMany && updates.length >= REFUTATIONS_MIN;
+  }
+
+  /** True if this node had no input for so long that others may have declared it dead. */
+  #wasCutOff(sinceMs: number, now: number): boolean {
+    const { roster, suspicions } = this.#list;
+    if (this.#silence === undefined || roster.live < CUT_OFF_MEMBERS_MIN) return false;
+    const { fromMs, untilMs } = this.#silence;
+    return untilMs >= sinceMs && Math.min(now, untilMs) - fromMs >= suspicions.minMs;
+  }
+
+  /** False if all accusers are unsound. A tombstone names none. */
+  #isCredible(update: MemberUpdate): boolean {
+    return update.accusers.length === 0 || this.#soundAccusers(update).length > 0;
+  }
+
+  #soundAccusers({ accusers }: MemberUpdate): string[] {
+    const { roster } = this.#list;
+    return accusers.map(({ by }) => by).filter((name) => !roster.isUnsound(roster.slot(name)));
+  }
+
+  /** True if other unsound members and this node together exceed their share. */
+  #areTooMany(): boolean {
+    const { roster, self } = this.#list;
+    let others = 0;
+    for (const info of this.#list.liveMembers()) {
+      if (info.name !== self.name && qualityOf(info) === 'unsound') others++;
+    }
+    return others > 0 && others + 1 > roster.live * SHARE_MAX;
+  }
+}
+
+/** Two minutes by default. A healthy member is suspected far less often than once in that time. */
+const WINDOW_PERIODS = 120;
+const REFUTATIONS_MIN = 3;
+/** More than the minimum, because one member may cause several in a row. */
+const REFUTATIONS_KEPT = 8;
+/** One or two accusers may have a broken path. */
+const ACCUSERS_MIN = 3;
+/** A cluster of this size can spare a member after its first outage. */
+const CUT_OFF_MEMBERS_MIN = 10;
+/** Half a minute by default. */
+const ALONE_PERIODS = 30;
+/** One to 16 minutes by default. */
+const STABLE_PERIODS_MIN = 60;
+const STABLE_PERIODS_MAX = 960;
+/** The sound members must take over the work. If more are affected, the network has the fault. */
+const SHARE_MAX = 1 / 3;

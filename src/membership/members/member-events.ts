@@ -1,0 +1,89 @@
+/** Builds the application events for a change of one member. */
+import { equalTags, type MemberInfo } from './member-info.ts';
+import { qualityOf, withoutQuality } from './quality.ts';
+import type { Accusation } from './accusation.ts';
+import type { Book, Status } from '../../core/index.ts';
+import type { HearsayEvent, Member, ProbePath } from '../events.ts';
+
+interface MemberChange {
+  /** Undefined for a new name. */
+  readonly before: Member | undefined;
+  readonly after: Member;
+  readonly accusers: readonly Accusation[];
+  /** The failed probe of this node, if that is the cause. */
+  readonly path: ProbePath | undefined;
+  /** True if this node found out by itself. */
+  readonly own: boolean;
+  /** Duration of the suspicion at this node. */
+  readonly afterMs: number;
+}
+
+export function eventsForChange(change: MemberChange): HearsayEvent[] {
+  const { before, after, accusers, path, own, afterMs } = change;
+  if (isLive(after.status)) {
+    const events = eventsForLiveMember(before, after, afterMs);
+    const { quality = 'sound' } = after;
+    if (quality !== (before?.quality ?? 'sound')) {
+      events.push({ type: `member-${quality}`, member: after });
+    }
+    if (after.status === 'suspect') {
+      events.push({ type: 'member-suspected', member: after, accusers, path, again: false });
+    }
+    return events;
+  }
+  if (before === undefined) return []; // The application never saw it alive.
+  if (after.status === 'dead') {
+    if (!isLive(before.status)) return [];
+    return [{ type: 'member-failed', member: after, accusers, own, afterMs }];
+  }
+  if (before.status === after.status) return [];
+  return [{ type: after.status === 'left' ? 'member-left' : 'member-evicted', member: after }];
+}
+
+function eventsForLiveMember(
+  before: Member | undefined,
+  after: Member,
+  afterMs: number,
+): HearsayEvent[] {
+  if (before === undefined) return [{ type: 'member-joined', member: after }];
+  if (!isLive(before.status) || before.nodeId !== after.nodeId) {
+    return [{ type: 'member-rejoined', member: after, before }];
+  }
+  const events: HearsayEvent[] = [];
+  if (before.status === 'suspect' && after.status === 'alive') {
+    events.push({ type: 'member-refuted', member: after, before, afterMs });
+  }
+  const same =
+    before.peer === after.peer &&
+    before.streams === after.streams &&
+    equalTags(before.tags, after.tags);
+  if (!same) events.push({ type: 'member-updated', member: after, before });
+  return events;
+}
+
+export function memberSnapshot(
+  info: MemberInfo,
+  status: Status,
+  book: Book,
+  tags = info.tags,
+): Member {
+  const { name, nodeId, peer, streams, generation, incarnation } = info;
+  const address = book.addressOf(peer);
+  return {
+    name,
+    address,
+    nodeId,
+    peer,
+    status,
+    quality: qualityOf(info),
+    tags: withoutQuality(tags),
+    streams,
+    start: generation,
+    counter: incarnation,
+  };
+}
+
+/** True for `alive` and `suspect`. */
+export function isLive(status: Status): boolean {
+  return status === 'alive' || status === 'suspect';
+}

@@ -1,0 +1,316 @@
+/**
+ * Applies member updates to the member list.
+ *
+ * All updates about other members enter through `applyUpdate`. A change becomes events, a
+ * broadcast, and a route kept or released. `refutation.ts` handles updates about the local node.
+ */
+import { BoundedMap, coverageMark, invariantBroken } from '../../core/index.ts';
+import type { Address, NodeId } from '../../core/index.ts';
+import { changedUpdate, equalTags, NO_ACCUSERS } from './member-info.ts';
+import type { MemberInfo, MemberUpdate, Tags } from './member-info.ts';
+import { compareUpdates } from './merge-order.ts';
+import { mergeAccusations, type Accusation } from './accusation.ts';
+import type { HearsayEnv } from '../../cluster/protocol/env.ts';
+import type { ProbePath } from '../events.ts';
+import { countEvent } from '../counters.ts';
+import { verifyDeath, reconcileWithKnown, type UpdateSource } from './incoming-update.ts';
+import { eventsForChange, isLive } from './member-events.ts';
+import { LocalQuality } from './local-quality.ts';
+import { MemberList } from './member-list.ts';
+import { handleUpdateAboutSelf } from './refutation.ts';
+import { encodeAddress, SAVED_ADDRESSES_MAX } from '../saved-records.ts';
+
+export class MembershipView extends MemberList {
+  readonly #recentUpdates: (MemberUpdate | undefined)[] = Array.from({ length: RECENT_MASK + 1 });
+  #quality: LocalQuality | undefined;
+
+  get quality(): LocalQuality {
+    return (this.#quality ??= new LocalQuality(this));
+  }
+
+  /** True if timeouts at this node are probably its own fault. */
+  isUnreliable(now: number): boolean {
+    return this.#quality?.isUnreliable(now) ?? false;
+  }
+
+  handlePeriod(env: HearsayEnv): void {
+    this.#quality?.handlePeriod(env);
+    const relay = this.zones && this.roster.info(this.zones.takeNewRelay());
+    if (relay !== undefined) this.listener?.syncWith(env, relay.peer, false);
+  }
+
+  /** Adds members as if received by push-pull, without a broadcast. */
+  loadMembers(env: HearsayEnv, members: Iterable<MemberInfo>): void {
+    for (const info of members) {
+      if (info.name === this.self.name || this.roster.slotOfInfo(info) >= 0) continue;
+      if (!env.keep(info.peer)) continue;
+      const slot = this.roster.set(info, 'alive');
+      this.zones?.handleChange(env, slot);
+    }
+    this.broadcasts.clear();
+  }
+
+  /**
+   * Clears the member list without events, after an absence in which the other members have dropped
+   * their tombstones. Returns the addresses of live members.
+   */
+  forgetAll(env: HearsayEnv): Address[] {
+    const addresses: Address[] = [];
+    for (const slot of this.roster.slots()) {
+      const { peer } = this.roster.info(slot) as MemberInfo;
+      const isOther = slot !== this.selfSlot;
+      if (isOther && this.roster.isLive(slot)) addresses.push(this.book.addressOf(peer));
+      this.suspicions.delete(slot);
+      this.roster.delete(slot);
+      if (isOther) env.forget(peer);
+    }
+    this.selfSlot = -1;
+    this.tombstones.clear();
+    this.zones?.clear();
+    this.replacedInstances = undefined;
+    this.broadcasts.clear();
+    this.#recentUpdates.fill(undefined);
+    this.rebuildSuspectedRoutes();
+    return addresses;
+  }
+
+  /** Applies updates. Returns true if the sender needs a refutation. */
+  applyUpdates(env: HearsayEnv, updates: readonly MemberUpdate[], source: UpdateSource): boolean {
+    this.updatesReceived += updates.length;
+    let needsRefutation = false;
+    for (const update of updates) {
+      // Most updates arrive many times. Comparing references with the recent ones avoids access to
+      // the large arrays.
+      const place = update.info.slot & RECENT_MASK;
+      if (this.#recentUpdates[place] === update) continue;
+      if (!this.clusterClock.acceptsGeneration(env, update.info, source.from)) {
+        const { from: peer } = source;
+        if (update.info.peer === peer) this.futureSender = { peer, ownInfo: update.info };
+        else if (this.futureSender?.peer !== peer) this.futureSender = { peer };
+        continue;
+      }
+      if (this.#isSelf(update.info)) {
+        if (handleUpdateAboutSelf(env, update, this)) needsRefutation = true;
+      } else if (this.applyUpdate(env, update, source)) {
+        this.#recentUpdates[place] = update;
+      }
+    }
+    return needsRefutation;
+  }
+
+  /**
+   * Applies one update about another member. Returns false if the same update may be accepted next
+   * time: when the address book has room, or from another reporter.
+   */
+  applyUpdate(env: HearsayEnv, received: MemberUpdate, source: UpdateSource): boolean {
+    const slot = this.interner.slotOfInfo(received.info);
+    const known = slot < 0 ? undefined : this.roster.info(slot);
+    const isReportedDeath = received.status === 'dead' && source.from !== env.self;
+    const update = isReportedDeath ? verifyDeath(env, slot, received, source, this) : received;
+    const isFinal = update === received;
+    const { info, status } = update;
+    if (known === undefined) {
+      // Skips unknown members that ended long ago: their tombstones would expire at once.
+      return update.ageMs > this.config.tombstoneMs || this.#setMember(env, -1, update, source);
+    }
+    const before = this.roster.status(slot);
+    if (known === info && before === status && status !== 'suspect') {
+      if (update.ageMs > 0) this.tombstones.backdate(slot, env.now - update.ageMs);
+      return isFinal; // The most frequent case.
+    }
+    const order = compareUpdates(info, status, known, before);
+    if (order < 0 && status === 'dead' && source.broadcast) this.#repeatDeparture(env, slot);
+    if (order < 0) return isFinal;
+    let isStored = true;
+    if (order > 0) {
+      const reconciled = reconcileWithKnown(known, before, update);
+      isStored = reconciled === undefined || this.#setMember(env, slot, reconciled, source);
+    } else if (status === 'suspect') {
+      this.#addAccusers(env, slot, update, source.path);
+    } else {
+      this.tombstones.backdate(slot, env.now - update.ageMs);
+    }
+    if (!isFinal) this.suspicions.handleReportedDeath(env, slot);
+    return isStored && isFinal;
+  }
+
+  /** Starts a suspicion after a failed probe by this node. */
+  suspectMember(
+    env: HearsayEnv,
+    slot: number,
+    accusations: readonly Accusation[],
+    path: ProbePath,
+  ): void {
+    const info = this.roster.info(slot);
+    if (info === undefined || !this.roster.isLive(slot)) return;
+    const accusers = mergeAccusations(NO_ACCUSERS, accusations, accusations.length);
+    if (info.streams !== 'yes' && accusations.some(({ met }) => met === 'refused')) {
+      invariantBroken('accused by refusal, though its port is not known to be open');
+    }
+    const update = this.#intern({ info, status: 'suspect', accusers, ageMs: 0 });
+    this.applyUpdate(env, update, { from: env.self, broadcast: true, path });
+  }
+
+  /** Turns a suspicion into a death after its timeout at this node. */
+  declareDead(env: HearsayEnv, slot: number): void {
+    const suspicion = this.suspicions.get(slot);
+    if (suspicion === undefined) return;
+    const update = this.#intern(changedUpdate(suspicion.update, { status: 'dead', ageMs: 0 }));
+    this.applyUpdate(env, update, { from: env.self, broadcast: true });
+  }
+
+  evict(env: HearsayEnv, slot: number): void {
+    const known = this.roster.info(slot);
+    if (known === undefined) return;
+    const info = this.self.signer?.signInfo(known, 'evicted') ?? known;
+    const update: MemberUpdate = { info, status: 'evicted', accusers: NO_ACCUSERS, ageMs: 0 };
+    this.applyUpdate(env, update, { from: env.self, broadcast: true });
+  }
+
+  /** Removes members with tombstones that are too old, and the first ones above the limit. */
+  expireTombstones(env: HearsayEnv): void {
+    for (const slot of this.tombstones.expired(env.now)) {
+      coverageMark('certificate-expired');
+      this.expiredTombstones++;
+      const info = this.roster.info(slot);
+      const member = this.listener && this.member(slot);
+      this.tombstones.delete(slot);
+      this.broadcasts.delete(slot);
+      this.roster.delete(slot);
+      if (info !== undefined) env.forget(info.peer);
+      this.listener?.handleMemberChange(env, member, undefined);
+      this.#recentUpdates.fill(undefined); // The same update would add the member again.
+    }
+    this.rebuildSuspectedRoutes();
+  }
+
+  /** Sets the tags of an instance that do not fit inline; undefined if all fit. */
+  setLargeTags(env: HearsayEnv, nodeId: NodeId, name: string, tags: Tags | undefined): void {
+    const slot = this.roster.slot(name);
+    const before = this.member(slot);
+    if (tags === undefined) this.largeTags?.delete(nodeId);
+    else (this.largeTags ??= new Map()).set(nodeId, tags);
+    const member = this.member(slot);
+    if (slot === this.selfSlot || before === undefined || member?.nodeId !== nodeId) return;
+    if (!isLive(member.status) || equalTags(before.tags, member.tags)) return;
+    env.emit({ type: 'member-updated', member, before });
+    this.listener?.handleMemberChange(env, before, member);
+  }
+
+  /**
+   * Changes the entry of another member. No other function does. Returns false if the address book
+   * has no room.
+   */
+  #setMember(
+    env: HearsayEnv,
+    slotBefore: number,
+    received: MemberUpdate,
+    source: UpdateSource,
+  ): boolean {
+    const update = this.suspicions.limitAccusers(this.#withoutOwnNodeId(received));
+    const { info, status, accusers } = update;
+    const known = this.roster.info(slotBefore);
+    const before = this.member(slotBefore);
+    if (known?.peer !== info.peer) {
+      if (!env.keep(info.peer)) {
+        coverageMark('book-full');
+        this.rejectedByAddressBook++;
+        return false;
+      }
+      if (known !== undefined) {
+        env.forget(known.peer);
+        if (known.nodeId !== info.nodeId) {
+          (this.replacedInstances ??= new BoundedMap(REPLACED_MAX)).set(slotBefore, known.peer);
+          this.noteSuspectedRoute(known.peer);
+        }
+      }
+    }
+    const slot = this.roster.set(info, status);
+    this.zones?.handleChange(env, slot);
+    const suspectedAt = this.suspicions.get(slot)?.sinceMs;
+    this.suspicions.handleChange(env, slot, update);
+    this.tombstones.delete(slot);
+    if (!isLive(status)) this.tombstones.set(slot, env.now - update.ageMs);
+    if (status !== 'alive') this.noteSuspectedRoute(info.peer);
+    else if (before !== undefined && before.status !== 'alive') this.rebuildSuspectedRoutes();
+    const isNew = before === undefined && status === 'alive';
+    if (!source.broadcast || (isNew && this.broadcasts.isHeld)) this.broadcasts.delete(slot);
+    else if (isNew && this.broadcasts.isOverloaded) this.catchUp.start(env, this.roster.live);
+    else this.broadcasts.push(env, slot, update);
+    const after = this.snapshot(info, status);
+    const wasLive = before !== undefined && isLive(before.status);
+    if (isLive(status) && !(wasLive && before.address === after.address)) {
+      this.#saveAddress(env, after.address);
+    }
+    this.listener?.handleMemberChange(env, before, after);
+    const { from, path } = source;
+    const afterMs = suspectedAt === undefined ? 0 : env.now - suspectedAt;
+    const own = from === env.self;
+    if (!own) this.counters.updatesApplied++;
+    for (const event of eventsForChange({ before, after, accusers, path, own, afterMs })) {
+      countEvent(this.counters, event);
+      env.emit(event);
+    }
+    if (wasLive && this.roster.live === 1) env.emit({ type: 'isolated' });
+    return true;
+  }
+
+  /** Corrects nodes that missed a departure, because push-pull compares only live members. */
+  #repeatDeparture(env: HearsayEnv, slot: number): void {
+    const update = this.updateFor(slot, env.now);
+    if (update?.status === 'left' || update?.status === 'evicted') {
+      this.broadcasts.push(env, slot, update);
+    }
+  }
+
+  /** Saves a random sample of addresses, because in a large cluster a few are enough. */
+  #saveAddress(env: HearsayEnv, address: Address): void {
+    const { live } = this.roster;
+    if (live > SAVED_ADDRESSES_MAX && env.random.below(live) >= SAVED_ADDRESSES_MAX) return;
+    env.save(encodeAddress(address));
+  }
+
+  #intern(update: MemberUpdate): MemberUpdate {
+    return this.interner.internUpdate(update);
+  }
+
+  #isSelf(info: MemberInfo): boolean {
+    const slot = this.selfSlot;
+    if (slot >= 0 && info.slot >= 0) return this.interner.slotOfInfo(info) === slot;
+    return info.name === this.self.name;
+  }
+
+  /**
+   * Marks a member as left if it has the nodeId of this node under another name. Only this node can
+   * know that no such member exists, and it would answer the pings to it.
+   */
+  #withoutOwnNodeId(update: MemberUpdate): MemberUpdate {
+    const { info, status } = update;
+    if (info.nodeId !== this.self.info.nodeId || status === 'left' || status === 'evicted') {
+      return update;
+    }
+    coverageMark('disowned');
+    return { info, status: 'left', accusers: NO_ACCUSERS, ageMs: 0 };
+  }
+
+  #addAccusers(
+    env: HearsayEnv,
+    slot: number,
+    received: MemberUpdate,
+    path: ProbePath | undefined,
+  ): void {
+    const update = this.suspicions.addAccusers(env, slot, received);
+    if (update === undefined) return;
+    this.counters.suspicions.confirmed++;
+    if (path === undefined) this.counters.updatesApplied++;
+    this.broadcasts.push(env, slot, update);
+    const member = this.snapshot(update.info, 'suspect');
+    const { accusers } = update;
+    env.emit({ type: 'member-suspected', member, accusers, path, again: true });
+  }
+}
+
+/** More after a restart of many machines. A missed one repeats its ping soon. */
+const REPLACED_MAX = 32;
+/** Number of recent updates, less one: two cache lines. */
+const RECENT_MASK = 15;

@@ -1,0 +1,61 @@
+import { ln, log10 } from '../../core/logarithm.ts';
+import { isConclusive, type Accusation } from './accusation.ts';
+import type { Quality } from './quality.ts';
+
+export interface SuspicionOptions {
+  readonly intervalMs: number;
+  /** α of Min = α · max(1, log10 live) · interval. */
+  readonly alpha: number;
+  /** β of Max = β · Min. 1 gives a fixed timeout. */
+  readonly beta: number;
+  /** K: number of confirmations that reduce the timeout to Min. */
+  readonly confirmations: number;
+  /** True if refused connections shorten the timeout. */
+  readonly refusal: boolean;
+}
+
+/** Returns Min in ms. */
+export function suspicionTimeoutMinMs(options: SuspicionOptions, live: number): number {
+  return options.alpha * Math.max(1, log10(Math.max(1, live))) * options.intervalMs;
+}
+
+/**
+ * Returns the suspicion timeout of Lifeguard (2017, section IV-B) in ms. It shrinks from Max to Min
+ * with each confirmation: max(Min, Max − (Max − Min) · log(C + 1) / log(K + 1)).
+ *
+ * Beyond Lifeguard: the timeout is an eighth of Min if enough accusers got a refused connection or
+ * a reply from another instance. Such a suspicion is false only if a port is closed, and then the
+ * suspected member refutes it at once.
+ */
+export function suspicionTimeoutMs(
+  options: SuspicionOptions,
+  live: number,
+  accusers: readonly Accusation[],
+  quality: Quality = 'sound',
+): number {
+  const minMs = suspicionTimeoutMinMs(options, live);
+  if (options.refusal && hasConclusiveAccusers(accusers, live)) return minMs / CONCLUSIVE_DIVISOR;
+  const maxMs = options.beta * minMs;
+  // Timeouts are normal for an unsound member, so they confirm nothing.
+  if (quality === 'unsound') return maxMs;
+  const { confirmations } = options;
+  // A small cluster has too few members to confirm, so do not wait for them (as memberlist does).
+  const othersThanAccuserAndSuspect = live - 2;
+  if (confirmations === 0 || confirmations > othersThanAccuserAndSuspect) return minMs;
+  const confirmed = Math.max(0, accusers.length - 1);
+  const shrunkMs = maxMs - ((maxMs - minMs) * ln(confirmed + 1)) / ln(confirmations + 1);
+  return Math.max(minMs, shrunkMs);
+}
+
+/** True if enough accusers got a reply that the member does not run there. */
+export function hasConclusiveAccusers(accusers: readonly Accusation[], live: number): boolean {
+  let conclusive = 0;
+  for (const { met } of accusers) if (isConclusive(met)) conclusive++;
+  // At least one, because a node that is leaving does not count itself.
+  return conclusive >= Math.max(1, Math.min(CONCLUSIVE_ACCUSERS, live - 1));
+}
+
+/** Three, because one or two accusers may have a broken path. */
+const CONCLUSIVE_ACCUSERS = 3;
+/** Measured with 100 nodes: all know of a crashed process about 3 s later. */
+const CONCLUSIVE_DIVISOR = 8;

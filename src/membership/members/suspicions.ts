@@ -1,0 +1,265 @@
+/**
+ * Suspected members, with accusers and deadlines. `blocks/failure` computes how long a suspicion
+ * lasts; `probing/suspicion-timeouts.ts` handles its end.
+ */
+import { suspicionTimeoutMinMs, suspicionTimeoutMs } from './suspicion-timeout.ts';
+import type { SuspicionOptions } from './suspicion-timeout.ts';
+import { changedUpdate, NO_ACCUSERS } from './member-info.ts';
+import type { MemberUpdate } from './member-info.ts';
+import { mergeAccusations } from './accusation.ts';
+import { qualityOf } from './quality.ts';
+import type { MemberInterner } from './member-interner.ts';
+import type { MemberTable } from './member-table.ts';
+import { invariantBroken, coverageMark, ROUNDING_MS } from '../../core/index.ts';
+import type { HearsayEnv } from '../../cluster/protocol/env.ts';
+import type { SharedConfig } from '../process-shared-data.ts';
+import { Timer } from '../timers.ts';
+
+export interface Suspicion {
+  update: MemberUpdate;
+  readonly sinceMs: number;
+  deadlineMs: number;
+  /** Number of messages received when this node sent the final probe; undefined before that. */
+  receivedAtFinalProbe: number | undefined;
+  /** True if another member reported the death. */
+  isReportedDead: boolean;
+  /** True if the deadline has passed, and only accusers are missing. */
+  awaitsAccusers: boolean;
+  /** Latest time to which the death is postponed because this node may be cut off. */
+  postponedUntilMs: number | undefined;
+}
+
+/** Open suspicions by slot. */
+export class Suspicions extends Map<number, Suspicion> {
+  readonly timeouts = new MemberTimers(Timer.SuspicionTimeout);
+  readonly finalProbes = new MemberTimers(Timer.FinalProbe);
+  /** Start of the latest suspicion of a sound member. */
+  latestMs = -Infinity;
+  readonly #config: SharedConfig;
+  readonly #roster: MemberTable;
+  readonly #interner: MemberInterner;
+  readonly #options: SuspicionOptions;
+  readonly #accusersMax: number;
+  readonly #firewallDetector: RejectingFirewallDetector | undefined;
+  /** Most live members at the start of a suspicion, since none was open. */
+  #liveMax = 0;
+  /** Time of the last refutation of each unsound member, by slot. */
+  #refutedAtMs: Map<number, number> | undefined;
+
+  constructor(config: SharedConfig, roster: MemberTable, interner: MemberInterner) {
+    super();
+    this.#config = config;
+    this.#roster = roster;
+    this.#interner = interner;
+    this.#firewallDetector = config.massRefusal ? new RejectingFirewallDetector() : undefined;
+    this.#accusersMax = Math.max(
+      config.confirmations + 1,
+      CONCLUSIVE_ACCUSERS_KEPT,
+      config.accusers,
+    );
+    this.#options = {
+      intervalMs: config.probeIntervalMs,
+      alpha: config.suspicionAlpha,
+      beta: config.dynamicSuspicion ? config.suspicionBeta : 1,
+      confirmations: config.dynamicSuspicion ? config.confirmations : 0,
+      refusal: config.refusal,
+    };
+  }
+
+  /**
+   * Number of live members without other suspected ones: after a crash of many, only few members
+   * can still confirm a suspicion.
+   */
+  get live(): number {
+    return this.#roster.live - Math.max(0, this.size - 1);
+  }
+
+  /** Shortest suspicion by timeouts alone. */
+  get minMs(): number {
+    return suspicionTimeoutMinMs(this.#options, this.live);
+  }
+
+  /** True if the suspicion is too young for any node to have declared a death by timeouts alone. */
+  isRecent(slot: number, now: number): boolean {
+    const sinceMs = this.get(slot)?.sinceMs ?? now;
+    return now - sinceMs < this.minMs / 2;
+  }
+
+  /** True if the member is unsound and has just refuted, so another timeout is no news. */
+  isHeldDown(slot: number, now: number): boolean {
+    const sinceMs = now - (this.#refutedAtMs?.get(slot) ?? -Infinity);
+    return sinceMs < HOLD_DOWN_PERIODS * this.#config.probeIntervalMs;
+  }
+
+  /** Call it after each change of another member. Ends its suspicion, and may start one. */
+  handleChange(env: HearsayEnv, slot: number, update: MemberUpdate): void {
+    this.delete(slot);
+    this.#refutedAtMs?.delete(slot);
+    if (update.status === 'suspect') this.#start(env, slot, update);
+    else if (update.status === 'alive' && qualityOf(update.info) === 'unsound') {
+      (this.#refutedAtMs ??= new Map()).set(slot, env.now);
+    }
+  }
+
+  /** Checks a reported death soon, instead of waiting for the whole suspicion timeout again. */
+  handleReportedDeath(env: HearsayEnv, slot: number): void {
+    const suspicion = this.get(slot);
+    if (suspicion === undefined || suspicion.isReportedDead) return;
+    suspicion.isReportedDead = true;
+    this.#setDeadline(env, slot, suspicion);
+  }
+
+  /**
+   * Shortens suspicions, because fewer members can confirm them now. Ignores small differences,
+   * because each change needs new timers.
+   */
+  updateDeadlines(env: HearsayEnv): void {
+    if (this.size < 2 || this.live > this.#liveMax * UNCHANGED_SHARE) return;
+    for (const [slot, suspicion] of this) {
+      const endMs = suspicion.sinceMs + this.durationMs(env.now, suspicion.update);
+      const isMuchSooner = endMs - env.now < (suspicion.deadlineMs - env.now) * SHORTENED_SHARE;
+      if (isMuchSooner) this.#setDeadline(env, slot, suspicion);
+    }
+  }
+
+  /** Merges accusers into an open suspicion. Returns the update to broadcast, if one is due. */
+  addAccusers(env: HearsayEnv, slot: number, update: MemberUpdate): MemberUpdate | undefined {
+    const suspicion = this.get(slot);
+    if (suspicion === undefined || suspicion.update === update) return undefined;
+    const before = suspicion.update;
+    const accusers = mergeAccusations(before.accusers, update.accusers, this.#accusersMax);
+    if (accusers === before.accusers) return undefined;
+    coverageMark('confirmation');
+    // Keeps the known info: an accuser must not change the address of the member.
+    const isComplete = accusers === update.accusers && update.info === before.info;
+    suspicion.update = isComplete
+      ? update
+      : this.#interner.internUpdate(changedUpdate(before, { accusers }));
+    const isSooner = this.#setDeadline(env, slot, suspicion);
+    // Replacing one accuser by another of equal weight is not worth a broadcast.
+    return isSooner || accusers.length > before.accusers.length ? suspicion.update : undefined;
+  }
+
+  /** Drops accusers above this node's limit. Other nodes may have a larger K. */
+  limitAccusers(update: MemberUpdate): MemberUpdate {
+    if (update.accusers.length <= this.#accusersMax) return update;
+    const accusers = mergeAccusations(NO_ACCUSERS, update.accusers, this.#accusersMax);
+    return changedUpdate(update, { accusers });
+  }
+
+  /** Duration of a suspicion with these accusers at the present cluster size. */
+  durationMs(now: number, { accusers, info }: MemberUpdate): number {
+    const isDoubted = this.#options.refusal && this.isFirewallSuspected(now);
+    const options = isDoubted ? { ...this.#options, refusal: false } : this.#options;
+    return suspicionTimeoutMs(options, this.live, accusers, qualityOf(info));
+  }
+
+  /** True if so many members refuse connections that a refusal proves nothing. */
+  isFirewallSuspected(now: number): boolean {
+    return this.#firewallDetector?.isFirewallSuspected(now, this.#roster) ?? false;
+  }
+
+  #start(env: HearsayEnv, slot: number, update: MemberUpdate): void {
+    const suspicion: Suspicion = {
+      update,
+      sinceMs: env.now,
+      deadlineMs: Infinity,
+      receivedAtFinalProbe: undefined,
+      isReportedDead: false,
+      awaitsAccusers: false,
+      postponedUntilMs: undefined,
+    };
+    this.#liveMax = Math.max(this.size === 0 ? 0 : this.#liveMax, this.#roster.live);
+    this.set(slot, suspicion);
+    if (qualityOf(update.info) === 'sound') this.latestMs = env.now;
+    this.#setDeadline(env, slot, suspicion);
+  }
+
+  /** Moves the deadline earlier, never later. Returns true if it moved. */
+  #setDeadline(env: HearsayEnv, slot: number, suspicion: Suspicion): boolean {
+    const { accusers } = suspicion.update;
+    if (accusers.length > this.#accusersMax) invariantBroken('more accusers than are kept');
+    if (suspicion.receivedAtFinalProbe !== undefined) return false; // It has time to answer.
+    const { lastQuestion, probeTimeoutMs } = this.#config;
+    if (accusers.some(({ met }) => met === 'refused'))
+      this.#firewallDetector?.noteRefusal(slot, env.now);
+    const soonestMs = env.now + (lastQuestion ? probeTimeoutMs : 0);
+    const durationMs = Math.min(
+      this.durationMs(env.now, suspicion.update),
+      suspicion.isReportedDead ? this.#options.intervalMs : Infinity,
+    );
+    const deadlineMs = Math.max(soonestMs, suspicion.sinceMs + durationMs);
+    if (deadlineMs >= suspicion.deadlineMs) return false;
+    suspicion.deadlineMs = deadlineMs;
+    this.timeouts.set(env, slot, deadlineMs);
+    if (lastQuestion) this.finalProbes.set(env, slot, deadlineMs - probeTimeoutMs);
+    return true;
+  }
+}
+
+/**
+ * Timers of one kind, by member. Timers cannot be cancelled, so one for each suspicion would let
+ * forged suspicions fill the memory. Instead each member has at most one pending timer that is
+ * early enough; if it fires too early, it is set again.
+ */
+class MemberTimers {
+  readonly #timer: number;
+  /** Time of the earliest pending timer, by slot. */
+  #pending: Map<number, number> | undefined;
+
+  constructor(timer: number) {
+    this.#timer = timer;
+  }
+
+  /** Makes a timer fire at this time or earlier. */
+  set(env: HearsayEnv, slot: number, atMs: number): void {
+    const pending = this.#pending?.get(slot);
+    if (pending !== undefined && pending <= atMs) return;
+    (this.#pending ??= new Map()).set(slot, atMs);
+    env.after(Math.max(0, atMs - env.now), this.#timer, slot);
+  }
+
+  /** True if this time has come. Otherwise sets the timer that has just fired again. */
+  isDue(env: HearsayEnv, slot: number, atMs: number): boolean {
+    const pending = this.#pending?.get(slot);
+    if (pending !== undefined && pending <= env.now + ROUNDING_MS) this.#pending?.delete(slot);
+    if (env.now >= atMs - ROUNDING_MS) return true;
+    this.set(env, slot, atMs);
+    return false;
+  }
+}
+
+/**
+ * The option `massRefusal`: if more than 10 % of the members refuse connections at once, a firewall
+ * probably rejects them, so refusals count as timeouts.
+ */
+class RejectingFirewallDetector {
+  /** Time of the last refusal by slot, oldest first. */
+  readonly #refusedAtMs = new Map<number, number>();
+
+  noteRefusal(slot: number, now: number): void {
+    this.#refusedAtMs.delete(slot);
+    this.#refusedAtMs.set(slot, now);
+  }
+
+  isFirewallSuspected(now: number, roster: MemberTable): boolean {
+    let members = roster.live;
+    for (const [slot, atMs] of this.#refusedAtMs) {
+      if (now - atMs > WINDOW_MS) this.#refusedAtMs.delete(slot);
+      else if (!roster.isLive(slot)) members++; // It was declared dead because of the refusal.
+    }
+    return this.#refusedAtMs.size > Math.max(1, members * REFUSED_SHARE);
+  }
+}
+
+/** Three accusers by refusal shorten a suspicion, also if K is smaller. */
+const CONCLUSIVE_ACCUSERS_KEPT = 3;
+/** A third of the shortest stable time, so that a lasting fault keeps its member unsound. */
+const HOLD_DOWN_PERIODS = 20;
+const REFUSED_SHARE = 0.1;
+/** A suspicion is shortened a few times at most, also if hundreds of members fail at once. */
+const SHORTENED_SHARE = 0.75;
+/** With more of the members left, a suspicion would be at most a few percent shorter. */
+const UNCHANGED_SHARE = 0.95;
+/** All nodes notice a cut within this: their first probes across it end after 2 s. */
+const WINDOW_MS = 10_000;

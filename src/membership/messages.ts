@@ -1,0 +1,103 @@
+import type { ProbeFailure } from './members/accusation.ts';
+import type { MemberUpdate, Streams, MemberInfo } from './members/member-info.ts';
+import type { Peer } from '../core/index.ts';
+import type { MemberDigestMessage } from './wire/digest-codec.ts';
+import type { StateMessage } from '../features/state/messages.ts';
+import type { QueryMessage } from '../features/queries/messages.ts';
+import type { ChunkMessage } from '../features/state/large-values/messages.ts';
+import type { TopicMessage } from '../features/topics/messages.ts';
+import type { DirectMessage } from '../features/send/messages.ts';
+import type { ReplicaMessage } from '../features/state/replicas/messages.ts';
+import type { VoteMessage } from '../features/run-once/messages.ts';
+import type { IdentityMessage } from './identity/identity-messages.ts';
+
+export type HearsayMessage =
+  | MembershipMessage
+  | MemberDigestMessage
+  | FeatureMessage
+  | IdentityMessage;
+
+export type MembershipMessage = PacketMessage | StreamMessage;
+
+/** Messages of the features. */
+export type FeatureMessage =
+  | StateMessage
+  | QueryMessage
+  | TopicMessage
+  | ChunkMessage
+  | ReplicaMessage
+  | DirectMessage
+  | VoteMessage;
+
+/** Sent by `send`: one packet, filled up with member updates. */
+export type PacketMessage = Ping | Ack | PingRequest | Nack | Gossip | PushPullRequest;
+
+/** Sent by `sendReliably`. The `ack` to a stream ping uses the same connection. */
+export type StreamMessage = StreamPing | Ack | Join | JoinReply | PushPullState;
+
+/** Asks if the receiver is there. */
+export interface Ping {
+  readonly type: 'ping';
+  readonly seq: number;
+  readonly updates: readonly MemberUpdate[];
+}
+/** Reply to `ping`, `probe` and `ping-request`, with the same `seq`. */
+export interface Ack {
+  readonly type: 'ack';
+  readonly seq: number;
+  readonly updates: readonly MemberUpdate[];
+}
+/** Asks a helper to ping `target`. Answered by `ack` if it answers, otherwise by `nack`. */
+export interface PingRequest {
+  readonly type: 'ping-request';
+  readonly seq: number;
+  readonly target: Peer;
+  readonly updates: readonly MemberUpdate[];
+}
+/** Reply of a helper: the ping to `target` failed. */
+export interface Nack {
+  readonly type: 'nack';
+  readonly seq: number;
+  readonly failure: ProbeFailure;
+  readonly updates: readonly MemberUpdate[];
+}
+/** Member updates without another message. */
+export interface Gossip {
+  readonly type: 'gossip';
+  readonly updates: readonly MemberUpdate[];
+}
+/** Ping over a stream. */
+export interface StreamPing {
+  readonly type: 'probe';
+  readonly seq: number;
+  readonly updates: readonly MemberUpdate[];
+}
+/** First message of a joining node to a seed. Answered by `admit`, then by `page`s. */
+export interface Join {
+  readonly type: 'join';
+  readonly info: MemberInfo;
+}
+/** Reply of the seed to `join`. */
+export interface JoinReply {
+  readonly type: 'admit';
+  /** `name-taken`: a live member has the name. No pages follow. */
+  readonly outcome: 'welcome' | 'name-taken';
+  /** Latest known generation of another instance of this name; 0 if there is none. */
+  readonly generation: number;
+  /** `yes` if the seed could open a stream to the joining node. */
+  readonly streams: Streams;
+  /** Cluster time in ms since 1970; 0 if the seed has not joined itself. */
+  readonly wallMs: number;
+}
+/** Compares member lists. Answered by `page`s over a stream if they differ. */
+export interface PushPullRequest {
+  readonly type: 'sync';
+  readonly checksum: number;
+}
+/** Part of a member list, at most 64 kB. `wantsReply`: return the updates missing in the list. */
+export interface PushPullState {
+  readonly type: 'page';
+  readonly updates: readonly MemberUpdate[];
+  readonly last: boolean;
+  readonly wantsReply: boolean;
+}

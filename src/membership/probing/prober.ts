@@ -1,0 +1,392 @@
+/**
+ * Failure detection: this node probes one member each period.
+ *
+ * - SWIM (Das, Gupta, Motivala 2002): a ping; after a timeout, ping requests to k helpers; without
+ *   an ack until the end of the period, a suspicion.
+ * - Lifeguard (Dadgar, Phillips, Currey 2017): period and timeout grow with the local health score;
+ *   helpers send a nack, which shows that the helper itself is reachable.
+ * - memberlist: a ping over a stream, in parallel with the helpers.
+ * - A refused stream is evidence of a crash, because the host answers and the process does not. If
+ *   a helper is refused too, the suspicion starts before the end of the period.
+ * - After a failure, more members are probed at once, because many may have crashed together.
+ */
+import { isConclusive } from '../members/accusation.ts';
+import type { Accusation, ProbeFailure } from '../members/accusation.ts';
+import { coverageMark, ROUNDING_MS, isStreamed } from '../../core/index.ts';
+import type { Peer, SendFailure } from '../../core/index.ts';
+import type { ActiveProbe, ProbeHelper } from './active-probe.ts';
+import { OpenProbes } from './open-probes.ts';
+import type { PingSender } from './ping-sender.ts';
+import type { ProtocolCounters } from '../counters.ts';
+import type { Nack } from '../messages.ts';
+import type { ProbeAnswer, ProbeRecord, ProbeRecords } from './probe-records.ts';
+import type { HearsayEnv } from '../../cluster/protocol/env.ts';
+import { STREAM_AFTER, type PingRequestHandler } from './ping-request-handler.ts';
+import { Timer } from '../timers.ts';
+import type { MembershipView } from '../members/membership-view.ts';
+
+export class Prober {
+  readonly #view: MembershipView;
+  readonly #pingSender: PingSender;
+  readonly #pingRequests: PingRequestHandler;
+  readonly #probes: OpenProbes;
+  #periodDueMs = 0;
+  #pingsSent = 0;
+  #pingsAnswered = 0;
+  /** Created on the first failed ping. */
+  #rare: ReturnType<typeof newRareProbeCounters> | undefined;
+  #records: ProbeRecords | undefined;
+
+  constructor(view: MembershipView, pingSender: PingSender, pingRequests: PingRequestHandler) {
+    this.#view = view;
+    this.#pingSender = pingSender;
+    this.#pingRequests = pingRequests;
+    this.#probes = new OpenProbes(view);
+  }
+
+  get counts(): ProtocolCounters['probes'] {
+    const direct = { sent: this.#pingsSent, answered: this.#pingsAnswered };
+    const { indirect, stream, failed } = this.#rareCounters;
+    return {
+      direct,
+      indirect: { ...indirect },
+      stream: { ...stream },
+      failed: { ...failed },
+      roundTrips: this.#records?.roundTrips,
+    };
+  }
+
+  enableRecords(records: ProbeRecords): void {
+    this.#records ??= records;
+  }
+
+  recordFor(slot: number, peer: Peer): ProbeRecord | undefined {
+    return this.#records?.get(slot, peer);
+  }
+
+  /** Starts at a random phase, so that nodes started together do not probe together. */
+  start(env: HearsayEnv): void {
+    this.#schedulePeriod(env, env.random.float() * this.#view.config.probeIntervalMs);
+  }
+
+  cancelProbes(): void {
+    this.#probes.clear();
+  }
+
+  /** Ends one period and begins the next. */
+  startPeriod(env: HearsayEnv): void {
+    const { config, health } = this.#view;
+    const lateMs = env.now - this.#periodDueMs;
+    const paused = config.pauseGuard && lateMs > config.probeTimeoutMs;
+    if (paused) {
+      coverageMark('pause-guard');
+      this.#view.counters.held.paused++;
+      this.#view.quality.handlePause(env, lateMs);
+    } else {
+      this.#finishProbe(env);
+    }
+    this.#probes.endPeriod(env.now - EXTRA_PROBE_PERIODS * config.probeIntervalMs);
+    this.#view.broadcasts.noteLag(lateMs, this.#view.roster.live);
+    const multiplier = Math.max(health.multiplier, this.#lagFactor);
+    this.#startProbe(env, this.#probes.open(env), multiplier);
+    this.#schedulePeriod(env, config.probeIntervalMs * multiplier);
+  }
+
+  /** Probes the successor in the ring, if a member was suspected a moment ago. */
+  sweep(env: HearsayEnv): void {
+    if (this.#lagFactor > 1) return;
+    this.#startProbe(env, this.#probes.openSweep(env));
+  }
+
+  /** Asks helpers after the ping timeout; a stream ping follows soon. */
+  startIndirectProbe(env: HearsayEnv, seq: number): void {
+    const probe = this.#probes.find(seq);
+    if (probe === undefined || !probe.isOpen) return;
+    if (probe.stage !== 'direct' && !probe.isExtra) return;
+    const { config, roster } = this.#view;
+    const { peer } = probe.info;
+    if (roster.info(probe.slot)?.peer !== peer) return; // It restarted or moved.
+    // A node that receives nothing at all does not bother others with its extra probes.
+    if (probe.isExtra && probe.receivedBefore === this.#view.receivedCount) return;
+    coverageMark('indirect-probe');
+    probe.stage = 'indirect';
+    const asked: ProbeHelper[] = [];
+    probe.helpers = asked;
+    const slots = this.#view.pickNear(config.helpers, env.random, probe.slot);
+    this.#view.includeLastSender(slots, probe.slot);
+    for (const slot of slots) {
+      const helper = roster.info(slot);
+      if (helper === undefined) continue;
+      this.#rareCounters.indirect.sent++;
+      asked.push({ name: helper.name, peer: helper.peer, askedAtMs: env.now, ...NO_REPLY });
+      const updates = this.#view.takeBroadcasts('ping-request');
+      env.send(helper.peer, { type: 'ping-request', seq, target: peer, updates });
+    }
+    if (config.streamProbe) env.after(config.probeTimeoutMs * STREAM_AFTER, Timer.StreamPing, seq);
+    // A lost NACK would end an extra probe without a result.
+    if (probe.isExtra) env.after(config.probeIntervalMs, Timer.PingTimeout, seq);
+  }
+
+  /**
+   * Sends a stream ping, for a probe of this node or of another one. It waits until most helpers
+   * would have answered, so that packet loss alone opens few streams.
+   */
+  sendStreamPing(env: HearsayEnv, seq: number): void {
+    const probe = this.#probes.find(seq);
+    if (probe === undefined) {
+      this.#pingRequests.sendStreamPing(env, seq);
+      return;
+    }
+    if (probe.isAnswered || this.#view.roster.info(probe.slot)?.peer !== probe.info.peer) return;
+    coverageMark('stream-probe');
+    this.#rareCounters.stream.sent++;
+    probe.stage = 'stream';
+    this.#pingSender.sendStreamPing(env, probe.info.peer, probe.streamSeq);
+  }
+
+  handleRefusalTimeout(env: HearsayEnv, seq: number): void {
+    const probe = this.#probes.find(seq);
+    if (probe === undefined || probe.isAnswered) return;
+    coverageMark('refusal');
+    this.#suspectTarget(env, probe);
+  }
+
+  /** Returns false if the ack belongs to neither a probe nor an indirect ping. */
+  handleAck(env: HearsayEnv, from: Peer, seq: number): boolean {
+    const probe = this.#probes.find(seq);
+    if (probe !== undefined) {
+      if (!probe.isAnswered) this.#completeProbe(env, probe, from, seq);
+      return true;
+    }
+    return this.#pingRequests.handleAck(env, seq);
+  }
+
+  handleNack(env: HearsayEnv, from: Peer, nack: Nack): void {
+    const probe = this.#probes.find(nack.seq);
+    const helper = probe?.helpers.find(({ peer }) => peer === from);
+    if (probe === undefined || helper === undefined) return;
+    coverageMark('nack');
+    helper.tookMs ??= env.now - helper.askedAtMs;
+    if (helper.failure === undefined || isConclusive(nack.failure)) helper.failure = nack.failure;
+    this.#checkProof(env, probe);
+  }
+
+  /** Returns false if the failed send belongs to neither a probe nor an indirect ping. */
+  handleSendFailure(env: HearsayEnv, peer: Peer, token: number, why: SendFailure): boolean {
+    const probe = token === 0 ? this.#probes.findByPeer(peer) : this.#probes.find(token);
+    const isHandled = probe !== undefined || token === 0 || this.#pingRequests.has(token);
+    const failure = FAILURE_BY_REASON[why];
+    if (failure === undefined) return isHandled; // It says nothing about the member.
+    if (failure === 'refused' && isStreamed(this.#view.book.addressOf(peer))) {
+      // A helper has no time for a second attempt.
+      if (probe !== undefined) this.#handleRefusal(env, probe);
+    } else if (token !== 0 && probe !== undefined) {
+      probe.failure = failure;
+      this.#checkProof(env, probe);
+    } else if (token !== 0) {
+      this.#pingRequests.handleStreamFailure(env, token, failure);
+    } else {
+      if (probe !== undefined && !probe.isAnswered && failure === 'gone') {
+        coverageMark('gone');
+        probe.failure = failure;
+        this.startIndirectProbe(env, probe.seq);
+        this.#checkProof(env, probe);
+      }
+      this.#pingRequests.handlePacketFailure(env, peer, failure);
+    }
+    return isHandled;
+  }
+
+  /**
+   * Handles a refusal by a member that only TCP reaches. It counts after a second refusal, because
+   * the member cannot answer in another way, and its listener may be closed for a moment.
+   */
+  #handleRefusal(env: HearsayEnv, probe: ActiveProbe): void {
+    const { refusal, streamProbe } = this.#view.config;
+    if (probe.isAnswered || !refusal || !streamProbe) return;
+    probe.firstRefusedAtMs ??= env.now;
+    if (env.now - probe.firstRefusedAtMs >= SECOND_REFUSAL_MS - ROUNDING_MS) {
+      coverageMark('refused-twice');
+      probe.failure = 'refused';
+      this.#checkProof(env, probe);
+    } else {
+      env.after(probe.firstRefusedAtMs + SECOND_REFUSAL_MS - env.now, Timer.StreamPing, probe.seq);
+    }
+  }
+
+  #schedulePeriod(env: HearsayEnv, delayMs: number): void {
+    this.#periodDueMs = env.now + delayMs;
+    env.after(delayMs, Timer.ProbePeriod);
+  }
+
+  /** Returns false if there is no member to probe. */
+  #startProbe(env: HearsayEnv, probe: ActiveProbe | undefined, multiplier = 1): boolean {
+    if (probe === undefined) return false;
+    this.#pingsSent++;
+    this.#pingSender.sendPing(env, probe.info.peer, probe.seq);
+    env.after(this.#view.config.probeTimeoutMs * multiplier, Timer.PingTimeout, probe.seq);
+    return true;
+  }
+
+  /**
+   * Probes more members after a failure. If more than a quarter of the members have crashed, each
+   * failure leads to more than one other, so the number of probes grows quickly. Without any reply,
+   * probably most members have crashed, or this node is cut off: the pings find a live helper.
+   */
+  #startExtraProbes(env: HearsayEnv, cause: ActiveProbe): void {
+    if (this.#lagFactor > 1) return;
+    const hasReply = isConclusive(cause.failure ?? 'silence') || cause.hasNack;
+    const room = EXTRA_PROBES_MAX - this.#probes.extraCount;
+    // Only relays probe other zones, so each must find out by itself if the zone is lost.
+    const isRemote = this.#view.zones?.isWatchedByRelay(cause.slot) === true;
+    const count = Math.min(hasReply && !isRemote ? EXTRA_PROBES : EXTRA_PROBES_MAX, room);
+    for (let i = 0; i < count; i++) {
+      if (!this.#startProbe(env, this.#probes.open(env, cause))) return;
+    }
+  }
+
+  #completeProbe(env: HearsayEnv, probe: ActiveProbe, from: Peer, seq: number): void {
+    // Many extra probes at once would reset the score of a slow node.
+    if (!probe.isExtra) this.#view.health.applyDelta(-1);
+    probe.isAnswered = true;
+    let path: ProbeAnswer = 'direct';
+    let via: string | undefined;
+    if (probe.streamSeq === seq) {
+      path = 'stream';
+      this.#rareCounters.stream.answered++;
+    } else if (from !== probe.info.peer) {
+      path = 'indirect';
+      via = probe.helpers.find(({ peer }) => peer === from)?.name;
+      this.#rareCounters.indirect.answered++;
+    } else {
+      this.#pingsAnswered++;
+    }
+    this.#recordResult(env, probe, path, via);
+  }
+
+  #recordResult(
+    env: HearsayEnv,
+    probe: ActiveProbe,
+    path: ProbeAnswer | ProbeFailure,
+    via?: string,
+  ): void {
+    this.#records?.add(probe.slot, probe.info.peer, {
+      at: env.wallMs,
+      path,
+      ...(via === undefined ? {} : { via }),
+      tookMs: env.now - probe.sentAtMs,
+    });
+  }
+
+  /** Suspects the member if the period ended without an ack. */
+  #finishProbe(env: HearsayEnv): void {
+    const probe = this.#probes.regular;
+    if (probe === undefined || probe.isAnswered) return;
+    const { config, health, roster } = this.#view;
+    const replied = probe.helpers.filter(({ failure }) => failure !== undefined).length;
+    // A suspected helper has probably crashed.
+    const asked = probe.helpers.filter(
+      ({ failure, peer }) =>
+        failure !== undefined || roster.status(roster.slotOfPeer(peer)) === 'alive',
+    ).length;
+    // Helpers without any reply indicate that this node is the one with the problem.
+    health.applyDelta(config.nacks && asked > 0 ? asked - replied : 1);
+    this.#suspectTarget(env, probe);
+  }
+
+  /** Schedules the suspicion as soon as there is enough evidence. */
+  #checkProof(env: HearsayEnv, probe: ActiveProbe): void {
+    if (probe.hasProof || probe.isAnswered) return;
+    const isRefused = isConclusive(this.#provenFailure(env, probe, probe.failure));
+    probe.hasProof = probe.isExtra
+      ? isRefused || probe.hasNack
+      : isRefused && this.#isRefusalConfirmed(env, probe);
+    if (probe.hasProof) env.after(REFUSAL_GRACE_MS, Timer.RefusalTimeout, probe.seq);
+  }
+
+  /** True if a helper was refused, too, or there is none. */
+  #isRefusalConfirmed(env: HearsayEnv, probe: ActiveProbe): boolean {
+    const { helpers } = probe;
+    const isRefused = ({ failure }: ProbeHelper): boolean =>
+      isConclusive(this.#provenFailure(env, probe, failure));
+    return helpers.length === 0 || helpers.some(isRefused);
+  }
+
+  #suspectTarget(env: HearsayEnv, probe: ActiveProbe): void {
+    const { health, roster, self } = this.#view;
+    if (probe.hasSuspected || roster.info(probe.slot)?.peer !== probe.info.peer) return;
+    probe.hasSuspected = true;
+    const met = this.#provenFailure(env, probe, probe.failure);
+    this.#rareCounters.failed[met]++;
+    const accusers: Accusation[] = [{ by: self.name, met }];
+    for (const { name, failure: reported } of probe.helpers) {
+      const proven = this.#provenFailure(env, probe, reported);
+      if (isConclusive(proven)) accusers.push({ by: name, met: proven });
+    }
+    const rttMs = this.recordFor(probe.slot, probe.info.peer)?.rttMs;
+    const path = probe.path(env.now, rttMs, health.score);
+    this.#recordResult(env, probe, met);
+    if (!accusers.some((each) => isConclusive(each.met)) && this.#expectsTimeout(env, probe))
+      return;
+    this.#view.suspectMember(env, probe.slot, accusers, path);
+    if (probe === this.#probes.sweep) this.#startProbe(env, this.#probes.openSuccessor(env));
+    this.#startExtraProbes(env, probe);
+  }
+
+  /** True if the known fault of an unsound node, this one or the target, explains the timeout. */
+  #expectsTimeout(env: HearsayEnv, { hasNack, slot }: ActiveProbe): boolean {
+    const view = this.#view;
+    return view.suspicions.isHeldDown(slot, env.now) || (!hasNack && view.isUnreliable(env.now));
+  }
+
+  /** Probes slow down half as much as gossip, so one late timer does not affect them. */
+  get #lagFactor(): number {
+    return this.#view.broadcasts.lagFactor >> 1;
+  }
+
+  get #rareCounters(): ReturnType<typeof newRareProbeCounters> {
+    return (this.#rare ??= newRareProbeCounters());
+  }
+
+  /** Counts a refusal as a timeout if the port was perhaps never open, or a firewall refuses. */
+  #provenFailure(
+    env: HearsayEnv,
+    probe: ActiveProbe,
+    failure: ProbeFailure | undefined,
+  ): ProbeFailure {
+    const { config, roster } = this.#view;
+    if (failure === undefined || !config.refusal) return 'silence';
+    if (failure !== 'refused') return failure;
+    const streams = roster.info(probe.slot)?.streams;
+    if (streams !== 'yes') return 'silence';
+    return this.#view.suspicions.isFirewallSuspected(env.now) ? 'silence' : failure;
+  }
+}
+
+/** Counters that mostly stay zero. */
+function newRareProbeCounters() {
+  return {
+    indirect: { sent: 0, answered: 0 },
+    stream: { sent: 0, answered: 0 },
+    failed: { silence: 0, refused: 0, gone: 0 },
+  };
+}
+
+const NO_REPLY = { failure: undefined, tookMs: undefined };
+
+const FAILURE_BY_REASON: Readonly<Record<SendFailure, ProbeFailure | undefined>> = {
+  refused: 'refused',
+  gone: 'gone',
+  lost: 'silence',
+  local: undefined,
+};
+/** Extra probes after a failure with a reply. */
+const EXTRA_PROBES = 4;
+/** Extra probes at a time. */
+const EXTRA_PROBES_MAX = 128;
+/** Time for an extra probe to ask helpers twice. */
+const EXTRA_PROBE_PERIODS = 3;
+/** Time between two attempts: longer than a process needs to open its listener again. */
+const SECOND_REFUSAL_MS = 500;
+/** Time for a live member with a closed port to answer the pings of helpers. */
+const REFUSAL_GRACE_MS = 150;

@@ -1,0 +1,157 @@
+import { UsageError } from '../../core/index.ts';
+import type { NetworkModel } from '../../core/network/network.ts';
+import { drawTroubles, type Trouble, type TroubleOptions } from './troubles.ts';
+import { describeWorld, faultText, WorldError, type TimedFault } from './world-error.ts';
+import { World } from './world.ts';
+
+export interface Exploration {
+  /** Number of seeds, counted from 1, or a list of seeds. */
+  readonly seeds: number | readonly number[];
+  /** Test of one world: starts programs, lets time pass, and checks. It fails if it throws. */
+  readonly test: (world: World) => unknown;
+  /**
+   * Options for random faults, drawn for each seed, or a list of faults for all seeds. Default:
+   * random.
+   */
+  readonly faults?: TroubleOptions | readonly TimedFault[];
+  /** Network of each world. Default: that of a `World`. */
+  readonly network?: Partial<NetworkModel>;
+}
+
+/** Result of a successful exploration. */
+export interface Explored {
+  /** Number of worlds. */
+  readonly runs: number;
+  /** Virtual time of all worlds together, in milliseconds. */
+  readonly elapsedMs: number;
+}
+
+/** A failing seed, with the fewest faults that still make it fail. */
+export class ExploreError extends Error {
+  override readonly name: string = 'ExploreError';
+  readonly seed: number;
+  /** Faults that reproduce the failure, together with `seed`. */
+  readonly faults: readonly TimedFault[];
+
+  constructor({ seed, troubles, error, text }: ExploreFailure, passed: number, note: string) {
+    const faults = troubles.flat();
+    const lines = faults.map((fault) => `    ${faultText(fault)},`);
+    const list = lines.length === 0 ? '[]' : `[\n${lines.join('\n')}\n  ]`;
+    const after = passed === 0 ? '' : ` after ${passed} that passed`;
+    super(
+      `seed ${seed} fails${after}: ${text}\n${note}, pass this to \`explore\`:\n` +
+        `  seeds: [${seed}],\n  faults: ${list},`,
+      { cause: error },
+    );
+    this.seed = seed;
+    this.faults = faults;
+  }
+}
+
+interface ExploreFailure {
+  readonly seed: number;
+  readonly troubles: readonly Trouble[];
+  readonly error: unknown;
+  /** The error and the state of the world. */
+  readonly text: string;
+  readonly trace: string;
+}
+
+interface ExploreRun {
+  readonly troubles: readonly Trouble[];
+  readonly elapsedMs: number;
+  readonly failure: ExploreFailure | undefined;
+}
+
+/**
+ * Runs a test in many worlds, each with its own seed and random faults. After the first failure,
+ * repeats this world with fewer faults, until none can be left out.
+ *
+ * @throws ExploreError
+ */
+export async function explore(exploration: Exploration): Promise<Explored> {
+  const { seeds, faults = {} } = exploration;
+  let runs = 0;
+  let elapsedMs = 0;
+  for (const seed of seedsOf(seeds)) {
+    const draw = isList(faults)
+      ? () => [faults] // The given faults are left out together or not at all.
+      : (processes: readonly string[]) => drawTroubles(processes, seed, faults);
+    const run = await runSeed(exploration, seed, draw);
+    if (run.failure !== undefined) throw await shrinkFailure(exploration, run.failure, runs);
+    runs++;
+    elapsedMs += run.elapsedMs;
+  }
+  return { runs, elapsedMs };
+}
+
+async function runSeed(
+  { test, network }: Exploration,
+  seed: number,
+  draw: (processes: readonly string[]) => readonly Trouble[],
+): Promise<ExploreRun> {
+  let troubles: readonly Trouble[] = [];
+  const world = new World({
+    seed,
+    ...(network && { network }),
+    faults(processes) {
+      troubles = draw(processes);
+      return troubles.flat();
+    },
+  });
+  let failure: ExploreFailure | undefined;
+  try {
+    await test(world);
+  } catch (error) {
+    const text = `${summaryOf(error)}\n${describeWorld({ ...world.standing(), faults: [] })}`;
+    failure = { seed, troubles, error, text, trace: world.trace() };
+  }
+  const { elapsedMs } = world;
+  world.close();
+  return { troubles, elapsedMs, failure };
+}
+
+/** Removes faults as long as the test fails. It may then fail in another way. */
+async function shrinkFailure(
+  exploration: Exploration,
+  first: ExploreFailure,
+  passed: number,
+): Promise<ExploreError> {
+  const { seed } = first;
+  const again = await runSeed(exploration, seed, () => first.troubles);
+  if (again.failure?.trace !== first.trace) return new ExploreError(first, passed, NOT_REPEATABLE);
+  let failure = first;
+  for (let size = failure.troubles.length; size >= 1; size = Math.floor(size / 2)) {
+    for (let at = 0; at < failure.troubles.length;) {
+      const fewer = failure.troubles.toSpliced(at, size);
+      const run = await runSeed(exploration, seed, () => fewer);
+      if (run.failure === undefined) at += size;
+      else failure = run.failure;
+    }
+  }
+  const all = first.troubles.length;
+  const left = failure.troubles.length;
+  const shrunk = left < all ? ` with ${left} of its ${all} troubles` : '';
+  return new ExploreError(failure, passed, `To see it again${shrunk}`);
+}
+
+const NOT_REPEATABLE =
+  'It does not fail the same way every time: the test depends on more than `io`, perhaps on ' +
+  'Date, Math.random, real timers, or on state left by an earlier run.\nTo try it again';
+
+function* seedsOf(seeds: number | readonly number[]): Iterable<number> {
+  if (typeof seeds === 'object') return yield* seeds;
+  if (!(Number.isFinite(seeds) && seeds >= 1)) {
+    throw new UsageError('BAD_OPTION', `seeds: give a list or a number from 1, not ${seeds}`);
+  }
+  for (let seed = 1; seed <= seeds; seed++) yield seed;
+}
+
+function isList(faults: TroubleOptions | readonly TimedFault[]): faults is readonly TimedFault[] {
+  return Array.isArray(faults);
+}
+
+function summaryOf(error: unknown): string {
+  if (error instanceof WorldError) return error.summary;
+  return error instanceof Error ? error.message : String(error);
+}

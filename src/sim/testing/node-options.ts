@@ -1,0 +1,58 @@
+import { PORT_DEFAULT } from '../../cluster/options/join-cluster-options.ts';
+import type {
+  JoinClusterOptions,
+  CheckedOptions,
+} from '../../cluster/options/join-cluster-options.ts';
+import { checkOptions, parseOptions } from '../../cluster/options/options-schema.ts';
+import { BUILT_IN_ROLES, roleSchema } from '../../cluster/options/role-schema.ts';
+import { settingsObject } from '../../cluster/options/setting-schema.ts';
+import { UsageError, parseHostPort, type HostPort } from '../../core/index.ts';
+import { hearsayConfig, type HearsayConfig } from '../../membership/config.ts';
+import { simulatedIdentity } from '../../membership/identity/simulated-identity.ts';
+import type { Role } from '../../membership/identity/certificate.ts';
+
+/** Options of a node in a simulated world. `dns` and `transport` have no effect there. */
+export interface NormalizedOptions extends Omit<CheckedOptions, 'bind' | 'advertise'> {
+  readonly bind: HostPort;
+  /** Port 0 stands for the port of `bind`. */
+  readonly advertise: HostPort | undefined;
+  readonly config: HearsayConfig;
+}
+
+/** @throws UsageError for the same options as on a real network, except a bad `secret` */
+export function normalizeOptions(given: JoinClusterOptions, role?: Role): NormalizedOptions {
+  const options = checkOptions(given);
+  const { name, tags, preset, tuning, advertise } = options;
+  // A simulated machine has one address, so only the first `bind` counts.
+  const [bind = ''] = [options.bind].flat();
+  const identity = role && simulatedIdentity(name, { role });
+  return {
+    ...options,
+    bind: parseHostPort(bind, PORT_DEFAULT)!,
+    advertise: advertise === undefined ? undefined : parseHostPort(advertise, 0),
+    config: hearsayConfig({ ...tuning, name, tags, identity }, preset),
+  };
+}
+
+/** Rights of a simulated identity: all (`true`), those of a built-in role, or the listed ones. */
+export type RoleOption =
+  | boolean
+  | 'admin'
+  | 'member'
+  | 'reader'
+  | {
+      readonly publish?: string | readonly string[] | undefined;
+      readonly write?: string | readonly string[] | undefined;
+      readonly evict?: boolean | undefined;
+    };
+
+/** Returns undefined for no identity. @throws UsageError BAD_OPTION */
+export function parseRole(identity: RoleOption = false): Role | undefined {
+  if (typeof identity === 'boolean') return identity ? BUILT_IN_ROLES.admin : undefined;
+  if (typeof identity !== 'string') {
+    return parseOptions(settingsObject({ identity: roleSchema }), { identity }).identity;
+  }
+  if (Object.hasOwn(BUILT_IN_ROLES, identity)) return BUILT_IN_ROLES[identity];
+  const advice = `choose one of ${Object.keys(BUILT_IN_ROLES).join(', ')}, or list the rights`;
+  throw new UsageError('BAD_OPTION', `identity: unknown role ${identity}: ${advice}`);
+}

@@ -1,0 +1,101 @@
+import type {
+  HearsayHost,
+  NodeInstanceOptions,
+  Platform,
+  ResolvedSeeds,
+} from '../../cluster/platform.ts';
+import { PORT_DEFAULT } from '../../cluster/options/join-cluster-options.ts';
+import { type Address, formatAddress, isLoopback, parseHostPort } from '../../core/index.ts';
+import type { Machine } from './machine.ts';
+import type { NormalizedOptions } from './node-options.ts';
+import type { ProgramRun } from './program-run.ts';
+
+/** Resolves the name of a machine to its IP address. */
+export type FindHost = (name: string) => string | undefined;
+
+/** Simulated network, names and time for one `joinCluster` of one run of a program. */
+export class SimulatedPlatform implements Platform {
+  readonly #machine: Machine;
+  readonly #run: ProgramRun;
+  readonly #options: NormalizedOptions;
+  readonly #findHost: FindHost;
+  /** Result of the last `resolve`, by seed. */
+  readonly #resolved = new Map<string, Address>();
+  #host: HearsayHost | undefined;
+
+  constructor(machine: Machine, run: ProgramRun, options: NormalizedOptions, find: FindHost) {
+    this.#machine = machine;
+    this.#run = run;
+    this.#options = options;
+    this.#findHost = find;
+  }
+
+  get hasSavedData(): boolean {
+    return this.#options.dataDir !== undefined;
+  }
+
+  /** Saves a durable record that no node reads, so that a crash cannot cut the one before. */
+  get syncDisk(): Platform['syncDisk'] {
+    if (!this.hasSavedData) return undefined;
+    return async () => this.#host?.call((_, env) => env.save(Uint8Array.of(0), true));
+  }
+
+  async open(instanceStart: NodeInstanceOptions): Promise<HearsayHost> {
+    if (!this.#run.isAlive) return new Promise(() => {});
+    this.#host = this.#machine.open(this.#run, this.#options, instanceStart);
+    return this.#host;
+  }
+
+  async resolve(seeds: readonly string[]): Promise<ResolvedSeeds> {
+    const addresses: Address[] = [];
+    const unresolved: { seed: string; why: string }[] = [];
+    for (const seed of seeds) {
+      const address = this.#addressOf(seed);
+      if (address === undefined) unresolved.push({ seed, why: 'no machine has this name' });
+      else {
+        addresses.push(address);
+        this.#resolved.set(seed, address);
+      }
+    }
+    return { addresses, unresolved };
+  }
+
+  /** Resolves the seeds at intervals, because machines can change their addresses. */
+  watch(
+    seeds: () => readonly string[],
+    found: (addresses: readonly Address[]) => void,
+  ): () => void {
+    const everyMs = this.#options.resolveIntervalMs;
+    let known = seeds()
+      .flatMap((seed) => this.#resolved.get(seed) ?? [])
+      .join();
+    const check = (): void => {
+      const addresses = this.#addressesOf(seeds());
+      if (addresses.join() !== known) found(addresses);
+      known = addresses.join();
+      stop = this.after(everyMs, check);
+    };
+    let stop = this.after(everyMs, check);
+    return () => stop();
+  }
+
+  wrapPromise<T>(promise: Promise<T>): Promise<T> {
+    return this.#run.promise(promise);
+  }
+
+  after(delayMs: number, callback: () => void): () => void {
+    return this.#run.after(delayMs, callback);
+  }
+
+  #addressesOf(seeds: readonly string[]): Address[] {
+    return seeds.flatMap((seed) => this.#addressOf(seed) ?? []);
+  }
+
+  #addressOf(seed: string): Address | undefined {
+    const parts = parseHostPort(seed, PORT_DEFAULT);
+    if (parts === undefined) return undefined;
+    const { host, port } = parts;
+    if (isLoopback(host) || host === 'localhost') return formatAddress(this.#machine.ip, port);
+    return formatAddress(this.#findHost(host) ?? host, port);
+  }
+}

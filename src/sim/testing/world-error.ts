@@ -1,0 +1,69 @@
+import { RunError } from '../run-error.ts';
+import type { Fault } from '../fault.ts';
+import { lineText, seconds, type LogLine } from './world-log.ts';
+
+/** A fault with its time in milliseconds after the start of the world. */
+export type TimedFault = { readonly atMs: number } & Fault;
+
+/** State of a world for error messages. */
+export interface WorldStatus {
+  readonly seed: number;
+  readonly elapsedMs: number;
+  readonly trace: string;
+  readonly faults: readonly TimedFault[];
+  readonly log: readonly LogLine[];
+  /** `WorldOptions` that give the same world again. */
+  readonly options: object;
+}
+
+/** Enough lines to see the cause without scrolling. */
+const LINES_SHOWN = 12;
+const FAULTS_SHOWN = 30;
+
+/**
+ * A failure in a simulated world. The message says what happened, when, and how to see it again.
+ */
+export class WorldError extends Error {
+  override readonly name: string = 'WorldError';
+  /** The problem, without the state of the world. */
+  readonly summary: string;
+  readonly seed: number;
+  /** Milliseconds since the start of the world. */
+  readonly elapsedMs: number;
+
+  constructor(what: string, status: WorldStatus, cause?: unknown) {
+    const summary = `${what}${causeText(cause)}`;
+    const options = Object.entries(status.options).map(
+      ([name, value]) => `${name}: ${JSON.stringify(value)}`,
+    );
+    const again = `To see it again, run the same test in new World({ ${options.join(', ')} }).`;
+    super(`${summary}\n${describeWorld(status)}\n${again}`, { cause });
+    this.summary = summary;
+    this.seed = status.seed;
+    this.elapsedMs = status.elapsedMs;
+  }
+}
+
+/** Describes a world in some lines: time, seed, faults and the last lines of the log. */
+export function describeWorld({ seed, elapsedMs, trace, faults, log }: WorldStatus): string {
+  const shown = faults.slice(-FAULTS_SHOWN);
+  const hidden = faults.length - shown.length;
+  return [
+    `  at ${seconds(elapsedMs)} with seed ${seed}, trace ${trace}`,
+    ...(faults.length > 0 ? ['  faults:'] : []),
+    ...(hidden > 0 ? [`    (${hidden} earlier ones)`] : []),
+    ...shown.map((fault) => `    ${faultText(fault)}`),
+    ...(log.length > 0 ? ['  last lines of the log:'] : []),
+    ...log.slice(-LINES_SHOWN).map((line) => `    ${lineText(line)}`),
+  ].join('\n');
+}
+
+/** The fault as JSON, as `faults` of a world takes it. */
+export function faultText({ atMs, ...fault }: TimedFault): string {
+  return JSON.stringify({ atMs, ...fault });
+}
+
+function causeText(cause: unknown): string {
+  if (cause instanceof RunError || cause === undefined) return '';
+  return `: ${cause instanceof Error ? cause.message : JSON.stringify(cause)}`;
+}

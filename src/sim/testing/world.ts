@@ -1,0 +1,344 @@
+import type { Program } from '../../cluster/io.ts';
+import { UsageError, formatAddress, ipOf, parseAddress, portOf } from '../../core/index.ts';
+import type { Address } from '../../core/index.ts';
+import { hearsay } from '../../cluster/protocol/index.ts';
+import type { HearsayConfig } from '../../membership/config.ts';
+import type { HearsayEvent } from '../../membership/events.ts';
+import type { HearsayMessage } from '../../membership/messages.ts';
+import type { HearsayProtocol } from '../../cluster/protocol/protocol.ts';
+import type { ProcessSharedData } from '../../membership/process-shared-data.ts';
+import { addressOf, Simulation } from '../simulation.ts';
+import { RunError } from '../run-error.ts';
+import type { Checker } from '../checkers/checker.ts';
+import type { Fault, Restart } from '../fault.ts';
+import type { NetworkModel } from '../../core/network/network.ts';
+import type { WatchOptions } from '../checker-runner.ts';
+import { VirtualClockDriver } from './virtual-clock-driver.ts';
+import { FaultMethods } from './fault-methods.ts';
+import { WorldLog, type LogLine } from './world-log.ts';
+import { Machine } from './machine.ts';
+import { parseRole } from './node-options.ts';
+import { SimulatedProcess, type Process, type StartOptions } from './simulated-process.ts';
+import { WorldError, type WorldStatus, type TimedFault } from './world-error.ts';
+
+export interface WorldOptions {
+  /** 0 … 2^53 − 1. Equal seeds and programs give equal runs. Default 1. */
+  readonly seed?: number;
+  /** Default: a local network, 0.2 to 2 ms each way, without loss. */
+  readonly network?: Partial<NetworkModel>;
+  /**
+   * Faults with their times. A function is called when time first moves, and gets the names of the
+   * processes started so far.
+   */
+  readonly faults?:
+    | readonly TimedFault[]
+    | ((processes: readonly string[]) => readonly TimedFault[]);
+}
+
+type WorldSimulation = Simulation<
+  HearsayConfig,
+  HearsayMessage,
+  HearsayEvent,
+  ProcessSharedData,
+  HearsayProtocol
+>;
+
+interface Invariant {
+  readonly name: string;
+  readonly holds: () => unknown;
+}
+
+/** Two machines in one rack. */
+const NETWORK: NetworkModel = { latency: { type: 'uniform', minMs: 0.2, maxMs: 2 } };
+
+/** Default limit of `until`: longer than any healthy convergence. */
+const WAIT_MS_MAX = 600_000;
+
+/**
+ * A simulated world: machines, a network and a clock, in which real programs run.
+ *
+ * Time moves only inside `await world.run(ms)` and `await world.until(…)`, as fast as the computer
+ * allows. The result depends only on the seed and the programs.
+ */
+export class World extends FaultMethods {
+  readonly #simulation: WorldSimulation;
+  readonly #driver: VirtualClockDriver;
+  readonly #worldLog: WorldLog;
+  readonly #processes = new Map<string, SimulatedProcess>();
+  readonly #invariants: Invariant[] = [];
+  readonly #pastFaults: TimedFault[] = [];
+  /** The given options, with the faults as a list. */
+  #options: WorldOptions;
+  /** Called when time first moves. */
+  #planFaults: ((processes: readonly string[]) => readonly TimedFault[]) | undefined;
+  #failure: Error | undefined;
+
+  constructor({ seed = 1, network, faults = [] }: WorldOptions = {}) {
+    super();
+    this.#options = { seed, ...(network && { network }) };
+    this.#simulation = new Simulation({
+      design: hearsay,
+      seed,
+      network: { ...NETWORK, ...network },
+    });
+    this.#worldLog = new WorldLog(() => this.elapsedMs);
+    this.#driver = new VirtualClockDriver(this.#simulation, () => this.#checkInvariants());
+    this.#planFaults = typeof faults === 'function' ? faults : () => faults;
+  }
+
+  get seed(): number {
+    return this.#simulation.seed;
+  }
+
+  /** Milliseconds since the start. */
+  get elapsedMs(): number {
+    return this.#simulation.elapsedMs;
+  }
+
+  /** Lines logged by all processes, in order. */
+  get log(): readonly LogLine[] {
+    return this.#worldLog.lines;
+  }
+
+  /** All processes, in the order of `start`. */
+  get processes(): readonly Process[] {
+    return [...this.#processes.values()];
+  }
+
+  /** Faults applied so far. */
+  get faults(): readonly TimedFault[] {
+    return this.#pastFaults;
+  }
+
+  /** Hash over everything so far, as 24 hexadecimal digits. Runs with equal traces did the same. */
+  trace(): string {
+    return this.#simulation.traceHash + this.#worldLog.hash;
+  }
+
+  /** State of the world for error messages. */
+  standing(): WorldStatus {
+    const { seed, elapsedMs, faults, log } = this;
+    return { seed, elapsedMs, trace: this.trace(), faults, log, options: this.#options };
+  }
+
+  /**
+   * Starts a program on a new machine. Other programs reach the machine by `name`, as a host name,
+   * or by its IP address. The program is called as soon as time moves, and again after every
+   * restart.
+   */
+  start(name: string, program: Program, options: StartOptions = {}): Process {
+    if (this.#processes.has(name)) throwBadOption(`there is a process "${name}" already`);
+    parseRole(options.identity); // Throws before the simulation has the machine.
+    const ip = ipOf(addressOf(this.#processes.size));
+    const zone = options.zone === undefined ? {} : { zone: options.zone };
+    const machine = new Machine(name, ip, (node) => {
+      // The node has no instance yet, and so no configuration.
+      const nothing = { name: node } as HearsayConfig;
+      return this.#simulation.add(node, nothing, { idle: true, ...zone });
+    });
+    const process = new SimulatedProcess(machine, program, options, {
+      seed: this.seed,
+      clock: this.#simulation,
+      driver: this.#driver,
+      worldLog: this.#worldLog,
+      findHost: (host) => this.#processes.get(host)?.ip,
+      onError: (what, error) => {
+        this.#failure ??= this.#worldError(`${what} has thrown`, error);
+      },
+      onExit: (by, restartAfterMs) => {
+        this.crash(by);
+        this.#simulation.after(restartAfterMs, () => {
+          if (process.state === 'down') this.restart(by);
+        });
+      },
+    });
+    this.#processes.set(name, process);
+    process.start();
+    return process;
+  }
+
+  /** Runs for `ms` milliseconds of virtual time. Rejects with a WorldError at the first failure. */
+  async run(ms: number): Promise<void> {
+    await this.#advance(() => false, ms);
+  }
+
+  /**
+   * Runs until a condition holds or a promise settles, and returns its value. The condition is
+   * checked after every event. Rejects with a WorldError after `maxMs` (default: ten minutes).
+   */
+  async until(condition: () => boolean, maxMs?: number): Promise<void>;
+  async until<T>(promise: Promise<T>, maxMs?: number): Promise<T>;
+  async until<T>(what: (() => boolean) | Promise<T>, maxMs = WAIT_MS_MAX): Promise<T | void> {
+    if (typeof what === 'function') {
+      if (await this.#advance(what, maxMs)) return;
+      throw this.#worldError(
+        `the condition did not hold within ${maxMs / 1000} s: ${String(what)}`,
+      );
+    }
+    if (typeof (what as Partial<Promise<T>> | undefined)?.then !== 'function') {
+      throwBadOption('until: got no function or promise: give one, such as () => count === 3');
+    }
+    let isSettled = false;
+    const settle = (): void => {
+      isSettled = true;
+    };
+    // Starts time before `then`, because a promise awaited while time stands still rejects.
+    const settled = this.#advance(() => isSettled, maxMs);
+    what.then(settle, settle);
+    if (await settled) return what;
+    throw this.#worldError(`the promise has not settled within ${maxMs / 1000} s`);
+  }
+
+  /** Runs a function at a time after the start. */
+  at(atMs: number, run: () => void): void {
+    this.#simulation.at(atMs, () => {
+      this.#driver.noteProgramRun();
+      try {
+        run();
+      } catch (error) {
+        this.#failure ??= this.#worldError(
+          `the function scheduled for ${atMs} ms has thrown`,
+          error,
+        );
+      }
+    });
+  }
+
+  /** Applies a fault at a time after the start. */
+  schedule({ atMs, ...fault }: TimedFault): void {
+    this.#simulation.at(atMs, () => this.apply(fault));
+  }
+
+  /**
+   * Adds a condition that must always hold. `holds` is called each time a program has run. The run
+   * fails if it returns false or throws.
+   */
+  always(name: string, holds: () => unknown): void {
+    this.#invariants.push({ name, holds });
+  }
+
+  /** Runs one of the simulator's checkers at intervals, over the views of all nodes. */
+  watch(checker: Checker, options: WatchOptions = {}): void {
+    this.#simulation.watch(checker, options);
+  }
+
+  /** Applies a fault now. Processes are given by name. */
+  override apply(fault: Fault): void {
+    this.#pastFaults.push({ atMs: this.elapsedMs, ...fault });
+    const { type } = fault;
+    if (type === 'restart') {
+      this.#restartProcess(fault);
+    } else if (type === 'crash' || type === 'power-off') {
+      this.#endProcess(this.#process(fault.node), fault);
+    } else if (type === 'move') {
+      this.#moveMachine(this.#process(fault.node), fault.address);
+    } else if (type === 'resume') {
+      this.#process(fault.node).resume(() => this.#forwardFault(fault));
+    } else {
+      if (type === 'pause') this.#process(fault.node).pause();
+      this.#forwardFault(fault);
+      if (type === 'drift') this.#process(fault.node).clock.setRate(fault.rate);
+    }
+  }
+
+  /** Ends all processes. Their signals abort, so that the programs can close real resources. */
+  close(): void {
+    for (const process of this.#processes.values()) {
+      if (process.state !== 'down')
+        this.#endProcess(process, { type: 'crash', node: process.name });
+    }
+  }
+
+  async #advance(holds: () => boolean, maxMs: number): Promise<boolean> {
+    const planned = this.#planFaults?.([...this.#processes.keys()]) ?? [];
+    this.#planFaults = undefined;
+    if (planned.length > 0) this.#options = { ...this.#options, faults: planned };
+    for (const fault of planned) this.schedule(fault);
+    try {
+      return await this.#driver.run(holds, maxMs);
+    } catch (error) {
+      if (!(error instanceof RunError)) throw error;
+      throw (this.#failure ??= this.#worldError(error.summary, error));
+    }
+  }
+
+  /** Runs after each turn of the programs. */
+  #checkInvariants(): void {
+    if (this.#failure !== undefined) throw this.#failure;
+    for (const { name, holds } of this.#invariants) {
+      let held: unknown;
+      let cause: unknown;
+      try {
+        held = holds();
+      } catch (error) {
+        held = false;
+        cause = error;
+      }
+      if (held === false)
+        throw (this.#failure = this.#worldError(`"${name}" does not hold`, cause));
+    }
+  }
+
+  #endProcess(process: SimulatedProcess, fault: Fault): void {
+    this.#forwardFault(fault);
+    process.end(fault.type === 'power-off' ? 'has lost power' : 'has crashed');
+  }
+
+  #restartProcess({ node, saved = 'kept', address }: Restart): void {
+    const process = this.#process(node);
+    if (process.state !== 'down') this.#endProcess(process, { type: 'crash', node: process.name });
+    if (saved === 'wiped') process.machine.wipeDisk();
+    if (address !== undefined) process.machine.moveTo(ipAt(address));
+    process.start();
+  }
+
+  /** Changes the IP address of a machine. Its nodes keep their ports. */
+  #moveMachine({ machine }: SimulatedProcess, address: Address): void {
+    const ip = ipAt(address);
+    for (const [node, own] of machine.addresses) {
+      // Host and port come from valid addresses.
+      const there = formatAddress(ip, portOf(own)) as Address;
+      this.#simulation.apply({ type: 'move', node, address: there });
+    }
+    machine.moveTo(ip);
+  }
+
+  /** Passes a fault to the simulator. There, each node of a process is a node of its own. */
+  #forwardFault(fault: Fault): void {
+    const nodesOf = (name: string): readonly string[] => this.#process(name).machine.nodes;
+    if (fault.type === 'partition') {
+      const groups = fault.groups.map((names) => names.flatMap(nodesOf));
+      this.#simulation.apply({ ...fault, groups });
+    } else if (fault.type === 'one-way-cut') {
+      const [from, to] = [fault.from.flatMap(nodesOf), fault.to.flatMap(nodesOf)];
+      this.#simulation.apply({ ...fault, from, to });
+    } else if (fault.type === 'pair-cut') {
+      const pairs = fault.pairs.flatMap(([one, other]) =>
+        nodesOf(one).flatMap((a) => nodesOf(other).map((b) => [a, b] as const)),
+      );
+      this.#simulation.apply({ ...fault, pairs });
+    } else if ('node' in fault && fault.node !== undefined) {
+      for (const node of nodesOf(fault.node)) this.#simulation.apply({ ...fault, node });
+    } else {
+      this.#simulation.apply(fault);
+    }
+  }
+
+  #process(name: string): SimulatedProcess {
+    return this.#processes.get(name) ?? throwBadOption(`there is no process "${name}"`);
+  }
+
+  #worldError(what: string, cause?: unknown): WorldError {
+    return new WorldError(what, this.standing(), cause);
+  }
+}
+
+/** The IP address in a text with or without a port. */
+function ipAt(text: string): string {
+  const address = parseAddress(text) ?? formatAddress(text, 1);
+  return ipOf(address ?? throwBadOption(`${text} is no address`));
+}
+
+function throwBadOption(text: string): never {
+  throw new UsageError('BAD_OPTION', text);
+}

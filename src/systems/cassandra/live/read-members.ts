@@ -1,0 +1,82 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { parseHostPort, type HostPort } from '../../../core/index.ts';
+import { askInTurn } from '../../observe/ask-in-turn.ts';
+import type { MemberReader } from '../../observe/member-reader.ts';
+import type { ReaderOptions } from '../../observe/reader-options.ts';
+import type { ObservedMember } from '../../observe/observed-member.ts';
+import { GossipSession } from './gossip-session.ts';
+import { Heartbeats, type GossipAnswer } from './heartbeats.ts';
+import { observedMember } from './observed-endpoint.ts';
+
+/** Reads the members of a Cassandra cluster from the gossip of one node. */
+export function readCassandra(options: ReaderOptions): MemberReader {
+  return new CassandraReader(options);
+}
+
+class CassandraReader implements MemberReader {
+  readonly #options: ReaderOptions;
+  readonly #heartbeats = new Heartbeats();
+  readonly #closed = new AbortController();
+  /** Stays open between two readings. */
+  #session: GossipSession | undefined;
+  #members: readonly ObservedMember[] = [];
+
+  constructor(options: ReaderOptions) {
+    this.#options = options;
+  }
+
+  async read(): Promise<readonly ObservedMember[]> {
+    const isFirst = this.#members.length === 0;
+    const end = performance.now() + (isFirst ? FIRST_LIST_MAX_MS : 0);
+    for (;;) {
+      const answer = await this.#ask();
+      const now = performance.now();
+      this.#heartbeats.apply(answer, now);
+      const members = answer.states.map((state) => observedMember(state, this.#heartbeats));
+      if (now > end || !members.includes(undefined)) {
+        this.#members = members.filter((member) => member !== undefined);
+        return this.#members;
+      }
+      await sleep(FIRST_INTERVAL_MS, undefined, { signal: this.#closed.signal });
+    }
+  }
+
+  close(): void {
+    this.#closed.abort();
+    this.#session?.close();
+  }
+
+  async #ask(): Promise<GossipAnswer> {
+    const { nodes, timeoutMs } = this.#options;
+    const last = this.#session?.node;
+    const given = last === undefined ? nodes : [last, ...nodes.filter((node) => node !== last)];
+    return askInTurn(given, this.#members, timeoutMs, async (node, ms) => this.#askNode(node, ms));
+  }
+
+  async #askNode(node: HostPort, timeoutMs: number): Promise<GossipAnswer> {
+    const end = performance.now() + timeoutMs;
+    if (this.#session?.node !== node || !this.#session.isOpen) {
+      this.#session?.close();
+      this.#session = undefined;
+      this.#session = await this.#open(node, timeoutMs);
+    }
+    const session = this.#session;
+    try {
+      return await session.ask(end - performance.now());
+    } catch (error) {
+      session.close();
+      throw error;
+    }
+  }
+
+  async #open(node: HostPort, timeoutMs: number): Promise<GossipSession> {
+    const { cluster = 'Test Cluster', tls } = this.#options;
+    const advertise = parseHostPort(this.#options.advertise ?? '', 0);
+    const { signal } = this.#closed;
+    return GossipSession.open({ node, cluster, advertise, tls, signal }, timeoutMs);
+  }
+}
+
+/** The first list waits until each node can be judged. Usually, the first node can be after 5 s. */
+const FIRST_LIST_MAX_MS = 10_000;
+const FIRST_INTERVAL_MS = 500;

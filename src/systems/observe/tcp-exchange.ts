@@ -1,0 +1,156 @@
+import { once } from 'node:events';
+import { connect, type Socket } from 'node:net';
+import { addAbortSignal } from 'node:stream';
+import type { ConnectionOptions } from 'node:tls';
+import { HearsayError, type HostPort } from '../../core/index.ts';
+import { nodeTls } from '../../live/net/secure-context.ts';
+import { codeOf } from '../../live/net/sockets.ts';
+import { tlsFailure } from './tls-failure.ts';
+
+export interface ExchangeOptions {
+  /** Encrypts the connection. */
+  readonly tls?: ConnectionOptions | undefined;
+  /** Closes the connection, also while it opens. */
+  readonly signal?: AbortSignal | undefined;
+  /** Ends the error about a node that closes the connection. */
+  readonly question?: string;
+}
+
+/**
+ * Exchange over one TCP connection with a node of another system. The deadline covers the whole
+ * exchange, so a node that accepts connections and stays silent, or sends slowly, costs no more.
+ */
+export class TcpExchange {
+  readonly #socket: Socket;
+  readonly #place: string;
+  readonly #deadline: NodeJS.Timeout;
+  readonly #question: string;
+  #isInHandshake = false;
+  /** Bytes after those of the last `read`. */
+  #unread: Buffer = Buffer.alloc(0);
+
+  private constructor(socket: Socket, place: string, question: string, timeoutMs: number) {
+    this.#socket = socket;
+    this.#place = place;
+    this.#question = question;
+    this.#deadline = setTimeout(() => {
+      const why = this.#isInHandshake ? '. If it does not use TLS, leave out `tls`' : '';
+      const text = `${place} did not answer in ${timeoutMs} ms${why}`;
+      socket.destroy(new HearsayError('NO_ANSWER', text));
+    }, timeoutMs);
+    socket.on('error', () => {}); // The reads report it.
+  }
+
+  /** @throws HearsayError NO_ANSWER, or WRONG_KEY for a certificate */
+  static async open(
+    { host, port }: HostPort,
+    timeoutMs: number,
+    { tls, signal, question = 'does it speak this protocol?' }: ExchangeOptions = {},
+  ): Promise<TcpExchange> {
+    const to = { host, port, noDelay: true };
+    const socket = tls === undefined ? connect(to) : nodeTls().connect({ ...tls, ...to });
+    if (signal !== undefined) addAbortSignal(signal, socket);
+    const exchange = new TcpExchange(socket, placeText(to), question, timeoutMs);
+    try {
+      exchange.#isInHandshake = tls !== undefined;
+      await once(socket, tls === undefined ? 'connect' : 'secureConnect');
+      exchange.#isInHandshake = false;
+      return exchange;
+    } catch (error) {
+      exchange.close();
+      throw exchange.#failure(error);
+    }
+  }
+
+  write(bytes: Uint8Array): void {
+    this.#socket.write(bytes);
+  }
+
+  /**
+   * Reads exactly `length` bytes. Check a length from the network before you pass it.
+   *
+   * @throws HearsayError NO_ANSWER
+   */
+  async read(length: number): Promise<Buffer> {
+    const parts = [this.#unread];
+    for (let count = this.#unread.length; count < length; count += parts.at(-1)!.length) {
+      const part = await this.#nextPart();
+      if (part === undefined) throw this.closedError();
+      parts.push(part);
+    }
+    const bytes = parts.length === 1 ? this.#unread : Buffer.concat(parts);
+    this.#unread = bytes.subarray(length);
+    return bytes.subarray(0, length);
+  }
+
+  /** Reads the next bytes, at least one. Returns undefined at the end of the stream. */
+  async readSome(): Promise<Buffer | undefined> {
+    const bytes = this.#unread;
+    this.#unread = Buffer.alloc(0);
+    return bytes.length > 0 ? bytes : this.#nextPart();
+  }
+
+  /** IP address of this machine, as the node sees it without address translation. */
+  get localAddress(): string {
+    return this.#socket.localAddress ?? '';
+  }
+
+  /** Ends the deadline, for a connection that serves several exchanges. */
+  keepOpen(): void {
+    clearTimeout(this.#deadline);
+  }
+
+  close(): void {
+    clearTimeout(this.#deadline);
+    this.#socket.destroy();
+  }
+
+  /**
+   * Takes everything from the socket. If some bytes stayed there, it would report them again and
+   * again, and never receive more.
+   */
+  async #nextPart(): Promise<Buffer | undefined> {
+    const socket = this.#socket;
+    for (;;) {
+      const bytes = socket.read() as Buffer | null;
+      if (bytes !== null) return bytes;
+      const { readableEnded, destroyed, errored } = socket;
+      if (readableEnded || (destroyed && errored === null)) return undefined;
+      if (errored !== null) throw this.#failure(errored);
+      await this.#nextEvent();
+    }
+  }
+
+  async #nextEvent(): Promise<void> {
+    const settled = new AbortController();
+    const { signal } = settled;
+    try {
+      const names = ['readable', 'end', 'close'];
+      await Promise.race(names.map((name) => once(this.#socket, name, { signal })));
+    } catch (error) {
+      throw this.#failure(error);
+    } finally {
+      settled.abort();
+    }
+  }
+
+  /** Returns the error for a node that has closed the connection too early. */
+  closedError(cause?: unknown): HearsayError {
+    const text = `${this.#place} closed the connection: ${this.#question}`;
+    return new HearsayError('NO_ANSWER', text, { cause });
+  }
+
+  #failure(error: unknown): HearsayError {
+    if (error instanceof HearsayError) return error;
+    const wrongTls = tlsFailure(this.#place, error);
+    if (wrongTls !== undefined) return wrongTls;
+    const code = codeOf(error);
+    if (code === 'ECONNRESET' || code === 'EPIPE') return this.closedError(error);
+    const why = code === 'ECONNREFUSED' ? 'refuses connections' : `cannot be reached (${code})`;
+    return new HearsayError('NO_ANSWER', `${this.#place} ${why}`, { cause: error });
+  }
+}
+
+export function placeText({ host, port }: HostPort): string {
+  return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
+}

@@ -1,0 +1,85 @@
+import { isIP } from 'node:net';
+import type { ConnectionOptions } from 'node:tls';
+import { HearsayError } from '../../../core/index.ts';
+import { nodeTls } from '../../../live/net/secure-context.ts';
+import type { ReaderOptions } from '../../observe/reader-options.ts';
+import { placeText, TcpExchange } from '../../observe/tcp-exchange.ts';
+import { parseClusterView, type ClusterView, type Contact } from './cluster-view.ts';
+import { refusalOf } from './refusal.ts';
+import { encodeCommands, readReply } from './resp.ts';
+
+export interface AskNodeOptions extends Pick<ReaderOptions, 'username' | 'password' | 'tls'> {
+  readonly timeoutMs: number;
+  /** Closes the connection. */
+  readonly signal: AbortSignal;
+}
+
+/**
+ * Asks a node for its member list.
+ *
+ * It uses the port for clients, because a ping on the cluster bus can change the address that a
+ * node has of itself.
+ *
+ * @throws HearsayError NO_ANSWER, BAD_ANSWER or WRONG_KEY
+ */
+export async function askNode(contact: Contact, options: AskNodeOptions): Promise<ClusterView> {
+  const { signal, timeoutMs } = options;
+  const place = placeText(contact.to);
+  const tls = tlsTo(contact, options.tls);
+  const question = `is this its port for clients, ${tls === undefined ? 'without' : 'with'} TLS?`;
+  const exchange = await TcpExchange.open(contact.to, timeoutMs, { signal, tls, question });
+  try {
+    const view = parseClusterView(await listNodes(exchange, place, options), contact.to);
+    if (view === undefined) {
+      const text = `${place} does not answer like a node of a Redis Cluster: ${question}`;
+      throw new HearsayError('BAD_ANSWER', text);
+    }
+    if (contact.id === undefined || contact.id === view.from) return view;
+    throw new HearsayError('BAD_ANSWER', `another node than before answers at ${place}`);
+  } finally {
+    exchange.close();
+  }
+}
+
+async function listNodes(
+  exchange: TcpExchange,
+  place: string,
+  { username, password }: AskNodeOptions,
+): Promise<string> {
+  const login = password === undefined ? [] : [['AUTH', username ?? [], password].flat()];
+  // One write: after a node has refused the first one and closed, a second one would hide why.
+  exchange.write(encodeCommands([...login, ['CLUSTER', 'NODES']]));
+  // A node without a password refuses AUTH with an unknown error, and answers the next command.
+  if (password !== undefined) await readText(exchange, place);
+  return readText(exchange, place);
+}
+
+/**
+ * Returns an empty text instead of an unknown error, and of a reply that is not from Redis.
+ *
+ * @throws HearsayError for a known error
+ */
+async function readText(exchange: TcpExchange, place: string): Promise<string> {
+  const reply = await readReply(exchange);
+  if (reply?.isError !== true) return reply?.text ?? '';
+  const refusal = refusalOf(place, reply.text);
+  if (refusal !== undefined) throw refusal;
+  return '';
+}
+
+/** The certificate must be for the address or for the host name that the node announces. */
+function tlsTo(
+  { to, hostName }: Contact,
+  tls: ConnectionOptions | undefined,
+): ConnectionOptions | undefined {
+  if (tls?.servername !== undefined || hostName === '' || isIP(hostName) > 0) return tls;
+  return (
+    tls && {
+      ...tls,
+      servername: hostName,
+      checkServerIdentity: (name, certificate) =>
+        nodeTls().checkServerIdentity(name, certificate) &&
+        nodeTls().checkServerIdentity(to.host, certificate),
+    }
+  );
+}

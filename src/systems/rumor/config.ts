@@ -1,0 +1,71 @@
+import { K_MAX, STOP_RULES, stopRule, type StopRuleName } from './stop-rule.ts';
+import { UsageError, type Address } from '../../core/index.ts';
+import { checkConfig } from '../check-config.ts';
+
+export const RUMOR_MODES = ['push', 'pull', 'push-pull'] as const;
+
+/**
+ * `push`: nodes that spread the news send it. `pull`: all nodes ask for it. `push-pull`: those that
+ * spread it send it, the others ask.
+ */
+export type RumorMode = (typeof RUMOR_MODES)[number];
+
+export interface RumorConfig {
+  readonly name: string;
+  /** Not used, because all nodes know each other. */
+  readonly seeds: readonly Address[];
+  readonly mode: RumorMode;
+  /** Number of nodes that a node contacts in each round. */
+  readonly fanout: number;
+  /** Time from one round to the next, in milliseconds. */
+  readonly intervalMs: number;
+  /** When a node stops to spread the news. */
+  readonly stop: StopRuleName;
+  /** Parameter of the stop rule. Rules without one ignore it. */
+  readonly k: number;
+  /** Fraction of messages with room for the news, if they carry a sample of what is known. */
+  readonly room: number;
+  /**
+   * Makes the assumptions of the formulas: all rounds start together, and contacts are drawn with
+   * replacement from all nodes, including the sender. Default: rounds start at random times, and
+   * contacts are different other nodes.
+   */
+  readonly asInTheory: boolean;
+}
+
+/** Gossip of memberlist in a cluster of 100 to 999 nodes: 4 times the number of digits. */
+export const RUMOR_DEFAULTS: Omit<RumorConfig, 'name'> = {
+  seeds: [],
+  mode: 'push',
+  fanout: 3,
+  intervalMs: 200,
+  stop: 'transmit-limited',
+  k: 12,
+  room: 1,
+  asInTheory: false,
+};
+
+/**
+ * Completes the given options with defaults.
+ *
+ * @throws UsageError BAD_OPTION
+ */
+export function rumorConfig(given: Partial<RumorConfig> & { readonly name: string }): RumorConfig {
+  const config = checkConfig({ ...RUMOR_DEFAULTS, ...given }, RANGES);
+  checkChoice('mode', config.mode, RUMOR_MODES);
+  checkChoice('stop', config.stop, STOP_RULES);
+  stopRule(config.stop, config.k);
+  return config;
+}
+
+function checkChoice(option: string, value: string, choices: readonly string[]): void {
+  if (choices.includes(value)) return;
+  throw new UsageError('BAD_OPTION', `${option}: give one of ${choices.join(', ')}, not ${value}`);
+}
+
+const RANGES = {
+  fanout: [1, 1000],
+  intervalMs: [1, 3_600_000],
+  k: [1, K_MAX],
+  room: [0.001, 1],
+} as const;

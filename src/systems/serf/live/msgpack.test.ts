@@ -1,0 +1,52 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { ByteReader, ByteWriter } from '../../../core/index.ts';
+import { pack, Struct, unpack, type Packable } from './msgpack.ts';
+
+function packed(value: Packable): Uint8Array {
+  const to = new ByteWriter();
+  pack(value, to);
+  return to.copy();
+}
+
+test('a struct keeps its fields, and a missing one is zero', () => {
+  const struct = Struct.read(
+    new ByteReader(
+      packed({ Port: 7946, Time: 15e9, Name: 'é', Addr: Uint8Array.of(1, 2), On: true }),
+    ),
+  );
+  expect([struct.number('Port'), struct.number('Time'), struct.text('Name')]).toEqual([
+    7946,
+    15e9,
+    'é',
+  ]);
+  expect([...struct.bytes('Addr'), struct.flag('On')]).toEqual([1, 2, true]);
+  expect([struct.number('None'), struct.text('None'), struct.flag('Port')]).toEqual([0, '', false]);
+});
+
+test('all lengths of text, lists and maps survive', () => {
+  for (const length of [0, 15, 16, 31, 32, 65_535, 65_536]) {
+    const names = Array.from({ length }, (_, i) => String(i));
+    const lists = unpack(new ByteReader(packed(names.map(Number))));
+    expect(lists).toEqual(names.map(Number));
+    const map = unpack(
+      new ByteReader(packed(Object.fromEntries(names.map((name) => [name, null])))),
+    );
+    expect(map).toHaveProperty('size', length);
+    expect(unpack(new ByteReader(packed('x'.repeat(length))))).toHaveLength(length);
+  }
+});
+
+test('the forms of newer versions are read: bin, str 8, signed and floating numbers', () => {
+  const read = (hex: string) => unpack(new ByteReader(Buffer.from(hex, 'hex')));
+  expect([read('c40161'), read('d90161')]).toEqual([Uint8Array.of(97), Uint8Array.of(97)]);
+  expect([read('d0ff'), read('ff'), read('d3ffffffffffffffff')]).toEqual([-1, -1, -1]);
+  expect([read('cb3ff8000000000000'), read('cf0000000100000000')]).toEqual([1.5, 2 ** 32]);
+});
+
+test('random and deeply nested input fails the reader, and never throws', () => {
+  fc.assert(fc.property(fc.uint8Array(), (data) => void unpack(new ByteReader(data))));
+  const nested = new ByteReader(new Uint8Array(100_000).fill(0x91));
+  unpack(nested);
+  expect(nested.ok).toBe(false);
+});

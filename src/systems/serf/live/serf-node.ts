@@ -1,0 +1,222 @@
+import { EventStream } from '../../../features/kit/event-stream.ts';
+import { UsageError, type Address, type HostEvent } from '../../../core/index.ts';
+import type { SerfEnv } from '../env.ts';
+import type { SerfEvent, SerfQuery, SerfQueryAnswer } from '../messages.ts';
+import type { SerfProtocol } from '../protocol.ts';
+import type { ObservedMember } from '../../observe/observed-member.ts';
+import { TypedEvents } from '../../observe/typed-events.ts';
+import { encodeTags } from './tags.ts';
+
+/** Event that a member of the cluster has published. */
+export interface SerfUserEvent {
+  readonly name: string;
+  readonly payload: Uint8Array;
+}
+
+/** Returns the answer, or nothing. */
+export type SerfQueryHandler = (query: SerfUserEvent) => SerfReply | Promise<SerfReply>;
+type SerfReply = string | Uint8Array | undefined | void;
+
+export interface SerfAnswer {
+  /** Name of the member. */
+  readonly from: string;
+  readonly payload: Uint8Array;
+}
+
+interface SerfMemberEvent {
+  readonly member: ObservedMember;
+}
+
+/** Events by type. */
+export interface SerfNodeEvents {
+  'member-joined': SerfMemberEvent;
+  /** A member that had failed or left is back. */
+  'member-rejoined': SerfMemberEvent;
+  'member-suspected': SerfMemberEvent;
+  'member-refuted': SerfMemberEvent;
+  'member-failed': SerfMemberEvent;
+  'member-left': SerfMemberEvent;
+  /** Its tags have changed. */
+  'member-updated': SerfMemberEvent;
+  'user-event': SerfUserEvent;
+  /** Invalid input was dropped, `count` times since the last such event. */
+  rejected: { readonly reason: string; readonly source: string; readonly count: number };
+  /** The handler of a query threw, or its answer is too long. The query gets no answer. */
+  'answer-failed': { readonly name: string; readonly error: unknown };
+  /** Another node at this address uses the same name. Rename one of them. */
+  'name-conflict': { readonly address: Address };
+  /** The node has left or stopped. `error` is set if it did not leave by itself. */
+  closed: { readonly error?: unknown };
+}
+
+/** Runs the protocol. */
+export interface SerfNodeHost {
+  readonly isStopped: boolean;
+  readonly members: readonly ObservedMember[];
+  member(name: string): ObservedMember | undefined;
+  /** @throws UsageError NOT_RUNNING */
+  call<R>(command: (protocol: SerfProtocol, env: SerfEnv) => R): R;
+  on(listener: (event: SerfEvent | HostEvent) => void): void;
+  /** True if this node may answer the query. */
+  isForThis(query: SerfQuery): boolean;
+  /** Answers a query of Serf itself. Returns undefined for others. */
+  answerOwnQuery(name: string, payload: Uint8Array): Uint8Array | undefined;
+}
+
+/** Limits of Serf, in bytes. */
+const EVENT_BYTES_MAX = 512;
+const QUERY_BYTES_MAX = 1024;
+const TAGS_BYTES_MAX = 512;
+const QUERY_MS = 15_000;
+const OWN_PREFIX = '_serf_';
+
+/** This process as a member of a Serf cluster. */
+export class SerfNode extends TypedEvents<SerfNodeEvents> {
+  readonly name: string;
+  readonly address: Address;
+  readonly #host: SerfNodeHost;
+  readonly #versions: Uint8Array;
+  readonly #handlers = new Map<string, SerfQueryHandler>();
+  readonly #queries = new Map<number, EventStream<SerfAnswer>>();
+
+  constructor(host: SerfNodeHost, name: string, address: Address, versions: Uint8Array) {
+    super();
+    this.name = name;
+    this.address = address;
+    this.#host = host;
+    this.#versions = versions;
+    host.on((event) => this.#handleEvent(event));
+  }
+
+  /** All known members, this node too. */
+  get members(): readonly ObservedMember[] {
+    return this.#host.members;
+  }
+
+  /** Publishes an event to all members. @throws UsageError EVENT_TOO_LARGE or NOT_RUNNING */
+  publish(name: string, payload: string | Uint8Array = ''): void {
+    const bytes = Buffer.from(payload);
+    if (Buffer.byteLength(name) + bytes.length > EVENT_BYTES_MAX)
+      throw new UsageError('EVENT_TOO_LARGE', 'Serf allows 512 bytes for name and payload');
+    this.#host.call((protocol, env) =>
+      protocol.messages.publish(env, name, bytes.toString('latin1')),
+    );
+  }
+
+  /**
+   * Asks all members. The answers arrive until the timeout, 15 s by default.
+   *
+   * @throws UsageError QUERY_TOO_LARGE or NOT_RUNNING
+   */
+  query(
+    name: string,
+    payload: string | Uint8Array = '',
+    timeoutMs = QUERY_MS,
+  ): AsyncIterable<SerfAnswer> {
+    const bytes = Buffer.from(payload);
+    if (Buffer.byteLength(name) + bytes.length > QUERY_BYTES_MAX)
+      throw new UsageError('QUERY_TOO_LARGE', 'Serf allows 1024 bytes for name and payload');
+    const answers = new EventStream<SerfAnswer>({ bufferMax: Infinity });
+    const text = bytes.toString('latin1');
+    const id = this.#host.call((protocol, env) => protocol.messages.ask(env, name, text));
+    this.#queries.set(id, answers);
+    setTimeout(() => {
+      this.#queries.delete(id);
+      answers.end();
+    }, timeoutMs).unref();
+    return answers as AsyncIterable<SerfAnswer>;
+  }
+
+  /** Answers queries with this name. */
+  answer(name: string, handler: SerfQueryHandler): void {
+    if (name.startsWith(OWN_PREFIX))
+      throw new UsageError('BAD_OPTION', `${name}: Serf itself uses names with ${OWN_PREFIX}`);
+    if (this.#handlers.has(name))
+      throw new UsageError('HANDLER_TAKEN', `another handler answers ${name}`);
+    this.#handlers.set(name, handler);
+  }
+
+  /** Announces other tags. @throws UsageError TAGS_TOO_LARGE or NOT_RUNNING */
+  setTags(tags: Readonly<Record<string, string>>): void {
+    const meta = metaOf(tags, this.#versions);
+    this.#host.call((protocol) => protocol.setMeta(meta));
+  }
+
+  /** Leaves the cluster. Resolves when this node has stopped, after 2 s. */
+  async leave(): Promise<void> {
+    if (this.#host.isStopped) return;
+    const closed = new Promise((resolve) => {
+      this.once('closed', resolve);
+    });
+    this.#host.call((protocol, env) => protocol.leave(env));
+    await closed;
+  }
+
+  #handleEvent(event: SerfEvent | HostEvent): void {
+    switch (event.type) {
+      case 'user-event': {
+        const { name, payload } = event.event;
+        this.emit('user-event', { name, payload: Buffer.from(payload, 'latin1') });
+        return;
+      }
+      case 'query':
+        this.#answerQuery(event.query).catch((error: unknown) => {
+          this.emit('answer-failed', { name: event.query.name, error });
+        });
+        return;
+      case 'query-answer':
+        return this.#handleAnswer(event);
+      case 'member-updated':
+        return this.#tell(event.type, event.name);
+      case 'name-conflict':
+        this.emit(event.type, { address: event.address });
+        return;
+      case 'rejected': {
+        const { reason, source, count } = event;
+        this.emit('rejected', { reason, source, count });
+        return;
+      }
+      case 'stopped':
+        this.emit('closed', {});
+        return;
+      case 'failed':
+        this.emit('closed', { error: event.error });
+        return;
+      default:
+        if ('member' in event) this.#tell(event.type, event.member.name);
+    }
+  }
+
+  #tell(type: `member-${string}` & keyof SerfNodeEvents, name: string): void {
+    const member = this.#host.member(name);
+    if (member !== undefined) this.emit(type, { member });
+  }
+
+  #handleAnswer({ id, isAck, name, payload }: SerfQueryAnswer): void {
+    if (isAck) return;
+    this.#queries.get(id)?.push({ from: name, payload: Buffer.from(payload, 'latin1') });
+  }
+
+  async #answerQuery(query: SerfQuery): Promise<void> {
+    if (!this.#host.isForThis(query)) return;
+    const { name } = query;
+    const payload = Buffer.from(query.payload, 'latin1');
+    const handler = this.#handlers.get(name);
+    const result = this.#host.answerOwnQuery(name, payload) ?? (await handler?.({ name, payload }));
+    if (typeof result === 'undefined' || this.#host.isStopped) return;
+    const bytes = Buffer.from(result);
+    if (bytes.length > QUERY_BYTES_MAX)
+      throw new UsageError('QUERY_TOO_LARGE', 'Serf allows 1024 bytes for an answer');
+    this.#host.call((protocol, env) =>
+      protocol.messages.answer(env, query, bytes.toString('latin1')),
+    );
+  }
+}
+
+/** @throws UsageError TAGS_TOO_LARGE */
+export function metaOf(tags: Readonly<Record<string, string>>, versions: Uint8Array): Uint8Array {
+  const encoded = encodeTags(tags);
+  if (encoded.length > TAGS_BYTES_MAX)
+    throw new UsageError('TAGS_TOO_LARGE', 'Serf allows 512 bytes for all tags of a member');
+  return Uint8Array.of(versions.length, ...versions, ...encoded);
+}
