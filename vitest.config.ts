@@ -1,18 +1,19 @@
 import { defineConfig } from 'vitest/config';
 
 /** Tests that open sockets or start processes. */
-const live = [
-  'src/{live,adapters,agent,cli,lab/cli,systems/observe,systems/*/live}/**/*.test.ts',
-  'test/{live,peers,hostile/live,web}/**/*.test.ts',
+const liveFolders = [
+  'src/{live,adapters,agent,cli,lab/cli,systems/observe,systems/*/live}/**/',
+  'test/{live,*/live,adapters,agent,package,released,web}/**/',
 ];
+const live = [...liveFolders.map((folder) => `${folder}*.test.ts`), 'test/examples.test.ts'];
 /** Searches, mutations and chaos that take minutes: `npm run test:long`. */
 const long = '{src,test,bench}/**/*.long.test.ts';
-const longLive = 'test/live/**/*.long.test.ts';
+const longLive = liveFolders.map((folder) => `${folder}*.long.test.ts`);
 /** Real programs that start slowly or are hard to install: `npm run test:peers`. */
-const peers = 'test/peers/**/*.peers.test.ts';
+const peers = 'test/**/*.peers.test.ts';
 
 const common = {
-  setupFiles: ['test/seed.ts'],
+  setupFiles: ['test/support/seed.ts'],
   // Selects English texts.
   env: { LC_ALL: 'C.UTF-8' },
   // A test that needs longer hangs, because a busy machine is slower by a factor of ten at most.
@@ -44,11 +45,11 @@ export default defineConfig({
         },
       },
       { test: { name: 'live', include: live, exclude: [long, peers], ...last } },
-      { test: { name: 'long', include: [long], exclude: [longLive], ...first } },
+      { test: { name: 'long', include: [long], exclude: longLive, ...first } },
       {
         test: {
           name: 'long-live',
-          include: [longLive],
+          include: longLive,
           ...last,
           maxWorkers: 1,
           sequence: { groupOrder: 2 },

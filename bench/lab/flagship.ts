@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { median, SimulatorBenchmark, sorted } from '../../src/entries/lab.ts';
-import { count, seeds, type BenchOptions, type Measurement } from '../measurement.ts';
+import { count, seeds, type BenchOptions, type Measurement } from '../support/measurement.ts';
 
 const [NODES, SECONDS, LOSS, CRASHES] = [2000, 60, 0.05, 10];
 

@@ -7,7 +7,13 @@ import { HealingTime } from '../../src/lab/scenario/healing-time.ts';
 import { SpreadTracker } from '../../src/lab/scenario/spread-tracker.ts';
 import { statusChangeOf, type DesignEvent } from '../../src/lab/adapters/status-change.ts';
 import { parseScenario, runScenario, type ObservedRun } from '../../src/entries/sim.ts';
-import { count, seconds, seeds, type BenchOptions, type Measurement } from '../measurement.ts';
+import {
+  count,
+  seconds,
+  seeds,
+  type BenchOptions,
+  type Measurement,
+} from '../support/measurement.ts';
 
 const NODES = 20;
 /** Longer than the slowest detection. */

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { median, sorted } from '../../src/entries/lab.ts';
 import { LatencySimulation } from '../../src/lab/rumor/latency-simulation.ts';
 import { stopRule } from '../../src/systems/rumor/stop-rule.ts';
-import { buildReleased, hasReleasedCommit } from '../../test/live/released/build.ts';
-import { CpuLoad } from '../cpu-load.ts';
-import { count, seeds, type BenchOptions, type Measurement } from '../measurement.ts';
+import { buildReleased, hasReleasedCommit } from '../../test/released/build.ts';
+import { CpuLoad } from '../support/cpu-load.ts';
+import { count, seeds, type BenchOptions, type Measurement } from '../support/measurement.ts';
 
 const NODES = 1_000_000;
 

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { median, sorted } from '../../src/entries/lab.ts';
-import { count, seconds, type BenchOptions, type Measurement } from '../measurement.ts';
+import { count, seconds, type BenchOptions, type Measurement } from '../support/measurement.ts';
 
 const CHECKS = [
   { type: 'completeness', boundMs: '30s' },

@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { startProcess, type RealProgram } from '../../test/peers/program-process.ts';
+import { startProcess, type RealProgram } from '../../test/systems/live/program-process.ts';
 import { cassandraArguments, STORAGE_PORT } from './cassandra-options.ts';
 import { printedLine } from './printed-line.ts';
 import type { RealCluster, Sample } from './real-cluster.ts';

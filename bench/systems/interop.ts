@@ -4,8 +4,8 @@ import { joinSerf } from '../../src/systems/serf/live/join-serf.ts';
 import { observeCluster } from '../../src/systems/observe/observe-cluster.ts';
 import type { ObserveOptions } from '../../src/systems/observe/observe-options.ts';
 import { median, sorted } from '../../src/entries/lab.ts';
-import { startProcess, until, type RealProgram } from '../../test/peers/program-process.ts';
-import type { BenchOptions, Measurement } from '../measurement.ts';
+import { startProcess, until, type RealProgram } from '../../test/systems/live/program-process.ts';
+import type { BenchOptions, Measurement } from '../support/measurement.ts';
 import { REDIS_PORT, RedisServers } from './redis-cluster.ts';
 
 const AGENTS = 10;

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { encodeCommands, readReply } from '../../src/systems/redis-cluster/live/resp.ts';
 import { TcpExchange } from '../../src/systems/observe/tcp-exchange.ts';
-import { startProcess, until, type RealProgram } from '../../test/peers/program-process.ts';
+import { startProcess, until, type RealProgram } from '../../test/systems/live/program-process.ts';
 import { programVersion, type RealCluster, type Sample } from './real-cluster.ts';
 import { sentBytesPerSecond } from './sent-bytes.ts';
 

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { startProcess, until, type RealProgram } from '../../test/peers/program-process.ts';
+import { startProcess, until, type RealProgram } from '../../test/systems/live/program-process.ts';
 import { printedLine } from './printed-line.ts';
 import { programVersion, type RealCluster, type Sample } from './real-cluster.ts';
 import { requestJoin } from './serf-rpc.ts';

@@ -1,7 +1,13 @@
 /** Compares the models of other systems with the real programs. */
 import { median, sorted } from '../../src/entries/lab.ts';
 import type { Samples } from '../lab/reality.ts';
-import { count, seconds, seeds, type BenchOptions, type Measurement } from '../measurement.ts';
+import {
+  count,
+  seconds,
+  seeds,
+  type BenchOptions,
+  type Measurement,
+} from '../support/measurement.ts';
 import { record } from './record.ts';
 import { readRecordings, saveRecording } from './recordings.ts';
 import { simulate } from './simulated.ts';

@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
 import { request } from 'node:http';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { Agents } from '../../test/agents.ts';
-import { FakeDns } from '../../test/live/fake-dns.ts';
-import { silentAddress } from '../../test/silent-address.ts';
+import { Agents } from '../../test/agent/agents.ts';
+import { FakeDns } from '../../test/live/discovery/fake-dns.ts';
+import { silentAddress } from '../../test/support/silent-address.ts';
 import { HearsayClient } from '../entries/client.ts';
 import { ControlClient } from './control-client.ts';
 

@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { root } from '../../test/ensure-built.ts';
-import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { root } from '../../test/support/ensure-built.ts';
+import { temporaryFolder } from '../../test/support/temporary-folder.ts';
 import { UsageError } from '../core/index.ts';
 import { checkOptions } from '../cluster/options/options-schema.ts';
 import { ConfigFile } from './config-file.ts';

@@ -4,7 +4,7 @@ import { createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, test, vi } from 'vitest';
-import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { temporaryFolder } from '../../test/support/temporary-folder.ts';
 import { SILENT } from '../core/logger.ts';
 import { isListening } from '../live/disk/lock-socket.ts';
 import { ControlSocket, listenOn } from './control-socket.ts';

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
-import { Agents } from '../../test/agents.ts';
+import { Agents } from '../../test/agent/agents.ts';
 import type { ControlClient } from './control-client.ts';
 import type { QueryNotice, QueryRequest } from '../entries/client.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { Agents } from '../../test/agents.ts';
-import { worldCluster } from '../../test/world-cluster.ts';
+import { Agents } from '../../test/agent/agents.ts';
+import { worldCluster } from '../../test/support/world-cluster.ts';
 import { listZones } from './listed-zones.ts';
 
 const agents = new Agents();

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Agents } from '../../test/agents.ts';
+import { Agents } from '../../test/agent/agents.ts';
 import type { HistoryEntry } from '../entries/client.ts';
 import { answerView } from './member-views.ts';
 

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { pathToFileURL } from 'node:url';
 import { expect, test, vi } from 'vitest';
-import { ensureBuilt, root } from '../../test/ensure-built.ts';
-import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { ensureBuilt, root } from '../../test/support/ensure-built.ts';
+import { temporaryFolder } from '../../test/support/temporary-folder.ts';
 import { ShellCommand, type CommandOptions } from './shell-command.ts';
 
 const folder = temporaryFolder();

@@ -2,7 +2,7 @@ import { Command } from 'commander';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, test, vi } from 'vitest';
-import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { temporaryFolder } from '../../test/support/temporary-folder.ts';
 import { joinOptionsOf } from '../agent/agent-options.ts';
 import { checkOptions } from '../cluster/options/options-schema.ts';
 import { withAgentOptions, type AgentFlags } from './agent-options.ts';

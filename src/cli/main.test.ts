@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { expect, test } from 'vitest';
-import { firstLine, Program } from '../../test/program.ts';
-import { silentAddress } from '../../test/silent-address.ts';
+import { firstLine, Program } from '../../test/support/program.ts';
+import { silentAddress } from '../../test/support/silent-address.ts';
 import { ControlClient } from '../agent/control-client.ts';
 
 const program = new Program();

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { expect, test } from 'vitest';
 import { stringify } from 'yaml';
-import { Program } from '../../test/program.ts';
-import { silentAddress } from '../../test/silent-address.ts';
+import { Program } from '../../test/support/program.ts';
+import { silentAddress } from '../../test/support/silent-address.ts';
 import { ControlClient } from '../agent/control-client.ts';
 import { parseSecret } from '../entries/net.ts';
 

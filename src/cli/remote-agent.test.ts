@@ -2,9 +2,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { createCertificate } from '../../test/peers/certificate.ts';
-import { Program } from '../../test/program.ts';
-import { skipWithout } from '../../test/required-tool.ts';
+import { createCertificate } from '../../test/systems/live/certificate.ts';
+import { Program } from '../../test/support/program.ts';
+import { skipWithout } from '../../test/support/required-tool.ts';
 
 const program = new Program();
 const TOKEN = 'r'.repeat(32);

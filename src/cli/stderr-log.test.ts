@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { Program } from '../../test/program.ts';
+import { Program } from '../../test/support/program.ts';
 import { logEvent } from '../cluster/events/log-event.ts';
 import { StderrLog } from './stderr-log.ts';
 

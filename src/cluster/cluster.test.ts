@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { SimulatedWorld } from '../../test/simulation/simulated-world.ts';
+import { SimulatedWorld } from '../../test/support/simulated-world.ts';
 import { HearsayError } from '../core/index.ts';
 import { Cluster } from './cluster.ts';
 import type { ClusterEvent } from './events/events.ts';

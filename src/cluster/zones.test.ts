@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { worldCluster } from '../../test/world-cluster.ts';
+import { worldCluster } from '../../test/support/world-cluster.ts';
 import { checkOptions } from './options/options-schema.ts';
 
 const ZONED = { tags: { zone: 'east' }, tuning: { zones: true, zoneRelays: 2 } };

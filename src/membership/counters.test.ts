@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { IsolatedNode } from '../../test/isolated-node.ts';
+import { IsolatedNode } from '../../test/support/isolated-node.ts';
 
 test('suspicions, confirmations, refutations and deaths from others are counted', () => {
   const world = new IsolatedNode().startAmong('b', 'c', 'd');

@@ -1,6 +1,6 @@
 /** Bugs that the search over random faults has found, each reduced to one node. */
 import { expect, test } from 'vitest';
-import { IsolatedNode } from '../../test/isolated-node.ts';
+import { IsolatedNode } from '../../test/support/isolated-node.ts';
 import { encodeGeneration } from './saved-records.ts';
 
 const DAY_MS = 86_400_000;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { LargeCluster } from '../../test/large-cluster.ts';
+import { LargeCluster } from '../../test/membership/large-cluster.ts';
 import { hearsayAdapter } from '../lab/adapters/hearsay.ts';
 import { addressOf } from '../entries/sim.ts';
 import type { HearsayMessage } from './messages.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { UsageError } from '../core/index.ts';
-import { IsolatedNode } from '../../test/isolated-node.ts';
+import { IsolatedNode } from '../../test/support/isolated-node.ts';
 
 const CALM = {
   probeIntervalMs: 1_000_000,

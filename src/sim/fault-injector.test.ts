@@ -4,7 +4,7 @@ import {
   send,
   sendReliably,
   type ScriptedConfig,
-} from '../../test/simulation/scripted-design.ts';
+} from '../../test/sim/scripted-design.ts';
 import { ANYONE } from '../core/index.ts';
 import { Simulation } from './simulation.ts';
 

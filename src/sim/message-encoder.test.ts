@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { scriptedDesign, send, type ScriptedHost } from '../../test/simulation/scripted-design.ts';
+import { scriptedDesign, send, type ScriptedHost } from '../../test/sim/scripted-design.ts';
 import type { Corrupt } from './message-encoder.ts';
 import { Simulation } from './simulation.ts';
 

@@ -3,7 +3,7 @@ import {
   ScriptedProtocol,
   scriptedDesign,
   type ScriptedConfig,
-} from '../../test/simulation/scripted-design.ts';
+} from '../../test/sim/scripted-design.ts';
 import { Simulation } from './simulation.ts';
 
 class Tidy extends ScriptedProtocol {

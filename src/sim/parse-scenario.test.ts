@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { pinger } from '../../test/simulation/pinger.ts';
+import { pinger } from '../../test/sim/pinger.ts';
 import { LATENCY_DEFAULT, parseScenario } from './parse-scenario.ts';
 import { scenarioDesign } from './run-scenario.ts';
 import type { ScenarioFault } from './scenario.ts';

@@ -1,9 +1,5 @@
 import { expect, test } from 'vitest';
-import {
-  scriptedDesign,
-  send,
-  type ScriptedConfig,
-} from '../../test/simulation/scripted-design.ts';
+import { scriptedDesign, send, type ScriptedConfig } from '../../test/sim/scripted-design.ts';
 import { ANYONE, NOBODY, type Peer } from '../core/index.ts';
 import { Simulation } from './simulation.ts';
 

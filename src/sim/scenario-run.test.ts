@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { scriptedDesign } from '../../test/simulation/scripted-design.ts';
+import { scriptedDesign } from '../../test/sim/scripted-design.ts';
 import { parseScenario } from './parse-scenario.ts';
 import { runScenario, scenarioDesign } from './run-scenario.ts';
 

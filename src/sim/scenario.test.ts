@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { pinger } from '../../test/simulation/pinger.ts';
-import { scriptedDesign } from '../../test/simulation/scripted-design.ts';
+import { pinger } from '../../test/sim/pinger.ts';
+import { scriptedDesign } from '../../test/sim/scripted-design.ts';
 import { parseScenario } from './parse-scenario.ts';
 import { parseReplay, recordReplay, runReplay } from './replay.ts';
 import { runScenario, scenarioDesign } from './run-scenario.ts';

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { pinger, type PingerConfig, type PingerEvent } from '../../test/simulation/pinger.ts';
-import { scriptedDesign, send, type ScriptedEnv } from '../../test/simulation/scripted-design.ts';
+import { pinger, type PingerConfig, type PingerEvent } from '../../test/sim/pinger.ts';
+import { scriptedDesign, send, type ScriptedEnv } from '../../test/sim/scripted-design.ts';
 import { ANYONE, coverageMark, NOBODY } from '../core/index.ts';
 import { RunError } from './run-error.ts';
 import { Simulation, type SimulationOptions } from './simulation.ts';

@@ -1,7 +1,7 @@
 /** Limits for data that other nodes can create in a node's memory. Rejections are counted. */
 import { expect, test } from 'vitest';
 import type { MemberUpdate } from '../../src/membership/members/member-info.ts';
-import { IsolatedNode, timersSet } from '../isolated-node.ts';
+import { IsolatedNode, timersSet } from '../support/isolated-node.ts';
 
 const CALM = {
   probeIntervalMs: 100_000,

@@ -4,7 +4,7 @@ import { RouteBook } from '../../src/core/transport/route-book.ts';
 import { Xoshiro128, ByteReader, ByteWriter } from '../../src/core/index.ts';
 import { hearsay, type HearsayMessage } from '../../src/entries/designs/hearsay.ts';
 import { withoutBody } from '../../src/features/topics/published-event.ts';
-import { IsolatedNode } from '../isolated-node.ts';
+import { IsolatedNode } from '../support/isolated-node.ts';
 
 const ID = '0123456789abcdef';
 const book = new RouteBook({ permanent: true });

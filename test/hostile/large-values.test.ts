@@ -8,7 +8,7 @@ import type { Content, ContentReference } from '../../src/core/index.ts';
 import type { StateEntry } from '../../src/features/state/entry.ts';
 import type { HearsayMessage } from '../../src/entries/designs/hearsay.ts';
 import { pureCrypto } from '../../src/sim/sha256.ts';
-import { IsolatedNode } from '../isolated-node.ts';
+import { IsolatedNode } from '../support/isolated-node.ts';
 
 const NOTHING = new Uint8Array(0);
 

@@ -6,7 +6,7 @@
 import { expect, test } from 'vitest';
 import { hearsay, hearsayConfig, type HearsayEvent } from '../../src/entries/designs/hearsay.ts';
 import { Simulation } from '../../src/entries/sim.ts';
-import { publish, textOf } from '../topic-cluster.ts';
+import { publish, textOf } from '../topics/topic-cluster.ts';
 import { MessageForger } from './message-forger.ts';
 
 const NODES = 12;

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
 import { SCENARIO_DESIGNS } from '../../src/entries/lab.ts';
 import { parseReplay, runScenario } from '../../src/entries/sim.ts';
-import { BUILD_MS_MAX, ensureBuilt, root } from '../ensure-built.ts';
+import { BUILD_MS_MAX, ensureBuilt, root } from '../support/ensure-built.ts';
 import { compiled, occurrences, MutatedBuild } from './mutate.ts';
 import { MUTATIONS } from './mutations.ts';
 

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import type { Page } from 'playwright-core';
 import { expect, onTestFinished, test } from 'vitest';
 import { Agent } from '../../src/agent/agent.ts';
-import { accessibilityProblems, TestBrowser } from '../browser.ts';
-import { firstLine, Program } from '../program.ts';
+import { accessibilityProblems, TestBrowser } from './browser.ts';
+import { firstLine, Program } from '../support/program.ts';
 import { LargeCluster } from './large-cluster.ts';
 
 const program = new Program();

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import type { Page } from 'playwright-core';
 import { expect, test, type TestContext } from 'vitest';
 import { advanceToEnd, parseLink, PlaygroundRun } from '../../src/lab/playground/index.ts';
-import { accessibilityProblems, TestBrowser, type PageOptions } from '../browser.ts';
-import { firstLine, Program } from '../program.ts';
+import { accessibilityProblems, TestBrowser, type PageOptions } from './browser.ts';
+import { firstLine, Program } from '../support/program.ts';
 
 const browser = new TestBrowser();
 const program = new Program(); // Its processes end first.

@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { worldCluster } from '../../../test/world-cluster.ts';
+import { worldCluster } from '../../../test/support/world-cluster.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { SharedTags } from './shared-tags.ts';
 import { hashTag, nowMs, slotOf, TagTable } from './tag-table.ts';

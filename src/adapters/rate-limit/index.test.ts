@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { worldCluster } from '../../../test/world-cluster.ts';
+import { worldCluster } from '../../../test/support/world-cluster.ts';
 import { createStore, type RateLimitStoreOptions } from './index.ts';
 
 const KEY = 'hearsay/rate-limit/default';

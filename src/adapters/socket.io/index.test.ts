@@ -1,6 +1,6 @@
 import { Server } from 'socket.io';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { worldCluster } from '../../../test/world-cluster.ts';
+import { worldCluster } from '../../../test/support/world-cluster.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { encodeBinaryJson } from './binary-json.ts';
 import { MessageChunks } from './chunks.ts';

@@ -2,7 +2,7 @@
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
-import { Agents } from '../../../test/agents.ts';
+import { Agents } from '../../../test/agent/agents.ts';
 import { HearsayClient } from './hearsay-client.ts';
 
 const agents = new Agents();

@@ -2,9 +2,9 @@
 import { once } from 'node:events';
 import { request } from 'node:http';
 import { expect, test } from 'vitest';
-import { Agents } from '../../../test/agents.ts';
-import { createCertificate } from '../../../test/peers/certificate.ts';
-import { skipWithout } from '../../../test/required-tool.ts';
+import { Agents } from '../../../test/agent/agents.ts';
+import { createCertificate } from '../../../test/systems/live/certificate.ts';
+import { skipWithout } from '../../../test/support/required-tool.ts';
 import { HearsayClient } from '../../entries/client.ts';
 import { tlsFetch } from '../node-fetch.ts';
 

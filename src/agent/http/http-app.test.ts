@@ -2,7 +2,7 @@
 import { request } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { expect, test } from 'vitest';
-import { Agents } from '../../../test/agents.ts';
+import { Agents } from '../../../test/agent/agents.ts';
 
 const agents = new Agents();
 

@@ -1,8 +1,8 @@
 import { spawnSync } from 'node:child_process';
 import { expect, test } from 'vitest';
-import { Agents } from '../../../test/agents.ts';
-import { skipWithout } from '../../../test/required-tool.ts';
-import { silentAddress } from '../../../test/silent-address.ts';
+import { Agents } from '../../../test/agent/agents.ts';
+import { skipWithout } from '../../../test/support/required-tool.ts';
+import { silentAddress } from '../../../test/support/silent-address.ts';
 import { ControlClient } from '../control-client.ts';
 
 const agents = new Agents();

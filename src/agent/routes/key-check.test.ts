@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Agents } from '../../../test/agents.ts';
+import { Agents } from '../../../test/agent/agents.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { HearsayClient } from '../../entries/client.ts';
 import type { Keys } from '../../live/keys/keys.ts';

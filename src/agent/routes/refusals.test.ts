@@ -1,6 +1,6 @@
 /** Requests that an agent refuses by HTTP, and its sentences. */
 import { expect, test } from 'vitest';
-import { Agents } from '../../../test/agents.ts';
+import { Agents } from '../../../test/agent/agents.ts';
 
 const agents = new Agents();
 

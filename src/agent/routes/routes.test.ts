@@ -1,6 +1,6 @@
 /** Each route on a real agent, against its own description. */
 import { expect, test } from 'vitest';
-import { Agents } from '../../../test/agents.ts';
+import { Agents } from '../../../test/agent/agents.ts';
 import { drawSecret } from '../../entries/net.ts';
 import { content } from './fields.ts';
 import { openApi } from './openapi.ts';

@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
 import { stringify } from 'yaml';
-import { temporaryFolder } from '../../../test/temporary-folder.ts';
+import { temporaryFolder } from '../../../test/support/temporary-folder.ts';
 import type { AgentOptions } from '../../agent/agent-options.ts';
 import { Agent } from '../../agent/agent.ts';
 import type { AgentConfig } from '../../agent/config-file.ts';

@@ -1,6 +1,6 @@
 /** `hearsay event` and `hearsay trace` as users run them. */
 import { expect, test } from 'vitest';
-import { Program } from '../../../test/program.ts';
+import { Program } from '../../../test/support/program.ts';
 
 const program = new Program();
 

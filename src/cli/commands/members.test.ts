@@ -2,7 +2,7 @@
 import { createInterface } from 'node:readline';
 import { once } from 'node:events';
 import { expect, test } from 'vitest';
-import { Program } from '../../../test/program.ts';
+import { Program } from '../../../test/support/program.ts';
 
 const program = new Program();
 

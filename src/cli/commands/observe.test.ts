@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { expect, test } from 'vitest';
-import { fakeMemberlist } from '../../../test/fake-memberlist.ts';
-import { Program } from '../../../test/program.ts';
+import { fakeMemberlist } from '../../../test/systems/live/fake-memberlist.ts';
+import { Program } from '../../../test/support/program.ts';
 
 const program = new Program();
 

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { Program } from '../../../test/program.ts';
+import { Program } from '../../../test/support/program.ts';
 
 const program = new Program();
 

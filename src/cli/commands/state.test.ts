@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { Program } from '../../../test/program.ts';
+import { Program } from '../../../test/support/program.ts';
 
 const program = new Program();
 const run = program.run.bind(program);

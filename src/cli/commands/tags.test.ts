@@ -1,6 +1,6 @@
 /** The command `tags` of the compiled program. */
 import { expect, test } from 'vitest';
-import { Program } from '../../../test/program.ts';
+import { Program } from '../../../test/support/program.ts';
 
 const program = new Program();
 const run = program.run.bind(program);

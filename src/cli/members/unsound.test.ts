@@ -1,6 +1,6 @@
 import { Command } from 'commander';
 import { expect, test } from 'vitest';
-import { worldCluster } from '../../../test/world-cluster.ts';
+import { worldCluster } from '../../../test/support/world-cluster.ts';
 import { MemberHistory } from '../../agent/member-history.ts';
 import { listedMembers } from '../../agent/routes/member-routes.ts';
 import type { AgentParts } from '../../agent/routes/route.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { IsolatedNode } from '../../../test/isolated-node.ts';
+import { IsolatedNode } from '../../../test/support/isolated-node.ts';
 import { NO_RANGE, type Query, type QueryAnswer } from './messages.ts';
 import type { QuerySpec } from './sent-queries.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { worldCluster } from '../../../test/world-cluster.ts';
+import { worldCluster } from '../../../test/support/world-cluster.ts';
 import type { Ring, RingMove } from './api.ts';
 
 const KEYS = Array.from({ length: 4000 }, (_, i) => `key-${i}`);

@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { worldCluster } from '../../../test/world-cluster.ts';
+import { worldCluster } from '../../../test/support/world-cluster.ts';
 
 const MIB = 2 ** 20;
 

@@ -1,7 +1,7 @@
 /** State and map in whole clusters. */
 import { expect, test } from 'vitest';
 import type { InlineValue, Value } from './value.ts';
-import { startStateCluster, nodeAt, type StateCluster } from '../../../test/state-cluster.ts';
+import { startStateCluster, nodeAt, type StateCluster } from '../../../test/state/state-cluster.ts';
 import { addressOf } from '../../sim/simulation.ts';
 import { hearsayConfig } from '../../membership/config.ts';
 

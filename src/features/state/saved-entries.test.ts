@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { IsolatedNode } from '../../../test/isolated-node.ts';
-import { pendingBytes } from '../../../test/state-cluster.ts';
+import { IsolatedNode } from '../../../test/support/isolated-node.ts';
+import { pendingBytes } from '../../../test/state/state-cluster.ts';
 import { bytesOf, type HeldValue, type InlineValue } from './value.ts';
 import { isContent, type LogRecord } from '../../core/index.ts';
 import { Simulation } from '../../entries/sim.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { IsolatedNode } from '../../../test/isolated-node.ts';
-import { nodeAt, startStateCluster } from '../../../test/state-cluster.ts';
+import { IsolatedNode } from '../../../test/support/isolated-node.ts';
+import { nodeAt, startStateCluster } from '../../../test/state/state-cluster.ts';
 import type { InlineValue } from './value.ts';
 
 const VALUE: InlineValue = { kind: 'json', bytes: Uint8Array.of(49) };

@@ -1,6 +1,11 @@
 /** Events in clusters with packet loss, crashes and partitions. */
 import { expect, test } from 'vitest';
-import { numberedEvents, publish, TopicCluster, type Node } from '../../../test/topic-cluster.ts';
+import {
+  numberedEvents,
+  publish,
+  TopicCluster,
+  type Node,
+} from '../../../test/topics/topic-cluster.ts';
 import type { HearsayEvent } from '../../membership/events.ts';
 import { makePublishedEvent } from './published-event.ts';
 

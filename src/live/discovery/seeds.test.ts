@@ -1,8 +1,8 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { FakeDns } from '../../../test/live/fake-dns.ts';
-import { temporaryFolder } from '../../../test/temporary-folder.ts';
+import { FakeDns } from '../../../test/live/discovery/fake-dns.ts';
+import { temporaryFolder } from '../../../test/support/temporary-folder.ts';
 import { watchNames } from './name-watch.ts';
 import { createNameResolver } from './name-resolver.ts';
 import { parseSeed } from '../../cluster/options/seed.ts';

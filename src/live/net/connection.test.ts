@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { openFrame, RAW_NODE_ID } from '../../../test/live/raw-peer.ts';
+import { openFrame, RAW_NODE_ID } from '../../../test/live/net/raw-peer.ts';
 import { RouteBook } from '../../core/transport/route-book.ts';
 import { Keyring } from '../../core/transport/keyring.ts';
 import { Xoshiro128, type SendFailure, encodeFrame, FrameKind } from '../../core/index.ts';

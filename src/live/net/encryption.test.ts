@@ -1,7 +1,7 @@
 /** Encrypted hosts on loopback, and a relay between them that has no key. */
 import { createSocket, type Socket } from 'node:dgram';
 import { afterEach, expect, test, vi } from 'vitest';
-import { EchoHost } from '../../../test/live/echo-host.ts';
+import { EchoHost } from '../../../test/live/net/echo-host.ts';
 import { ANYONE, type Address, portOf } from '../../core/index.ts';
 import { drawSecret, parseKey, parseSecret } from './secret.ts';
 

@@ -1,8 +1,8 @@
 /** Nodes with IPv4, IPv6 and both. */
 import { afterEach, expect, test } from 'vitest';
-import { EchoHost } from '../../../test/live/echo-host.ts';
-import { hasIpv6 } from '../../../test/live/ipv6.ts';
-import { skipWithout } from '../../../test/required-tool.ts';
+import { EchoHost } from '../../../test/live/net/echo-host.ts';
+import { hasIpv6 } from '../../../test/live/net/ipv6.ts';
+import { skipWithout } from '../../../test/support/required-tool.ts';
 import { ANYONE, ipOf, portOf } from '../../core/index.ts';
 import { ObservedAddresses } from './observed-addresses.ts';
 import { drawSecret } from './secret.ts';

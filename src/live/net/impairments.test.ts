@@ -1,5 +1,5 @@
 import { afterEach, expect, test } from 'vitest';
-import { EchoHost } from '../../../test/live/echo-host.ts';
+import { EchoHost } from '../../../test/live/net/echo-host.ts';
 import { Network } from '../../core/network/network.ts';
 import { ANYONE } from '../../core/index.ts';
 import { DelayLine } from './delay-line.ts';

@@ -1,6 +1,11 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { EchoHost } from '../../../test/live/echo-host.ts';
-import { echo, echoCodec, type EchoMessage, type EchoProtocol } from '../../../test/live/echo.ts';
+import { EchoHost } from '../../../test/live/net/echo-host.ts';
+import {
+  echo,
+  echoCodec,
+  type EchoMessage,
+  type EchoProtocol,
+} from '../../../test/live/net/echo.ts';
 import { RouteBook } from '../../core/transport/route-book.ts';
 import { ANYONE, UsageError, type Codec } from '../../core/index.ts';
 

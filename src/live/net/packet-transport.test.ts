@@ -1,8 +1,8 @@
 import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
 import { afterEach, expect, test, vi } from 'vitest';
-import { EchoHost } from '../../../test/live/echo-host.ts';
-import { dial } from '../../../test/live/raw-peer.ts';
+import { EchoHost } from '../../../test/live/net/echo-host.ts';
+import { dial } from '../../../test/live/net/raw-peer.ts';
 import {
   ANYONE,
   PACKET_BYTES_MAX,

@@ -3,7 +3,7 @@ import { readdirSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { once } from 'node:events';
 import { expect, test } from 'vitest';
-import { EchoHost } from '../../../test/live/echo-host.ts';
+import { EchoHost } from '../../../test/live/net/echo-host.ts';
 import { portOf } from '../../core/index.ts';
 import { closeSockets, isTransientError, openSockets } from './sockets.ts';
 

@@ -1,15 +1,15 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { afterEach, expect, test } from 'vitest';
-import { EchoHost } from '../../../test/live/echo-host.ts';
-import type { EchoEvent } from '../../../test/live/echo.ts';
+import { EchoHost } from '../../../test/live/net/echo-host.ts';
+import type { EchoEvent } from '../../../test/live/net/echo.ts';
 import {
   answerOpen,
   dial,
   openFrame,
   RawServer,
   RAW_NODE_ID,
-} from '../../../test/live/raw-peer.ts';
+} from '../../../test/live/net/raw-peer.ts';
 import {
   ANYONE,
   STREAM_QUEUE_BYTES_MAX,

@@ -2,7 +2,7 @@
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { afterEach, expect, test } from 'vitest';
-import { EchoHost } from '../../../test/live/echo-host.ts';
+import { EchoHost } from '../../../test/live/net/echo-host.ts';
 import { ANYONE, portOf } from '../../core/index.ts';
 import { drawSecret } from './secret.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { worldCluster } from '../../../test/world-cluster.ts';
+import { worldCluster } from '../../../test/support/world-cluster.ts';
 
 test('ten crashes at once are one change', async () => {
   const names = Array.from({ length: 40 }, (_, i) => `n${i}`);

@@ -1,6 +1,6 @@
 /** A node that was absent for longer than tombstones are kept. */
 import { expect, test } from 'vitest';
-import { IsolatedNode, timersSet } from '../../../test/isolated-node.ts';
+import { IsolatedNode, timersSet } from '../../../test/support/isolated-node.ts';
 
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { IsolatedNode } from '../../../test/isolated-node.ts';
-import { admit, lastPage, newcomer } from '../../../test/joining-node.ts';
+import { IsolatedNode } from '../../../test/support/isolated-node.ts';
+import { admit, lastPage, newcomer } from '../../../test/membership/joining-node.ts';
 
 const YEAR_MS = 365 * 86_400_000;
 

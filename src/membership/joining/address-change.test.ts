@@ -1,6 +1,6 @@
 /** New addresses of seeds and of this node. */
 import { expect, test } from 'vitest';
-import { IsolatedNode } from '../../../test/isolated-node.ts';
+import { IsolatedNode } from '../../../test/support/isolated-node.ts';
 
 test('seeds with new addresses replace the old ones and are contacted at once', () => {
   const world = new IsolatedNode({ seeds: [] }).startAmong('a');

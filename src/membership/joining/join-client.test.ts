@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { GENERATION_MAX } from '../members/member-info.ts';
 import type { Peer } from '../../core/index.ts';
-import { IsolatedNode, timersSet } from '../../../test/isolated-node.ts';
-import { admit, lastPage, newcomer, SEEDS } from '../../../test/joining-node.ts';
+import { IsolatedNode, timersSet } from '../../../test/support/isolated-node.ts';
+import { admit, lastPage, newcomer, SEEDS } from '../../../test/membership/joining-node.ts';
 import { encodeAddress, encodeGeneration, loadSaved } from '../saved-records.ts';
 
 function silent(world: IsolatedNode): boolean {

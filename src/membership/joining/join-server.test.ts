@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { GENERATION_MAX, type MemberInfo } from '../members/member-info.ts';
 import type { Peer, Status } from '../../core/index.ts';
-import { IsolatedNode } from '../../../test/isolated-node.ts';
+import { IsolatedNode } from '../../../test/support/isolated-node.ts';
 
 const CALM = {
   probeIntervalMs: 100_000,

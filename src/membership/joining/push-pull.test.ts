@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { ENVELOPE_BYTES, STREAM_BYTES_MAX } from '../../core/index.ts';
 import type { MemberUpdate } from '../members/member-info.ts';
-import { IsolatedNode } from '../../../test/isolated-node.ts';
+import { IsolatedNode } from '../../../test/support/isolated-node.ts';
 import { hearsayCodec } from '../../cluster/protocol/codec.ts';
 import { updateBytes } from '../wire/member-codec.ts';
 import { PAGE_BYTES_MAX } from './push-pull.ts';

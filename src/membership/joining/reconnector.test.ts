@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { IsolatedNode } from '../../../test/isolated-node.ts';
+import { IsolatedNode } from '../../../test/support/isolated-node.ts';
 
 const CALM = { probeIntervalMs: 1_000_000, exchangeIntervalMs: 86_400_000 } as const;
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { IsolatedNode, timersSet } from '../../../test/isolated-node.ts';
+import { IsolatedNode, timersSet } from '../../../test/support/isolated-node.ts';
 import type { HearsayConfig } from '../config.ts';
 
 const CALM = {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { LargeCluster } from '../../../test/large-cluster.ts';
+import { LargeCluster } from '../../../test/membership/large-cluster.ts';
 
 /** Records the events of `n0` at `n1`, without suspicions. */
 function watched(nodes: number, options = {}) {

@@ -5,7 +5,7 @@ import { compareUpdates } from './merge-order.ts';
 import { equalAccusations, mergeAccusations } from './accusation.ts';
 import type { MemberUpdate } from './member-info.ts';
 import type { Status } from '../../core/index.ts';
-import { IsolatedNode } from '../../../test/isolated-node.ts';
+import { IsolatedNode } from '../../../test/support/isolated-node.ts';
 
 const NAMES = ['b', 'c'] as const;
 const STATUSES: readonly Status[] = ['alive', 'suspect', 'dead', 'left', 'evicted'];

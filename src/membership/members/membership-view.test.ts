@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { AGE_MS_MAX } from './member-info.ts';
 import type { Status } from '../../core/index.ts';
-import { IsolatedNode } from '../../../test/isolated-node.ts';
+import { IsolatedNode } from '../../../test/support/isolated-node.ts';
 
 const CALM = {
   probeIntervalMs: 1_000_000,

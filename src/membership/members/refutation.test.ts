@@ -3,7 +3,7 @@ import { compareUpdates } from './merge-order.ts';
 import { INCARNATION_MAX, GENERATION_MAX } from './member-info.ts';
 import type { MemberInfo } from './member-info.ts';
 import type { Status } from '../../core/index.ts';
-import { IsolatedNode } from '../../../test/isolated-node.ts';
+import { IsolatedNode } from '../../../test/support/isolated-node.ts';
 import { AHEAD_MS_MAX as DAY_MS } from '../clock/cluster-clock.ts';
 import { loadSaved } from '../saved-records.ts';
 

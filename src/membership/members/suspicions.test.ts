@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { IsolatedNode } from '../../../test/isolated-node.ts';
+import { IsolatedNode } from '../../../test/support/isolated-node.ts';
 
 const OTHERS = Array.from({ length: 99 }, (_, i) => `n${i}`);
 const CALM = {

@@ -1,6 +1,6 @@
 /** Extra probes after a failure, because many members may have crashed together. */
 import { expect, test } from 'vitest';
-import { IsolatedNode } from '../../../test/isolated-node.ts';
+import { IsolatedNode } from '../../../test/support/isolated-node.ts';
 
 const MEMBERS = Array.from({ length: 30 }, (_, i) => `m${i}`);
 

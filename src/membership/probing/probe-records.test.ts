@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { IsolatedNode } from '../../../test/isolated-node.ts';
+import { IsolatedNode } from '../../../test/support/isolated-node.ts';
 import { ProbeRecords } from './probe-records.ts';
 
 /** A node that records its probes, among ten; `x` does not reply by itself. */

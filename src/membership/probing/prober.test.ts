@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { ProbeFailure } from '../members/accusation.ts';
 import type { SendFailure } from '../../core/index.ts';
-import { IsolatedNode, timersSet } from '../../../test/isolated-node.ts';
+import { IsolatedNode, timersSet } from '../../../test/support/isolated-node.ts';
 import type { HearsayConfig } from '../config.ts';
 
 const OTHERS = ['b', 'c', 'd', 'e', 'f', 'g', 'h', 'i'] as const;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { IsolatedNode } from '../../../test/isolated-node.ts';
+import { IsolatedNode } from '../../../test/support/isolated-node.ts';
 import type { HearsayConfig } from '../config.ts';
 
 const OTHERS = ['b', 'c', 'd', 'e', 'f', 'g', 'h', 'i'];

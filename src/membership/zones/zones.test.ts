@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { LargeCluster } from '../../../test/large-cluster.ts';
+import { LargeCluster } from '../../../test/membership/large-cluster.ts';
 import { Rendezvous } from '../members/rendezvous.ts';
 import { hearsayConfig } from '../config.ts';
 

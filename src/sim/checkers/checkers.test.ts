@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { scriptedDesign, type ScriptedHost } from '../../../test/simulation/scripted-design.ts';
+import { scriptedDesign, type ScriptedHost } from '../../../test/sim/scripted-design.ts';
 import { invariantBroken, type MemberView, type Status } from '../../core/index.ts';
 import { RunError } from '../run-error.ts';
 import { Simulation } from '../simulation.ts';

@@ -1,9 +1,5 @@
 import { expect, test } from 'vitest';
-import {
-  scriptedDesign,
-  send,
-  type ScriptedHost,
-} from '../../../test/simulation/scripted-design.ts';
+import { scriptedDesign, send, type ScriptedHost } from '../../../test/sim/scripted-design.ts';
 import { ANYONE } from '../../core/index.ts';
 import { Simulation, type SimulationOptions } from '../simulation.ts';
 

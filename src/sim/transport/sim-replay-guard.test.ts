@@ -4,7 +4,7 @@ import {
   send,
   sendReliably,
   type ScriptedHost,
-} from '../../../test/simulation/scripted-design.ts';
+} from '../../../test/sim/scripted-design.ts';
 import { hearsay, hearsayConfig } from '../../entries/designs/hearsay.ts';
 import { ANYONE } from '../../core/index.ts';
 import { Simulation, type SimulationOptions } from '../simulation.ts';

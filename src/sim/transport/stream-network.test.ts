@@ -5,7 +5,7 @@ import {
   type ScriptedConfig,
   type ScriptedEnv,
   type ScriptedHost,
-} from '../../../test/simulation/scripted-design.ts';
+} from '../../../test/sim/scripted-design.ts';
 import { ANYONE, type Peer } from '../../core/index.ts';
 import type { NetworkModel } from '../../core/network/network.ts';
 import { Simulation } from '../simulation.ts';

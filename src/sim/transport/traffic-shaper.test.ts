@@ -5,7 +5,7 @@ import {
   sendReliably,
   type ScriptedProtocol,
   type ScriptedHost,
-} from '../../../test/simulation/scripted-design.ts';
+} from '../../../test/sim/scripted-design.ts';
 import type { NetworkModel } from '../../core/network/network.ts';
 import { Simulation } from '../simulation.ts';
 

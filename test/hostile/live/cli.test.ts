@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { BUILD_MS_MAX, ensureBuilt, root } from '../../ensure-built.ts';
+import { BUILD_MS_MAX, ensureBuilt, root } from '../../support/ensure-built.ts';
 
 const main = join(root, 'dist', 'cli', 'main.js');
 const folder = mkdtempSync(join(tmpdir(), 'hearsay-test-'));

@@ -3,7 +3,7 @@ import { request } from 'node:http';
 import { text } from 'node:stream/consumers';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { Agents } from '../../agents.ts';
+import { Agents } from '../../agent/agents.ts';
 
 const agents = new Agents();
 

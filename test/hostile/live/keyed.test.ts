@@ -7,7 +7,7 @@ import { expect, test } from 'vitest';
 import { encodeFrame, encodeOpen, FrameKind, ipOf, portOf } from '../../../src/core/index.ts';
 import { connectionLimits } from '../../../src/live/net/connection-limits.ts';
 import { hashCluster } from '../../../src/entries/net.ts';
-import { skipWithout } from '../../required-tool.ts';
+import { skipWithout } from '../../support/required-tool.ts';
 import {
   ATTACKER,
   CLUSTER,

@@ -12,7 +12,7 @@ import {
 import { memberInfoBytes } from '../../../src/membership/wire/member-codec.ts';
 import { hearsay, type HearsayMessage } from '../../../src/entries/designs/hearsay.ts';
 import { nodeCrypto } from '../../../src/entries/net.ts';
-import { silentAddress } from '../../silent-address.ts';
+import { silentAddress } from '../../support/silent-address.ts';
 import { MessageForger } from '../message-forger.ts';
 import {
   openServers,

@@ -9,7 +9,7 @@ import {
 import { join } from 'node:path';
 import { beforeEach, expect, test } from 'vitest';
 import { drawPrivateKey } from '../../../src/live/keys/key-files.ts';
-import { Program } from '../../program.ts';
+import { Program } from '../../support/program.ts';
 import { certifier, listed } from './certifier.ts';
 import { Nodes } from './nodes.ts';
 

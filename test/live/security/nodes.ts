@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, assert, vi } from 'vitest';
 import { joinCluster } from '../../../src/entries/hearsay.ts';
 import type { Cluster, JoinClusterOptions } from '../../../src/entries/hearsay.ts';
-import { temporaryFolder } from '../../temporary-folder.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 export async function eventually(check: () => unknown): Promise<void> {
   await vi.waitFor(check, { timeout: 60_000 });

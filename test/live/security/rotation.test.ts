@@ -4,7 +4,7 @@ import { rotateKeys, type Cluster, type RotationProgress } from '../../../src/en
 import { liveClusterOf } from '../../../src/live/live-cluster.ts';
 import { readSecretFile } from '../../../src/live/keys/secret-file.ts';
 import { drawSecret, parseSecret } from '../../../src/entries/net.ts';
-import { Program } from '../../program.ts';
+import { Program } from '../../support/program.ts';
 import { eventually, Nodes } from './nodes.ts';
 
 const nodes = new Nodes();

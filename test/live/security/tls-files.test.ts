@@ -4,8 +4,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, test, vi } from 'vitest';
 import { reloadCertificates } from '../../../src/entries/hearsay.ts';
-import { root } from '../../ensure-built.ts';
-import { skipWithout } from '../../required-tool.ts';
+import { root } from '../../support/ensure-built.ts';
+import { skipWithout } from '../../support/required-tool.ts';
 import { Nodes } from './nodes.ts';
 import { TlsAuthority } from './tls-authority.ts';
 

@@ -9,9 +9,9 @@ import { reloadCertificates, rotateKeys } from '../../../src/entries/hearsay.ts'
 import { connectionLimits } from '../../../src/live/net/connection-limits.ts';
 import { drawSecret, StreamTls, type TlsTexts } from '../../../src/entries/net.ts';
 import { portOf } from '../../../src/core/index.ts';
-import { Program } from '../../program.ts';
-import { skipWithout } from '../../required-tool.ts';
-import { EchoHost } from '../echo-host.ts';
+import { Program } from '../../support/program.ts';
+import { skipWithout } from '../../support/required-tool.ts';
+import { EchoHost } from '../net/echo-host.ts';
 import { eventually, Nodes } from './nodes.ts';
 import { DAY_MS, TlsAuthority } from './tls-authority.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { SimulatedWorld } from '../../../../test/simulation/simulated-world.ts';
+import { SimulatedWorld } from '../../../../test/support/simulated-world.ts';
 import type { Answer, Answers } from './answers.ts';
 
 const trio = async (world: SimulatedWorld) =>

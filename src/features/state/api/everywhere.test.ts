@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { worldCluster } from '../../../../test/world-cluster.ts';
+import { worldCluster } from '../../../../test/support/world-cluster.ts';
 
 test('entries disappear and return with their member', async () => {
   const { nodes, world } = await worldCluster(['a', 'b', 'c']);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { SimulatedWorld } from '../../../../test/simulation/simulated-world.ts';
+import { SimulatedWorld } from '../../../../test/support/simulated-world.ts';
 import type { MapChange } from './shared-map.ts';
 import type { StateChange } from './state.ts';
 import type { Overflow } from '../../kit/event-stream.ts';

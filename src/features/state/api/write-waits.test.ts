@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { worldCluster } from '../../../../test/world-cluster.ts';
+import { worldCluster } from '../../../../test/support/world-cluster.ts';
 import type { SharedMap } from './shared-map.ts';
 
 describe.each(['state', 'map'] as const)('%s', (kind) => {

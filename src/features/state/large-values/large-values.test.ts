@@ -7,7 +7,7 @@ import {
   type Node,
   type StateCluster,
   pendingBytes,
-} from '../../../../test/state-cluster.ts';
+} from '../../../../test/state/state-cluster.ts';
 import { addressOf } from '../../../sim/simulation.ts';
 import { hearsayConfig } from '../../../membership/config.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { nodeAt, startStateCluster } from '../../../../test/state-cluster.ts';
+import { nodeAt, startStateCluster } from '../../../../test/state/state-cluster.ts';
 import { bytesOf } from '../value.ts';
 import { Xoshiro128 } from '../../../core/index.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { SimulatedWorld } from '../../../../test/simulation/simulated-world.ts';
+import { SimulatedWorld } from '../../../../test/support/simulated-world.ts';
 import type { HostEvent } from '../../../core/index.ts';
 import type { InstanceManager } from '../../../cluster/instance-manager.ts';
 import { SILENT } from '../../../core/logger.ts';

@@ -1,6 +1,6 @@
 /** A node that does not use topics joins the overlay when another node contacts it. */
 import { expect, test } from 'vitest';
-import { publish, TopicCluster, type Node } from '../../../../test/topic-cluster.ts';
+import { publish, TopicCluster, type Node } from '../../../../test/topics/topic-cluster.ts';
 
 const SEEDS = [1, 2, 3, 4, 5];
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { IsolatedNode } from '../../../../test/isolated-node.ts';
+import { IsolatedNode } from '../../../../test/support/isolated-node.ts';
 
 test('a publisher reports its events to a member that asks, with the nonce of the request', () => {
   const node = new IsolatedNode().startAmong('b');

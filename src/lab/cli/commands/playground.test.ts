@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { firstLine, Program } from '../../../../test/program.ts';
+import { firstLine, Program } from '../../../../test/support/program.ts';
 
 const program = new Program();
 

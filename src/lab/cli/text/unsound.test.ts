@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { root } from '../../../../test/ensure-built.ts';
+import { root } from '../../../../test/support/ensure-built.ts';
 import { YamlFile } from '../../../live/files/yaml-file.ts';
 import { measureScenario, recordTimeline } from '../../../entries/lab.ts';
 import { parseScenario, type Scenario } from '../../../entries/sim.ts';

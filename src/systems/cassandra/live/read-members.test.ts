@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
-import { nextEvent } from '../../../../test/next-event.ts';
+import { nextEvent } from '../../../../test/systems/live/next-event.ts';
 import { expect, onTestFinished, test } from 'vitest';
 import { ByteWriter, parseHostPort } from '../../../core/index.ts';
 import { observeCluster } from '../../observe/observe-cluster.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { fakeMemberlist } from '../../../../test/fake-memberlist.ts';
+import { fakeMemberlist } from '../../../../test/systems/live/fake-memberlist.ts';
 import { joinSerf } from './join-serf.ts';
 
 const options = { name: 'js', seeds: '127.0.0.1:1', bind: '127.0.0.1:0' };

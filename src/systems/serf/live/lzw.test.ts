@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { expandLzw } from './lzw.ts';
-import { compressLzw } from '../../../../test/peers/compress-lzw.ts';
+import { compressLzw } from '../../../../test/systems/live/compress-lzw.ts';
 
 test('data that Go has compressed is the same when expanded', () => {
   let state = 1;

@@ -1,7 +1,7 @@
-import { nextEvent } from '../../../../test/next-event.ts';
+import { nextEvent } from '../../../../test/systems/live/next-event.ts';
 import { expect, test } from 'vitest';
-import { fakeMemberlist } from '../../../../test/fake-memberlist.ts';
-import { silentAddress } from '../../../../test/silent-address.ts';
+import { fakeMemberlist } from '../../../../test/systems/live/fake-memberlist.ts';
+import { silentAddress } from '../../../../test/support/silent-address.ts';
 import { observeCluster } from '../../observe/observe-cluster.ts';
 
 const observe = async (nodes: string[], more = {}) =>

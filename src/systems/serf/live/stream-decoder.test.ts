@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { HearsayError, ByteWriter } from '../../../core/index.ts';
-import { compressLzw } from '../../../../test/peers/compress-lzw.ts';
+import { compressLzw } from '../../../../test/systems/live/compress-lzw.ts';
 import { parseKeys } from './encryption.ts';
 import { pack } from './msgpack.ts';
 import { encodeStream, StreamDecoder } from './stream-decoder.ts';

@@ -1,0 +1,52 @@
+import { falseAlarmRun, type QuietResult, type ShutPorts } from '../../src/entries/lab.ts';
+import { seeds, type BenchOptions, type Measurement } from '../support/measurement.ts';
+import { total } from './false-alarms.ts';
+
+/** Live members with closed TCP ports, which refuse connections like those of dead members. */
+export function* closedPorts(options: BenchOptions): Iterable<Measurement> {
+  yield some(options);
+  yield all(options);
+}
+
+/** Many, because 1 % loss causes a suspicion only once in some hours. */
+const HOURS_TO_COMPARE = 60;
+
+function hoursOf(
+  hours: number,
+  loss: number,
+  shut: ShutPorts,
+  options: BenchOptions,
+): QuietResult[] {
+  return seeds(hours, options).map((seed) =>
+    falseAlarmRun({ design: 'hearsay', nodes: 100, loss, seed, hours: 1, shut }),
+  );
+}
+
+function some(options: BenchOptions): Measurement {
+  const results = hoursOf(10, 0.05, { nodes: 5, how: 'rejects' }, options);
+  const deaths = total(results, 'falseDeaths');
+  const worst = Math.max(...results.map(({ falseSuspicions }) => falseSuspicions));
+  return {
+    what: '5 members refuse TCP: false failures, most suspicions in one run',
+    on: `N = 100, 5 % loss, 1 h simulated, ${results.length} seeds`,
+    measured: `${deaths}, ${worst}`,
+    target: '0, ≤ 20',
+    met: deaths === 0 && worst <= 20,
+  };
+}
+
+function all(options: BenchOptions): Measurement {
+  const rejected = hoursOf(HOURS_TO_COMPARE, 0.01, { nodes: 100, how: 'rejects' }, options);
+  const dropped = hoursOf(HOURS_TO_COMPARE, 0.01, { nodes: 100, how: 'drops' }, options);
+  const [refusals, silences] = [
+    total(rejected, 'falseSuspicions'),
+    total(dropped, 'falseSuspicions'),
+  ];
+  return {
+    what: 'all members refuse TCP, all drop TCP: suspicions',
+    on: `N = 100, 1 % loss, 1 h simulated, ${rejected.length} seeds each`,
+    measured: `${refusals}, ${silences}`,
+    target: '≤ twice as many',
+    met: refusals <= 2 * silences,
+  };
+}

@@ -1,0 +1,143 @@
+import { EventEmitter, once } from 'node:events';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { joinCluster } from '../../src/entries/hearsay.ts';
+import { BUILD_MS_MAX } from '../support/ensure-built.ts';
+import { temporaryFolder } from '../support/temporary-folder.ts';
+import { NextSite, pathsOf, type NextServer } from './next-site.ts';
+
+const seed = await joinCluster({ name: 'seed', bind: '127.0.0.1:0' });
+const site = new NextSite(seed, temporaryFolder());
+const PATIENT = { timeout: 20_000 };
+let a: NextServer, b: NextServer, c: NextServer;
+
+beforeAll(async () => {
+  await site.build();
+  [a, b, c] = await Promise.all([
+    site.start('start'),
+    site.start('start'),
+    site.start('standalone'),
+  ]);
+}, BUILD_MS_MAX);
+
+afterAll(async () => {
+  await site.close();
+  await seed.leave();
+});
+
+/** Returns the different versions that the servers show. */
+async function versions(tag: string, servers = [a, b, c]): Promise<number[]> {
+  const reads = servers.flatMap((server) => pathsOf(tag).map(async (path) => server.version(path)));
+  return [...new Set(await Promise.all(reads))];
+}
+
+async function cacheAndChange(tag: string, servers = [a, b, c]): Promise<void> {
+  await versions(tag, servers);
+  await versions(tag, servers);
+  site.versions.set(tag, 1);
+  expect(await versions(tag, servers)).toEqual([0]);
+}
+
+/** Waits until the earlier updates of `a` have arrived, by sending another update. */
+async function delivered(): Promise<void> {
+  await versions('marker');
+  const version = (site.versions.get('marker') ?? 0) + 1;
+  site.versions.set('marker', version);
+  await a.update({ tag: 'marker' });
+  await expect.poll(async () => versions('marker'), PATIENT).toEqual([version]);
+}
+
+test('each server starts one node without a request, and the build starts none', async () => {
+  await expect.poll(() => seed.members.size, PATIENT).toBe(4);
+  const names = await Promise.all([a, b, c].map(async (server) => server.text('/cluster')));
+  expect(new Set(seed.members.all().map(({ name }) => name))).toEqual(new Set(['seed', ...names]));
+});
+
+test('revalidateTag without a profile expires all kinds of entries', async () => {
+  await cacheAndChange('expired');
+  await a.update({ tag: 'expired' });
+  await delivered();
+  expect(await versions('expired')).toEqual([1]);
+  await cacheAndChange('other');
+  site.versions.set('expired', 2);
+  expect(await versions('expired')).toEqual([1]);
+});
+
+test('revalidateTag with a profile serves stale entries and replaces them', async () => {
+  await cacheAndChange('stale');
+  await a.update({ tag: 'stale', profile: 'max' });
+  await delivered();
+  const [page, useCache, ...data] = pathsOf('stale');
+  for (const path of [page!, ...data]) expect(await c.version(path)).toBe(0);
+  expect(await b.version(useCache!)).toBe(0);
+  await expect.poll(async () => versions('stale'), PATIENT).toEqual([1]);
+});
+
+test('revalidatePath reaches all servers', async () => {
+  await cacheAndChange('path');
+  for (const path of pathsOf('path')) await a.update({ path });
+  await delivered();
+  expect(await versions('path')).toEqual([1]);
+});
+
+test('updateTag in a server action reaches all servers', async () => {
+  await cacheAndChange('action');
+  const body = new FormData();
+  body.set(/\$ACTION_ID_\w+/.exec(await a.text('/action'))![0], '');
+  await a.text('/action', { method: 'POST', body });
+  await delivered();
+  expect(await versions('action')).toEqual([1]);
+});
+
+test('an update expires running computations, and a page that shares one', async () => {
+  const gate = new EventEmitter();
+  const [page, ...data] = pathsOf('slow');
+  site.beforeAnswer = async () => once(gate, 'open');
+  const reads = data.map(async (path) => b.version(path));
+  await expect.poll(() => gate.listenerCount('open'), PATIENT).toBe(data.length);
+  site.beforeAnswer = undefined;
+  site.versions.set('slow', 1);
+  await a.update({ tag: 'slow' });
+  await delivered();
+  reads.push(b.version(page!));
+  await sleep(500); // Lets the page reach the running computation.
+  gate.emit('open');
+  await Promise.all(reads);
+  await expect.poll(async () => versions('slow'), PATIENT).toEqual([1]);
+});
+
+test('an update outlasts its killed sender and reaches a later server', async () => {
+  await cacheAndChange('crash');
+  site.versions.set('untouched', 1);
+  await a.update({ tag: 'crash' });
+  await delivered();
+  await a.process.kill('SIGKILL');
+  a = await site.start('standalone');
+  expect(await versions('crash')).toEqual([1]);
+  expect(await a.version('/page/untouched')).toBe(0);
+  site.versions.set('crash', 2);
+  await b.update({ tag: 'crash' });
+  await expect.poll(async () => versions('crash'), PATIENT).toEqual([2]);
+});
+
+test('a server that cannot join serves, and sends its updates later', async () => {
+  await using blocker = await joinCluster({ name: 'blocker', bind: '127.0.0.1:0' });
+  const alone = await site.start('start', { BIND: blocker.self.address });
+  expect(await alone.text('/cluster')).toBe('not joined');
+  await alone.process.line(/does not share updated tags/);
+  await cacheAndChange('alone', [alone, b]);
+  await alone.update({ tag: 'alone' });
+  await expect.poll(async () => versions('alone', [alone]), PATIENT).toEqual([1]);
+  await blocker.leave();
+  await expect.poll(async () => versions('alone', [b]), PATIENT).toEqual([1]);
+});
+
+test('next dev starts one node and receives updates', async () => {
+  const before = seed.members.all().length;
+  const dev = await site.start('dev');
+  await cacheAndChange('dev', [dev]);
+  await b.update({ tag: 'dev' });
+  await expect.poll(async () => versions('dev', [dev]), PATIENT).toEqual([1]);
+  expect(seed.members.get(await dev.text('/cluster'))).toBeDefined();
+  expect(seed.members.all()).toHaveLength(before + 1);
+});

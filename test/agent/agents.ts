@@ -1,0 +1,35 @@
+/** Agents in this process, each with a client. They stop after each test. */
+import { join } from 'node:path';
+import { afterEach } from 'vitest';
+import { Agent } from '../../src/agent/agent.ts';
+import { ControlClient } from '../../src/agent/control-client.ts';
+import type { AgentOptions } from '../../src/agent/agent-options.ts';
+import { temporaryFolder } from '../support/temporary-folder.ts';
+
+export class Agents {
+  /** Folder of the control sockets. */
+  readonly folder = temporaryFolder();
+  readonly #running: Agent[] = [];
+
+  /** Call it at the top of a test file, because it registers hooks of vitest. */
+  constructor() {
+    afterEach(async () => {
+      for (const agent of this.#running.splice(0)) {
+        await agent.cluster.leave();
+        await agent.ended();
+      }
+    });
+  }
+
+  socketOf(name: string): string {
+    return join(this.folder, `${encodeURIComponent(name)}.sock`);
+  }
+
+  /** Rejects as `Agent.start` does. */
+  async start(options: Omit<AgentOptions, 'socket'>) {
+    const socket = this.socketOf(options.name);
+    const agent = await Agent.start({ bind: '127.0.0.1:0', ...options, socket });
+    this.#running.push(agent);
+    return { agent, client: new ControlClient(socket), address: agent.cluster.self.address };
+  }
+}

@@ -1,0 +1,67 @@
+/** The agent under the conditions of its container image: `examples/deploy/Dockerfile`. */
+import { execFileSync, spawnSync } from 'node:child_process';
+import { chmodSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { delimiter, dirname, join } from 'node:path';
+import { beforeAll, expect, test } from 'vitest';
+import { drawSecret } from '../../../src/entries/net.ts';
+import { BUILD_MS_MAX, ensureBuilt, root } from '../../support/ensure-built.ts';
+import { skipWithout } from '../../support/required-tool.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
+
+const folder = temporaryFolder();
+const data = join(folder, 'data');
+const dockerfile = readFileSync(join(root, 'examples/deploy/Dockerfile'), 'utf8');
+
+beforeAll(ensureBuilt, BUILD_MS_MAX);
+
+test('the agent runs as process 1, with any user id and a read-only disk', (context) => {
+  skipWithout(context, 'root', () => process.getuid?.() === 0);
+  skipWithout(context, 'wget');
+  install();
+  const variables = [...dockerfile.matchAll(/\b(HEARSAY_\w+)=(\S+)/g)].map(([text]) =>
+    text.replace('/data', data),
+  );
+  const health = /HEALTHCHECK.*\s+CMD (.*)/.exec(dockerfile)?.[1] ?? '';
+  const path = [join(folder, 'bin'), dirname(process.execPath), process.env['PATH']];
+  const { status, stdout, stderr } = spawnSync('unshare', [...NAMESPACES, 'sh', '-c', SCRIPT], {
+    encoding: 'utf8',
+    env: {
+      DATA: data,
+      HEALTH: (JSON.parse(health) as string[]).join(' '),
+      PATH: path.join(delimiter),
+      VARIABLES: [...variables, `HEARSAY_SECRET=${drawSecret()}`].join(' '),
+    },
+    timeout: 60_000,
+  });
+  expect(stderr).toMatch(/^\S+ warn this machine has only loopback addresses.*\n$/);
+  expect(stdout).toMatch(/^hearsay: ".*" is up at .*\/data\/agent\.sock; .*\n.*\n✓ .* alive /);
+  expect(stdout).toMatch(/^hearsay: \/tmp\/hearsay-12345 cannot be created \(EROFS\): choose /m);
+  expect(stdout).toMatch(/^hearsay: data directory \/none: the disk is read-only; mount it /m);
+  expect(status).toBe(0);
+});
+
+/** Installs the packed package, as the image does. */
+function install(): void {
+  chmodSync(folder, 0o755);
+  mkdirSync(data);
+  chmodSync(data, 0o770);
+  execFileSync('npm', ['pack', '--pack-destination', folder], { cwd: root, stdio: 'pipe' });
+  const file = readdirSync(folder).find((name) => name.endsWith('.tgz')) ?? '';
+  const flags = ['--global', '--prefer-offline', '--prefix', folder];
+  execFileSync('npm', ['install', ...flags, join(folder, file)], { stdio: 'pipe' });
+}
+
+const NAMESPACES = ['--mount', '--net', '--pid', '--fork', '--kill-child'];
+/** The agent replaces the shell, so it is process 1. */
+const SCRIPT = `
+  ip link set lo up
+  mount --bind "$DATA" "$DATA" && mount -o remount,bind,ro /
+  user="setpriv --reuid 12345 --regid 0 --clear-groups --no-new-privs env -i PATH=$PATH $VARIABLES"
+  (
+    until $user $HEALTH; do sleep 0.1; done
+    $user hearsay members
+    $user HEARSAY_SOCKET= hearsay agent 2>&1
+    $user HEARSAY_SOCKET="$DATA/b.sock" HEARSAY_HTTP= HEARSAY_DATA_DIR=/none hearsay agent 2>&1
+    kill -TERM 1
+  ) &
+  exec $user hearsay agent`;

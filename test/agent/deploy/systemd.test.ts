@@ -1,0 +1,35 @@
+/** The agent as a service of systemd: `examples/deploy/hearsay.service`. */
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { expect, test, vi } from 'vitest';
+import { root } from '../../support/ensure-built.ts';
+import { Program } from '../../support/program.ts';
+import { skipWithout } from '../../support/required-tool.ts';
+
+const program = new Program();
+const { folder } = program;
+
+test('the unit is valid and restricts the agent', (context) => {
+  skipWithout(context, 'systemd-analyze');
+  const unit = join(folder, 'hearsay.service');
+  const text = readFileSync(join(root, 'examples/deploy/hearsay.service'), 'utf8');
+  // The program must exist where the unit expects it.
+  writeFileSync(unit, text.replace('/usr/bin/hearsay', process.execPath));
+  const analyze = (...args: string[]) =>
+    spawnSync('systemd-analyze', [...args, unit], { encoding: 'utf8' });
+  expect(analyze('verify')).toMatchObject({ status: 0, stdout: '', stderr: '' });
+  // 100 is no restriction at all.
+  expect(analyze('security', '--offline=true', '--threshold=20').status).toBe(0);
+});
+
+test('an agent reports to systemd when it has joined, and its commands cannot', async () => {
+  const [bin, calls] = [join(folder, 'bin'), join(folder, 'calls')];
+  mkdirSync(bin);
+  writeFileSync(join(bin, 'systemd-notify'), `#!/bin/sh\necho "$@" > ${calls}\n`, { mode: 0o755 });
+  const env = { PATH: `${bin}${delimiter}${process.env['PATH']}`, NOTIFY_SOCKET: '/run/notify' };
+  const on = ['--on', 'socket=echo "socket: $NOTIFY_SOCKET"'];
+  await program.agent('a', on, { env });
+  await vi.waitFor(() => expect(readFileSync(calls, 'utf8')).toBe('--ready\n'), 20_000);
+  expect(program.run(['query', 'socket', '--name', 'a']).out).toMatch(/^a +socket:$/m);
+});

@@ -1,0 +1,125 @@
+/** The files in examples/monitoring, checked with the tools and the metrics of a real agent. */
+import { spawnSync } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test, type TestContext } from 'vitest';
+import { Agents } from './agents.ts';
+import { root } from '../support/ensure-built.ts';
+import { skipWithout } from '../support/required-tool.ts';
+
+const agents = new Agents();
+const examples = join(root, 'examples', 'monitoring');
+const ALERTS = join(examples, 'alerts.yml');
+
+function promtool(...args: readonly string[]): string {
+  const { status, stdout, stderr } = spawnSync('promtool', args, { encoding: 'utf8' });
+  return status === 0 ? 'valid' : `${stdout}${stderr}`;
+}
+
+interface RuleTest {
+  /** Values by series, with one value a minute. */
+  readonly series: Readonly<Record<string, string>>;
+  /** Expected values after 30 minutes, by expression and label set. */
+  readonly expected: Readonly<Record<string, Readonly<Record<string, number>>>>;
+}
+
+/** Evaluates expressions and alerts with these series. */
+function testRules(tests: readonly RuleTest[]): string {
+  const file = join(agents.folder, 'rules.test.json');
+  const content = {
+    rule_files: [ALERTS],
+    tests: tests.map(({ series, expected }) => ({
+      interval: '1m',
+      input_series: Object.entries(series).map(([series, values]) => ({ series, values })),
+      promql_expr_test: Object.entries(expected).map(([expr, samples]) => ({
+        expr,
+        eval_time: '30m',
+        exp_samples: Object.entries(samples).map(([labels, value]) => ({ labels, value })),
+      })),
+    })),
+  };
+  writeFileSync(file, JSON.stringify(content));
+  return promtool('test', 'rules', file);
+}
+
+test('the configuration of Prometheus is valid', (context) => {
+  skipWithout(context, 'promtool');
+  expect(promtool('check', 'config', join(examples, 'prometheus.yml'))).toBe('valid');
+});
+
+/** A series for each alert. */
+const CAUSES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  HearsayAgentDown: { 'up{job="hearsay"}': '1x20 0x20' },
+  HearsayNotJoined: { hearsay_node_joined: '0x40' },
+  HearsayMembersDiffer: {
+    'hearsay_members_checksum{job="a",instance="1"}': '7x40',
+    'hearsay_members_checksum{job="a",instance="2"}': '8x40',
+  },
+  HearsayMemberFailed: { 'hearsay_deaths_total{by="this-node"}': '0x27 1x20' },
+  HearsayFalseFailures: { hearsay_deaths_wrong_total: '0x10 1x40' },
+  HearsayNodeUnhealthy: { hearsay_health_score: '4x40' },
+  HearsayEventLoopSlow: {
+    'hearsay_event_loop_delay_seconds_bucket{le="0.25"}': '0x40',
+    'hearsay_event_loop_delay_seconds_bucket{le="0.5"}': '0+9x40',
+    'hearsay_event_loop_delay_seconds_bucket{le="+Inf"}': '0+9x40',
+  },
+  HearsayInputRejected: { 'hearsay_input_rejected_total{reason="key"}': '0+60x40' },
+  HearsayDataNearLimit: {
+    'hearsay_buffer_bytes{buffer="state-and-map"}': '95x40',
+    'hearsay_buffer_max_bytes{buffer="state-and-map"}': '100x40',
+  },
+  HearsayDataNotSaved: { hearsay_data_dir_writable: '0x40' },
+  HearsayMemberUnsound: { hearsay_members_unsound: '1x40' },
+  HearsayZoneLost: { 'hearsay_zone_members{zone="west"}': '3x20 0x20' },
+  HearsayCertificateExpires: { hearsay_certificate_expiry_timestamp_seconds: '86400x40' },
+};
+
+test('each alert has a cause that fires only this alert', (context) => {
+  skipWithout(context, 'promtool');
+  const names = readFileSync(ALERTS, 'utf8').matchAll(/- alert: (\w+)/g);
+  expect([...names].map(([, name]) => name)).toEqual(Object.keys(CAUSES));
+  const firing = 'count by (alertname) (ALERTS{alertstate="firing"})';
+  const tests = Object.entries(CAUSES).map(([name, series]) => ({
+    series,
+    expected: { [firing]: { [`{alertname="${name}"}`]: 1 } },
+  }));
+  expect(testRules(tests)).toBe('valid');
+});
+
+async function agentMetrics(context: TestContext): Promise<string[]> {
+  skipWithout(context, 'promtool');
+  const zoned = { tags: { zone: 'east' }, tuning: { zones: true } };
+  const { agent, client, address } = await agents.start({ name: 'a', http: '0', ...zoned });
+  await agents.start({ name: 'b', seeds: [address] });
+  await client.set('map', 'key', 1);
+  const text = await (await fetch(`${agent.url}/metrics`)).text();
+  return text.split('\n').filter((line) => line !== '' && !line.startsWith('#'));
+}
+
+test('each query of the Grafana dashboard finds metrics of an agent', async (context) => {
+  const lines = await agentMetrics(context);
+  // These appear with the first such input.
+  lines.push(
+    'hearsay_input_rejected_total{reason="key"} 1',
+    'hearsay_ignored_total{of="members"} 1',
+  );
+  const names = lines.map((line) => line.replace(/ \S+$/, ''));
+  const target = 'job="hearsay",instance="a"';
+  const series = names.map((name) =>
+    name.endsWith('}') ? name.replace(/}$/, `,${target}}`) : `${name}{${target}}`,
+  );
+  const dashboard = JSON.parse(readFileSync(join(examples, 'grafana.json'), 'utf8')) as {
+    readonly panels: readonly { readonly targets?: readonly { readonly expr: string }[] }[];
+  };
+  const queries = dashboard.panels.flatMap(({ targets = [] }) => targets.map(({ expr }) => expr));
+  expect(queries.length).toBeGreaterThan(20);
+  const expected = queries.map((query) => {
+    const filled = query
+      .replaceAll('$__rate_interval', '5m')
+      .replaceAll('$job', 'hearsay')
+      .replaceAll('$instance', '.*');
+    return [`count(${filled}) > bool 0`, { '{}': 1 }] as const;
+  });
+  const growing = Object.fromEntries(series.map((name) => [name, '1+1x40']));
+  expect(testRules([{ series: growing, expected: Object.fromEntries(expected) }])).toBe('valid');
+});

@@ -1,0 +1,36 @@
+/** Runs every scenario in `examples/scenarios`. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { z } from 'zod';
+import { YamlFile } from '../../src/live/files/yaml-file.ts';
+import { measureScenario, SCENARIO_DESIGNS } from '../../src/entries/lab.ts';
+import { parseScenario } from '../../src/entries/sim.ts';
+import { scenarioSchema } from '../../src/sim/scenario-format.ts';
+import { root } from '../support/ensure-built.ts';
+
+const folder = join(root, 'examples', 'scenarios');
+
+const schema = JSON.parse(
+  readFileSync(join(root, 'docs', 'scenario.schema.json'), 'utf8'),
+) as z.core.JSONSchema.JSONSchema;
+const format = z.fromJSONSchema(schema);
+
+test('the JSON schema in the docs is that of the format: else run `npm run docs`', () => {
+  expect(schema).toEqual(scenarioSchema);
+  expect(format.safeParse({ nodes: 3 }).success).toBe(true);
+  expect(format.safeParse({ nodes: 3, colour: 'red' }).success).toBe(false);
+  const crash = { atMs: '5s', type: 'crash' };
+  expect(format.safeParse({ nodes: 3, timeline: [crash] }).success).toBe(false);
+});
+
+test.each(readdirSync(folder))('%s explains itself and violates no check', (name) => {
+  const { data } = new YamlFile(join(folder, name));
+  format.parse(data);
+  const scenario = parseScenario(data, SCENARIO_DESIGNS);
+  expect(scenario.title).toBeDefined();
+  expect(scenario.description).toBeDefined();
+  const { measures, violations, failure } = measureScenario(scenario);
+  expect({ violations, failure }).toEqual({ violations: [], failure: undefined });
+  expect(measures['startKnown100Ms']).toBeLessThan(10_000);
+});

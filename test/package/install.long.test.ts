@@ -1,0 +1,53 @@
+/** Installs the package from git, as another project does before there is a release. */
+import { execFileSync } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { root } from '../support/ensure-built.ts';
+import { temporaryFolder } from '../support/temporary-folder.ts';
+
+const folder = temporaryFolder();
+
+const PROGRAM = `
+import { joinCluster } from 'hearsay';
+import { HearsayClient } from 'hearsay/client';
+import { World } from 'hearsay/testing';
+
+interface Flag {
+  on: boolean;
+}
+const cluster = await joinCluster({ name: 'a', bind: '127.0.0.1:0' });
+await cluster.map.set('x', { on: true });
+const isOn: boolean | undefined = cluster.map.get<Flag>('x')?.on;
+new HearsayClient({ url: 'http://127.0.0.1:1', fetch: globalThis.fetch });
+console.log(isOn, new World().seed);
+await cluster.leave();
+`;
+
+test('a clone builds itself, and TypeScript 5.4 accepts its types', () => {
+  writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
+  writeFileSync(join(folder, 'program.ts'), PROGRAM);
+  run('npm', 'install', '--prefer-offline', `git+file://${root}`, 'typescript@5.4.5');
+  run('npx', 'tsc', '--strict', '--module', 'nodenext', '--target', 'es2022', 'program.ts');
+  expect(run('node', 'program.js')).toBe('true 1\n');
+  expect(run('npx', 'hearsay', '--version')).toMatch(/^\d/);
+});
+
+test('a global installation that npm would break is refused with the remedy', () => {
+  const install = ['install', '-g', '--prefix', join(folder, 'global'), `git+file://${root}`];
+  expect(() => run('npm', ...install)).toThrow('add --install-links');
+});
+
+test('npm pack builds a clone', () => {
+  run('git', 'clone', '--quiet', root, 'clone');
+  const out = execFileSync('npm', ['pack', '--json'], {
+    cwd: join(folder, 'clone'),
+    encoding: 'utf8',
+    stdio: 'pipe',
+  });
+  expect(out).toContain('"dist/cli/main.js"');
+});
+
+function run(command: string, ...args: string[]): string {
+  return execFileSync(command, args, { cwd: folder, encoding: 'utf8', stdio: 'pipe' });
+}

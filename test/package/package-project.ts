@@ -1,0 +1,80 @@
+/** Another project, which installs the packed package. */
+import { spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { symlinkSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { root } from '../support/ensure-built.ts';
+import { temporaryFolder } from '../support/temporary-folder.ts';
+
+const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
+  version: string;
+  exports: Record<string, string | { default: string }>;
+  peerDependencies: Record<string, string>;
+};
+export const PEERS = Object.keys(manifest.peerDependencies);
+
+/** All import paths, each with its file in the build that is not bundled. */
+export const ENTRIES = Object.entries(manifest.exports).flatMap(([key, target]) => {
+  if (typeof target === 'string') return [];
+  const file = target.default.replace('./dist/bundle/', '');
+  const stars = key.includes('*') ? modulesIn(join(root, 'src', file.split('*')[0]!)) : [''];
+  return stars.map((star) => ({
+    name: `hearsay${key.slice(1).replace('*', star)}`,
+    compiled: join(root, 'dist', file.replace('*', star)),
+    isAdapter: readFileSync(
+      join(root, 'src', file.replace('*', star).replace(/js$/, 'ts')),
+      'utf8',
+    ).includes('../adapters/'),
+  }));
+});
+
+/** Create it at the top of a test file. */
+export class PackageProject {
+  readonly folder = temporaryFolder();
+  readonly tarball = join(this.folder, `hearsay-${manifest.version}.tgz`);
+  readonly main = join(this.folder, 'node_modules', '.bin', 'hearsay');
+
+  install(...others: string[]): void {
+    this.write('package.json', '{}');
+    this.run('npm', 'pack', root);
+    this.run('npm', 'install', '--prefer-offline', '--ignore-scripts', this.tarball, ...others);
+  }
+
+  /** Adds the optional peers that the checkout has, and their types. */
+  linkPeers(): void {
+    for (const name of PEERS.flatMap((peer) => [peer, `@types/${peer}`])) {
+      const target = join(root, 'node_modules', name);
+      const link = join(this.folder, 'node_modules', name);
+      if (!existsSync(target)) continue;
+      mkdirSync(dirname(link), { recursive: true });
+      symlinkSync(target, link);
+    }
+  }
+
+  read(file: string): string {
+    return readFileSync(join(this.folder, file), 'utf8');
+  }
+
+  write(file: string, ...lines: string[]): void {
+    mkdirSync(dirname(join(this.folder, file)), { recursive: true });
+    writeFileSync(join(this.folder, file), lines.join('\n'));
+  }
+
+  /** Returns the standard output. Throws if the command fails. */
+  run(command: string, ...args: string[]): string {
+    const { status, stderr, stdout } = this.attempt(command, ...args);
+    if (status !== 0) throw new Error(`${command} ${args.join(' ')}:\n${stdout}${stderr}`);
+    return stdout;
+  }
+
+  attempt(command: string, ...args: string[]) {
+    return spawnSync(command, args, { cwd: this.folder, encoding: 'utf8', timeout: RUN_MS_MAX });
+  }
+}
+
+/** A longer command hangs. */
+const RUN_MS_MAX = 170_000;
+
+function modulesIn(path: string): string[] {
+  return readdirSync(path).map((name) => name.replace(/\.ts$/, ''));
+}

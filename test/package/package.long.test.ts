@@ -1,0 +1,151 @@
+/** Uses the packed package with compilers and bundlers, and runs its commands. */
+import { generateKeyPairSync } from 'node:crypto';
+import { join } from 'node:path';
+import { beforeAll, describe, expect, test } from 'vitest';
+import { root } from '../support/ensure-built.ts';
+import { Program } from '../support/program.ts';
+import { ENTRIES, PackageProject, PEERS } from './package-project.ts';
+
+const TOOLS = ['typescript@5.4.5', '@types/node@20.19.43', 'esbuild@0.28.2', 'webpack@5.114.2'];
+const project = new PackageProject();
+const program = new Program(() => {
+  project.install(...TOOLS);
+  return project.main;
+});
+const tool = (folder: string, name: string) => join(folder, 'node_modules', '.bin', name);
+const IMPORTS = ENTRIES.map(({ name }, index) => `import * as entry${index} from '${name}';`);
+
+test.each([
+  ['5.4', 'node16', 'node16', ['a.mts', 'a.cts']],
+  ['5.4', 'nodenext', 'nodenext', ['a.mts', 'a.cts']],
+  ['5.4', 'bundler', 'esnext', ['a.ts']],
+  ['5.4', 'node10', 'commonjs', ['a.ts']],
+  ['7', 'node16', 'node16', ['a.mts', 'a.cts']],
+  ['7', 'nodenext', 'nodenext', ['a.mts', 'a.cts']],
+  ['7', 'bundler', 'esnext', ['a.ts']],
+])('TypeScript %s accepts the types with %s', (version, resolution, module, files) => {
+  for (const file of files) {
+    project.write(
+      file,
+      ...IMPORTS,
+      `import { joinCluster, type Cluster } from 'hearsay';`,
+      `export const cluster: Promise<Cluster> = joinCluster({ name: 'a' });`,
+      'joinCluster({ name: 1 });',
+    );
+  }
+  const { stdout } = project.attempt(
+    tool(version === '7' ? root : project.folder, 'tsc'),
+    ...'--strict --noEmit --skipDefaultLibCheck --target es2022 --types node'.split(' '),
+    ...`--module ${module} --moduleResolution ${resolution}`.split(' '),
+    ...files,
+  );
+  const errors = stdout
+    .split('\n')
+    .filter((line) => /error TS/.test(line) && !isFromAdaptedLibrary(line));
+  // The wrong name is reported, so the types are not `any`.
+  expect(errors).toEqual(
+    files.map(() => expect.stringMatching(/^a\..*'number' is not assignable/)),
+  );
+});
+
+/** An adapter may need the types of the library that it adapts. The types of Hono need 5.7. */
+function isFromAdaptedLibrary(error: string): boolean {
+  if (/^node_modules\/hono\/.*'Uint8Array' is not generic/.test(error)) return true;
+  return PEERS.includes(/\/adapters\/.*module '(.*?)'/.exec(error)?.[1] ?? '');
+}
+
+test('the declarations have their comments', () => {
+  expect(project.read('node_modules/hearsay/dist/cluster/join-cluster.d.ts')).toMatch(
+    /\*\/\nexport declare function joinCluster/,
+  );
+});
+
+test('npm installs it beside any version of the optional peers', () => {
+  const dependencies = Object.fromEntries(PEERS.map((name) => [name, `file:peers/${name}`]));
+  project.write('old/package.json', JSON.stringify({ dependencies }));
+  for (const name of PEERS)
+    project.write(`old/peers/${name}/package.json`, JSON.stringify({ name, version: '0.1.0' }));
+  const flags = ['--prefix=old', '--prefer-offline', '--package-lock-only'];
+  project.run('npm', 'install', ...flags, project.tarball);
+  expect(project.read('old/package.json')).toContain('"hearsay"');
+});
+
+test.each(['sim --help', 'sim advise --nodes 5 --workers 2'])(
+  'hearsay %s prints the same as before bundling',
+  (command) => {
+    const run = (main: string) => project.run('node', main, ...command.split(' '));
+    expect(run(project.main)).toBe(run(join(root, 'dist', 'cli', 'main.js')));
+  },
+);
+
+test('the agent serves its dashboard', async () => {
+  const { http } = await program.agent('a', ['--http', '127.0.0.1:0']);
+  expect(await (await fetch(http!)).text()).toContain('<script');
+});
+
+describe('a bundle with all import paths joins a cluster', () => {
+  beforeAll(() => {
+    project.linkPeers();
+    project.write(
+      'app.mjs',
+      ...IMPORTS,
+      `import './join.mjs';`,
+      `globalThis.kept = [${ENTRIES.map((_, index) => `entry${index}`).join()}];`,
+    );
+    project.write(
+      'join.mjs',
+      `import { joinCluster } from 'hearsay';`,
+      'const [seed, key] = process.argv.slice(2);',
+      `const identity = key && { key, trust: 'members: 1\\nroles:' };`,
+      `joinCluster({ name: 'b', bind: '127.0.0.1:0', seeds: [seed], identity }).then((node) => {`,
+      '  console.log(String(node.members.size));',
+      '  return node.leave();',
+      '}, (error) => console.log(error.message));',
+    );
+    project.write(
+      'webpack.cjs',
+      `const output = { path: process.argv[2], filename: 'webpack.cjs' };`,
+      `const options = { entry: './app.mjs', mode: 'production', target: 'node', output };`,
+      'const [optimization, externals] = [{ minimize: false }, /^next\\b/];',
+      `require('webpack')({ ...options, optimization, externals, externalsType: 'commonjs' }, `,
+      '(error, stats) => {',
+      `  if (error || stats.hasErrors()) throw error ?? new Error(stats.toString('errors-only'));`,
+      '});',
+    );
+  });
+
+  // This folder has no node_modules. Next.js stays external, because it is not installed.
+  const out = (file: string) => join(program.folder, file);
+  const esbuild = (entry: string, file: string, ...flags: string[]) => [
+    tool(project.folder, 'esbuild'),
+    entry,
+    '--bundle',
+    '--platform=node',
+    '--external:next',
+    `--outfile=${out(file)}`,
+    ...flags,
+  ];
+  const rolldown = [tool(root, 'rolldown'), 'app.mjs', '--platform=node'];
+  const require = `process.getBuiltinModule('module').createRequire(import.meta.url)`;
+  const banner = `--banner:js=const require = ${require};`;
+
+  test('the main path needs no `require` in an ES module of esbuild', async () => {
+    const [command, ...args] = esbuild('join.mjs', 'join.mjs', '--format=esm');
+    project.run(command!, ...args);
+    const { address } = await program.agent('a');
+    expect(project.run('node', out('join.mjs'), address)).toBe('2\n');
+  });
+
+  test.each([
+    ['esbuild.cjs', esbuild('app.mjs', 'esbuild.cjs')],
+    ['esbuild.mjs', esbuild('app.mjs', 'esbuild.mjs', '--format=esm', banner)],
+    ['rolldown.mjs', [...rolldown, `--file=${out('rolldown.mjs')}`]],
+    ['webpack.cjs', ['node', 'webpack.cjs', program.folder]],
+  ])('%s, and it contains the YAML parser', async (file, [command, ...args]) => {
+    project.run(command!, ...args);
+    const { address } = await program.agent('a');
+    expect(project.run('node', out(file), address)).toBe('2\n');
+    const key = generateKeyPairSync('ed25519').privateKey.export({ type: 'pkcs8', format: 'pem' });
+    expect(project.run('node', out(file), address, String(key))).toMatch(/:1:10: members: /);
+  });
+});

@@ -1,0 +1,87 @@
+/** Uses the packed package in another project. CI repeats this with several versions of Node.js. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { beforeAll, describe, expect, test } from 'vitest';
+import { BUILD_MS_MAX, ensureBuilt } from '../support/ensure-built.ts';
+import { ENTRIES, PackageProject } from './package-project.ts';
+
+const project = new PackageProject();
+
+beforeAll(() => {
+  ensureBuilt();
+  project.install();
+}, BUILD_MS_MAX);
+
+test('the program of the README runs in another project and leaves on SIGTERM', async () => {
+  const [, text = ''] =
+    /```js\n(.*?)```/s.exec(project.read('node_modules/hearsay/README.md')) ?? [];
+  project.write('app.mjs', text);
+  const app = spawn(process.execPath, ['app.mjs', 'a', '0'], { cwd: project.folder });
+  const ended = once(app, 'exit');
+  for await (const line of createInterface(app.stdout)) {
+    if (line === `a runs ${process.version}`) app.kill('SIGTERM');
+  }
+  expect(await ended).toEqual([0, null]);
+});
+
+test('an uncaught error is short and names its functions', () => {
+  project.write(
+    'wrong.mjs',
+    `import { joinCluster } from 'hearsay';`,
+    'await joinCluster({ x: 1 });',
+  );
+  const { stderr } = project.attempt('node', 'wrong.mjs');
+  expect(stderr).toMatch(/UsageError.*at check\w+ .*at (async )?joinCluster /s);
+  expect(stderr.length).toBeLessThan(3000);
+});
+
+test('import and require share their classes across import paths', () => {
+  project.write(
+    'same.cjs',
+    `const { UsageError } = require('hearsay/core');`,
+    `import('hearsay').then((main) => console.log(String(main.UsageError === UsageError)));`,
+  );
+  expect(project.run('node', 'same.cjs')).toBe('true\n');
+});
+
+test('the command finds a packed example and draws its chart', () => {
+  const example = join('examples', 'scenarios', 'crash-under-loss.yaml');
+  const packed = join('node_modules', 'hearsay', example);
+  expect(project.attempt(project.main, 'sim', 'run', example).stderr).toContain(`use ${packed}`);
+  project.run(project.main, 'sim', 'run', packed, '--nodes=20', '--runs=1', '--chart=a.svg');
+  expect(project.read('a.svg')).toContain('role-mark');
+});
+
+test('all but the adapters load without the optional peers', () => {
+  expectExports(ENTRIES.filter(({ isAdapter }) => !isAdapter));
+});
+
+describe('with the optional peers', () => {
+  beforeAll(() => project.linkPeers());
+
+  test('the adapters load', () => {
+    expectExports(ENTRIES.filter(({ isAdapter }) => isAdapter));
+  });
+});
+
+/** Compares the exports and their function names with those before bundling. */
+function expectExports(entries: typeof ENTRIES): void {
+  const load = (how: string, paths: string[]): string => {
+    project.write(
+      'load.cjs',
+      `Promise.all(process.argv.slice(2).map((path) => ${how}(path))).then((modules) => {`,
+      '  for (const [key, value] of modules.flatMap(Object.entries))',
+      `    if (key !== '__esModule') console.log(key, typeof value, value?.name);`,
+      '});',
+    );
+    return project.run('node', 'load.cjs', ...paths);
+  };
+  const names = entries.map(({ name }) => name);
+  const files = entries.map(({ compiled }) => compiled);
+  const wanted = load('import', files);
+  expect(wanted).toContain(' function ');
+  expect(load('import', names)).toBe(wanted);
+  expect(load('require', names)).toBe(wanted);
+}

@@ -1,0 +1,52 @@
+/** A simulated cluster in which all nodes have joined, for tests of state and map. */
+import { expect } from 'vitest';
+import { hearsay, hearsayConfig } from '../../src/entries/designs/hearsay.ts';
+import type {
+  HearsayConfig,
+  StateFeature,
+  HearsayEvent,
+  HearsayMessage,
+  HearsayProtocol,
+} from '../../src/entries/designs/hearsay.ts';
+import { Simulation, type SimHost } from '../../src/entries/sim.ts';
+import { addressOf } from '../../src/sim/simulation.ts';
+
+export type Node = SimHost<HearsayProtocol, HearsayMessage, HearsayEvent>;
+export type StateCluster = ReturnType<typeof startStateCluster>;
+
+export function startStateCluster(
+  count: number,
+  seed: number,
+  given: Partial<HearsayConfig> = {},
+  loss = 0,
+) {
+  const world = new Simulation({
+    design: hearsay,
+    seed,
+    network: { latency: { type: 'uniform', minMs: 1, maxMs: 20 }, loss },
+    wire: true,
+    freeze: true,
+  });
+  const seeds = [addressOf(0), addressOf(1)];
+  for (let i = 0; i < count; i++) {
+    world.add(`n${i}`, hearsayConfig({ name: `n${i}`, seeds, ...given }));
+  }
+  const joined = () => world.hosts.every(({ protocol }) => protocol.live === count);
+  expect(world.runUntil(joined, 60_000)).toBe(true);
+  return world;
+}
+
+export function nodeAt(world: StateCluster, index: number): Node {
+  return world.hosts[index] as Node;
+}
+
+/** Size of the newest value of a key, if the value has not arrived yet. */
+export function pendingBytes(data: StateFeature, key: string): number | undefined {
+  for (const [entry, visible] of data.largeEntries()) {
+    const { value } = entry;
+    if (entry.key !== key || value === undefined || 'bytes' in value) continue;
+    const hasArrived = visible !== undefined && 'hash' in visible && visible.hash === value.hash;
+    return hasArrived ? undefined : value.length;
+  }
+  return undefined;
+}

@@ -1,0 +1,53 @@
+/** Opens pages in a real browser, and reports their errors. */
+import { AxeBuilder } from '@axe-core/playwright';
+import { chromium, type Browser, type Page } from 'playwright-core';
+import { afterAll, afterEach, type TestContext } from 'vitest';
+import { skipWithout } from '../support/required-tool.ts';
+
+/** Call it at the top of a test file, because it registers hooks of vitest. */
+export class TestBrowser {
+  #browser: Browser | undefined;
+  readonly #errors: string[] = [];
+
+  constructor() {
+    afterEach(async () => {
+      for (const context of this.#browser?.contexts() ?? []) await context.close();
+      const errors = this.#errors.splice(0);
+      if (errors.length > 0) throw new Error(`errors on the page: ${errors.join('; ')}`);
+    });
+    afterAll(async () => this.#browser?.close());
+  }
+
+  /** Opens a page, or skips the test if Chromium is not installed. */
+  async open(test: TestContext, url: string, options: PageOptions = {}): Promise<Page> {
+    skipWithout(test, 'chromium');
+    this.#browser ??= await chromium.launch({
+      executablePath: '/usr/bin/chromium',
+      args: ['--no-sandbox'],
+    });
+    const context = await this.#browser.newContext({ locale: 'en-US', ...options });
+    context.setDefaultTimeout(WAIT_MS_MAX);
+    const page = await context.newPage();
+    page.on('pageerror', (error) => this.#errors.push(String(error)));
+    page.on('console', (message) => {
+      if (message.type() === 'error') this.#errors.push(message.text());
+    });
+    await page.goto(url);
+    return page;
+  }
+}
+
+/** A test that needs longer hangs, because a busy machine is slower by a factor of ten at most. */
+const WAIT_MS_MAX = 120_000;
+
+export interface PageOptions {
+  readonly locale?: string;
+  readonly colorScheme?: 'light' | 'dark';
+  readonly viewport?: { readonly width: number; readonly height: number };
+}
+
+/** Rules of accessibility that a page breaks, with the elements. */
+export async function accessibilityProblems(page: Page): Promise<string[]> {
+  const { violations } = await new AxeBuilder({ page }).analyze();
+  return violations.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${id}: ${html}`));
+}
