@@ -10,15 +10,12 @@ import {
   textSetting,
 } from '../../cluster/options/setting-schema.ts';
 import { UsageError, formatAddress, parseHostPort } from '../../core/index.ts';
-import { readCassandra } from '../cassandra/live/read-members.ts';
 import { ClusterObserver } from './cluster-observer.ts';
 import type { MemberReader } from './member-reader.ts';
 import type { ReaderOptions } from './reader-options.ts';
 import { OBSERVED_SYSTEMS, type ObservedSystem, type ObserveOptions } from './observe-options.ts';
 import { tlsConnectionOptions, tlsSetting } from './observe-tls.ts';
-import { readRedisCluster } from '../redis-cluster/live/read-members.ts';
 import { keysSetting } from '../serf/live/encryption.ts';
-import { readSerf } from '../serf/live/read-members.ts';
 
 /**
  * Reads the members of a cluster of another system, and follows their changes. The cluster does not
@@ -28,7 +25,8 @@ import { readSerf } from '../serf/live/read-members.ts';
  */
 export async function observeCluster(given: ObserveOptions): Promise<ClusterObserver> {
   const { system, intervalMs = 1000, ...options } = checkOptions(given);
-  const reader = READERS[system](options);
+  const openReader = await READERS[system]();
+  const reader = openReader(options);
   try {
     return new ClusterObserver(reader, await reader.read(), intervalMs);
   } catch (error) {
@@ -37,10 +35,14 @@ export async function observeCluster(given: ObserveOptions): Promise<ClusterObse
   }
 }
 
-const READERS: Readonly<Record<ObservedSystem, (options: ReaderOptions) => MemberReader>> = {
-  serf: readSerf,
-  'redis-cluster': readRedisCluster,
-  cassandra: readCassandra,
+type OpenReader = (options: ReaderOptions) => MemberReader;
+
+/** Loaded at their first use, because most programs observe no other system. */
+const READERS: Readonly<Record<ObservedSystem, () => Promise<OpenReader>>> = {
+  serf: async () => (await import('../serf/live/read-members.ts')).readSerf,
+  'redis-cluster': async () =>
+    (await import('../redis-cluster/live/read-members.ts')).readRedisCluster,
+  cassandra: async () => (await import('../cassandra/live/read-members.ts')).readCassandra,
 };
 
 const PORTS: Readonly<Record<ObservedSystem, number>> = {
