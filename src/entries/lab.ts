@@ -1,11 +1,11 @@
 /** Building blocks: experiments in virtual time. */
-import type { StatusChange } from '../lab/adapters/status-change.ts';
+import type { StatusChange } from '../lab/status-change.ts';
 import { queryRun } from '../lab/events/query-run.ts';
 import { falseAlarmRun } from '../lab/membership/false-alarm-run.ts';
 import { joinStorm } from '../lab/membership/join-storm.ts';
 
-export type { Tuning } from '../lab/adapters/adapter.ts';
-export type { StatusChange, Verdict } from '../lab/adapters/status-change.ts';
+export type { Tuning } from '../lab/systems/adapter.ts';
+export type { StatusChange, Verdict } from '../lab/status-change.ts';
 export { type AskOptions, type AskResult, queryRun } from '../lab/events/query-run.ts';
 export { advise, searchSettings, ADVICE_RUNS_MAX } from '../lab/advice/advise.ts';
 export type {

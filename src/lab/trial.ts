@@ -1,4 +1,4 @@
-import type { HostEvent, Membership, MemberView, Protocol } from '../core/index.ts';
+import type { HostEvent, MemberView } from '../core/index.ts';
 import { addressOf, Simulation } from '../sim/simulation.ts';
 import { LATENCY_DEFAULT } from '../sim/parse-scenario.ts';
 import type { Checker, Violation } from '../sim/checkers/checker.ts';
@@ -6,16 +6,16 @@ import type { Counters } from '../sim/counters.ts';
 import type { Fault } from '../sim/fault.ts';
 import type { LatencyModel } from '../core/network/latency.ts';
 import type { SimHost } from '../sim/sim-host.ts';
-import type { DesignAdapter, Tuning } from './adapters/adapter.ts';
-import { statusChangeOf, type StatusChange, type DesignEvent } from './adapters/status-change.ts';
-import { akkaAdapter } from './adapters/akka.ts';
-import { cassandraAdapter } from './adapters/cassandra.ts';
-import { dynamoAdapter } from './adapters/dynamo.ts';
-import { fabricAdapter } from './adapters/fabric.ts';
-import { hearsayAdapter } from './adapters/hearsay.ts';
-import { heartbeatAdapter } from './adapters/heartbeat.ts';
-import { redisClusterAdapter } from './adapters/redis-cluster.ts';
-import { serfAdapter } from './adapters/serf.ts';
+import type { DesignAdapter, MemberProtocol, Tuning } from './systems/adapter.ts';
+import { statusChangeOf, type StatusChange, type DesignEvent } from './status-change.ts';
+import { akkaAdapter } from './systems/akka.ts';
+import { cassandraAdapter } from './systems/cassandra.ts';
+import { dynamoAdapter } from './systems/dynamo.ts';
+import { fabricAdapter } from './systems/fabric.ts';
+import { hearsayAdapter } from './systems/hearsay.ts';
+import { heartbeatAdapter } from './systems/heartbeat.ts';
+import { redisClusterAdapter } from './systems/redis-cluster.ts';
+import { serfAdapter } from './systems/serf.ts';
 
 /** Names of the designs that experiments can use. */
 export const DESIGN_NAMES = [
@@ -110,7 +110,7 @@ class ProtocolTrial<
   M,
   E extends DesignEvent,
   S,
-  P extends Protocol<M, E> & Membership,
+  P extends MemberProtocol<M, E>,
 > implements Trial {
   readonly size: number;
   readonly #adapter: DesignAdapter<C, M, E, S, P>;
@@ -173,7 +173,7 @@ class ProtocolTrial<
   }
 
   live(node: number): number {
-    return this.#adapter.live(this.#hosts[node]!.protocol);
+    return this.#hosts[node]!.protocol.live;
   }
 
   rounds(node: number): number {

@@ -1,8 +1,9 @@
-import { NAME_BYTES_MAX, zoneOf } from './members/member-info.ts';
+import { zoneOf } from './members/member-info.ts';
 import type { Streams, Tags } from './members/member-info.ts';
 import { UNSOUND_TAG } from './members/quality.ts';
+import { checkConfig } from '../core/check-config.ts';
 import { definedOnly } from '../core/defined-only.ts';
-import { PACKET_BYTES_MAX, UsageError, type Address, textBytes } from '../core/index.ts';
+import { PACKET_BYTES_MAX, UsageError, type Address } from '../core/index.ts';
 import { inlineTags, LARGE_TAGS_BYTES_MAX, tagsBytes } from './wire/tags.ts';
 import type { Identity } from './identity/trust.ts';
 
@@ -108,6 +109,12 @@ const OPTIONS = {
   accusers: { lan: 1, range: [1, 16] },
 } satisfies Record<string, OptionValues>;
 
+const RANGES = Object.fromEntries(
+  Object.entries<OptionValues>(OPTIONS).flatMap(([name, { range }]) =>
+    range === undefined ? [] : [[name, range]],
+  ),
+);
+
 type ProtocolOptions = {
   readonly [Name in keyof typeof OPTIONS]: (typeof OPTIONS)[Name]['lan'] extends boolean
     ? boolean
@@ -170,21 +177,10 @@ export function hearsayConfig(
     ...definedOnly(given),
     ...tombstoneOptions(given, defaults),
   } as HearsayConfig;
-  const nameBytes = textBytes(config.name);
-  if (nameBytes < 1 || nameBytes > NAME_BYTES_MAX) {
-    throw new UsageError('BAD_OPTION', `name: give 1 to ${NAME_BYTES_MAX} bytes, not ${nameBytes}`);
-  }
+  checkConfig(config, RANGES);
   checkText('name', config.name);
   checkTags(config.tags);
   checkZone(config, config.tags);
-  for (const [option, { range }] of Object.entries<OptionValues>(OPTIONS)) {
-    if (range === undefined) continue;
-    const [low, high] = range;
-    const value = config[option as keyof ProtocolOptions] as number;
-    if (!(value >= low && value <= high)) {
-      throw new UsageError('BAD_OPTION', `${option}: give ${low} to ${high}, not ${value}`);
-    }
-  }
   const { probeIntervalMs, probeTimeoutMs } = config;
   if (probeTimeoutMs >= probeIntervalMs) {
     const text = `${probeTimeoutMs} must be below probeIntervalMs, ${probeIntervalMs}`;

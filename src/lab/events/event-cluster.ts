@@ -4,7 +4,7 @@ import type { HearsayMessage } from '../../membership/messages.ts';
 import type { HearsayProtocol } from '../../cluster/protocol/protocol.ts';
 import { Simulation } from '../../sim/simulation.ts';
 import type { SimHost } from '../../sim/sim-host.ts';
-import { hearsayAdapter } from '../adapters/hearsay.ts';
+import { hearsayAdapter } from '../systems/hearsay.ts';
 import { EventByteCounter } from './event-bytes.ts';
 import type { HearsaySimulation } from '../hearsay-simulation.ts';
 

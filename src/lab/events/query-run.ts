@@ -2,7 +2,7 @@
 import { hearsay } from '../../cluster/protocol/index.ts';
 import type { HearsayEvent, QueryEnd } from '../../membership/events.ts';
 import { Simulation } from '../../sim/simulation.ts';
-import { hearsayAdapter } from '../adapters/hearsay.ts';
+import { hearsayAdapter } from '../systems/hearsay.ts';
 import { median, milliseconds, sorted } from '../statistics.ts';
 import { LATENCY } from '../trial.ts';
 

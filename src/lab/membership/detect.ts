@@ -1,7 +1,7 @@
 /** Time until a crash is detected, its cost, and false alarms during the run. */
 import { UsageError, Xoshiro128 } from '../../core/index.ts';
 import type { LatencyModel } from '../../core/network/latency.ts';
-import type { Tuning } from '../adapters/adapter.ts';
+import type { Tuning } from '../systems/adapter.ts';
 import { FalseAlarms, type FalseAlarmCounts } from './false-alarms.ts';
 import { DetectionTimes } from './detection-times.ts';
 import { openTrial, type DesignName, type Trial } from '../trial.ts';

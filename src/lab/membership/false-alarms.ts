@@ -1,5 +1,5 @@
 import type { Peer } from '../../core/index.ts';
-import type { StatusChange } from '../adapters/status-change.ts';
+import type { StatusChange } from '../status-change.ts';
 import type { Trial } from '../trial.ts';
 
 /** Nodes are numbers from 0 to `size` − 1. */

@@ -1,6 +1,6 @@
 /** A join storm: many nodes start at almost the same time and know one seed. */
 import { Xoshiro128 } from '../../core/index.ts';
-import type { Tuning } from '../adapters/adapter.ts';
+import type { Tuning } from '../systems/adapter.ts';
 import { milliseconds } from '../statistics.ts';
 import { openTrial, type DesignName, type Trial } from '../trial.ts';
 

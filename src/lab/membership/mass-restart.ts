@@ -5,7 +5,7 @@
 import { Xoshiro128 } from '../../core/index.ts';
 import { NoResurrection } from '../../sim/checkers/no-resurrection.ts';
 import { allAlive } from './convergence-check.ts';
-import type { Tuning } from '../adapters/adapter.ts';
+import type { Tuning } from '../systems/adapter.ts';
 import { milliseconds } from '../statistics.ts';
 import { openTrial, type DesignName } from '../trial.ts';
 

@@ -5,7 +5,7 @@
  * This folder has no clock, so the caller measures the wall time of each phase.
  */
 import { UsageError, Xoshiro128 } from '../../core/index.ts';
-import type { Tuning } from '../adapters/adapter.ts';
+import type { Tuning } from '../systems/adapter.ts';
 import { openTrial, type DesignName, type Trial } from '../trial.ts';
 
 export interface SpeedOptions {

@@ -4,7 +4,7 @@
  * "Anomalies"), and how fast they still detect one real failure.
  */
 import { UsageError, Xoshiro128 } from '../../core/index.ts';
-import type { Tuning } from '../adapters/adapter.ts';
+import type { Tuning } from '../systems/adapter.ts';
 import { FalseAlarms, type FalseAlarmCounts } from './false-alarms.ts';
 import { DetectionTimes } from './detection-times.ts';
 import { openTrial, type DesignName } from '../trial.ts';

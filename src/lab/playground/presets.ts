@@ -3,12 +3,12 @@ import type { StopRuleName } from '../../systems/rumor/stop-rule.ts';
 import type { RumorMode } from '../../systems/rumor/config.ts';
 import { pushPullMs } from '../../systems/serf/member-list.ts';
 import type { SteerableDesign } from '../../sim/scenario-design.ts';
-import { cassandraScenarios } from '../scenario-designs/cassandra.ts';
-import { hearsayScenarios } from '../scenario-designs/hearsay.ts';
-import { heartbeatScenarios } from '../scenario-designs/heartbeat.ts';
-import { redisClusterScenarios } from '../scenario-designs/redis-cluster.ts';
-import { rumorScenarios } from '../scenario-designs/rumor.ts';
-import { serfScenarios } from '../scenario-designs/serf.ts';
+import { cassandraScenarios } from '../systems/cassandra.ts';
+import { hearsayScenarios } from '../systems/hearsay.ts';
+import { heartbeatScenarios } from '../systems/heartbeat.ts';
+import { redisClusterScenarios } from '../systems/redis-cluster.ts';
+import { rumorScenarios } from '../systems/rumor.ts';
+import { serfScenarios } from '../systems/serf.ts';
 
 export interface PlaygroundPreset {
   readonly title: string;

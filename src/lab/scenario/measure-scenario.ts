@@ -2,7 +2,7 @@
 import { runScenario } from '../../sim/run-scenario.ts';
 import type { ObservedRun, Outcome, ScenarioDesigns } from '../../sim/scenario-design.ts';
 import type { Scenario } from '../../sim/scenario.ts';
-import { statusChangeOf, type DesignEvent, type StatusChange } from '../adapters/status-change.ts';
+import { statusChangeOf, type DesignEvent, type StatusChange } from '../status-change.ts';
 import { FalseAlarms } from '../membership/false-alarms.ts';
 import { SCENARIO_DESIGNS } from '../scenario-designs.ts';
 import { SPREAD_PERCENTS } from './change-spread.ts';

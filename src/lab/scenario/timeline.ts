@@ -3,7 +3,7 @@ import { UsageError } from '../../core/index.ts';
 import type { ProbePath } from '../../membership/events.ts';
 import { runScenario } from '../../sim/run-scenario.ts';
 import type { Scenario } from '../../sim/scenario.ts';
-import { statusChangeOf, type DesignEvent, type Verdict } from '../adapters/status-change.ts';
+import { statusChangeOf, type DesignEvent, type Verdict } from '../status-change.ts';
 import { SCENARIO_DESIGNS } from '../scenario-designs.ts';
 import { milliseconds } from '../statistics.ts';
 import { hasMemberLists } from './spread-tracker.ts';

@@ -12,7 +12,7 @@ import type { HearsayMessage } from '../../membership/messages.ts';
 import type { ProcessSharedData } from '../../membership/process-shared-data.ts';
 import { addressOf, Simulation } from '../../sim/simulation.ts';
 import type { SimHost } from '../../sim/sim-host.ts';
-import { hearsayAdapter } from '../adapters/hearsay.ts';
+import { hearsayAdapter } from '../systems/hearsay.ts';
 import type { HearsaySimulation } from '../hearsay-simulation.ts';
 import { LATENCY } from '../trial.ts';
 

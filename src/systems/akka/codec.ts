@@ -1,5 +1,5 @@
 import type { Book, Codec } from '../../core/index.ts';
-import { NAME_BYTES_MAX } from '../check-config.ts';
+import { NAME_BYTES_MAX } from '../../core/check-config.ts';
 import { byType, codecOf, integer, mapOf, oneOf, record, route, setOf, text } from '../fields.ts';
 import {
   MEMBER_STATUSES,

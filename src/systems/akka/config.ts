@@ -1,5 +1,5 @@
 import type { Address } from '../../core/index.ts';
-import { checkConfig } from '../check-config.ts';
+import { checkConfig } from '../../core/check-config.ts';
 
 /** Times are in milliseconds. The defaults are those of Akka 2.6 and Pekko 1. */
 export interface AkkaConfig {

@@ -1,4 +1,4 @@
-import { NAME_BYTES_MAX } from '../check-config.ts';
+import { NAME_BYTES_MAX } from '../../core/check-config.ts';
 import {
   address,
   byType,

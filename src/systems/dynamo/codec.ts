@@ -1,4 +1,4 @@
-import { NAME_BYTES_MAX } from '../check-config.ts';
+import { NAME_BYTES_MAX } from '../../core/check-config.ts';
 import { byType, codecOf, integer, list, mapOf, oneOf, record, route, text } from '../fields.ts';
 import type { DynamoMessage, MembershipChange, ValueVersion } from './messages.ts';
 

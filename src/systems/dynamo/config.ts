@@ -1,5 +1,5 @@
 import { UsageError, type Address } from '../../core/index.ts';
-import { checkConfig } from '../check-config.ts';
+import { checkConfig } from '../../core/check-config.ts';
 
 /** Times are in milliseconds. The defaults are those of the paper, where it has them. */
 export interface DynamoConfig {

@@ -1,5 +1,5 @@
 import type { Address } from '../../core/index.ts';
-import { checkConfig } from '../check-config.ts';
+import { checkConfig } from '../../core/check-config.ts';
 
 /** Times are in milliseconds. The defaults are those of Fabric 2 and 3. */
 export interface FabricConfig {

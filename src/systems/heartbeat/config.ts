@@ -1,5 +1,5 @@
 import { PACKET_BYTES_MAX, UsageError, type Address } from '../../core/index.ts';
-import { checkConfig } from '../check-config.ts';
+import { checkConfig } from '../../core/check-config.ts';
 
 /** Times are in milliseconds. */
 export interface HeartbeatConfig {

@@ -1,5 +1,5 @@
 import { UsageError, type Address } from '../../core/index.ts';
-import { checkConfig } from '../check-config.ts';
+import { checkConfig } from '../../core/check-config.ts';
 import { keySlot, parseSlots } from './slots.ts';
 
 /** Times are in milliseconds. The defaults are those of Redis 7. */

@@ -1,6 +1,6 @@
 import { K_MAX, STOP_RULES, stopRule, type StopRuleName } from './stop-rule.ts';
 import { UsageError, type Address } from '../../core/index.ts';
-import { checkConfig } from '../check-config.ts';
+import { checkConfig } from '../../core/check-config.ts';
 
 export const RUMOR_MODES = ['push', 'pull', 'push-pull'] as const;
 

@@ -1,5 +1,5 @@
 import type { Address } from '../../core/index.ts';
-import { checkConfig } from '../check-config.ts';
+import { checkConfig } from '../../core/check-config.ts';
 
 /** Times are in milliseconds. The names are those of memberlist's configuration. */
 export interface SerfConfig {

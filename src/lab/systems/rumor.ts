@@ -1,7 +1,7 @@
 import { RUMOR_DEFAULTS, rumorConfig, type RumorConfig } from '../../systems/rumor/config.ts';
 import { rumor } from '../../systems/rumor/index.ts';
 import { scenarioDesign } from '../../sim/run-scenario.ts';
-import { checkedConfig } from './checked-config.ts';
+import { checkedConfig } from '../../core/check-config.ts';
 
 const rumorRuns = scenarioDesign(
   rumor,

@@ -1,5 +1,6 @@
 import type { InlineValue } from '../../features/state/value.ts';
 import { zoneOf } from '../../membership/members/member-info.ts';
+import { checkedConfig } from '../../core/check-config.ts';
 import { HearsayError, UsageError } from '../../core/index.ts';
 import { checkTags, hearsayConfig, PRESETS, zoneProblem } from '../../membership/config.ts';
 import type { HearsayConfig } from '../../membership/config.ts';
@@ -7,7 +8,6 @@ import { hearsay } from '../../cluster/protocol/index.ts';
 import { simulatedIdentity } from '../../membership/identity/simulated-identity.ts';
 import { scenarioDesign } from '../../sim/run-scenario.ts';
 import type { GivenConfig } from '../../sim/scenario-nodes.ts';
-import { hearsayAdapter } from '../adapters/hearsay.ts';
 import { auditDepartures } from '../audits/departure-audit.ts';
 import { auditForgeries } from '../audits/forgery-audit.ts';
 import { auditValues } from '../audits/large-value-audit.ts';
@@ -25,8 +25,18 @@ import {
   type KeyValue,
 } from '../command-arguments.ts';
 import { forge } from '../forgeries.ts';
-import { checkedConfig } from './checked-config.ts';
-import { convergedStart } from './converged-start.ts';
+import { designAdapter } from './adapter.ts';
+
+export const hearsayAdapter = designAdapter(hearsay, {
+  config(name, seeds, tuning) {
+    const { fanout: gossipFanout = PRESETS.lan.gossipFanout } = tuning;
+    // Without seeds there is no join, so no server confirms that TCP reaches this node.
+    const streams = seeds.length === 0 ? 'yes' : 'unknown';
+    return hearsayConfig({ name, seeds, gossipFanout, streams, ...tuning.hearsay });
+  },
+  ownEntry: (protocol) => protocol.info,
+  rounds: (protocol) => protocol.gossipRounds,
+});
 
 const hearsayRuns = scenarioDesign(
   hearsay,
@@ -101,7 +111,7 @@ const hearsayRuns = scenarioDesign(
     auditForgeries(simulation),
   ],
   {
-    ...convergedStart(hearsayAdapter),
+    introduce: (hosts) => hearsayAdapter.introduce(hosts),
     // Without a join, no other node confirms that TCP reaches this one.
     withoutJoin: (config) => ({ ...config, seeds: [], streams: 'yes' as const }),
   },

@@ -1,0 +1,11 @@
+import { AKKA_DEFAULTS, akkaConfig } from '../../systems/akka/config.ts';
+import { akka } from '../../systems/akka/index.ts';
+import { designAdapter, modelScenarios } from './adapter.ts';
+
+export const akkaAdapter = designAdapter(akka, {
+  config: (name, seeds, tuning) => akkaConfig({ name, seeds, ...tuning.akka }),
+  ownEntry: (protocol) => protocol.ownMember,
+  rounds: (protocol) => protocol.rounds,
+});
+
+export const akkaScenarios = modelScenarios(akkaAdapter, akkaConfig, AKKA_DEFAULTS);

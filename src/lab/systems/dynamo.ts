@@ -1,0 +1,17 @@
+import { DYNAMO_DEFAULTS, dynamoConfig } from '../../systems/dynamo/config.ts';
+import { dynamo } from '../../systems/dynamo/index.ts';
+import { designAdapter, modelScenarios } from './adapter.ts';
+
+export const dynamoAdapter = designAdapter(dynamo, {
+  config: (name, seeds, tuning) => dynamoConfig({ name, seeds, ...tuning.dynamo }),
+  ownEntry: (protocol) => protocol.ownEntry,
+  rounds: (protocol) => protocol.rounds,
+});
+
+export const dynamoScenarios = modelScenarios(dynamoAdapter, dynamoConfig, DYNAMO_DEFAULTS, {
+  /** Argument: `key=value`. */
+  'map-set'(protocol, env, text = '') {
+    const [key = '', value = ''] = text.split('=', 2);
+    protocol.put(env, key, value);
+  },
+});

@@ -1,0 +1,14 @@
+import { FABRIC_DEFAULTS, fabricConfig } from '../../systems/fabric/config.ts';
+import { fabric } from '../../systems/fabric/index.ts';
+import { designAdapter, modelScenarios } from './adapter.ts';
+
+export const fabricAdapter = designAdapter(fabric, {
+  config: (name, seeds, tuning) => fabricConfig({ name, seeds, ...tuning.fabric }),
+  ownEntry: (protocol) => protocol.ownMessage,
+  rounds: (protocol) => protocol.rounds,
+});
+
+export const fabricScenarios = modelScenarios(fabricAdapter, fabricConfig, FABRIC_DEFAULTS, {
+  /** Argument: the text of a block. */
+  publish: (protocol, env, text = '') => protocol.publish(env, text),
+});
