@@ -1,4 +1,4 @@
-import { hasTags, type Tags } from '../../membership/members/member-info.ts';
+import type { Tags } from '../../membership/members/member-info.ts';
 import { Rendezvous } from '../../membership/members/rendezvous.ts';
 import { checkTags } from '../../membership/config.ts';
 import { checkCount, checkName, checkOptionNames } from '../../core/arguments.ts';
@@ -8,7 +8,8 @@ import {
   type LiveMembers,
   type MembersChange,
 } from '../../membership/api/live-members.ts';
-import { preferSound, type Member } from '../../membership/api/member.ts';
+import type { Member } from '../../membership/api/member.ts';
+import { ringOwners } from './owners.ts';
 
 export interface RingOptions {
   /** Only members with all of these tags own keys. Default: all live members. */
@@ -97,8 +98,7 @@ export class Ring {
   get #hashing(): Rendezvous<Member> {
     const { list } = this.#live;
     if (this.#cache?.of !== list) {
-      const members = list.filter((member) => hasTags(member.tags, this.#where));
-      this.#cache = { of: list, hashing: new Rendezvous(this.name, preferSound(members)) };
+      this.#cache = { of: list, hashing: ringOwners(this.name, this.#where, list) };
     }
     return this.#cache.hashing;
   }

@@ -4,7 +4,7 @@
  * It asks for votes only if a majority can give them (Raft's pre-vote). Otherwise a node in the
  * smaller part of a partition would use up votes that the others may need.
  */
-import type { NodeId } from '../../core/index.ts';
+import { coverageMark, type NodeId } from '../../core/index.ts';
 import type { RunOnceResult } from '../../membership/events.ts';
 import type { Ticket, Vote, VoteReply } from './messages.ts';
 import { CLOCK_SLACK_MS } from './voter.ts';
@@ -118,6 +118,7 @@ export class Candidate {
     this.asked.clear();
     const tickets = this.#votes.map(({ ticket }) => ticket).sort();
     if (this.voteFor !== this.ticket || tickets.indexOf(this.ticket) <= 0) return;
+    coverageMark('vote-split');
     if (++this.#splitRounds >= SPLIT_ROUNDS) this.voteFor = tickets[0]!;
   }
 

@@ -6,7 +6,7 @@
  */
 import type { MemberInfo } from '../../membership/members/member-info.ts';
 import { Rendezvous } from '../../membership/members/rendezvous.ts';
-import { HearsayError, UsageError, nodeId } from '../../core/index.ts';
+import { coverageMark, HearsayError, UsageError, nodeId } from '../../core/index.ts';
 import type { LogRecord, Peer, ResourceUsage } from '../../core/index.ts';
 import type { FeatureHandOver, HearsayEnv } from '../../cluster/protocol/env.ts';
 import type { JobOutcome } from '../../membership/events.ts';
@@ -80,6 +80,7 @@ export class VotingFeature implements Feature<VoteMessage> {
     const withdraw = (current: HearsayEnv): void => {
       for (const candidate of this.#byId.values()) {
         if (candidate.asked.size > 0) continue;
+        coverageMark('job-withdrawn');
         this.#end(current, candidate, { result: 'no-majority', states: ['this node is leaving'] });
       }
     };
@@ -174,6 +175,7 @@ export class VotingFeature implements Feature<VoteMessage> {
 
   /** Gives the own list up, so that the members with the other one can go on. */
   #refuseList(env: HearsayEnv, member: string, voters: readonly string[]): void {
+    coverageMark('voters-differ');
     this.#list = undefined;
     for (const candidate of this.#byId.values()) {
       this.#end(env, candidate, { result: 'voters-differ', member, voters });
@@ -181,6 +183,7 @@ export class VotingFeature implements Feature<VoteMessage> {
   }
 
   #giveUp(env: HearsayEnv, candidate: Candidate): void {
+    coverageMark('no-majority');
     const states = candidate.voterStates((name) => this.#infoOf(name) !== undefined);
     this.#end(env, candidate, { result: 'no-majority', states });
     if (this.#byId.size === 0 && this.#list?.hasDecided === false) this.#list = undefined;

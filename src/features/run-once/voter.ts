@@ -5,7 +5,13 @@
  * instance joined, or before a job that it no longer remembers. So a wiped disk, or one from a
  * backup, cannot cause a second vote.
  */
-import { isContent, type LogRecord, ByteReader, ByteWriter } from '../../core/index.ts';
+import {
+  coverageMark,
+  isContent,
+  type LogRecord,
+  ByteReader,
+  ByteWriter,
+} from '../../core/index.ts';
 import type { HearsayEnv } from '../../cluster/protocol/env.ts';
 import type { LocalMember } from '../../membership/members/local-member.ts';
 import { readVote, writeVote } from './codec.ts';
@@ -38,7 +44,9 @@ export class Voter {
     const before = this.#votes.get(key)?.ticket;
     // Only the holder of a vote can pass it on, and it never runs the job afterwards.
     const isOpen = !abstains && dueMs <= wallMs && (before ?? ticket) === ticket;
+    if (abstains) coverageMark('voter-abstains');
     if (isOpen && voteFor !== undefined && voteFor !== before) {
+      if (before !== undefined) coverageMark('vote-passed-on');
       this.#add(key, { ticket: voteFor, dueMs }, env.now + VOTE_MS);
       env.save(encodeVote(key, { ticket: voteFor, dueMs }), true);
     }
@@ -49,6 +57,7 @@ export class Voter {
   }
 
   restore(env: HearsayEnv, records: readonly Uint8Array[]): void {
+    coverageMark('votes-restored');
     for (const record of records) {
       const from = new ByteReader(record.subarray(1));
       const [key, vote] = [from.text(JOB_KEY_BYTES_MAX), readVote(from)];

@@ -5,6 +5,7 @@
  * A sender without acknowledgements asks for one, and retransmits only if the receiver reports a
  * gap. So a slow link carries no duplicates.
  */
+import { coverageMark } from '../../core/index.ts';
 import { Fifo } from '../../core/limits/fifo.ts';
 import type { DirectFragments, DirectHeader, Fragment } from './messages.ts';
 import type { Pages } from '../../membership/wire/pages.ts';
@@ -112,6 +113,7 @@ export class DirectChannel implements Pages<DirectFragments> {
       return [];
     }
     if (this.#ack === 'sent') this.#ack = 'delayed';
+    if (seq < this.#expected) coverageMark('fragment-repeated');
     const added = fragments.slice(this.#expected - seq);
     this.#expected += added.length;
     return added;
@@ -145,6 +147,7 @@ export class DirectChannel implements Pages<DirectFragments> {
     }
     if (!hasGap || !this.#mayRetransmit) return;
     this.#mayRetransmit = false; // Each later message reports the same gap.
+    coverageMark('fragments-retransmitted');
     this.#unsent.unshift(this.#unacked.clear());
   }
 

@@ -4,7 +4,7 @@
  * A `DirectChannel` for each instance delivers the fragments of both, and `Reassembly` joins them.
  */
 import type { MemberInfo } from '../../membership/members/member-info.ts';
-import { HearsayError } from '../../core/index.ts';
+import { coverageMark, HearsayError } from '../../core/index.ts';
 import type { NodeId, Peer, ResourceUsage, SendFailure } from '../../core/index.ts';
 import type { FeatureHandOver, HearsayEnv } from '../../cluster/protocol/env.ts';
 import type { DirectOutcome, Member } from '../../membership/events.ts';
@@ -97,11 +97,14 @@ export class DirectFeature implements Feature<DirectMessage> {
     const info = roster.info(roster.slotOfPeer(from));
     const remote = info && from !== env.self ? this.#remoteOf(env, info) : undefined;
     if (remote === undefined) {
+      coverageMark('sender-unknown');
       this.#strangers++; // Probably a joining node. It sends the fragments again.
       return;
     }
-    if (message.type === 'direct-dial') remote.channel.forceAck();
-    else {
+    if (message.type === 'direct-dial') {
+      coverageMark('dial-requested');
+      remote.channel.forceAck();
+    } else {
       for (const fragment of remote.channel.receive(message, env.now)) {
         const payload = this.#reassembly.add(remote.nodeId, fragment, env.now);
         if (payload === undefined) continue;
@@ -140,7 +143,9 @@ export class DirectFeature implements Feature<DirectMessage> {
     const info = roster.info(roster.slotOfPeer(peer));
     if (info === undefined) return;
     const hasEnded = why === 'gone' || (why === 'refused' && info.streams === 'yes');
-    if (hasEnded) this.#endRequestsTo(env, info.nodeId);
+    if (!hasEnded) return;
+    coverageMark('receiver-ended');
+    this.#endRequestsTo(env, info.nodeId);
   }
 
   handleMemberChange(env: HearsayEnv, before: Member | undefined, after: Member | undefined): void {

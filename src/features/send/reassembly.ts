@@ -1,5 +1,5 @@
 /** Joins fragments to whole payloads. The fragments of one sender arrive in order. */
-import type { NodeId } from '../../core/index.ts';
+import { coverageMark, type NodeId } from '../../core/index.ts';
 import type { Fragment } from './messages.ts';
 import type { DirectPayload } from './channel.ts';
 
@@ -34,7 +34,9 @@ export class Reassembly {
 
   removeExpired(now: number): void {
     for (const [sender, { payload }] of this.#incomplete) {
-      if (payload.deadlineMs <= now) this.#delete(sender);
+      if (payload.deadlineMs > now) continue;
+      coverageMark('payload-incomplete');
+      this.#delete(sender);
     }
   }
 
