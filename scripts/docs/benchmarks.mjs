@@ -1,49 +1,125 @@
-// Tables of docs/benchmarks.md, from bench/results.json, which `npm run bench` writes.
+// Tables of the pages on performance and guarantees, from bench/results.json, which `npm run bench`
+// writes.
 import { read } from './files.mjs';
 import { table } from './table.mjs';
 
 /** Results by group, in the order of the file. */
-export function benchResults() {
+function benchResults() {
   return JSON.parse(read('bench/results.json'));
 }
 
-/** Measurements of one group beside their targets. */
-export function benchTable(group) {
-  if (group.startsWith('storms-')) return columnTable('fault', benchResults()[group].lines);
-  if (group === 'growth') return columnTable('members', benchResults()[group].lines);
-  const rows = benchResults()[group].lines.map(({ what, on, measured, target, met }) => {
-    const aim = met === undefined ? '–' : target;
-    return [what, on, measured, met === false ? `**missed: ${target}**` : aim];
-  });
-  return table(['what', 'conditions', 'result', 'target'], rows);
+/** The groups of each table. */
+export const BENCH_TABLES = {
+  detection: ['detect', 'mass-crash', 'quiet', 'starve', 'mass-restart', 'flapping'],
+  node: ['live', 'chaos', 'http', 'pages'],
+  large: ['storm', 'scale', 'zones', 'adaptive', 'live-scale'],
+  state: ['data', 'values'],
+  topics: ['events-live'],
+  queries: ['queries'],
+  calls: ['coordination'],
+  adapters: ['socket-io', 'next-cache', 'rate-limit'],
+  security: ['security', 'identities', 'tls'],
+  simulator: ['speed', 'testing', 'rumor', 'flagship', 'scenarios', 'reality'],
+};
+
+/** Variants that add little to their neighbours, by a pattern of `what; conditions`. */
+const omitted = {
+  'mass-crash': /18 of 20/,
+  starve: /^Lifeguard without|relative to/,
+  'mass-restart': /3 seeds/,
+  flapping: /for 15 s/,
+  chaos: /descriptors/,
+  pages: /with 1,000 nodes/,
+  storm: /^200/,
+  zones: /between zones: (5 power|11 events)|whole zone/,
+  adaptive: /; 100 nodes|slowest/,
+  'live-scale': /250/,
+  data: /^adaptive|^comparison every/,
+  queries: /N = 10,/,
+  coordination: /keys that move/,
+  'next-cache': /^(fetch|unstable)/,
+  security: /invalid packets per second|each of 10 |packet of 100 B/,
+  identities: /allow list/,
+  tls: /; 10 nodes/,
+  speed: /events per node|N = 5,000/,
+  reality: /crash is known to 50 %/,
+};
+
+/** Measurements of several groups. A cell that repeats the one above it is shortened. */
+export function benchTable(groups) {
+  const results = benchResults();
+  const rows = groups.flatMap((group) =>
+    results[group].lines
+      .filter(({ what, on }) => !omitted[group]?.test(`${what}; ${on}`))
+      .map(({ what, on, measured }) => [what, withoutNotes(on), withoutNotes(measured)])
+      .map((row, i, all) => [
+        i === 0 ? `\`${group}\`` : '',
+        ...row.map((cell, at) => (at < 2 && cell === all[i - 1]?.[at] ? 'the same' : cell)),
+      ]),
+  );
+  return table(['group', 'what', 'conditions', 'result'], rows);
 }
 
-/** Names and values of a result of the form `jobs: 120; skipped: 0`. */
-export function columnsOf({ measured }) {
-  return measured.split('; ').map((column) => column.split(': '));
+/** Removes what concerns one run only: the load of the machine, and an earlier release. */
+function withoutNotes(text) {
+  return text
+    .replace(/[,;] (load [\d.]+|process \d+ % busy).*$/, '')
+    .replace(/; \d+ % of the released.*$/, '');
 }
 
-function columnTable(firstColumn, lines) {
-  const head = [firstColumn, ...columnsOf(lines[0]).map(([name]) => name)];
+/** The machines, each with the groups that were measured on it. */
+export function benchMachines() {
+  const groups = Object.values(BENCH_TABLES).flat();
+  const machineOf = (group) => benchResults()[group].machine.replace(/, load .*$/, '');
+  const rows = [...new Set(groups.map(machineOf))].map((machine) => [
+    machine,
+    groups
+      .filter((group) => machineOf(group) === machine)
+      .map((group) => `\`${group}\``)
+      .join(', '),
+  ]);
+  return table(['machine', 'groups'], rows);
+}
+
+/** Traffic, memory and times by the number of members. */
+export function growthTable() {
+  const { lines } = benchResults().growth;
+  const head = ['members', ...columnsOf(lines[0]).map(([name]) => name)];
   const rows = lines.map((line) => [line.what, ...columnsOf(line).map(([, value]) => value)]);
   return table(head, rows, { right: head.map((_, i) => i > 0) });
 }
 
-/** When and on which machine each group was measured. */
-export function benchRuns() {
-  const rows = Object.entries(benchResults()).map(([group, { commit, date, machine }]) => [
-    `\`${group}\``,
-    commit,
-    date,
-    machine,
-  ]);
-  return table(['group', 'commit', 'date', 'machine'], rows);
+const storms = {
+  'storms-run-once': '`runOnce`',
+  'storms-send': '`send`',
+  'storms-writes': 'writes',
+  'storms-ring': '`ring`',
+  'storms-everywhere': '`everywhere`',
+  'storms-change': '`change`',
+};
+
+/** A row for each measure of each feature, a column for each kind of fault. The total is first. */
+export function stormTable() {
+  const linesOf = (group) => {
+    const { lines } = benchResults()[group];
+    return [lines.at(-1), ...lines.slice(0, -1)];
+  };
+  const rows = Object.entries(storms).flatMap(([group, feature]) => {
+    const columns = linesOf(group).map(columnsOf);
+    return columns[0].map(([measure], i) => [
+      i === 0 ? feature : '',
+      measure,
+      ...columns.map((column) => column[i][1]),
+    ]);
+  });
+  const head = ['', '', ...linesOf('storms-send').map(({ what }) => what)];
+  return table(head, rows, { right: head.map((_, i) => i > 1) });
 }
 
-const heads = {
-  en: ['', '50 nodes join', 'a process crashes, N = 100', 'UDP bytes/s at rest, N = 10 → 100'],
-  zh: ['', '50 个节点加入', '一个进程崩溃，N = 100', '空闲时 UDP 字节/秒，N = 10 → 100'],
-};
+/** Names and values of a result of the form `jobs: 120; skipped: 0`. */
+function columnsOf({ measured }) {
+  return measured.split('; ').map((column) => column.split(': '));
+}
 
 /** Measured with LAN defaults on two cores, loopback, all agents in one process. */
 const others = [
@@ -54,12 +130,17 @@ const others = [
 ];
 
 /** Live agents of hearsay and of other systems: time until all agree, and traffic. */
-export function liveComparison(language) {
-  const rows = language === 'en' ? others : others.map((row) => row.map(inChinese));
-  return table(heads[language], [hearsayRow(language), ...rows]);
+export function liveComparison() {
+  const head = [
+    '',
+    '50 nodes join',
+    'a process crashes, N = 100',
+    'UDP bytes/s at rest, N = 10 → 100',
+  ];
+  return table(head, [hearsayRow(), ...others]);
 }
 
-function hearsayRow(language) {
+function hearsayRow() {
   const { lines } = benchResults().live;
   const measured = (pattern) => {
     const line = lines.find(({ what }) => pattern.test(what));
@@ -68,20 +149,13 @@ function hearsayRow(language) {
   };
   const medianAndWorst = (pattern) => {
     const [median, worst] = measured(pattern).split(', ');
-    return language === 'en' ? `${median} (worst ${worst})` : `${median}（最慢 ${worst}）`;
+    return `${median} (worst ${worst})`;
   };
   const bytes = (agents) => measured(new RegExp(`each of ${agents} idle`)).replace(/ B\/s$/, '');
   return [
-    '**hearsay 0.1.0**',
+    '**hearsay**',
     medianAndWorst(/^50 agents join/),
     medianAndWorst(/agents crashes/),
     `${bytes(10)} → ${bytes(100)}`,
   ];
-}
-
-/** Translates cells such as `1.0 s; 1 of 3: 60 s`. */
-function inChinese(cell) {
-  return cell
-    .replace(/; (\d+) of (\d+): (.*)$/, '；$2 次中有 $1 次：$3')
-    .replace(/ \((.*)\)$/, '（$1）');
 }

@@ -37,31 +37,52 @@ export function clusterEvents() {
   return table(['event', 'fields', 'when'], rows);
 }
 
-/** Methods and properties of a cluster and of its member list. */
-export function clusterMembers() {
-  const rows = [
-    ...publicMembers('src/cluster/cluster.ts', 'Cluster', 'cluster'),
-    ...publicMembers('src/membership/api/members.ts', 'Members', 'cluster.members'),
-  ];
-  return table(['', 'what it does or is'], rows);
+/** For each page: its names in `Cluster`, and its classes with the name of their object. */
+export const METHOD_TABLES = {
+  membership: {
+    names: 'members self phase zones join leave synced closed setTags evict',
+    classes: [['src/membership/api/members.ts', 'Members', 'cluster.members']],
+  },
+  state: {
+    names: 'state stateOf map everywhere',
+    classes: [
+      ['src/features/state/api/state.ts', 'MemberState', 'cluster.stateOf(member)'],
+      ['src/features/state/api/key-value-view.ts', 'KeyValueView', 'view'],
+      ['src/features/state/api/state.ts', 'OwnState', 'cluster.state'],
+      ['src/features/state/api/shared-map.ts', 'SharedMap', 'cluster.map'],
+      ['src/features/state/api/everywhere.ts', 'Everywhere', 'cluster.everywhere'],
+    ],
+  },
+  topics: {
+    names: 'topic traced trace',
+    classes: [['src/features/topics/api/topic.ts', 'Topic', 'topic']],
+  },
+  queries: { names: 'query answer' },
+  send: { names: 'send receive' },
+  'run-once': { names: 'runOnce' },
+  ring: { names: 'ring', classes: [['src/features/ring/api.ts', 'Ring', 'ring']] },
+};
+
+/** Methods and properties of one feature. */
+export function featureMethods({ names, classes = [] }) {
+  return methodTable([
+    ...clusterMembers().filter(({ name }) => names.split(' ').includes(name)),
+    ...classes.flatMap((declared) => publicMembers(...declared)),
+  ]);
 }
 
-/** Methods and properties of state, shared map, topics and rings. */
-export function sharingMembers() {
-  const rows = [
-    ...publicMembers('src/features/state/api/state.ts', 'MemberState', 'cluster.stateOf(member)'),
-    ...publicMembers(
-      'src/features/state/api/key-value-view.ts',
-      'KeyValueView',
-      'cluster.stateOf(member)',
-    ),
-    ...publicMembers('src/features/state/api/state.ts', 'OwnState', 'cluster.state'),
-    ...publicMembers('src/features/state/api/key-value-view.ts', 'KeyValueView', 'cluster.map'),
-    ...publicMembers('src/features/state/api/shared-map.ts', 'SharedMap', 'cluster.map'),
-    ...publicMembers('src/features/topics/api/topic.ts', 'Topic', 'topic'),
-    ...publicMembers('src/features/state/api/everywhere.ts', 'Everywhere', 'cluster.everywhere'),
-    ...publicMembers('src/features/ring/api.ts', 'Ring', 'ring'),
-  ];
+/** Methods and properties of a cluster that belong to no feature. */
+export function nodeMethods() {
+  const taken = Object.values(METHOD_TABLES).flatMap(({ names }) => names.split(' '));
+  return methodTable(clusterMembers().filter(({ name }) => !taken.includes(name)));
+}
+
+function clusterMembers() {
+  return publicMembers('src/cluster/cluster.ts', 'Cluster', 'cluster');
+}
+
+function methodTable(members) {
+  const rows = members.map(({ call, what }) => [`\`${call}\``, what || '–']);
   return table(['', 'what it does or is'], rows);
 }
 
@@ -73,16 +94,19 @@ function publicMembers(path, name, object) {
     .filter((member, i, all) => !member.value?.body || all[i - 1]?.key.name !== member.key.name)
     .map((member) => {
       const isMethod = member.type === 'MethodDefinition' && member.kind === 'method';
-      const takes = isMethod ? `(${parameters(member, source)})` : '';
-      const doc = source.docOf(member).replace(/ ?@throws.*$/, '');
+      const takes = isMethod ? `(${parameters(member)})` : '';
+      const doc = source
+        .docOf(member)
+        .replaceAll(/ ?@(throws|typeParam)[^@]*/g, ' ')
+        .trim();
       const what = doc.replaceAll(/\.? ?@param (\w+)/g, '. `$1`:');
-      return [`\`${object}.${member.key.name}${takes}\``, what || '–'];
+      return { name: member.key.name, call: `${object}.${member.key.name}${takes}`, what };
     });
 }
 
-function parameters({ value }, source) {
+function parameters({ value }) {
   return value.params
     .map((param) => (param.type === 'AssignmentPattern' ? param.left : param))
-    .map((param) => param.name ?? source.textOf(param).replace(/:.*$/s, ''))
+    .map((param) => param.name ?? 'options')
     .join(', ');
 }

@@ -49,7 +49,7 @@ function programOf(page, name) {
 }
 
 /** Writes a file inside the package, so it can import the package. Returns its path. */
-export function placeBeside(name, text) {
+function placeBeside(name, text) {
   const folder = join(root, '.cache', 'docs');
   mkdirSync(folder, { recursive: true });
   writeFileSync(join(folder, name), text);

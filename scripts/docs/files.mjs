@@ -1,5 +1,5 @@
 // Files of the checkout, for the scripts of the documentation.
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { root } from '../checkout.mjs';
@@ -7,14 +7,6 @@ import { root } from '../checkout.mjs';
 const foreign = /(^|\/)(node_modules|dist|\.git|\.cache|coverage)(\/|$)/;
 
 export const read = (path) => readFileSync(join(root, path), 'utf8');
-
-export const exists = (path) => existsSync(join(root, path));
-
-/** True if the folder contains code. */
-export function hasSources(path) {
-  const names = exists(path) ? readdirSync(join(root, path), { recursive: true }) : [];
-  return names.some((name) => /\.tsx?$/.test(name));
-}
 
 /** A module of the build: `compiled('core')` or `compiled('cli/exit-codes.js')`. */
 export function compiled(path) {

@@ -1,4 +1,4 @@
-// Messages, timers and options of the protocol, from their sources.
+// Messages and options of the protocol, from their sources.
 import { compiled } from './files.mjs';
 import { declarations, literal, parse } from './syntax.mjs';
 import { table } from './table.mjs';
@@ -65,16 +65,6 @@ export async function featureMessages() {
 /** A declaration's doc stands before its `export`. */
 function exported({ program }, node) {
   return program.body.find(({ declaration }) => declaration === node) ?? node;
-}
-
-export function hearsayTimers() {
-  const source = parse(`${design}/timers.ts`);
-  const { properties } = declarations(source).get('Timer').expression;
-  const rows = properties.map((property) => {
-    const [, what, arg = '–'] = source.docOf(property).match(/^(.*?)(?: \[(.+)\])?\.$/);
-    return [property.value.value, `\`${property.key.name}\``, arg, `${what}.`];
-  });
-  return table(['no.', 'timer', 'argument', 'effect'], rows, { right: [true] });
 }
 
 /** Every option with its presets, its range and what it means. */

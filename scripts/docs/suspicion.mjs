@@ -1,4 +1,4 @@
-// What an agent reports after one member was paused and another crashed: four real processes.
+// What an agent reports after one member was paused: four real processes.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,15 +10,7 @@ const names = ['a', 'b', 'c', 'd'];
 /** Long enough for a suspicion, too short for a death. */
 const pauseMs = 3500;
 
-/** Both outputs of one run. */
-let outputs;
-
-export async function suspicionOutput(name) {
-  outputs ??= await runAgents();
-  return terminal(outputs[name]);
-}
-
-async function runAgents() {
+export async function suspicionOutput() {
   const folder = mkdtempSync(join(tmpdir(), 'hearsay-docs-'));
   const env = { ...process.env, XDG_RUNTIME_DIR: folder };
   const agents = new Map();
@@ -31,7 +23,7 @@ async function runAgents() {
       agents.set(name, agent);
       await agent.prints(/is up at/);
     }
-    return await observe(env, agents);
+    return terminal(await observe(env, agents));
   } finally {
     for (const agent of agents.values()) agent.kill();
     rmSync(folder, { recursive: true, force: true });
@@ -53,8 +45,5 @@ async function observe(env, agents) {
   await sleep(pauseMs);
   agents.get('c').kill('SIGCONT');
   await history('c', 'refuted');
-  const member = `$ hearsay members c\n${hearsay('members c --name a')}`;
-  agents.get('b').kill();
-  await history('b', 'failed');
-  return { member, info: `$ hearsay info\n${hearsay('info --name a')}` };
+  return `$ hearsay members c\n${hearsay('members c --name a')}`;
 }

@@ -35,7 +35,7 @@ async function compare() {
 export async function systemsTable() {
   const { systemResults } = await compiled('entries/lab.js');
   const rows = systemResults(await (results ??= compare())).map((system) => [
-    `[${names[system.design]}](../src/systems/${system.design}/README.md)`,
+    `[${names[system.design]}](../../src/${folderOf(system.design)}/README.md)`,
     seconds(system.powerOffMs),
     seconds(system.joinMs),
     String(system.falseDeaths),
@@ -69,4 +69,8 @@ function twoDigits(value) {
 function seconds(ms) {
   if (ms === null) return 'not in time';
   return `${(ms / 1000).toFixed(ms < 9950 ? 1 : 0)} s`;
+}
+
+function folderOf(design) {
+  return design === 'hearsay' ? 'membership' : `systems/${design}`;
 }

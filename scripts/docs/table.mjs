@@ -16,6 +16,10 @@ export function terminal(text) {
   return `\`\`\`text\n${text.trimEnd()}\n\`\`\``;
 }
 
+export function count(value) {
+  return value.toLocaleString('en');
+}
+
 function escape(cell) {
   return String(cell).replaceAll('\n', ' ').replaceAll('|', '\\|');
 }

@@ -1,18 +1,10 @@
-// Outputs of the example programs, and the `io` that a program gets.
+// Output of the example program, and the `io` that a program gets.
 import { runPage } from './command-output.mjs';
 import { declarations, parse } from './syntax.mjs';
 import { table, terminal } from './table.mjs';
 
 export function exploredLeader() {
-  return terminal(runPage('docs/testing.md', 'leader.mjs'));
-}
-
-export function sharedState() {
-  return terminal(runPage('docs/state.md', 'shared.mjs'));
-}
-
-export function together() {
-  return terminal(runPage('docs/testing.md', 'together.mjs'));
+  return terminal(runPage('docs/lab/testing.md', 'leader.mjs'));
 }
 
 export function io() {

@@ -84,7 +84,7 @@ export const NETWORK_METRICS: readonly Metric<HostCounters>[] = [
   {
     name: 'hearsay_input_rejected_total',
     type: 'counter',
-    help: 'Rejected packets, frames and connections, by the reasons in docs/security.md.',
+    help: 'Rejected packets, frames and connections, by the reasons in docs/operate/security.md.',
     labels: ['reason'],
     read: ({ rejected }) => samplesOf({ ...NOTHING_REJECTED, ...rejected }),
   },
