@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { bannedNames } from './tidy/banned-names.ts';
 import { forbiddenImports, ownIndexImports } from './tidy/imports.ts';
-import { deadLinks, unpackedLinks } from './tidy/links.ts';
+import { deadAnchors, deadLinks, unlistedPages, unpackedLinks } from './tidy/links.ts';
 import { lockfileHoles, machineTraces } from './tidy/machine-paths.ts';
 import { longLines } from './tidy/long-lines.ts';
 import type { Problem } from './tidy/source.ts';
@@ -22,6 +22,8 @@ const checks: Record<string, () => Problem[]> = {
   'pure folders use no banned names': () => bannedNames(tree),
   'lines are short': () => longLines(tree),
   'links are not broken': () => deadLinks(tree, exists),
+  'links lead to headings': () => deadAnchors(tree),
+  'the index links to each page of the manual': () => unlistedPages(tree),
   'links of the package are not broken': () => unpackedLinks(tree, json('package.json').files),
   'translations are complete': () => translationGaps(tree),
   'no file names a path or registry of this machine': () => machineTraces(tree, registry),

@@ -1,4 +1,4 @@
-/** Broken relative links in Markdown, also those that break in the npm package. */
+/** Broken relative links in Markdown, also in the npm package, and pages without a link. */
 import { posix } from 'node:path';
 import type { Problem, Source } from './source.ts';
 
@@ -6,17 +6,30 @@ export function deadLinks(
   sources: readonly Source[],
   exists: (path: string) => boolean,
 ): Problem[] {
-  return sources.flatMap(({ path, text }) => {
-    if (!path.endsWith('.md')) return [];
-    return withoutCode(text)
-      .split('\n')
-      .flatMap((content, index) =>
-        [...content.matchAll(/\]\(<?([^)\s>]+)>?[^)]*\)|^\[[^\]]+\]:\s*(\S+)/g)]
-          .map((link) => link[1] ?? link[2] ?? '')
-          .filter((target) => !isFound(path, target, exists))
-          .map((target) => ({ path, line: index + 1, what: `dead link ${target}` })),
-      );
-  });
+  return sources
+    .flatMap(linksOf)
+    .filter(({ path, file }) => file !== path && !exists(file))
+    .map(({ path, line, target }) => ({ path, line, what: `dead link ${target}` }));
+}
+
+/** Finds links to a heading that the page does not have. */
+export function deadAnchors(sources: readonly Source[]): Problem[] {
+  const pages = new Map(sources.filter(isPage).map(({ path, text }) => [path, anchorsOf(text)]));
+  return sources
+    .flatMap(linksOf)
+    .filter(({ file, anchor }) => anchor !== '' && pages.get(file)?.includes(anchor) === false)
+    .map(({ path, line, target }) => ({ path, line, what: `no heading for ${target}` }));
+}
+
+/** Finds pages of the manual that its index does not link to. */
+export function unlistedPages(sources: readonly Source[]): Problem[] {
+  const index = 'docs/README.md';
+  const links = sources.filter(({ path }) => path === index).flatMap(linksOf);
+  const listed = new Set([index, ...links.map(({ file }) => file)]);
+  return sources
+    .filter((source) => isPage(source) && source.path.startsWith('docs/'))
+    .filter(({ path }) => !listed.has(path))
+    .map(({ path }) => ({ path, line: 1, what: `${index} has no link to this page` }));
 }
 
 /**
@@ -44,10 +57,47 @@ function expressionFor(pattern: string): RegExp {
   return new RegExp(`^${text}(/|$)`);
 }
 
-function isFound(from: string, target: string, exists: (path: string) => boolean): boolean {
-  if (/^([a-z]+:|#)/.test(target)) return true; // Another site, or this page.
-  const file = decodeURIComponent(target.replace(/#.*$/, ''));
-  return exists(posix.join(posix.dirname(from), file));
+interface Link {
+  readonly path: string;
+  readonly line: number;
+  /** As written. */
+  readonly target: string;
+  /** Path of the target from the root. */
+  readonly file: string;
+  readonly anchor: string;
+}
+
+function isPage({ path }: Source): boolean {
+  return path.endsWith('.md');
+}
+
+/** Returns the links of a page, without those to other sites. */
+function linksOf(source: Source): Link[] {
+  if (!isPage(source)) return [];
+  const { path, text } = source;
+  return withoutCode(text)
+    .split('\n')
+    .flatMap((content, index) =>
+      [...content.matchAll(/\]\(<?([^)\s>]+)>?[^)]*\)|^\[[^\]]+\]:\s*(\S+)/g)]
+        .map((link) => link[1] ?? link[2] ?? '')
+        .filter((target) => !/^[a-z]+:/.test(target))
+        .map((target) => {
+          const [name = '', anchor = ''] = decodeURIComponent(target).split('#');
+          const file = name === '' ? path : posix.join(posix.dirname(path), name);
+          return { path, line: index + 1, target, file, anchor };
+        }),
+    );
+}
+
+/** Returns the anchors that GitHub gives to the headings. */
+function anchorsOf(text: string): string[] {
+  return [...text.replaceAll(/^```.*?^```/gms, '').matchAll(/^#+ (.*)$/gm)].map(
+    ([, heading = '']) =>
+      heading
+        .toLowerCase()
+        .replaceAll(/[^\p{L}\p{N} _-]/gu, '')
+        .replaceAll(' ', '-'),
+  );
 }
 
 /** Replaces code by spaces, so line numbers stay. */
