@@ -6,5 +6,6 @@ import { joinCluster } from 'hearsay';
 const [name = 'a', bind = '127.0.0.1:7946', ...seeds] = process.argv.slice(2);
 const cluster = await joinCluster({ name, bind, seeds, logger: console });
 cluster.on('member-failed', ({ member, accusers }) => console.log(member.name, accusers));
-for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => cluster.leave());
+const stop = () => cluster.leave().then(() => process.exit());
+process.on('SIGINT', stop).on('SIGTERM', stop);
 console.log(`${name} is up at ${cluster.self.address}, ${cluster.members.size} in all`);

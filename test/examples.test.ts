@@ -1,5 +1,5 @@
-import { readFileSync } from 'node:fs';
-import { beforeAll, expect, onTestFinished, test } from 'vitest';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { AppProcess } from './support/app-process.ts';
 import { BUILD_MS_MAX, ensureBuilt } from './support/ensure-built.ts';
 
@@ -34,4 +34,68 @@ test('skills disappear with their agent', async () => {
   const [before, after] = await run('skills');
   expect(before).toContain('count by ash: 3 words');
   expect(after).toContain('shout by elm: NEWS TRAVELS FAST\n  count: no agent has this skill');
+});
+
+/** Examples, and samples of README and manual, that handle a signal. */
+const signalSamples = ['docs', 'examples']
+  .flatMap((folder) =>
+    readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((name) => `${folder}/${name}`),
+  )
+  .concat('README.md')
+  .filter((path) => /\.(md|m?js|ts)$/.test(path) && !path.includes('.zh-CN.'))
+  .flatMap((path) => {
+    const text = readFileSync(path, 'utf8');
+    const samples = path.endsWith('.md')
+      ? (text.match(/(?<=```[jt]s\n).*?(?=```)/gs) ?? [])
+      : [text];
+    return samples.filter((code) => /'SIG(INT|TERM)'/.test(code)).map((code) => ({ path, code }));
+  });
+
+/** Writes a sample as a program on free ports that also serves HTTP. Returns its path. */
+function withServer(path: string, code: string): string {
+  const file = `.cache/signals/${path.replaceAll('/', '-')}.mjs`;
+  const alone = code
+    .replace(/seeds: \[.*?\]/, 'seeds: []')
+    .replace('process.argv.slice(2)', `['a']`)
+    .replaceAll(/(?<=127\.0\.0\.1:)(\d+|\$\{port\})|(?<=listen\()\d+/g, '0');
+  const server = `
+    cluster.on('closed', ({ reason }) => console.log('closed:', reason));
+    process.on('exit', (code) => console.log('exit:', code));
+    const http = (await import('node:http')).createServer();
+    http.listen(0, '127.0.0.1', () => console.log('serving:', process.pid));`;
+  mkdirSync('.cache/signals', { recursive: true });
+  writeFileSync(file, alone + server);
+  return file;
+}
+
+test('the samples that handle a signal are found', () => {
+  expect(signalSamples.map(({ path }) => path)).toContain('README.md');
+});
+
+describe.each(signalSamples)('the signal handler of $path', ({ path, code }) => {
+  test.each(['SIGINT', 'SIGTERM'] as const)('leaves and ends a server on %s', async (signal) => {
+    const app = new AppProcess([withServer(path, code)]);
+    onTestFinished(async () => app.kill());
+    await app.line(/^serving/);
+    await app.kill(signal);
+    expect(app.lines).toContain('closed: left');
+    expect(await app.ended()).toBe(0);
+  });
+
+  test('lets node --watch restart the program', async () => {
+    const file = withServer(path, code);
+    const app = new AppProcess(['--watch', file]);
+    onTestFinished(async () => {
+      // The watcher cannot end a program that ignores its signal.
+      const started = app.lines.flatMap((line) => /serving: (\d+)/.exec(line)?.[1] ?? []);
+      const ended = app.lines.filter((line) => line.includes('exit:'));
+      if (started.length > ended.length) process.kill(Number(started.at(-1)), 'SIGKILL');
+      await app.kill('SIGTERM');
+    });
+    await app.line(/serving/);
+    const from = app.lines.length;
+    writeFileSync(file, readFileSync(file));
+    await app.line(/closed: left/, from);
+    await app.line(/serving/, from);
+  });
 });
