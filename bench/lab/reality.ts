@@ -5,7 +5,7 @@ import { runLive } from '../../src/lab/cli/live/live-run.ts';
 import { median, SCENARIO_DESIGNS, sorted } from '../../src/entries/lab.ts';
 import { HealingTime } from '../../src/lab/scenario/healing-time.ts';
 import { SpreadTracker } from '../../src/lab/scenario/spread-tracker.ts';
-import { statusChangeOf, type DesignEvent } from '../../src/lab/status-change.ts';
+import { statusChangeOf, type DesignEvent } from '../../src/lab/membership/status-change.ts';
 import { parseScenario, runScenario, type ObservedRun } from '../../src/entries/sim.ts';
 import {
   count,

@@ -5,7 +5,7 @@ import { RouteBook } from '../../src/core/transport/route-book.ts';
 import { hearsay } from '../../src/entries/designs/hearsay.ts';
 import { internMemberInfo } from '../../src/membership/wire/member-codec.ts';
 import { hearsayAdapter } from '../../src/lab/systems/hearsay.ts';
-import type { HearsaySimulation } from '../../src/lab/hearsay-simulation.ts';
+import type { HearsaySimulation } from '../../src/lab/systems/hearsay-simulation.ts';
 import { addressOf, LATENCY_DEFAULT, Simulation } from '../../src/entries/sim.ts';
 import { heldBytes } from '../support/held-bytes.ts';
 

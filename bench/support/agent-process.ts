@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { ControlClient } from '../../src/agent/control-client.ts';
+import { ControlClient } from '../../src/agent/control/control-client.ts';
 
 /** Process of `hearsay agent` in the cluster `bench`. */
 export class AgentProcess {

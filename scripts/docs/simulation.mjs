@@ -6,7 +6,7 @@ import { declarations, parse } from './syntax.mjs';
 import { table } from './table.mjs';
 
 export function faults() {
-  const source = parse('src/sim/fault.ts');
+  const source = parse('src/sim/faults/fault.ts');
   const known = declarations(source);
   const rows = known.get('Fault').typeAnnotation.types.map((fault) => {
     const named = fault.type === 'TSTypeReference' ? known.get(fault.typeName.name) : undefined;

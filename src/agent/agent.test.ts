@@ -5,7 +5,7 @@ import { Agents } from '../../test/agent/agents.ts';
 import { FakeDns } from '../../test/live/discovery/fake-dns.ts';
 import { silentAddress } from '../../test/support/silent-address.ts';
 import { HearsayClient } from '../entries/client.ts';
-import { ControlClient } from './control-client.ts';
+import { ControlClient } from './control/control-client.ts';
 
 const agents = new Agents();
 

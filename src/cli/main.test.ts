@@ -8,7 +8,7 @@ import { text } from 'node:stream/consumers';
 import { expect, test } from 'vitest';
 import { firstLine, Program } from '../../test/support/program.ts';
 import { silentAddress } from '../../test/support/silent-address.ts';
-import { ControlClient } from '../agent/control-client.ts';
+import { ControlClient } from '../agent/control/control-client.ts';
 
 const program = new Program();
 const { folder } = program;

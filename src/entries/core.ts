@@ -1,6 +1,6 @@
 /** Building blocks: the contract between protocol and host. */
-import type { ResourceUsage } from '../core/membership.ts';
-import type { SendFailure } from '../core/protocol.ts';
+import type { ResourceUsage } from '../core/contract/membership.ts';
+import type { SendFailure } from '../core/contract/protocol.ts';
 import { invariantBroken, coverageMark } from '../core/coverage.ts';
 
 export { type Writer, type Reader, varintBytes, equalBytes } from '../core/bytes/bytes.ts';
@@ -12,9 +12,9 @@ export {
   PACKET_QUEUE_BYTES_MAX,
   ADDRESS_BYTES,
   NODE_ID_BYTES,
-} from '../core/design.ts';
-export type { Codec, Crypto, Design } from '../core/design.ts';
-export { type Lane, type Env, ROUNDING_MS } from '../core/env.ts';
+} from '../core/contract/design.ts';
+export type { Codec, Crypto, Design } from '../core/contract/design.ts';
+export { type Lane, type Env, ROUNDING_MS } from '../core/contract/env.ts';
 export {
   ERROR_CODES,
   HearsayError,
@@ -24,12 +24,12 @@ export {
   unreachable,
 } from '../core/errors.ts';
 export type { ErrorCode } from '../core/errors.ts';
-export type { HostEvent, Host } from '../core/host.ts';
-export type { MessageCounts, PacketCounts, HostCounters } from '../core/host-counters.ts';
-export { ANYONE, NOBODY, slotOf } from '../core/identity.ts';
-export type { NodeId, Address, Peer, Book } from '../core/identity.ts';
-export { isContent } from '../core/log-record.ts';
-export type { LogRecord, ContentReference, Content } from '../core/log-record.ts';
+export type { HostEvent, Host } from '../core/contract/host.ts';
+export type { MessageCounts, PacketCounts, HostCounters } from '../core/contract/host-counters.ts';
+export { ANYONE, NOBODY, slotOf } from '../core/contract/identity.ts';
+export type { NodeId, Address, Peer, Book } from '../core/contract/identity.ts';
+export { isContent } from '../core/contract/log-record.ts';
+export type { LogRecord, ContentReference, Content } from '../core/contract/log-record.ts';
 export { ln, log2, log10, exp } from '../core/logarithm.ts';
 export { coverageMark, BROKEN, invariantBroken, collectMarks } from '../core/coverage.ts';
 export type {
@@ -38,13 +38,17 @@ export type {
   ResourceUsage,
   HeldEntry,
   Membership,
-} from '../core/membership.ts';
-export type { Protocol, SendFailure } from '../core/protocol.ts';
+} from '../core/contract/membership.ts';
+export type { Protocol, SendFailure } from '../core/contract/protocol.ts';
 export { type Random, Xoshiro128, hashText, mix32 } from '../core/random.ts';
-export { type Effect, RecordingEnv } from '../core/recording-env.ts';
-export { type DurationCounts, newDurationCounts, countDuration } from '../core/duration-counts.ts';
-export { SIGNING_KEY_BYTES, SIGNATURE_BYTES, proofBytes } from '../core/signatures.ts';
-export type { SignatureScheme, Proof } from '../core/signatures.ts';
+export { type Effect, RecordingEnv } from '../core/contract/recording-env.ts';
+export {
+  type DurationCounts,
+  newDurationCounts,
+  countDuration,
+} from '../core/contract/duration-counts.ts';
+export { SIGNING_KEY_BYTES, SIGNATURE_BYTES, proofBytes } from '../core/contract/signatures.ts';
+export type { SignatureScheme, Proof } from '../core/contract/signatures.ts';
 
 /** @deprecated Use `ResourceUsage`. */
 export type Holding = ResourceUsage;

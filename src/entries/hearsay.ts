@@ -53,9 +53,9 @@ export type { MessageHandler, ReceivedMessage, SendOptions } from '../features/s
 export type { RunOnceOptions } from '../features/run-once/api.ts';
 export type { WriteOptions } from '../features/state/api/write-waits.ts';
 export { ERROR_CODES, HearsayError, UsageError, type ErrorCode } from '../core/errors.ts';
-export type { Address, NodeId } from '../core/identity.ts';
-export type { HostCounters, MessageCounts } from '../core/host-counters.ts';
-export type { Status } from '../core/membership.ts';
+export type { Address, NodeId } from '../core/contract/identity.ts';
+export type { HostCounters, MessageCounts } from '../core/contract/host-counters.ts';
+export type { Status } from '../core/contract/membership.ts';
 export type { Accusation, ProbeFailure } from '../membership/members/accusation.ts';
 export type { AskedHelper, ProbePath, RunOnceResult, Undelivered } from '../membership/events.ts';
 export type { ProtocolCounters } from '../membership/counters.ts';

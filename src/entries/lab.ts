@@ -1,12 +1,12 @@
 /** Building blocks: experiments in virtual time. */
-import type { StatusChange } from '../lab/status-change.ts';
-import { queryRun } from '../lab/events/query-run.ts';
+import type { StatusChange } from '../lab/membership/status-change.ts';
+import { queryRun } from '../lab/queries/query-run.ts';
 import { falseAlarmRun } from '../lab/membership/false-alarm-run.ts';
 import { joinStorm } from '../lab/membership/join-storm.ts';
 
 export type { Tuning } from '../lab/systems/adapter.ts';
-export type { StatusChange, Verdict } from '../lab/status-change.ts';
-export { type AskOptions, type AskResult, queryRun } from '../lab/events/query-run.ts';
+export type { StatusChange, Verdict } from '../lab/membership/status-change.ts';
+export { type AskOptions, type AskResult, queryRun } from '../lab/queries/query-run.ts';
 export { advise, searchSettings, ADVICE_RUNS_MAX } from '../lab/advice/advise.ts';
 export type {
   AdviceOptions,
@@ -44,11 +44,11 @@ export type { ConvergeRoundsOptions } from '../lab/membership/converge-rounds.ts
 export { dataHealing } from '../lab/state/data-healing.ts';
 export type { DataHealingOptions, DataHealingResult } from '../lab/state/data-healing.ts';
 export { type DetectOptions, type DetectResult, detect } from '../lab/membership/detect.ts';
-export { type EventsOptions, type EventsResult, spreadEvents } from '../lab/events/event-spread.ts';
-export { eventsHealing } from '../lab/events/event-healing.ts';
-export type { EventsHealingOptions, EventsHealingResult } from '../lab/events/event-healing.ts';
+export { type EventsOptions, type EventsResult, spreadEvents } from '../lab/topics/event-spread.ts';
+export { eventsHealing } from '../lab/topics/event-healing.ts';
+export type { EventsHealingOptions, EventsHealingResult } from '../lab/topics/event-healing.ts';
 export type { FalseAlarmCounts } from '../lab/membership/false-alarms.ts';
-export type { EventBytes } from '../lab/events/event-bytes.ts';
+export type { EventBytes } from '../lab/topics/event-bytes.ts';
 export { type FlappingOptions, type FlappingResult, flapping } from '../lab/membership/flapping.ts';
 export { largeValue } from '../lab/state/large-value.ts';
 export type { LargeValueOptions, LargeValueResult } from '../lab/state/large-value.ts';
@@ -76,7 +76,7 @@ export { recordEventRoute } from '../lab/scenario/event-route.ts';
 export type { EventRoute, EventReceipt } from '../lab/scenario/event-route.ts';
 export { expectedMeasures, isUnexpected } from '../lab/scenario/theory.ts';
 export type { Expectation, Formula, Expectations } from '../lab/scenario/theory.ts';
-export { SCENARIO_DESIGNS } from '../lab/scenario-designs.ts';
+export { SCENARIO_DESIGNS } from '../lab/scenario/scenario-designs.ts';
 export { measureScenario, startMeasures } from '../lab/scenario/measure-scenario.ts';
 export type { Measures, Measurements, MeasuredRun } from '../lab/scenario/measure-scenario.ts';
 export { SPREAD_PERCENTS, type SpreadTimes } from '../lab/scenario/change-spread.ts';
@@ -106,8 +106,8 @@ export type { SyncStrategy, SyncLoad, SyncWay, SyncResult } from '../lab/state/s
 export { differenceGrid, sweepSync, cheapestFrom } from '../lab/state/sync-sweep.ts';
 export type { CheapestFrom } from '../lab/state/sync-sweep.ts';
 export { type Cell, type Row, csv, textTable } from '../core/table.ts';
-export { DESIGN_NAMES, LATENCY, openTrial } from '../lab/trial.ts';
-export type { DesignName, TrialOptions, Trial } from '../lab/trial.ts';
+export { DESIGN_NAMES, LATENCY, openTrial } from '../lab/membership/trial.ts';
+export type { DesignName, TrialOptions, Trial } from '../lab/membership/trial.ts';
 
 /** @deprecated Use `StatusChange`. */
 export type Belief = StatusChange;

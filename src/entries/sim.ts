@@ -34,13 +34,13 @@ export type {
   Partition,
   Reordering,
   Restart,
-} from '../sim/fault.ts';
-export type { Corrupt } from '../sim/message-encoder.ts';
+} from '../sim/faults/fault.ts';
+export type { Corrupt } from '../sim/transport/message-encoder.ts';
 export type { MessageObserver } from '../sim/message-observer.ts';
-export { parseReplay, recordReplay, runReplay } from '../sim/replay.ts';
-export type { Replay, ReplayResult } from '../sim/replay.ts';
+export { parseReplay, recordReplay, runReplay } from '../sim/scenario/replay.ts';
+export type { Replay, ReplayResult } from '../sim/scenario/replay.ts';
 export { RunError } from '../sim/run-error.ts';
-export { scenarioDesign, runScenario } from '../sim/run-scenario.ts';
+export { scenarioDesign, runScenario } from '../sim/scenario/run-scenario.ts';
 export type {
   Outcome,
   ObservedRun,
@@ -51,16 +51,21 @@ export type {
   ScenarioCommand,
   ScenarioDesigns,
   ConvergedStart,
-} from '../sim/scenario-design.ts';
-export type { Scenario, ScenarioNode, ScenarioFault, ScenarioCheck } from '../sim/scenario.ts';
-export { LATENCY_DEFAULT, parseScenario } from '../sim/parse-scenario.ts';
-export type { GivenConfig } from '../sim/scenario-nodes.ts';
+} from '../sim/scenario/scenario-design.ts';
+export type {
+  Scenario,
+  ScenarioNode,
+  ScenarioFault,
+  ScenarioCheck,
+} from '../sim/scenario/scenario.ts';
+export { LATENCY_DEFAULT, parseScenario } from '../sim/scenario/parse-scenario.ts';
+export type { GivenConfig } from '../sim/scenario/scenario-nodes.ts';
 export { pureCrypto } from '../sim/sha256.ts';
 export { SimHost, type InstanceOptions } from '../sim/sim-host.ts';
-export type { TcpFault } from '../sim/sim-node.ts';
+export type { TcpFault } from '../sim/engine/sim-node.ts';
 export { addressOf, Simulation } from '../sim/simulation.ts';
 export type { NodeOptions, SimulationOptions } from '../sim/simulation.ts';
-export type { WatchOptions } from '../sim/checker-runner.ts';
+export type { WatchOptions } from '../sim/engine/checker-runner.ts';
 
 /** @deprecated Use `InstanceOptions`. */
 export type Birth = InstanceOptions;

@@ -22,7 +22,7 @@ export { NoGhosts } from '../sim/checkers/no-ghosts.ts';
 export { NoResurrection } from '../sim/checkers/no-resurrection.ts';
 export { NoStuckSuspicion } from '../sim/checkers/no-stuck-suspicion.ts';
 export { OneLife } from '../sim/checkers/one-life.ts';
-export type { Fault } from '../sim/fault.ts';
+export type { Fault } from '../sim/faults/fault.ts';
 export type { LatencyModel } from '../core/network/latency.ts';
 export type { NetworkModel } from '../core/network/network.ts';
 export { explore, ExploreError, type Exploration, type Explored } from '../sim/testing/explore.ts';

@@ -9,9 +9,9 @@ import {
   type Peer,
   type Protocol,
 } from '../core/index.ts';
-import type { Engine } from './engine.ts';
-import { NodeState, type SimNode } from './sim-node.ts';
-import { EventKind } from './world.ts';
+import type { Engine } from './engine/engine.ts';
+import { NodeState, type SimNode } from './engine/sim-node.ts';
+import { EventKind } from './engine/world.ts';
 
 /** Options of a new instance. */
 export interface InstanceOptions {

@@ -13,21 +13,21 @@ import {
   type Protocol,
 } from '../core/index.ts';
 import type { NetworkModel } from '../core/network/network.ts';
-import { RouteLifetimeChecker } from './route-lifetime-checker.ts';
+import { RouteLifetimeChecker } from './engine/route-lifetime-checker.ts';
 import type { Checker, Violation } from './checkers/checker.ts';
-import { NodeLogCompactor } from './node-log-compactor.ts';
+import { NodeLogCompactor } from './engine/node-log-compactor.ts';
 import type { Counters } from './counters.ts';
-import { Engine } from './engine.ts';
-import type { Fault } from './fault.ts';
-import type { Corrupt } from './message-encoder.ts';
+import { Engine } from './engine/engine.ts';
+import type { Fault } from './faults/fault.ts';
+import type { Corrupt } from './transport/message-encoder.ts';
 import type { MessageObserver } from './message-observer.ts';
 import { RunError } from './run-error.ts';
 import { NodeTraffic } from './node-traffic.ts';
 import { pureCrypto } from './sha256.ts';
 import { SimHost } from './sim-host.ts';
-import type { SimNode } from './sim-node.ts';
-import { CheckerRunner, type WatchOptions } from './checker-runner.ts';
-import { EventKind, SimWorld } from './world.ts';
+import type { SimNode } from './engine/sim-node.ts';
+import { CheckerRunner, type WatchOptions } from './engine/checker-runner.ts';
+import { EventKind, SimWorld } from './engine/world.ts';
 
 /** Range of start times, wide enough for packed times to wrap. */
 const START_MS_MAX = 2 ** 34;

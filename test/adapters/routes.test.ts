@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { listedMember } from '../../src/agent/routes/answers.ts';
+import { listedMember } from '../../src/agent/api/answers.ts';
 import { HearsayClient } from '../../src/entries/client.ts';
 import { expectSoon, webServers } from './web-servers.ts';
 

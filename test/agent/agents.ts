@@ -2,8 +2,8 @@
 import { join } from 'node:path';
 import { afterEach } from 'vitest';
 import { Agent } from '../../src/agent/agent.ts';
-import { ControlClient } from '../../src/agent/control-client.ts';
-import type { AgentOptions } from '../../src/agent/agent-options.ts';
+import { ControlClient } from '../../src/agent/control/control-client.ts';
+import type { AgentOptions } from '../../src/agent/options/agent-options.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 
 export class Agents {

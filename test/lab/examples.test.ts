@@ -6,7 +6,7 @@ import { z } from 'zod';
 import { YamlFile } from '../../src/live/files/yaml-file.ts';
 import { measureScenario, SCENARIO_DESIGNS } from '../../src/entries/lab.ts';
 import { parseScenario } from '../../src/entries/sim.ts';
-import { scenarioSchema } from '../../src/sim/scenario-format.ts';
+import { scenarioSchema } from '../../src/sim/scenario/scenario-format.ts';
 import { root } from '../support/ensure-built.ts';
 
 const folder = join(root, 'examples', 'scenarios');

@@ -1,7 +1,7 @@
 /** A simulated cluster that starts with full member lists, for tests and benchmarks of scale. */
 import type { HearsayConfig, HearsayEvent } from '../../src/entries/designs/hearsay.ts';
 import { hearsayAdapter } from '../../src/lab/systems/hearsay.ts';
-import type { HearsaySimulation } from '../../src/lab/hearsay-simulation.ts';
+import type { HearsaySimulation } from '../../src/lab/systems/hearsay-simulation.ts';
 import { addressOf, LATENCY_DEFAULT, Simulation } from '../../src/entries/sim.ts';
 
 interface LargeClusterOptions {

@@ -64,7 +64,7 @@ export const MUTATIONS: readonly Mutation[] = [
   {
     id: 'timers-before-messages',
     what: 'after a pause, timers run before received messages',
-    file: 'sim/fault-injector.ts',
+    file: 'sim/faults/fault-injector.ts',
     text: `if (node.outbox === undefined) this.#deliverInbox(node);
       const overdue = node.overdueTimers ?? [];
       node.overdueTimers = undefined;

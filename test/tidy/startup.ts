@@ -3,7 +3,7 @@ import type { Problem, Source } from './source.ts';
 
 /** Commands that take less time than loading the whole lab. */
 const QUICK_COMMANDS = ['src/entries/program.ts', 'src/lab/cli/commands/rumor.ts'];
-const SLOW_MODULE = 'src/lab/scenario-designs.ts';
+const SLOW_MODULE = 'src/lab/scenario/scenario-designs.ts';
 
 /** Quick commands that load the lab, directly or through others. */
 export function slowStarts(sources: readonly Source[]): Problem[] {

@@ -3,7 +3,7 @@ import type { Cluster } from '../../cluster/cluster.ts';
 import type { ClusterEvent } from '../../cluster/events/events.ts';
 import type { EventStream } from '../../features/kit/event-stream.ts';
 import type { AgentEvent } from '../client/messages.ts';
-import { encodeChange } from '../control-content.ts';
+import { encodeChange } from '../control/control-content.ts';
 import { eventFrame } from './event-frame.ts';
 
 /** Returns the first event of a stream. */

@@ -6,7 +6,7 @@ import { Agents } from '../../../test/agent/agents.ts';
 import { createCertificate } from '../../../test/systems/live/certificate.ts';
 import { skipWithout } from '../../../test/support/required-tool.ts';
 import { HearsayClient } from '../../entries/client.ts';
-import { tlsFetch } from '../node-fetch.ts';
+import { tlsFetch } from '../control/node-fetch.ts';
 
 const agents = new Agents();
 const token = (letter: string): string => letter.repeat(32);

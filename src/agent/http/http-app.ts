@@ -2,8 +2,8 @@
 import type { HttpBindings } from '@hono/node-server';
 import { Hono, type Context } from 'hono';
 import { HearsayError } from '../../core/index.ts';
-import type { ApiEnv, Caller } from '../routes/route.ts';
-import { errorResponse, unknownRoute } from '../routes/send-error.ts';
+import type { ApiEnv, Caller } from '../api/route.ts';
+import { errorResponse, unknownRoute } from '../api/send-error.ts';
 import { ClientLimits } from './client-limits.ts';
 import type { HttpSettings } from './http-options.ts';
 import { foreignHost, foreignOrigin } from './origin-guard.ts';

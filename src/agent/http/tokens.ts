@@ -1,7 +1,7 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
 import { withoutComments } from '../../live/files/text-file.ts';
 import { UsageError } from '../../core/index.ts';
-import { ROLES, type TokenRole } from '../routes/route.ts';
+import { ROLES, type TokenRole } from '../api/route.ts';
 
 /** Bearer tokens of the HTTP API. Only their hashes are kept. */
 export class Tokens {

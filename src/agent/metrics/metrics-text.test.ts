@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { Agents } from '../../../test/agent/agents.ts';
 import { skipWithout } from '../../../test/support/required-tool.ts';
 import { silentAddress } from '../../../test/support/silent-address.ts';
-import { ControlClient } from '../control-client.ts';
+import { ControlClient } from '../control/control-client.ts';
 
 const agents = new Agents();
 

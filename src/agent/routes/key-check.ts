@@ -6,7 +6,7 @@ import type { Cluster } from '../../cluster/cluster.ts';
 import { KEYS_QUERY } from '../../core/transport/keyring.ts';
 import { UsageError } from '../../core/index.ts';
 import { listedNames } from '../../core/listed-names.ts';
-import type { AgentParts } from './route.ts';
+import type { AgentParts } from '../api/route.ts';
 
 type CheckedParts = Pick<AgentParts, 'cluster' | 'keys'>;
 

@@ -1,5 +1,5 @@
 import { METRICS_TYPE, metricsText } from '../metrics/metrics-text.ts';
-import { route } from './route.ts';
+import { route } from '../api/route.ts';
 
 export const metricsRoutes = [
   route({

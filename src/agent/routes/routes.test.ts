@@ -2,9 +2,9 @@
 import { expect, test } from 'vitest';
 import { Agents } from '../../../test/agent/agents.ts';
 import { drawSecret } from '../../entries/net.ts';
-import { content } from './fields.ts';
-import { openApi } from './openapi.ts';
-import type { Route } from './route.ts';
+import { content } from '../api/fields.ts';
+import { openApi } from '../api/openapi.ts';
+import type { Route } from '../api/route.ts';
 import { ROUTES } from './routes.ts';
 
 const agents = new Agents();

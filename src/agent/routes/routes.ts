@@ -1,16 +1,16 @@
 import { z } from 'zod';
-import { eventRoutes } from './event-routes.ts';
-import { healthRoutes } from './health-routes.ts';
-import { impairmentRoutes } from './impairment-routes.ts';
-import { keyRoutes } from './key-routes.ts';
-import { memberRoutes } from './member-routes.ts';
+import { eventRoutes } from './events.ts';
+import { healthRoutes } from './monitoring.ts';
+import { impairmentRoutes } from './impairments.ts';
+import { keyRoutes } from './keys.ts';
+import { memberRoutes } from './membership.ts';
 import { metricsRoutes } from './metrics-routes.ts';
-import { nodeRoutes } from './node-routes.ts';
-import { queryRoutes } from './query-routes.ts';
-import { openApi } from './openapi.ts';
-import { route, type Route } from './route.ts';
-import { stateRoutes } from './state-routes.ts';
-import { topicRoutes } from './topic-routes.ts';
+import { nodeRoutes } from './node.ts';
+import { queryRoutes } from './queries.ts';
+import { openApi } from '../api/openapi.ts';
+import { route, type Route } from '../api/route.ts';
+import { stateRoutes } from './state.ts';
+import { topicRoutes } from './topics.ts';
 
 const documentRoute = route({
   method: 'GET',

@@ -5,8 +5,8 @@ import type { RotateKeysOptions } from '../../cluster/key-rotation.ts';
 import type { RotationNotice } from '../client/messages.ts';
 import { rotateKeys } from '../../live/keys/rotate-keys.ts';
 import type { HearsayError } from '../../core/index.ts';
-import type { ApiContext } from './route.ts';
-import { sendEvents } from './send-events.ts';
+import type { ApiContext } from '../api/route.ts';
+import { sendEvents } from '../api/send-events.ts';
 
 /**
  * Rotates the keys and responds with the progress. An error before the first step has an HTTP

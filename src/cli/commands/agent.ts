@@ -1,19 +1,23 @@
 import { hostname } from 'node:os';
 import { isatty } from 'node:tty';
 import { InvalidArgumentError, Option, type Command } from 'commander';
-import { LOG_FORMATS, LOG_LEVELS } from '../../agent/log-levels.ts';
-import { HOOK_EVENTS } from '../../agent/member-events.ts';
+import { LOG_FORMATS, LOG_LEVELS } from '../../agent/options/log-levels.ts';
+import { HOOK_EVENTS } from '../../agent/membership/member-events.ts';
 import { printable } from '../../cluster/events/printable.ts';
 import { OPTION_DEFAULTS } from '../../cluster/options/join-cluster-options.ts';
 import { expandHome } from '../../live/files/text-file.ts';
-import { withAgentOptions, type AgentFlags, type AgentCommandOptions } from '../agent-options.ts';
+import {
+  withAgentOptions,
+  type AgentFlags,
+  type AgentCommandOptions,
+} from '../agent/agent-options.ts';
 import { ExitCode } from '../exit-codes.ts';
 import { parseSeconds } from '../flags.ts';
-import { LineWriter } from '../line-writer.ts';
+import { LineWriter } from '../agent/line-writer.ts';
 import { notifySystemd } from '../notify-systemd.ts';
-import { reloadAgent } from '../reload-agent.ts';
+import { reloadAgent } from '../agent/reload-agent.ts';
 import { reportError } from '../report-error.ts';
-import type { StderrLog } from '../stderr-log.ts';
+import type { StderrLog } from '../agent/stderr-log.ts';
 import { counted } from '../text/counted.ts';
 
 export function registerAgent(program: Command): void {

@@ -1,5 +1,10 @@
 import type { Command } from 'commander';
-import { addControlOptions, print, withAgent, type ControlFlags } from '../control-options.ts';
+import {
+  addControlOptions,
+  print,
+  withAgent,
+  type ControlFlags,
+} from '../control/control-options.ts';
 import { ExitCode } from '../exit-codes.ts';
 import { writeError } from '../output.ts';
 

@@ -1,5 +1,10 @@
 import type { Command } from 'commander';
-import { addControlOptions, print, withAgent, type ControlFlags } from '../control-options.ts';
+import {
+  addControlOptions,
+  print,
+  withAgent,
+  type ControlFlags,
+} from '../control/control-options.ts';
 import { terminalColumns } from '../text/terminal.ts';
 
 export function registerInfo(program: Command): void {

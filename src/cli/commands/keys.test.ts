@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { Program } from '../../../test/support/program.ts';
-import { ControlClient } from '../../agent/control-client.ts';
+import { ControlClient } from '../../agent/control/control-client.ts';
 import { joinCluster } from '../../entries/hearsay.ts';
 import { drawSecret, parseSecret } from '../../entries/net.ts';
 

@@ -1,6 +1,11 @@
 import type { Command } from 'commander';
 import { undeliveredText } from '../../cluster/events/log-event.ts';
-import { addControlOptions, print, withAgent, type ControlFlags } from '../control-options.ts';
+import {
+  addControlOptions,
+  print,
+  withAgent,
+  type ControlFlags,
+} from '../control/control-options.ts';
 
 export function registerLeave(program: Command): void {
   addControlOptions(program.command('leave'))

@@ -1,7 +1,12 @@
 import { Option, type Command } from 'commander';
 import type { HearsayClient } from '../../agent/client/hearsay-client.ts';
 import { UsageError } from '../../core/index.ts';
-import { addControlOptions, print, withAgent, type ControlFlags } from '../control-options.ts';
+import {
+  addControlOptions,
+  print,
+  withAgent,
+  type ControlFlags,
+} from '../control/control-options.ts';
 import { memberFilter, parseStatuses } from '../members/member-filter.ts';
 import type { IsWanted, MemberFilter } from '../members/member-filter.ts';
 import { watchMembers } from '../members/watch-members.ts';

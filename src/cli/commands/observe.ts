@@ -9,7 +9,7 @@ import { writeJson, writeLines } from '../output.ts';
 import { observedTable } from '../text/member-table.ts';
 import { differingViews } from '../text/observed-event-text.ts';
 import { terminalColumns } from '../text/terminal.ts';
-import { writeObservedEvent } from '../write-observed-event.ts';
+import { writeObservedEvent } from '../members/write-observed-event.ts';
 
 interface ObserveFlags extends Pick<ObserveOptions, 'advertise' | 'cluster' | 'key'> {
   readonly user?: string;

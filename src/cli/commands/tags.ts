@@ -1,7 +1,12 @@
 import type { Command } from 'commander';
 import { UsageError } from '../../core/index.ts';
 import { parseTags } from '../../core/setting-text.ts';
-import { addControlOptions, print, withAgent, type ControlFlags } from '../control-options.ts';
+import {
+  addControlOptions,
+  print,
+  withAgent,
+  type ControlFlags,
+} from '../control/control-options.ts';
 import { ExitCode } from '../exit-codes.ts';
 import { writeError } from '../output.ts';
 

@@ -1,6 +1,6 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { createInterface, type Interface } from 'node:readline';
-import { ControlClient } from '../../agent/control-client.ts';
+import { ControlClient } from '../../agent/control/control-client.ts';
 import type { AgentInfo } from '../../agent/client/agent-info.ts';
 import type { AgentEvent } from '../../agent/client/messages.ts';
 

@@ -1,9 +1,9 @@
 import { Command } from 'commander';
 import { expect, test } from 'vitest';
 import { worldCluster } from '../../../test/support/world-cluster.ts';
-import { MemberHistory } from '../../agent/member-history.ts';
-import { listedMembers } from '../../agent/routes/member-routes.ts';
-import type { AgentParts } from '../../agent/routes/route.ts';
+import { MemberHistory } from '../../agent/membership/member-history.ts';
+import { listedMembers } from '../../agent/routes/membership.ts';
+import type { AgentParts } from '../../agent/api/route.ts';
 import { explainSuspicion } from '../../agent/client/explanation/explain-suspicion.ts';
 import { registerMembers } from '../commands/members.ts';
 import { memberDetails } from '../text/member-details.ts';

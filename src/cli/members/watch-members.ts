@@ -5,7 +5,7 @@ import { writeJson, writeLines } from '../output.ts';
 import { Screen } from '../screen.ts';
 import { memberScreen } from '../text/member-screen.ts';
 import { memberTable } from '../text/member-table.ts';
-import { writeObservedEvent } from '../write-observed-event.ts';
+import { writeObservedEvent } from './write-observed-event.ts';
 import type { IsWanted } from './member-filter.ts';
 import { WatchedMembers } from './watched-members.ts';
 

@@ -1,5 +1,5 @@
 import type { IdentityInfo } from '../../agent/client/agent-info.ts';
-import { timeText } from '../../live/keys/validity.ts';
+import { timeText } from '../../live/identity/validity.ts';
 import { durationText } from './duration.ts';
 
 /** @param startMs start of the validity */

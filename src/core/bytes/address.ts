@@ -6,9 +6,9 @@
  * address of a node without UDP is `tcp://1.2.3.4:80`. On the wire an address has the family (4 or
  * 6, plus 16 for `tcp://`), 4 or 16 bytes, and the port.
  */
-import { ADDRESS_BYTES } from '../design.ts';
+import { ADDRESS_BYTES } from '../contract/design.ts';
 import { assert } from '../errors.ts';
-import type { Address } from '../identity.ts';
+import type { Address } from '../contract/identity.ts';
 import type { Reader, Writer } from './bytes.ts';
 
 const IPV4 = 4;

@@ -1,5 +1,5 @@
 import { assert } from '../errors.ts';
-import type { NodeId } from '../identity.ts';
+import type { NodeId } from '../contract/identity.ts';
 import type { Reader, Writer } from './bytes.ts';
 
 const PAIRS = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'));

@@ -24,8 +24,13 @@
  * header. Versions 0 and 15 are never used. A node may send version n + 1 only to members that are
  * known to read it.
  */
-import { ADDRESS_BYTES, ENVELOPE_BYTES, NODE_ID_BYTES, PACKET_BYTES_MAX } from '../design.ts';
-import { ANYONE, type Address, type NodeId } from '../identity.ts';
+import {
+  ADDRESS_BYTES,
+  ENVELOPE_BYTES,
+  NODE_ID_BYTES,
+  PACKET_BYTES_MAX,
+} from '../contract/design.ts';
+import { ANYONE, type Address, type NodeId } from '../contract/identity.ts';
 import type { Reader, Writer } from '../bytes/bytes.ts';
 import { readAddress, writeAddress } from '../bytes/address.ts';
 import { crc32 } from '../bytes/crc32.ts';

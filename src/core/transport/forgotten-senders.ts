@@ -1,4 +1,4 @@
-import type { NodeId } from '../identity.ts';
+import type { NodeId } from '../contract/identity.ts';
 
 const BITS = 2 ** 20;
 

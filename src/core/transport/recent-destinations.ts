@@ -1,4 +1,4 @@
-import type { Peer } from '../identity.ts';
+import type { Peer } from '../contract/identity.ts';
 import { BoundedMap } from '../limits/bounded-map.ts';
 import { RECENT_SEND_MS } from './node-id-discovery.ts';
 

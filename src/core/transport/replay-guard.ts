@@ -14,7 +14,7 @@
  */
 import { assert } from '../errors.ts';
 import { coverageMark } from '../coverage.ts';
-import type { NodeId } from '../identity.ts';
+import type { NodeId } from '../contract/identity.ts';
 import { SenderTable } from './sender-table.ts';
 import { ForgottenSenders } from './forgotten-senders.ts';
 import { PACKET_COUNTER_MAX, ReplayWindow, WINDOW_SIZE, type Freshness } from './replay-window.ts';

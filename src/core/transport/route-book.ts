@@ -1,5 +1,5 @@
-import { ANYONE, NOBODY, slotOf } from '../identity.ts';
-import type { Address, Book, NodeId, Peer } from '../identity.ts';
+import { ANYONE, NOBODY, slotOf } from '../contract/identity.ts';
+import type { Address, Book, NodeId, Peer } from '../contract/identity.ts';
 import { assert } from '../errors.ts';
 import { RouteIndex } from './route-index.ts';
 

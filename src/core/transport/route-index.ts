@@ -1,5 +1,5 @@
 import { hashText } from '../random.ts';
-import type { Address, NodeId } from '../identity.ts';
+import type { Address, NodeId } from '../contract/identity.ts';
 
 const EMPTY = -1;
 

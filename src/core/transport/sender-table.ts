@@ -1,4 +1,4 @@
-import type { NodeId } from '../identity.ts';
+import type { NodeId } from '../contract/identity.ts';
 
 /** More than the nodes that start at the same time during a rolling restart. */
 export const UNKNOWN_SENDERS_MAX = 128;

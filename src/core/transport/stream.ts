@@ -19,9 +19,9 @@
  * are encrypted, beginning with the full `open`. A node that does not know the key id still sends
  * its greeting, so that the other node learns the reason, and closes.
  */
-import { ANYONE, type Address, type NodeId } from '../identity.ts';
-import { STREAM_BYTES_MAX } from '../design.ts';
-import type { Lane } from '../env.ts';
+import { ANYONE, type Address, type NodeId } from '../contract/identity.ts';
+import { STREAM_BYTES_MAX } from '../contract/design.ts';
+import type { Lane } from '../contract/env.ts';
 import { readAddress, writeAddress } from '../bytes/address.ts';
 import { crc32 } from '../bytes/crc32.ts';
 import { TAG_BYTES, WIRE_VERSION, type Checksum } from './envelope.ts';

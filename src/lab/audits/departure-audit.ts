@@ -5,7 +5,7 @@
 import type { HeldEntry, NodeId, Peer } from '../../core/index.ts';
 import type { HearsayEvent, Undelivered } from '../../membership/events.ts';
 import type { Checker, Observed, Report } from '../../sim/checkers/checker.ts';
-import type { HearsaySimulationHost, HearsaySimulation } from '../hearsay-simulation.ts';
+import type { HearsaySimulationHost, HearsaySimulation } from '../systems/hearsay-simulation.ts';
 import { ViolationBuffer } from './violation-buffer.ts';
 
 export class DepartureAudit implements Checker {

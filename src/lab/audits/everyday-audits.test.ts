@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { HeldEntry } from '../../core/index.ts';
 import type { HearsayEvent } from '../../entries/designs/hearsay.ts';
 import type { Checker, Observed, ObservedNode } from '../../entries/sim.ts';
-import type { HearsaySimulationHost } from '../hearsay-simulation.ts';
+import type { HearsaySimulationHost } from '../systems/hearsay-simulation.ts';
 import { DepartureAudit } from './departure-audit.ts';
 import { ReplacementAudit } from './replacement-audit.ts';
 import { WriteAudit } from './write-audit.ts';

@@ -1,8 +1,8 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import { Signer } from '../../membership/identity/signer.ts';
 import { runScenario, type Scenario } from '../../entries/sim.ts';
-import { FORGERY_KINDS } from '../forgeries.ts';
-import { SCENARIO_DESIGNS } from '../scenario-designs.ts';
+import { FORGERY_KINDS } from '../scenario/forgeries.ts';
+import { SCENARIO_DESIGNS } from '../scenario/scenario-designs.ts';
 
 afterEach(() => void vi.restoreAllMocks());
 

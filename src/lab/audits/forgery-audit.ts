@@ -1,7 +1,7 @@
 /** Checks that no program sees the data of the command `forge`. */
 import type { Checker } from '../../sim/checkers/checker.ts';
-import { FORGED } from '../forgeries.ts';
-import type { HearsaySimulation } from '../hearsay-simulation.ts';
+import { FORGED } from '../scenario/forgeries.ts';
+import type { HearsaySimulation } from '../systems/hearsay-simulation.ts';
 import { ViolationBuffer } from './violation-buffer.ts';
 
 export function auditForgeries(simulation: HearsaySimulation): Checker {

@@ -4,7 +4,7 @@ import type { Content } from '../../core/index.ts';
 import type { Entry } from '../../features/state/entry.ts';
 import type { HeldValue } from '../../features/state/value.ts';
 import { pureCrypto, type Observed, type ObservedNode } from '../../entries/sim.ts';
-import { largeBytes } from '../large-bytes.ts';
+import { largeBytes } from '../state/large-bytes.ts';
 import { LargeValueAudit } from './large-value-audit.ts';
 
 const SECOND_MS = 1000;

@@ -15,7 +15,7 @@ import type { Entry } from '../../features/state/entry.ts';
 import { membersFor } from '../../sim/checkers/checker.ts';
 import type { Checker, Observed, ObservedNode, Report } from '../../sim/checkers/checker.ts';
 import { pureCrypto } from '../../sim/sha256.ts';
-import type { HearsaySimulation } from '../hearsay-simulation.ts';
+import type { HearsaySimulation } from '../systems/hearsay-simulation.ts';
 
 /** The entries of an instance with large values, and the value that it shows for each. */
 type LargeValuesView = ReadonlyMap<Entry, HeldValue | undefined>;

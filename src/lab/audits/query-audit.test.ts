@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { HearsayEvent } from '../../entries/designs/hearsay.ts';
 import { type Observed, type ObservedNode, runScenario, type Scenario } from '../../entries/sim.ts';
-import { SCENARIO_DESIGNS } from '../scenario-designs.ts';
+import { SCENARIO_DESIGNS } from '../scenario/scenario-designs.ts';
 import { QueryAudit, type QueryEventSource } from './query-audit.ts';
 
 const a: QueryEventSource = { node: 'a', member: 'a', instance: 1 };

@@ -7,7 +7,7 @@
  */
 import type { HearsayEvent } from '../../membership/events.ts';
 import type { Checker, Observed, Report } from '../../sim/checkers/checker.ts';
-import type { HearsaySimulation } from '../hearsay-simulation.ts';
+import type { HearsaySimulation } from '../systems/hearsay-simulation.ts';
 import { ViolationBuffer } from './violation-buffer.ts';
 
 /** Node, member and instance that emitted an event. */

@@ -7,7 +7,7 @@ import type { HostEvent, Peer } from '../../core/index.ts';
 import type { HearsayEvent } from '../../membership/events.ts';
 import { onceForEachList } from '../../sim/checkers/checker.ts';
 import type { Checker, Observed, Report } from '../../sim/checkers/checker.ts';
-import type { HearsaySimulationHost, HearsaySimulation } from '../hearsay-simulation.ts';
+import type { HearsaySimulationHost, HearsaySimulation } from '../systems/hearsay-simulation.ts';
 import { ViolationBuffer } from './violation-buffer.ts';
 
 export class ReplacementAudit implements Checker {

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { MemberView } from '../../core/index.ts';
 import type { HearsayEvent } from '../../entries/designs/hearsay.ts';
 import { runScenario, type Observed, type ObservedNode, type Scenario } from '../../entries/sim.ts';
-import { SCENARIO_DESIGNS } from '../scenario-designs.ts';
+import { SCENARIO_DESIGNS } from '../scenario/scenario-designs.ts';
 import { TopicAudit, type TopicEventSource } from './topic-audit.ts';
 
 const a: TopicEventSource = { node: 'a', instance: 'aa' };

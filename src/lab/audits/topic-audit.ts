@@ -7,7 +7,7 @@ import type { NodeId } from '../../core/index.ts';
 import type { HearsayEvent } from '../../membership/events.ts';
 import { membersFor } from '../../sim/checkers/checker.ts';
 import type { Checker, Observed, ObservedNode, Report } from '../../sim/checkers/checker.ts';
-import type { HearsaySimulation } from '../hearsay-simulation.ts';
+import type { HearsaySimulation } from '../systems/hearsay-simulation.ts';
 import { ViolationBuffer } from './violation-buffer.ts';
 
 /** Node and instance that emitted an event. A changed address does not change the instance. */

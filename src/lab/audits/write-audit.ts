@@ -6,7 +6,7 @@ import type { HeldEntry, Peer } from '../../core/index.ts';
 import type { HearsayEvent } from '../../membership/events.ts';
 import { membersFor } from '../../sim/checkers/checker.ts';
 import type { Checker, Observed, Report } from '../../sim/checkers/checker.ts';
-import type { HearsaySimulationHost, HearsaySimulation } from '../hearsay-simulation.ts';
+import type { HearsaySimulationHost, HearsaySimulation } from '../systems/hearsay-simulation.ts';
 
 interface LastWrite {
   readonly atMs: number;

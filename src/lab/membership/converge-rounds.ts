@@ -4,7 +4,7 @@
  */
 import { Xoshiro128, type Random } from '../../core/index.ts';
 import type { HeartbeatMode } from '../../systems/heartbeat/config.ts';
-import { TraceHash } from '../../sim/trace-hash.ts';
+import { TraceHash } from '../../sim/engine/trace-hash.ts';
 
 export interface ConvergeRoundsOptions {
   readonly mode: HeartbeatMode;

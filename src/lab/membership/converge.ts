@@ -2,7 +2,7 @@
 import { UsageError } from '../../core/index.ts';
 import { HEARTBEAT_DEFAULTS, type HeartbeatMode } from '../../systems/heartbeat/config.ts';
 import { milliseconds } from '../statistics.ts';
-import { openTrial, type DesignName, type Trial } from '../trial.ts';
+import { openTrial, type DesignName, type Trial } from './trial.ts';
 import { convergeRounds, type ConvergeRoundsOptions } from './converge-rounds.ts';
 
 export interface ConvergeOptions {

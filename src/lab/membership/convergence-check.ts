@@ -1,5 +1,5 @@
 /** Checks if all nodes of a trial list all others as alive. */
-import type { Trial } from '../trial.ts';
+import type { Trial } from './trial.ts';
 
 export function allAlive(trial: Trial): boolean {
   const checksum = trial.checksum(0);

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { detect, type DetectOptions } from './detect.ts';
-import { DESIGN_NAMES } from '../trial.ts';
+import { DESIGN_NAMES } from './trial.ts';
 
 const one: DetectOptions = { design: 'heartbeat', nodes: 30, crash: 1, loss: 0, seed: 1 };
 

@@ -4,7 +4,7 @@ import type { LatencyModel } from '../../core/network/latency.ts';
 import type { Tuning } from '../systems/adapter.ts';
 import { FalseAlarms, type FalseAlarmCounts } from './false-alarms.ts';
 import { DetectionTimes } from './detection-times.ts';
-import { openTrial, type DesignName, type Trial } from '../trial.ts';
+import { openTrial, type DesignName, type Trial } from './trial.ts';
 
 export interface DetectOptions {
   readonly design: DesignName;

@@ -1,5 +1,5 @@
 import { milliseconds } from '../statistics.ts';
-import type { Trial } from '../trial.ts';
+import type { Trial } from './trial.ts';
 
 /**
  * Detection times of one stopped member: first suspected, first dead, and dead in all observed

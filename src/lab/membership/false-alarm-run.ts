@@ -1,7 +1,7 @@
 /** Runs a cluster without failures for hours. Every suspicion and every death is a false alarm. */
 import type { Tuning } from '../systems/adapter.ts';
 import { FalseAlarms, type FalseAlarmCounts } from './false-alarms.ts';
-import { openTrial, type DesignName, type Trial } from '../trial.ts';
+import { openTrial, type DesignName, type Trial } from './trial.ts';
 
 export interface QuietOptions {
   readonly design: DesignName;

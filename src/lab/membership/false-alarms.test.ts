@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { StatusChange, Verdict } from '../status-change.ts';
+import type { StatusChange, Verdict } from './status-change.ts';
 import { FalseAlarms } from './false-alarms.ts';
 
 /** Three nodes; `report` lets one of them report a status of node 2. */

@@ -1,6 +1,6 @@
 import type { Peer } from '../../core/index.ts';
-import type { StatusChange } from '../status-change.ts';
-import type { Trial } from '../trial.ts';
+import type { StatusChange } from './status-change.ts';
+import type { Trial } from './trial.ts';
 
 /** Nodes are numbers from 0 to `size` − 1. */
 export type AlarmSource = Pick<Trial, 'size' | 'nodeOf' | 'watch'>;

@@ -7,7 +7,7 @@ import { NoResurrection } from '../../sim/checkers/no-resurrection.ts';
 import { allAlive, notAlive } from './convergence-check.ts';
 import type { Tuning } from '../systems/adapter.ts';
 import { milliseconds } from '../statistics.ts';
-import { openTrial, type DesignName, type Trial } from '../trial.ts';
+import { openTrial, type DesignName, type Trial } from './trial.ts';
 
 export interface FlappingOptions {
   readonly design: DesignName;

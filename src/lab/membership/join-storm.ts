@@ -2,7 +2,7 @@
 import { Xoshiro128 } from '../../core/index.ts';
 import type { Tuning } from '../systems/adapter.ts';
 import { milliseconds } from '../statistics.ts';
-import { openTrial, type DesignName, type Trial } from '../trial.ts';
+import { openTrial, type DesignName, type Trial } from './trial.ts';
 
 export interface StormOptions {
   readonly design: DesignName;

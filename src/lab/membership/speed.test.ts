@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { SimulatorBenchmark } from './speed.ts';
-import { DESIGN_NAMES } from '../trial.ts';
+import { DESIGN_NAMES } from './trial.ts';
 
 test.each(DESIGN_NAMES)('%s: the two phases are counted separately', (design) => {
   const run = new SimulatorBenchmark({ design, seed: 1, nodes: 20, crash: 2, seconds: 30 });

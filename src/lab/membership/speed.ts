@@ -6,7 +6,7 @@
  */
 import { UsageError, Xoshiro128 } from '../../core/index.ts';
 import type { Tuning } from '../systems/adapter.ts';
-import { openTrial, type DesignName, type Trial } from '../trial.ts';
+import { openTrial, type DesignName, type Trial } from './trial.ts';
 
 export interface SpeedOptions {
   readonly design: DesignName;

@@ -7,7 +7,7 @@ import { UsageError, Xoshiro128 } from '../../core/index.ts';
 import type { Tuning } from '../systems/adapter.ts';
 import { FalseAlarms, type FalseAlarmCounts } from './false-alarms.ts';
 import { DetectionTimes } from './detection-times.ts';
-import { openTrial, type DesignName } from '../trial.ts';
+import { openTrial, type DesignName } from './trial.ts';
 
 export interface StarveOptions {
   readonly design: DesignName;

@@ -1,5 +1,5 @@
 /** Actions of people on a running cluster. */
-import type { ScenarioFault } from '../../sim/scenario.ts';
+import type { ScenarioFault } from '../../sim/scenario/scenario.ts';
 import { nodeRanges } from './node-ranges.ts';
 
 /** An action on nodes, which are given by their index. */

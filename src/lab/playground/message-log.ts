@@ -1,4 +1,4 @@
-import type { ObservedRun } from '../../sim/scenario-design.ts';
+import type { ObservedRun } from '../../sim/scenario/scenario-design.ts';
 import { countUntil } from './time-series.ts';
 
 /** More messages than this in view hide each other, so large clusters record none. */

@@ -1,6 +1,6 @@
 /** Changes of each node during a run, for drawing. */
-import type { ObservedRun } from '../../sim/scenario-design.ts';
-import { statusChangeOf, type DesignEvent } from '../status-change.ts';
+import type { ObservedRun } from '../../sim/scenario/scenario-design.ts';
+import { statusChangeOf, type DesignEvent } from '../membership/status-change.ts';
 import { ChangeLog } from './change-log.ts';
 import type { Click } from './clicks.ts';
 import { Opinions } from './opinions.ts';

@@ -2,7 +2,7 @@
 import type { StopRuleName } from '../../systems/rumor/stop-rule.ts';
 import type { RumorMode } from '../../systems/rumor/config.ts';
 import { pushPullMs } from '../../systems/serf/member-list.ts';
-import type { SteerableDesign } from '../../sim/scenario-design.ts';
+import type { SteerableDesign } from '../../sim/scenario/scenario-design.ts';
 import { cassandraScenarios } from '../systems/cassandra.ts';
 import { hearsayScenarios } from '../systems/hearsay.ts';
 import { heartbeatScenarios } from '../systems/heartbeat.ts';

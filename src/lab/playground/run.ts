@@ -1,5 +1,5 @@
 import type { Counters } from '../../sim/counters.ts';
-import type { SteeredRun } from '../../sim/scenario-design.ts';
+import type { SteeredRun } from '../../sim/scenario/scenario-design.ts';
 import { faultsOf, type Action, type Click } from './clicks.ts';
 import { MESSAGE_NODES_MAX, MessageLog } from './message-log.ts';
 import { historyOf, type NodeHistory } from './node-history.ts';

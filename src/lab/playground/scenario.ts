@@ -1,4 +1,4 @@
-import type { Scenario } from '../../sim/scenario.ts';
+import type { Scenario } from '../../sim/scenario/scenario.ts';
 import { faultsOf, timelineEntryOf, type Click } from './clicks.ts';
 import { PRESETS, type PlaygroundPreset } from './presets.ts';
 import { latencyOf, roomOf, type PlaygroundSettings } from './settings.ts';

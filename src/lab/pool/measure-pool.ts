@@ -1,6 +1,6 @@
 /** Measures scenarios on several cores. */
 import { setImmediate } from 'node:timers/promises';
-import type { Scenario } from '../../sim/scenario.ts';
+import type { Scenario } from '../../sim/scenario/scenario.ts';
 import { measureScenario, type MeasuredRun } from '../scenario/measure-scenario.ts';
 import { IS_COMPILED, openPool } from './open-pool.ts';
 import { runMs } from './run-cost.ts';

@@ -1,5 +1,5 @@
 /** Predicts what a run costs. The constants are measured with 100 to 1,500 nodes. */
-import type { Scenario } from '../../sim/scenario.ts';
+import type { Scenario } from '../../sim/scenario/scenario.ts';
 
 /** For the start and the checks of a run. */
 const MS_PER_RUN = 20;

@@ -1,9 +1,9 @@
 /** How one published event reached all nodes. It shows which link or node made it late. */
 import { UsageError } from '../../core/index.ts';
 import type { HearsayMessage } from '../../membership/messages.ts';
-import { runScenario } from '../../sim/run-scenario.ts';
-import type { Scenario } from '../../sim/scenario.ts';
-import { SCENARIO_DESIGNS } from '../scenario-designs.ts';
+import { runScenario } from '../../sim/scenario/run-scenario.ts';
+import type { Scenario } from '../../sim/scenario/scenario.ts';
+import { SCENARIO_DESIGNS } from './scenario-designs.ts';
 import { milliseconds } from '../statistics.ts';
 import { EventRecorder, type DeliveredEvent } from './event-receipts.ts';
 

@@ -1,5 +1,5 @@
-import type { ObservedRun } from '../../sim/scenario-design.ts';
-import type { Scenario } from '../../sim/scenario.ts';
+import type { ObservedRun } from '../../sim/scenario/scenario-design.ts';
+import type { Scenario } from '../../sim/scenario/scenario.ts';
 import { milliseconds } from '../statistics.ts';
 
 /** Precision of the measured times. */

@@ -1,4 +1,4 @@
-import type { ObservedRun } from '../../sim/scenario-design.ts';
+import type { ObservedRun } from '../../sim/scenario/scenario-design.ts';
 
 /** Shorter queues than those between two samples hardly matter. */
 const SAMPLE_MS = 1000;

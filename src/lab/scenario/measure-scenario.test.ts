@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { parseScenario, runScenario } from '../../entries/sim.ts';
-import { SCENARIO_DESIGNS } from '../scenario-designs.ts';
+import { SCENARIO_DESIGNS } from './scenario-designs.ts';
 import { measureScenario, type Measures } from './measure-scenario.ts';
 
 function measure(...timeline: readonly object[]): Measures {

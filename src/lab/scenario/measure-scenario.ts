@@ -1,10 +1,14 @@
 /** Runs a scenario and measures what its nodes know, and what that costs. */
-import { runScenario } from '../../sim/run-scenario.ts';
-import type { ObservedRun, Outcome, ScenarioDesigns } from '../../sim/scenario-design.ts';
-import type { Scenario } from '../../sim/scenario.ts';
-import { statusChangeOf, type DesignEvent, type StatusChange } from '../status-change.ts';
+import { runScenario } from '../../sim/scenario/run-scenario.ts';
+import type { ObservedRun, Outcome, ScenarioDesigns } from '../../sim/scenario/scenario-design.ts';
+import type { Scenario } from '../../sim/scenario/scenario.ts';
+import {
+  statusChangeOf,
+  type DesignEvent,
+  type StatusChange,
+} from '../membership/status-change.ts';
 import { FalseAlarms } from '../membership/false-alarms.ts';
-import { SCENARIO_DESIGNS } from '../scenario-designs.ts';
+import { SCENARIO_DESIGNS } from './scenario-designs.ts';
 import { SPREAD_PERCENTS } from './change-spread.ts';
 import type { DeliveredEvent } from './event-receipts.ts';
 import { HealingTime } from './healing-time.ts';

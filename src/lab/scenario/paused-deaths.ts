@@ -1,6 +1,6 @@
-import type { ObservedRun } from '../../sim/scenario-design.ts';
-import type { Scenario } from '../../sim/scenario.ts';
-import type { StatusChange } from '../status-change.ts';
+import type { ObservedRun } from '../../sim/scenario/scenario-design.ts';
+import type { Scenario } from '../../sim/scenario/scenario.ts';
+import type { StatusChange } from '../membership/status-change.ts';
 
 /** Counts how often a paused node was declared dead. Such deaths are not false, but they end. */
 export class PausedDeaths {

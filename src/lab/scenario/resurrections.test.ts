@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Verdict } from '../status-change.ts';
+import type { Verdict } from '../membership/status-change.ts';
 import { Resurrections } from './resurrections.ts';
 
 test('only an ended instance that was listed as dead before can be resurrected', () => {

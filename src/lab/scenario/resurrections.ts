@@ -1,5 +1,5 @@
 import type { Peer } from '../../core/index.ts';
-import type { StatusChange } from '../status-change.ts';
+import type { StatusChange } from '../membership/status-change.ts';
 
 /** Counts ended instances that a node listed as alive again. */
 export class Resurrections {

@@ -1,7 +1,7 @@
 import type { Peer } from '../../core/index.ts';
-import type { ObservedHost, ObservedRun } from '../../sim/scenario-design.ts';
-import type { Partition } from '../../sim/fault.ts';
-import type { Scenario } from '../../sim/scenario.ts';
+import type { ObservedHost, ObservedRun } from '../../sim/scenario/scenario-design.ts';
+import type { Partition } from '../../sim/faults/fault.ts';
+import type { Scenario } from '../../sim/scenario/scenario.ts';
 import { milliseconds } from '../statistics.ts';
 
 /** Precision of the measured time. */

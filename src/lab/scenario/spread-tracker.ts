@@ -1,7 +1,7 @@
 import type { Peer } from '../../core/index.ts';
-import type { ObservedHost, ObservedRun } from '../../sim/scenario-design.ts';
-import type { Scenario, ScenarioFault } from '../../sim/scenario.ts';
-import type { StatusChange } from '../status-change.ts';
+import type { ObservedHost, ObservedRun } from '../../sim/scenario/scenario-design.ts';
+import type { Scenario, ScenarioFault } from '../../sim/scenario/scenario.ts';
+import type { StatusChange } from '../membership/status-change.ts';
 import { ChangeSpread, SPREAD_PERCENTS, spreadTimes, type SpreadTimes } from './change-spread.ts';
 
 /** `start`: nodes at the start of the run. `join`: later ones, and restarts. */

@@ -6,7 +6,7 @@ import { ln, log10 } from '../../core/index.ts';
 import { hearsayConfig } from '../../membership/config.ts';
 import { heartbeatConfig, type HeartbeatConfig } from '../../systems/heartbeat/config.ts';
 import type { NetworkModel } from '../../core/network/network.ts';
-import type { Scenario, ScenarioFault } from '../../sim/scenario.ts';
+import type { Scenario, ScenarioFault } from '../../sim/scenario/scenario.ts';
 import { deviation, mean } from '../statistics.ts';
 
 /** Expected range of the mean over many runs. */

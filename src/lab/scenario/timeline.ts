@@ -1,10 +1,10 @@
 /** Opinions of all nodes about one member over time. They show why a member flapped. */
 import { UsageError } from '../../core/index.ts';
 import type { ProbePath } from '../../membership/events.ts';
-import { runScenario } from '../../sim/run-scenario.ts';
-import type { Scenario } from '../../sim/scenario.ts';
-import { statusChangeOf, type DesignEvent, type Verdict } from '../status-change.ts';
-import { SCENARIO_DESIGNS } from '../scenario-designs.ts';
+import { runScenario } from '../../sim/scenario/run-scenario.ts';
+import type { Scenario } from '../../sim/scenario/scenario.ts';
+import { statusChangeOf, type DesignEvent, type Verdict } from '../membership/status-change.ts';
+import { SCENARIO_DESIGNS } from './scenario-designs.ts';
 import { milliseconds } from '../statistics.ts';
 import { hasMemberLists } from './spread-tracker.ts';
 

@@ -1,8 +1,8 @@
 import type { Peer } from '../../core/index.ts';
 import type { HearsayMessage } from '../../membership/messages.ts';
 import type { MessageObserver } from '../../sim/message-observer.ts';
-import type { ObservedRun } from '../../sim/scenario-design.ts';
-import type { Scenario } from '../../sim/scenario.ts';
+import type { ObservedRun } from '../../sim/scenario/scenario-design.ts';
+import type { Scenario } from '../../sim/scenario/scenario.ts';
 import { mean } from '../statistics.ts';
 import { copyMeasures, EventRecorder } from './event-receipts.ts';
 

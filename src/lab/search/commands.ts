@@ -1,5 +1,5 @@
 /** Commands of operators in a random scenario, nodes that join late, and name conflicts. */
-import type { ScenarioFault } from '../../sim/scenario.ts';
+import type { ScenarioFault } from '../../sim/scenario/scenario.ts';
 import { randomGroup } from './network-faults.ts';
 import { restartOf } from './node-faults.ts';
 import type { FaultGenerator, ScenarioChoices } from './scenario-choices.ts';

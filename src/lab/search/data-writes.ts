@@ -5,7 +5,7 @@
  * agree.
  */
 import type { Random } from '../../core/index.ts';
-import type { ScenarioFault } from '../../sim/scenario.ts';
+import type { ScenarioFault } from '../../sim/scenario/scenario.ts';
 
 /** Where and when programs write and publish in a random scenario. */
 export interface ProgramOptions {

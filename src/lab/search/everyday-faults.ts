@@ -2,7 +2,7 @@
  * Faults of everyday operation, each in a fixed order: a clock is corrected, a node writes and
  * leaves at once, a member is cut off and its machine replaced.
  */
-import type { ScenarioFault } from '../../sim/scenario.ts';
+import type { ScenarioFault } from '../../sim/scenario/scenario.ts';
 import { LAST_WRITES_PREFIX } from '../audits/write-audit.ts';
 import type { RareFault } from './rare-faults.ts';
 import type { ScenarioChoices } from './scenario-choices.ts';

@@ -1,7 +1,7 @@
 /** Identities in some of the random scenarios, with members that forge data. */
 import { Xoshiro128 } from '../../core/index.ts';
-import type { ScenarioFault } from '../../sim/scenario.ts';
-import { FORGERY_KINDS } from '../forgeries.ts';
+import type { ScenarioFault } from '../../sim/scenario/scenario.ts';
+import { FORGERY_KINDS } from '../scenario/forgeries.ts';
 import type { ProgramOptions } from './data-writes.ts';
 
 /** Returns no faults for a scenario without identities. The rest of a seed stays the same. */

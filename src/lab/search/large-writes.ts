@@ -5,7 +5,7 @@
  */
 import type { Random } from '../../core/index.ts';
 import type { NetworkModel } from '../../core/network/network.ts';
-import type { ScenarioFault } from '../../sim/scenario.ts';
+import type { ScenarioFault } from '../../sim/scenario/scenario.ts';
 import type { ProgramOptions } from './data-writes.ts';
 
 export interface LargeWrites {

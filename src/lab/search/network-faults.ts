@@ -1,6 +1,6 @@
 /** Network faults for random scenarios. All end before `untilMs`. */
-import type { Fault } from '../../sim/fault.ts';
-import type { ScenarioFault } from '../../sim/scenario.ts';
+import type { Fault } from '../../sim/faults/fault.ts';
+import type { ScenarioFault } from '../../sim/scenario/scenario.ts';
 import type { TimeSpan, FaultGenerator, ScenarioChoices } from './scenario-choices.ts';
 
 export const NETWORK_FAULTS: Readonly<Record<string, FaultGenerator>> = {

@@ -2,8 +2,8 @@
  * Faults of machines, processes and clocks for random scenarios. All end before `untilMs`, so that
  * every guarantee must hold some time later.
  */
-import type { Fault } from '../../sim/fault.ts';
-import type { ScenarioFault } from '../../sim/scenario.ts';
+import type { Fault } from '../../sim/faults/fault.ts';
+import type { ScenarioFault } from '../../sim/scenario/scenario.ts';
 import type { FaultGenerator, ScenarioChoices } from './scenario-choices.ts';
 
 export const NODE_FAULTS: Readonly<Record<string, FaultGenerator>> = {

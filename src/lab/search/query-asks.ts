@@ -1,6 +1,6 @@
 /** Queries in some of the random scenarios. */
 import type { Random } from '../../core/index.ts';
-import type { ScenarioFault } from '../../sim/scenario.ts';
+import type { ScenarioFault } from '../../sim/scenario/scenario.ts';
 
 export interface QueryAsksOptions {
   readonly names: readonly string[];

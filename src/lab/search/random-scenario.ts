@@ -9,7 +9,7 @@ import { UsageError, Xoshiro128 } from '../../core/index.ts';
 import { addressOf } from '../../sim/simulation.ts';
 import type { LatencyModel } from '../../core/network/latency.ts';
 import type { NetworkModel } from '../../core/network/network.ts';
-import type { Scenario, ScenarioCheck, ScenarioNode } from '../../sim/scenario.ts';
+import type { Scenario, ScenarioCheck, ScenarioNode } from '../../sim/scenario/scenario.ts';
 import {
   areClocksNear,
   clockErrorMs,

@@ -1,5 +1,5 @@
 /** Combinations of faults and commands for branches that single random faults hardly reach. */
-import type { ScenarioFault } from '../../sim/scenario.ts';
+import type { ScenarioFault } from '../../sim/scenario/scenario.ts';
 import { restartOf } from './node-faults.ts';
 import type { FaultGenerator, ScenarioChoices } from './scenario-choices.ts';
 

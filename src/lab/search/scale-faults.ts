@@ -1,5 +1,5 @@
 /** Faults of large installations: half-broken nodes, many publishers, lost zones. */
-import type { ScenarioFault } from '../../sim/scenario.ts';
+import type { ScenarioFault } from '../../sim/scenario/scenario.ts';
 import { restartOf } from './node-faults.ts';
 import type { RareFault } from './rare-faults.ts';
 import type { ScenarioChoices } from './scenario-choices.ts';

@@ -2,7 +2,7 @@
 import { type Address, type Random, streamed } from '../../core/index.ts';
 import { addressOf } from '../../sim/simulation.ts';
 import type { NetworkModel } from '../../core/network/network.ts';
-import type { ScenarioFault, ScenarioNode } from '../../sim/scenario.ts';
+import type { ScenarioFault, ScenarioNode } from '../../sim/scenario/scenario.ts';
 
 export type TimeSpan = readonly [fromMs: number, untilMs: number];
 

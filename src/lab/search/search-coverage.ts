@@ -1,5 +1,5 @@
 /** Coverage of a search: the number of seeds that reached each fault and each rare branch. */
-import type { Scenario, ScenarioFault } from '../../sim/scenario.ts';
+import type { Scenario, ScenarioFault } from '../../sim/scenario/scenario.ts';
 import type { SeedResult } from './search.ts';
 
 export interface Reached {

@@ -1,5 +1,5 @@
 /** Designs that can be searched, with their faults and options. */
-import type { ScenarioCheck } from '../../sim/scenario.ts';
+import type { ScenarioCheck } from '../../sim/scenario/scenario.ts';
 import { OPERATOR_FAULTS } from './commands.ts';
 import { EVERYDAY_FAULTS } from './everyday-faults.ts';
 import { NETWORK_FAULTS } from './network-faults.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { parseScenario, runScenario, type Scenario } from '../../entries/sim.ts';
-import { SCENARIO_DESIGNS } from '../scenario-designs.ts';
+import { SCENARIO_DESIGNS } from '../scenario/scenario-designs.ts';
 import { SearchCoverage } from './search-coverage.ts';
 import { randomScenario } from './random-scenario.ts';
 import { EXCEPTION, firstViolation, searchSeed } from './search.ts';

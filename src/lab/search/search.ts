@@ -1,9 +1,9 @@
 /** Runs random scenarios and finds their first violation. */
-import { runScenario } from '../../sim/run-scenario.ts';
-import type { Outcome } from '../../sim/scenario-design.ts';
-import type { Scenario } from '../../sim/scenario.ts';
+import { runScenario } from '../../sim/scenario/run-scenario.ts';
+import type { Outcome } from '../../sim/scenario/scenario-design.ts';
+import type { Scenario } from '../../sim/scenario/scenario.ts';
 import type { Violation } from '../../sim/checkers/checker.ts';
-import { SCENARIO_DESIGNS } from '../scenario-designs.ts';
+import { SCENARIO_DESIGNS } from '../scenario/scenario-designs.ts';
 import { randomScenario, type RandomScenarioOptions } from './random-scenario.ts';
 
 /** Result of one seed. */

@@ -9,11 +9,11 @@
  * deterministic.
  */
 import { UsageError, type Address } from '../../core/index.ts';
-import { runScenario } from '../../sim/run-scenario.ts';
-import type { Outcome } from '../../sim/scenario-design.ts';
-import type { Scenario, ScenarioFault, ScenarioNode } from '../../sim/scenario.ts';
+import { runScenario } from '../../sim/scenario/run-scenario.ts';
+import type { Outcome } from '../../sim/scenario/scenario-design.ts';
+import type { Scenario, ScenarioFault, ScenarioNode } from '../../sim/scenario/scenario.ts';
 import type { Violation } from '../../sim/checkers/checker.ts';
-import { SCENARIO_DESIGNS } from '../scenario-designs.ts';
+import { SCENARIO_DESIGNS } from '../scenario/scenario-designs.ts';
 import { firstViolation } from './search.ts';
 
 export interface Shrunk {

@@ -3,7 +3,7 @@
  * some bursts, and some events just before their node crashes.
  */
 import type { Random } from '../../core/index.ts';
-import type { ScenarioFault } from '../../sim/scenario.ts';
+import type { ScenarioFault } from '../../sim/scenario/scenario.ts';
 import type { ProgramOptions } from './data-writes.ts';
 
 /**

@@ -13,8 +13,8 @@ import type { ProcessSharedData } from '../../membership/process-shared-data.ts'
 import { addressOf, Simulation } from '../../sim/simulation.ts';
 import type { SimHost } from '../../sim/sim-host.ts';
 import { hearsayAdapter } from '../systems/hearsay.ts';
-import type { HearsaySimulation } from '../hearsay-simulation.ts';
-import { LATENCY } from '../trial.ts';
+import type { HearsaySimulation } from '../systems/hearsay-simulation.ts';
+import { LATENCY } from '../membership/trial.ts';
 
 export interface DataHealingOptions {
   readonly nodes: number;

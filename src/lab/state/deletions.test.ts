@@ -1,7 +1,7 @@
 /** Deletions while some nodes are offline. Tombstones are kept for 90 s here. */
 import { expect, test } from 'vitest';
 import { runScenario, type ScenarioFault } from '../../entries/sim.ts';
-import { SCENARIO_DESIGNS } from '../scenario-designs.ts';
+import { SCENARIO_DESIGNS } from '../scenario/scenario-designs.ts';
 
 const CERTIFICATE_MS = 90_000;
 const FROM_MS = 200_000;

@@ -1,4 +1,4 @@
-import { SCENARIO_DESIGNS } from '../scenario-designs.ts';
+import { SCENARIO_DESIGNS } from '../scenario/scenario-designs.ts';
 
 export interface CommonScenario {
   readonly data: object;

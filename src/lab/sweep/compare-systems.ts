@@ -1,6 +1,6 @@
 /** The standard comparison of the designs: each of the first questions as a scenario. */
 import { UsageError } from '../../core/index.ts';
-import { DESIGN_NAMES, type DesignName } from '../trial.ts';
+import { DESIGN_NAMES, type DesignName } from '../membership/trial.ts';
 import { planSweep, type SweepPlan, type SweepValue } from './sweep-plan.ts';
 
 /** In the order of tables: this library first, the textbook last. */

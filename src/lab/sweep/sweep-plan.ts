@@ -2,9 +2,9 @@
 import { hashText, UsageError } from '../../core/index.ts';
 import { parseDuration } from '../../core/setting-text.ts';
 import { combinations } from '../combinations.ts';
-import { parseScenario } from '../../sim/parse-scenario.ts';
-import type { Scenario } from '../../sim/scenario.ts';
-import { SCENARIO_DESIGNS } from '../scenario-designs.ts';
+import { parseScenario } from '../../sim/scenario/parse-scenario.ts';
+import type { Scenario } from '../../sim/scenario/scenario.ts';
+import { SCENARIO_DESIGNS } from '../scenario/scenario-designs.ts';
 import { withCommonCommands } from './common-commands.ts';
 
 export type SweepValue = number | string | boolean;

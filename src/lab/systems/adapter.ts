@@ -9,8 +9,8 @@ import type { HearsayConfig } from '../../membership/config.ts';
 import type { HeartbeatConfig, HeartbeatMode } from '../../systems/heartbeat/config.ts';
 import type { RedisClusterConfig } from '../../systems/redis-cluster/config.ts';
 import type { SerfConfig } from '../../systems/serf/config.ts';
-import { scenarioDesign } from '../../sim/run-scenario.ts';
-import type { ScenarioCommand, SteerableDesign } from '../../sim/scenario-design.ts';
+import { scenarioDesign } from '../../sim/scenario/run-scenario.ts';
+import type { ScenarioCommand, SteerableDesign } from '../../sim/scenario/scenario-design.ts';
 import type { SimHost } from '../../sim/sim-host.ts';
 
 /** The parts of a design that experiments need, in addition to the contract. */

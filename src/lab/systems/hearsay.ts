@@ -6,8 +6,8 @@ import { checkTags, hearsayConfig, PRESETS, zoneProblem } from '../../membership
 import type { HearsayConfig } from '../../membership/config.ts';
 import { hearsay } from '../../cluster/protocol/index.ts';
 import { simulatedIdentity } from '../../membership/identity/simulated-identity.ts';
-import { scenarioDesign } from '../../sim/run-scenario.ts';
-import type { GivenConfig } from '../../sim/scenario-nodes.ts';
+import { scenarioDesign } from '../../sim/scenario/run-scenario.ts';
+import type { GivenConfig } from '../../sim/scenario/scenario-nodes.ts';
 import { auditDepartures } from '../audits/departure-audit.ts';
 import { auditForgeries } from '../audits/forgery-audit.ts';
 import { auditValues } from '../audits/large-value-audit.ts';
@@ -23,8 +23,8 @@ import {
   largeEntryOf,
   TOPIC,
   type KeyValue,
-} from '../command-arguments.ts';
-import { forge } from '../forgeries.ts';
+} from '../scenario/command-arguments.ts';
+import { forge } from '../scenario/forgeries.ts';
 import { designAdapter } from './adapter.ts';
 
 export const hearsayAdapter = designAdapter(hearsay, {

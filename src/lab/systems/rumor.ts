@@ -1,6 +1,6 @@
 import { RUMOR_DEFAULTS, rumorConfig, type RumorConfig } from '../../systems/rumor/config.ts';
 import { rumor } from '../../systems/rumor/index.ts';
-import { scenarioDesign } from '../../sim/run-scenario.ts';
+import { scenarioDesign } from '../../sim/scenario/run-scenario.ts';
 import { checkedConfig } from '../../core/check-config.ts';
 
 const rumorRuns = scenarioDesign(

@@ -1,8 +1,8 @@
 import type { Address } from '../../core/index.ts';
 import type { CutMode } from '../../core/network/partitions.ts';
-import type { Fault } from '../fault.ts';
+import type { Fault } from '../faults/fault.ts';
 import type { LatencyModel } from '../../core/network/latency.ts';
-import type { TcpFault } from '../sim-node.ts';
+import type { TcpFault } from '../engine/sim-node.ts';
 import type { ZoneLatency } from '../../core/network/zone-latency.ts';
 
 /** Default mode: 'drop'. Cuts with different names are in force at the same time. */

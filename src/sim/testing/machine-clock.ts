@@ -1,4 +1,4 @@
-import { DriftingClock } from '../drifting-clock.ts';
+import { DriftingClock } from '../engine/drifting-clock.ts';
 import type { Clock } from './program-run.ts';
 
 /** The true time. */

@@ -1,5 +1,5 @@
 import { Xoshiro128, type Random } from '../../core/index.ts';
-import type { Fault } from '../fault.ts';
+import type { Fault } from '../faults/fault.ts';
 import type { TimedFault } from './world-error.ts';
 
 /** Faults that belong together: the first starts a problem, the last ends it. */

@@ -1,5 +1,5 @@
 import { RunError } from '../run-error.ts';
-import type { Fault } from '../fault.ts';
+import type { Fault } from '../faults/fault.ts';
 import { lineText, seconds, type LogLine } from './world-log.ts';
 
 /** A fault with its time in milliseconds after the start of the world. */

@@ -10,9 +10,9 @@ import type { ProcessSharedData } from '../../membership/process-shared-data.ts'
 import { addressOf, Simulation } from '../simulation.ts';
 import { RunError } from '../run-error.ts';
 import type { Checker } from '../checkers/checker.ts';
-import type { Fault, Restart } from '../fault.ts';
+import type { Fault, Restart } from '../faults/fault.ts';
 import type { NetworkModel } from '../../core/network/network.ts';
-import type { WatchOptions } from '../checker-runner.ts';
+import type { WatchOptions } from '../engine/checker-runner.ts';
 import { VirtualClockDriver } from './virtual-clock-driver.ts';
 import { FaultMethods } from './fault-methods.ts';
 import { WorldLog, type LogLine } from './world-log.ts';

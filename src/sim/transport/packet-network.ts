@@ -4,13 +4,13 @@ import {
   RECENT_SEND_MS,
   type HelloToSend,
 } from '../../core/transport/node-id-discovery.ts';
-import type { HandlerRunner } from '../handler-runner.ts';
-import type { EncodedMessage, MessageEncoder } from '../message-encoder.ts';
-import type { ChallengedMessage, SealedPacket } from '../node-session.ts';
+import type { HandlerRunner } from '../engine/handler-runner.ts';
+import type { EncodedMessage, MessageEncoder } from './message-encoder.ts';
+import type { ChallengedMessage, SealedPacket } from './node-session.ts';
 import type { SimReplayGuard } from './sim-replay-guard.ts';
-import type { SimNode } from '../sim-node.ts';
+import type { SimNode } from '../engine/sim-node.ts';
 import type { TrafficShaper } from './traffic-shaper.ts';
-import { EventKind, NO_NODE, type SimWorld } from '../world.ts';
+import { EventKind, NO_NODE, type SimWorld } from '../engine/world.ts';
 
 /** A hello and its welcome contain an 8 B hash of the cluster name and a 6 B nonce. */
 const HELLO_BYTES = 14;

@@ -1,9 +1,9 @@
 import type { PacketDecision } from '../../core/transport/replay-guard.ts';
 import type { NodeId, Peer } from '../../core/index.ts';
-import { createSession, type NodeSession, type SealedPacket } from '../node-session.ts';
-import type { EncodedMessage } from '../message-encoder.ts';
-import type { SimNode } from '../sim-node.ts';
-import type { SimWorld } from '../world.ts';
+import { createSession, type NodeSession, type SealedPacket } from './node-session.ts';
+import type { EncodedMessage } from './message-encoder.ts';
+import type { SimNode } from '../engine/sim-node.ts';
+import type { SimWorld } from '../engine/world.ts';
 
 /**
  * Replay protection of all nodes, with the same rules from `core/transport` as on live hosts.

@@ -7,26 +7,26 @@ import {
   type SendFailure,
 } from '../../core/index.ts';
 import { SEALED_FRAME_OVERHEAD_BYTES } from '../../core/transport/stream.ts';
-import type { HandlerRunner } from '../handler-runner.ts';
-import type { MessageEncoder } from '../message-encoder.ts';
+import type { HandlerRunner } from '../engine/handler-runner.ts';
+import type { MessageEncoder } from './message-encoder.ts';
 import type { TransportContext } from './packet-network.ts';
 import type { SimReplayGuard } from './sim-replay-guard.ts';
-import { CongestionWindow } from '../congestion-window.ts';
+import { CongestionWindow } from './congestion-window.ts';
 import {
   SEGMENT_HEADER_BYTES,
   TcpSegments,
   SEGMENT_TIMEOUT_MS,
   type Segment,
 } from './tcp-segments.ts';
-import { NodeState, type SimNode } from '../sim-node.ts';
+import { NodeState, type SimNode } from '../engine/sim-node.ts';
 import {
   ConnectionTable,
   LANES,
   PACKET_LANE,
   SimConnection,
   type StreamSend,
-} from '../sim-connection.ts';
-import { NO_NODE, type SimWorld } from '../world.ts';
+} from './sim-connection.ts';
+import { NO_NODE, type SimWorld } from '../engine/world.ts';
 
 type NodeConnection<P, E> = SimConnection<SimNode<P, E>>;
 

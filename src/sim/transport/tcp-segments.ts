@@ -1,8 +1,8 @@
 import { LOST, REJECTED } from '../../core/network/network.ts';
-import { SEGMENT_BYTES, type CongestionWindow } from '../congestion-window.ts';
-import type { SimNode } from '../sim-node.ts';
+import { SEGMENT_BYTES, type CongestionWindow } from './congestion-window.ts';
+import type { SimNode } from '../engine/sim-node.ts';
 import type { TrafficShaper } from './traffic-shaper.ts';
-import type { SimWorld } from '../world.ts';
+import type { SimWorld } from '../engine/world.ts';
 
 /** First retransmission timeout: Linux's minimum (TCP_RTO_MIN). It doubles with each try. */
 const RETRANSMIT_MS = 200;

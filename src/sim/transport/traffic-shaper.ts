@@ -1,7 +1,7 @@
 import { Xoshiro128 } from '../../core/index.ts';
 import { DROPPED } from '../../core/network/bandwidth-queue.ts';
-import type { SimNode } from '../sim-node.ts';
-import type { SimWorld } from '../world.ts';
+import type { SimNode } from '../engine/sim-node.ts';
+import type { SimWorld } from '../engine/world.ts';
 
 /**
  * Adds the delays of reordering and of limited bandwidth. Traffic passes the sender's link first

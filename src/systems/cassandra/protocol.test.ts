@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { statusChangeOf } from '../../lab/status-change.ts';
+import { statusChangeOf } from '../../lab/membership/status-change.ts';
 import { Simulation } from '../../entries/sim.ts';
 import { cassandra } from './index.ts';
 import { cassandraConfig, type CassandraConfig } from './config.ts';

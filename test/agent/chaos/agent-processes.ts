@@ -6,7 +6,7 @@ import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ControlClient } from '../../../src/agent/control-client.ts';
+import { ControlClient } from '../../../src/agent/control/control-client.ts';
 import type { AgentInfo } from '../../../src/entries/client.ts';
 
 const main = join(process.cwd(), 'dist', 'cli', 'main.js');

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { z } from 'zod';
-import { ConfigFile } from '../../../src/agent/config-file.ts';
+import { ConfigFile } from '../../../src/agent/options/config-file.ts';
 import { root } from '../../support/ensure-built.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Agent } from '../../../src/agent/agent.ts';
-import { ControlClient } from '../../../src/agent/control-client.ts';
+import { ControlClient } from '../../../src/agent/control/control-client.ts';
 import { sleep } from './target-node.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'hearsay-test-'));

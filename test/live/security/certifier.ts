@@ -1,4 +1,4 @@
-import * as keyFiles from '../../../src/live/keys/key-files.ts';
+import * as keyFiles from '../../../src/live/identity/key-files.ts';
 import { FULL_ROLE, issueCertificate, type Grant } from '../../../src/entries/designs/hearsay.ts';
 import { ed25519 } from '../../../src/entries/net.ts';
 import type { Nodes } from './nodes.ts';

@@ -3,7 +3,7 @@ import { appendFileSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { ReplayGuard } from '../../../src/core/transport/replay-guard.ts';
-import * as keyFiles from '../../../src/live/keys/key-files.ts';
+import * as keyFiles from '../../../src/live/identity/key-files.ts';
 import { reloadCertificates, rotateKeys } from '../../../src/entries/hearsay.ts';
 import { drawSecret } from '../../../src/entries/net.ts';
 import { Agents } from '../../agent/agents.ts';

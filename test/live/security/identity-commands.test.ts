@@ -8,7 +8,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from 'vitest';
-import { drawPrivateKey } from '../../../src/live/keys/key-files.ts';
+import { drawPrivateKey } from '../../../src/live/identity/key-files.ts';
 import { Program } from '../../support/program.ts';
 import { certifier, listed } from './certifier.ts';
 import { Nodes } from './nodes.ts';

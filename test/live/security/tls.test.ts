@@ -4,7 +4,7 @@ import { connect } from 'node:net';
 import { basename } from 'node:path';
 import { connect as connectTls } from 'node:tls';
 import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
-import { ControlClient } from '../../../src/agent/control-client.ts';
+import { ControlClient } from '../../../src/agent/control/control-client.ts';
 import { reloadCertificates, rotateKeys } from '../../../src/entries/hearsay.ts';
 import { connectionLimits } from '../../../src/live/net/connection-limits.ts';
 import { drawSecret, StreamTls, type TlsTexts } from '../../../src/entries/net.ts';

@@ -1,6 +1,6 @@
 import { appendFileSync, writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { drawPrivateKey } from '../../../src/live/keys/key-files.ts';
+import { drawPrivateKey } from '../../../src/live/identity/key-files.ts';
 import { reloadCertificates } from '../../../src/entries/hearsay.ts';
 import { AUTHORITY, certifier, listed } from './certifier.ts';
 import { eventually, Nodes } from './nodes.ts';

@@ -5,7 +5,7 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { ControlClient } from '../../../src/agent/control-client.ts';
+import { ControlClient } from '../../../src/agent/control/control-client.ts';
 import { firstLine, Program } from '../../support/program.ts';
 import { FakeDns } from '../../live/discovery/fake-dns.ts';
 

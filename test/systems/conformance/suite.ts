@@ -10,7 +10,11 @@ import type {
   MemberView,
   Protocol,
 } from '../../../src/core/index.ts';
-import { statusChangeOf, type DesignEvent, type Verdict } from '../../../src/lab/status-change.ts';
+import {
+  statusChangeOf,
+  type DesignEvent,
+  type Verdict,
+} from '../../../src/lab/membership/status-change.ts';
 import { Simulation } from '../../../src/entries/sim.ts';
 import type { Restart, SimHost, SimulationOptions } from '../../../src/entries/sim.ts';
 import type { DesignUnderTest } from './design-under-test.ts';

@@ -7,10 +7,10 @@ import { expect, onTestFinished, test } from 'vitest';
 import { estimateConverge } from '../../../entries/lab.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
 import { convergeChart } from './converge-chart.ts';
-import { htmlReport } from './html-report.ts';
+import { htmlReport } from '../html-report.ts';
 import { pngProblem } from './png-problem.ts';
 import { chartSvg } from './render-chart.ts';
-import { checkOutputFlags, writeResultFiles, type OutputFlags } from './result-files.ts';
+import { checkOutputFlags, writeResultFiles, type OutputFlags } from '../result-files.ts';
 
 const results = [5, 50].flatMap((nodes) =>
   [1, 2, 3].map((seed) => estimateConverge({ mode: 'push', nodes, fanout: 3, loss: 0.1, seed })),

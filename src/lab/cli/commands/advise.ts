@@ -3,9 +3,9 @@ import { ADVICE_RUNS_MAX, type Advice, type AdviceOptions } from '../../advice/a
 import { adviseInPool } from '../../pool/advise-pool.ts';
 import { runBytes } from '../../pool/run-cost.ts';
 import { adviceChart } from '../charts/advice-chart.ts';
-import { addOutputFlags, checkOutputFlags, writeResultFiles } from '../charts/result-files.ts';
-import type { OutputFlags } from '../charts/result-files.ts';
-import type { ResultReport } from '../charts/html-report.ts';
+import { addOutputFlags, checkOutputFlags, writeResultFiles } from '../result-files.ts';
+import type { OutputFlags } from '../result-files.ts';
+import type { ResultReport } from '../html-report.ts';
 import { ExitCode } from '../../../cli/exit-codes.ts';
 import { integerBetween, parseFraction, parseMilliseconds } from '../../../cli/flags.ts';
 import { writeText } from '../../../cli/output.ts';
@@ -13,9 +13,9 @@ import { adviceSummary, adviceText } from '../text/advice-text.ts';
 import type { SimTexts } from '../text/english.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
 import { checkMemory } from './check-memory.ts';
-import { workersOption } from './measure-runs.ts';
+import { workersOption } from '../measure-runs.ts';
 import { printJson } from './print-json.ts';
-import { Progress } from './progress.ts';
+import { Progress } from '../progress.ts';
 
 interface AdviseFlags extends OutputFlags {
   readonly nodes: number;

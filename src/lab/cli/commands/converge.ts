@@ -4,11 +4,11 @@ import { converge, estimateConverge } from '../../membership/converge.ts';
 import type { ConvergeOptions, ConvergeResult } from '../../membership/converge.ts';
 import type { ConvergeRoundsOptions } from '../../membership/converge-rounds.ts';
 import { convergeChart } from '../charts/converge-chart.ts';
-import { addOutputFlags, checkOutputFlags, writeResultFiles } from '../charts/result-files.ts';
-import type { OutputFlags } from '../charts/result-files.ts';
-import type { ResultReport } from '../charts/html-report.ts';
+import { addOutputFlags, checkOutputFlags, writeResultFiles } from '../result-files.ts';
+import type { OutputFlags } from '../result-files.ts';
+import type { ResultReport } from '../html-report.ts';
 import { integerBetween } from '../../../cli/flags.ts';
-import { addCommonFlags, type CommonFlags } from './common-flags.ts';
+import { addCommonFlags, type CommonFlags } from '../flags.ts';
 import { convergeSummary } from '../text/converge-summary.ts';
 import { convergeTableText } from '../text/converge-table-text.ts';
 import { convergeText } from '../text/converge-text.ts';
@@ -16,7 +16,7 @@ import type { SimTexts } from '../text/english.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
 import { writeError, writeText } from '../../../cli/output.ts';
 import { printJson } from './print-json.ts';
-import { runAll } from './progress.ts';
+import { runAll } from '../progress.ts';
 
 interface ConvergeFlags extends CommonFlags, OutputFlags {
   readonly mode?: 'push' | 'push-pull';

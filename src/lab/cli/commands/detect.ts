@@ -1,13 +1,13 @@
 import { Option, type Command } from 'commander';
 import { detect, type DetectOptions } from '../../membership/detect.ts';
 import { integerBetween, exitWithUsageError } from '../../../cli/flags.ts';
-import { addCommonFlags, type CommonFlags } from './common-flags.ts';
+import { addCommonFlags, type CommonFlags } from '../flags.ts';
 import { languageOption, type Language } from '../../../cli/text/language.ts';
 import { detectText } from '../text/detect-text.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
 import { writeText } from '../../../cli/output.ts';
 import { printJson } from './print-json.ts';
-import { runAll } from './progress.ts';
+import { runAll } from '../progress.ts';
 
 interface DetectFlags extends CommonFlags {
   readonly crash: number;

@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
-import { addOutputFlags, checkOutputFlags } from '../charts/result-files.ts';
+import { addOutputFlags, checkOutputFlags } from '../result-files.ts';
 import { exitWithUsageError } from '../../../cli/flags.ts';
-import { createSweepFile, readSweepFiles } from '../sweep/sweep-file.ts';
+import { createSweepFile, readSweepFiles } from '../sweep-file.ts';
 import { measureOption, printSweep, type SweepOutputFlags } from './sweep.ts';
 
 interface MergeFlags extends SweepOutputFlags {

@@ -1,13 +1,13 @@
 import type { Command } from 'commander';
-import { SCENARIO_DESIGNS } from '../../scenario-designs.ts';
-import { FieldError } from '../../../sim/field-error.ts';
-import { parseReplay, runReplay, type Replay } from '../../../sim/replay.ts';
+import { SCENARIO_DESIGNS } from '../../scenario/scenario-designs.ts';
+import { FieldError } from '../../../sim/scenario/field-error.ts';
+import { parseReplay, runReplay, type Replay } from '../../../sim/scenario/replay.ts';
 import { ExitCode } from '../../../cli/exit-codes.ts';
 import { writeLines } from '../../../cli/output.ts';
 import { replayLines } from '../text/replay-text.ts';
 import { BUILD } from '../../../cli/build-name.ts';
 import { printJson } from './print-json.ts';
-import { readScenarioFile } from './scenario-file.ts';
+import { readScenarioFile } from '../scenario-file.ts';
 
 const HELP = `
 FILE is the JSON that \`hearsay sim search\` writes: a scenario, the version that

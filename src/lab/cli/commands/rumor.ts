@@ -8,7 +8,7 @@ import { STOP_RULES, type StopRuleName } from '../../../systems/rumor/stop-rule.
 import type { LatencyRange } from '../../rumor/latency-simulation.ts';
 import { exitWithUsageError, integerBetween, parseFraction } from '../../../cli/flags.ts';
 import { checkMemory } from './check-memory.ts';
-import { Progress } from './progress.ts';
+import { Progress } from '../progress.ts';
 import { referencesText, rumorText } from '../text/rumor-text.ts';
 import { writeError, writeText } from '../../../cli/output.ts';
 import { printJson } from './print-json.ts';

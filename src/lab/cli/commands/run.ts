@@ -4,10 +4,10 @@ import { hasMemberLists } from '../../scenario/spread-tracker.ts';
 import { recordTimeline } from '../../scenario/timeline.ts';
 import { startMeasures } from '../../scenario/measure-scenario.ts';
 import type { MeasuredRun, Measures } from '../../scenario/measure-scenario.ts';
-import type { Scenario } from '../../../sim/scenario.ts';
+import type { Scenario } from '../../../sim/scenario/scenario.ts';
 import type { Chart } from '../charts/chart.ts';
-import { addOutputFlags, checkOutputFlags, writeResultFiles } from '../charts/result-files.ts';
-import type { OutputFlags } from '../charts/result-files.ts';
+import { addOutputFlags, checkOutputFlags, writeResultFiles } from '../result-files.ts';
+import type { OutputFlags } from '../result-files.ts';
 import { detectionChart } from '../charts/detection-chart.ts';
 import { spreadChart } from '../charts/spread-chart.ts';
 import { timelineChart } from '../charts/timeline-chart.ts';
@@ -27,11 +27,11 @@ import {
 import type { SimTexts } from '../text/english.ts';
 import { runSummary } from '../text/run-summary.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
-import { NODES_MAX, RUNS_MAX, SEED_MAX } from './common-flags.ts';
+import { NODES_MAX, RUNS_MAX, SEED_MAX } from '../flags.ts';
 import { printJson } from './print-json.ts';
-import { measureRuns, workersOption } from './measure-runs.ts';
-import { Progress } from './progress.ts';
-import { readScenarioFile, scenarioIn } from './scenario-file.ts';
+import { measureRuns, workersOption } from '../measure-runs.ts';
+import { Progress } from '../progress.ts';
+import { readScenarioFile, scenarioIn } from '../scenario-file.ts';
 
 interface RunFlags extends OutputFlags {
   readonly runs: number;

@@ -5,7 +5,7 @@ import { SearchCoverage } from '../../search/search-coverage.ts';
 import { searchSeed, type SeedResult } from '../../search/search.ts';
 import { shrink } from '../../search/shrink.ts';
 import { SUBJECT_NAMES } from '../../search/search-targets.ts';
-import { recordReplay } from '../../../sim/replay.ts';
+import { recordReplay } from '../../../sim/scenario/replay.ts';
 import type { Violation } from '../../../sim/checkers/checker.ts';
 import { ExitCode } from '../../../cli/exit-codes.ts';
 import { exitWithUsageError, integerBetween } from '../../../cli/flags.ts';
@@ -14,7 +14,7 @@ import { searchText, violationText } from '../text/search-text.ts';
 import { BUILD } from '../../../cli/build-name.ts';
 import { writeText } from '../../../cli/output.ts';
 import { printJson } from './print-json.ts';
-import { Progress } from './progress.ts';
+import { Progress } from '../progress.ts';
 import { designOption } from './design-option.ts';
 
 interface SearchFlags {

@@ -2,11 +2,11 @@ import { Option, type Command } from 'commander';
 import { recordEventRoute } from '../../scenario/event-route.ts';
 import { recordTimeline } from '../../scenario/timeline.ts';
 import type { Row } from '../../../core/table.ts';
-import type { Scenario } from '../../../sim/scenario.ts';
+import type { Scenario } from '../../../sim/scenario/scenario.ts';
 import { eventRouteChart } from '../charts/event-route-chart.ts';
-import type { ResultReport } from '../charts/html-report.ts';
-import { addOutputFlags, checkOutputFlags, writeResultFiles } from '../charts/result-files.ts';
-import type { OutputFlags } from '../charts/result-files.ts';
+import type { ResultReport } from '../html-report.ts';
+import { addOutputFlags, checkOutputFlags, writeResultFiles } from '../result-files.ts';
+import type { OutputFlags } from '../result-files.ts';
 import { timelineChart } from '../charts/timeline-chart.ts';
 import { integerBetween } from '../../../cli/flags.ts';
 import { writeText } from '../../../cli/output.ts';
@@ -15,9 +15,9 @@ import { eventRouteText } from '../text/event-route-text.ts';
 import { faultMarks } from '../text/replay-text.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
 import { causesText, timelineText } from '../text/timeline-text.ts';
-import { SEED_MAX } from './common-flags.ts';
+import { SEED_MAX } from '../flags.ts';
 import { printJson } from './print-json.ts';
-import { readScenarioFile, scenarioIn } from './scenario-file.ts';
+import { readScenarioFile, scenarioIn } from '../scenario-file.ts';
 
 interface ShowFlags extends OutputFlags {
   readonly member?: string;

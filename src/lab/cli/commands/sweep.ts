@@ -8,28 +8,23 @@ import { parseSweepValue, planSweep } from '../../sweep/sweep-plan.ts';
 import type { SweepParameter, SweepPlan } from '../../sweep/sweep-plan.ts';
 import { comparisonCharts, overviewChart } from '../charts/system-charts.ts';
 import { sweepCharts } from '../charts/sweep-chart.ts';
-import { addOutputFlags, checkOutputFlags, writeResultFiles } from '../charts/result-files.ts';
-import type { OutputFlags } from '../charts/result-files.ts';
-import type { ResultReport } from '../charts/html-report.ts';
+import { addOutputFlags, checkOutputFlags, writeResultFiles } from '../result-files.ts';
+import type { OutputFlags } from '../result-files.ts';
+import type { ResultReport } from '../html-report.ts';
 import { ExitCode } from '../../../cli/exit-codes.ts';
 import { exitWithUsageError, integerBetween } from '../../../cli/flags.ts';
 import { writeError, writeText } from '../../../cli/output.ts';
 import { parseShard, type Shard } from '../sweep/shard.ts';
-import {
-  appendRow,
-  createSweepFile,
-  readSweepFiles,
-  replaceSweepFile,
-} from '../sweep/sweep-file.ts';
+import { appendRow, createSweepFile, readSweepFiles, replaceSweepFile } from '../sweep-file.ts';
 import { comparisonSummary, comparisonText } from '../text/comparison-text.ts';
 import type { SimTexts } from '../text/english.ts';
 import { shownMeasure, shownMeasures, type ShownMeasure } from '../text/measures.ts';
 import { sweepSummary, sweepText } from '../text/sweep-text.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
-import { RUNS_MAX, SEED_MAX } from './common-flags.ts';
+import { RUNS_MAX, SEED_MAX } from '../flags.ts';
 import { printJson } from './print-json.ts';
-import { measureRuns, workersOption } from './measure-runs.ts';
-import { readScenarioFile } from './scenario-file.ts';
+import { measureRuns, workersOption } from '../measure-runs.ts';
+import { readScenarioFile } from '../scenario-file.ts';
 
 export interface SweepOutputFlags extends OutputFlags {
   /** Name in JSON of the measure to show. */

@@ -1,5 +1,5 @@
-import type { Scenario, ScenarioFault } from '../../../sim/scenario.ts';
-import { nodesOf } from '../../../sim/scenario-nodes.ts';
+import type { Scenario, ScenarioFault } from '../../../sim/scenario/scenario.ts';
+import { nodesOf } from '../../../sim/scenario/scenario-nodes.ts';
 
 /**
  * Returns the scenario as agents run it: they encrypt, and exchange state from their start. If

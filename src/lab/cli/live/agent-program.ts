@@ -4,16 +4,20 @@
  * when it is ready, and then one for each {@link AgentReport}.
  */
 import { createInterface } from 'node:readline';
-import type { AgentOptions } from '../../../agent/agent-options.ts';
+import type { AgentOptions } from '../../../agent/options/agent-options.ts';
 import { Agent } from '../../../agent/agent.ts';
 import { tuneGarbageCollector } from '../../../agent/heap.ts';
-import { MEMBER_EVENTS } from '../../../agent/member-events.ts';
+import { MEMBER_EVENTS } from '../../../agent/membership/member-events.ts';
 import type { Member } from '../../../membership/api/member.ts';
 import { joinCluster } from '../../../live/join-cluster.ts';
 import { Network, type NetworkModel } from '../../../core/network/network.ts';
 import type { Address, NodeId, Random } from '../../../core/index.ts';
-import { TOPIC } from '../../command-arguments.ts';
-import { applyNetworkFault, type CutFault, type NetworkFault } from '../../../sim/network-fault.ts';
+import { TOPIC } from '../../scenario/command-arguments.ts';
+import {
+  applyNetworkFault,
+  type CutFault,
+  type NetworkFault,
+} from '../../../sim/faults/network-fault.ts';
 
 /** Argument of the program. Each line of standard input is one more fault. */
 export interface AgentProgramOptions {

@@ -1,7 +1,7 @@
 import { NOT_TUNABLE } from '../../../cluster/options/join-cluster-options.ts';
-import { FieldError, type FieldPath } from '../../../sim/field-error.ts';
-import type { Scenario, ScenarioFault } from '../../../sim/scenario.ts';
-import { nodesOf } from '../../../sim/scenario-nodes.ts';
+import { FieldError, type FieldPath } from '../../../sim/scenario/field-error.ts';
+import type { Scenario, ScenarioFault } from '../../../sim/scenario/scenario.ts';
+import { nodesOf } from '../../../sim/scenario/scenario-nodes.ts';
 import { isPossible } from './live-faults.ts';
 
 /**

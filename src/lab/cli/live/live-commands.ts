@@ -1,5 +1,11 @@
 import type { HearsayClient } from '../../../agent/client/hearsay-client.ts';
-import { entriesToFill, eventOf, largeEntryOf, entryOf, TOPIC } from '../../command-arguments.ts';
+import {
+  entriesToFill,
+  eventOf,
+  largeEntryOf,
+  entryOf,
+  TOPIC,
+} from '../../scenario/command-arguments.ts';
 import type { LiveNode } from './live-node.ts';
 
 /** Runs a command of a scenario at a real agent. The arguments are those of the simulator. */

@@ -1,5 +1,5 @@
 import type { Address } from '../../../core/index.ts';
-import type { ScenarioFault } from '../../../sim/scenario.ts';
+import type { ScenarioFault } from '../../../sim/scenario/scenario.ts';
 import { runCommand } from './live-commands.ts';
 import type { LiveNetwork } from './live-network.ts';
 import type { LiveNode } from './live-node.ts';

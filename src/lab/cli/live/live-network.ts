@@ -1,7 +1,7 @@
 import type { Address } from '../../../core/index.ts';
-import type { Scenario } from '../../../sim/scenario.ts';
-import type { CutFault, NetworkFault } from '../../../sim/network-fault.ts';
-import { nodesOf } from '../../../sim/scenario-nodes.ts';
+import type { Scenario } from '../../../sim/scenario/scenario.ts';
+import type { CutFault, NetworkFault } from '../../../sim/faults/network-fault.ts';
+import { nodesOf } from '../../../sim/scenario/scenario-nodes.ts';
 import { hasEvents } from './agent-conditions.ts';
 import type { AgentProgramOptions } from './agent-program.ts';
 import type { LiveNode } from './live-node.ts';

@@ -1,5 +1,5 @@
 import { fileURLToPath } from 'node:url';
-import type { AgentOptions } from '../../../agent/agent-options.ts';
+import type { AgentOptions } from '../../../agent/options/agent-options.ts';
 import {
   HearsayError,
   hashText,
@@ -8,8 +8,8 @@ import {
   type MemberView,
   type Peer,
 } from '../../../core/index.ts';
-import type { ObservedHost } from '../../../sim/scenario-design.ts';
-import type { CutFault, NetworkFault } from '../../../sim/network-fault.ts';
+import type { ObservedHost } from '../../../sim/scenario/scenario-design.ts';
+import type { CutFault, NetworkFault } from '../../../sim/faults/network-fault.ts';
 import { AgentProcess } from '../../../cli/demo/agent-process.ts';
 import type { AgentProgramOptions, AgentReport } from './agent-program.ts';
 import type { Instances } from './instances.ts';

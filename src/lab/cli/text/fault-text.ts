@@ -1,4 +1,4 @@
-import type { ScenarioFault } from '../../../sim/scenario.ts';
+import type { ScenarioFault } from '../../../sim/scenario/scenario.ts';
 
 type FaultOf<Type extends ScenarioFault['type']> = Extract<ScenarioFault, { readonly type: Type }>;
 

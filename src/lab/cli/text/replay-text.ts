@@ -1,5 +1,5 @@
-import type { Replay, ReplayResult } from '../../../sim/replay.ts';
-import type { Scenario } from '../../../sim/scenario.ts';
+import type { Replay, ReplayResult } from '../../../sim/scenario/replay.ts';
+import type { Scenario } from '../../../sim/scenario/scenario.ts';
 import { english, type SimTexts } from './english.ts';
 import { faultText } from './fault-text.ts';
 

@@ -1,5 +1,5 @@
 import { textTable, type Cell, type Row } from '../../../core/table.ts';
-import type { DesignName } from '../../trial.ts';
+import type { DesignName } from '../../membership/trial.ts';
 import { widthOf, wrap } from '../../../cli/text/width.ts';
 import type { SimTexts } from './english.ts';
 

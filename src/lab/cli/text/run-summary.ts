@@ -4,7 +4,7 @@ import { SPREAD_PERCENTS } from '../../scenario/change-spread.ts';
 import type { ChangeKind } from '../../scenario/spread-tracker.ts';
 import type { MeasuredRun } from '../../scenario/measure-scenario.ts';
 import type { Row } from '../../../core/table.ts';
-import type { Scenario } from '../../../sim/scenario.ts';
+import type { Scenario } from '../../../sim/scenario/scenario.ts';
 import { sparkline } from '../../../cli/text/sparkline.ts';
 import type { SimTexts } from './english.ts';
 import { alignedTable } from './results.ts';

@@ -2,7 +2,7 @@ import { expectedMeasures, isUnexpected } from '../../scenario/theory.ts';
 import { mean, median, sorted } from '../../statistics.ts';
 import type { MeasuredRun, Measures } from '../../scenario/measure-scenario.ts';
 import type { Row } from '../../../core/table.ts';
-import type { Scenario } from '../../../sim/scenario.ts';
+import type { Scenario } from '../../../sim/scenario/scenario.ts';
 import { messageName } from '../../../cluster/counter-names.ts';
 import type { SimTexts } from './english.ts';
 import { measureTable, type MeasuredValues } from './measure-table.ts';

@@ -1,0 +1,88 @@
+/** Description of a route. The API, its access rules and its documentation are made from it. */
+import type { Context } from 'hono';
+import type { ServerResponse } from 'node:http';
+import type { z } from 'zod';
+import type { Closed } from '../../cluster/events/events.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import type { Logger } from '../../cluster/events/logger.ts';
+import type { AgentInfo } from '../client/agent-info.ts';
+import type { Keys } from '../../live/keys/keys.ts';
+import type { Impairments } from '../../live/net/impairments.ts';
+import type { EventLogs } from '../events/event-logs.ts';
+import type { MemberHistory } from '../membership/member-history.ts';
+
+/** Rights of a caller. Each role includes the ones before it. Without a token it is `none`. */
+export const ROLES = ['none', 'read', 'write', 'admin'] as const;
+export type TokenRole = (typeof ROLES)[number];
+
+/** Sender of a request. */
+export interface Caller {
+  readonly role: TokenRole;
+  /** True for the control socket. Its answers stay as in version 0.1.0. */
+  readonly isLocal: boolean;
+  /** True if it may simulate network faults. */
+  readonly mayImpair: boolean;
+  /** True if it has lost this role since. Then its streams end. */
+  readonly isRevoked?: () => boolean;
+  /** Limits its streams. Undefined for the control socket. */
+  readonly streams?: { allowStream(response: ServerResponse, isRevoked?: () => boolean): boolean };
+}
+
+export interface ApiEnv {
+  readonly Bindings: { readonly outgoing: ServerResponse; readonly caller: Caller };
+}
+export type ApiContext = Context<ApiEnv>;
+
+/** Parts of an agent that the routes use. */
+export interface AgentParts {
+  readonly cluster: Cluster;
+  readonly history: MemberHistory;
+  readonly events: EventLogs;
+  readonly impairments: Impairments;
+  readonly keys: Keys;
+  readonly logger: Logger;
+  readonly info: () => AgentInfo;
+  /** Leaves the cluster and ends the agent. */
+  readonly leave: () => Promise<Closed>;
+}
+
+/** Names in braces in a path. */
+type PathNames<P extends string> = P extends `${string}{${infer N}}${infer Rest}`
+  ? N | PathNames<Rest>
+  : never;
+
+export interface RouteCall<P extends string, Q extends z.ZodRawShape, B extends z.ZodType> {
+  readonly agent: AgentParts;
+  /** Decoded names from the path. */
+  readonly path: Readonly<Record<PathNames<P>, string>>;
+  readonly query: z.output<z.ZodObject<Q>>;
+  readonly body: z.output<B>;
+  readonly context: ApiContext;
+}
+
+export interface RouteDefinition<P extends string, Q extends z.ZodRawShape, B extends z.ZodType> {
+  readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
+  /** Path with names in braces, such as `/v1/members/{name}`. */
+  readonly path: P;
+  /** Role that a caller needs. */
+  readonly role: TokenRole;
+  readonly summary: string;
+  readonly query?: Q;
+  /** Without a schema, the body is empty or `{}`. */
+  readonly body?: B;
+  /** JSON answer. */
+  readonly answer?: z.ZodType;
+  /** Answer as server-sent events. */
+  readonly events?: z.ZodType;
+  /** Returns the JSON answer, or any other response. */
+  handle(call: RouteCall<P, Q, B>): object | Promise<object>;
+}
+
+export type Route = RouteDefinition<string, z.ZodRawShape, z.ZodType>;
+
+/** Checks the types of a definition. */
+export function route<const P extends string, Q extends z.ZodRawShape, B extends z.ZodType>(
+  definition: RouteDefinition<P, Q, B>,
+): Route {
+  return definition;
+}

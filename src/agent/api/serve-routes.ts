@@ -1,0 +1,100 @@
+import { Hono } from 'hono';
+import { bodyLimit } from 'hono/body-limit';
+import type { z } from 'zod';
+import { describeError } from '../../core/logger.ts';
+import { HearsayError, UsageError } from '../../core/index.ts';
+import { content, fields, flag } from './fields.ts';
+import { checked, readBody } from './request-body.ts';
+import { ROLES, type AgentParts, type ApiContext, type ApiEnv, type Route } from './route.ts';
+import { ROUTES } from '../routes/routes.ts';
+import { errorResponse, unknownRoute } from './send-error.ts';
+
+/** Returns the API of an agent, for its control socket and for HTTP. */
+export function serveRoutes(agent: AgentParts): Hono<ApiEnv> {
+  const api = new Hono<ApiEnv>();
+  api.onError((error, { req }) => {
+    if (!(error instanceof HearsayError)) {
+      agent.logger.error(`${req.method} ${req.path}: ${describeError(error)}`);
+    }
+    return errorResponse(error);
+  });
+  api.notFound(({ req }) => unknownRoute(req));
+  for (const route of ROUTES) {
+    const path = honoPath(route.path);
+    api.on(route.method, path, async (context, next) => checkRole(context, route) ?? next());
+    api.on(route.method, path, limitBody(route));
+    api.on(route.method, path, async (context) => respond(context, route, agent));
+  }
+  refuseOtherMethods(api);
+  return api;
+}
+
+/** Responds with the allowed methods if a path exists. */
+function refuseOtherMethods(api: Hono<ApiEnv>): void {
+  for (const path of new Set(ROUTES.map((route) => route.path))) {
+    api.all(honoPath(path), ({ req }) => {
+      const methods = ROUTES.filter((route) => route.path === path).map(({ method }) => method);
+      const text = `${req.path} does not allow ${req.method}: use ${methods.join(' or ')}`;
+      const response = errorResponse(new UsageError('BAD_OPTION', text), 405);
+      response.headers.set('allow', methods.join(', '));
+      return response;
+    });
+  }
+}
+
+function honoPath(path: string): string {
+  return path.replaceAll(/\{(\w+)\}/g, ':$1');
+}
+
+async function respond(context: ApiContext, route: Route, agent: AgentParts): Promise<Response> {
+  const { env, req } = context;
+  const shape = route.query ?? {};
+  const given = env.caller.isLocal ? releasedQuery(req, shape) : queryOf(req);
+  const query = checked(fields(shape), given, 'query') as Record<string, unknown>;
+  const body = route.method === 'GET' ? {} : await readBody(context, route.body);
+  // A body can take a minute to arrive.
+  if (env.caller.isRevoked?.() === true) {
+    return errorResponse(new HearsayError('NO_ACCESS', 'this token is not valid'), 401);
+  }
+  const answer = await route.handle({ agent, path: req.param(), query, body, context });
+  return answer instanceof Response ? answer : context.json(answer);
+}
+
+/** Like version 0.1.0, ignores unknown parameters. Any value sets a flag. */
+function releasedQuery(req: ApiContext['req'], shape: z.ZodRawShape): Record<string, string> {
+  const given = Object.entries(shape).filter(([name]) => req.query(name) !== undefined);
+  return Object.fromEntries(
+    given.map(([name, schema]) => [name, schema === flag ? 'true' : req.query(name)!]),
+  );
+}
+
+/** @throws UsageError BAD_OPTION for a repeated parameter */
+function queryOf(req: ApiContext['req']): Record<string, string> {
+  const repeated = Object.entries(req.queries()).find(([, values]) => values.length > 1);
+  if (repeated === undefined) return req.query();
+  throw new UsageError('BAD_OPTION', `${repeated[0]}: is there more than once: give it once`);
+}
+
+/** Returns the response if the caller may not use the route. */
+function checkRole({ env }: ApiContext, { role }: Route): Response | undefined {
+  const given = env.caller.role;
+  if (ROLES.indexOf(given) >= ROLES.indexOf(role)) return undefined;
+  const text =
+    given === 'none'
+      ? 'this agent requires a token'
+      : `this requires a token with the role ${role}, not ${given}`;
+  return errorResponse(new HearsayError('NO_ACCESS', text), given === 'none' ? 401 : 403);
+}
+
+function limitBody({ body }: Route) {
+  const isContent = body === content;
+  const maxSize = isContent ? VALUE_BYTES_MAX : BODY_BYTES_MAX;
+  const code = isContent ? 'VALUE_TOO_LARGE' : 'BAD_OPTION';
+  const text = `the body exceeds ${maxSize} bytes: send less`;
+  return bodyLimit({ maxSize, onError: () => errorResponse(new UsageError(code, text), 413) });
+}
+
+/** The largest body has 1 MiB of tags with JSON escapes. */
+const BODY_BYTES_MAX = 2 * 2 ** 20;
+/** The largest value with its JSON escapes. */
+const VALUE_BYTES_MAX = 32 * 2 ** 20;

@@ -1,0 +1,41 @@
+import { request as requestHttp, type IncomingMessage, type RequestOptions } from 'node:http';
+import { request as requestHttps } from 'node:https';
+import { Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
+import { urlToHttpOptions } from 'node:url';
+import type { FetchLike, FetchResponse } from '../client/fetch.ts';
+
+/** Returns a `fetch` for URLs that start with the path of a Unix socket. */
+export function socketFetch(socketPath: string): FetchLike {
+  return fetchFrom((url) => ({ socketPath, path: url.slice(socketPath.length) }));
+}
+
+/**
+ * Returns a `fetch` that trusts a further authority.
+ *
+ * @param ca its certificate as PEM text. Default: those of the system.
+ */
+export function tlsFetch(ca: string | undefined): FetchLike {
+  return fetchFrom((url) => ({ ...urlToHttpOptions(new URL(url)), ...(ca && { ca }) }));
+}
+
+function fetchFrom(targetOf: (url: string) => RequestOptions): FetchLike {
+  return async (url, { body, ...options }) =>
+    new Promise((resolve, reject) => {
+      const target = { ...targetOf(url), ...options, agent: false };
+      const request = target.protocol === 'https:' ? requestHttps : requestHttp;
+      const call = request(target, (response) => resolve(fetchResponse(response)));
+      call.on('error', reject);
+      call.end(body instanceof ArrayBuffer ? new Uint8Array(body) : body);
+    });
+}
+
+function fetchResponse(response: IncomingMessage): FetchResponse {
+  return {
+    status: response.statusCode ?? 0,
+    headers: { get: (name) => response.headersDistinct[name]?.join(', ') ?? null },
+    body: { getReader: () => Readable.toWeb(response).getReader() },
+    text: async () => (await buffer(response)).toString(),
+    arrayBuffer: async () => new Uint8Array(await buffer(response)).buffer,
+  };
+}

@@ -1,0 +1,91 @@
+import { existsSync, lstatSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { makeFolder } from '../../live/disk/disk.ts';
+import { SOCKET_PATH_BYTES_MAX } from '../../live/disk/lock-socket.ts';
+import { UsageError } from '../../core/index.ts';
+
+/**
+ * Returns the folders where an agent of this user may have its control socket, the preferred one
+ * first. Services have no `XDG_RUNTIME_DIR`, and it is deleted when the user logs out.
+ */
+export function socketFolders(environment: NodeJS.ProcessEnv = process.env): string[] {
+  const runtime = environment['XDG_RUNTIME_DIR'] ?? '';
+  const shared = join(tmpdir(), `hearsay-${userId()}`);
+  return runtime === '' ? [shared] : [join(runtime, 'hearsay'), shared];
+}
+
+/** Returns the folders where a command looks for agents of this user. */
+export function searchedFolders(environment: NodeJS.ProcessEnv = process.env): string[] {
+  const folders = socketFolders(environment);
+  // `sudo`, cron and services remove the variable.
+  return folders.length > 1 ? folders : [...folders, `/run/user/${userId()}/hearsay`];
+}
+
+/** Returns the default paths of an agent's control socket. */
+export function socketPaths(name: string, environment?: NodeJS.ProcessEnv): string[] {
+  const file = `${encodeURIComponent(name)}.sock`;
+  return socketFolders(environment).map((folder) => join(folder, file));
+}
+
+/** @throws UsageError SOCKET_UNUSABLE */
+export function checkPathLength(path: string): void {
+  if (path === '') {
+    throw new UsageError(
+      'SOCKET_UNUSABLE',
+      'the path of the control socket is empty: give one with --socket',
+    );
+  }
+  const bytes = Buffer.byteLength(path);
+  if (bytes <= SOCKET_PATH_BYTES_MAX) return;
+  throw new UsageError(
+    'SOCKET_UNUSABLE',
+    `the path of the control socket has ${bytes} bytes, but the system allows only ` +
+      `${SOCKET_PATH_BYTES_MAX}: choose a shorter one with --socket (${path})`,
+  );
+}
+
+/**
+ * Creates the folder of a default path, with access for this user only. Another folder must exist.
+ *
+ * @throws UsageError SOCKET_UNUSABLE
+ */
+export function createSocketFolder(path: string): void {
+  const folder = dirname(path);
+  if (!socketFolders().includes(folder)) {
+    if (existsSync(folder)) return;
+    const text = `control socket ${path}: create the folder ${folder}, or choose another --socket`;
+    throw new UsageError('SOCKET_UNUSABLE', text);
+  }
+  try {
+    makeFolder(folder);
+  } catch (error) {
+    const { code = '' } = error as NodeJS.ErrnoException;
+    const text = `${folder} cannot be created (${code}): choose another socket with --socket`;
+    throw new UsageError('SOCKET_UNUSABLE', text, { cause: error });
+  }
+  checkPrivate(folder);
+}
+
+/**
+ * Rejects a folder that another user has created in the shared temporary directory.
+ *
+ * @throws UsageError SOCKET_UNUSABLE
+ */
+export function checkPrivate(folder: string): void {
+  if (!existsSync(folder) || isPrivateFolder(folder)) return;
+  throw new UsageError(
+    'SOCKET_UNUSABLE',
+    `${folder} must belong to this user with mode 0700: correct that or give --socket`,
+  );
+}
+
+export function isPrivateFolder(path: string): boolean {
+  const found = lstatSync(path, { throwIfNoEntry: false });
+  return found?.isDirectory() === true && found.uid === userId() && (found.mode & 0o077) === 0;
+}
+
+/** Works without an entry in /etc/passwd, which containers often lack. */
+function userId(): number {
+  return process.getuid?.() ?? -1;
+}

@@ -1,0 +1,138 @@
+import { expect, test } from 'vitest';
+import type { Cluster } from '../../cluster/cluster.ts';
+import type { ClusterEvent } from '../../cluster/events/events.ts';
+import { MemberHistory } from './member-history.ts';
+
+/** Cluster with events and times from the test. */
+function createHistory(more: object = {}) {
+  const listeners = new Map<string, (event: ClusterEvent) => void>();
+  const clock = { ms: 1000 };
+  const cluster = {
+    on: (type: string, listener: (event: ClusterEvent) => void) => listeners.set(type, listener),
+    self: { name: 'me', nodeId: 'm1', address: '10.0.0.1:1' },
+    health: 2,
+    load: { suspicions: 3 },
+    members: { size: 9 },
+    ...more,
+  };
+  const history = new MemberHistory(cluster as unknown as Cluster, () => clock.ms);
+  const emit = (event: object): void => {
+    clock.ms += 10;
+    listeners.get((event as ClusterEvent).type)?.(event as ClusterEvent);
+  };
+  return { history, emit };
+}
+
+const member = (name: string, nodeId = 'x1', status = 'alive') => {
+  return { name, nodeId, status, address: '10.0.0.2:1' };
+};
+
+test('each event is recorded with its time, instance and reason', () => {
+  const { history, emit } = createHistory();
+  const accusers = [{ by: 'a', met: 'silence' }];
+  const suspicion = { accuser: 'a', accusers, path: undefined, again: false };
+  emit({ type: 'member-joined', member: member('x') });
+  emit({ type: 'member-suspected', member: member('x'), ...suspicion });
+  emit({ type: 'member-suspected', member: member('x'), ...suspicion, again: true });
+  emit({ type: 'member-failed', member: member('x'), accusers, own: true, afterMs: 20 });
+  const before = member('x', 'x1', 'dead');
+  emit({ type: 'member-rejoined', member: member('x', 'x2'), before, why: 'restarted' });
+  emit({ type: 'member-updated', member: member('x', 'x2'), changed: ['tags'] });
+  expect(history.entriesOf('x')).toEqual([
+    { at: 1010, life: 'x1', type: 'joined', address: '10.0.0.2:1' },
+    { at: 1020, life: 'x1', type: 'suspected', ...suspicion, suspects: 3, members: 9, health: 2 },
+    {
+      at: 1030,
+      life: 'x1',
+      type: 'suspected',
+      ...suspicion,
+      again: true,
+      suspects: 3,
+      members: 9,
+      health: 2,
+    },
+    { at: 1040, life: 'x1', type: 'failed', accusers, own: true, afterMs: 20 },
+    {
+      at: 1050,
+      life: 'x2',
+      type: 'rejoined',
+      address: '10.0.0.2:1',
+      why: 'restarted',
+      before: { status: 'dead', life: 'x1' },
+    },
+    { at: 1060, life: 'x2', type: 'updated', changed: ['tags'], address: '10.0.0.2:1' },
+  ]);
+  expect(history.since('x')).toBe(1050); // The time when it became alive.
+  expect(history.entriesOf('y')).toEqual([]);
+  expect(history.since('y')).toBeUndefined();
+});
+
+test('the status changes with the first accuser of a suspicion', () => {
+  const { history, emit } = createHistory();
+  const suspicion = { type: 'member-suspected', member: member('x'), accuser: 'a', accusers: [] };
+  emit({ ...suspicion, again: false });
+  emit({ ...suspicion, again: true });
+  expect(history.since('x')).toBe(1010);
+});
+
+test('a failure is marked if the member has sent packets with another key', () => {
+  const { history, emit } = createHistory();
+  const failure = { type: 'member-failed', member: member('x'), accusers: [], own: true };
+  emit({ type: 'rejected', reason: 'replay', source: '10.0.0.2:1', count: 1 });
+  emit(failure);
+  emit({ type: 'rejected', reason: 'key', source: '10.0.0.2:1', count: 1 });
+  emit(failure);
+  const marks = history.entriesOf('x').map((entry) => 'otherKey' in entry);
+  expect(marks).toEqual([false, true]);
+});
+
+test('suspicions of this node are in its own history', () => {
+  const { history, emit } = createHistory();
+  emit({ type: 'joined', members: 4 });
+  emit({ type: 'accused', status: 'suspect', accusers: [], health: 1 });
+  expect(history.entriesOf('me').map(({ type }) => type)).toEqual(['joined', 'accused']);
+  expect(history.since('me')).toBe(1010);
+});
+
+test('the history is limited for each member and in total', () => {
+  const { history, emit } = createHistory();
+  for (let i = 0; i < 200; i++) emit({ type: 'member-left', member: member('x') });
+  expect(history.entriesOf('x')).toHaveLength(64);
+  for (let i = 0; i < 20_000; i++) emit({ type: 'member-left', member: member(`n${i}`) });
+  expect(history.size).toBe(16_384);
+  expect(history.entriesOf('x')).toEqual([]);
+  expect(history.entriesOf('n19999')).toHaveLength(1);
+});
+
+test('the latest entries of all members are in order', () => {
+  const { history, emit } = createHistory();
+  for (const name of ['x', 'y', 'z']) emit({ type: 'member-joined', member: member(name) });
+  emit({ type: 'member-left', member: member('x') });
+  expect(history.latest(3)).toMatchObject([
+    { name: 'y', type: 'joined' },
+    { name: 'z', type: 'joined' },
+    { name: 'x', type: 'left' },
+  ]);
+});
+
+test('a suspicion counts the other suspects that refuse connections', () => {
+  const { history, emit } = createHistory();
+  const suspect = (name: string, met: string) => {
+    emit({ type: 'member-suspected', member: member(name), accusers: [{ by: 'a', met }] });
+    return history.entriesOf(name).at(-1);
+  };
+  expect(suspect('x', 'refused')).not.toHaveProperty('refusing');
+  expect(suspect('y', 'silence')).toHaveProperty('refusing', 1);
+  emit({ type: 'member-failed', member: member('x') });
+  expect(suspect('z', 'silence')).not.toHaveProperty('refusing');
+});
+
+test('the status `left` of this node does not count from its join', () => {
+  const { history, emit } = createHistory({
+    name: 'me',
+    members: new Map([['me', member('me', 'm1', 'left')]]),
+  });
+  emit({ type: 'joined' });
+  emit({ type: 'member-joined', member: member('x') });
+  expect(history.since('me')).toBe(1020);
+});

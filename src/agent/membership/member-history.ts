@@ -1,0 +1,218 @@
+/**
+ * Records the events of each member, for `hearsay members NAME`.
+ *
+ * The number of entries is limited for each member and in total. Above the total limit, the member
+ * without news for the longest time loses its oldest entry.
+ */
+import type { Cluster } from '../../cluster/cluster.ts';
+import type { ClusterEvent, ClusterEventType } from '../../cluster/events/events.ts';
+import type { Member } from '../../membership/api/member.ts';
+import { BoundedMap } from '../../core/index.ts';
+import type {
+  HistoryEntry,
+  HistoryEvent,
+  NamedHistoryEntry,
+  Expiry,
+} from '../client/history-entry.ts';
+import { STATUS_AFTER } from '../client/status-after.ts';
+import type { Grant } from '../../membership/identity/certificate.ts';
+import { MEMBER_EVENTS } from './member-events.ts';
+
+type GrantOf = (member: string) => Grant | undefined;
+
+export class MemberHistory {
+  readonly #cluster: Cluster;
+  readonly #clock: () => number;
+  readonly #grantOf: GrantOf | undefined;
+  /** Sorted by the time of the last entry, oldest first. */
+  readonly #members = new Map<string, MemberLog>();
+  #entryCount = 0;
+  /** Time of the last packet with another key, by sender. */
+  readonly #otherKeys = new BoundedMap<string, number>(SENDERS_MAX);
+  /** Suspects with a closed port or another instance at their address. */
+  readonly #refusing = new Set<string>();
+  #leftAt: number | undefined;
+
+  /** @param clock milliseconds since 1970 */
+  constructor(cluster: Cluster, clock: () => number = Date.now, grantOf?: GrantOf) {
+    this.#cluster = cluster;
+    this.#clock = clock;
+    this.#grantOf = grantOf;
+    for (const type of RECORDED_EVENTS) cluster.on(type, (event) => this.#handleEvent(event));
+    cluster.on('rejected', ({ reason, source }) => {
+      if (KEY_REASONS.has(reason)) this.#otherKeys.setNewest(source, this.#clock());
+    });
+  }
+
+  /** Number of entries of all members. */
+  get size(): number {
+    return this.#entryCount;
+  }
+
+  /** Returns the entries of a member, oldest first. */
+  entriesOf(name: string): readonly HistoryEntry[] {
+    return this.#members.get(name)?.entries ?? [];
+  }
+
+  /** Returns the latest entries of all members, oldest first. */
+  latest(count: number): NamedHistoryEntry[] {
+    const all = [...this.#members].flatMap(([name, { entries }]) =>
+      entries.map((entry) => ({ name, ...entry })),
+    );
+    return all.sort((a, b) => a.at - b.at).slice(-count);
+  }
+
+  /** Returns the time of the last status change in ms since 1970; undefined if not recorded. */
+  since(name: string): number | undefined {
+    // No event reports that this node begins to leave, so the first call records the time.
+    if (name === this.#cluster.name && this.#cluster.members.get(name)?.status === 'left') {
+      return (this.#leftAt ??= this.#clock());
+    }
+    return this.#members.get(name)?.since;
+  }
+
+  /** Returns the time at which a member last became unsound, or returned as unsound. */
+  unsoundSince(name: string): number | undefined {
+    return this.#members.get(name)?.unsoundSince;
+  }
+
+  #handleEvent(event: ClusterEvent): void {
+    const { name, nodeId } = 'member' in event ? event.member : this.#cluster.self;
+    const historyEvent = this.#historyEvent(event);
+    if (historyEvent !== undefined)
+      this.#add(name, { at: this.#clock(), life: nodeId, ...historyEvent });
+  }
+
+  #historyEvent(event: ClusterEvent): HistoryEvent | undefined {
+    switch (event.type) {
+      case 'joined':
+        return { type: 'joined', address: this.#cluster.self.address };
+      case 'member-joined':
+        return { type: 'joined', address: event.member.address };
+      case 'member-rejoined': {
+        const { status, nodeId: life } = event.before;
+        const { address } = event.member;
+        return { type: 'rejoined', address, why: event.why, before: { status, life } };
+      }
+      case 'member-suspected': {
+        const { accuser, accusers, path, again } = event;
+        const { health, load, members } = this.#cluster;
+        const here = { suspects: load.suspicions, members: members.size, health };
+        const key = this.#keyProblem(event.member);
+        const refusing = this.#refusing.size - Number(this.#refusing.has(event.member.name));
+        const signs = {
+          ...here,
+          ...key,
+          ...this.#expiry(event.member),
+          ...(refusing > 0 && { refusing }),
+        };
+        return { type: 'suspected', accuser, accusers, path, again, ...signs };
+      }
+      case 'member-refuted':
+        return { type: 'refuted', afterMs: event.afterMs };
+      case 'member-failed': {
+        const { accusers, own, afterMs } = event;
+        const signs = { ...this.#keyProblem(event.member), ...this.#expiry(event.member) };
+        return { type: 'failed', accusers, own, afterMs, ...signs };
+      }
+      case 'member-left':
+        return { type: 'left' };
+      case 'member-evicted':
+        return { type: 'evicted' };
+      case 'member-updated':
+        return { type: 'updated', changed: event.changed, address: event.member.address };
+      case 'accused': {
+        const { status, accusers, health } = event;
+        return { type: 'accused', status, accusers, health };
+      }
+      case 'slept':
+        return { type: 'slept', forMs: event.forMs };
+      case 'member-unsound':
+        return { type: 'unsound' };
+      case 'member-sound':
+        return { type: 'sound' };
+      case 'zone-lost':
+      case 'zone-returned':
+      case 'closed':
+      case 'isolated':
+      case 'name-conflict':
+      case 'rejected':
+      case 'streams-blocked':
+      case 'saving-blocked':
+      case 'state-changed':
+      case 'map-changed':
+      case 'stamp-refused':
+      case 'value-refused':
+        return undefined; // Not about a single member.
+    }
+  }
+
+  #keyProblem({ address }: Member): { readonly otherKey?: true } {
+    const at = this.#otherKeys.get(address) ?? -Infinity;
+    return this.#clock() - at < KEY_PROBLEM_MS ? { otherKey: true } : {};
+  }
+
+  #expiry({ name }: Member): { readonly expired?: Expiry } {
+    const { notAfterMs: at = Infinity, endsByTrust } = this.#grantOf?.(name) ?? {};
+    return at < this.#clock() ? { expired: { at, by: endsByTrust ? 'until' : 'certificate' } } : {};
+  }
+
+  #add(name: string, entry: HistoryEntry): void {
+    const log: MemberLog = this.#members.get(name) ?? { entries: [], since: entry.at };
+    this.#members.delete(name);
+    this.#members.set(name, log);
+    if (!isSameStatus(entry)) {
+      log.since = entry.at;
+      this.#refusing.delete(name);
+    }
+    if (entry.type === 'unsound' || entry.type === 'rejoined') log.unsoundSince = entry.at;
+    if (entry.type === 'suspected' && entry.accusers.some(({ met }) => met !== 'silence')) {
+      this.#refusing.add(name);
+    }
+    log.entries.push(entry);
+    this.#entryCount++;
+    if (log.entries.length > ENTRIES_PER_MEMBER_MAX) this.#dropOldest(name, log);
+    while (this.#entryCount > ENTRIES_MAX) {
+      const [oldest] = this.#members;
+      if (oldest === undefined) return;
+      this.#dropOldest(...oldest);
+    }
+  }
+
+  /** Also drops the member if it has no entries left. */
+  #dropOldest(name: string, log: MemberLog): void {
+    log.entries.shift();
+    this.#entryCount--;
+    if (log.entries.length === 0) this.#members.delete(name);
+  }
+}
+
+/** True if the entry does not change the status of the member. */
+function isSameStatus(entry: HistoryEntry): boolean {
+  return STATUS_AFTER[entry.type] === undefined || (entry.type === 'suspected' && entry.again);
+}
+
+interface MemberLog {
+  readonly entries: HistoryEntry[];
+  since: number;
+  unsoundSince?: number;
+}
+
+const RECORDED_EVENTS = [
+  'joined',
+  ...MEMBER_EVENTS,
+  'accused',
+  'slept',
+] as const satisfies readonly ClusterEventType[];
+
+/** Reasons for rejected input from a node with another key, or with none. */
+const KEY_REASONS: ReadonlySet<string> = new Set(['key', 'plain', 'wrong-key']);
+/** Rejections are reported every ten seconds while they go on. */
+const KEY_PROBLEM_MS = 60_000;
+/** Forged packets can have any sender. */
+const SENDERS_MAX = 1024;
+
+/** Enough for some fifteen suspicions and their results. */
+const ENTRIES_PER_MEMBER_MAX = 64;
+/** 8 MB, at some 500 B each. */
+const ENTRIES_MAX = 16_384;

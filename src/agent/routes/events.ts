@@ -1,0 +1,31 @@
+import { listedMembers } from './membership.ts';
+import * as answers from '../api/answers.ts';
+import { flag } from '../api/fields.ts';
+import { sendFrames } from '../api/send-events.ts';
+import { route } from '../api/route.ts';
+
+export const eventRoutes = [
+  route({
+    method: 'GET',
+    path: '/v1/events',
+    role: 'read',
+    summary: 'Follow everything: a snapshot, then each event. Resumes after the Last-Event-ID',
+    query: { data: flag },
+    events: answers.event,
+    handle: ({ agent, context, query }) => {
+      const stopped = new AbortController();
+      const frames = agent.events.read({
+        hasData: query.data,
+        lastId: context.req.header('last-event-id'),
+        takeSnapshot: (missed) => ({
+          type: 'snapshot',
+          info: agent.info(),
+          members: listedMembers(agent, true),
+          missed,
+        }),
+        signal: stopped.signal,
+      });
+      return sendFrames(context, frames, () => stopped.abort());
+    },
+  }),
+];

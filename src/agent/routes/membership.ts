@@ -1,0 +1,75 @@
+import { z } from 'zod';
+import type { Cluster } from '../../cluster/cluster.ts';
+import type { Member } from '../../membership/api/member.ts';
+import type { ListedMember, MemberDetails } from '../client/messages.ts';
+import { explainSuspicion } from '../client/explanation/explain-suspicion.ts';
+import { shownStatus } from '../client/shown-status.ts';
+import { HearsayError } from '../../core/index.ts';
+import { collectViews } from '../membership/member-views.ts';
+import * as answers from '../api/answers.ts';
+import { flag } from '../api/fields.ts';
+import { route, type AgentParts } from '../api/route.ts';
+
+export const memberRoutes = [
+  route({
+    method: 'GET',
+    path: '/v1/members',
+    role: 'read',
+    summary: 'List the live members, or all that this node knows',
+    query: { all: flag },
+    answer: z.array(answers.listedMember),
+    handle: ({ agent, query }) => listedMembers(agent, query.all),
+  }),
+  route({
+    method: 'GET',
+    path: '/v1/members/{name}',
+    role: 'read',
+    summary: 'Show a member, its history and why it was suspected',
+    answer: answers.memberDetails,
+    handle: ({ agent, path }): MemberDetails => {
+      const member = memberOf(agent.cluster, path.name);
+      const history = agent.history.entriesOf(member.name);
+      const why = explainSuspicion(member, history, Date.now());
+      return { member: listedMember(agent, member), history, why };
+    },
+  }),
+  route({
+    method: 'GET',
+    path: '/v1/members/{name}/views',
+    role: 'read',
+    summary: 'Ask up to 20 other agents how they saw a member over time',
+    answer: z.array(answers.memberView),
+    handle: async ({ agent, path }) => collectViews(agent.cluster, path.name),
+  }),
+  route({
+    method: 'GET',
+    path: '/v1/history',
+    role: 'read',
+    summary: 'List the latest 500 recorded events of members, oldest first',
+    answer: z.array(answers.historyEntry.extend({ name: z.string() })),
+    handle: ({ agent }) => agent.history.latest(HISTORY_MAX),
+  }),
+];
+
+/** More than a person reads, and less than 1 MB. */
+const HISTORY_MAX = 500;
+
+export function listedMembers(agent: AgentParts, all: boolean): ListedMember[] {
+  const { members } = agent.cluster;
+  return (all ? members.all() : [...members]).map((member) => listedMember(agent, member));
+}
+
+function listedMember({ history }: AgentParts, member: Member): ListedMember {
+  const since = history.since(member.name) ?? null;
+  const listed = { ...member, rttMs: member.rttMs ?? null, since };
+  const unsoundSince =
+    shownStatus(member) === 'unsound' ? history.unsoundSince(member.name) : undefined;
+  return unsoundSince === undefined ? listed : { ...listed, unsoundSince };
+}
+
+/** @throws HearsayError NO_SUCH_MEMBER */
+export function memberOf(cluster: Cluster, name: string): Member {
+  const member = cluster.members.get(name);
+  if (member !== undefined) return member;
+  throw new HearsayError('NO_SUCH_MEMBER', `this node knows no member "${name}"`);
+}

@@ -1,0 +1,127 @@
+/** Routes for the state and the map. The body of a key is its value, as JSON or as bytes. */
+import { z } from 'zod';
+import type { MapChange, SharedMap } from '../../features/state/api/shared-map.ts';
+import type { MemberState, StateChange } from '../../features/state/api/state.ts';
+import type { Overflow } from '../../features/kit/event-stream.ts';
+import { BYTES_TYPE } from '../client/agent-connection.ts';
+import type { WatchNotice } from '../client/messages.ts';
+import { HearsayError } from '../../core/index.ts';
+import { encodeChange, encodeContent } from '../control/control-content.ts';
+import { sendEvents } from '../api/send-events.ts';
+import * as answers from '../api/answers.ts';
+import { content, flag } from '../api/fields.ts';
+import { memberOf } from './membership.ts';
+import { route, type AgentParts, type ApiContext, type Route } from '../api/route.ts';
+
+type ReadableEntries = MemberState | SharedMap;
+
+const deleted = z.object({ deleted: z.boolean() });
+
+export const stateRoutes = [
+  ...readRoutes('/v1/state', 'the state of this node', ({ cluster }) => cluster.state),
+  ...readRoutes('/v1/members/{name}/state', 'the state of a member', ({ cluster }, { name = '' }) =>
+    cluster.stateOf(memberOf(cluster, name)),
+  ),
+  ...readRoutes('/v1/map', 'the shared map', ({ cluster }) => cluster.map),
+  route({
+    method: 'PUT',
+    path: '/v1/state/{key}',
+    role: 'write',
+    summary: 'Write a key of the state of this node',
+    body: content,
+    answer: answers.nothing,
+    handle: ({ agent, body, path }) => {
+      agent.cluster.state.set(path.key, body);
+      return {};
+    },
+  }),
+  route({
+    method: 'DELETE',
+    path: '/v1/state/{key}',
+    role: 'write',
+    summary: 'Delete a key of the state of this node',
+    answer: deleted,
+    handle: ({ agent, path }) => ({ deleted: agent.cluster.state.delete(path.key) }),
+  }),
+  route({
+    method: 'PUT',
+    path: '/v1/map/{key}',
+    role: 'write',
+    summary: 'Write a key of the shared map',
+    body: content,
+    answer: answers.nothing,
+    handle: async ({ agent, body, path }) => {
+      await agent.cluster.map.set(path.key, body);
+      return {};
+    },
+  }),
+  route({
+    method: 'DELETE',
+    path: '/v1/map/{key}',
+    role: 'write',
+    summary: 'Delete a key of the shared map',
+    answer: deleted,
+    handle: async ({ agent: { cluster }, path }) => {
+      const deleted = cluster.map.has(path.key);
+      await cluster.map.delete(path.key);
+      return { deleted };
+    },
+  }),
+];
+
+function readRoutes(
+  path: string,
+  what: string,
+  entriesFor: (agent: AgentParts, path: Readonly<Record<string, string>>) => ReadableEntries,
+): Route[] {
+  return [
+    route({
+      method: 'GET',
+      path,
+      role: 'read',
+      summary: `List ${what}, or watch its changes`,
+      query: { prefix: z.string().default(''), watch: flag },
+      answer: answers.listedEntries,
+      events: answers.event,
+      handle: ({ agent, context, path, query: { prefix, watch } }) => {
+        const entries = entriesFor(agent, path);
+        if (!watch) {
+          return [...entries.entries(prefix)].map(([key, value]) => ({
+            key,
+            ...encodeContent(value),
+          }));
+        }
+        const changes = entries.watch(prefix, { present: true });
+        return sendEvents(context, changes, watchNotices(changes));
+      },
+    }),
+    route({
+      method: 'GET',
+      path: `${path}/{key}`,
+      role: 'read',
+      summary: `Read a key of ${what}`,
+      answer: content,
+      handle: ({ agent, context, path }) =>
+        sendValue(context, entriesFor(agent, path), path['key'] ?? ''),
+    }),
+  ];
+}
+
+/** @throws HearsayError NO_SUCH_KEY */
+function sendValue(context: ApiContext, entries: ReadableEntries, key: string): Response {
+  const value = entries.get(key);
+  if (value instanceof Uint8Array) {
+    return context.body(new Uint8Array(value), 200, { 'content-type': BYTES_TYPE });
+  }
+  if (value !== undefined) return context.json(value);
+  const why = entries.has(key) ? 'the value has not arrived yet' : 'this key does not exist';
+  throw new HearsayError('NO_SUCH_KEY', `${key}: ${why}`);
+}
+
+async function* watchNotices(
+  changes: AsyncIterable<StateChange | MapChange | Overflow>,
+): AsyncGenerator<WatchNotice> {
+  for await (const change of changes) {
+    yield change.type === 'overflow' ? change : encodeChange(change);
+  }
+}

@@ -1,0 +1,86 @@
+import { z } from 'zod';
+import type { Content } from '../../features/kit/content.ts';
+import type { EventStream } from '../../features/kit/event-stream.ts';
+import type { TopicNotice } from '../../features/topics/api/topic-notice.ts';
+import type { FollowNotice } from '../client/messages.ts';
+import { HearsayError, UsageError } from '../../core/index.ts';
+import { decodeContent, encodeContent } from '../control/control-content.ts';
+import { sendEvents } from '../api/send-events.ts';
+import * as answers from '../api/answers.ts';
+import { fields, flag, json } from '../api/fields.ts';
+import { route } from '../api/route.ts';
+
+export const topicRoutes = [
+  route({
+    method: 'POST',
+    path: '/v1/topics/{topic}',
+    role: 'write',
+    summary: 'Publish an event: a value, or bytes in base64',
+    body: fields({
+      value: json.optional(),
+      base64: z.base64('give bytes in base64').optional(),
+      key: z.string().optional(),
+      trace: z.boolean().optional(),
+    }),
+    answer: answers.published,
+    handle: async ({ agent, body: { key, trace, ...encoded }, path }) => {
+      const value = decodeContent(encoded);
+      if (value === undefined || Object.values(encoded).length > 1) {
+        const text = 'an event has one content: give `value` or `base64`';
+        throw new UsageError('VALUE_UNUSABLE', text);
+      }
+      return agent.cluster.topic(path.topic).publish(value, { key, trace });
+    },
+  }),
+  route({
+    method: 'GET',
+    path: '/v1/topics/{topic}',
+    role: 'read',
+    summary: 'Follow the events of a topic, with replay: also the stored ones',
+    query: { replay: flag },
+    events: answers.event,
+    handle: ({ agent, context, path, query }) => {
+      const events = agent.cluster.topic(path.topic).events(query);
+      return sendEvents(context, events, followNotices(events));
+    },
+  }),
+  route({
+    method: 'GET',
+    path: '/v1/traces',
+    role: 'read',
+    summary: 'List the latest traced events, newest first',
+    answer: answers.tracedEvents,
+    handle: ({ agent }) => agent.cluster.traced(),
+  }),
+  route({
+    method: 'POST',
+    path: '/v1/traces',
+    role: 'read',
+    summary: 'Ask all members how a traced event reached them; without fields, the newest',
+    body: fields({ origin: z.string().optional(), seq: z.int().optional() }),
+    answer: answers.trace,
+    handle: async ({ agent: { cluster }, body: { origin, seq } }) => {
+      const traced = cluster.traced().find((event) => {
+        return (origin ?? event.origin) === event.origin && (seq ?? event.seq) === event.seq;
+      });
+      if (traced !== undefined) return cluster.trace(traced);
+      throw new HearsayError(
+        'NO_SUCH_TRACE',
+        'this node has not recently received such a traced event: set `trace` to publish one',
+      );
+    },
+  }),
+];
+
+async function* followNotices(
+  events: EventStream<TopicNotice<Content>>,
+): AsyncGenerator<FollowNotice> {
+  for await (const notice of events) {
+    if (notice.type === 'event') {
+      const { value, ...rest } = notice;
+      yield { ...rest, ...encodeContent(value) };
+    } else {
+      yield notice;
+    }
+  }
+}

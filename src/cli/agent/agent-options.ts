@@ -1,0 +1,220 @@
+/** Merges the options of an agent: flags and environment first, then the file, then defaults. */
+import type { Command } from 'commander';
+import type { AgentOptions } from '../../agent/options/agent-options.ts';
+import type { AgentConfig } from '../../agent/options/config-file.ts';
+import type { CheckedOptions } from '../../cluster/options/join-cluster-options.ts';
+import { parseSwitch, parseTags, splitList } from '../../core/setting-text.ts';
+import { savedName } from '../../live/disk/data-dir-owner.ts';
+import { readSecretFile } from '../../live/keys/secret-file.ts';
+import { readTextFile } from '../../live/files/text-file.ts';
+import { definedOnly } from '../../core/defined-only.ts';
+import { UsageError } from '../../core/index.ts';
+import { zoneOptions } from './agent-zone.ts';
+import { ignoredVariables } from '../environment.ts';
+import { StderrLog, type LogFormat, type LogLevel } from './stderr-log.ts';
+
+export interface AgentFlags extends Pick<
+  CheckedOptions,
+  'name' | 'cluster' | 'bind' | 'advertise' | 'transport' | 'preset' | 'dataDir'
+> {
+  readonly config?: string;
+  readonly dns?: readonly string[];
+  readonly join: readonly string[];
+  readonly tag: readonly string[];
+  readonly zone?: string;
+  readonly joinTimeout: number;
+  readonly leaveTimeout: number;
+  readonly startAloneAfter?: number;
+  readonly retry?: boolean;
+  readonly socket?: string;
+  readonly http?: string;
+  readonly httpHost?: readonly string[];
+  readonly httpTokenFile?: string;
+  readonly httpCert?: string;
+  readonly httpKey?: string;
+  readonly allowImpairments?: boolean;
+  readonly on: Readonly<Record<string, string>>;
+  readonly secret?: readonly string[];
+  readonly secretFile?: string;
+  readonly tlsCert?: string;
+  readonly tlsKey?: string;
+  readonly tlsCa?: string;
+  readonly identityKey?: string;
+  readonly identityCert?: string;
+  readonly identityTrust?: string;
+  readonly insecure?: boolean;
+  readonly log: LogLevel;
+  readonly logFormat: LogFormat;
+  readonly json?: boolean;
+  readonly withParent?: boolean;
+}
+
+/** Options of an agent that logs to standard error. */
+export interface AgentCommandOptions extends AgentOptions {
+  readonly logger: StderrLog;
+}
+
+/**
+ * Reads the configuration file and calls `use`. Errors name the place in the file.
+ *
+ * @param isReload true to refuse a file without options, because it may be half written
+ */
+export async function withAgentOptions<R>(
+  command: Command,
+  flags: AgentFlags,
+  use: (options: AgentCommandOptions) => R | Promise<R>,
+  isReload = false,
+): Promise<R> {
+  if (flags.config === undefined) return use(agentOptions(command, flags, {}));
+  const { ConfigFile } = await import('../../agent/options/config-file.ts');
+  const file = new ConfigFile(flags.config);
+  if (isReload && Object.keys(file.config).length === 0) {
+    const text = `${flags.config} sets no option: restart the agent to use the defaults`;
+    throw new UsageError('BAD_OPTION', text);
+  }
+  try {
+    return await use(agentOptions(command, flags, file.config));
+  } catch (error) {
+    throw file.withLocation(error);
+  }
+}
+
+/**
+ * @param file validated content of the configuration file
+ * @throws UsageError BAD_OPTION
+ */
+function agentOptions(command: Command, flags: AgentFlags, file: AgentConfig): AgentCommandOptions {
+  const { log, logFormat, secret, secretFile, httpTokens, httpTokenFile, zone, ...others } = file;
+  const sourceOf = (flag: keyof AgentFlags) => command.getOptionValueSource(flag);
+  /** Undefined unless the flag is set on the command line or in the environment. */
+  const given = <K extends keyof AgentFlags>(flag: K): AgentFlags[K] | undefined =>
+    ['cli', 'env'].includes(sourceOf(flag) ?? '') ? flags[flag] : undefined;
+  const list = (flag: 'bind' | 'dns' | 'httpHost' | 'join' | 'secret'): string[] | undefined => {
+    const texts = given(flag);
+    return texts === undefined ? undefined : [texts].flat().flatMap(splitList);
+  };
+  const milliseconds = (flag: 'joinTimeout' | 'leaveTimeout' | 'startAloneAfter') => {
+    const seconds = given(flag);
+    return seconds && seconds * 1000;
+  };
+  const tags = given('tag');
+  const dataDir = given('dataDir') ?? file.dataDir;
+  // The host name of a container changes when it is created again with the same volume.
+  const saved = dataDir === undefined ? undefined : savedName(dataDir);
+  const name = (given('name') ?? file.name ?? saved ?? flags.name).trim();
+  const fromFlags: Omit<AgentOptions, 'name' | 'socket'> = {
+    cluster: given('cluster'),
+    bind: list('bind'),
+    advertise: given('advertise'),
+    transport: given('transport'),
+    dns: list('dns'),
+    seeds: list('join'),
+    tags: tags && parseTags(tags),
+    preset: given('preset'),
+    dataDir,
+    joinTimeoutMs: milliseconds('joinTimeout'),
+    leaveTimeoutMs: milliseconds('leaveTimeout'),
+    startAloneAfterMs: milliseconds('startAloneAfter'),
+    retry: given('retry') ?? environmentSwitch('HEARSAY_RETRY'),
+    insecure: given('insecure') ?? environmentSwitch('HEARSAY_INSECURE'),
+    http: given('http'),
+    httpHosts: list('httpHost'),
+    httpCert: given('httpCert'),
+    httpKey: given('httpKey'),
+    allowImpairments: given('allowImpairments'),
+    on: given('on'),
+  };
+  const logger = new StderrLog(
+    given('log') ?? log ?? flags.log,
+    given('logFormat') ?? logFormat ?? flags.logFormat,
+  );
+  warnOfUnusedSources(logger, command, flags, file);
+  return {
+    ...others,
+    ...definedOnly(fromFlags),
+    ...zoneOptions(
+      { zone: flags.zone, tags: fromFlags.tags, sourceOf },
+      { ...others, zone },
+      logger,
+    ),
+    name,
+    socket: flags.socket ?? file.socket,
+    secret:
+      readSecrets(list('secret'), '--secret-file', flags.secretFile) ??
+      readSecrets(secret, 'secretFile', secretFile),
+    secretFile: flags.secretFile ?? (given('secret') ? undefined : secretFile),
+    ...credentialOptions(flags, file),
+    httpTokens:
+      tokensIn(given('httpTokenFile') ?? httpTokenFile) ?? tokensOf(process.env) ?? httpTokens,
+    logger,
+  };
+}
+
+function warnOfUnusedSources(
+  logger: StderrLog,
+  command: Command,
+  flags: AgentFlags,
+  file: AgentConfig,
+): void {
+  for (const text of ignoredVariables(process.env, settingsOf(command))) logger.warn(text);
+  if (flags.config !== undefined && Object.keys(file).length === 0) {
+    logger.warn(`${flags.config} sets no option: the defaults are used`);
+  }
+}
+
+/** A group can lack a file. The node refuses it then. */
+function credentialOptions(
+  flags: AgentFlags,
+  file: AgentConfig,
+): Required<Pick<AgentOptions, 'tls' | 'identity'>> {
+  const merged = (inFile: object | undefined, fromFlags: object): object | undefined => {
+    const given = definedOnly(fromFlags);
+    return Object.keys(given).length === 0 ? inFile : { ...inFile, ...given };
+  };
+  const tls = { cert: flags.tlsCert, key: flags.tlsKey, ca: flags.tlsCa };
+  const identity = { key: flags.identityKey, cert: flags.identityCert, trust: flags.identityTrust };
+  return {
+    tls: merged(file.tls, tls) as AgentOptions['tls'],
+    identity: merged(file.identity, identity) as AgentOptions['identity'],
+  };
+}
+
+/** Returns all lines, so that an error can name the line. */
+function tokensIn(path: string | undefined): readonly string[] | undefined {
+  return path === undefined ? undefined : readTextFile(path).split('\n');
+}
+
+function tokensOf({ HEARSAY_HTTP_TOKENS: text }: NodeJS.ProcessEnv): string[] | undefined {
+  return text === undefined ? undefined : splitList(text);
+}
+
+/** Returns the environment variables of a command, and its flags without one. */
+function settingsOf(command: Command): string[] {
+  const settings = command.options.flatMap(({ envVar, long }) => envVar ?? long ?? []);
+  return ['HEARSAY_RETRY', 'HEARSAY_INSECURE', 'HEARSAY_HTTP_TOKENS', ...settings];
+}
+
+/**
+ * Undefined if no secret is given. An empty one is returned as an empty list, which is refused.
+ *
+ * @param option name of the option for `path`
+ */
+function readSecrets(
+  given: readonly string[] | undefined,
+  option: string,
+  path: string | undefined,
+): readonly string[] | undefined {
+  if (path === undefined) return given;
+  if (given !== undefined) {
+    throw new UsageError('BAD_OPTION', 'secret: give --secret or --secret-file, not both');
+  }
+  return readSecretFile(option, path);
+}
+
+/** Reads a switch from the environment. Undefined if it is not set. */
+function environmentSwitch(variable: string): boolean | undefined {
+  const text = process.env[variable] ?? '';
+  const value = parseSwitch(text);
+  if (value !== undefined || text === '') return value;
+  throw new UsageError('BAD_OPTION', `${variable}: give 1 or 0, not ${text}`);
+}

@@ -1,0 +1,99 @@
+/** The commands `event` and `trace`. */
+import type { Command } from 'commander';
+import { encodeContent } from '../../agent/control/control-content.ts';
+import { UsageError } from '../../core/index.ts';
+import {
+  addControlOptions,
+  print,
+  withAgent,
+  type ControlFlags,
+} from '../control/control-options.ts';
+import { integerBetween } from '../flags.ts';
+import { followLine } from '../text/content-text.ts';
+import { traceLines } from '../text/trace-text.ts';
+import { addValueType, readValue, type ValueFlags } from '../value.ts';
+
+interface EventFlags extends ControlFlags, ValueFlags {
+  readonly key?: string;
+  readonly trace?: boolean;
+  readonly follow?: boolean;
+  readonly replay?: boolean;
+}
+interface TraceFlags extends ControlFlags {
+  readonly list?: boolean;
+}
+
+export function registerEvent(program: Command): void {
+  addValueType(addControlOptions(program.command('event')))
+    .description('publish an event to all members, or print the events of a topic')
+    .argument('<topic>', 'name of the topic, 1 to 128 bytes')
+    .argument('[value]', 'text or JSON, at most 64,512 bytes')
+    .option('--file <path>', 'publish the content of this file; -: standard input')
+    .option('--key <key>', 'replace unsent events that have the same key')
+    .option('--trace', 'record the path to each member; `hearsay trace` shows it')
+    .option('--follow', 'print the events of the topic until the agent stops')
+    .option('--replay', 'with --follow: first print earlier events that the cluster has kept')
+    .addHelpText('after', EVENT_HELP)
+    .action(async (topic: string, value: string | undefined, flags: EventFlags) => {
+      if (flags.follow === true) return followTopic(topic, value, flags);
+      if (flags.replay === true) {
+        throw new UsageError('BAD_OPTION', '--replay: use it together with --follow');
+      }
+      const { key, trace } = flags;
+      const content = await readValue(value, flags);
+      await withAgent(flags, async (client) => {
+        await client.publish(topic, { ...encodeContent(content), key, trace });
+      });
+      print(flags, { topic, ...encodeContent(content) }, []);
+    });
+  addControlOptions(program.command('trace'))
+    .description('show how an event that was published with --trace reached each member')
+    .argument('[member]', 'publisher of the event (default: the newest traced event)')
+    .argument('[number]', "number of the event among the publisher's", integerBetween(1, 2 ** 52))
+    .option('--list', 'list the traced events that the agent has kept')
+    .addHelpText('after', TRACE_HELP)
+    .action(async (origin: string | undefined, seq: number | undefined, flags: TraceFlags) => {
+      await withAgent(flags, async (client) => {
+        if (flags.list === true) {
+          const traced = await client.traced();
+          const lines = traced.map((event) => `${event.origin} ${event.seq} ${event.topic}`);
+          print(flags, traced, lines);
+          return;
+        }
+        const trace = await client.trace({ origin, seq });
+        print(flags, trace, traceLines(trace));
+      });
+    });
+}
+
+async function followTopic(
+  topic: string,
+  value: string | undefined,
+  flags: EventFlags,
+): Promise<void> {
+  if (value !== undefined) {
+    throw new UsageError('BAD_OPTION', '--follow: publishes nothing, so give no value');
+  }
+  await withAgent(flags, async (client) => {
+    for await (const message of client.follow(topic, flags.replay === true)) {
+      print(flags, message, [followLine(message, Date.now())]);
+    }
+  });
+}
+
+const EVENT_HELP = `
+Each member receives the events of a publisher once and in order. After a
+network failure it fetches the missed events. The cluster keeps the last 4,096
+events or 8 MB of each publisher.
+
+Examples:
+  hearsay event deploy '{"sha":"5f0c1a2b"}'
+  hearsay event deploy --follow --replay
+  hearsay event deploy done --trace && hearsay trace`;
+const TRACE_HELP = `
+Each member measures times by its own clock, so they are only as exact as the
+clocks agree.
+
+Examples:
+  hearsay trace
+  hearsay trace web-1 12 --json`;

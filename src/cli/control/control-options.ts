@@ -1,0 +1,105 @@
+import { Option, type Command } from 'commander';
+import { ControlClient } from '../../agent/control/control-client.ts';
+import { checkPathLength } from '../../agent/control/socket-path.ts';
+import type { HearsayClient } from '../../agent/client/hearsay-client.ts';
+import { expandHome } from '../../live/files/text-file.ts';
+import { HearsayError, UsageError } from '../../core/index.ts';
+import { findSocket, selectionHint } from './find-agent.ts';
+import { writeJson, writeLines, type Line } from '../output.ts';
+import { remoteClient, withRemoteAdvice, type RemoteFlags } from './remote-agent.ts';
+
+/** Options of commands that talk to an agent. */
+export interface ControlFlags extends RemoteFlags {
+  readonly socket?: string;
+  readonly name?: string;
+  readonly json?: boolean;
+}
+
+export function addControlOptions(command: Command): Command {
+  return command
+    .addOption(
+      new Option('--socket <path>', 'control socket of the agent')
+        .env('HEARSAY_SOCKET')
+        .argParser(expandHome),
+    )
+    .addOption(
+      new Option(
+        '--name <name>',
+        'name of the agent (default: the only one here, or else the host name)',
+      ).env('HEARSAY_NAME'),
+    )
+    .addOption(
+      new Option('--agent <url>', 'HTTP API of an agent, for example on another machine').env(
+        'HEARSAY_AGENT',
+      ),
+    )
+    .addOption(
+      new Option('--token-file <path>', 'file with the token for --agent').env(
+        'HEARSAY_TOKEN_FILE',
+      ),
+    )
+    .addOption(new Option('--ca <path>', 'authority of its certificate').env('HEARSAY_CA'))
+    .option('--json', 'print JSON')
+    .hook('preAction', preferFlags);
+}
+
+/** Ignores the variables that select an agent, if `--agent` or `--socket` is given. */
+function preferFlags(command: Command): void {
+  const given = ['agent', 'socket'].filter((key) => command.getOptionValueSource(key) === 'cli');
+  if (given.length === 0) return;
+  if (given.length > 1) {
+    throw new UsageError('BAD_OPTION', '--agent and --socket each select an agent: give only one');
+  }
+  for (const key of ['agent', 'socket', 'name']) {
+    if (command.getOptionValueSource(key) === 'env') command.setOptionValue(key, undefined);
+  }
+}
+
+/** @throws UsageError BAD_OPTION if a URL or socket leads to an agent with another name */
+async function checkName(client: HearsayClient, flags: ControlFlags): Promise<HearsayClient> {
+  if (flags.name === undefined || (flags.agent ?? flags.socket) === undefined) return client;
+  const { name } = await client.info();
+  if (name === flags.name) return client;
+  const source =
+    flags.agent === undefined ? '--socket or HEARSAY_SOCKET' : '--agent or HEARSAY_AGENT';
+  const problem = `the agent at ${client.url} is "${name}", not "${flags.name}"`;
+  throw new UsageError('BAD_OPTION', `${problem}: remove ${source} to select by name`);
+}
+
+/** Runs `run` with a client for the selected agent. An error NO_AGENT names the other agents. */
+export async function withAgent<T>(
+  flags: ControlFlags,
+  run: (client: HearsayClient) => Promise<T>,
+): Promise<T> {
+  if (flags.agent !== undefined) {
+    const client = remoteClient(flags.agent, flags);
+    return checkName(client, flags)
+      .then(run)
+      .catch((error) => {
+        throw withRemoteAdvice(withMemberAdvice(error));
+      });
+  }
+  const path = flags.socket ?? (await findSocket(flags.name));
+  checkPathLength(path);
+  try {
+    return await run(await checkName(new ControlClient(path), flags));
+  } catch (error) {
+    if (!(error instanceof HearsayError) || error.code !== 'NO_AGENT')
+      throw withMemberAdvice(error);
+    throw new HearsayError('NO_AGENT', `${error.message}; ${await selectionHint(flags, path)}`, {
+      cause: error,
+    });
+  }
+}
+
+function withMemberAdvice(error: unknown): unknown {
+  if (!(error instanceof HearsayError) || error.code !== 'NO_SUCH_MEMBER') return error;
+  const text = `${error.message}: list them with \`hearsay members --all\``;
+  return new HearsayError('NO_SUCH_MEMBER', text, { cause: error });
+}
+
+/** Prints `value` as JSON with `--json`, otherwise `lines`. */
+export function print(flags: ControlFlags, value: unknown, lines: readonly Line[]): void {
+  if (flags.json === true) writeJson(value);
+  else writeLines(lines);
+}

@@ -1,0 +1,71 @@
+/** Finds the agent that a command talks to. */
+import { existsSync, readdirSync } from 'node:fs';
+import { hostname } from 'node:os';
+import { basename, dirname, join } from 'node:path';
+import {
+  checkPrivate,
+  isPrivateFolder,
+  searchedFolders,
+  socketPaths,
+} from '../../agent/control/socket-path.ts';
+import { isListening } from '../../live/disk/lock-socket.ts';
+
+/**
+ * Returns the control socket of the agent with this name. Without a name: of the only running agent
+ * in the first folder that has any, or else of the one named like the host.
+ *
+ * @throws UsageError SOCKET_UNUSABLE
+ */
+export async function findSocket(name: string | undefined): Promise<string> {
+  const running = await runningSockets();
+  const folder = running[0] === undefined ? undefined : dirname(running[0]);
+  const [only, ...others] = running.filter((path) => dirname(path) === folder);
+  if (name === undefined && only !== undefined && others.length === 0) return only;
+  const [preferred = ''] = socketPaths(name ?? hostname());
+  const found = running.find((path) => basename(path) === basename(preferred));
+  if (found === undefined) checkPrivate(dirname(preferred));
+  return found ?? preferred;
+}
+
+/** Says why the socket at `path` was selected, and how to select another agent. */
+export async function selectionHint(
+  { name, socket }: { readonly name?: string; readonly socket?: string },
+  path: string,
+): Promise<string> {
+  const others = (await runningSockets()).filter((other) => other !== path).map(agentName);
+  const hints: string[] = [];
+  if (socket === undefined && name === undefined) {
+    hints.push(`without --name, the host name is assumed: "${agentName(path)}"`);
+  }
+  hints.push(
+    others.length === 0
+      ? 'start one with `hearsay agent`, or give its --socket'
+      : `agents started here: ${others.join(', ')}; choose one with --name`,
+  );
+  if (socket === undefined && !existsSync(path)) {
+    hints.push('programs that call `joinCluster` have no control socket');
+  }
+  return hints.join('; ');
+}
+
+/** Inverse of `socketPaths`. */
+function agentName(path: string): string {
+  const name = basename(path, '.sock');
+  try {
+    return decodeURIComponent(name);
+  } catch {
+    return name; // A path from --socket.
+  }
+}
+
+/** Killed agents leave their sockets behind, and these do not count. */
+async function runningSockets(): Promise<string[]> {
+  const paths = searchedFolders().filter(isPrivateFolder).flatMap(socketsIn);
+  const isRunning = await Promise.all(paths.map(isListening));
+  return paths.filter((_path, i) => isRunning[i]);
+}
+
+function socketsIn(folder: string): string[] {
+  const names = readdirSync(folder).filter((name) => name.endsWith('.sock'));
+  return names.map((name) => join(folder, name));
+}

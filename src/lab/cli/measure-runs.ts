@@ -1,0 +1,71 @@
+import { availableParallelism } from 'node:os';
+import { Option, type Command } from 'commander';
+import type { MeasuredRun } from '../scenario/measure-scenario.ts';
+import { measureAll } from '../pool/measure-pool.ts';
+import { runBytes, runMs } from '../pool/run-cost.ts';
+import type { Scenario } from '../../sim/scenario/scenario.ts';
+import { integerBetween } from '../../cli/flags.ts';
+import { writeError } from '../../cli/output.ts';
+import { counted } from '../../cli/text/counted.ts';
+import { estimateText } from '../../cli/text/duration.ts';
+import { checkMemory } from './commands/check-memory.ts';
+import { Progress } from './progress.ts';
+
+/** A shorter time is not announced. */
+const ANNOUNCED_MS = 5000;
+/** A shorter time needs no advice. */
+const LONG_MS = 60_000;
+
+export function workersOption(): Option {
+  return new Option('--workers <n>', 'number of cores to use')
+    .argParser(integerBetween(1, 1024))
+    .default(availableParallelism(), 'all');
+}
+
+/**
+ * Measures scenarios in their order. Refuses runs that do not fit into memory, and says first if
+ * they take long.
+ *
+ * @param advice what to do about a long time
+ */
+export function measureRuns(
+  command: Command,
+  scenarios: readonly Scenario[],
+  workers: number,
+  advice: string,
+  signal?: AbortSignal,
+): AsyncGenerator<MeasuredRun> {
+  const bytes = scenarios.map(runBytes).reduce((a, b) => Math.max(a, b), 0);
+  const threads = Math.min(workers, checkMemory(command, bytes));
+  return measureWithProgress(scenarios, threads, advice, signal);
+}
+
+async function* measureWithProgress(
+  scenarios: readonly Scenario[],
+  workers: number,
+  advice: string,
+  signal: AbortSignal | undefined,
+): AsyncGenerator<MeasuredRun> {
+  const work = scenarios.map(runMs);
+  const progress = new Progress(
+    scenarios.length,
+    'runs',
+    work.reduce((a, b) => a + b, 0),
+  );
+  const onEstimate = (ms: number, cores: number): void => {
+    if (ms < ANNOUNCED_MS) return;
+    progress.clear();
+    const time = `this takes about ${estimateText(ms)} on ${counted(cores, 'core')}`;
+    writeError(ms < LONG_MS ? time : `${time}; ${advice}`);
+  };
+  const results = measureAll(scenarios, { workers, onEstimate, signal });
+  let done = 0;
+  try {
+    for await (const result of results) {
+      progress.step('', work[done++]);
+      yield result;
+    }
+  } finally {
+    progress.clear();
+  }
+}

@@ -1,0 +1,71 @@
+import { estimateText } from '../../cli/text/duration.ts';
+
+/** A progress bar on stderr. It is shown only on a terminal. */
+export class Progress {
+  readonly #total: number;
+  readonly #unit: string;
+  readonly #work: number;
+  readonly #startMs = Date.now();
+  #done = 0;
+  #workDone = 0;
+  #shownMs = this.#startMs;
+
+  /** @param work sum of the work of all units, if some take longer than others */
+  constructor(total: number, unit: string, work = total) {
+    this.#total = total;
+    this.#unit = unit;
+    this.#work = work;
+  }
+
+  /** Counts one more unit as done. */
+  step(note = '', work = 1): void {
+    this.#done++;
+    this.#workDone += work;
+    const nowMs = Date.now();
+    if (!process.stderr.isTTY || nowMs - this.#shownMs < INTERVAL_MS) return;
+    this.#shownMs = nowMs;
+    const tail = note === '' ? '' : `, ${note}`;
+    this.show(this.#text(nowMs) + tail);
+  }
+
+  /** Shows a text until the next step. */
+  show(text: string): void {
+    if (process.stderr.isTTY) process.stderr.write(`\r${text.padEnd(COLUMNS)}`);
+  }
+
+  /** Removes the bar from the screen. */
+  clear(): void {
+    this.show('');
+    if (process.stderr.isTTY) process.stderr.write('\r');
+  }
+
+  /** `[####------] 800 of 2000 seeds, 42/s, 29 s left` */
+  #text(nowMs: number): string {
+    const share = this.#workDone / this.#work;
+    const filled = Math.floor(share * BAR_COLUMNS);
+    const bar = '#'.repeat(filled) + '-'.repeat(BAR_COLUMNS - filled);
+    const passedMs = nowMs - this.#startMs;
+    const perSecond = this.#done / (passedMs / 1000);
+    const rate = perSecond < 1 ? '' : `, ${perSecond.toFixed(0)}/s`;
+    const left = share < SHARE_MIN ? '' : `, ${estimateText(passedMs / share - passedMs)} left`;
+    return `[${bar}] ${this.#done} of ${this.#total} ${this.#unit}${rate}${left}`;
+  }
+}
+
+/** Runs an experiment with each of the options, and shows the progress. */
+export function runAll<O, R>(plan: readonly O[], run: (options: O) => R): R[] {
+  const progress = new Progress(plan.length, 'runs');
+  const results = plan.map((options) => {
+    const result = run(options);
+    progress.step();
+    return result;
+  });
+  progress.clear();
+  return results;
+}
+
+const INTERVAL_MS = 200;
+/** The first runs are slow, so they say little about the others. */
+const SHARE_MIN = 0.05;
+const BAR_COLUMNS = 20;
+const COLUMNS = 78;

@@ -1,0 +1,86 @@
+/** The output of a simulation command besides its table: CSV, a chart, a report. */
+import { existsSync, realpathSync, writeFileSync } from 'node:fs';
+import { dirname, extname, resolve } from 'node:path';
+import type { Command } from 'commander';
+import { csv, type Row } from '../../core/table.ts';
+import { exitWithUsageError } from '../../cli/flags.ts';
+import { languageOption, type Language } from '../../cli/text/language.ts';
+import { SIM_TEXTS } from './text/texts.ts';
+import { htmlReport, type ResultReport } from './html-report.ts';
+import { pngProblem } from './charts/png-problem.ts';
+import { chartPng, chartSvg } from './charts/render-chart.ts';
+
+export interface OutputFlags {
+  readonly csv?: string;
+  readonly chart?: string;
+  readonly report?: string;
+  readonly lang: Language;
+}
+
+export function addOutputFlags(command: Command): Command {
+  return command
+    .option('--csv <file>', 'also write each run to a CSV file')
+    .option('--chart <file>', 'also draw a chart, as .svg or .png')
+    .option('--report <file>', 'also write a report with charts, as .html')
+    .addOption(languageOption());
+}
+
+/** Checks the names before a long run. */
+export function checkOutputFlags(
+  command: Command,
+  { csv, chart, lang, out, report }: OutputFlags & { readonly out?: string },
+): void {
+  const used = new Set(command.args.map(fullPath));
+  for (const [flag, file] of Object.entries({ csv, chart, out, report })) {
+    if (file === undefined) continue;
+    if (!existsSync(dirname(file)))
+      exitWithUsageError(command, `--${flag}`, `there is no folder ${dirname(file)}`);
+    if (used.has(fullPath(file)))
+      exitWithUsageError(command, `--${flag}`, `${file} would be overwritten: give another name`);
+    used.add(fullPath(file));
+  }
+  const isChart = chart === undefined || ['.svg', '.png'].includes(extname(chart).toLowerCase());
+  if (!isChart)
+    exitWithUsageError(command, '--chart', 'give a file name that ends in .svg or .png');
+  if (chart !== undefined && extname(chart).toLowerCase() === '.png') {
+    const problem = pngProblem(lang);
+    if (problem !== undefined) exitWithUsageError(command, '--chart', problem);
+  }
+  if (report !== undefined && !/\.html?$/i.test(report))
+    exitWithUsageError(command, '--report', 'give a file name that ends in .html');
+}
+
+/** Equal for all names of a file, symbolic links included. */
+function fullPath(file: string): string {
+  return existsSync(file) ? realpathSync(file) : resolve(file);
+}
+
+export async function writeResultFiles(
+  command: Command,
+  flags: OutputFlags,
+  rows: readonly Row[],
+  makeReport: () => ResultReport,
+): Promise<void> {
+  let made: ResultReport | undefined;
+  const report = (): ResultReport => (made ??= makeReport());
+  const write = async (
+    flag: string,
+    file: string | undefined,
+    make: () => Content,
+  ): Promise<void> => {
+    if (file === undefined) return;
+    try {
+      writeFileSync(file, await make());
+    } catch (error) {
+      exitWithUsageError(command, flag, error instanceof Error ? error.message : String(error));
+    }
+  };
+  await write('--csv', flags.csv, () => csv(rows));
+  await write('--chart', flags.chart, () => {
+    const { charts, overview = charts[0]! } = report();
+    return extname(flags.chart!).toLowerCase() === '.png' ? chartPng(overview) : chartSvg(overview);
+  });
+  await write('--report', flags.report, () => htmlReport(report(), SIM_TEXTS[flags.lang]));
+}
+
+type Content = string | Uint8Array | Promise<string | Uint8Array>;

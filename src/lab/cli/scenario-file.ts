@@ -1,0 +1,61 @@
+import { existsSync } from 'node:fs';
+import { relative } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import type { Command } from 'commander';
+import { YamlFile } from '../../live/files/yaml-file.ts';
+import { UsageError } from '../../core/index.ts';
+import { SCENARIO_DESIGNS } from '../scenario/scenario-designs.ts';
+import { FieldError } from '../../sim/scenario/field-error.ts';
+import { parseScenario } from '../../sim/scenario/parse-scenario.ts';
+import type { Scenario } from '../../sim/scenario/scenario.ts';
+import { exitWithUsageError } from '../../cli/flags.ts';
+
+/** Enough for 10,000 nodes with names and addresses. */
+const FILE_BYTES_MAX = 4 * 2 ** 20;
+
+/**
+ * Reads a scenario or a replay in YAML or JSON. If `parse` refuses the data, the program ends with
+ * file, line, column and reason.
+ */
+export function readScenarioFile<T>(command: Command, path: string, parse: (data: object) => T): T {
+  const example = installedExample(path);
+  if (example !== undefined)
+    exitWithUsageError(command, 'file', `there is no ${path}: use ${example}`);
+  try {
+    const file = new YamlFile(path, { bytesMax: FILE_BYTES_MAX });
+    try {
+      return parse(file.data);
+    } catch (error) {
+      throw error instanceof FieldError ? withPosition(file, error) : error;
+    }
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    const { message } = error;
+    return exitWithUsageError(command, message.startsWith(path) ? 'file' : path, message);
+  }
+}
+
+/** Returns the path of an example in the installed package if `path` does not exist. */
+function installedExample(path: string): string | undefined {
+  if (!path.startsWith('examples/') || existsSync(path)) return undefined;
+  const file = fileURLToPath(new URL(`../../../${path}`, import.meta.url));
+  return existsSync(file) ? relative('', file) : undefined;
+}
+
+/** Parses a scenario, or the one in a recorded run, with some fields changed. */
+export function scenarioIn(data: object, changes: object = {}): Scenario {
+  if (!('scenario' in data)) return parseScenario({ ...data, ...changes }, SCENARIO_DESIGNS);
+  try {
+    return parseScenario({ ...(data.scenario as object), ...changes }, SCENARIO_DESIGNS);
+  } catch (error) {
+    throw error instanceof FieldError ? error.within('scenario') : error;
+  }
+}
+
+function withPosition(file: YamlFile, error: FieldError): UsageError {
+  const path = error.path.map(String);
+  const offset = error.isKey
+    ? file.keyOffset(path.slice(0, -1), path.at(-1)!)
+    : file.nearestOffset(path);
+  return file.errorAt(offset, error.message, error);
+}

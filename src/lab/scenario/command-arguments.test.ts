@@ -1,0 +1,42 @@
+import { expect, test } from 'vitest';
+import { parseScenario } from '../../entries/sim.ts';
+import { SCENARIO_DESIGNS } from './scenario-designs.ts';
+import { randomScenario } from '../search/random-scenario.ts';
+
+function refusal(command: string, argument?: string): string {
+  const timeline = [{ atMs: 0, node: 'n0', command, ...(argument !== undefined && { argument }) }];
+  try {
+    parseScenario({ nodes: 3, timeline }, SCENARIO_DESIGNS);
+  } catch (error) {
+    return (error as Error).message;
+  }
+  return 'none';
+}
+
+test('a wrong argument of a command is refused before the run', () => {
+  expect(refusal('set', 'hello')).toBe('timeline[0].argument: give key=value, not "hello"');
+  expect(refusal('delete')).toBe('timeline[0].argument: give a key, not nothing');
+  expect(refusal('query', 'soon')).toMatch(/give the deadline in milliseconds/);
+  expect(refusal('publish', '=x*-5')).toMatch(/give key=text/);
+});
+
+test('some commands need no argument, and some accept any text', () => {
+  const accepted = [
+    ['leave'],
+    ['listen'],
+    ['update', 'any text'],
+    ['publish', 'hello'],
+    ['publish'],
+    ['query'],
+  ];
+  for (const [command = '', argument] of accepted) {
+    expect([command, refusal(command, argument)]).toEqual([command, 'none']);
+  }
+});
+
+test('all commands of the random search are accepted', () => {
+  for (let seed = 1; seed <= 200; seed++) {
+    const scenario = randomScenario({ seed, design: 'hearsay', build: 'test' });
+    expect(() => parseScenario(scenario, SCENARIO_DESIGNS)).not.toThrow();
+  }
+});

@@ -1,0 +1,77 @@
+import { ByteWriter } from '../../core/index.ts';
+import { FORGERY_KINDS } from './forgeries.ts';
+import { largeBytes } from '../state/large-bytes.ts';
+
+/** Arguments that the commands of scenarios accept, with an example. Others accept any text. */
+const ARGUMENTS: Readonly<Record<string, readonly [pattern: RegExp, example: string]>> = {
+  join: [/^\S+:\d+$/, 'an address such as 10.0.0.1:7946'],
+  evict: [/./, 'the name of a member'],
+  forge: [new RegExp(`^(${FORGERY_KINDS.join('|')})=.`), 'kind=member, such as state=n1'],
+  set: [/^[^=]+=/, 'key=value'],
+  'map-set': [/^[^=]+=/, 'key=value'],
+  'set-large': [/^[^=]+=\d+\*\d+$/, 'key=number*bytes, such as photo=1*50000'],
+  'map-set-large': [/^[^=]+=\d+\*\d+$/, 'key=number*bytes, such as photo=1*50000'],
+  delete: [/./, 'a key'],
+  'map-delete': [/./, 'a key'],
+  fill: [/^[^=]*=\d+\*\d+$/, 'prefix=count*bytes, such as k=100*20'],
+  'map-fill': [/^[^=]*=\d+\*\d+$/, 'prefix=count*bytes, such as k=100*20'],
+  query: [/^[1-9]\d*$/, 'the deadline in milliseconds'],
+  publish: [/^[^*]*(\*\d+)?$/, 'key=text or key=text*times'],
+  zone: [/./, 'the name of a zone'],
+  'publish-many': [/^\d+$/, 'the number of events'],
+};
+
+/** Commands with a default for their argument. */
+const OPTIONAL: ReadonlySet<string> = new Set(['query', 'publish', 'publish-many']);
+
+/** Returns what to give instead of a wrong argument; undefined if the command accepts it. */
+export function argumentAdvice(command: string, argument: string | undefined): string | undefined {
+  const [pattern, example] = ARGUMENTS[command] ?? [];
+  const isRight = argument === undefined ? OPTIONAL.has(command) : pattern?.test(argument);
+  return isRight === true ? undefined : example;
+}
+
+/** A key with its value. */
+export type KeyValue = readonly [key: string, bytes: Uint8Array];
+
+/** Parses `key=text`. */
+export function entryOf(argument: string): KeyValue {
+  const at = argument.indexOf('=');
+  return [argument.slice(0, Math.max(0, at)), textBytes(argument.slice(at + 1))];
+}
+
+/** Parses `key=number*bytes`. Each number gives other bytes. */
+export function largeEntryOf(argument: string): KeyValue {
+  const [key, number, bytes] = productOf(argument);
+  return [key, largeBytes(Number(bytes), Number(number))];
+}
+
+/** Parses `prefix=count*bytes`: so many keys of this size. */
+export function entriesToFill(argument: string): readonly KeyValue[] {
+  const [prefix, count, bytes] = productOf(argument);
+  return Array.from({ length: Number(count) }, (_, i) => {
+    return [`${prefix}${i}`, largeBytes(Number(bytes), i)];
+  });
+}
+
+/** Parses `key=text*times`, which repeats the text. The key may be empty. */
+export function eventOf(argument: string): KeyValue {
+  const [key, text, times = 1] = productOf(argument);
+  return [key, textBytes(text.repeat(Number(times)))];
+}
+
+/** Parses `key=a*b`. */
+function productOf(argument: string): readonly [key: string, a: string, b: string | undefined] {
+  const at = argument.indexOf('=');
+  const [a = '', b] = argument.slice(at + 1).split('*');
+  return [argument.slice(0, Math.max(0, at)), a, b];
+}
+
+function textBytes(text: string): Uint8Array {
+  const to = new ByteWriter();
+  to.text(text);
+  return to.copy();
+}
+
+/** The topic of all events in a scenario, and the name of its queries. */
+export const TOPIC = 'search';

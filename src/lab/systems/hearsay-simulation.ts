@@ -1,0 +1,18 @@
+import type { HearsayConfig } from '../../membership/config.ts';
+import type { HearsayEvent } from '../../membership/events.ts';
+import type { HearsayMessage } from '../../membership/messages.ts';
+import type { HearsayProtocol } from '../../cluster/protocol/protocol.ts';
+import type { ProcessSharedData } from '../../membership/process-shared-data.ts';
+import type { Simulation } from '../../sim/simulation.ts';
+
+/** A simulation of the hearsay design. */
+export type HearsaySimulation = Simulation<
+  HearsayConfig,
+  HearsayMessage,
+  HearsayEvent,
+  ProcessSharedData,
+  HearsayProtocol
+>;
+
+/** A node of a {@link HearsaySimulation}. */
+export type HearsaySimulationHost = HearsaySimulation['hosts'][number];

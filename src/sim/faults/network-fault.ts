@@ -1,0 +1,89 @@
+import type { CutMode } from '../../core/network/partitions.ts';
+import type { Network, NetworkModel } from '../../core/network/network.ts';
+import type { Fault } from './fault.ts';
+
+/** A fault of the whole network or of the traffic of one node. */
+export type NetworkFault = Extract<
+  Fault,
+  { type: 'loss' | 'duplication' | 'reordering' | 'bandwidth' | 'slow' | 'latency' }
+>;
+
+/** A fault that separates nodes, or its end. */
+export type CutFault = Extract<Fault, { type: 'partition' | 'one-way-cut' | 'pair-cut' | 'heal' }>;
+
+/**
+ * True if a fault makes the network worse than its model. Checkers then demand nothing until the
+ * fault ends. Duplicated packets do not count, because a protocol must always tolerate them.
+ */
+export function isWorseThanModel(fault: NetworkFault, model: NetworkModel): boolean {
+  switch (fault.type) {
+    case 'loss':
+      return fault.loss > (fault.node === undefined ? (model.loss ?? 0) : 0);
+    case 'duplication':
+      return false;
+    case 'reordering': {
+      const usual = fault.node === undefined ? model.reordering : undefined;
+      if (fault.fraction === 0) return false;
+      return fault.fraction > (usual?.fraction ?? 0) || fault.byMs > (usual?.byMs ?? 0);
+    }
+    case 'bandwidth': {
+      const usual = model.bandwidth?.bitsPerSecond ?? Infinity;
+      return fault.bitsPerSecond > 0 && fault.bitsPerSecond < usual;
+    }
+    case 'slow':
+      return fault.byMs > 0;
+    case 'latency':
+      return JSON.stringify(fault.latency) !== JSON.stringify(model.latency);
+  }
+}
+
+/** Applies a fault to a network. `placeOf` finds the place of a node by its name. */
+export function applyNetworkFault<Place>(
+  network: Network<Place>,
+  fault: NetworkFault | CutFault,
+  placeOf: (node: string) => Place,
+): void {
+  const place = 'node' in fault && fault.node !== undefined ? placeOf(fault.node) : undefined;
+  const placesOf = (nodes: readonly string[]): readonly Place[] => nodes.map(placeOf);
+  const { partitions, reordering } = network;
+  switch (fault.type) {
+    case 'loss':
+      return network.setLoss(fault.loss, place);
+    case 'duplication':
+      return reordering.setDuplication(fault.fraction, place);
+    case 'reordering':
+      return reordering.setReordering(fault.fraction, fault.byMs, place);
+    case 'bandwidth':
+      return network.links.set(fault.bitsPerSecond > 0 ? fault : undefined, place);
+    case 'slow':
+      return network.setDelay(fault.byMs, place!);
+    case 'latency':
+      return network.setLatency(fault.latency);
+    case 'partition':
+      return partitions.cut(nameOf(fault), fault.groups.map(placesOf), modeOf(fault));
+    case 'one-way-cut':
+      return partitions.cutOneWay(
+        nameOf(fault),
+        placesOf(fault.from),
+        placesOf(fault.to),
+        modeOf(fault),
+      );
+    case 'pair-cut': {
+      const pairs = fault.pairs.map(([a, b]) => [placeOf(a), placeOf(b)] as const);
+      return partitions.cutPairs(nameOf(fault), pairs, modeOf(fault));
+    }
+    case 'heal':
+      return partitions.heal(fault.name);
+  }
+}
+
+type Cut = Exclude<CutFault, { type: 'heal' }>;
+
+/** Cuts without a name replace each other. */
+function nameOf({ name = '' }: Cut): string {
+  return name;
+}
+
+function modeOf({ mode = 'drop' }: Cut): CutMode {
+  return mode;
+}

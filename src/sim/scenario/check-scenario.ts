@@ -1,0 +1,96 @@
+/** Finds out before a run that a scenario cannot work. */
+import { UsageError } from '../../core/index.ts';
+import { nearestName } from '../../core/setting-text.ts';
+import { FieldError } from './field-error.ts';
+import { fail } from './json-shape.ts';
+import type { ScenarioDesign, ScenarioDesigns } from './scenario-design.ts';
+import { givenConfig, nodesOf } from './scenario-nodes.ts';
+import type { Scenario } from './scenario.ts';
+import type { TimelineEntry } from './timeline.ts';
+
+/** A longer run would take days, even with few nodes. */
+const UNTIL_MS_MAX = 30 * 86_400_000;
+
+/** Nodes that know each other have 10^8 entries then: the memory of a large machine. */
+const MEMBERS_MAX = 10_000;
+
+/**
+ * Checks a scenario against its design.
+ *
+ * @param entries the timeline as written, in the field `key`
+ * @throws FieldError that names the wrong field
+ */
+export function checkScenario(
+  scenario: Scenario,
+  designs: ScenarioDesigns,
+  entries: readonly TimelineEntry[],
+  key: string,
+): void {
+  const design = designOf(scenario, designs);
+  checkCommands(entries, design, key);
+  checkTimes(entries, scenario, key);
+  checkConfig(scenario, design);
+}
+
+function designOf({ design }: Scenario, designs: ScenarioDesigns): ScenarioDesign {
+  if (Object.hasOwn(designs, design)) return designs[design]!;
+  const known = Object.keys(designs);
+  throw new FieldError(['design'], `no design "${design}"; there are ${known.join(', ')}`);
+}
+
+function checkCommands(
+  entries: readonly TimelineEntry[],
+  { argumentAdvice, commands = [] }: ScenarioDesign,
+  key: string,
+): void {
+  for (const [i, { type, command, argument }] of entries.entries()) {
+    if (type !== 'command') continue;
+    const name = String(command);
+    if (!commands.includes(name)) {
+      const nearest = nearestName(name, commands);
+      const advice =
+        nearest === undefined ? `there are ${commands.join(', ')}` : `did you mean ${nearest}?`;
+      throw new FieldError([key, i, 'command'], `no command "${name}": ${advice}`);
+    }
+    const advice = argumentAdvice?.(name, argument as string | undefined);
+    if (advice !== undefined) fail([key, i, 'argument'], advice, argument);
+  }
+}
+
+/** Refuses a run that would never end, and faults that would never happen. */
+function checkTimes(entries: readonly TimelineEntry[], { untilMs }: Scenario, key: string): void {
+  if (untilMs > UNTIL_MS_MAX) fail(['untilMs'], 'at most 30d', untilMs);
+  const late = entries.findIndex(({ atMs }) => atMs > untilMs);
+  if (late < 0) return;
+  throw new FieldError(
+    [key, late, 'atMs'],
+    `the run ends before, at ${untilMs} ms: see \`untilMs\``,
+  );
+}
+
+/** Checks the configuration of the first node, and of each node with options of its own. */
+function checkConfig(scenario: Scenario, design: ScenarioDesign): void {
+  const nodes = nodesOf(scenario);
+  const { nodesMax = MEMBERS_MAX } = design;
+  if (nodes.length === 0) fail(['nodes'], 'at least one node', []);
+  if (nodes.length > nodesMax) fail(['nodes'], `at most ${nodesMax} nodes`, nodes.length);
+  for (const [i, node] of nodes.entries()) {
+    // With zones, each node has tags of its own.
+    if (i > 0 && node.config === undefined && scenario.config?.['zones'] !== true) continue;
+    const place = (option: string): (string | number)[] =>
+      Object.hasOwn(node.config ?? {}, option) ? ['nodes', i, 'config'] : ['config'];
+    const given = givenConfig(scenario, nodes[0]!, node);
+    for (const [option, value] of Object.entries(given)) {
+      if (!/fanout$/i.test(option) || !(Number(value) > nodes.length)) continue;
+      const size = `${nodes.length} ${nodes.length === 1 ? 'node' : 'nodes'}`;
+      throw new FieldError([...place(option), option], `${String(value)} is more than the ${size}`);
+    }
+    try {
+      design.checkConfig?.(given);
+    } catch (error) {
+      const [, option, what] = /^(?:config\.)?(\w+): (.*)/.exec((error as Error).message) ?? [];
+      if (!(error instanceof UsageError) || option === undefined) throw error;
+      throw new FieldError([...place(option), option], what!);
+    }
+  }
+}

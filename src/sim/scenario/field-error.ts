@@ -1,0 +1,31 @@
+import { UsageError } from '../../core/index.ts';
+
+/** Keys and indexes from the top of a file to a value. */
+export type FieldPath = readonly (string | number)[];
+
+/** A wrong value in JSON data. */
+export class FieldError extends UsageError {
+  readonly path: FieldPath;
+  /** True if the key itself is wrong, and not its value. */
+  readonly isKey: boolean;
+  readonly #what: string;
+
+  constructor(path: FieldPath, what: string, isKey = false) {
+    const field = fieldText(isKey ? path.slice(0, -1) : path);
+    super('BAD_OPTION', field === '' ? what : `${field}: ${what}`);
+    this.path = path;
+    this.isKey = isKey;
+    this.#what = what;
+  }
+
+  /** Returns the same error for data that is the field `parent` of other data. */
+  within(parent: string): FieldError {
+    return new FieldError([parent, ...this.path], this.#what, this.isKey);
+  }
+}
+
+/** `faults[0].node` */
+function fieldText(path: FieldPath): string {
+  const parts = path.map((part) => (typeof part === 'number' ? `[${part}]` : `.${part}`));
+  return parts.join('').replace(/^\./, '');
+}

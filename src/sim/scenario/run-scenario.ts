@@ -1,0 +1,56 @@
+import { UsageError, type Design, type Membership, type Protocol } from '../../core/index.ts';
+import type { Checker } from '../checkers/checker.ts';
+import type {
+  ConvergedStart,
+  ObservedRun,
+  Outcome,
+  ScenarioCommand,
+  ScenarioDesigns,
+  SteerableDesign,
+} from './scenario-design.ts';
+import type { GivenConfig } from './scenario-nodes.ts';
+import { ScenarioRun } from './scenario-run.ts';
+import type { Scenario } from './scenario.ts';
+import type { Simulation } from '../simulation.ts';
+
+/**
+ * Makes a design available to scenarios.
+ *
+ * `config` turns the options of a scenario into the design's configuration, and refuses unknown
+ * ones. `commands` can be scheduled like faults; a command is ignored if the node does not run or
+ * refuses it. `audit` subscribes to events of the run and returns checkers for them.
+ */
+export function scenarioDesign<C, M, E, S, P extends Protocol<M, E> & Membership>(
+  design: Design<C, M, E, S, P>,
+  config: (given: GivenConfig) => C,
+  commands: Readonly<Record<string, ScenarioCommand<P, M, E>>> = {},
+  audit: (simulation: Simulation<C, M, E, S, P>) => readonly Checker[] = () => [],
+  converged?: ConvergedStart<C, M, E, P>,
+): SteerableDesign {
+  const open: SteerableDesign['open'] = (scenario, observe) =>
+    new ScenarioRun({ design, config, commands, audit, converged }, scenario, observe);
+  return {
+    commands: Object.keys(commands),
+    checkConfig: (given) => void config(given),
+    open,
+    run(scenario, observe) {
+      const run = open(scenario, observe);
+      run.runUntil(scenario.untilMs);
+      return run.outcome;
+    },
+  };
+}
+
+/** Runs a scenario to its end, or until a handler throws. */
+export function runScenario(
+  scenario: Scenario,
+  designs: ScenarioDesigns,
+  observe?: (run: ObservedRun) => void,
+): Outcome {
+  const design = Object.hasOwn(designs, scenario.design) ? designs[scenario.design] : undefined;
+  if (design === undefined) {
+    const known = Object.keys(designs).join(', ');
+    throw new UsageError('BAD_OPTION', `no design "${scenario.design}"; there are ${known}`);
+  }
+  return design.run(scenario, observe);
+}

@@ -1,0 +1,53 @@
+import { Accuracy } from '../checkers/accuracy.ts';
+import { Bounded } from '../checkers/bounded.ts';
+import { Completeness } from '../checkers/completeness.ts';
+import { Convergence } from '../checkers/convergence.ts';
+import { DataAgreement } from '../checkers/data-agreement.ts';
+import { Departure } from '../checkers/departure.ts';
+import { Invariants } from '../checkers/invariants.ts';
+import { NoGhosts } from '../checkers/no-ghosts.ts';
+import { NoResurrection } from '../checkers/no-resurrection.ts';
+import { NoStuckSuspicion } from '../checkers/no-stuck-suspicion.ts';
+import { OneLife } from '../checkers/one-life.ts';
+import type { Checker } from '../checkers/checker.ts';
+import { UsageError } from '../../core/index.ts';
+import type { ScenarioCheck } from './scenario.ts';
+
+/**
+ * Creates the checker that a scenario asks for.
+ *
+ * @param marks coverage marks of the run
+ * @param checked gets the number of times that each rare check was reached
+ */
+export function checkerOf(
+  check: ScenarioCheck,
+  marks: ReadonlyMap<string, number>,
+  checked: Map<string, number>,
+): Checker {
+  switch (check.type) {
+    case 'completeness':
+      return new Completeness(check);
+    case 'accuracy':
+      return new Accuracy(check);
+    case 'no-resurrection':
+      return new NoResurrection();
+    case 'convergence':
+      return new Convergence(check);
+    case 'bounded':
+      return new Bounded(check);
+    case 'one-life':
+      return new OneLife(check);
+    case 'invariants':
+      return new Invariants(marks);
+    case 'departure':
+      return new Departure(check);
+    case 'no-ghosts':
+      return new NoGhosts(check);
+    case 'no-stuck-suspicion':
+      return new NoStuckSuspicion(check);
+    case 'data':
+      return new DataAgreement(check, (name) => checked.set(name, (checked.get(name) ?? 0) + 1));
+    default:
+      throw new UsageError('BAD_OPTION', `no such check: ${JSON.stringify(check)}`);
+  }
+}

@@ -1,0 +1,99 @@
+/** Interface between scenarios and designs, and results of a run. */
+import type { Env, Membership, Peer, Protocol } from '../../core/index.ts';
+import type { Violation } from '../checkers/checker.ts';
+import type { Counters } from '../counters.ts';
+import type { MessageObserver } from '../message-observer.ts';
+import type { NodeTraffic } from '../node-traffic.ts';
+import type { GivenConfig } from './scenario-nodes.ts';
+import type { Scenario, ScenarioFault } from './scenario.ts';
+import type { SimHost } from '../sim-host.ts';
+
+/** Result of a run. */
+export interface Outcome {
+  /** Equal for equal scenarios and builds. */
+  readonly traceHash: string;
+  readonly counters: Readonly<Counters>;
+  readonly violations: readonly Violation[];
+  /** Number of times that each coverage mark and each rare check was reached. */
+  readonly marks: Readonly<Record<string, number>>;
+  /** The error that a handler threw, which ended the run. */
+  readonly failure?: { readonly node: string; readonly atMs: number; readonly text: string };
+}
+
+/** A run of any design, for measurements. */
+export interface ObservedRun {
+  readonly elapsedMs: number;
+  readonly hosts: readonly ObservedHost[];
+  /** Subscribes to the events of all nodes. */
+  on(listener: (host: ObservedHost, event: unknown) => void): () => void;
+  /** Runs a function at a time after the start, after the faults of this time. */
+  at(atMs: number, run: () => void): void;
+  measureTraffic(): Pick<NodeTraffic, 'messagesOf' | 'bytesOf'>;
+  /** Sets the observer of all messages. Real agents have none. */
+  observeMessages?(observer: MessageObserver): void;
+}
+
+/** A run that advances step by step, and takes further faults and commands on the way. */
+export interface SteeredRun {
+  readonly observed: ObservedRun;
+  /** The run so far as a scenario: run from its start, it has the same trace hash. */
+  readonly scenario: Scenario;
+  readonly outcome: Outcome;
+  /** Runs up to a time after the start, or until a handler throws. */
+  runUntil(atMs: number): void;
+  /**
+   * Adds a fault or command.
+   *
+   * @throws UsageError if its time is not after that of the run
+   */
+  add(entry: ScenarioFault): void;
+}
+
+/** A node of an observed run. */
+export interface ObservedHost {
+  readonly name: string;
+  readonly index: number;
+  /** Route to the current or last instance. */
+  readonly self: Peer;
+  readonly isUp: boolean;
+  readonly isFaultFree: boolean;
+  readonly protocol: Membership;
+}
+
+/** A design that scenarios can name; see {@link scenarioDesign}. */
+export interface ScenarioDesign {
+  /** Calls `observe` before the run starts. */
+  run(scenario: Scenario, observe?: (run: ObservedRun) => void): Outcome;
+  /** Names of the commands that a scenario can use. */
+  readonly commands?: readonly string[];
+  /** Returns what to give instead of a wrong argument of a command. */
+  readonly argumentAdvice?: (command: string, argument: string | undefined) => string | undefined;
+  /** Largest cluster; default 10,000. */
+  readonly nodesMax?: number;
+  /** Throws a UsageError if the design refuses the configuration of a node. */
+  checkConfig?(given: GivenConfig): void;
+}
+
+/** A design with runs that can be steered. `scenarioDesign` returns one. */
+export interface SteerableDesign extends ScenarioDesign {
+  /** Prepares a run. Calls `observe` before it starts. */
+  open(scenario: Scenario, observe?: (run: ObservedRun) => void): SteeredRun;
+}
+
+/** A command of a scenario. It decides what its argument means. */
+export type ScenarioCommand<P, M, E> = (
+  protocol: P,
+  env: Env<M, E>,
+  argument: string | undefined,
+) => void;
+
+/** Designs by the name that scenarios use. */
+export type ScenarioDesigns = Readonly<Record<string, ScenarioDesign>>;
+
+/** How the nodes of a design can know each other from the start (`start: 'converged'`). */
+export interface ConvergedStart<C, M, E, P extends Protocol<M, E> & Membership> {
+  /** Changes the configuration for a node that does not have to join. */
+  withoutJoin(config: C): C;
+  /** Adds all nodes to the member lists of all. They have started. */
+  introduce(hosts: readonly SimHost<P, M, E>[]): void;
+}

@@ -1,0 +1,27 @@
+/** Nodes of a scenario and their configuration. */
+import type { Address } from '../../core/index.ts';
+import type { Scenario, ScenarioNode } from './scenario.ts';
+import { addressOf } from '../simulation.ts';
+
+/** The configuration that a scenario gives to one node: that of the scenario and its own. */
+export type GivenConfig = Readonly<Record<string, unknown>> & {
+  readonly name: string;
+  readonly seeds: readonly Address[];
+};
+
+export function nodesOf({ nodes }: Pick<Scenario, 'nodes'>): readonly ScenarioNode[] {
+  if (typeof nodes !== 'number') return nodes;
+  return Array.from({ length: nodes }, (_, i) => ({ name: `n${i}` }));
+}
+
+/** Returns the configuration of a node. The first node is the seed of all. */
+export function givenConfig(
+  { config }: Pick<Scenario, 'config'>,
+  first: ScenarioNode,
+  node: ScenarioNode,
+): GivenConfig {
+  const seeds = [first.address ?? addressOf(0)];
+  const given: GivenConfig = { seeds, ...config, ...node.config, name: node.member ?? node.name };
+  if (given['zones'] !== true || node.zone === undefined) return given;
+  return { ...given, tags: { zone: node.zone, ...(given['tags'] as object | undefined) } };
+}

@@ -1,0 +1,74 @@
+/** Scenarios: complete runs as JSON data. */
+import type { Address } from '../../core/index.ts';
+import type { NetworkModel } from '../../core/network/network.ts';
+import type { DataAgreementOptions } from '../checkers/data-agreement.ts';
+import type { Fault } from '../faults/fault.ts';
+
+export interface Scenario {
+  readonly version: 1;
+  readonly title?: string;
+  readonly description?: string;
+  /** Name of the program that wrote the scenario. A replay reports if it differs. */
+  readonly build: string;
+  readonly seed: number;
+  /** Name of the design. */
+  readonly design: string;
+  /** Options of the design for all nodes. */
+  readonly config: Readonly<Record<string, unknown>>;
+  /** A number starts the nodes n0, n1, … at once, with n0 as seed. */
+  readonly nodes: number | readonly ScenarioNode[];
+  /**
+   * `seeded`: the nodes join by their seeds. `converged`: all nodes without `atMs` know each other.
+   * Default: `seeded`.
+   */
+  readonly start?: 'seeded' | 'converged';
+  readonly network: NetworkModel;
+  readonly faults: readonly ScenarioFault[];
+  readonly untilMs: number;
+  readonly checks: readonly ScenarioCheck[];
+  /** Encodes every message. The trace hash stays the same. */
+  readonly wire?: boolean;
+  /** Adds the replay protection of encryption. */
+  readonly security?: boolean;
+  /** Mean interval at which each log is replaced with a snapshot. Default: never. */
+  readonly snapshotEveryMs?: number;
+}
+
+export interface ScenarioNode {
+  readonly name: string;
+  /** Name of the member, if several nodes claim one name. Default: `name`. */
+  readonly member?: string;
+  /** Milliseconds after the start; default 0. */
+  readonly atMs?: number;
+  readonly address?: Address;
+  readonly cluster?: string;
+  /** Zone for latencies by zone. Default: no zone. */
+  readonly zone?: string;
+  /** Options of this node, in addition to those of the scenario. */
+  readonly config?: Readonly<Record<string, unknown>>;
+}
+
+/** A fault, or a command of the design, with its time after the start. */
+export type ScenarioFault = { readonly atMs: number } & (
+  | Fault
+  | {
+      readonly type: 'command';
+      readonly node: string;
+      readonly command: string;
+      /** Argument of the command, such as the name of a member. */
+      readonly argument?: string;
+    }
+);
+
+export type ScenarioCheck =
+  | { readonly type: 'completeness'; readonly boundMs: number }
+  | { readonly type: 'accuracy'; readonly graceMs: number }
+  | { readonly type: 'no-resurrection' }
+  | { readonly type: 'convergence'; readonly boundMs: number; readonly counters?: boolean }
+  | { readonly type: 'bounded'; readonly timersMax: number }
+  | { readonly type: 'one-life'; readonly boundMs: number }
+  | { readonly type: 'invariants' }
+  | { readonly type: 'departure'; readonly boundMs: number }
+  | { readonly type: 'no-ghosts'; readonly boundMs?: number }
+  | { readonly type: 'no-stuck-suspicion'; readonly boundMs: number }
+  | ({ readonly type: 'data' } & DataAgreementOptions);

@@ -1,0 +1,125 @@
+import {
+  PACKET_QUEUE_BYTES_MAX,
+  STREAM_QUEUE_BYTES_MAX,
+  type Lane,
+  type Peer,
+} from '../../core/index.ts';
+import type { EncodedMessage } from './message-encoder.ts';
+import type { CongestionWindow } from './congestion-window.ts';
+
+/** One connection for each lane. Lane `packets` replaces UDP if one of the two nodes has none. */
+export const LANES = ['control', 'bulk', 'packets'] as const satisfies readonly (
+  | Lane
+  | 'packets'
+)[];
+
+export const PACKET_LANE = LANES.indexOf('packets');
+
+/** Messages of one open connection that the kernel buffers: 256 kB. */
+const KERNEL_MESSAGES_MAX = 4;
+
+/** One message passed to `sendReliably`, or a packet without UDP. */
+export interface StreamSend {
+  /** The route that the protocol used. */
+  readonly to: Peer;
+  readonly token: number;
+  readonly lane: number;
+  readonly payload: EncodedMessage;
+  readonly bytes: number;
+  /** True if the connection was open before this send. */
+  reused: boolean;
+  /** True if the receiving machine has the message. An earlier message may still be missing. */
+  arrived: boolean;
+  /** Called when this and all earlier messages have arrived, or have failed. */
+  onSent: (() => void)[] | undefined;
+}
+
+interface ConnectionOwner {
+  readonly instance: number;
+  readonly self: Peer;
+}
+
+/** One node's end of a connection. */
+export class SimConnection<N extends ConnectionOwner> {
+  readonly node: N;
+  readonly instance: number;
+  /** Route of the instance that owns this end. */
+  readonly self: Peer;
+  readonly lane: number;
+  /** The route that was dialled; undefined at the accepting end. */
+  readonly target: Peer | undefined;
+  /** The other end; undefined while dialling. */
+  other: SimConnection<N> | undefined;
+  isClosed = false;
+  /** The protocol has stopped. The connection closes after the last message is sent. */
+  isDraining = false;
+  /**
+   * This end has refused the connection. It stays open, because a reset could overtake the reason.
+   */
+  isRefusing = false;
+  /** The node has changed its address, so nothing arrives here or leaves. */
+  hasOldAddress = false;
+  /** Used only if links are limited. */
+  congestionWindow: CongestionWindow | undefined = undefined;
+  /** Accepting end: the first frame was read. Dialling end: the first frame was accepted. */
+  isHandshakeDone = false;
+  /** Sent, but not delivered; in order. */
+  outgoing: StreamSend[] = [];
+  /** Delivered before the handshake ended. The accepting end may still refuse these messages. */
+  unconfirmed: StreamSend[] = [];
+  usedAt = 0;
+  /** Keys of this connection in the table. */
+  readonly tableKeys: number[] = [];
+
+  constructor(node: N, lane: number, target: Peer | undefined) {
+    this.node = node;
+    this.instance = node.instance;
+    this.self = node.self;
+    this.lane = lane;
+    this.target = target;
+  }
+
+  /** False if too many bytes wait already. A live host has the same limits. */
+  hasRoom({ bytes }: StreamSend): boolean {
+    const bytesMax = this.lane === PACKET_LANE ? PACKET_QUEUE_BYTES_MAX : STREAM_QUEUE_BYTES_MAX;
+    let queued = 0;
+    for (const send of this.outgoing) queued += send.bytes;
+    return queued === 0 || queued + bytes <= bytesMax;
+  }
+
+  /** Calls `onSent` when the kernel has all messages sent so far. */
+  afterSent(onSent: () => void): void {
+    const awaited = this.outgoing.at(this.other === undefined ? -1 : -KERNEL_MESSAGES_MAX);
+    if (awaited === undefined) onSent();
+    else (awaited.onSent ??= []).push(onSent);
+  }
+}
+
+/** All connections of a node, with an index by route and lane. */
+export class ConnectionTable<N extends ConnectionOwner> {
+  readonly connections = new Set<SimConnection<N>>();
+  readonly #byRoute = new Map<number, SimConnection<N>>();
+
+  findConnection(peer: Peer, lane: number): SimConnection<N> | undefined {
+    return this.#byRoute.get(peer * LANES.length + lane);
+  }
+
+  /**
+   * Indexes a connection. An open one replaces one that is still dialling; otherwise the first
+   * stays.
+   */
+  register(peer: Peer, connection: SimConnection<N>): void {
+    const route = peer * LANES.length + connection.lane;
+    const present = this.#byRoute.get(route);
+    if (present !== undefined && present.other !== undefined) return;
+    this.#byRoute.set(route, connection);
+    connection.tableKeys.push(route);
+  }
+
+  remove(connection: SimConnection<N>): void {
+    this.connections.delete(connection);
+    for (const route of connection.tableKeys) {
+      if (this.#byRoute.get(route) === connection) this.#byRoute.delete(route);
+    }
+  }
+}
