@@ -1,16 +1,23 @@
 import { defineConfig } from 'vitest/config';
+import { QuietReporter } from './test/support/quiet-reporter.ts';
 
-/** Tests that open sockets or start processes. */
-const liveFolders = [
-  'src/{live,adapters,agent,cli,lab/cli,systems/observe,systems/*/live}/**/',
-  'test/{live,*/live,adapters,agent,package,released,web}/**/',
+/** Start of the paths of tests that open sockets or start processes. */
+const LIVE = [
+  'src/{live,adapters,agent,cli,lab/cli,systems/observe,systems/*/live}/**/*',
+  'test/{live,*/live,adapters,agent,package,released,support,web}/**/*',
+  'test/examples',
 ];
-const live = [...liveFolders.map((folder) => `${folder}*.test.ts`), 'test/examples.test.ts'];
-/** Searches, mutations and chaos that take minutes: `npm run test:long`. */
+const live = LIVE.map((start) => `${start}.test.ts`);
+/** Slow tests: `npm run test:long`. */
 const long = '{src,test,bench}/**/*.long.test.ts';
-const longLive = liveFolders.map((folder) => `${folder}*.long.test.ts`);
+const longLive = LIVE.map((start) => `${start}.long.test.ts`);
+/** Slow tests whose many processes need the whole machine. */
+const longAlone = [
+  'test/{agent/chaos,released}/**/*.long.test.ts',
+  'test/{adapters/next,membership/live/leaving}.long.test.ts',
+];
 /** Real programs that start slowly or are hard to install: `npm run test:peers`. */
-const peers = 'test/**/*.peers.test.ts';
+const peers = 'test/systems/live/*.peers.test.ts';
 
 const common = {
   setupFiles: ['test/support/seed.ts'],
@@ -21,49 +28,33 @@ const common = {
   hookTimeout: 60_000,
   // Test files share a worker and its loaded modules, which saves half of the time.
   isolate: false,
-  maxWorkers: 2,
 };
-const first = { ...common, sequence: { groupOrder: 0 } };
+const first = {
+  ...common,
+  maxWorkers: 2,
+  sequence: { groupOrder: 0 },
+  // Simulations make many short-lived objects. More room for them saves a seventh of the time.
+  execArgv: ['--max-semi-space-size=64'],
+};
 /** Live tests mostly wait for timers of nodes, which the others would delay. */
-const last = {
+const second = {
   ...common,
   maxWorkers: 3,
   sequence: { groupOrder: 1 },
   // A test can lose the port of a stopped node to another test.
   retry: { count: 2, condition: /EADDRINUSE|another process uses/ },
 };
+const last = { ...second, maxWorkers: 1, sequence: { groupOrder: 2 } };
+
+const projects = [
+  { name: 'pure', include: ['{src,test,bench}/**/*.test.ts'], exclude: [...live, long], ...first },
+  { name: 'live', include: live, exclude: [long, peers], ...second },
+  { name: 'long', include: [long], exclude: longLive, ...first },
+  { name: 'long-live', include: longLive, exclude: longAlone, ...second },
+  { name: 'long-alone', include: longAlone, ...last },
+  { name: 'peers', include: [peers], ...last },
+];
 
 export default defineConfig({
-  test: {
-    projects: [
-      {
-        test: {
-          name: 'pure',
-          include: ['{src,test,bench}/**/*.test.ts'],
-          exclude: [...live, long],
-          ...first,
-        },
-      },
-      { test: { name: 'live', include: live, exclude: [long, peers], ...last } },
-      { test: { name: 'long', include: [long], exclude: longLive, ...first } },
-      {
-        test: {
-          name: 'long-live',
-          include: longLive,
-          ...last,
-          maxWorkers: 1,
-          sequence: { groupOrder: 2 },
-        },
-      },
-      {
-        test: {
-          name: 'peers',
-          include: [peers],
-          ...last,
-          maxWorkers: 1,
-          sequence: { groupOrder: 3 },
-        },
-      },
-    ],
-  },
+  test: { reporters: [new QuietReporter()], projects: projects.map((test) => ({ test })) },
 });

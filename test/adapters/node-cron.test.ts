@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import { beforeAll, test, vi } from 'vitest';
 import { AppProcess } from '../support/app-process.ts';
 import { BUILD_MS_MAX, ensureBuilt } from '../support/ensure-built.ts';
 
@@ -20,9 +20,9 @@ const APP = `
     .on('execution:skipped', ({ reason }) => console.log('skipped', reason));
   console.log('at', cluster.self.address);`;
 
-test.each(['inline', 'background'])(
+test.concurrent.for(['inline', 'background'])(
   'each time of a %s task runs once, until the majority is gone',
-  async (kind) => {
+  async (kind, { expect, onTestFinished }) => {
     const folder = mkdtempSync(join(tmpdir(), 'hearsay-'));
     const apps: AppProcess[] = [];
     onTestFinished(async () => {

@@ -4,14 +4,13 @@ import { delimiter, join } from 'node:path';
 import type { TestContext } from 'vitest';
 
 /**
- * Returns true if the tool is installed. Otherwise it prints a line and skips the test; with
- * `HEARSAY_CI` the test fails, because `.ci/run` installs every tool.
+ * Returns true if the tool is installed. Otherwise it skips the test, and the reporter prints why.
+ * With `HEARSAY_CI` the test fails, because `.ci/run` installs every tool.
  */
 export function skipWithout(context: TestContext, tool: string, isInstalled = isOnPath): true {
   if (isInstalled(tool)) return true;
   const why = `needs ${tool}, which is not installed here`;
   if (process.env['HEARSAY_CI'] !== undefined) throw new Error(`${context.task.name}: ${why}`);
-  process.stderr.write(`skipped: ${context.task.name}: ${why}\n`);
   return context.skip(why);
 }
 

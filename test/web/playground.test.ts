@@ -1,107 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Page } from 'playwright-core';
-import { expect, test, type TestContext } from 'vitest';
-import { advanceToEnd, parseLink, PlaygroundRun } from '../../src/lab/playground/index.ts';
-import { accessibilityProblems, TestBrowser, type PageOptions } from './browser.ts';
-import { firstLine, Program } from '../support/program.ts';
+import { expect, test } from 'vitest';
+import { TestBrowser } from './browser.ts';
+import { Program } from '../support/program.ts';
+import { hashInNode, playgroundOpener, traceHash } from './playground-page.ts';
 
 const browser = new TestBrowser();
 const program = new Program(); // Its processes end first.
-
-async function open(context: TestContext, link = '', options?: PageOptions): Promise<Page> {
-  const line = await firstLine(program.spawn(['playground', '--port', '0']));
-  return browser.open(context, `${/http:\S+/.exec(line)![0]}${link}`, options);
-}
-
-/** Reads the hash when the run has ended. */
-async function traceHash(page: Page): Promise<string | null> {
-  await page.getByText('Share this run').click();
-  return page.getByTestId('trace-hash').textContent();
-}
-
-function hashInNode(link: string): string {
-  const { clicks, settings } = parseLink(link);
-  const run = new PlaygroundRun(settings, clicks);
-  while (advanceToEnd(run, 1000));
-  return run.traceHash;
-}
-
-test('the page opens with the question and its answer', async (context) => {
-  const page = await open(context);
-  await page
-    .getByText(/^All 1,000 know after \d\.\d s; \d\.\d s in the worst of 100 runs\.$/)
-    .waitFor();
-  await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
-  await page.getByRole('button', { name: 'Copy as comment' }).click();
-  await page.getByRole('button', { name: 'Copied' }).waitFor();
-  const comment = await page.evaluate('navigator.clipboard.readText()');
-  expect(comment).toMatch(
-    /^\/\/ All 1,000 know .*\n\/\/ http:.*#v1&preset=hearsay&nodes=1000&loss=0.05/,
-  );
-
-  await page.getByLabel('Number of agents').fill('50');
-  await page.getByText(/^All 50 know after/).waitFor();
-  await page.getByLabel('Number of agents').fill('0');
-  expect(await page.getByRole('alert').allTextContents()).toContain('Give 2 to 50,000.');
-  expect(await accessibilityProblems(page)).toEqual([]);
-  await page.getByRole('application').focus();
-  await page.getByText('Give 2 to 50,000.').waitFor({ state: 'detached' });
-});
-
-test('a number counts when people have typed it', async (context) => {
-  const page = await open(context);
-  const nodes = page.getByRole('slider', { name: 'Nodes', includeHidden: true });
-  const field = page.getByLabel('Number of agents');
-  await page.clock.install({ time: 0 });
-  await page.clock.pauseAt(3_600_000); // Stops the time: no pause ends.
-  await field.fill('2');
-  expect(await nodes.getAttribute('aria-valuetext')).toMatch(/^1000\b/);
-  await field.fill('200');
-  await field.press('Enter');
-  expect(await nodes.getAttribute('aria-valuetext')).toMatch(/^200\b/);
-});
-
-test('sliders move by keyboard', async (context) => {
-  const page = await open(context, '#v1&nodes=4&fanout=1&latency=1');
-  await page.getByText('Settings:').click();
-  for (const name of ['Nodes', 'Fanout', 'Interval', 'Packet loss', 'Latency']) {
-    const slider = page.getByRole('slider', { name, exact: true });
-    const before = await slider.inputValue();
-    await slider.press('ArrowRight');
-    expect(Number(await slider.inputValue())).toBe(Number(before) + 1);
-  }
-});
-
-test('a page that was hidden is drawn again', async (context) => {
-  const page = await open(context, '#v1&nodes=30');
-  await page.getByText('In this run: all know').waitFor();
-  await page.evaluate(`(async () => {
-    for (const display of ['none', '']) {
-      document.body.style.display = display;
-      for (let i = 0; i < 3; i++) await new Promise(requestAnimationFrame);
-    }
-  })()`);
-  await page.getByRole('application').press('ArrowRight');
-  await page
-    .getByText(/^n0: knows/)
-    .first()
-    .waitFor();
-});
-
-test('faults keep the focus, and one at a time can be removed', async (context) => {
-  const page = await open(context, '#v1&nodes=30');
-  const focus = page.locator(':focus');
-  await page.getByLabel('Node', { exact: true }).fill('3');
-  await page.getByRole('button', { name: 'Crash' }).press('Enter');
-  await page.locator('button[aria-disabled=true]', { hasText: 'Crash' }).waitFor();
-  expect(await focus.textContent()).toBe('Crash');
-  await page.getByRole('button', { name: 'Restart' }).press('Enter');
-  await page.getByRole('button', { name: 'Remove: n3 crashes' }).press('Enter');
-  expect(await focus.getAttribute('aria-label')).toBe('Remove: n3 restarts');
-  await focus.press('Enter');
-  expect(await focus.textContent()).toMatch(/Play|Pause/);
-});
+const open = playgroundOpener(browser, program);
 
 test('a link and its scenario file give the trace hash of Node.js', async (context) => {
   const link =
@@ -118,52 +24,6 @@ test('a link and its scenario file give the trace hash of Node.js', async (conte
   expect(program.run(['sim', 'run', file, '--runs', '1']).out).toContain(`trace ${hash}`);
 });
 
-test('the address follows what people do, and gives the same run', async (context) => {
-  const page = await open(context, '#v1&question=members&nodes=12');
-  await page.getByLabel('Node', { exact: true }).fill('3');
-  await page.getByRole('button', { name: 'Crash' }).click();
-  await page.waitForURL(/&do=crash:3@\d+/);
-  await page.getByText('n3: down, listed as dead by 11').first().waitFor();
-  await page.getByLabel('Time').fill('1000000');
-  const hash = await traceHash(page);
-  expect(hash).toBe(hashInNode(page.url()));
-  await page.reload();
-  await page.getByLabel('Time').fill('1000000');
-  expect(await traceHash(page)).toBe(hash);
-});
-
-test('a run that has ended continues with the next action', async (context) => {
-  const page = await open(context, '#v1&nodes=30&do=partition:0-14@1');
-  await traceHash(page); // The slider reaches only as far as the run is computed.
-  await page.getByLabel('Time').fill('1000000');
-  await page.getByRole('button', { name: 'Heal' }).click();
-  await page.waitForURL(/&do=partition:0-14@1,heal@\d{3,}&/);
-});
-
-test.for([
-  ['#v1&nodes=a', 'nodes: give a'],
-  ['#v1&do=crash:5000@1', 'needs nodes from 0 to 999'],
-  ['#v9', 'begins with "v9"'],
-  ['#v1&preset=<img>', 'preset: give one of'],
-])('the bad link %s is explained, and a run is shown', async ([link, problem], context) => {
-  const page = await open(context, link);
-  await page.getByText(problem!).waitFor();
-  await page.getByText(/^All 1,000 know/).waitFor();
-});
-
-test('two systems run under the same faults', async (context) => {
-  const page = await open(context, '#v1&nodes=60&rival=cassandra&do=crash:3@1');
-  await page.getByLabel('Speed').selectOption('10');
-  await page.getByText(/^hearsay: all know after \d\.\d s$/).waitFor();
-  await page.getByText(/^Cassandra: all know after \d+\.\d s$/).waitFor();
-  await page.getByText(/^Cassandra: All 60 know after/).waitFor();
-  expect(await page.getByText('n3 crashes').count()).toBe(1);
-  await page.getByText('Share this run').click();
-  const download = page.waitForEvent('download');
-  await page.getByRole('button', { name: 'Scenario file (Cassandra)' }).click();
-  expect(readFileSync(await (await download).path(), 'utf8')).toContain('"push-pull"');
-});
-
 test('the keyboard plays, steps and selects', async (context) => {
   const page = await open(context, '#v1&nodes=30');
   await page.getByRole('button', { name: 'Pause' }).press('Enter');
@@ -174,82 +34,4 @@ test('the keyboard plays, steps and selects', async (context) => {
   await page.getByText(/^n0: /).first().waitFor();
   await page.getByRole('application').press('ArrowRight');
   expect(await page.getByLabel('Node', { exact: true }).inputValue()).not.toBe('0');
-});
-
-test('the end of the tour leads back to the own run', async (context) => {
-  const link = '#v1&preset=consul&nodes=60&loss=0.1&seed=7&do=crash:3@300';
-  const page = await open(context, link);
-  await page.getByRole('button', { name: 'Tour' }).click();
-  await page.waitForURL(/nodes=100&/);
-  await page.getByRole('button', { name: 'End the tour' }).click();
-  await page.waitForURL((url) => url.hash.startsWith(link));
-});
-
-test('the tour goes forward and back, on a phone and in Chinese', async (context) => {
-  const page = await open(context, '', { locale: 'zh-CN', viewport: { width: 360, height: 740 } });
-  await page.getByRole('button', { name: '五步导览' }).click();
-  for (const title of ['丢包', '故障', '怀疑与反驳', '网络分区与恢复']) {
-    await page.getByRole('button', { name: '下一步' }).click();
-    await page.getByRole('heading', { name: title, exact: true }).waitFor();
-  }
-  await page.getByRole('button', { name: '上一步' }).click();
-  await page.getByText('n7 暂停').waitFor();
-  const width = await page.evaluate('document.documentElement.scrollWidth');
-  expect(width).toBe(360);
-  expect(await accessibilityProblems(page)).toEqual([]);
-});
-
-test('up and down keep the column', async (context) => {
-  const page = await open(context, '#v1&nodes=100');
-  const node = page.getByLabel('Node', { exact: true });
-  await node.fill('47');
-  await node.press('Enter');
-  const mark = page.locator('.node-mark.selected');
-  const pressTwice = async (key: string) => {
-    for (let i = 0; i < 2; i++) await page.getByRole('application').press(key);
-    return mark.evaluate(({ style }: { style: { left: string; top: string } }) => [
-      style.left,
-      style.top,
-    ]);
-  };
-  const start = await pressTwice('ArrowDown');
-  const [left, top] = await pressTwice('ArrowUp');
-  expect(left).toBe(start[0]);
-  expect(top).not.toBe(start[1]);
-  expect(await pressTwice('ArrowDown')).toEqual(start);
-});
-
-test.for([1280, 360])(
-  'many faults do not enlarge the side card at %i px',
-  async (width, context) => {
-    const heights = [];
-    for (const length of [1, 30]) {
-      const faults = Array.from({ length }, (_, i) => `crash:1@${i + 1}`).join(',');
-      const viewport = { width, height: 800 };
-      const page = await open(context, `#v1&nodes=30&do=${faults}`, { viewport });
-      await page.getByText('In this run: all know').waitFor();
-      heights.push((await page.locator('.side').boundingBox())!.height);
-      await page.getByRole('button', { name: 'Remove' }).last().click();
-    }
-    expect(heights[1]).toBe(heights[0]);
-  },
-);
-
-test('a slow question shows progress, and a new one replaces it', async (context) => {
-  const page = await open(context, '#v1&question=members&preset=consul&nodes=500');
-  await page.getByText(/The first run is at \d+\.\d s/).waitFor();
-  await page.getByLabel('Number of agents').fill('10');
-  await page.getByRole('button', { name: 'Copy as comment' }).waitFor();
-  expect(await page.getByText('The first run is at').count()).toBe(0);
-});
-
-test('a comment names both answers, and says that they ignore added faults', async (context) => {
-  const page = await open(context, '#v1&nodes=20&rival=consul&do=partition:0-9@1');
-  for (const name of [/^hearsay: All 20/, /^Consul: All 20/]) await page.getByText(name).waitFor();
-  await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
-  await page.getByRole('button', { name: 'Copy as comment' }).click();
-  await page.getByRole('button', { name: 'Copied' }).waitFor();
-  expect(await page.evaluate('navigator.clipboard.readText()')).toMatch(
-    /^\/\/ hearsay: .*Without added faults.*\n\/\/ Consul: .*Without added faults.*\n\/\/ http/,
-  );
 });
