@@ -20,6 +20,7 @@ import {
   type BenchOptions,
   type Measurement,
 } from '../support/measurement.ts';
+import { entryStatement } from '../../src/features/state/signed-entries.ts';
 
 const NAME = 'api-17';
 const NODES = 100;
@@ -110,5 +111,5 @@ function signerOf(identity: Identity): Signer {
 function entry(version: number): Statement {
   const owner = bindNodeId(NAME, '0123456789abcdef');
   const value = { kind: 'bytes', bytes: new Uint8Array(100) } as const;
-  return { kind: 'entry', item: { type: 'state', owner, key: 'load', version, value, ageMs: 0 } };
+  return entryStatement({ type: 'state', owner, key: 'load', version, value, ageMs: 0 });
 }

@@ -1,37 +1,48 @@
 /// <reference lib="esnext.disposable" preserve="true" />
 import { checkTags } from '../membership/config.ts';
-import { checkTopic } from '../features/topics/published-event.ts';
 import type { Grant } from '../membership/identity/certificate.ts';
-import type { ResourceCounts } from './protocol/usage.ts';
-import type { RunOnceResult } from '../membership/events.ts';
+import type { ResourceCounts } from '../membership/usage.ts';
+import type { RunOnceResult } from '../features/run-once/env.ts';
 import type { Tags } from '../membership/members/member-info.ts';
 import type { Traced } from '../features/topics/trace/traced-events.ts';
 import type { ZoneSummary } from '../membership/zones/zones.ts';
 import type { Answers } from '../features/queries/api/answers.ts';
 import type { ClusterOptions, JoinRequest } from './options/join-cluster-options.ts';
 import type { Content } from '../features/kit/content.ts';
-import { DirectMessages, type MessageHandler, type SendOptions } from '../features/send/api.ts';
+import { SendApi, type MessageHandler, type SendOptions } from '../features/send/api.ts';
 import { Everywhere } from '../features/state/api/everywhere.ts';
 import { EventStream } from '../features/kit/event-stream.ts';
-import { largeBytesOf } from './events/event-translator.ts';
+import { largeBytesOf } from '../features/state/api/changes.ts';
 import type { Closed, ClusterEvent, ClusterEventType } from './events/events.ts';
 import type { ClusterCounters } from './node-instance.ts';
 import type { Listener } from './events/event-listeners.ts';
-import { InstanceManager } from './instance-manager.ts';
+import { Instances } from './instances.ts';
 import { LiveMembers } from '../membership/api/live-members.ts';
-import { SILENT } from '../core/logger.ts';
 import type { Member } from '../membership/api/member.ts';
 import { Members } from '../membership/api/members.ts';
 import type { Platform } from './platform.ts';
-import { Queries, type QueryHandler, type QueryOptions } from '../features/queries/api/queries.ts';
+import {
+  QueriesApi,
+  type QueryHandler,
+  type QueryOptions,
+} from '../features/queries/api/queries.ts';
 import { Ring, type RingOptions } from '../features/ring/api.ts';
-import { JobRunner, type RunOnceOptions } from '../features/run-once/api.ts';
+import { RunOnceApi, type RunOnceOptions } from '../features/run-once/api.ts';
 import { SharedMap } from '../features/state/api/shared-map.ts';
 import { MemberState, OwnState } from '../features/state/api/state.ts';
 import { Topic } from '../features/topics/api/topic.ts';
 import { collectTrace, type Trace } from '../features/topics/api/trace.ts';
 import { TopicListeners } from '../features/topics/api/topic-listeners.ts';
 import { WriteWaits } from '../features/state/api/write-waits.ts';
+import { withCaller } from '../membership/api/node-handle.ts';
+import { FeatureHandle } from '../features/kit/feature-handle.ts';
+import { queriesFeature } from '../features/queries/index.ts';
+import { runOnceFeature } from '../features/run-once/index.ts';
+import { sendFeature } from '../features/send/index.ts';
+import type { StateHandle } from '../features/state/api/key-value-view.ts';
+import { stateFeature } from '../features/state/index.ts';
+import { topicsFeature } from '../features/topics/index.ts';
+import type { TopicFeature } from '../features/topics/protocol.ts';
 
 /**
  * Node in a cluster. Gives access to members, events, shared state and queries.
@@ -49,34 +60,41 @@ export class Cluster implements AsyncDisposable {
   readonly map: SharedMap;
   /** Index over the state of all live members. */
   readonly everywhere: Everywhere;
-  readonly #instances: InstanceManager;
+  readonly #node: Instances;
   readonly #live: LiveMembers;
-  readonly #messages: DirectMessages;
-  readonly #jobs: JobRunner;
-  readonly #queries: Queries;
-  readonly #topics: TopicListeners;
+  readonly #send: SendApi;
+  readonly #runOnce: RunOnceApi;
+  readonly #queries: QueriesApi;
+  readonly #state: StateHandle;
+  readonly #topics: FeatureHandle<TopicFeature>;
+  readonly #topicListeners: TopicListeners;
 
   /** Does not open sockets yet; `join()` does. */
   constructor(platform: Platform, options: ClusterOptions) {
     checkTags(options.tags);
-    const { logger = SILENT, name } = options;
-    this.name = name;
-    this.#instances = new InstanceManager(platform, options);
-    this.#queries = new Queries(this.#instances, logger, platform.builtInAnswers);
-    this.#topics = new TopicListeners(this.#instances, logger);
-    this.#messages = new DirectMessages(this.#instances, logger);
-    this.#jobs = new JobRunner(this.#instances, logger);
-    this.#live = new LiveMembers(this.#instances, platform);
+    const node = new Instances(platform, options);
+    this.name = node.name;
+    this.#node = node;
+    this.#queries = new QueriesApi(
+      new FeatureHandle(node, queriesFeature),
+      platform.builtInAnswers,
+    );
+    this.#topics = new FeatureHandle(node, topicsFeature);
+    this.#topicListeners = new TopicListeners(this.#topics);
+    this.#send = new SendApi(new FeatureHandle(node, sendFeature), platform.builtInHandlers);
+    this.#runOnce = new RunOnceApi(new FeatureHandle(node, runOnceFeature));
+    this.#live = new LiveMembers(node);
     this.members = new Members(
-      () => this.#instances.last?.allMembers() ?? [],
-      (member) => this.#instances.last?.member(member),
-      () => this.#instances.last?.live ?? 0,
+      () => node.last?.allMembers() ?? [],
+      (member) => node.last?.member(member),
+      () => node.last?.live ?? 0,
       this.#live,
     );
-    const waits = new WriteWaits(this.#instances, platform);
-    this.state = new OwnState(this.#instances, name, waits);
-    this.map = new SharedMap(this.#instances, waits);
-    this.everywhere = new Everywhere(this.#instances, this.#live);
+    this.#state = new FeatureHandle(node, stateFeature);
+    const waits = new WriteWaits(this.#state);
+    this.state = new OwnState(this.#state, waits);
+    this.map = new SharedMap(this.#state, waits);
+    this.everywhere = new Everywhere(this.#state, this.#live);
   }
 
   /**
@@ -85,12 +103,12 @@ export class Cluster implements AsyncDisposable {
    * @throws HearsayError NOT_RUNNING before the first join
    */
   get self(): Member {
-    return this.#instances.lastInstance('self').self;
+    return this.#node.lastInstance('self').self;
   }
 
   /** Public key, role and period of validity of this node. Undefined without identities. */
   get identity(): Grant | undefined {
-    return this.#instances.last?.grant;
+    return this.#node.last?.grant;
   }
 
   /**
@@ -98,17 +116,17 @@ export class Cluster implements AsyncDisposable {
    * without the option `zones`.
    */
   get zones(): readonly ZoneSummary[] | undefined {
-    return this.#instances.last?.zones;
+    return this.#node.last?.zones;
   }
 
   /** Returns the state of a member. It is empty if the member is unknown. */
   stateOf(member: string | Pick<Member, 'name'>): MemberState {
-    return new MemberState(this.#instances, typeof member === 'string' ? member : member.name);
+    return new MemberState(this.#state, typeof member === 'string' ? member : member.name);
   }
 
   /** Phase of this node. Most methods need `running`; `setTags` also works while `joining`. */
   get phase(): 'joining' | 'running' | 'leaving' | 'stopped' {
-    return this.#instances.phase;
+    return this.#node.phase;
   }
 
   /**
@@ -118,7 +136,7 @@ export class Cluster implements AsyncDisposable {
    * @throws HearsayError NOT_RUNNING before the first join
    */
   get health(): number {
-    return this.#instances.lastInstance('health').health;
+    return this.#node.lastInstance('health').health;
   }
 
   /**
@@ -127,7 +145,7 @@ export class Cluster implements AsyncDisposable {
    * @throws HearsayError NOT_RUNNING before the first join
    */
   get load(): ResourceCounts {
-    return this.#instances.lastInstance('load').load;
+    return this.#node.lastInstance('load').load;
   }
 
   /**
@@ -136,7 +154,7 @@ export class Cluster implements AsyncDisposable {
    * @throws HearsayError NOT_RUNNING before the first join
    */
   counters(): ClusterCounters {
-    return this.#instances.lastInstance('counters').counters;
+    return this.#node.lastInstance('counters').counters;
   }
 
   /**
@@ -145,7 +163,7 @@ export class Cluster implements AsyncDisposable {
    * @throws HearsayError NOT_RUNNING before the first join
    */
   get checksum(): number {
-    return this.#instances.lastInstance('checksum').checksum;
+    return this.#node.lastInstance('checksum').checksum;
   }
 
   /**
@@ -154,12 +172,12 @@ export class Cluster implements AsyncDisposable {
    * @throws HearsayError NOT_RUNNING
    */
   get wallMs(): number {
-    return this.#instances.command('wallMs', (_, env) => Math.floor(env.wallMs));
+    return this.#node.command('wallMs', (_, env) => Math.floor(env.wallMs));
   }
 
   /** Resolves when the node has left or stopped and its sockets are closed. Never rejects. */
   get closed(): Promise<Closed> {
-    return this.#instances.wrapPromise(this.#instances.closed);
+    return this.#node.wrapPromise(this.#node.closed);
   }
 
   /**
@@ -167,24 +185,24 @@ export class Cluster implements AsyncDisposable {
    * left. `joinCluster` waits for that, but not longer than `joinTimeoutMs`. Never rejects.
    */
   get synced(): Promise<void> {
-    return this.#instances.wrapPromise(this.#instances.synced);
+    return this.#node.wrapPromise(this.#node.synced);
   }
 
   /** Adds a listener for one type of event. It may call any method, also `leave()`. */
   on<T extends ClusterEventType>(type: T, listener: Listener<T>): this {
-    this.#instances.listeners.add(type, listener, false);
+    this.#node.listeners.add(type, listener, false);
     return this;
   }
 
   /** Adds a listener that is removed after the first event. */
   once<T extends ClusterEventType>(type: T, listener: Listener<T>): this {
-    this.#instances.listeners.add(type, listener, true);
+    this.#node.listeners.add(type, listener, true);
     return this;
   }
 
   /** Removes a listener. */
   off<T extends ClusterEventType>(type: T, listener: Listener<T>): this {
-    this.#instances.listeners.remove(type, listener);
+    this.#node.listeners.remove(type, listener);
     return this;
   }
 
@@ -195,28 +213,31 @@ export class Cluster implements AsyncDisposable {
    * @throws HearsayError NOT_RUNNING
    */
   events(options: { readonly bufferMax?: number } = {}): EventStream<ClusterEvent> {
-    const onEnd = this.#instances.listenToAll('events', (event) => {
+    this.#node.warnOfOptions('events', options, ['bufferMax']);
+    const onEnd = this.#node.listenToAll('events', (event) => {
       stream.push(event);
       if (event.type === 'closed') stream.end();
     });
     const stream = new EventStream<ClusterEvent>({
       bufferMax: options.bufferMax ?? EVENTS_MAX,
       bytesOf: largeBytesOf,
-      wrapPromise: this.#instances.wrapPromise,
+      wrapPromise: this.#node.wrapPromise,
       onEnd,
     });
     return stream;
   }
 
   /**
-   * Joins the cluster again after `leave()`, and resolves after the first push-pull with a member.
-   * If the node is running, contacts the given seeds and resolves when it knows a member there.
+   * Joins the cluster again after `leave()`. Resolves when this node has the member list and,
+   * unless the timeout ends first, the state and the map. If the node is running, contacts the
+   * given seeds and resolves when it knows a member there.
    *
    * @throws HearsayError JOIN_TIMEOUT, NAME_TAKEN, STREAM_BLOCKED, WRONG_CLUSTER, WRONG_KEY,
    * IDENTITY_REFUSED, ABORTED, PORT_IN_USE or ADDRESS_UNAVAILABLE
    */
   join(request: JoinRequest = {}): Promise<void> {
-    return this.#instances.wrapPromise(this.#instances.join(request));
+    this.#node.warnOfOptions('join', request, JOIN_OPTIONS);
+    return this.#node.wrapPromise(withCaller(this.#node.join(request)));
   }
 
   /**
@@ -227,7 +248,7 @@ export class Cluster implements AsyncDisposable {
    */
   leave(): Promise<void & Closed> {
     // `void` keeps programs valid that return this promise as `Promise<void>`.
-    return this.#instances.wrapPromise(this.#instances.leave()) as Promise<void & Closed>;
+    return this.#node.wrapPromise(this.#node.leave()) as Promise<void & Closed>;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -240,7 +261,7 @@ export class Cluster implements AsyncDisposable {
    * @throws HearsayError TAGS_TOO_LARGE, BAD_OPTION, NOT_RUNNING
    */
   setTags(tags: Tags): void {
-    this.#instances.setTags(tags);
+    this.#node.setTags(tags);
     this.#live.handleEvent('member-updated');
   }
 
@@ -251,7 +272,7 @@ export class Cluster implements AsyncDisposable {
    * @throws HearsayError NOT_RUNNING, NOT_PERMITTED or BAD_IDENTITY
    */
   evict(name: string): boolean {
-    return this.#instances.command('evict', (protocol, env) => protocol.evict(env, name));
+    return this.#node.command('evict', (protocol, env) => protocol.evict(env, name));
   }
 
   /**
@@ -292,8 +313,8 @@ export class Cluster implements AsyncDisposable {
     payload?: unknown,
     options: SendOptions = {},
   ): Promise<R> {
-    const result = this.#messages.send(member, name, payload, options);
-    return this.#instances.wrapPromise(result as Promise<R>);
+    const result = this.#send.send(member, name, payload, options);
+    return this.#node.wrapPromise(withCaller(result as Promise<R>));
   }
 
   /**
@@ -302,7 +323,7 @@ export class Cluster implements AsyncDisposable {
    * @throws UsageError HANDLER_TAKEN or BAD_OPTION
    */
   receive<T = Content | undefined>(name: string, handler: MessageHandler<T>): () => void {
-    return this.#messages.addHandler(name, handler as MessageHandler<unknown>);
+    return this.#send.addHandler(name, handler as MessageHandler<unknown>);
   }
 
   /**
@@ -315,7 +336,7 @@ export class Cluster implements AsyncDisposable {
    * @param key names one run of a job, such as `report/2026-03-01`; 1 to 256 bytes
    */
   runOnce(key: string, options: RunOnceOptions, run: () => unknown): Promise<RunOnceResult> {
-    return this.#instances.wrapPromise(this.#jobs.runOnce(key, options, run));
+    return this.#node.wrapPromise(this.#runOnce.runOnce(key, options, run));
   }
 
   /**
@@ -334,8 +355,7 @@ export class Cluster implements AsyncDisposable {
    * @throws UsageError BAD_TOPIC
    */
   topic<T = Content>(name: string): Topic<T> {
-    checkTopic(name);
-    return new Topic<T>(name, this.#topics, this.#instances.wrapPromise);
+    return new Topic<T>(name, this.#topics, this.#topicListeners);
   }
 
   /**
@@ -344,23 +364,21 @@ export class Cluster implements AsyncDisposable {
    * @throws HearsayError NOT_RUNNING
    */
   traced(): Traced[] {
-    return this.#instances.command('traced', ({ topics }) => topics.tracedEvents());
+    return this.#topics.command('traced', (topics) => topics.tracedEvents());
   }
 
   /**
    * Asks all members how a traced event reached them. Resolves when all have answered, or after
    * `timeoutMs` (default: 5,000). Rejects with NOT_RUNNING.
    */
-  trace(
-    traced: Traced,
-    { timeoutMs = 5000 }: { readonly timeoutMs?: number } = {},
-  ): Promise<Trace> {
-    const sendQuery = this.query.bind(this);
-    return this.#instances.wrapPromise(
-      collectTrace(traced, [...this.members.all()], sendQuery, timeoutMs),
-    );
+  trace(traced: Traced, options: { readonly timeoutMs?: number } = {}): Promise<Trace> {
+    this.#node.warnOfOptions('trace', options, ['timeoutMs']);
+    const query = (name: string, payload: Uint8Array): Answers =>
+      this.query(name, payload, { timeoutMs: options.timeoutMs });
+    return this.#node.wrapPromise(collectTrace(traced, this.members.all(), query));
   }
 }
 
+const JOIN_OPTIONS = ['seeds', 'timeoutMs', 'retry', 'keepSeeds', 'signal'];
 /** Some 300 bytes each. */
 const EVENTS_MAX = 1024;

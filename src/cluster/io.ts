@@ -1,6 +1,6 @@
 import type { Cluster } from './cluster.ts';
 import type { JoinClusterOptions } from './options/join-cluster-options.ts';
-import type { AbortSignalLike } from './platform.ts';
+import type { AbortSignalLike } from '../membership/api/node-handle.ts';
 
 /** AbortSignal type of the platform, so that it can be passed to `fetch`. */
 export type Signal = typeof globalThis extends { AbortSignal: { prototype: infer Own } }

@@ -1,15 +1,22 @@
-import { HearsayError, type Address, type HostCounters, type HostEvent } from '../core/index.ts';
+import {
+  notRunningError,
+  withStackOf,
+  type Address,
+  type HostCounters,
+  type HostEvent,
+} from '../core/index.ts';
 import type { ResourceUsage } from '../core/index.ts';
 import type { ProtocolCounters } from '../membership/counters.ts';
 import type { Grant } from '../membership/identity/certificate.ts';
-import type { HearsayEvent, Undelivered, Member as Snapshot } from '../membership/events.ts';
+import type { HearsayEvent, HearsayEnv } from './protocol/features.ts';
+import type { Undelivered, Member as Snapshot } from '../membership/events.ts';
 import type { HearsayProtocol } from './protocol/protocol.ts';
 import type { ZoneSummary } from '../membership/zones/zones.ts';
-import type { StateFeature } from '../features/state/protocol.ts';
-import type { ResourceCounts } from './protocol/usage.ts';
+import type { ResourceCounts } from '../membership/usage.ts';
 import type { Closed } from './events/events.ts';
 import { publicMember, type Member } from '../membership/api/member.ts';
-import type { HearsayEnv, HearsayHost, Platform } from './platform.ts';
+import type { HearsayHost, Platform } from './platform.ts';
+import type { EventRouter, NodeEvent } from '../membership/api/node-handle.ts';
 
 /**
  * One instance of the node, from open sockets to closed ones. Its last member list and counters
@@ -20,20 +27,21 @@ export class NodeInstance {
   readonly closed: Promise<Closed>;
   /** Resolves when state and map of the cluster have arrived, or the instance has ended. */
   readonly synced: Promise<void>;
-  readonly #host: HearsayHost;
+  /** Gets the events of protocol and host, once the node has adopted this instance. */
+  router: EventRouter<HearsayEvent | NodeEvent> | undefined;
+  readonly host: HearsayHost;
   readonly #platform: Platform;
-  readonly #protocol: HearsayProtocol;
+  readonly protocol: HearsayProtocol;
   /** Set when the instance has ended. */
   #finalSnapshot: InstanceSnapshot | undefined;
-  readonly #endListeners = new Set<() => void>();
   #isLeaving = false;
   #resolveClosed: (closed: Closed) => void = () => {};
   #resolveSynced: () => void = () => {};
 
   constructor(host: HearsayHost, platform: Platform) {
-    this.#host = host;
+    this.host = host;
     this.#platform = platform;
-    this.#protocol = host.protocol;
+    this.protocol = host.protocol;
     this.closed = new Promise((resolve) => {
       this.#resolveClosed = resolve;
     });
@@ -50,6 +58,7 @@ export class NodeInstance {
           ...(undelivered && { undelivered }),
         });
       if (event.type === 'failed') this.#handleEnd({ reason: 'failed', error: event.error });
+      this.router?.dispatch(event);
     });
   }
 
@@ -58,26 +67,19 @@ export class NodeInstance {
     return this.#isLeaving ? 'leaving' : 'running';
   }
 
-  /** Adds a listener for the events of protocol and host. Returns a function that removes it. */
+  /** Adds a listener for all events, during a join. Returns a function that removes it. */
   listen(listener: (event: HearsayEvent | HostEvent) => void): () => void {
-    return this.#host.on(listener);
-  }
-
-  /** Calls `listener` when this instance ends. Returns a function that removes it. */
-  onEnd(listener: () => void): () => void {
-    this.#endListeners.add(listener);
-    return () => this.#endListeners.delete(listener);
-  }
-
-  /** Runs a command that completes earlier work, also while this node is leaving. */
-  commandUnlessStopped(run: (protocol: HearsayProtocol, env: HearsayEnv) => void): void {
-    if (this.phase !== 'stopped') this.#host.call(run);
+    return this.host.on(listener);
   }
 
   /** @throws HearsayError NOT_RUNNING */
   command<R>(what: string, run: (protocol: HearsayProtocol, env: HearsayEnv) => R): R {
     if (this.phase !== 'running') throw notRunningError(what);
-    return this.#host.call(run);
+    try {
+      return this.host.call(run);
+    } catch (error) {
+      throw withStackOf(new Error(), error);
+    }
   }
 
   /** Hands data over for up to `timeoutMs`, informs the other members, and closes the sockets. */
@@ -85,7 +87,7 @@ export class NodeInstance {
     if (this.phase === 'running') {
       this.#isLeaving = true;
       try {
-        this.#host.call((protocol, env) => protocol.leave(env, timeoutMs));
+        this.host.call((protocol, env) => protocol.leave(env, timeoutMs));
       } catch {
         this.#handleEnd({ reason: 'left' }); // The host has stopped already.
       }
@@ -105,48 +107,43 @@ export class NodeInstance {
 
   /** Number of live members. */
   get live(): number {
-    return this.#finalSnapshot?.live ?? this.#protocol.live;
+    return this.#finalSnapshot?.live ?? this.protocol.live;
   }
 
   member(name: string): Member | undefined {
     if (this.#finalSnapshot !== undefined) return this.#finalSnapshot.members.get(name);
-    const member = this.#protocol.member(name);
+    const member = this.protocol.member(name);
     return member && this.#publicMember(member);
   }
 
   get self(): Member {
-    return this.#finalSnapshot?.self ?? publicMember(this.#protocol.self);
+    return this.#finalSnapshot?.self ?? publicMember(this.protocol.self);
   }
 
   get grant(): Grant | undefined {
-    return this.#protocol.grant;
+    return this.protocol.grant;
   }
 
   get zones(): ZoneSummary[] | undefined {
-    return this.#finalSnapshot?.zones ?? this.#protocol.zones;
+    return this.#finalSnapshot?.zones ?? this.protocol.zones;
   }
 
   get checksum(): number {
-    return this.#finalSnapshot?.checksum ?? this.#protocol.checksum();
+    return this.#finalSnapshot?.checksum ?? this.protocol.checksum();
   }
 
   get health(): number {
-    return this.#finalSnapshot?.health ?? this.#protocol.health;
+    return this.#finalSnapshot?.health ?? this.protocol.health;
   }
 
   get counters(): ClusterCounters {
-    const { counts, health } = this.#finalSnapshot ?? this.#protocol;
-    const resources = this.#finalSnapshot?.resources ?? this.#protocol.holdings();
-    return { health, protocol: counts, resources, host: this.#host.counters };
+    const { counts, health } = this.#finalSnapshot ?? this.protocol;
+    const resources = this.#finalSnapshot?.resources ?? this.protocol.holdings();
+    return { health, protocol: counts, resources, host: this.host.counters };
   }
 
   get load(): ResourceCounts {
-    return this.#finalSnapshot?.load ?? this.#protocol.load;
-  }
-
-  /** Own state and the shared map. */
-  get data(): StateFeature {
-    return this.#protocol.data;
+    return this.#finalSnapshot?.load ?? this.protocol.load;
   }
 
   /** Addresses of the other live members. */
@@ -160,11 +157,11 @@ export class NodeInstance {
   }
 
   *#currentMembers(): Generator<Member> {
-    for (const member of this.#protocol.allMembers()) yield this.#publicMember(member);
+    for (const member of this.protocol.allMembers()) yield this.#publicMember(member);
   }
 
   #publicMember(member: Snapshot): Member {
-    return publicMember(member, this.#protocol.lastProbeOf(member.name));
+    return publicMember(member, this.protocol.lastProbeOf(member.name));
   }
 
   #handleEnd(closed: Closed): void {
@@ -172,17 +169,17 @@ export class NodeInstance {
     this.#resolveSynced();
     const members = new Map([...this.#currentMembers()].map((member) => [member.name, member]));
     const { self, live, checksum, health, load, zones } = this;
-    const { counts } = this.#protocol;
-    const resources = this.#protocol.holdings();
+    const { counts } = this.protocol;
+    const resources = this.protocol.holdings();
     this.#finalSnapshot = { members, self, live, checksum, health, load, counts, resources, zones };
-    for (const listener of this.#endListeners) listener();
+    this.router?.dispatch({ type: 'instance-ended' });
     void this.#stopHost(closed);
   }
 
   async #stopHost(closed: Closed): Promise<void> {
     await Promise.resolve(); // The other listeners of this event come first.
     try {
-      await this.#host.stop();
+      await this.host.stop();
     } catch {
       // The socket was closed before.
     }
@@ -197,11 +194,6 @@ function withoutSaved({ undelivered, ...closed }: Closed): Closed {
   return events === 0
     ? closed
     : { ...closed, undelivered: { events, tags: false, state: [], map: [] } };
-}
-
-export function notRunningError(what: string): HearsayError {
-  const text = `${what}: this node has left or stopped: call join() first`;
-  return new HearsayError('NOT_RUNNING', text);
 }
 
 function closedReason(reason: string): Closed['reason'] {

@@ -1,16 +1,16 @@
 import type { Address, Host } from '../core/index.ts';
-import type { HearsayEvent } from '../membership/events.ts';
-import type { HearsayMessage } from '../membership/messages.ts';
+import type { HearsayEvent, HearsayMessage } from './protocol/features.ts';
 import type { HearsayProtocol } from './protocol/protocol.ts';
 import type { Tags } from '../membership/members/member-info.ts';
+import type { BuiltInAnswers } from '../features/queries/api/queries.ts';
+import type { BuiltInHandlers } from '../features/send/api.ts';
+import type { WrapPromise } from '../membership/api/node-handle.ts';
 
 /** Runs one instance of the hearsay protocol. */
 export interface HearsayHost extends Host<HearsayProtocol, HearsayMessage, HearsayEvent> {
   /** For reading. */
   readonly protocol: HearsayProtocol;
 }
-
-export type { HearsayEnv } from './protocol/env.ts';
 
 /** Start values of a new instance of the node. */
 export interface NodeInstanceOptions {
@@ -26,9 +26,6 @@ export interface ResolvedSeeds {
   readonly addresses: readonly Address[];
   readonly unresolved: readonly { readonly seed: string; readonly why: string }[];
 }
-
-/** Converts a promise of this library into the one that the program gets. */
-export type WrapPromise = <T>(promise: Promise<T>) => Promise<T>;
 
 /** Sockets, DNS and timers for the API. A simulated world has its own implementation. */
 export interface Platform {
@@ -57,21 +54,12 @@ export interface Platform {
   readonly syncDisk?: (() => Promise<void>) | undefined;
   /** Answers queries with a reserved name, such as `hearsay:keys`. */
   readonly builtInAnswers?: BuiltInAnswers;
+  /** The same for messages. */
+  readonly builtInHandlers?: BuiltInHandlers;
   /** In a simulation, returns promises that reject if the simulation is not running. */
   readonly wrapPromise?: WrapPromise;
+  /** Shows a warning about wrong use, if the node has no logger. */
+  readonly warn?: (text: string) => void;
   /** Calls `callback` after a delay. Returns a function that cancels this. */
   after(delayMs: number, callback: () => void): () => void;
 }
-
-/** Part of the standard AbortSignal that this library uses. */
-export interface AbortSignalLike {
-  readonly aborted: boolean;
-  readonly reason?: unknown;
-  addEventListener(type: 'abort', listener: () => void): void;
-  removeEventListener(type: 'abort', listener: () => void): void;
-}
-
-/** Answers by the name of the query. */
-export type BuiltInAnswers = Readonly<
-  Record<string, (query: { readonly payload: unknown }) => unknown>
->;

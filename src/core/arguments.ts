@@ -14,6 +14,13 @@ export function checkName(what: string, name: unknown, bytesMax: number): void {
   if (bytes < 1 || bytes > bytesMax) throw badArgument(what, `give text of 1 to ${bytesMax} bytes`);
 }
 
+/** @throws UsageError KEY_UNUSABLE if a JavaScript program gives another type than string */
+export function checkText(what: string, key: unknown): void {
+  if (typeof key === 'string') return;
+  const type = key === null ? 'null' : typeof key;
+  throw new UsageError('KEY_UNUSABLE', `${what}: give a string, not ${type}`);
+}
+
 export function checkFunction(what: string, value: unknown): void {
   if (typeof value !== 'function') throw badArgument(what, `give a function, not ${shown(value)}`);
 }
@@ -30,12 +37,15 @@ export function checkTimeout(what: string, ms: unknown): void {
 
 /** Refuses unknown options, because a misspelled one would silently drop a guarantee. */
 export function checkOptionNames(what: string, options: unknown, known: readonly string[]): void {
-  const list = known.join(', ');
-  if (!isObject(options)) {
-    throw badArgument(what, `give the options as an object: { ${list} }`);
-  }
+  const problem = optionProblem(options, known);
+  if (problem !== undefined) throw badArgument(what, problem);
+}
+
+/** Says what is wrong with the names of the options, if anything. */
+export function optionProblem(options: unknown, known: readonly string[]): string | undefined {
+  if (!isObject(options)) return `give the options as an object: { ${known.join(', ')} }`;
   const unknown = Object.keys(options).find((name) => !known.includes(name));
-  if (unknown !== undefined) throw badArgument(what, `unknown option ${unknown}: use ${list}`);
+  return unknown === undefined ? undefined : `unknown option ${unknown}: use ${known.join(', ')}`;
 }
 
 export function isObject(value: unknown): value is object {

@@ -82,6 +82,21 @@ export class UsageError extends HearsayError {
   override readonly name: string = 'UsageError';
 }
 
+/**
+ * Gives a HearsayError the stack of `site`. Its own stack has no frame of the application, if a
+ * timer or a message has caused it, or if it comes from deep inside the protocol.
+ */
+export function withStackOf(site: Error, error: unknown): unknown {
+  if (!(error instanceof HearsayError)) return error;
+  error.stack = site.stack?.replace(/^.*/, () => `${error.name}: ${error.message}`) ?? '';
+  return error;
+}
+
+export function notRunningError(what: string): HearsayError {
+  const text = `${what}: this node has left or stopped: call join() first`;
+  return new HearsayError('NOT_RUNNING', text);
+}
+
 /** Bug in this library, never in the calling code or the network. */
 export class InvariantError extends Error {
   override readonly name: string = 'InvariantError';

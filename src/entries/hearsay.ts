@@ -4,8 +4,10 @@ import type { ProbeFailure } from '../membership/members/accusation.ts';
 
 export { Cluster } from '../cluster/cluster.ts';
 export { Members } from '../membership/api/members.ts';
-export { MemberState, OwnState, type StateChange } from '../features/state/api/state.ts';
-export { SharedMap, type MapChange } from '../features/state/api/shared-map.ts';
+export { MemberState, OwnState } from '../features/state/api/state.ts';
+export { type StateChange } from '../features/state/api/changes.ts';
+export { SharedMap } from '../features/state/api/shared-map.ts';
+export { type MapChange } from '../features/state/api/changes.ts';
 export type {
   Closed,
   ClusterEvent,
@@ -57,7 +59,8 @@ export type { Address, NodeId } from '../core/contract/identity.ts';
 export type { HostCounters, MessageCounts } from '../core/contract/host-counters.ts';
 export type { Status } from '../core/contract/membership.ts';
 export type { Accusation, ProbeFailure } from '../membership/members/accusation.ts';
-export type { AskedHelper, ProbePath, RunOnceResult, Undelivered } from '../membership/events.ts';
+export type { AskedHelper, ProbePath, Undelivered } from '../membership/events.ts';
+export type { RunOnceResult } from '../features/run-once/env.ts';
 export type { ProtocolCounters } from '../membership/counters.ts';
 export type { Preset } from '../membership/config.ts';
 export type { ProbeRecord } from '../membership/probing/probe-records.ts';

@@ -1,4 +1,5 @@
 import { isIP } from 'node:net';
+import type { BuiltInHandlers } from '../features/send/api.ts';
 import { Cluster } from '../cluster/cluster.ts';
 import { PORT_DEFAULT } from '../cluster/options/join-cluster-options.ts';
 import type {
@@ -10,8 +11,8 @@ import type {
   NodeInstanceOptions,
   Platform,
   ResolvedSeeds,
-  BuiltInAnswers,
 } from '../cluster/platform.ts';
+import type { BuiltInAnswers } from '../features/queries/api/queries.ts';
 import { KEYS_QUERY, NO_ENCRYPTION, type Keyring } from '../core/transport/keyring.ts';
 import {
   HearsayError,
@@ -29,9 +30,8 @@ import type { Address, LogRecord } from '../core/index.ts';
 import { hearsay } from '../cluster/protocol/index.ts';
 import { hearsayConfig } from '../membership/config.ts';
 import { isFeatureRecord } from '../membership/saved-records.ts';
-import type { HearsayMessage } from '../membership/messages.ts';
+import type { HearsayMessage, HearsayEvent } from '../cluster/protocol/features.ts';
 import type { Grant } from '../membership/identity/certificate.ts';
-import type { HearsayEvent } from '../membership/events.ts';
 import type { HearsayProtocol } from '../cluster/protocol/protocol.ts';
 import { Counters } from './net/counters.ts';
 import { Impairments } from './net/impairments.ts';
@@ -72,6 +72,7 @@ export class LiveCluster implements Platform {
   readonly keys: Keys;
   readonly #keyring: Keyring<NodeKey>;
   readonly builtInAnswers: BuiltInAnswers;
+  readonly builtInHandlers: BuiltInHandlers;
   readonly credentials: Credentials;
   /** Host of the running instance, or of the last one. */
   #host: LiveHost | undefined;
@@ -96,6 +97,7 @@ export class LiveCluster implements Platform {
       logTrustChange(options.logger, change);
     });
     this.builtInAnswers = { ...answers, [KEYS_QUERY]: () => this.#keyring.fingerprints() };
+    this.builtInHandlers = { [ROTATION_MESSAGE]: (message) => participant.handleMessage(message) };
     this.cluster = new Cluster(this, options);
     const participant = new RotationParticipant({
       cluster: this.cluster,
@@ -103,7 +105,6 @@ export class LiveCluster implements Platform {
       logger: options.logger,
       mayRotate: (name) => !options.identity || this.#mayEvict(name),
     });
-    this.cluster.receive(ROTATION_MESSAGE, (message) => participant.handleMessage(message));
     if (options.identity !== undefined) {
       this.cluster.on('member-failed', ({ member }) => {
         logExpiry(options.logger, member, this.grantOf(member.name));
@@ -111,6 +112,8 @@ export class LiveCluster implements Platform {
     }
     liveClusters.set(this.cluster, this);
   }
+
+  readonly warn = (text: string): void => process.emitWarning(text, 'HearsayWarning');
 
   /** Role and period of validity of a member. Undefined without identities. */
   grantOf(name: string): Grant | undefined {

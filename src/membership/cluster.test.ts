@@ -5,8 +5,7 @@ import { Simulation, type SimHost } from '../entries/sim.ts';
 import { addressOf } from '../sim/simulation.ts';
 import { hearsay } from '../cluster/protocol/index.ts';
 import { hearsayConfig, type HearsayConfig } from './config.ts';
-import type { HearsayEvent } from './events.ts';
-import type { HearsayMessage } from './messages.ts';
+import type { HearsayEvent, HearsayMessage } from '../cluster/protocol/features.ts';
 import type { HearsayProtocol } from '../cluster/protocol/protocol.ts';
 
 type Node = SimHost<HearsayProtocol, HearsayMessage, HearsayEvent>;

@@ -1,6 +1,6 @@
 import type { ProbeFailure } from './members/accusation.ts';
 import type { DurationCounts } from '../core/index.ts';
-import type { HearsayEvent } from './events.ts';
+import type { MembershipEvent } from './events.ts';
 
 /** Counters of the membership protocol since the start of this instance. */
 export interface ProtocolCounters {
@@ -99,7 +99,7 @@ export function newRareCounters() {
   };
 }
 
-export function countEvent(counters: RareCounters, event: HearsayEvent): void {
+export function countEvent(counters: RareCounters, event: MembershipEvent): void {
   if (event.type === 'member-suspected') {
     if (event.path === undefined) counters.suspicions.heard++;
     else counters.suspicions.raised++;

@@ -2,32 +2,17 @@ import type { ProbeFailure } from './members/accusation.ts';
 import type { MemberUpdate, Streams, MemberInfo } from './members/member-info.ts';
 import type { Peer } from '../core/index.ts';
 import type { MemberDigestMessage } from './wire/digest-codec.ts';
-import type { StateMessage } from '../features/state/messages.ts';
-import type { QueryMessage } from '../features/queries/messages.ts';
-import type { ChunkMessage } from '../features/state/large-values/messages.ts';
-import type { TopicMessage } from '../features/topics/messages.ts';
-import type { DirectMessage } from '../features/send/messages.ts';
-import type { ReplicaMessage } from '../features/state/replicas/messages.ts';
-import type { VoteMessage } from '../features/run-once/messages.ts';
 import type { IdentityMessage } from './identity/identity-messages.ts';
 
-export type HearsayMessage =
-  | MembershipMessage
-  | MemberDigestMessage
-  | FeatureMessage
-  | IdentityMessage;
+/** Any message, also one of a feature. */
+export interface Message {
+  readonly type: string;
+}
+
+/** The messages that a node without features understands. */
+export type BaseMessage = MembershipMessage | MemberDigestMessage | IdentityMessage;
 
 export type MembershipMessage = PacketMessage | StreamMessage;
-
-/** Messages of the features. */
-export type FeatureMessage =
-  | StateMessage
-  | QueryMessage
-  | TopicMessage
-  | ChunkMessage
-  | ReplicaMessage
-  | DirectMessage
-  | VoteMessage;
 
 /** Sent by `send`: one packet, filled up with member updates. */
 export type PacketMessage = Ping | Ack | PingRequest | Nack | Gossip | PushPullRequest;

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { LargeCluster } from '../../test/membership/large-cluster.ts';
 import { hearsayAdapter } from '../lab/systems/hearsay.ts';
 import { addressOf } from '../entries/sim.ts';
-import type { HearsayMessage } from './messages.ts';
+import type { HearsayMessage } from '../cluster/protocol/features.ts';
 
 function pushPullsIn90s({ simulation, running }: LargeCluster): number {
   const sum = () => running.reduce((all, { protocol }) => all + protocol.counts.exchanges.asked, 0);

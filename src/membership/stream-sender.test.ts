@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import { RecordingEnv, type Peer } from '../core/index.ts';
-import type { HearsayEvent } from './events.ts';
-import type { HearsayMessage } from './messages.ts';
+import type { HearsayEvent, HearsayMessage } from '../cluster/protocol/features.ts';
 import { StreamSender } from './stream-sender.ts';
 import { preparedPages } from './wire/pages.ts';
 

@@ -3,8 +3,8 @@
  * has left this node. So a long answer takes little memory and delays no other message.
  */
 import type { Peer } from '../core/index.ts';
-import type { HearsayEnv } from '../cluster/protocol/env.ts';
-import type { HearsayMessage } from './messages.ts';
+import type { MembershipEnv } from './env.ts';
+import type { Message } from './messages.ts';
 import type { Pages } from './wire/pages.ts';
 import { Timer } from './timers.ts';
 
@@ -18,12 +18,12 @@ export class StreamSender {
   }
 
   /** True while an answer with messages of this type is on its way to the peer. */
-  isSending(to: Peer, type: HearsayMessage['type']): boolean {
+  isSending(to: Peer, type: string): boolean {
     return this.waitingCount(to, type) > 0;
   }
 
   /** Number of unfinished answers to the peer with messages of this type. */
-  waitingCount(to: Peer, type: HearsayMessage['type']): number {
+  waitingCount(to: Peer, type: string): number {
     const answers = this.#queues?.get(to)?.answers ?? [];
     return answers.filter((answer) => answer.type === type).length;
   }
@@ -34,12 +34,12 @@ export class StreamSender {
    * @param type type of its messages
    * @param onDone called with the last page; messages sent then arrive after it
    */
-  send(
-    env: HearsayEnv,
+  send<M extends Message>(
+    env: MembershipEnv<M>,
     to: Peer,
-    type: HearsayMessage['type'],
-    pages: Pages<HearsayMessage>,
-    onDone?: (env: HearsayEnv) => void,
+    type: M['type'],
+    pages: Pages<M>,
+    onDone?: (env: MembershipEnv<M>) => void,
   ): void {
     const known = this.#queues?.get(to);
     const queue = known ?? { token: this.#nextSeq(), answers: [] };
@@ -53,7 +53,7 @@ export class StreamSender {
   }
 
   /** Sends the next page to a peer, because the page before has left this node. */
-  handlePageSent(env: HearsayEnv, token: number): void {
+  handlePageSent(env: MembershipEnv, token: number): void {
     for (const [to, queue] of this.#queues ?? []) {
       if (queue.token !== token) continue;
       if (queue.answers.length > 0) this.#sendPage(env, to, queue);
@@ -63,11 +63,11 @@ export class StreamSender {
   }
 
   /** Drops the answers to a peer after a failed send, because their pages would have a gap. */
-  handleSendFailure(env: HearsayEnv, peer: Peer, token: number): void {
+  handleSendFailure(env: MembershipEnv, peer: Peer, token: number): void {
     if (this.#queues?.get(peer)?.token === token) this.#delete(env, peer);
   }
 
-  #sendPage(env: HearsayEnv, to: Peer, { answers, token }: SendQueue): void {
+  #sendPage(env: MembershipEnv<Message>, to: Peer, { answers, token }: SendQueue): void {
     const answer = answers.shift()!;
     env.sendReliably(to, answer.pages.next(env.now), token, 'bulk');
     if (answer.pages.isDone) answer.onDone?.(env);
@@ -75,7 +75,7 @@ export class StreamSender {
     env.afterSent(to, 'bulk', Timer.PageSent, token);
   }
 
-  #delete(env: HearsayEnv, to: Peer): void {
+  #delete(env: MembershipEnv, to: Peer): void {
     this.#queues?.delete(to);
     env.forget(to);
   }
@@ -88,8 +88,8 @@ interface SendQueue {
   /** Token of all pages to this peer. */
   readonly token: number;
   readonly answers: {
-    readonly type: HearsayMessage['type'];
-    readonly pages: Pages<HearsayMessage>;
-    readonly onDone: ((env: HearsayEnv) => void) | undefined;
+    readonly type: string;
+    readonly pages: Pages<Message>;
+    readonly onDone: ((env: MembershipEnv<Message>) => void) | undefined;
   }[];
 }

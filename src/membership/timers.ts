@@ -41,51 +41,6 @@ export const Timer = {
   /** Saves the time, because this node has run long enough for a sync. */
   SaveTime: 19,
 
-  /** Sends recent entries to a few members. */
-  StateGossip: 20,
-  /** Compares entries with a random member [number of the wait]. */
-  StateAntiEntropy: 21,
-  /** Applies pending map writes without waiting for a sync [number of the wait]. */
-  MapReadyTimeout: 22,
-  /** Requests missing chunks of large values again [number of the tick]. */
-  ChunkRetry: 23,
-  /** Continues the first sync after joining. */
-  InitialSync: 24,
-  /** Goes on with the comparison of a large map. */
-  SymbolPreparation: 25,
-  /** Sends a write again that waits for other members [number of the wait]. */
-  ReplicaRetry: 26,
-
-  /** Sends or retransmits packets on an overlay link [index]. */
-  LinkSend: 30,
-  /** Checks the overlay links. */
-  OverlayCheck: 31,
-  /** Requests missing events. */
-  EventFetch: 32,
-  /** Compares events with a random member. */
-  EventAntiEntropy: 33,
-  /** Checks if the publish queue has room again. */
-  PublishQueue: 34,
-
-  /** Sends a query, after its sender got the id [number of the query]. */
-  QueryStart: 40,
-  /** Sends a query directly to members without a reply [number of the query]. */
-  QueryFollowUp: 41,
-  /** Ends a query [number of the query]. */
-  QueryDeadline: 42,
-  /** Retransmits a forwarded query [number of the copy]. */
-  QueryRetransmit: 43,
-  /** Sends or retransmits the reply to a query [number of the reply]. */
-  QueryReply: 44,
-  /** Removes old queries. */
-  QueryExpiry: 45,
-
-  /** Checks the acknowledgements and deadlines of direct messages. */
-  DirectCheck: 50,
-
-  /** Asks the voters of a job, or gives up [number of the job]. */
-  VoteRound: 60,
-
   /** Checks at a seed if a burst of joins has ended, and sends the missing members. */
   JoinBurst: 70,
   /** Ends the wait for the members that have joined in the same burst. */

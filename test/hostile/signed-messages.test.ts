@@ -3,13 +3,18 @@ import { expect, test, vi } from 'vitest';
 import { RouteBook } from '../../src/core/transport/route-book.ts';
 import { Xoshiro128, ByteWriter } from '../../src/core/index.ts';
 import { Signer } from '../../src/membership/identity/signer.ts';
-import { bindNodeId, type Statement } from '../../src/membership/identity/statements.ts';
+import { bindNodeId, messageStatement } from '../../src/membership/identity/statements.ts';
+import type { Statement } from '../../src/membership/identity/statements.ts';
 import { decodeCertificate, hearsay, NO_RANGE } from '../../src/entries/designs/hearsay.ts';
 import type { HearsayMessage } from '../../src/entries/designs/hearsay.ts';
 import { writeProofs } from '../../src/membership/identity/identity-codec.ts';
 import { makePublishedEvent } from '../../src/features/topics/published-event.ts';
 import { ed25519, nodeCrypto as crypto } from '../../src/entries/net.ts';
 import { identityOf, SignedCluster } from './signed-cluster.ts';
+import { entryStatement } from '../../src/features/state/signed-entries.ts';
+import { eventStatement } from '../../src/features/topics/signed-events.ts';
+import { memberStatement } from '../../src/membership/identity/member-statements.ts';
+import { queryStatement } from '../../src/features/queries/signed-queries.ts';
 
 const book = new RouteBook({ permanent: true });
 const signerOf = (name: string, identity = identityOf(name)) =>
@@ -35,15 +40,11 @@ test('the bytes of certificates and statements never change', () => {
   const query = { id: nodeId, asker: 'b', name: 'q', payload: body, where: {}, ...NO_RANGE };
   const timing = { remainingMs: 1, spreadMs: 0, acknowledge: false };
   const statements: Statement[] = [
-    { kind: 'message', from: nodeId, to: nodeId, body },
-    { kind: 'member', item: { ...info, streams: 'yes' }, status: 'left' },
-    { kind: 'entry', item: entry },
-    {
-      kind: 'event',
-      origin,
-      item: makePublishedEvent({ ...event, form: 'whole', format: 'json' }),
-    },
-    { kind: 'query', item: { type: 'query', ...query, ...timing } },
+    messageStatement(nodeId, nodeId, body),
+    memberStatement({ ...info, streams: 'yes' }, 'left'),
+    entryStatement(entry),
+    eventStatement(makePublishedEvent({ ...event, form: 'whole', format: 'json' }), origin),
+    queryStatement({ type: 'query', ...query, ...timing }),
   ];
   const to = new ByteWriter();
   writeProofs(
@@ -71,12 +72,12 @@ test('the bytes of certificates and statements never change', () => {
 test('the cache saves verifications, and accepts no changed item', () => {
   const verify = vi.fn<typeof ed25519.verify>((...given) => ed25519.verify(...given));
   const verifier = signerOf('a', { ...identityOf('a'), scheme: { ...ed25519, verify } });
-  const statement = { kind: 'entry', item: entry } as const;
+  const statement = entryStatement(entry);
   const proof = signerOf('b').sign(statement);
   verify.mockClear();
   for (let i = 0; i < 5; i++) expect(verifier.verify(statement, proof)).toHaveProperty('name', 'b');
   expect(verify).toHaveBeenCalledTimes(2);
-  const deletion = { ...statement, item: { ...entry, value: undefined } };
+  const deletion = entryStatement({ ...entry, value: undefined });
   expect(verifier.verify(deletion, proof)).toBe('forged');
   for (const [i, byte] of proof.certificate.entries()) {
     const certificate = proof.certificate.with(i, byte ^ 1);
@@ -86,8 +87,8 @@ test('the cache saves verifications, and accepts no changed item', () => {
 
 test('a write after the end of a certificate is refused', () => {
   const item = { ...entry, stamp: { ...stamp, wallMs: 1e6 } };
-  const proof = signerOf('b', identityOf('b', { notAfterMs: 1 })).sign({ kind: 'entry', item });
-  expect(signerOf('a').verify({ kind: 'entry', item }, proof)).toBe('expired');
+  const proof = signerOf('b', identityOf('b', { notAfterMs: 1 })).sign(entryStatement(item));
+  expect(signerOf('a').verify(entryStatement(item), proof)).toBe('expired');
 });
 
 test('only the unchanged message of its sender to its receiver counts', () => {
@@ -95,12 +96,12 @@ test('only the unchanged message of its sender to its receiver counts', () => {
   const [a, b] = [cluster.simulation.host('a'), cluster.simulation.host('b')];
   const [signer, other] = [signerOf('b'), signerOf('c')];
   const writer = new ByteWriter();
-  writeProofs([signer.sign({ kind: 'entry', item: entry })], writer);
+  writeProofs([signer.sign(entryStatement(entry))], writer);
   const codec = hearsay.codec(hearsay.share(book, crypto));
   codec.encode({ type: 'data-gossip', entries: [entry] }, writer, book);
   const bytes = writer.copy();
   const deliver = (by: Signer, to: string, signed: Uint8Array) => {
-    const proof = by.sign({ kind: 'message', from: b.nodeId, to, body: signed });
+    const proof = by.sign(messageStatement(b.nodeId, to, signed));
     const message: HearsayMessage = { type: 'signed', isForAnyone: false, ...proof, body: signed };
     a.call((node, env) => node.receive(env, b.self, message));
   };

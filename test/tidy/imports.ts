@@ -18,9 +18,9 @@ const cli = [...live, 'systems', 'systems/*/live', 'agent/client', 'agent', 'cli
 /** Each part with the other parts that it may import. `*` stands for one folder. */
 export const importTable: Readonly<Record<string, readonly string[]>> = {
   core: [],
-  membership: ['core', 'features/kit', 'features/*', 'cluster'],
-  'features/kit': cluster,
-  'features/*': cluster,
+  membership: ['core'],
+  'features/kit': ['core', 'membership'],
+  'features/*': features,
   cluster,
   sim: ['core'],
   'sim/testing': [...cluster, 'sim'],
@@ -48,7 +48,7 @@ const INNER_PARTS: readonly (readonly [RegExp, string])[] = [
 
 const PORTABLE = [
   /^src\/(membership|features\/[^/]+)\/api[/.]/,
-  /^src\/features\/kit\/(event-stream|pending-calls|feature-handle|handlers)\.ts$/,
+  /^src\/features\/kit\/(event-stream|pending-calls)\.ts$/,
   /^src\/(cluster\/(?!protocol\/)|sim\/testing\/)/,
 ];
 const PURE_PARTS = new Set([...cluster, 'sim', 'systems', 'lab']);
@@ -137,6 +137,8 @@ function objection(path: string, from: string, imported: Import): string | undef
   if (to !== from && importTable[from]?.includes(to) !== true) {
     return `${from} may not import ${to}`;
   }
+  const [own, other] = [path, target].map((file) => file.split('/')[2]);
+  if (to === 'features/*' && from === to && own !== other) return `${own} may not import ${other}`;
   return cliObjection(path, target);
 }
 

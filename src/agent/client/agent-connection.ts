@@ -1,4 +1,4 @@
-import type { AbortSignalLike } from '../../cluster/platform.ts';
+import type { AbortSignalLike } from '../../membership/api/node-handle.ts';
 import type { Content } from '../../features/kit/content.ts';
 import { HearsayError, UsageError, type ErrorCode } from '../../core/index.ts';
 import type { FetchLike, FetchResponse } from './fetch.ts';

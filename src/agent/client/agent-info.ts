@@ -3,7 +3,7 @@ import type { Quality } from '../../membership/members/quality.ts';
 import type { ImpairmentSettings } from '../../core/network/impairment-settings.ts';
 import type { HostCounters, NodeId } from '../../core/index.ts';
 import type { ProtocolCounters } from '../../membership/counters.ts';
-import type { ResourceCounts } from '../../cluster/protocol/usage.ts';
+import type { ResourceCounts } from '../../membership/usage.ts';
 import type { Role } from '../../membership/identity/certificate.ts';
 import type { ZoneSummary } from '../../membership/zones/zones.ts';
 

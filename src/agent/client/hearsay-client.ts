@@ -1,4 +1,4 @@
-import type { AbortSignalLike } from '../../cluster/platform.ts';
+import type { AbortSignalLike } from '../../membership/api/node-handle.ts';
 import type { Closed } from '../../cluster/events/events.ts';
 import type { ClusterCounters } from '../../cluster/node-instance.ts';
 import type { Content, Json } from '../../features/kit/content.ts';

@@ -1,4 +1,4 @@
-import type { AbortSignalLike } from '../../cluster/platform.ts';
+import type { AbortSignalLike } from '../../membership/api/node-handle.ts';
 import type { FetchResponse } from './fetch.ts';
 
 export interface ServerSentEvent {

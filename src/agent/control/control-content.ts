@@ -1,8 +1,7 @@
 /** Encodes values for the control socket: JSON as `value`, bytes as `base64`. */
 import type { Content } from '../../features/kit/content.ts';
-import type { MapChange } from '../../features/state/api/shared-map.ts';
+import type { MapChange, StateChange } from '../../features/state/api/changes.ts';
 import type { Overflow } from '../../features/kit/event-stream.ts';
-import type { StateChange } from '../../features/state/api/state.ts';
 import type { JsonContent, WatchNotice } from '../client/messages.ts';
 
 export function encodeContent(content: Content | undefined): JsonContent {

@@ -1,7 +1,8 @@
 /** Routes for the state and the map. The body of a key is its value, as JSON or as bytes. */
 import { z } from 'zod';
-import type { MapChange, SharedMap } from '../../features/state/api/shared-map.ts';
-import type { MemberState, StateChange } from '../../features/state/api/state.ts';
+import type { MapChange, StateChange } from '../../features/state/api/changes.ts';
+import type { SharedMap } from '../../features/state/api/shared-map.ts';
+import type { MemberState } from '../../features/state/api/state.ts';
 import type { Overflow } from '../../features/kit/event-stream.ts';
 import { BYTES_TYPE } from '../client/agent-connection.ts';
 import type { WatchNotice } from '../client/messages.ts';

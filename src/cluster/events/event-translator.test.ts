@@ -1,6 +1,9 @@
 import { expect, test } from 'vitest';
 import type { HearsayEvent } from '../../entries/designs/hearsay.ts';
 import { EventTranslator } from './event-translator.ts';
+import { EventRouter, type NodeEvent } from '../../membership/api/node-handle.ts';
+
+type Translated = Parameters<EventTranslator['translate']>[0];
 
 const member = {
   name: 'c',
@@ -27,7 +30,7 @@ function suspected(accusers: readonly string[], again: boolean, own = false): He
 test('`accuser` is the member that suspects now', () => {
   const translator = new EventTranslator('m', { emit() {} });
   const accuser = (event: HearsayEvent) => {
-    const translated = translator.translate(event);
+    const translated = translator.translate(event as Translated);
     return translated?.type === 'member-suspected' ? translated.accuser : undefined;
   };
   expect(accuser(suspected(['z'], false))).toBe('z');
@@ -54,7 +57,7 @@ test('an update lists the changed fields', () => {
   const translator = new EventTranslator('m', { emit() {} });
   const changed = (change: object) => {
     const event = { type: 'member-updated', member: { ...member, ...change }, before: member };
-    const translated = translator.translate(event as HearsayEvent);
+    const translated = translator.translate(event as Translated);
     return translated?.type === 'member-updated' ? translated.changed : undefined;
   };
   expect(changed({ address: '10.0.0.4:7946' })).toEqual(['address']);
@@ -62,20 +65,11 @@ test('an update lists the changed fields', () => {
 });
 
 test('internal events of joining and leaving are not translated', () => {
-  const translator = new EventTranslator('m', { emit() {} });
-  expect(translator.translate({ type: 'departed' })).toBeUndefined();
-  expect(translator.translate({ type: 'stopped', reason: 'left' })).toBeUndefined();
-  expect(translator.translate({ type: 'isolated' })).toEqual({ type: 'isolated' });
-});
-
-test('a generation in the future is reported as rejected input', () => {
-  const translated = new EventTranslator('m', { emit() {} }).translate({
-    type: 'start-refused',
-    name: 'c',
-    start: 9e12,
-    from: '10.0.0.3:7946',
-    count: 4,
-  });
-  const rejected = { type: 'rejected', reason: 'start-in-future', source: '10.0.0.3:7946' };
-  expect(translated).toEqual({ ...rejected, count: 4 });
+  const emitted: unknown[] = [];
+  const events = new EventRouter<HearsayEvent | NodeEvent>();
+  new EventTranslator('m', { emit: (event) => emitted.push(event) }).listenTo(events);
+  events.dispatch({ type: 'departed' });
+  events.dispatch({ type: 'stopped', reason: 'left' });
+  events.dispatch({ type: 'isolated' });
+  expect(emitted).toEqual([{ type: 'isolated' }]);
 });

@@ -1,14 +1,26 @@
-import { isInline, type HeldValue } from '../../features/state/value.ts';
 import { equalTags } from '../../membership/members/member-info.ts';
-import type { HostEvent } from '../../core/index.ts';
 import { rejectionReason } from '../../membership/identity/identity-faults.ts';
-import type { HearsayEvent } from '../../membership/events.ts';
-import { fromValue } from '../../features/kit/content.ts';
+import type { HearsayEvent } from '../protocol/features.ts';
 import type { EventListeners } from './event-listeners.ts';
-import type { ClusterEvent, ClusterEventOf } from './events.ts';
+import type { ClusterEvent } from './events.ts';
 import { publicMember, type Member } from '../../membership/api/member.ts';
+import { translateMapChange, translateStateChange } from '../../features/state/api/changes.ts';
+import {
+  MEMBER_EVENTS,
+  type EventRouter,
+  type NodeEvent,
+} from '../../membership/api/node-handle.ts';
 
-/** Translates the events of the protocol and the host to those of the API, for one instance. */
+/** The events that programs get. The others belong to the API class of a feature. */
+const TRANSLATED = [
+  ...MEMBER_EVENTS,
+  ...(['zone-lost', 'zone-returned', 'accused', 'name-conflict', 'isolated', 'joined'] as const),
+  ...(['slept', 'streams-blocked', 'saving-blocked', 'rejected', 'start-refused'] as const),
+  ...(['identity-rejected', 'own-address-claimed'] as const),
+  ...(['state-changed', 'map-changed', 'value-refused', 'stamp-refused'] as const),
+] as const;
+
+/** Translates the events of the protocol and the host to those of the API. */
 export class EventTranslator {
   /** The accusers in earlier events, by the name of the suspected member. */
   readonly #accusers = new Map<string, ReadonlySet<string>>();
@@ -21,13 +33,14 @@ export class EventTranslator {
     this.#listeners = listeners;
   }
 
-  readonly handleEvent = (event: HearsayEvent | HostEvent): void => {
-    const translated = this.translate(event);
-    if (translated !== undefined) this.#listeners.emit(translated);
-  };
+  listenTo(events: EventRouter<HearsayEvent | NodeEvent>): void {
+    events.on('instance-opened', () => this.#accusers.clear());
+    events.on(TRANSLATED, (event) => this.#listeners.emit(this.translate(event)));
+  }
 
-  /** Returns undefined for an internal event. */
-  translate(event: HearsayEvent | HostEvent): ClusterEvent | undefined {
+  translate(
+    event: Extract<HearsayEvent | NodeEvent, { type: (typeof TRANSLATED)[number] }>,
+  ): ClusterEvent {
     switch (event.type) {
       case 'member-suspected':
         return this.#translateSuspicion(event);
@@ -54,17 +67,6 @@ export class EventTranslator {
       case 'member-unsound':
       case 'member-sound':
         return { type: event.type, member: publicMember(event.member) };
-      case 'zone-lost':
-      case 'zone-returned':
-      case 'accused':
-      case 'name-conflict':
-      case 'isolated':
-      case 'joined':
-      case 'slept':
-      case 'rejected':
-      case 'streams-blocked':
-      case 'saving-blocked':
-        return event;
       case 'start-refused': {
         const { from: source, count } = event;
         return { type: 'rejected', reason: 'start-in-future', source, count };
@@ -79,14 +81,12 @@ export class EventTranslator {
         return translateStateChange(event);
       case 'map-changed':
         return translateMapChange(event);
-      case 'value-refused':
-        return event;
       case 'stamp-refused': {
         const { from: source, ...rest } = event;
         return { ...rest, source };
       }
-      default: // The other classes of this folder listen for the rest themselves.
-        return undefined;
+      default:
+        return event;
     }
   }
 
@@ -99,62 +99,6 @@ export class EventTranslator {
     const accuser = event.path === undefined ? newAccuser : this.#self;
     return { ...event, member: publicMember(member), accuser };
   }
-}
-
-/** Size of the large values in an event. Small ones count as 0. */
-export function largeBytesOf(event: object): number {
-  return LARGE_BYTES.get(event) ?? 0;
-}
-
-const LARGE_BYTES = new WeakMap<object, number>();
-
-export function withLargeBytes<E extends object>(
-  event: E,
-  values: readonly (HeldValue | undefined)[],
-): E {
-  let bytes = 0;
-  for (const value of values) if (value !== undefined && !isInline(value)) bytes += value.length;
-  if (bytes > 0) LARGE_BYTES.set(event, bytes);
-  return event;
-}
-
-/** Decodes values only when a listener reads them, because most events have no listener. */
-function translateStateChange({
-  value,
-  before,
-  ...event
-}: Extract<HearsayEvent, { type: 'state-changed' }>): ClusterEventOf<'state-changed'> {
-  const change: ClusterEventOf<'state-changed'> = {
-    ...event,
-    get value() {
-      return value && fromValue(value);
-    },
-    get before() {
-      return before && fromValue(before);
-    },
-  };
-  return withLargeBytes(change, [value, before]);
-}
-
-function translateMapChange({
-  key,
-  value,
-  before,
-  stamp,
-}: Extract<HearsayEvent, { type: 'map-changed' }>): ClusterEventOf<'map-changed'> {
-  const change: ClusterEventOf<'map-changed'> = {
-    type: 'map-changed',
-    key,
-    get value() {
-      return value && fromValue(value);
-    },
-    get before() {
-      return before && fromValue(before);
-    },
-    at: stamp?.wallMs,
-    by: stamp?.by,
-  };
-  return withLargeBytes(change, [value, before]);
 }
 
 interface MemberAndBefore {

@@ -58,7 +58,10 @@ async function attempt(
   const host = {
     protocol,
     call: (command: (protocol: object) => unknown) => command(protocol),
-    on: (listener: typeof emit) => listeners.push(listener),
+    on: (listener: typeof emit) => {
+      listeners.push(listener);
+      return () => void listeners.splice(listeners.indexOf(listener), 1);
+    },
     stop: () => {
       state.stopped = true;
     },

@@ -7,11 +7,13 @@
  */
 import { HearsayError, type Address, type HostEvent, type NodeId } from '../../core/index.ts';
 import { IDENTITY_FAULTS } from '../../membership/identity/identity-faults.ts';
-import type { HearsayEvent, IdentityEvent } from '../../membership/events.ts';
+import type { HearsayEvent } from '../protocol/features.ts';
+import type { IdentityEvent } from '../../membership/events.ts';
 import type { Tags } from '../../membership/members/member-info.ts';
 import { NodeInstance } from '../node-instance.ts';
 import type { Logger } from '../events/logger.ts';
-import type { AbortSignalLike, Platform } from '../platform.ts';
+import type { AbortSignalLike } from '../../membership/api/node-handle.ts';
+import type { Platform } from '../platform.ts';
 import { rejectionText } from './rejection-text.ts';
 import {
   adviceForSeeds,
@@ -57,7 +59,7 @@ export class JoinAttempt {
   #isContactDue = false;
   #instance: NodeInstance | undefined;
   #isOver = false;
-  readonly #timers = new Set<() => void>();
+  readonly #cleanUps = new Set<() => void>();
   #succeed: (instance: NodeInstance) => void = () => {};
   #fail: (error: unknown) => void = () => {};
 
@@ -90,7 +92,7 @@ export class JoinAttempt {
       throw error;
     } finally {
       this.#isOver = true;
-      for (const stopTimer of this.#timers) stopTimer();
+      for (const cleanUp of this.#cleanUps) cleanUp();
       signal?.removeEventListener('abort', abort);
     }
   }
@@ -120,7 +122,7 @@ export class JoinAttempt {
     const instance = new NodeInstance(host, this.#platform);
     this.#instance = instance;
     if (this.#isOver) return instance.close();
-    instance.listen((event) => this.#handleEvent(event));
+    this.#cleanUps.add(instance.listen((event) => this.#handleEvent(event)));
     this.#onOpened(instance);
     // The first command starts a simulated node, so all listeners must be there.
     instance.command('join', (protocol) => protocol.enableProbeRecords());
@@ -222,10 +224,10 @@ export class JoinAttempt {
 
   #after(delayMs: number, callback: () => void): void {
     const stopTimer = this.#platform.after(delayMs, () => {
-      this.#timers.delete(stopTimer);
+      this.#cleanUps.delete(stopTimer);
       callback();
     });
-    this.#timers.add(stopTimer);
+    this.#cleanUps.add(stopTimer);
   }
 
   #handleEvent(event: HearsayEvent | HostEvent): void {

@@ -1,6 +1,7 @@
 import type { NodeInstance } from '../node-instance.ts';
 import type { Logger } from '../events/logger.ts';
-import type { AbortSignalLike, Platform } from '../platform.ts';
+import type { AbortSignalLike } from '../../membership/api/node-handle.ts';
+import type { Platform } from '../platform.ts';
 
 /** Time limit for a join. The data of the cluster must arrive within the rest of it. */
 export class JoinDeadline {

@@ -1,10 +1,12 @@
-import { HearsayError, type Address, type HostEvent, type NodeId } from '../../core/index.ts';
-import type { HearsayEvent } from '../../membership/events.ts';
-import { notRunningError, type NodeInstance } from '../node-instance.ts';
+import { HearsayError, notRunningError } from '../../core/index.ts';
+import type { Address, HostEvent, NodeId } from '../../core/index.ts';
+import type { HearsayEvent } from '../protocol/features.ts';
+import type { NodeInstance } from '../node-instance.ts';
 import type { Logger } from '../events/logger.ts';
 import type { Member } from '../../membership/api/member.ts';
 import { isLive } from '../../membership/api/member.ts';
-import type { AbortSignalLike, Platform } from '../platform.ts';
+import type { AbortSignalLike } from '../../membership/api/node-handle.ts';
+import type { Platform } from '../platform.ts';
 
 export interface WaitOptions {
   readonly seeds: readonly string[];

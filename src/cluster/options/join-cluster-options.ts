@@ -2,7 +2,7 @@ import { LEAVE_TIMEOUT_MS, type HearsayConfig, type Preset } from '../../members
 import type { Tags } from '../../membership/members/member-info.ts';
 import type { OnListenerError } from '../events/event-listeners.ts';
 import type { Logger } from '../events/logger.ts';
-import type { AbortSignalLike } from '../platform.ts';
+import type { AbortSignalLike } from '../../membership/api/node-handle.ts';
 
 /** The port that Serf and Consul use for gossip, too. */
 export const PORT_DEFAULT = 7946;

@@ -11,7 +11,7 @@ import {
   type JoinClusterOptions,
 } from './join-cluster-options.ts';
 import { withoutErrors, type Logger } from '../events/logger.ts';
-import type { AbortSignalLike } from '../platform.ts';
+import type { AbortSignalLike } from '../../membership/api/node-handle.ts';
 import { parseSeed } from './seed.ts';
 import {
   adviceFor,

@@ -10,7 +10,7 @@ import { pureCrypto } from '../../sim/sha256.ts';
 import { ByteReader, ByteWriter } from '../../core/index.ts';
 import { memberInfoBytes } from '../../membership/wire/member-codec.ts';
 import { hearsayCodec } from './codec.ts';
-import type { HearsayMessage } from '../../membership/messages.ts';
+import type { HearsayMessage } from './features.ts';
 import { ProcessSharedData } from '../../membership/process-shared-data.ts';
 
 const book = new RouteBook({ permanent: true });

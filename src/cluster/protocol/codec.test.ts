@@ -14,7 +14,7 @@ import { type Peer, ByteReader, ByteWriter, textBytes } from '../../core/index.t
 import { pureCrypto } from '../../sim/sha256.ts';
 import { memberInfoBytes, updateBytes } from '../../membership/wire/member-codec.ts';
 import { hearsayCodec, EXTENDED_TYPE, FEATURE_TYPES } from './codec.ts';
-import type { HearsayMessage } from '../../membership/messages.ts';
+import type { HearsayMessage } from './features.ts';
 import { ProcessSharedData } from '../../membership/process-shared-data.ts';
 
 const book = new RouteBook({ permanent: true });

@@ -2,9 +2,8 @@
 import type { Design } from '../../core/index.ts';
 import { hearsayCodec } from './codec.ts';
 import type { HearsayConfig } from '../../membership/config.ts';
-import type { HearsayEvent } from '../../membership/events.ts';
+import type { HearsayEvent, HearsayMessage } from './features.ts';
 import { bindNodeId } from '../../membership/identity/statements.ts';
-import type { HearsayMessage } from '../../membership/messages.ts';
 import { HearsayProtocol } from './protocol.ts';
 import { ProcessSharedData } from '../../membership/process-shared-data.ts';
 

@@ -1,567 +1,92 @@
-/**
- * The protocol object of one node: passes each message, timer and failed send to the part that
- * handles it. `README.md` shows the messages and the reading order.
- */
-import type { MemberInfo, MemberUpdate, Tags } from '../../membership/members/member-info.ts';
-import { UsageError, type LogRecord, type MemberView } from '../../core/index.ts';
-import type {
-  Address,
-  HeldEntry,
-  ResourceUsage,
-  Membership,
-  Peer,
-  Protocol,
-  SendFailure,
-} from '../../core/index.ts';
-import {
-  checkTags,
-  checkZone,
-  LEAVE_TIMEOUT_MS,
-  type HearsayConfig,
-} from '../../membership/config.ts';
-import { hearsayCodec } from './codec.ts';
-import type { HearsayEnv } from './env.ts';
-import type { HearsayEvent, Member } from '../../membership/events.ts';
-import type { DirectFeature } from '../../features/send/protocol.ts';
-import { Features } from './features.ts';
+/** The protocol object of one node: membership, with all features. */
+import type { HeldEntry, LogRecord, Membership, Protocol } from '../../core/index.ts';
+import type { Feature, FeatureDescriptor } from '../../features/kit/feature.ts';
+import { queriesFeature } from '../../features/queries/index.ts';
 import type { QueryFeature } from '../../features/queries/protocol.ts';
+import { runOnceFeature } from '../../features/run-once/index.ts';
+import type { RunOnceFeature } from '../../features/run-once/protocol.ts';
+import { sendFeature } from '../../features/send/index.ts';
+import type { SendFeature } from '../../features/send/protocol.ts';
+import { stateFeature } from '../../features/state/index.ts';
 import type { StateFeature } from '../../features/state/protocol.ts';
+import { topicsFeature } from '../../features/topics/index.ts';
 import type { TopicFeature } from '../../features/topics/protocol.ts';
-import type { VotingFeature } from '../../features/run-once/protocol.ts';
-import { Gate } from '../../membership/identity/gate.ts';
-import { memberGrant, replaceSigner } from '../../membership/identity/node-identity.ts';
-import { AbsenceDetector } from '../../membership/clock/absence-detector.ts';
-import { JoinClient } from '../../membership/joining/join-client.ts';
-import { JoinServer } from '../../membership/joining/join-server.ts';
-import { Lifecycle, EXPIRY_INTERVAL_MS } from '../../membership/joining/lifecycle.ts';
-import { PeerSnapshot } from '../../membership/joining/peer-snapshot.ts';
-import { PushPull } from '../../membership/joining/push-pull.ts';
-import { Reconnector } from '../../membership/joining/reconnector.ts';
+import type { HearsayConfig } from '../../membership/config.ts';
 import type { ProtocolCounters } from '../../membership/counters.ts';
-import { LocalMember } from '../../membership/members/local-member.ts';
-import { MembershipView } from '../../membership/members/membership-view.ts';
-import {
-  isFeatureRecord,
-  loadSaved,
-  type SavedMembership,
-} from '../../membership/saved-records.ts';
-import { removeUntrustedMembers } from '../../membership/members/untrusted-members.ts';
-import type { ZoneSummary } from '../../membership/zones/zones.ts';
-import type { HearsayMessage, JoinReply, PushPullState } from '../../membership/messages.ts';
-import { PingRequestHandler } from '../../membership/probing/ping-request-handler.ts';
-import { PingSender } from '../../membership/probing/ping-sender.ts';
-import { ProbeRecords, type ProbeRecord } from '../../membership/probing/probe-records.ts';
-import { Prober } from '../../membership/probing/prober.ts';
-import { SuspicionTimeoutHandler } from '../../membership/probing/suspicion-timeout-handler.ts';
-import type { ProcessSharedData } from '../../membership/process-shared-data.ts';
-import { Timer } from '../../membership/timers.ts';
 import type { Identity, TrustChange } from '../../membership/identity/trust.ts';
-import { resourceUsage, resourceCounts, type ResourceCounts } from './usage.ts';
+import type { Tags } from '../../membership/members/member-info.ts';
+import type { ProcessSharedData } from '../../membership/process-shared-data.ts';
+import { MembershipProtocol } from '../../membership/protocol.ts';
 import { fitInline } from '../../membership/wire/tags.ts';
-import type { Grant } from '../../membership/identity/certificate.ts';
+import { hearsayCodec } from './codec.ts';
+import { FeatureSet, withProofs } from './feature-set.ts';
+import type { FeatureMessage, HearsayEnv, HearsayEvent, HearsayMessage } from './features.ts';
 
-export class HearsayProtocol implements Protocol<HearsayMessage, HearsayEvent>, Membership {
-  // The fields that every event reads come first, so that they share a cache line.
-  readonly #view: MembershipView;
-  /** Undefined without identities. */
-  readonly #gate: Gate | undefined;
-  readonly #prober: Prober;
-  readonly #absenceDetector: AbsenceDetector;
-  readonly #lifecycle: Lifecycle;
-  readonly #pingSender: PingSender;
-  readonly #pingRequests: PingRequestHandler;
-  readonly #config: HearsayConfig;
-  readonly #saved: SavedMembership;
-  readonly #suspicionTimeouts: SuspicionTimeoutHandler;
-  readonly #pushPull: PushPull;
-  readonly #joinClient: JoinClient;
-  readonly #joinServer: JoinServer;
-  readonly #reconnector: Reconnector;
-  readonly #peerSnapshot: PeerSnapshot;
-  readonly #shared: ProcessSharedData;
-  /** Created on first use. */
-  #features: Features | undefined;
-  /** Records saved by the features of the previous instance, until `start`. */
-  #featureRecords: readonly LogRecord[] | undefined;
+export class HearsayProtocol
+  extends MembershipProtocol<FeatureMessage>
+  implements Protocol<HearsayMessage, HearsayEvent>, Membership
+{
+  #features: FeatureSet | undefined;
 
   constructor(config: HearsayConfig, shared: ProcessSharedData, saved: Iterable<LogRecord> = []) {
-    this.#config = config;
-    this.#shared = shared;
-    const records = [...saved];
-    this.#saved = loadSaved(records);
-    const featureRecords = records.filter(isFeatureRecord);
-    if (featureRecords.length > 0) this.#featureRecords = featureRecords;
-    this.#view = new MembershipView(config, shared, new LocalMember(config, shared));
-    this.#gate = config.identity && new Gate(this.#view, hearsayCodec(shared));
-    this.#pingSender = new PingSender(this.#view);
-    this.#pingRequests = new PingRequestHandler(this.#view, this.#pingSender);
-    this.#prober = new Prober(this.#view, this.#pingSender, this.#pingRequests);
-    this.#absenceDetector = new AbsenceDetector(this.#view);
-    this.#suspicionTimeouts = new SuspicionTimeoutHandler(this.#view, this.#pingSender);
-    this.#pushPull = new PushPull(this.#view);
-    this.#joinClient = new JoinClient(this.#view);
-    this.#joinServer = new JoinServer(this.#view, this.#pingSender, this.#pushPull);
-    this.#reconnector = new Reconnector(this.#view, this.#joinClient, this.#pushPull);
-    this.#peerSnapshot = new PeerSnapshot(this.#view, this.#joinClient, this.#saved);
-    this.#lifecycle = new Lifecycle({
-      view: this.#view,
-      absenceDetector: this.#absenceDetector,
-      prober: this.#prober,
-      pushPull: this.#pushPull,
-      joinClient: this.#joinClient,
-      reconnector: this.#reconnector,
-      peerSnapshot: this.#peerSnapshot,
-    });
+    super(config, shared, saved, () => ({ codec: hearsayCodec(shared), withProofs }));
   }
 
-  // Inputs.
-
-  wrapEnv(env: HearsayEnv): HearsayEnv {
-    return this.#gate === undefined ? env : this.#gate.wrap(env);
+  /** Returns a feature, and creates it on first use. */
+  feature<F extends Feature>(descriptor: FeatureDescriptor<F>): F {
+    return this.useFeatures().use(descriptor);
   }
 
-  start(hostEnv: HearsayEnv): void {
-    const env = this.wrapEnv(hostEnv);
-    this.#absenceDetector.start(env);
-    this.#view.self.start(env, this.#saved.generation);
-    this.#joinClient.addSeeds(env, this.#config.seeds);
-    this.#peerSnapshot.start(env);
-    this.#startFeatures(env);
-    this.#publishLargeTags(env, this.#config.tags);
-    this.#lifecycle.tryJoin(env, 0);
+  // Short forms of `feature`, for scenarios. A new feature needs none.
+
+  get data(): StateFeature {
+    return this.feature(stateFeature);
   }
 
-  receive(hostEnv: HearsayEnv, from: Peer, received: HearsayMessage): void {
-    const message = this.#gate === undefined ? received : this.#gate.open(hostEnv, from, received);
-    if (message === undefined) return;
-    const env = this.wrapEnv(hostEnv);
-    // After a long absence, messages from the kernel's queue are as old as the member list.
-    if (this.#absenceDetector.checkGap(env) > 0) return;
-    this.#view.messagesReceived++;
-    this.#view.lastSender = from;
-    switch (message.type) {
-      case 'ping':
-      case 'probe': {
-        const needsRefutation = this.#applyUpdates(env, from, message.updates);
-        return this.#pingSender.sendAck(env, from, message, needsRefutation);
-      }
-      case 'ack':
-        this.#applyAndRefute(env, from, message.updates);
-        return this.#handleAck(env, from, message.seq);
-      case 'ping-request':
-        this.#applyAndRefute(env, from, message.updates);
-        return this.#pingRequests.handlePingRequest(env, from, message);
-      case 'nack':
-        this.#applyAndRefute(env, from, message.updates);
-        return this.#prober.handleNack(env, from, message);
-      case 'gossip':
-        return this.#applyAndRefute(env, from, message.updates);
-      case 'join':
-        return this.#joinServer.handleJoin(env, from, message);
-      case 'admit':
-        return this.#handleJoinReply(env, from, message);
-      case 'sync':
-        this.#joinClient.handleContact(env, from);
-        return this.#pushPull.handleRequest(env, from, message);
-      case 'page':
-        return this.#handlePushPullState(env, from, message);
-      case 'digest-offer':
-        return this.#pushPull.handleDigestOffer(from);
-      case 'digest':
-        return this.#pushPull.handleDigest(env, from, message);
-      case 'digest-want':
-        return this.#pushPull.handleMemberRequest(env, from, message);
-      case 'signed':
-        return this.#view.refusals.rejectSender(env, from, 'unexpected');
-      case 'identity-refusal':
-        return this.#view.refusals.handleRefusal(env, from, message.fault);
-      default:
-        this.#ensureFeatures().handleMessage(env, from, message);
-        return this.#lifecycle.checkHandOver(env);
-    }
+  get topics(): TopicFeature {
+    return this.feature(topicsFeature);
   }
 
-  wake(hostEnv: HearsayEnv, timer: number, arg: number): void {
-    const env = this.wrapEnv(hostEnv);
-    const absentMs = this.#absenceDetector.checkGap(env);
-    if (absentMs > 0) this.#lifecycle.rejoinAfterAbsence(env, absentMs);
-    switch (timer) {
-      case Timer.ProbePeriod:
-        this.#checkSilence(env);
-        this.#lifecycle.changeAddress(env);
-        this.#view.handlePeriod(env);
-        return this.#prober.startPeriod(env);
-      case Timer.PingTimeout:
-        return this.#prober.startIndirectProbe(env, arg);
-      case Timer.RefusalTimeout:
-        return this.#prober.handleRefusalTimeout(env, arg);
-      case Timer.StreamPing:
-        return this.#prober.sendStreamPing(env, arg);
-      case Timer.Nack:
-        return this.#pingRequests.sendNack(env, arg);
-      case Timer.IndirectPingExpiry:
-        return this.#pingRequests.remove(env, arg);
-      case Timer.Gossip:
-        return this.#handleGossipTimer(env, arg);
-      case Timer.FinalProbe:
-        return this.#suspicionTimeouts.handleFinalProbe(env, arg);
-      case Timer.SuspicionTimeout:
-        return this.#suspicionTimeouts.handleSuspicionTimeout(env, arg);
-      case Timer.PushPull:
-        return this.#pushPull.handleTimer(env);
-      case Timer.CatchUp:
-        this.#view.catchUp.handleTimer(env, this.live, this.#view.broadcasts.lagFactor);
-        this.#pushPull.sendRequestToRandomMember(env);
-        return;
-      case Timer.JoinPushPull:
-        return this.#lifecycle.repeatPushPull(env, arg);
-      case Timer.Reconnect:
-        return this.#reconnector.handleTimer(env);
-      case Timer.JoinRetry:
-        if (this.#joinClient.isDue(env.now)) this.#lifecycle.tryJoin(env, arg);
-        return;
-      case Timer.JoinReplyTimeout:
-        return this.#joinServer.handleReplyTimeout(env, arg);
-      case Timer.JoinBurst:
-        return this.#joinServer.handleBurstTimer(env);
-      case Timer.JoinBurstTimeout:
-        return this.#lifecycle.endBurst(env);
-      case Timer.ExpireTombstones:
-        this.#view.expireTombstones(env);
-        this.#features?.removeExpired(env);
-        this.#peerSnapshot.saveTime(env);
-        return env.after(EXPIRY_INTERVAL_MS, Timer.ExpireTombstones);
-      case Timer.SaveTime:
-        return this.#peerSnapshot.handleTimer(env);
-      case Timer.PageSent:
-        return this.#view.streamSender.handlePageSent(env, arg);
-      case Timer.LeaveTimeout:
-        return this.#lifecycle.stop(env);
-      case Timer.HandOver:
-        return this.#lifecycle.sendHandOver(env);
-      default:
-        this.#features?.handleTimer(env, timer, arg);
-    }
+  get queries(): QueryFeature {
+    return this.feature(queriesFeature);
   }
 
-  unreachable(hostEnv: HearsayEnv, peer: Peer, token: number, why: SendFailure): void {
-    const env = this.wrapEnv(hostEnv);
-    if (why === 'refused' || why === 'gone') this.#view.refusalsReceived++;
-    this.#features?.handleSendFailure(env, peer, token, why);
-    this.#view.streamSender.handleSendFailure(env, peer, token);
-    if (token === 0) {
-      this.#prober.handleSendFailure(env, peer, token, why);
-      this.#joinServer.handleSendFailure(env, peer, token, why);
-      if (why === 'gone' && this.#joinClient.hasJoined)
-        this.#reconnector.handleReplacedInstance(env, peer);
-      return;
-    }
-    if (this.#prober.handleSendFailure(env, peer, token, why)) return;
-    if (this.#joinServer.handleSendFailure(env, peer, token, why)) return;
-    this.#joinClient.handleSendFailure(env, token, why);
+  get direct(): SendFeature {
+    return this.feature(sendFeature);
   }
 
-  *snapshot(): Generator<LogRecord> {
-    yield* this.#peerSnapshot.records();
-    yield* this.#featureRecords ?? [];
-    if (this.#features !== undefined) yield* this.#features.snapshot();
-  }
-
-  // Commands.
-
-  /**
-   * Hands over what no other member has, broadcasts that this node leaves, and stops.
-   *
-   * @param timeoutMs maximum duration of the first step
-   */
-  leave(env: HearsayEnv, timeoutMs = LEAVE_TIMEOUT_MS): void {
-    this.#lifecycle.leave(env, timeoutMs);
-  }
-
-  /** @throws UsageError TAGS_TOO_LARGE, BAD_OPTION or BAD_IDENTITY */
-  setTags(env: HearsayEnv, tags: Tags): void {
-    checkTags(tags);
-    checkZone(this.#config, tags);
-    if (this.#lifecycle.isLeaving)
-      throw new UsageError('NOT_RUNNING', 'setTags: this node is leaving');
-    this.#view.self.signer?.checkPeriod(env.wallMs);
-    this.#publishLargeTags(env, tags);
-    this.#view.self.setTags(tags);
-    this.#view.announceChange(env);
-  }
-
-  /**
-   * Replaces key, certificate and trust. Removes members and entries that are no longer trusted.
-   *
-   * @throws UsageError BAD_IDENTITY
-   */
-  setIdentity(env: HearsayEnv, identity: Identity): TrustChange {
-    const signer = replaceSigner(env, this.#view, this.#gate, identity, this.#shared);
-    const members = removeUntrustedMembers(env, this.#view, signer);
-    return { members, mapEntries: this.#features?.data.handleTrustChange(env) ?? 0 };
+  get voting(): RunOnceFeature {
+    return this.feature(runOnceFeature);
   }
 
   /** Gets the state and the map of the member that accepted this node. `synced` follows. */
   syncWithServer(env: HearsayEnv): void {
-    this.data.startInitialSync(env, this.#joinClient.server);
+    this.data.startInitialSync(env, this.server);
   }
 
-  /** Adds seeds and contacts them at once. Returns the new ones. */
-  join(env: HearsayEnv, seeds: readonly Address[]): Address[] {
-    return this.#lifecycle.addSeeds(env, seeds);
+  /** Also removes the entries that are no longer trusted. */
+  override setIdentity(env: HearsayEnv, identity: Identity): TrustChange {
+    const { members } = super.setIdentity(env, identity);
+    return { members, mapEntries: this.#features?.use(stateFeature).handleTrustChange(env) ?? 0 };
   }
 
-  /** Stops contacting these seeds. */
-  forgetSeeds(seeds: readonly Address[]): void {
-    this.#joinClient.forgetSeeds(seeds);
-  }
-
-  /**
-   * Replaces all seeds, because their names resolve to other addresses now. `awaitsSeeds`: more
-   * will follow.
-   */
-  replaceSeeds(env: HearsayEnv, seeds: readonly Address[], awaitsSeeds = false): void {
-    this.#lifecycle.replaceSeeds(env, seeds, awaitsSeeds);
-  }
-
-  /** Starts a cluster if no seed has accepted this node. It goes on trying the seeds. */
-  startAlone(env: HearsayEnv): void {
-    this.#lifecycle.startAlone(env);
-  }
-
-  /** Broadcasts the address in `env.self`, if it is new. */
-  changeAddress(env: HearsayEnv): void {
-    this.#lifecycle.changeAddress(env);
-  }
-
-  get queries(): QueryFeature {
-    return this.#ensureFeatures().queries;
-  }
-
-  /** Own state and shared map. */
-  get data(): StateFeature {
-    return this.#ensureFeatures().data;
-  }
-
-  get topics(): TopicFeature {
-    return this.#ensureFeatures().topics;
-  }
-
-  get direct(): DirectFeature {
-    return this.#ensureFeatures().direct;
-  }
-
-  get voting(): VotingFeature {
-    return this.#ensureFeatures().voting;
-  }
-
-  /** Removes another member permanently; its process stops. Returns false for an unknown name. */
-  evict(env: HearsayEnv, name: string): boolean {
-    this.#view.self.signer?.checkPermission('evict', name, env.wallMs);
-    const slot = this.#view.roster.slot(name);
-    const info = this.#view.roster.info(slot);
-    if (info === undefined || slot === this.#view.selfSlot) return false;
-    this.#view.evict(env, slot);
-    env.send(info.peer, {
-      type: 'gossip',
-      updates: this.#pingSender.urgentUpdatesFor(env, info.peer),
-    });
-    return true;
-  }
-
-  /** Adds live members without any message, for simulations that start with a full member list. */
-  loadMembers(env: HearsayEnv, members: Iterable<MemberInfo>): void {
-    this.#view.loadMembers(env, members);
-  }
-
-  /** Like `loadMembers` with the list of a simulated node, in constant time. Keeps no routes. */
-  shareMembers(source: HearsayProtocol): void {
-    this.#view.roster.share(source.#view.roster);
-    this.#view.broadcasts.clear();
-  }
-
-  /** Releases shared memory after this node has stopped. */
-  dispose(): void {
-    const { roster } = this.#view;
-    for (const slot of roster.slots()) roster.delete(slot);
-  }
-
-  // Queries by the host and the application.
-
-  get info(): MemberInfo {
-    return this.#view.self.info;
-  }
-
-  /** Role and period of validity of this node. Undefined without identities. */
-  get grant(): Grant | undefined {
-    return this.#view.self.signer?.grant;
-  }
-
-  /** The same of a member, which may be this node. Undefined after its eviction. */
-  grantOf(name: string): Grant | undefined {
-    return memberGrant(this.#view, name);
-  }
-
-  get self(): Member {
-    return this.#view.localMember();
-  }
-
-  member(name: string): Member | undefined {
-    return this.#view.member(this.#view.roster.slot(name));
-  }
-
-  *allMembers(): Generator<Member> {
-    for (const slot of this.#view.roster.slots()) yield this.#view.member(slot) as Member;
-  }
-
-  *members(): Generator<MemberView> {
-    const { roster } = this.#view;
-    for (const slot of roster.slots()) {
-      const { name, peer, generation, incarnation } = roster.info(slot) as MemberInfo;
-      yield { name, peer, start: generation, counter: incarnation, status: roster.status(slot) };
-    }
-  }
-
-  get membersVersion(): number {
-    return this.#view.roster.version;
-  }
-
-  checksum(): number {
-    return this.#view.roster.checksum;
-  }
-
-  /** Number of expired tombstones and cleared member lists. Checkers use it. */
-  get forgettings(): number {
-    return this.#lifecycle.rejoins + this.#view.expiredTombstones;
-  }
-
-  /** Number of alive and suspect members, including this node. */
-  get live(): number {
-    return this.#view.roster.live;
-  }
-
-  /** Undefined without the option `zones`. */
-  get zones(): ZoneSummary[] | undefined {
-    return this.#view.zones?.summaries();
-  }
-
-  /** Lifeguard's local health score: 0 is good, 8 the worst. */
-  get health(): number {
-    return this.#view.health.score;
-  }
-
-  get counts(): ProtocolCounters {
-    const { broadcasts, counters, updatesReceived: received } = this.#view;
-    const { deaths, held, refutations, suspicions, updatesApplied: applied } = counters;
-    const { queuedTotal: queued, sentTotal: sent } = broadcasts;
-    return {
-      probes: this.#prober.counts,
-      relays: this.#pingRequests.counts,
-      exchanges: this.#pushPull.counts,
-      suspicions: { ...suspicions },
-      deaths: { ...deaths },
-      held: { ...held },
-      refutations,
-      updates: { queued, sent, received, applied },
-      events: this.#features?.eventCounters,
-    };
-  }
-
-  /** Lets `lastProbeOf` return records. Large simulations run without. */
-  enableProbeRecords(): void {
-    this.#prober.enableRecords(new ProbeRecords());
-  }
-
-  lastProbeOf(name: string): ProbeRecord | undefined {
-    const slot = this.#view.roster.slot(name);
-    const info = this.#view.roster.info(slot);
-    return info && this.#prober.recordFor(slot, info.peer);
-  }
-
-  get load(): ResourceCounts {
-    return resourceCounts({
-      features: this.#features,
-      pingRequests: this.#pingRequests,
-      joinServer: this.#joinServer,
-      pingSender: this.#pingSender,
-      pushPull: this.#pushPull,
-      view: this.#view,
-    });
-  }
-
-  holdings(): ResourceUsage[] {
-    const parts = [this.#features, this.#view.self.signer];
-    return [...resourceUsage(this.load), ...parts.flatMap((part) => part?.resourceUsage() ?? [])];
+  override get counts(): ProtocolCounters {
+    const topics = this.#features?.find(topicsFeature);
+    if (topics === undefined) return super.counts;
+    const { published, delivered, payloads, duplicates, gaps } = topics.counters;
+    const sent = payloads.eager + payloads.retransmit + payloads.fetch + payloads.replay;
+    return { ...super.counts, events: { published, delivered, sent, duplicates, gaps } };
   }
 
   heldData(): Iterable<HeldEntry> {
-    return this.#features?.heldEntries() ?? [];
+    return this.#features?.find(stateFeature)?.heldEntries() ?? [];
   }
 
-  get gossipRounds(): number {
-    return this.#view.broadcasts.gossipRounds;
+  protected override useFeatures(): FeatureSet {
+    return (this.#features ??= this.view.features = new FeatureSet(this.view, this.shared));
   }
 
-  /** Puts tags that do not fit inline into the own state. */
-  #publishLargeTags(env: HearsayEnv, tags: Tags): void {
+  protected override publishLargeTags(env: HearsayEnv, tags: Tags): void {
     if (this.#features !== undefined || !fitInline(tags)) this.data.setTags(env, tags);
-  }
-
-  #applyUpdates(env: HearsayEnv, from: Peer, updates: readonly MemberUpdate[]): boolean {
-    if (updates.length === 0 || this.#joinClient.ignoresUpdates) return false;
-    return this.#view.applyUpdates(env, updates, { from, broadcast: this.#joinClient.hasJoined });
-  }
-
-  #applyAndRefute(env: HearsayEnv, from: Peer, updates: readonly MemberUpdate[]): void {
-    if (this.#applyUpdates(env, from, updates)) this.#pingSender.sendRefutation(env, from);
-  }
-
-  #handleGossipTimer(env: HearsayEnv, number: number): void {
-    if (number !== this.#view.broadcasts.timerNumber) return;
-    this.#view.suspicions.updateDeadlines(env);
-    this.#prober.sweep(env);
-    if (this.#view.sendGossip(env)) return;
-    this.#pushPull.handleEmptyQueue(env);
-    this.#lifecycle.handleEmptyQueue(env);
-  }
-
-  #handleAck(env: HearsayEnv, from: Peer, seq: number): void {
-    if (this.#prober.handleAck(env, from, seq)) return;
-    if (this.#joinServer.handleAck(env, seq)) return;
-    this.#joinClient.handleAck(env, from, seq);
-  }
-
-  #handleJoinReply(env: HearsayEnv, from: Peer, reply: JoinReply): void {
-    this.#lifecycle.handleReportedTime(env, from, reply.wallMs);
-    this.#joinClient.handleJoinReply(env, from, reply);
-    if (this.#joinClient.hasJoined) this.#joinServer.sendTimeIfBehind(env, from, reply.wallMs);
-  }
-
-  #handlePushPullState(env: HearsayEnv, from: Peer, page: PushPullState): void {
-    if (this.#joinClient.ignoresUpdates) return;
-    const broadcast = this.#joinClient.hasJoined;
-    const needsRefutation = this.#pushPull.handleState(env, from, page, broadcast);
-    if (needsRefutation) this.#pingSender.sendRefutation(env, from);
-    if (this.#joinClient.handlePage(from, page)) this.#lifecycle.completeJoin(env, from);
-    else if (page.last && from === this.#joinClient.server) this.#lifecycle.endBurst(env);
-    this.#joinServer.sendTimeIfAhead(env, from);
-  }
-
-  /** Checks once a period for a suspended machine and a long silence. */
-  #checkSilence(env: HearsayEnv): void {
-    const absentMs = this.#absenceDetector.checkSilence(env);
-    if (absentMs > 0) this.#lifecycle.rejoinAfterAbsence(env, absentMs);
-  }
-
-  #startFeatures(env: HearsayEnv): void {
-    if (this.#featureRecords === undefined) return;
-    const { wallMs } = this.#saved;
-    const absentMs = wallMs === undefined ? 0 : Math.max(0, env.wallMs - wallMs);
-    this.#ensureFeatures().start(env, this.#featureRecords, absentMs);
-    this.#featureRecords = undefined;
-  }
-
-  #ensureFeatures(): Features {
-    return (this.#features ??= new Features(this.#view, this.#shared));
   }
 }

@@ -17,30 +17,24 @@ export {
   zoneProblem,
 } from '../../membership/config.ts';
 export type { Preset, HearsayConfig } from '../../membership/config.ts';
-export type { HearsayEnv } from '../../cluster/protocol/env.ts';
+export type { HearsayEnv } from '../../cluster/protocol/features.ts';
 export type { RequestCounts, ProtocolCounters } from '../../membership/counters.ts';
 export { StateFeature } from '../../features/state/protocol.ts';
 export type { VisibleEntry } from '../../features/state/large-values/available-values.ts';
+export type { HearsayEvent } from '../../cluster/protocol/features.ts';
 export type {
-  HearsayEvent,
   Member,
   ProbePath,
   AskedHelper,
   MembershipEvent,
   Undelivered,
-  StateEvent,
-  QueryEvent,
-  QueryEnd,
-  QueryCounts,
-  TopicEvent,
-  EventsDrained,
   IdentityEvent,
-  DirectEvent,
-  DirectOutcome,
-  JobDecided,
-  JobOutcome,
-  RunOnceResult,
 } from '../../membership/events.ts';
+export type { StateEvent } from '../../features/state/env.ts';
+export type { QueryEvent, QueryEnd, QueryCounts } from '../../features/queries/env.ts';
+export type { TopicEvent, EventsDrained } from '../../features/topics/env.ts';
+export type { DirectEvent, DirectOutcome } from '../../features/send/env.ts';
+export type { JobDecided, JobOutcome, RunOnceResult } from '../../features/run-once/env.ts';
 export type {
   StateMessage,
   StateGossip,
@@ -53,11 +47,10 @@ export type {
   StateVersion,
   MapStatus,
 } from '../../features/state/messages.ts';
-export type { ResourceCounts } from '../../cluster/protocol/usage.ts';
+export type { ResourceCounts } from '../../membership/usage.ts';
+export type { HearsayMessage, FeatureMessage } from '../../cluster/protocol/features.ts';
 export type {
-  HearsayMessage,
   MembershipMessage,
-  FeatureMessage,
   PacketMessage,
   StreamMessage,
   Ping,
@@ -72,29 +65,29 @@ export type {
   PushPullState,
 } from '../../membership/messages.ts';
 export type { ProbeAnswer, ProbeRecord } from '../../membership/probing/probe-records.ts';
-export { OWN_PREFIX, QueryFeature } from '../../features/queries/protocol.ts';
+export { OWN_PREFIX } from '../../features/kit/payload.ts';
+export { QueryFeature } from '../../features/queries/protocol.ts';
 export type { OwnAnswer, QueriesCounts } from '../../features/queries/protocol.ts';
 export { checkQueryName } from '../../features/queries/sent-queries.ts';
 export type { QuerySpec } from '../../features/queries/sent-queries.ts';
 export {
   isOfQueries,
-  NO_RANGE,
-  isWithin,
-  NO_VALUE,
   QUERY_BYTES_MAX,
   QUERY_NAME_BYTES_MAX,
   QUERY_MS_MAX,
 } from '../../features/queries/messages.ts';
+export { NO_RANGE, isWithin } from '../../features/kit/fan-out-tree.ts';
+export { NO_VALUE } from '../../features/kit/payload.ts';
 export type {
   QueryId,
   QueryMessage,
-  Range,
   Query,
   QueryAck,
   QueryAnswer,
   QueryOutcome,
   Refusal,
 } from '../../features/queries/messages.ts';
+export type { Range } from '../../features/kit/fan-out-tree.ts';
 export {
   isDirect,
   DIRECT_BYTES_MAX,
@@ -190,10 +183,10 @@ export type {
 } from '../../membership/members/accusation.ts';
 export type {
   /** @deprecated Use `StateEvent`. */ StateEvent as DataEvent,
-} from '../../membership/events.ts';
+} from '../../features/state/env.ts';
 export type {
   /** @deprecated Use `TopicEvent`. */ TopicEvent as Told,
-} from '../../membership/events.ts';
+} from '../../features/topics/env.ts';
 export {
   /** @deprecated Use `QueryFeature`. */ QueryFeature as Queries,
 } from '../../features/queries/protocol.ts';
@@ -217,7 +210,7 @@ export type {
 } from '../../membership/counters.ts';
 export type {
   /** @deprecated Use `FeatureMessage`. */ FeatureMessage as PartMessage,
-} from '../../membership/messages.ts';
+} from '../../cluster/protocol/features.ts';
 export type {
   /** @deprecated Use `JoinReply`. */ JoinReply as Admit,
 } from '../../membership/messages.ts';
@@ -235,7 +228,7 @@ export {
 } from '../../membership/process-shared-data.ts';
 export type {
   /** @deprecated Use `ResourceCounts`. */ ResourceCounts as Load,
-} from '../../cluster/protocol/usage.ts';
+} from '../../membership/usage.ts';
 export {
   /** @deprecated Use `memberInfoBytes`. */ memberInfoBytes as factBytes,
 } from '../../membership/wire/member-codec.ts';

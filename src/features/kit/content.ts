@@ -1,5 +1,4 @@
 /** Conversion between the values of a program, JSON or bytes, and those of the protocol. */
-import { bytesOf, type HeldValue, type InlineValue } from '../state/value.ts';
 import { UsageError } from '../../core/index.ts';
 import { findJsonLoss } from './json-loss.ts';
 
@@ -14,12 +13,18 @@ export type Json =
 /** Value of the state, the map, an event or a query. A Uint8Array stays bytes. */
 export type Content = Json | Uint8Array;
 
+export interface EncodedValue {
+  /** `json`: UTF-8 of a JSON text. */
+  readonly kind: 'json' | 'bytes';
+  readonly bytes: Uint8Array;
+}
+
 /**
  * @param what operation for the error message, such as `map.set`
  * @throws UsageError VALUE_UNUSABLE if JSON cannot represent a part of the value: undefined, NaN, a
  * cycle, a Map or an ArrayBuffer
  */
-export function toValue(what: string, content: unknown): InlineValue {
+export function toValue(what: string, content: unknown): EncodedValue {
   // Not `slice()`, because a slice of a Buffer shares its memory.
   if (content instanceof Uint8Array) return { kind: 'bytes', bytes: new Uint8Array(content) };
   let text: string | undefined;
@@ -37,10 +42,8 @@ export function toValue(what: string, content: unknown): InlineValue {
 }
 
 /** Returns a copy of bytes. Invalid JSON from another program is returned as text. */
-export function fromValue(value: HeldValue): Content {
-  const { kind } = value;
-  const bytes = bytesOf(value);
-  if (kind === 'bytes') return 'bytes' in value ? new Uint8Array(bytes) : bytes;
+export function fromValue({ bytes, kind }: EncodedValue): Content {
+  if (kind === 'bytes') return new Uint8Array(bytes);
   const text = decoder.decode(bytes);
   try {
     return JSON.parse(text) as Json;

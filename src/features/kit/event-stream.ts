@@ -1,4 +1,4 @@
-import type { WrapPromise } from '../../cluster/platform.ts';
+import type { WrapPromise } from '../../membership/api/node-handle.ts';
 
 /** Takes the place of events that were dropped because the reader was too slow. */
 export interface Overflow {

@@ -3,8 +3,7 @@ import { expect, test } from 'vitest';
 import { hasTags, makeMemberInfo } from '../../membership/members/member-info.ts';
 import type { MemberInfo } from '../../membership/members/member-info.ts';
 import { Xoshiro128 } from '../../core/index.ts';
-import { isWithin, NO_RANGE } from '../queries/messages.ts';
-import { pickDelegate, splitRange } from './fan-out-tree.ts';
+import { isWithin, NO_RANGE, pickDelegate, splitRange } from './fan-out-tree.ts';
 
 function memberInfo(nodeId: string): MemberInfo {
   return makeMemberInfo({

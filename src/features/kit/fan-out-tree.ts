@@ -4,8 +4,7 @@
  * same way (El-Ansary et al. 2003). So each member receives about one copy, and no node sends many.
  */
 import type { MemberInfo } from '../../membership/members/member-info.ts';
-import type { Random } from '../../core/index.ts';
-import type { Range } from '../queries/messages.ts';
+import type { NodeId, Random } from '../../core/index.ts';
 
 export interface RangePart {
   readonly range: Range;
@@ -33,4 +32,16 @@ export function pickDelegate(
   const from = random.below(members.length);
   const rotated = [...members.slice(from), ...members.slice(0, from)];
   return rotated.find(isPreferred) ?? rotated[0];
+}
+
+/** NodeIds from `first` to `last`, both included. Empty if `first` is greater. */
+export interface Range {
+  readonly first: NodeId;
+  readonly last: NodeId;
+}
+
+export const NO_RANGE: Range = { first: 'ffffffffffffffff', last: '0000000000000000' };
+
+export function isWithin(nodeId: NodeId, { first, last }: Range): boolean {
+  return nodeId >= first && nodeId <= last;
 }

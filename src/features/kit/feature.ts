@@ -1,32 +1,35 @@
-/**
- * Interface of a feature: state, topics, queries, direct messages or voting. Each has its own
- * messages, timers, events and saved records, and leaves out the methods that it does not need.
- */
-import type { ResourceUsage, LogRecord, Peer, SendFailure } from '../../core/index.ts';
-import type { Member } from '../../membership/events.ts';
-import type { FeatureHandOver, HearsayEnv } from '../../cluster/protocol/env.ts';
+/** What a feature is made of. `cluster/protocol/features.ts` lists all of them. */
+import type { Env, Peer } from '../../core/index.ts';
+import type { FeatureHandOver, FeatureHooks, MembershipEnv } from '../../membership/env.ts';
+import type { ProofOf } from '../../membership/identity/statements.ts';
+import type { MembershipView } from '../../membership/members/membership-view.ts';
+import type { Message } from '../../membership/messages.ts';
+import type { ProcessSharedData } from '../../membership/process-shared-data.ts';
+import type { FeatureCodec } from '../../membership/wire/feature-codec.ts';
 
-export interface Feature<M> {
-  /** This node leaves: other members must get what only it has. */
-  startHandOver?(env: HearsayEnv): FeatureHandOver;
-  /** This node has joined or rejoined. Not called if the feature is created later. */
-  handleJoined?(env: HearsayEnv): void;
-  handleMessage(env: HearsayEnv, from: Peer, message: M): void;
-  /** Returns false if the timer belongs to another feature. */
-  handleTimer(env: HearsayEnv, timer: number, arg: number): boolean;
-  /** A send failed. Token 0 stands for any packet to this peer; other tokens name one message. */
-  handleSendFailure?(env: HearsayEnv, peer: Peer, token: number, why: SendFailure): void;
-  /** Another member was added, changed or removed. */
-  handleMemberChange?(env: HearsayEnv, before: Member | undefined, after: Member | undefined): void;
-  /** This node was offline for too long: it has cleared its member list and rejoins. */
-  forgetAll?(env: HearsayEnv): void;
-  /** Starts anti-entropy with a member; `isJoining`: with a joining node that this node serves. */
-  syncWith?(env: HearsayEnv, to: Peer, isJoining: boolean): void;
-  /** Called once a minute. */
-  removeExpired?(env: HearsayEnv): void;
-  resourceUsage(): readonly ResourceUsage[];
-  /** Inputs rejected so far because of a limit or because they were invalid, by reason. */
-  rejectionCounts(): Readonly<Record<string, number>>;
-  /** Records that restore all that the feature has saved. */
-  snapshot?(): Iterable<LogRecord>;
+/** The numbers that a feature owns, and how to create it. Numbers never change their meaning. */
+export interface FeatureDescriptor<F extends Feature = Feature> {
+  readonly codecs: readonly FeatureCodec<Message>[];
+  readonly timers?: Readonly<Record<string, number>>;
+  /** First bytes of its saved records, from 16 on. `content`: large values. */
+  readonly records?: readonly (number | 'content')[];
+  /** With identities, finds the items in its messages that members pass on for their author. */
+  withProofs?(message: MessageOf<F>, proofOf: ProofOf): Message | undefined;
+  /** Called on first use, so that an unused feature neither stores nor sends anything. */
+  create(view: MembershipView, shared: ProcessSharedData): F;
 }
+
+/** The protocol of a feature on one node. It leaves out the hooks that it does not need. */
+export interface Feature extends Partial<Omit<FeatureHooks, 'startHandOver'>> {
+  handleMessage(env: MembershipEnv, from: Peer, message: Message): void;
+  startHandOver?(env: MembershipEnv): FeatureHandOver;
+}
+
+export type MessageOf<F extends Feature> = Parameters<F['handleMessage']>[2];
+export type EnvOf<F extends Feature> = Parameters<F['handleMessage']>[0];
+/** Includes the events of membership. */
+export type EventOf<F extends Feature> = F extends unknown
+  ? EnvOf<F> extends Env<never, infer E>
+    ? E
+    : never
+  : never;

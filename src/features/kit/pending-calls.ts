@@ -1,31 +1,28 @@
-import type { HearsayProtocol } from '../../cluster/protocol/protocol.ts';
-import type { InstanceManager } from '../../cluster/instance-manager.ts';
-import { notRunningError } from '../../cluster/node-instance.ts';
-import type { HearsayEnv } from '../../cluster/platform.ts';
+import { notRunningError } from '../../core/index.ts';
+import type { FeatureHandle } from './feature-handle.ts';
+import type { EnvOf, Feature } from './feature.ts';
 
 /** Commands that wait for an event of the protocol. They reject if the instance ends first. */
-export class PendingCalls<R> {
-  readonly #node: InstanceManager;
+export class PendingCalls<F extends Feature, R> {
+  readonly #handle: FeatureHandle<F>;
   readonly #what: string;
   readonly #resolvers = new Map<number, (result: R | undefined) => void>();
   #lastId = 0;
 
-  constructor(node: InstanceManager, what: string) {
-    this.#node = node;
+  constructor(handle: FeatureHandle<F>, what: string) {
+    this.#handle = handle;
     this.#what = what;
-    node.onInstance((instance) =>
-      instance.onEnd(() => {
-        for (const resolve of this.#resolvers.values()) resolve(undefined);
-      }),
-    );
+    handle.node.events.on('instance-ended', () => {
+      for (const resolve of this.#resolvers.values()) resolve(undefined);
+    });
   }
 
-  async start(run: (protocol: HearsayProtocol, env: HearsayEnv, id: number) => void): Promise<R> {
+  async start(run: (feature: F, env: EnvOf<F>, id: number) => void): Promise<R> {
     const id = ++this.#lastId;
     try {
       const result = await new Promise<R | undefined>((resolve) => {
         this.#resolvers.set(id, resolve);
-        this.#node.command(this.#what, (protocol, env) => run(protocol, env, id));
+        this.#handle.command(this.#what, (feature, env) => run(feature, env, id));
       });
       if (result === undefined) throw notRunningError(this.#what);
       return result;

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { ByteReader, ByteWriter } from '../../core/index.ts';
 import { queryCodec } from './codec.ts';
 import type { Query, QueryMessage } from './messages.ts';
-import { NO_RANGE } from './messages.ts';
+import { NO_RANGE } from '../kit/fan-out-tree.ts';
 
 const ID = '0123456789abcdef';
 const query: Query = {

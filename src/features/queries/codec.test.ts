@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { ByteReader, ByteWriter } from '../../core/index.ts';
 import { queryCodec } from './codec.ts';
 import { QUERY_BYTES_MAX, QUERY_MS_MAX, type QueryMessage } from './messages.ts';
-import { NO_RANGE } from './messages.ts';
+import { NO_RANGE } from '../kit/fan-out-tree.ts';
 
 const nodeId = fc.constantFrom('0000000000000001', '00000000deadbeef', 'ffffffffffffffff');
 const text = fc.oneof(fc.string({ minLength: 1, maxLength: 30 }), fc.constant('n'.repeat(128)));

@@ -20,17 +20,9 @@ import {
 } from '../../core/index.ts';
 import type { Reader, Writer } from '../../core/index.ts';
 import type { FeatureCodec } from '../../membership/wire/feature-codec.ts';
-import {
-  isWithin,
-  NO_RANGE,
-  QUERY_BYTES_MAX,
-  QUERY_MS_MAX,
-  QUERY_NAME_BYTES_MAX,
-  type Query,
-  type QueryMessage,
-  type QueryAck,
-  type QueryOutcome,
-} from './messages.ts';
+import { isWithin, NO_RANGE } from '../kit/fan-out-tree.ts';
+import { QUERY_BYTES_MAX, QUERY_MS_MAX, QUERY_NAME_BYTES_MAX } from './messages.ts';
+import type { Query, QueryMessage, QueryAck, QueryOutcome } from './messages.ts';
 import { hasNoTags, readTags, writeTags, encodedTagsBytes } from '../../membership/wire/tags.ts';
 
 export const queryCodec: FeatureCodec<QueryMessage> = {

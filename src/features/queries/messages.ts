@@ -1,5 +1,6 @@
 import type { Tags } from '../../membership/members/member-info.ts';
-import type { NodeId, Proof } from '../../core/index.ts';
+import type { Proof } from '../../core/index.ts';
+import type { Range } from '../kit/fan-out-tree.ts';
 
 export function isOfQueries(message: { readonly type: string }): message is QueryMessage {
   return message.type.startsWith('query');
@@ -10,18 +11,6 @@ export type QueryId = string;
 
 /** Sent by packet, or by stream if too large for a packet. */
 export type QueryMessage = Query | QueryAck | QueryAnswer;
-
-/** NodeIds from `first` to `last`, both included. Empty if `first` is greater. */
-export interface Range {
-  readonly first: NodeId;
-  readonly last: NodeId;
-}
-
-export const NO_RANGE: Range = { first: 'ffffffffffffffff', last: '0000000000000000' };
-
-export function isWithin(nodeId: NodeId, { first, last }: Range): boolean {
-  return nodeId >= first && nodeId <= last;
-}
 
 /**
  * A query for the receiver, which also forwards it to the members in the range. The answer goes to
@@ -72,9 +61,10 @@ export type QueryOutcome = 'acknowledged' | 'answered' | Refusal;
  */
 export type Refusal = 'failed' | 'no-handler' | 'busy' | 'too-large';
 
-export const NO_VALUE: Uint8Array = new Uint8Array();
 /** Limit of payload and answer. A message with both headers fits one packet. */
 export const QUERY_BYTES_MAX = 1024;
+/** One byte is the type of the payload. */
+export const PAYLOAD_BYTES_MAX = QUERY_BYTES_MAX - 1;
 export const QUERY_NAME_BYTES_MAX = 128;
 /** 10 minutes. */
 export const QUERY_MS_MAX = 600_000;

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { IsolatedNode } from '../../../test/support/isolated-node.ts';
-import { NO_RANGE, type Query, type QueryAnswer } from './messages.ts';
+import { NO_RANGE } from '../kit/fan-out-tree.ts';
+import type { Query, QueryAnswer } from './messages.ts';
 import type { QuerySpec } from './sent-queries.ts';
 
 const CALM = {

@@ -5,21 +5,21 @@
  * the queries of other nodes. `QueryForwarder` delivers copies along a tree of members.
  */
 import { UsageError, type Peer, type ResourceUsage } from '../../core/index.ts';
-import type { HearsayEnv } from '../../cluster/protocol/env.ts';
-import type { Member, QueryCounts } from '../../membership/events.ts';
+import { type QueryEnv, type QueryCounts, Timer } from './env.ts';
+import type { Member } from '../../membership/events.ts';
 import { isLive } from '../../membership/members/member-events.ts';
 import type { MembershipView } from '../../membership/members/membership-view.ts';
-import { Timer } from '../../membership/timers.ts';
-import {
-  NO_VALUE,
-  QUERY_BYTES_MAX,
-  type Query,
-  type QueryAnswer,
-  type QueryId,
-  type QueryMessage,
-  type QueryOutcome,
-  type Refusal,
+import { NO_VALUE } from '../kit/payload.ts';
+import { QUERY_BYTES_MAX } from './messages.ts';
+import type {
+  Query,
+  QueryAnswer,
+  QueryId,
+  QueryMessage,
+  QueryOutcome,
+  Refusal,
 } from './messages.ts';
+import { OWN_PREFIX } from '../kit/payload.ts';
 import type { Feature } from '../kit/feature.ts';
 import { QueryForwarder, QUERY_COPIES_MAX } from './query-forwarder.ts';
 import { ReceivedQueries, OPEN_QUERIES_MAX, REMEMBERED_QUERIES_MAX } from './received-queries.ts';
@@ -29,10 +29,7 @@ import { SENT_QUERIES_MAX, SentQueries, type QuerySpec } from './sent-queries.ts
  * Answers queries without the application: at most 1,024 bytes, or undefined if the application
  * must answer.
  */
-export type OwnAnswer = (env: HearsayEnv, payload: Uint8Array) => Uint8Array | undefined;
-
-/** Prefix of query names that the protocol itself answers. */
-export const OWN_PREFIX = 'hearsay:';
+export type OwnAnswer = (env: QueryEnv, payload: Uint8Array) => Uint8Array | undefined;
 
 /** Counts since this instance started. */
 export interface QueriesCounts {
@@ -49,7 +46,7 @@ export interface QueriesCounts {
   readonly notPassedOn: number;
 }
 
-export class QueryFeature implements Feature<QueryMessage> {
+export class QueryFeature implements Feature {
   readonly #view: MembershipView;
   readonly #forwarder: QueryForwarder;
   readonly #receivedQueries: ReceivedQueries;
@@ -74,7 +71,7 @@ export class QueryFeature implements Feature<QueryMessage> {
    *
    * @throws UsageError QUERY_TOO_LARGE, TOO_MANY_QUERIES, BAD_OPTION, TAGS_TOO_LARGE
    */
-  ask(env: HearsayEnv, spec: QuerySpec): QueryId {
+  ask(env: QueryEnv, spec: QuerySpec): QueryId {
     return this.#sentQueries.startQuery(env, spec);
   }
 
@@ -84,7 +81,7 @@ export class QueryFeature implements Feature<QueryMessage> {
   }
 
   /** Returns false if the query has already ended. */
-  cancel(env: HearsayEnv, id: QueryId): boolean {
+  cancel(env: QueryEnv, id: QueryId): boolean {
     return this.#sentQueries.cancel(env, id);
   }
 
@@ -93,7 +90,7 @@ export class QueryFeature implements Feature<QueryMessage> {
    *
    * @throws UsageError QUERY_TOO_LARGE; the query is then refused as `too-large`
    */
-  respond(env: HearsayEnv, id: QueryId, value: Uint8Array): boolean {
+  respond(env: QueryEnv, id: QueryId, value: Uint8Array): boolean {
     if (value.length <= QUERY_BYTES_MAX) return this.#reply(env, id, 'answered', value);
     this.#reply(env, id, 'too-large', NO_VALUE);
     const text = `an answer of ${value.length} bytes exceeds ${QUERY_BYTES_MAX}`;
@@ -101,7 +98,7 @@ export class QueryFeature implements Feature<QueryMessage> {
   }
 
   /** Refuses a received query. `value`: the text of an error, cut to 1,024 bytes. */
-  refuse(env: HearsayEnv, id: QueryId, why: Refusal, value: Uint8Array = NO_VALUE): boolean {
+  refuse(env: QueryEnv, id: QueryId, why: Refusal, value: Uint8Array = NO_VALUE): boolean {
     return this.#reply(env, id, why, value.subarray(0, QUERY_BYTES_MAX));
   }
 
@@ -123,7 +120,7 @@ export class QueryFeature implements Feature<QueryMessage> {
 
   // Inputs.
 
-  handleMessage(env: HearsayEnv, from: Peer, message: QueryMessage): void {
+  handleMessage(env: QueryEnv, from: Peer, message: QueryMessage): void {
     const { roster } = this.#view;
     const sender = roster.info(roster.slotOfPeer(from))?.name;
     if (sender === undefined) {
@@ -148,7 +145,7 @@ export class QueryFeature implements Feature<QueryMessage> {
     }
   }
 
-  handleTimer(env: HearsayEnv, timer: number, arg: number): boolean {
+  handleTimer(env: QueryEnv, timer: number, arg: number): void {
     switch (timer) {
       case Timer.QueryStart: {
         const query = this.#sentQueries.queryForSelf(arg);
@@ -156,39 +153,32 @@ export class QueryFeature implements Feature<QueryMessage> {
           this.#acceptQuery(env, query);
           this.#sentQueries.noteDelivered(env, query.id, query.asker);
         }
-        this.#sentQueries.sendQuery(env, arg);
-        return true;
+        return this.#sentQueries.sendQuery(env, arg);
       }
       case Timer.QueryFollowUp:
-        this.#sentQueries.sendFollowUps(env, arg);
-        return true;
+        return this.#sentQueries.sendFollowUps(env, arg);
       case Timer.QueryDeadline:
-        this.#sentQueries.handleDeadline(env, arg);
-        return true;
+        return this.#sentQueries.handleDeadline(env, arg);
       case Timer.QueryRetransmit:
-        this.#forwarder.handleRetransmit(env, arg);
-        return true;
+        return this.#forwarder.handleRetransmit(env, arg);
       case Timer.QueryReply:
-        this.#receivedQueries.handleReplyTimer(env, arg);
-        return true;
+        return this.#receivedQueries.handleReplyTimer(env, arg);
       case Timer.QueryExpiry:
-        this.#receivedQueries.expireQueries(env);
-        return true;
+        return this.#receivedQueries.expireQueries(env);
     }
-    return false;
   }
 
   /** Only for copies of queries. Replies are sent again by their timer. */
-  handleSendFailure(env: HearsayEnv, peer: Peer, token: number): void {
+  handleSendFailure(env: QueryEnv, peer: Peer, token: number): void {
     this.#forwarder.handleSendFailure(env, peer, token);
   }
 
-  handleMemberChange(env: HearsayEnv, before: Member | undefined, after: Member | undefined): void {
+  handleMemberChange(env: QueryEnv, before: Member | undefined, after: Member | undefined): void {
     const isLiveNow = after !== undefined && isLive(after.status);
     if (before !== undefined && !isLiveNow) this.#sentQueries.handleMemberLost(env, before.name);
   }
 
-  forgetAll(env: HearsayEnv): void {
+  forgetAll(env: QueryEnv): void {
     this.#sentQueries.cancelAll(env);
   }
 
@@ -219,7 +209,7 @@ export class QueryFeature implements Feature<QueryMessage> {
     };
   }
 
-  #handleQuery(env: HearsayEnv, from: Peer, query: Query): void {
+  #handleQuery(env: QueryEnv, from: Peer, query: Query): void {
     const { id, asker } = query;
     const { roster, self } = this.#view;
     const askerInfo = roster.info(roster.slot(asker));
@@ -241,7 +231,7 @@ export class QueryFeature implements Feature<QueryMessage> {
   }
 
   /** Gives a query to the application, or answers it if the protocol itself can. */
-  #acceptQuery(env: HearsayEnv, query: Query): 'new' | 'again' | 'busy' {
+  #acceptQuery(env: QueryEnv, query: Query): 'new' | 'again' | 'busy' {
     const result = this.#receivedQueries.addQuery(env, query);
     if (result !== 'new') return result;
     this.#receivedCount++;
@@ -252,7 +242,7 @@ export class QueryFeature implements Feature<QueryMessage> {
     return result;
   }
 
-  #reply(env: HearsayEnv, id: QueryId, outcome: QueryOutcome, value: Uint8Array): boolean {
+  #reply(env: QueryEnv, id: QueryId, outcome: QueryOutcome, value: Uint8Array): boolean {
     const answer: QueryAnswer = { type: 'query-answer', id, outcome, value };
     const isAccepted = this.#receivedQueries.reply(env, answer);
     // Has no effect unless this node itself started the query.

@@ -6,12 +6,11 @@
  */
 import { hasTags, type MemberInfo } from '../../membership/members/member-info.ts';
 import { coverageMark, type Peer } from '../../core/index.ts';
-import type { HearsayEnv } from '../../cluster/protocol/env.ts';
-import { Timer } from '../../membership/timers.ts';
+import { type QueryEnv, Timer } from './env.ts';
 import type { MembershipView } from '../../membership/members/membership-view.ts';
 import { queryCodec } from './codec.ts';
-import { isWithin, type Query, type QueryId } from './messages.ts';
-import { pickDelegate, splitRange } from '../kit/fan-out-tree.ts';
+import { isWithin, pickDelegate, splitRange } from '../kit/fan-out-tree.ts';
+import type { Query, QueryId } from './messages.ts';
 
 interface QueryCopy {
   readonly query: Query;
@@ -42,7 +41,7 @@ export class QueryForwarder {
   }
 
   /** Forwards a received query to all members in its range. */
-  forwardQuery(env: HearsayEnv, query: Query): void {
+  forwardQuery(env: QueryEnv, query: Query): void {
     coverageMark('query-passed-on');
     const { roster, self } = this.#view;
     const members: MemberInfo[] = [];
@@ -56,13 +55,13 @@ export class QueryForwarder {
   }
 
   /** Sends a few members copies that they forward to the others. */
-  sendAlongTree(env: HearsayEnv, query: Query, members: readonly MemberInfo[]): void {
+  sendAlongTree(env: QueryEnv, query: Query, members: readonly MemberInfo[]): void {
     for (const part of splitRange(members, FANOUT))
       this.sendCopy(env, { ...query, ...part.range }, part.members);
   }
 
   /** Sends a copy to one of these members. */
-  sendCopy(env: HearsayEnv, query: Query, members: readonly MemberInfo[]): void {
+  sendCopy(env: QueryEnv, query: Query, members: readonly MemberInfo[]): void {
     const to = this.#chooseDelegate(env, members, []);
     if (to === undefined || this.#copies.has(copyKey(query.id, to.peer))) return;
     if (this.#copies.size >= QUERY_COPIES_MAX) {
@@ -95,7 +94,7 @@ export class QueryForwarder {
   }
 
   /** A copy was not acknowledged in time. */
-  handleRetransmit(env: HearsayEnv, timerNumber: number): void {
+  handleRetransmit(env: QueryEnv, timerNumber: number): void {
     const copy = this.#byTimer.get(timerNumber);
     if (copy === undefined) return;
     if (env.now >= copy.expiresMs) this.#removeCopy(copy);
@@ -104,7 +103,7 @@ export class QueryForwarder {
   }
 
   /** Tries the next delegate for a copy that failed, or for all copies to this peer. */
-  handleSendFailure(env: HearsayEnv, peer: Peer, token: number): void {
+  handleSendFailure(env: QueryEnv, peer: Peer, token: number): void {
     const failed = this.#byTimer.get(token);
     if (failed !== undefined) return this.#tryNextDelegate(env, failed);
     if (token !== 0) return;
@@ -112,14 +111,14 @@ export class QueryForwarder {
       if (copy.to.peer === peer) this.#tryNextDelegate(env, copy);
   }
 
-  #startCopy(env: HearsayEnv, copy: QueryCopy): void {
+  #startCopy(env: QueryEnv, copy: QueryCopy): void {
     copy.attempts = 0;
     copy.triedNames.push(copy.to.name);
     this.#copies.set(copyKey(copy.query.id, copy.to.peer), copy);
     this.#sendAttempt(env, copy);
   }
 
-  #sendAttempt(env: HearsayEnv, copy: QueryCopy): void {
+  #sendAttempt(env: QueryEnv, copy: QueryCopy): void {
     const { query, expiresMs, to } = copy;
     copy.attempts++;
     this.#byTimer.delete(copy.timerNumber);
@@ -137,7 +136,7 @@ export class QueryForwarder {
     env.after(this.#view.config.gossipIntervalMs, Timer.QueryRetransmit, copy.timerNumber);
   }
 
-  #tryNextDelegate(env: HearsayEnv, copy: QueryCopy): void {
+  #tryNextDelegate(env: QueryEnv, copy: QueryCopy): void {
     this.#removeCopy(copy);
     const { members, query, triedNames } = copy;
     const to =
@@ -153,7 +152,7 @@ export class QueryForwarder {
   }
 
   #chooseDelegate(
-    env: HearsayEnv,
+    env: QueryEnv,
     members: readonly MemberInfo[],
     triedNames: readonly string[],
   ): MemberInfo | undefined {

@@ -1,4 +1,4 @@
-import type { QueryCounts, QueryEnd } from '../../membership/events.ts';
+import type { QueryCounts, QueryEnd } from './env.ts';
 import type { Refusal, QueryOutcome } from './messages.ts';
 
 /** Replies to one query of this node. */

@@ -5,18 +5,12 @@
  * Finished queries are kept for a while, so that late copies are recognized.
  */
 import { coverageMark, type Peer } from '../../core/index.ts';
-import type { HearsayEnv } from '../../cluster/protocol/env.ts';
-import { Timer } from '../../membership/timers.ts';
+import { type QueryEnv, Timer } from './env.ts';
 import type { MembershipView } from '../../membership/members/membership-view.ts';
 import { queryCodec } from './codec.ts';
-import {
-  NO_VALUE,
-  type Query,
-  type QueryAck,
-  type QueryAnswer,
-  type QueryId,
-  type Range,
-} from './messages.ts';
+import { NO_VALUE } from '../kit/payload.ts';
+import type { Query, QueryAck, QueryAnswer, QueryId } from './messages.ts';
+import type { Range } from '../kit/fan-out-tree.ts';
 
 interface InboundQuery {
   readonly id: QueryId;
@@ -53,7 +47,7 @@ export class ReceivedQueries {
     return this.#queries.size;
   }
 
-  addQuery(env: HearsayEnv, query: Query): 'new' | 'again' | 'busy' {
+  addQuery(env: QueryEnv, query: Query): 'new' | 'again' | 'busy' {
     const { id, asker, remainingMs, spreadMs } = query;
     if (this.#queries.has(id)) return 'again';
     if (this.openCount >= OPEN_QUERIES_MAX) {
@@ -96,7 +90,7 @@ export class ReceivedQueries {
   }
 
   /** Returns false if the query is unknown or finished, or if it already has an answer. */
-  reply(env: HearsayEnv, reply: QueryAnswer): boolean {
+  reply(env: QueryEnv, reply: QueryAnswer): boolean {
     const inbound = this.#queries.get(reply.id);
     if (inbound === undefined || inbound.isFinished || env.now >= inbound.expiresMs) return false;
     if (inbound.reply !== undefined && inbound.reply.outcome !== 'acknowledged') return false;
@@ -122,12 +116,12 @@ export class ReceivedQueries {
   }
 
   /** Sends a reply, or repeats it. */
-  handleReplyTimer(env: HearsayEnv, timerNumber: number): void {
+  handleReplyTimer(env: QueryEnv, timerNumber: number): void {
     const inbound = this.#byTimer.get(timerNumber);
     if (inbound !== undefined) this.#sendReply(env, inbound);
   }
 
-  expireQueries(env: HearsayEnv): void {
+  expireQueries(env: QueryEnv): void {
     for (const inbound of this.#queries.values()) {
       if (env.now >= inbound.expiresMs) this.#finish(inbound);
       if (env.now >= inbound.expiresMs + REMEMBERED_MS) this.#queries.delete(inbound.id);
@@ -136,7 +130,7 @@ export class ReceivedQueries {
     if (this.#isTimerSet) env.after(EXPIRY_INTERVAL_MS, Timer.QueryExpiry);
   }
 
-  #sendReply(env: HearsayEnv, inbound: InboundQuery): void {
+  #sendReply(env: QueryEnv, inbound: InboundQuery): void {
     const { reply } = inbound;
     if (reply === undefined || env.now >= inbound.expiresMs) return this.#finish(inbound);
     const to = this.#peerOf(inbound.asker);
@@ -153,7 +147,7 @@ export class ReceivedQueries {
     return this.#view.roster.info(this.#view.roster.slot(name))?.peer;
   }
 
-  #setTimer(env: HearsayEnv, inbound: InboundQuery, delayMs: number): void {
+  #setTimer(env: QueryEnv, inbound: InboundQuery, delayMs: number): void {
     this.#byTimer.delete(inbound.timerNumber);
     inbound.timerNumber = this.#view.nextSeq();
     this.#byTimer.set(inbound.timerNumber, inbound);

@@ -9,22 +9,15 @@ import { hasTags, TAGS_BYTES_MAX } from '../../membership/members/member-info.ts
 import type { MemberInfo, Tags } from '../../membership/members/member-info.ts';
 import { coverageMark, UsageError, nodeId, textBytes } from '../../core/index.ts';
 import { checkTags } from '../../membership/config.ts';
-import type { HearsayEnv } from '../../cluster/protocol/env.ts';
-import type { QueryCounts, QueryEnd } from '../../membership/events.ts';
+import { type QueryEnv, type QueryCounts, type QueryEnd, Timer } from './env.ts';
 import type { MembershipView } from '../../membership/members/membership-view.ts';
-import { Timer } from '../../membership/timers.ts';
-import {
-  NO_RANGE,
-  NO_VALUE,
-  QUERY_BYTES_MAX,
-  QUERY_MS_MAX,
-  QUERY_NAME_BYTES_MAX,
-  type Query,
-  type QueryAnswer,
-  type QueryId,
-} from './messages.ts';
+import { NO_RANGE } from '../kit/fan-out-tree.ts';
+import { NO_VALUE } from '../kit/payload.ts';
+import { QUERY_BYTES_MAX, QUERY_MS_MAX, QUERY_NAME_BYTES_MAX } from './messages.ts';
+import type { Query, QueryAnswer, QueryId } from './messages.ts';
 import { FANOUT, type QueryForwarder } from './query-forwarder.ts';
 import { QueryProgress } from './query-progress.ts';
+import { queryStatement } from './signed-queries.ts';
 
 export interface QuerySpec {
   /** 1 … 128 bytes. The protocol itself answers names that begin with `hearsay:`. */
@@ -68,7 +61,7 @@ export class SentQueries {
   }
 
   /** @throws UsageError QUERY_TOO_LARGE, TOO_MANY_QUERIES, BAD_OPTION, TAGS_TOO_LARGE */
-  startQuery(env: HearsayEnv, spec: QuerySpec): QueryId {
+  startQuery(env: QueryEnv, spec: QuerySpec): QueryId {
     checkQuerySpec(spec);
     if (this.#queries.size >= SENT_QUERIES_MAX) {
       const text = `query: ${SENT_QUERIES_MAX} are open: wait for one to end, or cancel one`;
@@ -96,7 +89,7 @@ export class SentQueries {
       spreadMs: Math.floor(spreadMs),
       acknowledge,
     };
-    const proof = this.#view.self.signer?.sign({ kind: 'query', item: query });
+    const proof = this.#view.self.signer?.sign(queryStatement(query));
     const sent: SentQuery = {
       query: proof === undefined ? query : { ...query, proof },
       progress: new QueryProgress(targets, spec.answersMax ?? Infinity),
@@ -117,14 +110,14 @@ export class SentQueries {
     return () => progress.counts;
   }
 
-  cancel(env: HearsayEnv, id: QueryId): boolean {
+  cancel(env: QueryEnv, id: QueryId): boolean {
     const sent = this.#queries.get(id);
     if (sent === undefined) return false;
     this.#end(env, sent, 'cancelled');
     return true;
   }
 
-  cancelAll(env: HearsayEnv): void {
+  cancelAll(env: QueryEnv): void {
     for (const sent of this.#queries.values()) this.#end(env, sent, 'cancelled');
   }
 
@@ -135,7 +128,7 @@ export class SentQueries {
   }
 
   /** Sends a new query to the other members. */
-  sendQuery(env: HearsayEnv, timerNumber: number): void {
+  sendQuery(env: QueryEnv, timerNumber: number): void {
     const sent = this.#byTimer.get(timerNumber);
     if (sent === undefined) return;
     this.#endIfDone(env, sent);
@@ -146,7 +139,7 @@ export class SentQueries {
   }
 
   /** Sends the query directly to members that have not replied, a few at a time. */
-  sendFollowUps(env: HearsayEnv, timerNumber: number): void {
+  sendFollowUps(env: QueryEnv, timerNumber: number): void {
     const sent = this.#byTimer.get(timerNumber);
     if (sent === undefined) return;
     const directTargets = (sent.directTargets ??= []);
@@ -164,13 +157,13 @@ export class SentQueries {
     env.after(delayMs, Timer.QueryFollowUp, timerNumber);
   }
 
-  handleDeadline(env: HearsayEnv, timerNumber: number): void {
+  handleDeadline(env: QueryEnv, timerNumber: number): void {
     const sent = this.#byTimer.get(timerNumber);
     if (sent !== undefined) this.#end(env, sent, 'deadline');
   }
 
   /** A member acknowledged a copy. */
-  noteDelivered(env: HearsayEnv, id: QueryId, by: string): void {
+  noteDelivered(env: QueryEnv, id: QueryId, by: string): void {
     this.handleAnswer(env, by, {
       type: 'query-answer',
       id,
@@ -179,7 +172,7 @@ export class SentQueries {
     });
   }
 
-  handleAnswer(env: HearsayEnv, by: string, answer: QueryAnswer): 'new' | 'known' | 'not-asked' {
+  handleAnswer(env: QueryEnv, by: string, answer: QueryAnswer): 'new' | 'known' | 'not-asked' {
     const { id, outcome, value } = answer;
     const sent = this.#queries.get(id);
     const result = sent?.progress.applyReply(by, outcome) ?? 'not-asked';
@@ -191,7 +184,7 @@ export class SentQueries {
     return result;
   }
 
-  handleMemberLost(env: HearsayEnv, name: string): void {
+  handleMemberLost(env: QueryEnv, name: string): void {
     for (const sent of this.#queries.values()) {
       sent.progress.markLost(name);
       this.#endIfDone(env, sent);
@@ -219,12 +212,12 @@ export class SentQueries {
     return query.spreadMs + FOLLOW_UP_ROUNDS * this.#view.config.gossipIntervalMs;
   }
 
-  #endIfDone(env: HearsayEnv, sent: SentQuery): void {
+  #endIfDone(env: QueryEnv, sent: SentQuery): void {
     const { endReason } = sent.progress;
     if (endReason !== undefined) this.#end(env, sent, endReason);
   }
 
-  #end(env: HearsayEnv, sent: SentQuery, why: QueryEnd): void {
+  #end(env: QueryEnv, sent: SentQuery, why: QueryEnd): void {
     const { id } = sent.query;
     if (!this.#queries.delete(id)) return;
     this.#byTimer.delete(sent.timerNumber);

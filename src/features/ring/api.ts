@@ -1,8 +1,7 @@
 import type { Tags } from '../../membership/members/member-info.ts';
 import { Rendezvous } from '../../membership/members/rendezvous.ts';
 import { checkTags } from '../../membership/config.ts';
-import { checkCount, checkName, checkOptionNames } from '../../core/arguments.ts';
-import { checkText } from '../state/api/key-value-view.ts';
+import { checkCount, checkName, checkOptionNames, checkText } from '../../core/arguments.ts';
 import {
   Subscriptions,
   type LiveMembers,

@@ -1,8 +1,9 @@
 /** Runs a job on the one member that a majority of voters chooses. */
 import { NAME_BYTES_MAX } from '../../membership/members/member-info.ts';
+import { withCaller } from '../../membership/api/node-handle.ts';
 import { UsageError, textBytes } from '../../core/index.ts';
 import { JOB_KEY_BYTES_MAX, VOTERS_BYTES_MAX, VOTERS_MAX } from './messages.ts';
-import type { JobOutcome, RunOnceResult } from '../../membership/events.ts';
+import type { JobOutcome, RunOnceResult } from './env.ts';
 import {
   badArgument,
   checkFunction,
@@ -10,9 +11,9 @@ import {
   checkOptionNames,
   checkTimeout,
 } from '../../core/arguments.ts';
-import type { InstanceManager } from '../../cluster/instance-manager.ts';
-import type { TextLogger } from '../../core/logger.ts';
 import { PendingCalls } from '../kit/pending-calls.ts';
+import type { FeatureHandle } from '../kit/feature-handle.ts';
+import type { RunOnceFeature } from './protocol.ts';
 
 export interface RunOnceOptions {
   /** Time for which the job is scheduled, the same on all members: a Date or ms since 1970. */
@@ -23,22 +24,25 @@ export interface RunOnceOptions {
   readonly timeoutMs?: number | undefined;
 }
 
-export class JobRunner {
-  readonly #logger: TextLogger;
-  readonly #calls: PendingCalls<JobOutcome>;
+export class RunOnceApi {
+  readonly #handle: FeatureHandle<RunOnceFeature>;
+  readonly #calls: PendingCalls<RunOnceFeature, JobOutcome>;
 
-  constructor(node: InstanceManager, logger: TextLogger) {
-    this.#logger = logger;
-    this.#calls = new PendingCalls(node, 'runOnce');
-    node.onInstance((instance) =>
-      instance.listen((event) => {
-        if (event.type === 'job-decided') this.#calls.resolve(event.id, event.outcome);
-      }),
-    );
+  constructor(handle: FeatureHandle<RunOnceFeature>) {
+    this.#handle = handle;
+    this.#calls = new PendingCalls(handle, 'runOnce');
+    handle.events.on('job-decided', ({ id, outcome }) => this.#calls.resolve(id, outcome));
   }
 
   /** See `Cluster.runOnce`. */
   async runOnce(key: string, options: RunOnceOptions, run: () => unknown): Promise<RunOnceResult> {
+    const result = await withCaller(this.#decide(key, options, run));
+    if (result === 'ran') await run();
+    return result;
+  }
+
+  async #decide(key: string, options: RunOnceOptions, run: unknown): Promise<RunOnceResult> {
+    const { logger } = this.#handle.node;
     checkName('runOnce: key', key, JOB_KEY_BYTES_MAX);
     checkOptionNames('runOnce', options, ['due', 'voters', 'timeoutMs']);
     checkFunction('runOnce: run', run);
@@ -50,9 +54,7 @@ export class JobRunner {
       voters: sortedVoters(options.voters),
       timeoutMs,
     };
-    const outcome = await this.#calls.start(({ voting }, env, id) =>
-      voting.apply(env, { ...job, id }),
-    );
+    const outcome = await this.#calls.start((voting, env, id) => voting.apply(env, { ...job, id }));
     if (outcome.result === 'voters-differ') {
       const [own, other] = [JSON.stringify(job.voters), JSON.stringify(outcome.voters)];
       const text = `this call has the voters ${own}, but ${outcome.member} uses ${other}`;
@@ -60,12 +62,11 @@ export class JobRunner {
       throw new UsageError('VOTERS_DIFFER', `runOnce: ${text}: ${advice}`);
     }
     if (outcome.result === 'no-majority') {
-      this.#logger.warn(`no majority for job "${key}": ${outcome.states.join(', ')}`);
+      logger.warn(`no majority for job "${key}": ${outcome.states.join(', ')}`);
     } else if (outcome.dueMs !== job.dueMs) {
       const advice = 'give the same `due` everywhere, and each run of a job a key of its own';
-      this.#logger.warn(`job "${key}" was decided with another due time: ${advice}`);
+      logger.warn(`job "${key}" was decided with another due time: ${advice}`);
     }
-    if (outcome.result === 'ran') await run();
     return outcome.result;
   }
 }

@@ -5,7 +5,7 @@
  * smaller part of a partition would use up votes that the others may need.
  */
 import { coverageMark, type NodeId } from '../../core/index.ts';
-import type { RunOnceResult } from '../../membership/events.ts';
+import type { RunOnceResult } from './env.ts';
 import type { Ticket, Vote, VoteReply } from './messages.ts';
 import { CLOCK_SLACK_MS } from './voter.ts';
 

@@ -8,10 +8,9 @@ import type { MemberInfo } from '../../membership/members/member-info.ts';
 import { Rendezvous } from '../../membership/members/rendezvous.ts';
 import { coverageMark, HearsayError, UsageError, nodeId } from '../../core/index.ts';
 import type { LogRecord, Peer, ResourceUsage } from '../../core/index.ts';
-import type { FeatureHandOver, HearsayEnv } from '../../cluster/protocol/env.ts';
-import type { JobOutcome } from '../../membership/events.ts';
+import type { FeatureHandOver } from '../../membership/env.ts';
+import { type RunOnceEnv, type JobOutcome, Timer } from './env.ts';
 import type { MembershipView } from '../../membership/members/membership-view.ts';
-import { Timer } from '../../membership/timers.ts';
 import { VOTE_MS } from './messages.ts';
 import type { Ticket, VoteMessage, VoteReply, VoteRequest } from './messages.ts';
 import type { Feature } from '../kit/feature.ts';
@@ -19,7 +18,7 @@ import { Candidate, type JobSpec } from './candidate.ts';
 import { VoterList } from './voter-list.ts';
 import { Voter, VOTES_MAX } from './voter.ts';
 
-export class VotingFeature implements Feature<VoteMessage> {
+export class RunOnceFeature implements Feature {
   readonly voter: Voter;
   readonly #view: MembershipView;
   readonly #byId = new Map<number, Candidate>();
@@ -33,11 +32,11 @@ export class VotingFeature implements Feature<VoteMessage> {
   }
 
   /**
-   * Applies for a job within the limits of `vote-messages.ts`. The event `job-decided` follows.
+   * Applies for a job within the limits of `messages.ts`. The event `job-decided` follows.
    *
    * @throws HearsayError JOB_TOO_OLD, BAD_OPTION or QUEUE_FULL
    */
-  apply(env: HearsayEnv, job: JobSpec): void {
+  apply(env: RunOnceEnv, job: JobSpec): void {
     const waitMs = Math.max(0, job.dueMs - env.wallMs);
     checkDueTime(job, env.wallMs);
     if (this.#byId.size >= CANDIDATES_MAX) {
@@ -58,7 +57,7 @@ export class VotingFeature implements Feature<VoteMessage> {
     else this.#scheduleRound(env, candidate, startMs);
   }
 
-  handleMessage(env: HearsayEnv, from: Peer, message: VoteMessage): void {
+  handleMessage(env: RunOnceEnv, from: Peer, message: VoteMessage): void {
     const { roster } = this.#view;
     const sender = roster.info(roster.slotOfPeer(from));
     if (sender === undefined) this.#strangers++;
@@ -66,18 +65,16 @@ export class VotingFeature implements Feature<VoteMessage> {
     else this.#handleReply(env, sender, message);
   }
 
-  handleTimer(env: HearsayEnv, timer: number, id: number): boolean {
-    if (timer !== Timer.VoteRound) return false;
+  handleTimer(env: RunOnceEnv, _timer: number, id: number): void {
     const candidate = this.#byId.get(id);
-    if (candidate === undefined || env.now + 1 < candidate.nextRoundMs) return true;
+    if (candidate === undefined || env.now + 1 < candidate.nextRoundMs) return;
     if (env.now + 1 < candidate.deadlineMs) this.#startRound(env, candidate);
     else this.#giveUp(env, candidate);
-    return true;
   }
 
   /** Leaves undecided jobs to other members, unless votes for this node are on their way. */
-  startHandOver(env: HearsayEnv): FeatureHandOver {
-    const withdraw = (current: HearsayEnv): void => {
+  startHandOver(env: RunOnceEnv): FeatureHandOver {
+    const withdraw = (current: RunOnceEnv): void => {
       for (const candidate of this.#byId.values()) {
         if (candidate.asked.size > 0) continue;
         coverageMark('job-withdrawn');
@@ -88,8 +85,12 @@ export class VotingFeature implements Feature<VoteMessage> {
     return { isDone: () => this.#byId.size === 0, sendTo: withdraw, undelivered: () => ({}) };
   }
 
-  removeExpired({ now }: HearsayEnv): void {
+  removeExpired({ now }: RunOnceEnv): void {
     this.voter.removeExpired(now);
+  }
+
+  restore(env: RunOnceEnv, records: readonly LogRecord[]): void {
+    this.voter.restore(env, records as readonly Uint8Array[]);
   }
 
   snapshot(): Iterable<LogRecord> {
@@ -107,7 +108,7 @@ export class VotingFeature implements Feature<VoteMessage> {
     return { oldVotes: this.voter.evicted, votesOfNonMembers: this.#strangers };
   }
 
-  #startRound(env: HearsayEnv, candidate: Candidate): void {
+  #startRound(env: RunOnceEnv, candidate: Candidate): void {
     candidate.startRound();
     // Members that are unreachable, or of release 0.1.0, never reply.
     if (candidate.rounds > COMPARE_ROUNDS) this.#list?.unchecked.clear();
@@ -120,14 +121,14 @@ export class VotingFeature implements Feature<VoteMessage> {
     }
   }
 
-  #scheduleRound(env: HearsayEnv, candidate: Candidate, delayMs: number): void {
+  #scheduleRound(env: RunOnceEnv, candidate: Candidate, delayMs: number): void {
     const atMs = Math.max(env.now, Math.min(env.now + delayMs, candidate.deadlineMs));
     if (atMs >= candidate.nextRoundMs) return;
     candidate.nextRoundMs = atMs;
     env.after(atMs - env.now, Timer.VoteRound, candidate.job.id);
   }
 
-  #sendRequest(env: HearsayEnv, by: Candidate, to: MemberInfo, voteFor: Ticket | undefined): void {
+  #sendRequest(env: RunOnceEnv, by: Candidate, to: MemberInfo, voteFor: Ticket | undefined): void {
     const { key, dueMs, voters } = by.job;
     const request: VoteRequest = {
       type: 'vote-request',
@@ -143,13 +144,13 @@ export class VotingFeature implements Feature<VoteMessage> {
     else env.send(to.peer, request);
   }
 
-  #replyTo(env: HearsayEnv, request: VoteRequest): VoteReply {
+  #replyTo(env: RunOnceEnv, request: VoteRequest): VoteReply {
     if (!this.#list?.conflictsWith(request)) return this.voter.handleRequest(env, request);
     const reply = this.voter.handleRequest(env, { ...request, voteFor: undefined });
     return { ...reply, voters: this.#list.names };
   }
 
-  #handleReply(env: HearsayEnv, from: MemberInfo, reply: VoteReply): void {
+  #handleReply(env: RunOnceEnv, from: MemberInfo, reply: VoteReply): void {
     const candidate = this.#byTicket.get(reply.ticket);
     if (candidate === undefined) return;
     if (reply.voters.length > 0) return this.#refuseList(env, from.name, reply.voters);
@@ -164,7 +165,7 @@ export class VotingFeature implements Feature<VoteMessage> {
     if (this.#list?.isNew !== true) this.#requestVotes(env, candidate);
   }
 
-  #requestVotes(env: HearsayEnv, candidate: Candidate): void {
+  #requestVotes(env: RunOnceEnv, candidate: Candidate): void {
     const voters = candidate.votersToAsk();
     for (const { name } of voters) candidate.asked.add(name);
     for (const { name, nodeId: checkedId } of voters) {
@@ -174,7 +175,7 @@ export class VotingFeature implements Feature<VoteMessage> {
   }
 
   /** Gives the own list up, so that the members with the other one can go on. */
-  #refuseList(env: HearsayEnv, member: string, voters: readonly string[]): void {
+  #refuseList(env: RunOnceEnv, member: string, voters: readonly string[]): void {
     coverageMark('voters-differ');
     this.#list = undefined;
     for (const candidate of this.#byId.values()) {
@@ -182,21 +183,21 @@ export class VotingFeature implements Feature<VoteMessage> {
     }
   }
 
-  #giveUp(env: HearsayEnv, candidate: Candidate): void {
+  #giveUp(env: RunOnceEnv, candidate: Candidate): void {
     coverageMark('no-majority');
     const states = candidate.voterStates((name) => this.#infoOf(name) !== undefined);
     this.#end(env, candidate, { result: 'no-majority', states });
     if (this.#byId.size === 0 && this.#list?.hasDecided === false) this.#list = undefined;
   }
 
-  #end(env: HearsayEnv, { job, ticket }: Candidate, outcome: JobOutcome): void {
+  #end(env: RunOnceEnv, { job, ticket }: Candidate, outcome: JobOutcome): void {
     this.#byId.delete(job.id);
     this.#byTicket.delete(ticket);
     env.emit({ type: 'job-decided', id: job.id, outcome });
   }
 
   /** Alive voters come first, in an order that differs for each key. Other members follow. */
-  #turnOf(env: HearsayEnv, { key, voters }: JobSpec): number {
+  #turnOf(env: RunOnceEnv, { key, voters }: JobSpec): number {
     const { roster, self } = this.#view;
     const alive = voters
       .flatMap((name) => this.#infoOf(name) ?? [])
@@ -205,7 +206,7 @@ export class VotingFeature implements Feature<VoteMessage> {
     return rank >= 0 ? rank : alive.length + env.random.float() * OTHER_TURNS;
   }
 
-  #membersToCompare(env: HearsayEnv): string[] {
+  #membersToCompare(env: RunOnceEnv): string[] {
     const { roster, selfSlot } = this.#view;
     return roster
       .pickSome(COMPARED_MAX, env.random, selfSlot)

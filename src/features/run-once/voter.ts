@@ -5,14 +5,8 @@
  * instance joined, or before a job that it no longer remembers. So a wiped disk, or one from a
  * backup, cannot cause a second vote.
  */
-import {
-  coverageMark,
-  isContent,
-  type LogRecord,
-  ByteReader,
-  ByteWriter,
-} from '../../core/index.ts';
-import type { HearsayEnv } from '../../cluster/protocol/env.ts';
+import { coverageMark, type LogRecord, ByteReader, ByteWriter } from '../../core/index.ts';
+import type { RunOnceEnv } from './env.ts';
 import type { LocalMember } from '../../membership/members/local-member.ts';
 import { readVote, writeVote } from './codec.ts';
 import { JOB_KEY_BYTES_MAX, VOTE_MS } from './messages.ts';
@@ -36,7 +30,7 @@ export class Voter {
   }
 
   /** Votes if the request asks for it and the rules allow it. */
-  handleRequest(env: HearsayEnv, request: VoteRequest): VoteReply {
+  handleRequest(env: RunOnceEnv, request: VoteRequest): VoteReply {
     const { ticket, voteFor, key, dueMs, sentMs } = request;
     const wallMs = Math.max(0, Math.floor(env.wallMs));
     const uptimeMs = env.now - (this.#self.joined?.now ?? env.now);
@@ -56,7 +50,7 @@ export class Voter {
     return { type: 'vote-reply', ticket, vote, abstains, ...clocks, voters: [] };
   }
 
-  restore(env: HearsayEnv, records: readonly Uint8Array[]): void {
+  restore(env: RunOnceEnv, records: readonly Uint8Array[]): void {
     coverageMark('votes-restored');
     for (const record of records) {
       const from = new ByteReader(record.subarray(1));
@@ -87,16 +81,12 @@ export class Voter {
   }
 
   /** Time at which this instance joined, by the wall clock as it is set now. */
-  #joinedWallMs({ now, wallMs }: HearsayEnv): number {
+  #joinedWallMs({ now, wallMs }: RunOnceEnv): number {
     const { joined } = this.#self;
     if (joined === undefined) return Infinity;
     const stepMs = wallMs - joined.wallMs - (now - joined.now);
     return Math.floor(joined.wallMs + (Math.abs(stepMs) > CLOCK_SLACK_MS ? stepMs : 0));
   }
-}
-
-export function isVoteRecord(record: LogRecord): record is Uint8Array {
-  return !isContent(record) && record[0] === VOTE_RECORD;
 }
 
 function encodeVote(key: string, vote: Vote): Uint8Array {
@@ -107,7 +97,7 @@ function encodeVote(key: string, vote: Vote): Uint8Array {
   return to.copy();
 }
 
-const VOTE_RECORD = 32;
+export const VOTE_RECORD = 32;
 /** Two jobs a second for a day, in some 40 MB. */
 export const VOTES_MAX = 200_000;
 /** Clocks that differ by less count as equal. No process restarts and joins in this time. */

@@ -2,15 +2,16 @@
 import { HearsayError, UsageError } from '../../core/index.ts';
 import { DIRECT_BYTES_MAX, DIRECT_NAME_BYTES_MAX } from './messages.ts';
 import type { ReplyKind } from './messages.ts';
-import type { DirectEvent } from '../../membership/events.ts';
-import { checkFunction, checkName, checkOptionNames, checkTimeout } from '../../core/arguments.ts';
+import type { DirectEvent } from './env.ts';
+import { checkName, checkOptionNames, checkTimeout } from '../../core/arguments.ts';
 import type { Content } from '../kit/content.ts';
-import type { InstanceManager } from '../../cluster/instance-manager.ts';
-import { describeError, type TextLogger } from '../../core/logger.ts';
+import { describeError } from '../../core/logger.ts';
 import type { Member } from '../../membership/api/member.ts';
-import type { NodeInstance } from '../../cluster/node-instance.ts';
-import { decodeErrorText, decodePayload, encodeErrorText, encodePayload } from '../kit/payload.ts';
+import { decodePayload, encodePayload, OWN_PREFIX } from '../kit/payload.ts';
 import { PendingCalls } from '../kit/pending-calls.ts';
+import type { FeatureHandle } from '../kit/feature-handle.ts';
+import { decodeError, encodeError, Handlers } from '../kit/handlers.ts';
+import type { SendFeature } from './protocol.ts';
 
 export interface SendOptions {
   /** Time until the reply must have arrived: 1 to 600,000 ms. Default: 5,000. */
@@ -30,23 +31,23 @@ export interface ReceivedMessage<T = Content | undefined> {
 /** Returns the result for the sender: JSON, a Uint8Array or nothing, at most 1 MiB. */
 export type MessageHandler<T = Content | undefined> = (message: ReceivedMessage<T>) => unknown;
 
+/** Handlers of the library itself, by their reserved name. */
+export type BuiltInHandlers = Readonly<Record<string, MessageHandler<unknown>>>;
+
 type DirectReceived = Extract<DirectEvent, { type: 'direct-received' }>;
 type DirectEnded = Extract<DirectEvent, { type: 'direct-ended' }>;
 
-export class DirectMessages {
-  readonly #logger: TextLogger;
-  readonly #calls: PendingCalls<DirectEnded>;
-  readonly #handlers = new Map<string, MessageHandler<unknown>>();
+export class SendApi {
+  readonly #handle: FeatureHandle<SendFeature>;
+  readonly #calls: PendingCalls<SendFeature, DirectEnded>;
+  readonly #handlers: Handlers<MessageHandler<unknown>>;
 
-  constructor(node: InstanceManager, logger: TextLogger) {
-    this.#logger = logger;
-    this.#calls = new PendingCalls(node, 'send');
-    node.onInstance((instance) =>
-      instance.listen((event) => {
-        if (event.type === 'direct-ended') this.#calls.resolve(event.id, event);
-        if (event.type === 'direct-received') void this.#handleMessage(instance, event);
-      }),
-    );
+  constructor(handle: FeatureHandle<SendFeature>, builtIn: BuiltInHandlers = {}) {
+    this.#handlers = new Handlers(Object.entries(builtIn));
+    this.#handle = handle;
+    this.#calls = new PendingCalls(handle, 'send');
+    handle.events.on('direct-ended', (event) => this.#calls.resolve(event.id, event));
+    handle.events.on('direct-received', (event) => void this.#handleMessage(event));
   }
 
   /** See `Cluster.send`. */
@@ -65,13 +66,18 @@ export class DirectMessages {
     const { timeoutMs = TIMEOUT_MS } = options;
     checkTimeout('send', timeoutMs);
     const payload = encodePayload('send', content, LIMIT);
-    const { outcome, value } = await this.#calls.start(({ direct }, env, id) =>
-      direct.send(env, { id, to, name, payload, timeoutMs }),
+    const { outcome, value } = await this.#calls.start((feature, env, id) =>
+      feature.send(env, { id, to, name, payload, timeoutMs }),
     );
     if (outcome === 'answered') return decodePayload(value);
+    if (outcome === 'failed') {
+      const { code, text } = decodeError(value);
+      const cause = { message: text, ...(code !== undefined && { code }) };
+      const message = `send "${name}" to ${to}: the handler failed: ${text}`;
+      throw new HearsayError('HANDLER_FAILED', message, { cause });
+    }
     const unknown = 'the handler may have run';
     const errors = {
-      failed: ['HANDLER_FAILED', `the handler failed: ${decodeErrorText(value)}`],
       'too-large': ['MESSAGE_TOO_LARGE', 'the result of the handler exceeds 1 MiB'],
       'no-handler': ['NO_HANDLER', 'it has no handler: call receive() there'],
       busy: ['QUEUE_FULL', 'it has too many unanswered messages: try again later'],
@@ -85,23 +91,18 @@ export class DirectMessages {
   /** @throws UsageError HANDLER_TAKEN or BAD_OPTION */
   addHandler(name: string, handler: MessageHandler<unknown>): () => void {
     checkName('receive: name', name, DIRECT_NAME_BYTES_MAX);
-    checkFunction('receive: handler', handler);
-    if (this.#handlers.has(name)) {
-      const text = `receive: "${name}" already has a handler: remove it first`;
-      throw new UsageError('HANDLER_TAKEN', text);
+    if (name.startsWith(OWN_PREFIX)) {
+      const text = `receive: names that start with ${OWN_PREFIX} are reserved: choose another name`;
+      this.#handle.node.warnOfUse(text);
     }
-    this.#handlers.set(name, handler);
-    return () => {
-      if (this.#handlers.get(name) === handler) this.#handlers.delete(name);
-    };
+    return this.#handlers.add('receive', name, handler);
   }
 
-  async #handleMessage(instance: NodeInstance, event: DirectReceived): Promise<void> {
+  async #handleMessage(event: DirectReceived): Promise<void> {
+    const complete = this.#handle.later({ whileLeaving: true });
     await Promise.resolve(); // A handler may call any method of the cluster.
     const [kind, value] = await this.#runHandler(event);
-    instance.commandUnlessStopped(({ direct }, env) =>
-      direct.reply(env, event.number, kind, value),
-    );
+    complete((feature, env) => feature.reply(env, event.number, kind, value));
   }
 
   async #runHandler(event: DirectReceived): Promise<[ReplyKind, Uint8Array]> {
@@ -114,9 +115,11 @@ export class DirectMessages {
       hasReturned = true;
       return ['answered', encodePayload('result', result, LIMIT)];
     } catch (error) {
-      this.#logger.warn(`the handler of message "${name}" failed: ${describeError(error)}`);
+      this.#handle.node.logger.warn(
+        `the handler of message "${name}" failed: ${describeError(error)}`,
+      );
       const isTooLarge = hasReturned && error instanceof HearsayError && error.code === LIMIT.code;
-      return [isTooLarge ? 'too-large' : 'failed', encodeErrorText(error)];
+      return [isTooLarge ? 'too-large' : 'failed', encodeError(error)];
     }
   }
 }

@@ -6,13 +6,13 @@
 import type { MemberInfo } from '../../membership/members/member-info.ts';
 import { coverageMark, HearsayError } from '../../core/index.ts';
 import type { NodeId, Peer, ResourceUsage, SendFailure } from '../../core/index.ts';
-import type { FeatureHandOver, HearsayEnv } from '../../cluster/protocol/env.ts';
-import type { DirectOutcome, Member } from '../../membership/events.ts';
+import type { FeatureHandOver } from '../../membership/env.ts';
+import { type SendEnv, type DirectOutcome, Timer } from './env.ts';
+import type { Member } from '../../membership/events.ts';
 import { isLive } from '../../membership/members/member-events.ts';
 import type { MembershipView } from '../../membership/members/membership-view.ts';
-import { Timer } from '../../membership/timers.ts';
 import { DIRECT_MS_MAX, type DirectMessage, type ReplyKind } from './messages.ts';
-import { NO_VALUE } from '../queries/messages.ts';
+import { NO_VALUE } from '../kit/payload.ts';
 import type { Feature } from '../kit/feature.ts';
 import { DirectChannel, type ChannelTotals, type DirectPayload } from './channel.ts';
 import { INCOMPLETE_BYTES_MAX, Reassembly } from './reassembly.ts';
@@ -42,7 +42,7 @@ interface UnansweredRequest {
   readonly deadlineMs: number;
 }
 
-export class DirectFeature implements Feature<DirectMessage> {
+export class SendFeature implements Feature {
   readonly #view: MembershipView;
   readonly #remotes = new Map<NodeId, Remote>();
   /** Remotes that have unacknowledged fragments. */
@@ -66,7 +66,7 @@ export class DirectFeature implements Feature<DirectMessage> {
    *
    * @throws HearsayError NO_SUCH_MEMBER, MEMBER_UNREACHABLE or QUEUE_FULL
    */
-  send(env: HearsayEnv, { id, to, name, payload, timeoutMs }: DirectRequest): void {
+  send(env: SendEnv, { id, to, name, payload, timeoutMs }: DirectRequest): void {
     const { roster } = this.#view;
     const slot = roster.slot(to);
     const info = roster.info(slot);
@@ -87,12 +87,12 @@ export class DirectFeature implements Feature<DirectMessage> {
   }
 
   /** Replies to the event `direct-received` with this number. Does nothing after its deadline. */
-  reply(env: HearsayEnv, number: number, kind: ReplyKind, value: Uint8Array): void {
+  reply(env: SendEnv, number: number, kind: ReplyKind, value: Uint8Array): void {
     const request = this.#takeReceived(number);
     if (request !== undefined) this.#sendReply(env, request, kind, value);
   }
 
-  handleMessage(env: HearsayEnv, from: Peer, message: DirectMessage): void {
+  handleMessage(env: SendEnv, from: Peer, message: DirectMessage): void {
     const { roster } = this.#view;
     const info = roster.info(roster.slotOfPeer(from));
     const remote = info && from !== env.self ? this.#remoteOf(env, info) : undefined;
@@ -117,8 +117,7 @@ export class DirectFeature implements Feature<DirectMessage> {
     this.#sendFragments(env, remote);
   }
 
-  handleTimer(env: HearsayEnv, timer: number): boolean {
-    if (timer !== Timer.DirectCheck) return false;
+  handleTimer(env: SendEnv): void {
     this.#isTimerSet = false;
     this.#reassembly.removeExpired(env.now);
     for (const { id, deadlineMs } of this.#sent.values()) {
@@ -134,11 +133,10 @@ export class DirectFeature implements Feature<DirectMessage> {
       this.#sendFragments(env, remote);
     }
     this.#startTimer(env);
-    return true;
   }
 
   /** Ends requests as soon as the machine of their member reports that the process has ended. */
-  handleSendFailure(env: HearsayEnv, peer: Peer, _token: number, why: SendFailure): void {
+  handleSendFailure(env: SendEnv, peer: Peer, _token: number, why: SendFailure): void {
     const { roster } = this.#view;
     const info = roster.info(roster.slotOfPeer(peer));
     if (info === undefined) return;
@@ -148,12 +146,12 @@ export class DirectFeature implements Feature<DirectMessage> {
     this.#endRequestsTo(env, info.nodeId);
   }
 
-  handleMemberChange(env: HearsayEnv, before: Member | undefined, after: Member | undefined): void {
+  handleMemberChange(env: SendEnv, before: Member | undefined, after: Member | undefined): void {
     if (before === undefined || (after?.nodeId === before.nodeId && isLive(after.status))) return;
     this.#endRequestsTo(env, before.nodeId);
   }
 
-  forgetAll(env: HearsayEnv): void {
+  forgetAll(env: SendEnv): void {
     for (const nodeId of this.#remotes.keys()) this.#endRequestsTo(env, nodeId);
   }
 
@@ -169,7 +167,7 @@ export class DirectFeature implements Feature<DirectMessage> {
   }
 
   /** Keeps a channel while a duplicate of its fragments could be within its deadline. */
-  removeExpired({ now }: HearsayEnv): void {
+  removeExpired({ now }: SendEnv): void {
     for (const [nodeId, remote] of this.#remotes) {
       if (now > remote.usedMs + DIRECT_MS_MAX && !this.#infoOf(remote))
         this.#remotes.delete(nodeId);
@@ -192,7 +190,7 @@ export class DirectFeature implements Feature<DirectMessage> {
     return { directMessages: this.#rejected, messagesOfNonMembers: this.#strangers };
   }
 
-  #handlePayload(env: HearsayEnv, remote: Remote, payload: DirectPayload): void {
+  #handlePayload(env: SendEnv, remote: Remote, payload: DirectPayload): void {
     const { id, kind, name, bytes, deadlineMs } = payload;
     if (kind !== 'request') {
       if (this.#sent.get(id)?.remote === remote) this.#endRequest(env, id, kind, bytes);
@@ -209,30 +207,25 @@ export class DirectFeature implements Feature<DirectMessage> {
     env.emit({ type: 'direct-received', number, name, payload: bytes, from: remote.name, leftMs });
   }
 
-  #sendBusy(env: HearsayEnv, request: UnansweredRequest): void {
+  #sendBusy(env: SendEnv, request: UnansweredRequest): void {
     this.#rejected++;
     this.#sendReply(env, request, 'busy', NO_VALUE);
   }
 
-  #sendReply(
-    env: HearsayEnv,
-    request: UnansweredRequest,
-    kind: ReplyKind,
-    bytes: Uint8Array,
-  ): void {
+  #sendReply(env: SendEnv, request: UnansweredRequest, kind: ReplyKind, bytes: Uint8Array): void {
     const { remote, id, deadlineMs } = request;
     // Replies may use all the room, because their handlers have run already.
     if (!this.#hasRoom(remote, bytes, BYTES_MAX)) this.#rejected++;
     else this.#sendPayload(env, remote, { id, kind, name: '', bytes, deadlineMs });
   }
 
-  #sendPayload(env: HearsayEnv, remote: Remote, payload: DirectPayload): void {
+  #sendPayload(env: SendEnv, remote: Remote, payload: DirectPayload): void {
     if (remote.nodeId === this.#view.self.info.nodeId) this.#handlePayload(env, remote, payload);
     else remote.channel.enqueue(payload, env.now);
     this.#sendFragments(env, remote);
   }
 
-  #sendFragments(env: HearsayEnv, remote: Remote): void {
+  #sendFragments(env: SendEnv, remote: Remote): void {
     const { streamSender } = this.#view;
     const { channel } = remote;
     const peer = this.#infoOf(remote)?.peer;
@@ -245,21 +238,21 @@ export class DirectFeature implements Feature<DirectMessage> {
     this.#startTimer(env);
   }
 
-  #startTimer(env: HearsayEnv): void {
+  #startTimer(env: SendEnv): void {
     const open = this.#active.size + this.#sent.size + this.#received.size + this.#reassembly.bytes;
     if (this.#isTimerSet || open === 0) return;
     this.#isTimerSet = true;
     env.after(CHECK_MS, Timer.DirectCheck);
   }
 
-  #endRequestsTo(env: HearsayEnv, nodeId: NodeId): void {
+  #endRequestsTo(env: SendEnv, nodeId: NodeId): void {
     this.#remotes.get(nodeId)?.channel.clear();
     for (const { id, remote } of this.#sent.values()) {
       if (remote.nodeId === nodeId) this.#endRequest(env, id, 'unreachable');
     }
   }
 
-  #endRequest(env: HearsayEnv, id: number, outcome: DirectOutcome, value = NO_VALUE): void {
+  #endRequest(env: SendEnv, id: number, outcome: DirectOutcome, value = NO_VALUE): void {
     this.#sent.delete(id);
     env.emit({ type: 'direct-ended', id, outcome, value });
   }
@@ -277,7 +270,7 @@ export class DirectFeature implements Feature<DirectMessage> {
   }
 
   /** Returns undefined if there are too many. */
-  #remoteOf({ now }: HearsayEnv, { name, nodeId }: MemberInfo): Remote | undefined {
+  #remoteOf({ now }: SendEnv, { name, nodeId }: MemberInfo): Remote | undefined {
     let remote = this.#remotes.get(nodeId);
     if (remote === undefined && this.#remotes.size >= REMOTES_MAX) return undefined;
     remote ??= { name, nodeId, channel: new DirectChannel(this.#totals), usedMs: now };

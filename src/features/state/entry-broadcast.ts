@@ -10,8 +10,7 @@ import { TransmitQueue } from '../../membership/members/transmit-queue.ts';
 import { coverageMark, type ResourceUsage } from '../../core/index.ts';
 import { STATE_MESSAGE_BYTES } from './codec.ts';
 import { transmitLimit } from '../../membership/members/broadcast-queue.ts';
-import type { HearsayEnv } from '../../cluster/protocol/env.ts';
-import { Timer } from '../../membership/timers.ts';
+import { type StateEnv, Timer } from './env.ts';
 import type { MembershipView } from '../../membership/members/membership-view.ts';
 import { entryWithAge, type EntryRow } from './entry-table.ts';
 
@@ -41,7 +40,7 @@ export class EntryBroadcast {
     ];
   }
 
-  enqueue(env: HearsayEnv, row: EntryRow): void {
+  enqueue(env: StateEnv, row: EntryRow): void {
     const queue = this.#queueOf(row);
     queue.delete(row.id);
     if (queue.bytes + row.bytes > QUEUE_BYTES_MAX) {
@@ -58,7 +57,7 @@ export class EntryBroadcast {
   }
 
   /** Starts the gossip timer, if this node is a member and the queue is not empty. */
-  startGossip(env: HearsayEnv): void {
+  startGossip(env: StateEnv): void {
     if (this.#isActive || this.#queued === 0 || this.#view.selfSlot < 0) return;
     this.#isActive = true;
     const waitMs = Math.max(0, this.#nextRoundMs - env.now);
@@ -66,7 +65,7 @@ export class EntryBroadcast {
     env.after(waitMs + batchingMs, Timer.StateGossip);
   }
 
-  sendRound(env: HearsayEnv): void {
+  sendRound(env: StateEnv): void {
     const { config, selfSlot } = this.#view;
     this.#isActive = this.#queued > 0 && selfSlot >= 0;
     if (!this.#isActive) return;
@@ -79,7 +78,7 @@ export class EntryBroadcast {
     return this.#stateQueue.size + this.#mapQueue.size;
   }
 
-  #sendPacket(env: HearsayEnv): void {
+  #sendPacket(env: StateEnv): void {
     const slots = this.#view.pickNear(this.#view.config.gossipFanout, env.random);
     const entries = this.#takeRows(Math.max(1, slots.length)).map((row) =>
       entryWithAge(row, env.now),

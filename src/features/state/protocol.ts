@@ -11,10 +11,10 @@ import type { HeldEntry, ResourceUsage, LogRecord, Peer } from '../../core/index
 import { isLive } from '../../membership/members/member-events.ts';
 import type { Member } from '../../membership/events.ts';
 import type { Feature } from '../kit/feature.ts';
-import type { FeatureHandOver, HearsayEnv } from '../../cluster/protocol/env.ts';
+import type { FeatureHandOver } from '../../membership/env.ts';
+import { type StateEnv, Timer } from './env.ts';
 import type { ProcessSharedData } from '../../membership/process-shared-data.ts';
 import { encodeTags, isReserved, TAGS_KEY, fitInline } from '../../membership/wire/tags.ts';
-import { Timer } from '../../membership/timers.ts';
 import type { MembershipView } from '../../membership/members/membership-view.ts';
 import { AntiEntropy } from './sync/anti-entropy.ts';
 import type { SyncOutcome } from './sync/sync-initiator.ts';
@@ -32,7 +32,7 @@ import type { ReplicaMessage } from './replicas/messages.ts';
 import { ReplicaWaits } from './replicas/replica-waits.ts';
 import { StateHandOver } from './state-hand-over.ts';
 
-export class StateFeature implements Feature<StateMessage | ChunkMessage | ReplicaMessage> {
+export class StateFeature implements Feature {
   readonly replicaWaits: ReplicaWaits;
   readonly #view: MembershipView;
   readonly #shared: ProcessSharedData;
@@ -59,7 +59,7 @@ export class StateFeature implements Feature<StateMessage | ChunkMessage | Repli
    *
    * @throws UsageError KEY_UNUSABLE, VALUE_TOO_LARGE or DATA_FULL
    */
-  set(env: HearsayEnv, key: string, value: InlineValue): void {
+  set(env: StateEnv, key: string, value: InlineValue): void {
     checkStateKey(key);
     this.#view.self.signer?.checkPeriod(env.wallMs);
     this.#replica.writeState(env, key, this.#storeIfLarge(env, value, true));
@@ -71,7 +71,7 @@ export class StateFeature implements Feature<StateMessage | ChunkMessage | Repli
    *
    * @throws UsageError DATA_FULL
    */
-  setTags(env: HearsayEnv, tags: Tags): void {
+  setTags(env: StateEnv, tags: Tags): void {
     if (!fitInline(tags)) {
       const value = this.#storeIfLarge(env, { kind: 'bytes', bytes: encodeTags(tags) }, true);
       this.#replica.writeState(env, TAGS_KEY, value);
@@ -86,7 +86,7 @@ export class StateFeature implements Feature<StateMessage | ChunkMessage | Repli
    *
    * @throws UsageError KEY_UNUSABLE
    */
-  delete(env: HearsayEnv, key: string): boolean {
+  delete(env: StateEnv, key: string): boolean {
     checkStateKey(key);
     this.#view.self.signer?.checkPeriod(env.wallMs);
     if (this.get(this.#view.self.name, key) === undefined) return false;
@@ -100,7 +100,7 @@ export class StateFeature implements Feature<StateMessage | ChunkMessage | Repli
    *
    * @throws UsageError KEY_UNUSABLE, VALUE_TOO_LARGE or DATA_FULL
    */
-  mapSet(env: HearsayEnv, key: string, value: InlineValue): boolean {
+  mapSet(env: StateEnv, key: string, value: InlineValue): boolean {
     checkStateKey(key);
     this.#view.self.signer?.checkPermission('write', key, env.wallMs);
     return this.#writeMap(env, key, this.#storeIfLarge(env, value, false));
@@ -112,7 +112,7 @@ export class StateFeature implements Feature<StateMessage | ChunkMessage | Repli
    *
    * @throws UsageError KEY_UNUSABLE or DATA_FULL
    */
-  mapDelete(env: HearsayEnv, key: string): boolean {
+  mapDelete(env: StateEnv, key: string): boolean {
     checkStateKey(key);
     this.#view.self.signer?.checkPermission('write', key, env.wallMs);
     return this.#writeMap(env, key, undefined);
@@ -167,16 +167,16 @@ export class StateFeature implements Feature<StateMessage | ChunkMessage | Repli
   }
 
   /** Syncs with the member that accepted this node. The event `synced` follows. */
-  startInitialSync(env: HearsayEnv, server: Peer | undefined): void {
+  startInitialSync(env: StateEnv, server: Peer | undefined): void {
     this.#initialSync.start(env, server);
   }
 
-  restore(env: HearsayEnv, records: readonly LogRecord[], absentMs: number): void {
+  restore(env: StateEnv, records: readonly LogRecord[], absentMs: number): void {
     this.#replica.restore(env, records, absentMs);
   }
 
   /** Returns the number of values that it has removed from the map. */
-  handleTrustChange(env: HearsayEnv): number {
+  handleTrustChange(env: StateEnv): number {
     const before = [...this.mapEntries()].length;
     this.#replica.removeUntrusted(env);
     this.#antiEntropy.syncNow(env);
@@ -187,14 +187,14 @@ export class StateFeature implements Feature<StateMessage | ChunkMessage | Repli
     return new StateHandOver(this.#replica, this.#antiEntropy, this.#pendingWrites);
   }
 
-  handleJoined(env: HearsayEnv): void {
+  handleJoined(env: StateEnv): void {
     this.#replica.handleJoined(env);
     this.#pendingWrites.handleJoined(env);
     this.#antiEntropy.scheduleSync(env);
   }
 
   handleMessage(
-    env: HearsayEnv,
+    env: StateEnv,
     from: Peer,
     message: StateMessage | ChunkMessage | ReplicaMessage,
   ): void {
@@ -231,7 +231,7 @@ export class StateFeature implements Feature<StateMessage | ChunkMessage | Repli
     this.#antiEntropy.scheduleSync(env);
   }
 
-  handleTimer(env: HearsayEnv, timer: number, arg: number): boolean {
+  handleTimer(env: StateEnv, timer: number, arg: number): void {
     this.#correctStamps(env);
     if (timer === Timer.ChunkRetry) this.#largeValues.handleChunkRetry(env, arg);
     else if (timer === Timer.ReplicaRetry) this.replicaWaits.sendRequests(env, arg);
@@ -243,15 +243,14 @@ export class StateFeature implements Feature<StateMessage | ChunkMessage | Repli
     else if (timer === Timer.MapReadyTimeout) {
       this.#pendingWrites.handleMapReadyTimeout(env, arg);
       this.#antiEntropy.scheduleSync(env);
-    } else return false;
-    return true;
+    }
   }
 
-  handleSendFailure(_env: HearsayEnv, peer: Peer, token: number): void {
+  handleSendFailure(_env: StateEnv, peer: Peer, token: number): void {
     if (token !== 0) this.#largeValues.removePeer(peer);
   }
 
-  handleMemberChange(env: HearsayEnv, before: Member | undefined, after: Member | undefined): void {
+  handleMemberChange(env: StateEnv, before: Member | undefined, after: Member | undefined): void {
     if (before !== undefined && (after?.peer !== before.peer || !isLive(after.status))) {
       this.#largeValues.removePeer(before.peer);
     }
@@ -263,7 +262,7 @@ export class StateFeature implements Feature<StateMessage | ChunkMessage | Repli
     if (hasReturned) this.#antiEntropy.syncNow(env);
   }
 
-  forgetAll(env: HearsayEnv): void {
+  forgetAll(env: StateEnv): void {
     const { table, owners, ownNodeId } = this.#replica;
     for (const owner of table.owners()) {
       if (owner !== ownNodeId) this.#replica.forgetOwner(env, owner, owners.nameOf(owner) ?? '');
@@ -275,11 +274,11 @@ export class StateFeature implements Feature<StateMessage | ChunkMessage | Repli
     this.#pendingWrites.markNotReady();
   }
 
-  syncWith(env: HearsayEnv, to: Peer, isJoining: boolean): void {
+  syncWith(env: StateEnv, to: Peer, isJoining: boolean): void {
     this.#antiEntropy.syncWith(env, to, isJoining);
   }
 
-  removeExpired(env: HearsayEnv): void {
+  removeExpired(env: StateEnv): void {
     this.#correctStamps(env);
     this.#replica.expireTombstones(env);
     replaceLostValues(env, this.#replica);
@@ -318,13 +317,13 @@ export class StateFeature implements Feature<StateMessage | ChunkMessage | Repli
     return this.#replica.snapshot();
   }
 
-  #handleOutcome(env: HearsayEnv, outcome: SyncOutcome | undefined): void {
+  #handleOutcome(env: StateEnv, outcome: SyncOutcome | undefined): void {
     if (outcome === undefined) return;
     this.#pendingWrites.markReady(env);
     this.#initialSync.handleOutcome(env);
   }
 
-  #handleGossip(env: HearsayEnv, from: Peer, entries: readonly Entry[]): void {
+  #handleGossip(env: StateEnv, from: Peer, entries: readonly Entry[]): void {
     for (const entry of entries) {
       const result = this.#replica.applyEntry(env, entry, from, true);
       // The owner is probably about to join. The next sync brings the entry again.
@@ -334,7 +333,7 @@ export class StateFeature implements Feature<StateMessage | ChunkMessage | Repli
   }
 
   /** Another member has rejected an entry of this node, because its stamp is in the future. */
-  #handleClockSkew(env: HearsayEnv, from: Peer, { aheadMs, key }: StateClockSkew): void {
+  #handleClockSkew(env: StateEnv, from: Peer, { aheadMs, key }: StateClockSkew): void {
     const entry = this.#replica.table.map.rows.get(key)?.entry;
     if (entry !== undefined) {
       this.#view.clusterClock.receiveTime(env, entry.stamp.wallMs - aheadMs);
@@ -343,14 +342,14 @@ export class StateFeature implements Feature<StateMessage | ChunkMessage | Repli
     this.#replica.clockSkew.emitStampRefused(env, key, aheadMs, from, true);
   }
 
-  #correctStamps(env: HearsayEnv): void {
+  #correctStamps(env: StateEnv): void {
     if (!this.#replica.correctStamps(env)) return;
     // This node has ignored newer entries of other members. It must know them before it writes.
     this.#pendingWrites.markNotReady();
     this.#antiEntropy.syncNow(env);
   }
 
-  #writeMap(env: HearsayEnv, key: string, value: Value | undefined): boolean {
+  #writeMap(env: StateEnv, key: string, value: Value | undefined): boolean {
     this.#correctStamps(env);
     const isDone = this.#pendingWrites.writeOrQueue(env, key, value);
     this.#antiEntropy.scheduleSync(env);
@@ -363,7 +362,7 @@ export class StateFeature implements Feature<StateMessage | ChunkMessage | Repli
   }
 
   /** Stores a large value and returns its reference. Returns a small value as it is. */
-  #storeIfLarge(env: HearsayEnv, value: InlineValue, isOwnState: boolean): Value {
+  #storeIfLarge(env: StateEnv, value: InlineValue, isOwnState: boolean): Value {
     const { bytes, kind } = value;
     const { valueBytesMax, valuesBytesMax } = this.#view.config;
     if (bytes.length > valueBytesMax) {

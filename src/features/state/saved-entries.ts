@@ -14,10 +14,6 @@ import type { MapStatus } from './messages.ts';
 import { readProof, writeProof } from '../../membership/identity/identity-codec.ts';
 
 /** The first byte of a record is its kind. Other features have other kinds. */
-export function isStateRecord(record: LogRecord): boolean {
-  return isContent(record) || (record[0]! >= 16 && record[0]! <= 23) || record[0] === SIGNED_ENTRY;
-}
-
 /** @param deletedMs wall clock time of the deletion; ignored for a value */
 export function encodeEntry(entry: Entry, deletedMs: number): Uint8Array {
   const to = new ByteWriter(entryBytes(entry) + 8);
@@ -99,3 +95,5 @@ const MAP_COMPLETE = 18;
 const MAP_STALE = 20;
 const SIGNED_ENTRY = 33;
 const WALL_MS_MAX = 2 ** 48 - 1;
+
+export const STATE_RECORDS = ['content', 16, 17, 18, 19, 20, 21, 22, 23, SIGNED_ENTRY] as const;

@@ -2,7 +2,8 @@
 import { contentKey } from './large-values/content.ts';
 import type { Entry } from './entry.ts';
 import type { Peer } from '../../core/index.ts';
-import type { FeatureHandOver, HearsayEnv } from '../../cluster/protocol/env.ts';
+import type { FeatureHandOver } from '../../membership/env.ts';
+import type { StateEnv } from './env.ts';
 import type { Undelivered } from '../../membership/events.ts';
 import { TAGS_KEY } from '../../membership/wire/tags.ts';
 import type { AntiEntropy } from './sync/anti-entropy.ts';
@@ -31,7 +32,7 @@ export class StateHandOver implements FeatureHandOver {
     return this.#hasSharedEntries && visible.largeValues.unsharedKeys.size === 0;
   }
 
-  sendTo(env: HearsayEnv, to: Peer): void {
+  sendTo(env: StateEnv, to: Peer): void {
     if (!this.#hasSharedEntries) this.#antiEntropy.syncWith(env, to, true);
     this.#replica.visible.largeValues.requestHolders(env, to);
   }

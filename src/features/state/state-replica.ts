@@ -11,7 +11,7 @@ import { isInline, type HeldValue, type Value } from './value.ts';
 import { ReportLimit, coverageMark, isContent, UsageError } from '../../core/index.ts';
 import type { LogRecord, NodeId, Peer } from '../../core/index.ts';
 import type { MapStatus } from './messages.ts';
-import type { HearsayEnv } from '../../cluster/protocol/env.ts';
+import type { StateEnv } from './env.ts';
 import type { ProcessSharedData } from '../../membership/process-shared-data.ts';
 import { isReserved } from '../../membership/wire/tags.ts';
 import type { MembershipView } from '../../membership/members/membership-view.ts';
@@ -24,7 +24,7 @@ import { encodeDropped, encodeEntry, encodeMapStatus, loadState } from './saved-
 import { RejectedStamps } from './map/rejected-stamps.ts';
 import { EntryBroadcast } from './entry-broadcast.ts';
 import { EntryTable, type EntryRow } from './entry-table.ts';
-import { adoptedEntry, restoredEntry, signedEntry } from './signed-entries.ts';
+import { adoptedEntry, restoredEntry, revalidatedEntry, signedEntry } from './signed-entries.ts';
 
 export class StateReplica {
   readonly table: EntryTable;
@@ -73,7 +73,7 @@ export class StateReplica {
    *
    * @param absentMs time since this node last ran
    */
-  restore(env: HearsayEnv, records: readonly LogRecord[], absentMs: number): void {
+  restore(env: StateEnv, records: readonly LogRecord[], absentMs: number): void {
     this.#clockOffsetMs = env.wallMs - env.now;
     const { tombstoneMs } = this.#view.config;
     const { map, mapStatus, state } = loadState(records, env.wallMs);
@@ -92,7 +92,10 @@ export class StateReplica {
     for (const entry of state) {
       if (entry.value === undefined) continue;
       const ownEntry = { ...entry, owner: this.ownNodeId, version: ++this.version };
-      this.visible.restoreEntry(env, this.table.put(signedEntry(ownEntry, this.#view), env.now));
+      this.visible.restoreEntry(
+        env,
+        this.table.put(signedEntry(ownEntry, this.#view.self.signer), env.now),
+      );
     }
     this.restoredMs = env.now;
     this.#staleAtMs = env.now + tombstoneMs - absentMs;
@@ -111,7 +114,7 @@ export class StateReplica {
   }
 
   /** Marks the map as stale if the join took too long, and broadcasts the own state. */
-  handleJoined(env: HearsayEnv): void {
+  handleJoined(env: StateEnv): void {
     if (env.now > this.#staleAtMs) this.markMapStale(env);
     this.#staleAtMs = Infinity;
     this.#joinedMs = env.now;
@@ -126,7 +129,7 @@ export class StateReplica {
    *
    * @throws UsageError DATA_FULL
    */
-  writeState(env: HearsayEnv, key: string, value: Value | undefined): void {
+  writeState(env: StateEnv, key: string, value: Value | undefined): void {
     const entry = this.#nextStateEntry(key, value);
     this.#checkRoom(entry);
     this.version = entry.version;
@@ -138,9 +141,9 @@ export class StateReplica {
    *
    * @throws UsageError DATA_FULL
    */
-  writeMap(env: HearsayEnv, key: string, value: Value | undefined): void {
+  writeMap(env: StateEnv, key: string, value: Value | undefined): void {
     const stamp = this.#mapClock.next(env);
-    const entry = signedEntry({ type: 'map', key, stamp, value, ageMs: 0 }, this.#view);
+    const entry = signedEntry({ type: 'map', key, stamp, value, ageMs: 0 }, this.#view.self.signer);
     this.#checkRoom(entry);
     this.#storeEntry(env, entry, env.self);
   }
@@ -163,7 +166,7 @@ export class StateReplica {
    * @param theirStatus completeness of the sender's map
    */
   applyEntries(
-    env: HearsayEnv,
+    env: StateEnv,
     entries: readonly Entry[],
     from: Peer,
     mayBroadcast: boolean,
@@ -183,7 +186,7 @@ export class StateReplica {
   }
 
   /** Applies an entry from another node, if it is newer than the known one. */
-  applyEntry(env: HearsayEnv, entry: Entry, from: Peer, shouldBroadcast: boolean): ApplyResult {
+  applyEntry(env: StateEnv, entry: Entry, from: Peer, shouldBroadcast: boolean): ApplyResult {
     const known = this.table.rowOf(entry);
     const order = known === undefined ? 1 : compareEntries(entry, known.entry);
     if (known !== undefined && order === 0) {
@@ -219,7 +222,7 @@ export class StateReplica {
   }
 
   /** Corrects stamps in the future, see `MapClock`. Returns true if there were any. */
-  correctStamps(env: HearsayEnv): boolean {
+  correctStamps(env: StateEnv): boolean {
     const corrected = this.#mapClock.correctStamps(env, this.table.map.rows.values());
     for (const entry of corrected) this.#replaceStamp(env, entry);
     if (corrected.length > 0) coverageMark('stamps-corrected');
@@ -227,17 +230,17 @@ export class StateReplica {
   }
 
   /** Removes the state of an instance that has ended or is no longer known. */
-  forgetOwner(env: HearsayEnv, owner: NodeId, name: string): void {
+  forgetOwner(env: StateEnv, owner: NodeId, name: string): void {
     for (const row of this.table.stateOf(owner)?.rows.values() ?? []) {
       this.#dropState(env, row, name);
     }
   }
 
   /** Removes the entries that new members would refuse after a change of trust. */
-  removeUntrusted(env: HearsayEnv): void {
+  removeUntrusted(env: StateEnv): void {
     for (const row of this.table.rows()) {
       const { entry } = row;
-      const valid = this.#view.self.signer!.revalidate(entry, this.ownNodeId);
+      const valid = revalidatedEntry(entry, this.#view.self.signer!, this.ownNodeId);
       if (valid === entry) continue;
       if (valid !== undefined) this.#replaceEntry(env, valid);
       else if (entry.type === 'map') this.dropStale(env, row);
@@ -246,7 +249,7 @@ export class StateReplica {
   }
 
   /** Removes a stale key of the map that a member with a complete map does not have. */
-  dropStale(env: HearsayEnv, row: EntryRow): void {
+  dropStale(env: StateEnv, row: EntryRow): void {
     coverageMark('map-dismissed');
     const before = this.#removeRow(env, row);
     const { key } = row.entry;
@@ -256,12 +259,12 @@ export class StateReplica {
   }
 
   /** Call after an absence in which other members have dropped their tombstones. */
-  markMapStale(env: HearsayEnv): void {
+  markMapStale(env: StateEnv): void {
     this.completeness.markStale(this.table.map.rows.values());
     this.completeness.saveStatus(env);
   }
 
-  expireTombstones(env: HearsayEnv): void {
+  expireTombstones(env: StateEnv): void {
     this.#clockOffsetMs = env.wallMs - env.now;
     const { tombstoneMs } = this.#view.config;
     this.completeness.updateStatus(env.now, tombstoneMs);
@@ -274,7 +277,7 @@ export class StateReplica {
   }
 
   #rejectionOf(
-    env: HearsayEnv,
+    env: StateEnv,
     entry: Entry,
     known: EntryRow | undefined,
   ): EntryRejection | undefined {
@@ -291,7 +294,7 @@ export class StateReplica {
     return this.table.exceededLimit(entry, this.ownNodeId) === undefined ? undefined : 'no-room';
   }
 
-  #reportNoRoom(env: HearsayEnv, { key, value, ...entry }: Entry): void {
+  #reportNoRoom(env: StateEnv, { key, value, ...entry }: Entry): void {
     if (value === undefined || this.#noRoomReports.add(env.now) === 0) return;
     const name = entry.type === 'map' ? undefined : this.owners.nameOf(entry.owner);
     const length = isInline(value) ? value.bytes.length : value.length;
@@ -304,7 +307,7 @@ export class StateReplica {
   }
 
   /** Stores an entry that is newer than the known one. */
-  #storeEntry(env: HearsayEnv, entry: Entry, from: Peer, shouldBroadcast = true): void {
+  #storeEntry(env: StateEnv, entry: Entry, from: Peer, shouldBroadcast = true): void {
     this.#clockOffsetMs = env.wallMs - env.now;
     const before = this.table.rowOf(entry)?.entry;
     const row = this.table.put(entry, env.now);
@@ -318,7 +321,7 @@ export class StateReplica {
     this.#dropExcessTombstones(env, entry);
   }
 
-  #dropExcessTombstones(env: HearsayEnv, entry: Entry): void {
+  #dropExcessTombstones(env: StateEnv, entry: Entry): void {
     for (;;) {
       const row = this.table.excessTombstone(entry);
       if (row === undefined) return;
@@ -331,14 +334,14 @@ export class StateReplica {
     return row.entry.stamp.by === this.ownNodeId && this.rejectedStamps.isNewer(row, entry);
   }
 
-  #replaceStamp(env: HearsayEnv, restamped: MapEntry): void {
+  #replaceStamp(env: StateEnv, restamped: MapEntry): void {
     const entry = adoptedEntry(restamped, this.#view);
     if (entry === undefined) this.dropStale(env, this.table.rowOf(restamped)!);
     else this.#replaceEntry(env, entry);
   }
 
   /** Replaces an entry with one of the same value, without an event. */
-  #replaceEntry(env: HearsayEnv, entry: Entry): void {
+  #replaceEntry(env: StateEnv, entry: Entry): void {
     const { entry: before, visible, writtenMs } = this.table.rowOf(entry)!;
     const row = this.table.put(entry, env.now);
     row.writtenMs = writtenMs;
@@ -351,7 +354,7 @@ export class StateReplica {
    * Deletes a key of this node's own state again. Its tombstone has expired here, but a member that
    * was offline for longer still has the value.
    */
-  #repeatDeletion(env: HearsayEnv, { key, value, version }: StateEntry): void {
+  #repeatDeletion(env: StateEnv, { key, value, version }: StateEntry): void {
     if (value === undefined || version > this.version) return;
     this.writeState(env, key, undefined);
   }
@@ -359,10 +362,13 @@ export class StateReplica {
   #nextStateEntry(key: string, value: Value | undefined): StateEntry {
     const version = this.version + 1;
     const owner = this.ownNodeId;
-    return signedEntry({ type: 'state', owner, key, version, value, ageMs: 0 }, this.#view);
+    return signedEntry(
+      { type: 'state', owner, key, version, value, ageMs: 0 },
+      this.#view.self.signer,
+    );
   }
 
-  #dropState(env: HearsayEnv, row: EntryRow, name: string): void {
+  #dropState(env: StateEnv, row: EntryRow, name: string): void {
     const before = this.#removeRow(env, row);
     const { key } = row.entry;
     if (before === undefined || isReserved(key)) return;
@@ -370,7 +376,7 @@ export class StateReplica {
   }
 
   /** Returns the value that was visible. */
-  #removeRow(env: HearsayEnv, row: EntryRow): HeldValue | undefined {
+  #removeRow(env: StateEnv, row: EntryRow): HeldValue | undefined {
     this.completeness.unmarkStale(row);
     this.table.remove(row);
     this.broadcast.dequeue(row);

@@ -6,12 +6,11 @@
  * event on its links, and a member that was missed fetches it.
  */
 import { coverageMark } from '../../core/index.ts';
-import type { HearsayEnv } from '../../cluster/protocol/env.ts';
+import type { TopicEnv } from './env.ts';
 import type { PublishedEvent } from './published-event.ts';
-import { isWithin } from '../queries/messages.ts';
+import { isWithin, splitRange } from '../kit/fan-out-tree.ts';
 import { topicCodec } from './codec.ts';
 import type { TopicFanOut } from './messages.ts';
-import { splitRange } from '../kit/fan-out-tree.ts';
 import type { OriginLog } from './origin-log.ts';
 import type { TopicContext } from './topic-context.ts';
 
@@ -25,7 +24,7 @@ export class EventFanOut {
   }
 
   /** Sends an own event. Returns false if it must use the broadcast tree instead. */
-  publish(env: HearsayEnv, own: OriginLog, event: PublishedEvent): boolean {
+  publish(env: TopicEnv, own: OriginLog, event: PublishedEvent): boolean {
     const { overlay, view } = this.#topics;
     const isRare = env.now >= this.#nextMs && this.#topics.allowsFanOut;
     this.#nextMs = Infinity;
@@ -40,7 +39,7 @@ export class EventFanOut {
   }
 
   /** Sends the message on to the other members in its range. */
-  forward(env: HearsayEnv, message: TopicFanOut): void {
+  forward(env: TopicEnv, message: TopicFanOut): void {
     const { counters, view } = this.#topics;
     const { roster, self, config } = view;
     if (message.first >= message.last || topicCodec.sizeOf(message) > config.packetBytesMax) return;

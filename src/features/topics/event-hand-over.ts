@@ -3,7 +3,8 @@
  * have left just before.
  */
 import type { Peer } from '../../core/index.ts';
-import type { FeatureHandOver, HearsayEnv } from '../../cluster/protocol/env.ts';
+import type { FeatureHandOver } from '../../membership/env.ts';
+import type { TopicEnv } from './env.ts';
 import type { Undelivered } from '../../membership/events.ts';
 import type { EventAntiEntropy } from './repair/event-anti-entropy.ts';
 import { RANGES_MAX } from './repair/fetch-responder.ts';
@@ -16,7 +17,7 @@ export class EventHandOver implements FeatureHandOver {
   /** Publishers and their last events when the hand-over started. */
   readonly #lastEvents: ReadonlyMap<OriginLog, number>;
 
-  constructor(env: HearsayEnv, topics: TopicContext, antiEntropy: EventAntiEntropy) {
+  constructor(env: TopicEnv, topics: TopicContext, antiEntropy: EventAntiEntropy) {
     this.#topics = topics;
     this.#antiEntropy = antiEntropy;
     const { own } = topics.origins;
@@ -31,7 +32,7 @@ export class EventHandOver implements FeatureHandOver {
     return this.#unshared().length === 0;
   }
 
-  sendTo(env: HearsayEnv, to: Peer): void {
+  sendTo(env: TopicEnv, to: Peer): void {
     // A member answers each request with its ranges, also if it does not have the events.
     const ranges = this.#unshared().map(({ last, nodeId }) => ({
       nodeId,

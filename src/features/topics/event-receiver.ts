@@ -3,7 +3,7 @@
  * Prunes links that deliver duplicates.
  */
 import type { Peer } from '../../core/index.ts';
-import type { HearsayEnv } from '../../cluster/protocol/env.ts';
+import type { TopicEnv } from './env.ts';
 import type { PublishedEvent } from './published-event.ts';
 import type { EventRun, LinkNote, TopicFetchReply } from './messages.ts';
 import type { EventFetcher } from './repair/event-fetcher.ts';
@@ -24,7 +24,7 @@ export class EventReceiver {
   }
 
   /** A `have` announces events. `prune` and `graft` change what this node sends on the link. */
-  handleLinkNote(env: HearsayEnv, link: OverlayLink, note: LinkNote): void {
+  handleLinkNote(env: TopicEnv, link: OverlayLink, note: LinkNote): void {
     const known = this.#topics.origins.get(note.nodeId);
     if (note.type !== 'have') {
       known?.tree.setEager(link.index, note.type === 'graft');
@@ -34,7 +34,7 @@ export class EventReceiver {
     this.#fetcher.noteAvailable(env, link.peer, note, hasParent ? HAVE_FETCH_DELAY_MS : 0);
   }
 
-  handleFetchReply(env: HearsayEnv, from: Peer, { runs, ranges }: TopicFetchReply): void {
+  handleFetchReply(env: TopicEnv, from: Peer, { runs, ranges }: TopicFetchReply): void {
     const { origins } = this.#topics;
     for (const run of runs) this.handleRun(env, run, from, undefined);
     for (const { nodeId, first, last } of ranges) {
@@ -55,7 +55,7 @@ export class EventReceiver {
    * @param by undefined if they were fetched
    */
   handleRun(
-    env: HearsayEnv,
+    env: TopicEnv,
     { origin: publisher, events }: EventRun,
     from: Peer,
     by: OverlayLink | 'fan-out' | undefined,
@@ -88,7 +88,7 @@ export class EventReceiver {
 
   /** Stores an event. Returns true if it is new and must be forwarded. */
   #acceptEvent(
-    env: HearsayEnv,
+    env: TopicEnv,
     origin: OriginLog,
     event: PublishedEvent,
     from: Peer,

@@ -5,8 +5,7 @@
  * loses its oldest events.
  */
 import { coverageMark, mix32, type NodeId, type Peer } from '../../core/index.ts';
-import type { HearsayEnv } from '../../cluster/protocol/env.ts';
-import type { TopicEvent } from '../../membership/events.ts';
+import type { TopicEnv, TopicEvent } from './env.ts';
 import type { MembershipView } from '../../membership/members/membership-view.ts';
 import type { EventRange } from './messages.ts';
 import type { Origin, PublishedEvent } from './published-event.ts';
@@ -69,7 +68,7 @@ export class OriginLogs {
    * Marks the events that a publisher has published so far as a replay. Returns false if events of
    * this publisher are known already, because the range may contain newer ones.
    */
-  startReplay(env: HearsayEnv, { nodeId, first, last }: EventRange): boolean {
+  startReplay(env: TopicEnv, { nodeId, first, last }: EventRange): boolean {
     const origin = nodeId === this.#view.self.info.nodeId ? undefined : this.getOrCreate(nodeId);
     if (origin === undefined || origin.replayedTo > 0 || origin.log.next > 1) return false;
     origin.startAt(first, last);
@@ -82,7 +81,7 @@ export class OriginLogs {
    * Sends the application all events that are next in order. The replay of a restarted publisher
    * waits for that of its earlier instances, which may be any publisher without a known name.
    */
-  deliverEvents(env: HearsayEnv, origin: OriginLog): void {
+  deliverEvents(env: TopicEnv, origin: OriginLog): void {
     if (!this.#replays.has(origin)) return this.#deliverNext(env, origin);
     const incomplete = new Set<string>();
     for (const [replay, startMs] of this.#replays) {
@@ -94,7 +93,7 @@ export class OriginLogs {
     }
   }
 
-  #deliverNext(env: HearsayEnv, origin: OriginLog): void {
+  #deliverNext(env: TopicEnv, origin: OriginLog): void {
     let event = origin.log.deliver();
     if (event === undefined) return;
     origin.lastEventMs = env.now;
@@ -125,7 +124,7 @@ export class OriginLogs {
   }
 
   /** Gives up missing events before `next`. */
-  skipGap(env: HearsayEnv, origin: OriginLog, next: number): void {
+  skipGap(env: TopicEnv, origin: OriginLog, next: number): void {
     const from = origin.unreportedGapTo > 0 ? 1 : origin.log.next;
     origin.skipTo(next);
     origin.lastEventMs = env.now; // Keeps the log, so that the gap is not reported again.
@@ -195,7 +194,7 @@ export class OriginLogs {
     this.#total.bytes -= origin.log.bytes;
   }
 
-  #emitMissed(env: HearsayEnv, origin: OriginLog, from: number, to: number): void {
+  #emitMissed(env: TopicEnv, origin: OriginLog, from: number, to: number): void {
     origin.unreportedGapTo = 0;
     const { nodeId, name } = origin.publisher;
     const listedName = () => this.#view.roster.info(this.#slotOf(nodeId))?.name ?? '';

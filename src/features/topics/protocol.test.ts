@@ -6,7 +6,7 @@ import {
   TopicCluster,
   type Node,
 } from '../../../test/topics/topic-cluster.ts';
-import type { HearsayEvent } from '../../membership/events.ts';
+import type { HearsayEvent } from '../../cluster/protocol/features.ts';
 import { makePublishedEvent } from './published-event.ts';
 
 test('with 20 % packet loss every node receives all events, in order and once', () => {

@@ -13,11 +13,11 @@
  * All members store and forward all events, whether or not they listen to the topic.
  */
 import { HearsayError, type ResourceUsage, type Peer, type SendFailure } from '../../core/index.ts';
-import type { FeatureHandOver, HearsayEnv } from '../../cluster/protocol/env.ts';
-import type { Member, TopicEvent } from '../../membership/events.ts';
+import type { FeatureHandOver } from '../../membership/env.ts';
+import { type TopicEnv, type TopicEvent, Timer } from './env.ts';
+import type { Member } from '../../membership/events.ts';
 import { isLive } from '../../membership/members/member-events.ts';
 import type { MembershipView } from '../../membership/members/membership-view.ts';
-import { Timer } from '../../membership/timers.ts';
 import {
   checkBody,
   checkKey,
@@ -26,6 +26,7 @@ import {
   type Format,
 } from './published-event.ts';
 import type { TopicFlow, TopicMessage } from './messages.ts';
+import { decodeTraceQuestion, encodeTraceReport } from './trace/trace-report.ts';
 import type { TraceQuestion, TraceReport } from './trace/trace-report.ts';
 import type { Feature } from '../kit/feature.ts';
 import { EventAntiEntropy } from './repair/event-anti-entropy.ts';
@@ -40,6 +41,7 @@ import { ORIGINS_MAX, type OriginLogs } from './origin-logs.ts';
 import { LINKS_MAX, type Overlay } from './overlay/overlay.ts';
 import { PublishBackpressure } from './publish-backpressure.ts';
 import { PublisherRangeRequests } from './repair/publisher-range-requests.ts';
+import { eventStatement } from './signed-events.ts';
 import { TopicContext } from './topic-context.ts';
 import type { TopicCounters } from './topic-counters.ts';
 import type { Traced } from './trace/traced-events.ts';
@@ -49,12 +51,12 @@ export interface EventToPublish {
   readonly body: Uint8Array;
   readonly format: Format;
   /** Replaces older events of this topic and key that are not sent yet. */
-  readonly key?: string;
+  readonly key?: string | undefined;
   /** Records the path to each member. */
-  readonly trace?: boolean;
+  readonly trace?: boolean | undefined;
 }
 
-export class TopicFeature implements Feature<TopicMessage> {
+export class TopicFeature implements Feature {
   readonly #topics: TopicContext;
   readonly #origins: OriginLogs;
   readonly #overlay: Overlay;
@@ -98,7 +100,7 @@ export class TopicFeature implements Feature<TopicMessage> {
    *
    * @throws UsageError BAD_TOPIC, BAD_OPTION, EVENT_TOO_LARGE; HearsayError QUEUE_FULL
    */
-  publish(env: HearsayEnv, options: EventToPublish): number {
+  publish(env: TopicEnv, options: EventToPublish): number {
     const { topic, body, format, key = '', trace = false } = options;
     checkTopic(topic);
     checkKey(key);
@@ -115,7 +117,7 @@ export class TopicFeature implements Feature<TopicMessage> {
     const seq = own.log.next;
     const content = { topic, key, format, body, trace: trace ? [] : undefined };
     const item = makePublishedEvent({ seq, form: 'whole', ...content });
-    const proof = signer?.sign({ kind: 'event', item, origin: own.publisher });
+    const proof = signer?.sign(eventStatement(item, own.publisher));
     const event = proof === undefined ? item : makePublishedEvent({ ...item, proof });
     own.log.add(event);
     this.counters.published++;
@@ -130,7 +132,7 @@ export class TopicFeature implements Feature<TopicMessage> {
   }
 
   /** Returns false if `publish` would be refused now. `events-drained` follows. */
-  awaitRoom(env: HearsayEnv): boolean {
+  awaitRoom(env: TopicEnv): boolean {
     return this.#publishBackpressure.awaitRoom(env);
   }
 
@@ -140,7 +142,7 @@ export class TopicFeature implements Feature<TopicMessage> {
   }
 
   /** Joins the overlay. Before the first event this saves the time to open links. */
-  start(env: HearsayEnv): void {
+  start(env: TopicEnv): void {
     this.#overlay.start(env);
     this.#antiEntropy.start(env);
   }
@@ -150,6 +152,13 @@ export class TopicFeature implements Feature<TopicMessage> {
     return this.#topics.traces.list();
   }
 
+  /** Answers the query that collects a trace. */
+  answerTrace(payload: Uint8Array): Uint8Array | undefined {
+    const question = decodeTraceQuestion(payload);
+    const report = question && this.traceReport(question);
+    return report && encodeTraceReport(report);
+  }
+
   /** How a traced event reached this node. */
   traceReport(question: TraceQuestion): TraceReport | undefined {
     return this.#topics.traces.report(question);
@@ -157,7 +166,7 @@ export class TopicFeature implements Feature<TopicMessage> {
 
   // Inputs.
 
-  handleMessage(env: HearsayEnv, from: Peer, message: TopicMessage): void {
+  handleMessage(env: TopicEnv, from: Peer, message: TopicMessage): void {
     this.start(env);
     switch (message.type) {
       case 'topic-link':
@@ -190,7 +199,7 @@ export class TopicFeature implements Feature<TopicMessage> {
     this.#flush(env);
   }
 
-  handleTimer(env: HearsayEnv, timer: number, arg: number): boolean {
+  handleTimer(env: TopicEnv, timer: number, arg: number): void {
     switch (timer) {
       case Timer.LinkSend: {
         const link = this.#overlay.linkAt(arg);
@@ -210,23 +219,19 @@ export class TopicFeature implements Feature<TopicMessage> {
         break;
       case Timer.EventAntiEntropy:
         this.#antiEntropy.handleDigestTimer(env);
-        break;
-      default:
-        return false;
     }
     this.#flush(env);
-    return true;
   }
 
-  handleSendFailure(env: HearsayEnv, peer: Peer, token: number, why: SendFailure): void {
+  handleSendFailure(env: TopicEnv, peer: Peer, token: number, why: SendFailure): void {
     if (token === 0 && why === 'gone') this.#overlay.closeLinkTo(env, peer);
   }
 
-  forgetAll(env: HearsayEnv): void {
+  forgetAll(env: TopicEnv): void {
     for (const link of this.#overlay.links()) this.#overlay.closeLinkTo(env, link.peer);
   }
 
-  handleMemberChange(env: HearsayEnv, before: Member | undefined, after: Member | undefined): void {
+  handleMemberChange(env: TopicEnv, before: Member | undefined, after: Member | undefined): void {
     const wasLive = before !== undefined && isLive(before.status);
     const isLiveNow = after !== undefined && isLive(after.status);
     if (wasLive && (!isLiveNow || after.peer !== before.peer))
@@ -240,17 +245,17 @@ export class TopicFeature implements Feature<TopicMessage> {
     this.#flush(env);
   }
 
-  startHandOver(env: HearsayEnv): FeatureHandOver {
+  startHandOver(env: TopicEnv): FeatureHandOver {
     return new EventHandOver(env, this.#topics, this.#antiEntropy);
   }
 
-  syncWith(env: HearsayEnv, to: Peer, isJoining: boolean): void {
+  syncWith(env: TopicEnv, to: Peer, isJoining: boolean): void {
     if (this.#origins.size === 0) return;
     if (isJoining) this.#antiEntropy.sendGreeting(env, to);
     else this.#antiEntropy.requestDigest(env, to);
   }
 
-  removeExpired(env: HearsayEnv): void {
+  removeExpired(env: TopicEnv): void {
     this.#origins.removeIdle(env.now);
   }
 
@@ -280,7 +285,7 @@ export class TopicFeature implements Feature<TopicMessage> {
     return { events: rejected, claims: 0, words: 0, wants: unansweredFetches };
   }
 
-  #handleLinkPacket(env: HearsayEnv, from: Peer, message: TopicFlow): void {
+  #handleLinkPacket(env: TopicEnv, from: Peer, message: TopicFlow): void {
     const link = this.#overlay.linkTo(from) ?? this.#overlay.handleUnknownLink(env, from);
     if (link === undefined || !this.#linkMonitor.handlePacket(env, link, message)) return;
     for (const note of message.notes) this.#receiver.handleLinkNote(env, link, note);
@@ -288,7 +293,7 @@ export class TopicFeature implements Feature<TopicMessage> {
   }
 
   /** Sends what is queued, which may make room for a publisher that waits. */
-  #flush(env: HearsayEnv): void {
+  #flush(env: TopicEnv): void {
     this.#sender.flushAll(env);
     this.#publishBackpressure.emitDrainedIfRoom(env);
   }

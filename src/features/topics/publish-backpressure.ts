@@ -4,8 +4,7 @@
  */
 import { degreeTarget } from './overlay/active-view-policy.ts';
 import { HearsayError, coverageMark } from '../../core/index.ts';
-import type { HearsayEnv } from '../../cluster/protocol/env.ts';
-import { Timer } from '../../membership/timers.ts';
+import { type TopicEnv, Timer } from './env.ts';
 import {
   isAnyQueueFull,
   isHeldByRemote,
@@ -27,7 +26,7 @@ export class PublishBackpressure {
   }
 
   /** @throws HearsayError QUEUE_FULL; `events-drained` follows */
-  checkRoom(env: HearsayEnv): void {
+  checkRoom(env: TopicEnv): void {
     if (!this.#isFull(env)) return;
     this.#startWaiting(env);
     this.#topics.counters.refused++;
@@ -37,34 +36,34 @@ export class PublishBackpressure {
   }
 
   /** Returns false if `publish` would be refused now. `events-drained` follows. */
-  awaitRoom(env: HearsayEnv): boolean {
+  awaitRoom(env: TopicEnv): boolean {
     if (this.#isFull(env)) this.#startWaiting(env);
     else this.#isWaiting = false;
     return !this.#isWaiting;
   }
 
   /** Call it after links have sent events. */
-  emitDrainedIfRoom(env: HearsayEnv): void {
+  emitDrainedIfRoom(env: TopicEnv): void {
     if (!this.#isWaiting || this.#isFull(env, 0.5)) return;
     this.#isWaiting = false;
     env.emit({ type: 'events-drained' });
   }
 
   /** Requests new reports from members with full queues, because without traffic they send none. */
-  handleQueueTimer(env: HearsayEnv): void {
+  handleQueueTimer(env: TopicEnv): void {
     if (!this.#isWaiting) return;
     for (const link of this.#topics.overlay.links())
       if (isHeldByRemote(link)) this.#sender.requestAck(env, link);
     env.after(CHECK_INTERVAL_MS, Timer.PublishQueue);
   }
 
-  #startWaiting(env: HearsayEnv): void {
+  #startWaiting(env: TopicEnv): void {
     if (!this.#isWaiting) env.after(CHECK_INTERVAL_MS, Timer.PublishQueue);
     this.#isWaiting = true;
   }
 
   /** @param share of the limits */
-  #isFull(env: HearsayEnv, share = 1): boolean {
+  #isFull(env: TopicEnv, share = 1): boolean {
     const { origins, overlay, view } = this.#topics;
     const { own } = origins;
     const isAlone = view.selfSlot >= 0 && degreeTarget(view.roster.live) === 0;

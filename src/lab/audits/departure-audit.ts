@@ -3,7 +3,8 @@
  * when it stops, or is reported as undelivered.
  */
 import type { HeldEntry, NodeId, Peer } from '../../core/index.ts';
-import type { HearsayEvent, Undelivered } from '../../membership/events.ts';
+import type { HearsayEvent } from '../../cluster/protocol/features.ts';
+import type { Undelivered } from '../../membership/events.ts';
 import type { Checker, Observed, Report } from '../../sim/checkers/checker.ts';
 import type { HearsaySimulationHost, HearsaySimulation } from '../systems/hearsay-simulation.ts';
 import { ViolationBuffer } from './violation-buffer.ts';

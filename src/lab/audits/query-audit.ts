@@ -5,7 +5,7 @@
  *
  * The audit also answers the queries for all members.
  */
-import type { HearsayEvent } from '../../membership/events.ts';
+import type { HearsayEvent } from '../../cluster/protocol/features.ts';
 import type { Checker, Observed, Report } from '../../sim/checkers/checker.ts';
 import type { HearsaySimulation } from '../systems/hearsay-simulation.ts';
 import { ViolationBuffer } from './violation-buffer.ts';

@@ -4,7 +4,7 @@
  * running instance that no member lists as dead can.
  */
 import type { HostEvent, Peer } from '../../core/index.ts';
-import type { HearsayEvent } from '../../membership/events.ts';
+import type { HearsayEvent } from '../../cluster/protocol/features.ts';
 import { onceForEachList } from '../../sim/checkers/checker.ts';
 import type { Checker, Observed, Report } from '../../sim/checkers/checker.ts';
 import type { HearsaySimulationHost, HearsaySimulation } from '../systems/hearsay-simulation.ts';

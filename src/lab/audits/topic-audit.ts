@@ -4,7 +4,7 @@
  * has its key. After some time without faults, all nodes have the same events of each origin.
  */
 import type { NodeId } from '../../core/index.ts';
-import type { HearsayEvent } from '../../membership/events.ts';
+import type { HearsayEvent } from '../../cluster/protocol/features.ts';
 import { membersFor } from '../../sim/checkers/checker.ts';
 import type { Checker, Observed, ObservedNode, Report } from '../../sim/checkers/checker.ts';
 import type { HearsaySimulation } from '../systems/hearsay-simulation.ts';

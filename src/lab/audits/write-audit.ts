@@ -3,7 +3,7 @@
  * disturbed holds at every member a minute later, whatever an earlier clock wrote.
  */
 import type { HeldEntry, Peer } from '../../core/index.ts';
-import type { HearsayEvent } from '../../membership/events.ts';
+import type { HearsayEvent } from '../../cluster/protocol/features.ts';
 import { membersFor } from '../../sim/checkers/checker.ts';
 import type { Checker, Observed, Report } from '../../sim/checkers/checker.ts';
 import type { HearsaySimulationHost, HearsaySimulation } from '../systems/hearsay-simulation.ts';

@@ -1,6 +1,7 @@
 /** One member queries all others. Measures how many answer, when, and at what cost. */
 import { hearsay } from '../../cluster/protocol/index.ts';
-import type { HearsayEvent, QueryEnd } from '../../membership/events.ts';
+import type { HearsayEvent } from '../../cluster/protocol/features.ts';
+import type { QueryEnd } from '../../features/queries/env.ts';
 import { Simulation } from '../../sim/simulation.ts';
 import { hearsayAdapter } from '../systems/hearsay.ts';
 import { median, milliseconds, sorted } from '../statistics.ts';

@@ -1,5 +1,4 @@
-import type { HearsayEvent } from '../../membership/events.ts';
-import type { HearsayMessage } from '../../membership/messages.ts';
+import type { HearsayEvent, HearsayMessage } from '../../cluster/protocol/features.ts';
 
 export type DeliveredEvent = Extract<HearsayEvent, { readonly type: 'event-published' }>;
 

@@ -1,6 +1,6 @@
 /** How one published event reached all nodes. It shows which link or node made it late. */
 import { UsageError } from '../../core/index.ts';
-import type { HearsayMessage } from '../../membership/messages.ts';
+import type { HearsayMessage } from '../../cluster/protocol/features.ts';
 import { runScenario } from '../../sim/scenario/run-scenario.ts';
 import type { Scenario } from '../../sim/scenario/scenario.ts';
 import { SCENARIO_DESIGNS } from './scenario-designs.ts';

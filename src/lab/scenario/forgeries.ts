@@ -1,14 +1,13 @@
 /** Messages of a member with modified code. Each contains {@link FORGED}, so audits find it. */
 import { makeMemberInfo, NO_ACCUSERS } from '../../membership/members/member-info.ts';
 import type { Book, Proof, Status } from '../../core/index.ts';
-import { withProofs } from '../../membership/identity/message-items.ts';
+import { withProofs } from '../../cluster/protocol/feature-set.ts';
 import { Signer } from '../../membership/identity/signer.ts';
 import { bindNodeId, type ItemStatement } from '../../membership/identity/statements.ts';
 import { encodeCertificate, FULL_ROLE, type Role } from '../../membership/identity/certificate.ts';
-import { NO_RANGE } from '../../features/queries/messages.ts';
+import { NO_RANGE } from '../../features/kit/fan-out-tree.ts';
 import { simulatedIdentity } from '../../membership/identity/simulated-identity.ts';
-import type { HearsayEnv } from '../../cluster/protocol/env.ts';
-import type { HearsayMessage } from '../../membership/messages.ts';
+import type { HearsayEnv, HearsayMessage } from '../../cluster/protocol/features.ts';
 import type { HearsayProtocol } from '../../cluster/protocol/protocol.ts';
 import type { Member } from '../../membership/events.ts';
 import { makePublishedEvent } from '../../features/topics/published-event.ts';
@@ -78,7 +77,8 @@ export function forge(protocol: HearsayProtocol, env: HearsayEnv, argument = '')
   const borrowed = encodeCertificate(simulatedIdentity(name).certificate!);
   for (const certificate of [signer.certificate, borrowed]) {
     const proofOf = (item: ItemStatement): Proof => ({ ...signer.sign(item), certificate });
-    const message = protocol.grant === undefined ? forgery : withProofs(forgery, proofOf)!;
+    const message =
+      protocol.grant === undefined ? forgery : (withProofs(forgery, proofOf) as HearsayMessage);
     for (const { peer, status } of protocol.members()) {
       if (status === 'alive' && peer !== self.peer) env.send(peer, message);
     }

@@ -1,5 +1,5 @@
 import type { Peer } from '../../core/index.ts';
-import type { HearsayMessage } from '../../membership/messages.ts';
+import type { HearsayMessage } from '../../cluster/protocol/features.ts';
 import type { MessageObserver } from '../../sim/message-observer.ts';
 import type { ObservedRun } from '../../sim/scenario/scenario-design.ts';
 import type { Scenario } from '../../sim/scenario/scenario.ts';

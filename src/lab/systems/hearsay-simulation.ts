@@ -1,6 +1,5 @@
 import type { HearsayConfig } from '../../membership/config.ts';
-import type { HearsayEvent } from '../../membership/events.ts';
-import type { HearsayMessage } from '../../membership/messages.ts';
+import type { HearsayEvent, HearsayMessage } from '../../cluster/protocol/features.ts';
 import type { HearsayProtocol } from '../../cluster/protocol/protocol.ts';
 import type { ProcessSharedData } from '../../membership/process-shared-data.ts';
 import type { Simulation } from '../../sim/simulation.ts';

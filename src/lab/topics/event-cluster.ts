@@ -1,6 +1,5 @@
 /** A converged cluster with an overlay. It publishes events and counts what each node receives. */
-import type { HearsayEvent } from '../../membership/events.ts';
-import type { HearsayMessage } from '../../membership/messages.ts';
+import type { HearsayEvent, HearsayMessage } from '../../cluster/protocol/features.ts';
 import type { HearsayProtocol } from '../../cluster/protocol/protocol.ts';
 import { Simulation } from '../../sim/simulation.ts';
 import type { SimHost } from '../../sim/sim-host.ts';

@@ -1,8 +1,7 @@
 /** The live members as a cached list, and the moments at which its changes have settled. */
 import { badArgument, checkFunction } from '../../core/arguments.ts';
-import type { InstanceManager } from '../../cluster/instance-manager.ts';
 import { isLive, preferSound, type Member } from './member.ts';
-import type { Platform } from '../../cluster/platform.ts';
+import { MEMBER_EVENTS, type NodeHandle } from './node-handle.ts';
 
 /** Event: the set of sound members has changed. A restarted member is both removed and added. */
 export interface MembersChange {
@@ -14,8 +13,7 @@ export interface MembersChange {
 }
 
 export class LiveMembers {
-  readonly #node: InstanceManager;
-  readonly #platform: Platform;
+  readonly #node: NodeHandle;
   readonly #observers = new Set<() => unknown>();
   #list: readonly Member[] | undefined;
   /** Time without a change, and since the first change, in ticks of the timer. */
@@ -23,13 +21,10 @@ export class LiveMembers {
   #ticks = 0;
   #cancelTimer: (() => void) | undefined;
 
-  constructor(node: InstanceManager, platform: Platform) {
+  constructor(node: NodeHandle) {
     this.#node = node;
-    this.#platform = platform;
-    node.onInstance((instance) => {
-      instance.listen(({ type }) => this.handleEvent(type));
-      instance.onEnd(() => void Promise.resolve().then(() => this.#notify()));
-    });
+    node.events.on([...MEMBER_EVENTS, 'joined', 'slept'], ({ type }) => this.handleEvent(type));
+    node.events.on('instance-ended', () => void Promise.resolve().then(() => this.#notify()));
   }
 
   /** The same array until a member changes. Empty after this node has stopped. */
@@ -60,7 +55,6 @@ export class LiveMembers {
 
   /** Call with `member-updated` after a change of the own tags, which emits no event. */
   handleEvent(type: string): void {
-    if (!type.startsWith('member-') && type !== 'joined' && type !== 'slept') return;
     this.#list = undefined;
     if (type === 'member-suspected' || type === 'member-refuted') return;
     // Tags that change all the time must not delay the event.
@@ -69,7 +63,7 @@ export class LiveMembers {
   }
 
   #startTimer(): void {
-    this.#cancelTimer ??= this.#platform.after(TICK_MS, () => {
+    this.#cancelTimer ??= this.#node.platform.after(TICK_MS, () => {
       this.#cancelTimer = undefined;
       const isQuiet = ++this.#quietTicks >= QUIET_TICKS;
       const hasSettled =

@@ -9,7 +9,7 @@
  *
  * The check runs at each event, so it counts in small integers, which create no garbage.
  */
-import type { HearsayEnv } from '../../cluster/protocol/env.ts';
+import type { MembershipEnv } from '../env.ts';
 import type { SharedConfig } from '../process-shared-data.ts';
 import { HEALTH_SCORE_MAX } from '../members/member-list.ts';
 import type { MembershipView } from '../members/membership-view.ts';
@@ -30,7 +30,7 @@ export class AbsenceDetector {
     this.#view = view;
   }
 
-  start(env: HearsayEnv): void {
+  start(env: MembershipEnv): void {
     this.checkGap(env);
     this.#lastMessageAt = seconds(env.now);
     this.#wallClockLead = seconds(env.wallMs - env.now);
@@ -39,7 +39,7 @@ export class AbsenceDetector {
   /**
    * Returns the duration of a gap between events, if this node must rejoin because of it, else 0.
    */
-  checkGap({ now }: HearsayEnv): number {
+  checkGap({ now }: MembershipEnv): number {
     const intervalMs = intervalMsFor(this.#view.config);
     const interval = (now / intervalMs) | 0;
     const intervals = interval - this.#lastInterval;
@@ -51,7 +51,7 @@ export class AbsenceDetector {
   }
 
   /** Returns the duration of a clock jump or of a silence, if it is too long, else 0. */
-  checkSilence(env: HearsayEnv): number {
+  checkSilence(env: MembershipEnv): number {
     const now = seconds(env.now);
     const lead = seconds(env.wallMs - env.now);
     const clockJump = (lead - this.#wallClockLead) | 0;
@@ -70,7 +70,7 @@ export class AbsenceDetector {
   }
 
   /** Called when the node has cleared its member list and rejoins. */
-  reset(env: HearsayEnv): void {
+  reset(env: MembershipEnv): void {
     this.#absentMs = 0;
     this.#lastMessageAt = seconds(env.now);
   }

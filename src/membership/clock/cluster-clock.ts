@@ -8,10 +8,9 @@
  * Generations more than a day ahead of it are rejected. The newer generation wins, so a member with
  * a very wrong clock would otherwise keep its name for years.
  */
-import { STAMP_AHEAD_MS_MAX } from '../../features/state/map/hybrid-clock.ts';
 import { ReportLimit, coverageMark, type Book, type Peer } from '../../core/index.ts';
 import type { MemberInfo } from '../members/member-info.ts';
-import type { HearsayEnv } from '../../cluster/protocol/env.ts';
+import type { MembershipEnv } from '../env.ts';
 
 export class ClusterClock {
   readonly #book: Book;
@@ -26,7 +25,7 @@ export class ClusterClock {
     this.#book = book;
   }
 
-  clusterTimeMs(env: HearsayEnv): number {
+  clusterTimeMs(env: MembershipEnv): number {
     const localOffsetMs = env.wallMs - env.now;
     // While both agree, the received time follows the local clock, which others keep correct.
     if (this.isConfirmed(env)) this.#offsetMs = this.#receivedOffsetMs = localOffsetMs;
@@ -35,13 +34,13 @@ export class ClusterClock {
   }
 
   /** The received time, which goes on if the local clock is set to a wrong time. */
-  receivedTimeMs(env: HearsayEnv): number {
+  receivedTimeMs(env: MembershipEnv): number {
     if (this.#receivedOffsetMs === -Infinity) return env.wallMs;
     return env.now + this.#receivedOffsetMs;
   }
 
   /** True if the local clock agrees with the time received from another member. */
-  isConfirmed(env: HearsayEnv): boolean {
+  isConfirmed(env: MembershipEnv): boolean {
     return Math.abs(env.wallMs - env.now - this.#receivedOffsetMs) <= SKEW_MS_MAX;
   }
 
@@ -49,13 +48,13 @@ export class ClusterClock {
    * The time for another member. If the local clock and the received time differ, one of them is
    * wrong, and this node sends either. So two right clocks find each other.
    */
-  timeToSendMs(env: HearsayEnv): number {
+  timeToSendMs(env: MembershipEnv): number {
     const isLocal = !this.isConfirmed(env) && env.random.below(2) === 0;
     return isLocal ? env.wallMs : this.receivedTimeMs(env);
   }
 
   /** False if a write has a time in the future, by the local clock and by the received time. */
-  acceptsWriteTime(env: HearsayEnv, wallMs: number): boolean {
+  acceptsWriteTime(env: MembershipEnv, wallMs: number): boolean {
     const receivedMs = this.receivedTimeMs(env);
     // The received time stands still while the machine is suspended. A new write shows that.
     const isNewer = wallMs > receivedMs + SKEW_MS_MAX;
@@ -66,7 +65,7 @@ export class ClusterClock {
   }
 
   /** Takes over the time of another member, unless an earlier one has confirmed the local clock. */
-  receiveTime(env: HearsayEnv, wallMs: number): void {
+  receiveTime(env: MembershipEnv, wallMs: number): void {
     if (wallMs < TIME_MS_MIN || wallMs > TIME_MS_MAX || this.isConfirmed(env)) return;
     this.#receivedOffsetMs = wallMs - env.now;
   }
@@ -75,7 +74,7 @@ export class ClusterClock {
    * Handles the generation of a joining node, which is the time of its clock at its start. It
    * confirms the clock of the first node, which no other member has accepted.
    */
-  receiveGeneration(env: HearsayEnv, generation: number): void {
+  receiveGeneration(env: MembershipEnv, generation: number): void {
     if (this.#receivedOffsetMs > -Infinity) return;
     if (Math.abs(env.wallMs - generation) <= SKEW_MS_MAX) this.receiveTime(env, env.wallMs);
   }
@@ -88,7 +87,7 @@ export class ClusterClock {
 
   /** Checks a generation. Counts rejections, and reports them once a minute. */
   acceptsGeneration(
-    env: HearsayEnv,
+    env: MembershipEnv,
     instance: Pick<MemberInfo, 'name' | 'generation'>,
     from: Peer,
   ): boolean {
@@ -106,8 +105,8 @@ export class ClusterClock {
 }
 
 export const AHEAD_MS_MAX = 24 * 3_600_000;
-/** Clocks that differ by less agree. Map entries may be ahead by as much. */
-const SKEW_MS_MAX = STAMP_AHEAD_MS_MAX;
+/** Clocks that differ by less agree. */
+export const SKEW_MS_MAX = 5 * 60_000;
 /** September 2020. Machines without a battery start in 1970. */
 const TIME_MS_MIN = 1_600_000_000_000;
 /** The year 6429. Messages have 48 bits for a time, which end in the year 10889. */

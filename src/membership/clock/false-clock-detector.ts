@@ -4,7 +4,7 @@
  * ones, at this node only.
  */
 import { coverageMark, type Peer } from '../../core/index.ts';
-import type { HearsayEnv } from '../../cluster/protocol/env.ts';
+import type { MembershipEnv } from '../env.ts';
 import { AHEAD_MS_MAX } from './cluster-clock.ts';
 import type { MembershipView } from '../members/membership-view.ts';
 import type { PushPull } from '../joining/push-pull.ts';
@@ -21,7 +21,7 @@ export class FalseClockDetector {
   }
 
   /** Takes the time of another node. Returns true if this node must rejoin. */
-  handleTime(env: HearsayEnv, from: Peer, wallMs: number): boolean {
+  handleTime(env: MembershipEnv, from: Peer, wallMs: number): boolean {
     if (wallMs === 0 || this.#reporters?.has(from) === true) return false;
     const { roster } = this.#view;
     const newest = this.#newestGeneration();

@@ -5,17 +5,16 @@
 import { BoundedMap, ANYONE, invariantBroken, ByteReader, ByteWriter } from '../../core/index.ts';
 import type { Book, Codec, NodeId, Peer, Proof } from '../../core/index.ts';
 import type { MemberTable } from '../members/member-table.ts';
-import type { HearsayEnv } from '../../cluster/protocol/env.ts';
-import type { HearsayMessage } from '../messages.ts';
+import type { MembershipEnv } from '../env.ts';
+import type { BaseMessage, Message } from '../messages.ts';
 import { periodFault } from './trust.ts';
 import { identityCodec, NO_CERTIFICATE, readProofs, writeProofs } from './identity-codec.ts';
 import type { IdentityFault } from './identity-faults.ts';
 import type { SignedMessage } from './identity-messages.ts';
-import { withProofs } from './message-items.ts';
 import type { Refusals } from './refusals.ts';
 import type { Author, Signer } from './signer.ts';
 import { signingEnv } from './signing-env.ts';
-import type { ItemStatement, Statement } from './statements.ts';
+import { messageStatement, type ProofOf, type Statement } from './statements.ts';
 
 interface GatedNode {
   readonly book: Book;
@@ -25,19 +24,26 @@ interface GatedNode {
   readonly self: { readonly signer: Signer | undefined };
 }
 
+/** Covers all messages, those of the features too. */
+export interface MessageFormat {
+  readonly codec: Codec<Message>;
+  /** Gives each item its proof, in the order of the wire. Undefined if no message is left. */
+  withProofs(message: Message, proofOf: ProofOf): Message | undefined;
+}
+
 export class Gate {
   readonly #node: GatedNode;
-  readonly #codec: Codec<HearsayMessage>;
+  readonly #format: MessageFormat;
   /** Certificates that senders have attached. The member list has the others. */
   readonly #senders = new BoundedMap<NodeId, Uint8Array>(SENDERS_MAX);
   #introduceUntilMs = -Infinity;
 
-  constructor(node: GatedNode, codec: Codec<HearsayMessage>) {
+  constructor(node: GatedNode, format: MessageFormat) {
     this.#node = node;
-    this.#codec = codec;
+    this.#format = format;
   }
 
-  wrap(env: HearsayEnv): HearsayEnv {
+  wrap(env: MembershipEnv): MembershipEnv {
     if (this.#node.selfSlot < 0) this.introduce(env);
     // With a wrong clock, this node would reject all members, and then accuse them.
     if (!this.#isValid(env)) return signingEnv(env, () => undefined);
@@ -45,12 +51,12 @@ export class Gate {
   }
 
   /** Attaches the certificate of this node to its messages, until gossip has spread it. */
-  introduce(env: HearsayEnv): void {
+  introduce(env: MembershipEnv): void {
     this.#introduceUntilMs = env.now + INTRODUCTION_MS;
   }
 
   /** Returns the content of a message, or undefined if it is refused. */
-  open(env: HearsayEnv, from: Peer, message: HearsayMessage): HearsayMessage | undefined {
+  open(env: MembershipEnv, from: Peer, message: BaseMessage): Message | undefined {
     const { refusals } = this.#node;
     if (!this.#isValid(env)) return undefined;
     if (message.type === 'identity-refusal') {
@@ -68,23 +74,23 @@ export class Gate {
     return this.#node.self.signer!;
   }
 
-  #isValid(env: HearsayEnv): boolean {
+  #isValid(env: MembershipEnv): boolean {
     const fault = periodFault(this.#signer.grant, env.wallMs);
     if (fault !== undefined) this.#node.refusals.handleRefusal(env, env.self, fault);
     return fault === undefined;
   }
 
   #seal(
-    env: HearsayEnv,
+    env: MembershipEnv,
     peer: Peer,
-    message: HearsayMessage,
+    message: Message,
     bytesMax: number,
   ): SignedMessage | undefined {
     const { book, roster } = this.#node;
     const body = this.#writeBody(message);
     if (body === undefined) return undefined;
     const to = book.nodeIdOf(peer);
-    const proof = this.#signer.sign({ kind: 'message', from: book.nodeIdOf(env.self), to, body });
+    const proof = this.#signer.sign(messageStatement(book.nodeIdOf(env.self), to, body));
     const full: SignedMessage = { type: 'signed', isForAnyone: to === ANYONE, ...proof, body };
     const isKnown = env.now >= this.#introduceUntilMs && roster.isLivePeer(peer);
     if (!isKnown && identityCodec.sizeOf(full) <= bytesMax) return full;
@@ -94,12 +100,11 @@ export class Gate {
     return undefined;
   }
 
-  #writeBody(message: HearsayMessage): Uint8Array | undefined {
+  #writeBody(message: Message): Uint8Array | undefined {
     const proofs: Proof[] = [];
-    const proven = withProofs(message, ({ kind, item: { proof } }) => {
+    const proven = this.#format.withProofs(message, ({ proof, staysStored }) => {
       if (proof === undefined) return 'drop';
-      // A change of trust removes members and entries, but events stay in their logs.
-      if (kind === 'event' && typeof this.#signer.authorOf(proof.certificate) === 'string') {
+      if (staysStored && typeof this.#signer.authorOf(proof.certificate) === 'string') {
         return 'skip';
       }
       proofs.push(proof);
@@ -108,22 +113,21 @@ export class Gate {
     if (proven === undefined) return undefined;
     scratch.clear();
     writeProofs(proofs, scratch);
-    this.#codec.encode(proven, scratch, this.#node.book);
+    this.#format.codec.encode(proven, scratch, this.#node.book);
     return scratch.copy();
   }
 
-  #senderFault(env: HearsayEnv, peer: Peer, message: SignedMessage): IdentityFault | undefined {
+  #senderFault(env: MembershipEnv, peer: Peer, message: SignedMessage): IdentityFault | undefined {
     const { book } = this.#node;
     const { body, certificate: attached, isForAnyone, signature } = message;
     const from = book.nodeIdOf(peer);
     const to = isForAnyone ? ANYONE : book.nodeIdOf(env.self);
     let fault: IdentityFault = 'unknown';
     for (const certificate of attached.length > 0 ? [attached] : this.#certificatesOf(peer)) {
-      const author = this.#verify(
-        env,
-        { kind: 'message', from, to, body },
-        { certificate, signature },
-      );
+      const author = this.#verify(env, messageStatement(from, to, body), {
+        certificate,
+        signature,
+      });
       if (typeof author === 'object') {
         if (attached.length > 0) this.#senders.setNewest(from, author.certificate);
         return undefined;
@@ -142,16 +146,16 @@ export class Gate {
     return new Set(known.filter((certificate) => certificate !== undefined));
   }
 
-  #readBody(env: HearsayEnv, from: Peer, body: Uint8Array): HearsayMessage | undefined {
+  #readBody(env: MembershipEnv, from: Peer, body: Uint8Array): Message | undefined {
     const { book, refusals } = this.#node;
     const reader = new ByteReader(body);
     const proofs = readProofs(reader).values();
-    const message = this.#codec.decode(reader, book);
+    const message = this.#format.codec.decode(reader, book);
     if (message === undefined || message.type === 'signed') {
       refusals.reject(env, from, 'malformed');
       return undefined;
     }
-    return withProofs(message, (statement) => {
+    return this.#format.withProofs(message, (statement) => {
       const proof = proofs.next().value;
       const author = proof === undefined ? 'forged' : this.#verify(env, statement, proof);
       if (typeof author === 'object') return { ...proof!, certificate: author.certificate };
@@ -160,19 +164,11 @@ export class Gate {
     });
   }
 
-  #verify(env: HearsayEnv, statement: Statement, proof: Proof): Author | IdentityFault {
+  #verify(env: MembershipEnv, statement: Statement, proof: Proof): Author | IdentityFault {
     const author = this.#signer.verify(statement, proof);
     if (typeof author === 'string') return author;
-    if (statement.kind !== 'message' && this.#mayBeOld(statement)) return author;
+    if (statement.mayBeOld?.(this.#node.roster)) return author;
     return periodFault(author, env.wallMs) ?? author;
-  }
-
-  /** True for items that stay valid after the certificate of their author has expired. */
-  #mayBeOld(statement: ItemStatement): boolean {
-    if (statement.kind !== 'member') return statement.kind !== 'query';
-    const { roster } = this.#node;
-    const { item, status } = statement;
-    return status === 'evicted' ? !roster.isLive(roster.slot(item.name)) : status !== 'alive';
   }
 }
 

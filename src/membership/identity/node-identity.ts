@@ -2,7 +2,7 @@
 import type { MemberInfo } from '../members/member-info.ts';
 import type { MemberTable } from '../members/member-table.ts';
 import { equalBytes, UsageError } from '../../core/index.ts';
-import type { HearsayEnv } from '../../cluster/protocol/env.ts';
+import type { MembershipEnv } from '../env.ts';
 import type { ProcessSharedData } from '../process-shared-data.ts';
 import { checkIdentity, type Identity } from './trust.ts';
 import type { Grant } from './certificate.ts';
@@ -17,12 +17,12 @@ interface SigningNode {
     signer: Signer | undefined;
     changeInfo(changes: Record<string, never>): void;
   };
-  announceChange(env: HearsayEnv): void;
+  announceChange(env: MembershipEnv): void;
 }
 
 /** Broadcasts the certificate if it is new. @throws UsageError BAD_IDENTITY */
 export function replaceSigner(
-  env: HearsayEnv,
+  env: MembershipEnv,
   node: SigningNode,
   gate: Gate | undefined,
   identity: Identity,

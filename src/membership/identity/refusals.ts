@@ -1,7 +1,7 @@
 /** Counts and reports refused identities on both sides. Nodes without an identity use it, too. */
 import { BoundedMap, RateLimit, ReportLimit, coverageMark } from '../../core/index.ts';
 import type { Address, Book, Peer } from '../../core/index.ts';
-import type { HearsayEnv } from '../../cluster/protocol/env.ts';
+import type { MembershipEnv } from '../env.ts';
 import { rejectionReason, type IdentityFault } from './identity-faults.ts';
 
 interface RefusingNode {
@@ -22,12 +22,12 @@ export class Refusals {
   }
 
   /** Rejects a whole message, and sends the reason to its sender. */
-  rejectSender(env: HearsayEnv, from: Peer, fault: IdentityFault): void {
+  rejectSender(env: MembershipEnv, from: Peer, fault: IdentityFault): void {
     if (this.#replyLimit.allow(env.now)) env.send(from, { type: 'identity-refusal', fault });
     this.reject(env, from, fault, true);
   }
 
-  reject(env: HearsayEnv, peer: Peer, fault: IdentityFault, isSender = false): void {
+  reject(env: MembershipEnv, peer: Peer, fault: IdentityFault, isSender = false): void {
     const reason = rejectionReason(fault, isSender);
     coverageMark(reason);
     this.counts[reason] = (this.counts[reason] ?? 0) + 1;
@@ -39,14 +39,14 @@ export class Refusals {
   }
 
   /** Reports that a node does not accept this one. `peer` may be this node itself. */
-  handleRefusal(env: HearsayEnv, peer: Peer, fault: IdentityFault): void {
+  handleRefusal(env: MembershipEnv, peer: Peer, fault: IdentityFault): void {
     const by = peer === env.self ? undefined : this.#node.book.addressOf(peer);
     if (fault === 'unknown' || this.#countReport(env, fault, by) === 0) return;
     env.emit({ type: 'identity-refused', fault, by, nodeId: this.#node.book.nodeIdOf(peer) });
   }
 
   /** A joining node reports each seed, because the join fails when all have refused. */
-  #countReport(env: HearsayEnv, reason: string, address: Address | undefined): number {
+  #countReport(env: MembershipEnv, reason: string, address: Address | undefined): number {
     const key = this.#node.selfSlot < 0 || address === undefined ? `${reason} ${address}` : reason;
     const limit = this.#reports.get(key) ?? new ReportLimit(REPORT_INTERVAL_MS);
     this.#reports.set(key, limit);

@@ -1,11 +1,9 @@
 /** Signs the statements of this node, and verifies those of others. One for each `Identity`. */
-import { STAMP_AHEAD_MS_MAX } from '../../features/state/map/hybrid-clock.ts';
-import type { Entry, MapEntry } from '../../features/state/entry.ts';
-import { BoundedMap, equalBytes, UsageError, ByteWriter } from '../../core/index.ts';
-import type { NodeId, Proof, ResourceUsage, Status } from '../../core/index.ts';
+import { BoundedMap, UsageError, ByteWriter } from '../../core/index.ts';
+import type { Proof, ResourceUsage, Status } from '../../core/index.ts';
 import type { MemberInfo } from '../members/member-info.ts';
 import type { ProcessSharedData } from '../process-shared-data.ts';
-import { checkIdentity, endFault, grantOf, identityError, periodFault } from './trust.ts';
+import { checkIdentity, grantOf, identityError, periodFault } from './trust.ts';
 import type { Identity } from './trust.ts';
 import {
   CERTIFICATE_BYTES_MAX,
@@ -15,16 +13,8 @@ import {
   type Role,
 } from './certificate.ts';
 import type { IdentityFault } from './identity-faults.ts';
-import { infoWithProof } from './message-items.ts';
-import {
-  isAuthor,
-  isWithinRole,
-  ownsNodeId,
-  permits,
-  writeStatement,
-  type ItemStatement,
-  type Statement,
-} from './statements.ts';
+import { infoWithProof, memberStatement } from './member-statements.ts';
+import { permits, type ItemStatement, type Statement } from './statements.ts';
 
 /** A trusted key. All stored proofs of the author share its `certificate`. */
 export interface Author extends Grant {
@@ -61,38 +51,7 @@ export class Signer {
   }
 
   signInfo(info: MemberInfo, status: Status): MemberInfo {
-    return infoWithProof(info, this.sign({ kind: 'member', item: info, status }));
-  }
-
-  signEntry<E extends Entry>(entry: E): E {
-    return { ...entry, proof: this.sign({ kind: 'entry', item: entry }) };
-  }
-
-  /** Makes this node the writer of an entry. Returns undefined if its role does not allow that. */
-  adopt(entry: MapEntry, self: NodeId): MapEntry | undefined {
-    if (!this.mayWrite(entry.key)) return undefined;
-    const by = ownsNodeId(this.grant.name, entry.stamp.by) ? entry.stamp.by : self;
-    return this.signEntry({ ...entry, stamp: { ...entry.stamp, by } });
-  }
-
-  /**
-   * Checks an entry that was stored under other trust. Signs it again if this node wrote it.
-   * Returns undefined if it must be removed.
-   */
-  revalidate<E extends Entry>(entry: E, self: NodeId): E | undefined {
-    const statement = { kind: 'entry', item: entry } as const;
-    if (this.stillAccepts(statement)) return entry;
-    const { publicKey } = (entry.proof && decodePresented(entry.proof.certificate)) ?? {};
-    const isOwnState = entry.type === 'state' && entry.owner === self;
-    // Another key of this name may have been stolen.
-    const isOwn =
-      isOwnState ||
-      (equalBytes(publicKey, this.grant.publicKey) && isAuthor(this.grant.name, statement));
-    return isOwn && !rightsFault(this.grant, statement) ? this.signEntry(entry) : undefined;
-  }
-
-  mayWrite(key: string): boolean {
-    return permits(this.grant.role, 'write', key);
+    return infoWithProof(info, this.sign(memberStatement(info, status)));
   }
 
   /** @throws UsageError BAD_IDENTITY */
@@ -113,16 +72,16 @@ export class Signer {
   verify(statement: Statement, proof: Proof): Author | IdentityFault {
     const author = this.authorOf(proof.certificate);
     if (typeof author === 'string') return author;
-    if (!isAuthor(author.name, statement)) return 'forged';
+    if (!statement.isAuthor(author.name)) return 'forged';
     if (!this.#isSignedBy(author, statement, proof.signature)) return 'forged';
-    return rightsFault(author, statement) ?? author;
+    return statement.rightsFault?.(author) ?? author;
   }
 
   /** Like `verify`, for a stored item that was verified before. */
   stillAccepts(statement: ItemStatement): boolean {
-    const { proof } = statement.item;
+    const { proof } = statement;
     const author = proof && this.authorOf(proof.certificate);
-    return typeof author === 'object' && rightsFault(author, statement) === undefined;
+    return typeof author === 'object' && statement.rightsFault?.(author) === undefined;
   }
 
   authorOf(certificate: Uint8Array): Author | IdentityFault {
@@ -160,22 +119,14 @@ export class Signer {
   /** Includes the certificate of an item, so that no member can swap it for an older one. */
   #encode(statement: Statement, certificate: Uint8Array): Uint8Array {
     scratch.clear();
-    writeStatement(statement, scratch, this.#shared.book);
+    scratch.text(`hearsay ${statement.kind}`);
+    statement.write(scratch, this.#shared.book);
     if (statement.kind !== 'message') {
       scratch.bytes(certificate);
       scratch.u16(certificate.length);
     }
     return scratch.view();
   }
-}
-
-/** A map entry outlives the certificate of its writer, so the time of the write counts. */
-function rightsFault(grant: Grant, statement: Statement): IdentityFault | undefined {
-  if (!isWithinRole(grant.role, statement)) return 'role';
-  if (statement.kind !== 'entry' || statement.item.type !== 'map') return undefined;
-  return statement.item.stamp.wallMs > grant.notAfterMs + STAMP_AHEAD_MS_MAX
-    ? endFault(grant)
-    : undefined;
 }
 
 function cacheKey(bytes: Uint8Array): string {

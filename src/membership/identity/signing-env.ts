@@ -1,12 +1,13 @@
 import { PACKET_BYTES_MAX, STREAM_BYTES_MAX, type Peer } from '../../core/index.ts';
-import type { HearsayEnv } from '../../cluster/protocol/env.ts';
-import type { HearsayMessage } from '../messages.ts';
+import type { MembershipEnv } from '../env.ts';
+import type { Message } from '../messages.ts';
+import type { SignedMessage } from './identity-messages.ts';
 
 /** Returns undefined if the message cannot be sent. */
-type Seal = (to: Peer, message: HearsayMessage, bytesMax: number) => HearsayMessage | undefined;
+type Seal = (to: Peer, message: Message, bytesMax: number) => SignedMessage | undefined;
 
 /** Environment for one handler that passes each message through `seal`. */
-export function signingEnv(env: HearsayEnv, seal: Seal): HearsayEnv {
+export function signingEnv(env: MembershipEnv, seal: Seal): MembershipEnv {
   return {
     self: env.self,
     now: env.now,

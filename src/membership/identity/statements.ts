@@ -1,87 +1,47 @@
-/** Statements: the data that a signature covers. Each kind has a prefix of its own. */
-import type { Entry } from '../../features/state/entry.ts';
-import { aliveUpdate, type MemberInfo } from '../members/member-info.ts';
+/** Statements: the data that a signature covers. */
 import { hashText, nodeId, writeNodeId } from '../../core/index.ts';
-import type { Book, NodeId, Status, ByteWriter } from '../../core/index.ts';
-import type { Role } from './certificate.ts';
-import { writeUpdate } from '../wire/member-codec.ts';
-import type { Origin, PublishedEvent } from '../../features/topics/published-event.ts';
-import type { Query } from '../../features/queries/messages.ts';
-import { writeEntry } from '../../features/state/codec.ts';
-import { writeTags } from '../wire/tags.ts';
+import type { Book, ByteWriter, NodeId, Proof } from '../../core/index.ts';
+import type { MemberTable } from '../members/member-table.ts';
+import type { Grant, Role } from './certificate.ts';
+import type { IdentityFault } from './identity-faults.ts';
 
-export type Statement =
-  | ItemStatement
-  | {
-      readonly kind: 'message';
-      readonly from: NodeId;
-      readonly to: NodeId;
-      readonly body: Uint8Array;
-    };
+export interface Statement {
+  /** Signed before the data, so that no statement passes for one of another kind. */
+  readonly kind: string;
+  /** Leaves out the fields that change on the way: suspicions, ages, hops and ranges. */
+  write(to: ByteWriter, book: Book): void;
+  /** True if the member with this name is the one that must sign it. */
+  isAuthor(name: string): boolean;
+  /** Returns the reason if the author has no right to state this. */
+  rightsFault?(author: Grant): IdentityFault | undefined;
+  /** True if it stays valid after the certificate of its author has expired. */
+  mayBeOld?(roster: MemberTable): boolean;
+}
 
 /** Data that members pass on for its author. */
-export type ItemStatement =
-  | { readonly kind: 'member'; readonly item: MemberInfo; readonly status: Status }
-  | { readonly kind: 'entry'; readonly item: Entry }
-  | { readonly kind: 'event'; readonly item: PublishedEvent; readonly origin: Origin }
-  | { readonly kind: 'query'; readonly item: Query };
-
-/** Leaves out the fields that change on the way: suspicions, ages, hops and ranges. */
-export function writeStatement(statement: Statement, to: ByteWriter, book: Book): void {
-  to.text(`hearsay ${statement.kind}`);
-  switch (statement.kind) {
-    case 'message':
-      writeNodeId(to, statement.from);
-      writeNodeId(to, statement.to);
-      return to.bytes(statement.body);
-    case 'member': {
-      const { item, status } = statement;
-      const hasEnded = status === 'left' || status === 'evicted';
-      return writeUpdate({ ...aliveUpdate(item), status: hasEnded ? status : 'alive' }, to, book);
-    }
-    case 'entry':
-      return writeEntry({ ...statement.item, ageMs: 0 }, to);
-    case 'event': {
-      const { body, format, key, seq, topic } = statement.item;
-      writeNodeId(to, statement.origin.nodeId);
-      to.varint(seq);
-      for (const text of [topic, key, format]) to.text(text);
-      return to.bytes(body);
-    }
-    case 'query': {
-      const { asker, id, name, payload, where } = statement.item;
-      for (const text of [id, asker, name]) to.text(text);
-      writeTags(where, to);
-      return to.bytes(payload);
-    }
-  }
+export interface ItemStatement extends Statement {
+  readonly proof: Proof | undefined;
+  /** True if a change of trust does not remove it. Then it is skipped when it is passed on. */
+  readonly staysStored?: boolean;
 }
 
-/** True if the statement is one that the member with this name must sign. */
-export function isAuthor(name: string, statement: Statement): boolean {
-  switch (statement.kind) {
-    case 'message':
-      return ownsNodeId(name, statement.from);
-    case 'member': {
-      const { item, status } = statement;
-      return ownsNodeId(item.name, item.nodeId) && (item.name === name || status === 'evicted');
-    }
-    case 'entry': {
-      const { item } = statement;
-      return ownsNodeId(name, item.type === 'map' ? item.stamp.by : item.owner);
-    }
-    case 'event':
-      return ownsNodeId(name, statement.origin.nodeId);
-    case 'query':
-      return statement.item.asker === name;
-  }
-}
+/**
+ * Returns the proof of an item, or removes the item. `skip` keeps the number of a removed event, so
+ * that members do not fetch it and the later events of its publisher are delivered.
+ */
+export type ProofOf = (statement: ItemStatement) => Proof | 'drop' | 'skip';
 
-export function isWithinRole(role: Role, statement: Statement): boolean {
-  if (statement.kind === 'member') return statement.status !== 'evicted' || role.evict;
-  if (statement.kind === 'event') return permits(role, 'publish', statement.item.topic);
-  if (statement.kind !== 'entry' || statement.item.type === 'state') return true;
-  return permits(role, 'write', statement.item.key);
+/** A whole message, from one node to another. */
+export function messageStatement(from: NodeId, receiver: NodeId, body: Uint8Array): Statement {
+  return {
+    kind: 'message',
+    write(to) {
+      writeNodeId(to, from);
+      writeNodeId(to, receiver);
+      to.bytes(body);
+    },
+    isAuthor: (name) => ownsNodeId(name, from),
+  };
 }
 
 /** @param target a topic, a map key or the name of a member */

@@ -6,7 +6,7 @@
  * not count, because their members may have failed or left since.
  */
 import type { MemberInfo } from '../members/member-info.ts';
-import type { FeatureHandOver, HearsayEnv } from '../../cluster/protocol/env.ts';
+import type { FeatureHandOver, MembershipEnv } from '../env.ts';
 import type { Undelivered } from '../events.ts';
 import type { MembershipView } from '../members/membership-view.ts';
 
@@ -21,7 +21,7 @@ export class HandOver {
   #silentRounds = 0;
   #messagesReceived: number;
 
-  constructor(env: HearsayEnv, view: MembershipView, timeoutMs: number) {
+  constructor(env: MembershipEnv, view: MembershipView, timeoutMs: number) {
     this.#view = view;
     this.#endMs = env.now + timeoutMs;
     this.#messagesReceived = view.messagesReceived;
@@ -40,7 +40,7 @@ export class HandOver {
   }
 
   /** True if others have everything, or if there is no use in waiting. */
-  isOver({ now }: HearsayEnv): boolean {
+  isOver({ now }: MembershipEnv): boolean {
     const { messagesReceived } = this.#view;
     if (this.isAlone || now >= this.#endMs) return true;
     if (messagesReceived !== this.#messagesReceived) {
@@ -52,7 +52,7 @@ export class HandOver {
   }
 
   /** Sends the next questions. Returns the delay until the following ones. */
-  sendRound(env: HearsayEnv): number {
+  sendRound(env: MembershipEnv): number {
     const { roster } = this.#view;
     if (env.now >= this.#nextSuccessorMs || !roster.isLive(this.#successorSlot)) {
       this.#chooseSuccessor(env);
@@ -67,7 +67,7 @@ export class HandOver {
   }
 
   /** Undefined if other members have everything. */
-  undelivered(env: HearsayEnv): Undelivered | undefined {
+  undelivered(env: MembershipEnv): Undelivered | undefined {
     if (this.isAlone) this.#startFeatures(env); // Members that received data have left since.
     const parts = this.#features.map((feature) => feature.undelivered());
     const all: Undelivered = Object.assign({ ...NOTHING }, ...parts);
@@ -75,15 +75,15 @@ export class HandOver {
     return isEmpty ? undefined : all;
   }
 
-  #chooseSuccessor(env: HearsayEnv): void {
+  #chooseSuccessor(env: MembershipEnv): void {
     // A successor that is gone may have been the only member with the data.
     if (!this.#view.roster.isLive(this.#successorSlot)) this.#startFeatures(env);
     this.#successorSlot = this.#view.pickReachable(env.random);
     this.#nextSuccessorMs = env.now + SUCCESSOR_MS;
   }
 
-  #startFeatures(env: HearsayEnv): void {
-    this.#features = this.#view.listener?.startHandOver(env) ?? [];
+  #startFeatures(env: MembershipEnv): void {
+    this.#features = this.#view.features?.startHandOver(env) ?? [];
   }
 }
 

@@ -5,7 +5,7 @@
  * their gossip, and the seed sends each one its missing members when the burst has ended.
  */
 import { coverageMark, type Address, type NodeId, type Peer } from '../../core/index.ts';
-import type { HearsayEnv } from '../../cluster/protocol/env.ts';
+import type { MembershipEnv } from '../env.ts';
 import type { MembershipView } from '../members/membership-view.ts';
 import type { PushPullState } from '../messages.ts';
 import { Timer } from '../timers.ts';
@@ -59,7 +59,7 @@ export class JoinBurst {
   }
 
   /** Call it before a node gets the member list. Returns true if the rest follows later. */
-  add(env: HearsayEnv, node: Peer, pendingJoins: number): boolean {
+  add(env: MembershipEnv, node: Peer, pendingJoins: number): boolean {
     if (this.#unserved !== undefined || this.#accepted.length >= NODES_MAX) return false;
     this.#lastMs = env.now;
     this.#accepted.push(this.#receiverAt(node, this.#countAnnounced()));
@@ -71,7 +71,7 @@ export class JoinBurst {
     return this.#isActive;
   }
 
-  handleTimer(env: HearsayEnv, pendingJoins: number): void {
+  handleTimer(env: MembershipEnv, pendingJoins: number): void {
     if (pendingJoins > 0) this.#lastMs = env.now;
     if (this.#unserved !== undefined || this.#hasEnded(env.now)) this.#sendMissingMembers(env);
     if (!this.isOver(env.now)) env.after(CHECK_MS, Timer.JoinBurst);
@@ -82,7 +82,7 @@ export class JoinBurst {
     return now - this.#lastMs >= calmMs || now - this.#startMs >= DURATION_MS_MAX;
   }
 
-  #sendMissingMembers(env: HearsayEnv): void {
+  #sendMissingMembers(env: MembershipEnv): void {
     const { book, streamSender } = this.#view;
     const slots = this.#accepted.map((node) => this.#slotOf(node));
     this.#unserved ??= [...this.#accepted, ...this.#olderMembers(new Set(slots))];

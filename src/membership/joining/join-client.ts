@@ -11,7 +11,7 @@ import {
 } from '../../core/index.ts';
 import { AHEAD_MS_MAX } from '../clock/cluster-clock.ts';
 import type { JoinReply, PushPullState } from '../messages.ts';
-import type { HearsayEnv } from '../../cluster/protocol/env.ts';
+import type { MembershipEnv } from '../env.ts';
 import { sample } from '../saved-records.ts';
 import { Timer } from '../timers.ts';
 import { isBurstNotice } from './join-burst.ts';
@@ -55,7 +55,7 @@ export class JoinClient {
   }
 
   /** Returns the new ones. */
-  addSeeds(env: HearsayEnv, seeds: Iterable<Address>): Address[] {
+  addSeeds(env: MembershipEnv, seeds: Iterable<Address>): Address[] {
     const given = [...seeds];
     if (given.length === 0) return [];
     const before = this.seeds;
@@ -69,7 +69,7 @@ export class JoinClient {
   }
 
   /** Call it when this node has another address, which may be that of a seed. */
-  excludeOwnAddress(env: HearsayEnv): void {
+  excludeOwnAddress(env: MembershipEnv): void {
     this.seeds = this.#withoutOwn(env, [...this.seeds]);
   }
 
@@ -82,7 +82,7 @@ export class JoinClient {
    * Replaces the seeds after their names resolved to other addresses, and sends join requests to
    * the new ones if this node has not joined yet. Returns the new ones.
    */
-  replaceSeeds(env: HearsayEnv, seeds: readonly Address[], awaitsSeeds: boolean): Address[] {
+  replaceSeeds(env: MembershipEnv, seeds: readonly Address[], awaitsSeeds: boolean): Address[] {
     const before = this.seeds;
     this.seeds = this.#withoutOwn(env, seeds);
     this.#awaitsSeeds = awaitsSeeds;
@@ -93,13 +93,13 @@ export class JoinClient {
     return newSeeds;
   }
 
-  addPreviousAddresses(env: HearsayEnv, addresses: Iterable<Address>, untilMs: number): void {
+  addPreviousAddresses(env: MembershipEnv, addresses: Iterable<Address>, untilMs: number): void {
     this.#previousUntilMs = untilMs;
     this.previousAddresses = this.#withoutOwn(env, [...this.previousAddresses, ...addresses]);
   }
 
   /** Joins again with the same instance, through a sample of the addresses known before. */
-  restart(env: HearsayEnv, addresses: readonly Address[]): void {
+  restart(env: MembershipEnv, addresses: readonly Address[]): void {
     this.#isRejoin ||= this.hasJoined;
     this.hasJoined = false;
     this.#acceptedBy = undefined;
@@ -134,7 +134,7 @@ export class JoinClient {
    * Sends join requests to the next seeds: all of them, or {@link REQUESTS_MAX} in each round.
    * Repeats that until this node has joined, with backoff after each pass through all seeds.
    */
-  sendJoins(env: HearsayEnv, triesBefore: number): void {
+  sendJoins(env: MembershipEnv, triesBefore: number): void {
     if (this.hasJoined) return;
     const candidates = [...this.#candidates(env, triesBefore)];
     if (!this.#isReceiving) this.#sendRound(env, candidates, triesBefore);
@@ -148,7 +148,7 @@ export class JoinClient {
     env.after(delayMs, Timer.JoinRetry, triesBefore + 1);
   }
 
-  #sendRound(env: HearsayEnv, candidates: readonly Address[], triesBefore: number): void {
+  #sendRound(env: MembershipEnv, candidates: readonly Address[], triesBefore: number): void {
     this.#joinsSent = undefined;
     this.#pinged = undefined;
     this.#acceptedBy = undefined;
@@ -165,7 +165,7 @@ export class JoinClient {
    * Joins through a member that sent a push-pull request to the previous instance. It may be the
    * only known member, if no seed is left and the saved addresses were lost.
    */
-  handleContact(env: HearsayEnv, from: Peer): void {
+  handleContact(env: MembershipEnv, from: Peer): void {
     const address = this.#view.book.addressOf(from);
     if (this.hasJoined || this.#acceptedBy !== undefined) return;
     const joinsSentTo = [...(this.#joinsSent?.values() ?? [])];
@@ -174,7 +174,7 @@ export class JoinClient {
     this.#sendJoin(env, address);
   }
 
-  #sendJoin(env: HearsayEnv, seed: Address): void {
+  #sendJoin(env: MembershipEnv, seed: Address): void {
     const token = this.#view.nextSeq();
     (this.#joinsSent ??= new Map()).set(token, seed);
     const message = { type: 'join', info: this.#view.self.info } as const;
@@ -187,7 +187,7 @@ export class JoinClient {
   }
 
   /** Handles the reply of a seed. Only the first acceptance counts. */
-  handleJoinReply(env: HearsayEnv, from: Peer, reply: JoinReply): void {
+  handleJoinReply(env: MembershipEnv, from: Peer, reply: JoinReply): void {
     const { self, clusterClock, roster } = this.#view;
     // A node that started a cluster alone takes over the time, too, until a member shares its own.
     const isTimeShared = self.isClockConfirmed && roster.size > 1;
@@ -221,7 +221,7 @@ export class JoinClient {
   }
 
   /** Announces a new generation if another member knows a later one, or the clock was wrong. */
-  #correctGeneration(env: HearsayEnv, { generation, wallMs }: JoinReply): void {
+  #correctGeneration(env: MembershipEnv, { generation, wallMs }: JoinReply): void {
     const { self } = this.#view;
     const { info, isClockConfirmed } = self;
     if (!isClockConfirmed && wallMs > 0 && info.generation > wallMs + AHEAD_MS_MAX) {
@@ -266,7 +266,7 @@ export class JoinClient {
    * Reports a seed that answers packets, but no streams. A stream that failed before the seed was
    * up proves nothing, so the first answer repeats the request. Returns false for other acks.
    */
-  handleAck(env: HearsayEnv, from: Peer, seq: number): boolean {
+  handleAck(env: MembershipEnv, from: Peer, seq: number): boolean {
     const ping = this.#pinged?.get(seq);
     if (ping === undefined) return false;
     this.#pinged?.delete(seq);
@@ -284,7 +284,7 @@ export class JoinClient {
   }
 
   /** Pings a seed that no stream reached. Returns false for other sends. */
-  handleSendFailure(env: HearsayEnv, token: number, why: SendFailure): boolean {
+  handleSendFailure(env: MembershipEnv, token: number, why: SendFailure): boolean {
     const seed = this.#joinsSent?.get(token);
     if (seed === undefined) return false;
     this.#joinsSent?.delete(token);
@@ -296,7 +296,7 @@ export class JoinClient {
   }
 
   /** @param failedAtMs time at which a stream to the seed failed */
-  #sendPing(env: HearsayEnv, seed: Address, failedAtMs: number): void {
+  #sendPing(env: MembershipEnv, seed: Address, failedAtMs: number): void {
     const seq = this.#view.nextSeq();
     (this.#pinged ??= new Map()).set(seq, { seed, failedAtMs });
     env.send(this.#anyPeerAt(seed), { type: 'ping', seq, updates: [] });
@@ -310,7 +310,7 @@ export class JoinClient {
    * Includes some known members in turn, because no other candidate may be left. A seed that
    * answers pings and has an open request is only busy, so it stays the only one.
    */
-  #candidates(env: HearsayEnv, round: number): Set<Address> {
+  #candidates(env: MembershipEnv, round: number): Set<Address> {
     const { book } = this.#view;
     const candidates = this.#allAddresses();
     const asked = [...(this.#joinsSent?.values() ?? [])];
@@ -324,7 +324,7 @@ export class JoinClient {
     return candidates;
   }
 
-  #withoutOwn(env: HearsayEnv, addresses: readonly Address[]): ReadonlySet<Address> {
+  #withoutOwn(env: MembershipEnv, addresses: readonly Address[]): ReadonlySet<Address> {
     const own = this.#view.book.addressOf(env.self);
     return new Set(addresses.filter((address) => address !== own));
   }

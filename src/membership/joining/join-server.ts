@@ -11,7 +11,7 @@ import { BURST_NOTICE, JoinBurst } from './join-burst.ts';
 import type { PushPull } from './push-pull.ts';
 import { AHEAD_MS_MAX } from '../clock/cluster-clock.ts';
 import type { JoinReply, Join } from '../messages.ts';
-import type { HearsayEnv } from '../../cluster/protocol/env.ts';
+import type { MembershipEnv } from '../env.ts';
 import { Timer } from '../timers.ts';
 import type { MembershipView } from '../members/membership-view.ts';
 
@@ -35,7 +35,7 @@ export class JoinServer {
     return this.#pending?.size ?? 0;
   }
 
-  handleJoin(env: HearsayEnv, from: Peer, { info }: Join): void {
+  handleJoin(env: MembershipEnv, from: Peer, { info }: Join): void {
     const { book } = this.#view;
     if (from !== env.self && book.addressOf(from) === book.addressOf(env.self)) {
       env.emit({ type: 'own-address-claimed', name: info.name }); // No reply would reach it.
@@ -74,7 +74,7 @@ export class JoinServer {
   }
 
   /** Handles an ack of the joining node or the name holder. Returns false for other acks. */
-  handleAck(env: HearsayEnv, seq: number): boolean {
+  handleAck(env: MembershipEnv, seq: number): boolean {
     if (seq === 0) return false; // It means: no name holder was asked.
     for (const pendingJoin of this.#allPending()) {
       if (pendingJoin.dialSeq === seq) pendingJoin.streams = 'yes';
@@ -86,7 +86,7 @@ export class JoinServer {
     return false;
   }
 
-  handleSendFailure(env: HearsayEnv, peer: Peer, token: number, why: SendFailure): boolean {
+  handleSendFailure(env: MembershipEnv, peer: Peer, token: number, why: SendFailure): boolean {
     let isOurs = false;
     for (const pendingJoin of this.#allPending()) {
       if (token !== 0 && pendingJoin.dialSeq === token) {
@@ -107,7 +107,7 @@ export class JoinServer {
   }
 
   /** Sends the cluster time to a node that has sent a generation too far in the future. */
-  sendTimeIfAhead(env: HearsayEnv, to: Peer): void {
+  sendTimeIfAhead(env: MembershipEnv, to: Peer): void {
     const { peer, ownInfo } = this.#view.futureSender ?? {};
     this.#view.futureSender = undefined;
     if (peer !== to) return;
@@ -120,7 +120,7 @@ export class JoinServer {
    * Sends the cluster time to a node that sent a time long past, with the last generation known at
    * its address. A node that other members have confirmed ignores it.
    */
-  sendTimeIfBehind(env: HearsayEnv, to: Peer, wallMs: number): void {
+  sendTimeIfBehind(env: MembershipEnv, to: Peer, wallMs: number): void {
     const { book, clusterClock, roster, self, selfSlot } = this.#view;
     if (selfSlot < 0 || !self.isClockConfirmed) return;
     if (wallMs === 0 || wallMs + AHEAD_MS_MAX > clusterClock.clusterTimeMs(env)) return;
@@ -137,7 +137,7 @@ export class JoinServer {
   }
 
   /** Replies after the probe timeout. Missing results count as timeouts. */
-  handleReplyTimeout(env: HearsayEnv, seq: number): void {
+  handleReplyTimeout(env: MembershipEnv, seq: number): void {
     const pendingJoin = this.#pending?.get(seq);
     if (pendingJoin === undefined) return;
     pendingJoin.streams ??= 'unknown';
@@ -145,7 +145,7 @@ export class JoinServer {
     this.#replyWhenReady(env, pendingJoin);
   }
 
-  handleBurstTimer(env: HearsayEnv): void {
+  handleBurstTimer(env: MembershipEnv): void {
     this.#burst?.handleTimer(env, this.pendingCount);
     if (this.#burst?.isOver(env.now) === true) this.#burst = undefined; // Frees its memory.
   }
@@ -154,7 +154,7 @@ export class JoinServer {
     return this.#pending?.values() ?? [];
   }
 
-  #replyWhenReady(env: HearsayEnv, pendingJoin: PendingJoin): void {
+  #replyWhenReady(env: MembershipEnv, pendingJoin: PendingJoin): void {
     const { joiningNode, name, streams, isNameTaken } = pendingJoin;
     if (streams === undefined || isNameTaken === undefined) return;
     this.#pending?.delete(pendingJoin.dialSeq);
@@ -167,16 +167,16 @@ export class JoinServer {
     env.forget(joiningNode);
   }
 
-  #sendEverything(env: HearsayEnv, joiningNode: Peer): void {
+  #sendEverything(env: MembershipEnv, joiningNode: Peer): void {
     if (this.#view.config.adaptivePace && this.#addToBurst(env, joiningNode)) {
       env.sendReliably(joiningNode, BURST_NOTICE, this.#view.nextSeq(), 'bulk');
     }
     this.#pushPull.sendAllUpdates(env, joiningNode, false, (later) => {
-      this.#view.listener?.syncWith(later, joiningNode, true);
+      this.#view.features?.syncWith(later, joiningNode, true);
     });
   }
 
-  #addToBurst(env: HearsayEnv, joiningNode: Peer): boolean {
+  #addToBurst(env: MembershipEnv, joiningNode: Peer): boolean {
     if (this.#burst === undefined || this.#burst.isOver(env.now)) {
       this.#burst = new JoinBurst(this.#view, this.#pushPull, env.now);
     }
@@ -184,7 +184,7 @@ export class JoinServer {
   }
 
   #sendJoinReply(
-    env: HearsayEnv,
+    env: MembershipEnv,
     to: Peer,
     outcome: JoinReply['outcome'],
     generation: number,
@@ -198,7 +198,7 @@ export class JoinServer {
   }
 
   /** Finds another known instance of this name. */
-  #findNameHolder(env: HearsayEnv, joiningNode: Peer, name: string): NameHolder {
+  #findNameHolder(env: MembershipEnv, joiningNode: Peer, name: string): NameHolder {
     const { book, roster, self, selfSlot } = this.#view;
     const nodeId = book.nodeIdOf(joiningNode);
     if (name === self.name) {

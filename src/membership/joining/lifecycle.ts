@@ -7,7 +7,7 @@ import { BURST_WAIT_MS_MAX } from './join-burst.ts';
 import type { PushPull } from './push-pull.ts';
 import type { JoinClient } from './join-client.ts';
 import type { Prober } from '../probing/prober.ts';
-import type { HearsayEnv } from '../../cluster/protocol/env.ts';
+import type { MembershipEnv } from '../env.ts';
 import type { Reconnector } from './reconnector.ts';
 import type { PeerSnapshot } from './peer-snapshot.ts';
 import { firstLagFactor } from '../members/timer-lag.ts';
@@ -43,7 +43,7 @@ export class Lifecycle {
   }
 
   /** Sends join requests; without any seed, starts a cluster of its own. */
-  tryJoin(env: HearsayEnv, triesBefore: number): void {
+  tryJoin(env: MembershipEnv, triesBefore: number): void {
     const { joinClient } = this.#parts;
     if (joinClient.hasJoined) return;
     if (triesBefore === 0) this.#joinSinceMs = env.now;
@@ -53,7 +53,7 @@ export class Lifecycle {
   }
 
   /** Returns the new ones. */
-  addSeeds(env: HearsayEnv, seeds: readonly Address[]): Address[] {
+  addSeeds(env: MembershipEnv, seeds: readonly Address[]): Address[] {
     const { joinClient, reconnector } = this.#parts;
     const newSeeds = joinClient.addSeeds(env, seeds);
     if (joinClient.hasJoined) reconnector.trySeeds(env, seeds);
@@ -61,7 +61,7 @@ export class Lifecycle {
     return newSeeds;
   }
 
-  replaceSeeds(env: HearsayEnv, seeds: readonly Address[], awaitsSeeds: boolean): void {
+  replaceSeeds(env: MembershipEnv, seeds: readonly Address[], awaitsSeeds: boolean): void {
     const { joinClient, reconnector } = this.#parts;
     const newSeeds = joinClient.replaceSeeds(env, seeds, awaitsSeeds);
     if (joinClient.hasJoined) reconnector.trySeeds(env, newSeeds);
@@ -69,13 +69,13 @@ export class Lifecycle {
   }
 
   /** Starts a cluster although there are seeds, unless one of them is accepting this node. */
-  startAlone(env: HearsayEnv): void {
+  startAlone(env: MembershipEnv): void {
     const { joinClient } = this.#parts;
     if (!joinClient.hasJoined && !joinClient.isAccepted) this.completeJoin(env);
   }
 
   /** Announces this node as a member. `server`: the seed that accepted it, unless it is alone. */
-  completeJoin(env: HearsayEnv, server?: Peer): void {
+  completeJoin(env: MembershipEnv, server?: Peer): void {
     const { joinClient, peerSnapshot, pushPull, view } = this.#parts;
     const isInBurst = server !== undefined && joinClient.awaitsBurst;
     // They have accepted this node, too, and end their bursts when it has announced itself.
@@ -90,7 +90,7 @@ export class Lifecycle {
     view.announce(env);
     if (isInBurst) view.broadcasts.hold();
     env.emit({ type: 'joined', members: view.roster.live });
-    view.listener?.handleJoined(env);
+    view.features?.handleJoined(env);
     if (server === undefined && joinClient.hasCandidates(0)) env.emit({ type: 'isolated' });
     this.#startTimers(env);
     if (server === undefined) return;
@@ -100,7 +100,7 @@ export class Lifecycle {
   }
 
   /** Starts gossip and push-pull after a burst of joins, see `join-burst.ts`. */
-  endBurst(env: HearsayEnv): void {
+  endBurst(env: MembershipEnv): void {
     const { joinClient, view } = this.#parts;
     if (!joinClient.awaitsBurst || !joinClient.hasJoined) return;
     joinClient.awaitsBurst = false;
@@ -112,10 +112,10 @@ export class Lifecycle {
    * Repeats the push-pull with random members 1, 2 and 4 s after joining. Equal views do not end
    * that, because two nodes that join at the same time may lack the same members.
    */
-  repeatPushPull(env: HearsayEnv, roundsBefore: number): void {
+  repeatPushPull(env: MembershipEnv, roundsBefore: number): void {
     const { pushPull, view } = this.#parts;
     const peer = pushPull.sendRequestToRandomMember(env);
-    if (peer !== NOBODY) view.listener?.syncWith(env, peer, false);
+    if (peer !== NOBODY) view.features?.syncWith(env, peer, false);
     const rounds = roundsBefore + 1;
     if (rounds >= JOIN_PUSH_PULLS) return;
     env.after(JOIN_PUSH_PULL_MS * (1 << roundsBefore), Timer.JoinPushPull, rounds);
@@ -125,13 +125,13 @@ export class Lifecycle {
    * Clears the member list and rejoins. The other members have already dropped their tombstones, so
    * old entries of this node could resurrect dead members.
    */
-  rejoinAfterAbsence(env: HearsayEnv, forMs: number): void {
+  rejoinAfterAbsence(env: MembershipEnv, forMs: number): void {
     const { absenceDetector, joinClient, prober, view } = this.#parts;
     coverageMark('slept');
     this.rejoins++;
     absenceDetector.reset(env);
     const addresses = view.forgetAll(env);
-    view.listener?.forgetAll(env);
+    view.features?.forgetAll(env);
     prober.cancelProbes();
     env.emit({ type: 'slept', forMs, forgotten: addresses.length });
     if (this.isLeaving) return;
@@ -140,7 +140,7 @@ export class Lifecycle {
   }
 
   /** Clears the member list and rejoins, if the list came with a wrong cluster time. */
-  handleReportedTime(env: HearsayEnv, from: Peer, wallMs: number): void {
+  handleReportedTime(env: MembershipEnv, from: Peer, wallMs: number): void {
     const { joinClient, pushPull, view } = this.#parts;
     if (!joinClient.hasJoined) return;
     this.#falseClockDetector ??= new FalseClockDetector(view, pushPull);
@@ -151,7 +151,7 @@ export class Lifecycle {
     joinClient.forgetJoin();
   }
 
-  changeAddress(env: HearsayEnv): void {
+  changeAddress(env: MembershipEnv): void {
     if (env.self === this.#checkedPeer) return;
     this.#checkedPeer = env.self;
     const { joinClient, view } = this.#parts;
@@ -165,7 +165,7 @@ export class Lifecycle {
    * Hands data over for up to `timeoutMs`. Then broadcasts that this node leaves, and stops when
    * that has spread, or after 2 s.
    */
-  leave(env: HearsayEnv, timeoutMs: number): void {
+  leave(env: MembershipEnv, timeoutMs: number): void {
     if (this.isLeaving) return;
     this.isLeaving = true;
     this.#handOver = new HandOver(env, this.#parts.view, timeoutMs);
@@ -173,13 +173,13 @@ export class Lifecycle {
   }
 
   /** Continues the hand-over, and sets the timer for the next call. */
-  sendHandOver(env: HearsayEnv): void {
+  sendHandOver(env: MembershipEnv): void {
     this.checkHandOver(env);
     if (this.#handOver !== undefined) env.after(this.#handOver.sendRound(env), Timer.HandOver);
   }
 
   /** Announces that this node leaves, if it has handed over its data. Call it after messages. */
-  checkHandOver(env: HearsayEnv): void {
+  checkHandOver(env: MembershipEnv): void {
     const handOver = this.#handOver;
     if (handOver?.isOver(env) !== true) return;
     this.#finishedHandOver = handOver;
@@ -195,11 +195,11 @@ export class Lifecycle {
   }
 
   /** Stops a leaving node after the last gossip round. */
-  handleEmptyQueue(env: HearsayEnv): void {
+  handleEmptyQueue(env: MembershipEnv): void {
     if (this.isLeaving && this.#handOver === undefined) this.stop(env);
   }
 
-  stop(env: HearsayEnv): void {
+  stop(env: MembershipEnv): void {
     const handOver = this.#finishedHandOver;
     const undelivered = handOver?.undelivered(env);
     const { successor } = handOver ?? {};
@@ -212,12 +212,12 @@ export class Lifecycle {
     env.stop('left');
   }
 
-  #schedulePushPull(env: HearsayEnv): void {
+  #schedulePushPull(env: MembershipEnv): void {
     const isSlow = this.#parts.view.broadcasts.lagFactor > 1;
     env.after(isSlow ? SLOW_JOIN_PUSH_PULL_MS : JOIN_PUSH_PULL_MS, Timer.JoinPushPull, 0);
   }
 
-  #startTimers(env: HearsayEnv): void {
+  #startTimers(env: MembershipEnv): void {
     if (this.#hasStartedTimers) return;
     this.#hasStartedTimers = true;
     const { prober, reconnector, view } = this.#parts;

@@ -6,7 +6,7 @@
  */
 import { coverageMark, type Address } from '../../core/index.ts';
 import type { JoinClient } from './join-client.ts';
-import type { HearsayEnv } from '../../cluster/protocol/env.ts';
+import type { MembershipEnv } from '../env.ts';
 import {
   encodeTime,
   SAVED_ADDRESSES_MAX,
@@ -30,7 +30,7 @@ export class PeerSnapshot {
     this.#saved = saved;
   }
 
-  start(env: HearsayEnv): void {
+  start(env: MembershipEnv): void {
     const { addresses, wallMs } = this.#saved;
     const { knownAddresses, tombstoneMs } = this.#view.config;
     const ageMs = wallMs === undefined ? 0 : Math.max(0, env.wallMs - wallMs);
@@ -43,7 +43,7 @@ export class PeerSnapshot {
    * Saves the time now and then, so that a restarted node knows the age of its records. It waits
    * first, because after a restart or a pause they lack the latest deletions until the next sync.
    */
-  saveTime(env: HearsayEnv): void {
+  saveTime(env: MembershipEnv): void {
     const { wallMs } = this.#saved;
     const intervalMs = this.#view.config.tombstoneMs / SAVES_PER_TOMBSTONE;
     if (wallMs === undefined) return this.#save(env);
@@ -52,7 +52,7 @@ export class PeerSnapshot {
   }
 
   /** Waits again if the timer is late, because this node was paused. */
-  handleTimer(env: HearsayEnv): void {
+  handleTimer(env: MembershipEnv): void {
     if (env.now - this.#waitSinceMs! > 2 * WAIT_MS) this.#wait(env);
     else this.#save(env);
   }
@@ -64,12 +64,12 @@ export class PeerSnapshot {
     return encodeSaved({ generation, addresses: this.#addresses(), wallMs: this.#saved.wallMs });
   }
 
-  #wait(env: HearsayEnv): void {
+  #wait(env: MembershipEnv): void {
     this.#waitSinceMs = env.now;
     env.after(WAIT_MS, Timer.SaveTime);
   }
 
-  #save(env: HearsayEnv): void {
+  #save(env: MembershipEnv): void {
     this.#waitSinceMs = undefined;
     env.save(encodeTime(env.wallMs));
     this.#saved = { ...this.#saved, wallMs: Math.max(0, Math.floor(env.wallMs)) };

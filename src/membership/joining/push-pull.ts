@@ -17,14 +17,14 @@ import {
 import type { Peer } from '../../core/index.ts';
 import { compareUpdates } from '../members/merge-order.ts';
 import type { MemberUpdate } from '../members/member-info.ts';
-import { MESSAGE_BYTES } from '../../cluster/protocol/codec.ts';
+import { MESSAGE_BYTES } from '../codec.ts';
 import { STATUSES, updateBytes } from '../wire/member-codec.ts';
 import type { ProtocolCounters } from '../counters.ts';
-import type { PushPullState, PushPullRequest } from '../messages.ts';
+import type { BaseMessage, PushPullState, PushPullRequest } from '../messages.ts';
 import { DIGEST_HASHES_MAX, type MemberDigest, type MemberRequest } from '../wire/digest-codec.ts';
 import { ListPages, preparedPages } from '../wire/pages.ts';
 import { Timer } from '../timers.ts';
-import type { HearsayEnv } from '../../cluster/protocol/env.ts';
+import type { MembershipEnv } from '../env.ts';
 import type { MembershipView } from '../members/membership-view.ts';
 
 export class PushPull {
@@ -63,14 +63,14 @@ export class PushPull {
     return this.#replyLimit.rejected;
   }
 
-  sendRequest(env: HearsayEnv, to: Peer): void {
+  sendRequest(env: MembershipEnv, to: Peer): void {
     this.#requestsSent++;
     if (this.#usesDigest) env.send(to, { type: 'digest-offer' });
     env.send(to, { type: 'sync', checksum: this.#view.roster.checksum });
   }
 
   /** Starts a push-pull. A large cluster skips intervals without suspicions and repairs. */
-  handleTimer(env: HearsayEnv): void {
+  handleTimer(env: MembershipEnv): void {
     const { config, roster, suspicions } = this.#view;
     const calmMs = env.now - Math.max(this.#repairedAtMs, suspicions.latestMs);
     const isCalm = config.adaptivePace && calmMs > CALM_INTERVALS * config.exchangeIntervalMs;
@@ -81,19 +81,19 @@ export class PushPull {
   }
 
   /** Compares member lists after many updates, because gossip may have missed this node. */
-  handleEmptyQueue(env: HearsayEnv): void {
+  handleEmptyQueue(env: MembershipEnv): void {
     if (this.#view.broadcasts.isCrowded) this.sendRequestToRandomMember(env);
   }
 
   /** Returns the receiver, or `NOBODY`. */
-  sendRequestToRandomMember(env: HearsayEnv): Peer {
+  sendRequestToRandomMember(env: MembershipEnv): Peer {
     const info = this.#view.roster.info(this.#view.pickReachable(env.random));
     if (info === undefined) return NOBODY;
     this.sendRequest(env, info.peer);
     return info.peer;
   }
 
-  handleRequest(env: HearsayEnv, from: Peer, { checksum }: PushPullRequest): void {
+  handleRequest(env: MembershipEnv, from: Peer, { checksum }: PushPullRequest): void {
     const acceptsDigest = this.#digestReader === from;
     if (acceptsDigest) this.#digestReader = NOBODY;
     if (this.#view.selfSlot < 0) return; // Not joined: the request was for the previous instance.
@@ -113,7 +113,7 @@ export class PushPull {
   }
 
   /** Sends the updates that the sender lacks, and requests those that this node lacks. */
-  handleDigest(env: HearsayEnv, from: Peer, { hashes }: MemberDigest): void {
+  handleDigest(env: MembershipEnv, from: Peer, { hashes }: MemberDigest): void {
     if (this.#view.selfSlot < 0 || !this.#replyLimit.allow(env.now)) return;
     const theirs = new Set(hashes);
     const missing = [...this.#view.roster.slots()].filter(
@@ -123,7 +123,7 @@ export class PushPull {
     if (theirs.size > 0) this.#sendHashes(env, from, 'digest-want', [...theirs]);
   }
 
-  handleMemberRequest(env: HearsayEnv, from: Peer, { hashes }: MemberRequest): void {
+  handleMemberRequest(env: MembershipEnv, from: Peer, { hashes }: MemberRequest): void {
     if (this.#view.streamSender.isSending(from, 'page') || !this.#replyLimit.allow(env.now)) return;
     const wanted = new Set(hashes);
     const slots = [...this.#view.roster.slots()].filter((slot) => wanted.has(this.#hash(slot)));
@@ -147,12 +147,12 @@ export class PushPull {
   }
 
   #sendHashes(
-    env: HearsayEnv,
+    env: MembershipEnv,
     to: Peer,
     type: 'digest' | 'digest-want',
     hashes: readonly number[],
   ): void {
-    this.#view.streamSender.send(env, to, type, preparedPages([{ type, hashes }]));
+    this.#view.streamSender.send<BaseMessage>(env, to, type, preparedPages([{ type, hashes }]));
   }
 
   /**
@@ -162,10 +162,10 @@ export class PushPull {
    * @param onDone called with the last page
    */
   sendAllUpdates(
-    env: HearsayEnv,
+    env: MembershipEnv,
     to: Peer,
     wantsReply: boolean,
-    onDone?: (env: HearsayEnv) => void,
+    onDone?: (env: MembershipEnv) => void,
   ): void {
     if (this.#view.streamSender.isSending(to, 'page')) return;
     const slots = [...this.#view.roster.slots()];
@@ -174,16 +174,16 @@ export class PushPull {
     this.sendUpdates(env, to, slots, wantsReply, onDone);
   }
 
-  sendOwnUpdate(env: HearsayEnv, to: Peer): void {
+  sendOwnUpdate(env: MembershipEnv, to: Peer): void {
     this.sendUpdates(env, to, [LOCAL_MEMBER], false);
   }
 
   sendUpdates(
-    env: HearsayEnv,
+    env: MembershipEnv,
     to: Peer,
     slots: readonly number[],
     wantsReply: boolean,
-    onDone?: (env: HearsayEnv) => void,
+    onDone?: (env: MembershipEnv) => void,
   ): void {
     const view = this.#view;
     const pages = new ListPages(slots, {
@@ -195,11 +195,11 @@ export class PushPull {
         return { type: 'page', updates, last, wantsReply: wantsReply && last };
       },
     });
-    view.streamSender.send(env, to, 'page', pages, onDone);
+    view.streamSender.send<BaseMessage>(env, to, 'page', pages, onDone);
   }
 
   /** Applies a page. Returns true if the sender needs a refutation. */
-  handleState(env: HearsayEnv, from: Peer, page: PushPullState, broadcast: boolean): boolean {
+  handleState(env: MembershipEnv, from: Peer, page: PushPullState, broadcast: boolean): boolean {
     const incoming = this.#incoming?.get(from) ?? { lastPageMs: 0, updates: new Map() };
     incoming.lastPageMs = env.now;
     const { version } = this.#view.roster;
@@ -240,7 +240,7 @@ export class PushPull {
   }
 
   /** Members that the sender did not have, or had in an older version. */
-  #slotsMissingFrom(env: HearsayEnv, incoming: IncomingState): number[] {
+  #slotsMissingFrom(env: MembershipEnv, incoming: IncomingState): number[] {
     const missing: number[] = [];
     for (const slot of this.#view.roster.slots()) {
       const mine = this.#view.updateFor(slot, env.now);

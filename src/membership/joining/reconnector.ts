@@ -5,7 +5,7 @@
 import { ANYONE, coverageMark, type Address, type Peer } from '../../core/index.ts';
 import type { PushPull } from './push-pull.ts';
 import type { JoinClient } from './join-client.ts';
-import type { HearsayEnv } from '../../cluster/protocol/env.ts';
+import type { MembershipEnv } from '../env.ts';
 import { Timer } from '../timers.ts';
 import type { MembershipView } from '../members/membership-view.ts';
 
@@ -21,7 +21,7 @@ export class Reconnector {
     this.#pushPull = pushPull;
   }
 
-  schedule(env: HearsayEnv): void {
+  schedule(env: MembershipEnv): void {
     const { reconnectIntervalMs } = this.#view.config;
     env.after(reconnectIntervalMs * (0.5 + env.random.float()), Timer.Reconnect);
   }
@@ -30,7 +30,7 @@ export class Reconnector {
    * Contacts missing members: a lone node some of them each time, a node of a large cluster one of
    * them now and then.
    */
-  handleTimer(env: HearsayEnv): void {
+  handleTimer(env: MembershipEnv): void {
     const candidates = this.#joinClient.hasJoined ? this.#candidates(env.now) : [];
     const { length } = candidates;
     const share = (length * TRIES_PER_CANDIDATE) / Math.max(1, this.#view.roster.live);
@@ -44,7 +44,7 @@ export class Reconnector {
     this.schedule(env);
   }
 
-  trySeeds(env: HearsayEnv, seeds: readonly Address[]): void {
+  trySeeds(env: MembershipEnv, seeds: readonly Address[]): void {
     for (const seed of seeds) {
       if (this.#joinClient.seeds.has(seed)) {
         this.#pushPull.sendRequest(env, this.#view.book.peer(seed, ANYONE));
@@ -56,7 +56,7 @@ export class Reconnector {
    * Contacts a new instance at the address of a member. Usually that is the restarted member, and
    * it may know others that restarted. The hosts reject nodes of other clusters.
    */
-  handleReplacedInstance(env: HearsayEnv, peer: Peer): void {
+  handleReplacedInstance(env: MembershipEnv, peer: Peer): void {
     if (env.now < this.#nextReplacementMs || this.#view.roster.slotOfPeer(peer) < 0) return;
     coverageMark('tenant-asked');
     this.#nextReplacementMs = env.now + this.#view.config.gossipIntervalMs;

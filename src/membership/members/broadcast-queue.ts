@@ -9,8 +9,8 @@ import type { MemberUpdate } from './member-info.ts';
 import { TransmitQueue } from './transmit-queue.ts';
 import { ln } from '../../core/logarithm.ts';
 import { trimAccusers, updateListBytes, updateBytes } from '../wire/member-codec.ts';
-import { MESSAGE_BYTES } from '../../cluster/protocol/codec.ts';
-import type { HearsayEnv } from '../../cluster/protocol/env.ts';
+import { MESSAGE_BYTES } from '../codec.ts';
+import type { MembershipEnv } from '../env.ts';
 import type { SharedConfig } from '../process-shared-data.ts';
 import { Timer } from '../timers.ts';
 import { maySlowDown, nextLagFactor } from './timer-lag.ts';
@@ -54,7 +54,7 @@ export class BroadcastQueue {
   }
 
   /** Queues an update instead of the previous one about this member; starts the gossip timer. */
-  push(env: HearsayEnv, slot: number, update: MemberUpdate): void {
+  push(env: MembershipEnv, slot: number, update: MemberUpdate): void {
     const trimmed = trimAccusers(update, this.#config.packetBytesMax - MESSAGE_BYTES.ping);
     this.#queue.push(slot, trimmed, updateBytes(trimmed));
     this.queuedTotal++;
@@ -70,7 +70,7 @@ export class BroadcastQueue {
     this.isHeld = true;
   }
 
-  release(env: HearsayEnv): void {
+  release(env: MembershipEnv): void {
     if (this.isHeld) this.#startGossip(env);
   }
 
@@ -87,7 +87,7 @@ export class BroadcastQueue {
   }
 
   /** Starts a gossip round. Returns false, and stops the timer, if the queue is empty. */
-  startRound(env: HearsayEnv, live: number, isLeaving = false): boolean {
+  startRound(env: MembershipEnv, live: number, isLeaving = false): boolean {
     this.isGossiping = this.#queue.size > 0;
     if (!this.isGossiping) return false;
     this.gossipRounds++;
@@ -123,7 +123,7 @@ export class BroadcastQueue {
     return [...urgent, ...taken.filter((update) => !urgent.includes(update))];
   }
 
-  #startGossip(env: HearsayEnv): void {
+  #startGossip(env: MembershipEnv): void {
     if (this.#isSlow) this.#cancelTimer();
     this.#isSlow = false;
     this.isHeld = false;
@@ -139,7 +139,7 @@ export class BroadcastQueue {
     this.timerNumber = (this.timerNumber + 1) & 0xffff;
   }
 
-  #setTimer(env: HearsayEnv, delayMs: number): void {
+  #setTimer(env: MembershipEnv, delayMs: number): void {
     this.#dueMs = env.now + delayMs;
     env.after(delayMs, Timer.Gossip, this.timerNumber);
   }

@@ -2,26 +2,26 @@
  * Repeats the push-pull after many members have joined at once, because gossip about them would
  * take minutes. It ends after a few push-pulls without a difference.
  */
-import type { HearsayEnv } from '../../cluster/protocol/env.ts';
+import type { MembershipEnv } from '../env.ts';
 import { Timer } from '../timers.ts';
 
 export class CatchUp {
   #roundsLeft = 0;
 
   /** Call it when gossip leaves a new member to push-pull. */
-  start(env: HearsayEnv, live: number): void {
+  start(env: MembershipEnv, live: number): void {
     const isWaiting = this.#roundsLeft > 0;
     this.#roundsLeft = ROUNDS;
     if (!isWaiting) this.#setTimer(env, live);
   }
 
   /** Call it with each push-pull. */
-  handleTimer(env: HearsayEnv, live: number, lagFactor: number): void {
+  handleTimer(env: MembershipEnv, live: number, lagFactor: number): void {
     this.#roundsLeft--;
     if (this.#roundsLeft > 0) this.#setTimer(env, live, lagFactor);
   }
 
-  #setTimer(env: HearsayEnv, live: number, lagFactor = 1): void {
+  #setTimer(env: MembershipEnv, live: number, lagFactor = 1): void {
     const meanMs = Math.max(MS_MIN, (MS_MIN * lagFactor) / 2, live * MS_PER_MEMBER);
     env.after((0.5 + env.random.float()) * meanMs, Timer.CatchUp);
   }

@@ -3,7 +3,7 @@ import { equalMemberInfo, NO_ACCUSERS } from './member-info.ts';
 import type { MemberInfo, MemberUpdate } from './member-info.ts';
 import { isConclusive } from './accusation.ts';
 import { coverageMark, type Peer, type Status } from '../../core/index.ts';
-import type { HearsayEnv } from '../../cluster/protocol/env.ts';
+import type { MembershipEnv } from '../env.ts';
 import type { ProbePath } from '../events.ts';
 import type { MemberList } from './member-list.ts';
 
@@ -32,7 +32,7 @@ export interface UpdateSource {
  * - all accusers had timeouts and the reporter is unsound, because it may have missed a refutation.
  */
 export function verifyDeath(
-  env: HearsayEnv,
+  env: MembershipEnv,
   slot: number,
   update: MemberUpdate,
   source: UpdateSource,

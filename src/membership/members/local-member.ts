@@ -12,7 +12,7 @@ import { coverageMark, NOBODY, type Address, type Peer } from '../../core/index.
 import { memberInfoBytes } from '../wire/member-codec.ts';
 import type { HearsayConfig } from '../config.ts';
 import { AHEAD_MS_MAX } from '../clock/cluster-clock.ts';
-import type { HearsayEnv } from '../../cluster/protocol/env.ts';
+import type { MembershipEnv } from '../env.ts';
 import { encodeGeneration } from '../saved-records.ts';
 import type { ProcessSharedData } from '../process-shared-data.ts';
 import { inlineTags } from '../wire/tags.ts';
@@ -60,7 +60,7 @@ export class LocalMember {
   }
 
   /** Sets a generation above the saved one. Broadcasts nothing yet. */
-  start(env: HearsayEnv, savedGeneration: number | undefined): void {
+  start(env: MembershipEnv, savedGeneration: number | undefined): void {
     this.#generationMin = savedGeneration === undefined ? 0 : nextGeneration(savedGeneration);
     const generation = Math.max(Math.floor(env.wallMs), this.#generationMin);
     const nodeId = this.#shared.book.nodeIdOf(env.self);
@@ -129,7 +129,7 @@ export class LocalMember {
   }
 
   /** Takes over the address in `env.self`. Returns false if it is unchanged. */
-  changeAddress(env: HearsayEnv): boolean {
+  changeAddress(env: MembershipEnv): boolean {
     if (this.info.peer === env.self) return false;
     this.#raiseIncarnation(this.info.incarnation, { peer: env.self });
     return true;
@@ -145,7 +145,7 @@ export class LocalMember {
     this.currentUpdate = changedUpdate(this.currentUpdate, { info });
   }
 
-  saveGeneration(env: HearsayEnv): void {
+  saveGeneration(env: MembershipEnv): void {
     const { generation } = this.info;
     if (generation === this.#savedGeneration) return;
     env.save(encodeGeneration(generation), true);

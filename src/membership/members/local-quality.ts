@@ -9,7 +9,7 @@ import { mergeAccusations } from './accusation.ts';
 import { qualityOf, type Quality } from './quality.ts';
 import type { MemberUpdate } from './member-info.ts';
 import { coverageMark } from '../../core/index.ts';
-import type { HearsayEnv } from '../../cluster/protocol/env.ts';
+import type { MembershipEnv } from '../env.ts';
 import { HEALTH_SCORE_MAX, type MemberList } from './member-list.ts';
 
 export class LocalQuality {
@@ -44,7 +44,7 @@ export class LocalQuality {
   }
 
   /** Call it before the refutation of this update is broadcast. */
-  handleRefutation(env: HearsayEnv, update: MemberUpdate): void {
+  handleRefutation(env: MembershipEnv, update: MemberUpdate): void {
     if (!this.#list.config.quality || !this.#isCredible(update)) return;
     if (qualityOf(this.#list.self.info) === 'unsound') return this.#startStableTime(env.now);
     this.#refutations = [...this.#refutations, { atMs: env.now, update }].slice(-REFUTATIONS_KEPT);
@@ -52,7 +52,7 @@ export class LocalQuality {
   }
 
   /** Adds the accusers of a refuted suspicion, because its first copy often names only one. */
-  handleLateAccusers(env: HearsayEnv, { accusers, info }: MemberUpdate): void {
+  handleLateAccusers(env: MembershipEnv, { accusers, info }: MemberUpdate): void {
     const refuted = this.#refutations.findLast(
       ({ update }) => update.info.incarnation === info.incarnation,
     );
@@ -64,7 +64,7 @@ export class LocalQuality {
   }
 
   /** Call it after this process has stood still. Its refutation comes first, or soon. */
-  handlePause(env: HearsayEnv, forMs: number): void {
+  handlePause(env: MembershipEnv, forMs: number): void {
     const { self, suspicions } = this.#list;
     if (forMs < suspicions.minMs || self.currentUpdate.status === 'left') return;
     [this.#earlierPauseMs, this.#lastPauseMs] = [this.#lastPauseMs, env.now];
@@ -73,7 +73,7 @@ export class LocalQuality {
   }
 
   /** Makes this node sound after its stable time, or if the fault is not its own. */
-  handlePeriod(env: HearsayEnv): void {
+  handlePeriod(env: MembershipEnv): void {
     const { self } = this.#list;
     if (qualityOf(self.info) === 'sound' || self.currentUpdate.status === 'left') return;
     if (env.now < this.#unsoundUntilMs && !this.#areTooMany()) return;
@@ -84,7 +84,7 @@ export class LocalQuality {
   }
 
   /** Returns true if this sound node has become unsound. */
-  #checkEvidence(env: HearsayEnv): boolean {
+  #checkEvidence(env: MembershipEnv): boolean {
     const periodMs = this.#list.config.probeIntervalMs;
     const sinceMs = env.now - WINDOW_PERIODS * periodMs;
     this.#refutations = this.#refutations.filter(
@@ -109,7 +109,7 @@ export class LocalQuality {
     this.#unsoundUntilMs = now + this.#stablePeriods * this.#list.config.probeIntervalMs;
   }
 
-  #setQuality(env: HearsayEnv, quality: Quality): void {
+  #setQuality(env: MembershipEnv, quality: Quality): void {
     this.#list.self.setQuality(quality);
     env.emit({ type: `member-${quality}`, member: this.#list.localMember() });
   }

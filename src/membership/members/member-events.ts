@@ -3,7 +3,7 @@ import { equalTags, type MemberInfo } from './member-info.ts';
 import { qualityOf, withoutQuality } from './quality.ts';
 import type { Accusation } from './accusation.ts';
 import type { Book, Status } from '../../core/index.ts';
-import type { HearsayEvent, Member, ProbePath } from '../events.ts';
+import type { MembershipEvent, Member, ProbePath } from '../events.ts';
 
 interface MemberChange {
   /** Undefined for a new name. */
@@ -18,7 +18,7 @@ interface MemberChange {
   readonly afterMs: number;
 }
 
-export function eventsForChange(change: MemberChange): HearsayEvent[] {
+export function eventsForChange(change: MemberChange): MembershipEvent[] {
   const { before, after, accusers, path, own, afterMs } = change;
   if (isLive(after.status)) {
     const events = eventsForLiveMember(before, after, afterMs);
@@ -44,12 +44,12 @@ function eventsForLiveMember(
   before: Member | undefined,
   after: Member,
   afterMs: number,
-): HearsayEvent[] {
+): MembershipEvent[] {
   if (before === undefined) return [{ type: 'member-joined', member: after }];
   if (!isLive(before.status) || before.nodeId !== after.nodeId) {
     return [{ type: 'member-rejoined', member: after, before }];
   }
-  const events: HearsayEvent[] = [];
+  const events: MembershipEvent[] = [];
   if (before.status === 'suspect' && after.status === 'alive') {
     events.push({ type: 'member-refuted', member: after, before, afterMs });
   }

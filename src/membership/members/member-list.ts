@@ -5,11 +5,11 @@ import { MemberTable } from './member-table.ts';
 import { NO_ACCUSERS } from './member-info.ts';
 import type { MemberInfo, MemberUpdate, Tags } from './member-info.ts';
 import type { MemberInterner } from './member-interner.ts';
-import { MESSAGE_BYTES } from '../../cluster/protocol/codec.ts';
+import { MESSAGE_BYTES } from '../codec.ts';
 import type { HearsayConfig } from '../config.ts';
-import type { FeatureHandOver, HearsayEnv } from '../../cluster/protocol/env.ts';
+import type { FeatureHooks, MembershipEnv } from '../env.ts';
 import type { Member } from '../events.ts';
-import type { HearsayMessage, PacketMessage } from '../messages.ts';
+import type { PacketMessage } from '../messages.ts';
 import { Refusals } from '../identity/refusals.ts';
 import type { SharedConfig, ProcessSharedData } from '../process-shared-data.ts';
 import { StreamSender } from '../stream-sender.ts';
@@ -23,15 +23,6 @@ import { memberSnapshot } from './member-events.ts';
 import { Suspicions } from './suspicions.ts';
 import { Tombstones } from './tombstones.ts';
 import { Zones } from '../zones/zones.ts';
-
-/** Notified of membership changes; the features implement it, see `features/feature.ts`. */
-export interface MembershipListener {
-  startHandOver(env: HearsayEnv): readonly FeatureHandOver[];
-  handleJoined(env: HearsayEnv): void;
-  forgetAll(env: HearsayEnv): void;
-  handleMemberChange(env: HearsayEnv, before: Member | undefined, after: Member | undefined): void;
-  syncWith(env: HearsayEnv, to: Peer, isJoining: boolean): void;
-}
 
 /** Packets that carry member updates. */
 type PacketType = Extract<PacketMessage, { readonly updates: readonly MemberUpdate[] }>['type'];
@@ -64,7 +55,7 @@ export class MemberList {
   readonly interner: MemberInterner;
   readonly streamSender = new StreamSender(() => this.nextSeq());
   /** Undefined as long as no feature is used. */
-  listener: MembershipListener | undefined;
+  features: FeatureHooks | undefined;
   /**
    * Routes of instances that a newer one has replaced, by slot. An old instance that still sends a
    * ping gets the newer one in the reply.
@@ -118,7 +109,7 @@ export class MemberList {
   }
 
   /** Puts the local member, new or changed, into the list and broadcasts it. */
-  announce(env: HearsayEnv): void {
+  announce(env: MembershipEnv): void {
     const { streams } = this.self.info;
     const before = this.roster.info(this.selfSlot)?.streams;
     if (streams !== before && (streams === 'no' || before === 'no')) {
@@ -132,7 +123,7 @@ export class MemberList {
   }
 
   /** Saves and broadcasts a change of the local member. Before it has joined, only saves it. */
-  announceChange(env: HearsayEnv): void {
+  announceChange(env: MembershipEnv): void {
     this.self.saveGeneration(env);
     if (this.selfSlot >= 0) this.announce(env);
   }
@@ -205,7 +196,7 @@ export class MemberList {
   }
 
   /** Sends gossip to these members. A relay also sends it to relays of other zones. */
-  gossipTo(env: HearsayEnv, slots: readonly number[], message: HearsayMessage): void {
+  gossipTo<M>(env: MembershipEnv<M>, slots: readonly number[], message: M): void {
     const relays = this.zones?.pickRelays(this.config.gossipFanout, env.random);
     for (const slot of relays === undefined ? slots : new Set([...slots, ...relays])) {
       env.send(this.roster.info(slot)!.peer, message);
@@ -230,7 +221,7 @@ export class MemberList {
   }
 
   /** Sends queued updates to a few members. Returns false if there are none. */
-  sendGossip(env: HearsayEnv): boolean {
+  sendGossip(env: MembershipEnv): boolean {
     if (
       !this.broadcasts.startRound(env, this.roster.live, this.self.currentUpdate.status === 'left')
     )
@@ -287,7 +278,7 @@ export class MemberList {
     this.#suspectedRoutes |= 1 << (peer & ROUTES_MASK);
   }
 
-  #sendGossipPacket(env: HearsayEnv): void {
+  #sendGossipPacket(env: MembershipEnv): void {
     const slots = this.pickNear(this.config.gossipFanout, env.random);
     // If most members have crashed, random ones would rarely include another survivor.
     if (slots.every((slot) => this.roster.status(slot) === 'suspect')) {

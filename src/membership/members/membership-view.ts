@@ -10,7 +10,7 @@ import { changedUpdate, equalTags, NO_ACCUSERS } from './member-info.ts';
 import type { MemberInfo, MemberUpdate, Tags } from './member-info.ts';
 import { compareUpdates } from './merge-order.ts';
 import { mergeAccusations, type Accusation } from './accusation.ts';
-import type { HearsayEnv } from '../../cluster/protocol/env.ts';
+import type { MembershipEnv } from '../env.ts';
 import type { ProbePath } from '../events.ts';
 import { countEvent } from '../counters.ts';
 import { verifyDeath, reconcileWithKnown, type UpdateSource } from './incoming-update.ts';
@@ -33,14 +33,14 @@ export class MembershipView extends MemberList {
     return this.#quality?.isUnreliable(now) ?? false;
   }
 
-  handlePeriod(env: HearsayEnv): void {
+  handlePeriod(env: MembershipEnv): void {
     this.#quality?.handlePeriod(env);
     const relay = this.zones && this.roster.info(this.zones.takeNewRelay());
-    if (relay !== undefined) this.listener?.syncWith(env, relay.peer, false);
+    if (relay !== undefined) this.features?.syncWith(env, relay.peer, false);
   }
 
   /** Adds members as if received by push-pull, without a broadcast. */
-  loadMembers(env: HearsayEnv, members: Iterable<MemberInfo>): void {
+  loadMembers(env: MembershipEnv, members: Iterable<MemberInfo>): void {
     for (const info of members) {
       if (info.name === this.self.name || this.roster.slotOfInfo(info) >= 0) continue;
       if (!env.keep(info.peer)) continue;
@@ -54,7 +54,7 @@ export class MembershipView extends MemberList {
    * Clears the member list without events, after an absence in which the other members have dropped
    * their tombstones. Returns the addresses of live members.
    */
-  forgetAll(env: HearsayEnv): Address[] {
+  forgetAll(env: MembershipEnv): Address[] {
     const addresses: Address[] = [];
     for (const slot of this.roster.slots()) {
       const { peer } = this.roster.info(slot) as MemberInfo;
@@ -75,7 +75,11 @@ export class MembershipView extends MemberList {
   }
 
   /** Applies updates. Returns true if the sender needs a refutation. */
-  applyUpdates(env: HearsayEnv, updates: readonly MemberUpdate[], source: UpdateSource): boolean {
+  applyUpdates(
+    env: MembershipEnv,
+    updates: readonly MemberUpdate[],
+    source: UpdateSource,
+  ): boolean {
     this.updatesReceived += updates.length;
     let needsRefutation = false;
     for (const update of updates) {
@@ -102,7 +106,7 @@ export class MembershipView extends MemberList {
    * Applies one update about another member. Returns false if the same update may be accepted next
    * time: when the address book has room, or from another reporter.
    */
-  applyUpdate(env: HearsayEnv, received: MemberUpdate, source: UpdateSource): boolean {
+  applyUpdate(env: MembershipEnv, received: MemberUpdate, source: UpdateSource): boolean {
     const slot = this.interner.slotOfInfo(received.info);
     const known = slot < 0 ? undefined : this.roster.info(slot);
     const isReportedDeath = received.status === 'dead' && source.from !== env.self;
@@ -136,7 +140,7 @@ export class MembershipView extends MemberList {
 
   /** Starts a suspicion after a failed probe by this node. */
   suspectMember(
-    env: HearsayEnv,
+    env: MembershipEnv,
     slot: number,
     accusations: readonly Accusation[],
     path: ProbePath,
@@ -152,14 +156,14 @@ export class MembershipView extends MemberList {
   }
 
   /** Turns a suspicion into a death after its timeout at this node. */
-  declareDead(env: HearsayEnv, slot: number): void {
+  declareDead(env: MembershipEnv, slot: number): void {
     const suspicion = this.suspicions.get(slot);
     if (suspicion === undefined) return;
     const update = this.#intern(changedUpdate(suspicion.update, { status: 'dead', ageMs: 0 }));
     this.applyUpdate(env, update, { from: env.self, broadcast: true });
   }
 
-  evict(env: HearsayEnv, slot: number): void {
+  evict(env: MembershipEnv, slot: number): void {
     const known = this.roster.info(slot);
     if (known === undefined) return;
     const info = this.self.signer?.signInfo(known, 'evicted') ?? known;
@@ -168,24 +172,24 @@ export class MembershipView extends MemberList {
   }
 
   /** Removes members with tombstones that are too old, and the first ones above the limit. */
-  expireTombstones(env: HearsayEnv): void {
+  expireTombstones(env: MembershipEnv): void {
     for (const slot of this.tombstones.expired(env.now)) {
       coverageMark('certificate-expired');
       this.expiredTombstones++;
       const info = this.roster.info(slot);
-      const member = this.listener && this.member(slot);
+      const member = this.features && this.member(slot);
       this.tombstones.delete(slot);
       this.broadcasts.delete(slot);
       this.roster.delete(slot);
       if (info !== undefined) env.forget(info.peer);
-      this.listener?.handleMemberChange(env, member, undefined);
+      this.features?.handleMemberChange(env, member, undefined);
       this.#recentUpdates.fill(undefined); // The same update would add the member again.
     }
     this.rebuildSuspectedRoutes();
   }
 
   /** Sets the tags of an instance that do not fit inline; undefined if all fit. */
-  setLargeTags(env: HearsayEnv, nodeId: NodeId, name: string, tags: Tags | undefined): void {
+  setLargeTags(env: MembershipEnv, nodeId: NodeId, name: string, tags: Tags | undefined): void {
     const slot = this.roster.slot(name);
     const before = this.member(slot);
     if (tags === undefined) this.largeTags?.delete(nodeId);
@@ -194,7 +198,7 @@ export class MembershipView extends MemberList {
     if (slot === this.selfSlot || before === undefined || member?.nodeId !== nodeId) return;
     if (!isLive(member.status) || equalTags(before.tags, member.tags)) return;
     env.emit({ type: 'member-updated', member, before });
-    this.listener?.handleMemberChange(env, before, member);
+    this.features?.handleMemberChange(env, before, member);
   }
 
   /**
@@ -202,7 +206,7 @@ export class MembershipView extends MemberList {
    * has no room.
    */
   #setMember(
-    env: HearsayEnv,
+    env: MembershipEnv,
     slotBefore: number,
     received: MemberUpdate,
     source: UpdateSource,
@@ -242,7 +246,7 @@ export class MembershipView extends MemberList {
     if (isLive(status) && !(wasLive && before.address === after.address)) {
       this.#saveAddress(env, after.address);
     }
-    this.listener?.handleMemberChange(env, before, after);
+    this.features?.handleMemberChange(env, before, after);
     const { from, path } = source;
     const afterMs = suspectedAt === undefined ? 0 : env.now - suspectedAt;
     const own = from === env.self;
@@ -256,7 +260,7 @@ export class MembershipView extends MemberList {
   }
 
   /** Corrects nodes that missed a departure, because push-pull compares only live members. */
-  #repeatDeparture(env: HearsayEnv, slot: number): void {
+  #repeatDeparture(env: MembershipEnv, slot: number): void {
     const update = this.updateFor(slot, env.now);
     if (update?.status === 'left' || update?.status === 'evicted') {
       this.broadcasts.push(env, slot, update);
@@ -264,7 +268,7 @@ export class MembershipView extends MemberList {
   }
 
   /** Saves a random sample of addresses, because in a large cluster a few are enough. */
-  #saveAddress(env: HearsayEnv, address: Address): void {
+  #saveAddress(env: MembershipEnv, address: Address): void {
     const { live } = this.roster;
     if (live > SAVED_ADDRESSES_MAX && env.random.below(live) >= SAVED_ADDRESSES_MAX) return;
     env.save(encodeAddress(address));
@@ -294,7 +298,7 @@ export class MembershipView extends MemberList {
   }
 
   #addAccusers(
-    env: HearsayEnv,
+    env: MembershipEnv,
     slot: number,
     received: MemberUpdate,
     path: ProbePath | undefined,

@@ -6,13 +6,13 @@ import { compareInstances } from './merge-order.ts';
 import { equalMemberInfo, type MemberUpdate } from './member-info.ts';
 import { coverageMark } from '../../core/index.ts';
 import { memberSnapshot } from './member-events.ts';
-import type { HearsayEnv } from '../../cluster/protocol/env.ts';
+import type { MembershipEnv } from '../env.ts';
 import type { LocalQuality } from './local-quality.ts';
 import type { MemberList } from './member-list.ts';
 
 /** Returns true if the sender needs a refutation in return. */
 export function handleUpdateAboutSelf(
-  env: HearsayEnv,
+  env: MembershipEnv,
   update: MemberUpdate,
   list: MemberList & { readonly quality: LocalQuality },
 ): boolean {
@@ -55,7 +55,7 @@ export function handleUpdateAboutSelf(
 
 /** Handles another instance of this name: an earlier one of this node, or a live rival. */
 function handleNameConflict(
-  env: HearsayEnv,
+  env: MembershipEnv,
   { info, status }: MemberUpdate,
   list: MemberList,
 ): boolean {
@@ -92,7 +92,7 @@ function handleNameConflict(
   return raiseGeneration(env, info.generation, list);
 }
 
-function raiseGeneration(env: HearsayEnv, generation: number, list: MemberList): true {
+function raiseGeneration(env: MembershipEnv, generation: number, list: MemberList): true {
   list.self.raiseGenerationAbove(generation);
   list.announceChange(env);
   return true;

@@ -11,7 +11,7 @@ import { qualityOf } from './quality.ts';
 import type { MemberInterner } from './member-interner.ts';
 import type { MemberTable } from './member-table.ts';
 import { invariantBroken, coverageMark, ROUNDING_MS } from '../../core/index.ts';
-import type { HearsayEnv } from '../../cluster/protocol/env.ts';
+import type { MembershipEnv } from '../env.ts';
 import type { SharedConfig } from '../process-shared-data.ts';
 import { Timer } from '../timers.ts';
 
@@ -92,7 +92,7 @@ export class Suspicions extends Map<number, Suspicion> {
   }
 
   /** Call it after each change of another member. Ends its suspicion, and may start one. */
-  handleChange(env: HearsayEnv, slot: number, update: MemberUpdate): void {
+  handleChange(env: MembershipEnv, slot: number, update: MemberUpdate): void {
     this.delete(slot);
     this.#refutedAtMs?.delete(slot);
     if (update.status === 'suspect') this.#start(env, slot, update);
@@ -102,7 +102,7 @@ export class Suspicions extends Map<number, Suspicion> {
   }
 
   /** Checks a reported death soon, instead of waiting for the whole suspicion timeout again. */
-  handleReportedDeath(env: HearsayEnv, slot: number): void {
+  handleReportedDeath(env: MembershipEnv, slot: number): void {
     const suspicion = this.get(slot);
     if (suspicion === undefined || suspicion.isReportedDead) return;
     suspicion.isReportedDead = true;
@@ -113,7 +113,7 @@ export class Suspicions extends Map<number, Suspicion> {
    * Shortens suspicions, because fewer members can confirm them now. Ignores small differences,
    * because each change needs new timers.
    */
-  updateDeadlines(env: HearsayEnv): void {
+  updateDeadlines(env: MembershipEnv): void {
     if (this.size < 2 || this.live > this.#liveMax * UNCHANGED_SHARE) return;
     for (const [slot, suspicion] of this) {
       const endMs = suspicion.sinceMs + this.durationMs(env.now, suspicion.update);
@@ -123,7 +123,7 @@ export class Suspicions extends Map<number, Suspicion> {
   }
 
   /** Merges accusers into an open suspicion. Returns the update to broadcast, if one is due. */
-  addAccusers(env: HearsayEnv, slot: number, update: MemberUpdate): MemberUpdate | undefined {
+  addAccusers(env: MembershipEnv, slot: number, update: MemberUpdate): MemberUpdate | undefined {
     const suspicion = this.get(slot);
     if (suspicion === undefined || suspicion.update === update) return undefined;
     const before = suspicion.update;
@@ -159,7 +159,7 @@ export class Suspicions extends Map<number, Suspicion> {
     return this.#firewallDetector?.isFirewallSuspected(now, this.#roster) ?? false;
   }
 
-  #start(env: HearsayEnv, slot: number, update: MemberUpdate): void {
+  #start(env: MembershipEnv, slot: number, update: MemberUpdate): void {
     const suspicion: Suspicion = {
       update,
       sinceMs: env.now,
@@ -176,7 +176,7 @@ export class Suspicions extends Map<number, Suspicion> {
   }
 
   /** Moves the deadline earlier, never later. Returns true if it moved. */
-  #setDeadline(env: HearsayEnv, slot: number, suspicion: Suspicion): boolean {
+  #setDeadline(env: MembershipEnv, slot: number, suspicion: Suspicion): boolean {
     const { accusers } = suspicion.update;
     if (accusers.length > this.#accusersMax) invariantBroken('more accusers than are kept');
     if (suspicion.receivedAtFinalProbe !== undefined) return false; // It has time to answer.
@@ -212,7 +212,7 @@ class MemberTimers {
   }
 
   /** Makes a timer fire at this time or earlier. */
-  set(env: HearsayEnv, slot: number, atMs: number): void {
+  set(env: MembershipEnv, slot: number, atMs: number): void {
     const pending = this.#pending?.get(slot);
     if (pending !== undefined && pending <= atMs) return;
     (this.#pending ??= new Map()).set(slot, atMs);
@@ -220,7 +220,7 @@ class MemberTimers {
   }
 
   /** True if this time has come. Otherwise sets the timer that has just fired again. */
-  isDue(env: HearsayEnv, slot: number, atMs: number): boolean {
+  isDue(env: MembershipEnv, slot: number, atMs: number): boolean {
     const pending = this.#pending?.get(slot);
     if (pending !== undefined && pending <= env.now + ROUNDING_MS) this.#pending?.delete(slot);
     if (env.now >= atMs - ROUNDING_MS) return true;

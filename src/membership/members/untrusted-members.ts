@@ -1,5 +1,6 @@
 import { NO_ACCUSERS } from './member-info.ts';
-import type { HearsayEnv } from '../../cluster/protocol/env.ts';
+import type { MembershipEnv } from '../env.ts';
+import { memberStatement } from '../identity/member-statements.ts';
 import type { Signer } from '../identity/signer.ts';
 import type { MembershipView } from './membership-view.ts';
 
@@ -9,7 +10,7 @@ import type { MembershipView } from './membership-view.ts';
  * those that were live.
  */
 export function removeUntrustedMembers(
-  env: HearsayEnv,
+  env: MembershipEnv,
   view: MembershipView,
   signer: Signer,
 ): string[] {
@@ -19,7 +20,7 @@ export function removeUntrustedMembers(
   for (const slot of roster.slots()) {
     const info = roster.info(slot)!;
     const status = roster.status(slot);
-    if (slot === selfSlot || signer.stillAccepts({ kind: 'member', item: info, status })) continue;
+    if (slot === selfSlot || signer.stillAccepts(memberStatement(info, status))) continue;
     const update = { info, status: 'evicted', accusers: NO_ACCUSERS, ageMs } as const;
     if (roster.isLive(slot)) {
       names.push(info.name);

@@ -1,7 +1,7 @@
 /** Probes that wait for an ack: one for each period, and extra ones after failures. */
 import { ProbeOrder } from './probe-order.ts';
 import type { Peer } from '../../core/index.ts';
-import type { HearsayEnv } from '../../cluster/protocol/env.ts';
+import type { MembershipEnv } from '../env.ts';
 import type { MembershipView } from '../members/membership-view.ts';
 import { ActiveProbe } from './active-probe.ts';
 
@@ -47,7 +47,7 @@ export class OpenProbes {
   }
 
   /** Opens a probe of the next member. `cause`: the failed probe that leads to an extra one. */
-  open(env: HearsayEnv, cause?: ActiveProbe): ActiveProbe | undefined {
+  open(env: MembershipEnv, cause?: ActiveProbe): ActiveProbe | undefined {
     const { zones } = this.#view;
     let slot = cause === undefined ? (zones?.nextRemoteTarget(env.random) ?? -1) : -1;
     if (slot < 0) slot = this.#nextInOrder(env, cause);
@@ -58,7 +58,7 @@ export class OpenProbes {
    * Opens an extra probe of the successor after a new suspicion. All members do that, so all
    * are probed at once. Random probes would miss one of ten crashed members for seconds.
    */
-  openSweep(env: HearsayEnv): ActiveProbe | undefined {
+  openSweep(env: MembershipEnv): ActiveProbe | undefined {
     const { config, roster, suspicions } = this.#view;
     const isNew = env.now - suspicions.latestMs < config.probeIntervalMs;
     const sinceMs = env.now - (this.sweep?.sentAtMs ?? -Infinity);
@@ -67,7 +67,7 @@ export class OpenProbes {
   }
 
   /** Opens an extra probe of the next member in the ring that is not suspected. */
-  openSuccessor(env: HearsayEnv): ActiveProbe | undefined {
+  openSuccessor(env: MembershipEnv): ActiveProbe | undefined {
     const { interner, roster, selfSlot, zones } = this.#view;
     if (selfSlot < 0) return undefined;
     let slot = selfSlot;
@@ -80,7 +80,7 @@ export class OpenProbes {
     return undefined;
   }
 
-  #nextInOrder(env: HearsayEnv, cause: ActiveProbe | undefined): number {
+  #nextInOrder(env: MembershipEnv, cause: ActiveProbe | undefined): number {
     const { roster, selfSlot, zones } = this.#view;
     const { passes } = this.#order;
     const isInScope = zones?.probeScope(cause?.info);
@@ -98,7 +98,7 @@ export class OpenProbes {
   }
 
   #openAt(
-    env: HearsayEnv,
+    env: MembershipEnv,
     slot: number,
     isExtra: boolean,
     receivedBefore = this.#view.receivedCount,

@@ -9,7 +9,7 @@ import type { Peer } from '../../core/index.ts';
 import type { PingSender } from './ping-sender.ts';
 import type { RequestCounts } from '../counters.ts';
 import type { PingRequest } from '../messages.ts';
-import type { HearsayEnv } from '../../cluster/protocol/env.ts';
+import type { MembershipEnv } from '../env.ts';
 import { Timer } from '../timers.ts';
 import type { MembershipView } from '../members/membership-view.ts';
 
@@ -46,7 +46,11 @@ export class PingRequestHandler {
     return this.#open.has(seq);
   }
 
-  handlePingRequest(env: HearsayEnv, from: Peer, { seq: requestSeq, target }: PingRequest): void {
+  handlePingRequest(
+    env: MembershipEnv,
+    from: Peer,
+    { seq: requestSeq, target }: PingRequest,
+  ): void {
     if (this.#open.size >= INDIRECT_PINGS_MAX || !env.keep(from)) {
       this.rejectedCount++;
       return;
@@ -63,7 +67,7 @@ export class PingRequestHandler {
     env.after(this.#view.config.probeTimeoutMs * STREAM_AFTER, Timer.StreamPing, seq);
   }
 
-  sendStreamPing(env: HearsayEnv, seq: number): void {
+  sendStreamPing(env: MembershipEnv, seq: number): void {
     const indirectPing = this.#open.get(seq);
     if (indirectPing === undefined) return;
     const { config } = this.#view;
@@ -73,7 +77,7 @@ export class PingRequestHandler {
   }
 
   /** Returns false if the ack belongs to no indirect ping. */
-  handleAck(env: HearsayEnv, seq: number): boolean {
+  handleAck(env: MembershipEnv, seq: number): boolean {
     const indirectPing = this.#open.get(seq);
     if (indirectPing === undefined) return false;
     this.#answered++;
@@ -83,7 +87,7 @@ export class PingRequestHandler {
   }
 
   /** Reports a timeout. A late ack is still forwarded until the request expires. */
-  sendNack(env: HearsayEnv, seq: number): void {
+  sendNack(env: MembershipEnv, seq: number): void {
     const indirectPing = this.#open.get(seq);
     if (indirectPing === undefined) return;
     const { config } = this.#view;
@@ -95,19 +99,19 @@ export class PingRequestHandler {
     );
   }
 
-  handlePacketFailure(env: HearsayEnv, peer: Peer, failure: ProbeFailure): void {
+  handlePacketFailure(env: MembershipEnv, peer: Peer, failure: ProbeFailure): void {
     for (const indirectPing of this.#open.values())
       if (indirectPing.target === peer) nackRequester(env, indirectPing, failure);
   }
 
-  handleStreamFailure(env: HearsayEnv, seq: number, failure: ProbeFailure): void {
+  handleStreamFailure(env: MembershipEnv, seq: number, failure: ProbeFailure): void {
     const indirectPing = this.#open.get(seq);
     if (indirectPing !== undefined && isConclusive(failure)) {
       nackRequester(env, indirectPing, failure);
     }
   }
 
-  remove(env: HearsayEnv, seq: number): void {
+  remove(env: MembershipEnv, seq: number): void {
     const indirectPing = this.#open.get(seq);
     if (indirectPing === undefined) return;
     this.#open.delete(seq);
@@ -117,7 +121,7 @@ export class PingRequestHandler {
 }
 
 function nackRequester(
-  env: HearsayEnv,
+  env: MembershipEnv,
   { requester, seq }: IndirectPing,
   failure: ProbeFailure,
 ): void {

@@ -5,8 +5,8 @@
 import type { MemberUpdate } from '../members/member-info.ts';
 import { coverageMark, type Peer } from '../../core/index.ts';
 import { trimAccusers } from '../wire/member-codec.ts';
-import { MESSAGE_BYTES } from '../../cluster/protocol/codec.ts';
-import type { HearsayEnv } from '../../cluster/protocol/env.ts';
+import { MESSAGE_BYTES } from '../codec.ts';
+import type { MembershipEnv } from '../env.ts';
 import type { Ping, StreamPing } from '../messages.ts';
 import type { MembershipView } from '../members/membership-view.ts';
 
@@ -24,7 +24,7 @@ export class PingSender {
     return this.#recentDials.size;
   }
 
-  sendPing(env: HearsayEnv, to: Peer, seq: number): void {
+  sendPing(env: MembershipEnv, to: Peer, seq: number): void {
     env.send(to, {
       type: 'ping',
       seq,
@@ -32,7 +32,7 @@ export class PingSender {
     });
   }
 
-  sendStreamPing(env: HearsayEnv, to: Peer, seq: number): void {
+  sendStreamPing(env: MembershipEnv, to: Peer, seq: number): void {
     this.#expireDials(env.now);
     this.#recentDials.delete(to);
     this.#recentDials.set(to, env.now);
@@ -41,7 +41,7 @@ export class PingSender {
 
   /** Replies the way the ping came. `needsRefutation`: the sender suspects this node. */
   sendAck(
-    env: HearsayEnv,
+    env: MembershipEnv,
     to: Peer,
     { type, seq }: Ping | StreamPing,
     needsRefutation: boolean,
@@ -61,12 +61,12 @@ export class PingSender {
     env.send(to, { type: 'ack', seq, updates: this.#view.takeBroadcasts('ack', 1, urgent) });
   }
 
-  sendRefutation(env: HearsayEnv, to: Peer): void {
+  sendRefutation(env: MembershipEnv, to: Peer): void {
     env.send(to, { type: 'gossip', updates: [this.#view.self.currentUpdate] });
   }
 
   /** The update about the receiver itself, or about the instance that replaced it. */
-  urgentUpdatesFor(env: HearsayEnv, to: Peer): readonly MemberUpdate[] {
+  urgentUpdatesFor(env: MembershipEnv, to: Peer): readonly MemberUpdate[] {
     if (!this.#view.mayBeSuspected(to)) return NO_UPDATES;
     const { config, roster } = this.#view;
     const slot = this.#view.slotAtRoute(to);
@@ -85,7 +85,7 @@ export class PingSender {
    * Notes that a stream message arrived. If it did not come on a connection that this node had
    * opened, others can open connections to this node.
    */
-  noteInboundStream(env: HearsayEnv, from: Peer): void {
+  noteInboundStream(env: MembershipEnv, from: Peer): void {
     this.#expireDials(env.now);
     if (this.#recentDials.delete(from)) {
       this.#recentDials.set(from, env.now); // The connection stays open.

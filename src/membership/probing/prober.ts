@@ -20,7 +20,7 @@ import type { PingSender } from './ping-sender.ts';
 import type { ProtocolCounters } from '../counters.ts';
 import type { Nack } from '../messages.ts';
 import type { ProbeAnswer, ProbeRecord, ProbeRecords } from './probe-records.ts';
-import type { HearsayEnv } from '../../cluster/protocol/env.ts';
+import type { MembershipEnv } from '../env.ts';
 import { STREAM_AFTER, type PingRequestHandler } from './ping-request-handler.ts';
 import { Timer } from '../timers.ts';
 import type { MembershipView } from '../members/membership-view.ts';
@@ -65,7 +65,7 @@ export class Prober {
   }
 
   /** Starts at a random phase, so that nodes started together do not probe together. */
-  start(env: HearsayEnv): void {
+  start(env: MembershipEnv): void {
     this.#schedulePeriod(env, env.random.float() * this.#view.config.probeIntervalMs);
   }
 
@@ -74,7 +74,7 @@ export class Prober {
   }
 
   /** Ends one period and begins the next. */
-  startPeriod(env: HearsayEnv): void {
+  startPeriod(env: MembershipEnv): void {
     const { config, health } = this.#view;
     const lateMs = env.now - this.#periodDueMs;
     const paused = config.pauseGuard && lateMs > config.probeTimeoutMs;
@@ -93,13 +93,13 @@ export class Prober {
   }
 
   /** Probes the successor in the ring, if a member was suspected a moment ago. */
-  sweep(env: HearsayEnv): void {
+  sweep(env: MembershipEnv): void {
     if (this.#lagFactor > 1) return;
     this.#startProbe(env, this.#probes.openSweep(env));
   }
 
   /** Asks helpers after the ping timeout; a stream ping follows soon. */
-  startIndirectProbe(env: HearsayEnv, seq: number): void {
+  startIndirectProbe(env: MembershipEnv, seq: number): void {
     const probe = this.#probes.find(seq);
     if (probe === undefined || !probe.isOpen) return;
     if (probe.stage !== 'direct' && !probe.isExtra) return;
@@ -131,7 +131,7 @@ export class Prober {
    * Sends a stream ping, for a probe of this node or of another one. It waits until most helpers
    * would have answered, so that packet loss alone opens few streams.
    */
-  sendStreamPing(env: HearsayEnv, seq: number): void {
+  sendStreamPing(env: MembershipEnv, seq: number): void {
     const probe = this.#probes.find(seq);
     if (probe === undefined) {
       this.#pingRequests.sendStreamPing(env, seq);
@@ -144,7 +144,7 @@ export class Prober {
     this.#pingSender.sendStreamPing(env, probe.info.peer, probe.streamSeq);
   }
 
-  handleRefusalTimeout(env: HearsayEnv, seq: number): void {
+  handleRefusalTimeout(env: MembershipEnv, seq: number): void {
     const probe = this.#probes.find(seq);
     if (probe === undefined || probe.isAnswered) return;
     coverageMark('refusal');
@@ -152,7 +152,7 @@ export class Prober {
   }
 
   /** Returns false if the ack belongs to neither a probe nor an indirect ping. */
-  handleAck(env: HearsayEnv, from: Peer, seq: number): boolean {
+  handleAck(env: MembershipEnv, from: Peer, seq: number): boolean {
     const probe = this.#probes.find(seq);
     if (probe !== undefined) {
       if (!probe.isAnswered) this.#completeProbe(env, probe, from, seq);
@@ -161,7 +161,7 @@ export class Prober {
     return this.#pingRequests.handleAck(env, seq);
   }
 
-  handleNack(env: HearsayEnv, from: Peer, nack: Nack): void {
+  handleNack(env: MembershipEnv, from: Peer, nack: Nack): void {
     const probe = this.#probes.find(nack.seq);
     const helper = probe?.helpers.find(({ peer }) => peer === from);
     if (probe === undefined || helper === undefined) return;
@@ -172,7 +172,7 @@ export class Prober {
   }
 
   /** Returns false if the failed send belongs to neither a probe nor an indirect ping. */
-  handleSendFailure(env: HearsayEnv, peer: Peer, token: number, why: SendFailure): boolean {
+  handleSendFailure(env: MembershipEnv, peer: Peer, token: number, why: SendFailure): boolean {
     const probe = token === 0 ? this.#probes.findByPeer(peer) : this.#probes.find(token);
     const isHandled = probe !== undefined || token === 0 || this.#pingRequests.has(token);
     const failure = FAILURE_BY_REASON[why];
@@ -201,7 +201,7 @@ export class Prober {
    * Handles a refusal by a member that only TCP reaches. It counts after a second refusal, because
    * the member cannot answer in another way, and its listener may be closed for a moment.
    */
-  #handleRefusal(env: HearsayEnv, probe: ActiveProbe): void {
+  #handleRefusal(env: MembershipEnv, probe: ActiveProbe): void {
     const { refusal, streamProbe } = this.#view.config;
     if (probe.isAnswered || !refusal || !streamProbe) return;
     probe.firstRefusedAtMs ??= env.now;
@@ -214,13 +214,13 @@ export class Prober {
     }
   }
 
-  #schedulePeriod(env: HearsayEnv, delayMs: number): void {
+  #schedulePeriod(env: MembershipEnv, delayMs: number): void {
     this.#periodDueMs = env.now + delayMs;
     env.after(delayMs, Timer.ProbePeriod);
   }
 
   /** Returns false if there is no member to probe. */
-  #startProbe(env: HearsayEnv, probe: ActiveProbe | undefined, multiplier = 1): boolean {
+  #startProbe(env: MembershipEnv, probe: ActiveProbe | undefined, multiplier = 1): boolean {
     if (probe === undefined) return false;
     this.#pingsSent++;
     this.#pingSender.sendPing(env, probe.info.peer, probe.seq);
@@ -233,7 +233,7 @@ export class Prober {
    * failure leads to more than one other, so the number of probes grows quickly. Without any reply,
    * probably most members have crashed, or this node is cut off: the pings find a live helper.
    */
-  #startExtraProbes(env: HearsayEnv, cause: ActiveProbe): void {
+  #startExtraProbes(env: MembershipEnv, cause: ActiveProbe): void {
     if (this.#lagFactor > 1) return;
     const hasReply = isConclusive(cause.failure ?? 'silence') || cause.hasNack;
     const room = EXTRA_PROBES_MAX - this.#probes.extraCount;
@@ -245,7 +245,7 @@ export class Prober {
     }
   }
 
-  #completeProbe(env: HearsayEnv, probe: ActiveProbe, from: Peer, seq: number): void {
+  #completeProbe(env: MembershipEnv, probe: ActiveProbe, from: Peer, seq: number): void {
     // Many extra probes at once would reset the score of a slow node.
     if (!probe.isExtra) this.#view.health.applyDelta(-1);
     probe.isAnswered = true;
@@ -265,7 +265,7 @@ export class Prober {
   }
 
   #recordResult(
-    env: HearsayEnv,
+    env: MembershipEnv,
     probe: ActiveProbe,
     path: ProbeAnswer | ProbeFailure,
     via?: string,
@@ -279,7 +279,7 @@ export class Prober {
   }
 
   /** Suspects the member if the period ended without an ack. */
-  #finishProbe(env: HearsayEnv): void {
+  #finishProbe(env: MembershipEnv): void {
     const probe = this.#probes.regular;
     if (probe === undefined || probe.isAnswered) return;
     const { config, health, roster } = this.#view;
@@ -295,7 +295,7 @@ export class Prober {
   }
 
   /** Schedules the suspicion as soon as there is enough evidence. */
-  #checkProof(env: HearsayEnv, probe: ActiveProbe): void {
+  #checkProof(env: MembershipEnv, probe: ActiveProbe): void {
     if (probe.hasProof || probe.isAnswered) return;
     const isRefused = isConclusive(this.#provenFailure(env, probe, probe.failure));
     probe.hasProof = probe.isExtra
@@ -305,14 +305,14 @@ export class Prober {
   }
 
   /** True if a helper was refused, too, or there is none. */
-  #isRefusalConfirmed(env: HearsayEnv, probe: ActiveProbe): boolean {
+  #isRefusalConfirmed(env: MembershipEnv, probe: ActiveProbe): boolean {
     const { helpers } = probe;
     const isRefused = ({ failure }: ProbeHelper): boolean =>
       isConclusive(this.#provenFailure(env, probe, failure));
     return helpers.length === 0 || helpers.some(isRefused);
   }
 
-  #suspectTarget(env: HearsayEnv, probe: ActiveProbe): void {
+  #suspectTarget(env: MembershipEnv, probe: ActiveProbe): void {
     const { health, roster, self } = this.#view;
     if (probe.hasSuspected || roster.info(probe.slot)?.peer !== probe.info.peer) return;
     probe.hasSuspected = true;
@@ -334,7 +334,7 @@ export class Prober {
   }
 
   /** True if the known fault of an unsound node, this one or the target, explains the timeout. */
-  #expectsTimeout(env: HearsayEnv, { hasNack, slot }: ActiveProbe): boolean {
+  #expectsTimeout(env: MembershipEnv, { hasNack, slot }: ActiveProbe): boolean {
     const view = this.#view;
     return view.suspicions.isHeldDown(slot, env.now) || (!hasNack && view.isUnreliable(env.now));
   }
@@ -350,7 +350,7 @@ export class Prober {
 
   /** Counts a refusal as a timeout if the port was perhaps never open, or a firewall refuses. */
   #provenFailure(
-    env: HearsayEnv,
+    env: MembershipEnv,
     probe: ActiveProbe,
     failure: ProbeFailure | undefined,
   ): ProbeFailure {

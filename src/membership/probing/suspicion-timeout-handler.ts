@@ -7,7 +7,7 @@
 import { hasConclusiveAccusers } from '../members/suspicion-timeout.ts';
 import { coverageMark, ROUNDING_MS } from '../../core/index.ts';
 import type { PingSender } from './ping-sender.ts';
-import type { HearsayEnv } from '../../cluster/protocol/env.ts';
+import type { MembershipEnv } from '../env.ts';
 import type { Suspicion } from '../members/suspicions.ts';
 import type { MembershipView } from '../members/membership-view.ts';
 
@@ -21,7 +21,7 @@ export class SuspicionTimeoutHandler {
   }
 
   /** Sends the final probe, one probe timeout before the deadline. */
-  handleFinalProbe(env: HearsayEnv, slot: number): void {
+  handleFinalProbe(env: MembershipEnv, slot: number): void {
     const { config, suspicions } = this.#view;
     const suspicion = suspicions.get(slot);
     const dueMs = (suspicion?.deadlineMs ?? -Infinity) - config.probeTimeoutMs;
@@ -31,7 +31,7 @@ export class SuspicionTimeoutHandler {
     }
   }
 
-  handleSuspicionTimeout(env: HearsayEnv, slot: number): void {
+  handleSuspicionTimeout(env: MembershipEnv, slot: number): void {
     const { suspicions } = this.#view;
     const suspicion = suspicions.get(slot);
     if (!suspicions.timeouts.isDue(env, slot, suspicion?.deadlineMs ?? -Infinity)) return;
@@ -46,7 +46,7 @@ export class SuspicionTimeoutHandler {
   }
 
   /** Returns by how much the death must be postponed, 0 if not. */
-  #necessaryDelayMs(env: HearsayEnv, slot: number, suspicion: Suspicion): number {
+  #necessaryDelayMs(env: MembershipEnv, slot: number, suspicion: Suspicion): number {
     const { broadcasts, config, counters, roster, suspicions } = this.#view;
     if (config.pauseGuard && env.now - suspicion.deadlineMs > config.probeTimeoutMs) {
       // This node was paused at the deadline, and may have missed a refutation.
@@ -83,21 +83,21 @@ export class SuspicionTimeoutHandler {
    * True if nothing was received since the final probe. This node is then probably cut off, so the
    * death is postponed, at most for as long as the suspicion has lasted.
    */
-  #isCutOff(env: HearsayEnv, suspicion: Suspicion): boolean {
+  #isCutOff(env: MembershipEnv, suspicion: Suspicion): boolean {
     if (suspicion.receivedAtFinalProbe !== this.#view.receivedCount) return false;
     suspicion.postponedUntilMs ??= env.now + (env.now - suspicion.sinceMs);
     return env.now < suspicion.postponedUntilMs;
   }
 
   /** If other members are few, only a ping shows quickly that this node is not cut off. */
-  #pingLastSender(env: HearsayEnv): void {
+  #pingLastSender(env: MembershipEnv): void {
     const { lastSender, roster } = this.#view;
     if (roster.isLivePeer(lastSender)) {
       this.#pingSender.sendPing(env, lastSender, this.#view.nextSeq());
     }
   }
 
-  #sendFinalProbe(env: HearsayEnv, suspicion: Suspicion): void {
+  #sendFinalProbe(env: MembershipEnv, suspicion: Suspicion): void {
     coverageMark('last-question');
     suspicion.receivedAtFinalProbe = this.#view.receivedCount;
     const { peer } = suspicion.update.info;

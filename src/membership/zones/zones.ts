@@ -8,7 +8,7 @@
 import { BoundedMap, coverageMark, type Random } from '../../core/index.ts';
 import { zoneOf, type MemberInfo } from '../members/member-info.ts';
 import type { MemberTable } from '../members/member-table.ts';
-import type { HearsayEnv } from '../../cluster/protocol/env.ts';
+import type { MembershipEnv } from '../env.ts';
 import type { LocalMember } from '../members/local-member.ts';
 import { Zone } from './zone.ts';
 
@@ -37,7 +37,7 @@ export class Zones {
   }
 
   /** Call it after each change of a member. */
-  handleChange(env: HearsayEnv, slot: number): void {
+  handleChange(env: MembershipEnv, slot: number): void {
     const before = this.#bySlot[slot];
     before?.delete(slot);
     const after = this.#roster.isLive(slot) ? this.#ensureZone(env, slot) : undefined;
@@ -148,7 +148,7 @@ export class Zones {
     return this.#own?.relays.indexOf(this.#selfSlot) ?? -1;
   }
 
-  #ensureZone(env: HearsayEnv, slot: number): Zone {
+  #ensureZone(env: MembershipEnv, slot: number): Zone {
     const name = zoneOf(this.#roster.info(slot)!);
     const zone = this.#byName.get(name) ?? new Zone(name, this.#roster, this.#relayCount);
     this.#byName.set(name, zone);

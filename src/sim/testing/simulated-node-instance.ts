@@ -1,8 +1,6 @@
-import type { HearsayEnv } from '../../cluster/protocol/env.ts';
+import type { HearsayEnv, HearsayEvent, HearsayMessage } from '../../cluster/protocol/features.ts';
 import type { HearsayHost } from '../../cluster/platform.ts';
 import { HearsayError, type Book, type HostEvent } from '../../core/index.ts';
-import type { HearsayEvent } from '../../membership/events.ts';
-import type { HearsayMessage } from '../../membership/messages.ts';
 import type { HearsayProtocol } from '../../cluster/protocol/protocol.ts';
 import type { SimHost } from '../sim-host.ts';
 import type { ProgramRun } from './program-run.ts';

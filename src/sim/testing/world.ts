@@ -3,8 +3,7 @@ import { UsageError, formatAddress, ipOf, parseAddress, portOf } from '../../cor
 import type { Address } from '../../core/index.ts';
 import { hearsay } from '../../cluster/protocol/index.ts';
 import type { HearsayConfig } from '../../membership/config.ts';
-import type { HearsayEvent } from '../../membership/events.ts';
-import type { HearsayMessage } from '../../membership/messages.ts';
+import type { HearsayEvent, HearsayMessage } from '../../cluster/protocol/features.ts';
 import type { HearsayProtocol } from '../../cluster/protocol/protocol.ts';
 import type { ProcessSharedData } from '../../membership/process-shared-data.ts';
 import { addressOf, Simulation } from '../simulation.ts';

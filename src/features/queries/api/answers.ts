@@ -1,8 +1,8 @@
-import type { QueryCounts, QueryEnd } from '../../../membership/events.ts';
+import type { QueryCounts, QueryEnd } from '../env.ts';
 import type { Refusal } from '../messages.ts';
 import type { Content } from '../../kit/content.ts';
 import { EventStream } from '../../kit/event-stream.ts';
-import type { WrapPromise } from '../../../cluster/platform.ts';
+import type { WrapPromise } from '../../../membership/api/node-handle.ts';
 
 /** Answer of one member to a query. */
 export type Answer<T = Content> =
@@ -19,6 +19,8 @@ export interface AnswerError {
   readonly why: Exclude<Refusal, 'no-handler'>;
   /** Error message of the handler; empty if `busy`. */
   readonly text: string;
+  /** The `code` of that error, if it has one. */
+  readonly code?: string | number;
 }
 
 /** Result of a finished query. */

@@ -1,22 +1,18 @@
 /** Sends queries and runs the handlers for received ones. */
-import { HearsayError, UsageError, type HostEvent } from '../../../core/index.ts';
+import { HearsayError, UsageError } from '../../../core/index.ts';
 import { checkQueryName } from '../sent-queries.ts';
-import { OWN_PREFIX } from '../protocol.ts';
-import type { HearsayEvent, QueryCounts, QueryEvent } from '../../../membership/events.ts';
+import type { QueryCounts, QueryEvent } from '../env.ts';
+import { PAYLOAD_BYTES_MAX } from '../messages.ts';
 import type { QueryId, Refusal } from '../messages.ts';
 import type { Tags } from '../../../membership/members/member-info.ts';
 import { Answers, type QuerySummary } from './answers.ts';
 import type { Content } from '../../kit/content.ts';
-import type { InstanceManager } from '../../../cluster/instance-manager.ts';
-import type { NodeInstance } from '../../../cluster/node-instance.ts';
-import { describeError, type TextLogger } from '../../../core/logger.ts';
-import type { AbortSignalLike, BuiltInAnswers } from '../../../cluster/platform.ts';
-import {
-  decodeErrorText,
-  decodePayload,
-  encodeErrorText,
-  encodePayload,
-} from '../../kit/payload.ts';
+import { describeError } from '../../../core/logger.ts';
+import type { AbortSignalLike } from '../../../membership/api/node-handle.ts';
+import type { FeatureHandle } from '../../kit/feature-handle.ts';
+import { decodeError, encodeError, Handlers } from '../../kit/handlers.ts';
+import { decodePayload, encodePayload, OWN_PREFIX } from '../../kit/payload.ts';
+import type { QueryFeature } from '../protocol.ts';
 
 export interface QueryOptions {
   /** Only members with all of these tags. At most 512 bytes. */
@@ -48,43 +44,62 @@ export interface ReceivedQuery<T = Content> {
  */
 export type QueryHandler<T = Content> = (query: ReceivedQuery<T>) => unknown;
 
+/** Answers by the name of the query. */
+export type BuiltInAnswers = Readonly<
+  Record<string, (query: { readonly payload: unknown }) => unknown>
+>;
+
 type ReceivedEvent = Extract<QueryEvent, { type: 'query-received' }>;
 
-export class Queries {
-  readonly #node: InstanceManager;
-  readonly #logger: TextLogger;
+export class QueriesApi {
+  readonly #handle: FeatureHandle<QueryFeature>;
   readonly #openQueries = new Map<QueryId, OpenQuery>();
-  readonly #handlers: Map<string, QueryHandler<unknown>>;
+  readonly #handlers: Handlers<QueryHandler<unknown>>;
 
-  constructor(node: InstanceManager, logger: TextLogger, builtInAnswers: BuiltInAnswers = {}) {
-    this.#handlers = new Map(Object.entries(builtInAnswers));
-    this.#node = node;
-    this.#logger = logger;
-    node.onInstance((instance) => this.#handleInstance(instance));
+  constructor(handle: FeatureHandle<QueryFeature>, builtInAnswers: BuiltInAnswers = {}) {
+    this.#handlers = new Handlers(Object.entries(builtInAnswers));
+    this.#handle = handle;
+    const { events } = handle;
+    const answersOf = (id: QueryId): Answers | undefined => this.#openQueries.get(id)?.answers;
+    events.on('query-received', (event) => void this.#answerQuery(event));
+    events.on('query-acknowledged', ({ by, id }) => answersOf(id)?.acknowledge(by));
+    events.on('query-answered', ({ by, id, value }) => {
+      answersOf(id)?.push({ from: by, value: decodePayload(value) });
+    });
+    events.on('query-refused', ({ by, id, value, why }) => {
+      if (why === 'no-handler') answersOf(id)?.acknowledge(by);
+      else answersOf(id)?.push({ from: by, error: { why, ...decodeError(value) } });
+    });
+    events.on('query-ended', ({ id, why }) => this.#endQuery(id, why));
+    events.on('instance-ended', () => {
+      for (const id of this.#openQueries.keys()) this.#endQuery(id, 'closed');
+    });
   }
 
   /** @throws HearsayError; see `Cluster.query` */
   sendQuery(name: string, payload: unknown, options: QueryOptions): Answers {
-    const instance = this.#node.runningInstance('query');
+    const { node } = this.#handle;
     const { where, names, timeoutMs = TIMEOUT_MS, limit, signal } = options;
+    node.warnOfOptions('query', options, ['where', 'names', 'timeoutMs', 'limit', 'signal']);
+    if (where !== undefined) node.warnOfOptions('query: where', where, ['tags']);
     const spec = {
       name,
-      payload: encodePayload('query', payload),
+      payload: encodePayload('query', payload, LIMIT),
       deadlineMs: timeoutMs,
       ...(where !== undefined && { where: where.tags }),
       ...(names !== undefined && { names }),
       ...(limit !== undefined && { answersMax: limit }),
     };
-    const { id, counts } = instance.command('query', ({ queries }, env) => {
+    const { id, counts } = this.#handle.command('query', (queries, env) => {
       const queryId = queries.ask(env, spec);
       return { id: queryId, counts: queries.countsOf(queryId) };
     });
+    const complete = this.#handle.later();
     const cancel = (): void => {
       signal?.removeEventListener('abort', cancel);
-      if (!this.#openQueries.has(id) || instance.phase !== 'running') return;
-      instance.command('query', ({ queries }, env) => queries.cancel(env, id));
+      if (this.#openQueries.has(id)) complete((queries, env) => queries.cancel(env, id));
     };
-    const answers = new Answers(cancel, this.#node.wrapPromise);
+    const answers = new Answers(cancel, node.wrapPromise);
     this.#openQueries.set(id, { answers, counts });
     signal?.addEventListener('abort', cancel);
     if (signal?.aborted === true) cancel();
@@ -94,55 +109,11 @@ export class Queries {
   /** @throws UsageError HANDLER_TAKEN or BAD_OPTION */
   addHandler(name: string, handler: QueryHandler<unknown>): () => void {
     checkQueryName(name);
-    if (typeof handler !== 'function') {
-      throw new UsageError('BAD_OPTION', `answer: give a function as the handler of "${name}"`);
-    }
     if (name.startsWith(OWN_PREFIX)) {
       const text = `answer: names that start with ${OWN_PREFIX} are reserved: choose another name`;
       throw new UsageError('BAD_OPTION', text);
     }
-    if (this.#handlers.has(name)) {
-      const text = `answer: "${name}" already has a handler: remove it first`;
-      throw new UsageError('HANDLER_TAKEN', text);
-    }
-    this.#handlers.set(name, handler);
-    return () => {
-      if (this.#handlers.get(name) === handler) this.#handlers.delete(name);
-    };
-  }
-
-  #handleInstance(instance: NodeInstance): void {
-    instance.listen((event) => {
-      if (isQueryEvent(event)) this.#handleEvent(instance, event);
-      if (event.type !== 'stopped' && event.type !== 'failed') return;
-      for (const id of this.#openQueries.keys()) this.#endQuery(id, 'closed');
-    });
-  }
-
-  #handleEvent(instance: NodeInstance, event: QueryEvent): void {
-    switch (event.type) {
-      case 'query-received':
-        // In a microtask, because a handler may call any method of the cluster.
-        void Promise.resolve().then(() => this.#answerQuery(instance, event));
-        return;
-      case 'query-acknowledged':
-        this.#openQueries.get(event.id)?.answers.acknowledge(event.by);
-        return;
-      case 'query-answered':
-        this.#openQueries
-          .get(event.id)
-          ?.answers.push({ from: event.by, value: decodePayload(event.value) });
-        return;
-      case 'query-refused': {
-        const { id, by: from, why, value } = event;
-        const answers = this.#openQueries.get(id)?.answers;
-        if (why === 'no-handler') answers?.acknowledge(from);
-        else answers?.push({ from, error: { why, text: decodeErrorText(value) } });
-        return;
-      }
-      case 'query-ended':
-        return this.#endQuery(event.id, event.why);
-    }
+    return this.#handlers.add('answer', name, handler);
   }
 
   #endQuery(id: QueryId, why: QuerySummary['why']): void {
@@ -151,25 +122,26 @@ export class Queries {
     open?.answers.end({ ...open.counts(), why });
   }
 
-  async #answerQuery(instance: NodeInstance, event: ReceivedEvent): Promise<void> {
-    const { id, name, from, leftMs } = event;
+  async #answerQuery({ id, name, from, leftMs, payload }: ReceivedEvent): Promise<void> {
+    const complete = this.#handle.later();
+    const refuse = (why: Refusal, error: unknown): void =>
+      complete((queries, env) => queries.refuse(env, id, why, encodeError(error)));
+    await Promise.resolve(); // A handler may call any method of the cluster.
     const handler = this.#handlers.get(name);
-    if (handler === undefined) return sendRefusal(instance, id, 'no-handler', '');
+    if (handler === undefined) return refuse('no-handler', '');
     try {
-      const value = await handler({ name, payload: decodePayload(event.payload), from, leftMs });
-      const answer = encodePayload('answer', value);
-      if (instance.phase !== 'running') return;
-      instance.command('answer', ({ queries }, env) => queries.respond(env, id, answer));
+      const value = await handler({ name, payload: decodePayload(payload), from, leftMs });
+      const answer = encodePayload('answer', value, LIMIT);
+      complete((queries, env) => queries.respond(env, id, answer));
     } catch (error) {
-      const isTooLarge = error instanceof HearsayError && error.code === 'QUERY_TOO_LARGE';
-      this.#logger.warn(`the handler of query "${name}" threw: ${describeError(error)}`);
-      sendRefusal(instance, id, isTooLarge ? 'too-large' : 'failed', error);
+      const isTooLarge = error instanceof HearsayError && error.code === LIMIT.code;
+      this.#handle.node.logger.warn(
+        `the handler of query "${name}" threw: ${describeError(error)}`,
+      );
+      if (isTooLarge) refuse('too-large', error.message);
+      else refuse('failed', error);
     }
   }
-}
-
-function isQueryEvent(event: HearsayEvent | HostEvent): event is QueryEvent {
-  return event.type.startsWith('query-');
 }
 
 interface OpenQuery {
@@ -177,10 +149,5 @@ interface OpenQuery {
   readonly counts: () => QueryCounts;
 }
 
-function sendRefusal(instance: NodeInstance, id: QueryId, why: Refusal, error: unknown): void {
-  if (instance.phase !== 'running') return;
-  const text = encodeErrorText(error);
-  instance.command('answer', ({ queries }, env) => queries.refuse(env, id, why, text));
-}
-
 const TIMEOUT_MS = 5000;
+const LIMIT = { bytesMax: PAYLOAD_BYTES_MAX, code: 'QUERY_TOO_LARGE', of: 'query' } as const;

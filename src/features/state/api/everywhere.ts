@@ -1,13 +1,14 @@
 import { compareValues, type HeldValue } from '../value.ts';
-import { checkCount, checkFunction, checkOptionNames } from '../../../core/arguments.ts';
-import { fromValue, type Content } from '../../kit/content.ts';
+import { checkCount, checkFunction, checkOptionNames, checkText } from '../../../core/arguments.ts';
+import { type Content } from '../../kit/content.ts';
 import { EventStream } from '../../kit/event-stream.ts';
-import { largeBytesOf, withLargeBytes } from '../../../cluster/events/event-translator.ts';
-import type { InstanceManager } from '../../../cluster/instance-manager.ts';
-import { CHANGES_MAX, checkText, type WatchOptions } from './key-value-view.ts';
+import { CHANGES_MAX, type WatchOptions, type StateHandle } from './key-value-view.ts';
 import type { LiveMembers } from '../../../membership/api/live-members.ts';
 import { isLive, type Member } from '../../../membership/api/member.ts';
-import type { NodeInstance } from '../../../cluster/node-instance.ts';
+import { notRunningError } from '../../../core/index.ts';
+import { MEMBER_EVENTS, type InstanceHandle } from '../../../membership/api/node-handle.ts';
+import type { StateFeature } from '../protocol.ts';
+import { fromHeld, largeBytesOf, withLargeBytes } from './changes.ts';
 
 /** Value of a key in the state of one member. */
 export interface MemberValue<T = Content> {
@@ -34,11 +35,11 @@ export interface EverywhereChange<T = Content> {
  * const isOnline = cluster.everywhere.get('users/ada').length > 0;
  */
 export class Everywhere {
-  readonly #node: InstanceManager;
+  readonly #handle: StateHandle;
   readonly #live: LiveMembers;
 
-  constructor(node: InstanceManager, live: LiveMembers) {
-    this.#node = node;
+  constructor(handle: StateHandle, live: LiveMembers) {
+    this.#handle = handle;
     this.#live = live;
   }
 
@@ -47,8 +48,8 @@ export class Everywhere {
     checkText('everywhere: key', key);
     const found: MemberValue<T>[] = [];
     for (const member of this.#live.list) {
-      const value = this.#node.data?.get(member.name, key);
-      if (value !== undefined) found.push({ member, value: fromValue(value) as T });
+      const value = this.#handle.feature?.get(member.name, key);
+      if (value !== undefined) found.push({ member, value: fromHeld(value) as T });
     }
     return found.sort((a, b) => (a.member.name < b.member.name ? -1 : 1));
   }
@@ -65,8 +66,8 @@ export class Everywhere {
   /** Iterates over the entries with keys that start with `prefix`, in no particular order. */
   *entries<T = Content>(prefix = ''): Generator<MemberValue<T> & { readonly key: string }> {
     for (const member of this.#live.list) {
-      for (const { key, value } of this.#node.data?.entries(member.name) ?? []) {
-        if (key.startsWith(prefix)) yield { member, key, value: fromValue(value) as T };
+      for (const { key, value } of this.#handle.feature?.entries(member.name) ?? []) {
+        if (key.startsWith(prefix)) yield { member, key, value: fromHeld(value) as T };
       }
     }
   }
@@ -81,24 +82,23 @@ export class Everywhere {
     const { bufferMax = CHANGES_MAX, present = false } = options;
     checkText('everywhere.watch: prefix', prefix);
     checkCount('bufferMax', bufferMax, 1);
-    const instance = this.#node.runningInstance('everywhere.watch');
-    const entries = new ReportedEntries<T>(instance, prefix);
+    const { events, isRunning, node } = this.#handle;
+    if (!isRunning) throw notRunningError('everywhere.watch');
+    const entries = new ReportedEntries<T>(node.last!, this.#handle.feature!, prefix);
     const existing = this.#live.list.flatMap(({ name }) => entries.updateMember(name));
     const push = (changes: readonly EverywhereChange<T>[]): void => {
       for (const change of changes) stream.push(change);
     };
     const stops = [
-      instance.listen((event) => {
-        if (event.type === 'state-changed') push(entries.updateKey(event.name, event.key));
-        else if (event.type === 'slept') push(entries.updateAll());
-        else if ('member' in event) push(entries.updateMember(event.member.name));
-      }),
-      instance.onEnd(() => stream.end()),
+      events.on('state-changed', ({ key, name }) => push(entries.updateKey(name, key))),
+      events.on('slept', () => push(entries.updateAll())),
+      events.on(MEMBER_EVENTS, ({ member }) => push(entries.updateMember(member.name))),
+      events.on('instance-ended', () => stream.end()),
     ];
     const stream = new EventStream<EverywhereChange<T>>({
       bufferMax: Math.max(bufferMax, present ? existing.length : 0),
       bytesOf: largeBytesOf,
-      wrapPromise: this.#node.wrapPromise,
+      wrapPromise: node.wrapPromise,
       onEnd: () => stops.forEach((stop) => stop()),
     });
     if (present) push(existing);
@@ -108,11 +108,13 @@ export class Everywhere {
 
 /** The entries that one watcher knows. Each method returns the differences to the current ones. */
 class ReportedEntries<T> {
-  readonly #instance: NodeInstance;
+  readonly #instance: InstanceHandle;
+  readonly #state: StateFeature;
   readonly #prefix: string;
   readonly #byName = new Map<string, { member: Member; values: Map<string, HeldValue> }>();
 
-  constructor(instance: NodeInstance, prefix: string) {
+  constructor(instance: InstanceHandle, state: StateFeature, prefix: string) {
+    this.#state = state;
     this.#instance = instance;
     this.#prefix = prefix;
   }
@@ -123,7 +125,7 @@ class ReportedEntries<T> {
 
   updateMember(name: string): EverywhereChange<T>[] {
     const keys = new Set(this.#byName.get(name)?.values.keys());
-    for (const { key } of this.#instance.data.entries(name)) keys.add(key);
+    for (const { key } of this.#state.entries(name)) keys.add(key);
     return [...keys].flatMap((key) => this.updateKey(name, key));
   }
 
@@ -132,7 +134,7 @@ class ReportedEntries<T> {
     const known = this.#byName.get(name);
     const current = this.#instance.member(name);
     const member = current ?? known?.member;
-    const value = current && isLive(current) ? this.#instance.data.get(name, key) : undefined;
+    const value = current && isLive(current) ? this.#state.get(name, key) : undefined;
     const values = known?.values ?? new Map<string, HeldValue>();
     const before = values.get(key);
     if (member === undefined || compareValues(value, before) === 0) return [];
@@ -144,8 +146,8 @@ class ReportedEntries<T> {
       type: 'entry-changed',
       member,
       key,
-      value: value && (fromValue(value) as T),
-      before: before && (fromValue(before) as T),
+      value: value && (fromHeld(value) as T),
+      before: before && (fromHeld(before) as T),
     };
     return [withLargeBytes(change, [value, before])];
   }

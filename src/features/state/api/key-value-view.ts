@@ -1,13 +1,13 @@
 import type { HeldValue } from '../value.ts';
-import { UsageError } from '../../../core/index.ts';
-import { checkCount } from '../../../core/arguments.ts';
-import { fromValue, type Content } from '../../kit/content.ts';
+import { checkCount, checkText } from '../../../core/arguments.ts';
+import { type Content } from '../../kit/content.ts';
 import { EventStream } from '../../kit/event-stream.ts';
-import { largeBytesOf } from '../../../cluster/events/event-translator.ts';
-import type { ClusterEvent, ClusterEventOf } from '../../../cluster/events/events.ts';
-import type { InstanceManager } from '../../../cluster/instance-manager.ts';
+import type { FeatureHandle } from '../../kit/feature-handle.ts';
+import type { StateFeature } from '../protocol.ts';
+import { fromHeld, largeBytesOf, type MapChange, type StateChange } from './changes.ts';
 
-export type KeyValueChange = ClusterEventOf<'state-changed' | 'map-changed'>;
+export type StateHandle = FeatureHandle<StateFeature>;
+export type KeyValueChange = StateChange | MapChange;
 
 /** Change `C` of a value of type `T`. */
 export type ChangeTo<C extends KeyValueChange, T> = Omit<C, 'value' | 'before'> & {
@@ -41,11 +41,11 @@ export interface KeyValueEntry {
 
 /** Read access to keys and values. Base class of {@link MemberState} and {@link SharedMap}. */
 export class KeyValueView<C extends KeyValueChange, E extends KeyValueEntry> {
-  readonly #node: InstanceManager;
+  readonly #handle: StateHandle;
   readonly #source: KeyValueSource<C, E>;
 
-  constructor(node: InstanceManager, source: KeyValueSource<C, E>) {
-    this.#node = node;
+  constructor(handle: StateHandle, source: KeyValueSource<C, E>) {
+    this.#handle = handle;
     this.#source = source;
   }
 
@@ -64,7 +64,7 @@ export class KeyValueView<C extends KeyValueChange, E extends KeyValueEntry> {
    */
   get<T = Content>(key: string): T | undefined {
     const value = this.#source.value(key);
-    return value && (fromValue(value) as T);
+    return value && (fromHeld(value) as T);
   }
 
   /** True if the key has a value. */
@@ -79,12 +79,12 @@ export class KeyValueView<C extends KeyValueChange, E extends KeyValueEntry> {
 
   /** Iterates over the values of the keys that start with `prefix`. */
   *values<T = Content>(prefix = ''): Generator<T> {
-    for (const { value } of this.#entries(prefix)) yield fromValue(value) as T;
+    for (const { value } of this.#entries(prefix)) yield fromHeld(value) as T;
   }
 
   /** Iterates over the keys that start with `prefix` and their values. */
   *entries<T = Content>(prefix = ''): Generator<[string, T]> {
-    for (const { key, value } of this.#entries(prefix)) yield [key, fromValue(value) as T];
+    for (const { key, value } of this.#entries(prefix)) yield [key, fromHeld(value) as T];
   }
 
   /** Iterates over all keys and their values, as a JavaScript `Map` does. */
@@ -100,22 +100,23 @@ export class KeyValueView<C extends KeyValueChange, E extends KeyValueEntry> {
   watch<T = Content>(prefix = '', options: WatchOptions = {}): EventStream<ChangeTo<C, T>> {
     const { label, type, toChange, includesChange } = this.#source;
     const { bufferMax = CHANGES_MAX, present = false } = options;
+    this.#handle.node.warnOfOptions(`${label}.watch`, options, ['present', 'bufferMax']);
     checkText(`${label}.watch: prefix`, prefix);
     checkCount('bufferMax', bufferMax, 1);
     const existing = present ? [...this.#entries(prefix)].map(toChange) : [];
-    const isChange = (event: ClusterEvent): event is C => event.type === type;
-    const listener = (event: ClusterEvent): void => {
+    const isChange = (event: { readonly type: string }): event is C => event.type === type;
+    const listener = (event: { readonly type: string }): void => {
       if (event.type === 'closed') stream.end();
       else if (isChange(event) && event.key.startsWith(prefix) && includesChange(event)) {
         stream.push(event);
       }
     };
     // Queued changes are older than the existing entries, or equal.
-    const onEnd = this.#node.listenToAll('watch', listener, present);
+    const onEnd = this.#handle.node.listenToAll('watch', listener, present);
     const stream = new EventStream<C>({
       bufferMax: Math.max(bufferMax, existing.length),
       bytesOf: largeBytesOf,
-      wrapPromise: this.#node.wrapPromise,
+      wrapPromise: this.#handle.node.wrapPromise,
       onEnd,
     });
     for (const change of existing) stream.push(change);
@@ -125,13 +126,6 @@ export class KeyValueView<C extends KeyValueChange, E extends KeyValueEntry> {
   *#entries(prefix: string): Generator<E> {
     for (const entry of this.#source.entries()) if (entry.key.startsWith(prefix)) yield entry;
   }
-}
-
-/** @throws UsageError KEY_UNUSABLE if a JavaScript program gives another type than string */
-export function checkText(what: string, key: unknown): void {
-  if (typeof key === 'string') return;
-  const type = key === null ? 'null' : typeof key;
-  throw new UsageError('KEY_UNUSABLE', `${what}: give a string, not ${type}`);
 }
 
 export const CHANGES_MAX = 4096;

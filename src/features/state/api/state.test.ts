@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import { SimulatedWorld } from '../../../../test/support/simulated-world.ts';
-import type { MapChange } from './shared-map.ts';
-import type { StateChange } from './state.ts';
+import type { MapChange, StateChange } from './changes.ts';
 import type { Overflow } from '../../kit/event-stream.ts';
 
 const pair = async (world: SimulatedWorld) => world.joinAll({ a: {}, b: {} });

@@ -1,13 +1,10 @@
 import type { StateEntry } from '../entry.ts';
 import type { VisibleEntry } from '../large-values/available-values.ts';
-import { fromValue, toValue, type Content } from '../../kit/content.ts';
-import type { ClusterEventOf } from '../../../cluster/events/events.ts';
-import type { InstanceManager } from '../../../cluster/instance-manager.ts';
-import { checkText, KeyValueView } from './key-value-view.ts';
+import { toValue, type Content } from '../../kit/content.ts';
+import { checkText } from '../../../core/arguments.ts';
+import { KeyValueView, type StateHandle } from './key-value-view.ts';
 import type { WriteOptions, WriteWaits } from './write-waits.ts';
-
-/** Event: a key of a member's state has changed. */
-export type StateChange = ClusterEventOf<'state-changed'>;
+import { fromHeld, type StateChange } from './changes.ts';
 
 /**
  * State of one member: keys and values that only this member writes and all members read.
@@ -19,17 +16,17 @@ export class MemberState extends KeyValueView<StateChange, VisibleEntry<StateEnt
   /** Name of the member. */
   readonly name: string;
 
-  constructor(node: InstanceManager, name: string) {
-    super(node, {
+  constructor(handle: StateHandle, name: string) {
+    super(handle, {
       label: 'state',
       type: 'state-changed',
-      value: (key) => node.data?.get(name, key),
-      entries: () => node.data?.entries(name) ?? [],
+      value: (key) => handle.feature?.get(name, key),
+      entries: () => handle.feature?.entries(name) ?? [],
       toChange: ({ key, value, version }) => ({
         type: 'state-changed',
         name,
         key,
-        value: fromValue(value),
+        value: fromHeld(value),
         before: undefined,
         version,
       }),
@@ -41,13 +38,13 @@ export class MemberState extends KeyValueView<StateChange, VisibleEntry<StateEnt
 
 /** State of this node. All members can read it. */
 export class OwnState extends MemberState {
-  readonly #node: InstanceManager;
+  readonly #handle: StateHandle;
   readonly #waits: WriteWaits;
 
-  constructor(node: InstanceManager, name: string, waits: WriteWaits) {
-    super(node, name);
+  constructor(handle: StateHandle, waits: WriteWaits) {
+    super(handle, handle.node.name);
     this.#waits = waits;
-    this.#node = node;
+    this.#handle = handle;
   }
 
   /**
@@ -55,7 +52,7 @@ export class OwnState extends MemberState {
    * object joins again, and across restarts if there is a data directory.
    *
    * @param key text of 1 to 256 bytes
-   * @param content JSON or a Uint8Array, at most 16 MB (`tuning.valueBytesMax`)
+   * @param content JSON or a Uint8Array, at most 16 MiB (`tuning.valueBytesMax`)
    * @throws HearsayError NOT_RUNNING, KEY_UNUSABLE, VALUE_UNUSABLE, VALUE_TOO_LARGE, DATA_FULL
    */
   set(key: string, content: Content | object): void;
@@ -65,13 +62,11 @@ export class OwnState extends MemberState {
   set(key: string, content: Content | object, options: WriteOptions): Promise<void>;
   set(key: string, content: Content | object, options?: WriteOptions): void | Promise<void> {
     if (options !== undefined) {
-      return this.#node.wrapPromise(
-        this.#waits.write('state.set', key, options, () => this.set(key, content)),
-      );
+      return this.#waits.write('state.set', key, options, () => this.set(key, content));
     }
     checkText('state.set: key', key);
     const value = toValue(`state.set ${key}`, content);
-    return this.#node.command('state.set', (protocol, env) => protocol.data.set(env, key, value));
+    return this.#handle.command('state.set', (state, env) => state.set(env, key, value));
   }
 
   /**
@@ -85,11 +80,9 @@ export class OwnState extends MemberState {
   delete(key: string, options?: WriteOptions): boolean | Promise<boolean> {
     // `keys.forEach` passes an index.
     if (typeof options === 'object') {
-      return this.#node.wrapPromise(
-        this.#waits.write('state.delete', key, options, () => this.delete(key)),
-      );
+      return this.#waits.write('state.delete', key, options, () => this.delete(key));
     }
     checkText('state.delete: key', key);
-    return this.#node.command('state.delete', (protocol, env) => protocol.data.delete(env, key));
+    return this.#handle.command('state.delete', (state, env) => state.delete(env, key));
   }
 }

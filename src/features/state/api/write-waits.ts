@@ -1,14 +1,13 @@
 /** Waits until a write to the state or the map is on other members, or on disk. */
-import { HearsayError } from '../../../core/index.ts';
+import { HearsayError, notRunningError } from '../../../core/index.ts';
+import { withCaller } from '../../../membership/api/node-handle.ts';
 import {
   badArgument,
   checkCount,
   checkOptionNames,
   checkTimeout,
 } from '../../../core/arguments.ts';
-import type { InstanceManager } from '../../../cluster/instance-manager.ts';
-import { notRunningError } from '../../../cluster/node-instance.ts';
-import type { Platform } from '../../../cluster/platform.ts';
+import type { StateHandle } from './key-value-view.ts';
 
 export interface WriteOptions {
   /** Waits until this many other members have the value, or a newer one, in memory. Default: 0. */
@@ -28,26 +27,30 @@ interface WaitingWrite {
 }
 
 export class WriteWaits {
-  readonly #node: InstanceManager;
-  readonly #platform: Platform;
+  readonly #handle: StateHandle;
   readonly #waiting = new Map<number, WaitingWrite>();
 
-  constructor(node: InstanceManager, platform: Platform) {
-    this.#node = node;
-    this.#platform = platform;
-    node.onInstance((instance) => {
-      instance.listen((event) => {
-        if (event.type !== 'write-confirmed') return;
-        this.#waiting.get(event.id)?.handleReplicas(event.replicas);
-      });
-      instance.onEnd(() => {
-        for (const { handleEnd } of this.#waiting.values()) handleEnd();
-      });
+  constructor(handle: StateHandle) {
+    this.#handle = handle;
+    handle.events.on('write-confirmed', ({ id, replicas }) => {
+      this.#waiting.get(id)?.handleReplicas(replicas);
+    });
+    handle.events.on('instance-ended', () => {
+      for (const { handleEnd } of this.#waiting.values()) handleEnd();
     });
   }
 
   /** Checks the options, calls `write` at once, and waits. */
-  async write<R>(
+  write<R>(
+    what: WriteMethod,
+    key: string,
+    options: WriteOptions,
+    write: () => R | Promise<R>,
+  ): Promise<R> {
+    return this.#handle.node.wrapPromise(withCaller(this.#write(what, key, options, write)));
+  }
+
+  async #write<R>(
     what: WriteMethod,
     key: string,
     options: WriteOptions,
@@ -59,10 +62,11 @@ export class WriteWaits {
     const cleanUps: (() => void)[] = [];
     const replicated = new Promise<void>((resolve, reject) => {
       if (replicas === 0) return resolve();
-      const instance = this.#node.runningInstance(what);
-      const { replicaWaits } = instance.data;
+      const { replicaWaits } = this.#handle.feature!;
       const type = what.startsWith('map') ? 'map' : 'state';
-      const id = instance.command(what, (_, env) => replicaWaits.start(env, type, key, replicas));
+      const id = this.#handle.command(what, (_, env) =>
+        replicaWaits.start(env, type, key, replicas),
+      );
       if (id === undefined) return resolve();
       this.#waiting.set(id, {
         handleReplicas: (count) => {
@@ -85,10 +89,10 @@ export class WriteWaits {
         const text = `${missing} confirmed within ${timeoutMs} ms: the write still spreads`;
         reject(new HearsayError('WRITE_TIMEOUT', `${what} ${key}: ${text}`));
       };
-      cleanUps.push(this.#platform.after(timeoutMs, expire));
+      cleanUps.push(this.#handle.node.platform.after(timeoutMs, expire));
     });
     try {
-      const saved = durable ? this.#platform.syncDisk?.() : undefined;
+      const saved = durable ? this.#handle.node.platform.syncDisk?.() : undefined;
       await Promise.race([Promise.all([replicated, saved]), timeout]);
       return result;
     } finally {
@@ -105,7 +109,7 @@ export class WriteWaits {
     checkCount(`${what}: replicas`, replicas, 0);
     checkTimeout(what, timeoutMs);
     if (typeof durable !== 'boolean') throw badArgument(`${what}: durable`, 'give true or false');
-    if (durable && this.#platform.syncDisk === undefined) {
+    if (durable && this.#handle.node.platform.syncDisk === undefined) {
       throw badArgument(`${what}: durable`, 'this node saves nothing: give joinCluster a dataDir');
     }
     return { replicas, durable, timeoutMs };

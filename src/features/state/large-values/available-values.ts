@@ -7,7 +7,7 @@
 import { bytesOf, isInline, type HeldValue, type Value } from '../value.ts';
 import type { Content, ContentReference, Peer } from '../../../core/index.ts';
 import type { Entry, StateEntry } from '../entry.ts';
-import type { HearsayEnv } from '../../../cluster/protocol/env.ts';
+import type { StateEnv } from '../env.ts';
 import type { ProcessSharedData } from '../../../membership/process-shared-data.ts';
 import { decodeTags, isReserved, TAGS_KEY } from '../../../membership/wire/tags.ts';
 import type { MembershipView } from '../../../membership/members/membership-view.ts';
@@ -58,21 +58,21 @@ export class AvailableValues {
   }
 
   /** Shows an entry restored from a log, without an event. */
-  restoreEntry(env: HearsayEnv, row: EntryRow): void {
+  restoreEntry(env: StateEnv, row: EntryRow): void {
     if (!this.#showNewest(env, row, undefined, [])) return;
     const { entry } = row;
     if (entry.type === 'state') this.#updateTags(env, entry, this.#withContent(entry.value));
   }
 
   /** Shows the new entry of a row that had `before`, as soon as its value is in memory. */
-  replaceEntry(env: HearsayEnv, row: EntryRow, before: Entry | undefined, from: Peer): void {
+  replaceEntry(env: StateEnv, row: EntryRow, before: Entry | undefined, from: Peer): void {
     const visibleValue = this.#withContent(row.visible?.value);
     if (!this.#showNewest(env, row, before, this.#holdersOf(row.entry, from))) return;
     this.#emitChange(env, row.entry, visibleValue);
   }
 
   /** Returns the value that was visible. */
-  removeEntry(env: HearsayEnv, row: EntryRow): HeldValue | undefined {
+  removeEntry(env: StateEnv, row: EntryRow): HeldValue | undefined {
     const value = this.#withContent(row.visible?.value);
     if (this.#pending.delete(row)) this.#removeReference(env, row.entry);
     this.#removeReference(env, row.visible);
@@ -92,7 +92,7 @@ export class AvailableValues {
 
   /** Returns true if the newest entry of the row is visible now. */
   #showNewest(
-    env: HearsayEnv,
+    env: StateEnv,
     row: EntryRow,
     before: Entry | undefined,
     holders: readonly Peer[],
@@ -109,7 +109,7 @@ export class AvailableValues {
     return isStored;
   }
 
-  #handleValueArrived(env: HearsayEnv, content: Content): void {
+  #handleValueArrived(env: StateEnv, content: Content): void {
     for (const row of this.#pending.waitingFor(content.reference)) {
       const before = this.#withContent(row.visible?.value);
       this.#pending.delete(row);
@@ -120,7 +120,7 @@ export class AvailableValues {
     }
   }
 
-  #handleValueRefused(env: HearsayEnv, reference: ContentReference): void {
+  #handleValueRefused(env: StateEnv, reference: ContentReference): void {
     const [row] = this.#pending.waitingFor(reference);
     if (row === undefined) return;
     const { entry } = row;
@@ -128,7 +128,7 @@ export class AvailableValues {
     env.emit({ type: 'value-refused', name, key: entry.key, length: reference.length });
   }
 
-  #emitChange(env: HearsayEnv, entry: Entry, before: HeldValue | undefined): void {
+  #emitChange(env: StateEnv, entry: Entry, before: HeldValue | undefined): void {
     const { key } = entry;
     const value = this.#withContent(entry.value);
     if (value === undefined && before === undefined) return;
@@ -142,7 +142,7 @@ export class AvailableValues {
     env.emit({ type: 'state-changed', name, key, value, before, version: entry.version });
   }
 
-  #updateTags(env: HearsayEnv, { key, owner }: StateEntry, value: HeldValue | undefined): void {
+  #updateTags(env: StateEnv, { key, owner }: StateEntry, value: HeldValue | undefined): void {
     if (key !== TAGS_KEY) return;
     const tags = value && decodeTags(bytesOf(value));
     this.#view.setLargeTags(env, owner, this.#owners.nameOf(owner) ?? '', tags);
@@ -155,7 +155,7 @@ export class AvailableValues {
     return author === undefined ? [from] : [author.peer, from];
   }
 
-  #removeReference(env: HearsayEnv, entry: Entry | undefined): void {
+  #removeReference(env: StateEnv, entry: Entry | undefined): void {
     const reference = referenceOf(entry);
     if (reference !== undefined) this.largeValues.removeReference(env, reference);
   }

@@ -15,9 +15,8 @@ import type {
   Peer,
   ResourceUsage,
 } from '../../../core/index.ts';
-import type { HearsayEnv } from '../../../cluster/protocol/env.ts';
+import { type StateEnv, Timer } from '../env.ts';
 import type { MembershipView } from '../../../membership/members/membership-view.ts';
-import { Timer } from '../../../membership/timers.ts';
 import type { ChunkMessage, ChunkRequest } from './messages.ts';
 import { preparedPages } from '../../../membership/wire/pages.ts';
 import { FETCHES_MAX, NO_CHUNKS, ValueFetcher } from './value-fetcher.ts';
@@ -46,7 +45,7 @@ export class LargeValues {
    * Stores a whole value, before an entry refers to it. Returns false if there is no room. Own
    * state has room of its own, so that other members cannot fill it.
    */
-  put(env: HearsayEnv, content: Content, isOwnState: boolean): boolean {
+  put(env: StateEnv, content: Content, isOwnState: boolean): boolean {
     const { reference } = content;
     if (this.#store.has(reference)) return true;
     const extraBytes = isOwnState ? this.#ownBytesMax : 0;
@@ -62,26 +61,26 @@ export class LargeValues {
   }
 
   /** Adds a reference from an entry. Fetches the value if it is missing; `holders` may have it. */
-  addReference(env: HearsayEnv, reference: ContentReference, holders: readonly Peer[]): void {
+  addReference(env: StateEnv, reference: ContentReference, holders: readonly Peer[]): void {
     this.#store.addReference(reference);
     if (this.#store.has(reference)) return;
     this.fetcher.add(env, reference, holders);
     this.#setTimer(env);
   }
 
-  removeReference(env: HearsayEnv, reference: ContentReference): void {
+  removeReference(env: StateEnv, reference: ContentReference): void {
     this.#store.removeReference(reference, env.now);
     if (!this.#store.isReferenced(reference)) this.fetcher.remove(env, reference);
   }
 
   /** Deletes unreferenced values and uses the room for missing ones. */
-  deleteExpired(env: HearsayEnv): void {
+  deleteExpired(env: StateEnv): void {
     this.#store.deleteExpired(env.now);
     this.fetcher.startFetches(env);
     this.#setTimer(env);
   }
 
-  handleChunkMessage(env: HearsayEnv, from: Peer, message: ChunkMessage): void {
+  handleChunkMessage(env: StateEnv, from: Peer, message: ChunkMessage): void {
     if (!this.#view.isOtherMember(from)) {
       this.#strangers++;
       return;
@@ -102,7 +101,7 @@ export class LargeValues {
   }
 
   /** Repeats requests and chunks, as long as chunks are in transfer. */
-  handleChunkRetry(env: HearsayEnv, number: number): void {
+  handleChunkRetry(env: StateEnv, number: number): void {
     if (number !== this.#timerNumber) return;
     this.#timerMs = Infinity;
     this.#chunkService.expire(env.now);
@@ -117,7 +116,7 @@ export class LargeValues {
   }
 
   /** Asks a member for the list of chunk hashes of values that only this node may have. */
-  requestHolders(env: HearsayEnv, to: Peer): void {
+  requestHolders(env: StateEnv, to: Peer): void {
     let count = 0;
     for (const of of this.#store.unshared()) {
       if (count++ >= HOLDER_REQUESTS_MAX) return;
@@ -158,7 +157,7 @@ export class LargeValues {
     return Math.floor(this.#store.bytesMax * OWN_SHARE);
   }
 
-  #handleChunkRequest(env: HearsayEnv, from: Peer, { indices, of }: ChunkRequest): void {
+  #handleChunkRequest(env: StateEnv, from: Peer, { indices, of }: ChunkRequest): void {
     const available = indices.filter((index) => this.#chunkOrList(of, index) !== undefined);
     const isBusy = !this.#chunkService.handleRequest(from, of, available);
     if (isBusy || available.length < indices.length) {
@@ -169,7 +168,7 @@ export class LargeValues {
   }
 
   /** Sends requested chunks until enough are in flight. */
-  #sendChunks(env: HearsayEnv): void {
+  #sendChunks(env: StateEnv): void {
     const { streamSender } = this.#view;
     for (let i = 0; i < CHUNKS_SENT_AT_ONCE_MAX; i++) {
       const next = this.#chunkService.next(env.now);
@@ -196,7 +195,7 @@ export class LargeValues {
     return this.fetcher.fetchOf(reference)?.have.bits ?? NO_CHUNKS;
   }
 
-  #setTimer(env: HearsayEnv): void {
+  #setTimer(env: StateEnv): void {
     if (this.fetcher.size + this.#chunkService.size === 0) return;
     const { retryMs } = this.fetcher;
     if (this.#timerMs <= env.now + retryMs) return;

@@ -6,11 +6,11 @@
  */
 import type { Value } from '../value.ts';
 import { coverageMark } from '../../../core/index.ts';
-import type { HearsayEnv } from '../../../cluster/protocol/env.ts';
+import type { StateEnv } from '../env.ts';
 import { referenceOf } from './available-values.ts';
 import type { StateReplica } from '../state-replica.ts';
 
-export function replaceLostValues(env: HearsayEnv, replica: StateReplica): void {
+export function replaceLostValues(env: StateEnv, replica: StateReplica): void {
   const { fetcher } = replica.visible.largeValues;
   const isOwnLost = env.now - replica.restoredMs >= OWN_LOST_MS;
   for (const { entry, visible } of replica.visible.pendingRows()) {

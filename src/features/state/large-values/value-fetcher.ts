@@ -10,16 +10,16 @@ import type { ChunkSet } from './chunk-set.ts';
 import { coverageMark } from '../../../core/index.ts';
 import type { Content, ContentReference, Crypto, Peer } from '../../../core/index.ts';
 import type { ContentStore } from './content-store.ts';
-import type { HearsayEnv } from '../../../cluster/protocol/env.ts';
+import type { StateEnv } from '../env.ts';
 import type { MembershipView } from '../../../membership/members/membership-view.ts';
 import type { Chunk, ChunkUnavailable } from './messages.ts';
 import { MissingValues } from './missing-values.ts';
 
 export interface LargeValueListener {
   /** A missing value is in memory now. */
-  handleValueArrived(env: HearsayEnv, content: Content): void;
+  handleValueArrived(env: StateEnv, content: Content): void;
   /** There is no room for a value. Called once for each value. */
-  handleValueRefused(env: HearsayEnv, reference: ContentReference): void;
+  handleValueRefused(env: StateEnv, reference: ContentReference): void;
 }
 
 export class ValueFetcher {
@@ -84,14 +84,14 @@ export class ValueFetcher {
   }
 
   /** True if a value has been missing for minutes, and no member has any part of it. */
-  isLost(env: HearsayEnv, reference: ContentReference): boolean {
+  isLost(env: StateEnv, reference: ContentReference): boolean {
     const missing = this.#missing.get(reference);
     if (missing === undefined || env.now - missing.sinceMs < LOST_MS) return false;
     return missing.lackedBy.size >= Math.min(this.#view.roster.live - 1, LACKED_BY_MIN);
   }
 
   /** Adds a missing value; `holders` may have it. */
-  add(env: HearsayEnv, reference: ContentReference, holders: readonly Peer[]): void {
+  add(env: StateEnv, reference: ContentReference, holders: readonly Peer[]): void {
     const missing = this.#missing.get(reference) ?? this.#missing.add(reference, env.now);
     for (const peer of holders) {
       if (missing.holders.size < HOLDERS_MAX) missing.holders.add(peer);
@@ -101,13 +101,13 @@ export class ValueFetcher {
   }
 
   /** Call if a value is no longer missing or needed. Returns false if it was not missing. */
-  remove(env: HearsayEnv, reference: ContentReference): boolean {
+  remove(env: StateEnv, reference: ContentReference): boolean {
     this.#cancelFetch(env, contentKey(reference));
     return this.#missing.delete(reference);
   }
 
   /** Cancels fetches until there are `bytes` for a value that is written on this node. */
-  makeRoom(env: HearsayEnv, { reference }: Content, bytes: number): void {
+  makeRoom(env: StateEnv, { reference }: Content, bytes: number): void {
     this.#cancelFetch(env, contentKey(reference));
     if (!this.#store.fits(bytes)) return;
     for (const key of this.#fetches.keys()) {
@@ -117,7 +117,7 @@ export class ValueFetcher {
   }
 
   /** Repeats requests and looks for further partners. */
-  retry(env: HearsayEnv): void {
+  retry(env: StateEnv): void {
     this.#idleTicks++;
     for (const [key, fetch] of this.#fetches) {
       if (this.#missing.size > this.#fetches.size && fetch.isStalled(env.now)) {
@@ -132,7 +132,7 @@ export class ValueFetcher {
   }
 
   /** Starts fetches of missing values for which there is room, and continues the others. */
-  startFetches(env: HearsayEnv): void {
+  startFetches(env: StateEnv): void {
     const { queue } = this.#missing;
     for (let next = 0; next < queue.length && this.#fetches.size < FETCHES_MAX;) {
       const missing = queue[next]!;
@@ -158,7 +158,7 @@ export class ValueFetcher {
   }
 
   /** Notes which chunks a member has. */
-  handleChunkSet(env: HearsayEnv, from: Peer, of: ContentReference, chunks: ChunkSet): void {
+  handleChunkSet(env: StateEnv, from: Peer, of: ContentReference, chunks: ChunkSet): void {
     const fetch = this.fetchOf(of);
     if (fetch === undefined) return;
     fetch.handleChunkSet(from, chunks, env.now);
@@ -166,7 +166,7 @@ export class ValueFetcher {
   }
 
   /** Returns true if the value is complete. */
-  handleChunk(env: HearsayEnv, from: Peer, message: Chunk, chunks: ChunkSet): boolean {
+  handleChunk(env: StateEnv, from: Peer, message: Chunk, chunks: ChunkSet): boolean {
     const { bytes, index, of } = message;
     const fetch = this.fetchOf(of);
     const result = fetch?.handleChunk(from, index, bytes, env.now) ?? 'unasked';
@@ -181,12 +181,7 @@ export class ValueFetcher {
     return false;
   }
 
-  handleUnavailable(
-    env: HearsayEnv,
-    from: Peer,
-    message: ChunkUnavailable,
-    chunks: ChunkSet,
-  ): void {
+  handleUnavailable(env: StateEnv, from: Peer, message: ChunkUnavailable, chunks: ChunkSet): void {
     const { isBusy, of } = message;
     const fetch = this.fetchOf(of);
     if (fetch === undefined) return;
@@ -213,7 +208,7 @@ export class ValueFetcher {
     for (const { holders } of this.#missing.all()) holders.clear();
   }
 
-  #finishFetch(env: HearsayEnv, fetch: ContentFetch): boolean {
+  #finishFetch(env: StateEnv, fetch: ContentFetch): boolean {
     const { content, reference } = fetch;
     this.#fetches.delete(contentKey(reference));
     if (!this.#store.put(content, env.now)) {
@@ -228,7 +223,7 @@ export class ValueFetcher {
     return true;
   }
 
-  #cancelFetch(env: HearsayEnv, key: string): void {
+  #cancelFetch(env: StateEnv, key: string): void {
     const fetch = this.#fetches.get(key);
     if (fetch === undefined) return;
     this.#fetches.delete(key);
@@ -240,13 +235,13 @@ export class ValueFetcher {
     }
   }
 
-  #addRandomSource(env: HearsayEnv, fetch: ContentFetch): void {
+  #addRandomSource(env: StateEnv, fetch: ContentFetch): void {
     const peer = this.#view.pickPeer(env.random);
     if (peer !== undefined) fetch.addPartner(peer);
   }
 
   /** Requests more chunks if few are outstanding. Always sends a status to `chunkSender`. */
-  #requestMore(env: HearsayEnv, fetch: ContentFetch, chunkSender?: Peer): void {
+  #requestMore(env: StateEnv, fetch: ContentFetch, chunkSender?: Peer): void {
     let outstanding = 0;
     for (const other of this.#fetches.values()) outstanding += other.outstanding;
     const outstandingMax = fetch.outstanding + Math.max(0, OUTSTANDING_MAX - outstanding);
@@ -255,7 +250,7 @@ export class ValueFetcher {
     for (const peer of changed) this.#requestChunks(env, peer, fetch);
   }
 
-  #requestChunks(env: HearsayEnv, to: Peer, fetch: ContentFetch): void {
+  #requestChunks(env: StateEnv, to: Peer, fetch: ContentFetch): void {
     fetch.noteStatusSent(to, env.now);
     const { have, reference } = fetch;
     const indices = fetch.requestedFrom(to);

@@ -5,7 +5,7 @@
 import type { MapEntry } from '../entry.ts';
 import { RateLimit, ReportLimit, type Peer } from '../../../core/index.ts';
 import { AGE_MS_MAX } from '../../../membership/members/member-info.ts';
-import type { HearsayEnv } from '../../../cluster/protocol/env.ts';
+import type { StateEnv } from '../env.ts';
 import type { ProcessSharedData } from '../../../membership/process-shared-data.ts';
 import type { MembershipView } from '../../../membership/members/membership-view.ts';
 import type { OwnerNames } from '../owner-names.ts';
@@ -24,7 +24,7 @@ export class ClockSkewReports {
   }
 
   /** Handles a rejected entry. Replies to its author and to the sender, which both have it. */
-  handleFutureStamp(env: HearsayEnv, { key, stamp }: MapEntry, from: Peer): void {
+  handleFutureStamp(env: StateEnv, { key, stamp }: MapEntry, from: Peer): void {
     const ahead = Math.ceil(stamp.wallMs - this.#view.clusterClock.timeToSendMs(env));
     const aheadMs = Math.min(AGE_MS_MAX, ahead);
     if (this.#replies.allow(env.now)) {
@@ -37,13 +37,7 @@ export class ClockSkewReports {
   }
 
   /** @param isOwn true if another node has rejected an entry of this node */
-  emitStampRefused(
-    env: HearsayEnv,
-    key: string,
-    aheadMs: number,
-    from: Peer,
-    isOwn: boolean,
-  ): void {
+  emitStampRefused(env: StateEnv, key: string, aheadMs: number, from: Peer, isOwn: boolean): void {
     const count = this.#events.add(env.now);
     if (count === 0) return;
     const address = this.#shared.book.addressOf(from);

@@ -6,6 +6,7 @@
  * moves the time on by a millisecond.
  */
 import type { NodeId } from '../../../core/index.ts';
+import { SKEW_MS_MAX } from '../../../membership/clock/cluster-clock.ts';
 
 /** Time and writer of an entry in the shared map. */
 export interface Stamp {
@@ -62,4 +63,4 @@ export class HybridClock {
  * Stamps further ahead of the local clock are rejected. Otherwise an entry with a stamp years ahead
  * could not be overwritten.
  */
-export const STAMP_AHEAD_MS_MAX = 5 * 60_000;
+export const STAMP_AHEAD_MS_MAX = SKEW_MS_MAX;

@@ -8,7 +8,7 @@
 import { HybridClock, STAMP_AHEAD_MS_MAX } from './hybrid-clock.ts';
 import type { Stamp } from './hybrid-clock.ts';
 import type { MapEntry } from '../entry.ts';
-import type { HearsayEnv } from '../../../cluster/protocol/env.ts';
+import type { StateEnv } from '../env.ts';
 import type { MembershipView } from '../../../membership/members/membership-view.ts';
 import type { EntryRow } from '../entry-table.ts';
 
@@ -21,7 +21,7 @@ export class MapClock {
   }
 
   /** Creates the stamp of a new write. */
-  next(env: HearsayEnv): Stamp {
+  next(env: StateEnv): Stamp {
     const { clusterClock, self } = this.#view;
     // Other members reject times in the future. A time that is too early does no lasting harm.
     const isAhead = !clusterClock.isConfirmed(env) && env.wallMs > clusterClock.receivedTimeMs(env);
@@ -34,7 +34,7 @@ export class MapClock {
   }
 
   /** Returns the entries with a stamp in the future, with a corrected one. */
-  correctStamps(env: HearsayEnv, rows: Iterable<EntryRow<MapEntry>>): MapEntry[] {
+  correctStamps(env: StateEnv, rows: Iterable<EntryRow<MapEntry>>): MapEntry[] {
     const { clusterClock } = this.#view;
     const latestMs = clusterClock.clusterTimeMs(env) + STAMP_AHEAD_MS_MAX;
     if (this.#clock.wallMs <= latestMs || !clusterClock.isConfirmed(env)) return [];
@@ -55,7 +55,7 @@ export class MapClock {
    * An entry of this instance gets the time at which it was written. That of others is unknown:
    * their entries get a very early time, in the same order, so that each other write wins.
    */
-  #correctedStamp(env: HearsayEnv, { entry: { stamp }, writtenMs }: EntryRow<MapEntry>): Stamp {
+  #correctedStamp(env: StateEnv, { entry: { stamp }, writtenMs }: EntryRow<MapEntry>): Stamp {
     const isOwn = stamp.by === this.#view.self.info.nodeId;
     const wallMs = isOwn ? env.wallMs - (env.now - writtenMs) : stamp.wallMs / EARLY_DIVISOR;
     return { ...stamp, wallMs: Math.max(0, Math.floor(wallMs)) };

@@ -8,7 +8,7 @@
  */
 import { coverageMark } from '../../../core/index.ts';
 import type { MapStatus } from '../messages.ts';
-import type { HearsayEnv } from '../../../cluster/protocol/env.ts';
+import type { StateEnv } from '../env.ts';
 import { encodeMapStatus } from '../saved-entries.ts';
 import type { EntryRow } from '../entry-table.ts';
 
@@ -53,7 +53,7 @@ export class MapCompleteness {
   }
 
   /** Saves a changed status, because stale entries must stay stale after a restart. */
-  saveStatus(env: HearsayEnv): void {
+  saveStatus(env: StateEnv): void {
     const { status } = this;
     if (status === this.#savedStatus || status === 'fresh') return;
     this.#savedStatus = status;

@@ -7,8 +7,7 @@
  */
 import type { Value } from '../value.ts';
 import { coverageMark, UsageError } from '../../../core/index.ts';
-import type { HearsayEnv } from '../../../cluster/protocol/env.ts';
-import { Timer } from '../../../membership/timers.ts';
+import { type StateEnv, Timer } from '../env.ts';
 import type { MembershipView } from '../../../membership/members/membership-view.ts';
 import type { AntiEntropy } from '../sync/anti-entropy.ts';
 import type { StateReplica } from '../state-replica.ts';
@@ -39,7 +38,7 @@ export class PendingMapWrites {
    *
    * @throws UsageError DATA_FULL
    */
-  writeOrQueue(env: HearsayEnv, key: string, value: Value | undefined): boolean {
+  writeOrQueue(env: StateEnv, key: string, value: Value | undefined): boolean {
     this.#markReadyIfAlone(env);
     if (this.#isReady) {
       this.#replica.writeMap(env, key, value);
@@ -54,13 +53,13 @@ export class PendingMapWrites {
     return false;
   }
 
-  handleJoined(env: HearsayEnv): void {
+  handleJoined(env: StateEnv): void {
     this.#markReadyIfAlone(env);
     if (!this.#isReady && this.#pending.size > 0) this.#antiEntropy.syncWithRandomMember(env);
   }
 
   /** Applies the delayed writes, after a sync. */
-  markReady(env: HearsayEnv): void {
+  markReady(env: StateEnv): void {
     if (this.#isReady) return;
     this.#isReady = true;
     this.#attempt = 0;
@@ -80,7 +79,7 @@ export class PendingMapWrites {
     this.#isReady = false;
   }
 
-  handleMapReadyTimeout(env: HearsayEnv, attempt: number): void {
+  handleMapReadyTimeout(env: StateEnv, attempt: number): void {
     if (attempt !== this.#attempt || this.#isReady) return;
     if (attempt < ATTEMPTS_MAX) return this.#requestSync(env);
     if (this.#view.selfSlot < 0) return this.#dropAll(env);
@@ -88,21 +87,21 @@ export class PendingMapWrites {
     this.markReady(env);
   }
 
-  #requestSync(env: HearsayEnv): void {
+  #requestSync(env: StateEnv): void {
     if (this.#view.selfSlot >= 0) this.#antiEntropy.syncWithRandomMember(env);
     this.#attempt++;
     env.after(ATTEMPT_MS, Timer.MapReadyTimeout, this.#attempt);
   }
 
   /** This node has not joined in time, and perhaps never will. */
-  #dropAll(env: HearsayEnv): void {
+  #dropAll(env: StateEnv): void {
     this.#attempt = 0;
     const dropped = [...this.#pending.keys()];
     this.#pending.clear();
     env.emit({ type: 'map-unavailable', dropped });
   }
 
-  #markReadyIfAlone(env: HearsayEnv): void {
+  #markReadyIfAlone(env: StateEnv): void {
     if (this.#view.selfSlot >= 0 && this.#view.roster.live <= 1) this.markReady(env);
   }
 }

@@ -1,9 +1,8 @@
 /** Sends written entries directly to other members, until enough of them have confirmed. */
 import { compareEntries, type Entry } from '../entry.ts';
 import type { Peer } from '../../../core/index.ts';
-import type { HearsayEnv } from '../../../cluster/protocol/env.ts';
+import { type StateEnv, Timer } from '../env.ts';
 import type { MembershipView } from '../../../membership/members/membership-view.ts';
-import { Timer } from '../../../membership/timers.ts';
 import type { ReplicaAck, ReplicaRequest } from './messages.ts';
 import type { StateReplica } from '../state-replica.ts';
 
@@ -30,7 +29,7 @@ export class ReplicaWaits {
    * Waits for the current entry of a key of own state or of the map. Returns the id in the events
    * `write-confirmed`, or undefined if there is no entry.
    */
-  start(env: HearsayEnv, type: Entry['type'], key: string, wanted: number): number | undefined {
+  start(env: StateEnv, type: Entry['type'], key: string, wanted: number): number | undefined {
     const wait = { type, key, wanted, confirmed: new Set<string>() };
     if (this.#entryOf(wait) === undefined) return undefined;
     this.#waits.set(++this.#lastId, wait);
@@ -42,7 +41,7 @@ export class ReplicaWaits {
     this.#waits.delete(id);
   }
 
-  sendRequests(env: HearsayEnv, id: number): void {
+  sendRequests(env: StateEnv, id: number): void {
     const wait = this.#waits.get(id);
     const entry = wait && this.#entryOf(wait);
     if (wait === undefined || entry === undefined) return;
@@ -55,7 +54,7 @@ export class ReplicaWaits {
   }
 
   /** Call after the entry was applied. A large value is confirmed in a later round. */
-  handleRequest(env: HearsayEnv, from: Peer, { id, entry }: ReplicaRequest): void {
+  handleRequest(env: StateEnv, from: Peer, { id, entry }: ReplicaRequest): void {
     const { table, visible } = this.#replica;
     const row = table.rowOf(entry);
     const isComplete = visible.entryOf(row) !== undefined;
@@ -63,7 +62,7 @@ export class ReplicaWaits {
     if (held && compareEntries(held, entry) >= 0) env.send(from, { type: 'replica-ack', id });
   }
 
-  handleAck(env: HearsayEnv, from: Peer, { id }: ReplicaAck): void {
+  handleAck(env: StateEnv, from: Peer, { id }: ReplicaAck): void {
     const { roster } = this.#view;
     const wait = this.#waits.get(id);
     const name = roster.info(roster.slotOfPeer(from))?.name;

@@ -13,8 +13,7 @@ import type {
   StateRequest,
   StateSymbols,
 } from '../messages.ts';
-import type { HearsayEnv } from '../../../cluster/protocol/env.ts';
-import { Timer } from '../../../membership/timers.ts';
+import { type StateEnv, Timer } from '../env.ts';
 import type { MembershipView } from '../../../membership/members/membership-view.ts';
 import { PACKETS_MAX, SyncResponder, RESPONDER_SESSIONS_MAX } from './sync-responder.ts';
 import { SyncInitiator, INITIATOR_SESSIONS_MAX, type SyncOutcome } from './sync-initiator.ts';
@@ -69,33 +68,33 @@ export class AntiEntropy {
   }
 
   /** Starts the timer, if it is not running and there are entries. */
-  scheduleSync(env: HearsayEnv): void {
+  scheduleSync(env: StateEnv): void {
     if (this.#timerNumber === 0) this.#setTimer(env);
   }
 
   /** Shortens the interval to its minimum, because there are probably differences. */
-  syncNow(env: HearsayEnv): void {
+  syncNow(env: StateEnv): void {
     if (this.#syncInterval.syncNow()) this.#setTimer(env);
   }
 
   /** Shortens the interval after a write, because gossip may not reach all members. */
-  syncSoon(env: HearsayEnv): void {
+  syncSoon(env: StateEnv): void {
     if (this.#syncInterval.syncSoon()) this.#setTimer(env);
   }
 
-  handleSyncTimer(env: HearsayEnv, timerNumber: number): void {
+  handleSyncTimer(env: StateEnv, timerNumber: number): void {
     if (timerNumber !== this.#timerNumber) return;
     this.#timerNumber = 0;
     this.syncWithRandomMember(env);
     this.#setTimer(env);
   }
 
-  syncWithRandomMember(env: HearsayEnv): void {
+  syncWithRandomMember(env: StateEnv): void {
     const peer = this.#view.pickPeer(env.random);
     if (peer !== undefined) this.syncWith(env, peer, false);
   }
 
-  syncWith(env: HearsayEnv, to: Peer, byStream: boolean): void {
+  syncWith(env: StateEnv, to: Peer, byStream: boolean): void {
     if (this.#isTransferring(env, to)) return;
     this.#replica.expireTombstones(env); // Otherwise tombstones expired on one side would differ.
     this.#initiator.sendChecksum(env, to, byStream);
@@ -107,7 +106,7 @@ export class AntiEntropy {
   }
 
   /** Returns the outcome, if the message completes a sync that this node started. */
-  handleMessage(env: HearsayEnv, from: Peer, message: StateSyncMessage): SyncOutcome | undefined {
+  handleMessage(env: StateEnv, from: Peer, message: StateSyncMessage): SyncOutcome | undefined {
     switch (message.type) {
       case 'data-compare':
         this.#handleChecksum(env, from, message);
@@ -125,7 +124,7 @@ export class AntiEntropy {
   }
 
   /** Returns the outcome, if that completes a sync that this node started. */
-  handlePreparationTimer(env: HearsayEnv): SyncOutcome | undefined {
+  handlePreparationTimer(env: StateEnv): SyncOutcome | undefined {
     return this.#finishSync(env, this.#preparation.handleTimer(env));
   }
 
@@ -139,13 +138,13 @@ export class AntiEntropy {
    * True while many entries are on their way to this node, or from it to the peer. A sync would
    * find the same differences and send these entries again.
    */
-  #isTransferring(env: HearsayEnv, peer: Peer): boolean {
+  #isTransferring(env: StateEnv, peer: Peer): boolean {
     const isReceiving = env.now - this.#lastPageMs < PAGE_MS_MAX;
     if (isReceiving && this.#pagesReceived > PACKETS_MAX) return true;
     return this.#view.streamSender.isSending(peer, 'data-page');
   }
 
-  #handleChecksum(env: HearsayEnv, from: Peer, message: StateChecksum): void {
+  #handleChecksum(env: StateEnv, from: Peer, message: StateChecksum): void {
     if (this.#isTransferring(env, from)) return;
     this.#replica.expireTombstones(env);
     // The node with a stale map must be the initiator, because only the initiator drops entries.
@@ -155,7 +154,7 @@ export class AntiEntropy {
     } else if (this.#responder.replyLimit.allow(env.now)) this.syncWith(env, from, false);
   }
 
-  #handleEntries(env: HearsayEnv, from: Peer, page: StateEntries): SyncOutcome | undefined {
+  #handleEntries(env: StateEnv, from: Peer, page: StateEntries): SyncOutcome | undefined {
     this.#pagesReceived = page.last ? 0 : this.#pagesReceived + 1;
     this.#lastPageMs = env.now;
     const mayBroadcast = page.last && page.entries.length <= BROADCAST_MAX;
@@ -168,7 +167,7 @@ export class AntiEntropy {
   }
 
   /** Replies to the last page of all entries of a member with the entries that it lacks. */
-  #replyToAllEntries(env: HearsayEnv, from: Peer, page: StateEntries): void {
+  #replyToAllEntries(env: StateEnv, from: Peer, page: StateEntries): void {
     const { table } = this.#replica;
     const receivedRows = this.#receivedRows.get(from) ?? new Set<EntryRow>();
     for (const entry of page.entries) {
@@ -186,7 +185,7 @@ export class AntiEntropy {
     this.#responder.sendEntries(env, from, missingRows);
   }
 
-  #finishSync(env: HearsayEnv, outcome: SyncOutcome | undefined): SyncOutcome | undefined {
+  #finishSync(env: StateEnv, outcome: SyncOutcome | undefined): SyncOutcome | undefined {
     if (outcome === undefined) return undefined;
     if (outcome.theirStatus === 'whole') this.#replica.completeness.markComplete();
     this.#replica.completeness.saveStatus(env);
@@ -195,7 +194,7 @@ export class AntiEntropy {
     return outcome;
   }
 
-  #setTimer(env: HearsayEnv): void {
+  #setTimer(env: StateEnv): void {
     this.#timerNumber = 0;
     const { roster, selfSlot } = this.#view;
     if (selfSlot < 0 || this.#replica.table.digests.size === 0) return;

@@ -6,9 +6,8 @@
  * comes, that member also lists this node. Then it waits for large values that are in transfer.
  */
 import type { Peer } from '../../../core/index.ts';
-import type { HearsayEnv } from '../../../cluster/protocol/env.ts';
+import { type StateEnv, Timer } from '../env.ts';
 import type { MembershipView } from '../../../membership/members/membership-view.ts';
-import { Timer } from '../../../membership/timers.ts';
 import type { ChunkMessage } from '../large-values/messages.ts';
 import type { StateMessage } from '../messages.ts';
 import type { AntiEntropy } from './anti-entropy.ts';
@@ -31,13 +30,13 @@ export class InitialSync {
   }
 
   /** Emits `synced` when it is complete. `server`: the member that accepted this node. */
-  start(env: HearsayEnv, server: Peer | undefined): void {
+  start(env: StateEnv, server: Peer | undefined): void {
     this.#step = 'entries';
     this.#server = server;
     this.handleTimer(env);
   }
 
-  handleMessage(env: HearsayEnv, from: Peer, message: StateMessage | ChunkMessage): void {
+  handleMessage(env: StateEnv, from: Peer, message: StateMessage | ChunkMessage): void {
     if (this.#step !== 'entries' || from !== this.#server) return;
     // It compares, too, so its entries are coming. Two syncs would bring each entry twice.
     if (message.type === 'data-compare') this.#antiEntropy.cancelSync(from);
@@ -45,7 +44,7 @@ export class InitialSync {
   }
 
   /** A sync is complete that this node started. */
-  handleOutcome(env: HearsayEnv): void {
+  handleOutcome(env: StateEnv): void {
     if (this.#step !== 'entries') return;
     this.#step = 'values';
     this.#missingValues = this.#fetcher.missingKeys;
@@ -53,7 +52,7 @@ export class InitialSync {
   }
 
   /** Compares again, because packets may be lost, or checks if large values have arrived. */
-  handleTimer(env: HearsayEnv): void {
+  handleTimer(env: StateEnv): void {
     if (this.#step === 'values') this.#checkValues(env);
     if (this.#step !== 'entries') return;
     const { roster } = this.#view;
@@ -65,14 +64,14 @@ export class InitialSync {
     env.after(RETRY_MS * (1 << Math.min(this.#rounds++, 3)), Timer.InitialSync);
   }
 
-  #checkValues(env: HearsayEnv): void {
+  #checkValues(env: StateEnv): void {
     const keys = this.#missingValues;
     while (keys.length > 0 && !this.#fetcher.isMissing(keys.at(-1)!)) keys.pop();
     if (keys.length > 0 && this.#fetcher.isReceiving) env.after(CHECK_MS, Timer.InitialSync);
     else this.#finish(env);
   }
 
-  #finish(env: HearsayEnv): void {
+  #finish(env: StateEnv): void {
     this.#step = 'idle';
     env.emit({ type: 'synced' });
   }

@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import { RecordingEnv, type Peer } from '../../../core/index.ts';
-import type { HearsayEvent } from '../../../membership/events.ts';
-import type { HearsayMessage } from '../../../membership/messages.ts';
+import type { HearsayEvent, HearsayMessage } from '../../../cluster/protocol/features.ts';
 import { SymbolPreparation } from './symbol-preparation.ts';
 
 const OUTCOME = { added: 1, theirStatus: 'whole' } as const;

@@ -1,8 +1,7 @@
 /** Prepares the symbols of large sets in several handlers, so that pings do not wait for a sync. */
 import type { SymbolEncoder } from '../reconcile/symbol-encoder.ts';
 import type { Peer } from '../../../core/index.ts';
-import type { HearsayEnv } from '../../../cluster/protocol/env.ts';
-import { Timer } from '../../../membership/timers.ts';
+import { type StateEnv, Timer } from '../env.ts';
 
 /** A `SymbolEncoder` or `SymbolDecoder`. */
 type Preparable = Pick<SymbolEncoder, 'prepare'>;
@@ -12,15 +11,15 @@ export class SymbolPreparation<R> {
   readonly #waiting: {
     readonly peer: Peer;
     readonly symbols: Preparable;
-    readonly onReady: (env: HearsayEnv) => R | undefined;
+    readonly onReady: (env: StateEnv) => R | undefined;
   }[] = [];
 
   /** Returns the result of `onReady`, or undefined if that is called later. */
   run(
-    env: HearsayEnv,
+    env: StateEnv,
     peer: Peer,
     symbols: Preparable,
-    onReady: (env: HearsayEnv) => R | undefined,
+    onReady: (env: StateEnv) => R | undefined,
   ): R | undefined {
     if (symbols.prepare(ENTRIES_PER_HANDLER)) return onReady(env);
     if (this.#waiting.length >= WAITING_MAX || !env.keep(peer)) return undefined;
@@ -30,7 +29,7 @@ export class SymbolPreparation<R> {
   }
 
   /** Goes on with the first set. */
-  handleTimer(env: HearsayEnv): R | undefined {
+  handleTimer(env: StateEnv): R | undefined {
     const [first] = this.#waiting;
     if (first === undefined) return undefined;
     const isReady = first.symbols.prepare(ENTRIES_PER_HANDLER);

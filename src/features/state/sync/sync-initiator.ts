@@ -14,7 +14,7 @@ import type {
   StateSymbols,
   MapStatus,
 } from '../messages.ts';
-import type { HearsayEnv } from '../../../cluster/protocol/env.ts';
+import type { StateEnv } from '../env.ts';
 import type { MembershipView } from '../../../membership/members/membership-view.ts';
 import { removeOldSessions, type SyncResponder } from './sync-responder.ts';
 import type { StateReplica } from '../state-replica.ts';
@@ -50,7 +50,7 @@ export class SyncInitiator {
   }
 
   /** @param byStream for a joining node, so that the checksum arrives after the member list */
-  sendChecksum(env: HearsayEnv, to: Peer, byStream: boolean): void {
+  sendChecksum(env: StateEnv, to: Peer, byStream: boolean): void {
     removeOldSessions(this.sessions, env.now, INITIATOR_SESSIONS_MAX);
     this.sessions.delete(to);
     this.sessions.set(to, { activeMs: env.now, decoder: undefined, changes: 0, added: 0 });
@@ -67,7 +67,7 @@ export class SyncInitiator {
     return this.sessions.delete(from) ? { added: 0, theirStatus: mapStatus } : undefined;
   }
 
-  handleSymbols(env: HearsayEnv, from: Peer, message: StateSymbols): SyncOutcome | undefined {
+  handleSymbols(env: StateEnv, from: Peer, message: StateSymbols): SyncOutcome | undefined {
     const session = this.sessions.get(from);
     if (session === undefined) return undefined;
     const { bytes, changes, digests } = this.#replica.table;
@@ -78,7 +78,7 @@ export class SyncInitiator {
     const { decoder } = session;
     const isSameSync = decoder.saltKey.every((word, i) => word === message.salt[i]);
     if (!isSameSync || decoder.state !== 'more') return undefined;
-    const useSymbols = (later: HearsayEnv): SyncOutcome | undefined =>
+    const useSymbols = (later: StateEnv): SyncOutcome | undefined =>
       this.sessions.get(from) === session
         ? this.#useSymbols(later, from, session, decoder, message)
         : undefined;
@@ -87,7 +87,7 @@ export class SyncInitiator {
   }
 
   #useSymbols(
-    env: HearsayEnv,
+    env: StateEnv,
     from: Peer,
     session: InitiatorSession,
     decoder: SymbolDecoder,
@@ -111,7 +111,7 @@ export class SyncInitiator {
 
   /** @param added number of entries on this page that were new to this node */
   handleEntries(
-    env: HearsayEnv,
+    env: StateEnv,
     from: Peer,
     { last, mapStatus: theirStatus }: StateEntries,
     added: number,
@@ -129,7 +129,7 @@ export class SyncInitiator {
   }
 
   #exchangeDifference(
-    env: HearsayEnv,
+    env: StateEnv,
     to: Peer,
     { changes, decoder }: InitiatorSession,
     theirStatus: MapStatus,
@@ -155,7 +155,7 @@ export class SyncInitiator {
     return undefined;
   }
 
-  #sendAllEntries(env: HearsayEnv, to: Peer, theirStatus: MapStatus): void {
+  #sendAllEntries(env: StateEnv, to: Peer, theirStatus: MapStatus): void {
     coverageMark('data-all');
     const { completeness, table } = this.#replica;
     if (theirStatus === 'whole') {

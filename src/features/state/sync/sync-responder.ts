@@ -11,7 +11,7 @@ import { SYMBOLS_FIRST } from '../reconcile/symbol-plan.ts';
 import { ListPages } from '../../../membership/wire/pages.ts';
 import { entryBytes, STATE_MESSAGE_BYTES, stateCodec } from '../codec.ts';
 import type { StateRequest, StateChecksum, StateEntries, StateSymbols } from '../messages.ts';
-import type { HearsayEnv } from '../../../cluster/protocol/env.ts';
+import type { StateEnv } from '../env.ts';
 import type { MembershipView } from '../../../membership/members/membership-view.ts';
 import type { StateReplica } from '../state-replica.ts';
 import type { SymbolPreparation } from './symbol-preparation.ts';
@@ -35,7 +35,7 @@ export class SyncResponder {
     this.#preparation = preparation;
   }
 
-  handleChecksum(env: HearsayEnv, from: Peer, { checksum }: StateChecksum): void {
+  handleChecksum(env: StateEnv, from: Peer, { checksum }: StateChecksum): void {
     const { mapStatus, table } = this.#replica;
     if (isSameChecksum(checksum, table.digests.checksum)) {
       table.markShared();
@@ -56,7 +56,7 @@ export class SyncResponder {
     });
   }
 
-  handleRequest(env: HearsayEnv, from: Peer, { ids, symbolsEnd }: StateRequest): void {
+  handleRequest(env: StateEnv, from: Peer, { ids, symbolsEnd }: StateRequest): void {
     const encoder = this.sessions.get(from)?.encoder;
     if (encoder === undefined) return;
     if (symbolsEnd > encoder.made) {
@@ -77,7 +77,7 @@ export class SyncResponder {
    * Sends entries: a few by packet, the smallest first, and otherwise by stream. Without entries,
    * it sends an empty page, because the last page ends the sync. `wantsReply`: see `StateEntries`.
    */
-  sendEntries(env: HearsayEnv, to: Peer, rows: readonly EntryRow[], wantsReply = false): void {
+  sendEntries(env: StateEnv, to: Peer, rows: readonly EntryRow[], wantsReply = false): void {
     const { table } = this.#replica;
     let bytes = 0;
     for (const row of rows) bytes += row.bytes;
@@ -97,7 +97,7 @@ export class SyncResponder {
     else while (!pages.isDone) env.send(to, pages.next(env.now));
   }
 
-  #sendSymbols(env: HearsayEnv, to: Peer, encoder: SymbolEncoder, end: number): void {
+  #sendSymbols(env: StateEnv, to: Peer, encoder: SymbolEncoder, end: number): void {
     const message: StateSymbols = {
       type: 'data-symbols',
       mapStatus: this.#replica.mapStatus,

@@ -1,10 +1,8 @@
 import { expect, test } from 'vitest';
 import { SimulatedWorld } from '../../../../test/support/simulated-world.ts';
-import type { HostEvent } from '../../../core/index.ts';
-import type { InstanceManager } from '../../../cluster/instance-manager.ts';
-import { SILENT } from '../../../core/logger.ts';
-import type { TopicNotice } from './topic-notice.ts';
+import { EventRouter, type NodeEvent } from '../../../membership/api/node-handle.ts';
 import { TopicListeners } from './topic-listeners.ts';
+import type { TopicNotice } from './topic-notice.ts';
 
 interface Deploy {
   readonly sha: string;
@@ -181,14 +179,10 @@ test('a trace shows the path of an event to each member', async () => {
 });
 
 test('drained() rejects when the node stops, whatever the reason', async () => {
-  let emit = (_: HostEvent): void => {};
-  const instance = { phase: 'running', listen: (listener: typeof emit) => (emit = listener) };
-  const node = {
-    onInstance: (listener: (instance: object) => void) => listener(instance),
-    command: () => false, // There is no room.
-  };
-  const waiting = new TopicListeners(node as unknown as InstanceManager, SILENT).drained();
-  emit({ type: 'stopped', reason: 'evicted' });
+  const events = new EventRouter<NodeEvent>();
+  const handle = { events, command: () => false }; // There is no room.
+  const waiting = new TopicListeners(handle as never).drained();
+  events.dispatch({ type: 'instance-ended' });
   await expect(waiting).rejects.toMatchObject({ code: 'NOT_RUNNING' });
 });
 

@@ -1,46 +1,41 @@
 /** Listeners of all topics. They stay when the node leaves and joins again. */
-import type { HostEvent } from '../../../core/index.ts';
 import { EMPTY_KEY } from '../published-event.ts';
-import type { HearsayEvent, TopicEvent } from '../../../membership/events.ts';
-import { fromValue, toValue } from '../../kit/content.ts';
-import type { InstanceManager } from '../../../cluster/instance-manager.ts';
-import { notRunningError, type NodeInstance } from '../../../cluster/node-instance.ts';
-import { describeError, type TextLogger } from '../../../core/logger.ts';
-import type { PublishResult, PublishOptions, TopicListener, TopicNotice } from './topic-notice.ts';
+import type { TopicEvent } from '../env.ts';
+import { fromValue } from '../../kit/content.ts';
+import { describeError } from '../../../core/logger.ts';
+import type { TopicListener, TopicNotice } from './topic-notice.ts';
+import { notRunningError } from '../../../core/index.ts';
+import type { FeatureHandle } from '../../kit/feature-handle.ts';
+import type { TopicFeature } from '../protocol.ts';
 
 export class TopicListeners {
-  readonly #node: InstanceManager;
-  readonly #logger: TextLogger;
+  readonly #handle: FeatureHandle<TopicFeature>;
   readonly #byTopic = new Map<string, Set<TopicSubscription>>();
   /** Called when the send queue has room, or with an error when the node stops. */
   #drainWaiters: ((error?: Error) => void)[] = [];
   #queue: { readonly to: readonly TopicSubscription[]; readonly notice: TopicNotice<unknown> }[] =
     [];
-  #instance: NodeInstance | undefined;
+  #hasOpened = false;
 
-  constructor(node: InstanceManager, logger: TextLogger) {
-    this.#node = node;
-    this.#logger = logger;
-    node.onInstance((instance) => this.#handleInstance(instance));
-  }
-
-  /** @throws HearsayError like `Topic.publish` */
-  publish(topic: string, value: unknown, { key, trace }: PublishOptions): PublishResult {
-    const { bytes: body, kind: format } = toValue('publish', value);
-    return this.#node.command('publish', ({ self, topics }, env) => ({
-      origin: self.name,
-      seq: topics.publish(env, {
-        topic,
-        body,
-        format,
-        ...(key !== undefined && { key }),
-        ...(trace !== undefined && { trace }),
-      }),
-    }));
+  constructor(handle: FeatureHandle<TopicFeature>) {
+    this.#handle = handle;
+    const { events } = handle;
+    events.on('instance-opened', () => {
+      this.#hasOpened = true;
+      if (this.#byTopic.size > 0) this.#startTopics();
+    });
+    events.on(['event-published', 'events-missed'], (event) => {
+      const to = this.#subscriptionsFor(event);
+      if (to.length > 0) this.#queueNotice(to, noticeOf(event));
+    });
+    events.on('events-drained', () => this.#resolveDrained());
+    events.on('instance-ended', () => this.#resolveDrained(notRunningError('drained')));
+    // After the queued events. Readers outlast a join that fails.
+    events.on(['stopped', 'failed'], () => void Promise.resolve().then(() => this.#endReaders()));
   }
 
   async drained(): Promise<void> {
-    const hasRoom = this.#node.command('drained', ({ topics }, env) => topics.awaitRoom(env));
+    const hasRoom = this.#handle.command('drained', (topics, env) => topics.awaitRoom(env));
     if (hasRoom) return;
     await new Promise<void>((resolve, reject) => {
       this.#drainWaiters.push((error) => (error === undefined ? resolve() : reject(error)));
@@ -49,7 +44,7 @@ export class TopicListeners {
 
   /** True if the node has left or stopped, and does not join again. */
   get hasEnded(): boolean {
-    return this.#instance !== undefined && this.#node.phase === 'stopped';
+    return this.#hasOpened && this.#handle.node.phase === 'stopped';
   }
 
   /**
@@ -66,11 +61,8 @@ export class TopicListeners {
     const subscription: TopicSubscription = { listener, ...(onEnd && { onEnd }) };
     const all = this.#byTopic.get(topic) ?? new Set();
     this.#byTopic.set(topic, all.add(subscription));
-    const instance = this.#instance;
-    if (instance?.phase === 'running') {
-      this.#startTopics(instance);
-      if (replay) this.#replayTo(instance, topic, subscription);
-    }
+    this.#startTopics();
+    if (replay && this.#handle.isRunning) this.#replayTo(topic, subscription);
     if (replay) subscription.wantsReplay = true;
     return () => {
       subscription.isEnded = true;
@@ -79,32 +71,13 @@ export class TopicListeners {
     };
   }
 
-  #handleInstance(instance: NodeInstance): void {
-    this.#instance = instance;
-    instance.listen((event) => this.#handleEvent(event));
-    if (this.#byTopic.size > 0) this.#startTopics(instance);
+  #startTopics(): void {
+    if (this.#handle.isRunning) this.#handle.command('topic', (topics, env) => topics.start(env));
   }
 
-  #startTopics(instance: NodeInstance): void {
-    if (instance.phase === 'running')
-      instance.command('topic', ({ topics }, env) => topics.start(env));
-  }
-
-  #replayTo(instance: NodeInstance, topic: string, subscription: TopicSubscription): void {
-    const kept = instance.command('topic', ({ topics }) => [...topics.storedEvents(topic)]);
+  #replayTo(topic: string, subscription: TopicSubscription): void {
+    const kept = this.#handle.command('topic', (topics) => [...topics.storedEvents(topic)]);
     for (const event of kept) this.#queueNotice([subscription], noticeOf(event));
-  }
-
-  #handleEvent(event: HearsayEvent | HostEvent): void {
-    if (event.type === 'event-published' || event.type === 'events-missed') {
-      const to = this.#subscriptionsFor(event);
-      if (to.length > 0) this.#queueNotice(to, noticeOf(event));
-    } else if (event.type === 'events-drained') {
-      this.#resolveDrained();
-    } else if (event.type === 'stopped' || event.type === 'failed') {
-      this.#resolveDrained(notRunningError('drained'));
-      void Promise.resolve().then(() => this.#endReaders()); // After the queued events.
-    }
   }
 
   #endReaders(): void {
@@ -144,7 +117,7 @@ export class TopicListeners {
 
   #callListener({ listener }: TopicSubscription, notice: TopicNotice<unknown>): void {
     const report = (error: unknown): void => {
-      this.#logger.error(`a topic listener threw: ${describeError(error)}`);
+      this.#handle.node.logger.error(`a topic listener threw: ${describeError(error)}`);
     };
     try {
       const result = listener(notice);

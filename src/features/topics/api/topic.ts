@@ -1,7 +1,11 @@
 import { EventStream } from '../../kit/event-stream.ts';
-import type { WrapPromise } from '../../../cluster/platform.ts';
 import type { PublishResult, PublishOptions, TopicListener, TopicNotice } from './topic-notice.ts';
 import type { TopicListeners } from './topic-listeners.ts';
+import { withCaller } from '../../../membership/api/node-handle.ts';
+import { toValue } from '../../kit/content.ts';
+import type { FeatureHandle } from '../../kit/feature-handle.ts';
+import type { TopicFeature } from '../protocol.ts';
+import { checkTopic } from '../published-event.ts';
 
 export interface ListenOptions {
   /** Start with stored earlier events, marked as `replayed`. Default: false. */
@@ -18,14 +22,15 @@ export interface ListenOptions {
  */
 export class Topic<T> implements AsyncIterable<TopicNotice<T> | { readonly type: 'overflow' }> {
   readonly name: string;
-  readonly #topics: TopicListeners;
-  readonly #wrapPromise: WrapPromise;
+  readonly #listeners: TopicListeners;
+  readonly #handle: FeatureHandle<TopicFeature>;
   readonly #stopFunctions = new Set<() => void>();
 
-  constructor(name: string, topics: TopicListeners, wrapPromise: WrapPromise) {
+  constructor(name: string, handle: FeatureHandle<TopicFeature>, listeners: TopicListeners) {
+    checkTopic(name);
     this.name = name;
-    this.#topics = topics;
-    this.#wrapPromise = wrapPromise;
+    this.#listeners = listeners;
+    this.#handle = handle;
   }
 
   /**
@@ -37,20 +42,24 @@ export class Topic<T> implements AsyncIterable<TopicNotice<T> | { readonly type:
    */
   publish(value: T, options: PublishOptions = {}): Promise<void & PublishResult> {
     // `void` keeps programs valid that return this promise as `Promise<void>`.
-    return this.#wrapPromise(this.#publish(value, options)) as Promise<void & PublishResult>;
+    return this.#handle.node.wrapPromise(this.#publish(value, options)) as Promise<
+      void & PublishResult
+    >;
   }
 
   /** Resolves when the send queue has room. Rejects with NOT_RUNNING if the node stops. */
   drained(): Promise<void> {
-    return this.#wrapPromise(this.#topics.drained());
+    return this.#handle.node.wrapPromise(withCaller(this.#listeners.drained()));
   }
 
   /**
    * Calls `listener` with each event and gap. Returns a function that removes the listener. The
    * listener stays if the node leaves and joins again.
    */
-  on(listener: TopicListener<T>, { replay = false }: ListenOptions = {}): () => void {
-    const stop = this.#topics.listen(this.name, listener as TopicListener<unknown>, replay);
+  on(listener: TopicListener<T>, options: ListenOptions = {}): () => void {
+    const { replay = false } = options;
+    this.#handle.node.warnOfOptions('topic.on', options, ['replay']);
+    const stop = this.#listeners.listen(this.name, listener as TopicListener<unknown>, replay);
     const end = (): void => {
       this.#stopFunctions.delete(end);
       stop();
@@ -67,23 +76,24 @@ export class Topic<T> implements AsyncIterable<TopicNotice<T> | { readonly type:
     options: ListenOptions & { readonly bufferMax?: number } = {},
   ): EventStream<TopicNotice<T>> {
     const { bufferMax = EVENTS_MAX, replay = false } = options;
+    this.#handle.node.warnOfOptions('topic.events', options, ['replay', 'bufferMax']);
     const end = (): void => {
       onEnd();
       stream.end();
     };
     const listener: TopicListener<unknown> = (notice) => stream.push(notice as TopicNotice<T>);
-    const stop = this.#topics.listen(this.name, listener, replay, end);
+    const stop = this.#listeners.listen(this.name, listener, replay, end);
     const onEnd = (): void => {
       this.#stopFunctions.delete(end);
       stop();
     };
     const stream = new EventStream<TopicNotice<T>>({
       bufferMax,
-      wrapPromise: this.#wrapPromise,
+      wrapPromise: this.#handle.node.wrapPromise,
       onEnd,
     });
     this.#stopFunctions.add(end);
-    if (this.#topics.hasEnded) end();
+    if (this.#listeners.hasEnded) end();
     return stream;
   }
 
@@ -98,9 +108,16 @@ export class Topic<T> implements AsyncIterable<TopicNotice<T> | { readonly type:
   }
 
   async #publish(value: T, options: PublishOptions): Promise<PublishResult> {
-    return this.#topics.publish(this.name, value, options);
+    const { key, trace } = options;
+    const { node } = this.#handle;
+    node.warnOfOptions('publish', options, PUBLISH_OPTIONS);
+    const { bytes: body, kind: format } = toValue('publish', value);
+    const event = { topic: this.name, body, format, key, trace };
+    const seq = this.#handle.command('publish', (topics, env) => topics.publish(env, event));
+    return { origin: node.name, seq };
   }
 }
 
+const PUBLISH_OPTIONS = ['key', 'trace'];
 /** Number of events of one publisher that the cluster stores. */
 const EVENTS_MAX = 4096;

@@ -3,9 +3,7 @@ import type { NodeId } from '../../../core/index.ts';
 import { decodeTraceReport, encodeTraceQuestion, TRACE_QUERY } from '../trace/trace-report.ts';
 import type { TraceReport } from '../trace/trace-report.ts';
 import type { Traced } from '../trace/traced-events.ts';
-import type { Answers } from '../../queries/api/answers.ts';
 import type { Member } from '../../../membership/api/member.ts';
-import type { QueryOptions } from '../../queries/api/queries.ts';
 
 /** Member on the path of an event, and the members that got the event from it. */
 export interface TraceNode {
@@ -30,14 +28,11 @@ export interface Trace extends Traced {
 export async function collectTrace(
   traced: Traced,
   members: readonly Member[],
-  sendQuery: (name: string, payload: Uint8Array, options: QueryOptions) => Answers,
-  timeoutMs: number,
+  query: (name: string, payload: Uint8Array) => AsyncIterable<{ from: string; value?: unknown }>,
 ): Promise<Trace> {
   const reports = new Map<string, TraceReport>();
-  const answers = sendQuery(TRACE_QUERY, encodeTraceQuestion(traced), { timeoutMs });
-  for await (const answer of answers) {
-    const { from } = answer;
-    const value = 'value' in answer ? answer.value : undefined;
+  const answers = query(TRACE_QUERY, encodeTraceQuestion(traced));
+  for await (const { from, value } of answers) {
     const report = value instanceof Uint8Array ? decodeTraceReport(value) : undefined;
     if (report !== undefined) reports.set(from, report);
   }

@@ -4,7 +4,7 @@
  */
 import { ACK_DELAY_MS } from './send-window.ts';
 import { coverageMark, ROUNDING_MS } from '../../../core/index.ts';
-import type { HearsayEnv } from '../../../cluster/protocol/env.ts';
+import type { TopicEnv } from '../env.ts';
 import type { TopicFlow } from '../messages.ts';
 import { updateIsSlow } from '../backpressure.ts';
 import type { LinkSender } from './link-sender.ts';
@@ -26,7 +26,7 @@ export class LinkMonitor implements OverlayListener {
   }
 
   /** Handles the header of a packet. Returns false if the packet is a duplicate. */
-  handlePacket(env: HearsayEnv, link: OverlayLink, { ack, number, pressure }: TopicFlow): boolean {
+  handlePacket(env: TopicEnv, link: OverlayLink, { ack, number, pressure }: TopicFlow): boolean {
     link.lastReceivedMs = env.now;
     link.pressure = pressure;
     if (ack !== undefined) this.#handleAck(env, link, ack);
@@ -41,7 +41,7 @@ export class LinkMonitor implements OverlayListener {
     return isNew;
   }
 
-  handleSendTimer(env: HearsayEnv, link: OverlayLink): void {
+  handleSendTimer(env: TopicEnv, link: OverlayLink): void {
     const { sendWindow } = link;
     // Ignores a timer that an earlier one has replaced.
     if (env.now >= link.timerMs - ROUNDING_MS) link.timerMs = Infinity;
@@ -53,7 +53,7 @@ export class LinkMonitor implements OverlayListener {
   }
 
   /** Called once a second. Hosts deliver received packets before timers, so silence is real. */
-  checkLink(env: HearsayEnv, link: OverlayLink): void {
+  checkLink(env: TopicEnv, link: OverlayLink): void {
     const silentMs = link.sendWindow.silentMs(env.now);
     link.isStalled = silentMs > STALLED_MS;
     updateIsSlow(link, env.now);
@@ -66,7 +66,7 @@ export class LinkMonitor implements OverlayListener {
   }
 
   /** Sends own events that no link has carried yet, and the sequence numbers of all others. */
-  handleLinkOpened(env: HearsayEnv, link: OverlayLink): void {
+  handleLinkOpened(env: TopicEnv, link: OverlayLink): void {
     const { own } = this.#origins;
     link.ownAckedSeq = own?.last ?? 0; // Events that it still lacks wait in its queue.
     for (const origin of this.#origins.all()) {
@@ -84,7 +84,7 @@ export class LinkMonitor implements OverlayListener {
   }
 
   /** Repairs the trees in which this link led to the publisher. */
-  handleLinkClosed(env: HearsayEnv, link: OverlayLink): void {
+  handleLinkClosed(env: TopicEnv, link: OverlayLink): void {
     for (const origin of this.#origins.all()) {
       origin.claims.delete(link.peer);
       const wasParent = origin.tree.reset(link.index);
@@ -97,7 +97,7 @@ export class LinkMonitor implements OverlayListener {
     }
   }
 
-  #handleAck(env: HearsayEnv, link: OverlayLink, ack: NonNullable<TopicFlow['ack']>): void {
+  #handleAck(env: TopicEnv, link: OverlayLink, ack: NonNullable<TopicFlow['ack']>): void {
     const { arrived, lost } = link.sendWindow.handleAck(env.now, ack);
     if (arrived.length > 0) this.#noteAcked(link, arrived);
     if (lost.length > 0) this.#sender.requeueLost(link, lost);

@@ -6,8 +6,7 @@
  * is in flight. Otherwise it waits a few milliseconds for more events.
  */
 import { coverageMark, NOBODY, ROUNDING_MS, type Peer } from '../../../core/index.ts';
-import type { HearsayEnv } from '../../../cluster/protocol/env.ts';
-import { Timer } from '../../../membership/timers.ts';
+import { type TopicEnv, Timer } from '../env.ts';
 import { runBytes } from '../event-codec.ts';
 import { FLOW_BYTES, NOTE_BYTES } from '../codec.ts';
 import type { LinkNote, EventRun, TopicFlow } from '../messages.ts';
@@ -42,7 +41,7 @@ export class LinkSender {
    * Queues an event on each link: the event itself on eager links, its number on pruned ones. Skips
    * the link that it arrived on.
    */
-  forward(env: HearsayEnv, origin: OriginLog, event: PublishedEvent, from: Peer = NOBODY): void {
+  forward(env: TopicEnv, origin: OriginLog, event: PublishedEvent, from: Peer = NOBODY): void {
     const haveDelayMs = HAVE_DELAY_MS * (0.5 + env.random.float());
     for (const link of this.#overlay.links()) {
       if (link.peer === from) continue;
@@ -53,12 +52,12 @@ export class LinkSender {
   }
 
   /** Forwards all delivered events of a publisher from a number on. */
-  forwardSince(env: HearsayEnv, origin: OriginLog, seq: number): void {
+  forwardSince(env: TopicEnv, origin: OriginLog, seq: number): void {
     for (const event of origin.log.between(seq, origin.last)) this.forward(env, origin, event);
   }
 
   /** Queues only the sequence numbers of a publisher's events on each link. */
-  announce(env: HearsayEnv, origin: OriginLog, from: Peer, delayMs = 0): void {
+  announce(env: TopicEnv, origin: OriginLog, from: Peer, delayMs = 0): void {
     for (const link of this.#overlay.links()) {
       if (link.peer !== from) this.queueHave(env, link, origin, delayMs);
     }
@@ -77,7 +76,7 @@ export class LinkSender {
   }
 
   /** Queues the sequence numbers of a publisher's events on a link. */
-  queueHave(env: HearsayEnv, link: OverlayLink, origin: OriginLog, delayMs: number): void {
+  queueHave(env: TopicEnv, link: OverlayLink, origin: OriginLog, delayMs: number): void {
     link.haves.add(origin);
     link.haveDueMs = Math.min(link.haveDueMs, env.now + delayMs);
   }
@@ -92,12 +91,12 @@ export class LinkSender {
     link.pushFirst(events);
   }
 
-  flushAll(env: HearsayEnv): void {
+  flushAll(env: TopicEnv): void {
     for (const link of this.#overlay.links()) this.flush(env, link);
   }
 
   /** Sends what is due and fits the send window, and sets a timer for the rest. */
-  flush(env: HearsayEnv, link: OverlayLink): void {
+  flush(env: TopicEnv, link: OverlayLink): void {
     while (link.sendWindow.hasRoom && this.#isPacketDue(env, link)) this.#sendPacket(env, link);
     if (env.now >= link.haveDueMs - ROUNDING_MS) this.#sendHaves(env, link);
     const isAckDue = env.now >= link.ackDueMs - ROUNDING_MS;
@@ -109,12 +108,12 @@ export class LinkSender {
   }
 
   /** Sends an empty packet that must be acknowledged. */
-  requestAck(env: HearsayEnv, link: OverlayLink): void {
+  requestAck(env: TopicEnv, link: OverlayLink): void {
     const number = link.sendWindow.addSent(env.now, { events: [], treeUpdates: [] });
     this.#sendMessage(env, link, number, [], []);
   }
 
-  #isPacketDue(env: HearsayEnv, link: OverlayLink): boolean {
+  #isPacketDue(env: TopicEnv, link: OverlayLink): boolean {
     if (link.queued === 0 && link.treeUpdates.size === 0) {
       link.sendDueMs = Infinity;
       return false;
@@ -125,7 +124,7 @@ export class LinkSender {
     return env.now >= link.sendDueMs - ROUNDING_MS;
   }
 
-  #sendPacket(env: HearsayEnv, link: OverlayLink): void {
+  #sendPacket(env: TopicEnv, link: OverlayLink): void {
     let room = this.#packetBytesMax - FLOW_BYTES;
     const notes: LinkNote[] = [];
     const treeUpdates: OriginLog[] = [];
@@ -147,7 +146,7 @@ export class LinkSender {
 
   /** Takes the queued events that fit a packet. */
   #takeEvents(
-    env: HearsayEnv,
+    env: TopicEnv,
     link: OverlayLink,
     packetRoom: number,
   ): { readonly events: readonly QueuedEvent[]; readonly runs: readonly EventRun[] } {
@@ -179,7 +178,7 @@ export class LinkSender {
 
   /** The queued event as it is sent. Undefined if the link no longer needs it. */
   #eventToSend(
-    env: HearsayEnv,
+    env: TopicEnv,
     link: OverlayLink,
     head: QueuedEvent,
     room: number,
@@ -198,7 +197,7 @@ export class LinkSender {
   }
 
   /** Sends the sequence numbers of events that this link does not carry. */
-  #sendHaves(env: HearsayEnv, link: OverlayLink): void {
+  #sendHaves(env: TopicEnv, link: OverlayLink): void {
     link.haveDueMs = Infinity;
     let notes: LinkNote[] = [];
     let room = this.#packetBytesMax - FLOW_BYTES;
@@ -219,14 +218,14 @@ export class LinkSender {
     if (notes.length > 0) this.#sendUnnumbered(env, link, notes);
   }
 
-  #sendUnnumbered(env: HearsayEnv, link: OverlayLink, notes: readonly LinkNote[]): void {
+  #sendUnnumbered(env: TopicEnv, link: OverlayLink, notes: readonly LinkNote[]): void {
     if (notes.length === 0) this.#counters.acks++;
     else this.#counters.announcements++;
     this.#sendMessage(env, link, 0, notes, []);
   }
 
   #sendMessage(
-    env: HearsayEnv,
+    env: TopicEnv,
     link: OverlayLink,
     number: number,
     notes: readonly LinkNote[],

@@ -8,15 +8,14 @@
 import { RateLimit, coverageMark, type Peer } from '../../../core/index.ts';
 import { ActiveViewPolicy, degreeMax, degreeTarget, shouldBridge } from './active-view-policy.ts';
 import { nextInRing } from './next-in-ring.ts';
-import type { HearsayEnv } from '../../../cluster/protocol/env.ts';
-import { Timer } from '../../../membership/timers.ts';
+import { type TopicEnv, Timer } from '../env.ts';
 import type { MembershipView } from '../../../membership/members/membership-view.ts';
 import { OverlayLink } from './overlay-link.ts';
 import type { LinkStep, TopicLink } from '../messages.ts';
 
 export interface OverlayListener {
-  handleLinkOpened(env: HearsayEnv, link: OverlayLink): void;
-  handleLinkClosed(env: HearsayEnv, link: OverlayLink): void;
+  handleLinkOpened(env: TopicEnv, link: OverlayLink): void;
+  handleLinkClosed(env: TopicEnv, link: OverlayLink): void;
 }
 
 export class Overlay {
@@ -62,14 +61,14 @@ export class Overlay {
     return this.#links.get(peer);
   }
 
-  start(env: HearsayEnv): void {
+  start(env: TopicEnv): void {
     if (this.#isStarted) return;
     this.#isStarted = true;
     this.handleOverlayCheck(env);
   }
 
   /** Requests links if there are too few, and sets the timer for the next check. */
-  handleOverlayCheck(env: HearsayEnv): void {
+  handleOverlayCheck(env: TopicEnv): void {
     this.#dropLostRequests(env.now);
     this.#contactNextInRing(env);
     this.#linkToReturned(env);
@@ -90,7 +89,7 @@ export class Overlay {
     env.after(isSearching ? SEARCH_INTERVAL_MS : CHECK_INTERVAL_MS, Timer.OverlayCheck);
   }
 
-  handleLinkMessage(env: HearsayEnv, from: Peer, { step }: TopicLink): void {
+  handleLinkMessage(env: TopicEnv, from: Peer, { step }: TopicLink): void {
     switch (step) {
       case 'ask':
       case 'urge':
@@ -109,7 +108,7 @@ export class Overlay {
    * Handles a packet on a link that this node does not have. If the link was requested, the grant
    * was lost and the link opens now.
    */
-  handleUnknownLink(env: HearsayEnv, from: Peer): OverlayLink | undefined {
+  handleUnknownLink(env: TopicEnv, from: Peer): OverlayLink | undefined {
     if (this.#requested.has(from)) {
       this.#handleGrant(env, from);
       return this.#links.get(from);
@@ -120,13 +119,13 @@ export class Overlay {
   }
 
   /** Closes a link and notifies the other side. */
-  endLink(env: HearsayEnv, link: OverlayLink): void {
+  endLink(env: TopicEnv, link: OverlayLink): void {
     this.#sendEnd(env, link.peer);
     this.#closeLink(env, link);
   }
 
   /** Closes a link without a notice, because the other side has closed it or has ended. */
-  closeLinkTo(env: HearsayEnv, peer: Peer): void {
+  closeLinkTo(env: TopicEnv, peer: Peer): void {
     this.#requested.delete(peer);
     const link = this.#links.get(peer);
     if (link !== undefined) this.#closeLink(env, link);
@@ -145,7 +144,7 @@ export class Overlay {
     }
   }
 
-  #contactNextInRing(env: HearsayEnv): void {
+  #contactNextInRing(env: TopicEnv): void {
     const { roster, self, selfSlot, zones } = this.#view;
     const isUnchanged = roster.version === this.#ringVersion;
     if (selfSlot < 0 || (isUnchanged && this.#contactedNext !== undefined)) return;
@@ -158,7 +157,7 @@ export class Overlay {
     this.#requestLink(env, next, this.#activeView.priorityFor(this.degree));
   }
 
-  #linkToReturned(env: HearsayEnv): void {
+  #linkToReturned(env: TopicEnv): void {
     const returned = this.#returned;
     if (returned.length === 0) return;
     this.#returned = [];
@@ -170,13 +169,13 @@ export class Overlay {
     this.#requestLink(env, peer, 'urge');
   }
 
-  #requestLink(env: HearsayEnv, peer: Peer, step: 'ask' | 'urge'): void {
+  #requestLink(env: TopicEnv, peer: Peer, step: 'ask' | 'urge'): void {
     if (this.#links.has(peer) || this.#requested.has(peer)) return;
     this.#requested.set(peer, env.now);
     this.#sendStep(env, peer, step);
   }
 
-  #handleRequest(env: HearsayEnv, from: Peer, step: 'ask' | 'urge'): void {
+  #handleRequest(env: TopicEnv, from: Peer, step: 'ask' | 'urge'): void {
     const known = this.#links.get(from);
     if (known !== undefined) this.#closeLink(env, known); // The other side has lost it.
     const { live } = this.#view.roster;
@@ -192,7 +191,7 @@ export class Overlay {
     this.#openLink(env, from, undefined);
   }
 
-  #handleGrant(env: HearsayEnv, from: Peer): void {
+  #handleGrant(env: TopicEnv, from: Peer): void {
     const requestedMs = this.#requested.get(from);
     this.#requested.delete(from);
     if (this.#links.has(from)) return;
@@ -205,7 +204,7 @@ export class Overlay {
   }
 
   /** Ends a random link, but not the newest. */
-  #endRandomLink(env: HearsayEnv): void {
+  #endRandomLink(env: TopicEnv): void {
     const links = [...this.#links.values()];
     const link = links[env.random.below(Math.max(1, links.length - 1))];
     if (link === undefined) return;
@@ -213,7 +212,7 @@ export class Overlay {
     this.endLink(env, link);
   }
 
-  #openLink(env: HearsayEnv, peer: Peer, roundTripMs: number | undefined): void {
+  #openLink(env: TopicEnv, peer: Peer, roundTripMs: number | undefined): void {
     let index = 0;
     while (this.linkAt(index) !== undefined) index++;
     const link = new OverlayLink(peer, index, this.#nextNumber, env.now);
@@ -223,7 +222,7 @@ export class Overlay {
     this.listener?.handleLinkOpened(env, link);
   }
 
-  #closeLink(env: HearsayEnv, link: OverlayLink): void {
+  #closeLink(env: TopicEnv, link: OverlayLink): void {
     this.#nextNumber = Math.max(this.#nextNumber, link.sendWindow.next);
     this.#links.delete(link.peer);
     this.listener?.handleLinkClosed(env, link);
@@ -234,11 +233,11 @@ export class Overlay {
   }
 
   /** Notifies a node that there is no link. Rate-limited, because any sender can trigger it. */
-  #sendEnd(env: HearsayEnv, peer: Peer): void {
+  #sendEnd(env: TopicEnv, peer: Peer): void {
     if (this.#endLimit.allow(env.now)) this.#sendStep(env, peer, 'end');
   }
 
-  #sendStep(env: HearsayEnv, peer: Peer, step: LinkStep): void {
+  #sendStep(env: TopicEnv, peer: Peer, step: LinkStep): void {
     env.send(peer, { type: 'topic-link', step, degree: this.degree });
   }
 }

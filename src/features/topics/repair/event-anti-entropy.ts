@@ -9,8 +9,7 @@ import {
   type NodeId,
   type Peer,
 } from '../../../core/index.ts';
-import type { HearsayEnv } from '../../../cluster/protocol/env.ts';
-import { Timer } from '../../../membership/timers.ts';
+import { type TopicEnv, Timer } from '../env.ts';
 import type { MembershipView } from '../../../membership/members/membership-view.ts';
 import { LIST_BYTES, EVENT_RANGE_BYTES } from '../codec.ts';
 import { ListPages } from '../../../membership/wire/pages.ts';
@@ -33,20 +32,20 @@ export class EventAntiEntropy {
     this.#fetcher = fetcher;
   }
 
-  start(env: HearsayEnv): void {
+  start(env: TopicEnv): void {
     if (this.#isStarted) return;
     this.#isStarted = true;
     env.after(ACTIVE_MS * env.random.float(), Timer.EventAntiEntropy);
   }
 
-  handleDigestTimer(env: HearsayEnv): void {
+  handleDigestTimer(env: TopicEnv): void {
     const peer = this.#view.pickPeer(env.random);
     if (peer !== undefined && this.#origins.size > 0) this.requestDigest(env, peer);
     env.after(this.#isActive(env) ? ACTIVE_MS : IDLE_MS, Timer.EventAntiEntropy);
   }
 
   /** Sends a joining node the ranges of all stored events. */
-  sendGreeting(env: HearsayEnv, to: Peer): void {
+  sendGreeting(env: TopicEnv, to: Peer): void {
     const ranges = [...this.#origins.all()].map(({ range }) => range).filter(isNonEmpty);
     const { checksum } = this.#origins;
     const pages = new ListPages(ranges, {
@@ -61,14 +60,14 @@ export class EventAntiEntropy {
   }
 
   /** Asks a member for its ranges, and sends own ones. */
-  requestDigest(env: HearsayEnv, to: Peer): void {
+  requestDigest(env: TopicEnv, to: Peer): void {
     const { checksum } = this.#origins;
     const ranges = this.#nextRanges();
     env.send(to, { type: 'topic-digest', purpose: 'question', checksum, ranges });
   }
 
   /** Fetches what a member has and this node lacks. Replies to a question. */
-  handleDigest(env: HearsayEnv, from: Peer, { purpose, checksum, ranges }: TopicDigest): void {
+  handleDigest(env: TopicEnv, from: Peer, { purpose, checksum, ranges }: TopicDigest): void {
     if (purpose === 'question' && checksum === this.#origins.checksum) {
       for (const origin of this.#origins.all()) origin.sharedTo = origin.last;
       return;
@@ -87,7 +86,7 @@ export class EventAntiEntropy {
   }
 
   /** Sends the ranges in which this node has later events. */
-  #sendDigestReply(env: HearsayEnv, to: Peer, theirs: readonly EventRange[]): void {
+  #sendDigestReply(env: TopicEnv, to: Peer, theirs: readonly EventRange[]): void {
     const theirLast = new Map(theirs.map(({ nodeId, last }) => [nodeId, last]));
     const own = theirs.map(({ nodeId }) => this.#origins.get(nodeId)?.range);
     const later = new Map<NodeId, EventRange>();
@@ -114,7 +113,7 @@ export class EventAntiEntropy {
     return Math.floor((this.#view.config.packetBytesMax - LIST_BYTES) / EVENT_RANGE_BYTES);
   }
 
-  #isActive(env: HearsayEnv): boolean {
+  #isActive(env: TopicEnv): boolean {
     for (const { lastEventMs } of this.#origins.all())
       if (env.now - lastEventMs < RECENT_MS) return true;
     return false;

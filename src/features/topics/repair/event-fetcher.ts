@@ -7,8 +7,7 @@
  */
 import { RateLimit, coverageMark, type Peer, ROUNDING_MS } from '../../../core/index.ts';
 import type { SeqRange } from '../publisher-event-log.ts';
-import type { HearsayEnv } from '../../../cluster/protocol/env.ts';
-import { Timer } from '../../../membership/timers.ts';
+import { type TopicEnv, Timer } from '../env.ts';
 import type { EventRange, TopicFetch } from '../messages.ts';
 import { RANGE_EVENTS_MAX, RANGES_MAX } from './fetch-responder.ts';
 import type { LinkSender } from '../overlay/link-sender.ts';
@@ -34,7 +33,7 @@ export class EventFetcher {
   }
 
   /** A member announced events. Returns true if some of them are missing here. */
-  noteAvailable(env: HearsayEnv, from: Peer, range: EventRange, delayMs: number): boolean {
+  noteAvailable(env: TopicEnv, from: Peer, range: EventRange, delayMs: number): boolean {
     const { first, last, nodeId } = range;
     if (last < first) return false;
     const { origins } = this.#topics;
@@ -49,7 +48,7 @@ export class EventFetcher {
   }
 
   /** Fetches missing events of a publisher after a delay, if there are any. */
-  scheduleFetch(env: HearsayEnv, origin: OriginLog, delayMs: number): void {
+  scheduleFetch(env: TopicEnv, origin: OriginLog, delayMs: number): void {
     if (origin.claimedLast < origin.log.next) return this.#stopFetching(origin);
     this.#incomplete.add(origin);
     origin.missingSinceMs ??= env.now;
@@ -59,7 +58,7 @@ export class EventFetcher {
     this.#setTimer(env, atMs);
   }
 
-  handleFetchTimer(env: HearsayEnv): void {
+  handleFetchTimer(env: TopicEnv): void {
     if (env.now >= this.#timerMs - ROUNDING_MS) this.#timerMs = Infinity;
     let nextMs = Infinity;
     // With many publishers the timer fires less often, because each call visits all of them.
@@ -72,7 +71,7 @@ export class EventFetcher {
   }
 
   /** Call it after the events of a reply were stored. Fetches the rest at once. */
-  handleFetchReply(env: HearsayEnv, origin: OriginLog, from: Peer): void {
+  handleFetchReply(env: TopicEnv, origin: OriginLog, from: Peer): void {
     const { openFetch } = origin;
     if (openFetch?.peer !== from) return;
     const hasProgress = origin.log.next > openFetch.next;
@@ -86,7 +85,7 @@ export class EventFetcher {
     this.scheduleFetch(env, origin, 0);
   }
 
-  #fetch(env: HearsayEnv, origin: OriginLog): void {
+  #fetch(env: TopicEnv, origin: OriginLog): void {
     const { origins } = this.#topics;
     origin.nextFetchMs = Infinity;
     const missing = origin.log.missing(origin.claimedLast, RANGES_MAX);
@@ -108,7 +107,7 @@ export class EventFetcher {
     else this.#sendFetch(env, origin, source, missing);
   }
 
-  #sendFetch(env: HearsayEnv, origin: OriginLog, to: Peer, missing: readonly SeqRange[]): void {
+  #sendFetch(env: TopicEnv, origin: OriginLog, to: Peer, missing: readonly SeqRange[]): void {
     const { counters, view } = this.#topics;
     const { next } = origin.log;
     const { failures, last } = origin.claims.get(to)!;
@@ -137,7 +136,7 @@ export class EventFetcher {
    * Grafts the link to a member that has events which did not arrive over the tree. The first time
    * it does nothing if the tree has a parent, because that retransmits lost events.
    */
-  #graftLink(env: HearsayEnv, origin: OriginLog, peer: Peer): void {
+  #graftLink(env: TopicEnv, origin: OriginLog, peer: Peer): void {
     const link = this.#topics.overlay.linkTo(peer);
     if (link === undefined || link.index === origin.tree.parent) return;
     if (origin.tree.parent >= 0 && ++origin.fetchesSincePush < FETCHES_BEFORE_GRAFT) return;
@@ -182,7 +181,7 @@ export class EventFetcher {
   }
 
   /** No reachable member has the next event. Skips it if that is certain enough. */
-  #skipGapOrRetry(env: HearsayEnv, origin: OriginLog): void {
+  #skipGapOrRetry(env: TopicEnv, origin: OriginLog): void {
     const { counters, origins } = this.#topics;
     const { log, missingSinceMs = env.now, publisherFirst } = origin;
     const laterStarts = this.#laterStarts(origin);
@@ -215,7 +214,7 @@ export class EventFetcher {
    *
    * @param witnesses number of members that have only later events
    */
-  #isLost(env: HearsayEnv, origin: OriginLog, witnesses: number, waitedMs: number): boolean {
+  #isLost(env: TopicEnv, origin: OriginLog, witnesses: number, waitedMs: number): boolean {
     const isPublisherLive = this.#rangeRequests.requestRange(env, origin);
     if (waitedMs >= GAP_MS) return witnesses > 0 || !isPublisherLive;
     const others = this.#topics.view.roster.live - 1;
@@ -230,7 +229,7 @@ export class EventFetcher {
     origin.missingSinceMs = undefined;
   }
 
-  #setTimer(env: HearsayEnv, atMs: number): void {
+  #setTimer(env: TopicEnv, atMs: number): void {
     if (atMs >= this.#timerMs) return;
     this.#timerMs = atMs;
     env.after(Math.max(0, atMs - env.now), Timer.EventFetch);

@@ -1,6 +1,6 @@
 /** Sends stored events to members that fetch them, at a limited rate. */
 import { RateLimit, ENVELOPE_BYTES, STREAM_BYTES_MAX, type Peer } from '../../../core/index.ts';
-import type { HearsayEnv } from '../../../cluster/protocol/env.ts';
+import type { TopicEnv } from '../env.ts';
 import type { Origin, PublishedEvent } from '../published-event.ts';
 import { runBytes } from '../event-codec.ts';
 import { LIST_BYTES, EVENT_RANGE_BYTES } from '../codec.ts';
@@ -16,7 +16,7 @@ export class FetchResponder {
     this.#topics = topics;
   }
 
-  handleFetch(env: HearsayEnv, from: Peer, { ranges }: TopicFetch): void {
+  handleFetch(env: TopicEnv, from: Peer, { ranges }: TopicFetch): void {
     const { counters, origins, traces, view } = this.#topics;
     const available: EventRange[] = [];
     const pages = new EventPages();

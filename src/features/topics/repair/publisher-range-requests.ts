@@ -3,7 +3,7 @@
  * reported at once.
  */
 import { coverageMark, type Peer } from '../../../core/index.ts';
-import type { HearsayEnv } from '../../../cluster/protocol/env.ts';
+import type { TopicEnv } from '../env.ts';
 import type { LogRangeRequest, LogRange } from '../messages.ts';
 import type { OriginLog } from '../origin-log.ts';
 import type { TopicContext } from '../topic-context.ts';
@@ -19,7 +19,7 @@ export class PublisherRangeRequests {
    * Asks a publisher for a report, unless a request is on its way. Returns false if the publisher
    * is not a live member.
    */
-  requestRange(env: HearsayEnv, origin: OriginLog): boolean {
+  requestRange(env: TopicEnv, origin: OriginLog): boolean {
     const { counters, origins, view } = this.#topics;
     const peer = origins.peerOf(origin);
     if (peer === undefined) return false;
@@ -37,7 +37,7 @@ export class PublisherRangeRequests {
   }
 
   /** Reports to another member which events this node has published. */
-  handleRangeRequest(env: HearsayEnv, from: Peer, { nonce }: LogRangeRequest): void {
+  handleRangeRequest(env: TopicEnv, from: Peer, { nonce }: LogRangeRequest): void {
     const { first = 1, last = 0 } = this.#topics.origins.own?.range ?? {};
     env.send(from, { type: 'topic-word', nonce, first, last });
   }

@@ -9,7 +9,7 @@ import {
   type Origin,
   type PublishedEvent,
 } from '../published-event.ts';
-import type { HearsayEnv } from '../../../cluster/protocol/env.ts';
+import type { TopicEnv } from '../env.ts';
 import type { TraceQuestion, TraceReport } from './trace-report.ts';
 
 /** A traced event that this node has received or published. */
@@ -31,7 +31,7 @@ export class TracedEvents {
   }
 
   /** Records the arrival of an event, if it is traced. */
-  record(env: HearsayEnv, { name, nodeId }: Origin, { seq, topic, trace }: PublishedEvent): void {
+  record(env: TopicEnv, { name, nodeId }: Origin, { seq, topic, trace }: PublishedEvent): void {
     if (trace === undefined) return;
     const last = trace.at(-1);
     const report: TraceReport = {
@@ -46,7 +46,7 @@ export class TracedEvents {
   }
 
   /** Adds this node to the path of a traced event that it sends now. */
-  addHop(env: HearsayEnv, nodeId: NodeId, event: PublishedEvent, path: EventPath): PublishedEvent {
+  addHop(env: TopicEnv, nodeId: NodeId, event: PublishedEvent, path: EventPath): PublishedEvent {
     const { seq, trace } = event;
     if (trace === undefined) return event;
     const arrivedMs = this.#traced.get(traceKey(nodeId, seq))?.atMs ?? env.now;

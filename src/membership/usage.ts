@@ -1,13 +1,9 @@
-import type { ResourceUsage } from '../../core/index.ts';
-import { PENDING_JOINS_MAX, type JoinServer } from '../../membership/joining/join-server.ts';
-import { RECENT_DIALS_MAX, type PingSender } from '../../membership/probing/ping-sender.ts';
-import { BUFFERED_UPDATES_MAX, type PushPull } from '../../membership/joining/push-pull.ts';
-import {
-  INDIRECT_PINGS_MAX,
-  type PingRequestHandler,
-} from '../../membership/probing/ping-request-handler.ts';
-import type { Features } from './features.ts';
-import type { MembershipView } from '../../membership/members/membership-view.ts';
+import type { ResourceUsage } from '../core/index.ts';
+import { PENDING_JOINS_MAX, type JoinServer } from './joining/join-server.ts';
+import { RECENT_DIALS_MAX, type PingSender } from './probing/ping-sender.ts';
+import { BUFFERED_UPDATES_MAX, type PushPull } from './joining/push-pull.ts';
+import { INDIRECT_PINGS_MAX, type PingRequestHandler } from './probing/ping-request-handler.ts';
+import type { MembershipView } from './members/membership-view.ts';
 
 /** Number of items in memory, and of those rejected because of a limit. */
 export interface ResourceCounts {
@@ -46,21 +42,19 @@ export interface ResourceCounts {
 }
 
 export function resourceCounts({
-  features,
   pingRequests,
   joinServer,
   pingSender,
   pushPull,
   view,
 }: {
-  readonly features: Features | undefined;
   readonly pingRequests: PingRequestHandler;
   readonly joinServer: JoinServer;
   readonly pingSender: PingSender;
   readonly pushPull: PushPull;
   readonly view: MembershipView;
 }): ResourceCounts {
-  const featureUsage = features?.resourceUsage() ?? [];
+  const featureUsage = view.features?.resourceUsage() ?? [];
   return {
     members: view.roster.size,
     suspicions: view.suspicions.size,
@@ -79,7 +73,7 @@ export function resourceCounts({
       exchanges: pushPull.rejectedRequests,
       readings: pushPull.abandonedStates,
       ...view.refusalCounts,
-      ...features?.rejectionCounts(),
+      ...view.features?.rejectionCounts(),
     },
   };
 }

@@ -1,7 +1,6 @@
 import { bytesOf } from '../features/state/value.ts';
-import { HearsayError, type Address } from '../core/index.ts';
+import { BoundedMap, HearsayError, type Address, notRunningError } from '../core/index.ts';
 import { faultText } from '../membership/identity/trust.ts';
-import type { StateFeature } from '../features/state/protocol.ts';
 import type { HearsayProtocol } from './protocol/protocol.ts';
 import type { Tags } from '../membership/members/member-info.ts';
 import { JoinDeadline } from './joining/wait-for-data.ts';
@@ -10,23 +9,31 @@ import type { ClusterOptions, JoinRequest } from './options/join-cluster-options
 import { EventTranslator } from './events/event-translator.ts';
 import type { Closed, ClusterEvent } from './events/events.ts';
 import { JoinAttempt, type JoinAttemptOptions } from './joining/join-attempt.ts';
-import { notRunningError, type NodeInstance } from './node-instance.ts';
+import type { NodeInstance } from './node-instance.ts';
 import { EventListeners } from './events/event-listeners.ts';
 import { SILENT } from '../core/logger.ts';
 import type { Logger } from './events/logger.ts';
 import { isLive } from '../membership/api/member.ts';
-import type { AbortSignalLike, HearsayEnv, Platform, WrapPromise } from './platform.ts';
+import { EventRouter, MEMBER_EVENTS } from '../membership/api/node-handle.ts';
+import type { AbortSignalLike, WrapPromise, NodeEvent } from '../membership/api/node-handle.ts';
+import type { HearsayEnv, HearsayEvent } from './protocol/features.ts';
+import type { Platform } from './platform.ts';
 import { ZoneSpelling } from './zone-spelling.ts';
+import { optionProblem } from '../core/arguments.ts';
+import type { FeatureNode } from '../features/kit/feature-handle.ts';
+import { checkTags } from '../membership/config.ts';
 
 /** Starts and ends the instances of one node. A new one keeps seeds, tags and own state. */
-export class InstanceManager {
+export class Instances implements FeatureNode {
+  readonly name: string;
+  readonly events = new EventRouter<HearsayEvent | NodeEvent>();
   readonly listeners: EventListeners;
-  readonly wrapPromise: WrapPromise = (promise) => this.#platform.wrapPromise?.(promise) ?? promise;
-  readonly #platform: Platform;
+  readonly wrapPromise: WrapPromise = (promise) => this.platform.wrapPromise?.(promise) ?? promise;
+  readonly platform: Platform;
   readonly #options: ClusterOptions;
-  readonly #logger: Logger;
+  readonly logger: Logger;
   readonly #seeds: Set<string>;
-  readonly #instanceListeners: ((instance: NodeInstance) => void)[] = [];
+  readonly #warnings = new BoundedMap<string, true>(WARNINGS_MAX);
   readonly #zoneSpelling: ZoneSpelling;
   #tags: Tags;
   #last: NodeInstance | undefined;
@@ -42,14 +49,26 @@ export class InstanceManager {
 
   constructor(platform: Platform, options: ClusterOptions) {
     const { logger = SILENT, onListenerError, seeds, tags } = options;
-    this.#platform = platform;
+    this.name = options.name;
+    this.platform = platform;
     this.#options = options;
-    this.#logger = logger;
+    this.logger = logger;
     const local = { name: options.name, hasZones: () => this.#last?.zones !== undefined };
     this.listeners = new EventListeners(logger, onListenerError, local);
     this.#zoneSpelling = new ZoneSpelling(logger);
     this.#seeds = new Set(seeds);
     this.#tags = tags;
+    new EventTranslator(this.name, this.listeners).listenTo(this.events);
+    this.events.on('joined', () => this.#zoneSpelling.check(this.#last!, this.#last!.self));
+    this.events.on(MEMBER_EVENTS, ({ member }) => {
+      if (isLive(member)) this.#zoneSpelling.check(this.#last!, member);
+    });
+    this.events.on('identity-refused', ({ by, fault }) => {
+      if (by === undefined) logger.error(`this node is cut off: ${faultText(fault)}`);
+      // A join reports its seeds itself.
+      else if (this.phase !== 'joining')
+        logger.warn(`${by} refuses this node: ${faultText(fault)}`);
+    });
   }
 
   /** The running instance, or else the last one. Undefined before the first `join`. */
@@ -62,11 +81,6 @@ export class InstanceManager {
     return this.#last?.phase ?? 'stopped';
   }
 
-  /** State and map. Still readable after the node has left; undefined before it first starts. */
-  get data(): StateFeature | undefined {
-    return this.#last?.data;
-  }
-
   /** Resolves when the running instance has ended, or else the next one. */
   get closed(): Promise<Closed> {
     return this.#closed.promise;
@@ -77,18 +91,6 @@ export class InstanceManager {
     return this.#last?.synced ?? Promise.resolve();
   }
 
-  /** Calls `listener` with each new instance of the node before its first event. */
-  onInstance(listener: (instance: NodeInstance) => void): void {
-    this.#instanceListeners.push(listener);
-  }
-
-  /** @throws HearsayError NOT_RUNNING */
-  runningInstance(what: string): NodeInstance {
-    const instance = this.#last;
-    if (instance?.phase !== 'running') throw notRunningError(what);
-    return instance;
-  }
-
   /** @throws HearsayError NOT_RUNNING before the first `join` */
   lastInstance(what: string): NodeInstance {
     if (this.#last === undefined) throw notRunningError(what);
@@ -97,15 +99,9 @@ export class InstanceManager {
 
   /** @throws HearsayError NOT_RUNNING, or any error of `run` */
   command<R>(what: string, run: (protocol: HearsayProtocol, env: HearsayEnv) => R): R {
-    return this.runningInstance(what).command(what, run);
+    return this.lastInstance(what).command(what, run);
   }
 
-  /**
-   * Calls `listener` with every event. Returns a function that removes it.
-   *
-   * @param skipsQueued see {@link EventListeners.listenToAll}
-   * @throws HearsayError NOT_RUNNING
-   */
   listenToAll(
     what: string,
     listener: (event: ClusterEvent) => void,
@@ -115,8 +111,25 @@ export class InstanceManager {
     return this.listeners.listenToAll(listener, skipsQueued);
   }
 
-  /** Also sets the tags of later instances. */
+  warnOfUse(text: string): void {
+    if (this.#warnings.has(text)) return;
+    this.#warnings.set(text, true);
+    if (this.#options.logger === undefined) this.platform.warn?.(text);
+    else this.logger.warn(text);
+  }
+
+  warnOfOptions(what: string, options: unknown, known: readonly string[]): void {
+    const problem = optionProblem(options, known);
+    if (problem !== undefined) this.warnOfUse(`${what}: ${problem}`);
+  }
+
+  /** Also sets the tags of later instances, and of one that is still opening its sockets. */
   setTags(tags: Tags): void {
+    if (this.#attempt !== undefined && this.#last?.phase !== 'running') {
+      checkTags(tags);
+      this.#tags = { ...tags };
+      return;
+    }
     this.command('setTags', (protocol, env) => protocol.setTags(env, tags));
     this.#tags = { ...tags };
     this.#zoneSpelling.check(this.lastInstance('setTags'), { tags });
@@ -148,20 +161,21 @@ export class InstanceManager {
     const timeoutMs = request.timeoutMs ?? this.#options.joinTimeoutMs;
     const retry = request.retry ?? this.#options.retry;
     const liveAddresses = this.#last?.liveAddresses() ?? [];
+    const tags = this.#tags;
     const leaving = this.#last?.leave(); // Waits for a leave that is in progress.
     const attempt = new JoinAttempt(
-      this.#platform,
+      this.platform,
       {
         seeds: [...this.#seeds],
         knownAddresses: liveAddresses.slice(0, KNOWN_ADDRESSES_MAX),
-        tags: this.#tags,
+        tags,
         timeoutMs,
         startAloneAfterMs: this.#options.startAloneAfterMs,
         retry,
         signal: request.signal,
-        logger: this.#logger,
+        logger: this.logger,
       },
-      (instance) => this.#handleInstanceOpened(instance),
+      (instance) => this.#handleInstanceOpened(instance, tags),
     );
     const joined = this.#runAttempt(attempt, leaving);
     const done = this.#waitForData(joined, { timeoutMs, retry, signal: request.signal });
@@ -207,13 +221,13 @@ export class InstanceManager {
     joined: Promise<NodeInstance>,
     { timeoutMs, retry, signal }: Pick<JoinAttemptOptions, 'timeoutMs' | 'retry' | 'signal'>,
   ): Promise<void> {
-    let deadline = retry ? undefined : new JoinDeadline(this.#platform, timeoutMs);
+    let deadline = retry ? undefined : new JoinDeadline(this.platform, timeoutMs);
     try {
       const instance = await joined;
       if (instance.phase !== 'running') return;
       instance.command('join', (protocol, env) => protocol.syncWithServer(env));
-      deadline ??= new JoinDeadline(this.#platform, timeoutMs);
-      await deadline.waitForData(instance, signal, this.#logger);
+      deadline ??= new JoinDeadline(this.platform, timeoutMs);
+      await deadline.waitForData(instance, signal, this.logger);
     } finally {
       deadline?.cancel();
     }
@@ -221,39 +235,28 @@ export class InstanceManager {
 
   /** Copies the own state of the previous instance. Keys that are set already stay. */
   #copyState(before: NodeInstance, instance: NodeInstance): void {
-    for (const { key, value } of before.data.entries(this.#options.name)) {
-      if (instance.data.get(this.#options.name, key) !== undefined) continue;
+    for (const { key, value } of before.protocol.data.entries(this.name)) {
+      if (instance.protocol.data.get(this.name, key) !== undefined) continue;
       const own = { kind: value.kind, bytes: bytesOf(value) };
       instance.command('state.set', (protocol, env) => protocol.data.set(env, key, own));
     }
   }
 
-  #handleInstanceOpened(instance: NodeInstance): void {
+  #handleInstanceOpened(instance: NodeInstance, tags: Tags): void {
     this.#last = instance;
-    instance.listen(new EventTranslator(this.#options.name, this.listeners).handleEvent);
-    instance.listen((event) => {
-      if (event.type === 'joined') this.#zoneSpelling.check(instance, instance.self);
-      else if ('member' in event && isLive(event.member))
-        this.#zoneSpelling.check(instance, event.member);
-    });
-    instance.listen((event) => {
-      if (event.type !== 'identity-refused') return;
-      const why = faultText(event.fault);
-      if (event.by === undefined) this.#logger.error(`this node is cut off: ${why}`);
-      // A join reports its seeds itself.
-      else if (this.phase !== 'joining') this.#logger.warn(`${event.by} refuses this node: ${why}`);
-    });
-    for (const listener of this.#instanceListeners) listener(instance);
+    instance.router = this.events;
+    this.events.dispatch({ type: 'instance-opened' });
+    if (tags !== this.#tags) this.setTags(this.#tags);
   }
 
   async #handleInstanceClosed(instance: NodeInstance): Promise<void> {
     if (this.#closed.isResolved) this.#closed = new ClosedPromise();
     const closedPromise = this.#closed;
-    const unwatch = this.#platform.watch?.(
+    const unwatch = this.platform.watch?.(
       () => [...this.#seeds],
       (addresses) => {
         if (instance.phase !== 'running') return;
-        this.#logger.info(`seeds are now at ${addresses.join(', ')}`);
+        this.logger.info(`seeds are now at ${addresses.join(', ')}`);
         instance.command('reseed', (protocol, env) => protocol.replaceSeeds(env, addresses));
       },
       () => instance.phase === 'running' && instance.liveAddresses().length === 0,
@@ -273,9 +276,9 @@ export class InstanceManager {
       const added = instance.command('join', (protocol, env) => protocol.join(env, addresses));
       newSeeds.push(...added);
     };
-    const options = { seeds, ask, keepSeeds, timeoutMs, signal, logger: this.#logger };
+    const options = { seeds, ask, keepSeeds, timeoutMs, signal, logger: this.logger };
     try {
-      await waitForMember(this.#platform, instance, options);
+      await waitForMember(this.platform, instance, options);
     } catch (error) {
       if (!keepSeeds && instance.phase === 'running') {
         instance.command('join', (protocol) => protocol.forgetSeeds(newSeeds));
@@ -312,5 +315,7 @@ class ClosedPromise {
   }
 }
 
+/** A program has few wrong calls, unless it makes up the names of options. */
+const WARNINGS_MAX = 64;
 /** One running member is enough to find the others. */
 const KNOWN_ADDRESSES_MAX = 16;

@@ -1,0 +1,144 @@
+/** The features of one node. Each is created on first use: by a command, a message or a record. */
+import { assert, isContent } from '../../core/index.ts';
+import type { LogRecord, Peer, ResourceUsage, SendFailure } from '../../core/index.ts';
+import type { Feature, FeatureDescriptor } from '../../features/kit/feature.ts';
+import { QueryFeature } from '../../features/queries/protocol.ts';
+import { topicsFeature } from '../../features/topics/index.ts';
+import { TRACE_QUERY } from '../../features/topics/trace/trace-report.ts';
+import type { FeatureHandOver, FeatureHooks, MembershipEnv } from '../../membership/env.ts';
+import type { Member } from '../../membership/events.ts';
+import { withMemberProofs } from '../../membership/identity/member-statements.ts';
+import type { ProofOf } from '../../membership/identity/statements.ts';
+import type { MembershipView } from '../../membership/members/membership-view.ts';
+import type { BaseMessage, Message } from '../../membership/messages.ts';
+import type { ProcessSharedData } from '../../membership/process-shared-data.ts';
+import { Timer } from '../../membership/timers.ts';
+import { FEATURES } from './features.ts';
+
+export class FeatureSet implements FeatureHooks {
+  readonly #view: MembershipView;
+  readonly #shared: ProcessSharedData;
+  /** In the order of creation. */
+  readonly #created = new Map<object, Feature>();
+
+  constructor(view: MembershipView, shared: ProcessSharedData) {
+    this.#view = view;
+    this.#shared = shared;
+  }
+
+  /** Creates the feature if it is not in use yet. */
+  use<F extends Feature>(descriptor: FeatureDescriptor<F>): F {
+    const known = this.find(descriptor);
+    if (known !== undefined) return known;
+    const feature = descriptor.create(this.#view, this.#shared);
+    this.#created.set(descriptor, feature);
+    // Features do not know each other, but the trace of an event is collected by a query.
+    if (feature instanceof QueryFeature) {
+      feature.provide(TRACE_QUERY, (_env, payload) =>
+        this.find(topicsFeature)?.answerTrace(payload),
+      );
+    }
+    return feature;
+  }
+
+  find<F extends Feature>(descriptor: FeatureDescriptor<F>): F | undefined {
+    return this.#created.get(descriptor) as F | undefined;
+  }
+
+  restore(env: MembershipEnv, records: readonly LogRecord[], absentMs: number): void {
+    for (const descriptor of DESCRIPTORS) {
+      const own = records.filter(
+        (record) => BY_RECORD.get(isContent(record) ? 'content' : record[0]!) === descriptor,
+      );
+      if (own.length > 0) this.use(descriptor).restore?.(env, own, absentMs);
+    }
+  }
+
+  handleMessage(env: MembershipEnv, from: Peer, message: Message): void {
+    this.use(BY_MESSAGE.get(message.type)!).handleMessage(env, from, message);
+  }
+
+  handleTimer(env: MembershipEnv, timer: number, arg: number): void {
+    this.find(BY_TIMER.get(timer)!)?.handleTimer?.(env, timer, arg);
+  }
+
+  handleSendFailure(env: MembershipEnv, peer: Peer, token: number, why: SendFailure): void {
+    for (const feature of this.#created.values())
+      feature.handleSendFailure?.(env, peer, token, why);
+  }
+
+  handleJoined(env: MembershipEnv): void {
+    for (const feature of this.#created.values()) feature.handleJoined?.(env);
+  }
+
+  handleMemberChange(
+    env: MembershipEnv,
+    before: Member | undefined,
+    after: Member | undefined,
+  ): void {
+    for (const feature of this.#created.values()) feature.handleMemberChange?.(env, before, after);
+  }
+
+  syncWith(env: MembershipEnv, to: Peer, isJoining: boolean): void {
+    for (const feature of this.#created.values()) feature.syncWith?.(env, to, isJoining);
+  }
+
+  forgetAll(env: MembershipEnv): void {
+    for (const feature of this.#created.values()) feature.forgetAll?.(env);
+  }
+
+  removeExpired(env: MembershipEnv): void {
+    for (const feature of this.#created.values()) feature.removeExpired?.(env);
+  }
+
+  startHandOver(env: MembershipEnv): FeatureHandOver[] {
+    return [...this.#created.values()].flatMap((feature) => feature.startHandOver?.(env) ?? []);
+  }
+
+  *snapshot(): Generator<LogRecord> {
+    for (const feature of this.#created.values()) yield* feature.snapshot?.() ?? [];
+  }
+
+  resourceUsage(): ResourceUsage[] {
+    return [...this.#created.values()].flatMap((feature) => feature.resourceUsage?.() ?? []);
+  }
+
+  rejectionCounts(): Record<string, number> {
+    const all: Record<string, number> = {};
+    for (const feature of this.#created.values()) Object.assign(all, feature.rejectionCounts?.());
+    return all;
+  }
+}
+
+/** Gives each item of any message its proof. */
+export function withProofs(message: Message, proofOf: ProofOf): Message | undefined {
+  const descriptor = BY_MESSAGE.get(message.type);
+  if (descriptor === undefined) return withMemberProofs(message as BaseMessage, proofOf);
+  return descriptor.withProofs === undefined ? message : descriptor.withProofs(message, proofOf);
+}
+
+function indexBy<K extends number | string>(
+  what: string,
+  keysOf: (descriptor: FeatureDescriptor) => readonly K[],
+  reserved: readonly K[] = [],
+): ReadonlyMap<K, FeatureDescriptor> {
+  const index = new Map<K, FeatureDescriptor>();
+  for (const descriptor of DESCRIPTORS) {
+    for (const key of keysOf(descriptor)) {
+      assert(!index.has(key) && !reserved.includes(key), `the ${what} ${key} is taken`);
+      index.set(key, descriptor);
+    }
+  }
+  return index;
+}
+
+const DESCRIPTORS: readonly FeatureDescriptor[] = FEATURES;
+const BY_MESSAGE = indexBy('message', ({ codecs }) =>
+  codecs.flatMap(({ numbers }) => Object.keys(numbers)),
+);
+const BY_TIMER = indexBy<number>(
+  'timer',
+  ({ timers = {} }) => Object.values(timers),
+  Object.values(Timer),
+);
+const BY_RECORD = indexBy('record', ({ records = [] }) => records);

@@ -1,0 +1,59 @@
+/** Handlers for queries and messages, and their errors on the way to the sender. */
+import { checkFunction } from '../../core/arguments.ts';
+import { ByteReader, ByteWriter, UsageError } from '../../core/index.ts';
+import { toValue } from './content.ts';
+import { decodePayload, encodeValue, NO_VALUE } from './payload.ts';
+
+/** Handlers of the program, one for each name. */
+export class Handlers<H> extends Map<string, H> {
+  /**
+   * Returns a function that removes the handler.
+   *
+   * @throws UsageError HANDLER_TAKEN or BAD_OPTION
+   */
+  add(what: string, name: string, handler: H): () => void {
+    checkFunction(`${what}: handler of "${name}"`, handler);
+    if (this.has(name)) {
+      const text = `${what}: "${name}" already has a handler: remove it first`;
+      throw new UsageError('HANDLER_TAKEN', text);
+    }
+    this.set(name, handler);
+    return () => {
+      if (this.get(name) === handler) this.delete(name);
+    };
+  }
+}
+
+/** What the sender learns of an error in a handler. */
+export interface HandlerError {
+  readonly text: string;
+  /** The `code` of the error, if it is a number or a short text. */
+  readonly code?: string | number;
+}
+
+/** Shortens the message so that it fits into an answer. Earlier releases ignore the code. */
+export function encodeError(error: unknown): Uint8Array {
+  const { code, message } = (error ?? {}) as { code?: unknown; message?: unknown };
+  const text = String(message ?? error);
+  const writer = new ByteWriter();
+  writer.text(text.length > TEXT_MAX ? `${text.slice(0, TEXT_MAX)}…` : text);
+  const encoded = isCode(code) ? encodeValue(toValue('code', code)) : NO_VALUE;
+  if (encoded.length <= CODE_BYTES_MAX) writer.bytes(encoded);
+  return writer.copy();
+}
+
+export function decodeError(bytes: Uint8Array): HandlerError {
+  const reader = new ByteReader(bytes);
+  const text = reader.text(ERROR_BYTES_MAX);
+  const code = reader.left > CODE_BYTES_MAX ? undefined : decodePayload(reader.bytes(reader.left));
+  return isCode(code) ? { text, code } : { text };
+}
+
+function isCode(code: unknown): code is string | number {
+  return typeof code === 'string' || Number.isFinite(code);
+}
+
+/** UTF-16 units. Each takes at most three bytes, and an answer has 1,023. */
+const TEXT_MAX = 300;
+const CODE_BYTES_MAX = 100;
+const ERROR_BYTES_MAX = 1024;

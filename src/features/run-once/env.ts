@@ -1,0 +1,31 @@
+/** Timers and events of jobs. */
+import type { MembershipEnv } from '../../membership/env.ts';
+import type { VoteMessage } from './messages.ts';
+
+export type RunOnceEnv = MembershipEnv<VoteMessage, JobDecided>;
+
+/** Timer numbers, with their argument in brackets. */
+export const Timer = {
+  /** Asks the voters of a job, or gives up [number of the job]. */
+  VoteRound: 60,
+} as const;
+
+/** The voters have decided on a job that this node applied for, or cannot decide. */
+export interface JobDecided {
+  readonly type: 'job-decided';
+  readonly id: number;
+  readonly outcome: JobOutcome;
+}
+
+export type JobOutcome =
+  /** `ran`: this node may run the job. `dueMs`: the due time that the winner gave. */
+  | { readonly result: 'ran' | 'elsewhere'; readonly dueMs: number }
+  | { readonly result: 'no-majority'; readonly states: readonly string[] }
+  | {
+      readonly result: 'voters-differ';
+      readonly member: string;
+      readonly voters: readonly string[];
+    };
+
+/** `elsewhere`: the voters chose another call. `no-majority`: this call learnt of no choice. */
+export type RunOnceResult = 'ran' | 'elsewhere' | 'no-majority';

@@ -1,0 +1,97 @@
+/** Values and their changes, as programs get them. */
+import type { NodeId } from '../../../core/index.ts';
+import { fromValue, type Content } from '../../kit/content.ts';
+import type { StateEvent } from '../env.ts';
+import { bytesOf, isInline, type HeldValue } from '../value.ts';
+
+/** A key in the state of a member has changed, also in the state of this node. */
+export type StateChange = {
+  readonly type: 'state-changed';
+  /** Name of the member. */
+  readonly name: string;
+  readonly key: string;
+  /**
+   * Undefined if the key was deleted, the member has restarted or is forgotten, or a large
+   * value has not arrived yet.
+   */
+  readonly value: Content | undefined;
+  readonly before: Content | undefined;
+  /** Number of writes by this instance of the member; 0 if it has ended or is forgotten. */
+  readonly version: number;
+};
+
+/** A key of the shared map has changed. */
+export type MapChange = {
+  readonly type: 'map-changed';
+  readonly key: string;
+  readonly value: Content | undefined;
+  readonly before: Content | undefined;
+  /** Time of the write by the clock of the writer, in ms since 1970. */
+  readonly at: number | undefined;
+  /**
+   * `nodeId` of the writer. Both are undefined if this node has cleared its copy of the map.
+   */
+  readonly by: NodeId | undefined;
+};
+
+export function fromHeld(value: HeldValue): Content {
+  if (isInline(value)) return fromValue(value);
+  const bytes = bytesOf(value); // A copy already.
+  return value.kind === 'bytes' ? bytes : fromValue({ kind: value.kind, bytes });
+}
+
+/** Size of the large values in an event. Small ones count as 0. */
+export function largeBytesOf(event: object): number {
+  return LARGE_BYTES.get(event) ?? 0;
+}
+
+const LARGE_BYTES = new WeakMap<object, number>();
+
+export function withLargeBytes<E extends object>(
+  event: E,
+  values: readonly (HeldValue | undefined)[],
+): E {
+  let bytes = 0;
+  for (const value of values) if (value !== undefined && !isInline(value)) bytes += value.length;
+  if (bytes > 0) LARGE_BYTES.set(event, bytes);
+  return event;
+}
+
+/** Decodes values only when a listener reads them, because most events have no listener. */
+export function translateStateChange({
+  value,
+  before,
+  ...event
+}: Extract<StateEvent, { type: 'state-changed' }>): StateChange {
+  const change: StateChange = {
+    ...event,
+    get value() {
+      return value && fromHeld(value);
+    },
+    get before() {
+      return before && fromHeld(before);
+    },
+  };
+  return withLargeBytes(change, [value, before]);
+}
+
+export function translateMapChange({
+  key,
+  value,
+  before,
+  stamp,
+}: Extract<StateEvent, { type: 'map-changed' }>): MapChange {
+  const change: MapChange = {
+    type: 'map-changed',
+    key,
+    get value() {
+      return value && fromHeld(value);
+    },
+    get before() {
+      return before && fromHeld(before);
+    },
+    at: stamp?.wallMs,
+    by: stamp?.by,
+  };
+  return withLargeBytes(change, [value, before]);
+}

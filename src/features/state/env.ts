@@ -1,0 +1,87 @@
+/** Timers and events of the own state and the shared map. */
+import type { Address } from '../../core/index.ts';
+import type { MembershipEnv } from '../../membership/env.ts';
+import type { ChunkMessage } from './large-values/messages.ts';
+import type { Stamp } from './map/hybrid-clock.ts';
+import type { StateMessage } from './messages.ts';
+import type { ReplicaMessage } from './replicas/messages.ts';
+import type { HeldValue } from './value.ts';
+
+export type AnyStateMessage = StateMessage | ChunkMessage | ReplicaMessage;
+export type StateEnv = MembershipEnv<AnyStateMessage, StateEvent>;
+
+/** Timer numbers, with their argument in brackets. */
+export const Timer = {
+  /** Sends recent entries to a few members. */
+  StateGossip: 20,
+  /** Compares entries with a random member [number of the wait]. */
+  StateAntiEntropy: 21,
+  /** Applies pending map writes without waiting for a sync [number of the wait]. */
+  MapReadyTimeout: 22,
+  /** Requests missing chunks of large values again [number of the tick]. */
+  ChunkRetry: 23,
+  /** Continues the first sync after joining. */
+  InitialSync: 24,
+  /** Goes on with the comparison of a large map. */
+  SymbolPreparation: 25,
+  /** Sends a write again that waits for other members [number of the wait]. */
+  ReplicaRetry: 26,
+} as const;
+
+export type StateEvent =
+  /** A key in the state of a member, this node included, has another value. */
+  | {
+      readonly type: 'state-changed';
+      /** The member's name. */
+      readonly name: string;
+      readonly key: string;
+      /** Undefined if the key was deleted, or the member ended or was removed. */
+      readonly value: HeldValue | undefined;
+      /** Undefined if there was no value. */
+      readonly before: HeldValue | undefined;
+      /** Version of the entry; 0 if the member ended or was removed. */
+      readonly version: number;
+    }
+  /** A key of the shared map has another value. */
+  | {
+      readonly type: 'map-changed';
+      readonly key: string;
+      readonly value: HeldValue | undefined;
+      readonly before: HeldValue | undefined;
+      /** Undefined if this node cleared the map after a long absence. */
+      readonly stamp: Stamp | undefined;
+    }
+  /**
+   * There is no room for a value. A large one is reported once, small ones once a minute. This node
+   * stores it when there is room.
+   */
+  | {
+      readonly type: 'value-refused';
+      /** Owner of the state entry; undefined for the shared map. */
+      readonly name: string | undefined;
+      readonly key: string;
+      /** Size of the value in bytes. */
+      readonly length: number;
+    }
+  /** One more member has a write that this node waits for. */
+  | { readonly type: 'write-confirmed'; readonly id: number; readonly replicas: number }
+  /** This node has the entries of the member that accepted it. Only after `syncWithServer`. */
+  | { readonly type: 'synced' }
+  /**
+   * Pending writes to the map were dropped, because this node could not join within three seconds.
+   */
+  | { readonly type: 'map-unavailable'; readonly dropped: readonly string[] }
+  /** Pending writes to the map have been applied. `dropped`: keys for which there was no room. */
+  | { readonly type: 'map-ready'; readonly dropped: readonly string[] }
+  /** Writes were rejected because the writer's clock is more than five minutes ahead. */
+  | {
+      readonly type: 'stamp-refused';
+      readonly key: string;
+      readonly aheadMs: number;
+      /** The sender. */
+      readonly from: Address;
+      /** True if another node rejects this node's writes. */
+      readonly own: boolean;
+      /** Number since the last such event. */
+      readonly count: number;
+    };

@@ -1,0 +1,17 @@
+import type { FeatureDescriptor } from '../kit/feature.ts';
+import { stateCodec } from './codec.ts';
+import { Timer } from './env.ts';
+import { chunkCodec } from './large-values/codec.ts';
+import { StateFeature } from './protocol.ts';
+import { replicaCodec } from './replicas/codec.ts';
+import { STATE_RECORDS } from './saved-entries.ts';
+import { withEntryProofs } from './signed-entries.ts';
+
+/** Keys and values of each member, and the map that all members write. */
+export const stateFeature: FeatureDescriptor<StateFeature> = {
+  codecs: [stateCodec, chunkCodec, replicaCodec],
+  timers: Timer,
+  records: STATE_RECORDS,
+  withProofs: withEntryProofs,
+  create: (view, shared) => new StateFeature(view, shared),
+};

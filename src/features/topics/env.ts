@@ -1,0 +1,50 @@
+/** Timers and events of topics. */
+import type { MembershipEnv } from '../../membership/env.ts';
+import type { TopicMessage } from './messages.ts';
+import type { Format, Origin } from './published-event.ts';
+
+export type TopicEnv = MembershipEnv<TopicMessage, TopicEvent | EventsDrained>;
+
+/** Timer numbers, with their argument in brackets. */
+export const Timer = {
+  /** Sends or retransmits packets on an overlay link [index]. */
+  LinkSend: 30,
+  /** Checks the overlay links. */
+  OverlayCheck: 31,
+  /** Requests missing events. */
+  EventFetch: 32,
+  /** Compares events with a random member. */
+  EventAntiEntropy: 33,
+  /** Checks if the publish queue has room again. */
+  PublishQueue: 34,
+} as const;
+
+export type TopicEvent =
+  /** A published event, also of this node. Each comes once, in the order of its publisher. */
+  | {
+      readonly type: 'event-published';
+      readonly topic: string;
+      /** '' for an event without a key. */
+      readonly key: string;
+      readonly format: Format;
+      readonly body: Uint8Array;
+      readonly origin: Origin;
+      /** Number of the event among all events of this instance of the publisher, from 1. */
+      readonly seq: number;
+      /** True if it was published before this node joined. */
+      readonly replayed: boolean;
+    }
+  /** Events of any topic that no reachable member stores any more. */
+  | {
+      readonly type: 'events-missed';
+      readonly origin: Origin;
+      readonly from: number;
+      readonly to: number;
+      /** True if they were published before this node joined. */
+      readonly replayed: boolean;
+    };
+
+/** The send queue has room again, after `publish` was refused because it was full. */
+export interface EventsDrained {
+  readonly type: 'events-drained';
+}

@@ -1,0 +1,13 @@
+import type { FeatureDescriptor } from '../kit/feature.ts';
+import { topicCodec } from './codec.ts';
+import { Timer } from './env.ts';
+import { TopicFeature } from './protocol.ts';
+import { withEventProofs } from './signed-events.ts';
+
+/** Events for all members, in the order of their publisher. */
+export const topicsFeature: FeatureDescriptor<TopicFeature> = {
+  codecs: [topicCodec],
+  timers: Timer,
+  withProofs: withEventProofs,
+  create: (view) => new TopicFeature(view),
+};

@@ -1,0 +1,112 @@
+/** The local node, as the classes of the API see it. It outlasts the instances of the node. */
+import { withStackOf, type HostEvent } from '../../core/index.ts';
+import type { TextLogger } from '../../core/logger.ts';
+import type { IdentityEvent, MembershipEvent } from '../events.ts';
+import type { Member } from './member.ts';
+
+export interface NodeHandle {
+  readonly name: string;
+  readonly logger: TextLogger;
+  readonly phase: 'joining' | 'running' | 'leaving' | 'stopped';
+  /** The running instance, or else the last one. Undefined before the first `join`. */
+  readonly last: InstanceHandle | undefined;
+  /** Events of the protocol and the host, of all instances. */
+  readonly events: Pick<EventRouter<NodeEvent>, 'on'>;
+  /** The listeners of the program. */
+  readonly listeners: { call(type: 'change or moved', listener: () => unknown): void };
+  readonly platform: {
+    /** Calls `callback` after a delay. Returns a function that cancels this. */
+    after(delayMs: number, callback: () => void): () => void;
+    readonly syncDisk?: (() => Promise<void>) | undefined;
+  };
+  readonly wrapPromise: WrapPromise;
+  /**
+   * Calls `listener` with every event that the program gets. Returns a function that removes it.
+   *
+   * @param skipsQueued true to skip events that have happened but are not delivered yet
+   * @throws HearsayError NOT_RUNNING
+   */
+  listenToAll(what: string, listener: (event: Typed) => void, skipsQueued?: boolean): () => void;
+  /** Warns once of wrong use that cannot throw, because released programs rely on the call. */
+  warnOfUse(text: string): void;
+  /** Like `checkOptionNames`, but only warns. */
+  warnOfOptions(what: string, options: unknown, known: readonly string[]): void;
+}
+
+export interface InstanceHandle {
+  readonly phase: 'running' | 'leaving' | 'stopped';
+  allMembers(): Iterable<Member>;
+  member(name: string): Member | undefined;
+}
+
+export type NodeEvent =
+  | MembershipEvent
+  | IdentityEvent
+  | HostEvent
+  /** Comes before the first event of a new instance. */
+  | { readonly type: 'instance-opened' }
+  /** The instance has left, failed or given up its join. */
+  | { readonly type: 'instance-ended' };
+
+/** All events with the field `member`. */
+export const MEMBER_EVENTS = [
+  'member-joined',
+  'member-rejoined',
+  'member-suspected',
+  'member-refuted',
+  'member-failed',
+  'member-left',
+  'member-evicted',
+  'member-updated',
+  'member-unsound',
+  'member-sound',
+] as const;
+
+interface Typed {
+  readonly type: string;
+}
+
+/** Passes each event only to those that have asked for its type. */
+export class EventRouter<E extends Typed> {
+  readonly #byType = new Map<string, readonly ((event: never) => void)[]>();
+
+  /** Returns a function that removes the listener. */
+  on<T extends E['type']>(
+    types: T | readonly T[],
+    listener: (event: E & { readonly type: T }) => void,
+  ): () => void {
+    const list: readonly string[] = typeof types === 'string' ? [types] : types;
+    for (const type of list) this.#byType.set(type, [...(this.#byType.get(type) ?? []), listener]);
+    return () => {
+      for (const type of list) {
+        this.#byType.set(
+          type,
+          this.#byType.get(type)!.filter((other) => other !== listener),
+        );
+      }
+    };
+  }
+
+  dispatch(event: E): void {
+    for (const listener of this.#byType.get(event.type) ?? []) listener(event as never);
+  }
+}
+
+/** Converts a promise of this library into the one that the program gets. */
+export type WrapPromise = <T>(promise: Promise<T>) => Promise<T>;
+
+/** Part of the standard AbortSignal that this library uses. */
+export interface AbortSignalLike {
+  readonly aborted: boolean;
+  readonly reason?: unknown;
+  addEventListener(type: 'abort', listener: () => void): void;
+  removeEventListener(type: 'abort', listener: () => void): void;
+}
+
+/** Rejects like `promise`, with the stack of this call. */
+export function withCaller<T>(promise: Promise<T>): Promise<T> {
+  const site = new Error();
+  return promise.catch((error: unknown) => {
+    throw withStackOf(site, error);
+  });
+}

@@ -1,0 +1,54 @@
+/** What membership exchanges with its host, and with the features on top of it. */
+import type { Env, LogRecord, Peer, ResourceUsage, SendFailure } from '../core/index.ts';
+import type { IdentityEvent, Member, MembershipEvent, Undelivered } from './events.ts';
+import type { BaseMessage, Message } from './messages.ts';
+
+/** A feature adds its messages `M` and its events `E`. */
+export type MembershipEnv<M = never, E = never> = Env<
+  BaseMessage | M,
+  MembershipEvent | IdentityEvent | E
+>;
+
+/** Calls of membership to the features of a node. */
+export interface FeatureHooks {
+  /**
+   * Loads the records that an earlier instance has saved.
+   *
+   * @param absentMs time since this node last ran
+   */
+  restore(env: MembershipEnv, records: readonly LogRecord[], absentMs: number): void;
+  handleMessage(env: MembershipEnv, from: Peer, message: Message): void;
+  handleTimer(env: MembershipEnv, timer: number, arg: number): void;
+  /** A send failed. Token 0 stands for any packet to this peer; other tokens name one message. */
+  handleSendFailure(env: MembershipEnv, peer: Peer, token: number, why: SendFailure): void;
+  /** This node has joined or rejoined. A feature that is created later is not told. */
+  handleJoined(env: MembershipEnv): void;
+  /** Another member was added, changed or removed. */
+  handleMemberChange(
+    env: MembershipEnv,
+    before: Member | undefined,
+    after: Member | undefined,
+  ): void;
+  /** Starts anti-entropy with a member; `isJoining`: with a joining node that this node serves. */
+  syncWith(env: MembershipEnv, to: Peer, isJoining: boolean): void;
+  /** This node was offline for too long: it has cleared its member list and rejoins. */
+  forgetAll(env: MembershipEnv): void;
+  /** Called once a minute. */
+  removeExpired(env: MembershipEnv): void;
+  /** This node leaves: other members must get what only it has. */
+  startHandOver(env: MembershipEnv): readonly FeatureHandOver[];
+  /** Records that restore all that was saved. */
+  snapshot(): Iterable<LogRecord>;
+  resourceUsage(): readonly ResourceUsage[];
+  /** Inputs rejected so far because of a limit or because they were invalid, by reason. */
+  rejectionCounts(): Readonly<Record<string, number>>;
+}
+
+/** Hands the data of one feature over when this node leaves. */
+export interface FeatureHandOver {
+  /** True if another member has each item. */
+  isDone(): boolean;
+  /** Sends a member what it may lack, and asks what it has. Called again until all is done. */
+  sendTo(env: MembershipEnv, to: Peer): void;
+  undelivered(): Partial<Undelivered>;
+}
