@@ -1,9 +1,10 @@
 // Replaces the compiled vega.js with a bundle that contains Vega and Vega-Lite, and writes their
 // licences beside it. So users of the library install none of their packages.
-import { readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { rolldown } from 'rolldown';
 import { root } from './checkout.mjs';
+import { licences } from './licences.mjs';
 
 /** Packages for maps, layouts, fits, selections and data files. No chart uses them. */
 const UNUSED = [
@@ -37,23 +38,4 @@ if (/from ['"]vega['"]/.test(readFileSync(file, 'utf8'))) {
   const { output } = await bundle.write({ file, format: 'esm', minify: true });
   writeFileSync(join(folder, 'LICENSES.txt'), licences(output[0].moduleIds));
   rmSync(`${file}.map`, { force: true });
-}
-
-/** The licences of the packages that these modules belong to. */
-function licences(modules) {
-  const packages = new Set(
-    modules.map((path) => path.match(/^.*node_modules[\\/](?:@[^\\/]+[\\/])?[^\\/]+/)?.[0]),
-  );
-  packages.delete(undefined);
-  return [...packages]
-    .toSorted((a, b) => a.localeCompare(b, 'en'))
-    .map((path) => {
-      const { license, name, version } = JSON.parse(
-        readFileSync(join(path, 'package.json'), 'utf8'),
-      );
-      const text = readdirSync(path).find((entry) => /^licen[cs]e/i.test(entry));
-      const whole = text ? readFileSync(join(path, text), 'utf8') : '';
-      return `${name} ${version} (${license})\n\n${whole.trim()}\n`;
-    })
-    .join(`\n${'-'.repeat(80)}\n\n`);
 }

@@ -1,11 +1,13 @@
-// Writes dist/bundle/, the code of the package: the compiled files, joined and minified. Each
-// module is in one chunk, so all import paths share their classes.
-import { copyFileSync, writeFileSync } from 'node:fs';
-import { dirname, isAbsolute, join, relative } from 'node:path';
-import { parseSync, Visitor } from 'oxc-parser';
+// Writes dist/bundle/, the code of the package: the compiled files, joined into chunks, because
+// Node.js loads a few large files faster than many small ones. Each module is in one chunk, so all
+// import paths share their classes. The code is readable: it keeps its names, and a comment names
+// the source file of each module.
+import { appendFileSync, copyFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { basename, dirname, isAbsolute, join, relative } from 'node:path';
 import { build } from 'rolldown';
 import { root } from './checkout.mjs';
 import { entryPoints } from './entry-points.mjs';
+import { licences } from './licences.mjs';
 
 /** Modules that are started by their path, as a process or in a worker. */
 const STARTED = [
@@ -13,86 +15,108 @@ const STARTED = [
   'lab/cli/live/agent-program',
   'lab/membership/detect',
   'lab/scenario/measure-scenario',
-];
-/** Characters after which a line ends at the next statement: about two rows of a terminal. */
-const LINE_LENGTH = 160;
+]; /** Modules that are not joined with others, and the files that replace them. */
+const APART = { 'vega.js': 'vega.js', 'load-yaml.js': 'load-yaml.cjs' };
+/** Dependencies without a CommonJS form. The CommonJS bundle contains them. */
+const ESM_ONLY = /^@noble\//;
 
 const dist = join(root, 'dist');
 const bundle = join(dist, 'bundle');
-const keepNames = { function: true, class: true }; // For stack traces.
+/** A module's path in dist/, without the extension. */
+const pathOf = (file) => between(dist, file).replace(/\.js$/, '');
 
-await build({
-  input: Object.fromEntries(
-    [...entryPoints, ...STARTED].map((path) => [path, join(dist, `${path}.js`)]),
-  ),
-  platform: 'node',
-  external: (name) => name === './vega.js' || !(name.startsWith('.') || isAbsolute(name)),
-  makeAbsoluteExternalsRelative: false,
-  plugins: [lazyYaml(), relativeUrls(), shortLines()],
-  output: {
-    dir: bundle,
-    cleanDir: true,
-    chunkFileNames: '[name].js',
-    comments: false,
-    keepNames: true,
-    minify: { compress: { keepNames, target: 'es2023' }, mangle: { keepNames } },
-  },
-});
+/**
+ * Folders that are one chunk each, lowest first. Other modules share a chunk if the same programs
+ * load them. The errors are apart, because the client needs nothing else of the core.
+ */
+const CHUNKS = [
+  'core/errors',
+  'core',
+  'membership',
+  ...new Set(['kit', ...foldersIn('features')].map((name) => `features/${name}`)),
+  'live/net',
+];
+
+rmSync(bundle, { recursive: true, force: true });
+await writeBundle([...entryPoints, ...STARTED], 'js', { format: 'esm' });
+// For loaders that can neither require nor import an ES module, such as that of jest.
+const commonJs = { format: 'cjs', dynamicImportInCjs: false, strict: true };
+const { output: chunks } = await writeBundle(entryPoints, 'cjs', commonJs);
 for (const name of ['vega.js', 'LICENSES.txt'])
   copyFileSync(join(dist, 'lab', 'cli', 'charts', name), join(bundle, name));
+appendFileSync(join(bundle, 'LICENSES.txt'), licences(chunks.flatMap((chunk) => chunk.moduleIds)));
+// A plain `require`, because the bundlers of users do not follow `createRequire`.
+writeFileSync(join(bundle, 'load-yaml.cjs'), `exports.loadYaml = () => require('yaml');\n`);
 
-/** Replaces load-yaml.js by a plain `require`, because bundlers do not follow `createRequire`. */
-function lazyYaml() {
-  const id = './load-yaml.cjs';
+function writeBundle(paths, extension, output) {
+  const isContained = (name) =>
+    name.startsWith('.') || isAbsolute(name) || (output.format === 'cjs' && ESM_ONLY.test(name));
+  return build({
+    cwd: root,
+    input: Object.fromEntries(paths.map((path) => [path, join(dist, `${path}.js`)])),
+    platform: 'node',
+    external: (name) => !isContained(name),
+    plugins: [relativePaths(), sourceNames()],
+    output: {
+      ...output,
+      dir: bundle,
+      entryFileNames: `[name].${extension}`,
+      chunkFileNames: (chunk) => `${chunkName(chunk)}.${extension}`,
+      codeSplitting: { groups: CHUNKS.map(chunkGroup) },
+      keepNames: true,
+      minifyInternalExports: false,
+      // V8 keeps the text in its heap. Comments would add 7 % to the heap of `import 'hearsay'`.
+      comments: false,
+      charset: 'ascii', // One other character doubles the size of a text.
+    },
+  });
+}
+
+function foldersIn(folder) {
+  const entries = readdirSync(join(root, 'src', folder), { withFileTypes: true });
+  return entries.filter((entry) => entry.isDirectory()).map(({ name }) => name);
+}
+
+function chunkGroup(name) {
+  return { name, test: (file) => `${pathOf(file)}/`.startsWith(`${name}/`) };
+}
+
+/** Names another chunk after its last module, which imports the rest. */
+function chunkName({ facadeModuleId, moduleIds, name }) {
+  const file = moduleIds.at(-1) ?? facadeModuleId;
+  return CHUNKS.includes(name) || !file?.startsWith(dist) ? name : pathOf(file);
+}
+
+/** Names the source file in the comment above the code of each module. */
+function sourceNames() {
   return {
-    name: 'lazy-yaml',
-    resolveId: { filter: { id: /\/load-yaml\.js$/ }, handler: () => ({ id, external: true }) },
-    writeBundle: () =>
-      writeFileSync(join(bundle, id), `exports.loadYaml = () => require('yaml');\n`),
+    name: 'source-names',
+    renderChunk: (code) => code.replaceAll(/^\/\/ dist\/(.*)\.js$/gm, '// src/$1.ts'),
   };
 }
 
-/** Corrects `new URL('../…', import.meta.url)`. A path within dist/ then leads into the bundle. */
-function relativeUrls() {
-  const folders = [];
+/** Keeps relative paths correct: those of `APART`, and `new URL('../…', import.meta.url)`. */
+function relativePaths() {
   return {
-    name: 'relative-urls',
+    name: 'relative-paths',
+    resolveId(name) {
+      const file = APART[basename(name)];
+      return file && { id: `<bundle>/${file}`, external: true };
+    },
     transform: {
       filter: { code: 'import.meta.url' },
+      // A path within dist/ then leads into the bundle.
       handler: (code, file) =>
         code.replaceAll(/(?<=new URL\(['`])(?:\.\.?\/)+/g, (steps) => {
-          folders.push(join(dirname(file), steps).replace(dist, () => bundle));
-          return `__FOLDER_${folders.length - 1}__`;
+          const folder = join(dirname(file), steps).replace(dist, () => bundle);
+          return `<bundle>/${between(bundle, folder)}/`;
         }),
     },
     renderChunk: (code, { fileName }) =>
-      code.replaceAll(/__FOLDER_(\d+)__/g, (_, index) => {
-        const steps = relative(dirname(join(bundle, fileName)), folders[index]);
-        return `${steps.replaceAll('\\', '/') || '.'}/`;
-      }),
+      code.replaceAll('<bundle>', between(dirname(join(bundle, fileName)), bundle)),
   };
 }
 
-/** Breaks lines, because Node.js prints the whole line of an uncaught error. */
-function shortLines() {
-  return {
-    name: 'short-lines',
-    generateBundle(_, chunks) {
-      for (const chunk of Object.values(chunks)) {
-        const cuts = [0];
-        for (const start of statementStarts(chunk)) {
-          if (start - cuts.at(-1) > LINE_LENGTH) cuts.push(start);
-        }
-        chunk.code = cuts.map((cut, index) => chunk.code.slice(cut, cuts[index + 1])).join('\n');
-      }
-    },
-  };
-}
-
-function statementStarts({ code, fileName }) {
-  const starts = [];
-  const add = ({ body }) => starts.push(...body.map(({ start }) => start));
-  const visitor = new Visitor({ Program: add, BlockStatement: add, ClassBody: add });
-  visitor.visit(parseSync(fileName, code).program);
-  return starts.toSorted((a, b) => a - b);
+function between(from, to) {
+  return relative(from, to).replaceAll('\\', '/') || '.';
 }

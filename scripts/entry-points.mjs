@@ -1,14 +1,10 @@
-// Compiled modules behind `exports` of package.json, as paths in dist/ without an extension.
-import { readFileSync, readdirSync } from 'node:fs';
-import { basename, join } from 'node:path';
+// Each file in src/entries/ is an import path, except the program.
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { root } from './checkout.mjs';
 
-const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
-
-export const entryPoints = Object.values(manifest.exports)
-  .flatMap((target) => target.default?.match(/^\.\/dist\/bundle\/(.*)\.js$/)[1] ?? [])
-  .flatMap((path) => {
-    if (!path.includes('*')) return path;
-    const folder = join(root, 'src', path.split('*')[0]);
-    return readdirSync(folder).map((name) => path.replace('*', basename(name, '.ts')));
-  });
+/** Paths in dist/ without an extension, such as `entries/designs/serf`. */
+export const entryPoints = readdirSync(join(root, 'src', 'entries'), { recursive: true })
+  .filter((file) => /(?<!\.test)\.ts$/.test(file) && file !== 'program.ts')
+  .map((file) => `entries/${file.replaceAll('\\', '/').replace(/\.ts$/, '')}`)
+  .toSorted();

@@ -1,4 +1,4 @@
-// Writes the entry points for CommonJS, and .npmignore files. The package gets the bundle, the web
+// Writes the declarations for CommonJS, and .npmignore files. The package gets the bundle, the web
 // pages and the declarations that `exports` reach. The rest of dist/ is for tests and scripts.
 import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
@@ -8,9 +8,8 @@ import { entryPoints } from './entry-points.mjs';
 const write = (path, lines) => writeFileSync(join(root, 'dist', path), `${lines.join('\n')}\n`);
 const declarations = (path) => readFileSync(join(root, 'dist', `${path}.d.ts`), 'utf8');
 
-// A second copy of code or types would have classes that are incompatible with the first.
+// A second copy of the types would have classes that are incompatible with the first.
 for (const path of entryPoints) {
-  write(`bundle/${path}.cjs`, [`module.exports = require('./${posix.basename(path)}.js');`]);
   const target = posix.relative(posix.dirname(`bundle/${path}`), `${path}.js`);
   const hasDefault = /^export (default|\{.*\bdefault\b)/m.test(declarations(path));
   write(

@@ -4,14 +4,16 @@ import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { root, run, tool } from './checkout.mjs';
+import { entryPoints } from './entry-points.mjs';
 
-/** Limit without the web pages, in kB. It leaves about 5 % for growth. */
-const KB_MAX = 1150;
+/** Catches accidents, such as a packed cache. */
+const KB_MAX = 3000;
 /** A file belongs to the first part that matches. */
 const PARTS = {
   'web pages': /^dist\/web\//,
   'chart library': /^dist\/bundle\/(vega\.js|LICENSES)/,
   types: /\.d\.c?ts$/,
+  'code as CommonJS': /\.cjs$/,
   code: /^dist\//,
   pictures: /\.(png|svg)$/,
   'manual, examples': /./,
@@ -27,19 +29,24 @@ const partOf = (path) => Object.keys(PARTS).find((part) => PARTS[part].test(path
 const print = (name, kB) => process.stdout.write(`${String(kB).padStart(5)} kB  ${name}\n`);
 for (const part of Object.keys(PARTS)) print(part, packedKb(part));
 const wholeKb = Math.round(size / 1000);
-const limitedKb = wholeKb - packedKb('web pages');
-print('package', wholeKb);
-print(`package without web pages (limit: ${KB_MAX} kB)`, limitedKb);
+print(`package (limit: ${KB_MAX} kB)`, wholeKb);
 
 const tarball = join(folder, filename);
 const check = (script, ...args) => run(process.execPath, [tool(script), ...args]);
+const paths = entryPoints.map((path) => path.replace(/^entries(\/hearsay$)?/, '.'));
 const codes = [
   await check('publint/src/cli.js', 'run', tarball, '--strict'),
-  await check('@arethetypeswrong/cli/dist/index.js', tarball, '--profile', 'esm-only'),
+  await check(
+    '@arethetypeswrong/cli/dist/index.js',
+    tarball,
+    '--format=table-flipped',
+    '--entrypoints',
+    ...paths,
+  ),
 ];
-if (limitedKb > KB_MAX)
-  process.stderr.write('The package is too large: reduce one of its parts.\n');
-if (limitedKb > KB_MAX || codes.some((code) => code !== 0)) process.exitCode = 1;
+if (wholeKb > KB_MAX)
+  process.stderr.write('The package is too large: check which part has grown.\n');
+if (wholeKb > KB_MAX || codes.some((code) => code !== 0)) process.exitCode = 1;
 
 /** Size of an archive with only this part. */
 function packedKb(part) {

@@ -8,25 +8,21 @@ import { temporaryFolder } from '../support/temporary-folder.ts';
 
 const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
   version: string;
-  exports: Record<string, string | { default: string }>;
   peerDependencies: Record<string, string>;
 };
 export const PEERS = Object.keys(manifest.peerDependencies);
 
 /** All import paths, each with its file in the build that is not bundled. */
-export const ENTRIES = Object.entries(manifest.exports).flatMap(([key, target]) => {
-  if (typeof target === 'string') return [];
-  const file = target.default.replace('./dist/bundle/', '');
-  const stars = key.includes('*') ? modulesIn(join(root, 'src', file.split('*')[0]!)) : [''];
-  return stars.map((star) => ({
-    name: `hearsay${key.slice(1).replace('*', star)}`,
-    compiled: join(root, 'dist', file.replace('*', star)),
-    isAdapter: readFileSync(
-      join(root, 'src', file.replace('*', star).replace(/js$/, 'ts')),
-      'utf8',
-    ).includes('../adapters/'),
+export const ENTRIES = readdirSync(join(root, 'src', 'entries'), {
+  encoding: 'utf8',
+  recursive: true,
+})
+  .filter((file) => /(?<!\.test)\.ts$/.test(file) && file !== 'program.ts')
+  .map((file) => ({
+    name: file === 'hearsay.ts' ? 'hearsay' : `hearsay/${file.replace(/\.ts$/, '')}`,
+    compiled: join(root, 'dist', 'entries', file.replace(/ts$/, 'js')),
+    isAdapter: readFileSync(join(root, 'src', 'entries', file), 'utf8').includes('../adapters/'),
   }));
-});
 
 /** Create it at the top of a test file. */
 export class PackageProject {
@@ -49,6 +45,14 @@ export class PackageProject {
       mkdirSync(dirname(link), { recursive: true });
       symlinkSync(target, link);
     }
+  }
+
+  /** Writes the first program of the README to `app.mjs`. */
+  writeReadmeProgram(): void {
+    this.write(
+      'app.mjs',
+      /```js\n(.*?)```/s.exec(this.read('node_modules/hearsay/README.md'))![1]!,
+    );
   }
 
   read(file: string): string {
@@ -74,7 +78,3 @@ export class PackageProject {
 
 /** A longer command hangs. */
 const RUN_MS_MAX = 170_000;
-
-function modulesIn(path: string): string[] {
-  return readdirSync(path).map((name) => name.replace(/\.ts$/, ''));
-}

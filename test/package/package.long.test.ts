@@ -48,6 +48,20 @@ test.each([
   );
 });
 
+test.each(['5.4', '7'])(
+  'TypeScript %s needs no types of Node.js or browsers for client and testing',
+  (version) => {
+    const paths = ['hearsay/client', 'hearsay/testing'];
+    project.write('bare/a.mts', ...paths.map((path, i) => `export * as entry${i} from '${path}';`));
+    const compilerOptions = { strict: true, module: 'nodenext', lib: ['es2022'], types: [] };
+    project.write('bare/tsconfig.json', JSON.stringify({ compilerOptions }));
+    const tsc = tool(version === '7' ? root : project.folder, 'tsc');
+    const files = project.run(tsc, '-p', 'bare', '--noEmit', '--listFiles');
+    expect(files).toContain('entries/testing.d.ts');
+    expect(files).not.toContain('@types/node');
+  },
+);
+
 /** An adapter may need the types of the library that it adapts. The types of Hono need 5.7. */
 function isFromAdaptedLibrary(error: string): boolean {
   if (/^node_modules\/hono\/.*'Uint8Array' is not generic/.test(error)) return true;
@@ -55,7 +69,7 @@ function isFromAdaptedLibrary(error: string): boolean {
 }
 
 test('the declarations have their comments', () => {
-  expect(project.read('node_modules/hearsay/dist/cluster/join-cluster.d.ts')).toMatch(
+  expect(project.read('node_modules/hearsay/dist/live/join-cluster.d.ts')).toMatch(
     /\*\/\nexport declare function joinCluster/,
   );
 });

@@ -1,10 +1,11 @@
 /** Uses the packed package in another project. CI repeats this with several versions of Node.js. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { BUILD_MS_MAX, ensureBuilt } from '../support/ensure-built.ts';
+import { BUILD_MS_MAX, ensureBuilt, root } from '../support/ensure-built.ts';
 import { ENTRIES, PackageProject } from './package-project.ts';
 
 const project = new PackageProject();
@@ -15,9 +16,7 @@ beforeAll(() => {
 }, BUILD_MS_MAX);
 
 test('the program of the README runs in another project and leaves on SIGTERM', async () => {
-  const [, text = ''] =
-    /```js\n(.*?)```/s.exec(project.read('node_modules/hearsay/README.md')) ?? [];
-  project.write('app.mjs', text);
+  project.writeReadmeProgram();
   const app = spawn(process.execPath, ['app.mjs', 'a', '0'], { cwd: project.folder });
   const ended = once(app, 'exit');
   for await (const line of createInterface(app.stdout)) {
@@ -26,7 +25,7 @@ test('the program of the README runs in another project and leaves on SIGTERM', 
   expect(await ended).toEqual([0, null]);
 });
 
-test('an uncaught error is short and names its functions', () => {
+test('an uncaught error is short, and its stack leads to functions and source files', () => {
   project.write(
     'wrong.mjs',
     `import { joinCluster } from 'hearsay';`,
@@ -35,6 +34,44 @@ test('an uncaught error is short and names its functions', () => {
   const { stderr } = project.attempt('node', 'wrong.mjs');
   expect(stderr).toMatch(/UsageError.*at check\w+ .*at (async )?joinCluster /s);
   expect(stderr.length).toBeLessThan(3000);
+  const frames = [...stderr.matchAll(/at (?:async )?(\w+) \(file:(.*\/hearsay\/.*):(\d+):\d+\)/g)];
+  expect(frames).not.toEqual([]);
+  for (const [, name, file, line] of frames) {
+    const above = readFileSync(file!, 'utf8').split('\n').slice(0, Number(line));
+    const source = sourcesIn(above.join('\n')).at(-1)!;
+    expect(readFileSync(join(root, 'src', source), 'utf8')).toContain(`function ${name}`);
+  }
+});
+
+test(`import 'hearsay' loads the library, and of the rest only what its names need`, () => {
+  project.write(
+    'loaded.mjs',
+    `import { Session } from 'node:inspector';`,
+    'const session = new Session();',
+    'session.connect();',
+    `session.on('Debugger.scriptParsed', ({ params }) => console.log(params.url));`,
+    `session.post('Debugger.enable');`,
+    `await import('hearsay');`,
+  );
+  const urls = project.run('node', 'loaded.mjs');
+  expect(new Set(urls.match(/(?<=node_modules\/)[^/]+/g))).toEqual(new Set(['hearsay', 'zod']));
+  const sources = urls
+    .match(/^file:.*\/node_modules\/hearsay\/.*/gm)!
+    .flatMap((url) => sourcesIn(readFileSync(new URL(url), 'utf8')));
+  const library = /^(core|membership|features|cluster|live)\//;
+  expect(sources.filter((source) => !library.test(source)).toSorted()).toEqual([
+    'systems/observe/cluster-observer.ts',
+    'systems/observe/member-changes.ts',
+    'systems/observe/observe-cluster.ts',
+    'systems/observe/observe-options.ts',
+    'systems/observe/observe-tls.ts',
+    'systems/observe/typed-events.ts',
+    'systems/serf/live/encryption.ts',
+    'systems/serf/live/join-serf.ts',
+    'systems/serf/live/msgpack.ts',
+    'systems/serf/live/serf-node.ts',
+    'systems/serf/live/tags.ts',
+  ]);
 });
 
 test('import and require share their classes across import paths', () => {
@@ -66,9 +103,14 @@ describe('with the optional peers', () => {
   });
 });
 
+/** Paths in src/ of the modules in a chunk. A comment names each of them. */
+function sourcesIn(code: string): string[] {
+  return code.match(/(?<=^\/\/ src\/).*/gm) ?? [];
+}
+
 /** Compares the exports and their function names with those before bundling. */
 function expectExports(entries: typeof ENTRIES): void {
-  const load = (how: string, paths: string[]): string => {
+  const load = (how: string, paths: string[], ...flags: string[]): string => {
     project.write(
       'load.cjs',
       `Promise.all(process.argv.slice(2).map((path) => ${how}(path))).then((modules) => {`,
@@ -76,7 +118,7 @@ function expectExports(entries: typeof ENTRIES): void {
       `    if (key !== '__esModule') console.log(key, typeof value, value?.name);`,
       '});',
     );
-    return project.run('node', 'load.cjs', ...paths);
+    return project.run('node', ...flags, 'load.cjs', ...paths);
   };
   const names = entries.map(({ name }) => name);
   const files = entries.map(({ compiled }) => compiled);
@@ -84,4 +126,6 @@ function expectExports(entries: typeof ENTRIES): void {
   expect(wanted).toContain(' function ');
   expect(load('import', names)).toBe(wanted);
   expect(load('require', names)).toBe(wanted);
+  // Selects the CommonJS form.
+  expect(load('require', names, '--no-experimental-require-module')).toBe(wanted);
 }
