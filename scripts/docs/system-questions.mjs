@@ -232,7 +232,7 @@ export function writesPicture() {
     'Eight nodes; three store each value, and two must confirm. 40 writes for each point.',
     async () => {
       const { dynamo, dynamoConfig } = await compiled('entries/designs/dynamo.js');
-      const { HashRing } = await compiled('systems/dynamo/ring.js');
+      const { HashRing } = await compiled('systems/dynamo/storage.js');
       const { Simulation } = await compiled('entries/sim.js');
       const names = Array.from({ length: 8 }, (_, i) => `n${i}`);
       const keys = Array.from({ length: 40 }, (_, i) => `key ${i}`);

@@ -60,7 +60,7 @@ export { STOP_RULES, type StopRuleName } from '../systems/rumor/stop-rule.ts';
 export { RUMOR_MODES, type RumorMode } from '../systems/rumor/config.ts';
 export type { RumorRun } from '../lab/rumor/rumor-simulation.ts';
 export type { LatencyRange } from '../lab/rumor/latency-simulation.ts';
-export { rumorBytes } from '../lab/rumor/memory.ts';
+export { rumorBytes } from '../lab/rumor/rumor.ts';
 export { REFERENCES, compare, runsFor } from '../lab/rumor/references.ts';
 export type { ReferenceValue, Reference, Comparison } from '../lab/rumor/references.ts';
 export { LATENCY_MAX, RUMOR_NODES_MAX, spreadRumors, rumor } from '../lab/rumor/rumor.ts';

@@ -36,7 +36,7 @@ export type {
   Restart,
 } from '../sim/faults/fault.ts';
 export type { Corrupt } from '../sim/transport/message-encoder.ts';
-export type { MessageObserver } from '../sim/message-observer.ts';
+export type { MessageObserver } from '../sim/engine/world.ts';
 export { parseReplay, recordReplay, runReplay } from '../sim/scenario/replay.ts';
 export type { Replay, ReplayResult } from '../sim/scenario/replay.ts';
 export { RunError } from '../sim/run-error.ts';

@@ -15,19 +15,16 @@ import {
 import type { NetworkModel } from '../core/network/network.ts';
 import { RouteLifetimeChecker } from './engine/route-lifetime-checker.ts';
 import type { Checker, Violation } from './checkers/checker.ts';
-import { NodeLogCompactor } from './engine/node-log-compactor.ts';
-import type { Counters } from './counters.ts';
+import { type Counters, NodeTraffic } from './counters.ts';
 import { Engine } from './engine/engine.ts';
 import type { Fault } from './faults/fault.ts';
 import type { Corrupt } from './transport/message-encoder.ts';
-import type { MessageObserver } from './message-observer.ts';
+import { type MessageObserver, EventKind, SimWorld } from './engine/world.ts';
 import { RunError } from './run-error.ts';
-import { NodeTraffic } from './node-traffic.ts';
 import { pureCrypto } from './sha256.ts';
 import { SimHost } from './sim-host.ts';
-import type { SimNode } from './engine/sim-node.ts';
+import { NodeState, type SimNode } from './engine/sim-node.ts';
 import { CheckerRunner, type WatchOptions } from './engine/checker-runner.ts';
-import { EventKind, SimWorld } from './engine/world.ts';
 
 /** Range of start times, wide enough for packed times to wrap. */
 const START_MS_MAX = 2 ** 34;
@@ -100,7 +97,7 @@ export class Simulation<C, M, E, S, P extends Protocol<M, E> & Membership> {
   readonly #hosts: SimHost<P, M, E>[] = [];
   readonly #cluster: string;
   readonly #checkerRunner: CheckerRunner<P, E>;
-  readonly #compaction: NodeLogCompactor<P, M, E> | undefined;
+  readonly #snapshotEveryMs: number | undefined;
   #running = false;
   #error: RunError | undefined;
 
@@ -110,6 +107,7 @@ export class Simulation<C, M, E, S, P extends Protocol<M, E> & Membership> {
       throw new UsageError('BAD_OPTION', `seed: give an integer from 0 to 2^53 − 1, not ${seed}`);
     }
     const startMs = options.startMs ?? new Xoshiro128(seed, 'start').float() * START_MS_MAX;
+    this.#snapshotEveryMs = options.snapshotEveryMs;
     this.#cluster = options.cluster ?? 'simulated';
     this.#world = new SimWorld(seed, startMs, network, options.queue ?? 'wheel');
     this.#checkerRunner = new CheckerRunner(this.#world);
@@ -136,11 +134,6 @@ export class Simulation<C, M, E, S, P extends Protocol<M, E> & Membership> {
         streamBytesMax: design.streamBytesMax ?? STREAM_BYTES_MAX,
       },
     );
-    const { snapshotEveryMs } = options;
-    if (snapshotEveryMs !== undefined) {
-      const { lifecycle } = this.#engine;
-      this.#compaction = new NodeLogCompactor(this.#world, lifecycle, snapshotEveryMs);
-    }
   }
 
   get seed(): number {
@@ -207,7 +200,7 @@ export class Simulation<C, M, E, S, P extends Protocol<M, E> & Membership> {
     });
     const host = new SimHost(this.#engine, node, this.book);
     this.#hosts.push(host);
-    this.#compaction?.schedule(node);
+    if (this.#snapshotEveryMs !== undefined) this.#scheduleSnapshots(node, this.#snapshotEveryMs);
     if (options.idle === true) return host;
     if (options.atMs === undefined) {
       this.#engine.lifecycle.createInstance(node);
@@ -319,6 +312,18 @@ export class Simulation<C, M, E, S, P extends Protocol<M, E> & Membership> {
       throw new UsageError('BAD_OPTION', 'the simulation runs already: do not run it from inside');
     }
     this.#running = true;
+  }
+
+  /** Draws each interval between 0.5 and 1.5 times the mean, from a random stream of its own. */
+  #scheduleSnapshots(node: SimNode<P, E>, everyMs: number): void {
+    const random = new Xoshiro128(this.seed, `compaction of ${node.name}`);
+    const scheduleNext = (): void => {
+      this.#world.runAfter((0.5 + random.float()) * everyMs, () => {
+        if (node.state === NodeState.Up) this.#engine.lifecycle.compactLog(node);
+        scheduleNext();
+      });
+    };
+    scheduleNext();
   }
 
   #startNode(node: SimNode<P, E>): void {

@@ -1,4 +1,4 @@
-import { hashText, mix32, type Membership, type MemberView } from '../core/index.ts';
+import { hashText, isLive, mix32, type Membership, type MemberView } from '../core/index.ts';
 
 /** Calculates from the member list of a node all that experiments read. */
 export abstract class ListedMembers implements Membership {
@@ -6,7 +6,7 @@ export abstract class ListedMembers implements Membership {
 
   /** Number of live members, including this node. */
   get live(): number {
-    return [...this.members()].filter(isLive).length;
+    return [...this.members()].filter(({ status }) => isLive(status)).length;
   }
 
   /** Checksum of the live members and their instances. */
@@ -17,11 +17,7 @@ export abstract class ListedMembers implements Membership {
 
 export function membersChecksum(members: Iterable<MemberView>): number {
   let sum = 0;
-  for (const member of members)
-    if (isLive(member)) sum = (sum + hashText(member.name, mix32(member.start % 2 ** 32))) | 0;
+  for (const { name, start, status } of members)
+    if (isLive(status)) sum = (sum + hashText(name, mix32(start % 2 ** 32))) | 0;
   return sum >>> 0;
-}
-
-function isLive({ status }: MemberView): boolean {
-  return status === 'alive' || status === 'suspect';
 }

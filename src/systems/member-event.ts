@@ -1,4 +1,4 @@
-import type { MemberView } from '../core/index.ts';
+import type { MemberView, Env } from '../core/index.ts';
 
 /** Events that all designs have. `own`: this node found out by itself, not by gossip. */
 export type CommonEvent =
@@ -18,3 +18,9 @@ export type CommonEvent =
     }
   /** This node has left and stops now. */
   | { readonly type: 'departed' };
+
+/** Ends a node that has left the cluster. */
+export function stopAfterLeaving(env: Pick<Env<never, CommonEvent>, 'emit' | 'stop'>): void {
+  env.emit({ type: 'departed' });
+  env.stop('left');
+}

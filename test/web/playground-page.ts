@@ -1,7 +1,9 @@
 /** Opens the playground, and compares its runs with those of Node.js. */
 import type { Page } from 'playwright-core';
 import type { TestContext } from 'vitest';
-import { advanceToEnd, parseLink, PlaygroundRun } from '../../src/lab/playground/index.ts';
+import { advanceToEnd } from '../../src/lab/playground/run-end.ts';
+import { parseLink } from '../../src/lab/playground/link.ts';
+import { PlaygroundRun } from '../../src/lab/playground/run.ts';
 import { firstLine, type Program } from '../support/program.ts';
 import type { PageOptions, TestBrowser } from './browser.ts';
 

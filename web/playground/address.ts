@@ -1,6 +1,6 @@
 /** Keeps the address of the page and the run alike, so that a copied address is this run. */
 import { effect, signal } from '@preact/signals';
-import { linkOf, parseLink } from '../../src/lab/playground/index.ts';
+import { linkOf, parseLink } from '../../src/lab/playground/link.ts';
 import { clicks, openRun, rival, settings } from './playground.ts';
 import { VERSION } from './version.ts';
 

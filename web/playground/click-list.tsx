@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import type { Click } from '../../src/lab/playground/index.ts';
+import type { Click } from '../../src/lab/playground/clicks.ts';
 import { textsOf } from '../shared/language.ts';
 import { clicks, player, removeClick } from './playground.ts';
 

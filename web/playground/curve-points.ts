@@ -1,5 +1,5 @@
 /** Points of the curves, for the chart and for files. */
-import type { TheoryCurve } from '../../src/lab/playground/index.ts';
+import type { TheoryCurve } from '../../src/lab/playground/theory.ts';
 import { clicks, player, settings, type ShownRun } from './playground.ts';
 
 const POINTS = 200;

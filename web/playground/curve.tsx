@@ -1,6 +1,8 @@
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
-import { isCrash, PRESETS, theoryCurve } from '../../src/lab/playground/index.ts';
+import { isCrash } from '../../src/lab/playground/clicks.ts';
+import { PRESETS } from '../../src/lab/playground/presets.ts';
+import { theoryCurve } from '../../src/lab/playground/theory.ts';
 import { textsOf } from '../shared/language.ts';
 import { LineChart, type Line } from '../shared/line-chart.tsx';
 import { chartEndMs, curveTimes, expectedAt, knownAt } from './curve-points.ts';

@@ -1,5 +1,6 @@
 /** Files of the shown run. */
-import { PRESETS, theoryCurve } from '../../src/lab/playground/index.ts';
+import { PRESETS } from '../../src/lab/playground/presets.ts';
+import { theoryCurve } from '../../src/lab/playground/theory.ts';
 import { language } from '../shared/language.ts';
 import { drawShape } from '../shared/node-sprites.ts';
 import { colour } from '../shared/theme.ts';

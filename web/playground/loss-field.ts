@@ -1,4 +1,4 @@
-import { LIMITS } from '../../src/lab/playground/index.ts';
+import { LIMITS } from '../../src/lab/playground/settings.ts';
 import { change, settings } from './playground.ts';
 
 /** Properties of a field that shows the loss in percent. */

@@ -1,5 +1,6 @@
 import type { JSX } from 'preact';
-import { firstHalf, NodeState, type Action } from '../../src/lab/playground/index.ts';
+import { firstHalf, type Action } from '../../src/lab/playground/clicks.ts';
+import { NodeState } from '../../src/lab/playground/node-history.ts';
 import { textsOf } from '../shared/language.ts';
 import { NumberField } from '../shared/number-field.tsx';
 import { act, nodesCutOff, selected, settings, shownRuns } from './playground.ts';

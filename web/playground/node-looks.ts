@@ -1,5 +1,6 @@
 /** How nodes look: the shape says what a node does, the colour what the others know or believe. */
-import { NodeState, type Question } from '../../src/lab/playground/index.ts';
+import { NodeState } from '../../src/lab/playground/node-history.ts';
+import type { Question } from '../../src/lab/playground/settings.ts';
 import type { Language } from '../shared/language.ts';
 import type { NodeLook } from '../shared/node-sprites.ts';
 import type { Frame } from './worker-messages.ts';

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
-import { PRESETS } from '../../src/lab/playground/index.ts';
+import { PRESETS } from '../../src/lab/playground/presets.ts';
 import { language, textsOf } from '../shared/language.ts';
 import { NodeField } from '../shared/node-field.tsx';
 import { describeNode, looksOf, statesOf } from './node-looks.ts';

@@ -1,20 +1,15 @@
 /** State of the page: what runs, which moment is shown, and what people chose. */
 import { batch, computed, effect, signal } from '@preact/signals';
-import {
-  askedClicks,
-  changeGiven,
-  clicksFor,
-  completeSettings,
-  givenIn,
-  isCrash,
-  type Action,
-  type Click,
-  type GivenSettings,
-  type LinkedRun,
-  type PlaygroundSettings,
-  type PresetName,
-  type Question,
-} from '../../src/lab/playground/index.ts';
+import { askedClicks, clicksFor } from '../../src/lab/playground/chosen-clicks.ts';
+import { changeGiven, completeSettings, givenIn } from '../../src/lab/playground/settings.ts';
+import type {
+  GivenSettings,
+  PlaygroundSettings,
+  Question,
+} from '../../src/lab/playground/settings.ts';
+import { isCrash, type Action, type Click } from '../../src/lab/playground/clicks.ts';
+import type { LinkedRun } from '../../src/lab/playground/link.ts';
+import type { PresetName } from '../../src/lab/playground/presets.ts';
 import { Player } from './player.ts';
 import { RunSession } from './run-session.ts';
 import type { RunProgress } from './worker-messages.ts';

@@ -1,10 +1,6 @@
 import type { JSX } from 'preact';
-import {
-  costText,
-  LIMITS,
-  nodesMaxOf,
-  type Question as Topic,
-} from '../../src/lab/playground/index.ts';
+import { costText } from '../../src/lab/playground/answer-text.ts';
+import { LIMITS, nodesMaxOf, type Question as Topic } from '../../src/lab/playground/settings.ts';
 import { CopyButton } from '../shared/copy-button.tsx';
 import { language, textsOf } from '../shared/language.ts';
 import { NumberField } from '../shared/number-field.tsx';

@@ -1,10 +1,6 @@
-import {
-  advanceToEnd,
-  plannedEndMs,
-  PlaygroundRun,
-  wholeScenarioFile,
-  type Click,
-} from '../../src/lab/playground/index.ts';
+import { advanceToEnd, plannedEndMs, wholeScenarioFile } from '../../src/lab/playground/run-end.ts';
+import { PlaygroundRun } from '../../src/lab/playground/run.ts';
+import type { Click } from '../../src/lab/playground/clicks.ts';
 import type { Curve, OpenRequest, ShowRequest, WorkerNotice } from './worker-messages.ts';
 
 /** Longest time that a request waits, unless one step takes longer. */

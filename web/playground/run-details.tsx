@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import { PRESETS } from '../../src/lab/playground/index.ts';
+import { PRESETS } from '../../src/lab/playground/presets.ts';
 import { CopyButton } from '../shared/copy-button.tsx';
 import { textsOf } from '../shared/language.ts';
 import { currentLink } from './address.ts';

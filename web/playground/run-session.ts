@@ -1,5 +1,6 @@
 import { signal } from '@preact/signals';
-import type { Click, PlaygroundSettings } from '../../src/lab/playground/index.ts';
+import type { Click } from '../../src/lab/playground/clicks.ts';
+import type { PlaygroundSettings } from '../../src/lab/playground/settings.ts';
 import { VERSION } from './version.ts';
 import type {
   Frame,

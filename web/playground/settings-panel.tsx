@@ -1,12 +1,7 @@
 import type { JSX } from 'preact';
-import {
-  hasSetting,
-  LIMITS,
-  nodesMaxOf,
-  PRESETS,
-  ruleText,
-  type PresetName,
-} from '../../src/lab/playground/index.ts';
+import { hasSetting, LIMITS, nodesMaxOf } from '../../src/lab/playground/settings.ts';
+import { PRESETS, type PresetName } from '../../src/lab/playground/presets.ts';
+import { ruleText } from '../../src/lab/playground/rule-text.ts';
 import { language, textsOf } from '../shared/language.ts';
 import { NumberField, SliderField } from '../shared/number-field.tsx';
 import { FoldedPanel } from './folded-panel.tsx';

@@ -1,4 +1,4 @@
-import { Survey } from '../../src/lab/playground/index.ts';
+import { Survey } from '../../src/lab/playground/answer.ts';
 import type { SurveyRequest, WorkerNotice } from './worker-messages.ts';
 
 /** Time between two reports. The first answer comes after one run. */

@@ -1,10 +1,8 @@
 import { computed, effect, signal, type Signal } from '@preact/signals';
-import {
-  answerText,
-  PRESETS,
-  type PlaygroundSettings,
-  type SurveyResult,
-} from '../../src/lab/playground/index.ts';
+import { answerText } from '../../src/lab/playground/answer-text.ts';
+import { PRESETS } from '../../src/lab/playground/presets.ts';
+import type { PlaygroundSettings } from '../../src/lab/playground/settings.ts';
+import type { SurveyResult } from '../../src/lab/playground/answer.ts';
 import { language, textsOf } from '../shared/language.ts';
 import { hasOwnFaults, settings, shownRuns } from './playground.ts';
 import { startWorker } from './run-session.ts';

@@ -1,10 +1,6 @@
 /** The tour: each step is a run, with two sentences. */
-import {
-  completeSettings,
-  firstHalf,
-  type Click,
-  type PlaygroundSettings,
-} from '../../src/lab/playground/index.ts';
+import { completeSettings, type PlaygroundSettings } from '../../src/lab/playground/settings.ts';
+import { firstHalf, type Click } from '../../src/lab/playground/clicks.ts';
 import type { Language } from '../shared/language.ts';
 
 export interface TourStep {

@@ -1,9 +1,6 @@
-import type {
-  Click,
-  PlaygroundSettings,
-  Question,
-  SurveyResult,
-} from '../../src/lab/playground/index.ts';
+import type { Click } from '../../src/lab/playground/clicks.ts';
+import type { PlaygroundSettings, Question } from '../../src/lab/playground/settings.ts';
+import type { SurveyResult } from '../../src/lab/playground/answer.ts';
 
 /** Requests to the worker that simulates. */
 export type WorkerRequest = OpenRequest | ShowRequest | SurveyRequest | { readonly type: 'export' };

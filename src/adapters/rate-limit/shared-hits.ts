@@ -2,8 +2,7 @@
 import { z } from 'zod';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { PeerGroup } from '../peer-group.ts';
-import { HitQueue } from './hit-queue.ts';
-import { BATCH_COUNTERS_MAX, HitTable, type ClientHits } from './hit-table.ts';
+import { BATCH_COUNTERS_MAX, HitTable, type ClientHits, totalHits } from './hit-table.ts';
 
 export class SharedHits {
   /** The default of express-rate-limit, until it calls `init`. */
@@ -105,3 +104,40 @@ const batchSchema = z.object({
   endMs: z.number(),
   clients: z.array(clientSchema).max(BATCH_COUNTERS_MAX),
 });
+
+/** Clients that one peer needs. Clients with more hits leave first, because they reach a limit. */
+class HitQueue {
+  isSending = false;
+  /** The index is the logarithm of the hits. */
+  readonly #ranks: Set<ClientHits>[] = [];
+
+  add(client: ClientHits): void {
+    this.delete(client);
+    const rank = Math.floor(Math.log2(totalHits(client) || 1));
+    while (this.#ranks.length <= rank) this.#ranks.push(new Set());
+    this.#ranks[rank]!.add(client);
+  }
+
+  delete(client: ClientHits): void {
+    for (const clients of this.#ranks) clients.delete(client);
+  }
+
+  clear(): void {
+    this.#ranks.length = 0;
+  }
+
+  /** Removes and returns the clients for one message. */
+  takeBatch(): ClientHits[] {
+    const batch: ClientHits[] = [];
+    let room = BATCH_COUNTERS_MAX;
+    for (const clients of this.#ranks.toReversed()) {
+      for (const client of clients) {
+        room -= client.counters.length;
+        if (room < 0) return batch;
+        clients.delete(client);
+        batch.push(client);
+      }
+    }
+    return batch;
+  }
+}

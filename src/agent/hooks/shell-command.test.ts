@@ -85,9 +85,10 @@ test('a command can be stopped', async () => {
 
 test('without free file descriptors a command fails, and can be stopped', async () => {
   ensureBuilt();
+  const { href } = pathToFileURL(join(root, 'dist/agent/hooks/shell-command.js'));
   const script = `
     import { openSync } from 'node:fs';
-    import { ShellCommand } from '${pathToFileURL(join(root, 'dist/agent/hooks/shell-command.js')).href}';
+    import { ShellCommand } from '${href}';
     try { for (;;) openSync('/dev/null'); } catch {}
     const options = { input: 'x', environment: {}, timeoutMs: 1000, outputBytesMax: 1 };
     const command = new ShellCommand({ command: 'cat', ...options });

@@ -173,3 +173,10 @@ function decodeShortText(data: Uint8Array, start: number, end: number): string |
   }
   return text;
 }
+
+/** Returns the value with this index. Fails the reader if there is none. */
+export function decodeChoice<T>(table: readonly T[], number: number, from: Reader): T {
+  const chosen = table[number];
+  if (chosen === undefined) from.fail();
+  return chosen ?? (table[0] as T);
+}

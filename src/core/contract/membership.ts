@@ -2,6 +2,11 @@ import type { NodeId, Peer } from './identity.ts';
 
 export type Status = 'alive' | 'suspect' | 'dead' | 'left' | 'evicted';
 
+/** True for members that are not known to have ended. */
+export function isLive(status: Status): boolean {
+  return status === 'alive' || status === 'suspect';
+}
+
 /** A member as any design shows it to the API, the checkers and the conformance suite. */
 export interface MemberView {
   readonly name: string;

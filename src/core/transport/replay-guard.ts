@@ -16,7 +16,6 @@ import { assert } from '../errors.ts';
 import { coverageMark } from '../coverage.ts';
 import type { NodeId } from '../contract/identity.ts';
 import { SenderTable } from './sender-table.ts';
-import { ForgottenSenders } from './forgotten-senders.ts';
 import { PACKET_COUNTER_MAX, ReplayWindow, WINDOW_SIZE, type Freshness } from './replay-window.ts';
 
 /**
@@ -123,3 +122,32 @@ export class ReplayGuard {
 const LEAP_MS = 1000;
 /** Far more than a node sends. 2^48 numbers then last for nine years of leaps. */
 const PACKETS_PER_MS_MAX = 1000;
+
+const BITS = 2 ** 20;
+
+/**
+ * Bloom filter of the senders with a dropped replay window. It never misses one.
+ *
+ * The hashes are digits of the nodeId, because that is random. With 50,000 entries, one new sender
+ * in 400 is taken for a dropped one, and loses one packet.
+ */
+export class ForgottenSenders {
+  /** Created on first use, because most nodes drop no sender. */
+  #words: Uint32Array | undefined;
+
+  add(nodeId: NodeId): void {
+    const words = (this.#words ??= new Uint32Array(BITS / 32));
+    for (const bit of bitsOf(nodeId)) words[bit >>> 5]! |= 1 << (bit & 31);
+  }
+
+  has(nodeId: NodeId): boolean {
+    const words = this.#words;
+    if (words === undefined) return false;
+    return bitsOf(nodeId).every((bit) => (words[bit >>> 5]! & (1 << (bit & 31))) !== 0);
+  }
+}
+
+/** Three hashes of 20 bits, each from five hexadecimal digits. */
+function bitsOf(nodeId: NodeId): number[] {
+  return [0, 5, 10].map((start) => Number.parseInt(nodeId.slice(start, start + 5), 16));
+}

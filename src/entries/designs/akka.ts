@@ -10,4 +10,4 @@ export type {
   AkkaEvent,
 } from '../../systems/akka/messages.ts';
 export { type AkkaEnv, AkkaProtocol } from '../../systems/akka/protocol.ts';
-export { akka } from '../../systems/akka/index.ts';
+export { akka } from '../../systems/akka/protocol.ts';

@@ -12,4 +12,4 @@ export type {
   CassandraEvent,
 } from '../../systems/cassandra/messages.ts';
 export { type CassandraEnv, CassandraProtocol } from '../../systems/cassandra/protocol.ts';
-export { cassandra } from '../../systems/cassandra/index.ts';
+export { cassandra } from '../../systems/cassandra/protocol.ts';

@@ -1,6 +1,6 @@
 export { dynamoCodec } from '../../systems/dynamo/codec.ts';
 export { type DynamoConfig, DYNAMO_DEFAULTS, dynamoConfig } from '../../systems/dynamo/config.ts';
-export type { DynamoEnv } from '../../systems/dynamo/env.ts';
+export type { DynamoEnv } from '../../systems/dynamo/messages.ts';
 export type {
   MembershipChange,
   ValueVersion,
@@ -8,4 +8,4 @@ export type {
   DynamoEvent,
 } from '../../systems/dynamo/messages.ts';
 export { DynamoProtocol } from '../../systems/dynamo/protocol.ts';
-export { dynamo } from '../../systems/dynamo/index.ts';
+export { dynamo } from '../../systems/dynamo/protocol.ts';

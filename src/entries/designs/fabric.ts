@@ -8,4 +8,4 @@ export type {
   FabricEvent,
 } from '../../systems/fabric/messages.ts';
 export { type FabricEnv, FabricProtocol } from '../../systems/fabric/protocol.ts';
-export { fabric } from '../../systems/fabric/index.ts';
+export { fabric } from '../../systems/fabric/protocol.ts';

@@ -4,12 +4,8 @@ import { splitIntoMessages } from '../../systems/heartbeat/codec.ts';
 export { heartbeatCodec, splitIntoMessages } from '../../systems/heartbeat/codec.ts';
 export { HEARTBEAT_DEFAULTS, heartbeatConfig } from '../../systems/heartbeat/config.ts';
 export type { HeartbeatConfig, HeartbeatMode } from '../../systems/heartbeat/config.ts';
-export {
-  NAME_BYTES_MAX,
-  INCARNATION_MAX,
-  HEARTBEAT_MAX,
-  viewOf,
-} from '../../systems/heartbeat/messages.ts';
+export { NAME_BYTES_MAX } from '../../core/check-config.ts';
+export { INCARNATION_MAX, HEARTBEAT_MAX, viewOf } from '../../systems/heartbeat/messages.ts';
 export type {
   MemberEntry,
   HeartbeatStatus,
@@ -17,7 +13,7 @@ export type {
   HeartbeatEvent,
 } from '../../systems/heartbeat/messages.ts';
 export { type HeartbeatEnv, Timer, HeartbeatProtocol } from '../../systems/heartbeat/protocol.ts';
-export { heartbeat } from '../../systems/heartbeat/index.ts';
+export { heartbeat } from '../../systems/heartbeat/protocol.ts';
 
 /** @deprecated Use `MemberEntry`. */
 export type Fact = MemberEntry;

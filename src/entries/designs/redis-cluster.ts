@@ -20,4 +20,4 @@ export {
   coveredShare,
 } from '../../systems/redis-cluster/slots.ts';
 export type { SlotSet } from '../../systems/redis-cluster/slots.ts';
-export { redisCluster } from '../../systems/redis-cluster/index.ts';
+export { redisCluster } from '../../systems/redis-cluster/protocol.ts';

@@ -15,4 +15,4 @@ export type {
   SerfEvent,
 } from '../../systems/serf/messages.ts';
 export { SerfProtocol } from '../../systems/serf/protocol.ts';
-export { serf } from '../../systems/serf/index.ts';
+export { serf } from '../../systems/serf/protocol.ts';

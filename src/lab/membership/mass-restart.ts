@@ -4,10 +4,9 @@
  */
 import { Xoshiro128 } from '../../core/index.ts';
 import { NoResurrection } from '../../sim/checkers/no-resurrection.ts';
-import { allAlive } from './convergence-check.ts';
+import { allAlive, openTrial, type DesignName } from './trial.ts';
 import type { Tuning } from '../systems/adapter.ts';
 import { milliseconds } from '../statistics.ts';
-import { openTrial, type DesignName } from './trial.ts';
 
 export interface MassRestartOptions {
   readonly design: DesignName;

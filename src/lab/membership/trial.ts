@@ -7,7 +7,6 @@ import type { Fault } from '../../sim/faults/fault.ts';
 import type { LatencyModel } from '../../core/network/latency.ts';
 import type { SimHost } from '../../sim/sim-host.ts';
 import type { DesignAdapter, MemberProtocol, Tuning } from '../systems/adapter.ts';
-import { statusChangeOf, type StatusChange, type DesignEvent } from './status-change.ts';
 import { akkaAdapter } from '../systems/akka.ts';
 import { cassandraAdapter } from '../systems/cassandra.ts';
 import { dynamoAdapter } from '../systems/dynamo.ts';
@@ -16,6 +15,7 @@ import { hearsayAdapter } from '../systems/hearsay.ts';
 import { heartbeatAdapter } from '../systems/heartbeat.ts';
 import { redisClusterAdapter } from '../systems/redis-cluster.ts';
 import { serfAdapter } from '../systems/serf.ts';
+import { statusChangeOf, type StatusChange, type DesignEvent } from './status-change.ts';
 
 /** Names of the designs that experiments can use. */
 export const DESIGN_NAMES = [
@@ -205,4 +205,22 @@ class ProtocolTrial<
   get violations(): readonly Violation[] {
     return this.#simulation.violations;
   }
+}
+
+/** Checks if all nodes of a trial list all others as alive. */
+export function allAlive(trial: Trial): boolean {
+  const checksum = trial.checksum(0);
+  for (let node = 0; node < trial.size; node++) {
+    if (trial.live(node) !== trial.size || trial.checksum(node) !== checksum) return false;
+  }
+  return notAlive(trial).size === 0;
+}
+
+/** Names of members that any node lists as suspect, dead or left. */
+export function notAlive(trial: Trial): Set<string> {
+  const names = new Set<string>();
+  for (let node = 0; node < trial.size; node++) {
+    for (const { name, status } of trial.members(node)) if (status !== 'alive') names.add(name);
+  }
+  return names;
 }

@@ -1,6 +1,5 @@
 /** Actions of people on a running cluster. */
 import type { ScenarioFault } from '../../sim/scenario/scenario.ts';
-import { nodeRanges } from './node-ranges.ts';
 
 /** An action on nodes, which are given by their index. */
 export type Action =
@@ -48,4 +47,15 @@ export function timelineEntryOf(click: Click): object {
   if (type === 'partition') return { atMs, type, groups: [names] };
   if (type === 'publish') return { atMs, node: names, command: type };
   return { atMs, type, node: names };
+}
+
+/** Groups numbers that follow each other: 1, 2, 3, 7 become 1 to 3 and 7 to 7. */
+export function nodeRanges(nodes: readonly number[]): readonly (readonly [number, number])[] {
+  const ranges: [number, number][] = [];
+  for (const node of nodes) {
+    const last = ranges.at(-1);
+    if (last !== undefined && node === last[1] + 1) last[1] = node;
+    else ranges.push([node, node]);
+  }
+  return ranges;
 }

@@ -5,8 +5,7 @@
  */
 import { UsageError } from '../../core/index.ts';
 import { nearestName } from '../../core/setting-text.ts';
-import type { Action, Click } from './clicks.ts';
-import { nodeRanges } from './node-ranges.ts';
+import { type Action, type Click, nodeRanges } from './clicks.ts';
 import { PRESETS, type PresetName } from './presets.ts';
 import {
   completeSettings,

@@ -1,11 +1,11 @@
 import type { Counters } from '../../sim/counters.ts';
-import type { SteeredRun } from '../../sim/scenario/scenario-design.ts';
+import type { SteeredRun, ObservedRun } from '../../sim/scenario/scenario-design.ts';
 import { faultsOf, type Action, type Click } from './clicks.ts';
-import { MESSAGE_NODES_MAX, MessageLog } from './message-log.ts';
 import { historyOf, type NodeHistory } from './node-history.ts';
 import { PLAYGROUND_DESIGNS } from './presets.ts';
 import { scenarioFileOf, scenarioOf } from './scenario.ts';
 import type { PlaygroundSettings } from './settings.ts';
+import { countUntil } from './time-series.ts';
 
 /**
  * A run of the playground. It advances on request, takes clicks, and shows any moment so far.
@@ -119,5 +119,38 @@ export class PlaygroundRun {
    */
   messagesBetween(fromMs: number, toMs: number): readonly number[] {
     return this.#messages?.between(fromMs, toMs) ?? [];
+  }
+}
+
+/** More messages than this in view hide each other, so large clusters record none. */
+const MESSAGE_NODES_MAX = 100;
+/** Bounds the memory of long runs to 16 MB. */
+const MESSAGES_MAX = 1_000_000;
+
+/** Arrivals of messages in a small cluster, for drawing. */
+class MessageLog {
+  readonly #times: number[] = [];
+  /** Sender and receiver of each message. */
+  readonly #nodes: number[] = [];
+
+  constructor(run: ObservedRun) {
+    run.observeMessages?.({
+      handleSend: () => {},
+      handleReceipt: (receiver, sender) => this.#add(run.elapsedMs, sender, receiver),
+    });
+  }
+
+  /** Returns sender and receiver of each message that arrived after `fromMs`, up to `toMs`. */
+  between(fromMs: number, toMs: number): readonly number[] {
+    return this.#nodes.slice(
+      2 * countUntil(this.#times, fromMs),
+      2 * countUntil(this.#times, toMs),
+    );
+  }
+
+  #add(atMs: number, sender: number, receiver: number): void {
+    if (this.#times.length === MESSAGES_MAX) return;
+    this.#times.push(atMs);
+    this.#nodes.push(sender, receiver);
   }
 }

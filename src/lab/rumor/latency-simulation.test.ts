@@ -1,8 +1,7 @@
 import { expect, test } from 'vitest';
 import { deviation, mean } from '../statistics.ts';
 import { LatencySimulation } from './latency-simulation.ts';
-import { rumorBytes } from './memory.ts';
-import { spreadRumors, type RumorMeasure, type RumorOptions } from './rumor.ts';
+import { rumorBytes, spreadRumors, type RumorMeasure, type RumorOptions } from './rumor.ts';
 import { stopRule } from '../../systems/rumor/stop-rule.ts';
 
 type Setting = Pick<RumorOptions, 'mode' | 'fanout' | 'stop' | 'k' | 'loss'>;

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { parseScenario, runScenario } from '../../entries/sim.ts';
+import type { Verdict } from '../membership/status-change.ts';
 import { SCENARIO_DESIGNS } from './scenario-designs.ts';
-import { measureScenario, type Measures } from './measure-scenario.ts';
+import { measureScenario, type Measures, Resurrections } from './measure-scenario.ts';
 
 function measure(...timeline: readonly object[]): Measures {
   return measureScenario(parseScenario({ nodes: 8, timeline })).measures;
@@ -158,4 +159,21 @@ test('with one node in each zone, all bytes of all nodes are between zones', () 
   const { measures, messages } = measureScenario(scenario);
   const bytes = Object.values(messages).reduce((sum, total) => sum + total.bytes, 0);
   expect(measures['bytesBetweenZonesPerSecond']).toBeCloseTo(bytes / 60);
+});
+
+test('only an ended instance that was listed as dead before can be resurrected', () => {
+  const resurrections = new Resurrections();
+  const report = (viewer: number, peer: number, verdict: Verdict, isRunning: boolean): void => {
+    const change = { name: 'a', start: 1, counter: 0, peer, verdict };
+    resurrections.handleStatus(viewer, change, isRunning);
+  };
+  report(0, 5, 'alive', false); // Late news.
+  report(0, 6, 'dead', true);
+  report(0, 6, 'alive', true); // A refuted false death.
+  expect(resurrections.count).toBe(0);
+  report(0, 7, 'dead', false);
+  report(1, 7, 'left', false);
+  report(0, 7, 'alive', false);
+  report(1, 7, 'alive', false);
+  expect(resurrections.count).toBe(1);
 });

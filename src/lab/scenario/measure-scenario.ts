@@ -8,13 +8,11 @@ import {
   type StatusChange,
 } from '../membership/status-change.ts';
 import { FalseAlarms } from '../membership/false-alarms.ts';
+import type { Peer } from '../../core/index.ts';
 import { SCENARIO_DESIGNS } from './scenario-designs.ts';
 import { SPREAD_PERCENTS } from './change-spread.ts';
 import type { DeliveredEvent } from './event-receipts.ts';
 import { HealingTime } from './healing-time.ts';
-import { LongestQueue } from './longest-queue.ts';
-import { PausedDeaths } from './paused-deaths.ts';
-import { Resurrections } from './resurrections.ts';
 import { Separation } from './separation.ts';
 import { hasMemberLists, SpreadTracker, type ChangeTimes } from './spread-tracker.ts';
 import { TrafficMeasures, type MessageTotal } from './traffic-measures.ts';
@@ -129,3 +127,79 @@ function spreadMeasures(times: ChangeTimes): Measures {
 }
 
 const KNOWN_PERCENTS = [50, 90, 99, 100];
+
+/** Shorter queues than those between two samples hardly matter. */
+const SAMPLE_MS = 1000;
+
+/** Samples the broadcast queues of all nodes: member updates that wait to be sent. */
+class LongestQueue {
+  readonly #run: ObservedRun;
+  /** Undefined if the design reports no such queue. */
+  length: number | undefined;
+
+  constructor(run: ObservedRun) {
+    this.#run = run;
+    this.#sampleLater();
+  }
+
+  #sampleLater(): void {
+    this.#run.at(this.#run.elapsedMs + SAMPLE_MS, () => {
+      for (const host of this.#run.hosts) {
+        if (host.isUp) this.#sample(host.protocol.holdings?.()); // It throws before the start.
+      }
+      this.#sampleLater();
+    });
+  }
+
+  #sample(usage: Iterable<{ readonly what: string; readonly count: number }> = []): void {
+    for (const { what, count } of usage) {
+      if (what === 'queued updates') this.length = Math.max(this.length ?? 0, count);
+    }
+  }
+}
+
+/** Counts how often a paused node was declared dead. Such deaths are not false, but they end. */
+class PausedDeaths {
+  readonly #paused = new Set<string>();
+  /** A death that several nodes report counts once. */
+  readonly #deaths = new Set<string>();
+  readonly #hasPause: boolean;
+
+  constructor(run: ObservedRun, { faults }: Scenario) {
+    this.#hasPause = faults.some(({ type }) => type === 'pause');
+    for (const fault of faults) {
+      const { atMs, type } = fault;
+      if (type === 'pause') run.at(atMs, () => this.#paused.add(fault.node));
+      if (type === 'resume' || type === 'crash' || type === 'power-off' || type === 'restart')
+        run.at(atMs, () => this.#paused.delete(fault.node));
+    }
+  }
+
+  /** Undefined if the scenario pauses no node. */
+  get count(): number | undefined {
+    return this.#hasPause ? this.#deaths.size : undefined;
+  }
+
+  handleStatus({ counter, name, start, verdict }: StatusChange): void {
+    if (verdict === 'dead' && this.#paused.has(name))
+      this.#deaths.add(`${name} ${start} ${counter}`);
+  }
+}
+
+/** Counts ended instances that a node listed as alive again. */
+export class Resurrections {
+  /** Instances that each node has listed as dead or left. */
+  readonly #ended = new Set<string>();
+  readonly #returned = new Set<Peer>();
+
+  get count(): number {
+    return this.#returned.size;
+  }
+
+  handleStatus(viewer: number, { peer, verdict }: StatusChange, isRunning: boolean): void {
+    if (isRunning && verdict === 'alive') return; // The most frequent case.
+    const view = `${viewer} ${peer}`;
+    if (verdict === 'dead' || verdict === 'left') this.#ended.add(view);
+    else if (verdict === 'alive' && this.#ended.has(view)) this.#returned.add(peer);
+  }
+}

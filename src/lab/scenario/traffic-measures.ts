@@ -1,6 +1,6 @@
 import type { Peer } from '../../core/index.ts';
 import type { HearsayMessage } from '../../cluster/protocol/features.ts';
-import type { MessageObserver } from '../../sim/message-observer.ts';
+import type { MessageObserver } from '../../sim/engine/world.ts';
 import type { ObservedRun } from '../../sim/scenario/scenario-design.ts';
 import type { Scenario } from '../../sim/scenario/scenario.ts';
 import { mean } from '../statistics.ts';

@@ -3,16 +3,12 @@
  * part of the cluster crashes. Measures the time until all nodes have equal state again, and the
  * bytes sent for it.
  */
-import { ENVELOPE_BYTES, Xoshiro128, type Design } from '../../core/index.ts';
+import { ENVELOPE_BYTES, Xoshiro128 } from '../../core/index.ts';
 import { hearsay } from '../../cluster/protocol/index.ts';
-import type { HearsayProtocol } from '../../cluster/protocol/protocol.ts';
 import type { HearsayConfig } from '../../membership/config.ts';
-import type { HearsayEvent, HearsayMessage } from '../../cluster/protocol/features.ts';
-import type { ProcessSharedData } from '../../membership/process-shared-data.ts';
 import { addressOf, Simulation } from '../../sim/simulation.ts';
-import type { SimHost } from '../../sim/sim-host.ts';
 import { hearsayAdapter } from '../systems/hearsay.ts';
-import type { HearsaySimulation } from '../systems/hearsay-simulation.ts';
+import type { HearsaySimulation, HearsaySimulationHost } from '../systems/hearsay-simulation.ts';
 import { LATENCY } from '../membership/trial.ts';
 
 export interface DataHealingOptions {
@@ -44,8 +40,6 @@ export interface DataHealingResult {
   readonly bytesCalmPerSecond: number | null;
   readonly traceHash: string;
 }
-
-type StateHost = SimHost<HearsayProtocol, HearsayMessage, HearsayEvent>;
 
 export function dataHealing(options: DataHealingOptions): DataHealingResult {
   const { calm = true, nodes, seed, trouble, writes } = options;
@@ -115,7 +109,7 @@ function idleBytesPerSecond(simulation: HearsaySimulation, tally: { bytes: numbe
 /**
  * Half of the writes go to the shared map. Every tenth deletes a key that may have been written.
  */
-function write(host: StateHost, i: number, text: string): void {
+function write(host: HearsaySimulationHost, i: number, text: string): void {
   const bytes = Uint8Array.from(text.padEnd(32), (letter) => letter.charCodeAt(0));
   const value = { kind: 'bytes', bytes } as const;
   const key = `key ${i % KEYS}`;
@@ -126,7 +120,7 @@ function write(host: StateHost, i: number, text: string): void {
   });
 }
 
-function haveSameState(hosts: readonly StateHost[]): boolean {
+function haveSameState(hosts: readonly HearsaySimulationHost[]): boolean {
   const up = hosts.filter(({ isUp }) => isUp);
   const { high, low } = up[0]!.protocol.data.checksum;
   return up.every(({ protocol: { data } }) => {
@@ -140,9 +134,7 @@ function nameOf(index: number): string {
 }
 
 /** The hearsay design, with a count of all state messages received. */
-function countingDesign(tally: {
-  bytes: number;
-}): Design<HearsayConfig, HearsayMessage, HearsayEvent, ProcessSharedData, HearsayProtocol> {
+function countingDesign(tally: { bytes: number }): typeof hearsay {
   return {
     ...hearsay,
     create(config, shared, saved) {

@@ -5,7 +5,6 @@ import { combinations } from '../combinations.ts';
 import { parseScenario } from '../../sim/scenario/parse-scenario.ts';
 import type { Scenario } from '../../sim/scenario/scenario.ts';
 import { SCENARIO_DESIGNS } from '../scenario/scenario-designs.ts';
-import { withCommonCommands } from './common-commands.ts';
 
 export type SweepValue = number | string | boolean;
 
@@ -115,3 +114,29 @@ function withSetting(
 }
 
 const RUNS_MAX = 1_000_000;
+
+interface CommonScenario {
+  readonly data: object;
+  /** Commands that were left out. */
+  readonly missing: readonly string[];
+}
+
+/** Leaves out the commands that a protocol lacks, so that all of them run the same scenario. */
+function withCommonCommands(data: object, designs: readonly unknown[]): CommonScenario {
+  const known = designs.map((design) => SCENARIO_DESIGNS[String(design)]?.commands ?? []);
+  const missing = new Set<string>();
+  const isCommon = (entry: unknown): boolean => {
+    const command = (entry as { readonly command?: unknown } | null)?.command;
+    if (typeof command !== 'string' || known.every((names) => names.includes(command))) return true;
+    // A command that no protocol has is a mistake, which `parseScenario` reports.
+    if (!known.some((names) => names.includes(command))) return true;
+    missing.add(command);
+    return false;
+  };
+  const common = { ...data } as Record<string, unknown>;
+  for (const field of ['timeline', 'faults']) {
+    const entries = common[field];
+    if (Array.isArray(entries)) common[field] = entries.filter(isCommon);
+  }
+  return { data: common, missing: [...missing] };
+}

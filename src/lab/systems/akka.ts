@@ -1,5 +1,5 @@
 import { AKKA_DEFAULTS, akkaConfig } from '../../systems/akka/config.ts';
-import { akka } from '../../systems/akka/index.ts';
+import { akka } from '../../systems/akka/protocol.ts';
 import { designAdapter, modelScenarios } from './adapter.ts';
 
 export const akkaAdapter = designAdapter(akka, {

@@ -1,5 +1,5 @@
 import { CASSANDRA_DEFAULTS, cassandraConfig } from '../../systems/cassandra/config.ts';
-import { cassandra } from '../../systems/cassandra/index.ts';
+import { cassandra } from '../../systems/cassandra/protocol.ts';
 import { designAdapter, modelScenarios } from './adapter.ts';
 
 export const cassandraAdapter = designAdapter(cassandra, {

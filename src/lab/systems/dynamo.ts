@@ -1,5 +1,5 @@
 import { DYNAMO_DEFAULTS, dynamoConfig } from '../../systems/dynamo/config.ts';
-import { dynamo } from '../../systems/dynamo/index.ts';
+import { dynamo } from '../../systems/dynamo/protocol.ts';
 import { designAdapter, modelScenarios } from './adapter.ts';
 
 export const dynamoAdapter = designAdapter(dynamo, {

@@ -1,5 +1,5 @@
 import { FABRIC_DEFAULTS, fabricConfig } from '../../systems/fabric/config.ts';
-import { fabric } from '../../systems/fabric/index.ts';
+import { fabric } from '../../systems/fabric/protocol.ts';
 import { designAdapter, modelScenarios } from './adapter.ts';
 
 export const fabricAdapter = designAdapter(fabric, {

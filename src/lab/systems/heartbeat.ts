@@ -1,5 +1,5 @@
 import { HEARTBEAT_DEFAULTS, heartbeatConfig } from '../../systems/heartbeat/config.ts';
-import { heartbeat } from '../../systems/heartbeat/index.ts';
+import { heartbeat } from '../../systems/heartbeat/protocol.ts';
 import { designAdapter, modelScenarios } from './adapter.ts';
 
 export const heartbeatAdapter = designAdapter(heartbeat, {

@@ -1,5 +1,5 @@
 import { REDIS_CLUSTER_DEFAULTS, redisClusterConfig } from '../../systems/redis-cluster/config.ts';
-import { redisCluster } from '../../systems/redis-cluster/index.ts';
+import { redisCluster } from '../../systems/redis-cluster/protocol.ts';
 import { designAdapter, modelScenarios } from './adapter.ts';
 
 export const redisClusterAdapter = designAdapter(redisCluster, {

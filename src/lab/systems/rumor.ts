@@ -1,5 +1,5 @@
 import { RUMOR_DEFAULTS, rumorConfig, type RumorConfig } from '../../systems/rumor/config.ts';
-import { rumor } from '../../systems/rumor/index.ts';
+import { rumor } from '../../systems/rumor/protocol.ts';
 import { scenarioDesign } from '../../sim/scenario/run-scenario.ts';
 import { checkedConfig } from '../../core/check-config.ts';
 

@@ -1,5 +1,5 @@
 import { SERF_DEFAULTS, serfConfig } from '../../systems/serf/config.ts';
-import { serf } from '../../systems/serf/index.ts';
+import { serf } from '../../systems/serf/protocol.ts';
 import { designAdapter, modelScenarios } from './adapter.ts';
 
 export const serfAdapter = designAdapter(serf, {

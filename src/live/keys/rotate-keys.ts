@@ -11,10 +11,10 @@ import type {
 import { HearsayError, UsageError, type NodeId } from '../../core/index.ts';
 import { drawSecret, parseSecret } from '../net/secret.ts';
 import { liveClusterOf } from '../live-cluster.ts';
+import { listedNames } from '../../core/listed-names.ts';
 import { KeyExchange } from './key-exchange.ts';
-import { BUSY, replySchema, ROTATION_MESSAGE } from './messages.ts';
+import { BUSY, replySchema, ROTATION_MESSAGE, CANNOT_SAVE, LEASE_MS } from './messages.ts';
 import type { Confirmation, RotationRequest } from './messages.ts';
-import { HAS_FAILED, NO_ANSWER, stoppedError } from './stopped-error.ts';
 
 /**
  * Replaces the encryption key on all members. If it rejects, the cluster goes on working, and it
@@ -223,3 +223,35 @@ const SETTLE_MS = 1000;
 const POLL_MS = 50;
 /** One random key in 255 has the id of a given key. */
 const DRAWS = 16;
+
+const NO_ANSWER = 'no answer';
+const HAS_FAILED = 'failed, and would be locked out';
+
+const ADVICE: ReadonlyMap<string, string> = new Map([
+  [NO_ANSWER, 'resume, upgrade or evict such members, or renew their certificates'],
+  [HAS_FAILED, 'restart or evict such members, renew their certificates, or set `force`'],
+  [BUSY, `wait for its end, or ${LEASE_MS / 1000} s if it has stopped`],
+  [CANNOT_SAVE, 'give such members a writable secret file, or supply a key that you keep'],
+]);
+
+/** @param failures reasons by member */
+function stoppedError(
+  step: RotationProgress['step'],
+  failures: ReadonlyMap<string, string>,
+): HearsayError {
+  const reasons = [...new Set(failures.values())];
+  const groups = reasons.map((reason) => {
+    const names = [...failures.keys()].filter((name) => failures.get(name) === reason);
+    return `${listedNames(names.sort())}: ${reason}`;
+  });
+  const where = step === 'prepare' ? 'before any change' : `at the step "${step}"`;
+  const advice = [...ADVICE]
+    .filter(([start]) => reasons.some((reason) => reason.startsWith(start)))
+    .map(([, text]) => text)
+    .concat('rotate again');
+  const isUnreachable = reasons.includes(NO_ANSWER) || reasons.includes(HAS_FAILED);
+  return new HearsayError(
+    isUnreachable ? 'MEMBER_UNREACHABLE' : 'HANDLER_FAILED',
+    `the rotation stopped ${where} (${groups.join('; ')}): ${advice.join(', then ')}`,
+  );
+}

@@ -75,11 +75,6 @@ export function membersFor(run: Observed, ms: number): ObservedNode[] {
   return healthyFor(run, ms).filter((node) => node.isUp && isMember(node));
 }
 
-/** True for members that are not known to have ended. */
-export function isLive(status: MemberView['status']): boolean {
-  return status === 'alive' || status === 'suspect';
-}
-
 /** True if a node lists itself, so it has joined a cluster. */
 export function isMember(node: ObservedNode): boolean {
   return node.members().some(({ peer }) => peer === node.self);

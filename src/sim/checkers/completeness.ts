@@ -1,11 +1,6 @@
-import {
-  healthyFor,
-  isLive,
-  onceForEachList,
-  type Checker,
-  type Observed,
-  type Report,
-} from './checker.ts';
+import { healthyFor, onceForEachList } from './checker.ts';
+import type { Checker, Observed, Report } from './checker.ts';
+import { isLive } from '../../core/index.ts';
 
 /**
  * Strong completeness (Chandra and Toueg 1996) within a bound: `boundMs` after a process has ended,

@@ -1,12 +1,6 @@
-import type { MemberView } from '../../core/index.ts';
-import {
-  isLive,
-  onceForEachList,
-  type Checker,
-  type Observed,
-  type ObservedNode,
-  type Report,
-} from './checker.ts';
+import { type MemberView, isLive } from '../../core/index.ts';
+import { onceForEachList } from './checker.ts';
+import type { Checker, Observed, ObservedNode, Report } from './checker.ts';
 
 /**
  * No unknown members: each name in a member list is that of a node of this cluster, and each live

@@ -1,5 +1,5 @@
-import type { MemberView, Peer } from '../../core/index.ts';
-import { isLive, type Checker, type Observed, type ObservedNode, type Report } from './checker.ts';
+import { type MemberView, type Peer, isLive } from '../../core/index.ts';
+import type { Checker, Observed, ObservedNode, Report } from './checker.ts';
 
 /** An entry that was dead, left or evicted. */
 interface EndedMember {

@@ -7,8 +7,8 @@
  * long, and has had data for longer than tombstones are kept. Only such a node knows all deletions.
  * A node that ran alone does not ask one, because it cannot know that the others went on.
  */
-import type { Peer } from '../../core/index.ts';
-import { isLive, isMember, type Observed, type ObservedNode } from './checker.ts';
+import { type Peer, isLive } from '../../core/index.ts';
+import { isMember, type Observed, type ObservedNode } from './checker.ts';
 
 export interface OfflinePeriodsOptions {
   /** Time for which nodes keep tombstones. */

@@ -1,12 +1,6 @@
-import type { MemberView } from '../../core/index.ts';
-import {
-  healthyFor,
-  isLive,
-  onceForEachList,
-  type Checker,
-  type Observed,
-  type Report,
-} from './checker.ts';
+import { type MemberView, isLive } from '../../core/index.ts';
+import { healthyFor, onceForEachList } from './checker.ts';
+import type { Checker, Observed, Report } from './checker.ts';
 
 /**
  * One live instance per name: after `boundMs` without faults, a member list has one live entry for

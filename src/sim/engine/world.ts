@@ -1,14 +1,11 @@
 import { slotOf, UsageError, type Address, type Peer, isStreamed } from '../../core/index.ts';
 import { Network, type NetworkModel } from '../../core/network/network.ts';
 import { RouteBook } from '../../core/transport/route-book.ts';
-import { zeroCounters, type Counters } from '../counters.ts';
-import { EventPool } from '../queue/event-pool.ts';
-import type { EventQueue } from '../queue/event-queue.ts';
+import { zeroCounters, type Counters, type NodeTraffic } from '../counters.ts';
+import { EventPool, type EventQueue } from '../queue/event-pool.ts';
 import { HeapQueue } from '../queue/heap-queue.ts';
-import type { MessageObserver } from '../message-observer.ts';
-import type { NodeTraffic } from '../node-traffic.ts';
-import { SimNode, type SimNodeOptions } from './sim-node.ts';
 import { WheelQueue } from '../queue/wheel-queue.ts';
+import { SimNode, type SimNodeOptions } from './sim-node.ts';
 
 /** Kinds of events. A rare event is a `Task`, which runs a function. */
 export const EventKind = { Start: 0, Packet: 1, Timer: 2, Task: 3 } as const;
@@ -160,4 +157,12 @@ export class SimWorld<P, E> {
     const owner = this.ownerOf(peer);
     return owner >= 0 ? owner : (this.nodeAt(this.book.addressOf(peer))?.index ?? NO_NODE);
   }
+}
+
+/** Observes the messages of all protocols in a run. */
+export interface MessageObserver {
+  /** Called before a message is sent. `bytes` includes the envelope. `receiver` is −1 if none. */
+  handleSend(message: unknown, bytes: number, node: number, to: Peer, receiver: number): void;
+  /** Called before a node handles a message. Both nodes are numbers in the order of `add`. */
+  handleReceipt(node: number, sender: number, message: unknown): void;
 }

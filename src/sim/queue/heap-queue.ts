@@ -1,5 +1,4 @@
-import type { EventPool } from './event-pool.ts';
-import type { EventQueue } from './event-queue.ts';
+import type { EventPool, EventQueue } from './event-pool.ts';
 
 /**
  * A 4-ary heap of event slots. It has half the depth of a binary heap, and the four children of a

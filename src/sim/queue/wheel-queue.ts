@@ -1,5 +1,4 @@
-import type { EventPool } from './event-pool.ts';
-import type { EventQueue } from './event-queue.ts';
+import type { EventPool, EventQueue } from './event-pool.ts';
 import { HeapQueue } from './heap-queue.ts';
 
 /** One tick is 1/16 ms, so that buckets stay short with a million nodes. */

@@ -1,9 +1,8 @@
 /** Interface between scenarios and designs, and results of a run. */
 import type { Env, Membership, Peer, Protocol } from '../../core/index.ts';
 import type { Violation } from '../checkers/checker.ts';
-import type { Counters } from '../counters.ts';
-import type { MessageObserver } from '../message-observer.ts';
-import type { NodeTraffic } from '../node-traffic.ts';
+import type { Counters, NodeTraffic } from '../counters.ts';
+import type { MessageObserver } from '../engine/world.ts';
 import type { GivenConfig } from './scenario-nodes.ts';
 import type { Scenario, ScenarioFault } from './scenario.ts';
 import type { SimHost } from '../sim-host.ts';

@@ -6,8 +6,6 @@
  * which reach no program and need no pause.
  */
 import { HearsayError, UsageError } from '../../core/index.ts';
-import { nextTurn } from './next-turn.ts';
-import { countRealTimers, warnOfRealTimer } from './real-timers.ts';
 
 async function eventLoopTurn(): Promise<void> {
   return new Promise((resolve) => nextTurn(resolve));
@@ -108,4 +106,70 @@ function timeStandsStillError(): HearsayError {
     'a promise of a simulated world was awaited, but the world is not running: ' +
     'use `await world.until(promise)`, or call `await world.run(ms)` first';
   return new HearsayError('TIME_STANDS_STILL', text);
+}
+
+/** Calls back in the next turn of the event loop, also while fake timers replace `setImmediate`. */
+function nextTurn(callback: () => void): void {
+  callbacks.push(callback);
+  channel ??= openChannel();
+  channel.port1.ref?.();
+  channel.port2.postMessage(undefined);
+}
+
+const callbacks: (() => void)[] = [];
+let channel: Channel | undefined;
+
+function openChannel(): Channel {
+  const opened = new MessageChannel();
+  opened.port1.addEventListener('message', () => {
+    const callback = callbacks.shift();
+    // An open port would keep the process alive.
+    if (callbacks.length === 0) opened.port1.unref?.();
+    callback?.();
+  });
+  opened.port1.start();
+  return opened;
+}
+
+interface Port {
+  addEventListener(type: 'message', listener: () => void): void;
+  start(): void;
+  postMessage(message: unknown): void;
+  /** Only in Node.js. */
+  ref?(): void;
+  unref?(): void;
+}
+
+interface Channel {
+  readonly port1: Port;
+  readonly port2: Port;
+}
+
+declare const MessageChannel: new () => Channel;
+
+// Finds programs of a world that wait for a real timer, which the time of the world ignores.
+
+interface NodeProcess {
+  getActiveResourcesInfo?(): readonly string[];
+  emitWarning?(text: string, options: { readonly code: string }): void;
+}
+
+declare const process: NodeProcess | undefined;
+const node = typeof process === 'undefined' ? undefined : process;
+
+const TEXT =
+  'setTimeout was called while a simulated world ran, whose time it does not follow: use ' +
+  '`io.sleep(ms)` in its programs, and `io.external(promise)` for work outside the world';
+
+let hasWarned = false;
+
+/** Number of timers that keep the process alive; 0 outside Node.js. */
+function countRealTimers(): number {
+  const resources = node?.getActiveResourcesInfo?.() ?? [];
+  return resources.filter((type) => type === 'Timeout').length;
+}
+
+function warnOfRealTimer(): void {
+  if (!hasWarned) node?.emitWarning?.(TEXT, { code: 'HEARSAY_REAL_TIMER' });
+  hasWarned = true;
 }

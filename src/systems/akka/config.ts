@@ -1,5 +1,5 @@
 import type { Address } from '../../core/index.ts';
-import { checkConfig } from '../../core/check-config.ts';
+import { checkConfig, type GivenOptions } from '../../core/check-config.ts';
 
 /** Times are in milliseconds. The defaults are those of Akka 2.6 and Pekko 1. */
 export interface AkkaConfig {
@@ -27,7 +27,7 @@ export const AKKA_DEFAULTS: Omit<AkkaConfig, 'name'> = {
  *
  * @throws UsageError BAD_OPTION
  */
-export function akkaConfig(given: Partial<AkkaConfig> & { readonly name: string }): AkkaConfig {
+export function akkaConfig(given: GivenOptions<AkkaConfig>): AkkaConfig {
   return checkConfig({ ...AKKA_DEFAULTS, ...given }, RANGES);
 }
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { Simulation } from '../../entries/sim.ts';
 import { unreachableIn } from './cluster-state.ts';
-import { akka } from './index.ts';
+import { akka } from './protocol.ts';
 import { akkaConfig, type AkkaConfig } from './config.ts';
 
 const NETWORK = { latency: { type: 'uniform', minMs: 1, maxMs: 20 }, loss: 0 } as const;

@@ -1,18 +1,21 @@
-import {
-  ANYONE,
-  NOBODY,
-  type Address,
-  type Book,
-  type Env,
-  type LogRecord,
-  type MemberView,
-  type NodeId,
-  type Peer,
-  type Protocol,
-  type SendFailure,
+import { ANYONE, NOBODY } from '../../core/index.ts';
+import type {
+  Address,
+  Book,
+  Env,
+  LogRecord,
+  MemberView,
+  NodeId,
+  Peer,
+  Protocol,
+  SendFailure,
+  Design,
 } from '../../core/index.ts';
 import { ListedMembers } from '../listed-members.ts';
 import { loadSavedNode, saveAddress, saveStart, type SavedNode } from '../saved-node.ts';
+import { stopAfterLeaving } from '../member-event.ts';
+import { compareClocks } from '../vector-clock.ts';
+import { TCP_MESSAGE_BYTES_MAX } from '../fields.ts';
 import {
   changed,
   EMPTY_STATE,
@@ -21,14 +24,13 @@ import {
   seenBy,
   unreachableIn,
 } from './cluster-state.ts';
-import { stopAfterLeaving } from '../stop-after-leaving.ts';
 import type { AkkaConfig } from './config.ts';
 import { FailureDetector } from './failure-detector.ts';
 import { leaderActions, leaderOf, nextLeaders } from './leader.ts';
 import { memberEvents, viewOf } from './member-events.ts';
 import type { AkkaEvent, AkkaMember, AkkaMessage, AkkaStatus, ClusterState } from './messages.ts';
 import { SplitBrainResolver } from './split-brain-resolver.ts';
-import { compareClocks } from '../vector-clock.ts';
+import { akkaCodec } from './codec.ts';
 
 export type AkkaEnv = Env<AkkaMessage, AkkaEvent>;
 
@@ -371,3 +373,12 @@ const JOIN_TICKS = 5;
 const WEAKLY_UP_AFTER_MS = 7000;
 /** `prune-gossip-tombstones-after` */
 const TOMBSTONE_MS = 86_400_000;
+
+/** The cluster membership of Akka and Pekko. */
+export const akka: Design<AkkaConfig, AkkaMessage, AkkaEvent, Book, AkkaProtocol> = {
+  name: 'akka',
+  streamBytesMax: TCP_MESSAGE_BYTES_MAX,
+  share: (book) => book,
+  codec: akkaCodec,
+  create: (config, book, saved = []) => new AkkaProtocol(config, book, saved),
+};

@@ -1,5 +1,5 @@
 import type { Address } from '../../core/index.ts';
-import { checkConfig } from '../../core/check-config.ts';
+import { checkConfig, type GivenOptions } from '../../core/check-config.ts';
 
 /** Times are in milliseconds. The defaults are those of Cassandra 5.0. */
 export interface CassandraConfig {
@@ -26,9 +26,7 @@ export const CASSANDRA_DEFAULTS: Omit<CassandraConfig, 'name'> = {
  *
  * @throws UsageError BAD_OPTION
  */
-export function cassandraConfig(
-  given: Partial<CassandraConfig> & { readonly name: string },
-): CassandraConfig {
+export function cassandraConfig(given: GivenOptions<CassandraConfig>): CassandraConfig {
   return checkConfig({ ...CASSANDRA_DEFAULTS, ...given }, RANGES);
 }
 

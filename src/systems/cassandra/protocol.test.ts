@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { statusChangeOf } from '../../lab/membership/status-change.ts';
 import { Simulation } from '../../entries/sim.ts';
-import { cassandra } from './index.ts';
+import { cassandra } from './protocol.ts';
 import { cassandraConfig, type CassandraConfig } from './config.ts';
 
 const NETWORK = { latency: { type: 'uniform', minMs: 1, maxMs: 20 }, loss: 0 } as const;

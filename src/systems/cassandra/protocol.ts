@@ -1,19 +1,20 @@
-import {
-  ANYONE,
-  NOBODY,
-  type Address,
-  type Book,
-  type Env,
-  type LogRecord,
-  type MemberView,
-  type Peer,
-  type Protocol,
-  type SendFailure,
+import { ANYONE, NOBODY } from '../../core/index.ts';
+import type {
+  Address,
+  Book,
+  Env,
+  LogRecord,
+  MemberView,
+  Peer,
+  Protocol,
+  SendFailure,
+  Design,
 } from '../../core/index.ts';
 import { ListedMembers } from '../listed-members.ts';
 import { loadSavedNode, saveAddress, saveStart, type SavedNode } from '../saved-node.ts';
+import { stopAfterLeaving } from '../member-event.ts';
+import { TCP_MESSAGE_BYTES_MAX } from '../fields.ts';
 import { ArrivalWindow } from './arrival-window.ts';
-import { stopAfterLeaving } from '../stop-after-leaving.ts';
 import type { CassandraConfig } from './config.ts';
 import { Endpoints, viewOf, type Endpoint } from './endpoints.ts';
 import {
@@ -27,6 +28,7 @@ import {
   type EndpointState,
   type StateUpdate,
 } from './messages.ts';
+import { cassandraCodec } from './codec.ts';
 
 export type CassandraEnv = Env<CassandraMessage, CassandraEvent>;
 
@@ -375,3 +377,18 @@ const ECHO_TIMEOUT_MS = 10_000;
 const SHADOW_RETRY_MS = 5000;
 /** Both the shortest pause that counts, and the time without judgement after it. */
 const PAUSE_MS = 5000;
+
+/** The gossip of Apache Cassandra. */
+export const cassandra: Design<
+  CassandraConfig,
+  CassandraMessage,
+  CassandraEvent,
+  Book,
+  CassandraProtocol
+> = {
+  name: 'cassandra',
+  streamBytesMax: TCP_MESSAGE_BYTES_MAX,
+  share: (book) => book,
+  codec: cassandraCodec,
+  create: (config, book, saved = []) => new CassandraProtocol(config, book, saved),
+};

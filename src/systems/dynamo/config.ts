@@ -1,5 +1,5 @@
 import { UsageError, type Address } from '../../core/index.ts';
-import { checkConfig } from '../../core/check-config.ts';
+import { checkConfig, type GivenOptions } from '../../core/check-config.ts';
 
 /** Times are in milliseconds. The defaults are those of the paper, where it has them. */
 export interface DynamoConfig {
@@ -35,9 +35,7 @@ export const DYNAMO_DEFAULTS: Omit<DynamoConfig, 'name'> = {
  *
  * @throws UsageError BAD_OPTION
  */
-export function dynamoConfig(
-  given: Partial<DynamoConfig> & { readonly name: string },
-): DynamoConfig {
+export function dynamoConfig(given: GivenOptions<DynamoConfig>): DynamoConfig {
   const config = checkConfig({ ...DYNAMO_DEFAULTS, ...given }, RANGES);
   const { reads, replicas, writes } = config;
   if (Math.max(reads, writes) > replicas)

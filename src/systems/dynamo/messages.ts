@@ -1,4 +1,4 @@
-import type { Peer } from '../../core/index.ts';
+import type { Peer, Env } from '../../core/index.ts';
 import type { CommonEvent } from '../member-event.ts';
 import type { VectorClock } from '../vector-clock.ts';
 
@@ -47,3 +47,5 @@ export type DynamoEvent =
       readonly id: number;
       readonly values: readonly string[] | undefined;
     };
+
+export type DynamoEnv = Env<DynamoMessage, DynamoEvent>;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { Simulation } from '../../entries/sim.ts';
-import { dynamo } from './index.ts';
+import { dynamo } from './protocol.ts';
 import { dynamoConfig, type DynamoConfig } from './config.ts';
 
 const NETWORK = { latency: { type: 'uniform', minMs: 1, maxMs: 20 }, loss: 0 } as const;

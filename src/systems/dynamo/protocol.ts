@@ -1,22 +1,28 @@
-import {
-  ANYONE,
-  hashText,
-  NOBODY,
-  type Book,
-  type LogRecord,
-  type MemberView,
-  type Peer,
-  type Protocol,
-  type SendFailure,
-  type Status,
+import { ANYONE, hashText, NOBODY } from '../../core/index.ts';
+import type {
+  Book,
+  LogRecord,
+  MemberView,
+  Peer,
+  Protocol,
+  SendFailure,
+  Status,
+  Design,
 } from '../../core/index.ts';
 import { ListedMembers } from '../listed-members.ts';
 import { loadSavedNode, saveAddress, saveStart, type SavedNode } from '../saved-node.ts';
-import { stopAfterLeaving } from '../stop-after-leaving.ts';
+import { stopAfterLeaving } from '../member-event.ts';
+import { TCP_MESSAGE_BYTES_MAX } from '../fields.ts';
 import type { DynamoConfig } from './config.ts';
-import type { DynamoEnv } from './env.ts';
-import type { DynamoEvent, DynamoMessage, MembershipChange, ValueVersion } from './messages.ts';
+import type {
+  DynamoEnv,
+  DynamoEvent,
+  DynamoMessage,
+  MembershipChange,
+  ValueVersion,
+} from './messages.ts';
 import { DynamoStorage } from './storage.ts';
+import { dynamoCodec } from './codec.ts';
 
 /** Amazon's Dynamo, after its paper of 2007. The README describes it, and what is left open. */
 export class DynamoProtocol extends ListedMembers implements Protocol<DynamoMessage, DynamoEvent> {
@@ -255,3 +261,12 @@ export class DynamoProtocol extends ListedMembers implements Protocol<DynamoMess
 /** Time until a failed node is tried again. */
 const RETRY_MS = 5000;
 const LEAVE_MS = 2000;
+
+/** Amazon's Dynamo, after its paper. */
+export const dynamo: Design<DynamoConfig, DynamoMessage, DynamoEvent, Book, DynamoProtocol> = {
+  name: 'dynamo',
+  streamBytesMax: TCP_MESSAGE_BYTES_MAX,
+  share: (book) => book,
+  codec: dynamoCodec,
+  create: (config, book, saved = []) => new DynamoProtocol(config, book, saved),
+};

@@ -1,11 +1,8 @@
 /** Values on a ring of nodes: reads, writes, hints for nodes that do not answer, anti-entropy. */
-import type { Peer } from '../../core/index.ts';
+import { type Peer, hashText } from '../../core/index.ts';
 import { mergeClocks, type VectorClock } from '../vector-clock.ts';
 import type { DynamoConfig } from './config.ts';
-import type { DynamoEnv } from './env.ts';
-import type { DynamoMessage, ValueVersion } from './messages.ts';
-import { OpenRequests, type OpenRequest } from './requests.ts';
-import { HashRing } from './ring.ts';
+import type { DynamoEnv, DynamoMessage, ValueVersion } from './messages.ts';
 import { newest, TREE_DEPTH, ValueStore } from './value-store.ts';
 
 /** The members of the cluster, as the storage needs them. */
@@ -209,3 +206,62 @@ export class DynamoStorage {
 
 /** A longer vector clock loses its oldest entries. */
 const CLOCK_ENTRIES_MAX = 10;
+
+/** A read or a write that this node coordinates. A write reads first. */
+interface OpenRequest {
+  readonly id: number;
+  readonly key: string;
+  /** Undefined for a read. */
+  readonly value: string | undefined;
+  readonly isWriting: boolean;
+  readonly sinceMs: number;
+  /** Number of answers that are needed. */
+  readonly needed: number;
+  readonly answers: number;
+  readonly versions: readonly ValueVersion[];
+}
+
+class OpenRequests extends Map<number, OpenRequest> {
+  /** Counts an answer. Removes and returns the request if it was the last one needed. */
+  answer(id: number, more: readonly ValueVersion[] = []): OpenRequest | undefined {
+    const known = this.get(id);
+    if (known === undefined) return undefined;
+    const answers = known.answers + 1;
+    const request = { ...known, answers, versions: [...known.versions, ...more] };
+    this.set(id, request);
+    if (answers < request.needed) return undefined;
+    this.delete(id);
+    return request;
+  }
+
+  /** Removes and returns the requests that were opened before a time. */
+  takeBefore(atMs: number): OpenRequest[] {
+    const late = [...this.values()].filter(({ sinceMs }) => sinceMs <= atMs);
+    for (const { id } of late) this.delete(id);
+    return late;
+  }
+}
+
+/** Consistent hashing: each node has several positions on a ring of 2^32. */
+export class HashRing {
+  readonly #tokens: readonly (readonly [position: number, name: string])[];
+
+  constructor(names: Iterable<string>, virtualNodes: number) {
+    const tokens = [...names].flatMap((name) =>
+      Array.from({ length: virtualNodes }, (_, i) => [hashText(`${name}#${i}`), name] as const),
+    );
+    this.#tokens = tokens.sort(([a, x], [b, y]) => a - b || (x < y ? -1 : 1));
+  }
+
+  /** All nodes in the order in which the ring has them after the key. The first ones store it. */
+  nodesFor(key: string): string[] {
+    const position = hashText(key);
+    const next = this.#tokens.findIndex(([token]) => token >= position);
+    const start = Math.max(0, next);
+    return [
+      ...new Set(
+        [...this.#tokens.slice(start), ...this.#tokens.slice(0, start)].map(([, name]) => name),
+      ),
+    ];
+  }
+}

@@ -1,5 +1,5 @@
 import type { Address } from '../../core/index.ts';
-import { checkConfig } from '../../core/check-config.ts';
+import { checkConfig, type GivenOptions } from '../../core/check-config.ts';
 
 /** Times are in milliseconds. The defaults are those of Fabric 2 and 3. */
 export interface FabricConfig {
@@ -31,9 +31,7 @@ export const FABRIC_DEFAULTS: Omit<FabricConfig, 'name'> = {
  *
  * @throws UsageError BAD_OPTION
  */
-export function fabricConfig(
-  given: Partial<FabricConfig> & { readonly name: string },
-): FabricConfig {
+export function fabricConfig(given: GivenOptions<FabricConfig>): FabricConfig {
   return checkConfig({ ...FABRIC_DEFAULTS, ...given }, RANGES);
 }
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { Simulation } from '../../entries/sim.ts';
-import { fabric } from './index.ts';
+import { fabric } from './protocol.ts';
 import { fabricConfig, type FabricConfig } from './config.ts';
 
 const NETWORK = { latency: { type: 'uniform', minMs: 1, maxMs: 20 }, loss: 0 } as const;

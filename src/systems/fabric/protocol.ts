@@ -1,19 +1,20 @@
-import {
-  ANYONE,
-  NOBODY,
-  type Book,
-  type Env,
-  type LogRecord,
-  type MemberView,
-  type Peer,
-  type Protocol,
-  type SendFailure,
-  type Status,
+import { ANYONE, NOBODY } from '../../core/index.ts';
+import type {
+  Book,
+  Env,
+  LogRecord,
+  MemberView,
+  Peer,
+  Protocol,
+  SendFailure,
+  Status,
+  Design,
 } from '../../core/index.ts';
 import { randomSample } from '../random-sample.ts';
 import { ListedMembers } from '../listed-members.ts';
 import { loadSavedNode, saveAddress, saveStart, type SavedNode } from '../saved-node.ts';
-import { stopAfterLeaving } from '../stop-after-leaving.ts';
+import { stopAfterLeaving } from '../member-event.ts';
+import { TCP_MESSAGE_BYTES_MAX } from '../fields.ts';
 import type { FabricConfig } from './config.ts';
 import { LeaderElection } from './leader-election.ts';
 import type {
@@ -23,6 +24,7 @@ import type {
   LedgerBlock,
   PushedItem,
 } from './messages.ts';
+import { fabricCodec } from './codec.ts';
 
 export type FabricEnv = Env<FabricMessage, FabricEvent>;
 
@@ -329,3 +331,12 @@ const PAUSE_MS = 5000;
 const ELECTION_STEP_MS = 1000;
 /** Number of blocks in a response, and ahead of the ledger. */
 const BLOCKS_MAX = 10;
+
+/** The gossip of Hyperledger Fabric. */
+export const fabric: Design<FabricConfig, FabricMessage, FabricEvent, Book, FabricProtocol> = {
+  name: 'fabric',
+  streamBytesMax: TCP_MESSAGE_BYTES_MAX,
+  share: (book) => book,
+  codec: fabricCodec,
+  create: (config, book, saved = []) => new FabricProtocol(config, book, saved),
+};

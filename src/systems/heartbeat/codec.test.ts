@@ -3,8 +3,7 @@ import { expect, test } from 'vitest';
 import { RouteBook } from '../../core/transport/route-book.ts';
 import { ByteReader, ByteWriter } from '../../core/index.ts';
 import { heartbeatCodec, splitIntoMessages } from './codec.ts';
-import { STATUSES } from './merge.ts';
-import type { MemberEntry, HeartbeatMessage } from './messages.ts';
+import { STATUSES, type MemberEntry, type HeartbeatMessage } from './messages.ts';
 
 const book = new RouteBook({ permanent: true });
 const route = fc.record({

@@ -10,13 +10,8 @@ import {
   writeNodeId,
 } from '../../core/index.ts';
 import type { Book, Codec, Reader, Writer } from '../../core/index.ts';
-import { STATUSES } from './merge.ts';
-import {
-  HEARTBEAT_MAX,
-  NAME_BYTES_MAX,
-  type MemberEntry,
-  type HeartbeatMessage,
-} from './messages.ts';
+import { STATUSES, HEARTBEAT_MAX, type MemberEntry, type HeartbeatMessage } from './messages.ts';
+import { NAME_BYTES_MAX } from '../../core/check-config.ts';
 
 const VERSION = 1;
 const WANTS_REPLY = 1;

@@ -1,5 +1,5 @@
 import { PACKET_BYTES_MAX, UsageError, type Address } from '../../core/index.ts';
-import { checkConfig } from '../../core/check-config.ts';
+import { checkConfig, type GivenOptions } from '../../core/check-config.ts';
 
 /** Times are in milliseconds. */
 export interface HeartbeatConfig {
@@ -40,9 +40,7 @@ export const HEARTBEAT_DEFAULTS: Omit<HeartbeatConfig, 'name'> = {
  *
  * @throws UsageError BAD_OPTION
  */
-export function heartbeatConfig(
-  given: Partial<HeartbeatConfig> & { readonly name: string },
-): HeartbeatConfig {
+export function heartbeatConfig(given: GivenOptions<HeartbeatConfig>): HeartbeatConfig {
   const config = checkConfig({ ...HEARTBEAT_DEFAULTS, ...given }, RANGES);
   if (config.mode !== 'push' && config.mode !== 'push-pull') {
     throw new UsageError('BAD_OPTION', `mode: give push or push-pull, not ${String(config.mode)}`);

@@ -1,7 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { STATUSES } from './merge.ts';
-import type { MemberEntry } from './messages.ts';
+import { STATUSES, type MemberEntry } from './messages.ts';
 import { checksumTerm, isLive, HeartbeatTable } from './heartbeat-table.ts';
 
 const alive: MemberEntry = { name: 'a', peer: 1, incarnation: 5, heartbeat: 5, status: 'alive' };

@@ -1,6 +1,5 @@
 import { BoundedMap, hashText, mix32 } from '../../core/index.ts';
-import { isNewer, type HeartbeatVersion } from './merge.ts';
-import type { MemberEntry } from './messages.ts';
+import { isNewer, type HeartbeatVersion, type MemberEntry } from './messages.ts';
 
 export interface HeartbeatRow {
   readonly entry: MemberEntry;

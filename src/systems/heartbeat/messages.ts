@@ -1,8 +1,9 @@
 import type { MemberView, Peer } from '../../core/index.ts';
+import type { CommonEvent } from '../member-event.ts';
 
 /** Data of one member. Immutable, because tables and messages share one object. */
 export interface MemberEntry {
-  /** 1 … {@link NAME_BYTES_MAX} bytes. */
+  /** 1 … 128 bytes. */
   readonly name: string;
   /** Route to the member: its advertised address and nodeId. */
   readonly peer: Peer;
@@ -15,8 +16,6 @@ export interface MemberEntry {
 
 export type HeartbeatStatus = 'alive' | 'suspect' | 'dead' | 'left';
 
-/** The same as in the hearsay design. */
-export const NAME_BYTES_MAX = 128;
 export const INCARNATION_MAX = 2 ** 48 - 1;
 export const HEARTBEAT_MAX = 2 ** 48 - 1;
 
@@ -28,23 +27,26 @@ export interface HeartbeatMessage {
   readonly wantsReply: boolean;
 }
 
-/** `own`: this node found out by itself, not by gossip. */
-export type HeartbeatEvent =
-  /** A member that was not in the table. */
-  | { readonly type: 'member-joined'; readonly member: MemberView }
-  /** A new instance of a known member, or one that was dead or had left. */
-  | { readonly type: 'member-rejoined'; readonly member: MemberView }
-  /** No new heartbeat for the failure timeout. */
-  | { readonly type: 'member-suspected'; readonly member: MemberView; readonly own: boolean }
-  /** A new heartbeat of a suspect member. */
-  | { readonly type: 'member-refuted'; readonly member: MemberView }
-  /** No new heartbeat for the cleanup timeout. */
-  | { readonly type: 'member-failed'; readonly member: MemberView; readonly own: boolean }
-  | { readonly type: 'member-left'; readonly member: MemberView }
-  /** This node has left and stops now. */
-  | { readonly type: 'departed' };
+export type HeartbeatEvent = CommonEvent;
 
 export function viewOf(entry: MemberEntry): MemberView {
   const { name, peer, incarnation, heartbeat, status } = entry;
   return { name, peer, start: incarnation, counter: heartbeat, status };
+}
+
+/** Age of an entry. Only the member itself creates a newer one. */
+export type HeartbeatVersion = Pick<MemberEntry, 'incarnation' | 'heartbeat'>;
+
+/** In rising order: if incarnation and heartbeat are equal, the later status wins. */
+export const STATUSES: readonly HeartbeatStatus[] = ['alive', 'suspect', 'dead', 'left'];
+
+export function isNewer(a: HeartbeatVersion, b: HeartbeatVersion): boolean {
+  if (a.incarnation !== b.incarnation) return a.incarnation > b.incarnation;
+  return a.heartbeat > b.heartbeat;
+}
+
+/** True if `a` replaces `b`. This is a total order, so entries can arrive in any order. */
+export function outranks(a: MemberEntry, b: MemberEntry): boolean {
+  if (a.incarnation !== b.incarnation || a.heartbeat !== b.heartbeat) return isNewer(a, b);
+  return STATUSES.indexOf(a.status) > STATUSES.indexOf(b.status);
 }

@@ -3,9 +3,8 @@ import { expect, test } from 'vitest';
 import { RouteBook } from '../../core/transport/route-book.ts';
 import { ANYONE, RecordingEnv, type Peer } from '../../core/index.ts';
 import { heartbeatConfig, type HeartbeatConfig } from './config.ts';
-import { encodeIncarnation } from './saved-incarnation.ts';
+import { encodeIncarnation, HeartbeatProtocol, Timer, latestIncarnation } from './protocol.ts';
 import type { MemberEntry, HeartbeatEvent, HeartbeatMessage } from './messages.ts';
-import { HeartbeatProtocol, Timer } from './protocol.ts';
 
 const SEED = '10.0.0.9:1';
 
@@ -369,4 +368,21 @@ test('many earlier instances do not stop a node', () => {
     receive({ name: 'self', peer: route(id), incarnation, heartbeat: 1, status: 'alive' });
   }
   expect(env.of('stop')).toEqual([]);
+});
+
+test('the latest saved incarnation is used, also in a damaged log', () => {
+  const starts = fc.array(fc.integer({ min: 0, max: 2 ** 48 - 1 }), { minLength: 1 });
+  fc.assert(
+    fc.property(starts, fc.integer({ min: 0, max: 6 }), (all, kept) => {
+      const whole = all.map((start) => encodeIncarnation(start));
+      expect(latestIncarnation(whole)).toBe(Math.max(...all));
+      const cut = [...whole.slice(0, -1), whole.at(-1)!.subarray(0, kept)];
+      expect(latestIncarnation(cut)).toBe(Math.max(-1, ...all.slice(0, -1)));
+    }),
+  );
+});
+
+test('records of other versions are skipped', () => {
+  expect(latestIncarnation([Uint8Array.of(2, 0, 0, 0, 0, 0, 9), encodeIncarnation(5)])).toBe(5);
+  expect(latestIncarnation([])).toBe(-1);
 });

@@ -2,25 +2,27 @@ import {
   ANYONE,
   coverageMark,
   NOBODY,
-  type Book,
-  type Env,
-  type Membership,
+  isContent,
+  ByteReader,
+  ByteWriter,
 } from '../../core/index.ts';
 import type {
+  Book,
+  Env,
+  Membership,
   LogRecord,
   MemberView,
   NodeId,
   Peer,
   Protocol,
   SendFailure,
+  Design,
 } from '../../core/index.ts';
 import { randomSample } from '../random-sample.ts';
-import { splitIntoMessages } from './codec.ts';
-import { stopAfterLeaving } from '../stop-after-leaving.ts';
+import { stopAfterLeaving } from '../member-event.ts';
+import { splitIntoMessages, heartbeatCodec } from './codec.ts';
 import type { HeartbeatConfig } from './config.ts';
-import { latestIncarnation, encodeIncarnation } from './saved-incarnation.ts';
-import { outranks } from './merge.ts';
-import { HEARTBEAT_MAX, INCARNATION_MAX, viewOf } from './messages.ts';
+import { outranks, HEARTBEAT_MAX, INCARNATION_MAX, viewOf } from './messages.ts';
 import type { MemberEntry, HeartbeatEvent, HeartbeatMessage } from './messages.ts';
 import { checksumTerm, isLive, HeartbeatTable, type HeartbeatRow } from './heartbeat-table.ts';
 
@@ -309,4 +311,41 @@ function emitChange(
     case 'left':
       env.emit({ type: 'member-left', member });
   }
+}
+
+/** Gossip of heartbeats, the baseline design. */
+export const heartbeat: Design<
+  HeartbeatConfig,
+  HeartbeatMessage,
+  HeartbeatEvent,
+  Book,
+  HeartbeatProtocol
+> = {
+  name: 'heartbeat',
+  share: (book) => book,
+  codec: () => heartbeatCodec,
+  create: (config, book, saved = []) => new HeartbeatProtocol(config, book, saved),
+};
+
+const VERSION = 1;
+
+/** The next instance must have a higher incarnation, even if the system clock was set back. */
+export function encodeIncarnation(incarnation: number): Uint8Array {
+  const to = new ByteWriter(7);
+  to.u8(VERSION);
+  to.u48(incarnation);
+  return to.copy();
+}
+
+/** Returns −1 if there is none. Skips records that a crash has cut. */
+export function latestIncarnation(saved: Iterable<LogRecord>): number {
+  let latest = -1;
+  for (const record of saved) {
+    if (isContent(record)) continue;
+    const from = new ByteReader(record);
+    const version = from.u8();
+    const incarnation = from.u48();
+    if (from.ok && version === VERSION) latest = Math.max(latest, incarnation);
+  }
+  return latest;
 }

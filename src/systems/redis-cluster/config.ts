@@ -1,5 +1,5 @@
 import { UsageError, type Address } from '../../core/index.ts';
-import { checkConfig } from '../../core/check-config.ts';
+import { checkConfig, type GivenOptions } from '../../core/check-config.ts';
 import { keySlot, parseSlots } from './slots.ts';
 
 /** Times are in milliseconds. The defaults are those of Redis 7. */
@@ -31,9 +31,7 @@ export const REDIS_CLUSTER_DEFAULTS: Omit<RedisClusterConfig, 'name'> = {
  *
  * @throws UsageError BAD_OPTION
  */
-export function redisClusterConfig(
-  given: Partial<RedisClusterConfig> & { readonly name: string },
-): RedisClusterConfig {
+export function redisClusterConfig(given: GivenOptions<RedisClusterConfig>): RedisClusterConfig {
   const ranges = { nodeTimeoutMs: [100, 3_600_000] } as const;
   const config = checkConfig({ ...REDIS_CLUSTER_DEFAULTS, ...given }, ranges);
   const { replicaOf, name } = config;

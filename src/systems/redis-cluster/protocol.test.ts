@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { Simulation } from '../../entries/sim.ts';
 import { coveredShare } from './slots.ts';
-import { redisCluster } from './index.ts';
+import { redisCluster } from './protocol.ts';
 import { redisClusterConfig } from './config.ts';
 
 const NETWORK = { latency: { type: 'uniform', minMs: 1, maxMs: 2 }, loss: 0 } as const;

@@ -1,14 +1,14 @@
-import {
-  ANYONE,
-  NOBODY,
-  type Address,
-  type Book,
-  type Env,
-  type LogRecord,
-  type MemberView,
-  type Peer,
-  type Protocol,
-  type SendFailure,
+import { ANYONE, NOBODY } from '../../core/index.ts';
+import type {
+  Address,
+  Book,
+  Env,
+  LogRecord,
+  MemberView,
+  Peer,
+  Protocol,
+  SendFailure,
+  Design,
 } from '../../core/index.ts';
 import { ListedMembers } from '../listed-members.ts';
 import {
@@ -18,6 +18,7 @@ import {
   saveAddress,
   type SavedNode,
 } from '../saved-node.ts';
+import { TCP_MESSAGE_BYTES_MAX } from '../fields.ts';
 import { newNode, viewOf, type ClusterNode } from './cluster-node.ts';
 import type { RedisClusterConfig } from './config.ts';
 import type {
@@ -36,6 +37,7 @@ import {
   slotsOf,
   type SlotSet,
 } from './slots.ts';
+import { redisClusterCodec } from './codec.ts';
 
 type MemberHeader = ClusterHeader & { readonly peer: Peer };
 export type RedisClusterEnv = Env<RedisClusterMessage, RedisClusterEvent>;
@@ -434,3 +436,18 @@ const CLOCK_ERROR_MS = 500;
 const FORGOTTEN_MS = 60_000;
 const MEET_RETRY_MS = 1000;
 const START_DELAY_MS = 2000;
+
+/** The cluster bus of Redis. */
+export const redisCluster: Design<
+  RedisClusterConfig,
+  RedisClusterMessage,
+  RedisClusterEvent,
+  Book,
+  RedisClusterProtocol
+> = {
+  name: 'redis-cluster',
+  streamBytesMax: TCP_MESSAGE_BYTES_MAX,
+  share: (book) => book,
+  codec: redisClusterCodec,
+  create: (config, book, saved = []) => new RedisClusterProtocol(config, book, saved),
+};

@@ -1,6 +1,6 @@
 import { K_MAX, STOP_RULES, stopRule, type StopRuleName } from './stop-rule.ts';
 import { UsageError, type Address } from '../../core/index.ts';
-import { checkConfig } from '../../core/check-config.ts';
+import { checkConfig, type GivenOptions } from '../../core/check-config.ts';
 
 export const RUMOR_MODES = ['push', 'pull', 'push-pull'] as const;
 
@@ -50,7 +50,7 @@ export const RUMOR_DEFAULTS: Omit<RumorConfig, 'name'> = {
  *
  * @throws UsageError BAD_OPTION
  */
-export function rumorConfig(given: Partial<RumorConfig> & { readonly name: string }): RumorConfig {
+export function rumorConfig(given: GivenOptions<RumorConfig>): RumorConfig {
   const config = checkConfig({ ...RUMOR_DEFAULTS, ...given }, RANGES);
   checkChoice('mode', config.mode, RUMOR_MODES);
   checkChoice('stop', config.stop, STOP_RULES);

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { Simulation } from '../../entries/sim.ts';
-import { rumor } from './index.ts';
+import { rumor } from './protocol.ts';
 import { rumorConfig, type RumorConfig } from './config.ts';
 
 function newsAmong(nodes: number, options: Partial<RumorConfig>, wire = false) {

@@ -1,9 +1,10 @@
+import { ROUNDING_MS } from '../../core/index.ts';
+import type { Env, MemberView, Membership, Peer, Protocol, Design } from '../../core/index.ts';
 import { COOLED, type RoundFeedback, type StopRule } from './stop-rule.ts';
-import { ROUNDING_MS, type Env, type MemberView, type Membership } from '../../core/index.ts';
-import type { Peer, Protocol } from '../../core/index.ts';
-import type { AllNodes } from './all-nodes.ts';
+import { AllNodes } from './all-nodes.ts';
 import type { RumorConfig } from './config.ts';
 import type { RumorEvent, RumorMessage } from './messages.ts';
+import { rumorCodec } from './codec.ts';
 
 export type RumorEnv = Env<RumorMessage, RumorEvent>;
 
@@ -173,3 +174,11 @@ export class RumorProtocol implements Protocol<RumorMessage, RumorEvent>, Member
     this.#isScheduled = true;
   }
 }
+
+/** One piece of news among nodes that all know each other. */
+export const rumor: Design<RumorConfig, RumorMessage, RumorEvent, AllNodes, RumorProtocol> = {
+  name: 'rumor',
+  share: (book) => new AllNodes(book),
+  codec: () => rumorCodec,
+  create: (config, nodes) => new RumorProtocol(config, nodes),
+};

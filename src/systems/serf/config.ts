@@ -1,5 +1,5 @@
 import type { Address } from '../../core/index.ts';
-import { checkConfig } from '../../core/check-config.ts';
+import { checkConfig, type GivenOptions } from '../../core/check-config.ts';
 
 /** Times are in milliseconds. The names are those of memberlist's configuration. */
 export interface SerfConfig {
@@ -66,7 +66,7 @@ export const SERF_DEFAULTS: Omit<SerfConfig, 'name'> = { ...LAN, seeds: [], meta
  *
  * @throws UsageError BAD_OPTION
  */
-export function serfConfig(given: Partial<SerfConfig> & { readonly name: string }): SerfConfig {
+export function serfConfig(given: GivenOptions<SerfConfig>): SerfConfig {
   return checkConfig({ ...SERF_DEFAULTS, ...given }, RANGES);
 }
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { Simulation } from '../../entries/sim.ts';
-import { serf } from './index.ts';
+import { serf } from './protocol.ts';
 import { SERF_PRESETS, serfConfig, type SerfConfig } from './config.ts';
 import { suspicionMs } from './member-list.ts';
 

@@ -1,21 +1,22 @@
 import { LocalHealth } from '../../membership/members/local-health.ts';
 import { TransmitQueue } from '../../membership/members/transmit-queue.ts';
-import {
-  ANYONE,
-  NOBODY,
-  type Address,
-  type Book,
-  type LogRecord,
-  type MemberView,
-  type Peer,
-  type Protocol,
-  type SendFailure,
+import { ANYONE, NOBODY } from '../../core/index.ts';
+import type {
+  Address,
+  Book,
+  LogRecord,
+  MemberView,
+  Peer,
+  Protocol,
+  SendFailure,
+  Design,
 } from '../../core/index.ts';
 import { randomSample } from '../random-sample.ts';
 import { ListedMembers } from '../listed-members.ts';
 import { loadSavedNode, saveAddress, saveStart, type SavedNode } from '../saved-node.ts';
-import { updateBytes } from './codec.ts';
-import { stopAfterLeaving } from '../stop-after-leaving.ts';
+import { stopAfterLeaving } from '../member-event.ts';
+import { TCP_MESSAGE_BYTES_MAX } from '../fields.ts';
+import { updateBytes, serfCodec } from './codec.ts';
 import type { SerfConfig } from './config.ts';
 import { Timer, type SerfEnv } from './env.ts';
 import {
@@ -486,3 +487,12 @@ const RECONNECT_MS = 30_000;
 const GOSSIP_TO_DEAD_MS = 30_000;
 /** Time for a broadcast. Serf waits as long after it. */
 const LEAVE_MS = 1000;
+
+/** memberlist and Serf, which Consul, Nomad and Alertmanager use. */
+export const serf: Design<SerfConfig, SerfMessage, SerfEvent, Book, SerfProtocol> = {
+  name: 'serf',
+  streamBytesMax: TCP_MESSAGE_BYTES_MAX,
+  share: (book) => book,
+  codec: serfCodec,
+  create: (config, book, saved = []) => new SerfProtocol(config, book, saved),
+};

@@ -1,9 +1,8 @@
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { compare, REFERENCES, runsFor, type Comparison } from '../../rumor/references.ts';
-import { LATENCY_MAX, RUMOR_NODES_MAX, spreadRumors } from '../../rumor/rumor.ts';
+import { LATENCY_MAX, RUMOR_NODES_MAX, spreadRumors, rumorBytes } from '../../rumor/rumor.ts';
 import type { RumorOptions } from '../../rumor/rumor.ts';
 import { RUMOR_MODES, type RumorMode } from '../../../systems/rumor/config.ts';
-import { rumorBytes } from '../../rumor/memory.ts';
 import { STOP_RULES, type StopRuleName } from '../../../systems/rumor/stop-rule.ts';
 import type { LatencyRange } from '../../rumor/latency-simulation.ts';
 import { exitWithUsageError, integerBetween, parseFraction } from '../../../cli/flags.ts';

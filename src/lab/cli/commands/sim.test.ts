@@ -11,7 +11,8 @@ import {
   SYNC_STRATEGIES,
   SyncTrial,
 } from '../../../entries/lab.ts';
-import { completeSettings, PlaygroundRun } from '../../playground/index.ts';
+import { completeSettings } from '../../playground/settings.ts';
+import { PlaygroundRun } from '../../playground/run.ts';
 import { recordReplay, runScenario, type Scenario } from '../../../entries/sim.ts';
 import { loadSim } from './sim.ts';
 

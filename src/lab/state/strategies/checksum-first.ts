@@ -8,12 +8,12 @@ import {
 } from '../../../features/state/reconcile/reconciliation-set.ts';
 import type { ReplicaEntry, Replica } from './replica.ts';
 import {
+  COUNT_BYTES,
   HEAD_BYTES,
   smallFirst,
   WHOLE_MESSAGE_BYTES_MAX,
   type SyncPeer,
   type ReconcileStrategy,
-  type SyncMode,
 } from './strategy.ts';
 
 export type ChecksumMessage =
@@ -25,8 +25,8 @@ export function checksumFirst(): ReconcileStrategy<ChecksumMessage> {
   return {
     modes: ['pull', 'push-pull'],
     messageBytesMax: WHOLE_MESSAGE_BYTES_MAX,
-    initiator: (replica, mode) => new ChecksumPeer(replica, mode),
-    responder: (replica, mode) => new ChecksumPeer(replica, mode),
+    initiator: (replica, mode) => peer(replica, mode === 'push-pull'),
+    responder: (replica) => peer(replica, false),
     sizeOf,
   };
 }
@@ -43,37 +43,25 @@ function sizeOf(message: ChecksumMessage): number {
 }
 
 export const CHECKSUM_BYTES = 8;
-const COUNT_BYTES = 4;
 
-class ChecksumPeer implements SyncPeer<ChecksumMessage> {
-  readonly #replica: Replica;
-  readonly #mode: SyncMode;
-  #isInitiator = false;
-
-  constructor(replica: Replica, mode: SyncMode) {
-    this.#replica = replica;
-    this.#mode = mode;
-  }
-
-  start(): ChecksumMessage {
-    this.#isInitiator = true;
-    return { type: 'compare', checksum: this.#replica.set.checksum };
-  }
-
-  receive(message: ChecksumMessage): ChecksumMessage | undefined {
-    switch (message.type) {
-      case 'compare':
-        return isSameChecksum(message.checksum, this.#replica.set.checksum)
-          ? { type: 'same' }
-          : { type: 'state', entries: this.#replica.all().slice() };
-      case 'same':
-        return undefined;
-      case 'state': {
-        const sends = this.#isInitiator && this.#mode === 'push-pull';
-        const lacking = sends ? this.#replica.entriesNotIn(message.entries) : [];
-        this.#replica.addAll(message.entries);
-        return lacking.length === 0 ? undefined : { type: 'state', entries: smallFirst(lacking) };
+/** @param sendsLacking answers all entries of the other node with those that it lacks */
+function peer(replica: Replica, sendsLacking: boolean): SyncPeer<ChecksumMessage> {
+  return {
+    start: () => ({ type: 'compare', checksum: replica.set.checksum }),
+    receive(message) {
+      switch (message.type) {
+        case 'compare':
+          return isSameChecksum(message.checksum, replica.set.checksum)
+            ? { type: 'same' }
+            : { type: 'state', entries: replica.all().slice() };
+        case 'same':
+          return undefined;
+        case 'state': {
+          const lacking = sendsLacking ? replica.entriesNotIn(message.entries) : [];
+          replica.addAll(message.entries);
+          return lacking.length === 0 ? undefined : { type: 'state', entries: smallFirst(lacking) };
+        }
       }
-    }
-  }
+    },
+  };
 }

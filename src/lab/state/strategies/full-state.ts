@@ -4,6 +4,7 @@
  */
 import type { ReplicaEntry, Replica } from './replica.ts';
 import {
+  COUNT_BYTES,
   HEAD_BYTES,
   WHOLE_MESSAGE_BYTES_MAX,
   type SyncPeer,
@@ -20,8 +21,8 @@ export function fullState({ entryBytes = 0 } = {}): ReconcileStrategy<FullStateM
   return {
     modes: ['push', 'pull', 'push-pull'],
     messageBytesMax: WHOLE_MESSAGE_BYTES_MAX,
-    initiator: (replica, mode) => new FullStatePeer(replica, mode, true),
-    responder: (replica, mode) => new FullStatePeer(replica, mode, false),
+    initiator: (replica, mode) => peer(replica, mode, true),
+    responder: (replica, mode) => peer(replica, mode, false),
     sizeOf: (message) =>
       message.type === 'ask'
         ? HEAD_BYTES
@@ -29,30 +30,14 @@ export function fullState({ entryBytes = 0 } = {}): ReconcileStrategy<FullStateM
   };
 }
 
-const COUNT_BYTES = 4;
-
-class FullStatePeer implements SyncPeer<FullStateMessage> {
-  readonly #replica: Replica;
-  readonly #mode: SyncMode;
-  readonly #isInitiator: boolean;
-
-  constructor(replica: Replica, mode: SyncMode, isInitiator: boolean) {
-    this.#replica = replica;
-    this.#mode = mode;
-    this.#isInitiator = isInitiator;
-  }
-
-  start(): FullStateMessage {
-    return this.#mode === 'pull' ? { type: 'ask' } : this.#all();
-  }
-
-  receive(message: FullStateMessage): FullStateMessage | undefined {
-    const answer = this.#isInitiator || this.#mode === 'push' ? undefined : this.#all();
-    if (message.type === 'state') this.#replica.addAll(message.entries);
-    return answer;
-  }
-
-  #all(): FullStateMessage {
-    return { type: 'state', entries: this.#replica.all().slice() };
-  }
+function peer(replica: Replica, mode: SyncMode, isInitiator: boolean): SyncPeer<FullStateMessage> {
+  const all = (): FullStateMessage => ({ type: 'state', entries: replica.all().slice() });
+  return {
+    start: () => (mode === 'pull' ? { type: 'ask' } : all()),
+    receive(message) {
+      const answer = isInitiator || mode === 'push' ? undefined : all();
+      if (message.type === 'state') replica.addAll(message.entries);
+      return answer;
+    },
+  };
 }

@@ -25,6 +25,7 @@ import {
 import { CHECKSUM_BYTES } from './checksum-first.ts';
 import type { ReplicaEntry, Replica } from './replica.ts';
 import {
+  COUNT_BYTES,
   HEAD_BYTES,
   smallFirst,
   WHOLE_MESSAGE_BYTES_MAX,
@@ -96,7 +97,6 @@ function bytesOf(message: RatelessMessage): number {
 }
 
 const ID_BYTES = 4;
-const COUNT_BYTES = 4;
 /** Symbols of 26 bytes that fit into one message. */
 const SYMBOLS_PER_MESSAGE_MAX = Math.floor(WHOLE_MESSAGE_BYTES_MAX / 26);
 

@@ -43,6 +43,8 @@ export interface ReconcileStrategy<M extends SyncMessage> {
 
 /** Type (1 B) and session (2 B) of a message. */
 export const HEAD_BYTES = 3;
+/** Number of entries in a message. */
+export const COUNT_BYTES = 4;
 
 export const WHOLE_MESSAGE_BYTES_MAX = STREAM_BYTES_MAX - ENVELOPE_BYTES;
 

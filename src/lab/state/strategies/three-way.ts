@@ -28,8 +28,8 @@ export function threeWay(costs: VersionCosts): ReconcileStrategy<ThreeWayMessage
   return {
     modes: ['pull', 'push-pull'],
     messageBytesMax: WHOLE_MESSAGE_BYTES_MAX,
-    initiator: (replica, mode) => new ThreeWayPeer(replica, mode, costs),
-    responder: (replica, mode) => new ThreeWayPeer(replica, mode, costs),
+    initiator: (replica, mode) => peer(replica, mode, costs),
+    responder: (replica, mode) => peer(replica, mode, costs),
     sizeOf: (message) => HEAD_BYTES + bytesOf(message, costs),
   };
 }
@@ -45,43 +45,32 @@ function bytesOf(message: ThreeWayMessage, costs: VersionCosts): number {
   }
 }
 
-class ThreeWayPeer implements SyncPeer<ThreeWayMessage> {
-  readonly #replica: Replica;
-  readonly #mode: SyncMode;
-  readonly #costs: VersionCosts;
-
-  constructor(replica: Replica, mode: SyncMode, costs: VersionCosts) {
-    this.#replica = replica;
-    this.#mode = mode;
-    this.#costs = costs;
-  }
-
-  start(): ThreeWayMessage {
-    return { type: 'syn', digest: digestOf(this.#replica) };
-  }
-
-  receive(message: ThreeWayMessage): ThreeWayMessage | undefined {
-    switch (message.type) {
-      case 'syn': {
-        const { entries } = deltaBeyond(this.#replica, message.digest, this.#costs, Infinity);
-        return { type: 'ack', requests: this.#requestsFor(message.digest), entries };
+function peer(replica: Replica, mode: SyncMode, costs: VersionCosts): SyncPeer<ThreeWayMessage> {
+  return {
+    start: () => ({ type: 'syn', digest: digestOf(replica) }),
+    receive(message) {
+      switch (message.type) {
+        case 'syn': {
+          const { entries } = deltaBeyond(replica, message.digest, costs, Infinity);
+          const requests = mode === 'pull' ? new Map() : requestsFor(replica, message.digest);
+          return { type: 'ack', requests, entries };
+        }
+        case 'ack': {
+          const requested = [...message.requests].flatMap(([owner, version]) =>
+            replica.after(owner, version),
+          );
+          replica.addAll(message.entries);
+          return requested.length === 0 ? undefined : { type: 'ack2', entries: requested };
+        }
+        case 'ack2':
+          replica.addAll(message.entries);
+          return undefined;
       }
-      case 'ack': {
-        const requested = [...message.requests].flatMap(([owner, version]) =>
-          this.#replica.after(owner, version),
-        );
-        this.#replica.addAll(message.entries);
-        return requested.length === 0 ? undefined : { type: 'ack2', entries: requested };
-      }
-      case 'ack2':
-        this.#replica.addAll(message.entries);
-        return undefined;
-    }
-  }
+    },
+  };
+}
 
-  #requestsFor(digest: VersionDigest): VersionDigest {
-    if (this.#mode === 'pull') return new Map();
-    const behind = [...digest].filter(([owner, version]) => version > this.#replica.version(owner));
-    return new Map(behind.map(([owner]) => [owner, this.#replica.version(owner)]));
-  }
+function requestsFor(replica: Replica, digest: VersionDigest): VersionDigest {
+  const behind = [...digest].filter(([owner, version]) => version > replica.version(owner));
+  return new Map(behind.map(([owner]) => [owner, replica.version(owner)]));
 }

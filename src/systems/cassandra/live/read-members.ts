@@ -1,12 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseHostPort, type HostPort } from '../../../core/index.ts';
 import { askInTurn } from '../../observe/ask-in-turn.ts';
-import type { MemberReader } from '../../observe/member-reader.ts';
-import type { ReaderOptions } from '../../observe/reader-options.ts';
+import type { MemberReader, ReaderOptions } from '../../observe/member-reader.ts';
 import type { ObservedMember } from '../../observe/observed-member.ts';
 import { GossipSession } from './gossip-session.ts';
 import { Heartbeats, type GossipAnswer } from './heartbeats.ts';
-import { observedMember } from './observed-endpoint.ts';
+import type { NodeGossip } from './gossip-states.ts';
 
 /** Reads the members of a Cassandra cluster from the gossip of one node. */
 export function readCassandra(options: ReaderOptions): MemberReader {
@@ -80,3 +79,22 @@ class CassandraReader implements MemberReader {
 /** The first list waits until each node can be judged. Usually, the first node can be after 5 s. */
 const FIRST_LIST_MAX_MS = 10_000;
 const FIRST_INTERVAL_MS = 500;
+
+/** Returns undefined if it is too early to judge the node. */
+function observedMember(
+  { address, facts }: NodeGossip,
+  heartbeats: Heartbeats,
+): ObservedMember | undefined {
+  const { hostId, status: oldStatus, statusWithPort = oldStatus, ...tags } = facts;
+  // After the word follows a token, or the time at which the cluster forgets the node.
+  const state = statusWithPort?.split(',')[0] ?? 'UNKNOWN';
+  const status = FINAL_STATUS.get(state) ?? heartbeats.statusOf(address);
+  return status && { name: hostId ?? address, address, status, tags: { ...tags, state } };
+}
+
+/** Status of nodes that have announced their end. All others are judged by their heartbeats. */
+const FINAL_STATUS: ReadonlyMap<string, 'left' | 'evicted'> = new Map([
+  ['shutdown', 'left'],
+  ['LEFT', 'left'],
+  ['removed', 'evicted'],
+]);

@@ -3,8 +3,8 @@ import {
   ScriptedProtocol,
   scriptedDesign,
   type ScriptedConfig,
-} from '../../../test/sim/scripted-design.ts';
-import { Simulation } from '../simulation.ts';
+} from '../../test/sim/scripted-design.ts';
+import { Simulation } from './simulation.ts';
 
 class Tidy extends ScriptedProtocol {
   snapshot(): Uint8Array[] {

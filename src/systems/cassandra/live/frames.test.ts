@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { decompressLz4 } from './lz4-block.ts';
+import { decompressLz4 } from './frames.ts';
 
 /** Literals `ab`, 20 bytes copied from two bytes before, then the literal `c`. */
 const BLOCK = Uint8Array.of(0x2f, 0x61, 0x62, 2, 0, 1, 0x10, 0x63);

@@ -1,7 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { EventPool } from './event-pool.ts';
-import type { EventQueue } from './event-queue.ts';
+import { EventPool, type EventQueue } from './event-pool.ts';
 import { HeapQueue } from './heap-queue.ts';
 import { WheelQueue } from './wheel-queue.ts';
 

@@ -1,7 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { isNewer, outranks, STATUSES } from './merge.ts';
-import type { MemberEntry } from './messages.ts';
+import { isNewer, outranks, STATUSES, type MemberEntry } from './messages.ts';
 
 const entry = fc.record<MemberEntry>({
   name: fc.constant('a'),
