@@ -39,18 +39,20 @@ const first = {
 /** Live tests mostly wait for timers of nodes, which the others would delay. */
 const second = {
   ...common,
-  maxWorkers: 3,
+  maxWorkers: 4,
   sequence: { groupOrder: 1 },
   // A test can lose the port of a stopped node to another test.
   retry: { count: 2, condition: /EADDRINUSE|another process uses/ },
 };
-const last = { ...second, maxWorkers: 1, sequence: { groupOrder: 2 } };
+/** Slow live tests start more processes, such as Chromium. */
+const third = { ...second, maxWorkers: 3, sequence: { groupOrder: 2 } };
+const last = { ...second, maxWorkers: 1, sequence: { groupOrder: 3 } };
 
 const projects = [
   { name: 'pure', include: ['{src,test,bench}/**/*.test.ts'], exclude: [...live, long], ...first },
   { name: 'live', include: live, exclude: [long, peers], ...second },
   { name: 'long', include: [long], exclude: longLive, ...first },
-  { name: 'long-live', include: longLive, exclude: longAlone, ...second },
+  { name: 'long-live', include: longLive, exclude: longAlone, ...third },
   { name: 'long-alone', include: longAlone, ...last },
   { name: 'peers', include: [peers], ...last },
 ];

@@ -1,4 +1,4 @@
-/** The life of agents as processes, and the demo. */
+/** Wrong usage of the compiled program, the life of its agents, and the demo. */
 import { once } from 'node:events';
 import { chmodSync, existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,6 +12,44 @@ const program = new Program();
 const { folder } = program;
 const run = program.run.bind(program);
 const agent = program.agent.bind(program);
+
+test('wrong usage prints one line that names the option, and exits with 2', () => {
+  const cases: [string[], RegExp][] = [
+    [[], /Usage: hearsay/],
+    [['agnet'], /unknown command 'agnet'.*agent/],
+    [['agent', '--bidn', 'x'], /unknown option '--bidn'.*--bind/],
+    [['agent', '--bind', 'localhost:1'], /--bind: .*localhost:1/],
+    [['agent', '--bind', '0.0.0.0:0'], /--bind: .*--insecure/],
+    [['agent', '--join', 'a:b:c'], /--join: .*a:b:c/],
+    [['agent', '--joinTimeoutMs', '5'], /unknown option '--joinTimeoutMs'.*--join-timeout\?/],
+    [['agent', '--port', '21020'], /unknown option '--port'.*--bind\?/],
+    [['agent', '--seed', 'a'], /unknown option '--seed'.*--join\?/],
+    [['info', '--bind', 'x'], /unknown option '--bind'$/m], // Only `agent` has it.
+    [['agent', '--tag', 'role'], /key=value, not role/],
+    [['agent', '--preset', 'moon'], /--preset.*moon/],
+    [['agent', '--join-timeout', '-1'], /--join-timeout/],
+    [['agent', '--name', ''], /--name: /],
+    [['agent', '--socket', `/tmp/${'x'.repeat(120)}`], /socket.*bytes/],
+    [['info', '--socket', `/tmp/${'x'.repeat(120)}`], /socket.*bytes/],
+    [['join'], /missing required argument 'host:port'/],
+    [['event', '', 'x'], /topic: it is empty/],
+    [['evict'], /missing required argument 'member'/],
+    [['demo', '--nodes', '2'], /--nodes/],
+    [['demo', '--json'], /--json.*--once/],
+    [['demo', '--loss', '2'], /--loss/],
+    [['demo', '--lang', 'fr'], /--lang.*fr/],
+  ];
+  for (const [args, text] of cases) {
+    const { code, out, error } = run(args);
+    expect({ args, code, out, error }).toMatchObject({ code: 2, out: '' });
+    expect(error).toMatch(text);
+    if (args.length > 0) expect(error.trim().split('\n')).toHaveLength(1);
+  }
+  const odd = run(['agent'], { env: { HEARSAY_INSECURE: 'perhaps' } });
+  expect(odd).toMatchObject({ code: 2, error: expect.stringContaining('HEARSAY_INSECURE') });
+  const keyless = run(['agent'], { env: { HEARSAY_SECRET: '' } });
+  expect(keyless).toMatchObject({ code: 2, error: expect.stringContaining('--secret: is empty') });
+});
 
 test('each reason why an agent cannot start has its own exit code', async () => {
   const a = await agent('a');

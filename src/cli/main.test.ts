@@ -26,44 +26,6 @@ test('prints help and version', () => {
   expect(run(['--version']).out).toMatch(/^\d+\.\d+\.\d+\n$/);
 });
 
-test('wrong usage prints one line that names the option, and exits with 2', () => {
-  const cases: [string[], RegExp][] = [
-    [[], /Usage: hearsay/],
-    [['agnet'], /unknown command 'agnet'.*agent/],
-    [['agent', '--bidn', 'x'], /unknown option '--bidn'.*--bind/],
-    [['agent', '--bind', 'localhost:1'], /--bind: .*localhost:1/],
-    [['agent', '--bind', '0.0.0.0:0'], /--bind: .*--insecure/],
-    [['agent', '--join', 'a:b:c'], /--join: .*a:b:c/],
-    [['agent', '--joinTimeoutMs', '5'], /unknown option '--joinTimeoutMs'.*--join-timeout\?/],
-    [['agent', '--port', '21020'], /unknown option '--port'.*--bind\?/],
-    [['agent', '--seed', 'a'], /unknown option '--seed'.*--join\?/],
-    [['info', '--bind', 'x'], /unknown option '--bind'$/m], // Only `agent` has it.
-    [['agent', '--tag', 'role'], /key=value, not role/],
-    [['agent', '--preset', 'moon'], /--preset.*moon/],
-    [['agent', '--join-timeout', '-1'], /--join-timeout/],
-    [['agent', '--name', ''], /--name: /],
-    [['agent', '--socket', `/tmp/${'x'.repeat(120)}`], /socket.*bytes/],
-    [['info', '--socket', `/tmp/${'x'.repeat(120)}`], /socket.*bytes/],
-    [['join'], /missing required argument 'host:port'/],
-    [['event', '', 'x'], /topic: it is empty/],
-    [['evict'], /missing required argument 'member'/],
-    [['demo', '--nodes', '2'], /--nodes/],
-    [['demo', '--json'], /--json.*--once/],
-    [['demo', '--loss', '2'], /--loss/],
-    [['demo', '--lang', 'fr'], /--lang.*fr/],
-  ];
-  for (const [args, text] of cases) {
-    const { code, out, error } = run(args);
-    expect({ args, code, out, error }).toMatchObject({ code: 2, out: '' });
-    expect(error).toMatch(text);
-    if (args.length > 0) expect(error.trim().split('\n')).toHaveLength(1);
-  }
-  const odd = run(['agent'], { env: { HEARSAY_INSECURE: 'perhaps' } });
-  expect(odd).toMatchObject({ code: 2, error: expect.stringContaining('HEARSAY_INSECURE') });
-  const keyless = run(['agent'], { env: { HEARSAY_SECRET: '' } });
-  expect(keyless).toMatchObject({ code: 2, error: expect.stringContaining('--secret: is empty') });
-});
-
 test('without an agent, commands exit with 3 and name the socket', () => {
   for (const args of [['members'], ['info'], ['leave'], ['join', 'a:1'], ['evict', 'a']]) {
     const { code, error } = run([...args, '--name', 'nobody']);

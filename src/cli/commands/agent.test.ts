@@ -126,7 +126,7 @@ test('tokens come from a file or the environment, never from a flag', async () =
   expect(httpTokens).toEqual(['# for the dashboard', `read:${token}`, '', `admin: ${token}`, '']);
   vi.restoreAllMocks();
   vi.stubEnv('HEARSAY_HTTP_TOKENS', `read:${token},write:${token}`);
-  expect((await optionsBy({})).httpTokens).toEqual([`read:${token}`, `write:${token}`]);
+  expect((await optionsBy({ name: 'a' })).httpTokens).toEqual([`read:${token}`, `write:${token}`]);
   vi.stubEnv('HEARSAY_HTTP_TOKENS', undefined);
 });
 

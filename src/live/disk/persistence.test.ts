@@ -40,7 +40,7 @@ async function start(name: string, options: Partial<JoinClusterOptions> = {}): P
 /** Starts the command line program. */
 async function agent(name: string, ...more: string[]) {
   const flags = ['--name', name, '--bind', '127.0.0.1:0', '--data-dir', join(folder, name)];
-  const socket = ['--socket', join(folder, `${name}.sock`), '--json', '--insecure'];
+  const socket = ['--socket', join(folder, `${name}.sock`), '--json', '--insecure', '--log=error'];
   const main = join(root, 'dist', 'cli', 'main.js');
   const child = spawn(process.execPath, [main, 'agent', ...flags, ...socket, ...more], {
     stdio: ['ignore', 'pipe', 'inherit'],

@@ -32,6 +32,10 @@ async function hearsay(...words: string[]): Promise<Result> {
     out += String(text);
     return true;
   });
+  const writeError = vi.spyOn(process.stderr, 'write').mockImplementation((text) => {
+    error += String(text);
+    return true;
+  });
   const program = new Command('hearsay')
     .exitOverride()
     .configureOutput({ writeOut: (text) => (out += text), writeErr: (text) => (error += text) });
@@ -44,6 +48,7 @@ async function hearsay(...words: string[]): Promise<Result> {
     return { out, error, code: thrown.exitCode };
   } finally {
     write.mockRestore();
+    writeError.mockRestore();
   }
 }
 
@@ -153,7 +158,9 @@ test('rumor refuses a run that needs more memory than there is', async () => {
 
 test('rumor ignores --k for a rule without a parameter', async () => {
   const plain = 'sim rumor --nodes 20 --runs 3 --json'.split(' ');
-  expect((await hearsay(...plain, '--k', '3')).out).toBe((await hearsay(...plain)).out);
+  const { out } = await hearsay(...plain);
+  const error = expect.stringContaining('--k');
+  expect(await hearsay(...plain, '--k', '3')).toEqual({ code: 0, out, error });
 });
 
 test('rumor --references compares each published value', async () => {
@@ -428,9 +435,10 @@ test.each([
 
 test('converge ignores --mode for a design without modes', async () => {
   const plain = ['sim', 'converge', '--design', 'hearsay', '--nodes', '5', '--json'];
-  const { out, error } = await hearsay(...plain);
+  const { out } = await hearsay(...plain);
+  const error = expect.stringContaining('--mode');
   expect(JSON.parse(out)).toMatchObject({ converged: true, mode: null });
-  expect(await hearsay(...plain, '--mode', 'push')).toMatchObject({ out, error });
+  expect(await hearsay(...plain, '--mode', 'push')).toEqual({ code: 0, out, error });
 });
 
 test.each([
