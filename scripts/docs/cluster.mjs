@@ -10,8 +10,21 @@ export function joinOptions() {
 }
 
 export function clusterEvents() {
-  const source = parse('src/cluster/events/events.ts');
-  const known = declarations(source);
+  const sources = ['cluster/events/events', 'membership/events', 'features/state/api/changes'].map(
+    (path) => parse(`src/${path}.ts`),
+  );
+  const known = declarations(sources[0]);
+  /** The events of a type, each with its comment. */
+  const eventsOf = (name) => {
+    const source = sources.find((one) => declarations(one).has(name));
+    const declared = declarations(source).get(name);
+    const { types } = declared.typeAnnotation;
+    const statement = source.program.body.find(({ declaration }) => declaration === declared);
+    if (types === undefined) return [[declared.typeAnnotation, source.docOf(statement)]];
+    return types.flatMap((type) =>
+      type.typeName ? eventsOf(type.typeName.name) : [[type, source.docOf(type)]],
+    );
+  };
   const fieldsOf = (node) => {
     switch (node.type) {
       case 'TSTypeLiteral':
@@ -26,15 +39,19 @@ export function clusterEvents() {
         throw new Error(`events.ts: ${node.type}`);
     }
   };
-  const rows = known.get('ClusterEvent').typeAnnotation.types.map((event) => {
+  const rows = eventsOf('ClusterEvent').map(([event, doc]) => {
     const [type, ...fields] = fieldsOf(event);
     return [
       `\`${type.typeAnnotation.typeAnnotation.literal.value}\``,
       fields.map(({ key }) => `\`${key.name}\``).join(', ') || '–',
-      source.docOf(event) || '–',
+      doc || '–',
     ];
   });
-  return table(['event', 'fields', 'when'], rows);
+  const rank = ([type]) => (type.startsWith('`member-') ? 0 : 1);
+  return table(
+    ['event', 'fields', 'when'],
+    rows.toSorted((a, b) => rank(a) - rank(b)),
+  );
 }
 
 /** For each page: its names in `Cluster`, and its classes with the name of their object. */

@@ -3,7 +3,6 @@ import { BoundedMap, HearsayError, type Address, notRunningError } from '../core
 import { faultText } from '../membership/identity/trust.ts';
 import type { HearsayProtocol } from './protocol/protocol.ts';
 import type { Tags } from '../membership/members/member-info.ts';
-import { JoinDeadline } from './joining/wait-for-data.ts';
 import { waitForMember } from './joining/wait-for-member.ts';
 import type { ClusterOptions, JoinRequest } from './options/join-cluster-options.ts';
 import { EventTranslator } from './events/event-translator.ts';
@@ -244,8 +243,7 @@ export class Instances implements FeatureNode {
 
   #handleInstanceOpened(instance: NodeInstance, tags: Tags): void {
     this.#last = instance;
-    instance.router = this.events;
-    this.events.dispatch({ type: 'instance-opened' });
+    instance.routeTo(this.events);
     if (tags !== this.#tags) this.setTags(this.#tags);
   }
 
@@ -319,3 +317,37 @@ class ClosedPromise {
 const WARNINGS_MAX = 64;
 /** One running member is enough to find the others. */
 const KNOWN_ADDRESSES_MAX = 16;
+
+/** Time limit for a join. The data of the cluster must arrive within the rest of it. */
+class JoinDeadline {
+  readonly #passed: Promise<'passed'>;
+  readonly cancel: () => void;
+
+  constructor(platform: Platform, timeoutMs: number) {
+    let cancel = (): void => {};
+    this.#passed = new Promise((resolve) => {
+      cancel = platform.after(timeoutMs, () => resolve('passed'));
+    });
+    this.cancel = cancel;
+  }
+
+  /** Resolves when state and map of the cluster have arrived, or at this deadline. */
+  async waitForData(
+    instance: NodeInstance,
+    signal: AbortSignalLike | undefined,
+    logger: Logger,
+  ): Promise<void> {
+    if (signal?.aborted === true) return;
+    let stopListening = (): void => {};
+    const aborted = new Promise<void>((resolve) => {
+      const abort = (): void => resolve();
+      signal?.addEventListener('abort', abort);
+      stopListening = () => signal?.removeEventListener('abort', abort);
+    });
+    const result = await Promise.race([instance.synced, this.#passed, aborted]);
+    stopListening();
+    if (result === 'passed') {
+      logger.warn('joined, but the state and map of the cluster are still arriving');
+    }
+  }
+}

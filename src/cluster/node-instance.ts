@@ -27,13 +27,12 @@ export class NodeInstance {
   readonly closed: Promise<Closed>;
   /** Resolves when state and map of the cluster have arrived, or the instance has ended. */
   readonly synced: Promise<void>;
-  /** Gets the events of protocol and host, once the node has adopted this instance. */
-  router: EventRouter<HearsayEvent | NodeEvent> | undefined;
   readonly host: HearsayHost;
   readonly #platform: Platform;
   readonly protocol: HearsayProtocol;
   /** Set when the instance has ended. */
   #finalSnapshot: InstanceSnapshot | undefined;
+  #router: EventRouter<HearsayEvent | NodeEvent> | undefined;
   #isLeaving = false;
   #resolveClosed: (closed: Closed) => void = () => {};
   #resolveSynced: () => void = () => {};
@@ -48,18 +47,23 @@ export class NodeInstance {
     this.synced = new Promise((resolve) => {
       this.#resolveSynced = resolve;
     });
+  }
+
+  /** Passes the events of protocol and host to the router of the node, until this instance ends. */
+  routeTo(router: EventRouter<HearsayEvent | NodeEvent>): void {
+    this.#router = router;
     let undelivered: Undelivered | undefined;
-    host.on((event) => {
-      if (event.type === 'synced') this.#resolveSynced();
-      if (event.type === 'departed') undelivered = event.undelivered;
-      if (event.type === 'stopped')
-        this.#handleEnd({
-          reason: closedReason(event.reason),
-          ...(undelivered && { undelivered }),
-        });
-      if (event.type === 'failed') this.#handleEnd({ reason: 'failed', error: event.error });
-      this.router?.dispatch(event);
-    });
+    const stops = [
+      router.on('synced', () => this.#resolveSynced()),
+      router.on('departed', (event) => (undelivered = event.undelivered)),
+      router.on('stopped', ({ reason }) => {
+        this.#handleEnd({ reason: closedReason(reason), ...(undelivered && { undelivered }) });
+      }),
+      router.on('failed', ({ error }) => this.#handleEnd({ reason: 'failed', error })),
+      this.host.on(router.dispatch),
+    ];
+    void this.closed.then(() => stops.forEach((stop) => stop()));
+    router.dispatch({ type: 'instance-opened' });
   }
 
   get phase(): 'running' | 'leaving' | 'stopped' {
@@ -172,7 +176,7 @@ export class NodeInstance {
     const { counts } = this.protocol;
     const resources = this.protocol.holdings();
     this.#finalSnapshot = { members, self, live, checksum, health, load, counts, resources, zones };
-    this.router?.dispatch({ type: 'instance-ended' });
+    this.#router?.dispatch({ type: 'instance-ended' });
     void this.#stopHost(closed);
   }
 

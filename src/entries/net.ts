@@ -1,5 +1,5 @@
 /** Building blocks: the host on real UDP and TCP sockets. */
-import { type SharedDesign, sharedContextOf } from '../live/net/shared-context.ts';
+import { type SharedDesign, sharedContextOf } from '../live/net/open-host.ts';
 
 export { Counters } from '../live/net/counters.ts';
 export { ed25519 } from '../live/net/ed25519.ts';
@@ -11,7 +11,7 @@ export { drawSecret, keyringOf, parseKey, parseKeys, parseSecret } from '../live
 export type { NodeKey, SecretKey } from '../live/net/secret.ts';
 export { openHost, type OpenHostOptions, type Place } from '../live/net/open-host.ts';
 export type { Bind, Transport } from '../live/net/sockets.ts';
-export { sharedContextOf, type SharedDesign } from '../live/net/shared-context.ts';
+export { sharedContextOf, type SharedDesign } from '../live/net/open-host.ts';
 export { StreamTls, type TlsTexts } from '../live/net/stream-tls.ts';
 
 /** @deprecated Use `SharedDesign`. */

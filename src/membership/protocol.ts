@@ -9,7 +9,7 @@ import { checkTags, checkZone, LEAVE_TIMEOUT_MS, type HearsayConfig } from './co
 import type { FeatureHooks, MembershipEnv } from './env.ts';
 import type { Member } from './events.ts';
 import { Gate, type MessageFormat } from './identity/gate.ts';
-import { memberGrant, replaceSigner } from './identity/node-identity.ts';
+import { memberGrant, replaceSigner, removeUntrustedMembers } from './identity/node-identity.ts';
 import { AbsenceDetector } from './clock/absence-detector.ts';
 import { JoinClient } from './joining/join-client.ts';
 import { JoinServer } from './joining/join-server.ts';
@@ -21,7 +21,6 @@ import type { ProtocolCounters } from './counters.ts';
 import { LocalMember } from './members/local-member.ts';
 import { MembershipView } from './members/membership-view.ts';
 import { isFeatureRecord, loadSaved, type SavedMembership } from './saved-records.ts';
-import { removeUntrustedMembers } from './members/untrusted-members.ts';
 import type { ZoneSummary } from './zones/zones.ts';
 import type { BaseMessage, Message, JoinReply, PushPullState } from './messages.ts';
 import { PingRequestHandler } from './probing/ping-request-handler.ts';

@@ -15,7 +15,6 @@ import { VOTE_MS } from './messages.ts';
 import type { Ticket, VoteMessage, VoteReply, VoteRequest } from './messages.ts';
 import type { Feature } from '../kit/feature.ts';
 import { Candidate, type JobSpec } from './candidate.ts';
-import { VoterList } from './voter-list.ts';
 import { Voter, VOTES_MAX } from './voter.ts';
 
 export class RunOnceFeature implements Feature {
@@ -242,3 +241,34 @@ const OTHER_TURNS = 2;
 /** Members that a new list is compared with, and rounds in which they may reply. */
 const COMPARED_MAX = 64;
 const COMPARE_ROUNDS = 3;
+
+/**
+ * The list of voters that this node uses. Majorities of different lists need not overlap, so a new
+ * list is first compared with those of other members, voters or not.
+ */
+class VoterList {
+  readonly names: readonly string[];
+  /** Members that have not replied yet. */
+  readonly unchecked: Set<string>;
+
+  /** True once its voters have decided a job. Until then it may be a typing error. */
+  hasDecided = false;
+
+  constructor(names: readonly string[], members: Iterable<string>) {
+    this.names = names;
+    this.unchecked = new Set(members);
+  }
+
+  get isNew(): boolean {
+    return this.unchecked.size > 0;
+  }
+
+  equals(names: readonly string[]): boolean {
+    return names.length === this.names.length && names.every((name, i) => name === this.names[i]);
+  }
+
+  /** A new list does not hinder one that is in use, so one wrong node cannot stop all jobs. */
+  conflictsWith({ voters, isNewList }: VoteRequest): boolean {
+    return !this.equals(voters) && (isNewList || !this.isNew);
+  }
+}

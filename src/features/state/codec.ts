@@ -10,7 +10,7 @@
  *
  * Lengths, versions and ages are varints.
  */
-import { CONTENT_BYTES_MAX, HASH_BYTES } from './large-values/content.ts';
+import { CONTENT_BYTES_MAX, HASH_BYTES, readHash, writeHash } from './large-values/content.ts';
 import { INLINE_BYTES_MAX, isInline } from './value.ts';
 import type { Value, ValueKind } from './value.ts';
 import { KEY_BYTES_MAX, VERSION_MAX, type Entry } from './entry.ts';
@@ -30,7 +30,6 @@ import {
   writeNodeId,
 } from '../../core/index.ts';
 import type { Reader, Writer } from '../../core/index.ts';
-import { readHash, writeHash } from './hash.ts';
 import type { FeatureCodec } from '../../membership/wire/feature-codec.ts';
 import type { StateMessage, MapStatus } from './messages.ts';
 

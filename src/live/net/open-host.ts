@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import { NO_ENCRYPTION, type Keyring } from '../../core/transport/keyring.ts';
-import type { RouteBook } from '../../core/transport/route-book.ts';
+import { RouteBook } from '../../core/transport/route-book.ts';
 import {
   ADDRESS_BYTES,
   PACKET_BYTES_MAX,
@@ -12,12 +12,11 @@ import {
   streamed,
 } from '../../core/index.ts';
 import type { Address, Codec, Design, LogRecord, Membership, Protocol } from '../../core/index.ts';
-import { hashCluster } from './system-random.ts';
+import { hashCluster, nodeCrypto } from './system-random.ts';
 import { Impairments } from './impairments.ts';
 import { reachableIp } from './interface-address.ts';
 import { NetHost } from './net-host.ts';
 import { acceptsPlain, keyringOf, type NodeKey } from './secret.ts';
-import { sharedContextOf } from './shared-context.ts';
 import { closeSockets, openSockets, type Bind, type Transport } from './sockets.ts';
 import type { StreamTls } from './stream-tls.ts';
 
@@ -171,4 +170,27 @@ function advertisedPlace(
   const claims = advertise !== undefined || places.some((bound) => bound !== place);
   const packetBytesMax = PACKET_BYTES_MAX - (claims ? ADDRESS_BYTES : 0);
   return { address: place, claims, packetBytesMax };
+}
+
+/** Data of a design that all nodes of the process share, so that equal data is stored once. */
+export interface SharedDesign<M, S> {
+  readonly book: RouteBook;
+  readonly shared: S;
+  readonly codec: Codec<M>;
+}
+
+const book = new RouteBook();
+const sharedDesigns = new WeakMap<object, SharedDesign<unknown, unknown>>();
+
+/** Returns the same object for each call with the same design. */
+export function sharedContextOf<C, M, E, S, P extends Protocol<M, E> & Membership>(
+  design: Design<C, M, E, S, P>,
+): SharedDesign<M, S> {
+  // A value has the types of its key.
+  const existing = sharedDesigns.get(design) as SharedDesign<M, S> | undefined;
+  if (existing !== undefined) return existing;
+  const shared = design.share(book, nodeCrypto);
+  const created: SharedDesign<M, S> = { book, shared, codec: design.codec(shared) };
+  sharedDesigns.set(design, created);
+  return created;
 }

@@ -19,7 +19,7 @@ import {
   ipOf,
   portOf,
 } from '../../core/index.ts';
-import { connectionLimits } from './connection-limits.ts';
+import { connectionLimits } from './stream-transport.ts';
 import { dialFailure } from './dial-failure.ts';
 
 const closing: (() => unknown)[] = [];
@@ -252,4 +252,19 @@ test.each([
   ['', 'lost'],
 ])('a dial error %j is reported as %s', (code, why) => {
   expect(dialFailure(code)).toBe(why);
+});
+
+test.each([
+  ['256', 512],
+  ['1024', 512],
+  ['3000', 1500],
+  ['524288', 2048],
+  ['unlimited', 2048],
+])('a process with %s open files has %i connections', (soft, all) => {
+  const limits = `Max processes  99  99  processes\nMax open files  ${soft}  524288  files\n`;
+  expect(connectionLimits(limits).all).toBe(all);
+});
+
+test('a system that does not show its limits gets the highest ones', () => {
+  expect(connectionLimits('')).toEqual({ all: 2048, unidentified: 512, unidentifiedPerIp: 256 });
 });

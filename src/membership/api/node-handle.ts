@@ -87,9 +87,9 @@ export class EventRouter<E extends Typed> {
     };
   }
 
-  dispatch(event: E): void {
+  readonly dispatch = (event: E): void => {
     for (const listener of this.#byType.get(event.type) ?? []) listener(event as never);
-  }
+  };
 }
 
 /** Converts a promise of this library into the one that the program gets. */

@@ -2,7 +2,15 @@
  * All messages of a node with an identity pass here. Outgoing ones are signed. Incoming ones reach
  * the protocol only from a trusted sender, and only with the items that their authors have signed.
  */
-import { BoundedMap, ANYONE, invariantBroken, ByteReader, ByteWriter } from '../../core/index.ts';
+import {
+  BoundedMap,
+  ANYONE,
+  invariantBroken,
+  ByteReader,
+  ByteWriter,
+  PACKET_BYTES_MAX,
+  STREAM_BYTES_MAX,
+} from '../../core/index.ts';
 import type { Book, Codec, NodeId, Peer, Proof } from '../../core/index.ts';
 import type { MemberTable } from '../members/member-table.ts';
 import type { MembershipEnv } from '../env.ts';
@@ -13,7 +21,6 @@ import type { IdentityFault } from './identity-faults.ts';
 import type { SignedMessage } from './identity-messages.ts';
 import type { Refusals } from './refusals.ts';
 import type { Author, Signer } from './signer.ts';
-import { signingEnv } from './signing-env.ts';
 import { messageStatement, type ProofOf, type Statement } from './statements.ts';
 
 interface GatedNode {
@@ -177,3 +184,31 @@ const scratch = new ByteWriter();
 const INTRODUCTION_MS = 30_000;
 /** Twice the nodes that can wait for the reply to their join. */
 const SENDERS_MAX = 2048;
+
+/** Returns undefined if the message cannot be sent. */
+type Seal = (to: Peer, message: Message, bytesMax: number) => SignedMessage | undefined;
+
+/** Environment for one handler that passes each message through `seal`. */
+function signingEnv(env: MembershipEnv, seal: Seal): MembershipEnv {
+  return {
+    self: env.self,
+    now: env.now,
+    wallMs: env.wallMs,
+    random: env.random,
+    send(to, message) {
+      const sealed = seal(to, message, PACKET_BYTES_MAX);
+      if (sealed !== undefined) env.send(to, sealed);
+    },
+    sendReliably(to, message, token, lane) {
+      const sealed = seal(to, message, STREAM_BYTES_MAX);
+      if (sealed !== undefined) env.sendReliably(to, sealed, token, lane);
+    },
+    after: (delayMs, timer, arg) => env.after(delayMs, timer, arg),
+    afterSent: (to, lane, timer, arg) => env.afterSent(to, lane, timer, arg),
+    keep: (peer) => env.keep(peer),
+    forget: (peer) => env.forget(peer),
+    save: (record, durable) => env.save(record, durable),
+    emit: (event) => env.emit(event),
+    stop: (reason) => env.stop(reason),
+  };
+}

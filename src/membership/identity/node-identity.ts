@@ -1,5 +1,5 @@
 /** Changes the identity of a running node, and looks up the identities of its members. */
-import type { MemberInfo } from '../members/member-info.ts';
+import { type MemberInfo, NO_ACCUSERS } from '../members/member-info.ts';
 import type { MemberTable } from '../members/member-table.ts';
 import { equalBytes, UsageError } from '../../core/index.ts';
 import type { MembershipEnv } from '../env.ts';
@@ -8,6 +8,8 @@ import { checkIdentity, type Identity } from './trust.ts';
 import type { Grant } from './certificate.ts';
 import type { Gate } from './gate.ts';
 import { Signer } from './signer.ts';
+import { memberStatement } from './member-statements.ts';
+import type { MembershipView } from '../members/membership-view.ts';
 
 interface SigningNode {
   readonly roster: MemberTable;
@@ -50,4 +52,31 @@ export function memberGrant({ roster, self }: SigningNode, name: string): Grant 
     slot < 0 || roster.status(slot) === 'evicted' ? undefined : roster.info(slot)?.proof;
   const author = proof && self.signer?.authorOf(proof.certificate);
   return typeof author === 'object' ? author : undefined;
+}
+
+/**
+ * Evicts members after a change of trust, in this view only. They get no tombstone, because their
+ * updates are refused anyway, and they may return when they are trusted again. Returns the names of
+ * those that were live.
+ */
+export function removeUntrustedMembers(
+  env: MembershipEnv,
+  view: MembershipView,
+  signer: Signer,
+): string[] {
+  const { config, roster, selfSlot, tombstones } = view;
+  const ageMs = config.tombstoneMs + 1;
+  const names: string[] = [];
+  for (const slot of roster.slots()) {
+    const info = roster.info(slot)!;
+    const status = roster.status(slot);
+    if (slot === selfSlot || signer.stillAccepts(memberStatement(info, status))) continue;
+    const update = { info, status: 'evicted', accusers: NO_ACCUSERS, ageMs } as const;
+    if (roster.isLive(slot)) {
+      names.push(info.name);
+      view.applyUpdate(env, update, { from: env.self, broadcast: false });
+    } else tombstones.backdate(slot, env.now - ageMs);
+  }
+  view.expireTombstones(env);
+  return names;
 }

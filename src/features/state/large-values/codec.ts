@@ -12,12 +12,18 @@
  *
  * Lengths, numbers of bytes and indices are varints.
  */
-import { CHUNK_BYTES, chunkCount, CONTENT_BYTES_MAX, HASH_BYTES } from './content.ts';
+import {
+  CHUNK_BYTES,
+  chunkCount,
+  CONTENT_BYTES_MAX,
+  HASH_BYTES,
+  readHash,
+  writeHash,
+} from './content.ts';
 import { ChunkSet } from './chunk-set.ts';
 import { HASH_LIST } from './content-fetch.ts';
 import { varintBytes } from '../../../core/index.ts';
 import type { ContentReference, Reader, Writer } from '../../../core/index.ts';
-import { readHash, writeHash } from '../hash.ts';
 import type { FeatureCodec } from '../../../membership/wire/feature-codec.ts';
 import { REQUESTED_CHUNKS_MAX, type ChunkMessage } from './messages.ts';
 

@@ -6,7 +6,7 @@
  * the chunks that it already has. The list takes 32 bytes for each chunk and is fetched first,
  * except for a value with only one chunk.
  */
-import type { Content, ContentReference, Crypto } from '../../../core/index.ts';
+import type { Content, ContentReference, Crypto, Reader, Writer } from '../../../core/index.ts';
 
 export type { Content, ContentReference };
 
@@ -77,3 +77,14 @@ export function joinChunks({ reference, chunks }: Content): Uint8Array {
 }
 
 const LENGTH_BYTES = 6;
+
+/** SHA-256 hashes: 32 bytes on the wire, 64 hexadecimal digits in memory. */
+export function writeHash(hash: string, to: Writer): void {
+  for (let i = 0; i < 64; i += 8) to.u32(parseInt(hash.slice(i, i + 8), 16));
+}
+
+export function readHash(from: Reader): string {
+  let hash = '';
+  for (let i = 0; i < 8; i++) hash += from.u32().toString(16).padStart(8, '0');
+  return hash;
+}

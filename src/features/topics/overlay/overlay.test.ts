@@ -1,5 +1,6 @@
 /** A node that does not use topics joins the overlay when another node contacts it. */
 import { expect, test } from 'vitest';
+import { nextInRing } from './overlay.ts';
 import { publish, TopicCluster, type Node } from '../../../../test/topics/topic-cluster.ts';
 
 const SEEDS = [1, 2, 3, 4, 5];
@@ -29,4 +30,11 @@ test.each(SEEDS)('the first event reaches a node that joined after the others, s
   publish(nodes[1]!, '1');
   world.simulation.run(500);
   expect(world.receivedBy(joined)).toEqual(['n1 1']);
+});
+
+test('each member follows exactly one other in the ring', () => {
+  const members = ['c', 'a', 'd', 'b'].map((nodeId) => ({ nodeId }));
+  const next = ['a', 'b', 'c', 'd'].map((nodeId) => nextInRing(nodeId, members)?.nodeId);
+  expect(next).toEqual(['b', 'c', 'd', 'a']);
+  expect(nextInRing('a', [{ nodeId: 'a' }])).toBeUndefined();
 });

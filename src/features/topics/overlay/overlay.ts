@@ -5,9 +5,8 @@
  * A node that does not use topics joins the overlay when another one contacts it. So each node
  * contacts the next member in the ring of nodeIds. Random requests alone miss one node in 1,000.
  */
-import { RateLimit, coverageMark, type Peer } from '../../../core/index.ts';
+import { RateLimit, coverageMark, type Peer, type NodeId } from '../../../core/index.ts';
 import { ActiveViewPolicy, degreeMax, degreeTarget, shouldBridge } from './active-view-policy.ts';
-import { nextInRing } from './next-in-ring.ts';
 import { type TopicEnv, Timer } from '../env.ts';
 import type { MembershipView } from '../../../membership/members/membership-view.ts';
 import { OverlayLink } from './overlay-link.ts';
@@ -252,3 +251,19 @@ const CHECK_INTERVAL_MS = 1000;
 /** When a partition heals, many members return at once. A sample of them is enough. */
 const RETURNED_MAX = 256;
 const ENDS_PER_SECOND_MAX = 32;
+
+/** Returns the member after `own` in the order of nodeIds; after the last one follows the first. */
+export function nextInRing<M extends { readonly nodeId: NodeId }>(
+  own: NodeId,
+  members: Iterable<M>,
+): M | undefined {
+  let first: M | undefined;
+  let next: M | undefined;
+  for (const member of members) {
+    const { nodeId } = member;
+    if (nodeId === own) continue;
+    if (first === undefined || nodeId < first.nodeId) first = member;
+    if (nodeId > own && (next === undefined || nodeId < next.nodeId)) next = member;
+  }
+  return next ?? first;
+}
