@@ -5,7 +5,7 @@ import { QuietReporter } from './test/support/quiet-reporter.ts';
 const LIVE = [
   'src/{live,adapters,agent,cli,lab/cli,systems/observe,systems/*/live}/**/*',
   'test/{live,*/live,adapters,agent,package,released,support,web}/**/*',
-  'test/examples',
+  'test/{examples,new-feature}',
 ];
 const live = LIVE.map((start) => `${start}.test.ts`);
 /** Slow tests: `npm run test:long`. */
