@@ -1,13 +1,15 @@
-import { createAdaptorServer } from '@hono/node-server';
 import type { Server } from 'node:http';
+import { createAdaptorServer } from '@hono/node-server';
 import type { Hono } from 'hono';
 import { SILENT } from '../core/logger.ts';
 import type { Closed } from '../cluster/events/events.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Json } from '../features/kit/content.ts';
-import { grantInfo } from '../live/identity/grant-info.ts';
+import { grantInfo } from '../live/identity/grant-text.ts';
 import { LiveCluster } from '../live/live-cluster.ts';
 import type { Impairments } from '../live/net/impairments.ts';
+import { zoneOf } from '../membership/members/member-info.ts';
+import type { ZoneSummary } from '../membership/zones/zones.ts';
 import { ControlSocket } from './control/control-socket.ts';
 import type { AgentInfo } from './client/agent-info.ts';
 import { joinOptionsOf, type AgentOptions } from './options/agent-options.ts';
@@ -17,7 +19,6 @@ import { httpApp } from './http/http-app.ts';
 import { exposureOf, httpSettings, type HttpSettings } from './http/http-options.ts';
 import { HttpServer } from './http/http-server.ts';
 import { EventLogs } from './events/event-logs.ts';
-import { listZones } from './membership/listed-zones.ts';
 import { MemberHistory } from './membership/member-history.ts';
 import { answerView, VIEWS_QUERY } from './membership/member-views.ts';
 import { Reloader, type ReloadedOptions } from './options/reload.ts';
@@ -216,4 +217,30 @@ function controlServer(api: Hono<ApiEnv>): Server {
   const caller: Caller = { role: 'admin', isLocal: true, mayImpair: true };
   const fetch = (request: Request, env: object) => api.fetch(request, { ...env, caller });
   return createAdaptorServer({ fetch }) as Server;
+}
+
+/** Limits answers and the labels of metrics, because other members choose the names. */
+const ZONES_MAX = 64;
+
+/**
+ * Returns the own zone, then lost zones, then the others. A lost zone has dead members and no live
+ * one. It stays listed until these members return, are evicted or are forgotten.
+ */
+export function listZones(
+  cluster: Pick<Cluster, 'zones' | 'members'>,
+  own: string | null,
+): {
+  readonly zones: ZoneSummary[];
+  readonly zonesOmitted: number;
+} {
+  const live = cluster.zones ?? [];
+  const dead = cluster.members.all().filter(({ status }) => status === 'dead');
+  const lost = new Set(dead.map(zoneOf));
+  for (const name of ['', ...live.map((zone) => zone.name)]) lost.delete(name);
+  const zones = [
+    ...live.filter(({ name }) => name === own),
+    ...[...lost].sort().map((name) => ({ name, members: 0, relays: [] })),
+    ...live.filter(({ name }) => name !== own),
+  ];
+  return { zones: zones.slice(0, ZONES_MAX), zonesOmitted: Math.max(0, zones.length - ZONES_MAX) };
 }

@@ -6,3 +6,6 @@ export const version: string = (
     version: string;
   }
 ).version;
+
+/** Recorded in replay files. */
+export const BUILD = `hearsay ${version}`;

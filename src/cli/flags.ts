@@ -1,5 +1,5 @@
 /** Parsers of arguments and options. Errors are printed in one line and end with exit code 2. */
-import { InvalidArgumentError, type Command } from 'commander';
+import { InvalidArgumentError, Option, type Command } from 'commander';
 import { printable } from '../cluster/events/printable.ts';
 import { parseDuration } from '../core/setting-text.ts';
 import { ExitCode } from './exit-codes.ts';
@@ -8,6 +8,12 @@ import { ExitCode } from './exit-codes.ts';
 export function exitWithUsageError(command: Command, what: string, why: string): never {
   const options = { exitCode: ExitCode.Usage, code: 'hearsay.usage' };
   return command.error(`error: ${what}: ${printable(why)}`, options);
+}
+
+/** An option that the environment can also give: `--data-dir` as `HEARSAY_DATA_DIR`. */
+export function variableOption(flags: string, description: string): Option {
+  const option = new Option(flags, description);
+  return option.env(`HEARSAY_${option.name().replaceAll('-', '_').toUpperCase()}`);
 }
 
 /** Returns a parser of whole numbers from `low` to `high`. */

@@ -4,9 +4,7 @@
  */
 import type { Content } from '../features/kit/content.ts';
 import { printable } from '../cluster/events/printable.ts';
-import { jsonText } from './json-text.ts';
-import { span, type StyledLine } from './text/paint.ts';
-import { terminalText } from './text/terminal.ts';
+import { span, type StyledLine, paint, paletteOf } from './text/paint.ts';
 
 export type Line = string | StyledLine;
 
@@ -37,4 +35,33 @@ export function writeContent(content: Content): void {
 /** Writes one line that starts with the name of the program. */
 export function writeError(text: string): void {
   process.stderr.write(`hearsay: ${printable(text)}\n`);
+}
+
+/** Returns JSON in which the control characters that JSON allows in strings are escaped. */
+export function jsonText(value: unknown, indent?: number): string {
+  const escape = (character: string): string =>
+    character
+      .split('')
+      .map((unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`)
+      .join('');
+  const text = JSON.stringify(value, undefined, indent).replaceAll(
+    NUMBER_LIST,
+    (_, numbers: string) => `[${numbers.replaceAll(/\s+/g, ' ')}]`,
+  );
+  return text.replaceAll(/[\u007F-\u009F\p{Cf}\u2028\u2029]/gu, escape);
+}
+
+/** A list of numbers on several lines. It becomes one line. */
+const NUMBER_LIST = /\[\n\s*((?:[-+.\de]+|null)(?:,\n\s*(?:[-+.\de]+|null))*)\n\s*\]/g;
+
+/** Width of standard output; 80 if it is not a terminal. */
+export function terminalColumns(): number {
+  return process.stdout.isTTY ? process.stdout.columns : 80;
+}
+
+/** The lines for standard output: with colours if it is a terminal that has them. */
+function terminalText(lines: readonly StyledLine[]): string {
+  const { stdout } = process;
+  const palette = paletteOf(stdout.isTTY ? stdout.getColorDepth() : 1, process.env);
+  return lines.map((line) => `${paint(line, palette).trimEnd()}\n`).join('');
 }

@@ -3,6 +3,7 @@ import { HearsayError } from '../core/index.ts';
 import { ExitCode, exitCodeOf } from './exit-codes.ts';
 import { printable } from '../cluster/events/printable.ts';
 import { flagMeantBy, flagOf, withFlagNames } from './flag-names.ts';
+import { describeError } from '../core/logger.ts';
 
 /**
  * Prints an error in one line and sets the exit code.
@@ -25,7 +26,7 @@ export function reportError(
   // Only unexpected errors are bugs and need a stack.
   const system = error instanceof Error && 'syscall' in error;
   const text =
-    known || system ? printable(withFlags((error as Error).message, flags)) : stackText(error);
+    known || system ? printable(withFlags((error as Error).message, flags)) : describeError(error);
   write(text, known ? error.code : undefined);
 }
 
@@ -51,8 +52,4 @@ function withFlags(text: string, flags: readonly string[]): string {
     return meant.find((flag) => flags.includes(flag)) ?? whole;
   });
   return withFlagNames(named);
-}
-
-function stackText(error: unknown): string {
-  return error instanceof Error ? (error.stack ?? error.message) : String(error);
 }

@@ -42,7 +42,7 @@ import type { NetHost } from './net/net-host.ts';
 import { isWildcard, reachableIp } from './net/interface-address.ts';
 import { Credentials } from './identity/credentials.ts';
 import { DataDir, type DataDirOptions } from './disk/data-dir.ts';
-import { logExpiry, logTrustChange } from './identity/identity-log.ts';
+import { logExpiry, logTrustChange } from './identity/grant-text.ts';
 import { Keys } from './keys/keys.ts';
 import { watchNames } from './discovery/name-watch.ts';
 import { createNameResolver } from './discovery/name-resolver.ts';

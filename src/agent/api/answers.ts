@@ -1,4 +1,4 @@
-/** Answers of the routes, for the documentation. The types are in `src/client`. */
+/** Answers of the routes, for the documentation. The types are in `src/agent/client`. */
 import { z } from 'zod';
 import { ROTATION_STEPS } from '../../cluster/key-rotation.ts';
 import { json } from './fields.ts';

@@ -61,9 +61,6 @@ export interface RouteCall<P extends string, Q extends z.ZodRawShape, B extends 
 }
 
 export interface RouteDefinition<P extends string, Q extends z.ZodRawShape, B extends z.ZodType> {
-  readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
-  /** Path with names in braces, such as `/v1/members/{name}`. */
-  readonly path: P;
   /** Role that a caller needs. */
   readonly role: TokenRole;
   readonly summary: string;
@@ -78,11 +75,17 @@ export interface RouteDefinition<P extends string, Q extends z.ZodRawShape, B ex
   handle(call: RouteCall<P, Q, B>): object | Promise<object>;
 }
 
-export type Route = RouteDefinition<string, z.ZodRawShape, z.ZodType>;
+export interface Route extends RouteDefinition<string, z.ZodRawShape, z.ZodType> {
+  readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
+  /** Path with names in braces, such as `/v1/members/{name}`. */
+  readonly path: string;
+}
 
 /** Checks the types of a definition. */
 export function route<const P extends string, Q extends z.ZodRawShape, B extends z.ZodType>(
+  method: Route['method'],
+  path: P,
   definition: RouteDefinition<P, Q, B>,
 ): Route {
-  return definition;
+  return { method, path, ...definition };
 }

@@ -1,7 +1,7 @@
 import type { ReadableStreamDefaultController, UnderlyingSource } from 'node:stream/web';
 import { HearsayError } from '../../core/index.ts';
 import type { ApiContext } from './route.ts';
-import { eventFrame } from '../events/event-frame.ts';
+import { eventFrame } from '../events/event-log.ts';
 
 /**
  * Responds with server-sent events.

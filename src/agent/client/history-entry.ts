@@ -75,3 +75,14 @@ export interface Expiry {
   readonly at: number;
   readonly by: 'certificate' | 'until';
 }
+
+/** Status of a member after an event. Missing events do not change it. */
+export const STATUS_AFTER: Readonly<Partial<Record<HistoryEntry['type'], Status>>> = {
+  joined: 'alive',
+  rejoined: 'alive',
+  refuted: 'alive',
+  suspected: 'suspect',
+  failed: 'dead',
+  left: 'left',
+  evicted: 'evicted',
+};

@@ -4,7 +4,6 @@ import type { ClusterEvent } from '../../cluster/events/events.ts';
 import type { EventStream } from '../../features/kit/event-stream.ts';
 import type { AgentEvent } from '../client/messages.ts';
 import { encodeChange } from '../control/control-content.ts';
-import { eventFrame } from './event-frame.ts';
 
 /** Returns the first event of a stream. */
 export type TakeSnapshot = (missed: number | null) => Extract<AgentEvent, { type: 'snapshot' }>;
@@ -148,3 +147,14 @@ const BYTES_MAX = 8 * 2 ** 20;
 const WRITE_INTERVAL_MS = 50;
 /** Events that a stream gets at once. */
 const BATCH_MAX = 256;
+
+/** Returns an event in the format of server-sent events. Its name is its `type`. */
+export function eventFrame(event: { readonly type: string }, id?: string): string {
+  const idLine = id === undefined ? '' : `id: ${id}\n`;
+  return `event: ${event.type}\ndata: ${JSON.stringify(event, errorsAsText)}\n${idLine}\n`;
+}
+
+/** JSON would write an Error as `{}`. */
+function errorsAsText(_key: string, value: unknown): unknown {
+  return value instanceof Error ? value.message : value;
+}

@@ -1,12 +1,12 @@
 /** Everything that an agent serves by HTTP: the API and the pages. */
+import { isIP } from 'node:net';
 import type { HttpBindings } from '@hono/node-server';
 import { Hono, type Context } from 'hono';
-import { HearsayError } from '../../core/index.ts';
+import { HearsayError, parseHostPort } from '../../core/index.ts';
 import type { ApiEnv, Caller } from '../api/route.ts';
 import { errorResponse, unknownRoute } from '../api/send-error.ts';
 import { ClientLimits } from './client-limits.ts';
 import type { HttpSettings } from './http-options.ts';
-import { foreignHost, foreignOrigin } from './origin-guard.ts';
 import { WebPages } from './web-pages.ts';
 
 export interface HttpAppOptions {
@@ -60,4 +60,37 @@ function servePages(app: Hono<HttpEnv>): void {
     playground.respond(req.raw, req.path.slice('/playground/'.length)),
   );
   app.get('/*', async ({ req }) => dashboard.respond(req.raw, req.path.slice(1)));
+}
+
+// Refuses requests of other websites, also those with a name that leads to this machine.
+
+/**
+ * Returns why the `Host` of a request is refused; undefined if it is allowed.
+ *
+ * A website can point its own name to a local address (DNS rebinding). An IP address is no such
+ * name.
+ *
+ * @param names further host names of this agent, for example of a proxy
+ */
+function foreignHost({ headers }: Request, names: readonly string[]): string | undefined {
+  const host = headers.get('host') ?? '';
+  const name = hostName(host);
+  if (name === 'localhost' || isIP(name) !== 0 || names.includes(name)) return undefined;
+  return `the host "${host}" is not allowed: use the IP address, or add the name to --http-host`;
+}
+
+/** The same for the website that has sent a request through a browser. */
+function foreignOrigin({ headers }: Request, names: readonly string[]): string | undefined {
+  const host = headers.get('host') ?? '';
+  const origin = headers.get('origin');
+  const from = origin?.replace(/^https?:\/\//, '') ?? '';
+  const isOwn = origin !== null && (from === host || names.includes(hostName(from)));
+  const site = headers.get('sec-fetch-site') ?? 'none';
+  if (isOwn || (origin === null && ['same-origin', 'none'].includes(site))) return undefined;
+  return 'requests of other websites are not allowed';
+}
+
+/** Returns the host in lower case, without port and brackets. */
+function hostName(host: string): string {
+  return parseHostPort(host, 0)?.host.toLowerCase() ?? '';
 }

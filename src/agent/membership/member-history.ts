@@ -8,13 +8,13 @@ import type { Cluster } from '../../cluster/cluster.ts';
 import type { ClusterEvent, ClusterEventType } from '../../cluster/events/events.ts';
 import type { Member } from '../../membership/api/member.ts';
 import { BoundedMap } from '../../core/index.ts';
+import { STATUS_AFTER } from '../client/history-entry.ts';
 import type {
   HistoryEntry,
   HistoryEvent,
   NamedHistoryEntry,
   Expiry,
 } from '../client/history-entry.ts';
-import { STATUS_AFTER } from '../client/status-after.ts';
 import type { Grant } from '../../membership/identity/certificate.ts';
 import { MEMBER_EVENTS } from './member-events.ts';
 

@@ -1,8 +1,8 @@
 /** Asks agents how they saw a member over time, because each has its own view of it. */
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { Content } from '../../features/kit/content.ts';
+import { STATUS_AFTER } from '../client/history-entry.ts';
 import type { HistoryEntry, RecordedView, RecordedStatus } from '../client/history-entry.ts';
-import { STATUS_AFTER } from '../client/status-after.ts';
 import type { Status } from '../../core/index.ts';
 
 /** Query that each agent answers with its latest status changes of a member. */

@@ -1,50 +1,36 @@
 import { printable } from '../../cluster/events/printable.ts';
 import type { AgentInfo } from '../client/agent-info.ts';
-import { samplesOf, type Metric } from './metric.ts';
+import { samplesOf, metrics } from './metric.ts';
 
 /** Metrics of the agent. They exist before it has joined a cluster. */
-export const AGENT_METRICS: readonly Metric<AgentInfo>[] = [
-  {
-    name: 'hearsay_node_info',
-    type: 'gauge',
+export const AGENT_METRICS = metrics<AgentInfo>({
+  hearsay_node_info: {
     help: 'Always 1. The labels describe this node.',
     labels: ['name', 'cluster', 'version'],
     read: ({ name, cluster, version }) => [[1, name, cluster, version]],
   },
-  {
-    name: 'hearsay_node_joined',
-    type: 'gauge',
+  hearsay_node_joined: {
     help: '1 if this node is in its cluster, 0 while it joins or leaves.',
-    read: ({ phase }) => [[phase === 'running' ? 1 : 0]],
+    read: ({ phase }) => (phase === 'running' ? 1 : 0),
   },
-  {
-    name: 'hearsay_health_score',
-    type: 'gauge',
+  hearsay_health_score: {
     help: 'Local health of this node, from 0 (healthy) to 8 (slow or cut off).',
-    read: ({ health }) => [[health]],
+    read: ({ health }) => health,
   },
-  {
-    name: 'hearsay_data_dir_writable',
-    type: 'gauge',
+  hearsay_data_dir_writable: {
     help: '0 if the data directory cannot be written. Absent without a data directory.',
     read: ({ dataDir }) => (dataDir === null ? [] : [[dataDir.blocked ? 0 : 1]]),
   },
-  {
-    name: 'hearsay_data_dir_bytes',
-    type: 'gauge',
+  hearsay_data_dir_bytes: {
     help: 'Size of the data directory.',
     read: ({ dataDir }) => (dataDir === null ? [] : [[dataDir.logBytes + dataDir.valueBytes]]),
   },
-  {
-    name: 'hearsay_identity_info',
-    type: 'gauge',
+  hearsay_identity_info: {
     help: 'Always 1. Absent without a signed identity.',
     labels: ['public_key'],
     read: ({ identity }) => (identity ? [[1, identity.publicKey]] : []),
   },
-  {
-    name: 'hearsay_certificate_expiry_timestamp_seconds',
-    type: 'gauge',
+  hearsay_certificate_expiry_timestamp_seconds: {
     help: 'End of the certificates of this node, in seconds since 1970: identity, tls.',
     labels: ['kind'],
     read: (info) =>
@@ -53,16 +39,12 @@ export const AGENT_METRICS: readonly Metric<AgentInfo>[] = [
         return expires ? [[expires / 1000, kind]] : [];
       }),
   },
-  {
-    name: 'hearsay_commands_total',
-    type: 'counter',
+  hearsay_commands_total: {
     help: 'Commands of the option --on that have ended, by result.',
     labels: ['result'],
     read: ({ handlers }) => samplesOf({ ...handlers }),
   },
-  {
-    name: 'hearsay_zone_members',
-    type: 'gauge',
+  hearsay_zone_members: {
     help: 'Live members of at most 64 zones; 0 for a lost zone. Absent if zones are off.',
     labels: ['zone'],
     read: ({ zones }) => {
@@ -75,4 +57,27 @@ export const AGENT_METRICS: readonly Metric<AgentInfo>[] = [
       return [...counts].map(([label, count]) => [count, label]);
     },
   },
-];
+});
+
+/** Metrics of the process, with the names that Prometheus clients use. */
+export const PROCESS_METRICS = metrics<NodeJS.Process>({
+  process_cpu_seconds_total: {
+    help: 'CPU time of this process.',
+    read: (process) => {
+      const { system, user } = process.cpuUsage();
+      return (system + user) / 1e6;
+    },
+  },
+  process_resident_memory_bytes: {
+    help: 'Memory of this process (RSS).',
+    read: (process) => process.memoryUsage.rss(),
+  },
+  process_start_time_seconds: {
+    help: 'Start of this process, in seconds since 1970.',
+    read: () => performance.timeOrigin / 1000,
+  },
+  nodejs_heap_size_used_bytes: {
+    help: 'Memory of JavaScript objects.',
+    read: (process) => process.memoryUsage().heapUsed,
+  },
+});

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { countDuration, newDurationCounts } from '../../core/index.ts';
-import { metricText, type Metric } from './metric.ts';
+import { metrics, metricText, type Metric } from './metric.ts';
 
 test('samples have their labels, with escapes', () => {
   const metric: Metric<string> = {
@@ -27,7 +27,7 @@ test('each bucket of a histogram includes the smaller ones, in seconds', () => {
   const durations = newDurationCounts();
   for (const ms of [0.1, 1, 1.1, 9999]) countDuration(durations, ms);
   const lines = metricText(
-    { name: 'wait_seconds', type: 'histogram', help: 'Waits.', read: () => durations },
+    { name: 'wait_seconds', type: 'histogram', help: 'Waits.', durations: () => durations },
     undefined,
   ).split('\n');
   expect(lines).toContain('wait_seconds_bucket{le="0.00025"} 1');
@@ -39,5 +39,19 @@ test('each bucket of a histogram includes the smaller ones, in seconds', () => {
     'wait_seconds_sum 10.0012',
     'wait_seconds_count 4',
     '',
+  ]);
+});
+
+test('the type follows from the name, and a number is one sample', () => {
+  const all = metrics<number>({
+    cups_total: { help: 'Cups.', read: (count) => count },
+    pots: { help: 'Pots.', read: () => 0 },
+    wait_seconds: { help: 'Waits.', durations: () => undefined },
+  });
+  expect(all.map(({ type }) => type)).toEqual(['counter', 'gauge', 'histogram']);
+  expect(all.map((metric) => metricText(metric, 2).split('\n')[2])).toEqual([
+    'cups_total 2',
+    'pots 0',
+    undefined,
   ]);
 });

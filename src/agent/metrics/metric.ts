@@ -4,37 +4,45 @@
  */
 import type { DurationCounts } from '../../core/index.ts';
 
-export type Metric<T> = NumberMetric<T> | HistogramMetric<T>;
-
-interface Description {
+export type Metric<T> = Definition<T> & {
   readonly name: string;
+  readonly type: 'counter' | 'gauge' | 'histogram';
+};
+
+type Definition<T> = NumberMetric<T> | HistogramMetric<T>;
+
+interface NumberMetric<T> {
   /** One sentence. */
   readonly help: string;
-}
-
-interface NumberMetric<T> extends Description {
-  readonly type: 'counter' | 'gauge';
   /** Their values come from fixed sets. Only zones come from other members, with a limit. */
   readonly labels?: readonly string[];
-  readonly read: (source: T) => readonly Sample[];
+  readonly read: (source: T) => number | readonly Sample[];
 }
 
-interface HistogramMetric<T> extends Description {
-  readonly type: 'histogram';
+interface HistogramMetric<T> {
+  readonly help: string;
   /** Undefined if nothing is measured. The text has seconds. */
-  readonly read: (source: T) => Readonly<DurationCounts> | undefined;
+  readonly durations: (source: T) => Readonly<DurationCounts> | undefined;
 }
 
 /** A number, and a value for each label. */
 export type Sample = readonly [value: number, ...labels: string[]];
 
+/** Lists metrics. Those with a name that ends in `_total` are counters. */
+export function metrics<T>(byName: Readonly<Record<string, Definition<T>>>): readonly Metric<T>[] {
+  return Object.entries(byName).map(([name, definition]) => {
+    const type = name.endsWith('_total') ? 'counter' : 'gauge';
+    return { ...definition, name, type: 'durations' in definition ? 'histogram' : type };
+  });
+}
+
 /** Returns the lines of a metric; nothing if it has no samples. */
 export function metricText<T>(metric: Metric<T>, source: T): string {
   const { name, type, help } = metric;
   const lines =
-    metric.type === 'histogram'
-      ? histogramLines(name, metric.read(source))
-      : metric.read(source).map((sample) => sampleLine(name, metric.labels ?? [], sample));
+    'durations' in metric
+      ? histogramLines(name, metric.durations(source))
+      : sampleLines(name, metric.labels ?? [], metric.read(source));
   if (lines.length === 0) return '';
   return [`# HELP ${name} ${help}`, `# TYPE ${name} ${type}`, ...lines, ''].join('\n');
 }
@@ -52,6 +60,11 @@ function histogramLines(name: string, durations: Readonly<DurationCounts> | unde
     `${name}_sum ${sumMs / 1000}`,
     `${name}_count ${count}`,
   ];
+}
+
+function sampleLines(name: string, labels: readonly string[], read: number | readonly Sample[]) {
+  const samples: readonly Sample[] = typeof read === 'number' ? [[read]] : read;
+  return samples.map((sample) => sampleLine(name, labels, sample));
 }
 
 function sampleLine(name: string, labels: readonly string[], [value, ...values]: Sample): string {

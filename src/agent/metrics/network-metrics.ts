@@ -1,13 +1,11 @@
 import { messageName } from '../../cluster/counter-names.ts';
 import { REJECTION_REASONS } from '../../cluster/joining/rejection-text.ts';
 import type { HostCounters, MessageCounts } from '../../core/index.ts';
-import { samplesOf, type Metric, type Sample } from './metric.ts';
+import { samplesOf, metrics, type Sample } from './metric.ts';
 
 /** Traffic of this node. `in` is received, `out` is sent. */
-export const NETWORK_METRICS: readonly Metric<HostCounters>[] = [
-  {
-    name: 'hearsay_network_bytes_total',
-    type: 'counter',
+export const NETWORK_METRICS = metrics<HostCounters>({
+  hearsay_network_bytes_total: {
     help: 'Bytes on the network, without headers of IP, UDP and TCP.',
     labels: ['direction', 'transport'],
     read: (counters) => [
@@ -17,9 +15,7 @@ export const NETWORK_METRICS: readonly Metric<HostCounters>[] = [
       [counters.streamBytesOut, 'out', 'tcp'],
     ],
   },
-  {
-    name: 'hearsay_packets_total',
-    type: 'counter',
+  hearsay_packets_total: {
     help: 'UDP packets by kind. All but "message" find out which node is at an address.',
     labels: ['direction', 'kind'],
     read: ({ packetsIn, packetsOut }) => [
@@ -27,23 +23,17 @@ export const NETWORK_METRICS: readonly Metric<HostCounters>[] = [
       ...inDirection('out', samplesOf({ ...packetsOut })),
     ],
   },
-  {
-    name: 'hearsay_messages_total',
-    type: 'counter',
+  hearsay_messages_total: {
     help: 'Messages by type, over UDP and TCP.',
     labels: ['direction', 'type'],
     read: (counters) => messageSamples(counters, (counts) => counts.packets + counts.streamed),
   },
-  {
-    name: 'hearsay_message_bytes_total',
-    type: 'counter',
+  hearsay_message_bytes_total: {
     help: 'Bytes of messages by type, without envelopes and encryption.',
     labels: ['direction', 'type'],
     read: (counters) => messageSamples(counters, bytesOf),
   },
-  {
-    name: 'hearsay_sync_bytes_total',
-    type: 'counter',
+  hearsay_sync_bytes_total: {
     help: 'Bytes of the messages that compare and repair the member list, state and events.',
     labels: ['direction', 'of'],
     read: ({ messagesIn, messagesOut }) =>
@@ -52,26 +42,17 @@ export const NETWORK_METRICS: readonly Metric<HostCounters>[] = [
         [bytesOfTypes(messagesOut, types), 'out', what],
       ]),
   },
-  {
-    name: 'hearsay_connections_total',
-    type: 'counter',
+  hearsay_connections_total: {
     help: 'TCP connections with other members that were opened.',
     labels: ['direction'],
-    read: ({ accepts, dialsOpened }) => [
-      [accepts, 'in'],
-      [dialsOpened, 'out'],
-    ],
+    read: ({ accepts, dialsOpened }) => samplesOf({ in: accepts, out: dialsOpened }),
   },
-  {
-    name: 'hearsay_connection_failures_total',
-    type: 'counter',
+  hearsay_connection_failures_total: {
     help: 'TCP connections that this node could not open, by reason.',
     labels: ['reason'],
     read: ({ dialsFailed }) => samplesOf(dialsFailed),
   },
-  {
-    name: 'hearsay_packets_dropped_total',
-    type: 'counter',
+  hearsay_packets_dropped_total: {
     help: 'Packets that this node did not send, by reason.',
     labels: ['reason'],
     read: ({ heldDropped, packetsDropped, packetsImpaired, unroutable }) => [
@@ -81,26 +62,20 @@ export const NETWORK_METRICS: readonly Metric<HostCounters>[] = [
       [packetsImpaired, 'impairments'],
     ],
   },
-  {
-    name: 'hearsay_input_rejected_total',
-    type: 'counter',
+  hearsay_input_rejected_total: {
     help: 'Rejected packets, frames and connections, by the reasons in docs/operate/security.md.',
     labels: ['reason'],
     read: ({ rejected }) => samplesOf({ ...NOTHING_REJECTED, ...rejected }),
   },
-  {
-    name: 'hearsay_event_loop_delay_seconds',
-    type: 'histogram',
+  hearsay_event_loop_delay_seconds: {
     help: 'Time by which the event loop ran the timers of this node too late.',
-    read: ({ loopDelays }) => loopDelays,
+    durations: ({ loopDelays }) => loopDelays,
   },
-  {
-    name: 'hearsay_timers_late_total',
-    type: 'counter',
+  hearsay_timers_late_total: {
     help: 'Timers that ran more than 20 ms late: the process was paused or short of CPU.',
-    read: ({ timersLate }) => [[timersLate]],
+    read: ({ timersLate }) => timersLate,
   },
-];
+});
 
 /** With a 0 for each reason, `rate()` includes the first rejection. */
 const NOTHING_REJECTED = Object.fromEntries(REJECTION_REASONS.map((reason) => [reason, 0]));

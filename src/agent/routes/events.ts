@@ -5,9 +5,7 @@ import { sendFrames } from '../api/send-events.ts';
 import { route } from '../api/route.ts';
 
 export const eventRoutes = [
-  route({
-    method: 'GET',
-    path: '/v1/events',
+  route('GET', '/v1/events', {
     role: 'read',
     summary: 'Follow everything: a snapshot, then each event. Resumes after the Last-Event-ID',
     query: { data: flag },

@@ -15,17 +15,13 @@ const impairments = fields({
 });
 
 export const impairmentRoutes = [
-  route({
-    method: 'GET',
-    path: '/v1/impairments',
+  route('GET', '/v1/impairments', {
     role: 'read',
     summary: 'Show the simulated network faults',
     answer: impairments,
     handle: ({ agent }) => agent.impairments.settings ?? {},
   }),
-  route({
-    method: 'PUT',
-    path: '/v1/impairments',
+  route('PUT', '/v1/impairments', {
     role: 'admin',
     summary: 'Replace all simulated network faults',
     body: impairments,
@@ -36,9 +32,7 @@ export const impairmentRoutes = [
       return agent.impairments.settings ?? {};
     },
   }),
-  route({
-    method: 'DELETE',
-    path: '/v1/impairments',
+  route('DELETE', '/v1/impairments', {
     role: 'admin',
     summary: 'End all simulated network faults',
     answer: impairments,

@@ -1,36 +1,36 @@
 /** Routes for the keys that encrypt the traffic between the nodes. */
+import { once } from 'node:events';
+import { PassThrough } from 'node:stream';
 import { z } from 'zod';
-import type { KeyChanged } from '../client/messages.ts';
+import type { KeyChanged, RotationNotice } from '../client/messages.ts';
 import * as answers from '../api/answers.ts';
 import { fields } from '../api/fields.ts';
-import { checkRemoval, checkUse } from './key-check.ts';
 import { route, type ApiContext } from '../api/route.ts';
-import { sendRotation } from './send-rotation.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import type { RotateKeysOptions } from '../../cluster/key-rotation.ts';
+import { rotateKeys } from '../../live/keys/rotate-keys.ts';
+import type { HearsayError } from '../../core/index.ts';
+import { sendEvents } from '../api/send-events.ts';
+import { checkRemoval, checkUse } from './key-check.ts';
 
 const fingerprint = fields({ fingerprint: z.string() });
 const change = fields({ fingerprint: z.string(), force: z.boolean().optional() });
 
 export const keyRoutes = [
-  route({
-    method: 'GET',
-    path: '/v1/keys',
+  route('GET', '/v1/keys', {
     role: 'admin',
     summary: 'List the fingerprints of the keys',
     answer: answers.listedKeys,
     handle: ({ agent }) => agent.keys.list(),
   }),
-  route({
-    method: 'POST',
-    path: '/v1/keys',
+  route('POST', '/v1/keys', {
     role: 'admin',
     summary: 'Add a key for decryption',
     body: fields({ secret: z.string() }),
     answer: fingerprint,
     handle: ({ agent, body }) => ({ fingerprint: agent.keys.add(body.secret) }),
   }),
-  route({
-    method: 'POST',
-    path: '/v1/keys/use',
+  route('POST', '/v1/keys/use', {
     role: 'admin',
     summary: 'Encrypt with this key, if all members have it or with `force`',
     body: change,
@@ -41,9 +41,7 @@ export const keyRoutes = [
       return { unconfirmed };
     },
   }),
-  route({
-    method: 'POST',
-    path: '/v1/keys/remove',
+  route('POST', '/v1/keys/remove', {
     role: 'admin',
     summary: 'Remove a key, if no member encrypts with it or with `force`',
     body: change,
@@ -54,9 +52,7 @@ export const keyRoutes = [
       return { unconfirmed };
     },
   }),
-  route({
-    method: 'POST',
-    path: '/v1/keys/rotate',
+  route('POST', '/v1/keys/rotate', {
     role: 'admin',
     summary: 'Replace the key on all members, and receive the progress',
     body: fields({
@@ -72,4 +68,27 @@ export const keyRoutes = [
 /** Clients of version 0.1.0 check the members themselves, and use the control socket. */
 function isForced({ env }: ApiContext, force = env.caller.isLocal): boolean {
   return force;
+}
+
+/**
+ * Rotates the keys and responds with the progress. An error before the first step has an HTTP
+ * status. The rotation goes on if the client disconnects.
+ */
+async function sendRotation(
+  context: ApiContext,
+  cluster: Cluster,
+  options: RotateKeysOptions,
+): Promise<Response> {
+  const notices = new PassThrough({ objectMode: true });
+  const send = (notice: RotationNotice): void => void notices.write(notice);
+  const rotation = rotateKeys(cluster, {
+    ...options,
+    onProgress: (progress) => send({ type: 'progress', ...progress }),
+  });
+  await Promise.race([rotation, once(notices, 'readable')]);
+  void rotation
+    .then((result) => send({ type: 'rotated', ...result }))
+    .catch(({ code, message }: HearsayError) => send({ type: 'stopped', code, message }))
+    .finally(() => notices.end());
+  return sendEvents(context, { return: () => {} }, notices);
 }

@@ -11,18 +11,14 @@ import { flag } from '../api/fields.ts';
 import { route, type AgentParts } from '../api/route.ts';
 
 export const memberRoutes = [
-  route({
-    method: 'GET',
-    path: '/v1/members',
+  route('GET', '/v1/members', {
     role: 'read',
     summary: 'List the live members, or all that this node knows',
     query: { all: flag },
     answer: z.array(answers.listedMember),
     handle: ({ agent, query }) => listedMembers(agent, query.all),
   }),
-  route({
-    method: 'GET',
-    path: '/v1/members/{name}',
+  route('GET', '/v1/members/{name}', {
     role: 'read',
     summary: 'Show a member, its history and why it was suspected',
     answer: answers.memberDetails,
@@ -33,17 +29,13 @@ export const memberRoutes = [
       return { member: listedMember(agent, member), history, why };
     },
   }),
-  route({
-    method: 'GET',
-    path: '/v1/members/{name}/views',
+  route('GET', '/v1/members/{name}/views', {
     role: 'read',
     summary: 'Ask up to 20 other agents how they saw a member over time',
     answer: z.array(answers.memberView),
     handle: async ({ agent, path }) => collectViews(agent.cluster, path.name),
   }),
-  route({
-    method: 'GET',
-    path: '/v1/history',
+  route('GET', '/v1/history', {
     role: 'read',
     summary: 'List the latest 500 recorded events of members, oldest first',
     answer: z.array(answers.historyEntry.extend({ name: z.string() })),

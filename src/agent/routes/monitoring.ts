@@ -1,20 +1,22 @@
 import { z } from 'zod';
 import { route } from '../api/route.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import type { AgentInfo } from '../client/agent-info.ts';
+import { AGENT_METRICS, PROCESS_METRICS } from '../metrics/agent-metrics.ts';
+import { MEMBERSHIP_METRICS } from '../metrics/membership-metrics.ts';
+import { metricText, type Metric } from '../metrics/metric.ts';
+import { NETWORK_METRICS } from '../metrics/network-metrics.ts';
 
 const health = z.object({ phase: z.string() });
 
-export const healthRoutes = [
-  route({
-    method: 'GET',
-    path: '/v1/health/live',
+export const monitoringRoutes = [
+  route('GET', '/v1/health/live', {
     role: 'none',
     summary: 'Answers as long as the process works',
     answer: health,
     handle: ({ agent }) => ({ phase: agent.cluster.phase }),
   }),
-  route({
-    method: 'GET',
-    path: '/v1/health/ready',
+  route('GET', '/v1/health/ready', {
     role: 'none',
     summary: 'Status 200 while the node is in its cluster, otherwise 503',
     answer: health,
@@ -23,4 +25,27 @@ export const healthRoutes = [
       return context.json({ phase }, phase === 'running' ? 200 : 503);
     },
   }),
+  route('GET', '/metrics', {
+    role: 'read',
+    summary: 'Metrics of the node and its process as text for Prometheus',
+    handle: ({ agent, context }) =>
+      context.body(metricsText(agent.cluster, agent.info()), 200, { 'content-type': METRICS_TYPE }),
+  }),
 ];
+
+/** Media type of the text format of Prometheus. */
+const METRICS_TYPE = 'text/plain; version=0.0.4; charset=utf-8';
+
+/** Returns the metrics of an agent and its process. */
+function metricsText(cluster: Cluster, info: AgentInfo): string {
+  return [
+    textOf(AGENT_METRICS, info),
+    info.protocol === null ? '' : textOf(MEMBERSHIP_METRICS, { ...cluster.counters(), cluster }),
+    textOf(NETWORK_METRICS, info.counters),
+    textOf(PROCESS_METRICS, process),
+  ].join('');
+}
+
+function textOf<T>(metrics: readonly Metric<T>[], source: T): string {
+  return metrics.map((metric) => metricText(metric, source)).join('');
+}

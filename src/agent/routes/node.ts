@@ -9,9 +9,7 @@ import { memberOf } from './membership.ts';
 import { route } from '../api/route.ts';
 
 export const nodeRoutes = [
-  route({
-    method: 'GET',
-    path: '/v1/access',
+  route('GET', '/v1/access', {
     role: 'none',
     summary: 'Show what the sender of this request may do',
     answer: answers.access,
@@ -20,25 +18,19 @@ export const nodeRoutes = [
       return { role, mayImpair };
     },
   }),
-  route({
-    method: 'GET',
-    path: '/v1/info',
+  route('GET', '/v1/info', {
     role: 'read',
     summary: 'Show the state of the agent',
     answer: answers.agentInfo,
     handle: ({ agent }) => agent.info(),
   }),
-  route({
-    method: 'GET',
-    path: '/v1/counters',
+  route('GET', '/v1/counters', {
     role: 'read',
     summary: 'Show the counters of the protocol and the network',
     answer: answers.clusterCounters,
     handle: ({ agent }) => agent.cluster.counters(),
   }),
-  route({
-    method: 'POST',
-    path: '/v1/join',
+  route('POST', '/v1/join', {
     role: 'admin',
     summary: 'Join the cluster of these seeds. If that fails by HTTP, they are forgotten',
     body: fields({ seeds: z.array(seedSchema).min(1, 'give a seed') }),
@@ -50,17 +42,13 @@ export const nodeRoutes = [
       return { members: cluster.members.size };
     },
   }),
-  route({
-    method: 'POST',
-    path: '/v1/leave',
+  route('POST', '/v1/leave', {
     role: 'admin',
     summary: 'Leave the cluster and end the agent',
     answer: z.object({ undelivered: z.record(z.string(), z.unknown()).optional() }),
     handle: async ({ agent }) => ({ undelivered: (await agent.leave()).undelivered }),
   }),
-  route({
-    method: 'POST',
-    path: '/v1/evict',
+  route('POST', '/v1/evict', {
     role: 'admin',
     summary: 'Remove a member and stop its process',
     body: fields({ name: z.string().min(1, 'give the name of a member') }),
@@ -72,17 +60,13 @@ export const nodeRoutes = [
       throw new UsageError('BAD_OPTION', 'an agent cannot evict itself: let it leave instead');
     },
   }),
-  route({
-    method: 'GET',
-    path: '/v1/tags',
+  route('GET', '/v1/tags', {
     role: 'read',
     summary: 'Show the tags of this node',
     answer: answers.ownTags,
     handle: ({ agent }) => ({ tags: agent.cluster.self.tags }),
   }),
-  route({
-    method: 'POST',
-    path: '/v1/tags',
+  route('POST', '/v1/tags', {
     role: 'write',
     summary: 'Replace all tags of this node',
     body: fields({ tags }),
@@ -92,9 +76,7 @@ export const nodeRoutes = [
       return {};
     },
   }),
-  route({
-    method: 'PATCH',
-    path: '/v1/tags',
+  route('PATCH', '/v1/tags', {
     role: 'write',
     summary: 'Remove some tags of this node, then set others',
     body: fields({ tags: tags.default({}), remove: z.array(z.string()).default([]) }),

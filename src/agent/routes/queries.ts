@@ -8,9 +8,7 @@ import { fields, json, tags } from '../api/fields.ts';
 import { route } from '../api/route.ts';
 
 export const queryRoutes = [
-  route({
-    method: 'POST',
-    path: '/v1/query',
+  route('POST', '/v1/query', {
     role: 'write',
     summary: 'Send a query to all or some members, and receive their answers',
     body: fields({

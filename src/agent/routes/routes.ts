@@ -1,10 +1,9 @@
 import { z } from 'zod';
 import { eventRoutes } from './events.ts';
-import { healthRoutes } from './monitoring.ts';
+import { monitoringRoutes } from './monitoring.ts';
 import { impairmentRoutes } from './impairments.ts';
 import { keyRoutes } from './keys.ts';
 import { memberRoutes } from './membership.ts';
-import { metricsRoutes } from './metrics-routes.ts';
 import { nodeRoutes } from './node.ts';
 import { queryRoutes } from './queries.ts';
 import { openApi } from '../api/openapi.ts';
@@ -12,9 +11,7 @@ import { route, type Route } from '../api/route.ts';
 import { stateRoutes } from './state.ts';
 import { topicRoutes } from './topics.ts';
 
-const documentRoute = route({
-  method: 'GET',
-  path: '/v1/openapi.json',
+const documentRoute = route('GET', '/v1/openapi.json', {
   role: 'read',
   summary: 'Describe these routes for other programs (OpenAPI 3.1)',
   answer: z.looseObject({ openapi: z.string() }),
@@ -31,7 +28,6 @@ export const ROUTES: readonly Route[] = [
   ...queryRoutes,
   ...keyRoutes,
   ...impairmentRoutes,
-  ...healthRoutes,
-  ...metricsRoutes,
+  ...monitoringRoutes,
   documentRoute,
 ];

@@ -24,9 +24,7 @@ export const stateRoutes = [
     cluster.stateOf(memberOf(cluster, name)),
   ),
   ...readRoutes('/v1/map', 'the shared map', ({ cluster }) => cluster.map),
-  route({
-    method: 'PUT',
-    path: '/v1/state/{key}',
+  route('PUT', '/v1/state/{key}', {
     role: 'write',
     summary: 'Write a key of the state of this node',
     body: content,
@@ -36,17 +34,13 @@ export const stateRoutes = [
       return {};
     },
   }),
-  route({
-    method: 'DELETE',
-    path: '/v1/state/{key}',
+  route('DELETE', '/v1/state/{key}', {
     role: 'write',
     summary: 'Delete a key of the state of this node',
     answer: deleted,
     handle: ({ agent, path }) => ({ deleted: agent.cluster.state.delete(path.key) }),
   }),
-  route({
-    method: 'PUT',
-    path: '/v1/map/{key}',
+  route('PUT', '/v1/map/{key}', {
     role: 'write',
     summary: 'Write a key of the shared map',
     body: content,
@@ -56,9 +50,7 @@ export const stateRoutes = [
       return {};
     },
   }),
-  route({
-    method: 'DELETE',
-    path: '/v1/map/{key}',
+  route('DELETE', '/v1/map/{key}', {
     role: 'write',
     summary: 'Delete a key of the shared map',
     answer: deleted,
@@ -76,9 +68,7 @@ function readRoutes(
   entriesFor: (agent: AgentParts, path: Readonly<Record<string, string>>) => ReadableEntries,
 ): Route[] {
   return [
-    route({
-      method: 'GET',
-      path,
+    route('GET', path, {
       role: 'read',
       summary: `List ${what}, or watch its changes`,
       query: { prefix: z.string().default(''), watch: flag },
@@ -96,9 +86,7 @@ function readRoutes(
         return sendEvents(context, changes, watchNotices(changes));
       },
     }),
-    route({
-      method: 'GET',
-      path: `${path}/{key}`,
+    route('GET', `${path}/{key}`, {
       role: 'read',
       summary: `Read a key of ${what}`,
       answer: content,

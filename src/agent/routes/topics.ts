@@ -11,9 +11,7 @@ import { fields, flag, json } from '../api/fields.ts';
 import { route } from '../api/route.ts';
 
 export const topicRoutes = [
-  route({
-    method: 'POST',
-    path: '/v1/topics/{topic}',
+  route('POST', '/v1/topics/{topic}', {
     role: 'write',
     summary: 'Publish an event: a value, or bytes in base64',
     body: fields({
@@ -32,9 +30,7 @@ export const topicRoutes = [
       return agent.cluster.topic(path.topic).publish(value, { key, trace });
     },
   }),
-  route({
-    method: 'GET',
-    path: '/v1/topics/{topic}',
+  route('GET', '/v1/topics/{topic}', {
     role: 'read',
     summary: 'Follow the events of a topic, with replay: also the stored ones',
     query: { replay: flag },
@@ -44,17 +40,13 @@ export const topicRoutes = [
       return sendEvents(context, events, followNotices(events));
     },
   }),
-  route({
-    method: 'GET',
-    path: '/v1/traces',
+  route('GET', '/v1/traces', {
     role: 'read',
     summary: 'List the latest traced events, newest first',
     answer: answers.tracedEvents,
     handle: ({ agent }) => agent.cluster.traced(),
   }),
-  route({
-    method: 'POST',
-    path: '/v1/traces',
+  route('POST', '/v1/traces', {
     role: 'read',
     summary: 'Ask all members how a traced event reached them; without fields, the newest',
     body: fields({ origin: z.string().optional(), seq: z.int().optional() }),

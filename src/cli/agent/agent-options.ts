@@ -8,9 +8,11 @@ import { savedName } from '../../live/disk/data-dir-owner.ts';
 import { readSecretFile } from '../../live/keys/secret-file.ts';
 import { readTextFile } from '../../live/files/text-file.ts';
 import { definedOnly } from '../../core/defined-only.ts';
-import { UsageError } from '../../core/index.ts';
-import { zoneOptions } from './agent-zone.ts';
+import { UsageError, HearsayError } from '../../core/index.ts';
 import { ignoredVariables } from '../environment.ts';
+import type { Agent } from '../../agent/agent.ts';
+import type { ReloadedOptions } from '../../agent/options/reload.ts';
+import { zoneOptions } from './agent-zone.ts';
 import { StderrLog, type LogFormat, type LogLevel } from './stderr-log.ts';
 
 export interface AgentFlags extends Pick<
@@ -217,4 +219,28 @@ function environmentSwitch(variable: string): boolean | undefined {
   const value = parseSwitch(text);
   if (value !== undefined || text === '') return value;
   throw new UsageError('BAD_OPTION', `${variable}: give 1 or 0, not ${text}`);
+}
+
+/** Reads the options of an agent again, applies them and logs the result in one line. */
+export async function reloadAgent(
+  agent: Agent,
+  log: StderrLog,
+  command: Command,
+  flags: AgentFlags,
+): Promise<void> {
+  try {
+    const reload = (next: AgentCommandOptions): ReloadedOptions => {
+      const changed = agent.reload(next);
+      return { ...changed, applied: [...changed.applied, ...log.copySettings(next.logger)] };
+    };
+    const { applied, needRestart, warning } = await withAgentOptions(command, flags, reload, true);
+    const text = `reloaded: ${applied.join(', ') || 'nothing'} changed`;
+    const restart =
+      needRestart.length > 0 && `restart the agent to change ${needRestart.join(', ')}`;
+    const warnings = [restart, warning].filter(Boolean);
+    log.result(warnings.length === 0 ? 'info' : 'warn', [text, ...warnings].join('; '));
+  } catch (error) {
+    const text = error instanceof HearsayError ? error.message : String(error);
+    log.result('error', `not reloaded, nothing changed: ${text}`);
+  }
 }

@@ -3,7 +3,7 @@ import type { ClusterEvent } from '../../cluster/events/events.ts';
 import type { Logger } from '../../cluster/events/logger.ts';
 import { printable } from '../../cluster/events/printable.ts';
 import { withFlagNames } from '../flag-names.ts';
-import { jsonText } from '../json-text.ts';
+import { jsonText } from '../output.ts';
 import { LineWriter } from './line-writer.ts';
 
 export type LogLevel = (typeof LOG_LEVELS)[number];

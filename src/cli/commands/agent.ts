@@ -1,79 +1,27 @@
 import { hostname } from 'node:os';
 import { isatty } from 'node:tty';
+import { execFile } from 'node:child_process';
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { LOG_FORMATS, LOG_LEVELS } from '../../agent/options/log-levels.ts';
 import { HOOK_EVENTS } from '../../agent/membership/member-events.ts';
 import { printable } from '../../cluster/events/printable.ts';
 import { OPTION_DEFAULTS } from '../../cluster/options/join-cluster-options.ts';
 import { expandHome } from '../../live/files/text-file.ts';
-import {
-  withAgentOptions,
-  type AgentFlags,
-  type AgentCommandOptions,
-} from '../agent/agent-options.ts';
+import { withAgentOptions, reloadAgent } from '../agent/agent-options.ts';
+import type { AgentFlags, AgentCommandOptions } from '../agent/agent-options.ts';
 import { ExitCode } from '../exit-codes.ts';
-import { parseSeconds } from '../flags.ts';
+import { parseSeconds, variableOption } from '../flags.ts';
 import { LineWriter } from '../agent/line-writer.ts';
-import { notifySystemd } from '../notify-systemd.ts';
-import { reloadAgent } from '../agent/reload-agent.ts';
 import { reportError } from '../report-error.ts';
 import type { StderrLog } from '../agent/stderr-log.ts';
-import { counted } from '../text/counted.ts';
+import { counted } from '../text/quantities.ts';
+import type { Logger } from '../../cluster/events/logger.ts';
 
 export function registerAgent(program: Command): void {
   const command = program.command('agent');
+  for (const option of OPTIONS) command.addOption(option);
   command
     .description('run a node until `hearsay leave`, SIGTERM or SIGINT')
-    .addOption(
-      new Option('--config <file>', 'YAML file; flags and environment take precedence').env(
-        'HEARSAY_CONFIG',
-      ),
-    )
-    .addOption(
-      new Option('--name <name>', 'name of the node, unique in the cluster; --data-dir keeps it')
-        .env('HEARSAY_NAME')
-        .default(hostname()),
-    )
-    .addOption(
-      new Option('--cluster <name>', 'name of the cluster; nodes of other clusters are rejected')
-        .env('HEARSAY_CLUSTER')
-        .default(OPTION_DEFAULTS.cluster),
-    );
-  addNetworkOptions(command);
-  command
-    .addOption(
-      new Option('--tag <key=value...>', 'tags of the node, visible to all members')
-        .env('HEARSAY_TAGS')
-        .default([], 'none'),
-    )
-    .addOption(
-      new Option('--zone <name>', 'keep most traffic in this zone; sets the tag zone').env(
-        'HEARSAY_ZONE',
-      ),
-    )
-    .addOption(
-      new Option('--preset <preset>', 'timeouts and intervals for this kind of network')
-        .env('HEARSAY_PRESET')
-        .choices(['lan', 'wan', 'local'])
-        .default(OPTION_DEFAULTS.preset),
-    )
-    .addOption(
-      new Option('--data-dir <path>', 'keep members and state across restarts').env(
-        'HEARSAY_DATA_DIR',
-      ),
-    );
-  addJoinOptions(command);
-  command.addOption(
-    new Option('--socket <path>', 'control socket (default: derived from the name)')
-      .env('HEARSAY_SOCKET')
-      .argParser(expandHome),
-  );
-  addHttpOptions(command);
-  addSecretOptions(command);
-  addCertificateOptions(command);
-  addOutputOptions(command);
-  command
-    .addOption(new Option('--with-parent', 'leave when standard input ends').hideHelp())
     .addHelpText('after', HELP)
     .action(async (flags: AgentFlags) => {
       try {
@@ -85,143 +33,86 @@ export function registerAgent(program: Command): void {
     });
 }
 
-function addJoinOptions(command: Command): void {
-  command
-    .addOption(
-      new Option('--join-timeout <seconds>', 'stop with an error if no seed answers in this time')
-        .env('HEARSAY_JOIN_TIMEOUT')
-        .argParser(parseSeconds)
-        .default(OPTION_DEFAULTS.joinTimeoutMs / 1000),
-    )
-    .addOption(
-      new Option('--leave-timeout <seconds>', 'when it leaves, give others this time for its data')
-        .env('HEARSAY_LEAVE_TIMEOUT')
-        .argParser(parseSeconds)
-        .default(OPTION_DEFAULTS.leaveTimeoutMs / 1000),
-    )
-    .addOption(
-      new Option(
-        '--start-alone-after <seconds>',
-        'start a new cluster if no seed answers in this time, and keep trying the seeds',
-      )
-        .env('HEARSAY_START_ALONE_AFTER')
-        .argParser(parseSeconds),
-    )
-    .option('--retry', 'try to join until a seed answers');
-}
-
-function addOutputOptions(command: Command): void {
-  command
-    .addOption(
-      new Option(
-        '--on <name=command...>',
-        'run a shell command for a query, for event:TOPIC, or for an event such as member-failed',
-      )
-        .argParser(parseEventCommand)
-        .default({}, 'none'),
-    )
-    .addOption(
-      new Option('--log <level>', 'log level on stderr').choices(LOG_LEVELS).default('warn'),
-    )
-    .addOption(
-      new Option('--log-format <format>', 'write a line of text or a JSON object for each entry')
-        .env('HEARSAY_LOG_FORMAT')
-        .choices(LOG_FORMATS)
-        .default('text'),
-    )
-    .option('--json', 'print the ready message as JSON');
-}
-
-function addSecretOptions(command: Command): void {
-  command
-    .addOption(
-      new Option('--secret <base64...>', 'keys: the first encrypts, all decrypt').env(
-        'HEARSAY_SECRET',
-      ),
-    )
-    .addOption(
-      new Option('--secret-file <path>', 'file with one key on each line').env(
-        'HEARSAY_SECRET_FILE',
-      ),
-    )
-    .option(
-      '--insecure',
-      'allow unencrypted traffic; with --http, everyone on the network is an admin',
-    );
-}
-
-function addCertificateOptions(command: Command): void {
-  const descriptions = {
-    'tls-cert': 'X.509 certificate for TLS between the nodes',
-    'tls-key': 'key of this certificate',
-    'tls-ca': 'authorities of the TLS certificates of all nodes',
-    'identity-key': 'key that signs the data of this node',
-    'identity-cert': 'its certificate, from `hearsay identity issue`',
-    'identity-trust': 'YAML file with authorities or an allow list',
-  };
-  for (const [flag, description] of Object.entries(descriptions)) {
-    const variable = `HEARSAY_${flag.replace('-', '_').toUpperCase()}`;
-    command.addOption(new Option(`--${flag} <path>`, description).env(variable));
-  }
-}
-
-function addHttpOptions(command: Command): void {
-  command
-    .addOption(
-      new Option(
-        '--http <host:port>',
-        'serve the HTTP API and the dashboard; a port alone: for this machine',
-      ).env('HEARSAY_HTTP'),
-    )
-    .addOption(
-      new Option('--http-host <name...>', 'further host names for it, such as that of a proxy').env(
-        'HEARSAY_HTTP_HOST',
-      ),
-    )
-    .addOption(
-      new Option('--http-token-file <path>', 'file with a role and its token on each line').env(
-        'HEARSAY_HTTP_TOKEN_FILE',
-      ),
-    )
-    .addOption(
-      new Option('--http-cert <path>', 'TLS certificate of the HTTP API, in PEM').env(
-        'HEARSAY_HTTP_CERT',
-      ),
-    )
-    .addOption(new Option('--http-key <path>', 'key of the certificate').env('HEARSAY_HTTP_KEY'))
-    .option('--allow-impairments', 'let HTTP clients simulate network faults at this node');
-}
-
-function addNetworkOptions(command: Command): void {
-  command
-    .addOption(
-      new Option('--bind <ip:port...>', 'address for UDP and TCP, one per IP family; port 0: any')
-        .env('HEARSAY_BIND')
-        .default(OPTION_DEFAULTS.bind),
-    )
-    .addOption(
-      new Option(
-        '--advertise <host:port>',
-        'address that other members use, for example for NAT',
-      ).env('HEARSAY_ADVERTISE'),
-    )
-    .addOption(
-      new Option('--transport <protocol>', 'use tcp if the network blocks UDP')
-        .env('HEARSAY_TRANSPORT')
-        .choices(['udp', 'tcp'])
-        .default(OPTION_DEFAULTS.transport),
-    )
-    .addOption(
-      new Option('--join <host:port...>', 'seeds: members of the cluster to join')
-        .env('HEARSAY_JOIN')
-        .default([], 'none'),
-    )
-    .addOption(
-      new Option('--dns <ip:port...>', 'name servers (default: those of the system)').env(
-        'HEARSAY_DNS',
-      ),
-    );
-}
+/** In the order of the help. */
+const OPTIONS: readonly Option[] = [
+  variableOption('--config <file>', 'YAML file; flags and environment take precedence'),
+  variableOption(
+    '--name <name>',
+    'name of the node, unique in the cluster; --data-dir keeps it',
+  ).default(hostname()),
+  variableOption(
+    '--cluster <name>',
+    'name of the cluster; nodes of other clusters are rejected',
+  ).default(OPTION_DEFAULTS.cluster),
+  variableOption(
+    '--bind <ip:port...>',
+    'address for UDP and TCP, one per IP family; port 0: any',
+  ).default(OPTION_DEFAULTS.bind),
+  variableOption('--advertise <host:port>', 'address that other members use, for example for NAT'),
+  variableOption('--transport <protocol>', 'use tcp if the network blocks UDP')
+    .choices(['udp', 'tcp'])
+    .default(OPTION_DEFAULTS.transport),
+  variableOption('--join <host:port...>', 'seeds: members of the cluster to join').default(
+    [],
+    'none',
+  ),
+  variableOption('--dns <ip:port...>', 'name servers (default: those of the system)'),
+  new Option('--tag <key=value...>', 'tags of the node, visible to all members')
+    .env('HEARSAY_TAGS')
+    .default([], 'none'),
+  variableOption('--zone <name>', 'keep most traffic in this zone; sets the tag zone'),
+  variableOption('--preset <preset>', 'timeouts and intervals for this kind of network')
+    .choices(['lan', 'wan', 'local'])
+    .default(OPTION_DEFAULTS.preset),
+  variableOption('--data-dir <path>', 'keep members and state across restarts'),
+  variableOption('--join-timeout <seconds>', 'stop with an error if no seed answers in this time')
+    .argParser(parseSeconds)
+    .default(OPTION_DEFAULTS.joinTimeoutMs / 1000),
+  variableOption('--leave-timeout <seconds>', 'when it leaves, give others this time for its data')
+    .argParser(parseSeconds)
+    .default(OPTION_DEFAULTS.leaveTimeoutMs / 1000),
+  variableOption(
+    '--start-alone-after <seconds>',
+    'start a new cluster if no seed answers in this time, and keep trying the seeds',
+  ).argParser(parseSeconds),
+  new Option('--retry', 'try to join until a seed answers'),
+  variableOption('--socket <path>', 'control socket (default: derived from the name)').argParser(
+    expandHome,
+  ),
+  variableOption(
+    '--http <host:port>',
+    'serve the HTTP API and the dashboard; a port alone: for this machine',
+  ),
+  variableOption('--http-host <name...>', 'further host names for it, such as that of a proxy'),
+  variableOption('--http-token-file <path>', 'file with a role and its token on each line'),
+  variableOption('--http-cert <path>', 'TLS certificate of the HTTP API, in PEM'),
+  variableOption('--http-key <path>', 'key of the certificate'),
+  new Option('--allow-impairments', 'let HTTP clients simulate network faults at this node'),
+  variableOption('--secret <base64...>', 'keys: the first encrypts, all decrypt'),
+  variableOption('--secret-file <path>', 'file with one key on each line'),
+  new Option(
+    '--insecure',
+    'allow unencrypted traffic; with --http, everyone on the network is an admin',
+  ),
+  variableOption('--tls-cert <path>', 'X.509 certificate for TLS between the nodes'),
+  variableOption('--tls-key <path>', 'key of this certificate'),
+  variableOption('--tls-ca <path>', 'authorities of the TLS certificates of all nodes'),
+  variableOption('--identity-key <path>', 'key that signs the data of this node'),
+  variableOption('--identity-cert <path>', 'its certificate, from `hearsay identity issue`'),
+  variableOption('--identity-trust <path>', 'YAML file with authorities or an allow list'),
+  new Option(
+    '--on <name=command...>',
+    'run a shell command for a query, for event:TOPIC, or for an event such as member-failed',
+  )
+    .argParser(parseEventCommand)
+    .default({}, 'none'),
+  new Option('--log <level>', 'log level on stderr').choices(LOG_LEVELS).default('warn'),
+  variableOption('--log-format <format>', 'write a line of text or a JSON object for each entry')
+    .choices(LOG_FORMATS)
+    .default('text'),
+  new Option('--json', 'print the ready message as JSON'),
+  new Option('--with-parent', 'leave when standard input ends').hideHelp(),
+];
 
 const HELP = `
 Without --join the agent starts a new cluster.
@@ -363,4 +254,15 @@ function parseEventCommand(
   if (Object.hasOwn(before, name))
     throw new InvalidArgumentError(`Give only one command for ${name}.`);
   return { ...before, [name]: text.slice(at + 1) };
+}
+
+/**
+ * Reports to systemd that a service with `Type=notify` is ready. Uses the program of systemd,
+ * because Node.js cannot open its kind of socket.
+ */
+function notifySystemd(logger: Logger): void {
+  if (process.env['NOTIFY_SOCKET'] === undefined) return;
+  execFile('systemd-notify', ['--ready'], (error) => {
+    if (error !== null) logger.warn(`systemd does not learn that it is ready: ${error.message}`);
+  });
 }

@@ -17,14 +17,8 @@ export function registerDemo(program: Command): void {
   const command = program.command('demo');
   command
     .description('watch a local cluster detect a killed process and heal a network partition')
-    .addOption(
-      new Option('--nodes <n>', 'number of processes')
-        .argParser(integerBetween(3, NODES_MAX))
-        .default(5),
-    )
-    .addOption(
-      new Option('--loss <p>', 'fraction of packets to drop').argParser(parseFraction).default(0),
-    )
+    .option('--nodes <n>', 'number of processes', integerBetween(3, NODES_MAX), 5)
+    .option('--loss <p>', 'fraction of packets to drop', parseFraction, 0)
     .option('--once', 'run one round and print a summary; exit code 1 if a step fails')
     .option('--json', 'with --once: print the summary as JSON')
     .addOption(languageOption())

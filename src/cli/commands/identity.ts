@@ -2,11 +2,10 @@ import { existsSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { InvalidArgumentError, type Command } from 'commander';
 import { createFile, replaceFile } from '../../live/disk/disk.ts';
-import { grantInfo } from '../../live/identity/grant-info.ts';
+import { grantInfo, invalidityText } from '../../live/identity/grant-text.ts';
 import * as keyFiles from '../../live/identity/key-files.ts';
 import { readTrustFile, ROLE_DEFAULT, unknownRoleText } from '../../live/identity/trust-file.ts';
 import type { TrustFile } from '../../live/identity/trust-file.ts';
-import { invalidityText } from '../../live/identity/validity.ts';
 import { contentOf, pemKindOf, placeOf } from '../../live/identity/pem-file.ts';
 import { expandHome, readOption } from '../../live/files/text-file.ts';
 import { equalBytes, UsageError } from '../../core/index.ts';
@@ -15,9 +14,8 @@ import { faultText, grantOf } from '../../membership/identity/trust.ts';
 import { issueCertificate, type Grant } from '../../membership/identity/certificate.ts';
 import { ed25519 } from '../../live/net/ed25519.ts';
 import { print } from '../control/control-options.ts';
-import { writeError } from '../output.ts';
+import { writeError, terminalColumns } from '../output.ts';
 import { identityFields } from '../text/identity-text.ts';
-import { terminalColumns } from '../text/terminal.ts';
 import { paragraph } from '../text/width.ts';
 
 interface IdentityFlags {

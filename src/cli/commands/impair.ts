@@ -25,15 +25,9 @@ export function registerImpair(program: Command): void {
   const command = addControlOptions(program.command('impair'));
   command
     .description('test a bad network: loss, delay or a partition at one agent')
-    .addOption(
-      new Option('--loss <p>', 'fraction of packets to drop, below 1').argParser(parseFraction),
-    )
-    .addOption(new Option('--delay <time>', 'delay each packet').argParser(parseMilliseconds))
-    .addOption(
-      new Option('--jitter <time>', 'random extra delay, at most this').argParser(
-        parseMilliseconds,
-      ),
-    )
+    .option('--loss <p>', 'fraction of packets to drop, below 1', parseFraction)
+    .option('--delay <time>', 'delay each packet', parseMilliseconds)
+    .option('--jitter <time>', 'random extra delay, at most this', parseMilliseconds)
     .option('--cut <address...>', 'block all traffic with these ip:port or IP addresses')
     .addOption(new Option('--block <protocol...>', 'block a protocol').choices(['udp', 'tcp']))
     .option('--reject', 'refuse blocked connections at once instead of dropping packets')

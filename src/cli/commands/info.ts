@@ -5,7 +5,7 @@ import {
   withAgent,
   type ControlFlags,
 } from '../control/control-options.ts';
-import { terminalColumns } from '../text/terminal.ts';
+import { terminalColumns } from '../output.ts';
 
 export function registerInfo(program: Command): void {
   addControlOptions(program.command('info'))

@@ -16,7 +16,7 @@ import {
 } from '../control/control-options.ts';
 import { parseSeconds } from '../flags.ts';
 import { writeError, writeLines } from '../output.ts';
-import { counted } from '../text/counted.ts';
+import { counted } from '../text/quantities.ts';
 
 interface ChangeFlags extends ControlFlags {
   readonly force?: boolean;
@@ -28,6 +28,7 @@ interface RotateFlags extends ChangeFlags {
 }
 
 export function registerKeys(program: Command): void {
+  registerKeygen(program);
   const keys = program.command('keys').description('list and change the secret keys of an agent');
   keys.addHelpText(
     'after',
@@ -153,4 +154,26 @@ function warnAbout(unconfirmed: readonly string[], what: string): void {
     `warning: ${listedNames(unconfirmed)} did not report any keys: check that each ${what}, ` +
       'with `hearsay keys list` there, or in the option `secret` of a program',
   );
+}
+
+function registerKeygen(program: Command): void {
+  program
+    .command('keygen')
+    .description('print a new secret key: 32 random bytes in base64')
+    .option('--json', 'print JSON')
+    .addHelpText(
+      'after',
+      `
+Examples:
+  hearsay keygen > cluster.key && chmod 600 cluster.key
+  hearsay agent --secret-file cluster.key --bind 0.0.0.0:7946`,
+    )
+    .action(async ({ json }: { readonly json?: boolean }) => {
+      const { drawSecret, parseSecret } = await import('../../live/net/secret.ts');
+      const secret = drawSecret();
+      const { fingerprint } = parseSecret(secret);
+      process.stdout.write(
+        json === true ? `${JSON.stringify({ secret, fingerprint })}\n` : `${secret}\n`,
+      );
+    });
 }

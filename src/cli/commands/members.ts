@@ -10,10 +10,9 @@ import {
 import { memberFilter, parseStatuses } from '../members/member-filter.ts';
 import type { IsWanted, MemberFilter } from '../members/member-filter.ts';
 import { watchMembers } from '../members/watch-members.ts';
-import { writeError } from '../output.ts';
+import { writeError, terminalColumns } from '../output.ts';
 import { memberDetails } from '../text/member-details.ts';
 import { memberTable } from '../text/member-table.ts';
-import { terminalColumns } from '../text/terminal.ts';
 
 interface MembersFlags extends ControlFlags, MemberFilter {
   readonly watch?: boolean;
@@ -25,11 +24,7 @@ export function registerMembers(program: Command): void {
     .argument('[member]', 'name of one member')
     .option('--all', 'also list dead, left and evicted members')
     .option('--tag <key=value...>', 'only members with these tags')
-    .addOption(
-      new Option('--status <status...>', 'only members with one of these statuses').argParser(
-        parseStatuses,
-      ),
-    )
+    .option('--status <status...>', 'only members with one of these statuses', parseStatuses)
     .option('--watch', 'show changes until Ctrl-C: in a terminal in place, else line by line')
     .addHelpText(
       'after',

@@ -5,11 +5,11 @@ import { observeCluster } from '../../systems/observe/observe-cluster.ts';
 import { definedOnly } from '../../core/defined-only.ts';
 import { readTextFile } from '../../live/files/text-file.ts';
 import { parseMilliseconds } from '../flags.ts';
-import { writeJson, writeLines } from '../output.ts';
+import { writeJson, writeLines, terminalColumns } from '../output.ts';
 import { observedTable } from '../text/member-table.ts';
 import { differingViews } from '../text/observed-event-text.ts';
-import { terminalColumns } from '../text/terminal.ts';
 import { writeObservedEvent } from '../members/write-observed-event.ts';
+import { variableOption } from '../flags.ts';
 
 interface ObserveFlags extends Pick<ObserveOptions, 'advertise' | 'cluster' | 'key'> {
   readonly user?: string;
@@ -35,7 +35,7 @@ export function registerObserve(program: Command): void {
       'nodes to ask, as host:port: one is enough, others replace it if it fails',
     )
     .option('-f, --follow', 'then print each change')
-    .addOption(new Option('--key <base64>', 'Serf: key of an encrypted cluster').env('HEARSAY_KEY'))
+    .addOption(variableOption('--key <base64>', 'Serf: key of an encrypted cluster'))
     .option('--cluster <name>', 'Cassandra: name of the cluster; memberlist: its label')
     .option('--advertise <ip>', 'Cassandra: address of this machine that the nodes reach')
     .option('--user <name>', 'Redis: user of the ACL')

@@ -22,7 +22,7 @@ interface QueryFlags extends ControlFlags, Pick<ValueFlags, 'as'> {
   readonly limit?: number;
 }
 
-export function registerQuery(program: Command): void {
+export function registerQueries(program: Command): void {
   addValueType(addControlOptions(program.command('query')))
     .description('send a query to all or some members and print their answers')
     .usage('[options] <query> [payload]')

@@ -1,6 +1,7 @@
 /** `hearsay event` and `hearsay trace` as users run them. */
 import { expect, test } from 'vitest';
 import { Program } from '../../../test/support/program.ts';
+import { traceLines } from './topics.ts';
 
 const program = new Program();
 
@@ -43,4 +44,42 @@ test('an event of one agent can be followed and traced at another', async () => 
   expect(event('deploy', 'x', '--replay')).toMatchObject({ code: 2, out: '' });
   expect(event('deploy')).toMatchObject({ code: 2 });
   expect(event('deploy', 'x'.repeat(70_000))).toMatchObject({ code: 2 });
+});
+
+test('shows as a tree which member sent the event to which', () => {
+  const leaf = { heldMs: 2, atMs: 40, children: [] };
+  const lines = traceLines({
+    origin: 'a',
+    nodeId: 'id',
+    seq: 7,
+    topic: 'deploy',
+    silent: ['e'],
+    roots: [
+      {
+        member: 'a',
+        path: undefined,
+        heldMs: 0,
+        atMs: 0,
+        children: [
+          {
+            member: 'b',
+            path: 'eager',
+            heldMs: 0,
+            atMs: 20,
+            children: [{ ...leaf, member: 'c', path: 'retransmit' }],
+          },
+          { ...leaf, member: 'd', path: 'fetch' },
+        ],
+      },
+    ],
+  });
+  expect(`${lines.join('\n')}\n`).toBe(
+    `event 7 of a on deploy
+a  published
+├─ b  +20 ms  pushed, forwarded after 0 ms
+│  └─ c  +40 ms  retransmitted, forwarded after 2 ms
+└─ d  +40 ms  fetched, forwarded after 2 ms
+no report from: e
+`,
+  );
 });

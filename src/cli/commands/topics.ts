@@ -10,8 +10,8 @@ import {
 } from '../control/control-options.ts';
 import { integerBetween } from '../flags.ts';
 import { followLine } from '../text/content-text.ts';
-import { traceLines } from '../text/trace-text.ts';
 import { addValueType, readValue, type ValueFlags } from '../value.ts';
+import type { Trace, TraceNode } from '../../features/topics/api/trace.ts';
 
 interface EventFlags extends ControlFlags, ValueFlags {
   readonly key?: string;
@@ -23,7 +23,7 @@ interface TraceFlags extends ControlFlags {
   readonly list?: boolean;
 }
 
-export function registerEvent(program: Command): void {
+export function registerTopics(program: Command): void {
   addValueType(addControlOptions(program.command('event')))
     .description('publish an event to all members, or print the events of a topic')
     .argument('<topic>', 'name of the topic, 1 to 128 bytes')
@@ -97,3 +97,36 @@ clocks agree.
 Examples:
   hearsay trace
   hearsay trace web-1 12 --json`;
+
+/** The members that an event reached, as a tree: each below the member that sent it. */
+export function traceLines({ origin, roots, seq, silent, topic }: Trace): string[] {
+  const lines = [`event ${seq} of ${origin} on ${topic}`];
+  for (const root of roots) addNode(lines, root, '', '');
+  if (silent.length > 0) lines.push(`no report from: ${silent.join(', ')}`);
+  return lines;
+}
+
+function addNode(lines: string[], node: TraceNode, branch: string, indent: string): void {
+  lines.push(`${branch}${nodeLine(node)}`);
+  node.children.forEach((child, i) => {
+    const isLast = i === node.children.length - 1;
+    addNode(
+      lines,
+      child,
+      `${indent}${isLast ? '└─ ' : '├─ '}`,
+      `${indent}${isLast ? '   ' : '│  '}`,
+    );
+  });
+}
+
+function nodeLine({ atMs, heldMs, member, path }: TraceNode): string {
+  if (path === undefined) return `${member}  published`;
+  return `${member}  +${atMs} ms  ${PATH_TEXTS[path]}, forwarded after ${heldMs} ms`;
+}
+
+const PATH_TEXTS = {
+  eager: 'pushed',
+  retransmit: 'retransmitted',
+  fetch: 'fetched',
+  replay: 'replayed',
+};

@@ -7,6 +7,7 @@ import { HearsayError, UsageError } from '../../core/index.ts';
 import { findSocket, selectionHint } from './find-agent.ts';
 import { writeJson, writeLines, type Line } from '../output.ts';
 import { remoteClient, withRemoteAdvice, type RemoteFlags } from './remote-agent.ts';
+import { variableOption } from '../flags.ts';
 
 /** Options of commands that talk to an agent. */
 export interface ControlFlags extends RemoteFlags {
@@ -18,27 +19,19 @@ export interface ControlFlags extends RemoteFlags {
 export function addControlOptions(command: Command): Command {
   return command
     .addOption(
-      new Option('--socket <path>', 'control socket of the agent')
-        .env('HEARSAY_SOCKET')
-        .argParser(expandHome),
+      variableOption('--socket <path>', 'control socket of the agent').argParser(expandHome),
     )
     .addOption(
-      new Option(
+      variableOption(
         '--name <name>',
         'name of the agent (default: the only one here, or else the host name)',
-      ).env('HEARSAY_NAME'),
-    )
-    .addOption(
-      new Option('--agent <url>', 'HTTP API of an agent, for example on another machine').env(
-        'HEARSAY_AGENT',
       ),
     )
     .addOption(
-      new Option('--token-file <path>', 'file with the token for --agent').env(
-        'HEARSAY_TOKEN_FILE',
-      ),
+      variableOption('--agent <url>', 'HTTP API of an agent, for example on another machine'),
     )
-    .addOption(new Option('--ca <path>', 'authority of its certificate').env('HEARSAY_CA'))
+    .addOption(variableOption('--token-file <path>', 'file with the token for --agent'))
+    .addOption(variableOption('--ca <path>', 'authority of its certificate'))
     .option('--json', 'print JSON')
     .hook('preAction', preferFlags);
 }

@@ -1,5 +1,5 @@
 import type { ProbeFailure } from '../../membership/members/accusation.ts';
-import { chineseDuration } from '../text/duration.ts';
+import { chineseDuration } from '../text/quantities.ts';
 import {
   groupByResult,
   probeResultGroups,

@@ -1,5 +1,5 @@
 import type { ProbeFailure } from '../../membership/members/accusation.ts';
-import { durationText } from '../text/duration.ts';
+import { durationText } from '../text/quantities.ts';
 import {
   groupByResult,
   probeResultGroups,

@@ -2,16 +2,17 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ExitCode } from '../exit-codes.ts';
-import { StartError } from './agent-process.ts';
 import { Screen } from '../screen.ts';
+import type { Language } from '../text/language.ts';
+import { StartError } from './agent-process.ts';
 import { DemoControls } from './demo-controls.ts';
 import { DemoScript } from './demo-script.ts';
 import { openDemoServer } from './demo-server.ts';
 import { StepError } from './step-waiter.ts';
 import type { DemoTexts } from './demo-texts.ts';
-import type { Language } from '../text/language.ts';
-import { TEXTS } from './texts.ts';
 import { renderDemo } from './view.ts';
+import { chinese } from './chinese.ts';
+import { english } from './english.ts';
 
 export interface DemoOptions {
   readonly nodes: number;
@@ -103,3 +104,5 @@ function summary({ result, cluster }: DemoScript, { summary, duration }: DemoTex
   if (costs.length > 0) lines.push(summary.cost(Math.round(mean)));
   return `\n${lines.map((line) => `  ${line}\n`).join('')}`;
 }
+
+export const TEXTS: Readonly<Record<Language, DemoTexts>> = { en: english, zh: chinese };

@@ -4,7 +4,7 @@ import { fitLine, widthOf } from '../text/width.ts';
 import { Screen } from '../screen.ts';
 import { DemoScript } from './demo-script.ts';
 import { LANGUAGES, languageOf, type Language } from '../text/language.ts';
-import { TEXTS } from './texts.ts';
+import { TEXTS } from './run.ts';
 import { renderDemo } from './view.ts';
 
 const plain = paletteOf(1, {});

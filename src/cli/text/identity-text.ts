@@ -1,6 +1,6 @@
 import type { IdentityInfo } from '../../agent/client/agent-info.ts';
-import { timeText } from '../../live/identity/validity.ts';
-import { durationText } from './duration.ts';
+import { timeText } from '../../live/identity/grant-text.ts';
+import { durationText } from './quantities.ts';
 
 /** @param startMs start of the validity */
 export function identityFields(

@@ -1,5 +1,5 @@
 import type { ImpairmentSettings } from '../../core/network/impairment-settings.ts';
-import { durationText } from './duration.ts';
+import { durationText } from './quantities.ts';
 
 /** The settings in one line. */
 export function impairmentsText(settings: ImpairmentSettings): string {

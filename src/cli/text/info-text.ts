@@ -4,12 +4,13 @@ import type { HostCounters, MessageCounts } from '../../core/index.ts';
 import type { ProtocolCounters, RequestCounts } from '../../membership/counters.ts';
 import { textTable } from '../../core/table.ts';
 import { counterText, messageName } from '../../cluster/counter-names.ts';
-import { durationText } from './duration.ts';
+import type { ZoneSummary } from '../../membership/zones/zones.ts';
+import { printable } from '../../cluster/events/printable.ts';
+import { durationText, counted } from './quantities.ts';
 import { expiryText, identityFields } from './identity-text.ts';
 import { impairmentsText } from './impairments-text.ts';
 import { type StyledLine } from './paint.ts';
-import { paragraph } from './width.ts';
-import { zoneFields } from './zones-text.ts';
+import { paragraph, fit, widthOf } from './width.ts';
 
 type Field = readonly [name: string, text: string];
 
@@ -138,4 +139,39 @@ export function messageTable({ messagesIn, messagesOut }: HostCounters): string 
     };
   });
   return textTable(rows.sort((a, b) => (a.message < b.message ? -1 : 1)));
+}
+
+/** Keeps `hearsay info` readable. `--json` has more zones, and whole names. */
+const ZONES_SHOWN = 10;
+const NAME_COLUMNS = 40;
+
+/** Rows of `hearsay info`: the own zone, then one row for each zone. */
+export function zoneFields({
+  zone,
+  zones,
+  zonesOmitted = 0,
+}: Pick<AgentInfo, 'zone' | 'zones' | 'zonesOmitted'>): [string, string][] {
+  if (!zones) return [['zones', zone ? `off; zone=${shortened(zone)} is an ordinary tag` : 'off']];
+  const shown = zones.slice(0, ZONES_SHOWN).map(zoneText);
+  const more = zones.length + zonesOmitted - shown.length;
+  return [
+    ['zones', `on; this node is in ${shortened(zone ?? '')}`],
+    ...[...shown, ...(more > 0 ? [`and ${more} more`] : [])].map((text): [string, string] => [
+      '',
+      text,
+    ]),
+  ];
+}
+
+function zoneText({ name, members, relays }: ZoneSummary): string {
+  const title = name === '' ? '(no zone)' : shortened(name);
+  if (members === 0) return `${title}: LOST, no live member`;
+  const names = relays.map(shortened).join(', ');
+  const noun = relays.length === 1 ? 'relay' : 'relays';
+  return `${title}: ${counted(members, 'member')}, ${noun} ${names}`;
+}
+
+function shortened(name: string): string {
+  const text = printable(name);
+  return widthOf(text) > NAME_COLUMNS ? `${fit(text, NAME_COLUMNS - 1)}…` : text;
 }

@@ -1,6 +1,6 @@
 import type { ListedMember } from '../../agent/client/messages.ts';
 import { byUrgency, shownStatus } from '../../agent/client/shown-status.ts';
-import { counted } from './counted.ts';
+import { counted } from './quantities.ts';
 import { cutLine, memberTable } from './member-table.ts';
 import { span, type StyledLine } from './paint.ts';
 import { wrap } from './width.ts';

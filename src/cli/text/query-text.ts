@@ -1,5 +1,5 @@
 import type { QueryNotice } from '../../agent/client/messages.ts';
-import { durationText } from './duration.ts';
+import { durationText } from './quantities.ts';
 import { padEnd } from './width.ts';
 
 type AnswerNotice = Extract<QueryNotice, { readonly type: 'answer' }>;

@@ -1,6 +1,6 @@
 /** A report as one HTML file that opens without a network. */
 import { html, raw } from 'hono/html';
-import { BUILD } from '../../cli/build-name.ts';
+import { BUILD } from '../../agent/version.ts';
 import type { SimTexts } from './text/english.ts';
 import type { Chart } from './charts/chart.ts';
 import { chartSvg } from './charts/render-chart.ts';

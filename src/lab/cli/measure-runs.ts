@@ -6,9 +6,8 @@ import { runBytes, runMs } from '../pool/run-cost.ts';
 import type { Scenario } from '../../sim/scenario/scenario.ts';
 import { integerBetween } from '../../cli/flags.ts';
 import { writeError } from '../../cli/output.ts';
-import { counted } from '../../cli/text/counted.ts';
-import { estimateText } from '../../cli/text/duration.ts';
-import { checkMemory } from './commands/check-memory.ts';
+import { counted, estimateText } from '../../cli/text/quantities.ts';
+import { checkMemory } from './flags.ts';
 import { Progress } from './progress.ts';
 
 /** A shorter time is not announced. */

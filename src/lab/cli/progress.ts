@@ -1,4 +1,4 @@
-import { estimateText } from '../../cli/text/duration.ts';
+import { estimateText } from '../../cli/text/quantities.ts';
 
 /** A progress bar on stderr. It is shown only on a terminal. */
 export class Progress {

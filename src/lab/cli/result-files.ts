@@ -7,8 +7,7 @@ import { exitWithUsageError } from '../../cli/flags.ts';
 import { languageOption, type Language } from '../../cli/text/language.ts';
 import { SIM_TEXTS } from './text/texts.ts';
 import { htmlReport, type ResultReport } from './html-report.ts';
-import { pngProblem } from './charts/png-problem.ts';
-import { chartPng, chartSvg } from './charts/render-chart.ts';
+import { pngProblem, chartPng, chartSvg } from './charts/render-chart.ts';
 
 export interface OutputFlags {
   readonly csv?: string;
@@ -72,7 +71,7 @@ export async function writeResultFiles(
     try {
       writeFileSync(file, await make());
     } catch (error) {
-      exitWithUsageError(command, flag, error instanceof Error ? error.message : String(error));
+      exitWithUsageError(command, flag, (error as Error).message);
     }
   };
   await write('--csv', flags.csv, () => csv(rows));

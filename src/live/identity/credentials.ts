@@ -6,7 +6,7 @@ import { ed25519 } from '../net/ed25519.ts';
 import { StreamTls, type TlsTexts } from '../net/stream-tls.ts';
 import { readCertificate, readPrivateKey } from './key-files.ts';
 import { readTrustFile } from './trust-file.ts';
-import { checkValidity } from './validity.ts';
+import { checkValidity } from './grant-text.ts';
 import { readPem } from './pem-file.ts';
 import { readOption } from '../files/text-file.ts';
 

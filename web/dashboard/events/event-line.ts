@@ -1,7 +1,6 @@
 import { computed } from '@preact/signals';
-import type { NamedHistoryEntry } from '../../../src/agent/client/history-entry.ts';
+import { type NamedHistoryEntry, STATUS_AFTER } from '../../../src/agent/client/history-entry.ts';
 import { shownStatus } from '../../../src/agent/client/shown-status.ts';
-import { STATUS_AFTER } from '../../../src/agent/client/status-after.ts';
 import { events, history, members } from '../agent/live-cluster.ts';
 import type { ArrivedEvent } from '../agent/member-changes.ts';
 import type { Status } from '../status.ts';

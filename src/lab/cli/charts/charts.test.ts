@@ -8,8 +8,7 @@ import { estimateConverge } from '../../../entries/lab.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
 import { convergeChart } from './converge-chart.ts';
 import { htmlReport } from '../html-report.ts';
-import { pngProblem } from './png-problem.ts';
-import { chartSvg } from './render-chart.ts';
+import { pngProblem, chartSvg } from './render-chart.ts';
 import { checkOutputFlags, writeResultFiles, type OutputFlags } from '../result-files.ts';
 
 const results = [5, 50].flatMap((nodes) =>

@@ -11,10 +11,9 @@ import { parseScenario } from '../../../entries/sim.ts';
 import { shownMeasure } from '../text/measures.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
 import type { Chart } from './chart.ts';
-import { detectionChart } from './detection-chart.ts';
+import { detectionChart, spreadChart } from './run-charts.ts';
 import { eventRouteChart } from './event-route-chart.ts';
 import { chartSvg } from './render-chart.ts';
-import { spreadChart } from './spread-chart.ts';
 import { sweepCharts } from './sweep-chart.ts';
 
 const texts = SIM_TEXTS.en;

@@ -1,6 +1,6 @@
 import { Option, type Command } from 'commander';
-import { ADVICE_RUNS_MAX, type Advice, type AdviceOptions } from '../../advice/advise.ts';
-import { adviseInPool } from '../../pool/advise-pool.ts';
+import { ADVICE_RUNS_MAX, advise, searchSettings } from '../../advice/advise.ts';
+import type { Advice, AdviceOptions } from '../../advice/advise.ts';
 import { runBytes } from '../../pool/run-cost.ts';
 import { adviceChart } from '../charts/advice-chart.ts';
 import { addOutputFlags, checkOutputFlags, writeResultFiles } from '../result-files.ts';
@@ -8,14 +8,15 @@ import type { OutputFlags } from '../result-files.ts';
 import type { ResultReport } from '../html-report.ts';
 import { ExitCode } from '../../../cli/exit-codes.ts';
 import { integerBetween, parseFraction, parseMilliseconds } from '../../../cli/flags.ts';
-import { writeText } from '../../../cli/output.ts';
+import { writeJson, writeText } from '../../../cli/output.ts';
 import { adviceSummary, adviceText } from '../text/advice-text.ts';
 import type { SimTexts } from '../text/english.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
-import { checkMemory } from './check-memory.ts';
+import { checkMemory, lossOption, seedOption } from '../flags.ts';
 import { workersOption } from '../measure-runs.ts';
-import { printJson } from './print-json.ts';
 import { Progress } from '../progress.ts';
+import { detect, type DetectResult } from '../../membership/detect.ts';
+import { IS_COMPILED, openPool } from '../../pool/open-pool.ts';
 
 interface AdviseFlags extends OutputFlags {
   readonly nodes: number;
@@ -42,34 +43,21 @@ export function registerAdvise(sim: Command): void {
   const command = sim.command('advise');
   addOutputFlags(command)
     .description('find settings that detect failures in time with little traffic')
-    .addOption(
-      new Option('--nodes <n>', 'cluster size').argParser(integerBetween(2, 2000)).default(100),
-    )
-    .addOption(
-      new Option('--loss <p>', 'fraction of packets lost, 0 to below 1')
-        .argParser(parseFraction)
-        .default(0),
-    )
-    .addOption(
-      new Option('--rtt <time>', 'round-trip time, in ms or as 40ms')
-        .argParser(parseMilliseconds)
-        .default(20),
-    )
+    .option('--nodes <n>', 'cluster size', integerBetween(2, 2000), 100)
+    .addOption(lossOption())
+    .option('--rtt <time>', 'round-trip time, in ms or as 40ms', parseMilliseconds, 20)
     .addOption(
       new Option('--detect-within <time>', 'time in which all members know of a failure')
         .argParser(parseMilliseconds)
         .default(10_000, '10s'),
     )
-    .addOption(
-      new Option('--bytes-per-second <b>', 'most that a node may send each second')
-        .argParser(integerBetween(1, 10 ** 9))
-        .default(1000),
+    .option(
+      '--bytes-per-second <b>',
+      'most that a node may send each second',
+      integerBetween(1, 10 ** 9),
+      1000,
     )
-    .addOption(
-      new Option('--seed <s>', 'random seed; equal seeds give equal runs')
-        .argParser(integerBetween(0, 2 ** 52))
-        .default(1),
-    )
+    .addOption(seedOption(2 ** 52))
     .addOption(workersOption())
     .option('--json', 'print JSON')
     .addHelpText('after', EXAMPLES)
@@ -89,7 +77,7 @@ export function registerAdvise(sim: Command): void {
       progress.clear();
       const texts = SIM_TEXTS[flags.lang];
       const text = adviceText(advice, options, texts);
-      if (flags.json === true) printJson([{ ...advice }], true);
+      if (flags.json === true) writeJson(advice, 2);
       else writeText(text);
       const rows = advice.tradeOff.map((settings) => ({ ...settings }));
       await writeResultFiles(command, flags, rows, () => reportOf(advice, options, text, texts));
@@ -109,4 +97,27 @@ function reportOf(
     charts: [adviceChart(advice, options, texts)],
     table,
   };
+}
+
+/** Does the same as {@link advise} on several cores. */
+async function adviseInPool(
+  options: AdviceOptions,
+  workers: number,
+  onRun: () => void,
+): Promise<Advice> {
+  if (!IS_COMPILED) return advise(options, onRun);
+  const search = searchSettings(options);
+  let next = search.next([]);
+  const pool = openPool('membership/detect.js', detect.name, workers);
+  const run = async (plan: unknown): Promise<DetectResult> => {
+    const result = (await pool.run(plan)) as DetectResult;
+    onRun();
+    return result;
+  };
+  try {
+    while (next.done !== true) next = search.next(await Promise.all(next.value.map(run)));
+    return next.value;
+  } finally {
+    await pool.destroy();
+  }
 }

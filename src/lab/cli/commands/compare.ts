@@ -2,14 +2,8 @@ import type { Command } from 'commander';
 import { COMPARED_DESIGNS, planComparison } from '../../sweep/compare-systems.ts';
 import type { SweepParameter, SweepPlan, SweepValue } from '../../sweep/sweep-plan.ts';
 import { exitWithUsageError } from '../../../cli/flags.ts';
-import {
-  addSweepFlags,
-  planSweepOf,
-  SCENARIO_FILE,
-  seedsOf,
-  varyOption,
-  type SweepFlags,
-} from './sweep.ts';
+import { addSweepFlags, planSweepOf, SCENARIO_FILE, varyOption, type SweepFlags } from './sweep.ts';
+import { seedsOf } from '../flags.ts';
 
 /** Enough for medians, in one or two minutes. */
 const RUNS_DEFAULT = 3;
@@ -62,6 +56,6 @@ function planStandard(command: Command, { runs, seed, vary }: SweepFlags): Sweep
   return planComparison({
     designs: valuesOf('design') ?? COMPARED_DESIGNS,
     sizes: valuesOf('nodes') ?? SIZES_DEFAULT,
-    seeds: seedsOf({ runs: isDefault ? RUNS_DEFAULT : runs, seed }),
+    seeds: seedsOf(seed, isDefault ? RUNS_DEFAULT : runs),
   });
 }

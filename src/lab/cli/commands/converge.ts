@@ -8,15 +8,13 @@ import { addOutputFlags, checkOutputFlags, writeResultFiles } from '../result-fi
 import type { OutputFlags } from '../result-files.ts';
 import type { ResultReport } from '../html-report.ts';
 import { integerBetween } from '../../../cli/flags.ts';
-import { addCommonFlags, type CommonFlags } from '../flags.ts';
-import { convergeSummary } from '../text/converge-summary.ts';
-import { convergeTableText } from '../text/converge-table-text.ts';
-import { convergeText } from '../text/converge-text.ts';
+import { convergeSummary, convergeTableText, convergeText } from '../text/converge-text.ts';
 import type { SimTexts } from '../text/english.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
-import { writeError, writeText } from '../../../cli/output.ts';
-import { printJson } from './print-json.ts';
+import { writeError, writeJson, writeText } from '../../../cli/output.ts';
 import { runAll } from '../progress.ts';
+import { seedsOf } from '../flags.ts';
+import { addCommonFlags, type CommonFlags } from '../design-flags.ts';
 
 interface ConvergeFlags extends CommonFlags, OutputFlags {
   readonly mode?: 'push' | 'push-pull';
@@ -55,11 +53,7 @@ export function registerConverge(sim: Command): void {
         'push-pull',
       ]),
     )
-    .addOption(
-      new Option('--fanout <k>', 'number of receivers in each gossip round').argParser(
-        integerBetween(1, 64),
-      ),
-    )
+    .option('--fanout <k>', 'number of receivers in each gossip round', integerBetween(1, 64))
     .addHelpText('after', EXAMPLES)
     .action(async (flags: ConvergeFlags) => {
       checkOutputFlags(command, flags);
@@ -70,7 +64,8 @@ export function registerConverge(sim: Command): void {
         : runAll(plannedRuns(flags), converge);
       const texts = SIM_TEXTS[flags.lang];
       const text = (isModelled ? convergeTableText : convergeText)(results, texts);
-      if (flags.json === true) printJson(results, flags.runs === undefined && !isTable(flags));
+      if (flags.json === true)
+        writeJson(flags.runs === undefined && !isTable(flags) ? results[0] : results, 2);
       else writeText(text);
       const rows = results.map((result) => ({ ...result }));
       await writeResultFiles(command, flags, rows, () => reportOf(results, text, texts));
@@ -88,7 +83,7 @@ function plannedEstimates(flags: ConvergeFlags, hasLoss: boolean): ConvergeRound
     loss: hasLoss ? [flags.loss] : TABLE.loss,
     nodes: TABLE.nodes,
     fanout: TABLE.fanout,
-    seed: seedsOf(flags, TABLE.runs),
+    seed: seedsOf(flags.seed, flags.runs ?? TABLE.runs),
   });
 }
 
@@ -103,12 +98,8 @@ function plannedRuns(flags: ConvergeFlags): ConvergeOptions[] {
     nodes: table ? SIMULATED_TABLE.nodes : [flags.nodes ?? NODES_DEFAULT],
     fanout: table ? SIMULATED_TABLE.fanout : [flags.fanout ?? FANOUT_DEFAULT],
     loss: [loss],
-    seed: seedsOf(flags, table ? SIMULATED_TABLE.runs : 1),
+    seed: seedsOf(flags.seed, flags.runs ?? (table ? SIMULATED_TABLE.runs : 1)),
   });
-}
-
-function seedsOf({ runs, seed }: ConvergeFlags, runsDefault: number): number[] {
-  return Array.from({ length: runs ?? runsDefault }, (_, run) => seed + run);
 }
 
 function reportOf(

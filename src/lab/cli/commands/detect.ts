@@ -1,13 +1,15 @@
 import { Option, type Command } from 'commander';
-import { detect, type DetectOptions } from '../../membership/detect.ts';
+import { detect, type DetectOptions, type DetectResult } from '../../membership/detect.ts';
 import { integerBetween, exitWithUsageError } from '../../../cli/flags.ts';
-import { addCommonFlags, type CommonFlags } from '../flags.ts';
 import { languageOption, type Language } from '../../../cli/text/language.ts';
-import { detectText } from '../text/detect-text.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
-import { writeText } from '../../../cli/output.ts';
-import { printJson } from './print-json.ts';
+import { writeJson, writeText } from '../../../cli/output.ts';
 import { runAll } from '../progress.ts';
+import { seedsOf } from '../flags.ts';
+import { addCommonFlags, type CommonFlags } from '../design-flags.ts';
+import type { SimTexts } from '../text/english.ts';
+import { measureTable } from '../text/measure-table.ts';
+import { protocolHint, runLabel } from '../text/results.ts';
 
 interface DetectFlags extends CommonFlags {
   readonly crash: number;
@@ -36,23 +38,27 @@ Examples:
 export function registerDetect(sim: Command): void {
   const command = addCommonFlags(sim.command('detect'))
     .description('measure how fast all members know of a crash, and false suspicions')
-    .addOption(
-      new Option('--crash <c>', 'number of nodes that crash')
-        .argParser(integerBetween(0, CRASHES_MAX))
-        .default(1),
-    )
+    .option('--crash <c>', 'number of nodes that crash', integerBetween(0, CRASHES_MAX), 1)
     .option('--power-off', 'the machines fail too, so they refuse no connections')
     .addOption(languageOption())
     .addHelpText('after', EXAMPLES)
     .action((flags: DetectFlags) => {
       const results = runAll(plannedRuns(command, flags), detect);
-      if (flags.json === true) printJson(results, flags.runs === undefined);
+      if (flags.json === true) writeJson(flags.runs === undefined ? results[0] : results, 2);
       else writeText(detectText(results, flags.powerOff === true, SIM_TEXTS[flags.lang]));
     });
 }
 
 function plannedRuns(command: Command, flags: DetectFlags): DetectOptions[] {
-  const { design, nodes = NODES_DEFAULT, loss, seed, crash, powerOff = false, runs = 1 } = flags;
+  const {
+    design,
+    nodes = NODES_DEFAULT,
+    loss,
+    seed: first,
+    crash,
+    powerOff = false,
+    runs = 1,
+  } = flags;
   if (crash >= nodes) {
     exitWithUsageError(
       command,
@@ -60,12 +66,35 @@ function plannedRuns(command: Command, flags: DetectFlags): DetectOptions[] {
       `give 0 to ${nodes - 1}: one of the ${nodes} nodes must survive`,
     );
   }
-  return Array.from({ length: runs }, (_, run) => ({
-    design,
-    nodes,
-    crash,
-    powerOff,
-    loss,
-    seed: seed + run,
-  }));
+  return seedsOf(first, runs).map((seed) => ({ design, nodes, crash, powerOff, loss, seed }));
 }
+
+/** A table with one row for each measure, over all runs. */
+export function detectText(
+  results: readonly DetectResult[],
+  isPowerOff: boolean,
+  texts: SimTexts,
+): string {
+  const { design, nodes, crash, loss } = results[0]!;
+  const head = texts.detect.head(nodes, crash, isPowerOff, texts.percent(loss));
+  const measures = Object.entries(DIGITS).map(([name, digits]) => {
+    const key = name as keyof typeof DIGITS;
+    const values = results.map((result) => result[key]);
+    return { label: texts.detect.measures[key], digits, values };
+  });
+  const table = measureTable(measures, results.length, texts);
+  return `${protocolHint(design, texts)}${design}, ${head}\n\n${table}${runLabel(results, texts)}`;
+}
+
+/** Digits after the point, in the order of the table. */
+const DIGITS: Readonly<Record<keyof SimTexts['detect']['measures'], number>> = {
+  firstSuspectedMs: 0,
+  firstDeadMs: 0,
+  allDeadMs: 0,
+  falseSuspicions: 2,
+  falseSuspicionViews: 2,
+  falseDeaths: 2,
+  falseDeathViews: 2,
+  messagesPerNodePerSecond: 1,
+  bytesPerNodePerSecond: 0,
+};

@@ -14,11 +14,7 @@ export function registerPlayground(program: Command): void {
   program
     .command('playground')
     .description('watch gossip in the browser: a simulator with faults, links and a tour')
-    .addOption(
-      new Option('--port <port>', 'port on this machine; 0: any')
-        .argParser(integerBetween(0, 65_535))
-        .default(PORT),
-    )
+    .option('--port <port>', 'port on this machine; 0: any', integerBetween(0, 65_535), PORT)
     .option('--open', 'also open the page in the browser')
     .option('--out <folder>', 'write the page to a folder for any web server, and end')
     .addHelpText(

@@ -3,10 +3,9 @@ import { SCENARIO_DESIGNS } from '../../scenario/scenario-designs.ts';
 import { FieldError } from '../../../sim/scenario/field-error.ts';
 import { parseReplay, runReplay, type Replay } from '../../../sim/scenario/replay.ts';
 import { ExitCode } from '../../../cli/exit-codes.ts';
-import { writeLines } from '../../../cli/output.ts';
+import { writeJson, writeLines } from '../../../cli/output.ts';
 import { replayLines } from '../text/replay-text.ts';
-import { BUILD } from '../../../cli/build-name.ts';
-import { printJson } from './print-json.ts';
+import { BUILD } from '../../../agent/version.ts';
 import { readScenarioFile } from '../scenario-file.ts';
 
 const HELP = `
@@ -28,7 +27,7 @@ export function registerReplay(sim: Command): void {
     .action((file: string, flags: { readonly json?: boolean }) => {
       const replay = readScenarioFile(command, file, replayIn);
       const result = runReplay(replay, SCENARIO_DESIGNS, BUILD);
-      if (flags.json === true) printJson([{ ...result }], true);
+      if (flags.json === true) writeJson(result, 2);
       else writeLines(replayLines(replay, result));
       if (!result.isSame) process.exitCode = ExitCode.Failed;
     });

@@ -6,11 +6,10 @@ import { RUMOR_MODES, type RumorMode } from '../../../systems/rumor/config.ts';
 import { STOP_RULES, type StopRuleName } from '../../../systems/rumor/stop-rule.ts';
 import type { LatencyRange } from '../../rumor/latency-simulation.ts';
 import { exitWithUsageError, integerBetween, parseFraction } from '../../../cli/flags.ts';
-import { checkMemory } from './check-memory.ts';
+import { checkMemory, lossOption, runsOption, seedOption } from '../flags.ts';
 import { Progress } from '../progress.ts';
 import { referencesText, rumorText } from '../text/rumor-text.ts';
-import { writeError, writeText } from '../../../cli/output.ts';
-import { printJson } from './print-json.ts';
+import { writeError, writeJson, writeText } from '../../../cli/output.ts';
 
 interface RumorFlags {
   readonly mode: RumorMode;
@@ -28,7 +27,6 @@ interface RumorFlags {
 
 const FANOUT_MAX = 1000;
 const K_MAX = 1000;
-const RUNS_MAX = 100_000;
 /** Gives a standard error of a tenth of the standard deviation. */
 const RUNS_DEFAULT = 100;
 
@@ -65,46 +63,27 @@ export function registerRumor(sim: Command): void {
         .choices(RUMOR_MODES)
         .default('push'),
     )
-    .addOption(
-      new Option('--fanout <k>', 'number of contacts of a node in each round')
-        .argParser(integerBetween(1, FANOUT_MAX))
-        .default(1),
+    .option(
+      '--fanout <k>',
+      'number of contacts of a node in each round',
+      integerBetween(1, FANOUT_MAX),
+      1,
     )
     .addOption(
       new Option('--stop <rule>', 'rule by which a node stops sending')
         .choices(STOP_RULES)
         .default('none'),
     )
-    .addOption(
-      new Option('--k <c>', 'parameter k of the stop rule').argParser(integerBetween(1, K_MAX)),
+    .option('--k <c>', 'parameter k of the stop rule', integerBetween(1, K_MAX))
+    .option('--nodes <n>', 'number of nodes', integerBetween(1, RUMOR_NODES_MAX), 1000)
+    .addOption(lossOption('fraction of messages lost, 0 to below 1'))
+    .option(
+      '--latency <min..max>',
+      'time that a message travels, in rounds, such as 0.1..0.5 (default: within the round)',
+      parseLatency,
     )
-    .addOption(
-      new Option('--nodes <n>', 'number of nodes')
-        .argParser(integerBetween(1, RUMOR_NODES_MAX))
-        .default(1000),
-    )
-    .addOption(
-      new Option('--loss <p>', 'fraction of messages lost, 0 to below 1')
-        .argParser(parseFraction)
-        .default(0),
-    )
-    .addOption(
-      new Option(
-        '--latency <min..max>',
-        'time that a message travels, in rounds, such as 0.1..0.5 (default: within the round)',
-      ).argParser(parseLatency),
-    )
-    .addOption(
-      new Option(
-        '--runs <r>',
-        `number of runs, with seeds s, s+1, … (default: ${RUNS_DEFAULT})`,
-      ).argParser(integerBetween(1, RUNS_MAX)),
-    )
-    .addOption(
-      new Option('--seed <s>', 'random seed; equal seeds give equal runs')
-        .argParser(integerBetween(0, Number.MAX_SAFE_INTEGER - RUNS_MAX))
-        .default(1),
-    )
+    .addOption(runsOption(`number of runs, with seeds s, s+1, … (default: ${RUNS_DEFAULT})`))
+    .addOption(seedOption())
     .option('--references', 'compare with theory and published measurements')
     .option('--json', 'print JSON: one object; with --references an array')
     .addHelpText('after', EXAMPLES)
@@ -127,7 +106,7 @@ function runOne(command: Command, flags: RumorFlags): void {
   const progress = new Progress(runs, 'runs');
   const sample = spreadRumors(options, () => progress.step());
   progress.clear();
-  if (flags.json === true) printJson([sample.result], true);
+  if (flags.json === true) writeJson(sample.result, 2);
   else writeText(rumorText(sample, seed));
 }
 
@@ -149,7 +128,7 @@ function runReferences(flags: RumorFlags): void {
   });
   progress.clear();
   if (comparisons.some(({ agrees }) => !agrees)) process.exitCode = 1;
-  if (flags.json === true) printJson(comparisons.map(comparisonJson), false);
+  if (flags.json === true) writeJson(comparisons.map(comparisonJson), 2);
   else writeText(referencesText(comparisons));
 }
 

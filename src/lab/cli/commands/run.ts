@@ -8,15 +8,14 @@ import type { Scenario } from '../../../sim/scenario/scenario.ts';
 import type { Chart } from '../charts/chart.ts';
 import { addOutputFlags, checkOutputFlags, writeResultFiles } from '../result-files.ts';
 import type { OutputFlags } from '../result-files.ts';
-import { detectionChart } from '../charts/detection-chart.ts';
-import { spreadChart } from '../charts/spread-chart.ts';
+import { detectionChart, spreadChart } from '../charts/run-charts.ts';
 import { timelineChart } from '../charts/timeline-chart.ts';
 import { ExitCode } from '../../../cli/exit-codes.ts';
 import { exitWithUsageError, integerBetween } from '../../../cli/flags.ts';
 import { withAgentConditions } from '../live/agent-conditions.ts';
 import { checkLive } from '../live/check-live.ts';
 import { runLive } from '../live/live-run.ts';
-import { writeText } from '../../../cli/output.ts';
+import { writeJson, writeText } from '../../../cli/output.ts';
 import { faultMarks } from '../text/replay-text.ts';
 import {
   comparisonText,
@@ -27,11 +26,10 @@ import {
 import type { SimTexts } from '../text/english.ts';
 import { runSummary } from '../text/run-summary.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
-import { NODES_MAX, RUNS_MAX, SEED_MAX } from '../flags.ts';
-import { printJson } from './print-json.ts';
 import { measureRuns, workersOption } from '../measure-runs.ts';
 import { Progress } from '../progress.ts';
 import { readScenarioFile, scenarioIn } from '../scenario-file.ts';
+import { NODES_MAX, runsOption, SEED_MAX, seedsOf } from '../flags.ts';
 
 interface RunFlags extends OutputFlags {
   readonly runs: number;
@@ -57,20 +55,16 @@ export function registerRun(sim: Command): void {
   const command = addOutputFlags(sim.command('run'))
     .argument('<file>', 'a scenario in YAML or JSON')
     .description('run a scenario file with several seeds and measure the cluster')
-    .addOption(
-      new Option('--runs <r>', 'number of runs, with seeds s, s+1, …')
-        .argParser(integerBetween(1, RUNS_MAX))
-        .default(RUNS_DEFAULT),
+    .addOption(runsOption().default(RUNS_DEFAULT))
+    .option(
+      '--seed <s>',
+      'first seed (default: that of the file, or 1)',
+      integerBetween(0, SEED_MAX),
     )
-    .addOption(
-      new Option('--seed <s>', 'first seed (default: that of the file, or 1)').argParser(
-        integerBetween(0, SEED_MAX),
-      ),
-    )
-    .addOption(
-      new Option('--nodes <n>', 'cluster size, instead of that of the file').argParser(
-        integerBetween(1, NODES_MAX),
-      ),
+    .option(
+      '--nodes <n>',
+      'cluster size, instead of that of the file',
+      integerBetween(1, NODES_MAX),
     )
     .addOption(workersOption())
     .addOption(
@@ -85,7 +79,7 @@ export function registerRun(sim: Command): void {
       const scenario = readScenario(command, file, flags);
       const { seed: first = scenario.seed } = flags;
       const measured = flags.live === undefined ? scenario : withAgentConditions(scenario);
-      const plan = Array.from({ length: flags.runs }, (_, i) => ({ ...measured, seed: first + i }));
+      const plan = seedsOf(first, flags.runs).map((seed) => ({ ...measured, seed }));
       const advice = 'a smaller --runs takes less';
       const runs: MeasuredRun[] = [];
       for await (const run of measureRuns(command, plan, flags.workers, advice)) runs.push(run);
@@ -100,7 +94,7 @@ export function registerRun(sim: Command): void {
         text += comparison;
       }
       const liveRuns = live.measures.map((measures) => ({ live: true, measures }));
-      if (flags.json === true) printJson([...runs, ...liveRuns], false);
+      if (flags.json === true) writeJson([...runs, ...liveRuns], 2);
       const isSound = runs.every(
         ({ violations, failure }) => violations.length === 0 && failure === undefined,
       );

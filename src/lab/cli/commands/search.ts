@@ -9,13 +9,12 @@ import { recordReplay } from '../../../sim/scenario/replay.ts';
 import type { Violation } from '../../../sim/checkers/checker.ts';
 import { ExitCode } from '../../../cli/exit-codes.ts';
 import { exitWithUsageError, integerBetween } from '../../../cli/flags.ts';
-import { counted } from '../../../cli/text/counted.ts';
+import { counted } from '../../../cli/text/quantities.ts';
 import { searchText, violationText } from '../text/search-text.ts';
-import { BUILD } from '../../../cli/build-name.ts';
-import { writeText } from '../../../cli/output.ts';
-import { printJson } from './print-json.ts';
+import { BUILD } from '../../../agent/version.ts';
+import { writeJson, writeText } from '../../../cli/output.ts';
 import { Progress } from '../progress.ts';
-import { designOption } from './design-option.ts';
+import { designOption } from '../design-flags.ts';
 
 interface SearchFlags {
   readonly seeds: number;
@@ -59,26 +58,15 @@ export function registerSearch(sim: Command): void {
   const command = sim
     .command('search')
     .description('look for bugs: run random scenarios and check the guarantees')
-    .addOption(
-      new Option('--seeds <n>', 'number of scenarios')
-        .argParser(integerBetween(1, SEEDS_MAX))
-        .default(SEEDS_DEFAULT),
-    )
-    .addOption(
-      new Option('--from <s>', 'first seed')
-        .argParser(integerBetween(0, Number.MAX_SAFE_INTEGER - SEEDS_MAX))
-        .default(1),
-    )
-    .addOption(
-      new Option('--nodes <n>', 'cluster size (default: random, 2 to 40)').argParser(
-        integerBetween(2, NODES_MAX),
-      ),
-    )
+    .option('--seeds <n>', 'number of scenarios', integerBetween(1, SEEDS_MAX), SEEDS_DEFAULT)
+    .option('--from <s>', 'first seed', integerBetween(0, Number.MAX_SAFE_INTEGER - SEEDS_MAX), 1)
+    .option('--nodes <n>', 'cluster size (default: random, 2 to 40)', integerBetween(2, NODES_MAX))
     .addOption(designOption('protocol to test', SUBJECT_NAMES).default('hearsay'))
-    .addOption(
-      new Option('--shrink-runs <n>', 'maximum number of runs to reduce a scenario')
-        .argParser(integerBetween(0, 1_000_000))
-        .default(400),
+    .option(
+      '--shrink-runs <n>',
+      'maximum number of runs to reduce a scenario',
+      integerBetween(0, 1_000_000),
+      400,
     )
     .option('--first', 'stop after the first violation')
     .option('--out <dir>', 'directory for recorded scenarios', '.')
@@ -88,7 +76,7 @@ export function registerSearch(sim: Command): void {
       const { design, from } = flags;
       const { found, coverage, seeds, seconds } = search(command, flags);
       if (flags.json === true) {
-        printJson([{ design, from, seeds, seconds, found, coverage }], true);
+        writeJson({ design, from, seeds, seconds, found, coverage }, 2);
       } else {
         const violations = found.length;
         writeText(searchText({ design, from, seeds, seconds, violations, coverage }));
@@ -138,7 +126,7 @@ function saveViolation(
     mkdirSync(flags.out, { recursive: true });
     writeFileSync(file, `${JSON.stringify(replay, undefined, 2)}\n`);
   } catch (error) {
-    exitWithUsageError(command, '--out', error instanceof Error ? error.message : String(error));
+    exitWithUsageError(command, '--out', (error as Error).message);
   }
   progress.clear();
   if (flags.json !== true) writeText(violationText(seed, shrunk, file));

@@ -1,5 +1,5 @@
 import { Option, type Command } from 'commander';
-import { recordEventRoute } from '../../scenario/event-route.ts';
+import { recordEventRoute, type EventRoute } from '../../scenario/event-route.ts';
 import { recordTimeline } from '../../scenario/timeline.ts';
 import type { Row } from '../../../core/table.ts';
 import type { Scenario } from '../../../sim/scenario/scenario.ts';
@@ -9,15 +9,14 @@ import { addOutputFlags, checkOutputFlags, writeResultFiles } from '../result-fi
 import type { OutputFlags } from '../result-files.ts';
 import { timelineChart } from '../charts/timeline-chart.ts';
 import { integerBetween } from '../../../cli/flags.ts';
-import { writeText } from '../../../cli/output.ts';
+import { writeJson, writeText } from '../../../cli/output.ts';
 import type { SimTexts } from '../text/english.ts';
-import { eventRouteText } from '../text/event-route-text.ts';
 import { faultMarks } from '../text/replay-text.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
 import { causesText, timelineText } from '../text/timeline-text.ts';
 import { SEED_MAX } from '../flags.ts';
-import { printJson } from './print-json.ts';
 import { readScenarioFile, scenarioIn } from '../scenario-file.ts';
+import { alignedTable, wrapped } from '../text/results.ts';
 
 interface ShowFlags extends OutputFlags {
   readonly member?: string;
@@ -47,11 +46,7 @@ export function registerShow(sim: Command): void {
         .argParser(integerBetween(1, 1_000_000))
         .conflicts('member'),
     )
-    .addOption(
-      new Option('--seed <s>', 'random seed, instead of that of the file').argParser(
-        integerBetween(0, SEED_MAX),
-      ),
-    )
+    .option('--seed <s>', 'random seed, instead of that of the file', integerBetween(0, SEED_MAX))
     .option('--json', 'print JSON')
     .addHelpText('after', HELP)
     .action(async (file: string, flags: ShowFlags) => {
@@ -65,7 +60,7 @@ export function registerShow(sim: Command): void {
         event === undefined
           ? showMember(scenario, member, texts)
           : showEvent(scenario, event, texts);
-      if (flags.json === true) printJson([shown.result], true);
+      if (flags.json === true) writeJson(shown.result, 2);
       else writeText(shown.table);
       const { charts, rows, table, title } = shown;
       const summary =
@@ -102,4 +97,21 @@ function showEvent(scenario: Scenario, number: number, texts: SimTexts): Shown {
     charts: [eventRouteChart(route, texts)],
     table: eventRouteText(route, texts),
   };
+}
+
+/** One line for each node that received the event, by time. */
+function eventRouteText(route: EventRoute, { seconds, show }: SimTexts): string {
+  const { columns, missing, published } = show.event;
+  const rows = route.receipts.map(({ afterMs, copies, from, hops, node }) => ({
+    [columns.afterMs]: afterMs.toFixed(1),
+    [columns.node]: node,
+    [columns.from]: from,
+    [columns.hops]: hops,
+    [columns.copies]: copies,
+  }));
+  const at = seconds((route.publishedMs / 1000).toFixed(1));
+  const head = published(route.event, route.publisher, at);
+  const table = rows.length === 0 ? '' : `\n${alignedTable(rows)}`;
+  const others = route.missing.length === 0 ? '' : `\n${wrapped(missing(route.missing))}`;
+  return `${head}\n${table}${others}`;
 }

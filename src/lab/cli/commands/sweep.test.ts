@@ -4,10 +4,8 @@ import { join } from 'node:path';
 import { Command } from 'commander';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { SweepRow } from '../../../entries/lab.ts';
-import { parseShard } from '../sweep/shard.ts';
-import { registerMerge } from './merge.ts';
+import { parseShard, registerMerge, registerSweep } from './sweep.ts';
 import { registerCompare } from './compare.ts';
-import { registerSweep } from './sweep.ts';
 
 const SCENARIO = `
 nodes: 4

@@ -1,3 +1,4 @@
+/** The commands `sweep` and `merge`. */
 import { existsSync } from 'node:fs';
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { nearestName, splitList } from '../../../core/setting-text.ts';
@@ -13,18 +14,16 @@ import type { OutputFlags } from '../result-files.ts';
 import type { ResultReport } from '../html-report.ts';
 import { ExitCode } from '../../../cli/exit-codes.ts';
 import { exitWithUsageError, integerBetween } from '../../../cli/flags.ts';
-import { writeError, writeText } from '../../../cli/output.ts';
-import { parseShard, type Shard } from '../sweep/shard.ts';
+import { writeError, writeJson, writeText } from '../../../cli/output.ts';
 import { appendRow, createSweepFile, readSweepFiles, replaceSweepFile } from '../sweep-file.ts';
 import { comparisonSummary, comparisonText } from '../text/comparison-text.ts';
 import type { SimTexts } from '../text/english.ts';
 import { shownMeasure, shownMeasures, type ShownMeasure } from '../text/measures.ts';
 import { sweepSummary, sweepText } from '../text/sweep-text.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
-import { RUNS_MAX, SEED_MAX } from '../flags.ts';
-import { printJson } from './print-json.ts';
 import { measureRuns, workersOption } from '../measure-runs.ts';
 import { readScenarioFile } from '../scenario-file.ts';
+import { runsOption, SEED_MAX, seedsOf } from '../flags.ts';
 
 export interface SweepOutputFlags extends OutputFlags {
   /** Name in JSON of the measure to show. */
@@ -89,14 +88,8 @@ export function addSweepFlags<F extends string | undefined>(
   planOf: (file: F, flags: SweepFlags) => SweepPlan,
 ): Command {
   return addOutputFlags(command)
-    .addOption(
-      new Option('--runs <r>', 'number of runs for each setting, with seeds s, s+1, …')
-        .argParser(integerBetween(1, RUNS_MAX))
-        .default(5),
-    )
-    .addOption(
-      new Option('--seed <s>', 'first seed').argParser(integerBetween(0, SEED_MAX)).default(1),
-    )
+    .addOption(runsOption('number of runs for each setting, with seeds s, s+1, …').default(5))
+    .option('--seed <s>', 'first seed', integerBetween(0, SEED_MAX), 1)
     .addOption(workersOption())
     .option('--out <file>', 'write each result as a line of JSON')
     .option('--resume', 'continue the file of --out')
@@ -125,12 +118,8 @@ export function planSweepOf(
   parameters: readonly SweepParameter[],
   flags: Pick<SweepFlags, 'runs' | 'seed'>,
 ): SweepPlan {
-  const seeds = seedsOf(flags);
+  const seeds = seedsOf(flags.seed, flags.runs);
   return readScenarioFile(command, file, (data) => planSweep({ data, parameters, seeds }));
-}
-
-export function seedsOf({ runs, seed }: Pick<SweepFlags, 'runs' | 'seed'>): readonly number[] {
-  return Array.from({ length: runs }, (_, run) => seed + run);
 }
 
 /** Runs what is missing. Ctrl-C ends it early. */
@@ -196,7 +185,7 @@ export async function printSweep(
   const isStandard = isComparison(results) && flags.measure === undefined && rows.length > 0;
   const measure = shownMeasure(flags.measure ?? mainMeasure(rows), texts);
   const text = isStandard ? comparisonText(results, texts) : sweepText(results, measure, texts);
-  if (flags.json === true) printJson(rows, false);
+  if (flags.json === true) writeJson(rows, 2);
   else writeText(text);
   if (isFailed(results)) process.exitCode = ExitCode.Failed;
   if (rows.length > 0) {
@@ -260,4 +249,46 @@ function addParameter(text: string, earlier: readonly SweepParameter[] = []): Sw
   if (name.trim() === '' || values.length === 0)
     throw new InvalidArgumentError('Give a name and values, such as nodes=10,100.');
   return [...earlier, { name: name.trim(), values: values.map(parseSweepValue) }];
+}
+
+interface MergeFlags extends SweepOutputFlags {
+  readonly out?: string;
+}
+
+export function registerMerge(sim: Command): void {
+  const command = addOutputFlags(sim.command('merge'))
+    .argument('<files...>', 'results of hearsay sim sweep --shard … --out')
+    .description('join the parts of a sweep')
+    .option('--out <file>', 'write all results to one file')
+    .addOption(measureOption())
+    .option('--json', 'print JSON: an array with one object for each run')
+    .addHelpText('after', '\nExample:\n  hearsay sim merge part-*.jsonl --report sweep.html')
+    .action(async (files: readonly string[], flags: MergeFlags) => {
+      checkOutputFlags(command, flags);
+      const merged = await readSweepFiles(files);
+      if (merged === undefined) return exitWithUsageError(command, 'files', 'no results yet');
+      if (flags.out !== undefined) createSweepFile(flags.out, merged);
+      return printSweep(command, merged, flags);
+    });
+}
+
+/** A part of a sweep: every `count`-th run, beginning with `index`. */
+interface Shard {
+  readonly index: number;
+  readonly count: number;
+}
+
+/**
+ * Parses `3/8`, the third of eight parts. `auto/8` takes the number from a Kubernetes indexed job,
+ * `auto` takes both from a Slurm job array.
+ */
+export function parseShard(text: string, env: NodeJS.ProcessEnv = process.env): Shard {
+  const [, number, total] = /^(\d+|auto)(?:\/(\d+))?$/.exec(text) ?? [];
+  const first = Number(env['SLURM_ARRAY_TASK_MIN'] ?? 0);
+  const task = env['JOB_COMPLETION_INDEX'] ?? env['SLURM_ARRAY_TASK_ID'];
+  const index = number === 'auto' ? Number(task) - first : Number(number) - 1;
+  const count = Number(total ?? (number === 'auto' ? env['SLURM_ARRAY_TASK_COUNT'] : undefined));
+  if (Number.isInteger(index) && index >= 0 && index < count) return { index, count };
+  const why = number === 'auto' ? ' No job array gives the number.' : '';
+  throw new InvalidArgumentError(`Give a part such as 3/8.${why}`);
 }

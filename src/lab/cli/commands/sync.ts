@@ -5,8 +5,7 @@ import { SYNC_STRATEGIES, SyncTrial, type SyncStrategy } from '../../state/sync.
 import type { SyncMode } from '../../state/strategies/strategy.ts';
 import { integerBetween, exitWithUsageError } from '../../../cli/flags.ts';
 import { cheapestText, syncText, type MeasuredSync } from '../text/sync-text.ts';
-import { writeText } from '../../../cli/output.ts';
-import { printJson } from './print-json.ts';
+import { writeJson, writeText } from '../../../cli/output.ts';
 
 interface SyncFlags {
   readonly strategy: SyncStrategy | 'all';
@@ -62,32 +61,27 @@ export function registerSync(sim: Command): void {
         'push-pull',
       ]),
     )
-    .addOption(
-      new Option('--facts <f>', 'number of entries on each side')
-        .argParser(integerBetween(0, FACTS_MAX))
-        .default(10_000),
+    .option('--facts <f>', 'number of entries on each side', integerBetween(0, FACTS_MAX), 10_000)
+    .option(
+      '--differences <d>',
+      'number of entries that one side lacks, half on each side',
+      integerBetween(0, 2 * FACTS_MAX),
+      10,
     )
-    .addOption(
-      new Option('--differences <d>', 'number of entries that one side lacks, half on each side')
-        .argParser(integerBetween(0, 2 * FACTS_MAX))
-        .default(10),
-    )
-    .addOption(
-      new Option('--owners <n>', 'number of nodes that own the entries')
-        .argParser(integerBetween(2, OWNERS_MAX))
-        .default(100),
+    .option(
+      '--owners <n>',
+      'number of nodes that own the entries',
+      integerBetween(2, OWNERS_MAX),
+      100,
     )
     .option('--free-trips', 'rateless: send one symbol in each round trip')
-    .addOption(
-      new Option('--seed <s>', 'seed of the random data')
-        .argParser(integerBetween(0, Number.MAX_SAFE_INTEGER - RUNS_MAX))
-        .default(1),
+    .option(
+      '--seed <s>',
+      'seed of the random data',
+      integerBetween(0, Number.MAX_SAFE_INTEGER - RUNS_MAX),
+      1,
     )
-    .addOption(
-      new Option('--runs <r>', 'number of runs, with seeds s, s+1, …').argParser(
-        integerBetween(1, RUNS_MAX),
-      ),
-    )
+    .option('--runs <r>', 'number of runs, with seeds s, s+1, …', integerBetween(1, RUNS_MAX))
     .option('--json', 'print JSON: one object, or an array with --runs or all strategies')
     .addHelpText('after', SYNC_HELP)
     .action((flags: SyncFlags) => {
@@ -101,7 +95,7 @@ export function registerSync(sim: Command): void {
       }
       const results = runAllStrategies(command, flags);
       const single = flags.runs === undefined && flags.strategy !== 'all';
-      if (flags.json === true) printJson(results, single);
+      if (flags.json === true) writeJson(single ? results[0] : results, 2);
       else writeText(syncText(results) + advice(flags));
     });
 }
@@ -117,11 +111,7 @@ function runAllStrategies(command: Command, flags: SyncFlags): MeasuredSync[] {
         results.push(measure(trial, { strategy: candidate, mode, isTripFree }));
       } catch (error) {
         if (strategy === 'all' && mode !== undefined) continue; // It lacks this mode.
-        exitWithUsageError(
-          command,
-          '--mode',
-          error instanceof Error ? error.message : String(error),
-        );
+        exitWithUsageError(command, '--mode', (error as Error).message);
       }
     }
   }

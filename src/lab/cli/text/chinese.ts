@@ -1,6 +1,5 @@
 import type { ProbePath } from '../../../membership/events.ts';
-import { chineseDuration } from '../../../cli/text/duration.ts';
-import { percentText } from '../../../cli/text/percent.ts';
+import { chineseDuration, percentText } from '../../../cli/text/quantities.ts';
 import type { Formula } from '../../scenario/theory.ts';
 import { chineseComparison } from './chinese-comparison.ts';
 import { chineseFaults } from './chinese-faults.ts';

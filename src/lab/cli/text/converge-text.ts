@@ -1,10 +1,10 @@
 import { groupBy } from '../../group-by.ts';
-import { mean } from '../../statistics.ts';
+import { mean, deviation } from '../../statistics.ts';
 import type { ConvergeResult } from '../../membership/converge.ts';
 import type { Row } from '../../../core/table.ts';
-import { convergeSummary } from './converge-summary.ts';
 import type { SimTexts } from './english.ts';
 import { alignedTable, numberText, protocolHint, runLabel, runsText, wrapped } from './results.ts';
+import { sparkline } from './sparkline.ts';
 
 /** A table with one row for each setting, averaged over its seeds. */
 export function convergeText(results: readonly ConvergeResult[], texts: SimTexts): string {
@@ -38,4 +38,88 @@ function settingRow(results: readonly ConvergeResult[], texts: SimTexts): Row {
     ),
     [columns.kilobytesPerNode]: numberText(mean(kilobytes), 1),
   };
+}
+
+/** One table for each loss rate: rounds by number of nodes and fanout. Shows a single mode. */
+export function convergeTableText(results: readonly ConvergeResult[], texts: SimTexts): string {
+  const { converge } = texts;
+  const mode = results[0]!.mode!;
+  const shown = results.filter((result) => result.mode === mode);
+  const runs = new Set(shown.map(({ seed }) => seed)).size;
+  const tables = Array.from(
+    groupBy(shown, ({ loss }) => loss),
+    ([loss, group]) =>
+      `${converge.loss(texts.percent(loss))}\n\n${alignedTable(rowsOf(group, texts))}\n`,
+  );
+  return [
+    `${wrapped(converge.textbook(mode))}\n`,
+    ...tables,
+    ...(runs > 1 ? [wrapped(converge.spread(runs))] : []),
+    wrapped(convergeSummary(results, texts)),
+    wrapped(converge.hint),
+  ].join('');
+}
+
+function rowsOf(results: readonly ConvergeResult[], { columns, converge }: SimTexts): Row[] {
+  const sizes = groupBy(results, ({ nodes }) => nodes);
+  const rows = Array.from(sizes, ([nodes, sameSize]) => ({
+    [columns.nodes]: nodes,
+    ...Object.fromEntries(
+      Array.from(
+        groupBy(sameSize, ({ fanout }) => fanout),
+        ([fanout, runs]) => [converge.fanout(fanout), cellOf(runs)],
+      ),
+    ),
+  }));
+  return [...rows, { [columns.nodes]: '', ...curvesOf(results, converge.fanout) }];
+}
+
+/** Rounds by number of nodes as bars, with the same scale for each fanout. */
+function curvesOf(results: readonly ConvergeResult[], nameOf: (fanout: number) => string): Row {
+  const curves = Array.from(
+    groupBy(results, ({ fanout }) => fanout),
+    ([fanout, sameFanout]) => {
+      const sizes = groupBy(sameFanout, ({ nodes }) => nodes);
+      const means = Array.from(sizes.values(), (runs) => mean(runs.map((run) => run.rounds ?? 0)));
+      return [nameOf(fanout), means] as const;
+    },
+  );
+  const most = Math.max(...curves.flatMap(([, means]) => means));
+  return Object.fromEntries(curves.map(([name, means]) => [name, sparkline(means, most)]));
+}
+
+function cellOf(runs: readonly ConvergeResult[]): string | null {
+  if (runs.some(({ converged }) => !converged)) return null;
+  const rounds = runs.map((run) => run.rounds!);
+  const text = numberText(mean(rounds), 1);
+  return runs.length > 1 ? `${text} ± ${numberText(deviation(rounds), 1)}` : text;
+}
+
+/** Says what the table means, with numbers for two sizes, for loss and for the other mode. */
+export function convergeSummary(results: readonly ConvergeResult[], texts: SimTexts): string {
+  const { mode } = results[0]!;
+  const sizes = [...new Set(results.map(({ nodes }) => nodes))];
+  const losses = [...new Set(results.map(({ loss }) => loss))];
+  const nodes = sizes.at(-1)!;
+  const fewer = sizes.find((size) => size * 10 === nodes) ?? sizes[0]!;
+  const fanout = results.some((result) => result.fanout === 3) ? 3 : results[0]!.fanout;
+  const roundsWith = (setting: Partial<ConvergeResult>): string => {
+    const wanted = { mode, nodes, fanout, loss: losses[0]!, ...setting };
+    const runs = results.filter((result) =>
+      Object.entries(wanted).every(([key, value]) => result[key as keyof ConvergeResult] === value),
+    );
+    return numberText(mean(runs.map(({ rounds }) => rounds ?? Number.NaN)), 1) ?? '> 240';
+  };
+  const loss = losses.at(-1)!;
+  const hasModes = results.some((result) => result.mode !== mode);
+  return texts.converge.summary({
+    fanout,
+    small: { nodes: fewer, rounds: roundsWith({ nodes: fewer }) },
+    large: sizes.length > 1 ? { nodes, rounds: roundsWith({}) } : undefined,
+    lossy:
+      losses.length > 1
+        ? { percent: texts.percent(loss), rounds: roundsWith({ loss }) }
+        : undefined,
+    pushPull: hasModes ? roundsWith({ mode: 'push-pull' }) : undefined,
+  });
 }

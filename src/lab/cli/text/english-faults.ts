@@ -1,6 +1,6 @@
 import type { LatencyModel } from '../../../core/network/latency.ts';
 import type { ZoneLatency } from '../../../core/network/zone-latency.ts';
-import { percentText } from '../../../cli/text/percent.ts';
+import { percentText } from '../../../cli/text/quantities.ts';
 import type { SeparatingFault, FaultTexts } from './fault-text.ts';
 
 export const englishFaults: FaultTexts = {

@@ -4,11 +4,9 @@ import type { HeartbeatMode } from '../../../systems/heartbeat/config.ts';
 import type { ChangeKind } from '../../scenario/spread-tracker.ts';
 import type { Formula } from '../../scenario/theory.ts';
 import type { Opinion } from '../../scenario/timeline.ts';
-import { counted } from '../../../cli/text/counted.ts';
-import { durationText } from '../../../cli/text/duration.ts';
+import { counted, durationText, percentText } from '../../../cli/text/quantities.ts';
 import { englishComparison } from './english-comparison.ts';
 import { englishFaults } from './english-faults.ts';
-import { percentText } from '../../../cli/text/percent.ts';
 
 const changes: Readonly<Record<ChangeKind, string>> = {
   start: 'start',

@@ -3,7 +3,7 @@ import type { Comparison } from '../../rumor/references.ts';
 import type { RumorResult, RumorSample } from '../../rumor/rumor.ts';
 import { deviation, mean } from '../../statistics.ts';
 import { textTable, type Row } from '../../../core/table.ts';
-import { sparkline } from '../../../cli/text/sparkline.ts';
+import { sparkline } from './sparkline.ts';
 import { numberText } from './results.ts';
 
 /** A table of measured values beside theory, and the spread by rounds. */

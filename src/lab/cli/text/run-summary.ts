@@ -5,7 +5,7 @@ import type { ChangeKind } from '../../scenario/spread-tracker.ts';
 import type { MeasuredRun } from '../../scenario/measure-scenario.ts';
 import type { Row } from '../../../core/table.ts';
 import type { Scenario } from '../../../sim/scenario/scenario.ts';
-import { sparkline } from '../../../cli/text/sparkline.ts';
+import { sparkline } from './sparkline.ts';
 import type { SimTexts } from './english.ts';
 import { alignedTable } from './results.ts';
 

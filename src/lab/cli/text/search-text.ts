@@ -2,8 +2,7 @@ import { EXCEPTION } from '../../search/search.ts';
 import { textTable } from '../../../core/table.ts';
 import type { Reached } from '../../search/search-coverage.ts';
 import type { Shrunk } from '../../search/shrink.ts';
-import { counted } from '../../../cli/text/counted.ts';
-import { durationText } from '../../../cli/text/duration.ts';
+import { counted, durationText } from '../../../cli/text/quantities.ts';
 import { scenarioText } from './replay-text.ts';
 
 /** A violation, its smallest scenario, and the command that shows it again. */

@@ -3,7 +3,7 @@ import { summarize, type SettingSummary } from '../../sweep/sweep-summary.ts';
 import type { Row } from '../../../core/table.ts';
 import type { SweepParameter } from '../../sweep/sweep-plan.ts';
 import type { SweepResults } from '../../sweep/sweep-results.ts';
-import { sparkline } from '../../../cli/text/sparkline.ts';
+import { sparkline } from './sparkline.ts';
 import type { SimTexts } from './english.ts';
 import type { ShownMeasure } from './measures.ts';
 import { alignedTable, numberText, runsText, wrapped } from './results.ts';

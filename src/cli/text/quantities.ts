@@ -1,3 +1,5 @@
+/** Durations, counts and percentages for people. */
+
 export function chineseDuration(ms: number): string {
   return durationText(ms).replace(/[a-z]+$/, (unit) => CHINESE_UNITS[unit] ?? unit);
 }
@@ -30,4 +32,13 @@ export function estimateText(ms: number): string {
   const hours = Math.floor(minutes / 60);
   if (hours < 48) return `${hours} h ${minutes % 60} min`;
   return `${Math.floor(hours / 24)} d ${hours % 24} h`;
+}
+
+/** `1 member`, `2 members`. */
+export function counted(count: number, singular: string): string {
+  return `${count} ${singular}${count === 1 ? '' : 's'}`;
+}
+
+export function percentText(fraction: number): string {
+  return `${Number((fraction * 100).toFixed(2))} %`;
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { durationText, estimateText } from './duration.ts';
+import { durationText, estimateText } from './quantities.ts';
 
 test.each([
   [-5, '0 ms'],

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { zoneFields } from './zones-text.ts';
+import { zoneFields } from './info-text.ts';
 
 test('zones that are off are shown as off, also for an older agent', () => {
   expect(zoneFields({})).toEqual([['zones', 'off']]);

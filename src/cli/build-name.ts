@@ -1,4 +1,0 @@
-import { version } from '../agent/version.ts';
-
-/** Recorded in replay files. */
-export const BUILD = `hearsay ${version}`;

@@ -1,3 +1,0 @@
-export function percentText(fraction: number): string {
-  return `${Number((fraction * 100).toFixed(2))} %`;
-}

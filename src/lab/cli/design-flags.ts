@@ -1,0 +1,43 @@
+import { Option, type Command } from 'commander';
+import { integerBetween } from '../../cli/flags.ts';
+import { DESIGN_NAMES, type DesignName } from '../membership/trial.ts';
+import { lossOption, NODES_MAX, runsOption, seedOption } from './flags.ts';
+
+/** Well-known names, and the design that models their protocol. */
+const DESIGN_OF: Readonly<Record<string, string | undefined>> = {
+  consul: 'serf',
+  nomad: 'serf',
+  pekko: 'akka',
+  textbook: 'heartbeat',
+};
+
+/** Option that takes one of the designs, also by a well-known name. */
+export function designOption(description: string, designs: readonly string[]): Option {
+  const option = new Option('--design <name>', description).choices(designs);
+  const parseChoice = option.parseArg!;
+  return option.argParser((name, previous) => {
+    const design = Object.hasOwn(DESIGN_OF, name) ? DESIGN_OF[name]! : name;
+    return parseChoice(designs.includes(design) ? design : name, previous);
+  });
+}
+
+/** Options of `sim converge` and `sim detect`. */
+export interface CommonFlags {
+  readonly design: DesignName;
+  readonly nodes?: number;
+  readonly loss: number;
+  readonly seed: number;
+  readonly runs?: number;
+  readonly json?: boolean;
+}
+
+export function addCommonFlags(command: Command): Command {
+  const design = designOption('protocol to test: hearsay is that of this library', DESIGN_NAMES);
+  return command
+    .addOption(design.default('heartbeat'))
+    .option('--nodes <n>', 'cluster size', integerBetween(1, NODES_MAX))
+    .addOption(lossOption())
+    .addOption(seedOption())
+    .addOption(runsOption())
+    .option('--json', 'print JSON: one object, or an array with --runs');
+}
