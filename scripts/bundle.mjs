@@ -2,7 +2,14 @@
 // Node.js loads a few large files faster than many small ones. Each module is in one chunk, so all
 // import paths share their classes. The code is readable: it keeps its names, and a comment names
 // the source file of each module.
-import { appendFileSync, copyFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  copyFileSync,
+  readdirSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative } from 'node:path';
 import { build } from 'rolldown';
 import { root } from './checkout.mjs';
@@ -81,10 +88,11 @@ function chunkGroup(name) {
   return { name, test: (file) => `${pathOf(file)}/`.startsWith(`${name}/`) };
 }
 
-/** Names another chunk after its last module, which imports the rest. */
+/** Names another chunk after the module that is imported by its path, or after its largest one. */
 function chunkName({ facadeModuleId, moduleIds, name }) {
-  const file = moduleIds.at(-1) ?? facadeModuleId;
-  return CHUNKS.includes(name) || !file?.startsWith(dist) ? name : pathOf(file);
+  const own = moduleIds.filter((file) => file.startsWith(dist));
+  const file = facadeModuleId ?? own.toSorted((a, b) => statSync(b).size - statSync(a).size)[0];
+  return file === undefined || CHUNKS.includes(name) ? name : pathOf(file);
 }
 
 /** Names the source file in the comment above the code of each module. */

@@ -55,6 +55,15 @@ export class PackageProject {
     );
   }
 
+  /** Writes `same.cjs`. It prints `true` if `import` and `require` load one copy of the code. */
+  writeSharingProgram(): void {
+    this.write(
+      'same.cjs',
+      `const { UsageError } = require('hearsay/core');`,
+      `import('hearsay').then((main) => console.log(String(main.UsageError === UsageError)));`,
+    );
+  }
+
   read(file: string): string {
     return readFileSync(join(this.folder, file), 'utf8');
   }

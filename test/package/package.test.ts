@@ -75,11 +75,7 @@ test(`import 'hearsay' loads the library, and of the rest only what its names ne
 });
 
 test('import and require share their classes across import paths', () => {
-  project.write(
-    'same.cjs',
-    `const { UsageError } = require('hearsay/core');`,
-    `import('hearsay').then((main) => console.log(String(main.UsageError === UsageError)));`,
-  );
+  project.writeSharingProgram();
   expect(project.run('node', 'same.cjs')).toBe('true\n');
 });
 

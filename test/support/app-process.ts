@@ -11,8 +11,11 @@ export class AppProcess {
   #hasEnded = false;
 
   /** A script in this checkout can import `hearsay` after a build. */
-  constructor(args: readonly string[], { env = {}, cwd = process.cwd() } = {}) {
-    this.child = spawn(process.execPath, args, { cwd, env: { ...process.env, ...env } });
+  constructor(
+    args: readonly string[],
+    { env = {}, cwd = process.cwd(), command = process.execPath } = {},
+  ) {
+    this.child = spawn(command, args, { cwd, env: { ...process.env, ...env } });
     for (const input of [this.child.stdout, this.child.stderr]) {
       createInterface({ input }).on('line', (line) => {
         this.lines.push(line);
