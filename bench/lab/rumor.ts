@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { median, sorted } from '../../src/entries/lab.ts';
 import { LatencySimulation } from '../../src/lab/rumor/latency-simulation.ts';
 import { stopRule } from '../../src/systems/rumor/stop-rule.ts';
-import { buildReleased, hasReleasedCommit } from '../../test/released/build.ts';
+import { FIRST_RELEASE } from '../../test/released/build.ts';
 import { CpuLoad } from '../support/cpu-load.ts';
 import { count, seeds, type BenchOptions, type Measurement } from '../support/measurement.ts';
 
@@ -19,7 +19,7 @@ export function* rumor(options: BenchOptions): Iterable<Measurement> {
 function wholeProcess(options: BenchOptions): Measurement {
   const checkout = process.cwd();
   const now = join(checkout, 'dist', 'cli', 'main.js');
-  const released = hasReleasedCommit(checkout) ? buildReleased(checkout) : undefined;
+  const released = FIRST_RELEASE.isIn(checkout) ? FIRST_RELEASE.program(checkout) : undefined;
   const runs = seeds(15, options).map((seed) => ({
     now: timedProcess(now, seed),
     released: released === undefined ? undefined : timedProcess(released, seed),

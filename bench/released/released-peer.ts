@@ -1,8 +1,6 @@
 /** A process that puts one load on one build for `released.ts`, and prints its costs as JSON. */
 import { randomBytes } from 'node:crypto';
-import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { pathToFileURL } from 'node:url';
 import type * as Library from '../../src/entries/hearsay.ts';
 import type * as Lab from '../../src/entries/lab.ts';
 import { cpuMs } from '../support/cpu-load.ts';
@@ -13,16 +11,12 @@ export type Costs = Readonly<Record<string, number>>;
 export type LoadName = keyof typeof LOADS;
 
 const LOADS = { simulator, detection, live };
-const [dist = '', load, size] = process.argv.slice(2);
+const [url = '', load, size] = process.argv.slice(2);
 const costs = await LOADS[load as LoadName](Number(size));
 process.stdout.write(JSON.stringify(costs), () => process.exit());
 
-function importBuilt(folder: string): Promise<unknown> {
-  return import(pathToFileURL(join(dist, folder, 'index.js')).href);
-}
-
 async function simulator(nodes: number): Promise<Costs> {
-  const { openTrial } = (await importBuilt('lab')) as typeof Lab;
+  const { openTrial } = (await import(url)) as typeof Lab;
   const before = heldBytes();
   const trial = openTrial({ design: 'hearsay', nodes, seed: 1, loss: 0.05, start: 'converged' });
   trial.runUntil(10_000);
@@ -41,7 +35,7 @@ async function simulator(nodes: number): Promise<Costs> {
 
 /** Equal in every process, so it takes the medians of many seeds itself. */
 async function detection(nodes: number): Promise<Costs> {
-  const { openTrial, median, sorted } = (await importBuilt('lab')) as typeof Lab;
+  const { openTrial, median, sorted } = (await import(url)) as typeof Lab;
   const runs = Array.from({ length: 20_000 / nodes }, (_, seed) => {
     const trial = openTrial({ design: 'hearsay', nodes, seed, start: 'converged' });
     trial.runUntil(15_000);
@@ -61,7 +55,7 @@ async function detection(nodes: number): Promise<Costs> {
 }
 
 async function live(nodes: number): Promise<Costs> {
-  const { joinCluster } = (await importBuilt('cluster')) as typeof Library;
+  const { joinCluster } = (await import(url)) as typeof Library;
   const common = { secret: randomBytes(32).toString('base64'), bind: '127.0.0.1:0' };
   const clusters: Library.Cluster[] = [];
   for (let node = 0; node < nodes; node++) {

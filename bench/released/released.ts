@@ -1,39 +1,48 @@
-/** Costs of this build beside those of the released one, each with the files of its package. */
+/** Costs of this build beside those of the last release, each with the files of its package. */
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { median, sorted } from '../../src/entries/lab.ts';
-import { buildReleased, hasReleasedCommit } from '../../test/released/build.ts';
+import { LAST_RELEASE } from '../../test/released/build.ts';
 import { inFreshProcess } from '../support/fresh-process.ts';
 import type { BenchOptions, Measurement } from '../support/measurement.ts';
 import type { Costs, LoadName } from './released-peer.ts';
 
 const RATIO_MAX = 1.05;
-/** Single pairs differ by a quarter on a shared machine. */
-const PAIRS = 21;
 
 export function* released({ quick }: BenchOptions): Iterable<Measurement> {
-  if (!hasReleasedCommit(process.cwd())) {
+  if (!LAST_RELEASE.isIn(process.cwd())) {
     const measured = 'not measured: run `git fetch --unshallow`';
     yield { what: 'comparison with the release', on: 'a clone without it', measured, target: '–' };
     return;
   }
-  yield* compare('simulator', 1000, quick ? 2 : PAIRS);
-  yield* compare('detection', 100, 1);
-  if (!quick) yield* compare('detection', 500, 1);
-  yield* compare('live', 10, quick ? 2 : PAIRS);
+  const now = join(process.cwd(), 'dist', 'bundle', 'entries');
+  const old = join(LAST_RELEASE.build(process.cwd()), 'dist', 'bundle');
+  const library = { now: join(now, 'hearsay.js'), old: join(old, 'cluster', 'index.js') };
+  const lab = { now: join(now, 'lab.js'), old: join(old, 'lab', 'index.js') };
+  // Single pairs differ by a quarter on a shared machine. All loads together take four minutes.
+  const pairs = (count: number): number => (quick ? 2 : count);
+  yield* compare('a new process', pairs(61), library, 'import-peer');
+  yield* compare('1,000 simulated nodes', pairs(15), lab, 'released-peer', 'simulator', 1000);
+  yield* compare('100 simulated nodes', 1, lab, 'released-peer', 'detection', 100);
+  yield* compare('10 encrypted live nodes', pairs(9), library, 'released-peer', 'live', 10);
 }
 
-function* compare(load: LoadName, nodes: number, times: number): Iterable<Measurement> {
-  const run = (dist: string) =>
-    inFreshProcess('released/released-peer.js', dist, load, nodes) as Costs;
-  const nowDist = join(process.cwd(), 'dist', 'bundle');
-  const oldDist = join(buildReleased(process.cwd()), '..', '..');
+/** Runs a script of this folder with the file of each build, `times` times. */
+function* compare(
+  on: string,
+  times: number,
+  files: { readonly now: string; readonly old: string },
+  script: string,
+  ...load: [] | [name: LoadName, nodes: number]
+): Iterable<Measurement> {
+  const run = (file: string) =>
+    inFreshProcess(`released/${script}.js`, pathToFileURL(file).href, ...load) as Costs;
   // The order alternates, because the load of the machine drifts.
   const pairs = Array.from({ length: times }, (_, i) =>
     i % 2 === 0
-      ? { now: run(nowDist), old: run(oldDist) }
-      : { old: run(oldDist), now: run(nowDist) },
+      ? { now: run(files.now), old: run(files.old) }
+      : { old: run(files.old), now: run(files.now) },
   );
-  const cluster = `${nodes} ${load === 'live' ? 'encrypted live' : 'simulated'} nodes`;
   for (const what of Object.keys(pairs[0]!.now)) {
     const text = (build: 'now' | 'old'): string => {
       const value = median(sorted(pairs.map((pair) => pair[build][what]!)));
@@ -43,7 +52,7 @@ function* compare(load: LoadName, nodes: number, times: number): Iterable<Measur
     const range = `${ratios[0]!.toFixed(2)} … ${ratios.at(-1)!.toFixed(2)}`;
     yield {
       what,
-      on: times === 1 ? cluster : `${cluster}; ${times} pairs: ${range} ×`,
+      on: times === 1 ? on : `${on}; ${times} pairs: ${range} ×`,
       measured: `${median(ratios).toFixed(3)} × (${text('now')}; released ${text('old')})`,
       target: `≤ ${RATIO_MAX} ×`,
       met: median(ratios) <= RATIO_MAX,

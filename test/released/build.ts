@@ -1,31 +1,64 @@
-/** Builds the released program from its commit. */
+/** Builds the releases from their commits. */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, renameSync, rmSync, symlinkSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { join } from 'node:path';
+import type * as Library from '../../src/entries/hearsay.ts';
 import { root } from '../support/ensure-built.ts';
 
-/** Version 0.1.0. */
-const COMMIT = 'ae56019';
+export class Release {
+  readonly commit: string;
+  /** Scripts of its build that follow the compiler. */
+  readonly #scripts: readonly string[];
 
-/** True if the checkout has the released commit. A shallow clone lacks it. */
-export function hasReleasedCommit(checkout = root): boolean {
-  const found = spawnSync('git', ['cat-file', '-e', `${COMMIT}^{commit}`], { cwd: checkout });
-  return found.status === 0;
+  constructor(commit: string, scripts: readonly string[]) {
+    this.commit = commit;
+    this.#scripts = scripts;
+  }
+
+  /** True if the checkout has the commit. A shallow clone lacks it. */
+  isIn(checkout = root): boolean {
+    const args = ['cat-file', '-e', `${this.commit}^{commit}`];
+    return spawnSync('git', args, { cwd: checkout }).status === 0;
+  }
+
+  /** Path of its program. */
+  program(checkout = root): string {
+    return join(this.build(checkout), 'dist', 'cli', 'main.js');
+  }
+
+  /** Its import path `hearsay`. */
+  library(): typeof Library {
+    return createRequire(join(this.build(), 'package.json'))('hearsay') as typeof Library;
+  }
+
+  /** Builds it once for each checkout. Returns the folder of its package. */
+  build(checkout = root): string {
+    const folder = join(checkout, '.cache', `released-${this.commit}`);
+    if (existsSync(folder)) return folder;
+    const draft = `${folder}.${process.pid}`;
+    mkdirSync(draft, { recursive: true });
+    const input = execFileSync('git', ['archive', this.commit], {
+      cwd: checkout,
+      maxBuffer: 2 ** 28,
+    });
+    execFileSync('tar', ['-x', '-C', draft], { input });
+    symlinkSync(join(checkout, 'node_modules'), join(draft, 'node_modules'));
+    const node = (...args: string[]) =>
+      execFileSync(process.execPath, args, { cwd: draft, stdio: 'pipe' });
+    node(join('node_modules', 'typescript', 'bin', 'tsc'), '-b', 'tsconfig.build.json');
+    for (const script of this.#scripts) node(join('scripts', script));
+    // Another process may have built it in the meantime.
+    if (existsSync(folder)) rmSync(draft, { recursive: true });
+    else renameSync(draft, folder);
+    return folder;
+  }
 }
 
-/** Builds the released commit once for each checkout. Returns the path of its program. */
-export function buildReleased(checkout = root): string {
-  const folder = join(checkout, '.cache', `released-${COMMIT}`);
-  const main = join('dist', 'cli', 'main.js');
-  if (existsSync(join(folder, main))) return join(folder, main);
-  const draft = `${folder}.${process.pid}`;
-  mkdirSync(draft, { recursive: true });
-  const sources = execFileSync('git', ['archive', COMMIT], { cwd: checkout, maxBuffer: 2 ** 28 });
-  execFileSync('tar', ['-x', '-C', draft], { input: sources });
-  symlinkSync(join(checkout, 'node_modules'), join(draft, 'node_modules'));
-  const tsc = join(checkout, 'node_modules', 'typescript', 'bin', 'tsc');
-  execFileSync(process.execPath, [tsc, '-b', 'tsconfig.build.json'], { cwd: draft });
-  rmSync(folder, { recursive: true, force: true });
-  renameSync(draft, folder);
-  return join(folder, main);
-}
+export const FIRST_RELEASE = new Release('ae56019', []);
+/** It added `send`, `runOnce`, waiting writes, key rotation and identities. */
+export const LAST_RELEASE = new Release('373cee04', [
+  'bundle-charts.mjs',
+  'bundle.mjs',
+  'package-files.mjs',
+]);

@@ -1,21 +1,16 @@
-/** Compatibility with the released program: clusters, data directories, JSON. */
+/** Compatibility with the program of each release: clusters, data directories, JSON. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test, vi, type TestContext } from 'vitest';
+import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { joinCluster } from '../../src/entries/hearsay.ts';
 import { Program } from '../support/program.ts';
 import { skipWithout } from '../support/required-tool.ts';
-import { buildReleased, hasReleasedCommit } from './build.ts';
+import { FIRST_RELEASE, LAST_RELEASE } from './build.ts';
 
 const now = new Program();
-const released = new Program(() => (hasReleasedCommit() ? buildReleased() : ''));
 const SECRET = Buffer.alloc(32, 7).toString('base64');
 const LARGE = 'x'.repeat(100_000);
 type Started = Awaited<ReturnType<Program['agent']>>;
-
-function needsReleased(context: TestContext): void {
-  skipWithout(context, 'the released commit in its history', () => hasReleasedCommit());
-}
 
 /** Runs a command with the same program version as the agent. */
 function ask(program: Program, agent: Started, ...args: string[]): string {
@@ -30,158 +25,160 @@ async function eventually(program: Program, agent: Started, args: string[], want
   await vi.waitFor(check, { timeout: 60_000, interval: 500 });
 }
 
-test('released and new members form one encrypted cluster', async (context) => {
-  needsReleased(context);
-  const secret = ['--secret', SECRET, '--on', 'version=echo ready'];
-  const old = await released.agent('old', secret);
-  const young = await now.agent('young', [...secret, '--join', old.address]);
-  const other = await released.agent('other', [...secret, '--join', young.address]);
-  const all = ['old', 'other', 'young'].map((name) => ({ name, status: 'alive' }));
-  await eventually(released, old, ['members'], all);
-  await eventually(now, young, ['members'], all);
-  const rotation = now.run(['keys', 'rotate', '--socket', young.socket]);
-  expect(rotation.error).toMatch(/stopped before any change .*old, other: no answer/);
+describe.for([FIRST_RELEASE, LAST_RELEASE])('$commit', (release) => {
+  const released = new Program(() => (release.isIn() ? release.program() : ''));
+  beforeEach(
+    (context) => void skipWithout(context, `the commit ${release.commit}`, () => release.isIn()),
+  );
 
-  for (const [program, from, to, key] of [
-    [released, old, young, 'a'],
-    [now, young, old, 'b'],
-  ] as const) {
-    const reader = program === now ? released : now;
-    ask(program, from, 'set', key, '0.5');
-    ask(program, from, 'map', 'set', key, LARGE);
-    await eventually(reader, to, ['get', key, '--of', from.name], { value: 0.5 });
-    await eventually(reader, to, ['map', 'get', key], { value: LARGE });
-    expect(ask(program, from, 'query', 'version').match(/\bready\b/g)).toHaveLength(3);
-  }
-
-  const follow = released.spawn(['event', 'deploys', '--follow', '--socket', old.socket]);
-  let followed = '';
-  follow.stdout.on('data', (chunk) => (followed += String(chunk)));
-  for (let i = 0; !followed.includes('v2') && i < 100; i++) {
-    ask(now, young, 'event', 'deploys', 'v2');
-    await new Promise((resolve) => setTimeout(resolve, 200));
-  }
-  expect(followed).toContain('v2');
-
-  other.child.kill('SIGKILL');
-  const last = [{}, { name: 'other', status: 'dead' }, {}];
-  await eventually(now, young, ['members', '--all'], last);
-  await eventually(released, old, ['members', '--all'], last);
-});
-
-test.for(['tuning: { fanOutMembersMin: 2 }', 'zone: east'])(
-  'one event of a member with %s reaches released members',
-  async (options, context) => {
-    needsReleased(context);
-    const config = join(now.folder, 'large.yaml');
-    writeFileSync(config, options);
-    const young = await now.agent('young', ['--config', config]);
-    const outputs = ['', ''];
-    for (const i of outputs.keys()) {
-      const old = await released.agent(`old-${i}`, ['--join', young.address]);
-      const follow = released.spawn(['event', 'deploys', '--follow', '--socket', old.socket]);
-      follow.stdout.on('data', (chunk) => (outputs[i] += String(chunk)));
-      // Opens the links, and shows that the command listens.
-      await vi.waitFor(() => {
-        ask(released, old, 'event', 'deploys', `by ${old.name}`);
-        expect(outputs[i]).toContain(`by ${old.name}`);
-      }, 60_000);
+  test('released and new members form one encrypted cluster', async () => {
+    const secret = ['--secret', SECRET, '--on', 'version=echo ready'];
+    const old = await released.agent('old', secret);
+    const young = await now.agent('young', [...secret, '--join', old.address]);
+    const other = await released.agent('other', [...secret, '--join', young.address]);
+    const all = ['old', 'other', 'young'].map((name) => ({ name, status: 'alive' }));
+    await eventually(released, old, ['members'], all);
+    await eventually(now, young, ['members'], all);
+    if (release === FIRST_RELEASE) {
+      const rotation = now.run(['keys', 'rotate', '--socket', young.socket]);
+      expect(rotation.error).toMatch(/stopped before any change .*old, other: no answer/);
     }
-    await eventually(now, young, ['members'], [{}, {}, {}]);
-    ask(now, young, 'event', 'deploys', 'v2');
-    await vi.waitFor(
-      () => expect(outputs.filter((out) => !out.includes('v2'))).toEqual([]),
-      60_000,
-    );
-  },
-);
 
-test('released nodes join in a burst, beside new ones', async (context) => {
-  needsReleased(context);
-  const path = join(buildReleased(), '..', '..', 'cluster', 'index.js');
-  const old: { joinCluster: typeof joinCluster } = await import(path);
-  const options = { secret: SECRET, bind: '127.0.0.1:0', retry: true };
-  const seed = await joinCluster({ ...options, name: 'seed' });
-  const nodes = await Promise.all(
-    Array.from({ length: 60 }, async (_, i) => {
-      const own = { ...options, name: `n${i}`, seeds: [seed.self.address] };
-      return i % 2 === 0 ? old.joinCluster(own) : joinCluster(own);
-    }),
-  );
-  context.onTestFinished(async () => {
-    await Promise.all([seed, ...nodes].map(async (node) => node.leave()));
+    for (const [program, from, to, key] of [
+      [released, old, young, 'a'],
+      [now, young, old, 'b'],
+    ] as const) {
+      const reader = program === now ? released : now;
+      ask(program, from, 'set', key, '0.5');
+      ask(program, from, 'map', 'set', key, LARGE);
+      await eventually(reader, to, ['get', key, '--of', from.name], { value: 0.5 });
+      await eventually(reader, to, ['map', 'get', key], { value: LARGE });
+      expect(ask(program, from, 'query', 'version').match(/\bready\b/g)).toHaveLength(3);
+    }
+
+    const follow = released.spawn(['event', 'deploys', '--follow', '--socket', old.socket]);
+    let followed = '';
+    follow.stdout.on('data', (chunk) => (followed += String(chunk)));
+    for (let i = 0; !followed.includes('v2') && i < 100; i++) {
+      ask(now, young, 'event', 'deploys', 'v2');
+      await new Promise((resolve) => setTimeout(resolve, 200));
+    }
+    expect(followed).toContain('v2');
+
+    other.child.kill('SIGKILL');
+    const last = [{}, { name: 'other', status: 'dead' }, {}];
+    await eventually(now, young, ['members', '--all'], last);
+    await eventually(released, old, ['members', '--all'], last);
   });
-  const sizes = () => new Set(nodes.map(({ members }) => members.size));
-  await vi.waitFor(() => expect(sizes()).toEqual(new Set([61])), 60_000);
-});
 
-test('a new member that leaves hands its data over to a released one', async (context) => {
-  needsReleased(context);
-  const old = await released.agent('old', []);
-  const young = await now.agent('young', ['--join', old.address]);
-  ask(now, young, 'set', 'load', '0.5');
-  ask(now, young, 'map', 'set', 'large', LARGE);
-  ask(now, young, 'event', 'deploys', 'v3');
-  expect(JSON.parse(ask(now, young, 'leave', '--json'))).toEqual({ left: true });
-  expect(ask(released, old, 'map', 'get', 'large')).toBe(LARGE);
-  expect(ask(released, old, 'get', 'load', '--of', 'young')).toBe('0.5');
-});
-
-test('a data directory of the released program opens without loss', async (context) => {
-  needsReleased(context);
-  const folder = ['--data-dir', join(now.folder, 'keeper')];
-  const before = await released.agent('keeper', folder);
-  ask(released, before, 'set', 'load', '0.5');
-  ask(released, before, 'set', 'old', '1');
-  ask(released, before, 'delete', 'old');
-  ask(released, before, 'map', 'set', 'limits/rate', '100');
-  ask(released, before, 'map', 'set', 'large', LARGE);
-  ask(released, before, 'map', 'set', 'gone', '1');
-  ask(released, before, 'map', 'delete', 'gone');
-  ask(released, before, 'leave');
-  expect(await before.ended).toBe(0);
-
-  const after = await now.agent('keeper', folder);
-  expect(JSON.parse(ask(now, after, 'get', '--json'))).toEqual(
-    expect.arrayContaining([expect.objectContaining({ key: 'load', value: 0.5 })]),
+  test.for(['tuning: { fanOutMembersMin: 2 }', 'zone: east'])(
+    'one event of a member with %s reaches released members',
+    async (options) => {
+      const config = join(now.folder, 'large.yaml');
+      writeFileSync(config, options);
+      const young = await now.agent('young', ['--config', config]);
+      const outputs = ['', ''];
+      for (const i of outputs.keys()) {
+        const old = await released.agent(`old-${i}`, ['--join', young.address]);
+        const follow = released.spawn(['event', 'deploys', '--follow', '--socket', old.socket]);
+        follow.stdout.on('data', (chunk) => (outputs[i] += String(chunk)));
+        // Opens the links, and shows that the command listens.
+        await vi.waitFor(() => {
+          ask(released, old, 'event', 'deploys', `by ${old.name}`);
+          expect(outputs[i]).toContain(`by ${old.name}`);
+        }, 60_000);
+      }
+      await eventually(now, young, ['members'], [{}, {}, {}]);
+      ask(now, young, 'event', 'deploys', 'v2');
+      await vi.waitFor(
+        () => expect(outputs.filter((out) => !out.includes('v2'))).toEqual([]),
+        60_000,
+      );
+    },
   );
-  expect(now.run(['get', 'old', '--socket', after.socket]).code).not.toBe(0);
-  expect(JSON.parse(ask(now, after, 'map', 'get', 'limits/rate', '--json'))).toMatchObject({
-    value: 100,
-  });
-  expect(ask(now, after, 'map', 'get', 'large')).toBe(LARGE);
-  expect(now.run(['map', 'get', 'gone', '--socket', after.socket]).code).not.toBe(0);
-});
 
-test('JSON answers have all keys of the released program', async (context) => {
-  needsReleased(context);
-  const answers = async (program: Program): Promise<Set<string>> => {
-    const agent = await program.agent('a', ['--tag', 'role=x']);
-    ask(program, agent, 'set', 'load', '0.5');
-    ask(program, agent, 'map', 'set', 'k', '1');
-    const commands = ['members', 'members a', 'info', 'get', 'map get', 'tags', 'trace --list'];
-    const live = commands.map((command) => [
-      command,
-      ask(program, agent, ...command.split(' '), '--json'),
-    ]);
-    const simulated = [
-      'detect --nodes 5',
-      'converge --nodes 5',
-      'rumor --nodes 9 --runs 2',
-      'sync',
-    ];
-    const predicted = simulated.map((command) => [
-      command,
-      program.run(['sim', ...command.split(' '), '--json']).out,
-    ]);
-    return new Set(
-      [...live, ...predicted].flatMap(([command, text]) =>
-        keysOf(JSON.parse(text!)).map((key) => `${command}: ${key}`),
-      ),
+  test('released nodes join in a burst, beside new ones', async (context) => {
+    const old = release.library();
+    const options = { secret: SECRET, bind: '127.0.0.1:0', retry: true };
+    const seed = await joinCluster({ ...options, name: 'seed' });
+    const nodes = await Promise.all(
+      Array.from({ length: 60 }, async (_, i) => {
+        const own = { ...options, name: `n${i}`, seeds: [seed.self.address] };
+        return i % 2 === 0 ? old.joinCluster(own) : joinCluster(own);
+      }),
     );
-  };
-  const present = await answers(now);
-  expect([...(await answers(released))].filter((key) => !present.has(key))).toEqual([]);
+    context.onTestFinished(async () => {
+      await Promise.all([seed, ...nodes].map(async (node) => node.leave()));
+    });
+    const sizes = () => new Set(nodes.map(({ members }) => members.size));
+    await vi.waitFor(() => expect(sizes()).toEqual(new Set([61])), 60_000);
+  });
+
+  test('a new member that leaves hands its data over to a released one', async () => {
+    const old = await released.agent('old', []);
+    const young = await now.agent('young', ['--join', old.address]);
+    ask(now, young, 'set', 'load', '0.5');
+    ask(now, young, 'map', 'set', 'large', LARGE);
+    ask(now, young, 'event', 'deploys', 'v3');
+    expect(JSON.parse(ask(now, young, 'leave', '--json'))).toEqual({ left: true });
+    expect(ask(released, old, 'map', 'get', 'large')).toBe(LARGE);
+    expect(ask(released, old, 'get', 'load', '--of', 'young')).toBe('0.5');
+  });
+
+  test('a data directory of the released program opens without loss', async () => {
+    const folder = ['--data-dir', join(released.folder, 'keeper')];
+    const before = await released.agent('keeper', folder);
+    ask(released, before, 'set', 'load', '0.5');
+    ask(released, before, 'set', 'old', '1');
+    ask(released, before, 'delete', 'old');
+    ask(released, before, 'map', 'set', 'limits/rate', '100');
+    ask(released, before, 'map', 'set', 'large', LARGE);
+    ask(released, before, 'map', 'set', 'gone', '1');
+    ask(released, before, 'map', 'delete', 'gone');
+    ask(released, before, 'leave');
+    expect(await before.ended).toBe(0);
+
+    const after = await now.agent('keeper', folder);
+    expect(JSON.parse(ask(now, after, 'get', '--json'))).toEqual(
+      expect.arrayContaining([expect.objectContaining({ key: 'load', value: 0.5 })]),
+    );
+    expect(now.run(['get', 'old', '--socket', after.socket]).code).not.toBe(0);
+    expect(JSON.parse(ask(now, after, 'map', 'get', 'limits/rate', '--json'))).toMatchObject({
+      value: 100,
+    });
+    expect(ask(now, after, 'map', 'get', 'large')).toBe(LARGE);
+    expect(now.run(['map', 'get', 'gone', '--socket', after.socket]).code).not.toBe(0);
+  });
+
+  test('JSON answers have all keys of the released program', async () => {
+    const answers = async (program: Program): Promise<Set<string>> => {
+      const agent = await program.agent('a', ['--tag', 'role=x']);
+      ask(program, agent, 'set', 'load', '0.5');
+      ask(program, agent, 'map', 'set', 'k', '1');
+      const commands = ['members', 'members a', 'info', 'get', 'map get', 'tags', 'trace --list'];
+      const live = commands.map((command) => [
+        command,
+        ask(program, agent, ...command.split(' '), '--json'),
+      ]);
+      const simulated = [
+        'detect --nodes 5',
+        'converge --nodes 5',
+        'rumor --nodes 9 --runs 2',
+        'sync',
+      ];
+      const predicted = simulated.map((command) => [
+        command,
+        program.run(['sim', ...command.split(' '), '--json']).out,
+      ]);
+      return new Set(
+        [...live, ...predicted].flatMap(([command, text]) =>
+          keysOf(JSON.parse(text!)).map((key) => `${command}: ${key}`),
+        ),
+      );
+    };
+    const present = await answers(now);
+    expect([...(await answers(released))].filter((key) => !present.has(key))).toEqual([]);
+  });
 });
 
 /** Paths of all keys. Elements of an array share one path. */

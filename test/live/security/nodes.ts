@@ -31,13 +31,17 @@ export class Nodes {
   }
 
   /** Joins the first node. Resolves when all nodes know the new one. */
-  async join(name: string, options: Partial<JoinClusterOptions>): Promise<Cluster> {
+  async join(
+    name: string,
+    options: Partial<JoinClusterOptions>,
+    start = joinCluster,
+  ): Promise<Cluster> {
     const write = (text: string): void => void (this.log += `${name}: ${text}\n`);
     const logger = { debug: write, info: write, warn: write, error: write };
     const running = this.#all.filter(({ phase }) => phase === 'running');
     const seeds = running.slice(0, 1).map(({ self }) => self.address);
     const defaults = { bind: '127.0.0.1:0', leaveTimeoutMs: 0, logger, seeds };
-    const node = await joinCluster({ name, ...defaults, ...options });
+    const node = await start({ name, ...defaults, ...options });
     this.#all.push(node);
     void (async () => {
       for await (const event of node.events()) write(JSON.stringify(event));
