@@ -22,8 +22,15 @@ const STARTED = [
   'lab/cli/live/agent-program',
   'lab/membership/detect',
   'lab/scenario/measure-scenario',
-]; /** Modules that are not joined with others, and the files that replace them. */
-const APART = { 'vega.js': 'vega.js', 'load-yaml.js': 'load-yaml.cjs' };
+]; /** Modules that `hearsay` imports at their first use. */
+const LATER = [
+  'systems/cassandra/live/read-members',
+  'systems/redis-cluster/live/read-members',
+  'systems/serf/live/read-members',
+  'systems/serf/live/start-node',
+];
+/** Modules that are not joined with others, and the files that replace them. */
+const APART = { 'vega.js': 'vega.js', 'load-yaml.js': 'load-yaml.cjs', 'later.cjs': 'later.cjs' };
 /** Dependencies without a CommonJS form. The CommonJS bundle contains them. */
 const ESM_ONLY = /^@noble\//;
 
@@ -45,7 +52,7 @@ const CHUNKS = [
 ];
 
 rmSync(bundle, { recursive: true, force: true });
-await writeBundle([...entryPoints, ...STARTED], 'js', { format: 'esm' });
+await writeBundle([...entryPoints, ...STARTED, ...LATER], 'js', { format: 'esm' }, laterImports());
 // For loaders that can neither require nor import an ES module, such as that of jest.
 const commonJs = { format: 'cjs', dynamicImportInCjs: false, strict: true };
 const { output: chunks } = await writeBundle(entryPoints, 'cjs', commonJs);
@@ -55,7 +62,7 @@ appendFileSync(join(bundle, 'LICENSES.txt'), licences(chunks.flatMap((chunk) => 
 // A plain `require`, because the bundlers of users do not follow `createRequire`.
 writeFileSync(join(bundle, 'load-yaml.cjs'), `exports.loadYaml = () => require('yaml');\n`);
 
-function writeBundle(paths, extension, output) {
+function writeBundle(paths, extension, output, ...plugins) {
   const isContained = (name) =>
     name.startsWith('.') || isAbsolute(name) || (output.format === 'cjs' && ESM_ONLY.test(name));
   return build({
@@ -63,7 +70,7 @@ function writeBundle(paths, extension, output) {
     input: Object.fromEntries(paths.map((path) => [path, join(dist, `${path}.js`)])),
     platform: 'node',
     external: (name) => !isContained(name),
-    plugins: [relativePaths(), sourceNames()],
+    plugins: [...plugins, relativePaths(), sourceNames()],
     output: {
       ...output,
       dir: bundle,
@@ -101,6 +108,39 @@ function sourceNames() {
     name: 'source-names',
     renderChunk: (code) => code.replaceAll(/^\/\/ dist\/(.*)\.js$/gm, '// src/$1.ts'),
   };
+}
+
+/**
+ * Loads the modules of `LATER` through later.cjs. With `import()`, the bundler of a user would write
+ * several files, or refuse to write one. It keeps the target of a `require` in the same file.
+ * `import()` remains for hosts that turn off `require` of ES modules.
+ */
+function laterImports() {
+  const text = `async function load(path, required) {
+  try {
+    return required();
+  } catch (error) {
+    if (error.code !== 'ERR_REQUIRE_ESM') throw error;
+    return import(/* webpackIgnore: true */ /* @vite-ignore */ path);
+  }
+}
+${LATER.map(loaderOf).join('')}`;
+  return {
+    name: 'later-imports',
+    transform(code, file) {
+      const changed = code.replaceAll(/\bimport\(['"](\..*?)['"]\)/g, (call, name) => {
+        const path = pathOf(join(dirname(file), name));
+        return LATER.includes(path) ? `later['${path}']()` : call;
+      });
+      return changed === code ? null : `import later from './later.cjs';\n${changed}`;
+    },
+    writeBundle: () => writeFileSync(join(bundle, 'later.cjs'), text),
+  };
+}
+
+function loaderOf(path) {
+  const file = `'./${path}.js'`;
+  return `exports['${path}'] = () =>\n  load(${file}, () => require(${file}));\n`;
 }
 
 /** Keeps relative paths correct: those of `APART`, and `new URL('../…', import.meta.url)`. */

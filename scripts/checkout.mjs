@@ -107,12 +107,12 @@ function runScript(name) {
 function fingerprint() {
   const hash = createHash('sha256');
   const files = ['package.json', 'package-lock.json', 'tsconfig.base.json'].map((name) => at(name));
-  for (const folder of ['src', 'web']) {
+  for (const folder of ['scripts', 'src', 'web']) {
     const entries = readdirSync(at(folder), { recursive: true }).toSorted((a, b) =>
       a < b ? -1 : 1,
     );
     const read = entries.filter((entry) =>
-      /(?<!\.test)\.(tsx?|css|html)$|tsconfig\.json$/.test(entry),
+      /(?<!\.test)\.(tsx?|mjs|css|html)$|tsconfig\.json$/.test(entry),
     );
     files.push(...read.map((entry) => at(folder, entry)));
   }

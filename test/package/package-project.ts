@@ -64,6 +64,23 @@ export class PackageProject {
     );
   }
 
+  /** Writes `later.mjs`. It needs each module that is loaded at its first use. */
+  writeLaterProgram(): void {
+    this.write(
+      'later.mjs',
+      `import { HearsayError, joinCluster, joinSerf, observeCluster } from 'hearsay';`,
+      'const print = (error) => console.log(error instanceof HearsayError ? error.code : error);',
+      `joinCluster({ name: 'a', bind: '127.0.0.1:0' }).then(async (node) => {`,
+      '  const nodes = node.self.address;',
+      `  for (const system of ['serf', 'redis-cluster', 'cassandra'])`,
+      '    await observeCluster({ system, nodes, timeoutMs: 100 }).catch(print);',
+      `  const options = { name: 'b', bind: '127.0.0.1:0', seeds: nodes, joinTimeoutMs: 100 };`,
+      '  await joinSerf(options).catch(print);',
+      '  await node.leave();',
+      '});',
+    );
+  }
+
   read(file: string): string {
     return readFileSync(join(this.folder, file), 'utf8');
   }
@@ -84,6 +101,9 @@ export class PackageProject {
     return spawnSync(command, args, { cwd: this.folder, encoding: 'utf8', timeout: RUN_MS_MAX });
   }
 }
+
+/** A node of hearsay does not answer in the protocol of another system. */
+export const LATER_OUTPUT = 'NO_ANSWER\n'.repeat(4);
 
 /** A longer command hangs. */
 const RUN_MS_MAX = 170_000;

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { root } from '../support/ensure-built.ts';
 import { Program } from '../support/program.ts';
-import { ENTRIES, PackageProject, PEERS } from './package-project.ts';
+import { ENTRIES, LATER_OUTPUT, PackageProject, PEERS } from './package-project.ts';
 
 const TOOLS = ['typescript@5.4.5', '@types/node@20.19.43', 'esbuild@0.28.2', 'webpack@5.114.2'];
 const project = new PackageProject();
@@ -139,7 +139,12 @@ describe('a bundle with all import paths joins a cluster', () => {
     `--outfile=${out(file)}`,
     ...flags,
   ];
-  const rolldown = [tool(root, 'rolldown'), 'app.mjs', '--platform=node'];
+  const rolldown = (entry: string, file: string) => [
+    tool(root, 'rolldown'),
+    entry,
+    '--platform=node',
+    `--file=${out(file)}`,
+  ];
   const require = `process.getBuiltinModule('module').createRequire(import.meta.url)`;
   const banner = `--banner:js=const require = ${require};`;
 
@@ -151,9 +156,18 @@ describe('a bundle with all import paths joins a cluster', () => {
   });
 
   test.each([
+    ['later-esbuild.mjs', esbuild('later.mjs', 'later-esbuild.mjs', '--format=esm')],
+    ['later-rolldown.mjs', rolldown('later.mjs', 'later-rolldown.mjs')],
+  ])('%s contains the modules that are loaded at their first use', (file, [command, ...args]) => {
+    project.writeLaterProgram();
+    project.run(command!, ...args);
+    expect(project.run('node', out(file))).toBe(LATER_OUTPUT);
+  });
+
+  test.each([
     ['esbuild.cjs', esbuild('app.mjs', 'esbuild.cjs')],
     ['esbuild.mjs', esbuild('app.mjs', 'esbuild.mjs', '--format=esm', banner)],
-    ['rolldown.mjs', [...rolldown, `--file=${out('rolldown.mjs')}`]],
+    ['rolldown.mjs', rolldown('app.mjs', 'rolldown.mjs')],
     ['webpack.cjs', ['node', 'webpack.cjs', program.folder]],
   ])('%s, and it contains the YAML parser', async (file, [command, ...args]) => {
     project.run(command!, ...args);

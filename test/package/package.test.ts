@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { BUILD_MS_MAX, ensureBuilt, root } from '../support/ensure-built.ts';
-import { ENTRIES, PackageProject } from './package-project.ts';
+import { ENTRIES, LATER_OUTPUT, PackageProject } from './package-project.ts';
 
 const project = new PackageProject();
 
@@ -73,6 +73,14 @@ test(`import 'hearsay' loads the library, and of the rest only what its names ne
     'systems/serf/live/tags.ts',
   ]);
 });
+
+test.each(['--experimental-require-module', '--no-experimental-require-module'])(
+  'the rest is loaded at its first use, with %s',
+  (flag) => {
+    project.writeLaterProgram();
+    expect(project.run('node', flag, 'later.mjs')).toBe(LATER_OUTPUT);
+  },
+);
 
 test('import and require share their classes across import paths', () => {
   project.writeSharingProgram();
