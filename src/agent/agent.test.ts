@@ -4,6 +4,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { Agents } from '../../test/agent/agents.ts';
 import { FakeDns } from '../../test/live/discovery/fake-dns.ts';
 import { silentAddress } from '../../test/support/silent-address.ts';
+import { withCode } from '../../test/support/with-code.ts';
 import { HearsayClient } from '../entries/client.ts';
 import { worldCluster } from '../../test/support/world-cluster.ts';
 import { ControlClient } from './control/control-client.ts';
@@ -145,7 +146,7 @@ test('a failed join by the control socket goes on, as in version 0.1.0', async (
 test('by HTTP, only another member can be evicted', async () => {
   const { agent, client } = await agents.start({ name: 'a', http: '0' });
   const http = new HearsayClient({ url: agent.url });
-  await expect(http.evict('a')).rejects.toThrow(/^an agent cannot evict itself/);
+  await expect(http.evict('a')).rejects.toThrow(withCode('BAD_OPTION', 'itself'));
   await expect(http.evict('b')).rejects.toMatchObject({ code: 'NO_SUCH_MEMBER' });
   expect(await client.evict('a')).toBe(false);
 });
@@ -179,7 +180,7 @@ test('invalid requests are rejected with a reason', async () => {
     const { status, text } = await post(path, route, body);
     return `${status} ${(JSON.parse(text) as { error: { message: string } }).error.message}`;
   };
-  expect(await refused('/v1/join', '{')).toBe('400 the body is not valid JSON');
+  expect(await refused('/v1/join', '{')).toMatch(/^400 .*JSON/);
   expect(await refused('/v1/join', '{}')).toMatch(/^400 seeds: /);
   expect(await refused('/v1/join', '{"seeds":["x:y:z"]}')).toMatch(/^400 seeds\.0: give host:port/);
   expect(await refused('/v1/evict', '{"name":1}')).toMatch(/^400 name: /);

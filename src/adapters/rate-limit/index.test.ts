@@ -1,5 +1,6 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import { worldCluster } from '../../../test/support/world-cluster.ts';
+import { withCode } from '../../../test/support/with-code.ts';
 import { createStore, type RateLimitStoreOptions } from './index.ts';
 
 const KEY = 'hearsay/rate-limit/default';
@@ -76,7 +77,9 @@ test('ignores garbage and explains misuse', async () => {
   const garbage = [null, new Uint8Array(9), { windowMs: 60_000, endMs: 60_000, clients: [{}] }];
   const results = await settle(...garbage.map((payload) => nodes.c.send('a', KEY, payload)));
   expect(results).toEqual([true, true, true]);
-  expect(() => createStore(nodes.a)).toThrow('its own option "name"');
-  expect(() => createStore(nodes.c, { syncMs: 2 ** 31 })).toThrow('syncMs: give at most');
-  expect(() => createStore(nodes.c, { countersMax: 0 })).toThrow('countersMax');
+  expect(() => createStore(nodes.a)).toThrow(withCode('HANDLER_TAKEN', '"name"'));
+  expect(() => createStore(nodes.c, { syncMs: 2 ** 31 })).toThrow(withCode('BAD_OPTION', 'syncMs'));
+  expect(() => createStore(nodes.c, { countersMax: 0 })).toThrow(
+    withCode('BAD_OPTION', 'countersMax'),
+  );
 });

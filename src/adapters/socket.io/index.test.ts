@@ -1,6 +1,7 @@
 import { Server } from 'socket.io';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { worldCluster } from '../../../test/support/world-cluster.ts';
+import { withCode } from '../../../test/support/with-code.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { encodeBinaryJson } from './binary-json.ts';
 import { MessageChunks } from './chunks.ts';
@@ -101,9 +102,13 @@ test('ignores garbage, and counts a member once whatever its uid is', async () =
 
 test('explains misuse', async () => {
   const { nodes } = await twoServers();
-  expect(() => createAdapter(Promise.resolve() as never)).toThrow('await joinCluster');
-  expect(() => createAdapter(nodes.a, { key: 'x' } as never)).toThrow('unknown option key');
-  expect(() => serve(nodes.a)).toThrow('its own option "name"');
+  expect(() => createAdapter(Promise.resolve() as never)).toThrow(
+    withCode('BAD_OPTION', 'cluster: '),
+  );
+  expect(() => createAdapter(nodes.a, { key: 'x' } as never)).toThrow(
+    withCode('BAD_OPTION', 'key'),
+  );
+  expect(() => serve(nodes.a)).toThrow(withCode('HANDLER_TAKEN', '"name"'));
   const options = { adapter: createAdapter(nodes.plain), connectionStateRecovery: {} };
-  expect(() => new Server(options)).toThrow('connectionStateRecovery: remove it');
+  expect(() => new Server(options)).toThrow(withCode('BAD_OPTION', 'connectionStateRecovery'));
 });

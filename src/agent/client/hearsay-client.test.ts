@@ -2,6 +2,7 @@
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
+import { withCode } from '../../../test/support/with-code.ts';
 import { Agents } from '../../../test/agent/agents.ts';
 import { HearsayClient } from './hearsay-client.ts';
 
@@ -43,17 +44,11 @@ test('errors say what answers at the address', async () => {
   onTestFinished(() => void server.close());
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const client = new HearsayClient({ url });
-  await expect(client.info()).rejects.toMatchObject({
-    code: 'NO_AGENT',
-    message: `another program answers at ${url}: <h1>It works!</h1>`,
-  });
+  await expect(client.info()).rejects.toThrow(withCode('NO_AGENT', `${url}: <h1>It works!</h1>`));
   server.closeAllConnections();
   await new Promise((resolve) => server.close(resolve));
-  await expect(client.info()).rejects.toMatchObject({
-    code: 'NO_AGENT',
-    message: `no agent answers at ${url}: it is not running`,
-  });
-  expect(() => new HearsayClient()).toThrow('url: give the address of an agent');
+  await expect(client.info()).rejects.toThrow(withCode('NO_AGENT', `${url}: it is not running`));
+  expect(() => new HearsayClient()).toThrow(withCode('BAD_OPTION', /^url: /));
 });
 
 test('live events connect again, and end with the signal', async () => {
@@ -83,6 +78,8 @@ test('an address from a browser works, and a wrong one is refused', async () => 
     expect(await new HearsayClient({ url: url + page }).info()).toMatchObject({ name: 'a' });
   }
   for (const wrong of ['127.0.0.1:21000', 'localhost:21000', 'http://', '']) {
-    expect(() => new HearsayClient({ url: wrong })).toThrow('such as http://');
+    expect(() => new HearsayClient({ url: wrong })).toThrow(
+      withCode('BAD_OPTION', /^url: .*http:\/\//),
+    );
   }
 });

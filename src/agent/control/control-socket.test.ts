@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, test, vi } from 'vitest';
 import { temporaryFolder } from '../../../test/support/temporary-folder.ts';
+import { withCode } from '../../../test/support/with-code.ts';
 import { SILENT } from '../../core/logger.ts';
 import { isListening } from '../../live/disk/lock-socket.ts';
 import { ControlSocket, listenOn } from './control-socket.ts';
@@ -35,8 +36,7 @@ test('the socket of a running agent is not replaced', async () => {
   const path = join(mkdtempSync(join(folder, 'x')), 'a.sock');
   await listenOn(server(), path);
   const second = listenOn(server(), path);
-  await expect(second).rejects.toMatchObject({ code: 'SOCKET_TAKEN' });
-  await expect(second).rejects.toThrow(path);
+  await expect(second).rejects.toThrow(withCode('SOCKET_TAKEN', path));
 });
 
 /** Leaves a socket file without a process, as a killed agent does. */
@@ -82,9 +82,13 @@ test('a file that is not a socket is not replaced', async () => {
 
 test('a path that is too long is rejected', async () => {
   const path = join(folder, 'x'.repeat(120));
-  await expect(listenOn(server(), path)).rejects.toThrow(/bytes.*--socket/);
+  await expect(listenOn(server(), path)).rejects.toThrow(
+    withCode('SOCKET_UNUSABLE', /bytes.*--socket/),
+  );
   const gone = join(folder, 'no', 'such', 'folder', 'a.sock');
-  await expect(listenOn(server(), gone)).rejects.toThrow(/create the folder .*such\/folder, or/);
+  await expect(listenOn(server(), gone)).rejects.toThrow(
+    withCode('SOCKET_UNUSABLE', /folder \S*such\/folder,/),
+  );
 });
 
 test('the default paths have the name of the node and are in the folders of the user', () => {

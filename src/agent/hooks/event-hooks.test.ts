@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
+import { withCode } from '../../../test/support/with-code.ts';
 import { Agents } from '../../../test/agent/agents.ts';
 import type { ControlClient } from '../control/control-client.ts';
 import type { QueryNotice, QueryRequest } from '../../entries/client.ts';
@@ -114,9 +115,11 @@ test('invalid handlers are rejected before the agent starts', async () => {
   });
   const start = async (event: string) => agents.start({ name: 'f', on: { [event]: 'x' } });
   await expect(start('member-fail')).rejects.toThrow(
-    /^on: unknown event member-fail: did you mean member-failed\? .* member-joined, .*-returned$/,
+    withCode('BAD_OPTION', /^on: .*member-fail: .*member-failed\? .* member-joined, .*-returned$/),
   );
-  await expect(start('member-dead')).rejects.toThrow(/^on: unknown event member-dead: choose/);
+  await expect(start('member-dead')).rejects.toThrow(
+    withCode('BAD_OPTION', /^on: .*member-dead: [^?]*$/),
+  );
   await expect(start('isolated')).rejects.toMatchObject({ code: 'BAD_OPTION' });
   await expect(agents.start({ name: 'f', on: { 'hearsay:x': 'x' } })).rejects.toMatchObject({
     code: 'BAD_OPTION',

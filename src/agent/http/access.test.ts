@@ -5,6 +5,7 @@ import { expect, test } from 'vitest';
 import { Agents } from '../../../test/agent/agents.ts';
 import { createCertificate } from '../../../test/systems/live/certificate.ts';
 import { skipWithout } from '../../../test/support/required-tool.ts';
+import { withCode } from '../../../test/support/with-code.ts';
 import { HearsayClient } from '../../entries/client.ts';
 import { tlsFetch } from '../control/node-fetch.ts';
 
@@ -54,9 +55,11 @@ test('HTTPS with the certificate of the agent', async (context) => {
   expect(agent.url).toMatch(/^https:/);
   const client = new HearsayClient({ url: agent.url, fetch: tlsFetch(cert) });
   expect(await client.info()).toMatchObject({ name: 'a' });
-  await expect(new HearsayClient({ url: agent.url }).info()).rejects.toThrow('self-signed');
+  await expect(new HearsayClient({ url: agent.url }).info()).rejects.toThrow(
+    withCode('NO_AGENT', 'self-signed'),
+  );
   const wrong = agents.start({ name: 'b', http: '0', httpCert: httpKey, httpKey });
-  await expect(wrong).rejects.toThrow(/^httpCert: certificate and key do not work: /);
+  await expect(wrong).rejects.toThrow(withCode('BAD_OPTION', /^httpCert: .*PEM/));
 });
 
 test('the streams of a revoked token end at once, and others go on', async () => {
@@ -69,7 +72,8 @@ test('the streams of a revoked token end at once, and others go on', async () =>
   for (const stream of [...revoked, kept]) await stream.next();
   agent.reload({ ...options, socket: agent.socket, httpTokens: httpTokens.slice(1) });
   await agent.cluster.map.set('late', 1);
-  for (const stream of revoked) await expect(stream.next()).rejects.toThrow('has broken');
+  for (const stream of revoked)
+    await expect(stream.next()).rejects.toThrow(withCode('NO_AGENT', 'broken'));
   expect((await kept.next()).value).toMatchObject({ key: 'late' });
   await expect(client.info()).rejects.toMatchObject({ code: 'NO_ACCESS' });
 });

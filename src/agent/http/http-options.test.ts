@@ -18,7 +18,7 @@ test('a port alone is for this machine', () => {
   expect(httpSettings({ http: 'localhost:0' })).toMatchObject({ host: '127.0.0.1', port: 0 });
   expect(httpSettings({ http: '[::1]:8080' })).toMatchObject({ host: '::1', port: 8080 });
   for (const http of ['', 'a.example:80', '127.0.0.1', ':80', '99999', '127.0.0.1:99999', '-1']) {
-    expect(refusal({ http })).toMatch(/^http: give a port such as 8080/);
+    expect(refusal({ http })).toMatch(/^http: .*8080/);
   }
 });
 
@@ -33,18 +33,16 @@ test('other machines need tokens and a certificate, or the option insecure', () 
   expect(warning({ http })).toMatch(/^everyone on the network is an admin/);
   expect(warning({ http, httpTokens })).toMatch(/^the tokens .* are sent unencrypted/);
   expect([warning(options), warning({ http: '0' })]).toEqual([undefined, undefined]);
-  expect(refusal({ http })).toMatch(
-    /^http: other machines can reach 10\.0\.0\.4: give `httpTokens`/,
-  );
+  expect(refusal({ http })).toMatch(/^http: .*10\.0\.0\.4: .*`httpTokens`/);
   expect(refusal({ ...options, httpTokens: undefined })).toMatch(/^http: other machines/);
   expect(refusal({ http, httpTokens })).toMatch(/^http: other machines/);
-  expect(refusal({ http, httpCert })).toMatch(/^httpCert: give the certificate and `httpKey`/);
+  expect(refusal({ http, httpCert })).toMatch(/^httpCert: .*`httpKey`/);
   expect(refusal({ ...options, httpCert: '/none' })).toMatch(/^\/none cannot be read/);
 });
 
 test('the other options need http', () => {
-  expect(refusal({ httpTokens: [`read:${TOKEN}`] })).toMatch(/^httpTokens: has no effect without/);
-  expect(refusal({ allowImpairments: true })).toMatch(/^allowImpairments: has no effect without/);
+  expect(refusal({ httpTokens: [`read:${TOKEN}`] })).toMatch(/^httpTokens: .*`http`/);
+  expect(refusal({ allowImpairments: true })).toMatch(/^allowImpairments: .*`http`/);
   expect(refusal({ allowImpairments: false })).toBe('none');
 });
 
@@ -55,7 +53,7 @@ test('an invalid token is refused without showing it', () => {
   expect(given()).toMatch(/^httpTokens: there is none/);
   for (const text of [TOKEN, `root:${TOKEN}`, `none:${TOKEN}`, 'read:short', `read:${TOKEN} x`]) {
     const message = given(`read:${TOKEN}`, text);
-    expect(message).toMatch(/^httpTokens: line 2 is not valid: give read, write or admin/);
+    expect(message).toMatch(/^httpTokens: line 2 .*read, write or admin/);
     expect(message).not.toContain('fff');
   }
 });

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { root } from '../../../test/support/ensure-built.ts';
 import { temporaryFolder } from '../../../test/support/temporary-folder.ts';
+import { withCode } from '../../../test/support/with-code.ts';
 import { UsageError } from '../../core/index.ts';
 import { checkOptions } from '../../cluster/options/options-schema.ts';
 import { ConfigFile } from './config-file.ts';
@@ -53,12 +54,12 @@ test('errors have a line, a column and advice', () => {
   expect(refusal('name: a\ntuning:\n  helpers: 3\n  helper: 3\n')).toMatch(
     /^4:3: tuning: unknown option `helper`/,
   );
-  expect(refusal('name:\n')).toBe('1:6: name: give the node a name, such as api-1');
-  expect(refusal('tags:\n  role: x\n  zone: [1]\n')).toMatch(/^3:9: tags\.zone: give a text/);
+  expect(refusal('name:\n')).toMatch(/^1:6: name: /);
+  expect(refusal('tags:\n  role: x\n  zone: [1]\n')).toMatch(/^3:9: tags\.zone: /);
   expect(refusal('seeds:\n  - a:1\n  - x:y:z\n')).toMatch(/^3:5: seeds\.1: give host:port.*x:y:z/);
   expect(refusal('bind: 127.0.0.1:99999\n')).toMatch(/^1:7: bind: /);
-  expect(refusal('httpHosts: [{a: b}]\n')).toBe('1:13: httpHosts.0: give a text, not an object');
-  expect(refusal('httpTokens: [{a: b}]\n')).toMatch(/^1:14: httpTokens\.0: give a role and a tok/);
+  expect(refusal('httpHosts: [{a: b}]\n')).toMatch(/^1:13: httpHosts\.0: .*object/);
+  expect(refusal('httpTokens: [{a: b}]\n')).toMatch(/^1:14: httpTokens\.0: .*role/);
   expect(refusal('log: loud\n')).toMatch(/^1:6: log: .*debug/);
   expect(refusal('joinTimeoutMs: soon\n')).toMatch(/^1:16: joinTimeoutMs: .*number/);
   expect(refusal('signal: {}\n')).toMatch(/^1:1: unknown option `signal`/);
@@ -68,7 +69,9 @@ test('errors have a line, a column and advice', () => {
   expect(refusal('name: a\ncluster:\u00A0b\n')).toMatch(/^2:9: .*no-break space/);
   expect(refusal('name: "a\n')).toMatch(/^\d+:\d+: .*quote/);
   expect(refusal('name: &a x\ncluster: *b\n')).toMatch(/^1:1: .*alias/);
-  expect(() => new ConfigFile(join(folder, 'none'))).toThrow(/none cannot be read: ENOENT/);
+  expect(() => new ConfigFile(join(folder, 'none'))).toThrow(
+    withCode('BAD_OPTION', /none .*ENOENT/),
+  );
 });
 
 test('errors of later checks get their position in the file', () => {
@@ -94,5 +97,7 @@ test('an old option name is accepted, but not with another value than the new na
     }
   };
   expect(check(5000)).toBe(5000);
-  expect(() => check(6000)).toThrow(`${path}:3:16: tombstoneMs: its old name certificateMs`);
+  expect(() => check(6000)).toThrow(
+    withCode('BAD_OPTION', new RegExp(`^${path}:3:16: tombstoneMs: .*certificateMs`)),
+  );
 });

@@ -6,6 +6,7 @@ import { drawSecret } from '../../entries/net.ts';
 import { Agents } from '../../../test/agent/agents.ts';
 import { createCertificate } from '../../../test/systems/live/certificate.ts';
 import { skipWithout } from '../../../test/support/required-tool.ts';
+import { withCode } from '../../../test/support/with-code.ts';
 import { HearsayClient } from '../../entries/client.ts';
 import { EventHooks } from '../hooks/event-hooks.ts';
 import { tlsFetch } from '../control/node-fetch.ts';
@@ -20,7 +21,7 @@ test('a node that others can reach keeps its encryption until it restarts', () =
   const http = { settings: () => undefined, use: () => {} };
   const reloader = new Reloader({ cluster, credentials, keys, eventCommands, options, http });
   expect(() => reloader.apply({ name: 'a', bind: '127.0.0.1:0', secret: 'none' })).toThrow(
-    /no encryption/,
+    withCode('NOT_LOOPBACK'),
   );
 });
 
@@ -40,7 +41,7 @@ test('a renewed certificate and new tokens are used at once', async (context) =>
   await expect(new HearsayClient(open).info()).rejects.toMatchObject({ code: 'NO_ACCESS' });
   writeFileSync(httpKey, 'damaged');
   expect(() => agent.reload({ ...next, tags: { a: 'b' } })).toThrow(
-    /^httpCert: certificate and key/,
+    withCode('BAD_OPTION', /^httpCert: .*PEM/),
   );
   expect(agent.cluster.self.tags).toEqual({});
 });

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { withCode } from '../../../test/support/with-code.ts';
 import { Agents } from '../../../test/agent/agents.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { HearsayClient } from '../../entries/client.ts';
@@ -15,10 +16,10 @@ test('by HTTP, a key that other members lack is used only with force', async () 
   const b = await agents.start({ name: 'b', secret: first, seeds: [address] });
   const http = new HearsayClient({ url: agent.url });
   const [old, fresh] = secret.map((text) => parseSecret(text).fingerprint);
-  await expect(http.useKey(fresh!)).rejects.toThrow(/^b would reject .* or set `force`$/);
+  await expect(http.useKey(fresh!)).rejects.toThrow(withCode('BAD_KEY', /^b .*`force`$/));
   await b.client.addKey(second!);
   expect(await http.useKey(fresh!)).toEqual({ unconfirmed: [] });
-  await expect(http.removeKey(old!)).rejects.toThrow(/reject the messages of b, .* `force`$/);
+  await expect(http.removeKey(old!)).rejects.toThrow(withCode('BAD_KEY', / of b, .*`force`$/));
   expect(agent.cluster.members.size).toBe(2);
   await client.removeKey(old!); // Clients of version 0.1.0 have checked the members themselves.
   expect(await http.keys()).toEqual([{ fingerprint: fresh, used: true }]);
