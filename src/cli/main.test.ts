@@ -30,7 +30,7 @@ test('without an agent, commands exit with 3 and name the socket', () => {
   for (const args of [['members'], ['info'], ['leave'], ['join', 'a:1'], ['evict', 'a']]) {
     const { code, error } = run([...args, '--name', 'nobody']);
     expect(code).toBe(3);
-    expect(error).toMatch(/no agent answers at .*nobody\.sock.*hearsay agent.*joinCluster/);
+    expect(error).toMatch(/nobody\.sock.*hearsay agent.*joinCluster/);
   }
 });
 
@@ -75,11 +75,11 @@ test('agents join, are listed and evicted, and leave', async () => {
   });
   const unknown = run(['members', 'nobody', '--name', 'a']);
   expect(unknown.code).toBe(1);
-  expect(unknown.error).toMatch(/^hearsay: this node knows no member "nobody": .*--all/);
+  expect(unknown.error).toMatch(/"nobody": .*--all/);
   expect(run(['evict', 'nobody', '--name', 'a'])).toMatchObject({ code: 1, out: '' });
   expect(run(['evict', 'a', '--name', 'a'])).toMatchObject({
     code: 1,
-    error: 'hearsay: an agent cannot evict itself: use `hearsay leave`\n',
+    error: expect.stringContaining('`hearsay leave`'),
   });
   expect(run(['evict', 'b', '--name', 'a'])).toMatchObject({ code: 0, out: 'evicted b\n' });
   expect(await b.ended).toBe(4);

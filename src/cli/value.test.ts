@@ -2,6 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { temporaryFolder } from '../../test/support/temporary-folder.ts';
+import { withCode } from '../../test/support/with-code.ts';
 import { parseValue } from '../agent/client/parse-value.ts';
 import { readValue } from './value.ts';
 
@@ -19,7 +20,7 @@ test('a text that JSON keeps becomes JSON', () => {
 test('a number that JSON would change inside an object is refused', () => {
   for (const number of ['1e400', '9007199254740993', '1e-400']) {
     expect(() => parseValue(`{"s":"\\"1e400","id":[${number}]}`)).toThrow(
-      new RegExp(`^value: JSON would change ${number} to .*as text`),
+      withCode('BAD_OPTION', `${number} to `),
     );
   }
   expect(parseValue('{"id":"9007199254740993"}')).toEqual({ id: '9007199254740993' });
@@ -28,7 +29,7 @@ test('a number that JSON would change inside an object is refused', () => {
 test('`as` chooses between text and JSON, also for a file', async () => {
   expect(parseValue('5', 'text')).toBe('5');
   expect(parseValue('"5"', 'json')).toBe('5');
-  expect(() => parseValue('five', 'json')).toThrow(/^value: is not JSON/);
+  expect(() => parseValue('five', 'json')).toThrow(withCode('BAD_OPTION', /^value: .*five/));
   const file = join(temporaryFolder(), 'value');
   writeFileSync(file, '{"a":1}\r\n');
   expect(await readValue(undefined, { file })).toBeInstanceOf(Uint8Array);

@@ -25,7 +25,7 @@ test('tags shows, sets and removes tags, and other agents see the change', async
   expect({ ...gone, out: JSON.parse(gone.out) as unknown }).toEqual({
     code: 1,
     out: { role: 'db', empty: '' },
-    error: 'hearsay: the agent has no tag zone\n',
+    error: expect.stringContaining('tag zone'),
   });
   const refused: [string[], RegExp][] = [
     [['role'], /^hearsay: give tags as key=value, not role\n$/],

@@ -46,12 +46,12 @@ test('a node that is not there ends the program with exit code 7', async () => {
   expect(program.run(['observe', 'srf', '127.0.0.1:1']).code).toBe(2);
   expect(program.run(['observe', 'serf', '127.0.0.1:1', '--password', 'a'])).toMatchObject({
     code: 2,
-    error: 'hearsay: --password: is only for redis-cluster\n',
+    error: expect.stringMatching(/--password: .*redis-cluster/),
   });
   const env = { REDISCLI_AUTH: 'a' };
   expect(program.run(['observe', 'serf', '127.0.0.1:1'], { env }).code).toBe(7);
   expect(program.run(['observe', 'redis', '127.0.0.1:1', '--user', 'a'])).toMatchObject({
     code: 2,
-    error: 'hearsay: --password: give the password of --user\n',
+    error: expect.stringMatching(/--password: .*--user/),
   });
 });

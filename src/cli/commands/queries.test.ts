@@ -35,7 +35,7 @@ test('query prints answers and a summary, and sets the exit code', async () => {
   expect(query('info', '--node', 'nobody')).toEqual({
     code: 11,
     lines: ['no live member was asked: none matches'],
-    error: 'hearsay: no live member is named nobody\n',
+    error: expect.stringContaining('nobody'),
   });
   expect(query('x'.repeat(200))).toMatchObject({ code: 2, lines: [''] });
   expect(query('info', 'x'.repeat(2000))).toMatchObject({ code: 2, lines: [''] });

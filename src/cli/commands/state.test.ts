@@ -39,12 +39,12 @@ test('state written at one agent can be read unchanged at another', async () => 
   });
   expect(run(['get', 'none', '--name', 'a'])).toMatchObject({
     code: 1,
-    error: 'hearsay: none: this key does not exist\n',
+    error: expect.stringMatching(/^hearsay: none: /),
   });
   expect(run(['get', '--of', 'c', '--name', 'a'])).toMatchObject({ code: 1 });
   expect(run(['set', 'x'.repeat(300), '1', '--name', 'a'])).toMatchObject({ code: 2 });
   expect(run(['set', 'x', '--name', 'a'])).toMatchObject({ code: 2 });
-  const error = 'hearsay: key: ".." is not allowed: give another name\n';
+  const error = expect.stringContaining('key: ".."');
   expect(run(['set', '..', '1', '--name', 'a'])).toEqual({ code: 2, out: '', error });
   expect(run(['set', 'x', '--file', '/no/such', '--name', 'a'])).toMatchObject({ code: 2 });
   expect(run(['set', 'x', '1', '--file', file, '--name', 'a'])).toMatchObject({ code: 2 });

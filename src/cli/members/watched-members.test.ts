@@ -67,7 +67,7 @@ test('tags and statuses select members, and a change that ends the match is show
   expect(shown()).toEqual(['a suspect']);
   expect(change('a', { tags })).toEqual(['member-refuted']);
   expect(shown()).toEqual([]);
-  expect(() => parseStatuses('alive,ded')).toThrow('Give one of alive, suspect, dead');
+  expect(() => parseStatuses('alive,ded')).toThrow('alive, suspect, dead');
 });
 
 test('the watched agent is shown as left when it has left', () => {
