@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { withCode } from '../../../test/support/with-code.ts';
 import { advise, ADVICE_RUNS_MAX, type AdviceOptions } from './advise.ts';
 
 const goal: AdviceOptions = {
@@ -36,5 +37,5 @@ test.each([
   [{ nodes: 1 }, /^nodes: /],
   [{ rttMs: 1000 }, /^detectWithin: /],
 ])('%j is refused', (change, message) => {
-  expect(() => advise({ ...goal, ...change })).toThrow(message);
+  expect(() => advise({ ...goal, ...change })).toThrow(withCode('BAD_OPTION', message));
 });

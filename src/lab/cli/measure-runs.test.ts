@@ -9,6 +9,6 @@ test('a run that needs more memory than is free is refused with the figure', () 
   const command = new Command().exitOverride().configureOutput({ writeErr: () => {} });
   const scenario = parseScenario({ nodes: 10_000 }, SCENARIO_DESIGNS);
   const run = (): unknown => measureRuns(command, [scenario], 1, 'wait');
-  expect(run).toThrow(/needs \d\d\.\d GB of memory, 1\.0 GB are free/);
+  expect(run).toThrow(/--nodes: .* \d\d\.\d GB.* 1\.0 GB/);
   free.mockRestore();
 });

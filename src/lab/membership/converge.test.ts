@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { withCode } from '../../../test/support/with-code.ts';
 import { converge, type ConvergeOptions } from './converge.ts';
 
 const textbook: ConvergeOptions = { design: 'heartbeat', nodes: 100, fanout: 3, loss: 0, seed: 1 };
@@ -31,7 +32,9 @@ test('a single node has converged; with full packet loss no cluster has', () => 
 });
 
 test('only the heartbeat design accepts a mode', () => {
-  expect(() => converge({ ...textbook, design: 'hearsay', mode: 'push' })).toThrow(/^mode: /);
+  expect(() => converge({ ...textbook, design: 'hearsay', mode: 'push' })).toThrow(
+    withCode('BAD_OPTION', /^mode: /),
+  );
 });
 
 test('losses slow down the gossip, not the first contact', () => {

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { withCode } from '../../../test/support/with-code.ts';
 import { SimulatorBenchmark } from './speed.ts';
 import { DESIGN_NAMES } from './trial.ts';
 
@@ -14,8 +15,10 @@ test.each(DESIGN_NAMES)('%s: the two phases are counted separately', (design) =>
 
 test('some nodes must survive, and the run must be longer than its first phase', () => {
   const options = { design: 'heartbeat', seed: 1, nodes: 5 } as const;
-  expect(() => new SimulatorBenchmark({ ...options, crash: 5 })).toThrow('crash fewer than all');
+  expect(() => new SimulatorBenchmark({ ...options, crash: 5 })).toThrow(
+    withCode('BAD_OPTION', 'crash'),
+  );
   expect(() => new SimulatorBenchmark({ ...options, crash: 1, seconds: 10 })).toThrow(
-    'run above 10 s',
+    withCode('BAD_OPTION', '10 s'),
   );
 });

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { withCode } from '../../../test/support/with-code.ts';
 import { starve, type StarveOptions } from './starve.ts';
 
 const some: StarveOptions = { design: 'hearsay', seed: 1, nodes: 20, starved: 2 };
@@ -31,5 +32,5 @@ test('without starved members there is no false alarm, and a power failure is de
 });
 
 test('two healthy nodes must remain: one fails, one detects it', () => {
-  expect(() => starve({ ...some, starved: 19 })).toThrow(/^starved: /);
+  expect(() => starve({ ...some, starved: 19 })).toThrow(withCode('BAD_OPTION', /^starved: /));
 });

@@ -1,5 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { withCode } from '../../../test/support/with-code.ts';
 import type { Click } from './clicks.ts';
 import { linkOf, parseLink } from './link.ts';
 import { PRESETS, type PresetName } from './presets.ts';
@@ -60,21 +61,21 @@ test('every run survives its link', () => {
 });
 
 test.each([
-  ['', 'this link begins with "" instead of "v1"'],
-  ['#v2&nodes=5', 'this link begins with "v2" instead of "v1"'],
-  ['#v1&nods=5', 'unknown "nods": did you mean nodes?'],
-  ['#v1&nodes=many', 'nodes: give a whole number from 2 to 50000'],
-  ['#v1&nodes=1e9', 'nodes: give a whole number from 2 to 50000'],
-  ['#v1&nodes=5.5', 'nodes: give a whole number from 2 to 50000'],
-  ['#v1&nodes', 'nodes: give a whole number'],
-  ['#v1&loss=1', 'loss: give a number from 0 to 0.95'],
-  ['#v1&preset=toString', 'preset: give one of hearsay, consul'],
-  ['#v1&preset=redis-cluster&nodes=5000', 'nodes: give at most 1000 for redis-cluster'],
-  ['#v1&question=members&do=publish:1@5', 'do: publish needs question=news'],
-  ['#v1&do=explode:1@5', 'do: "explode:1@5" is not an action such as crash:3@2600 or heal@4000'],
-  ['#v1&nodes=5&do=crash:0-999999999@5', 'do: "crash:0-999999999@5" needs nodes from 0 to 4'],
-  ['#v1&do=crash:3-@5', 'do: "crash:3-@5" needs nodes from 0 to 999'],
-  ['#v1&build=%E0%A4%A', '"%E0%A4%A" is not a valid part of a link'],
+  ['', /"".*"v1"/],
+  ['#v2&nodes=5', /"v2".*"v1"/],
+  ['#v1&nods=5', /"nods".* nodes\?/],
+  ['#v1&nodes=many', /^nodes: .*2 to 50000/],
+  ['#v1&nodes=1e9', /^nodes: .*2 to 50000/],
+  ['#v1&nodes=5.5', /^nodes: .*2 to 50000/],
+  ['#v1&nodes', /^nodes: /],
+  ['#v1&loss=1', /^loss: .*0 to 0\.95/],
+  ['#v1&preset=toString', /^preset: .*hearsay, consul/],
+  ['#v1&preset=redis-cluster&nodes=5000', /^nodes: .*1000 .*redis-cluster/],
+  ['#v1&question=members&do=publish:1@5', /^do: publish .*question=news/],
+  ['#v1&do=explode:1@5', /^do: "explode:1@5" .*crash:3@2600/],
+  ['#v1&nodes=5&do=crash:0-999999999@5', /^do: "crash:0-999999999@5" .*0 to 4/],
+  ['#v1&do=crash:3-@5', /^do: "crash:3-@5" .*0 to 999/],
+  ['#v1&build=%E0%A4%A', /"%E0%A4%A"/],
 ])('%s is refused', (link, message) => {
-  expect(() => parseLink(link)).toThrow(message);
+  expect(() => parseLink(link)).toThrow(withCode('BAD_OPTION', message));
 });

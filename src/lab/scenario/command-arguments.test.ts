@@ -15,8 +15,8 @@ function refusal(command: string, argument?: string): string {
 
 test('a wrong argument of a command is refused before the run', () => {
   expect(refusal('set', 'hello')).toBe('timeline[0].argument: give key=value, not "hello"');
-  expect(refusal('delete')).toBe('timeline[0].argument: give a key, not nothing');
-  expect(refusal('query', 'soon')).toMatch(/give the deadline in milliseconds/);
+  expect(refusal('delete')).toMatch(/^timeline\[0\]\.argument: .*key/);
+  expect(refusal('query', 'soon')).toMatch(/argument: .*deadline/);
   expect(refusal('publish', '=x*-5')).toMatch(/give key=text/);
 });
 

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { withCode } from '../../../test/support/with-code.ts';
 import { parseScenario } from '../../entries/sim.ts';
 import { recordEventRoute } from './event-route.ts';
 
@@ -23,5 +24,5 @@ test('each receipt comes from a node that had the event before', () => {
 });
 
 test('an event that was not published is refused', () => {
-  expect(() => recordEventRoute(scenario, 3)).toThrow(/^event: the nodes published 2 events/);
+  expect(() => recordEventRoute(scenario, 3)).toThrow(withCode('BAD_OPTION', /^event: .* 2 .* 3/));
 });

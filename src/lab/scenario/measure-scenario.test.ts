@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { withCode } from '../../../test/support/with-code.ts';
 import { parseScenario, runScenario } from '../../entries/sim.ts';
 import type { Verdict } from '../membership/status-change.ts';
 import { SCENARIO_DESIGNS } from './scenario-designs.ts';
@@ -148,9 +149,11 @@ test('the option `zones` takes the zones of the nodes, and saves bytes between t
 test('the option `zones` names a node without a zone', () => {
   const parse = (nodes: unknown) => () =>
     parseScenario({ nodes, config: { zones: true } }, SCENARIO_DESIGNS);
-  expect(parse(6)).toThrow(/^config.zones: node n0: it has no zone: give each entry of `nodes`/);
-  expect(parse([{ name: 'a1..a3', zone: 'a' }, { name: 'b' }])).toThrow('node b: it has no zone');
-  expect(parse([{ name: 'a', zone: 'a ' }])).toThrow('node a: the zone has a space');
+  expect(parse(6)).toThrow(withCode('BAD_OPTION', /^config.zones: node n0: .*`nodes`/));
+  expect(parse([{ name: 'a1..a3', zone: 'a' }, { name: 'b' }])).toThrow(
+    withCode('BAD_OPTION', /node b: .*`nodes`/),
+  );
+  expect(parse([{ name: 'a', zone: 'a ' }])).toThrow(withCode('BAD_OPTION', /node a: .*space/));
 });
 
 test('with one node in each zone, all bytes of all nodes are between zones', () => {

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { withCode } from '../../../test/support/with-code.ts';
 import { parseScenario } from '../../entries/sim.ts';
 import { recordTimeline } from './timeline.ts';
 
@@ -35,7 +36,7 @@ test('nodes that start converged know each other at once, except later ones', ()
 
 test('nodes without member lists have no timeline', () => {
   const news = parseScenario({ nodes: 3, design: 'rumor' });
-  expect(() => recordTimeline(news)).toThrow('design: nodes of rumor list no members');
+  expect(() => recordTimeline(news)).toThrow(withCode('BAD_OPTION', /^design: .*rumor/));
 });
 
 test('it has the first suspicion with its probe, and the first death', () => {
@@ -60,5 +61,5 @@ test('one long absence counts more than many short ones', () => {
 test('by default it shows the member that was doubted most', () => {
   const only = { ...crash, faults: crash.faults.slice(1, 2) };
   expect(recordTimeline(only).member).toBe('n1');
-  expect(() => recordTimeline(crash, 'n9')).toThrow(/^member: there is no n9/);
+  expect(() => recordTimeline(crash, 'n9')).toThrow(withCode('BAD_OPTION', /^member: .*n9/));
 });

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { withCode } from '../../../test/support/with-code.ts';
 import { parseScenario, runScenario, type Scenario } from '../../entries/sim.ts';
 import { SCENARIO_DESIGNS } from '../scenario/scenario-designs.ts';
 import { SearchCoverage } from './search-coverage.ts';
@@ -38,7 +39,7 @@ test('clusters have the requested size', () => {
 test('an unknown design is refused', () => {
   const build = 'test';
   expect(() => randomScenario({ seed: 1, design: 'serf', build })).toThrow(
-    'no design "serf" to search; there are hearsay, heartbeat',
+    withCode('BAD_OPTION', /"serf".*hearsay, heartbeat/),
   );
 });
 
@@ -89,5 +90,5 @@ test('shrinking runs a limited number of scenarios', () => {
 });
 
 test('a scenario without this violation cannot be shrunk', () => {
-  expect(() => shrink(impossible(6), 'accuracy')).toThrow('does not break "accuracy"');
+  expect(() => shrink(impossible(6), 'accuracy')).toThrow(withCode('BAD_OPTION', '"accuracy"'));
 });

@@ -1,5 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { withCode } from '../../../test/support/with-code.ts';
 import { cheapestFrom, differenceGrid, sweepSync } from './sync-sweep.ts';
 import { SYNC_FACT_BYTES, SYNC_STRATEGIES, SyncTrial, type SyncStrategy } from './sync.ts';
 
@@ -39,7 +40,9 @@ test('push takes one message, pull two, push-pull at most three', () => {
     expect([strategy, ...told(strategy, 'push-pull')]).toEqual([strategy, messages, 20, true]);
   }
   expect(told('rateless', 'pull').slice(1)).toEqual([10, false]);
-  expect(() => trial.run({ strategy: 'digest', mode: 'push' })).toThrow('digest has no push');
+  expect(() => trial.run({ strategy: 'digest', mode: 'push' })).toThrow(
+    withCode('BAD_OPTION', /digest.* push,/),
+  );
 });
 
 test('equal nodes detect it with 94 bytes', () => {
@@ -64,7 +67,9 @@ test('syncs nodes without any common entry', () => {
     complete: true,
     factBytes: 10_000,
   });
-  expect(() => new SyncTrial({ facts: 50, differences: 101, seed: 1 })).toThrow('twice');
+  expect(() => new SyncTrial({ facts: 50, differences: 101, seed: 1 })).toThrow(
+    withCode('BAD_OPTION', 'differences: '),
+  );
   const nothing = new SyncTrial({ facts: 0, differences: 0, seed: 1 });
   expect(nothing.run({ strategy: 'rateless' })).toMatchObject({ complete: true, bytes: 94 });
 });

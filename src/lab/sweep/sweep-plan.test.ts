@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { withCode } from '../../../test/support/with-code.ts';
 import { planSweep } from './sweep-plan.ts';
 
 const data = { nodes: 5, timeline: [{ atMs: '20s', type: 'crash', node: 'n3' }] };
@@ -44,7 +45,9 @@ test.each([
   [{ name: 'probeIntervallMs', values: [3] }, /probeIntervalMs/],
   [{ name: 'loss', values: [2] }, /^loss=2: /],
 ])('%j is refused before the first run', (parameter, message) => {
-  expect(() => planSweep({ data, parameters: [parameter], seeds: [1] })).toThrow(message);
+  expect(() => planSweep({ data, parameters: [parameter], seeds: [1] })).toThrow(
+    withCode('BAD_OPTION', message),
+  );
 });
 
 test('protocols are compared without the commands that one of them lacks', () => {

@@ -52,7 +52,7 @@ test('files are written in the format of their name', async () => {
 test.each([{ chart: 'a.jpg' }, { report: 'a.txt' }])('%j is refused before a run', (flags) => {
   const command = new Command().exitOverride().configureOutput({ writeErr: () => {} });
   expect(() => checkOutputFlags(command, { ...flags, lang: 'en' })).toThrow(
-    /give a file name that ends in/,
+    /--chart: .*\.svg|--report: .*\.html/,
   );
 });
 

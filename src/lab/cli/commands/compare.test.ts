@@ -47,10 +47,10 @@ test('each run of the standard comparison names its situation', async () => {
 });
 
 test.each([
-  ['loss=0.1', /loss needs a scenario file/],
-  ['nodes=3', /whole numbers from 4, not 3/],
-  ['nodes=many', /not many/],
-  ['design=raft', /no design "raft"/],
+  ['loss=0.1', /--vary: loss .*file/],
+  ['nodes=3', /nodes: .*4.*3/],
+  ['nodes=many', /nodes: .*many/],
+  ['design=raft', /design: .*"raft"/],
 ])('--vary %s is refused without a file', async (vary, message) => {
   await expect(compare('--vary', vary)).rejects.toThrow(message);
 });

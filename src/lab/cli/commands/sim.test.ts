@@ -100,7 +100,7 @@ test('sync rejects contradicting options', async () => {
   const refused = (flags: string) => hearsay(...`sim sync ${flags}`.split(' '));
   expect(await refused('--facts 10 --differences 21')).toMatchObject({ code: 2, out: '' });
   const { code, error } = await refused('--strategy digest --mode push');
-  expect([code, error]).toEqual([2, 'error: --mode: digest has no push, but pull and push-pull\n']);
+  expect([code, error]).toEqual([2, expect.stringMatching(/--mode: digest .*push-pull/)]);
 });
 
 test('rumor --json prints the documented fields over all runs', async () => {
@@ -312,7 +312,7 @@ test('run ends with exit code 1 if a check is violated', async () => {
 
 test('replay refers to run for a scenario without a recorded run', async () => {
   const { error } = await hearsay('sim', 'replay', scenarioFile('title: a\nnodes: 5\n'));
-  expect(error).toMatch(/:2:1: this is a scenario without a recorded run: use `hearsay sim run`/);
+  expect(error).toMatch(/:2:1: .*`hearsay sim run`/);
 });
 
 test('a missing example names the one in the installed package', async () => {
@@ -344,9 +344,7 @@ test('errors in a scenario have line and column', async () => {
   expect(await refusal('nodes: [{ name: a }]\n', '--nodes', '3')).toMatch(
     /^error: --nodes: the file /,
   );
-  expect(await refusal('{"scenario": {"nodes": 0}}')).toMatch(
-    /^1:24: scenario.nodes: give an integer/,
-  );
+  expect(await refusal('{"scenario": {"nodes": 0}}')).toMatch(/^1:24: scenario.nodes: /);
 });
 
 test('search reports the number of violations and the coverage', async () => {
@@ -370,9 +368,7 @@ test('a replay file may have a byte-order mark; too many nodes are refused', asy
   const replay = JSON.parse(found) as { readonly scenario: object };
   const scenario = { ...replay.scenario, nodes: 10_000_000, faults: [], checks: [] };
   writeFileSync(file, JSON.stringify({ ...replay, scenario }));
-  expect((await hearsay('sim', 'replay', file)).error).toMatch(
-    /nodes: give an integer from 1 to 10000/,
-  );
+  expect((await hearsay('sim', 'replay', file)).error).toMatch(/nodes: .*1 to 10000/);
   process.exitCode = undefined;
 });
 

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Command } from 'commander';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { withCode } from '../../../../test/support/with-code.ts';
 import type { SweepRow } from '../../../entries/lab.ts';
 import { parseShard, registerMerge, registerSweep } from './sweep.ts';
 import { registerCompare } from './compare.ts';
@@ -54,7 +55,7 @@ test('a sweep prints a row for each setting, and its parts join to the same file
     await sim('sweep', at('crash.yaml'), ...VARY, '--shard', `${part}/3`, '--out', file);
   }
   const again = sim('sweep', at('crash.yaml'), ...VARY, '--out', at('all.jsonl'));
-  await expect(again).rejects.toThrow(/exists: continue it with --resume/);
+  await expect(again).rejects.toThrow(/--out: .*--resume/);
   const parts = ['3', '1', '2'].map((part) => at(`${part}.jsonl`));
   expect(await sim('merge', ...parts, '--out', at('merged.jsonl'))).toBe(out);
   expect(readFileSync(at('merged.jsonl'), 'utf8')).toBe(readFileSync(at('all.jsonl'), 'utf8'));
@@ -70,7 +71,7 @@ test('an interrupted sweep goes on after the last complete line', async () => {
   await sim(...sweep, '--resume');
   expect(readFileSync(at('all.jsonl'), 'utf8')).toBe(whole);
   const other = sim(...sweep, '--seed', '5', '--resume');
-  await expect(other).rejects.toThrow(/results of another sweep/);
+  await expect(other).rejects.toThrow(/--resume: .*another sweep/);
   expect(readFileSync(at('all.jsonl'), 'utf8')).toBe(whole);
 });
 
@@ -97,10 +98,14 @@ test('parts may be joined, repeated, incomplete, or saved by an editor', async (
   const forms = [windows, Buffer.from(windows, 'utf16le'), whole.trimEnd(), whole + windows];
   for (const form of [...forms, `${whole}{"run":3,"se`]) expect(await merged(form)).toBe(out);
   expect(await merged(whole.slice(0, -2))).toContain('1 of 4 runs are missing');
-  await expect(merged(lines[0]!.slice(0, 30))).rejects.toThrow('no results yet');
-  await expect(merged(`${lines[0]}\n{\n${lines[1]}`)).rejects.toThrow(/part.jsonl:2: is not/);
+  await expect(merged(lines[0]!.slice(0, 30))).rejects.toThrow('files: ');
+  await expect(merged(`${lines[0]}\n{\n${lines[1]}`)).rejects.toThrow(
+    withCode('BAD_OPTION', 'part.jsonl:2: '),
+  );
   const other = lines[1]!.replace(/"traceHash":"\w+"/, '"traceHash":"0"');
-  await expect(merged(`${whole}${other}\n`)).rejects.toThrow(/:6: .* one version of hearsay/);
+  await expect(merged(`${whole}${other}\n`)).rejects.toThrow(
+    withCode('BAD_OPTION', /:6: .*version/),
+  );
 });
 
 test('a sweep that was killed at its start resumes, but no other file is overwritten', async () => {
@@ -112,7 +117,9 @@ test('a sweep that was killed at its start resumes, but no other file is overwri
     expect(readFileSync(at('part.jsonl'), 'utf8').split('\n')).toHaveLength(3);
   }
   writeFileSync(at('other.yaml'), SCENARIO);
-  await expect(sim(...sweep, '--out', at('other.yaml'))).rejects.toThrow(/yaml:2: is not a result/);
+  await expect(sim(...sweep, '--out', at('other.yaml'))).rejects.toThrow(
+    withCode('BAD_OPTION', 'other.yaml:2: '),
+  );
   expect(readFileSync(at('other.yaml'), 'utf8')).toBe(SCENARIO);
 });
 
@@ -126,7 +133,7 @@ test('no result overwrites the input or another result', async () => {
     ['--resume', '--out', at('crash.yaml')],
     ['--csv', at('new.html'), '--report', at('new.html')],
   ]) {
-    await expect(sim(...sweep, ...flags)).rejects.toThrow(/would be overwritten/);
+    await expect(sim(...sweep, ...flags)).rejects.toThrow(/: --[\w-]+: .*overwritten/);
   }
   expect(readFileSync(at('crash.yaml'), 'utf8')).toBe(SCENARIO);
 });
@@ -160,8 +167,8 @@ test('violated checks are named, and fail a complete sweep', async () => {
 
 test.each([
   ['nodes=2', /nodes=2: .*n2/],
-  ['probeIntervalMs=500', /500 must be below probeIntervalMs, 500/],
-  ['nodes+loss=4', /nodes\+loss=4: give values such as 1\+2/],
+  ['probeIntervalMs=500', /probeTimeoutMs: 500 .*probeIntervalMs, 500/],
+  ['nodes+loss=4', /nodes\+loss=4: .*1\+2/],
   ['nodes', /name and values/],
   ['probeIntervalMs=1', /probeIntervalMs=1: /],
 ])('--vary %s is refused', async (vary, message) => {
@@ -179,6 +186,6 @@ test('the part comes from the option or from a job array', () => {
   };
   expect(parseShard('auto', slurm)).toEqual({ index: 3, count: 4 });
   for (const wrong of ['0/8', '9/8', '3', 'auto', 'x/2']) {
-    expect(() => parseShard(wrong, {})).toThrow(/part such as 3\/8/);
+    expect(() => parseShard(wrong, {})).toThrow('3/8');
   }
 });

@@ -1,12 +1,13 @@
 import { expect, test } from 'vitest';
+import { withCode } from '../../../../test/support/with-code.ts';
 import { parseScenario } from '../../../entries/sim.ts';
 import { checkLive } from './check-live.ts';
 
 test.each([
-  ['converged', { start: 'converged' }, 'start: --live cannot do this: real agents have to join'],
-  ['identities', { config: { identities: true } }, 'real agents need key files'],
-  ['another design', { design: 'serf' }, 'design: --live cannot do this'],
+  ['converged', { start: 'converged' }, 'start: --live'],
+  ['identities', { config: { identities: true } }, 'config.identities: --live'],
+  ['another design', { design: 'serf' }, 'design: --live'],
 ])('real agents refuse a scenario: %s', (_, fields, message) => {
   const data = { nodes: 3, ...fields };
-  expect(() => checkLive(parseScenario(data), data)).toThrow(message);
+  expect(() => checkLive(parseScenario(data), data)).toThrow(withCode('BAD_OPTION', message));
 });
