@@ -1,5 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { withCode } from '../../test/support/with-code.ts';
 import { pinger, type PingerConfig, type PingerEvent } from '../../test/sim/pinger.ts';
 import { scriptedDesign, send, type ScriptedEnv } from '../../test/sim/scripted-design.ts';
 import { ANYONE, coverageMark, NOBODY } from '../core/index.ts';
@@ -80,7 +81,7 @@ test('a node exists from its start time on, and its start is an event', () => {
   const late = simulation.add('late', {}, { atMs: 500 });
   expect([first.isUp, late.isUp]).toEqual([true, false]);
   expect([first.protocol.calls.length, late.self, late.nodeId]).toEqual([0, NOBODY, ANYONE]);
-  expect(() => late.call(() => 1)).toThrow(expect.objectContaining({ code: 'NOT_RUNNING' }));
+  expect(() => late.call(() => 1)).toThrow(withCode('NOT_RUNNING'));
   simulation.run(499);
   expect(first.protocol.texts('start')).toHaveLength(1);
   expect(late.isUp).toBe(false);
@@ -185,7 +186,7 @@ test('events reach listeners after the handler, and a listener may send commands
 });
 
 test('misuse throws errors with a code', () => {
-  const bad = expect.objectContaining({ code: 'BAD_OPTION' });
+  const bad = withCode('BAD_OPTION');
   expect(() => pingers(-1)).toThrow(bad);
   expect(() => pingers(1, { network: { ...NETWORK, loss: 2 } })).toThrow(bad);
   const simulation = new Simulation({ design: scriptedDesign, seed: 1, network: STILL });
@@ -196,9 +197,7 @@ test('misuse throws errors with a code', () => {
   expect(() => a.call(() => a.call(() => 1))).toThrow(bad);
   expect(() => simulation.at(-1, () => {})).toThrow(bad);
   const large = { text: '', padding: 1359 };
-  expect(() => a.call((_, env) => env.send(a.self, large))).toThrow(
-    expect.objectContaining({ code: 'MESSAGE_TOO_LARGE' }),
-  );
+  expect(() => a.call((_, env) => env.send(a.self, large))).toThrow(withCode('MESSAGE_TOO_LARGE'));
 });
 
 test('coverage marks are counted for the simulation that reaches them', () => {

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { withCode } from '../../../test/support/with-code.ts';
 import {
   scriptedDesign,
   send,
@@ -75,7 +76,7 @@ test('a paused node does nothing; then it takes messages before overdue timers',
     env.after(60, 2);
   });
   simulation.apply({ type: 'pause', node: 'a' });
-  expect(() => a.call(() => 1)).toThrow(expect.objectContaining({ code: 'NOT_RUNNING' }));
+  expect(() => a.call(() => 1)).toThrow(withCode('NOT_RUNNING'));
   simulation.run(100);
   send(b, a.self, 'x');
   send(b, a.self, 'y');
@@ -328,7 +329,7 @@ test('a node with a new address continues there; old routes and connections are 
 
 test('an address is free after a move, and a move to a used address is refused', () => {
   const { simulation, a, b } = pair();
-  const bad = expect.objectContaining({ code: 'BAD_OPTION' });
+  const bad = withCode('BAD_OPTION');
   expect(() => simulation.apply({ type: 'move', node: 'a', address: b.address })).toThrow(bad);
   const { address } = a;
   simulation.apply({ type: 'move', node: 'a', address: '10.1.1.1:7946' });
@@ -368,7 +369,7 @@ test('timers follow a drifting clock and are never early', () => {
 
 test('faults with unknown nodes or types throw errors', () => {
   const { simulation } = pair();
-  const bad = expect.objectContaining({ code: 'BAD_OPTION' });
+  const bad = withCode('BAD_OPTION');
   expect(() => simulation.apply({ type: 'crash', node: 'z' })).toThrow(bad);
   expect(() => simulation.apply({ type: 'quake' } as never)).toThrow(bad);
   expect(() => simulation.apply({ type: 'partition', groups: [['z']] })).toThrow(bad);

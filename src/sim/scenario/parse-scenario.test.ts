@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { withCode } from '../../../test/support/with-code.ts';
 import { pinger } from '../../../test/sim/pinger.ts';
 import { LATENCY_DEFAULT, parseScenario } from './parse-scenario.ts';
 import { scenarioDesign } from './run-scenario.ts';
@@ -97,71 +98,67 @@ const designs = {
   ),
 };
 
-test.each<[string, object, string]>([
+test.each<[string, object, RegExp]>([
   [
     'missing node',
     { timeline: [{ atMs: 0, type: 'crash', node: 'n5' }] },
-    'timeline[0].node: there is no node "n5": there are 5, from n0 to n4',
+    /^timeline\[0\]\.node: .*"n5".*n0 to n4/,
   ],
   [
     'missing node in a group',
     { faults: [{ atMs: 0, type: 'partition', groups: [['n0', 'x']] }] },
-    'faults[0].groups[0][1]: there is no node "x"',
+    /^faults\[0\]\.groups\[0\]\[1\]: .*"x"/,
   ],
   [
     'range that is too long',
     { timeline: [{ atMs: 0, type: 'crash', node: 'n0..n999999999' }] },
-    'there is no node "n5"',
+    /"n5"/,
   ],
-  ['no node', { nodes: 0 }, 'nodes: give an integer from 1 to 100000, not 0'],
-  ['too many nodes', { nodes: 1e9 }, 'nodes: give an integer from 1 to 100000'],
-  [
-    'too many nodes in a range',
-    { nodes: [{ name: 'n1..n999999999' }] },
-    'nodes: give at most 100000',
-  ],
-  ['no nodes in the list', { nodes: [] }, 'nodes: give at least one node'],
+  ['no node', { nodes: 0 }, /^nodes: .*1 to 100000.* 0$/],
+  ['too many nodes', { nodes: 1e9 }, /^nodes: .*1 to 100000/],
+  ['too many nodes in a range', { nodes: [{ name: 'n1..n999999999' }] }, /^nodes: .*100000/],
+  ['no nodes in the list', { nodes: [] }, /^nodes: .*\[\]/],
   [
     'too many faults',
     { timeline: [{ atMs: 0, type: 'heal', everyMs: 1, times: 1e9 }] },
-    'timeline[0].times: give at most',
+    /^timeline\[0\]\.times: .*1000000/,
   ],
   [
     'repetition without interval',
     { timeline: [{ atMs: 0, type: 'heal', times: 2 }] },
-    'timeline[0]: give both',
+    /^timeline\[0\]: .*`everyMs`/,
   ],
-  ['two timelines', { timeline: [], faults: [] }, 'faults: move these entries to `timeline`'],
+  ['two timelines', { timeline: [], faults: [] }, /^faults: .*`timeline`/],
   [
     'fanout above the number of nodes',
     { config: { gossipFanout: 6 } },
-    'config.gossipFanout: 6 is more than the 5 nodes',
+    /^config\.gossipFanout: 6 .* 5 /,
   ],
   [
     'a fault after the end',
     { untilMs: '5s', timeline: [{ atMs: '6s', type: 'heal' }] },
-    'timeline[0].atMs: the run ends before, at 5000 ms',
+    /^timeline\[0\]\.atMs: .*5000 ms/,
   ],
   [
     'too many pairs',
     { nodes: 2_000, timeline: [{ atMs: 0, type: 'pair-cut', pairs: [['all', 'all']] }] },
-    'timeline[0].pairs[0]: give at most',
+    /^timeline\[0\]\.pairs\[0\]: .*1000000/,
   ],
-  ['endless run', { untilMs: 1e15 }, 'untilMs: give at most 30d'],
-  ['repeated name', { nodes: [{ name: 'a1..a3' }, { name: 'a2' }] }, 'nodes[1].name: "a2" exists'],
-  ['unknown design', { design: 'serf' }, 'design: no design "serf"; there are pinger'],
+  ['endless run', { untilMs: 1e15 }, /^untilMs: .*30d/],
+  ['repeated name', { nodes: [{ name: 'a1..a3' }, { name: 'a2' }] }, /^nodes\[1\]\.name: "a2"/],
+  ['unknown design', { design: 'serf' }, /^design: .*"serf".*pinger/],
   [
     'unknown command',
     { timeline: [{ atMs: 0, node: 'n0', command: 'rset' }] },
-    'timeline[0].command: no command "rset": did you mean rest?',
+    /^timeline\[0\]\.command: .*"rset".* rest\?/,
   ],
 ])('refuses before the run: %s', (_, change, message) => {
   const scenario = { design: 'pinger', nodes: 5, ...change };
-  expect(() => parseScenario(scenario, designs)).toThrow(message);
+  expect(() => parseScenario(scenario, designs)).toThrow(withCode('BAD_OPTION', message));
 });
 
 test('a field of the network at the top names its place', () => {
   expect(() => parseScenario({ nodes: 3, loss: 0.1 })).toThrow(
-    'loss: write `network: { loss: … }`',
+    withCode('BAD_OPTION', /^loss: .*`network: /),
   );
 });

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { withCode } from '../../../test/support/with-code.ts';
 import { scriptedDesign } from '../../../test/sim/scripted-design.ts';
 import { parseScenario } from './parse-scenario.ts';
 import { runScenario, scenarioDesign } from './run-scenario.ts';
@@ -26,10 +27,10 @@ test('a fault needs a time after that of the run', () => {
   run.add({ atMs: 0, type: 'crash', node: 'n1' });
   run.runUntil(15);
   const late = { atMs: 15, type: 'crash', node: 'n1' } as const;
-  expect(() => run.add(late)).toThrow('give a time after 15 ms');
+  expect(() => run.add(late)).toThrow(withCode('BAD_OPTION', /^atMs: .*15 ms/));
 });
 
 test('a design without member lists refuses a converged start', () => {
   const scenario = parseScenario({ design: 'ticking', nodes: 2, start: 'converged' });
-  expect(() => ticking.open(scenario)).toThrow('start: ');
+  expect(() => ticking.open(scenario)).toThrow(withCode('BAD_OPTION', 'start: '));
 });

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { withCode } from '../../../test/support/with-code.ts';
 import { pinger } from '../../../test/sim/pinger.ts';
 import { scriptedDesign } from '../../../test/sim/scripted-design.ts';
 import { parseScenario } from './parse-scenario.ts';
@@ -148,39 +149,34 @@ test('a replay reports if the trace and the build are the same', () => {
 });
 
 test('errors name the wrong field of a file', () => {
-  const wrong: [Record<string, unknown>, string][] = [
-    [{ version: 2 }, 'version: give one of 1, not 2'],
-    [{ seed: 0.5 }, 'seed: give an integer'],
-    [{ nodes: undefined }, 'nodes: give an integer from 1 to 100000, not nothing'],
-    [{ nodes: 0 }, 'nodes: give an integer from 1'],
-    [{ nodes: [{}] }, 'nodes[0].name: give a text, not nothing'],
-    [{ network: { latency: { type: 'constant' } } }, 'network.latency.ms: give milliseconds'],
-    [
-      { faults: [{ type: 'publish' }] },
-      'faults[0].type: give `command: …` for a command, or one of crash, power-off',
-    ],
-    [{ faults: [{ type: 'crahs' }] }, 'faults[0].type: unknown "crahs": did you mean crash?'],
-    [{ faults: [{ type: 'crash', node: 'n1' }] }, 'faults[0].atMs: give milliseconds from 0, or'],
-    [
-      { faults: [{ type: 'heal', atMs: 1, nmae: 1 }] },
-      'faults[0]: unknown field `nmae`: did you mean `name`?',
-    ],
-    [{ checks: {} }, 'checks: give a list'],
-    [{ wire: 'yes' }, 'wire: give true or false'],
-    [{ tuning: {} }, 'write `config:` instead of `tuning:`'],
-    [{ colour: 'red' }, 'unknown field `colour`: choose one of title, description'],
+  const wrong: [Record<string, unknown>, RegExp][] = [
+    [{ version: 2 }, /^version: .*1.*2/],
+    [{ seed: 0.5 }, /^seed: .*0\.5/],
+    [{ nodes: undefined }, /^nodes: .*1 to 100000.*nothing/],
+    [{ nodes: 0 }, /^nodes: .* 0$/],
+    [{ nodes: [{}] }, /^nodes\[0\]\.name: .*nothing/],
+    [{ network: { latency: { type: 'constant' } } }, /^network\.latency\.ms: /],
+    [{ faults: [{ type: 'publish' }] }, /^faults\[0\]\.type: .*`command: .*crash, power-off/],
+    [{ faults: [{ type: 'crahs' }] }, /^faults\[0\]\.type: .*"crahs".* crash\?/],
+    [{ faults: [{ type: 'crash', node: 'n1' }] }, /^faults\[0\]\.atMs: /],
+    [{ faults: [{ type: 'heal', atMs: 1, nmae: 1 }] }, /^faults\[0\]: .*`nmae`.*`name`\?/],
+    [{ checks: {} }, /^checks: .*list/],
+    [{ wire: 'yes' }, /^wire: .*true/],
+    [{ tuning: {} }, /`config:`.*`tuning:`/],
+    [{ colour: 'red' }, /`colour`.*title, description/],
   ];
   for (const [change, message] of wrong) {
     const parse = (): unknown => parseScenario({ ...scenario, ...change });
-    expect(parse).toThrow(message);
-    expect(parse).toThrow(expect.objectContaining({ code: 'BAD_OPTION' }));
+    expect(parse).toThrow(withCode('BAD_OPTION', message));
   }
   expect(() => parseReplay({ version: 1, scenario: {}, traceHash: '' })).toThrow(
-    'scenario.nodes: give',
+    withCode('BAD_OPTION', 'scenario.nodes: '),
   );
   expect(() => runScenario({ ...scenario, design: 'toString' }, designs)).toThrow(
-    'no design "toString"; there are pinger, puppet',
+    withCode('BAD_OPTION', /"toString".*pinger, puppet/),
   );
   const faults = [{ atMs: 1, type: 'command', node: 'n1', command: 'fly' }] as const;
-  expect(() => runScenario({ ...scenario, faults }, designs)).toThrow('no command "fly"');
+  expect(() => runScenario({ ...scenario, faults }, designs)).toThrow(
+    withCode('BAD_OPTION', '"fly"'),
+  );
 });

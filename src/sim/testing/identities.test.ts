@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { withCode } from '../../../test/support/with-code.ts';
 import { World } from './world.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { StartOptions } from './simulated-process.ts';
@@ -29,7 +30,7 @@ test('calls beyond the role fail, and all others work', async () => {
   const { world, a, b } = await start({ a: true, b: role });
   const refusal = { code: 'NOT_PERMITTED' };
   expect(b.identity?.role).toEqual(role);
-  expect(() => b.evict('a')).toThrow('this node may not evict "a"');
+  expect(() => b.evict('a')).toThrow(withCode('NOT_PERMITTED', 'evict "a"'));
   await expect(world.until(b.map.set('a/1', 1))).rejects.toMatchObject(refusal);
   await expect(world.until(b.map.delete('a/1'))).rejects.toMatchObject(refusal);
   await expect(world.until(b.topic('logs2').publish(1))).rejects.toMatchObject(refusal);

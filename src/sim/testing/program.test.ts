@@ -1,5 +1,6 @@
 /** Programs in a simulated world: time, crashes, restarts, real I/O. */
 import { expect, test } from 'vitest';
+import { withCode } from '../../../test/support/with-code.ts';
 import { World } from './world.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { Io } from '../../cluster/io.ts';
@@ -56,7 +57,7 @@ test('a leave after the crash reaches no other node', async () => {
   });
   await world.run(3_000);
   world.crash('b');
-  expect(() => left!.setTags({ a: 'b' })).toThrow(expect.objectContaining({ code: 'NOT_RUNNING' }));
+  expect(() => left!.setTags({ a: 'b' })).toThrow(withCode('NOT_RUNNING'));
   void left!.leave();
   await world.run(20_000);
   expect(events).toContain('member-failed');

@@ -1,4 +1,5 @@
 import { expect, test, vi } from 'vitest';
+import { withCode } from '../../../test/support/with-code.ts';
 import type { Fault } from '../../entries/sim.ts';
 import { Convergence } from '../checkers/convergence.ts';
 import { NoResurrection } from '../checkers/no-resurrection.ts';
@@ -152,12 +153,12 @@ test('until: a condition, a promise, and the errors for both', async () => {
 test('misuse throws errors with a code', async () => {
   const world = new World();
   world.start('a', () => {});
-  expect(() => world.start('a', () => {})).toThrow('there is a process "a" already');
-  expect(() => world.crash('b')).toThrow('there is no process "b"');
-  expect(() => world.partition([['a', 'b']])).toThrow('there is no process "b"');
+  expect(() => world.start('a', () => {})).toThrow(withCode('BAD_OPTION', '"a"'));
+  expect(() => world.crash('b')).toThrow(withCode('BAD_OPTION', '"b"'));
+  expect(() => world.partition([['a', 'b']])).toThrow(withCode('BAD_OPTION', '"b"'));
   await expect(world.run(-1)).rejects.toMatchObject({ code: 'BAD_OPTION' });
   const running = world.run(10);
-  await expect(world.run(10)).rejects.toThrow('this world runs already');
+  await expect(world.run(10)).rejects.toThrow(withCode('BAD_OPTION', 'already'));
   await running;
 });
 

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { withCode } from '../../../test/support/with-code.ts';
 import {
   scriptedDesign,
   sendReliably,
@@ -366,6 +367,6 @@ test('a message above 64 kB throws an error', () => {
   const { a, b } = pair();
   const large = { text: '', padding: 64 * 1024 - 1 };
   expect(() => a.call((_, env) => env.sendReliably(b.self, large, 1))).toThrow(
-    expect.objectContaining({ code: 'MESSAGE_TOO_LARGE' }),
+    withCode('MESSAGE_TOO_LARGE'),
   );
 });

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { withCode } from '../../../test/support/with-code.ts';
 import { RouteBook } from '../../core/transport/route-book.ts';
 import { ANYONE, RecordingEnv, type Peer } from '../../core/index.ts';
 import { heartbeatConfig, type HeartbeatConfig } from './config.ts';
@@ -339,7 +340,9 @@ test.each([
   [{ gossipIntervalMs: Number.NaN }, 'gossipIntervalMs'],
   [{ cleanupTimeoutMs: 5000 }, 'cleanupTimeoutMs'],
 ])('the configuration %j is refused with the name of the option', (given, option) => {
-  expect(() => heartbeatConfig({ name: 'a', ...given })).toThrow(new RegExp(`^${option}: `));
+  expect(() => heartbeatConfig({ name: 'a', ...given })).toThrow(
+    withCode('BAD_OPTION', new RegExp(`^${option}: `)),
+  );
 });
 
 test.each([

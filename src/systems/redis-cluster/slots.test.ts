@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { withCode } from '../../../test/support/with-code.ts';
 import { keySlot, parseSlots, slotsOf } from './slots.ts';
 
 test.each([
@@ -18,5 +19,5 @@ test('slots are given as ranges', () => {
 });
 
 test.each(['5-3', '0-16384', 'a', '-1'])('the range %s is refused', (text) => {
-  expect(() => parseSlots(text)).toThrow('slots: give ranges up to 16383');
+  expect(() => parseSlots(text)).toThrow(withCode('BAD_OPTION', /^slots: .*16383/));
 });

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { withCode } from '../../../test/support/with-code.ts';
 import { Xoshiro128 } from '../../core/index.ts';
 import {
   COOLED,
@@ -67,6 +68,7 @@ test('a rule with a parameter needs a valid k', () => {
       continue;
     }
     expect(stopRule(name, 2).k).toBe(2);
-    for (const k of [undefined, 0, 1.5, 1001]) expect(() => stopRule(name, k)).toThrow(/^k: /);
+    for (const k of [undefined, 0, 1.5, 1001])
+      expect(() => stopRule(name, k)).toThrow(withCode('BAD_OPTION', /^k: /));
   }
 });

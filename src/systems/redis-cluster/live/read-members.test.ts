@@ -3,6 +3,7 @@ import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { inspect } from 'node:util';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { withCode } from '../../../../test/support/with-code.ts';
 import type { MemberReader } from '../../observe/member-reader.ts';
 import { observeCluster } from '../../observe/observe-cluster.ts';
 import { readRedisCluster } from './read-members.ts';
@@ -112,5 +113,5 @@ test('a node of another cluster at the address of a member is ignored', async ()
 test('a reading ends when the reader is closed', async () => {
   const port = await startServer(() => reader.close());
   const reader = readerAt(port);
-  await expect(reader.read()).rejects.toThrow('127.0.0.1');
+  await expect(reader.read()).rejects.toThrow(withCode('NO_ANSWER', '127.0.0.1'));
 });

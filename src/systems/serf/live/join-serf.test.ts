@@ -1,18 +1,19 @@
 import { expect, test } from 'vitest';
+import { withCode } from '../../../../test/support/with-code.ts';
 import { fakeMemberlist } from '../../../../test/systems/live/fake-memberlist.ts';
 import { joinSerf } from './join-serf.ts';
 
 const options = { name: 'js', seeds: '127.0.0.1:1', bind: '127.0.0.1:0' };
 
 test.each([
-  [{ name: ' ' }, 'name: give the node a name'],
-  [{ seeds: [] }, 'seeds: give a member to join'],
-  [{ advertise: '10.0.0.4:0' }, 'advertise: give an IP address and port'],
-  [{ bind: 'localhost' }, 'bind: give an IP address and port'],
-  [{ key: 'c2hvcnQ=' }, 'key: has 5 bytes'],
-  [{ tag: {} }, 'did you mean `tags`'],
-])('%j is refused', async (wrong, message) => {
-  await expect(joinSerf({ ...options, ...wrong })).rejects.toThrow(message);
+  [{ name: ' ' }, withCode('BAD_OPTION', /^name: /)],
+  [{ seeds: [] }, withCode('BAD_OPTION', /^seeds: /)],
+  [{ advertise: '10.0.0.4:0' }, withCode('BAD_OPTION', /^advertise: .*:0$/)],
+  [{ bind: 'localhost' }, withCode('BAD_OPTION', /^bind: .*localhost/)],
+  [{ key: 'c2hvcnQ=' }, withCode('BAD_SECRET', /^key: .*5 bytes/)],
+  [{ tag: {} }, withCode('BAD_OPTION', /`tag`.*`tags`/)],
+])('%j is refused', async (wrong, error) => {
+  await expect(joinSerf({ ...options, ...wrong })).rejects.toThrow(error);
 });
 
 test('a cluster of another program is refused, and one that is not there', async () => {

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { withCode } from '../../../../test/support/with-code.ts';
 import { HearsayError, ByteWriter } from '../../../core/index.ts';
 import { compressLzw } from '../../../../test/systems/live/compress-lzw.ts';
 import { parseKeys } from './encryption.ts';
@@ -53,11 +54,11 @@ test('another key, no key or another label is named', () => {
   const encrypted = encodeStream(pushPull([]), { keys, label: 'prod' }, true);
   const read = (secrets: ConstructorParameters<typeof StreamDecoder>[0], bytes = encrypted) =>
     new StreamDecoder(secrets, true).push(bytes);
-  expect(() => read({ keys: other, label: 'prod' })).toThrow('the cluster has another key');
-  expect(() => read({ keys: [], label: 'prod' })).toThrow('the cluster is encrypted: give its key');
-  expect(() => read({ keys, label: 'test' })).toThrow('the label is that of another cluster');
+  expect(() => read({ keys: other, label: 'prod' })).toThrow(withCode('WRONG_KEY', 'another key'));
+  expect(() => read({ keys: [], label: 'prod' })).toThrow(withCode('WRONG_KEY', 'is encrypted'));
+  expect(() => read({ keys, label: 'test' })).toThrow(withCode('WRONG_CLUSTER', 'label'));
   const bytes = encodeStream(pushPull([]), plain, true);
-  expect(() => read({ keys, label: '' }, bytes)).toThrow('the cluster is not encrypted');
+  expect(() => read({ keys, label: '' }, bytes)).toThrow(withCode('WRONG_KEY', 'not encrypted'));
 });
 
 test('changed and random bytes give an error with a code, or wait for more', () => {
@@ -86,8 +87,8 @@ test('a message without an end is refused at 20 MB, and a false member at 64 kB'
   const zeros = new Uint8Array(65_536);
   // A byte string of 4 GB in a compressed message, then a map that does not end.
   const start = Uint8Array.of(9, 0x81, 0xa3, 0x42, 0x75, 0x66, 0xc6, 255, 255, 255, 255);
-  expect(endless(start, zeros)).toThrow('longer than 20 MB');
+  expect(endless(start, zeros)).toThrow(withCode('BAD_ANSWER', '20 MB'));
   expect(endless(Uint8Array.of(6, 0xdf, 255, 255, 255, 255), zeros.fill(0xa0))).toThrow(
-    'is not one of memberlist',
+    withCode('BAD_ANSWER', 'memberlist'),
   );
 });
