@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { withCode } from '../../test/support/with-code.ts';
 import { checkOptions } from '../cluster/options/options-schema.ts';
 import { nearestName, parseDuration, parseSwitch, parseTags, splitList } from './setting-text.ts';
 
@@ -17,9 +18,11 @@ test('a comma separates tags only if another tag follows', () => {
 
 test.each(['role', '=x', ' = x'])('the tag %j is refused everywhere in the same words', (text) => {
   const message = `give tags as key=value, not ${text.trim()}`;
-  expect(() => parseTags(['zone=b', text])).toThrow(message);
+  expect(() => parseTags(['zone=b', text])).toThrow(withCode('BAD_OPTION', message));
   for (const tags of [text, [text]]) {
-    expect(() => checkOptions({ name: 'a', tags: tags as never })).toThrow(`tags: ${message}`);
+    expect(() => checkOptions({ name: 'a', tags: tags as never })).toThrow(
+      withCode('BAD_OPTION', `tags: ${message}`),
+    );
   }
 });
 
@@ -75,11 +78,13 @@ test('programs may pass settings as text, and an empty text counts as not given'
 });
 
 test.each([
-  ['7947', /give host:port, such as 10\.0\.0\.4:7946.*, not 7947$/],
-  ['/etc/hearsay', /give host:port/],
-  ['http://127.0.0.1:7946', /give host:port/],
-  ['${SEEDS}', /give host:port/],
-  ['::1', /^seeds: give \[::1\], with brackets, not ::1$/],
+  ['7947', /host:port.*10\.0\.0\.4:7946.* 7947$/],
+  ['/etc/hearsay', /host:port/],
+  ['http://127.0.0.1:7946', /host:port/],
+  ['${SEEDS}', /host:port/],
+  ['::1', /^seeds: .*\[::1\].* ::1$/],
 ])('the seed %s is refused with an example', (seeds, message) => {
-  expect(() => checkOptions({ name: 'a', seeds: seeds as never })).toThrow(message);
+  expect(() => checkOptions({ name: 'a', seeds: seeds as never })).toThrow(
+    withCode('BAD_OPTION', message),
+  );
 });

@@ -4,8 +4,10 @@ import { once } from 'node:events';
 import { afterEach, expect, test } from 'vitest';
 import { FakeDns } from '../../test/live/discovery/fake-dns.ts';
 import { silentAddress } from '../../test/support/silent-address.ts';
+import { withCode } from '../../test/support/with-code.ts';
 import { joinCluster } from './join-cluster.ts';
 import type { Cluster } from '../cluster/cluster.ts';
+import type { ErrorCode } from '../core/errors.ts';
 import type { JoinClusterOptions } from '../cluster/options/join-cluster-options.ts';
 
 const bind = '127.0.0.1:0';
@@ -51,7 +53,7 @@ test('joining again after leaving starts a new instance at the same address', as
   await untilKnown(a, ['a']);
   expect(a.members.get('b')?.status).toBe('left');
   expect(names(b.members)).toContain('a');
-  expect(() => b.setTags({})).toThrow(expect.objectContaining({ code: 'NOT_RUNNING' }));
+  expect(() => b.setTags({})).toThrow(withCode('NOT_RUNNING'));
   await b.join();
   await untilKnown(a, ['a', 'b']);
   expect(b.self.address).toBe(address);
@@ -111,7 +113,7 @@ test('the error names a seed that cannot be resolved', async () => {
   const server = await FakeDns.open();
   const dns = [server.server];
   const joining = join({ name: 'a', seeds: ['unknown.internal'], dns, joinTimeoutMs: 300 });
-  await expect(joining).rejects.toThrow(/unknown\.internal cannot be resolved/);
+  await expect(joining).rejects.toThrow(withCode('JOIN_TIMEOUT', /unknown\.internal .*resolved/));
   await server.close();
 });
 
@@ -140,11 +142,8 @@ test('a port in use is reported for TCP and UDP, and all sockets are closed', as
 });
 
 test('the error names the wrong option', async () => {
-  const refuses = async (options: object, code: string, text: RegExp) => {
-    const joining = join(options as JoinClusterOptions);
-    await expect(joining).rejects.toMatchObject({ code });
-    await expect(joining).rejects.toThrow(text);
-  };
+  const refuses = async (options: object, code: ErrorCode, text: RegExp) =>
+    expect(join(options as JoinClusterOptions)).rejects.toThrow(withCode(code, text));
   await refuses({}, 'BAD_OPTION', /^name: /);
   await refuses({ name: '' }, 'BAD_OPTION', /^name: /);
   await refuses({ name: 'a', nmae: 'b' }, 'BAD_OPTION', /nmae/);

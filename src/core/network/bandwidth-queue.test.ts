@@ -1,5 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { withCode } from '../../../test/support/with-code.ts';
 import { DROPPED, BandwidthQueue } from './bandwidth-queue.ts';
 import { BandwidthLimits } from './bandwidth-limits.ts';
 
@@ -66,7 +67,7 @@ test('the link of a place replaces the common one, and both can be removed', () 
 
 test('an invalid bandwidth is refused and changes nothing', () => {
   const links = new BandwidthLimits<string>();
-  const bad = expect.objectContaining({ code: 'BAD_OPTION' });
+  const bad = withCode('BAD_OPTION');
   for (const bandwidth of [
     { bitsPerSecond: 0 },
     { bitsPerSecond: NaN },

@@ -1,5 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { withCode } from '../../../test/support/with-code.ts';
 import { Xoshiro128 } from '../index.ts';
 import { Partitions } from './partitions.ts';
 import { latency, normal, type LatencyModel } from './latency.ts';
@@ -42,7 +43,7 @@ test('normal samples have mean 0, variance 1 and no skew', () => {
 });
 
 test('an invalid latency is refused', () => {
-  const bad = expect.objectContaining({ code: 'BAD_OPTION' });
+  const bad = withCode('BAD_OPTION');
   const models = [
     { type: 'constant', ms: -1 },
     { type: 'constant', ms: Infinity },
@@ -103,9 +104,7 @@ test('two latencies for one pair of zones are refused', () => {
     { zones: ['us', 'eu'], latency: ms(2) },
   ] as const;
   const model = { type: 'zones', within: ms(1), between: ms(2), pairs } as const;
-  expect(() => new Network({ latency: model })).toThrow(
-    expect.objectContaining({ code: 'BAD_OPTION' }),
-  );
+  expect(() => new Network({ latency: model })).toThrow(withCode('BAD_OPTION'));
 });
 
 test('each decision draws the same number of random values', () => {

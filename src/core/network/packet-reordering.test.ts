@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { withCode } from '../../../test/support/with-code.ts';
 import { Xoshiro128 } from '../index.ts';
 import { PacketReordering } from './packet-reordering.ts';
 
@@ -46,7 +47,7 @@ test('each decision draws the same number of random values, and all faults can b
 
 test('invalid fractions and times are refused', () => {
   const disorder = new PacketReordering<string>();
-  const bad = expect.objectContaining({ code: 'BAD_OPTION' });
+  const bad = withCode('BAD_OPTION');
   for (const fraction of [-0.1, 1.1, NaN]) {
     expect(() => disorder.setDuplication(fraction)).toThrow(bad);
     expect(() => disorder.setReordering(fraction, 1)).toThrow(bad);

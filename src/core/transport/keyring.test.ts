@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
+import { withCode } from '../../../test/support/with-code.ts';
 import { Keyring, KEYS_MAX } from './keyring.ts';
 
 const key = (id: number) => ({ id, fingerprint: `f${id}` });
-const refused = expect.objectContaining({ code: 'BAD_KEY' }) as unknown;
+const refused = withCode('BAD_KEY');
 
 function codeOf(run: () => unknown): unknown {
   try {

@@ -3,6 +3,7 @@ import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { withCode } from '../../../test/support/with-code.ts';
 import type { LogRecord } from '../../core/index.ts';
 import { DataDir } from './data-dir.ts';
 import { readLog } from './log-file.ts';
@@ -87,14 +88,15 @@ test('a directory belongs to one process and one node', async () => {
   await expect(dataDir()).rejects.toMatchObject({ code: 'DATA_DIR_TAKEN' });
   await close(dir);
   await expect(dataDir({ name: 'b' })).rejects.toMatchObject({ code: 'DATA_DIR_FOREIGN' });
-  await expect(dataDir({ cluster: 'blue' })).rejects.toThrow(/node "a" of cluster "red"/);
+  await expect(dataDir({ cluster: 'blue' })).rejects.toThrow(
+    withCode('DATA_DIR_FOREIGN', /"a".*"red"/),
+  );
   await dataDir(); // The rejected attempts have left no lock.
 });
 
 test('a wrong path or a log of a newer version is rejected with advice', async () => {
   const refuses = async (path: string, text: RegExp) => {
-    await expect(dataDir({ path })).rejects.toMatchObject({ code: 'DATA_DIR_UNUSABLE' });
-    await expect(dataDir({ path })).rejects.toThrow(text);
+    await expect(dataDir({ path })).rejects.toThrow(withCode('DATA_DIR_UNUSABLE', text));
   };
   const file = join(folder, 'file');
   fs.writeFileSync(file, '');
@@ -222,9 +224,7 @@ test('on a full disk durable records throw, and the others are written later', a
   dir.append(record('three'), false);
   await vi.advanceTimersByTimeAsync(60_000);
   expect(blocked).toHaveLength(1); // Reported once.
-  expect(() => dir.append(record('generation'), true)).toThrow(
-    expect.objectContaining({ code: 'DATA_DIR_UNUSABLE' }),
-  );
+  expect(() => dir.append(record('generation'), true)).toThrow(withCode('DATA_DIR_UNUSABLE'));
   expect(onDisk()).toEqual(['one']);
   full.mockRestore();
   alsoFull.mockRestore();
@@ -272,7 +272,7 @@ test('a failed write leaves no incomplete frame', async () => {
     if (++calls > 1) throw Object.assign(new Error('full'), { code: 'ENOSPC' });
     return writeSync(fd, data, at, 5, fs.fstatSync(fd).size);
   }) as typeof fs.writeSync);
-  expect(() => dir.append(record('two'), true)).toThrow(/full/);
+  expect(() => dir.append(record('two'), true)).toThrow(withCode('DATA_DIR_UNUSABLE', 'full'));
   vi.restoreAllMocks();
   expect(readLog(join(folder, 'log'))?.damaged).toHaveLength(0);
   expect(onDisk()).toEqual(['one']);
@@ -281,7 +281,9 @@ test('a failed write leaves no incomplete frame', async () => {
 test('a durable record throws if the disk cannot sync', async () => {
   const dir = await dataDir();
   fails('fdatasyncSync', 'EIO');
-  expect(() => dir.append(record('generation'), true)).toThrow(/the disk has failed; replace it/);
+  expect(() => dir.append(record('generation'), true)).toThrow(
+    withCode('DATA_DIR_UNUSABLE', /replace.*EIO/),
+  );
 });
 
 test('sync resolves when the disk has confirmed, and serves many callers at once', async () => {

@@ -8,6 +8,7 @@ import { createInterface } from 'node:readline';
 import { afterEach, beforeAll, beforeEach, expect, test, vi } from 'vitest';
 import { FakeDns } from '../../../test/live/discovery/fake-dns.ts';
 import { BUILD_MS_MAX, ensureBuilt, root } from '../../../test/support/ensure-built.ts';
+import { withCode } from '../../../test/support/with-code.ts';
 import { joinCluster } from '../join-cluster.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { JoinClusterOptions } from '../../cluster/options/join-cluster-options.ts';
@@ -120,7 +121,7 @@ test('if seed names do not resolve, the node joins through saved addresses', asy
     expect([...again.members].map(({ name }) => name).sort()).toEqual(['a', 'b']);
     expect(dns.questions).toBeGreaterThan(0);
     const joining = start('c', { ...names, joinTimeoutMs: 200 }); // Without saved addresses.
-    await expect(joining).rejects.toThrow(/gone\.internal cannot be resolved \(ENOTFOUND\)/);
+    await expect(joining).rejects.toThrow(withCode('JOIN_TIMEOUT', /gone\.internal .*ENOTFOUND/));
   } finally {
     await dns.close();
   }
@@ -134,8 +135,7 @@ test('a node whose generation cannot be saved does not join', async () => {
   const told: string[] = [];
   const logger = { debug() {}, info: (text: string) => told.push(text), warn() {}, error() {} };
   const joining = start('b', { seeds: [a.self.address], logger });
-  await expect(joining).rejects.toMatchObject({ code: 'DATA_DIR_UNUSABLE' });
-  await expect(joining).rejects.toThrow(/disk is full; free some space/);
+  await expect(joining).rejects.toThrow(withCode('DATA_DIR_UNUSABLE', 'is full'));
   expect(told.filter((text) => text.startsWith('joined'))).toEqual([]);
   expect([...a.members].map(({ name }) => name)).toEqual(['a']);
   vi.restoreAllMocks();

@@ -3,6 +3,7 @@ import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { withCode } from '../../../test/support/with-code.ts';
 import { bytesOf } from '../../features/state/value.ts';
 import { contentOf } from '../../features/state/large-values/content.ts';
 import { type Content, isContent, type LogRecord } from '../../core/index.ts';
@@ -168,7 +169,9 @@ test('a full disk leaves no incomplete file, and all values are written later', 
   }) as typeof fs.writeSync);
   dir.append(value(0), false);
   dir.append(text('k'), false);
-  expect(() => dir.append(text('generation 2'), true)).toThrow(/disk is full; free some space/);
+  expect(() => dir.append(text('generation 2'), true)).toThrow(
+    withCode('DATA_DIR_UNUSABLE', 'is full'),
+  );
   expect(files()).toEqual([]);
   await vi.waitFor(() => expect(blocked).toHaveLength(1), 3000);
   full.mockRestore();

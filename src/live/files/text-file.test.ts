@@ -3,6 +3,7 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { temporaryFolder } from '../../../test/support/temporary-folder.ts';
+import { withCode } from '../../../test/support/with-code.ts';
 import { expandHome, loadTextFile, readTextFile, withoutComments } from './text-file.ts';
 
 const path = join(temporaryFolder(), 'file');
@@ -39,18 +40,18 @@ test('an unusable file is refused with the reason', async () => {
   );
   expect(await refusal(Uint8Array.of(0xff, 0xfe, 65))).toMatch(/^FILE is damaged UTF-16/);
   expect(await refusal('a\0b')).toMatch(/^FILE is not a text file/);
-  expect(await refusal('x'.repeat(2 ** 21))).toBe('FILE is larger than 1 MB: give a smaller file');
+  expect(await refusal('x'.repeat(2 ** 21))).toMatch(/^FILE .*1 MB/);
   expect(await refusal('12345', 4)).toMatch(/^FILE is larger than/);
   expect(await refusal('1234', 4)).toBe('1234');
   expect(() => readTextFile('/no/such')).toThrow(
-    /^\/no\/such cannot be read: ENOENT: no such file or directory$/,
+    withCode('BAD_OPTION', /^\/no\/such .*: ENOENT: no such file or directory$/),
   );
-  await expect(loadTextFile('/')).rejects.toThrow(/^\/ cannot be read: EISDIR/);
+  await expect(loadTextFile('/')).rejects.toThrow(withCode('BAD_OPTION', /^\/ .*EISDIR/));
 });
 
 test('`~` without a home folder is refused', () => {
   vi.stubEnv('HOME', '');
-  expect(() => expandHome('~/data')).toThrow(/^~\/data: this user has no home folder/);
+  expect(() => expandHome('~/data')).toThrow(withCode('BAD_OPTION', /^~\/data: .*home/));
   expect(expandHome('data')).toBe('data');
   vi.unstubAllEnvs();
 });

@@ -2,6 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { temporaryFolder } from '../../../test/support/temporary-folder.ts';
+import { withCode } from '../../../test/support/with-code.ts';
 import { YamlFile } from './yaml-file.ts';
 
 const path = join(temporaryFolder(), 'file');
@@ -25,5 +26,5 @@ test.each([
   ['{ "a": 1,\n  "b": ] }', /:2:8: /],
   ['[1]', /:1:1: /],
 ])('%s is refused with its place', (text, message) => {
-  expect(() => read(text)).toThrow(message);
+  expect(() => read(text)).toThrow(withCode('BAD_OPTION', message));
 });
