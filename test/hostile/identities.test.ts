@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { withCode } from '../support/with-code.ts';
 import { isContent } from '../../src/core/index.ts';
 import {
   checkIdentity,
@@ -22,7 +23,6 @@ const selfMade = (name: string, key = name): Identity => ({
   ...trusting(key, { members: [listed(name, key)] }),
   certificate: undefined,
 });
-const withCode = (code: string) => expect.objectContaining({ code });
 
 test.each<[string, Identity | undefined, Identity | undefined]>([
   ['missing', identityOf('a'), undefined],
@@ -62,10 +62,16 @@ test.each<[string, Identity | undefined, Identity | undefined]>([
 
 test('a node refuses an own certificate for another name, key or time', () => {
   const { privateKey } = identityOf('b');
-  expect(() => checkIdentity(identityOf('b'), 'a')).toThrow('another name');
-  expect(() => checkIdentity({ ...identityOf('a'), privateKey }, 'a')).toThrow('another key');
+  expect(() => checkIdentity(identityOf('b'), 'a')).toThrow(
+    withCode('BAD_IDENTITY', 'another name'),
+  );
+  expect(() => checkIdentity({ ...identityOf('a'), privateKey }, 'a')).toThrow(
+    withCode('BAD_IDENTITY', 'another key'),
+  );
   const cluster = new SignedCluster('a');
-  expect(() => cluster.setIdentity('a', identityOf('a', { notAfterMs: 1 }))).toThrow('expired');
+  expect(() => cluster.setIdentity('a', identityOf('a', { notAfterMs: 1 }))).toThrow(
+    withCode('BAD_IDENTITY', 'expired'),
+  );
   expect(cluster.node('a').grant?.notAfterMs).toBeGreaterThan(1);
 });
 

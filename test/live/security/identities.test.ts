@@ -6,6 +6,7 @@ import { rotateKeys } from '../../../src/entries/hearsay.ts';
 import { drawSecret } from '../../../src/entries/net.ts';
 import { Agents } from '../../agent/agents.ts';
 import { Program } from '../../support/program.ts';
+import { withCode } from '../../support/with-code.ts';
 import { AUTHORITY, certifier, listed } from './certifier.ts';
 import { eventually, Nodes } from './nodes.ts';
 import { DAY_MS } from './tls-authority.ts';
@@ -46,27 +47,31 @@ test('a role limits topics, map keys, eviction and rotation', async () => {
 
 test('a node does not start with a wrong file, or outside its period of validity', async () => {
   const { identity: good } = certified('a');
+  const unusable = (named: string | RegExp) => withCode('BAD_IDENTITY', named);
   const trusting = (text: string) => ({ ...good, trust: nodes.file(text) });
-  for (const [identity, text] of [
-    [certified('a', { notAfterMs: Date.now() - 1 }).identity, /has expired/],
+  for (const [identity, error] of [
+    [certified('a', { notAfterMs: Date.now() - 1 }).identity, unusable('expired')],
+    [certified('a', { notBeforeMs: Date.now() + DAY_MS }).identity, unusable(/valid from 2\d+-/)],
+    [certified('b').identity, unusable('"b"')],
+    [{ ...good, key: drawPrivateKey() }, unusable('another key')],
+    [{ ...good, key: good.trust }, unusable(/^identity\.key: .*Ed25519/)],
+    [{ ...good, cert: good.trust }, unusable('identity.cert: ')],
     [
-      certified('a', { notBeforeMs: Date.now() + DAY_MS }).identity,
-      /not valid yet.*valid from 2\d+-/,
+      trusting(`members:\n- { name: a, key: ${listed(good.key)}, until: 2020-01-31 }`),
+      unusable('`until`'),
     ],
-    [certified('b').identity, /for another name/],
-    [{ ...good, key: drawPrivateKey() }, /for another key/],
-    [{ ...good, key: good.trust }, /is not an Ed25519 private key/],
-    [{ ...good, cert: good.trust }, /is not a complete hearsay certificate/],
-    [trusting(`members:\n- { name: a, key: ${listed(good.key)}, until: 2020-01-31 }`), /`until`/],
-    [trusting(''), /no node is trusted/],
-    [trusting('authorities:\n- key: abc'), /:2:8: .*give a public key/],
+    [trusting(''), withCode('BAD_OPTION', /:1:1: .*`authorities`/)],
+    [trusting('authorities:\n- key: abc'), withCode('BAD_OPTION', ':2:8: authorities.0.key: ')],
     [
       trusting(`authorities:\n- key: ${listed(AUTHORITY)}\n  until: 2020-01-31`),
-      /`until` in the trust file \(ended at 2020-01-31T00:00:00Z/,
+      unusable(/`until`.*2020-01-31T00:00:00Z/),
     ],
-    [trusting(`members:\n- name: a\n  role: x\n  key: ${listed(good.key)}`), /:3:9: unknown role/],
+    [
+      trusting(`members:\n- name: a\n  role: x\n  key: ${listed(good.key)}`),
+      withCode('BAD_OPTION', /:3:9: .*role/),
+    ],
   ] as const) {
-    await expect(nodes.join('a', { identity })).rejects.toThrow(text);
+    await expect(nodes.join('a', { identity })).rejects.toThrow(error);
   }
 });
 
@@ -82,9 +87,7 @@ test('a seed refuses wrong identities, without harm to its members', async () =>
     ['b', certified('b'), /another key for this name/],
     ['e', {}, /no identity/],
   ] as const) {
-    const joining = nodes.join(name, options);
-    await expect(joining).rejects.toThrow(text);
-    await expect(joining).rejects.toMatchObject({ code: 'IDENTITY_REFUSED' });
+    await expect(nodes.join(name, options)).rejects.toThrow(withCode('IDENTITY_REFUSED', text));
   }
   expect(a.members.all().map(({ nodeId }) => nodeId)).toEqual([a.self.nodeId, b.self.nodeId]);
   expect(nodes.log).not.toContain('suspect');

@@ -1,4 +1,5 @@
 import { expect, test, vi } from 'vitest';
+import { withCode } from '../../support/with-code.ts';
 import { rotateKeys } from '../../../src/entries/hearsay.ts';
 import { parseSecret } from '../../../src/entries/net.ts';
 import { eventually, Nodes } from './nodes.ts';
@@ -39,5 +40,7 @@ test.each(['udp', 'tcp'] as const)('a rotation over %s loses no message', async 
 
 test('a node without encryption takes no key from the network', async () => {
   const a = await nodes.join('a', {});
-  await expect(rotateKeys(a, { secret: NEW })).rejects.toThrow(/add the first key by hand/);
+  await expect(rotateKeys(a, { secret: NEW })).rejects.toThrow(
+    withCode('HANDLER_FAILED', 'a: unencrypted'),
+  );
 });

@@ -6,6 +6,7 @@ import { beforeEach, expect, test, vi } from 'vitest';
 import { reloadCertificates } from '../../../src/entries/hearsay.ts';
 import { root } from '../../support/ensure-built.ts';
 import { skipWithout } from '../../support/required-tool.ts';
+import { withCode } from '../../support/with-code.ts';
 import { Nodes } from './nodes.ts';
 import { TlsAuthority } from './tls-authority.ts';
 
@@ -31,7 +32,7 @@ test('start and reload refuse a certificate that the own authority refuses', asy
   ] as const) {
     writeFileSync(tls.cert, cert);
     writeFileSync(tls.key, key);
-    expect(() => reloadCertificates(a)).toThrow(text);
+    expect(() => reloadCertificates(a)).toThrow(withCode('BAD_OPTION', text));
     await expect(nodes.join('b', { tls })).rejects.toMatchObject({ code: 'BAD_OPTION' });
   }
   expect((await nodes.join('b', { tls: valid, transport: 'tcp' })).members.size).toBe(2);
@@ -41,7 +42,7 @@ test('a reload refuses the unchanged certificate after its end', async () => {
   const a = await nodes.join('a', { tls: authority.issue(-1, 1) });
   vi.setSystemTime(Date.now() + 2 * 86_400_000);
   try {
-    expect(() => reloadCertificates(a)).toThrow('the certificate expired on');
+    expect(() => reloadCertificates(a)).toThrow(withCode('BAD_OPTION', 'certificate expired'));
   } finally {
     vi.useRealTimers();
   }

@@ -1,5 +1,6 @@
 import { appendFileSync, writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { withCode } from '../../support/with-code.ts';
 import { drawPrivateKey } from '../../../src/live/identity/key-files.ts';
 import { reloadCertificates } from '../../../src/entries/hearsay.ts';
 import { AUTHORITY, certifier, listed } from './certifier.ts';
@@ -17,9 +18,11 @@ test('a revoked authority locks out all that it certified', async () => {
   appendFileSync(own.identity.trust, `revoked:\n- ${listed(other)}\n`);
   reloadCertificates(a);
   expect([a.members.size, a.map.size]).toEqual([1, 0]);
-  await expect(nodes.join('c', certified('c', {}, other))).rejects.toThrow(/authority is revoked/);
+  await expect(nodes.join('c', certified('c', {}, other))).rejects.toThrow(
+    withCode('IDENTITY_REFUSED', 'revoked'),
+  );
   appendFileSync(own.identity.trust, `- ${listed(AUTHORITY)}\n`);
-  expect(() => reloadCertificates(a)).toThrow(/authority is revoked/);
+  expect(() => reloadCertificates(a)).toThrow(withCode('BAD_IDENTITY', 'revoked'));
 });
 
 test.each([
@@ -41,8 +44,7 @@ test.each([
       ['d', { identity: { ...certified('d', {}, other).identity, trust } }, /refused by this node/],
     ] as const) {
       const joining = nodes.join(name, { ...options, transport, seeds });
-      await expect(joining).rejects.toThrow(text);
-      await expect(joining).rejects.toMatchObject({ code: 'IDENTITY_REFUSED' });
+      await expect(joining).rejects.toThrow(withCode('IDENTITY_REFUSED', text));
     }
   },
 );
@@ -53,7 +55,7 @@ test.each(['role:', 'role: ""', 'until:', 'until: " "'])(
     const key = drawPrivateKey();
     const trust = nodes.file(`members:\n- name: a\n  key: ${listed(key)}\n  ${line}\n`);
     await expect(nodes.join('a', { identity: { key, trust } })).rejects.toThrow(
-      /:4:.*leave it out/,
+      withCode('BAD_OPTION', /:4:\d+: members\.0\.(role|until): .*leave it out/),
     );
   },
 );
@@ -85,5 +87,5 @@ test('the trust can be a text, which errors do not repeat', async () => {
   }
   await expect(
     nodes.join('a', { identity: { key, trust: `${line}\nrevoked: [x]` } }),
-  ).rejects.toThrow(/^identity.trust: the text:2:11: revoked.0: give a public key/);
+  ).rejects.toThrow(withCode('BAD_OPTION', 'identity.trust: the text:2:11: revoked.0: '));
 });
