@@ -20,6 +20,18 @@ test('a wrong argument of a command is refused before the run', () => {
   expect(refusal('publish', '=x*-5')).toMatch(/give key=text/);
 });
 
+test.each([
+  ['send', 'n1'],
+  ['send', 'n1=1*1048577'],
+  ['send', 'n1=1*1@600001'],
+  ['run-once', 'report=n0,n1'],
+  ['run-once', `${'k'.repeat(257)}=n0@1`],
+  ['run-once', `report=${[...'abcdefghijklmnop'].join()}@1`],
+  ['ring', 'rooms=zone'],
+])('%s refuses a malformed argument, or one beyond the limits of the API', (command, argument) => {
+  expect(refusal(command, argument)).toContain('timeline[0].argument');
+});
+
 test('some commands need no argument, and some accept any text', () => {
   const accepted = [
     ['leave'],

@@ -1,4 +1,11 @@
 import { ByteWriter } from '../../core/index.ts';
+import {
+  JOB_KEY_BYTES_MAX,
+  VOTERS_BYTES_MAX,
+  VOTERS_MAX,
+} from '../../features/run-once/messages.ts';
+import { DIRECT_BYTES_MAX, DIRECT_MS_MAX } from '../../features/send/messages.ts';
+import type { Tags } from '../../membership/members/member-info.ts';
 import { FORGERY_KINDS } from './forgeries.ts';
 import { largeBytes } from '../state/large-bytes.ts';
 
@@ -19,6 +26,9 @@ const ARGUMENTS: Readonly<Record<string, readonly [pattern: RegExp, example: str
   publish: [/^[^*]*(\*\d+)?$/, 'key=text or key=text*times'],
   zone: [/./, 'the name of a zone'],
   'publish-many': [/^\d+$/, 'the number of events'],
+  send: [/^[^=]+=\d{1,5}\*\d+(@[1-9]\d*)?$/, 'member=count*bytes@timeoutMs, such as n1=3*100@5000'],
+  'run-once': [/^[^=]+=[^,@]+(,[^,@]+)*@\d+$/, 'key=voters@dueMs, such as report=n0,n1,n2@20000'],
+  ring: [/^[^=]+(=[^:]+:.*)?$/, 'name or name=tag:value'],
 };
 
 /** Commands with a default for their argument. */
@@ -28,7 +38,25 @@ const OPTIONAL: ReadonlySet<string> = new Set(['query', 'publish', 'publish-many
 export function argumentAdvice(command: string, argument: string | undefined): string | undefined {
   const [pattern, example] = ARGUMENTS[command] ?? [];
   const isRight = argument === undefined ? OPTIONAL.has(command) : pattern?.test(argument);
-  return isRight === true ? undefined : example;
+  return isRight === true ? exceededLimit(command, argument ?? '') : example;
+}
+
+/** The protocol relies on the API to refuse calls beyond these limits. */
+function exceededLimit(command: string, argument: string): string | undefined {
+  if (command === 'send') {
+    const { bytes, timeoutMs } = messagesOf(argument);
+    if (bytes >= DIRECT_BYTES_MAX) return `at most ${DIRECT_BYTES_MAX - 1} bytes`;
+    if (timeoutMs > DIRECT_MS_MAX) return `a timeout of at most ${DIRECT_MS_MAX} ms`;
+  } else if (command === 'run-once') {
+    const { key, voters } = jobOf(argument);
+    if (textBytes(key).length > JOB_KEY_BYTES_MAX) {
+      return `a key of at most ${JOB_KEY_BYTES_MAX} bytes`;
+    }
+    if (voters.length > VOTERS_MAX || textBytes(voters.join('')).length > VOTERS_BYTES_MAX) {
+      return `at most ${VOTERS_MAX} voters, with names of ${VOTERS_BYTES_MAX} bytes together`;
+    }
+  }
+  return undefined;
 }
 
 /** A key with its value. */
@@ -58,6 +86,34 @@ export function entriesToFill(argument: string): readonly KeyValue[] {
 export function eventOf(argument: string): KeyValue {
   const [key, text, times = 1] = productOf(argument);
   return [key, textBytes(text.repeat(Number(times)))];
+}
+
+/** Parses `member=count*bytes@timeoutMs`. The timeout has the default of `send`. */
+export function messagesOf(argument: string): {
+  readonly to: string;
+  readonly count: number;
+  readonly bytes: number;
+  readonly timeoutMs: number;
+} {
+  const [to, count, rest = ''] = productOf(argument);
+  const [bytes, timeoutMs = 5000] = rest.split('@');
+  return { to, count: Number(count), bytes: Number(bytes), timeoutMs: Number(timeoutMs) };
+}
+
+/** Parses `key=voter,voter@atMs`. Returns the voters sorted, each once. */
+export function jobOf(argument: string): {
+  readonly key: string;
+  readonly voters: readonly string[];
+  readonly atMs: number;
+} {
+  const [, key = '', names = '', atMs] = /^(.*?)=(.*)@(\d+)$/.exec(argument) ?? [];
+  return { key, voters: [...new Set(names.split(','))].sort(), atMs: Number(atMs) };
+}
+
+/** Parses `name` or `name=tag:value`. */
+export function ringOf(argument: string): { readonly name: string; readonly where: Tags } {
+  const [, name = argument, tag, value = ''] = /^(.*?)=(.*?):(.*)$/.exec(argument) ?? [];
+  return { name, where: tag === undefined ? {} : { [tag]: value } };
 }
 
 /** Parses `key=a*b`. */

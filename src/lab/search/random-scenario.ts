@@ -17,6 +17,7 @@ import {
   isStateWrite,
   type ProgramOptions,
 } from './data-writes.ts';
+import { featureCalls } from './feature-calls.ts';
 import { forgedData } from './forged-data.ts';
 import { largeWrites } from './large-writes.ts';
 import { queryAsks } from './query-asks.ts';
@@ -79,7 +80,7 @@ export function randomScenario(options: RandomScenarioOptions): Scenario {
   if (longestStarvationMs(faults) >= Number(config['tombstoneMs'])) delete config['tombstoneMs'];
   const names = Array.from({ length: nodes }, (_, i) => `n${i}`);
   const place = { names, fromMs: FROM_MS, untilMs: isFounded ? untilMs : choices.untilMs, faults };
-  const { asks, bandwidth, bounds, events, writes } = programs(target, seed, place);
+  const { asks, bandwidth, bounds, calls, events, writes } = programs(target, seed, place);
   const isChecked =
     target.hasState && areClocksNear(faults) && [...faults, ...writes].some(isStateWrite);
   const { tombstoneMs: rememberedMs = DAY_MS } = config;
@@ -96,7 +97,7 @@ export function randomScenario(options: RandomScenarioOptions): Scenario {
     config: { seeds: seedAddresses, ...config, ...bounds },
     nodes: [...initialNodes(choices, nodes), ...choices.extraNodes],
     network: { ...network, ...bandwidth },
-    faults: [...faults, ...writes, ...asks, ...events, ...forged].sort((a, b) => a.atMs - b.atMs),
+    faults: [faults, writes, asks, events, forged, calls].flat().sort((a, b) => a.atMs - b.atMs),
     untilMs: Math.max(LENGTH_MS_MIN, untilMs + BOUND_MS + AFTER_MS),
     checks: [...CHECKS, ...target.checks, ...(isChecked ? [data] : [])],
     security,
@@ -107,7 +108,7 @@ export function randomScenario(options: RandomScenarioOptions): Scenario {
  * Activity of programs. Each kind has a separate random stream, so that the rest stays the same.
  */
 function programs(target: SearchTarget, seed: number, place: ProgramOptions) {
-  const { hasQueries, hasState, hasTopics } = target;
+  const { hasCalls, hasQueries, hasState, hasTopics } = target;
   const large = hasState ? largeWrites(new Xoshiro128(seed, 'values'), place) : undefined;
   return {
     writes: hasState
@@ -115,6 +116,7 @@ function programs(target: SearchTarget, seed: number, place: ProgramOptions) {
       : [],
     asks: hasQueries ? queryAsks(new Xoshiro128(seed, 'queries'), place) : [],
     events: hasTopics ? topicEvents(new Xoshiro128(seed, 'topics'), place) : [],
+    calls: hasCalls ? featureCalls(seed, place) : [],
     bandwidth: large?.bandwidth,
     bounds: large?.config,
   };

@@ -27,55 +27,12 @@ export interface ScenarioChoicesOptions {
   readonly zones?: number | undefined;
 }
 
-export class ScenarioChoices {
-  /** Nodes that start at the beginning. */
-  readonly allNames: readonly string[];
-  /** Nodes that may have faults. All of them recover. */
-  readonly names: readonly string[];
-  /** The node with a clock that may be wrong by a year, if any. The seeds then have no faults. */
-  readonly wrongYearNode: string | undefined;
-  /** True if all clocks stay within seconds. */
-  readonly areClocksNear: boolean;
-  /** Nodes that may fail for good, each once. They are never seeds. */
-  readonly expendable: string[];
-  /** Nodes that join late, and nodes in name conflicts. */
-  readonly extraNodes: ScenarioNode[] = [];
-  /** The network without faults. */
-  readonly network: NetworkModel;
-  readonly fromMs: number;
-  readonly untilMs: number;
+/** Draws numbers and items from a random stream. */
+export class Choices {
   readonly #random: Random;
-  readonly #seeds: number;
-  readonly #zones: number | undefined;
-  /** Nodes without UDP. */
-  readonly #streamOnly: ReadonlySet<string>;
-  #addresses: number;
 
-  constructor(random: Random, options: ScenarioChoicesOptions) {
+  constructor(random: Random) {
     this.#random = random;
-    const { nodes, seeds, network, fromMs, untilMs, isSeedReplaced, hasFewFaults } = options;
-    this.#seeds = seeds;
-    const all = Array.from({ length: nodes }, (_, i) => `n${i}`);
-    this.allNames = all;
-    this.#zones = options.zones;
-    const spare = Math.max(0, nodes - Math.max(seeds, NODES_MIN));
-    const doomed = Math.min(EXPENDABLE_MAX, this.below(spare + 1));
-    const names = all.slice(0, nodes - doomed);
-    // Joining nodes get the time from a seed, so the clocks of seeds must be right.
-    const isYearsOff =
-      !isSeedReplaced && this.chance(WRONG_YEAR) && names.length >= seeds + NODES_MIN;
-    const isSpared = isYearsOff || (hasFewFaults && names.length >= seeds + NODES_MIN);
-    this.names = isSpared ? names.slice(seeds) : names;
-    this.wrongYearNode = isYearsOff ? this.pickNode() : undefined;
-    this.areClocksNear = !isYearsOff && this.chance(CLOCKS_NEAR);
-    this.expendable = all.slice(nodes - doomed);
-    this.network = network;
-    this.fromMs = fromMs;
-    this.untilMs = untilMs;
-    this.#addresses = nodes;
-    const isBlocked = this.chance(STREAM_ONLY);
-    const behind = isBlocked ? this.pickSome(all.slice(seeds), this.between(1, nodes)) : [];
-    this.#streamOnly = new Set(behind);
   }
 
   /** An integer, 0 … limit − 1. */
@@ -101,6 +58,57 @@ export class ScenarioChoices {
     return Array.from({ length: Math.min(count, left.length) }, () => {
       return left.splice(this.below(left.length), 1)[0]!;
     });
+  }
+}
+
+export class ScenarioChoices extends Choices {
+  /** Nodes that start at the beginning. */
+  readonly allNames: readonly string[];
+  /** Nodes that may have faults. All of them recover. */
+  readonly names: readonly string[];
+  /** The node with a clock that may be wrong by a year, if any. The seeds then have no faults. */
+  readonly wrongYearNode: string | undefined;
+  /** True if all clocks stay within seconds. */
+  readonly areClocksNear: boolean;
+  /** Nodes that may fail for good, each once. They are never seeds. */
+  readonly expendable: string[];
+  /** Nodes that join late, and nodes in name conflicts. */
+  readonly extraNodes: ScenarioNode[] = [];
+  /** The network without faults. */
+  readonly network: NetworkModel;
+  readonly fromMs: number;
+  readonly untilMs: number;
+  readonly #seeds: number;
+  readonly #zones: number | undefined;
+  /** Nodes without UDP. */
+  readonly #streamOnly: ReadonlySet<string>;
+  #addresses: number;
+
+  constructor(random: Random, options: ScenarioChoicesOptions) {
+    super(random);
+    const { nodes, seeds, network, fromMs, untilMs, isSeedReplaced, hasFewFaults } = options;
+    this.#seeds = seeds;
+    const all = Array.from({ length: nodes }, (_, i) => `n${i}`);
+    this.allNames = all;
+    this.#zones = options.zones;
+    const spare = Math.max(0, nodes - Math.max(seeds, NODES_MIN));
+    const doomed = Math.min(EXPENDABLE_MAX, this.below(spare + 1));
+    const names = all.slice(0, nodes - doomed);
+    // Joining nodes get the time from a seed, so the clocks of seeds must be right.
+    const isYearsOff =
+      !isSeedReplaced && this.chance(WRONG_YEAR) && names.length >= seeds + NODES_MIN;
+    const isSpared = isYearsOff || (hasFewFaults && names.length >= seeds + NODES_MIN);
+    this.names = isSpared ? names.slice(seeds) : names;
+    this.wrongYearNode = isYearsOff ? this.pickNode() : undefined;
+    this.areClocksNear = !isYearsOff && this.chance(CLOCKS_NEAR);
+    this.expendable = all.slice(nodes - doomed);
+    this.network = network;
+    this.fromMs = fromMs;
+    this.untilMs = untilMs;
+    this.#addresses = nodes;
+    const isBlocked = this.chance(STREAM_ONLY);
+    const behind = isBlocked ? this.pickSome(all.slice(seeds), this.between(1, nodes)) : [];
+    this.#streamOnly = new Set(behind);
   }
 
   pickNode(): string {

@@ -28,6 +28,8 @@ export interface SearchTarget {
   readonly hasQueries: boolean;
   /** True if the design has topics. */
   readonly hasTopics: boolean;
+  /** True if the design has `send`, `runOnce` and rings. */
+  readonly hasCalls: boolean;
   /** Checks in addition to those for all designs. */
   readonly checks: readonly ScenarioCheck[];
 }
@@ -38,6 +40,7 @@ export const SEARCH_TARGETS: Readonly<Record<string, SearchTarget>> = {
     rare: [...RARE_FAULTS, ...EVERYDAY_FAULTS, ...SCALE_FAULTS],
     hasQueries: true,
     hasTopics: true,
+    hasCalls: true,
     config(choices) {
       const config: Record<string, unknown> = {};
       if (choices.chance(0.7)) config['tombstoneMs'] = choices.between(90_000, 120_000);
@@ -65,6 +68,7 @@ export const SEARCH_TARGETS: Readonly<Record<string, SearchTarget>> = {
     rare: [],
     hasQueries: false,
     hasTopics: false,
+    hasCalls: false,
     config: () => ({}),
     hasState: false,
     checks: [{ type: 'convergence', boundMs: BOUND_MS }],

@@ -26,7 +26,11 @@ test('a long crash loop fits a short scenario', () => {
 test('all faults end two minutes before the end', () => {
   for (let seed = 0; seed < 300; seed++) {
     const { faults, untilMs } = scenarioOf(seed);
-    for (const { atMs } of faults) expect(atMs).toBeLessThanOrEqual(untilMs - 120_000);
+    for (const fault of faults) {
+      // Some calls come after the calm, when they must succeed.
+      const isCall = fault.type === 'command' && ['send', 'run-once'].includes(fault.command);
+      expect(fault.atMs).toBeLessThanOrEqual(untilMs - (isCall ? 55_000 : 120_000));
+    }
   }
 });
 

@@ -8,11 +8,15 @@ import { hearsay } from '../../cluster/protocol/index.ts';
 import { simulatedIdentity } from '../../membership/identity/simulated-identity.ts';
 import { scenarioDesign } from '../../sim/scenario/run-scenario.ts';
 import type { GivenConfig } from '../../sim/scenario/scenario-nodes.ts';
+import { CALL_COMMANDS } from '../audits/call-commands.ts';
 import { auditDepartures } from '../audits/departure-audit.ts';
 import { auditForgeries } from '../audits/forgery-audit.ts';
 import { auditValues } from '../audits/large-value-audit.ts';
 import { auditQueries } from '../audits/query-audit.ts';
 import { auditReplacements } from '../audits/replacement-audit.ts';
+import { auditRings } from '../audits/ring-audit.ts';
+import { auditJobs } from '../audits/run-once-audit.ts';
+import { auditSends } from '../audits/send-audit.ts';
 import { auditTopics } from '../audits/topic-audit.ts';
 import { auditWrites } from '../audits/write-audit.ts';
 import {
@@ -48,6 +52,7 @@ const hearsayRuns = scenarioDesign(
     /** Argument: the name of a member. */
     evict: (protocol, env, name = '') => void protocol.evict(env, name),
     forge,
+    ...CALL_COMMANDS,
     /** Argument: any text, which becomes a tag. */
     update(protocol, env, text = '') {
       const { zone } = protocol.self.tags;
@@ -101,7 +106,7 @@ const hearsayRuns = scenarioDesign(
       }
     },
   },
-  (simulation) => [
+  (simulation, faults) => [
     auditQueries(simulation),
     auditTopics(simulation),
     auditValues(simulation),
@@ -109,6 +114,9 @@ const hearsayRuns = scenarioDesign(
     auditDepartures(simulation),
     auditReplacements(simulation),
     auditForgeries(simulation),
+    auditSends(simulation, faults),
+    auditJobs(simulation, faults),
+    auditRings(simulation),
   ],
   {
     introduce: (hosts) => hearsayAdapter.introduce(hosts),

@@ -24,7 +24,7 @@ export interface Effects<P, M, E> {
 }
 
 /** 2026-01-01, the wall time of every node at the start of a simulation. */
-const WALL_START_MS = 1_767_225_600_000;
+export const WALL_START_MS = 1_767_225_600_000;
 
 /**
  * The one Env of a simulation. It is attached to a node for each call, and throws between calls.

@@ -10,7 +10,7 @@ import type {
 } from './scenario-design.ts';
 import type { GivenConfig } from './scenario-nodes.ts';
 import { ScenarioRun } from './scenario-run.ts';
-import type { Scenario } from './scenario.ts';
+import type { Scenario, ScenarioFault } from './scenario.ts';
 import type { Simulation } from '../simulation.ts';
 
 /**
@@ -18,13 +18,17 @@ import type { Simulation } from '../simulation.ts';
  *
  * `config` turns the options of a scenario into the design's configuration, and refuses unknown
  * ones. `commands` can be scheduled like faults; a command is ignored if the node does not run or
- * refuses it. `audit` subscribes to events of the run and returns checkers for them.
+ * refuses it. `audit` subscribes to events of the run and returns checkers for them; its
+ * `faults` grow if the run is steered.
  */
 export function scenarioDesign<C, M, E, S, P extends Protocol<M, E> & Membership>(
   design: Design<C, M, E, S, P>,
   config: (given: GivenConfig) => C,
   commands: Readonly<Record<string, ScenarioCommand<P, M, E>>> = {},
-  audit: (simulation: Simulation<C, M, E, S, P>) => readonly Checker[] = () => [],
+  audit: (
+    simulation: Simulation<C, M, E, S, P>,
+    faults: readonly ScenarioFault[],
+  ) => readonly Checker[] = () => [],
   converged?: ConvergedStart<C, M, E, P>,
 ): SteerableDesign {
   const open: SteerableDesign['open'] = (scenario, observe) =>

@@ -25,7 +25,10 @@ interface DesignParts<C, M, E, S, P extends Protocol<M, E> & Membership> {
   readonly design: Design<C, M, E, S, P>;
   readonly config: (given: GivenConfig) => C;
   readonly commands: Readonly<Record<string, ScenarioCommand<P, M, E>>>;
-  readonly audit: (simulation: Simulation<C, M, E, S, P>) => readonly Checker[];
+  readonly audit: (
+    simulation: Simulation<C, M, E, S, P>,
+    faults: readonly ScenarioFault[],
+  ) => readonly Checker[];
   readonly converged: ConvergedStart<C, M, E, P> | undefined;
 }
 
@@ -68,7 +71,9 @@ export class ScenarioRun<C, M, E, S, P extends Protocol<M, E> & Membership> impl
       const checker = checkerOf(check, simulation.marks, this.#checked);
       simulation.watch(checker, { collect: true });
     }
-    for (const checker of parts.audit(simulation)) simulation.watch(checker, { collect: true });
+    for (const checker of parts.audit(simulation, this.#faults)) {
+      simulation.watch(checker, { collect: true });
+    }
     observe?.(simulation);
   }
 

@@ -6,6 +6,11 @@ import { checkLive } from './check-live.ts';
 test.each([
   ['converged', { start: 'converged' }, 'start: --live'],
   ['identities', { config: { identities: true } }, 'config.identities: --live'],
+  [
+    'a ring',
+    { timeline: [{ atMs: 0, node: 'n0', command: 'ring', argument: 'a' }] },
+    'command: --live',
+  ],
   ['another design', { design: 'serf' }, 'design: --live'],
 ])('real agents refuse a scenario: %s', (_, fields, message) => {
   const data = { nodes: 3, ...fields };

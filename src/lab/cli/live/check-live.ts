@@ -2,6 +2,7 @@ import { NOT_TUNABLE } from '../../../cluster/options/join-cluster-options.ts';
 import { FieldError, type FieldPath } from '../../../sim/scenario/field-error.ts';
 import type { Scenario, ScenarioFault } from '../../../sim/scenario/scenario.ts';
 import { nodesOf } from '../../../sim/scenario/scenario-nodes.ts';
+import { CALL_COMMANDS } from '../../audits/call-commands.ts';
 import { isPossible } from './live-faults.ts';
 
 /**
@@ -32,6 +33,8 @@ export function checkLive(scenario: Scenario, data: object): void {
   const [key, entries] = timelineOf(data);
   const impossible = entries.findIndex((entry) => !isPossible(entry));
   if (impossible >= 0) refuse([key, impossible, 'type'], IN_SIMULATOR);
+  const call = entries.findIndex((entry) => 'command' in entry && entry.command in CALL_COMMANDS);
+  if (call >= 0) refuse([key, call, 'command'], 'only the simulator has this command');
 }
 
 /** The entries of the timeline as written, and the name of their field. */

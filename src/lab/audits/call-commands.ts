@@ -1,0 +1,88 @@
+/**
+ * The commands `send`, `run-once` and `ring` of scenarios. Each emits an event that tells the
+ * audits of its call, because the protocol reports only results.
+ */
+import type { HearsayEnv, HearsayEvent } from '../../cluster/protocol/features.ts';
+import type { HearsayProtocol } from '../../cluster/protocol/protocol.ts';
+import { hashText, HearsayError, type HostEvent, type NodeId } from '../../core/index.ts';
+import type { JobSpec } from '../../features/run-once/candidate.ts';
+import type { DirectRequest } from '../../features/send/protocol.ts';
+import type { Tags } from '../../membership/members/member-info.ts';
+import { WALL_START_MS } from '../../sim/engine/sim-env.ts';
+import { jobOf, messagesOf, ringOf } from '../scenario/command-arguments.ts';
+import { largeBytes } from '../state/large-bytes.ts';
+
+type CallEvent =
+  | { readonly type: 'send-called'; readonly request: DirectRequest }
+  /** `waitMs`: time until the job is due by the clock of the caller. */
+  | { readonly type: 'job-called'; readonly job: JobSpec; readonly waitMs: number }
+  /** The call threw an error with this code. */
+  | { readonly type: 'send-refused' | 'job-refused'; readonly id: number; readonly code: string }
+  | { readonly type: 'ring-opened'; readonly name: string; readonly where: Tags };
+
+/** Any event of a scenario. */
+export type AuditedEvent = HearsayEvent | HostEvent | CallEvent;
+
+export const CALL_COMMANDS = {
+  /** Argument: `member=count*bytes@timeoutMs`. */
+  send(protocol: HearsayProtocol, env: HearsayEnv, argument = ''): void {
+    const { to, count, bytes, timeoutMs } = messagesOf(argument);
+    for (let i = 0; i < count; i++) {
+      const id = nextId(protocol);
+      const name = callName(protocol.info.nodeId, id);
+      const request = { id, to, name, payload: payloadOf(name, bytes), timeoutMs };
+      emit(env, { type: 'send-called', request });
+      const code = refusalOf(() => protocol.direct.send(env, request));
+      if (code !== undefined) emit(env, { type: 'send-refused', id, code });
+    }
+  },
+  /** Argument: `key=voter,voter@dueMs`, with the due time after the start of the scenario. */
+  'run-once'(protocol: HearsayProtocol, env: HearsayEnv, argument = ''): void {
+    const { key, voters, atMs } = jobOf(argument);
+    const id = nextId(protocol);
+    const job = { id, key, voters, dueMs: WALL_START_MS + atMs, timeoutMs: JOB_TIMEOUT_MS };
+    emit(env, { type: 'job-called', job, waitMs: Math.max(0, job.dueMs - env.wallMs) });
+    const code = refusalOf(() => protocol.voting.apply(env, job));
+    if (code !== undefined) emit(env, { type: 'job-refused', id, code });
+  },
+  /** Argument: `name` or `name=tag:value`. */
+  ring(_protocol: HearsayProtocol, env: HearsayEnv, argument = ''): void {
+    emit(env, { type: 'ring-opened', ...ringOf(argument) });
+  },
+};
+
+/** Names one call among those of all instances. A message has this name. */
+export function callName(caller: NodeId, id: number): string {
+  return `${caller} ${id}`;
+}
+
+/** Bytes that differ for each text, so that a payload shows to which call it belongs. */
+export function payloadOf(text: string, length: number): Uint8Array {
+  return largeBytes(length, hashText(text));
+}
+
+/** Each instance counts from 1, as a restarted program does. */
+function nextId(protocol: HearsayProtocol): number {
+  const id = (lastIds.get(protocol) ?? 0) + 1;
+  lastIds.set(protocol, id);
+  return id;
+}
+
+function emit(env: { emit(event: never): void }, event: CallEvent): void {
+  env.emit(event as never);
+}
+
+/** Returns the code of the error that a call throws, if any. */
+function refusalOf(call: () => void): string | undefined {
+  try {
+    call();
+    return undefined;
+  } catch (error) {
+    if (error instanceof HearsayError) return error.code;
+    throw error;
+  }
+}
+
+const lastIds = new WeakMap<HearsayProtocol, number>();
+/** The default of `runOnce`. */
+const JOB_TIMEOUT_MS = 30_000;
