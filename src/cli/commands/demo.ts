@@ -1,4 +1,4 @@
-import { Option, type Command } from 'commander';
+import type { Command } from 'commander';
 import { parseFraction, integerBetween, exitWithUsageError } from '../flags.ts';
 import { languageOption, type Language } from '../text/language.ts';
 

@@ -1,4 +1,4 @@
-import { Option, type Command } from 'commander';
+import type { Command } from 'commander';
 import type { HearsayClient } from '../../agent/client/hearsay-client.ts';
 import { UsageError } from '../../core/index.ts';
 import {

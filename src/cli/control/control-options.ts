@@ -1,4 +1,4 @@
-import { Option, type Command } from 'commander';
+import type { Command } from 'commander';
 import { ControlClient } from '../../agent/control/control-client.ts';
 import { checkPathLength } from '../../agent/control/socket-path.ts';
 import type { HearsayClient } from '../../agent/client/hearsay-client.ts';

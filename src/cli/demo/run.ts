@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ExitCode } from '../exit-codes.ts';
-import { Screen } from '../screen.ts';
+import { Screen } from '../text/screen.ts';
 import type { Language } from '../text/language.ts';
 import { StartError } from './agent-process.ts';
 import { DemoControls } from './demo-controls.ts';

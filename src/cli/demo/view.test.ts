@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { paint, paletteOf, type StyledLine } from '../text/paint.ts';
 import { fitLine, widthOf } from '../text/width.ts';
-import { Screen } from '../screen.ts';
+import { Screen } from '../text/screen.ts';
 import { DemoScript } from './demo-script.ts';
 import { LANGUAGES, languageOf, type Language } from '../text/language.ts';
 import { TEXTS } from './run.ts';

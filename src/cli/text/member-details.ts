@@ -6,6 +6,7 @@ import type { ProbeRecord } from '../../membership/probing/probe-records.ts';
 import { durationText } from './quantities.ts';
 import { span, type StyledLine } from './paint.ts';
 import { paragraph } from './width.ts';
+import { tagsText } from './member-table.ts';
 
 /**
  * One member: its fields, why it was suspected, and its history.
@@ -22,7 +23,7 @@ export function memberDetails(details: MemberDetails, now: number, columns: numb
     ['address', member.address],
     ['instance', `${member.nodeId}, started ${new Date(member.start).toISOString()}`],
     ['TCP', streamsText(member)],
-    ['tags', tagsText(member.tags)],
+    ['tags', tagsText(member.tags) || '-'],
     ['last probe', lastProbeText(member.probe, now)],
   ];
   return [
@@ -47,11 +48,6 @@ function streamsText({ status, streams }: MemberDetails['member']): string {
   if (streams === 'unknown') return 'not tested';
   const text = streams === 'yes' ? 'reachable' : 'not reachable from other members';
   return status === 'alive' ? text : `was ${text}`;
-}
-
-function tagsText(tags: Readonly<Record<string, string>>): string {
-  const all = Object.entries(tags).map(([key, value]) => `${key}=${value}`);
-  return all.length === 0 ? '-' : all.join(' ');
 }
 
 function lastProbeText(probe: ProbeRecord | undefined, now: number): string {

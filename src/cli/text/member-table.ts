@@ -3,7 +3,7 @@ import { shownSince, shownStatus, type ShownStatus } from '../../agent/client/sh
 import type { ObservedMember } from '../../systems/observe/observed-member.ts';
 import { durationText } from './quantities.ts';
 import { span, type StyledLine, type Style } from './paint.ts';
-import { fit, padEnd, widthOf } from './width.ts';
+import { fitLine, padEnd, widthOf } from './width.ts';
 
 const STATUS_GLYPHS: Readonly<
   Record<ShownStatus, { readonly glyph: string; readonly style: Style }>
@@ -55,7 +55,7 @@ export function shortName(text: string): string {
   return text.replaceAll(/(?<![\w-])([0-9a-f]{8})[0-9a-f-]{24,}(?![\w-])/g, '$1');
 }
 
-function tagsText(
+export function tagsText(
   tags: Readonly<Record<string, string>>,
   shorten = (value: string) => value,
 ): string {
@@ -99,11 +99,5 @@ function statusTable(
 export function cutLine(line: StyledLine, columns: number): StyledLine {
   const text = line.map((part) => part.text).join('');
   if (widthOf(text.trimEnd()) <= columns) return line;
-  let left = columns - 1;
-  const kept = line.map(({ text, style }) => {
-    const part = fit(text, left);
-    left -= widthOf(part);
-    return span(part, style);
-  });
-  return [...kept, span('…', 'faint')];
+  return [...fitLine(line, columns - 1), span('…', 'faint')];
 }

@@ -96,17 +96,6 @@ test('members: a machine without power is noticed later than a crash', () => {
   expect(powerOffMs).toBeGreaterThan(crashMs! + 2000);
 });
 
-test('a fork continues from an earlier moment', () => {
-  const run = runOf({ loss: 0.2 });
-  run.advanceTo(200);
-  run.act({ type: 'crash', nodes: [5] });
-  run.advanceTo(400);
-  const { traceHash } = run;
-  run.act({ type: 'crash', nodes: [6] });
-  const fork = run.forkAt(400);
-  expect([fork.traceHash, fork.clicks.length]).toEqual([traceHash, 1]);
-});
-
 test('each message is recorded with its sender and receiver, in small clusters', () => {
   const run = new PlaygroundRun(completeSettings({ loss: 0, nodes: 20 }));
   run.advanceTo(2000);

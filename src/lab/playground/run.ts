@@ -84,14 +84,6 @@ export class PlaygroundRun {
     return click;
   }
 
-  /** A new run with the clicks up to a time, for another course of events from there on. */
-  forkAt(atMs: number): PlaygroundRun {
-    const clicks = this.#clicks.filter((click) => click.atMs <= atMs);
-    const run = new PlaygroundRun(this.settings, clicks, this.#build);
-    run.advanceTo(atMs);
-    return run;
-  }
-
   /** Length of the arrays for `frameAt`: the number of nodes, or three times that in `members`. */
   get frameLength(): number {
     return this.#history.size;

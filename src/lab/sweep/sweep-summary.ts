@@ -1,4 +1,4 @@
-import { groupBy } from '../group-by.ts';
+import { groupBy } from '../../core/group-by.ts';
 import type { Measures } from '../scenario/measure-scenario.ts';
 import { confidence95, deviation, mean } from '../statistics.ts';
 import type { SweepValue } from './sweep-plan.ts';

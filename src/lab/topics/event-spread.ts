@@ -71,122 +71,116 @@ export interface EventsResult {
   readonly traceHash: string;
 }
 
-export function spreadEvents(options: EventsOptions): EventsResult {
-  return new EventSpreadRun(options).run();
+const DEFAULTS = {
+  loss: 0,
+  events: 200,
+  origins: 1,
+  intervalMs: 100,
+  payloadBytes: 200,
+  latencyMs: 20,
+  settleMs: 10_000,
+  wire: false,
+};
+
+export function spreadEvents(given: EventsOptions): EventsResult {
+  const options = { ...DEFAULTS, ...given };
+  const cluster = new EventCluster(options);
+  const { events, intervalMs, loss, nodes, origins, seed, settleMs } = options;
+  const { bytes, hosts, simulation, spreads } = cluster;
+  const flooding = flood(cluster, options);
+  const gossip = gossipModel(options);
+  const bytesBefore = simulation.counters.bytes;
+  const startMs = simulation.elapsedMs;
+  let firsts = 0;
+  for (let i = 0; i < events; i++) {
+    simulation.runUntil(startMs + i * intervalMs);
+    if (i === origins) firsts = cluster.payloads;
+    cluster.publish(hosts[i % origins]!);
+  }
+  simulation.runUntil(startMs + events * intervalMs + settleMs);
+  const deliveries = events * (nodes - 1);
+  const copies = cluster.payloads;
+  const lastMs = spreads.map((spread) => spread.lastMs - spread.publishedMs);
+  const perDelivery = (of: (counts: EventCounts) => number): number =>
+    hosts.reduce((sum, { protocol }) => sum + of(protocol.topics.counters), 0) / deliveries;
+  return {
+    nodes,
+    loss,
+    seed,
+    events,
+    copiesPerNode: copies / deliveries,
+    copiesAfterFirst: (copies - firsts) / (deliveries - origins * (nodes - 1)),
+    lastMs: mean(lastMs),
+    lastMsMax: Math.max(...lastMs),
+    floodingMs: flooding.lastMs,
+    floodingCopiesPerNode: flooding.copiesPerNode,
+    gossipMs: gossip.lastMs,
+    gossipCopiesPerNode: gossip.copiesPerNode,
+    gossipMissed: gossip.missed,
+    lost: spreads.reduce((sum, { gotMs }) => sum + gotMs.filter(Number.isNaN).length, 0),
+    disordered: cluster.disordered + cluster.again,
+    gaps: cluster.gaps.length,
+    degreeMean: mean(hosts.map(({ protocol }) => protocol.topics.degree)),
+    bytesPerDelivery: (simulation.counters.bytes - bytesBefore) / deliveries,
+    bytes: bytes.perDelivery(deliveries),
+    announcementsPerDelivery: perDelivery(({ announcements }) => announcements),
+    acksPerDelivery: perDelivery(({ acks }) => acks),
+    fetchesPerDelivery: perDelivery(({ fetches }) => fetches),
+    eagerPerDelivery: perDelivery(({ payloads }) => payloads.eager),
+    againPerDelivery: perDelivery(({ payloads }) => payloads.retransmit),
+    duplicatesPerDelivery: perDelivery(({ duplicates }) => duplicates),
+    traceHash: simulation.traceHash,
+  };
 }
 
-class EventSpreadRun {
-  readonly #options: Required<EventsOptions>;
-  readonly #cluster: EventCluster;
+interface ModelResult {
+  readonly lastMs: number;
+  readonly copiesPerNode: number;
+}
 
-  constructor(options: EventsOptions) {
-    const defaults = {
-      loss: 0,
-      events: 200,
-      origins: 1,
-      intervalMs: 100,
-      payloadBytes: 200,
-      latencyMs: 20,
-      settleMs: 10_000,
-      wire: false,
-    };
-    this.#options = { ...defaults, ...options };
-    this.#cluster = new EventCluster(this.#options);
-  }
+function gossipModel(options: Required<EventsOptions>): ModelResult & { readonly missed: number } {
+  const { latencyMs, loss, nodes, seed } = options;
+  const runs = Array.from({ length: MODEL_RUNS }, (_, run) =>
+    transmitLimited({ nodes, loss, latencyMs, seed: seed + run }),
+  );
+  return {
+    lastMs: mean(runs.map(({ lastMs }) => lastMs)),
+    copiesPerNode: mean(runs.map(({ copies }) => copies)) / (nodes - 1),
+    missed: mean(runs.map(({ missed }) => missed)) / (nodes - 1),
+  };
+}
 
-  run(): EventsResult {
-    const { events, intervalMs, loss, nodes, origins, seed, settleMs } = this.#options;
-    const { bytes, hosts, simulation, spreads } = this.#cluster;
-    const flooding = this.#flood();
-    const gossip = this.#gossip();
-    const bytesBefore = simulation.counters.bytes;
-    const startMs = simulation.elapsedMs;
-    let firsts = 0;
-    for (let i = 0; i < events; i++) {
-      simulation.runUntil(startMs + i * intervalMs);
-      if (i === origins) firsts = this.#cluster.payloads;
-      this.#cluster.publish(hosts[i % origins]!);
-    }
-    simulation.runUntil(startMs + events * intervalMs + settleMs);
-    const deliveries = events * (nodes - 1);
-    const copies = this.#cluster.payloads;
-    const lastMs = spreads.map((spread) => spread.lastMs - spread.publishedMs);
-    const perDelivery = (of: (counts: EventCounts) => number): number =>
-      hosts.reduce((sum, { protocol }) => sum + of(protocol.topics.counters), 0) / deliveries;
-    return {
-      nodes,
-      loss,
-      seed,
-      events,
-      copiesPerNode: copies / deliveries,
-      copiesAfterFirst: (copies - firsts) / (deliveries - origins * (nodes - 1)),
-      lastMs: mean(lastMs),
-      lastMsMax: Math.max(...lastMs),
-      floodingMs: flooding.lastMs,
-      floodingCopiesPerNode: flooding.copiesPerNode,
-      gossipMs: gossip.lastMs,
-      gossipCopiesPerNode: gossip.copiesPerNode,
-      gossipMissed: gossip.missed,
-      lost: spreads.reduce((sum, { gotMs }) => sum + gotMs.filter(Number.isNaN).length, 0),
-      disordered: this.#cluster.disordered + this.#cluster.again,
-      gaps: this.#cluster.gaps.length,
-      degreeMean: mean(hosts.map(({ protocol }) => protocol.topics.degree)),
-      bytesPerDelivery: (simulation.counters.bytes - bytesBefore) / deliveries,
-      bytes: bytes.perDelivery(deliveries),
-      announcementsPerDelivery: perDelivery(({ announcements }) => announcements),
-      acksPerDelivery: perDelivery(({ acks }) => acks),
-      fetchesPerDelivery: perDelivery(({ fetches }) => fetches),
-      eagerPerDelivery: perDelivery(({ payloads }) => payloads.eager),
-      againPerDelivery: perDelivery(({ payloads }) => payloads.retransmit),
-      duplicatesPerDelivery: perDelivery(({ duplicates }) => duplicates),
-      traceHash: simulation.traceHash,
-    };
-  }
-
-  #gossip(): { readonly lastMs: number; readonly copiesPerNode: number; readonly missed: number } {
-    const { latencyMs, loss, nodes, seed } = this.#options;
-    const runs = Array.from({ length: MODEL_RUNS }, (_, run) =>
-      transmitLimited({ nodes, loss, latencyMs, seed: seed + run }),
-    );
-    return {
-      lastMs: mean(runs.map(({ lastMs }) => lastMs)),
-      copiesPerNode: mean(runs.map(({ copies }) => copies)) / (nodes - 1),
-      missed: mean(runs.map(({ missed }) => missed)) / (nodes - 1),
-    };
-  }
-
-  /** Floods an event over the links of the overlay, in rounds of one latency. */
-  #flood(): { readonly lastMs: number; readonly copiesPerNode: number } {
-    const { latencyMs, loss, nodes, origins, seed } = this.#options;
-    const random = new Xoshiro128(seed, 'flooding');
-    const nodeOf = new Map(this.#cluster.hosts.map((host, node) => [host.self, node]));
-    const links = this.#cluster.hosts.map(({ protocol }) =>
-      protocol.topics.neighbours().map((peer) => nodeOf.get(peer)!),
-    );
-    const rounds: number[] = [];
-    let copies = 0;
-    for (let i = 0; i < MODEL_RUNS; i++) {
-      const from = new Map([[i % origins, -1]]);
-      let edge = [i % origins];
-      let round = 0;
-      for (; edge.length > 0; round++) {
-        const next: number[] = [];
-        for (const node of edge) {
-          for (const to of links[node]!) {
-            if (to === from.get(node)) continue;
-            copies++;
-            if (from.has(to) || random.float() < loss) continue;
-            from.set(to, node);
-            next.push(to);
-          }
+/** Floods an event over the links of the overlay, in rounds of one latency. */
+function flood({ hosts }: EventCluster, options: Required<EventsOptions>): ModelResult {
+  const { latencyMs, loss, nodes, origins, seed } = options;
+  const random = new Xoshiro128(seed, 'flooding');
+  const nodeOf = new Map(hosts.map((host, node) => [host.self, node]));
+  const links = hosts.map(({ protocol }) =>
+    protocol.topics.neighbours().map((peer) => nodeOf.get(peer)!),
+  );
+  const rounds: number[] = [];
+  let copies = 0;
+  for (let i = 0; i < MODEL_RUNS; i++) {
+    const from = new Map([[i % origins, -1]]);
+    let edge = [i % origins];
+    let round = 0;
+    for (; edge.length > 0; round++) {
+      const next: number[] = [];
+      for (const node of edge) {
+        for (const to of links[node]!) {
+          if (to === from.get(node)) continue;
+          copies++;
+          if (from.has(to) || random.float() < loss) continue;
+          from.set(to, node);
+          next.push(to);
         }
-        edge = next;
       }
-      rounds.push(round - 1);
+      edge = next;
     }
-    const copiesPerNode = copies / MODEL_RUNS / (nodes - 1);
-    return { lastMs: mean(rounds) * latencyMs, copiesPerNode };
+    rounds.push(round - 1);
   }
+  const copiesPerNode = copies / MODEL_RUNS / (nodes - 1);
+  return { lastMs: mean(rounds) * latencyMs, copiesPerNode };
 }
 
 const MODEL_RUNS = 100;

@@ -1,6 +1,6 @@
 import { type MemberView, isLive } from '../../core/index.ts';
-import { onceForEachList } from './checker.ts';
-import type { Checker, Observed, ObservedNode, Report } from './checker.ts';
+import { groupBy } from '../../core/group-by.ts';
+import { onceForEachList, type Checker, type Observed, type Report } from './checker.ts';
 
 /**
  * Convergence: without faults, the member lists of a cluster differ for at most `boundMs`, in their
@@ -22,7 +22,8 @@ export class Convergence implements Checker {
 
   observe(run: Observed, report: Report): void {
     const { elapsedMs, quietSinceMs } = run;
-    for (const [cluster, nodes] of byCluster(run)) {
+    const up = run.nodes.filter(({ isUp }) => isUp);
+    for (const [cluster, nodes] of groupBy(up, (node) => node.cluster)) {
       const [first] = nodes;
       const checksum = first!.checksum();
       const living = liveMembersOf(first!.members());
@@ -46,17 +47,6 @@ export class Convergence implements Checker {
     }
     return true;
   }
-}
-
-function byCluster(run: Observed): Map<string, ObservedNode[]> {
-  const clusters = new Map<string, ObservedNode[]>();
-  for (const node of run.nodes) {
-    if (!node.isUp) continue;
-    const nodes = clusters.get(node.cluster);
-    if (nodes === undefined) clusters.set(node.cluster, [node]);
-    else nodes.push(node);
-  }
-  return clusters;
 }
 
 type LiveInstances = ReadonlyMap<string, MemberView>;

@@ -1,6 +1,5 @@
-import type { CutMode } from '../../core/network/partitions.ts';
 import type { Network, NetworkModel } from '../../core/network/network.ts';
-import type { Fault } from './fault.ts';
+import type { Fault, Partition } from './fault.ts';
 
 /** A fault of the whole network or of the traffic of one node. */
 export type NetworkFault = Extract<
@@ -46,6 +45,8 @@ export function applyNetworkFault<Place>(
   const place = 'node' in fault && fault.node !== undefined ? placeOf(fault.node) : undefined;
   const placesOf = (nodes: readonly string[]): readonly Place[] => nodes.map(placeOf);
   const { partitions, reordering } = network;
+  // Cuts without a name replace each other.
+  const { name = '', mode = 'drop' } = fault as Partial<Partition>;
   switch (fault.type) {
     case 'loss':
       return network.setLoss(fault.loss, place);
@@ -60,30 +61,14 @@ export function applyNetworkFault<Place>(
     case 'latency':
       return network.setLatency(fault.latency);
     case 'partition':
-      return partitions.cut(nameOf(fault), fault.groups.map(placesOf), modeOf(fault));
+      return partitions.cut(name, fault.groups.map(placesOf), mode);
     case 'one-way-cut':
-      return partitions.cutOneWay(
-        nameOf(fault),
-        placesOf(fault.from),
-        placesOf(fault.to),
-        modeOf(fault),
-      );
+      return partitions.cutOneWay(name, placesOf(fault.from), placesOf(fault.to), mode);
     case 'pair-cut': {
       const pairs = fault.pairs.map(([a, b]) => [placeOf(a), placeOf(b)] as const);
-      return partitions.cutPairs(nameOf(fault), pairs, modeOf(fault));
+      return partitions.cutPairs(name, pairs, mode);
     }
     case 'heal':
       return partitions.heal(fault.name);
   }
-}
-
-type Cut = Exclude<CutFault, { type: 'heal' }>;
-
-/** Cuts without a name replace each other. */
-function nameOf({ name = '' }: Cut): string {
-  return name;
-}
-
-function modeOf({ mode = 'drop' }: Cut): CutMode {
-  return mode;
 }

@@ -1,4 +1,4 @@
-import { groupBy } from '../../group-by.ts';
+import { groupBy } from '../../../core/group-by.ts';
 import type { Opinion, Timeline } from '../../scenario/timeline.ts';
 import type { SimTexts } from '../text/english.ts';
 import type { Chart } from './chart.ts';

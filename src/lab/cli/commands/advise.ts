@@ -7,7 +7,7 @@ import { addOutputFlags, checkOutputFlags, writeResultFiles } from '../result-fi
 import type { OutputFlags } from '../result-files.ts';
 import type { ResultReport } from '../html-report.ts';
 import { ExitCode } from '../../../cli/exit-codes.ts';
-import { integerBetween, parseFraction, parseMilliseconds } from '../../../cli/flags.ts';
+import { integerBetween, parseMilliseconds } from '../../../cli/flags.ts';
 import { writeJson, writeText } from '../../../cli/output.ts';
 import { adviceSummary, adviceText } from '../text/advice-text.ts';
 import type { SimTexts } from '../text/english.ts';

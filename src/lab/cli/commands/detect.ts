@@ -1,4 +1,4 @@
-import { Option, type Command } from 'commander';
+import type { Command } from 'commander';
 import { detect, type DetectOptions, type DetectResult } from '../../membership/detect.ts';
 import { integerBetween, exitWithUsageError } from '../../../cli/flags.ts';
 import { languageOption, type Language } from '../../../cli/text/language.ts';

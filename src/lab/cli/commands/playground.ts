@@ -1,4 +1,4 @@
-import { Option, type Command } from 'commander';
+import type { Command } from 'commander';
 import { integerBetween } from '../../../cli/flags.ts';
 
 interface PlaygroundFlags {

@@ -5,7 +5,7 @@ import type { RumorOptions } from '../../rumor/rumor.ts';
 import { RUMOR_MODES, type RumorMode } from '../../../systems/rumor/config.ts';
 import { STOP_RULES, type StopRuleName } from '../../../systems/rumor/stop-rule.ts';
 import type { LatencyRange } from '../../rumor/latency-simulation.ts';
-import { exitWithUsageError, integerBetween, parseFraction } from '../../../cli/flags.ts';
+import { exitWithUsageError, integerBetween } from '../../../cli/flags.ts';
 import { checkMemory, lossOption, runsOption, seedOption } from '../flags.ts';
 import { Progress } from '../progress.ts';
 import { referencesText, rumorText } from '../text/rumor-text.ts';

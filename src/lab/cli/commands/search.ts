@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Option, type Command } from 'commander';
+import type { Command } from 'commander';
 import { SearchCoverage } from '../../search/search-coverage.ts';
 import { searchSeed, type SeedResult } from '../../search/search.ts';
 import { shrink } from '../../search/shrink.ts';

@@ -1,4 +1,4 @@
-import { groupBy } from '../../group-by.ts';
+import { groupBy } from '../../../core/group-by.ts';
 import { mean, deviation } from '../../statistics.ts';
 import type { ConvergeResult } from '../../membership/converge.ts';
 import type { Row } from '../../../core/table.ts';

@@ -1,4 +1,4 @@
-import { groupBy } from '../../group-by.ts';
+import { groupBy } from '../../../core/group-by.ts';
 import { summarize, type SettingSummary } from '../../sweep/sweep-summary.ts';
 import type { Row } from '../../../core/table.ts';
 import type { SweepParameter } from '../../sweep/sweep-plan.ts';

@@ -1,4 +1,4 @@
-import { groupBy } from '../../group-by.ts';
+import { groupBy } from '../../../core/group-by.ts';
 import type { Opinion, OpinionSpan, Timeline } from '../../scenario/timeline.ts';
 import { fit, padEnd, padStart, widthOf, wrap } from '../../../cli/text/width.ts';
 import type { SimTexts } from './english.ts';

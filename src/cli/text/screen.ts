@@ -1,5 +1,5 @@
-import { paint, paletteOf, type StyledLine, type Palette } from './text/paint.ts';
-import { fitLine } from './text/width.ts';
+import { paint, paletteOf, type StyledLine, type Palette } from './paint.ts';
+import { fitLine } from './width.ts';
 
 /** The used part of `tty.WriteStream`. */
 export interface Terminal {
