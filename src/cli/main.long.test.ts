@@ -157,12 +157,16 @@ test('flags and environment take precedence over a configuration file', async ()
     'name: fromfile\ncluster: red\nbind: 127.0.0.1:1\ntags: {role: worker}\n' +
       `dataDir: data\nsocket: ${join(folder, 'config.sock')}\nlog: silent\n`,
   );
-  const child = program.spawn(['agent', '--config', file, '--cluster', 'blue'], {
+  const child = program.spawn(['agent', '--config', file, '--cluster', 'blue', '--json'], {
     env: { HEARSAY_BIND: '127.0.0.1:0' },
   });
-  expect(await firstLine(child)).toMatch(
-    /"fromfile" is up at 127\.0\.0\.1:\d+, 1 member in cluster "blue"; .*config\.sock$/,
-  );
+  expect(JSON.parse(await firstLine(child))).toMatchObject({
+    name: 'fromfile',
+    cluster: 'blue',
+    address: expect.stringMatching(/^127\.0\.0\.1:\d+$/),
+    members: 1,
+    socket: join(folder, 'config.sock'),
+  });
   const socket = ['--socket', join(folder, 'config.sock')];
   const info = JSON.parse(run(['info', '--json', ...socket]).out) as { dataDir: object };
   expect(info.dataDir).toEqual({

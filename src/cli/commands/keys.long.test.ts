@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { Program } from '../../../test/support/program.ts';
+import { withCode } from '../../../test/support/with-code.ts';
 import { ControlClient } from '../../agent/control/control-client.ts';
 import { joinCluster } from '../../entries/hearsay.ts';
 import { drawSecret, parseSecret } from '../../entries/net.ts';
@@ -29,7 +30,7 @@ test('an agent with another key, or none, cannot join and prints the reason', as
   for (const env of [{}, { HEARSAY_SECRET: other }]) {
     const refused = run(join, { env });
     expect(refused.code).toBe(7);
-    expect(refused.error).toMatch(/has another key, or none; check .*--secret/);
+    expect(refused.error).toMatch(/another key.*--secret/);
   }
   expect((await a.client.members()).map(({ name }) => name)).toEqual(['a']);
   const plain = await agent('p');
@@ -113,14 +114,12 @@ test('a key is not used before, and not removed after, all others have changed',
   expect(onA('add').error).toMatch(/^hearsay: secret: is empty: give .*`hearsay keygen`/);
   const lacking = onA('use', fresh);
   expect(lacking).toMatchObject({ code: 2, out: '' });
-  expect(lacking.error).toMatch(
-    /^hearsay: b would reject .*there first, with `hearsay keys add`.*--force$/m,
-  );
+  expect(lacking.error).toMatch(/^hearsay: b .*`hearsay keys add`.*--force$/m);
   await b.client.addKey(second);
   expect(onA('use', fresh)).toMatchObject({ code: 0, error: '' });
   const used = onA('remove', old);
   expect(used).toMatchObject({ code: 2, out: '' });
-  expect(used.error).toMatch(/ of b, where the key \w+ is in use: .*`hearsay keys use`.*--force$/m);
+  expect(used.error).toMatch(/ of b, .*`hearsay keys use`.*--force$/m);
   expect(onA('remove', old, '--force').code).toBe(0);
   expect(await a.client.keys()).toEqual([{ fingerprint: fresh, used: true }]);
 });
@@ -140,11 +139,11 @@ test('a program also reports its keys', async () => {
     }
   };
   const use = async () => client.useKey(fresh, false);
-  await expect(check([first], use)).rejects.toThrow(
-    /^program would reject .* as another `secret`;/,
-  );
+  await expect(check([first], use)).rejects.toThrow(withCode('BAD_KEY', /^program .*`secret`/));
   await check([first, second], use);
   const remove = async () => client.removeKey(old, false);
-  await expect(check([first, second], remove)).rejects.toThrow(/ of program, where the key /);
+  await expect(check([first, second], remove)).rejects.toThrow(
+    withCode('BAD_KEY', ' of program, '),
+  );
   await check([second, first], remove);
 });

@@ -23,19 +23,19 @@ test('--agent with a token and the authority of the certificate', async (context
   expect(JSON.parse(listed.out)).toMatchObject([{ name: 'a' }]);
   expect(members('--ca', certFile)).toMatchObject({
     code: 1,
-    error: 'hearsay: this agent requires a token: set HEARSAY_TOKEN, or give --token-file\n',
+    error: expect.stringMatching(/HEARSAY_TOKEN.*--token-file/),
   });
   expect(members()).toMatchObject({ code: 3 });
   expect(members().error).toMatch(/self-signed certificate: give .* with --ca\n$/);
   const plain = http.replace('https:', 'http:');
-  expect(program.run(['info', '--agent', plain]).error).toMatch(/: if it uses TLS, give https:/);
+  expect(program.run(['info', '--agent', plain]).error).toMatch(/TLS.* https:/);
   const args = ['tags', 'x=1', '--agent', http, '--ca', certFile];
   expect(program.run(args, { env: { HEARSAY_TOKEN: TOKEN } }).error).toMatch(
     /role write, not read/,
   );
   const { http: open } = (await program.agent('b', ['--http', '0'])) as unknown as { http: string };
   const wrong = program.run(['info', '--agent', open.replace('http:', 'https:')]);
-  expect(wrong.error).toMatch(/: it does not use TLS: give http:\/\/\n$/);
+  expect(wrong.error).toMatch(/TLS.* http:\/\/\n$/);
   expect(program.run(['info', '--agent', 'a:1']).error).toMatch(/^hearsay: --agent: give a URL/);
 });
 

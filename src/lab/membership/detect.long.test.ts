@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { withCode } from '../../../test/support/with-code.ts';
 import { detect, type DetectOptions } from './detect.ts';
 import { DESIGN_NAMES } from './trial.ts';
 
@@ -41,7 +42,7 @@ test('without a crash nothing is detected; one node must survive', () => {
     null,
     null,
   ]);
-  expect(() => detect({ ...one, nodes: 3, crash: 3 })).toThrow(/^crash: /);
+  expect(() => detect({ ...one, nodes: 3, crash: 3 })).toThrow(withCode('BAD_OPTION', /^crash: /));
 });
 
 test('false alarms are counted, here with heavy loss', () => {

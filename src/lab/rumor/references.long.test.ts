@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { withCode } from '../../../test/support/with-code.ts';
 import { compare, REFERENCES, runsFor, type Reference } from './references.ts';
 import { rumor, spreadRumors } from './rumor.ts';
 import { deviation, mean } from '../statistics.ts';
@@ -116,6 +117,6 @@ test('invalid options are refused', () => {
     { loss: Number.NaN },
     { stop: 'blind-coin' as const },
   ]) {
-    expect(() => rumor({ ...options, ...wrong })).toThrow(/: give /);
+    expect(() => rumor({ ...options, ...wrong })).toThrow(withCode('BAD_OPTION', /^\w+: /));
   }
 });

@@ -1,5 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { withCode } from '../../../test/support/with-code.ts';
 import { runScenario, type Scenario } from '../../entries/sim.ts';
 import { SCENARIO_DESIGNS } from './scenario-designs.ts';
 
@@ -38,7 +39,7 @@ test.each(MEMBERSHIP_DESIGNS)('%s runs a scenario without violations', (design) 
 test.each([
   ['heartbeat', { fanout: 2, mode: 'push' }, undefined],
   ['heartbeat', { gossipFanout: 2 }, 'config.gossipFanout: '],
-  ['heartbeat', { fanout: '2' }, 'config.fanout: give a number, not string'],
+  ['heartbeat', { fanout: '2' }, 'config.fanout: '],
   ['heartbeat', { fanout: 0 }, 'fanout: '],
   ['hearsay', { streamProbe: false }, undefined],
   ['hearsay', { mode: 'push' }, 'config.mode: '],
@@ -47,7 +48,7 @@ test.each([
 ])('%s with %j', (design, config, refusal) => {
   const run = (): unknown => runScenario({ ...scenario, design, config }, SCENARIO_DESIGNS);
   if (refusal === undefined) expect(run).not.toThrow();
-  else expect(run).toThrow(refusal);
+  else expect(run).toThrow(withCode('BAD_OPTION', refusal));
 });
 
 test.each(MEMBERSHIP_DESIGNS)('%s can start converged', (design) => {

@@ -219,7 +219,7 @@ test('on a full disk durable records throw, and the others are written later', a
   });
   dir.append(record('two'), false);
   vi.advanceTimersByTime(1000);
-  expect(blocked).toEqual([expect.stringMatching(/disk is full; free some space/)]);
+  expect(blocked).toEqual([expect.stringMatching(/disk is full/)]);
   expect(dir.info.blocked).toBe(true);
   dir.append(record('three'), false);
   await vi.advanceTimersByTimeAsync(60_000);

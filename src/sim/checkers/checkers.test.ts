@@ -454,8 +454,7 @@ test('by default, a violation stops the run and names the seed', () => {
   simulation.watch(new Accuracy({ graceMs: 1_000 }));
   const run = (): void => simulation.run(10_000);
   expect(run).toThrow(RunError);
-  expect(run).toThrow(
-    /^accuracy is violated: b is listed as dead.* \(node a\), 1000 ms after .* seed 42/,
-  );
+  const summary = expect.stringMatching(/^accuracy .*: b .*dead/);
+  expect(run).toThrow(expect.objectContaining({ summary, node: 'a', elapsedMs: 1_000, seed: 42 }));
   expect(simulation.elapsedMs).toBe(1_000);
 });

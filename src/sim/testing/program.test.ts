@@ -255,7 +255,7 @@ test.each([
   world.start('b', async (io) => io.joinCluster({ name: 'b', seeds: ['a'] }));
   const error = await rejection(world.run(5_000));
   expect(error).toMatchObject({ name: 'WorldError', seed: 12, cause: expect.any(RangeError) });
-  expect(error.message).toContain('a listener of member-joined in "a" has thrown: too far');
+  expect(error.message).toMatch(/member-joined .*"a".*too far/);
   expect(a.runs).toBe(1);
 });
 

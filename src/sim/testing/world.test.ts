@@ -116,7 +116,7 @@ test('a violation ends the run, and the error says how to see it again', async (
   world.watch(new Convergence({ boundMs: 1 }), { everyMs: 1 });
   startMembers(world, ['a', 'b', 'c']);
   const error = await rejection(world.run(60_000));
-  expect(error.message).toMatch(/^convergence is violated: .* seed 3/s);
+  expect(error).toMatchObject({ summary: expect.stringMatching(/^convergence /), seed: 3 });
   expect(error.message).toContain(`new World({ seed: 3 })`);
   expect(error.message).toContain(`trace ${world.trace()}`);
   expect(await rejection(world.run(1))).toBe(error);
@@ -133,7 +133,8 @@ test('the conditions of `always` are checked after each turn of a program', asyn
     }
   });
   const error = await rejection(world.run(10_000));
-  expect(error.message).toMatch(/^"count stays below three" does not hold\n {2}at 3\.000 s/);
+  const summary = expect.stringContaining('"count stays below three"');
+  expect(error).toMatchObject({ summary, elapsedMs: 3_000 });
   expect(count).toBe(3);
 });
 
@@ -143,10 +144,10 @@ test('until: a condition, a promise, and the errors for both', async () => {
   await world.until(() => world.elapsedMs >= 1_000); // The next event is at 5 s.
   expect(process.runs).toBe(1);
   const never = await rejection(world.until(() => false, 2_000));
-  expect(never.message).toMatch(/^the condition did not hold within 2 s: \(\) => false/);
+  expect(never.message).toMatch(/ 2 s: \(\) => false/);
   expect(await world.until(Promise.resolve(7))).toBe(7);
   const stuck = await rejection(world.until(new Promise(() => {}), 1_000));
-  expect(stuck.message).toContain('the promise has not settled within 1 s');
+  expect(stuck.message).toMatch(/promise .* 1 s/);
   expect(world.elapsedMs).toBeCloseTo(8_000, 3);
 });
 

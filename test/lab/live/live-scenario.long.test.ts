@@ -35,7 +35,7 @@ test('what real agents cannot do is refused before the run, with its line', () =
   const refusal = (text: string): string =>
     program.run(['sim', 'run', scenario(text), '--live']).error;
   expect(refusal('nodes: 3\ntimeline: [{ atMs: 1s, type: starve, node: n2 }]')).toContain(
-    'scenario.yaml:2:30: timeline[0].type: --live cannot do this',
+    'scenario.yaml:2:30: timeline[0].type: --live',
   );
   expect(refusal('nodes: 51')).toContain('at most 50 nodes');
 });

@@ -4,6 +4,7 @@ import type { Cluster, JoinClusterOptions } from '../../../src/entries/hearsay.t
 import { LiveCluster } from '../../../src/live/live-cluster.ts';
 import { portOf } from '../../../src/core/index.ts';
 import { skipWithout } from '../../support/required-tool.ts';
+import { withCode } from '../../support/with-code.ts';
 import { FakeDns } from '../discovery/fake-dns.ts';
 import { hasIpv6 } from './ipv6.ts';
 import { Nat } from './nat.ts';
@@ -177,9 +178,8 @@ test('the error names a host name that cannot be resolved', async () => {
   const server = await dns();
   const seeds = ['nowhere.internal', 'srv:_no._tcp.internal'];
   const joining = join({ name: 'a', dns: [server.server], seeds, joinTimeoutMs: 300 });
-  await expect(joining).rejects.toMatchObject({ code: 'JOIN_TIMEOUT' });
   await expect(joining).rejects.toThrow(
-    /nowhere\.internal cannot be resolved \(ENOTFOUND\), srv:_no\._tcp\.internal cannot be/,
+    withCode('JOIN_TIMEOUT', /nowhere\.internal .*\(ENOTFOUND\), srv:_no\._tcp\.internal /),
   );
 });
 
@@ -233,8 +233,7 @@ test('with blocked TCP members continue, and joining fails with an explanation',
   const joining = join({ name: 'd', seeds }, ({ impairments }) =>
     impairments.set({ block: ['tcp'], mode: 'reject' }),
   );
-  await expect(joining).rejects.toMatchObject({ code: 'STREAM_BLOCKED' });
-  await expect(joining).rejects.toThrow(/open the TCP port/);
+  await expect(joining).rejects.toThrow(withCode('STREAM_BLOCKED', 'TCP port'));
   expect(names(a.cluster)).toEqual(['a', 'b', 'c']);
   // Only a connection that this node opens itself shows that TCP is blocked.
   a.impairments.set({ block: ['tcp'], direction: 'in' });

@@ -8,6 +8,7 @@ import { drawSecret } from '../../../src/entries/net.ts';
 import { Agents } from '../../agent/agents.ts';
 import { root } from '../../support/ensure-built.ts';
 import { Program } from '../../support/program.ts';
+import { withCode } from '../../support/with-code.ts';
 import { certifier, listed, publicKeyOf } from './certifier.ts';
 import { eventually, Nodes } from './nodes.ts';
 import { DAY_MS } from './tls-authority.ts';
@@ -53,9 +54,9 @@ test('members say that a certificate has expired, and its node refuses all write
   const why = (await client.member('c')).why.join('\n');
   expect(why).toContain('Its certificate expired at');
   expect(why).not.toContain('machine');
-  expect(() => c.state.set('k', 1)).toThrow(/has expired/);
-  expect(() => c.state.delete('k')).toThrow(/has expired/);
-  expect(() => c.setTags({ k: 'v' })).toThrow(/has expired/);
+  expect(() => c.state.set('k', 1)).toThrow(withCode('BAD_IDENTITY', 'expired'));
+  expect(() => c.state.delete('k')).toThrow(withCode('BAD_IDENTITY', 'expired'));
+  expect(() => c.setTags({ k: 'v' })).toThrow(withCode('BAD_IDENTITY', 'expired'));
 });
 
 test('the commands create files for agents, and SIGHUP revokes a key', async () => {

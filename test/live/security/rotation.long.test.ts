@@ -4,6 +4,7 @@ import { rotateKeys, type Cluster, type RotationProgress } from '../../../src/en
 import { readSecretFile } from '../../../src/live/keys/secret-file.ts';
 import { drawSecret, parseSecret } from '../../../src/entries/net.ts';
 import { Program } from '../../support/program.ts';
+import { withCode } from '../../support/with-code.ts';
 import { eventually, Nodes } from './nodes.ts';
 import { fixedKey, keysOf, NEW, OLD } from './rotation-keys.ts';
 
@@ -61,7 +62,9 @@ test('members that cannot save get only a key that the operator has', async () =
     await start('b', readOnly),
     await start('c'),
   ];
-  await expect(rotateKeys(all[2]!)).rejects.toThrow(/before any change \(a, b: cannot save/);
+  await expect(rotateKeys(all[2]!)).rejects.toThrow(
+    withCode('HANDLER_FAILED', /before any change \(a, b: .*save/),
+  );
   expect(all.flatMap(keysOf)).toEqual([OLD, OLD, OLD]);
   expect(await rotateKeys(all[0]!, { secret: NEW })).toMatchObject({ unsaved: ['a', 'b'] });
   expect(all.flatMap(keysOf)).toEqual([NEW, NEW, NEW]);
@@ -76,7 +79,9 @@ test.each(['prepare', 'install', 'use'])(
     const onProgress = ({ step }: RotationProgress): void => {
       if (step === last) fs.chmodSync(file, 0o400);
     };
-    await expect(rotateKeys(a, { onProgress })).rejects.toThrow(/at the step .*b: cannot save/);
+    await expect(rotateKeys(a, { onProgress })).rejects.toThrow(
+      withCode('HANDLER_FAILED', /at the step .*b: .*save/),
+    );
     expect(keysIn(file)).toEqual(keysOf(b));
     fs.chmodSync(file, 0o600);
     await rotateKeys(b);

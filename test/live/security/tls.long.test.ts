@@ -11,6 +11,7 @@ import { drawSecret, StreamTls, type TlsTexts } from '../../../src/entries/net.t
 import { portOf } from '../../../src/core/index.ts';
 import { Program } from '../../support/program.ts';
 import { skipWithout } from '../../support/required-tool.ts';
+import { withCode } from '../../support/with-code.ts';
 import { EchoHost } from '../net/echo-host.ts';
 import { eventually, Nodes } from './nodes.ts';
 import { DAY_MS, TlsAuthority } from './tls-authority.ts';
@@ -98,7 +99,7 @@ test('a node does not start with unusable files', async () => {
     [{ ...valid, key: authority.issue().key }, 'the key belongs to another certificate'],
     [{ ...valid, ca: 'no\ncertificate' }, 'the authority is not a PEM certificate'],
   ] as const) {
-    await expect(nodes.join('a', { tls })).rejects.toThrow(`tls: ${text}`);
+    await expect(nodes.join('a', { tls })).rejects.toThrow(withCode('BAD_OPTION', `tls: ${text}`));
   }
 });
 
@@ -109,13 +110,13 @@ test.each(['udp', 'tcp'] as const)(
     const [a, b] = [await nodes.join('a', options), await nodes.join('b', options)];
     const seeds = [`127.0.0.1:${portOf(a.self.address)}`];
     await expect(nodes.join('c', { ...options, seeds, tls: foreign() })).rejects.toThrow(
-      /TLS certificate of this node; compare the TLS options of this node and the seeds$/,
+      withCode('STREAM_BLOCKED', /TLS certificate of this node; .* and the seeds$/),
     );
-    const first =
-      transport === 'tcp' ? 'check that a seed is running, also behind a proxy, and ' : '';
-    await expect(nodes.join('d', { ...options, seeds, tls: undefined })).rejects.toThrow(
-      `only it uses TLS; ${first}compare the TLS options`,
-    );
+    const refusal =
+      transport === 'tcp'
+        ? withCode('JOIN_TIMEOUT', /only it uses TLS; .*proxy.*TLS options/)
+        : withCode('STREAM_BLOCKED', 'only it uses TLS; compare the TLS options');
+    await expect(nodes.join('d', { ...options, seeds, tls: undefined })).rejects.toThrow(refusal);
     expect(nodes.log).not.toMatch(/blocked|does not answer|not by TCP/);
     expect(nodes.log).toMatch(/a: rejected input .* does not use TLS/);
     void a.map.set('large', 'x'.repeat(3_000_000));
@@ -134,12 +135,12 @@ test('a reload without an authority ends the open streams of its members', async
   a.receive('ping', () => 'pong');
   expect(reloadCertificates(a)).toEqual([]);
   writeFileSync(ca, '');
-  expect(() => reloadCertificates(a)).toThrow(/not a PEM certificate/);
+  expect(() => reloadCertificates(a)).toThrow(withCode('BAD_OPTION', 'PEM certificate'));
   expect(await b.send('a', 'ping')).toBe('pong');
   writeFileSync(ca, valid.ca);
   expect(reloadCertificates(a)).toEqual(['tls']);
   await eventually(async () =>
-    expect(b.send('a', 'ping', 0, { timeoutMs: 1000 })).rejects.toThrow(/no reply/),
+    expect(b.send('a', 'ping', 0, { timeoutMs: 1000 })).rejects.toThrow(withCode('SEND_TIMEOUT')),
   );
   expect(nodes.log).toContain('tls-untrusted');
   expect(nodes.log).not.toContain('suspect');

@@ -5,6 +5,7 @@ import { joinSerf } from '../../../src/systems/serf/live/join-serf.ts';
 import { observeCluster } from '../../../src/systems/observe/observe-cluster.ts';
 import type { SerfNode } from '../../../src/systems/serf/live/serf-node.ts';
 import { skipWithout } from '../../support/required-tool.ts';
+import { withCode } from '../../support/with-code.ts';
 import { freePorts, runProgram, startProgram, until } from './real-programs.ts';
 
 const KEY = 'MDEyMzQ1Njc4OWFiY2RlZg==';
@@ -102,7 +103,7 @@ test('a member sends and receives events and queries, and leaves', async (contex
   expect(await serf(0, 'keys', '-list')).toContain('[3/3]');
   await node.leave();
   await until('js has left', async () => (await statuses())['js'] === 'left');
-  expect(() => node.publish('late')).toThrow('this node has left');
+  expect(() => node.publish('late')).toThrow(withCode('NOT_RUNNING'));
 });
 
 test('a killed agent fails for the member, too, which cannot take a live name', async (context) => {
