@@ -54,7 +54,7 @@ const CHUNKS = [
 rmSync(bundle, { recursive: true, force: true });
 await writeBundle([...entryPoints, ...STARTED, ...LATER], 'js', { format: 'esm' }, laterImports());
 // For loaders that can neither require nor import an ES module, such as that of jest.
-const commonJs = { format: 'cjs', dynamicImportInCjs: false, strict: true };
+const commonJs = { format: 'cjs', dynamicImportInCjs: false, strict: true, postFooter: traceHint };
 const { output: chunks } = await writeBundle(entryPoints, 'cjs', commonJs);
 for (const name of ['vega.js', 'LICENSES.txt'])
   copyFileSync(join(dist, 'lab', 'cli', 'charts', name), join(bundle, name));
@@ -111,8 +111,8 @@ function sourceNames() {
 }
 
 /**
- * Loads the modules of `LATER` through later.cjs. With `import()`, the bundler of a user would write
- * several files, or refuse to write one. It keeps the target of a `require` in the same file.
+ * Loads the modules of `LATER` through later.cjs. With `import()`, the bundler of a user would
+ * write several files, or refuse to write one. It keeps the target of a `require` in the same file.
  * `import()` remains for hosts that turn off `require` of ES modules.
  */
 function laterImports() {
@@ -136,6 +136,13 @@ ${LATER.map(loaderOf).join('')}`;
     },
     writeBundle: () => writeFileSync(join(bundle, 'later.cjs'), text),
   };
+}
+
+/** A file tracer, as in Next.js, may select this form although Node.js will select the other. */
+function traceHint({ isEntry, name }) {
+  if (!isEntry) return '';
+  const hint = `() => require.resolve('./${basename(name)}.js');`;
+  return `// Makes file tracers copy the form that Node.js loads.\n${hint}`;
 }
 
 function loaderOf(path) {

@@ -6,7 +6,13 @@ import { root } from '../support/ensure-built.ts';
 import { Program } from '../support/program.ts';
 import { ENTRIES, LATER_OUTPUT, PackageProject, PEERS } from './package-project.ts';
 
-const TOOLS = ['typescript@5.4.5', '@types/node@20.19.43', 'esbuild@0.28.2', 'webpack@5.114.2'];
+const TOOLS = [
+  'typescript@5.4.5',
+  '@types/node@20.19.43',
+  'esbuild@0.28.2',
+  'webpack@5.114.2',
+  '@vercel/nft@1.11.23',
+];
 const project = new PackageProject();
 const program = new Program(() => {
   project.install(...TOOLS);
@@ -82,6 +88,12 @@ test('npm installs it beside any version of the optional peers', () => {
   const flags = ['--prefix=old', '--prefer-offline', '--package-lock-only'];
   project.run('npm', 'install', ...flags, project.tarball);
   expect(project.read('old/package.json')).toContain('"hearsay"');
+});
+
+test('a file tracer copies the files that `require` loads', () => {
+  project.write('required.cjs', `console.log(typeof require('hearsay').joinCluster);`);
+  project.run(tool(project.folder, 'nft'), 'build', 'required.cjs');
+  expect(project.run('node', 'dist/required.cjs')).toBe('function\n');
 });
 
 test.each(['sim --help', 'sim advise --nodes 5 --workers 2'])(

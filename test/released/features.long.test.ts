@@ -114,7 +114,7 @@ describe.for([
     const writer = await start(from, 'writer');
     await writer.map.set('foreign', 1, { replicas: 1 });
     await writer.map.set('gone', 1, { replicas: 1 });
-    await before.state.set('load', 0.5);
+    before.state.set('load', 0.5);
     await before.map.set('large', LARGE);
     await before.map.delete('gone');
     const job = vi.fn<() => void>();
