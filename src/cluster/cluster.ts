@@ -108,7 +108,7 @@ export class Cluster implements AsyncDisposable {
 
   /** Public key, role and period of validity of this node. Undefined without identities. */
   get identity(): Grant | undefined {
-    return this.#node.last?.grant;
+    return this.#node.last?.protocol.grant;
   }
 
   /**

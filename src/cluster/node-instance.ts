@@ -1,13 +1,6 @@
-import {
-  notRunningError,
-  withStackOf,
-  type Address,
-  type HostCounters,
-  type HostEvent,
-} from '../core/index.ts';
-import type { ResourceUsage } from '../core/index.ts';
+import { notRunningError, withStackOf } from '../core/index.ts';
+import type { Address, HostCounters, ResourceUsage } from '../core/index.ts';
 import type { ProtocolCounters } from '../membership/counters.ts';
-import type { Grant } from '../membership/identity/certificate.ts';
 import type { HearsayEvent, HearsayEnv } from './protocol/features.ts';
 import type { Undelivered, Member as Snapshot } from '../membership/events.ts';
 import type { HearsayProtocol } from './protocol/protocol.ts';
@@ -71,11 +64,6 @@ export class NodeInstance {
     return this.#isLeaving ? 'leaving' : 'running';
   }
 
-  /** Adds a listener for all events, during a join. Returns a function that removes it. */
-  listen(listener: (event: HearsayEvent | HostEvent) => void): () => void {
-    return this.host.on(listener);
-  }
-
   /** @throws HearsayError NOT_RUNNING */
   command<R>(what: string, run: (protocol: HearsayProtocol, env: HearsayEnv) => R): R {
     if (this.phase !== 'running') throw notRunningError(what);
@@ -122,10 +110,6 @@ export class NodeInstance {
 
   get self(): Member {
     return this.#finalSnapshot?.self ?? publicMember(this.protocol.self);
-  }
-
-  get grant(): Grant | undefined {
-    return this.protocol.grant;
   }
 
   get zones(): ZoneSummary[] | undefined {

@@ -1,5 +1,4 @@
-import { zoneOf } from './members/member-info.ts';
-import type { Streams, Tags } from './members/member-info.ts';
+import { zoneOf, type Streams, type Tags } from './members/member-info.ts';
 import { UNSOUND_TAG } from './members/quality.ts';
 import { checkConfig } from '../core/check-config.ts';
 import { definedOnly } from '../core/defined-only.ts';

@@ -16,7 +16,7 @@ import type {
   Expiry,
 } from '../client/history-entry.ts';
 import type { Grant } from '../../membership/identity/certificate.ts';
-import { MEMBER_EVENTS } from './member-events.ts';
+import { MEMBER_EVENTS } from '../../membership/api/node-handle.ts';
 
 type GrantOf = (member: string) => Grant | undefined;
 

@@ -122,7 +122,7 @@ export class JoinAttempt {
     const instance = new NodeInstance(host, this.#platform);
     this.#instance = instance;
     if (this.#isOver) return instance.close();
-    this.#cleanUps.add(instance.listen((event) => this.#handleEvent(event)));
+    this.#cleanUps.add(instance.host.on((event) => this.#handleEvent(event)));
     this.#onOpened(instance);
     // The first command starts a simulated node, so all listeners must be there.
     instance.command('join', (protocol) => protocol.enableProbeRecords());

@@ -3,8 +3,7 @@ import type { Address, HostEvent, NodeId } from '../../core/index.ts';
 import type { HearsayEvent } from '../protocol/features.ts';
 import type { NodeInstance } from '../node-instance.ts';
 import type { Logger } from '../events/logger.ts';
-import type { Member } from '../../membership/api/member.ts';
-import { isLive } from '../../membership/api/member.ts';
+import { type Member, isLive } from '../../membership/api/member.ts';
 import type { AbortSignalLike } from '../../membership/api/node-handle.ts';
 import type { Platform } from '../platform.ts';
 
@@ -63,7 +62,7 @@ export async function waitForMember(
           ),
         );
       };
-      const stopListening = instance.listen(handleEvent);
+      const stopListening = instance.host.on(handleEvent);
       const stopTimer = platform.after(timeoutMs, expire);
       cleanUp = () => {
         stopListening();

@@ -1,7 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { hasTags, makeMemberInfo } from '../../membership/members/member-info.ts';
-import type { MemberInfo } from '../../membership/members/member-info.ts';
+import { hasTags, makeMemberInfo, type MemberInfo } from '../../membership/members/member-info.ts';
 import { Xoshiro128 } from '../../core/index.ts';
 import { isWithin, NO_RANGE, pickDelegate, splitRange } from './fan-out-tree.ts';
 

@@ -9,7 +9,7 @@ import { type QueryEnv, type QueryCounts, Timer } from './env.ts';
 import type { Member } from '../../membership/events.ts';
 import { isLive } from '../../membership/members/member-events.ts';
 import type { MembershipView } from '../../membership/members/membership-view.ts';
-import { NO_VALUE } from '../kit/payload.ts';
+import { NO_VALUE, OWN_PREFIX } from '../kit/payload.ts';
 import { QUERY_BYTES_MAX } from './messages.ts';
 import type {
   Query,
@@ -19,7 +19,6 @@ import type {
   QueryOutcome,
   Refusal,
 } from './messages.ts';
-import { OWN_PREFIX } from '../kit/payload.ts';
 import type { Feature } from '../kit/feature.ts';
 import { QueryForwarder, QUERY_COPIES_MAX } from './query-forwarder.ts';
 import { ReceivedQueries, OPEN_QUERIES_MAX, REMEMBERED_QUERIES_MAX } from './received-queries.ts';

@@ -9,8 +9,7 @@
  * | vote         | ticket 8, dueMs 6                                               |
  */
 import { NAME_BYTES_MAX } from '../../membership/members/member-info.ts';
-import { readNodeId, textBytes, writeNodeId } from '../../core/index.ts';
-import type { Reader, Writer } from '../../core/index.ts';
+import { readNodeId, textBytes, writeNodeId, type Reader, type Writer } from '../../core/index.ts';
 import { extendedCodec } from '../../membership/wire/feature-codec.ts';
 import { JOB_KEY_BYTES_MAX, VOTERS_BYTES_MAX, VOTERS_MAX } from './messages.ts';
 import type { Vote, VoteMessage } from './messages.ts';

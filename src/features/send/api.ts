@@ -1,7 +1,6 @@
 /** Sends messages to one member and runs the handlers for received ones. */
 import { HearsayError, UsageError } from '../../core/index.ts';
-import { DIRECT_BYTES_MAX, DIRECT_NAME_BYTES_MAX } from './messages.ts';
-import type { ReplyKind } from './messages.ts';
+import { DIRECT_BYTES_MAX, DIRECT_NAME_BYTES_MAX, type ReplyKind } from './messages.ts';
 import type { DirectEvent } from './env.ts';
 import { checkName, checkOptionNames, checkTimeout } from '../../core/arguments.ts';
 import type { Content } from '../kit/content.ts';

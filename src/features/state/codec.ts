@@ -11,8 +11,7 @@
  * Lengths, versions and ages are varints.
  */
 import { CONTENT_BYTES_MAX, HASH_BYTES, readHash, writeHash } from './large-values/content.ts';
-import { INLINE_BYTES_MAX, isInline } from './value.ts';
-import type { Value, ValueKind } from './value.ts';
+import { INLINE_BYTES_MAX, isInline, type Value, type ValueKind } from './value.ts';
 import { KEY_BYTES_MAX, VERSION_MAX, type Entry } from './entry.ts';
 import { STAMP_COUNT_MAX, type Stamp } from './map/hybrid-clock.ts';
 import { AGE_MS_MAX } from '../../membership/members/member-info.ts';

@@ -1,9 +1,7 @@
 /** Own state of each member, and the shared map. The entries themselves are in `StateReplica`. */
 import { contentOf } from './large-values/content.ts';
-import { INLINE_BYTES_MAX } from './value.ts';
-import type { HeldValue, InlineValue, Value } from './value.ts';
-import { KEY_BYTES_MAX } from './entry.ts';
-import type { Entry, MapEntry, StateEntry } from './entry.ts';
+import { INLINE_BYTES_MAX, type HeldValue, type InlineValue, type Value } from './value.ts';
+import { KEY_BYTES_MAX, type Entry, type MapEntry, type StateEntry } from './entry.ts';
 import type { Tags } from '../../membership/members/member-info.ts';
 import type { SetChecksum } from './reconcile/reconciliation-set.ts';
 import { UsageError, textBytes } from '../../core/index.ts';

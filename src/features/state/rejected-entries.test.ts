@@ -1,8 +1,7 @@
 /** Entries that one node receives: accepted, rejected, restored. */
 import { describe, expect, test } from 'vitest';
 import { IsolatedNode } from '../../../test/support/isolated-node.ts';
-import { VERSION_MAX } from './entry.ts';
-import type { Entry, MapEntry, StateEntry } from './entry.ts';
+import { VERSION_MAX, type Entry, type MapEntry, type StateEntry } from './entry.ts';
 import type { InlineValue, Value } from './value.ts';
 
 const MINUTE = 60_000;

@@ -6,8 +6,7 @@
  */
 import { contentKey } from './large-values/content.ts';
 import { isInline } from './value.ts';
-import { KEY_BYTES_MAX } from './entry.ts';
-import type { Entry, MapEntry, StateEntry } from './entry.ts';
+import { KEY_BYTES_MAX, type Entry, type MapEntry, type StateEntry } from './entry.ts';
 import { isContent, type LogRecord, ByteReader, ByteWriter } from '../../core/index.ts';
 import { entryBytes, readEntry, writeEntry } from './codec.ts';
 import type { MapStatus } from './messages.ts';

@@ -5,8 +5,7 @@
  * reported to the application and, for own state and the map, saved. An entry from another node is
  * rejected if its owner is unknown, its stamp is in the future, or there is no room.
  */
-import { compareEntries } from './entry.ts';
-import type { Entry, MapEntry, StateEntry } from './entry.ts';
+import { compareEntries, type Entry, type MapEntry, type StateEntry } from './entry.ts';
 import { isInline, type HeldValue, type Value } from './value.ts';
 import { ReportLimit, coverageMark, isContent, UsageError } from '../../core/index.ts';
 import type { LogRecord, NodeId, Peer } from '../../core/index.ts';

@@ -2,10 +2,8 @@
  * State of one publisher at this node: its events, its broadcast tree, and the events that other
  * members claim to have.
  */
-import { BoundedMap, hashText, coverageMark } from '../../core/index.ts';
-import type { NodeId, Peer } from '../../core/index.ts';
-import { LOG_LIMITS, PublisherEventLog } from './publisher-event-log.ts';
-import type { PlaceholderFactory } from './publisher-event-log.ts';
+import { BoundedMap, hashText, coverageMark, type NodeId, type Peer } from '../../core/index.ts';
+import { LOG_LIMITS, PublisherEventLog, type PlaceholderFactory } from './publisher-event-log.ts';
 import { BroadcastTree } from './overlay/broadcast-tree.ts';
 import type { EventRange } from './messages.ts';
 import { supersededRange, type Origin, type PublishedEvent } from './published-event.ts';

@@ -1,5 +1,5 @@
-import { newDurationCounts, type HostCounters } from '../../core/index.ts';
-import type { MessageCounts, PacketCounts } from '../../core/index.ts';
+import { newDurationCounts } from '../../core/index.ts';
+import type { HostCounters, MessageCounts, PacketCounts } from '../../core/index.ts';
 
 /** Counters since the host was opened; see {@link HostCounters}. */
 export class Counters implements HostCounters {

@@ -3,8 +3,7 @@ import { BoundedMap, UsageError, ByteWriter } from '../../core/index.ts';
 import type { Proof, ResourceUsage, Status } from '../../core/index.ts';
 import type { MemberInfo } from '../members/member-info.ts';
 import type { ProcessSharedData } from '../process-shared-data.ts';
-import { checkIdentity, grantOf, identityError, periodFault } from './trust.ts';
-import type { Identity } from './trust.ts';
+import { checkIdentity, grantOf, identityError, periodFault, type Identity } from './trust.ts';
 import {
   CERTIFICATE_BYTES_MAX,
   decodePresented,

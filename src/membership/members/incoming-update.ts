@@ -1,6 +1,5 @@
 /** Checks of an update from another node against the member list, before it is applied. */
-import { equalMemberInfo, NO_ACCUSERS } from './member-info.ts';
-import type { MemberInfo, MemberUpdate } from './member-info.ts';
+import { equalMemberInfo, NO_ACCUSERS, type MemberInfo, type MemberUpdate } from './member-info.ts';
 import { isConclusive } from './accusation.ts';
 import { coverageMark, type Peer, type Status } from '../../core/index.ts';
 import type { MembershipEnv } from '../env.ts';

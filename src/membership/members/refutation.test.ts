@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import { compareUpdates } from './merge-order.ts';
-import { INCARNATION_MAX, GENERATION_MAX } from './member-info.ts';
-import type { MemberInfo } from './member-info.ts';
+import { INCARNATION_MAX, GENERATION_MAX, type MemberInfo } from './member-info.ts';
 import type { Status } from '../../core/index.ts';
 import { IsolatedNode } from '../../../test/support/isolated-node.ts';
 import { AHEAD_MS_MAX as DAY_MS } from '../clock/cluster-clock.ts';

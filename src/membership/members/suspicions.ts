@@ -4,8 +4,7 @@
  */
 import { suspicionTimeoutMinMs, suspicionTimeoutMs } from './suspicion-timeout.ts';
 import type { SuspicionOptions } from './suspicion-timeout.ts';
-import { changedUpdate, NO_ACCUSERS } from './member-info.ts';
-import type { MemberUpdate } from './member-info.ts';
+import { changedUpdate, NO_ACCUSERS, type MemberUpdate } from './member-info.ts';
 import { mergeAccusations } from './accusation.ts';
 import { qualityOf } from './quality.ts';
 import type { MemberInterner } from './member-interner.ts';

@@ -10,8 +10,7 @@
  *   a helper is refused too, the suspicion starts before the end of the period.
  * - After a failure, more members are probed at once, because many may have crashed together.
  */
-import { isConclusive } from '../members/accusation.ts';
-import type { Accusation, ProbeFailure } from '../members/accusation.ts';
+import { isConclusive, type Accusation, type ProbeFailure } from '../members/accusation.ts';
 import { coverageMark, ROUNDING_MS, isStreamed } from '../../core/index.ts';
 import type { Peer, SendFailure } from '../../core/index.ts';
 import type { ActiveProbe, ProbeHelper } from './active-probe.ts';

@@ -2,8 +2,7 @@
 import { HearsayError, UsageError } from '../../../core/index.ts';
 import { checkQueryName } from '../sent-queries.ts';
 import type { QueryCounts, QueryEvent } from '../env.ts';
-import { PAYLOAD_BYTES_MAX } from '../messages.ts';
-import type { QueryId, Refusal } from '../messages.ts';
+import { PAYLOAD_BYTES_MAX, type QueryId, type Refusal } from '../messages.ts';
 import type { Tags } from '../../../membership/members/member-info.ts';
 import { Answers, type QuerySummary } from './answers.ts';
 import type { Content } from '../../kit/content.ts';

@@ -47,11 +47,6 @@ export class AvailableValues {
     }
   }
 
-  /** The newest value of a key if it has not arrived yet. */
-  pendingReference(row: EntryRow | undefined): ContentReference | undefined {
-    return row && this.#pending.referenceOf(row);
-  }
-
   /** Rows without their newest value. */
   pendingRows(): readonly EntryRow[] {
     return this.#pending.all();

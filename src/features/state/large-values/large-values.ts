@@ -19,8 +19,7 @@ import { type StateEnv, Timer } from '../env.ts';
 import type { MembershipView } from '../../../membership/members/membership-view.ts';
 import type { ChunkMessage, ChunkRequest } from './messages.ts';
 import { preparedPages } from '../../../membership/wire/pages.ts';
-import { FETCHES_MAX, NO_CHUNKS, ValueFetcher } from './value-fetcher.ts';
-import type { LargeValueListener } from './value-fetcher.ts';
+import { FETCHES_MAX, NO_CHUNKS, ValueFetcher, type LargeValueListener } from './value-fetcher.ts';
 
 export class LargeValues {
   readonly fetcher: ValueFetcher;

@@ -5,8 +5,7 @@
  * members reject such an entry until its time has come, and then it would win over later writes. So
  * a node corrects the stamps that it holds as soon as two clocks agree that they are in the future.
  */
-import { HybridClock, STAMP_AHEAD_MS_MAX } from './hybrid-clock.ts';
-import type { Stamp } from './hybrid-clock.ts';
+import { HybridClock, STAMP_AHEAD_MS_MAX, type Stamp } from './hybrid-clock.ts';
 import type { MapEntry } from '../entry.ts';
 import type { StateEnv } from '../env.ts';
 import type { MembershipView } from '../../../membership/members/membership-view.ts';

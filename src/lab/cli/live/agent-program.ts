@@ -7,7 +7,7 @@ import { createInterface } from 'node:readline';
 import type { AgentOptions } from '../../../agent/options/agent-options.ts';
 import { Agent } from '../../../agent/agent.ts';
 import { tuneGarbageCollector } from '../../../agent/heap.ts';
-import { MEMBER_EVENTS } from '../../../agent/membership/member-events.ts';
+import { MEMBER_EVENTS } from '../../../membership/api/node-handle.ts';
 import type { Member } from '../../../membership/api/member.ts';
 import { joinCluster } from '../../../live/join-cluster.ts';
 import { Network, type NetworkModel } from '../../../core/network/network.ts';
