@@ -1,12 +1,7 @@
 import type { ProbeFailure } from '../../membership/members/accusation.ts';
 import { chineseDuration } from '../text/quantities.ts';
-import {
-  groupByResult,
-  probeResultGroups,
-  side,
-  type DemoTexts,
-  type ResultGroups,
-} from './demo-texts.ts';
+import { groupByResult, probeResultGroups, side, type ResultGroups } from './demo-texts.ts';
+import type { DemoTexts } from './english.ts';
 
 const RESULTS: Readonly<Record<ProbeFailure | 'nothing', string>> = {
   silence: '无人应答',

@@ -2,7 +2,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { UsageError } from '../../core/index.ts';
 import type { DemoNode } from './demo-cluster.ts';
 import type { DemoScript } from './demo-script.ts';
-import type { EventTexts } from './demo-texts.ts';
+import type { DemoTexts } from './english.ts';
 
 export type DemoAction = 'kill' | 'restart' | 'partition' | 'heal';
 
@@ -16,9 +16,9 @@ export interface DemoState {
 /** Lets a person control the nodes of the demo. The first action ends the script. */
 export class DemoControls {
   readonly #script: DemoScript;
-  readonly #texts: EventTexts;
+  readonly #texts: DemoTexts['event'];
 
-  constructor(script: DemoScript, texts: EventTexts) {
+  constructor(script: DemoScript, texts: DemoTexts['event']) {
     this.#script = script;
     this.#texts = texts;
   }

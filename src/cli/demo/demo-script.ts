@@ -6,7 +6,7 @@ import type { AgentEvent } from '../../agent/client/messages.ts';
 import type { NodeId } from '../../core/index.ts';
 import { DemoCluster, type DemoNode } from './demo-cluster.ts';
 import { StepWaiter } from './step-waiter.ts';
-import type { DemoTexts } from './demo-texts.ts';
+import type { DemoTexts } from './english.ts';
 
 /** Results. Times are in ms by this process's clock; null if not reached. */
 export interface DemoResult {
@@ -246,24 +246,16 @@ export class DemoScript {
     this.#isSplit = true;
     this.report(event.cut(ours, theirs));
     await cluster.partition(larger);
-    const countListing = (
-      by: readonly DemoNode[],
-      of: readonly DemoNode[],
-      how: 'dead' | 'lost',
-    ): number =>
-      by.filter(({ name, state }) => state === 'up' && cluster.listsAllFailed(name, of, how))
-        .length;
-    const countDead = () =>
-      countListing(larger, smaller, 'dead') + countListing(smaller, larger, 'dead');
-    this.headline = () => headline.split(countDead(), cluster.running.length);
+    /** Number of nodes that list all of the other half as failed. */
+    const countListing = (how: 'dead' | 'lost'): number =>
+      running.filter((node) => {
+        const others = larger.includes(node) ? smaller : larger;
+        return node.state === 'up' && cluster.listsAllFailed(node.name, others, how);
+      }).length;
+    this.headline = () => headline.split(countListing('dead'), cluster.running.length);
     this.nextStep = () => next.halves;
-    await this.#steps.until(next.halves, () => {
-      if (!isFast) return countDead() === cluster.running.length;
-      return (
-        countListing(larger, smaller, 'lost') + countListing(smaller, larger, 'lost') ===
-        cluster.running.length
-      );
-    });
+    const how = isFast ? 'lost' : 'dead';
+    await this.#steps.until(next.halves, () => countListing(how) === cluster.running.length);
     this.result.halvesMs = Math.round(this.elapsedMs - cutMs);
     const separatedAfter = texts.duration(this.elapsedMs - cutMs);
     this.report(event.separated(separatedAfter));

@@ -9,10 +9,9 @@ import { DemoControls } from './demo-controls.ts';
 import { DemoScript } from './demo-script.ts';
 import { openDemoServer } from './demo-server.ts';
 import { StepError } from './step-waiter.ts';
-import type { DemoTexts } from './demo-texts.ts';
 import { renderDemo } from './view.ts';
 import { chinese } from './chinese.ts';
-import { english } from './english.ts';
+import { english, type DemoTexts } from './english.ts';
 
 export interface DemoOptions {
   readonly nodes: number;

@@ -4,7 +4,7 @@ import type { DemoNode } from './demo-cluster.ts';
 import { span, type StyledLine, type StyledText } from '../text/paint.ts';
 import { padEnd, padStart, widthOf, wrap } from '../text/width.ts';
 import type { DemoScript } from './demo-script.ts';
-import type { DemoTexts } from './demo-texts.ts';
+import type { DemoTexts } from './english.ts';
 
 type DemoStatus = 'alive' | 'suspect' | 'dead' | 'unknown';
 

@@ -1,4 +1,4 @@
-import type { ExplanationTexts, SuspicionStart } from './explanation-texts.ts';
+import type { ExplanationTexts, SuspicionStart } from './english.ts';
 
 const start = ({ time, name, by }: SuspicionStart): string => `${time}，${name} 被 ${by} 怀疑`;
 const departure = { left: '离开了集群', evicted: '被管理员移除' };

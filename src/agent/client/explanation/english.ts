@@ -1,30 +1,39 @@
-import type { ExplanationTexts, SuspicionStart } from './explanation-texts.ts';
+import type { ProbePath } from '../../../membership/events.ts';
+
+export interface SuspicionStart {
+  readonly time: string;
+  readonly name: string;
+  /** Names of the accusers. */
+  readonly by: string;
+}
 
 const start = ({ time, name, by }: SuspicionStart): string =>
   `At ${time} ${name} was suspected by ${by}`;
 const departure = { left: 'left', evicted: 'was evicted' };
 
-export const english: ExplanationTexts = {
-  nameList: (names) => {
+export const english = {
+  nameList: (names: readonly string[]) => {
     if (names.length < 2) return names[0] ?? 'an unknown member';
     return `${names.slice(0, -1).join(', ')} and ${names[names.length - 1]}`;
   },
-  duration: (ms) =>
+  duration: (ms: number) =>
     ms < 60_000 ? `${(ms / 1000).toFixed(1)} s` : `${Math.round(ms / 60_000)} min`,
-  time: (at) => new Date(at).toISOString(),
-  neverSuspected: (name, since) =>
+  /** Time of an event, in ms since 1970. */
+  time: (at: number) => new Date(at).toISOString(),
+  neverSuspected: (name: string, since: string | undefined) =>
     `No suspicion of ${name} was recorded${since === undefined ? '' : ` since ${since}`}.`,
-  unsound: (name) =>
+  unsound: (name: string) =>
     `${name} is unsound: it runs, but many members suspect it again and again. ` +
     'Check its network and CPU. It becomes sound after a time without suspicion.',
-  unrecorded: (name) =>
+  unrecorded: (name: string) =>
     `This agent has no record of why ${name} was suspected. It may have joined later. ` +
     'Ask an agent that has run longer.',
-  departed: (time, name, how) =>
+  departed: (time: string, name: string, how: 'left' | 'evicted') =>
     `At ${time} ${name} ${how === 'left' ? 'left' : 'was evicted by an operator'}. Its last ` +
     'suspicion was before:',
+  /** Sentences for the agent's own node. */
   own: {
-    reported: (time, by, status, health) =>
+    reported: (time: string, by: string, status: string, health: number) =>
       `At ${time} ${by} reported this node as ${status}; it refuted that. Its health score was ` +
       `${health} of 8 (0 is healthy).`,
     portClosed:
@@ -33,95 +42,110 @@ export const english: ExplanationTexts = {
     slow:
       'Its replies did not arrive: this process was paused or short of CPU, or packets were ' +
       'lost. If `hearsay info` shows late timers here, it was paused or short of CPU.',
-    repeated: (count) => `This happened ${count} times in the last hour.`,
+    repeated: (count: number) => `This happened ${count} times in the last hour.`,
   },
+  /** How a suspicion began and ended. */
   outcome: {
-    open: (suspicion) => `${start(suspicion)}, and still is.`,
-    refuted: (suspicion, after) => `${start(suspicion)}; ${after} later it refuted the suspicion.`,
-    failed: (suspicion, after, isOwn, rejoined) => {
+    open: (suspicion: SuspicionStart) => `${start(suspicion)}, and still is.`,
+    refuted: (suspicion: SuspicionStart, after: string) =>
+      `${start(suspicion)}; ${after} later it refuted the suspicion.`,
+    /** `rejoined` is missing if the member has not returned. */
+    failed: (
+      suspicion: SuspicionStart,
+      after: string,
+      isOwn: boolean,
+      rejoined: { readonly after: string | undefined; readonly isRestarted: boolean } | undefined,
+    ) => {
       const by = isOwn ? 'this node' : 'another member';
       const instance = rejoined?.isRestarted === true ? 'a new instance' : 'the same instance';
       const returned =
         rejoined && `; ${rejoined.after ?? 'right'} after that it rejoined as ${instance}`;
       return `${start(suspicion)}; ${after} later ${by} declared it dead${returned ?? ''}.`;
     },
-    rejoined: (suspicion, after) =>
+    rejoined: (suspicion: SuspicionStart, after: string) =>
       `${start(suspicion)}; ${after} later it rejoined as a new instance.`,
-    departed: (suspicion, after, how) =>
+    departed: (suspicion: SuspicionStart, after: string, how: 'left' | 'evicted') =>
       `${start(suspicion)}; ${after} later it ${departure[how]}.`,
   },
+  /** Results of probes, by path. */
   probe: {
     accusers: {
-      refused: (names) =>
+      refused: (names: string) =>
         `${names} had the connection refused (the machine runs, but the port is closed)`,
-      gone: (names) => `${names} reached another instance at its address`,
-      silence: (names) => `${names} got no reply`,
+      gone: (names: string) => `${names} reached another instance at its address`,
+      silence: (names: string) => `${names} got no reply`,
     },
-    ping: (tookMs, rttMs, stream) => {
+    ping: (tookMs: number, rttMs: number | undefined, stream: ProbePath['stream']) => {
       const usual =
         rttMs === undefined ? '' : ` (usual round trip: ${rttMs.toFixed(rttMs < 10 ? 2 : 0)} ms)`;
       const text = `This node's ping got no reply within ${Math.round(tookMs)} ms${usual}`;
       return `${text}; ${STREAMS[stream]}.`;
     },
     noHelper: 'No other member was available for an indirect ping.',
-    helpers: (results) => `Indirect pings: ${results.join(', ')}.`,
+    helpers: (results: readonly string[]) => `Indirect pings: ${results.join(', ')}.`,
     helper: {
-      gone: (names) => `${names} reached another instance`,
-      refused: (names) => `${names} had the connection refused`,
-      silence: (names) => `${names} got no reply from it`,
-      none: (names) => `${names} did not respond`,
+      gone: (names: string) => `${names} reached another instance`,
+      refused: (names: string) => `${names} had the connection refused`,
+      silence: (names: string) => `${names} got no reply from it`,
+      none: (names: string) => `${names} did not respond`,
     },
     separator: '; ',
     end: '.',
   },
+  /** Probable causes, and what to check. */
   conclusion: {
     restarted: 'Its process ended and was started again. Find out why it ended.',
-    portClosed: (address) =>
+    portClosed: (address: string) =>
       `It is alive, but TCP connections to ${address} are refused. Open or publish that port ` +
       'to all members.',
     aliveButCutOff:
       'It is alive, and no helper replied to this node either. This node was probably cut off ' +
       'or short of CPU. Check this node first.',
-    aliveButSlow: (after) =>
+    aliveButSlow: (after: string) =>
       `It is alive. For ${after} it was paused or short of CPU, or packets to it were lost. ` +
       'Check its CPU, its late timers (`hearsay info` there) and the network.',
-    returnedAfterCut: (after) =>
+    returnedAfterCut: (after: string) =>
       'It had not failed, and no helper replied to this node either. This node was probably ' +
       `cut off or short of CPU for ${after}. Check this node first.`,
-    returned: (after) =>
+    returned: (after: string) =>
       `It had not failed. For ${after} it was paused, or cut off from this node. Check its ` +
       'machine, and the network between it and the accusers.',
-    noListener: (address) =>
+    noListener: (address: string) =>
       `No process listens on ${address}: its process has ended, or its TCP port is closed.`,
-    otherKey: (address) =>
+    otherKey: (address: string) =>
       `This node rejected packets from ${address}, because they have another key, or none. ` +
       'Compare the keys of both: `hearsay keys list`.',
     expired: {
-      certificate: (time) =>
+      certificate: (time: string) =>
         `Its certificate expired at ${time}, which cuts it off. ` +
         'It needs a new one from `hearsay identity issue`, and then a reload.',
-      until: (time) =>
+      until: (time: string) =>
         `Its key or authority passed its \`until\` in the trust file at ${time}, which cuts it ` +
         'off. It needs a later `until`, or another key or authority.',
     },
-    hangs: (name, answered) =>
+    hangs: (name: string, answered: string) =>
       `${name} replied on no path, while ${answered} replied. Its process hangs, or its machine ` +
       'or network is down.',
     noHelperReplied:
       'No helper replied either. This node may be cut off or short of CPU. Check it first.',
   },
+  /** Signs that the member had no problem of its own, and earlier suspicions. */
   sign: {
-    manySuspects: (suspects, members) =>
+    manySuspects: (suspects: number, members: number) =>
       `${suspects} of ${members} members were suspected at the same time. A network ` +
       `partition or a problem of this node is more likely than ${suspects} failures.`,
-    slowHere: (health) =>
+    slowHere: (health: number) =>
       `This node's health score was ${health} of 8 (0 is healthy): it may have been slow itself.`,
-    oneAccuser: (by) => `Only ${by} suspected it. Check the network between these two as well.`,
-    repeated: (name, count, by) =>
+    oneAccuser: (by: string) =>
+      `Only ${by} suspected it. Check the network between these two as well.`,
+    repeated: (name: string, count: number, by: string | undefined) =>
       `${name} was suspected ${count} times in the last hour` +
       `${by === undefined ? '' : `, first by ${by} each time`}.`,
   },
 };
+
+/** Sentences about a suspicion in one language. Times and durations are texts. */
+export type ExplanationTexts = typeof english;
 
 const STREAMS = {
   silence: 'a probe by TCP got none either',

@@ -7,8 +7,7 @@ import type { Accusation } from '../../../membership/members/accusation.ts';
 import type { ProbePath } from '../../../membership/events.ts';
 import type { Expiry, HistoryEntry } from '../history-entry.ts';
 import { shownStatus } from '../shown-status.ts';
-import { english } from './english.ts';
-import type { ExplanationTexts, SuspicionStart } from './explanation-texts.ts';
+import { english, type ExplanationTexts, type SuspicionStart } from './english.ts';
 
 type HistoryEntryOf<T extends HistoryEntry['type']> = Extract<HistoryEntry, { readonly type: T }>;
 

@@ -1,6 +1,6 @@
-import { ByteReader, ByteWriter } from '../../../core/index.ts';
+import { ByteReader } from '../../../core/index.ts';
 import { isKeyLength } from './encryption.ts';
-import { pack, Struct } from './msgpack.ts';
+import { struct, Struct } from './msgpack.ts';
 import type { ClusterSecrets } from './stream-decoder.ts';
 
 /** First byte of an answer about keys. */
@@ -31,18 +31,12 @@ export class SerfKeyring implements ClusterSecrets {
     if (typeof result !== 'string') this.#keys = result;
     const texts = this.#keys.map((one) => one.toString('base64'));
     const isList = query === LIST;
-    const to = new ByteWriter();
-    to.u8(KEY_ANSWER);
-    pack(
-      {
-        Result: typeof result !== 'string',
-        Message: typeof result === 'string' ? result : '',
-        Keys: isList ? texts : null,
-        PrimaryKey: isList ? (texts[0] ?? '') : '',
-      },
-      to,
-    );
-    return to.copy();
+    return struct(KEY_ANSWER, {
+      Result: typeof result !== 'string',
+      Message: typeof result === 'string' ? result : '',
+      Keys: isList ? texts : null,
+      PrimaryKey: isList ? (texts[0] ?? '') : '',
+    });
   }
 }
 

@@ -2,7 +2,7 @@
  * MessagePack as memberlist and Serf write it: structs are maps with the names of their fields, and
  * text has no type of its own.
  */
-import type { ByteReader, ByteWriter } from '../../../core/index.ts';
+import { ByteWriter, type ByteReader } from '../../../core/index.ts';
 
 export type Packable =
   | null
@@ -23,6 +23,14 @@ export type Unpacked =
 
 /** Deeper values do not occur, and could exhaust the stack. */
 const DEPTH_MAX = 8;
+
+/** Encodes a message: a byte with its type, then its fields. */
+export function struct(type: number, fields: Packable): Uint8Array {
+  const to = new ByteWriter();
+  to.u8(type);
+  pack(fields, to);
+  return to.copy();
+}
 
 /** Writes only forms that the oldest versions read, too: text and bytes are both `raw`. */
 export function pack(value: Packable, to: ByteWriter): void {

@@ -1,10 +1,10 @@
-import { HearsayError, ByteReader, ByteWriter, type HostPort } from '../../../core/index.ts';
+import { HearsayError, ByteReader, type HostPort } from '../../../core/index.ts';
 import { askInTurn } from '../../observe/ask-in-turn.ts';
 import type { MemberReader, ReaderOptions } from '../../observe/member-reader.ts';
 import type { ObservedMember } from '../../observe/observed-member.ts';
 import { askMember } from './ask-member.ts';
 import { parseKeys } from './encryption.ts';
-import { pack, Struct, textOf } from './msgpack.ts';
+import { struct, Struct, textOf } from './msgpack.ts';
 import { MessageType, type ClusterSecrets, type MemberlistMessage } from './stream-decoder.ts';
 import { SerfType } from './serf-messages.ts';
 import { decodeTags } from './tags.ts';
@@ -79,12 +79,7 @@ interface SourcedMember extends ObservedMember {
   readonly source: HostPort | undefined;
 }
 
-const QUESTION = ((): Uint8Array => {
-  const to = new ByteWriter();
-  to.u8(MessageType.PushPull);
-  pack({ Nodes: 0, UserStateLen: 0, Join: false }, to);
-  return to.copy();
-})();
+const QUESTION = struct(MessageType.PushPull, { Nodes: 0, UserStateLen: 0, Join: false });
 
 /** Returns the state of a member: its list, and the data of the program on top of memberlist. */
 export async function readState(

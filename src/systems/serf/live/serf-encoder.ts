@@ -8,7 +8,7 @@ import type {
   UserEvent,
 } from '../messages.ts';
 import { rawAddress } from '../../observe/raw-address.ts';
-import { pack, type Packable } from './msgpack.ts';
+import { pack, struct, type Packable } from './msgpack.ts';
 import { ACK_FLAG, SerfType, tagsOfMeta, type Originals, type OwnMember } from './serf-messages.ts';
 import { MessageType, STATES } from './stream-decoder.ts';
 
@@ -117,25 +117,20 @@ export class SerfEncoder {
 
   #encodePushPull(message: Extract<SerfMessage, { type: 'push-pull' }>): Uint8Array {
     const { clocks, events, members, step } = message;
-    const state = new ByteWriter();
-    state.u8(SerfType.PushPull);
-    pack(
-      {
-        LTime: clocks.status,
-        // Other members know the times of all intents better than this one.
-        StatusLTimes: {},
-        LeftMembers: [],
-        EventLTime: clocks.event,
-        Events: events.map((event) => ({ LTime: event.time, Events: [eventFields(event)] })),
-        QueryLTime: clocks.query,
-      },
-      state,
-    );
+    const state = struct(SerfType.PushPull, {
+      LTime: clocks.status,
+      // Other members know the times of all intents better than this one.
+      StatusLTimes: {},
+      LeftMembers: [],
+      EventLTime: clocks.event,
+      Events: events.map((event) => ({ LTime: event.time, Events: [eventFields(event)] })),
+      QueryLTime: clocks.query,
+    });
     const to = new ByteWriter();
     to.u8(MessageType.PushPull);
     pack({ Nodes: members.length, UserStateLen: state.length, Join: step === 'join' }, to);
     for (const member of members) pack(this.#memberFields(member), to);
-    to.bytes(state.view());
+    to.bytes(state);
     return to.copy();
   }
 
@@ -162,13 +157,6 @@ function metaFields(meta: Uint8Array) {
 function addressFields(address: Address): { readonly Addr: Uint8Array; readonly Port: number } {
   const bytes = rawAddress(address);
   return { Addr: bytes.subarray(0, -2), Port: bytes.at(-2)! * 256 + bytes.at(-1)! };
-}
-
-function struct(type: number, fields: Packable): Uint8Array {
-  const to = new ByteWriter();
-  to.u8(type);
-  pack(fields, to);
-  return to.copy();
 }
 
 function userStruct(type: number, fields: Packable): Uint8Array {

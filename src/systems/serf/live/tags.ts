@@ -1,6 +1,6 @@
 /** Tags of Serf in the data that memberlist keeps for each member. */
-import { ByteReader, ByteWriter } from '../../../core/index.ts';
-import { pack, textOf, unpack } from './msgpack.ts';
+import { ByteReader } from '../../../core/index.ts';
+import { struct, textOf, unpack } from './msgpack.ts';
 
 /** Marks tags. Without it, the data is the role, as in the first versions of Serf. */
 const MAGIC = 255;
@@ -17,8 +17,5 @@ export function decodeTags(meta: Uint8Array): Record<string, string> {
 }
 
 export function encodeTags(tags: Readonly<Record<string, string>>): Uint8Array {
-  const to = new ByteWriter();
-  to.u8(MAGIC);
-  pack(tags, to);
-  return to.copy();
+  return struct(MAGIC, tags);
 }
