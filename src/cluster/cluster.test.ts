@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { SimulatedWorld } from '../../test/support/simulated-world.ts';
+import { withCode } from '../../test/support/with-code.ts';
 import { HearsayError } from '../core/index.ts';
 import { Cluster } from './cluster.ts';
 import type { ClusterEvent } from './events/events.ts';
@@ -60,9 +61,9 @@ test('a leaving member is reported, and its own member list stays readable', asy
   expect(a.members.get('b')?.status).toBe('left');
   expect(b.members.get('a')?.status).toBe('alive');
   expect(b.phase).toBe('stopped');
-  expect(() => b.setTags({})).toThrow(expect.objectContaining({ code: 'NOT_RUNNING' }));
-  expect(() => b.evict('a')).toThrow(expect.objectContaining({ code: 'NOT_RUNNING' }));
-  expect(() => b.events()).toThrow(expect.objectContaining({ code: 'NOT_RUNNING' }));
+  expect(() => b.setTags({})).toThrow(withCode('NOT_RUNNING'));
+  expect(() => b.evict('a')).toThrow(withCode('NOT_RUNNING'));
+  expect(() => b.events()).toThrow(withCode('NOT_RUNNING'));
   await b.leave(); // Once more does no harm.
 });
 
@@ -140,8 +141,12 @@ test('a listener may call leave, throw or reject', async () => {
 test('a listener for an unknown event is refused', () => {
   const a = new SimulatedWorld().cluster('a');
   const on = a.on.bind(a) as (type: string, listener: () => void) => unknown;
-  expect(() => on('member-join', () => {})).toThrow(/member-join: did you mean member-joined\?/);
-  expect(() => on('toString', () => {})).toThrow(/^unknown event toString: choose one of member-/);
+  expect(() => on('member-join', () => {})).toThrow(
+    withCode('BAD_OPTION', /member-join: .*member-joined\?/),
+  );
+  expect(() => on('toString', () => {})).toThrow(
+    withCode('BAD_OPTION', /toString: [^?]*member-[^?]*$/),
+  );
 });
 
 test('once() listeners run once, and off() removes a listener', async () => {
@@ -239,7 +244,7 @@ test('the timeout error says for each seed why it did not accept the node', asyn
   const joining = a.join();
   expect(await code(world.until(joining))).toBe('JOIN_TIMEOUT');
   await expect(joining).rejects.toThrow(
-    /10\.8\.0\.1:7946 does not answer.*nowhere:7946 has no add/,
+    withCode('JOIN_TIMEOUT', /10\.8\.0\.1:7946 .*answer.*nowhere:7946 .*address/),
   );
   expect(a.phase).toBe('stopped');
   expect(world.sim.hosts.some(({ isUp }) => isUp)).toBe(false);
@@ -294,7 +299,7 @@ test('a join fails if sockets cannot be opened, and a later join can succeed', a
   const a = world.cluster('a');
   world.openError = new HearsayError('PORT_IN_USE', 'taken');
   expect(await code(a.join())).toBe('PORT_IN_USE');
-  expect(() => a.self).toThrow(expect.objectContaining({ code: 'NOT_RUNNING' }));
+  expect(() => a.self).toThrow(withCode('NOT_RUNNING'));
   await world.until(a.join());
   expect(a.phase).toBe('running');
 });
@@ -329,13 +334,11 @@ test('tags that are too large or no object are rejected and change nothing', asy
   const world = new SimulatedWorld();
   const { a, b } = await pair(world);
   const tags = { big: 'x'.repeat(2 ** 20) };
-  expect(() => b.setTags(tags)).toThrow(expect.objectContaining({ code: 'TAGS_TOO_LARGE' }));
+  expect(() => b.setTags(tags)).toThrow(withCode('TAGS_TOO_LARGE'));
   for (const wrong of [new Map([['zone', 'b']]), null, ['zone=b'], { zone: 1 }]) {
-    expect(() => b.setTags(wrong as never)).toThrow(/^tags/);
+    expect(() => b.setTags(wrong as never)).toThrow(withCode('BAD_OPTION', /^tags/));
   }
-  expect(() => world.cluster('c', { tags })).toThrow(
-    expect.objectContaining({ code: 'TAGS_TOO_LARGE' }),
-  );
+  expect(() => world.cluster('c', { tags })).toThrow(withCode('TAGS_TOO_LARGE'));
   const updates: ClusterEvent[] = [];
   a.on('member-updated', (event) => updates.push(event));
   b.setTags({ role: 'boss' });

@@ -1,6 +1,7 @@
 /** What all methods of a cluster do about wrong use and failures. */
 import { expect, test } from 'vitest';
 import { worldCluster } from '../../test/support/world-cluster.ts';
+import { withCode } from '../../test/support/with-code.ts';
 import { SILENT } from '../core/logger.ts';
 import type { Cluster } from './cluster.ts';
 
@@ -61,9 +62,7 @@ test('tags that are set while a node joins reach the members', async () => {
   await settle(a.leave());
   const joined = a.join();
   expect(a.phase).toBe('joining');
-  expect(() => a.setTags({ x: 1 } as never)).toThrow(
-    expect.objectContaining({ code: 'BAD_OPTION' }),
-  );
+  expect(() => a.setTags({ x: 1 } as never)).toThrow(withCode('BAD_OPTION'));
   a.setTags({ role: 'db' });
   await settle(joined);
   await world.run(1000);

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { worldCluster } from '../../test/support/world-cluster.ts';
+import { withCode } from '../../test/support/with-code.ts';
 import { checkOptions } from './options/options-schema.ts';
 
 const ZONED = { tags: { zone: 'east' }, tuning: { zones: true, zoneRelays: 2 } };
@@ -27,7 +28,9 @@ test('each node warns once of zones that differ only in case', async () => {
   await world.run(5000);
   expect(warnings()).toHaveLength(3);
   expect(world.log.some(({ text }) => text.includes('its zone is now East'))).toBe(true);
-  expect(() => nodes.b.setTags({ zone: 'east\n' })).toThrow('control character');
+  expect(() => nodes.b.setTags({ zone: 'east\n' })).toThrow(
+    withCode('BAD_OPTION', /^tags: .*zone/),
+  );
 });
 
 test('without the option, `zone` is an ordinary tag', async () => {
@@ -41,5 +44,7 @@ test('without the option, `zone` is an ordinary tag', async () => {
 
 test('`zone` as an option of joinCluster gets a hint', () => {
   const options = { name: 'a', zone: 'east' };
-  expect(() => checkOptions(options)).toThrow('`zone`: use `tags.zone` and `tuning.zones`');
+  expect(() => checkOptions(options)).toThrow(
+    withCode('BAD_OPTION', /`zone`.*`tags\.zone`.*`tuning\.zones`/),
+  );
 });

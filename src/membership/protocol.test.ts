@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { UsageError } from '../core/index.ts';
 import { IsolatedNode } from '../../test/support/isolated-node.ts';
+import { withCode } from '../../test/support/with-code.ts';
 
 const CALM = {
   probeIntervalMs: 1_000_000,
@@ -99,7 +100,7 @@ test('a leaving node rejects new tags', () => {
   const world = calm('b', 'c');
   world.command((node, env) => node.leave(env));
   expect(() => world.command((node, env) => node.setTags(env, {}))).toThrow(
-    expect.objectContaining({ code: 'NOT_RUNNING' }),
+    withCode('NOT_RUNNING'),
   );
 });
 

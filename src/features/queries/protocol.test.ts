@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { IsolatedNode } from '../../../test/support/isolated-node.ts';
+import { withCode } from '../../../test/support/with-code.ts';
 import { NO_RANGE } from '../kit/fan-out-tree.ts';
 import type { Query, QueryAnswer } from './messages.ts';
 import type { QuerySpec } from './sent-queries.ts';
@@ -264,7 +265,7 @@ test('an answer over 1 kB throws, and the other node receives a refusal', () => 
   world.receive('b', queryFrom('b'));
   expect(() =>
     world.command((node, env) => node.queries.respond(env, ID, new Uint8Array(1025))),
-  ).toThrow(expect.objectContaining({ code: 'QUERY_TOO_LARGE' }));
+  ).toThrow(withCode('QUERY_TOO_LARGE'));
   world.run(1);
   expect(world.sentOf('query-answer').at(-1)).toMatchObject({ message: { outcome: 'too-large' } });
 });
@@ -352,7 +353,7 @@ test('the number of finished queries is limited: the oldest are removed', () => 
 test('a node can have 64 queries of its own open', () => {
   const world = among('b');
   for (let i = 0; i < 64; i++) ask(world);
-  expect(() => ask(world)).toThrow(expect.objectContaining({ code: 'TOO_MANY_QUERIES' }));
+  expect(() => ask(world)).toThrow(withCode('TOO_MANY_QUERIES'));
   world.run(5000);
   expect(() => ask(world)).not.toThrow();
 });

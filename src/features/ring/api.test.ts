@@ -1,5 +1,6 @@
 import { expect, test, vi } from 'vitest';
 import { worldCluster } from '../../../test/support/world-cluster.ts';
+import { withCode } from '../../../test/support/with-code.ts';
 import type { Ring, RingMove } from './api.ts';
 
 const KEYS = Array.from({ length: 4000 }, (_, i) => `key-${i}`);
@@ -52,7 +53,11 @@ test('a ring follows tags, and is empty while its node has left', async () => {
 
 test('wrong use is refused', async () => {
   const { a } = (await worldCluster(['a'])).nodes;
-  expect(() => a.ring('r', { role: 'worker' } as never)).toThrow('unknown option role');
-  expect(() => a.ring('r').ownerOf(7 as never)).toThrow('give a string');
-  expect(() => a.ring('r').on('move' as never, vi.fn())).toThrow('use moved');
+  expect(() => a.ring('r', { role: 'worker' } as never)).toThrow(
+    withCode('BAD_OPTION', /role: .*where/),
+  );
+  expect(() => a.ring('r').ownerOf(7 as never)).toThrow(withCode('KEY_UNUSABLE', 'key: '));
+  expect(() => a.ring('r').on('move' as never, vi.fn())).toThrow(
+    withCode('BAD_OPTION', /move: .*moved/),
+  );
 });

@@ -1,5 +1,6 @@
 import { expect, test, vi } from 'vitest';
 import { worldCluster } from '../../../test/support/world-cluster.ts';
+import { withCode } from '../../../test/support/with-code.ts';
 
 const voters = ['a', 'b', 'c'];
 const DAY_MS = 86_400_000;
@@ -104,7 +105,7 @@ test('another list of voters is refused with both lists, and the others go on', 
   const { call, settle, world } = await four();
   await settle(call('a'));
   await expect(world.until(call('d', { voters: ['d'] }))).rejects.toThrow(
-    'the voters ["d"], but a uses ["a","b","c"]',
+    withCode('VOTERS_DIFFER', /\["d"\].* a .*\["a","b","c"\]/),
   );
   expect(await settle(call('a', { voters: ['a'] }))).toEqual(['VOTERS_DIFFER']);
   expect(

@@ -1,5 +1,6 @@
 import { expect, test, vi } from 'vitest';
 import { worldCluster } from '../../../test/support/world-cluster.ts';
+import { withCode } from '../../../test/support/with-code.ts';
 
 const MIB = 2 ** 20;
 
@@ -47,8 +48,10 @@ test('each failure has its code', async () => {
     ['BAD_OPTION', () => a.send('b', 'echo', 1, { timeout: 1 } as never)],
   ] as const)
     expect(await settle(send())).toEqual([code]);
-  await expect(world.until(a.send('b', 'throw'))).rejects.toThrow('out of ink');
-  expect(() => b.receive('echo', vi.fn())).toThrow('already has a handler');
+  await expect(world.until(a.send('b', 'throw'))).rejects.toThrow(
+    withCode('HANDLER_FAILED', 'out of ink'),
+  );
+  expect(() => b.receive('echo', vi.fn())).toThrow(withCode('HANDLER_TAKEN', '"echo"'));
   await world.run(100);
   const open = [a, b]
     .flatMap((node) => node.counters().resources)

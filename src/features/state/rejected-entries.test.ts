@@ -1,6 +1,7 @@
 /** Entries that one node receives: accepted, rejected, restored. */
 import { describe, expect, test } from 'vitest';
 import { IsolatedNode } from '../../../test/support/isolated-node.ts';
+import { withCode } from '../../../test/support/with-code.ts';
 import { VERSION_MAX, type Entry, type MapEntry, type StateEntry } from './entry.ts';
 import type { InlineValue, Value } from './value.ts';
 
@@ -190,13 +191,13 @@ describe('limits', () => {
     const world = new IsolatedNode(few).start();
     const set = (key: string, of = value('x')) =>
       world.command(({ data }, env) => data.set(env, key, of));
-    expect(() => set('')).toThrow(expect.objectContaining({ code: 'KEY_UNUSABLE' }));
-    expect(() => set('k'.repeat(257))).toThrow(expect.objectContaining({ code: 'KEY_UNUSABLE' }));
-    expect(() => set('\ud800')).toThrow(expect.objectContaining({ code: 'KEY_UNUSABLE' }));
+    expect(() => set('')).toThrow(withCode('KEY_UNUSABLE'));
+    expect(() => set('k'.repeat(257))).toThrow(withCode('KEY_UNUSABLE'));
+    expect(() => set('\ud800')).toThrow(withCode('KEY_UNUSABLE'));
     for (const key of ['a', 'b', 'c']) set(key);
-    expect(() => set('d')).toThrow(expect.objectContaining({ code: 'DATA_FULL' }));
+    expect(() => set('d')).toThrow(withCode('DATA_FULL'));
     set('a', value('again'));
-    expect(() => set('d')).toThrow(/at most 3 keys/);
+    expect(() => set('d')).toThrow(withCode('DATA_FULL', '3 keys'));
     expect([...world.node.data.entries('self')].map(({ key }) => key)).toEqual(['a', 'b', 'c']);
   });
 

@@ -1,5 +1,6 @@
 /** Events in clusters with packet loss, crashes and partitions. */
 import { expect, test } from 'vitest';
+import { withCode } from '../../../test/support/with-code.ts';
 import {
   numberedEvents,
   publish,
@@ -233,7 +234,7 @@ test('publish is refused while the queue is full, and events-drained follows', (
   let taken = 0;
   expect(() => {
     for (; taken < 100_000; taken++) publish(nodes[0]!, `${taken + 1}`);
-  }).toThrow(expect.objectContaining({ code: 'QUEUE_FULL' }));
+  }).toThrow(withCode('QUEUE_FULL'));
   expect(taken).toBeGreaterThan(1000);
   world.simulation.run(20_000);
   expect(drained).toEqual(['n0']);

@@ -1,5 +1,6 @@
 import { expect, test, vi } from 'vitest';
 import { worldCluster } from '../../../test/support/world-cluster.ts';
+import { withCode } from '../../../test/support/with-code.ts';
 
 test('ten crashes at once are one change', async () => {
   const names = Array.from({ length: 40 }, (_, i) => `n${i}`);
@@ -62,9 +63,11 @@ test('an unsound member stays live, but leaves the settled set and the rings', a
   expect(members.where({}, { quality: 'unsound' })).toMatchObject([{ name: 'f' }]);
   expect(nodes.a.ring('all').members).toHaveLength(5);
   expect(nodes.a.ring('one', { where: { role: 'only' } }).ownerOf('key')?.name).toBe('f');
-  expect(() => members.where({}, { quality: 'good' as never })).toThrow('give sound or unsound');
+  expect(() => members.where({}, { quality: 'good' as never })).toThrow(
+    withCode('BAD_OPTION', 'quality: '),
+  );
   for (const tags of [undefined, { tags: { role: 'only' } }]) {
-    expect(() => members.where(tags as never)).toThrow('where: give tags such as');
+    expect(() => members.where(tags as never)).toThrow(withCode('BAD_OPTION', /^where: .*tags/));
   }
   world.apply({ type: 'loss', node: 'f', loss: 0 });
   await world.run(90_000);

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { withCode } from '../../../test/support/with-code.ts';
 import { LargeCluster } from '../../../test/membership/large-cluster.ts';
 
 /** Records the events of `n0` at `n1`, without suspicions. */
@@ -140,5 +141,7 @@ test('the option turns it off', () => {
 });
 
 test('a program cannot set the mark', () => {
-  expect(() => watched(2, { config: { tags: { '~unsound': '' } } })).toThrow('is reserved');
+  expect(() => watched(2, { config: { tags: { '~unsound': '' } } })).toThrow(
+    withCode('BAD_OPTION', '~unsound'),
+  );
 });

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { withCode } from '../../../test/support/with-code.ts';
 import { TAGS_BYTES_MAX } from '../members/member-info.ts';
 import { addressOf, Simulation } from '../../entries/sim.ts';
 import { hearsay } from '../../cluster/protocol/index.ts';
@@ -70,7 +71,9 @@ test('they are no key of the state that programs see, and none can write there',
   expect([...a.protocol.data.entries('b')]).toEqual([]);
   expect(changes).toEqual([]);
   const value = { kind: 'json', bytes: new Uint8Array(1) } as const;
-  expect(() => b.call(({ data }, env) => data.set(env, '\0tags', value))).toThrow('reserved');
+  expect(() => b.call(({ data }, env) => data.set(env, '\0tags', value))).toThrow(
+    withCode('KEY_UNUSABLE', 'reserved'),
+  );
 });
 
 test('a new life has its own', () => {

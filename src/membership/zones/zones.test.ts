@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { withCode } from '../../../test/support/with-code.ts';
 import { LargeCluster } from '../../../test/membership/large-cluster.ts';
 import { Rendezvous } from '../members/rendezvous.ts';
 import { hearsayConfig } from '../config.ts';
@@ -65,10 +66,16 @@ test('a member that moves to a new zone is watched there, and its old zone is no
 });
 
 test('refuses a node without a zone, and zones without relays', () => {
-  expect(() => hearsayConfig({ name: 'a', zones: true })).toThrow('add a tag such as zone=');
-  expect(() => hearsayConfig({ name: 'a', zoneRelays: 0 })).toThrow('zoneRelays: give 1 to 16');
+  expect(() => hearsayConfig({ name: 'a', zones: true })).toThrow(
+    withCode('BAD_OPTION', /^tags: .*zone=/),
+  );
+  expect(() => hearsayConfig({ name: 'a', zoneRelays: 0 })).toThrow(
+    withCode('BAD_OPTION', /^zoneRelays: .*1 to 16/),
+  );
   const host = zoned(2, 1).simulation.host('n0');
-  expect(() => host.call((node, env) => node.setTags(env, {}))).toThrow('add a tag such as zone=');
+  expect(() => host.call((node, env) => node.setTags(env, {}))).toThrow(
+    withCode('BAD_OPTION', /^tags: .*zone=/),
+  );
 });
 
 test.each([1, 2, 3, 4, 5, 6])(

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { SimulatedWorld } from '../../../../test/support/simulated-world.ts';
+import { withCode } from '../../../../test/support/with-code.ts';
 import type { Answer, Answers } from './answers.ts';
 
 const trio = async (world: SimulatedWorld) =>
@@ -75,20 +76,18 @@ test('a second handler for a name is an error until the first one is removed', a
   const world = new SimulatedWorld();
   const a = world.cluster('a');
   const off = a.answer('x', () => 1);
-  expect(() => a.answer('x', () => 2)).toThrow(expect.objectContaining({ code: 'HANDLER_TAKEN' }));
+  expect(() => a.answer('x', () => 2)).toThrow(withCode('HANDLER_TAKEN'));
   off();
   const again = a.answer('x', () => 3);
   off(); // Twice does no harm to others.
   await world.until(a.join());
   expect(await all(world, a.query('x'))).toEqual([{ from: 'a', value: 3 }]);
   again();
-  const isRefused = expect.objectContaining({ code: 'BAD_OPTION' }) as Error;
+  const isRefused = withCode('BAD_OPTION');
   expect(() => a.answer('', () => 1)).toThrow(isRefused);
   expect(() => a.answer(undefined as never, () => 1)).toThrow(isRefused);
   expect(() => a.answer('y', undefined as never)).toThrow(isRefused);
-  expect(() => a.answer('hearsay:x', () => 1)).toThrow(
-    expect.objectContaining({ code: 'BAD_OPTION' }),
-  );
+  expect(() => a.answer('hearsay:x', () => 1)).toThrow(withCode('BAD_OPTION'));
 });
 
 test('a limit, a timeout, an abort and leaving the loop each end the query', async () => {
@@ -126,7 +125,7 @@ test('a query ends when its node leaves', async () => {
   await world.until(a.leave());
   expect(await reading).toEqual([]);
   await expect(answers.result).resolves.toMatchObject({ asked: 1, acknowledged: 1, why: 'closed' });
-  expect(() => a.query('x')).toThrow(expect.objectContaining({ code: 'NOT_RUNNING' }));
+  expect(() => a.query('x')).toThrow(withCode('NOT_RUNNING'));
 });
 
 test('handlers stay after rejoining, and wrong arguments throw at the call', async () => {
@@ -138,16 +137,10 @@ test('handlers stay after rejoining, and wrong arguments throw at the call', asy
   await world.run(2000);
   expect(await all(world, a.query('x', 1, { names: ['b'] }))).toEqual([{ from: 'b', value: 7 }]);
   for (const payload of ['x'.repeat(1100), new Uint8Array(1100)]) {
-    expect(() => a.query('x', payload)).toThrow(
-      expect.objectContaining({ code: 'QUERY_TOO_LARGE' }),
-    );
+    expect(() => a.query('x', payload)).toThrow(withCode('QUERY_TOO_LARGE'));
   }
   for (const payload of [() => 1, 1n]) {
-    expect(() => a.query('x', payload)).toThrow(
-      expect.objectContaining({ code: 'VALUE_UNUSABLE' }),
-    );
+    expect(() => a.query('x', payload)).toThrow(withCode('VALUE_UNUSABLE'));
   }
-  expect(() => a.query('x', 1, { timeoutMs: 0 })).toThrow(
-    expect.objectContaining({ code: 'BAD_OPTION' }),
-  );
+  expect(() => a.query('x', 1, { timeoutMs: 0 })).toThrow(withCode('BAD_OPTION'));
 });

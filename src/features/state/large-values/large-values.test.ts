@@ -1,5 +1,6 @@
 /** Large values in whole clusters. */
 import { expect, test } from 'vitest';
+import { withCode } from '../../../../test/support/with-code.ts';
 import { bytesOf } from '../value.ts';
 import {
   startStateCluster,
@@ -160,10 +161,12 @@ test('values over a limit are rejected at the writer and reported at a reader', 
   small.on((event) => {
     if (event.type === 'value-refused') refused.push(`${event.name} ${event.key} ${event.length}`);
   });
-  expect(() => set(small, 'k', large(100_001, 1))).toThrow('value: 100001 B exceed 100000');
+  expect(() => set(small, 'k', large(100_001, 1))).toThrow(
+    withCode('VALUE_TOO_LARGE', /100001 B .*100000 B/),
+  );
   set(small, 'k', large(100_000, 1));
   // Own state may exceed the limit by a quarter.
-  expect(() => set(small, 'l', large(87_501, 1))).toThrow('large values have no room for 87501 B');
+  expect(() => set(small, 'l', large(87_501, 1))).toThrow(withCode('DATA_FULL', '87501 B'));
   expect([...small.protocol.data.entries('small')]).toHaveLength(1);
   set(nodeAt(world, 0), 'a', large(60_000, 1));
   set(nodeAt(world, 0), 'b', large(40_000, 1));

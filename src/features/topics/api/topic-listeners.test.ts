@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { SimulatedWorld } from '../../../../test/support/simulated-world.ts';
+import { withCode } from '../../../../test/support/with-code.ts';
 import { EventRouter, type NodeEvent } from '../../../membership/api/node-handle.ts';
 import { TopicListeners } from './topic-listeners.ts';
 import type { TopicNotice } from './topic-notice.ts';
@@ -132,7 +133,7 @@ test('a full queue rejects with QUEUE_FULL, and drained() waits for room', async
 test('wrong input is rejected, close() ends streams, and rejoining keeps listeners', async () => {
   const world = new SimulatedWorld();
   const { a, b } = await pair(world);
-  expect(() => a.topic('')).toThrow(expect.objectContaining({ code: 'BAD_TOPIC' }));
+  expect(() => a.topic('')).toThrow(withCode('BAD_TOPIC'));
   const topic = a.topic<unknown>('t');
   await expect(topic.publish(undefined)).rejects.toMatchObject({ code: 'VALUE_UNUSABLE' });
   await expect(topic.publish(new Uint8Array(70_000))).rejects.toMatchObject({
