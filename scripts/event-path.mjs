@@ -1,6 +1,6 @@
 // `node scripts/event-path.mjs`: prints the files that an event passes, from `publish` to the
 // socket and from a packet to the listener. A file counts if it is on the stack when the event
-// moves on: into a queue, to the socket, or to the listener. Helpers that return first do not count.
+// moves on: into a queue, to the socket, or to the listener. Calls that return first do not count.
 import { Socket } from 'node:dgram';
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';

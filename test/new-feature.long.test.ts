@@ -72,7 +72,9 @@ const EDITS: Record<string, (text: string) => string> = {
   'cluster/cluster.ts': (text) =>
     `${text.replace(
       '  get self()',
-      `knock(name: string) { return knock(new FeatureHandle(this.#node, knockFeature), name); }\n$&`,
+      `knock(name: string) {
+        return knock(new FeatureHandle(this.#node, knockFeature), name);
+      }\n$&`,
     )}
     import { knock } from '../features/knock/api.ts';
     import { knockFeature } from '../features/knock/index.ts';`,
