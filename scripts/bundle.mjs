@@ -22,7 +22,8 @@ const STARTED = [
   'lab/cli/live/agent-program',
   'lab/membership/detect',
   'lab/scenario/measure-scenario',
-]; /** Modules that `hearsay` imports at their first use. */
+];
+/** Modules that `hearsay` imports at their first use. */
 const LATER = [
   'systems/cassandra/live/read-members',
   'systems/redis-cluster/live/read-members',

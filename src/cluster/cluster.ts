@@ -21,11 +21,8 @@ import { LiveMembers } from '../membership/api/live-members.ts';
 import type { Member } from '../membership/api/member.ts';
 import { Members } from '../membership/api/members.ts';
 import type { Platform } from './platform.ts';
-import {
-  QueriesApi,
-  type QueryHandler,
-  type QueryOptions,
-} from '../features/queries/api/queries.ts';
+import { QueriesApi } from '../features/queries/api/queries.ts';
+import type { QueryHandler, QueryOptions } from '../features/queries/api/queries.ts';
 import { Ring, type RingOptions } from '../features/ring/api.ts';
 import { RunOnceApi, type RunOnceOptions } from '../features/run-once/api.ts';
 import { SharedMap } from '../features/state/api/shared-map.ts';

@@ -1,14 +1,5 @@
-import {
-  UsageError,
-  type Address,
-  type Book,
-  type Env,
-  type Host,
-  type HostEvent,
-  type NodeId,
-  type Peer,
-  type Protocol,
-} from '../core/index.ts';
+import { UsageError } from '../core/index.ts';
+import type { Address, Book, Env, Host, HostEvent, NodeId, Peer, Protocol } from '../core/index.ts';
 import type { Engine } from './engine/engine.ts';
 import { NodeState, type SimNode } from './engine/sim-node.ts';
 import { EventKind } from './engine/world.ts';

@@ -1,12 +1,8 @@
 import { Option, type Command } from 'commander';
 import { splitList } from '../../core/setting-text.ts';
 import type { ImpairmentSettings } from '../../core/network/impairment-settings.ts';
-import {
-  addControlOptions,
-  print,
-  withAgent,
-  type ControlFlags,
-} from '../control/control-options.ts';
+import { addControlOptions, print, withAgent } from '../control/control-options.ts';
+import type { ControlFlags } from '../control/control-options.ts';
 import { parseFraction, parseMilliseconds, exitWithUsageError } from '../flags.ts';
 import { impairmentsText } from '../text/impairments-text.ts';
 

@@ -1,10 +1,6 @@
 import type { Command } from 'commander';
-import {
-  addControlOptions,
-  print,
-  withAgent,
-  type ControlFlags,
-} from '../control/control-options.ts';
+import { addControlOptions, print, withAgent } from '../control/control-options.ts';
+import type { ControlFlags } from '../control/control-options.ts';
 import { terminalColumns } from '../output.ts';
 
 export function registerInfo(program: Command): void {

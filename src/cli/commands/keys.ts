@@ -8,12 +8,8 @@ import {
 } from '../../live/files/text-file.ts';
 import { UsageError } from '../../core/index.ts';
 import { listedNames } from '../../core/listed-names.ts';
-import {
-  addControlOptions,
-  print,
-  withAgent,
-  type ControlFlags,
-} from '../control/control-options.ts';
+import { addControlOptions, print, withAgent } from '../control/control-options.ts';
+import type { ControlFlags } from '../control/control-options.ts';
 import { parseSeconds } from '../flags.ts';
 import { writeError, writeLines } from '../output.ts';
 import { counted } from '../text/quantities.ts';

@@ -1,15 +1,11 @@
 import type { Command } from 'commander';
 import type { HearsayClient } from '../../agent/client/hearsay-client.ts';
 import { UsageError } from '../../core/index.ts';
-import {
-  addControlOptions,
-  print,
-  withAgent,
-  type ControlFlags,
-} from '../control/control-options.ts';
-import { memberFilter, parseStatuses } from '../members/member-filter.ts';
-import type { IsWanted, MemberFilter } from '../members/member-filter.ts';
-import { watchMembers } from '../members/watch-members.ts';
+import { addControlOptions, print, withAgent } from '../control/control-options.ts';
+import type { ControlFlags } from '../control/control-options.ts';
+import { memberFilter, parseStatuses } from './members/member-filter.ts';
+import type { IsWanted, MemberFilter } from './members/member-filter.ts';
+import { watchMembers } from './members/watch-members.ts';
 import { writeError, terminalColumns } from '../output.ts';
 import { memberDetails } from '../text/member-details.ts';
 import { memberTable } from '../text/member-table.ts';

@@ -1,12 +1,8 @@
 /** The commands `join`, `leave`, `evict` and `tags`. */
 import type { Command } from 'commander';
 import { splitList, parseTags } from '../../core/setting-text.ts';
-import {
-  addControlOptions,
-  print,
-  withAgent,
-  type ControlFlags,
-} from '../control/control-options.ts';
+import { addControlOptions, print, withAgent } from '../control/control-options.ts';
+import type { ControlFlags } from '../control/control-options.ts';
 import { counted } from '../text/quantities.ts';
 import { undeliveredText } from '../../cluster/events/log-event.ts';
 import { ExitCode } from '../exit-codes.ts';

@@ -4,12 +4,11 @@ import type { ObservedSystem, ObserveOptions } from '../../systems/observe/obser
 import { observeCluster } from '../../systems/observe/observe-cluster.ts';
 import { definedOnly } from '../../core/defined-only.ts';
 import { readTextFile } from '../../live/files/text-file.ts';
-import { parseMilliseconds } from '../flags.ts';
+import { parseMilliseconds, variableOption } from '../flags.ts';
 import { writeJson, writeLines, terminalColumns } from '../output.ts';
 import { observedTable } from '../text/member-table.ts';
 import { differingViews } from '../text/observed-event-text.ts';
-import { writeObservedEvent } from '../members/write-observed-event.ts';
-import { variableOption } from '../flags.ts';
+import { writeObservedEvent } from './members/write-observed-event.ts';
 
 interface ObserveFlags extends Pick<ObserveOptions, 'advertise' | 'cluster' | 'key'> {
   readonly user?: string;

@@ -2,12 +2,8 @@ import { Option, type Command } from 'commander';
 import { parseValue } from '../../agent/client/parse-value.ts';
 import { UsageError } from '../../core/index.ts';
 import { parseTags } from '../../core/setting-text.ts';
-import {
-  addControlOptions,
-  print,
-  withAgent,
-  type ControlFlags,
-} from '../control/control-options.ts';
+import { addControlOptions, print, withAgent } from '../control/control-options.ts';
+import type { ControlFlags } from '../control/control-options.ts';
 import { ExitCode } from '../exit-codes.ts';
 import { integerBetween, parseSeconds } from '../flags.ts';
 import { writeError } from '../output.ts';

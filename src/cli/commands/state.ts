@@ -4,12 +4,8 @@ import { encodeContent } from '../../agent/control/control-content.ts';
 import type { DataScope, HearsayClient } from '../../agent/client/hearsay-client.ts';
 import type { ListedEntry } from '../../agent/client/messages.ts';
 import { UsageError } from '../../core/index.ts';
-import {
-  addControlOptions,
-  print,
-  withAgent,
-  type ControlFlags,
-} from '../control/control-options.ts';
+import { addControlOptions, print, withAgent } from '../control/control-options.ts';
+import type { ControlFlags } from '../control/control-options.ts';
 import { ExitCode } from '../exit-codes.ts';
 import { writeContent, writeError, writeJson } from '../output.ts';
 import { entryLine, watchLine } from '../text/content-text.ts';

@@ -2,12 +2,8 @@
 import type { Command } from 'commander';
 import { encodeContent } from '../../agent/control/control-content.ts';
 import { UsageError } from '../../core/index.ts';
-import {
-  addControlOptions,
-  print,
-  withAgent,
-  type ControlFlags,
-} from '../control/control-options.ts';
+import { addControlOptions, print, withAgent } from '../control/control-options.ts';
+import type { ControlFlags } from '../control/control-options.ts';
 import { integerBetween } from '../flags.ts';
 import { followLine } from '../text/content-text.ts';
 import { addValueType, readValue, type ValueFlags } from '../value.ts';

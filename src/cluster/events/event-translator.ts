@@ -2,23 +2,20 @@ import { equalTags } from '../../membership/members/member-info.ts';
 import { rejectionReason } from '../../membership/identity/identity-faults.ts';
 import type { HearsayEvent } from '../protocol/features.ts';
 import type { EventListeners } from './event-listeners.ts';
-import type { ClusterEvent } from './events.ts';
+import { EVENT_LEVELS } from './event-types.ts';
+import type { ClusterEvent, ClusterEventType } from './events.ts';
 import { publicMember, type Member } from '../../membership/api/member.ts';
 import { translateMapChange, translateStateChange } from '../../features/state/api/changes.ts';
-import {
-  MEMBER_EVENTS,
-  type EventRouter,
-  type NodeEvent,
-} from '../../membership/api/node-handle.ts';
+import type { EventRouter, NodeEvent } from '../../membership/api/node-handle.ts';
 
 /** The events that programs get. The others belong to the API class of a feature. */
 const TRANSLATED = [
-  ...MEMBER_EVENTS,
-  ...(['zone-lost', 'zone-returned', 'accused', 'name-conflict', 'isolated', 'joined'] as const),
-  ...(['slept', 'streams-blocked', 'saving-blocked', 'rejected', 'start-refused'] as const),
-  ...(['identity-rejected', 'own-address-claimed'] as const),
-  ...(['state-changed', 'map-changed', 'value-refused', 'stamp-refused'] as const),
+  ...(Object.keys(EVENT_LEVELS) as ClusterEventType[]),
+  'start-refused',
+  'identity-rejected',
+  'own-address-claimed',
 ] as const;
+type Translated = Extract<HearsayEvent | NodeEvent, { type: (typeof TRANSLATED)[number] }>;
 
 /** Translates the events of the protocol and the host to those of the API. */
 export class EventTranslator {
@@ -35,12 +32,12 @@ export class EventTranslator {
 
   listenTo(events: EventRouter<HearsayEvent | NodeEvent>): void {
     events.on('instance-opened', () => this.#accusers.clear());
-    events.on(TRANSLATED, (event) => this.#listeners.emit(this.translate(event)));
+    events.on(TRANSLATED as readonly Translated['type'][], (event) =>
+      this.#listeners.emit(this.translate(event)),
+    );
   }
 
-  translate(
-    event: Extract<HearsayEvent | NodeEvent, { type: (typeof TRANSLATED)[number] }>,
-  ): ClusterEvent {
+  translate(event: Translated): ClusterEvent {
     switch (event.type) {
       case 'member-suspected':
         return this.#translateSuspicion(event);

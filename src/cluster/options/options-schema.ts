@@ -3,13 +3,8 @@ import { NO_ENCRYPTION } from '../../core/transport/keyring.ts';
 import { definedOnly } from '../../core/defined-only.ts';
 import { UsageError, formatAddress, isLoopback, parseHostPort } from '../../core/index.ts';
 import { hearsayConfig, PRESETS } from '../../membership/config.ts';
-import {
-  NOT_TUNABLE,
-  OPTION_DEFAULTS,
-  PORT_DEFAULT,
-  type CheckedOptions,
-  type JoinClusterOptions,
-} from './join-cluster-options.ts';
+import { NOT_TUNABLE, OPTION_DEFAULTS, PORT_DEFAULT } from './join-cluster-options.ts';
+import type { CheckedOptions, JoinClusterOptions } from './join-cluster-options.ts';
 import { withoutErrors, type Logger } from '../events/logger.ts';
 import type { AbortSignalLike } from '../../membership/api/node-handle.ts';
 import { parseSeed } from './seed.ts';

@@ -174,8 +174,6 @@ export type { ZoneSummary } from '../../membership/zones/zones.ts';
 
 export type {
   /** @deprecated Use `MemberInfo`. */ MemberInfo as Fact,
-} from '../../membership/members/member-info.ts';
-export type {
   /** @deprecated Use `MemberUpdate`. */ MemberUpdate as News,
 } from '../../membership/members/member-info.ts';
 export type {
@@ -204,8 +202,6 @@ export {
 } from '../../features/topics/protocol.ts';
 export type {
   /** @deprecated Use `ProtocolCounters`. */ ProtocolCounters as HearsayCounts,
-} from '../../membership/counters.ts';
-export type {
   /** @deprecated Use `RequestCounts`. */ RequestCounts as Asked,
 } from '../../membership/counters.ts';
 export type {
@@ -213,14 +209,8 @@ export type {
 } from '../../cluster/protocol/features.ts';
 export type {
   /** @deprecated Use `JoinReply`. */ JoinReply as Admit,
-} from '../../membership/messages.ts';
-export type {
   /** @deprecated Use `PushPullRequest`. */ PushPullRequest as Sync,
-} from '../../membership/messages.ts';
-export type {
   /** @deprecated Use `PushPullState`. */ PushPullState as Page,
-} from '../../membership/messages.ts';
-export type {
   /** @deprecated Use `StreamPing`. */ StreamPing as Probe,
 } from '../../membership/messages.ts';
 export {
@@ -237,61 +227,27 @@ export type {
 } from '../../features/topics/published-event.ts';
 export type {
   /** @deprecated Use `QueryAck`. */ QueryAck as QueryReceipt,
-} from '../../features/queries/messages.ts';
-export type {
   /** @deprecated Use `QueryOutcome`. */ QueryOutcome as Verdict,
 } from '../../features/queries/messages.ts';
 export type {
   /** @deprecated Use `MapStatus`. */ MapStatus as Memory,
-} from '../../features/state/messages.ts';
-export type {
   /** @deprecated Use `StateChecksum`. */ StateChecksum as DataCompare,
-} from '../../features/state/messages.ts';
-export type {
   /** @deprecated Use `StateClockSkew`. */ StateClockSkew as DataAhead,
-} from '../../features/state/messages.ts';
-export type {
   /** @deprecated Use `StateEntries`. */ StateEntries as DataPage,
-} from '../../features/state/messages.ts';
-export type {
   /** @deprecated Use `StateEqual`. */ StateEqual as DataAgree,
-} from '../../features/state/messages.ts';
-export type {
   /** @deprecated Use `StateGossip`. */ StateGossip as DataGossip,
-} from '../../features/state/messages.ts';
-export type {
   /** @deprecated Use `StateMessage`. */ StateMessage as DataMessage,
-} from '../../features/state/messages.ts';
-export type {
   /** @deprecated Use `StateRequest`. */ StateRequest as DataAsk,
-} from '../../features/state/messages.ts';
-export type {
   /** @deprecated Use `StateSymbols`. */ StateSymbols as DataSymbols,
-} from '../../features/state/messages.ts';
-export type {
   /** @deprecated Use `StateVersion`. */ StateVersion as DataWord,
 } from '../../features/state/messages.ts';
 export type {
   /** @deprecated Use `EventRange`. */ EventRange as Span,
-} from '../../features/topics/messages.ts';
-export type {
   /** @deprecated Use `EventRun`. */ EventRun as Run,
-} from '../../features/topics/messages.ts';
-export type {
   /** @deprecated Use `FetchRange`. */ FetchRange as Wanted,
-} from '../../features/topics/messages.ts';
-export type {
   /** @deprecated Use `LinkNote`. */ LinkNote as Note,
-} from '../../features/topics/messages.ts';
-export type {
   /** @deprecated Use `LogRange`. */ LogRange as TopicWord,
-} from '../../features/topics/messages.ts';
-export type {
   /** @deprecated Use `LogRangeRequest`. */ LogRangeRequest as TopicDoubt,
-} from '../../features/topics/messages.ts';
-export type {
   /** @deprecated Use `TopicFetch`. */ TopicFetch as TopicWant,
-} from '../../features/topics/messages.ts';
-export type {
   /** @deprecated Use `TopicFetchReply`. */ TopicFetchReply as TopicPage,
 } from '../../features/topics/messages.ts';

@@ -2,11 +2,8 @@ import type { Tags } from '../../membership/members/member-info.ts';
 import { Rendezvous } from '../../membership/members/rendezvous.ts';
 import { checkTags } from '../../membership/config.ts';
 import { checkCount, checkName, checkOptionNames, checkText } from '../../core/arguments.ts';
-import {
-  Subscriptions,
-  type LiveMembers,
-  type MembersChange,
-} from '../../membership/api/live-members.ts';
+import { Subscriptions } from '../../membership/api/live-members.ts';
+import type { LiveMembers, MembersChange } from '../../membership/api/live-members.ts';
 import type { Member } from '../../membership/api/member.ts';
 import { ringOwners } from './owners.ts';
 

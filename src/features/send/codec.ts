@@ -7,13 +7,8 @@
  * | fragment         | kind 1, name, id, remainingMs, length, offset, size and bytes   |
  */
 import { type Reader, type Writer, decodeChoice } from '../../core/index.ts';
-import {
-  DIRECT_BYTES_MAX,
-  DIRECT_MS_MAX,
-  DIRECT_NAME_BYTES_MAX,
-  type DirectMessage,
-  type Fragment,
-} from './messages.ts';
+import { DIRECT_BYTES_MAX, DIRECT_MS_MAX, DIRECT_NAME_BYTES_MAX } from './messages.ts';
+import type { DirectMessage, Fragment } from './messages.ts';
 import { extendedCodec } from '../../membership/wire/feature-codec.ts';
 
 export const directCodec = extendedCodec<DirectMessage>({

@@ -16,7 +16,7 @@ import { encodeTags, isReserved, TAGS_KEY, fitInline } from '../../membership/wi
 import type { MembershipView } from '../../membership/members/membership-view.ts';
 import { AntiEntropy } from './sync/anti-entropy.ts';
 import type { SyncOutcome } from './sync/sync-initiator.ts';
-import { replaceLostValues } from './large-values/missing-values.ts';
+import { replaceLostValues } from './large-values/lost-values.ts';
 import { REJECTIONS_MAX } from './map/rejected-stamps.ts';
 import type { LargeValues } from './large-values/large-values.ts';
 import { StateReplica } from './state-replica.ts';

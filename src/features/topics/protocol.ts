@@ -18,13 +18,8 @@ import { type TopicEnv, type TopicEvent, Timer } from './env.ts';
 import type { Member } from '../../membership/events.ts';
 import { isLive } from '../../membership/members/member-events.ts';
 import type { MembershipView } from '../../membership/members/membership-view.ts';
-import {
-  checkBody,
-  checkKey,
-  checkTopic,
-  makePublishedEvent,
-  type Format,
-} from './published-event.ts';
+import { checkBody, checkKey, checkTopic, makePublishedEvent } from './published-event.ts';
+import type { Format } from './published-event.ts';
 import type { TopicFlow, TopicMessage } from './messages.ts';
 import { decodeTraceQuestion, encodeTraceReport } from './trace/trace-report.ts';
 import type { TraceQuestion, TraceReport } from './trace/trace-report.ts';

@@ -7,12 +7,8 @@
  */
 import type { NodeId } from '../../core/index.ts';
 import type { JobSpec } from '../../features/run-once/candidate.ts';
-import {
-  healthyFor,
-  type Checker,
-  type Observed,
-  type Report,
-} from '../../sim/checkers/checker.ts';
+import { healthyFor } from '../../sim/checkers/checker.ts';
+import type { Checker, Observed, Report } from '../../sim/checkers/checker.ts';
 import { WALL_START_MS } from '../../sim/engine/sim-env.ts';
 import type { ScenarioFault } from '../../sim/scenario/scenario.ts';
 import type { HearsaySimulation, HearsaySimulationHost } from '../systems/hearsay-simulation.ts';

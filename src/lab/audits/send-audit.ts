@@ -6,12 +6,8 @@
  * The audit is also the handler of all members. It replies with as many bytes as it got.
  */
 import { equalBytes, type NodeId } from '../../core/index.ts';
-import {
-  healthyFor,
-  type Checker,
-  type Observed,
-  type Report,
-} from '../../sim/checkers/checker.ts';
+import { healthyFor } from '../../sim/checkers/checker.ts';
+import type { Checker, Observed, Report } from '../../sim/checkers/checker.ts';
 import type { ScenarioFault } from '../../sim/scenario/scenario.ts';
 import type { HearsaySimulation, HearsaySimulationHost } from '../systems/hearsay-simulation.ts';
 import { payloadOf, type AuditedEvent } from './call-commands.ts';

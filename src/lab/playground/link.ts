@@ -7,14 +7,8 @@ import { UsageError } from '../../core/index.ts';
 import { nearestName } from '../../core/setting-text.ts';
 import { type Action, type Click, nodeRanges } from './clicks.ts';
 import { PRESETS, type PresetName } from './presets.ts';
-import {
-  completeSettings,
-  givenIn,
-  hasSetting,
-  LIMITS,
-  nodesMaxOf,
-  type PlaygroundSettings,
-} from './settings.ts';
+import { completeSettings, givenIn, hasSetting, LIMITS, nodesMaxOf } from './settings.ts';
+import type { PlaygroundSettings } from './settings.ts';
 
 export interface LinkedRun {
   readonly settings: PlaygroundSettings;

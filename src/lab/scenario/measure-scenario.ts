@@ -2,11 +2,8 @@
 import { runScenario } from '../../sim/scenario/run-scenario.ts';
 import type { ObservedRun, Outcome, ScenarioDesigns } from '../../sim/scenario/scenario-design.ts';
 import type { Scenario } from '../../sim/scenario/scenario.ts';
-import {
-  statusChangeOf,
-  type DesignEvent,
-  type StatusChange,
-} from '../membership/status-change.ts';
+import { statusChangeOf } from '../membership/status-change.ts';
+import type { DesignEvent, StatusChange } from '../membership/status-change.ts';
 import { FalseAlarms } from '../membership/false-alarms.ts';
 import type { Peer } from '../../core/index.ts';
 import { SCENARIO_DESIGNS } from './scenario-designs.ts';

@@ -10,13 +10,8 @@ import { addressOf } from '../../sim/simulation.ts';
 import type { LatencyModel } from '../../core/network/latency.ts';
 import type { NetworkModel } from '../../core/network/network.ts';
 import type { Scenario, ScenarioCheck, ScenarioNode } from '../../sim/scenario/scenario.ts';
-import {
-  areClocksNear,
-  clockErrorMs,
-  dataWrites,
-  isStateWrite,
-  type ProgramOptions,
-} from './data-writes.ts';
+import { areClocksNear, clockErrorMs, dataWrites, isStateWrite } from './data-writes.ts';
+import type { ProgramOptions } from './data-writes.ts';
 import { featureCalls } from './feature-calls.ts';
 import { forgedData } from './forged-data.ts';
 import { largeWrites } from './large-writes.ts';

@@ -1,8 +1,5 @@
-import {
-  NodeIdDiscovery,
-  type HelloToSend,
-  type ReleasedSends,
-} from '../../core/transport/node-id-discovery.ts';
+import { NodeIdDiscovery } from '../../core/transport/node-id-discovery.ts';
+import type { HelloToSend, ReleasedSends } from '../../core/transport/node-id-discovery.ts';
 import { ANYONE, ByteWriter, PacketKind, readGreeting, writeGreeting } from '../../core/index.ts';
 import type { Address, NodeId, ByteReader, PacketHeader } from '../../core/index.ts';
 import type { InstanceContext } from './instance-context.ts';

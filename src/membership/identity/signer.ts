@@ -4,13 +4,8 @@ import type { Proof, ResourceUsage, Status } from '../../core/index.ts';
 import type { MemberInfo } from '../members/member-info.ts';
 import type { ProcessSharedData } from '../process-shared-data.ts';
 import { checkIdentity, grantOf, identityError, periodFault, type Identity } from './trust.ts';
-import {
-  CERTIFICATE_BYTES_MAX,
-  decodePresented,
-  encodeCertificate,
-  type Grant,
-  type Role,
-} from './certificate.ts';
+import { CERTIFICATE_BYTES_MAX, decodePresented, encodeCertificate } from './certificate.ts';
+import type { Grant, Role } from './certificate.ts';
 import type { IdentityFault } from './identity-faults.ts';
 import { infoWithProof, memberStatement } from './member-statements.ts';
 import { permits, type ItemStatement, type Statement } from './statements.ts';

@@ -1,14 +1,6 @@
 /** The joining node: asks all seeds at once, and joins through the first one that accepts it. */
-import {
-  type Address,
-  ANYONE,
-  invariantBroken,
-  coverageMark,
-  type NodeId,
-  type Peer,
-  ROUNDING_MS,
-  type SendFailure,
-} from '../../core/index.ts';
+import { ANYONE, invariantBroken, coverageMark, ROUNDING_MS } from '../../core/index.ts';
+import type { Address, NodeId, Peer, SendFailure } from '../../core/index.ts';
 import { AHEAD_MS_MAX } from '../clock/cluster-clock.ts';
 import type { JoinReply, PushPullState } from '../messages.ts';
 import type { MembershipEnv } from '../env.ts';

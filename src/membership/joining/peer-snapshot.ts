@@ -7,13 +7,8 @@
 import { coverageMark, type Address } from '../../core/index.ts';
 import type { JoinClient } from './join-client.ts';
 import type { MembershipEnv } from '../env.ts';
-import {
-  encodeTime,
-  SAVED_ADDRESSES_MAX,
-  encodeSaved,
-  sample,
-  type SavedMembership,
-} from '../saved-records.ts';
+import { encodeTime, SAVED_ADDRESSES_MAX, encodeSaved, sample } from '../saved-records.ts';
+import type { SavedMembership } from '../saved-records.ts';
 import type { MembershipView } from '../members/membership-view.ts';
 import { Timer } from '../timers.ts';
 

@@ -1,12 +1,5 @@
-import {
-  equalBytes,
-  hashText,
-  mix32,
-  type NodeId,
-  type Peer,
-  type Proof,
-  type Status,
-} from '../../core/index.ts';
+import { equalBytes, hashText, mix32 } from '../../core/index.ts';
+import type { NodeId, Peer, Proof, Status } from '../../core/index.ts';
 import type { Accusation } from './accusation.ts';
 
 /**

@@ -1,4 +1,4 @@
-import { LocalHealth } from './local-health.ts';
+import { LocalHealth } from '../probing/local-health.ts';
 import { NOBODY } from '../../core/index.ts';
 import type { BoundedMap, Book, NodeId, Peer, Random, Status } from '../../core/index.ts';
 import { MemberTable } from './member-table.ts';

@@ -2,8 +2,8 @@
  * Suspected members, with accusers and deadlines. `blocks/failure` computes how long a suspicion
  * lasts; `probing/suspicion-timeouts.ts` handles its end.
  */
-import { suspicionTimeoutMinMs, suspicionTimeoutMs } from './suspicion-timeout.ts';
-import type { SuspicionOptions } from './suspicion-timeout.ts';
+import { suspicionTimeoutMinMs, suspicionTimeoutMs } from '../probing/suspicion-timeout.ts';
+import type { SuspicionOptions } from '../probing/suspicion-timeout.ts';
 import { changedUpdate, NO_ACCUSERS, type MemberUpdate } from './member-info.ts';
 import { mergeAccusations } from './accusation.ts';
 import { qualityOf } from './quality.ts';

@@ -4,7 +4,7 @@
  * Before that, the member gets a final probe. The death is postponed if this node itself was paused
  * or cut off, or if accusers are missing.
  */
-import { hasConclusiveAccusers } from '../members/suspicion-timeout.ts';
+import { hasConclusiveAccusers } from './suspicion-timeout.ts';
 import { coverageMark, ROUNDING_MS } from '../../core/index.ts';
 import type { PingSender } from './ping-sender.ts';
 import type { MembershipEnv } from '../env.ts';

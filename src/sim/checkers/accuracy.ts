@@ -1,13 +1,6 @@
 import type { Peer } from '../../core/index.ts';
-import {
-  healthyFor,
-  isMember,
-  onceForEachList,
-  type Checker,
-  type Observed,
-  type ObservedNode,
-  type Report,
-} from './checker.ts';
+import { healthyFor, isMember, onceForEachList } from './checker.ts';
+import type { Checker, Observed, ObservedNode, Report } from './checker.ts';
 
 /**
  * Accuracy (Chandra and Toueg 1996): no healthy node lists a healthy member as dead.

@@ -1,7 +1,7 @@
 import type { HeldEntry, Peer } from '../../core/index.ts';
 import { OfflinePeriods, type OfflinePeriodsOptions } from './offline-periods.ts';
-import { membersFor, type Checker, type Observed, type ObservedNode } from './checker.ts';
-import type { Report } from './checker.ts';
+import { membersFor } from './checker.ts';
+import type { Checker, Observed, ObservedNode, Report } from './checker.ts';
 
 export interface DataAgreementOptions extends OfflinePeriodsOptions {
   /** Maximum time until all nodes agree, once there are no faults and no writes. */

@@ -1,12 +1,6 @@
 import type { Peer } from '../../core/index.ts';
-import {
-  healthyFor,
-  onceForEachList,
-  type Checker,
-  type Observed,
-  type ObservedNode,
-  type Report,
-} from './checker.ts';
+import { healthyFor, onceForEachList } from './checker.ts';
+import type { Checker, Observed, ObservedNode, Report } from './checker.ts';
 
 /**
  * Leaving is not failing: if a healthy member left, at least one of the healthy nodes that remember

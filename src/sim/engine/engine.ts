@@ -1,11 +1,5 @@
-import {
-  isContent,
-  type Codec,
-  type Lane,
-  type LogRecord,
-  type Peer,
-  type Protocol,
-} from '../../core/index.ts';
+import { isContent } from '../../core/index.ts';
+import type { Codec, Lane, LogRecord, Peer, Protocol } from '../../core/index.ts';
 import type { RouteLifetimeChecker } from './route-lifetime-checker.ts';
 import { FaultInjector } from '../faults/fault-injector.ts';
 import { HandlerRunner } from './handler-runner.ts';

@@ -1,12 +1,5 @@
-import {
-  invariantBroken,
-  collectMarks,
-  type Env,
-  type HostEvent,
-  type Peer,
-  type Protocol,
-  type SendFailure,
-} from '../../core/index.ts';
+import { invariantBroken, collectMarks } from '../../core/index.ts';
+import type { Env, HostEvent, Peer, Protocol, SendFailure } from '../../core/index.ts';
 import type { RouteLifetimeChecker } from './route-lifetime-checker.ts';
 import type { EncodedMessage, MessageEncoder } from '../transport/message-encoder.ts';
 import { RunError } from '../run-error.ts';

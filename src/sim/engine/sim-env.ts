@@ -1,13 +1,5 @@
-import {
-  assert,
-  InvariantError,
-  UsageError,
-  type Env,
-  type Lane,
-  type LogRecord,
-  type Peer,
-  type Random,
-} from '../../core/index.ts';
+import { assert, InvariantError, UsageError } from '../../core/index.ts';
+import type { Env, Lane, LogRecord, Peer, Random } from '../../core/index.ts';
 import type { SimNode } from './sim-node.ts';
 
 /** Carries out the effects of handlers. */

@@ -1,12 +1,5 @@
-import {
-  isContent,
-  coverageMark,
-  Xoshiro128,
-  type Address,
-  type LogRecord,
-  type NodeId,
-  type Protocol,
-} from '../../core/index.ts';
+import { isContent, coverageMark, Xoshiro128 } from '../../core/index.ts';
+import type { Address, LogRecord, NodeId, Protocol } from '../../core/index.ts';
 import { nodeId } from '../../core/bytes/node-id.ts';
 import type { RouteLifetimeChecker } from './route-lifetime-checker.ts';
 import type { HandlerRunner } from './handler-runner.ts';

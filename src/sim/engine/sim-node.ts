@@ -1,13 +1,5 @@
-import {
-  ANYONE,
-  NOBODY,
-  Xoshiro128,
-  type Address,
-  type HostEvent,
-  type LogRecord,
-  type NodeId,
-  type Peer,
-} from '../../core/index.ts';
+import { ANYONE, NOBODY, Xoshiro128 } from '../../core/index.ts';
+import type { Address, HostEvent, LogRecord, NodeId, Peer } from '../../core/index.ts';
 import type { NodeIdDiscovery } from '../../core/transport/node-id-discovery.ts';
 import type { DriftingClock } from './drifting-clock.ts';
 import type { NodeSession } from '../transport/node-session.ts';

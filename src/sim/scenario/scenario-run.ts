@@ -1,11 +1,5 @@
-import {
-  HearsayError,
-  UsageError,
-  type Design,
-  type Membership,
-  type NodeId,
-  type Protocol,
-} from '../../core/index.ts';
+import { HearsayError, UsageError } from '../../core/index.ts';
+import type { Design, Membership, NodeId, Protocol } from '../../core/index.ts';
 import type { Checker } from '../checkers/checker.ts';
 import { RunError } from '../run-error.ts';
 import type {

@@ -1,9 +1,6 @@
 import { ENVELOPE_BYTES, slotOf, UsageError, type Peer, type Protocol } from '../../core/index.ts';
-import {
-  NodeIdDiscovery,
-  RECENT_SEND_MS,
-  type HelloToSend,
-} from '../../core/transport/node-id-discovery.ts';
+import { NodeIdDiscovery, RECENT_SEND_MS } from '../../core/transport/node-id-discovery.ts';
+import type { HelloToSend } from '../../core/transport/node-id-discovery.ts';
 import type { HandlerRunner } from '../engine/handler-runner.ts';
 import type { EncodedMessage, MessageEncoder } from './message-encoder.ts';
 import type { ChallengedMessage, SealedPacket } from './node-session.ts';

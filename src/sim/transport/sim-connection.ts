@@ -1,9 +1,5 @@
-import {
-  PACKET_QUEUE_BYTES_MAX,
-  STREAM_QUEUE_BYTES_MAX,
-  type Lane,
-  type Peer,
-} from '../../core/index.ts';
+import { PACKET_QUEUE_BYTES_MAX, STREAM_QUEUE_BYTES_MAX } from '../../core/index.ts';
+import type { Lane, Peer } from '../../core/index.ts';
 import type { EncodedMessage } from './message-encoder.ts';
 import type { CongestionWindow } from './congestion-window.ts';
 

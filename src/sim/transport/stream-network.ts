@@ -1,31 +1,16 @@
-import {
-  invariantBroken,
-  UsageError,
-  type Lane,
-  type Peer,
-  type Protocol,
-  type SendFailure,
-} from '../../core/index.ts';
+import { invariantBroken, UsageError } from '../../core/index.ts';
+import type { Lane, Peer, Protocol, SendFailure } from '../../core/index.ts';
 import { SEALED_FRAME_OVERHEAD_BYTES } from '../../core/transport/stream.ts';
 import type { HandlerRunner } from '../engine/handler-runner.ts';
 import type { MessageEncoder } from './message-encoder.ts';
 import type { TransportContext } from './packet-network.ts';
 import type { SimReplayGuard } from './sim-replay-guard.ts';
 import { CongestionWindow } from './congestion-window.ts';
-import {
-  SEGMENT_HEADER_BYTES,
-  TcpSegments,
-  SEGMENT_TIMEOUT_MS,
-  type Segment,
-} from './tcp-segments.ts';
+import { SEGMENT_HEADER_BYTES, TcpSegments, SEGMENT_TIMEOUT_MS } from './tcp-segments.ts';
+import type { Segment } from './tcp-segments.ts';
 import { NodeState, type SimNode } from '../engine/sim-node.ts';
-import {
-  ConnectionTable,
-  LANES,
-  PACKET_LANE,
-  SimConnection,
-  type StreamSend,
-} from './sim-connection.ts';
+import { ConnectionTable, LANES, PACKET_LANE, SimConnection } from './sim-connection.ts';
+import type { StreamSend } from './sim-connection.ts';
 import { NO_NODE, type SimWorld } from '../engine/world.ts';
 
 type NodeConnection<P, E> = SimConnection<SimNode<P, E>>;

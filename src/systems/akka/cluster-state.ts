@@ -1,12 +1,7 @@
 /** Rules of the shared state: unreachable members, the leader, and how two versions are merged. */
 import type { Book, Peer } from '../../core/index.ts';
-import {
-  MEMBER_STATUSES,
-  type AkkaMember,
-  type AkkaStatus,
-  type ClusterState,
-  type Observation,
-} from './messages.ts';
+import { MEMBER_STATUSES } from './messages.ts';
+import type { AkkaMember, AkkaStatus, ClusterState, Observation } from './messages.ts';
 import { mergeClocks } from '../vector-clock.ts';
 
 export const EMPTY_STATE: ClusterState = {

@@ -1,12 +1,8 @@
 import type { Book, Codec } from '../../core/index.ts';
 import { NAME_BYTES_MAX } from '../../core/check-config.ts';
 import { byType, codecOf, integer, mapOf, oneOf, record, route, setOf, text } from '../fields.ts';
-import {
-  MEMBER_STATUSES,
-  type AkkaMember,
-  type AkkaMessage,
-  type ClusterState,
-} from './messages.ts';
+import { MEMBER_STATUSES } from './messages.ts';
+import type { AkkaMember, AkkaMessage, ClusterState } from './messages.ts';
 
 /** Artery's header, and the paths of both actors. */
 const ENVELOPE_BYTES = 150;

@@ -11,12 +11,7 @@ import {
   route,
   text,
 } from '../fields.ts';
-import {
-  type CassandraMessage,
-  type Digest,
-  type EndpointDetails,
-  type StateUpdate,
-} from './messages.ts';
+import type { CassandraMessage, Digest, EndpointDetails, StateUpdate } from './messages.ts';
 
 /**
  * Bytes that Cassandra sends in addition: 16 tokens, host ID, schema, load and more with each full

@@ -1,11 +1,6 @@
 /** Addresses as other systems write them: 4 or 16 bytes and the port, without the IP family. */
-import {
-  type Address,
-  ByteReader,
-  ByteWriter,
-  readAddress,
-  writeAddress,
-} from '../../core/index.ts';
+import { ByteReader, ByteWriter, readAddress, writeAddress } from '../../core/index.ts';
+import type { Address } from '../../core/index.ts';
 
 const IPV4_LENGTH = 6;
 

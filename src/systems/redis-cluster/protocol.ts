@@ -11,13 +11,8 @@ import type {
   Design,
 } from '../../core/index.ts';
 import { ListedMembers } from '../listed-members.ts';
-import {
-  encodeNumbers,
-  loadSavedNode,
-  nextStart,
-  saveAddress,
-  type SavedNode,
-} from '../saved-node.ts';
+import { encodeNumbers, loadSavedNode, nextStart, saveAddress } from '../saved-node.ts';
+import type { SavedNode } from '../saved-node.ts';
 import { TCP_MESSAGE_BYTES_MAX } from '../fields.ts';
 import { newNode, viewOf, type ClusterNode } from './cluster-node.ts';
 import type { RedisClusterConfig } from './config.ts';
@@ -28,15 +23,8 @@ import type {
   RedisClusterMessage,
 } from './messages.ts';
 import { ClusterRole } from './role.ts';
-import {
-  equalSlots,
-  keySlot,
-  NO_SLOTS,
-  parseSlots,
-  SLOTS,
-  slotsOf,
-  type SlotSet,
-} from './slots.ts';
+import { equalSlots, keySlot, NO_SLOTS, parseSlots, SLOTS, slotsOf } from './slots.ts';
+import type { SlotSet } from './slots.ts';
 import { redisClusterCodec } from './codec.ts';
 
 type MemberHeader = ClusterHeader & { readonly peer: Peer };

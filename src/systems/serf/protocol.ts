@@ -1,4 +1,4 @@
-import { LocalHealth } from '../../membership/members/local-health.ts';
+import { LocalHealth } from '../../membership/probing/local-health.ts';
 import { TransmitQueue } from '../../membership/members/transmit-queue.ts';
 import { ANYONE, NOBODY } from '../../core/index.ts';
 import type {

@@ -1,9 +1,5 @@
 import { contentKey } from './content.ts';
-import { type ContentReference, type Peer, coverageMark } from '../../../core/index.ts';
-import type { Value } from '../value.ts';
-import type { StateEnv } from '../env.ts';
-import { referenceOf } from './available-values.ts';
-import type { StateReplica } from '../state-replica.ts';
+import type { ContentReference, Peer } from '../../../core/index.ts';
 
 export interface MissingValue {
   readonly reference: ContentReference;
@@ -116,30 +112,3 @@ function isBefore(a: QueuedValue, b: QueuedValue): boolean {
   if (a.reference.length !== b.reference.length) return a.reference.length < b.reference.length;
   return a.number < b.number;
 }
-
-/**
- * Writes the value before again if the large value of a key is lost, because its writer failed
- * before another member had fetched it. Otherwise new and restarted members would have no value.
- *
- * Only the owner does that for state. The state of a failed member ends with its tombstone.
- */
-export function replaceLostValues(env: StateEnv, replica: StateReplica): void {
-  const { fetcher } = replica.visible.largeValues;
-  const isOwnLost = env.now - replica.restoredMs >= OWN_LOST_MS;
-  for (const { entry, visible } of replica.visible.pendingRows()) {
-    const { key } = entry;
-    const before: Value | undefined = visible?.value;
-    if (entry.type === 'state') {
-      if (entry.owner !== replica.ownNodeId || !isOwnLost) continue;
-      coverageMark('own-value-lost');
-      replica.writeState(env, key, replica.stateHasRoom(key, before) ? before : undefined);
-    } else if (before !== undefined && fetcher.isLost(env, referenceOf(entry)!)) {
-      if (!replica.mapHasRoom(key, before)) continue;
-      coverageMark('map-value-lost');
-      replica.writeMap(env, key, before);
-    }
-  }
-}
-
-/** Other members keep a value without a reference for 60 s. After that, none of them has it. */
-const OWN_LOST_MS = 60_000;

@@ -10,12 +10,8 @@ import { type TopicEnv, Timer } from '../env.ts';
 import { runBytes } from '../event-codec.ts';
 import { FLOW_BYTES, NOTE_BYTES } from '../codec.ts';
 import type { LinkNote, EventRun, TopicFlow } from '../messages.ts';
-import {
-  withoutBody,
-  type EventPath,
-  type Origin,
-  type PublishedEvent,
-} from '../published-event.ts';
+import { withoutBody } from '../published-event.ts';
+import type { EventPath, Origin, PublishedEvent } from '../published-event.ts';
 import { backpressureFor } from '../backpressure.ts';
 import type { OriginLog } from '../origin-log.ts';
 import type { Overlay } from './overlay.ts';

@@ -2,13 +2,8 @@
  * Compares the stored events with those of a random member, every 5 s while events arrive and every
  * 30 s otherwise. So each event reaches all members, even if links or the overlay fail.
  */
-import {
-  ENVELOPE_BYTES,
-  coverageMark,
-  STREAM_BYTES_MAX,
-  type NodeId,
-  type Peer,
-} from '../../../core/index.ts';
+import { ENVELOPE_BYTES, coverageMark, STREAM_BYTES_MAX } from '../../../core/index.ts';
+import type { NodeId, Peer } from '../../../core/index.ts';
 import { type TopicEnv, Timer } from '../env.ts';
 import type { MembershipView } from '../../../membership/members/membership-view.ts';
 import { LIST_BYTES, EVENT_RANGE_BYTES } from '../codec.ts';

@@ -2,8 +2,7 @@ import { availableParallelism, loadavg } from 'node:os';
 import { Option, type Command } from 'commander';
 import { hasMemberLists } from '../../scenario/spread-tracker.ts';
 import { recordTimeline } from '../../scenario/timeline.ts';
-import { startMeasures } from '../../scenario/measure-scenario.ts';
-import type { MeasuredRun, Measures } from '../../scenario/measure-scenario.ts';
+import { startMeasures, type MeasuredRun, type Measures } from '../../scenario/measure-scenario.ts';
 import type { Scenario } from '../../../sim/scenario/scenario.ts';
 import type { Chart } from '../charts/chart.ts';
 import { addOutputFlags, checkOutputFlags, writeResultFiles } from '../result-files.ts';
@@ -17,12 +16,8 @@ import { checkLive } from '../live/check-live.ts';
 import { runLive } from '../live/live-run.ts';
 import { writeJson, writeText } from '../../../cli/output.ts';
 import { faultMarks } from '../text/replay-text.ts';
-import {
-  comparisonText,
-  measuredRow,
-  scenarioRunText,
-  type LiveRuns,
-} from '../text/scenario-run-text.ts';
+import { comparisonText, measuredRow, scenarioRunText } from '../text/scenario-run-text.ts';
+import type { LiveRuns } from '../text/scenario-run-text.ts';
 import type { SimTexts } from '../text/english.ts';
 import { runSummary } from '../text/run-summary.ts';
 import { SIM_TEXTS } from '../text/texts.ts';

@@ -1,8 +1,5 @@
-import {
-  loadCommands,
-  type CommandModules,
-  type RegisterCommand,
-} from '../../../cli/load-commands.ts';
+import { loadCommands } from '../../../cli/load-commands.ts';
+import type { CommandModules, RegisterCommand } from '../../../cli/load-commands.ts';
 
 const COMMANDS: CommandModules = {
   advise: async () => (await import('./advise.ts')).registerAdvise,

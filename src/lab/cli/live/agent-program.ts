@@ -13,11 +13,8 @@ import { joinCluster } from '../../../live/join-cluster.ts';
 import { Network, type NetworkModel } from '../../../core/network/network.ts';
 import type { Address, NodeId, Random } from '../../../core/index.ts';
 import { TOPIC } from '../../scenario/command-arguments.ts';
-import {
-  applyNetworkFault,
-  type CutFault,
-  type NetworkFault,
-} from '../../../sim/faults/network-fault.ts';
+import { applyNetworkFault } from '../../../sim/faults/network-fault.ts';
+import type { CutFault, NetworkFault } from '../../../sim/faults/network-fault.ts';
 
 /** Argument of the program. Each line of standard input is one more fault. */
 export interface AgentProgramOptions {

@@ -1,13 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import type { AgentOptions } from '../../../agent/options/agent-options.ts';
-import {
-  HearsayError,
-  hashText,
-  type Address,
-  type Membership,
-  type MemberView,
-  type Peer,
-} from '../../../core/index.ts';
+import { HearsayError, hashText } from '../../../core/index.ts';
+import type { Address, Membership, MemberView, Peer } from '../../../core/index.ts';
 import type { ObservedHost } from '../../../sim/scenario/scenario-design.ts';
 import type { CutFault, NetworkFault } from '../../../sim/faults/network-fault.ts';
 import { AgentProcess } from '../../../cli/demo/agent-process.ts';

@@ -1,6 +1,5 @@
 import { middleOf } from '../../sweep/compare-systems.ts';
-import { systemResults } from '../../sweep/system-results.ts';
-import type { SystemResult, SystemValue } from '../../sweep/system-results.ts';
+import { systemResults, type SystemResult, type SystemValue } from '../../sweep/system-results.ts';
 import type { Cell, Row } from '../../../core/table.ts';
 import type { SweepResults } from '../../sweep/sweep-results.ts';
 import { padEnd, widthOf, wrap } from '../../../cli/text/width.ts';

@@ -2,19 +2,11 @@
  * Compares one checksum over all entries. If it differs, the responder sends all entries. In
  * push-pull mode the initiator then sends those that the responder lacks.
  */
-import {
-  isSameChecksum,
-  type SetChecksum,
-} from '../../../features/state/reconcile/reconciliation-set.ts';
+import { isSameChecksum } from '../../../features/state/reconcile/reconciliation-set.ts';
+import type { SetChecksum } from '../../../features/state/reconcile/reconciliation-set.ts';
 import type { ReplicaEntry, Replica } from './replica.ts';
-import {
-  COUNT_BYTES,
-  HEAD_BYTES,
-  smallFirst,
-  WHOLE_MESSAGE_BYTES_MAX,
-  type SyncPeer,
-  type ReconcileStrategy,
-} from './strategy.ts';
+import { COUNT_BYTES, HEAD_BYTES, smallFirst, WHOLE_MESSAGE_BYTES_MAX } from './strategy.ts';
+import type { SyncPeer, ReconcileStrategy } from './strategy.ts';
 
 export type ChecksumMessage =
   | { readonly type: 'compare'; readonly checksum: SetChecksum }

@@ -3,14 +3,8 @@
  * such a push-pull.
  */
 import type { ReplicaEntry, Replica } from './replica.ts';
-import {
-  COUNT_BYTES,
-  HEAD_BYTES,
-  WHOLE_MESSAGE_BYTES_MAX,
-  type SyncPeer,
-  type ReconcileStrategy,
-  type SyncMode,
-} from './strategy.ts';
+import { COUNT_BYTES, HEAD_BYTES, WHOLE_MESSAGE_BYTES_MAX } from './strategy.ts';
+import type { SyncPeer, ReconcileStrategy, SyncMode } from './strategy.ts';
 
 export type FullStateMessage =
   | { readonly type: 'ask' }

@@ -6,16 +6,11 @@
  * entries are sent instead. In pull mode the initiator sends no entries.
  */
 import { varintBytes, type Random } from '../../../core/index.ts';
-import {
-  isSameChecksum,
-  type SetChecksum,
-} from '../../../features/state/reconcile/reconciliation-set.ts';
+import { isSameChecksum } from '../../../features/state/reconcile/reconciliation-set.ts';
+import type { SetChecksum } from '../../../features/state/reconcile/reconciliation-set.ts';
 import { randomSaltKey, SALT_BYTES, type SaltKey } from '../../../features/state/reconcile/salt.ts';
-import {
-  sizeOfSymbols,
-  symbolCount,
-  type Symbols,
-} from '../../../features/state/reconcile/symbols.ts';
+import { sizeOfSymbols, symbolCount } from '../../../features/state/reconcile/symbols.ts';
+import type { Symbols } from '../../../features/state/reconcile/symbols.ts';
 import { SymbolDecoder } from '../../../features/state/reconcile/symbol-decoder.ts';
 import { SymbolEncoder, SYMBOLS_MAX } from '../../../features/state/reconcile/symbol-encoder.ts';
 import {
@@ -24,15 +19,8 @@ import {
 } from '../../../features/state/reconcile/symbol-plan.ts';
 import { CHECKSUM_BYTES } from './checksum-first.ts';
 import type { ReplicaEntry, Replica } from './replica.ts';
-import {
-  COUNT_BYTES,
-  HEAD_BYTES,
-  smallFirst,
-  WHOLE_MESSAGE_BYTES_MAX,
-  type SyncPeer,
-  type ReconcileStrategy,
-  type SyncMode,
-} from './strategy.ts';
+import { COUNT_BYTES, HEAD_BYTES, smallFirst, WHOLE_MESSAGE_BYTES_MAX } from './strategy.ts';
+import type { SyncPeer, ReconcileStrategy, SyncMode } from './strategy.ts';
 
 export type RatelessMessage =
   | { readonly type: 'compare'; readonly checksum: SetChecksum }

@@ -5,13 +5,8 @@
  * nothing.
  */
 import type { ReplicaEntry, Replica } from './replica.ts';
-import {
-  HEAD_BYTES,
-  WHOLE_MESSAGE_BYTES_MAX,
-  type SyncPeer,
-  type ReconcileStrategy,
-  type SyncMode,
-} from './strategy.ts';
+import { HEAD_BYTES, WHOLE_MESSAGE_BYTES_MAX } from './strategy.ts';
+import type { SyncPeer, ReconcileStrategy, SyncMode } from './strategy.ts';
 import { deltaBeyond, deltaBytes, digestOf } from './version-delta.ts';
 import type { VersionCosts, VersionDigest } from './version-delta.ts';
 

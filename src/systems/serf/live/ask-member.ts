@@ -1,11 +1,7 @@
 import type { HostPort } from '../../../core/index.ts';
 import { TcpExchange } from '../../observe/tcp-exchange.ts';
-import {
-  encodeStream,
-  StreamDecoder,
-  type ClusterSecrets,
-  type MemberlistMessage,
-} from './stream-decoder.ts';
+import { encodeStream, StreamDecoder } from './stream-decoder.ts';
+import type { ClusterSecrets, MemberlistMessage } from './stream-decoder.ts';
 
 /**
  * Sends a message to a member over a new connection. Resolves with its answer.

@@ -2,13 +2,8 @@ import { ANYONE, type Book, type Peer, ByteReader } from '../../../core/index.ts
 import type { MemberRecord, SerfMessage, SerfQuery, SerfUpdate, UserEvent } from '../messages.ts';
 import { Struct, textOf, unpack, type Unpacked } from './msgpack.ts';
 import { ACK_FLAG, SerfType, type Originals, type OwnMember } from './serf-messages.ts';
-import {
-  addressText,
-  MessageType,
-  wireMember,
-  type MemberlistMessage,
-  type WireMember,
-} from './stream-decoder.ts';
+import { addressText, MessageType, wireMember } from './stream-decoder.ts';
+import type { MemberlistMessage, WireMember } from './stream-decoder.ts';
 
 /** The query is only for its receiver. */
 const NO_BROADCAST_FLAG = 2;

@@ -1,6 +1,6 @@
 import { ln, log10 } from '../../core/logarithm.ts';
-import { isConclusive, type Accusation } from './accusation.ts';
-import type { Quality } from './quality.ts';
+import { isConclusive, type Accusation } from '../members/accusation.ts';
+import type { Quality } from '../members/quality.ts';
 
 export interface SuspicionOptions {
   readonly intervalMs: number;

@@ -1,14 +1,14 @@
 import { Command } from 'commander';
 import { expect, test } from 'vitest';
-import { worldCluster } from '../../../test/support/world-cluster.ts';
-import { MemberHistory } from '../../agent/membership/member-history.ts';
-import { listedMembers } from '../../agent/routes/membership.ts';
-import type { AgentParts } from '../../agent/api/route.ts';
-import { explainSuspicion } from '../../agent/client/explanation/explain-suspicion.ts';
-import { registerMembers } from '../commands/members.ts';
-import { memberDetails } from '../text/member-details.ts';
-import { memberTable } from '../text/member-table.ts';
-import type { StyledLine } from '../text/paint.ts';
+import { worldCluster } from '../../../../test/support/world-cluster.ts';
+import { MemberHistory } from '../../../agent/membership/member-history.ts';
+import { listedMembers } from '../../../agent/routes/membership.ts';
+import type { AgentParts } from '../../../agent/api/route.ts';
+import { explainSuspicion } from '../../../agent/client/explanation/explain-suspicion.ts';
+import { registerMembers } from '../members.ts';
+import { memberDetails } from '../../text/member-details.ts';
+import { memberTable } from '../../text/member-table.ts';
+import type { StyledLine } from '../../text/paint.ts';
 import { memberFilter, parseStatuses } from './member-filter.ts';
 import { WatchedMembers } from './watched-members.ts';
 

@@ -1,5 +1,5 @@
-import { writeJson, writeLines } from '../output.ts';
-import { observedEventText, type ListChange } from '../text/observed-event-text.ts';
+import { writeJson, writeLines } from '../../output.ts';
+import { observedEventText, type ListChange } from '../../text/observed-event-text.ts';
 
 /** Prints a change of a member list with its time, as a line or as JSON. */
 export function writeObservedEvent(event: ListChange, isJson: boolean): void {

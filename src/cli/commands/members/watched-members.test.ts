@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { AgentEvent, ListedMember } from '../../entries/client.ts';
+import type { AgentEvent, ListedMember } from '../../../entries/client.ts';
 import { memberFilter, parseStatuses, type MemberFilter } from './member-filter.ts';
 import { WatchedMembers } from './watched-members.ts';
 

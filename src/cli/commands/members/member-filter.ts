@@ -1,8 +1,8 @@
 import { InvalidArgumentError } from 'commander';
-import { isLive } from '../../membership/api/member.ts';
-import type { ShownStatus } from '../../agent/client/shown-status.ts';
-import type { ListedMember } from '../../agent/client/messages.ts';
-import { parseTags, splitList } from '../../core/setting-text.ts';
+import { isLive } from '../../../membership/api/member.ts';
+import type { ShownStatus } from '../../../agent/client/shown-status.ts';
+import type { ListedMember } from '../../../agent/client/messages.ts';
+import { parseTags, splitList } from '../../../core/setting-text.ts';
 
 /** `sound` and `unsound` select live members by their quality. */
 type WantedStatus = ShownStatus | 'sound';

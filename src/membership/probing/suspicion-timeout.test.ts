@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { Accusation, ProbeFailure } from './accusation.ts';
+import type { Accusation, ProbeFailure } from '../members/accusation.ts';
 import {
   suspicionTimeoutMinMs,
   suspicionTimeoutMs,

@@ -1,10 +1,10 @@
 /** The command `hearsay members --watch`. */
-import type { HearsayClient } from '../../agent/client/hearsay-client.ts';
-import { ExitCode } from '../exit-codes.ts';
-import { writeJson, writeLines } from '../output.ts';
-import { Screen } from '../text/screen.ts';
-import { memberScreen } from '../text/member-screen.ts';
-import { memberTable } from '../text/member-table.ts';
+import type { HearsayClient } from '../../../agent/client/hearsay-client.ts';
+import { ExitCode } from '../../exit-codes.ts';
+import { writeJson, writeLines } from '../../output.ts';
+import { Screen } from '../../text/screen.ts';
+import { memberScreen } from '../../text/member-screen.ts';
+import { memberTable } from '../../text/member-table.ts';
 import { writeObservedEvent } from './write-observed-event.ts';
 import type { IsWanted } from './member-filter.ts';
 import { WatchedMembers } from './watched-members.ts';

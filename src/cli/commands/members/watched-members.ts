@@ -1,8 +1,8 @@
-import { isLive } from '../../membership/api/member.ts';
-import type { AgentEvent, ListedMember } from '../../agent/client/messages.ts';
-import { timesAfter } from '../../agent/client/shown-status.ts';
-import { memberChanges } from '../../systems/observe/member-changes.ts';
-import type { ListChange } from '../text/observed-event-text.ts';
+import { isLive } from '../../../membership/api/member.ts';
+import type { AgentEvent, ListedMember } from '../../../agent/client/messages.ts';
+import { timesAfter } from '../../../agent/client/shown-status.ts';
+import { memberChanges } from '../../../systems/observe/member-changes.ts';
+import type { ListChange } from '../../text/observed-event-text.ts';
 import type { IsWanted } from './member-filter.ts';
 
 /** Member list of an agent, kept current by its events. */
