@@ -9,8 +9,8 @@ import { EventTranslator } from './events/event-translator.ts';
 import type { Closed, ClusterEvent } from './events/events.ts';
 import { JoinAttempt, type JoinAttemptOptions } from './joining/join-attempt.ts';
 import type { NodeInstance } from './node-instance.ts';
-import { EventListeners } from './events/event-listeners.ts';
-import { SILENT } from '../core/logger.ts';
+import { EventListeners, type OnListenerError } from './events/event-listeners.ts';
+import { describeError, SILENT } from '../core/logger.ts';
 import type { Logger } from './events/logger.ts';
 import { isLive } from '../membership/api/member.ts';
 import { EventRouter, MEMBER_EVENTS } from '../membership/api/node-handle.ts';
@@ -47,13 +47,16 @@ export class Instances implements FeatureNode {
   #closed = new ClosedPromise();
 
   constructor(platform: Platform, options: ClusterOptions) {
-    const { logger = SILENT, onListenerError, seeds, tags } = options;
+    const { logger = SILENT, seeds, tags } = options;
     this.name = options.name;
     this.platform = platform;
     this.#options = options;
     this.logger = logger;
     const local = { name: options.name, hasZones: () => this.#last?.zones !== undefined };
-    this.listeners = new EventListeners(logger, onListenerError, local);
+    const warn: OnListenerError = (type, error) => {
+      if (logger === SILENT) this.warnOfUse(`a listener of ${type} threw: ${describeError(error)}`);
+    };
+    this.listeners = new EventListeners(logger, options.onListenerError ?? warn, local);
     this.#zoneSpelling = new ZoneSpelling(logger);
     this.#seeds = new Set(seeds);
     this.#tags = tags;

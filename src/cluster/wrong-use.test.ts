@@ -119,3 +119,18 @@ test.each([
     code: arrives,
   });
 });
+
+test('a topic has no event names: its listener comes first', async () => {
+  const { a, warnings } = await pair();
+  a.topic('t').on('message' as never, (() => {}) as never);
+  expect(warnings).toEqual([expect.stringMatching(/^topic.on: .*listener/)]);
+});
+
+test('a listener of a topic that throws fails a simulated world', async () => {
+  const { a, settle } = await pair();
+  const bug = new Error('bug');
+  a.topic('t').on(() => Promise.reject(bug));
+  await expect(settle(a.topic('t').publish(1), a.query('q').result)).rejects.toMatchObject({
+    cause: bug,
+  });
+});

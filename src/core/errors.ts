@@ -93,7 +93,7 @@ export function withStackOf(site: Error, error: unknown): unknown {
 }
 
 export function notRunningError(what: string): HearsayError {
-  const text = `${what}: this node has left or stopped: call join() first`;
+  const text = `${what}: this node has left, stopped or not joined yet: await join() first`;
   return new HearsayError('NOT_RUNNING', text);
 }
 

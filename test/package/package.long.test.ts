@@ -57,7 +57,7 @@ test.each([
 test.each(['5.4', '7'])(
   'TypeScript %s needs no types of Node.js or browsers for client and testing',
   (version) => {
-    const paths = ['hearsay/client', 'hearsay/testing'];
+    const paths = ['hearsay', 'hearsay/client', 'hearsay/testing'];
     project.write('bare/a.mts', ...paths.map((path, i) => `export * as entry${i} from '${path}';`));
     const compilerOptions = { strict: true, module: 'nodenext', lib: ['es2022'], types: [] };
     project.write('bare/tsconfig.json', JSON.stringify({ compilerOptions }));

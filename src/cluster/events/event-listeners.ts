@@ -6,9 +6,7 @@ import type { Logger } from './logger.ts';
 
 export type Listener<T extends ClusterEventType> = (event: ClusterEventOf<T>) => unknown;
 
-type ListenerType = ClusterEventType | 'change or moved';
-
-export type OnListenerError = (type: ListenerType, error: unknown) => void;
+export type OnListenerError = (type: string, error: unknown) => void;
 
 /**
  * Logs events and calls the program's listeners.
@@ -76,7 +74,7 @@ export class EventListeners {
   }
 
   /** Calls a listener of the program, and reports its error or rejection. */
-  call(type: ListenerType, listener: () => unknown): void {
+  call(type: string, listener: () => unknown): void {
     const report = (error: unknown): void => {
       this.#logger.error(`a listener of ${type} threw: ${describeError(error)}`);
       this.#onListenerError(type, error);

@@ -1,4 +1,5 @@
 /** Schemas of settings. Each accepts a value of its type, or the text that stands for it. */
+import { PRESETS } from '../../membership/config.ts';
 import { z } from 'zod';
 import { formatAddress } from '../../core/index.ts';
 import {
@@ -161,8 +162,9 @@ export function settingsObject<S extends z.core.$ZodLooseShape>(shape: S) {
 function unknownNameText(name: string, known: readonly string[]): string {
   const other = FLAG_NAMES[name] ?? '';
   if (known.length === 0) return `unknown option \`${name}\`: there is none`;
-  if (known.includes('tuning') && /^zone(s|Relays)?$/.test(name)) {
-    const advice = name === 'zoneRelays' ? '`tuning.zoneRelays`' : '`tags.zone` and `tuning.zones`';
+  const isZone = /^zones?$/.test(name);
+  if (known.includes('tuning') && (isZone || Object.hasOwn(PRESETS.lan, name))) {
+    const advice = isZone ? '`tags.zone` and `tuning.zones`' : `\`tuning.${name}\``;
     return `unknown option \`${name}\`: use ${advice}`;
   }
   const nearest = known.includes(other) ? other : nearestName(name, known);

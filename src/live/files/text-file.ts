@@ -2,6 +2,7 @@
 import { closeSync, createReadStream, openSync, readSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
+import { isObject } from '../../core/arguments.ts';
 import { UsageError } from '../../core/index.ts';
 
 /** Enough for any settings, and for thousands of seeds. */
@@ -63,7 +64,7 @@ export function readBytes(path: string, bytesMax = TEXT_BYTES_MAX): Uint8Array {
 /** Adds the name of an option to an error about its file, and advice if the file is unreadable. */
 export function withOptionName(option: string, error: unknown): unknown {
   if (!(error instanceof UsageError)) return error;
-  const isUnreadable = error.cause instanceof Error && 'syscall' in error.cause;
+  const isUnreadable = isObject(error.cause) && 'syscall' in error.cause;
   const text = `${option}: ${error.message}${isUnreadable ? ': check the path and its mode' : ''}`;
   return new UsageError(error.code, text, { cause: error });
 }

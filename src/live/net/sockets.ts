@@ -63,7 +63,8 @@ export async function closeSockets({ tcp, udp }: Pick<Sockets, 'tcp' | 'udp'>): 
 
 /** Returns the code of a system error, such as `ECONNREFUSED`, or an empty text. */
 export function codeOf(error: unknown): string {
-  const code = error instanceof Error && 'code' in error ? error.code : undefined;
+  // Not `instanceof Error`, because errors of Node.js come from another realm in jest.
+  const code = (error as { code?: unknown } | null | undefined)?.code;
   return typeof code === 'string' ? code : '';
 }
 

@@ -12,8 +12,8 @@ export interface NodeHandle {
   readonly last: InstanceHandle | undefined;
   /** Events of the protocol and the host, of all instances. */
   readonly events: Pick<EventRouter<NodeEvent>, 'on'>;
-  /** The listeners of the program. */
-  readonly listeners: { call(type: 'change or moved', listener: () => unknown): void };
+  /** `call` runs a listener of the program, and reports its error or rejection. */
+  readonly listeners: { call(type: string, listener: () => unknown): void };
   readonly platform: {
     /** Calls `callback` after a delay. Returns a function that cancels this. */
     after(delayMs: number, callback: () => void): () => void;

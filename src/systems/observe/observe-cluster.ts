@@ -11,7 +11,8 @@ import {
 } from '../../cluster/options/setting-schema.ts';
 import { UsageError, formatAddress, parseHostPort } from '../../core/index.ts';
 import { ClusterObserver } from './cluster-observer.ts';
-import type { MemberReader, ReaderOptions } from './member-reader.ts';
+import type { MemberReader } from './member-reader.ts';
+import type { ReaderOptions } from './reader-options.ts';
 import { OBSERVED_SYSTEMS, type ObservedSystem, type ObserveOptions } from './observe-options.ts';
 import { tlsConnectionOptions, tlsSetting } from './observe-tls.ts';
 import { keysSetting } from '../serf/live/encryption.ts';

@@ -2,7 +2,6 @@
 import { EMPTY_KEY } from '../published-event.ts';
 import type { TopicEvent } from '../env.ts';
 import { fromValue } from '../../kit/content.ts';
-import { describeError } from '../../../core/logger.ts';
 import type { TopicListener, TopicNotice } from './topic-notice.ts';
 import { notRunningError } from '../../../core/index.ts';
 import type { FeatureHandle } from '../../kit/feature-handle.ts';
@@ -107,23 +106,13 @@ export class TopicListeners {
   }
 
   #deliverNotices(): void {
+    const { listeners } = this.#handle.node;
     const queue = this.#queue;
     this.#queue = [];
     for (const { notice, to } of queue) {
       for (const subscription of to)
-        if (subscription.isEnded !== true) this.#callListener(subscription, notice);
-    }
-  }
-
-  #callListener({ listener }: TopicSubscription, notice: TopicNotice<unknown>): void {
-    const report = (error: unknown): void => {
-      this.#handle.node.logger.error(`a topic listener threw: ${describeError(error)}`);
-    };
-    try {
-      const result = listener(notice);
-      if (result instanceof Promise) result.catch(report);
-    } catch (error) {
-      report(error);
+        if (subscription.isEnded !== true)
+          listeners.call('topic', () => subscription.listener(notice));
     }
   }
 }

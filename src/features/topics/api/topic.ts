@@ -58,7 +58,9 @@ export class Topic<T> implements AsyncIterable<TopicNotice<T> | { readonly type:
    */
   on(listener: TopicListener<T>, options: ListenOptions = {}): () => void {
     const { replay = false } = options;
-    this.#handle.node.warnOfOptions('topic.on', options, ['replay']);
+    const { node } = this.#handle;
+    if (typeof listener === 'function') node.warnOfOptions('topic.on', options, ['replay']);
+    else node.warnOfUse('topic.on: give the listener as the first argument');
     const stop = this.#listeners.listen(this.name, listener as TopicListener<unknown>, replay);
     const end = (): void => {
       this.#stopFunctions.delete(end);

@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseHostPort, type HostPort } from '../../../core/index.ts';
 import { askInTurn } from '../../observe/ask-in-turn.ts';
-import type { MemberReader, ReaderOptions } from '../../observe/member-reader.ts';
+import type { MemberReader } from '../../observe/member-reader.ts';
+import type { ReaderOptions } from '../../observe/reader-options.ts';
 import type { ObservedMember } from '../../observe/observed-member.ts';
 import { GossipSession } from './gossip-session.ts';
 import { Heartbeats, type GossipAnswer } from './heartbeats.ts';

@@ -2,7 +2,7 @@ import { isIP } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
 import { HearsayError, type ErrorCode } from '../../../core/index.ts';
 import { nodeTls } from '../../../live/net/secure-context.ts';
-import type { ReaderOptions } from '../../observe/member-reader.ts';
+import type { ReaderOptions } from '../../observe/reader-options.ts';
 import { placeText, TcpExchange } from '../../observe/tcp-exchange.ts';
 import { parseClusterView, type ClusterView, type Contact } from './cluster-view.ts';
 import { encodeCommands, readReply } from './resp.ts';

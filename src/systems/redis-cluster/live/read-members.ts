@@ -1,6 +1,7 @@
 import { setMaxListeners } from 'node:events';
 import type { HearsayError } from '../../../core/index.ts';
-import type { MemberReader, ReaderOptions } from '../../observe/member-reader.ts';
+import type { MemberReader } from '../../observe/member-reader.ts';
+import type { ReaderOptions } from '../../observe/reader-options.ts';
 import type { ObservedMember } from '../../observe/observed-member.ts';
 import { placeText } from '../../observe/tcp-exchange.ts';
 import { askNode } from './ask-node.ts';

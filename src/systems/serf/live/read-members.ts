@@ -1,6 +1,7 @@
 import { HearsayError, ByteReader, type HostPort } from '../../../core/index.ts';
 import { askInTurn } from '../../observe/ask-in-turn.ts';
-import type { MemberReader, ReaderOptions } from '../../observe/member-reader.ts';
+import type { MemberReader } from '../../observe/member-reader.ts';
+import type { ReaderOptions } from '../../observe/reader-options.ts';
 import type { ObservedMember } from '../../observe/observed-member.ts';
 import { askMember } from './ask-member.ts';
 import { parseKeys } from './encryption.ts';
