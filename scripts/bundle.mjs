@@ -96,11 +96,24 @@ function chunkGroup(name) {
   return { name, test: (file) => `${pathOf(file)}/`.startsWith(`${name}/`) };
 }
 
-/** Names another chunk after the module that is imported by its path, or after its largest one. */
+/** Names another chunk after the module that is imported by its path, or after its main folder. */
 function chunkName({ facadeModuleId, moduleIds, name }) {
   const own = moduleIds.filter((file) => file.startsWith(dist));
-  const file = facadeModuleId ?? own.toSorted((a, b) => statSync(b).size - statSync(a).size)[0];
-  return file === undefined || CHUNKS.includes(name) ? name : pathOf(file);
+  if (own.length === 0 || CHUNKS.includes(name)) return name;
+  return facadeModuleId ? pathOf(facadeModuleId) : mainPath(own);
+}
+
+/** The longest path that has most of the code of these files; at least a top folder. */
+function mainPath(files, depth = 1) {
+  const bytes = new Map();
+  for (const file of files) {
+    const path = pathOf(file).split('/').slice(0, depth).join('/');
+    bytes.set(path, (bytes.get(path) ?? 0) + statSync(file).size);
+  }
+  const [[path, most]] = [...bytes].toSorted(([, a], [, b]) => b - a);
+  const isMost = most > 0.7 * [...bytes.values()].reduce((sum, size) => sum + size);
+  if (!isMost) return depth === 1 ? path : undefined;
+  return path.split('/').length < depth ? path : (mainPath(files, depth + 1) ?? path);
 }
 
 /** Names the source file in the comment above the code of each module. */

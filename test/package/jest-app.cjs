@@ -48,6 +48,13 @@ test('the reader of another system is loaded without `import()`', async () => {
   await node.leave();
 });
 
+test('an error of a socket has its code, although it comes from another realm', async () => {
+  const node = await joinCluster({ name: 'a', bind: '127.0.0.1:0' });
+  const second = joinCluster({ name: 'b', bind: node.self.address });
+  await expect(second).rejects.toMatchObject({ code: 'PORT_IN_USE' });
+  await node.leave();
+});
+
 test('the client throws the errors of the main path', () => {
   expect(() => new HearsayClient({ url: 'nowhere' })).toThrow(HearsayError);
 });

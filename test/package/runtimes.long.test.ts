@@ -73,5 +73,5 @@ test('jest with its defaults loads all import paths, and runs simulated and real
   project.write('app.test.js', readFileSync(new URL('jest-app.cjs', import.meta.url), 'utf8'));
   const cache = `--cacheDirectory=${join(project.folder, 'cache')}`;
   const { numPassedTests } = JSON.parse(project.run(tool('jest'), '--json', cache));
-  expect(numPassedTests).toBe(ENTRIES.length + 4);
+  expect(numPassedTests).toBe(ENTRIES.length + 5);
 });
