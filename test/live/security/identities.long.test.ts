@@ -2,7 +2,6 @@ import { spawnSync } from 'node:child_process';
 import { appendFileSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import * as keyFiles from '../../../src/live/identity/key-files.ts';
 import { reloadCertificates } from '../../../src/entries/hearsay.ts';
 import { drawSecret } from '../../../src/entries/net.ts';
 import { Agents } from '../../agent/agents.ts';
@@ -14,7 +13,6 @@ import { eventually, Nodes } from './nodes.ts';
 import { DAY_MS } from './tls-authority.ts';
 
 const [nodes, agents, program] = [new Nodes(), new Agents(), new Program()];
-const { drawPrivateKey } = keyFiles;
 const certified = certifier(nodes);
 
 test('a member is cut off when its certificate expires, and returns after a reload', async () => {

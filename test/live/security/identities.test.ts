@@ -5,13 +5,12 @@ import * as keyFiles from '../../../src/live/identity/key-files.ts';
 import { rotateKeys } from '../../../src/entries/hearsay.ts';
 import { drawSecret } from '../../../src/entries/net.ts';
 import { Agents } from '../../agent/agents.ts';
-import { Program } from '../../support/program.ts';
 import { withCode } from '../../support/with-code.ts';
 import { AUTHORITY, certifier, listed } from './certifier.ts';
 import { eventually, Nodes } from './nodes.ts';
 import { DAY_MS } from './tls-authority.ts';
 
-const [nodes, agents, program] = [new Nodes(), new Agents(), new Program()];
+const [nodes, agents] = [new Nodes(), new Agents()];
 const { drawPrivateKey } = keyFiles;
 const certified = certifier(nodes);
 const WEB = { publish: ['web.*'], write: ['web/*'], evict: false };
