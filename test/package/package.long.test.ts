@@ -54,19 +54,21 @@ test.each([
   );
 });
 
-test.each(['5.4', '7'])(
-  'TypeScript %s needs no types of Node.js or browsers for client and testing',
-  (version) => {
-    const paths = ['hearsay', 'hearsay/client', 'hearsay/testing'];
-    project.write('bare/a.mts', ...paths.map((path, i) => `export * as entry${i} from '${path}';`));
-    const compilerOptions = { strict: true, module: 'nodenext', lib: ['es2022'], types: [] };
+describe.each(['5.4', '7'])('TypeScript %s without the types of Node.js', (version) => {
+  test.each([
+    ['hearsay/client', ['es2022']],
+    ['hearsay/testing', ['es2022']],
+    ['hearsay', ['es2022', 'dom']], // `liveIo` takes an `AbortSignal`.
+  ])('accepts %s with the libraries %j', (path, lib) => {
+    project.write('bare/a.mts', `export * from '${path}';`);
+    const compilerOptions = { strict: true, module: 'nodenext', lib, types: [] };
     project.write('bare/tsconfig.json', JSON.stringify({ compilerOptions }));
     const tsc = tool(version === '7' ? root : project.folder, 'tsc');
     const files = project.run(tsc, '-p', 'bare', '--noEmit', '--listFiles');
-    expect(files).toContain('entries/testing.d.ts');
+    expect(files).toContain('hearsay/dist/entries/');
     expect(files).not.toContain('@types/node');
-  },
-);
+  });
+});
 
 /** An adapter may need the types of the library that it adapts. The types of Hono need 5.7. */
 function isFromAdaptedLibrary(error: string): boolean {
