@@ -29,8 +29,8 @@ export class Instances implements FeatureNode {
   readonly listeners: EventListeners;
   readonly wrapPromise: WrapPromise = (promise) => this.platform.wrapPromise?.(promise) ?? promise;
   readonly platform: Platform;
-  readonly #options: ClusterOptions;
   readonly logger: Logger;
+  readonly #options: ClusterOptions;
   readonly #seeds: Set<string>;
   readonly #warnings = new BoundedMap<string, true>(WARNINGS_MAX);
   readonly #zoneSpelling: ZoneSpelling;

@@ -21,8 +21,8 @@ export class NodeInstance {
   /** Resolves when state and map of the cluster have arrived, or the instance has ended. */
   readonly synced: Promise<void>;
   readonly host: HearsayHost;
-  readonly #platform: Platform;
   readonly protocol: HearsayProtocol;
+  readonly #platform: Platform;
   /** Set when the instance has ended. */
   #finalSnapshot: InstanceSnapshot | undefined;
   #router: EventRouter<HearsayEvent | NodeEvent> | undefined;

@@ -62,7 +62,7 @@ export class SendFeature implements Feature {
   }
 
   /**
-   * Sends a request within the limits of `direct-messages.ts`. The event `direct-ended` follows.
+   * Sends a request within the limits of `messages.ts`. The event `direct-ended` follows.
    *
    * @throws HearsayError NO_SUCH_MEMBER, MEMBER_UNREACHABLE or QUEUE_FULL
    */

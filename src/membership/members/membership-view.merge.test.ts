@@ -1,4 +1,4 @@
-/** The member list equals the merge of all updates in `blocks/membership`, in any order. */
+/** The member list equals the merge of all updates by `merge-order.ts`, in any order. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { compareUpdates } from './merge-order.ts';

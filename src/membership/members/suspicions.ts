@@ -1,6 +1,6 @@
 /**
- * Suspected members, with accusers and deadlines. `blocks/failure` computes how long a suspicion
- * lasts; `probing/suspicion-timeouts.ts` handles its end.
+ * Suspected members, with accusers and deadlines. `probing/suspicion-timeout.ts` computes how long
+ * a suspicion lasts, and `probing/suspicion-timeout-handler.ts` handles its end.
  */
 import { suspicionTimeoutMinMs, suspicionTimeoutMs } from '../probing/suspicion-timeout.ts';
 import type { SuspicionOptions } from '../probing/suspicion-timeout.ts';
