@@ -75,16 +75,19 @@ export class EventListeners {
 
   /** Calls a listener of the program, and reports its error or rejection. */
   call(type: string, listener: () => unknown): void {
-    const report = (error: unknown): void => {
-      this.#logger.error(`a listener of ${type} threw: ${describeError(error)}`);
-      this.#onListenerError(type, error);
-    };
+    const report = (error: unknown): void => this.report(type, error);
     try {
       const result = listener();
       if (result instanceof Promise) result.catch(report);
     } catch (error) {
       report(error);
     }
+  }
+
+  /** Reports the error of a listener. */
+  report(type: string, error: unknown): void {
+    this.#logger.error(`a listener of ${type} threw: ${describeError(error)}`);
+    this.#onListenerError(type, error);
   }
 
   #drain(): void {

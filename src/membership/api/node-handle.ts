@@ -13,7 +13,10 @@ export interface NodeHandle {
   /** Events of the protocol and the host, of all instances. */
   readonly events: Pick<EventRouter<NodeEvent>, 'on'>;
   /** `call` runs a listener of the program, and reports its error or rejection. */
-  readonly listeners: { call(type: string, listener: () => unknown): void };
+  readonly listeners: {
+    call(type: string, listener: () => unknown): void;
+    report(type: string, error: unknown): void;
+  };
   readonly platform: {
     /** Calls `callback` after a delay. Returns a function that cancels this. */
     after(delayMs: number, callback: () => void): () => void;

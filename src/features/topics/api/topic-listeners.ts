@@ -106,13 +106,18 @@ export class TopicListeners {
   }
 
   #deliverNotices(): void {
-    const { listeners } = this.#handle.node;
+    const report = (error: unknown): void => this.#handle.node.listeners.report('topic', error);
     const queue = this.#queue;
     this.#queue = [];
     for (const { notice, to } of queue) {
-      for (const subscription of to)
-        if (subscription.isEnded !== true)
-          listeners.call('topic', () => subscription.listener(notice));
+      for (const { isEnded, listener } of to) {
+        try {
+          const result = isEnded === true ? undefined : listener(notice);
+          if (result instanceof Promise) result.catch(report);
+        } catch (error) {
+          report(error);
+        }
+      }
     }
   }
 }
