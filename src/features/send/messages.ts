@@ -1,3 +1,5 @@
+import { TIMEOUT_MS_MAX } from '../../core/arguments.ts';
+
 /** Messages that carry requests to one member, and their replies. */
 export type DirectMessage = DirectFragments | DirectDial;
 
@@ -48,5 +50,5 @@ export function isDirect(message: { readonly type: string }): message is DirectM
 /** 1 MiB, and one byte for the type of the payload. */
 export const DIRECT_BYTES_MAX = 2 ** 20 + 1;
 export const DIRECT_NAME_BYTES_MAX = 128;
-/** Ten minutes, as for queries. */
-export const DIRECT_MS_MAX = 600_000;
+/** Receivers refuse a longer time, so `send` must not accept one. */
+export const DIRECT_MS_MAX = TIMEOUT_MS_MAX;
