@@ -16,6 +16,8 @@ const longAlone = [
   'test/{agent/chaos,released}/**/*.long.test.ts',
   'test/{adapters/next,membership/live/leaving}.long.test.ts',
 ];
+/** Slow tests in network namespaces. They mostly wait, so those of a file run at once. */
+const kernel = 'test/kernel/*.long.test.ts';
 /** Real programs that start slowly or are hard to install: `npm run test:peers`. */
 const peers = 'test/systems/live/*.peers.test.ts';
 
@@ -51,9 +53,10 @@ const last = { ...second, maxWorkers: 1, sequence: { groupOrder: 3 } };
 const projects = [
   { name: 'pure', include: ['{src,test,bench}/**/*.test.ts'], exclude: [...live, long], ...first },
   { name: 'live', include: live, exclude: [long, peers], ...second },
-  { name: 'long', include: [long], exclude: longLive, ...first },
+  { name: 'long', include: [long], exclude: [...longLive, kernel], ...first },
   { name: 'long-live', include: longLive, exclude: longAlone, ...third },
   { name: 'long-alone', include: longAlone, ...last },
+  { name: 'long-kernel', include: [kernel], ...third, sequence: { groupOrder: 4 } },
   { name: 'peers', include: [peers], ...last },
 ];
 

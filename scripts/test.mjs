@@ -5,7 +5,10 @@ import { ensureInstalled, requireNode, run, tool } from './checkout.mjs';
 
 requireNode();
 ensureInstalled();
-const GROUPS = { '--long': ['long', 'long-live', 'long-alone'], '--peers': ['peers'] };
+const GROUPS = {
+  '--long': ['long', 'long-live', 'long-alone', 'long-kernel'],
+  '--peers': ['peers'],
+};
 const group = GROUPS[process.argv[2]];
 const projects = (group ?? ['pure', 'live']).map((name) => `--project=${name}`);
 const args = process.argv.slice(group === undefined ? 2 : 3);
