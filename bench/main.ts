@@ -7,7 +7,10 @@ import { detection } from './membership/detect.ts';
 import { determinism } from './sim/determinism.ts';
 import { events } from './topics/events.ts';
 import { eventHealing } from './topics/events-healing.ts';
-import { eventsLive } from './topics/events-live.ts';
+import { brokers } from './load/brokers.ts';
+import { eventScale } from './load/event-scale.ts';
+import { LOAD_FLAGS, LOAD_USAGE, loadOptions } from './load/options.ts';
+import { soak } from './load/soak.ts';
 import { flaps, restarts } from './membership/restarts-and-flaps.ts';
 import type { Bench, BenchOptions, Measurement } from './support/measurement.ts';
 import { mutationSearch } from './lab/mutations.ts';
@@ -69,7 +72,9 @@ const GROUPS: Readonly<Record<string, Bench>> = {
   determinism,
   events,
   'events-healing': eventHealing,
-  'events-live': eventsLive,
+  brokers,
+  'event-scale': eventScale,
+  soak,
   planted: mutationSearch,
   speed,
   released,
@@ -100,42 +105,62 @@ interface TimedMeasurement extends Measurement {
   readonly seconds: number;
 }
 
-const USAGE = `npm run bench -- [--only NAME[,NAME…]] [--quick] [--json]
+const USAGE = `npm run bench -- [--only NAME[,NAME…]] [--quick] [--json] [--save]
 names: ${Object.keys(GROUPS).join(', ')}
 The results are written to bench/results.json, which the documentation shows.
---quick does a tenth of the runs and writes nothing: its results are rough`;
+--quick does a tenth of the runs and writes nothing: its results are rough
+${LOAD_USAGE}`;
 
-async function main(): Promise<void> {
-  const { values } = parseArgs({
-    options: {
-      only: { type: 'string', multiple: true },
-      quick: { type: 'boolean', default: false },
-      json: { type: 'boolean', default: false },
-      help: { type: 'boolean', default: false },
-    },
-  });
-  const names = values.only?.flatMap((text) => text.split(',')) ?? Object.keys(GROUPS);
-  const unknown = names.filter((name) => !Object.hasOwn(GROUPS, name));
-  if (values.help || unknown.length > 0) {
-    for (const name of unknown) process.stderr.write(`--only: there is no group ${name}\n`);
-    (values.help ? process.stdout : process.stderr).write(`${USAGE}\n`);
-    process.exitCode = values.help ? 0 : 2;
-    return;
+interface Command {
+  readonly names: readonly string[];
+  readonly options: BenchOptions;
+  readonly isJson: boolean;
+  readonly isSaved: boolean;
+}
+
+/** Returns undefined after it has printed the usage. */
+function readCommand(): Command | undefined {
+  try {
+    const { values } = parseArgs({
+      options: {
+        only: { type: 'string', multiple: true },
+        quick: { type: 'boolean', default: false },
+        json: { type: 'boolean', default: false },
+        save: { type: 'boolean', default: false },
+        help: { type: 'boolean', default: false },
+        ...LOAD_FLAGS,
+      },
+    });
+    const names = values.only?.flatMap((text) => text.split(',')) ?? Object.keys(GROUPS);
+    const unknown = names.find((name) => !Object.hasOwn(GROUPS, name));
+    if (unknown !== undefined) throw new Error(`--only: there is no group ${unknown}`);
+    const { quick, json: isJson, save, help } = values;
+    const options = { quick, ...loadOptions(values) };
+    const isStandard = !quick && !Object.keys(LOAD_FLAGS).some((flag) => flag in values);
+    if (!help) return { names, options, isJson, isSaved: isStandard || save };
+    process.stdout.write(`${USAGE}\n`);
+  } catch (error) {
+    process.stderr.write(`${(error as Error).message}\n${USAGE}\n`);
+    process.exitCode = 2;
   }
-  const { quick } = values;
+  return undefined;
+}
+
+async function main({ names, options, isJson, isSaved }: Command): Promise<void> {
+  const { quick } = options;
   const machine = machineText();
   const results = new BenchResults();
-  if (!values.json) process.stdout.write(`${machine}${quick ? ', QUICK' : ''}\n`);
+  if (!isJson) process.stdout.write(`${machine}${quick ? ', QUICK' : ''}\n`);
   const lines: TimedMeasurement[] = [];
   for (const name of names) {
-    const measured = await measure(name, { quick }, results, values.json);
+    const measured = await measure(name, options, results, isJson);
     lines.push(...measured);
-    if (!quick) {
+    if (isSaved) {
       const saved = measured.map(({ group: _group, seconds: _seconds, ...line }) => line);
       results.save(name, machine, saved, secondsOf(measured));
     }
   }
-  if (values.json) {
+  if (isJson) {
     process.stdout.write(`${JSON.stringify({ machine, quick, lines }, undefined, 2)}\n`);
     return;
   }
@@ -192,4 +217,5 @@ function machineText(): string {
   return `Node.js ${process.version}, ${processors}, load ${load.join(' ')}`;
 }
 
-await main();
+const command = readCommand();
+if (command !== undefined) await main(command);

@@ -73,9 +73,6 @@ async function* calls(options: BenchOptions, folder?: string): AsyncGenerator<Me
     return latency(what, durations);
   };
   if (folder !== undefined) {
-    yield await timed('send and reply, 100 B each', async () =>
-      cluster.send('a', 'echo', new Uint8Array(100)),
-    );
     yield await timed('send and reply, 1 MiB each', async () =>
       cluster.send('a', 'echo', new Uint8Array(2 ** 20)),
     );

@@ -7,11 +7,20 @@ export interface Measurement {
   readonly target: string;
   /** Undefined if there is no target. */
   readonly met?: boolean | undefined;
+  /** Values for a chart. */
+  readonly figures?: Readonly<Record<string, string | number | boolean>>;
 }
 
 export interface BenchOptions {
   /** A tenth of the runs, to check that the benchmark works. */
   readonly quick: boolean;
+  /** `bench/load/options.ts` describes this option and the following ones. */
+  readonly works?: readonly string[] | undefined;
+  readonly systems?: readonly string[] | undefined;
+  readonly members?: readonly number[] | undefined;
+  readonly rounds?: number | undefined;
+  readonly seconds?: number | undefined;
+  readonly profile?: string | undefined;
 }
 
 /** A group of measurements, yielded one by one. */

@@ -1,0 +1,134 @@
+/** An application process of `LoadCluster`, which calls its steps. */
+import { writeFileSync } from 'node:fs';
+import { Session } from 'node:inspector/promises';
+import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
+import type { StepCall, StepReply } from '../../test/support/step-process.ts';
+import { cpuMs } from '../support/cpu-load.ts';
+import { heldBytes } from '../support/held-bytes.ts';
+import { Deliveries, type Faults } from './deliveries.ts';
+import { Progress } from './progress.ts';
+import type { Client, ClientOptions, Message, Receiver, Send } from './systems/client.ts';
+import { KEYS, WINDOWS, type Work } from './works.ts';
+
+export interface PeerOptions extends ClientOptions {
+  readonly work: Work;
+}
+
+export type PeerSteps = typeof steps;
+
+/** A process loads only its own client, because other code would add to its heap. */
+const CLIENTS = {
+  hearsay: () => import('./systems/hearsay.ts'),
+  released: () => import('./systems/hearsay.ts'),
+  redis: () => import('./systems/redis.ts'),
+  nats: () => import('./systems/nats.ts'),
+};
+/** JSON of a message without its text. */
+const ENVELOPE_BYTES = 36;
+/** A sender without backpressure lets the event loop run this often in each window. */
+const TURNS_PER_WINDOW = 32;
+
+process.on('disconnect', () => process.exit());
+const options = JSON.parse(process.argv[2]!) as PeerOptions;
+const { work, index, processes } = options;
+const client: Client = await (await CLIENTS[options.system]()).connect(options);
+const text = 'x'.repeat(work.bytes - ENVELOPE_BYTES);
+const keys = work.kind === 'writes' ? KEYS : 1;
+const bySender = Array.from({ length: processes }, () => new Deliveries(keys));
+const delaysMs: number[] = [];
+/** Messages of this process that all receivers have. Known only if the work has a window. */
+const confirmed = new Progress();
+const profiler = new Session();
+let send: Send;
+let sent = 0;
+
+const receiver: Receiver = {
+  receive({ from, number, sentMs }) {
+    if (sentMs !== undefined) delaysMs.push(nowMs() - sentMs);
+    bySender[from]!.add(number);
+  },
+  receiveGap: (from, first, last) => bySender[from]!.addGap(first, last),
+};
+
+const steps = {
+  address: (): string => client.address,
+
+  /** Resolves when this process receives, and knows the others. */
+  async open(): Promise<void> {
+    if (work.kind === 'emits') {
+      const { emits } = await import('./systems/socket-io.ts');
+      send = await emits(await client.socketAdapter!(), options, receiver);
+    } else send = await client[work.kind]!(receiver);
+  },
+
+  /** Resolves with the number of messages since the start. A pause of 0 means the full rate. */
+  async send(seconds: number, pauseMs: number): Promise<number> {
+    const endMs = performance.now() + seconds * 1000;
+    await Promise.all(Array.from({ length: work.parallel ?? 1 }, () => sendUntil(endMs, pauseMs)));
+    return sent;
+  },
+
+  /** Waits for a number of messages of each sender. Resolves with the new delays. */
+  async receive(counts: readonly number[]): Promise<number[]> {
+    for (const [from, count] of counts.entries()) await bySender[from]!.progress.reach(count);
+    return delaysMs.splice(0);
+  },
+
+  /** Like `receive` for the first sender, but keeps the delays. */
+  reach: (count: number): Promise<void> => bySender[0]!.progress.reach(count),
+  confirm: (count: number): void => confirmed.advanceTo(count),
+
+  counts() {
+    const sum = (fault: keyof Faults): number =>
+      bySender.reduce((total, { faults }) => total + faults[fault], 0);
+    return {
+      cpuMs: cpuMs(),
+      sent,
+      received: bySender.reduce((total, { progress }) => total + progress.count, 0),
+      inGaps: sum('inGaps'),
+      skipped: sum('skipped'),
+      repeated: sum('repeated'),
+      ...(client.counts?.() ?? { eventsSent: 0, bytesSent: 0, suspicions: 0 }),
+    };
+  },
+
+  memory: () => ({ rssBytes: process.memoryUsage.rss(), heldBytes: heldBytes() }),
+
+  async startProfile(): Promise<void> {
+    profiler.connect();
+    await profiler.post('Profiler.enable');
+    await profiler.post('Profiler.start');
+  },
+
+  async saveProfile(file: string): Promise<void> {
+    writeFileSync(file, JSON.stringify((await profiler.post('Profiler.stop')).profile));
+  },
+};
+
+process.on('message', (call: StepCall) => void answer(call));
+
+async function answer({ id, step, args }: StepCall): Promise<void> {
+  const run = steps[step as keyof PeerSteps] as (...args: readonly unknown[]) => unknown;
+  process.send!({ id, result: await run(...args) } satisfies StepReply);
+}
+
+async function sendUntil(endMs: number, pauseMs: number): Promise<void> {
+  const window = WINDOWS[work.kind];
+  while (performance.now() < endMs) {
+    if (window !== undefined && sent % (window / TURNS_PER_WINDOW) === 0) {
+      await nextTurn();
+      await confirmed.reach(sent + window / TURNS_PER_WINDOW - window);
+    }
+    const number = sent++;
+    const sentMs = pauseMs > 0 ? nowMs() : undefined;
+    const reply = await send({ from: index, number, sentMs, text });
+    if (work.kind === 'calls' && (reply as Message).number !== number)
+      throw new Error(`call ${number} got the reply to call ${(reply as Message).number}`);
+    if (pauseMs > 0) await sleep(pauseMs);
+  }
+}
+
+/** All processes of a machine share this clock. */
+function nowMs(): number {
+  return Number(process.hrtime.bigint()) / 1e6;
+}

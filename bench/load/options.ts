@@ -1,0 +1,51 @@
+/** Command line options of the load tests. */
+import type { BenchOptions } from '../support/measurement.ts';
+import { SYSTEMS } from './systems/systems.ts';
+import { WORKS } from './works.ts';
+
+export const LOAD_FLAGS = {
+  works: { type: 'string' },
+  systems: { type: 'string' },
+  members: { type: 'string' },
+  rounds: { type: 'string' },
+  seconds: { type: 'string' },
+  profile: { type: 'string' },
+} as const;
+
+export const LOAD_USAGE = `Options of brokers, event-scale and soak. With one, only --save writes the results:
+  --works NAME,…    brokers: ${Object.keys(WORKS).join(', ')}
+  --systems NAME,…  brokers, event-scale: ${Object.keys(SYSTEMS).join(', ')}
+  --members N,…     event-scale: numbers of processes
+  --rounds N        brokers, event-scale: rounds after the warm-up (3)
+  --seconds N       length of a round (2), or of soak (600)
+  --profile FOLDER  writes a CPU profile of each process, without start and warm-up`;
+
+type Flags = { readonly [Flag in keyof typeof LOAD_FLAGS]?: string | undefined };
+
+/** @throws Error with a line for the user */
+export function loadOptions(flags: Flags): Omit<BenchOptions, 'quick'> {
+  const { works, systems, members, rounds, seconds, profile } = flags;
+  return {
+    works: works?.split(',').map((name) => known('works', name, WORKS)),
+    systems: systems?.split(',').map((name) => known('systems', name, SYSTEMS)),
+    members: members?.split(',').map((text) => wholeNumber('members', text, 2)),
+    rounds: rounds === undefined ? undefined : wholeNumber('rounds', rounds, 1),
+    seconds: seconds === undefined ? undefined : duration(seconds),
+    profile,
+  };
+}
+
+function known(flag: string, name: string, table: object): string {
+  if (Object.hasOwn(table, name)) return name;
+  throw new Error(`--${flag}: there is no ${name}`);
+}
+
+function wholeNumber(flag: string, text: string, least: number): number {
+  if (Number.isInteger(Number(text)) && Number(text) >= least) return Number(text);
+  throw new Error(`--${flag}: ${text} is not a whole number of at least ${least}`);
+}
+
+function duration(text: string): number {
+  if (Number.isFinite(Number(text)) && Number(text) > 0) return Number(text);
+  throw new Error(`--seconds: ${text} is not a number above 0`);
+}

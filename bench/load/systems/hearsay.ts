@@ -1,0 +1,75 @@
+/** A member of the built package or of the last release: encrypted, with default options. */
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
+import type * as Library from '../../../src/entries/hearsay.ts';
+import type * as SocketIo from '../../../src/entries/socket.io.ts';
+import { until } from '../../../test/systems/live/program-process.ts';
+import { CALLED, KEYS } from '../works.ts';
+import type { Client, ClientOptions, MemberCounts, Message } from './client.ts';
+
+export async function connect(options: ClientOptions): Promise<Client> {
+  const { system, index, processes, address, secret, folder } = options;
+  const load = createRequire(join(folder, 'package.json'));
+  const cluster = await (load('hearsay') as typeof Library).joinCluster({
+    name: String(index),
+    bind: '127.0.0.1:0',
+    seeds: address === undefined ? [] : [address],
+    secret,
+    joinTimeoutMs: 60_000, // Up to 64 processes start at once.
+  });
+  const allJoined = () => until('all have joined', () => cluster.members.size === processes);
+  return {
+    address: cluster.self.address,
+    async events({ receive, receiveGap }) {
+      const topic = cluster.topic<Message>('load');
+      topic.on((notice) => {
+        if (notice.type === 'event') receive(notice.value);
+        else receiveGap(Number(notice.origin), notice.from - 1, notice.to - 1);
+      });
+      await allJoined();
+      const publishOptions: object = system === 'released' ? {} : { wait: true };
+      return (message) => publishWhenReady(topic, message, publishOptions);
+    },
+    async calls({ receive }) {
+      cluster.receive<Message>('echo', ({ payload }) => {
+        receive(payload);
+        return payload;
+      });
+      await allJoined();
+      return (message) => cluster.send(String(CALLED), 'echo', message);
+    },
+    async writes({ receive }) {
+      cluster.on('map-changed', ({ value }) => receive(value as unknown as Message));
+      await allJoined();
+      return (message) => cluster.map.set(`key/${message.number % KEYS}`, message);
+    },
+    async socketAdapter() {
+      return (load('hearsay/socket.io') as typeof SocketIo).createAdapter(cluster);
+    },
+    counts: () => countsOf(cluster.counters()),
+  };
+}
+
+/** The last release lacks the option `wait`. */
+async function publishWhenReady(
+  topic: Library.Topic<Message>,
+  message: Message,
+  options: Library.PublishOptions,
+): Promise<unknown> {
+  for (;;) {
+    try {
+      return await topic.publish(message, options);
+    } catch (error) {
+      if ((error as Library.HearsayError).code !== 'QUEUE_FULL') throw error;
+      await topic.drained();
+    }
+  }
+}
+
+function countsOf({ protocol, host }: Library.ClusterCounters): MemberCounts {
+  return {
+    eventsSent: protocol.events?.sent ?? 0,
+    bytesSent: host!.packetBytesOut + host!.streamBytesOut,
+    suspicions: protocol.suspicions.raised,
+  };
+}

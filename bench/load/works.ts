@@ -1,0 +1,49 @@
+/** What the processes of a load test do. */
+
+export interface Work {
+  readonly title: string;
+  readonly kind: 'events' | 'calls' | 'writes' | 'emits';
+  /** Size of a message as JSON. */
+  readonly bytes: number;
+  /** Default: only the first process sends. */
+  readonly doAllSend?: boolean;
+  /** Calls that are open at once. Default: 1. */
+  readonly parallel?: number;
+  /** Pause after each message. A work with a pause measures delay, the others measure a rate. */
+  readonly pauseMs?: number;
+  /** Goal for the figure of hearsay, divided by that of Redis. */
+  readonly goal: number;
+}
+
+export const WORKS = {
+  'one-publisher': { title: 'events of 200 B, one publisher', kind: 'events', bytes: 200, goal: 2 },
+  'all-publish': {
+    title: 'events of 200 B, all publish',
+    kind: 'events',
+    bytes: 200,
+    doAllSend: true,
+    goal: 2,
+  },
+  'large-events': { title: 'events of 16 kB', kind: 'events', bytes: 16_000, goal: 1 },
+  'calls-in-turn': { title: 'calls in turn', kind: 'calls', bytes: 200, goal: 2 },
+  'calls-at-once': { title: 'calls, 64 at once', kind: 'calls', bytes: 200, parallel: 64, goal: 2 },
+  writes: { title: 'writes that all see', kind: 'writes', bytes: 200, goal: 1 },
+  emits: { title: 'socket.io emits', kind: 'emits', bytes: 200, goal: 1.2 },
+  'event-delay': { title: 'delay of an event', kind: 'events', bytes: 200, pauseMs: 2, goal: 1.1 },
+  'write-delay': { title: 'delay of a write', kind: 'writes', bytes: 200, pauseMs: 10, goal: 1.5 },
+} as const satisfies Record<string, Work>;
+
+/** Index of the process that replies to calls. */
+export const CALLED = 1;
+
+/** A message of `emits` is one emit to the room of each user. Each server has one user online. */
+export const USERS = 100;
+
+/** Writes use this many keys in turn: a quarter of the keys that a map can have. */
+export const KEYS = 16_384;
+
+/**
+ * Messages by which a sender may be ahead of the slowest receiver, where no system has backpressure.
+ * Writes stay below `KEYS`, so all have seen a write before the next one replaces it.
+ */
+export const WINDOWS: Partial<Record<Work['kind'], number>> = { writes: KEYS / 2, emits: 64 };
