@@ -13,7 +13,7 @@ const long = '{src,test,bench}/**/*.long.test.ts';
 const longLive = LIVE.map((start) => `${start}.long.test.ts`);
 /** Slow tests whose many processes need the whole machine. */
 const longAlone = [
-  'test/{agent/chaos,released}/**/*.long.test.ts',
+  'test/{agent/chaos,released,topics/live}/**/*.long.test.ts',
   'test/{adapters/next,membership/live/leaving}.long.test.ts',
 ];
 /** Slow tests in network namespaces. They mostly wait, so those of a file run at once. */
