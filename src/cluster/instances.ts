@@ -11,6 +11,7 @@ import { JoinAttempt, type JoinAttemptOptions } from './joining/join-attempt.ts'
 import type { NodeInstance } from './node-instance.ts';
 import { EventListeners, type OnListenerError } from './events/event-listeners.ts';
 import { describeError, SILENT } from '../core/logger.ts';
+import { streamTroubleText } from './events/log-event.ts';
 import type { Logger } from './events/logger.ts';
 import { isLive } from '../membership/api/member.ts';
 import { EventRouter, MEMBER_EVENTS } from '../membership/api/node-handle.ts';
@@ -65,6 +66,7 @@ export class Instances implements FeatureNode {
     this.events.on(MEMBER_EVENTS, ({ member }) => {
       if (isLive(member)) this.#zoneSpelling.check(this.#last!, member);
     });
+    this.events.on('stream-trouble', (event) => logger.warn(streamTroubleText(event)));
     this.events.on('identity-refused', ({ by, fault }) => {
       if (by === undefined) logger.error(`this node is cut off: ${faultText(fault)}`);
       // A join reports its seeds itself.

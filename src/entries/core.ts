@@ -24,6 +24,8 @@ export {
   unreachable,
 } from '../core/errors.ts';
 export type { ErrorCode } from '../core/errors.ts';
+export type { Disconnection } from '../core/contract/protocol.ts';
+export type { StreamTrouble } from '../core/contract/host-counters.ts';
 export type { HostEvent, Host } from '../core/contract/host.ts';
 export type { MessageCounts, PacketCounts, HostCounters } from '../core/contract/host-counters.ts';
 export { ANYONE, NOBODY, slotOf } from '../core/contract/identity.ts';

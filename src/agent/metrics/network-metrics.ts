@@ -52,6 +52,11 @@ export const NETWORK_METRICS = metrics<HostCounters>({
     labels: ['reason'],
     read: ({ dialsFailed }) => samplesOf(dialsFailed),
   },
+  hearsay_connection_troubles_total: {
+    help: 'TCP connections that this node replaced, gave up or did not dial, by reason.',
+    labels: ['reason'],
+    read: ({ streamTroubles }) => samplesOf(streamTroubles),
+  },
   hearsay_packets_dropped_total: {
     help: 'Packets that this node did not send, by reason.',
     labels: ['reason'],

@@ -1,4 +1,5 @@
 import { INLINE_BYTES_MAX } from '../../features/state/value.ts';
+import type { HostEvent, StreamTrouble } from '../../core/index.ts';
 import { zoneOf } from '../../membership/members/member-info.ts';
 import type { Accusation } from '../../membership/members/accusation.ts';
 import type { ProbePath, Undelivered } from '../../membership/events.ts';
@@ -158,6 +159,12 @@ function rejectedText({ count, reason, source }: ClusterEventOf<'rejected'>): st
   return `rejected input from ${source}: ${rejectionText(reason)} (${reason}, ${times})`;
 }
 
+export function streamTroubleText(event: Extract<HostEvent, { type: 'stream-trouble' }>): string {
+  const { address, count, reason } = event;
+  const times = count === 1 ? 'once' : `${count} times`;
+  return `TCP connection to ${address} ${STREAM_TROUBLES[reason]} (${reason}, ${times})`;
+}
+
 function clockText(event: Extract<ClusterEvent, { type: 'stamp-refused' }>): string {
   const { own, source, count, key, aheadMs } = event;
   const ahead = `is ${secondsText(aheadMs)} ahead: correct it`;
@@ -203,6 +210,12 @@ const ACCUSATIONS: Readonly<Record<Accusation['met'], string>> = {
   silence: 'no reply to',
   refused: 'refused a connection from',
   gone: 'answered as another instance to',
+};
+const STREAM_TROUBLES: Readonly<Record<StreamTrouble, string>> = {
+  silent: 'was replaced, because it got no answer: a firewall may have forgotten it',
+  unread: 'was closed, because that node took no data for ten seconds: check its CPU and network',
+  descriptors: 'was not opened, because there are too many open files: raise `ulimit -n`',
+  limit: 'was not opened, because too many connections are in use',
 };
 const RESULTS: Readonly<Record<ProbePath['stream'] | 'unanswered', string>> = {
   silence: 'got no reply',

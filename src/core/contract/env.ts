@@ -36,6 +36,12 @@ export interface Env<M, E> {
    * longer data part by part.
    */
   afterSent(to: Peer, lane: Lane, timer: number, arg?: number): void;
+  /**
+   * Holds an idle connection to the peer until `unwatch`, and calls `disconnected` once if it ends
+   * before. The route must be kept meanwhile. Both are undefined if the host cannot do that.
+   */
+  watch?(peer: Peer): void;
+  unwatch?(peer: Peer): void;
   /** Holds a route beyond the current handler. Calls are counted. False: the book is full. */
   keep(peer: Peer): boolean;
   /** Reverses one `keep`. */

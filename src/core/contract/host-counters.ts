@@ -18,6 +18,15 @@ export interface PacketCounts {
   gone: number;
 }
 
+/**
+ * Why a connection was given up or not dialled:
+ * - `silent`: it owed an answer, and a new one opened meanwhile.
+ * - `unread`: the other node took no data for ten seconds.
+ * - `descriptors`: this process has too many open files.
+ * - `limit`: this node has too many connections in use.
+ */
+export type StreamTrouble = 'silent' | 'unread' | 'descriptors' | 'limit';
+
 /** Counters of a live host since it was opened. */
 export interface HostCounters {
   /** Delivered messages by type. */
@@ -40,6 +49,8 @@ export interface HostCounters {
   readonly dialsOpened: number;
   readonly dialsFailed: Readonly<Record<SendFailure, number>>;
   readonly accepts: number;
+  /** Connections that were given up or not dialled, by reason. */
+  readonly streamTroubles: Readonly<Record<StreamTrouble, number>>;
   /** Sends known to have failed, by reason. */
   readonly failures: Readonly<Record<SendFailure, number>>;
   /** Rejected inputs by reason. */

@@ -1,5 +1,5 @@
 import type { Env } from './env.ts';
-import type { HostCounters } from './host-counters.ts';
+import type { HostCounters, StreamTrouble } from './host-counters.ts';
 import type { Address, Book, NodeId } from './identity.ts';
 
 /** Event of the host itself, beside the events of its protocol. */
@@ -21,6 +21,13 @@ export type HostEvent =
     }
   /** A dialled connection was accepted, and then closed without data, as a TLS port does. */
   | { readonly type: 'stream-unanswered'; readonly address: Address }
+  /** A connection was given up or not dialled. `count`: cases since the last report. */
+  | {
+      readonly type: 'stream-trouble';
+      readonly reason: StreamTrouble;
+      readonly address: Address;
+      readonly count: number;
+    }
   /** A node answered at an address of which only the IP and port were known. */
   | { readonly type: 'introduced'; readonly address: Address; readonly nodeId: NodeId }
   /** Records cannot be written, or can be written again. `why`: the cause, for people. */

@@ -14,6 +14,8 @@ export interface Protocol<M, E> {
   wake(env: Env<M, E>, timer: number, arg: number): void;
   /** A send is known to have failed. The token of a packet is 0. */
   unreachable(env: Env<M, E>, peer: Peer, token: number, why: SendFailure): void;
+  /** The connection of `Env.watch` has ended, and with it the watch. */
+  disconnected?(env: Env<M, E>, peer: Peer, how: Disconnection): void;
   /**
    * Returns records that replace all saved ones, for compaction. The host may replace its log by
    * them between two handlers, and deletes large values that they do not contain. Only for designs
@@ -32,3 +34,11 @@ export interface Protocol<M, E> {
  * - `local`: this machine failed, which says nothing about the receiver.
  */
 export type SendFailure = 'refused' | 'gone' | 'lost' | 'local';
+
+/**
+ * End of a watch:
+ * - `closed`: the other side has closed in order, as the end of a process does, or a proxy.
+ * - `reset`: the connection broke, as behind a firewall that rejects.
+ * - `failed`: it did not open, or this node has aborted it.
+ */
+export type Disconnection = 'closed' | 'reset' | 'failed';

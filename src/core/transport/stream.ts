@@ -18,6 +18,9 @@
  * nonce of 16 bytes, not encrypted. Both nonces give one key for each direction. All later frames
  * are encrypted, beginning with the full `open`. A node that does not know the key id still sends
  * its greeting, so that the other node learns the reason, and closes.
+ *
+ * A nonce that ends with the ASCII bytes `rcpt` announces that its sender reads and sends `receipt`
+ * frames. They have no body, and say that bytes have arrived.
  */
 import { ANYONE, type Address, type NodeId } from '../contract/identity.ts';
 import { STREAM_BYTES_MAX } from '../contract/design.ts';
@@ -45,7 +48,7 @@ export const GREETING_BYTES_MAX = 64;
 /** Maximum body of an `open` frame. Today it has 46 bytes, but later versions may need more. */
 export const OPEN_BYTES_MAX = 4096 - FRAME_OVERHEAD_BYTES;
 
-export const FrameKind = { Message: 0, Open: 1, Gone: 3 } as const;
+export const FrameKind = { Message: 0, Open: 1, Gone: 3, Receipt: 8 } as const;
 export type FrameKind = (typeof FrameKind)[keyof typeof FrameKind];
 
 /** Reason why data is not a valid frame. */
@@ -81,6 +84,7 @@ export type SealFrame = (head: Uint8Array, body: Uint8Array) => Uint8Array;
 /** Returns the decrypted body, or undefined if the tag is wrong. */
 export type UnsealFrame = (head: Uint8Array, sealed: Uint8Array) => Uint8Array | undefined;
 
+const FRAME_KINDS: ReadonlySet<number> = new Set(Object.values(FrameKind));
 const HEAD_BYTES = 5;
 const CRC_BYTES = 4;
 const NO_KEY = 0;
@@ -251,5 +255,5 @@ export class FrameDecoder {
 }
 
 function isKind(kind: number): kind is FrameKind {
-  return kind === FrameKind.Message || kind === FrameKind.Open || kind === FrameKind.Gone;
+  return FRAME_KINDS.has(kind);
 }

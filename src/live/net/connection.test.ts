@@ -76,6 +76,7 @@ async function pair(): Promise<[Socket, Socket]> {
 class TestListener implements ConnectionListener {
   readonly completed: [number, SendFailure | undefined][] = [];
   readonly repeated: number[] = [];
+  readonly troubles: string[] = [];
   closed!: () => void;
   readonly whenClosed = new Promise<void>((resolve) => {
     this.closed = resolve;
@@ -89,6 +90,10 @@ class TestListener implements ConnectionListener {
     this.opened();
   }
   onMessage(): void {}
+  onBusy(): void {}
+  onTrouble(_address: string, reason: string): void {
+    this.troubles.push(reason);
+  }
   onCompleted(send: EncodedSend, why: SendFailure | undefined): void {
     this.completed.push([send.token, why]);
   }
@@ -218,6 +223,7 @@ test('a connection is lost if no byte can be sent for ten seconds', async () => 
   await listener.whenClosed;
   expect(listener.completed[0]).toEqual([1, undefined]); // The system had accepted its bytes.
   expect(listener.completed.at(-1)).toEqual([token - 1, 'lost']);
+  expect(listener.troubles).toEqual(['unread']);
 });
 
 test('a connection that the other side keeps open is destroyed after five seconds', async () => {
@@ -236,6 +242,8 @@ test('a dial fails after five seconds', async () => {
   const streams = new StreamTransport(context, {
     onOpened: () => {},
     onMessage: () => {},
+    onDisconnected: () => {},
+    onTrouble: () => {},
     onFailed: ({ token }, why) => failed.push([token, why]),
   });
   const peer = context.book.peer(`127.0.0.1:${port}`, RAW_NODE_ID);

@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
 import {
   ANYONE,
+  NOBODY,
   STREAM_BYTES_MAX,
   STREAM_QUEUE_BYTES_MAX,
   decodeOpen,
@@ -12,23 +13,24 @@ import {
 } from '../../core/index.ts';
 import type {
   Address,
+  Disconnection,
   NodeId,
+  Peer,
   SendFailure,
   Frame,
   StreamOpen,
   StreamLane,
+  StreamTrouble,
 } from '../../core/index.ts';
-import { DelayLine } from './delay-line.ts';
-import { dialFailure } from './dial-failure.ts';
-import type { Direction } from '../../core/network/impairment-settings.ts';
+import { IDLE_MS, RECEIPT_MS, SILENCE_MS } from '../../core/transport/connection-rules.ts';
+import type { ConnectionEnd } from '../../core/transport/connection-rules.ts';
+import { dialFailure, lacksDescriptors } from './dial-failure.ts';
+import { ImpairedSocket } from './impaired-socket.ts';
 import type { InstanceContext } from './instance-context.ts';
 import { UnconfirmedSends, type EncodedSend, type SendListener } from './unconfirmed-sends.ts';
 import { codeOf } from './sockets.ts';
 import { StreamFrames } from './stream-frames.ts';
 import { startsTls, TlsSession } from './stream-tls.ts';
-
-/** Maximum number of bytes that Node.js reads from a socket in one piece. */
-const READ_BYTES_MAX = 64 * 1024;
 
 /** Time until an accepted connection must have sent its `open` frame. */
 const OPEN_TIMEOUT_MS = 5_000;
@@ -36,41 +38,54 @@ const OPEN_TIMEOUT_MS = 5_000;
 /** Maximum duration of one received frame, and of a time without progress in sending. */
 const STALL_MS = 10_000;
 
-/** Time without a frame in either direction after which a connection is closed. */
-const IDLE_MS = 20_000;
-
 /** Time to send the remaining bytes when the connection is closed. */
 const CLOSE_TIMEOUT_MS = 5_000;
+
+/** Maximum time for which a successor waits until the messages before have arrived. */
+const HAND_OVER_MS = 1_000;
+
+/** Interval of the kernel's keep-alive probes. Firewalls forget idle flows after some minutes. */
+const KEEP_ALIVE_MS = 60_000;
+
+const NO_BYTES = new Uint8Array(0);
 
 export interface ConnectionListener extends SendListener {
   /** Called after the `open` frame was checked: the node is of this cluster, and the one wanted. */
   onOpen(connection: Connection, open: StreamOpen): void;
   onMessage(connection: Connection, body: Uint8Array): void;
+  /** Called when the connection needs `checkTimeouts` again. */
+  onBusy(): void;
+  onTrouble(address: Address, reason: StreamTrouble): void;
   onClosed(connection: Connection): void;
 }
 
-type ConnectionState = 'dialling' | 'opening' | 'open' | 'closing' | 'closed';
+/** `draining`: this node sends no more, and reads until the other node has closed, too. */
+type ConnectionState = 'dialling' | 'opening' | 'open' | 'draining' | 'closing' | 'closed';
 
 /** One TCP connection: exchanges `open` frames, then messages, and closes after timeouts. */
-export class Connection {
+export class Connection implements ConnectionEnd {
   readonly source: string;
-  /** Address of the other node. For an accepted connection, `source` until its `open` frame. */
-  #remote: Address;
+  readonly createdAt: number;
+  openedAt = Infinity;
+  /** True if this node has dialled it only to learn when it closes. */
+  readonly isWatch: boolean;
+  /** Routes that the listener has pinned for it. The dialled one is the first. */
+  readonly peers: Peer[] = [];
+  /** The route in the `open` frame of the other node. */
+  sender = NOBODY;
   /** Undefined until an accepted connection has sent its `open` frame. */
   lane: StreamLane | undefined;
   /** Time of the last frame in either direction. */
   lastFrameAt: number;
   readonly #context: InstanceContext;
   readonly #socket: Socket;
+  readonly #io: ImpairedSocket;
   readonly #listener: ConnectionListener;
   readonly #frames: StreamFrames;
   readonly #tls: TlsSession | undefined;
   readonly #pending: UnconfirmedSends;
   /** Callbacks of `afterSent`, in the order of their positions in the stream. */
   #sentCallbacks: { readonly endOffset: number; readonly onSent: () => void }[] = [];
-  /** Delays by impairments, in order. */
-  readonly #inbound = new DelayLine();
-  readonly #outbound = new DelayLine();
   /** The wanted nodeId. Undefined for an accepted connection. */
   readonly #dialledNodeId: NodeId | undefined;
   #state: ConnectionState;
@@ -78,12 +93,19 @@ export class Connection {
   #bytesOut = 0;
   /** Set if this side has closed the connection with a reason. */
   #closeReason: SendFailure | undefined;
-  #hasOpened = false;
+  #hasCarriedMessage = false;
   #hasReceived = false;
   #errorCode = '';
   #partialFrameSince: number | undefined;
   #drainedBytes = 0;
   #drainedAt: number;
+  #isBackedUp = false;
+  #receivedAt = -Infinity;
+  #writtenAt = -Infinity;
+  /** Start of the wait for an answer. Infinity if the other node owes none. */
+  #owedSince = Infinity;
+  /** Lets the successor send. Set while this connection drains. */
+  #releaseSuccessor: (() => void) | undefined;
 
   /** @param dialled undefined for an accepted socket */
   constructor(
@@ -91,7 +113,7 @@ export class Connection {
     socket: Socket,
     listener: ConnectionListener,
     source: string,
-    dialled?: { readonly lane: StreamLane; readonly nodeId: NodeId },
+    dialled?: { readonly lane: StreamLane; readonly nodeId: NodeId; readonly isWatch: boolean },
   ) {
     const now = context.now();
     this.#context = context;
@@ -99,34 +121,32 @@ export class Connection {
     this.#listener = listener;
     this.#pending = new UnconfirmedSends(listener);
     this.source = source;
-    this.#remote = source;
+    this.createdAt = now;
+    this.isWatch = dialled?.isWatch ?? false;
     this.lane = dialled?.lane;
     this.#dialledNodeId = dialled?.nodeId;
     this.#state = dialled === undefined ? 'opening' : 'dialling';
     this.lastFrameAt = now;
     this.#stateSince = now;
     this.#drainedAt = now;
+    this.#io = new ImpairedSocket(socket, context.impairments, source, (chunk) => {
+      this.#handleData(chunk);
+    });
     this.#frames = new StreamFrames(context.keyring, dialled !== undefined, (frame) => {
       this.#writeBytes(frame);
     });
     const tls = context.tls?.();
     this.#tls = tls && new TlsSession(tls, socket);
     socket.setNoDelay(true);
-    socket.on('data', (chunk) => {
-      if (chunk.length >= READ_BYTES_MAX) this.#pauseReading();
-      this.#runDelayed('in', () => this.#handleData(chunk));
-    });
     socket.on('error', (error) => {
       this.#errorCode = codeOf(error);
     });
     socket.on('close', () => {
       if (this.#state === 'closing') this.#handleClose();
-      else if (this.#state === 'dialling')
-        this.#inbound.run(context.impairments.refusalMs(source), () => this.#handleClose());
-      else this.#runDelayed('in', () => this.#handleClose());
+      else this.#io.afterInput(() => this.#handleClose(), this.isDialling);
     });
     if (dialled === undefined) return;
-    socket.once('connect', () => this.#runDelayed('in', () => this.#handleConnect()));
+    socket.once('connect', () => this.#io.afterInput(() => this.#handleConnect()));
     this.#sendOpen(dialled.nodeId);
   }
 
@@ -143,7 +163,22 @@ export class Connection {
     return this.#state === 'dialling';
   }
 
-  /** True if this node opened the connection. */
+  /** True while no byte has left this node. */
+  get isConnecting(): boolean {
+    return this.#socket.connecting;
+  }
+
+  /** True if only input or a send can change it: a watch, at either end. */
+  get isAtRest(): boolean {
+    return this.#isWatchEnd && this.#partialFrameSince === undefined && this.#tls === undefined;
+  }
+
+  /** Says how the connection has ended. */
+  get disconnection(): Disconnection {
+    if (!this.#hasOpened || this.#closeReason !== undefined) return 'failed';
+    return this.#socket.readableEnded && this.#errorCode === '' ? 'closed' : 'reset';
+  }
+
   get isDialled(): boolean {
     return this.#dialledNodeId !== undefined;
   }
@@ -174,7 +209,10 @@ export class Connection {
     const isReused = this.#state === 'open';
     this.#sendFrame(FrameKind.Message, send.body);
     this.#context.counters.framesOut++;
-    const sentAt = this.#context.now();
+    this.#noteMessage();
+    const sentAt = this.#writtenAt;
+    const owesAnswer = isReused && sentAt - this.#receivedAt >= RECEIPT_MS;
+    if (owesAnswer && sentAt < this.#owedSince) this.#owedSince = sentAt;
     const end = this.#bytesOut + this.#frames.waitingBytes;
     this.#pending.add({ send, isReused, sentAt, endOffset: end });
     return true;
@@ -187,20 +225,60 @@ export class Connection {
     this.#callAfterSent();
   }
 
-  /** Closes the connection if a timeout is over. Called every second. */
+  /** True if an answer is overdue. */
+  isSilent(now: number): boolean {
+    return now - this.#owedSince > SILENCE_MS && this.isUsable;
+  }
+
+  /** True if an answer is overdue, and the other node answers all that it receives. */
+  isBroken(now: number): boolean {
+    return this.isSilent(now) && this.#isAnswerCertain;
+  }
+
+  /** Closes the connection if a timeout is over. Called every second, unless it is at rest. */
   checkTimeouts(now: number): void {
-    if (this.#state === 'closing') {
-      if (now - this.#stateSince > CLOSE_TIMEOUT_MS) this.#socket.destroy();
+    if (!this.isUsable) {
+      const timeoutMs = this.#state === 'draining' ? IDLE_MS : CLOSE_TIMEOUT_MS;
+      if (now - this.#stateSince > timeoutMs) this.#socket.destroy();
       return;
     }
-    if (this.#state === 'open') this.#pending.completeExpired(this.#bytesFlushed, now);
+    if (this.isOpen && (this.#owedSince === Infinity || !this.#isAnswerCertain))
+      this.#pending.completeExpired(this.#bytesFlushed, now);
     if (this.isUnidentified && now - this.#stateSince > OPEN_TIMEOUT_MS)
       this.#rejectAndDestroy('unopened');
     else if (this.#partialFrameSince !== undefined && now - this.#partialFrameSince > STALL_MS) {
       this.#rejectAndDestroy('stalled');
-    } else if (this.#isStalled(now)) this.destroy('lost');
-    else if (now - this.lastFrameAt > IDLE_MS) this.end(this.hasPending ? 'lost' : undefined);
-    else if (this.isOpen && this.#tls?.isOutdated(this.#context.tls?.())) this.handleKeyRemoved();
+    } else if (this.#isStalled(now)) {
+      this.destroy('lost');
+      this.#listener.onTrouble(this.#io.remote, 'unread');
+    } else if (!this.#isWatchEnd && now - Math.min(this.lastFrameAt, this.#owedSince) > IDLE_MS) {
+      this.end(this.hasPending ? 'lost' : undefined);
+    } else if (this.isOpen && this.#tls?.isOutdated(this.#context.tls?.())) this.handleKeyRemoved();
+  }
+
+  /**
+   * Closes the connection, because its routes use another one now. Sends that cannot have arrived
+   * are repeated. If they may still arrive, the successor waits for them, to keep the order.
+   */
+  handOver(successor: Connection): void {
+    if (this.isConnecting || this.isBroken(this.#context.now())) {
+      const unansweredSince = this.isOpen ? this.#owedSince : -Infinity;
+      if (this.isConnecting) this.destroy('local');
+      else this.reset();
+      this.#pending.repeatAll(unansweredSince);
+    } else {
+      this.#setState('draining');
+      this.#io.end();
+      this.#releaseSuccessor = successor.#hold();
+    }
+    for (const { onSent } of this.#sentCallbacks.splice(0)) onSent();
+  }
+
+  /** Closes the connection at once, and lets the kernel discard what it has not delivered. */
+  reset(): void {
+    // Node.js cannot reset a TLS socket, nor one that is closing.
+    if (this.#tls === undefined && !this.#socket.writableEnded) this.#socket.resetAndDestroy();
+    this.destroy('lost');
   }
 
   /** Closes the connection when all bytes are sent. Pending sends fail with `why`, if given. */
@@ -209,7 +287,7 @@ export class Connection {
     this.#setState('closing');
     this.#closeReason ??= why;
     // With unread input, `destroy` would reset the connection, and the last frames would be lost.
-    this.#runDelayed('out', () => this.#socket.end());
+    this.#io.end();
   }
 
   /** Closes the connection at once. Pending sends fail with `why`. */
@@ -232,62 +310,65 @@ export class Connection {
   /** Closes the connection because the instance ends. Pending sends are not reported. */
   shutDown(): void {
     this.#pending.completeAll();
-    if (this.#state === 'dialling') this.destroy('local');
+    if (this.isDialling || !this.#hasCarriedMessage) this.destroy('local');
     else this.end();
-  }
-
-  /**
-   * Reads on in the next turn of the event loop. Otherwise Node.js reads up to 2 MB at once, and
-   * pings wait until all of it is handled.
-   */
-  #pauseReading(): void {
-    this.#socket.pause();
-    setImmediate(() => this.#socket.resume());
   }
 
   #handleConnect(): void {
     this.#context.counters.inputs++;
-    if (this.#state === 'dialling') this.#setState('opening');
+    if (this.#state !== 'dialling') return;
+    this.#setState('opening');
+    this.#owedSince = this.#stateSince;
   }
 
   #handleData(chunk: Uint8Array): void {
     this.#context.counters.inputs++;
     this.#context.counters.streamBytesIn += chunk.length;
-    if (!this.isUsable || this.#tls?.isVerified === false) return;
+    if (!this.#isReading || this.#tls?.isVerified === false) return;
     if (!this.#hasReceived && startsTls(chunk)) return this.#rejectAndDestroy('tls-unexpected');
     this.#hasReceived = true;
+    const { counters } = this.#context;
+    const { framesIn } = counters;
+    const now = (this.#receivedAt = this.#context.now());
+    this.#owedSince = this.isDialled && !this.#hasOpened ? now : Infinity;
     this.#frames.push(chunk);
     for (;;) {
       const frame = this.#frames.next();
       if (frame === undefined) break;
-      this.lastFrameAt = this.#context.now();
+      this.lastFrameAt = now;
       this.#partialFrameSince = undefined;
       this.#handleFrame(frame);
-      if (!this.isUsable) return;
+      if (!this.#isReading) return;
     }
     const { flaw } = this.#frames;
     if (flaw === 'key' || flaw === 'plain') this.#rejectAndEnd(flaw);
     else if (flaw !== undefined) this.#rejectAndDestroy(flaw);
-    else if (this.#frames.held === 0) this.#partialFrameSince = undefined;
-    else this.#partialFrameSince ??= this.#context.now();
+    else if (this.#frames.held > 0) {
+      this.#partialFrameSince ??= this.#context.now();
+      this.#listener.onBusy();
+    }
+    const hasMessageBytes = counters.framesIn !== framesIn || this.#frames.held > 0;
+    const isReceiptDue = hasMessageBytes && now - this.#writtenAt >= RECEIPT_MS;
+    if (isReceiptDue && this.isOpen && this.#frames.hasReceipts)
+      this.#sendFrame(FrameKind.Receipt, NO_BYTES);
   }
 
   #handleFrame(frame: Frame): void {
     switch (frame.kind) {
       case FrameKind.Open:
-        if (this.#state === 'open') this.#rejectAndDestroy('open');
+        if (this.#hasOpened) this.#rejectAndDestroy('open');
         else this.#handleOpen(decodeOpen(frame.body, this.#frames.keyId));
         return;
       case FrameKind.Gone:
         // Follows the `open` frame of another node, which has ended the connection already.
         this.#rejectAndDestroy('gone');
         return;
+      case FrameKind.Receipt:
       case FrameKind.Message:
-        if (this.#state !== 'open') {
-          this.#rejectAndDestroy('unopened');
-          return;
-        }
+        if (!this.#hasOpened) return this.#rejectAndDestroy('unopened');
         this.#pending.handleResponse(this.#bytesFlushed);
+        if (frame.kind === FrameKind.Receipt) return;
+        this.#noteMessage();
         this.#context.counters.framesIn++;
         this.#listener.onMessage(this, frame.body);
         return;
@@ -317,7 +398,7 @@ export class Connection {
 
   /** Handles the `open` frame of the node that dialled. */
   #handleDiallerOpen(open: StreamOpen): void {
-    this.#remote = open.address;
+    this.#io.remote = open.address;
     const { nodeId, clusterHash } = this.#context;
     this.#sendOpen(open.sender, open.lane);
     if (open.clusterHash !== clusterHash) {
@@ -346,7 +427,9 @@ export class Connection {
 
   #finishOpen(open: StreamOpen): void {
     this.#setState('open');
-    this.#hasOpened = true;
+    this.openedAt = this.#stateSince;
+    this.#owedSince = Infinity;
+    if (this.lane === 'control') this.#socket.setKeepAlive(true, KEEP_ALIVE_MS);
     if (this.#dialledNodeId !== undefined) this.#context.counters.dialsOpened++;
     this.#frames.bodyMax = STREAM_BYTES_MAX;
     this.#pending.handleResponse(this.#bytesFlushed);
@@ -360,14 +443,14 @@ export class Connection {
   }
 
   #sendFrame(kind: FrameKind, body: Uint8Array): void {
-    this.lastFrameAt = this.#context.now();
+    this.lastFrameAt = this.#writtenAt = this.#context.now();
     this.#frames.write(kind, body);
   }
 
   #writeBytes(frame: Uint8Array): void {
     this.#bytesOut += frame.length;
     this.#context.counters.streamBytesOut += frame.length;
-    this.#runDelayed('out', () => this.#socket.write(frame, this.#callAfterSent));
+    this.#io.write(frame, this.#callAfterSent);
   }
 
   readonly #callAfterSent = (): void => {
@@ -379,24 +462,53 @@ export class Connection {
     }
   };
 
-  /** Runs the action at once, or later because of an impairment. */
-  #runDelayed(direction: Direction, action: () => void): void {
-    const { impairments } = this.#context;
-    const line = direction === 'in' ? this.#inbound : this.#outbound;
-    line.run(impairments.isOn ? impairments.streamMs(direction, this.#remote) : 0, action);
-  }
-
   /** Bytes that the socket has passed to the system. */
   get #bytesFlushed(): number {
     return this.#bytesOut - this.#socket.writableLength;
   }
 
-  /** True if bytes wait, but none was sent for a long time. */
+  get #hasOpened(): boolean {
+    return this.openedAt < Infinity;
+  }
+
+  get #isReading(): boolean {
+    return this.#state !== 'closing' && this.#state !== 'closed';
+  }
+
+  /** All releases answer an `open` frame, but not all send receipts. */
+  get #isAnswerCertain(): boolean {
+    return !this.#hasOpened || this.#frames.hasReceipts;
+  }
+
+  /** The other node does not announce a watch: it is a connection that never carries a message. */
+  get #isWatchEnd(): boolean {
+    const mayBeWatched = !this.isDialled && this.lane === 'control' && !this.#hasCarriedMessage;
+    return this.isOpen && (this.isWatch || mayBeWatched);
+  }
+
+  #noteMessage(): void {
+    this.#hasCarriedMessage = true;
+    this.#listener.onBusy();
+  }
+
+  /** Queues the next sends until the returned function is called, or the time is over. */
+  #hold(): () => void {
+    const release = (): void => this.#socket.uncork();
+    this.#socket.cork();
+    this.#context.timers.after(HAND_OVER_MS, release);
+    return release;
+  }
+
+  /** True if bytes wait, but for a long time none was sent and no receipt came. */
   #isStalled(now: number): boolean {
-    if (this.#socket.writableLength === 0 || this.#bytesFlushed !== this.#drainedBytes) {
-      this.#drainedBytes = this.#bytesFlushed;
-      this.#drainedAt = now;
-    }
+    const hasDrained = this.#bytesFlushed !== this.#drainedBytes;
+    // Without receipts, only room in the kernel's full buffer shows that a slow link works.
+    if (hasDrained && this.#isBackedUp && !this.#isAnswerCertain) this.#owedSince = Infinity;
+    this.#isBackedUp = this.#socket.writableLength > 0;
+    this.#drainedBytes = this.#bytesFlushed;
+    if (hasDrained || !this.#isBackedUp) this.#drainedAt = now;
+    else if (this.#frames.hasReceipts)
+      this.#drainedAt = Math.max(this.#drainedAt, this.#receivedAt);
     return this.#state === 'open' && now - this.#drainedAt > STALL_MS;
   }
 
@@ -427,10 +539,15 @@ export class Connection {
     this.#context.counters.inputs++;
     const wasDialling = this.#state === 'dialling';
     const isUnanswered = this.#state === 'opening' && !this.#hasReceived;
+    const wasDraining = this.#state === 'draining';
     this.#state = 'closed';
     this.#listener.onClosed(this);
+    // The other node closes in order after it has read all.
+    if (wasDraining && this.disconnection === 'closed') this.#pending.completeAll();
+    this.#releaseSuccessor?.();
     const why = this.#closeReason ?? (wasDialling ? dialFailure(this.#errorCode) : 'lost');
-    const closedLocally = this.#closeReason !== undefined;
+    const closedLocally = this.#closeReason !== undefined || wasDraining;
+    if (lacksDescriptors(this.#errorCode)) this.#listener.onTrouble(this.source, 'descriptors');
     if (this.#dialledNodeId !== undefined && !this.#hasOpened)
       this.#context.counters.dialsFailed[why]++;
     const tlsFailure = isUnanswered && this.#tls?.failure(this.#errorCode, this.isDialled);

@@ -19,6 +19,7 @@ export class Counters implements HostCounters {
   dialsOpened = 0;
   readonly dialsFailed = { refused: 0, gone: 0, lost: 0, local: 0 };
   accepts = 0;
+  readonly streamTroubles = { silent: 0, unread: 0, descriptors: 0, limit: 0 };
   readonly failures = { refused: 0, gone: 0, lost: 0, local: 0 };
   readonly rejected: Record<string, number> = {};
   misdirected = 0;

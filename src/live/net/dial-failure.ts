@@ -19,3 +19,8 @@ export function dialFailure(code: string): SendFailure {
       return 'lost';
   }
 }
+
+/** True if the process or the machine has too many open files. */
+export function lacksDescriptors(code: string): boolean {
+  return code === 'EMFILE' || code === 'ENFILE';
+}

@@ -92,6 +92,7 @@ export class LiveInstance<P extends Protocol<M, E>, M, E> {
       events,
       log: options.log,
       sender: () => sender,
+      watches: () => this.streams,
       onStop: options.onStop,
       onFailed: options.onFailed,
     });
@@ -108,6 +109,10 @@ export class LiveInstance<P extends Protocol<M, E>, M, E> {
       onOpened: (sender) => this.packets.handleStreamOpened(sender),
       onMessage: (from, body) => runner.handleMessage(from, new ByteReader(body), true),
       onFailed: (send, why) => runner.handleSendFailure(send.peer, send.token, why),
+      onDisconnected: (peer, how) => runner.handleDisconnection(peer, how),
+      onTrouble: (reason, place, count) => {
+        onHostEvent({ type: 'stream-trouble', reason, address: place, count });
+      },
     });
     const { packets, streams } = this;
     const isTcpOnly = udp.length === 0;

@@ -8,6 +8,7 @@ import { assert } from '../../core/index.ts';
 import type {
   Address,
   Codec,
+  Disconnection,
   Env,
   HostEvent,
   Lane,
@@ -36,6 +37,8 @@ export interface ProtocolRunnerOptions<P, M, E> {
   /** Saves a record. An error stops the node, and the handler's messages are not sent. */
   readonly log: ((record: LogRecord, durable: boolean) => void) | undefined;
   readonly sender: () => Pick<MessageSender<M>, 'sendPackets' | 'sendReliably' | 'afterSent'>;
+  /** Undefined if the protocol never watches. */
+  readonly watches?: () => Required<Pick<Env<M, E>, 'watch' | 'unwatch'>>;
   readonly onStop: (reason: string) => void;
   readonly onFailed: (error: unknown) => void;
 }
@@ -123,6 +126,10 @@ export class ProtocolRunner<P extends Protocol<M, E>, M, E> implements PacketLis
     this.#run((protocol, env) => protocol.unreachable(env, peer, token, why));
   }
 
+  handleDisconnection(peer: Peer, how: Disconnection): void {
+    this.#run((protocol, env) => protocol.disconnected?.(env, peer, how));
+  }
+
   #decode(body: ByteReader): M | undefined {
     try {
       const message = this.#options.codec.decode(body, this.#context.book);
@@ -184,6 +191,7 @@ export class ProtocolRunner<P extends Protocol<M, E>, M, E> implements PacketLis
     }
     for (const { lane, onSent, to } of afterSends)
       this.#options.sender().afterSent(to, lane, onSent);
+    for (const [change, peer] of this.#env.watches) this.#options.watches?.()[change](peer);
     for (const event of this.#env.events) events.push(event);
   }
 }
@@ -201,6 +209,7 @@ class LiveEnv<M, E> implements Env<M, E> {
   readonly afterSends: { readonly to: Peer; readonly lane: Lane; readonly onSent: () => void }[] =
     [];
   readonly records: { readonly record: LogRecord; readonly durable: boolean }[] = [];
+  readonly watches: ['watch' | 'unwatch', Peer][] = [];
   readonly events: E[] = [];
   stopReason: string | undefined;
   readonly #context: RunnerContext;
@@ -241,6 +250,7 @@ class LiveEnv<M, E> implements Env<M, E> {
     this.reliableSends.length = 0;
     this.afterSends.length = 0;
     this.records.length = 0;
+    this.watches.length = 0;
     this.events.length = 0;
   }
 
@@ -266,6 +276,16 @@ class LiveEnv<M, E> implements Env<M, E> {
     // The next turn of the event loop first reads the sockets, so received messages do not wait.
     const onSent = (): void => void setImmediate(() => this.#onWake(timer, arg));
     this.afterSends.push({ to, lane, onSent });
+  }
+
+  watch(peer: Peer): void {
+    this.#checkPeer(peer);
+    this.watches.push(['watch', peer]);
+  }
+
+  unwatch(peer: Peer): void {
+    assert(this.#isInHandler, KEPT_ENV);
+    this.watches.push(['unwatch', peer]);
   }
 
   keep(peer: Peer): boolean {

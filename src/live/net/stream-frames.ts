@@ -31,6 +31,9 @@ const CIPHER = 'aes-256-gcm';
 const CIPHER_OPTIONS = { authTagLength: TAG_BYTES };
 const NONCE_BYTES = 12;
 
+/** End of the nonce in a greeting. One random nonce in four billion has it by chance. */
+const RECEIPT_MARK = Buffer.from('rcpt');
+
 /**
  * Frames of one connection. The dialler decides if they are encrypted.
  *
@@ -39,11 +42,16 @@ const NONCE_BYTES = 12;
  * number of a frame is its nonce for AES-256-GCM. Frames written before the keys are known wait.
  */
 export class StreamFrames {
+  /** True if the other node has announced receipts. Without encryption it cannot. */
+  hasReceipts = false;
   readonly #decoder = new FrameDecoder(crc32);
   readonly #keyring: Keyring<NodeKey>;
   readonly #isDialler: boolean;
   readonly #emit: (bytes: Uint8Array) => void;
-  readonly #nonce: Uint8Array = randomBytes(STREAM_NONCE_BYTES);
+  readonly #nonce: Uint8Array = Buffer.concat([
+    randomBytes(STREAM_NONCE_BYTES - RECEIPT_MARK.length),
+    RECEIPT_MARK,
+  ]);
   /** Undefined until an accepted connection has sent its first frame. */
   #ringKey: NodeKey | undefined;
   #seal: SealFrame | undefined;
@@ -160,6 +168,7 @@ export class StreamFrames {
   /** Derives the keys of both directions, and sends the waiting frames. */
   #deriveKeys(otherNonce: Uint8Array): void {
     const nonces = this.#isDialler ? [this.#nonce, otherNonce] : [otherNonce, this.#nonce];
+    this.hasReceipts = RECEIPT_MARK.equals(otherNonce.subarray(-RECEIPT_MARK.length));
     const salt = Buffer.concat(nonces);
     const [own, other] = this.#isDialler ? ['dialler', 'acceptor'] : ['acceptor', 'dialler'];
     const { material } = this.#ringKey as SecretKey;

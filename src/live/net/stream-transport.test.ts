@@ -19,7 +19,7 @@ import {
   ipOf,
   portOf,
 } from '../../core/index.ts';
-import { connectionLimits } from './stream-transport.ts';
+import { connectionLimits } from './connection-pool.ts';
 import { dialFailure } from './dial-failure.ts';
 
 const closing: (() => unknown)[] = [];
@@ -196,6 +196,43 @@ test('two nodes that dial each other at the same time get all replies', async ()
     const answers = one.events.filter((e) => e.type === 'received' && e.message.type === 'answer');
     expect(answers).toHaveLength(20);
   }
+});
+
+test('after a simultaneous dial, both nodes keep the same connection and the order', async () => {
+  const [a, b] = [await host(), await host()];
+  const texts = Array.from({ length: 300 }, (_, i) => String(i));
+  for (const text of texts) {
+    a.send(b.address, b.host.nodeId, { ...push, text }, 1);
+    b.send(a.address, a.host.nodeId, { ...push, text }, 1);
+    await new Promise((resolve) => setImmediate(resolve));
+  }
+  for (const one of [a, b]) {
+    await one.received('299', 'push');
+    expect(one.events.map((event) => event.type === 'received' && event.message.text)).toEqual(
+      texts,
+    );
+    await expect.poll(() => one.host.streamCount).toBe(1);
+    expect(one.host.counters.dials).toBe(1);
+  }
+});
+
+test('a later connection of the other node wins, also after a late message on the first', async () => {
+  const a = await host();
+  const ask = encodeFrame(FrameKind.Message, Uint8Array.of(0, 1, 1, 0x61));
+  const answers: number[] = [];
+  const open = async (number: number) => {
+    const socket = await dial(a.address);
+    closing.push(() => socket.destroy());
+    socket.write(openFrame('127.0.0.1:1', a.host.nodeId));
+    await once(socket, 'data');
+    return socket.on('data', () => answers.push(number));
+  };
+  const [first, second] = [await open(1), await open(2)];
+  for (const [i, socket] of [first, second, first].entries()) {
+    socket.write(ask);
+    await expect.poll(() => answers.length).toBe(i + 1);
+  }
+  expect(answers).toEqual([1, 2, 2]);
 });
 
 test('a send fails with `local` if too much data waits', async () => {

@@ -1,28 +1,39 @@
 import { connect, type Socket } from 'node:net';
-import { PACKET_QUEUE_BYTES_MAX, formatAddress, ipOf, portOf } from '../../core/index.ts';
+import {
+  PACKET_QUEUE_BYTES_MAX,
+  ReportLimit,
+  formatAddress,
+  ipOf,
+  portOf,
+} from '../../core/index.ts';
 import type {
   Address,
+  Disconnection,
   Lane,
   NodeId,
   Peer,
   SendFailure,
   StreamOpen,
   StreamLane,
+  StreamTrouble,
 } from '../../core/index.ts';
+import {
+  DIAL_TIMEOUT_MS,
+  takesOver,
+  wereDialledTogether,
+} from '../../core/transport/connection-rules.ts';
+import { ConnectionPool } from './connection-pool.ts';
 import { Connection, type ConnectionListener } from './connection.ts';
 import type { InstanceContext } from './instance-context.ts';
 import type { EncodedSend } from './unconfirmed-sends.ts';
-import { readFileSync } from 'node:fs';
-
-const DIAL_TIMEOUT_MS = 5_000;
 
 /** Time to send the remaining data when the instance ends. */
 const FLUSH_TIMEOUT_MS = 1_000;
 
 const CHECK_INTERVAL_MS = 1_000;
 
-/** Streams for packets. The longest unused one is closed for a new one. */
-const PACKET_STREAMS_MAX = 64;
+/** Minimum time between two reports of the same trouble. */
+const REPORT_INTERVAL_MS = 10_000;
 
 const PACKET_TOKEN = 0;
 
@@ -33,14 +44,19 @@ export interface StreamTransportOptions {
   readonly onMessage: (from: Peer, body: Uint8Array) => void;
   /** Called once for each failed send, after `send` has returned. */
   readonly onFailed: (send: EncodedSend, why: SendFailure) => void;
+  /** Called once when a watch ends by itself, after `watch` has returned. */
+  readonly onDisconnected: (peer: Peer, how: Disconnection) => void;
+  /** `count`: cases since the last report. */
+  readonly onTrouble: (reason: StreamTrouble, address: Address, count: number) => void;
 }
 
 /**
  * Chooses a TCP connection for each send of one instance.
  *
- * There is one connection for each route and lane. A reply uses the connection of the last message
- * from that route. If there are too many connections, the longest unused one is closed. If all are
- * in use, a new dial fails with `local`, and an incoming connection is rejected.
+ * There is one connection for each route and lane; `connection-rules.ts` says which. An accepted
+ * connection counts from its first message on, so a watch and an unused standby never do. If there
+ * are too many connections, an unused one is closed. If all are in use, a new dial fails with
+ * `local`, and an incoming connection is rejected.
  *
  * Without UDP, packets use streams of their own lane. They stay unreliable: a full queue drops
  * them, and only the failure `gone` is reported.
@@ -48,15 +64,16 @@ export interface StreamTransportOptions {
 export class StreamTransport implements ConnectionListener {
   readonly #context: InstanceContext;
   readonly #options: StreamTransportOptions;
-  readonly #limits = connectionLimits();
-  readonly #connections = new Set<Connection>();
+  readonly #pool = new ConnectionPool();
   readonly #routes: Readonly<Record<StreamLane, Map<Peer, Connection>>> = {
     control: new Map(),
     bulk: new Map(),
     packets: new Map(),
   };
-  /** Routes of each connection, pinned in the route book: the dialled one and that of `open`. */
-  readonly #peers = new Map<Connection, Peer[]>();
+  /** The standby of each silent connection, until the standby opens. */
+  readonly #standbys = new Map<Connection, Connection>();
+  readonly #watches = new Map<Peer, Connection>();
+  readonly #troubleReports = new Map<StreamTrouble, ReportLimit>();
   #isCheckScheduled = false;
   #isClosed = false;
   #onAllClosed: (() => void) | undefined;
@@ -67,7 +84,7 @@ export class StreamTransport implements ConnectionListener {
   }
 
   get count(): number {
-    return this.#connections.size;
+    return this.#pool.all.size;
   }
 
   /** The body must not change afterwards. */
@@ -99,6 +116,30 @@ export class StreamTransport implements ConnectionListener {
     this.#dispatch({ peer, token: PACKET_TOKEN, lane: 'packets', body, isRetry: false });
   }
 
+  /**
+   * Opens a connection that carries no messages. Without unread input, the end of a process always
+   * closes it in order, and only a middlebox resets it.
+   */
+  watch(peer: Peer): void {
+    if (this.#watches.has(peer)) return;
+    const connection = this.#dial(peer, 'control', true);
+    if (connection !== undefined) {
+      this.#watches.set(peer, connection);
+      return;
+    }
+    const { book } = this.#context;
+    book.pin(peer);
+    setImmediate(() => {
+      if (!this.#watches.has(peer)) this.#options.onDisconnected(peer, 'failed');
+      book.forget(peer);
+    });
+  }
+
+  unwatch(peer: Peer): void {
+    this.#watches.get(peer)?.shutDown();
+    this.#watches.delete(peer);
+  }
+
   /** Handles an incoming connection. */
   accept(socket: Socket): void {
     const { counters, impairments, now, rejections } = this.#context;
@@ -109,8 +150,10 @@ export class StreamTransport implements ConnectionListener {
     }
     counters.inputs++;
     counters.accepts++;
-    this.#limitUnidentified(ipOf(source));
-    if (this.#makeRoom()) {
+    const oldest = this.#pool.limitUnidentified(ipOf(source));
+    if (oldest !== undefined)
+      rejections.count('unknown', oldest.source, now(), ipOf(oldest.source));
+    if (!this.#isClosed && this.#pool.makeRoom()) {
       const stream = this.#context.tls?.()?.accept(socket) ?? socket;
       this.#add(new Connection(this.#context, stream, this, source));
     } else {
@@ -122,13 +165,13 @@ export class StreamTransport implements ConnectionListener {
   /** Sends the remaining data, for a second at most, and closes all connections. */
   async close(): Promise<void> {
     this.#isClosed = true;
-    for (const connection of this.#connections) connection.shutDown();
-    if (this.#connections.size === 0) return;
+    for (const connection of this.#pool.all) connection.shutDown();
+    if (this.#pool.all.size === 0) return;
     const closed = new Promise<void>((resolve) => {
       this.#onAllClosed = resolve;
     });
     const timeout = setTimeout(() => {
-      for (const connection of this.#connections) connection.destroy('local');
+      for (const connection of this.#pool.all) connection.destroy('local');
     }, FLUSH_TIMEOUT_MS);
     await closed;
     clearTimeout(timeout);
@@ -136,22 +179,35 @@ export class StreamTransport implements ConnectionListener {
 
   /** Closes the connections that use a removed key. */
   forgetKey(fingerprint: string): void {
-    for (const connection of this.#connections) {
+    for (const connection of this.#pool.all) {
       if (connection.keyFingerprint === fingerprint) connection.handleKeyRemoved();
     }
   }
 
   onOpen(connection: Connection, open: StreamOpen): void {
     const { book } = this.#context;
+    this.#pool.identify(connection);
+    book.startHandler();
+    connection.sender = book.peer(open.address, open.sender);
+    this.#pin(connection, connection.sender);
+    book.endHandler();
     if (connection.isDialled) this.#handleDialOpened(connection, open);
     this.#options.onOpened(open.sender);
-    book.startHandler();
-    this.#assignRoute(connection, book.peer(open.address, open.sender));
-    book.endHandler();
-    if (connection.lane === 'packets') this.#trimPacketStreams(connection);
   }
 
-  #handleDialOpened({ source }: Connection, open: StreamOpen): void {
+  #handleDialOpened(connection: Connection, open: StreamOpen): void {
+    const { peers, sender, source } = connection;
+    const routes = this.#routes[open.lane];
+    for (const [silent, standby] of this.#standbys) {
+      if (standby !== connection) continue;
+      this.#standbys.delete(silent);
+      const now = this.#context.now();
+      if (silent.isBroken(now)) this.onTrouble(source, 'silent');
+      if (silent.isSilent(now)) this.#replace(silent, standby);
+      else standby.end();
+    }
+    // The dialled route may lack the nodeId, or have another address.
+    if (routes.get(peers[0]!) === connection) routes.set(sender, connection);
     const { observedAddresses, onIntroduced, tcpBlockDetector } = this.#context;
     tcpBlockDetector.handleDialOpened();
     observedAddresses.learn(open.address, source);
@@ -160,11 +216,25 @@ export class StreamTransport implements ConnectionListener {
   }
 
   onMessage(connection: Connection, body: Uint8Array): void {
-    const from = this.#peers.get(connection)?.at(-1);
-    if (from === undefined || connection.lane === undefined) return;
-    if (this.#breakIfCut(connection, this.#context.book.addressOf(from))) return;
-    this.#routes[connection.lane].set(from, connection);
-    this.#options.onMessage(from, body);
+    const { sender } = connection;
+    if (this.#breakIfCut(connection)) return;
+    const routes = this.#routes[connection.lane!];
+    if (routes.get(sender) !== connection) this.#settle(connection, sender, routes);
+    this.#options.onMessage(sender, body);
+  }
+
+  onBusy(): void {
+    if (this.#isCheckScheduled) return;
+    this.#isCheckScheduled = true;
+    this.#context.timers.after(CHECK_INTERVAL_MS, () => this.#checkConnections());
+  }
+
+  onTrouble(address: Address, reason: StreamTrouble): void {
+    this.#context.counters.streamTroubles[reason]++;
+    const limit = this.#troubleReports.get(reason) ?? new ReportLimit(REPORT_INTERVAL_MS);
+    this.#troubleReports.set(reason, limit);
+    const count = limit.add(this.#context.now());
+    if (count > 0) this.#options.onTrouble(reason, address, count);
   }
 
   onCompleted(send: EncodedSend, why: SendFailure | undefined): void {
@@ -178,21 +248,27 @@ export class StreamTransport implements ConnectionListener {
   }
 
   onClosed(connection: Connection): void {
-    this.#connections.delete(connection);
-    const { lane } = connection;
-    for (const peer of this.#peers.get(connection) ?? []) {
+    this.#pool.delete(connection);
+    for (const peer of connection.peers) {
+      const routes = this.#routes[connection.lane!];
+      if (routes.get(peer) === connection) routes.delete(peer);
+      if (this.#watches.get(peer) === connection) {
+        this.#watches.delete(peer);
+        this.#options.onDisconnected(peer, connection.disconnection);
+      }
       this.#context.book.forget(peer);
-      if (lane === undefined || this.#routes[lane].get(peer) !== connection) continue;
-      this.#routes[lane].delete(peer);
     }
-    this.#peers.delete(connection);
-    if (this.#connections.size === 0) this.#onAllClosed?.();
+    if (this.#pool.all.size === 0) this.#onAllClosed?.();
   }
 
   #dispatch(send: EncodedSend): void {
-    const existing = this.#routes[send.lane].get(send.peer);
-    if (this.#failIfCut(send, existing)) return;
-    const connection = existing?.isUsable ? existing : this.#dial(send);
+    const routes = this.#routes[send.lane];
+    let connection = routes.get(send.peer);
+    if (this.#failIfCut(send, connection)) return;
+    if (connection?.isUsable !== true) {
+      connection = this.#dial(send.peer, send.lane);
+      if (connection !== undefined) routes.set(send.peer, connection);
+    }
     if (!connection?.send(send)) setImmediate(() => this.onCompleted(send, 'local'));
   }
 
@@ -211,9 +287,10 @@ export class StreamTransport implements ConnectionListener {
   }
 
   /** Closes the connection if an impairment cuts it off. Returns true in that case. */
-  #breakIfCut(connection: Connection, from: Address): boolean {
-    const { impairments } = this.#context;
+  #breakIfCut(connection: Connection): boolean {
+    const { book, impairments } = this.#context;
     if (!impairments.isOn) return false;
+    const from = book.addressOf(connection.sender);
     const cut = impairments.streamCut(connection.isDialled ? 'out' : 'in', from);
     if (cut === undefined) return false;
     connection.destroy('lost');
@@ -230,20 +307,23 @@ export class StreamTransport implements ConnectionListener {
     }
   }
 
-  #dial(send: EncodedSend): Connection | undefined {
-    if (!this.#makeRoom()) return undefined;
+  /** Returns undefined if there are too many connections. */
+  #dial(peer: Peer, lane: StreamLane, isWatch = false): Connection | undefined {
+    if (this.#isClosed) return undefined;
     const { observedAddresses, book, counters, timers } = this.#context;
-    const address = book.addressOf(send.peer);
-    const nodeId = book.nodeIdOf(send.peer);
+    const address = book.addressOf(peer);
+    if (!this.#pool.makeRoom()) {
+      this.onTrouble(address, 'limit');
+      return undefined;
+    }
     const target = observedAddresses.reachableAddress(address) ?? address;
     const [host, port] = [ipOf(target), portOf(target)];
     const socket = this.#context.tls?.()?.dial(host, port) ?? connect({ host, port });
-    const dialled = { lane: send.lane, nodeId };
+    const dialled = { lane, nodeId: book.nodeIdOf(peer), isWatch };
     const connection = new Connection(this.#context, socket, this, address, dialled);
     counters.dials++;
     this.#add(connection);
-    this.#assignRoute(connection, send.peer);
-    if (send.lane === 'packets') this.#trimPacketStreams(connection);
+    this.#pin(connection, peer);
     timers.after(DIAL_TIMEOUT_MS, () => {
       if (connection.isDialling) connection.destroy('lost');
     });
@@ -251,110 +331,69 @@ export class StreamTransport implements ConnectionListener {
   }
 
   #add(connection: Connection): void {
-    this.#connections.add(connection);
-    this.#scheduleCheck();
+    this.#pool.add(connection);
+    this.onBusy();
   }
 
-  /** Uses this connection for further sends to the route. */
-  #assignRoute(connection: Connection, peer: Peer): void {
-    const { lane } = connection;
-    if (lane === undefined) return;
-    const peers = this.#peers.get(connection) ?? [];
-    this.#peers.set(connection, peers);
-    if (!peers.includes(peer)) {
-      this.#context.book.pin(peer);
-      peers.push(peer);
+  #pin(connection: Connection, peer: Peer): void {
+    if (connection.peers.includes(peer)) return;
+    this.#context.book.pin(peer);
+    connection.peers.push(peer);
+  }
+
+  /** Handles a message on another connection than the one that this node sends on. */
+  #settle(other: Connection, from: Peer, routes: Map<Peer, Connection>): void {
+    if (!other.isUsable || other.isWatch) return;
+    const { book, nodeId, now } = this.#context;
+    const present = routes.get(from);
+    if (present?.isUsable !== true) routes.set(from, other);
+    else if (present.isConnecting || present.isSilent(now())) this.#replace(present, other);
+    else if (!takesOver(other, present, nodeId < book.nodeIdOf(from))) return;
+    else if (wereDialledTogether(other, present)) this.#replace(present, other);
+    else routes.set(from, other);
+  }
+
+  /** Moves all routes of a connection to another one, and closes it. */
+  #replace(connection: Connection, successor: Connection): void {
+    const routes = this.#routes[connection.lane!];
+    for (const peer of connection.peers) {
+      if (routes.get(peer) !== connection) continue;
+      this.#pin(successor, peer);
+      routes.set(peer, successor);
     }
-    this.#routes[lane].set(peer, connection);
+    connection.handOver(successor);
   }
 
-  #scheduleCheck(): void {
-    if (this.#isCheckScheduled || this.#connections.size === 0) return;
-    this.#isCheckScheduled = true;
-    this.#context.timers.after(CHECK_INTERVAL_MS, () => {
-      this.#isCheckScheduled = false;
-      const now = this.#context.now();
-      for (const connection of this.#connections) connection.checkTimeouts(now);
-      this.#scheduleCheck();
-    });
+  #checkConnections(): void {
+    this.#isCheckScheduled = false;
+    const now = this.#context.now();
+    for (const [silent, standby] of this.#standbys) {
+      const isWanted = silent.isSilent(now) && !standby.isSilent(now);
+      if (!isWanted) standby.destroy('local');
+      if (!standby.isUsable) this.#standbys.delete(silent);
+    }
+    for (const connection of this.#pool.all) {
+      connection.checkTimeouts(now);
+      if (connection.isSilent(now)) this.#handleSilence(connection, now);
+      if (!connection.isAtRest) this.onBusy();
+    }
   }
 
-  /** Closes the oldest unidentified connection if there are too many. */
-  #limitUnidentified(ip: string): void {
-    const unidentified = [...this.#connections].filter((connection) => connection.isUnidentified);
-    const sameIp = unidentified.filter((connection) => ipOf(connection.source) === ip);
-    const oldest =
-      sameIp.length >= this.#limits.unidentifiedPerIp
-        ? sameIp[0]
-        : unidentified.length >= this.#limits.unidentified
-          ? unidentified[0]
-          : undefined;
-    if (oldest === undefined) return;
-    this.#context.rejections.count(
-      'unknown',
-      oldest.source,
-      this.#context.now(),
-      ipOf(oldest.source),
-    );
-    oldest.destroy('lost');
+  /** Dials a standby for a connection that is in use. Closes any other that is known to be dead. */
+  #handleSilence(connection: Connection, now: number): void {
+    if (this.#standbys.has(connection)) return;
+    const lane = connection.lane!;
+    const peer = connection.peers.find((each) => this.#routes[lane].get(each) === connection);
+    if (peer === undefined) {
+      if (connection.isBroken(now)) connection.reset();
+      return;
+    }
+    const standby = this.#dial(peer, lane);
+    if (standby !== undefined) this.#standbys.set(connection, standby);
   }
-
-  /** Closes the longest unused stream for packets if there are too many. */
-  #trimPacketStreams(newest: Connection): void {
-    const others = [...this.#connections].filter(
-      (connection) => connection.lane === 'packets' && connection !== newest,
-    );
-    if (others.length < PACKET_STREAMS_MAX) return;
-    const idle = others.filter(({ hasPending }) => !hasPending);
-    closeLongestUnused(idle.length > 0 ? idle : others);
-  }
-
-  /** Closes an unused connection if there are too many. Returns false if there is none. */
-  #makeRoom(): boolean {
-    if (this.#isClosed) return false;
-    if (this.#connections.size < this.#limits.all) return true;
-    const idle = [...this.#connections].filter(({ hasPending, isOpen }) => isOpen && !hasPending);
-    closeLongestUnused(idle);
-    return idle.length > 0;
-  }
-}
-
-function closeLongestUnused(connections: readonly Connection[]): void {
-  const [first, ...others] = connections;
-  if (first === undefined) return;
-  others.reduce((a, b) => (b.lastFrameAt < a.lastFrameAt ? b : a), first).destroy('lost');
 }
 
 function destroySocket(socket: Socket): void {
   socket.on('error', () => socket.destroy());
   socket.destroy();
 }
-
-/** Maximum numbers of TCP connections of one node. */
-interface ConnectionLimits {
-  readonly all: number;
-  /** Accepted connections without an `open` frame. The oldest is closed for a new one. */
-  readonly unidentified: number;
-  /** Half of those, so that one IP cannot use all of them. */
-  readonly unidentifiedPerIp: number;
-}
-
-/** Leaves half of the open files to the program. `limits`: the text of `/proc/self/limits`. */
-export function connectionLimits(limits = readProcessLimits()): ConnectionLimits {
-  const openFiles = Number(/^Max open files +(\d+)/m.exec(limits)?.[1] ?? Infinity);
-  const all = Math.max(CONNECTIONS_MIN, Math.min(CONNECTIONS_MAX, openFiles / 2));
-  return { all, unidentified: all / 4, unidentifiedPerIp: all / 8 };
-}
-
-function readProcessLimits(): string {
-  try {
-    return readFileSync('/proc/self/limits', 'utf8');
-  } catch {
-    return ''; // Not Linux. Node.js raises the limit as far as the system allows.
-  }
-}
-
-/** A seed has two connections with each joining node. */
-const CONNECTIONS_MAX = 2048;
-/** The protocol opens up to a few hundred at once. */
-const CONNECTIONS_MIN = 512;

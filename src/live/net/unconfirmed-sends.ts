@@ -1,4 +1,5 @@
 import type { Peer, SendFailure, StreamLane } from '../../core/index.ts';
+import { Fifo } from '../../core/limits/fifo.ts';
 
 export interface EncodedSend {
   /** Pinned in the route book. */
@@ -30,13 +31,13 @@ interface PendingSend {
  * Sends of one connection that can still fail.
  *
  * Delivery is not acknowledged. On a new connection a send is pending until the other node has sent
- * its `open` frame. On an open one it is pending until any frame arrives, or for five seconds. If
- * an open connection closes before, the send is repeated once on a new one. In all other cases it
- * has failed.
+ * its `open` frame. On an open one it is pending until any frame arrives; if no receipt is due, for
+ * five seconds at most. If an open connection closes or is replaced before, the send is repeated
+ * once on a new one. In all other cases it has failed.
  */
 export class UnconfirmedSends {
   readonly #listener: SendListener;
-  readonly #sends: PendingSend[] = [];
+  readonly #sends = new Fifo<PendingSend>();
 
   constructor(listener: SendListener) {
     this.#listener = listener;
@@ -66,15 +67,28 @@ export class UnconfirmedSends {
 
   /** Call when the connection has closed. `closedLocally`: this node closed it. */
   failAll(why: SendFailure, closedLocally: boolean): void {
-    for (const { send, isReused } of this.#sends.splice(0)) {
+    for (const { send, isReused } of this.#sends.clear()) {
       if (isReused && !send.isRetry && !closedLocally) this.#listener.onRetry(send);
       else this.#listener.onCompleted(send, why);
     }
   }
 
+  /**
+   * Call when another connection takes over. Repeats the sends there, unless one may have arrived.
+   *
+   * @param unansweredSince the other node would have answered each send from this time on
+   */
+  repeatAll(unansweredSince: number): void {
+    if ((this.#sends.head?.sentAt ?? Infinity) < unansweredSince) return;
+    for (const { send } of this.#sends.clear()) {
+      if (send.isRetry) this.#listener.onCompleted(send, 'lost');
+      else this.#listener.onRetry(send);
+    }
+  }
+
   /** Call when the key of the connection was removed. Sends on an open connection may arrive. */
   handleKeyRemoved(wasOpen: boolean): void {
-    for (const { send } of this.#sends.splice(0)) {
+    for (const { send } of this.#sends.clear()) {
       if (!wasOpen && !send.isRetry) this.#listener.onRetry(send);
       else this.#listener.onCompleted(send, wasOpen ? undefined : 'lost');
     }
@@ -82,11 +96,11 @@ export class UnconfirmedSends {
 
   /** Completes all sends without a failure. */
   completeAll(): void {
-    for (const { send } of this.#sends.splice(0)) this.#listener.onCompleted(send, undefined);
+    for (const { send } of this.#sends.clear()) this.#listener.onCompleted(send, undefined);
   }
 
   #completeSent(bytesFlushed: number, before: number): void {
-    for (let first = this.#sends[0]; first !== undefined; first = this.#sends[0]) {
+    for (let first = this.#sends.head; first !== undefined; first = this.#sends.head) {
       if (first.endOffset > bytesFlushed || first.sentAt >= before) return;
       this.#sends.shift();
       this.#listener.onCompleted(first.send, undefined);

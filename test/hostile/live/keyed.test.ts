@@ -5,7 +5,7 @@ import { connect, type Socket } from 'node:net';
 import { platform } from 'node:os';
 import { expect, test } from 'vitest';
 import { encodeFrame, encodeOpen, FrameKind, ipOf, portOf } from '../../../src/core/index.ts';
-import { connectionLimits } from '../../../src/live/net/stream-transport.ts';
+import { connectionLimits } from '../../../src/live/net/connection-pool.ts';
 import { hashCluster } from '../../../src/entries/net.ts';
 import { skipWithout } from '../../support/required-tool.ts';
 import {

@@ -14,7 +14,7 @@ import {
 } from '../../../src/core/index.ts';
 import type { NodeId, StreamOpen } from '../../../src/core/index.ts';
 import { hearsay, type HearsayMessage } from '../../../src/entries/designs/hearsay.ts';
-import { connectionLimits } from '../../../src/live/net/stream-transport.ts';
+import { connectionLimits } from '../../../src/live/net/connection-pool.ts';
 import { hashCluster, nodeCrypto } from '../../../src/entries/net.ts';
 import {
   ATTACKER,

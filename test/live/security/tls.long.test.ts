@@ -6,7 +6,7 @@ import { connect as connectTls } from 'node:tls';
 import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { ControlClient } from '../../../src/agent/control/control-client.ts';
 import { reloadCertificates, rotateKeys } from '../../../src/entries/hearsay.ts';
-import { connectionLimits } from '../../../src/live/net/stream-transport.ts';
+import { connectionLimits } from '../../../src/live/net/connection-pool.ts';
 import { drawSecret, StreamTls, type TlsTexts } from '../../../src/entries/net.ts';
 import { portOf } from '../../../src/core/index.ts';
 import { Program } from '../../support/program.ts';

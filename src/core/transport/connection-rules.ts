@@ -1,0 +1,52 @@
+/**
+ * When a host replaces a TCP connection, and which of two it uses. The live host and the simulator
+ * share these rules.
+ *
+ * The kernel retransmits for 15 minutes and tells a process nothing meanwhile. So a node that
+ * receives bytes answers with a receipt, unless it has just sent something. A node that gets no
+ * answer dials a standby connection. The standby takes over if it opens while the first connection
+ * is still silent. That does not happen on a slow link or toward a paused process, because a
+ * handshake takes longer than a receipt.
+ */
+
+/** A message owes an answer if the other node has sent nothing for this time. */
+export const RECEIPT_MS = 500;
+
+/** Time without an owed answer until a standby is dialled. Allows three retransmissions. */
+export const SILENCE_MS = 2_000;
+
+/** Allows three SYNs, after 0, 1 and 3 s. The next one would come after 7 s. */
+export const DIAL_TIMEOUT_MS = 5_000;
+
+/** Time without a frame, or without an owed answer, after which a connection is closed. */
+export const IDLE_MS = 20_000;
+
+/** One node's end of a connection. */
+export interface ConnectionEnd {
+  /** True if this node has dialled it. */
+  readonly isDialled: boolean;
+  readonly createdAt: number;
+  /** Infinity until the handshake has ended. */
+  readonly openedAt: number;
+}
+
+/**
+ * Decides if a node sends on `other` from now on, because a message has arrived there.
+ *
+ * A later connection wins, because the other node had a reason to dial it. Of two that were dialled
+ * at the same time, both nodes choose that of the node with the lower nodeId.
+ */
+export function takesOver(
+  other: ConnectionEnd,
+  present: ConnectionEnd,
+  hasLowerNodeId: boolean,
+): boolean {
+  if (other.isDialled) return false;
+  if (!wereDialledTogether(other, present)) return other.createdAt >= present.createdAt;
+  return !hasLowerNodeId && present.openedAt < Infinity;
+}
+
+/** True if the other node has dialled `accepted` too early to replace the `present` connection. */
+export function wereDialledTogether(accepted: ConnectionEnd, present: ConnectionEnd): boolean {
+  return present.isDialled && accepted.createdAt < present.openedAt + SILENCE_MS;
+}
