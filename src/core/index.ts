@@ -24,3 +24,4 @@ export * from './bytes/writer.ts';
 export * from './limits/bounded-map.ts';
 export * from './limits/rate-limit.ts';
 export * from './limits/report-limit.ts';
+export { UDP_HEADER_BYTES } from './network/packet-filter.ts';

@@ -28,7 +28,7 @@ import {
 } from '../core/index.ts';
 import type { Address, LogRecord } from '../core/index.ts';
 import { hearsay } from '../cluster/protocol/index.ts';
-import { hearsayConfig } from '../membership/config.ts';
+import { hearsayConfig, PRESETS } from '../membership/config.ts';
 import { isFeatureRecord } from '../membership/saved-records.ts';
 import type { HearsayMessage, HearsayEvent } from '../cluster/protocol/features.ts';
 import type { Grant } from '../membership/identity/certificate.ts';
@@ -215,11 +215,11 @@ export class LiveCluster implements Platform {
     const openAt = async (bind: readonly Bind[]): Promise<LiveHost> =>
       openHost({
         design: hearsay,
-        config: ({ packetBytesMax }) =>
-          hearsayConfig(
-            { ...tuning, ...start, name, packetBytesMax, ...(identity && { identity }) },
-            preset,
-          ),
+        config: (place) => {
+          const wanted = tuning.packetBytesMax ?? PRESETS[preset].packetBytesMax;
+          const packetBytesMax = Math.min(wanted, place.packetBytesMax);
+          return hearsayConfig({ ...tuning, ...start, name, packetBytesMax, identity }, preset);
+        },
         cluster,
         bind,
         transport,

@@ -2,7 +2,14 @@ import { zoneOf, type Streams, type Tags } from './members/member-info.ts';
 import { UNSOUND_TAG } from './members/quality.ts';
 import { checkConfig } from '../core/check-config.ts';
 import { definedOnly } from '../core/defined-only.ts';
-import { PACKET_BYTES_MAX, UsageError, type Address } from '../core/index.ts';
+import {
+  ADDRESS_BYTES,
+  ENVELOPE_BYTES,
+  PACKET_BYTES_MAX,
+  UDP_HEADER_BYTES,
+  UsageError,
+  type Address,
+} from '../core/index.ts';
 import { inlineTags, LARGE_TAGS_BYTES_MAX, tagsBytes } from './wire/tags.ts';
 import type { Identity } from './identity/trust.ts';
 
@@ -17,13 +24,19 @@ interface OptionValues {
   readonly range?: readonly [number, number];
 }
 
+/** Each link of IPv6 carries so many bytes without fragments (RFC 8200). Tunnels keep to it. */
+const MTU_MIN = 1280;
+
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
 
 /** The only declaration of these options: type, presets, checks and docs derive from it. */
 const OPTIONS = {
-  /** Largest message in a packet, in bytes. */
-  packetBytesMax: { lan: PACKET_BYTES_MAX, range: [1024, PACKET_BYTES_MAX] },
+  /** Largest message in a UDP packet, in bytes. Larger ones use TCP. */
+  packetBytesMax: {
+    lan: MTU_MIN - UDP_HEADER_BYTES - ENVELOPE_BYTES - ADDRESS_BYTES,
+    range: [1024, PACKET_BYTES_MAX],
+  },
 
   /** Interval between probes of one member each (SWIM's protocol period). */
   probeIntervalMs: { lan: 1000, wan: 5000, range: [10, HOUR_MS] },
@@ -90,7 +103,7 @@ const OPTIONS = {
   dynamicSuspicion: { lan: true },
   /** Informs a suspected member with the next packet, so that it refutes at once (Lifeguard). */
   tellSuspect: { lan: true },
-  /** Probes by TCP, too, if a ping got no reply. */
+  /** Probes by TCP, too, if a ping got no reply. Packets use TCP where UDP is blocked. */
   streamProbe: { lan: true },
   /** Takes a refused connection as evidence of a crash. */
   refusal: { lan: true },

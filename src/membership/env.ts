@@ -9,6 +9,12 @@ export type MembershipEnv<M = never, E = never> = Env<
   MembershipEvent | IdentityEvent | E
 >;
 
+/** Calls of the features to membership, about packets that got no reply. */
+export interface PacketChecks {
+  /** Finds out if UDP to a member is blocked. If so, its packets use a stream from then on. */
+  check(env: MembershipEnv, peer: Peer): void;
+}
+
 /** Calls of membership to the features of a node. */
 export interface FeatureHooks {
   /**

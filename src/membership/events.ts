@@ -84,6 +84,11 @@ export type CommonEvent<M> =
     }
   /** Another live node has the same name. If `yields`, this node stops. */
   | { readonly type: 'name-conflict'; readonly name: string; readonly yields: boolean }
+  /**
+   * TCP reaches the member at `address`, and UDP does not: packets to such members use TCP.
+   * Reported for the first of them, and with `blocked: false` when none is left.
+   */
+  | { readonly type: 'packets-blocked'; readonly blocked: boolean; readonly address: Address }
   /** This node knows no other live member. */
   | { readonly type: 'isolated' }
   /**

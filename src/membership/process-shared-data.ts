@@ -1,5 +1,5 @@
 import { MemberInterner } from './members/member-interner.ts';
-import { PACKET_BYTES_MAX, type Book, type Crypto } from '../core/index.ts';
+import type { Book, Crypto } from '../core/index.ts';
 import type { HearsayConfig } from './config.ts';
 import { SIGNED_BYTES } from './identity/identity-codec.ts';
 
@@ -37,8 +37,7 @@ export class ProcessSharedData {
       ...options
     } = config;
     const signedBytes = identity === undefined ? 0 : SIGNED_BYTES;
-    // Smaller packets would have no room for a large update with its proof.
-    const packetBytesMax = identity ? PACKET_BYTES_MAX - signedBytes : options.packetBytesMax;
+    const packetBytesMax = options.packetBytesMax - signedBytes;
     const sharedConfig = { ...options, packetBytesMax, signedBytes };
     const known = this.#configs.find((other) => areEqual(other, sharedConfig));
     if (known !== undefined) return known;

@@ -30,6 +30,7 @@ import { Prober } from './probing/prober.ts';
 import { SuspicionTimeoutHandler } from './probing/suspicion-timeout-handler.ts';
 import type { ProcessSharedData } from './process-shared-data.ts';
 import { Timer } from './timers.ts';
+import { UDP_CHECK_SEQ, UdpFallback } from './udp-fallback.ts';
 import type { Identity, TrustChange } from './identity/trust.ts';
 import { resourceUsage, resourceCounts, type ResourceCounts } from './usage.ts';
 import type { Grant } from './identity/certificate.ts';
@@ -44,6 +45,7 @@ export abstract class MembershipProtocol<M extends Message> {
   readonly #absenceDetector: AbsenceDetector;
   readonly #lifecycle: Lifecycle;
   readonly #pingSender: PingSender;
+  readonly #udpFallback: UdpFallback;
   readonly #pingRequests: PingRequestHandler;
   readonly #config: HearsayConfig;
   readonly #saved: SavedMembership;
@@ -72,6 +74,7 @@ export abstract class MembershipProtocol<M extends Message> {
     this.view = new MembershipView(config, shared, new LocalMember(config, shared));
     this.#gate = config.identity && new Gate(this.view, format());
     this.#pingSender = new PingSender(this.view);
+    this.#udpFallback = this.view.packetChecks = new UdpFallback(this.view, this.#pingSender);
     this.#pingRequests = new PingRequestHandler(this.view, this.#pingSender);
     this.#prober = new Prober(this.view, this.#pingSender, this.#pingRequests);
     this.#absenceDetector = new AbsenceDetector(this.view);
@@ -123,7 +126,10 @@ export abstract class MembershipProtocol<M extends Message> {
     switch (message.type) {
       case 'ping':
       case 'probe': {
+        if (message.seq === UDP_CHECK_SEQ) return this.#udpFallback.handlePing(env, from);
         const needsRefutation = this.#applyUpdates(env, from, message.updates);
+        // Its sender may have missed the ack of a ping.
+        if (message.type === 'probe') this.#udpFallback.check(env, from);
         return this.#pingSender.sendAck(env, from, message, needsRefutation);
       }
       case 'ack':
@@ -171,6 +177,7 @@ export abstract class MembershipProtocol<M extends Message> {
         this.#checkSilence(env);
         this.#lifecycle.changeAddress(env);
         this.view.handlePeriod(env);
+        this.#udpFallback.handlePeriod(env);
         return this.#prober.startPeriod(env);
       case Timer.PingTimeout:
         return this.#prober.startIndirectProbe(env, arg);
@@ -182,6 +189,8 @@ export abstract class MembershipProtocol<M extends Message> {
         return this.#pingRequests.sendNack(env, arg);
       case Timer.IndirectPingExpiry:
         return this.#pingRequests.remove(env, arg);
+      case Timer.UdpCheck:
+        return this.#udpFallback.handleTimer(env);
       case Timer.Gossip:
         return this.#handleGossipTimer(env, arg);
       case Timer.FinalProbe:
@@ -240,6 +249,10 @@ export abstract class MembershipProtocol<M extends Message> {
     if (this.#prober.handleSendFailure(env, peer, token, why)) return;
     if (this.#joinServer.handleSendFailure(env, peer, token, why)) return;
     this.#joinClient.handleSendFailure(env, token, why);
+  }
+
+  needsStream(to: Peer, bytes: number): boolean {
+    return this.#udpFallback.needsStream(to, bytes);
   }
 
   *snapshot(): Generator<LogRecord> {
@@ -483,6 +496,7 @@ export abstract class MembershipProtocol<M extends Message> {
 
   #handleAck(env: MembershipEnv, from: Peer, seq: number): void {
     if (this.#prober.handleAck(env, from, seq)) return;
+    if (this.#udpFallback.handleAck(env, from, seq)) return;
     if (this.#joinServer.handleAck(env, seq)) return;
     this.#joinClient.handleAck(env, from, seq);
   }

@@ -45,4 +45,6 @@ export const Timer = {
   JoinBurst: 70,
   /** Ends the wait for the members that have joined in the same burst. */
   JoinBurstTimeout: 71,
+  /** Takes the next step in the checks for blocked UDP. */
+  UdpCheck: 79,
 } as const;

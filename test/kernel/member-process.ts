@@ -1,15 +1,9 @@
 /** A member in a process of its own, which runs functions for the test. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import type { Cluster, JoinClusterOptions } from '../../src/entries/hearsay.ts';
+import type { JoinClusterOptions } from '../../src/entries/hearsay.ts';
+import type { MemberScope } from '../support/every-feature.ts';
 import type { Namespace } from './namespace.ts';
-
-/** What a function in the process of a member receives. */
-export interface MemberScope {
-  readonly cluster: Cluster;
-  /** Keeps values from one function to the next. */
-  readonly kept: Record<string, unknown>;
-}
 
 type Report =
   | { readonly type: 'warning'; readonly text: string }

@@ -138,6 +138,7 @@ export class MemberHistory {
       case 'name-conflict':
       case 'rejected':
       case 'streams-blocked':
+      case 'packets-blocked':
       case 'saving-blocked':
       case 'state-changed':
       case 'map-changed':

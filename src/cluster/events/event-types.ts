@@ -22,6 +22,7 @@ export const EVENT_LEVELS: Readonly<Record<ClusterEventType, 'debug' | 'info' | 
     isolated: 'warn',
     slept: 'warn',
     'streams-blocked': 'warn',
+    'packets-blocked': 'warn',
     'saving-blocked': 'warn',
     'state-changed': 'debug',
     'map-changed': 'debug',

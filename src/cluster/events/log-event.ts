@@ -109,6 +109,11 @@ function eventText(event: ClusterEvent, local?: LocalNode): string {
       const result = event.blocked ? 'are blocked: open the port for TCP, too' : 'work again';
       return `TCP connections ${direction} other members ${result}`;
     }
+    case 'packets-blocked':
+      return event.blocked
+        ? `UDP to or from ${event.address} is blocked: packets to such members use TCP; ` +
+            'open the port for UDP, too'
+        : 'UDP works again';
     case 'saving-blocked':
       return event.blocked ? `cannot save data: ${event.why}` : 'data is saved again';
     case 'rejected':

@@ -15,7 +15,6 @@ export const NOT_TUNABLE = [
   'awaitsSeeds',
   'knownAddresses',
   'streams',
-  'packetBytesMax',
   'identity',
 ] as const satisfies readonly (keyof HearsayConfig)[];
 

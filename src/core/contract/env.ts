@@ -5,6 +5,9 @@ import type { Random } from '../random.ts';
 /** Each lane has a connection of its own, so that `bulk` never delays `control`. */
 export type Lane = 'control' | 'bulk';
 
+/** Transport of a packet between two nodes with UDP sockets. */
+export type Carrier = 'udp' | 'any';
+
 /**
  * Environment of a handler: clocks, randomness and effects.
  *
@@ -19,8 +22,11 @@ export interface Env<M, E> {
   readonly wallMs: number;
   /** Seeded random numbers of this node. */
   readonly random: Random;
-  /** Sends one packet, best effort. The message must not change afterwards. */
-  send(to: Peer, message: M): void;
+  /**
+   * Sends one packet, best effort. The message must not change afterwards. With `udp`, the host
+   * does not ask `Protocol.needsStream`.
+   */
+  send(to: Peer, message: M, carrier?: Carrier): void;
   /**
    * Sends a message of at most 64 kB over a stream, at most once and in order within its lane.
    * Delivery is not acknowledged. If the send is known to have failed, `unreachable` is called once

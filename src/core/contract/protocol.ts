@@ -22,6 +22,9 @@ export interface Protocol<M, E> {
    * that save records.
    */
   snapshot?(): Iterable<LogRecord>;
+  /** True if the host must send a packet of this size over a stream. Default: false. */
+  needsStream?(to: Peer, bytes: number): boolean;
+
   /** Returns the environment that the host passes to a command. Default: that of the host. */
   wrapEnv?(env: Env<M, E>): Env<M, E>;
 }

@@ -2,6 +2,7 @@ import { UsageError } from '../errors.ts';
 import type { Random } from '../random.ts';
 import { FaultProbability } from './fault-probability.ts';
 import { Partitions } from './partitions.ts';
+import { PacketFilter } from './packet-filter.ts';
 import { PacketReordering } from './packet-reordering.ts';
 import { latency, type Latency, type LatencyModel } from './latency.ts';
 import type { Bandwidth } from './bandwidth-queue.ts';
@@ -37,6 +38,7 @@ export const REJECTED = -2;
  */
 export class Network<Place> {
   readonly partitions = new Partitions<Place>();
+  readonly packetFilter = new PacketFilter<Place>();
   readonly reordering = new PacketReordering<Place>();
   readonly links = new BandwidthLimits<Place>();
   #latency: Latency | undefined;
@@ -90,6 +92,12 @@ export class Network<Place> {
     if (lossDraw < this.#loss.between(from, to)) return LOST;
     if (this.#delayAt.size === 0) return delayMs;
     return delayMs + (this.#delayAt.get(from) ?? 0) + (this.#delayAt.get(to) ?? 0);
+  }
+
+  /** Like `decide`, for a datagram of this size. */
+  decidePacket(from: Place, to: Place, bytes: number, random: Random): number {
+    const delayMs = this.decide(from, to, random);
+    return this.packetFilter.isOn && this.packetFilter.drops(from, to, bytes) ? LOST : delayMs;
   }
 
   /** Returns a latency without loss and partitions. */

@@ -61,7 +61,7 @@ export type QueryOutcome = 'acknowledged' | 'answered' | Refusal;
  */
 export type Refusal = 'failed' | 'no-handler' | 'busy' | 'too-large';
 
-/** Limit of payload and answer. A message with both headers fits one packet. */
+/** Limit of payload and answer. A message with usual headers fits one packet. */
 export const QUERY_BYTES_MAX = 1024;
 /** One byte is the type of the payload. */
 export const PAYLOAD_BYTES_MAX = QUERY_BYTES_MAX - 1;

@@ -120,7 +120,7 @@ export class QueryForwarder {
 
   #sendAttempt(env: QueryEnv, copy: QueryCopy): void {
     const { query, expiresMs, to } = copy;
-    copy.attempts++;
+    if (++copy.attempts === ATTEMPTS_MAX) this.#view.packetChecks?.check(env, to.peer);
     this.#byTimer.delete(copy.timerNumber);
     copy.timerNumber = this.#view.nextSeq();
     this.#byTimer.set(copy.timerNumber, copy);
@@ -179,7 +179,7 @@ function copyKey(id: QueryId, peer: Peer): string {
 
 /**
  * Members that one node sends a query to. With 8, a thousand members are at most four hops away,
- * and eight packets of 1.4 kB fit any socket buffer.
+ * and eight packets of 1.2 kB fit any socket buffer.
  */
 export const FANOUT = 8;
 /** With 10 % packet loss, one of 770 round trips fails 4 times in a row. */

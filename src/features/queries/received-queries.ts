@@ -138,6 +138,7 @@ export class ReceivedQueries {
     this.#setTimer(env, inbound, this.#view.config.gossipIntervalMs * factor);
     inbound.attempts++;
     if (to === undefined) return; // It may be in the member list again at the next attempt.
+    if (inbound.attempts >= ATTEMPTS_BEFORE_CHECK) this.#view.packetChecks?.check(env, to);
     const bytes = queryCodec.sizeOf(reply);
     if (bytes <= this.#view.config.packetBytesMax) env.send(to, reply);
     else env.sendReliably(to, reply, inbound.timerNumber);
@@ -182,5 +183,8 @@ const REMEMBERED_MS = 10_000;
 const EXPIRY_INTERVAL_MS = 1000;
 /** Limits the interval to about a minute with the default options. */
 const DOUBLINGS_MAX = 8;
+/** Loss rarely explains two attempts without a receipt. */
+const ATTEMPTS_BEFORE_CHECK = 3;
+
 /** One range, and a few of other members that did not acknowledge. */
 const FORWARDED_RANGES_MAX = 8;

@@ -92,7 +92,8 @@ export class EntryBroadcast {
     const limit = transmitLimit(config.transmitLambda, roster.live);
     const queues = [this.#stateQueue, this.#mapQueue];
     const taken: EntryRow[] = [];
-    const room = config.packetBytesMax - STATE_MESSAGE_BYTES['data-gossip'];
+    const packetRoom = config.packetBytesMax - STATE_MESSAGE_BYTES['data-gossip'];
+    const room = Math.max(...queues.map((queue) => queue.roomFor(packetRoom)));
     const queuedBytes = queues.map(({ bytes }) => bytes);
     this.#fairShare.divide(room, queuedBytes, (kind, bytesMax) => {
       const rows = queues[kind]!.take(bytesMax, recipients, limit);

@@ -15,6 +15,7 @@ import type { ProgramOptions } from './data-writes.ts';
 import { featureCalls } from './feature-calls.ts';
 import { forgedData } from './forged-data.ts';
 import { largeWrites } from './large-writes.ts';
+import { packetFaults } from './packet-faults.ts';
 import { queryAsks } from './query-asks.ts';
 import { correctedClock, LAST_WRITES_MS } from './everyday-faults.ts';
 import { BOUND_MS, SEARCH_TARGETS, type SearchTarget } from './search-targets.ts';
@@ -83,6 +84,8 @@ export function randomScenario(options: RandomScenarioOptions): Scenario {
   const data = { type: 'data', boundMs: BOUND_MS, rememberedMs, errorMs } as ScenarioCheck;
   const forged = design === 'hearsay' ? forgedData(seed, place) : [];
   if (forged.length > 0) config['identities'] = true;
+  const packets =
+    design === 'hearsay' ? packetFaults(seed, place, config['streamProbe'] !== false) : [];
   const seedAddresses = Array.from({ length: seeds }, (_, i) => addressOf(i));
   return {
     version: 1,
@@ -92,7 +95,9 @@ export function randomScenario(options: RandomScenarioOptions): Scenario {
     config: { seeds: seedAddresses, ...config, ...bounds },
     nodes: [...initialNodes(choices, nodes), ...choices.extraNodes],
     network: { ...network, ...bandwidth },
-    faults: [faults, writes, asks, events, forged, calls].flat().sort((a, b) => a.atMs - b.atMs),
+    faults: [faults, writes, asks, events, forged, calls, packets]
+      .flat()
+      .sort((a, b) => a.atMs - b.atMs),
     untilMs: Math.max(LENGTH_MS_MIN, untilMs + BOUND_MS + AFTER_MS),
     checks: [...CHECKS, ...target.checks, ...(isChecked ? [data] : [])],
     security,

@@ -114,9 +114,17 @@ export class LiveInstance<P extends Protocol<M, E>, M, E> {
         onHostEvent({ type: 'stream-trouble', reason, address: place, count });
       },
     });
-    const { packets, streams } = this;
+    const { packets, protocol, streams } = this;
     const isTcpOnly = udp.length === 0;
-    const sender = new MessageSender<M>({ book, codec, counters, packets, streams, isTcpOnly });
+    const sender = new MessageSender<M>({
+      book,
+      codec,
+      counters,
+      packets,
+      protocol,
+      streams,
+      isTcpOnly,
+    });
   }
 
   /** Changes the advertised address. The protocol must still announce it. */

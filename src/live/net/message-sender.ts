@@ -6,10 +6,16 @@ import {
   ByteWriter,
   isStreamed,
 } from '../../core/index.ts';
-import type { Codec, Lane, Peer } from '../../core/index.ts';
+import type { Carrier, Codec, Lane, Peer, Protocol } from '../../core/index.ts';
 import { countMessage, type Counters } from './counters.ts';
 import type { PacketTransport } from './packet-transport.ts';
 import type { StreamTransport } from './stream-transport.ts';
+
+export interface PacketSend<M> {
+  readonly to: Peer;
+  readonly message: M;
+  readonly carrier: Carrier;
+}
 
 export interface ReliableSend<M> {
   readonly to: Peer;
@@ -21,6 +27,7 @@ export interface ReliableSend<M> {
 export interface MessageSenderOptions<M> {
   readonly book: RouteBook;
   readonly codec: Codec<M>;
+  readonly protocol: Pick<Protocol<M, unknown>, 'needsStream'>;
   readonly counters: Counters;
   readonly packets: PacketTransport;
   readonly streams: StreamTransport;
@@ -37,16 +44,15 @@ export class MessageSender<M> {
     this.#options = options;
   }
 
-  /** Sends `messages[i]` to `peers[i]`. A message that repeats is encoded once. */
-  sendPackets(peers: readonly Peer[], messages: readonly M[]): void {
+  /** A message that repeats is encoded once. */
+  sendPackets(sends: readonly PacketSend<M>[]): void {
     const { counters, packets, streams } = this.#options;
     let encoded: M | undefined;
     let body: Uint8Array = new Uint8Array(0);
-    for (const [i, message] of messages.entries()) {
+    for (const { to: peer, message, carrier } of sends) {
       if (message !== encoded) body = this.#encode(message);
       encoded = message;
-      const peer = peers[i]!;
-      const usesStream = this.#usesStream(peer);
+      const usesStream = this.#usesStream(peer, body.length, carrier);
       countMessage(counters.messagesOut, message, body.length, usesStream);
       if (body.length > PACKET_BYTES_MAX) {
         throw new UsageError(
@@ -75,8 +81,10 @@ export class MessageSender<M> {
     this.#options.streams.afterSent(to, lane, onSent);
   }
 
-  #usesStream(peer: Peer): boolean {
-    return this.#options.isTcpOnly || isStreamed(this.#options.book.addressOf(peer));
+  #usesStream(peer: Peer, bytes: number, carrier: Carrier): boolean {
+    const { book, isTcpOnly, protocol } = this.#options;
+    if (isTcpOnly || isStreamed(book.addressOf(peer))) return true;
+    return carrier === 'any' && protocol.needsStream?.(peer, bytes) === true;
   }
 
   /** The result is valid until the next call. */

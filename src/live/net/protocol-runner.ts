@@ -6,6 +6,7 @@
  */
 import { assert } from '../../core/index.ts';
 import type {
+  Carrier,
   Address,
   Codec,
   Disconnection,
@@ -23,7 +24,7 @@ import type {
 import { countMessage } from './counters.ts';
 import type { InstanceContext } from './instance-context.ts';
 import type { RetainedRoutes } from './retained-routes.ts';
-import type { MessageSender, ReliableSend } from './message-sender.ts';
+import type { MessageSender, PacketSend, ReliableSend } from './message-sender.ts';
 import type { PacketListener } from './packet-transport.ts';
 
 export interface ProtocolRunnerOptions<P, M, E> {
@@ -182,11 +183,11 @@ export class ProtocolRunner<P extends Protocol<M, E>, M, E> implements PacketLis
 
   #flushEffects(): void {
     const { events, log } = this.#options;
-    const { afterSends, records, reliableSends, sends, sendsTo } = this.#env;
+    const { afterSends, records, reliableSends, sends } = this.#env;
     for (const { record, durable } of records) log?.(record, durable);
     if (sends.length > 0 || reliableSends.length > 0) {
       const sender = this.#options.sender();
-      sender.sendPackets(sendsTo, sends);
+      sender.sendPackets(sends);
       for (const send of reliableSends) sender.sendReliably(send);
     }
     for (const { lane, onSent, to } of afterSends)
@@ -202,9 +203,7 @@ class LiveEnv<M, E> implements Env<M, E> {
   readonly random: Random;
   now = 0;
   wallMs = 0;
-  /** `sends[i]` goes to `sendsTo[i]`. */
-  readonly sendsTo: Peer[] = [];
-  readonly sends: M[] = [];
+  readonly sends: PacketSend<M>[] = [];
   readonly reliableSends: ReliableSend<M>[] = [];
   readonly afterSends: { readonly to: Peer; readonly lane: Lane; readonly onSent: () => void }[] =
     [];
@@ -245,7 +244,6 @@ class LiveEnv<M, E> implements Env<M, E> {
   }
 
   clearEffects(): void {
-    this.sendsTo.length = 0;
     this.sends.length = 0;
     this.reliableSends.length = 0;
     this.afterSends.length = 0;
@@ -254,10 +252,9 @@ class LiveEnv<M, E> implements Env<M, E> {
     this.events.length = 0;
   }
 
-  send(to: Peer, message: M): void {
+  send(to: Peer, message: M, carrier: Carrier = 'any'): void {
     this.#checkPeer(to);
-    this.sendsTo.push(to);
-    this.sends.push(message);
+    this.sends.push({ to, message, carrier });
   }
 
   sendReliably(to: Peer, message: M, token: number, lane: Lane = 'control'): void {

@@ -15,6 +15,7 @@ import type { Book, Codec, NodeId, Peer, Proof } from '../../core/index.ts';
 import type { MemberTable } from '../members/member-table.ts';
 import type { MembershipEnv } from '../env.ts';
 import type { BaseMessage, Message } from '../messages.ts';
+import type { SharedConfig } from '../process-shared-data.ts';
 import { periodFault } from './trust.ts';
 import { identityCodec, NO_CERTIFICATE, readProofs, writeProofs } from './identity-codec.ts';
 import type { IdentityFault } from './identity-faults.ts';
@@ -25,6 +26,7 @@ import { messageStatement, type ProofOf, type Statement } from './statements.ts'
 
 interface GatedNode {
   readonly book: Book;
+  readonly config: SharedConfig;
   readonly roster: MemberTable;
   readonly refusals: Refusals;
   readonly selfSlot: number;
@@ -93,14 +95,17 @@ export class Gate {
     message: Message,
     bytesMax: number,
   ): SignedMessage | undefined {
-    const { book, roster } = this.#node;
+    const { book, config, roster } = this.#node;
     const body = this.#writeBody(message);
     if (body === undefined) return undefined;
     const to = book.nodeIdOf(peer);
     const proof = this.#signer.sign(messageStatement(book.nodeIdOf(env.self), to, body));
     const full: SignedMessage = { type: 'signed', isForAnyone: to === ANYONE, ...proof, body };
     const isKnown = env.now >= this.#introduceUntilMs && roster.isLivePeer(peer);
-    if (!isKnown && identityCodec.sizeOf(full) <= bytesMax) return full;
+    // A packet goes without the certificate rather than by stream.
+    const room =
+      bytesMax === PACKET_BYTES_MAX ? config.packetBytesMax + config.signedBytes : bytesMax;
+    if (!isKnown && identityCodec.sizeOf(full) <= room) return full;
     const short = { ...full, certificate: NO_CERTIFICATE };
     if (identityCodec.sizeOf(short) <= bytesMax) return short;
     invariantBroken('a message has no room for its signature');
@@ -195,9 +200,9 @@ function signingEnv(env: MembershipEnv, seal: Seal): MembershipEnv {
     now: env.now,
     wallMs: env.wallMs,
     random: env.random,
-    send(to, message) {
+    send(to, message, carrier) {
       const sealed = seal(to, message, PACKET_BYTES_MAX);
-      if (sealed !== undefined) env.send(to, sealed);
+      if (sealed !== undefined) env.send(to, sealed, carrier);
     },
     sendReliably(to, message, token, lane) {
       const sealed = seal(to, message, STREAM_BYTES_MAX);

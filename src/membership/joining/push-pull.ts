@@ -63,10 +63,14 @@ export class PushPull {
     return this.#replyLimit.rejected;
   }
 
-  sendRequest(env: MembershipEnv, to: Peer): void {
+  sendRequest(env: MembershipEnv, to: Peer, byStream = false): void {
     this.#requestsSent++;
-    if (this.#usesDigest) env.send(to, { type: 'digest-offer' });
-    env.send(to, { type: 'sync', checksum: this.#view.roster.checksum });
+    const send = (message: BaseMessage): void => {
+      if (byStream) env.sendReliably(to, message, this.#view.nextSeq(), 'bulk');
+      else env.send(to, message);
+    };
+    if (this.#usesDigest) send({ type: 'digest-offer' });
+    send({ type: 'sync', checksum: this.#view.roster.checksum });
   }
 
   /** Starts a push-pull. A large cluster skips intervals without suspicions and repairs. */

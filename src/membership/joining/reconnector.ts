@@ -14,6 +14,8 @@ export class Reconnector {
   readonly #joinClient: JoinClient;
   readonly #pushPull: PushPull;
   #nextReplacementMs = -Infinity;
+  /** Every second round uses streams, because UDP may be blocked. */
+  #byStream = false;
 
   constructor(view: MembershipView, joinClient: JoinClient, pushPull: PushPull) {
     this.#view = view;
@@ -39,8 +41,9 @@ export class Reconnector {
     for (let i = 0; i < count; i++) {
       coverageMark('reconnect');
       const peer = candidates[(first + i) % length] as Peer;
-      this.#pushPull.sendRequest(env, this.#view.book.anyoneAt(peer));
+      this.#pushPull.sendRequest(env, this.#view.book.anyoneAt(peer), this.#byStream);
     }
+    if (count > 0) this.#byStream = !this.#byStream;
     this.schedule(env);
   }
 

@@ -105,6 +105,12 @@ export class BroadcastQueue {
     return true;
   }
 
+  /** Returns `bytes`, or more if the next update needs it. */
+  roomFor(bytes: number): number {
+    const listBytes = updateListBytes([]);
+    return listBytes + this.#queue.roomFor(bytes - listBytes);
+  }
+
   /**
    * Takes the updates that fit, and counts them as sent `times` times.
    *

@@ -6,7 +6,7 @@ import { NO_ACCUSERS, type MemberInfo, type MemberUpdate, type Tags } from './me
 import type { MemberInterner } from './member-interner.ts';
 import { MESSAGE_BYTES } from '../codec.ts';
 import type { HearsayConfig } from '../config.ts';
-import type { FeatureHooks, MembershipEnv } from '../env.ts';
+import type { FeatureHooks, MembershipEnv, PacketChecks } from '../env.ts';
 import type { Member } from '../events.ts';
 import type { PacketMessage } from '../messages.ts';
 import { Refusals } from '../identity/refusals.ts';
@@ -55,6 +55,8 @@ export class MemberList {
   readonly streamSender = new StreamSender(() => this.nextSeq());
   /** Undefined as long as no feature is used. */
   features: FeatureHooks | undefined;
+  /** Set by the protocol. */
+  packetChecks: PacketChecks | undefined;
   /**
    * Routes of instances that a newer one has replaced, by slot. An old instance that still sends a
    * ping gets the newer one in the reply.
@@ -216,7 +218,10 @@ export class MemberList {
     urgent: readonly MemberUpdate[] = NO_UPDATES,
   ): readonly MemberUpdate[] {
     if (!this.broadcasts.isGossiping) return urgent; // The most frequent case.
-    return this.broadcasts.take(this.#roomForUpdates(type), this.roster.live, times, urgent);
+    const room = this.#roomForUpdates(type);
+    // Only gossip grows for a large update, because a ping must not wait for a connection.
+    const bytesMax = type === 'gossip' ? this.broadcasts.roomFor(room) : room;
+    return this.broadcasts.take(bytesMax, this.roster.live, times, urgent);
   }
 
   /** Sends queued updates to a few members. Returns false if there are none. */
@@ -299,8 +304,11 @@ export class MemberList {
 
 /** The sequence number after this one; never 0, which means none. */
 export function seqAfter(seq: number): number {
-  return seq === 0xffffffff ? 1 : seq + 1;
+  return seq === SEQ_MAX ? 1 : seq + 1;
 }
+
+/** The two higher numbers of 32 bits belong to `udp-fallback.ts`. */
+export const SEQ_MAX = 0xfffffffd;
 
 const NO_UPDATES: readonly MemberUpdate[] = [];
 /** A packet holds about 16, so each update is sent in every second round. */

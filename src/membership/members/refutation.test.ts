@@ -257,7 +257,7 @@ test('accusers with long names are dropped until the packet fits', () => {
   world.run(1000);
   expect(world.sentOf('ack', name)).toHaveLength(1);
   expect(world.updatesSent(name).length).toBeGreaterThan(3);
-  for (const { accusers: told } of world.updatesSent(name)) expect(told).toHaveLength(5);
+  for (const { accusers: told } of world.updatesSent(name)) expect(told).toHaveLength(3);
 });
 
 test('with tellSuspect off, suspected and dead members are not informed', () => {

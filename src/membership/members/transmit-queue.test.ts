@@ -190,3 +190,12 @@ test('items replaced before they are sent again do not pile up', async () => {
   expect(queue.size).toBe(20);
   expect(contents.filter((content) => content.deref() !== undefined).length).toBeLessThan(200);
 });
+
+test('the room grows for an item above a packet when it is next', () => {
+  const queue = queueOf(1, 2);
+  queue.push(3, 'large', 50);
+  const take = (): readonly string[] => queue.take(queue.roomFor(20), 1, 1);
+  expect(queue.roomFor(20)).toBe(20);
+  queue.delete(1);
+  expect([take(), take(), take()]).toEqual([['s2'], ['large'], []]);
+});

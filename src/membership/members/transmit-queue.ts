@@ -51,6 +51,16 @@ export class TransmitQueue<T, K = number> {
     this.#bySent = undefined;
   }
 
+  /** Returns `bytes`, or the size of the next item if it is larger and would never be taken. */
+  roomFor(bytes: number): number {
+    if (this.#bytes <= bytes) return bytes;
+    for (const fifo of (this.#bySent ??= this.#sort())) {
+      for (; fifo.head?.stale === true; this.#stale--) fifo.shift();
+      if (fifo.head !== undefined) return Math.max(bytes, fifo.head.bytes);
+    }
+    return bytes;
+  }
+
   /**
    * Returns items that fit `bytesMax`, and counts each as sent `times` more.
    *

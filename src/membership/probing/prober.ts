@@ -261,6 +261,7 @@ export class Prober {
       this.#pingsAnswered++;
     }
     this.#recordResult(env, probe, path, via);
+    if (path !== 'direct') this.#view.packetChecks?.check(env, probe.info.peer);
   }
 
   #recordResult(

@@ -1,5 +1,5 @@
 import { isContent } from '../../core/index.ts';
-import type { Codec, Lane, LogRecord, Peer, Protocol } from '../../core/index.ts';
+import type { Carrier, Codec, Lane, LogRecord, Peer, Protocol } from '../../core/index.ts';
 import type { RouteLifetimeChecker } from './route-lifetime-checker.ts';
 import { FaultInjector } from '../faults/fault-injector.ts';
 import { HandlerRunner } from './handler-runner.ts';
@@ -90,9 +90,11 @@ export class Engine<P extends Protocol<M, E>, M, E> implements Effects<P, M, E> 
     return true;
   }
 
-  send(node: SimNode<P, E>, to: Peer, message: M): void {
+  send(node: SimNode<P, E>, to: Peer, message: M, carrier: Carrier): void {
     this.#checkedBook?.checkRoute(to);
-    if (this.world.usesStream(node, to)) this.#streams.sendPacket(node, to, message);
+    const bytes = this.#packets.checkedSize(message);
+    const needsStream = carrier === 'any' && node.protocol!.needsStream?.(to, bytes) === true;
+    if (needsStream || this.world.usesStream(node, to)) this.#streams.sendPacket(node, to, message);
     else this.#packets.send(node, to, message);
   }
 

@@ -1,10 +1,10 @@
 import { assert, InvariantError, UsageError } from '../../core/index.ts';
-import type { Env, Lane, LogRecord, Peer, Random } from '../../core/index.ts';
+import type { Carrier, Env, Lane, LogRecord, Peer, Random } from '../../core/index.ts';
 import type { SimNode } from './sim-node.ts';
 
 /** Carries out the effects of handlers. */
 export interface Effects<P, M, E> {
-  send(node: SimNode<P, E>, to: Peer, message: M): void;
+  send(node: SimNode<P, E>, to: Peer, message: M, carrier: Carrier): void;
   sendReliably(node: SimNode<P, E>, to: Peer, message: M, token: number, lane: Lane): void;
   after(node: SimNode<P, E>, delayMs: number, timer: number, arg: number): void;
   afterSent(node: SimNode<P, E>, to: Peer, lane: Lane, timer: number, arg: number): void;
@@ -65,8 +65,8 @@ export class SimEnv<P, M, E> implements Env<M, E> {
     return (this.#node ?? throwDetached()).random;
   }
 
-  send(to: Peer, message: M): void {
-    this.#effects.send(this.#node ?? throwDetached(), to, message);
+  send(to: Peer, message: M, carrier: Carrier = 'any'): void {
+    this.#effects.send(this.#node ?? throwDetached(), to, message, carrier);
   }
 
   sendReliably(to: Peer, message: M, token: number, lane: Lane = 'control'): void {

@@ -56,6 +56,9 @@ export class FaultInjector<P extends Protocol<M, E>, M, E> {
         applyNetworkFault(network, fault, (name) => this.#findNode(name).index);
         this.#world.networkChangedAt = this.#world.now;
         return;
+      case 'udp-cut':
+      case 'mtu':
+        return applyNetworkFault(network, fault, (name) => this.#findNode(name).index);
       case 'tcp-port':
         return this.#tcpPort(this.#affectedNode(fault.node), fault.is);
       case 'listener-restart':

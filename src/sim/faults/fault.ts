@@ -22,6 +22,7 @@ export type Fault =
   | Partition
   | OneWayCut
   | PairCut
+  | UdpCut
   /** Ends the partition or cut of this name, or all of them. */
   | { readonly type: 'heal'; readonly name?: string }
   /** Makes the TCP port drop packets, refuse, or accept and close at once; `sound` ends it. */
@@ -42,6 +43,8 @@ export type Fault =
   | { readonly type: 'duplication'; readonly fraction: number; readonly node?: string }
   | Reordering
   | LinkBandwidth
+  /** Drops packets above `bytes`, with headers of IPv6 and UDP: all, or of one node. 0 ends it. */
+  | { readonly type: 'mtu'; readonly bytes: number; readonly node?: string }
   /** Delays all packets from and to a node by `byMs`. 0 ends it. */
   | { readonly type: 'slow'; readonly node: string; readonly byMs: number }
   /** Changes the wall clock by `byMs`, which may be negative. Timers are not affected. */
@@ -91,6 +94,17 @@ export interface PairCut {
   /** Default 'drop'. */
   readonly mode?: CutMode;
   /** Partitions and cuts share their names. */
+  readonly name?: string;
+}
+
+/** Drops the UDP packets from `from` to `to`, and lets TCP pass. `heal` ends it. */
+export interface UdpCut {
+  readonly type: 'udp-cut';
+  /** Default: all nodes. */
+  readonly from?: readonly string[];
+  /** Default: all nodes. */
+  readonly to?: readonly string[];
+  /** Cuts with different names are in force at the same time. */
   readonly name?: string;
 }
 

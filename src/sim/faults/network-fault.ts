@@ -10,6 +10,9 @@ export type NetworkFault = Extract<
 /** A fault that separates nodes, or its end. */
 export type CutFault = Extract<Fault, { type: 'partition' | 'one-way-cut' | 'pair-cut' | 'heal' }>;
 
+/** A fault that a protocol can avoid by streams. Checkers demand as much as without it. */
+type PacketFault = Extract<Fault, { type: 'udp-cut' | 'mtu' }>;
+
 /**
  * True if a fault makes the network worse than its model. Checkers then demand nothing until the
  * fault ends. Duplicated packets do not count, because a protocol must always tolerate them.
@@ -39,12 +42,12 @@ export function isWorseThanModel(fault: NetworkFault, model: NetworkModel): bool
 /** Applies a fault to a network. `placeOf` finds the place of a node by its name. */
 export function applyNetworkFault<Place>(
   network: Network<Place>,
-  fault: NetworkFault | CutFault,
+  fault: NetworkFault | CutFault | PacketFault,
   placeOf: (node: string) => Place,
 ): void {
   const place = 'node' in fault && fault.node !== undefined ? placeOf(fault.node) : undefined;
   const placesOf = (nodes: readonly string[]): readonly Place[] => nodes.map(placeOf);
-  const { partitions, reordering } = network;
+  const { packetFilter, partitions, reordering } = network;
   // Cuts without a name replace each other.
   const { name = '', mode = 'drop' } = fault as Partial<Partition>;
   switch (fault.type) {
@@ -68,7 +71,12 @@ export function applyNetworkFault<Place>(
       const pairs = fault.pairs.map(([a, b]) => [placeOf(a), placeOf(b)] as const);
       return partitions.cutPairs(name, pairs, mode);
     }
+    case 'udp-cut':
+      return packetFilter.cut(name, fault.from?.map(placeOf), fault.to?.map(placeOf));
+    case 'mtu':
+      return packetFilter.setMtu(fault.bytes, place);
     case 'heal':
+      packetFilter.heal(fault.name);
       return partitions.heal(fault.name);
   }
 }

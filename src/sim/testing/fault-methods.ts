@@ -1,6 +1,6 @@
 import type { Address } from '../../core/index.ts';
 import type { CutMode } from '../../core/network/partitions.ts';
-import type { Fault } from '../faults/fault.ts';
+import type { Fault, UdpCut } from '../faults/fault.ts';
 import type { LatencyModel } from '../../core/network/latency.ts';
 import type { TcpFault } from '../engine/sim-node.ts';
 import type { ZoneLatency } from '../../core/network/zone-latency.ts';
@@ -70,6 +70,11 @@ export abstract class FaultMethods {
     this.apply({ type: 'pair-cut', pairs, ...how });
   }
 
+  /** Drops UDP packets and lets TCP pass. `from` and `to` are all processes by default. */
+  udpCut(how: Omit<UdpCut, 'type'> = {}): void {
+    this.apply({ type: 'udp-cut', ...how });
+  }
+
   /** Ends the partition or cut of this name, or all of them. */
   heal(name?: string): void {
     this.apply({ type: 'heal', ...(name !== undefined && { name }) });
@@ -95,6 +100,11 @@ export abstract class FaultMethods {
   /** Limits the link of one machine, or of each, in each direction. 0 ends it. */
   bandwidth(bitsPerSecond: number, node?: string): void {
     this.apply({ type: 'bandwidth', bitsPerSecond, ...(node !== undefined && { node }) });
+  }
+
+  /** Drops packets above `bytes`, with the headers of IPv6 and UDP: all, or of one. 0 ends it. */
+  mtu(bytes: number, node?: string): void {
+    this.apply({ type: 'mtu', bytes, ...(node !== undefined && { node }) });
   }
 
   /** Changes the latency of the network. */

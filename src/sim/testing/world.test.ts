@@ -175,6 +175,8 @@ test('every fault of the simulator has a method that takes a process', async () 
     partition: 'partition',
     'one-way-cut': 'oneWayCut',
     'pair-cut': 'pairCut',
+    'udp-cut': 'udpCut',
+    mtu: 'mtu',
     heal: 'heal',
     'tcp-port': 'tcpPort',
     'listener-restart': 'listenerRestart',
@@ -200,6 +202,8 @@ test('every fault of the simulator has a method that takes a process', async () 
   world.oneWayCut(['a'], ['b', 'c']);
   world.pairCut([['b', 'c']], { mode: 'reject', name: 'pair' });
   world.heal('pair');
+  world.udpCut({ from: ['a'], to: ['b'] });
+  world.mtu(1280, 'b');
   world.heal();
   world.tcpPort('b', 'drops');
   world.tcpPort('b', 'sound');

@@ -311,6 +311,9 @@ export class World extends FaultMethods {
     } else if (fault.type === 'one-way-cut') {
       const [from, to] = [fault.from.flatMap(nodesOf), fault.to.flatMap(nodesOf)];
       this.#simulation.apply({ ...fault, from, to });
+    } else if (fault.type === 'udp-cut') {
+      const [from, to] = [fault.from?.flatMap(nodesOf), fault.to?.flatMap(nodesOf)];
+      this.#simulation.apply({ ...fault, ...(from && { from }), ...(to && { to }) });
     } else if (fault.type === 'pair-cut') {
       const pairs = fault.pairs.flatMap(([one, other]) =>
         nodesOf(one).flatMap((a) => nodesOf(other).map((b) => [a, b] as const)),

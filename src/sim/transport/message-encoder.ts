@@ -45,6 +45,11 @@ export class MessageEncoder<M> {
     this.#counters = counters;
   }
 
+  sizeOf(message: M): number {
+    if (message !== this.#message) this.#prepare(message);
+    return this.bytes;
+  }
+
   encode(message: M): EncodedMessage {
     if (message !== this.#message) this.#prepare(message);
     this.#counters.bytesEncoded += this.bytesEncoded;

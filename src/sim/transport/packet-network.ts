@@ -45,16 +45,22 @@ export class PacketNetwork<P extends Protocol<M, E>, M, E> {
     this.#bytesMax = bytesMax;
   }
 
-  send(node: SimNode<P, E>, to: Peer, message: M): void {
-    const payload = this.#encoder.encode(message);
-    const { bytes, bytesEncoded } = this.#encoder;
-    this.#world.counters.packetBytesEncoded += bytesEncoded;
+  /** @throws UsageError MESSAGE_TOO_LARGE */
+  checkedSize(message: M): number {
+    const bytes = this.#encoder.sizeOf(message);
     if (bytes > this.#bytesMax) {
       throw new UsageError(
         'MESSAGE_TOO_LARGE',
         `a message of ${bytes} B exceeds a packet's ${this.#bytesMax}: use sendReliably`,
       );
     }
+    return bytes;
+  }
+
+  send(node: SimNode<P, E>, to: Peer, message: M): void {
+    const payload = this.#encoder.encode(message);
+    const { bytes, bytesEncoded } = this.#encoder;
+    this.#world.counters.packetBytesEncoded += bytesEncoded;
     this.#world.messageObserver?.handleSend(
       message,
       bytes + ENVELOPE_BYTES,
@@ -167,7 +173,12 @@ export class PacketNetwork<P extends Protocol<M, E>, M, E> {
     const { counters, network } = this.#world;
     counters.packets++;
     this.#world.countSent(node.index, 1, bytes + ENVELOPE_BYTES);
-    const delayMs = network.decide(node.index, receiver, node.networkRandom);
+    const delayMs = network.decidePacket(
+      node.index,
+      receiver,
+      bytes + ENVELOPE_BYTES,
+      node.networkRandom,
+    );
     if (delayMs < 0) counters.packetsLost++;
     return delayMs;
   }

@@ -10,7 +10,7 @@ export const listed = (key: string): string => keyFiles.publicKeyText(publicKeyO
 export const AUTHORITY = drawPrivateKey();
 
 /** Returns a function that writes the files of a node. It trusts its issuer and `AUTHORITY`. */
-export function certifier(nodes: Nodes) {
+export function certifier(nodes: Pick<Nodes, 'file'>) {
   return (name: string, changes: Partial<Grant> = {}, issuer = AUTHORITY) => {
     const key = drawPrivateKey();
     const period = { notBeforeMs: 0, notAfterMs: Date.now() + 2 * DAY_MS };

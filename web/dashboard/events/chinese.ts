@@ -38,6 +38,8 @@ export const chinese: EventTexts = {
   'streams-blocked': ({ blocked, direction }) =>
     `${direction === 'out' ? '连向' : '来自'}其他成员的 TCP 连接` +
     (blocked ? '被阻断：请同时开放该端口的 TCP' : '已恢复'),
+  'packets-blocked': ({ address, blocked }) =>
+    blocked ? `与 ${address} 之间的 UDP 被阻断，改用 TCP` : 'UDP 已恢复',
   'saving-blocked': ({ blocked, why }) => (blocked ? `无法保存数据：${why}` : '又能保存数据了'),
   rejected: ({ source, reason, count }) =>
     `拒绝了来自 ${source} 的输入：${reason}，${numberText(count)} 次`,

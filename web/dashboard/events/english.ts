@@ -39,6 +39,8 @@ export const english: EventTexts = {
   'streams-blocked': ({ blocked, direction }) =>
     `TCP connections ${direction === 'out' ? 'to' : 'from'} other members ` +
     (blocked ? 'are blocked: open the port for TCP, too' : 'work again'),
+  'packets-blocked': ({ address, blocked }) =>
+    blocked ? `uses TCP, because UDP to or from ${address} is blocked` : 'uses UDP again',
   'saving-blocked': ({ blocked, why }) =>
     blocked ? `cannot save its data: ${why}` : 'saves its data again',
   rejected: ({ source, reason, count }) =>

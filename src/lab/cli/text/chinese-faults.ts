@@ -28,6 +28,9 @@ export const chineseFaults: FaultTexts = {
   'one-way-cut': (fault) => `${cutText(fault)}${fault.from.join(' ')} → ${fault.to.join(' ')}`,
   'pair-cut': (fault) =>
     `${cutText(fault)}${fault.pairs.map((pair) => pair.join(' – ')).join('，')}`,
+  'udp-cut': ({ from = ['全部'], name, to = ['全部'] }) =>
+    `UDP 中断${name === undefined ? '' : `“${name}”`}：${from.join(' ')} → ${to.join(' ')}`,
+  mtu: ({ bytes, node }) => `${of(node)} MTU ${bytes === 0 ? '不限' : `${bytes} B`}`.trim(),
   heal: ({ name }) => `${name === undefined ? '全部' : `“${name}”`}恢复`,
   loss: ({ loss, node }) => `${of(node)}丢包率 ${percent(loss)}`,
   duplication: ({ fraction, node }) => `${of(node)}重复率 ${percent(fraction)}`,

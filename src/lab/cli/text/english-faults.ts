@@ -28,6 +28,9 @@ export const englishFaults: FaultTexts = {
   'one-way-cut': (fault) => `${cutText(fault)} ${fault.from.join(' ')} → ${fault.to.join(' ')}`,
   'pair-cut': (fault) =>
     `${cutText(fault)} ${fault.pairs.map((pair) => pair.join(' – ')).join(', ')}`,
+  'udp-cut': ({ from = ['all'], name, to = ['all'] }) =>
+    `udp-cut${name === undefined ? '' : ` "${name}"`}: ${from.join(' ')} → ${to.join(' ')}`,
+  mtu: ({ bytes, node }) => `MTU${of(node)} ${bytes === 0 ? 'unlimited' : `${bytes} B`}`,
   heal: ({ name }) => `heal ${name === undefined ? 'all' : `"${name}"`}`,
   loss: ({ loss, node }) => `loss${of(node)} ${percentText(loss)}`,
   duplication: ({ fraction, node }) => `duplication${of(node)} ${percentText(fraction)}`,

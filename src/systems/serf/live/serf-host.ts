@@ -14,7 +14,7 @@ import type { PushedMember, SerfEvent, SerfMessage, SerfQuery, SerfUpdate } from
 import type { SerfConfig } from '../config.ts';
 import type { SerfEnv } from '../env.ts';
 import { Counters } from '../../../live/net/counters.ts';
-import type { ReliableSend } from '../../../live/net/message-sender.ts';
+import type { PacketSend, ReliableSend } from '../../../live/net/message-sender.ts';
 import { HostEventQueue, ProtocolRunner } from '../../../live/net/protocol-runner.ts';
 import { Rejections } from '../../../live/net/rejections.ts';
 import { RetainedRoutes } from '../../../live/net/retained-routes.ts';
@@ -173,9 +173,9 @@ export class SerfHost {
   }
 
   readonly #sender = {
-    sendPackets: (peers: readonly Peer[], messages: readonly SerfMessage[]): void => {
-      for (const [i, message] of messages.entries()) {
-        const to = parseHostPort(this.#book.addressOf(peers[i]!));
+    sendPackets: (sends: readonly PacketSend<SerfMessage>[]): void => {
+      for (const { to: peer, message } of sends) {
+        const to = parseHostPort(this.#book.addressOf(peer));
         const packet = encodePacket(this.#encoder.encode(message), this.#options.secrets);
         if (to !== undefined) this.#options.udp.send(packet, to.port, to.host);
       }
