@@ -93,6 +93,7 @@ export function exitCodeOf(code: ErrorCode | undefined): number {
     case 'QUEUE_FULL':
     case 'NO_SUCH_TRACE':
     case 'MEMBER_UNREACHABLE':
+    case 'MEMBER_LEAVING':
     case 'NO_HANDLER':
     case 'HANDLER_FAILED':
     case 'SEND_TIMEOUT':

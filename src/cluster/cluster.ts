@@ -9,7 +9,12 @@ import type { ZoneSummary } from '../membership/zones/zones.ts';
 import type { Answers } from '../features/queries/api/answers.ts';
 import type { ClusterOptions, JoinRequest } from './options/join-cluster-options.ts';
 import type { Content } from '../features/kit/content.ts';
-import { SendApi, type MessageHandler, type SendOptions } from '../features/send/api.ts';
+import {
+  SendApi,
+  type MessageHandler,
+  type Receiver,
+  type SendOptions,
+} from '../features/send/api.ts';
 import { Everywhere } from '../features/state/api/everywhere.ts';
 import { EventStream } from '../features/kit/event-stream.ts';
 import { largeBytesOf } from '../features/state/api/changes.ts';
@@ -27,6 +32,7 @@ import { Ring, type RingOptions } from '../features/ring/api.ts';
 import { RunOnceApi, type RunOnceOptions } from '../features/run-once/api.ts';
 import { SharedMap } from '../features/state/api/shared-map.ts';
 import { MemberState, OwnState } from '../features/state/api/state.ts';
+import { PublishQueue } from '../features/topics/api/publish-queue.ts';
 import { Topic } from '../features/topics/api/topic.ts';
 import { collectTrace, type Trace } from '../features/topics/api/trace.ts';
 import { TopicListeners } from '../features/topics/api/topic-listeners.ts';
@@ -65,6 +71,7 @@ export class Cluster implements AsyncDisposable {
   readonly #state: StateHandle;
   readonly #topics: FeatureHandle<TopicFeature>;
   readonly #topicListeners: TopicListeners;
+  readonly #publishQueue: PublishQueue;
 
   /** Does not open sockets yet; `join()` does. */
   constructor(platform: Platform, options: ClusterOptions) {
@@ -78,6 +85,7 @@ export class Cluster implements AsyncDisposable {
     );
     this.#topics = new FeatureHandle(node, topicsFeature);
     this.#topicListeners = new TopicListeners(this.#topics);
+    this.#publishQueue = new PublishQueue(this.#topics);
     this.#send = new SendApi(new FeatureHandle(node, sendFeature), platform.builtInHandlers);
     this.#runOnce = new RunOnceApi(new FeatureHandle(node, runOnceFeature));
     this.#live = new LiveMembers(node);
@@ -298,8 +306,8 @@ export class Cluster implements AsyncDisposable {
    * Sends a message to one member, which may be this node, and resolves to the result of its
    * handler. Handlers start at most once for each message, in the order of its sender.
    *
-   * Rejects with NO_SUCH_MEMBER, MEMBER_UNREACHABLE, SEND_TIMEOUT, NO_HANDLER, HANDLER_FAILED,
-   * MESSAGE_TOO_LARGE, QUEUE_FULL, VALUE_UNUSABLE, BAD_OPTION or NOT_RUNNING.
+   * Rejects with NO_SUCH_MEMBER, MEMBER_UNREACHABLE, MEMBER_LEAVING, SEND_TIMEOUT, NO_HANDLER,
+   * HANDLER_FAILED, MESSAGE_TOO_LARGE, QUEUE_FULL, VALUE_UNUSABLE, BAD_OPTION or NOT_RUNNING.
    *
    * @param name text of 1 to 128 bytes
    * @param payload JSON or a Uint8Array, at most 1 MiB
@@ -312,6 +320,24 @@ export class Cluster implements AsyncDisposable {
   ): Promise<R> {
     const result = this.#send.send(member, name, payload, options);
     return this.#node.wrapPromise(withCaller(result as Promise<R>));
+  }
+
+  /**
+   * Sends a message that wants no reply to one member or several. It is encoded once, and keeps its
+   * order with `send`. It is lost if a receiver fails, or is out of reach for `timeoutMs`.
+   *
+   * Returns the names of the members that do not get it: they are not live, or too many messages
+   * wait for them.
+   *
+   * @throws HearsayError MESSAGE_TOO_LARGE, VALUE_UNUSABLE, BAD_OPTION or NOT_RUNNING
+   */
+  notify(
+    members: Receiver | Iterable<Receiver>,
+    name: string,
+    payload?: unknown,
+    options: SendOptions = {},
+  ): string[] {
+    return this.#send.notify(members, name, payload, options);
   }
 
   /**
@@ -352,7 +378,7 @@ export class Cluster implements AsyncDisposable {
    * @throws UsageError BAD_TOPIC
    */
   topic<T = Content>(name: string): Topic<T> {
-    return new Topic<T>(name, this.#topics, this.#topicListeners);
+    return new Topic<T>(name, this.#topics, this.#topicListeners, this.#publishQueue);
   }
 
   /**

@@ -12,6 +12,7 @@ import type { NodeInstance } from './node-instance.ts';
 import { EventListeners, type OnListenerError } from './events/event-listeners.ts';
 import { describeError, SILENT } from '../core/logger.ts';
 import { streamTroubleText } from './events/log-event.ts';
+import { printable } from './events/printable.ts';
 import type { Logger } from './events/logger.ts';
 import { isLive } from '../membership/api/member.ts';
 import { EventRouter, MEMBER_EVENTS } from '../membership/api/node-handle.ts';
@@ -67,6 +68,10 @@ export class Instances implements FeatureNode {
       if (isLive(member)) this.#zoneSpelling.check(this.#last!, member);
     });
     this.events.on('stream-trouble', (event) => logger.warn(streamTroubleText(event)));
+    this.events.on('relay-used', ({ name, relay }) => {
+      const text = `member ${name} cannot be reached directly, so ${relay} relays messages`;
+      logger.warn(printable(`${text}: check the network between the two`));
+    });
     this.events.on('identity-refused', ({ by, fault }) => {
       if (by === undefined) logger.error(`this node is cut off: ${faultText(fault)}`);
       // A join reports its seeds itself.

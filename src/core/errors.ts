@@ -55,6 +55,7 @@ export const ERROR_CODES = {
   MESSAGE_TOO_LARGE:
     'A direct message or its result exceeds 1 MiB, or a message of a design exceeds its packet.',
   MEMBER_UNREACHABLE: 'The receiver of a message has failed, left or restarted.',
+  MEMBER_LEAVING: 'The receiver of a message is leaving. Its handler did not run.',
   NO_HANDLER: 'The receiver has no handler for messages with this name.',
   HANDLER_FAILED: 'The handler of a message threw an error.',
   SEND_TIMEOUT: 'No reply to a message arrived in time. Its handler may have run.',

@@ -115,6 +115,8 @@ const OPTIONS = {
   doubt: { lan: true },
   /** Ignores refused connections while more than 10 % of the members refuse (a firewall). */
   massRefusal: { lan: false },
+  /** Sends events, writes and votes over TCP to members that can read them there. */
+  channels: { lan: true },
   /** Members from which rare events use a fan-out tree. With fewer, a flood costs little. */
   fanOutMembersMin: { lan: 128, range: [2, 1_000_000] },
   /** Accusers needed to declare a death; all other live members, if there are fewer. */

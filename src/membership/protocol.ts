@@ -29,6 +29,7 @@ import { ProbeRecords, type ProbeRecord } from './probing/probe-records.ts';
 import { Prober } from './probing/prober.ts';
 import { SuspicionTimeoutHandler } from './probing/suspicion-timeout-handler.ts';
 import type { ProcessSharedData } from './process-shared-data.ts';
+import { isHello } from './messages.ts';
 import { Timer } from './timers.ts';
 import { UDP_CHECK_SEQ, UdpFallback } from './udp-fallback.ts';
 import type { Identity, TrustChange } from './identity/trust.ts';
@@ -40,7 +41,7 @@ export abstract class MembershipProtocol<M extends Message> {
   // The fields that every event reads come first, so that they share a cache line.
   protected readonly view: MembershipView;
   /** Undefined without identities. */
-  readonly #gate: Gate | undefined;
+  protected readonly gate: Gate | undefined;
   readonly #prober: Prober;
   readonly #absenceDetector: AbsenceDetector;
   readonly #lifecycle: Lifecycle;
@@ -72,7 +73,7 @@ export abstract class MembershipProtocol<M extends Message> {
     const featureRecords = records.filter(isFeatureRecord);
     if (featureRecords.length > 0) this.#featureRecords = featureRecords;
     this.view = new MembershipView(config, shared, new LocalMember(config, shared));
-    this.#gate = config.identity && new Gate(this.view, format());
+    this.gate = config.identity && new Gate(this.view, format());
     this.#pingSender = new PingSender(this.view);
     this.#udpFallback = this.view.packetChecks = new UdpFallback(this.view, this.#pingSender);
     this.#pingRequests = new PingRequestHandler(this.view, this.#pingSender);
@@ -98,7 +99,7 @@ export abstract class MembershipProtocol<M extends Message> {
   // Inputs.
 
   wrapEnv<E extends MembershipEnv>(env: E): E {
-    return this.#gate === undefined ? env : (this.#gate.wrap(env) as E);
+    return this.gate === undefined ? env : (this.gate.wrap(env) as E);
   }
 
   start(hostEnv: MembershipEnv): void {
@@ -115,14 +116,18 @@ export abstract class MembershipProtocol<M extends Message> {
   receive(hostEnv: MembershipEnv, from: Peer, received: BaseMessage | M): void {
     // The messages of the features end in the default case.
     let message: BaseMessage | undefined = received as BaseMessage;
-    if (this.#gate !== undefined)
-      message = this.#gate.open(hostEnv, from, message) as BaseMessage | undefined;
+    if (this.gate !== undefined)
+      message = this.gate.open(hostEnv, from, message) as BaseMessage | undefined;
     if (message === undefined) return;
     const env = this.wrapEnv(hostEnv);
     // After a long absence, messages from the kernel's queue are as old as the member list.
     if (this.#absenceDetector.checkGap(env) > 0) return;
     this.view.messagesReceived++;
     this.view.lastSender = from;
+    if (isHello(message) && (message.type === 'ack' || this.#config.channels)) {
+      this.#applyAndRefute(env, from, message.updates);
+      return this.useFeatures().handleHello(env, from, message.type);
+    }
     switch (message.type) {
       case 'ping':
       case 'probe': {
@@ -290,7 +295,7 @@ export abstract class MembershipProtocol<M extends Message> {
    * @throws UsageError BAD_IDENTITY
    */
   setIdentity(env: MembershipEnv, identity: Identity): TrustChange {
-    const signer = replaceSigner(env, this.view, this.#gate, identity, this.shared);
+    const signer = replaceSigner(env, this.view, this.gate, identity, this.shared);
     const members = removeUntrustedMembers(env, this.view, signer);
     return { members, mapEntries: 0 };
   }

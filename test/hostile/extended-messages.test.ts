@@ -10,6 +10,7 @@ const ID = '0123456789abcdef';
 const book = new RouteBook({ permanent: true });
 const codec = hearsay.codec(hearsay.share(book, { sha256: () => new Uint8Array(32) }));
 const fragment = {
+  type: 'direct-fragment',
   id: 1,
   kind: 'request',
   name: 'n',
@@ -25,7 +26,8 @@ const direct = {
   wantsAck: true,
   oldest: 4,
   seq: 4,
-  fragments: [fragment],
+  sentMs: 0,
+  messages: [fragment],
 } as const;
 const request = {
   type: 'vote-request',
@@ -41,6 +43,19 @@ const request = {
 const GOLDEN: [HearsayMessage, string][] = [
   [direct, '3803 02 03 04 04 01 00 016e 01 64 02 00 020009'],
   [{ type: 'direct-dial' }, '3804'],
+  [
+    { ...direct, type: 'channel-batch', sentMs: 5, messages: [undefined, fragment] },
+    '3810 02 03 04 04 02 000000000005 00 34 00 016e 01 64 02 00 020009',
+  ],
+  [{ type: 'channel-hello' }, '3811'],
+  [
+    { type: 'channel-relay', name: 'a', nodeId: ID, body: Uint8Array.of(7) },
+    `3812 0161 ${ID} 0107`,
+  ],
+  [
+    { type: 'channel-relayed', name: 'a', nodeId: ID, body: Uint8Array.of(7) },
+    `3813 0161 ${ID} 0107`,
+  ],
   [request, `3805 ${ID} 000000000001 010161 03 016b 000000000002 ${ID}`],
   [
     {
@@ -93,8 +108,9 @@ test.each(GOLDEN)('the bytes never change: %o', (message, hex) => {
   const to = new ByteWriter();
   codec.encode(message, to, book);
   expect(to.copy()).toEqual(bytesOf(hex));
-  // Only the size of events is an upper bound.
-  if ('runs' in message) expect(codec.sizeOf(message)).toBeGreaterThanOrEqual(to.length);
+  // Only the sizes of events and batches are upper bounds.
+  if ('runs' in message || 'messages' in message)
+    expect(codec.sizeOf(message)).toBeGreaterThanOrEqual(to.length);
   else expect(codec.sizeOf(message)).toBe(to.length);
   expect(codec.decode(new ByteReader(bytesOf(hex)), book)).toEqual(message);
 });
@@ -130,8 +146,8 @@ test('changed bytes never throw', () => {
 
 test('a flood of requests is refused and counted', () => {
   const isolated = new IsolatedNode().startAmong('a');
-  const fragments = Array.from({ length: 1000 }, () => fragment);
-  for (let seq = 4; seq < 70_000; seq += 1000) isolated.receive('a', { ...direct, seq, fragments });
+  const messages = Array.from({ length: 1000 }, () => fragment);
+  for (let seq = 4; seq < 70_000; seq += 1000) isolated.receive('a', { ...direct, seq, messages });
   expect(exceeded(isolated)).toEqual([]);
   expect(isolated.node.direct.rejectionCounts()['directMessages']).toBe(70_000 - 65_536);
 });

@@ -120,6 +120,11 @@ export class MessageForger {
       // extended-messages.test.ts changes these.
       case 'direct-fragments':
       case 'direct-dial':
+      case 'direct-fragment':
+      case 'channel-batch':
+      case 'channel-hello':
+      case 'channel-relay':
+      case 'channel-relayed':
       case 'vote-request':
       case 'vote-reply':
       case 'replica-request':

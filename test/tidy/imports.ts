@@ -9,7 +9,7 @@ import { isNode, isTest, type Node, type Problem, problemAt, type Source, walk }
  */
 export type Kind = 'pure' | 'portable' | 'platform';
 
-const features = ['core', 'membership', 'features/kit'];
+const features = ['core', 'membership', 'features/channel', 'features/kit'];
 const cluster = [...features, 'features/*', 'cluster'];
 const live = [...cluster, 'live/net', 'live'];
 const lab = [...cluster, 'sim', 'systems', 'lab'];
@@ -19,7 +19,8 @@ const cli = [...live, 'systems', 'systems/*/live', 'agent/client', 'agent', 'cli
 export const importTable: Readonly<Record<string, readonly string[]>> = {
   core: [],
   membership: ['core'],
-  'features/kit': ['core', 'membership'],
+  'features/channel': ['core', 'membership'],
+  'features/kit': ['core', 'membership', 'features/channel'],
   'features/*': features,
   cluster,
   sim: ['core'],
@@ -41,9 +42,9 @@ export const importTable: Readonly<Record<string, readonly string[]>> = {
 
 /** A file belongs to the first part that matches, or else to its top folder. */
 const INNER_PARTS: readonly (readonly [RegExp, string])[] = [
-  [/^features\/(?!kit\/)/, 'features/*'],
+  [/^features\/(?!(kit|channel)\/)/, 'features/*'],
   [/^systems\/(observe|[^/]+\/live)\//, 'systems/*/live'],
-  [/^(features\/kit|sim\/testing|live\/net|agent\/client|lab\/(pool|cli))\//, '$1'],
+  [/^(features\/(kit|channel)|sim\/testing|live\/net|agent\/client|lab\/(pool|cli))\//, '$1'],
 ];
 
 const PORTABLE = [

@@ -19,7 +19,7 @@ import type { Message } from '../../membership/messages.ts';
 import type { ProcessSharedData } from '../../membership/process-shared-data.ts';
 import { digestCodec } from '../../membership/wire/digest-codec.ts';
 import type { FeatureCodec } from '../../membership/wire/feature-codec.ts';
-import { FEATURES, type HearsayMessage } from './features.ts';
+import { channelCodec, FEATURES, type HearsayMessage } from './features.ts';
 
 export function hearsayCodec({ book, interner }: ProcessSharedData): Codec<HearsayMessage> {
   return {
@@ -69,6 +69,7 @@ export const EXTENDED_TYPE = 24;
 const CODECS: readonly FeatureCodec<Message>[] = [
   digestCodec,
   identityCodec,
+  channelCodec,
   ...FEATURES.flatMap(({ codecs }) => codecs),
 ];
 const CODEC_BY_TYPE = new Map<string, FeatureCodec<Message>>();

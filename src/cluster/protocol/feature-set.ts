@@ -1,19 +1,23 @@
 /** The features of one node. Each is created on first use: by a command, a message or a record. */
 import { assert, isContent } from '../../core/index.ts';
-import type { LogRecord, Peer, ResourceUsage, SendFailure } from '../../core/index.ts';
+import type { Codec, LogRecord, Peer, ResourceUsage, SendFailure } from '../../core/index.ts';
+import { Timer as ChannelTimer } from '../../features/channel/env.ts';
+import { Channels } from '../../features/channel/protocol.ts';
 import type { Feature, FeatureDescriptor } from '../../features/kit/feature.ts';
 import { QueryFeature } from '../../features/queries/protocol.ts';
 import { topicsFeature } from '../../features/topics/index.ts';
 import { TRACE_QUERY } from '../../features/topics/trace/trace-report.ts';
 import type { FeatureHandOver, FeatureHooks, MembershipEnv } from '../../membership/env.ts';
 import type { Member } from '../../membership/events.ts';
+import type { Gate } from '../../membership/identity/gate.ts';
 import { withMemberProofs } from '../../membership/identity/member-statements.ts';
 import type { ProofOf } from '../../membership/identity/statements.ts';
 import type { MembershipView } from '../../membership/members/membership-view.ts';
 import type { BaseMessage, Message } from '../../membership/messages.ts';
 import type { ProcessSharedData } from '../../membership/process-shared-data.ts';
 import { Timer } from '../../membership/timers.ts';
-import { FEATURES } from './features.ts';
+import { hearsayCodec } from './codec.ts';
+import { channelCodec, FEATURES } from './features.ts';
 
 export class FeatureSet implements FeatureHooks {
   readonly #view: MembershipView;
@@ -21,16 +25,30 @@ export class FeatureSet implements FeatureHooks {
   /** In the order of creation. */
   readonly #created = new Map<object, Feature>();
 
-  constructor(view: MembershipView, shared: ProcessSharedData) {
+  readonly #channels: Channels;
+
+  constructor(view: MembershipView, shared: ProcessSharedData, gate: Gate | undefined) {
     this.#view = view;
     this.#shared = shared;
+    let codec: Codec<Message> | undefined;
+    this.#channels = new Channels({
+      view,
+      gate,
+      batchCodec: channelCodec,
+      codec: () => (codec ??= hearsayCodec(shared)),
+      deliver: (env, from, message, waitedMs) => this.handleMessage(env, from, message, waitedMs),
+      onChange: (env, peer) => {
+        for (const feature of this.#created.values()) feature.handleChannelChange?.(env, peer);
+      },
+    });
+    this.use(CHANNELS);
   }
 
   /** Creates the feature if it is not in use yet. */
   use<F extends Feature>(descriptor: FeatureDescriptor<F>): F {
     const known = this.find(descriptor);
     if (known !== undefined) return known;
-    const feature = descriptor.create(this.#view, this.#shared);
+    const feature = descriptor.create(this.#view, this.#shared, this.#channels);
     this.#created.set(descriptor, feature);
     // Features do not know each other, but the trace of an event is collected by a query.
     if (feature instanceof QueryFeature) {
@@ -54,8 +72,12 @@ export class FeatureSet implements FeatureHooks {
     }
   }
 
-  handleMessage(env: MembershipEnv, from: Peer, message: Message): void {
-    this.use(BY_MESSAGE.get(message.type)!).handleMessage(env, from, message);
+  handleMessage(env: MembershipEnv, from: Peer, message: Message, waitedMs = 0): void {
+    this.use(BY_MESSAGE.get(message.type)!).handleMessage(env, from, message, waitedMs);
+  }
+
+  handleHello(env: MembershipEnv, from: Peer, type: 'ping' | 'ack'): void {
+    this.#channels.handleHello(env, from, type);
   }
 
   handleTimer(env: MembershipEnv, timer: number, arg: number): void {
@@ -132,7 +154,18 @@ function indexBy<K extends number | string>(
   return index;
 }
 
-const DESCRIPTORS: readonly FeatureDescriptor[] = FEATURES;
+/** Channels take part in all hooks, like a feature. */
+const CHANNELS: FeatureDescriptor<Channels> = {
+  codecs: [channelCodec],
+  timers: ChannelTimer,
+  withProofs(message, proofOf) {
+    if (!('messages' in message)) return message;
+    const messages = message.messages.map((each) => each && withProofs(each, proofOf));
+    return { ...message, messages };
+  },
+  create: (_view, _shared, channels) => channels,
+};
+const DESCRIPTORS: readonly FeatureDescriptor[] = [...FEATURES, CHANNELS];
 const BY_MESSAGE = indexBy('message', ({ codecs }) =>
   codecs.flatMap(({ numbers }) => Object.keys(numbers)),
 );

@@ -1,5 +1,7 @@
 /** The list of features, and the messages and events that follow from it. */
 import type { Env } from '../../core/index.ts';
+import { ChannelCodec } from '../../features/channel/codec.ts';
+import type { Channels } from '../../features/channel/protocol.ts';
 import type { EventOf, MessageOf } from '../../features/kit/feature.ts';
 import { queriesFeature } from '../../features/queries/index.ts';
 import { runOnceFeature } from '../../features/run-once/index.ts';
@@ -11,7 +13,10 @@ import type { BaseMessage } from '../../membership/messages.ts';
 /** A restarted node restores them in this order. */
 export const FEATURES = [stateFeature, topicsFeature, queriesFeature, sendFeature, runOnceFeature];
 
-type AnyFeature = ReturnType<(typeof FEATURES)[number]['create']>;
+/** Channels carry the messages of all features. */
+export const channelCodec = new ChannelCodec(FEATURES.flatMap(({ codecs }) => codecs));
+
+type AnyFeature = ReturnType<(typeof FEATURES)[number]['create']> | Channels;
 
 export type FeatureMessage = MessageOf<AnyFeature>;
 export type HearsayMessage = BaseMessage | FeatureMessage;

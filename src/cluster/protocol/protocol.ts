@@ -83,7 +83,8 @@ export class HearsayProtocol
   }
 
   protected override useFeatures(): FeatureSet {
-    return (this.#features ??= this.view.features = new FeatureSet(this.view, this.shared));
+    return (this.#features ??= this.view.features =
+      new FeatureSet(this.view, this.shared, this.gate));
   }
 
   protected override publishLargeTags(env: HearsayEnv, tags: Tags): void {

@@ -95,6 +95,10 @@ export class ByteReader implements Reader {
     return at < 0 ? EMPTY : this.#data.subarray(at, at + length);
   }
 
+  skip(length: number): void {
+    this.#take(length);
+  }
+
   text(bytesMax: number): string {
     const length = this.varint();
     if (length > bytesMax) {

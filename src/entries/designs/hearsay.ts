@@ -87,21 +87,19 @@ export type {
   QueryOutcome,
   Refusal,
 } from '../../features/queries/messages.ts';
+export { isDirect } from '../../features/channel/messages.ts';
+export type {
+  Batch as DirectFragments,
+  ChannelDial as DirectDial,
+  DirectMessage,
+} from '../../features/channel/messages.ts';
 export type { Range } from '../../features/kit/fan-out-tree.ts';
 export {
-  isDirect,
   DIRECT_BYTES_MAX,
   DIRECT_NAME_BYTES_MAX,
   DIRECT_MS_MAX,
 } from '../../features/send/messages.ts';
-export type {
-  DirectMessage,
-  DirectFragments,
-  DirectDial,
-  DirectHeader,
-  ReplyKind,
-  Fragment,
-} from '../../features/send/messages.ts';
+export type { DirectHeader, ReplyKind, Fragment } from '../../features/send/messages.ts';
 export {
   isOfVoting,
   JOB_KEY_BYTES_MAX,

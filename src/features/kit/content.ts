@@ -1,5 +1,6 @@
 /** Conversion between the values of a program, JSON or bytes, and those of the protocol. */
 import { UsageError } from '../../core/index.ts';
+import type { BytePool } from '../../core/bytes/byte-pool.ts';
 import { findJsonLoss } from './json-loss.ts';
 
 export type Json =
@@ -24,7 +25,7 @@ export interface EncodedValue {
  * @throws UsageError VALUE_UNUSABLE if JSON cannot represent a part of the value: undefined, NaN, a
  * cycle, a Map or an ArrayBuffer
  */
-export function toValue(what: string, content: unknown): EncodedValue {
+export function toValue(what: string, content: unknown, pool?: BytePool): EncodedValue {
   // Not `slice()`, because a slice of a Buffer shares its memory.
   if (content instanceof Uint8Array) return { kind: 'bytes', bytes: new Uint8Array(content) };
   let text: string | undefined;
@@ -38,7 +39,7 @@ export function toValue(what: string, content: unknown): EncodedValue {
     else loss = error instanceof Error ? error.message : 'toJSON threw';
   }
   if (text === undefined) throw unusableError(what, loss ?? 'it has no text');
-  return { kind: 'json', bytes: encoder.encode(text) };
+  return { kind: 'json', bytes: (pool ?? encoder).encode(text) };
 }
 
 /** Returns a copy of bytes. Invalid JSON from another program is returned as text. */

@@ -6,6 +6,7 @@ import type { MembershipView } from '../../membership/members/membership-view.ts
 import type { Message } from '../../membership/messages.ts';
 import type { ProcessSharedData } from '../../membership/process-shared-data.ts';
 import type { FeatureCodec } from '../../membership/wire/feature-codec.ts';
+import type { Channels } from '../channel/protocol.ts';
 
 /** The numbers that a feature owns, and how to create it. Numbers never change their meaning. */
 export interface FeatureDescriptor<F extends Feature = Feature> {
@@ -16,12 +17,15 @@ export interface FeatureDescriptor<F extends Feature = Feature> {
   /** With identities, finds the items in its messages that members pass on for their author. */
   withProofs?(message: MessageOf<F>, proofOf: ProofOf): Message | undefined;
   /** Called on first use, so that an unused feature neither stores nor sends anything. */
-  create(view: MembershipView, shared: ProcessSharedData): F;
+  create(view: MembershipView, shared: ProcessSharedData, channels: Channels): F;
 }
 
 /** The protocol of a feature on one node. It leaves out the hooks that it does not need. */
-export interface Feature extends Partial<Omit<FeatureHooks, 'startHandOver'>> {
-  handleMessage(env: MembershipEnv, from: Peer, message: Message): void;
+export interface Feature extends Partial<Omit<FeatureHooks, 'startHandOver' | 'handleMessage'>> {
+  /** @param waitedMs time that a message was held up in a channel */
+  handleMessage(env: MembershipEnv, from: Peer, message: Message, waitedMs?: number): void;
+  /** The channel to a member has opened, has closed, or has more room. */
+  handleChannelChange?(env: MembershipEnv, peer: Peer): void;
   startHandOver?(env: MembershipEnv): FeatureHandOver;
 }
 

@@ -1,6 +1,7 @@
 /** Payloads of queries and messages: empty, or one byte for the type and then JSON or bytes. */
 import { UsageError, type ErrorCode } from '../../core/index.ts';
 import { fromValue, toValue, type Content, type EncodedValue } from './content.ts';
+import { BytePool } from '../../core/bytes/byte-pool.ts';
 
 interface PayloadLimit {
   readonly bytesMax: number;
@@ -11,7 +12,7 @@ interface PayloadLimit {
 /** @throws UsageError VALUE_UNUSABLE, or the code of the limit */
 export function encodePayload(what: string, content: unknown, limit: PayloadLimit): Uint8Array {
   if (content === undefined) return new Uint8Array();
-  const { kind, bytes } = toValue(what, content);
+  const { kind, bytes } = toValue(what, content, pool);
   if (bytes.length > limit.bytesMax) {
     const text = `${what}: ${bytes.length} bytes exceed the ${limit.bytesMax} of a ${limit.of}`;
     throw new UsageError(limit.code, text);
@@ -20,7 +21,7 @@ export function encodePayload(what: string, content: unknown, limit: PayloadLimi
 }
 
 export function encodeValue({ bytes, kind }: EncodedValue): Uint8Array {
-  const encoded = new Uint8Array(1 + bytes.length);
+  const encoded = pool.take(1 + bytes.length);
   encoded[0] = PAYLOAD_KINDS.indexOf(kind);
   encoded.set(bytes, 1);
   return encoded;
@@ -31,6 +32,9 @@ export function decodePayload(encoded: Uint8Array): Content | undefined {
   const kind = PAYLOAD_KINDS[encoded[0] ?? PAYLOAD_KINDS.length];
   return kind === undefined ? undefined : fromValue({ kind, bytes: encoded.subarray(1) });
 }
+
+/** Payloads are dropped within minutes. */
+const pool = new BytePool();
 
 /** Names of handlers with this prefix belong to the library. */
 export const OWN_PREFIX = 'hearsay:';

@@ -9,5 +9,5 @@ export const runOnceFeature: FeatureDescriptor<RunOnceFeature> = {
   codecs: [voteCodec],
   timers: Timer,
   records: [VOTE_RECORD],
-  create: (view) => new RunOnceFeature(view),
+  create: (view, _shared, channels) => new RunOnceFeature(view, channels),
 };

@@ -13,6 +13,7 @@ import { type RunOnceEnv, type JobOutcome, Timer } from './env.ts';
 import type { MembershipView } from '../../membership/members/membership-view.ts';
 import { VOTE_MS } from './messages.ts';
 import type { Ticket, VoteMessage, VoteReply, VoteRequest } from './messages.ts';
+import type { Channels } from '../channel/protocol.ts';
 import type { Feature } from '../kit/feature.ts';
 import { Candidate, type JobSpec } from './candidate.ts';
 import { Voter, VOTES_MAX } from './voter.ts';
@@ -20,13 +21,15 @@ import { Voter, VOTES_MAX } from './voter.ts';
 export class RunOnceFeature implements Feature {
   readonly voter: Voter;
   readonly #view: MembershipView;
+  readonly #channels: Channels;
   readonly #byId = new Map<number, Candidate>();
   readonly #byTicket = new Map<Ticket, Candidate>();
   #list: VoterList | undefined;
   #strangers = 0;
 
-  constructor(view: MembershipView) {
+  constructor(view: MembershipView, channels: Channels) {
     this.#view = view;
+    this.#channels = channels;
     this.voter = new Voter(view.self);
   }
 
@@ -60,7 +63,8 @@ export class RunOnceFeature implements Feature {
     const { roster } = this.#view;
     const sender = roster.info(roster.slotOfPeer(from));
     if (sender === undefined) this.#strangers++;
-    else if (message.type === 'vote-request') env.send(from, this.#replyTo(env, message));
+    else if (message.type === 'vote-request')
+      this.#channels.post(env, from, this.#replyTo(env, message));
     else this.#handleReply(env, sender, message);
   }
 
@@ -140,7 +144,8 @@ export class RunOnceFeature implements Feature {
       sentMs: Math.floor(env.now),
     };
     if (to.name === this.#view.self.name) this.#handleReply(env, to, this.#replyTo(env, request));
-    else env.send(to.peer, request);
+    else if (by.rounds > 1 || !voters.includes(to.name)) env.send(to.peer, request);
+    else this.#channels.post(env, to.peer, request);
   }
 
   #replyTo(env: RunOnceEnv, request: VoteRequest): VoteReply {

@@ -71,8 +71,9 @@ test.each([
   ['b', 'MEMBER_UNREACHABLE'],
   ['a', 'NOT_RUNNING'],
 ] as const)('a request ends when %s leaves', async (name, code) => {
-  const { a, nodes, settle } = await pair();
-  const reply = a.send('b', 'hang', 0, { timeoutMs: 60_000 });
+  const { a, nodes, settle, world } = await pair();
+  const reply = a.send('b', 'hang', 0, { timeoutMs: 60_000 }).catch(({ code }) => code);
+  await world.run(100);
   void nodes[name].leave();
   expect(await settle(reply)).toEqual([code]);
 });
@@ -122,4 +123,53 @@ test('leave() waits for a running handler', async () => {
     return new Promise((resolve) => world.at(world.elapsedMs + 3000, () => resolve('done')));
   });
   expect(await settle(a.send('b', 'slow'))).toEqual(['done']);
+});
+
+test('a leaving member finishes its handlers, and starts no new one', async () => {
+  const { a, b, settle, world } = await pair();
+  let finish = (): void => {};
+  const started: unknown[] = [];
+  b.receive('work', async ({ payload }) => {
+    started.push(payload);
+    await new Promise<void>((resolve) => (finish = resolve));
+    return 'done';
+  });
+  const first = a.send('b', 'work', 1);
+  await world.run(100);
+  void b.leave();
+  expect(await settle(a.send('b', 'work', 2))).toEqual(['MEMBER_LEAVING']);
+  finish();
+  expect([await settle(first), started]).toEqual([['done'], [1]]);
+});
+
+test('a member that hangs takes only its share of the open requests', async () => {
+  const { a, c, settle } = await pair();
+  c.receive('echo', () => 'healthy');
+  const codes = new Set<string>();
+  for (let i = 0; i < 65_537; i++) a.send('b', 'hang').catch(({ code }) => codes.add(code));
+  expect(await settle(a.send('c', 'echo'))).toEqual(['healthy']);
+  expect([...codes]).toEqual(['QUEUE_FULL']);
+});
+
+test('the time that a message has waited at a blocked member is not left', async () => {
+  const { a, b, settle, world } = await pair();
+  b.receive('left', ({ leftMs }) => leftMs);
+  await settle(a.send('b', 'echo'));
+  world.apply({ type: 'pause', node: 'b' });
+  const left = a.send<number>('b', 'left', 0, { timeoutMs: 3000 });
+  await world.run(900);
+  world.apply({ type: 'resume', node: 'b' });
+  expect((await settle(left))[0]).toBeCloseTo(2100, -2);
+});
+
+test('notify keeps its order with send, and names the members that it skips', async () => {
+  const { a, c, got, settle } = await pair();
+  c.receive('echo', ({ payload }) => void got.push(`c ${payload}`));
+  expect(a.notify(['b', c.self, 'nobody'], 'echo', 1)).toEqual(['nobody']);
+  const reply = a.send('b', 'echo', 2);
+  expect(a.notify('b', 'echo', 3)).toEqual([]);
+  await settle(reply, a.send('b', 'echo', 4), a.send('c', 'echo', 5));
+  expect(got.filter((each) => typeof each === 'number')).toEqual([1, 2, 3, 4]);
+  expect(got.filter((each) => typeof each === 'string')).toEqual(['c 1', 'c 5']);
+  expect(() => a.notify(undefined as never, 'echo')).toThrow(withCode('NO_SUCH_MEMBER'));
 });

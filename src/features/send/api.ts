@@ -1,12 +1,13 @@
 /** Sends messages to one member and runs the handlers for received ones. */
-import { HearsayError, UsageError } from '../../core/index.ts';
-import { DIRECT_BYTES_MAX, DIRECT_NAME_BYTES_MAX, type ReplyKind } from './messages.ts';
+import { equalBytes, HearsayError, UsageError } from '../../core/index.ts';
+import { DIRECT_BYTES_MAX, DIRECT_NAME_BYTES_MAX, LEAVING, NO_REPLY_ID } from './messages.ts';
+import type { ReplyKind } from './messages.ts';
 import type { DirectEvent } from './env.ts';
-import { checkName, checkOptionNames, checkTimeout } from '../../core/arguments.ts';
+import { checkName, checkOptionNames, checkTimeout, isObject } from '../../core/arguments.ts';
 import type { Content } from '../kit/content.ts';
 import { describeError } from '../../core/logger.ts';
 import type { Member } from '../../membership/api/member.ts';
-import { decodePayload, encodePayload, OWN_PREFIX } from '../kit/payload.ts';
+import { decodePayload, encodePayload, NO_VALUE, OWN_PREFIX } from '../kit/payload.ts';
 import { PendingCalls } from '../kit/pending-calls.ts';
 import type { FeatureHandle } from '../kit/feature-handle.ts';
 import { decodeError, encodeError, Handlers } from '../kit/handlers.ts';
@@ -23,7 +24,7 @@ export interface ReceivedMessage<T = Content | undefined> {
   readonly payload: T;
   /** Name of the member that sent the message. */
   readonly from: string;
-  /** Time that was left until the deadline when the message was sent, in ms. */
+  /** Time that was left until the deadline when the message arrived, in ms. */
   readonly leftMs: number;
 }
 
@@ -33,6 +34,9 @@ export type MessageHandler<T = Content | undefined> = (message: ReceivedMessage<
 /** Handlers of the library itself, by their reserved name. */
 export type BuiltInHandlers = Readonly<Record<string, MessageHandler<unknown>>>;
 
+/** A member, or its name. */
+export type Receiver = string | Pick<Member, 'name'>;
+
 type DirectReceived = Extract<DirectEvent, { type: 'direct-received' }>;
 type DirectEnded = Extract<DirectEvent, { type: 'direct-ended' }>;
 
@@ -40,30 +44,25 @@ export class SendApi {
   readonly #handle: FeatureHandle<SendFeature>;
   readonly #calls: PendingCalls<SendFeature, DirectEnded>;
   readonly #handlers: Handlers<MessageHandler<unknown>>;
+  #queue: DirectReceived[] = [];
 
   constructor(handle: FeatureHandle<SendFeature>, builtIn: BuiltInHandlers = {}) {
     this.#handlers = new Handlers(Object.entries(builtIn));
     this.#handle = handle;
     this.#calls = new PendingCalls(handle, 'send');
     handle.events.on('direct-ended', (event) => this.#calls.resolve(event.id, event));
-    handle.events.on('direct-received', (event) => void this.#handleMessage(event));
+    handle.events.on('direct-received', (event) => this.#queueMessage(event));
   }
 
   /** See `Cluster.send`. */
   async send(
-    member: string | Pick<Member, 'name'> | undefined,
+    member: Receiver | undefined,
     name: string,
     content: unknown,
     options: SendOptions,
   ): Promise<unknown> {
-    const to = typeof member === 'string' ? member : member?.name;
-    if (typeof to !== 'string') {
-      throw new UsageError('NO_SUCH_MEMBER', 'send: no receiver: give a member or its name');
-    }
-    checkName('send: name', name, DIRECT_NAME_BYTES_MAX);
-    checkOptionNames('send', options, ['timeoutMs']);
-    const { timeoutMs = TIMEOUT_MS } = options;
-    checkTimeout('send', timeoutMs);
+    const to = receiverOf('send', member);
+    const timeoutMs = checkedTimeout('send', name, options);
     const payload = encodePayload('send', content, LIMIT);
     const { outcome, value } = await this.#calls.start((feature, env, id) =>
       feature.send(env, { id, to, name, payload, timeoutMs }),
@@ -74,6 +73,10 @@ export class SendApi {
       const cause = { message: text, ...(code !== undefined && { code }) };
       const message = `send "${name}" to ${to}: the handler failed: ${text}`;
       throw new HearsayError('HANDLER_FAILED', message, { cause });
+    }
+    if (outcome === 'busy' && equalBytes(value, LEAVING)) {
+      const text = `send "${name}" to ${to}: it is leaving, and the handler did not run`;
+      throw new HearsayError('MEMBER_LEAVING', `${text}: choose another member`);
     }
     const unknown = 'the handler may have run';
     const errors = {
@@ -87,6 +90,30 @@ export class SendApi {
     throw new HearsayError(code, `send "${name}" to ${to}: ${text}`);
   }
 
+  /** See `Cluster.notify`. */
+  notify(
+    members: Receiver | Iterable<Receiver>,
+    name: string,
+    content: unknown,
+    options: SendOptions,
+  ): string[] {
+    const isList = isObject(members) && Symbol.iterator in members;
+    const names = (isList ? [...members] : [members]).map((each) => receiverOf('notify', each));
+    const timeoutMs = checkedTimeout('notify', name, options);
+    const payload = encodePayload('notify', content, LIMIT);
+    return this.#handle.command('notify', (feature, env) =>
+      names.filter((to) => {
+        try {
+          feature.send(env, { id: NO_REPLY_ID, to, name, payload, timeoutMs });
+          return false;
+        } catch (error) {
+          if (error instanceof HearsayError) return true;
+          throw error;
+        }
+      }),
+    );
+  }
+
   /** @throws UsageError HANDLER_TAKEN or BAD_OPTION */
   addHandler(name: string, handler: MessageHandler<unknown>): () => void {
     checkName('receive: name', name, DIRECT_NAME_BYTES_MAX);
@@ -97,31 +124,69 @@ export class SendApi {
     return this.#handlers.add('receive', name, handler);
   }
 
-  async #handleMessage(event: DirectReceived): Promise<void> {
+  /** Starts handlers in a microtask, because they may call any method of the cluster. */
+  #queueMessage(event: DirectReceived): void {
+    if (this.#queue.push(event) > 1) return;
     const complete = this.#handle.later({ whileLeaving: true });
-    await Promise.resolve(); // A handler may call any method of the cluster.
-    const [kind, value] = await this.#runHandler(event);
-    complete((feature, env) => feature.reply(env, event.number, kind, value));
+    void Promise.resolve().then(() => {
+      const queue = this.#queue;
+      this.#queue = [];
+      for (const message of queue) {
+        const { number } = message;
+        this.#runHandler(message, (kind, value) => {
+          if (number !== NO_REPLY_ID) complete((send, env) => send.reply(env, number, kind, value));
+        });
+      }
+    });
   }
 
-  async #runHandler(event: DirectReceived): Promise<[ReplyKind, Uint8Array]> {
-    const { name, payload, from, leftMs } = event;
+  #runHandler(event: DirectReceived, reply: (kind: ReplyKind, value: Uint8Array) => void): void {
+    const { name, number, payload, from, leftMs } = event;
+    const { node } = this.#handle;
     const handler = this.#handlers.get(name);
-    if (handler === undefined) return ['no-handler', new Uint8Array()];
-    let hasReturned = false;
+    if (handler === undefined) return reply('no-handler', NO_VALUE);
+    // This node may stop before a new handler has its result.
+    if (node.phase === 'leaving' && number !== NO_REPLY_ID) return reply('busy', LEAVING);
+    const fail = (error: unknown, kind: ReplyKind = 'failed'): void => {
+      node.logger.warn(`the handler of message "${name}" failed: ${describeError(error)}`);
+      reply(kind, encodeError(error));
+    };
+    const answer = (result: unknown): void => {
+      let value = NO_VALUE;
+      try {
+        if (number !== NO_REPLY_ID) value = encodePayload('result', result, LIMIT);
+      } catch (error) {
+        const isTooLarge = error instanceof HearsayError && error.code === LIMIT.code;
+        return fail(error, isTooLarge ? 'too-large' : 'failed');
+      }
+      reply('answered', value);
+    };
+    let result: unknown;
     try {
-      const result = await handler({ name, payload: decodePayload(payload), from, leftMs });
-      hasReturned = true;
-      return ['answered', encodePayload('result', result, LIMIT)];
+      result = handler({ name, payload: decodePayload(payload), from, leftMs });
     } catch (error) {
-      this.#handle.node.logger.warn(
-        `the handler of message "${name}" failed: ${describeError(error)}`,
-      );
-      const isTooLarge = hasReturned && error instanceof HearsayError && error.code === LIMIT.code;
-      return [isTooLarge ? 'too-large' : 'failed', encodeError(error)];
+      return fail(error);
     }
+    if (isObject(result) && 'then' in result) Promise.resolve(result).then(answer, fail);
+    else answer(result);
   }
 }
 
+function receiverOf(what: string, member: Receiver | undefined): string {
+  const name = typeof member === 'string' ? member : member?.name;
+  if (typeof name === 'string') return name;
+  throw new UsageError('NO_SUCH_MEMBER', `${what}: no receiver: give a member or its name`);
+}
+
+/** Checks the name and the options of a message. */
+function checkedTimeout(what: string, name: string, options: SendOptions): number {
+  checkName(`${what}: name`, name, DIRECT_NAME_BYTES_MAX);
+  checkOptionNames(what, options, OPTIONS);
+  const { timeoutMs = TIMEOUT_MS } = options;
+  checkTimeout(what, timeoutMs);
+  return timeoutMs;
+}
+
+const OPTIONS = ['timeoutMs'];
 const TIMEOUT_MS = 5000;
 const LIMIT = { bytesMax: DIRECT_BYTES_MAX - 1, code: 'MESSAGE_TOO_LARGE', of: 'message' } as const;

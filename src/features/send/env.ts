@@ -1,17 +1,17 @@
 /** Timers and events of messages to one member. */
 import type { MembershipEnv } from '../../membership/env.ts';
-import type { DirectMessage, ReplyKind } from './messages.ts';
+import type { Fragment, ReplyKind } from './messages.ts';
 
-export type SendEnv = MembershipEnv<DirectMessage, DirectEvent>;
+export type SendEnv = MembershipEnv<Fragment, DirectEvent>;
 
 /** Timer numbers, with their argument in brackets. */
 export const Timer = {
-  /** Checks the acknowledgements and deadlines of direct messages. */
+  /** Checks the deadlines of direct messages. */
   DirectCheck: 50,
 } as const;
 
 export type DirectEvent =
-  /** A member sent a request. Call `reply` with its `number` before `leftMs` is over. */
+  /** A member sent a request. Call `reply` with its `number` before `leftMs` is over; 0: none. */
   | {
       readonly type: 'direct-received';
       readonly number: number;

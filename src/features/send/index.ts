@@ -1,11 +1,11 @@
 import type { FeatureDescriptor } from '../kit/feature.ts';
-import { directCodec } from './codec.ts';
+import { fragmentCodec } from './codec.ts';
 import { Timer } from './env.ts';
 import { SendFeature } from './protocol.ts';
 
 /** Messages to one member, and their replies. */
 export const sendFeature: FeatureDescriptor<SendFeature> = {
-  codecs: [directCodec],
+  codecs: [fragmentCodec],
   timers: Timer,
-  create: (view) => new SendFeature(view),
+  create: (view, _shared, channels) => new SendFeature(view, channels),
 };

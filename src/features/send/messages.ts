@@ -1,31 +1,9 @@
 import { TIMEOUT_MS_MAX } from '../../core/arguments.ts';
-
-/** Messages that carry requests to one member, and their replies. */
-export type DirectMessage = DirectFragments | DirectDial;
-
-/** Numbered fragments of requests and replies, and an acknowledgement. By stream. */
-export interface DirectFragments {
-  readonly type: 'direct-fragments';
-  /** Number of the next fragment that the sender expects. */
-  readonly ack: number;
-  /** True if later fragments arrived first, so that all from `ack` on must be sent again. */
-  readonly hasGap: boolean;
-  readonly wantsAck: boolean;
-  /** Fragments below this number are never sent again. */
-  readonly oldest: number;
-  /** Number of the first fragment in this message. */
-  readonly seq: number;
-  readonly fragments: readonly Fragment[];
-}
-
-/** Asks a member that TCP does not reach to open a connection itself. By packet. */
-export interface DirectDial {
-  readonly type: 'direct-dial';
-}
+import type { FRAGMENT_TYPE } from '../channel/messages.ts';
 
 /** Names a request, or the reply to it. */
 export interface DirectHeader {
-  /** Chosen by the sender of the request. */
+  /** Chosen by the sender of the request. `NO_REPLY_ID` if it wants no reply. */
   readonly id: number;
   readonly kind: 'request' | ReplyKind;
   /** Name of the handler; empty in a reply. */
@@ -34,7 +12,9 @@ export interface DirectHeader {
 
 export type ReplyKind = 'answered' | 'failed' | 'no-handler' | 'busy' | 'too-large';
 
+/** A part of a request or of a reply. In a channel. */
 export interface Fragment extends DirectHeader {
+  readonly type: typeof FRAGMENT_TYPE;
   /** Time until the deadline; 0 after it. */
   readonly remainingMs: number;
   /** Size of the whole payload. */
@@ -43,10 +23,16 @@ export interface Fragment extends DirectHeader {
   readonly bytes: Uint8Array;
 }
 
-export function isDirect(message: { readonly type: string }): message is DirectMessage {
-  return message.type.startsWith('direct-');
+/** A whole request or reply. */
+export interface DirectPayload extends DirectHeader {
+  readonly bytes: Uint8Array;
+  readonly deadlineMs: number;
 }
 
+/** Release 373cee04 replies to such a request, too. */
+export const NO_REPLY_ID = 0;
+/** Value of the reply `busy` from a member that leaves. Release 373cee04 ignores it. */
+export const LEAVING: Uint8Array = Uint8Array.of(1);
 /** 1 MiB, and one byte for the type of the payload. */
 export const DIRECT_BYTES_MAX = 2 ** 20 + 1;
 export const DIRECT_NAME_BYTES_MAX = 128;

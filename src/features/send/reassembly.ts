@@ -1,7 +1,6 @@
 /** Joins fragments to whole payloads. The fragments of one sender arrive in order. */
 import { coverageMark, type NodeId } from '../../core/index.ts';
-import type { Fragment } from './messages.ts';
-import type { DirectPayload } from './channel.ts';
+import type { DirectPayload, Fragment } from './messages.ts';
 
 export class Reassembly {
   /** Size of the incomplete payloads. */
@@ -14,10 +13,10 @@ export class Reassembly {
     if (offset === 0 || remainingMs === 0) this.#delete(sender);
     if (remainingMs === 0) return undefined;
     if (offset === 0) {
-      const header = { id, kind, name, deadlineMs: now + remainingMs };
-      if (bytes.length === length) return { ...header, bytes };
+      const deadlineMs = now + remainingMs;
+      if (bytes.length === length) return { id, kind, name, deadlineMs, bytes };
       if (this.bytes + length > INCOMPLETE_BYTES_MAX) return 'full';
-      const payload = { ...header, bytes: new Uint8Array(length) };
+      const payload = { id, kind, name, deadlineMs, bytes: new Uint8Array(length) };
       this.#incomplete.set(sender, { payload, filled: 0 });
       this.bytes += length;
     }

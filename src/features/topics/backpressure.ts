@@ -2,52 +2,56 @@
  * Backpressure: how full the send queues are, here and on the nodes behind each link.
  *
  * Each node reports on each link its fullest queue, or the highest pressure that other links
- * report, reduced by a tenth for each hop. So a report fades even in a cycle of nodes. A link that
- * stays full for 10 s no longer counts: the member behind it fetches what it can, and publishers go
- * on.
+ * report, reduced by a tenth for each hop. So a report fades even in a cycle of nodes.
+ *
+ * A link that stays full for 10 s, and takes less than a healthy member does, no longer counts: the
+ * member behind it fetches what it can, and publishers go on.
  */
-import type { PublisherEventLog } from './publisher-event-log.ts';
-import type { PublishedEvent } from './published-event.ts';
+import { eventCount } from './event-pack.ts';
 import type { OverlayLink } from './overlay/overlay-link.ts';
+import type { PublishedEvent } from './published-event.ts';
+import type { TopicContext } from './topic-context.ts';
 
 /** The pressure to report on a link, 0 to 255. */
-export function backpressureFor(
-  links: Iterable<OverlayLink>,
-  receiver: OverlayLink,
-  now: number,
-): number {
+export function backpressureFor(topics: TopicContext, receiver: OverlayLink, now: number): number {
+  // Fetching is slower than a channel, so publishers wait until this node has caught up.
+  if (topics.isFarBehind) return 255;
   let pressure = 0;
-  for (const link of links) {
+  for (const link of topics.overlay.links()) {
     if (link === receiver || link.isStalled || link.isSlow) continue;
     pressure = Math.max(pressure, localPressure(link), remotePressure(link, now) * HOP_FACTOR);
   }
   return Math.floor(pressure);
 }
 
+/**
+ * Call it when queues may have changed. A channel brings no acknowledgements of the link, which
+ * would carry the pressure, so this asks for one if the pressure has changed.
+ */
+export function notePressure(topics: TopicContext, link: OverlayLink, now: number): void {
+  link.wasFull ||= fullness(link) >= 1 / 2;
+  if (now >= link.reportUntilMs && link.reportedPressure < PRESSURE_MAX / 2) return;
+  const pressure = backpressureFor(topics, link, now);
+  const hasChanged = Math.abs(pressure - link.reportedPressure) >= PRESSURE_MAX / 4;
+  if (!hasChanged && pressure < PRESSURE_MAX / 2) return;
+  link.ackDueMs = Math.min(link.ackDueMs, now + (hasChanged ? REPORT_DELAY_MS : FADE_MS / 5));
+}
+
 /** True if a queue is full enough to make publishers wait. `share`: of the limits. */
 export function isAnyQueueFull(links: Iterable<OverlayLink>, share: number, now: number): boolean {
   for (const link of links) {
     if (link.isStalled || link.isSlow) continue;
-    if (localPressure(link) >= 255 * share || remotePressure(link, now) >= PRESSURE_MAX * share)
-      return true;
+    if (fullness(link) >= share || remotePressure(link, now) >= PRESSURE_MAX * share) return true;
   }
   return false;
 }
 
 /**
- * True if fewer than half of the eager links have acknowledged this node's events up to the last
- * few. Slow and stalled links count here, because the cause may be this node.
+ * True if more than half of the eager links are full. Slow and stalled links count here, because
+ * the cause may be this node.
  */
-export function isPublisherBehind(
-  eagerLinks: readonly OverlayLink[],
-  ownLog: PublisherEventLog<PublishedEvent>,
-  share: number,
-): boolean {
-  const caughtUp = eagerLinks.filter(({ sendWindow, ownAckedSeq, queued }) => {
-    const isIdle = queued === 0 && sendWindow.inFlight === 0;
-    return isIdle || ownLog.countAbove(ownAckedSeq) < QUEUED_EVENTS_MAX * share;
-  });
-  return caughtUp.length * 2 < eagerLinks.length;
+export function isPublisherBehind(eagerLinks: readonly OverlayLink[], share: number): boolean {
+  return eagerLinks.filter((link) => fullness(link) >= share).length * 2 > eagerLinks.length;
 }
 
 /** True if only queues behind the other side make publishers wait. */
@@ -55,32 +59,55 @@ export function isHeldByRemote(link: OverlayLink): boolean {
   return link.pressure > 0 && link.queued === 0 && link.sendWindow.inFlight === 0;
 }
 
-/** Call it regularly: it measures how long a link has been full. */
+/** The share of the limits of a queue that these events take. */
+export function queueShare(events: number, bytes: number): number {
+  return Math.max(events / QUEUED_EVENTS_MAX, bytes / QUEUED_BYTES_MAX);
+}
+
+/** The share of a second that a healthy link needs at most for an event or a pack. */
+export function loadOf(event: PublishedEvent, carrier: 'packet' | 'channel'): number {
+  return (event.bytes + eventCount(event) * EVENT_LOAD_BYTES) / HEALTHY_BYTES_PER_SECOND[carrier];
+}
+
+/** Call it once a second: it measures how long a link has held publishers up. */
 export function updateIsSlow(link: OverlayLink, now: number): void {
-  const isFullNow = localPressure(link) >= 255 / 2 || remotePressure(link, now) >= PRESSURE_MAX / 2;
-  link.fullSinceMs = isFullNow ? Math.min(link.fullSinceMs, now) : Infinity;
+  const isFull = link.wasFull || remotePressure(link, now) >= PRESSURE_MAX / 2;
+  const isHoldingUp = isFull && (link.isSlow || link.sentLoad < 1);
+  link.fullSinceMs = isHoldingUp ? Math.min(link.fullSinceMs, now) : Infinity;
+  link.isSlow = now - link.fullSinceMs >= SLOW_MS;
   link.hasOverflowed = false;
-  link.isSlow = now - link.fullSinceMs > SLOW_MS;
+  link.wasFull = false;
+  link.sentLoad = 0;
 }
 
 /** The reported pressure, which fades within a second: without traffic no new report arrives. */
-function remotePressure({ lastReceivedMs, pressure }: OverlayLink, now: number): number {
-  return pressure * Math.max(0, 1 - (now - lastReceivedMs) / FADE_MS);
+function remotePressure({ pressureMs, pressure }: OverlayLink, now: number): number {
+  return pressure * Math.max(0, 1 - (now - pressureMs) / FADE_MS);
 }
 
-function localPressure({ hasOverflowed, queued, queuedBytes }: OverlayLink): number {
-  if (hasOverflowed) return 255;
-  return Math.min(255, 255 * Math.max(queued / QUEUED_EVENTS_MAX, queuedBytes / QUEUED_BYTES_MAX));
+function localPressure(link: OverlayLink): number {
+  return Math.min(255, 255 * fullness(link));
+}
+
+function fullness({ hasOverflowed, queuedBytes, queuedEvents }: OverlayLink): number {
+  return hasOverflowed ? 1 : queueShare(queuedEvents, queuedBytes);
 }
 
 /**
  * Events queued on one link. A quarter of the events that a log keeps, because queues along a path
- * add up, and an event must stay in the log until all of them have sent it.
+ * add up, and a member that misses an event must still find it in a log.
  */
-export const QUEUED_EVENTS_MAX = 1024;
-const QUEUED_BYTES_MAX = 2 * 1024 * 1024;
+const QUEUED_EVENTS_MAX = 1024;
+/** Together with the window of a channel, less than a log keeps. */
+const QUEUED_BYTES_MAX = 6 * 2 ** 20;
+/** An eighth of what a busy process reads on loopback, or less. */
+const HEALTHY_BYTES_PER_SECOND = { packet: 500_000, channel: 4_000_000 };
+/** The delivery of an event takes about as long as that of this many bytes. */
+const EVENT_LOAD_BYTES = 56;
 const HOP_FACTOR = 0.9;
 const FADE_MS = 1000;
+/** Limits the number of reports. */
+const REPORT_DELAY_MS = 1;
 /** The pressure of a full queue six hops away. */
 const PRESSURE_MAX = 128;
 /** Longer than a short overload of a member. */

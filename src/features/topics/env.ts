@@ -17,6 +17,8 @@ export const Timer = {
   EventAntiEntropy: 33,
   /** Checks if the publish queue has room again. */
   PublishQueue: 34,
+  /** Sends the events that were published in this turn of the event loop. */
+  PublishTurn: 35,
 } as const;
 
 export type TopicEvent =

@@ -5,9 +5,11 @@
  * | ------- | --------------------------------------------------------------------------------- |
  * | run     | nodeId, name, count, events                                                       |
  * | event   | flags 1, seq − previous seq, topic unless it is the previous one, key, hops, body |
+ * | pack    | flags 1, seq − previous seq, number of further events, topic as above, body       |
  * | skipped | flags 1, seq − previous seq, number of further events                             |
  */
 import { NAME_BYTES_MAX } from '../../membership/members/member-info.ts';
+import { isPackBody } from './event-pack.ts';
 import { PLACEHOLDER_SEQS_MAX } from './publisher-event-log.ts';
 import {
   ANYONE,
@@ -64,9 +66,10 @@ export function writeRuns(runs: readonly EventRun[], to: Writer): void {
 
 function writeEvent(event: PublishedEvent, before: PublishedEvent | undefined, to: Writer): void {
   const { body, form, format, key, seq, topic, trace } = event;
-  const isWhole = form === 'whole';
+  const isWhole = form === 'whole' || form === 'packed';
   const isSame = isWhole && before?.topic === topic;
   let flags = event.last > seq ? SKIPPED_MANY : FORMS.indexOf(form);
+  if (form === 'packed') flags = PACKED_BIT;
   if (isWhole && format === 'json') flags += JSON_BIT;
   if (isSame) flags += SAME_TOPIC_BIT;
   if (key !== '') flags += KEY_BIT;
@@ -106,10 +109,11 @@ export function readRun(from: Reader): EventRun {
 function readEvent(from: Reader, before: PublishedEvent | undefined): PublishedEvent {
   const flags = from.u8();
   const isMany = flags === SKIPPED_MANY;
+  const isPack = (flags & ~(JSON_BIT | SAME_TOPIC_BIT)) === PACKED_BIT;
   const form = isMany ? 'skipped' : decodeChoice(FORMS, flags & 3, from);
   const added = from.varint();
   const seq = (before?.last ?? 0) + added;
-  if (added < 1 || seq > SEQ_MAX || flags >= TRACE_BIT * 2) from.fail();
+  if (added < 1 || seq > SEQ_MAX || (flags >= PACKED_BIT && !isPack)) from.fail();
   if (isMany) {
     const more = from.varint();
     if (more < 1 || more >= PLACEHOLDER_SEQS_MAX || seq + more > SEQ_MAX) from.fail();
@@ -119,6 +123,7 @@ function readEvent(from: Reader, before: PublishedEvent | undefined): PublishedE
     if (flags > 3) from.fail();
     return form === 'skipped' ? supersededRange(seq) : withoutBody(seq);
   }
+  const last = isPack ? seq + from.varint() : seq;
   const isSame = (flags & SAME_TOPIC_BIT) > 0;
   const topic = isSame ? (before?.topic ?? '') : from.text(TOPIC_BYTES_MAX);
   const key = (flags & KEY_BIT) > 0 ? from.text(KEY_BYTES_MAX) : '';
@@ -128,7 +133,9 @@ function readEvent(from: Reader, before: PublishedEvent | undefined): PublishedE
   const body = length <= from.left ? from.bytes(length).slice() : NO_BYTES;
   if (body.length !== length) from.fail();
   const format = (flags & JSON_BIT) > 0 ? 'json' : 'bytes';
-  return makePublishedEvent({ seq, form, topic, key, format, body, trace });
+  if (isPack && (last > SEQ_MAX || !isPackBody(body, last - seq + 1))) from.fail();
+  const event = { seq, form: isPack ? 'packed' : form, topic, key, format, body, trace } as const;
+  return makePublishedEvent(event, last);
 }
 
 function readTrace(from: Reader): readonly Hop[] {
@@ -159,6 +166,7 @@ const JSON_BIT = 4;
 const SAME_TOPIC_BIT = 8;
 const KEY_BIT = 16;
 const TRACE_BIT = 32;
+const PACKED_BIT = 64;
 /** Enough for 140 years at a million events per second. */
 export const SEQ_MAX = 2 ** 52;
 const NO_BYTES = new Uint8Array(0);

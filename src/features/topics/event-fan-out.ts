@@ -28,7 +28,8 @@ export class EventFanOut {
     const { overlay, view } = this.#topics;
     const isRare = env.now >= this.#nextMs && this.#topics.allowsFanOut;
     this.#nextMs = Infinity;
-    if (!isRare || overlay.degree === 0 || event.trace !== undefined) return false;
+    if (!isRare || overlay.degree === 0 || event.trace !== undefined || event.form !== 'whole')
+      return false;
     const runs = [{ origin: own.publisher, events: [event] }] as const;
     const message: TopicFanOut = { type: 'topic-fan-out', ...ALL_MEMBERS, runs };
     if (topicCodec.sizeOf(message) > view.config.packetBytesMax) return false;

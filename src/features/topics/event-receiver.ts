@@ -4,6 +4,7 @@
  */
 import type { Peer } from '../../core/index.ts';
 import type { TopicEnv } from './env.ts';
+import { eventCount } from './event-pack.ts';
 import type { PublishedEvent } from './published-event.ts';
 import type { EventRun, LinkNote, TopicFetchReply } from './messages.ts';
 import type { EventFetcher } from './repair/event-fetcher.ts';
@@ -53,12 +54,14 @@ export class EventReceiver {
    * Handles events of one publisher. Returns true if one of them is new.
    *
    * @param by undefined if they were fetched
+   * @param isBatch true if they came in the channel of the link
    */
   handleRun(
     env: TopicEnv,
     { origin: publisher, events }: EventRun,
     from: Peer,
     by: OverlayLink | 'fan-out' | undefined,
+    isBatch = false,
   ): boolean {
     const link = by === 'fan-out' ? undefined : by;
     const { counters, origins } = this.#topics;
@@ -71,18 +74,30 @@ export class EventReceiver {
     if (link !== undefined) origin.usesLinks = true;
     // Forwarding a fetched event of a fan-out tree would start a flood.
     const isAnnounced = newEvents.length > FORWARDED_MAX || this.#topics.usesFanOut(origin);
+    let isForwarded = false;
     if (by === 'fan-out') {
       this.#sender.announce(env, origin, from, HAVE_DELAY_MS);
     } else if (link === undefined && isAnnounced) {
       this.#sender.announce(env, origin, from);
     } else {
-      for (const event of newEvents) this.#sender.forward(env, origin, event, from);
+      for (const event of newEvents)
+        if (this.#sender.forward(env, origin, event, from)) isForwarded = true;
+    }
+    if (isBatch && link !== undefined) {
+      const isRefused = origin.refusedTo >= events.at(-1)!.last;
+      if (newEvents.length > 0) origin.batchMs = env.now;
+      if (isRefused) this.#topics.refusedLog = origin;
+      if (isForwarded || isRefused) link.reportUntilMs = env.now + REPORT_MS;
     }
     const { next } = origin.log;
     origins.deliverEvents(env, origin);
     counters.delivered += origin.log.next - next;
     if (origin.claimedLast >= origin.log.next)
-      this.#fetcher.scheduleFetch(env, origin, GAP_FETCH_DELAY_MS);
+      this.#fetcher.scheduleFetch(
+        env,
+        origin,
+        origin.refusedTo > origin.last ? 0 : GAP_FETCH_DELAY_MS,
+      );
     return newEvents.length > 0;
   }
 
@@ -105,11 +120,13 @@ export class EventReceiver {
     }
     switch (form === 'named' ? 'known' : log.add(event)) {
       case 'known':
-        this.#pruneDuplicate(origin, link);
+        this.#topics.counters.duplicates += Math.max(1, eventCount(event));
+        if (link !== undefined && tree.handleDuplicate(link.index)) link.treeUpdates.add(origin);
         return false;
       case 'far':
         this.#topics.counters.rejected++;
-        origin.addClaim(from, log.next, seq);
+        origin.addClaim(from, log.next, last);
+        origin.refusedTo = last;
         return false;
       case 'new':
         this.#topics.traces.record(env, origin.publisher, event);
@@ -120,11 +137,6 @@ export class EventReceiver {
         return last > origin.replayedTo;
     }
   }
-
-  #pruneDuplicate(origin: OriginLog, link: OverlayLink | undefined): void {
-    this.#topics.counters.duplicates++;
-    if (link !== undefined && origin.tree.handleDuplicate(link.index)) link.treeUpdates.add(origin);
-  }
 }
 
 /**
@@ -134,5 +146,7 @@ export class EventReceiver {
 const FORWARDED_MAX = 4;
 /** An announced event is probably on its way along the tree. */
 const HAVE_FETCH_DELAY_MS = 120;
+/** Time after a batch in which its sender learns how full the queues here are. */
+const REPORT_MS = 1000;
 /** Most missing events are retransmitted within this time. */
 const GAP_FETCH_DELAY_MS = 200;

@@ -9,5 +9,5 @@ export const topicsFeature: FeatureDescriptor<TopicFeature> = {
   codecs: [topicCodec],
   timers: Timer,
   withProofs: withEventProofs,
-  create: (view) => new TopicFeature(view),
+  create: (view, _shared, channels) => new TopicFeature(view, channels),
 };

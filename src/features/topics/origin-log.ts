@@ -5,6 +5,7 @@
 import { BoundedMap, hashText, coverageMark, type NodeId, type Peer } from '../../core/index.ts';
 import { LOG_LIMITS, PublisherEventLog, type PlaceholderFactory } from './publisher-event-log.ts';
 import { BroadcastTree } from './overlay/broadcast-tree.ts';
+import { eventCount, sliceOf } from './event-pack.ts';
 import type { EventRange } from './messages.ts';
 import { supersededRange, type Origin, type PublishedEvent } from './published-event.ts';
 
@@ -58,6 +59,10 @@ export class OriginLog {
   missingSinceMs: number | undefined;
   /** Fetches in a row without a new event. */
   failedFetches = 0;
+  /** Time at which a new event last arrived in a channel. */
+  batchMs = -Infinity;
+  /** The last event that was too far ahead to be stored. */
+  refusedTo = 0;
   /** Fetches since an event last arrived on a link. */
   fetchesSincePush = 0;
 
@@ -84,6 +89,16 @@ export class OriginLog {
 
   get range(): EventRange {
     return { nodeId: this.nodeId, first: this.log.first, last: this.last };
+  }
+
+  /** The events that a new listener or member gets. A log with packs holds more, for repairs. */
+  get replayRange(): EventRange {
+    let left = LOG_LIMITS.eventsMax;
+    for (const item of this.log.newest()) {
+      if (item.last <= this.last) left -= eventCount(item);
+      if (left < 0) return { ...this.range, first: item.seq - left };
+    }
+    return this.range;
   }
 
   /** This node has just joined: events up to `last` are a replay, those before `first` are gone. */
@@ -143,6 +158,7 @@ export class OriginLog {
 const PLACEHOLDERS: PlaceholderFactory<PublishedEvent> = {
   isPlaceholder: ({ form }) => form === 'skipped',
   make: supersededRange,
+  slice: sliceOf,
 };
 
 /** All links, and a few members from anti-entropy. */

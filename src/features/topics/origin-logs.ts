@@ -9,6 +9,7 @@ import type { TopicEnv, TopicEvent } from './env.ts';
 import type { MembershipView } from '../../membership/members/membership-view.ts';
 import type { EventRange } from './messages.ts';
 import type { Origin, PublishedEvent } from './published-event.ts';
+import { forEachBody, unpack } from './event-pack.ts';
 import { OriginLog } from './origin-log.ts';
 
 export class OriginLogs {
@@ -103,22 +104,22 @@ export class OriginLogs {
     for (; event !== undefined; event = origin.log.deliver()) {
       if (event.form === 'skipped') continue;
       origin.supersedePrevious(event);
-      env.emit(eventPublished(origin.publisher, event, event.seq <= origin.replayedTo));
+      emitEvents(env, origin, event);
     }
     this.#trim(origin);
   }
 
   /** All stored events of a topic and the gaps before them, each publisher's in order. */
   *replay(topic: string): Generator<TopicEvent> {
-    for (const { unreportedGapTo, last, log, publisher: origin } of this.#origins.values()) {
-      const { first } = log;
+    for (const { unreportedGapTo, replayRange, log, publisher: origin } of this.#origins.values()) {
+      const { first, last } = replayRange;
       // An unreported gap is emitted with the first event.
       if (first > 1 && unreportedGapTo === 0) {
         yield { type: 'events-missed', origin, from: 1, to: first - 1, replayed: true };
       }
-      for (const event of log.between(first, last)) {
-        if (event.topic === topic && event.form === 'whole')
-          yield eventPublished(origin, event, true);
+      for (const item of log.between(first, last)) {
+        if (item.topic !== topic) continue;
+        for (const event of unpack(item, first)) yield eventPublished(origin, event, true);
       }
     }
   }
@@ -226,6 +227,21 @@ export class OriginLogs {
     largest.forgetKeysOf([dropped]);
     return true;
   }
+}
+
+function emitEvents(
+  env: TopicEnv,
+  { publisher, replayedTo }: OriginLog,
+  item: PublishedEvent,
+): void {
+  if (item.form !== 'packed')
+    return env.emit(eventPublished(publisher, item, item.seq <= replayedTo));
+  const { format, key, topic } = item;
+  const origin = publisher;
+  forEachBody(item, (body, seq) => {
+    const replayed = seq <= replayedTo;
+    env.emit({ type: 'event-published', topic, key, format, body, origin, seq, replayed });
+  });
 }
 
 function eventPublished(origin: Origin, event: PublishedEvent, replayed: boolean): TopicEvent {

@@ -318,7 +318,7 @@ test('a node that missed expired events receives a gap and the rest', () => {
   world.simulation.apply({ type: 'partition', groups: [['n3'], ['n0', 'n1', 'n2']] });
   for (let i = 2; i <= 5001; i++) {
     publish(nodes[0]!, `${i}`);
-    if (i % 10 === 0) world.simulation.run(50);
+    world.simulation.run(5); // Each in a turn of its own, so that none is packed.
   }
   world.simulation.run(5000);
   world.simulation.apply({ type: 'heal' });

@@ -4,6 +4,7 @@
  * - `OriginLogs` stores the events of all publishers and delivers them to the application.
  * - `Overlay` keeps links to some members. `LinkSender` sends events on them, along a tree for each
  *   publisher. `LinkMonitor` handles acknowledgements and closes broken links.
+ * - `EventPublisher` packs the events of this node, so that a link handles many as one.
  * - `EventFanOut` spreads the events of a rare publisher without such a tree.
  * - `EventReceiver` accepts events. `EventFetcher` requests missing ones from other members, which
  *   reply with `FetchResponder`. `PublisherRangeRequests` asks a publisher which events exist.
@@ -23,6 +24,8 @@ import type { Format } from './published-event.ts';
 import type { TopicFlow, TopicMessage } from './messages.ts';
 import { decodeTraceQuestion, encodeTraceReport } from './trace/trace-report.ts';
 import type { TraceQuestion, TraceReport } from './trace/trace-report.ts';
+import type { Channels } from '../channel/protocol.ts';
+import { EventPublisher, type EventToPublish } from './event-publisher.ts';
 import type { Feature } from '../kit/feature.ts';
 import { EventAntiEntropy } from './repair/event-anti-entropy.ts';
 import { EventFanOut } from './event-fan-out.ts';
@@ -41,22 +44,13 @@ import { TopicContext } from './topic-context.ts';
 import type { TopicCounters } from './topic-counters.ts';
 import type { Traced } from './trace/traced-events.ts';
 
-export interface EventToPublish {
-  readonly topic: string;
-  readonly body: Uint8Array;
-  readonly format: Format;
-  /** Replaces older events of this topic and key that are not sent yet. */
-  readonly key?: string | undefined;
-  /** Records the path to each member. */
-  readonly trace?: boolean | undefined;
-}
-
 export class TopicFeature implements Feature {
   readonly #topics: TopicContext;
   readonly #origins: OriginLogs;
   readonly #overlay: Overlay;
   readonly #sender: LinkSender;
   readonly #fanOut: EventFanOut;
+  readonly #publisher: EventPublisher;
   readonly #linkMonitor: LinkMonitor;
   readonly #publishBackpressure: PublishBackpressure;
   readonly #receiver: EventReceiver;
@@ -64,9 +58,11 @@ export class TopicFeature implements Feature {
   readonly #fetcher: EventFetcher;
   readonly #fetchResponder: FetchResponder;
   readonly #antiEntropy: EventAntiEntropy;
+  /** A valid topic, which is not checked again. */
+  #checkedTopic = 'topic';
 
-  constructor(view: MembershipView) {
-    const topics = new TopicContext(view);
+  constructor(view: MembershipView, channels: Channels) {
+    const topics = new TopicContext(view, channels);
     const sender = new LinkSender(topics);
     const rangeRequests = new PublisherRangeRequests(topics);
     const fetcher = new EventFetcher(topics, sender, rangeRequests);
@@ -75,6 +71,7 @@ export class TopicFeature implements Feature {
     this.#overlay = topics.overlay;
     this.#sender = sender;
     this.#fanOut = new EventFanOut(topics);
+    this.#publisher = new EventPublisher(topics, sender, this.#fanOut);
     this.#linkMonitor = new LinkMonitor(topics, sender);
     this.#publishBackpressure = new PublishBackpressure(topics, sender);
     this.#receiver = new EventReceiver(topics, sender, fetcher);
@@ -95,40 +92,29 @@ export class TopicFeature implements Feature {
    *
    * @throws UsageError BAD_TOPIC, BAD_OPTION, EVENT_TOO_LARGE; HearsayError QUEUE_FULL
    */
-  publish(env: TopicEnv, options: EventToPublish): number {
-    const { topic, body, format, key = '', trace = false } = options;
-    checkTopic(topic);
-    checkKey(key);
+  publish(env: TopicEnv, event: EventToPublish): number {
+    this.check(env, event);
+    this.start(env);
+    // The queues change only when events are put into them.
+    if (!this.#publisher.hasUnsent) this.#publishBackpressure.checkRoom(env);
+    const seq = this.#publisher.publish(env, event);
+    if (!this.#publisher.hasUnsent) this.#flush(env);
+    return seq;
+  }
+
+  /** Throws the errors of `publish` that do not depend on the queue. */
+  check(env: TopicEnv, { topic, body, key = '' }: EventToPublish): void {
+    if (topic !== this.#checkedTopic) checkTopic(topic);
+    this.#checkedTopic = topic;
+    if (key !== '') checkKey(key);
     const { signer } = this.#topics.view.self;
     checkBody(body, signer !== undefined);
     signer?.checkPermission('publish', topic, env.wallMs);
-    this.start(env);
-    this.#publishBackpressure.checkRoom(env);
-
-    const own = this.#origins.getOrCreate(this.#topics.view.self.info.nodeId);
-    if (own === undefined) {
-      throw new HearsayError('QUEUE_FULL', `publish: ${ORIGINS_MAX} other members publish already`);
-    }
-    const seq = own.log.next;
-    const content = { topic, key, format, body, trace: trace ? [] : undefined };
-    const item = makePublishedEvent({ seq, form: 'whole', ...content });
-    const proof = signer?.sign(eventStatement(item, own.publisher));
-    const event = proof === undefined ? item : makePublishedEvent({ ...item, proof });
-    own.log.add(event);
-    this.counters.published++;
-    this.#topics.traces.record(env, own.publisher, event);
-
-    this.#origins.deliverEvents(env, own); // To the application of this node.
-    if (this.#fanOut.publish(env, own, event))
-      this.#sender.announce(env, own, env.self, HAVE_DELAY_MS);
-    else this.#sender.forwardSince(env, own, seq); // Queues it on each link.
-    this.#flush(env);
-    return seq;
   }
 
   /** Returns false if `publish` would be refused now. `events-drained` follows. */
   awaitRoom(env: TopicEnv): boolean {
-    return this.#publishBackpressure.awaitRoom(env);
+    return this.#publisher.hasUnsent || this.#publishBackpressure.awaitRoom(env);
   }
 
   /** The stored events of a topic and the gaps before them, each publisher's in order. */
@@ -163,6 +149,7 @@ export class TopicFeature implements Feature {
 
   handleMessage(env: TopicEnv, from: Peer, message: TopicMessage): void {
     this.start(env);
+    this.#publisher.queueUnsent(env);
     switch (message.type) {
       case 'topic-link':
         this.#overlay.handleLinkMessage(env, from, message);
@@ -195,7 +182,11 @@ export class TopicFeature implements Feature {
   }
 
   handleTimer(env: TopicEnv, timer: number, arg: number): void {
+    this.#publisher.queueUnsent(env);
     switch (timer) {
+      case Timer.PublishTurn:
+        this.#publisher.handleTurnEnd();
+        break;
       case Timer.LinkSend: {
         const link = this.#overlay.linkAt(arg);
         if (link !== undefined) this.#linkMonitor.handleSendTimer(env, link);
@@ -222,6 +213,13 @@ export class TopicFeature implements Feature {
     if (token === 0 && why === 'gone') this.#overlay.closeLinkTo(env, peer);
   }
 
+  handleChannelChange(env: TopicEnv, peer: Peer): void {
+    const link = this.#overlay.linkTo(peer);
+    if (link === undefined) return;
+    if (this.#topics.channels.isOpen(peer)) link.isStalled = false;
+    this.#flush(env);
+  }
+
   forgetAll(env: TopicEnv): void {
     for (const link of this.#overlay.links()) this.#overlay.closeLinkTo(env, link.peer);
   }
@@ -241,6 +239,8 @@ export class TopicFeature implements Feature {
   }
 
   startHandOver(env: TopicEnv): FeatureHandOver {
+    this.#publisher.queueUnsent(env);
+    this.#flush(env);
     return new EventHandOver(env, this.#topics, this.#antiEntropy);
   }
 
@@ -282,9 +282,13 @@ export class TopicFeature implements Feature {
 
   #handleLinkPacket(env: TopicEnv, from: Peer, message: TopicFlow): void {
     const link = this.#overlay.linkTo(from) ?? this.#overlay.handleUnknownLink(env, from);
-    if (link === undefined || !this.#linkMonitor.handlePacket(env, link, message)) return;
+    if (link === undefined) return;
+    link.lastReceivedMs = env.now;
+    // Events in a channel have no number, because the channel retransmits them.
+    const isBatch = message.number === 0 && message.runs.length > 0;
+    if (!isBatch && !this.#linkMonitor.handlePacket(env, link, message)) return;
     for (const note of message.notes) this.#receiver.handleLinkNote(env, link, note);
-    for (const run of message.runs) this.#receiver.handleRun(env, run, from, link);
+    for (const run of message.runs) this.#receiver.handleRun(env, run, from, link, isBatch);
   }
 
   /** Sends what is queued, which may make room for a publisher that waits. */

@@ -4,13 +4,9 @@
  */
 import { degreeTarget } from './overlay/active-view-policy.ts';
 import { HearsayError, coverageMark } from '../../core/index.ts';
+import { eventCount } from './event-pack.ts';
 import { type TopicEnv, Timer } from './env.ts';
-import {
-  isAnyQueueFull,
-  isHeldByRemote,
-  isPublisherBehind,
-  QUEUED_EVENTS_MAX,
-} from './backpressure.ts';
+import { isAnyQueueFull, isHeldByRemote, isPublisherBehind, queueShare } from './backpressure.ts';
 import type { LinkSender } from './overlay/link-sender.ts';
 import type { TopicContext } from './topic-context.ts';
 
@@ -31,15 +27,14 @@ export class PublishBackpressure {
     this.#startWaiting(env);
     this.#topics.counters.refused++;
     coverageMark('publish-refused');
-    const text = 'publish: the send queue is full: await drained(), then publish again';
-    throw new HearsayError('QUEUE_FULL', text);
+    throw new HearsayError('QUEUE_FULL', QUEUE_FULL_TEXT);
   }
 
   /** Returns false if `publish` would be refused now. `events-drained` follows. */
   awaitRoom(env: TopicEnv): boolean {
-    if (this.#isFull(env)) this.#startWaiting(env);
-    else this.#isWaiting = false;
-    return !this.#isWaiting;
+    const isFull = this.#isFull(env);
+    if (isFull) this.#startWaiting(env);
+    return !isFull;
   }
 
   /** Call it after links have sent events. */
@@ -68,11 +63,22 @@ export class PublishBackpressure {
     const { own } = origins;
     const isAlone = view.selfSlot >= 0 && degreeTarget(view.roster.live) === 0;
     if (own === undefined || isAlone) return false;
-    if (overlay.degree === 0) return own.log.countAbove(own.offeredTo) >= QUEUED_EVENTS_MAX * share;
+    if (overlay.degree === 0) {
+      const waiting = [...own.log.between(own.offeredTo + 1, Infinity)];
+      const events = waiting.reduce((sum, item) => sum + Math.max(1, eventCount(item)), 0);
+      return (
+        queueShare(
+          events,
+          waiting.reduce((sum, { bytes }) => sum + bytes, 0),
+        ) >= share
+      );
+    }
     if (isAnyQueueFull(overlay.links(), share, env.now)) return true;
     const eagerLinks = [...overlay.links()].filter(({ index }) => own.tree.isEager(index));
-    return isPublisherBehind(eagerLinks, own.log, share);
+    return isPublisherBehind(eagerLinks, share);
   }
 }
 
+export const QUEUE_FULL_TEXT =
+  'publish: the send queue is full: give { wait: true }, or await drained() and publish again';
 const CHECK_INTERVAL_MS = 50;

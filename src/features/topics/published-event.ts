@@ -4,14 +4,15 @@ import type { NodeId, Proof } from '../../core/index.ts';
 
 export interface PublishedEvent {
   readonly seq: number;
-  /** Last sequence number that this object stands for; above `seq` only for a `skipped` range. */
+  /** Last sequence number that this object stands for; above `seq` for a pack or a `skipped` range. */
   readonly last: number;
   /**
    * - `whole`: with its body.
+   * - `packed`: several consecutive events of one topic, see `event-pack.ts`.
    * - `skipped`: without a body, because newer events of the same keys have replaced it.
    * - `named`: without its body, which is too large for a packet. Receivers fetch it.
    */
-  readonly form: 'whole' | 'skipped' | 'named';
+  readonly form: 'whole' | 'packed' | 'skipped' | 'named';
   readonly topic: string;
   /**
    * Newer events of the same topic and key replace older unsent ones. '' for an event without a
@@ -50,17 +51,19 @@ export interface Origin {
   readonly name: string;
 }
 
-export function makePublishedEvent(event: Omit<PublishedEvent, 'bytes' | 'last'>): PublishedEvent {
+export function makePublishedEvent(
+  event: Omit<PublishedEvent, 'bytes' | 'last'>,
+  last = event.seq,
+): PublishedEvent {
   // No spread: V8 is slow to add fields to a copy, and this runs for each received event.
   const { body, form, format, key, proof, seq, topic, trace } = event;
-  const bytes = publishedEventBytes(event);
-  return { seq, last: seq, form, topic, key, format, body, trace, proof, bytes };
+  const bytes = publishedEventBytes(event) + (last > seq ? varintBytes(last - seq) : 0);
+  return { seq, last, form, topic, key, format, body, trace, proof, bytes };
 }
 
 /** Stands for events that newer ones with the same keys have replaced. */
 export function supersededRange(seq: number, last = seq): PublishedEvent {
-  const event = makePublishedEvent({ ...EMPTY_EVENT, form: 'skipped', seq });
-  return last === seq ? event : { ...event, last, bytes: event.bytes + varintBytes(last - seq) };
+  return makePublishedEvent({ ...EMPTY_EVENT, form: 'skipped', seq }, last);
 }
 
 /** Announces an event with a body too large for a packet. */
@@ -70,7 +73,7 @@ export function withoutBody(seq: number): PublishedEvent {
 
 function publishedEventBytes(event: Omit<PublishedEvent, 'bytes' | 'last'>): number {
   let bytes = 1 + varintBytes(event.seq);
-  if (event.form !== 'whole') return bytes;
+  if (event.form !== 'whole' && event.form !== 'packed') return bytes;
   const topicBytes = textBytes(event.topic);
   bytes +=
     varintBytes(topicBytes) + topicBytes + varintBytes(event.body.length) + event.body.length;

@@ -16,7 +16,11 @@ function none(seq: number, last: number): Item {
 
 function logOf(...numbers: number[]): PublisherEventLog<Item> {
   const log = new PublisherEventLog(
-    { isPlaceholder: ({ isVoid }: Item) => isVoid, make: none },
+    {
+      isPlaceholder: ({ isVoid }: Item) => isVoid,
+      make: none,
+      slice: (_: Item, seq: number, last: number) => none(seq, last),
+    },
     LIMITS,
   );
   for (const seq of numbers) log.add(item(seq, 10));
@@ -109,7 +113,6 @@ test('one placeholder covers all consecutive replaced events, and pushes out no 
   expect([log.first, log.next, log.size, log.bytes]).toEqual([1, 5001, 5, 41]);
   expect(log.get(77)).toEqual(none(4, 4999));
   expect([...log.between(2, 4)].map(({ seq }) => seq)).toEqual([2, 3, 4]);
-  expect([log.countAbove(3), log.countAbove(4000), log.countAbove(5000)]).toEqual([2, 2, 0]);
 });
 
 test('placeholders fill gaps, but replace no stored or delivered event', () => {

@@ -6,11 +6,11 @@
  * and bytes. If an event cannot be fetched any more, its number is skipped.
  *
  * A placeholder takes the place of events that newer ones have replaced. One placeholder covers any
- * number of consecutive events.
+ * number of consecutive events. Like a pack of events, it counts as one item.
  */
 export interface LogItem {
   readonly seq: number;
-  /** Equal to `seq`, except for a placeholder of several events. */
+  /** Equal to `seq`, except for an item of several events. */
   readonly last: number;
   readonly bytes: number;
 }
@@ -28,7 +28,7 @@ export class PublisherEventLog<E extends LogItem> {
   readonly #total: { bytes: number };
   #first = 1;
   #next = 1;
-  /** Number of delivered events, without placeholders. */
+  /** Number of delivered items, without placeholders. */
   #count = 0;
   #bytes = 0;
 
@@ -67,6 +67,11 @@ export class PublisherEventLog<E extends LogItem> {
     return this.#items.length;
   }
 
+  /** Stored items, newest first. */
+  *newest(): Generator<E> {
+    for (let i = this.#items.length - 1; i >= 0; i--) yield this.#items[i]!;
+  }
+
   get(seq: number): E | undefined {
     const item = this.#items[this.#indexOf(seq)];
     return item !== undefined && item.seq <= seq ? item : undefined;
@@ -79,11 +84,6 @@ export class PublisherEventLog<E extends LogItem> {
       if (item.seq > to) return;
       yield item;
     }
-  }
-
-  /** Number of stored items above a sequence number. */
-  countAbove(seq: number): number {
-    return this.#items.length - this.#indexOf(seq + 1);
   }
 
   /** Starts delivery at a later event. Has no effect after the first delivery. */
@@ -101,9 +101,9 @@ export class PublisherEventLog<E extends LogItem> {
     if (seq - this.#next >= AHEAD_MAX && seq - this.#contiguousEnd >= AHEAD_MAX) return 'far';
     const ahead = seq > this.#next;
     if (ahead && this.#bytes + event.bytes > this.#limits.bytesMax * 2) return 'far';
-    if (this.#placeholders.isPlaceholder(event)) {
+    if (last > seq) {
       const gaps = this.#gaps(Math.max(seq, this.#next), last);
-      for (const { from, to } of gaps) this.#insert(this.#placeholders.make(from, to));
+      for (const { from, to } of gaps) this.#insert(this.#placeholders.slice(event, from, to));
       return gaps.length > 0 ? 'new' : 'known';
     }
     if (this.get(seq) !== undefined) return 'known';
@@ -127,6 +127,15 @@ export class PublisherEventLog<E extends LogItem> {
     this.#items.splice(this.#indexOf(seq), 1);
     this.#uncount(event);
     this.#insert(this.#placeholders.make(seq, seq));
+  }
+
+  /** Replaces delivered events by their pack, if all of them are still stored. */
+  pack(pack: E): void {
+    if (pack.seq < this.#first) return;
+    const removed = this.#items.splice(this.#indexOf(pack.seq), pack.last - pack.seq + 1, pack);
+    for (const event of removed) this.#uncount(event);
+    this.#count++;
+    this.#addBytes(pack.bytes);
   }
 
   /** The first missing ranges up to `last`. */
@@ -172,6 +181,7 @@ export class PublisherEventLog<E extends LogItem> {
     let low = 0;
     let high = items.length;
     if (high > 0 && items[high - 1]!.last < seq) return high;
+    if (high > 0 && items[high - 1]!.seq <= seq) return high - 1;
     while (low < high) {
       const middle = (low + high) >>> 1;
       if (items[middle]!.last < seq) low = middle + 1;
@@ -229,9 +239,10 @@ export class PublisherEventLog<E extends LogItem> {
     const end = this.#items.findIndex(({ seq }) => seq >= next);
     const removed = this.#items.splice(0, end < 0 ? this.#items.length : end);
     for (const item of removed) this.#uncount(item);
-    // A placeholder may reach beyond `next`.
-    const last = removed.at(-1)?.last ?? 0;
-    if (last >= next) this.#insert(this.#placeholders.make(next, last));
+    // The last one may reach beyond `next`.
+    const item = removed.at(-1);
+    if (item !== undefined && item.last >= next)
+      this.#insert(this.#placeholders.slice(item, next, item.last));
     return removed;
   }
 
@@ -248,6 +259,8 @@ export class PublisherEventLog<E extends LogItem> {
 
 export interface PlaceholderFactory<E> {
   readonly isPlaceholder: (event: E) => boolean;
+  /** Returns a part of an item of several events. */
+  readonly slice: (event: E, seq: number, last: number) => E;
   readonly make: (seq: number, last: number) => E;
 }
 
@@ -258,7 +271,7 @@ export interface LogLimits {
 
 /** Events that one placeholder can cover. Receivers reject larger ones. */
 export const PLACEHOLDER_SEQS_MAX = 2 ** 20;
-/** The documented limits for one publisher. */
+/** The documented limits for one publisher. At high rates most items are packs. */
 export const LOG_LIMITS: LogLimits = { eventsMax: 4096, bytesMax: 8 * 1024 * 1024 };
 /** Equal to the events that are kept: an event further ahead would push out the missing ones. */
 export const AHEAD_MAX = 4096;

@@ -34,6 +34,7 @@ export function withEventProofs(message: TopicMessage, proofOf: ProofOf): TopicM
 function provenRun({ origin, events: all }: EventRun, proofOf: ProofOf): EventRun | undefined {
   if (!ownsNodeId(origin.name, origin.nodeId)) return undefined;
   const events = all.flatMap((event) => {
+    if (event.form === 'packed') return []; // Its events have no proofs.
     if (event.form !== 'whole') return event;
     const proof = proofOf(eventStatement(event, origin));
     if (proof === 'drop') return [];

@@ -1,4 +1,6 @@
 import type { MembershipView } from '../../membership/members/membership-view.ts';
+import type { Channels } from '../channel/protocol.ts';
+import { MESH_MAX } from './overlay/active-view-policy.ts';
 import type { OriginLog } from './origin-log.ts';
 import { OriginLogs } from './origin-logs.ts';
 import { Overlay } from './overlay/overlay.ts';
@@ -8,16 +10,30 @@ import { TracedEvents } from './trace/traced-events.ts';
 /** Shared by all parts of the topic feature: stored events, links, traces and counters. */
 export class TopicContext {
   readonly view: MembershipView;
+  readonly channels: Channels;
   readonly origins: OriginLogs;
   readonly overlay: Overlay;
   readonly traces: TracedEvents;
   readonly counters = new TopicCounters();
+  /** The log that has last refused a pack or an event from a channel. */
+  refusedLog: OriginLog | undefined;
 
-  constructor(view: MembershipView) {
+  constructor(view: MembershipView, channels: Channels) {
     this.view = view;
+    this.channels = channels;
     this.origins = new OriginLogs(view);
     this.overlay = new Overlay(view);
     this.traces = new TracedEvents(view);
+  }
+
+  /** True while events that were too far ahead to be stored are missing. */
+  get isFarBehind(): boolean {
+    return this.refusedLog !== undefined && this.refusedLog.last < this.refusedLog.refusedTo;
+  }
+
+  /** True if each member has a link to each other one. */
+  get isMesh(): boolean {
+    return this.view.zones === undefined && this.view.roster.live <= MESH_MAX;
   }
 
   /** True if the cluster is large and has no zones, because ranges of nodeIds cross all zones. */

@@ -1,3 +1,5 @@
+import { unbatched } from '../../features/channel/messages.ts';
+import { unpack } from '../../features/topics/event-pack.ts';
 import type { HearsayEvent, HearsayMessage } from '../../cluster/protocol/features.ts';
 
 export type DeliveredEvent = Extract<HearsayEvent, { readonly type: 'event-published' }>;
@@ -43,9 +45,11 @@ export class EventRecorder {
   }
 
   handleMessage(node: number, sender: number, message: HearsayMessage, nowMs: number): void {
-    if (message.type !== 'topic-flow' && message.type !== 'topic-page') return;
-    for (const { origin, events } of message.runs) {
-      for (const { form, seq } of events) {
+    const runs = (unbatched(message) as HearsayMessage[]).flatMap((each) =>
+      each.type === 'topic-flow' || each.type === 'topic-page' ? each.runs : [],
+    );
+    for (const { origin, events } of runs) {
+      for (const { form, seq } of events.flatMap((item) => unpack(item))) {
         const event = this.#events.get(`${origin.nodeId} ${seq}`);
         if (form === 'whole' && event !== undefined) countCopy(event, node, sender, nowMs);
       }

@@ -4,6 +4,7 @@
  */
 import { ENVELOPE_BYTES, ByteWriter } from '../../core/index.ts';
 import { hearsay } from '../../cluster/protocol/index.ts';
+import { unbatched, type Batch } from '../../features/channel/messages.ts';
 import { isOfTopics, type TopicMessage } from '../../features/topics/messages.ts';
 
 /** Encoded bytes. Envelopes are counted separately. */
@@ -51,7 +52,7 @@ export class EventByteCounter {
         return {
           ...codec,
           sizeOf: (message) => {
-            if (isOfTopics(message)) {
+            if (isOfTopics(message) || message.type === 'channel-batch') {
               this.#writer.clear();
               codec.encode(message, this.#writer, shared.book);
               this.#countMessage(message, this.#writer.length);
@@ -63,10 +64,12 @@ export class EventByteCounter {
     };
   }
 
-  #countMessage(message: TopicMessage, bytes: number): void {
-    const bodies = bodyBytes(message);
+  #countMessage(message: TopicMessage | Batch, bytes: number): void {
+    const carried = unbatched(message).filter(isOfTopics);
+    const bodies = carried.reduce((sum, each) => sum + bodyBytes(each), 0);
     this.#bytes.bodies += bodies;
-    this.#bytes[categoryOf(message)] += bytes - bodies;
+    this.#bytes[carried[0] === undefined ? 'acknowledgements' : categoryOf(carried[0])] +=
+      bytes - bodies;
     this.#bytes.envelopes += ENVELOPE_BYTES;
   }
 }

@@ -34,6 +34,7 @@ export class Timers {
   /** Binary heap. */
   #heap: TimerEntry[] = [];
   #order = 0;
+  #atTurnEnd: (() => void)[] = [];
   #timeout: NodeJS.Timeout | undefined;
   #timeoutAt = Number.POSITIVE_INFINITY;
   #immediate: NodeJS.Immediate | undefined;
@@ -43,23 +44,34 @@ export class Timers {
   }
 
   get pending(): number {
-    return this.#heap.length;
+    return this.#heap.length + this.#atTurnEnd.length;
   }
 
-  /** Calls `run` once after `delayMs`, at most 2^31 − 1 ms. */
+  /** Calls `run` once after `delayMs`, at most 2^31 − 1 ms. 0: at the end of this turn. */
   after(delayMs: number, run: () => void): void {
-    const delay = Math.min(Math.max(delayMs, 0), DELAY_MS_MAX);
+    if (delayMs <= 0) {
+      if (this.#atTurnEnd.push(run) === 1) setImmediate(this.#handleTurnEnd);
+      return;
+    }
+    const delay = Math.min(delayMs, DELAY_MS_MAX);
     this.#push({ at: this.#options.now() + delay, order: this.#order++, run });
     this.#arm();
   }
 
   clear(): void {
     this.#heap = [];
+    this.#atTurnEnd = [];
     clearTimeout(this.#timeout);
     clearImmediate(this.#immediate);
     this.#timeout = undefined;
     this.#immediate = undefined;
   }
+
+  readonly #handleTurnEnd = (): void => {
+    const due = this.#atTurnEnd;
+    this.#atTurnEnd = [];
+    for (const run of due) run();
+  };
 
   #arm(): void {
     const first = this.#heap[0];

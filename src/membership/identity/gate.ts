@@ -56,7 +56,7 @@ export class Gate {
     if (this.#node.selfSlot < 0) this.introduce(env);
     // With a wrong clock, this node would reject all members, and then accuse them.
     if (!this.#isValid(env)) return signingEnv(env, () => undefined);
-    return signingEnv(env, (to, message, bytesMax) => this.#seal(env, to, message, bytesMax));
+    return signingEnv(env, (to, message, bytesMax) => this.seal(env, to, message, bytesMax));
   }
 
   /** Attaches the certificate of this node to its messages, until gossip has spread it. */
@@ -79,21 +79,12 @@ export class Gate {
     return undefined;
   }
 
-  get #signer(): Signer {
-    return this.#node.self.signer!;
-  }
-
-  #isValid(env: MembershipEnv): boolean {
-    const fault = periodFault(this.#signer.grant, env.wallMs);
-    if (fault !== undefined) this.#node.refusals.handleRefusal(env, env.self, fault);
-    return fault === undefined;
-  }
-
-  #seal(
+  /** Signs a message for its receiver. Returns undefined if nothing of it may be sent. */
+  seal(
     env: MembershipEnv,
     peer: Peer,
     message: Message,
-    bytesMax: number,
+    bytesMax = STREAM_BYTES_MAX,
   ): SignedMessage | undefined {
     const { book, config, roster } = this.#node;
     const body = this.#writeBody(message);
@@ -110,6 +101,16 @@ export class Gate {
     if (identityCodec.sizeOf(short) <= bytesMax) return short;
     invariantBroken('a message has no room for its signature');
     return undefined;
+  }
+
+  get #signer(): Signer {
+    return this.#node.self.signer!;
+  }
+
+  #isValid(env: MembershipEnv): boolean {
+    const fault = periodFault(this.#signer.grant, env.wallMs);
+    if (fault !== undefined) this.#node.refusals.handleRefusal(env, env.self, fault);
+    return fault === undefined;
   }
 
   #writeBody(message: Message): Uint8Array | undefined {

@@ -1,8 +1,6 @@
 import { expect, test } from 'vitest';
 import { SimulatedWorld } from '../../../../test/support/simulated-world.ts';
 import { withCode } from '../../../../test/support/with-code.ts';
-import { EventRouter, type NodeEvent } from '../../../membership/api/node-handle.ts';
-import { TopicListeners } from './topic-listeners.ts';
 import type { TopicNotice } from './topic-notice.ts';
 
 interface Deploy {
@@ -177,14 +175,6 @@ test('a trace shows the path of an event to each member', async () => {
   expect(root).toMatchObject({ member: 'a', path: undefined, atMs: 0 });
   expect(root!.children.map(({ member }) => member).toSorted()).toEqual(['b', 'c']);
   expect(root!.children.map(({ path }) => path)).toEqual(['eager', 'eager']);
-});
-
-test('drained() rejects when the node stops, whatever the reason', async () => {
-  const events = new EventRouter<NodeEvent>();
-  const handle = { events, command: () => false }; // There is no room.
-  const waiting = new TopicListeners(handle as never).drained();
-  events.dispatch({ type: 'instance-ended' });
-  await expect(waiting).rejects.toMatchObject({ code: 'NOT_RUNNING' });
 });
 
 test('a reader that starts after the node has left ends at once', async () => {

@@ -3,15 +3,13 @@ import { EMPTY_KEY } from '../published-event.ts';
 import type { TopicEvent } from '../env.ts';
 import { fromValue } from '../../kit/content.ts';
 import type { TopicListener, TopicNotice } from './topic-notice.ts';
-import { notRunningError } from '../../../core/index.ts';
 import type { FeatureHandle } from '../../kit/feature-handle.ts';
 import type { TopicFeature } from '../protocol.ts';
 
 export class TopicListeners {
   readonly #handle: FeatureHandle<TopicFeature>;
-  readonly #byTopic = new Map<string, Set<TopicSubscription>>();
-  /** Called when the send queue has room, or with an error when the node stops. */
-  #drainWaiters: ((error?: Error) => void)[] = [];
+  /** A list is replaced, never changed, because queued notices refer to it. */
+  readonly #byTopic = new Map<string, readonly TopicSubscription[]>();
   #queue: { readonly to: readonly TopicSubscription[]; readonly notice: TopicNotice<unknown> }[] =
     [];
   #hasOpened = false;
@@ -27,18 +25,8 @@ export class TopicListeners {
       const to = this.#subscriptionsFor(event);
       if (to.length > 0) this.#queueNotice(to, noticeOf(event));
     });
-    events.on('events-drained', () => this.#resolveDrained());
-    events.on('instance-ended', () => this.#resolveDrained(notRunningError('drained')));
     // After the queued events. Readers outlast a join that fails.
     events.on(['stopped', 'failed'], () => void Promise.resolve().then(() => this.#endReaders()));
-  }
-
-  async drained(): Promise<void> {
-    const hasRoom = this.#handle.command('drained', (topics, env) => topics.awaitRoom(env));
-    if (hasRoom) return;
-    await new Promise<void>((resolve, reject) => {
-      this.#drainWaiters.push((error) => (error === undefined ? resolve() : reject(error)));
-    });
   }
 
   /** True if the node has left or stopped, and does not join again. */
@@ -58,15 +46,15 @@ export class TopicListeners {
     onEnd?: () => void,
   ): () => void {
     const subscription: TopicSubscription = { listener, ...(onEnd && { onEnd }) };
-    const all = this.#byTopic.get(topic) ?? new Set();
-    this.#byTopic.set(topic, all.add(subscription));
+    this.#byTopic.set(topic, [...(this.#byTopic.get(topic) ?? []), subscription]);
     this.#startTopics();
     if (replay && this.#handle.isRunning) this.#replayTo(topic, subscription);
     if (replay) subscription.wantsReplay = true;
     return () => {
       subscription.isEnded = true;
-      all.delete(subscription);
-      if (all.size === 0 && this.#byTopic.get(topic) === all) this.#byTopic.delete(topic);
+      const others = this.#byTopic.get(topic)?.filter((other) => other !== subscription) ?? [];
+      if (others.length > 0) this.#byTopic.set(topic, others);
+      else this.#byTopic.delete(topic);
     };
   }
 
@@ -80,22 +68,16 @@ export class TopicListeners {
   }
 
   #endReaders(): void {
-    for (const set of this.#byTopic.values()) for (const { onEnd } of set) onEnd?.();
+    for (const { onEnd } of [...this.#byTopic.values()].flat()) onEnd?.();
   }
 
   /** Sequence numbers count all topics, so lost events may belong to any topic. */
-  #subscriptionsFor(event: TopicEvent): TopicSubscription[] {
+  #subscriptionsFor(event: TopicEvent): readonly TopicSubscription[] {
     const all =
       event.type === 'event-published'
-        ? [...(this.#byTopic.get(event.topic) ?? [])]
-        : [...this.#byTopic.values()].flatMap((set) => [...set]);
+        ? (this.#byTopic.get(event.topic) ?? [])
+        : [...this.#byTopic.values()].flat();
     return event.replayed ? all.filter(({ wantsReplay }) => wantsReplay === true) : all;
-  }
-
-  #resolveDrained(error?: Error): void {
-    const waiting = this.#drainWaiters;
-    this.#drainWaiters = [];
-    for (const resolve of waiting) resolve(error);
   }
 
   /** Delivers in a microtask, because a listener may call any method of the cluster. */
@@ -130,11 +112,19 @@ interface TopicSubscription {
 }
 
 function noticeOf(event: TopicEvent): TopicNotice<unknown> {
-  const { origin, replayed } = event;
-  const common = { origin: origin.name, nodeId: origin.nodeId, replayed };
+  const { name: origin, nodeId } = event.origin;
+  const { replayed } = event;
   if (event.type === 'events-missed')
-    return { type: 'gap', ...common, from: event.from, to: event.to };
+    return { type: 'gap', origin, nodeId, replayed, from: event.from, to: event.to };
   const { body, format, key, seq } = event;
   const value = fromValue({ kind: format, bytes: body });
-  return { type: 'event', value, key: key === EMPTY_KEY ? undefined : key, ...common, seq };
+  return {
+    type: 'event',
+    value,
+    key: key === EMPTY_KEY ? undefined : key,
+    origin,
+    nodeId,
+    replayed,
+    seq,
+  };
 }

@@ -46,6 +46,8 @@ export interface PublishOptions {
   readonly key?: string | undefined;
   /** Records the path of the event to each member, for `cluster.trace` and `hearsay trace`. */
   readonly trace?: boolean | undefined;
+  /** Waits for room if the send queue is full, instead of rejecting. Calls keep their order. */
+  readonly wait?: boolean | undefined;
 }
 
 /** Handles the events of a topic. Errors that it throws are logged. */

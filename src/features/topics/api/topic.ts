@@ -1,3 +1,5 @@
+import { BytePool } from '../../../core/bytes/byte-pool.ts';
+import type { PublishQueue } from './publish-queue.ts';
 import { EventStream } from '../../kit/event-stream.ts';
 import type { PublishResult, PublishOptions, TopicListener, TopicNotice } from './topic-notice.ts';
 import type { TopicListeners } from './topic-listeners.ts';
@@ -23,13 +25,20 @@ export interface ListenOptions {
 export class Topic<T> implements AsyncIterable<TopicNotice<T> | { readonly type: 'overflow' }> {
   readonly name: string;
   readonly #listeners: TopicListeners;
+  readonly #queue: PublishQueue;
   readonly #handle: FeatureHandle<TopicFeature>;
   readonly #stopFunctions = new Set<() => void>();
 
-  constructor(name: string, handle: FeatureHandle<TopicFeature>, listeners: TopicListeners) {
+  constructor(
+    name: string,
+    handle: FeatureHandle<TopicFeature>,
+    listeners: TopicListeners,
+    queue: PublishQueue,
+  ) {
     checkTopic(name);
     this.name = name;
     this.#listeners = listeners;
+    this.#queue = queue;
     this.#handle = handle;
   }
 
@@ -37,7 +46,7 @@ export class Topic<T> implements AsyncIterable<TopicNotice<T> | { readonly type:
    * Publishes JSON or a Uint8Array of at most 64,512 bytes. Resolves when the event is in the send
    * queue, before other members have it, to its publisher and number.
    *
-   * Rejects with QUEUE_FULL (await `drained()`, then try again), NOT_RUNNING, EVENT_TOO_LARGE,
+   * Rejects with QUEUE_FULL (unless the option `wait` is given), NOT_RUNNING, EVENT_TOO_LARGE,
    * VALUE_UNUSABLE or BAD_OPTION.
    */
   publish(value: T, options: PublishOptions = {}): Promise<void & PublishResult> {
@@ -49,7 +58,7 @@ export class Topic<T> implements AsyncIterable<TopicNotice<T> | { readonly type:
 
   /** Resolves when the send queue has room. Rejects with NOT_RUNNING if the node stops. */
   drained(): Promise<void> {
-    return this.#handle.node.wrapPromise(withCaller(this.#listeners.drained()));
+    return this.#handle.node.wrapPromise(withCaller(this.#queue.drained()));
   }
 
   /**
@@ -110,16 +119,18 @@ export class Topic<T> implements AsyncIterable<TopicNotice<T> | { readonly type:
   }
 
   async #publish(value: T, options: PublishOptions): Promise<PublishResult> {
-    const { key, trace } = options;
+    const { key, trace, wait } = options;
     const { node } = this.#handle;
     node.warnOfOptions('publish', options, PUBLISH_OPTIONS);
-    const { bytes: body, kind: format } = toValue('publish', value);
+    // An event with a key may be stored for much longer than its neighbours in the pool.
+    const { bytes: body, kind: format } = toValue('publish', value, key ? undefined : pool);
     const event = { topic: this.name, body, format, key, trace };
-    const seq = this.#handle.command('publish', (topics, env) => topics.publish(env, event));
-    return { origin: node.name, seq };
+    const seq = wait ? this.#queue.publishOrWait(event) : this.#queue.publish(event);
+    return { origin: node.name, seq: typeof seq === 'number' ? seq : await withCaller(seq) };
   }
 }
 
-const PUBLISH_OPTIONS = ['key', 'trace'];
+const pool = new BytePool();
+const PUBLISH_OPTIONS = ['key', 'trace', 'wait'];
 /** Number of events of one publisher that the cluster stores. */
 const EVENTS_MAX = 4096;

@@ -51,7 +51,7 @@ export function shouldBridge(returned: number, live: number, random: Random): bo
 const DEGREE_MIN = 6;
 const DEGREE_MAX = 8;
 /** In larger clusters a full mesh would exceed `DEGREE_MAX`. */
-const MESH_MAX = DEGREE_MAX + 1;
+export const MESH_MAX = DEGREE_MAX + 1;
 /** With fewer links, a few failures could isolate the node. */
 const DEGREE_LOW = 3;
 /** Each swap costs the full node one of its links. */

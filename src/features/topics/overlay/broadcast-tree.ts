@@ -5,6 +5,9 @@
  * and the link then carries only announcements. A node that misses a payload grafts the link that
  * announced it. The first link to deliver becomes the parent, so payloads take the fastest path.
  *
+ * In a small cluster the publisher has a link to each member. There, events that come straight from
+ * it are forwarded only on links that have carried events before, or were grafted.
+ *
  * Links are numbered from 0 to 31 and stored as bits.
  */
 export class BroadcastTree {
@@ -15,7 +18,20 @@ export class BroadcastTree {
   /** Links that the other side has pruned. */
   #lazy = 0;
 
-  /** True if this node sends payloads on the link. */
+  /** Links that have carried payloads from this node, or that the other side has grafted. */
+  #used = 0;
+
+  /**
+   * Decides if a payload is sent on the link.
+   *
+   * @param isDirect true if the publisher has probably sent it to all members
+   */
+  forwardsOn(link: number, isDirect: boolean): boolean {
+    if (!isDirect) this.#used |= 1 << link;
+    return this.isEager(link) && ((this.#used >>> link) & 1) === 1;
+  }
+
+  /** True if the other side has not pruned the link. */
   isEager(link: number): boolean {
     return ((this.#lazy >>> link) & 1) === 0;
   }
@@ -43,6 +59,7 @@ export class BroadcastTree {
 
   /** The other side has grafted or pruned the link. */
   setEager(link: number, eager: boolean): void {
+    this.#used |= 1 << link;
     if (eager) this.#lazy &= ~(1 << link);
     else this.#lazy |= 1 << link;
   }
@@ -51,6 +68,7 @@ export class BroadcastTree {
   reset(link: number): boolean {
     this.#pruned &= ~(1 << link);
     this.#lazy &= ~(1 << link);
+    this.#used &= ~(1 << link);
     if (this.parent !== link) return false;
     this.parent = -1;
     return true;

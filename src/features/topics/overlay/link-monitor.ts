@@ -4,21 +4,24 @@
  */
 import { ACK_DELAY_MS } from './send-window.ts';
 import { coverageMark, ROUNDING_MS } from '../../../core/index.ts';
+import type { Channels } from '../../channel/protocol.ts';
 import type { TopicEnv } from '../env.ts';
 import type { TopicFlow } from '../messages.ts';
 import { updateIsSlow } from '../backpressure.ts';
 import type { LinkSender } from './link-sender.ts';
 import type { OriginLogs } from '../origin-logs.ts';
 import type { Overlay, OverlayListener } from './overlay.ts';
-import type { OverlayLink, PacketContent } from './overlay-link.ts';
+import type { OverlayLink } from './overlay-link.ts';
 import type { TopicContext } from '../topic-context.ts';
 
 export class LinkMonitor implements OverlayListener {
+  readonly #channels: Channels;
   readonly #origins: OriginLogs;
   readonly #overlay: Overlay;
   readonly #sender: LinkSender;
 
-  constructor({ origins, overlay }: TopicContext, sender: LinkSender) {
+  constructor({ channels, origins, overlay }: TopicContext, sender: LinkSender) {
+    this.#channels = channels;
     this.#origins = origins;
     this.#overlay = overlay;
     this.#sender = sender;
@@ -27,8 +30,8 @@ export class LinkMonitor implements OverlayListener {
 
   /** Handles the header of a packet. Returns false if the packet is a duplicate. */
   handlePacket(env: TopicEnv, link: OverlayLink, { ack, number, pressure }: TopicFlow): boolean {
-    link.lastReceivedMs = env.now;
     link.pressure = pressure;
+    link.pressureMs = env.now;
     if (ack !== undefined) this.#handleAck(env, link, ack);
     if (number === 0) return true;
     const isNew = link.receiveWindow.record(number);
@@ -55,7 +58,7 @@ export class LinkMonitor implements OverlayListener {
   /** Called once a second. Hosts deliver received packets before timers, so silence is real. */
   checkLink(env: TopicEnv, link: OverlayLink): void {
     const silentMs = link.sendWindow.silentMs(env.now);
-    link.isStalled = silentMs > STALLED_MS;
+    link.isStalled = Math.max(silentMs, this.#channels.silentMs(link.peer, env.now)) > STALLED_MS;
     updateIsSlow(link, env.now);
     if (silentMs > BROKEN_MS) {
       coverageMark('link-broken');
@@ -68,14 +71,13 @@ export class LinkMonitor implements OverlayListener {
   /** Sends own events that no link has carried yet, and the sequence numbers of all others. */
   handleLinkOpened(env: TopicEnv, link: OverlayLink): void {
     const { own } = this.#origins;
-    link.ownAckedSeq = own?.last ?? 0; // Events that it still lacks wait in its queue.
     for (const origin of this.#origins.all()) {
       origin.tree.reset(link.index);
       const { log } = origin;
       if (log.next === log.first) continue;
       const pushedFrom = origin === own ? Math.max(log.first, origin.offeredTo + 1) : log.next;
       for (const event of log.between(pushedFrom, origin.last)) {
-        this.#sender.queueEvent(link, origin, event, 'eager');
+        this.#sender.queueEvent(env, link, origin, event);
       }
       if (pushedFrom > log.first) this.#sender.queueHave(env, link, origin, 0);
     }
@@ -99,18 +101,8 @@ export class LinkMonitor implements OverlayListener {
 
   #handleAck(env: TopicEnv, link: OverlayLink, ack: NonNullable<TopicFlow['ack']>): void {
     const { arrived, lost } = link.sendWindow.handleAck(env.now, ack);
-    if (arrived.length > 0) this.#noteAcked(link, arrived);
+    if (arrived.length > 0) link.isStalled = false;
     if (lost.length > 0) this.#sender.requeueLost(link, lost);
-  }
-
-  #noteAcked(link: OverlayLink, contents: readonly PacketContent[]): void {
-    link.isStalled = false;
-    const { own } = this.#origins;
-    for (const { events } of contents) {
-      for (const { origin, seq } of events) {
-        if (origin === own && seq > link.ownAckedSeq) link.ownAckedSeq = seq;
-      }
-    }
   }
 }
 

@@ -2,31 +2,39 @@
  * Sends events over overlay links: batches them, retransmits lost ones, and sends only sequence
  * numbers (IHAVE in Plumtree) over pruned links.
  *
+ * A link sends rare events in packets, and all others in the channel to its member. Packets also
+ * carry events while the channel is not open: to older releases, and where TCP is blocked.
+ *
  * As in Nagle's algorithm (RFC 896), a packet that is not full is sent at once if no other packet
  * is in flight. Otherwise it waits a few milliseconds for more events.
  */
 import { coverageMark, NOBODY, ROUNDING_MS, type Peer } from '../../../core/index.ts';
 import { type TopicEnv, Timer } from '../env.ts';
 import { runBytes } from '../event-codec.ts';
+import { eventCount, PACK_BYTES_MAX, unpack } from '../event-pack.ts';
 import { FLOW_BYTES, NOTE_BYTES } from '../codec.ts';
 import type { LinkNote, EventRun, TopicFlow } from '../messages.ts';
 import { withoutBody } from '../published-event.ts';
 import type { EventPath, Origin, PublishedEvent } from '../published-event.ts';
-import { backpressureFor } from '../backpressure.ts';
+import { backpressureFor, loadOf, notePressure } from '../backpressure.ts';
 import type { OriginLog } from '../origin-log.ts';
 import type { Overlay } from './overlay.ts';
+import { currentEvent } from './overlay-link.ts';
 import type { OverlayLink, PacketContent, QueuedEvent } from './overlay-link.ts';
 import type { TopicContext } from '../topic-context.ts';
 import type { TopicCounters } from '../topic-counters.ts';
 import type { TracedEvents } from '../trace/traced-events.ts';
 
 export class LinkSender {
+  readonly #topics: TopicContext;
   readonly #packetBytesMax: number;
   readonly #overlay: Overlay;
   readonly #traces: TracedEvents;
   readonly #counters: TopicCounters;
 
-  constructor({ counters, overlay, traces, view }: TopicContext) {
+  constructor(topics: TopicContext) {
+    const { counters, overlay, traces, view } = topics;
+    this.#topics = topics;
     this.#packetBytesMax = view.config.packetBytesMax;
     this.#overlay = overlay;
     this.#traces = traces;
@@ -35,21 +43,23 @@ export class LinkSender {
 
   /**
    * Queues an event on each link: the event itself on eager links, its number on pruned ones. Skips
-   * the link that it arrived on.
+   * the link that it arrived on. Returns true if it is queued on a link.
    */
-  forward(env: TopicEnv, origin: OriginLog, event: PublishedEvent, from: Peer = NOBODY): void {
+  forward(env: TopicEnv, origin: OriginLog, event: PublishedEvent, from: Peer = NOBODY): boolean {
+    const { roster } = this.#topics.view;
+    const isDirect =
+      this.#topics.isMesh && roster.info(roster.slotOfPeer(from))?.nodeId === origin.nodeId;
+    let isQueued = false;
     const haveDelayMs = HAVE_DELAY_MS * (0.5 + env.random.float());
     for (const link of this.#overlay.links()) {
       if (link.peer === from) continue;
-      if (origin.tree.isEager(link.index)) this.queueEvent(link, origin, event, 'eager');
+      const isEager = origin.tree.forwardsOn(link.index, isDirect);
+      if (isEager) this.queueEvent(env, link, origin, event);
       else this.queueHave(env, link, origin, haveDelayMs);
+      isQueued ||= isEager;
     }
     if (this.#overlay.degree > 0) origin.offeredTo = event.last;
-  }
-
-  /** Forwards all delivered events of a publisher from a number on. */
-  forwardSince(env: TopicEnv, origin: OriginLog, seq: number): void {
-    for (const event of origin.log.between(seq, origin.last)) this.forward(env, origin, event);
+    return isQueued;
   }
 
   /** Queues only the sequence numbers of a publisher's events on each link. */
@@ -60,15 +70,20 @@ export class LinkSender {
   }
 
   /** Queues an event on a link. Call `flush` afterwards. */
-  queueEvent(link: OverlayLink, origin: OriginLog, event: PublishedEvent, path: EventPath): void {
-    if (link.queued >= QUEUE_MAX) {
+  queueEvent(env: TopicEnv, link: OverlayLink, origin: OriginLog, event: PublishedEvent): void {
+    if (link.queued >= QUEUE_MAX || link.queuedBytes >= QUEUE_BYTES_MAX) {
       // The member is so far behind that fetching by stream is cheaper for it.
       coverageMark('link-lags');
       this.#counters.clearedQueues++;
       link.hasOverflowed = true;
       for (const queued of link.clear()) link.haves.add(queued.origin);
     }
-    link.push({ origin, seq: event.seq, path, bytes: Math.min(event.bytes, this.#packetBytesMax) });
+    link.push({ origin, event, path: 'eager' });
+    // In a large cluster, connections are only worth it for events that packets would delay.
+    const isFrequent = env.now - link.queuedMs < (this.#topics.isMesh ? CHANNEL_MS : FREQUENT_MS);
+    if (isFrequent || event.bytes > this.#packetBytesMax)
+      link.channelUntilMs = env.now + CHANNEL_MS;
+    link.queuedMs = env.now;
   }
 
   /** Queues the sequence numbers of a publisher's events on a link. */
@@ -93,7 +108,10 @@ export class LinkSender {
 
   /** Sends what is due and fits the send window, and sets a timer for the rest. */
   flush(env: TopicEnv, link: OverlayLink): void {
-    while (link.sendWindow.hasRoom && this.#isPacketDue(env, link)) this.#sendPacket(env, link);
+    const hasEvents = link.queued > 0 && this.#sendBatches(env, link);
+    while (link.sendWindow.hasRoom && this.#isPacketDue(env, link, hasEvents))
+      this.#sendPacket(env, link, hasEvents);
+    notePressure(this.#topics, link, env.now);
     if (env.now >= link.haveDueMs - ROUNDING_MS) this.#sendHaves(env, link);
     const isAckDue = env.now >= link.ackDueMs - ROUNDING_MS;
     if (isAckDue || link.unacked >= PACKETS_PER_ACK) this.#sendUnnumbered(env, link, []);
@@ -109,18 +127,43 @@ export class LinkSender {
     this.#sendMessage(env, link, number, [], []);
   }
 
-  #isPacketDue(env: TopicEnv, link: OverlayLink): boolean {
-    if (link.queued === 0 && link.treeUpdates.size === 0) {
+  /** Sends events in the channel. Returns true if packets must carry them instead. */
+  #sendBatches(env: TopicEnv, link: OverlayLink): boolean {
+    const { channels } = this.#topics;
+    if (env.now >= link.channelUntilMs) return true;
+    if (!channels.isOpen(link.peer)) {
+      channels.open(env, link.peer);
+      return true;
+    }
+    link.channelUntilMs = Math.max(link.channelUntilMs, env.now + CHANNEL_MS / 2);
+    while (link.queued > 0 && channels.hasRoom(link.peer)) {
+      const { runs } = this.#takeEvents(env, link, PACK_BYTES_MAX, 'channel');
+      const flow: TopicFlow = { ...EMPTY_FLOW, runs };
+      if (runs.length > 0) channels.send(env, link.peer, flow);
+    }
+    return false;
+  }
+
+  /** True if the next event is too large for a packet, and must not be announced yet. */
+  #isHeldBack({ now }: TopicEnv, { fetchedMs, head, peer }: OverlayLink): boolean {
+    if (head?.event.form !== 'whole' || head.event.bytes <= this.#packetBytesMax) return false;
+    return fetchedMs > now + FETCH_LEAD_MS || this.#topics.channels.isOpening(peer, now);
+  }
+
+  #isPacketDue(env: TopicEnv, link: OverlayLink, carriesEvents: boolean): boolean {
+    const hasEvents = carriesEvents && link.queued > 0 && !this.#isHeldBack(env, link);
+    if (!hasEvents && link.treeUpdates.size === 0) {
       link.sendDueMs = Infinity;
       return false;
     }
-    if (link.queued > 0 && link.sendWindow.inFlight === 0) return true;
-    if (link.queuedBytes + link.treeUpdates.size * NOTE_BYTES >= this.#packetBytesMax) return true;
+    if (hasEvents && link.sendWindow.inFlight === 0) return true;
+    const eventBytes = hasEvents ? link.queuedBytes : 0;
+    if (eventBytes + link.treeUpdates.size * NOTE_BYTES >= this.#packetBytesMax) return true;
     link.sendDueMs = Math.min(link.sendDueMs, env.now + BATCHING_MS);
     return env.now >= link.sendDueMs - ROUNDING_MS;
   }
 
-  #sendPacket(env: TopicEnv, link: OverlayLink): void {
+  #sendPacket(env: TopicEnv, link: OverlayLink, carriesEvents: boolean): void {
     let room = this.#packetBytesMax - FLOW_BYTES;
     const notes: LinkNote[] = [];
     const treeUpdates: OriginLog[] = [];
@@ -133,25 +176,34 @@ export class LinkSender {
       this.#counters[type === 'graft' ? 'grafts' : 'prunes']++;
       notes.push({ type, nodeId: origin.nodeId });
     }
-    const { events, runs } = this.#takeEvents(env, link, room);
+    const { events, runs } = carriesEvents
+      ? this.#takeEvents(env, link, room, 'packet')
+      : NO_EVENTS;
     link.sendDueMs = Infinity;
     if (notes.length === 0 && runs.length === 0) return; // All events were expired or pruned.
     const number = link.sendWindow.addSent(env.now, { events, treeUpdates });
     this.#sendMessage(env, link, number, notes, runs);
   }
 
-  /** Takes the queued events that fit a packet. */
+  /** Takes the queued events that fit a message. A channel takes the first one of any size. */
   #takeEvents(
     env: TopicEnv,
     link: OverlayLink,
-    packetRoom: number,
+    bytesMax: number,
+    carrier: 'packet' | 'channel',
   ): { readonly events: readonly QueuedEvent[]; readonly runs: readonly EventRun[] } {
     const taken: QueuedEvent[] = [];
     const runs: { readonly origin: Origin; readonly events: PublishedEvent[] }[] = [];
-    let room = packetRoom;
+    let room = bytesMax;
     for (let head = link.head; head !== undefined; head = link.head) {
       const { publisher } = head.origin;
-      const event = this.#eventToSend(env, link, head, packetRoom);
+      if (carrier === 'packet' && this.#isHeldBack(env, link)) break;
+      if (carrier === 'packet' && head.event.form === 'packed') {
+        link.shift();
+        link.pushFirst(unpack(head.event).map((event) => ({ ...head, event })));
+        continue;
+      }
+      const event = this.#eventToSend(env, link, head, carrier);
       if (event === undefined) {
         link.shift();
         continue;
@@ -161,13 +213,16 @@ export class LinkSender {
       const isSameRun =
         run?.origin === publisher && before !== undefined && before.last < event.seq;
       const bytes = event.bytes + (isSameRun ? 0 : runBytes(publisher));
-      if (bytes > room) break;
+      if (bytes > room && (carrier === 'packet' || taken.length > 0)) break;
       room -= bytes;
       if (isSameRun) run.events.push(event);
       else runs.push({ origin: publisher, events: [event] });
       taken.push(head);
       link.shift();
-      if (event.form === 'whole') this.#counters.payloads[head.path]++;
+      this.#counters.payloads[head.path] += eventCount(event);
+      link.sentLoad += loadOf(head.event, carrier);
+      if (event.form === 'named')
+        link.fetchedMs = Math.max(link.fetchedMs, env.now) + head.event.bytes / FETCH_BYTES_PER_MS;
     }
     return { events: taken, runs };
   }
@@ -177,19 +232,18 @@ export class LinkSender {
     env: TopicEnv,
     link: OverlayLink,
     head: QueuedEvent,
-    room: number,
+    carrier: 'packet' | 'channel',
   ): PublishedEvent | undefined {
-    const { origin, seq, path } = head;
+    const { origin, path } = head;
     if (!origin.tree.isEager(link.index)) {
       link.haves.add(origin); // The link was pruned after the event was queued.
       if (link.haveDueMs === Infinity) link.haveDueMs = env.now + HAVE_DELAY_MS;
       return undefined;
     }
-    const stored = origin.log.get(seq);
-    if (stored === undefined) return undefined; // Expired: the other side will report a gap.
-    const event = this.#traces.addHop(env, origin.nodeId, stored, path);
-    const bytes = event.bytes + runBytes(origin.publisher);
-    return event.form === 'whole' && bytes > room ? withoutBody(seq) : event;
+    const event = this.#traces.addHop(env, origin.nodeId, currentEvent(head), path);
+    if (carrier === 'channel') return event;
+    const bytes = FLOW_BYTES + runBytes(origin.publisher) + event.bytes;
+    return bytes > this.#packetBytesMax ? withoutBody(event.seq) : event;
   }
 
   /** Sends the sequence numbers of events that this link does not carry. */
@@ -230,7 +284,8 @@ export class LinkSender {
     const ack = link.receiveWindow.ack(env.now - link.lastArrivalMs);
     link.unacked = 0;
     link.ackDueMs = Infinity;
-    const pressure = backpressureFor(this.#overlay.links(), link, env.now);
+    const pressure = backpressureFor(this.#topics, link, env.now);
+    link.reportedPressure = pressure;
     const message: TopicFlow = { type: 'topic-flow', number, ack, pressure, notes, runs };
     env.send(link.peer, message);
   }
@@ -249,3 +304,21 @@ const PACKETS_PER_ACK = 2;
 export const HAVE_DELAY_MS = 100;
 /** Three quarters of the events that a log keeps, so that the rest can still be fetched. */
 const QUEUE_MAX = 3072;
+/** All links share the queued events. A member that is stopped for a moment misses nothing. */
+const QUEUE_BYTES_MAX = 32 * 2 ** 20;
+/** A link uses its channel this long after frequent events: half the idle time of a connection. */
+const CHANNEL_MS = 10_000;
+/** An event that follows another within this time would wait for its acknowledgement. */
+const FREQUENT_MS = 10;
+/** Pace of large events without a channel. A member answers fetches with 8 MiB/s for all links. */
+const FETCH_BYTES_PER_MS = 1000;
+/** The links are checked once a second, so this keeps the other side busy. */
+const FETCH_LEAD_MS = 2000;
+const NO_EVENTS = { events: [], runs: [] } as const;
+const EMPTY_FLOW = {
+  type: 'topic-flow',
+  number: 0,
+  ack: undefined,
+  pressure: 0,
+  notes: [],
+} as const;

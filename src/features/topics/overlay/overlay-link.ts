@@ -2,14 +2,14 @@ import { ReceiveWindow, SendWindow } from './send-window.ts';
 import { Fifo } from '../../../core/limits/fifo.ts';
 import type { Peer } from '../../../core/index.ts';
 import type { EventPath, PublishedEvent } from '../published-event.ts';
+import { eventCount } from '../event-pack.ts';
 import type { OriginLog } from '../origin-log.ts';
 
-/** An event that waits to be sent on a link. */
+/** An event or a pack that waits to be sent on a link. */
 export interface QueuedEvent {
   readonly origin: OriginLog;
-  readonly seq: number;
+  readonly event: PublishedEvent;
   readonly path: EventPath;
-  readonly bytes: number;
 }
 
 /** The content of a sent packet, kept until it is acknowledged. */
@@ -40,11 +40,24 @@ export class OverlayLink {
   lastArrivalMs = 0;
   /** How full the queues behind the other side are, 0 to 255, as it reported. */
   pressure = 0;
-  /** The highest of this node's own events that the other side has acknowledged. */
-  ownAckedSeq = 0;
+  pressureMs = 0;
+  /** The pressure that this node has last reported. */
+  reportedPressure = 0;
+  /** Until this time the other side sends events in its channel, and needs reports of pressure. */
+  reportUntilMs = -Infinity;
+  /** Time at which an event was last queued. */
+  queuedMs = -Infinity;
+  /** Until this time events go in the channel, if it is open. */
+  channelUntilMs = -Infinity;
+  /** Time at which the other side has probably fetched the large events that were announced. */
+  fetchedMs = -Infinity;
+  /** Load of the events sent since the last check, see `backpressure.ts`. */
+  sentLoad = 0;
   /** Time since when queues here or behind the other side are full enough to slow publishers. */
   fullSinceMs = Infinity;
-  /** Sent packets have not been acknowledged for a second. */
+  /** The queue here was at least half full at some time since the last check. */
+  wasFull = false;
+  /** What was sent has not been acknowledged for a second. */
   isStalled = false;
   /** The queue was cleared recently because it was too long. */
   hasOverflowed = false;
@@ -53,6 +66,7 @@ export class OverlayLink {
   lastReceivedMs: number;
   readonly #queue = new Fifo<QueuedEvent>();
   #queuedBytes = 0;
+  #queuedEvents = 0;
   /** Queue length at which superseded events are removed. */
   #compactAt = COMPACTION_MIN;
 
@@ -63,9 +77,14 @@ export class OverlayLink {
     this.lastReceivedMs = now;
   }
 
-  /** Number of queued events. At most an eighth of them are superseded. */
+  /** Number of queued items. At most an eighth of them are superseded. */
   get queued(): number {
     return this.#queue.length;
+  }
+
+  /** Counts each event of a pack. */
+  get queuedEvents(): number {
+    return this.#queuedEvents;
   }
 
   get queuedBytes(): number {
@@ -78,32 +97,39 @@ export class OverlayLink {
 
   push(queued: QueuedEvent): void {
     this.#queue.push(queued);
-    this.#queuedBytes += queued.bytes;
+    this.#count(queued, 1);
     if (this.queued >= this.#compactAt) this.#compact();
   }
 
   /** Puts lost events before all others. */
   pushFirst(list: readonly QueuedEvent[]): void {
     this.#queue.unshift(list);
-    for (const { bytes } of list) this.#queuedBytes += bytes;
+    for (const queued of list) this.#count(queued, 1);
   }
 
   shift(): void {
-    this.#queuedBytes -= this.#queue.shift()?.bytes ?? 0;
+    this.#count(this.#queue.shift()!, -1);
     this.#compactAt = Math.min(this.#compactAt, compactionSize(this.queued));
   }
 
   clear(): QueuedEvent[] {
     this.#queuedBytes = 0;
+    this.#queuedEvents = 0;
     return this.#queue.clear();
+  }
+
+  #count({ event }: QueuedEvent, sign: 1 | -1): void {
+    this.#queuedBytes += sign * event.bytes;
+    this.#queuedEvents += sign * Math.max(1, eventCount(event));
   }
 
   /** Removes superseded events, but keeps one for each placeholder, which must be sent. */
   #compact(): void {
     const sent = new Map<OriginLog, PublishedEvent>();
-    const kept = this.clear().filter(({ origin, seq }) => {
-      const event = origin.log.get(seq);
-      if (event?.form !== 'skipped') return true;
+    const kept = this.clear().filter((queued) => {
+      const { origin } = queued;
+      const event = currentEvent(queued);
+      if (event.form !== 'skipped') return true;
       const isDuplicate = sent.get(origin) === event;
       sent.set(origin, event);
       return !isDuplicate;
@@ -111,6 +137,11 @@ export class OverlayLink {
     this.pushFirst(kept);
     this.#compactAt = compactionSize(kept.length);
   }
+}
+
+/** A queued event, or its placeholder if a newer one with the same key has replaced it. */
+export function currentEvent({ event, origin }: QueuedEvent): PublishedEvent {
+  return event.key === '' ? event : (origin.log.get(event.seq) ?? event);
 }
 
 /** Growth by an eighth keeps the cost of compaction small for each queued event. */

@@ -41,7 +41,7 @@ export class EventAntiEntropy {
 
   /** Sends a joining node the ranges of all stored events. */
   sendGreeting(env: TopicEnv, to: Peer): void {
-    const ranges = [...this.#origins.all()].map(({ range }) => range).filter(isNonEmpty);
+    const ranges = [...this.#origins.all()].map((origin) => origin.replayRange).filter(isNonEmpty);
     const { checksum } = this.#origins;
     const pages = new ListPages(ranges, {
       bytesMax: PAGE_BYTES_MAX,

@@ -2,6 +2,7 @@
 import { RateLimit, ENVELOPE_BYTES, STREAM_BYTES_MAX, type Peer } from '../../../core/index.ts';
 import type { TopicEnv } from '../env.ts';
 import type { Origin, PublishedEvent } from '../published-event.ts';
+import { unpack } from '../event-pack.ts';
 import { runBytes } from '../event-codec.ts';
 import { LIST_BYTES, EVENT_RANGE_BYTES } from '../codec.ts';
 import type { EventRange, TopicFetchReply, TopicFetch } from '../messages.ts';
@@ -25,7 +26,7 @@ export class FetchResponder {
       if (origin === undefined) continue;
       available.push(origin.range);
       let left = RANGE_EVENTS_MAX;
-      for (const event of origin.log.between(first, to)) {
+      for (const event of singleEvents(origin.log.between(first, to), first, to)) {
         if (left-- === 0) break;
         if (pages.areFull || !this.#byteLimit.allow(env.now, event.bytes)) {
           counters.unansweredFetches++;
@@ -41,9 +42,19 @@ export class FetchResponder {
     const replies = pages.list.map((runs, i): TopicFetchReply => {
       return { type: 'topic-page', ranges: i === 0 ? available : [], runs };
     });
+    // Without this the member would wait for the next page.
+    if (pages.areFull) replies.push({ type: 'topic-page', ranges: available, runs: [] });
     if (fitsPacket) env.send(from, replies[0]!);
     else view.streamSender.send(env, from, 'topic-page', preparedPages(replies));
   }
+}
+
+function* singleEvents(
+  items: Iterable<PublishedEvent>,
+  from: number,
+  to: number,
+): Generator<PublishedEvent> {
+  for (const item of items) yield* unpack(item, from, to);
 }
 
 /** Splits events into messages for a stream. */

@@ -1,0 +1,84 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { Channel, WINDOW_BYTES } from './channel.ts';
+import type { Batch } from './messages.ts';
+
+const TYPE = 'channel-batch';
+const newChannel = () => new Channel({ messages: 7, queuedBytes: 0 });
+const steps = fc.array(
+  fc.tuple(
+    fc.constantFrom('enqueue', 'send', 'deliver', 'duplicate', 'drop', 'wait'),
+    fc.nat(1),
+    fc.nat(9),
+  ),
+  { minLength: 40, maxLength: 200 },
+);
+
+test('messages arrive once and in order, however batches are lost, repeated or reordered', () => {
+  fc.assert(
+    fc.property(steps, (list) => {
+      const sides = [0, 1].map(() => ({
+        channel: newChannel(),
+        inbox: [] as Batch[],
+        sent: [] as string[],
+        received: [] as unknown[],
+      }));
+      let now = 0;
+      const run = (step: string, side: number, n: number) => {
+        const { channel, inbox, sent, received } = sides[side]!;
+        if (step === 'wait') {
+          channel.handleCheck((now += 200));
+          if (channel.silentMs(now) > 0) channel.requestAck();
+        } else if (step === 'send') {
+          if (channel.hasMessages || channel.isAckDue)
+            sides[1 - side]!.inbox.push(channel.next(TYPE, now, 60_000));
+        } else if (step === 'enqueue') {
+          sent.push(`${sent.length}`);
+          channel.enqueue({ type: sent.at(-1)! }, n * n * 700, now, 600_000);
+        } else {
+          const batch = inbox[n % inbox.length];
+          if (step !== 'duplicate') inbox.splice(n % inbox.length, 1);
+          for (const message of batch && step !== 'drop' ? channel.receive(batch, now) : [])
+            received.push(message?.type);
+        }
+      };
+      for (const step of list) run(...step);
+      for (let i = 0; i < 600; i++)
+        for (const step of ['wait', 'send', 'deliver', 'deliver']) run(step, i % 2, 0);
+      expect(sides.map(({ received }) => received)).toEqual(
+        sides.map(({ sent }) => sent).reverse(),
+      );
+      expect(sides.map(({ channel }) => channel.isIdle)).toEqual([true, true]);
+    }),
+  );
+});
+
+test('a receiver that acknowledges nothing gets one window', () => {
+  const channel = newChannel();
+  for (let i = 0; i < 100; i++) channel.enqueue({ type: 'large' }, 50_000, 0, 1000);
+  let batches = 0;
+  for (; channel.hasMessages; batches++) channel.next(TYPE, 0, 60_000);
+  expect(batches).toBe(Math.ceil(WINDOW_BYTES / 50_064));
+});
+
+test('a message leaves with the time that remains', () => {
+  const channel = newChannel();
+  channel.enqueue({ type: 'call', remainingMs: 1000 }, 10, 0, 1000);
+  expect(channel.next(TYPE, 700, 60_000).messages).toEqual([{ type: 'call', remainingMs: 300 }]);
+});
+
+test('the wait of a batch is known without equal clocks, also after one has jumped', () => {
+  const [a, b] = [newChannel(), newChannel()];
+  const pass = (from: Channel, sentMs: number, to: Channel, now: number) => {
+    from.enqueue({ type: 'call' }, 10, sentMs, Infinity);
+    const batch = from.next(TYPE, sentMs, 60_000);
+    to.receive(batch, now);
+    return to.waitedMs(batch, now);
+  };
+  expect(pass(a, 100, b, 50_105)).toBe(0);
+  expect(pass(a, 200, b, 53_205)).toBe(2999);
+  // The clock of `a` has stood still for a minute.
+  pass(b, 113_300, a, 3305);
+  pass(a, 3310, b, 113_315);
+  expect(pass(a, 3400, b, 113_405)).toBeLessThan(15);
+});

@@ -1,0 +1,225 @@
+/**
+ * Carries messages between two instances once and in order, across broken and parallel TCP
+ * connections (go-back-N).
+ *
+ * A sender without acknowledgements asks for one, and retransmits only if the receiver reports a
+ * gap. So a slow link carries no duplicates.
+ */
+import { coverageMark } from '../../core/index.ts';
+import { Fifo } from '../../core/limits/fifo.ts';
+import type { Message } from '../../membership/messages.ts';
+import type { Batch } from './messages.ts';
+
+/** A message with `remainingMs` leaves with the time that remains until its deadline. */
+export interface CarriedMessage extends Message {
+  readonly remainingMs?: number;
+}
+
+/** Totals of all channels of a node. */
+export interface ChannelTotals {
+  /** A new channel counts on from here, because its receiver may remember an earlier one. */
+  messages: number;
+  queuedBytes: number;
+}
+
+interface Queued {
+  readonly message: CarriedMessage;
+  readonly bytes: number;
+  readonly queuedMs: number;
+  /** After this time it is no longer sent or retransmitted. */
+  readonly deadlineMs: number;
+}
+
+export class Channel {
+  /** Size of the messages that are not acknowledged, sent or not. */
+  queuedBytes = 0;
+  /** Size of the messages that the last batch carried. */
+  batchBytes = 0;
+  readonly #totals: ChannelTotals;
+  readonly #unsent = new Fifo<Queued>();
+  readonly #unacked = new Fifo<Queued>();
+  #unackedBytes = 0;
+  /** Number of the first queued message. */
+  #oldest: number;
+  #progressMs = 0;
+  #mayRetransmit = true;
+  #wantsAck = false;
+  /** Number of the next message to receive. */
+  #expected = 0;
+  #ack: 'sent' | 'delayed' | 'due' | 'gap' = 'sent';
+  /** The local clock minus that of the other side, plus the shortest delay. */
+  #clockOffsetMs = Infinity;
+
+  constructor(totals: ChannelTotals) {
+    this.#totals = totals;
+    this.#oldest = totals.messages;
+  }
+
+  get unsentBytes(): number {
+    return this.queuedBytes - this.#unackedBytes;
+  }
+
+  /** True if messages wait and the window has room. */
+  get hasMessages(): boolean {
+    return this.#unsent.length > 0 && this.#unackedBytes < WINDOW_BYTES;
+  }
+
+  /** True if a batch must leave even without messages. */
+  get isAckDue(): boolean {
+    return this.#wantsAck || this.#ack === 'due' || this.#ack === 'gap';
+  }
+
+  /** True if all messages in both directions are acknowledged. */
+  get isIdle(): boolean {
+    return this.queuedBytes === 0 && this.#ack === 'sent';
+  }
+
+  /** Time without an acknowledgement while messages wait for one. */
+  silentMs(now: number): number {
+    return this.queuedBytes === 0 ? 0 : now - this.#progressMs;
+  }
+
+  /** Returns a test: are all messages queued so far acknowledged or dropped? */
+  mark(): () => boolean {
+    const end = this.#oldest + this.#unacked.length + this.#unsent.length;
+    return () => this.#oldest >= end;
+  }
+
+  enqueue(message: CarriedMessage, size: number, now: number, deadlineMs: number): void {
+    if (this.queuedBytes === 0) this.#progressMs = now;
+    const bytes = size + OVERHEAD_BYTES;
+    this.#unsent.push({ message, bytes, queuedMs: now, deadlineMs });
+    this.#totals.messages++;
+    this.#addBytes(bytes);
+  }
+
+  /**
+   * Returns the next batch. It has at least one message, unless `room` is 0.
+   *
+   * @param bytesMax a larger message is dropped
+   */
+  next(type: Batch['type'], now: number, room: number, bytesMax = Infinity): Batch {
+    const messages: (Message | undefined)[] = [];
+    const batch: Batch = {
+      type,
+      ack: this.#expected,
+      hasGap: this.#ack === 'gap',
+      wantsAck: this.#wantsAck,
+      oldest: this.#oldest,
+      seq: this.#oldest + this.#unacked.length,
+      sentMs: type === 'channel-batch' ? Math.floor(now) : 0,
+      messages,
+    };
+    this.#ack = 'sent';
+    this.#wantsAck = false;
+    this.batchBytes = 0;
+    while (room > 0 && this.hasMessages) {
+      const queued = this.#unsent.head!;
+      if (messages.length > 0 && this.batchBytes + queued.bytes > room) break;
+      this.#unacked.push(this.#unsent.shift()!);
+      this.#unackedBytes += queued.bytes;
+      this.batchBytes += queued.bytes;
+      messages.push(queued.bytes > bytesMax ? undefined : withRemainingTime(queued, now));
+    }
+    return batch;
+  }
+
+  /** Returns a batch that only asks for an acknowledgement, for another way than the usual one. */
+  question(now: number): Batch {
+    const [ack, seq, sentMs] = [this.#expected, this.#oldest, Math.floor(now)];
+    const flags = { hasGap: false, wantsAck: true };
+    return { type: 'channel-batch', ...flags, ack, oldest: seq, seq, sentMs, messages: [] };
+  }
+
+  /** Returns the new messages, if none before them is missing. */
+  receive(batch: Batch, now: number): Batch['messages'] {
+    const { oldest, seq, messages, wantsAck } = batch;
+    this.#applyAck(batch, now);
+    this.#expected = Math.max(this.#expected, oldest);
+    if (messages.length === 0 && !wantsAck) return [];
+    if (seq > this.#expected) {
+      this.#ack = 'gap';
+      return [];
+    }
+    if (wantsAck) this.forceAck();
+    else if (this.#ack === 'sent') this.#ack = 'delayed';
+    if (seq < this.#expected) coverageMark('fragment-repeated');
+    const added = messages.slice(this.#expected - seq);
+    this.#expected += added.length;
+    return added;
+  }
+
+  /** Time by which a batch has arrived later than the fastest one. Call it after `receive`. */
+  waitedMs({ sentMs, type }: Batch, now: number): number {
+    if (type !== 'channel-batch') return 0;
+    this.#clockOffsetMs = Math.min(this.#clockOffsetMs, now - sentMs);
+    return Math.max(0, Math.floor(now - sentMs - this.#clockOffsetMs) - CLOCK_STEP_MS);
+  }
+
+  /** Lets the next batch leave even without messages. */
+  forceAck(): void {
+    if (this.#ack !== 'gap') this.#ack = 'due';
+  }
+
+  /** Lets the next batch ask for an acknowledgement, which shows if messages were lost. */
+  requestAck(): void {
+    this.#wantsAck = true;
+    this.#mayRetransmit = true;
+  }
+
+  /** Drops expired messages, and ends the delay of an acknowledgement. */
+  handleCheck(now: number): void {
+    if (this.#ack === 'delayed') this.#ack = 'due';
+    this.#dropWhile(({ deadlineMs }) => deadlineMs <= now);
+  }
+
+  clear(): void {
+    this.#dropWhile(() => true);
+  }
+
+  #applyAck({ ack, hasGap, sentMs }: Batch, now: number): void {
+    if (ack > this.#oldest) {
+      // The batch left after this message had arrived. That corrects clocks that drift apart.
+      const queuedMs = this.#unacked.head?.queuedMs ?? -Infinity;
+      if (sentMs > 0) this.#clockOffsetMs = Math.max(this.#clockOffsetMs, queuedMs - sentMs);
+      this.#progressMs = now;
+      this.#mayRetransmit = true;
+      this.#dropWhile(() => this.#oldest < ack);
+    }
+    if (!hasGap || !this.#mayRetransmit) return;
+    this.#mayRetransmit = false; // Each later batch reports the same gap.
+    coverageMark('fragments-retransmitted');
+    this.#unsent.unshift(this.#unacked.clear());
+    this.#unackedBytes = 0;
+  }
+
+  #dropWhile(isDropped: (queued: Queued) => boolean): void {
+    for (;;) {
+      const queue = this.#unacked.length > 0 ? this.#unacked : this.#unsent;
+      const first = queue.head;
+      if (first === undefined || !isDropped(first)) return;
+      queue.shift();
+      this.#oldest++;
+      this.#addBytes(-first.bytes);
+      if (queue === this.#unacked) this.#unackedBytes -= first.bytes;
+    }
+  }
+
+  #addBytes(bytes: number): void {
+    this.queuedBytes += bytes;
+    this.#totals.queuedBytes += bytes;
+  }
+}
+
+function withRemainingTime({ deadlineMs, message }: Queued, now: number): CarriedMessage {
+  const remainingMs = Math.max(0, Math.floor(deadlineMs - now));
+  const isCurrent = (message.remainingMs ?? 0) <= remainingMs + CLOCK_STEP_MS && remainingMs > 0;
+  return isCurrent || message.remainingMs === undefined ? message : { ...message, remainingMs };
+}
+
+/** Unacknowledged bytes. With a round trip of 1 ms they fill a link of 10 Gbit/s. */
+export const WINDOW_BYTES = 2 ** 20;
+/** Memory of a queued message besides its encoded size. It also limits their number. */
+export const OVERHEAD_BYTES = 64;
+/** Times on the wire are rounded to whole milliseconds. */
+const CLOCK_STEP_MS = 1;

@@ -1,0 +1,123 @@
+/**
+ * Messages of channels as bytes. Numbers without a size are varints.
+ *
+ * | part             | bytes                                                                    |
+ * | ---------------- | ------------------------------------------------------------------------ |
+ * | channel-batch    | flags 1 (hasGap, wantsAck), ack, oldest, seq, count, sentMs 6, messages  |
+ * | message          | number of its type, then its fields; 0 for a dropped one                 |
+ * | direct-fragments | flags 1, ack, oldest, seq, count, fields of each fragment                |
+ * | channel-relay    | name, nodeId 8, length and body                                          |
+ */
+import { NODE_ID_BYTES, readNodeId, textBytes, varintBytes } from '../../core/index.ts';
+import { writeNodeId } from '../../core/index.ts';
+import type { Reader, Writer } from '../../core/index.ts';
+import { NAME_BYTES_MAX } from '../../membership/members/member-info.ts';
+import type { Message } from '../../membership/messages.ts';
+import type { FeatureCodec } from '../../membership/wire/feature-codec.ts';
+import { FRAGMENT_TYPE, type Batch, type ChannelMessage, type ChannelRelay } from './messages.ts';
+
+export class ChannelCodec implements FeatureCodec<ChannelMessage> {
+  readonly numbers = {
+    'direct-fragments': 35,
+    'direct-dial': 36,
+    'channel-batch': 48,
+    'channel-hello': 49,
+    'channel-relay': 50,
+    'channel-relayed': 51,
+  };
+
+  readonly #byType = new Map<string, Carried>();
+  readonly #byNumber: (Carried | undefined)[] = [];
+
+  /** @param codecs those of the messages that batches may carry */
+  constructor(codecs: readonly FeatureCodec<Message>[]) {
+    for (const codec of [...codecs, this] as FeatureCodec<Message>[]) {
+      for (const [type, number] of Object.entries(codec.numbers)) {
+        // A batch in a batch could nest without end.
+        if (codec === (this as object) && !type.startsWith('channel-relay')) continue;
+        this.#byType.set(type, { type, number, codec });
+        this.#byNumber[number] = { type, number, codec };
+      }
+    }
+  }
+
+  sizeOf(message: ChannelMessage): number {
+    if ('body' in message) return relayBytes(message);
+    if (!('messages' in message)) return TYPE_BYTES;
+    const { ack, oldest, seq, messages, type } = message;
+    let bytes = TYPE_BYTES + 1 + (type === 'channel-batch' ? 6 : 0);
+    for (const number of [ack, oldest, seq, messages.length]) bytes += varintBytes(number);
+    for (const each of messages) bytes += each === undefined ? 1 : this.carriedBytes(each);
+    return bytes;
+  }
+
+  /** Maximum size of a message in a batch. */
+  carriedBytes(message: Message): number {
+    return this.#byType.get(message.type)!.codec.sizeOf(message);
+  }
+
+  write(message: ChannelMessage, to: Writer): void {
+    if ('messages' in message) this.#writeBatch(message, to);
+    else if ('body' in message) {
+      to.text(message.name);
+      writeNodeId(to, message.nodeId);
+      to.varint(message.body.length);
+      to.bytes(message.body);
+    }
+  }
+
+  read(type: ChannelMessage['type'], from: Reader): ChannelMessage {
+    if (type === 'direct-dial' || type === 'channel-hello') return { type };
+    if (type === 'channel-batch' || type === 'direct-fragments') return this.#readBatch(type, from);
+    const [name, nodeId] = [from.text(NAME_BYTES_MAX), readNodeId(from)];
+    return { type, name, nodeId, body: from.bytes(from.varint()).slice() };
+  }
+
+  #writeBatch(batch: Batch, to: Writer): void {
+    const { hasGap, wantsAck, ack, oldest, seq, messages, type } = batch;
+    to.u8((hasGap ? HAS_GAP : 0) + (wantsAck ? WANTS_ACK : 0));
+    for (const number of [ack, oldest, seq, messages.length]) to.varint(number);
+    if (type === 'channel-batch') to.u48(batch.sentMs);
+    for (const message of messages) {
+      const carried = message && this.#byType.get(message.type)!;
+      if (type === 'channel-batch') to.varint(carried?.number ?? DROPPED);
+      carried?.codec.write(message!, to);
+    }
+  }
+
+  #readBatch(type: Batch['type'], from: Reader): Batch {
+    const flags = from.u8();
+    const [ack, oldest, seq, count] = [from.varint(), from.varint(), from.varint(), from.varint()];
+    if (flags > HAS_GAP + WANTS_ACK || oldest > seq || seq > SEQ_MAX) from.fail();
+    const sentMs = type === 'channel-batch' ? from.u48() : 0;
+    const implied = type === 'channel-batch' ? undefined : this.#byType.get(FRAGMENT_TYPE)!.number;
+    const messages: (Message | undefined)[] = [];
+    for (let i = 0; i < count && from.ok; i++) {
+      const number = implied ?? from.varint();
+      const carried = this.#byNumber[number];
+      const message = carried?.codec.read(carried.type, from);
+      if (message === undefined && number !== DROPPED) from.fail();
+      messages.push(message);
+    }
+    const [hasGap, wantsAck] = [(flags & HAS_GAP) > 0, (flags & WANTS_ACK) > 0];
+    return { type, ack, hasGap, wantsAck, oldest, seq, sentMs, messages };
+  }
+}
+
+interface Carried {
+  readonly type: string;
+  readonly number: number;
+  readonly codec: FeatureCodec<Message>;
+}
+
+function relayBytes({ body, name }: ChannelRelay): number {
+  const sizes = [textBytes(name), body.length];
+  return sizes.reduce((sum, size) => sum + varintBytes(size) + size, TYPE_BYTES + NODE_ID_BYTES);
+}
+
+const TYPE_BYTES = 2;
+const HAS_GAP = 1;
+const WANTS_ACK = 2;
+const DROPPED = 0;
+/** Enough for a million messages a second for a century, and exact when added to. */
+const SEQ_MAX = 2 ** 52;

@@ -1,0 +1,60 @@
+import type { NodeId } from '../../core/index.ts';
+import type { Message } from '../../membership/messages.ts';
+
+/** Messages that open a channel and carry the messages of other features. */
+export type ChannelMessage = Batch | ChannelHello | ChannelDial | ChannelRelay;
+
+/** Numbered messages, and an acknowledgement. By stream. */
+export interface Batch {
+  /** `direct-fragments` is the format of release 373cee04, which carries only fragments. */
+  readonly type: 'channel-batch' | 'direct-fragments';
+  /** Number of the next message that the sender expects. */
+  readonly ack: number;
+  /** True if later messages arrived first, so that all from `ack` on must be sent again. */
+  readonly hasGap: boolean;
+  readonly wantsAck: boolean;
+  /** Messages below this number are never sent again. */
+  readonly oldest: number;
+  /** Number of the first message in this batch. */
+  readonly seq: number;
+  /** Steady clock of the sender, in whole ms. 0 in the older format. */
+  readonly sentMs: number;
+  /** Undefined in the place of a message that was dropped. */
+  readonly messages: readonly (Message | undefined)[];
+}
+
+/** Reply to a `ping` with the number 0: this node has channels. By packet. */
+export interface ChannelHello {
+  readonly type: 'channel-hello';
+}
+
+/** Asks a member that TCP does not reach to open a connection itself. By packet. */
+export interface ChannelDial {
+  readonly type: 'direct-dial';
+}
+
+/** A batch on its way to a third member, or from there to its receiver. In a channel. */
+export interface ChannelRelay {
+  readonly type: 'channel-relay' | 'channel-relayed';
+  /** The receiver of the batch; in `channel-relayed`, its sender. */
+  readonly name: string;
+  readonly nodeId: NodeId;
+  /** The encoded batch. With identities its sender has signed it. */
+  readonly body: Uint8Array;
+}
+
+/** The only message that the older format carries. */
+export const FRAGMENT_TYPE = 'direct-fragment' as const;
+
+/** The messages of channels that release 373cee04 knows. */
+export type DirectMessage = Batch | ChannelDial;
+
+export function isDirect(message: Message): message is DirectMessage {
+  return message.type === 'direct-fragments' || message.type === 'direct-dial';
+}
+
+/** The messages that a batch carries; any other message itself. For observers of the network. */
+export function unbatched(message: Message): readonly Message[] {
+  if (message.type !== 'channel-batch') return [message];
+  return (message as Batch).messages.filter((each) => each !== undefined);
+}

@@ -1,0 +1,65 @@
+import { expect, test } from 'vitest';
+import { worldCluster } from '../../../test/support/world-cluster.ts';
+import { IsolatedNode } from '../../../test/support/isolated-node.ts';
+
+async function trio(options = {}) {
+  const warnings: string[] = [];
+  const warn = (text: string): void => void warnings.push(text);
+  const logger = { debug() {}, info() {}, warn, error: warn };
+  const all = await worldCluster(['a', 'b', 'c'], { logger, ...options });
+  all.nodes.b.receive('echo', ({ from, payload }) => [from, payload]);
+  const relays = () => warnings.filter((text) => text.includes('relays'));
+  return { ...all, ...all.nodes, relays };
+}
+
+test.each(['before', 'after'])(
+  'a third member relays if two are cut off %s their first message',
+  async (when) => {
+    const { a, relays, settle, world } = await trio();
+    if (when === 'after') await settle(a.send('b', 'echo', 0));
+    world.apply({ type: 'pair-cut', pairs: [['a', 'b']] });
+    const large = 'x'.repeat(1_000_000);
+    expect(await settle(a.send('b', 'echo', 1), a.send('b', 'echo', large))).toEqual([
+      ['a', 1],
+      ['a', large],
+    ]);
+    await world.run(30_000);
+    expect(await settle(a.send('b', 'echo', 2, { timeoutMs: 100 }))).toEqual([['a', 2]]);
+    expect(relays().filter((text) => text.includes('member b'))).toHaveLength(1);
+
+    // The direct way is found again, while the relay still works.
+    world.apply({ type: 'heal' });
+    for (let i = 0; i < 10; i++) {
+      await settle(a.send('b', 'echo'));
+      await world.run(1000);
+    }
+    world.apply({ type: 'pause', node: 'c' });
+    expect(await settle(a.send('b', 'echo', 3, { timeoutMs: 100 }))).toEqual([['a', 3]]);
+  },
+);
+
+test('a paused member causes no relay', async () => {
+  const { a, relays, settle, world } = await trio();
+  await settle(a.send('b', 'echo', 0));
+  world.apply({ type: 'pause', node: 'b' });
+  const reply = a.send('b', 'echo', 1);
+  await world.run(2500);
+  world.apply({ type: 'resume', node: 'b' });
+  expect([await settle(reply), relays()]).toEqual([[['a', 1]], []]);
+});
+
+test('messages arrive without channels, too', async () => {
+  const { a, settle } = await trio({ tuning: { channels: false } });
+  expect(await settle(a.send('b', 'echo', 1))).toEqual([['a', 1]]);
+});
+
+test('a member that replies as an older release does gets only messages that it knows', () => {
+  const isolated = new IsolatedNode().startAmong('a');
+  const request = { id: 1, to: 'a', name: 'n', payload: new Uint8Array(1), timeoutMs: 5000 };
+  isolated.command((node, env) => node.direct.send(env, request));
+  isolated.receive('a', { type: 'ack', seq: 0, updates: [] });
+  isolated.run(3000);
+  const types = new Set(isolated.sent.map(({ message }) => message.type));
+  expect(types).toContain('direct-fragments');
+  expect([...types].filter((type) => type.startsWith('channel'))).toEqual([]);
+});

@@ -1,0 +1,503 @@
+/**
+ * One channel to each member that features talk to: reliable, ordered and batched, over TCP.
+ *
+ * The first message of a turn of the event loop leaves at once, the others together at its end.
+ *
+ * A channel starts with a `ping` of the number 0. Older releases reply with an `ack`, and get only
+ * the fragments of `send`. A current release replies with `channel-hello`. The channel is open
+ * once a batch has arrived over TCP. While it is not, features use packets.
+ *
+ * If two members do not reach each other, a third one relays the messages that are queued.
+ */
+import { ByteReader, ByteWriter, coverageMark } from '../../core/index.ts';
+import type { Codec, NodeId, Peer, ResourceUsage } from '../../core/index.ts';
+import { TIMEOUT_MS_MAX } from '../../core/arguments.ts';
+import type { FeatureHandOver, MembershipEnv } from '../../membership/env.ts';
+import type { Member } from '../../membership/events.ts';
+import type { Gate } from '../../membership/identity/gate.ts';
+import { isLive } from '../../membership/members/member-events.ts';
+import type { MemberInfo } from '../../membership/members/member-info.ts';
+import type { MembershipView } from '../../membership/members/membership-view.ts';
+import { HELLO_SEQ, type BaseMessage, type Message } from '../../membership/messages.ts';
+import { Channel, OVERHEAD_BYTES, WINDOW_BYTES } from './channel.ts';
+import type { CarriedMessage, ChannelTotals } from './channel.ts';
+import type { ChannelCodec } from './codec.ts';
+import { Timer, type ChannelEnv } from './env.ts';
+import type { Batch, ChannelMessage, ChannelRelay } from './messages.ts';
+import { Remote } from './remote.ts';
+
+/** What channels need of their node. */
+export interface ChannelNode {
+  readonly view: MembershipView;
+  readonly batchCodec: ChannelCodec;
+  /** Returns the codec of all messages. */
+  readonly codec: () => Codec<Message>;
+  /** Undefined without identities. */
+  readonly gate: Gate | undefined;
+  /** Passes a carried message to its feature. `waitedMs`: time that it was held up on its way. */
+  readonly deliver: (env: MembershipEnv, from: Peer, message: Message, waitedMs: number) => void;
+  /** Called when a channel has opened, has closed, or has more room. */
+  readonly onChange: (env: MembershipEnv, peer: Peer) => void;
+}
+
+export class Channels {
+  readonly #node: ChannelNode;
+  readonly #view: MembershipView;
+  readonly #remotes = new Map<NodeId, Remote>();
+  readonly #byToken = new Map<number, Remote>();
+  /** Remotes that wait for an acknowledgement, owe one, or are being opened. */
+  readonly #active = new Set<Remote>();
+  /** Remotes with something to send at the end of this turn. */
+  readonly #due = new Set<Remote>();
+  readonly #totals: ChannelTotals = { messages: 0, queuedBytes: 0 };
+  #turn = 0;
+  #isTurnTimerSet = false;
+  #isCheckTimerSet = false;
+  #strangers = 0;
+  #unrelayed = 0;
+
+  constructor(node: ChannelNode) {
+    this.#node = node;
+    this.#view = node.view;
+  }
+
+  // For features.
+
+  /** True if the member reads all messages in a channel, and a direct connection works. */
+  isOpen(peer: Peer): boolean {
+    return this.#find(peer)?.isOpen === true;
+  }
+
+  /** True in the first second of an attempt to open the channel. */
+  isOpening(peer: Peer, now: number): boolean {
+    const remote = this.#find(peer);
+    return remote !== undefined && now < remote.openingUntilMs && remote.silentMs(now) < RELAY_MS;
+  }
+
+  /** Tries to open the channel for some seconds, unless it is open. `onChange` follows success. */
+  open(env: MembershipEnv, peer: Peer): void {
+    const remote = this.#view.config.channels ? this.#remoteOf(env, peer) : undefined;
+    if (remote === undefined || remote.isOpen || remote.lacksChannels) return;
+    if (env.now < remote.openingUntilMs + REOPEN_MS) return;
+    remote.openingSinceMs = env.now;
+    remote.openingUntilMs = env.now + STALL_MS;
+    this.#ask(env, remote);
+  }
+
+  /**
+   * Queues a message of at most 64 kB. Only fragments may be queued while the channel is not open.
+   * The caller limits the queue, see {@link queuedBytes}.
+   *
+   * @param deadlineMs from then on the message is no longer sent
+   */
+  send(env: MembershipEnv, peer: Peer, message: CarriedMessage, deadlineMs?: number): void {
+    const remote = this.#remoteOf(env, peer);
+    if (remote === undefined) return;
+    const bytes = this.#node.batchCodec.carriedBytes(message);
+    remote.channel.enqueue(message, bytes, env.now, deadlineMs ?? env.now + LIFETIME_MS);
+    if (remote.release === 'silent' && env.now >= remote.askedMs + ASK_MS) this.#ask(env, remote);
+    if (remote.turn !== this.#turn || remote.channel.unsentBytes >= BATCH_BYTES_MAX) {
+      this.#flush(env, remote);
+    }
+    this.#schedule(env, remote);
+  }
+
+  /** Sends a message that its feature repeats if it is lost: in the channel, or else by packet. */
+  post<M extends Message>(env: MembershipEnv<M>, peer: Peer, message: M): void {
+    if (this.hasRoom(peer)) return this.send(env, peer, message);
+    env.send(peer, message);
+    this.open(env, peer);
+  }
+
+  /** True if the channel is open, and a message would not wait for acknowledgements. */
+  hasRoom(peer: Peer): boolean {
+    const remote = this.#find(peer);
+    return remote?.isOpen === true && remote.channel.queuedBytes < WINDOW_BYTES;
+  }
+
+  /** Size of the unacknowledged messages to a member; without an argument, to all members. */
+  queuedBytes(peer?: Peer): number {
+    return (peer === undefined ? this.#totals : this.#find(peer)?.channel)?.queuedBytes ?? 0;
+  }
+
+  /** Time for which an open channel has waited for an acknowledgement. */
+  silentMs(peer: Peer, now: number): number {
+    const remote = this.#find(peer);
+    return remote?.isOpen === true ? remote.channel.silentMs(now) : 0;
+  }
+
+  /** Drops all that is queued for a member whose process has ended. */
+  clear(peer: Peer): void {
+    const remote = this.#find(peer);
+    if (remote !== undefined) reset(remote);
+  }
+
+  /** Returns a test: has all that is queued now arrived, where a member still answers? */
+  mark(): () => boolean {
+    const marks = [...this.#active].map((remote) => ({ remote, isPast: remote.channel.mark() }));
+    return () => marks.every(({ remote, isPast }) => isPast() || remote.isStalled);
+  }
+
+  // Inputs.
+
+  /** Handles a `ping` or an `ack` with the number 0. */
+  handleHello(env: ChannelEnv, from: Peer, type: 'ping' | 'ack'): void {
+    if (type === 'ping') env.send(from, { type: 'channel-hello' });
+    const remote = this.#find(from);
+    if (remote === undefined || (type === 'ack' && remote.release === 'current')) return;
+    remote.lacksChannels = type === 'ack';
+    this.#noteReply(env, remote, type === 'ack' ? 'older' : 'current');
+    if (type === 'ack') this.#node.onChange(env, from);
+  }
+
+  handleMessage(env: ChannelEnv, from: Peer, message: ChannelMessage): void {
+    const remote = this.#remoteOf(env, from);
+    if (remote === undefined) {
+      coverageMark('sender-unknown');
+      this.#strangers++; // Probably a joining node. It sends its messages again.
+      return;
+    }
+    switch (message.type) {
+      case 'channel-hello':
+        return this.#noteReply(env, remote, 'current');
+      case 'direct-dial':
+        coverageMark('dial-requested');
+        remote.channel.forceAck();
+        return this.#flush(env, remote);
+      case 'channel-relay':
+        return this.#passOn(env, remote, message);
+      case 'channel-relayed':
+        return this.#handleRelayed(env, remote, message);
+      default:
+        this.#handleBatch(env, remote, message, undefined);
+    }
+  }
+
+  handleTimer(env: ChannelEnv, timer: number, token: number): void {
+    if (timer === Timer.ChannelTurn) {
+      for (const remote of this.#due) this.#flush(env, remote);
+      this.#due.clear();
+      this.#turn++;
+      this.#isTurnTimerSet = false;
+    } else if (timer === Timer.ChannelCheck) {
+      this.#isCheckTimerSet = false;
+      for (const remote of this.#active) this.#check(env, remote);
+    } else {
+      const remote = this.#byToken.get(token);
+      if (remote === undefined) return;
+      remote.hostBytes -= remote.awaitedBytes;
+      remote.awaitedBytes = 0;
+      this.#flush(env, remote);
+    }
+  }
+
+  handleSendFailure(_env: ChannelEnv, _peer: Peer, token: number): void {
+    const remote = this.#byToken.get(token);
+    if (remote !== undefined) remote.hasFailed = true;
+  }
+
+  handleMemberChange(
+    _env: ChannelEnv,
+    before: Member | undefined,
+    after: Member | undefined,
+  ): void {
+    if (before === undefined || (after?.nodeId === before.nodeId && isLive(after.status))) return;
+    const remote = this.#remotes.get(before.nodeId);
+    if (remote !== undefined) reset(remote);
+  }
+
+  forgetAll(): void {
+    for (const remote of this.#remotes.values()) reset(remote);
+  }
+
+  startHandOver(): FeatureHandOver {
+    return { isDone: this.mark(), sendTo: () => {}, undelivered: () => ({}) };
+  }
+
+  /** Keeps a channel while a duplicate of its messages could be within its deadline. */
+  removeExpired({ now }: ChannelEnv): void {
+    for (const remote of this.#remotes.values()) {
+      if (now <= remote.usedMs + TIMEOUT_MS_MAX || this.#infoOf(remote)) continue;
+      this.#remotes.delete(remote.nodeId);
+      this.#byToken.delete(remote.token);
+    }
+  }
+
+  resourceUsage(): readonly ResourceUsage[] {
+    return [{ what: 'message channels', count: this.#remotes.size, countMax: REMOTES_MAX }];
+  }
+
+  rejectionCounts(): Readonly<Record<string, number>> {
+    return { messagesOfNonMembers: this.#strangers, relayedBatches: this.#unrelayed };
+  }
+
+  // Receiving.
+
+  #noteReply(env: ChannelEnv, remote: Remote, release: 'older' | 'current'): void {
+    remote.heardMs = env.now;
+    if (remote.lacksChannels) remote.openingUntilMs = -Infinity;
+    if (remote.release === release) return;
+    remote.release = release;
+    if (release === 'current') remote.channel.requestAck();
+    this.#flush(env, remote);
+  }
+
+  #handleBatch(env: ChannelEnv, remote: Remote, batch: Batch, relay: Remote | undefined): void {
+    const { channel, isOpen: wasOpen } = remote;
+    const { queuedBytes } = channel;
+    const from = this.#infoOf(remote)!.peer;
+    this.#noteWay(env, remote, batch, relay);
+    const messages = channel.receive(batch, env.now);
+    const waitedMs = channel.waitedMs(batch, env.now);
+    const hasProgress = channel.queuedBytes < queuedBytes;
+    if (remote.relay !== undefined && !remote.isRelayReported && hasProgress) {
+      remote.isRelayReported = true;
+      env.emit({ type: 'relay-used', name: remote.name, relay: remote.relay.name });
+    }
+    for (const message of messages) {
+      if (message === undefined) continue;
+      remote.receivedBytes += this.#node.batchCodec.carriedBytes(message) + OVERHEAD_BYTES;
+      this.#node.deliver(env, from, message, waitedMs);
+    }
+    if (remote.receivedBytes >= ACK_BYTES) channel.forceAck();
+    if (channel.hasMessages || channel.isAckDue) this.#flush(env, remote);
+    this.#schedule(env, remote);
+    if (hasProgress || remote.isOpen !== wasOpen) this.#node.onChange(env, from);
+  }
+
+  /** Learns from a batch what the other side reads, and which way works. */
+  #noteWay({ now }: ChannelEnv, remote: Remote, { type }: Batch, relay: Remote | undefined): void {
+    if (type === 'channel-batch' && this.#view.config.channels) remote.release = 'current';
+    else if (remote.release === 'silent') remote.release = 'older';
+    if (relay !== undefined) {
+      if (now - remote.batchMs < RELAY_MS) return;
+      remote.relay = relay;
+      remote.isOpen = false;
+      return;
+    }
+    remote.batchMs = now;
+    remote.heardMs = now;
+    remote.hasFailed = false;
+    remote.relay = undefined;
+    remote.isRelayReported = false;
+    remote.isOpen = remote.release === 'current';
+    if (remote.isOpen) remote.openingUntilMs = -Infinity;
+  }
+
+  // Sending.
+
+  /** Sends all that the window and the queue of the host allow. */
+  #flush(env: ChannelEnv, remote: Remote): void {
+    const { channel, relay, token } = remote;
+    const peer = this.#infoOf(remote)?.peer;
+    if (peer === undefined) {
+      reset(remote);
+      this.#active.delete(remote);
+      return;
+    }
+    for (;;) {
+      const waitingBytes = relay === undefined ? remote.hostBytes : relay.channel.unsentBytes;
+      // Messages wait for a sign of life, so that their remaining time is true when they arrive.
+      const hasRoom = remote.release !== 'silent' && waitingBytes < HOST_BYTES_MAX;
+      if (!(hasRoom && channel.hasMessages) && !channel.isAckDue) break;
+      remote.receivedBytes = 0;
+      if (hasRoom && channel.hasMessages) remote.turn = this.#turn;
+      if (relay !== undefined) {
+        const room = hasRoom ? RELAYED_BYTES_MAX : 0;
+        const batch = channel.next('channel-batch', env.now, room, RELAYED_BYTES_MAX);
+        this.#sendVia(env, relay, remote, batch);
+        continue;
+      }
+      const batch = channel.next(batchType(remote), env.now, hasRoom ? BATCH_BYTES_MAX : 0);
+      env.sendReliably(peer, batch, token, 'bulk');
+      remote.hostBytes += channel.batchBytes;
+    }
+    if (remote.awaitedBytes === 0 && remote.hostBytes >= HOST_BYTES_MAX / 2) {
+      remote.awaitedBytes = remote.hostBytes;
+      env.afterSent(peer, 'bulk', Timer.ChannelSent, token);
+    }
+    this.#schedule(env, remote);
+  }
+
+  /** Sets the timers that the state of a channel calls for. */
+  #schedule(env: ChannelEnv, remote: Remote): void {
+    if (remote.turn === this.#turn) {
+      this.#due.add(remote);
+      if (!this.#isTurnTimerSet) env.after(0, Timer.ChannelTurn);
+      this.#isTurnTimerSet = true;
+    }
+    if (remote.channel.isIdle && env.now >= remote.openingUntilMs) {
+      this.#active.delete(remote);
+      return;
+    }
+    this.#active.add(remote);
+    if (!this.#isCheckTimerSet) env.after(CHECK_MS, Timer.ChannelCheck);
+    this.#isCheckTimerSet = true;
+  }
+
+  #check(env: ChannelEnv, remote: Remote): void {
+    const peer = this.#infoOf(remote)?.peer;
+    const silentMs = remote.silentMs(env.now);
+    remote.channel.handleCheck(env.now);
+    const askMs = Math.min(ASK_MS_MAX, Math.max(ASK_MS, silentMs / 8));
+    if (silentMs >= ASK_MS && env.now >= remote.askedMs + askMs) this.#ask(env, remote);
+    else this.#flush(env, remote);
+    if (peer !== undefined && remote.relay !== undefined && env.now >= remote.triedMs + REOPEN_MS) {
+      remote.triedMs = env.now; // The direct way may work again.
+      env.sendReliably(peer, remote.channel.question(env.now), remote.token, 'bulk');
+    }
+    remote.isStalled = silentMs >= STALL_MS;
+    if (peer === undefined || !remote.isOpen || !remote.isStalled) return;
+    coverageMark('channel-stalled');
+    remote.isOpen = false;
+    this.#node.onChange(env, peer);
+  }
+
+  /** Asks a member for a sign of life, over each way that may work. */
+  #ask(env: ChannelEnv, remote: Remote): void {
+    const { channel } = remote;
+    const info = this.#infoOf(remote);
+    if (info === undefined) return this.#flush(env, remote);
+    const silentMs = remote.silentMs(env.now);
+    remote.askedMs = env.now;
+    const mayHaveChannels = this.#view.config.channels && !remote.lacksChannels;
+    if (mayHaveChannels) env.send(info.peer, { type: 'ping', seq: HELLO_SEQ, updates: [] });
+    // Release 0.1.0 knows no batches at all, so it gets one only if a program sends it a message.
+    if (remote.release === 'current' || channel.queuedBytes > 0) {
+      if (silentMs >= ASK_MS && info.streams !== 'yes')
+        env.send(info.peer, { type: 'direct-dial' });
+      if (silentMs >= RELAY_MS) remote.relay = undefined; // It may have failed.
+      channel.requestAck();
+    }
+    const isCutOff = remote.hasFailed || env.now - remote.heardMs >= RELAY_MS;
+    if (mayHaveChannels && silentMs >= RELAY_MS && isCutOff && channel.queuedBytes > 0) {
+      this.#askRelay(env, remote);
+    }
+    this.#flush(env, remote);
+  }
+
+  // Relays.
+
+  /** Asks for an acknowledgement through a third member. The reply makes it the relay. */
+  #askRelay(env: ChannelEnv, remote: Remote): void {
+    const { roster } = this.#view;
+    const slots = this.#view.pickNear(RELAY_CHOICES, env.random, roster.slot(remote.name));
+    const peers = slots.map((slot) => roster.info(slot)!.peer);
+    const relay = peers.map((peer) => this.#find(peer)).find((other) => other?.isOpen === true);
+    if (peers[0] !== undefined) this.open(env, peers[0]);
+    if (relay === undefined) return;
+    this.#sendVia(env, relay, remote, remote.channel.question(env.now));
+  }
+
+  #sendVia(env: ChannelEnv, relay: Remote, to: Remote, batch: Batch): void {
+    const { codec, gate } = this.#node;
+    const sealed = gate === undefined ? batch : gate.seal(env, this.#infoOf(to)!.peer, batch);
+    if (sealed === undefined) return;
+    const body = new ByteWriter();
+    codec().encode(sealed, body, this.#view.book);
+    const { name, nodeId } = to;
+    this.#sendRelayed(env, relay, { type: 'channel-relay', name, nodeId, body: body.copy() });
+  }
+
+  #passOn(env: ChannelEnv, { name, nodeId }: Remote, message: ChannelRelay): void {
+    const peer = this.#infoOf(message)?.peer;
+    const to = peer === undefined ? undefined : this.#remoteOf(env, peer);
+    if (to === undefined) this.#unrelayed++;
+    else this.#sendRelayed(env, to, { type: 'channel-relayed', name, nodeId, body: message.body });
+  }
+
+  /** Drops the message if there is no room. The channel that it belongs to retransmits it. */
+  #sendRelayed(env: ChannelEnv, to: Remote, message: ChannelRelay): void {
+    const peer = this.#infoOf(to)?.peer;
+    const hasRoom =
+      to.channel.queuedBytes < 2 * WINDOW_BYTES && this.#totals.queuedBytes < RELAYING_BYTES_MAX;
+    if (peer !== undefined && to.isOpen && hasRoom) return this.send(env, peer, message);
+    this.#unrelayed++;
+    if (peer !== undefined) this.open(env, peer);
+  }
+
+  #handleRelayed(env: ChannelEnv, relay: Remote, message: ChannelRelay): void {
+    const { codec, gate } = this.#node;
+    const from = this.#infoOf(message)?.peer;
+    const remote = from === undefined ? undefined : this.#remoteOf(env, from);
+    let batch = remote && codec().decode(new ByteReader(message.body), this.#view.book);
+    if (batch !== undefined && gate) batch = gate.open(env, from!, batch as BaseMessage);
+    if (remote === undefined || remote === relay || batch?.type !== 'channel-batch') {
+      this.#unrelayed++;
+      return;
+    }
+    coverageMark('batch-relayed');
+    this.#handleBatch(env, remote, batch as Batch, relay);
+  }
+
+  // Remotes.
+
+  #find(peer: Peer): Remote | undefined {
+    const { roster } = this.#view;
+    const info = roster.info(roster.slotOfPeer(peer));
+    return info && this.#remotes.get(info.nodeId);
+  }
+
+  /** Returns undefined if this is no other member, or if there are too many. */
+  #remoteOf({ now, self }: MembershipEnv, peer: Peer): Remote | undefined {
+    const { roster } = this.#view;
+    const info = peer === self ? undefined : roster.info(roster.slotOfPeer(peer));
+    if (info === undefined) return undefined;
+    let remote = this.#remotes.get(info.nodeId);
+    if (remote === undefined) {
+      if (this.#remotes.size >= REMOTES_MAX) return undefined;
+      const channel = new Channel(this.#totals);
+      remote = new Remote(info.name, info.nodeId, this.#view.nextSeq(), channel, now);
+      this.#remotes.set(info.nodeId, remote);
+      this.#byToken.set(remote.token, remote);
+    }
+    remote.usedMs = now;
+    return remote;
+  }
+
+  /** Returns undefined if the instance was replaced or forgotten. */
+  #infoOf({ name, nodeId }: Pick<Remote, 'name' | 'nodeId'>): MemberInfo | undefined {
+    const { roster } = this.#view;
+    const info = roster.info(roster.slot(name));
+    return info?.nodeId === nodeId ? info : undefined;
+  }
+}
+
+function batchType({ release }: Remote): Batch['type'] {
+  return release === 'current' ? 'channel-batch' : 'direct-fragments';
+}
+
+function reset(remote: Remote): void {
+  remote.channel.clear();
+  remote.isOpen = false;
+  remote.relay = undefined;
+  remote.openingUntilMs = -Infinity;
+}
+
+/** Leaves 2 kB of a stream message for a signature and a certificate. */
+const BATCH_BYTES_MAX = 62 * 1024;
+/** Leaves another 2 kB for those of the relay. */
+const RELAYED_BYTES_MAX = 60 * 1024;
+/** The host queues 1 MiB for a connection, and long answers use it, too. */
+const HOST_BYTES_MAX = 640 * 1024;
+/** A receiver acknowledges at once after this much, so that the window stays open. */
+const ACK_BYTES = WINDOW_BYTES / 8;
+/** Delay of other acknowledgements, and precision of deadlines. */
+const CHECK_MS = 20;
+/** Time without a reply after which this node asks for one, at first and after a long silence. */
+const ASK_MS = 200;
+const ASK_MS_MAX = 1000;
+/** Longer than the first two retransmissions of TCP. */
+const RELAY_MS = 1000;
+/** Time without a reply after which features use packets. */
+const STALL_MS = 2000;
+/** Pause between attempts to open a channel. */
+const REOPEN_MS = 2000;
+/** Deadline of the messages that anti-entropy or their feature repairs. */
+const LIFETIME_MS = 10_000;
+/** Members among which one with an open channel is looked for. */
+const RELAY_CHOICES = 4;
+/** A node relays nothing while its channels hold this much. */
+const RELAYING_BYTES_MAX = 64 * 2 ** 20;
+/** More instances than a cluster has. */
+const REMOTES_MAX = 65_536;

@@ -1,0 +1,86 @@
+/** Requests without a reply, in one direction. Each member has its share of the limits. */
+import type { NodeId } from '../../core/index.ts';
+import type { MemberInfo } from '../../membership/members/member-info.ts';
+
+export interface OpenRequest {
+  readonly member: MemberInfo;
+  readonly id: number;
+  readonly deadlineMs: number;
+  readonly bytes: number;
+}
+
+export class OpenRequests {
+  bytes = 0;
+  readonly #requests = new Map<number, OpenRequest>();
+  readonly #shares = new Map<NodeId, { count: number; bytes: number }>();
+  readonly #countMax: number;
+  readonly #bytesMax: number;
+  /** No request expires before this time. */
+  #earliestMs = Infinity;
+
+  constructor(countMax: number, bytesMax: number) {
+    this.#countMax = countMax;
+    this.#bytesMax = bytesMax;
+  }
+
+  get size(): number {
+    return this.#requests.size;
+  }
+
+  get(key: number): OpenRequest | undefined {
+    return this.#requests.get(key);
+  }
+
+  /** The keys of all requests, or of those of one member. */
+  keys(nodeId?: NodeId): number[] {
+    const all = [...this.#requests.keys()];
+    return nodeId === undefined
+      ? all
+      : all.filter((key) => this.get(key)!.member.nodeId === nodeId);
+  }
+
+  /** Returns false if the member has used up its share. */
+  add(key: number, request: OpenRequest): boolean {
+    const { bytes, deadlineMs, member } = request;
+    const share = this.#shares.get(member.nodeId) ?? { count: 0, bytes: 0 };
+    if (!hasShare(share.count + 1, this.size, this.#countMax)) return false;
+    if (!hasShare(share.bytes + bytes, this.bytes, this.#bytesMax)) return false;
+    if (share.count++ === 0) this.#shares.set(member.nodeId, share);
+    share.bytes += bytes;
+    this.bytes += bytes;
+    this.#requests.set(key, request);
+    this.#earliestMs = Math.min(this.#earliestMs, deadlineMs);
+    return true;
+  }
+
+  take(key: number): OpenRequest | undefined {
+    const request = this.#requests.get(key);
+    if (request === undefined) return undefined;
+    const share = this.#shares.get(request.member.nodeId)!;
+    if (--share.count === 0) this.#shares.delete(request.member.nodeId);
+    share.bytes -= request.bytes;
+    this.bytes -= request.bytes;
+    this.#requests.delete(key);
+    return request;
+  }
+
+  /** The keys of the requests whose deadline is over. The caller must take them. */
+  expired(now: number): number[] {
+    if (now < this.#earliestMs) return [];
+    const keys: number[] = [];
+    this.#earliestMs = Infinity;
+    for (const [key, { deadlineMs }] of this.#requests) {
+      if (deadlineMs <= now) keys.push(key);
+      else this.#earliestMs = Math.min(this.#earliestMs, deadlineMs);
+    }
+    return keys;
+  }
+}
+
+/**
+ * True if one member may hold `wanted`: no more than is still free. So members that hang never fill
+ * a limit, however many they are (dynamic thresholds: Choudhury and Hahne, 1998).
+ */
+export function hasShare(wanted: number, used: number, limit: number): boolean {
+  return wanted <= limit - used;
+}

@@ -1,0 +1,94 @@
+/**
+ * Numbers, signs and sends the events of this node. The first event of a turn of the event loop
+ * leaves at once. The others leave as packs, when one is full or the turn ends.
+ */
+import { HearsayError } from '../../core/index.ts';
+import { Timer, type TopicEnv } from './env.ts';
+import type { EventFanOut } from './event-fan-out.ts';
+import { PACK_BYTES_MAX, PACK_EVENTS_MAX, packEvents } from './event-pack.ts';
+import type { OriginLog } from './origin-log.ts';
+import { ORIGINS_MAX } from './origin-logs.ts';
+import { HAVE_DELAY_MS, type LinkSender } from './overlay/link-sender.ts';
+import { makePublishedEvent, type Format, type PublishedEvent } from './published-event.ts';
+import { eventStatement } from './signed-events.ts';
+import type { TopicContext } from './topic-context.ts';
+
+export interface EventToPublish {
+  readonly topic: string;
+  readonly body: Uint8Array;
+  readonly format: Format;
+  /** Replaces older events of this topic and key that are not sent yet. */
+  readonly key?: string | undefined;
+  /** Records the path to each member. */
+  readonly trace?: boolean | undefined;
+}
+
+export class EventPublisher {
+  readonly #topics: TopicContext;
+  readonly #sender: LinkSender;
+  readonly #fanOut: EventFanOut;
+  /** Events that are in the log, but in no queue yet. */
+  #unsent: PublishedEvent[] = [];
+  #unsentBytes = 0;
+  #isTurnStarted = false;
+
+  constructor(topics: TopicContext, sender: LinkSender, fanOut: EventFanOut) {
+    this.#topics = topics;
+    this.#sender = sender;
+    this.#fanOut = fanOut;
+  }
+
+  get hasUnsent(): boolean {
+    return this.#unsent.length > 0;
+  }
+
+  /** Stores an event and delivers it to the application of this node. Returns its number. */
+  publish(env: TopicEnv, { topic, body, format, key = '', trace }: EventToPublish): number {
+    const { counters, origins, traces, view } = this.#topics;
+    const own = this.#ownLog();
+    const seq = own.log.next;
+    const hops = trace ? [] : undefined;
+    const item = makePublishedEvent({ seq, form: 'whole', topic, key, format, body, trace: hops });
+    const proof = view.self.signer?.sign(eventStatement(item, own.publisher));
+    const event = proof === undefined ? item : makePublishedEvent({ ...item, proof });
+    own.log.add(event);
+    counters.published++;
+    traces.record(env, own.publisher, event);
+    origins.deliverEvents(env, own);
+    this.#unsent.push(event);
+    this.#unsentBytes += event.bytes;
+    // The next event is probably as large as this one.
+    const isFull =
+      this.#unsentBytes + event.bytes > PACK_BYTES_MAX || this.#unsent.length >= PACK_EVENTS_MAX;
+    if (isFull || !this.#isTurnStarted) this.queueUnsent(env);
+    if (!this.#isTurnStarted) env.after(0, Timer.PublishTurn);
+    this.#isTurnStarted = true;
+    return seq;
+  }
+
+  handleTurnEnd(): void {
+    this.#isTurnStarted = false;
+  }
+
+  /** Queues the unsent events on each link. */
+  queueUnsent(env: TopicEnv): void {
+    if (!this.hasUnsent) return;
+    const own = this.#ownLog();
+    const items = packEvents(this.#unsent);
+    this.#unsent = [];
+    this.#unsentBytes = 0;
+    for (const item of items) {
+      if (item.form === 'packed') own.log.pack(item);
+      if (this.#fanOut.publish(env, own, item))
+        this.#sender.announce(env, own, env.self, HAVE_DELAY_MS);
+      else this.#sender.forward(env, own, item);
+    }
+  }
+
+  #ownLog(): OriginLog {
+    const { origins, view } = this.#topics;
+    const own = origins.getOrCreate(view.self.info.nodeId);
+    if (own !== undefined) return own;
+    throw new HearsayError('QUEUE_FULL', `publish: ${ORIGINS_MAX} other members publish already`);
+  }
+}
