@@ -143,5 +143,6 @@ test('an error in a configuration file names file, line and column', () => {
   expect(agentOf('nmae: x\n')).toMatch(/^2 hearsay: FILE:1:1: .*nmae/);
   expect(agentOf('name: x\nbind: 0.0.0.0:0\n')).toMatch(/^2 hearsay: FILE:2:7: bind: /);
   expect(agentOf('tuning:\n  helpers: -1\n')).toMatch(/^2 hearsay: FILE:2:12: helpers: /);
+  expect(agentOf('tuning:\n  packetBytesMax: 999\n')).toMatch(/^2 hearsay: FILE:2:19: .*1,?024/);
   expect(agentOf('name: x\n', '--bind', '0.0.0.0:0')).toMatch(/^2 hearsay: --bind: /);
 });

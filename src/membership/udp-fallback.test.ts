@@ -1,13 +1,14 @@
 import { expect, test } from 'vitest';
 import { listenToAll, missingOf, useAll } from '../../test/support/every-feature.ts';
 import { worldCluster } from '../../test/support/world-cluster.ts';
-import type { Tuning } from '../entries/hearsay.ts';
+import { hearsay, hearsayConfig } from '../entries/designs/hearsay.ts';
+import { Simulation } from '../entries/sim.ts';
 import { World, type Cluster, type Fault } from '../entries/testing.ts';
 
 const NAMES = ['a', 'b', 'c', 'd'] as const;
 
 /** Starts one node after another, so that each joins the first. */
-async function start(faults: Fault[] = [], { identity = false, tuning = {} as Tuning } = {}) {
+async function start(faults: Fault[] = [], { identity = false, tuning = {} } = {}) {
   const world = new World();
   for (const fault of faults) world.apply(fault);
   const nodes = {} as Record<(typeof NAMES)[number], Cluster>;
@@ -115,6 +116,30 @@ test('a query reaches a blocked member of a large cluster before a probe does', 
   expect(answered).toBe(names.length);
 });
 
+test('a large cluster changes to TCP and back in seconds, with few connections at a time', () => {
+  const network = { latency: { type: 'constant', ms: 1 } } as const;
+  const simulation = new Simulation({ design: hearsay, seed: 1, network });
+  for (let i = 0; i < 60; i++) {
+    const seeds = simulation.hosts.slice(0, 1).map(({ address }) => address);
+    simulation.add(`n${i}`, hearsayConfig({ name: `n${i}`, seeds }));
+  }
+  const { hosts } = simulation;
+  const streamedPaths = (): number =>
+    hosts.flatMap(({ protocol }) => hosts.filter(({ self }) => protocol.needsStream(self, 0)))
+      .length;
+  simulation.run(10_000);
+  simulation.apply({ type: 'udp-cut' });
+  for (let second = 0; second < 10; second++) {
+    const { dials } = simulation.counters;
+    simulation.run(1000);
+    expect((simulation.counters.dials - dials) / hosts.length).toBeLessThan(32);
+  }
+  expect(streamedPaths()).toBe(60 * 59);
+  simulation.apply({ type: 'heal' });
+  simulation.run(8000);
+  expect(streamedPaths()).toBe(0);
+});
+
 const SIZES = [400, 505, 900, 960, 1020, 1080, 1140, 1200, 1260, 1320, 1380];
 
 test.each([
@@ -129,4 +154,21 @@ test.each([
   });
   await useEveryFeature('small', SIZES);
   expect(takeReports()).toEqual([]);
+});
+
+test('a signed update above a packet is gossiped', async () => {
+  const world = new World();
+  world.mtu(1112);
+  const nodes: Cluster[] = [];
+  for (const host of NAMES) {
+    const options = { name: host.repeat(128), seeds: ['a'], tuning: { packetBytesMax: 1024 } };
+    world.start(host, async (io) => void nodes.push(await io.joinCluster(options)), {
+      identity: true,
+    });
+    await world.run(1000);
+  }
+  const tags = { text: 'x'.repeat(490) };
+  nodes[0]!.setTags(tags);
+  await world.run(1000);
+  expect(nodes.map(({ members }) => members.where(tags).length)).toEqual([1, 1, 1, 1]);
 });

@@ -37,7 +37,7 @@ export async function useAll({ cluster }: MemberScope, { id, names, sizes }: Rou
     await cluster.topic('all').publish(value);
     await cluster.map.set(key, value, { replicas });
     const echoes = await Promise.all(names.map(async (to) => cluster.send(to, 'same', value)));
-    for await (const answer of cluster.query('same', value.slice(0, 1020))) {
+    for await (const answer of cluster.query<string>('same', value.slice(0, 1020))) {
       echoes.push(String(answer.value).padEnd(size));
     }
     const count = echoes.filter((echo) => echo === value).length;
