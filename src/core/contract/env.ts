@@ -44,7 +44,7 @@ export interface Env<M, E> {
   afterSent(to: Peer, lane: Lane, timer: number, arg?: number): void;
   /**
    * Holds an idle connection to the peer until `unwatch`, and calls `disconnected` once if it ends
-   * before. The route must be kept meanwhile. Both are undefined if the host cannot do that.
+   * before. Both are undefined if the host cannot do that.
    */
   watch?(peer: Peer): void;
   unwatch?(peer: Peer): void;

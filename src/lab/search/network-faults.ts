@@ -1,6 +1,8 @@
 /** Network faults for random scenarios. All end before `untilMs`. */
+import type { Random } from '../../core/index.ts';
 import type { Fault } from '../../sim/faults/fault.ts';
 import type { ScenarioFault } from '../../sim/scenario/scenario.ts';
+import type { ProgramOptions } from './data-writes.ts';
 import type { TimeSpan, FaultGenerator, ScenarioChoices } from './scenario-choices.ts';
 
 export const NETWORK_FAULTS: Readonly<Record<string, FaultGenerator>> = {
@@ -97,6 +99,18 @@ export const NETWORK_FAULTS: Readonly<Record<string, FaultGenerator>> = {
     );
   },
 };
+
+/** In half of the scenarios, a firewall forgets flows several times: all, or those of one node. */
+export function forgottenFlows(
+  random: Random,
+  { fromMs, names, untilMs }: ProgramOptions,
+): ScenarioFault[] {
+  return Array.from({ length: random.below(2) * (1 + random.below(8)) }, () => ({
+    atMs: fromMs + random.below(untilMs - fromMs),
+    type: 'forget-flows',
+    ...(random.below(2) === 0 ? {} : { node: names[random.below(names.length)]! }),
+  }));
+}
 
 /** Repeats the same partition for each span. */
 function cut(

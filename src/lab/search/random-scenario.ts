@@ -13,6 +13,7 @@ import type { Scenario, ScenarioCheck, ScenarioNode } from '../../sim/scenario/s
 import { areClocksNear, clockErrorMs, dataWrites, isStateWrite } from './data-writes.ts';
 import type { ProgramOptions } from './data-writes.ts';
 import { featureCalls } from './feature-calls.ts';
+import { forgottenFlows } from './network-faults.ts';
 import { forgedData } from './forged-data.ts';
 import { largeWrites } from './large-writes.ts';
 import { packetFaults } from './packet-faults.ts';
@@ -86,6 +87,7 @@ export function randomScenario(options: RandomScenarioOptions): Scenario {
   if (forged.length > 0) config['identities'] = true;
   const packets =
     design === 'hearsay' ? packetFaults(seed, place, config['streamProbe'] !== false) : [];
+  const forgotten = forgottenFlows(new Xoshiro128(seed, 'flows'), place);
   const seedAddresses = Array.from({ length: seeds }, (_, i) => addressOf(i));
   return {
     version: 1,
@@ -95,7 +97,7 @@ export function randomScenario(options: RandomScenarioOptions): Scenario {
     config: { seeds: seedAddresses, ...config, ...bounds },
     nodes: [...initialNodes(choices, nodes), ...choices.extraNodes],
     network: { ...network, ...bandwidth },
-    faults: [faults, writes, asks, events, forged, calls, packets]
+    faults: [faults, writes, asks, events, forged, calls, packets, forgotten]
       .flat()
       .sort((a, b) => a.atMs - b.atMs),
     untilMs: Math.max(LENGTH_MS_MIN, untilMs + BOUND_MS + AFTER_MS),

@@ -121,6 +121,15 @@ export class Engine<P extends Protocol<M, E>, M, E> implements Effects<P, M, E> 
     });
   }
 
+  watch(node: SimNode<P, E>, peer: Peer): void {
+    this.#checkedBook?.checkRoute(peer);
+    this.#streams.watches.watch(node, peer);
+  }
+
+  unwatch(node: SimNode<P, E>, peer: Peer): void {
+    this.#streams.watches.unwatch(node, peer);
+  }
+
   keep(node: SimNode<P, E>, peer: Peer): boolean {
     if (node.hasFault('book')) return false;
     this.#checkedBook?.keep(peer);

@@ -1,5 +1,12 @@
 import { invariantBroken, collectMarks } from '../../core/index.ts';
-import type { Env, HostEvent, Peer, Protocol, SendFailure } from '../../core/index.ts';
+import type {
+  Disconnection,
+  Env,
+  HostEvent,
+  Peer,
+  Protocol,
+  SendFailure,
+} from '../../core/index.ts';
 import type { RouteLifetimeChecker } from './route-lifetime-checker.ts';
 import type { EncodedMessage, MessageEncoder } from '../transport/message-encoder.ts';
 import { RunError } from '../run-error.ts';
@@ -12,6 +19,7 @@ import type { SimWorld } from './world.ts';
 export type SimEventListener<E> = (node: number, event: E | HostEvent) => void;
 
 const SEND_FAILURES: readonly SendFailure[] = ['refused', 'gone', 'lost', 'local'];
+const DISCONNECTIONS: readonly Disconnection[] = ['closed', 'reset', 'failed'];
 
 /**
  * Calls the handlers of protocols. Each call sets the Env to the node and adds to the trace. After
@@ -107,6 +115,18 @@ export class HandlerRunner<P extends Protocol<M, E>, M, E> {
     });
   }
 
+  disconnected(node: SimNode<P, E>, peer: Peer, how: Disconnection): void {
+    this.deliver(node, () => {
+      this.#enter(node, Call.Disconnected, peer, DISCONNECTIONS.indexOf(how));
+      try {
+        node.protocol!.disconnected?.(this.#env, peer, how);
+      } catch (error) {
+        this.#throwRunError(node, 'disconnected', error);
+      }
+      this.#leave(node);
+    });
+  }
+
   command<R>(node: SimNode<P, E>, command: (protocol: P, env: Env<M, E>) => R): R {
     this.#enter(node, Call.Command, 0, 0);
     const marksBefore = collectMarks(this.marks);
@@ -171,7 +191,8 @@ export class HandlerRunner<P extends Protocol<M, E>, M, E> {
     this.#world.counters.events++;
     this.trace.add(this.#world.now, node.index, call, x, y);
     if (this.#checkedBook !== undefined) {
-      const isGiven = call === Call.Receive || call === Call.Unreachable;
+      const isGiven =
+        call === Call.Receive || call === Call.Unreachable || call === Call.Disconnected;
       this.#checkedBook.enterHandler(node.index, node.self, isGiven ? x : undefined);
     }
   }

@@ -8,6 +8,8 @@ export interface Effects<P, M, E> {
   sendReliably(node: SimNode<P, E>, to: Peer, message: M, token: number, lane: Lane): void;
   after(node: SimNode<P, E>, delayMs: number, timer: number, arg: number): void;
   afterSent(node: SimNode<P, E>, to: Peer, lane: Lane, timer: number, arg: number): void;
+  watch(node: SimNode<P, E>, peer: Peer): void;
+  unwatch(node: SimNode<P, E>, peer: Peer): void;
   keep(node: SimNode<P, E>, peer: Peer): boolean;
   forget(node: SimNode<P, E>, peer: Peer): void;
   save(node: SimNode<P, E>, record: LogRecord, durable: boolean): void;
@@ -80,6 +82,14 @@ export class SimEnv<P, M, E> implements Env<M, E> {
 
   afterSent(to: Peer, lane: Lane, timer: number, arg = 0): void {
     this.#effects.afterSent(this.#node ?? throwDetached(), to, lane, timer, arg);
+  }
+
+  watch(peer: Peer): void {
+    this.#effects.watch(this.#node ?? throwDetached(), peer);
+  }
+
+  unwatch(peer: Peer): void {
+    this.#effects.unwatch(this.#node ?? throwDetached(), peer);
   }
 
   keep(peer: Peer): boolean {

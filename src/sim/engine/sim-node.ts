@@ -62,6 +62,8 @@ export class SimNode<P, E> {
   member: string;
   introduction: NodeIdDiscovery<Peer, HeldPacket> | undefined = undefined;
   streams: ConnectionTable<SimNode<P, E>> | undefined = undefined;
+  /** Routes of the instances that watch this one. */
+  watchers: readonly Peer[] | undefined = undefined;
   /** Used only with encryption. */
   session: NodeSession | undefined = undefined;
   /** Fault of the TCP port, if any. */

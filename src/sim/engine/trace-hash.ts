@@ -1,5 +1,12 @@
 /** Kinds of calls in the trace. */
-export const Call = { Start: 1, Receive: 2, Wake: 3, Unreachable: 4, Command: 5 } as const;
+export const Call = {
+  Start: 1,
+  Receive: 2,
+  Wake: 3,
+  Unreachable: 4,
+  Command: 5,
+  Disconnected: 6,
+} as const;
 
 const scratch = new Float64Array(1);
 const words = new Uint32Array(scratch.buffer);

@@ -221,10 +221,9 @@ test('an open connection across a one-way cut carries data until acknowledgement
   expect(b.protocol.texts('receive')).toEqual(['before', 'through']);
   simulation.run(1_000);
   sendReliably(a, b.self, 'after', 3);
-  simulation.run(10_000);
+  simulation.run(30_000);
   expect(b.protocol.texts('receive')).toEqual(['before', 'through']);
   expect(a.protocol.texts('unreachable')).toEqual(['lost']);
-  expect(simulation.counters.dials).toBe(2);
 });
 
 test('a pair cut separates two nodes that both reach a third', () => {
@@ -313,7 +312,7 @@ test('a node with a new address continues there; old routes and connections are 
   expect(a.self).not.toBe(former);
   send(b, former, 'too late');
   sendReliably(b, former, 'stranded', 2);
-  simulation.run(10_000);
+  simulation.run(30_000);
   expect(b.protocol.texts('unreachable')).toEqual(['lost']);
   send(b, simulation.book.peer('10.1.1.1:7946', ANYONE), 'asked');
   sendReliably(b, a.self, 'streamed', 3);

@@ -63,6 +63,10 @@ export class FaultInjector<P extends Protocol<M, E>, M, E> {
         return this.#tcpPort(this.#affectedNode(fault.node), fault.is);
       case 'listener-restart':
         return this.#restartListener(this.#affectedNode(fault.node), fault.forMs);
+      case 'forget-flows':
+        return this.#streams.forgetFlows(
+          fault.node === undefined ? undefined : this.#findNode(fault.node),
+        );
       case 'descriptors':
         return setNodeFault(this.#affectedNode(fault.node), fault.type, fault.are === 'short');
       case 'book':

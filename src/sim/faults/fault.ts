@@ -29,6 +29,8 @@ export type Fault =
   | { readonly type: 'tcp-port'; readonly node: string; readonly is: TcpFault | 'sound' }
   /** Closes the TCP listener and all connections it accepted, and opens it again after `forMs`. */
   | { readonly type: 'listener-restart'; readonly node: string; readonly forMs: number }
+  /** Lets a firewall forget the open TCP flows of one node, or all. New connections pass. */
+  | { readonly type: 'forget-flows'; readonly node?: string }
   /**
    * Runs out of file descriptors: dials fail at once, which is no evidence against the other node.
    */

@@ -97,6 +97,7 @@ const fault = variant(
     heal: { 'name?': text },
     'tcp-port': { node: names, is: oneOf('drops', 'rejects', 'accepts-and-closes', 'sound') },
     'listener-restart': { node: names, forMs: time },
+    'forget-flows': { 'node?': names },
     descriptors: { node: names, are: oneOf('short', 'enough') },
     book: { node: names, is: oneOf('full', 'roomy') },
     loss: { loss: fraction, 'node?': names },

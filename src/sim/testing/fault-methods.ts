@@ -127,6 +127,11 @@ export abstract class FaultMethods {
     this.apply({ type: 'listener-restart', node, forMs });
   }
 
+  /** Lets a firewall forget the open TCP flows of one node, or all. New connections pass. */
+  forgetFlows(node?: string): void {
+    this.apply({ type: 'forget-flows', ...(node === undefined ? {} : { node }) });
+  }
+
   /**
    * Runs out of file descriptors: dials fail at once, which is no evidence against the other node.
    */

@@ -180,6 +180,7 @@ test('every fault of the simulator has a method that takes a process', async () 
     heal: 'heal',
     'tcp-port': 'tcpPort',
     'listener-restart': 'listenerRestart',
+    'forget-flows': 'forgetFlows',
     descriptors: 'descriptors',
     book: 'book',
     loss: 'loss',

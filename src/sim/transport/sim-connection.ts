@@ -1,5 +1,6 @@
 import { PACKET_QUEUE_BYTES_MAX, STREAM_QUEUE_BYTES_MAX } from '../../core/index.ts';
 import type { Lane, Peer } from '../../core/index.ts';
+import { RECEIPT_MS, type ConnectionEnd } from '../../core/transport/connection-rules.ts';
 import type { EncodedMessage } from './message-encoder.ts';
 import type { CongestionWindow } from './congestion-window.ts';
 
@@ -24,6 +25,10 @@ export interface StreamSend {
   readonly bytes: number;
   /** True if the connection was open before this send. */
   reused: boolean;
+  /** True for the second attempt. */
+  readonly isRetry: boolean;
+  /** Time at which the kernel got it. */
+  sentAt: number;
   /** True if the receiving machine has the message. An earlier message may still be missing. */
   arrived: boolean;
   /** Called when this and all earlier messages have arrived, or have failed. */
@@ -36,7 +41,7 @@ interface ConnectionOwner {
 }
 
 /** One node's end of a connection. */
-export class SimConnection<N extends ConnectionOwner> {
+export class SimConnection<N extends ConnectionOwner> implements ConnectionEnd {
   readonly node: N;
   readonly instance: number;
   /** Route of the instance that owns this end. */
@@ -55,6 +60,18 @@ export class SimConnection<N extends ConnectionOwner> {
   isRefusing = false;
   /** The node has changed its address, so nothing arrives here or leaves. */
   hasOldAddress = false;
+  /** A firewall has forgotten the flow, and drops all of it. */
+  isForgotten = false;
+  readonly createdAt: number;
+  openedAt = Infinity;
+  /** Time of the last message or receipt from the other end. */
+  receivedAt: number;
+  /** Time since which data arrives at the other end, but no acknowledgement returns. */
+  unacknowledgedSince = Infinity;
+  /** True from a lost segment until all has arrived. */
+  isChecked = false;
+  /** Dialled because this connection is silent. */
+  standby: SimConnection<N> | undefined = undefined;
   /** Used only if links are limited. */
   congestionWindow: CongestionWindow | undefined = undefined;
   /** Accepting end: the first frame was read. Dialling end: the first frame was accepted. */
@@ -67,12 +84,34 @@ export class SimConnection<N extends ConnectionOwner> {
   /** Keys of this connection in the table. */
   readonly tableKeys: number[] = [];
 
-  constructor(node: N, lane: number, target: Peer | undefined) {
+  constructor(node: N, lane: number, target: Peer | undefined, now: number) {
+    this.createdAt = now;
+    this.receivedAt = now;
     this.node = node;
     this.instance = node.instance;
     this.self = node.self;
     this.lane = lane;
     this.target = target;
+  }
+
+  get isDialled(): boolean {
+    return this.target !== undefined;
+  }
+
+  /** The oldest send that waits for an answer. */
+  get oldestSend(): StreamSend | undefined {
+    return this.unconfirmed[0] ?? this.outgoing[0];
+  }
+
+  /** True if a live host could be sure that none of the waiting sends has arrived. */
+  get isRepeatable(): boolean {
+    if (this.unconfirmed.length > 0) return false;
+    return !this.isHandshakeDone || (this.oldestSend?.sentAt ?? 0) - this.receivedAt >= RECEIPT_MS;
+  }
+
+  /** Time for which an answer is owed. */
+  silentMs(now: number): number {
+    return now - Math.max(this.receivedAt, this.oldestSend?.sentAt ?? now);
   }
 
   /** False if too many bytes wait already. A live host has the same limits. */
@@ -100,16 +139,20 @@ export class ConnectionTable<N extends ConnectionOwner> {
     return this.#byRoute.get(peer * LANES.length + lane);
   }
 
-  /**
-   * Indexes a connection. An open one replaces one that is still dialling; otherwise the first
-   * stays.
-   */
+  /** Uses this connection for further sends to the route. */
   register(peer: Peer, connection: SimConnection<N>): void {
-    const route = peer * LANES.length + connection.lane;
-    const present = this.#byRoute.get(route);
-    if (present !== undefined && present.other !== undefined) return;
-    this.#byRoute.set(route, connection);
-    connection.tableKeys.push(route);
+    this.#setRoute(peer * LANES.length + connection.lane, connection);
+  }
+
+  /** True if a route uses this connection. */
+  isInUse(connection: SimConnection<N>): boolean {
+    return connection.tableKeys.some((route) => this.#byRoute.get(route) === connection);
+  }
+
+  moveRoutes(connection: SimConnection<N>, successor: SimConnection<N>): void {
+    for (const route of connection.tableKeys) {
+      if (this.#byRoute.get(route) === connection) this.#setRoute(route, successor);
+    }
   }
 
   remove(connection: SimConnection<N>): void {
@@ -117,5 +160,10 @@ export class ConnectionTable<N extends ConnectionOwner> {
     for (const route of connection.tableKeys) {
       if (this.#byRoute.get(route) === connection) this.#byRoute.delete(route);
     }
+  }
+
+  #setRoute(route: number, connection: SimConnection<N>): void {
+    this.#byRoute.set(route, connection);
+    if (!connection.tableKeys.includes(route)) connection.tableKeys.push(route);
   }
 }

@@ -155,15 +155,53 @@ test('a message to a machine without power or an unused address fails after 5 s'
   expect(heard(a, now)).toEqual(['lost1 5000', 'lost2 5000']);
 });
 
-test('after a power failure, messages on an open connection fail after 5 s', () => {
+test('after a power failure, messages on an open connection fail after 20 s', () => {
   const { simulation, a, b } = pair();
   sendReliably(a, b.self, 'x', 1);
   simulation.run(100);
   const { now } = simulation;
   simulation.apply({ type: 'power-off', node: 'b' });
   sendReliably(a, b.self, 'y', 2);
-  simulation.run(10_000);
-  expect(heard(a, now)).toEqual(['lost2 5000']);
+  simulation.run(30_000);
+  expect(heard(a, now)).toEqual(['lost2 20010']);
+});
+
+test('messages into a forgotten flow arrive on a new connection, and replies use it', () => {
+  const { simulation, a, b } = pair();
+  sendReliably(a, b.self, 'x', 1);
+  simulation.run(1_000);
+  const { now } = simulation;
+  simulation.apply({ type: 'forget-flows', node: 'b' });
+  sendReliably(a, b.self, 'y', 2);
+  sendReliably(a, b.self, 'z', 3);
+  simulation.run(3_000);
+  sendReliably(b, a.self, 'reply', 4);
+  simulation.run(30_000);
+  expect(heard(b, now).slice(1)).toEqual(['y 2060', 'z 2060']);
+  expect(heard(a, now)).toEqual(['reply 3010']);
+  expect(simulation.counters.dials).toBe(2);
+});
+
+test('after a cut, a connection is replaced before the kernel would retransmit', () => {
+  const { simulation, a, b } = pair();
+  sendReliably(a, b.self, 'x', 1);
+  simulation.run(1_000);
+  simulation.apply({ type: 'partition', groups: [['b']] });
+  sendReliably(a, b.self, 'y', 2);
+  simulation.run(13_000); // The kernel has tried after 12.6 s, and tries again after 25.4 s.
+  simulation.apply({ type: 'heal' });
+  simulation.run(3_000);
+  expect(b.protocol.texts('receive')).toEqual(['x', 'y']);
+});
+
+test('a slow link is not replaced', () => {
+  const { simulation, a, b } = pair({}, { ...NETWORK, bandwidth: { bitsPerSecond: 100_000 } });
+  a.call((_, env) => {
+    for (let i = 1; i <= 4; i++) env.sendReliably(b.self, { text: 'x', padding: 60_000 }, i);
+  });
+  simulation.run(60_000);
+  expect(b.protocol.texts('receive')).toHaveLength(4);
+  expect(simulation.marks.has('connection-replaced')).toBe(false);
 });
 
 test('across a dropping partition, a message fails after 5 s, unless it heals before', () => {
@@ -174,10 +212,10 @@ test('across a dropping partition, a message fails after 5 s, unless it heals be
   simulation.run(5_000);
   expect(heard(a, now)).toEqual(['lost1 5000']);
   sendReliably(a, b.self, 'y', 2);
-  simulation.run(1_000);
+  simulation.run(1_100);
   simulation.apply({ type: 'heal' });
   simulation.run(5_000);
-  expect(heard(b, now)).toEqual(['y 6430']); // Retransmitted 1,400 ms after the dial.
+  expect(heard(b, now)).toEqual(['y 8030']); // The third SYN leaves 3 s after the dial.
 });
 
 test('across a rejecting partition, a message is refused after a round trip', () => {
@@ -322,13 +360,13 @@ test('a faulty TCP port breaks accepted connections, but not those that its node
     simulation.run(100);
     const { now } = simulation;
     sendReliably(a, b.self, 'y', 2);
-    simulation.run(10_000);
+    simulation.run(30_000);
     sendReliably(b, a.self, 'z', 3);
     simulation.run(100);
     expect(a.protocol.texts('receive')).toEqual(['z']);
     return heard(a, now)[0];
   });
-  expect(results).toEqual(['lost2 5000', 'refused2 40', 'lost2 20']);
+  expect(results).toEqual(['lost2 20010', 'refused2 40', 'lost2 20']);
 });
 
 test('a connection closes after 20 s without use', () => {

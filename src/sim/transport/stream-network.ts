@@ -1,22 +1,25 @@
-import { invariantBroken, UsageError } from '../../core/index.ts';
+import { coverageMark, invariantBroken, UsageError } from '../../core/index.ts';
 import type { Lane, Peer, Protocol, SendFailure } from '../../core/index.ts';
+import { IDLE_MS, SILENCE_MS, takesOver } from '../../core/transport/connection-rules.ts';
+import { wereDialledTogether } from '../../core/transport/connection-rules.ts';
 import { SEALED_FRAME_OVERHEAD_BYTES } from '../../core/transport/stream.ts';
 import type { HandlerRunner } from '../engine/handler-runner.ts';
 import type { MessageEncoder } from './message-encoder.ts';
 import type { TransportContext } from './packet-network.ts';
 import type { SimReplayGuard } from './sim-replay-guard.ts';
 import { CongestionWindow } from './congestion-window.ts';
-import { SEGMENT_HEADER_BYTES, TcpSegments, SEGMENT_TIMEOUT_MS } from './tcp-segments.ts';
+import { SEGMENT_HEADER_BYTES, RETRANSMIT_MS, TcpSegments } from './tcp-segments.ts';
 import type { Segment } from './tcp-segments.ts';
 import { NodeState, type SimNode } from '../engine/sim-node.ts';
 import { ConnectionTable, LANES, PACKET_LANE, SimConnection } from './sim-connection.ts';
 import type { StreamSend } from './sim-connection.ts';
+import { SimWatches } from './sim-watches.ts';
 import { NO_NODE, type SimWorld } from '../engine/world.ts';
 
 type NodeConnection<P, E> = SimConnection<SimNode<P, E>>;
 
-/** Time after which an unused connection closes, as on real sockets. */
-const IDLE_MS = 20_000;
+/** Interval at which a host checks its connections. */
+const CHECK_INTERVAL_MS = 1_000;
 
 /** Encrypted handshake of one side: a greeting with its nonce, and an `open` frame for IPv4. */
 const HANDSHAKE_BYTES = 27 + 55;
@@ -27,9 +30,11 @@ const HANDSHAKE_BYTES = 27 + 55;
  * The kernel continues while a process is paused or starved: handshakes, retransmission, buffers
  * and resets. The work of the process waits at the node: reading, accepting or refusing a
  * connection, dialling again. A connection belongs to two instances and one lane. Its first frame
- * names the expected instance; any other instance refuses with `gone`.
+ * names the expected instance; any other instance refuses with `gone`. Silent connections are
+ * replaced as `connection-rules.ts` says.
  */
 export class StreamNetwork<P extends Protocol<M, E>, M, E> {
+  readonly watches: SimWatches<P, M, E>;
   readonly #world: SimWorld<P, E>;
   readonly #handlers: HandlerRunner<P, M, E>;
   readonly #encoder: MessageEncoder<M>;
@@ -49,6 +54,7 @@ export class StreamNetwork<P extends Protocol<M, E>, M, E> {
     this.#encoder = encoder;
     this.#sessions = sessions;
     this.#segments = new TcpSegments(world, trafficShaper);
+    this.watches = new SimWatches(world, handlers, this.#segments);
   }
 
   send(node: SimNode<P, E>, to: Peer, message: M, token: number, lane: Lane): void {
@@ -103,6 +109,8 @@ export class StreamNetwork<P extends Protocol<M, E>, M, E> {
       payload,
       bytes,
       reused: false,
+      isRetry: false,
+      sentAt: Infinity,
       arrived: false,
       onSent: undefined,
     });
@@ -110,6 +118,7 @@ export class StreamNetwork<P extends Protocol<M, E>, M, E> {
 
   /** Closes the connections of an instance that ends; `how` is what the other ends notice. */
   closeConnections(node: SimNode<P, E>, how: 'flush' | 'reset' | 'silence'): void {
+    this.watches.closeAt(node, how === 'silence');
     const connections = node.streams?.connections ?? [];
     for (const connection of connections) {
       const isBusy = connection.outgoing.length > 0 || connection.unconfirmed.length > 0;
@@ -120,6 +129,7 @@ export class StreamNetwork<P extends Protocol<M, E>, M, E> {
 
   /** Closes the connections that the node's listener accepted. */
   closeAccepted(node: SimNode<P, E>): void {
+    this.watches.closeAt(node, false);
     for (const connection of node.streams?.connections ?? []) {
       if (connection.target === undefined) this.#close(connection, true);
     }
@@ -127,9 +137,21 @@ export class StreamNetwork<P extends Protocol<M, E>, M, E> {
 
   /** Loses all connections of a node that has a new address. The other ends are not notified. */
   loseConnections(node: SimNode<P, E>): void {
+    this.watches.closeAt(node, true);
     for (const connection of node.streams?.connections ?? []) {
       connection.hasOldAddress = true;
       this.#failConnection(connection, 'lost');
+    }
+  }
+
+  /** Drops all further segments of the open connections of one node, or of all nodes. */
+  forgetFlows(only: SimNode<P, E> | undefined): void {
+    this.watches.forget(only);
+    for (const node of only === undefined ? this.#world.nodes : [only]) {
+      for (const connection of node.streams?.connections ?? []) {
+        if (connection.other !== undefined)
+          connection.isForgotten = connection.other.isForgotten = true;
+      }
     }
   }
 
@@ -140,7 +162,9 @@ export class StreamNetwork<P extends Protocol<M, E>, M, E> {
     }
     const connection = connectionTableOf(node).findConnection(send.to, send.lane);
     if (connection === undefined) {
-      this.#dial(node, send);
+      const dialled = this.#dial(node, send.to, send.lane);
+      dialled.outgoing.push(send);
+      connectionTableOf(node).register(send.to, dialled);
     } else if (connection.hasRoom(send)) {
       connection.outgoing.push(send);
       if (connection.other !== undefined) {
@@ -153,19 +177,22 @@ export class StreamNetwork<P extends Protocol<M, E>, M, E> {
     }
   }
 
-  #dial(node: SimNode<P, E>, send: StreamSend): void {
+  /** `onConnected` runs when the kernels have connected. */
+  #dial(
+    node: SimNode<P, E>,
+    to: Peer,
+    lane: number,
+    onConnected?: () => void,
+  ): NodeConnection<P, E> {
     const world = this.#world;
     world.counters.dials++;
-    const connection = new SimConnection(node, send.lane, send.to);
-    const table = connectionTableOf(node);
-    connection.outgoing.push(send);
-    table.connections.add(connection);
-    table.register(send.to, connection);
+    const connection = new SimConnection(node, lane, to, world.now);
+    connectionTableOf(node).connections.add(connection);
     if (node.hasFault('descriptors')) {
       world.runAfter(0, () => this.#failConnection(connection, 'local'));
-      return;
+      return connection;
     }
-    const address = world.book.addressOf(send.to);
+    const address = world.book.addressOf(to);
     this.#segments.send(node, world.nodeAt(address)?.index ?? NO_NODE, {
       bytes: SEGMENT_HEADER_BYTES,
       isWanted: () => !connection.isClosed && !connection.hasOldAddress,
@@ -173,15 +200,20 @@ export class StreamNetwork<P extends Protocol<M, E>, M, E> {
         const machine = world.nodeAt(address);
         if (machine === undefined || machine.state === NodeState.Off) return false;
         if (machine.tcpFault === 'drops') return false;
-        return this.#handleDial(connection, machine);
+        return this.#handleDial(connection, machine, onConnected);
       },
       handleRejection: () => this.#failConnection(connection, 'refused'),
       handleTimeout: () => this.#failConnection(connection, 'lost'),
     });
+    return connection;
   }
 
   /** Handles a dial at the receiving machine. Its kernel accepts or refuses. */
-  #handleDial(connection: NodeConnection<P, E>, machine: SimNode<P, E>): boolean {
+  #handleDial(
+    connection: NodeConnection<P, E>,
+    machine: SimNode<P, E>,
+    onConnected: (() => void) | undefined,
+  ): boolean {
     if (!machine.isListening || machine.tcpFault === 'rejects') {
       return this.#segments.sendReply(machine, connection.node.index, () =>
         this.#failConnection(connection, 'refused'),
@@ -192,9 +224,11 @@ export class StreamNetwork<P extends Protocol<M, E>, M, E> {
       if (connection.isClosed) return;
       if (machine.tcpFault === 'accepts-and-closes') this.#failConnection(connection, 'lost');
       else
-        this.#handlers.deliver(connection.node, () =>
-          this.#openConnection(connection, machine, instance),
-        );
+        this.#handlers.deliver(connection.node, () => {
+          if (connection.isClosed) return;
+          this.#openConnection(connection, machine, instance);
+          onConnected?.();
+        });
     });
   }
 
@@ -203,8 +237,8 @@ export class StreamNetwork<P extends Protocol<M, E>, M, E> {
     machine: SimNode<P, E>,
     instance: number,
   ): void {
-    if (connection.isClosed) return;
-    const other = new SimConnection(machine, connection.lane, undefined);
+    const other = new SimConnection(machine, connection.lane, undefined, this.#world.now);
+    connection.receivedAt = this.#world.now;
     connection.other = other;
     other.other = connection;
     // The instance has ended since it accepted.
@@ -220,7 +254,7 @@ export class StreamNetwork<P extends Protocol<M, E>, M, E> {
 
   #transmit(connection: NodeConnection<P, E>, send: StreamSend): void {
     const other = connection.other!;
-    connection.usedAt = this.#world.now;
+    connection.usedAt = send.sentAt = this.#world.now;
     if (this.#world.network.links.isOn) connection.congestionWindow ??= new CongestionWindow();
     const bytes = send.bytes + SEALED_FRAME_OVERHEAD_BYTES;
     this.#world.countSent(connection.node.index, 0, bytes);
@@ -229,7 +263,7 @@ export class StreamNetwork<P extends Protocol<M, E>, M, E> {
       isWanted: () => !connection.isClosed && !connection.hasOldAddress && !send.arrived,
       handleArrival: (isWhole) => this.#handleSegment(connection, other, send, isWhole),
       handleRejection: () => this.#handleReset(connection),
-      handleTimeout: () => this.#failConnection(connection, 'lost'),
+      handleLoss: () => this.#startChecks(connection),
     };
     this.#segments.send(connection.node, other.node.index, segment, connection.congestionWindow);
   }
@@ -247,14 +281,16 @@ export class StreamNetwork<P extends Protocol<M, E>, M, E> {
     const { node } = other;
     const tcp = other.target === undefined ? node.tcpFault : undefined;
     if (node.state === NodeState.Off || tcp === 'drops' || other.hasOldAddress) return false;
+    if (other.isForgotten || !this.#isAcknowledged(connection, other)) return false;
     if (other.isClosed || tcp === 'rejects') {
       return this.#segments.sendReply(node, connection.node.index, () =>
         this.#handleReset(connection),
       );
     }
+    // A receipt would be there a moment later. It is not sent, because that would cost events.
+    if (send === connection.outgoing[0]) connection.receivedAt = other.receivedAt = this.#world.now;
     if (!isWhole) return true;
     send.arrived = true;
-    this.#checkReturnPath(connection, other);
     connection.usedAt = this.#world.now;
     while (connection.outgoing[0]?.arrived === true) {
       const first = connection.outgoing.shift()!;
@@ -267,19 +303,75 @@ export class StreamNetwork<P extends Protocol<M, E>, M, E> {
     return true;
   }
 
-  /**
-   * Fails the connection after a timeout if the message arrived but acknowledgements cannot return.
-   */
-  #checkReturnPath(connection: NodeConnection<P, E>, other: NodeConnection<P, E>): void {
-    const { partitions } = this.#world.network;
-    if (partitions.size === 0) return;
-    const here = connection.node.index;
-    const there = other.node.index;
-    const isReturnPathCut = (): boolean => partitions.between(there, here) === 'drop';
-    if (partitions.between(here, there) !== undefined || !isReturnPathCut()) return;
-    this.#world.runAfter(SEGMENT_TIMEOUT_MS, () => {
-      if (isReturnPathCut()) this.#failConnection(connection, 'lost');
-    });
+  /** False if no acknowledgement has returned for so long that the kernel sends no new data. */
+  #isAcknowledged(connection: NodeConnection<P, E>, other: NodeConnection<P, E>): boolean {
+    const { network, now } = this.#world;
+    const isCut = network.partitions.between(other.node.index, connection.node.index) === 'drop';
+    connection.unacknowledgedSince = isCut
+      ? Math.min(connection.unacknowledgedSince, now)
+      : Infinity;
+    return now - connection.unacknowledgedSince < RETRANSMIT_MS;
+  }
+
+  /** Only a connection that has lost a segment can be silent, so others need no timer. */
+  #startChecks(connection: NodeConnection<P, E>): void {
+    if (connection.isChecked) return;
+    connection.isChecked = true;
+    this.#world.runAfter(CHECK_INTERVAL_MS, () => this.#checkSilence(connection));
+  }
+
+  #checkSilence(connection: NodeConnection<P, E>): void {
+    const { node, oldestSend, standby } = connection;
+    const { now } = this.#world;
+    const silentMs = connection.silentMs(now);
+    const isStuck = standby?.other !== undefined && now - standby.receivedAt > SILENCE_MS;
+    if (standby?.isClosed === false && (isStuck || silentMs <= SILENCE_MS))
+      this.#close(standby, true);
+    connection.isChecked = false;
+    if (oldestSend === undefined) return;
+    this.#startChecks(connection);
+    if (silentMs <= SILENCE_MS || node.inbox !== undefined) return;
+    if (silentMs > IDLE_MS || !connectionTableOf(node).isInUse(connection)) {
+      this.#failConnection(connection, 'lost');
+    } else if (standby?.isClosed !== false && !connection.isDraining) {
+      const next = this.#dial(node, oldestSend.to, connection.lane, () => {
+        const reply = (): void =>
+          this.#sendFrame(next.other!, next, () => this.#replace(connection, next));
+        this.#sendFrame(next, next.other!, reply);
+      });
+      connection.standby = next;
+    }
+  }
+
+  /** Lets an open standby take over, if the connection is still silent. */
+  #replace(connection: NodeConnection<P, E>, standby: NodeConnection<P, E>): void {
+    const { isRepeatable, node, outgoing, unconfirmed } = connection;
+    connection.standby = undefined;
+    if (connection.silentMs(this.#world.now) <= SILENCE_MS) return this.#close(standby, true);
+    coverageMark('connection-replaced');
+    connectionTableOf(node).moveRoutes(connection, standby);
+    this.#close(connection, true);
+    for (const send of [...unconfirmed, ...outgoing]) {
+      if (isRepeatable && !send.isRetry) this.#repeat(node, send);
+      else this.#reportFailure(connection, send, 'lost');
+    }
+  }
+
+  #repeat(node: SimNode<P, E>, send: StreamSend): void {
+    this.#sendOrDial(node, { ...send, reused: false, isRetry: true, arrived: false });
+  }
+
+  /** Chooses the connection for replies, after a message has arrived on this one. */
+  #settle(connection: NodeConnection<P, E>, from: NodeConnection<P, E>): void {
+    const table = connectionTableOf(connection.node);
+    const present = table.findConnection(from.self, connection.lane);
+    if (present === connection) return;
+    if (present?.other !== undefined && present.silentMs(this.#world.now) <= SILENCE_MS) {
+      if (!takesOver(connection, present, connection.node.nodeId < from.node.nodeId)) return;
+      // Keeps the order, as a live host does by waiting.
+      if (wereDialledTogether(connection, present) && present.outgoing.length > 0) return;
+    }
+    table.register(from.self, connection);
   }
 
   #handleMessage(
@@ -294,6 +386,7 @@ export class StreamNetwork<P extends Protocol<M, E>, M, E> {
       !this.#handleFirstFrame(connection, from)
     )
       return;
+    this.#settle(connection, from);
     this.#handlers.receive(connection.node, from.self, send.payload);
   }
 
@@ -312,13 +405,14 @@ export class StreamNetwork<P extends Protocol<M, E>, M, E> {
       this.#refuseConnection(connection, dialler, 'gone', () => {});
       return false;
     }
-    connectionTableOf(connection.node).register(dialler.self, connection);
     this.#sessions?.acceptSender(connection.node, dialler.self);
     this.#sendFrame(connection, dialler, () => {
       dialler.isHandshakeDone = true;
+      dialler.openedAt = this.#world.now;
       this.#sessions?.acceptSender(dialler.node, connection.self);
       dialler.unconfirmed = [];
-      connectionTableOf(dialler.node).register(connection.self, dialler);
+      const table = connectionTableOf(dialler.node);
+      if (table.isInUse(dialler)) table.register(connection.self, dialler);
       this.#closeIfDrained(dialler);
     });
     return true;
@@ -338,27 +432,24 @@ export class StreamNetwork<P extends Protocol<M, E>, M, E> {
     connection.node.streams?.remove(connection);
   }
 
-  /** Sends a frame of the host itself from the accepting end to the dialler. */
-  #sendFrame(
-    connection: NodeConnection<P, E>,
-    dialler: NodeConnection<P, E>,
-    run: () => void,
-  ): void {
+  /** Sends a frame of the host itself to the other end, which then calls `run`. */
+  #sendFrame(connection: NodeConnection<P, E>, other: NodeConnection<P, E>, run: () => void): void {
     let arrived = false;
     const { node } = connection;
-    this.#segments.send(node, dialler.node.index, {
+    this.#segments.send(node, other.node.index, {
       bytes: SEGMENT_HEADER_BYTES,
-      isWanted: () => !arrived && !dialler.isClosed && node.state !== NodeState.Off,
+      isWanted: () => !arrived && !other.isClosed && node.state !== NodeState.Off,
       handleArrival: () => {
-        if (dialler.node.state === NodeState.Off || dialler.hasOldAddress) return false;
+        if (other.node.state === NodeState.Off || other.hasOldAddress || other.isForgotten)
+          return false;
         arrived = true;
-        this.#handlers.deliver(dialler.node, () => {
-          if (!dialler.isClosed) run();
+        this.#handlers.deliver(other.node, () => {
+          if (!other.isClosed) run();
         });
         return true;
       },
       handleRejection: () => this.#handleReset(connection),
-      handleTimeout: () => this.#failConnection(connection, 'lost'),
+      handleLoss: () => this.#startChecks(other),
     });
   }
 
@@ -370,8 +461,8 @@ export class StreamNetwork<P extends Protocol<M, E>, M, E> {
       this.#close(connection, false);
       for (const send of unconfirmed) this.#reportFailure(connection, send, 'lost');
       for (const send of outgoing) {
-        if (send.reused && !connection.isDraining) {
-          this.#sendOrDial(connection.node, { ...send, reused: false, arrived: false });
+        if (send.reused && !send.isRetry && !connection.isDraining) {
+          this.#repeat(connection.node, send);
         } else {
           this.#reportFailure(connection, send, 'lost');
         }
@@ -410,7 +501,7 @@ export class StreamNetwork<P extends Protocol<M, E>, M, E> {
     connection.node.streams?.remove(connection);
     const { other } = connection;
     if (!resetsOther || other === undefined || other.isClosed) return;
-    if (connection.hasOldAddress || other.hasOldAddress) return;
+    if (connection.hasOldAddress || other.hasOldAddress || other.isForgotten) return;
     this.#segments.sendReply(connection.node, other.node.index, () => this.#handleReset(other));
   }
 

@@ -1,14 +1,18 @@
 import { LOST, REJECTED } from '../../core/network/network.ts';
+import { DIAL_TIMEOUT_MS } from '../../core/transport/connection-rules.ts';
 import { SEGMENT_BYTES, type CongestionWindow } from './congestion-window.ts';
 import type { SimNode } from '../engine/sim-node.ts';
 import type { TrafficShaper } from './traffic-shaper.ts';
 import type { SimWorld } from '../engine/world.ts';
 
 /** First retransmission timeout: Linux's minimum (TCP_RTO_MIN). It doubles with each try. */
-const RETRANSMIT_MS = 200;
+export const RETRANSMIT_MS = 200;
 
-/** Maximum time to dial or to send a segment: 5 s by the contract. */
-export const SEGMENT_TIMEOUT_MS = 5_000;
+/** The same for a SYN, because no round trip is known yet (RFC 6298). */
+const SYN_RETRANSMIT_MS = 1_000;
+
+/** As Linux does for a closed socket: 100 s. A host gives up an open one earlier. */
+const RETRANSMISSIONS_MAX = 8;
 
 /** Size of a segment without data: IPv6 and TCP headers without options. */
 export const SEGMENT_HEADER_BYTES = 60;
@@ -26,8 +30,10 @@ export interface Segment {
   handleArrival(isWhole: boolean): boolean;
   /** Runs if a firewall refused in place of the receiver. */
   handleRejection(): void;
-  /** Runs if no answer came within {@link SEGMENT_TIMEOUT_MS}. */
-  handleTimeout(): void;
+  /** Runs for each try without an answer. The kernel itself tells a process nothing. */
+  handleLoss?(): void;
+  /** Only of a SYN: runs if the host has given up the dial. */
+  handleTimeout?(): void;
 }
 
 interface SegmentInFlight<P, E> {
@@ -41,7 +47,7 @@ interface SegmentInFlight<P, E> {
 }
 
 /**
- * Sends segments and retransmits them until they are answered.
+ * Sends segments and retransmits them, with doubling pauses, until they are answered or unwanted.
  *
  * On limited links, a message is cut into segments, of which a congestion window is in flight.
  * Acknowledgements are delayed, but take no bandwidth.
@@ -80,7 +86,7 @@ export class TcpSegments<P, E> {
           return true;
         },
         handleRejection: () => segment.handleRejection(),
-        handleTimeout: () => segment.handleTimeout(),
+        handleLoss: () => segment.handleLoss?.(),
       };
       congestionWindow.send(() => {
         this.#transmit({ from, to, segment: piece, congestionWindow, sinceMs: this.#world.now }, 0);
@@ -133,14 +139,17 @@ export class TcpSegments<P, E> {
     const { segment, congestionWindow, sinceMs } = sending;
     const { now } = this.#world;
     congestionWindow?.handleLoss();
-    const afterMs = RETRANSMIT_MS * ((2 << tries) - 1);
-    if (afterMs < SEGMENT_TIMEOUT_MS) {
+    segment.handleLoss?.();
+    const isSyn = segment.handleTimeout !== undefined;
+    const afterMs = (isSyn ? SYN_RETRANSMIT_MS : RETRANSMIT_MS) * ((2 << tries) - 1);
+    if (!isSyn || afterMs < DIAL_TIMEOUT_MS) {
+      if (tries === RETRANSMISSIONS_MAX) return;
       const delayMs = Math.max(0, sinceMs + afterMs - now);
       this.#world.runAfter(delayMs, () => this.#transmit(sending, tries + 1));
       return;
     }
-    this.#world.runAfter(Math.max(0, sinceMs + SEGMENT_TIMEOUT_MS - now), () => {
-      if (segment.isWanted()) segment.handleTimeout();
+    this.#world.runAfter(Math.max(0, sinceMs + DIAL_TIMEOUT_MS - now), () => {
+      if (segment.isWanted()) segment.handleTimeout?.();
     });
   }
 }

@@ -20,6 +20,7 @@ export const chineseFaults: FaultTexts = {
   descriptors: ({ are, node }) => `${node} 的文件描述符${are === 'short' ? '耗尽' : '充足'}`,
   book: ({ is, node }) => `${node} 的地址簿${is === 'full' ? '已满' : '有空位'}`,
   'listener-restart': ({ forMs, node }) => `${node} 的 TCP 监听重启，关闭 ${forMs} ms`,
+  'forget-flows': ({ node }) => `防火墙丢失${of(node)}TCP 连接状态`,
   'wall-jump': ({ byMs, node }) => `${node} 的系统时钟跳变 ${byMs} ms`,
   drift: ({ node, rate }) => `${node} 的时钟速度为 ${rate} 倍`,
   move: ({ address, node }) => `${node} 迁移到 ${address}`,

@@ -20,6 +20,7 @@ export const englishFaults: FaultTexts = {
   book: ({ is, node }) => `address book of ${node} ${is === 'full' ? 'is full' : 'has room'}`,
   'listener-restart': ({ forMs, node }) =>
     `TCP listener of ${node} restarts, closed for ${forMs} ms`,
+  'forget-flows': ({ node }) => `a firewall forgets the TCP flows${of(node)}`,
   'wall-jump': ({ byMs, node }) => `wall clock of ${node} jumps by ${byMs} ms`,
   drift: ({ node, rate }) => `clock of ${node} runs ${rate} times as fast as time`,
   move: ({ address, node }) => `${node} moves to ${address}`,
