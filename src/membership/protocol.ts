@@ -4,7 +4,7 @@
  */
 import type { MemberInfo, MemberUpdate, Tags } from './members/member-info.ts';
 import { UsageError, type LogRecord, type MemberView } from '../core/index.ts';
-import type { Address, ResourceUsage, Peer, SendFailure } from '../core/index.ts';
+import type { Address, Disconnection, ResourceUsage, Peer, SendFailure } from '../core/index.ts';
 import { checkTags, checkZone, LEAVE_TIMEOUT_MS, type HearsayConfig } from './config.ts';
 import type { FeatureHooks, MembershipEnv } from './env.ts';
 import type { Member } from './events.ts';
@@ -28,6 +28,7 @@ import { PingSender } from './probing/ping-sender.ts';
 import { ProbeRecords, type ProbeRecord } from './probing/probe-records.ts';
 import { Prober } from './probing/prober.ts';
 import { SuspicionTimeoutHandler } from './probing/suspicion-timeout-handler.ts';
+import { WatchedMembers } from './probing/watched-members.ts';
 import type { ProcessSharedData } from './process-shared-data.ts';
 import { isHello } from './messages.ts';
 import { Timer } from './timers.ts';
@@ -43,6 +44,7 @@ export abstract class MembershipProtocol<M extends Message> {
   /** Undefined without identities. */
   protected readonly gate: Gate | undefined;
   readonly #prober: Prober;
+  readonly #watchedMembers: WatchedMembers;
   readonly #absenceDetector: AbsenceDetector;
   readonly #lifecycle: Lifecycle;
   readonly #pingSender: PingSender;
@@ -78,6 +80,7 @@ export abstract class MembershipProtocol<M extends Message> {
     this.#udpFallback = this.view.packetChecks = new UdpFallback(this.view, this.#pingSender);
     this.#pingRequests = new PingRequestHandler(this.view, this.#pingSender);
     this.#prober = new Prober(this.view, this.#pingSender, this.#pingRequests);
+    this.#watchedMembers = new WatchedMembers(this.view);
     this.#absenceDetector = new AbsenceDetector(this.view);
     this.#suspicionTimeouts = new SuspicionTimeoutHandler(this.view, this.#pingSender);
     this.#pushPull = new PushPull(this.view);
@@ -183,6 +186,7 @@ export abstract class MembershipProtocol<M extends Message> {
         this.#lifecycle.changeAddress(env);
         this.view.handlePeriod(env);
         this.#udpFallback.handlePeriod(env);
+        this.#watchedMembers.handlePeriod(env);
         return this.#prober.startPeriod(env);
       case Timer.PingTimeout:
         return this.#prober.startIndirectProbe(env, arg);
@@ -258,6 +262,12 @@ export abstract class MembershipProtocol<M extends Message> {
 
   needsStream(to: Peer, bytes: number): boolean {
     return this.#udpFallback.needsStream(to, bytes);
+  }
+
+  disconnected(env: MembershipEnv, peer: Peer, how: Disconnection): void {
+    const wasWatched = this.#watchedMembers.handleDisconnection(env.now, peer);
+    if (!wasWatched || how === 'failed' || this.#lifecycle.isLeaving) return;
+    this.#prober.probeDisconnected(this.wrapEnv(env), peer, how === 'closed');
   }
 
   *snapshot(): Generator<LogRecord> {

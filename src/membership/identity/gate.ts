@@ -211,6 +211,8 @@ function signingEnv(env: MembershipEnv, seal: Seal): MembershipEnv {
     },
     after: (delayMs, timer, arg) => env.after(delayMs, timer, arg),
     afterSent: (to, lane, timer, arg) => env.afterSent(to, lane, timer, arg),
+    watch: (peer) => env.watch?.(peer),
+    unwatch: (peer) => env.unwatch?.(peer),
     keep: (peer) => env.keep(peer),
     forget: (peer) => env.forget(peer),
     save: (record, durable) => env.save(record, durable),

@@ -29,6 +29,9 @@ export class BroadcastQueue {
   /** Number of the gossip timer that counts. A new update replaces the timer of a slow round. */
   timerNumber = 0;
   #roundsSinceUpdate = 0;
+  /** Number of rounds that the next timer sends at once. */
+  roundsAtOnce = 1;
+  #nextHurryMs = 0;
   #isSlow = false;
   #dueMs = 0;
   gossipRounds = 0;
@@ -63,6 +66,19 @@ export class BroadcastQueue {
     if (!this.isGossiping || this.#isSlow) this.#startGossip(env);
   }
 
+  /**
+   * Sends enough rounds for all members now, instead of one in each interval. The number of copies
+   * stays the same. Call it after `push`. It works once in an interval.
+   */
+  hurry(env: MembershipEnv, live: number): void {
+    if (env.now < this.#nextHurryMs || this.lagFactor > 1) return;
+    const { gossipFanout, gossipIntervalMs } = this.#config;
+    this.#nextHurryMs = env.now + gossipIntervalMs;
+    this.roundsAtOnce = Math.ceil(Math.min(live - 1, ln(live) + SPARE_COPIES) / gossipFanout);
+    this.#cancelTimer();
+    this.#setTimer(env, 0);
+  }
+
   /** Stops gossip until `release` or the next `push`. */
   hold(): void {
     this.#cancelTimer();
@@ -88,12 +104,15 @@ export class BroadcastQueue {
 
   /** Starts a gossip round. Returns false, and stops the timer, if the queue is empty. */
   startRound(env: MembershipEnv, live: number, isLeaving = false): boolean {
+    const isHurried = this.roundsAtOnce > 1;
+    this.#roundsSinceUpdate += this.roundsAtOnce;
+    this.roundsAtOnce = 1;
     this.isGossiping = this.#queue.size > 0;
     if (!this.isGossiping) return false;
     this.gossipRounds++;
     const { gossipFanout, gossipIntervalMs } = this.#config;
-    const copies = ++this.#roundsSinceUpdate * gossipFanout;
-    const mayBeSlow = !isLeaving && !this.isCrowded && maySlowDown(this.#config, live);
+    const copies = this.#roundsSinceUpdate * gossipFanout;
+    const mayBeSlow = !isLeaving && !isHurried && !this.isCrowded && maySlowDown(this.#config, live);
     this.#isSlow =
       mayBeSlow &&
       copies >= ln(live) + SPARE_COPIES &&

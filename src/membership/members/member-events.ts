@@ -1,5 +1,5 @@
 /** Builds the application events for a change of one member. */
-import { equalTags, type MemberInfo } from './member-info.ts';
+import { equalTags, type MemberInfo, type MemberUpdate } from './member-info.ts';
 import { qualityOf, withoutQuality } from './quality.ts';
 import type { Accusation } from './accusation.ts';
 import type { Book, Status } from '../../core/index.ts';
@@ -34,7 +34,11 @@ export function eventsForChange(change: MemberChange): MembershipEvent[] {
   if (before === undefined) return []; // The application never saw it alive.
   if (after.status === 'dead') {
     if (!isLive(before.status)) return [];
-    return [{ type: 'member-failed', member: after, accusers, own, afterMs }];
+    const failed = { type: 'member-failed', member: after, accusers, own, afterMs } as const;
+    if (before.status === 'suspect' || !isCrash({ status: 'dead', accusers })) return [failed];
+    // The death has overtaken its suspicion.
+    const member = { ...after, status: 'suspect' } as const;
+    return [{ type: 'member-suspected', member, accusers, path, again: false }, failed];
   }
   if (before.status === after.status) return [];
   return [{ type: after.status === 'left' ? 'member-left' : 'member-evicted', member: after }];
@@ -81,6 +85,11 @@ export function memberSnapshot(
     start: generation,
     counter: incarnation,
   };
+}
+
+/** True for a death after a refused connection. */
+export function isCrash({ accusers, status }: Pick<MemberUpdate, 'accusers' | 'status'>): boolean {
+  return status === 'dead' && accusers.some(({ met }) => met === 'refused');
 }
 
 /** True for `alive` and `suspect`. */

@@ -226,13 +226,17 @@ export class MemberList {
 
   /** Sends queued updates to a few members. Returns false if there are none. */
   sendGossip(env: MembershipEnv): boolean {
+    const { roundsAtOnce } = this.broadcasts;
     if (
       !this.broadcasts.startRound(env, this.roster.live, this.self.currentUpdate.status === 'left')
     )
       return false;
     // After a mass failure, one packet in each round would need many seconds for all updates.
     const failures = Math.min(this.broadcasts.size, this.suspicions.size + this.tombstones.size);
-    let packets = Math.min(GOSSIP_PACKETS_MAX, failures / FAILURES_PER_PACKET);
+    let packets = Math.min(
+      GOSSIP_PACKETS_MAX,
+      Math.max(roundsAtOnce, failures / FAILURES_PER_PACKET),
+    );
     do this.#sendGossipPacket(env);
     while (--packets >= 1 && this.broadcasts.size > 0);
     return true;

@@ -14,7 +14,7 @@ import type { MembershipEnv } from '../env.ts';
 import type { ProbePath } from '../events.ts';
 import { countEvent } from '../counters.ts';
 import { verifyDeath, reconcileWithKnown, type UpdateSource } from './incoming-update.ts';
-import { eventsForChange, isLive } from './member-events.ts';
+import { eventsForChange, isCrash, isLive } from './member-events.ts';
 import { LocalQuality } from './local-quality.ts';
 import { MemberList } from './member-list.ts';
 import { handleUpdateAboutSelf } from './refutation.ts';
@@ -243,6 +243,8 @@ export class MembershipView extends MemberList {
     else this.broadcasts.push(env, slot, update);
     const after = this.snapshot(info, status);
     const wasLive = before !== undefined && isLive(before.status);
+    if (wasLive && source.broadcast && isCrash(update))
+      this.broadcasts.hurry(env, this.roster.live);
     if (isLive(status) && !(wasLive && before.address === after.address)) {
       this.#saveAddress(env, after.address);
     }

@@ -2,7 +2,11 @@
  * Suspected members, with accusers and deadlines. `probing/suspicion-timeout.ts` computes how long
  * a suspicion lasts, and `probing/suspicion-timeout-handler.ts` handles its end.
  */
-import { suspicionTimeoutMinMs, suspicionTimeoutMs } from '../probing/suspicion-timeout.ts';
+import {
+  hasConclusiveAccusers,
+  suspicionTimeoutMinMs,
+  suspicionTimeoutMs,
+} from '../probing/suspicion-timeout.ts';
 import type { SuspicionOptions } from '../probing/suspicion-timeout.ts';
 import { changedUpdate, NO_ACCUSERS, type MemberUpdate } from './member-info.ts';
 import { mergeAccusations } from './accusation.ts';
@@ -22,6 +26,8 @@ export interface Suspicion {
   receivedAtFinalProbe: number | undefined;
   /** True if another member reported the death. */
   isReportedDead: boolean;
+  /** True if the member has closed a watch of this node, and then refused enough accusers. */
+  followsClose: boolean;
   /** True if the deadline has passed, and only accusers are missing. */
   awaitsAccusers: boolean;
   /** Latest time to which the death is postponed because this node may be cut off. */
@@ -108,6 +114,20 @@ export class Suspicions extends Map<number, Suspicion> {
     this.#setDeadline(env, slot, suspicion);
   }
 
+  /** Ends a suspicion soon, if enough accusers were refused. Call it after an orderly close. */
+  shorten(env: MembershipEnv, slot: number, durationMs: number): void {
+    const suspicion = this.get(slot);
+    const deadlineMs = env.now + durationMs;
+    if (suspicion === undefined || deadlineMs >= suspicion.deadlineMs) return;
+    if (!hasConclusiveAccusers(suspicion.update.accusers, this.live)) return;
+    coverageMark('crash-evident');
+    suspicion.followsClose = true;
+    suspicion.deadlineMs = deadlineMs;
+    suspicion.receivedAtFinalProbe = undefined;
+    this.timeouts.set(env, slot, deadlineMs);
+    if (this.#config.lastQuestion) this.finalProbes.set(env, slot, env.now);
+  }
+
   /**
    * Shortens suspicions, because fewer members can confirm them now. Ignores small differences,
    * because each change needs new timers.
@@ -165,6 +185,7 @@ export class Suspicions extends Map<number, Suspicion> {
       deadlineMs: Infinity,
       receivedAtFinalProbe: undefined,
       isReportedDead: false,
+      followsClose: false,
       awaitsAccusers: false,
       postponedUntilMs: undefined,
     };

@@ -17,6 +17,8 @@ export class ActiveProbe {
   helpers: readonly ProbeHelper[] = NO_HELPERS;
   /** The last attempt: a ping, ping requests to helpers, or a stream ping. */
   stage: 'direct' | 'indirect' | 'stream' = 'direct';
+  /** True if the other side has closed a watch in order, as the end of a process does. */
+  followsClose = false;
   isAnswered = false;
   hasProof = false;
   hasSuspected = false;

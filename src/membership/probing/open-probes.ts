@@ -80,6 +80,12 @@ export class OpenProbes {
     return undefined;
   }
 
+  /** Opens an extra probe of a live member. */
+  openExtra(env: MembershipEnv, peer: Peer): ActiveProbe | undefined {
+    if (!this.#view.isOtherMember(peer)) return undefined;
+    return this.#openAt(env, this.#view.roster.slotOfPeer(peer), true);
+  }
+
   #nextInOrder(env: MembershipEnv, cause: ActiveProbe | undefined): number {
     const { roster, selfSlot, zones } = this.#view;
     const { passes } = this.#order;

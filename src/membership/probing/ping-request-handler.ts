@@ -5,6 +5,7 @@
  * with the failure. A nack also shows that this node is reachable (Lifeguard).
  */
 import { isConclusive, type ProbeFailure } from '../members/accusation.ts';
+import type { MemberUpdate } from '../members/member-info.ts';
 import type { Peer } from '../../core/index.ts';
 import type { PingSender } from './ping-sender.ts';
 import type { RequestCounts } from '../counters.ts';
@@ -106,9 +107,11 @@ export class PingRequestHandler {
 
   handleStreamFailure(env: MembershipEnv, seq: number, failure: ProbeFailure): void {
     const indirectPing = this.#open.get(seq);
-    if (indirectPing !== undefined && isConclusive(failure)) {
-      nackRequester(env, indirectPing, failure);
-    }
+    if (indirectPing === undefined || !isConclusive(failure)) return;
+    // A member that has left refuses, too. The requester may not know yet.
+    const known = this.#view.updateFor(this.#view.roster.slotOfPeer(indirectPing.target), env.now);
+    const hasLeft = known?.status === 'left' && this.#view.fitsPacket('nack', [known]);
+    nackRequester(env, indirectPing, failure, hasLeft ? [known] : []);
   }
 
   remove(env: MembershipEnv, seq: number): void {
@@ -124,8 +127,9 @@ function nackRequester(
   env: MembershipEnv,
   { requester, seq }: IndirectPing,
   failure: ProbeFailure,
+  updates: readonly MemberUpdate[] = [],
 ): void {
-  env.send(requester, { type: 'nack', seq, failure, updates: [] });
+  env.send(requester, { type: 'nack', seq, failure, updates });
 }
 
 /**

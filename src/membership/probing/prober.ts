@@ -8,6 +8,8 @@
  * - memberlist: a ping over a stream, in parallel with the helpers.
  * - A refused stream is evidence of a crash, because the host answers and the process does not. If
  *   a helper is refused too, the suspicion starts before the end of the period.
+ * - The end of a watch starts a probe at once. After an orderly close, enough refusals make the
+ *   suspicion very short. A firewall that rejects gives refusals, too, but never such a close.
  * - After a failure, more members are probed at once, because many may have crashed together.
  */
 import { isConclusive, type Accusation, type ProbeFailure } from '../members/accusation.ts';
@@ -21,6 +23,7 @@ import type { Nack } from '../messages.ts';
 import type { ProbeAnswer, ProbeRecord, ProbeRecords } from './probe-records.ts';
 import type { MembershipEnv } from '../env.ts';
 import { STREAM_AFTER, type PingRequestHandler } from './ping-request-handler.ts';
+import { CONCLUSIVE_ACCUSERS, hasConclusiveAccusers } from './suspicion-timeout.ts';
 import { Timer } from '../timers.ts';
 import type { MembershipView } from '../members/membership-view.ts';
 
@@ -97,6 +100,16 @@ export class Prober {
     this.#startProbe(env, this.#probes.openSweep(env));
   }
 
+  /** Probes a member whose watch has ended. `isOrderly`: the other side has closed it. */
+  probeDisconnected(env: MembershipEnv, peer: Peer, isOrderly: boolean): void {
+    const probe = this.#probes.openExtra(env, peer);
+    if (probe === undefined) return;
+    coverageMark('disconnected');
+    probe.followsClose = isOrderly;
+    this.#startProbe(env, probe);
+    if (isOrderly) this.sendStreamPing(env, probe.seq);
+  }
+
   /** Asks helpers after the ping timeout; a stream ping follows soon. */
   startIndirectProbe(env: MembershipEnv, seq: number): void {
     const probe = this.#probes.find(seq);
@@ -111,7 +124,9 @@ export class Prober {
     probe.stage = 'indirect';
     const asked: ProbeHelper[] = [];
     probe.helpers = asked;
-    const slots = this.#view.pickNear(config.helpers, env.random, probe.slot);
+    const needsMore = probe.followsClose && config.helpers > 0;
+    const count = Math.max(config.helpers, needsMore ? CONCLUSIVE_ACCUSERS - 1 : 0);
+    const slots = this.#view.pickNear(count, env.random, probe.slot);
     this.#view.includeLastSender(slots, probe.slot);
     for (const slot of slots) {
       const helper = roster.info(slot);
@@ -179,6 +194,8 @@ export class Prober {
     if (failure === 'refused' && isStreamed(this.#view.book.addressOf(peer))) {
       // A helper has no time for a second attempt.
       if (probe !== undefined) this.#handleRefusal(env, probe);
+    } else if (probe?.followsClose === true && probe.helpers.length === 0) {
+      this.#handleFailureAfterClose(env, probe, failure);
     } else if (token !== 0 && probe !== undefined) {
       probe.failure = failure;
       this.#checkProof(env, probe);
@@ -210,6 +227,20 @@ export class Prober {
       this.#checkProof(env, probe);
     } else {
       env.after(probe.firstRefusedAtMs + SECOND_REFUSAL_MS - env.now, Timer.StreamPing, probe.seq);
+    }
+  }
+
+  /** Asks helpers only after a refusal, because proxies and older releases close watches, too. */
+  #handleFailureAfterClose(env: MembershipEnv, probe: ActiveProbe, failure: ProbeFailure): void {
+    const before = probe.failure;
+    probe.failure = failure;
+    // The new instance announces itself, so a quick restart is no failure.
+    if (failure === 'gone') probe.isAnswered = true;
+    else if (failure === 'refused') {
+      if (before !== 'refused') this.startIndirectProbe(env, probe.seq);
+      this.#checkProof(env, probe);
+    } else if (env.now - probe.sentAtMs < LISTENER_CLOSE_MS) {
+      env.after(LISTENER_CLOSE_MS / 5, Timer.StreamPing, probe.seq);
     }
   }
 
@@ -296,12 +327,31 @@ export class Prober {
 
   /** Schedules the suspicion as soon as there is enough evidence. */
   #checkProof(env: MembershipEnv, probe: ActiveProbe): void {
-    if (probe.hasProof || probe.isAnswered) return;
+    if (probe.isAnswered) return;
+    if (this.#isCrashEvident(env, probe)) return this.#suspectTarget(env, probe);
+    if (probe.hasProof) return;
     const isRefused = isConclusive(this.#provenFailure(env, probe, probe.failure));
-    probe.hasProof = probe.isExtra
-      ? isRefused || probe.hasNack
-      : isRefused && this.#isRefusalConfirmed(env, probe);
+    probe.hasProof =
+      probe.isExtra && !probe.followsClose
+        ? isRefused || probe.hasNack
+        : isRefused && this.#isRefusalConfirmed(env, probe);
     if (probe.hasProof) env.after(REFUSAL_GRACE_MS, Timer.RefusalTimeout, probe.seq);
+  }
+
+  /** True if enough helpers were refused after a close. They have waited for a reply by UDP. */
+  #isCrashEvident(env: MembershipEnv, probe: ActiveProbe): boolean {
+    if (!probe.followsClose || !probe.hasNack) return false;
+    const refused = this.#accusersOf(env, probe).filter(({ met }) => met === 'refused');
+    return hasConclusiveAccusers(refused, this.#view.suspicions.live);
+  }
+
+  /** This node, and the helpers that got a reply that the member does not run. */
+  #accusersOf(env: MembershipEnv, probe: ActiveProbe): [Accusation, ...Accusation[]] {
+    const own = { by: this.#view.self.name, met: this.#provenFailure(env, probe, probe.failure) };
+    const helpers = probe.helpers.map(({ name, failure }) => {
+      return { by: name, met: this.#provenFailure(env, probe, failure) };
+    });
+    return [own, ...helpers.filter(({ met }) => isConclusive(met))];
   }
 
   /** True if a helper was refused, too, or there is none. */
@@ -313,22 +363,22 @@ export class Prober {
   }
 
   #suspectTarget(env: MembershipEnv, probe: ActiveProbe): void {
-    const { health, roster, self } = this.#view;
+    const { config, health, roster, suspicions } = this.#view;
     if (probe.hasSuspected || roster.info(probe.slot)?.peer !== probe.info.peer) return;
     probe.hasSuspected = true;
-    const met = this.#provenFailure(env, probe, probe.failure);
+    const accusers = this.#accusersOf(env, probe);
+    const [{ met }] = accusers;
     this.#rareCounters.failed[met]++;
-    const accusers: Accusation[] = [{ by: self.name, met }];
-    for (const { name, failure: reported } of probe.helpers) {
-      const proven = this.#provenFailure(env, probe, reported);
-      if (isConclusive(proven)) accusers.push({ by: name, met: proven });
-    }
     const rttMs = this.recordFor(probe.slot, probe.info.peer)?.rttMs;
     const path = probe.path(env.now, rttMs, health.score);
     this.#recordResult(env, probe, met);
     if (!accusers.some((each) => isConclusive(each.met)) && this.#expectsTimeout(env, probe))
       return;
     this.#view.suspectMember(env, probe.slot, accusers, path);
+    if (probe.followsClose && met === 'refused') {
+      const factor = Math.max(health.multiplier, this.#lagFactor);
+      suspicions.shorten(env, probe.slot, config.probeTimeoutMs * CLOSED_SUSPICION_SHARE * factor);
+    }
     if (probe === this.#probes.sweep) this.#startProbe(env, this.#probes.openSuccessor(env));
     this.#startExtraProbes(env, probe);
   }
@@ -388,5 +438,9 @@ const EXTRA_PROBES_MAX = 128;
 const EXTRA_PROBE_PERIODS = 3;
 /** Time between two attempts: longer than a process needs to open its listener again. */
 const SECOND_REFUSAL_MS = 500;
+/** An ending process closes its sockets in any order, so its listener may accept for a moment. */
+const LISTENER_CLOSE_MS = 50;
+/** Share of the probe timeout for a suspicion after a close: as long as the helpers have waited. */
+const CLOSED_SUSPICION_SHARE = STREAM_AFTER;
 /** Time for a live member with a closed port to answer the pings of helpers. */
 const REFUSAL_GRACE_MS = 150;

@@ -108,7 +108,8 @@ export class SuspicionTimeoutHandler {
       suspicion.update.accusers,
       this.#view.suspicions.live,
     );
-    if (this.#view.config.streamProbe && !isConclusive)
+    // In a very short suspicion, only that refusal shows that this node is not cut off.
+    if (this.#view.config.streamProbe && (!isConclusive || suspicion.followsClose))
       this.#pingSender.sendStreamPing(env, peer, seq);
   }
 }

@@ -56,6 +56,6 @@ export function hasConclusiveAccusers(accusers: readonly Accusation[], live: num
 }
 
 /** Three, because one or two accusers may have a broken path. */
-const CONCLUSIVE_ACCUSERS = 3;
+export const CONCLUSIVE_ACCUSERS = 3;
 /** Measured with 100 nodes: all know of a crashed process about 3 s later. */
 const CONCLUSIVE_DIVISOR = 8;
