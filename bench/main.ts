@@ -33,6 +33,7 @@ import { rumor } from './lab/rumor.ts';
 import { scenarioRuns } from './lab/runs.ts';
 import { speed } from './sim/speed.ts';
 import { starvation } from './membership/starvation.ts';
+import { crashes } from './live/crash.ts';
 import { live } from './live/live.ts';
 import { liveScale } from './live/live-scale.ts';
 import { massCrash } from './membership/mass-crash.ts';
@@ -85,6 +86,7 @@ const GROUPS: Readonly<Record<string, Bench>> = {
   systems,
   testing,
   live,
+  crash: crashes,
   'live-scale': liveScale,
   coordination,
   'socket-io': socketIo,

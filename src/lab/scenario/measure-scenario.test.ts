@@ -87,7 +87,9 @@ test('a suspicion of a paused node is right, even if others learn of it after th
 });
 
 test('measuring does not change the run, and the traffic of the nodes adds up', () => {
-  const scenario = parseScenario({ nodes: 8, network: { loss: 0.1 }, untilMs: '50s' });
+  // The loss begins after the joins, because a slow join sends hellos, which have no type.
+  const timeline = [{ atMs: '2s', type: 'loss', loss: 0.1 }];
+  const scenario = parseScenario({ nodes: 8, timeline, untilMs: '50s' });
   const { traceHash, counters } = runScenario(scenario, SCENARIO_DESIGNS);
   const { measures, messages, spread, ...run } = measureScenario(scenario);
   expect(run).toEqual({ seed: 1, traceHash, violations: [] });

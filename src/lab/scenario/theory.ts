@@ -4,6 +4,7 @@
  */
 import { ln, log10 } from '../../core/index.ts';
 import { hearsayConfig } from '../../membership/config.ts';
+import { STREAM_AFTER } from '../../membership/probing/ping-request-handler.ts';
 import { heartbeatConfig, type HeartbeatConfig } from '../../systems/heartbeat/config.ts';
 import type { NetworkModel } from '../../core/network/network.ts';
 import type { Scenario, ScenarioFault } from '../../sim/scenario/scenario.ts';
@@ -20,8 +21,8 @@ export interface Expectation {
 
 /**
  * - `ping-ack`: one ping and one ack for each node and probe interval (SWIM, Das et al. 2002).
- * - `first-probe`: one interval until a node probes the member, and one until the probe fails, or
- *   less if connections are refused (also SWIM).
+ * - `first-probe`: one interval until a node probes the member, and one until the probe fails (also
+ *   SWIM). A watcher probes a crashed process at once, and is refused.
  * - `suspicion`: after that, the suspicion timeout (Lifeguard, Dadgar et al. 2017).
  * - `flooding`: hops in a random graph with 6 to 8 links. ln n / ln 7 if all links are equally
  *   fast, up to 1.25 ln n if they differ much (Bhamidi, van der Hofstad, Hooghiemstra 2010).
@@ -98,10 +99,12 @@ function expectedOfHearsay(
   }
   const isRefused = crash.type === 'crash' && options.refusal && options.streamProbe;
   const firstProbeMs = (intervalMs * (nodes - 1)) / nodes;
+  const helpersWaitMs = probeTimeoutMs * STREAM_AFTER;
   const detected: Expectation = {
-    low: firstProbeMs + (isRefused ? probeTimeoutMs : intervalMs),
-    high: 2 * intervalMs + LATENCY_MS_MAX,
-    deviation: intervalMs, // The time until the first probe has an exponential distribution.
+    low: isRefused ? helpersWaitMs : firstProbeMs + intervalMs,
+    high: isRefused ? helpersWaitMs + WATCH_HOPS * LATENCY_MS_MAX : 2 * intervalMs + LATENCY_MS_MAX,
+    // The time until the first probe has an exponential distribution.
+    deviation: isRefused ? LATENCY_MS_MAX : intervalMs,
     formula: 'first-probe',
   };
   const minMs = options.suspicionAlpha * Math.max(1, log10(nodes - 1)) * intervalMs;
@@ -180,5 +183,7 @@ const VALUES_MIN = 5;
 /** In smaller clusters, each node has a link to each other. */
 const GRAPH_NODES_MIN = 10;
 const LATENCY_MS_MAX = 50;
+/** The close, a refused dial, the request to a helper, its refused dial, and its nack. */
+const WATCH_HOPS = 7;
 /** All nodes have started and know each other. */
 const SETTLED_MS = 10_000;

@@ -65,10 +65,10 @@ test('an exception is the first violation', () => {
   expect(violation).toEqual({ checker: EXCEPTION, atMs: 7, node: 'a', text: 'wake threw' });
 });
 
-/** A check that always fails: a crash must be detected at once. */
+/** A check that always fails: a power failure must be detected at once. */
 function impossible(seed: number): Scenario {
   const scenario = scenarioOf(seed, 12);
-  const crash = { atMs: 20_000, type: 'crash', node: 'n7' } as const;
+  const crash = { atMs: 20_000, type: 'power-off', node: 'n7' } as const;
   return {
     ...scenario,
     faults: [crash, ...scenario.faults.filter(({ atMs }) => atMs > 30_000)],

@@ -348,8 +348,10 @@ test('saved data survives a crash, unless the disk is wiped', async () => {
   }
   await world.run(10_000);
   sizes = [];
+  world.powerOff('a'); // After a crash, its watchers would contact the new instance at once.
   world.restart('a');
   await world.run(2_500);
+  world.powerOff('a');
   world.restart('a', { saved: 'wiped' });
   await world.run(2_500);
   expect(sizes).toEqual([3, 1]);

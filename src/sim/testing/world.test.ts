@@ -209,6 +209,7 @@ test('every fault of the simulator has a method that takes a process', async () 
   world.tcpPort('b', 'drops');
   world.tcpPort('b', 'sound');
   world.listenerRestart('c', 100);
+  world.forgetFlows('c');
   world.descriptors('a', 'short');
   world.descriptors('a', 'enough');
   world.book('a', 'full');

@@ -155,7 +155,7 @@ test('violated checks are named, and fail a complete sweep', async () => {
   const { at, sim } = workplace();
   onTestFinished(() => void (process.exitCode = undefined));
   const check = 'checks: [{ type: completeness, boundMs: 1 }]';
-  writeFileSync(at('strict.yaml'), `${SCENARIO}${check}`);
+  writeFileSync(at('strict.yaml'), `${SCENARIO.replace('crash', 'power-off')}${check}`);
   const vary = ['--vary', 'nodes=4,5', '--runs', '1', '--workers', '1'];
   await sim('sweep', at('strict.yaml'), ...vary, '--shard', '1/2');
   await sim('compare', at('strict.yaml'), '--vary', 'design=hearsay', '--runs', '1');

@@ -14,7 +14,7 @@ const formulas: Readonly<Record<Formula, string>> = {
     '各链路同样快时为 ln n / ln 7 跳，差别很大时最多 1.25 ln n 跳' +
     '（每个节点有 6 到 8 条链路的随机图，Bhamidi 等，2010）',
   'first-probe':
-    '一个探测间隔后有节点探测该成员，再过一个间隔探测失败；连接被拒绝时更短（SWIM，Das 等，2002）',
+    '一个探测间隔后有节点探测该成员，再过一个间隔探测失败（SWIM，Das 等，2002）；连接关闭时立即探测',
   suspicion:
     '首次怀疑之后，再经过怀疑超时的最小值到最大值；连接被拒绝时更短（Lifeguard，Dadgar 等，2017）',
   heartbeat:

@@ -32,8 +32,8 @@ const formulas: Readonly<Record<Formula, string>> = {
     'ln n / ln 7 hops if all links are equally fast, up to 1.25 ln n if they differ much (random ' +
     'graph with 6 to 8 links, Bhamidi et al. 2010)',
   'first-probe':
-    'one probe interval until a node probes the member, and one until the probe fails, or less ' +
-    'if connections are refused (SWIM, Das et al. 2002)',
+    'one probe interval until a node probes the member, and one until the probe fails ' +
+    '(SWIM, Das et al. 2002); a closed connection starts the probe at once',
   suspicion:
     'first suspicion, then the minimum to the maximum of the suspicion timeout, or less if ' +
     'connections are refused (Lifeguard, Dadgar et al. 2017)',
