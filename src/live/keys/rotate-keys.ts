@@ -153,6 +153,8 @@ class Rotation {
         this.#inUse.add(reply.keys[0]!.fingerprint);
       }
     } catch (error) {
+      // A leaving member needs the old key until it has left, so `#advance` asks it again.
+      if (error instanceof HearsayError && error.code === 'MEMBER_LEAVING') return sleep(POLL_MS);
       const now = this.#cluster.members.get(name);
       if (now?.nodeId !== nodeId || now.status === 'left' || now.status === 'evicted') return;
       this.#failures.set(name, error instanceof HearsayError ? NO_ANSWER : 'invalid answer');

@@ -38,6 +38,26 @@ test.each(['udp', 'tcp'] as const)('a rotation over %s loses no message', async 
   await expect(start('late')).rejects.toMatchObject({ code: 'WRONG_KEY' });
 });
 
+test('a rotation waits until a leaving member has left', async () => {
+  const a = await start('a');
+  const b = await nodes.join('b', { secretFile: nodes.file(OLD), leaveTimeoutMs: 60_000 });
+  let finish: ((result?: unknown) => void) | undefined;
+  b.receive('work', () => new Promise((resolve) => (finish = resolve)));
+  const work = a.send('b', 'work', 0, { timeoutMs: 60_000 });
+  await eventually(() => expect(finish).toBeDefined());
+  void b.leave();
+  const sends = vi.spyOn(a, 'send');
+  const rotation = rotateKeys(a);
+  await eventually(() => {
+    const value = expect.objectContaining({ code: 'MEMBER_LEAVING' });
+    expect(sends.mock.settledResults).toContainEqual({ type: 'rejected', value });
+  });
+  finish!();
+  await work;
+  expect(await rotation).toMatchObject({ members: 1, excluded: [] });
+  expect(a.members.get('b')?.status).toBe('left');
+});
+
 test('a node without encryption takes no key from the network', async () => {
   const a = await nodes.join('a', {});
   await expect(rotateKeys(a, { secret: NEW })).rejects.toThrow(
