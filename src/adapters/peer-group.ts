@@ -33,6 +33,10 @@ export class PeerGroup implements Iterable<string> {
     return this.#peers.keys();
   }
 
+  get size(): number {
+    return this.#peers.size;
+  }
+
   has(member: string): boolean {
     return this.#peers.has(member);
   }
@@ -78,6 +82,17 @@ export class PeerGroup implements Iterable<string> {
     }
   }
 
+  /**
+   * Sends a message without a reply, and returns the live peers whose queue is full. The message
+   * expires only after a `send` that follows within 10 s has timed out.
+   *
+   * @throws HearsayError NOT_RUNNING
+   */
+  notify(peers: readonly string[], payload: unknown): string[] {
+    const skipped = this.#cluster.notify(peers, this.#key, payload, NOTIFY_OPTIONS);
+    return skipped.filter((peer) => this.#liveNodeId(peer) !== undefined);
+  }
+
   readonly #handleEvent = (event: ClusterEvent): void => {
     if ('member' in event) this.#update(event.member.name);
     else if (event.type === 'joined') this.#announce();
@@ -96,14 +111,18 @@ export class PeerGroup implements Iterable<string> {
   }
 
   #update(name: string, hasSent = false): void {
-    const member = this.#cluster.members.get(name);
-    const nodeId = member && isLive(member) ? member.nodeId : undefined;
+    const nodeId = this.#liveNodeId(name);
     if (name === this.#cluster.name || this.#peers.get(name) === nodeId) return;
     this.#remove(name);
     if (nodeId === undefined || this.#cluster.phase !== 'running') return;
     if (!hasSent && this.#cluster.stateOf(name).get(this.#key) !== nodeId) return;
     this.#peers.set(name, nodeId);
     this.#listener.added(name);
+  }
+
+  #liveNodeId(name: string): NodeId | undefined {
+    const member = this.#cluster.members.get(name);
+    return member && isLive(member) ? member.nodeId : undefined;
   }
 
   #remove(name: string): void {
@@ -127,3 +146,5 @@ const GROUP_EVENTS = [
 const GROUP_NAME_BYTES_MAX = 100;
 /** Longer than failure detection, so a pause that a member survives loses no message. */
 const SEND_TIMEOUT_MS = 30_000;
+/** Leaves two heartbeats of socket.io for the `send` that reports a loss. */
+const NOTIFY_OPTIONS = { timeoutMs: SEND_TIMEOUT_MS + 10_000 };

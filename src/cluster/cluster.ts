@@ -21,6 +21,7 @@ import { largeBytesOf } from '../features/state/api/changes.ts';
 import type { Closed, ClusterEvent, ClusterEventType } from './events/events.ts';
 import type { ClusterCounters } from './node-instance.ts';
 import type { Listener } from './events/event-listeners.ts';
+import { beforeLeave } from './before-leave.ts';
 import { Instances } from './instances.ts';
 import { LiveMembers } from '../membership/api/live-members.ts';
 import type { Member } from '../membership/api/member.ts';
@@ -252,6 +253,7 @@ export class Cluster implements AsyncDisposable {
    * arrive in time. Cancels a join that is in progress. Never rejects.
    */
   leave(): Promise<void & Closed> {
+    for (const callback of beforeLeave(this)) callback();
     // `void` keeps programs valid that return this promise as `Promise<void>`.
     return this.#node.wrapPromise(this.#node.leave()) as Promise<void & Closed>;
   }

@@ -29,7 +29,11 @@ export class Release {
 
   /** Its import path `hearsay`. */
   library(): typeof Library {
-    return createRequire(join(this.build(), 'package.json'))('hearsay') as typeof Library;
+    return this.load('hearsay') as typeof Library;
+  }
+
+  load(importPath: string): unknown {
+    return createRequire(join(this.build(), 'package.json'))(importPath);
   }
 
   /** Builds it once for each checkout. Returns the folder of its package. */

@@ -1,6 +1,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { decodeBinaryJson, encodeBinaryJson } from './binary-json.ts';
+import { decodeBinaryJson, encodeBinaryJson, toBinaryJson } from './binary-json.ts';
+
+const encode = (value: object) => encodeBinaryJson(toBinaryJson(value));
 
 test('keeps nested binary values, and strings that look like them', () => {
   const { tree } = fc.letrec((tie) => ({
@@ -14,14 +16,21 @@ test('keeps nested binary values, and strings that look like them', () => {
   }));
   fc.assert(
     fc.property(fc.array(tree), (value) => {
-      expect(decodeBinaryJson(encodeBinaryJson(value))).toEqual(value);
+      expect(decodeBinaryJson(encode(value))).toEqual(value);
     }),
   );
 });
 
 test('converts views and dates, and refuses truncated input', () => {
   const view = Int8Array.of(1, 2).subarray(1);
-  const bytes = encodeBinaryJson([view, view.buffer, new Date(0)]);
+  const bytes = encode([view, view.buffer, new Date(0)]);
   expect(decodeBinaryJson(bytes)).toEqual([Buffer.of(2), Buffer.of(1, 2), new Date(0).toJSON()]);
   for (const end of bytes.keys()) expect(decodeBinaryJson(bytes.subarray(0, end))).toBeUndefined();
 });
+
+test.for([Int8Array.of(7), Int8Array.of(7).buffer, { toJSON: () => Uint8Array.of(7) }])(
+  'finds the only binary value: %o',
+  (value) => {
+    expect(decodeBinaryJson(encode({ a: [value] }))).toEqual({ a: [Buffer.of(7)] });
+  },
+);

@@ -5,20 +5,29 @@
  * `MARK` get a second one.
  */
 
+export interface BinaryJson {
+  readonly json: string;
+  /** Not copied. */
+  readonly binaries: readonly Uint8Array[];
+}
+
 /** @throws TypeError or RangeError for a cycle or a BigInt */
-export function encodeBinaryJson(root: object): Buffer {
+export function toBinaryJson(root: object): BinaryJson {
   const binaries: Uint8Array[] = [];
-  const json = JSON.stringify(root, (_, value: unknown) => {
+  const replace = (_: string, value: unknown): unknown => {
     if (typeof value === 'string') return value.startsWith(MARK) ? MARK + value : value;
     const view = value instanceof ArrayBuffer ? new Uint8Array(value) : value;
     if (!ArrayBuffer.isView(view)) return withoutBuffers(value);
     binaries.push(plainBytes(view));
     return MARK + view.byteLength;
-  });
-  const text = Buffer.from(json);
-  const length = Buffer.alloc(LENGTH_BYTES);
-  length.writeUInt32BE(text.length);
-  return Buffer.concat([length, text, ...binaries]);
+  };
+  return { json: JSON.stringify(root, needsReplacer(root) ? replace : undefined), binaries };
+}
+
+export function encodeBinaryJson({ json, binaries }: BinaryJson): Buffer {
+  const text = Buffer.from(LENGTH_SPACE + json);
+  text.writeUInt32BE(text.length - LENGTH_BYTES);
+  return binaries.length === 0 ? text : Buffer.concat([text, ...binaries]);
 }
 
 /** Returns binary values as Buffers, and undefined for invalid input. */
@@ -28,15 +37,29 @@ export function decodeBinaryJson(bytes: Buffer): unknown {
     if (!(length >= 0 && offset + length <= bytes.length)) throw new RangeError('invalid length');
     return bytes.subarray(offset, (offset += length));
   };
+  const revive = (_: string, value: unknown): unknown => {
+    if (typeof value !== 'string' || !value.startsWith(MARK)) return value;
+    const rest = value.slice(1);
+    return rest.startsWith(MARK) ? rest : take(Number(rest));
+  };
   try {
-    return JSON.parse(take(bytes.readUInt32BE()).toString(), (_, value: unknown) => {
-      if (typeof value !== 'string' || !value.startsWith(MARK)) return value;
-      const rest = value.slice(1);
-      return rest.startsWith(MARK) ? rest : take(Number(rest));
-    });
+    const json = take(bytes.readUInt32BE()).toString();
+    return JSON.parse(json, json.includes(MARK_IN_JSON) ? revive : undefined);
   } catch {
     return undefined;
   }
+}
+
+/** Looking first is worth it, because JSON is several times slower with a replacer or a reviver. */
+function needsReplacer(value: unknown): boolean {
+  if (typeof value === 'string') return value.startsWith(MARK);
+  if (typeof value !== 'object' || value === null) return false;
+  const fields = value as Readonly<Record<string, unknown>>;
+  if (fields['toJSON'] !== undefined) return fields['toJSON'] !== Date.prototype.toJSON;
+  if (Array.isArray(value)) return value.some(needsReplacer);
+  if (ArrayBuffer.isView(value) || value instanceof ArrayBuffer) return true;
+  for (const key in fields) if (needsReplacer(fields[key])) return true;
+  return false;
 }
 
 /** Replaces the Buffers among the fields, because their `toJSON` runs before a replacer. */
@@ -56,5 +79,7 @@ function plainBytes({ buffer, byteOffset, byteLength }: ArrayBufferView): Uint8A
 }
 
 const MARK = '\0';
+const MARK_IN_JSON = String.raw`\u0000`;
 /** An unsigned 32-bit number. */
 const LENGTH_BYTES = 4;
+const LENGTH_SPACE = ' '.repeat(LENGTH_BYTES);

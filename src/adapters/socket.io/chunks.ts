@@ -16,11 +16,18 @@ export class MessageChunks {
       throw new HearsayError('MESSAGE_TOO_LARGE', text);
     }
     this.#lastId = (this.#lastId + 1) >>> 0;
-    return Array.from({ length: count }, (_, index) => {
-      const header = Buffer.from([0, 0, 0, 0, index, count]);
-      header.writeUInt32BE(this.#lastId);
-      return Buffer.concat([header, bytes.subarray(index * PART_BYTES, (index + 1) * PART_BYTES)]);
-    });
+    const chunks: Buffer[] = [];
+    for (let index = 0; index < count; index++) {
+      const part =
+        count === 1 ? bytes : bytes.subarray(index * PART_BYTES, (index + 1) * PART_BYTES);
+      const chunk = Buffer.allocUnsafe(HEADER_BYTES + part.length);
+      chunk.writeUInt32BE(this.#lastId);
+      chunk.writeUInt8(index, 4);
+      chunk.writeUInt8(count, 5);
+      chunk.set(part, HEADER_BYTES);
+      chunks.push(chunk);
+    }
+    return chunks;
   }
 
   /** Returns the message with its last chunk. Drops a message if a chunk is missing. */
@@ -32,7 +39,9 @@ export class MessageChunks {
     const parts = known?.id === id ? known.parts : [];
     this.forget(from);
     if (index !== parts.length || count > PARTS_MAX) return undefined;
-    if (parts.push(chunk.subarray(HEADER_BYTES)) >= count) return Buffer.concat(parts);
+    if (parts.push(chunk.subarray(HEADER_BYTES)) >= count) {
+      return parts.length === 1 ? parts[0] : Buffer.concat(parts);
+    }
     this.#incomplete.set(from, { id, parts });
     return undefined;
   }

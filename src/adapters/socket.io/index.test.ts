@@ -1,9 +1,9 @@
-import { Server } from 'socket.io';
+import { Server, type Namespace, type Socket } from 'socket.io';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { worldCluster } from '../../../test/support/world-cluster.ts';
 import { withCode } from '../../../test/support/with-code.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
-import { encodeBinaryJson } from './binary-json.ts';
+import { encodeBinaryJson, toBinaryJson } from './binary-json.ts';
 import { MessageChunks } from './chunks.ts';
 import { createAdapter, type SocketAdapterOptions } from './index.ts';
 
@@ -22,11 +22,35 @@ function serve(cluster: Cluster, options?: SocketAdapterOptions) {
   return new Server({ adapter: createAdapter(cluster, options) }).sockets;
 }
 
+function chunksOf(value: object) {
+  return new MessageChunks().split(encodeBinaryJson(toBinaryJson(value)));
+}
+
+/** Adds a socket without a connection. Returns it, and the first argument of each event for it. */
+function addSocket(namespace: Namespace, id: string, onEvent = (_: unknown): unknown => undefined) {
+  const received: unknown[] = [];
+  const writeToEngine = ([text]: string[]) => {
+    const [, value] = JSON.parse(text!.slice(text!.indexOf('[')));
+    onEvent(value);
+    received.push(value);
+  };
+  const socket = {
+    client: { writeToEngine },
+    acks: new Map(),
+    join: (rooms: string[]) => namespace.adapter.addAll(id, new Set(rooms)),
+    leave: (room: string) => namespace.adapter.del(id, room),
+    disconnect: () => namespace.adapter.delAll(id),
+  };
+  namespace.sockets.set(id, socket as unknown as Socket);
+  void socket.join([id]);
+  return { ...socket, received };
+}
+
 async function twoServers() {
   const { world, nodes, settle } = await worldCluster(['a', 'b', 'plain']);
   const errors: string[] = [];
   const a = serve(nodes.a, { onError: ({ code }) => errors.push(code) });
-  const b = serve(nodes.b);
+  const b = serve(nodes.b, { onError: ({ code }) => errors.push(`b: ${code}`) });
   /** Returns how many servers `a` and `b` count a minute after the action. */
   const countsAfter = async (action = (): unknown => undefined) => {
     await Promise.all([world.run(60_000), action()]);
@@ -54,8 +78,16 @@ test('closes a server that restarts without socket.io', async () => {
 test('closes a live server that it cannot reach, until its next heartbeat', async () => {
   const { world, a, errors, countsAfter } = await twoServers();
   world.apply({ type: 'pair-cut', pairs: [['a', 'b']] });
-  expect(await countsAfter(() => a.emit('news'))).toEqual([1, 2]);
-  expect(errors).toEqual(['SEND_TIMEOUT']);
+  // Only the heartbeat shows the loss, so broadcasts must not delay it.
+  const emitForFiveSeconds = () => {
+    for (let second = 0; second < 5; second++) {
+      a.emit('news');
+      a.timeout(60_000).emit('news', () => {});
+      vi.advanceTimersByTime(1000);
+    }
+  };
+  expect(await countsAfter(emitForFiveSeconds)).toEqual([1, 1]);
+  expect(errors.toSorted()).toEqual(['SEND_TIMEOUT', 'b: SEND_TIMEOUT']);
   world.heal();
   expect(await countsAfter(() => vi.advanceTimersByTime(5000))).toEqual([2, 2]);
 });
@@ -90,14 +122,117 @@ test('reports an unusable value, and a listener that throws on another server', 
 test('ignores garbage, and counts a member once whatever its uid is', async () => {
   const { nodes, settle, countsAfter } = await twoServers();
   const chunks = [null, {}, { opts: 1, requestId: 'r' }].flatMap((data) =>
-    [...Array(13).keys()].flatMap((type) =>
-      new MessageChunks().split(encodeBinaryJson({ nsp: '/', uid: `${type}`, type, data })),
-    ),
+    [...Array(13).keys()].flatMap((type) => chunksOf({ nsp: '/', uid: `${type}`, type, data })),
   );
-  const payloads = [null, 'text', new Uint8Array(3), new Uint8Array(20), ...chunks];
+  const payloads = [
+    null,
+    'text',
+    new Uint8Array(3),
+    new Uint8Array(20),
+    ...chunks,
+    ...chunksOf([null, [[]], {}]),
+  ];
   const results = await settle(...payloads.map((payload) => nodes.b.send('a', KEY, payload)));
   expect(results.filter(Boolean)).toEqual([]);
   expect(await countsAfter()).toEqual([2, 2]);
+});
+
+test('sends the first broadcast at once, the others together, and all without a call', async () => {
+  const { nodes, a, b, countsAfter } = await twoServers();
+  const { received } = addSocket(b, 'ada');
+  const [send, notify] = [vi.spyOn(nodes.a, 'send'), vi.spyOn(nodes.a, 'notify')];
+  const numbers = [...Array(100).keys()];
+  await countsAfter(() => {
+    for (const number of numbers) a.to('ada').emit('news', number);
+    expect(notify).toHaveBeenCalledTimes(1);
+  });
+  expect(received).toEqual(numbers);
+  expect([send.mock.calls.length, notify.mock.calls.length]).toEqual([0, 2]);
+});
+
+test('keeps the order of batches, commands, requests, and large or binary values', async () => {
+  const { a, b, errors, countsAfter } = await twoServers();
+  const { received } = addSocket(b, 'ada');
+  b.on('note', (value) => received.push(value));
+  const [text, large] = ['\0é'.repeat(1000), 'x'.repeat(1_500_000)];
+  const values = [1, 2, large, ...Array<string>(20).fill(text)];
+  await countsAfter(() => {
+    a.to('room').emit('news', 'before the join');
+    a.in('ada').socketsJoin('room');
+    for (const value of values) a.to('room').emit('news', value);
+    a.serverSideEmit('note', 3);
+    a.emit('news', 4);
+    a.emit('news', 5, Buffer.of(1));
+    a.emit('news', 6);
+    a.timeout(1000).emit('news', 7, () => {});
+    a.emit('news', 8);
+    a.disconnectSockets();
+    a.emit('news', 'after the end');
+  });
+  expect(received).toEqual([...values, 3, 4, 5, 6, 7, 8]);
+  expect(errors).toEqual([]);
+});
+
+test.for(['close', 'leave'])('a %s sends the broadcasts that wait', async (end) => {
+  const { nodes, a, b, errors, countsAfter } = await twoServers();
+  const { received } = addSocket(b, 'ada');
+  await countsAfter(() => {
+    for (const number of [1, 2, 3]) a.emit('news', number);
+    return end === 'close' ? a.adapter.close() : nodes.a.leave();
+  });
+  expect([received, errors]).toEqual([[1, 2, 3], []]);
+});
+
+test('reports the broadcasts that a full queue drops', async () => {
+  const { a, b, errors, countsAfter } = await twoServers();
+  const { received } = addSocket(b, 'ada');
+  const bytes = Buffer.alloc(990_000);
+  await countsAfter(() => Array.from({ length: 36 }, (_, i) => a.emit('news', i, bytes)));
+  expect(received).toEqual([...Array(33).keys()]);
+  expect(errors).toEqual(['QUEUE_FULL', 'QUEUE_FULL', 'QUEUE_FULL']);
+});
+
+test('reports a broadcast that throws at its receiver, and delivers the rest', async () => {
+  const { a, b, errors, countsAfter } = await twoServers();
+  const { received } = addSocket(b, 'ada', (text) => JSON.parse(String(text)));
+  await countsAfter(() => ['1', '2', '{', '3'].map((text) => a.emit('news', text)));
+  expect([received, errors]).toEqual([['1', '2', '3'], ['b: HANDLER_FAILED']]);
+});
+
+test('closes a leaving server without an error, and still sends it broadcasts', async () => {
+  const { world, nodes, a, b, errors } = await twoServers();
+  const { received } = addSocket(b, 'ada');
+  // `leave` waits for a running handler.
+  nodes.b.receive('hang', () => new Promise(() => {}));
+  nodes.plain.send('b', 'hang', 0, { timeoutMs: 60_000 }).catch(() => {});
+  await world.run(1000);
+  void nodes.b.leave();
+  const sockets = a.fetchSockets();
+  expect(await world.until(sockets)).toEqual([]);
+  a.emit('news', 1);
+  await world.run(1000);
+  expect([nodes.b.phase, received, errors]).toEqual(['leaving', [1], []]);
+});
+
+test('local sockets get a broadcast by their rooms and its value at the call', async () => {
+  const { a, errors } = await twoServers();
+  const { received, join, leave } = addSocket(a, 'ada');
+  a.to('room').emit('news', 'before the join');
+  void join(['room']);
+  const reused = [1];
+  a.to('room').emit('news', reused);
+  reused.pop();
+  void leave('room');
+  a.socketsJoin('other');
+  a.to('other').emit('news', 2);
+  a.socketsLeave('other');
+  a.to('other').emit('news', 'after the leave');
+  a.emit('news', 3);
+  a.disconnectSockets();
+  a.emit('news', 'after the end');
+  expect(received).toEqual([[1], 2, 3]);
+  expect(() => a.to('nobody').emit('news', 1n)).toThrow(TypeError);
+  expect(errors).toEqual(['VALUE_UNUSABLE']);
 });
 
 test('explains misuse', async () => {

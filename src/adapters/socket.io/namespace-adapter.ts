@@ -1,6 +1,11 @@
-/** The adapter of one namespace. It reports a member that is gone as a closed server. */
-import { ClusterAdapterWithHeartbeat, MessageType } from 'socket.io-adapter';
-import type { ClusterMessage, ClusterResponse } from 'socket.io-adapter';
+/**
+ * The adapter of one namespace. It reports a member that is gone as a closed server.
+ *
+ * Broadcasts and commands apply to local sockets during the call. The base class applies them in a
+ * microtask, when rooms and values may have changed.
+ */
+import { Adapter, ClusterAdapterWithHeartbeat, MessageType } from 'socket.io-adapter';
+import type { BroadcastOptions, ClusterMessage, ClusterResponse, Room } from 'socket.io-adapter';
 import type { ServerMessage } from './server-message.ts';
 import type { NamespaceListener, ServerTransport } from './server-transport.ts';
 
@@ -34,8 +39,35 @@ export class NamespaceAdapter extends ClusterAdapterWithHeartbeat implements Nam
     for (const server of this.#servers) this.removeServer(server);
   }
 
+  override broadcast(packet: unknown, opts: BroadcastOptions): Promise<void> {
+    const isSent = this.#sendToOthers(MessageType.BROADCAST, opts, { packet });
+    // An unusable value throws here, also without local receivers.
+    if (!isSent || this.#mayHaveSocketsIn(opts.rooms)) {
+      Adapter.prototype.broadcast.call(this, packet, opts);
+    }
+    return DONE;
+  }
+
+  override addSockets(opts: BroadcastOptions, rooms: Room[]): Promise<void> {
+    this.#sendToOthers(MessageType.SOCKETS_JOIN, opts, { rooms });
+    Adapter.prototype.addSockets.call(this, opts, rooms);
+    return DONE;
+  }
+
+  override delSockets(opts: BroadcastOptions, rooms: Room[]): Promise<void> {
+    this.#sendToOthers(MessageType.SOCKETS_LEAVE, opts, { rooms });
+    Adapter.prototype.delSockets.call(this, opts, rooms);
+    return DONE;
+  }
+
+  override disconnectSockets(opts: BroadcastOptions, close: boolean): Promise<void> {
+    this.#sendToOthers(MessageType.DISCONNECT_SOCKETS, opts, { close });
+    Adapter.prototype.disconnectSockets.call(this, opts, close);
+    return DONE;
+  }
+
   greetServer(server: string): void {
-    this.#transport.send({ ...this.#header, type: MessageType.INITIAL_HEARTBEAT }, [server]);
+    this.#transport.send({ ...this.#header, type: MessageType.INITIAL_HEARTBEAT }, server);
   }
 
   removeServer(server: string): void {
@@ -55,16 +87,27 @@ export class NamespaceAdapter extends ClusterAdapterWithHeartbeat implements Nam
     if (message.type === MessageType.INITIAL_HEARTBEAT) {
       // The base class would answer to all servers.
       const heartbeat = { ...this.#header, type: MessageType.HEARTBEAT } as const;
-      this.#transport.send(heartbeat, [server]);
+      this.#transport.send(heartbeat, server);
       return this.handleMessage(server, heartbeat);
     }
-    if (message.type === MessageType.BROADCAST_CLIENT_COUNT) {
+    if (message.type === MessageType.BROADCAST) {
+      const { requestId, opts } = message.data;
+      const isForNobody = requestId === undefined && !this.#mayHaveSocketsIn(opts.rooms);
+      if (isForNobody && this.#servers.has(server)) return;
+    } else if (message.type === MessageType.BROADCAST_CLIENT_COUNT) {
       if (!this.#ackRequests.get(message.data.requestId)?.missing.delete(server)) return;
     } else if (message.type === MessageType.BROADCAST_ACK) {
       if (!this.#ackRequests.get(message.data.requestId)?.counted.has(server)) return;
     }
     this.#servers.add(server);
     this.#deliver(server, message);
+  }
+
+  /** Keeps a broadcast from delaying the heartbeat, because only a heartbeat shows its loss. */
+  override publish(message: Parameters<ClusterAdapterWithHeartbeat['publish']>[0]): void {
+    if (message.type === MessageType.BROADCAST)
+      this.publishAndReturnOffset(message).catch(() => {});
+    else super.publish(message);
   }
 
   protected override async doPublish(message: ClusterMessage): Promise<string> {
@@ -79,11 +122,29 @@ export class NamespaceAdapter extends ClusterAdapterWithHeartbeat implements Nam
   }
 
   protected override async doPublishResponse(uid: string, reply: ClusterResponse): Promise<void> {
-    if (!this.#isClosed) this.#transport.send(reply, [uid.slice(UID_PREFIX.length)]);
+    if (!this.#isClosed) this.#transport.send(reply, uid.slice(UID_PREFIX.length));
   }
 
   get #header(): { readonly uid: string; readonly nsp: string } {
     return { uid: this.uid, nsp: this.nsp.name };
+  }
+
+  /** Returns true if the message is on its way. It has no uid, because receivers replace that. */
+  #sendToOthers(type: MessageType, opts: BroadcastOptions, fields: object): boolean {
+    const { rooms, except = [], flags } = opts;
+    if (this.#isClosed || flags?.local) return false;
+    const data = { opts: { rooms: [...rooms], except: [...except], flags }, ...fields };
+    return this.#transport.send({ nsp: this.nsp.name, type, data } as ClusterMessage);
+  }
+
+  /** Saves work, because the base class encodes a packet before it looks for its receivers. */
+  #mayHaveSocketsIn(rooms: Iterable<Room>): boolean {
+    let isForAll = true;
+    for (const room of rooms) {
+      if (this.rooms.has(room)) return true;
+      isForAll = false;
+    }
+    return isForAll;
   }
 
   /** Replaces the uid, so a member counts as one server at most. */
@@ -92,5 +153,7 @@ export class NamespaceAdapter extends ClusterAdapterWithHeartbeat implements Nam
   }
 }
 
+/** Result of methods that are not `async`, because socket.io would not catch their rejection. */
+const DONE = Promise.resolve();
 /** The base class does not count the uid `emitter`, which is a valid name of a member. */
 const UID_PREFIX = 'member:';

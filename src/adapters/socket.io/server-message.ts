@@ -2,7 +2,10 @@
 import { MessageType, type ClusterMessage, type ClusterResponse } from 'socket.io-adapter';
 import { z } from 'zod';
 
-export type ServerMessage = ClusterMessage | ClusterResponse;
+export type ServerMessage = (ClusterMessage | ClusterResponse) & {
+  /** In heartbeats and requests: the sender also reads an array of messages. Older releases do not. */
+  readonly readsBatches?: unknown;
+};
 
 export function isServerMessage(value: unknown): value is ServerMessage {
   const { data: message } = envelope.safeParse(value);

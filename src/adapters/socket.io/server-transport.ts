@@ -1,9 +1,22 @@
-/** Carries the messages of all namespaces of one socket.io server, in one order. */
+/**
+ * Carries the messages of all namespaces of one socket.io server, in one order.
+ *
+ * Broadcasts, commands for sockets and responses get no reply. Heartbeats get one, so the next
+ * heartbeat fails if a server has missed them.
+ */
+import { MessageType } from 'socket.io-adapter';
+import { beforeLeave } from '../../cluster/before-leave.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { describeError } from '../../core/logger.ts';
 import { HearsayError, UsageError } from '../../core/index.ts';
 import { PeerGroup } from '../peer-group.ts';
-import { decodeBinaryJson, encodeBinaryJson } from './binary-json.ts';
+import { Batcher } from './batcher.ts';
+import {
+  decodeBinaryJson,
+  encodeBinaryJson,
+  toBinaryJson,
+  type BinaryJson,
+} from './binary-json.ts';
 import { MessageChunks } from './chunks.ts';
 import { isServerMessage, type ServerMessage } from './server-message.ts';
 
@@ -15,16 +28,26 @@ export interface NamespaceListener {
 }
 
 export class ServerTransport {
+  readonly #cluster: Cluster;
   readonly #group: PeerGroup;
   readonly #onError: (error: HearsayError) => void;
   readonly #chunks = new MessageChunks();
   readonly #namespaces = new Map<string, NamespaceListener>();
+  /** Servers of the group that have announced that they read batches. */
+  readonly #batchReaders = new Set<string>();
+  readonly #batcher = new Batcher((json) => {
+    this.#transmit({ json, binaries: [] }, [...this.#batchReaders], false);
+  });
 
   constructor(cluster: Cluster, name: string, onError: (error: HearsayError) => void) {
+    this.#cluster = cluster;
     this.#onError = onError;
     this.#group = new PeerGroup(cluster, 'socket.io', name, {
       added: (server) => this.#namespaces.forEach((listener) => listener.greetServer(server)),
-      removed: (server) => this.#removeServer(server),
+      removed: (server) => {
+        this.#batchReaders.delete(server);
+        this.#removeServer(server);
+      },
       received: (server, payload) => this.#receive(server, payload),
     });
   }
@@ -36,6 +59,7 @@ export class ServerTransport {
       throw new UsageError('HANDLER_TAKEN', `socket.io: this adapter is in use: ${advice}`);
     }
     if (this.#namespaces.size === 0) this.#group.open();
+    beforeLeave(this.#cluster).add(this.#batcher.flush);
     const listener = create();
     this.#namespaces.set(namespace, listener);
     for (const server of this.#group) listener.greetServer(server);
@@ -44,30 +68,80 @@ export class ServerTransport {
 
   detach(namespace: string): void {
     this.#namespaces.delete(namespace);
-    if (this.#namespaces.size === 0) this.#group.close();
+    if (this.#namespaces.size > 0) return;
+    beforeLeave(this.#cluster).delete(this.#batcher.flush);
+    this.#group.close();
   }
 
-  /** Does not wait for the receivers, so a slow server delays no other. */
-  send(message: ServerMessage, servers = [...this.#group]): void {
-    if (servers.length === 0) return;
+  /**
+   * Sends to one server or to all. Does not wait for them, so a slow server delays no other.
+   * Returns false if there is no server, or if the message is refused.
+   */
+  send(message: ServerMessage, server?: string): boolean {
+    if (server === undefined && this.#group.size === 0) return false;
     try {
-      for (const chunk of this.#chunks.split(encodeBinaryJson(message))) {
-        for (const server of servers) {
-          this.#group.send(server, chunk).catch((error) => this.#handleFailure(server, error));
-        }
+      const isCall = CALLS.has(message.type);
+      const value = toBinaryJson(isCall ? { ...message, readsBatches: true } : message);
+      const isForReaders = server === undefined && this.#batchReaders.size === this.#group.size;
+      const fitsBatch = isForReaders && !isCall && value.binaries.length === 0;
+      if (fitsBatch && this.#batcher.add(value.json)) return true;
+      this.#batcher.flush();
+      this.#transmit(value, server === undefined ? [...this.#group] : [server], isCall);
+      return true;
+    } catch (error) {
+      const text = `${describeError(error)}: send only JSON and binary values`;
+      this.#onError(error instanceof HearsayError ? error : new UsageError('VALUE_UNUSABLE', text));
+      return false;
+    }
+  }
+
+  /** @throws HearsayError MESSAGE_TOO_LARGE */
+  #transmit(value: BinaryJson, servers: readonly string[], isCall: boolean): void {
+    for (const chunk of this.#chunks.split(encodeBinaryJson(value))) {
+      if (isCall) this.#call(servers, chunk);
+      else this.#notify(servers, chunk);
+    }
+  }
+
+  #call(servers: readonly string[], chunk: Buffer): void {
+    for (const server of servers) {
+      this.#group.send(server, chunk).catch((error) => this.#handleFailure(server, error));
+    }
+  }
+
+  /** Reports failures later, because a listener could send between two chunks of a message. */
+  #notify(servers: readonly string[], chunk: Buffer): void {
+    const fail = (server: string, error: HearsayError): void =>
+      void Promise.resolve().then(() => this.#handleFailure(server, error));
+    try {
+      for (const server of this.#group.notify(servers, chunk)) {
+        const text = `too many messages wait for the server "${server}": emit less`;
+        fail(server, new HearsayError('QUEUE_FULL', text));
       }
     } catch (error) {
-      if (error instanceof HearsayError) return this.#onError(error);
-      const text = `${describeError(error)}: send only JSON and binary values`;
-      this.#onError(new UsageError('VALUE_UNUSABLE', text));
+      if (!(error instanceof HearsayError)) throw error;
+      for (const server of servers) fail(server, error);
     }
   }
 
   #receive(server: string, payload: unknown): void {
     const bytes = this.#chunks.join(server, payload);
-    const message = bytes && decodeBinaryJson(bytes);
-    if (isServerMessage(message)) this.#namespaces.get(message.nsp)?.handleMessage(server, message);
+    const value = bytes && decodeBinaryJson(bytes);
+    for (const message of Array.isArray(value) ? value : [value]) {
+      if (isServerMessage(message)) this.#handleMessage(server, message);
+    }
     if (!this.#group.has(server)) this.#removeServer(server);
+  }
+
+  #handleMessage(server: string, message: ServerMessage): void {
+    if (message.readsBatches === true && this.#group.has(server)) this.#batchReaders.add(server);
+    try {
+      this.#namespaces.get(message.nsp)?.handleMessage(server, message);
+    } catch (error) {
+      if (CALLS.has(message.type)) throw error; // The reply tells the sender.
+      const text = `a message of the server "${server}" failed here: ${describeError(error)}`;
+      this.#onError(new HearsayError('HANDLER_FAILED', text, { cause: error }));
+    }
   }
 
   #handleFailure(server: string, error: HearsayError): void {
@@ -83,5 +157,19 @@ export class ServerTransport {
   }
 }
 
+/** Messages that get a reply, which shows a closed server or a listener that has thrown. */
+const CALLS: ReadonlySet<MessageType> = new Set([
+  MessageType.INITIAL_HEARTBEAT,
+  MessageType.HEARTBEAT,
+  MessageType.ADAPTER_CLOSE,
+  MessageType.FETCH_SOCKETS,
+  MessageType.SERVER_SIDE_EMIT,
+]);
 /** After a crash of a process, `send` fails before its member is declared dead. */
-const CLOSED_CODES = new Set(['MEMBER_UNREACHABLE', 'NO_SUCH_MEMBER', 'NO_HANDLER', 'NOT_RUNNING']);
+const CLOSED_CODES = new Set([
+  'MEMBER_UNREACHABLE',
+  'MEMBER_LEAVING',
+  'NO_SUCH_MEMBER',
+  'NO_HANDLER',
+  'NOT_RUNNING',
+]);
