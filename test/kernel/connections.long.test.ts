@@ -1,0 +1,75 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import { beforeAll, test } from 'vitest';
+import { BUILD_MS_MAX, ensureBuilt } from '../support/ensure-built.ts';
+import { eventually, KernelLab } from './kernel-lab.ts';
+import type { MemberProcess } from './member-process.ts';
+
+beforeAll(ensureBuilt, BUILD_MS_MAX);
+
+/** Far shorter than the kernel's next retransmission, and longer than a replacement needs. */
+const SEND_TIMEOUT_MS = 10_000;
+
+/** Sends more than a packet holds, so that it needs a connection. */
+async function echo(from: MemberProcess, timeoutMs = SEND_TIMEOUT_MS): Promise<boolean> {
+  return from.run(async ({ cluster }, ms) => {
+    const text = 'x'.repeat(20_000);
+    return (await cluster.send('n2', 'echo', text, { timeoutMs: ms })) === text;
+  }, timeoutMs);
+}
+
+test.concurrent('a message passes a firewall that has forgotten all flows', async (context) => {
+  const { expect } = context;
+  const lab = await KernelLab.open(context, 2);
+  const [a, b] = await lab.startAll();
+  expect(await echo(a!)).toBe(true);
+  await lab.router.filter(['tcp flags syn ct mark set 1', 'meta l4proto tcp ct mark != 1 drop']);
+  expect(await echo(a!)).toBe(true);
+  const replaced = await a!.run(({ cluster }) => cluster.counters().host!.streamTroubles.silent);
+  expect(replaced).toBeGreaterThan(0);
+  expect(a!.warnings.filter((text) => text.includes('(silent,'))).toHaveLength(1);
+  expect([...a!.events, ...b!.events]).toEqual([]);
+});
+
+test.concurrent('after a long cut of TCP, a message does not wait for the kernel', async (context) => {
+  const { expect } = context;
+  const lab = await KernelLab.open(context, 2);
+  const [a] = await lab.startAll();
+  expect(await echo(a!)).toBe(true);
+  await lab.router.filter(['meta l4proto tcp drop']);
+  // The kernel has retransmitted after 13 s, and does so again after 26 s.
+  await echo(a!, 14_000).catch(() => false);
+  await lab.router.filter([]);
+  expect(await echo(a!)).toBe(true);
+});
+
+test.concurrent.for([
+  ['resets', 'meta l4proto tcp reject with tcp reset'],
+  ['ICMP', 'meta l4proto tcp reject'],
+])('a firewall that rejects with %s for a moment causes no death', async ([, rule], context) => {
+  const lab = await KernelLab.open(context, 3);
+  // Twice the default, so that a busy machine can end the fault in time.
+  const tuning = { probeIntervalMs: 2000, probeTimeoutMs: 1000 };
+  const members = await lab.startAll(() => ({ tuning }));
+  await pause(5000);
+  await lab.router.filter([rule!, 'reject']);
+  await pause(1000);
+  await lab.router.filter([]);
+  await pause(3000);
+  const failures = () => members.flatMap(({ events }) => events.filter((e) => /failed/.test(e)));
+  context.expect(failures()).toEqual([]);
+  await members[2]!.kill();
+  await eventually(() => context.expect(failures()).toEqual(Array(2).fill('member-failed n3')));
+});
+
+test.concurrent('a process that stands still keeps its connection', async (context) => {
+  const lab = await KernelLab.open(context, 2);
+  const [a, b] = await lab.startAll(() => ({ tuning: { suspicionAlpha: 30 } }));
+  await echo(a!);
+  b!.signal('SIGSTOP');
+  const reply = echo(a!, 30_000);
+  await pause(7000);
+  b!.signal('SIGCONT');
+  context.expect(await reply).toBe(true);
+  await pause(1000);
+  context.expect([...a!.warnings, ...b!.warnings].filter((text) => /TCP/.test(text))).toEqual([]);
+});
