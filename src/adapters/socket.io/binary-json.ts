@@ -32,18 +32,23 @@ export function encodeBinaryJson({ json, binaries }: BinaryJson): Buffer {
 
 /** Returns binary values as Buffers, and undefined for invalid input. */
 export function decodeBinaryJson(bytes: Buffer): unknown {
-  let offset = LENGTH_BYTES;
-  const take = (length: number): Buffer => {
-    if (!(length >= 0 && offset + length <= bytes.length)) throw new RangeError('invalid length');
-    return bytes.subarray(offset, (offset += length));
-  };
+  const end = bytes.length < LENGTH_BYTES ? Infinity : LENGTH_BYTES + bytes.readUInt32BE();
+  if (end > bytes.length) return undefined;
+  return parseBinaryJson(bytes.toString('utf8', LENGTH_BYTES, end), bytes.subarray(end));
+}
+
+/** Like `decodeBinaryJson`, for a text and its joined binary values. */
+export function parseBinaryJson(json: string, binaries: Buffer = NO_BYTES): unknown {
+  let offset = 0;
   const revive = (_: string, value: unknown): unknown => {
     if (typeof value !== 'string' || !value.startsWith(MARK)) return value;
     const rest = value.slice(1);
-    return rest.startsWith(MARK) ? rest : take(Number(rest));
+    if (rest.startsWith(MARK)) return rest;
+    const end = offset + Number(rest);
+    if (!(end >= offset && end <= binaries.length)) throw new RangeError('invalid length');
+    return binaries.subarray(offset, (offset = end));
   };
   try {
-    const json = take(bytes.readUInt32BE()).toString();
     return JSON.parse(json, json.includes(MARK_IN_JSON) ? revive : undefined);
   } catch {
     return undefined;
@@ -78,6 +83,7 @@ function plainBytes({ buffer, byteOffset, byteLength }: ArrayBufferView): Uint8A
   return new Uint8Array(buffer, byteOffset, byteLength);
 }
 
+const NO_BYTES = Buffer.alloc(0);
 const MARK = '\0';
 const MARK_IN_JSON = String.raw`\u0000`;
 /** An unsigned 32-bit number. */

@@ -124,14 +124,10 @@ test('ignores garbage, and counts a member once whatever its uid is', async () =
   const chunks = [null, {}, { opts: 1, requestId: 'r' }].flatMap((data) =>
     [...Array(13).keys()].flatMap((type) => chunksOf({ nsp: '/', uid: `${type}`, type, data })),
   );
-  const payloads = [
-    null,
-    'text',
-    new Uint8Array(3),
-    new Uint8Array(20),
-    ...chunks,
-    ...chunksOf([null, [[]], {}]),
-  ];
+  const batches = ['', '{}\n{}', '[[], [1, 2], null, 1]\n\n{\nnull\n[]\n"\\u00009"'].flatMap(
+    (text) => chunksOf(new TextEncoder().encode(text)),
+  );
+  const payloads = [null, 'text', new Uint8Array(3), new Uint8Array(20), ...chunks, ...batches];
   const results = await settle(...payloads.map((payload) => nodes.b.send('a', KEY, payload)));
   expect(results.filter(Boolean)).toEqual([]);
   expect(await countsAfter()).toEqual([2, 2]);
@@ -154,16 +150,17 @@ test('keeps the order of batches, commands, requests, and large or binary values
   const { a, b, errors, countsAfter } = await twoServers();
   const { received } = addSocket(b, 'ada');
   b.on('note', (value) => received.push(value));
-  const [text, large] = ['\0é'.repeat(1000), 'x'.repeat(1_500_000)];
+  const [text, large] = ['\0é\n'.repeat(1000), 'x'.repeat(1_500_000)];
   const values = [1, 2, large, ...Array<string>(20).fill(text)];
   await countsAfter(() => {
+    a.to('room').emit('news', 'first');
     a.to('room').emit('news', 'before the join');
     a.in('ada').socketsJoin('room');
     for (const value of values) a.to('room').emit('news', value);
     a.serverSideEmit('note', 3);
     a.emit('news', 4);
     a.emit('news', 5, Buffer.of(1));
-    a.emit('news', 6);
+    a.to(['empty', 'room']).emit('news', 6);
     a.timeout(1000).emit('news', 7, () => {});
     a.emit('news', 8);
     a.disconnectSockets();
@@ -171,6 +168,13 @@ test('keeps the order of batches, commands, requests, and large or binary values
   });
   expect(received).toEqual([...values, 3, 4, 5, 6, 7, 8]);
   expect(errors).toEqual([]);
+});
+
+test('answers a batched broadcast with acknowledgements to an empty room', async () => {
+  const { a, countsAfter } = await twoServers();
+  const done = vi.fn<(error: unknown, replies: unknown[]) => void>();
+  await countsAfter(() => [a.emit('first'), a.timeout(1000).to('empty').emit('news', done)]);
+  expect(done.mock.calls).toEqual([[null, []]]);
 });
 
 test.for(['close', 'leave'])('a %s sends the broadcasts that wait', async (end) => {

@@ -82,6 +82,10 @@ export class NamespaceAdapter extends ClusterAdapterWithHeartbeat implements Nam
     this.#deliver(server, { ...this.#header, type: MessageType.ADAPTER_CLOSE });
   }
 
+  ignores(server: string, rooms: readonly Room[]): boolean {
+    return this.#servers.has(server) && !this.#mayHaveSocketsIn(rooms);
+  }
+
   handleMessage(server: string, message: ServerMessage): void {
     if (message.type === MessageType.ADAPTER_CLOSE) return this.removeServer(server);
     if (message.type === MessageType.INITIAL_HEARTBEAT) {
@@ -92,8 +96,7 @@ export class NamespaceAdapter extends ClusterAdapterWithHeartbeat implements Nam
     }
     if (message.type === MessageType.BROADCAST) {
       const { requestId, opts } = message.data;
-      const isForNobody = requestId === undefined && !this.#mayHaveSocketsIn(opts.rooms);
-      if (isForNobody && this.#servers.has(server)) return;
+      if (requestId === undefined && this.ignores(server, opts.rooms)) return;
     } else if (message.type === MessageType.BROADCAST_CLIENT_COUNT) {
       if (!this.#ackRequests.get(message.data.requestId)?.missing.delete(server)) return;
     } else if (message.type === MessageType.BROADCAST_ACK) {

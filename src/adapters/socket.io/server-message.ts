@@ -3,7 +3,7 @@ import { MessageType, type ClusterMessage, type ClusterResponse } from 'socket.i
 import { z } from 'zod';
 
 export type ServerMessage = (ClusterMessage | ClusterResponse) & {
-  /** In heartbeats and requests: the sender also reads an array of messages. Older releases do not. */
+  /** In heartbeats and requests: the sender also reads batches. Older releases do not. */
   readonly readsBatches?: unknown;
 };
 

@@ -10,7 +10,7 @@ import type { Cluster } from '../../cluster/cluster.ts';
 import { describeError } from '../../core/logger.ts';
 import { HearsayError, UsageError } from '../../core/index.ts';
 import { PeerGroup } from '../peer-group.ts';
-import { Batcher } from './batcher.ts';
+import { BatchWriter, messagesOf } from './batches.ts';
 import {
   decodeBinaryJson,
   encodeBinaryJson,
@@ -24,6 +24,8 @@ import { isServerMessage, type ServerMessage } from './server-message.ts';
 export interface NamespaceListener {
   greetServer(server: string): void;
   removeServer(server: string): void;
+  /** True if a broadcast of the server to these rooms would change nothing. */
+  ignores(server: string, rooms: readonly string[]): boolean;
   handleMessage(server: string, message: ServerMessage): void;
 }
 
@@ -35,9 +37,9 @@ export class ServerTransport {
   readonly #namespaces = new Map<string, NamespaceListener>();
   /** Servers of the group that have announced that they read batches. */
   readonly #batchReaders = new Set<string>();
-  readonly #batcher = new Batcher((json) => {
-    this.#transmit({ json, binaries: [] }, [...this.#batchReaders], false);
-  });
+  readonly #batches = new BatchWriter((batch) =>
+    this.#transmit(toBinaryJson(batch), [...this.#batchReaders], false),
+  );
 
   constructor(cluster: Cluster, name: string, onError: (error: HearsayError) => void) {
     this.#cluster = cluster;
@@ -59,7 +61,7 @@ export class ServerTransport {
       throw new UsageError('HANDLER_TAKEN', `socket.io: this adapter is in use: ${advice}`);
     }
     if (this.#namespaces.size === 0) this.#group.open();
-    beforeLeave(this.#cluster).add(this.#batcher.flush);
+    beforeLeave(this.#cluster).add(this.#batches.flush);
     const listener = create();
     this.#namespaces.set(namespace, listener);
     for (const server of this.#group) listener.greetServer(server);
@@ -69,7 +71,7 @@ export class ServerTransport {
   detach(namespace: string): void {
     this.#namespaces.delete(namespace);
     if (this.#namespaces.size > 0) return;
-    beforeLeave(this.#cluster).delete(this.#batcher.flush);
+    beforeLeave(this.#cluster).delete(this.#batches.flush);
     this.#group.close();
   }
 
@@ -84,8 +86,8 @@ export class ServerTransport {
       const value = toBinaryJson(isCall ? { ...message, readsBatches: true } : message);
       const isForReaders = server === undefined && this.#batchReaders.size === this.#group.size;
       const fitsBatch = isForReaders && !isCall && value.binaries.length === 0;
-      if (fitsBatch && this.#batcher.add(value.json)) return true;
-      this.#batcher.flush();
+      if (fitsBatch && this.#batches.add(message, value.json)) return true;
+      this.#batches.flush();
       this.#transmit(value, server === undefined ? [...this.#group] : [server], isCall);
       return true;
     } catch (error) {
@@ -127,7 +129,9 @@ export class ServerTransport {
   #receive(server: string, payload: unknown): void {
     const bytes = this.#chunks.join(server, payload);
     const value = bytes && decodeBinaryJson(bytes);
-    for (const message of Array.isArray(value) ? value : [value]) {
+    const ignores = (namespace: string, room: string): boolean =>
+      this.#namespaces.get(namespace)?.ignores(server, [room]) ?? true;
+    for (const message of messagesOf(value, ignores)) {
       if (isServerMessage(message)) this.#handleMessage(server, message);
     }
     if (!this.#group.has(server)) this.#removeServer(server);
