@@ -56,7 +56,7 @@ async function closings({ quick }: BenchOptions): Promise<Measurement> {
     what: 'one of 100 agents crashes: until all others know, median and worst',
     on: `one process, ${runs} times, ${busy.text}`,
     measured: `${seconds(median(times))}, ${seconds(times.at(-1)!)}`,
-    target: 'simulated ≤ 3.2 s, 5.2 s',
+    target: 'see the group crash',
   };
 }
 

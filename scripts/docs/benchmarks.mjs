@@ -10,7 +10,16 @@ function benchResults() {
 
 /** The groups of each table. */
 export const BENCH_TABLES = {
-  detection: ['detect', 'mass-crash', 'quiet', 'ports', 'starve', 'mass-restart', 'flapping'],
+  detection: [
+    'crash',
+    'detect',
+    'mass-crash',
+    'quiet',
+    'ports',
+    'starve',
+    'mass-restart',
+    'flapping',
+  ],
   node: ['live', 'chaos', 'http', 'pages'],
   large: ['storm', 'scale', 'zones', 'adaptive', 'live-scale'],
   state: ['data', 'values'],

@@ -1,8 +1,8 @@
 /** Timeouts of connections, with a clock that the tests advance. */
 import { once } from 'node:events';
-import { connect, createServer, type Socket } from 'node:net';
+import { connect, createServer, Socket } from 'node:net';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { openFrame, RAW_NODE_ID } from '../../../test/live/net/raw-peer.ts';
+import { answerOpen, openFrame, RAW_NODE_ID } from '../../../test/live/net/raw-peer.ts';
 import { RouteBook } from '../../core/transport/route-book.ts';
 import { Keyring } from '../../core/transport/keyring.ts';
 import { Xoshiro128, type SendFailure, encodeFrame, FrameKind } from '../../core/index.ts';
@@ -197,6 +197,43 @@ test('an idle connection is closed after 20 s without a failure', async () => {
   await listener.whenClosed;
   expect([listener.completed.length, listener.repeated, far.readableEnded]).toEqual([1, [], true]);
   expect(counters.rejected).toEqual({});
+});
+
+test('an accepted connection without messages is a watch: it stays, and needs no checks', async () => {
+  const { connection } = await accepted(openFrame(PLACE, OWN_ID));
+  connection.checkTimeouts(3_600_000);
+  expect([connection.isOpen, connection.isAtRest]).toEqual([true, true]);
+});
+
+test('a dial without descriptors is reported, and says nothing about the other node', async () => {
+  const socket = new Socket();
+  const listener = new TestListener();
+  const dialled = { lane: 'control', nodeId: RAW_NODE_ID, isWatch: false } as const;
+  socket.cork();
+  new Connection(createContext(), socket, listener, PLACE, dialled).send(send(1));
+  socket.destroy(Object.assign(new Error('too many open files'), { code: 'EMFILE' }));
+  await listener.whenClosed;
+  expect([listener.completed, listener.troubles]).toEqual([[[1, 'local']], ['descriptors']]);
+});
+
+test.each([
+  ['closed', (socket: Socket) => socket.destroy()],
+  ['reset', (socket: Socket) => socket.resetAndDestroy()],
+])('a watch reports that it was %s', async (how, close) => {
+  const context = createContext();
+  const ends: string[] = [];
+  let far!: Socket;
+  server.once('connection', (socket) => answerOpen((far = socket), PLACE));
+  const streams = new StreamTransport(context, {
+    onOpened: () => close(far),
+    onMessage: () => {},
+    onFailed: () => {},
+    onTrouble: () => {},
+    onDisconnected: (_peer, end) => ends.push(end),
+  });
+  streams.watch(context.book.peer(`127.0.0.1:${port}`, RAW_NODE_ID));
+  await expect.poll(() => ends).toEqual([how]);
+  expect(streams.count).toBe(0);
 });
 
 test('a send on an open connection is repeated if that closes within five seconds', async () => {

@@ -6,7 +6,7 @@ import type { TcpFault } from '../engine/sim-node.ts';
 
 /** A fault, or the end of one, as JSON data. Nodes are given by name. */
 export type Fault =
-  /** Kills the process. Its machine resets open connections and refuses new ones. */
+  /** Kills the process. Its machine closes open connections and refuses new ones. */
   | { readonly type: 'crash'; readonly node: string }
   /** Switches the machine off. It answers nothing. */
   | { readonly type: 'power-off'; readonly node: string }
