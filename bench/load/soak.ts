@@ -27,6 +27,7 @@ async function* samples(cluster: LoadCluster, seconds: number): AsyncIterable<Me
   const startMs = performance.now();
   const round = cluster.round(seconds);
   const rssBytes: number[] = [];
+  let hasStalled = false;
   let last = { atMs: startMs, sent: 0 };
   for (let sample = 1; sample <= SAMPLES; sample++) {
     const dueSeconds = (seconds * sample) / SAMPLES;
@@ -46,6 +47,7 @@ async function* samples(cluster: LoadCluster, seconds: number): AsyncIterable<Me
       `skipped or repeated: ${count(skipped + repeated)}`,
       `suspicions: ${count(suspicions)}`,
     ];
+    hasStalled ||= sent === last.sent;
     last = { atMs, sent };
     const isFlat =
       Math.max(...rssBytes) <= GROWTH_MAX * Math.max(...rssBytes.slice(0, SAMPLES / 2));
@@ -53,8 +55,10 @@ async function* samples(cluster: LoadCluster, seconds: number): AsyncIterable<Me
       what: `${rounded(dueSeconds)} s`,
       on: `${PROCESSES} processes`,
       measured: columns.join('; '),
-      target: isLast ? 'flat memory, 0, 0, 0' : '–',
-      met: isLast ? isFlat && inGaps + skipped + repeated + suspicions === 0 : undefined,
+      target: isLast ? 'no stall, flat memory, 0, 0, 0' : '–',
+      met: isLast
+        ? !hasStalled && isFlat && inGaps + skipped + repeated + suspicions === 0
+        : undefined,
     };
   }
 }

@@ -4,7 +4,7 @@ import { read } from './files.mjs';
 import { table } from './table.mjs';
 
 /** Results by group, in the order of the file. */
-function benchResults() {
+export function benchResults() {
   return JSON.parse(read('bench/results.json'));
 }
 
@@ -23,7 +23,6 @@ export const BENCH_TABLES = {
   node: ['live', 'chaos', 'http', 'pages'],
   large: ['storm', 'scale', 'zones', 'adaptive', 'live-scale'],
   state: ['data', 'values'],
-  topics: ['events-live'],
   queries: ['queries'],
   calls: ['coordination'],
   adapters: ['socket-io', 'next-cache', 'rate-limit'],
@@ -78,7 +77,7 @@ function withoutNotes(text) {
 
 /** The machines, each with the groups that were measured on it. */
 export function benchMachines() {
-  const groups = Object.values(BENCH_TABLES).flat();
+  const groups = ['brokers', 'event-scale', 'soak', ...Object.values(BENCH_TABLES).flat()];
   const machineOf = (group) => benchResults()[group].machine.replace(/, load .*$/, '');
   const rows = [...new Set(groups.map(machineOf))].map((machine) => [
     machine,
@@ -90,10 +89,10 @@ export function benchMachines() {
   return table(['machine', 'groups'], rows);
 }
 
-/** Traffic, memory and times by the number of members. */
-export function growthTable() {
-  const { lines } = benchResults().growth;
-  const head = ['members', ...columnsOf(lines[0]).map(([name]) => name)];
+/** A row for each line of a group, and a column for each of its values. */
+export function columnTable(group, firstHead) {
+  const { lines } = benchResults()[group];
+  const head = [firstHead, ...columnsOf(lines[0]).map(([name]) => name)];
   const rows = lines.map((line) => [line.what, ...columnsOf(line).map(([, value]) => value)]);
   return table(head, rows, { right: head.map((_, i) => i > 0) });
 }

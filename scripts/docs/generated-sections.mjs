@@ -1,8 +1,9 @@
 // All generated sections and charts of the documentation, by name. Slow ones take minutes or show
 // times of real processes. Only `npm run docs -- --all` updates them.
 import { agentOptions, httpRoutes } from './agent.mjs';
-import { BENCH_TABLES, benchMachines, benchTable, growthTable } from './benchmarks.mjs';
+import { BENCH_TABLES, benchMachines, benchTable, columnTable } from './benchmarks.mjs';
 import { liveComparison, stormTable } from './benchmarks.mjs';
+import { brokersPicture, brokersTable } from './brokers.mjs';
 import {
   clusterEvents,
   featureMethods,
@@ -105,7 +106,10 @@ export const sections = {
   'live-comparison': { make: liveComparison },
   storms: { make: stormTable },
   'bench-machines': { make: benchMachines },
-  'bench-growth': { make: growthTable },
+  'bench-brokers': { make: brokersTable },
+  'bench-event-scale': { make: () => columnTable('event-scale', 'members') },
+  'bench-soak': { make: () => columnTable('soak', 'after') },
+  'bench-growth': { make: () => columnTable('growth', 'members') },
   ...named(Object.keys(BENCH_TABLES), 'bench-*', (name) => ({
     make: () => benchTable(BENCH_TABLES[name]),
   })),
@@ -117,6 +121,7 @@ export const sections = {
 };
 
 export const charts = {
+  'docs/charts/brokers.svg': { make: brokersPicture },
   'docs/charts/converge.svg': { make: convergePicture },
   'examples/monitoring/grafana.json': { make: grafanaDashboard },
   'docs/scenario.schema.json': { make: scenarioSchemaFile },

@@ -27,7 +27,7 @@ export async function connect(options: ClientOptions): Promise<Client> {
         else receiveGap(Number(notice.origin), notice.from - 1, notice.to - 1);
       });
       await allJoined();
-      const publishOptions: object = system === 'released' ? {} : { wait: true };
+      const publishOptions = system === 'released' ? {} : { wait: true };
       return (message) => publishWhenReady(topic, message, publishOptions);
     },
     async calls({ receive }) {
