@@ -116,6 +116,15 @@ test('a query reaches a blocked member of a large cluster before a probe does', 
   expect(answered).toBe(names.length);
 });
 
+test('a vote reaches a blocked member before a probe does', async () => {
+  const tuning = { probeIntervalMs: 600_000 };
+  const { nodes, world } = await worldCluster(NAMES, { tuning });
+  world.udpCut({ to: ['b'] });
+  const job = { due: nodes.a.wallMs, voters: ['b'] };
+  const running = nodes.a.runOnce('job', job, () => {});
+  expect(await world.until(running, 5000)).toBe('ran');
+});
+
 test('a large cluster changes to TCP and back in seconds, with few connections at a time', () => {
   const network = { latency: { type: 'constant', ms: 1 } } as const;
   const simulation = new Simulation({ design: hearsay, seed: 1, network });

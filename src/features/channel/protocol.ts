@@ -362,6 +362,7 @@ export class Channels {
     remote.askedMs = env.now;
     const mayHaveChannels = this.#view.config.channels && !remote.lacksChannels;
     if (mayHaveChannels) env.send(info.peer, { type: 'ping', seq: HELLO_SEQ, updates: [] });
+    if (remote.release === 'silent' && silentMs > 0) this.#view.packetChecks?.check(env, info.peer);
     // Release 0.1.0 knows no batches at all, so it gets one only if a program sends it a message.
     if (remote.release === 'current' || channel.queuedBytes > 0) {
       if (silentMs >= ASK_MS && info.streams !== 'yes')

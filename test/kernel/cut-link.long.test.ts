@@ -1,0 +1,45 @@
+import { beforeAll, test } from 'vitest';
+import { BUILD_MS_MAX, ensureBuilt } from '../support/ensure-built.ts';
+import { ipOf, KernelLab } from './kernel-lab.ts';
+import type { MemberProcess } from './member-process.ts';
+
+beforeAll(ensureBuilt, BUILD_MS_MAX);
+
+/** Sends messages at once. Resolves with the lengths of the replies. */
+async function echo(from: MemberProcess, to: MemberProcess): Promise<number[]> {
+  return from.run(
+    async ({ cluster }, name, sizes) =>
+      Promise.all(
+        sizes.map(async (size) => {
+          const reply = await cluster.send(name, 'echo', 'x'.repeat(size), { timeoutMs: 60_000 });
+          return (reply as string).length;
+        }),
+      ),
+    to.name,
+    SIZES,
+  );
+}
+
+const SIZES = [1, 2000, 300_000];
+
+test.concurrent('a third member relays if the link of two drops all', async (context) => {
+  const { expect } = context;
+  const lab = await KernelLab.open(context, 3);
+  const [relay, b, c] = (await lab.startAll()) as [MemberProcess, MemberProcess, MemberProcess];
+  const pair = `{ ${ipOf(2)}, ${ipOf(3)} }`;
+  await lab.router.filter([`ip saddr ${pair} ip daddr ${pair} drop`]);
+  for (let round = 0; round < 3; round++) {
+    expect([await echo(b, c), await echo(c, b)]).toEqual([SIZES, SIZES]);
+    await new Promise((resolve) => setTimeout(resolve, 2000));
+  }
+  const oneWarning = [expect.stringMatching(/n1.* relays/)];
+  const reports = [relay, b, c].map(({ warnings }) =>
+    warnings.filter((text) => /relays|UDP|failed/.test(text)),
+  );
+  expect(reports).toEqual([[], oneWarning, oneWarning]);
+
+  // Without the relay, only the direct way is left.
+  await lab.router.filter([]);
+  await relay.kill();
+  expect([await echo(b, c), await echo(c, b)]).toEqual([SIZES, SIZES]);
+});
