@@ -30,7 +30,7 @@ test.concurrent('a message passes a firewall that has forgotten all flows', asyn
   expect([...a!.events, ...b!.events]).toEqual([]);
 });
 
-test.concurrent('after a long cut of TCP, a message does not wait for the kernel', async (context) => {
+test.concurrent('after a long cut, a message does not wait for the kernel', async (context) => {
   const { expect } = context;
   const lab = await KernelLab.open(context, 2);
   const [a] = await lab.startAll();

@@ -1,5 +1,5 @@
 /** Network faults for random scenarios. All end before `untilMs`. */
-import type { Random } from '../../core/index.ts';
+import { Xoshiro128 } from '../../core/index.ts';
 import type { Fault } from '../../sim/faults/fault.ts';
 import type { ScenarioFault } from '../../sim/scenario/scenario.ts';
 import type { ProgramOptions } from './data-writes.ts';
@@ -102,9 +102,10 @@ export const NETWORK_FAULTS: Readonly<Record<string, FaultGenerator>> = {
 
 /** In half of the scenarios, a firewall forgets flows several times: all, or those of one node. */
 export function forgottenFlows(
-  random: Random,
+  seed: number,
   { fromMs, names, untilMs }: ProgramOptions,
 ): ScenarioFault[] {
+  const random = new Xoshiro128(seed, 'flows');
   return Array.from({ length: random.below(2) * (1 + random.below(8)) }, () => ({
     atMs: fromMs + random.below(untilMs - fromMs),
     type: 'forget-flows',

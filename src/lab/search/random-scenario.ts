@@ -87,7 +87,6 @@ export function randomScenario(options: RandomScenarioOptions): Scenario {
   if (forged.length > 0) config['identities'] = true;
   const packets =
     design === 'hearsay' ? packetFaults(seed, place, config['streamProbe'] !== false) : [];
-  const forgotten = forgottenFlows(new Xoshiro128(seed, 'flows'), place);
   const seedAddresses = Array.from({ length: seeds }, (_, i) => addressOf(i));
   return {
     version: 1,
@@ -97,7 +96,7 @@ export function randomScenario(options: RandomScenarioOptions): Scenario {
     config: { seeds: seedAddresses, ...config, ...bounds },
     nodes: [...initialNodes(choices, nodes), ...choices.extraNodes],
     network: { ...network, ...bandwidth },
-    faults: [faults, writes, asks, events, forged, calls, packets, forgotten]
+    faults: [faults, writes, asks, events, forged, calls, packets, forgottenFlows(seed, place)]
       .flat()
       .sort((a, b) => a.atMs - b.atMs),
     untilMs: Math.max(LENGTH_MS_MIN, untilMs + BOUND_MS + AFTER_MS),

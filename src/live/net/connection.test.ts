@@ -199,7 +199,7 @@ test('an idle connection is closed after 20 s without a failure', async () => {
   expect(counters.rejected).toEqual({});
 });
 
-test('an accepted connection without messages is a watch: it stays, and needs no checks', async () => {
+test('an accepted connection without messages stays open, and needs no checks', async () => {
   const { connection } = await accepted(openFrame(PLACE, OWN_ID));
   connection.checkTimeouts(3_600_000);
   expect([connection.isOpen, connection.isAtRest]).toEqual([true, true]);

@@ -216,7 +216,7 @@ test('after a simultaneous dial, both nodes keep the same connection and the ord
   }
 });
 
-test('a later connection of the other node wins, also after a late message on the first', async () => {
+test('a later connection of the other node wins, despite a late message on the first', async () => {
   const a = await host();
   const ask = encodeFrame(FrameKind.Message, Uint8Array.of(0, 1, 1, 0x61));
   const answers: number[] = [];

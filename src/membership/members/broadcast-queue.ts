@@ -104,7 +104,7 @@ export class BroadcastQueue {
 
   /** Starts a gossip round. Returns false, and stops the timer, if the queue is empty. */
   startRound(env: MembershipEnv, live: number, isLeaving = false): boolean {
-    const isHurried = this.roundsAtOnce > 1;
+    const isUrgent = isLeaving || this.roundsAtOnce > 1;
     this.#roundsSinceUpdate += this.roundsAtOnce;
     this.roundsAtOnce = 1;
     this.isGossiping = this.#queue.size > 0;
@@ -112,7 +112,7 @@ export class BroadcastQueue {
     this.gossipRounds++;
     const { gossipFanout, gossipIntervalMs } = this.#config;
     const copies = this.#roundsSinceUpdate * gossipFanout;
-    const mayBeSlow = !isLeaving && !isHurried && !this.isCrowded && maySlowDown(this.#config, live);
+    const mayBeSlow = !isUrgent && !this.isCrowded && maySlowDown(this.#config, live);
     this.#isSlow =
       mayBeSlow &&
       copies >= ln(live) + SPARE_COPIES &&
