@@ -12,13 +12,13 @@ export const LOAD_FLAGS = {
   profile: { type: 'string' },
 } as const;
 
-export const LOAD_USAGE = `Options of brokers, event-scale and soak. With one, only --save writes the results:
+export const LOAD_USAGE = `With one of these options, only --save writes the results:
   --works NAME,…    brokers: ${Object.keys(WORKS).join(', ')}
   --systems NAME,…  brokers, event-scale: ${Object.keys(SYSTEMS).join(', ')}
   --members N,…     event-scale: numbers of processes
   --rounds N        brokers, event-scale: rounds after the warm-up (3)
   --seconds N       length of a round (2), or of soak (600)
-  --profile FOLDER  writes a CPU profile of each process, without start and warm-up`;
+  --profile FOLDER  all three: writes a CPU profile of each process`;
 
 type Flags = { readonly [Flag in keyof typeof LOAD_FLAGS]?: string | undefined };
 

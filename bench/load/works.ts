@@ -43,7 +43,7 @@ export const USERS = 100;
 export const KEYS = 16_384;
 
 /**
- * Messages by which a sender may be ahead of the slowest receiver, where no system has backpressure.
+ * Messages by which a sender may be ahead of the slowest receiver, in works without backpressure.
  * Writes stay below `KEYS`, so all have seen a write before the next one replaces it.
  */
 export const WINDOWS: Partial<Record<Work['kind'], number>> = { writes: KEYS / 2, emits: 64 };

@@ -20,6 +20,7 @@ export class StepProcess<Steps extends Record<keyof Steps, (...args: never[]) =>
   readonly #open = new Map<number, { resolve(result: unknown): void; reject(why: Error): void }>();
   readonly #closed: Promise<void>;
   #errorOutput = '';
+  #hasEnded = false;
   #nextId = 0;
 
   constructor(script: string, options: object) {
@@ -33,7 +34,10 @@ export class StepProcess<Steps extends Record<keyof Steps, (...args: never[]) =>
       this.#open.delete(id);
     });
     this.#closed = new Promise((resolve) => this.child.on('close', () => resolve()));
-    void this.#closed.then(() => this.#rejectOpenCalls());
+    this.child.on('close', () => {
+      this.#hasEnded = true;
+      this.#rejectOpenCalls();
+    });
   }
 
   /** Standard error so far. */
@@ -49,9 +53,9 @@ export class StepProcess<Steps extends Record<keyof Steps, (...args: never[]) =>
     return new Promise((resolve, reject) => {
       const call: StepCall = { id: this.#nextId++, step, args };
       this.#open.set(call.id, { resolve, reject });
-      this.child.send(call, (error) => {
-        if (error !== null) void this.#closed.then(() => this.#rejectOpenCalls());
-      });
+      // Sending fails only if the process is ending, and its end rejects the open calls.
+      if (this.#hasEnded) this.#rejectOpenCalls();
+      else this.child.send(call, () => {});
     });
   }
 

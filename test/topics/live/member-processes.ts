@@ -66,8 +66,7 @@ export class MemberProcesses {
       this.#members.push(members[name]);
       seeds.push(await members[name].ask('address'));
     }
-    for (const member of this.#members)
-      await eventually(async () => expect((await member.ask('view')).members).toBe(names.length));
+    for (const member of this.#members) await expectMembers(member, names.length);
     return members;
   }
 }
@@ -76,7 +75,7 @@ export class MemberProcesses {
 export async function runsUpTo(member: MemberProcess, seq: number): Promise<Run[]> {
   return eventually(async () => {
     const { runs } = await member.ask('view');
-    expect(runs.at(-1)?.to ?? 0, JSON.stringify(runs)).toBeGreaterThanOrEqual(seq);
+    if ((runs.at(-1)?.to ?? 0) < seq) throw new Error(`no ${seq} in ${JSON.stringify(runs)}`);
     return runs;
   });
 }
@@ -85,6 +84,10 @@ export async function runsUpTo(member: MemberProcess, seq: number): Promise<Run[
 export async function expectAllEvents(members: MemberProcess[], count: number): Promise<void> {
   const runs = await Promise.all(members.map((member) => runsUpTo(member, count)));
   expect(runs).toEqual(members.map(() => [{ type: 'event', from: 1, to: count }]));
+}
+
+async function expectMembers(member: MemberProcess, count: number): Promise<void> {
+  await eventually(async () => expect((await member.ask('view')).members).toBe(count));
 }
 
 export function eventually<T>(check: () => Promise<T>): Promise<T> {
