@@ -60,6 +60,11 @@ export interface Platform {
   readonly wrapPromise?: WrapPromise;
   /** Shows a warning about wrong use, if the node has no logger. */
   readonly warn?: (text: string) => void;
-  /** Calls `callback` after a delay. Returns a function that cancels this. */
+  /**
+   * Returns a promise for the end of this turn of the event loop, if the turn has lasted long. A
+   * call that would resolve at once awaits it, so that a loop of such calls lets input through.
+   */
+  yieldIfBusy?(): Promise<void> | undefined;
+  /** Calls `callback` after a delay, and after waiting input. Returns a function to cancel it. */
   after(delayMs: number, callback: () => void): () => void;
 }

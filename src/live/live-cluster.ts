@@ -36,6 +36,7 @@ import type { HearsayProtocol } from '../cluster/protocol/protocol.ts';
 import { Counters } from './net/counters.ts';
 import { Impairments } from './net/impairments.ts';
 import { keyringOf, type NodeKey } from './net/secret.ts';
+import { afterInput, TurnBudget } from './event-loop.ts';
 import { openHost } from './net/open-host.ts';
 import type { Bind } from './net/sockets.ts';
 import type { NetHost } from './net/net-host.ts';
@@ -74,6 +75,7 @@ export class LiveCluster implements Platform {
   readonly builtInAnswers: BuiltInAnswers;
   readonly builtInHandlers: BuiltInHandlers;
   readonly credentials: Credentials;
+  readonly #turn = new TurnBudget();
   /** Host of the running instance, or of the last one. */
   #host: LiveHost | undefined;
 
@@ -204,8 +206,11 @@ export class LiveCluster implements Platform {
   }
 
   after(delayMs: number, callback: () => void): () => void {
-    const timer = setTimeout(callback, delayMs);
-    return () => clearTimeout(timer);
+    return afterInput(delayMs, callback, () => this.#host?.counters.inputs ?? 0);
+  }
+
+  yieldIfBusy(): Promise<void> | undefined {
+    return this.#turn.yieldIfBusy();
   }
 
   async #openHost(start: NodeInstanceOptions, dir: DataDir | undefined): Promise<LiveHost> {

@@ -79,6 +79,24 @@ const GOLDEN: [HearsayMessage, string][] = [
     `3807 05 08 016b ${ID} 01 00`,
   ],
   [{ type: 'replica-ack', id: 5 }, '3808 05'],
+  [
+    {
+      type: 'data-mail',
+      isForAll: true,
+      entries: [
+        {
+          type: 'state',
+          owner: ID,
+          key: 'k',
+          version: 1,
+          value: { kind: 'bytes', bytes: Uint8Array.of(9) },
+          ageMs: 0,
+        },
+      ],
+    },
+    `3818 01 01 02 016b ${ID} 01 0109`,
+  ],
+  [{ type: 'data-missed' }, '3819'],
   [{ type: 'identity-refusal', fault: 'expired' }, '380f 06'],
   [
     {

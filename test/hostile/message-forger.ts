@@ -127,6 +127,8 @@ export class MessageForger {
       case 'channel-relayed':
       case 'vote-request':
       case 'vote-reply':
+      case 'data-mail':
+      case 'data-missed':
       case 'replica-request':
       case 'replica-ack':
       case 'signed':

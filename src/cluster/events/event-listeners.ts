@@ -1,7 +1,7 @@
 import { checkEventType } from './event-types.ts';
 import type { ClusterEvent, ClusterEventOf, ClusterEventType } from './events.ts';
 import { logEvent, type LocalNode } from './log-event.ts';
-import { describeError } from '../../core/logger.ts';
+import { describeError, SILENT } from '../../core/logger.ts';
 import type { Logger } from './logger.ts';
 
 export type Listener<T extends ClusterEventType> = (event: ClusterEventOf<T>) => unknown;
@@ -65,7 +65,7 @@ export class EventListeners {
   }
 
   emit(event: ClusterEvent): void {
-    logEvent(this.#logger, event, this.#local);
+    if (this.#logger !== SILENT) logEvent(this.#logger, event, this.#local);
     this.#queue.push(event);
     this.#emitted++;
     if (this.#isDraining) return;

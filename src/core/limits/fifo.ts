@@ -12,6 +12,11 @@ export class Fifo<T> {
     return this.#items[this.#headIndex];
   }
 
+  /** The item at this distance from the head. */
+  at(index: number): T | undefined {
+    return this.#items[this.#headIndex + index];
+  }
+
   push(item: T): void {
     this.#items.push(item);
   }

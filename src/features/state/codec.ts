@@ -190,12 +190,12 @@ function readCount(from: Reader): number {
   return count;
 }
 
-function writeEntries(entries: readonly Entry[], to: Writer): void {
+export function writeEntries(entries: readonly Entry[], to: Writer): void {
   to.varint(entries.length);
   for (const entry of entries) writeEntry(entry, to);
 }
 
-function readEntries(from: Reader): readonly Entry[] {
+export function readEntries(from: Reader): readonly Entry[] {
   const count = from.varint();
   const entries: Entry[] = [];
   for (let i = 0; i < count && from.ok; i++) entries.push(readEntry(from));
@@ -241,12 +241,13 @@ export function readEntry(from: Reader): Entry {
   if (key === '') from.fail();
   if (flags & IS_MAP) {
     const stamp = readStamp(from);
-    return { type: 'map', key, stamp, ...readContent(flags, from) };
+    return { type: 'map', key, stamp, value: readValue(flags, from), ageMs: readAge(flags, from) };
   }
   const owner = readNodeId(from);
   const version = from.varint();
   if (owner === ANYONE || version < 1 || version > VERSION_MAX) from.fail();
-  return { type: 'state', owner, key, version, ...readContent(flags, from) };
+  const value = readValue(flags, from);
+  return { type: 'state', owner, key, version, value, ageMs: readAge(flags, from) };
 }
 
 function readStamp(from: Reader): Stamp {
@@ -255,20 +256,22 @@ function readStamp(from: Reader): Stamp {
   return stamp;
 }
 
-function readContent(flags: number, from: Reader): Pick<Entry, 'value' | 'ageMs'> {
-  if (flags & IS_DELETED) {
-    const ageMs = from.varint();
-    if (ageMs > AGE_MS_MAX) from.fail();
-    return { value: undefined, ageMs };
-  }
+function readAge(flags: number, from: Reader): number {
+  const ageMs = flags & IS_DELETED ? from.varint() : 0;
+  if (ageMs > AGE_MS_MAX) from.fail();
+  return ageMs;
+}
+
+function readValue(flags: number, from: Reader): Value | undefined {
+  if (flags & IS_DELETED) return undefined;
   const kind: ValueKind = flags & IS_BYTES ? 'bytes' : 'json';
   const length = from.varint();
   if (flags & IS_REFERENCE) {
     if (length <= INLINE_BYTES_MAX || length > CONTENT_BYTES_MAX) from.fail();
-    return { value: { kind, length, hash: readHash(from) }, ageMs: 0 };
+    return { kind, length, hash: readHash(from) };
   }
   if (length > INLINE_BYTES_MAX) from.fail();
-  return { value: { kind, bytes: from.bytes(length).slice() }, ageMs: 0 };
+  return { kind, bytes: from.bytes(length).slice() };
 }
 
 const STAMP_BYTES = 6 + 2 + NODE_ID_BYTES;

@@ -20,6 +20,8 @@ export interface EntryRow<E extends Entry = Entry> {
   writtenMs: number;
   /** Slot in the digest set; each new entry gets another one. */
   digestSlot: number;
+  /** Number of the change of the table that set the entry; 0 once the row is removed. */
+  change: number;
 }
 
 /** Keys of one member instance, or of the map. */
@@ -140,8 +142,10 @@ export class EntryTable {
       bytes: 0,
       writtenMs: 0,
       digestSlot: 0,
+      change: 0,
     };
     row.entry = entry;
+    row.change = this.#changes;
     row.bytes = entryBytes(entry);
     row.writtenMs = now - entry.ageMs;
     row.digestSlot = this.digests.add(this.#digest(entry), row);
@@ -183,6 +187,7 @@ export class EntryTable {
     const keySpace = this.#keySpaceFor(entry);
     if (keySpace.rows.get(entry.key) !== row) return;
     keySpace.rows.delete(entry.key);
+    row.change = 0;
     this.#changes++;
     this.#unindex(keySpace, row);
     if (entry.type === 'state' && keySpace.rows.size === 0) this.#stateByOwner.delete(entry.owner);

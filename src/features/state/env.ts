@@ -2,12 +2,13 @@
 import type { Address } from '../../core/index.ts';
 import type { MembershipEnv } from '../../membership/env.ts';
 import type { ChunkMessage } from './large-values/messages.ts';
+import type { MailMessage } from './mail/messages.ts';
 import type { Stamp } from './map/hybrid-clock.ts';
 import type { StateMessage } from './messages.ts';
 import type { ReplicaMessage } from './replicas/messages.ts';
 import type { HeldValue } from './value.ts';
 
-export type AnyStateMessage = StateMessage | ChunkMessage | ReplicaMessage;
+export type AnyStateMessage = StateMessage | MailMessage | ChunkMessage | ReplicaMessage;
 export type StateEnv = MembershipEnv<AnyStateMessage, StateEvent>;
 
 /** Timer numbers, with their argument in brackets. */
@@ -24,8 +25,14 @@ export const Timer = {
   InitialSync: 24,
   /** Goes on with the comparison of a large map. */
   SymbolPreparation: 25,
-  /** Sends a write again that waits for other members [number of the wait]. */
+  /** Sends the writes again that wait for other members. */
   ReplicaRetry: 26,
+  /** Sends the requests for confirmation of this turn of the event loop. */
+  ReplicaTurn: 27,
+  /** Mails the writes of this turn of the event loop. */
+  MailTurn: 28,
+  /** Checks if the channels for mail have opened. */
+  MailCheck: 29,
 } as const;
 
 export type StateEvent =

@@ -2,6 +2,7 @@ import type { FeatureDescriptor } from '../kit/feature.ts';
 import { stateCodec } from './codec.ts';
 import { Timer } from './env.ts';
 import { chunkCodec } from './large-values/codec.ts';
+import { mailCodec } from './mail/codec.ts';
 import { StateFeature } from './protocol.ts';
 import { replicaCodec } from './replicas/codec.ts';
 import { STATE_RECORDS } from './saved-entries.ts';
@@ -9,9 +10,9 @@ import { withEntryProofs } from './signed-entries.ts';
 
 /** Keys and values of each member, and the map that all members write. */
 export const stateFeature: FeatureDescriptor<StateFeature> = {
-  codecs: [stateCodec, chunkCodec, replicaCodec],
+  codecs: [stateCodec, mailCodec, chunkCodec, replicaCodec],
   timers: Timer,
   records: STATE_RECORDS,
   withProofs: withEntryProofs,
-  create: (view, shared) => new StateFeature(view, shared),
+  create: (view, shared, channels) => new StateFeature(view, shared, channels),
 };

@@ -81,7 +81,7 @@ test('a joining node gets all entries, and a restart replaces the state', () => 
 });
 
 test('many writes to the map do not delay a write to state', () => {
-  const world = startStateCluster(5, 9);
+  const world = startStateCluster(5, 9, { channels: false });
   const a = nodeAt(world, 0);
   a.call(({ data }, env) => data.mapSet(env, 'first', value('x')));
   world.run(5000);

@@ -10,7 +10,8 @@ import { isLive } from '../../membership/members/member-events.ts';
 import type { Member } from '../../membership/events.ts';
 import type { Feature } from '../kit/feature.ts';
 import type { FeatureHandOver } from '../../membership/env.ts';
-import { type StateEnv, Timer } from './env.ts';
+import type { Channels } from '../channel/protocol.ts';
+import { type AnyStateMessage, type StateEnv, Timer } from './env.ts';
 import type { ProcessSharedData } from '../../membership/process-shared-data.ts';
 import { encodeTags, isReserved, TAGS_KEY, fitInline } from '../../membership/wire/tags.ts';
 import type { MembershipView } from '../../membership/members/membership-view.ts';
@@ -21,12 +22,11 @@ import { REJECTIONS_MAX } from './map/rejected-stamps.ts';
 import type { LargeValues } from './large-values/large-values.ts';
 import { StateReplica } from './state-replica.ts';
 import { PENDING_WRITES_MAX, PendingMapWrites } from './map/pending-map-writes.ts';
-import type { StateClockSkew, StateMessage } from './messages.ts';
-import type { ChunkMessage } from './large-values/messages.ts';
+import type { StateClockSkew } from './messages.ts';
+import { EntryMail } from './mail/entry-mail.ts';
 import { referenceOf, type VisibleEntry } from './large-values/available-values.ts';
 import { heldEntry, ROW_BYTES, type KeySpace } from './entry-table.ts';
 import { InitialSync } from './sync/initial-sync.ts';
-import type { ReplicaMessage } from './replicas/messages.ts';
 import { ReplicaWaits } from './replicas/replica-waits.ts';
 import { StateHandOver } from './state-hand-over.ts';
 
@@ -37,18 +37,20 @@ export class StateFeature implements Feature {
   readonly #replica: StateReplica;
   readonly #largeValues: LargeValues;
   readonly #antiEntropy: AntiEntropy;
+  readonly #mail: EntryMail;
   readonly #pendingWrites: PendingMapWrites;
   readonly #initialSync: InitialSync;
   #heldCache: { readonly changes: number; readonly entries: readonly HeldEntry[] } | undefined;
 
-  constructor(view: MembershipView, shared: ProcessSharedData) {
+  constructor(view: MembershipView, shared: ProcessSharedData, channels: Channels) {
     this.#view = view;
     this.#shared = shared;
-    this.#replica = new StateReplica(view, shared);
+    this.#replica = new StateReplica(view, shared, (env, row) => this.#mail.send(env, row));
     this.#largeValues = this.#replica.visible.largeValues;
     this.#antiEntropy = new AntiEntropy(view, this.#replica);
+    this.#mail = new EntryMail(view, channels, this.#replica, this.#antiEntropy);
     this.#pendingWrites = new PendingMapWrites(view, this.#replica, this.#antiEntropy);
-    this.replicaWaits = new ReplicaWaits(view, this.#replica);
+    this.replicaWaits = new ReplicaWaits(view, channels, this.#replica, this.#mail);
     this.#initialSync = new InitialSync(view, this.#antiEntropy, this.#largeValues.fetcher);
   }
 
@@ -191,11 +193,7 @@ export class StateFeature implements Feature {
     this.#antiEntropy.scheduleSync(env);
   }
 
-  handleMessage(
-    env: StateEnv,
-    from: Peer,
-    message: StateMessage | ChunkMessage | ReplicaMessage,
-  ): void {
+  handleMessage(env: StateEnv, from: Peer, message: AnyStateMessage): void {
     this.#correctStamps(env);
     switch (message.type) {
       case 'want':
@@ -204,6 +202,10 @@ export class StateFeature implements Feature {
         return this.#largeValues.handleChunkMessage(env, from, message);
       case 'data-gossip':
         this.#handleGossip(env, from, message.entries);
+        break;
+      case 'data-mail':
+      case 'data-missed':
+        this.#mail.handleMessage(env, from, message);
         break;
       case 'replica-request':
         this.#handleGossip(env, from, [message.entry]);
@@ -232,7 +234,10 @@ export class StateFeature implements Feature {
   handleTimer(env: StateEnv, timer: number, arg: number): void {
     this.#correctStamps(env);
     if (timer === Timer.ChunkRetry) this.#largeValues.handleChunkRetry(env, arg);
-    else if (timer === Timer.ReplicaRetry) this.replicaWaits.sendRequests(env, arg);
+    else if (timer === Timer.MailTurn || timer === Timer.MailCheck)
+      this.#mail.handleTimer(env, timer);
+    else if (timer === Timer.ReplicaTurn) this.replicaWaits.handleTurnEnd(env);
+    else if (timer === Timer.ReplicaRetry) this.replicaWaits.handleRetry(env);
     else if (timer === Timer.InitialSync) this.#initialSync.handleTimer(env);
     else if (timer === Timer.SymbolPreparation)
       this.#handleOutcome(env, this.#antiEntropy.handlePreparationTimer(env));
@@ -242,6 +247,10 @@ export class StateFeature implements Feature {
       this.#pendingWrites.handleMapReadyTimeout(env, arg);
       this.#antiEntropy.scheduleSync(env);
     }
+  }
+
+  handleChannelChange(env: StateEnv, peer: Peer): void {
+    this.#mail.handleChannelChange(env, peer);
   }
 
   handleSendFailure(_env: StateEnv, peer: Peer, token: number): void {
@@ -254,6 +263,7 @@ export class StateFeature implements Feature {
     }
     const endedOwner = this.#replica.owners.applyMemberChange(before, after);
     if (endedOwner !== undefined) this.#replica.forgetOwner(env, endedOwner, before?.name ?? '');
+    this.#mail.handleMemberChange(env, before, after);
     if (before === undefined || after?.status !== 'alive') return;
     // After a partition, or the restart of a seed without saved state, entries probably differ.
     const hasReturned = before.status === 'dead' || before.nodeId !== after.nodeId;
@@ -268,6 +278,7 @@ export class StateFeature implements Feature {
     owners.clear();
     this.#largeValues.removeAllPeers();
     this.#antiEntropy.clear();
+    this.#mail.forgetAll();
     this.#replica.markMapStale(env);
     this.#pendingWrites.markNotReady();
   }
@@ -280,6 +291,7 @@ export class StateFeature implements Feature {
     this.#correctStamps(env);
     this.#replica.expireTombstones(env);
     replaceLostValues(env, this.#replica);
+    this.#mail.removeExpired(env);
   }
 
   resourceUsage(): readonly ResourceUsage[] {
@@ -293,6 +305,7 @@ export class StateFeature implements Feature {
       { what: 'writes that wait', count: size, countMax: PENDING_WRITES_MAX },
       { what: 'rejected map writes', count: rejectedStamps.size, countMax: REJECTIONS_MAX },
       ...broadcast.resourceUsage(),
+      this.#mail.resourceUsage(),
       ...this.#antiEntropy.resourceUsage(),
       ...this.#largeValues.resourceUsage(),
       ...REMOVED_USAGE,
@@ -323,10 +336,7 @@ export class StateFeature implements Feature {
 
   #handleGossip(env: StateEnv, from: Peer, entries: readonly Entry[]): void {
     for (const entry of entries) {
-      const result = this.#replica.applyEntry(env, entry, from, true);
-      // The owner is probably about to join. The next sync brings the entry again.
-      if (result === 'unknown-life') this.#antiEntropy.syncNow(env);
-      else if (result === 'new') this.#antiEntropy.syncSoon(env);
+      this.#antiEntropy.handleNews(env, this.#replica.applyEntry(env, entry, from, true));
     }
   }
 

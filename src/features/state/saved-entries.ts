@@ -8,19 +8,23 @@ import { contentKey } from './large-values/content.ts';
 import { isInline } from './value.ts';
 import { KEY_BYTES_MAX, type Entry, type MapEntry, type StateEntry } from './entry.ts';
 import { isContent, type LogRecord, ByteReader, ByteWriter } from '../../core/index.ts';
-import { entryBytes, readEntry, writeEntry } from './codec.ts';
+import { BytePool } from '../../core/bytes/byte-pool.ts';
+import { readEntry, writeEntry } from './codec.ts';
 import type { MapStatus } from './messages.ts';
 import { readProof, writeProof } from '../../membership/identity/identity-codec.ts';
 
 /** The first byte of a record is its kind. Other features have other kinds. */
 /** @param deletedMs wall clock time of the deletion; ignored for a value */
 export function encodeEntry(entry: Entry, deletedMs: number): Uint8Array {
-  const to = new ByteWriter(entryBytes(entry) + 8);
+  const to = scratch;
+  to.clear();
   to.u8(entry.proof === undefined ? ENTRY : SIGNED_ENTRY);
   to.u48(Math.min(WALL_MS_MAX, Math.max(0, Math.floor(deletedMs))));
   writeEntry(entry, to);
   if (entry.proof !== undefined) writeProof(entry.proof, to);
-  return to.copy();
+  const record = pool.take(to.length);
+  record.set(to.view());
+  return record;
 }
 
 /** Record of a map key that was removed without a tombstone. */
@@ -87,6 +91,10 @@ function readSavedEntry(from: ByteReader, wallMs: number, isSigned: boolean): En
   if (entry.value !== undefined) return entry;
   return { ...entry, ageMs: Math.max(0, Math.floor(wallMs - deletedMs)) };
 }
+
+const scratch = new ByteWriter();
+/** Records are dropped in order, when they are on disk. */
+const pool = new BytePool();
 
 const ENTRY = 16;
 const DROPPED = 17;

@@ -40,6 +40,7 @@ export class StateReplica {
   /** Time at which this node restored its saved entries. */
   restoredMs = 0;
   readonly #view: MembershipView;
+  readonly #mail: Mail;
   readonly #mapClock: MapClock;
   readonly #noRoomReports = new ReportLimit(NO_ROOM_REPORT_MS);
   /** Wall clock minus steady clock. */
@@ -48,8 +49,9 @@ export class StateReplica {
   /** Time at which the restored map becomes stale, if this node has not joined by then. */
   #staleAtMs = Infinity;
 
-  constructor(view: MembershipView, shared: ProcessSharedData) {
+  constructor(view: MembershipView, shared: ProcessSharedData, mail: Mail) {
     this.#view = view;
+    this.#mail = mail;
     this.#mapClock = new MapClock(view);
     this.table = new EntryTable(shared.crypto, view.config);
     this.owners = new OwnerNames(view);
@@ -311,7 +313,8 @@ export class StateReplica {
     const before = this.table.rowOf(entry)?.entry;
     const row = this.table.put(entry, env.now);
     this.completeness.unmarkStale(row);
-    if (shouldBroadcast) this.broadcast.enqueue(env, row);
+    const isMailed = from === env.self && this.#mail(env, row);
+    if (shouldBroadcast && !isMailed) this.broadcast.enqueue(env, row);
     else this.broadcast.dequeue(row);
     if (this.visible.isSaved(entry)) {
       for (const record of this.#recordsOf(entry, row.writtenMs)) env.save(record);
@@ -395,6 +398,9 @@ export class StateReplica {
     yield encodeEntry(entry, writtenMs + this.#clockOffsetMs);
   }
 }
+
+/** Sends a write of this node directly to other members. Returns false if it needs gossip. */
+type Mail = (env: StateEnv, row: EntryRow) => boolean;
 
 /** `old`: the known entry is the same or newer. */
 export type ApplyResult = 'new' | 'old' | EntryRejection;

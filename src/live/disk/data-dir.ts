@@ -26,6 +26,7 @@ import { LockSocket } from './lock-socket.ts';
 import { LogFile, readLog, saveDamagedLog } from './log-file.ts';
 import { encodeFrame } from './log-frames.ts';
 import { encodeValueName, ValueFiles, valueHashesOf, valueHashOf } from './value-files.ts';
+import { StallTimer } from './stall-timer.ts';
 
 export interface DataDirOptions {
   readonly path: string;
@@ -52,7 +53,7 @@ export class DataDir {
   /** Current write of a large value or of a snapshot. */
   #task: Promise<void> | undefined;
   /** Fires if the task makes no progress. */
-  #stallTimer: NodeJS.Timeout | undefined;
+  #stallTimer: StallTimer | undefined;
   /** Calls of `sync`, each with the number of pending records before it. */
   #syncs: { before: number; resolve: () => void; reject: (error: Error) => void }[] = [];
   #isClosed = false;
@@ -153,14 +154,14 @@ export class DataDir {
   async close(): Promise<void> {
     this.#flush();
     const timeout = new Promise((resolve) => {
-      setTimeout(resolve, STALL_MS, 'timeout').unref();
+      void new StallTimer(STALL_MS, () => resolve('timeout'));
     });
     while (this.#task !== undefined) {
       if ((await Promise.race([this.#task, timeout])) === 'timeout') break;
     }
     this.#isClosed = true;
     clearTimeout(this.#timer);
-    clearTimeout(this.#stallTimer);
+    this.#stallTimer?.cancel();
     this.#log.close();
     await this.#lock.release();
   }
@@ -234,7 +235,7 @@ export class DataDir {
   #startTask(task: () => Promise<void>): void {
     const run = async (): Promise<void> => {
       const stalled = new Error(`no answer for ${STALL_MS / 1000} s`);
-      this.#stallTimer = setTimeout(() => this.#handleWriteError(stalled), STALL_MS).unref();
+      this.#stallTimer = new StallTimer(STALL_MS, () => this.#handleWriteError(stalled));
       try {
         await task();
         this.#endTask();
@@ -248,7 +249,7 @@ export class DataDir {
   }
 
   #endTask(): void {
-    clearTimeout(this.#stallTimer);
+    this.#stallTimer?.cancel();
     this.#task = undefined;
   }
 

@@ -57,29 +57,37 @@ export class SharedMap extends KeyValueView<MapChange, VisibleEntry<MapEntry>> {
    * @param options to wait for other members or the disk; the write stays after a WRITE_TIMEOUT
    */
   set(key: string, content: Content | object, options?: WriteOptions): Promise<void> {
-    const write = async (): Promise<void> => {
+    const write = (): Promise<void> | undefined => {
       checkText('map.set: key', key);
       const value = toValue(`map.set ${key}`, content);
       return this.#write('map.set', key, (state, env) => state.mapSet(env, key, value));
     };
-    if (options === undefined) return this.#handle.node.wrapPromise(write());
+    if (options === undefined) return this.#handle.node.wrapPromise(this.#writeAndYield(write));
     return this.#waits.write('map.set', key, options, write);
   }
 
   /** Deletes a key, even if this node does not know it yet. Resolves and rejects like `set`. */
   delete(key: string, options?: WriteOptions): Promise<void> {
-    const write = async (): Promise<void> => {
+    const write = (): Promise<void> | undefined => {
       checkText('map.delete: key', key);
       return this.#write('map.delete', key, (state, env) => state.mapDelete(env, key));
     };
     // `keys.forEach` passes an index.
-    if (typeof options !== 'object') return this.#handle.node.wrapPromise(write());
-    return this.#waits.write('map.delete', key, options, write);
+    if (typeof options === 'object') return this.#waits.write('map.delete', key, options, write);
+    return this.#handle.node.wrapPromise(this.#writeAndYield(write));
   }
 
-  /** @param write returns false if the write waits, because the map is not loaded yet */
-  async #write(what: string, key: string, write: Command<StateFeature, boolean>): Promise<void> {
-    if (this.#handle.command(what, write)) return;
+  async #writeAndYield(write: () => Promise<void> | undefined): Promise<void> {
+    return write() ?? this.#handle.node.platform.yieldIfBusy?.();
+  }
+
+  /** Returns a promise if `write` returns false: the write waits until the map is loaded. */
+  #write(
+    what: string,
+    key: string,
+    write: Command<StateFeature, boolean>,
+  ): Promise<void> | undefined {
+    if (this.#handle.command(what, write)) return undefined;
     const applied = new Promise<void>((resolve, reject) => {
       const types = ['map-ready', 'map-unavailable', 'instance-ended'] as const;
       const stopListening = this.#handle.events.on(types, (event) => {
@@ -90,7 +98,7 @@ export class SharedMap extends KeyValueView<MapChange, VisibleEntry<MapEntry>> {
         else resolve();
       });
     });
-    await withCaller(applied);
+    return withCaller(applied);
   }
 }
 

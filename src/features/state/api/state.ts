@@ -48,7 +48,7 @@ export class OwnState extends MemberState {
   }
 
   /**
-   * Sets a key. The other members get it within a few gossip intervals. The value is kept when this
+   * Sets a key. The other members get it at once, or by gossip in a large cluster. The value is kept when this
    * object joins again, and across restarts if there is a data directory.
    *
    * @param key text of 1 to 256 bytes

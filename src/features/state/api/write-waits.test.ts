@@ -2,6 +2,16 @@ import { describe, expect, test } from 'vitest';
 import { worldCluster } from '../../../../test/support/world-cluster.ts';
 import type { SharedMap } from './shared-map.ts';
 
+test('the time limit of a write includes the wait for the map', async () => {
+  const { nodes, world, settle } = await worldCluster(['a', 'b']);
+  world.loss(1);
+  void nodes.a.leave({ timeoutMs: 1 }).catch(() => {});
+  await world.run(5000);
+  void nodes.a.join().catch(() => {});
+  await world.run(10);
+  expect(await settle(nodes.a.map.set('k', 1, { timeoutMs: 500 }))).toEqual(['WRITE_TIMEOUT']);
+});
+
 describe.each(['state', 'map'] as const)('%s', (kind) => {
   test('other members have a write when it resolves, also with loss', async () => {
     const { nodes, world } = await worldCluster(['a', 'b', 'c']);

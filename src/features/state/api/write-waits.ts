@@ -14,7 +14,7 @@ export interface WriteOptions {
   readonly replicas?: number | undefined;
   /** Waits until the value is on the disk of this node. Needs `dataDir`. Default: false. */
   readonly durable?: boolean | undefined;
-  /** Time limit for both: 1 to 600,000 ms. Default: 5,000. */
+  /** Time limit from the call: 1 to 600,000 ms. Default: 5,000. */
   readonly timeoutMs?: number | undefined;
 }
 
@@ -24,6 +24,14 @@ export type WriteMethod = `${'state' | 'map'}.${'set' | 'delete'}`;
 interface WaitingWrite {
   readonly handleReplicas: (replicas: number) => void;
   readonly handleEnd: () => void;
+}
+
+interface Progress {
+  /** False while a write to the map waits for the first sync. */
+  isApplied: boolean;
+  replicas: number;
+  /** Ends the requests for confirmation. */
+  stop: (() => void) | undefined;
 }
 
 export class WriteWaits {
@@ -47,7 +55,11 @@ export class WriteWaits {
     options: WriteOptions,
     write: () => R | Promise<R>,
   ): Promise<R> {
-    return this.#handle.node.wrapPromise(withCaller(this.#write(what, key, options, write)));
+    const written = this.#write(what, key, options, write).then(async (result) => {
+      await this.#handle.node.platform.yieldIfBusy?.();
+      return result;
+    });
+    return this.#handle.node.wrapPromise(withCaller(written));
   }
 
   async #write<R>(
@@ -57,47 +69,49 @@ export class WriteWaits {
     write: () => R | Promise<R>,
   ): Promise<R> {
     const { replicas, durable, timeoutMs } = this.#check(what, options);
-    const result = await write();
-    let confirmed = 0;
-    const cleanUps: (() => void)[] = [];
-    const replicated = new Promise<void>((resolve, reject) => {
-      if (replicas === 0) return resolve();
+    const { platform } = this.#handle.node;
+    const progress: Progress = { isApplied: false, replicas: 0, stop: undefined };
+    let stopTimer = (): void => {};
+    const expired = new Promise<never>((_resolve, reject) => {
+      stopTimer = platform.after(timeoutMs, () => {
+        const text = `${missingText(progress, replicas)} within ${timeoutMs} ms`;
+        reject(
+          new HearsayError('WRITE_TIMEOUT', `${what} ${key}: ${text}: the write still spreads`),
+        );
+      });
+    });
+    try {
+      const result = await Promise.race([write(), expired]);
+      progress.isApplied = true;
+      const replicated = this.#replicate(what, key, replicas, progress);
+      const saved = durable ? platform.syncDisk?.() : undefined;
+      await Promise.race([Promise.all([replicated, saved]), expired]);
+      return result;
+    } finally {
+      stopTimer();
+      progress.stop?.();
+    }
+  }
+
+  #replicate(what: WriteMethod, key: string, wanted: number, progress: Progress): Promise<void> {
+    return new Promise((resolve, reject) => {
+      if (wanted === 0) return resolve();
       const { replicaWaits } = this.#handle.feature!;
       const type = what.startsWith('map') ? 'map' : 'state';
-      const id = this.#handle.command(what, (_, env) =>
-        replicaWaits.start(env, type, key, replicas),
-      );
+      const id = this.#handle.command(what, (_, env) => replicaWaits.start(env, type, key, wanted));
       if (id === undefined) return resolve();
       this.#waiting.set(id, {
         handleReplicas: (count) => {
-          confirmed = count;
-          if (count >= replicas) resolve();
+          progress.replicas = count;
+          if (count >= wanted) resolve();
         },
         handleEnd: () => reject(notRunningError(what)),
       });
-      cleanUps.push(
-        () => this.#waiting.delete(id),
-        () => replicaWaits.cancel(id),
-      );
-    });
-    const timeout = new Promise<never>((_resolve, reject) => {
-      const expire = (): void => {
-        const missing =
-          confirmed < replicas
-            ? `only ${confirmed} of ${replicas} other members have`
-            : 'the disk has not';
-        const text = `${missing} confirmed within ${timeoutMs} ms: the write still spreads`;
-        reject(new HearsayError('WRITE_TIMEOUT', `${what} ${key}: ${text}`));
+      progress.stop = () => {
+        this.#waiting.delete(id);
+        replicaWaits.cancel(id);
       };
-      cleanUps.push(this.#handle.node.platform.after(timeoutMs, expire));
     });
-    try {
-      const saved = durable ? this.#handle.node.platform.syncDisk?.() : undefined;
-      await Promise.race([Promise.all([replicated, saved]), timeout]);
-      return result;
-    } finally {
-      for (const cleanUp of cleanUps) cleanUp();
-    }
   }
 
   #check(
@@ -114,6 +128,12 @@ export class WriteWaits {
     }
     return { replicas, durable, timeoutMs };
   }
+}
+
+function missingText({ isApplied, replicas }: Progress, wanted: number): string {
+  if (!isApplied) return 'this node has not loaded the map';
+  if (replicas < wanted) return `only ${replicas} of ${wanted} other members have confirmed`;
+  return 'the disk has not confirmed';
 }
 
 const TIMEOUT_MS = 5000;

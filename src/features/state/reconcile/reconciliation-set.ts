@@ -52,9 +52,9 @@ export class ReconciliationSet<T = unknown> {
     const slot = this.#freeSlots.pop() ?? this.#entries.length;
     this.#entries[slot] = entry;
     this.#growWords();
-    const view = new DataView(digest.buffer, digest.byteOffset);
-    for (let word = 0; word < DIGEST_WORDS; word++) {
-      this.#words[slot * DIGEST_WORDS + word] = view.getInt32(word * 4);
+    for (let word = 0, at = 0; word < DIGEST_WORDS; word++, at += 4) {
+      this.#words[slot * DIGEST_WORDS + word] =
+        (digest[at]! << 24) | (digest[at + 1]! << 16) | (digest[at + 2]! << 8) | digest[at + 3]!;
     }
     this.#addToChecksum(slot, 1);
     return slot;

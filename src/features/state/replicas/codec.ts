@@ -1,9 +1,10 @@
 /** Messages of waiting writes as bytes: the id as a varint, and in a request the entry. */
-import { extendedCodec } from '../../../membership/wire/feature-codec.ts';
+import { proofBytes } from '../../../core/index.ts';
+import { extendedCodec, type FeatureCodec } from '../../../membership/wire/feature-codec.ts';
 import type { ReplicaMessage } from './messages.ts';
 import { readEntry, writeEntry } from '../codec.ts';
 
-export const replicaCodec = extendedCodec<ReplicaMessage>({
+const unsignedCodec = extendedCodec<ReplicaMessage>({
   numbers: { 'replica-request': 39, 'replica-ack': 40 },
   write(message, to) {
     to.varint(message.id);
@@ -14,3 +15,10 @@ export const replicaCodec = extendedCodec<ReplicaMessage>({
     return type === 'replica-ack' ? { type, id } : { type, id, entry: readEntry(from) };
   },
 });
+
+export const replicaCodec: FeatureCodec<ReplicaMessage> = {
+  ...unsignedCodec,
+  // A batch of a channel needs room for the proof of each entry.
+  sizeOf: (message) =>
+    unsignedCodec.sizeOf(message) + ('entry' in message ? proofBytes(message.entry.proof) : 0),
+};

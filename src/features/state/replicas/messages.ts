@@ -3,14 +3,14 @@ import type { Entry } from '../entry.ts';
 
 export type ReplicaMessage = ReplicaRequest | ReplicaAck;
 
-/** An entry that its writer waits for. By packet. */
+/** An entry that its writer waits for. In a channel or by packet. */
 export interface ReplicaRequest {
   readonly type: 'replica-request';
   readonly id: number;
   readonly entry: Entry;
 }
 
-/** The sender has this entry with its value, or a newer one. By packet. */
+/** The sender has this entry with its value, or a newer one. In a channel or by packet. */
 export interface ReplicaAck {
   readonly type: 'replica-ack';
   readonly id: number;

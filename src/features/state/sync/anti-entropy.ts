@@ -17,7 +17,7 @@ import { type StateEnv, Timer } from '../env.ts';
 import type { MembershipView } from '../../../membership/members/membership-view.ts';
 import { PACKETS_MAX, SyncResponder, RESPONDER_SESSIONS_MAX } from './sync-responder.ts';
 import { SyncInitiator, INITIATOR_SESSIONS_MAX, type SyncOutcome } from './sync-initiator.ts';
-import type { StateReplica } from '../state-replica.ts';
+import type { ApplyResult, StateReplica } from '../state-replica.ts';
 import type { EntryRow } from '../entry-table.ts';
 import { SymbolPreparation } from './symbol-preparation.ts';
 
@@ -39,6 +39,11 @@ export class AntiEntropy {
   /** Number of pages since the last end of a transfer to this node, and the time of the latest. */
   #pagesReceived = 0;
   #lastPageMs = -Infinity;
+  /** Entries sent or received by mail since the timer was set, and that time. */
+  #mailed = 0;
+  #timerSetMs = 0;
+  /** Until then, a flood of mail may postpone the next sync. */
+  #postponableUntilMs = Infinity;
 
   constructor(view: MembershipView, replica: StateReplica) {
     this.#view = view;
@@ -74,18 +79,33 @@ export class AntiEntropy {
 
   /** Shortens the interval to its minimum, because there are probably differences. */
   syncNow(env: StateEnv): void {
-    if (this.#syncInterval.syncNow()) this.#setTimer(env);
+    this.#postponableUntilMs = -Infinity;
+    this.#shortenInterval(env);
   }
 
-  /** Shortens the interval after a write, because gossip may not reach all members. */
-  syncSoon(env: StateEnv): void {
-    if (this.#syncInterval.syncSoon()) this.#setTimer(env);
+  /** Shortens the interval after an entry by gossip or mail, which may not reach all members. */
+  handleNews(env: StateEnv, result: ApplyResult): void {
+    // The owner is probably about to join. The next sync brings the entry again.
+    if (result === 'unknown-life') this.syncNow(env);
+    else if (result === 'new' && this.#syncInterval.syncSoon()) this.#setTimer(env);
+  }
+
+  /** Call for each entry that all members get by mail. */
+  noteMail(): void {
+    this.#mailed++;
   }
 
   handleSyncTimer(env: StateEnv, timerNumber: number): void {
     if (timerNumber !== this.#timerNumber) return;
     this.#timerNumber = 0;
-    this.syncWithRandomMember(env);
+    // During a flood, a sync finds the mail that is on its way, and sends it again.
+    const isFlood = this.#mailed > (env.now - this.#timerSetMs) * FLOOD_PER_MS;
+    if (isFlood && env.now < this.#postponableUntilMs) {
+      this.#postponableUntilMs = Math.min(this.#postponableUntilMs, env.now + POSTPONED_MS_MAX);
+    } else {
+      this.#postponableUntilMs = Infinity;
+      this.syncWithRandomMember(env);
+    }
     this.#setTimer(env);
   }
 
@@ -161,7 +181,7 @@ export class AntiEntropy {
     const added = this.#replica.applyEntries(env, page.entries, from, mayBroadcast, page.mapStatus);
     const outcome = this.#finishSync(env, this.#initiator.handleEntries(env, from, page, added));
     if (outcome !== undefined) return outcome;
-    if (added > 0) this.syncNow(env);
+    if (added > 0) this.#shortenInterval(env);
     if (page.wantsReply) this.#replyToAllEntries(env, from, page);
     return undefined;
   }
@@ -189,13 +209,19 @@ export class AntiEntropy {
     if (outcome === undefined) return undefined;
     if (outcome.theirStatus === 'whole') this.#replica.completeness.markComplete();
     this.#replica.completeness.saveStatus(env);
-    if (outcome.added > 0) this.syncNow(env);
+    if (outcome.added > 0) this.#shortenInterval(env);
     else this.#syncInterval.backOff();
     return outcome;
   }
 
+  #shortenInterval(env: StateEnv): void {
+    if (this.#syncInterval.syncNow()) this.#setTimer(env);
+  }
+
   #setTimer(env: StateEnv): void {
     this.#timerNumber = 0;
+    this.#mailed = 0;
+    this.#timerSetMs = env.now;
     const { roster, selfSlot } = this.#view;
     if (selfSlot < 0 || this.#replica.table.digests.size === 0) return;
     this.#timerNumber = ++this.#timersSet;
@@ -220,6 +246,10 @@ export class AntiEntropy {
 
 /** Twice the number of entries that the map of one node may have. */
 const RECEIVED_ROWS_MAX = 131_072;
+/** Entries per ms from which some are on their way during nearly each sync. */
+const FLOOD_PER_MS = 1;
+/** A flood that never ends must not stop the repair. */
+const POSTPONED_MS_MAX = 10_000;
 /** Maximum time between two pages. After that, the transfer has failed. */
 const PAGE_MS_MAX = 5_000;
 /** Broadcasts the results of a sync only if they are few: otherwise further syncs cost less. */

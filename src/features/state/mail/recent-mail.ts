@@ -1,0 +1,40 @@
+/** The last entries of each writer that nobody has gossiped, because all members got mail. */
+import { BoundedMap, type NodeId } from '../../../core/index.ts';
+import { Fifo } from '../../../core/limits/fifo.ts';
+import type { EntryRow } from '../entry-table.ts';
+
+export class RecentMail {
+  readonly #byWriter = new BoundedMap<NodeId, Mailed>(WRITERS_MAX);
+
+  add(writer: NodeId, row: EntryRow, now: number): void {
+    let mailed = this.#byWriter.get(writer);
+    if (mailed === undefined) this.#byWriter.set(writer, (mailed = { rows: new Fifo(), atMs: 0 }));
+    mailed.atMs = now;
+    mailed.rows.push(row);
+    if (mailed.rows.length > RECENT_ROWS_MAX) mailed.rows.shift();
+  }
+
+  /** Forgets a writer. Returns the rows that may not have reached all members. */
+  take(writer: NodeId, now: number): EntryRow[] {
+    const mailed = this.#byWriter.get(writer);
+    this.#byWriter.delete(writer);
+    if (mailed === undefined || now > mailed.atMs + DETECTION_MS) return [];
+    const rows = mailed.rows.clear();
+    return rows.filter(({ change, writtenMs }) => change > 0 && writtenMs >= mailed.atMs - LAG_MS);
+  }
+}
+
+interface Mailed {
+  readonly rows: Fifo<EntryRow>;
+  /** Time of the last one. */
+  atMs: number;
+}
+
+/** As many as gossip carries in a second. Anti-entropy brings earlier ones. */
+export const RECENT_ROWS_MAX = 256;
+/** Twice the members of a cluster with mail. */
+const WRITERS_MAX = 64;
+/** Longer than any preset needs to suspect a crashed member. */
+const DETECTION_MS = 30_000;
+/** Longer than a channel needs to notice that its receiver is silent. */
+const LAG_MS = 5000;
