@@ -23,7 +23,8 @@ import type { Peer, Random, Status } from '../../src/core/index.ts';
 import { memberInfoBytes } from '../../src/membership/wire/member-codec.ts';
 import { hearsay } from '../../src/entries/designs/hearsay.ts';
 import type { HearsayMessage, QueryMessage } from '../../src/entries/designs/hearsay.ts';
-import { forgeState } from './state-forger.ts';
+import type { StateMail } from '../../src/features/state/mail/messages.ts';
+import { forgeEntries, forgeState } from './state-forger.ts';
 import { forgeTopic, type KnownPublishers } from './topic-forger.ts';
 
 export interface MessageForgerOptions {
@@ -63,6 +64,21 @@ export class MessageForger {
     this.#last = bytes;
     return mutant;
   };
+
+  /** Changes only the mail in a batch, so that its channel delivers it. */
+  corruptMail(bytes: Uint8Array, random: Random): Uint8Array {
+    const batch = this.#codec.decode(new ByteReader(bytes), this.#book);
+    if (!this.enabled || batch?.type !== 'channel-batch') return bytes;
+    const messages = batch.messages.map((message) => {
+      if (message?.type !== 'data-mail') return message;
+      this.changedCount++;
+      const entries = forgeEntries((message as StateMail).entries, random, this.#options.wallMs);
+      return { ...message, entries, isForAll: random.below(2) === 0 };
+    });
+    const to = new ByteWriter();
+    this.#codec.encode({ ...batch, messages }, to, this.#book);
+    return to.copy();
+  }
 
   /** Returns a changed copy. */
   mutate(bytes: Uint8Array, random: Random): Uint8Array {

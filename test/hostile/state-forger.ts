@@ -39,7 +39,7 @@ export function forgeState(message: StateMessage, random: Random, wallMs: number
   }
 }
 
-function forgeEntries(entries: readonly Entry[], random: Random, wallMs: number): Entry[] {
+export function forgeEntries(entries: readonly Entry[], random: Random, wallMs: number): Entry[] {
   return entries.map((entry) => (random.below(2) === 0 ? forged(entry, random, wallMs) : entry));
 }
 

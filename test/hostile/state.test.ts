@@ -5,6 +5,7 @@
  * A changed value of a member's state may stay, because without a key no node can detect it.
  */
 import { expect, test } from 'vitest';
+import { EXTENDED_TYPE } from '../../src/cluster/protocol/codec.ts';
 import { hearsay, hearsayConfig } from '../../src/entries/designs/hearsay.ts';
 import { Simulation } from '../../src/entries/sim.ts';
 import { MessageForger } from './message-forger.ts';
@@ -12,7 +13,9 @@ import { MessageForger } from './message-forger.ts';
 /** 2026-01-01: the start time of every simulation. */
 const WALL_MS = 1_767_225_600_000;
 
-test.each([1, 2, 3])('changed messages about state, seed %i', (seed) => {
+const RUNS = [false, true].flatMap((channels) => [1, 2, 3].map((seed) => ({ channels, seed })));
+
+test.each(RUNS)('changed messages about state: %o', ({ channels, seed }) => {
   const names = ['a', 'b', 'c', 'd', 'e', 'f'];
   const forger = new MessageForger({ share: 1, names, wallMs: WALL_MS });
   const simulation = new Simulation({
@@ -22,12 +25,13 @@ test.each([1, 2, 3])('changed messages about state, seed %i', (seed) => {
     // The types of messages about state are 10 to 13 and 28 to 31.
     corrupt: (bytes, random) => {
       const type = bytes[0]! % 32;
+      if (type === EXTENDED_TYPE && random.below(2) === 0) return forger.corruptMail(bytes, random);
       const isAboutState = (type >= 10 && type <= 13) || type >= 28;
       return isAboutState && random.below(5) === 0 ? forger.corrupt(bytes, random) : bytes;
     },
   });
   for (const name of names) {
-    simulation.add(name, hearsayConfig({ name, seeds: ['10.0.0.1:7946'] }));
+    simulation.add(name, hearsayConfig({ name, seeds: ['10.0.0.1:7946'], channels }));
   }
   simulation.run(10_000);
   for (let i = 0; i < 60; i++) {

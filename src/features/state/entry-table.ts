@@ -3,6 +3,7 @@ import { isInline, type Value } from './value.ts';
 import type { Entry, MapEntry, StateEntry } from './entry.ts';
 import { ReconciliationSet, entryDigest } from './reconcile/reconciliation-set.ts';
 import { type Crypto, type HeldEntry, type NodeId, ByteWriter } from '../../core/index.ts';
+import { Fifo } from '../../core/limits/fifo.ts';
 import type { SharedConfig } from '../../membership/process-shared-data.ts';
 import { TombstoneList } from './tombstone-list.ts';
 import { entryBytes, writeEntry } from './codec.ts';
@@ -18,7 +19,7 @@ export interface EntryRow<E extends Entry = Entry> {
   bytes: number;
   /** Time of the write by the clock of this node. For a received value: of its arrival. */
   writtenMs: number;
-  /** Slot in the digest set; each new entry gets another one. */
+  /** Slot in the digest set; each new entry gets another one. −1 until the entry is hashed. */
   digestSlot: number;
   /** Number of the change of the table that set the entry; 0 once the row is removed. */
   change: number;
@@ -37,7 +38,9 @@ export class EntryTable {
   readonly #config: SharedConfig;
   readonly #stateByOwner = new Map<NodeId, KeySpace<StateEntry>>();
   readonly map: KeySpace<MapEntry>;
-  readonly digests = new ReconciliationSet<EntryRow>();
+  readonly #digests = new ReconciliationSet<EntryRow>();
+  /** Rows to hash before the next sync. A key that is written again and again is hashed once. */
+  readonly #unhashed = new Fifo<EntryRow>();
   /** Rows that no other member is known to have, with the number of their last change. */
   readonly #unshared = new Map<EntryRow, number>();
   readonly #digestWriter = new ByteWriter(1024);
@@ -54,6 +57,15 @@ export class EntryTable {
       tombstones: new TombstoneList<EntryRow>(config.mapEntriesMax),
       bytes: 0,
     };
+  }
+
+  get digests(): ReconciliationSet<EntryRow> {
+    this.#hashRows(0);
+    return this.#digests;
+  }
+
+  get isEmpty(): boolean {
+    return this.map.rows.size === 0 && this.#stateByOwner.size === 0;
   }
 
   /** Memory of the keys with a value. */
@@ -134,6 +146,7 @@ export class EntryTable {
     this.#changes++;
     const keySpace = this.#keySpaceFor(entry);
     const known = keySpace.rows.get(entry.key);
+    const isQueued = known?.digestSlot === -1;
     if (known !== undefined) this.#unindex(keySpace, known);
     const row = known ?? {
       id: ++this.#lastId,
@@ -141,15 +154,16 @@ export class EntryTable {
       visible: undefined,
       bytes: 0,
       writtenMs: 0,
-      digestSlot: 0,
+      digestSlot: -1,
       change: 0,
     };
     row.entry = entry;
     row.change = this.#changes;
     row.bytes = entryBytes(entry);
     row.writtenMs = now - entry.ageMs;
-    row.digestSlot = this.digests.add(this.#digest(entry), row);
-    keySpace.rows.set(entry.key, row);
+    if (!isQueued) this.#unhashed.push(row);
+    this.#hashRows(UNHASHED_MAX);
+    if (known === undefined) keySpace.rows.set(entry.key, row);
     if (entry.value === undefined) {
       keySpace.tombstones.add(row);
       this.#tombstoneBytes += row.bytes + ROW_BYTES;
@@ -164,8 +178,7 @@ export class EntryTable {
   /** Another member has all rows up to a change, except for `missing`. */
   markShared(changes = Infinity, missing: ReadonlySet<EntryRow> = NO_ROWS): void {
     for (const [row, change] of this.#unshared) {
-      if (change > changes) return;
-      if (!missing.has(row)) this.#unshared.delete(row);
+      if (change <= changes && !missing.has(row)) this.#unshared.delete(row);
     }
   }
 
@@ -174,11 +187,10 @@ export class EntryTable {
     for (const row of this.rows()) this.#unshared.set(row, this.#changes);
   }
 
-  /** Rows up to a change that no other member is known to have, the oldest first. */
+  /** Rows up to a change that no other member is known to have. */
   *unsharedRows(changes = Infinity): Generator<EntryRow> {
     for (const [row, change] of this.#unshared) {
-      if (change > changes) return;
-      yield row;
+      if (change <= changes) yield row;
     }
   }
 
@@ -188,6 +200,7 @@ export class EntryTable {
     if (keySpace.rows.get(entry.key) !== row) return;
     keySpace.rows.delete(entry.key);
     row.change = 0;
+    this.#unshared.delete(row);
     this.#changes++;
     this.#unindex(keySpace, row);
     if (entry.type === 'state' && keySpace.rows.size === 0) this.#stateByOwner.delete(entry.owner);
@@ -218,14 +231,21 @@ export class EntryTable {
   }
 
   #unindex(keySpace: KeySpace, row: EntryRow): void {
-    this.digests.remove(row.digestSlot);
-    this.#unshared.delete(row);
+    if (row.digestSlot >= 0) this.#digests.remove(row.digestSlot);
+    row.digestSlot = -1;
     if (row.entry.value === undefined) {
       keySpace.tombstones.delete(row);
       this.#tombstoneBytes -= row.bytes + ROW_BYTES;
     } else {
       keySpace.bytes -= row.bytes;
       this.#bytes -= row.bytes + ROW_BYTES;
+    }
+  }
+
+  #hashRows(leftMax: number): void {
+    while (this.#unhashed.length > leftMax) {
+      const row = this.#unhashed.shift()!;
+      if (row.change > 0) row.digestSlot = this.#digests.add(this.#digest(row.entry), row);
     }
   }
 
@@ -244,6 +264,9 @@ function liveKeys(keySpace: KeySpace | undefined): number {
 function memoryOf(keySpace: KeySpace | undefined): number {
   return (keySpace?.bytes ?? 0) + liveKeys(keySpace) * ROW_BYTES;
 }
+
+/** A sync hashes them in one handler, in some 40 ms. */
+const UNHASHED_MAX = 16_384;
 
 /** Memory that each entry takes beside its key and value. Measured with Node.js 20. */
 export const ROW_BYTES = 600;

@@ -5,7 +5,7 @@ import type { SharedMap } from './shared-map.ts';
 test('the time limit of a write includes the wait for the map', async () => {
   const { nodes, world, settle } = await worldCluster(['a', 'b']);
   world.loss(1);
-  void nodes.a.leave({ timeoutMs: 1 }).catch(() => {});
+  void nodes.a.leave().catch(() => {});
   await world.run(5000);
   void nodes.a.join().catch(() => {});
   await world.run(10);

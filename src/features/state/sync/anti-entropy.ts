@@ -223,7 +223,7 @@ export class AntiEntropy {
     this.#mailed = 0;
     this.#timerSetMs = env.now;
     const { roster, selfSlot } = this.#view;
-    if (selfSlot < 0 || this.#replica.table.digests.size === 0) return;
+    if (selfSlot < 0 || this.#replica.table.isEmpty) return;
     this.#timerNumber = ++this.#timersSet;
     const delayMs = this.#syncInterval.nextMs(roster.live, env.random);
     env.after(delayMs, Timer.StateAntiEntropy, this.#timerNumber);
