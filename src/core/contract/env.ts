@@ -58,6 +58,9 @@ export interface Env<M, E> {
    * that refers to it.
    */
   save(record: LogRecord, durable?: boolean): void;
+
+  /** True if `save` has no effect, so that a protocol need not encode records. */
+  readonly discardsRecords?: boolean;
   /** Emits an event to the application. */
   emit(event: E): void;
   /** Runs the effects of this handler, then stops the node. */

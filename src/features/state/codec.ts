@@ -22,13 +22,14 @@ import {
   ANYONE,
   assert,
   NODE_ID_BYTES,
+  nodeId,
   proofBytes,
   readNodeId,
   textBytes,
   varintBytes,
   writeNodeId,
 } from '../../core/index.ts';
-import type { Reader, Writer } from '../../core/index.ts';
+import type { NodeId, Reader, Writer } from '../../core/index.ts';
 import type { FeatureCodec } from '../../membership/wire/feature-codec.ts';
 import type { StateMessage, MapStatus } from './messages.ts';
 
@@ -251,10 +252,21 @@ export function readEntry(from: Reader): Entry {
 }
 
 function readStamp(from: Reader): Stamp {
-  const stamp = { wallMs: from.u48(), count: from.u16(), by: readNodeId(from) };
+  const stamp = { wallMs: from.u48(), count: from.u16(), by: readWriter(from) };
   if (stamp.by === ANYONE || stamp.count > STAMP_COUNT_MAX) from.fail();
   return stamp;
 }
+
+/** Entries in a row mostly have one writer. They share its nodeId, which saves time and memory. */
+function readWriter(from: Reader): NodeId {
+  const [high, low] = [from.u32(), from.u32()];
+  if (high !== lastWriter.high || low !== lastWriter.low) {
+    lastWriter = { high, low, id: nodeId(high, low) };
+  }
+  return lastWriter.id;
+}
+
+let lastWriter = { high: 0, low: 0, id: nodeId(0, 0) };
 
 function readAge(flags: number, from: Reader): number {
   const ageMs = flags & IS_DELETED ? from.varint() : 0;

@@ -316,7 +316,7 @@ export class StateReplica {
     const isMailed = from === env.self && this.#mail(env, row);
     if (shouldBroadcast && !isMailed) this.broadcast.enqueue(env, row);
     else this.broadcast.dequeue(row);
-    if (this.visible.isSaved(entry)) {
+    if (env.discardsRecords !== true && this.visible.isSaved(entry)) {
       for (const record of this.#recordsOf(entry, row.writtenMs)) env.save(record);
     }
     this.visible.replaceEntry(env, row, before, from);

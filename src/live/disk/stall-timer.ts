@@ -3,15 +3,15 @@
  * counted in ticks, and a blocked event loop costs only one of them.
  */
 export class StallTimer {
-  readonly #timer: NodeJS.Timeout;
+  #timer: NodeJS.Timeout;
   #ticks = 0;
 
   constructor(limitMs: number, onStall: () => void) {
-    this.#timer = setInterval(() => {
-      if (++this.#ticks < TICKS) return;
-      this.cancel();
-      onStall();
-    }, limitMs / TICKS).unref();
+    const tick = (): void => {
+      if (++this.#ticks === TICKS) onStall();
+      else this.#timer = setTimeout(tick, limitMs / TICKS).unref();
+    };
+    this.#timer = setTimeout(tick, limitMs / TICKS).unref();
   }
 
   /** Starts the limit again, after progress. */
@@ -20,7 +20,7 @@ export class StallTimer {
   }
 
   cancel(): void {
-    clearInterval(this.#timer);
+    clearTimeout(this.#timer);
   }
 }
 

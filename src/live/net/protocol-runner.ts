@@ -201,6 +201,7 @@ export class ProtocolRunner<P extends Protocol<M, E>, M, E> implements PacketLis
 class LiveEnv<M, E> implements Env<M, E> {
   self: Peer;
   readonly random: Random;
+  readonly discardsRecords: boolean;
   now = 0;
   wallMs = 0;
   readonly sends: PacketSend<M>[] = [];
@@ -222,11 +223,13 @@ class LiveEnv<M, E> implements Env<M, E> {
       readonly self: Peer;
       readonly random: Random;
       readonly retainedRoutes: RetainedRoutes;
+      readonly log: unknown;
     },
     onWake: (timer: number, arg: number) => void,
   ) {
     this.self = options.self;
     this.random = options.random;
+    this.discardsRecords = options.log === undefined;
     this.#context = context;
     this.#retainedRoutes = options.retainedRoutes;
     this.#onWake = onWake;

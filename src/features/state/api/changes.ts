@@ -57,41 +57,39 @@ export function withLargeBytes<E extends object>(
   return event;
 }
 
-/** Decodes values only when a listener reads them, because most events have no listener. */
-export function translateStateChange({
-  value,
-  before,
-  ...event
-}: Extract<StateEvent, { type: 'state-changed' }>): StateChange {
-  const change: StateChange = {
-    ...event,
-    get value() {
-      return value && fromHeld(value);
-    },
-    get before() {
-      return before && fromHeld(before);
-    },
-  };
-  return withLargeBytes(change, [value, before]);
+export function translateStateChange(event: EventOf<'state-changed'>): StateChange {
+  const { type, name, key, version } = event;
+  return withValues({ type, name, key, version }, event);
 }
 
-export function translateMapChange({
-  key,
-  value,
-  before,
-  stamp,
-}: Extract<StateEvent, { type: 'map-changed' }>): MapChange {
-  const change: MapChange = {
-    type: 'map-changed',
-    key,
-    get value() {
+export function translateMapChange(event: EventOf<'map-changed'>): MapChange {
+  const { type, key, stamp } = event;
+  return withValues({ type, key, at: stamp?.wallMs, by: stamp?.by }, event);
+}
+
+type EventOf<T extends StateEvent['type']> = Extract<StateEvent, { type: T }>;
+type Field = 'value' | 'before';
+type HeldValues = Readonly<Record<Field, HeldValue | undefined>>;
+
+/** Decodes values only when a listener reads them, because most events have no listener. */
+function withValues<C extends object>(change: C, held: HeldValues): C & Pick<MapChange, Field> {
+  Object.defineProperty(change, HELD, { value: held, configurable: true });
+  Object.defineProperty(change, 'value', GETTERS.value);
+  Object.defineProperty(change, 'before', GETTERS.before);
+  return withLargeBytes(change as C & Pick<MapChange, Field>, [held.value, held.before]);
+}
+
+function getterOf(field: Field): PropertyDescriptor {
+  return {
+    enumerable: true,
+    configurable: true,
+    get(this: { readonly [HELD]: HeldValues }) {
+      const value = this[HELD][field];
       return value && fromHeld(value);
     },
-    get before() {
-      return before && fromHeld(before);
-    },
-    at: stamp?.wallMs,
-    by: stamp?.by,
   };
-  return withLargeBytes(change, [value, before]);
 }
+
+const HELD = Symbol('held values');
+/** Shared by all changes, because getters of its own make an object slow to create and collect. */
+const GETTERS = { value: getterOf('value'), before: getterOf('before') };

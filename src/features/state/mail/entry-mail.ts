@@ -46,6 +46,8 @@ export class EntryMail {
   /** True if receivers have mail that they have not gossiped. */
   #hasSentForAll = false;
   #unsentBytes = 0;
+  /** Until then, the first write of a turn probably has followers, and waits for them. */
+  #burstUntilMs = -Infinity;
   #isTurnStarted = false;
   #isCheckTimerSet = false;
 
@@ -74,7 +76,8 @@ export class EntryMail {
     if (!this.#isInUse) return false;
     this.#outboxes[row.entry.type === 'map' ? 1 : 0].add(row);
     this.#unsentBytes += row.bytes;
-    if (!this.#isTurnStarted || this.#unsentBytes + row.bytes > PAGE_BYTES_MAX) this.flush(env);
+    const isAlone = !this.#isTurnStarted && env.now >= this.#burstUntilMs;
+    if (isAlone || this.#unsentBytes + row.bytes > PAGE_BYTES_MAX) this.flush(env);
     this.#startTurn(env);
     if (!this.#isForAll || this.#hasMembersChanged) return false;
     this.#noteMailed(env, this.#replica.ownNodeId, row);
@@ -116,6 +119,7 @@ export class EntryMail {
   handleTimer(env: StateEnv, timer: number): void {
     if (timer === Timer.MailTurn) this.#isTurnStarted = false;
     else this.#isCheckTimerSet = false;
+    if (this.#unsentBytes > 0) this.#burstUntilMs = env.now + BURST_MS;
     if (timer === Timer.MailCheck || this.#unsentBytes > 0 || this.#hasMembersChanged) {
       this.flush(env);
     }
@@ -259,5 +263,7 @@ export class EntryMail {
 const MAIL_MEMBERS_MAX = 32;
 /** Time for which a slow or new member still gets a write by mail, and not by a sync. */
 const KEEP_MS = 10_000;
+/** Longer than the pause between two turns of a program that writes at its full rate. */
+const BURST_MS = 2;
 /** Interval at which channels are checked that are being opened. */
 const CHECK_MS = 250;

@@ -68,7 +68,7 @@ interface Write {
   readonly change: number;
 }
 
-/** Two pages fill a batch of the channel. */
-export const PAGE_BYTES_MAX = 30_000;
+/** A page fills a batch of the channel. */
+export const PAGE_BYTES_MAX = 59_000;
 /** As many as the map has keys by default: 3 MB. */
 export const OUTBOX_WRITES_MAX = 65_536;
