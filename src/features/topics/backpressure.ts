@@ -73,8 +73,8 @@ export function loadOf(event: PublishedEvent, carrier: 'packet' | 'channel'): nu
 export function updateIsSlow(link: OverlayLink, now: number): void {
   const isFull = link.wasFull || remotePressure(link, now) >= PRESSURE_MAX / 2;
   const isHoldingUp = isFull && (link.isSlow || link.sentLoad < 1);
-  link.fullSinceMs = isHoldingUp ? Math.min(link.fullSinceMs, now) : Infinity;
-  link.isSlow = now - link.fullSinceMs >= SLOW_MS;
+  link.slowChecks = Math.max(0, Math.min(SLOW_CHECKS, link.slowChecks + (isHoldingUp ? 1 : -1)));
+  link.isSlow = link.slowChecks >= (link.isSlow ? 1 : SLOW_CHECKS);
   link.hasOverflowed = false;
   link.wasFull = false;
   link.sentLoad = 0;
@@ -110,5 +110,5 @@ const FADE_MS = 1000;
 const REPORT_DELAY_MS = 1;
 /** The pressure of a full queue six hops away. */
 const PRESSURE_MAX = 128;
-/** Longer than a short overload of a member. */
-const SLOW_MS = 10_000;
+/** Seconds: longer than a short overload of a member. */
+const SLOW_CHECKS = 10;

@@ -2,7 +2,7 @@
  * Handles events from other members: stores each one once, delivers it in order, and forwards it.
  * Prunes links that deliver duplicates.
  */
-import type { Peer } from '../../core/index.ts';
+import { PACKET_BYTES_MAX, type Peer } from '../../core/index.ts';
 import type { TopicEnv } from './env.ts';
 import { eventCount } from './event-pack.ts';
 import type { PublishedEvent } from './published-event.ts';
@@ -83,9 +83,13 @@ export class EventReceiver {
       for (const event of newEvents)
         if (this.#sender.forward(env, origin, event, from)) isForwarded = true;
     }
+    if (link !== undefined && newEvents.length > 0) {
+      const { last, bytes } = newEvents.at(-1)!;
+      const isBusy = last > newEvents[0]!.seq || bytes > PACKET_BYTES_MAX;
+      origin.patientUntilMs = env.now + (isBusy ? BUSY_PATIENCE_MS : isBatch ? TCP_PATIENCE_MS : 0);
+    }
     if (isBatch && link !== undefined) {
       const isRefused = origin.refusedTo >= events.at(-1)!.last;
-      if (newEvents.length > 0) origin.batchMs = env.now;
       if (isRefused) this.#topics.refusedLog = origin;
       if (isForwarded || isRefused) link.reportUntilMs = env.now + REPORT_MS;
     }
@@ -146,6 +150,10 @@ export class EventReceiver {
 const FORWARDED_MAX = 4;
 /** An announced event is probably on its way along the tree. */
 const HAVE_FETCH_DELAY_MS = 120;
+/** Longer than a slow round trip, and than the pauses of an overloaded machine. */
+const BUSY_PATIENCE_MS = 1000;
+/** Longer than the first retransmission of TCP. */
+const TCP_PATIENCE_MS = 300;
 /** Time after a batch in which its sender learns how full the queues here are. */
 const REPORT_MS = 1000;
 /** Most missing events are retransmitted within this time. */

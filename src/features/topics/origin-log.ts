@@ -59,8 +59,8 @@ export class OriginLog {
   missingSinceMs: number | undefined;
   /** Fetches in a row without a new event. */
   failedFetches = 0;
-  /** Time at which a new event last arrived in a channel. */
-  batchMs = -Infinity;
+  /** Until this time, announced events are probably queued at the parent. */
+  patientUntilMs = -Infinity;
   /** The last event that was too far ahead to be stored. */
   refusedTo = 0;
   /** Fetches since an event last arrived on a link. */

@@ -4,12 +4,15 @@ import { worldCluster } from '../../../../test/support/world-cluster.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 
 const WAIT = { wait: true };
+const TEXT = 'x'.repeat(200);
 const numbers = (count: number) => Array.from({ length: count }, (_, i) => i + 1);
 
 /** The numbers of the received events, and a text for each gap. */
 function listen(cluster: Cluster, replay = false): unknown[] {
   const got: unknown[] = [];
-  cluster.topic('t').on((notice) => got.push(notice.type === 'gap' ? 'gap' : notice.seq), { replay });
+  cluster
+    .topic('t')
+    .on((notice) => got.push(notice.type === 'gap' ? 'gap' : notice.seq), { replay });
   return got;
 }
 
@@ -40,9 +43,9 @@ test.each([
 test('waiting calls keep their order and their values, and others are refused', async () => {
   const { nodes, settle, topic } = await start(2);
   const values: unknown[] = [];
-  nodes['n2']!.topic<number[]>('t').on(({ value }) => values.push(value?.[0]));
-  const reused = [0];
-  const calls = numbers(3000).map((i) => topic.publish(reused.fill(i), WAIT));
+  nodes['n2']!.topic<unknown[]>('t').on(({ value }) => values.push(value?.[0]));
+  const reused: unknown[] = [0, TEXT];
+  const calls = numbers(3000).map((i) => topic.publish(reused.fill(i, 0, 1), WAIT));
   const refused = [topic.publish(0), topic.publish(new Uint8Array(70_000), WAIT)];
   const results = await settle(...refused, topic.drained(), ...calls);
   expect(results.slice(0, 3)).toEqual(['QUEUE_FULL', 'EVENT_TOO_LARGE', undefined]);
@@ -54,7 +57,7 @@ test('waiting calls keep their order and their values, and others are refused', 
 test('waiting calls reject when the node stops', async () => {
   const { nodes, settle, topic, world } = await start(2);
   world.apply({ type: 'pause', node: 'n2' });
-  const calls = numbers(3000).map((i) => topic.publish(i, WAIT));
+  const calls = numbers(3000).map(() => topic.publish(TEXT, WAIT));
   const results = await settle(topic.drained(), calls.at(-1)!, ...calls, nodes['n1']!.leave());
   expect(results.slice(0, 2)).toEqual(['NOT_RUNNING', 'NOT_RUNNING']);
 });
@@ -74,10 +77,12 @@ test('a replay has the last 4,096 events, although the log holds more', async ()
 
 test('in a small cluster each member gets one copy, from the publisher', async () => {
   const { nodes, settle, topic, world } = await start(5);
+  await settle(topic.publish(1), topic.publish(2));
+  await world.run(1000);
   await settle(...numbers(3000).map((i) => topic.publish(i, WAIT)));
   await world.run(1000);
-  const sent = Object.values(nodes).map((node) => node.counters().protocol.events?.sent);
-  expect(sent).toEqual([4 * 3000, 0, 0, 0, 0]);
+  const sent = numbers(5).map((i) => nodes[`n${i}`]!.counters().protocol.events?.sent);
+  expect(sent).toEqual([4 * 3002, 0, 0, 0, 0]);
 });
 
 test.each([true, false])(

@@ -53,8 +53,8 @@ export class OverlayLink {
   fetchedMs = -Infinity;
   /** Load of the events sent since the last check, see `backpressure.ts`. */
   sentLoad = 0;
-  /** Time since when queues here or behind the other side are full enough to slow publishers. */
-  fullSinceMs = Infinity;
+  /** Rises with each check in which the link holds publishers up, and falls with each other. */
+  slowChecks = 0;
   /** The queue here was at least half full at some time since the last check. */
   wasFull = false;
   /** What was sent has not been acknowledged for a second. */

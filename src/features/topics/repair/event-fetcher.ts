@@ -95,8 +95,8 @@ export class EventFetcher {
       if (origin.log.highest > origin.last) return this.scheduleFetch(env, origin, RETRY_MS);
     }
     if (missing.length === 0 || !isStored) return this.#stopFetching(origin);
-    const patienceMs = origin.batchMs + BATCH_PATIENCE_MS - env.now;
-    // Announcements overtake the events that wait in a channel.
+    const patienceMs = origin.patientUntilMs - env.now;
+    // Announcements overtake the events that wait on a busy link.
     const hasNoHole = Math.max(origin.log.highest, origin.refusedTo) <= origin.last;
     if (patienceMs > 1 && hasNoHole && origin.tree.parent >= 0)
       return this.scheduleFetch(env, origin, patienceMs);
@@ -263,8 +263,6 @@ function lowestStored({ log }: OriginLog): number {
 const REPLY_MS_MAX = 1000;
 /** Times the acknowledgement timeout of the link, because the other side may be busy. */
 const LINK_TIMEOUT_FACTOR = 1.5;
-/** Longer than the first retransmission of TCP, and than the pauses of a busy machine. */
-const BATCH_PATIENCE_MS = 500;
 const RETRY_MS = 500;
 const RETRY_MS_MAX = 5000;
 /** A joining node needs the events of all departed publishers. There are rarely more than this. */
