@@ -22,24 +22,28 @@ async function echo(from: MemberProcess, to: MemberProcess): Promise<number[]> {
 
 const SIZES = [1, 2000, 300_000];
 
-test.concurrent('a third member relays if the link of two drops all', async (context) => {
-  const { expect } = context;
-  const lab = await KernelLab.open(context, 3);
-  const [relay, b, c] = (await lab.startAll()) as [MemberProcess, MemberProcess, MemberProcess];
-  const pair = `{ ${ipOf(2)}, ${ipOf(3)} }`;
-  await lab.router.filter([`ip saddr ${pair} ip daddr ${pair} drop`]);
-  for (let round = 0; round < 3; round++) {
-    expect([await echo(b, c), await echo(c, b)]).toEqual([SIZES, SIZES]);
-    await new Promise((resolve) => setTimeout(resolve, 2000));
-  }
-  const oneWarning = [expect.stringMatching(/n1.* relays/)];
-  const reports = [relay, b, c].map(({ warnings }) =>
-    warnings.filter((text) => /relays|UDP|failed/.test(text)),
-  );
-  expect(reports).toEqual([[], oneWarning, oneWarning]);
+test.concurrent.for(['before', 'after'])(
+  'a third member relays if the link of two drops all %s their first message',
+  async (when, context) => {
+    const { expect } = context;
+    const lab = await KernelLab.open(context, 3);
+    const [relay, b, c] = (await lab.startAll()) as [MemberProcess, MemberProcess, MemberProcess];
+    if (when === 'after') await echo(b, c);
+    const pair = `{ ${ipOf(2)}, ${ipOf(3)} }`;
+    await lab.router.filter([`ip saddr ${pair} ip daddr ${pair} drop`]);
+    for (let round = 0; round < 3; round++) {
+      expect([await echo(b, c), await echo(c, b)]).toEqual([SIZES, SIZES]);
+      await new Promise((resolve) => setTimeout(resolve, 2000));
+    }
+    const oneWarning = [expect.stringMatching(/n1.* relays/)];
+    const reports = [relay, b, c].map(({ warnings }) =>
+      warnings.filter((text) => /relays|UDP|failed/.test(text)),
+    );
+    expect(reports).toEqual([[], oneWarning, oneWarning]);
 
-  // Without the relay, only the direct way is left.
-  await lab.router.filter([]);
-  await relay.kill();
-  expect([await echo(b, c), await echo(c, b)]).toEqual([SIZES, SIZES]);
-});
+    // Without the relay, only the direct way is left.
+    await lab.router.filter([]);
+    await relay.kill();
+    expect([await echo(b, c), await echo(c, b)]).toEqual([SIZES, SIZES]);
+  },
+);

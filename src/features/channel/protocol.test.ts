@@ -38,6 +38,13 @@ test.each(['before', 'after'])(
   },
 );
 
+test('a relay carries the messages that were lost on the direct way', async () => {
+  const { a, settle, world } = await trio();
+  await settle(a.send('b', 'echo', 0));
+  world.pairCut([['a', 'b']]);
+  expect(await settle(a.send('b', 'echo', 1))).toEqual([['a', 1]]);
+});
+
 test('a paused member causes no relay', async () => {
   const { a, relays, settle, world } = await trio();
   await settle(a.send('b', 'echo', 0));

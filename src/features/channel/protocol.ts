@@ -271,6 +271,8 @@ export class Channels {
     else if (remote.release === 'silent') remote.release = 'older';
     if (relay !== undefined) {
       if (now - remote.batchMs < RELAY_MS) return;
+      // The acknowledgement shows what was lost on the previous way.
+      if (remote.relay !== relay) remote.channel.requestAck();
       remote.relay = relay;
       remote.isOpen = false;
       return;
