@@ -48,8 +48,8 @@ export class OwnState extends MemberState {
   }
 
   /**
-   * Sets a key. The other members get it at once, or by gossip in a large cluster. The value is kept when this
-   * object joins again, and across restarts if there is a data directory.
+   * Sets a key. The other members get it at once, or by gossip in a large cluster. The value is
+   * kept when this object joins again, and across restarts if there is a data directory.
    *
    * @param key text of 1 to 256 bytes
    * @param content JSON or a Uint8Array, at most 16 MiB (`tuning.valueBytesMax`)

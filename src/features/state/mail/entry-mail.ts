@@ -212,7 +212,8 @@ export class EntryMail {
     // Receivers at the same position share a message.
     const pages = new Map<number, { readonly mail: StateMail; readonly end: number }>();
     for (const { peer, isNear, positions } of this.#receivers.values()) {
-      while (isNear && positions[index]! < outbox.end && this.#channels.hasRoom(peer)) {
+      if (!isNear) continue;
+      while (positions[index]! < outbox.end && this.#channels.hasRoom(peer)) {
         const position = positions[index]!;
         if (position < outbox.lostEnd) this.#antiEntropy.syncWith(env, peer, false);
         let page = pages.get(position);

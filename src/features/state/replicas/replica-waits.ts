@@ -139,7 +139,8 @@ export class ReplicaWaits {
   #fillWindow(env: StateEnv, peer: Peer, requests: Requests): void {
     const isOpen = this.#channels.isOpen(peer);
     const window = isOpen ? CHANNEL_WINDOW : PACKET_WINDOW;
-    while (requests.unanswered < window && (isOpen || this.#unansweredPackets < PACKETS_MAX)) {
+    const packetsMax = isOpen ? Infinity : PACKETS_MAX;
+    while (requests.unanswered < window && this.#unansweredPackets < packetsMax) {
       const wait = requests.unsent.shift();
       if (wait === undefined) return;
       const { id } = wait;
