@@ -38,30 +38,40 @@ test('random timers run in order', async () => {
   const ran: typeof expected = [];
   await new Promise<void>((resolve) => {
     for (let order = 0; order < 2000; order++) {
-      const at = (order * 7919) % 101;
+      const at = 1 + ((order * 7919) % 101);
       const entry = { at, order };
       expected.push(entry);
       timers.after(at, () => ran.push(entry));
     }
-    timers.after(101, resolve);
+    timers.after(102, resolve);
     clock.now += 110;
   });
   expect(ran).toEqual(expected.sort((a, b) => a.at - b.at || a.order - b.order));
 });
 
-test('a timer that is created by another one runs in a later turn', async () => {
+test('a timer without a delay ends this turn, and one that it creates the next', async () => {
   const { timers } = setUp();
   const ran: string[] = [];
-  await new Promise<void>((resolve) => {
-    timers.after(0, () => {
-      timers.after(0, () => {
-        ran.push('second');
-        resolve();
-      });
-      setImmediate(() => ran.push('turn'));
-    });
+  timers.after(0, () => {
+    ran.push('first');
+    timers.after(0, () => ran.push('third'));
   });
-  expect(ran).toEqual(['turn', 'second']);
+  timers.after(0, () => ran.push('second'));
+  await Promise.resolve();
+  expect(ran).toEqual([]);
+  await turn();
+  expect(ran).toEqual(['first', 'second']);
+  await turn();
+  expect(ran).toEqual(['first', 'second', 'third']);
+});
+
+test('clear cancels the timers of this turn, also if one of them calls it', async () => {
+  const { timers } = setUp();
+  const ran: string[] = [];
+  timers.after(0, () => timers.clear());
+  timers.after(0, () => ran.push('cancelled'));
+  await turn();
+  expect([ran, timers.pending]).toEqual([[], 0]);
 });
 
 test('a late timer waits until a turn brings no input', async () => {
@@ -69,8 +79,8 @@ test('a late timer waits until a turn brings no input', async () => {
   // Each of the first five turns brings input.
   Object.defineProperty(counters, 'inputs', { get: () => Math.min(counters.turnsWaited, 5) });
   await new Promise<void>((resolve) => {
-    timers.after(0, resolve);
-    clock.now += 21;
+    timers.after(1, resolve);
+    clock.now += 22;
   });
   expect([counters.turnsWaited, counters.timersLate]).toEqual([6, 1]);
 });
@@ -79,7 +89,7 @@ test('a late timer waits for at most 128 turns', async () => {
   const { timers, clock, counters } = setUp();
   Object.defineProperty(counters, 'inputs', { get: () => counters.turnsWaited });
   await new Promise<void>((resolve) => {
-    timers.after(0, resolve);
+    timers.after(1, resolve);
     clock.now += 1000;
   });
   expect(counters.turnsWaited).toBe(128);
@@ -88,8 +98,8 @@ test('a late timer waits for at most 128 turns', async () => {
 test('a timer that is on time does not wait', async () => {
   const { timers, clock, counters } = setUp();
   await new Promise<void>((resolve) => {
-    timers.after(0, resolve);
-    clock.now += 20;
+    timers.after(1, resolve);
+    clock.now += 21;
   });
   expect([counters.turnsWaited, counters.timersLate]).toEqual([0, 0]);
 });
@@ -102,8 +112,9 @@ test('delays are limited to the maximum of setTimeout', async () => {
   });
   await turn();
   expect(ran).toBe(false);
-  clock.now += 2 ** 31 - 2;
-  timers.after(0, () => clock.now++);
+  clock.now += 2 ** 31 - 3;
+  timers.after(1, () => clock.now++);
+  clock.now++;
   while (timers.pending > 0) await turn();
   expect(ran).toBe(true);
 });

@@ -35,6 +35,8 @@ export class Timers {
   #heap: TimerEntry[] = [];
   #order = 0;
   #atTurnEnd: (() => void)[] = [];
+  /** The calls that are running. `clear` ends them. */
+  #dueAtTurnEnd: (() => void)[] = [];
   #timeout: NodeJS.Timeout | undefined;
   #timeoutAt = Number.POSITIVE_INFINITY;
   #immediate: NodeJS.Immediate | undefined;
@@ -61,6 +63,7 @@ export class Timers {
   clear(): void {
     this.#heap = [];
     this.#atTurnEnd = [];
+    this.#dueAtTurnEnd.length = 0;
     clearTimeout(this.#timeout);
     clearImmediate(this.#immediate);
     this.#timeout = undefined;
@@ -68,9 +71,10 @@ export class Timers {
   }
 
   readonly #handleTurnEnd = (): void => {
-    const due = this.#atTurnEnd;
+    this.#dueAtTurnEnd = this.#atTurnEnd;
     this.#atTurnEnd = [];
-    for (const run of due) run();
+    for (const run of this.#dueAtTurnEnd) run();
+    this.#dueAtTurnEnd.length = 0;
   };
 
   #arm(): void {
