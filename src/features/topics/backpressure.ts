@@ -15,7 +15,7 @@ import type { TopicContext } from './topic-context.ts';
 /** The pressure to report on a link, 0 to 255. */
 export function backpressureFor(topics: TopicContext, receiver: OverlayLink, now: number): number {
   // Fetching is slower than a channel, so publishers wait until this node has caught up.
-  if (topics.isFarBehind) return 255;
+  if (topics.isFarBehind(now)) return 255;
   let pressure = 0;
   for (const link of topics.overlay.links()) {
     if (link === receiver || link.isStalled || link.isSlow) continue;

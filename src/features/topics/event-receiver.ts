@@ -88,11 +88,13 @@ export class EventReceiver {
       const isBusy = last > newEvents[0]!.seq || bytes > PACKET_BYTES_MAX;
       origin.patientUntilMs = env.now + (isBusy ? BUSY_PATIENCE_MS : isBatch ? TCP_PATIENCE_MS : 0);
     }
-    if (isBatch && link !== undefined) {
-      const isRefused = origin.refusedTo >= events.at(-1)!.last;
-      if (isRefused) this.#topics.refusedLog = origin;
-      if (isForwarded || isRefused) link.reportUntilMs = env.now + REPORT_MS;
-    }
+    const isRefused = isBatch && origin.refusedTo === events.at(-1)!.last;
+    if (isRefused) this.#topics.refusedLog = origin;
+    const isFetched = by === undefined && newEvents.length > 0;
+    if (isRefused || (isFetched && origin === this.#topics.refusedLog))
+      this.#topics.catchingUpMs = env.now;
+    if (isBatch && link !== undefined && (isForwarded || isRefused))
+      link.reportUntilMs = env.now + REPORT_MS;
     const { next } = origin.log;
     origins.deliverEvents(env, origin);
     counters.delivered += origin.log.next - next;

@@ -17,6 +17,8 @@ export class TopicContext {
   readonly counters = new TopicCounters();
   /** The log that has last refused a pack or an event from a channel. */
   refusedLog: OriginLog | undefined;
+  /** Time of that refusal, or of the last fetch since then that brought events to that log. */
+  catchingUpMs = -Infinity;
 
   constructor(view: MembershipView, channels: Channels) {
     this.view = view;
@@ -26,9 +28,10 @@ export class TopicContext {
     this.traces = new TracedEvents(view);
   }
 
-  /** True while events that were too far ahead to be stored are missing. */
-  get isFarBehind(): boolean {
-    return this.refusedLog !== undefined && this.refusedLog.last < this.refusedLog.refusedTo;
+  /** True while events that were too far ahead to be stored are being fetched. */
+  isFarBehind(now: number): boolean {
+    const log = this.refusedLog;
+    return log !== undefined && log.last < log.refusedTo && now < this.catchingUpMs + CATCH_UP_MS;
   }
 
   /** True if each member has a link to each other one. */
@@ -47,3 +50,6 @@ export class TopicContext {
     return !origin.usesLinks && this.allowsFanOut;
   }
 }
+
+/** Two timeouts of a fetch. Events that no member sends by then may not exist. */
+const CATCH_UP_MS = 2000;
