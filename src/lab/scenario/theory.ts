@@ -85,15 +85,16 @@ function expectedOfHearsay(
   const { probeIntervalMs: intervalMs, probeTimeoutMs } = options;
   if (crash === 'no-fault') {
     const perSecond = 2000 / intervalMs;
+    const commands = faults.filter((fault) => fault.type === 'command');
+    const hasEvents = commands.some(({ command }) => command.startsWith('publish'));
+    // A ping opens each channel: on each link of events, and from a caller to each other node.
+    const channels = (hasEvents ? LINKS_MAX : 0) + new Set(commands.map(({ node }) => node)).size;
     const probesPerNodePerSecond: Expectation = {
       low: perSecond * (1 - (2 * intervalMs) / untilMs), // Each node starts at a random phase.
-      high: perSecond * 1.01 + 2000 / untilMs, // A join needs further acks.
+      high: perSecond * 1.01 + ((2 + channels) * 1000) / untilMs, // A join needs two more acks.
       deviation: perSecond / 100,
       formula: 'ping-ack',
     };
-    const hasEvents = faults.some(
-      (fault) => fault.type === 'command' && fault.command.startsWith('publish'),
-    );
     const hasGraph = hasEvents && nodes >= GRAPH_NODES_MIN;
     return { ...(hasGraph && { eventHopsPerNode: expectedHops(nodes) }), probesPerNodePerSecond };
   }
@@ -182,6 +183,8 @@ const NODES_MIN = 5;
 const VALUES_MIN = 5;
 /** In smaller clusters, each node has a link to each other. */
 const GRAPH_NODES_MIN = 10;
+/** Links of a node in that graph. */
+const LINKS_MAX = 8;
 const LATENCY_MS_MAX = 50;
 /** The close, a refused dial, the request to a helper, its refused dial, and its nack. */
 const WATCH_HOPS = 7;
