@@ -6,6 +6,8 @@
 import type { Socket as UdpSocket } from 'node:dgram';
 import type { Server } from 'node:net';
 import { Duplex } from 'node:stream';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { Keyring } from '../../src/core/transport/keyring.ts';
 import { Xoshiro128, encodeOpen, FrameKind, portOf } from '../../src/core/index.ts';
 import { hearsay, hearsayConfig } from '../../src/entries/designs/hearsay.ts';
@@ -44,7 +46,7 @@ export interface FloodResult {
   readonly isUnchanged: boolean;
   /** Growth of the address book. Open streams keep some routes. */
   readonly routesMore: number;
-  /** Growth of the heap after the first tenth of the packets. Needs --expose-gc. */
+  /** Growth of the heap after the first tenth of the packets. */
   readonly heapGrowthMegabytes: number;
 }
 
@@ -228,6 +230,10 @@ class FakeSocket extends Duplex {
     return this;
   }
 
+  setKeepAlive(): this {
+    return this;
+  }
+
   override _read(): void {}
 
   override _write(bytes: Uint8Array, _encoding: string, done: () => void): void {
@@ -279,6 +285,7 @@ async function turn(): Promise<void> {
 }
 
 function heapMegabytes(): number {
-  (globalThis as { gc?: () => void }).gc?.();
+  setFlagsFromString('--expose-gc');
+  (runInNewContext('gc') as () => void)();
   return process.memoryUsage().heapUsed / 2 ** 20;
 }

@@ -1,6 +1,7 @@
 /** The promise of topics under faults: four real processes, and a publisher at its full rate. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
+import { QUEUE_BYTES_MAX } from '../../../src/features/topics/overlay/link-sender.ts';
 import {
   eventually,
   expectAllEvents,
@@ -14,9 +15,10 @@ const processes = new MemberProcesses();
 const start = () => processes.start(['publisher', 'a', 'b', 'c']);
 /** More than a publisher can send without an acknowledgement. */
 const STRETCH_EVENTS = 5000;
-/** 64 MB: twice the memory that the publisher may keep for them. */
-const FLOOD = { count: 64_000, bytes: 1000 };
-const GROWTH_BYTES_MAX = 32e6;
+/** A full queue of a link, and as much again for the log, the channels and the sockets. */
+const GROWTH_BYTES_MAX = 2 * QUEUE_BYTES_MAX;
+/** Twice the memory that the publisher may keep for them. */
+const FLOOD = { count: Math.ceil((2 * GROWTH_BYTES_MAX) / 1000), bytes: 1000 };
 
 test('all get every event while connections are closed and reset', async () => {
   const { publisher, a, b, c } = await start();

@@ -15,7 +15,7 @@ import { eventCount, PACK_BYTES_MAX, unpack } from '../event-pack.ts';
 import { FLOW_BYTES, NOTE_BYTES } from '../codec.ts';
 import type { LinkNote, EventRun, TopicFlow } from '../messages.ts';
 import { withoutBody } from '../published-event.ts';
-import type { EventPath, Origin, PublishedEvent } from '../published-event.ts';
+import type { Origin, PublishedEvent } from '../published-event.ts';
 import { backpressureFor, loadOf, notePressure } from '../backpressure.ts';
 import type { OriginLog } from '../origin-log.ts';
 import type { Overlay } from './overlay.ts';
@@ -305,7 +305,7 @@ export const HAVE_DELAY_MS = 100;
 /** Three quarters of the events that a log keeps, so that the rest can still be fetched. */
 const QUEUE_MAX = 3072;
 /** All links share the queued events. A member that is stopped for a moment misses nothing. */
-const QUEUE_BYTES_MAX = 32 * 2 ** 20;
+export const QUEUE_BYTES_MAX = 32 * 2 ** 20;
 /** A link uses its channel this long after frequent events: half the idle time of a connection. */
 const CHANNEL_MS = 10_000;
 /** An event that follows another within this time would wait for its acknowledgement. */
