@@ -113,7 +113,8 @@ export class Channel {
     this.#ack = 'sent';
     this.#wantsAck = false;
     this.batchBytes = 0;
-    while (room > 0 && this.hasMessages) {
+    if (room === 0) return batch;
+    while (this.hasMessages) {
       const queued = this.#unsent.head!;
       if (messages.length > 0 && this.batchBytes + queued.bytes > room) break;
       this.#unacked.push(this.#unsent.shift()!);

@@ -164,7 +164,7 @@ test('the time that a message has waited at a blocked member is not left', async
 
 test('notify keeps its order with send, and names the members that it skips', async () => {
   const { a, c, got, settle } = await pair();
-  c.receive('echo', ({ payload }) => void got.push(`c ${payload}`));
+  c.receive('echo', ({ payload }) => void got.push(`c ${JSON.stringify(payload)}`));
   expect(a.notify(['b', c.self, 'nobody'], 'echo', 1)).toEqual(['nobody']);
   const reply = a.send('b', 'echo', 2);
   expect(a.notify('b', 'echo', 3)).toEqual([]);

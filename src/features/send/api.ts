@@ -128,7 +128,7 @@ export class SendApi {
   #queueMessage(event: DirectReceived): void {
     if (this.#queue.push(event) > 1) return;
     const complete = this.#handle.later({ whileLeaving: true });
-    void Promise.resolve().then(() => {
+    const runHandlers = (): void => {
       const queue = this.#queue;
       this.#queue = [];
       for (const message of queue) {
@@ -137,7 +137,8 @@ export class SendApi {
           if (number !== NO_REPLY_ID) complete((send, env) => send.reply(env, number, kind, value));
         });
       }
-    });
+    };
+    void Promise.resolve().then(runHandlers);
   }
 
   #runHandler(event: DirectReceived, reply: (kind: ReplyKind, value: Uint8Array) => void): void {

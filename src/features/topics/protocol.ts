@@ -13,14 +13,13 @@
  *
  * All members store and forward all events, whether or not they listen to the topic.
  */
-import { HearsayError, type ResourceUsage, type Peer, type SendFailure } from '../../core/index.ts';
+import type { ResourceUsage, Peer, SendFailure } from '../../core/index.ts';
 import type { FeatureHandOver } from '../../membership/env.ts';
 import { type TopicEnv, type TopicEvent, Timer } from './env.ts';
 import type { Member } from '../../membership/events.ts';
 import { isLive } from '../../membership/members/member-events.ts';
 import type { MembershipView } from '../../membership/members/membership-view.ts';
-import { checkBody, checkKey, checkTopic, makePublishedEvent } from './published-event.ts';
-import type { Format } from './published-event.ts';
+import { checkBody, checkKey, checkTopic } from './published-event.ts';
 import type { TopicFlow, TopicMessage } from './messages.ts';
 import { decodeTraceQuestion, encodeTraceReport } from './trace/trace-report.ts';
 import type { TraceQuestion, TraceReport } from './trace/trace-report.ts';
@@ -34,12 +33,11 @@ import { EventFetcher } from './repair/event-fetcher.ts';
 import { EventReceiver } from './event-receiver.ts';
 import { FetchResponder } from './repair/fetch-responder.ts';
 import { LinkMonitor } from './overlay/link-monitor.ts';
-import { HAVE_DELAY_MS, LinkSender } from './overlay/link-sender.ts';
+import { LinkSender } from './overlay/link-sender.ts';
 import { ORIGINS_MAX, type OriginLogs } from './origin-logs.ts';
 import { LINKS_MAX, type Overlay } from './overlay/overlay.ts';
 import { PublishBackpressure } from './publish-backpressure.ts';
 import { PublisherRangeRequests } from './repair/publisher-range-requests.ts';
-import { eventStatement } from './signed-events.ts';
 import { TopicContext } from './topic-context.ts';
 import type { TopicCounters } from './topic-counters.ts';
 import type { Traced } from './trace/traced-events.ts';

@@ -4,7 +4,7 @@ import type { NodeId, Proof } from '../../core/index.ts';
 
 export interface PublishedEvent {
   readonly seq: number;
-  /** Last sequence number that this object stands for; above `seq` for a pack or a `skipped` range. */
+  /** Last sequence number of this item; above `seq` for a pack or a `skipped` range. */
   readonly last: number;
   /**
    * - `whole`: with its body.

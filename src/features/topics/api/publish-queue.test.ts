@@ -44,7 +44,7 @@ test('waiting calls keep their order and their values, and others are refused', 
   const { nodes, settle, topic } = await start(2);
   const values: unknown[] = [];
   nodes['n2']!.topic<unknown[]>('t').on(({ value }) => values.push(value?.[0]));
-  const reused: unknown[] = [0, TEXT];
+  const reused = [0, TEXT];
   const calls = numbers(3000).map((i) => topic.publish(reused.fill(i, 0, 1), WAIT));
   const refused = [topic.publish(0), topic.publish(new Uint8Array(70_000), WAIT)];
   const results = await settle(...refused, topic.drained(), ...calls);

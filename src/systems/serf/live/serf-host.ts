@@ -8,7 +8,7 @@ import {
   formatAddress,
   parseHostPort,
 } from '../../../core/index.ts';
-import type { Address, HostEvent, Peer } from '../../../core/index.ts';
+import type { Address, HostEvent } from '../../../core/index.ts';
 import { SerfProtocol } from '../protocol.ts';
 import type { PushedMember, SerfEvent, SerfMessage, SerfQuery, SerfUpdate } from '../messages.ts';
 import type { SerfConfig } from '../config.ts';
