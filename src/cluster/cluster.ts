@@ -320,8 +320,10 @@ export class Cluster implements AsyncDisposable {
     payload?: unknown,
     options: SendOptions = {},
   ): Promise<R> {
-    const result = this.#send.send(member, name, payload, options);
-    return this.#node.wrapPromise(withCaller(result as Promise<R>));
+    // A stack costs as much as a call. Among many calls, only one that is awaited shows its caller.
+    const isRare = this.#send.openCalls < STACKS_MAX;
+    const result = this.#send.send(member, name, payload, options) as Promise<R>;
+    return this.#node.wrapPromise(isRare ? withCaller(result) : result);
   }
 
   /**
@@ -404,6 +406,8 @@ export class Cluster implements AsyncDisposable {
   }
 }
 
+/** Open calls of `send` from which a further one takes no stack. */
+const STACKS_MAX = 4;
 const JOIN_OPTIONS = ['seeds', 'timeoutMs', 'retry', 'keepSeeds', 'signal'];
 /** Some 300 bytes each. */
 const EVENTS_MAX = 1024;

@@ -78,9 +78,6 @@ export interface StreamGreeting {
   readonly nonce: Uint8Array;
 }
 
-/** Returns the encrypted body and its tag, which also covers the head of the frame. */
-export type SealFrame = (head: Uint8Array, body: Uint8Array) => Uint8Array;
-
 /** Returns the decrypted body, or undefined if the tag is wrong. */
 export type UnsealFrame = (head: Uint8Array, sealed: Uint8Array) => Uint8Array | undefined;
 
@@ -100,14 +97,6 @@ export function encodeFrame(
   to.u8(kind);
   to.bytes(body);
   to.u32(checksum(to.view()));
-  return to.view();
-}
-
-export function encodeSealedFrame(kind: FrameKind, body: Uint8Array, seal: SealFrame): Uint8Array {
-  const to = new ByteWriter(body.length + SEALED_FRAME_OVERHEAD_BYTES);
-  to.u32(body.length);
-  to.u8(kind);
-  to.bytes(seal(to.view(), body));
   return to.view();
 }
 
@@ -230,8 +219,8 @@ export class FrameDecoder {
       if (body === undefined) return this.#fail('auth');
     }
     this.#start = end + tail;
-    // The returned body refers to `#data`, so that must not be changed.
-    this.#owned = false;
+    // An unencrypted body refers to `#data`, so that must not be changed.
+    if (this.unseal === undefined) this.#owned = false;
     return { kind, body };
   }
 
@@ -245,7 +234,8 @@ export class FrameDecoder {
   #makeRoom(count: number): void {
     const needed = this.held + count;
     if (this.#owned && this.#start + needed <= this.#data.length) return;
-    const grown = new Uint8Array(this.#owned ? 2 * needed : needed);
+    const hasRoom = this.#owned && needed <= this.#data.length;
+    const grown = hasRoom ? this.#data : new Uint8Array(this.#owned ? 2 * needed : needed);
     grown.set(this.#data.subarray(this.#start, this.#end));
     this.#end = this.held;
     this.#start = 0;

@@ -40,6 +40,7 @@ function lossInside(value: object, parents: object[]): Loss | undefined {
   parents.push(value);
   for (const key of keys) {
     const item = (value as Readonly<Record<PropertyKey, unknown>>)[key];
+    if (typeof item === 'string' || Number.isFinite(item)) continue;
     if (!isArray && LEFT_OUT.has(typeof item)) continue;
     const loss = lossIn(item, parents);
     if (loss === undefined) continue;

@@ -17,6 +17,10 @@ export class PendingCalls<F extends Feature, R> {
     });
   }
 
+  get size(): number {
+    return this.#resolvers.size;
+  }
+
   async start(run: (feature: F, env: EnvOf<F>, id: number) => void): Promise<R> {
     const id = ++this.#lastId;
     try {

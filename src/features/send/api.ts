@@ -54,6 +54,10 @@ export class SendApi {
     handle.events.on('direct-received', (event) => this.#queueMessage(event));
   }
 
+  get openCalls(): number {
+    return this.#calls.size;
+  }
+
   /** See `Cluster.send`. */
   async send(
     member: Receiver | undefined,

@@ -130,12 +130,17 @@ function readEvent(from: Reader, before: PublishedEvent | undefined): PublishedE
   if (topic === '' || ((flags & KEY_BIT) > 0 && key === '')) from.fail();
   const trace = (flags & TRACE_BIT) > 0 ? readTrace(from) : undefined;
   const length = from.varint();
-  const body = length <= from.left ? from.bytes(length).slice() : NO_BYTES;
+  const body = length <= from.left ? storable(from.bytes(length), key) : NO_BYTES;
   if (body.length !== length) from.fail();
   const format = (flags & JSON_BIT) > 0 ? 'json' : 'bytes';
   if (isPack && (last > SEQ_MAX || !isPackBody(body, last - seq + 1))) from.fail();
   const event = { seq, form: isPack ? 'packed' : form, topic, key, format, body, trace } as const;
   return makePublishedEvent(event, last);
+}
+
+/** Copies a body, unless it is a large part of its message and will be dropped in order. */
+function storable(body: Uint8Array, key: string): Uint8Array {
+  return key === '' && body.length * 4 >= body.buffer.byteLength ? body : body.slice();
 }
 
 function readTrace(from: Reader): readonly Hop[] {

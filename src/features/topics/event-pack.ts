@@ -68,6 +68,7 @@ function fitsPack(event: PublishedEvent, first: PublishedEvent, bytes: number): 
   const { body, form, format, key, proof, seq, topic, trace } = event;
   const isPlain = form === 'whole' && key === '' && trace === undefined && proof === undefined;
   const hasRoom =
+    body.length <= PACKED_BYTES_MAX &&
     seq - first.seq < PACK_EVENTS_MAX &&
     bytes + varintBytes(body.length) + body.length <= PACK_BYTES_MAX;
   return isPlain && hasRoom && topic === first.topic && format === first.format;
@@ -84,5 +85,7 @@ function packOf(events: readonly PublishedEvent[], bytes: number): PublishedEven
 
 /** One pack fits a batch of a channel. */
 export const PACK_BYTES_MAX = 60_000;
+/** To copy a larger body into a pack costs more than to handle it alone. */
+const PACKED_BYTES_MAX = 4096;
 /** Half of the events that may wait on a link. */
 export const PACK_EVENTS_MAX = 512;

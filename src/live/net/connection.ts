@@ -132,8 +132,8 @@ export class Connection implements ConnectionEnd {
     this.#io = new ImpairedSocket(socket, context.impairments, source, (chunk) => {
       this.#handleData(chunk);
     });
-    this.#frames = new StreamFrames(context.keyring, dialled !== undefined, (frame) => {
-      this.#writeBytes(frame);
+    this.#frames = new StreamFrames(context.keyring, dialled !== undefined, (bytes, isPart) => {
+      this.#writeBytes(bytes, isPart);
     });
     const tls = context.tls?.();
     this.#tls = tls && new TlsSession(tls, socket);
@@ -447,10 +447,10 @@ export class Connection implements ConnectionEnd {
     this.#frames.write(kind, body);
   }
 
-  #writeBytes(frame: Uint8Array): void {
+  #writeBytes(frame: Uint8Array, isPart = false): void {
     this.#bytesOut += frame.length;
     this.#context.counters.streamBytesOut += frame.length;
-    this.#io.write(frame, this.#callAfterSent);
+    this.#io.write(frame, this.#callAfterSent, isPart);
   }
 
   readonly #callAfterSent = (): void => {

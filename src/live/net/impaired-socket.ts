@@ -15,6 +15,7 @@ export class ImpairedSocket {
   readonly #impairments: Impairments;
   readonly #inbound = new DelayLine();
   readonly #outbound = new DelayLine();
+  #parts: Uint8Array[] = [];
 
   constructor(
     socket: Socket,
@@ -37,8 +38,18 @@ export class ImpairedSocket {
     this.#inbound.run(delayMs, action);
   }
 
-  write(bytes: Uint8Array, onWritten: () => void): void {
-    this.#outbound.run(this.#delayMs('out'), () => this.#socket.write(bytes, onWritten));
+  /** A part waits for the next bytes, and leaves with them in one system call. */
+  write(bytes: Uint8Array, onWritten: () => void, isPart: boolean): void {
+    this.#parts.push(bytes);
+    if (isPart) return;
+    const parts = this.#parts;
+    this.#parts = [];
+    this.#outbound.run(this.#delayMs('out'), () => {
+      if (parts.length === 1) return void this.#socket.write(bytes, onWritten);
+      this.#socket.cork();
+      for (const part of parts) this.#socket.write(part, part === bytes ? onWritten : undefined);
+      this.#socket.uncork();
+    });
   }
 
   end(): void {

@@ -66,7 +66,7 @@ export class MessageSender<M> {
   }
 
   sendReliably({ lane, message, to: peer, token }: ReliableSend<M>): void {
-    const body = this.#encode(message).slice();
+    const body = Buffer.from(this.#encode(message)); // A copy, from a pool if it is small.
     if (body.length > STREAM_BYTES_MAX) {
       throw new UsageError(
         'MESSAGE_TOO_LARGE',

@@ -204,13 +204,12 @@ class LiveEnv<M, E> implements Env<M, E> {
   readonly discardsRecords: boolean;
   now = 0;
   wallMs = 0;
-  readonly sends: PacketSend<M>[] = [];
-  readonly reliableSends: ReliableSend<M>[] = [];
-  readonly afterSends: { readonly to: Peer; readonly lane: Lane; readonly onSent: () => void }[] =
-    [];
-  readonly records: { readonly record: LogRecord; readonly durable: boolean }[] = [];
-  readonly watches: ['watch' | 'unwatch', Peer][] = [];
-  readonly events: E[] = [];
+  sends: PacketSend<M>[] = [];
+  reliableSends: ReliableSend<M>[] = [];
+  afterSends: { readonly to: Peer; readonly lane: Lane; readonly onSent: () => void }[] = [];
+  records: { readonly record: LogRecord; readonly durable: boolean }[] = [];
+  watches: ['watch' | 'unwatch', Peer][] = [];
+  events: E[] = [];
   stopReason: string | undefined;
   readonly #context: RunnerContext;
   readonly #retainedRoutes: RetainedRoutes;
@@ -246,13 +245,14 @@ class LiveEnv<M, E> implements Env<M, E> {
     this.#isInHandler = false;
   }
 
+  /** New arrays, because V8 is slow to set a length. */
   clearEffects(): void {
-    this.sends.length = 0;
-    this.reliableSends.length = 0;
-    this.afterSends.length = 0;
-    this.records.length = 0;
-    this.watches.length = 0;
-    this.events.length = 0;
+    if (this.sends.length > 0) this.sends = [];
+    if (this.reliableSends.length > 0) this.reliableSends = [];
+    if (this.afterSends.length > 0) this.afterSends = [];
+    if (this.records.length > 0) this.records = [];
+    if (this.watches.length > 0) this.watches = [];
+    if (this.events.length > 0) this.events = [];
   }
 
   send(to: Peer, message: M, carrier: Carrier = 'any'): void {
@@ -330,7 +330,7 @@ const KEPT_ENV = 'the Env was used after its handler: use the Env of the current
  */
 export class HostEventQueue<T> {
   #listeners: readonly ((event: T) => void)[] = [];
-  readonly #events: T[] = [];
+  #events: T[] = [];
   /** True during a delivery, and in the first turn, so that the opener of the host can listen. */
   #isHeld = true;
 
@@ -354,11 +354,12 @@ export class HostEventQueue<T> {
   }
 
   deliver(): void {
-    if (this.#isHeld) return;
+    if (this.#isHeld || this.#events.length === 0) return;
     this.#isHeld = true;
-    for (let event = this.#events.shift(); event !== undefined; event = this.#events.shift()) {
+    for (const event of this.#events) {
       for (const listener of this.#listeners) notifyListener(listener, event);
     }
+    this.#events = [];
     this.#isHeld = false;
   }
 }

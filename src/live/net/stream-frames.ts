@@ -1,10 +1,10 @@
-import { createCipheriv, createDecipheriv, randomBytes } from 'node:crypto';
+import { createCipheriv, createDecipheriv, createSecretKey, randomBytes } from 'node:crypto';
+import type { KeyObject } from 'node:crypto';
 import { crc32 } from 'node:zlib';
 import { NO_ENCRYPTION, type Keyring } from '../../core/transport/keyring.ts';
 import {
   decodeStreamGreeting,
   encodeFrame,
-  encodeSealedFrame,
   encodeStreamGreeting,
   FrameDecoder,
   FrameKind,
@@ -14,7 +14,7 @@ import {
   STREAM_NONCE_BYTES,
   TAG_BYTES,
 } from '../../core/index.ts';
-import type { Frame, FrameFlaw, SealFrame, UnsealFrame } from '../../core/index.ts';
+import type { Frame, FrameFlaw, UnsealFrame } from '../../core/index.ts';
 import { acceptsPlain, deriveBytes, SECRET_BYTES, type NodeKey, type SecretKey } from './secret.ts';
 
 /** `wrong-key`: the dialled node has another key, or none. */
@@ -30,6 +30,8 @@ export type StreamFlaw =
 const CIPHER = 'aes-256-gcm';
 const CIPHER_OPTIONS = { authTagLength: TAG_BYTES };
 const NONCE_BYTES = 12;
+/** `Buffer` has a pool for smaller frames. Larger ones are written in parts, which saves a copy. */
+const JOINED_BYTES_MAX = 4000;
 
 /** End of the nonce in a greeting. One random nonce in four billion has it by chance. */
 const RECEIPT_MARK = Buffer.from('rcpt');
@@ -47,7 +49,7 @@ export class StreamFrames {
   readonly #decoder = new FrameDecoder(crc32);
   readonly #keyring: Keyring<NodeKey>;
   readonly #isDialler: boolean;
-  readonly #emit: (bytes: Uint8Array) => void;
+  readonly #emit: (bytes: Uint8Array, isPart?: boolean) => void;
   readonly #nonce: Uint8Array = Buffer.concat([
     randomBytes(STREAM_NONCE_BYTES - RECEIPT_MARK.length),
     RECEIPT_MARK,
@@ -59,8 +61,13 @@ export class StreamFrames {
   #waitingBytes = 0;
   #flaw: StreamFlaw | undefined;
 
-  /** @param emit sends bytes. A dialler that encrypts sends its greeting at once. */
-  constructor(keyring: Keyring<NodeKey>, isDialler: boolean, emit: (bytes: Uint8Array) => void) {
+  /** @param emit sends bytes; after a part, more follow at once.
+   * A dialler that encrypts sends its greeting at once. */
+  constructor(
+    keyring: Keyring<NodeKey>,
+    isDialler: boolean,
+    emit: (bytes: Uint8Array, isPart?: boolean) => void,
+  ) {
     this.#keyring = keyring;
     this.#isDialler = isDialler;
     this.#emit = emit;
@@ -112,7 +119,9 @@ export class StreamFrames {
       this.#waiting.push({ kind, body });
       this.#waitingBytes += body.length + SEALED_FRAME_OVERHEAD_BYTES;
     } else {
-      this.#emit(encodeSealedFrame(kind, body, this.#seal));
+      const parts = this.#seal(headOf(kind, body.length), body);
+      if (body.length < JOINED_BYTES_MAX) this.#emit(Buffer.concat(parts));
+      else for (const part of parts) this.#emit(part, part !== parts.at(-1));
     }
   }
 
@@ -173,7 +182,7 @@ export class StreamFrames {
     const [own, other] = this.#isDialler ? ['dialler', 'acceptor'] : ['acceptor', 'dialler'];
     const { material } = this.#ringKey as SecretKey;
     const keyFor = (side: string) =>
-      new Uint8Array(deriveBytes(material, salt, `stream ${side}`, SECRET_BYTES));
+      createSecretKey(new Uint8Array(deriveBytes(material, salt, `stream ${side}`, SECRET_BYTES)));
     this.#seal = frameSealer(keyFor(own));
     this.#decoder.unseal = frameUnsealer(keyFor(other));
     this.#decoder.bodyMax = OPEN_BYTES_MAX;
@@ -188,18 +197,27 @@ export class StreamFrames {
   }
 }
 
-function frameSealer(key: Uint8Array): SealFrame {
+function headOf(kind: FrameKind, length: number): Uint8Array {
+  const head = Buffer.allocUnsafe(SEALED_FRAME_OVERHEAD_BYTES - TAG_BYTES);
+  head[head.writeUInt32BE(length)] = kind;
+  return head;
+}
+
+/** Returns the head, the encrypted body, and the tag that covers both. */
+type SealFrame = (head: Uint8Array, body: Uint8Array) => readonly Uint8Array[];
+
+function frameSealer(key: KeyObject): SealFrame {
   let count = 0;
   return (head, body) => {
     const cipher = createCipheriv(CIPHER, key, nonceOf(count++), CIPHER_OPTIONS);
     cipher.setAAD(head);
     const sealed = cipher.update(body);
     cipher.final(); // Always empty in GCM.
-    return Buffer.concat([sealed, cipher.getAuthTag()]);
+    return [head, sealed, cipher.getAuthTag()];
   };
 }
 
-function frameUnsealer(key: Uint8Array): UnsealFrame {
+function frameUnsealer(key: KeyObject): UnsealFrame {
   let count = 0;
   return (head, sealed) => {
     const decipher = createDecipheriv(CIPHER, key, nonceOf(count++), CIPHER_OPTIONS);
@@ -216,9 +234,11 @@ function frameUnsealer(key: Uint8Array): UnsealFrame {
   };
 }
 
-/** Returns the number of a frame as a nonce. */
+/** Off the heap from the start, because native code would move a small array there each time. */
+const frameNonce = Buffer.from(new ArrayBuffer(NONCE_BYTES));
+
+/** Returns the number of a frame as a nonce, valid until the next call. */
 function nonceOf(count: number): Uint8Array {
-  const nonce = Buffer.alloc(NONCE_BYTES);
-  nonce.writeUIntBE(count, NONCE_BYTES - 6, 6);
-  return nonce;
+  frameNonce.writeUIntBE(count, NONCE_BYTES - 6, 6);
+  return frameNonce;
 }
