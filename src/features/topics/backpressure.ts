@@ -1,8 +1,8 @@
 /**
  * Backpressure: how full the send queues are, here and on the nodes behind each link.
  *
- * Each node reports on each link its fullest queue, or the highest pressure that other links
- * report, reduced by a tenth for each hop. So a report fades even in a cycle of nodes.
+ * A node that forwards events reports to their sender its fullest queue, or the highest pressure
+ * that other links report, reduced by a tenth for each hop. So a report fades even in a cycle.
  *
  * A link that stays full for 10 s, and takes less than a healthy member does, no longer counts: the
  * member behind it fetches what it can, and publishers go on.
@@ -14,6 +14,7 @@ import type { TopicContext } from './topic-context.ts';
 
 /** The pressure to report on a link, 0 to 255. */
 export function backpressureFor(topics: TopicContext, receiver: OverlayLink, now: number): number {
+  if (!needsReports(receiver, now)) return 0;
   // Fetching is slower than a channel, so publishers wait until this node has caught up.
   if (topics.isFarBehind(now)) return 255;
   let pressure = 0;
@@ -30,9 +31,12 @@ export function backpressureFor(topics: TopicContext, receiver: OverlayLink, now
  */
 export function notePressure(topics: TopicContext, link: OverlayLink, now: number): void {
   link.wasFull ||= fullness(link) >= 1 / 2;
-  if (now >= link.reportUntilMs && link.reportedPressure < PRESSURE_MAX / 2) return;
+  if (!needsReports(link, now)) return;
   const pressure = backpressureFor(topics, link, now);
-  const hasChanged = Math.abs(pressure - link.reportedPressure) >= PRESSURE_MAX / 4;
+  const { reportedPressure: reported } = link;
+  // A small fall counts, too, because that is how an echo in a cycle fades.
+  const hasFallen = reported >= PRESSURE_MAX / 2 && pressure < (reported * (1 + HOP_FACTOR)) / 2;
+  const hasChanged = hasFallen || pressure >= reported + PRESSURE_MAX / 4;
   if (!hasChanged && pressure < PRESSURE_MAX / 2) return;
   link.ackDueMs = Math.min(link.ackDueMs, now + (hasChanged ? REPORT_DELAY_MS : FADE_MS / 5));
 }
@@ -78,6 +82,11 @@ export function updateIsSlow(link: OverlayLink, now: number): void {
   link.hasOverflowed = false;
   link.wasFull = false;
   link.sentLoad = 0;
+}
+
+/** True if this node passes on the events of a link, or has asked the other side to wait. */
+function needsReports(link: OverlayLink, now: number): boolean {
+  return now < link.reportUntilMs || link.reportedPressure >= PRESSURE_MAX / 2;
 }
 
 /** The reported pressure, which fades within a second: without traffic no new report arrives. */

@@ -14,7 +14,11 @@ export function packEvents(events: readonly PublishedEvent[]): PublishedEvent[] 
   for (let start = 0, end = 0; start < events.length; start = end) {
     const first = events[start]!;
     let bytes = 0;
-    for (end = start; end < events.length && fitsPack(events[end]!, first, bytes); end++) {
+    for (
+      end = start;
+      end < events.length && fitsPack(events[end]!, first, end - start, bytes);
+      end++
+    ) {
       const { length } = events[end]!.body;
       bytes += varintBytes(length) + length;
     }
@@ -64,14 +68,25 @@ export function isPackBody(body: Uint8Array, count: number): boolean {
   return from.ok && from.left === 0;
 }
 
-function fitsPack(event: PublishedEvent, first: PublishedEvent, bytes: number): boolean {
+function fitsPack(
+  event: PublishedEvent,
+  first: PublishedEvent,
+  count: number,
+  bytes: number,
+): boolean {
   const { body, form, format, key, proof, seq, topic, trace } = event;
   const isPlain = form === 'whole' && key === '' && trace === undefined && proof === undefined;
   const hasRoom =
     body.length <= PACKED_BYTES_MAX &&
-    seq - first.seq < PACK_EVENTS_MAX &&
+    count < PACK_EVENTS_MAX &&
     bytes + varintBytes(body.length) + body.length <= PACK_BYTES_MAX;
-  return isPlain && hasRoom && topic === first.topic && format === first.format;
+  return (
+    isPlain &&
+    hasRoom &&
+    seq === first.seq + count &&
+    topic === first.topic &&
+    format === first.format
+  );
 }
 
 function packOf(events: readonly PublishedEvent[], bytes: number): PublishedEvent {

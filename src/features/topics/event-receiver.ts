@@ -4,7 +4,8 @@
  */
 import { PACKET_BYTES_MAX, type Peer } from '../../core/index.ts';
 import type { TopicEnv } from './env.ts';
-import { eventCount } from './event-pack.ts';
+import { eventCount, packEvents } from './event-pack.ts';
+import { BATCH_AHEAD_MAX } from './publisher-event-log.ts';
 import type { PublishedEvent } from './published-event.ts';
 import type { EventRun, LinkNote, TopicFetchReply } from './messages.ts';
 import type { EventFetcher } from './repair/event-fetcher.ts';
@@ -25,14 +26,22 @@ export class EventReceiver {
   }
 
   /** A `have` announces events. `prune` and `graft` change what this node sends on the link. */
-  handleLinkNote(env: TopicEnv, link: OverlayLink, note: LinkNote): void {
-    const known = this.#topics.origins.get(note.nodeId);
-    if (note.type !== 'have') {
-      known?.tree.setEager(link.index, note.type === 'graft');
-      return;
+  handleLinkNotes(env: TopicEnv, link: OverlayLink, notes: readonly LinkNote[]): void {
+    for (const [i, note] of notes.entries()) {
+      const origin = this.#topics.origins.get(note.nodeId);
+      if (note.type === 'have') {
+        const hasParent = origin !== undefined && origin.tree.parent >= 0;
+        this.#fetcher.noteAvailable(env, link.peer, note, hasParent ? HAVE_FETCH_DELAY_MS : 0);
+      } else if (origin !== undefined) {
+        const isResumed = note.type === 'graft' && !origin.tree.forwardsOn(link.index, true);
+        origin.tree.setEager(link.index, note.type === 'graft');
+        // A `have` before a graft says where the link must go on.
+        const before = notes[i - 1];
+        if (!isResumed || before?.type !== 'have' || before.nodeId !== note.nodeId) continue;
+        for (const event of origin.log.between(before.last + 1, Infinity))
+          this.#sender.queueEvent(env, link, origin, event);
+      }
     }
-    const hasParent = known !== undefined && known.tree.parent >= 0;
-    this.#fetcher.noteAvailable(env, link.peer, note, hasParent ? HAVE_FETCH_DELAY_MS : 0);
   }
 
   handleFetchReply(env: TopicEnv, from: Peer, { runs, ranges }: TopicFetchReply): void {
@@ -70,41 +79,61 @@ export class EventReceiver {
       counters.rejected += events.length;
       return false;
     }
-    const newEvents = events.filter((event) => this.#acceptEvent(env, origin, event, from, link));
+    const { highest, next } = origin.log;
+    const newEvents = events.filter((event) =>
+      this.#acceptEvent(env, origin, event, from, link, isBatch),
+    );
     if (link !== undefined) origin.usesLinks = true;
-    // Forwarding a fetched event of a fan-out tree would start a flood.
-    const isAnnounced = newEvents.length > FORWARDED_MAX || this.#topics.usesFanOut(origin);
-    let isForwarded = false;
-    if (by === 'fan-out') {
-      this.#sender.announce(env, origin, from, HAVE_DELAY_MS);
-    } else if (link === undefined && isAnnounced) {
-      this.#sender.announce(env, origin, from);
-    } else {
-      for (const event of newEvents)
-        if (this.#sender.forward(env, origin, event, from)) isForwarded = true;
+    if (link !== undefined && newEvents.length > 0) this.#notePush(env, origin, newEvents, isBatch);
+    // A link that is ahead of all others must stay, or two members could wait for each other.
+    const isAhead = link !== undefined && origin.isBusy(env.now) && origin.log.highest > highest;
+    if (isAhead && !origin.tree.isUnpruned(link.index)) {
+      origin.tree.graft(link.index);
+      link.treeUpdates.add(origin);
     }
-    if (link !== undefined && newEvents.length > 0) {
-      const { last, bytes } = newEvents.at(-1)!;
-      const isBusy = last > newEvents[0]!.seq || bytes > PACKET_BYTES_MAX;
-      origin.patientUntilMs = env.now + (isBusy ? BUSY_PATIENCE_MS : isBatch ? TCP_PATIENCE_MS : 0);
-    }
-    const isRefused = isBatch && origin.refusedTo === events.at(-1)!.last;
-    if (isRefused) this.#topics.refusedLog = origin;
-    const isFetched = by === undefined && newEvents.length > 0;
-    if (isRefused || (isFetched && origin === this.#topics.refusedLog))
-      this.#topics.catchingUpMs = env.now;
-    if (isBatch && link !== undefined && (isForwarded || isRefused))
-      link.reportUntilMs = env.now + REPORT_MS;
-    const { next } = origin.log;
+    const isForwarded = this.#forward(env, origin, newEvents, from, by);
     origins.deliverEvents(env, origin);
     counters.delivered += origin.log.next - next;
+    const isLagging = origin.isFarBehind && (isBatch || origin === this.#topics.laggingLog);
+    if (isLagging && newEvents.length > 0) {
+      this.#topics.laggingLog = origin;
+      this.#topics.catchingUpMs = env.now;
+    }
+    if (link !== undefined && (isForwarded || isLagging)) link.reportUntilMs = env.now + REPORT_MS;
     if (origin.claimedLast >= origin.log.next)
-      this.#fetcher.scheduleFetch(
-        env,
-        origin,
-        origin.refusedTo > origin.last ? 0 : GAP_FETCH_DELAY_MS,
-      );
+      this.#fetcher.scheduleFetch(env, origin, isLagging ? 0 : GAP_FETCH_DELAY_MS);
     return newEvents.length > 0;
+  }
+
+  /** Notes how busy the parent is. */
+  #notePush(
+    { now }: TopicEnv,
+    origin: OriginLog,
+    events: readonly PublishedEvent[],
+    isBatch: boolean,
+  ): void {
+    const { last, bytes } = events.at(-1)!;
+    const isBusy = last > events[0]!.seq || bytes > PACKET_BYTES_MAX;
+    if (isBusy && isBatch) origin.busyMs = now;
+    origin.patientUntilMs = now + (isBusy ? BUSY_PATIENCE_MS : isBatch ? TCP_PATIENCE_MS : 0);
+  }
+
+  /** Forwards or announces new events. Returns true if one is queued on a link. */
+  #forward(
+    env: TopicEnv,
+    origin: OriginLog,
+    events: readonly PublishedEvent[],
+    from: Peer,
+    by: OverlayLink | 'fan-out' | undefined,
+  ): boolean {
+    const isMany = events.length > FORWARDED_MAX && !origin.isBusy(env.now);
+    // Forwarding a fetched event of a fan-out tree would start a flood.
+    if (by === 'fan-out' || (by === undefined && (isMany || this.#topics.usesFanOut(origin)))) {
+      this.#sender.announce(env, origin, from, by === 'fan-out' ? HAVE_DELAY_MS : 0);
+      return false;
+    }
+    const items = by === undefined && origin.isBusy(env.now) ? packEvents(events) : events;
+    return items.filter((item) => this.#sender.forward(env, origin, item, from)).length > 0;
   }
 
   /** Stores an event. Returns true if it is new and must be forwarded. */
@@ -114,6 +143,7 @@ export class EventReceiver {
     event: PublishedEvent,
     from: Peer,
     link: OverlayLink | undefined,
+    isBatch: boolean,
   ): boolean {
     const { log, tree } = origin;
     const { form, last, seq } = event;
@@ -124,7 +154,7 @@ export class EventReceiver {
       this.#fetcher.scheduleFetch(env, origin, 0);
       return false;
     }
-    switch (form === 'named' ? 'known' : log.add(event)) {
+    switch (form === 'named' ? 'known' : log.add(event, isBatch ? BATCH_AHEAD_MAX : undefined)) {
       case 'known':
         this.#topics.counters.duplicates += Math.max(1, eventCount(event));
         if (link !== undefined && tree.handleDuplicate(link.index)) link.treeUpdates.add(origin);
@@ -132,7 +162,6 @@ export class EventReceiver {
       case 'far':
         this.#topics.counters.rejected++;
         origin.addClaim(from, log.next, last);
-        origin.refusedTo = last;
         return false;
       case 'new':
         this.#topics.traces.record(env, origin.publisher, event);
@@ -156,7 +185,7 @@ const HAVE_FETCH_DELAY_MS = 120;
 const BUSY_PATIENCE_MS = 1000;
 /** Longer than the first retransmission of TCP. */
 const TCP_PATIENCE_MS = 300;
-/** Time after a batch in which its sender learns how full the queues here are. */
+/** Time after a forwarded event in which its sender learns how full the queues here are. */
 const REPORT_MS = 1000;
 /** Most missing events are retransmitted within this time. */
 const GAP_FETCH_DELAY_MS = 200;

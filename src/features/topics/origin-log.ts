@@ -3,7 +3,12 @@
  * members claim to have.
  */
 import { BoundedMap, hashText, coverageMark, type NodeId, type Peer } from '../../core/index.ts';
-import { LOG_LIMITS, PublisherEventLog, type PlaceholderFactory } from './publisher-event-log.ts';
+import {
+  AHEAD_MAX,
+  LOG_LIMITS,
+  PublisherEventLog,
+  type PlaceholderFactory,
+} from './publisher-event-log.ts';
 import { BroadcastTree } from './overlay/broadcast-tree.ts';
 import { eventCount, sliceOf } from './event-pack.ts';
 import type { EventRange } from './messages.ts';
@@ -59,10 +64,10 @@ export class OriginLog {
   missingSinceMs: number | undefined;
   /** Fetches in a row without a new event. */
   failedFetches = 0;
+  /** Time at which a link last brought several events at once in its channel. */
+  busyMs = -Infinity;
   /** Until this time, announced events are probably queued at the parent. */
   patientUntilMs = -Infinity;
-  /** The last event that was too far ahead to be stored. */
-  refusedTo = 0;
   /** Fetches since an event last arrived on a link. */
   fetchesSincePush = 0;
 
@@ -99,6 +104,16 @@ export class OriginLog {
       if (left < 0) return { ...this.range, first: item.seq - left };
     }
     return this.range;
+  }
+
+  /** True if events arrive at a high rate, or did a moment ago. */
+  isBusy(now: number): boolean {
+    return now < this.busyMs + BUSY_MS;
+  }
+
+  /** True if many events wait behind a missing one. */
+  get isFarBehind(): boolean {
+    return this.log.highest - this.last > AHEAD_MAX;
   }
 
   /** This node has just joined: events up to `last` are a replay, those before `first` are gone. */
@@ -161,5 +176,7 @@ const PLACEHOLDERS: PlaceholderFactory<PublishedEvent> = {
   slice: sliceOf,
 };
 
+/** Longer than it takes to notice that a parent is silent. */
+const BUSY_MS = 5000;
 /** All links, and a few members from anti-entropy. */
 const CLAIMS_MAX = 16;

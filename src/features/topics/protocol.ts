@@ -285,7 +285,7 @@ export class TopicFeature implements Feature {
     // Events in a channel have no number, because the channel retransmits them.
     const isBatch = message.number === 0 && message.runs.length > 0;
     if (!isBatch && !this.#linkMonitor.handlePacket(env, link, message)) return;
-    for (const note of message.notes) this.#receiver.handleLinkNote(env, link, note);
+    this.#receiver.handleLinkNotes(env, link, message.notes);
     for (const run of message.runs) this.#receiver.handleRun(env, run, from, link, isBatch);
   }
 

@@ -95,12 +95,13 @@ export class PublisherEventLog<E extends LogItem> {
   }
 
   /** `far`: the event is too far ahead of the next one, and is not stored. */
-  add(event: E): 'new' | 'known' | 'far' {
+  add(event: E, aheadMax = AHEAD_MAX): 'new' | 'known' | 'far' {
     const { last, seq } = event;
     if (last < this.#next) return 'known';
-    if (seq - this.#next >= AHEAD_MAX && seq - this.#contiguousEnd >= AHEAD_MAX) return 'far';
+    if (seq - this.#next >= aheadMax && seq - this.#contiguousEnd >= aheadMax) return 'far';
     const ahead = seq > this.#next;
     if (ahead && this.#bytes + event.bytes > this.#limits.bytesMax * 2) return 'far';
+    if (seq - this.#next >= AHEAD_MAX && this.size - this.#count >= 2 * AHEAD_MAX) return 'far';
     if (last > seq) {
       const gaps = this.#gaps(Math.max(seq, this.#next), last);
       for (const { from, to } of gaps) this.#insert(this.#placeholders.slice(event, from, to));
@@ -275,3 +276,5 @@ export const PLACEHOLDER_SEQS_MAX = 2 ** 20;
 export const LOG_LIMITS: LogLimits = { eventsMax: 4096, bytesMax: 8 * 1024 * 1024 };
 /** Equal to the events that are kept: an event further ahead would push out the missing ones. */
 export const AHEAD_MAX = 4096;
+/** For events in a channel, which may bring this many in a few seconds. */
+export const BATCH_AHEAD_MAX = 2 ** 20;

@@ -15,9 +15,9 @@ export class TopicContext {
   readonly overlay: Overlay;
   readonly traces: TracedEvents;
   readonly counters = new TopicCounters();
-  /** The log that has last refused a pack or an event from a channel. */
-  refusedLog: OriginLog | undefined;
-  /** Time of that refusal, or of the last fetch since then that brought events to that log. */
+  /** The log in which a channel has last stored events far ahead. */
+  laggingLog: OriginLog | undefined;
+  /** Time at which that log has last got new events. */
   catchingUpMs = -Infinity;
 
   constructor(view: MembershipView, channels: Channels) {
@@ -28,10 +28,10 @@ export class TopicContext {
     this.traces = new TracedEvents(view);
   }
 
-  /** True while events that were too far ahead to be stored are being fetched. */
+  /** True while events are being fetched. */
   isFarBehind(now: number): boolean {
-    const log = this.refusedLog;
-    return log !== undefined && log.last < log.refusedTo && now < this.catchingUpMs + CATCH_UP_MS;
+    const log = this.laggingLog;
+    return log?.isFarBehind === true && now < this.catchingUpMs + CATCH_UP_MS;
   }
 
   /** True if each member has a link to each other one. */

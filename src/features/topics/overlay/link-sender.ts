@@ -168,12 +168,16 @@ export class LinkSender {
     const notes: LinkNote[] = [];
     const treeUpdates: OriginLog[] = [];
     for (const origin of link.treeUpdates) {
-      if (room < NOTE_BYTES) break;
+      if (room < 2 * NOTE_BYTES) break;
       room -= NOTE_BYTES;
       treeUpdates.push(origin);
       link.treeUpdates.delete(origin);
       const type = origin.tree.isUnpruned(link.index) ? 'graft' : 'prune';
       this.#counters[type === 'graft' ? 'grafts' : 'prunes']++;
+      if (type === 'graft' && origin.isBusy(env.now)) {
+        room -= NOTE_BYTES;
+        notes.push({ type: 'have', ...origin.range }); // The link goes on from there.
+      }
       notes.push({ type, nodeId: origin.nodeId });
     }
     const { events, runs } = carriesEvents

@@ -43,7 +43,7 @@ export class OverlayLink {
   pressureMs = 0;
   /** The pressure that this node has last reported. */
   reportedPressure = 0;
-  /** Until this time the other side sends events in its channel, and needs reports of pressure. */
+  /** Until this time the other side needs reports of pressure, because its events are forwarded. */
   reportUntilMs = -Infinity;
   /** Time at which an event was last queued. */
   queuedMs = -Infinity;

@@ -97,7 +97,7 @@ export class EventFetcher {
     if (missing.length === 0 || !isStored) return this.#stopFetching(origin);
     const patienceMs = origin.patientUntilMs - env.now;
     // Announcements overtake the events that wait on a busy link.
-    const hasNoHole = Math.max(origin.log.highest, origin.refusedTo) <= origin.last;
+    const hasNoHole = origin.log.highest <= origin.last;
     if (patienceMs > 1 && hasNoHole && origin.tree.parent >= 0)
       return this.scheduleFetch(env, origin, patienceMs);
     if (!origins.isMember(origin.publisher) && !this.#nonMemberLimit.allow(env.now)) {
@@ -144,7 +144,15 @@ export class EventFetcher {
   #graftLink(env: TopicEnv, origin: OriginLog, peer: Peer): void {
     const link = this.#topics.overlay.linkTo(peer);
     if (link === undefined || link.index === origin.tree.parent) return;
-    if (origin.tree.parent >= 0 && ++origin.fetchesSincePush < FETCHES_BEFORE_GRAFT) return;
+    // A busy parent has been silent for long, or the missing events lie before those that it sends.
+    if (origin.isBusy(env.now) && origin.tree.parent >= 0 && env.now < origin.patientUntilMs)
+      return;
+    if (
+      origin.tree.parent >= 0 &&
+      !origin.isBusy(env.now) &&
+      ++origin.fetchesSincePush < FETCHES_BEFORE_GRAFT
+    )
+      return;
     origin.fetchesSincePush = 0;
     coverageMark('graft');
     origin.tree.graft(link.index);

@@ -43,7 +43,9 @@ export class FetchResponder {
       return { type: 'topic-page', ranges: i === 0 ? available : [], runs };
     });
     // Without this the member would wait for the next page.
-    if (pages.areFull) replies.push({ type: 'topic-page', ranges: available, runs: [] });
+    const lastSent = pages.list.at(-1)!.at(-1)?.events.at(-1)?.last ?? Infinity;
+    const isCut = !fitsPacket && lastSent < ranges.at(-1)!.to;
+    if (isCut) replies.push({ type: 'topic-page', ranges: available, runs: [] });
     if (fitsPacket) env.send(from, replies[0]!);
     else view.streamSender.send(env, from, 'topic-page', preparedPages(replies));
   }
