@@ -75,7 +75,7 @@ export const METHOD_TABLES = {
     classes: [['src/features/topics/api/topic.ts', 'Topic', 'topic']],
   },
   queries: { names: 'query answer' },
-  send: { names: 'send receive' },
+  send: { names: 'send notify receive' },
   'run-once': { names: 'runOnce' },
   ring: { names: 'ring', classes: [['src/features/ring/api.ts', 'Ring', 'ring']] },
 };

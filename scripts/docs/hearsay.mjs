@@ -42,20 +42,24 @@ export async function featureMessages() {
     'queries',
     'send',
     'run-once',
+    'channel',
   ];
+  const { FEATURE_TYPES } = await compiled('cluster/protocol/codec.js');
   for (const path of [
     ...folders.map((name) => `features/${name}/`),
     'membership/identity/identity-',
   ]) {
-    const codec = Object.values(await compiled(`${path}codec.js`)).find(({ numbers }) => numbers);
     const source = parse(`src/${path}messages.ts`);
     for (const statement of source.program.body) {
       const { body, type } = statement.declaration ?? {};
       const [first, ...members] = type === 'TSInterfaceDeclaration' ? body.body : [];
-      const name = first?.typeAnnotation.typeAnnotation.literal?.value;
-      if (codec.numbers[name] === undefined) continue;
-      const fields = members.map(({ key }) => key.name).join(', ');
-      rows.push([codec.numbers[name], `\`${name}\``, fields, source.docOf(statement) || '–']);
+      const kind = first?.typeAnnotation.typeAnnotation;
+      const names = (kind?.types ?? [kind]).map((each) => each?.literal?.value);
+      const fields = members.map(({ key }) => key?.name).join(', ');
+      for (const name of names.filter((each) => each && FEATURE_TYPES.includes(each))) {
+        const meaning = source.docOf(statement) || '–';
+        rows.push([FEATURE_TYPES.indexOf(name), `\`${name}\``, fields || '–', meaning]);
+      }
     }
   }
   const inOrder = rows.toSorted(([a], [b]) => a - b);

@@ -1,5 +1,4 @@
 import { TIMEOUT_MS_MAX } from '../../core/arguments.ts';
-import type { FRAGMENT_TYPE } from '../channel/messages.ts';
 
 /** Names a request, or the reply to it. */
 export interface DirectHeader {
@@ -14,7 +13,7 @@ export type ReplyKind = 'answered' | 'failed' | 'no-handler' | 'busy' | 'too-lar
 
 /** A part of a request or of a reply. In a channel. */
 export interface Fragment extends DirectHeader {
-  readonly type: typeof FRAGMENT_TYPE;
+  readonly type: 'direct-fragment';
   /** Time until the deadline; 0 after it. */
   readonly remainingMs: number;
   /** Size of the whole payload. */

@@ -316,8 +316,8 @@ const CHANNEL_MS = 10_000;
 const FREQUENT_MS = 10;
 /** Pace of large events without a channel. A member answers fetches with 8 MiB/s for all links. */
 const FETCH_BYTES_PER_MS = 1000;
-/** The links are checked once a second, so this keeps the other side busy. */
-const FETCH_LEAD_MS = 2000;
+/** The links are checked once a second. With a full queue, more would not be in the log. */
+const FETCH_LEAD_MS = 1000;
 const NO_EVENTS = { events: [], runs: [] } as const;
 const EMPTY_FLOW = {
   type: 'topic-flow',

@@ -82,7 +82,9 @@ export class EventFetcher {
     if (hasMore) openFetch.deadlineMs = env.now + REPLY_MS_MAX; // The next page is on its way.
     else origin.openFetch = undefined;
     origin.nextFetchMs = Infinity;
-    this.scheduleFetch(env, origin, 0);
+    // A member at its rate limit replies at once, and would soon count as failed for good.
+    const pauses = Math.max(0, origin.failedFetches - FAILURES_BEFORE_CHECK);
+    this.scheduleFetch(env, origin, Math.min(RETRY_MS, pauses * PAUSE_MS));
   }
 
   #fetch(env: TopicEnv, origin: OriginLog): void {
@@ -271,6 +273,7 @@ function lowestStored({ log }: OriginLog): number {
 const REPLY_MS_MAX = 1000;
 /** Times the acknowledgement timeout of the link, because the other side may be busy. */
 const LINK_TIMEOUT_FACTOR = 1.5;
+const PAUSE_MS = 20;
 const RETRY_MS = 500;
 const RETRY_MS_MAX = 5000;
 /** A joining node needs the events of all departed publishers. There are rarely more than this. */
