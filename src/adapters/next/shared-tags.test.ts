@@ -88,7 +88,8 @@ test('a full table keeps an old update as an update of its slot', () => {
 test('an update is sent again when a full send queue has room', async () => {
   const { world, nodes, settle, a, b } = await setUp();
   vi.spyOn(nodes.a.map, 'set').mockResolvedValue();
-  const flood = Array.from({ length: 3000 }, async () => nodes.a.topic('other').publish(1));
+  const value = new Uint8Array(1000);
+  const flood = Array.from({ length: 3000 }, async () => nodes.a.topic('other').publish(value));
   expect(await settle(...flood, a.update(['x']))).toContain('QUEUE_FULL');
   await world.run(20_000);
   expect(b.freshness(['x'], 0)).toBe('expired');

@@ -78,6 +78,8 @@ test('closes a server that restarts without socket.io', async () => {
 test('closes a live server that it cannot reach, until its next heartbeat', async () => {
   const { world, a, errors, countsAfter } = await twoServers();
   world.apply({ type: 'pair-cut', pairs: [['a', 'b']] });
+  // The third member still passes probes on, but cannot be a relay.
+  world.apply({ type: 'tcp-port', node: 'plain', is: 'drops' });
   // Only the heartbeat shows the loss, so broadcasts must not delay it.
   const emitForFiveSeconds = () => {
     for (let second = 0; second < 5; second++) {
