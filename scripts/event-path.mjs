@@ -1,8 +1,8 @@
 // `node scripts/event-path.mjs`: prints the files that an event passes, from `publish` to the
-// socket and from a packet to the listener. A file counts if it is on the stack when the event
+// socket and from a socket to the listener. A file counts if it is on the stack when the event
 // moves on: into a queue, to the socket, or to the listener. Calls that return first do not count.
-import { Socket } from 'node:dgram';
 import { randomBytes } from 'node:crypto';
+import { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ensureBuilt, ensureInstalled } from './checkout.mjs';
 import { compiled } from './docs/files.mjs';
@@ -13,7 +13,7 @@ const { joinCluster } = await compiled('entries/hearsay.js');
 const options = { bind: '127.0.0.1:0', secret: randomBytes(32).toString('base64') };
 const a = await joinCluster({ ...options, name: 'a' });
 const b = await joinCluster({ ...options, name: 'b', seeds: [a.self.address] });
-const paths = { 'publish to the socket': new Set(), 'packet to the listener': new Set() };
+const paths = { 'publish to the socket': new Set(), 'socket to the listener': new Set() };
 let path;
 const note = () => {
   const files = [...new Error().stack.matchAll(/\/dist\/(\S+)\.js/g)].map(([, file]) => file);
@@ -32,18 +32,21 @@ b.topic('t').on(() => {
   note();
   path = undefined;
 });
-await topic.publish('opens the link');
-await sleep(1000);
+for (const step of ['opens the link', 'opens the channel']) {
+  await topic.publish(step);
+  await sleep(1000);
+}
 
 Error.stackTraceLimit = Infinity;
 before(Array.prototype, 'push', (item) => {
-  if (item?.runs?.length > 0 || item?.notice !== undefined) note();
-  if (item?.type === 'event-published' && path === paths['packet to the listener']) note();
+  if (item?.message?.runs?.length > 0 || item?.notice !== undefined) note();
+  if (item?.type === 'event-published' && path === paths['socket to the listener']) note();
 });
-before(Socket.prototype, 'send', () => path === paths['publish to the socket'] && note());
+before(Socket.prototype, 'write', () => path === paths['publish to the socket'] && note());
 path = paths['publish to the socket'];
 await topic.publish('is followed');
-path = paths['packet to the listener'];
+await Promise.resolve();
+path = paths['socket to the listener'];
 await sleep(1000);
 await Promise.all([a.leave(), b.leave()]);
 
