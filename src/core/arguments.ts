@@ -44,8 +44,9 @@ export function checkOptionNames(what: string, options: unknown, known: readonly
 /** Says what is wrong with the names of the options, if anything. */
 export function optionProblem(options: unknown, known: readonly string[]): string | undefined {
   if (!isObject(options)) return `give the options as an object: { ${known.join(', ')} }`;
-  const unknown = Object.keys(options).find((name) => !known.includes(name));
-  return unknown === undefined ? undefined : `unknown option ${unknown}: use ${known.join(', ')}`;
+  for (const name of Object.keys(options))
+    if (!known.includes(name)) return `unknown option ${name}: use ${known.join(', ')}`;
+  return undefined;
 }
 
 export function isObject(value: unknown): value is object {

@@ -1,5 +1,10 @@
-/** Timers and events of channels. */
+/** Timers and events of channels, and their calls to the node. */
+import type { Codec, Peer } from '../../core/index.ts';
 import type { MembershipEnv } from '../../membership/env.ts';
+import type { Gate } from '../../membership/identity/gate.ts';
+import type { MembershipView } from '../../membership/members/membership-view.ts';
+import type { Message } from '../../membership/messages.ts';
+import type { ChannelCodec } from './codec.ts';
 import type { ChannelMessage } from './messages.ts';
 
 export type ChannelEnv = MembershipEnv<ChannelMessage, ChannelEvent>;
@@ -19,4 +24,18 @@ export interface ChannelEvent {
   readonly type: 'relay-used';
   readonly name: string;
   readonly relay: string;
+}
+
+/** What channels need of their node. */
+export interface ChannelNode {
+  readonly view: MembershipView;
+  readonly batchCodec: ChannelCodec;
+  /** Returns the codec of all messages. */
+  readonly codec: () => Codec<Message>;
+  /** Undefined without identities. */
+  readonly gate: Gate | undefined;
+  /** Passes a carried message to its feature. `waitedMs`: time that it was held up on its way. */
+  readonly deliver: (env: MembershipEnv, from: Peer, message: Message, waitedMs: number) => void;
+  /** Called when a channel has opened, has closed, or has more room. */
+  readonly onChange: (env: MembershipEnv, peer: Peer) => void;
 }

@@ -9,74 +9,56 @@
  *
  * If two members do not reach each other, a third one relays the messages that are queued.
  */
-import { ByteReader, ByteWriter, coverageMark } from '../../core/index.ts';
-import type { Codec, NodeId, Peer, ResourceUsage } from '../../core/index.ts';
-import { TIMEOUT_MS_MAX } from '../../core/arguments.ts';
+import { coverageMark, type Peer, type ResourceUsage } from '../../core/index.ts';
 import type { FeatureHandOver, MembershipEnv } from '../../membership/env.ts';
 import type { Member } from '../../membership/events.ts';
-import type { Gate } from '../../membership/identity/gate.ts';
 import { isLive } from '../../membership/members/member-events.ts';
-import type { MemberInfo } from '../../membership/members/member-info.ts';
 import type { MembershipView } from '../../membership/members/membership-view.ts';
-import { HELLO_SEQ, type BaseMessage, type Message } from '../../membership/messages.ts';
-import { Channel, OVERHEAD_BYTES, WINDOW_BYTES } from './channel.ts';
-import type { CarriedMessage, ChannelTotals } from './channel.ts';
-import type { ChannelCodec } from './codec.ts';
-import { Timer, type ChannelEnv } from './env.ts';
-import type { Batch, ChannelMessage, ChannelRelay } from './messages.ts';
-import { Remote } from './remote.ts';
-
-/** What channels need of their node. */
-export interface ChannelNode {
-  readonly view: MembershipView;
-  readonly batchCodec: ChannelCodec;
-  /** Returns the codec of all messages. */
-  readonly codec: () => Codec<Message>;
-  /** Undefined without identities. */
-  readonly gate: Gate | undefined;
-  /** Passes a carried message to its feature. `waitedMs`: time that it was held up on its way. */
-  readonly deliver: (env: MembershipEnv, from: Peer, message: Message, waitedMs: number) => void;
-  /** Called when a channel has opened, has closed, or has more room. */
-  readonly onChange: (env: MembershipEnv, peer: Peer) => void;
-}
+import { HELLO_SEQ, type Message } from '../../membership/messages.ts';
+import { OVERHEAD_BYTES, WINDOW_BYTES, type CarriedMessage } from './channel.ts';
+import { Timer, type ChannelEnv, type ChannelNode } from './env.ts';
+import type { Batch, ChannelMessage } from './messages.ts';
+import { Relays } from './relays.ts';
+import type { Remote } from './remote.ts';
+import { Remotes, REMOTES_MAX } from './remotes.ts';
 
 export class Channels {
   readonly #node: ChannelNode;
   readonly #view: MembershipView;
-  readonly #remotes = new Map<NodeId, Remote>();
-  readonly #byToken = new Map<number, Remote>();
+  readonly #remotes: Remotes;
+  readonly #relays: Relays;
   /** Remotes that wait for an acknowledgement, owe one, or are being opened. */
   readonly #active = new Set<Remote>();
   /** Remotes with something to send at the end of this turn. */
   readonly #due = new Set<Remote>();
-  readonly #totals: ChannelTotals = { messages: 0, queuedBytes: 0 };
   #turn = 0;
   #isTurnTimerSet = false;
   #isCheckTimerSet = false;
   #strangers = 0;
-  #unrelayed = 0;
 
   constructor(node: ChannelNode) {
     this.#node = node;
     this.#view = node.view;
+    this.#remotes = new Remotes(node.view);
+    this.#relays = new Relays(node, this.#remotes, this);
   }
 
   // For features.
 
   /** True if the member reads all messages in a channel, and a direct connection works. */
   isOpen(peer: Peer): boolean {
-    return this.#find(peer)?.isOpen === true;
+    return this.#remotes.find(peer)?.isOpen === true;
   }
 
   /** True in the first second of an attempt to open the channel. */
   isOpening(peer: Peer, now: number): boolean {
-    const remote = this.#find(peer);
+    const remote = this.#remotes.find(peer);
     return remote !== undefined && now < remote.openingUntilMs && remote.silentMs(now) < RELAY_MS;
   }
 
   /** Tries to open the channel for some seconds, unless it is open. `onChange` follows success. */
   open(env: MembershipEnv, peer: Peer): void {
-    const remote = this.#view.config.channels ? this.#remoteOf(env, peer) : undefined;
+    const remote = this.#view.config.channels ? this.#remotes.use(env, peer) : undefined;
     if (remote === undefined || remote.isOpen || remote.lacksChannels) return;
     if (env.now < remote.openingUntilMs + REOPEN_MS) return;
     remote.openingSinceMs = env.now;
@@ -91,7 +73,7 @@ export class Channels {
    * @param deadlineMs from then on the message is no longer sent
    */
   send(env: MembershipEnv, peer: Peer, message: CarriedMessage, deadlineMs?: number): void {
-    const remote = this.#remoteOf(env, peer);
+    const remote = this.#remotes.use(env, peer);
     if (remote === undefined) return;
     const bytes = this.#node.batchCodec.carriedBytes(message);
     remote.channel.enqueue(message, bytes, env.now, deadlineMs ?? env.now + LIFETIME_MS);
@@ -111,25 +93,28 @@ export class Channels {
 
   /** True if the channel is open, and a message would not wait for acknowledgements. */
   hasRoom(peer: Peer): boolean {
-    const remote = this.#find(peer);
+    const remote = this.#remotes.find(peer);
     return remote?.isOpen === true && remote.channel.queuedBytes < WINDOW_BYTES;
   }
 
   /** Size of the unacknowledged messages to a member; without an argument, to all members. */
   queuedBytes(peer?: Peer): number {
-    return (peer === undefined ? this.#totals : this.#find(peer)?.channel)?.queuedBytes ?? 0;
+    return (
+      (peer === undefined ? this.#remotes.totals : this.#remotes.find(peer)?.channel)
+        ?.queuedBytes ?? 0
+    );
   }
 
   /** Time for which an open channel has waited for an acknowledgement. */
   silentMs(peer: Peer, now: number): number {
-    const remote = this.#find(peer);
+    const remote = this.#remotes.find(peer);
     return remote?.isOpen === true ? remote.channel.silentMs(now) : 0;
   }
 
   /** Drops all that is queued for a member whose process has ended. */
   clear(peer: Peer): void {
-    const remote = this.#find(peer);
-    if (remote !== undefined) reset(remote);
+    const remote = this.#remotes.find(peer);
+    if (remote !== undefined) remote.reset();
   }
 
   /** Returns a test: has all that is queued now arrived, where a member still answers? */
@@ -143,7 +128,7 @@ export class Channels {
   /** Handles a `ping` or an `ack` with the number 0. */
   handleHello(env: ChannelEnv, from: Peer, type: 'ping' | 'ack'): void {
     if (type === 'ping') env.send(from, { type: 'channel-hello' });
-    const remote = this.#find(from);
+    const remote = this.#remotes.find(from);
     if (remote === undefined || (type === 'ack' && remote.release === 'current')) return;
     remote.lacksChannels = type === 'ack';
     this.#noteReply(env, remote, type === 'ack' ? 'older' : 'current');
@@ -151,7 +136,7 @@ export class Channels {
   }
 
   handleMessage(env: ChannelEnv, from: Peer, message: ChannelMessage): void {
-    const remote = this.#remoteOf(env, from);
+    const remote = this.#remotes.use(env, from);
     if (remote === undefined) {
       coverageMark('sender-unknown');
       this.#strangers++; // Probably a joining node. It sends its messages again.
@@ -165,11 +150,11 @@ export class Channels {
         remote.channel.forceAck();
         return this.#flush(env, remote);
       case 'channel-relay':
-        return this.#passOn(env, remote, message);
+        return this.#relays.passOn(env, remote, message);
       case 'channel-relayed':
-        return this.#handleRelayed(env, remote, message);
+        return this.#relays.handleRelayed(env, remote, message);
       default:
-        this.#handleBatch(env, remote, message, undefined);
+        this.handleBatch(env, remote, message, undefined);
     }
   }
 
@@ -183,7 +168,7 @@ export class Channels {
       this.#isCheckTimerSet = false;
       for (const remote of this.#active) this.#check(env, remote);
     } else {
-      const remote = this.#byToken.get(token);
+      const remote = this.#remotes.byToken.get(token);
       if (remote === undefined) return;
       remote.hostBytes -= remote.awaitedBytes;
       remote.awaitedBytes = 0;
@@ -192,7 +177,7 @@ export class Channels {
   }
 
   handleSendFailure(_env: ChannelEnv, _peer: Peer, token: number): void {
-    const remote = this.#byToken.get(token);
+    const remote = this.#remotes.byToken.get(token);
     if (remote !== undefined) remote.hasFailed = true;
   }
 
@@ -202,33 +187,30 @@ export class Channels {
     after: Member | undefined,
   ): void {
     if (before === undefined || (after?.nodeId === before.nodeId && isLive(after.status))) return;
-    const remote = this.#remotes.get(before.nodeId);
-    if (remote !== undefined) reset(remote);
+    const remote = this.#remotes.byNodeId.get(before.nodeId);
+    if (remote !== undefined) remote.reset();
   }
 
   forgetAll(): void {
-    for (const remote of this.#remotes.values()) reset(remote);
+    for (const remote of this.#remotes.byNodeId.values()) remote.reset();
   }
 
   startHandOver(): FeatureHandOver {
     return { isDone: this.mark(), sendTo: () => {}, undelivered: () => ({}) };
   }
 
-  /** Keeps a channel while a duplicate of its messages could be within its deadline. */
   removeExpired({ now }: ChannelEnv): void {
-    for (const remote of this.#remotes.values()) {
-      if (now <= remote.usedMs + TIMEOUT_MS_MAX || this.#infoOf(remote)) continue;
-      this.#remotes.delete(remote.nodeId);
-      this.#byToken.delete(remote.token);
-    }
+    this.#remotes.removeExpired(now);
   }
 
   resourceUsage(): readonly ResourceUsage[] {
-    return [{ what: 'message channels', count: this.#remotes.size, countMax: REMOTES_MAX }];
+    return [
+      { what: 'message channels', count: this.#remotes.byNodeId.size, countMax: REMOTES_MAX },
+    ];
   }
 
   rejectionCounts(): Readonly<Record<string, number>> {
-    return { messagesOfNonMembers: this.#strangers, relayedBatches: this.#unrelayed };
+    return { messagesOfNonMembers: this.#strangers, relayedBatches: this.#relays.dropped };
   }
 
   // Receiving.
@@ -242,10 +224,10 @@ export class Channels {
     this.#flush(env, remote);
   }
 
-  #handleBatch(env: ChannelEnv, remote: Remote, batch: Batch, relay: Remote | undefined): void {
+  handleBatch(env: ChannelEnv, remote: Remote, batch: Batch, relay: Remote | undefined): void {
     const { channel, isOpen: wasOpen } = remote;
     const { queuedBytes } = channel;
-    const from = this.#infoOf(remote)!.peer;
+    const from = this.#remotes.infoOf(remote)!.peer;
     this.#noteWay(env, remote, batch, relay);
     const messages = channel.receive(batch, env.now);
     const waitedMs = channel.waitedMs(batch, env.now);
@@ -291,9 +273,9 @@ export class Channels {
   /** Sends all that the window and the queue of the host allow. */
   #flush(env: ChannelEnv, remote: Remote): void {
     const { channel, relay, token } = remote;
-    const peer = this.#infoOf(remote)?.peer;
+    const peer = this.#remotes.infoOf(remote)?.peer;
     if (peer === undefined) {
-      reset(remote);
+      remote.reset();
       this.#active.delete(remote);
       return;
     }
@@ -307,7 +289,7 @@ export class Channels {
       if (relay !== undefined) {
         const room = hasRoom ? RELAYED_BYTES_MAX : 0;
         const batch = channel.next('channel-batch', env.now, room, RELAYED_BYTES_MAX);
-        this.#sendVia(env, relay, remote, batch);
+        this.#relays.sendVia(env, relay, remote, batch);
         continue;
       }
       const batch = channel.next(batchType(remote), env.now, hasRoom ? BATCH_BYTES_MAX : 0);
@@ -338,7 +320,7 @@ export class Channels {
   }
 
   #check(env: ChannelEnv, remote: Remote): void {
-    const peer = this.#infoOf(remote)?.peer;
+    const peer = this.#remotes.infoOf(remote)?.peer;
     const silentMs = remote.silentMs(env.now);
     remote.channel.handleCheck(env.now);
     const askMs = Math.min(ASK_MS_MAX, Math.max(ASK_MS, silentMs / 8));
@@ -358,7 +340,7 @@ export class Channels {
   /** Asks a member for a sign of life, over each way that may work. */
   #ask(env: ChannelEnv, remote: Remote): void {
     const { channel } = remote;
-    const info = this.#infoOf(remote);
+    const info = this.#remotes.infoOf(remote);
     if (info === undefined) return this.#flush(env, remote);
     const silentMs = remote.silentMs(env.now);
     remote.askedMs = env.now;
@@ -374,107 +356,14 @@ export class Channels {
     }
     const isCutOff = remote.hasFailed || env.now - remote.heardMs >= RELAY_MS;
     if (mayHaveChannels && silentMs >= RELAY_MS && isCutOff && channel.queuedBytes > 0) {
-      this.#askRelay(env, remote);
+      this.#relays.ask(env, remote);
     }
     this.#flush(env, remote);
-  }
-
-  // Relays.
-
-  /** Asks for an acknowledgement through a third member. The reply makes it the relay. */
-  #askRelay(env: ChannelEnv, remote: Remote): void {
-    const { roster } = this.#view;
-    const slots = this.#view.pickNear(RELAY_CHOICES, env.random, roster.slot(remote.name));
-    const peers = slots.map((slot) => roster.info(slot)!.peer);
-    const relay = peers.map((peer) => this.#find(peer)).find((other) => other?.isOpen === true);
-    if (peers[0] !== undefined) this.open(env, peers[0]);
-    if (relay === undefined) return;
-    this.#sendVia(env, relay, remote, remote.channel.question(env.now));
-  }
-
-  #sendVia(env: ChannelEnv, relay: Remote, to: Remote, batch: Batch): void {
-    const { codec, gate } = this.#node;
-    const sealed = gate === undefined ? batch : gate.seal(env, this.#infoOf(to)!.peer, batch);
-    if (sealed === undefined) return;
-    const body = new ByteWriter();
-    codec().encode(sealed, body, this.#view.book);
-    const { name, nodeId } = to;
-    this.#sendRelayed(env, relay, { type: 'channel-relay', name, nodeId, body: body.copy() });
-  }
-
-  #passOn(env: ChannelEnv, { name, nodeId }: Remote, message: ChannelRelay): void {
-    const peer = this.#infoOf(message)?.peer;
-    const to = peer === undefined ? undefined : this.#remoteOf(env, peer);
-    if (to === undefined) this.#unrelayed++;
-    else this.#sendRelayed(env, to, { type: 'channel-relayed', name, nodeId, body: message.body });
-  }
-
-  /** Drops the message if there is no room. The channel that it belongs to retransmits it. */
-  #sendRelayed(env: ChannelEnv, to: Remote, message: ChannelRelay): void {
-    const peer = this.#infoOf(to)?.peer;
-    const hasRoom =
-      to.channel.queuedBytes < 2 * WINDOW_BYTES && this.#totals.queuedBytes < RELAYING_BYTES_MAX;
-    if (peer !== undefined && to.isOpen && hasRoom) return this.send(env, peer, message);
-    this.#unrelayed++;
-    if (peer !== undefined) this.open(env, peer);
-  }
-
-  #handleRelayed(env: ChannelEnv, relay: Remote, message: ChannelRelay): void {
-    const { codec, gate } = this.#node;
-    const from = this.#infoOf(message)?.peer;
-    const remote = from === undefined ? undefined : this.#remoteOf(env, from);
-    let batch = remote && codec().decode(new ByteReader(message.body), this.#view.book);
-    if (batch !== undefined && gate) batch = gate.open(env, from!, batch as BaseMessage);
-    if (remote === undefined || remote === relay || batch?.type !== 'channel-batch') {
-      this.#unrelayed++;
-      return;
-    }
-    coverageMark('batch-relayed');
-    this.#handleBatch(env, remote, batch as Batch, relay);
-  }
-
-  // Remotes.
-
-  #find(peer: Peer): Remote | undefined {
-    const { roster } = this.#view;
-    const info = roster.info(roster.slotOfPeer(peer));
-    return info && this.#remotes.get(info.nodeId);
-  }
-
-  /** Returns undefined if this is no other member, or if there are too many. */
-  #remoteOf({ now, self }: MembershipEnv, peer: Peer): Remote | undefined {
-    const { roster } = this.#view;
-    const info = peer === self ? undefined : roster.info(roster.slotOfPeer(peer));
-    if (info === undefined) return undefined;
-    let remote = this.#remotes.get(info.nodeId);
-    if (remote === undefined) {
-      if (this.#remotes.size >= REMOTES_MAX) return undefined;
-      const channel = new Channel(this.#totals);
-      remote = new Remote(info.name, info.nodeId, this.#view.nextSeq(), channel, now);
-      this.#remotes.set(info.nodeId, remote);
-      this.#byToken.set(remote.token, remote);
-    }
-    remote.usedMs = now;
-    return remote;
-  }
-
-  /** Returns undefined if the instance was replaced or forgotten. */
-  #infoOf({ name, nodeId }: Pick<Remote, 'name' | 'nodeId'>): MemberInfo | undefined {
-    const { roster } = this.#view;
-    const info = roster.info(roster.slot(name));
-    return info?.nodeId === nodeId ? info : undefined;
   }
 }
 
 function batchType({ release }: Remote): Batch['type'] {
   return release === 'current' ? 'channel-batch' : 'direct-fragments';
-}
-
-function reset(remote: Remote): void {
-  remote.channel.clear();
-  remote.isOpen = false;
-  remote.relay = undefined;
-  remote.openingUntilMs = -Infinity;
 }
 
 /** Leaves 2 kB of a stream message for a signature and a certificate. */
@@ -498,9 +387,3 @@ const STALL_MS = 2000;
 const REOPEN_MS = 2000;
 /** Deadline of the messages that anti-entropy or their feature repairs. */
 const LIFETIME_MS = 10_000;
-/** Members among which one with an open channel is looked for. */
-const RELAY_CHOICES = 4;
-/** A node relays nothing while its channels hold this much. */
-const RELAYING_BYTES_MAX = 64 * 2 ** 20;
-/** More instances than a cluster has. */
-const REMOTES_MAX = 65_536;

@@ -50,6 +50,14 @@ export class Remote {
     this.usedMs = now;
   }
 
+  /** Drops what is queued, and closes the channel. */
+  reset(): void {
+    this.channel.clear();
+    this.isOpen = false;
+    this.relay = undefined;
+    this.openingUntilMs = -Infinity;
+  }
+
   /** Time for which this node has waited for the other side. */
   silentMs(now: number): number {
     const openingMs = now < this.openingUntilMs ? now - this.openingSinceMs : 0;

@@ -39,13 +39,18 @@ export function toValue(what: string, content: unknown, pool?: BytePool): Encode
     else loss = error instanceof Error ? error.message : 'toJSON threw';
   }
   if (text === undefined) throw unusableError(what, loss ?? 'it has no text');
-  return { kind: 'json', bytes: (pool ?? encoder).encode(text) };
+  const bytes = (pool ?? encoder).encode(text);
+  if (text.length <= LAST_TEXT_MAX) {
+    lastBytes = bytes;
+    lastText = text;
+  }
+  return { kind: 'json', bytes };
 }
 
 /** Returns a copy of bytes. Invalid JSON from another program is returned as text. */
 export function fromValue({ bytes, kind }: EncodedValue): Content {
   if (kind === 'bytes') return new Uint8Array(bytes);
-  const text = decoder.decode(bytes);
+  const text = bytes === lastBytes ? lastText : decoder.decode(bytes);
   try {
     return JSON.parse(text) as Json;
   } catch {
@@ -64,3 +69,8 @@ declare const TextEncoder: new () => { encode(text: string): Uint8Array };
 declare const TextDecoder: new () => { decode(bytes: Uint8Array): string };
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
+
+/** The last encoded value, which the listeners of this node usually get next. */
+let lastBytes: Uint8Array | undefined;
+let lastText = '';
+const LAST_TEXT_MAX = 65_536;

@@ -55,7 +55,7 @@ export class PublisherEventLog<E extends LogItem> {
 
   /** The highest stored event, or 0. */
   get highest(): number {
-    return this.#items.at(-1)?.last ?? 0;
+    return this.#items[this.#items.length - 1]?.last ?? 0;
   }
 
   get bytes(): number {
@@ -98,6 +98,11 @@ export class PublisherEventLog<E extends LogItem> {
   add(event: E, aheadMax = AHEAD_MAX): 'new' | 'known' | 'far' {
     const { last, seq } = event;
     if (last < this.#next) return 'known';
+    if (seq === this.#next && this.highest < seq && !this.#placeholders.isPlaceholder(event)) {
+      this.#items.push(event); // The usual case.
+      this.#addBytes(event.bytes);
+      return 'new';
+    }
     if (seq - this.#next >= aheadMax && seq - this.#contiguousEnd >= aheadMax) return 'far';
     const ahead = seq > this.#next;
     if (ahead && this.#bytes + event.bytes > this.#limits.bytesMax * 2) return 'far';

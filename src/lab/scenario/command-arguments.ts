@@ -25,7 +25,7 @@ const ARGUMENTS: Readonly<Record<string, readonly [pattern: RegExp, example: str
   query: [/^[1-9]\d*$/, 'the deadline in milliseconds'],
   publish: [/^[^*]*(\*\d+)?$/, 'key=text or key=text*times'],
   zone: [/./, 'the name of a zone'],
-  'publish-many': [/^\d+$/, 'the number of events'],
+  'publish-many': [/^\d+(\*\d+)?$/, 'the number of events, or number*times'],
   send: [/^[^=]+=\d{1,5}\*\d+(@[1-9]\d*)?$/, 'member=count*bytes@timeoutMs, such as n1=3*100@5000'],
   'run-once': [/^[^=]+=[^,@]+(,[^,@]+)*@\d+$/, 'key=voters@dueMs, such as report=n0,n1,n2@20000'],
   ring: [/^[^=]+(=[^:]+:.*)?$/, 'name or name=tag:value'],

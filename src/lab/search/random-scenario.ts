@@ -88,13 +88,14 @@ export function randomScenario(options: RandomScenarioOptions): Scenario {
   const packets =
     design === 'hearsay' ? packetFaults(seed, place, config['streamProbe'] !== false) : [];
   const seedAddresses = Array.from({ length: seeds }, (_, i) => addressOf(i));
+  const allNodes = [...initialNodes(choices, nodes), ...choices.extraNodes];
   return {
     version: 1,
     build,
     seed,
     design,
     config: { seeds: seedAddresses, ...config, ...bounds },
-    nodes: [...initialNodes(choices, nodes), ...choices.extraNodes],
+    nodes: design === 'hearsay' ? withOlderNodes(seed, allNodes) : allNodes,
     network: { ...network, ...bandwidth },
     faults: [faults, writes, asks, events, forged, calls, packets, forgottenFlows(seed, place)]
       .flat()
@@ -152,6 +153,15 @@ function zoneCount(random: Xoshiro128): number | undefined {
 }
 
 /** Nodes that start later have no zone, so mixed clusters are searched, too. */
+/** In one scenario of five, half of the nodes have no channels, like older releases. */
+function withOlderNodes(seed: number, nodes: readonly ScenarioNode[]): readonly ScenarioNode[] {
+  const random = new Xoshiro128(seed, 'releases');
+  if (random.below(5) > 0) return nodes;
+  return nodes.map((node) =>
+    random.below(2) === 0 ? node : { ...node, config: { ...node.config, channels: false } },
+  );
+}
+
 function zoneConfig(zone: string | undefined): Pick<ScenarioNode, 'config'> {
   return zone === undefined ? {} : { config: { zones: true, tags: { zone } } };
 }

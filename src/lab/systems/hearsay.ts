@@ -92,10 +92,11 @@ const hearsayRuns = scenarioDesign(
       const [key, body] = eventOf(text);
       protocol.topics.publish(env, { topic: TOPIC, key, format: 'bytes', body });
     },
-    /** Argument: number of events. Stops early if the queue is full. */
-    'publish-many'(protocol, env, count = '1') {
+    /** Argument: `count` or `count*times`. Stops early if the queue is full. */
+    'publish-many'(protocol, env, text = '1') {
+      const [count, times = '1'] = text.split('*');
       for (let i = 0; i < Number(count); i++) {
-        const [, body] = eventOf(`=${i}`);
+        const [, body] = eventOf(`=${i}*${times}`);
         try {
           protocol.topics.publish(env, { topic: TOPIC, key: '', format: 'bytes', body });
         } catch (error) {

@@ -115,8 +115,9 @@ const COMMANDS: Readonly<Record<string, Command>> = {
     for await (const _ of client.query({ name: TOPIC, timeoutMs: Number(deadline || 5000) }));
   },
   publish: async (client, text) => publish(client, text),
-  async 'publish-many'(client, count) {
-    for (let i = 0; i < Number(count || 1); i++) await publish(client, `=${i}`);
+  async 'publish-many'(client, text) {
+    const [count, times = '1'] = (text || '1').split('*');
+    for (let i = 0; i < Number(count); i++) await publish(client, `=${i}*${times}`);
   },
 };
 

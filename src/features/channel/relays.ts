@@ -1,0 +1,95 @@
+/**
+ * Batches by way of a third member, for two that do not reach each other. They travel in the
+ * channels of that member, which may drop them: their own channel retransmits them.
+ */
+import { ByteReader, ByteWriter, coverageMark, type Peer } from '../../core/index.ts';
+import type { MembershipView } from '../../membership/members/membership-view.ts';
+import type { BaseMessage } from '../../membership/messages.ts';
+import { WINDOW_BYTES } from './channel.ts';
+import type { ChannelEnv, ChannelNode } from './env.ts';
+import type { Batch, ChannelRelay } from './messages.ts';
+import type { Remote } from './remote.ts';
+import type { Remotes } from './remotes.ts';
+
+interface RelayedChannels {
+  open(env: ChannelEnv, peer: Peer): void;
+  send(env: ChannelEnv, peer: Peer, message: ChannelRelay): void;
+  handleBatch(env: ChannelEnv, from: Remote, batch: Batch, relay: Remote): void;
+}
+
+export class Relays {
+  /** Batches that were malformed, or had no way to go on. */
+  dropped = 0;
+  readonly #node: ChannelNode;
+  readonly #view: MembershipView;
+  readonly #remotes: Remotes;
+  readonly #channels: RelayedChannels;
+
+  constructor(node: ChannelNode, remotes: Remotes, channels: RelayedChannels) {
+    this.#node = node;
+    this.#view = node.view;
+    this.#remotes = remotes;
+    this.#channels = channels;
+  }
+
+  /** Asks for an acknowledgement through a third member. The reply makes it the relay. */
+  ask(env: ChannelEnv, remote: Remote): void {
+    const { roster } = this.#view;
+    const slots = this.#view.pickNear(RELAY_CHOICES, env.random, roster.slot(remote.name));
+    const peers = slots.map((slot) => roster.info(slot)!.peer);
+    const relay = peers
+      .map((peer) => this.#remotes.find(peer))
+      .find((other) => other?.isOpen === true);
+    if (peers[0] !== undefined) this.#channels.open(env, peers[0]);
+    if (relay === undefined) return;
+    this.sendVia(env, relay, remote, remote.channel.question(env.now));
+  }
+
+  sendVia(env: ChannelEnv, relay: Remote, to: Remote, batch: Batch): void {
+    const { codec, gate } = this.#node;
+    const sealed =
+      gate === undefined ? batch : gate.seal(env, this.#remotes.infoOf(to)!.peer, batch);
+    if (sealed === undefined) return;
+    const body = new ByteWriter();
+    codec().encode(sealed, body, this.#view.book);
+    const { name, nodeId } = to;
+    this.#sendRelayed(env, relay, { type: 'channel-relay', name, nodeId, body: body.copy() });
+  }
+
+  passOn(env: ChannelEnv, { name, nodeId }: Remote, message: ChannelRelay): void {
+    const peer = this.#remotes.infoOf(message)?.peer;
+    const to = peer === undefined ? undefined : this.#remotes.use(env, peer);
+    if (to === undefined) this.dropped++;
+    else this.#sendRelayed(env, to, { type: 'channel-relayed', name, nodeId, body: message.body });
+  }
+
+  /** Drops the message if there is no room. The channel that it belongs to retransmits it. */
+  #sendRelayed(env: ChannelEnv, to: Remote, message: ChannelRelay): void {
+    const peer = this.#remotes.infoOf(to)?.peer;
+    const hasRoom =
+      to.channel.queuedBytes < 2 * WINDOW_BYTES &&
+      this.#remotes.totals.queuedBytes < RELAYING_BYTES_MAX;
+    if (peer !== undefined && to.isOpen && hasRoom) return this.#channels.send(env, peer, message);
+    this.dropped++;
+    if (peer !== undefined) this.#channels.open(env, peer);
+  }
+
+  handleRelayed(env: ChannelEnv, relay: Remote, message: ChannelRelay): void {
+    const { codec, gate } = this.#node;
+    const from = this.#remotes.infoOf(message)?.peer;
+    const remote = from === undefined ? undefined : this.#remotes.use(env, from);
+    let batch = remote && codec().decode(new ByteReader(message.body), this.#view.book);
+    if (batch !== undefined && gate) batch = gate.open(env, from!, batch as BaseMessage);
+    if (remote === undefined || remote === relay || batch?.type !== 'channel-batch') {
+      this.dropped++;
+      return;
+    }
+    coverageMark('batch-relayed');
+    this.#channels.handleBatch(env, remote, batch as Batch, relay);
+  }
+}
+
+/** Members among which one with an open channel is looked for. */
+const RELAY_CHOICES = 4;
+/** A node relays nothing while its channels hold this much. */
+const RELAYING_BYTES_MAX = 64 * 2 ** 20;

@@ -1,0 +1,61 @@
+/** The instances that this node has channels with. */
+import { TIMEOUT_MS_MAX } from '../../core/arguments.ts';
+import type { NodeId, Peer } from '../../core/index.ts';
+import type { MembershipEnv } from '../../membership/env.ts';
+import type { MemberInfo } from '../../membership/members/member-info.ts';
+import type { MembershipView } from '../../membership/members/membership-view.ts';
+import { Channel, type ChannelTotals } from './channel.ts';
+import { Remote } from './remote.ts';
+
+export class Remotes {
+  readonly byNodeId = new Map<NodeId, Remote>();
+  readonly byToken = new Map<number, Remote>();
+  readonly totals: ChannelTotals = { messages: 0, queuedBytes: 0 };
+  readonly #view: MembershipView;
+
+  constructor(view: MembershipView) {
+    this.#view = view;
+  }
+
+  find(peer: Peer): Remote | undefined {
+    const { roster } = this.#view;
+    const info = roster.info(roster.slotOfPeer(peer));
+    return info && this.byNodeId.get(info.nodeId);
+  }
+
+  /** Returns undefined if this is no other member, or if there are too many. */
+  use({ now, self }: MembershipEnv, peer: Peer): Remote | undefined {
+    const { roster } = this.#view;
+    const info = peer === self ? undefined : roster.info(roster.slotOfPeer(peer));
+    if (info === undefined) return undefined;
+    let remote = this.byNodeId.get(info.nodeId);
+    if (remote === undefined) {
+      if (this.byNodeId.size >= REMOTES_MAX) return undefined;
+      const channel = new Channel(this.totals);
+      remote = new Remote(info.name, info.nodeId, this.#view.nextSeq(), channel, now);
+      this.byNodeId.set(info.nodeId, remote);
+      this.byToken.set(remote.token, remote);
+    }
+    remote.usedMs = now;
+    return remote;
+  }
+
+  /** Returns undefined if the instance was replaced or forgotten. */
+  infoOf({ name, nodeId }: Pick<Remote, 'name' | 'nodeId'>): MemberInfo | undefined {
+    const { roster } = this.#view;
+    const info = roster.info(roster.slot(name));
+    return info?.nodeId === nodeId ? info : undefined;
+  }
+
+  /** Keeps a channel while a duplicate of its messages could be within its deadline. */
+  removeExpired(now: number): void {
+    for (const remote of this.byNodeId.values()) {
+      if (now <= remote.usedMs + TIMEOUT_MS_MAX || this.infoOf(remote)) continue;
+      this.byNodeId.delete(remote.nodeId);
+      this.byToken.delete(remote.token);
+    }
+  }
+}
+
+/** More instances than a cluster has. */
+export const REMOTES_MAX = 65_536;
