@@ -87,14 +87,13 @@ export function randomScenario(options: RandomScenarioOptions): Scenario {
   if (forged.length > 0) config['identities'] = true;
   const packets =
     design === 'hearsay' ? packetFaults(seed, place, config['streamProbe'] !== false) : [];
-  const seedAddresses = Array.from({ length: seeds }, (_, i) => addressOf(i));
   const allNodes = [...initialNodes(choices, nodes), ...choices.extraNodes];
   return {
     version: 1,
     build,
     seed,
     design,
-    config: { seeds: seedAddresses, ...config, ...bounds },
+    config: { seeds: names.slice(0, seeds).map((_, i) => addressOf(i)), ...config, ...bounds },
     nodes: design === 'hearsay' ? withOlderNodes(seed, allNodes) : allNodes,
     network: { ...network, ...bandwidth },
     faults: [faults, writes, asks, events, forged, calls, packets, forgottenFlows(seed, place)]
