@@ -54,7 +54,9 @@ test.each([
 test.each(MEMBERSHIP_DESIGNS)('%s can start converged', (design) => {
   const nodes = 30;
   const converged: Scenario = { ...scenario, design, nodes, faults: [], start: 'converged' };
-  const run = SCENARIO_DESIGNS[design]!.open(converged);
+  // Dynamo dials for its requests, and two lost SYNs take as long as its timeout.
+  const network = { ...scenario.network, ...(design === 'dynamo' && { loss: 0 }) };
+  const run = SCENARIO_DESIGNS[design]!.open({ ...converged, network });
   run.runUntil(0);
   const listed = run.observed.hosts.map(({ protocol }) => [...protocol.members()].length);
   expect(listed).toEqual(Array.from({ length: nodes }, () => nodes));
