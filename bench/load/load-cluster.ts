@@ -52,7 +52,11 @@ export class LoadCluster {
     };
     startPeer(server?.address);
     const address = await this.#peers[0]!.ask('address');
-    while (this.#peers.length < processes) startPeer(address);
+    while (this.#peers.length < processes) {
+      startPeer(address);
+      // Dozens of starting processes would starve the seed.
+      if (this.#peers.length % 8 === 0) await this.#peers.at(-1)!.ask('address');
+    }
     await Promise.all(this.#peers.map((peer) => peer.ask('open')));
     const window = WINDOWS[work.kind];
     // It ends with the processes. If one of them fails, the round reports it.

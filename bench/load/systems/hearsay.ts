@@ -15,7 +15,6 @@ export async function connect(options: ClientOptions): Promise<Client> {
     bind: '127.0.0.1:0',
     seeds: address === undefined ? [] : [address],
     secret,
-    joinTimeoutMs: 60_000, // Up to 64 processes start at once.
   });
   const allJoined = () => until('all have joined', () => cluster.members.size === processes);
   return {
