@@ -78,6 +78,7 @@ export class SwimProber {
     if (request !== undefined) {
       this.#requests.delete(seq);
       env.send(request.from, { type: 'ack', seq: request.seq, updates: [] });
+      env.forget(request.from);
     } else if (this.#probe?.seq === seq && !this.#probe.isAnswered) {
       this.#probe.isAnswered = true;
       this.#node.health.applyDelta(-1);
@@ -93,6 +94,7 @@ export class SwimProber {
     from: Peer,
     { seq, target, name }: Extract<SerfMessage, { type: 'ping-request' }>,
   ): void {
+    if (!env.keep(from)) return; // It may not be a member yet.
     const own = ++this.#seq;
     this.#requests.set(own, { from, seq });
     env.send(target, { type: 'ping', seq: own, name, updates: this.#node.takeUpdates() });
@@ -104,6 +106,7 @@ export class SwimProber {
     if (request === undefined) return;
     this.#requests.delete(seq);
     env.send(request.from, { type: 'nack', seq: request.seq });
+    env.forget(request.from);
   }
 
   /** Pings the instance that has replaced the probed one. */
