@@ -196,7 +196,8 @@ test('packets with forged nodeIds use no memory', async () => {
   const before = b.host.book.stats;
   for (let i = 0; i < 2000; i++) {
     const forged = data.slice();
-    forged.set([i >> 8, i & 255], 4);
+    const view = new DataView(forged.buffer);
+    view.setUint16(4, view.getUint16(4) ^ (i + 1));
     middle.send(forged, b);
     // Waits for each batch, because a full receive buffer would drop packets.
     if (i % 20 === 19) await until(() => rejected(b, 'auth') + rejected(b, 'unknown') === i + 1);
