@@ -5,7 +5,7 @@ import type { Program } from '../support/program.ts';
 interface ServingAgent {
   readonly address: string;
   readonly http: string;
-  kill(): void;
+  kill(signal?: NodeJS.Signals): void;
 }
 
 /** Returns a function that starts a cluster. Its agents detect a death in about a second. */
@@ -18,7 +18,7 @@ export function agentStarter(
       const seeds = agents.slice(0, 1).flatMap(({ address }) => ['--join', address]);
       const given = ['--http', '0', '--preset', 'local', ...seeds, ...flags];
       const { address, child, http } = await program.agent(name, given);
-      agents.push({ address, http: http!, kill: () => child.kill('SIGKILL') });
+      agents.push({ address, http: http!, kill: (signal = 'SIGKILL') => child.kill(signal) });
     }
     return agents;
   };

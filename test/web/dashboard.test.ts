@@ -8,8 +8,8 @@ const program = new Program();
 const browser = new TestBrowser();
 const start = agentStarter(program);
 
-test('a killed agent becomes suspect, then dead, on the page', async (context) => {
-  const [a, b] = await start(['a', 'b', 'c', 'd']);
+test('a frozen agent becomes suspect, then dead, and the page explains a crash', async (context) => {
+  const [a, b, c] = await start(['a', 'b', 'c', 'd']);
   const page = await browser.open(context, a!.http);
   await member(page, /^b alive/).waitFor();
   // A suspicion can be shorter than the time between two looks at the page.
@@ -24,14 +24,17 @@ test('a killed agent becomes suspect, then dead, on the page', async (context) =
     }
     return seen;
   })()`);
-  b!.kill();
+  b!.kill('SIGSTOP');
   expect(await statuses).toEqual(['alive', 'suspect', 'dead']);
+  // The suspicion after a crash can end before the page is drawn again.
+  c!.kill();
+  await member(page, /^c dead/).waitFor();
   await page.getByRole('link', { name: 'Events', exact: true }).click();
   await page
     .getByText(/^suspected by/)
     .first()
     .waitFor();
-  await page.getByRole('link', { name: 'b', exact: true }).first().click();
+  await page.getByRole('link', { name: 'c', exact: true }).first().click();
   await page.getByText('No process listens on').waitFor();
 });
 
