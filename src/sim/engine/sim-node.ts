@@ -3,7 +3,7 @@ import type { Address, HostEvent, LogRecord, NodeId, Peer } from '../../core/ind
 import type { NodeIdDiscovery } from '../../core/transport/node-id-discovery.ts';
 import type { DriftingClock } from './drifting-clock.ts';
 import type { NodeSession } from '../transport/node-session.ts';
-import type { ConnectionTable } from '../transport/sim-connection.ts';
+import { ConnectionTable, type SimConnection } from '../transport/sim-connection.ts';
 
 export const NodeState = {
   /** Added, but without an instance yet. */
@@ -134,3 +134,11 @@ const NO_LISTENERS: never[] = [];
 
 /** Placeholder until the first instance. */
 const INITIAL_RANDOM = new Xoshiro128(0);
+
+export type NodeConnection<P, E> = SimConnection<SimNode<P, E>>;
+
+/** Creates the table at its first use, because most nodes of a large run need none. */
+export function connectionTableOf<P, E>(node: SimNode<P, E>): ConnectionTable<SimNode<P, E>> {
+  node.streams ??= new ConnectionTable();
+  return node.streams;
+}

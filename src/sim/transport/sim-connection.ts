@@ -167,3 +167,7 @@ export class ConnectionTable<N extends ConnectionOwner> {
     if (!connection.tableKeys.includes(route)) connection.tableKeys.push(route);
   }
 }
+
+export function callAfterSent({ onSent }: StreamSend): void {
+  for (const call of onSent ?? []) call();
+}
