@@ -56,6 +56,60 @@ test('a split vote ends with one run', async () => {
   expect(new Set(await settle(call('a'), call('b')))).toEqual(new Set(['ran', 'elsewhere']));
 });
 
+test.each(['a', 'b'] as const)(
+  'a split vote ends with one run, if the deciding reply does not reach %s',
+  async (name) => {
+    const network = { latency: { type: 'constant', ms: 150 } };
+    const { call, settle, world } = await four({}, { network });
+    await settle(call('a', {}, 'first'), call('b', {}, 'first'));
+    const calls = [call('a'), call('b')];
+    await world.run(440); // Both have their own vote, and have asked c.
+    world.apply({ type: 'one-way-cut', from: ['c'], to: [name] });
+    await world.run(300);
+    world.crash('c');
+    expect(new Set(await settle(...calls))).toEqual(new Set(['ran', 'elsewhere']));
+  },
+);
+
+test.each([
+  ['was cut off', { type: 'partition', groups: [['c']] }],
+  ['has a clock that is behind', { type: 'wall-jump', node: 'c', byMs: -8000 }],
+] as const)('a choice outlasts one of its voters, if the third one %s', async (_, fault) => {
+  const { call, settle, world } = await four();
+  world.apply(fault);
+  expect(await settle(call('a'))).toEqual(['ran']);
+  await world.run(500);
+  world.heal();
+  await world.run(10_000);
+  world.crash('b');
+  expect(await settle(call('d'))).toEqual(['elsewhere']);
+});
+
+test('a call stops asking a silent voter, and does not delay leave()', async () => {
+  const { call, nodes, settle, world } = await four();
+  const decidedJobs = (name: 'a' | 'b') =>
+    nodes[name].counters().resources.find(({ what }) => what === 'decided jobs')?.count;
+  world.apply({ type: 'wall-jump', node: 'c', byMs: -3_600_000 });
+  await settle(call('a'), call('b', {}, 'other'));
+  expect([decidedJobs('a'), decidedJobs('b')]).toEqual([1, 1]);
+  await world.until(nodes.b.leave(), 1000);
+  await world.run(30_000);
+  expect(decidedJobs('a')).toBe(0);
+});
+
+test('a call ends at its timeout, which includes the wait for its turn', async () => {
+  const { call, world } = await four();
+  world.partition([['d']]);
+  const calledMs = world.elapsedMs;
+  const endedMs = await world.until(call('d', { timeoutMs: 1000 }).then(() => world.elapsedMs));
+  expect(endedMs - calledMs).toBeCloseTo(1000);
+});
+
+test('a call with the last turn runs within a short timeout', async () => {
+  const { call, settle } = await four({}, { network: { latency: { type: 'constant', ms: 1 } } });
+  expect(await settle(call('d', { timeoutMs: 40 }))).toEqual(['ran']);
+});
+
 test('voters with a data directory remember their votes', async () => {
   const { call, settle, world } = await four({ dataDir: '/data' });
   await settle(call('a'));

@@ -20,7 +20,10 @@ export interface RunOnceOptions {
   readonly due: { getTime(): number } | number;
   /** Names of 1 to 15 members, usually three or five. The list is the same on all members. */
   readonly voters: readonly string[];
-  /** Time to find a majority: 1 to 600,000 ms. Default: 30,000. */
+  /**
+   * Time to find a majority, from the call or `due` if later: 1 to 600,000 ms.
+   * Default: 30,000.
+   */
   readonly timeoutMs?: number | undefined;
 }
 

@@ -3,6 +3,9 @@
  *
  * It asks for votes only if a majority can give them (Raft's pre-vote). Otherwise a node in the
  * smaller part of a partition would use up votes that the others may need.
+ *
+ * After the decision it settles the vote: it gives its own votes and the unused ones to the winner.
+ * Otherwise the failure of one voter could hide the majority, from later calls or from the winner.
  */
 import { coverageMark, type NodeId } from '../../core/index.ts';
 import type { RunOnceResult } from './env.ts';
@@ -46,9 +49,13 @@ export class Candidate {
   nextRoundMs = Infinity;
   /** Voters that were asked for their vote in this round. */
   readonly asked = new Set<string>();
+  /** True once it has asked for a vote. Until then no voter can have voted for it. */
+  hasAsked = false;
   readonly #reports = new Map<string, VoterReport>();
   readonly #majority: number;
   #splitRounds = 0;
+  /** The round in which it has learnt of the decision. */
+  #decidedRound: number | undefined;
 
   constructor(job: JobSpec, ticket: Ticket, deadlineMs: number) {
     this.job = job;
@@ -86,6 +93,21 @@ export class Candidate {
     return voters.length - lost.length < this.#majority ? 'no-majority' : undefined;
   }
 
+  /** Voters to contact in a round: after the decision, those that may yet vote for the winner. */
+  get openVoters(): readonly string[] {
+    if (this.#decidedRound === undefined) return this.job.voters;
+    return this.job.voters.filter((name) => {
+      const report = this.#reports.get(name);
+      return report?.abstains !== true && report?.vote?.ticket !== this.voteFor;
+    });
+  }
+
+  /** Length of this round in turns. It doubles after the decision, because no caller waits. */
+  get roundTurns(): number {
+    if (this.#decidedRound === undefined) return Math.min(this.rounds, ROUND_TURNS_MAX);
+    return 1 << Math.min(this.rounds - this.#decidedRound, DOUBLINGS_MAX);
+  }
+
   /** The state of each voter, for the log. */
   voterStates(isKnown: (name: string) => boolean): string[] {
     const eligible = this.#eligible();
@@ -116,10 +138,18 @@ export class Candidate {
   startRound(): void {
     this.rounds++;
     this.asked.clear();
+    if (this.#decidedRound !== undefined) return;
     const tickets = this.#votes.map(({ ticket }) => ticket).sort();
     if (this.voteFor !== this.ticket || tickets.indexOf(this.ticket) <= 0) return;
     coverageMark('vote-split');
     if (++this.#splitRounds >= SPLIT_ROUNDS) this.voteFor = tickets[0]!;
+  }
+
+  /** Asks for votes for the winner from now on. */
+  startSettling(winner: Ticket): void {
+    this.#decidedRound = this.rounds;
+    if (winner !== this.voteFor) this.asked.clear();
+    this.voteFor = winner;
   }
 
   get #votes(): Vote[] {
@@ -142,3 +172,7 @@ export class Candidate {
 
 /** Leaves time for lost packets, because the rival may have crashed. */
 const SPLIT_ROUNDS = 4;
+/** Rounds take longer each time, up to twice this number of turns. */
+const ROUND_TURNS_MAX = 5;
+/** With the preset `lan`, the longest round takes about a minute. */
+const DOUBLINGS_MAX = 10;

@@ -24,6 +24,8 @@ export class RunOnceFeature implements Feature {
   readonly #channels: Channels;
   readonly #byId = new Map<number, Candidate>();
   readonly #byTicket = new Map<Ticket, Candidate>();
+  /** The candidates whose callers wait. The others settle their votes. */
+  readonly #undecided = new Set<Candidate>();
   #list: VoterList | undefined;
   #strangers = 0;
 
@@ -41,13 +43,14 @@ export class RunOnceFeature implements Feature {
   apply(env: RunOnceEnv, job: JobSpec): void {
     const waitMs = Math.max(0, job.dueMs - env.wallMs);
     checkDueTime(job, env.wallMs);
-    if (this.#byId.size >= CANDIDATES_MAX) {
+    if (this.#undecided.size >= CANDIDATES_MAX) {
       const text = `runOnce: ${CANDIDATES_MAX} jobs are undecided: await earlier ones`;
       throw new HearsayError('QUEUE_FULL', text);
     }
-    const startMs = waitMs + this.#turnOf(env, job) * this.#turnMs;
+    const startMs = waitMs + this.#turnOf(env, job) * this.#startTurnMs(job);
     const ticket = nodeId(env.random.u32(), env.random.u32());
-    const candidate = new Candidate(job, ticket, env.now + startMs + job.timeoutMs);
+    const candidate = new Candidate(job, ticket, env.now + waitMs + job.timeoutMs);
+    this.#undecided.add(candidate);
     this.#list ??= new VoterList(job.voters, this.#membersToCompare(env));
     if (!this.#list.equals(job.voters)) {
       const outcome = { member: this.#view.self.name, voters: this.#list.names };
@@ -71,21 +74,22 @@ export class RunOnceFeature implements Feature {
   handleTimer(env: RunOnceEnv, _timer: number, id: number): void {
     const candidate = this.#byId.get(id);
     if (candidate === undefined || env.now + 1 < candidate.nextRoundMs) return;
-    if (env.now + 1 < candidate.deadlineMs) this.#startRound(env, candidate);
+    if (this.#isSettled(candidate)) this.#remove(candidate);
+    else if (env.now + 1 < candidate.deadlineMs) this.#startRound(env, candidate);
     else this.#giveUp(env, candidate);
   }
 
   /** Leaves undecided jobs to other members, unless votes for this node are on their way. */
   startHandOver(env: RunOnceEnv): FeatureHandOver {
     const withdraw = (current: RunOnceEnv): void => {
-      for (const candidate of this.#byId.values()) {
+      for (const candidate of this.#undecided) {
         if (candidate.asked.size > 0) continue;
         coverageMark('job-withdrawn');
         this.#end(current, candidate, { result: 'no-majority', states: ['this node is leaving'] });
       }
     };
     withdraw(env);
-    return { isDone: () => this.#byId.size === 0, sendTo: withdraw, undelivered: () => ({}) };
+    return { isDone: () => this.#undecided.size === 0, sendTo: withdraw, undelivered: () => ({}) };
   }
 
   removeExpired({ now }: RunOnceEnv): void {
@@ -102,7 +106,8 @@ export class RunOnceFeature implements Feature {
 
   resourceUsage(): readonly ResourceUsage[] {
     return [
-      { what: 'undecided jobs', count: this.#byId.size, countMax: CANDIDATES_MAX },
+      { what: 'undecided jobs', count: this.#undecided.size, countMax: CANDIDATES_MAX },
+      { what: 'decided jobs', count: this.#settlingCount, countMax: CANDIDATES_MAX },
       { what: 'votes', count: this.voter.size, countMax: VOTES_MAX },
     ];
   }
@@ -115,10 +120,10 @@ export class RunOnceFeature implements Feature {
     candidate.startRound();
     // Members that are unreachable, or of release 0.1.0, never reply.
     if (candidate.rounds > COMPARE_ROUNDS) this.#list?.unchecked.clear();
-    const turns = Math.min(candidate.rounds, ROUND_TURNS_MAX) * (1 + env.random.float());
+    const turns = candidate.roundTurns * (1 + env.random.float());
     candidate.nextRoundMs = Infinity;
     this.#scheduleRound(env, candidate, turns * this.#turnMs);
-    for (const name of new Set([...candidate.job.voters, ...(this.#list?.unchecked ?? [])])) {
+    for (const name of new Set([...candidate.openVoters, ...(this.#list?.unchecked ?? [])])) {
       const info = this.#infoOf(name);
       if (info !== undefined) this.#sendRequest(env, candidate, info, undefined);
     }
@@ -157,13 +162,17 @@ export class RunOnceFeature implements Feature {
   #handleReply(env: RunOnceEnv, from: MemberInfo, reply: VoteReply): void {
     const candidate = this.#byTicket.get(reply.ticket);
     if (candidate === undefined) return;
-    if (reply.voters.length > 0) return this.#refuseList(env, from.name, reply.voters);
+    if (reply.voters.length > 0) {
+      if (this.#undecided.has(candidate)) this.#refuseList(env, from.name, reply.voters);
+      return;
+    }
     this.#list?.unchecked.delete(from.name);
     candidate.applyReply(from.name, from.nodeId, reply, env.now);
-    const { result, winner, job } = candidate;
+    const { job } = candidate;
+    const result = this.#undecided.has(candidate) ? candidate.result : undefined;
     if (result === 'no-majority') return this.#giveUp(env, candidate);
-    if (result !== undefined && this.#list !== undefined) this.#list.hasDecided = true;
-    if (result !== undefined) return this.#end(env, candidate, { result, dueMs: winner!.dueMs });
+    if (result !== undefined) this.#decide(env, candidate, result);
+    if (this.#isSettled(candidate)) return this.#remove(candidate);
     // The clock of this voter is behind: asks again when the job is due there.
     if (reply.wallMs < job.dueMs) this.#scheduleRound(env, candidate, job.dueMs - reply.wallMs + 1);
     if (this.#list?.isNew !== true) this.#requestVotes(env, candidate);
@@ -172,10 +181,26 @@ export class RunOnceFeature implements Feature {
   #requestVotes(env: RunOnceEnv, candidate: Candidate): void {
     const voters = candidate.votersToAsk();
     for (const { name } of voters) candidate.asked.add(name);
+    candidate.hasAsked ||= voters.length > 0;
     for (const { name, nodeId: checkedId } of voters) {
       const info = this.#infoOf(name);
       if (info?.nodeId === checkedId) this.#sendRequest(env, candidate, info, candidate.voteFor);
     }
+  }
+
+  #decide(env: RunOnceEnv, candidate: Candidate, result: 'ran' | 'elsewhere'): void {
+    const { dueMs, ticket } = candidate.winner!;
+    if (this.#list !== undefined) this.#list.hasDecided = true;
+    candidate.startSettling(ticket);
+    this.#report(env, candidate, { result, dueMs });
+  }
+
+  /** True if a decided call can add no vote to the majority, or there is no room to go on. */
+  #isSettled(candidate: Candidate): boolean {
+    if (this.#undecided.has(candidate)) return false;
+    if (!candidate.hasAsked || this.#settlingCount > CANDIDATES_MAX) return true;
+    const { roster } = this.#view;
+    return !candidate.openVoters.some((name) => roster.isLive(roster.slot(name)));
   }
 
   /** Gives the own list up, so that the members with the other one can go on. */
@@ -188,16 +213,27 @@ export class RunOnceFeature implements Feature {
   }
 
   #giveUp(env: RunOnceEnv, candidate: Candidate): void {
+    if (!this.#undecided.has(candidate)) return this.#remove(candidate);
     coverageMark('no-majority');
     const states = candidate.voterStates((name) => this.#infoOf(name) !== undefined);
     this.#end(env, candidate, { result: 'no-majority', states });
-    if (this.#byId.size === 0 && this.#list?.hasDecided === false) this.#list = undefined;
+    if (this.#undecided.size === 0 && this.#list?.hasDecided === false) this.#list = undefined;
   }
 
-  #end(env: RunOnceEnv, { job, ticket }: Candidate, outcome: JobOutcome): void {
+  #end(env: RunOnceEnv, candidate: Candidate, outcome: JobOutcome): void {
+    this.#remove(candidate);
+    this.#report(env, candidate, outcome);
+  }
+
+  /** Tells the caller, unless it has its result. */
+  #report(env: RunOnceEnv, candidate: Candidate, outcome: JobOutcome): void {
+    if (!this.#undecided.delete(candidate)) return;
+    env.emit({ type: 'job-decided', id: candidate.job.id, outcome });
+  }
+
+  #remove({ job, ticket }: Candidate): void {
     this.#byId.delete(job.id);
     this.#byTicket.delete(ticket);
-    env.emit({ type: 'job-decided', id: job.id, outcome });
   }
 
   /** Alive voters come first, in an order that differs for each key. Other members follow. */
@@ -208,6 +244,11 @@ export class RunOnceFeature implements Feature {
       .filter(({ name }) => roster.status(roster.slot(name)) === 'alive');
     const rank = new Rendezvous('', alive).ranked(key).findIndex(({ name }) => name === self.name);
     return rank >= 0 ? rank : alive.length + env.random.float() * OTHER_TURNS;
+  }
+
+  /** A short timeout has shorter turns, so that the last one leaves half of it for the vote. */
+  #startTurnMs({ timeoutMs, voters }: JobSpec): number {
+    return Math.min(this.#turnMs, timeoutMs / 2 / (voters.length + OTHER_TURNS));
   }
 
   #membersToCompare(env: RunOnceEnv): string[] {
@@ -221,6 +262,10 @@ export class RunOnceFeature implements Feature {
   #infoOf(name: string): MemberInfo | undefined {
     const { roster } = this.#view;
     return roster.info(roster.slot(name));
+  }
+
+  get #settlingCount(): number {
+    return this.#byId.size - this.#undecided.size;
   }
 
   /** Time for two round trips and a write to disk: 50 ms with the preset `lan`. */
@@ -239,8 +284,6 @@ function checkDueTime({ key, dueMs }: JobSpec, wallMs: number): void {
 
 /** Their requests of one round fit the receive buffer of a voter. */
 const CANDIDATES_MAX = 1024;
-/** Rounds take longer each time, up to twice this number of turns. */
-const ROUND_TURNS_MAX = 5;
 /** Members that are not voters spread their start over this number of turns. */
 const OTHER_TURNS = 2;
 /** Members that a new list is compared with, and rounds in which they may reply. */

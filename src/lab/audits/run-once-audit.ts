@@ -101,7 +101,7 @@ export class RunOnceAudit implements Checker {
     };
     job.isUniform &&= dueMs === job.spec.dueMs && voters.join() === job.spec.voters.join();
     const contacts = voters.flatMap((name) => contactOf(this.#hosts, caller, name) ?? []);
-    const durationMsMax = waitMs + TURNS_MS_MAX + timeoutMs;
+    const durationMsMax = waitMs + timeoutMs + LATE_MS;
     const call = { caller, instance: caller.nodeId, atMs, durationMsMax, job, contacts };
     job.calls.push(call);
     this.#log.add(id, call);
@@ -183,7 +183,7 @@ function isMajority({ voters }: JobSpec, isCounted: (voter: string) => boolean):
 
 /** Results of calls that have learnt the choice of the voters. */
 const CHOSEN: ReadonlySet<string> = new Set(['ran', 'elsewhere']);
-/** Time that a call waits for its turn, with 15 voters and the slowest preset. */
-const TURNS_MS_MAX = 10_000;
+/** Above the rounding of timers, and below one turn. */
+const LATE_MS = 10;
 /** Two such errors leave a third of the timeout. */
 const CLOCK_ERROR_MS_MAX = 10_000;
