@@ -1,6 +1,9 @@
 import { expect, test } from 'vitest';
 import { withCode } from '../../../test/support/with-code.ts';
 import { parseScenario, runScenario, type Scenario } from '../../entries/sim.ts';
+import { MAIL_MEMBERS_MAX } from '../../features/state/mail/entry-mail.ts';
+import { MESH_MAX } from '../../features/topics/overlay/active-view-policy.ts';
+import { WATCH_ALL_MAX } from '../../membership/probing/watched-members.ts';
 import { SCENARIO_DESIGNS } from '../scenario/scenario-designs.ts';
 import { SearchCoverage } from './search-coverage.ts';
 import { randomScenario } from './random-scenario.ts';
@@ -38,6 +41,21 @@ test('clusters have the requested size', () => {
   const { nodes } = scenarioOf(3, 7);
   const founders = Array.isArray(nodes) ? nodes.filter(({ name }) => /^n\d+$/.test(name)) : [];
   expect(founders.map(({ name }) => name)).toEqual(['n0', 'n1', 'n2', 'n3', 'n4', 'n5', 'n6']);
+});
+
+test('scenarios use each feature just below and just above the size at which it changes', () => {
+  const scenarios = Array.from({ length: 500 }, (_, seed) => {
+    const { faults, nodes } = scenarioOf(seed);
+    const founders = Array.isArray(nodes) ? nodes.filter(({ name }) => /^n\d+$/.test(name)) : [];
+    const uses = faults.map((fault) => (fault.type === 'command' ? fault.command : fault.type));
+    return { size: founders.length, uses };
+  });
+  const thresholds = { crash: WATCH_ALL_MAX, publish: MESH_MAX, 'map-set': MAIL_MEMBERS_MAX };
+  for (const [use, sizeMax] of Object.entries(thresholds)) {
+    const sizes = scenarios.filter(({ uses }) => uses.includes(use)).map(({ size }) => size);
+    const near = sizes.filter((size) => Math.abs(size - sizeMax) <= sizeMax / 4);
+    expect(new Set(near.map((size) => size > sizeMax)), use).toEqual(new Set([false, true]));
+  }
 });
 
 test('an unknown design is refused', () => {

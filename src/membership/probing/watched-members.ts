@@ -81,7 +81,7 @@ const NO_PEERS: readonly Peer[] = [];
 /** One watcher suffices, but it may be busy or crash at the same time. */
 const WATCHES = 3;
 /** Up to this size, each member watches all others. */
-const WATCH_ALL_MAX = 8;
+export const WATCH_ALL_MAX = 8;
 /** Passes tombstones and other zones. Bounds the work if few members take part. */
 const STEPS_MAX = 1024;
 /** A cluster that grows all the time needs watches, too. */

@@ -261,7 +261,7 @@ export class EntryMail {
  * Largest cluster with mail. A write costs its writer one send for each member, and each member
  * keeps a connection to each writer.
  */
-const MAIL_MEMBERS_MAX = 32;
+export const MAIL_MEMBERS_MAX = 32;
 /** Time for which a slow or new member still gets a write by mail, and not by a sync. */
 const KEEP_MS = 10_000;
 /** Longer than the pause between two turns of a program that writes at its full rate. */
