@@ -17,9 +17,9 @@ import { LiveCluster, liveClusterOf } from './live-cluster.ts';
  * @throws HearsayError PORT_IN_USE or ADDRESS_UNAVAILABLE if `bind` fails
  * @throws HearsayError DATA_DIR_TAKEN, DATA_DIR_FOREIGN or DATA_DIR_UNUSABLE if `dataDir` fails
  * @throws HearsayError NAME_TAKEN if a live member has this name
- * @throws HearsayError JOIN_TIMEOUT if no seed accepts the node in time. STREAM_BLOCKED,
- * WRONG_CLUSTER or WRONG_KEY, without waiting, if that is the reason of every seed. With `retry`,
- * none of these.
+ * @throws HearsayError JOIN_TIMEOUT if no seed accepts the node in time, or STREAM_BLOCKED if
+ * the seeds answer only by UDP. WRONG_CLUSTER or WRONG_KEY, without waiting, if that is the reason
+ * of every seed. With `retry`, none of these.
  * @throws HearsayError BAD_IDENTITY or IDENTITY_REFUSED if this node or a seed refuses `identity`
  * @throws HearsayError ABORTED if `signal` is aborted
  */

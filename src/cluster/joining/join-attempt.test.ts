@@ -130,11 +130,25 @@ test('the join succeeds as soon as one seed accepts the node', async () => {
   expect(state.stopped).toBe(false);
 });
 
-test('the join fails at once if TCP to every seed is blocked', async () => {
-  const { outcome, state, fail } = await attempt();
+test('the join goes on while TCP to every seed seems blocked, also as if by TLS', async () => {
+  const third = '10.0.0.3:7946';
+  const names = { [first]: [first], [second]: [second, third] };
+  const { outcome, fail, emit } = await attempt({}, names);
+  fail(first, 'STREAM_BLOCKED');
+  emit({ type: 'stream-unanswered', address: second });
+  fail(second, 'STREAM_BLOCKED');
+  emit({ type: 'rejected', reason: 'tls-handshake', source: third, count: 1 });
+  await turn();
+  emit({ type: 'joined', members: 2 });
+  expect(await outcome).toBe('joined');
+});
+
+test('if TCP to every seed stays blocked, the error at the deadline says so', async () => {
+  const { outcome, state, fail, expire } = await attempt();
   fail(first, 'UNREACHABLE');
   fail(first, 'STREAM_BLOCKED');
   fail(second, 'STREAM_BLOCKED');
+  expire();
   expect(await outcome).toMatch(
     /^STREAM_BLOCKED: 10\.0\.0\.1:7946 answers by UDP but not by TCP, /,
   );
@@ -262,12 +276,12 @@ test('the timeout error lists names that were never resolved', async () => {
 });
 
 test('the join does not fail early while a seed name is unresolved', async () => {
-  const { outcome, fail, find } = await attempt({}, { [first]: UNKNOWN, [second]: [second] });
-  fail(second, 'STREAM_BLOCKED');
+  const { outcome, reject, find } = await attempt({}, { [first]: UNKNOWN, [second]: [second] });
+  reject(second);
   await find({ [first]: UNKNOWN, [second]: [second] });
   await find({ [first]: ['10.0.0.3:7946'], [second]: [second] });
-  fail('10.0.0.3:7946', 'STREAM_BLOCKED');
-  expect(await outcome).toMatch(/^STREAM_BLOCKED: 10\.0\.0\.3:7946 answers by UDP/);
+  reject('10.0.0.3:7946');
+  expect(await outcome).toMatch(/^WRONG_CLUSTER: 10\.0\.0\.3:7946 belongs to/);
 });
 
 test('the error lists some of many seeds', async () => {

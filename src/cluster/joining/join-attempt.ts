@@ -15,14 +15,8 @@ import type { Logger } from '../events/logger.ts';
 import type { AbortSignalLike } from '../../membership/api/node-handle.ts';
 import type { Platform } from '../platform.ts';
 import { rejectionText } from './rejection-text.ts';
-import {
-  adviceForSeeds,
-  FINAL_CODES,
-  isFinal,
-  ONLY_SEED_USES_TLS,
-  PROBLEMS,
-} from './seed-problems.ts';
-import type { FinalCode, ProblemCode, SeedProblem } from './seed-problems.ts';
+import { adviceForSeeds, errorCodeOf, isFinal, isRefusal, PROBLEMS } from './seed-problems.ts';
+import type { ProblemCode, SeedProblem } from './seed-problems.ts';
 
 export interface JoinAttemptOptions {
   readonly seeds: readonly string[];
@@ -141,7 +135,8 @@ export class JoinAttempt {
       // Without seeds, a node asks the members that it knew, and then starts a cluster.
       if (this.#seeds.length === 0) return;
       if (retry) this.#reportWaiting(waitMs);
-      else this.#fail(new HearsayError('JOIN_TIMEOUT', this.#timeoutText(waitMs)));
+      else if (!this.#failIfRefused())
+        this.#fail(new HearsayError('JOIN_TIMEOUT', this.#timeoutText(waitMs)));
     });
   }
 
@@ -245,7 +240,8 @@ export class JoinAttempt {
       if (event.reason === 'wrong-key') this.#noteProblem(event.source, 'WRONG_KEY');
       if (event.reason.startsWith('tls-')) {
         const why = `${PROBLEMS.TLS_REFUSED}: ${rejectionText(event.reason)}`;
-        this.#noteProblem(event.source, 'TLS_REFUSED', why);
+        const code = event.reason === 'tls-handshake' ? 'TLS_SUSPECTED' : 'TLS_REFUSED';
+        this.#noteProblem(event.source, code, why);
       }
     }
     if (event.type === 'introduced' && this.#addresses.includes(event.address)) {
@@ -257,7 +253,7 @@ export class JoinAttempt {
     const { code, seed } = event;
     if (code === 'STREAM_BLOCKED' && this.#problems.get(seed)?.code === 'STREAM_CLOSED') {
       // The seed runs, and its TCP port is open.
-      return this.#noteProblem(seed, 'TLS_REFUSED', ONLY_SEED_USES_TLS);
+      return this.#noteProblem(seed, 'TLS_SUSPECTED');
     }
     if (code !== 'NAME_TAKEN') return this.#noteProblem(seed, code);
     const text = `a live member already has the name ${instance.self.name}, according to ${seed}`;
@@ -278,7 +274,7 @@ export class JoinAttempt {
       this.#options.logger.warn(`this node started a new cluster, because ${why}: ${advice}`);
     if (this.#seeds.length === 0) {
       const codes = [...this.#problems.values()].map(({ code }) => code);
-      if (codes.some(isFinal)) warn('the members that it knew reject it', adviceForSeeds(codes));
+      if (codes.some(isRefusal)) warn('the members that it knew reject it', adviceForSeeds(codes));
     } else if (this.#addresses.every((seed) => seed === self.address)) {
       // Perhaps all nodes have the same options.
       warn('its seeds lead to no other node', 'to join a cluster, give the address of a member');
@@ -291,19 +287,18 @@ export class JoinAttempt {
     if (existing !== undefined && codes.indexOf(existing.code) >= codes.indexOf(code)) return;
     this.#problems.set(seed, { code, why });
     if (why !== existing?.why) this.#options.logger.warn(`seed ${seed} ${why}`);
-    if (this.#options.retry) return;
-    const finalCode = this.#findFinalCode();
-    if (finalCode === undefined) return;
-    const errorCode = finalCode === 'TLS_REFUSED' ? 'STREAM_BLOCKED' : finalCode;
-    this.#fail(new HearsayError(errorCode, this.#describeSeeds(this.#advice())));
+    if (!this.#options.retry && this.#seedCodes().every(isFinal)) this.#failIfRefused();
   }
 
-  /** Returns the reason if no seed can accept this node, however long it waits. */
-  #findFinalCode(): FinalCode | undefined {
-    if (this.#addresses.length === 0) return undefined;
-    const codes = this.#otherSeeds().map((seed) => this.#problems.get(seed)?.code);
-    if (!codes.every(isFinal)) return undefined;
-    return FINAL_CODES.find((code) => codes.includes(code));
+  /** Fails if each seed has answered, and none accepts this node. Returns true in that case. */
+  #failIfRefused(): boolean {
+    const code = this.#addresses.length === 0 ? undefined : errorCodeOf(this.#seedCodes());
+    if (code !== undefined) this.#fail(new HearsayError(code, this.#describeSeeds(this.#advice())));
+    return code !== undefined;
+  }
+
+  #seedCodes(): (ProblemCode | undefined)[] {
+    return this.#otherSeeds().map((seed) => this.#problems.get(seed)?.code);
   }
 
   #timeoutText(waitMs: number): string {
@@ -319,12 +314,12 @@ export class JoinAttempt {
     if (this.#addresses.length === 0) {
       return 'correct these names, or the DNS server or file that defines them';
     }
-    return adviceForSeeds(this.#otherSeeds().map((seed) => this.#problems.get(seed)?.code));
+    return adviceForSeeds(this.#seedCodes());
   }
 
   /** True if a seed has answered, but cannot accept this node. */
   #isRejected(): boolean {
-    return [...this.#problems.values()].some(({ code }) => isFinal(code));
+    return [...this.#problems.values()].some(({ code }) => isRefusal(code));
   }
 
   #describeSeeds(hint: string): string {

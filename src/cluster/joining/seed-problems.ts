@@ -1,4 +1,5 @@
 /** Reasons why a seed has not accepted a joining node, and the advice for them. */
+import type { ErrorCode } from '../../core/errors.ts';
 
 export interface SeedProblem {
   readonly code: ProblemCode;
@@ -11,6 +12,8 @@ export const PROBLEMS = {
   UNREACHABLE: 'does not answer',
   STREAM_CLOSED: 'closes TCP connections without a reply: it has stopped, or only it uses TLS',
   STREAM_BLOCKED: 'answers by UDP but not by TCP',
+  TLS_SUSPECTED:
+    'closes TCP connections without a reply: a proxy or node is slow, or only it uses TLS',
   TLS_REFUSED: 'cannot be used',
   IDENTITY_REFUSED: 'refuses this node',
   WRONG_KEY: 'has another key, or none',
@@ -18,36 +21,48 @@ export const PROBLEMS = {
 };
 export type ProblemCode = keyof typeof PROBLEMS;
 
-/** Waiting cannot help with these. If seeds differ, the error has the first code. */
-export const FINAL_CODES = [
+/** The seed runs, but does not accept this node. If seeds differ, the error has the first code. */
+const REFUSALS = [
   'STREAM_BLOCKED',
+  'TLS_SUSPECTED',
   'TLS_REFUSED',
   'WRONG_KEY',
   'WRONG_CLUSTER',
   'IDENTITY_REFUSED',
 ] as const;
-export type FinalCode = (typeof FINAL_CODES)[number];
+type Refusal = (typeof REFUSALS)[number];
 
-export const ONLY_SEED_USES_TLS =
-  'closes TCP connections without a reply, probably because only it uses TLS';
+export function isRefusal(code: ProblemCode | undefined): boolean {
+  return REFUSALS.some((refusal) => refusal === code);
+}
 
+/** True if waiting cannot help. A late proxy or a slow node looks like a blocked port, or TLS. */
 export function isFinal(code: ProblemCode | undefined): boolean {
-  return FINAL_CODES.some((finalCode) => finalCode === code);
+  return isRefusal(code) && code !== 'STREAM_BLOCKED' && code !== 'TLS_SUSPECTED';
+}
+
+/** Returns the code for the error of the join, if all seeds refuse this node. */
+export function errorCodeOf(codes: readonly (ProblemCode | undefined)[]): ErrorCode | undefined {
+  const code = codes.every(isRefusal) ? REFUSALS.find((each) => codes.includes(each)) : undefined;
+  return code === 'TLS_SUSPECTED' || code === 'TLS_REFUSED' ? 'STREAM_BLOCKED' : code;
 }
 
 /** Returns the advice for these problems. Rejections are certain, so they go before guesses. */
 export function adviceForSeeds(codes: readonly (ProblemCode | undefined)[]): string {
-  const hints = FINAL_CODES.filter((code) => codes.includes(code)).map((code) => HINTS[code]);
-  if (hints.length > 0) return hints.join(', and ');
+  const hints = REFUSALS.filter((code) => codes.includes(code)).map((code) => HINTS[code]);
+  if (hints.length > 0) return [...new Set(hints)].join(', and ');
   return codes.includes('STREAM_CLOSED')
-    ? `check that a seed is running, also behind a proxy, and ${HINTS.TLS_REFUSED}`
+    ? `check that a seed is running, also behind a proxy, and ${COMPARE_TLS}`
     : 'check that a seed is running and that its port is open for UDP and TCP';
 }
 
-const HINTS: Readonly<Record<FinalCode, string>> = {
+const COMPARE_TLS = 'compare the TLS options of this node and the seeds';
+
+const HINTS: Readonly<Record<Refusal, string>> = {
   WRONG_CLUSTER: 'check the option `cluster` and the addresses of the seeds',
   WRONG_KEY: 'check the option `secret` and the keys of the seeds',
   IDENTITY_REFUSED: 'check the option `identity` and the clock, here and at the seeds',
-  STREAM_BLOCKED: 'open the TCP port of the seeds, not only the UDP port',
-  TLS_REFUSED: 'compare the TLS options of this node and the seeds',
+  STREAM_BLOCKED: 'open the TCP port of the seeds, too, or allow more time if a node is overloaded',
+  TLS_SUSPECTED: COMPARE_TLS,
+  TLS_REFUSED: COMPARE_TLS,
 };
