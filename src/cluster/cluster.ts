@@ -160,7 +160,8 @@ export class Cluster implements AsyncDisposable {
    * @throws HearsayError NOT_RUNNING before the first join
    */
   counters(): ClusterCounters {
-    return this.#node.lastInstance('counters').counters;
+    const listenerErrors = this.#node.listeners.errors.count;
+    return { ...this.#node.lastInstance('counters').counters, listenerErrors };
   }
 
   /**

@@ -9,10 +9,10 @@ import { EventTranslator } from './events/event-translator.ts';
 import type { Closed, ClusterEvent } from './events/events.ts';
 import { JoinAttempt, type JoinAttemptOptions } from './joining/join-attempt.ts';
 import type { NodeInstance } from './node-instance.ts';
-import { EventListeners, type OnListenerError } from './events/event-listeners.ts';
-import { describeError, SILENT } from '../core/logger.ts';
-import { streamTroubleText } from './events/log-event.ts';
-import { printable } from './events/printable.ts';
+import { EventListeners } from './events/event-listeners.ts';
+import { SILENT } from '../core/logger.ts';
+import { ListenerErrors } from './events/listener-errors.ts';
+import { logTroubles } from './events/log-troubles.ts';
 import type { Logger } from './events/logger.ts';
 import { isLive } from '../membership/api/member.ts';
 import { EventRouter, MEMBER_EVENTS } from '../membership/api/node-handle.ts';
@@ -55,10 +55,14 @@ export class Instances implements FeatureNode {
     this.#options = options;
     this.logger = logger;
     const local = { name: options.name, hasZones: () => this.#last?.zones !== undefined };
-    const warn: OnListenerError = (type, error) => {
-      if (logger === SILENT) this.warnOfUse(`a listener of ${type} threw: ${describeError(error)}`);
+    const now = (): number => platform.now();
+    const { onListenerError } = options;
+    const logError = (text: string, count: number): void => {
+      if (logger === SILENT && onListenerError === undefined) this.warnOfUse(text);
+      else logger.error(count === 1 ? text : `${count} times, ${text}`);
     };
-    this.listeners = new EventListeners(logger, options.onListenerError ?? warn, local);
+    const errors = new ListenerErrors(now, logError, onListenerError);
+    this.listeners = new EventListeners(logger, errors, local);
     this.#zoneSpelling = new ZoneSpelling(logger);
     this.#seeds = new Set(seeds);
     this.#tags = tags;
@@ -67,11 +71,7 @@ export class Instances implements FeatureNode {
     this.events.on(MEMBER_EVENTS, ({ member }) => {
       if (isLive(member)) this.#zoneSpelling.check(this.#last!, member);
     });
-    this.events.on('stream-trouble', (event) => logger.warn(streamTroubleText(event)));
-    this.events.on('relay-used', ({ name, relay }) => {
-      const text = `member ${name} cannot be reached directly, so ${relay} relays messages`;
-      logger.warn(printable(`${text}: check the network between the two`));
-    });
+    logTroubles(this.events, logger, now);
     this.events.on('identity-refused', ({ by, fault }) => {
       if (by === undefined) logger.error(`this node is cut off: ${faultText(fault)}`);
       // A join reports its seeds itself.

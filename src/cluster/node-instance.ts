@@ -124,7 +124,7 @@ export class NodeInstance {
     return this.#finalSnapshot?.health ?? this.protocol.health;
   }
 
-  get counters(): ClusterCounters {
+  get counters(): Omit<ClusterCounters, 'listenerErrors'> {
     const { counts, health } = this.#finalSnapshot ?? this.protocol;
     const resources = this.#finalSnapshot?.resources ?? this.protocol.holdings();
     return { health, protocol: counts, resources, host: this.host.counters };
@@ -210,4 +210,6 @@ export interface ClusterCounters {
   readonly resources: readonly ResourceUsage[];
   /** Packets, streams and rejected input. Undefined in a simulation. */
   readonly host: HostCounters | undefined;
+  /** Errors and rejections of the program's listeners, also before the last join. */
+  readonly listenerErrors: number;
 }

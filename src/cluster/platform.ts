@@ -65,6 +65,8 @@ export interface Platform {
    * call that would resolve at once awaits it, so that a loop of such calls lets input through.
    */
   yieldIfBusy?(): Promise<void> | undefined;
+  /** Milliseconds from any start. Never goes back. */
+  now(): number;
   /** Calls `callback` after a delay, and after waiting input. Returns a function to cancel it. */
   after(delayMs: number, callback: () => void): () => void;
 }

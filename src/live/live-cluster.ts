@@ -205,6 +205,10 @@ export class LiveCluster implements Platform {
     };
   }
 
+  now(): number {
+    return performance.now();
+  }
+
   after(delayMs: number, callback: () => void): () => void {
     return afterInput(delayMs, callback, () => this.#host?.counters.inputs ?? 0);
   }

@@ -63,6 +63,7 @@ export class SimulatedWorld {
           unresolved: unresolved.map((seed) => ({ seed, why: 'has no address' })),
         };
       },
+      now: () => this.sim.elapsedMs,
       after: (delayMs, callback) => {
         let off = false;
         this.sim.at(this.sim.elapsedMs + delayMs, () => {

@@ -118,6 +118,7 @@ export const clusterCounters = z.object({
   protocol: counters,
   resources: z.array(z.object({ what: z.string(), count, countMax: count })),
   host: counters,
+  listenerErrors: count,
 });
 export const keyChanged = z.object({
   unconfirmed: z.array(z.string()).describe('Members that did not report their keys'),

@@ -1,12 +1,11 @@
 import { checkEventType } from './event-types.ts';
 import type { ClusterEvent, ClusterEventOf, ClusterEventType } from './events.ts';
 import { logEvent, type LocalNode } from './log-event.ts';
-import { describeError, SILENT } from '../../core/logger.ts';
+import { SILENT } from '../../core/logger.ts';
+import type { ListenerErrors } from './listener-errors.ts';
 import type { Logger } from './logger.ts';
 
 export type Listener<T extends ClusterEventType> = (event: ClusterEventOf<T>) => unknown;
-
-export type OnListenerError = (type: string, error: unknown) => void;
 
 /**
  * Logs events and calls the program's listeners.
@@ -16,11 +15,11 @@ export type OnListenerError = (type: string, error: unknown) => void;
  * listeners still get the event.
  */
 export class EventListeners {
+  readonly errors: ListenerErrors;
   readonly #byType = new Map<ClusterEventType, EventRegistration[]>();
   /** Listeners for all events, with the number of the first event that each gets. */
   readonly #allEventListeners = new Map<(event: ClusterEvent) => void, number>();
   readonly #logger: Logger;
-  readonly #onListenerError: OnListenerError;
   readonly #local: LocalNode | undefined;
   #queue: ClusterEvent[] = [];
   /** Number of delivered events. */
@@ -29,11 +28,10 @@ export class EventListeners {
   #emitted = 0;
   #isDraining = false;
 
-  /** @param onListenerError called after the error was logged */
-  constructor(logger: Logger, onListenerError: OnListenerError = () => {}, local?: LocalNode) {
+  constructor(logger: Logger, errors: ListenerErrors, local?: LocalNode) {
+    this.errors = errors;
     this.#local = local;
     this.#logger = logger;
-    this.#onListenerError = onListenerError;
   }
 
   /**
@@ -74,20 +72,14 @@ export class EventListeners {
   }
 
   /** Calls a listener of the program, and reports its error or rejection. */
-  call(type: string, listener: () => unknown): void {
-    const report = (error: unknown): void => this.report(type, error);
+  call<A extends unknown[]>(type: string, listener: (...args: A) => unknown, ...args: A): void {
     try {
-      const result = listener();
-      if (result instanceof Promise) result.catch(report);
+      const result = listener(...args);
+      if (result instanceof Promise)
+        result.catch((error) => this.errors.add(type, listener, error));
     } catch (error) {
-      report(error);
+      this.errors.add(type, listener, error);
     }
-  }
-
-  /** Reports the error of a listener. */
-  report(type: string, error: unknown): void {
-    this.#logger.error(`a listener of ${type} threw: ${describeError(error)}`);
-    this.#onListenerError(type, error);
   }
 
   #drain(): void {
@@ -104,7 +96,7 @@ export class EventListeners {
     for (const [listener, first] of this.#allEventListeners) if (number >= first) listener(event);
     for (const registration of this.#byType.get(event.type) ?? []) {
       if (registration.once) this.remove(event.type, registration.listener);
-      this.call(event.type, () => registration.listener(event));
+      this.call(event.type, registration.listener, event);
     }
   }
 }

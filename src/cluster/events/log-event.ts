@@ -1,5 +1,4 @@
 import { INLINE_BYTES_MAX } from '../../features/state/value.ts';
-import type { HostEvent, StreamTrouble } from '../../core/index.ts';
 import { zoneOf } from '../../membership/members/member-info.ts';
 import type { Accusation } from '../../membership/members/accusation.ts';
 import type { ProbePath, Undelivered } from '../../membership/events.ts';
@@ -160,14 +159,11 @@ export function probeText({ tookMs, stream, helpers }: ProbePath): string {
 }
 
 function rejectedText({ count, reason, source }: ClusterEventOf<'rejected'>): string {
-  const times = count === 1 ? 'once' : `${count} times`;
-  return `rejected input from ${source}: ${rejectionText(reason)} (${reason}, ${times})`;
+  return `rejected input from ${source}: ${rejectionText(reason)} (${reason}, ${timesText(count)})`;
 }
 
-export function streamTroubleText(event: Extract<HostEvent, { type: 'stream-trouble' }>): string {
-  const { address, count, reason } = event;
-  const times = count === 1 ? 'once' : `${count} times`;
-  return `TCP connection to ${address} ${STREAM_TROUBLES[reason]} (${reason}, ${times})`;
+export function timesText(count: number): string {
+  return count === 1 ? 'once' : `${count} times`;
 }
 
 function clockText(event: Extract<ClusterEvent, { type: 'stamp-refused' }>): string {
@@ -206,7 +202,7 @@ export function undeliveredText({ events, map, state, tags }: Undelivered): stri
   return `no other member is known to have ${parts.join(', ')}`;
 }
 
-function secondsText(ms: number): string {
+export function secondsText(ms: number): string {
   return `${(ms / 1000).toFixed(1)} s`;
 }
 
@@ -215,12 +211,6 @@ const ACCUSATIONS: Readonly<Record<Accusation['met'], string>> = {
   silence: 'no reply to',
   refused: 'refused a connection from',
   gone: 'answered as another instance to',
-};
-const STREAM_TROUBLES: Readonly<Record<StreamTrouble, string>> = {
-  silent: 'was replaced, because it got no answer: a firewall may have forgotten it',
-  unread: 'was closed, because that node took no data for ten seconds: check its CPU and network',
-  descriptors: 'was not opened, because there are too many open files: raise `ulimit -n`',
-  limit: 'was not opened, because too many connections are in use',
 };
 const RESULTS: Readonly<Record<ProbePath['stream'] | 'unanswered', string>> = {
   silence: 'got no reply',

@@ -72,6 +72,7 @@ async function attempt(
       return host;
     },
     resolve,
+    now: () => 0,
     after: (delayMs, callback) => {
       if (delayMs >= TIMEOUT_MS) expire = callback;
       else if (delayMs === ALONE_MS) startAlone = callback;

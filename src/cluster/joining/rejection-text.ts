@@ -17,7 +17,7 @@ const TOO_MANY = 'a connection beyond the limit';
 const REASONS: Readonly<Record<string, string>> = {
   plain: 'not encrypted, but this node has a key',
   key: 'encrypted with a key that this node does not have',
-  auth: 'changed on the way, or from another address or cluster than it claims',
+  auth: 'changed or reordered on the way, or from another address or cluster than it claims',
   'wrong-key': 'a reply from a node with another key, or with none',
   'wrong-cluster': 'from a cluster with another name',
   replay: 'a repeated packet',
@@ -37,6 +37,7 @@ const REASONS: Readonly<Record<string, string>> = {
   unopened: INVALID_START,
   gone: INVALID_START,
   stalled: 'a frame that took longer than ten seconds',
+  cut: 'the connection ended in the middle of a frame',
   unknown: TOO_MANY,
   connections: TOO_MANY,
   source: 'a packet from port 0',

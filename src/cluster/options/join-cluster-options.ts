@@ -1,6 +1,6 @@
 import { LEAVE_TIMEOUT_MS, type HearsayConfig, type Preset } from '../../membership/config.ts';
 import type { Tags } from '../../membership/members/member-info.ts';
-import type { OnListenerError } from '../events/event-listeners.ts';
+import type { OnListenerError } from '../events/listener-errors.ts';
 import type { Logger } from '../events/logger.ts';
 import type { AbortSignalLike } from '../../membership/api/node-handle.ts';
 

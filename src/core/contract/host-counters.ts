@@ -22,7 +22,7 @@ export interface PacketCounts {
  * Why a connection was given up or not dialled:
  * - `silent`: it owed an answer, and a new one opened meanwhile.
  * - `unread`: the other node took no data for ten seconds.
- * - `descriptors`: this process has too many open files.
+ * - `descriptors`: this process has too many open files. A periodic check counts, too.
  * - `limit`: this node has too many connections in use.
  */
 export type StreamTrouble = 'silent' | 'unread' | 'descriptors' | 'limit';

@@ -5,7 +5,8 @@ import type { Address, Disconnection, Frame, Peer, SendFailure } from '../../cor
 import type { StreamLane, StreamOpen, StreamTrouble } from '../../core/index.ts';
 import { IDLE_MS, type ConnectionEnd } from '../../core/transport/connection-rules.ts';
 import { ConnectionProgress } from './connection-progress.ts';
-import { dialFailure, lacksDescriptors } from './dial-failure.ts';
+import { lacksDescriptors } from './descriptors.ts';
+import { dialFailure } from './dial-failure.ts';
 import { FrameSocket } from './frame-socket.ts';
 import { Handshake, type Dial, type Refusal } from './handshake.ts';
 import type { InstanceContext } from './instance-context.ts';
@@ -372,6 +373,7 @@ export class Connection implements ConnectionEnd {
     const wasDialling = this.#state === 'dialling';
     const isUnanswered = this.#state === 'opening' && !this.#progress.hasReceived;
     const wasDraining = this.#state === 'draining';
+    const isCut = this.isUsable && this.#progress.hasPartialFrame;
     this.#state = 'closed';
     this.#listener.onClosed(this);
     // The other node closes in order after it has read all.
@@ -383,6 +385,7 @@ export class Connection implements ConnectionEnd {
     if (this.isDialled && !this.#hasOpened) this.#context.counters.dialsFailed[why]++;
     const tlsFailure = isUnanswered && tls?.failure(errorCode, this.isDialled);
     if (tlsFailure) this.#countRejection(tlsFailure);
+    if (isCut) this.#countRejection('cut');
     const wasAccepted = isUnanswered && this.isDialled;
     if (wasAccepted && tls === undefined) this.#context.onUnanswered(this.source);
     this.#pending.failAll(why, closedLocally);

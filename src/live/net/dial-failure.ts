@@ -19,8 +19,3 @@ export function dialFailure(code: string): SendFailure {
       return 'lost';
   }
 }
-
-/** True if the process or the machine has too many open files. */
-export function lacksDescriptors(code: string): boolean {
-  return code === 'EMFILE' || code === 'ENFILE';
-}

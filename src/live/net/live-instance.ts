@@ -10,6 +10,7 @@ import type {
   Protocol,
   Random,
 } from '../../core/index.ts';
+import { watchDescriptors } from './descriptors.ts';
 import type { HostContext, InstanceContext } from './instance-context.ts';
 import { RetainedRoutes } from './retained-routes.ts';
 import { MessageSender } from './message-sender.ts';
@@ -67,7 +68,8 @@ export class LiveInstance<P extends Protocol<M, E>, M, E> {
     const { nodeId, random } = randomness;
     this.nodeId = nodeId;
     this.protocol = options.create();
-    this.#timers = new Timers({ now, counters });
+    const onBlocked = (forMs: number): void => onHostEvent({ type: 'loop-blocked', forMs });
+    this.#timers = new Timers({ now, counters, onBlocked });
     this.#retainedRoutes = new RetainedRoutes(book);
     this.#context = {
       ...options,
@@ -125,6 +127,7 @@ export class LiveInstance<P extends Protocol<M, E>, M, E> {
       streams,
       isTcpOnly,
     });
+    watchDescriptors(this.#timers, () => streams.onTrouble(this.#context.address, 'descriptors'));
   }
 
   /** Changes the advertised address. The protocol must still announce it. */

@@ -4,6 +4,9 @@ import type { Counters } from './counters.ts';
 /** A longer delay means that the process was paused or lacked CPU. */
 const LATE_MS = 20;
 
+/** A whole probe interval, so other members may suspect this node. */
+const BLOCKED_MS = 1_000;
+
 /** 128 turns read 4,096 datagrams, as many as the receive buffer of 4 MiB can hold. */
 const TURNS_MAX = 128;
 
@@ -20,6 +23,8 @@ export interface TimersOptions {
   /** Milliseconds with fractions. Never goes back. */
   readonly now: () => number;
   readonly counters: Counters;
+  /** Called if timers are so late that the event loop was blocked or the process paused. */
+  readonly onBlocked?: (forMs: number) => void;
 }
 
 /**
@@ -96,6 +101,7 @@ export class Timers {
     countDuration(counters.loopDelays, delayMs);
     if (delayMs > LATE_MS) this.#waitForInput(counters.inputs, TURNS_MAX);
     else this.#runDue();
+    if (delayMs > BLOCKED_MS) this.#options.onBlocked?.(delayMs);
   }
 
   /** Waits until a turn of the event loop brings no input, then runs the late timers. */

@@ -15,7 +15,7 @@ export interface NodeHandle {
   /** `call` runs a listener of the program, and reports its error or rejection. */
   readonly listeners: {
     call(type: string, listener: () => unknown): void;
-    report(type: string, error: unknown): void;
+    readonly errors: { add(type: string, listener: object, error: unknown): void };
   };
   readonly platform: {
     /** Calls `callback` after a delay. Returns a function that cancels this. */

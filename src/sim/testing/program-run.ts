@@ -52,6 +52,10 @@ export class ProgramRun {
     run();
   }
 
+  now(): number {
+    return this.#clock.now();
+  }
+
   after(delayMs: number, callback: () => void): () => void {
     let isCancelled = false;
     this.#clock.after(delayMs, () => {

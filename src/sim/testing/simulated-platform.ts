@@ -83,6 +83,10 @@ export class SimulatedPlatform implements Platform {
     return this.#run.promise(promise);
   }
 
+  now(): number {
+    return this.#run.now();
+  }
+
   after(delayMs: number, callback: () => void): () => void {
     return this.#run.after(delayMs, callback);
   }

@@ -19,6 +19,8 @@ const STRETCH_EVENTS = 5000;
 const GROWTH_BYTES_MAX = 2 * QUEUE_BYTES_MAX;
 /** Twice the memory that the publisher may keep for them. */
 const FLOOD = { count: Math.ceil((2 * GROWTH_BYTES_MAX) / 1000), bytes: 1000 };
+/** One line for each ten seconds of the time limit of a test. */
+const LINES_MAX = 18;
 
 test('all get every event while connections are closed and reset', async () => {
   const { publisher, a, b, c } = await start();
@@ -63,8 +65,11 @@ test('a stopped receiver costs bounded memory, and the others get everything', a
   c.child.kill('SIGSTOP');
   expect(await flooding).toBeLessThan(GROWTH_BYTES_MAX);
   await expectAllEvents([publisher, a, b], FLOOD.count);
+  await eventually(async () => expect(await linesOf(publisher, /member c .* failed/)).toBe(1));
   c.child.kill('SIGCONT');
   expectEventsOrGaps(await runsUpTo(c, FLOOD.count), FLOOD.count);
+  expect((await c.ask('troubles')).host!.timersLate).toBeGreaterThan(0);
+  expect(await linesOf(c, /event loop was blocked/)).toBeGreaterThan(0);
 });
 
 test.for(['blocks', 'throws'] as const)(
@@ -74,9 +79,16 @@ test.for(['blocks', 'throws'] as const)(
     await c.ask('addBadListener', kind);
     expect(await flood(publisher)).toBeLessThan(GROWTH_BYTES_MAX);
     await expectAllEvents([publisher, a, b], FLOOD.count);
-    expect(await c.ask('removeBadListener')).toBeGreaterThan(0);
+    const calls = await c.ask('removeBadListener');
+    expect(calls).toBeGreaterThan(0);
     // Both listeners make their member slow, and a member that stays slow gets gaps.
     expectEventsOrGaps(await runsUpTo(c, FLOOD.count), FLOOD.count);
+    const { listenerErrors, protocol } = await c.ask('troubles');
+    expect(listenerErrors).toBe(kind === 'throws' ? calls : 0);
+    if (kind === 'blocks') expect(protocol.events!.gaps).toBeGreaterThan(0);
+    const lines = await linesOf(c, kind === 'throws' ? /listener of topic threw/ : /missed events/);
+    expect(lines).toBeGreaterThan(0);
+    expect(lines).toBeLessThanOrEqual(LINES_MAX);
   },
 );
 
@@ -90,6 +102,10 @@ async function flood(publisher: MemberProcess): Promise<number> {
     peak = Math.max(peak, await publisher.ask('heldBytes'));
   }
   return peak - before;
+}
+
+async function linesOf(member: MemberProcess, pattern: RegExp): Promise<number> {
+  return (await member.ask('troubles')).lines.filter((line) => pattern.test(line)).length;
 }
 
 /** Expects that each number is in exactly one event or gap, in order. */

@@ -15,7 +15,15 @@ subscribe('net.server.socket', ({ socket }) => {
 
 const { folder, canWait, ...options } = JSON.parse(process.argv[2]);
 const { joinCluster } = createRequire(join(folder, 'package.json'))('hearsay');
-const cluster = await joinCluster({ ...options, bind: '127.0.0.1:0', joinTimeoutMs: 60_000 });
+const lines = [];
+const log = (text) => lines.push(text.split('\n')[0]);
+const logger = { debug() {}, info() {}, warn: log, error: log };
+const cluster = await joinCluster({
+  ...options,
+  logger,
+  bind: '127.0.0.1:0',
+  joinTimeoutMs: 60_000,
+});
 const topic = cluster.topic('load');
 const runs = [];
 const failed = [];
@@ -36,6 +44,7 @@ topic.on((notice) => {
 const steps = {
   address: () => cluster.self.address,
   view: () => ({ members: cluster.members.size, failed, runs }),
+  troubles: () => ({ ...cluster.counters(), lines }),
   call: (name) => cluster.send(name, 'echo', null, { timeoutMs: 60_000 }),
 
   async publish({ count = Infinity, bytes, perSecond = Infinity, large = {} }) {

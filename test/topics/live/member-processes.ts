@@ -1,6 +1,7 @@
 /** Encrypted members with default options, each in its own process. One of them publishes. */
 import { join } from 'node:path';
 import { afterEach, beforeAll, expect, vi } from 'vitest';
+import type { ClusterCounters } from '../../../src/entries/hearsay.ts';
 import { drawSecret } from '../../../src/entries/net.ts';
 import type { Release } from '../../released/build.ts';
 import { BUILD_MS_MAX, ensureBuilt, root } from '../../support/ensure-built.ts';
@@ -27,6 +28,8 @@ interface Steps {
   address(): string;
   /** Live members, the names of those that have failed, and all notices so far. */
   view(): { members: number; failed: string[]; runs: Run[] };
+  /** The counters, and the first lines of all warnings and errors. */
+  troubles(): ClusterCounters & { lines: string[] };
   call(name: string): void;
   /** Obeys backpressure. Returns the number of events. */
   publish(load: Load): number;

@@ -88,16 +88,17 @@ export class TopicListeners {
   }
 
   #deliverNotices(): void {
-    const report = (error: unknown): void => this.#handle.node.listeners.report('topic', error);
+    const { errors } = this.#handle.node.listeners;
+    const reportOf = (listener: object) => (error: unknown) => errors.add('topic', listener, error);
     const queue = this.#queue;
     this.#queue = [];
     for (const { notice, to } of queue) {
       for (const { isEnded, listener } of to) {
         try {
           const result = isEnded === true ? undefined : listener(notice);
-          if (result instanceof Promise) result.catch(report);
+          if (result instanceof Promise) result.catch(reportOf(listener));
         } catch (error) {
-          report(error);
+          reportOf(listener)(error);
         }
       }
     }

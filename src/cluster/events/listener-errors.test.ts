@@ -1,0 +1,20 @@
+import { expect, test } from 'vitest';
+import { ListenerErrors } from './listener-errors.ts';
+
+test('all errors are counted, and each listener is logged at most every ten seconds', () => {
+  let now = 0;
+  const logged: [string, number][] = [];
+  const errors = new ListenerErrors(
+    () => now,
+    (text, count) => logged.push([text.split(': ')[1]!, count]),
+  );
+  const [noisy, other] = [() => {}, () => {}];
+  for (; now <= 10_000; now++) errors.add('topic', noisy, `noisy ${now}`);
+  errors.add('topic', other, 'other');
+  expect(errors.count).toBe(10_002);
+  expect(logged).toEqual([
+    ['noisy 0', 1],
+    ['noisy 10000', 10_000],
+    ['other', 1],
+  ]);
+});

@@ -1,0 +1,39 @@
+import { ReportLimit } from '../../core/index.ts';
+import { describeError } from '../../core/logger.ts';
+
+export type OnListenerError = (type: string, error: unknown) => void;
+
+/** A listener can throw for each of 100,000 events in a second. */
+const REPORT_INTERVAL_MS = 10_000;
+
+/** Counts the errors of a program's listeners, and logs those of each listener at a limited rate. */
+export class ListenerErrors {
+  count = 0;
+  readonly #limits = new WeakMap<object, ReportLimit>();
+  readonly #now: () => number;
+  readonly #log: (text: string, count: number) => void;
+  readonly #onError: OnListenerError | undefined;
+
+  /**
+   * @param log gets the latest error of a listener, and the number since its last report
+   * @param onError called for each error
+   */
+  constructor(
+    now: () => number,
+    log: (text: string, count: number) => void,
+    onError?: OnListenerError,
+  ) {
+    this.#now = now;
+    this.#log = log;
+    this.#onError = onError;
+  }
+
+  add(type: string, listener: object, error: unknown): void {
+    this.count++;
+    const limit = this.#limits.get(listener) ?? new ReportLimit(REPORT_INTERVAL_MS);
+    this.#limits.set(listener, limit);
+    const count = limit.add(this.#now());
+    if (count > 0) this.#log(`a listener of ${type} threw: ${describeError(error)}`, count);
+    this.#onError?.(type, error);
+  }
+}
