@@ -94,8 +94,14 @@ export function withStackOf(site: Error, error: unknown): unknown {
 }
 
 export function notRunningError(what: string): HearsayError {
-  const text = `${what}: this node has left, stopped or not joined yet: await join() first`;
+  const text = `${what}: this node does not run: call it after join() has resolved, and before leave()`;
   return new HearsayError('NOT_RUNNING', text);
+}
+
+/** For a call that was accepted, but outlasted the node. */
+export function stoppedError(what: string): HearsayError {
+  const text = `${what}: this node has left or stopped before the call was complete`;
+  return new HearsayError('NOT_RUNNING', `${text}: await such calls before leave()`);
 }
 
 /** Bug in this library, never in the calling code or the network. */

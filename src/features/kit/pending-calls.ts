@@ -1,4 +1,4 @@
-import { notRunningError } from '../../core/index.ts';
+import { stoppedError } from '../../core/index.ts';
 import type { FeatureHandle } from './feature-handle.ts';
 import type { EnvOf, Feature } from './feature.ts';
 
@@ -28,7 +28,7 @@ export class PendingCalls<F extends Feature, R> {
         this.#resolvers.set(id, resolve);
         this.#handle.command(this.#what, (feature, env) => run(feature, env, id));
       });
-      if (result === undefined) throw notRunningError(this.#what);
+      if (result === undefined) throw stoppedError(this.#what);
       return result;
     } finally {
       this.#resolvers.delete(id);

@@ -12,6 +12,12 @@ import type { OverlayLink } from './overlay/overlay-link.ts';
 import type { PublishedEvent } from './published-event.ts';
 import type { TopicContext } from './topic-context.ts';
 
+/** A share of the limits of a queue, with its own limit for bytes. */
+export interface FillLevel {
+  readonly share: number;
+  readonly bytesMax: number;
+}
+
 /** The pressure to report on a link, 0 to 255. */
 export function backpressureFor(topics: TopicContext, receiver: OverlayLink, now: number): number {
   if (!needsReports(receiver, now)) return 0;
@@ -30,7 +36,7 @@ export function backpressureFor(topics: TopicContext, receiver: OverlayLink, now
  * would carry the pressure, so this asks for one if the pressure has changed.
  */
 export function notePressure(topics: TopicContext, link: OverlayLink, now: number): void {
-  link.wasFull ||= fullness(link) >= 1 / 2;
+  link.wasFull ||= fullness(link, WAITING_BYTES_MAX) >= 1 / 2;
   if (!needsReports(link, now)) return;
   const pressure = backpressureFor(topics, link, now);
   const { reportedPressure: reported } = link;
@@ -41,11 +47,16 @@ export function notePressure(topics: TopicContext, link: OverlayLink, now: numbe
   link.ackDueMs = Math.min(link.ackDueMs, now + (hasChanged ? REPORT_DELAY_MS : FADE_MS / 5));
 }
 
-/** True if a queue is full enough to make publishers wait. `share`: of the limits. */
-export function isAnyQueueFull(links: Iterable<OverlayLink>, share: number, now: number): boolean {
+/** True if a queue is full enough to make publishers wait. */
+export function isAnyQueueFull(
+  links: Iterable<OverlayLink>,
+  { share, bytesMax }: FillLevel,
+  now: number,
+): boolean {
   for (const link of links) {
     if (link.isStalled || link.isSlow) continue;
-    if (fullness(link) >= share || remotePressure(link, now) >= PRESSURE_MAX * share) return true;
+    if (fullness(link, bytesMax) >= share || remotePressure(link, now) >= PRESSURE_MAX * share)
+      return true;
   }
   return false;
 }
@@ -54,8 +65,13 @@ export function isAnyQueueFull(links: Iterable<OverlayLink>, share: number, now:
  * True if more than half of the eager links are full. Slow and stalled links count here, because
  * the cause may be this node.
  */
-export function isPublisherBehind(eagerLinks: readonly OverlayLink[], share: number): boolean {
-  return eagerLinks.filter((link) => fullness(link) >= share).length * 2 > eagerLinks.length;
+export function isPublisherBehind(
+  eagerLinks: readonly OverlayLink[],
+  { share, bytesMax }: FillLevel,
+): boolean {
+  return (
+    eagerLinks.filter((link) => fullness(link, bytesMax) >= share).length * 2 > eagerLinks.length
+  );
 }
 
 /** True if only queues behind the other side make publishers wait. */
@@ -64,8 +80,8 @@ export function isHeldByRemote(link: OverlayLink): boolean {
 }
 
 /** The share of the limits of a queue that these events take. */
-export function queueShare(events: number, bytes: number): number {
-  return Math.max(events / QUEUED_EVENTS_MAX, bytes / QUEUED_BYTES_MAX);
+export function queueShare(events: number, bytes: number, bytesMax = QUEUED_BYTES_MAX): number {
+  return Math.max(events / QUEUED_EVENTS_MAX, bytes / bytesMax);
 }
 
 /** The share of a second that a healthy link needs at most for an event or a pack. */
@@ -98,8 +114,11 @@ function localPressure(link: OverlayLink): number {
   return Math.min(255, 255 * fullness(link));
 }
 
-function fullness({ hasOverflowed, queuedBytes, queuedEvents }: OverlayLink): number {
-  return hasOverflowed ? 1 : queueShare(queuedEvents, queuedBytes);
+function fullness(
+  { hasOverflowed, queuedBytes, queuedEvents }: OverlayLink,
+  bytesMax?: number,
+): number {
+  return hasOverflowed ? 1 : queueShare(queuedEvents, queuedBytes, bytesMax);
 }
 
 /**
@@ -109,6 +128,14 @@ function fullness({ hasOverflowed, queuedBytes, queuedEvents }: OverlayLink): nu
 const QUEUED_EVENTS_MAX = 1024;
 /** Together with the window of a channel, less than a log keeps. */
 const QUEUED_BYTES_MAX = 6 * 2 ** 20;
+/** Twice the window of a channel. More gains no speed, and burdens the garbage collector. */
+const WAITING_BYTES_MAX = 2 * 2 ** 20;
+/** Levels at which `publish` rejects, at which it waits, and below which it goes on. */
+export const FILL_LEVELS = {
+  refuse: { share: 1, bytesMax: QUEUED_BYTES_MAX },
+  wait: { share: 1, bytesMax: WAITING_BYTES_MAX },
+  resume: { share: 1 / 2, bytesMax: WAITING_BYTES_MAX },
+} as const satisfies Record<string, FillLevel>;
 /** An eighth of what a busy process reads on loopback, or less. */
 const HEALTHY_BYTES_PER_SECOND = { packet: 500_000, channel: 4_000_000 };
 /** The delivery of an event takes about as long as that of this many bytes. */

@@ -1,6 +1,6 @@
 /**
- * Hands events over when this node leaves: its own, and the latest of other publishers, which may
- * have left just before.
+ * Hands events over when this node leaves: its own, also those that still wait for room, and the
+ * latest of other publishers, which may have left just before.
  */
 import type { Peer } from '../../core/index.ts';
 import type { FeatureHandOver } from '../../membership/env.ts';
@@ -14,12 +14,19 @@ import type { TopicContext } from './topic-context.ts';
 export class EventHandOver implements FeatureHandOver {
   readonly #topics: TopicContext;
   readonly #antiEntropy: EventAntiEntropy;
+  readonly #waitingEvents: () => number;
   /** Publishers and their last events when the hand-over started. */
   readonly #lastEvents: ReadonlyMap<OriginLog, number>;
 
-  constructor(env: TopicEnv, topics: TopicContext, antiEntropy: EventAntiEntropy) {
+  constructor(
+    env: TopicEnv,
+    topics: TopicContext,
+    antiEntropy: EventAntiEntropy,
+    waitingEvents: () => number,
+  ) {
     this.#topics = topics;
     this.#antiEntropy = antiEntropy;
+    this.#waitingEvents = waitingEvents;
     const { own } = topics.origins;
     const recent = [...topics.origins.all()]
       .filter((origin) => origin === own || env.now - origin.lastEventMs < RECENT_MS)
@@ -29,7 +36,7 @@ export class EventHandOver implements FeatureHandOver {
   }
 
   isDone(): boolean {
-    return this.#unshared().length === 0;
+    return this.#waitingEvents() === 0 && this.#unshared().length === 0;
   }
 
   sendTo(env: TopicEnv, to: Peer): void {
@@ -45,12 +52,14 @@ export class EventHandOver implements FeatureHandOver {
 
   undelivered(): Partial<Undelivered> {
     const { own } = this.#topics.origins;
-    return { events: own === undefined ? 0 : Math.max(0, own.last - own.sharedTo) };
+    const unshared = own === undefined ? 0 : Math.max(0, own.last - own.sharedTo);
+    return { events: unshared + this.#waitingEvents() };
   }
 
   #unshared(): OriginLog[] {
+    const { own } = this.#topics.origins;
     return [...this.#lastEvents].flatMap(([origin, last]) =>
-      origin.sharedTo < last ? [origin] : [],
+      origin.sharedTo < (origin === own ? own.last : last) ? [origin] : [],
     );
   }
 }

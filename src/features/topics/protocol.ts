@@ -56,6 +56,8 @@ export class TopicFeature implements Feature {
   readonly #fetcher: EventFetcher;
   readonly #fetchResponder: FetchResponder;
   readonly #antiEntropy: EventAntiEntropy;
+  /** Number of events for which the program waits for room. A leaving node waits for them. */
+  waitingEvents = 0;
   /** A valid topic, which is not checked again. */
   #checkedTopic = 'topic';
 
@@ -88,13 +90,14 @@ export class TopicFeature implements Feature {
   /**
    * Publishes an event to all members, this one included. Returns its sequence number.
    *
+   * @param hasRoom true if the caller has made sure that the queue may take the event
    * @throws UsageError BAD_TOPIC, BAD_OPTION, EVENT_TOO_LARGE; HearsayError QUEUE_FULL
    */
-  publish(env: TopicEnv, event: EventToPublish): number {
+  publish(env: TopicEnv, event: EventToPublish, hasRoom = false): number {
     this.check(env, event);
     this.start(env);
     // The queues change only when events are put into them.
-    if (!this.#publisher.hasUnsent) this.#publishBackpressure.checkRoom(env);
+    if (!hasRoom && !this.#publisher.hasUnsent) this.#publishBackpressure.checkRoom(env);
     const seq = this.#publisher.publish(env, event);
     if (!this.#publisher.hasUnsent) this.#flush(env);
     return seq;
@@ -110,7 +113,7 @@ export class TopicFeature implements Feature {
     signer?.checkPermission('publish', topic, env.wallMs);
   }
 
-  /** Returns false if `publish` would be refused now. `events-drained` follows. */
+  /** Returns false if a publisher that can wait should do so. `events-drained` follows. */
   awaitRoom(env: TopicEnv): boolean {
     return this.#publisher.hasUnsent || this.#publishBackpressure.awaitRoom(env);
   }
@@ -214,7 +217,7 @@ export class TopicFeature implements Feature {
   handleChannelChange(env: TopicEnv, peer: Peer): void {
     const link = this.#overlay.linkTo(peer);
     if (link === undefined) return;
-    if (this.#topics.channels.isOpen(peer)) link.isStalled = false;
+    this.#linkMonitor.handleChannelChange(env, link);
     this.#flush(env);
   }
 
@@ -239,7 +242,7 @@ export class TopicFeature implements Feature {
   startHandOver(env: TopicEnv): FeatureHandOver {
     this.#publisher.queueUnsent(env);
     this.#flush(env);
-    return new EventHandOver(env, this.#topics, this.#antiEntropy);
+    return new EventHandOver(env, this.#topics, this.#antiEntropy, () => this.waitingEvents);
   }
 
   syncWith(env: TopicEnv, to: Peer, isJoining: boolean): void {

@@ -1,12 +1,13 @@
 /**
  * Limits how far this node may publish ahead of what its links deliver. If the limit is reached,
- * `publish` is refused, and `events-drained` is emitted once half of the backlog is gone.
+ * `publish` is refused or waits, and `events-drained` is emitted once the backlog has shrunk.
  */
 import { degreeTarget } from './overlay/active-view-policy.ts';
 import { HearsayError, coverageMark } from '../../core/index.ts';
 import { eventCount } from './event-pack.ts';
 import { type TopicEnv, Timer } from './env.ts';
 import { isAnyQueueFull, isHeldByRemote, isPublisherBehind, queueShare } from './backpressure.ts';
+import { FILL_LEVELS, type FillLevel } from './backpressure.ts';
 import type { LinkSender } from './overlay/link-sender.ts';
 import type { TopicContext } from './topic-context.ts';
 
@@ -23,23 +24,23 @@ export class PublishBackpressure {
 
   /** @throws HearsayError QUEUE_FULL; `events-drained` follows */
   checkRoom(env: TopicEnv): void {
-    if (!this.#isFull(env)) return;
+    if (!this.#isFull(env, FILL_LEVELS.refuse)) return;
     this.#startWaiting(env);
     this.#topics.counters.refused++;
     coverageMark('publish-refused');
     throw new HearsayError('QUEUE_FULL', QUEUE_FULL_TEXT);
   }
 
-  /** Returns false if `publish` would be refused now. `events-drained` follows. */
+  /** Returns false if a publisher that can wait should do so. `events-drained` follows. */
   awaitRoom(env: TopicEnv): boolean {
-    const isFull = this.#isFull(env);
+    const isFull = this.#isFull(env, FILL_LEVELS.wait);
     if (isFull) this.#startWaiting(env);
     return !isFull;
   }
 
   /** Call it after links have sent events. */
   emitDrainedIfRoom(env: TopicEnv): void {
-    if (!this.#isWaiting || this.#isFull(env, 0.5)) return;
+    if (!this.#isWaiting || this.#isFull(env, FILL_LEVELS.resume)) return;
     this.#isWaiting = false;
     env.emit({ type: 'events-drained' });
   }
@@ -57,25 +58,22 @@ export class PublishBackpressure {
     this.#isWaiting = true;
   }
 
-  /** @param share of the limits */
-  #isFull(env: TopicEnv, share = 1): boolean {
+  #isFull(env: TopicEnv, level: FillLevel): boolean {
     const { origins, overlay, view } = this.#topics;
     const { own } = origins;
+    // No member takes events from a node that has announced that it leaves.
+    if (view.selfSlot >= 0 && !view.roster.isLive(view.selfSlot)) return true;
     const isAlone = view.selfSlot >= 0 && degreeTarget(view.roster.live) === 0;
     if (own === undefined || isAlone) return false;
     if (overlay.degree === 0) {
       const waiting = [...own.log.between(own.offeredTo + 1, Infinity)];
       const events = waiting.reduce((sum, item) => sum + Math.max(1, eventCount(item)), 0);
-      return (
-        queueShare(
-          events,
-          waiting.reduce((sum, { bytes }) => sum + bytes, 0),
-        ) >= share
-      );
+      const bytes = waiting.reduce((sum, item) => sum + item.bytes, 0);
+      return queueShare(events, bytes, level.bytesMax) >= level.share;
     }
-    if (isAnyQueueFull(overlay.links(), share, env.now)) return true;
+    if (isAnyQueueFull(overlay.links(), level, env.now)) return true;
     const eagerLinks = [...overlay.links()].filter(({ index }) => own.tree.isEager(index));
-    return isPublisherBehind(eagerLinks, share);
+    return isPublisherBehind(eagerLinks, level);
   }
 }
 

@@ -1,5 +1,5 @@
 import type { MapEntry } from '../entry.ts';
-import { HearsayError, notRunningError, UsageError } from '../../../core/index.ts';
+import { HearsayError, stoppedError, UsageError } from '../../../core/index.ts';
 import { withCaller } from '../../../membership/api/node-handle.ts';
 import type { VisibleEntry } from '../large-values/available-values.ts';
 import { toValue, type Content } from '../../kit/content.ts';
@@ -92,7 +92,7 @@ export class SharedMap extends KeyValueView<MapChange, VisibleEntry<MapEntry>> {
       const types = ['map-ready', 'map-unavailable', 'instance-ended'] as const;
       const stopListening = this.#handle.events.on(types, (event) => {
         stopListening();
-        if (event.type === 'instance-ended') reject(notRunningError(what));
+        if (event.type === 'instance-ended') reject(stoppedError(what));
         else if (event.type === 'map-unavailable') reject(notJoinedError(what));
         else if (event.dropped.includes(key)) reject(mapFullError(what, key));
         else resolve();

@@ -1,5 +1,5 @@
 /** Waits until a write to the state or the map is on other members, or on disk. */
-import { HearsayError, notRunningError } from '../../../core/index.ts';
+import { HearsayError, stoppedError } from '../../../core/index.ts';
 import { withCaller } from '../../../membership/api/node-handle.ts';
 import {
   badArgument,
@@ -105,7 +105,7 @@ export class WriteWaits {
           progress.replicas = count;
           if (count >= wanted) resolve();
         },
-        handleEnd: () => reject(notRunningError(what)),
+        handleEnd: () => reject(stoppedError(what)),
       });
       progress.stop = () => {
         this.#waiting.delete(id);

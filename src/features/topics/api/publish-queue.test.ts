@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import { worldCluster } from '../../../../test/support/world-cluster.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
+import { stoppedError } from '../../../core/index.ts';
 
 const WAIT = { wait: true };
 const TEXT = 'x'.repeat(200);
@@ -54,12 +55,130 @@ test('waiting calls keep their order and their values, and others are refused', 
   expect(values).toEqual(numbers(3000));
 });
 
-test('waiting calls reject when the node stops', async () => {
-  const { nodes, settle, topic, world } = await start(2);
+test.each([
+  { members: 3, count: 5000, size: 200 },
+  { members: 3, count: 400, size: 45_000 },
+  { members: 14, count: 3000, size: 200 },
+])('leave() hands over the calls that wait: %o', async ({ members, count, size }) => {
+  const { nodes, received, settle, topic, world } = await start(members);
+  const value = new Uint8Array(size);
+  const calls = numbers(count).map(() => topic.publish(value, WAIT));
+  const results = await settle(nodes['n1']!.leave(), topic.publish(0, WAIT), ...calls);
+  expect(results.slice(0, 2)).toEqual([{ reason: 'left' }, 'NOT_RUNNING']);
+  expect(results.at(-1)).toEqual({ origin: 'n1', seq: count });
+  await world.run(3000);
+  for (const got of received) expect(got.join()).toBe(numbers(count).join());
+});
+
+test('calls that still wait when the node has left reject, and count as undelivered', async () => {
+  const { nodes, settle, topic, world } = await start(2, { leaveTimeoutMs: 500 });
   world.apply({ type: 'pause', node: 'n2' });
   const calls = numbers(3000).map(() => topic.publish(TEXT, WAIT));
-  const results = await settle(topic.drained(), calls.at(-1)!, ...calls, nodes['n1']!.leave());
-  expect(results.slice(0, 2)).toEqual(['NOT_RUNNING', 'NOT_RUNNING']);
+  const last = calls.at(-1)!.catch(({ message }) => message);
+  const results = await settle(topic.drained(), last, ...calls, nodes['n1']!.leave());
+  expect(results.slice(0, 2)).toEqual(['NOT_RUNNING', stoppedError('publish').message]);
+  expect(results.at(-1)).toMatchObject({ undelivered: { events: 3000 } });
+});
+
+test.each([
+  { members: 3, size: 200 },
+  { members: 3, size: 16_000 },
+  { members: 14, size: 16_000 },
+])('a publisher that waits leaves room for other topics: %o', async ({ members, size }) => {
+  const { nodes, topic, world } = await start(members);
+  world.apply({ type: 'bandwidth', node: 'n2', bitsPerSecond: 20_000_000 });
+  const value = new Uint8Array(size);
+  void (async () => {
+    for (;;) await topic.publish(value, WAIT);
+  })();
+  const codes: string[] = [];
+  for (let i = 0; i < 20; i++) {
+    await world.run(20);
+    nodes['n1']!.topic('other')
+      .publish(i)
+      .catch(({ code }) => codes.push(code));
+  }
+  await world.run(20);
+  expect(codes).toEqual([]);
+});
+
+test('a flood on another topic is refused, and does not hold waiting calls up', async () => {
+  const { nodes, topic, world } = await start(2);
+  world.apply({ type: 'bandwidth', node: 'n1', bitsPerSecond: 50_000_000 });
+  const value = new Uint8Array(30_000);
+  const done = { waiting: 0, refused: 0 };
+  for (let i = 0; i < 150; i++) void topic.publish(value, WAIT).then(() => done.waiting++);
+  for (let step = 0; step < 40; step++) {
+    for (let i = 0; i < 50; i++)
+      nodes['n1']!.topic('other')
+        .publish(value)
+        .catch(() => done.refused++);
+    await world.run(100);
+  }
+  expect(done.waiting).toBe(150);
+  expect(done.refused).toBeGreaterThan(500);
+});
+
+test('large events wait at a third of the size at which they are refused', async () => {
+  const accepted = async (options: { wait?: boolean }): Promise<number> => {
+    const { received, topic, world } = await start(2);
+    world.apply({ type: 'pause', node: 'n2' });
+    for (let i = 0; i < 200; i++) topic.publish(new Uint8Array(2 ** 15), options).catch(() => {});
+    await world.run(10);
+    return received[0]!.length;
+  };
+  expect([await accepted(WAIT), await accepted({})]).toEqual([64, 192]);
+});
+
+test.each([
+  { pauseMs: 2200, count: 600, size: 45_000 },
+  { pauseMs: 2600, count: 600, size: 45_000, losesFlows: true },
+  { pauseMs: 3000, count: 12_000, size: 1000 },
+])(
+  'a paused member gets what its queue holds: %o',
+  async ({ pauseMs, count, size, losesFlows }) => {
+    const { received, settle, topic, world } = await start(4);
+    const value = new Uint8Array(size);
+    await settle(topic.publish(1), topic.publish(2));
+    await world.run(1000);
+    world.apply({ type: 'pause', node: 'n4' });
+    void (async () => {
+      for (let i = 0; i < count; i++) await topic.publish(value, WAIT);
+    })();
+    await world.run(pauseMs);
+    if (losesFlows) world.apply({ type: 'forget-flows' });
+    world.apply({ type: 'resume', node: 'n4' });
+    await world.run(8000);
+    for (const got of received) expect(got.join()).toBe(numbers(count + 2).join());
+  },
+);
+
+test('a paused member holds a publisher up only once', async () => {
+  const { received, settle, topic, world } = await start(3, { preset: 'wan' });
+  await settle(topic.publish(1), topic.publish(2));
+  await world.run(1000);
+  world.apply({ type: 'pause', node: 'n3' });
+  for (let step = 0; step < 60; step++) {
+    for (let i = 0; i < 10; i++) void topic.publish(new Uint8Array(45_000), WAIT);
+    await world.run(100);
+    if (step > 22) expect(received[1]).toHaveLength(12 + step * 10);
+  }
+  world.apply({ type: 'resume', node: 'n3' });
+  await world.run(3000);
+  expect(received[2]!.join()).toBe(numbers(602).join());
+});
+
+test('a member whose TCP stops working gets the events by packets', async () => {
+  const { received, settle, topic, world } = await start(2);
+  await settle(topic.publish(1), topic.publish(2));
+  await world.run(1000);
+  for (const node of ['n1', 'n2']) world.apply({ type: 'tcp-port', node, is: 'drops' });
+  world.apply({ type: 'forget-flows' });
+  for (let i = 0; i < 40; i++) {
+    void topic.publish(i);
+    await world.run(100);
+  }
+  expect(received[1]!.join()).toBe(numbers(42).join());
 });
 
 test('a replay has the last 4,096 events, although the log holds more', async () => {

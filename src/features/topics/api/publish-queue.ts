@@ -1,7 +1,14 @@
-/** Publishes events, and holds the calls that wait for room in the send queue. */
-import { HearsayError } from '../../../core/index.ts';
+/**
+ * Publishes events, and holds the calls that wait for room in the send queue.
+ *
+ * Waiting calls keep the queue full. So that they do not shut other topics out, calls that cannot
+ * wait have a reserve beyond the limit. It is renewed as waiting calls proceed.
+ */
+import { HearsayError, stoppedError } from '../../../core/index.ts';
 import { Fifo } from '../../../core/limits/fifo.ts';
 import type { FeatureHandle } from '../../kit/feature-handle.ts';
+import { queueShare } from '../backpressure.ts';
+import type { TopicEnv } from '../env.ts';
 import type { EventToPublish } from '../event-publisher.ts';
 import type { TopicFeature } from '../protocol.ts';
 import { QUEUE_FULL_TEXT } from '../publish-backpressure.ts';
@@ -16,28 +23,38 @@ interface Waiter {
 export class PublishQueue {
   readonly #handle: FeatureHandle<TopicFeature>;
   readonly #waiters = new Fifo<Waiter>();
-  /** Number of waiters with an event. */
-  #events = 0;
+  /** Number of waiting events by topic. */
+  readonly #waiting = new Map<string, number>();
+  /** Share of the limits of a queue that calls without `wait` may take, even if it is full. */
+  #reserve = 0;
 
   constructor(handle: FeatureHandle<TopicFeature>) {
     this.#handle = handle;
     handle.events.on('events-drained', () => void Promise.resolve().then(() => this.#resume()));
-    handle.events.on('instance-ended', () => this.#resume());
+    handle.events.on('instance-ended', () => this.#rejectAll());
   }
 
   /** Returns the number of the event. @throws HearsayError QUEUE_FULL, and others of `publish` */
   publish(event: EventToPublish): number {
     return this.#handle.command('publish', (topics, env) => {
-      if (this.#events > 0) throw new HearsayError('QUEUE_FULL', QUEUE_FULL_TEXT);
-      return topics.publish(env, event);
+      const hasReserve = this.#reserve > 0;
+      if (topics.waitingEvents > 0 && (!hasReserve || this.#waiting.has(event.topic)))
+        throw new HearsayError('QUEUE_FULL', QUEUE_FULL_TEXT);
+      const seq = topics.publish(env, event, hasReserve);
+      if (hasReserve) this.#reserve -= queueShare(1, event.body.length);
+      return seq;
     });
   }
 
   /** Like `publish`, but returns a promise instead of throwing QUEUE_FULL. */
   publishOrWait(event: EventToPublish): number | Promise<number> {
     const seq = this.#handle.command('publish', (topics, env) => {
-      if (this.#events === 0 && topics.awaitRoom(env)) return topics.publish(env, event);
+      if (topics.waitingEvents === 0) {
+        this.#reserve = RESERVE;
+        if (topics.awaitRoom(env)) return topics.publish(env, event, true);
+      }
       topics.check(env, event);
+      this.#count(topics, event, 1);
       return undefined;
     });
     return seq ?? this.#wait(event);
@@ -45,31 +62,50 @@ export class PublishQueue {
 
   async drained(): Promise<void> {
     const hasRoom = this.#handle.command('drained', (topics, env) => topics.awaitRoom(env));
-    if (!hasRoom || this.#events > 0) await this.#wait(undefined);
+    if (!hasRoom || this.#waiting.size > 0) await this.#wait(undefined);
   }
 
   #wait(event: EventToPublish | undefined): Promise<number> {
-    if (event !== undefined) this.#events++;
     return new Promise((resolve, reject) => this.#waiters.push({ event, resolve, reject }));
   }
 
   /** Serves the waiters in order, until the queue is full again. */
   #resume(): void {
+    const complete = this.#handle.later({ whileLeaving: true });
     for (let waiter = this.#waiters.head; waiter !== undefined; waiter = this.#waiters.head) {
-      const { event, reject, resolve } = waiter;
-      const what = event === undefined ? 'drained' : 'publish';
-      try {
-        const seq = this.#handle.command(what, (topics, env) => {
-          if (!topics.awaitRoom(env)) return undefined;
-          return event === undefined ? 0 : topics.publish(env, event);
-        });
-        if (seq === undefined) return;
-        resolve(seq);
-      } catch (error) {
-        reject(error);
-      }
-      this.#waiters.shift();
-      if (event !== undefined) this.#events--;
+      complete((topics, env) => this.#serveNext(topics, env));
+      if (this.#waiters.head === waiter) return;
     }
   }
+
+  #serveNext(topics: TopicFeature, env: TopicEnv): void {
+    if (!topics.awaitRoom(env)) return;
+    const { event, reject, resolve } = this.#waiters.shift()!;
+    if (event === undefined)
+      return this.#handle.isRunning ? resolve(0) : reject(stoppedError('drained'));
+    this.#count(topics, event, -1);
+    this.#reserve = RESERVE;
+    try {
+      resolve(topics.publish(env, event, true));
+    } catch (error) {
+      reject(error);
+    }
+  }
+
+  #rejectAll(): void {
+    this.#waiting.clear();
+    this.#reserve = 0;
+    for (const { event, reject } of this.#waiters.clear())
+      reject(stoppedError(event === undefined ? 'drained' : 'publish'));
+  }
+
+  #count(topics: TopicFeature, { topic }: EventToPublish, change: 1 | -1): void {
+    topics.waitingEvents += change;
+    const count = (this.#waiting.get(topic) ?? 0) + change;
+    if (count === 0) this.#waiting.delete(topic);
+    else this.#waiting.set(topic, count);
+  }
 }
+
+/** 512 events or 3 MB. With it, a full queue still holds less than a log keeps. */
+const RESERVE = 1 / 2;

@@ -1,6 +1,10 @@
 /**
  * Watches the overlay links: brings new links up to date, handles acknowledgements and timeouts,
  * and closes links that no longer answer.
+ *
+ * Publishers do not wait for a stalled link, so soon only its queue has the events. Packets would
+ * merely announce large ones. So the queue is held until the member shows that it is not paused:
+ * then the channel takes it, or packets do if TCP stays blocked.
  */
 import { ACK_DELAY_MS } from './send-window.ts';
 import { coverageMark, ROUNDING_MS } from '../../../core/index.ts';
@@ -15,12 +19,14 @@ import type { OverlayLink } from './overlay-link.ts';
 import type { TopicContext } from '../topic-context.ts';
 
 export class LinkMonitor implements OverlayListener {
+  readonly #hasChannels: boolean;
   readonly #channels: Channels;
   readonly #origins: OriginLogs;
   readonly #overlay: Overlay;
   readonly #sender: LinkSender;
 
-  constructor({ channels, origins, overlay }: TopicContext, sender: LinkSender) {
+  constructor({ channels, origins, overlay, view }: TopicContext, sender: LinkSender) {
+    this.#hasChannels = view.config.channels;
     this.#channels = channels;
     this.#origins = origins;
     this.#overlay = overlay;
@@ -32,6 +38,7 @@ export class LinkMonitor implements OverlayListener {
   handlePacket(env: TopicEnv, link: OverlayLink, { ack, number, pressure }: TopicFlow): boolean {
     link.pressure = pressure;
     link.pressureMs = env.now;
+    link.endSilence(env.now + CHANNEL_RETURN_MS);
     if (ack !== undefined) this.#handleAck(env, link, ack);
     if (number === 0) return true;
     const isNew = link.receiveWindow.record(number);
@@ -42,6 +49,13 @@ export class LinkMonitor implements OverlayListener {
     const hasGap = (link.receiveWindow.missing & RECENT_PACKETS) !== 0;
     if (!isNew || hasGap) link.ackDueMs = env.now;
     return isNew;
+  }
+
+  handleChannelChange({ now }: TopicEnv, link: OverlayLink): void {
+    link.inChannel.trimTo(this.#channels.queuedBytes(link.peer));
+    if (!this.#channels.isOpen(link.peer)) return;
+    link.isStalled = false;
+    link.endSilence(now);
   }
 
   handleSendTimer(env: TopicEnv, link: OverlayLink): void {
@@ -58,11 +72,17 @@ export class LinkMonitor implements OverlayListener {
   /** Called once a second. Hosts deliver received packets before timers, so silence is real. */
   checkLink(env: TopicEnv, link: OverlayLink): void {
     const silentMs = link.sendWindow.silentMs(env.now);
-    link.isStalled = Math.max(silentMs, this.#channels.silentMs(link.peer, env.now)) > STALLED_MS;
+    const isSilent = Math.max(silentMs, this.#channels.silentMs(link.peer, env.now)) > STALLED_MS;
+    const usesChannel = this.#hasChannels && env.now < link.channelUntilMs;
+    const isHeld = link.silentChecks > 0 || (isSilent && usesChannel);
+    link.isStalled = isSilent || isHeld;
     updateIsSlow(link, env.now);
-    if (silentMs > BROKEN_MS) {
+    if (isHeld ? ++link.silentChecks > HELD_CHECKS_MAX : silentMs > BROKEN_MS) {
       coverageMark('link-broken');
       this.#overlay.endLink(env, link);
+    } else if (isHeld) {
+      link.heldUntilMs = Infinity;
+      this.#sender.requestAck(env, link);
     } else if (env.now - link.lastReceivedMs > IDLE_MS && link.sendWindow.inFlight === 0) {
       this.#sender.requestAck(env, link);
     }
@@ -112,6 +132,10 @@ const RECENT_PACKETS = 0b111;
 const STALLED_MS = 1000;
 /** Longer than membership needs to detect most failures. */
 const BROKEN_MS = 3000;
+/** Seconds. By then the channel has dropped what it carried. */
+const HELD_CHECKS_MAX = 10;
+/** After a pause, packets are answered first, because the channel may need a new connection. */
+const CHANNEL_RETURN_MS = 500;
 /** A link without traffic is tested after this time. */
 const IDLE_MS = 30_000;
 const LATE_MS = 500;

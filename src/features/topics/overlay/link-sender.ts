@@ -108,14 +108,20 @@ export class LinkSender {
 
   /** Sends what is due and fits the send window, and sets a timer for the rest. */
   flush(env: TopicEnv, link: OverlayLink): void {
-    const hasEvents = link.queued > 0 && this.#sendBatches(env, link);
+    const isHeld = env.now < link.heldUntilMs - ROUNDING_MS;
+    // Packets repeat what a closed channel holds, because fetching many events needs TCP, too.
+    if (!isHeld && !link.inChannel.isEmpty && !this.#topics.channels.isOpen(link.peer)) {
+      this.requeueLost(link, [{ events: link.inChannel.events(), treeUpdates: [] }]);
+      link.inChannel.trimTo(0);
+    }
+    const hasEvents = link.queued > 0 && this.#sendBatches(env, link) && !isHeld;
     while (link.sendWindow.hasRoom && this.#isPacketDue(env, link, hasEvents))
       this.#sendPacket(env, link, hasEvents);
     notePressure(this.#topics, link, env.now);
     if (env.now >= link.haveDueMs - ROUNDING_MS) this.#sendHaves(env, link);
     const isAckDue = env.now >= link.ackDueMs - ROUNDING_MS;
     if (isAckDue || link.unacked >= PACKETS_PER_ACK) this.#sendUnnumbered(env, link, []);
-    const dueMs = nextDueMs(link);
+    const dueMs = Math.min(nextDueMs(link), isHeld ? link.heldUntilMs : Infinity);
     if (dueMs >= link.timerMs) return;
     link.timerMs = dueMs;
     env.after(Math.max(0, dueMs - env.now), Timer.LinkSend, link.index);
@@ -137,9 +143,11 @@ export class LinkSender {
     }
     link.channelUntilMs = Math.max(link.channelUntilMs, env.now + CHANNEL_MS / 2);
     while (link.queued > 0 && channels.hasRoom(link.peer)) {
-      const { runs } = this.#takeEvents(env, link, PACK_BYTES_MAX, 'channel');
+      const { bytes, events, runs } = this.#takeEvents(env, link, PACK_BYTES_MAX, 'channel');
+      if (runs.length === 0) continue;
+      link.inChannel.add(events, bytes);
       const flow: TopicFlow = { ...EMPTY_FLOW, runs };
-      if (runs.length > 0) channels.send(env, link.peer, flow);
+      channels.send(env, link.peer, flow);
     }
     return false;
   }
@@ -147,7 +155,10 @@ export class LinkSender {
   /** True if the next event is too large for a packet, and must not be announced yet. */
   #isHeldBack({ now }: TopicEnv, { fetchedMs, head, peer }: OverlayLink): boolean {
     if (head?.event.form !== 'whole' || head.event.bytes <= this.#packetBytesMax) return false;
-    return fetchedMs > now + FETCH_LEAD_MS || this.#topics.channels.isOpening(peer, now);
+    const { channels } = this.#topics;
+    // It can no longer be fetched, but a stalled channel may return until its messages expire.
+    if (head.event.seq < head.origin.log.first && channels.queuedBytes(peer) > 0) return true;
+    return fetchedMs > now + FETCH_LEAD_MS || channels.isOpening(peer, now);
   }
 
   #isPacketDue(env: TopicEnv, link: OverlayLink, carriesEvents: boolean): boolean {
@@ -195,7 +206,7 @@ export class LinkSender {
     link: OverlayLink,
     bytesMax: number,
     carrier: 'packet' | 'channel',
-  ): { readonly events: readonly QueuedEvent[]; readonly runs: readonly EventRun[] } {
+  ): TakenEvents {
     const taken: QueuedEvent[] = [];
     const runs: { readonly origin: Origin; readonly events: PublishedEvent[] }[] = [];
     let room = bytesMax;
@@ -228,7 +239,7 @@ export class LinkSender {
       if (event.form === 'named')
         link.fetchedMs = Math.max(link.fetchedMs, env.now) + head.event.bytes / FETCH_BYTES_PER_MS;
     }
-    return { events: taken, runs };
+    return { events: taken, runs, bytes: bytesMax - room };
   }
 
   /** The queued event as it is sent. Undefined if the link no longer needs it. */
@@ -293,6 +304,13 @@ export class LinkSender {
     const message: TopicFlow = { type: 'topic-flow', number, ack, pressure, notes, runs };
     env.send(link.peer, message);
   }
+}
+
+interface TakenEvents {
+  readonly events: readonly QueuedEvent[];
+  /** The same events as they are sent, and their size. */
+  readonly runs: readonly EventRun[];
+  readonly bytes: number;
 }
 
 function nextDueMs({ ackDueMs, haveDueMs, sendWindow, sendDueMs }: OverlayLink): number {

@@ -25,6 +25,7 @@ export class OverlayLink {
   readonly index: number;
   readonly sendWindow: SendWindow<PacketContent>;
   readonly receiveWindow = new ReceiveWindow();
+  readonly inChannel = new ChannelContent();
   /** Publishers for which a prune or graft must be sent. */
   readonly treeUpdates = new Set<OriginLog>();
   /** Publishers for which a `have` must be sent. */
@@ -59,6 +60,10 @@ export class OverlayLink {
   wasFull = false;
   /** What was sent has not been acknowledged for a second. */
   isStalled = false;
+  /** Checks since a link that should use its channel has stalled; 0 after any sign of life. */
+  silentChecks = 0;
+  /** Until this time the queued events wait for the channel, and packets carry none. */
+  heldUntilMs = -Infinity;
   /** The queue was cleared recently because it was too long. */
   hasOverflowed = false;
   /** The link was full for so long that publishers no longer wait for it. */
@@ -93,6 +98,21 @@ export class OverlayLink {
 
   get head(): QueuedEvent | undefined {
     return this.#queue.head;
+  }
+
+  /** Number of the first event of a publisher that is in the channel or in the queue. */
+  firstUndelivered(origin: OriginLog): number | undefined {
+    let first = this.inChannel.events().find((queued) => queued.origin === origin);
+    for (let i = 0; first === undefined && i < this.queued; i++) {
+      if (this.#queue.at(i)!.origin === origin) first = this.#queue.at(i);
+    }
+    return first?.event.seq;
+  }
+
+  /** The member runs, so packets may carry events again from this time. */
+  endSilence(packetsFromMs: number): void {
+    this.silentChecks = 0;
+    this.heldUntilMs = Math.min(this.heldUntilMs, packetsFromMs);
   }
 
   push(queued: QueuedEvent): void {
@@ -136,6 +156,35 @@ export class OverlayLink {
     });
     this.pushFirst(kept);
     this.#compactAt = compactionSize(kept.length);
+  }
+}
+
+/** The events that the channel of a link may not have delivered yet. */
+class ChannelContent {
+  readonly #batches = new Fifo<{
+    readonly events: readonly QueuedEvent[];
+    readonly bytes: number;
+  }>();
+  #bytes = 0;
+
+  get isEmpty(): boolean {
+    return this.#batches.length === 0;
+  }
+
+  add(events: readonly QueuedEvent[], bytes: number): void {
+    this.#batches.push({ events, bytes });
+    this.#bytes += bytes;
+  }
+
+  /** Keeps the latest batches that are enough to make up the unacknowledged bytes. */
+  trimTo(unackedBytes: number): void {
+    while (!this.isEmpty && this.#bytes - this.#batches.head!.bytes >= unackedBytes)
+      this.#bytes -= this.#batches.shift()!.bytes;
+  }
+
+  events(): QueuedEvent[] {
+    const batches = this.#batches;
+    return Array.from({ length: batches.length }, (_, i) => batches.at(i)!.events).flat();
   }
 }
 

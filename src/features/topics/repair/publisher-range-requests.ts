@@ -36,10 +36,13 @@ export class PublisherRangeRequests {
     return true;
   }
 
-  /** Reports to another member which events this node has published. */
+  /** Reports to another member which of its events this node has, in the log or on the link. */
   handleRangeRequest(env: TopicEnv, from: Peer, { nonce }: LogRangeRequest): void {
-    const { first = 1, last = 0 } = this.#topics.origins.own?.range ?? {};
-    env.send(from, { type: 'topic-word', nonce, first, last });
+    const { origins, overlay } = this.#topics;
+    const { own } = origins;
+    const { first = 1, last = 0 } = own?.range ?? {};
+    const queued = own && overlay.linkTo(from)?.firstUndelivered(own);
+    env.send(from, { type: 'topic-word', nonce, first: Math.min(first, queued ?? first), last });
   }
 
   /** Applies a publisher's report. Returns undefined if the sender has published nothing. */
