@@ -31,7 +31,8 @@ export class Fifo<T> {
 
   shift(): T | undefined {
     if (this.length === 0) return undefined;
-    const item = this.#items[this.#headIndex++];
+    const item = this.#items[this.#headIndex];
+    this.#items[this.#headIndex++] = undefined as T; // Lets the item die young.
     if (this.length === 0) {
       this.clear();
     } else if (this.#headIndex > 64 && this.#headIndex * 2 > this.#items.length) {

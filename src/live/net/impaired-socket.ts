@@ -2,6 +2,7 @@ import type { Socket } from 'node:net';
 import type { Address } from '../../core/index.ts';
 import type { Direction } from '../../core/network/impairment-settings.ts';
 import { DelayLine } from './delay-line.ts';
+import { freeBytes } from './free-bytes.ts';
 import type { Impairments } from './impairments.ts';
 
 /** Maximum number of bytes that Node.js reads from a socket in one piece. */
@@ -38,7 +39,7 @@ export class ImpairedSocket {
     this.#inbound.run(delayMs, action);
   }
 
-  /** A part waits for the next bytes, and leaves with them in one system call. */
+  /** Frees the bytes later. A part waits for the next bytes, and leaves with them in one call. */
   write(bytes: Uint8Array, onWritten: () => void, isPart: boolean): void {
     this.#parts.push(bytes);
     if (isPart) return;
@@ -47,7 +48,11 @@ export class ImpairedSocket {
     this.#outbound.run(this.#delayMs('out'), () => {
       if (parts.length === 1) return void this.#socket.write(bytes, onWritten);
       this.#socket.cork();
-      for (const part of parts) this.#socket.write(part, part === bytes ? onWritten : undefined);
+      for (const part of parts.slice(0, -1)) this.#socket.write(part);
+      this.#socket.write(bytes, (error) => {
+        if (!error) for (const part of parts) freeBytes(part);
+        onWritten();
+      });
       this.#socket.uncork();
     });
   }

@@ -150,3 +150,16 @@ test('before the keys are known, only short frames are accepted', () => {
   acceptor.read(long);
   expect(acceptor.frames.flaw).toBe('length');
 });
+
+test('received chunks are freed, however frames are cut, and bodies stay whole', () => {
+  const [dialler, acceptor] = agreed();
+  acceptor.frames.bodyMax = STREAM_BYTES_MAX;
+  const bodies = [1, 2, 3, 4, 5].map((fill) => Buffer.alloc(25_000, fill));
+  for (const body of bodies) dialler.frames.write(FrameKind.Message, body);
+  const stream = dialler.take();
+  const ends = [20_000, 25_021 * 2, 100_000, stream.length];
+  const chunks = ends.map((end, i) => new Uint8Array(stream.subarray(ends[i - 1] ?? 0, end)));
+  const frames = chunks.flatMap((chunk) => acceptor.read(chunk));
+  expect(frames.map(({ body }, i) => bodies[i]!.equals(body))).toEqual(bodies.map(() => true));
+  expect(chunks.map(({ length }) => length === 0)).toEqual([true, true, true, false]);
+});

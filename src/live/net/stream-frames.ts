@@ -15,6 +15,7 @@ import {
   TAG_BYTES,
 } from '../../core/index.ts';
 import type { Frame, FrameFlaw, UnsealFrame } from '../../core/index.ts';
+import { freeBytes } from './free-bytes.ts';
 import { acceptsPlain, deriveBytes, SECRET_BYTES, type NodeKey, type SecretKey } from './secret.ts';
 
 /** `wrong-key`: the dialled node has another key, or none. */
@@ -60,6 +61,7 @@ export class StreamFrames {
   #waiting: { readonly kind: FrameKind; readonly body: Uint8Array }[] = [];
   #waitingBytes = 0;
   #flaw: StreamFlaw | undefined;
+  #lastChunk: Uint8Array | undefined;
 
   /** @param emit sends bytes; after a part, more follow at once.
    * A dialler that encrypts sends its greeting at once. */
@@ -125,9 +127,12 @@ export class StreamFrames {
     }
   }
 
-  /** Adds received bytes. They must not change afterwards. */
+  /** Adds received bytes, at least one. The caller must not use them afterwards. */
   push(chunk: Uint8Array): void {
     this.#decoder.push(chunk);
+    // Decrypted bodies are copies, and the decoder has copied the rest of the previous chunk.
+    if (this.#lastChunk !== undefined) freeBytes(this.#lastChunk);
+    if (this.#seal !== undefined) this.#lastChunk = chunk;
   }
 
   /** Returns undefined if the next frame is incomplete, or after a flaw. */

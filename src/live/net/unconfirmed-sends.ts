@@ -1,5 +1,6 @@
 import type { Peer, SendFailure, StreamLane } from '../../core/index.ts';
 import { Fifo } from '../../core/limits/fifo.ts';
+import { freeBytes } from './free-bytes.ts';
 
 export interface EncodedSend {
   /** Pinned in the route book. */
@@ -103,6 +104,7 @@ export class UnconfirmedSends {
     for (let first = this.#sends.head; first !== undefined; first = this.#sends.head) {
       if (first.endOffset > bytesFlushed || first.sentAt >= before) return;
       this.#sends.shift();
+      freeBytes(first.send.body);
       this.#listener.onCompleted(first.send, undefined);
     }
   }
