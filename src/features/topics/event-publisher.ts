@@ -78,7 +78,10 @@ export class EventPublisher {
     this.#unsent = [];
     this.#unsentBytes = 0;
     for (const item of items) {
-      if (item.form === 'packed') own.log.pack(item);
+      if (item.form === 'packed') {
+        own.log.pack(item);
+        this.#topics.origins.keep(env, own, item);
+      }
       if (this.#fanOut.publish(env, own, item))
         this.#sender.announce(env, own, env.self, HAVE_DELAY_MS);
       else this.#sender.forward(env, own, item);

@@ -5,6 +5,7 @@
  * loses its oldest events.
  */
 import { coverageMark, mix32, type NodeId, type Peer } from '../../core/index.ts';
+import { BodyStore } from './body-store.ts';
 import type { TopicEnv, TopicEvent } from './env.ts';
 import type { MembershipView } from '../../membership/members/membership-view.ts';
 import type { EventRange } from './messages.ts';
@@ -16,6 +17,7 @@ export class OriginLogs {
   readonly #view: MembershipView;
   readonly #origins = new Map<NodeId, OriginLog>();
   readonly #total = { bytes: 0 };
+  readonly #bodies = new BodyStore();
   /** Incomplete replays and their start. Earlier instances come first, as in the greeting. */
   readonly #replays = new Map<OriginLog, number>();
   /**
@@ -105,8 +107,14 @@ export class OriginLogs {
       if (event.form === 'skipped') continue;
       origin.supersedePrevious(event);
       emitEvents(env, origin, event);
+      this.keep(env, origin, event);
     }
     this.#trim(origin);
+  }
+
+  /** Call it for a delivered item. Simulated nodes save more by sharing its body. */
+  keep(env: TopicEnv, { log }: OriginLog, item: PublishedEvent): void {
+    if (env.ownsMessages === true) log.keep(item, this.#bodies);
   }
 
   /** All stored events of a topic and the gaps before them, each publisher's in order. */

@@ -9,6 +9,7 @@ import { type TopicEnv, Timer } from './env.ts';
 import { isAnyQueueFull, isHeldByRemote, isPublisherBehind, queueShare } from './backpressure.ts';
 import { FILL_LEVELS, type FillLevel } from './backpressure.ts';
 import type { LinkSender } from './overlay/link-sender.ts';
+import type { PublishedEvent } from './published-event.ts';
 import type { TopicContext } from './topic-context.ts';
 
 export class PublishBackpressure {
@@ -66,7 +67,11 @@ export class PublishBackpressure {
     const isAlone = view.selfSlot >= 0 && degreeTarget(view.roster.live) === 0;
     if (own === undefined || isAlone) return false;
     if (overlay.degree === 0) {
-      const waiting = [...own.log.between(own.offeredTo + 1, Infinity)];
+      const waiting: PublishedEvent[] = [];
+      for (const item of own.log.newest()) {
+        if (item.last <= own.offeredTo) break;
+        waiting.push(item);
+      }
       const events = waiting.reduce((sum, item) => sum + Math.max(1, eventCount(item)), 0);
       const bytes = waiting.reduce((sum, item) => sum + item.bytes, 0);
       return queueShare(events, bytes, level.bytesMax) >= level.share;

@@ -26,6 +26,7 @@ export class PublisherEventLog<E extends LogItem> {
   readonly #placeholders: PlaceholderFactory<E>;
   readonly #limits: LogLimits;
   readonly #total: { bytes: number };
+  #store: ItemStore<E> | undefined;
   #first = 1;
   #next = 1;
   /** Number of delivered items, without placeholders. */
@@ -67,11 +68,12 @@ export class PublisherEventLog<E extends LogItem> {
     return this.#items.length;
   }
 
-  /** Stored items, newest first. */
+  /** Stored items, newest first. Their bodies are valid until the log changes. */
   *newest(): Generator<E> {
     for (let i = this.#items.length - 1; i >= 0; i--) yield this.#items[i]!;
   }
 
+  /** The body is valid until the log changes. */
   get(seq: number): E | undefined {
     const item = this.#items[this.#indexOf(seq)];
     return item !== undefined && item.seq <= seq ? item : undefined;
@@ -82,7 +84,7 @@ export class PublisherEventLog<E extends LogItem> {
     for (let i = this.#indexOf(from); i < this.#items.length; i++) {
       const item = this.#items[i]!;
       if (item.seq > to) return;
-      yield item;
+      yield this.#store?.read(item) ?? item;
     }
   }
 
@@ -142,6 +144,14 @@ export class PublisherEventLog<E extends LogItem> {
     for (const event of removed) this.#uncount(event);
     this.#count++;
     this.#addBytes(pack.bytes);
+  }
+
+  /** Moves a delivered item to a store, which must be the same each time. */
+  keep(item: E, store: ItemStore<E>): void {
+    const index = this.#indexOf(item.seq);
+    if (this.#items[index] !== item) return;
+    this.#store = store;
+    this.#items[index] = store.keep(item);
   }
 
   /** The first missing ranges up to `last`. */
@@ -253,6 +263,7 @@ export class PublisherEventLog<E extends LogItem> {
   }
 
   #uncount(event: E): void {
+    this.#store?.drop(event);
     this.#addBytes(-event.bytes);
     if (event.seq < this.#next && !this.#placeholders.isPlaceholder(event)) this.#count--;
   }
@@ -268,6 +279,15 @@ export interface PlaceholderFactory<E> {
   /** Returns a part of an item of several events. */
   readonly slice: (event: E, seq: number, last: number) => E;
   readonly make: (seq: number, last: number) => E;
+}
+
+/** Memory for delivered items. */
+export interface ItemStore<E> {
+  /** Returns an equal item for the log. */
+  keep(item: E): E;
+  /** Returns an equal item that stays valid after `drop`. */
+  read(item: E): E;
+  drop(item: E): void;
 }
 
 export interface LogLimits {

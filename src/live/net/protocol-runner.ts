@@ -202,6 +202,7 @@ class LiveEnv<M, E> implements Env<M, E> {
   self: Peer;
   readonly random: Random;
   readonly discardsRecords: boolean;
+  readonly ownsMessages = true;
   now = 0;
   wallMs = 0;
   sends: PacketSend<M>[] = [];

@@ -201,6 +201,8 @@ function signingEnv(env: MembershipEnv, seal: Seal): MembershipEnv {
     now: env.now,
     wallMs: env.wallMs,
     random: env.random,
+    discardsRecords: env.discardsRecords === true,
+    ownsMessages: env.ownsMessages === true,
     send(to, message, carrier) {
       const sealed = seal(to, message, PACKET_BYTES_MAX);
       if (sealed !== undefined) env.send(to, sealed, carrier);

@@ -1,0 +1,54 @@
+import { makePublishedEvent, type PublishedEvent } from './published-event.ts';
+import type { ItemStore } from './publisher-event-log.ts';
+
+/**
+ * Keeps the large bodies of the logs in memory that is used again and again.
+ *
+ * A body stays in a log for long enough to become old, and V8 frees old arrays only with a full
+ * collection of the heap. At the full rate that would take a quarter of the time.
+ */
+export class BodyStore implements ItemStore<PublishedEvent> {
+  readonly #kept = new WeakSet<PublishedEvent>();
+  /** Unused memory, by its size. */
+  readonly #spare = new Map<number, ArrayBufferLike[]>();
+  #spareBytes = 0;
+
+  keep(event: PublishedEvent): PublishedEvent {
+    const { length } = event.body;
+    // Links look up an event with a key in the log.
+    if (length <= BYTES_MIN || event.key !== '') return event;
+    const size = Math.ceil(length / STEP_BYTES) * STEP_BYTES;
+    const spare = this.#spare.get(size)?.pop();
+    if (spare !== undefined) this.#spareBytes -= size;
+    const body = new Uint8Array(spare ?? new ArrayBuffer(size), 0, length);
+    body.set(event.body);
+    const kept = withBody(event, body);
+    this.#kept.add(kept);
+    return kept;
+  }
+
+  read(item: PublishedEvent): PublishedEvent {
+    return this.#kept.has(item) ? withBody(item, item.body.slice()) : item;
+  }
+
+  drop(item: PublishedEvent): void {
+    if (item.body.length <= BYTES_MIN || !this.#kept.delete(item)) return;
+    if (this.#spareBytes >= SPARE_BYTES_MAX) {
+      this.#spare.clear(); // These sizes are no longer in demand.
+      this.#spareBytes = 0;
+    }
+    const { buffer } = item.body;
+    const list = this.#spare.get(buffer.byteLength) ?? [];
+    if (list.push(buffer) === 1) this.#spare.set(buffer.byteLength, list);
+    this.#spareBytes += buffer.byteLength;
+  }
+}
+
+function withBody(event: PublishedEvent, body: Uint8Array): PublishedEvent {
+  return makePublishedEvent({ ...event, body }, event.last);
+}
+
+/** Smaller events become part of a pack. */
+const BYTES_MIN = 4096;
+const STEP_BYTES = 1024;
+const SPARE_BYTES_MAX = 2 * 2 ** 20;
