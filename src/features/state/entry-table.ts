@@ -41,8 +41,11 @@ export class EntryTable {
   readonly #digests = new ReconciliationSet<EntryRow>();
   /** Rows to hash before the next sync. A key that is written again and again is hashed once. */
   readonly #unhashed = new Fifo<EntryRow>();
-  /** Rows that no other member is known to have, with the number of their last change. */
-  readonly #unshared = new Map<EntryRow, number>();
+  /** Another member is known to have the rows up to this change, except for `#missing`. */
+  #sharedTo = 0;
+  #missing = NO_ROWS;
+  /** The last result of `rowOf`, which each write asks for several times. */
+  #found: { readonly entry: Entry; row: EntryRow | undefined } | undefined;
   readonly #digestWriter = new ByteWriter(1024);
   #lastId = 0;
   #bytes = 0;
@@ -98,8 +101,10 @@ export class EntryTable {
 
   /** Row with the key of this entry. */
   rowOf(entry: Entry): EntryRow | undefined {
-    if (entry.type === 'map') return this.map.rows.get(entry.key);
-    return this.#stateByOwner.get(entry.owner)?.rows.get(entry.key);
+    if (this.#found?.entry !== entry) {
+      this.#found = { entry, row: this.#keySpaceOf(entry)?.rows.get(entry.key) };
+    }
+    return this.#found.row;
   }
 
   /**
@@ -145,7 +150,7 @@ export class EntryTable {
   put(entry: Entry, now: number): EntryRow {
     this.#changes++;
     const keySpace = this.#keySpaceFor(entry);
-    const known = keySpace.rows.get(entry.key);
+    const known = this.rowOf(entry);
     const isQueued = known?.digestSlot === -1;
     if (known !== undefined) this.#unindex(keySpace, known);
     const row = known ?? {
@@ -171,26 +176,27 @@ export class EntryTable {
       keySpace.bytes += row.bytes;
       this.#bytes += row.bytes + ROW_BYTES;
     }
-    this.#unshared.set(row, this.#changes);
+    this.#found!.row = row;
     return row;
   }
 
   /** Another member has all rows up to a change, except for `missing`. */
   markShared(changes = Infinity, missing: ReadonlySet<EntryRow> = NO_ROWS): void {
-    for (const [row, change] of this.#unshared) {
-      if (change <= changes && !missing.has(row)) this.#unshared.delete(row);
-    }
+    const later = [...this.#missing].filter(({ change }) => change > changes);
+    const rows = [...later, ...missing].filter((row) => this.#isUnshared(row));
+    this.#missing = rows.length === 0 ? NO_ROWS : new Set(rows);
+    this.#sharedTo = Math.max(this.#sharedTo, Math.min(changes, this.#changes));
   }
 
   /** The members that had the rows may be gone. */
   markAllUnshared(): void {
-    for (const row of this.rows()) this.#unshared.set(row, this.#changes);
+    this.#sharedTo = 0;
   }
 
   /** Rows up to a change that no other member is known to have. */
   *unsharedRows(changes = Infinity): Generator<EntryRow> {
-    for (const [row, change] of this.#unshared) {
-      if (change <= changes) yield row;
+    for (const row of this.rows()) {
+      if (row.change <= changes && this.#isUnshared(row)) yield row;
     }
   }
 
@@ -200,7 +206,7 @@ export class EntryTable {
     if (keySpace.rows.get(entry.key) !== row) return;
     keySpace.rows.delete(entry.key);
     row.change = 0;
-    this.#unshared.delete(row);
+    this.#found = undefined;
     this.#changes++;
     this.#unindex(keySpace, row);
     if (entry.type === 'state' && keySpace.rows.size === 0) this.#stateByOwner.delete(entry.owner);
@@ -215,6 +221,10 @@ export class EntryTable {
   /** Sets an earlier time of deletion. */
   backdateDeletion(row: EntryRow, writtenMs: number): void {
     if (row.entry.value === undefined && writtenMs < row.writtenMs) row.writtenMs = writtenMs;
+  }
+
+  #isUnshared(row: EntryRow): boolean {
+    return row.change > this.#sharedTo || (row.change > 0 && this.#missing.has(row));
   }
 
   #keySpaceOf(entry: Entry): KeySpace | undefined {
