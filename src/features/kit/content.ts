@@ -28,6 +28,17 @@ export interface EncodedValue {
 export function toValue(what: string, content: unknown, pool?: BytePool): EncodedValue {
   // Not `slice()`, because a slice of a Buffer shares its memory.
   if (content instanceof Uint8Array) return { kind: 'bytes', bytes: new Uint8Array(content) };
+  const text = toJsonText(what, content);
+  const bytes = (pool ?? encoder).encode(text);
+  if (text.length <= LAST_TEXT_MAX) {
+    lastBytes = bytes;
+    lastText = text;
+  }
+  return { kind: 'json', bytes };
+}
+
+/** @throws UsageError VALUE_UNUSABLE, like `toValue` */
+export function toJsonText(what: string, content: unknown): string {
   let text: string | undefined;
   let loss: string | undefined;
   try {
@@ -39,12 +50,7 @@ export function toValue(what: string, content: unknown, pool?: BytePool): Encode
     else loss = error instanceof Error ? error.message : 'toJSON threw';
   }
   if (text === undefined) throw unusableError(what, loss ?? 'it has no text');
-  const bytes = (pool ?? encoder).encode(text);
-  if (text.length <= LAST_TEXT_MAX) {
-    lastBytes = bytes;
-    lastText = text;
-  }
-  return { kind: 'json', bytes };
+  return text;
 }
 
 /** Returns a copy of bytes. Invalid JSON from another program is returned as text. */

@@ -1,6 +1,6 @@
 /** Payloads of queries and messages: empty, or one byte for the type and then JSON or bytes. */
 import { UsageError, type ErrorCode } from '../../core/index.ts';
-import { fromValue, toValue, type Content, type EncodedValue } from './content.ts';
+import { fromValue, toJsonText, type Content, type EncodedValue } from './content.ts';
 import { BytePool } from '../../core/bytes/byte-pool.ts';
 
 interface PayloadLimit {
@@ -12,12 +12,14 @@ interface PayloadLimit {
 /** @throws UsageError VALUE_UNUSABLE, or the code of the limit */
 export function encodePayload(what: string, content: unknown, limit: PayloadLimit): Uint8Array {
   if (content === undefined) return new Uint8Array();
-  const { kind, bytes } = toValue(what, content, pool);
-  if (bytes.length > limit.bytesMax) {
-    const text = `${what}: ${bytes.length} bytes exceed the ${limit.bytesMax} of a ${limit.of}`;
-    throw new UsageError(limit.code, text);
-  }
-  return encodeValue({ kind, bytes });
+  const encoded =
+    content instanceof Uint8Array
+      ? encodeValue({ kind: 'bytes', bytes: content })
+      : pool.encode(JSON_KIND + toJsonText(what, content));
+  const bytes = encoded.length - 1;
+  if (bytes <= limit.bytesMax) return encoded;
+  const text = `${what}: ${bytes} bytes exceed the ${limit.bytesMax} of a ${limit.of}`;
+  throw new UsageError(limit.code, text);
 }
 
 export function encodeValue({ bytes, kind }: EncodedValue): Uint8Array {
@@ -41,3 +43,4 @@ export const OWN_PREFIX = 'hearsay:';
 export const NO_VALUE: Uint8Array = new Uint8Array();
 /** The index is the first byte of a payload, so never change the order. */
 const PAYLOAD_KINDS = ['bytes', 'json'] as const;
+const JSON_KIND = String.fromCharCode(PAYLOAD_KINDS.indexOf('json'));

@@ -1,4 +1,5 @@
 import { stoppedError } from '../../core/index.ts';
+import { SerialMap } from '../../core/limits/serial-map.ts';
 import type { FeatureHandle } from './feature-handle.ts';
 import type { EnvOf, Feature } from './feature.ts';
 
@@ -6,36 +7,35 @@ import type { EnvOf, Feature } from './feature.ts';
 export class PendingCalls<F extends Feature, R> {
   readonly #handle: FeatureHandle<F>;
   readonly #what: string;
-  readonly #resolvers = new Map<number, (result: R | undefined) => void>();
+  readonly #calls = new SerialMap<{ resolve(result: R): void; reject(error: unknown): void }>();
   #lastId = 0;
 
   constructor(handle: FeatureHandle<F>, what: string) {
     this.#handle = handle;
     this.#what = what;
     handle.node.events.on('instance-ended', () => {
-      for (const resolve of this.#resolvers.values()) resolve(undefined);
+      for (const id of this.#calls.keys()) this.#calls.take(id)!.reject(stoppedError(what));
     });
   }
 
   get size(): number {
-    return this.#resolvers.size;
+    return this.#calls.size;
   }
 
-  async start(run: (feature: F, env: EnvOf<F>, id: number) => void): Promise<R> {
+  start(run: (feature: F, env: EnvOf<F>, id: number) => void): Promise<R> {
     const id = ++this.#lastId;
-    try {
-      const result = await new Promise<R | undefined>((resolve) => {
-        this.#resolvers.set(id, resolve);
+    return new Promise<R>((resolve, reject) => {
+      this.#calls.add(id, { resolve, reject });
+      try {
         this.#handle.command(this.#what, (feature, env) => run(feature, env, id));
-      });
-      if (result === undefined) throw stoppedError(this.#what);
-      return result;
-    } finally {
-      this.#resolvers.delete(id);
-    }
+      } catch (error) {
+        this.#calls.take(id);
+        throw error;
+      }
+    });
   }
 
   resolve(id: number, result: R): void {
-    this.#resolvers.get(id)?.(result);
+    this.#calls.take(id)?.resolve(result);
   }
 }

@@ -1,5 +1,6 @@
 /** Requests without a reply, in one direction. Each member has its share of the limits. */
 import type { NodeId } from '../../core/index.ts';
+import { SerialMap } from '../../core/limits/serial-map.ts';
 import type { MemberInfo } from '../../membership/members/member-info.ts';
 
 export interface OpenRequest {
@@ -11,7 +12,7 @@ export interface OpenRequest {
 
 export class OpenRequests {
   bytes = 0;
-  readonly #requests = new Map<number, OpenRequest>();
+  readonly #requests = new SerialMap<OpenRequest>();
   readonly #shares = new Map<NodeId, { count: number; bytes: number }>();
   readonly #countMax: number;
   readonly #bytesMax: number;
@@ -33,7 +34,7 @@ export class OpenRequests {
 
   /** The keys of all requests, or of those of one member. */
   keys(nodeId?: NodeId): number[] {
-    const all = [...this.#requests.keys()];
+    const all = this.#requests.keys();
     return nodeId === undefined
       ? all
       : all.filter((key) => this.get(key)!.member.nodeId === nodeId);
@@ -48,19 +49,18 @@ export class OpenRequests {
     if (share.count++ === 0) this.#shares.set(member.nodeId, share);
     share.bytes += bytes;
     this.bytes += bytes;
-    this.#requests.set(key, request);
+    this.#requests.add(key, request);
     this.#earliestMs = Math.min(this.#earliestMs, deadlineMs);
     return true;
   }
 
   take(key: number): OpenRequest | undefined {
-    const request = this.#requests.get(key);
+    const request = this.#requests.take(key);
     if (request === undefined) return undefined;
     const share = this.#shares.get(request.member.nodeId)!;
     if (--share.count === 0) this.#shares.delete(request.member.nodeId);
     share.bytes -= request.bytes;
     this.bytes -= request.bytes;
-    this.#requests.delete(key);
     return request;
   }
 
@@ -69,7 +69,8 @@ export class OpenRequests {
     if (now < this.#earliestMs) return [];
     const keys: number[] = [];
     this.#earliestMs = Infinity;
-    for (const [key, { deadlineMs }] of this.#requests) {
+    for (const key of this.#requests.keys()) {
+      const { deadlineMs } = this.get(key)!;
       if (deadlineMs <= now) keys.push(key);
       else this.#earliestMs = Math.min(this.#earliestMs, deadlineMs);
     }
