@@ -4,7 +4,7 @@ import { LoadCluster, type Round } from './load-cluster.ts';
 import { medianOf, rounded, scheduleOf, usableSystems } from './rounds.ts';
 import type { SystemName } from './systems/client.ts';
 import { fullTitleOf, SYSTEMS } from './systems/systems.ts';
-import { WORKS, type Work } from './works.ts';
+import { WORKS, type Pause, type Work } from './works.ts';
 
 type WorkName = keyof typeof WORKS;
 
@@ -30,7 +30,9 @@ async function measure(
   const results = new Map(systems.map((system) => [system, [] as Round[]]));
   try {
     for (const cluster of clusters) await cluster.start(PROCESSES);
-    for (const cluster of clusters) await checkedRound(cluster, work, warmUpSeconds, 0);
+    // Single messages take other paths than a flood, and those are to be compiled.
+    const pause = work.pauseMs === undefined ? 0 : 'turn';
+    for (const cluster of clusters) await checkedRound(cluster, work, warmUpSeconds, pause);
     const saves = await Promise.all(clusters.map((one) => one.profile(options.profile, name)));
     for (let turn = 0; turn < rounds * clusters.length; turn++) {
       // Each round starts with another system.
@@ -49,9 +51,9 @@ async function checkedRound(
   cluster: LoadCluster,
   work: Work,
   seconds: number,
-  pauseMs?: number,
+  pause?: Pause,
 ): Promise<Round> {
-  const round = await cluster.round(seconds, pauseMs);
+  const round = await cluster.round(seconds, pause);
   const { inGaps, skipped, repeated } = await cluster.counts();
   if (inGaps + skipped + repeated === 0) return round;
   const faults = `${inGaps} in gaps, ${skipped} skipped, ${repeated} repeated or late`;

@@ -9,7 +9,7 @@ import type { PeerOptions, PeerSteps } from './load-peer.ts';
 import { connectionsOf, cpuMsOf } from './proc.ts';
 import type { SystemName } from './systems/client.ts';
 import { packageFolderOf, startServer, SYSTEMS } from './systems/systems.ts';
-import { CALLED, USERS, WINDOWS, type Work } from './works.ts';
+import { CALLED, USERS, WINDOWS, type Pause, type Work } from './works.ts';
 
 /** Sums over all processes. */
 export type Counts = ReturnType<PeerSteps['counts']>;
@@ -63,11 +63,11 @@ export class LoadCluster {
     if (window !== undefined) this.#confirmEvery(window / 4).catch(() => {});
   }
 
-  /** Sends for some time, then waits until all have all. A pause of 0 means the full rate. */
-  async round(seconds: number, pauseMs = 0): Promise<Round> {
+  /** Sends for some time, then waits until all have all. */
+  async round(seconds: number, pause: Pause = 0): Promise<Round> {
     const before = await this.counts();
     const startMs = performance.now();
-    const delaysMs = await this.#within(seconds + DRAIN_SECONDS_MAX, this.#run(seconds, pauseMs));
+    const delaysMs = await this.#within(seconds + DRAIN_SECONDS_MAX, this.#run(seconds, pause));
     const tookMs = performance.now() - startMs;
     const counts = combined([await this.counts(), before], (now, earlier) => now - earlier);
     const operations = counts.sent * (this.#work.kind === 'emits' ? USERS : 1);
@@ -114,10 +114,10 @@ export class LoadCluster {
   }
 
   /** Resolves with the delays at all but the first process, whose own messages need no network. */
-  async #run(seconds: number, pauseMs: number): Promise<number[]> {
+  async #run(seconds: number, pause: Pause): Promise<number[]> {
     const senders = this.#peers.slice(0, this.#work.doAllSend ? undefined : 1);
     const receivers = this.#work.kind === 'calls' ? [this.#peers[CALLED]!] : this.#peers;
-    const sent = await Promise.all(senders.map((peer) => peer.ask('send', seconds, pauseMs)));
+    const sent = await Promise.all(senders.map((peer) => peer.ask('send', seconds, pause)));
     return (await Promise.all(receivers.map((peer) => peer.ask('receive', sent)))).slice(1).flat();
   }
 

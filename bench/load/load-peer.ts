@@ -8,7 +8,7 @@ import { heldBytes } from '../support/held-bytes.ts';
 import { Deliveries, type Faults } from './deliveries.ts';
 import { Progress } from './progress.ts';
 import type { Client, ClientOptions, Message, Receiver, Send } from './systems/client.ts';
-import { KEYS, WINDOWS, type Work } from './works.ts';
+import { KEYS, WINDOWS, type Pause, type Work } from './works.ts';
 
 export interface PeerOptions extends ClientOptions {
   readonly work: Work;
@@ -61,10 +61,10 @@ const steps = {
     } else send = await client[work.kind]!(receiver);
   },
 
-  /** Resolves with the number of messages since the start. A pause of 0 means the full rate. */
-  async send(seconds: number, pauseMs: number): Promise<number> {
+  /** Resolves with the number of messages since the start. */
+  async send(seconds: number, pause: Pause): Promise<number> {
     const endMs = performance.now() + seconds * 1000;
-    await Promise.all(Array.from({ length: work.parallel ?? 1 }, () => sendUntil(endMs, pauseMs)));
+    await Promise.all(Array.from({ length: work.parallel ?? 1 }, () => sendUntil(endMs, pause)));
     return sent;
   },
 
@@ -112,7 +112,7 @@ async function answer({ id, step, args }: StepCall): Promise<void> {
   process.send!({ id, result: await run(...args) } satisfies StepReply);
 }
 
-async function sendUntil(endMs: number, pauseMs: number): Promise<void> {
+async function sendUntil(endMs: number, pause: Pause): Promise<void> {
   const window = WINDOWS[work.kind];
   while (performance.now() < endMs) {
     if (window !== undefined && sent % (window / TURNS_PER_WINDOW) === 0) {
@@ -120,11 +120,11 @@ async function sendUntil(endMs: number, pauseMs: number): Promise<void> {
       await confirmed.reach(sent + window / TURNS_PER_WINDOW - window);
     }
     const number = sent++;
-    const sentMs = pauseMs > 0 ? nowMs() : undefined;
+    const sentMs = pause !== 0 ? nowMs() : undefined;
     const reply = await send({ from: index, number, sentMs, text });
     if (work.kind === 'calls' && (reply as Message).number !== number)
       throw new Error(`call ${number} got the reply to call ${(reply as Message).number}`);
-    if (pauseMs > 0) await sleep(pauseMs);
+    if (pause !== 0) await (pause === 'turn' ? nextTurn() : sleep(pause));
   }
 }
 

@@ -16,7 +16,7 @@ export const LOAD_USAGE = `With one of these options, only --save writes the res
   --works NAME,…    brokers: ${Object.keys(WORKS).join(', ')}
   --systems NAME,…  brokers, event-scale: ${Object.keys(SYSTEMS).join(', ')}
   --members N,…     event-scale: numbers of processes
-  --rounds N        brokers, event-scale: rounds after the warm-up (3)
+  --rounds N        brokers, event-scale: rounds after the warm-up (5)
   --seconds N       length of a round (2), or of soak (600)
   --profile FOLDER  all three: writes a CPU profile of each process`;
 

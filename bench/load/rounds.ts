@@ -13,9 +13,9 @@ export interface Schedule {
 }
 
 export function scheduleOf(options: BenchOptions): Schedule {
-  const { quick, rounds = quick ? 1 : 3, seconds = quick ? 0.5 : 2 } = options;
+  const { quick, rounds = quick ? 1 : 5, seconds = quick ? 0.5 : 2 } = options;
   const text = `${rounds} ${rounds === 1 ? 'round' : 'rounds'} of ${seconds} s`;
-  return { rounds, seconds, warmUpSeconds: Math.min(2, seconds), text };
+  return { rounds, seconds, warmUpSeconds: Math.min(6, 3 * seconds), text };
 }
 
 /** Yields a line for each chosen system that cannot run here. Returns the others. */

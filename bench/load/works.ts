@@ -33,6 +33,9 @@ export const WORKS = {
   'write-delay': { title: 'delay of a write', kind: 'writes', bytes: 200, pauseMs: 10, goal: 1.5 },
 } as const satisfies Record<string, Work>;
 
+/** Pause after each message: none at 0, and one turn of the event loop with `turn`. */
+export type Pause = number | 'turn';
+
 /** Index of the process that replies to calls. */
 export const CALLED = 1;
 
