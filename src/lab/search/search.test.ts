@@ -54,7 +54,8 @@ test('scenarios use each feature just below and just above the size at which it 
   for (const [use, sizeMax] of Object.entries(thresholds)) {
     const sizes = scenarios.filter(({ uses }) => uses.includes(use)).map(({ size }) => size);
     const near = sizes.filter((size) => Math.abs(size - sizeMax) <= sizeMax / 4);
-    expect(new Set(near.map((size) => size > sizeMax)), use).toEqual(new Set([false, true]));
+    const sides = new Set(near.map((size) => size > sizeMax));
+    expect({ use, sides }).toEqual({ use, sides: new Set([false, true]) });
   }
 });
 
