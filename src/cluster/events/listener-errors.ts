@@ -6,7 +6,7 @@ export type OnListenerError = (type: string, error: unknown) => void;
 /** A listener can throw for each of 100,000 events in a second. */
 const REPORT_INTERVAL_MS = 10_000;
 
-/** Counts the errors of a program's listeners, and logs those of each listener at a limited rate. */
+/** Counts the errors of listeners, and logs those of each one at a limited rate. */
 export class ListenerErrors {
   count = 0;
   readonly #limits = new WeakMap<object, ReportLimit>();

@@ -7,6 +7,12 @@ import { HearsayError, type Address, formatAddress } from '../../core/index.ts';
  */
 const RECEIVE_BUFFER_BYTES = 4 * 1024 * 1024;
 
+/**
+ * Connections that wait to be accepted. With the 511 of Node.js, half of 1,000 members that start
+ * at once would dial again after seconds. Linux limits it to `net.core.somaxconn`.
+ */
+const BACKLOG = 4096;
+
 /** Attempts to find a port that is free for all sockets. */
 const ATTEMPTS_MAX = 32;
 
@@ -162,7 +168,8 @@ async function openTcp(ip: string, port: number): Promise<Server> {
   const tcp = createServer({ noDelay: true });
   return new Promise((resolve, reject) => {
     tcp.once('error', reject);
-    tcp.listen({ host: ip, port, exclusive: true, ipv6Only: isIPv6(ip) }, () => {
+    const options = { host: ip, port, backlog: BACKLOG, exclusive: true, ipv6Only: isIPv6(ip) };
+    tcp.listen(options, () => {
       tcp.off('error', reject);
       resolve(tcp);
     });
