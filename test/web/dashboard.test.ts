@@ -8,7 +8,7 @@ const program = new Program();
 const browser = new TestBrowser();
 const start = agentStarter(program);
 
-test('a frozen agent becomes suspect, then dead, and the page explains a crash', async (context) => {
+test('a frozen agent becomes suspect, then dead, and a crash is explained', async (context) => {
   const [a, b, c] = await start(['a', 'b', 'c', 'd']);
   const page = await browser.open(context, a!.http);
   await member(page, /^b alive/).waitFor();

@@ -61,7 +61,7 @@ export interface Env<M, E> {
 
   /** True if `save` has no effect, so that a protocol need not encode records. */
   readonly discardsRecords?: boolean;
-  /** True if no other node refers to the memory of received messages, as in a simulation they do. */
+  /** True if received messages are copies. Simulated nodes share them. */
   readonly ownsMessages?: boolean;
   /** Emits an event to the application. */
   emit(event: E): void;

@@ -8,9 +8,8 @@ import type { ItemStore } from './publisher-event-log.ts';
  * collection of the heap. At the full rate that would take a quarter of the time.
  */
 export class BodyStore implements ItemStore<PublishedEvent> {
-  readonly #kept = new WeakSet<PublishedEvent>();
   /** Unused memory, by its size. */
-  readonly #spare = new Map<number, ArrayBufferLike[]>();
+  readonly #spare = new Map<number, ArrayBuffer[]>();
   #spareBytes = 0;
 
   keep(event: PublishedEvent): PublishedEvent {
@@ -20,19 +19,17 @@ export class BodyStore implements ItemStore<PublishedEvent> {
     const size = Math.ceil(length / STEP_BYTES) * STEP_BYTES;
     const spare = this.#spare.get(size)?.pop();
     if (spare !== undefined) this.#spareBytes -= size;
-    const body = new Uint8Array(spare ?? new ArrayBuffer(size), 0, length);
+    const body = new KeptBytes(spare ?? new ArrayBuffer(size), 0, length);
     body.set(event.body);
-    const kept = withBody(event, body);
-    this.#kept.add(kept);
-    return kept;
+    return withBody(event, body);
   }
 
   read(item: PublishedEvent): PublishedEvent {
-    return this.#kept.has(item) ? withBody(item, item.body.slice()) : item;
+    return item.body instanceof KeptBytes ? withBody(item, new Uint8Array(item.body)) : item;
   }
 
   drop(item: PublishedEvent): void {
-    if (item.body.length <= BYTES_MIN || !this.#kept.delete(item)) return;
+    if (!(item.body instanceof KeptBytes)) return;
     if (this.#spareBytes >= SPARE_BYTES_MAX) {
       this.#spare.clear(); // These sizes are no longer in demand.
       this.#spareBytes = 0;
@@ -43,6 +40,9 @@ export class BodyStore implements ItemStore<PublishedEvent> {
     this.#spareBytes += buffer.byteLength;
   }
 }
+
+/** Marks a body in the memory of a store. */
+class KeptBytes extends Uint8Array<ArrayBuffer> {}
 
 function withBody(event: PublishedEvent, body: Uint8Array): PublishedEvent {
   return makePublishedEvent({ ...event, body }, event.last);
