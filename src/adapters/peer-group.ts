@@ -1,5 +1,6 @@
 /** The other live members that run the same adapter. Each has a key in its state that says so. */
 import { checkName } from '../core/arguments.ts';
+import { ADAPTER_PREFIX } from '../features/kit/payload.ts';
 import { isLive } from '../membership/api/member.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { ClusterEvent } from '../cluster/events/events.ts';
@@ -25,7 +26,7 @@ export class PeerGroup implements Iterable<string> {
   constructor(cluster: Cluster, adapter: string, name: string, listener: PeerListener) {
     checkName(`${adapter}: name`, name, GROUP_NAME_BYTES_MAX);
     this.#cluster = cluster;
-    this.#key = `hearsay/${adapter}/${name}`;
+    this.#key = `${ADAPTER_PREFIX}${adapter}/${name}`;
     this.#listener = listener;
   }
 

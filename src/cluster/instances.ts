@@ -13,6 +13,7 @@ import { EventListeners } from './events/event-listeners.ts';
 import { SILENT } from '../core/logger.ts';
 import { ListenerErrors } from './events/listener-errors.ts';
 import { logTroubles } from './events/log-troubles.ts';
+import { printable } from './events/printable.ts';
 import type { Logger } from './events/logger.ts';
 import { isLive } from '../membership/api/member.ts';
 import { EventRouter, MEMBER_EVENTS } from '../membership/api/node-handle.ts';
@@ -57,9 +58,9 @@ export class Instances implements FeatureNode {
     const local = { name: options.name, hasZones: () => this.#last?.zones !== undefined };
     const now = (): number => platform.now();
     const { onListenerError } = options;
-    const logError = (text: string, count: number): void => {
-      if (logger === SILENT && onListenerError === undefined) this.warnOfUse(text);
-      else logger.error(count === 1 ? text : `${count} times, ${text}`);
+    const logError = (text: string, count: number, isFirst: boolean): void => {
+      logger.error(count === 1 ? text : `${count} times, ${text}`);
+      if (isFirst && logger === SILENT && onListenerError === undefined) this.#warnOnce(text);
     };
     const errors = new ListenerErrors(now, logError, onListenerError);
     this.listeners = new EventListeners(logger, errors, local);
@@ -121,10 +122,7 @@ export class Instances implements FeatureNode {
   }
 
   warnOfUse(text: string): void {
-    if (this.#warnings.has(text)) return;
-    this.#warnings.set(text, true);
-    if (this.#options.logger === undefined) this.platform.warn?.(text);
-    else this.logger.warn(text);
+    this.#warnOnce(printable(text));
   }
 
   warnOfOptions(what: string, options: unknown, known: readonly string[]): void {
@@ -203,6 +201,13 @@ export class Instances implements FeatureNode {
       if (!hasJoined) return { reason: 'left' };
     }
     return this.#last?.leave(this.#options.leaveTimeoutMs) ?? { reason: 'left' };
+  }
+
+  #warnOnce(text: string): void {
+    if (this.#warnings.has(text)) return;
+    this.#warnings.set(text, true);
+    if (this.#options.logger === undefined) this.platform.warn?.(text);
+    else this.logger.warn(text);
   }
 
   /** After a failed attempt, the member list of the previous instance stays readable. */

@@ -22,6 +22,31 @@ test('without a logger, the process warns of wrong use and errors of listeners',
   );
 });
 
+test('without a logger, the process warns once of each failing listener or notify', async () => {
+  const emitWarning = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+  const cluster = await joinCluster({ name: 'a', bind: '127.0.0.1:0' });
+  onTestFinished(async () => {
+    emitWarning.mockRestore();
+    await cluster.leave();
+  });
+  cluster.topic<number>('t').on(({ value }) => Promise.reject(new Error(`bug in topic ${value}`)));
+  cluster.receive('work', () => Promise.reject(new Error('bug in handler')));
+  cluster.receive('sync', () => {});
+  const now = performance.now.bind(performance);
+  const clock = vi.spyOn(performance, 'now');
+  onTestFinished(() => clock.mockRestore());
+  for (let i = 0; i < 3; i++) {
+    clock.mockImplementation(() => now() + i * 20_000);
+    await cluster.topic('t').publish(i);
+    await cluster.send('a', 'sync');
+    for (const name of ['typo', 'work']) cluster.notify('a', name);
+    await cluster.send('a', 'sync');
+  }
+  expect(emitWarning.mock.calls.map(([text]) => text)).toEqual(
+    ['bug in topic 0', '"typo"', 'bug in handler'].map((text) => expect.stringContaining(text)),
+  );
+});
+
 test('an option of `tuning` at the top is pointed there', async () => {
   await expect(joinCluster({ name: 'a', probeIntervalMs: 1 } as never)).rejects.toMatchObject({
     code: 'BAD_OPTION',

@@ -9,12 +9,12 @@ import { parseBinaryJson, toBinaryJson } from './binary-json.ts';
 import type { ServerMessage } from './server-message.ts';
 
 export class BatchWriter {
-  readonly #send: (batch: Uint8Array) => void;
+  readonly #send: (batch: Uint8Array, count: number) => void;
   #targets: Target[] = [];
   #lines = '';
   #isCollecting = false;
 
-  constructor(send: (batch: Uint8Array) => void) {
+  constructor(send: (batch: Uint8Array, count: number) => void) {
     this.#send = send;
   }
 
@@ -37,14 +37,15 @@ export class BatchWriter {
   }
 
   readonly flush = (): void => {
-    if (this.#targets.length === 0) return;
+    const count = this.#targets.length;
+    if (count === 0) return;
     const { buffer, byteOffset, length } = Buffer.from(
       toBinaryJson(this.#targets).json + this.#lines,
     );
     this.#targets = [];
     this.#lines = '';
     // Not a Buffer, because JSON would call its `toJSON`.
-    this.#send(new Uint8Array(buffer, byteOffset, length));
+    this.#send(new Uint8Array(buffer, byteOffset, length), count);
   };
 
   readonly #end = (): void => {

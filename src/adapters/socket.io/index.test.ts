@@ -1,8 +1,9 @@
 import { Server, type Namespace, type Socket } from 'socket.io';
-import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { worldCluster } from '../../../test/support/world-cluster.ts';
 import { withCode } from '../../../test/support/with-code.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
+import { SILENT } from '../../core/logger.ts';
 import { encodeBinaryJson, toBinaryJson } from './binary-json.ts';
 import { MessageChunks } from './chunks.ts';
 import { createAdapter, type SocketAdapterOptions } from './index.ts';
@@ -196,6 +197,41 @@ test('reports the broadcasts that a full queue drops', async () => {
   await countsAfter(() => Array.from({ length: 36 }, (_, i) => a.emit('news', i, bytes)));
   expect(received).toEqual([...Array(33).keys()]);
   expect(errors).toEqual(['QUEUE_FULL', 'QUEUE_FULL', 'QUEUE_FULL']);
+});
+
+test('without onError, warnings count the dropped broadcasts', async () => {
+  const emitWarning = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+  onTestFinished(() => emitWarning.mockRestore());
+  const { world, nodes } = await worldCluster(['a', 'b']);
+  const a = serve(nodes.a);
+  const { received } = addSocket(serve(nodes.b), 'ada');
+  await world.run(5000);
+  const text = 'x'.repeat(7000);
+  const missed: number[] = [];
+  for (let burst = 0; burst < 2; burst++) {
+    for (let i = 0; i < 5000; i++) a.emit('news', i, text);
+    await world.run(2000);
+    await new Promise((resolve) => process.nextTick(resolve));
+    missed.push(5000 - received.splice(0).length);
+  }
+  expect(emitWarning).toHaveBeenCalledOnce();
+  vi.advanceTimersByTime(60_000);
+  expect(emitWarning.mock.calls).toEqual(
+    missed.map((count) => [expect.stringContaining(` ${count} `), { code: 'QUEUE_FULL' }]),
+  );
+});
+
+test('a member warns of no broadcast for a namespace or an adapter that it lacks', async () => {
+  const warn = vi.fn();
+  const { world, nodes } = await worldCluster(['a', 'b'], { logger: { ...SILENT, warn } });
+  const [a, b] = [serve(nodes.a), serve(nodes.b)];
+  await world.run(5000);
+  warn.mockClear();
+  a.server.of('/other').emit('news', 1);
+  await world.run(1000);
+  a.emit('news', 2);
+  await Promise.all([b.adapter.close(), world.run(1000)]);
+  expect(warn.mock.calls).toEqual([]);
 });
 
 test('reports a broadcast that throws at its receiver, and delivers the rest', async () => {

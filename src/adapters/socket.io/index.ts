@@ -2,11 +2,11 @@
 import type { Adapter } from 'socket.io-adapter';
 import { badArgument, checkFunction, checkOptionNames } from '../../core/arguments.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
-import { printable } from '../../cluster/events/printable.ts';
 import type { HearsayError } from '../../core/index.ts';
 import { checkCluster } from '../check-cluster.ts';
 import { NamespaceAdapter } from './namespace-adapter.ts';
 import { ServerTransport } from './server-transport.ts';
+import { throttledWarning } from './throttled-warning.ts';
 
 export interface SocketAdapterOptions {
   /** Servers with the same name are connected. Default: `default`. */
@@ -41,15 +41,3 @@ export function createAdapter(
     return transport.attach(namespace.name, () => new NamespaceAdapter(namespace, transport));
   };
 }
-
-function throttledWarning(): (error: HearsayError) => void {
-  const nextMsByCode = new Map<string, number>();
-  return ({ code, message }) => {
-    if (performance.now() < (nextMsByCode.get(code) ?? 0)) return;
-    nextMsByCode.set(code, performance.now() + WARNING_INTERVAL_MS);
-    process.emitWarning(`hearsay/socket.io: ${printable(message)}`, { code });
-  };
-}
-
-/** A full queue rejects thousands of messages each second. */
-const WARNING_INTERVAL_MS = 60_000;

@@ -37,8 +37,8 @@ export class ServerTransport {
   readonly #namespaces = new Map<string, NamespaceListener>();
   /** Servers of the group that have announced that they read batches. */
   readonly #batchReaders = new Set<string>();
-  readonly #batches = new BatchWriter((batch) =>
-    this.#transmit(toBinaryJson(batch), [...this.#batchReaders], false),
+  readonly #batches = new BatchWriter((batch, count) =>
+    this.#transmit(toBinaryJson(batch), [...this.#batchReaders], false, count),
   );
 
   constructor(cluster: Cluster, name: string, onError: (error: HearsayError) => void) {
@@ -97,12 +97,14 @@ export class ServerTransport {
     }
   }
 
-  /** @throws HearsayError MESSAGE_TOO_LARGE */
-  #transmit(value: BinaryJson, servers: readonly string[], isCall: boolean): void {
-    for (const chunk of this.#chunks.split(encodeBinaryJson(value))) {
-      if (isCall) this.#call(servers, chunk);
-      else this.#notify(servers, chunk);
-    }
+  /**
+   * @param count number of messages in the value
+   * @throws HearsayError MESSAGE_TOO_LARGE
+   */
+  #transmit(value: BinaryJson, servers: readonly string[], isCall: boolean, count = 1): void {
+    const chunks = [...this.#chunks.split(encodeBinaryJson(value))];
+    if (isCall) for (const chunk of chunks) this.#call(servers, chunk);
+    else this.#notify(servers, chunks, count);
   }
 
   #call(servers: readonly string[], chunk: Buffer): void {
@@ -112,13 +114,13 @@ export class ServerTransport {
   }
 
   /** Reports failures later, because a listener could send between two chunks of a message. */
-  #notify(servers: readonly string[], chunk: Buffer): void {
+  #notify(servers: readonly string[], chunks: readonly Buffer[], dropped: number): void {
     const fail = (server: string, error: HearsayError): void =>
       void Promise.resolve().then(() => this.#handleFailure(server, error));
     try {
-      for (const server of this.#group.notify(servers, chunk)) {
+      for (const server of new Set(chunks.flatMap((chunk) => this.#group.notify(servers, chunk)))) {
         const text = `too many messages wait for the server "${server}": emit less`;
-        fail(server, new HearsayError('QUEUE_FULL', text));
+        fail(server, new HearsayError('QUEUE_FULL', text, { cause: { dropped } }));
       }
     } catch (error) {
       if (!(error instanceof HearsayError)) throw error;

@@ -3,6 +3,8 @@ import { describeError } from '../../core/logger.ts';
 
 export type OnListenerError = (type: string, error: unknown) => void;
 
+type LogError = (text: string, count: number, isFirst: boolean) => void;
+
 /** A listener can throw for each of 100,000 events in a second. */
 const REPORT_INTERVAL_MS = 10_000;
 
@@ -11,18 +13,14 @@ export class ListenerErrors {
   count = 0;
   readonly #limits = new WeakMap<object, ReportLimit>();
   readonly #now: () => number;
-  readonly #log: (text: string, count: number) => void;
+  readonly #log: LogError;
   readonly #onError: OnListenerError | undefined;
 
   /**
    * @param log gets the latest error of a listener, and the number since its last report
    * @param onError called for each error
    */
-  constructor(
-    now: () => number,
-    log: (text: string, count: number) => void,
-    onError?: OnListenerError,
-  ) {
+  constructor(now: () => number, log: LogError, onError?: OnListenerError) {
     this.#now = now;
     this.#log = log;
     this.#onError = onError;
@@ -30,10 +28,12 @@ export class ListenerErrors {
 
   add(type: string, listener: object, error: unknown): void {
     this.count++;
+    const isFirst = !this.#limits.has(listener);
     const limit = this.#limits.get(listener) ?? new ReportLimit(REPORT_INTERVAL_MS);
     this.#limits.set(listener, limit);
     const count = limit.add(this.#now());
-    if (count > 0) this.#log(`a listener of ${type} threw: ${describeError(error)}`, count);
+    if (count > 0)
+      this.#log(`a listener of ${type} threw: ${describeError(error)}`, count, isFirst);
     this.#onError?.(type, error);
   }
 }

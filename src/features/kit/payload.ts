@@ -40,6 +40,8 @@ const pool = new BytePool();
 
 /** Names of handlers with this prefix belong to the library. */
 export const OWN_PREFIX = 'hearsay:';
+/** Adapters name their handlers and their keys with this prefix. */
+export const ADAPTER_PREFIX = 'hearsay/';
 export const NO_VALUE: Uint8Array = new Uint8Array();
 /** The index is the first byte of a payload, so never change the order. */
 const PAYLOAD_KINDS = ['bytes', 'json'] as const;

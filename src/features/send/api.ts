@@ -7,7 +7,13 @@ import { checkName, checkOptionNames, checkTimeout, isObject } from '../../core/
 import type { Content } from '../kit/content.ts';
 import { describeError } from '../../core/logger.ts';
 import type { Member } from '../../membership/api/member.ts';
-import { decodePayload, encodePayload, NO_VALUE, OWN_PREFIX } from '../kit/payload.ts';
+import {
+  ADAPTER_PREFIX,
+  decodePayload,
+  encodePayload,
+  NO_VALUE,
+  OWN_PREFIX,
+} from '../kit/payload.ts';
 import { PendingCalls } from '../kit/pending-calls.ts';
 import type { FeatureHandle } from '../kit/feature-handle.ts';
 import { decodeError, encodeError, Handlers } from '../kit/handlers.ts';
@@ -44,6 +50,8 @@ export class SendApi {
   readonly #handle: FeatureHandle<SendFeature>;
   readonly #calls: PendingCalls<SendFeature, DirectEnded>;
   readonly #handlers: Handlers<MessageHandler<unknown>>;
+  /** Names of `notify` that have arrived without a handler. */
+  readonly #unhandled = new Set<string>();
   #queue: DirectReceived[] = [];
 
   constructor(handle: FeatureHandle<SendFeature>, builtIn: BuiltInHandlers = {}) {
@@ -149,10 +157,14 @@ export class SendApi {
     const { name, number, payload, from, leftMs } = event;
     const { node } = this.#handle;
     const handler = this.#handlers.get(name);
-    if (handler === undefined) return reply('no-handler', NO_VALUE);
+    if (handler === undefined) {
+      return number === NO_REPLY_ID ? this.#warnOfUnhandled(event) : reply('no-handler', NO_VALUE);
+    }
     // This node may stop before a new handler has its result.
     if (node.phase === 'leaving' && number !== NO_REPLY_ID) return reply('busy', LEAVING);
     const fail = (error: unknown, kind: ReplyKind = 'failed'): void => {
+      if (number === NO_REPLY_ID)
+        return node.listeners.errors.add(`notify "${name}"`, handler, error);
       node.logger.warn(`the handler of message "${name}" failed: ${describeError(error)}`);
       reply(kind, encodeError(error));
     };
@@ -175,6 +187,15 @@ export class SendApi {
     if (isObject(result) && 'then' in result) Promise.resolve(result).then(answer, fail);
     else answer(result);
   }
+
+  #warnOfUnhandled({ from, name }: DirectReceived): void {
+    // Adapters close at any time, and their messages may be on the way.
+    if (name.startsWith(ADAPTER_PREFIX) || this.#unhandled.has(name)) return;
+    if (this.#unhandled.size === UNHANDLED_MAX) return;
+    const isLast = this.#unhandled.add(name).size === UNHANDLED_MAX;
+    const text = `notify "${name}" from ${from} has no handler: call receive(), or correct the name`;
+    this.#handle.node.warnOfUse(isLast ? `${text}; further names are not reported` : text);
+  }
 }
 
 function receiverOf(what: string, member: Receiver | undefined): string {
@@ -193,5 +214,7 @@ function checkedTimeout(what: string, name: string, options: SendOptions): numbe
 }
 
 const OPTIONS = ['timeoutMs'];
+/** A program has few wrong names, but other members can make them up. */
+const UNHANDLED_MAX = 32;
 const TIMEOUT_MS = 5000;
 const LIMIT = { bytesMax: DIRECT_BYTES_MAX - 1, code: 'MESSAGE_TOO_LARGE', of: 'message' } as const;

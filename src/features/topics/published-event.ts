@@ -106,7 +106,7 @@ export function checkBody(body: Uint8Array, isSigned = false): void {
   throw new UsageError(
     'EVENT_TOO_LARGE',
     `an event of ${body.length} bytes exceeds ${bytesMax}: keep larger things in ` +
-      'cluster.state, and publish their key',
+      'cluster.map or cluster.state, and watch their key',
   );
 }
 

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { SimulatedWorld } from '../../../../test/support/simulated-world.ts';
+import { worldCluster } from '../../../../test/support/world-cluster.ts';
 import { withCode } from '../../../../test/support/with-code.ts';
 import type { TopicNotice } from './topic-notice.ts';
 
@@ -184,4 +185,24 @@ test('a reader that starts after the node has left ends at once', async () => {
   await expect(world.until(a.topic('deploy').events().next())).resolves.toMatchObject({
     done: true,
   });
+});
+
+test('a large value is there for its watcher, and for an event after a write with replicas', async () => {
+  const { nodes, world } = await worldCluster(['a', 'b', 'c']);
+  const { a, b, c } = nodes;
+  const found: string[] = [];
+  for (const node of [b, c]) {
+    const look = (by: string): number => found.push(`${by} ${node.map.has('reports/7')}`);
+    node.topic<string>('reports').on(({ value }) => look(value!));
+    void (async () => {
+      for await (const _ of node.map.watch('reports/')) look('watch');
+    })();
+  }
+  await world.run(1000);
+  const replicas = a.members.size - 1;
+  const written = a.map.set('reports/7', new Uint8Array(200_000), { replicas });
+  void a.topic('reports').publish('early');
+  await world.until(written.then(() => a.topic('reports').publish('late')));
+  await world.run(1000);
+  expect(found).toEqual(['early false', 'watch true', 'late true'].flatMap((each) => [each, each]));
 });

@@ -45,7 +45,9 @@ export class TopicListeners {
     replay: boolean,
     onEnd?: () => void,
   ): () => void {
-    const subscription: TopicSubscription = { listener, ...(onEnd && { onEnd }) };
+    const { errors } = this.#handle.node.listeners;
+    const report = (error: unknown): void => errors.add(`topic "${topic}"`, report, error);
+    const subscription: TopicSubscription = { listener, report, ...(onEnd && { onEnd }) };
     this.#byTopic.set(topic, [...(this.#byTopic.get(topic) ?? []), subscription]);
     this.#startTopics();
     if (replay && this.#handle.isRunning) this.#replayTo(topic, subscription);
@@ -88,17 +90,15 @@ export class TopicListeners {
   }
 
   #deliverNotices(): void {
-    const { errors } = this.#handle.node.listeners;
-    const reportOf = (listener: object) => (error: unknown) => errors.add('topic', listener, error);
     const queue = this.#queue;
     this.#queue = [];
     for (const { notice, to } of queue) {
-      for (const { isEnded, listener } of to) {
+      for (const { isEnded, listener, report } of to) {
         try {
           const result = isEnded === true ? undefined : listener(notice);
-          if (result instanceof Promise) result.catch(reportOf(listener));
+          if (result instanceof Promise) result.catch(report);
         } catch (error) {
-          reportOf(listener)(error);
+          report(error);
         }
       }
     }
@@ -107,6 +107,7 @@ export class TopicListeners {
 
 interface TopicSubscription {
   readonly listener: TopicListener<unknown>;
+  readonly report: (error: unknown) => void;
   readonly onEnd?: () => void;
   wantsReplay?: boolean;
   isEnded?: boolean;
