@@ -11,7 +11,6 @@ export function rejectionText(reason: string): string {
 const INVALID = 'not a valid packet or frame';
 const LATER_RELEASE = 'of an unknown kind, perhaps from a later release';
 const INVALID_START = 'an invalid start of a conversation';
-const TOO_MANY = 'a connection beyond the limit';
 
 /** `docs/operate/security.md` has the same reasons. */
 const REASONS: Readonly<Record<string, string>> = {
@@ -38,8 +37,8 @@ const REASONS: Readonly<Record<string, string>> = {
   gone: INVALID_START,
   stalled: 'a frame that took longer than ten seconds',
   cut: 'the connection ended in the middle of a frame',
-  unknown: TOO_MANY,
-  connections: TOO_MANY,
+  unknown: 'too many packets or connections of new senders at once',
+  connections: 'a connection beyond the limit',
   source: 'a packet from port 0',
   'tls-expired': 'its TLS certificate has expired, or the clock of this node is wrong',
   'tls-not-yet-valid': 'its TLS certificate is not valid yet, or the clock of this node is wrong',

@@ -37,3 +37,12 @@ test('with too many sources the table stays limited, and all rejections are coun
   rejections.count('checksum', 'new', 20_000);
   expect(told.at(-1)).toEqual(['checksum', 'new', 1]);
 });
+
+test.for(['unknown', 'connections'])('a crowd that is rejected as `%s` is one report', (reason) => {
+  const { rejections, told } = setUp();
+  for (let i = 0; i <= 1000; i++) rejections.count(reason, `s${i}`, 10 * i);
+  expect(told).toEqual([
+    [reason, 's0', 1],
+    [reason, 's1000', 1000],
+  ]);
+});

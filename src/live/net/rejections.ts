@@ -8,6 +8,9 @@ const ENTRIES_MAX = 256;
 /** Source of all rejections without an entry of their own. */
 const OTHER_SOURCES = 'others';
 
+/** These reasons say that this node is busy, and nothing about a sender. */
+const OVERLOAD_REASONS: ReadonlySet<string> = new Set(['unknown', 'connections']);
+
 /** `count`: number of rejections since the last report. */
 export type ReportRejections = (reason: string, source: string, count: number) => void;
 
@@ -33,8 +36,9 @@ export class Rejections {
     return this.#entries.size;
   }
 
-  /** @param sender sources with the same sender share their reports */
-  count(reason: string, source: string, now: number, sender = source): void {
+  /** @param group sources of the same group share their reports */
+  count(reason: string, source: string, now: number, group = source): void {
+    const sender = OVERLOAD_REASONS.has(reason) ? OTHER_SOURCES : group;
     const { rejected } = this.#counters;
     rejected[reason] = (rejected[reason] ?? 0) + 1;
     const existing = this.#entries.get(`${reason} ${sender}`);

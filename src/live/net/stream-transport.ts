@@ -151,13 +151,12 @@ export class StreamTransport implements ConnectionListener {
     counters.inputs++;
     counters.accepts++;
     const oldest = this.#pool.limitUnidentified(ipOf(source));
-    if (oldest !== undefined)
-      rejections.count('unknown', oldest.source, now(), ipOf(oldest.source));
+    if (oldest !== undefined) rejections.count('unknown', oldest.source, now());
     if (!this.#isClosed && this.#pool.makeRoom()) {
       const stream = this.#context.tls?.()?.accept(socket) ?? socket;
       this.#add(new Connection(this.#context, stream, this, source));
     } else {
-      rejections.count('connections', source, now(), ipOf(source));
+      rejections.count('connections', source, now());
       destroySocket(socket);
     }
   }
