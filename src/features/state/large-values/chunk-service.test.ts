@@ -25,6 +25,17 @@ test('sends at most four chunks at a time; members take turns', () => {
   expect(drain(service, 20)).toEqual(['1a2', '1a3']);
 });
 
+test.each([
+  [600, 60],
+  [24_000, 10],
+])('of values with %i bytes, %i are in flight', (length, count) => {
+  const service = new ChunkService();
+  for (let member = 0; member < 20; member++) {
+    for (const hash of 'abcd') service.handleRequest(member, { length, hash }, [0]);
+  }
+  expect(drain(service, 0)).toHaveLength(count);
+});
+
 test('the values requested by one member take turns', () => {
   const service = new ChunkService();
   service.handleRequest(1, value, [0, 1]);

@@ -2,11 +2,11 @@
  * Queue of chunks that other members have requested.
  *
  * Each request lists all chunks of a value that the member wants now. A chunk that is no longer
- * listed has arrived. Only a few chunks are in flight at a time, so that other messages do not wait
- * behind many of them. Members take turns, one chunk each.
+ * listed has arrived. The bytes in flight are limited, so that other messages do not wait
+ * behind many chunks. Members take turns, one chunk each.
  */
 import type { Peer } from '../../../core/index.ts';
-import { contentKey, type ContentReference } from './content.ts';
+import { CHUNK_BYTES, contentKey, type ContentReference } from './content.ts';
 
 export interface ChunkToSend {
   readonly to: Peer;
@@ -58,8 +58,8 @@ export class ChunkService {
 
   /** Returns the next chunk to send. Undefined if none is requested or too many are in flight. */
   next(now: number): ChunkToSend | undefined {
-    if (this.#inFlight >= IN_FLIGHT_MAX) this.expire(now);
-    if (this.#inFlight >= IN_FLIGHT_MAX) return undefined;
+    if (this.#inFlightBytes >= IN_FLIGHT_BYTES_MAX) this.expire(now);
+    if (this.#inFlightBytes >= IN_FLIGHT_BYTES_MAX) return undefined;
     for (const [to, byValue] of this.#requesters) {
       for (const [key, requests] of byValue) {
         const index = requests.waiting.shift();
@@ -88,12 +88,13 @@ export class ChunkService {
     }
   }
 
-  get #inFlight(): number {
-    let count = 0;
+  get #inFlightBytes(): number {
+    let bytes = 0;
     for (const byValue of this.#requesters.values()) {
-      for (const { inFlight } of byValue.values()) count += inFlight.size;
+      for (const { inFlight, reference } of byValue.values())
+        bytes += inFlight.size * Math.min(CHUNK_BYTES, Math.max(COST_BYTES_MIN, reference.length));
     }
-    return count;
+    return bytes;
   }
 
   #deleteIfDone(peer: Peer, byValue: Map<string, ChunkRequests>, key: string): void {
@@ -113,7 +114,9 @@ interface ChunkRequests {
 }
 
 /** 240 kB: they delay other messages by at most 19 ms on a link of 100 Mbit/s. */
-const IN_FLIGHT_MAX = 4;
+const IN_FLIGHT_BYTES_MAX = 4 * CHUNK_BYTES;
+/** A smaller chunk counts as this much, so that at most 60 are in flight. */
+const COST_BYTES_MIN = 4000;
 /** With four chunks for each, the last one waits 1.2 s on a link of 100 Mbit/s. */
 export const REQUESTERS_MAX = 64;
 const VALUES_PER_REQUESTER_MAX = 4;

@@ -81,9 +81,12 @@ export class ContentStore {
 
   /** True if there is room for `bytes` and `reserved` others without the unreferenced values. */
   fits(bytes: number, reserved = 0): boolean {
-    let spare = 0;
-    for (const key of this.#unreferenced.keys()) spare += this.#contents.get(key)!.reference.length;
-    return this.#bytes - spare + reserved + bytes <= this.#bytesMax;
+    let excess = this.#bytes + reserved + bytes - this.#bytesMax;
+    for (const key of this.#unreferenced.keys()) {
+      if (excess <= 0) break; // Keys that change often leave thousands of such values.
+      excess -= this.#contents.get(key)!.reference.length;
+    }
+    return excess <= 0;
   }
 
   /** Deletes unreferenced values until there is room. Returns false if there is not enough. */

@@ -211,4 +211,4 @@ const HOLDER_REQUESTS_MAX = 128;
 /** A member requests four chunks of a value at once. */
 const CHUNKS_WAITING_MAX = 4;
 /** More than may be in flight. */
-const CHUNKS_SENT_AT_ONCE_MAX = 16;
+const CHUNKS_SENT_AT_ONCE_MAX = 64;
