@@ -94,7 +94,7 @@ export function withStackOf(site: Error, error: unknown): unknown {
 }
 
 export function notRunningError(what: string): HearsayError {
-  const text = `${what}: this node does not run: call it after join() has resolved, and before leave()`;
+  const text = `${what}: this node does not run: call it between await join() and leave()`;
   return new HearsayError('NOT_RUNNING', text);
 }
 

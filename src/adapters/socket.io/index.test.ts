@@ -222,7 +222,7 @@ test('without onError, warnings count the dropped broadcasts', async () => {
 });
 
 test('a member warns of no broadcast for a namespace or an adapter that it lacks', async () => {
-  const warn = vi.fn();
+  const warn = vi.fn<(text: string) => void>();
   const { world, nodes } = await worldCluster(['a', 'b'], { logger: { ...SILENT, warn } });
   const [a, b] = [serve(nodes.a), serve(nodes.b)];
   await world.run(5000);

@@ -102,7 +102,7 @@ export class ServerTransport {
    * @throws HearsayError MESSAGE_TOO_LARGE
    */
   #transmit(value: BinaryJson, servers: readonly string[], isCall: boolean, count = 1): void {
-    const chunks = [...this.#chunks.split(encodeBinaryJson(value))];
+    const chunks = this.#chunks.split(encodeBinaryJson(value));
     if (isCall) for (const chunk of chunks) this.#call(servers, chunk);
     else this.#notify(servers, chunks, count);
   }

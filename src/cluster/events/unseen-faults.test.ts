@@ -28,7 +28,7 @@ test('a failing handler of notify is logged at once, and its repetitions as a nu
   expect(b.counters().listenerErrors).toBe(107);
 });
 
-test('names of notify without a handler are logged as text, and their number is limited', async () => {
+test('a limited number of names without a handler is logged, as text', async () => {
   const { a, lines, world } = await start();
   await world.until(a.send('b', 'the caller gets this error').catch(() => {}));
   for (let i = 0; i < 1000; i++) a.notify('b', `typo\n${i}`);

@@ -193,7 +193,7 @@ export class SendApi {
     if (name.startsWith(ADAPTER_PREFIX) || this.#unhandled.has(name)) return;
     if (this.#unhandled.size === UNHANDLED_MAX) return;
     const isLast = this.#unhandled.add(name).size === UNHANDLED_MAX;
-    const text = `notify "${name}" from ${from} has no handler: call receive(), or correct the name`;
+    const text = `notify "${name}" from ${from} has no handler: call receive(), or check the name`;
     this.#handle.node.warnOfUse(isLast ? `${text}; further names are not reported` : text);
   }
 }

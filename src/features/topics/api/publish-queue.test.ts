@@ -168,6 +168,21 @@ test('a paused member holds a publisher up only once', async () => {
   expect(received[2]!.join()).toBe(numbers(602).join());
 });
 
+test.each([
+  { count: 5000, size: 200 },
+  { count: 400, size: 45_000 },
+])('a pause before the channel opens delays little: %o', async ({ count, size }) => {
+  const { received, topic, world } = await start(3, { preset: 'wan' });
+  world.apply({ type: 'pause', node: 'n3' });
+  for (let i = 0; i < count; i++) void topic.publish(new Uint8Array(size), WAIT);
+  await world.run(2500);
+  expect(received[1]).toHaveLength(count);
+  await world.run(3000);
+  world.apply({ type: 'resume', node: 'n3' });
+  await world.run(5000);
+  expect(received[2]!.join()).toBe(numbers(count).join());
+});
+
 test('a member whose TCP stops working gets the events by packets', async () => {
   const { received, settle, topic, world } = await start(2);
   await settle(topic.publish(1), topic.publish(2));

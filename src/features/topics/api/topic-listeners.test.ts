@@ -187,7 +187,7 @@ test('a reader that starts after the node has left ends at once', async () => {
   });
 });
 
-test('a large value is there for its watcher, and for an event after a write with replicas', async () => {
+test('a watcher finds a large value, and so does an event that awaits replicas', async () => {
   const { nodes, world } = await worldCluster(['a', 'b', 'c']);
   const { a, b, c } = nodes;
   const found: string[] = [];

@@ -74,7 +74,8 @@ export class LinkMonitor implements OverlayListener {
     const silentMs = link.sendWindow.silentMs(env.now);
     const isSilent = Math.max(silentMs, this.#channels.silentMs(link.peer, env.now)) > STALLED_MS;
     const usesChannel = this.#hasChannels && env.now < link.channelUntilMs;
-    const isHeld = link.silentChecks > 0 || (isSilent && usesChannel);
+    const isHeld =
+      link.silentChecks > 0 || (usesChannel && (isSilent || this.#isUnanswered(env, link)));
     link.isStalled = isSilent || isHeld;
     updateIsSlow(link, env.now);
     if (isHeld ? ++link.silentChecks > HELD_CHECKS_MAX : silentMs > BROKEN_MS) {
@@ -117,6 +118,12 @@ export class LinkMonitor implements OverlayListener {
         if (((unprunedLinks >>> other.index) & 1) === 1) other.treeUpdates.add(origin);
       }
     }
+  }
+
+  /** True if a link without a channel has been full since the last check, and nothing has come. */
+  #isUnanswered({ now }: TopicEnv, link: OverlayLink): boolean {
+    const isFull = link.wasFull && link.slowChecks > 0;
+    return isFull && now - link.lastReceivedMs > STALLED_MS && !this.#channels.isOpen(link.peer);
   }
 
   #handleAck(env: TopicEnv, link: OverlayLink, ack: NonNullable<TopicFlow['ack']>): void {
