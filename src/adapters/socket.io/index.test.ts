@@ -203,8 +203,8 @@ test('without onError, warnings count the dropped broadcasts', async () => {
   const emitWarning = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
   onTestFinished(() => emitWarning.mockRestore());
   const { world, nodes } = await worldCluster(['a', 'b']);
-  const a = serve(nodes.a);
-  const { received } = addSocket(serve(nodes.b), 'ada');
+  const [a, b] = [serve(nodes.a), serve(nodes.b)];
+  const { received } = addSocket(b, 'ada');
   await world.run(5000);
   const text = 'x'.repeat(7000);
   const missed: number[] = [];
@@ -215,6 +215,7 @@ test('without onError, warnings count the dropped broadcasts', async () => {
     missed.push(5000 - received.splice(0).length);
   }
   expect(emitWarning).toHaveBeenCalledOnce();
+  await Promise.all([world.run(1000), a.adapter.close(), b.adapter.close()]);
   vi.advanceTimersByTime(60_000);
   expect(emitWarning.mock.calls).toEqual(
     missed.map((count) => [expect.stringContaining(` ${count} `), { code: 'QUEUE_FULL' }]),
