@@ -59,6 +59,26 @@ test('an echo of pressure among busy publishers fades within a few round trips',
   expect(nodes.every(hasRoom)).toBe(true);
 });
 
+test('a publisher that can wait does not outrun the link to a new member', () => {
+  const { world, nodes } = linked(3, 1);
+  const publisher = nodes[0]!;
+  const newcomer = world.add(1)[0]!;
+  while (publisher.protocol.live < 4) world.simulation.run(0.5);
+  // The request for the link is lost.
+  world.simulation.apply({
+    type: 'partition',
+    groups: [[newcomer.name], nodes.map(({ name }) => name)],
+  });
+  const event = { ...LARGE, body: new Uint8Array(60_000) };
+  let published = 0;
+  for (let ms = 0; ms < 3000; ms++) {
+    if (ms === 300) world.simulation.apply({ type: 'heal' });
+    for (; published < 400 && hasRoom(publisher); published++) publish(publisher, event);
+    world.simulation.run(1);
+  }
+  expect(newcomer.protocol.topics.counters).toMatchObject({ delivered: 400, gaps: 0 });
+});
+
 function linked(count: number, latencyMs: number): { world: TopicCluster; nodes: Node[] } {
   const world = new TopicCluster(1);
   world.simulation.apply({ type: 'latency', latency: { type: 'constant', ms: latencyMs } });

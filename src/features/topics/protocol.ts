@@ -231,6 +231,8 @@ export class TopicFeature implements Feature {
     if (wasLive && (!isLiveNow || after.peer !== before.peer))
       this.#overlay.closeLinkTo(env, before.peer);
     if (isLiveNow && !wasLive && before !== undefined) this.#overlay.noteReturned(after.peer);
+    if (isLiveNow && after.nodeId !== before?.nodeId && after.peer !== env.self)
+      this.#linkMonitor.handleMemberJoined(env, after.peer);
     const { roster, self, selfSlot } = this.#topics.view;
     const wasAlone = selfSlot >= 0 && roster.live === 2;
     if (isLiveNow && before === undefined && wasAlone && after.start < self.info.generation) {

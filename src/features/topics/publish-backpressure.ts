@@ -9,7 +9,7 @@ import { type TopicEnv, Timer } from './env.ts';
 import { isAnyQueueFull, isHeldByRemote, isPublisherBehind, queueShare } from './backpressure.ts';
 import { FILL_LEVELS, type FillLevel } from './backpressure.ts';
 import type { LinkSender } from './overlay/link-sender.ts';
-import type { PublishedEvent } from './published-event.ts';
+import type { OriginLog } from './origin-log.ts';
 import type { TopicContext } from './topic-context.ts';
 
 export class PublishBackpressure {
@@ -66,20 +66,25 @@ export class PublishBackpressure {
     if (view.selfSlot >= 0 && !view.roster.isLive(view.selfSlot)) return true;
     const isAlone = view.selfSlot >= 0 && degreeTarget(view.roster.live) === 0;
     if (own === undefined || isAlone) return false;
-    if (overlay.degree === 0) {
-      const waiting: PublishedEvent[] = [];
-      for (const item of own.log.newest()) {
-        if (item.last <= own.offeredTo) break;
-        waiting.push(item);
-      }
-      const events = waiting.reduce((sum, item) => sum + Math.max(1, eventCount(item)), 0);
-      const bytes = waiting.reduce((sum, item) => sum + item.bytes, 0);
-      return queueShare(events, bytes, level.bytesMax) >= level.share;
-    }
+    // A call that cannot wait is not refused for the sake of one new member.
+    const lacksLinks =
+      level === FILL_LEVELS.refuse ? overlay.degree === 0 : overlay.isIncomplete(env.now);
+    if (lacksLinks && unofferedShare(own, level.bytesMax) >= level.share) return true;
     if (isAnyQueueFull(overlay.links(), level, env.now)) return true;
     const eagerLinks = [...overlay.links()].filter(({ index }) => own.tree.isEager(index));
     return isPublisherBehind(eagerLinks, level);
   }
+}
+
+/** The share of the limits of a queue that the events take which wait for a link. */
+function unofferedShare({ log, offeredTo }: OriginLog, bytesMax: number): number {
+  let [events, bytes] = [0, 0];
+  for (const item of log.newest()) {
+    if (item.last <= offeredTo) break;
+    events += Math.max(1, eventCount(item));
+    bytes += item.bytes;
+  }
+  return queueShare(events, bytes, bytesMax);
 }
 
 export const QUEUE_FULL_TEXT =

@@ -7,7 +7,7 @@
  * then the channel takes it, or packets do if TCP stays blocked.
  */
 import { ACK_DELAY_MS } from './send-window.ts';
-import { coverageMark, ROUNDING_MS } from '../../../core/index.ts';
+import { coverageMark, ROUNDING_MS, type Peer } from '../../../core/index.ts';
 import type { Channels } from '../../channel/protocol.ts';
 import type { TopicEnv } from '../env.ts';
 import type { TopicFlow } from '../messages.ts';
@@ -89,7 +89,13 @@ export class LinkMonitor implements OverlayListener {
     }
   }
 
-  /** Sends own events that no link has carried yet, and the sequence numbers of all others. */
+  /** The link to a new member gets the own events from now on. */
+  handleMemberJoined(env: TopicEnv, peer: Peer): void {
+    this.#noteOffered(env);
+    this.#overlay.noteJoined(env, peer);
+  }
+
+  /** Sends own events that waited for a link, and the sequence numbers of all others. */
   handleLinkOpened(env: TopicEnv, link: OverlayLink): void {
     const { own } = this.#origins;
     for (const origin of this.#origins.all()) {
@@ -102,7 +108,7 @@ export class LinkMonitor implements OverlayListener {
       }
       if (pushedFrom > log.first) this.#sender.queueHave(env, link, origin, 0);
     }
-    if (own !== undefined) own.offeredTo = own.last;
+    this.#noteOffered(env);
     if (link.queued === 0) this.#sender.requestAck(env, link);
   }
 
@@ -124,6 +130,11 @@ export class LinkMonitor implements OverlayListener {
   #isUnanswered({ now }: TopicEnv, link: OverlayLink): boolean {
     const isFull = link.wasFull && link.slowChecks > 0;
     return isFull && now - link.lastReceivedMs > STALLED_MS && !this.#channels.isOpen(link.peer);
+  }
+
+  #noteOffered({ now }: TopicEnv): void {
+    const { own } = this.#origins;
+    if (own !== undefined && !this.#overlay.isIncomplete(now)) own.offeredTo = own.last;
   }
 
   #handleAck(env: TopicEnv, link: OverlayLink, ack: NonNullable<TopicFlow['ack']>): void {

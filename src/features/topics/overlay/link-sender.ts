@@ -58,7 +58,7 @@ export class LinkSender {
       else this.queueHave(env, link, origin, haveDelayMs);
       isQueued ||= isEager;
     }
-    if (this.#overlay.degree > 0) origin.offeredTo = event.last;
+    if (!this.#overlay.isIncomplete(env.now)) origin.offeredTo = event.last;
     return isQueued;
   }
 

@@ -6,7 +6,13 @@
  * contacts the next member in the ring of nodeIds. Random requests alone miss one node in 1,000.
  */
 import { RateLimit, coverageMark, type Peer, type NodeId } from '../../../core/index.ts';
-import { ActiveViewPolicy, degreeMax, degreeTarget, shouldBridge } from './active-view-policy.ts';
+import {
+  ActiveViewPolicy,
+  degreeMax,
+  degreeTarget,
+  MESH_MAX,
+  shouldBridge,
+} from './active-view-policy.ts';
 import { type TopicEnv, Timer } from '../env.ts';
 import type { MembershipView } from '../../../membership/members/membership-view.ts';
 import { OverlayLink } from './overlay-link.ts';
@@ -31,6 +37,8 @@ export class Overlay {
   /** Members that returned from the dead since the last check. */
   #returned: Peer[] = [];
   #isStarted = false;
+  /** Until this time, the missing links of a mesh are expected to open. */
+  #linkingUntilMs = -Infinity;
   /** Packet numbers never restart, so that late packets of a closed link are recognized. */
   #nextNumber = 1;
   readonly #endLimit = new RateLimit(ENDS_PER_SECOND_MAX);
@@ -60,9 +68,17 @@ export class Overlay {
     return this.#links.get(peer);
   }
 
+  /** True if an event that is queued on all links now would miss a link that is about to open. */
+  isIncomplete(now: number): boolean {
+    const { roster, zones } = this.#view;
+    const isLinking = now < this.#linkingUntilMs && zones === undefined && roster.live <= MESH_MAX;
+    return this.degree < (isLinking ? Math.max(1, degreeTarget(roster.live)) : 1);
+  }
+
   start(env: TopicEnv): void {
     if (this.#isStarted) return;
     this.#isStarted = true;
+    this.#linkingUntilMs = env.now + LINKING_MS;
     this.handleOverlayCheck(env);
   }
 
@@ -128,6 +144,12 @@ export class Overlay {
     this.#requested.delete(peer);
     const link = this.#links.get(peer);
     if (link !== undefined) this.#closeLink(env, link);
+  }
+
+  noteJoined(env: TopicEnv, peer: Peer): void {
+    this.#linkingUntilMs = env.now + LINKING_MS;
+    const isMissed = this.#isStarted && this.degree > 0 && this.isIncomplete(env.now);
+    if (isMissed) this.#requestLink(env, peer, 'ask');
   }
 
   /** A dead member returned, so the overlay may have been partitioned. */
@@ -248,6 +270,8 @@ const REQUEST_TIMEOUT_MS = 400;
 /** Time between checks while links or replies are missing. */
 const SEARCH_INTERVAL_MS = 200;
 const CHECK_INTERVAL_MS = 1000;
+/** As long as publishers wait for a paused member. */
+const LINKING_MS = 2000;
 /** When a partition heals, many members return at once. A sample of them is enough. */
 const RETURNED_MAX = 256;
 const ENDS_PER_SECOND_MAX = 32;
