@@ -18,3 +18,13 @@ test('all errors are counted, and each listener is logged at most every ten seco
     ['other', 1],
   ]);
 });
+
+test('a listener that is no function is reported like one that throws', () => {
+  const logged: string[] = [];
+  const errors = new ListenerErrors(
+    () => 0,
+    (text) => logged.push(text),
+  );
+  errors.add('map-changed', undefined, 'not a function');
+  expect(logged).toEqual(['a listener of map-changed threw: not a function']);
+});

@@ -26,11 +26,13 @@ export class ListenerErrors {
     this.#onError = onError;
   }
 
-  add(type: string, listener: object, error: unknown): void {
+  add(type: string, listener: unknown, error: unknown): void {
     this.count++;
-    const isFirst = !this.#limits.has(listener);
-    const limit = this.#limits.get(listener) ?? new ReportLimit(REPORT_INTERVAL_MS);
-    this.#limits.set(listener, limit);
+    // A program in JavaScript can give anything as a listener.
+    const key = typeof listener === 'function' ? listener : this;
+    const isFirst = !this.#limits.has(key);
+    const limit = this.#limits.get(key) ?? new ReportLimit(REPORT_INTERVAL_MS);
+    this.#limits.set(key, limit);
     const count = limit.add(this.#now());
     if (count > 0)
       this.#log(`a listener of ${type} threw: ${describeError(error)}`, count, isFirst);
