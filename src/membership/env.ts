@@ -11,6 +11,8 @@ export type MembershipEnv<M = never, E = never> = Env<
 
 /** Calls of the features to membership, about packets that got no reply. */
 export interface PacketChecks {
+  /** True from a check that UDP has failed until a member answers by UDP again. */
+  readonly isBlocked: boolean;
   /** Finds out if UDP to a member is blocked. If so, its packets use a stream from then on. */
   check(env: MembershipEnv, peer: Peer): void;
 }

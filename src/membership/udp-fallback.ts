@@ -42,6 +42,10 @@ export class UdpFallback implements PacketChecks {
     this.#pingSender = pingSender;
   }
 
+  get isBlocked(): boolean {
+    return this.#blocked !== undefined;
+  }
+
   /** True if UDP does not reach the peer, or may not carry so many bytes. */
   needsStream(to: Peer, bytes: number): boolean {
     if (this.#blocked?.has(to) === true) return true;

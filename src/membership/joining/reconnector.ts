@@ -41,7 +41,7 @@ export class Reconnector {
     for (let i = 0; i < count; i++) {
       coverageMark('reconnect');
       const peer = candidates[(first + i) % length] as Peer;
-      this.#pushPull.sendRequest(env, this.#view.book.anyoneAt(peer), this.#byStream);
+      this.#contact(env, this.#view.book.anyoneAt(peer), this.#byStream);
     }
     if (count > 0) this.#byStream = !this.#byStream;
     this.schedule(env);
@@ -50,7 +50,7 @@ export class Reconnector {
   trySeeds(env: MembershipEnv, seeds: readonly Address[]): void {
     for (const seed of seeds) {
       if (this.#joinClient.seeds.has(seed)) {
-        this.#pushPull.sendRequest(env, this.#view.book.peer(seed, ANYONE));
+        this.#contact(env, this.#view.book.peer(seed, ANYONE));
       }
     }
   }
@@ -63,7 +63,14 @@ export class Reconnector {
     if (env.now < this.#nextReplacementMs || this.#view.roster.slotOfPeer(peer) < 0) return;
     coverageMark('tenant-asked');
     this.#nextReplacementMs = env.now + this.#view.config.gossipIntervalMs;
-    this.#pushPull.sendRequest(env, this.#view.book.anyoneAt(peer));
+    this.#contact(env, this.#view.book.anyoneAt(peer));
+  }
+
+  /** While UDP is known to be blocked, a packet only tries whether that has ended. */
+  #contact(env: MembershipEnv, to: Peer, byStream = false): void {
+    this.#pushPull.sendRequest(env, to, byStream);
+    if (!byStream && this.#view.packetChecks?.isBlocked === true)
+      this.#pushPull.sendRequest(env, to, true);
   }
 
   #candidates(now: number): Peer[] {
