@@ -80,7 +80,9 @@ export class LinkSender {
     }
     link.push({ origin, event, path: 'eager' });
     // In a large cluster, connections are only worth it for events that packets would delay.
-    const isFrequent = env.now - link.queuedMs < (this.#topics.isMesh ? CHANNEL_MS : FREQUENT_MS);
+    const pauseMs = env.now - link.queuedMs;
+    link.followers = pauseMs < FREQUENT_MS ? link.followers + 1 : 0;
+    const isFrequent = this.#topics.isMesh ? pauseMs < CHANNEL_MS : link.followers >= FOLLOWERS_MIN;
     if (isFrequent || event.bytes > this.#packetBytesMax)
       link.channelUntilMs = env.now + CHANNEL_MS;
     link.queuedMs = env.now;
@@ -332,6 +334,8 @@ export const QUEUE_BYTES_MAX = 32 * 2 ** 20;
 const CHANNEL_MS = 10_000;
 /** An event that follows another within this time would wait for its acknowledgement. */
 const FREQUENT_MS = 10;
+/** Fewer come together after a loss, and with loss packets are faster than TCP. */
+const FOLLOWERS_MIN = 8;
 /** Pace of large events without a channel. A member answers fetches with 8 MiB/s for all links. */
 const FETCH_BYTES_PER_MS = 1000;
 /** The links are checked once a second. With a full queue, more would not be in the log. */

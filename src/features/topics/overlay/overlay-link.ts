@@ -48,6 +48,8 @@ export class OverlayLink {
   reportUntilMs = -Infinity;
   /** Time at which an event was last queued. */
   queuedMs = -Infinity;
+  /** Events in a row that were queued right after the one before. */
+  followers = 0;
   /** Until this time events go in the channel, if it is open. */
   channelUntilMs = -Infinity;
   /** Time at which the other side has probably fetched the large events that were announced. */
