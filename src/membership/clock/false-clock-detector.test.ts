@@ -3,6 +3,7 @@ import { IsolatedNode } from '../../../test/support/isolated-node.ts';
 import { admit, lastPage, newcomer } from '../../../test/membership/joining-node.ts';
 
 const YEAR_MS = 365 * 86_400_000;
+const WELCOME = { type: 'admit', outcome: 'welcome', generation: 0, streams: 'yes' } as const;
 
 test('a node with a wrong cluster time rejoins if as many members as it knows disagree', () => {
   const world = newcomer();
@@ -31,8 +32,7 @@ test('a node with a wrong cluster time rejoins if as many members as it knows di
 test('a node rejoins if it has accepted a generation that most of its members reject', () => {
   const world = newcomer();
   const trueMs = Math.floor(world.env.wallMs);
-  const reply = { type: 'admit', outcome: 'welcome', generation: 0, streams: 'yes' } as const;
-  world.receive('s1', { ...reply, wallMs: trueMs + YEAR_MS });
+  world.receive('s1', { ...WELCOME, wallMs: trueMs + YEAR_MS });
   lastPage(world, 's1', 'x', 'y', 'z');
   world.gossip('x', world.update('x', 'alive', { generation: trueMs + YEAR_MS }));
   world.clearEffects();
@@ -47,7 +47,7 @@ test('a node keeps its generation if its own clock disagrees with the reports', 
   const world = new IsolatedNode().startAmong('a');
   const wallMs = Math.floor(world.env.wallMs) - YEAR_MS;
   for (const by of ['x', 'y', 'z']) {
-    world.receive(by, { type: 'admit', outcome: 'welcome', generation: 0, streams: 'yes', wallMs });
+    world.receive(by, { ...WELCOME, wallMs });
   }
   expect(world.node.live).toBe(2);
   expect(world.events).toEqual([]);
@@ -59,9 +59,24 @@ test('reports of members that have ended do not count', () => {
   const wallMs = trueMs - YEAR_MS;
   world.gossip('a', world.update('a', 'alive', { generation: trueMs }));
   for (const by of ['w', 'x', 'y', 'z']) {
-    world.receive(by, { type: 'admit', outcome: 'welcome', generation: 0, streams: 'yes', wallMs });
+    world.receive(by, { ...WELCOME, wallMs });
     world.gossip('a', world.update(by, 'left'));
   }
   expect(world.eventsOf('slept')).toEqual([]);
   expect(world.node.live).toBe(3);
+});
+
+test('a node follows a later time only with most of its members, and never one machine', () => {
+  const hasRejoined = (members: string[], reporters: string[]): boolean => {
+    const world = new IsolatedNode().startAmong(...members);
+    const wallMs = Math.floor(world.env.wallMs) + YEAR_MS;
+    world.receive(members[0]!, { ...WELCOME, wallMs: wallMs - YEAR_MS });
+    for (const by of reporters) world.receive(by, { ...WELCOME, wallMs });
+    return world.eventsOf('slept').length > 0;
+  };
+  expect(hasRejoined(['a'], ['a', 'a', 'a'])).toBe(false);
+  expect(hasRejoined(['a'], ['x', 'y', 'z'])).toBe(false);
+  expect(hasRejoined(['a', 'b'], ['a', 'x', 'y', 'z'])).toBe(false);
+  expect(hasRejoined(['a'], ['a', 'x'])).toBe(true);
+  expect(hasRejoined(['a', 'b'], ['a', 'b'])).toBe(true);
 });

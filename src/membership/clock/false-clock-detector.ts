@@ -1,9 +1,9 @@
 /**
  * Detects that this node has a wrong cluster time: most members disagree. A wrong clock can
  * cause that, or a forged join reply. Generations from the future would then win over all correct
- * ones, at this node only.
+ * ones, at this node only. With a time long past, it would reject the others for good.
  */
-import { coverageMark, type Peer } from '../../core/index.ts';
+import { BoundedMap, coverageMark, ipOf, type Peer } from '../../core/index.ts';
 import type { MembershipEnv } from '../env.ts';
 import { AHEAD_MS_MAX } from './cluster-clock.ts';
 import type { MembershipView } from '../members/membership-view.ts';
@@ -14,6 +14,8 @@ export class FalseClockDetector {
   readonly #pushPull: PushPull;
   /** Nodes that reported a time far before a generation in the member list. */
   #reporters: Set<Peer> | undefined;
+  /** IP addresses of the machines that reported a time far after the cluster time. */
+  readonly #machinesAhead = new BoundedMap<string, true>(MACHINES_MAX);
 
   constructor(view: MembershipView, pushPull: PushPull) {
     this.#view = view;
@@ -22,6 +24,8 @@ export class FalseClockDetector {
 
   /** Takes the time of another node. Returns true if this node must rejoin. */
   handleTime(env: MembershipEnv, from: Peer, wallMs: number): boolean {
+    if (wallMs > this.#view.clusterClock.clusterTimeMs(env) + AHEAD_MS_MAX)
+      return this.#handleLaterTime(from);
     if (wallMs === 0 || this.#reporters?.has(from) === true) return false;
     const { roster } = this.#view;
     const newest = this.#newestGeneration();
@@ -47,6 +51,20 @@ export class FalseClockDetector {
     return true;
   }
 
+  /** Follows most other live members, if they and strangers outnumber the rest with this node. */
+  #handleLaterTime(from: Peer): boolean {
+    const { book, roster, self } = this.#view;
+    const ahead = this.#machinesAhead;
+    ahead.setNewest(ipOf(book.addressOf(from)), true);
+    const rest = [...this.#view.liveMembers()].filter(
+      ({ name, peer }) => name === self.name || !ahead.has(ipOf(book.addressOf(peer))),
+    ).length;
+    if (ahead.size <= rest || 2 * rest > roster.live) return false;
+    coverageMark('misled');
+    ahead.clear();
+    return true;
+  }
+
   #newestGeneration(): number {
     const { roster, self } = this.#view;
     let newest = self.info.generation;
@@ -57,3 +75,5 @@ export class FalseClockDetector {
 
 /** Push-pulls after each new reporter. At least half of the members have not reported yet. */
 const REQUESTS = 3;
+/** A wrong time holds only in a small group that was cut off. */
+const MACHINES_MAX = 64;
