@@ -42,7 +42,7 @@ export class OriginLog {
   /** True once an event has arrived on a link. */
   usesLinks = false;
   lastEventMs = -Infinity;
-  /** The last event that was queued on all links. Later ones are sent to the next link that opens. */
+  /** The last event that was queued on all links. The next link that opens gets later ones. */
   offeredTo = 0;
   /** The last event that another member is known to have. */
   sharedTo = 0;
