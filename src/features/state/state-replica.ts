@@ -313,6 +313,9 @@ export class StateReplica {
     const before = this.table.rowOf(entry)?.entry;
     const row = this.table.put(entry, env.now);
     this.completeness.unmarkStale(row);
+    // The map must count as complete by the time that this tombstone expires.
+    if (entry.value === undefined)
+      this.completeness.updateStatus(env.now, this.#view.config.tombstoneMs);
     const isMailed = from === env.self && this.#mail(env, row);
     if (shouldBroadcast && !isMailed) this.broadcast.enqueue(env, row);
     else this.broadcast.dequeue(row);
