@@ -292,8 +292,8 @@ export const MUTATIONS: readonly Mutation[] = [
     id: 'vote-round-not-repeated',
     what: 'a voter is asked only once, although packets get lost',
     file: 'features/run-once/candidate.ts',
-    text: 'this.asked.clear();',
-    instead: '',
+    text: 'this.rounds++; this.asked.clear();',
+    instead: 'this.rounds++;',
   },
   {
     id: 'split-vote-stays',
