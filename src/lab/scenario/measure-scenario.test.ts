@@ -36,7 +36,8 @@ test('nodes that crash at the same time need not know of each other', () => {
 
 test('a published event has the time until all have it', () => {
   const publish = { atMs: '20s', command: 'publish', node: 'n1..n2', argument: '=hello' };
-  const measures = measure(publish);
+  expect(measure(publish)['eventHopsMax']).toBe(1); // A small cluster sends directly.
+  const { measures } = measureScenario(parseScenario({ nodes: 16, timeline: [publish] }));
   expect(soon(measures['eventKnown100Ms'])).toBe(true);
   expect(measures['eventKnown100Ms']).toBeLessThan(1_000);
   expect(measures['eventHopsMax']).toBeGreaterThan(1);
