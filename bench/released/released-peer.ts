@@ -10,7 +10,7 @@ import { heldBytes } from '../support/held-bytes.ts';
 export type Costs = Readonly<Record<string, number>>;
 export type LoadName = keyof typeof LOADS;
 
-const LOADS = { simulator, detection, live };
+const LOADS = { simulator, detection, live, idle };
 const [url = '', load, size] = process.argv.slice(2);
 const costs = await LOADS[load as LoadName](Number(size));
 process.stdout.write(JSON.stringify(costs), () => process.exit());
@@ -71,6 +71,25 @@ async function live(nodes: number): Promise<Costs> {
     'memory of the idle process (RSS), MB': rss / 2 ** 20,
     'heap and buffers of the idle process, code included, MB': heap / 2 ** 20,
     'CPU time to deliver 5,000 events of 200 B to all, ms': cpuMs() - begunMs,
+  };
+}
+
+async function idle(nodes: number): Promise<Costs> {
+  const { joinCluster } = (await import(url)) as typeof Library;
+  const common = { secret: randomBytes(32).toString('base64'), bind: '127.0.0.1:0' };
+  const seed = await joinCluster({ ...common, name: 'seed' });
+  const join = (node: number) =>
+    joinCluster({ ...common, name: `node-${node}`, seeds: [seed.self.address] });
+  const startMs = performance.now();
+  const others = await Promise.all(Array.from({ length: nodes - 1 }, (_, node) => join(node)));
+  while (others.some(({ members }) => members.size < nodes)) await pause(5);
+  const joinedMs = performance.now() - startMs;
+  await pause(5000); // Gossip about the joins ends.
+  const begunMs = cpuMs();
+  await pause(10_000);
+  return {
+    'all join at once: until all agree, ms': joinedMs,
+    'CPU time of ten idle seconds, ms': cpuMs() - begunMs,
   };
 }
 
