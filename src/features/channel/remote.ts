@@ -3,7 +3,7 @@ import type { Channel } from './channel.ts';
 
 /** An instance that this node has a channel with, and what is known about the way there. */
 export class Remote {
-  readonly name: string;
+  name: string;
   readonly nodeId: NodeId;
   /** Names its sends in failures and timers. */
   readonly token: number;

@@ -36,6 +36,7 @@ export class Remotes {
       this.byNodeId.set(info.nodeId, remote);
       this.byToken.set(remote.token, remote);
     }
+    remote.name = info.name; // A damaged update can list an instance under another name.
     remote.usedMs = now;
     return remote;
   }
