@@ -86,7 +86,10 @@ test.for(['blocks', 'throws'] as const)(
     const { listenerErrors, protocol } = await c.ask('troubles');
     expect(listenerErrors).toBe(kind === 'throws' ? calls : 0);
     if (kind === 'blocks') expect(protocol.events!.gaps).toBeGreaterThan(0);
-    const lines = await linesOf(c, kind === 'throws' ? /listener of topic ".+" threw/ : /missed events/);
+    const lines = await linesOf(
+      c,
+      kind === 'throws' ? /listener of topic ".+" threw/ : /missed events/,
+    );
     expect(lines).toBeGreaterThan(0);
     expect(lines).toBeLessThanOrEqual(LINES_MAX);
   },
