@@ -1,8 +1,8 @@
 /** A real name server on loopback, with the names that a test gives it. */
 import { spawn, type ChildProcess } from 'node:child_process';
-import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
+import { freePorts } from '../../systems/live/program-process.ts';
 
 export interface Records {
   /** IP addresses by host name. */
@@ -20,15 +20,16 @@ export class Dnsmasq {
     this.server = server;
   }
 
-  static async open(records: Records = {}): Promise<Dnsmasq> {
-    const socket = createSocket('udp4').bind(0, '127.0.0.1');
-    await once(socket, 'listening');
-    const { port } = socket.address();
-    socket.close();
-    await once(socket, 'close');
-    const dns = new Dnsmasq(`127.0.0.1:${port}`);
-    await dns.serve(records);
-    return dns;
+  /** Tries other ports, because it needs one that is free for both UDP and TCP. */
+  static async open(records: Records = {}, tries = 5): Promise<Dnsmasq> {
+    const dns = new Dnsmasq(`127.0.0.1:${(await freePorts(1))[0]}`);
+    try {
+      await dns.serve(records);
+      return dns;
+    } catch (error) {
+      if (tries === 1) throw error;
+      return Dnsmasq.open(records, tries - 1);
+    }
   }
 
   /** Replaces all names, by a restart. */
@@ -48,7 +49,7 @@ export class Dnsmasq {
     });
     const lines = createInterface(this.#process.stderr!);
     const [line] = (await once(lines, 'line')) as [string];
-    if (!line.includes('started')) throw new Error(line);
+    if (!line.includes('started')) throw new Error(`dnsmasq has not started: ${line}`);
   }
 
   async close(): Promise<void> {
