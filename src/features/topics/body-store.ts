@@ -1,3 +1,4 @@
+import { PACKED_BYTES_MAX } from './event-pack.ts';
 import { makePublishedEvent, type PublishedEvent } from './published-event.ts';
 import type { ItemStore } from './publisher-event-log.ts';
 
@@ -14,8 +15,8 @@ export class BodyStore implements ItemStore<PublishedEvent> {
 
   keep(event: PublishedEvent): PublishedEvent {
     const { length } = event.body;
-    // Links look up an event with a key in the log.
-    if (length <= BYTES_MIN || event.key !== '') return event;
+    // A smaller event becomes part of a pack. Links look up an event with a key in the log.
+    if (length <= PACKED_BYTES_MAX || event.key !== '') return event;
     const size = Math.ceil(length / STEP_BYTES) * STEP_BYTES;
     const spare = this.#spare.get(size)?.pop();
     if (spare !== undefined) this.#spareBytes -= size;
@@ -48,7 +49,5 @@ function withBody(event: PublishedEvent, body: Uint8Array): PublishedEvent {
   return makePublishedEvent({ ...event, body }, event.last);
 }
 
-/** Smaller events become part of a pack. */
-const BYTES_MIN = 4096;
 const STEP_BYTES = 1024;
 const SPARE_BYTES_MAX = 2 * 2 ** 20;

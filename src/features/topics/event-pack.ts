@@ -101,6 +101,6 @@ function packOf(events: readonly PublishedEvent[], bytes: number): PublishedEven
 /** One pack fits a batch of a channel. */
 export const PACK_BYTES_MAX = 60_000;
 /** To copy a larger body into a pack costs more than to handle it alone. */
-const PACKED_BYTES_MAX = 4096;
+export const PACKED_BYTES_MAX = 4096;
 /** Half of the events that may wait on a link. */
 export const PACK_EVENTS_MAX = 512;

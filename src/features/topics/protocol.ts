@@ -232,7 +232,7 @@ export class TopicFeature implements Feature {
       this.#overlay.closeLinkTo(env, before.peer);
     // In a mesh nobody forwards its events, and the first announcements may be lost.
     const ended = wasLive && !isLiveNow ? this.#origins.get(before.nodeId) : undefined;
-    if (ended !== undefined && this.#topics.isMesh) this.#sender.announce(env, ended, env.self);
+    if (ended !== undefined && this.#overlay.isMesh) this.#sender.announce(env, ended, env.self);
     if (isLiveNow && !wasLive && before !== undefined) this.#overlay.noteReturned(after.peer);
     if (isLiveNow && after.nodeId !== before?.nodeId && after.peer !== env.self)
       this.#linkMonitor.handleMemberJoined(env, after.peer);

@@ -1,6 +1,5 @@
 import type { MembershipView } from '../../membership/members/membership-view.ts';
 import type { Channels } from '../channel/protocol.ts';
-import { MESH_MAX } from './overlay/active-view-policy.ts';
 import type { OriginLog } from './origin-log.ts';
 import { OriginLogs } from './origin-logs.ts';
 import { Overlay } from './overlay/overlay.ts';
@@ -32,11 +31,6 @@ export class TopicContext {
   isFarBehind(now: number): boolean {
     const log = this.laggingLog;
     return log?.isFarBehind === true && now < this.catchingUpMs + CATCH_UP_MS;
-  }
-
-  /** True if each member has a link to each other one. */
-  get isMesh(): boolean {
-    return this.view.zones === undefined && this.view.roster.live <= MESH_MAX;
   }
 
   /** True if the cluster is large and has no zones, because ranges of nodeIds cross all zones. */

@@ -48,7 +48,7 @@ export class LinkSender {
   forward(env: TopicEnv, origin: OriginLog, event: PublishedEvent, from: Peer = NOBODY): boolean {
     const { roster } = this.#topics.view;
     const isDirect =
-      this.#topics.isMesh && roster.info(roster.slotOfPeer(from))?.nodeId === origin.nodeId;
+      this.#overlay.isMesh && roster.info(roster.slotOfPeer(from))?.nodeId === origin.nodeId;
     let isQueued = false;
     const haveDelayMs = HAVE_DELAY_MS * (0.5 + env.random.float());
     for (const link of this.#overlay.links()) {
@@ -82,7 +82,9 @@ export class LinkSender {
     // In a large cluster, connections are only worth it for events that packets would delay.
     const pauseMs = env.now - link.queuedMs;
     link.followers = pauseMs < FREQUENT_MS ? link.followers + 1 : 0;
-    const isFrequent = this.#topics.isMesh ? pauseMs < CHANNEL_MS : link.followers >= FOLLOWERS_MIN;
+    const isFrequent = this.#overlay.isMesh
+      ? pauseMs < CHANNEL_MS
+      : link.followers >= FOLLOWERS_MIN;
     if (isFrequent || event.bytes > this.#packetBytesMax)
       link.channelUntilMs = env.now + CHANNEL_MS;
     link.queuedMs = env.now;

@@ -51,6 +51,11 @@ export class Overlay {
     return this.#links.size;
   }
 
+  /** True if each member has a link to each other one. */
+  get isMesh(): boolean {
+    return this.#view.zones === undefined && this.#view.roster.live <= MESH_MAX;
+  }
+
   get requestedCount(): number {
     return this.#requested.size;
   }
@@ -70,8 +75,8 @@ export class Overlay {
 
   /** True if an event that is queued on all links now would miss a link that is about to open. */
   isIncomplete(now: number): boolean {
-    const { roster, zones } = this.#view;
-    const isLinking = now < this.#linkingUntilMs && zones === undefined && roster.live <= MESH_MAX;
+    const { roster } = this.#view;
+    const isLinking = now < this.#linkingUntilMs && this.isMesh;
     return this.degree < (isLinking ? Math.max(1, degreeTarget(roster.live)) : 1);
   }
 
