@@ -202,6 +202,18 @@ test('in a full address book, a live member replaces the oldest tombstone', () =
   expect(statuses).toEqual([undefined, 'left', undefined, 'alive']);
 });
 
+test.each(['left', 'dead'] as const)('old gossip does not undo a displaced `%s`', (status) => {
+  const world = calm('b');
+  world.gossip('b', world.update('x', status));
+  const keep = world.env.keep.bind(world.env);
+  world.env.keep = (peer) => world.status('x') === undefined && keep(peer);
+  world.gossip('b', world.update('c'));
+  world.gossip('b', world.update('x'));
+  expect(world.status('x')).toBe(undefined);
+  world.gossip('x', world.update('x'));
+  expect(world.status('x')).toBe('alive');
+});
+
 test('the day counts from the death, not from the arrival of the update', () => {
   const world = calm('b');
   world.gossip('b', { ...world.update('y', 'dead'), ageMs: 86_400_000 - 3_600_000 });

@@ -114,6 +114,8 @@ export class MembershipView extends MemberList {
     const isFinal = update === received;
     const { info, status } = update;
     if (known === undefined) {
+      // A member that is not listed hears of no death to refute, so its own word counts.
+      if (source.from !== info.peer && this.tombstones.outdates(update, env.now)) return false;
       // Skips unknown members that ended long ago: their tombstones would expire at once.
       return update.ageMs > this.config.tombstoneMs || this.#setMember(env, -1, update, source);
     }
@@ -261,6 +263,7 @@ export class MembershipView extends MemberList {
     const [first, second] = this.tombstones.keys();
     const oldest = first === ownSlot ? second : first;
     if (oldest === undefined || !isLive(status)) return false;
+    this.tombstones.noteDisplaced(this.updateFor(oldest, env.now)!, env.now);
     this.#forgetMember(env, oldest);
     return env.keep(info.peer);
   }

@@ -1,9 +1,13 @@
-import { AGE_MS_MAX } from './member-info.ts';
+import { BoundedMap } from '../../core/index.ts';
+import { AGE_MS_MAX, type MemberUpdate } from './member-info.ts';
+import { compareUpdates } from './merge-order.ts';
 import type { SharedConfig } from '../process-shared-data.ts';
 
 /** End of each dead, left or evicted member, by slot. Old updates cannot resurrect them. */
 export class Tombstones extends Map<number, number> {
   readonly #config: SharedConfig;
+  /** Tombstones that gave their route to a live member, by name. Their `peer` has lapsed. */
+  #displaced: BoundedMap<string, { end: MemberUpdate; untilMs: number }> | undefined;
 
   constructor(config: SharedConfig) {
     super();
@@ -22,6 +26,25 @@ export class Tombstones extends Map<number, number> {
   backdate(slot: number, endedAtMs: number): void {
     const known = this.get(slot);
     if (known !== undefined && endedAtMs < known) this.set(slot, endedAtMs);
+  }
+
+  /** Remembers the end of a member that leaves the list early, for the rest of its time. */
+  noteDisplaced(end: MemberUpdate, now: number): void {
+    const { tombstoneMs, tombstonesMax } = this.#config;
+    this.#displaced ??= new BoundedMap(tombstonesMax);
+    this.#displaced.set(end.info.name, { end, untilMs: now - end.ageMs + tombstoneMs });
+  }
+
+  /** True if a displaced tombstone outranks the update. */
+  outdates({ info, status }: MemberUpdate, now: number): boolean {
+    const displaced = this.#displaced?.get(info.name);
+    if (displaced === undefined || now > displaced.untilMs) return false;
+    return compareUpdates(info, status, displaced.end.info, displaced.end.status) < 0;
+  }
+
+  override clear(): void {
+    super.clear();
+    this.#displaced = undefined;
   }
 
   /** Slots of tombstones that are too old, and the first ones above the limit. */
