@@ -12,7 +12,7 @@ import type { Member } from '../../membership/events.ts';
 import type { Entry } from './entry.ts';
 import { memoryOf, ROW_BYTES, type EntryTable } from './entry-table.ts';
 import type { LargeValues } from './large-values/large-values.ts';
-import { isInline } from './value.ts';
+import { referenceOf } from './large-values/available-values.ts';
 
 /** The three kinds of bytes that have a limit. */
 const KINDS = ['values', 'tombstones', 'large'] as const;
@@ -101,7 +101,7 @@ export class DepartedState {
     const references = [...this.#held]
       .flatMap(({ nodeId }) => [...(this.#table.stateOf(nodeId)?.rows.values() ?? [])])
       .flatMap(({ entry, visible }) => (visible === entry ? [entry] : [entry, visible]))
-      .flatMap((entry) => (entry?.value === undefined || isInline(entry.value) ? [] : entry.value));
+      .flatMap((entry) => referenceOf(entry) ?? []);
     return this.#largeValues.fitsWithout(bytes, isOwnState, references);
   }
 

@@ -7,9 +7,9 @@ import type { HearsayProtocol } from '../../cluster/protocol/protocol.ts';
 import { hashText, HearsayError, type HostEvent, type NodeId } from '../../core/index.ts';
 import type { JobSpec } from '../../features/run-once/candidate.ts';
 import type { DirectRequest } from '../../features/send/protocol.ts';
-import type { Tags } from '../../membership/members/member-info.ts';
 import { WALL_START_MS } from '../../sim/engine/sim-env.ts';
 import { jobOf, messagesOf, ringOf, timedNameOf } from '../scenario/command-arguments.ts';
+import type { RingSpec } from '../scenario/command-arguments.ts';
 import { largeBytes } from '../state/large-bytes.ts';
 
 type CallEvent =
@@ -21,7 +21,7 @@ type CallEvent =
   /** The audit makes these calls, because it has the list of processes that they need. */
   | { readonly type: 'lock-wanted'; readonly name: string; readonly holdMs: number }
   | { readonly type: 'job-wanted'; readonly key: string; readonly dueMs: number }
-  | { readonly type: 'ring-opened'; readonly name: string; readonly where: Tags };
+  | ({ readonly type: 'ring-opened' } & RingSpec);
 
 /** Any event of a scenario. */
 export type AuditedEvent = HearsayEvent | HostEvent | CallEvent;
@@ -48,7 +48,7 @@ export const CALL_COMMANDS = {
     const code = refusalOf(() => protocol.voting.apply(env, job));
     if (code !== undefined) emit(env, { type: 'job-refused', id, code });
   },
-  /** Argument: `name` or `name=tag:value`. */
+  /** Argument: `name`, `name=tag:value` or `name*weightTag`. */
   ring(_protocol: HearsayProtocol, env: HearsayEnv, argument = ''): void {
     emit(env, { type: 'ring-opened', ...ringOf(argument) });
   },

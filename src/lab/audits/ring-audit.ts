@@ -2,19 +2,19 @@
  * Checks the guarantees of rings, with the code that `cluster.ring` uses. Only live members with
  * the ring's tags own keys, and only sound ones if there are any. Nodes with the same such members
  * agree. A key moves only to a new member, or to the next in its turn if its owner is gone. After
- * some time without faults, all nodes name the same running owners.
+ * some time without faults, all nodes name the same running owners. A member whose weight has
+ * changed counts as a new one.
  */
-import { ringOwners } from '../../features/ring/owners.ts';
+import { ringOwners, weightIn } from '../../features/ring/owners.ts';
 import { isLive, publicMember, type Member } from '../../membership/api/member.ts';
 import type { Tags } from '../../membership/members/member-info.ts';
 import type { Checker, Observed, ObservedNode, Report } from '../../sim/checkers/checker.ts';
+import type { RingSpec } from '../scenario/command-arguments.ts';
 import type { HearsaySimulation, HearsaySimulationHost } from '../systems/hearsay-simulation.ts';
 import type { AuditedEvent } from './call-commands.ts';
 import { CALM_MS } from './call-log.ts';
 
-interface AuditedRing {
-  readonly name: string;
-  readonly where: Tags;
+interface AuditedRing extends RingSpec {
   /** Nodes that have opened the ring. They open it again after a restart. */
   readonly views: Map<HearsaySimulationHost, RingView | undefined>;
   /** The first turns that a node computed from each set of members. */
@@ -24,7 +24,7 @@ interface AuditedRing {
 
 /** A ring at one node. */
 interface RingView {
-  /** Names of the members that may own keys. */
+  /** The members that may own keys, each as `name` or `name*weight`. */
   readonly members: readonly string[];
   /** For each key its owner, then the members that would take it over. */
   readonly turns: readonly (readonly string[])[];
@@ -36,11 +36,12 @@ export class RingAudit implements Checker {
 
   handleEvent(host: HearsaySimulationHost, event: AuditedEvent, atMs: number): void {
     if (event.type !== 'ring-opened') return;
-    const { name, where } = event;
-    const id = JSON.stringify([name, where]);
+    const { name, where, weightTag } = event;
+    const id = JSON.stringify([name, where, weightTag]);
     const ring = this.#rings.get(id) ?? {
       name,
       where,
+      weightTag,
       views: new Map(),
       turnsByMembers: new Map(),
       agreedAtMs: atMs,
@@ -77,8 +78,13 @@ function updateView(
   violate: (text: string) => void,
 ): void {
   const live = [...host.protocol.allMembers()].filter(isLive).map((member) => publicMember(member));
-  const members = expectedMembers(live, ring.where);
-  const hashing = ringOwners(ring.name, ring.where, live);
+  const weightOf = ({ tags }: Member): number => weightIn(tags, ring.weightTag) ?? 0;
+  const nameOf = (member: Member): string =>
+    ring.weightTag === undefined ? member.name : `${member.name}*${weightOf(member)}`;
+  const namesOf = (list: readonly Member[]): string[] => list.map(nameOf);
+  const weighty = live.filter((member) => weightOf(member) > 0);
+  const members = namesOf(expectedMembers(weighty, ring.where)).sort();
+  const hashing = ringOwners(ring.name, ring.where, live, weightOf);
   if (namesOf(hashing.members).join() !== members.join()) {
     return violate(`it has the members ${namesOf(hashing.members).join()}, not ${members.join()}`);
   }
@@ -88,7 +94,8 @@ function updateView(
   const view = { members, turns };
   ring.views.set(host, view);
   for (const [i, key] of KEYS.entries()) {
-    if (hashing.first(key)?.name !== turns[i]![0]) violate('an owner is not the first in turn');
+    const owner = hashing.first(key);
+    if ((owner && nameOf(owner)) !== turns[i]![0]) violate('an owner is not the first in turn');
     if (before === undefined || sharedTurn(view, before, i) === sharedTurn(before, view, i))
       continue;
     violate('a key moved between members that have not changed');
@@ -98,12 +105,12 @@ function updateView(
   if (known !== turns.join(' ')) violate('the same members gave other owners before');
 }
 
-/** The members of a ring as the manual defines them, sorted by name. */
-function expectedMembers(live: readonly Member[], where: Tags): string[] {
+/** The members of a ring as the manual defines them. */
+function expectedMembers(live: readonly Member[], where: Tags): Member[] {
   const wanted = Object.entries(where);
   const tagged = live.filter(({ tags }) => wanted.every(([tag, value]) => tags[tag] === value));
   const hasSound = tagged.some(({ quality }) => quality === 'sound');
-  return namesOf(tagged.filter(({ quality }) => quality === 'sound' || !hasSound)).sort();
+  return tagged.filter(({ quality }) => quality === 'sound' || !hasSound);
 }
 
 /** The turn of a key in one view, among the members that the other view has too. */
@@ -121,12 +128,8 @@ function dissenterOf({ views }: AuditedRing, { nodes }: Observed): ObservedNode 
     const { members } = viewOf.get(node.name)!;
     const first = openers.find(({ cluster }) => cluster === node.cluster)!;
     const isSame = members.join() === viewOf.get(first.name)!.members.join();
-    return !isSame || members.some((name) => !names.has(name));
+    return !isSame || members.some((name) => !names.has(name.split('*')[0]!));
   });
-}
-
-function namesOf(members: readonly Member[]): string[] {
-  return members.map(({ name }) => name);
 }
 
 /** Keys whose owners are checked. Few are enough, because each has all members in its turn. */

@@ -28,7 +28,7 @@ const ARGUMENTS: Readonly<Record<string, readonly [pattern: RegExp, example: str
   'publish-many': [/^\d+(\*\d+)?$/, 'the number of events, or number*times'],
   send: [/^[^=]+=\d{1,5}\*\d+(@[1-9]\d*)?$/, 'member=count*bytes@timeoutMs, such as n1=3*100@5000'],
   'run-once': [/^[^=]+=[^,@]+(,[^,@]+)*@\d+$/, 'key=voters@dueMs, such as report=n0,n1,n2@20000'],
-  ring: [/^[^=]+(=[^:]+:.*)?$/, 'name or name=tag:value'],
+  ring: [/^[^=]+(=[^:]+:.*)?$/, 'name, name=tag:value or name*weightTag'],
   lock: [/^[\w/-]{1,128}@\d{1,9}$/, 'name@holdMs, such as import@5000'],
   job: [/^[\w/-]{1,128}@\d{1,9}$/, 'key@dueMs, such as report@20000'],
 };
@@ -139,10 +139,17 @@ export function timedNameOf(argument: string): readonly [name: string, ms: numbe
   return [name, Number(ms)];
 }
 
-/** Parses `name` or `name=tag:value`. */
-export function ringOf(argument: string): { readonly name: string; readonly where: Tags } {
-  const [, name = argument, tag, value = ''] = /^(.*?)=(.*?):(.*)$/.exec(argument) ?? [];
-  return { name, where: tag === undefined ? {} : { [tag]: value } };
+/** Parses `name`, `name=tag:value` or `name*weightTag`. */
+export function ringOf(argument: string): RingSpec {
+  const [, head = argument, tag, value = ''] = /^(.*?)=(.*?):(.*)$/.exec(argument) ?? [];
+  const [name = '', weightTag] = head.split('*');
+  return { name, where: tag === undefined ? {} : { [tag]: value }, weightTag };
+}
+
+export interface RingSpec {
+  readonly name: string;
+  readonly where: Tags;
+  readonly weightTag?: string | undefined;
 }
 
 /** Parses `key=a*b`. */

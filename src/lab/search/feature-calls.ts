@@ -89,9 +89,15 @@ function locks(choices: Choices, options: ProgramOptions): ScenarioFault[] {
   return [...rivals, call(calmTime(choices, options), 'lock', 'last@0')];
 }
 
-/** Some nodes open a ring of all members, or of those with a tag that other commands change. */
+/** Some nodes open a ring of all members, or one that depends on a tag that commands change. */
 function rings(choices: Choices, { fromMs, names }: ProgramOptions): ScenarioFault[] {
-  const argument = choices.pick(['rooms', 'rooms', 'rooms=zone:z0', 'rooms=text:000']);
+  const argument = choices.pick([
+    'rooms',
+    'rooms',
+    'rooms*text',
+    'rooms=zone:z0',
+    'rooms=text:000',
+  ]);
   return choices
     .pickSome(names, RING_NODES_MAX)
     .map((node) => ({ atMs: fromMs, type: 'command', node, command: 'ring', argument }));
