@@ -7,7 +7,7 @@ import { accuserSpans, statusSpans } from '../../web/dashboard/member/status-spa
 import { layoutPicture } from '../../web/dashboard/overview/picture-layout.ts';
 import { selectMembers, type Selection } from '../../web/dashboard/overview/select-members.ts';
 import { flattenTrace, reachOf } from '../../web/dashboard/traces/flatten-trace.ts';
-import { parseTagLines, wrongTagLine } from '../../web/dashboard/settings/parse-tags.ts';
+import { parseTagLines, tagLine, wrongTagLine } from '../../web/dashboard/settings/parse-tags.ts';
 
 const member = (name: string, fields: Partial<ListedMember> = {}): ListedMember => ({
   name,
@@ -128,6 +128,14 @@ test('a trace counts neither the publisher nor members that joined later', () =>
   const root = node(undefined, 0, [node('eager', 5, [node('fetch', 9), replayed])]);
   const rows = flattenTrace({ roots: [root] } as unknown as Trace);
   expect(reachOf(rows)).toEqual({ members: 2, late: 1, lastMs: 9 });
+});
+
+test('an edit of tags keeps the untouched ones as they are', () => {
+  const tags = { note: 'a\nrole=admin', turned: '\u202Eabc', padded: ' x ' };
+  const shown = Object.entries(tags);
+  const lines = shown.map(tagLine);
+  expect(lines.join('')).toMatch(/^[ -~]+$/);
+  expect(parseTagLines([...lines, 'zone=eu'].join('\n'), shown)).toEqual({ ...tags, zone: 'eu' });
 });
 
 test('tags are read from lines', () => {

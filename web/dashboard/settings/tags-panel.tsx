@@ -3,7 +3,7 @@ import type { JSX } from 'preact';
 import { textsOf } from '../../shared/language.ts';
 import { client, info, members } from '../agent/live-cluster.ts';
 import { ConfirmedAction } from '../confirmed-action.tsx';
-import { parseTagLines, wrongTagLine } from './parse-tags.ts';
+import { parseTagLines, tagLine, wrongTagLine } from './parse-tags.ts';
 import { SETTINGS_TEXTS } from './settings-texts.ts';
 
 export function TagsPanel(): JSX.Element {
@@ -12,10 +12,10 @@ export function TagsPanel(): JSX.Element {
   const current = Object.entries(members.value.get(name)?.tags ?? {});
   /** Undefined until a person changes it. */
   const edited = useSignal<string | undefined>(undefined);
-  const text = edited.value ?? current.map(([key, value]) => `${key}=${value}`).join('\n');
+  const text = edited.value ?? current.map(tagLine).join('\n');
   const wrong = wrongTagLine(text);
   const save = async (): Promise<void> => {
-    await client.setTags(parseTagLines(text));
+    await client.setTags(parseTagLines(text, current));
     edited.value = undefined;
   };
   return (
