@@ -41,6 +41,8 @@ Examples:
   hearsay sim advise --nodes 500 --detect-within 5s
                                        settings for a cluster
   hearsay sim rumor --nodes 100000     spread of one rumor
+  hearsay sim exchange                 push, pull and push-pull
+  hearsay sim quorum                   gossip and a quorum in a partition
   hearsay sim aggregate                a mean by push-sum
   hearsay sim run crash.yaml           measure a scenario that you wrote
   hearsay sim show crash.yaml          why a member flapped, over time

@@ -45,7 +45,7 @@ const SYNC_HELP = `
 "bytes" are all bytes in both directions, without the first copy of each missing
 entry: these are the "entry bytes". An entry has 100 B. Each packet, and each 64
 kB of a stream, adds 40 B. "memberlist" and "chitchat" use the message sizes of
-these systems.
+these systems. "trips" are round trips.
 
 Examples:
   hearsay sim sync                                   all strategies side by side

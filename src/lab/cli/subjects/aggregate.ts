@@ -29,6 +29,7 @@ export function registerAggregate(sim: Command): void {
     loss: 0.05,
     variants: (flags: AggregateFlags) =>
       Array.from(new Set([0, flags.loss]), (loss) => ({ loss, rounds: flags.rounds })),
+    costMs: ({ nodes, rounds }) => 0.0002 * nodes * rounds,
     run: pushSum,
     answer,
   });

@@ -35,6 +35,7 @@ export function registerClusters(sim: Command): void {
     runs: 1,
     variants: ({ clusters, nodes }: ClustersFlags) =>
       clusters.map((count) => ({ clusters: Math.min(count, nodes) })),
+    costMs: ({ clusters, nodes }) => nodes * (1 + (0.06 * nodes) / clusters),
     run: (options) => [measureClusters(options)],
     answer,
   });

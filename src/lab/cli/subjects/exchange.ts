@@ -24,6 +24,7 @@ export function registerExchange(sim: Command): void {
     nodes: [2, 100, 500],
     runs: 11,
     variants: () => (['push', 'pull', 'push-pull'] as const).map((mode) => ({ mode })),
+    costMs: ({ nodes }) => 0.002 * nodes ** 2,
     run: exchangeRounds,
     answer,
   });

@@ -27,6 +27,7 @@ export function registerFabric(sim: Command): void {
     nodes: [2, 50, 300],
     runs: 11,
     variants: (flags: FabricFlags) => flags.fanout.map((fanout) => ({ fanout })),
+    costMs: ({ nodes }) => 0.0004 * nodes ** 3,
     run: spreadBlock,
     answer,
   });

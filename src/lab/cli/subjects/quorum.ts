@@ -24,6 +24,7 @@ export function registerQuorum(sim: Command): void {
     nodes: [3, 5, 5],
     runs: 5,
     variants: () => [{}],
+    costMs: () => 300,
     run: measureQuorum,
     answer,
   });

@@ -36,6 +36,7 @@ export function registerRedis(sim: Command): void {
       timeout >= 500 && timeout <= 120_000
         ? [{ timeoutMs: timeout }]
         : exitWithUsageError(command, '--timeout', 'give a time from 500ms to 2min'),
+    costMs: ({ nodes }) => 50 + 0.5 * nodes ** 2,
     run: (options) => [measureRedis(options)],
     answer,
   });

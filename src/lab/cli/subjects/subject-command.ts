@@ -6,6 +6,7 @@ import type { Row } from '../../../core/table.ts';
 import { median, sorted } from '../../statistics.ts';
 import type { ClusterOptions } from '../../subjects/converged-cluster.ts';
 import type { Chart } from '../charts/chart.ts';
+import { announceTime } from '../check-cost.ts';
 import { lossOption, runsOption, seedOption, seedsOf } from '../flags.ts';
 import { runAll } from '../progress.ts';
 import {
@@ -33,6 +34,8 @@ interface Subject<F, V, R> {
   readonly loss?: number;
   /** The settings that are compared. */
   variants(flags: F): readonly V[];
+  /** Rough time of one run on a usual machine. */
+  costMs(options: ClusterOptions & V): number;
   run(options: ClusterOptions & V): R[];
   answer(rows: readonly R[], flags: F): SubjectAnswer;
 }
@@ -56,6 +59,8 @@ export function answerWith<F extends SubjectFlags, V extends object, R extends R
       .flatMap((variant) =>
         seedsOf(flags.seed, flags.runs).map((seed) => ({ nodes, loss, seed, ...variant })),
       );
+    const ms = plan.reduce((sum, options) => sum + subject.costMs(options), 0);
+    announceTime(ms, 1);
     const rows = runAll(plan, (options) => subject.run(options)).flat();
     const { table: cells, summary, ...chart } = subject.answer(rows, flags);
     const table = alignedTable(cells);

@@ -92,7 +92,7 @@ function measureRow(
 
 /** One row for each published value, beside the measured one. */
 export function referencesReport(comparisons: readonly Comparison[], lang: Language): ResultReport {
-  const { agreeing, columns, question: title, summary } = TEXTS[lang].references;
+  const { agreeing, columns, heading, question: title, summary } = TEXTS[lang].references;
   const count = (some: readonly Comparison[]): number => some.filter(({ agrees }) => agrees).length;
   const bars = Array.from(
     groupBy(comparisons, ({ reference }) => reference.source),
@@ -102,33 +102,33 @@ export function referencesReport(comparisons: readonly Comparison[], lang: Langu
       text: SIM_TEXTS[lang].partOf(count(all), all.length),
     }),
   );
+  const tables = Array.from(
+    groupBy(comparisons, ({ reference }) => heading(reference)),
+    ([head, all]) => `${head}\n${alignedTable(all.map(comparisonRow), columns)}\n`,
+  );
   const caption = summary(count(comparisons), comparisons.length);
   return {
     title,
     summary: caption,
     charts: [{ title, caption, spec: barRows(bars, agreeing) }],
-    table: alignedTable(comparisons.map(comparisonRow), columns),
+    table: `${tables.join('')}${caption}\n`,
   };
 }
 
 function comparisonRow(comparison: Comparison): Row {
-  const { reference, value, measured, standardError, runs, allowed, agrees } = comparison;
-  const { source, mode, fanout, stop, k, nodes } = reference;
+  const { reference, value, measured, runs, allowed, agrees } = comparison;
+  const { fanout, k, nodes } = reference;
   const digits = value < 0.1 ? 4 : 3;
   return {
-    mode,
     fanout,
-    stop,
     k,
     nodes,
     measure: comparison.measure,
     reference: value,
     measured: measured.toFixed(digits),
-    '± error': standardError.toFixed(digits),
     runs,
     allowed: allowed.toFixed(digits),
     agrees: agrees ? 'yes' : 'NO',
-    source,
   };
 }
 
@@ -155,6 +155,8 @@ const en = {
     question: 'Do the results agree with the literature?',
     summary: (agreeing: number, all: number): string =>
       `${agreeing} of ${all} results agree with their reference.`,
+    heading: ({ mode, source, stop }: Comparison['reference']): string =>
+      `${mode}, stop rule ${stop} (${source})`,
     agreeing: 'results that agree',
     columns: {},
   },
@@ -181,19 +183,16 @@ const zh: typeof en = {
   references: {
     question: '结果与文献一致吗？',
     summary: (agreeing, all) => `${all} 个结果中有 ${agreeing} 个与参考值一致。`,
+    heading: ({ mode, source, stop }) => `${mode}，停止规则 ${stop}（${source}）`,
     agreeing: '一致的结果数',
     columns: {
-      mode: '模式',
-      stop: '停止规则',
       nodes: '节点数',
       measure: '指标',
       reference: '参考值',
       measured: '测量值',
-      '± error': '± 误差',
       runs: '次数',
       allowed: '容差',
       agrees: '一致',
-      source: '来源',
     },
   },
 };

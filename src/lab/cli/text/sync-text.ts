@@ -5,7 +5,7 @@ import type { Language } from '../../../cli/text/language.ts';
 import type { ResultReport } from '../html-report.ts';
 import { SIM_TEXTS } from './texts.ts';
 import { barRows } from '../charts/row-charts.ts';
-import { alignedTable } from './results.ts';
+import { alignedTable, wrapped } from './results.ts';
 
 /** CPU time of both nodes together, median of several sessions. */
 export interface MeasuredSync extends SyncResult {
@@ -29,7 +29,7 @@ export function syncReport(results: readonly MeasuredSync[], lang: Language): Re
     title,
     summary: texts.summary(least.row, least.value),
     charts: [{ title, caption, spec: barRows(bars, texts.bytes) }],
-    table: `${caption}\n\n${alignedTable(rows, texts.columns)}`,
+    table: `${wrapped(caption)}\n${alignedTable(rows, texts.columns)}`,
   };
 }
 
@@ -40,11 +40,10 @@ function strategyRow(results: readonly MeasuredSync[]): Row {
   const text = (value: number): string => value.toFixed(results.length === 1 ? 0 : 1);
   return {
     strategy: first!.strategy,
-    mode: first!.mode,
     bytes: meanOf('bytes').toFixed(0),
     'entry bytes': meanOf('factBytes').toFixed(0),
     messages: text(meanOf('messages')),
-    'round trips': text(meanOf('roundTrips')),
+    trips: text(meanOf('roundTrips')),
     symbols: text(meanOf('symbols')),
     complete: results.every(({ complete }) => complete) ? 'yes' : 'no',
     'cpu ms': median(sorted(results.map(({ cpuMs }) => cpuMs))).toFixed(1),
@@ -57,13 +56,17 @@ export function cheapestText(
   lang: Language,
 ): string {
   const { cheapest, from } = TEXTS[lang];
-  return `\n${cheapest(changes.map(({ differences, strategy }) => from(strategy, differences)))}\n`;
+  return `\n${wrapped(cheapest(changes.map(({ differences, strategy }) => from(strategy, differences))))}`;
 }
 
 const en = {
   question: 'What does it cost two nodes to find their differences?',
-  head: ({ facts, owners, differences }: SyncResult, seeds: string, isMean: boolean): string =>
-    `${facts} entries of ${owners} owners on each side, ${differences} differences, ` +
+  head: (
+    { facts, owners, differences, mode }: SyncResult,
+    seeds: string,
+    isMean: boolean,
+  ): string =>
+    `${facts} entries of ${owners} owners on each side, ${differences} differences, ${mode}, ` +
     (isMean ? `means of ${seeds}` : seeds),
   summary: (strategy: string, bytes: number): string =>
     `The cheapest strategy here is ${strategy}, with ${bytes} bytes besides the entries.`,
@@ -76,19 +79,18 @@ const en = {
 
 const zh: typeof en = {
   question: '两个节点找出彼此的差异要多少开销？',
-  head: ({ facts, owners, differences }, seeds, isMean) =>
-    `每侧 ${facts} 个条目，属于 ${owners} 个节点，${differences} 处差异，` +
+  head: ({ facts, owners, differences, mode }, seeds, isMean) =>
+    `每侧 ${facts} 个条目，属于 ${owners} 个节点，${differences} 处差异，${mode}，` +
     (isMean ? `${seeds} 的平均值` : seeds),
   summary: (strategy, bytes) =>
     `这里开销最小的策略是 ${strategy}：除条目本身外需要 ${bytes} 字节。`,
   bytes: '字节',
   columns: {
     strategy: '策略',
-    mode: '模式',
     bytes: '字节',
     'entry bytes': '条目字节',
     messages: '消息',
-    'round trips': '往返',
+    trips: '往返',
     symbols: '符号',
     complete: '完整',
   },
