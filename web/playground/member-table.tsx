@@ -44,6 +44,7 @@ const COUNTER_OF = {
   hearsay: 'incarnation',
   serf: 'incarnation',
   cassandra: 'heartbeat',
+  fabric: 'heartbeat',
   heartbeat: 'heartbeat',
   'redis-cluster': 'epoch',
 } as const;

@@ -1,5 +1,6 @@
 import type { SteerableDesign } from '../../sim/scenario/scenario-design.ts';
 import { cassandraScenarios } from '../systems/cassandra.ts';
+import { fabricScenarios } from '../systems/fabric.ts';
 import { hearsayScenarios } from '../systems/hearsay.ts';
 import { heartbeatScenarios } from '../systems/heartbeat.ts';
 import { redisClusterScenarios } from '../systems/redis-cluster.ts';
@@ -13,5 +14,6 @@ export const PLAYGROUND_DESIGNS: Readonly<Record<string, SteerableDesign>> = {
   serf: serfScenarios,
   cassandra: cassandraScenarios,
   'redis-cluster': redisClusterScenarios,
+  fabric: fabricScenarios,
   heartbeat: heartbeatScenarios,
 };

@@ -60,6 +60,11 @@ export const EXAMPLES = {
     zh: 'Redis Cluster 中的崩溃',
     link: '#v1&question=members&preset=redis-cluster&nodes=6&latency=100&do=crash:5@5000',
   },
+  fabric: {
+    en: 'The push of a block in Fabric',
+    zh: 'Fabric 推送区块',
+    link: '#v1&preset=fabric&nodes=100&loss=0&latency=200',
+  },
   cassandra: {
     en: 'The three messages of Cassandra',
     zh: 'Cassandra 的三条消息',

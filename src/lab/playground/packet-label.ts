@@ -1,6 +1,7 @@
 /** Names a message of any design by its type, and by the gravest thing that it says of a member. */
 import type { MembershipMessage } from '../../membership/messages.ts';
 import type { CassandraMessage } from '../../systems/cassandra/messages.ts';
+import type { FabricMessage } from '../../systems/fabric/messages.ts';
 import type { HeartbeatMessage } from '../../systems/heartbeat/messages.ts';
 import type { RedisClusterMessage } from '../../systems/redis-cluster/messages.ts';
 import type { RumorMessage } from '../../systems/rumor/messages.ts';
@@ -15,6 +16,7 @@ export interface PacketLabel {
 type Message =
   | MembershipMessage
   | CassandraMessage
+  | FabricMessage
   | HeartbeatMessage
   | RedisClusterMessage
   | RumorMessage

@@ -7,7 +7,7 @@ export interface PlaygroundPreset {
   /** How news spreads. */
   readonly news: {
     readonly mode: RumorMode;
-    readonly stop: 'none' | 'transmit-limited';
+    readonly stop: 'none' | 'transmit-limited' | 'blind-counter';
     /** Parameter of the stop rule. */
     k(nodes: number): number;
     pace(nodes: number): Pace;
@@ -180,6 +180,28 @@ export const PRESETS = {
       },
     },
     members: { ...memberlistMembers, config: { pushPullIntervalMs: 60_000 } },
+  },
+  fabric: {
+    title: 'Fabric',
+    news: {
+      mode: 'push',
+      stop: 'blind-counter',
+      k: () => 1,
+      pace: () => ({ fanout: 3, intervalMs: 10 }),
+      nodesMax: NEWS_NODES_MAX,
+      about: {
+        en: 'Blocks spread like this. Missed peers pull them within seconds (not simulated).',
+        zh: '区块这样传播。漏掉的节点在几秒内自行拉取（未模拟）。',
+      },
+    },
+    members: {
+      design: 'fabric',
+      config: {},
+      pace: { fanout: 3, intervalMs: 5000 },
+      options: { fanout: 'fanout', intervalMs: 'aliveIntervalMs' },
+      settledMs: 5000,
+      nodesMax: 100,
+    },
   },
   textbook: {
     title: 'Textbook',

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
+import { parseLink } from '../../../src/lab/playground/link.ts';
 import { AppProcess } from '../../support/app-process.ts';
 import { BUILD_MS_MAX, ensureBuilt } from '../../support/ensure-built.ts';
 
@@ -8,11 +9,15 @@ beforeAll(ensureBuilt, BUILD_MS_MAX);
 const numbersIn = (text: string) => [...(text.match(/\d+(\.\d+)?/g) ?? [])].sort();
 const rowsOf = (page: string) =>
   Array.from(
-    readFileSync(`docs/lab/${page}.md`, 'utf8').matchAll(/\| `(.+)` +\|.+\|(.+)\|/g),
-    ([, command, result]) => ({ command: command!, numbers: numbersIn(result!) }),
+    readFileSync(`docs/lab/${page}.md`, 'utf8').matchAll(/\| `(.+)` +\|(.+)\|(.+)\|/g),
+    ([, command, link, result]) => ({
+      command: command!,
+      run: /#[^)]+/.exec(link!)?.map((end) => parseLink(end)),
+      numbers: numbersIn(result!),
+    }),
   );
 
-test('both pages of subjects have the same commands and figures', () => {
+test('both pages of subjects have the same commands, valid links and figures', () => {
   expect(rowsOf('subjects')).toHaveLength(13);
   expect(rowsOf('subjects.zh-CN')).toEqual(rowsOf('subjects'));
 });
