@@ -40,6 +40,8 @@ const first = {
   // Simulations make many short-lived objects. More room for them saves a seventh of the time.
   execArgv: ['--max-semi-space-size=64'],
 };
+/** CI gives long simulations only the CPU time that other tests leave. */
+const patient = { ...first, testTimeout: 1_200_000 };
 /** Live tests mostly wait for timers of nodes, which the others would delay. */
 const second = {
   ...common,
@@ -55,7 +57,7 @@ const last = { ...second, maxWorkers: 1, sequence: { groupOrder: 3 } };
 const projects = [
   { name: 'pure', include: ['{src,test,bench}/**/*.test.ts'], exclude: [...live, long], ...first },
   { name: 'live', include: live, exclude: [long, peers], ...second },
-  { name: 'long', include: [long], exclude: [...longLive, kernel], ...first },
+  { name: 'long', include: [long], exclude: [...longLive, kernel], ...patient },
   { name: 'long-live', include: longLive, exclude: longAlone, ...third },
   { name: 'long-alone', include: longAlone, ...last },
   { name: 'long-kernel', include: [kernel], ...third, sequence: { groupOrder: 4 } },

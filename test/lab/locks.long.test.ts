@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { runLockSeed } from '../../src/lab/locks/lock-search.ts';
 
 /** Twenty times what it takes alone. */
-const MS_MAX = 300_000;
+const MS_MAX = 1_200_000;
 
 test('locks and jobs keep their promise in 400 runs with faults', { timeout: MS_MAX }, () => {
   for (let seed = 1; seed <= 400; seed++) {

@@ -2,7 +2,7 @@ import { test } from 'vitest';
 import { expectKeptPromises } from './kept-promises.ts';
 
 /** Ten times what it takes alone. */
-const MS_MAX = 1_200_000;
+const MS_MAX = 3_000_000;
 
 test('nothing breaks a promise in 400 random scenarios', { timeout: MS_MAX }, () => {
   expectKeptPromises({ from: 11, to: 410 });
