@@ -36,6 +36,9 @@ test('checks by HTTP, TCP and command pass, fail, hang and flood', async () => {
     [{ http: `http://${address}/hang` }, '2000 ms'],
     [{ command: 'echo full >&2; exit 3' }, '3: full'],
     [{ command: 'sleep 100' }, '2000 ms'],
+    [{ http: `https://${address}/200` }, 'http://'],
+    [{ command: 'echo CRITICAL; exit 2' }, '2: CRITICAL'],
+    [{ command: 'yes >&2' }, '1048576 bytes'],
     [{ command: 'yes' }, '1048576 bytes'],
   ] as const;
   const services = cases.map(([check], i) => ({
@@ -96,6 +99,7 @@ test('the commands show the services of a config file as text, and aggregates', 
     "
   `);
   expect(['web', 'db', 'x'].map((name) => program.run(['services', name]).code)).toEqual([0, 1, 1]);
+  expect(program.run(['services', '--tag', 'version=1.10']).out).toMatch(/tags\nweb.*\n$/);
   program.run(['set', 'load', '0.5']);
   expect(program.run(['aggregate', 'load']).out).toMatchInlineSnapshot(`
     "count    1
@@ -160,4 +164,19 @@ test('a failing check is a metric, and a warning of a process without a logger',
   expect(warn.mock.calls.map(([warning]) => warning)).toContainEqual(
     expect.stringContaining('on port 1 fails'),
   );
+});
+
+test('routes filter by tag, keep similar tags apart, and omit no failing service', async () => {
+  const a = await agents.start({ name: 'a', http: '0' });
+  const b = await agents.start({ name: 'b', seeds: [a.address] });
+  const get = async (path: string) => (await fetch(a.agent.url + path)).text();
+  const { services } = a.agent.cluster;
+  for (let i = 0; i < 256; i++) b.agent.cluster.services.offer(`s${i}`, { port: 1 });
+  services.offer('z', { port: 1, check: () => false });
+  services.offer('z', { port: 2, tags: { 'a-b': '1', 'a.b': '2' } });
+  services.offer('z', { port: 3 });
+  await expect.poll(() => services.all().length, PATIENT).toBe(259);
+  expect(await get('/metrics')).toContain('{service="z",health="failing"} 1');
+  expect(JSON.parse(await get('/v1/services/z?tag=a-b=1'))).toMatchObject([{ port: 2 }]);
+  expect(await get('/v1/prometheus/targets?service=z')).toMatch(/a_b":"1".*a_b_":"2"/);
 });

@@ -92,6 +92,11 @@ test('the page of services shows health, and why a check fails', async (context)
   });
   await page.getByRole('heading', { name: '<b>x 1 of 2 healthy' }).waitFor();
   await page.getByRole('row', { name: /:81 a.*failing <i>y/ }).waitFor();
+  for (let i = 0; i < 101; i++) agent.cluster.services.offer(`${i}`, { port: 1 });
+  await page.getByText('And 2 more').waitFor();
+  expect(await page.locator('main h2').nth(1).textContent()).toContain('<b>x');
+  await page.getByRole('searchbox').fill('99');
+  await page.getByRole('heading', { name: '99 1 of 1 healthy' }).waitFor();
   expect(await accessibilityProblems(page)).toEqual([]);
   await page.close();
 });

@@ -16,6 +16,8 @@ export interface CommandOptions {
   readonly timeoutMs: number;
   /** Maximum size of standard output. */
   readonly outputBytesMax: number;
+  /** Treats both outputs as one, because checks give their reason on either. */
+  readonly mergesOutputs?: boolean;
 }
 
 /** Failure of a command. */
@@ -65,14 +67,20 @@ export class ShellCommand {
     const timer = setTimeout(() => {
       this.#kill('hung', `killed: it took longer than ${secondsText(timeoutMs)}`);
     }, timeoutMs);
-    child.stdout?.on('data', (chunk: Uint8Array) => {
+    const collect = (chunk: Uint8Array): void => {
       this.#bytes += chunk.length;
       if (this.#bytes <= outputBytesMax) this.#chunks.push(chunk);
       else this.#kill('flooded', `killed: it wrote more than ${outputBytesMax} bytes`);
-    });
-    child.stderr?.on('data', (chunk: Uint8Array) => {
+    };
+    const keepTail = (chunk: Uint8Array): void => {
       this.#stderrTail = (this.#stderrTail + String(chunk)).slice(-STDERR_TAIL_CHARS);
-    });
+    };
+    child.stdout?.on('data', collect);
+    child.stderr?.on('data', keepTail);
+    if (this.#options.mergesOutputs) {
+      child.stderr?.on('data', collect);
+      child.stdout?.on('data', keepTail);
+    }
     // A command may end without reading its input.
     child.stdin?.on('error', () => {});
     child.stdin?.end(input);

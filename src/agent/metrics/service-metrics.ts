@@ -1,6 +1,5 @@
 import type { Cluster } from '../../cluster/cluster.ts';
-import { groupBy } from '../../core/group-by.ts';
-import { printable } from '../../core/printable.ts';
+import { byService, healthyIn } from '../../features/services/by-service.ts';
 import { metrics, type Sample } from './metric.ts';
 
 /** Limits the series, because other members choose the names. */
@@ -8,13 +7,13 @@ const SERVICES_MAX = 256;
 
 export const SERVICE_METRICS = metrics<Cluster>({
   hearsay_service_instances: {
-    help: `Instances on live members, healthy or failing, of at most ${SERVICES_MAX} services.`,
+    help: `Instances on live members of the ${SERVICES_MAX} least healthy services.`,
     labels: ['service', 'health'],
     read: ({ services }) =>
-      [...groupBy(services.all(), ({ service }) => printable(service))]
+      byService(services.all())
         .slice(0, SERVICES_MAX)
         .flatMap(([service, instances]): Sample[] => {
-          const healthy = instances.filter(({ isHealthy }) => isHealthy).length;
+          const healthy = healthyIn(instances);
           return [
             [healthy, service, 'healthy'],
             [instances.length - healthy, service, 'failing'],

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { parseTags } from '../../core/setting-text.ts';
 import type { ServiceInstance } from '../../features/services/instance.ts';
 import * as answers from '../api/answers.ts';
 import { flag } from '../api/fields.ts';
@@ -15,12 +16,13 @@ export const serviceRoutes = [
   route('GET', '/v1/services/{name}', {
     role: 'read',
     summary: 'List the healthy instances of a service, or watch that list',
-    query: { watch: flag },
+    query: { watch: flag, tag: z.string().default('') },
     answer: answers.serviceInstances,
     events: z.object({ type: z.literal('instances'), instances: answers.serviceInstances }),
     handle: ({ agent: { cluster }, context, path, query }) => {
-      if (!query.watch) return cluster.services.list(path.name);
-      const lists = cluster.services.watch(path.name);
+      const filter = { where: parseTags([query.tag]) };
+      if (!query.watch) return cluster.services.list(path.name, filter);
+      const lists = cluster.services.watch(path.name, filter);
       return sendEvents(context, { return: async () => lists.return!() }, notices(lists));
     },
   }),
@@ -48,8 +50,13 @@ async function* notices(
 
 /** Prometheus refuses the whole list if the name of one label has other characters. */
 function labelsOf({ service, member, isHealthy, tags }: ServiceInstance): Record<string, string> {
-  const labels = Object.entries({ service, member, healthy: String(isHealthy) });
-  for (const [key, value] of Object.entries(tags))
-    labels.push([`tag_${key.replaceAll(/\W/gu, '_')}`, value]);
-  return Object.fromEntries(labels.map(([name, value]) => [`__meta_hearsay_${name}`, value]));
+  const labels = new Map(Object.entries({ service, member, healthy: String(isHealthy) }));
+  for (const key of Object.keys(tags).sort()) {
+    let name = `tag_${key.replaceAll(/\W/gu, '_')}`;
+    while (labels.has(name)) name += '_';
+    labels.set(name, tags[key]!);
+  }
+  return Object.fromEntries(
+    Array.from(labels, ([name, value]) => [`__meta_hearsay_${name}`, value]),
+  );
 }

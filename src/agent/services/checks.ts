@@ -13,7 +13,11 @@ export const CHECKS = {
     const url = new URL(target);
     const send = url.protocol === 'https:' ? (await import('node:https')).get : get;
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      send(url, { agent: false, signal }, resolve).on('error', reject);
+      send(url, { agent: false, signal }, resolve).on('error', (error: NodeJS.ErrnoException) =>
+        reject(
+          error.code === 'EPROTO' ? new Error('TLS failed: does this port need http://?') : error,
+        ),
+      );
     });
     const { statusCode = 0 } = response.destroy();
     if (statusCode < 200 || statusCode > 299) throw new Error(`HTTP status ${statusCode}`);
@@ -27,7 +31,13 @@ export const CHECKS = {
 
   async command(command: string, signal: AbortSignal): Promise<void> {
     const limits = { timeoutMs: TIMEOUT_MS_MAX, outputBytesMax: OUTPUT_BYTES_MAX };
-    const shell = new ShellCommand({ command, input: '', environment: {}, ...limits });
+    const shell = new ShellCommand({
+      command,
+      input: '',
+      environment: {},
+      mergesOutputs: true,
+      ...limits,
+    });
     const stop = (): void => shell.stop();
     signal.addEventListener('abort', stop);
     await shell.output.finally(() => signal.removeEventListener('abort', stop));

@@ -70,7 +70,7 @@ export class ConfiguredServices {
   /**
    * Returns a function that replaces the services with these.
    *
-   * @throws UsageError BAD_OPTION, DATA_FULL or NOT_PERMITTED
+   * @throws UsageError BAD_OPTION or NOT_PERMITTED
    */
   prepare(given: readonly ServiceConfig[] | undefined): () => void {
     const { services = [] } = parseOptions(settingsObject({ services: servicesSetting }), {
@@ -109,10 +109,10 @@ export class ConfiguredServices {
 }
 
 /** Starts the message with a path such as `services.1.port`, which has a line in the file. */
-function withPath({ code, message }: UsageError, index: number, config: ServiceConfig): UsageError {
+function withPath({ message }: UsageError, index: number, config: ServiceConfig): UsageError {
   const text = message.replace('services: ', '').replace(`${JSON.stringify(config.name)}: `, '');
   const namesOption = Object.keys(config).some((option) => text.startsWith(`${option}: `));
-  return new UsageError(code, `services.${index}${namesOption ? '.' : ': '}${text}`);
+  return new UsageError('BAD_OPTION', `services.${index}${namesOption ? '.' : ': '}${text}`);
 }
 
 function keyOf({ tags: _tags, weight: _weight, ...checked }: ServiceConfig): string {

@@ -1,4 +1,6 @@
 import type { Command } from 'commander';
+import { parseTags } from '../../core/setting-text.ts';
+import { hasTags } from '../../membership/members/member-info.ts';
 import { addControlOptions, print, withCluster } from '../control/control-options.ts';
 import type { ControlFlags } from '../control/control-options.ts';
 import { ExitCode } from '../exit-codes.ts';
@@ -7,6 +9,7 @@ import { serviceLines } from '../text/service-text.ts';
 
 interface ServiceFlags extends ControlFlags {
   readonly healthy?: boolean;
+  readonly tag?: readonly string[];
 }
 
 export function registerServices(program: Command): void {
@@ -14,10 +17,13 @@ export function registerServices(program: Command): void {
     .description('list the instances of services, with their health')
     .argument('[service]', 'only this service; fails without a healthy instance')
     .option('--healthy', 'only healthy instances')
+    .option('--tag <key=value...>', 'only instances with these tags')
     .addHelpText('after', HELP)
     .action(async (name: string | undefined, flags: ServiceFlags) => {
+      const where = parseTags(flags.tag ?? []);
       const instances = (await withCluster(flags, async (client) => client.services()))
         .filter(({ service }) => name === undefined || service === name)
+        .filter(({ tags }) => hasTags(tags, where))
         .filter(({ isHealthy }) => isHealthy || flags.healthy !== true);
       print(
         flags,

@@ -5,6 +5,7 @@ import type { Peer } from '../../core/index.ts';
 import type { FeatureHandOver } from '../../membership/env.ts';
 import type { StateEnv } from './env.ts';
 import type { Undelivered } from '../../membership/events.ts';
+import { ADAPTER_PREFIX } from '../../membership/identity/rights.ts';
 import { TAGS_KEY } from '../../membership/wire/tags.ts';
 import type { AntiEntropy } from './sync/anti-entropy.ts';
 import { referenceOf } from './large-values/available-values.ts';
@@ -51,7 +52,9 @@ export class StateHandOver implements FeatureHandOver {
       if (reference !== undefined && unsharedKeys.has(contentKey(reference))) add(entry);
     }
     const tags = state.delete(TAGS_KEY);
-    return { tags, state: [...state], map: [...map] };
+    // Services and adapters announce only what ends with this node.
+    const lasting = [...state].filter((key) => !key.startsWith(ADAPTER_PREFIX));
+    return { tags, state: lasting, map: [...map] };
   }
 
   get #hasSharedEntries(): boolean {

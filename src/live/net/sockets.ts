@@ -181,7 +181,8 @@ function bindError(error: unknown, { ip, port }: Bind): unknown {
     case 'EADDRINUSE':
       return new HearsayError(
         'PORT_IN_USE',
-        `another process uses ${ip}:${port} (UDP or TCP): choose another port, or 0 for any`,
+        `another process uses ${ip}:${port} (UDP or TCP): choose another port, or 0 for any. ` +
+          'A node with a name finds the others only through its seeds',
         { cause: error },
       );
     case 'EADDRNOTAVAIL':

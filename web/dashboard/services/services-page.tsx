@@ -1,6 +1,7 @@
 import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import type { ServiceInstance } from '../../../src/features/services/instance.ts';
+import { byService, healthyIn } from '../../../src/features/services/by-service.ts';
 import { textsOf } from '../../shared/language.ts';
 import { client } from '../agent/live-cluster.ts';
 import { usePolledAnswer } from '../agent/use-answer.ts';
@@ -8,6 +9,7 @@ import { Problem } from '../problem.tsx';
 import { memberHref } from '../route.ts';
 import { hasTags, type Tags } from '../../../src/membership/members/member-info.ts';
 import { tagsText } from '../overview/select-members.ts';
+import { SearchField } from '../search-field.tsx';
 import { TagFilter } from '../tag-filter.tsx';
 
 const TEXTS = {
@@ -15,6 +17,9 @@ const TEXTS = {
     title: 'Services',
     none: 'No member offers a service. Use cluster.services.offer, or services in a config file.',
     share: (healthy: number, all: number) => `${healthy} of ${all} healthy`,
+    search: 'Search services',
+    hint: 'service or member',
+    more: (count: number) => `And ${count} more: search to see them.`,
     instance: 'Instance',
     health: 'Health',
     healthy: 'healthy',
@@ -26,6 +31,9 @@ const TEXTS = {
     title: '服务',
     none: '没有成员提供服务。请使用 cluster.services.offer，或配置文件中的 services。',
     share: (healthy: number, all: number) => `${all} 个实例中 ${healthy} 个健康`,
+    search: '搜索服务',
+    hint: '服务或成员',
+    more: (count: number) => `另有 ${count} 个：请搜索。`,
     instance: '实例',
     health: '健康状况',
     healthy: '健康',
@@ -35,32 +43,51 @@ const TEXTS = {
   },
 };
 
+const SERVICES_MAX = 100;
+
 export function ServicesPage(): JSX.Element {
   const texts = textsOf(TEXTS);
   const { value: all, problem } = usePolledAnswer(async () => client.services());
   const chosen = useSignal<Tags>({});
-  const shown = all?.filter(({ tags }) => hasTags(tags, chosen.value)) ?? [];
-  const names = new Set(shown.map(({ service }) => service));
+  const search = useSignal('');
+  const wanted = search.value.trim().toLowerCase();
+  const shown = (all ?? []).filter(
+    ({ member, service, tags }) =>
+      hasTags(tags, chosen.value) && `${service} ${member}`.toLowerCase().includes(wanted),
+  );
+  const services = byService(shown);
   return (
     <main tabIndex={-1} class="services">
       <Problem error={problem} />
-      <TagFilter items={shown} chosen={chosen.value} onChange={(tags) => (chosen.value = tags)} />
-      {all?.length === 0 && (
-        <section class="panel">
-          <h2>{texts.title}</h2>
+      <section class="panel">
+        <h2>
+          {texts.title} <small class="quiet">{texts.share(healthyIn(shown), shown.length)}</small>
+        </h2>
+        {all?.length === 0 ? (
           <p class="quiet">{texts.none}</p>
-        </section>
-      )}
-      {[...names].map((name) => (
-        <ServicePanel key={name} instances={shown.filter(({ service }) => service === name)} />
+        ) : (
+          <SearchField
+            label={texts.search}
+            hint={texts.hint}
+            value={search.value}
+            onChange={(text) => (search.value = text)}
+          />
+        )}
+        <TagFilter items={shown} chosen={chosen.value} onChange={(tags) => (chosen.value = tags)} />
+      </section>
+      {services.slice(0, SERVICES_MAX).map(([name, instances]) => (
+        <ServicePanel key={name} instances={instances} />
       ))}
+      {services.length > SERVICES_MAX && (
+        <p class="quiet">{texts.more(services.length - SERVICES_MAX)}</p>
+      )}
     </main>
   );
 }
 
 function ServicePanel({ instances }: { instances: readonly ServiceInstance[] }): JSX.Element {
   const texts = textsOf(TEXTS);
-  const healthy = instances.filter(({ isHealthy }) => isHealthy).length;
+  const healthy = healthyIn(instances);
   return (
     <section class="panel">
       <h2>

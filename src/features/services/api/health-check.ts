@@ -15,7 +15,10 @@ import {
 import { WHY_LENGTH_MAX } from '../instance.ts';
 
 export interface CheckOptions {
-  /** Fails if it throws, takes too long, or returns false or a response that is not `ok`. */
+  /**
+   * Fails if it throws, takes too long, or returns false, null, 0, an error or an HTTP response
+   * with a status from 300. Returning nothing passes.
+   */
   readonly check?: ((context: { readonly signal: Signal }) => unknown) | undefined;
   /** Time from the start of a check to the next, from 100 ms. Default: 5,000. */
   readonly intervalMs?: number | undefined;
@@ -116,9 +119,14 @@ export function checkHealthOptions(what: string, options: CheckOptions): void {
 }
 
 function failureIn(result: unknown): string | undefined {
-  const { ok, status } = Object(result) as Record<string, unknown>;
-  if (result !== false && ok !== false) return undefined;
-  return typeof status === 'number' ? `HTTP status ${status}` : 'the check returned false';
+  if (result === undefined) return undefined;
+  if (result === false || result === null || result === 0)
+    return `the check returned ${JSON.stringify(result)}`;
+  if (result instanceof Error) return failureText(result);
+  // The responses of fetch, node:http and axios.
+  const { ok, statusCode, status = statusCode } = Object(result) as Record<string, unknown>;
+  if (typeof status === 'number' && status >= 300) return `HTTP status ${status}`;
+  return ok === false ? 'the result of the check is not `ok`' : undefined;
 }
 
 /** All members get this text. */

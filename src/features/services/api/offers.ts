@@ -185,7 +185,9 @@ export function checkOffer(
   const what = `services: ${JSON.stringify(service)}`;
   checkOptionNames(what, options, OPTIONS);
   checkHealthOptions(what, options);
-  const { host, port, tags = {}, weight = 1 } = options;
+  const { port, tags = {}, weight = 1 } = options;
+  // A server that listens on all addresses is reached at that of its member.
+  const host = options.host === '0.0.0.0' || options.host === '::' ? undefined : options.host;
   const entry = checked(what, { ...(host !== undefined && { host }), port, tags, weight, load: 0 });
   if (
     others.some(

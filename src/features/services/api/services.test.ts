@@ -221,3 +221,21 @@ test('a watcher sees an instance return after a partition', async () => {
   await world.run(60_000);
   expect(seen).toEqual([1, 0, 1]);
 });
+
+test('what a check returns decides, whichever client it uses', async () => {
+  const { nodes, world } = await worldCluster(['a']);
+  const good = [undefined, true, 'PONG', { statusCode: 204 }, { ok: true, status: 200 }];
+  const bad = [false, null, 0, new Error('x'), { statusCode: 503 }, { status: 500 }, { ok: false }];
+  for (const [i, result] of [...good, ...bad].entries())
+    nodes.a.services.offer('web', { port: i + 1, check: () => result });
+  await world.run(100);
+  expect(ports(nodes.a)).toEqual([1, 2, 3, 4, 5]);
+});
+
+test('an offer on all addresses has that of its member, and is no loss at a leave', async () => {
+  const { nodes, world } = await worldCluster(['a']);
+  nodes.a.services.offer('web', { port: 1, host: '0.0.0.0' });
+  expect(nodes.a.services.pick('web')!.host).toBe(nodes.a.self.address.split(':')[0]);
+  nodes.a.state.set('note', 1);
+  expect(await world.until(nodes.a.leave())).toMatchObject({ undelivered: { state: ['note'] } });
+});
