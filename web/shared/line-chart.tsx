@@ -112,6 +112,7 @@ function optionsOf(props: LineChartProps, width: number): UPlot.Options {
       },
       { ...axis, ...titled(props.yTitle), size: 60 },
     ],
+    legend: { markers: { dash: (_chart, i) => (props.lines[i - 1]?.dashed ? 'dashed' : 'solid') } },
     series: [
       {
         ...(xLabel !== undefined && { label: xLabel }),

@@ -136,7 +136,8 @@ function check({ detectWithinMs, nodes, rttMs }: AdviceOptions, { nodesMin }: Kn
   if (detectWithinMs < 4 * rttMs)
     throw new UsageError(
       'BAD_OPTION',
-      `detectWithin: ${detectWithinMs} ms is less than four round trips of ${rttMs} ms`,
+      `detectWithin: ${detectWithinMs} ms is less than four round trips of ${rttMs} ms: ` +
+        'give more, such as 5s',
     );
 }
 

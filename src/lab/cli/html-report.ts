@@ -32,6 +32,10 @@ export async function htmlReport(report: ResultReport, texts: SimTexts): Promise
       </figure>`;
     }),
   );
+  const said = new Set([summary, ...charts.map(({ caption }) => caption)].map(withoutSpaces));
+  const blocks = textBlocks(table).filter(
+    (block) => block.type !== 'paragraph' || !said.has(withoutSpaces(block.text)),
+  );
   const page = await html`<!doctype html>
     <html lang="${texts.locale}">
       <head>
@@ -45,11 +49,15 @@ export async function htmlReport(report: ResultReport, texts: SimTexts): Promise
       <body>
         <h1>${title}</h1>
         <p class="summary">${summary}</p>
-        ${figures} ${textBlocks(table).map(blockHtml)}
+        ${figures} ${blocks.map(blockHtml)}
         <footer>${texts.madeBy(BUILD)} <code>${command}</code></footer>
       </body>
     </html> `;
   return String(page).replaceAll(/[^\n]+/g, printable);
+}
+
+function withoutSpaces(text: string): string {
+  return text.replaceAll(/\s/g, '');
 }
 
 type Html = ReturnType<typeof html>;
@@ -63,7 +71,7 @@ function blockHtml(block: TextBlock): Html {
 
 function tableHtml({ head, rows }: TableBlock): Html {
   const kinds = head.map((_, i) =>
-    rows.every((row) => /^(> )?([-\d▁-█]|$)/.test(row[i]!)) ? 'number' : 'text',
+    rows.every((row) => /^([>→] )?([-\d▁-█]|$)/.test(row[i]!)) ? 'number' : 'text',
   );
   const names = head.map((name, i) => html`<th scope="col" class="${kinds[i]}">${name}</th>`);
   const body = rows.map(
@@ -86,6 +94,7 @@ function tableHtml({ head, rows }: TableBlock): Html {
   </div>`;
 }
 
+/** A shadow at the right of a table shows that it has more columns. */
 const STYLE = `:root { color-scheme: light dark; }
 body { font: 16px/1.5 system-ui, 'DejaVu Sans', sans-serif; max-width: 62rem; margin: 2rem auto;
   padding: 0 1rem; }
@@ -98,7 +107,9 @@ figure, footer { margin: 2rem 0; }
 figure svg { max-width: 100%; height: auto; overflow: visible; }
 figcaption, footer { opacity: 0.8; font-size: 0.9rem; }
 pre { overflow-x: auto; font-size: 0.85rem; line-height: 1.35; }
-.table { overflow-x: auto; margin: 1rem 0; }
+.table { overflow-x: auto; margin: 1rem 0;
+  background: linear-gradient(Canvas, Canvas) right / 2rem no-repeat local,
+    linear-gradient(to left, #888a, transparent) right / 1.5rem no-repeat; }
 table { border-spacing: 0; font-size: 0.9rem; font-variant-numeric: tabular-nums; }
 th, td { padding: 0.25rem 0.6rem; border-bottom: 1px solid #8885; text-align: left; }
 th { vertical-align: bottom; border-color: currentColor; word-break: keep-all; }
@@ -110,5 +121,6 @@ td.number { white-space: nowrap; }
   .wide { display: none; }
   .narrow { display: block; }
   table { font-size: 0.8rem; }
-  .text:first-child { min-width: 8rem; }
+  th, td { padding-inline: 0.3rem; }
+  .text:first-child { min-width: 5rem; }
 }`;

@@ -63,7 +63,7 @@ export const EXAMPLES = {
   fabric: {
     en: 'The push of a block in Fabric',
     zh: 'Fabric 推送区块',
-    link: '#v1&preset=fabric&nodes=100&loss=0&latency=200',
+    link: '#v1&preset=fabric&nodes=100&loss=0',
   },
   cassandra: {
     en: 'The three messages of Cassandra',

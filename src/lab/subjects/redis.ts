@@ -35,7 +35,9 @@ export function measureRedis(options: ClusterOptions & { readonly timeoutMs: num
     fromMs = run.elapsedMs;
     firstMs.clear();
   };
-  run.on((_, { type }) => {
+  run.on((_, event) => {
+    if ('member' in event && event.member.name !== 'n0') return;
+    const { type } = event;
     if (!firstMs.has(type)) firstMs.set(type, milliseconds(run.elapsedMs - fromMs));
   });
   const untilAllName = (isWanted: (owner: string | undefined) => boolean): number | null => {

@@ -1,5 +1,6 @@
 /** Changes that apply to the Vega-Lite specification of every chart. */
 import type { Chart } from './chart.ts';
+import { BAR_SHARE, ROW_HEIGHT } from './row-charts.ts';
 
 type Spec = Chart['spec'];
 
@@ -24,6 +25,25 @@ export function inOneColumn(spec: Spec, width: number): Spec {
       ...(hconcat !== undefined && { vconcat: hconcat }),
       ...(facet && !('row' in facet) && { facet: facet['column'] ?? facet, columns: 1 }),
     };
+  });
+}
+
+/** Writes the name of each row above it, because a phone has no room beside it. */
+export function withNamesAbove(spec: Spec): Spec {
+  const axis = {
+    labelAlign: 'left',
+    labelPadding: -4,
+    labelOffset: -17,
+    labelLimit: 0,
+    labelFontSize: 12,
+    ticks: false,
+  };
+  return mapParts(spec, (part, key) => {
+    if (key === 'y' && (part['field'] === 'row' || part['field'] === 'setting'))
+      return { ...part, axis };
+    if (key !== 'height') return part;
+    if (part['step'] === ROW_HEIGHT) return { step: 44 };
+    return part['band'] === BAR_SHARE ? { band: 0.4 } : part;
   });
 }
 

@@ -42,7 +42,7 @@ export function adviceChart(
           layer: [
             {
               mark: { type: 'line', color: '#0072b2' },
-              encoding: { x, y, order: { field: 'seconds' } },
+              encoding: { x, y },
             },
             {
               mark: { type: 'point', filled: true, color: '#0072b2', opacity: 1 },
@@ -53,7 +53,7 @@ export function adviceChart(
               },
             },
             {
-              mark: { type: 'text', align: 'left', dx: 10, dy: -8, color: 'currentColor' },
+              mark: { type: 'text', align: 'left', dx: 12, angle: 320, color: 'currentColor' },
               encoding: { x, y, text: { field: 'interval' } },
             },
           ],

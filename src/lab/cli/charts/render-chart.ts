@@ -9,7 +9,7 @@ import { printable } from '../../../core/printable.ts';
 import type { Chart } from './chart.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
 import type { SimTexts } from '../text/english.ts';
-import { inOneColumn, withScaleNotes } from './adapt-spec.ts';
+import { inOneColumn, withNamesAbove, withScaleNotes } from './adapt-spec.ts';
 import { STATUS_COLOURS } from './status-colours.ts';
 
 export function chartSvg(chart: Chart, texts: SimTexts = SIM_TEXTS.en): Promise<string> {
@@ -25,7 +25,11 @@ export async function pageSvgs(
   const narrow = (width: number): Promise<string> =>
     draw(
       chart,
-      { ...inOneColumn(chart.spec, width), config: { ...STYLE, legend }, padding: 4 },
+      {
+        ...inOneColumn(withNamesAbove(chart.spec), width),
+        config: { ...STYLE, legend },
+        padding: 4,
+      },
       texts,
     );
   // Only a drawing tells how much room the labels need.

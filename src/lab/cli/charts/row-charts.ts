@@ -1,4 +1,5 @@
 /** Views in Vega-Lite with a named row for each thing that is compared. */
+import { rounded } from '../text/results.ts';
 
 type View = Readonly<Record<string, unknown>>;
 
@@ -32,8 +33,10 @@ export interface PhaseOptions {
   readonly mark?: { readonly at: number; readonly text: string };
 }
 
+export const ROW_HEIGHT = 26;
+export const BAR_SHARE = 0.7;
 const WIDTH = 400;
-const SIZE = { width: WIDTH, height: { step: 26 } };
+const SIZE = { width: WIDTH, height: { step: ROW_HEIGHT } };
 const ROW = { field: 'row', type: 'nominal', title: null, sort: null, axis: { labelLimit: 0 } };
 const LEGEND = { orient: 'bottom', title: null, symbolOpacity: 1, labelLimit: 0, columns: 2 };
 
@@ -65,17 +68,18 @@ export function pointRows(points: readonly RowPoint[], title: string): View {
 
 /** A bar in each row, with its value. */
 export function barRows(rows: readonly RowValue[], title: string): View {
-  const values = rows.map(({ row, text, value }) => {
-    const rounded = value === null ? '–' : Number(value.toPrecision(2)).toLocaleString('en');
-    return { row, value: value ?? 0, text: text ?? rounded };
-  });
+  const values = rows.map(({ row, text, value }) => ({
+    row,
+    value: value ?? 0,
+    text: text ?? rounded(value)?.toLocaleString('en') ?? '–',
+  }));
   const x = { field: 'value', type: 'quantitative', title, axis: { tickMinStep: 1 } };
   return {
     ...SIZE,
     data: { values },
     encoding: { x, y: ROW },
     layer: [
-      { mark: { type: 'bar', color: '#0072b2', height: { band: 0.7 } } },
+      { mark: { type: 'bar', color: '#0072b2', height: { band: BAR_SHARE } } },
       {
         mark: { type: 'text', align: 'left', dx: 6, color: 'currentColor' },
         encoding: { text: { field: 'text' } },
@@ -96,7 +100,7 @@ export function phaseRows(rows: readonly RowPhase[], options: PhaseOptions): Vie
     layer: [
       {
         data: { values: rows.filter(({ from, to }) => to > from) },
-        mark: { type: 'bar', height: { band: 0.7 } },
+        mark: { type: 'bar', height: { band: BAR_SHARE } },
         encoding: { x, x2: { field: 'to' }, y: ROW, color },
       },
       {

@@ -4,6 +4,7 @@ import type { SweepResults, SweepRow } from '../../sweep/sweep-results.ts';
 import type { SimTexts } from '../text/english.ts';
 import { shownMeasure, type ShownMeasure } from '../text/measures.ts';
 import { panelsBy, type Chart } from './chart.ts';
+import { BAR_SHARE, ROW_HEIGHT } from './row-charts.ts';
 
 /** The charts that suit the parameters of a sweep. */
 export function sweepCharts(
@@ -173,11 +174,11 @@ function barsOf(rows: readonly SweepRow[], { digits, key, label }: ShownMeasure)
   return {
     title: { text: label, fontSize: 12, fontWeight: 'normal', offset: 4 },
     width: 480,
-    height: { step: 26 },
+    height: { step: ROW_HEIGHT },
     data: { values },
     layer: [
       {
-        mark: { type: 'bar', height: { band: 0.7 } },
+        mark: { type: 'bar', height: { band: BAR_SHARE } },
         encoding: { x: { ...x, field: 'mean' }, y, color: { ...y, legend: null } },
       },
       {

@@ -127,7 +127,7 @@ function reportOf(
 ): ResultReport {
   return {
     title: texts.advise.question,
-    summary: adviceSummary(advice, options, texts),
+    summary: adviceSummary(advice, options, knob, texts),
     charts: [adviceChart(advice, options, knob, texts)],
     table,
   };

@@ -7,13 +7,8 @@ import { convergeChart } from '../charts/converge-chart.ts';
 import { addOutputFlags, checkOutputFlags, writeResultFiles } from '../result-files.ts';
 import type { OutputFlags } from '../result-files.ts';
 import type { ResultReport } from '../html-report.ts';
-import {
-  exitWithUsageError,
-  integerBetween,
-  listOf,
-  parseMilliseconds,
-} from '../../../cli/flags.ts';
-import { HEARTBEAT_DEFAULTS, HEARTBEAT_MODES } from '../../../systems/heartbeat/config.ts';
+import { integerBetween, listOf } from '../../../cli/flags.ts';
+import { HEARTBEAT_MODES } from '../../../systems/heartbeat/config.ts';
 import type { HeartbeatConfig, HeartbeatMode } from '../../../systems/heartbeat/config.ts';
 import { convergeSummary, convergeTableText, convergeText } from '../text/converge-text.ts';
 import type { SimTexts } from '../text/english.ts';
@@ -22,18 +17,16 @@ import { writeError, writeJson, writeText } from '../../../cli/output.ts';
 import { runAll } from '../progress.ts';
 import { NODES_MAX, seedsOf } from '../flags.ts';
 import { addCommonFlags, type CommonFlags } from '../design-flags.ts';
+import { addTimeFlags, hasTimes, timesOf, type TimeFlags } from '../heartbeat-flags.ts';
 import { checkCost } from '../check-cost.ts';
 import { convergeCost } from '../../pool/run-cost.ts';
 import { DESIGN_OPTIONS } from '../../systems/design-options.ts';
 
-interface ConvergeFlags extends Omit<CommonFlags, 'nodes'>, OutputFlags {
+interface ConvergeFlags extends Omit<CommonFlags, 'nodes'>, OutputFlags, TimeFlags {
   readonly nodes?: readonly number[];
   readonly fanout?: readonly number[];
   readonly mode?: readonly HeartbeatMode[];
   readonly peers?: number;
-  readonly interval?: number;
-  readonly suspectAfter?: number;
-  readonly deadAfter?: number;
 }
 
 /** The default table: two seconds of computation. */
@@ -70,18 +63,11 @@ export function registerConverge(sim: Command): void {
     .option('--fanout <k,…>', 'contacts of a node in each round', listOf(integerBetween(1, 64)))
     .option(
       '--peers <k>',
-      'each node knows k random others at first, not one seed',
+      'each node knows k random others at first, not one seed node',
       integerBetween(1, 64),
-    )
-    .optionsGroup('Options of the heartbeat protocol:')
+    );
+  addTimeFlags(command)
     .option('--mode <mode,…>', HEARTBEAT_MODES.join(', '), listOf(parseMode))
-    .option('--interval <time>', 'length of a round (default: 500ms)', parseMilliseconds)
-    .option(
-      '--suspect-after <time>',
-      'silence until a suspicion (default: 10 rounds, at least 5s)',
-      parseMilliseconds,
-    )
-    .option('--dead-after <time>', 'silence until a death (default: twice that)', parseMilliseconds)
     .addHelpText('after', EXAMPLES)
     .action(async (flags: ConvergeFlags) => {
       checkOutputFlags(command, flags);
@@ -132,32 +118,6 @@ function isModelled(flags: ConvergeFlags): boolean {
     (nodes ?? fanout ?? peers) === undefined &&
     !hasTimes(flags)
   );
-}
-
-function hasTimes({ interval, suspectAfter, deadAfter }: ConvergeFlags): boolean {
-  return (interval ?? suspectAfter ?? deadAfter) !== undefined;
-}
-
-function timesOf(command: Command, flags: ConvergeFlags): Partial<HeartbeatConfig> {
-  if (flags.design !== 'heartbeat' && hasTimes(flags)) {
-    exitWithUsageError(command, '--design', 'only heartbeat takes times here: use `sim sweep`');
-  }
-  const { interval = HEARTBEAT_DEFAULTS.gossipIntervalMs } = flags;
-  const { suspectAfter = Math.max(10 * interval, HEARTBEAT_DEFAULTS.failureTimeoutMs) } = flags;
-  const { deadAfter = 2 * suspectAfter } = flags;
-  if (interval < 10) exitWithUsageError(command, '--interval', 'give at least 10ms, such as 1s');
-  if (deadAfter <= suspectAfter) {
-    exitWithUsageError(
-      command,
-      '--dead-after',
-      `give more than --suspect-after, ${suspectAfter}ms`,
-    );
-  }
-  return {
-    gossipIntervalMs: interval,
-    failureTimeoutMs: suspectAfter,
-    cleanupTimeoutMs: deadAfter,
-  };
 }
 
 function plannedEstimates(flags: ConvergeFlags, hasLoss: boolean): ConvergeRoundsOptions[] {

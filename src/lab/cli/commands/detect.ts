@@ -6,6 +6,7 @@ import type { OutputFlags } from '../result-files.ts';
 import type { ResultReport } from '../html-report.ts';
 import { barRows } from '../charts/row-charts.ts';
 import { systemTitle } from '../../systems/system-names.ts';
+import { addTimeFlags, timesOf, type TimeFlags } from '../heartbeat-flags.ts';
 import { checkCost } from '../check-cost.ts';
 import { detectCost } from '../../pool/run-cost.ts';
 import { mean } from '../../statistics.ts';
@@ -19,7 +20,7 @@ import type { SimTexts } from '../text/english.ts';
 import { measureTable } from '../text/measure-table.ts';
 import { protocolHint, runLabel } from '../text/results.ts';
 
-interface DetectFlags extends CommonFlags, OutputFlags {
+interface DetectFlags extends CommonFlags, OutputFlags, TimeFlags {
   readonly crash: number;
   readonly powerOff?: boolean;
 }
@@ -40,14 +41,15 @@ headers of IP, UDP or TCP.
 Examples:
   hearsay sim detect --design hearsay --runs 20
   hearsay sim detect --design heartbeat --nodes 50 --crash 3 --loss 0.05
+  hearsay sim detect --nodes 20 --suspect-after 2s --loss 30%
   hearsay sim detect --design hearsay --power-off --json`;
 
 export function registerDetect(sim: Command): void {
   const command = addOutputFlags(addCommonFlags(sim.command('detect')))
     .description('measure how fast all members know of a crash, and false suspicions')
     .option('--crash <c>', 'number of nodes that crash', integerBetween(0, CRASHES_MAX), 1)
-    .option('--power-off', 'the machines fail too, so they refuse no connections')
-
+    .option('--power-off', 'the machines fail too, so they refuse no connections');
+  addTimeFlags(command)
     .addHelpText('after', EXAMPLES)
     .action(async (flags: DetectFlags) => {
       checkOutputFlags(command, flags);
@@ -100,7 +102,16 @@ function plannedRuns(command: Command, flags: DetectFlags): DetectOptions[] {
       `give 0 to ${nodes - 1}: one of the ${nodes} nodes must survive`,
     );
   }
-  return seedsOf(first, runs).map((seed) => ({ design, nodes, crash, powerOff, loss, seed }));
+  const tuning = { heartbeat: timesOf(command, flags) };
+  return seedsOf(first, runs).map((seed) => ({
+    design,
+    nodes,
+    crash,
+    powerOff,
+    loss,
+    seed,
+    tuning,
+  }));
 }
 
 /** A table with one row for each measure, over all runs. */

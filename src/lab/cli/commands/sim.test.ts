@@ -96,7 +96,7 @@ test('sync --json prints the documented fields and the CPU time', async () => {
 test('sync compares all strategies and names the cheapest by number of differences', async () => {
   const { out } = await hearsay(...'sim sync --facts 200 --differences 4'.split(' '));
   for (const strategy of SYNC_STRATEGIES) expect(out).toContain(`\n${strategy} `);
-  expect(out).toMatch(/Fewest bytes by number of differences: rateless from 0/);
+  expect(out).toMatch(/Fewest bytes: rateless from 0/);
 });
 
 test('sync rejects contradicting options', async () => {
@@ -130,7 +130,7 @@ test('rumor prints measured values, theory and a curve', async () => {
   const { out } = await hearsay(...'sim rumor --nodes 100 --runs 20 --seed 7'.split(' '));
   expect(out).toMatch(/^push with fanout 1, stop rule none, 100 nodes, 20 runs\n\nmeasure +mean/);
   expect(out).toMatch(/\nrounds until all know +1[0-9.]+ +[0-9.]+ +[0-9.]+ +11.25\n/);
-  expect(out).toMatch(/\nNodes reached, by round: +▁.*█\n\nseeds 7–26\n$/);
+  expect(out).toMatch(/\nNodes reached, by round: +▁.*█\n\n.* 100 % .*\n\nseeds 7–26\n$/);
   const mongering = await hearsay(
     ...'sim rumor --stop infect-and-die --fanout 2 --runs 5'.split(' '),
   );
@@ -598,3 +598,23 @@ test.each(['converge', 'detect'])('%s refuses a run beyond the heap at once', as
   const { error } = await hearsay('sim', name, '--design', 'redis', '--nodes', '10000');
   expect(error).toMatch(/needs \d+\.\d GB .* Node.js allows/);
 });
+
+test('the sentence of converge agrees with its table if a run does not converge', async () => {
+  const { out } = await hearsay(...'sim converge --nodes 5,10 --peers 1 --mode pull'.split(' '));
+  const [, rounds] = /^ +10 +3 +([\d.]+) .* 1 of 5/m.exec(out)!;
+  expect(out.replaceAll('\n', ' ')).toContain(`10 nodes ${rounds}. 1 of 10 runs did not converge`);
+});
+
+test('detect takes the timeouts of the textbook protocol', async () => {
+  const { out } = await hearsay(...'sim detect --nodes 5 --suspect-after 20s --json'.split(' '));
+  expect(JSON.parse(out).firstSuspectedMs).toBeGreaterThan(18_000);
+});
+
+test.each(['sync --facts 200', 'rumor --references --runs 2', 'quorum --runs 1'])(
+  'sim %s fits into 80 columns',
+  async (command) => {
+    const { out } = await hearsay('sim', ...command.split(' '));
+    expect(out).toContain('-----');
+    expect(out).not.toMatch(/.{81}/);
+  },
+);

@@ -45,7 +45,14 @@ const SYNC_HELP = `
 "bytes" are all bytes in both directions, without the first copy of each missing
 entry: these are the "entry bytes". An entry has 100 B. Each packet, and each 64
 kB of a stream, adds 40 B. "memberlist" and "chitchat" use the message sizes of
-these systems. "trips" are round trips.
+these systems. "trips" are round trips. Only push-pull makes both sides
+"complete": with push or pull, one side learns nothing.
+
+  full       sends all entries
+  checksum   sends all entries if a checksum differs
+  digest     sends each owner's latest version, then what is newer
+  three-way  the same, but answers only with versions that it lacks (Cassandra)
+  rateless   sends coded "symbols" until the differences are found (hearsay)
 
 Examples:
   hearsay sim sync                                   all strategies side by side

@@ -20,6 +20,7 @@ Examples:
 export function registerAggregate(sim: Command): void {
   const command = sim
     .command('aggregate')
+    .alias('push-sum')
     .description('compute a mean by push-sum: error by round, with and without loss')
     .option('--rounds <r>', 'number of rounds', integerBetween(1, 200), 40)
     .addHelpText('after', HELP);

@@ -1,9 +1,10 @@
-import type { Command } from 'commander';
+import { Option, type Command } from 'commander';
 import { integerBetween, listOf } from '../../../cli/flags.ts';
 import { groupBy } from '../../../core/group-by.ts';
 import { measureClusters, type ClusterCost } from '../../subjects/clusters.ts';
 import { barRows } from '../charts/row-charts.ts';
-import { answerWith, medianOf, rounded } from './subject-command.ts';
+import { rounded } from '../text/results.ts';
+import { answerWith, medianOf } from './subject-command.ts';
 import type { SubjectAnswer, SubjectFlags } from './subject-command.ts';
 
 interface ClustersFlags extends SubjectFlags {
@@ -23,11 +24,10 @@ export function registerClusters(sim: Command): void {
   const command = sim
     .command('clusters')
     .description('compare one cluster with several: traffic and memory')
-    .option(
-      '--clusters <list>',
-      'numbers of clusters',
-      listOf(integerBetween(1, 500)),
-      [1, 2, 5, 20],
+    .addOption(
+      new Option('--clusters <n,…>', 'numbers of clusters')
+        .argParser(listOf(integerBetween(1, 500)))
+        .default([1, 2, 5, 20], '1,2,5,20'),
     )
     .addHelpText('after', HELP);
   answerWith(command, {
@@ -80,7 +80,8 @@ type Cost = Readonly<Record<'clusters' | 'members' | 'idle' | 'writing' | 'state
 const en = {
   title: 'One cluster or several?',
   caption: ({ nodes }: ClustersFlags): string =>
-    `Costs for each of ${nodes} nodes. Writing: each sets a key of 100 bytes every 10 s.`,
+    `Costs for each of ${nodes} nodes. Writing: each sets a key of 100 bytes every 10 s. ` +
+    'Up to 32 members, each gets a write once. Above that, gossip sends several copies.',
   columns: {
     clusters: 'clusters',
     members: 'members',
@@ -95,7 +96,8 @@ const en = {
 const zh: typeof en = {
   title: '一个集群，还是多个？',
   caption: ({ nodes }) =>
-    `${nodes} 个节点中每个节点的开销。写入：每个节点每 10 秒写一个 100 字节的键。`,
+    `${nodes} 个节点中每个节点的开销。写入：每个节点每 10 秒写一个 100 字节的键。` +
+    '不超过 32 个成员时，每个成员只收到一份；更多时，gossip 会发送多份。',
   columns: {
     clusters: '集群数',
     members: '成员数',

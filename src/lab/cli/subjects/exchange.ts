@@ -2,7 +2,8 @@ import type { Command } from 'commander';
 import { groupBy } from '../../../core/group-by.ts';
 import { mean } from '../../statistics.ts';
 import { exchangeRounds, type ExchangeRound } from '../../subjects/exchange.ts';
-import { answerWith, medianOf, namedLines, rounded } from './subject-command.ts';
+import { rounded } from '../text/results.ts';
+import { answerWith, medianOf, namedLines } from './subject-command.ts';
 import type { SubjectAnswer, SubjectFlags } from './subject-command.ts';
 
 const HELP = `
@@ -72,7 +73,8 @@ const en = {
   title: 'Push, pull or push-pull?',
   caption: ({ nodes, runs }: SubjectFlags): string =>
     `Each of ${nodes} nodes starts with one entry of 100 bytes. ` +
-    `Costs count until all have all entries. Runs: ${runs}.`,
+    `Rounds are those of an average entry; costs count until the slowest has arrived. ` +
+    `Runs: ${runs}.`,
   mode: 'mode',
   exchange: 'messages per exchange',
   rounds: 'rounds',
@@ -87,7 +89,8 @@ const en = {
 const zh: typeof en = {
   title: '推、拉，还是推拉？',
   caption: ({ nodes, runs }) =>
-    `${nodes} 个节点，起初各有一条 100 字节的数据。开销计至全部同步。运行 ${runs} 次。`,
+    `${nodes} 个节点，起初各有一条 100 字节的数据。` +
+    `轮数为各条数据的平均值；开销计至最慢的一条到达。运行 ${runs} 次。`,
   mode: '模式',
   exchange: '每次交换的消息数',
   rounds: '轮数',

@@ -1,8 +1,9 @@
-import type { Command } from 'commander';
+import { Option, type Command } from 'commander';
 import { integerBetween, listOf } from '../../../cli/flags.ts';
 import { groupBy } from '../../../core/group-by.ts';
 import { spreadBlock, type BlockArrival } from '../../subjects/fabric.ts';
-import { answerWith, medianOf, namedLines, rounded } from './subject-command.ts';
+import { rounded } from '../text/results.ts';
+import { answerWith, medianOf, namedLines } from './subject-command.ts';
 import type { SubjectAnswer, SubjectFlags } from './subject-command.ts';
 
 interface FabricFlags extends SubjectFlags {
@@ -21,7 +22,11 @@ export function registerFabric(sim: Command): void {
   const command = sim
     .command('fabric')
     .description('measure how Fabric spreads a block by push and by pull')
-    .option('--fanout <list>', 'propagatePeerNum', listOf(integerBetween(1, 16)), [2, 3, 5])
+    .addOption(
+      new Option('--fanout <k,…>', 'propagatePeerNum')
+        .argParser(listOf(integerBetween(1, 16)))
+        .default([2, 3, 5], '2,3,5'),
+    )
     .addHelpText('after', HELP);
   answerWith(command, {
     nodes: [2, 50, 300],
@@ -41,7 +46,7 @@ function answer(rows: readonly BlockArrival[], flags: FabricFlags): SubjectAnswe
       const delays = all.filter(({ by }) => by === way).map(({ delayMs }) => delayMs);
       return {
         share: `${((100 * delays.length) / all.length).toFixed(1)} %`,
-        ms: rounded(medianOf(delays)),
+        ms: delays.length < SAMPLES_MIN ? null : rounded(medianOf(delays)),
       };
     });
     return { fanout, push: push!, pull: pull!, missed: all.filter(({ by }) => by === null).length };
@@ -72,13 +77,16 @@ function answer(rows: readonly BlockArrival[], flags: FabricFlags): SubjectAnswe
   };
 }
 
+/** The median of fewer is chance: a pull can come just before the push. */
+const SAMPLES_MIN = 5;
 /** From 10 ms to 30 s. */
 const CHART_SECONDS = Array.from({ length: 71 }, (_, i) => 10 ** (i / 20 - 2));
 
 const en = {
   title: 'Fabric: how does a peer get a block?',
   caption: ({ nodes, runs }: FabricFlags): string =>
-    `One block among ${nodes} peers of Fabric. Median delays, runs: ${runs}.`,
+    `One block among ${nodes} peers of Fabric. ` +
+    `Median delays of at least ${SAMPLES_MIN} arrivals. Runs: ${runs}.`,
   fanout: 'fanout',
   push: 'by push',
   pushMs: 'push, ms',
@@ -94,7 +102,7 @@ const en = {
 const zh: typeof en = {
   title: 'Fabric：节点如何得到区块？',
   caption: ({ nodes, runs }) =>
-    `一个区块，${nodes} 个 Fabric 节点。延迟为 ${runs} 次运行的中位数。`,
+    `一个区块，${nodes} 个 Fabric 节点。延迟为至少 ${SAMPLES_MIN} 个样本的中位数。运行 ${runs} 次。`,
   fanout: '扇出',
   push: '靠推送',
   pushMs: '推送，毫秒',

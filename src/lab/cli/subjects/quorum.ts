@@ -2,7 +2,9 @@ import type { Command } from 'commander';
 import { groupBy } from '../../../core/group-by.ts';
 import { mean } from '../../statistics.ts';
 import { measureQuorum, QUORUM_PHASES, type QuorumAttempt } from '../../subjects/quorum.ts';
-import { answerWith, medianOf, rounded } from './subject-command.ts';
+import { BAR_SHARE, ROW_HEIGHT } from '../charts/row-charts.ts';
+import { rounded } from '../text/results.ts';
+import { answerWith, medianOf } from './subject-command.ts';
 import type { SubjectAnswer, SubjectFlags } from './subject-command.ts';
 
 const HELP = `
@@ -76,7 +78,8 @@ function chartOf(rows: readonly QuorumAttempt[], texts: typeof en): SubjectAnswe
       legend: { orient: 'bottom' },
     },
   };
-  return { data: { values }, width: 400, height: { step: 30 }, mark: 'bar', encoding };
+  const mark = { type: 'bar', height: { band: BAR_SHARE } };
+  return { data: { values }, width: 400, height: { step: ROW_HEIGHT }, mark, encoding };
 }
 
 function placeOf({ phase, side }: QuorumAttempt): keyof typeof en.places {
@@ -92,12 +95,13 @@ const { before, apart } = QUORUM_PHASES;
 const en = {
   title: 'Gossip or a quorum: what works in a partition?',
   caption: ({ nodes, runs }: SubjectFlags): string =>
-    `${nodes} nodes, apart from second ${before} to ${apart}. Done: within 0.5 s. Runs: ${runs}.`,
+    `${(nodes - 1) >> 1} of ${nodes} nodes are cut off from second ${before} to ${apart}. ` +
+    `Done: within 0.5 s. Runs: ${runs}.`,
   when: 'when',
   operation: 'operation',
   done: 'done, %',
   delay: 'median delay, ms',
-  messages: 'messages',
+  messages: 'messages per try',
   seconds: 'seconds',
   places: {
     before: 'before',
@@ -116,12 +120,13 @@ const en = {
 const zh: typeof en = {
   title: 'Gossip 与多数派：网络分区时哪个可用？',
   caption: ({ nodes, runs }) =>
-    `${nodes} 个节点，第 ${before} 至 ${apart} 秒分区。完成：0.5 秒以内。运行 ${runs} 次。`,
+    `第 ${before} 至 ${apart} 秒，${nodes} 个节点中有 ${(nodes - 1) >> 1} 个被隔开。` +
+    `完成：0.5 秒以内。运行 ${runs} 次。`,
   when: '时段',
   operation: '操作',
   done: '完成，%',
   delay: '延迟中位数，毫秒',
-  messages: '消息数',
+  messages: '每次的消息数',
   seconds: '秒',
   places: { before: '之前', majority: '分区，多数一侧', minority: '分区，少数一侧', after: '之后' },
   sides: { majority: '多数一侧', minority: '少数一侧' },

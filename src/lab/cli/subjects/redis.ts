@@ -13,6 +13,7 @@ interface RedisFlags extends SubjectFlags {
 const HELP = `
 Half of the nodes are masters, and the others their replicas. One slot gets a
 new owner; its keys are not simulated. Later, that master loses its power.
+With much loss, its silence can begin earlier.
 
 Examples:
   hearsay sim redis
@@ -77,7 +78,7 @@ const en = {
   step: 'step',
   median: 'median',
   worst: 'longest',
-  never: 'too long',
+  never: 'over 10 timeouts',
   seconds: 'seconds',
   steps: {
     slotKnownMs: 'moved slot: all know',
@@ -97,7 +98,7 @@ const zh: typeof en = {
   step: '步骤',
   median: '中位数',
   worst: '最长',
-  never: '过长的时间',
+  never: '10 倍超时以上',
   seconds: '秒',
   steps: {
     slotKnownMs: '迁移槽：全部得知',

@@ -81,11 +81,6 @@ export function medianOf(values: readonly (number | null)[]): number | null {
   return middle < Number.MAX_SAFE_INTEGER ? middle : null;
 }
 
-/** Two digits, or all before the point. */
-export function rounded(value: number | null): number | null {
-  return value === null ? null : value >= 100 ? Math.round(value) : Number(value.toPrecision(2));
-}
-
 /** One line for each name, with its own colour and dashes. */
 export function namedLines(
   values: readonly { readonly name: string; readonly x: number; readonly y: number }[],

@@ -21,7 +21,7 @@ export function adviceText(
   const rows = tradeOff.map((settings) => rowOf(settings, settings === chosen, knob, texts));
   return `${systemTitle(knob.design)}, ${texts.advise.cluster(nodes, texts.percent(loss), rttMs)}
 
-${wrapped(adviceSummary(advice, options, texts))}
+${wrapped(adviceSummary(advice, options, knob, texts))}
 # ${texts.advise.paste(knob.file)}${knob.design === 'hearsay' ? texts.advise.orInCode : ''}
 ${knob.native(chosen)}
 
@@ -36,7 +36,7 @@ function rowOf(
 ): Row {
   const { columns } = texts;
   return {
-    [texts.advise.knobs[knob.option]]: `${isChosen ? '> ' : '  '}${knobText(knob, settings)}`,
+    [texts.advise.knobs[knob.option]]: `${isChosen ? '→ ' : '  '}${knobText(knob, settings)}`,
     [columns.detectedAfter]: seconds(settings.meanDetectMs, texts),
     [columns.slowest]: seconds(settings.maxDetectMs, texts),
     [columns.bytesPerSecond]: numberText(settings.bytesPerSecond, 0),
@@ -49,6 +49,7 @@ function rowOf(
 export function adviceSummary(
   { chosen, confirmation, isCheapEnough, isFastEnough }: Advice<AdvisedSettings>,
   { bytesPerSecond, detectWithinMs }: AdviceOptions,
+  knob: Knob,
   texts: SimTexts,
 ): string {
   const { measured, possible, tooCostly, tooSlow } = texts.advise;
@@ -59,7 +60,8 @@ export function adviceSummary(
       ? texts.advise.confirmed(confirmation.kept, confirmation.runs, detectWithinMs / 1000)
       : '');
   if (!isFastEnough) return tooSlow(detectWithinMs / 1000) + result;
-  return (isCheapEnough ? possible : tooCostly(bytesPerSecond)) + result;
+  if (!isCheapEnough) return tooCostly(bytesPerSecond) + result;
+  return possible(texts.advise.knobs[knob.option], knobText(knob, chosen)) + result;
 }
 
 function seconds(ms: number | null, texts: SimTexts): string | null {

@@ -160,7 +160,8 @@ export const chinese: SimTexts = {
     textbook: (mode) =>
       '教科书式 gossip：所有节点互相认识需要多少轮。每一轮，每个节点把' +
       `${mode === 'pull' ? '请求' : '成员列表'}发给另外 k 个节点` +
-      `（fanout k）${mode === 'push' ? '' : '，对方回复自己的列表'}。开始时，大家只认识同一个种子节点。`,
+      `（fanout k）${mode === 'push' ? '' : '，对方回复自己的列表'}。开始时，大家只认识同一个种子节点，` +
+      '它很快就认识所有节点。不用种子节点：--peers 2。',
     hint: '以上是模型的结果。要模拟 hearsay 自己的协议，请加 --design hearsay',
     simulated: (design, percent) => `${design}，消息丢失率 ${percent}：所有节点互相认识所需的时间`,
     start: (peers) =>
@@ -168,12 +169,14 @@ export const chinese: SimTexts = {
         ? '开始时，大家只认识同一个种子节点。'
         : `开始时，每个节点最多认识 ${peers} 个随机节点。`,
     spread: (runs) => `数值为 ${runs} 次运行的平均值 ± 标准差。`,
-    summary: ({ fanout, small, large, lossy, pushPull }) =>
+    summary: ({ fanout, small, large, lossy, pushPull, failed }) =>
       [
         `fanout 为 ${fanout} 时，${nodesText(small.nodes)}需要 ${small.rounds} 轮`,
         large === undefined ? '。' : `，${nodesText(large.nodes)}需要 ${large.rounds} 轮。`,
-        lossy && `如果 ${lossy.percent} 的消息丢失，则需要 ${lossy.rounds} 轮。`,
         pushPull && `如果接收方也回复自己的列表（--mode push-pull），只需 ${pushPull} 轮。`,
+        lossy &&
+          `丢失 ${lossy.percent} 的消息时，${(large ?? small).rounds} 轮变为 ${lossy.rounds} 轮。`,
+        failed && `${failed} 次运行未收敛，只计入开销：可增大 --peers 或 --suspect-after。`,
       ].join(''),
     chart: {
       title: '所有节点互相认识需要多少轮',
@@ -307,7 +310,7 @@ export const chinese: SimTexts = {
     confirmed: (kept, runs, seconds) =>
       `另用新种子运行 ${runs} 次，其中 ${kept} 次不超过 ${seconds} 秒。`,
     choice: '标记的是建议值。更大的值可能通过少数几次运行，但运行次数多了就会超出限制。',
-    possible: '使用这些设置，',
+    possible: (knob, value) => `请把${knob}设为 ${value}。这样，`,
     tooSlow: (seconds) => `无法满足：没有设置能在 ${seconds} 秒内检测到。使用最接近的设置，`,
     tooCostly: (bytes) => `无法满足：每秒 ${bytes} 字节不够用。使用最接近的设置，`,
     chart: {

@@ -120,11 +120,13 @@ export function convergeSummary(results: readonly ConvergeResult[], texts: SimTe
     const runs = results.filter((result) =>
       Object.entries(wanted).every(([key, value]) => result[key as keyof ConvergeResult] === value),
     );
-    return numberText(mean(runs.map(({ rounds }) => rounds ?? Number.NaN)), 1) ?? '> 240';
+    return numberText(mean(runs.flatMap(({ rounds }) => rounds ?? [])), 1) ?? '> 240';
   };
   const loss = losses.at(-1)!;
   const hasModes = results.some((result) => result.mode !== mode && result.mode === 'push-pull');
+  const failed = results.filter(({ converged }) => !converged).length;
   return texts.converge.summary({
+    failed: failed > 0 ? texts.partOf(failed, results.length) : undefined,
     fanout,
     small: { nodes: fewer, rounds: roundsWith({ nodes: fewer }) },
     large: sizes.length > 1 ? { nodes, rounds: roundsWith({}) } : undefined,

@@ -59,6 +59,8 @@ export interface ConvergeFacts {
   readonly lossy?: { readonly percent: string; readonly rounds: string } | undefined;
   /** Rounds if receivers answer. */
   readonly pushPull?: string | undefined;
+  /** Runs that did not converge, such as `1 of 5`. */
+  readonly failed?: string | undefined;
 }
 
 /** The mean of a measure with some settings, such as `nodes 10, loss 0.1`. */
@@ -173,22 +175,26 @@ export const english = {
       'Textbook gossip: rounds until every node knows every node. In each round, a node sends ' +
       `${mode === 'pull' ? 'a request' : 'its member list'} to k others (fanout k)` +
       (mode === 'push' ? '. ' : ', which answer with their lists. ') +
-      'At first, all know one seed.',
+      'At first, all know one seed node, which soon knows all. Without it: --peers 2.',
     hint: 'This is a model. To simulate the protocol of hearsay itself: --design hearsay',
     simulated: (design: string, percent: string) =>
       `${design}, ${percent} of the messages lost: time until every node knows every node`,
     start: (peers: number | undefined) =>
       peers === undefined
-        ? 'At first, all know one seed.'
-        : `At first, each node knows up to ${peers} others, drawn at random.`,
+        ? 'At first, all know one seed node.'
+        : `At first, each node knows up to ${counted(peers, 'other')}, drawn at random.`,
     spread: (runs: number) => `Mean ± deviation of ${runs} runs.`,
-    summary: ({ fanout, small, large, lossy, pushPull }: ConvergeFacts) =>
+    summary: ({ fanout, small, large, lossy, pushPull, failed }: ConvergeFacts) =>
       [
         `With fanout ${fanout}, ${small.nodes} nodes need ${small.rounds} rounds`,
         large && ` and ${large.nodes} nodes ${large.rounds}`,
-        lossy && `, or ${lossy.rounds} if ${lossy.percent} of the messages are lost`,
+        pushPull && `, or ${pushPull} if lists travel both ways (--mode push-pull)`,
         '.',
-        pushPull && ` If lists travel both ways (--mode push-pull), ${pushPull} are enough.`,
+        lossy &&
+          ` A loss of ${lossy.percent} turns ${(large ?? small).rounds} into ${lossy.rounds}.`,
+        failed &&
+          ` ${failed} runs did not converge, and count only for the costs: ` +
+            'try more --peers or a longer --suspect-after.',
       ].join(''),
     chart: {
       title: 'Rounds until every node knows every node',
@@ -339,7 +345,7 @@ export const english = {
     confirmed: (kept: number, runs: number, seconds: number) =>
       ` ${kept} of ${runs} fresh runs kept the limit of ${seconds} s.`,
     choice: 'Marked: the advice. A greater value can pass a few runs, but miss the limit in many.',
-    possible: 'With these settings, ',
+    possible: (knob: string, value: string) => `Set the ${knob} to ${value}. With that, `,
     tooSlow: (seconds: number) =>
       `Not possible: no settings detect it within ${seconds} s. With the nearest settings, `,
     tooCostly: (bytes: number) =>

@@ -24,6 +24,11 @@ export function numberText(value: number, digits: number): string | null {
   return Number.isFinite(value) ? value.toFixed(digits) : null;
 }
 
+/** Two digits, or all before the point. */
+export function rounded(value: number | null): number | null {
+  return value === null ? null : value >= 100 ? Math.round(value) : Number(value.toPrecision(2));
+}
+
 /** The seeds of the runs, and the trace hash of a single run. */
 export function runLabel(
   results: readonly { readonly seed: number; readonly traceHash: string }[],

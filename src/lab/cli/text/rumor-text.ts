@@ -40,11 +40,12 @@ export function rumorReport(
   const [title, caption] = [texts.question, texts.head(result)];
   const seeds = SIM_TEXTS[lang].seeds(seed, seed + runs - 1);
   const reached = SIM_TEXTS[lang].percent(1 - mean(values.residue));
+  const summary = texts.summary(reached, mean(values.lastTold).toFixed(1));
   return {
     title,
-    summary: texts.summary(reached, mean(values.lastTold).toFixed(1)),
+    summary,
     charts: [{ title, caption, spec: curveOf(known, lang) }],
-    table: `${caption}\n\n${alignedTable(rows)}\n${notes.join('\n')}\n\n${seeds}\n`,
+    table: `${caption}\n\n${alignedTable(rows)}\n${notes.join('\n')}\n\n${summary}\n\n${seeds}\n`,
   };
 }
 

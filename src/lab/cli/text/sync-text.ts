@@ -56,7 +56,8 @@ export function cheapestText(
   lang: Language,
 ): string {
   const { cheapest, from } = TEXTS[lang];
-  return `\n${wrapped(cheapest(changes.map(({ differences, strategy }) => from(strategy, differences))))}`;
+  const parts = changes.map(({ differences, strategy }) => from(strategy, differences));
+  return `\n${wrapped(cheapest(parts))}`;
 }
 
 const en = {
@@ -72,9 +73,9 @@ const en = {
     `The cheapest strategy here is ${strategy}, with ${bytes} bytes besides the entries.`,
   bytes: 'bytes',
   columns: {},
-  from: (strategy: string, differences: number): string => `${strategy} from ${differences}`,
-  cheapest: (parts: readonly string[]): string =>
-    `Fewest bytes by number of differences: ${parts.join(', ')}.`,
+  from: (strategy: string, differences: number): string =>
+    `${strategy} from ${differences} differences`,
+  cheapest: (parts: readonly string[]): string => `Fewest bytes: ${parts.join(', ')}.`,
 };
 
 const zh: typeof en = {

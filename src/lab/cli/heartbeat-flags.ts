@@ -1,0 +1,55 @@
+/** Options for the times of the textbook protocol. */
+import type { Command } from 'commander';
+import { exitWithUsageError, parseMilliseconds } from '../../cli/flags.ts';
+import { HEARTBEAT_DEFAULTS, type HeartbeatConfig } from '../../systems/heartbeat/config.ts';
+import type { CommonFlags } from './design-flags.ts';
+
+export interface TimeFlags extends Pick<CommonFlags, 'design'> {
+  readonly interval?: number;
+  readonly suspectAfter?: number;
+  readonly deadAfter?: number;
+}
+
+export function addTimeFlags(command: Command): Command {
+  return command
+    .optionsGroup('Options of the heartbeat protocol:')
+    .option('--interval <time>', 'length of a round (default: 500ms)', parseMilliseconds)
+    .option(
+      '--suspect-after <time>',
+      'silence until a suspicion (default: 10 rounds, at least 5s)',
+      parseMilliseconds,
+    )
+    .option(
+      '--dead-after <time>',
+      'silence until a death (default: twice that)',
+      parseMilliseconds,
+    );
+}
+
+export function hasTimes({ interval, suspectAfter, deadAfter }: TimeFlags): boolean {
+  return (interval ?? suspectAfter ?? deadAfter) !== undefined;
+}
+
+export function timesOf(command: Command, flags: TimeFlags): Partial<HeartbeatConfig> {
+  if (flags.design !== 'heartbeat' && hasTimes(flags)) {
+    exitWithUsageError(command, '--design', 'only heartbeat takes times here: use `sim sweep`');
+  }
+  const { interval = HEARTBEAT_DEFAULTS.gossipIntervalMs } = flags;
+  const { suspectAfter = Math.max(10 * interval, HEARTBEAT_DEFAULTS.failureTimeoutMs) } = flags;
+  const { deadAfter = 2 * suspectAfter } = flags;
+  if (interval < 10) exitWithUsageError(command, '--interval', 'give at least 10ms, such as 1s');
+  if (suspectAfter < 20)
+    exitWithUsageError(command, '--suspect-after', 'give at least 20ms, such as 5s');
+  if (deadAfter <= suspectAfter) {
+    exitWithUsageError(
+      command,
+      '--dead-after',
+      `give more than --suspect-after, ${suspectAfter}ms`,
+    );
+  }
+  return {
+    gossipIntervalMs: interval,
+    failureTimeoutMs: suspectAfter,
+    cleanupTimeoutMs: deadAfter,
+  };
+}
