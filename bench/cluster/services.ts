@@ -1,5 +1,6 @@
 /** Services on real sockets, in one process: the news of a failed check, and picks by load. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { SILENT } from '../../src/core/logger.ts';
 import { joinCluster, type Cluster } from '../../src/entries/hearsay.ts';
 import { median, quantile, sorted } from '../../src/lab/statistics.ts';
 import { drawSecret } from '../../src/live/net/secret.ts';
@@ -16,7 +17,9 @@ export async function* services({ quick }: BenchOptions): AsyncIterable<Measurem
   try {
     for (let i = 0; i < MEMBERS; i++) {
       const seeds = nodes.slice(0, 1).map(({ self }) => self.address);
-      nodes.push(await joinCluster({ name: `n${i}`, bind: '127.0.0.1:0', secret, seeds }));
+      nodes.push(
+        await joinCluster({ name: `n${i}`, bind: '127.0.0.1:0', secret, seeds, logger: SILENT }),
+      );
     }
     yield await failedChecks(nodes, quick ? 3 : MEMBERS);
     for (const busy of [0.3, 0.6, 0.9]) yield await picks(nodes, busy, quick ? 300 : 3000);
