@@ -42,8 +42,8 @@ export class ShellCommand {
   readonly #child: ChildProcess;
   readonly #chunks: Uint8Array[] = [];
   #bytes = 0;
-  /** End of the standard error output. */
-  #stderrTail = '';
+  /** End of the output that gives the reason of a failure. */
+  #reasonTail = '';
   #killError: ShellCommandError | undefined;
 
   constructor(options: CommandOptions) {
@@ -73,7 +73,7 @@ export class ShellCommand {
       else this.#kill('flooded', `killed: it wrote more than ${outputBytesMax} bytes`);
     };
     const keepTail = (chunk: Uint8Array): void => {
-      this.#stderrTail = (this.#stderrTail + String(chunk)).slice(-STDERR_TAIL_CHARS);
+      this.#reasonTail = (this.#reasonTail + String(chunk)).slice(-REASON_TAIL_CHARS);
     };
     child.stdout?.on('data', collect);
     child.stderr?.on('data', keepTail);
@@ -101,7 +101,7 @@ export class ShellCommand {
   #failureOf(code: number | null, signal: string | null): ShellCommandError | undefined {
     if (code === 0) return undefined;
     const what = signal === null ? `exit code ${code}` : `ended by ${signal}`;
-    const line = this.#stderrTail.trimEnd().split('\n').at(-1) ?? '';
+    const line = this.#reasonTail.trimEnd().split('\n').at(-1) ?? '';
     return new ShellCommandError('exit', line === '' ? what : `${what}: ${line}`);
   }
 
@@ -156,4 +156,4 @@ function secondsText(ms: number): string {
   return `${Math.round(ms) / 1000} s`;
 }
 
-const STDERR_TAIL_CHARS = 400;
+const REASON_TAIL_CHARS = 400;

@@ -119,7 +119,6 @@ export function checkHealthOptions(what: string, options: CheckOptions): void {
 }
 
 function failureIn(result: unknown): string | undefined {
-  if (result === undefined) return undefined;
   if (result === false || result === null || result === 0)
     return `the check returned ${JSON.stringify(result)}`;
   if (result instanceof Error) return failureText(result);
