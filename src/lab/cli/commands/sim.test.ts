@@ -167,7 +167,6 @@ test('rumor ignores --k for a rule without a parameter', async () => {
 });
 
 test('rumor --references compares each published value', async () => {
-  onTestFinished(() => void (process.exitCode = undefined));
   const { out } = await hearsay(...'sim rumor --references --runs 2 --json'.split(' '));
   const rows = JSON.parse(out) as { agrees: boolean; measure: string; k: number | null }[];
   expect(rows).toHaveLength(20 + 4 * 2 + 10 * 3);
@@ -210,7 +209,6 @@ function folder(): string {
 }
 
 test('replay repeats a recorded run and reports a different trace', async () => {
-  onTestFinished(() => void (process.exitCode = undefined));
   const scenario: Scenario = {
     version: 1,
     build: 'an older one',
@@ -304,7 +302,6 @@ test.each([
 });
 
 test('run ends with exit code 1 if a check is violated', async () => {
-  onTestFinished(() => void (process.exitCode = undefined));
   const crash = 'timeline: [{ atMs: 10s, type: crash, node: n2 }]';
   const checks = 'checks: [{ type: completeness, boundMs: 1ms }]';
   const file = scenarioFile(`nodes: 3\ndesign: heartbeat\n${crash}\n${checks}\n`);
@@ -372,7 +369,6 @@ test('a replay file may have a byte-order mark; too many nodes are refused', asy
   const scenario = { ...replay.scenario, nodes: 10_000_000, faults: [], checks: [] };
   writeFileSync(file, JSON.stringify({ ...replay, scenario }));
   expect((await hearsay('sim', 'replay', file)).error).toMatch(/nodes: .*1 to 10000/);
-  process.exitCode = undefined;
 });
 
 test('locks sums its runs by kind, and shows a run as a trace', async () => {
@@ -390,10 +386,7 @@ test('locks sums its runs by kind, and shows a run as a trace', async () => {
 
 test('search writes the smallest scenario to a file for replay', { timeout: 60_000 }, async () => {
   const folder = mkdtempSync(join(tmpdir(), 'hearsay-search-'));
-  onTestFinished(() => {
-    rmSync(folder, { recursive: true });
-    process.exitCode = undefined;
-  });
+  onTestFinished(() => rmSync(folder, { recursive: true }));
   // About one seed in ten gives a violation.
   const flags = '--first --design heartbeat --nodes 5 --seeds 25 --out'.split(' ').concat(folder);
   const { out } = await hearsay('sim', 'search', ...flags);

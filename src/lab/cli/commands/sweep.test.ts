@@ -153,7 +153,6 @@ test('a comparison has only the given protocols', async () => {
 
 test('violated checks are named, and fail a complete sweep', async () => {
   const { at, sim } = workplace();
-  onTestFinished(() => void (process.exitCode = undefined));
   const check = 'checks: [{ type: completeness, boundMs: 1 }]';
   writeFileSync(at('strict.yaml'), `${SCENARIO.replace('crash', 'power-off')}${check}`);
   const vary = ['--vary', 'nodes=4,5', '--runs', '1', '--workers', '1'];
