@@ -71,7 +71,7 @@ export class FrameSocket {
   /** Calls `onSent` when all frames so far have left this process. */
   afterSent(onSent: () => void): void {
     this.#sentCallbacks.push({ endOffset: this.endOffset, onSent });
-    this.#handleWritten();
+    this.#reportSent();
   }
 
   /** Calls all callbacks of `afterSent`, because nothing more is sent on this socket. */
@@ -94,11 +94,17 @@ export class FrameSocket {
   }
 
   readonly #handleWritten = (): void => {
+    this.#reportSent();
+    // The other node is at work now, so this delays no message.
+    this.frames.prepare();
+  };
+
+  #reportSent(): void {
     const flushed = this.bytesFlushed;
     for (let first = this.#sentCallbacks[0]; first !== undefined; first = this.#sentCallbacks[0]) {
       if (first.endOffset > flushed) return;
       this.#sentCallbacks.shift();
       first.onSent();
     }
-  };
+  }
 }

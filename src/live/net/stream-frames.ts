@@ -1,5 +1,4 @@
-import { createCipheriv, createDecipheriv, createSecretKey, randomBytes } from 'node:crypto';
-import type { KeyObject } from 'node:crypto';
+import { createSecretKey, randomBytes } from 'node:crypto';
 import { crc32, deflateRawSync, inflateRawSync } from 'node:zlib';
 import { NO_ENCRYPTION, type Keyring } from '../../core/transport/keyring.ts';
 import {
@@ -14,7 +13,8 @@ import {
   STREAM_NONCE_BYTES,
   TAG_BYTES,
 } from '../../core/index.ts';
-import type { Frame, FrameFlaw, UnsealFrame } from '../../core/index.ts';
+import type { Frame, FrameFlaw } from '../../core/index.ts';
+import { FrameCipher } from './frame-cipher.ts';
 import { freeBytes } from './free-bytes.ts';
 import { acceptsPlain, deriveBytes, SECRET_BYTES, type NodeKey, type SecretKey } from './secret.ts';
 
@@ -29,9 +29,6 @@ export type StreamFlaw =
   | 'key'
   | 'wrong-key';
 
-const CIPHER = 'aes-256-gcm';
-const CIPHER_OPTIONS = { authTagLength: TAG_BYTES };
-const NONCE_BYTES = 12;
 /** `Buffer` has a pool for smaller frames. Larger ones are written in parts, which saves a copy. */
 const JOINED_BYTES_MAX = 4000;
 
@@ -45,8 +42,8 @@ const DEFLATED_BYTES_MIN = 1024;
  * Frames of one connection. The dialler decides if they are encrypted.
  *
  * With encryption, each side first sends a greeting with a nonce. Both nonces and the ring key give
- * one key for each direction, so frames of an earlier connection are invalid on this one. The
- * number of a frame is its nonce for AES-256-GCM. Frames written before the keys are known wait.
+ * one key for each direction, so frames of an earlier connection are invalid on this one.
+ * Frames written before the keys are known wait.
  */
 export class StreamFrames {
   /** True if the other node has announced receipts. Without encryption it cannot. */
@@ -60,7 +57,7 @@ export class StreamFrames {
   #compresses = false;
   /** Undefined until an accepted connection has sent its first frame. */
   #ringKey: NodeKey | undefined;
-  #seal: SealFrame | undefined;
+  #cipher: FrameCipher | undefined;
   #waiting: { readonly kind: FrameKind; readonly body: Uint8Array }[] = [];
   #waitingBytes = 0;
   #flaw: StreamFlaw | undefined;
@@ -128,14 +125,19 @@ export class StreamFrames {
     }
     if (this.#isPlain) {
       this.#emit(encodeFrame(kind, body, crc32));
-    } else if (this.#seal === undefined) {
+    } else if (this.#cipher === undefined) {
       this.#waiting.push({ kind, body });
       this.#waitingBytes += body.length + SEALED_FRAME_OVERHEAD_BYTES;
     } else {
-      const parts = this.#seal(headOf(kind, body.length), body);
+      const parts = this.#cipher.seal(headOf(kind, body.length), body);
       if (body.length < JOINED_BYTES_MAX) this.#emit(Buffer.concat(parts));
       else for (const part of parts) this.#emit(part, part !== parts.at(-1));
     }
+  }
+
+  /** Does a part of the work for the next frames in advance. */
+  prepare(): void {
+    this.#cipher?.prepare();
   }
 
   /** Adds received bytes, at least one. The caller must not use them afterwards. */
@@ -143,7 +145,7 @@ export class StreamFrames {
     this.#decoder.push(chunk);
     // Decrypted bodies are copies, and the decoder has copied the rest of the previous chunk.
     if (this.#lastChunk !== undefined) freeBytes(this.#lastChunk);
-    if (this.#seal !== undefined) this.#lastChunk = chunk;
+    if (this.#cipher !== undefined) this.#lastChunk = chunk;
   }
 
   /** Returns undefined if the next frame is incomplete, or after a flaw. */
@@ -151,7 +153,7 @@ export class StreamFrames {
     if (this.#flaw !== undefined) return undefined;
     const frame = this.#decoder.next();
     if (frame?.kind === FrameKind.Deflated) return this.#inflate(frame.body);
-    if (frame === undefined || this.#isPlain || this.#seal !== undefined) return frame;
+    if (frame === undefined || this.#isPlain || this.#cipher !== undefined) return frame;
     this.#flaw = this.#handleGreeting(frame);
     return this.#isPlain ? frame : this.next();
   }
@@ -215,8 +217,8 @@ export class StreamFrames {
     const { material } = this.#ringKey as SecretKey;
     const keyFor = (side: string) =>
       createSecretKey(new Uint8Array(deriveBytes(material, salt, `stream ${side}`, SECRET_BYTES)));
-    this.#seal = frameSealer(keyFor(own));
-    this.#decoder.unseal = frameUnsealer(keyFor(other));
+    this.#cipher = new FrameCipher(keyFor(own), keyFor(other));
+    this.#decoder.unseal = this.#cipher.unseal;
     this.#decoder.bodyMax = OPEN_BYTES_MAX;
     this.#writeWaiting();
     // Not before, because the positions of waiting frames in the stream are known already.
@@ -239,44 +241,4 @@ function headOf(kind: FrameKind, length: number): Uint8Array {
   const head = Buffer.allocUnsafe(SEALED_FRAME_OVERHEAD_BYTES - TAG_BYTES);
   head[head.writeUInt32BE(length)] = kind;
   return head;
-}
-
-/** Returns the head, the encrypted body, and the tag that covers both. */
-type SealFrame = (head: Uint8Array, body: Uint8Array) => readonly Uint8Array[];
-
-function frameSealer(key: KeyObject): SealFrame {
-  let count = 0;
-  return (head, body) => {
-    const cipher = createCipheriv(CIPHER, key, nonceOf(count++), CIPHER_OPTIONS);
-    cipher.setAAD(head);
-    const sealed = cipher.update(body);
-    cipher.final(); // Always empty in GCM.
-    return [head, sealed, cipher.getAuthTag()];
-  };
-}
-
-function frameUnsealer(key: KeyObject): UnsealFrame {
-  let count = 0;
-  return (head, sealed) => {
-    const decipher = createDecipheriv(CIPHER, key, nonceOf(count++), CIPHER_OPTIONS);
-    decipher.setAAD(head);
-    const end = sealed.length - TAG_BYTES;
-    decipher.setAuthTag(sealed.subarray(end));
-    const body = decipher.update(sealed.subarray(0, end));
-    try {
-      decipher.final();
-    } catch {
-      return undefined;
-    }
-    return body;
-  };
-}
-
-/** Off the heap from the start, because native code would move a small array there each time. */
-const frameNonce = Buffer.from(new ArrayBuffer(NONCE_BYTES));
-
-/** Returns the number of a frame as a nonce, valid until the next call. */
-function nonceOf(count: number): Uint8Array {
-  frameNonce.writeUIntBE(count, NONCE_BYTES - 6, 6);
-  return frameNonce;
 }
