@@ -99,6 +99,11 @@ test('sync compares all strategies and names the cheapest by number of differenc
   expect(out).toMatch(/Fewest bytes: rateless from 0/);
 });
 
+test('the advice of sync holds for the given number of differences', async () => {
+  const { out } = await hearsay(...'sim sync --facts 1000 --differences 80'.split(' '));
+  expect(out).toContain('three-way from 80 differences');
+});
+
 test('sync rejects contradicting options', async () => {
   const refused = (flags: string) => hearsay(...`sim sync ${flags}`.split(' '));
   expect(await refused('--facts 10 --differences 21')).toMatchObject({ code: 2, out: '' });

@@ -156,7 +156,10 @@ function measure(trial: SyncTrial, way: Parameters<SyncTrial['run']>[0]): Measur
 }
 
 /** The cheapest strategy by number of differences, if all strategies were compared. */
-function advice({ strategy, mode, facts, owners, seed, lang }: SyncFlags): string {
+function advice(flags: SyncFlags): string {
+  const { strategy, mode, facts, differences, owners, seed, lang } = flags;
   if (strategy !== 'all' || mode !== undefined || facts > SWEEP_FACTS_MAX) return '';
-  return cheapestText(cheapestFrom(sweepSync({ facts, owners, seed }, OWN_STRATEGIES)), lang);
+  const load = { facts, owners, seed };
+  const asked = sweepSync(load, OWN_STRATEGIES, [differences]);
+  return cheapestText(cheapestFrom([...sweepSync(load, OWN_STRATEGIES), ...asked]), lang);
 }

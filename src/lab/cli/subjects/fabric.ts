@@ -42,14 +42,15 @@ function answer(rows: readonly BlockArrival[], flags: FabricFlags): SubjectAnswe
   const texts = TEXTS[flags.lang];
   const groups = [...groupBy(rows, ({ fanout }) => fanout)];
   const results = groups.map(([fanout, all]) => {
-    const [push, pull] = (['push', 'pull'] as const).map((way) => {
+    const [push, pull, missed] = (['push', 'pull', null] as const).map((way) => {
       const delays = all.filter(({ by }) => by === way).map(({ delayMs }) => delayMs);
       return {
+        count: delays.length,
         share: `${((100 * delays.length) / all.length).toFixed(1)} %`,
         ms: delays.length < SAMPLES_MIN ? null : rounded(medianOf(delays)),
       };
     });
-    return { fanout, push: push!, pull: pull!, missed: all.filter(({ by }) => by === null).length };
+    return { fanout, push: push!, pull: pull!, missed: missed! };
   });
   const points = groups.flatMap(([fanout, all]) =>
     CHART_SECONDS.map((x) => {
@@ -67,9 +68,11 @@ function answer(rows: readonly BlockArrival[], flags: FabricFlags): SubjectAnswe
       [texts.pushMs]: push.ms,
       [texts.pull]: pull.share,
       [texts.pullMs]: pull.ms,
-      [texts.missed]: missed,
+      [texts.missed]: missed.share,
     })),
-    summary: texts.summary(usual.fanout, usual.push.share, usual.pull.share),
+    summary:
+      texts.summary(usual.fanout, usual.push.share, usual.pull.share) +
+      (usual.missed.count > 0 ? texts.lacking(usual.missed.share) : ''),
     spec: namedLines(points, {
       x: { title: texts.seconds, scale: { type: 'log', nice: false } },
       y: { title: texts.have },
@@ -97,6 +100,7 @@ const en = {
   have: 'peers with the block, %',
   summary: (fanout: number, push: string, pull: string): string =>
     `With fanout ${fanout}, the push reaches ${push} of the peers, and ${pull} have to pull.`,
+  lacking: (share: string): string => ` After two minutes, ${share} still lack the block.`,
 };
 
 const zh: typeof en = {
@@ -113,6 +117,7 @@ const zh: typeof en = {
   have: '已有区块的节点，%',
   summary: (fanout, push, pull) =>
     `扇出为 ${fanout} 时，推送到达 ${push} 的节点，${pull} 需要拉取。`,
+  lacking: (share) => `两分钟后仍有 ${share} 没有区块。`,
 };
 
 const TEXTS = { en, zh };

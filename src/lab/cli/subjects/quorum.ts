@@ -114,7 +114,8 @@ const en = {
   summary: (side: string, map: string, lock: string): string =>
     `The ${side} completes ${map} of its writes and ${lock} of its locks.`,
   merged: (merged: number, all: number): string =>
-    `In the end, ${merged} of ${all} writes are on all nodes.`,
+    `A minute after the last write, ${merged} of ${all} writes are on all nodes.` +
+    (merged < all ? ' The rest wait for their repair over TCP, which is slow at this loss.' : ''),
 };
 
 const zh: typeof en = {
@@ -132,7 +133,9 @@ const zh: typeof en = {
   sides: { majority: '多数一侧', minority: '少数一侧' },
   operations: { map: '写入 map', lock: '加锁' },
   summary: (side, map, lock) => `${side}完成了 ${map} 的写入和 ${lock} 的加锁。`,
-  merged: (merged, all) => `最终，${all} 次写入中有 ${merged} 次到达所有节点。`,
+  merged: (merged, all) =>
+    `最后一次写入一分钟后，${all} 次写入中有 ${merged} 次到达所有节点。` +
+    (merged < all ? '其余的在等待 TCP 修复，在此丢包率下修复很慢。' : ''),
 };
 
 const TEXTS = { en, zh };

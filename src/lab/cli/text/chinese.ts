@@ -151,7 +151,8 @@ export const chinese: SimTexts = {
       `最差估计与精确平均值的偏差，取 ${runs} 次运行的中位数。`,
     summary: (rounds, whole, lossy) =>
       `${rounds} 轮后误差为 ${whole}。` +
-      (lossy ? `有丢包时为 ${lossy}：丢失的份额无法找回。` : ''),
+      (lossy ? `有丢包时为 ${lossy}。` : '') +
+      (lossy && lossy !== whole ? '丢失的份额无法找回。' : ''),
   },
   converge: {
     question: '所有节点要多久才能互相认识？',

@@ -165,7 +165,8 @@ export const english = {
       `from the exact mean, median of ${runs} runs.`,
     summary: (rounds: number, whole: string, lossy: string | undefined) =>
       `After ${rounds} rounds the error is ${whole}.` +
-      (lossy ? ` With loss it is ${lossy}: a lost share never returns.` : ''),
+      (lossy ? ` With loss it is ${lossy}.` : '') +
+      (lossy && lossy !== whole ? ' A lost share never returns.' : ''),
   },
   converge: {
     question: 'How fast does every node know every node?',

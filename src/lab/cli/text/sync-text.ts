@@ -74,8 +74,9 @@ const en = {
   bytes: 'bytes',
   columns: {},
   from: (strategy: string, differences: number): string =>
-    `${strategy} from ${differences} differences`,
-  cheapest: (parts: readonly string[]): string => `Fewest bytes: ${parts.join(', ')}.`,
+    `${strategy} from ${differences} difference${differences === 1 ? '' : 's'}`,
+  cheapest: (parts: readonly string[]): string =>
+    `Fewest bytes: ${parts.join(', ')}. These limits are rough: few numbers were tried.`,
 };
 
 const zh: typeof en = {
@@ -96,7 +97,8 @@ const zh: typeof en = {
     complete: '完整',
   },
   from: (strategy, differences) => `从 ${differences} 起为 ${strategy}`,
-  cheapest: (parts) => `按差异数，字节最少的策略：${parts.join('，')}。`,
+  cheapest: (parts) =>
+    `按差异数，字节最少的策略：${parts.join('，')}。这些界限只是粗略值，只试了少数几种差异数。`,
 };
 
 const TEXTS = { en, zh };
