@@ -229,24 +229,25 @@ function tombstoneOptions(
 }
 
 /** @throws UsageError TAGS_TOO_LARGE, or BAD_OPTION for another type, such as a Map */
-export function checkTags(tags: Tags, bytesMax = LARGE_TAGS_BYTES_MAX): void {
+export function checkTags(tags: Tags, bytesMax = LARGE_TAGS_BYTES_MAX, what = 'tags'): void {
   if (Object.prototype.toString.call(tags) !== '[object Object]') {
-    throw new UsageError('BAD_OPTION', "tags: give an object such as { role: 'db' }");
+    throw new UsageError('BAD_OPTION', `${what}: give an object such as { role: 'db' }`);
   }
   for (const [key, value] of Object.entries(tags)) {
     if (typeof value !== 'string') {
-      throw new UsageError('BAD_OPTION', `tags.${key}: give a string, not a ${typeof value}`);
+      throw new UsageError('BAD_OPTION', `${what}.${key}: give a string, not a ${typeof value}`);
     }
-    if (key === '__proto__') throw new UsageError('BAD_OPTION', 'tags: __proto__ cannot be a key');
+    if (key === '__proto__')
+      throw new UsageError('BAD_OPTION', `${what}: __proto__ cannot be a key`);
     if (key === UNSOUND_TAG)
-      throw new UsageError('BAD_OPTION', `tags: ${key} is reserved: use another key`);
-    checkText('tags', key + value);
+      throw new UsageError('BAD_OPTION', `${what}: ${key} is reserved: use another key`);
+    checkText(what, key + value);
   }
   const bytes = tagsBytes(tags);
   if (bytes > bytesMax) {
     throw new UsageError(
       'TAGS_TOO_LARGE',
-      `tags: ${bytes} bytes, with 2 for each pair, exceed the limit of ${bytesMax}`,
+      `${what}: ${bytes} bytes, with 2 for each pair, exceed the limit of ${bytesMax}`,
     );
   }
 }

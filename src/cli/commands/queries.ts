@@ -21,7 +21,7 @@ interface QueryFlags extends ControlFlags, Pick<ValueFlags, 'as'> {
 export function registerQueries(program: Command): void {
   addValueType(addControlOptions(program.command('query')))
     .description('send a query to all or some members and print their answers')
-    .usage('[options] <query> [payload]')
+    .usage('<query> [payload] [options]')
     .argument('[query]', '`info`, or a name that members answer (agents: --on)')
     .argument('[payload]', 'sent with the query: text or JSON, at most 1 kB')
     .addOption(

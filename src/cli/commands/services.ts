@@ -15,6 +15,7 @@ interface ServiceFlags extends ControlFlags {
 export function registerServices(program: Command): void {
   addControlOptions(program.command('services'))
     .description('list the instances of services, with their health')
+    .usage('[service] [options]')
     .argument('[service]', 'only this service; fails without a healthy instance')
     .option('--healthy', 'only healthy instances')
     .option('--tag <key=value...>', 'only instances with these tags')
@@ -31,7 +32,8 @@ export function registerServices(program: Command): void {
         serviceLines(instances, process.stdout.isTTY ? terminalColumns() : Infinity),
       );
       if (name === undefined || instances.some(({ isHealthy }) => isHealthy)) return;
-      writeError(`the service ${JSON.stringify(name)} has no healthy instance`);
+      const filter = flags.tag === undefined ? '' : ' with these tags';
+      writeError(`the service ${JSON.stringify(name)} has no healthy instance${filter}`);
       process.exitCode = ExitCode.Failed;
     });
 }

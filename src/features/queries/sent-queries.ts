@@ -251,7 +251,7 @@ function checkQuerySpec(spec: QuerySpec): void {
   if (!isWithinRange(answersMax, Infinity)) {
     throw new UsageError('BAD_OPTION', 'query: the limit of answers must be 1 or more');
   }
-  checkTags(where, TAGS_BYTES_MAX); // Each copy contains them.
+  checkTags(where, TAGS_BYTES_MAX, 'where'); // Each copy contains them.
 }
 
 /** Also false for values of other types, which programs in JavaScript may give. */

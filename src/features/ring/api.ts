@@ -51,7 +51,7 @@ export class Ring {
     checkOptionNames('ring', options, ['where', 'weightTag']);
     const { weightTag } = options;
     if (weightTag !== undefined) checkName('ring: weightTag', weightTag, RING_NAME_BYTES_MAX);
-    checkTags(options.where ?? {});
+    checkTags(options.where ?? {}, undefined, 'where');
     this.name = name;
     this.#self = self;
     this.#where = { ...options.where };

@@ -17,7 +17,8 @@ import { WHY_LENGTH_MAX } from '../instance.ts';
 export interface CheckOptions {
   /**
    * Fails if it throws, takes too long, or returns false, null, 0, an error or an HTTP response
-   * with a status from 300. Returning nothing passes.
+   * with a status from 300. Of a list, each item must pass, or be null or 0. Returning
+   * nothing passes.
    */
   readonly check?: ((context: { readonly signal: Signal }) => unknown) | undefined;
   /** Time from the start of a check to the next, from 100 ms. Default: 5,000. */
@@ -75,10 +76,8 @@ export class HealthCheck {
     };
     Promise.resolve()
       .then(() => isOver || check({ signal: controller.signal }))
-      .then(
-        (result) => end(failureIn(result)),
-        (error: unknown) => end(failureText(error)),
-      );
+      .then(failureIn)
+      .then(end, (error: unknown) => end(failureText(error)));
   }
 
   /** Ends the checks, and forgets their results. */
@@ -122,8 +121,18 @@ function failureIn(result: unknown): string | undefined {
   if (result === false || result === null || result === 0)
     return `the check returned ${JSON.stringify(result)}`;
   if (result instanceof Error) return failureText(result);
-  // The responses of fetch, node:http and axios.
-  const { ok, statusCode, status = statusCode } = Object(result) as Record<string, unknown>;
+  // From Promise.all or events.once. Inside the reply of a database, null and 0 are no failures.
+  if (Array.isArray(result))
+    return result
+      .filter((item) => item !== null && item !== 0)
+      .map(failureIn)
+      .find(Boolean);
+  const fields = Object(result) as Record<string, unknown>;
+  if ('flushHeaders' in fields) return 'the check returned a request: wait for its response';
+  // The responses of fetch, node:http and axios, and the results of Promise.allSettled.
+  const { ok, reason, value, statusCode, status = statusCode } = fields;
+  if (status === 'rejected') return failureText(reason);
+  if (status === 'fulfilled') return failureIn([value]);
   if (typeof status === 'number' && status >= 300) return `HTTP status ${status}`;
   return ok === false ? 'the result of the check is not `ok`' : undefined;
 }

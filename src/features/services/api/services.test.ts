@@ -232,6 +232,26 @@ test('what a check returns decides, whichever client it uses', async () => {
   expect(ports(nodes.a)).toEqual([1, 2, 3, 4, 5]);
 });
 
+test.each([
+  [[true, [null, 0], { status: 'fulfilled' }], true],
+  [[true, false], false],
+  [[{ statusCode: 503 }], false],
+  [[[new Error('x'), null]], false],
+  [[{ status: 'rejected' }], false],
+  [[{ status: 'fulfilled', value: { ok: false } }], false],
+  [{ flushHeaders() {} }, false],
+])('a check that returns %j passes: %s', async (result, isHealthy) => {
+  const { nodes, world } = await worldCluster(['a']);
+  nodes.a.services.offer('web', { port: 1, check: () => result });
+  await world.run(100);
+  expect(nodes.a.services.all()).toMatchObject([{ isHealthy }]);
+});
+
+test('a wrong filter is refused by the name of its option', async () => {
+  const { nodes } = await worldCluster(['a']);
+  expect(() => nodes.a.services.pick('web', { where: { v: 2 } as never })).toThrow(/^where\.v: /);
+});
+
 test('an offer on all addresses has that of its member, and is no loss at a leave', async () => {
   const { nodes, world } = await worldCluster(['a']);
   nodes.a.services.offer('web', { port: 1, host: '0.0.0.0' });

@@ -66,7 +66,7 @@ export class Services {
     checkServiceName(name);
     checkOptionNames('services', filter, ['where']);
     const { where = {} } = filter;
-    checkTags(where);
+    checkTags(where, undefined, 'where');
     return this.#read(SERVICE_PREFIX + name).filter(
       ({ isHealthy, tags }) => isHealthy && hasTags(tags, where),
     );
