@@ -11,14 +11,14 @@ export type Costs = Readonly<Record<string, number>>;
 export type LoadName = keyof typeof LOADS;
 
 const LOADS = { simulator, detection, live, joins, idle };
-const [url = '', load, size] = process.argv.slice(2);
+const [url = '', load, size, pair] = process.argv.slice(2);
 const costs = await LOADS[load as LoadName](Number(size));
 process.stdout.write(JSON.stringify(costs), () => process.exit());
 
 async function simulator(nodes: number): Promise<Costs> {
   const { openTrial } = (await import(url)) as typeof Lab;
-  const before = heldBytes();
-  const trial = openTrial({ design: 'hearsay', nodes, seed: 1, loss: 0.05, start: 'converged' });
+  const [before, seed] = [heldBytes(), Number(pair)];
+  const trial = openTrial({ design: 'hearsay', nodes, seed, loss: 0.05, start: 'converged' });
   trial.runUntil(10_000);
   const bytes = heldBytes() - before;
   const [begunMs, eventsBefore] = [cpuMs(), trial.counters.events];

@@ -29,7 +29,7 @@ export function* released({ quick }: BenchOptions): Iterable<Measurement> {
   yield* compare('50 encrypted live nodes', pairs(7), library, 'released-peer', 'idle', 50);
 }
 
-/** Runs a script of this folder with the file of each build, `times` times. */
+/** Runs a script of this folder with the file of each build, `times` times with a new seed. */
 function* compare(
   on: string,
   times: number,
@@ -37,13 +37,13 @@ function* compare(
   script: string,
   ...load: [] | [name: LoadName, nodes: number]
 ): Iterable<Measurement> {
-  const run = (file: string) =>
-    inFreshProcess(`released/${script}.js`, pathToFileURL(file).href, ...load) as Costs;
+  const run = (file: string, seed: number) =>
+    inFreshProcess(`released/${script}.js`, pathToFileURL(file).href, ...load, seed) as Costs;
   // The order alternates, because the load of the machine drifts.
   const pairs = Array.from({ length: times }, (_, i) =>
     i % 2 === 0
-      ? { now: run(files.now), old: run(files.old) }
-      : { old: run(files.old), now: run(files.now) },
+      ? { now: run(files.now, i + 1), old: run(files.old, i + 1) }
+      : { old: run(files.old, i + 1), now: run(files.now, i + 1) },
   );
   for (const what of Object.keys(pairs[0]!.now)) {
     const text = (build: 'now' | 'old'): string => {
