@@ -1,12 +1,15 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { Counters } from './counters.ts';
 import { Timers } from './timers.ts';
 
 /** Timers with a clock that the test advances. */
-function setUp(): { counters: Counters; timers: Timers; clock: { now: number } } {
+function setUp() {
   const counters = new Counters();
   const clock = { now: 1000 };
-  return { counters, clock, timers: new Timers({ now: () => clock.now, counters }) };
+  const blocks: number[] = [];
+  const onBlocked = (forMs: number) => blocks.push(forMs);
+  const timers = new Timers({ now: () => clock.now, counters, onBlocked });
+  return { counters, clock, timers, blocks };
 }
 
 async function turn(): Promise<void> {
@@ -93,6 +96,25 @@ test('a late timer waits for at most 128 turns', async () => {
     clock.now += 1000;
   });
   expect(counters.turnsWaited).toBe(128);
+});
+
+test.for([
+  { name: 'before a timer', lateMs: 5000, turnsMs: [0], blocksMs: [5000] },
+  { name: 'while a late timer waits', lateMs: 30, turnsMs: [5000, 0], blocksMs: [5000] },
+  { name: 'in the last turn of that wait', lateMs: 30, turnsMs: [0, 5000], blocksMs: [5000] },
+  { name: 'if it is one turn, not many', lateMs: 30, turnsMs: [600, 600, 600], blocksMs: [] },
+])('a pause is reported $name', async ({ lateMs, turnsMs, blocksMs }) => {
+  const { timers, clock, counters, blocks } = setUp();
+  vi.useFakeTimers({ toFake: ['setTimeout'] });
+  timers.after(1, () => {});
+  clock.now += 1 + lateMs;
+  vi.runOnlyPendingTimers().useRealTimers();
+  for (const [i, turnMs] of turnsMs.entries()) {
+    clock.now += turnMs;
+    vi.spyOn(counters, 'inputs', 'get').mockReturnValue(Math.min(i + 1, turnsMs.length - 1));
+    await turn();
+  }
+  expect([blocks, timers.pending]).toEqual([blocksMs, 0]);
 });
 
 test('a timer that is on time does not wait', async () => {

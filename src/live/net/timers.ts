@@ -96,29 +96,34 @@ export class Timers {
     this.#timeoutAt = Number.POSITIVE_INFINITY;
     const first = this.#heap[0];
     if (first === undefined) return;
-    const { counters, now } = this.#options;
-    const delayMs = Math.max(0, now() - first.at);
-    countDuration(counters.loopDelays, delayMs);
-    if (delayMs > LATE_MS) this.#waitForInput(counters.inputs, TURNS_MAX);
-    else this.#runDue();
+    const now = this.#options.now();
+    if (now - first.at > LATE_MS) this.#waitForInput(now, TURNS_MAX);
+    else this.#runDue(now);
+    this.#reportDelay(Math.max(0, now - first.at));
+  }
+
+  #reportDelay(delayMs: number): void {
+    countDuration(this.#options.counters.loopDelays, delayMs);
     if (delayMs > BLOCKED_MS) this.#options.onBlocked?.(delayMs);
   }
 
   /** Waits until a turn of the event loop brings no input, then runs the late timers. */
-  #waitForInput(inputs: number, turnsLeft: number): void {
+  #waitForInput(since: number, turnsLeft: number): void {
+    const { counters } = this.#options;
+    const { inputs } = counters;
     this.#immediate = setImmediate(() => {
       this.#immediate = undefined;
-      const { counters } = this.#options;
+      const now = this.#options.now();
       counters.turnsWaited++;
-      if (counters.inputs !== inputs && turnsLeft > 1)
-        this.#waitForInput(counters.inputs, turnsLeft - 1);
-      else this.#runDue();
+      if (counters.inputs !== inputs && turnsLeft > 1) this.#waitForInput(now, turnsLeft - 1);
+      else this.#runDue(now);
+      // A busy node waits here most of the time, so this is where a pause finds it.
+      if (now - since > LATE_MS) this.#reportDelay(now - since);
     });
   }
 
   /** Runs the due timers, but none that they create. */
-  #runDue(): void {
-    const now = this.#options.now();
+  #runDue(now: number): void {
     const orderEnd = this.#order;
     for (;;) {
       const first = this.#heap[0];
