@@ -52,7 +52,7 @@ function createContext(): InstanceContext {
     keyring: keyringOf('none'),
     address: PLACE,
     random: new Xoshiro128(1),
-    timers: { after: (_delayMs, run) => timers.push(run) },
+    timers: { after: (_delayMs, run) => timers.push(run), within: () => {} },
     counters,
     rejections: new Rejections(counters, () => {}),
     impairments: new Impairments(),

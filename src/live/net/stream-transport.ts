@@ -238,7 +238,7 @@ export class StreamTransport implements ConnectionListener {
   onBusy(): void {
     if (this.#isCheckScheduled) return;
     this.#isCheckScheduled = true;
-    this.#context.timers.after(CHECK_INTERVAL_MS, () => this.#checkConnections());
+    this.#context.timers.within(CHECK_INTERVAL_MS, () => this.#checkConnections());
   }
 
   onTrouble(address: Address, reason: StreamTrouble): void {

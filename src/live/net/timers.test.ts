@@ -52,6 +52,20 @@ test('random timers run in order', async () => {
   expect(ran).toEqual(expected.sort((a, b) => a.at - b.at || a.order - b.order));
 });
 
+test.for([
+  { othersMs: [], atMs: 1000 },
+  { othersMs: [400, 1100], atMs: 1000 },
+  { othersMs: [900, 600, 1100], atMs: 900 },
+])('a timer within 1000 ms runs at $atMs beside $othersMs', ({ othersMs, atMs }) => {
+  vi.useFakeTimers({ now: 0 });
+  const timers = new Timers({ now: Date.now, counters: new Counters() });
+  const ranAtMs: number[] = [];
+  for (const ms of othersMs) timers.after(ms, () => {});
+  timers.within(1000, () => ranAtMs.push(Date.now()));
+  vi.runAllTimers().useRealTimers();
+  expect(ranAtMs).toEqual([expect.closeTo(atMs, -1)]);
+});
+
 test('a timer without a delay ends this turn, and one that it creates the next', async () => {
   const { timers } = setUp();
   const ran: string[] = [];

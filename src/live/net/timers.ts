@@ -10,6 +10,9 @@ const BLOCKED_MS = 1_000;
 /** 128 turns read 4,096 datagrams, as many as the receive buffer of 4 MiB can hold. */
 const TURNS_MAX = 128;
 
+/** Node.js counts whole milliseconds. Without this, one timeout in six is early and repeated. */
+const SLACK_MS = 0.5;
+
 /** Maximum of `setTimeout`. */
 const DELAY_MS_MAX = 2 ** 31 - 1;
 
@@ -65,6 +68,16 @@ export class Timers {
     this.#arm();
   }
 
+  /** Like `after`, but up to half the delay sooner if that saves the process a wake-up. */
+  within(delayMs: number, run: () => void): void {
+    const endMs = this.#options.now() + delayMs;
+    let latestMs = -Infinity;
+    for (const { at } of this.#heap) if (at <= endMs) latestMs = Math.max(latestMs, at);
+    const at = endMs - latestMs < delayMs / 2 ? latestMs : endMs;
+    this.#push({ at, order: this.#order++, run });
+    this.#arm();
+  }
+
   clear(): void {
     this.#heap = [];
     this.#atTurnEnd = [];
@@ -87,7 +100,8 @@ export class Timers {
     if (first === undefined || this.#immediate !== undefined || first.at >= this.#timeoutAt) return;
     clearTimeout(this.#timeout);
     this.#timeoutAt = first.at;
-    const delay = Math.max(0, Math.ceil(first.at - this.#options.now()));
+    const leftMs = Math.max(0, first.at - this.#options.now());
+    const delay = Math.min(Math.ceil(leftMs > LATE_MS ? leftMs + SLACK_MS : leftMs), DELAY_MS_MAX);
     this.#timeout = setTimeout(() => this.#handleTimeout(), delay);
   }
 

@@ -35,32 +35,34 @@ export class ProbeRecords {
   /** Undefined if another instance was probed last. */
   get(slot: number, peer: Peer): ProbeRecord | undefined {
     const stored = this.#records.get(slot);
-    return stored?.peer === peer ? stored.record : undefined;
+    if (stored?.peer !== peer) return undefined;
+    const { via, ...probe } = stored.probe;
+    return { ...stored.roundTrip, ...probe, ...(via === undefined ? {} : { via }) };
   }
 
-  add(slot: number, peer: Peer, probe: Omit<ProbeRecord, 'rttMs' | 'rttLastMs'>): void {
-    if (probe.path === 'direct') countDuration(this.roundTrips, probe.tookMs);
-    const before = this.get(slot, peer);
-    this.#records.setNewest(slot, { peer, record: { ...roundTrips(before, probe), ...probe } });
+  add(slot: number, peer: Peer, probe: ProbeResult): void {
+    const before = this.#records.get(slot);
+    let roundTrip = before?.peer === peer ? before.roundTrip : undefined;
+    if (probe.path === 'direct') {
+      const { tookMs } = probe;
+      countDuration(this.roundTrips, tookMs);
+      const rttMs = roundTrip?.rttMs ?? tookMs;
+      roundTrip = { rttLastMs: tookMs, rttMs: rttMs + (tookMs - rttMs) / 8 };
+    }
+    this.#records.setNewest(slot, { peer, probe, roundTrip });
   }
 }
 
+interface ProbeResult extends Pick<ProbeRecord, 'at' | 'path' | 'tookMs'> {
+  readonly via?: string | undefined;
+}
+
+/** In parts, because each probe writes a record, and few are read. */
 interface StoredProbeRecord {
   readonly peer: Peer;
-  readonly record: ProbeRecord;
+  readonly probe: ProbeResult;
+  readonly roundTrip: Pick<ProbeRecord, 'rttMs' | 'rttLastMs'> | undefined;
 }
 
-function roundTrips(
-  before: ProbeRecord | undefined,
-  { path, tookMs }: Pick<ProbeRecord, 'path' | 'tookMs'>,
-): Pick<ProbeRecord, 'rttMs' | 'rttLastMs'> {
-  if (path === 'direct') {
-    const rttMs = before?.rttMs === undefined ? tookMs : before.rttMs + (tookMs - before.rttMs) / 8;
-    return { rttLastMs: tookMs, rttMs };
-  }
-  if (before?.rttMs === undefined || before.rttLastMs === undefined) return {};
-  return { rttLastMs: before.rttLastMs, rttMs: before.rttMs };
-}
-
-/** About 150 B each. Larger clusters keep the records of about the last hour. */
+/** About 200 B each. Larger clusters keep the records of about the last hour. */
 const RECORDS_MAX = 4096;
