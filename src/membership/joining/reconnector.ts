@@ -33,10 +33,13 @@ export class Reconnector {
    * them now and then.
    */
   handleTimer(env: MembershipEnv): void {
-    const candidates = this.#joinClient.hasJoined ? this.#candidates(env) : [];
+    const chance = env.random.float();
+    // Most nodes of a large cluster contact nobody, so they need not search their member list.
+    const { hasJoined, previousAddresses, seeds } = this.#joinClient;
+    const lengthMax = this.#view.tombstones.size + seeds.size + previousAddresses.size;
+    const candidates = hasJoined && this.#tries(lengthMax, chance) > 0 ? this.#candidates(env) : [];
     const { length } = candidates;
-    const share = (length * TRIES_PER_CANDIDATE) / Math.max(1, this.#view.roster.live);
-    const count = Math.floor(Math.min(share, length, TRIES_MAX) + env.random.float());
+    const count = this.#tries(length, chance);
     const first = env.random.below(Math.max(1, length));
     // Many members that ended long ago must not delay the end of a partition, or a seed.
     const latest = Math.min(length, Math.max(TRIES_MAX, this.#view.roster.live));
@@ -67,6 +70,12 @@ export class Reconnector {
     coverageMark('tenant-asked');
     this.#nextReplacementMs = env.now + this.#view.config.gossipIntervalMs;
     this.#contact(env, this.#view.book.anyoneAt(peer));
+  }
+
+  /** Number of attempts in this interval. `chance`, from 0 to 1, decides how it is rounded. */
+  #tries(candidates: number, chance: number): number {
+    const share = (candidates * TRIES_PER_CANDIDATE) / Math.max(1, this.#view.roster.live);
+    return Math.floor(Math.min(share, candidates, TRIES_MAX) + chance);
   }
 
   /** While UDP is known to be blocked, a packet only tries whether that has ended. */

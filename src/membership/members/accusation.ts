@@ -42,6 +42,7 @@ export function mergeAccusations(
   if (a === b) return a;
   let merged: Accusation[] | undefined;
   for (const accusation of b) {
+    if (a.length === accusersMax && ranksLast(accusation, a)) continue;
     const all: readonly Accusation[] = merged ?? a;
     const index = all.findIndex(({ by }) => by === accusation.by);
     const before = all[index];
@@ -55,6 +56,10 @@ export function mergeAccusations(
   merged.length = Math.min(merged.length, accusersMax);
   if (equalAccusations(merged, a)) return a;
   return equalInOrder(merged, b) ? b : merged;
+}
+
+function ranksLast(accusation: Accusation, others: readonly Accusation[]): boolean {
+  return others.every((other) => compareAccusations(other, accusation) <= 0);
 }
 
 function equalInOrder(a: readonly Accusation[], b: readonly Accusation[]): boolean {
