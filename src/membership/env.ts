@@ -15,6 +15,8 @@ export interface PacketChecks {
   readonly isBlocked: boolean;
   /** Finds out if UDP to a member is blocked. If so, its packets use a stream from then on. */
   check(env: MembershipEnv, peer: Peer): void;
+  /** The same after a lost ping to or from the member, unless ordinary loss explains it. */
+  handleLostPing(env: MembershipEnv, peer: Peer): void;
 }
 
 /** Calls of membership to the features of a node. */

@@ -149,7 +149,7 @@ export abstract class MembershipProtocol<M extends Message> {
         if (message.seq === ROLL_CALL_SEQ) return this.#pingSender.sendBareAck(env, from, message);
         const needsRefutation = this.#applyUpdates(env, from, message.updates);
         // Its sender may have missed the ack of a ping.
-        if (message.type === 'probe') this.#udpFallback.check(env, from);
+        if (message.type === 'probe') this.#udpFallback.handleLostPing(env, from);
         return this.#pingSender.sendAck(env, from, message, needsRefutation);
       }
       case 'ack':

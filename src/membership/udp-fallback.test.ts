@@ -125,13 +125,33 @@ test('a vote reaches a blocked member before a probe does', async () => {
   expect(await world.until(running, 5000)).toBe('ran');
 });
 
-test('a large cluster changes to TCP and back in seconds, with few connections at a time', () => {
-  const network = { latency: { type: 'constant', ms: 1 } } as const;
-  const simulation = new Simulation({ design: hearsay, seed: 1, network });
-  for (let i = 0; i < 60; i++) {
+function simulate(nodes: number, loss = 0, seed = 1) {
+  const network = { latency: { type: 'constant', ms: 1 }, loss } as const;
+  const simulation = new Simulation({ design: hearsay, seed, network });
+  for (let i = 0; i < nodes; i++) {
     const seeds = simulation.hosts.slice(0, 1).map(({ address }) => address);
     simulation.add(`n${i}`, hearsayConfig({ name: `n${i}`, seeds }));
   }
+  return simulation;
+}
+
+test('on a lossy network, most lost pings start no check', () => {
+  const simulation = simulate(60, 0.05);
+  simulation.run(300_000);
+  const { marks } = simulation;
+  expect(marks.get('udp-check')).toBeLessThan(0.4 * marks.get('indirect-probe')!);
+});
+
+test.for([1, 2, 3, 4, 5])('a blocked pair is found on a lossy network, too (seed %i)', (seed) => {
+  const simulation = simulate(4, 0.05, seed);
+  simulation.run(60_000);
+  simulation.apply({ type: 'udp-cut', from: ['n1'], to: ['n2'] });
+  simulation.run(12_000);
+  expect(simulation.host('n1').protocol.needsStream(simulation.host('n2').self, 0)).toBe(true);
+});
+
+test('a large cluster changes to TCP and back in seconds, with few connections at a time', () => {
+  const simulation = simulate(60);
   const { hosts } = simulation;
   const streamedPaths = (): number =>
     hosts.flatMap(({ protocol }) => hosts.filter(({ self }) => protocol.needsStream(self, 0)))

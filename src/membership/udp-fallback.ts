@@ -7,7 +7,7 @@
  *
  * Its messages are ordinary pings with reserved sequence numbers, which all releases answer.
  */
-import { coverageMark, isStreamed, type Peer } from '../core/index.ts';
+import { coverageMark, isStreamed, NOBODY, type Peer } from '../core/index.ts';
 import type { MembershipEnv, PacketChecks } from './env.ts';
 import { SEQ_MAX } from './members/member-list.ts';
 import type { MembershipView } from './members/membership-view.ts';
@@ -36,6 +36,10 @@ export class UdpFallback implements PacketChecks {
   #sweepSlot: number | undefined;
   /** Members that UDP has reached again in this period. */
   #recovered = 0;
+  /** Time at which a check has last shown that UDP works, so the network only loses packets. */
+  #passedMs = -Infinity;
+  /** The other end of the last lost ping. */
+  #lastLost = NOBODY;
 
   constructor(view: MembershipView, pingSender: PingSender) {
     this.#view = view;
@@ -62,6 +66,12 @@ export class UdpFallback implements PacketChecks {
     const check = { step: 0, ticks: 0 };
     (this.#checks ??= new Map()).set(peer, check);
     this.#sendStep(env, peer, check);
+  }
+
+  handleLostPing(env: MembershipEnv, peer: Peer): void {
+    const isLossy = env.now - this.#passedMs < LOSSY_PERIODS * this.#view.config.probeIntervalMs;
+    if (!isLossy || this.isBlocked || peer === this.#lastLost) this.check(env, peer);
+    this.#lastLost = peer;
   }
 
   /** Answers the ping of a check. */
@@ -105,7 +115,7 @@ export class UdpFallback implements PacketChecks {
   }
 
   #handleUdpAck(env: MembershipEnv, from: Peer): void {
-    this.#checks?.delete(from);
+    if (this.#checks?.delete(from) === true) this.#passedMs = env.now;
     if (this.#blocked?.delete(from) === true) this.#recovered++;
     if (this.#blocked?.size !== 0) return;
     coverageMark('udp-returned');
@@ -183,6 +193,9 @@ const TICK_SHARE = 0.5;
 
 /** Five seconds by default, as long as a host waits for a connection. */
 const STREAM_TICKS_MAX = 20;
+
+/** At 5 % loss, a check after each lost ping would add 7 % to the packets. */
+const LOSSY_PERIODS = 30;
 
 /** Checks at a time. Each may open a connection. */
 const CHECKS_MAX = 32;

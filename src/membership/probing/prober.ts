@@ -133,9 +133,10 @@ export class Prober {
       const helper = roster.info(slot);
       if (helper === undefined) continue;
       this.#rareCounters.indirect.sent++;
-      asked.push({ name: helper.name, peer: helper.peer, askedAtMs: env.now, ...NO_REPLY });
+      const { name, peer: to } = helper;
+      asked.push({ name, peer: to, askedAtMs: env.now, failure: undefined, tookMs: undefined });
       const updates = this.#view.takeBroadcasts('ping-request');
-      env.send(helper.peer, { type: 'ping-request', seq, target: peer, updates });
+      env.send(to, { type: 'ping-request', seq, target: peer, updates });
     }
     if (config.streamProbe) env.after(config.probeTimeoutMs * STREAM_AFTER, Timer.StreamPing, seq);
     // A lost NACK would end an extra probe without a result.
@@ -294,7 +295,8 @@ export class Prober {
       this.#pingsAnswered++;
     }
     this.#recordResult(env, probe, path, via);
-    if (path !== 'direct') this.#view.packetChecks?.check(env, probe.info.peer);
+    if (path === 'stream') this.#view.packetChecks?.check(env, probe.info.peer);
+    if (path === 'indirect') this.#view.packetChecks?.handleLostPing(env, probe.info.peer);
   }
 
   #recordResult(
@@ -303,12 +305,8 @@ export class Prober {
     path: ProbeAnswer | ProbeFailure,
     via?: string,
   ): void {
-    this.#records?.add(probe.slot, probe.info.peer, {
-      at: env.wallMs,
-      path,
-      ...(via === undefined ? {} : { via }),
-      tookMs: env.now - probe.sentAtMs,
-    });
+    const { info, sentAtMs, slot } = probe;
+    this.#records?.add(slot, info.peer, { at: env.wallMs, path, via, tookMs: env.now - sentAtMs });
   }
 
   /** Suspects the member if the period ended without an ack. */
@@ -426,8 +424,6 @@ function newRareProbeCounters() {
     failed: { silence: 0, refused: 0, gone: 0 },
   };
 }
-
-const NO_REPLY = { failure: undefined, tookMs: undefined };
 
 const FAILURE_BY_REASON: Readonly<Record<SendFailure, ProbeFailure | undefined>> = {
   refused: 'refused',
