@@ -101,7 +101,11 @@ export class Leader {
 
   handleSync(env: LockEnv, route: Route, sync: Sync): void {
     const before = this.callers.get(route.nodeId);
-    if (before !== undefined && before.sync.number > sync.number) return;
+    if (before !== undefined && before.sync.number > sync.number) {
+      // The sync that has overtaken this one has its calls, but not its urgency.
+      if (sync.isUrgent && before.isOwed) this.#writeSoon(env);
+      return;
+    }
     if (before === undefined && this.callers.size >= CALLERS_MAX) return;
     const waitingSinceMs = new Map<number, number>();
     for (const { call, waitedMs } of sync.calls) {
@@ -112,9 +116,7 @@ export class Leader {
     const freesWanted = before?.sync.calls.some(
       ({ call, name }) => !waitingSinceMs.has(call) && this.#isWanted(name),
     );
-    if (!sync.isUrgent && freesWanted !== true) return;
-    if (this.#write === undefined) this.#startWrite(env, false);
-    else this.#isDirty = true;
+    if (sync.isUrgent || freesWanted === true) this.#writeSoon(env);
   }
 
   /** Returns false if this node has given up its seat, and so leads no longer. */
@@ -151,6 +153,11 @@ export class Leader {
 
   get #message(): Write {
     return { type: 'lock-write', term: this.#node.term, record: this.#node.record };
+  }
+
+  #writeSoon(env: LockEnv): void {
+    if (this.#write === undefined) this.#startWrite(env, false);
+    else this.#isDirty = true;
   }
 
   #startWrite(env: LockEnv, isForAll: boolean): void {
