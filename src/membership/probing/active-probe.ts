@@ -26,6 +26,8 @@ export class ActiveProbe {
   failure: ProbeFailure | undefined = undefined;
   /** Time of the first refusal by a member that only TCP reaches. */
   firstRefusedAtMs: number | undefined = undefined;
+  /** The ping that goes with the stream ping. */
+  secondPing: { readonly seq: number; readonly sentAtMs: number } | undefined = undefined;
 
   constructor(
     seq: number,
@@ -52,9 +54,9 @@ export class ActiveProbe {
     return this.helpers.some(({ failure }) => failure !== undefined);
   }
 
-  /** True for the sequence number of the ping or the stream ping. */
+  /** True for the sequence number of a ping or the stream ping. */
   has(seq: number): boolean {
-    return seq === this.seq || seq === this.streamSeq;
+    return seq === this.seq || seq === this.streamSeq || seq === this.secondPing?.seq;
   }
 
   /** Sequence number of the stream ping. It separates its ack from that of a slow ping. */

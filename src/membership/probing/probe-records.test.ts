@@ -115,3 +115,14 @@ test('a failed probe is recorded, and its suspicion contains the usual round tri
     suspicions: { raised: 1, heard: 0 },
   });
 });
+
+test('a second ping saves a member whose stream is late, and has its own round trip', () => {
+  const { world, atMs } = watched();
+  world.clearEffects();
+  world.runTo(atMs + 607);
+  const [second] = world.sentOf('ping', 'x');
+  world.receive('x', { type: 'ack', seq: second!.message.seq, updates: [] });
+  world.runTo(atMs + 1001);
+  expect(world.node.member('x')?.status).toBe('alive');
+  expect(world.node.lastProbeOf('x')).toMatchObject({ path: 'direct', rttMs: expect.closeTo(7) });
+});

@@ -6,6 +6,7 @@
  * - Lifeguard (Dadgar, Phillips, Currey 2017): period and timeout grow with the local health score;
  *   helpers send a nack, which shows that the helper itself is reachable.
  * - memberlist: a ping over a stream, in parallel with the helpers.
+ * - A second ping goes with it, because the kernel repeats a lost SYN only after the period.
  * - A refused stream is evidence of a crash, because the host answers and the process does not. If
  *   a helper is refused too, the suspicion starts before the end of the period.
  * - The end of a watch starts a probe at once. After an orderly close, enough refusals make the
@@ -156,6 +157,7 @@ export class Prober {
     if (probe.isAnswered || this.#view.roster.info(probe.slot)?.peer !== probe.info.peer) return;
     coverageMark('stream-probe');
     this.#rareCounters.stream.sent++;
+    if (probe.stage === 'indirect' && !probe.isExtra) this.#sendSecondPing(env, probe);
     probe.stage = 'stream';
     this.#pingSender.sendStreamPing(env, probe.info.peer, probe.streamSeq);
   }
@@ -247,6 +249,12 @@ export class Prober {
     }
   }
 
+  #sendSecondPing(env: MembershipEnv, probe: ActiveProbe): void {
+    this.#pingsSent++;
+    probe.secondPing = { seq: this.#view.nextSeq(), sentAtMs: env.now };
+    this.#pingSender.repeatPing(env, probe.info.peer, probe.secondPing.seq);
+  }
+
   #schedulePeriod(env: MembershipEnv, delayMs: number): void {
     this.#periodDueMs = env.now + delayMs;
     env.after(delayMs, Timer.ProbePeriod);
@@ -294,7 +302,8 @@ export class Prober {
     } else {
       this.#pingsAnswered++;
     }
-    this.#recordResult(env, probe, path, via);
+    const { sentAtMs } = probe.secondPing?.seq === seq ? probe.secondPing : probe;
+    this.#recordResult(env, probe, path, env.now - sentAtMs, via);
     if (path === 'stream') this.#view.packetChecks?.check(env, probe.info.peer);
     if (path === 'indirect') this.#view.packetChecks?.handleLostPing(env, probe.info.peer);
   }
@@ -303,10 +312,10 @@ export class Prober {
     env: MembershipEnv,
     probe: ActiveProbe,
     path: ProbeAnswer | ProbeFailure,
+    tookMs: number,
     via?: string,
   ): void {
-    const { info, sentAtMs, slot } = probe;
-    this.#records?.add(slot, info.peer, { at: env.wallMs, path, via, tookMs: env.now - sentAtMs });
+    this.#records?.add(probe.slot, probe.info.peer, { at: env.wallMs, path, via, tookMs });
   }
 
   /** Suspects the member if the period ended without an ack. */
@@ -371,7 +380,7 @@ export class Prober {
     this.#rareCounters.failed[met]++;
     const rttMs = this.recordFor(probe.slot, probe.info.peer)?.rttMs;
     const path = probe.path(env.now, rttMs, health.score);
-    this.#recordResult(env, probe, met);
+    this.#recordResult(env, probe, met, path.tookMs);
     // A refusal, or the known fault of the target, explains a single failure.
     const isExplained = isConclusive(met) ? suspicions.size < 2 : roster.isUnsound(probe.slot);
     if (!isExplained) this.#view.quality.checkReach(env);
