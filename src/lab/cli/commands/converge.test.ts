@@ -1,0 +1,57 @@
+import { readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { converge } from '../../../entries/lab.ts';
+import type { ConvergeResult } from '../../membership/converge.ts';
+import { hearsay, scratch } from '../../../../test/support/sim-command.ts';
+
+test('converge --json prints one object, with --runs an array', async () => {
+  const options = { design: 'heartbeat', nodes: 10, fanout: 2, loss: 0.1 } as const;
+  const flags = 'sim converge --nodes 10 --fanout 2 --loss 0.1 --seed 3 --json'.split(' ');
+  const one = converge({ ...options, seed: 3 });
+  expect(JSON.parse((await hearsay(...flags)).out)).toEqual(one);
+  const { out } = await hearsay(...flags, '--runs', '2');
+  expect(JSON.parse(out)).toEqual([one, converge({ ...options, seed: 4 })]);
+});
+
+test('converge without options prints a table, and --csv writes each run', async () => {
+  const file = scratch()('table.csv');
+  const flags = ['--mode', 'push', '--runs', '1', '--csv', file];
+  const { out } = await hearsay('sim', 'converge', ...flags);
+  const rows = out.split('\n').filter((line) => /^ *\d+ +\d/.test(line));
+  expect(rows).toHaveLength(8 * 3); // Sizes and loss rates.
+  expect(Math.max(...out.split('\n').map((line) => line.length))).toBeLessThanOrEqual(80);
+  const lines = readFileSync(file, 'utf8').trimEnd().split('\n');
+  expect(lines[0]).toMatch(/^design,mode,nodes,fanout,loss,seed,converged,rounds,timeMs,/);
+  expect(lines).toHaveLength(1 + 8 * 3 * 4);
+});
+
+test('converge ignores --mode for a design without modes', async () => {
+  const plain = ['sim', 'converge', '--design', 'hearsay', '--nodes', '5', '--json'];
+  const { out } = await hearsay(...plain);
+  const error = expect.stringContaining('--mode');
+  expect(JSON.parse(out)).toMatchObject({ converged: true, mode: null });
+  expect(await hearsay(...plain, '--mode', 'push')).toEqual({ code: 0, out, error });
+});
+
+test('converge takes lists, peers and times, and counts runs that do not converge', async () => {
+  const run = async (flags: string) => (await hearsay(...`sim converge ${flags}`.split(' '))).out;
+  const flags = '--nodes 5,30 --fanout 1 --mode push,pull,push-pull --peers 2 --interval 2s';
+  const runs = JSON.parse(await run(`${flags} --json`)) as ConvergeResult[];
+  expect(runs).toHaveLength(2 * 3 * 5);
+  const sum = (mode: string, key: 'rounds' | 'timeMs' | 'messagesPerNode') =>
+    runs.reduce((total, each) => total + (each.mode === mode ? each[key]! : 0), 0);
+  expect(sum('push', 'timeMs') / sum('push', 'rounds') / 2000).toBeCloseTo(1, 0);
+  expect(sum('push', 'messagesPerNode') / sum('push', 'rounds')).toBeCloseTo(1, 0);
+  expect(sum('pull', 'messagesPerNode') / sum('pull', 'rounds')).toBeCloseTo(2, 0);
+  expect(sum('push-pull', 'rounds')).toBeLessThan(sum('pull', 'rounds'));
+  // With one peer each, nodes often form islands.
+  const text = await run('--nodes 20 --peers 1 --runs 9 --loss 5%');
+  expect(text).toMatch(/did not converge[^]* [1-8] of 9 /);
+  expect(Math.max(...text.split('\n').map((line) => line.length))).toBeLessThanOrEqual(80);
+});
+
+test('the sentence of converge agrees with its table if a run does not converge', async () => {
+  const { out } = await hearsay(...'sim converge --nodes 5,10 --peers 1 --mode pull'.split(' '));
+  const [, rounds] = /^ +10 +3 +([\d.]+) .* 1 of 5/m.exec(out)!;
+  expect(out.replaceAll('\n', ' ')).toContain(`10 nodes ${rounds}. 1 of 10 runs did not converge`);
+});
