@@ -9,7 +9,7 @@ import { WORKS, type Pause, type Work } from './works.ts';
 type WorkName = keyof typeof WORKS;
 
 export async function* brokers(options: BenchOptions): AsyncIterable<Measurement> {
-  const systems = yield* usableSystems(options, ['hearsay', 'redis', 'nats']);
+  const systems = yield* usableSystems(options, ['hearsay', 'redis', 'nats', 'bare']);
   for (const name of (options.works ?? Object.keys(WORKS)) as readonly WorkName[]) {
     const work: Work = WORKS[name];
     const able = systems.filter((system) => !SYSTEMS[system].lacks?.includes(work.kind));

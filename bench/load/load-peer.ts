@@ -20,6 +20,7 @@ export type PeerSteps = typeof steps;
 const CLIENTS = {
   hearsay: () => import('./systems/hearsay.ts'),
   released: () => import('./systems/hearsay.ts'),
+  bare: () => import('./systems/bare.ts'),
   redis: () => import('./systems/redis.ts'),
   nats: () => import('./systems/nats.ts'),
 };
