@@ -168,6 +168,7 @@ export class ConnectionTable<N extends ConnectionOwner> {
   }
 }
 
+/** Calls each only once, although a message that has arrived may be repeated or fail later. */
 export function callAfterSent({ onSent }: StreamSend): void {
-  for (const call of onSent ?? []) call();
+  for (const call of onSent?.splice(0) ?? []) call();
 }
