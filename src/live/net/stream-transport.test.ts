@@ -56,6 +56,21 @@ test('a send to a closed port fails with `refused`', async () => {
   expect(a.host.counters.failures).toEqual({ refused: 1, gone: 0, lost: 0, local: 0 });
 });
 
+test('seeds that start after a refused dial do not look like a firewall', async () => {
+  const a = await host();
+  for (const token of [1, 2, 3]) {
+    const { address, host: absent } = await host();
+    await absent.stop();
+    a.send(address, ANYONE, push, token);
+    await a.failed(token);
+    const seed = await EchoHost.open({ bind: { ip: ipOf(address), port: portOf(address) } });
+    closing.push(async () => seed.host.stop());
+    seed.ask(a, 'started');
+    await seed.received('started');
+  }
+  expect(a.events.filter(({ type }) => type === 'streams-blocked')).toEqual([]);
+});
+
 test('`afterSent` allows to send any amount, part by part', async () => {
   const [a, b] = [await host(), await host()];
   const parts = 30; // 1.8 MB. A connection that is being opened queues 1 MB.

@@ -310,8 +310,10 @@ export class StreamTransport implements ConnectionListener {
   }
 
   #reportFailure(send: EncodedSend, why: SendFailure): void {
-    if (why === 'refused' || why === 'lost') {
-      this.#context.tcpBlockDetector.handleDialFailure(this.#context.book.addressOf(send.peer));
+    const { book, tcpBlockDetector } = this.#context;
+    // A seed that refuses and then sends a packet has only just started.
+    if ((why === 'refused' || why === 'lost') && !book.isAnyone(send.peer)) {
+      tcpBlockDetector.handleDialFailure(book.addressOf(send.peer));
     }
     if (send.lane !== 'packets' || why === 'gone') {
       this.#context.counters.failures[why]++;
