@@ -19,10 +19,10 @@ export function* released({ quick }: BenchOptions): Iterable<Measurement> {
   const old = join(LAST_RELEASE.build(process.cwd()), 'dist', 'bundle');
   const library = { now: join(now, 'hearsay.js'), old: join(old, 'cluster', 'index.js') };
   const lab = { now: join(now, 'lab.js'), old: join(old, 'lab', 'index.js') };
-  // Single pairs differ by a quarter on a shared machine. All loads together take 13 minutes.
+  // Single pairs differ by a quarter on a shared machine. All loads together take 14 minutes.
   const pairs = (count: number): number => (quick ? 2 : count);
   yield* compare('a new process', pairs(61), library, 'import-peer');
-  yield* compare('1,000 simulated nodes', pairs(15), lab, 'released-peer', 'simulator', 1000);
+  yield* compare('1,000 simulated nodes', pairs(31), lab, 'released-peer', 'simulator', 1000);
   yield* compare('100 simulated nodes', 1, lab, 'released-peer', 'detection', 100);
   yield* compare('10 encrypted live nodes', pairs(9), library, 'released-peer', 'live', 10);
   yield* compare('50 encrypted live nodes', pairs(41), library, 'released-peer', 'joins', 50);
