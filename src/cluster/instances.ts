@@ -80,7 +80,7 @@ export class Instances implements FeatureNode {
     this.events.on(MEMBER_EVENTS, ({ member }) => {
       if (isLive(member)) this.#zoneSpelling.check(this.#last!, member);
     });
-    logTroubles(this.events, logger, now);
+    logTroubles(this.events, logger, platform);
     this.events.on('map-keys-unused', (event) => this.#warnings.showOnce(unusedKeysText(event)));
     this.troubles = new Troubles(platform, logger, () => this.#last);
     this.troubles.listenTo(this.events);

@@ -4,17 +4,30 @@ import { EventRouter, type NodeEvent } from '../../membership/api/node-handle.ts
 import type { HearsayEvent } from '../protocol/features.ts';
 import { logTroubles } from './log-troubles.ts';
 
-test('blocks and gaps are logged at most every ten seconds, and gaps of a replay never', () => {
+test.for(['interval', 'stop'])('later blocks and gaps are logged as sums at the next %s', (end) => {
   const events = new EventRouter<HearsayEvent | NodeEvent>();
   const lines: string[] = [];
-  let now = 0;
-  logTroubles(events, { ...SILENT, warn: (text) => lines.push(text) }, () => now);
+  const timers = new Set<() => void>();
+  const after = (_delayMs: number, run: () => void) => {
+    timers.add(run);
+    return () => timers.delete(run);
+  };
+  logTroubles(events, { ...SILENT, warn: (text) => lines.push(text) }, { after });
   const origin = { name: 'a', nodeId: 'a'.repeat(16) };
-  for (; now <= 10_000; now += 2000) {
+  for (let i = 0; i < 4; i++) {
     events.dispatch({ type: 'events-missed', origin, from: 1, to: 2, replayed: true });
     events.dispatch({ type: 'events-missed', origin, from: 5, to: 9, replayed: false });
     events.dispatch({ type: 'loop-blocked', forMs: 1500 });
   }
-  const expected = [/5 to 9.*once/, /1\.5 s.*once/, /5 to 9.*5 times/, /1\.5 s.*5 times/];
+  expect(lines).toHaveLength(2);
+  if (end === 'stop') events.dispatch({ type: 'stopped', reason: 'left' });
+  else for (const run of timers) run();
+  const expected = [
+    /5 to 9 of member a:/,
+    /1\.5 s:/,
+    /3 gaps with 15 events/,
+    /4\.5 s in 3 pauses/,
+  ];
   expect(lines).toEqual(expected.map((pattern) => expect.stringMatching(pattern)));
+  expect(timers.size).toBe(0);
 });

@@ -1,7 +1,7 @@
 /** Warnings about overload, connections and stored data. Programs have no events for them. */
 import type { UnusedCause } from '../../features/state/env.ts';
-import { ReportLimit, type HostEvent, type StreamTrouble } from '../../core/index.ts';
-import type { EventRouter, NodeEvent } from '../../membership/api/node-handle.ts';
+import type { HostEvent, StreamTrouble } from '../../core/index.ts';
+import type { EventRouter, NodeEvent, NodeHandle } from '../../membership/api/node-handle.ts';
 import type { HearsayEvent } from '../protocol/features.ts';
 import { secondsText, timesText } from './log-event.ts';
 import type { Logger } from './logger.ts';
@@ -10,33 +10,56 @@ import { printable } from '../../core/printable.ts';
 /** Minimum time between two warnings of one kind, as for rejected input. */
 const REPORT_INTERVAL_MS = 10_000;
 
+type SumText = (sum: number, count: number) => string;
+
 export function logTroubles(
   events: EventRouter<HearsayEvent | NodeEvent>,
   logger: Logger,
-  now: () => number,
+  platform: Pick<NodeHandle['platform'], 'after'>,
 ): void {
-  const limited = (): ((text: string) => void) => {
-    const limit = new ReportLimit(REPORT_INTERVAL_MS);
-    return (text) => {
-      const count = limit.add(now());
-      if (count > 0) logger.warn(printable(`${text} (${timesText(count)})`));
+  /** Warns of the first case at once, and of the sum of later ones at the end of each interval. */
+  const summed = (): ((amount: number, textOf: SumText) => void) => {
+    let held: { sum: number; count: number; textOf: SumText } | undefined;
+    let cancel: (() => void) | undefined;
+    const report = (): void => {
+      const cases = held;
+      held = undefined;
+      cancel?.();
+      cancel = cases && platform.after(REPORT_INTERVAL_MS, report);
+      if (cases !== undefined) logger.warn(printable(cases.textOf(cases.sum, cases.count)));
+    };
+    events.on('stopped', () => {
+      report();
+      cancel?.();
+      cancel = undefined;
+    });
+    return (amount, textOf) => {
+      held = { sum: (held?.sum ?? 0) + amount, count: (held?.count ?? 0) + 1, textOf };
+      if (cancel === undefined) report();
     };
   };
-  const [warnOfBlock, warnOfGap] = [limited(), limited()];
-  events.on('loop-blocked', ({ forMs }) => {
-    const advice = 'look for a slow listener, other long work, or a lack of CPU';
-    warnOfBlock(`the event loop was blocked for ${secondsText(forMs)}: ${advice}`);
-  });
+  const [warnOfBlock, warnOfGap] = [summed(), summed()];
+  events.on('loop-blocked', ({ forMs }) => warnOfBlock(forMs, blockText));
   events.on('events-missed', ({ from, origin, replayed, to }) => {
     if (replayed) return;
+    const last = `${from} to ${to} of member ${origin.name}`;
     const why = 'this node was too slow or cut off, or the publisher has failed';
-    warnOfGap(`missed events ${from} to ${to} of member ${origin.name}: ${why}`);
+    warnOfGap(to - from + 1, (sum, gaps) => {
+      const all = gaps === 1 ? '' : `, the last of ${gaps} gaps with ${sum} events`;
+      return `missed events ${last}${all}: ${why}`;
+    });
   });
   events.on('stream-trouble', (event) => logger.warn(streamTroubleText(event)));
   events.on('relay-used', ({ name, relay }) => {
     const text = `member ${name} cannot be reached directly, so ${relay} relays messages`;
     logger.warn(printable(`${text}: check the network between the two`));
   });
+}
+
+function blockText(sumMs: number, count: number): string {
+  const all = count === 1 ? '' : ` in ${count} pauses`;
+  const advice = 'look for a slow listener, other long work, or a lack of CPU';
+  return `the event loop was blocked for ${secondsText(sumMs)}${all}: ${advice}`;
 }
 
 function streamTroubleText(event: Extract<HostEvent, { type: 'stream-trouble' }>): string {

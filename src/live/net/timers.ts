@@ -126,13 +126,13 @@ export class Timers {
     const { counters } = this.#options;
     const { inputs } = counters;
     this.#immediate = setImmediate(() => {
-      this.#immediate = undefined;
       const now = this.#options.now();
       counters.turnsWaited++;
-      if (counters.inputs !== inputs && turnsLeft > 1) this.#waitForInput(now, turnsLeft - 1);
-      else this.#runDue(now);
       // A busy node waits here most of the time, so this is where a pause finds it.
       if (now - since > LATE_MS) this.#reportDelay(now - since);
+      this.#immediate = undefined;
+      if (counters.inputs !== inputs && turnsLeft > 1) this.#waitForInput(now, turnsLeft - 1);
+      else this.#runDue(now);
     });
   }
 
