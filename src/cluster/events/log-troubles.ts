@@ -38,7 +38,7 @@ export function logTroubles(
       if (cancel === undefined) report();
     };
   };
-  const [warnOfBlock, warnOfGap] = [summed(), summed()];
+  const [warnOfGap, warnOfBlock] = [summed(), summed()];
   events.on('loop-blocked', ({ forMs }) => warnOfBlock(forMs, blockText));
   events.on('events-missed', ({ from, origin, replayed, to }) => {
     if (replayed) return;
