@@ -4,7 +4,7 @@ import { table } from './table.mjs';
 
 /** Sizes in pixels. The chart fits a phone without scaling. */
 const WIDTH = 360;
-const BAR_START = 64;
+const BAR_START = 68;
 const BAR_MAX = 150;
 const ROW = 18;
 const SPACE = 12;
@@ -92,7 +92,7 @@ function panelOf(work) {
     const label = valueText(result) + (isOwn ? `, ${ratioText(work)}` : '');
     return [
       `<g${isOwn ? ' class="own"' : ''} transform="translate(0,${(i + 1) * ROW})">`,
-      `<text y="14">${result.system.split(' ')[0]}</text>`,
+      `<text y="14">${result.system.replace(/ [\d.]+$/, '')}</text>`,
       `<rect x="${BAR_START}" y="3" width="${length}" height="13"/>`,
       `<text x="${BAR_START + length + 5}" y="14">${label}</text></g>`,
     ].join('');
