@@ -20,7 +20,7 @@ test.for(['interval', 'stop'])('later blocks and gaps are logged as sums at the 
     events.dispatch({ type: 'loop-blocked', forMs: 1500 });
   }
   expect(lines).toHaveLength(2);
-  if (end === 'stop') events.dispatch({ type: 'stopped', reason: 'left' });
+  if (end === 'stop') events.dispatch({ type: 'instance-ended' });
   else for (const run of timers) run();
   const expected = [
     /5 to 9 of member a:/,

@@ -28,7 +28,7 @@ export function logTroubles(
       cancel = cases && platform.after(REPORT_INTERVAL_MS, report);
       if (cases !== undefined) logger.warn(printable(cases.textOf(cases.sum, cases.count)));
     };
-    events.on(['stopped', 'failed'], () => {
+    events.on('instance-ended', () => {
       report();
       cancel?.();
       cancel = undefined;
