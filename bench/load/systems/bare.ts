@@ -9,6 +9,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { FrameDecoder, FrameKind, STREAM_BYTES_MAX } from '../../../src/core/index.ts';
 import { FrameCipher } from '../../../src/live/net/frame-cipher.ts';
 import { freeBytes } from '../../../src/live/net/free-bytes.ts';
+import { headOf, JOINED_BYTES_MAX } from '../../../src/live/net/stream-frames.ts';
 import { until } from '../../../test/systems/live/program-process.ts';
 import { CALLED } from '../works.ts';
 import type { Client, ClientOptions, Message, Send } from './client.ts';
@@ -16,8 +17,6 @@ import type { Client, ClientOptions, Message, Send } from './client.ts';
 /** With one more event of 16 kB, a batch still fits a frame. */
 const BATCH_BYTES = 48_000;
 const COMMA = 0x2c;
-/** Larger frames are written in parts, which saves a copy. */
-const JOINED_BYTES_MAX = 4000;
 
 export async function connect(options: ClientOptions): Promise<Client> {
   const { address, index, processes, secret } = options;
@@ -115,9 +114,7 @@ class Link {
   }
 
   write(body: Uint8Array): void {
-    const head = Buffer.allocUnsafe(5);
-    head[head.writeUInt32BE(body.length)] = FrameKind.Message;
-    const parts = this.#cipher.seal(head, body);
+    const parts = this.#cipher.seal(headOf(FrameKind.Message, body.length), body);
     this.#socket.cork();
     for (const part of body.length < JOINED_BYTES_MAX ? [Buffer.concat(parts)] : parts) {
       this.#socket.write(part, () => this.#cipher.prepare());

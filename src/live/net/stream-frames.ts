@@ -30,7 +30,7 @@ export type StreamFlaw =
   | 'wrong-key';
 
 /** `Buffer` has a pool for smaller frames. Larger ones are written in parts, which saves a copy. */
-const JOINED_BYTES_MAX = 4000;
+export const JOINED_BYTES_MAX = 4000;
 
 /** End of the nonce in a greeting. One random nonce in four billion has it by chance. */
 const RECEIPT_MARK = Buffer.from('rcpt');
@@ -237,7 +237,7 @@ function endsWith(nonce: Uint8Array, mark: Buffer): boolean {
   return mark.equals(nonce.subarray(-mark.length));
 }
 
-function headOf(kind: FrameKind, length: number): Uint8Array {
+export function headOf(kind: FrameKind, length: number): Uint8Array {
   const head = Buffer.allocUnsafe(SEALED_FRAME_OVERHEAD_BYTES - TAG_BYTES);
   head[head.writeUInt32BE(length)] = kind;
   return head;

@@ -1,8 +1,6 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { Command } from 'commander';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { scratch } from '../../../../test/support/sim-command.ts';
 import { COMPARED_DESIGNS, SCENARIO_DESIGNS, type SweepRow } from '../../../entries/lab.ts';
 import { widthOf } from '../../../cli/text/width.ts';
 import { registerCompare } from './compare.ts';
@@ -28,9 +26,7 @@ test('the comparison has every protocol with members', () => {
 
 test('without a file, a row of 80 columns answers all questions about a protocol', async () => {
   const vary = ['--vary', 'design=hearsay,akka', '--vary', 'nodes=4,6,8'];
-  const folder = mkdtempSync(join(tmpdir(), 'hearsay-compare-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  const again = ['--resume', '--out', join(folder, 'results.jsonl')];
+  const again = ['--resume', '--out', scratch()('results.jsonl')];
   for (const language of ['en', 'zh']) {
     const out = await compare(...vary, ...again, '--lang', language);
     expect(out.split('\n').filter((line) => widthOf(line) > 80)).toEqual([]);

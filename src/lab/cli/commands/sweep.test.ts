@@ -1,8 +1,7 @@
-import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { Command } from 'commander';
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { expect, test, vi } from 'vitest';
+import { scratch } from '../../../../test/support/sim-command.ts';
 import { withCode } from '../../../../test/support/with-code.ts';
 import type { SweepRow } from '../../../entries/lab.ts';
 import { parseShard, registerMerge, registerSweep } from './sweep.ts';
@@ -20,9 +19,7 @@ function workplace(): {
   at: (name: string) => string;
   sim: (...words: string[]) => Promise<string>;
 } {
-  const folder = mkdtempSync(join(tmpdir(), 'hearsay-sweep-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  const at = (name: string): string => join(folder, name);
+  const at = scratch();
   writeFileSync(at('crash.yaml'), SCENARIO);
   const sim = async (...words: string[]): Promise<string> => {
     let out = '';
