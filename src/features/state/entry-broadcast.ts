@@ -3,7 +3,8 @@
  * delay each other. State and map share each packet fairly.
  *
  * Each entry is sent as often as a membership update, each time to other random members. If the
- * queue is full, anti-entropy brings the entry instead.
+ * queue is full, anti-entropy brings the entry instead. So it does with a stale entry, because
+ * gossip cannot say that its key may have been deleted.
  */
 import { FairShare } from './fair-share.ts';
 import { TransmitQueue } from '../../membership/members/transmit-queue.ts';
@@ -12,20 +13,23 @@ import { STATE_MESSAGE_BYTES } from './codec.ts';
 import { transmitLimit } from '../../membership/members/broadcast-queue.ts';
 import { type StateEnv, Timer } from './env.ts';
 import type { MembershipView } from '../../membership/members/membership-view.ts';
+import type { MapCompleteness } from './map/map-completeness.ts';
 import { entryWithAge, type EntryRow } from './entry-table.ts';
 
 export class EntryBroadcast {
   /** Number of entries not broadcast because the queue was full. */
   droppedEntries = 0;
   readonly #view: MembershipView;
+  readonly #completeness: MapCompleteness;
   readonly #stateQueue = new TransmitQueue<EntryRow>();
   readonly #mapQueue = new TransmitQueue<EntryRow>();
   readonly #fairShare = new FairShare([1, 1]);
   #isActive = false;
   #nextRoundMs = 0;
 
-  constructor(view: MembershipView) {
+  constructor(view: MembershipView, completeness: MapCompleteness) {
     this.#view = view;
+    this.#completeness = completeness;
   }
 
   /** True while the gossip timer runs. */
@@ -100,7 +104,7 @@ export class EntryBroadcast {
       taken.push(...rows);
       return rows.reduce((bytes, row) => bytes + row.bytes, 0);
     });
-    return taken;
+    return taken.filter((row) => !this.#completeness.isStale(row));
   }
 
   #queueOf({ entry }: EntryRow): TransmitQueue<EntryRow> {

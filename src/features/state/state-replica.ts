@@ -57,7 +57,7 @@ export class StateReplica {
     this.#mapClock = new MapClock(view);
     this.table = new EntryTable(shared.crypto, view.config);
     this.owners = new OwnerNames(view);
-    this.broadcast = new EntryBroadcast(view);
+    this.broadcast = new EntryBroadcast(view, this.completeness);
     this.visible = new AvailableValues(view, shared, this.owners);
     this.log = new EntryLog(this.table, this.visible);
     this.departed = new DepartedState(view, this.table, this.visible.largeValues);

@@ -144,8 +144,9 @@ export class EntryMail {
     if (this.#hasWrites) this.#startTurn(env);
   }
 
+  /** Drops the writes, too, because the clock of a suspended machine has not aged them. */
   forgetAll(): void {
-    this.#receivers.clear();
+    this.#clear();
     this.#hasMembersChanged = true;
   }
 
@@ -163,6 +164,11 @@ export class EntryMail {
     return config.channels && selfSlot >= 0 && roster.live > 1 && roster.live <= MAIL_MEMBERS_MAX;
   }
 
+  #clear(): void {
+    this.#receivers.clear();
+    for (const outbox of this.#outboxes) outbox.dropBefore(Infinity);
+  }
+
   #startTurn(env: StateEnv): void {
     if (!this.#isTurnStarted) env.after(0, Timer.MailTurn);
     this.#isTurnStarted = true;
@@ -173,9 +179,7 @@ export class EntryMail {
     this.#hasMembersChanged = false;
     if (roster.live > MAIL_MEMBERS_MAX) {
       this.#reportMissed(env);
-      this.#receivers.clear();
-      for (const outbox of this.#outboxes) outbox.dropBefore(Infinity);
-      return;
+      return this.#clear();
     }
     this.removeExpired(env);
     const before = this.#receivers;

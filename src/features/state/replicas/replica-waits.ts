@@ -15,6 +15,7 @@ import { WINDOW_BYTES } from '../../channel/channel.ts';
 import type { Channels } from '../../channel/protocol.ts';
 import type { EntryMail } from '../mail/entry-mail.ts';
 import type { ReplicaAck, ReplicaMessage, ReplicaRequest } from './messages.ts';
+import type { EntryRow } from '../entry-table.ts';
 import type { StateReplica } from '../state-replica.ts';
 
 interface ReplicaWait {
@@ -59,7 +60,7 @@ export class ReplicaWaits {
    */
   start(env: StateEnv, type: Entry['type'], key: string, wanted: number): number | undefined {
     const wait = { id: ++this.#lastId, type, key, wanted, confirmed: new Set<string>() };
-    if (this.#entryOf(wait) === undefined) return undefined;
+    if (this.#rowOf(wait) === undefined) return undefined;
     this.#waits.set(wait.id, wait);
     this.#queueRequests(env, wait);
     if (this.#waits.size === 1) this.#sendRequests(env);
@@ -146,13 +147,14 @@ export class ReplicaWaits {
       const wait = requests.unsent.shift();
       if (wait === undefined) return;
       const { id } = wait;
-      const entry = this.#entryOf(wait);
-      if (entry === undefined || wait.confirmed.has(requests.name)) continue;
+      const row = this.#rowOf(wait);
+      if (row === undefined || wait.confirmed.has(requests.name)) continue;
+      if (this.#replica.completeness.isStale(row)) continue; // It would undo a deletion.
       if (!this.#waits.delete(id)) continue;
       this.#waits.set(id, wait);
       requests.unanswered++;
       if (!isOpen) this.#unansweredPackets++;
-      this.#send(env, peer, { type: 'replica-request', id, entry });
+      this.#send(env, peer, { type: 'replica-request', id, entry: row.entry });
     }
   }
 
@@ -174,9 +176,9 @@ export class ReplicaWaits {
     env.after(this.#view.config.gossipIntervalMs / 2, Timer.ReplicaRetry);
   }
 
-  #entryOf({ type, key }: ReplicaWait): Entry | undefined {
+  #rowOf({ type, key }: ReplicaWait): EntryRow | undefined {
     const { table, ownNodeId } = this.#replica;
-    return (type === 'map' ? table.map : table.stateOf(ownNodeId))?.rows.get(key)?.entry;
+    return (type === 'map' ? table.map : table.stateOf(ownNodeId))?.rows.get(key);
   }
 }
 
