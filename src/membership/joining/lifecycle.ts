@@ -184,13 +184,15 @@ export class Lifecycle {
     if (handOver?.isOver(env) !== true) return;
     this.#finishedHandOver = handOver;
     this.#handOver = undefined;
-    const { view } = this.#parts;
+    const { pushPull, view } = this.#parts;
     view.self.leave();
     if (handOver.isAlone) {
       this.stop(env);
       return;
     }
     view.announceChange(env);
+    // By stream, because no time is left to find out if UDP is blocked.
+    if (handOver.successor !== undefined) pushPull.sendOwnUpdate(env, handOver.successor.peer);
     env.after(LEAVE_MS_MAX, Timer.LeaveTimeout);
   }
 

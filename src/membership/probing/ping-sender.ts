@@ -77,13 +77,15 @@ export class PingSender {
   /** The update about the receiver itself, or about the instance that replaced it. */
   urgentUpdatesFor(env: MembershipEnv, to: Peer): readonly MemberUpdate[] {
     if (!this.#view.mayBeSuspected(to)) return NO_UPDATES;
-    const { config, roster } = this.#view;
+    const { config, roster, suspicions } = this.#view;
     const slot = this.#view.slotAtRoute(to);
     if (slot < 0) return NO_UPDATES;
     const status = roster.status(slot);
     const isUrgent =
       this.#view.isReplaced(slot, to) ||
       status === 'evicted' ||
+      // An ack does not end a suspicion, so a final probe without it would be in vain.
+      suspicions.get(slot)?.receivedAtFinalProbe !== undefined ||
       (config.tellSuspect && (status === 'suspect' || status === 'dead'));
     const update = isUrgent ? this.#view.updateFor(slot, env.now) : undefined;
     if (update === undefined) return NO_UPDATES;
