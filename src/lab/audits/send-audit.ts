@@ -7,7 +7,7 @@
  */
 import { equalBytes, type NodeId } from '../../core/index.ts';
 import { healthyFor } from '../../sim/checkers/checker.ts';
-import type { Checker, Observed, Report } from '../../sim/checkers/checker.ts';
+import type { Checker, Observed, ObservedNode, Report } from '../../sim/checkers/checker.ts';
 import type { ScenarioFault } from '../../sim/scenario/scenario.ts';
 import type { HearsaySimulation, HearsaySimulationHost } from '../systems/hearsay-simulation.ts';
 import { payloadOf, type AuditedEvent } from './call-commands.ts';
@@ -62,6 +62,10 @@ export class SendAudit implements Checker {
       this.#failed.delete(message);
       const healthy = healthyFor(run, run.elapsedMs - atMs + CALM_MS).map(({ name }) => name);
       if (!healthy.includes(caller.name) || !healthy.includes(contact?.name ?? '')) continue;
+      // A second process may take the receiver's name until one of them has noticed the conflict.
+      const isRival = ({ member, name, downSinceMs = Infinity }: ObservedNode): boolean =>
+        member === to && name !== contact!.name && downSinceMs >= atMs;
+      if (end!.outcome === 'unreachable' && run.nodes.some(isRival)) continue;
       const isHurried = timeoutMs < ROUND_TRIP_MS_MAX + (2 * loadBytes) / BYTES_PER_MS_MIN;
       if (end!.outcome === 'timeout' ? isHurried : loadBytes > QUEUED_BYTES_MAX) continue;
       report(caller.name, `a message to ${to} ended with ${end!.outcome}, but both are healthy`);

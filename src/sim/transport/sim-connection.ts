@@ -114,11 +114,12 @@ export class SimConnection<N extends ConnectionOwner> implements ConnectionEnd {
     return now - Math.max(this.receivedAt, this.oldestSend?.sentAt ?? now);
   }
 
-  /** False if too many bytes wait already. A live host has the same limits. */
+  /** False if too many bytes wait for the kernel. A live host has the same limits. */
   hasRoom({ bytes }: StreamSend): boolean {
     const bytesMax = this.lane === PACKET_LANE ? PACKET_QUEUE_BYTES_MAX : STREAM_QUEUE_BYTES_MAX;
     let queued = 0;
-    for (const send of this.outgoing) queued += send.bytes;
+    const inKernel = this.other === undefined ? 0 : KERNEL_MESSAGES_MAX - 1;
+    for (let i = inKernel; i < this.outgoing.length; i++) queued += this.outgoing[i]!.bytes;
     return queued === 0 || queued + bytes <= bytesMax;
   }
 
