@@ -106,7 +106,7 @@ export const MUTATIONS: readonly Mutation[] = [
   {
     id: 'closed-port-counts-as-death',
     what: 'a refused connection counts as evidence although the port is known to be closed',
-    file: 'membership/probing/prober.ts',
+    file: 'membership/probing/evidence.ts',
     text: "if (streams !== 'yes') return 'silence';",
     instead: '',
   },

@@ -14,10 +14,12 @@
  * - After a failure, more members are probed at once, because many may have crashed together.
  */
 import { hasOnlyTimeouts, isConclusive } from '../members/accusation.ts';
-import type { Accusation, ProbeFailure } from '../members/accusation.ts';
+import type { ProbeFailure } from '../members/accusation.ts';
 import { coverageMark, ROUNDING_MS, isStreamed } from '../../core/index.ts';
 import type { Peer, SendFailure } from '../../core/index.ts';
 import type { ActiveProbe, ProbeHelper } from './active-probe.ts';
+import { accusersOf, expectsTimeout, isCrashEvident } from './evidence.ts';
+import { isRefusalConfirmed, provenFailure } from './evidence.ts';
 import { OpenProbes } from './open-probes.ts';
 import type { PingSender } from './ping-sender.ts';
 import type { ProtocolCounters } from '../counters.ts';
@@ -25,7 +27,7 @@ import type { Nack } from '../messages.ts';
 import type { ProbeAnswer, ProbeRecord, ProbeRecords } from './probe-records.ts';
 import type { MembershipEnv } from '../env.ts';
 import { STREAM_AFTER, type PingRequestHandler } from './ping-request-handler.ts';
-import { CONCLUSIVE_ACCUSERS, hasConclusiveAccusers } from './suspicion-timeout.ts';
+import { CONCLUSIVE_ACCUSERS } from './suspicion-timeout.ts';
 import { Timer } from '../timers.ts';
 import type { MembershipView } from '../members/membership-view.ts';
 
@@ -337,45 +339,21 @@ export class Prober {
   /** Schedules the suspicion as soon as there is enough evidence. */
   #checkProof(env: MembershipEnv, probe: ActiveProbe): void {
     if (probe.isAnswered) return;
-    if (this.#isCrashEvident(env, probe)) return this.#suspectTarget(env, probe);
+    if (isCrashEvident(this.#view, env.now, probe)) return this.#suspectTarget(env, probe);
     if (probe.hasProof) return;
-    const isRefused = isConclusive(this.#provenFailure(env, probe, probe.failure));
+    const isRefused = isConclusive(provenFailure(this.#view, env.now, probe, probe.failure));
     probe.hasProof =
       probe.isExtra && !probe.followsClose
         ? isRefused || probe.hasNack
-        : isRefused && this.#isRefusalConfirmed(env, probe);
+        : isRefused && isRefusalConfirmed(this.#view, env.now, probe);
     if (probe.hasProof) env.after(REFUSAL_GRACE_MS, Timer.RefusalTimeout, probe.seq);
-  }
-
-  /** True if enough helpers were refused after a close. They have waited for a reply by UDP. */
-  #isCrashEvident(env: MembershipEnv, probe: ActiveProbe): boolean {
-    if (!probe.followsClose || !probe.hasNack) return false;
-    const refused = this.#accusersOf(env, probe).filter(({ met }) => met === 'refused');
-    return hasConclusiveAccusers(refused, this.#view.suspicions.live);
-  }
-
-  /** This node, and the helpers that got a reply that the member does not run. */
-  #accusersOf(env: MembershipEnv, probe: ActiveProbe): [Accusation, ...Accusation[]] {
-    const own = { by: this.#view.self.name, met: this.#provenFailure(env, probe, probe.failure) };
-    const helpers = probe.helpers.map(({ name, failure }) => {
-      return { by: name, met: this.#provenFailure(env, probe, failure) };
-    });
-    return [own, ...helpers.filter(({ met }) => isConclusive(met))];
-  }
-
-  /** True if a helper was refused, too, or there is none. */
-  #isRefusalConfirmed(env: MembershipEnv, probe: ActiveProbe): boolean {
-    const { helpers } = probe;
-    const isRefused = ({ failure }: ProbeHelper): boolean =>
-      isConclusive(this.#provenFailure(env, probe, failure));
-    return helpers.length === 0 || helpers.some(isRefused);
   }
 
   #suspectTarget(env: MembershipEnv, probe: ActiveProbe): void {
     const { config, health, roster, suspicions } = this.#view;
     if (probe.hasSuspected || roster.info(probe.slot)?.peer !== probe.info.peer) return;
     probe.hasSuspected = true;
-    const accusers = this.#accusersOf(env, probe);
+    const accusers = accusersOf(this.#view, env.now, probe);
     const [{ met }] = accusers;
     this.#rareCounters.failed[met]++;
     const rttMs = this.recordFor(probe.slot, probe.info.peer)?.rttMs;
@@ -384,7 +362,7 @@ export class Prober {
     // A refusal, or the known fault of the target, explains a single failure.
     const isExplained = isConclusive(met) ? suspicions.size < 2 : roster.isUnsound(probe.slot);
     if (!isExplained) this.#view.quality.checkReach(env);
-    if (hasOnlyTimeouts(accusers) && this.#expectsTimeout(env, probe)) return;
+    if (hasOnlyTimeouts(accusers) && expectsTimeout(this.#view, env.now, probe)) return;
     this.#view.suspectMember(env, probe.slot, accusers, path);
     if (probe.followsClose && met === 'refused') {
       const factor = Math.max(health.multiplier, this.#lagFactor);
@@ -394,13 +372,6 @@ export class Prober {
     this.#startExtraProbes(env, probe);
   }
 
-  /** True if the known fault of an unsound node, this one or the target, explains the timeout. */
-  #expectsTimeout(env: MembershipEnv, { hasNack, slot }: ActiveProbe): boolean {
-    const view = this.#view;
-    const isHeldDown = view.roster.isUnsound(slot) && view.suspicions.hasJustRefuted(slot, env.now);
-    return isHeldDown || (!hasNack && view.isUnreliable(env.now));
-  }
-
   /** Probes slow down half as much as gossip, so one late timer does not affect them. */
   get #lagFactor(): number {
     return this.#view.broadcasts.lagFactor >> 1;
@@ -408,20 +379,6 @@ export class Prober {
 
   get #rareCounters(): ReturnType<typeof newRareProbeCounters> {
     return (this.#rare ??= newRareProbeCounters());
-  }
-
-  /** Counts a refusal as a timeout if the port was perhaps never open, or a firewall refuses. */
-  #provenFailure(
-    env: MembershipEnv,
-    probe: ActiveProbe,
-    failure: ProbeFailure | undefined,
-  ): ProbeFailure {
-    const { config, roster } = this.#view;
-    if (failure === undefined || !config.refusal) return 'silence';
-    if (failure !== 'refused') return failure;
-    const streams = roster.info(probe.slot)?.streams;
-    if (streams !== 'yes') return 'silence';
-    return this.#view.suspicions.isFirewallSuspected(env.now) ? 'silence' : failure;
   }
 }
 
