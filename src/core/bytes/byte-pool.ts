@@ -4,26 +4,31 @@
  * An array keeps its whole slab in memory. So one pool serves arrays that are dropped in order.
  */
 export class BytePool {
-  #slab = new Uint8Array(0);
-  #used = 0;
+  #slab = new ArrayBuffer(0);
+  #used = SLAB_BYTES + 1;
 
   take(length: number): Uint8Array {
     if (!this.#makeRoom(length)) return new Uint8Array(length);
-    return this.#slab.subarray(this.#used, (this.#used += length));
+    return this.#cut(length);
   }
 
   /** Returns a text in UTF-8. */
   encode(text: string): Uint8Array {
     if (!this.#makeRoom(text.length * UNIT_BYTES_MAX)) return encoder.encode(text);
-    const { written } = encoder.encodeInto(text, this.#slab.subarray(this.#used));
-    return this.#slab.subarray(this.#used, (this.#used += written));
+    return this.#cut(encoder.encodeInto(text, new Uint8Array(this.#slab, this.#used)).written);
+  }
+
+  #cut(length: number): Uint8Array {
+    const bytes = new Uint8Array(this.#slab, this.#used, length); // Faster than `subarray`.
+    this.#used += length;
+    return bytes;
   }
 
   /** Returns false if the array is too large for a slab. */
   #makeRoom(length: number): boolean {
     if (length > SLAB_BYTES / 2) return false;
-    if (this.#used + length > this.#slab.length) {
-      this.#slab = new Uint8Array(SLAB_BYTES);
+    if (this.#used + length > SLAB_BYTES) {
+      this.#slab = new ArrayBuffer(SLAB_BYTES);
       this.#used = 0;
     }
     return true;

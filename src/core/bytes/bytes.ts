@@ -40,7 +40,7 @@ export interface Reader {
 /** Number of bytes that `varint` writes. */
 export function varintBytes(value: number): number {
   let count = 1;
-  for (let rest = value; rest >= 0x80; rest = Math.floor(rest / 0x80)) count++;
+  for (let limit = 0x80; value >= limit; limit *= 0x80) count++;
   return count;
 }
 

@@ -75,15 +75,17 @@ export class ByteReader implements Reader {
   }
 
   varint(): number {
-    let value = 0;
-    let scale = 1;
-    for (let count = 1; count <= 8; count++) {
+    const first = this.u8();
+    if (first < 0x80) return first;
+    let value = first & 0x7f;
+    let scale = 0x80;
+    for (let count = 2; count <= 8; count++) {
       const byte = this.u8();
       if (!this.#ok) return 0;
       value += (byte & 0x7f) * scale;
       scale *= 0x80;
       if (byte >= 0x80) continue;
-      if ((byte === 0 && count > 1) || value > Number.MAX_SAFE_INTEGER) break;
+      if (byte === 0 || value > Number.MAX_SAFE_INTEGER) break;
       return value;
     }
     this.fail();

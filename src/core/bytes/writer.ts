@@ -85,7 +85,7 @@ export class ByteWriter implements Writer {
     assert(value >= 0 && Number.isSafeInteger(value), 'varint out of range');
     let rest = value;
     while (rest >= 0x80) {
-      this.#byte((rest % 0x80) + 0x80);
+      this.#byte((rest & 0x7f) | 0x80);
       rest = Math.floor(rest / 0x80);
     }
     this.#byte(rest);

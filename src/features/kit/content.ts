@@ -2,6 +2,7 @@
 import { UsageError } from '../../core/index.ts';
 import type { BytePool } from '../../core/bytes/byte-pool.ts';
 import { findJsonLoss } from './json-loss.ts';
+import { plainCopy } from './plain-copy.ts';
 
 export type Json =
   | null
@@ -28,12 +29,17 @@ export interface EncodedValue {
 export function toValue(what: string, content: unknown, pool?: BytePool): EncodedValue {
   // Not `slice()`, because a slice of a Buffer shares its memory.
   if (content instanceof Uint8Array) return { kind: 'bytes', bytes: new Uint8Array(content) };
-  const text = toJsonText(what, content);
-  const bytes = (pool ?? encoder).encode(text);
-  if (text.length <= LAST_TEXT_MAX) {
-    lastBytes = bytes;
-    lastText = text;
+  let copy: unknown;
+  let text: string | undefined;
+  try {
+    copy = plainCopy(content);
+    text = JSON.stringify(copy);
+  } catch {
+    // A getter has thrown, for example. `toJsonText` reports that.
   }
+  const bytes = (pool ?? encoder).encode(text ?? toJsonText(what, content));
+  const isKept = text !== undefined && bytes.length <= LAST_BYTES_MAX;
+  last = isKept ? { bytes, copy: copy as Json } : undefined;
   return { kind: 'json', bytes };
 }
 
@@ -56,7 +62,12 @@ export function toJsonText(what: string, content: unknown): string {
 /** Returns a copy of bytes. Invalid JSON from another program is returned as text. */
 export function fromValue({ bytes, kind }: EncodedValue): Content {
   if (kind === 'bytes') return new Uint8Array(bytes);
-  const text = bytes === lastBytes ? lastText : decoder.decode(bytes);
+  if (bytes === last?.bytes) {
+    const { copy } = last;
+    last = undefined; // Its reader may change it.
+    return copy;
+  }
+  const text = decoder.decode(bytes);
   try {
     return JSON.parse(text) as Json;
   } catch {
@@ -77,6 +88,5 @@ const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
 /** The last encoded value, which the listeners of this node usually get next. */
-let lastBytes: Uint8Array | undefined;
-let lastText = '';
-const LAST_TEXT_MAX = 65_536;
+let last: { readonly bytes: Uint8Array; readonly copy: Json } | undefined;
+const LAST_BYTES_MAX = 65_536;
