@@ -38,6 +38,7 @@ import { Topic } from '../features/topics/api/topic.ts';
 import { collectTrace, type Trace } from '../features/topics/api/trace.ts';
 import { TopicListeners } from '../features/topics/api/topic-listeners.ts';
 import { WriteWaits } from '../features/state/api/write-waits.ts';
+import { RateLimit } from '../core/limits/rate-limit.ts';
 import { withCaller } from '../membership/api/node-handle.ts';
 import { FeatureHandle } from '../features/kit/feature-handle.ts';
 import { queriesFeature } from '../features/queries/index.ts';
@@ -78,6 +79,7 @@ export class Cluster implements AsyncDisposable {
   readonly #offers: Offers;
   readonly #node: Instances;
   readonly #live: LiveMembers;
+  readonly #stacks = new RateLimit(STACKS_PER_SECOND_MAX);
   readonly #send: SendApi;
   readonly #runOnce: RunOnceApi;
   readonly #lockNode: LockNode;
@@ -363,7 +365,8 @@ export class Cluster implements AsyncDisposable {
     options: SendOptions = {},
   ): Promise<R> {
     // A stack costs as much as a call. Among many calls, only one that is awaited shows its caller.
-    const isRare = this.#send.openCalls < STACKS_MAX;
+    const isRare =
+      this.#send.openCalls < STACKS_MAX && this.#stacks.allow(this.#node.platform.now());
     const result = this.#send.send(member, name, payload, options) as Promise<R>;
     return this.#node.wrapPromise(isRare ? withCaller(result) : result);
   }
@@ -509,6 +512,8 @@ export class Cluster implements AsyncDisposable {
 
 /** Open calls of `send` from which a further one takes no stack. */
 const STACKS_MAX = 4;
+/** They take less than 1 % of a core. */
+const STACKS_PER_SECOND_MAX = 250;
 const JOIN_OPTIONS = ['seeds', 'timeoutMs', 'retry', 'keepSeeds', 'signal'];
 /** Some 300 bytes each. */
 const EVENTS_MAX = 1024;

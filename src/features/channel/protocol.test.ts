@@ -70,3 +70,20 @@ test('a member that replies as an older release does gets only messages that it 
   expect(types).toContain('direct-fragments');
   expect([...types].filter((type) => type.startsWith('channel'))).toEqual([]);
 });
+
+test('the first message of a turn leaves alone, except right after a burst', () => {
+  const isolated = new IsolatedNode().startAmong('a');
+  isolated.receive('a', { type: 'channel-hello' });
+  const request = { id: 0, to: 'a', name: 'n', payload: new Uint8Array(1), timeoutMs: 5000 };
+  const batchesOf = (count: number) => {
+    const start = isolated.sent.length;
+    for (let i = 0; i < count; i++) isolated.command((node, env) => node.direct.send(env, request));
+    isolated.run(1);
+    return isolated.sent
+      .slice(start)
+      .flatMap(({ message }) => ('messages' in message ? [message.messages.length] : []));
+  };
+  expect([40, 40, 5].map(batchesOf)).toEqual([[1, 39], [32, 8], [5]]);
+  isolated.run(5);
+  expect(batchesOf(5)).toEqual([1, 4]);
+});

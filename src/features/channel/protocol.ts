@@ -1,7 +1,7 @@
 /**
  * One channel to each member that features talk to: reliable, ordered and batched, over TCP.
  *
- * The first message of a turn of the event loop leaves at once, the others together at its end.
+ * A single message leaves at once. The others of a turn of the event loop leave together.
  *
  * A channel starts with a `ping` of the number 0. Older releases reply with an `ack`, and get only
  * the fragments of `send`. A current release replies with `channel-hello`. The channel is open
@@ -31,8 +31,6 @@ export class Channels {
   readonly #active = new Set<Remote>();
   /** Remotes with something to send at the end of this turn. */
   readonly #due = new Set<Remote>();
-  #turn = 0;
-  #isTurnTimerSet = false;
   #isCheckTimerSet = false;
   #strangers = 0;
 
@@ -78,9 +76,11 @@ export class Channels {
     const bytes = this.#node.batchCodec.carriedBytes(message);
     remote.channel.enqueue(message, bytes, env.now, deadlineMs ?? env.now + LIFETIME_MS);
     if (remote.release === 'silent' && env.now >= remote.askedMs + ASK_MS) this.#ask(env, remote);
-    if (remote.turn !== this.#turn || remote.channel.unsentBytes >= BATCH_BYTES_MAX) {
+    if (remote.countMessage(env.now) || remote.channel.unsentBytes >= BATCH_BYTES_MAX) {
       this.#flush(env, remote);
     }
+    if (this.#due.has(remote)) return;
+    if (this.#due.add(remote).size === 1) env.after(0, Timer.ChannelTurn);
     this.#schedule(env, remote);
   }
 
@@ -160,10 +160,11 @@ export class Channels {
 
   handleTimer(env: ChannelEnv, timer: number, token: number): void {
     if (timer === Timer.ChannelTurn) {
-      for (const remote of this.#due) this.#flush(env, remote);
-      this.#due.clear();
-      this.#turn++;
-      this.#isTurnTimerSet = false;
+      for (const remote of this.#due) {
+        this.#flush(env, remote);
+        this.#due.delete(remote); // A relay may become due again.
+        remote.endTurn(env.now);
+      }
     } else if (timer === Timer.ChannelCheck) {
       this.#isCheckTimerSet = false;
       for (const remote of this.#active) this.#check(env, remote);
@@ -285,7 +286,6 @@ export class Channels {
       const hasRoom = remote.release !== 'silent' && waitingBytes < HOST_BYTES_MAX;
       if (!(hasRoom && channel.hasMessages) && !channel.isAckDue) break;
       remote.receivedBytes = 0;
-      if (hasRoom && channel.hasMessages) remote.turn = this.#turn;
       if (relay !== undefined) {
         const room = hasRoom ? RELAYED_BYTES_MAX : 0;
         const batch = channel.next('channel-batch', env.now, room, RELAYED_BYTES_MAX);
@@ -303,13 +303,8 @@ export class Channels {
     this.#schedule(env, remote);
   }
 
-  /** Sets the timers that the state of a channel calls for. */
+  /** Checks a channel at intervals, unless it is idle. */
   #schedule(env: ChannelEnv, remote: Remote): void {
-    if (remote.turn === this.#turn) {
-      this.#due.add(remote);
-      if (!this.#isTurnTimerSet) env.after(0, Timer.ChannelTurn);
-      this.#isTurnTimerSet = true;
-    }
     if (remote.channel.isIdle && env.now >= remote.openingUntilMs) {
       this.#active.delete(remote);
       return;

@@ -33,8 +33,10 @@ export class Remote {
   askedMs = -Infinity;
   /** Time at which the direct way was last tried beside the relay. */
   triedMs = -Infinity;
-  /** The last turn of the event loop in which a batch has left. */
-  turn = -1;
+  /** Messages queued in this turn of the event loop. */
+  #turnMessages = 0;
+  /** Until then, the first message of a turn probably has followers, and waits for them. */
+  #burstUntilMs = -Infinity;
   /** Bytes of batches that may still be in the queue of the host. */
   hostBytes = 0;
   /** The part of them for which `afterSent` was called. */
@@ -48,6 +50,16 @@ export class Remote {
     this.token = token;
     this.channel = channel;
     this.usedMs = now;
+  }
+
+  /** Counts a message. Returns true if a batch should leave before the end of the turn. */
+  countMessage(now: number): boolean {
+    return ++this.#turnMessages === (now < this.#burstUntilMs ? EARLY_MESSAGES : 1);
+  }
+
+  endTurn(now: number): void {
+    this.#burstUntilMs = this.#turnMessages > 2 ? now + BURST_MS : -Infinity;
+    this.#turnMessages = 0;
   }
 
   /** Drops what is queued, and closes the channel. */
@@ -64,3 +76,8 @@ export class Remote {
     return Math.max(this.channel.silentMs(now), openingMs);
   }
 }
+
+/** Longer than the pause between two turns of a program that sends at its full rate. */
+export const BURST_MS = 2;
+/** They take four times as long as their frame. The receiver works on them while more are made. */
+const EARLY_MESSAGES = 32;

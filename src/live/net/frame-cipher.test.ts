@@ -16,7 +16,7 @@ function sealedAs(number: number): Buffer {
 test('the nonce of a frame is its number, however often either side prepares', () => {
   const preparingSides = fc.array(fc.constantFrom(0, 1));
   fc.assert(
-    fc.property(fc.array(preparingSides), (frames) => {
+    fc.property(fc.array(preparingSides, { maxLength: 200, size: 'max' }), (frames) => {
       const sides = [new FrameCipher(FORTH, BACK), new FrameCipher(BACK, FORTH)] as const;
       for (const [number, preparing] of frames.entries()) {
         for (const side of preparing) sides[side].prepare();

@@ -5,6 +5,10 @@ import { TAG_BYTES, type UnsealFrame } from '../../core/index.ts';
 const CIPHER = 'aes-256-gcm';
 const CIPHER_OPTIONS = { authTagLength: TAG_BYTES };
 const NONCE_BYTES = 12;
+/** Ciphers made at once. Each takes about 1 kB. */
+const STOCK_MAX = 16;
+/** Most connections carry fewer frames, and need no stock. */
+const FRAMES_PER_SPARE = 32;
 
 /** AES-256-GCM for both directions of a connection. The number of a frame is its nonce. */
 export class FrameCipher {
@@ -50,20 +54,22 @@ export class FrameCipher {
 class PerFrame<T> {
   readonly #create: (nonce: Uint8Array) => T;
   #count = 0;
-  #next: T | undefined;
+  readonly #stock: T[] = [];
 
   constructor(create: (nonce: Uint8Array) => T) {
     this.#create = create;
   }
 
-  prepare(): T {
-    return (this.#next ??= this.#create(nonceOf(this.#count++)));
+  /** Creates several on a busy connection, because the first one pays for cold caches. */
+  prepare(): void {
+    if (this.#stock.length > 0) return;
+    const size = Math.min(1 + Math.floor(this.#count / FRAMES_PER_SPARE), STOCK_MAX);
+    while (this.#stock.length < size) this.#stock.push(this.#create(nonceOf(this.#count++)));
   }
 
   take(): T {
-    const next = this.prepare();
-    this.#next = undefined;
-    return next;
+    this.prepare();
+    return this.#stock.shift()!;
   }
 }
 

@@ -92,7 +92,7 @@ export class Timers {
     this.#dueAtTurnEnd = this.#atTurnEnd;
     this.#atTurnEnd = [];
     for (const run of this.#dueAtTurnEnd) run();
-    this.#dueAtTurnEnd.length = 0;
+    this.#dueAtTurnEnd = [];
   };
 
   #arm(): void {

@@ -12,6 +12,7 @@ import type { Member } from '../../../membership/events.ts';
 import { isLive } from '../../../membership/members/member-events.ts';
 import type { MembershipView } from '../../../membership/members/membership-view.ts';
 import type { Channels } from '../../channel/protocol.ts';
+import { BURST_MS } from '../../channel/remote.ts';
 import type { EntryRow } from '../entry-table.ts';
 import { type StateEnv, Timer } from '../env.ts';
 import type { StateReplica } from '../state-replica.ts';
@@ -268,7 +269,5 @@ export class EntryMail {
 export const MAIL_MEMBERS_MAX = 32;
 /** Time for which a slow or new member still gets a write by mail, and not by a sync. */
 const KEEP_MS = 10_000;
-/** Longer than the pause between two turns of a program that writes at its full rate. */
-const BURST_MS = 2;
 /** Interval at which channels are checked that are being opened. */
 const CHECK_MS = 250;
