@@ -26,8 +26,8 @@ export async function connect(options: ClientOptions): Promise<Client> {
         else receiveGap(Number(notice.origin), notice.from - 1, notice.to - 1);
       });
       await allJoined();
-      const publishOptions = system === 'released' ? {} : { wait: true };
-      return (message) => publishWhenReady(topic, message, publishOptions);
+      if (system === 'released') return (message) => publishWhenReady(topic, message);
+      return (message) => topic.publish(message, { wait: true });
     },
     async calls({ receive }) {
       cluster.receive<Message>('echo', ({ payload }) => {
@@ -50,14 +50,10 @@ export async function connect(options: ClientOptions): Promise<Client> {
 }
 
 /** The last release lacks the option `wait`. */
-async function publishWhenReady(
-  topic: Library.Topic<Message>,
-  message: Message,
-  options: Library.PublishOptions,
-): Promise<unknown> {
+async function publishWhenReady(topic: Library.Topic<Message>, message: Message): Promise<unknown> {
   for (;;) {
     try {
-      return await topic.publish(message, options);
+      return await topic.publish(message);
     } catch (error) {
       if ((error as Library.HearsayError).code !== 'QUEUE_FULL') throw error;
       await topic.drained();
