@@ -38,7 +38,7 @@ export function logTroubles(
       if (cancel === undefined) report();
     };
   };
-  const [warnOfGap, warnOfBlock] = [summed(), summed()];
+  const [warnOfGap, warnOfBlock, warnOfLag] = [summed(), summed(), summed()];
   events.on('loop-blocked', ({ forMs }) => warnOfBlock(forMs, blockText));
   events.on('events-missed', ({ from, origin, replayed, to }) => {
     if (replayed) return;
@@ -48,6 +48,10 @@ export function logTroubles(
       const all = gaps === 1 ? '' : `, the last of ${gaps} gaps with ${sum} events`;
       return `missed events ${last}${all}: ${why}`;
     });
+  });
+  events.on('receiver-lags', ({ name }) => {
+    const text = `member ${name} takes events too slowly, so this node does not wait for it`;
+    warnOfLag(1, () => `${text}: it may get gaps; check its CPU, listeners and network`);
   });
   events.on('stream-trouble', (event) => logger.warn(streamTroubleText(event)));
   events.on('relay-used', ({ name, relay }) => {

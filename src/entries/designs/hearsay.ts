@@ -32,7 +32,12 @@ export type {
 } from '../../membership/events.ts';
 export type { StateEvent } from '../../features/state/env.ts';
 export type { QueryEvent, QueryEnd, QueryCounts } from '../../features/queries/env.ts';
-export type { TopicEvent, EventsDrained } from '../../features/topics/env.ts';
+export type {
+  TopicEvent,
+  EventsDrained,
+  PackPublished,
+  ReceiverLags,
+} from '../../features/topics/env.ts';
 export type { DirectEvent, DirectOutcome } from '../../features/send/env.ts';
 export type { JobDecided, JobOutcome, RunOnceResult } from '../../features/run-once/env.ts';
 export type {

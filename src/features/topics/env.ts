@@ -1,9 +1,12 @@
 /** Timers and events of topics. */
 import type { MembershipEnv } from '../../membership/env.ts';
 import type { TopicMessage } from './messages.ts';
-import type { Format, Origin } from './published-event.ts';
+import type { Format, Origin, PublishedEvent } from './published-event.ts';
 
-export type TopicEnv = MembershipEnv<TopicMessage, TopicEvent | EventsDrained>;
+export type TopicEnv = MembershipEnv<
+  TopicMessage,
+  TopicEvent | PackPublished | EventsDrained | ReceiverLags
+>;
 
 /** Timer numbers, with their argument in brackets. */
 export const Timer = {
@@ -46,7 +49,20 @@ export type TopicEvent =
       readonly replayed: boolean;
     };
 
+/** Stands for the `event-published` of each event in a pack, after `emitPacks`. */
+export interface PackPublished {
+  readonly type: 'pack-published';
+  readonly origin: Origin;
+  readonly pack: PublishedEvent;
+}
+
 /** The send queue has room again, after `publish` was refused because it was full. */
 export interface EventsDrained {
   readonly type: 'events-drained';
+}
+
+/** A member takes events so slowly that this node goes on without it. */
+export interface ReceiverLags {
+  readonly type: 'receiver-lags';
+  readonly name: string;
 }

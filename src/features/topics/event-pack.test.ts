@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ByteReader, ByteWriter } from '../../core/index.ts';
 import { readRun, runsBytes, writeRuns } from './event-codec.ts';
-import { isPackBody, packEvents, unpack } from './event-pack.ts';
+import { isPackBody, packEvents, unpack, valuesOf } from './event-pack.ts';
 import { OriginLog } from './origin-log.ts';
 import { makePublishedEvent } from './published-event.ts';
 import { withEventProofs } from './signed-events.ts';
@@ -37,6 +37,31 @@ test('events are the same after packing, encoding and unpacking', () => {
     { numRuns: 50 },
   );
 });
+
+function jsonPack(texts: string[]) {
+  const events = texts.map((text, i) =>
+    makePublishedEvent({ ...event(i + 1), format: 'json', body: Buffer.from(text) }),
+  );
+  return packEvents(events)[0]!;
+}
+
+test('a pack has the values of its events', () => {
+  const long = JSON.stringify('ü😀'.repeat(100));
+  const list = fc.array(fc.oneof(fc.json({ maxDepth: 2 }), fc.constant(long)), { minLength: 2 });
+  fc.assert(
+    fc.property(list, (texts) => {
+      expect(valuesOf(jsonPack(texts))).toEqual(texts.map((text) => JSON.parse(text)));
+    }),
+  );
+  expect(valuesOf(packEvents(plain(2))[0]!)).toEqual(plain(2).map(({ body }) => body));
+});
+
+test.each(['', '{', '2,3', '"'])(
+  'invalid JSON %j in a pack stays text, and harms no other event',
+  (text) => {
+    expect(valuesOf(jsonPack(['1', text, '"4"']))).toEqual([1, text, '4']);
+  },
+);
 
 test('a pack with a wrong count is malformed', () => {
   const { body } = packEvents(plain(3))[0]!;

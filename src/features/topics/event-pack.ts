@@ -6,6 +6,7 @@
  * alone. Only channels carry packs.
  */
 import { ByteReader, ByteWriter, varintBytes } from '../../core/index.ts';
+import { fromValue, type Content } from '../kit/content.ts';
 import { makePublishedEvent, supersededRange, type PublishedEvent } from './published-event.ts';
 
 /** Returns the same events, with packs in the place of those that can be packed. */
@@ -33,21 +34,41 @@ export function unpack(item: PublishedEvent, from = item.seq, to = item.last): P
   if (item.form !== 'packed') return [item];
   const events: PublishedEvent[] = [];
   const { format, topic } = item;
-  forEachBody(item, (body, seq) => {
-    if (seq < from || seq > to) return;
+  const bodies = new ByteReader(item.body);
+  for (let seq = item.seq; seq <= Math.min(to, item.last); seq++) {
+    const body = bodies.bytes(bodies.varint());
     const event = { seq, form: 'whole', topic, key: '', format, body, trace: undefined } as const;
-    events.push(makePublishedEvent(event));
-  });
+    if (seq >= from) events.push(makePublishedEvent(event));
+  }
   return events;
 }
 
-export function forEachBody(
-  { body, last, seq }: PublishedEvent,
-  visit: (body: Uint8Array, seq: number) => void,
-): void {
-  const from = new ByteReader(body);
-  for (let next = seq; next <= last; next++) visit(from.bytes(from.varint()), next);
+/** The values of all events in a pack. */
+export function valuesOf(pack: PublishedEvent): readonly Content[] {
+  const kind = pack.format;
+  const values = kind === 'json' && fromValue({ kind, bytes: asJsonArray(pack.body) });
+  if (Array.isArray(values) && values.length === eventCount(pack)) return values;
+  return unpack(pack).map(({ body }) => fromValue({ kind, bytes: body }));
 }
+
+/** Puts commas in the place of the lengths. The result is valid until the next call. */
+function asJsonArray(body: Uint8Array): Uint8Array {
+  const text = (jsonArray ??= new Uint8Array(PACK_BYTES_MAX + 1));
+  text.set(body);
+  const from = new ByteReader(body);
+  while (from.left > 0) {
+    const start = body.length - from.left;
+    const length = from.varint();
+    text[start] = start === 0 ? OPEN : COMMA;
+    for (let at = start + 1; at < body.length - from.left; at++) text[at] = SPACE;
+    from.skip(length);
+  }
+  text[body.length] = CLOSE;
+  return text.subarray(0, body.length + 1);
+}
+
+let jsonArray: Uint8Array | undefined;
+const [OPEN, COMMA, SPACE, CLOSE] = [0x5b, 0x2c, 0x20, 0x5d];
 
 /** A part of a pack or of a range of skipped events. */
 export function sliceOf(item: PublishedEvent, from: number, to: number): PublishedEvent {

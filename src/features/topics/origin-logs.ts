@@ -11,7 +11,7 @@ import type { TopicEnv, TopicEvent } from './env.ts';
 import type { MembershipView } from '../../membership/members/membership-view.ts';
 import type { EventRange } from './messages.ts';
 import type { Origin, PublishedEvent } from './published-event.ts';
-import { forEachBody, unpack } from './event-pack.ts';
+import { unpack } from './event-pack.ts';
 import { OriginLog } from './origin-log.ts';
 
 export class OriginLogs {
@@ -30,6 +30,7 @@ export class OriginLogs {
    * Until this time, events that others have already are a replay.
    */
   replayUntilMs = -Infinity;
+  emitsPacks = false;
 
   constructor(view: MembershipView) {
     this.#view = view;
@@ -113,7 +114,7 @@ export class OriginLogs {
     for (; event !== undefined; event = origin.log.deliver()) {
       if (event.form === 'skipped') continue;
       origin.supersedePrevious(event);
-      emitEvents(env, origin, event);
+      this.#emitEvents(env, origin, event);
       this.keep(env, origin, event);
     }
     this.#trim(origin);
@@ -223,6 +224,17 @@ export class OriginLogs {
     this.#total.bytes -= origin.log.bytes;
   }
 
+  #emitEvents(
+    env: TopicEnv,
+    { publisher: origin, replayedTo }: OriginLog,
+    item: PublishedEvent,
+  ): void {
+    if (this.emitsPacks && item.form === 'packed' && item.seq > replayedTo)
+      return env.emit({ type: 'pack-published', origin, pack: item });
+    for (const event of unpack(item))
+      env.emit(eventPublished(origin, event, event.seq <= replayedTo));
+  }
+
   #emitMissed(env: TopicEnv, origin: OriginLog, from: number, to: number): void {
     origin.unreportedGapTo = 0;
     const { nodeId, name } = origin.publisher;
@@ -260,21 +272,6 @@ export class OriginLogs {
     largest.forgetKeysOf([dropped]);
     return true;
   }
-}
-
-function emitEvents(
-  env: TopicEnv,
-  { publisher, replayedTo }: OriginLog,
-  item: PublishedEvent,
-): void {
-  if (item.form !== 'packed')
-    return env.emit(eventPublished(publisher, item, item.seq <= replayedTo));
-  const { format, key, topic } = item;
-  const origin = publisher;
-  forEachBody(item, (body, seq) => {
-    const replayed = seq <= replayedTo;
-    env.emit({ type: 'event-published', topic, key, format, body, origin, seq, replayed });
-  });
 }
 
 function eventPublished(origin: Origin, event: PublishedEvent, replayed: boolean): TopicEvent {

@@ -129,6 +129,11 @@ export class TopicFeature implements Feature {
     this.#antiEntropy.start(env);
   }
 
+  /** Emits new packs whole from now on, because one parse of a pack saves half of the time. */
+  emitPacks(): void {
+    this.#origins.emitsPacks = true;
+  }
+
   /** Newest first. */
   tracedEvents(): Traced[] {
     return this.#topics.traces.list();

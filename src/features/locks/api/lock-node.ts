@@ -87,7 +87,7 @@ export class LockNode {
       handle.node.logger.info(`this node leads the locks in term ${term}, chosen by ${by}`);
     });
     handle.events.on('lock-leader-found', () => {
-      if (this.#warned !== undefined) handle.node.logger.info('locks and jobs are granted again');
+      if (this.#warned !== undefined) handle.node.logger.info('locks and jobs can be granted now');
       this.#warned = undefined;
     });
   }

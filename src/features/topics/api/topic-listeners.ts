@@ -3,7 +3,8 @@ export type SizedListener = (notice: TopicNotice<unknown>, bytes: number) => unk
 
 /** Listeners of all topics. They stay when the node leaves and joins again. */
 import { EMPTY_KEY } from '../published-event.ts';
-import type { TopicEvent } from '../env.ts';
+import { valuesOf } from '../event-pack.ts';
+import type { PackPublished, TopicEvent } from '../env.ts';
 import { fromValue } from '../../kit/content.ts';
 import type { TopicNotice } from './topic-notice.ts';
 import type { FeatureHandle } from '../../kit/feature-handle.ts';
@@ -27,6 +28,7 @@ export class TopicListeners {
       const to = this.#subscriptionsFor(event);
       if (to.length > 0) this.#queueNotice(to, event);
     });
+    events.on('pack-published', (event) => this.#queuePack(event));
     // After the queued events. Readers outlast a join that fails.
     events.on(['stopped', 'failed'], () => void Promise.resolve().then(() => this.#endReaders()));
   }
@@ -58,7 +60,11 @@ export class TopicListeners {
   }
 
   #startTopics(): void {
-    if (this.#handle.isRunning) this.#handle.command('topic', (topics, env) => topics.start(env));
+    if (!this.#handle.isRunning) return;
+    this.#handle.command('topic', (topics, env) => {
+      topics.emitPacks();
+      topics.start(env);
+    });
   }
 
   #replayTo(topic: string, subscription: TopicSubscription): void {
@@ -79,15 +85,37 @@ export class TopicListeners {
     return event.replayed ? all.filter(({ wantsReplay }) => wantsReplay === true) : all;
   }
 
-  /** Delivers in a microtask, because a listener may call any method of the cluster. */
-  #queueNotice(to: readonly TopicSubscription[], event: TopicEvent): void {
-    if (to.length === 0) return;
-    const bytes = event.type === 'event-published' ? event.body.length + event.key.length : 0;
-    this.#queue.push({ to, notice: noticeOf(event), bytes });
-    if (this.#queue.length === 1) void Promise.resolve().then(() => this.#deliverNotices());
+  #queuePack({ origin: { name: origin, nodeId }, pack }: PackPublished): void {
+    const to = this.#byTopic.get(pack.topic);
+    if (to === undefined) return;
+    const values = valuesOf(pack);
+    const bytes = Math.ceil(pack.body.length / values.length);
+    let { seq } = pack;
+    for (const value of values) {
+      const notice = {
+        type: 'event',
+        value,
+        key: undefined,
+        origin,
+        nodeId,
+        replayed: false,
+        seq: seq++,
+      } as const;
+      this.#enqueue({ to, notice, bytes });
+    }
   }
 
-  #deliverNotices(): void {
+  #queueNotice(to: readonly TopicSubscription[], event: TopicEvent): void {
+    const bytes = event.type === 'event-published' ? event.body.length + event.key.length : 0;
+    this.#enqueue({ to, notice: noticeOf(event), bytes });
+  }
+
+  /** Delivers in a microtask, because a listener may call any method of the cluster. */
+  #enqueue(queued: QueuedNotice): void {
+    if (this.#queue.push(queued) === 1) void RESOLVED.then(this.#deliverNotices);
+  }
+
+  readonly #deliverNotices = (): void => {
     const queue = this.#queue;
     this.#queue = [];
     for (const { bytes, notice, to } of queue) {
@@ -100,8 +128,10 @@ export class TopicListeners {
         }
       }
     }
-  }
+  };
 }
+
+const RESOLVED = Promise.resolve();
 
 interface QueuedNotice {
   readonly to: readonly TopicSubscription[];

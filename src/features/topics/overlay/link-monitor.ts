@@ -19,14 +19,14 @@ import type { OverlayLink } from './overlay-link.ts';
 import type { TopicContext } from '../topic-context.ts';
 
 export class LinkMonitor implements OverlayListener {
-  readonly #hasChannels: boolean;
+  readonly #view: TopicContext['view'];
   readonly #channels: Channels;
   readonly #origins: OriginLogs;
   readonly #overlay: Overlay;
   readonly #sender: LinkSender;
 
   constructor({ channels, origins, overlay, view }: TopicContext, sender: LinkSender) {
-    this.#hasChannels = view.config.channels;
+    this.#view = view;
     this.#channels = channels;
     this.#origins = origins;
     this.#overlay = overlay;
@@ -73,11 +73,11 @@ export class LinkMonitor implements OverlayListener {
   checkLink(env: TopicEnv, link: OverlayLink): void {
     const silentMs = link.sendWindow.silentMs(env.now);
     const isSilent = Math.max(silentMs, this.#channels.silentMs(link.peer, env.now)) > STALLED_MS;
-    const usesChannel = this.#hasChannels && env.now < link.channelUntilMs;
+    const usesChannel = this.#view.config.channels && env.now < link.channelUntilMs;
     const isHeld =
       link.silentChecks > 0 || (usesChannel && (isSilent || this.#isUnanswered(env, link)));
     link.isStalled = isSilent || isHeld;
-    updateIsSlow(link, env.now);
+    this.#checkPace(env, link);
     if (isHeld ? ++link.silentChecks > HELD_CHECKS_MAX : silentMs > BROKEN_MS) {
       coverageMark('link-broken');
       this.#overlay.endLink(env, link);
@@ -124,6 +124,15 @@ export class LinkMonitor implements OverlayListener {
         if (((unprunedLinks >>> other.index) & 1) === 1) other.treeUpdates.add(origin);
       }
     }
+  }
+
+  #checkPace(env: TopicEnv, link: OverlayLink): void {
+    const { hasOverflowed, isSlow: wasSlow } = link;
+    updateIsSlow(link, env.now);
+    if (wasSlow || !(link.isSlow || hasOverflowed)) return;
+    const { roster } = this.#view;
+    const name = roster.info(roster.slotOfPeer(link.peer))?.name;
+    if (name !== undefined) env.emit({ type: 'receiver-lags', name });
   }
 
   /** True if a link without a channel has been full since the last check, and nothing has come. */

@@ -150,7 +150,15 @@ export class LinkSender {
       const { bytes, events, runs } = this.#takeEvents(env, link, PACK_BYTES_MAX, 'channel');
       if (runs.length === 0) continue;
       link.inChannel.add(events, bytes);
-      const flow: TopicFlow = { ...EMPTY_FLOW, runs };
+      // No spread, because V8 would make a new hidden class for each message.
+      const flow: TopicFlow = {
+        type: 'topic-flow',
+        number: 0,
+        ack: undefined,
+        pressure: 0,
+        notes: [],
+        runs,
+      };
       channels.send(env, link.peer, flow);
     }
     return false;
@@ -343,10 +351,3 @@ const FETCH_BYTES_PER_MS = 1000;
 /** The links are checked once a second. With a full queue, more would not be in the log. */
 const FETCH_LEAD_MS = 1000;
 const NO_EVENTS = { events: [], runs: [] } as const;
-const EMPTY_FLOW = {
-  type: 'topic-flow',
-  number: 0,
-  ack: undefined,
-  pressure: 0,
-  notes: [],
-} as const;
