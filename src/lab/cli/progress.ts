@@ -21,13 +21,17 @@ export class Progress {
   step(note = '', work = 1): void {
     this.#done++;
     this.#workDone += work;
+    this.update((nowMs) => this.#text(nowMs) + (note === '' ? '' : `, ${note}`));
+  }
+
+  /** Shows a text in the place of the bar, as often as the bar would change. */
+  update(textAt: (nowMs: number) => string): void {
     const nowMs = Date.now();
     const { isTTY } = process.stderr;
     if (nowMs - this.#shownMs < (isTTY ? INTERVAL_MS : LINE_INTERVAL_MS)) return;
     this.#shownMs = nowMs;
-    const tail = note === '' ? '' : `, ${note}`;
-    if (isTTY) this.show(this.#text(nowMs) + tail);
-    else process.stderr.write(`${this.#text(nowMs)}${tail}\n`);
+    if (isTTY) this.show(textAt(nowMs));
+    else process.stderr.write(`${textAt(nowMs)}\n`);
   }
 
   /** Shows a text until the next step. */

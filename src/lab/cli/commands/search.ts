@@ -142,9 +142,12 @@ function saveViolation(
   progress: Progress,
 ): FoundViolation {
   const { seed, scenario, violation } = result;
-  const shrunk = shrink(scenario, violation!.checker, {
-    runsMax: Math.max(1, flags.shrinkRuns), // The first run repeats the scenario.
-  });
+  const runsMax = Math.max(1, flags.shrinkRuns); // The first run repeats the scenario.
+  const onRun = (runs: number): void =>
+    progress.update(
+      () => `reducing the violation of seed ${seed}: run ${runs} of at most ${runsMax}`,
+    );
+  const shrunk = shrink(scenario, violation!.checker, { runsMax, onRun });
   const file = join(flags.out, `${flags.design}-${seed}.json`);
   const replay = recordReplay(shrunk.scenario, shrunk.outcome);
   try {
