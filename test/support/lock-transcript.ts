@@ -165,7 +165,7 @@ class Stage {
     if (effect.type === 'emit') this.#print(process.name, eventText(process, effect.event));
     else if (effect.type === 'after') {
       const wake = (): void =>
-        this.#act(process, (locks, env) => locks.handleTimer(env, effect.timer));
+        this.#act(process, (locks, env) => locks.handleTimer(env, effect.timer, effect.arg));
       this.#after(effect.delayMs, wake);
     } else if (effect.type === 'send' || effect.type === 'sendReliably') {
       const token = effect.type === 'send' ? undefined : effect.token;

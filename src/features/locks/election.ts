@@ -6,7 +6,7 @@
  * have lasted `settleMs`, because a leader may have passed seats to nodes that no list shows yet.
  */
 import { ANYONE, coverageMark, withoutStream, type Address } from '../../core/index.ts';
-import type { LockEnv } from './env.ts';
+import { type LockEnv, Timer } from './env.ts';
 import type { LocalVoter } from './local-voter.ts';
 import type { Answer, Ask } from './messages.ts';
 import { hasSeat, majorityOf, NO_RECORD, reachedTime, SILENCE_MS, TERM_MAX } from './record.ts';
@@ -26,7 +26,9 @@ export interface Victory {
 }
 
 interface Round {
-  readonly number: number;
+  readonly ask: Ask;
+  /** The live members that were asked. */
+  readonly members: readonly Route[];
   /** An `election` needs a majority of the voters. A `founding` may end as either. */
   readonly kind: 'poll' | 'election' | 'founding';
   readonly startMs: number;
@@ -83,11 +85,23 @@ export class Election {
     this.#ask(env, kind);
   }
 
+  /** A founding needs all answers in one round, which is rare if many nodes lose a few packets. */
+  askAgain(env: LockEnv, number: number): void {
+    const round = this.#round;
+    if (round?.ask.round !== number || env.now - round.startMs >= VOTE_MS) return;
+    const silent = round.members.filter(
+      ({ address }) => !round.answers.has(withoutStream(address)),
+    );
+    if (silent.length > 0) env.after(REPEAT_MS, Timer.LockAskAgain, number);
+    if (silent.length >= round.answers.size) return; // The answers may still be on their way.
+    for (const route of silent) this.#node.send(env, route, round.ask);
+  }
+
   handleAnswer(env: LockEnv, from: Route, answer: Answer): Victory | undefined {
     const address = withoutStream(from.address);
     this.#refusals.delete(address);
     const round = this.#round;
-    if (answer.round !== round?.number) return undefined;
+    if (answer.round !== round?.ask.round) return undefined;
     round.answers.set(address, answer);
     round.senders.set(address, from);
     if (answer.yes) round.seats.add(answer.seat);
@@ -114,8 +128,12 @@ export class Election {
     const members = node.liveRoutes().filter((route) => asksAll || isListed(route));
     const unlisted = members.filter((route) => !isListed(route) && route.nodeId !== own.nodeId);
     const before = this.#round;
+    const { term, record } = node;
+    const isVote = kind !== 'poll';
+    const ask: Ask = { type: 'lock-ask', term, round: ++this.#rounds, isVote, record };
     const round: Round = {
-      number: ++this.#rounds,
+      ask,
+      members,
       kind,
       startMs: env.now,
       token: node.members.nextToken(),
@@ -127,9 +145,7 @@ export class Election {
       refused: new Set(),
     };
     this.#round = round;
-    const { term, record } = node;
-    const isVote = kind !== 'poll';
-    const ask: Ask = { type: 'lock-ask', term, round: round.number, isVote, record };
+    if (node.mayVote && kind !== 'election') env.after(REPEAT_MS, Timer.LockAskAgain, ask.round);
     const routes = [own, ...record.voters, ...members, ...(before?.senders.values() ?? [])];
     for (const route of new Map(routes.map((each) => [each.nodeId, each])).values()) {
       node.send(env, route, ask);
@@ -240,6 +256,8 @@ const UNLISTED =
 const PRECEDENCE_MS = 1000;
 /** A vote gets as long as the shortest tick, because it starts a round trip after its poll. */
 const VOTE_MS = 400;
+/** Three repetitions fit into a vote. */
+const REPEAT_MS = 100;
 /** Older answers no longer describe the present. */
 const ROUND_MS = 1000;
 /** Difference between the wall clocks of machines that a founding tolerates. */

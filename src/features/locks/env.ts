@@ -28,6 +28,8 @@ export const Timer = {
   LockTick: 100,
   /** The leader sends a slow write to all voters, or grants jobs that were not due yet. */
   LockRetry: 101,
+  /** Repeats a poll or a vote for the members that have not answered [round]. */
+  LockAskAgain: 102,
 } as const;
 
 export type LockEvent =

@@ -139,9 +139,10 @@ export class LockFeature implements Feature {
     this.#handleInbox(env);
   }
 
-  handleTimer(env: LockEnv, timer: number): void {
+  handleTimer(env: LockEnv, timer: number, arg: number): void {
     this.#checkStanding(env);
     if (timer === Timer.LockTick) this.#tick(env);
+    else if (timer === Timer.LockAskAgain) this.#election.askAgain(env, arg);
     else this.#leader?.handleRetry(env);
     this.#handleInbox(env);
   }

@@ -26,8 +26,8 @@ export class LocksOnlyNode implements Protocol<LockMessage, LockEvent>, Membersh
     this.#stopIfLeft(env);
   }
 
-  wake(env: NodeEnv, timer: number): void {
-    this.locks.handleTimer(env, timer);
+  wake(env: NodeEnv, timer: number, arg: number): void {
+    this.locks.handleTimer(env, timer, arg);
     this.#stopIfLeft(env);
   }
 

@@ -102,3 +102,15 @@ test('a singleton that awaits its own stop causes a warning', async () => {
   await world.run(30_000);
   expect(logger.warn).toHaveBeenLastCalledWith(expect.stringContaining('stop()'));
 });
+
+test.each([1, 2, 3])('30 nodes find their first leader with 10 %% loss, seed %i', async (seed) => {
+  const world = new World({ seed, network: { loss: 0.1 } });
+  const nodes: Cluster[] = [];
+  for (let i = 0; i < 30; i++) {
+    world.start(`n${i}`, async ({ joinCluster }) =>
+      nodes.push(await joinCluster({ logger: SILENT })),
+    );
+  }
+  await world.run(15_000);
+  expect(nodes.filter(({ lockStatus }) => lockStatus.state === 'ready').length).toBeGreaterThan(25);
+});
