@@ -369,8 +369,8 @@ const RELAYED_BYTES_MAX = 60 * 1024;
 const HOST_BYTES_MAX = 640 * 1024;
 /** A receiver acknowledges at once after this much, so that the window stays open. */
 const ACK_BYTES = WINDOW_BYTES / 8;
-/** Delay of other acknowledgements, and precision of deadlines. */
-const CHECK_MS = 20;
+/** Delay of other acknowledgements. Each costs both sides as much as a message. */
+const CHECK_MS = 50;
 /** Time without a reply after which this node asks for one, at first and after a long silence. */
 const ASK_MS = 200;
 const ASK_MS_MAX = 1000;
