@@ -62,7 +62,7 @@ export function logTroubles(
 
 function blockText(sumMs: number, count: number): string {
   const all = count === 1 ? '' : ` in ${count} pauses`;
-  const advice = 'look for a slow listener, other long work, or a lack of CPU';
+  const advice = 'look for a slow listener, other long work, a paused process, or a lack of CPU';
   return `the event loop was blocked for ${secondsText(sumMs)}${all}: ${advice}`;
 }
 

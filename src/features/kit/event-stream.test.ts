@@ -18,3 +18,16 @@ test('empty events count too, whatever their number may be', async () => {
   for (let i = 0; i < 2 ** 18 + 7; i++) stream.push(i);
   await expect(stream.next()).resolves.toMatchObject({ value: { type: 'overflow', dropped: 7 } });
 });
+
+test.each([
+  ['keeps a burst for a waiting reader', 1024, 0, 1],
+  ['drops if more comes than the reader takes', 1024, 2000, { type: 'overflow', dropped: 976 }],
+  ['keeps only the latest in a small buffer', 2, 0, { type: 'overflow', dropped: 4997 }],
+])('a stream %s', async (_, bufferMax, later, second) => {
+  const stream = new EventStream<number>({ bufferMax });
+  const first = stream.next();
+  for (let i = 0; i < 5000; i++) stream.push(i);
+  await first;
+  for (let i = 0; i < later; i++) stream.push(i);
+  expect((await stream.next()).value).toEqual(second);
+});

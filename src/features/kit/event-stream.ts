@@ -23,19 +23,25 @@ export function streamOptions(
   what: string,
   node: Pick<NodeHandle, 'warnOfUse' | 'wrapPromise'>,
 ): Pick<EventStreamOptions, 'onOverflow' | 'wrapPromise'> {
-  const text = `${what}: an iterator drops its oldest unread items: read it faster, or end it`;
+  const advice = 'read it faster, raise `bufferMax`, or end it';
+  const text = `${what}: an iterator drops its oldest unread items: ${advice}`;
   return { onOverflow: () => node.warnOfUse(text), wrapPromise: node.wrapPromise };
 }
 
 /**
  * Buffered events for a `for await` loop. If there are more than `bufferMax`, or more than 64 MB,
  * the oldest event is dropped and the reader gets an `overflow`.
+ *
+ * Events that arrive together while the reader waits do not count, because it is not too slow.
  */
 export class EventStream<T> implements AsyncIterableIterator<T | Overflow> {
   readonly #options: EventStreamOptions;
   readonly #buffer = new Fifo<Unread<T>>();
   #bytes = 0;
   #dropped = 0;
+  /** Size of the last burst that found the reader waiting. */
+  #burst = 0;
+  #isInBurst = false;
   #hasOverflowed = false;
   #isEnded = false;
   #hasNotifiedEnd = false;
@@ -85,6 +91,8 @@ export class EventStream<T> implements AsyncIterableIterator<T | Overflow> {
 
   #add(unread: Unread<T>): void {
     if (this.#isEnded) return;
+    if (this.#isInBurst) this.#burst++;
+    else if (this.#readers.length > 0) this.#startBurst();
     this.#buffer.push(unread);
     this.#bytes += unread.bytes;
     while (this.#isFull()) {
@@ -96,6 +104,13 @@ export class EventStream<T> implements AsyncIterableIterator<T | Overflow> {
       this.#options.onOverflow?.();
     }
     this.#serveReaders();
+  }
+
+  #startBurst(): void {
+    if (this.#options.bufferMax < BURST_BUFFER_MIN) return;
+    this.#burst = 0;
+    this.#isInBurst = true;
+    void Promise.resolve().then(() => (this.#isInBurst = false));
   }
 
   #serveReaders(): void {
@@ -127,7 +142,9 @@ export class EventStream<T> implements AsyncIterableIterator<T | Overflow> {
   /** The newest event stays, however large it is. */
   #isFull(): boolean {
     const { length } = this.#buffer;
-    return length > this.#options.bufferMax || (length > 1 && this.#bytes > BYTES_MAX);
+    return (
+      length > this.#options.bufferMax + this.#burst || (length > 1 && this.#bytes > BYTES_MAX)
+    );
   }
 
   #shift(): Unread<T> | undefined {
@@ -143,6 +160,8 @@ interface Unread<T> {
   readonly bytes: number;
 }
 
+/** The lowest default. A program that asks for less wants only the latest events. */
+const BURST_BUFFER_MIN = 1024;
 /** Memory of an event without its texts and values. */
 const EVENT_BYTES = 256;
 /** Four times the largest value. */

@@ -61,7 +61,7 @@ function replaced(value: unknown): unknown {
 /** Returns the reason for bytes, errors and instances without fields, such as a Map. */
 function unusableObject(value: object): string | undefined {
   if (value instanceof ArrayBuffer || ArrayBuffer.isView(value)) {
-    return 'is binary, and only a whole value can be a Uint8Array';
+    return 'is binary, which needs a Uint8Array as the whole value';
   }
   const prototype = Object.getPrototypeOf(value) as object | null;
   const isPlain = prototype === null || Object.getPrototypeOf(prototype) === null;

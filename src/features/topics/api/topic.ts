@@ -130,11 +130,16 @@ export class Topic<T> implements AsyncIterable<TopicNotice<T> | { readonly type:
     const { bytes: body, kind: format } = toValue('publish', value, key ? undefined : pool);
     const event = { topic: this.name, body, format, key, trace };
     const seq = wait ? this.#queue.publishOrWait(event) : this.#queue.publish(event);
-    return { origin: node.name, seq: typeof seq === 'number' ? seq : await withCaller(seq) };
+    if (typeof seq !== 'number') return { origin: node.name, seq: await withCaller(seq) };
+    // A loop that always finds room would keep timers and probes waiting.
+    if (wait && seq % EVENTS_PER_CLOCK_READING === 0) await node.platform.yieldIfBusy?.();
+    return { origin: node.name, seq };
   }
 }
 
 const pool = new BytePool();
+/** A reading for each event would cost 2 % of the rate. */
+const EVENTS_PER_CLOCK_READING = 64;
 const PUBLISH_OPTIONS = ['key', 'trace', 'wait'];
 /** Number of events of one publisher that the cluster stores. */
 const EVENTS_MAX = 4096;
