@@ -129,7 +129,7 @@ export class TopicFeature implements Feature {
     this.#antiEntropy.start(env);
   }
 
-  /** Emits new packs whole from now on, because one parse of a pack saves half of the time. */
+  /** Emits new packs whole from now on, because one parse of a pack is faster than many. */
   emitPacks(): void {
     this.#origins.emitsPacks = true;
   }

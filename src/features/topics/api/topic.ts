@@ -132,14 +132,14 @@ export class Topic<T> implements AsyncIterable<TopicNotice<T> | { readonly type:
     const seq = wait ? this.#queue.publishOrWait(event) : this.#queue.publish(event);
     if (typeof seq !== 'number') return { origin: node.name, seq: await withCaller(seq) };
     // A loop that always finds room would keep timers and probes waiting.
-    if (wait && seq % EVENTS_PER_CLOCK_READING === 0) await node.platform.yieldIfBusy?.();
+    if (wait && seq % EVENTS_PER_YIELD === 0) await node.platform.yieldIfBusy?.();
     return { origin: node.name, seq };
   }
 }
 
 const pool = new BytePool();
-/** A reading for each event would cost 2 % of the rate. */
-const EVENTS_PER_CLOCK_READING = 64;
+/** Several packs. With 64, the small packs of each turn cost 32 members a third of their rate. */
+const EVENTS_PER_YIELD = 2048;
 const PUBLISH_OPTIONS = ['key', 'trace', 'wait'];
 /** Number of events of one publisher that the cluster stores. */
 const EVENTS_MAX = 4096;
