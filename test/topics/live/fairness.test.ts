@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { joinCluster } from '../../../src/entries/hearsay.ts';
 
-test('a loop of publish with `wait` lets the event loop run, also if it never waits for room', async () => {
+test('a loop of publish with `wait` lets the event loop run, also with room', async () => {
   const cluster = await joinCluster({ name: 'a', bind: '127.0.0.1:0' });
   onTestFinished(async () => void (await cluster.leave()));
   const topic = cluster.topic('rows');
