@@ -102,7 +102,7 @@ test('a new server that has not met a sender does not vouch for its packets', as
   await stop('c');
   world.apply({ type: 'pair-cut', pairs: [['b', 'c']] });
   await start('c');
-  await run(1000);
+  await run(500); // After a second, they can meet through a relay.
   world.apply({ type: 'pair-cut', pairs: [['a', 'b']] });
   emit('b');
   expect(await returnTo('c')).toBe(false);
