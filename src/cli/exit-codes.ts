@@ -91,6 +91,8 @@ const EXIT_CODE_BY_ERROR: Readonly<Record<ErrorCode, number>> = {
   LOCK_TIMEOUT: ExitCode.LockTaken,
   LOCK_LOST: ExitCode.LockLost,
   FOLDER_UNUSABLE: ExitCode.Failed,
+  REFEREE_FAILED: ExitCode.Failed,
+  TOO_MANY_LOCKS: ExitCode.Failed,
   ABORTED: ExitCode.Failed,
   NO_ACCESS: ExitCode.Failed,
   NOT_PERMITTED: ExitCode.Failed,

@@ -78,6 +78,8 @@ export const ERROR_CODES = {
   LOCK_TIMEOUT: 'A lock was not granted in time, or there was no leader to ask.',
   LOCK_LOST: 'The lease of a lock could not be renewed. Its function must stop.',
   LOCK_NESTED: 'A lock was taken inside itself, where it would wait for ever.',
+  TOO_MANY_LOCKS: 'The cluster holds 100,000 locks, or 128 with a lease of over a minute.',
+  REFEREE_FAILED: 'The referee of the locks is down, slow or read-only, or refuses this process.',
   JOB_TOO_OLD: 'The job was due more than 24 hours ago, so its voters have forgotten it.',
 } as const;
 

@@ -62,7 +62,7 @@ export type { MessageHandler, ReceivedMessage, SendOptions } from '../features/s
 export type { LockInfo, LockStatus } from '../features/locks/api/lock-node.ts';
 export type { Lease } from '../features/locks/api/lock-queue.ts';
 export type { LockOptions, Singleton } from '../features/locks/api/locks.ts';
-export type { LockBlocker } from '../features/locks/election.ts';
+export type { LockBlocker } from '../features/locks/voters/election.ts';
 export type { JobOptions, RunOnceOptions } from '../features/run-once/api.ts';
 export type { WriteOptions } from '../features/state/api/write-waits.ts';
 export { ERROR_CODES, HearsayError, UsageError, type ErrorCode } from '../core/errors.ts';
@@ -110,3 +110,10 @@ export type { RotatedKeys, RotateKeysOptions, RotationProgress } from '../cluste
 export type HearsayCounts = ProtocolCounters;
 /** @deprecated Use `ProbeFailure`. */
 export type Met = ProbeFailure;
+export type {
+  Referee,
+  RefereeAnswer,
+  RefereeChange,
+  RefereeRecord,
+  RefereeRequest,
+} from '../cluster/options/referee.ts';

@@ -2,6 +2,7 @@ import { LEAVE_TIMEOUT_MS, type HearsayConfig, type Preset } from '../../members
 import type { Tags } from '../../membership/members/member-info.ts';
 import type { OnListenerError } from '../events/listener-errors.ts';
 import type { Logger } from '../events/logger.ts';
+import type { Referee } from './referee.ts';
 import type { SeedsFunction } from './seeds-function.ts';
 import type { AbortSignalLike } from '../../membership/api/node-handle.ts';
 
@@ -123,6 +124,11 @@ export interface JoinClusterOptions {
 export interface DiscoveryOptions extends Omit<JoinClusterOptions, 'name' | 'seeds'> {
   /** Members to join, or a function that returns them. Default: HEARSAY_JOIN, or this machine. */
   readonly seeds?: readonly string[] | SeedsFunction | undefined;
+  /**
+   * Decides who grants the locks, such as `postgresReferee(query)`. All processes need the same one.
+   * Default: on one machine a file; otherwise none, and the processes vote.
+   */
+  readonly referee?: Referee | undefined;
   /** With a name, the node discovers nothing. Default: the name in `dataDir`, or a new one. */
   readonly name?: string | undefined;
   /**
@@ -171,6 +177,7 @@ export type CheckedOptions = Pick<JoinClusterOptions, WithoutDefault> & {
 } & {
   /** The option `seeds` if it is a function. The list `seeds` is empty then. */
   readonly seedsFunction?: SeedsFunction | undefined;
+  readonly referee?: Referee | undefined;
 };
 
 /** Options of a {@link Cluster}. */
@@ -186,6 +193,7 @@ export interface ClusterOptions
       | 'retry'
       | 'logger'
       | 'seedsFunction'
+      | 'referee'
     >,
     Pick<JoinClusterOptions, 'cluster' | 'resolveIntervalMs' | 'seedsStaleMs'> {
   readonly leaveTimeoutMs?: JoinClusterOptions['leaveTimeoutMs'];

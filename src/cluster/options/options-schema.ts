@@ -12,6 +12,7 @@ import type {
 } from './join-cluster-options.ts';
 import { withoutErrors, type Logger } from '../events/logger.ts';
 import type { AbortSignalLike } from '../../membership/api/node-handle.ts';
+import { splitReferee } from './referee.ts';
 import { parseSeed } from './seed.ts';
 import { splitSeedsFunction } from './seeds-function.ts';
 import {
@@ -37,8 +38,11 @@ import {
  * @throws UsageError BAD_OPTION, TAGS_TOO_LARGE or NOT_LOOPBACK. The message names the option.
  */
 export function checkOptions(given: NamedOptions): CheckedOptions {
-  const [texts, seedsFunction] = splitSeedsFunction(given);
-  const parsed = { ...parseOptions(optionsSchema, texts), seedsFunction };
+  const [rest, referee] = splitReferee(given);
+  const [texts, ownFunction] = splitSeedsFunction(rest);
+  const checked = parseOptions(optionsSchema, texts);
+  const seedsFunction = ownFunction ?? (checked.seeds?.length ? undefined : referee?.seeds);
+  const parsed = { ...checked, seedsFunction, referee };
   const options = { ...OPTION_DEFAULTS, ...definedOnly(parsed) } as CheckedOptions;
   const { name, tags, tuning, preset, bind, insecure, secret, secretFile } = options;
   hearsayConfig({ ...tuning, name, tags }, preset); // Checks the ranges.
@@ -191,4 +195,4 @@ export const discoverySchema = settingsObject({
   ...optionsSchema.shape,
   name: optionsSchema.shape.name.optional(),
   oneMachine: switchSetting,
-} satisfies Record<keyof DiscoveryOptions, z.ZodType>);
+} satisfies Record<Exclude<keyof DiscoveryOptions, 'referee'>, z.ZodType>);

@@ -1,7 +1,7 @@
 /** The open calls of this node, and their leases. A lease counts from the sending of a sync. */
 import { coverageMark } from '../../core/index.ts';
 import type { LockEnv } from './env.ts';
-import { wholeMs } from './local-voter.ts';
+import { wholeMs } from './voters/local-voter.ts';
 import type { Grant, JobCall, LockCall, Sync } from './messages.ts';
 import { ABORT_MARGIN_MS, LEASE_MS, SYNCED_JOBS_MAX } from './record.ts';
 

@@ -7,12 +7,12 @@
 import { ANYONE, coverageMark, withoutStream, type NodeId } from '../../core/index.ts';
 import { type LockEnv, Timer } from './env.ts';
 import { JobTable } from './job-table.ts';
-import { type LocalVoter, wholeMs } from './local-voter.ts';
+import { type LocalVoter, wholeMs } from './voters/local-voter.ts';
 import { NODES_NAMED_MAX } from './messages.ts';
 import type { Ack, Grant, LockCall, ReportedLock, Sync, Write } from './messages.ts';
 import { hasSeat, LEASE_MS, LOCKS_MAX, majorityOf, reachedTime, SILENCE_MS } from './record.ts';
 import type { HeldLock, LockRecord, Route } from './record.ts';
-import { nextVoters, type Follower } from './voter-choice.ts';
+import { nextVoters, type Follower } from './voters/voter-choice.ts';
 
 interface Caller extends Follower {
   /** True if the next write has a reply for this node. */

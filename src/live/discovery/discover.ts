@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
 import type { DiscoveryOptions, NamedOptions } from '../../cluster/options/join-cluster-options.ts';
 import { discoverySchema, parseOptions } from '../../cluster/options/options-schema.ts';
+import { splitReferee } from '../../cluster/options/referee.ts';
 import { splitSeedsFunction } from '../../cluster/options/seeds-function.ts';
 import { definedOnly } from '../../core/defined-only.ts';
 import { savedName } from '../disk/data-dir-owner.ts';
@@ -30,11 +31,12 @@ export function discover(
     isObserver = false,
   }: Partial<Omit<SourceContext, 'given'>> = {},
 ): Discovery {
-  const [texts, seeds] = splitSeedsFunction(options);
+  const [rest, referee] = splitReferee(options);
+  const [texts, seeds] = splitSeedsFunction(rest);
   const given: DiscoveryOptions = {
     ...definedOnly({ cluster: variables['HEARSAY_CLUSTER']?.trim() || undefined }),
     ...(definedOnly(parseOptions(discoverySchema, texts)) as DiscoveryOptions),
-    ...(seeds && { seeds }),
+    ...definedOnly({ seeds, referee }),
   };
   const plan = planDiscovery({ variables, isContainer: isContainer(), options: given });
   const source = sourceOf(plan, { given, variables, application, isObserver });

@@ -15,7 +15,7 @@ export interface Surroundings {
   readonly variables: Variables;
   readonly isContainer: boolean;
   /** Options of the call. They win over the variables. */
-  readonly options: Pick<DiscoveryOptions, 'oneMachine' | 'seeds' | 'advertise'>;
+  readonly options: Pick<DiscoveryOptions, 'oneMachine' | 'seeds' | 'advertise' | 'referee'>;
 }
 
 /** `why` is for the log, such as "HEARSAY_JOIN is set". */
@@ -45,10 +45,13 @@ export function planDiscovery({ variables, isContainer, options }: Surroundings)
   const joined = splitList(read('HEARSAY_JOIN') ?? '');
   const given = typeof options.seeds === 'function' ? [] : (options.seeds ?? []);
   const hasSeeds = given.length > 0 || typeof options.seeds === 'function';
-  if (options.oneMachine ?? (!hasSeeds && isOneMachineSet(read))) {
+  const hasRefereeSeeds = options.referee?.seeds !== undefined;
+  if (options.oneMachine ?? (!hasSeeds && !hasRefereeSeeds && isOneMachineSet(read))) {
     const setting = options.oneMachine ? '`oneMachine`' : 'HEARSAY_ONE_MACHINE';
-    if (!hasSeeds && joined.length === 0) return { type: 'one-machine', why: `${setting} is set` };
-    const other = hasSeeds ? '`seeds`' : 'HEARSAY_JOIN';
+    const other = hasSeeds ? '`seeds`' : hasRefereeSeeds ? '`referee`' : 'HEARSAY_JOIN';
+    if (!hasSeeds && !hasRefereeSeeds && joined.length === 0) {
+      return { type: 'one-machine', why: `${setting} is set` };
+    }
     throw new UsageError('BAD_OPTION', `${setting} contradicts ${other}: remove one of the two`);
   }
   const platform = PLATFORMS.find(({ isHere }) => isHere(read));
@@ -63,8 +66,12 @@ export function planDiscovery({ variables, isContainer, options }: Surroundings)
   const network = { type: 'network', family: platform?.family, ip: platform?.ip?.(read) } as const;
   if (hasSeeds) return { ...network, seeds: given, why: '`seeds` is given' };
   if (joined.length > 0) return { ...network, seeds: joined, why: 'HEARSAY_JOIN is set' };
+  const name = platform?.dnsName?.(read);
+  // Processes without the referee may still rely on a name that is declared complete.
+  if (hasRefereeSeeds && (name === undefined || read('HEARSAY_JOIN_STALE') === undefined)) {
+    return { ...network, seeds: [], why: '`referee` is given' };
+  }
   if (platform !== undefined) {
-    const name = platform.dnsName?.(read);
     if (name !== undefined) return { ...network, seeds: [name], why: `this is ${platform.name}` };
     throw new UsageError(
       'NO_DISCOVERY',

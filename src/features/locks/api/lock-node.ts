@@ -1,7 +1,7 @@
 /** Connects locks with discovery, says why nothing is granted, and knows the running functions. */
 import { HearsayError, notRunningError } from '../../../core/index.ts';
 import type { FeatureHandle } from '../../kit/feature-handle.ts';
-import { endsByItself, type LockBlocker } from '../election.ts';
+import { endsByItself, type LockBlocker } from '../voters/election.ts';
 import type { ReportedLock } from '../messages.ts';
 import type { NoProcessList, ProcessList } from '../process-list.ts';
 import type { LockFeature } from '../protocol.ts';

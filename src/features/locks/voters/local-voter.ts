@@ -1,10 +1,10 @@
 /** What one node knows and has promised. Its roles as candidate, leader and caller share this. */
-import { ANYONE, coverageMark, hashText, nodeId, type Peer } from '../../core/index.ts';
-import { lockCodec } from './codec.ts';
-import type { LockEnv, LockMembers } from './env.ts';
-import type { LockMessage } from './messages.ts';
-import type { ProcessList } from './process-list.ts';
-import { NO_RECORD, SILENCE_MS, type Route } from './record.ts';
+import { ANYONE, coverageMark, hashText, nodeId, type Peer } from '../../../core/index.ts';
+import { lockCodec } from '../codec.ts';
+import type { LockEnv, LockMembers } from '../env.ts';
+import type { LockMessage } from '../messages.ts';
+import type { ProcessList } from '../process-list.ts';
+import { NO_RECORD, SILENCE_MS, type Route } from '../record.ts';
 
 export class LocalVoter {
   readonly members: LockMembers;

@@ -5,12 +5,12 @@
  * every listed address: it says yes and has been quiet, or it has refused connections. Both must
  * have lasted `settleMs`, because a leader may have passed seats to nodes that no list shows yet.
  */
-import { ANYONE, coverageMark, withoutStream, type Address } from '../../core/index.ts';
-import { type LockEnv, Timer } from './env.ts';
+import { ANYONE, coverageMark, withoutStream, type Address } from '../../../core/index.ts';
+import { type LockEnv, Timer } from '../env.ts';
 import type { LocalVoter } from './local-voter.ts';
-import type { Answer, Ask } from './messages.ts';
-import { hasSeat, majorityOf, NO_RECORD, reachedTime, SILENCE_MS, TERM_MAX } from './record.ts';
-import type { LockRecord, Route } from './record.ts';
+import type { Answer, Ask } from '../messages.ts';
+import { hasSeat, majorityOf, NO_RECORD, reachedTime, SILENCE_MS, TERM_MAX } from '../record.ts';
+import type { LockRecord, Route } from '../record.ts';
 
 /** An address that prevents a founding. */
 export interface LockBlocker {
