@@ -154,6 +154,24 @@ test('a second process at the own address prevents a founding', async () => {
   expect(list.problem).toContain('second process');
 });
 
+test('a list is refereed while its last answer says so, also with an equal address', async () => {
+  const { world, join } = setUp();
+  let answer = (): string[] => [A];
+  const seeds = Object.assign(() => answer(), { expiryMs: 30_000 });
+  const list = listOf(await join(A, seeds));
+  const after = async (next: typeof answer, ms = 2100): Promise<boolean | undefined> => {
+    answer = next;
+    await world.run(ms);
+    return list.isRefereed;
+  };
+  const refereed = (): string[] => Object.assign([A, A], { isRefereed: true });
+  expect(list.isRefereed).toBe(undefined);
+  expect(await after(refereed)).toBe(true);
+  expect(await after(() => [A])).toBe(false);
+  expect(await after(refereed)).toBe(true);
+  expect(await after(() => expect.unreachable(), 5100)).toBe(false);
+});
+
 test('a node with a new address is unlisted until its new entry replaces the old one', async () => {
   const { world, join } = setUp();
   const entries = new Map<string, string>();

@@ -10,7 +10,7 @@ import type { NoProcessList, ProcessList } from '../../features/locks/process-li
 import { createAbortController, type Signal } from '../../membership/api/node-handle.ts';
 import type { Logger } from '../events/logger.ts';
 import type { NodeInstance } from '../node-instance.ts';
-import type { SeedsFunction, SeedsRequest } from '../options/seeds-function.ts';
+import type { SeedsFunction, SeedsRequest, SeedsResult } from '../options/seeds-function.ts';
 import type { Platform } from '../platform.ts';
 import { checkReturnedSeeds, seedsError, toSeedsError } from './returned-seeds.ts';
 
@@ -107,10 +107,14 @@ export class SeedCalls {
 
   async #ask(entry: Entry, sentMs: number, signal: Signal): Promise<void> {
     const { seeds } = this.#options;
-    const texts = checkReturnedSeeds(await seeds({ ...entry, signal }));
+    const result: SeedsResult = await seeds({ ...entry, signal });
+    const texts = checkReturnedSeeds(result);
     if (signal.aborted || this.#isOver) return;
     const ownEntries = texts.filter((text) => text === entry.address).length;
-    if (seeds.expiryMs !== undefined) this.#handleRenewal(entry, sentMs, ownEntries);
+    if (seeds.expiryMs !== undefined) {
+      this.#handleRenewal(entry, sentMs, ownEntries);
+      this.#list?.handleReferee(sentMs, result.isRefereed);
+    }
     const { addresses, unresolved } = await this.#platform.resolve([...new Set(texts)]);
     if (signal.aborted || this.#isOver) return;
     const hasOthers = addresses.some((address) => address !== entry.address);

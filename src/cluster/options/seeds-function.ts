@@ -31,6 +31,12 @@ export interface SeedsFunction {
   readonly remove?: ((request: SeedsRequest) => unknown) | undefined;
 }
 
+/** What a function of this package with `expiryMs` can tell beside the addresses. Not public. */
+export interface SeedsResult extends ReadonlyArray<string> {
+  /** True if every entry belongs to a process with the referee of this one. */
+  readonly isRefereed?: boolean | undefined;
+}
+
 /** @throws UsageError BAD_OPTION */
 export function checkExpiry(what: string, ms: unknown): void {
   if (typeof ms === 'number' && ms >= EXPIRY_MS_MIN && ms <= EXPIRY_MS_MAX) return;

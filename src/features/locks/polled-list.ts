@@ -35,6 +35,8 @@ export class PolledList implements ProcessList {
   /** True if the last answer has shown this process. */
   #isShown = false;
   #failure: string | undefined;
+  /** From the last answer. Undefined until the source has told whether all use the referee. */
+  #referee: { readonly sentMs: number; readonly isShared: boolean } | undefined;
 
   constructor(options: PolledListOptions) {
     this.#options = options;
@@ -43,6 +45,12 @@ export class PolledList implements ProcessList {
 
   get mayVote(): boolean {
     return this.#options.expiryMs === undefined ? this.#isShown : this.listedForMs() > 0;
+  }
+
+  get isRefereed(): boolean | undefined {
+    if (this.#referee === undefined) return undefined;
+    const { sentMs, isShared } = this.#referee;
+    return isShared && this.mayVote && this.#options.now() - sentMs <= LIST_AGE_MS_MAX;
   }
 
   get problem(): string | undefined {
@@ -76,6 +84,12 @@ export class PolledList implements ProcessList {
     this.#addresses = addresses;
     this.#isShown = addresses.includes(own);
     this.#failure = undefined;
+  }
+
+  /** Notes whether all entries of an answer use the referee, even if its list is of no use. */
+  handleReferee(sentMs: number, isShared: boolean | undefined): void {
+    if (isShared === undefined && this.#referee === undefined) return;
+    this.#referee = { sentMs, isShared: isShared === true };
   }
 
   /** Notes why there is no new list. The last one stays in use until it is too old. */

@@ -12,6 +12,11 @@ export interface ProcessList {
   readonly mayVote: boolean;
   /** True for static seeds: all processes have the same list, and other members never vote. */
   readonly isFixed?: boolean;
+  /**
+   * True while this process is listed, and every listed process is known to use its referee.
+   * Undefined if the source never tells.
+   */
+  readonly isRefereed?: boolean | undefined;
   /** Advertised addresses of the processes. Empty while the source fails or is too stale. */
   addresses(): readonly Address[];
   /** The same at any age, for a leader. For a source in which `addresses` causes a lookup. */
