@@ -27,6 +27,11 @@ export type { LatencyModel } from '../core/network/latency.ts';
 export type { NetworkModel } from '../core/network/network.ts';
 export { explore, ExploreError, type Exploration, type Explored } from '../sim/testing/explore.ts';
 export { memoryReferee } from '../sim/testing/memory-referee.ts';
+export {
+  refereeTests,
+  type RefereeTest,
+  type RefereeTestOptions,
+} from '../sim/testing/referee-tests.ts';
 export type { LogLine } from '../sim/testing/world-log.ts';
 export type { Process, StartOptions } from '../sim/testing/simulated-process.ts';
 export type { TroubleKind, TroubleOptions } from '../sim/testing/troubles.ts';
