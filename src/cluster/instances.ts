@@ -271,6 +271,7 @@ export class Instances implements FeatureNode {
     return new SeedCalls(this.platform, instance, {
       seeds: options.seedsFunction,
       cluster: options.cluster ?? OPTION_DEFAULTS.cluster,
+      referee: options.referee,
       staleMs: options.seedsStaleMs,
       intervalMs: options.resolveIntervalMs ?? OPTION_DEFAULTS.resolveIntervalMs,
       timeoutMs: options.joinTimeoutMs,

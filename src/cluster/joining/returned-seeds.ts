@@ -29,7 +29,7 @@ export function seedsError(
 
 /** Keeps an error that has the code already, so that a source can give its own advice. */
 export function toSeedsError(cause: unknown): HearsayError {
-  if (cause instanceof HearsayError && cause.code === 'SEEDS_FAILED') return cause;
+  if (cause instanceof HearsayError && SOURCE_CODES.has(cause.code)) return cause;
   const text = `seeds: the function failed (${causeText(cause)}): ${SOURCE_ADVICE}`;
   return new HearsayError('SEEDS_FAILED', text, { cause });
 }
@@ -52,6 +52,8 @@ function oneLine(text: string): string {
   return printable(withoutSecrets(text).replaceAll(/\s+/g, ' ').trim().slice(0, TEXT_LENGTH_MAX));
 }
 
+/** The seeds of a referee fail with its code, so that one cause has one code. */
+const SOURCE_CODES = new Set(['SEEDS_FAILED', 'REFEREE_FAILED']);
 const SOURCE_ADVICE = 'check that its source runs and is reachable';
 /** The largest cluster that hearsay is made for. */
 const SEEDS_MAX = 10_000;

@@ -3,9 +3,10 @@ import { SimulatedWorld } from '../../../test/support/simulated-world.ts';
 import { withCode } from '../../../test/support/with-code.ts';
 import { SILENT } from '../../core/logger.ts';
 import type { ProcessList } from '../../features/locks/process-list.ts';
+import { memoryReferee } from '../../sim/testing/memory-referee.ts';
 import { Instances } from '../instances.ts';
 import type { ClusterOptions } from '../options/join-cluster-options.ts';
-import type { SeedsFunction, SeedsRequest } from '../options/seeds-function.ts';
+import type { NodeSeedsRequest, SeedsFunction, SeedsRequest } from '../options/seeds-function.ts';
 
 const [A, B, DEAD] = ['10.0.0.1:7946', '10.0.0.2:7946', '10.0.0.9:7946'];
 const never = async (): Promise<never> => new Promise(() => {});
@@ -170,6 +171,20 @@ test('a list is refereed while its last answer says so, also with an equal addre
   expect(await after(() => [A])).toBe(false);
   expect(await after(refereed)).toBe(true);
   expect(await after(() => expect.unreachable(), 5100)).toBe(false);
+});
+
+test('the function learns the referee, and each of its warnings is logged once', async () => {
+  const { world, warnings, join } = setUp();
+  const referee = memoryReferee();
+  const referees: unknown[] = [];
+  const seeds = (request: NodeSeedsRequest): string[] => {
+    referees.push(request.referee);
+    return Object.assign([A], { warnings: referees.length < 3 ? ['a'] : ['a', 'b'] });
+  };
+  await join(A, seeds, { referee });
+  await world.run(20_000);
+  expect(new Set(referees)).toEqual(new Set([referee]));
+  expect(warnings).toEqual(['a', 'b']);
 });
 
 test('a node with a new address is unlisted until its new entry replaces the old one', async () => {

@@ -10,13 +10,14 @@ import type { NoProcessList, ProcessList } from '../../features/locks/process-li
 import { createAbortController, type Signal } from '../../membership/api/node-handle.ts';
 import type { Logger } from '../events/logger.ts';
 import type { NodeInstance } from '../node-instance.ts';
-import type { SeedsFunction, SeedsRequest, SeedsResult } from '../options/seeds-function.ts';
+import type { NodeSeedsRequest, SeedsFunction, SeedsResult } from '../options/seeds-function.ts';
 import type { Platform } from '../platform.ts';
 import { checkReturnedSeeds, seedsError, toSeedsError } from './returned-seeds.ts';
 
 export interface SeedCallsOptions {
   readonly seeds: SeedsFunction;
   readonly cluster: string;
+  readonly referee?: object | undefined;
   /** The option `seedsStaleMs`. */
   readonly staleMs: number | undefined;
   /** Interval and time limit of the calls, if their result is not complete. */
@@ -33,7 +34,7 @@ export interface SeedsListener {
   handleSeedsFailure(error: HearsayError): void;
 }
 
-type Entry = Omit<SeedsRequest, 'signal'>;
+type Entry = Omit<NodeSeedsRequest, 'signal'>;
 
 export class SeedCalls {
   readonly #platform: Platform;
@@ -42,6 +43,7 @@ export class SeedCalls {
   /** Undefined if the results may omit processes. */
   readonly #list: PolledList | undefined;
   readonly #warnings = new ReportLimit(WARNING_INTERVAL_MS);
+  readonly #loggedDoubts = new Set<string>();
   /** Undefined before the first call. */
   #entry: Entry | undefined;
   #entries = 0;
@@ -110,6 +112,10 @@ export class SeedCalls {
     const result: SeedsResult = await seeds({ ...entry, signal });
     const texts = checkReturnedSeeds(result);
     if (signal.aborted || this.#isOver) return;
+    for (const text of result.warnings ?? []) {
+      if (!this.#loggedDoubts.has(text)) this.#options.logger.warn(text);
+      this.#loggedDoubts.add(text);
+    }
     const ownEntries = texts.filter((text) => text === entry.address).length;
     if (seeds.expiryMs !== undefined) {
       this.#handleRenewal(entry, sentMs, ownEntries);
@@ -224,7 +230,9 @@ export class SeedCalls {
     if (this.#entry?.address === address) return this.#entry;
     this.#list?.forgetEntry();
     this.#outdated ??= this.#entry;
-    this.#entry = { cluster: this.#options.cluster, address, id: `${nodeId}-${++this.#entries}` };
+    const { cluster, referee } = this.#options;
+    const id = `${nodeId}-${++this.#entries}`;
+    this.#entry = { cluster, address, id, ...(referee && { referee }) };
     return this.#entry;
   }
 }

@@ -31,10 +31,18 @@ export interface SeedsFunction {
   readonly remove?: ((request: SeedsRequest) => unknown) | undefined;
 }
 
+/** What a function of this package learns beside the request. Not public. */
+export interface NodeSeedsRequest extends SeedsRequest {
+  /** The option `referee` of the node. */
+  readonly referee?: object | undefined;
+}
+
 /** What a function of this package with `expiryMs` can tell beside the addresses. Not public. */
 export interface SeedsResult extends ReadonlyArray<string> {
   /** True if every entry belongs to a process with the referee of this one. */
   readonly isRefereed?: boolean | undefined;
+  /** Doubts about the set-up. The node logs each text once. */
+  readonly warnings?: readonly string[] | undefined;
 }
 
 /** @throws UsageError BAD_OPTION */
