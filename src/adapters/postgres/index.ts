@@ -64,7 +64,9 @@ function addressesOf(rows: readonly ProcessRow[], ownId: string): string[] {
     );
   }
   const reachable = rows.filter((row) => !isApart(row));
-  return [...new Map(reachable.map((row) => [`${row.host} ${row.address}`, row.address])).values()];
+  const places = new Map(reachable.map((row) => [`${row.host} ${row.address}`, row.address]));
+  const value = reachable.map(({ id, address, expires }) => ({ id, address, version: expires }));
+  return Object.defineProperty([...places.values()], 'listEntries', { value });
 }
 
 const TABLE = 'hearsay_processes';

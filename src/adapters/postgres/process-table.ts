@@ -18,6 +18,8 @@ export interface ProcessRow {
   readonly address: string;
   /** Name of the machine or container. */
   readonly host: string;
+  /** In ms since 1970. */
+  readonly expires: string;
 }
 
 interface Renewal extends SeedsRequest {
@@ -28,7 +30,6 @@ interface Renewal extends SeedsRequest {
 type Flag = 'true' | 'false';
 
 interface ReadRow extends ProcessRow {
-  readonly expires: string;
   readonly is_replica: Flag;
   readonly is_uncommitted: Flag;
 }

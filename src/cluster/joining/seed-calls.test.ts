@@ -148,6 +148,43 @@ test('a slow renewal counts from its request', async () => {
   expect(list.listedForMs()).toBeLessThanOrEqual(25_100 - 4000);
 });
 
+test('a source that takes 6 s keeps the node listed, and the warning names a pool', async () => {
+  const { world, warnings, join } = setUp();
+  let delayMs = 0;
+  const seeds = registry(new Map(), async () => delay(world, delayMs));
+  const list = listOf(await join(A, seeds));
+  delayMs = 6000;
+  const lengths = new Set<number>();
+  for (let i = 0; i < 50; i++) {
+    await world.run(1000);
+    expect(list.listedForMs()).toBeGreaterThan(10_000);
+    if (i > 20) lengths.add(list.addresses().length);
+  }
+  expect(lengths).toContain(1);
+  expect(warnings).toEqual([expect.stringMatching(/took 6 s.*busy pool/)]);
+});
+
+test('another entry of the own address is a second process only while it is renewed', async () => {
+  const { world, warnings, join } = setUp();
+  let [own, other, isRenewed] = [0, 0, false];
+  const seeds = ({ id }: SeedsRequest): string[] => {
+    const listEntries = [
+      { id: 'other', address: A, version: `${isRenewed ? ++other : other}` },
+      { id, address: A, version: `${++own}` },
+    ];
+    return Object.assign([A], { listEntries });
+  };
+  const list = listOf(await join(A, Object.assign(seeds, { expiryMs: 30_000 })));
+  await world.run(20_000);
+  expect([list.runningAt!(A), warnings]).toEqual([1, []]);
+  isRenewed = true;
+  await world.run(2000);
+  expect([list.runningAt!(A), warnings]).toEqual([2, [expect.stringContaining('`advertise`')]]);
+  isRenewed = false;
+  await world.run(10_000);
+  expect([list.runningAt!(A), list.problem]).toEqual([1, undefined]);
+});
+
 test('a second process at the own address prevents a founding', async () => {
   const { join } = setUp();
   const list = listOf(await join(A, registry(new Map([['other', A]]))));

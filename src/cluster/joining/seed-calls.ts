@@ -6,6 +6,7 @@
 import type { HearsayError } from '../../core/index.ts';
 import { ReportLimit, UsageError, type Address } from '../../core/index.ts';
 import { LIST_AGE_MS_MAX, POLL_MS, PolledList } from '../../features/locks/polled-list.ts';
+import { SLOW_ADVICE } from '../../features/locks/polled-list.ts';
 import type { NoProcessList, ProcessList } from '../../features/locks/process-list.ts';
 import { createAbortController, type Signal } from '../../membership/api/node-handle.ts';
 import type { Logger } from '../events/logger.ts';
@@ -84,11 +85,10 @@ export class SeedCalls {
   async #call(): Promise<void> {
     const sentMs = this.#platform.now();
     const entry = this.#currentEntry();
-    const limitMs = this.#list === undefined ? this.#options.timeoutMs : LIST_AGE_MS_MAX;
+    const limitMs = this.#list?.requestMsMax ?? this.#options.timeoutMs;
     try {
       await this.#withLimit(limitMs, async (signal) => this.#ask(entry, sentMs, signal));
-      if (this.#hasWarned) this.#options.logger.info('seeds: the function works again');
-      this.#hasWarned = false;
+      this.#handleSuccess(this.#platform.now() - sentMs, limitMs);
     } catch (error) {
       if (!this.#isOver) this.#handleFailure(toSeedsError(error));
     }
@@ -120,6 +120,7 @@ export class SeedCalls {
     if (seeds.expiryMs !== undefined) {
       this.#handleRenewal(entry, sentMs, ownEntries);
       this.#list?.handleReferee(sentMs, result.isRefereed);
+      this.#list?.handleEntries(result.listEntries ?? []);
     }
     const { addresses, unresolved } = await this.#platform.resolve([...new Set(texts)]);
     if (signal.aborted || this.#isOver) return;
@@ -128,7 +129,8 @@ export class SeedCalls {
     const [lost] = unresolved;
     if (lost !== undefined)
       throw seedsError(`returned ${lost.seed}, which ${lost.why}`, 'correct it');
-    if (seeds.expiryMs !== undefined && ownEntries > 1) {
+    const running = Math.max(ownEntries, this.#list?.runningAt(entry.address) ?? 0);
+    if (seeds.expiryMs !== undefined && running > 1) {
       const what = `lists a second process at ${entry.address}, the address of this node`;
       throw seedsError(
         what,
@@ -169,13 +171,27 @@ export class SeedCalls {
     });
   }
 
+  #handleSuccess(tookMs: number, limitMs: number): void {
+    if (this.#list !== undefined && tookMs > LIST_AGE_MS_MAX) {
+      const limit = `locks need its result within ${limitMs / 1000} s`;
+      const what = `took ${Math.round(tookMs / 1000)} s, and ${limit}`;
+      return this.#warn(seedsError(what, SLOW_ADVICE).message);
+    }
+    if (this.#hasWarned) this.#options.logger.info('seeds: the function works again');
+    this.#hasWarned = false;
+  }
+
   #handleFailure(error: HearsayError): void {
     this.#list?.handleFailure(error.message);
     const joining = this.#options.joining();
     if (joining !== undefined) return joining.handleSeedsFailure(error);
+    this.#warn(`${error.message}; this node keeps its members, and tries again`);
+  }
+
+  #warn(text: string): void {
     if (this.#warnings.add(this.#platform.now()) === 0) return;
     this.#hasWarned = true;
-    this.#options.logger.warn(`${error.message}; this node keeps its members, and tries again`);
+    this.#options.logger.warn(text);
   }
 
   /** Waits for the last call, which could otherwise store the entry again. */
@@ -209,7 +225,7 @@ export class SeedCalls {
     try {
       await new Promise<void>((resolve, reject) => {
         const abort = (): void => {
-          const error = seedsError(`has not answered within ${limitMs / 1000} s`);
+          const error = seedsError(`has not answered within ${limitMs / 1000} s`, SLOW_ADVICE);
           this.#timeoutsInRow++;
           reject(error);
           controller.abort(error);

@@ -1,6 +1,7 @@
 /** The option `seeds` as a function. */
 import { badArgument, checkFunction } from '../../core/arguments.ts';
 import { EXPIRY_MS_MIN } from '../../features/locks/polled-list.ts';
+import type { ListEntry } from '../../features/locks/renewals.ts';
 import type { Signal } from '../../membership/api/node-handle.ts';
 
 /** Argument of a {@link SeedsFunction}. */
@@ -43,6 +44,8 @@ export interface SeedsResult extends ReadonlyArray<string> {
   readonly isRefereed?: boolean | undefined;
   /** Doubts about the set-up. The node logs each text once. */
   readonly warnings?: readonly string[] | undefined;
+  /** The entries behind the addresses. One that is being renewed proves that its process runs. */
+  readonly listEntries?: readonly ListEntry[] | undefined;
 }
 
 /** @throws UsageError BAD_OPTION */

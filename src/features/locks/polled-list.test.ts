@@ -39,3 +39,12 @@ test('replies that are overtaken change nothing, and a new address ends the entr
   list.forgetEntry();
   expect([list.listedForMs(), list.mayVote]).toEqual([0, false]);
 });
+
+test('processes that follow each other at an address count as one', () => {
+  const list = new PolledList({ now: () => 0, staleMs: 0, expiryMs: 30_000 });
+  const read = (...versions: number[]): number => {
+    list.handleEntries(versions.map((v, i) => ({ id: `${i}`, address: OWN, version: `${v}` })));
+    return list.runningAt(OWN);
+  };
+  expect([read(1), read(2), read(3, 1), read(3, 2), read(4, 3)]).toEqual([0, 1, 1, 1, 2]);
+});

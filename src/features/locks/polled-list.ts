@@ -8,13 +8,16 @@
 import type { Address } from '../../core/index.ts';
 import type { ProcessList } from './process-list.ts';
 import { LEASE_MS } from './record.ts';
+import { Renewals, type ListEntry } from './renewals.ts';
 
 /** Interval of the requests. Two of them fit into {@link LIST_AGE_MS_MAX}, so one may fail. */
 export const POLL_MS = 2000;
-/** Time for which an answer is used. */
+/** Age of an answer that the wait before a founding allows for. A wait for leases allows more. */
 export const LIST_AGE_MS_MAX = 5000;
 /** Leaves time for two renewals after the margins. */
 export const EXPIRY_MS_MIN = 10_000;
+export const SLOW_ADVICE =
+  'check its source, and if it waits for a busy pool, give it a connection of its own';
 
 export interface PolledListOptions {
   /** Milliseconds from any start. Never goes back. */
@@ -28,7 +31,14 @@ export interface PolledListOptions {
 export class PolledList implements ProcessList {
   /** Also outlasts a lease, because a member with other seeds can hold a lock without an entry. */
   readonly settleMs: number;
+  /** Time after which a request is given up. */
+  readonly requestMsMax: number;
   readonly #options: PolledListOptions;
+  /** Time for which the addresses of an answer are used. */
+  readonly #ageMsMax: number;
+  /** Time for which a renewal is certain to list this process. */
+  readonly #certainMs: number;
+  readonly #renewals = new Renewals();
   #addresses: readonly Address[] = [];
   #readMs = -Infinity;
   #renewedMs = -Infinity;
@@ -40,7 +50,12 @@ export class PolledList implements ProcessList {
 
   constructor(options: PolledListOptions) {
     this.#options = options;
-    this.settleMs = Math.max(options.staleMs + LIST_AGE_MS_MAX, LEASE_MS) + SETTLE_MARGIN_MS;
+    const { staleMs, expiryMs = Infinity } = options;
+    this.#ageMsMax = Math.max(LIST_AGE_MS_MAX, LEASE_MS - staleMs);
+    this.settleMs = staleMs + this.#ageMsMax + SETTLE_MARGIN_MS;
+    this.#certainMs = expiryMs * (1 - DRIFT) - EXPIRY_MARGIN_MS;
+    const affordableMs = Math.floor(this.#certainMs / REQUESTS_PER_ENTRY / 1000) * 1000;
+    this.requestMsMax = Math.min(Math.max(LIST_AGE_MS_MAX, affordableMs), this.#ageMsMax);
   }
 
   get mayVote(): boolean {
@@ -57,24 +72,32 @@ export class PolledList implements ProcessList {
     if (this.mayVote && this.addresses().length > 0) return undefined;
     if (this.#failure !== undefined) return this.#failure;
     return this.addresses().length === 0
-      ? `seeds: the function has given no list for ${LIST_AGE_MS_MAX / 1000} s: check its source`
+      ? `seeds: the function has given no list for ${this.#ageMsMax / 1000} s: ${SLOW_ADVICE}`
       : 'seeds: the function does not return the address of this node: add it to the source';
   }
 
   addresses(): readonly Address[] {
-    return this.#options.now() - this.#readMs <= LIST_AGE_MS_MAX ? this.#addresses : [];
+    return this.#options.now() - this.#readMs <= this.#ageMsMax ? this.#addresses : [];
+  }
+
+  runningAt(address: Address): number {
+    return this.#renewals.runningAt(address);
   }
 
   listedForMs(): number {
     const { expiryMs, now } = this.#options;
     if (expiryMs === undefined) return Infinity;
-    const certainMs = expiryMs * (1 - DRIFT) - EXPIRY_MARGIN_MS;
-    return Math.max(0, this.#renewedMs + certainMs - now());
+    return Math.max(0, this.#renewedMs + this.#certainMs - now());
   }
 
   /** Notes that the source has stored the entry of this process. */
   handleRenewal(sentMs: number): void {
     this.#renewedMs = Math.max(this.#renewedMs, sentMs);
+  }
+
+  /** Notes the entries of an answer, if the source shows their renewals. */
+  handleEntries(entries: readonly ListEntry[]): void {
+    this.#renewals.handleRead(entries);
   }
 
   /** Notes the whole list. With entries that expire, it must have been read after the renewal. */
@@ -104,6 +127,8 @@ export class PolledList implements ProcessList {
   }
 }
 
+/** An entry outlasts a request that hangs, the request after it, and the interval before both. */
+const REQUESTS_PER_ENTRY = 2.5;
 /** The two rounds of a founding take up to 1 s each. */
 const SETTLE_MARGIN_MS = 2000;
 /** The clocks of this process and of the source may each err by 1 %. */

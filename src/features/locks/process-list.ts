@@ -21,6 +21,8 @@ export interface ProcessList {
   addresses(): readonly Address[];
   /** The same at any age, for a leader. For a source in which `addresses` causes a lookup. */
   lastKnown?(): readonly Address[];
+  /** Number of processes that have lately renewed an entry for an address. It may miss some. */
+  runningAt?(address: Address): number;
   /**
    * Time for which this process is certain to stay in the lists of others; Infinity if entries do
    * not expire. Without any time left, the process neither votes, leads nor holds a lock.

@@ -106,6 +106,8 @@ export class TableSource implements ListSource {
   replyMsMax = 2;
   /** Each entry has machines that do not reach the database. */
   readonly outages = new Set<readonly Machine[]>();
+  /** Machines that advertise one address. For all other machines, it leads to the first. */
+  twins: readonly Machine[] = [];
   readonly #timers: Timers;
   readonly #choices: Choices;
   /** Time at which each row expires. */
@@ -138,13 +140,25 @@ export class TableSource implements ListSource {
       const { elapsedMs } = this.#timers;
       this.#rows.set(process, elapsedMs + this.expiryMs);
       for (const [owner, untilMs] of this.#rows) if (untilMs <= elapsedMs) this.#rows.delete(owner);
-      const addresses = Array.from(this.#rows.keys(), ({ machine }) => machine.host.address);
+      const entries = Array.from(this.#rows, ([{ name, machine }, untilMs]) => ({
+        id: name,
+        address: this.#addressOf(machine, process.machine),
+        version: `${untilMs}`,
+      }));
+      const addresses = entries.map(({ address }) => address);
       const handleReply = (): void => {
         list.handleRenewal(sentMs);
+        list.handleEntries(entries);
         list.handleList(sentMs, addresses, process.machine.host.address);
       };
       this.#carry(process, this.replyMsMax, () => process.run(handleReply));
     });
+  }
+
+  #addressOf(machine: Machine, reader: Machine): Address {
+    const { twins } = this;
+    if (!twins.includes(machine)) return machine.host.address;
+    return (twins.includes(reader) ? reader : twins[0]!).host.address;
   }
 
   #carry({ machine }: LockProcess, delayMsMax: number, arrive: () => void): void {

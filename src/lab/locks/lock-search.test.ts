@@ -23,6 +23,49 @@ test('a firewall that rejects breaks a condition, and gives a lock two holders',
   expect(world.violation?.checker).toBe('two-holders');
 });
 
+test.each([
+  ['dns', 1500, 37_000],
+  ['dns', 12_000, 37_000],
+  ['dns', 30_000, 37_000],
+  ['seeds', 5000, 17_000],
+  ['table', 3000, 17_000],
+  ['table', 9000, 17_000],
+] as const)('with %s, a leader that crashes every %i ms costs one wait', (source, lifeMs, ms) => {
+  const run = (world: LockWorld): void => {
+    const { machine } = world.leader!;
+    const crash = (): void => {
+      world.kill(machine.process!, 'refuses');
+      world.after(1000, () => world.start(machine));
+      world.after(1000 + lifeMs, crash);
+    };
+    crash();
+  };
+  expect(measureLockGaps({ source, processes: 2, run }, 1).pauseMs).toBeLessThan(ms);
+});
+
+test('of two processes, the one that does not lead votes only after ten minutes', () => {
+  const world = new LockWorld({ seed: 1, source: 'dns' });
+  const votersAt = (atMs: number): number => {
+    world.runUntil(atMs);
+    return world.leader!.locks.node.record.voters.length;
+  };
+  world.start();
+  world.start();
+  expect(votersAt(40_000)).toBe(1);
+  const third = world.start();
+  expect([votersAt(49_000), votersAt(52_000)]).toEqual([1, 3]);
+  world.terminate(third, 'vanishes');
+  expect([votersAt(53_000), votersAt(590_000), votersAt(610_000)]).toEqual([1, 1, 2]);
+});
+
+test('the row of a crashed leader costs no more than the wait for its refusals', () => {
+  const run = (world: LockWorld): void => world.kill(world.leader!, 'refuses');
+  for (let seed = 1; seed <= 5; seed++) {
+    const { pauseMs } = measureLockGaps({ source: 'table', processes: 2, run }, seed);
+    expect(pauseMs).toBeLessThan(15_500);
+  }
+});
+
 test('an election ends although a round trip takes most of a tick', () => {
   const world = new LockWorld({ seed: 1, source: 'one-machine' });
   for (let i = 0; i < 3; i++) world.start();

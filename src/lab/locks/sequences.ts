@@ -2,9 +2,10 @@
 import { POLL_MS } from '../../features/locks/polled-list.ts';
 import { ABORT_MARGIN_MS, hasSeat } from '../../features/locks/record.ts';
 import type { DnsSource, TableSource } from './list-sources.ts';
-import type { LockProcess } from './lock-process.ts';
+import type { LockProcess, Machine } from './lock-process.ts';
 import { SINGLETON } from './lock-program.ts';
 import type { LockWorld, SourceName } from './lock-world.ts';
+import { runStorm } from './storm.ts';
 
 export interface Sequence {
   readonly source: SourceName;
@@ -29,6 +30,11 @@ export const SEQUENCES = {
   'seeds-cut-off': { source: 'seeds', run: seedsCutOff },
   'rows-expire': { source: 'table', run: rowsExpire },
   'old-rows': { source: 'table', run: oldRows },
+  'crash-loops': { source: 'dns', run: crashLoops },
+  'voters-slip-away': { source: 'dns', run: votersSlipAway },
+  'founder-slips-away': { source: 'dns', run: founderSlipsAway },
+  'rejecting-firewall': { source: 'table', run: rejectingFirewall },
+  'equal-address': { source: 'table', run: equalAddress },
 } as const satisfies Record<string, Sequence>;
 
 /** The holder is cut off and stops at the last moment. Its clock may be slow. */
@@ -293,6 +299,89 @@ function oldRows(world: LockWorld): void {
   world.network.isolate([machine]);
   runFor(world, 20_000);
   outages.clear();
+}
+
+/** A storm in which some machines restart their processes more often than a founding waits. */
+function crashLoops(world: LockWorld): void {
+  const { choices } = world;
+  let isOver = false;
+  const loop = (machine: Machine, lifeMs: number): void => {
+    if (isOver) return;
+    const process = machine.process ?? world.start(machine);
+    world.after(choices.between(lifeMs / 2, lifeMs), () => {
+      if (choices.chance(0.3)) world.terminate(process, 'refuses');
+      else world.kill(process, 'refuses');
+      world.after(choices.pick([10, 1000, 6000]), () => loop(machine, lifeMs));
+    });
+  };
+  for (const { machine } of startSome(world, choices.between(1, 3))) {
+    loop(machine, choices.pick([2000, 14_000, 34_000]));
+  }
+  runStorm(world);
+  isOver = true;
+}
+
+/** Voters that cannot elect answer a process for long. Between two of its polls they hand over. */
+function votersSlipAway(world: LockWorld): void {
+  const { network } = world;
+  world.hasMembers = true;
+  const machines = startSome(world, 3).map(({ machine }) => machine);
+  world.runUntil(45_000);
+  const watcher = world.start();
+  (world.source as DnsSource).lagsMs.set(watcher, 30_000);
+  runFor(world, 1000);
+  network.cutOneWay(machines, machines, 20_000);
+  runFor(world, 19_000);
+  network.cut([watcher.machine], [world.start().machine]);
+  runFor(world, 1000);
+  network.isolate([watcher.machine], world.choices.between(300, 900));
+  world.onMoment = () => {
+    world.onMoment = undefined;
+    for (const { process } of machines) world.after(5, () => world.terminate(process!, 'refuses'));
+  };
+  runFor(world, 25_000);
+}
+
+/** A process whose list lacks a newer one founds and hands over, between two polls of that one. */
+function founderSlipsAway(world: LockWorld): void {
+  const { network } = world;
+  const { lagsMs } = world.source as DnsSource;
+  const founder = world.start();
+  lagsMs.set(founder, 30_000);
+  world.runUntil(world.choices.between(4000, 10_000));
+  const watcher = world.start();
+  lagsMs.set(watcher, 0);
+  world.onMoment = () => {
+    world.onMoment = undefined;
+    network.isolate([watcher.machine], 100);
+    lagsMs.set(watcher, 15_000);
+    world.after(1, () => network.cut([watcher.machine], [world.start().machine]));
+    world.after(20, () => world.terminate(founder, 'refuses'));
+  };
+  world.runUntil(50_000);
+}
+
+/** A firewall rejects the connections between two sides, which both reach the table. */
+function rejectingFirewall(world: LockWorld): void {
+  const { choices, simulation } = world;
+  const processes = startSome(world, choices.between(2, 5));
+  world.runUntil(choices.below(30_000));
+  const side = choices.pickSome(processes, choices.between(1, processes.length - 1));
+  const groups = [side.map(({ machine }) => machine.host.name)];
+  simulation.apply({ type: 'partition', name: 'firewall', groups, mode: 'reject' });
+  runFor(world, 40_000);
+  simulation.apply({ type: 'heal', name: 'firewall' });
+}
+
+/** A process that nobody reaches leads. Others start, one of them with the same address. */
+function equalAddress(world: LockWorld): void {
+  const table = world.source as TableSource;
+  const { machine } = world.start();
+  world.network.isolate([machine]);
+  world.runUntil(world.choices.below(20_000));
+  table.twins = [startSome(world, world.choices.between(1, 3))[0]!.machine, machine];
+  runFor(world, 40_000);
+  table.twins = [];
 }
 
 function isolateFounder(world: LockWorld): void {

@@ -2,15 +2,16 @@
  * Finds or chooses a leader: first a poll, then a vote.
  *
  * A majority of the voters elects one of them, as in Raft. If most are gone, a founding needs
- * every listed address: it says yes and has been quiet, or it has refused connections. Both must
- * have lasted `settleMs`, because a leader may have passed seats to nodes that no list shows yet.
+ * every listed address: it says yes, or it refuses connections. No process there may have led for
+ * `settleMs`, because a leader may have passed seats to nodes that no list shows yet.
  */
 import { ANYONE, coverageMark, withoutStream, type Address } from '../../../core/index.ts';
 import { type LockEnv, Timer } from '../env.ts';
 import type { LocalVoter } from './local-voter.ts';
 import type { Answer, Ask } from '../messages.ts';
-import { hasSeat, majorityOf, NO_RECORD, reachedTime, SILENCE_MS, TERM_MAX } from '../record.ts';
+import { hasSeat, majorityOf, NO_RECORD, reachedTime, TERM_MAX } from '../record.ts';
 import type { LockRecord, Route } from '../record.ts';
+import { Vacancies } from './vacancies.ts';
 
 /** An address that prevents a founding. */
 export interface LockBlocker {
@@ -52,7 +53,7 @@ export class Election {
   #rounds = 0;
   /** Time at which a poll first allowed a founding. */
   #unblockedMs: number | undefined;
-  readonly #refusals = new Map<Address, { readonly sinceMs: number; readonly lastMs: number }>();
+  readonly #vacancies = new Vacancies();
 
   constructor(node: LocalVoter) {
     this.#node = node;
@@ -99,9 +100,16 @@ export class Election {
 
   handleAnswer(env: LockEnv, from: Route, answer: Answer): Victory | undefined {
     const address = withoutStream(from.address);
-    this.#refusals.delete(address);
+    const { list, record } = this.#node;
+    const hasVote = [record, answer.record].some((each) => hasSeat(each, answer.seat));
+    // A founder relies on its own quiet, which proves that the lists of all others show it.
+    const isOwn = from.nodeId === this.#node.routeOf(env.self).nodeId;
+    const isVacant = !answer.holds && !hasVote && !isOwn;
+    if (!isVacant) this.#vacancies.end(address);
     const round = this.#round;
     if (answer.round !== round?.ask.round) return undefined;
+    const mayFoundMs = round.startMs + (list.settleMs - answer.quietMs) * CLOCK_RATIO_MIN;
+    if (isVacant) this.#vacancies.extend(address, env.now, mayFoundMs);
     round.answers.set(address, answer);
     round.senders.set(address, from);
     if (answer.yes) round.seats.add(answer.seat);
@@ -110,10 +118,7 @@ export class Election {
 
   handleRefusal(env: LockEnv, address: Address, token: number): Victory | undefined {
     if (token !== this.#round?.token) return undefined;
-    const known = this.#refusals.get(address);
-    // In a gap, a process may have come and gone.
-    const isUnbroken = known !== undefined && env.now - known.lastMs < SILENCE_MS;
-    this.#refusals.set(address, { sinceMs: isUnbroken ? known.sinceMs : env.now, lastMs: env.now });
+    this.#vacancies.extend(address, env.now);
     this.#round.refused.add(address);
     return this.#decide(env, this.#round);
   }
@@ -155,9 +160,7 @@ export class Election {
       if (address === withoutStream(own.address) || before?.answers.has(address)) continue;
       env.sendReliably(node.peerOf({ address, nodeId: ANYONE }), ask, round.token);
     }
-    for (const [address, { lastMs }] of this.#refusals) {
-      if (!listed.has(address) && env.now - lastMs >= SILENCE_MS) this.#refusals.delete(address);
-    }
+    this.#vacancies.prune(env.now);
   }
 
   #decide(env: LockEnv, round: Round): Victory | undefined {
@@ -215,16 +218,18 @@ export class Election {
     const { list, listHash } = this.#node;
     const wait = `${list.settleMs / 1000} s`;
     const answer = round.answers.get(address);
+    const hasLasted = this.#vacancies.lastedMs(address, env.now) >= list.settleMs;
+    const running = list.runningAt?.(address) ?? 0;
+    if (running > 1) return SHARED;
     if (answer === undefined) {
-      const refusal = round.refused.has(address) ? this.#refusals.get(address) : undefined;
-      if (refusal === undefined) return SILENT;
-      const hasLasted = env.now - refusal.sinceMs >= list.settleMs;
-      return hasLasted ? undefined : `has had no process for less than ${wait}: wait`;
+      if (!round.refused.has(address)) return SILENT;
+      if (!hasLasted) return `has had no process for less than ${wait}: wait`;
+      return running > 0 ? REJECTED : undefined;
     }
     if (answer.listHash !== listHash) return 'has other seeds: give all members the same ones';
     if (!answer.yes) return 'follows a leader that this node does not reach: check the network';
     if (answer.holds) return 'still has a lease, which ends within 10 s: wait';
-    if (answer.quietMs < list.settleMs)
+    if (answer.quietMs < list.settleMs && !hasLasted)
       return `has run without a leader for less than ${wait}: wait`;
     return undefined;
   }
@@ -252,6 +257,12 @@ const SILENT =
   'is listed but does not answer: check that it is reachable and has this release, or remove it';
 const UNLISTED =
   'is a member, but discovery does not list it: if this lasts, check that it lists every process';
+const REJECTED =
+  'refuses connections, but its process renews its entry: check for a firewall, and `advertise`';
+const SHARED =
+  'is the address of two running processes: set `advertise` to an address that all nodes reach';
+/** Steady clocks may err by 1 % in opposite directions. */
+const CLOCK_RATIO_MIN = 0.97;
 /** Time in which only the lowest nodeId founds, so that candidates do not collide. Two polls. */
 const PRECEDENCE_MS = 1000;
 /** A vote gets as long as the shortest tick, because it starts a round trip after its poll. */

@@ -34,29 +34,42 @@ export function nextVoters(
     return without(silent[0]!);
   }
   const sound = voters.length - leaving.length - silent.length;
-  const spare = sound < VOTERS_MAX ? oldestSpare(voters, followers, now) : undefined;
+  const [spare, nextSpare] = sound < VOTERS_MAX ? sparesOf(voters, followers, now) : [];
   const isNeeded = sound < voters.length || voters.length === 2;
-  if (spare !== undefined && (isNeeded || spare.sync.uptimeMs >= RIPE_MS)) {
+  const staysPair = voters.length === 1 && !hasRun(nextSpare, RIPE_MS);
+  if (spare !== undefined && (isNeeded || hasRun(spare, staysPair ? PAIR_RIPE_MS : RIPE_MS))) {
     return [...voters, { ...spare.route, seat: spare.sync.seat }];
+  }
+  if (voters.length === 2 && sound === 2) {
+    // A deploy can leave a pair whose second voter would not have been added.
+    const other = voters.find(({ seat }) => seat !== leader.seat)!;
+    const follower = followers.get(other.nodeId);
+    if (follower !== undefined && !hasRun(follower, PAIR_RIPE_MS)) return without(other);
   }
   if (leaving.length === 0 || voters.length === 1) return voters;
   return without(leaving.find(({ seat }) => seat !== leader.seat) ?? leaving[0]!);
 }
 
-function oldestSpare(
+/** Returns the nodes that could become voters, oldest first. */
+function sparesOf(
   voters: readonly Voter[],
   followers: ReadonlyMap<string, Follower>,
   now: number,
-): Follower | undefined {
-  let oldest: Follower | undefined;
-  for (const follower of followers.values()) {
-    const { sync, heardMs } = follower;
-    if (!sync.mayVote || sync.isLeaving || now - heardMs >= SILENCE_MS) continue;
-    if (voters.some(({ seat }) => seat === sync.seat)) continue;
-    if (oldest === undefined || sync.uptimeMs > oldest.sync.uptimeMs) oldest = follower;
-  }
-  return oldest;
+): Follower[] {
+  return [...followers.values()]
+    .filter(({ sync, heardMs }) => sync.mayVote && !sync.isLeaving && now - heardMs < SILENCE_MS)
+    .filter(({ sync }) => !voters.some(({ seat }) => seat === sync.seat))
+    .sort((a, b) => b.sync.uptimeMs - a.sync.uptimeMs);
+}
+
+function hasRun(follower: Follower | undefined, forMs: number): boolean {
+  return follower !== undefined && follower.sync.uptimeMs >= forMs;
 }
 
 /** Uptime that a further voter needs. Otherwise processes in a crash loop take the majority. */
 const RIPE_MS = 10_000;
+/**
+ * Uptime that the second of only two voters needs. Two voters survive no crash, but they keep a
+ * leader from going on alone if a wrong list hides it. Crash loops are shorter than this.
+ */
+const PAIR_RIPE_MS = 600_000;
