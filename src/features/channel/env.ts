@@ -36,6 +36,6 @@ export interface ChannelNode {
   readonly gate: Gate | undefined;
   /** Passes a carried message to its feature. `waitedMs`: time that it was held up on its way. */
   readonly deliver: (env: MembershipEnv, from: Peer, message: Message, waitedMs: number) => void;
-  /** Called when a channel has opened, has closed, or has more room. */
+  /** Called when a channel has opened, has closed, has found a relay, or has more room. */
   readonly onChange: (env: MembershipEnv, peer: Peer) => void;
 }

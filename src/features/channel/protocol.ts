@@ -7,7 +7,9 @@
  * the fragments of `send`. A current release replies with `channel-hello`. The channel is open
  * once a batch has arrived over TCP. While it is not, features use packets.
  *
- * If two members do not reach each other, a third one relays the messages that are queued.
+ * If two members do not reach each other, a third one relays their batches. A relay is looked for
+ * while messages are queued, and after `carry` has refused one. It stays until it is silent, or a
+ * direct batch arrives.
  */
 import { coverageMark, type Peer, type ResourceUsage } from '../../core/index.ts';
 import type { FeatureHandOver, MembershipEnv } from '../../membership/env.ts';
@@ -48,6 +50,11 @@ export class Channels {
     return this.#remotes.find(peer)?.isOpen === true;
   }
 
+  /** True if the channel to the member goes through a third one. */
+  isRelayed(peer: Peer): boolean {
+    return this.#remotes.find(peer)?.isRelayed === true;
+  }
+
   /** True in the first second of an attempt to open the channel. */
   isOpening(peer: Peer, now: number): boolean {
     const remote = this.#remotes.find(peer);
@@ -61,7 +68,18 @@ export class Channels {
     if (env.now < remote.openingUntilMs + REOPEN_MS) return;
     remote.openingSinceMs = env.now;
     remote.openingUntilMs = env.now + STALL_MS;
+    remote.wantsRelay = false;
     this.#ask(env, remote);
+  }
+
+  /** Like {@link open}, but without a pause between attempts, and a relay will do. */
+  reach(env: MembershipEnv, peer: Peer): void {
+    const remote = this.#view.config.channels ? this.#remotes.use(env, peer) : undefined;
+    if (remote === undefined || remote.hasWay || remote.lacksChannels) return;
+    this.open(env, peer);
+    remote.openingUntilMs = env.now + STALL_MS;
+    remote.wantsRelay = true;
+    this.#schedule(env, remote);
   }
 
   /**
@@ -72,23 +90,27 @@ export class Channels {
    */
   send(env: MembershipEnv, peer: Peer, message: CarriedMessage, deadlineMs?: number): void {
     const remote = this.#remotes.use(env, peer);
-    if (remote === undefined) return;
-    const bytes = this.#node.batchCodec.carriedBytes(message);
-    remote.channel.enqueue(message, bytes, env.now, deadlineMs ?? env.now + LIFETIME_MS);
-    if (remote.release === 'silent' && env.now >= remote.askedMs + ASK_MS) this.#ask(env, remote);
-    if (remote.countMessage(env.now) || remote.channel.unsentBytes >= BATCH_BYTES_MAX) {
-      this.#flush(env, remote);
-    }
-    if (this.#due.has(remote)) return;
-    if (this.#due.add(remote).size === 1) env.after(0, Timer.ChannelTurn);
-    this.#schedule(env, remote);
+    if (remote !== undefined) this.#enqueue(env, remote, message, deadlineMs);
   }
 
-  /** Sends a message that its feature repeats if it is lost: in the channel, or else by packet. */
+  /**
+   * Queues a message of at most 56 kB that its feature repeats if it is lost. The member must know
+   * the type of the message, because it drops a whole batch with an unknown one.
+   *
+   * @returns false if the channel is full, or is neither open nor relayed. The caller then sends
+   * the message by packet or stream, and this node tries to {@link reach} the member.
+   */
+  carry(env: MembershipEnv, peer: Peer, message: Message): boolean {
+    if (this.#offer(env, peer, message)) return true;
+    this.reach(env, peer);
+    return false;
+  }
+
+  /** Like {@link carry}, but sends the message by packet if the channel does not take it. */
   post<M extends Message>(env: MembershipEnv<M>, peer: Peer, message: M): void {
-    if (this.hasRoom(peer)) return this.send(env, peer, message);
+    if (this.#offer(env, peer, message)) return;
     env.send(peer, message);
-    this.open(env, peer);
+    this.reach(env, peer);
   }
 
   /** True if the channel is open, and a message would not wait for acknowledgements. */
@@ -226,7 +248,7 @@ export class Channels {
   }
 
   handleBatch(env: ChannelEnv, remote: Remote, batch: Batch, relay: Remote | undefined): void {
-    const { channel, isOpen: wasOpen } = remote;
+    const { channel, isOpen: wasOpen, hasWay: hadWay } = remote;
     const { queuedBytes } = channel;
     const from = this.#remotes.infoOf(remote)!.peer;
     this.#noteWay(env, remote, batch, relay);
@@ -245,7 +267,8 @@ export class Channels {
     if (remote.receivedBytes >= ACK_BYTES) channel.forceAck();
     if (channel.hasMessages || channel.isAckDue) this.#flush(env, remote);
     this.#schedule(env, remote);
-    if (hasProgress || remote.isOpen !== wasOpen) this.#node.onChange(env, from);
+    const hasChanged = remote.isOpen !== wasOpen || remote.hasWay !== hadWay;
+    if (hasProgress || hasChanged) this.#node.onChange(env, from);
   }
 
   /** Learns from a batch what the other side reads, and which way works. */
@@ -258,6 +281,8 @@ export class Channels {
       if (remote.relay !== relay) remote.channel.requestAck();
       remote.relay = relay;
       remote.isOpen = false;
+      // An attempt that went on would count as silence, which ends the relay.
+      remote.openingUntilMs = Math.min(remote.openingUntilMs, now);
       return;
     }
     remote.batchMs = now;
@@ -270,6 +295,27 @@ export class Channels {
   }
 
   // Sending.
+
+  /** Queues a message, if the channel has a way and room. */
+  #offer(env: MembershipEnv, peer: Peer, message: Message): boolean {
+    const remote = this.#remotes.find(peer);
+    if (remote?.hasWay !== true || remote.channel.queuedBytes >= WINDOW_BYTES) return false;
+    remote.usedMs = env.now;
+    this.#enqueue(env, remote, message);
+    return true;
+  }
+
+  #enqueue(env: ChannelEnv, remote: Remote, message: CarriedMessage, deadlineMs?: number): void {
+    const bytes = this.#node.batchCodec.carriedBytes(message);
+    remote.channel.enqueue(message, bytes, env.now, deadlineMs ?? env.now + LIFETIME_MS);
+    if (remote.release === 'silent' && env.now >= remote.askedMs + ASK_MS) this.#ask(env, remote);
+    if (remote.countMessage(env.now) || remote.channel.unsentBytes >= BATCH_BYTES_MAX) {
+      this.#flush(env, remote);
+    }
+    if (this.#due.has(remote)) return;
+    if (this.#due.add(remote).size === 1) env.after(0, Timer.ChannelTurn);
+    this.#schedule(env, remote);
+  }
 
   /** Sends all that the window and the queue of the host allow. */
   #flush(env: ChannelEnv, remote: Remote): void {
@@ -296,6 +342,10 @@ export class Channels {
       env.sendReliably(peer, batch, token, 'bulk');
       remote.hostBytes += channel.batchBytes;
     }
+    if (relay !== undefined && env.now >= remote.triedMs + REOPEN_MS) {
+      remote.triedMs = env.now; // The direct way may work again.
+      env.sendReliably(peer, channel.question(env.now), token, 'bulk');
+    }
     if (remote.awaitedBytes === 0 && remote.hostBytes >= HOST_BYTES_MAX / 2) {
       remote.awaitedBytes = remote.hostBytes;
       env.afterSent(peer, 'bulk', Timer.ChannelSent, token);
@@ -321,10 +371,6 @@ export class Channels {
     const askMs = Math.min(ASK_MS_MAX, Math.max(ASK_MS, silentMs / 8));
     if (silentMs >= ASK_MS && env.now >= remote.askedMs + askMs) this.#ask(env, remote);
     else this.#flush(env, remote);
-    if (peer !== undefined && remote.relay !== undefined && env.now >= remote.triedMs + REOPEN_MS) {
-      remote.triedMs = env.now; // The direct way may work again.
-      env.sendReliably(peer, remote.channel.question(env.now), remote.token, 'bulk');
-    }
     remote.isStalled = silentMs >= STALL_MS;
     if (peer === undefined || !remote.isOpen || !remote.isStalled) return;
     coverageMark('channel-stalled');
@@ -350,7 +396,8 @@ export class Channels {
       channel.requestAck();
     }
     const isCutOff = remote.hasFailed || env.now - remote.heardMs >= RELAY_MS;
-    if (mayHaveChannels && silentMs >= RELAY_MS && isCutOff && channel.queuedBytes > 0) {
+    const needsRelay = remote.wantsRelay || channel.queuedBytes > 0;
+    if (mayHaveChannels && silentMs >= RELAY_MS && isCutOff && needsRelay) {
       this.#relays.ask(env, remote);
     }
     this.#flush(env, remote);

@@ -37,9 +37,10 @@ export class Relays {
     const { roster } = this.#view;
     const slots = this.#view.pickNear(RELAY_CHOICES, env.random, roster.slot(remote.name));
     const peers = slots.map((slot) => roster.info(slot)!.peer);
-    const relay = peers
-      .map((peer) => this.#remotes.find(peer))
-      .find((other) => other?.isOpen === true);
+    const near = peers.map((peer) => this.#remotes.find(peer));
+    // In a large cluster, a random choice rarely meets one of the few open channels.
+    const choices = [...near, ...this.#remotes.byNodeId.values()];
+    const relay = choices.find((other) => other?.isOpen === true && other !== remote);
     if (peers[0] !== undefined) this.#channels.open(env, peers[0]);
     if (relay === undefined) return;
     this.sendVia(env, relay, remote, remote.channel.question(env.now));

@@ -30,6 +30,8 @@ export class Remote {
   /** Start of the attempt to open the channel, and the time when it is given up. */
   openingSinceMs = Infinity;
   openingUntilMs = -Infinity;
+  /** True if that attempt also looks for a relay. */
+  wantsRelay = false;
   askedMs = -Infinity;
   /** Time at which the direct way was last tried beside the relay. */
   triedMs = -Infinity;
@@ -50,6 +52,15 @@ export class Remote {
     this.token = token;
     this.channel = channel;
     this.usedMs = now;
+  }
+
+  get isRelayed(): boolean {
+    return this.relay !== undefined && this.release === 'current';
+  }
+
+  /** True if batches with all types of messages get there, directly or through a relay. */
+  get hasWay(): boolean {
+    return this.isOpen || this.isRelayed;
   }
 
   /** Counts a message. Returns true if a batch should leave before the end of the turn. */

@@ -1,0 +1,106 @@
+import { expect, test } from 'vitest';
+import type { Peer } from '../../core/index.ts';
+import { hearsay, hearsayConfig } from '../../entries/designs/hearsay.ts';
+import { Simulation, type Fault } from '../../entries/sim.ts';
+import type { MembershipEnv } from '../../membership/env.ts';
+import type { Message } from '../../membership/messages.ts';
+import type { QueryAck } from '../queries/messages.ts';
+
+/** `n1` carries a message to `n2` every 500 ms, and `n2` carries a reply to each. */
+function callers({ count = 3, latencyMs = 1, hasChannels = true } = {}) {
+  const network = { latency: { type: 'constant', ms: latencyMs } } as const;
+  const simulation = new Simulation({ design: hearsay, seed: 1, network, wire: true });
+  for (let i = 0; i < count; i++) {
+    const [name, channels] = [`n${i}`, i !== 2 || hasChannels];
+    simulation.add(name, hearsayConfig({ name, seeds: ['10.0.0.1:7946'], channels }));
+  }
+  simulation.run(10_000);
+  const endOf = (name: string, other: string) =>
+    simulation.host(name).call((node) =>
+      node.feature({
+        codecs: [],
+        create: ({ roster }, _shared, channels) => {
+          const { peer } = roster.info(roster.slot(other))!;
+          return { channels, peer, queries: node.queries, handleMessage() {} };
+        },
+      }),
+    );
+  const [caller, callee] = [endOf('n1', 'n2'), endOf('n2', 'n1')];
+  const message: QueryAck = { type: 'query-receipt', id: 'a'.repeat(16), of: 'query' };
+  let replies = 0;
+  callee.queries.handleMessage = (env: MembershipEnv, from: Peer) =>
+    void callee.channels.carry(env, from, message);
+  caller.queries.handleMessage = () => void replies++;
+  /** Returns the number of calls that the channel took, and of replies. */
+  const call = (times: number) => {
+    const before = replies;
+    let taken = 0;
+    for (let i = 0; i < times; i++) {
+      const host = simulation.host('n1');
+      if (host.call((_node, env) => caller.channels.carry(env, caller.peer, message))) taken++;
+      simulation.run(500);
+    }
+    return { taken, replies: replies - before };
+  };
+  const isRelayed = () => [caller, callee].map(({ channels, peer }) => channels.isRelayed(peer));
+  return { simulation, call, isRelayed };
+}
+
+const CUTS: Record<string, Fault> = {
+  drops: { type: 'pair-cut', pairs: [['n1', 'n2']] },
+  rejects: { type: 'pair-cut', pairs: [['n1', 'n2']], mode: 'reject' },
+  'drops calls': { type: 'one-way-cut', from: ['n1'], to: ['n2'] },
+  'drops replies': { type: 'one-way-cut', from: ['n2'], to: ['n1'] },
+};
+
+test.each(Object.keys(CUTS).flatMap((cut) => [0, 4].map((calls) => [cut, calls] as const)))(
+  'carry finds and keeps a relay if a link %s after %i calls',
+  (cut, calls) => {
+    const { call, isRelayed, simulation } = callers();
+    call(calls);
+    simulation.apply(CUTS[cut]!);
+    call(6);
+    expect([call(60), isRelayed()]).toEqual([{ taken: 60, replies: 60 }, [true, true]]);
+    simulation.apply({ type: 'heal' });
+    call(40);
+    expect([call(4), isRelayed()]).toEqual([{ taken: 4, replies: 4 }, [false, false]]);
+  },
+);
+
+test.each([{ count: 100 }, { count: 5, latencyMs: 60 }])('carry finds a relay with %o', (size) => {
+  const { call, simulation } = callers(size);
+  simulation.apply(CUTS['drops']!);
+  call(8);
+  expect(call(10)).toEqual({ taken: 10, replies: 10 });
+});
+
+test('carry finds another relay if the first one is cut off, too', () => {
+  const { call, simulation } = callers({ count: 4 });
+  for (const other of ['n0', 'n3']) {
+    simulation.apply({ type: 'heal' });
+    simulation.apply({ type: 'pair-cut', pairs: ['n2', other].map((name) => ['n1', name]) });
+    call(20);
+    expect(call(10)).toEqual({ taken: 10, replies: 10 });
+  }
+});
+
+test('carry refuses all messages to a member without channels', () => {
+  const { call, simulation } = callers({ hasChannels: false });
+  expect(call(10).taken).toBe(0);
+  simulation.apply(CUTS['drops']!);
+  expect(call(10).taken).toBe(0);
+});
+
+test('the search for a relay ends soon after the last call', () => {
+  const { call, simulation } = callers();
+  simulation.apply(CUTS['drops']!);
+  call(10);
+  simulation.run(3000);
+  const types = new Set<string>();
+  simulation.observeMessages({
+    handleSend: (message) => types.add((message as Message).type),
+    handleReceipt() {},
+  });
+  simulation.run(5000);
+  expect([...types].filter((type) => /^(channel|direct)/.test(type))).toEqual([]);
+});
