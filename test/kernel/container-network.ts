@@ -3,12 +3,12 @@
  * one bridge, and a real name server. The bridge has no route out.
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { Agent, type ClientRequestArgs } from 'node:http';
-import { connect } from 'node:net';
-import { join, resolve } from 'node:path';
+import type { Agent } from 'node:http';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { AppProcess } from '../support/app-process.ts';
 import { ownHomeEnv } from '../support/own-home.ts';
+import { Gateway } from './gateway.ts';
 import { NameServer } from './name-server.ts';
 import { Namespace } from './namespace.ts';
 
@@ -62,7 +62,7 @@ export class ContainerNetwork {
   readonly #containers = new Set<Container>();
   /** When each container was added to the name, and when it was removed. */
   readonly #listings = new Map<Container, { fromMs: number; untilMs: number }>();
-  readonly #helpers: (AppProcess | NameServer)[] = [];
+  readonly #helpers: (Gateway | NameServer)[] = [];
   #publishing: Promise<void> | undefined;
   #isClosed = false;
 
@@ -108,17 +108,10 @@ export class ContainerNetwork {
 
   /** Returns an agent by which this process reaches the containers. */
   async agent(): Promise<Agent> {
-    const path = join(this.#folder, 'gateway.sock');
-    const gateway = this.#host.start([process.execPath, resolve('test/kernel/gateway.mjs'), path]);
+    const gateway = new Gateway(this.#host, this.#folder);
     this.#helpers.push(gateway);
-    await gateway.line(/^listening$/);
-    return Object.assign(new Agent(), {
-      createConnection({ host, port }: ClientRequestArgs) {
-        const socket = connect(path);
-        socket.write(`${host} ${port}\n`);
-        return socket;
-      },
-    });
+    await gateway.started();
+    return gateway.agent();
   }
 
   async close(): Promise<void> {

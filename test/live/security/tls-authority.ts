@@ -48,6 +48,13 @@ export class TlsAuthority {
     return { cert: cert + this.#chain, key, ca: this.#root };
   }
 
+  /** Returns the certificate of a server with these IP addresses. */
+  issueFor(...ips: string[]): TlsTexts {
+    const extension = `subjectAltName=${ips.map((ip) => `IP:${ip}`).join()}`;
+    const { cert, key } = this.#create('server', this.#signer, [-1, 1], extension);
+    return { cert: cert + this.#chain, key, ca: this.#root };
+  }
+
   get #signer(): string {
     const folder = `../${basename(this.#folder)}`;
     return `-cert ${folder}/ca -keyfile ${folder}/ca.key`;
