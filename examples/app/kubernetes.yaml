@@ -2,20 +2,30 @@
 #   kubectl create secret generic web --from-literal=HEARSAY_SECRET="$(npx hearsay keygen)"
 #   kubectl apply -f kubernetes.yaml
 
-# For the processes: its name has the addresses of all pods.
 apiVersion: v1
-kind: Service
+kind: ServiceAccount
 metadata:
-  name: web-peers
-spec:
-  clusterIP: None
-  publishNotReadyAddresses: true # Locks need the pods that start, fail or terminate too.
-  selector: { app: web }
-  ports:
-    - { name: hearsay-udp, port: 7946, protocol: UDP }
-    - { name: hearsay-tcp, port: 7946, protocol: TCP }
+  name: web
 ---
-# For the users.
+# The pods create two Leases: one with their addresses, and one that decides who grants the locks.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: web
+rules:
+  - apiGroups: [coordination.k8s.io]
+    resources: [leases]
+    resourceNames: [web-peers, web-peers-locks]
+    verbs: [get, create, patch]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: web
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: web }
+subjects:
+  - { kind: ServiceAccount, name: web }
+---
 apiVersion: v1
 kind: Service
 metadata:
@@ -39,7 +49,11 @@ spec:
     metadata:
       labels: { app: web }
     spec:
+      serviceAccountName: web
       terminationGracePeriodSeconds: 20
+      securityContext:
+        runAsNonRoot: true
+        seccompProfile: { type: RuntimeDefault }
       containers:
         - name: web
           image: example/web
@@ -47,9 +61,10 @@ spec:
             - name: HEARSAY_SECRET
               valueFrom:
                 secretKeyRef: { name: web, key: HEARSAY_SECRET }
-            - { name: HEARSAY_JOIN, value: web-peers }
-            # Declares that list complete, and at most this old.
-            - { name: HEARSAY_JOIN_STALE, value: 30s }
+            - { name: HEARSAY_REFEREE, value: 'kubernetes:web-peers' }
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities: { drop: [ALL] }
           # No liveness probe: a first start waits for its lock, and a restart begins the wait anew.
           readinessProbe:
             httpGet: { path: /, port: 3000 }

@@ -81,7 +81,7 @@ export class Agent {
 
   private constructor(options: AgentOptions, guest: Discovery | undefined) {
     this.#liveCluster = new LiveCluster(
-      joinOptionsOf(options),
+      { ...joinOptionsOf(options), referee: guest?.options.referee },
       {
         [VIEWS_QUERY]: ({ payload }) => answerView(history.entriesOf(String(payload))),
       },

@@ -52,4 +52,10 @@ function isServiceLink(name: string, value: string): boolean {
 
 const PREFIX = 'HEARSAY_';
 /** Those of other commands, and what `hearsay lock` tells its command. */
-const OTHER_VARIABLES = ['HEARSAY_LANG', 'HEARSAY_HOME', 'HEARSAY_LOCK', 'HEARSAY_LOCK_TOKEN'];
+const OTHER_VARIABLES = [
+  'HEARSAY_LANG',
+  'HEARSAY_HOME',
+  'HEARSAY_REFEREE',
+  'HEARSAY_LOCK',
+  'HEARSAY_LOCK_TOKEN',
+];

@@ -29,7 +29,7 @@ export const ERROR_CODES = {
   NOT_LOOPBACK: 'Without a secret, a node may listen beyond loopback only if you allow it.',
   FOLDER_UNUSABLE: 'The folder in which processes find each other is unusable. Set HEARSAY_HOME.',
   NO_SECRET: 'Nodes on several machines need a secret. Set HEARSAY_SECRET.',
-  NO_DISCOVERY: 'The platform runs replicas, but nothing says how to find them. Set HEARSAY_JOIN.',
+  NO_DISCOVERY: 'Nothing says how to find the replicas. Set HEARSAY_REFEREE or HEARSAY_JOIN.',
   NO_PEER_NETWORK: 'Processes on this platform cannot reach each other.',
   SEEDS_UNRESOLVED: 'A warning: the name of the seeds has no address, or its lookup fails.',
   NOT_LISTED: 'A warning: the name of the seeds does not show the address of this node.',

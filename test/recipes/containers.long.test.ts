@@ -1,13 +1,13 @@
-/** The recipes for Compose and Kubernetes, with namespaces and dnsmasq in place of the platform. */
+/** The recipe for Compose, with namespaces and dnsmasq in place of the platform. */
 import { randomBytes } from 'node:crypto';
 import { beforeAll, test, type TestContext } from 'vitest';
-import { BRIDGE_IP, ContainerNetwork, type Container } from '../kernel/container-network.ts';
+import { ContainerNetwork, type Container } from '../kernel/container-network.ts';
 import { skipWithoutNamespaces } from '../kernel/kernel-lab.ts';
 import { Replicas } from '../kernel/replicas.ts';
 import { BUILD_MS_MAX, ensureBuilt } from '../support/ensure-built.ts';
 import { NO_VIOLATIONS, violationsOf } from './check-history.ts';
 import { Machine } from './machine.ts';
-import { composeWorkload, deploymentWorkload, imageArgs, type Workload } from './manifests.ts';
+import { composeWorkload, imageArgs, type Workload } from './manifests.ts';
 import { Visitor } from './visitor.ts';
 
 beforeAll(ensureBuilt, BUILD_MS_MAX);
@@ -16,12 +16,12 @@ const SECRET = randomBytes(32).toString('base64');
 /** The first start alone takes 32 s. */
 const TEST_MS_MAX = 400_000;
 
-async function openPlatform(context: TestContext, workload: Workload, platformEnv = {}) {
+async function openPlatform(context: TestContext, workload: Workload) {
   skipWithoutNamespaces(context, 'dnsmasq', 'setpriv');
   const machine = new Machine();
   const { history } = machine;
   const network = new ContainerNetwork(machine.home, workload.dnsName);
-  const env = { ...platformEnv, ...workload.env };
+  const { env } = workload;
   const replicas = new Replicas(network, history, { args: imageArgs(), cwd: machine.app, env });
   context.onTestFinished(async () => replicas.close().then(async () => machine.close()));
   await network.open();
@@ -69,37 +69,5 @@ test.concurrent(
     await seeOneSite();
     expect(violationsOf(history.entries)).toEqual(NO_VIOLATIONS);
     expect(history.matching(/^starts/)).toHaveLength(workload.replicas + 1);
-  },
-);
-
-test.concurrent(
-  'a Deployment starts and replaces all pods, with stale DNS',
-  { timeout: TEST_MS_MAX },
-  async (context) => {
-    const { expect } = context;
-    const staleMs = 3000;
-    const workload = deploymentWorkload({ 'web/HEARSAY_SECRET': SECRET });
-    const platformEnv = { KUBERNETES_SERVICE_HOST: BRIDGE_IP };
-    const { history, replicas, ready, seeOneSite } = await openPlatform(
-      context,
-      workload,
-      platformEnv,
-    );
-    await Promise.all(
-      Array.from({ length: workload.replicas }, async () => ready(await replicas.add(staleMs))),
-    );
-    await seeOneSite();
-
-    for (const old of replicas.all) {
-      await ready(await replicas.add(staleMs));
-      expect(await replicas.remove(old, 'SIGTERM')).toBe(0);
-    }
-    const pids = replicas.all.map((each) => replicas.pidOf(each));
-    await history.until('a new importer', () =>
-      pids.includes(history.matching(/^holds importer/).at(-1)!.pid),
-    );
-    await seeOneSite();
-    expect(violationsOf(history.entries)).toEqual(NO_VIOLATIONS);
-    expect(history.matching(/^starts/)).toHaveLength(2 * workload.replicas);
   },
 );

@@ -1,6 +1,6 @@
 /** Reads from the files of `examples/app` what their platform would do with them. */
 import { readFileSync } from 'node:fs';
-import { parse, parseAllDocuments } from 'yaml';
+import { parse } from 'yaml';
 
 export interface Workload {
   readonly replicas: number;
@@ -35,60 +35,6 @@ export function composeWorkload(shell: Readonly<Record<string, string>>): Worklo
   ]);
   const port = Number(ports[0]);
   return { replicas: deploy.replicas, dnsName, env: Object.fromEntries(env), port, readyPath: '/' };
-}
-
-type Labels = Readonly<Record<string, string>>;
-
-interface Service {
-  readonly kind: 'Service';
-  readonly metadata: { readonly name: string };
-  readonly spec: { clusterIP?: string; publishNotReadyAddresses?: boolean; selector: Labels };
-}
-
-interface Deployment {
-  readonly kind: 'Deployment';
-  readonly spec: {
-    readonly replicas: number;
-    readonly template: { metadata: { labels: Labels }; spec: { containers: PodContainer[] } };
-  };
-}
-
-interface PodContainer {
-  readonly env: readonly {
-    readonly name: string;
-    readonly value?: string;
-    readonly valueFrom?: { readonly secretKeyRef: { name: string; key: string } };
-  }[];
-  readonly readinessProbe: { readonly httpGet: { path: string; port: number } };
-}
-
-/** @param secrets values by `SECRET/KEY` */
-export function deploymentWorkload(secrets: Readonly<Record<string, string>>): Workload {
-  const documents = parseAllDocuments(read('kubernetes.yaml'));
-  const objects = documents.map((document) => document.toJS() as Service | Deployment);
-  const { replicas, template } = objects.find((each) => each.kind === 'Deployment')!.spec;
-  const complete = objects
-    .filter((each) => each.kind === 'Service')
-    .filter(({ spec }) => spec.clusterIP === 'None' && spec.publishNotReadyAddresses === true)
-    .find(({ spec }) =>
-      Object.entries(spec.selector).every(
-        ([key, value]) => template.metadata.labels[key] === value,
-      ),
-    );
-  if (complete === undefined) throw new Error('no Service lists all pods');
-  const container = template.spec.containers[0]!;
-  const env = container.env.map(({ name, value, valueFrom }) => [
-    name,
-    value ?? secrets[`${valueFrom?.secretKeyRef.name}/${valueFrom?.secretKeyRef.key}`],
-  ]);
-  const { path: readyPath, port } = container.readinessProbe.httpGet;
-  return {
-    replicas,
-    dnsName: complete.metadata.name,
-    env: Object.fromEntries(env),
-    port,
-    readyPath,
-  };
 }
 
 function read(file: string): string {

@@ -66,3 +66,9 @@ export const LAST_RELEASE = new Release('373cee04', [
   'bundle.mjs',
   'package-files.mjs',
 ]);
+/** It added locks, and `joinCluster()` without options. */
+export const RELEASE_WITH_LOCKS = new Release('9c359f58', [
+  'bundle-charts.mjs',
+  'bundle.mjs',
+  'package-files.mjs',
+]);

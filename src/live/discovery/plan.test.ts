@@ -82,6 +82,15 @@ test('seeds do not help where processes cannot reach each other, but an own netw
   expect(plan({ ...heroku, HEARSAY_ADVERTISE: '100.64.0.2' }).type).toBe('network');
 });
 
+test('HEARSAY_REFEREE finds the replicas, unless there are seeds', () => {
+  const variables = { ...KUBERNETES, HEARSAY_REFEREE: 'kubernetes:web' };
+  expect(() => plan(KUBERNETES)).toThrow(withCode('NO_DISCOVERY', 'HEARSAY_REFEREE'));
+  expect(plan(variables)).toMatchObject({ type: 'network', seeds: [] });
+  expect(plan({ ...variables, HEARSAY_JOIN: 'peers' })).toMatchObject({ seeds: ['peers'] });
+  const contradiction = withCode('BAD_OPTION', 'HEARSAY_REFEREE');
+  expect(() => plan({ ...variables, HEARSAY_ONE_MACHINE: '1' })).toThrow(contradiction);
+});
+
 test('options win over variables, and contradictions are refused', () => {
   const seeds = ['10.0.0.4'];
   const variables = { ...KUBERNETES, HEARSAY_JOIN: 'peers', HEARSAY_ONE_MACHINE: '1' };

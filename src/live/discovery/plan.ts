@@ -46,12 +46,16 @@ export function planDiscovery({ variables, isContainer, options }: Surroundings)
   const given = typeof options.seeds === 'function' ? [] : (options.seeds ?? []);
   const hasSeeds = given.length > 0 || typeof options.seeds === 'function';
   const hasRefereeSeeds = options.referee?.seeds !== undefined;
+  const hasRefereeVariable = options.referee === undefined && read('HEARSAY_REFEREE') !== undefined;
+  const referee = hasRefereeSeeds
+    ? '`referee`'
+    : hasRefereeVariable
+      ? 'HEARSAY_REFEREE'
+      : undefined;
   if (options.oneMachine ?? (!hasSeeds && !hasRefereeSeeds && isOneMachineSet(read))) {
     const setting = options.oneMachine ? '`oneMachine`' : 'HEARSAY_ONE_MACHINE';
-    const other = hasSeeds ? '`seeds`' : hasRefereeSeeds ? '`referee`' : 'HEARSAY_JOIN';
-    if (!hasSeeds && !hasRefereeSeeds && joined.length === 0) {
-      return { type: 'one-machine', why: `${setting} is set` };
-    }
+    const other = hasSeeds ? '`seeds`' : (referee ?? (joined.length > 0 && 'HEARSAY_JOIN'));
+    if (other === false) return { type: 'one-machine', why: `${setting} is set` };
     throw new UsageError('BAD_OPTION', `${setting} contradicts ${other}: remove one of the two`);
   }
   const platform = PLATFORMS.find(({ isHere }) => isHere(read));
@@ -68,15 +72,15 @@ export function planDiscovery({ variables, isContainer, options }: Surroundings)
   if (joined.length > 0) return { ...network, seeds: joined, why: 'HEARSAY_JOIN is set' };
   const name = platform?.dnsName?.(read);
   // Processes without the referee may still rely on a name that is declared complete.
-  if (hasRefereeSeeds && (name === undefined || read('HEARSAY_JOIN_STALE') === undefined)) {
-    return { ...network, seeds: [], why: '`referee` is given' };
+  if (referee !== undefined && (name === undefined || read('HEARSAY_JOIN_STALE') === undefined)) {
+    return { ...network, seeds: [], why: `${referee} is ${hasRefereeSeeds ? 'given' : 'set'}` };
   }
   if (platform !== undefined) {
     if (name !== undefined) return { ...network, seeds: [name], why: `this is ${platform.name}` };
     throw new UsageError(
       'NO_DISCOVERY',
       `on ${platform.name} this process cannot find its replicas: set HEARSAY_SECRET, and ` +
-        `HEARSAY_JOIN to ${platform.joinAdvice ?? JOIN_ADVICE}, or ${ONE_MACHINE_ADVICE}`,
+        `${platform.advice ?? JOIN_ADVICE}, or ${ONE_MACHINE_ADVICE}`,
     );
   }
   const plan = { type: 'one-machine', why: 'HEARSAY_JOIN is not set' } as const;
@@ -94,8 +98,8 @@ interface HostingPlatform {
   readonly dnsName?: (read: Read) => string | undefined;
   readonly family?: 4 | 6;
   readonly ip?: (read: Read) => string | undefined;
-  /** What HEARSAY_JOIN must be, if the platform supplies no name. */
-  readonly joinAdvice?: string;
+  /** Which variable to set, if the platform supplies no name. */
+  readonly advice?: string;
 }
 
 function anyOf(...names: string[]): HostingPlatform['isHere'] {
@@ -140,12 +144,12 @@ const PLATFORMS: readonly HostingPlatform[] = [
   {
     name: 'Kubernetes',
     isHere: anyOf('KUBERNETES_SERVICE_HOST'),
-    joinAdvice: 'the name of a headless Service with publishNotReadyAddresses',
+    advice: 'HEARSAY_REFEREE=kubernetes:NAME with the Role of examples/app/kubernetes.yaml',
   },
   {
     name: 'Amazon ECS',
     isHere: anyOf('ECS_CONTAINER_METADATA_URI_V4', 'ECS_CONTAINER_METADATA_URI'),
-    joinAdvice: 'the name of the service in Cloud Map',
+    advice: 'HEARSAY_JOIN to the name of the service in Cloud Map',
   },
   { name: 'Nomad', isHere: anyOf('NOMAD_ALLOC_ID') },
   { name: 'Cloud Foundry', isHere: anyOf('CF_INSTANCE_GUID') },
@@ -176,7 +180,7 @@ function isOneMachineSet(read: Read): boolean {
   throw new UsageError('BAD_OPTION', `HEARSAY_ONE_MACHINE: give 1 or 0, not ${text}`);
 }
 
-const JOIN_ADVICE = 'a DNS name with the addresses of all replicas';
+const JOIN_ADVICE = 'HEARSAY_JOIN to a DNS name with the addresses of all replicas';
 const ONE_MACHINE_ADVICE = 'set HEARSAY_ONE_MACHINE=1 if only one instance ever runs';
 const CONTAINER_REFUSAL =
   'this process runs in a container and cannot know whether it has replicas: set HEARSAY_SECRET, ' +

@@ -1,0 +1,1 @@
+export { kubernetesReferee, type KubernetesRefereeOptions } from '../live/kubernetes/referee.ts';

@@ -1,0 +1,88 @@
+/** The referee for pods of Kubernetes: one Lease has the record, and another one the addresses. */
+import type { Referee, RefereeAnswer } from '../../cluster/options/referee.ts';
+import type { SeedsFunction } from '../../cluster/options/seeds-function.ts';
+import { badArgument, checkOptionNames } from '../../core/arguments.ts';
+import type { Variables } from '../discovery/plan.ts';
+import { ApiServer } from './api-server.ts';
+import { leaseSeeds } from './lease-seeds.ts';
+import { Lease, type LeaseState } from './lease.ts';
+
+export interface KubernetesRefereeOptions {
+  /**
+   * Name of the Lease with the addresses, in the namespace of the pod. The Lease with the record
+   * has this name and `-locks`. Both are created if they are missing.
+   */
+  readonly lease: string;
+}
+
+/**
+ * Returns a value for the option `referee`, which also finds the other pods. The variable
+ * `HEARSAY_REFEREE=kubernetes:NAME` does the same, also for commands in `kubectl exec`.
+ *
+ * @example
+ * const cluster = await joinCluster({ referee: kubernetesReferee({ lease: 'web-peers' }) });
+ *
+ * @throws UsageError BAD_OPTION, or REFEREE_FAILED outside of a pod with a service account
+ */
+export function kubernetesReferee(options: KubernetesRefereeOptions): Referee {
+  checkOptionNames('kubernetesReferee', options, ['lease']);
+  if (!isLeaseName(options.lease)) throw badArgument('kubernetesReferee: lease', `give ${NAME}`);
+  return leaseReferee(new ApiServer(process.env), options.lease);
+}
+
+/** @throws UsageError like `kubernetesReferee` */
+export function refereeOfVariables(
+  variables: Variables,
+  isObserver: boolean,
+): LeaseReferee | undefined {
+  const text = variables['HEARSAY_REFEREE']?.trim();
+  if (!text) return undefined;
+  const lease = /^kubernetes:(.*)/s.exec(text)?.[1];
+  if (isLeaseName(lease)) return leaseReferee(new ApiServer(variables), lease, isObserver);
+  throw badArgument('HEARSAY_REFEREE', `give kubernetes: and ${NAME}, not ${text}`);
+}
+
+export interface LeaseReferee extends Referee {
+  readonly seeds: SeedsFunction;
+  /** The name that a Service with the name of the Lease would give the cluster. */
+  readonly leaseCluster: string;
+}
+
+export function isLeaseReferee(referee: Referee | undefined): referee is LeaseReferee {
+  return referee !== undefined && 'leaseCluster' in referee;
+}
+
+export function leaseReferee(server: ApiServer, name: string, isObserver = false): LeaseReferee {
+  // Apart, because each new address would make a write of the leader fail.
+  const names = [name, name + RECORD_SUFFIX] as const;
+  const lease = new Lease(server, names[1], names);
+  return {
+    leaseCluster: `${name}.${server.namespace}`,
+    seeds: leaseSeeds(new Lease(server, name, names), isObserver),
+    read: async (request) => answerOf(await lease.get(request)),
+    async replace(request) {
+      const changes = { [RECORD_KEY]: request.text };
+      if (request.version !== undefined) {
+        return answerOf(await lease.patch(request, changes, request.version));
+      }
+      const { annotations, version, wallMs } = await lease.ensure(request);
+      if (version === undefined || RECORD_KEY in annotations) return { record: undefined, wallMs };
+      return answerOf(await lease.patch(request, changes, version));
+    },
+  };
+}
+
+/** A Lease without the annotation has no record, such as one from a manifest. */
+function answerOf({ annotations, version, wallMs }: LeaseState): RefereeAnswer {
+  const text = annotations[RECORD_KEY];
+  const hasRecord = text !== undefined && version !== undefined;
+  return { record: hasRecord ? { text, version } : undefined, wallMs };
+}
+
+function isLeaseName(name: unknown): name is string {
+  return typeof name === 'string' && /^[a-z\d]([a-z\d-]{0,61}[a-z\d])?$/.test(name);
+}
+
+const NAME = 'a name of up to 63 small letters, digits and hyphens, such as web-peers';
+const RECORD_SUFFIX = '-locks';
+const RECORD_KEY = 'hearsay/record';
