@@ -1,2 +1,7 @@
-export { postgresSeeds, type PostgresSeedsOptions } from '../adapters/postgres/index.ts';
-export type { PostgresQuery } from '../adapters/postgres/process-table.ts';
+export {
+  postgresReferee,
+  postgresSeeds,
+  type PostgresRefereeOptions,
+  type PostgresSeedsOptions,
+} from '../adapters/postgres/index.ts';
+export type { PostgresQuery } from '../adapters/postgres/statement.ts';

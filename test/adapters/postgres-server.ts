@@ -6,6 +6,9 @@ import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
+import { Pool, type PoolConfig } from 'pg';
+import type { TestContext } from 'vitest';
+import type { PostgresQuery } from '../../src/entries/postgres.ts';
 import {
   freePorts,
   startProcess,
@@ -22,7 +25,7 @@ const BIN = [
 
 export const hasPostgres = (): boolean => BIN !== undefined;
 
-/** Its superuser is `postgres`. No role needs a password. */
+/** Its superuser is `postgres`. Only the role `guarded` needs a password. */
 export class PostgresServer {
   readonly port: number;
   readonly #folder = mkdtempSync(join(tmpdir(), 'hearsay-postgres-'));
@@ -42,17 +45,40 @@ export class PostgresServer {
       : ['initdb', ['-A', 'trust']];
     const common = ['-D', server.#folder, '-U', 'postgres', '--no-sync'];
     await promisify(execFile)(join(BIN!, tool), [...args, ...common], server.#asUser);
+    const logins = 'host all guarded 127.0.0.1/32 scram-sha-256\nhost all all 127.0.0.1/32 trust';
+    const file = join(server.#folder, 'pg_hba.conf');
+    writeFileSync(file, `${logins}\nhost replication all 127.0.0.1/32 trust\n`);
     await server.start();
     return server;
   }
 
-  async start(): Promise<void> {
+  pool(config: PoolConfig = {}): Pool {
+    const pool = new Pool({ host: '127.0.0.1', port: this.port, user: 'postgres', ...config });
+    return pool.on('error', () => {}); // An idle connection has ended.
+  }
+
+  /** Returns the `query` of a pool that ends with the test. */
+  queryOf(t: TestContext, config: PoolConfig = {}): PostgresQuery {
+    const pool = this.pool({ database: 'postgres', ...config });
+    t.onTestFinished(() => void pool.end());
+    return async (text, values) => pool.query(text, values);
+  }
+
+  /** Runs a client program such as `pg_dump`. */
+  async run(tool: string, ...args: string[]): Promise<void> {
+    const login = ['-h', '127.0.0.1', '-p', `${this.port}`, '-U', 'postgres'];
+    await promisify(execFile)(join(BIN!, tool), [...login, ...args]);
+  }
+
+  /** @param more settings such as `synchronous_commit=off` */
+  async start(...more: string[]): Promise<void> {
     const settings = [
       'listen_addresses=127.0.0.1',
       'unix_socket_directories=',
       'fsync=off',
       'lc_messages=C',
       'max_connections=200',
+      ...more,
     ];
     const args = ['-D', this.#folder, '-p', `${this.port}`, ...settings.flatMap((s) => ['-c', s])];
     const program = startProcess(join(BIN!, 'postgres'), args, this.#asUser);
@@ -61,7 +87,9 @@ export class PostgresServer {
   }
 
   /** Starts a PgBouncer that gives each transaction the next of its connections. */
-  async startPooler(): Promise<{ readonly port: number; stop(): Promise<void> }> {
+  async startPooler(
+    ...more: string[]
+  ): Promise<{ readonly port: number; stop: () => Promise<void> }> {
     const [port = 0] = await freePorts(1);
     const file = join(this.#folder, 'pgbouncer.ini');
     const lines = [
@@ -75,6 +103,7 @@ export class PostgresServer {
       'pool_mode = transaction',
       'server_round_robin = 1',
       'default_pool_size = 4',
+      ...more,
     ];
     writeFileSync(file, lines.join('\n'), { mode: 0o644 });
     const program = startProcess('pgbouncer', [file], this.#asUser);
@@ -85,6 +114,11 @@ export class PostgresServer {
   /** Ends all connections, too. */
   async stop(): Promise<void> {
     await this.#program?.kill('SIGINT');
+  }
+
+  /** Loses what the server has not written to its log. */
+  async crash(): Promise<void> {
+    await this.#program?.kill('SIGQUIT');
   }
 
   async remove(): Promise<void> {

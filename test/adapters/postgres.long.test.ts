@@ -1,6 +1,6 @@
-/** `hearsay/postgres` with real servers. The tests mostly wait, so they run at once. */
+/** `postgresSeeds` with real servers. The tests mostly wait, so they run at once. */
 import { once } from 'node:events';
-import { Client, Pool, type PoolConfig } from 'pg';
+import { Client, type Pool } from 'pg';
 import postgres from 'postgres';
 import { afterAll, beforeAll, beforeEach, describe, test, type TestContext } from 'vitest';
 import { SILENT } from '../../src/core/logger.ts';
@@ -18,7 +18,7 @@ let admin: Pool;
 beforeAll(async () => {
   if (!hasPostgres()) return undefined;
   server = await PostgresServer.create();
-  admin = newPool({});
+  admin = server.pool();
   return async () => server.remove();
 });
 beforeEach((context) => void skipWithout(context, 'postgresql', hasPostgres));
@@ -28,7 +28,7 @@ describe.concurrent('the table', () => {
   test('is created once if many start together, and each sees the earlier ones', async (t) => {
     const results = await Promise.all(
       Array.from({ length: 12 }, async (_, i) =>
-        postgresSeeds(queryOf(t), { table: 'crowd' })(request(i + 1)),
+        postgresSeeds(server.queryOf(t), { table: 'crowd' })(request(i + 1)),
       ),
     );
     const sees = (i: number, j: number): boolean => results[i]!.includes(request(j + 1).address);
@@ -37,7 +37,7 @@ describe.concurrent('the table', () => {
   });
 
   test('is shared by clusters, and loses expired and removed rows', async (t) => {
-    const seeds = postgresSeeds(queryOf(t), { table: 'public.user' });
+    const seeds = postgresSeeds(server.queryOf(t), { table: 'public.user' });
     await seeds(request(1));
     await seeds(request(2));
     t.expect(await seeds({ ...request(3), cluster: "o'ther" })).toEqual(['10.0.0.3:7946']);
@@ -49,7 +49,7 @@ describe.concurrent('the table', () => {
   });
 
   test('keeps the row of a successor at the same address', async (t) => {
-    const seeds = postgresSeeds(queryOf(t), { table: 'successor' });
+    const seeds = postgresSeeds(server.queryOf(t), { table: 'successor' });
     await seeds(request(1));
     t.expect(await seeds({ ...request(1), id: 'next' })).toEqual(['10.0.0.1:7946']);
     await seeds.remove!(request(1));
@@ -57,10 +57,9 @@ describe.concurrent('the table', () => {
   });
 
   test('is created again after it was dropped', async (t) => {
-    const seeds = postgresSeeds(queryOf(t), { table: 'dropped' });
+    const seeds = postgresSeeds(server.queryOf(t), { table: 'dropped' });
     await seeds(request(1));
     await admin.query('DROP TABLE dropped');
-    await t.expect(seeds(request(1))).rejects.toThrow(withCode('SEEDS_FAILED'));
     t.expect(await seeds(request(1))).toEqual(['10.0.0.1:7946']);
   });
 
@@ -73,7 +72,7 @@ describe.concurrent('the table', () => {
     t.onTestFinished(async () => sql.end());
     const first = postgresSeeds(async (text, values) => sql.unsafe(text, values), { table: 'js' });
     await Promise.all(Array.from({ length: 8 }, async () => first(request(1))));
-    const second = postgresSeeds(queryOf(t, { port }), { table: 'js' });
+    const second = postgresSeeds(server.queryOf(t, { port }), { table: 'js' });
     t.expect(await second(request(2))).toEqual(['10.0.0.1:7946', '10.0.0.2:7946']);
     await first.remove!(request(2));
     t.expect(await first(request(1))).toEqual(['10.0.0.1:7946']);
@@ -81,7 +80,7 @@ describe.concurrent('the table', () => {
 
   test('names the statements that give a role what it lacks', async (t) => {
     await admin.query('CREATE ROLE app LOGIN; CREATE SCHEMA own; GRANT USAGE ON SCHEMA own TO app');
-    const seeds = postgresSeeds(queryOf(t, { user: 'app', database: 'postgres' }), {
+    const seeds = postgresSeeds(server.queryOf(t, { user: 'app', database: 'postgres' }), {
       table: 'own.processes',
     });
     for (const statement of [/CREATE TABLE .*\)/, /GRANT .*/]) {
@@ -93,13 +92,13 @@ describe.concurrent('the table', () => {
   });
 
   test('refuses a replica, also if only reads go there', async (t) => {
-    const toPrimary = queryOf(t);
+    const toPrimary = server.queryOf(t);
     await postgresSeeds(toPrimary, { table: 'copied' })(request(1));
     const replica = await PostgresServer.create(server);
     t.onTestFinished(async () => replica.remove());
-    const toReplica = queryOf(t, { port: replica.port });
+    const toReplica = server.queryOf(t, { port: replica.port });
     const split: PostgresQuery = (text, values) =>
-      (text.startsWith('SELECT id') ? toReplica : toPrimary)(text, values);
+      (text.includes('isUncommitted') ? toReplica : toPrimary)(text, values);
     for (const query of [toReplica, split]) {
       const call = postgresSeeds(query, { table: 'copied' })(request(2));
       await t.expect(call).rejects.toThrow(withCode('SEEDS_FAILED', 'primary'));
@@ -112,19 +111,24 @@ describe.concurrent('the table', () => {
     t.onTestFinished(async () => client.end());
     let rollsBack = false;
     const query: PostgresQuery = async (text, values) => {
-      if (rollsBack && text.startsWith('SELECT id')) await client.query('ROLLBACK');
-      return client.query(text, values);
+      if (!rollsBack) return client.query(text, values);
+      await client.query('BEGIN');
+      const result = await client.query(text, values);
+      await client.query('ROLLBACK');
+      return result;
     };
     const seeds = postgresSeeds(query, { table: 'open' });
     await seeds(request(1));
     await client.query('BEGIN');
     await t.expect(seeds(request(1))).rejects.toThrow(withCode('SEEDS_FAILED', 'transaction'));
+    await client.query('ROLLBACK');
+    await seeds(request(1));
     rollsBack = true;
-    await t.expect(seeds(request(1))).rejects.toThrow(withCode('SEEDS_FAILED', 'last write'));
+    await t.expect(seeds(request(2))).rejects.toThrow(withCode('SEEDS_FAILED', 'last write'));
   });
 
   test('keeps loopback of other machines apart, and shows a shared address', async (t) => {
-    const seeds = postgresSeeds(queryOf(t), { table: 'apart' });
+    const seeds = postgresSeeds(server.queryOf(t), { table: 'apart' });
     await seeds(request(1));
     await admin.query(`INSERT INTO apart VALUES
       ('shop', 'a', '127.0.0.1:7946', 'laptop', now(), now() + '1 hour'),
@@ -136,7 +140,7 @@ describe.concurrent('the table', () => {
 
 describe.concurrent('a cluster', () => {
   test('forms from nodes that start together, and leave() removes their rows', async (t) => {
-    const seeds = postgresSeeds(queryOf(t), { table: 'together' });
+    const seeds = postgresSeeds(server.queryOf(t), { table: 'together' });
     const nodes = await Promise.all([1, 2, 3, 4].map(async () => start(t, 'together', seeds)));
     await until('one cluster', () => nodes.every(({ members }) => members.size === 4));
     await Promise.all(nodes.slice(1).map(async (node) => node.leave()));
@@ -145,7 +149,7 @@ describe.concurrent('a cluster', () => {
   });
 
   test('forms without names, in the cluster that the table stands for', async (t) => {
-    const seeds = postgresSeeds(queryOf(t), { table: 'nameless' });
+    const seeds = postgresSeeds(server.queryOf(t), { table: 'nameless' });
     await t.expect(joinCluster({ seeds })).rejects.toThrow(withCode('NO_SECRET'));
     const options = { seeds, bind: '127.0.0.1:0', joinTimeoutMs: 60_000, logger: SILENT };
     await using a = await joinCluster(options);
@@ -165,7 +169,7 @@ describe.concurrent('a cluster', () => {
       within: await relay.listen(server.port),
     };
     for (const [word, port] of Object.entries(ports)) {
-      const seeds = postgresSeeds(queryOf(t, { port }));
+      const seeds = postgresSeeds(server.queryOf(t, { port }));
       const joined = start(t, 'down', seeds, { joinTimeoutMs: 4000 });
       await t.expect(joined).rejects.toThrow(withCode('SEEDS_FAILED', word));
     }
@@ -174,7 +178,7 @@ describe.concurrent('a cluster', () => {
   test('keeps its lock while the database restarts, and takes new nodes afterwards', async (t) => {
     const own = await PostgresServer.create();
     t.onTestFinished(async () => own.remove());
-    const seeds = postgresSeeds(queryOf(t, { port: own.port }), { expiryMs: 120_000 });
+    const seeds = postgresSeeds(server.queryOf(t, { port: own.port }), { expiryMs: 120_000 });
     const warnings: string[] = [];
     const logger = { ...SILENT, warn: (text: string) => void warnings.push(text) };
     const [a, b] = [await start(t, 'down', seeds, { logger }), await start(t, 'down', seeds)];
@@ -195,8 +199,8 @@ describe.concurrent('a cluster', () => {
     t.onTestFinished(() => relay.close());
     const options = { table: 'cut', expiryMs: 15_000 };
     const port = await relay.listen(server.port);
-    const a = await start(t, 'cut', postgresSeeds(queryOf(t, { port }), options));
-    const b = await start(t, 'cut', postgresSeeds(queryOf(t), options));
+    const a = await start(t, 'cut', postgresSeeds(server.queryOf(t, { port }), options));
+    const b = await start(t, 'cut', postgresSeeds(server.queryOf(t), options));
     const first = await hold(a, 'importer');
     let abortedAt = Infinity;
     first.signal.addEventListener('abort', () => (abortedAt = Date.now()));
@@ -216,24 +220,13 @@ describe.concurrent('a cluster', () => {
   });
 
   test('founds again after a crash, although the row is still there', async (t) => {
-    const seeds = postgresSeeds(queryOf(t), { table: 'crashed', expiryMs: 600_000 });
+    const seeds = postgresSeeds(server.queryOf(t), { table: 'crashed', expiryMs: 600_000 });
     const address = `127.0.0.1:${(await freePorts(1))[0]}`;
     await seeds({ ...request(1), cluster: 'crashed', address });
     const node = await start(t, 'crashed', seeds);
     t.expect(await node.lock('migrations', () => 'ran')).toBe('ran');
   });
 });
-
-function newPool(config: PoolConfig): Pool {
-  const pool = new Pool({ host: '127.0.0.1', port: server.port, user: 'postgres', ...config });
-  return pool.on('error', () => {}); // An idle connection has ended.
-}
-
-function queryOf(t: TestContext, config: PoolConfig = {}): PostgresQuery {
-  const pool = newPool(config);
-  t.onTestFinished(() => void pool.end());
-  return async (text, values) => pool.query(text, values);
-}
 
 function request(n: number): SeedsRequest {
   const { signal } = new AbortController();

@@ -1,7 +1,7 @@
-/** What needs no server. `test/adapters/postgres.long.test.ts` has the rest. */
+/** What needs no server. `test/adapters/postgres*.test.ts` have the rest. */
 import { expect, test } from 'vitest';
 import { withCode } from '../../../test/support/with-code.ts';
-import { postgresSeeds } from './index.ts';
+import { postgresReferee, postgresSeeds } from './index.ts';
 
 const query = async (): Promise<undefined> => undefined;
 
@@ -23,4 +23,22 @@ test('says so if `query` returns nothing', async () => {
   const { signal } = new AbortController();
   const call = postgresSeeds(query)({ cluster: 'a', address: '10.0.0.1:7946', id: 'a', signal });
   await expect(call).rejects.toThrow(withCode('SEEDS_FAILED', '`query`'));
+});
+
+test('the referee checks the same options', () => {
+  expect(() => postgresReferee({ query } as never)).toThrow(withCode('BAD_OPTION', 'Referee'));
+  expect(() => postgresReferee(query, { table: 'a b' })).toThrow(withCode('BAD_OPTION', 'Referee'));
+  expect(() => postgresReferee(query, { expiryMs: NaN })).toThrow(withCode('BAD_OPTION', 'expiry'));
+});
+
+const denied = Object.assign(new Error('Passwort falsch'), { code: '28P01' });
+
+test.each([
+  ['a driver in another language', denied],
+  ['a query builder', new Error('Failed query', { cause: denied })],
+  ['Prisma', Object.assign(new Error('Raw query failed'), { code: 'P2010', meta: denied })],
+])('finds the cause in an error of %s', async (_, error) => {
+  const { signal } = new AbortController();
+  const call = postgresReferee(async () => Promise.reject(error)).read({ cluster: 'a', signal });
+  await expect(call).rejects.toThrow(withCode('REFEREE_FAILED', /password \(Passwort falsch\)/));
 });

@@ -1,10 +1,21 @@
-/** Lets processes find each other through a table in the application's own Postgres. */
-import { hostname } from 'node:os';
-import { checkExpiry } from '../../cluster/options/seeds-function.ts';
-import type { SeedsFunction, SeedsRequest } from '../../cluster/options/seeds-function.ts';
+/** Lets processes find each other and decide about locks through the application's own Postgres. */
+import type { Referee } from '../../cluster/options/referee.ts';
+import { checkExpiry, type SeedsFunction } from '../../cluster/options/seeds-function.ts';
 import { checkFunction, checkOptionNames } from '../../core/arguments.ts';
-import { ipOf, isLoopback, UsageError } from '../../core/index.ts';
-import { ProcessTable, type PostgresQuery, type ProcessRow } from './process-table.ts';
+import { readRecord, replaceRecord } from './record-row.ts';
+import type { PostgresQuery } from './statement.ts';
+import { tableSeeds } from './table-seeds.ts';
+import { Table, USES, type Use } from './table.ts';
+
+export interface PostgresRefereeOptions {
+  /** `table` or `schema.table`. Created if it is missing. Default: `hearsay_processes`. */
+  readonly table?: string | undefined;
+  /**
+   * Time for which a process stays listed without a renewal, in ms. Locks depend on it only while
+   * some processes use `postgresSeeds`. Default: 30,000.
+   */
+  readonly expiryMs?: number | undefined;
+}
 
 export interface PostgresSeedsOptions {
   /** `table` or `schema.table`. Created if it is missing. Default: `hearsay_processes`. */
@@ -18,7 +29,31 @@ export interface PostgresSeedsOptions {
 }
 
 /**
- * Returns a value for the option `seeds`. Its list of processes is complete, so locks work.
+ * Returns a value for the option `referee`. It also finds the other processes. Give it a connection
+ * of its own, because the holders of locks can fill a pool.
+ *
+ * @example
+ * const referee = postgresReferee((text, values) => pool.query(text, values));
+ * const cluster = await joinCluster({ referee });
+ *
+ * @throws UsageError BAD_OPTION
+ */
+export function postgresReferee(
+  query: PostgresQuery,
+  options: PostgresRefereeOptions = {},
+): Referee {
+  const { table, expiryMs } = open('referee', query, options);
+  const referee: Referee = {
+    read: async ({ cluster, signal }) => table.use(signal, async (run) => readRecord(run, cluster)),
+    replace: async ({ cluster, signal, ...change }) =>
+      table.use(signal, async (run) => replaceRecord(run, cluster, change)),
+  };
+  return Object.assign(referee, { seeds: tableSeeds(table, expiryMs, referee) });
+}
+
+/**
+ * Returns a value for the option `seeds`. Its list of processes is complete, so they can vote on
+ * locks. `postgresReferee` needs fewer conditions, and recovers sooner from crashes.
  *
  * @example
  * const seeds = postgresSeeds((text, values) => pool.query(text, values));
@@ -30,43 +65,21 @@ export function postgresSeeds(
   query: PostgresQuery,
   options: PostgresSeedsOptions = {},
 ): SeedsFunction {
-  checkFunction('postgresSeeds', query);
-  checkOptionNames('postgresSeeds', options, ['table', 'expiryMs']);
-  const { table: name = TABLE, expiryMs = EXPIRY_MS } = options;
-  checkExpiry('postgresSeeds', expiryMs);
-  const table = new ProcessTable(query, name);
-  const host = hostname();
-  const seeds = async (request: SeedsRequest): Promise<string[]> =>
-    addressesOf(await table.renewAndRead({ ...request, host, expiryMs }), request.id);
-  const remove = async (request: SeedsRequest): Promise<void> => table.remove(request);
-  return Object.assign(seeds, { expiryMs, remove });
+  const { table, expiryMs } = open('seeds', query, options);
+  return tableSeeds(table, expiryMs);
 }
 
-/**
- * Returns an address twice if two machines have it, as containers on separate bridges do.
- *
- * A loopback address of another machine would look like a process that has ended, and both sides
- * would grant locks. So the later of two such processes is refused, and the earlier one ignores it.
- *
- * @param rows oldest first
- */
-function addressesOf(rows: readonly ProcessRow[], ownId: string): string[] {
-  const place = rows.findIndex(({ id }) => id === ownId);
-  const own = rows[place]!;
-  const isApart = (row: ProcessRow): boolean =>
-    row.host !== own.host && [row, own].some(({ address }) => isLoopback(ipOf(address)));
-  const earlier = rows.slice(0, place).find(isApart);
-  if (earlier !== undefined) {
-    throw new UsageError(
-      'SEEDS_FAILED',
-      `seeds: this node at ${own.address} and the one at ${earlier.address} on ${earlier.host} ` +
-        'cannot reach each other: set `bind` beyond loopback, or another `cluster`',
-    );
-  }
-  const reachable = rows.filter((row) => !isApart(row));
-  const places = new Map(reachable.map((row) => [`${row.host} ${row.address}`, row.address]));
-  const value = reachable.map(({ id, address, expires }) => ({ id, address, version: expires }));
-  return Object.defineProperty([...places.values()], 'listEntries', { value });
+function open(
+  use: Use,
+  query: PostgresQuery,
+  options: PostgresSeedsOptions,
+): { table: Table; expiryMs: number } {
+  const { caller } = USES[use];
+  checkFunction(caller, query);
+  checkOptionNames(caller, options, ['table', 'expiryMs']);
+  const { table = TABLE, expiryMs = EXPIRY_MS } = options;
+  checkExpiry(caller, expiryMs);
+  return { table: new Table(query, use, table), expiryMs };
 }
 
 const TABLE = 'hearsay_processes';

@@ -1,0 +1,123 @@
+/** Finds the cause of a failed query, and the advice that fits it. */
+import { causeText } from '../../cluster/joining/returned-seeds.ts';
+import { isObject } from '../../core/arguments.ts';
+
+/** A failure that has no code yet, because seeds and the referee have different ones. */
+export class Problem extends Error {
+  /** True if waiting cannot help, so that a join fails at once. */
+  readonly isMisuse: boolean;
+
+  constructor(what: string, advice: string, options: { isMisuse?: boolean } = {}) {
+    super(`${what}: ${advice}`);
+    this.isMisuse = options.isMisuse ?? false;
+  }
+}
+
+export const PRIMARY_ADVICE = 'let `query` use the primary of Postgres, also for reads';
+export const READ_ONLY_ADVICE =
+  'let `query` use the primary of Postgres, without `default_transaction_read_only`';
+
+/** Explains an error of the client. A join tries again, since an operator may be about to help. */
+export function toProblem(error: unknown, table: string): Problem {
+  if (error instanceof Problem) return error;
+  const text = errorText(error);
+  const said = `${stateOf(error) ?? codeOf(innermost(error))} ${text}`;
+  const [, what, advice] = CAUSES.find(([pattern]) => pattern.test(said)) ?? UNKNOWN;
+  return new Problem(`${what.replace('TABLE', () => `the table ${table}`)} (${text})`, advice);
+}
+
+/** Returns the SQLSTATE of an error, if it comes from Postgres or a pooler. */
+export function stateOf(error: unknown): string | undefined {
+  return /^(?:\d[\dA-Z]|XX)[\dA-Z]{3}$/.exec(codeOf(innermost(error)))?.[0];
+}
+
+export function errorText(error: unknown): string {
+  return causeText(innermost(error));
+}
+
+/** Query builders wrap the error of the driver: most as `cause`, Prisma as `meta`. */
+function innermost(error: unknown, depth = 0): unknown {
+  const { cause, meta }: { cause?: unknown; meta?: unknown } = isObject(error) ? error : {};
+  const inner = [meta, cause].find((each) => codeOf(each) !== '');
+  return inner === undefined || depth === WRAPPERS_MAX ? error : innermost(inner, depth + 1);
+}
+
+function codeOf(error: unknown): string {
+  return isObject(error) && 'code' in error && typeof error.code === 'string' ? error.code : '';
+}
+
+/** The pattern sees the code, a space and the message. The first match counts. */
+type Cause = readonly [pattern: RegExp, what: string, advice: string];
+
+/** Codes count wherever they suffice, because Postgres translates its messages. */
+const CAUSES: readonly Cause[] = [
+  [
+    /^28P01|^08P01 .*authentication failed|client password must be/,
+    'Postgres refuses the password',
+    'correct the user and the password of the connection',
+  ],
+  [
+    /^28000|^08P01 .*no such user/,
+    'Postgres refuses the login',
+    'check the user of the connection, its TLS setting and pg_hba.conf',
+  ],
+  [
+    /^3D000|^08P01 .*no such database/,
+    'the database does not exist',
+    'create it, or correct its name in the connection',
+  ],
+  [
+    /^53300|^08P01 .*no more connections/,
+    'Postgres has no free connection',
+    'make the pools smaller, or raise the limit that the message names',
+  ],
+  [
+    /timeout exceeded when trying to connect|query_wait_timeout|^P2024/,
+    'the pool has no free connection',
+    'give `query` a pool of its own, and check that Postgres answers',
+  ],
+  [
+    /after calling end on the pool|^CONNECTION_ENDED|Client was closed/,
+    'the application has ended the pool',
+    'end it only after leave()',
+  ],
+  [/^25006/, 'the connection is read-only', READ_ONLY_ADVICE],
+  [
+    /^25P02/,
+    '`query` runs inside a failed transaction',
+    'give it a pool, not a connection that the application uses too',
+  ],
+  [
+    /^(57014|55P03|40001|40P01)|Query read timeout/,
+    'a query of TABLE took too long',
+    'check the load of Postgres, the network, and what locks the table',
+  ],
+  [/^53/, 'Postgres lacks disk space or memory', 'free some on its server'],
+  [/^42501 .*row-level/, 'a policy hides TABLE', 'turn off row-level security for it'],
+  [/^42501/, 'the role lacks a right', 'grant it, such as CONNECT on the database'],
+  [
+    /^(42703|42P10|42804|42809|23502)/,
+    'TABLE has other columns or keys than hearsay needs',
+    'give another name as the option `table`',
+  ],
+  [/^54000/, 'a key of TABLE is too long', 'give `cluster` a shorter name'],
+  [
+    /^(26000|42P05)/,
+    'a pooler has lost a prepared statement',
+    'turn off prepared statements in the client',
+  ],
+  [
+    /certificate|\bSSL\b|\bTLS\b/,
+    'the TLS connection to Postgres failed',
+    'check the TLS settings of the client',
+  ],
+  [/^08P01/, 'a pooler has refused the query', 'check its log, and that it reaches Postgres'],
+  [
+    /^(08|57P|E[A-Z_]+ |CONNECT|P1001)|Connection terminated|timeout expired|not queryable/,
+    'Postgres is down or out of reach',
+    'check that it runs, and the host and port of the connection',
+  ],
+];
+const UNKNOWN: Cause = [/^/, 'a query of TABLE failed', 'check `query` and the log of Postgres'];
+/** Ends a cycle of causes. */
+const WRAPPERS_MAX = 4;
