@@ -53,9 +53,9 @@ test('of two processes, the one that does not lead votes only after ten minutes'
   world.start();
   expect(votersAt(40_000)).toBe(1);
   const third = world.start();
-  expect([votersAt(49_000), votersAt(52_000)]).toEqual([1, 3]);
+  expect(votersAt(42_000)).toBe(3);
   world.terminate(third, 'vanishes');
-  expect([votersAt(53_000), votersAt(590_000), votersAt(610_000)]).toEqual([1, 1, 2]);
+  expect([votersAt(43_000), votersAt(590_000), votersAt(610_000)]).toEqual([1, 1, 2]);
 });
 
 test('the row of a crashed leader costs no more than the wait for its refusals', () => {

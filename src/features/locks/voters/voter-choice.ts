@@ -36,15 +36,16 @@ export function nextVoters(
   const sound = voters.length - leaving.length - silent.length;
   const [spare, nextSpare] = sound < VOTERS_MAX ? sparesOf(voters, followers, now) : [];
   const isNeeded = sound < voters.length || voters.length === 2;
-  const staysPair = voters.length === 1 && !hasRun(nextSpare, RIPE_MS);
-  if (spare !== undefined && (isNeeded || hasRun(spare, staysPair ? PAIR_RIPE_MS : RIPE_MS))) {
+  const staysPair = voters.length === 1 && nextSpare === undefined;
+  const ripeMs = staysPair ? PAIR_RIPE_MS : RIPE_MS;
+  if (spare !== undefined && (isNeeded || spare.sync.uptimeMs >= ripeMs)) {
     return [...voters, { ...spare.route, seat: spare.sync.seat }];
   }
   if (voters.length === 2 && sound === 2) {
     // A deploy can leave a pair whose second voter would not have been added.
     const other = voters.find(({ seat }) => seat !== leader.seat)!;
     const follower = followers.get(other.nodeId);
-    if (follower !== undefined && !hasRun(follower, PAIR_RIPE_MS)) return without(other);
+    if (follower !== undefined && follower.sync.uptimeMs < PAIR_RIPE_MS) return without(other);
   }
   if (leaving.length === 0 || voters.length === 1) return voters;
   return without(leaving.find(({ seat }) => seat !== leader.seat) ?? leaving[0]!);
@@ -60,10 +61,6 @@ function sparesOf(
     .filter(({ sync, heardMs }) => sync.mayVote && !sync.isLeaving && now - heardMs < SILENCE_MS)
     .filter(({ sync }) => !voters.some(({ seat }) => seat === sync.seat))
     .sort((a, b) => b.sync.uptimeMs - a.sync.uptimeMs);
-}
-
-function hasRun(follower: Follower | undefined, forMs: number): boolean {
-  return follower !== undefined && follower.sync.uptimeMs >= forMs;
 }
 
 /** Uptime that a further voter needs. Otherwise processes in a crash loop take the majority. */
