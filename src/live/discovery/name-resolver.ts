@@ -14,19 +14,13 @@ const TRIES = 2;
 
 /** @param servers `ip:port` of DNS servers; without any, the system's resolver with /etc/hosts */
 export function createNameResolver(servers: readonly string[] = []): NameResolver {
-  /** For one lookup, because a resolver reads the name servers of the system only once. */
-  const openResolver = (): Resolver => {
-    const resolver = new Resolver({ timeout: TIMEOUT_MS, tries: TRIES });
-    if (servers.length > 0) resolver.setServers(servers);
-    return resolver;
-  };
   return {
     addresses: async (host, families) =>
       servers.length > 0
-        ? resolveByServers(openResolver(), host, families)
+        ? resolveByServers(host, families, servers)
         : resolveBySystem(host, families),
     services: async (name) => {
-      const records = await openResolver().resolveSrv(name);
+      const records = await openResolver(servers).resolveSrv(name);
       return records.map(({ name: host, port }) => ({ host, port }));
     },
   };
@@ -59,12 +53,24 @@ async function resolveBySystem(host: string, families: readonly (4 | 6)[]): Prom
   return (await lookup(host, { all: true, family })).map(({ address }) => address);
 }
 
-/** Rejects only if the lookups of all IP families fail. */
-async function resolveByServers(
-  resolver: Resolver,
+/** For one lookup, because a resolver reads the name servers of the system only once. */
+function openResolver(servers: readonly string[]): Resolver {
+  const resolver = new Resolver({ timeout: TIMEOUT_MS, tries: TRIES });
+  if (servers.length > 0) resolver.setServers(servers);
+  return resolver;
+}
+
+/**
+ * Rejects only if the lookups of all IP families fail.
+ *
+ * @param servers without any, those of the system
+ */
+export async function resolveByServers(
   host: string,
   families: readonly (4 | 6)[],
+  servers: readonly string[] = [],
 ): Promise<string[]> {
+  const resolver = openResolver(servers);
   const answers = await Promise.allSettled(
     families.map(async (family) =>
       family === 4 ? resolver.resolve4(host) : resolver.resolve6(host),

@@ -10,7 +10,8 @@ import { withoutStream, type Address } from '../../core/index.ts';
 import type { NoProcessList, ProcessList } from '../../features/locks/process-list.ts';
 import { AdvertisedAddress, type LiveHost } from '../advertised-address.ts';
 import { closeSockets, openSockets, type Bind } from '../net/sockets.ts';
-import { createNameResolver, withOneFamily } from './name-resolver.ts';
+import { withAllAddresses } from './all-addresses.ts';
+import { createNameResolver, resolveByServers, withOneFamily } from './name-resolver.ts';
 import { processListOf, type ListedNode } from './seed-list.ts';
 import { SeedLookup } from './seed-lookup.ts';
 import { SeedWatch } from './seed-watch.ts';
@@ -40,7 +41,8 @@ export class SeedSource implements ListedNode {
     this.#isList = seeds.length > 0 && (isDiscovering || seedsStaleMs !== undefined);
     this.seeds = new Seeds({ names: this.#isList ? names : resolver, families });
     this.advertised = new AdvertisedAddress(options, binds[0]?.ip ?? '', this.seeds, this.#isList);
-    this.#lookup = new SeedLookup(seeds, new Seeds({ names, families, isStrict: true }));
+    const whole = dns.length > 0 ? names : withAllAddresses(names, resolveByServers);
+    this.#lookup = new SeedLookup(seeds, new Seeds({ names: whole, families, isStrict: true }));
     this.processes = processListOf(seeds, seedsStaleMs, this.#lookup, this);
   }
 

@@ -1,0 +1,45 @@
+/**
+ * Completes an answer that the resolver of the system may have cut.
+ *
+ * musl, the C library of Alpine, returns at most 48 addresses, and does not tell if there are more.
+ * Locks need them all. So an answer of exactly that length is asked again from the name servers.
+ */
+import { readFile } from 'node:fs/promises';
+import { UsageError } from '../../core/index.ts';
+import type { NameResolver } from './name-resolver.ts';
+
+/** @param askServers asks the name servers of the system, for exactly the given name */
+export function withAllAddresses(
+  names: NameResolver,
+  askServers: NameResolver['addresses'],
+  configFile = '/etc/resolv.conf',
+): NameResolver {
+  const addresses: NameResolver['addresses'] = async (host, families) => {
+    const some = await names.addresses(host, families);
+    if (some.length !== MUSL_ADDRESSES_MAX) return some;
+    const complete = async (name: string): Promise<string[]> => {
+      const all = await askServers(name, families);
+      // The system does not tell which search domain it has used, but its addresses do.
+      const shared = some.filter((address) => all.includes(address));
+      if (shared.length <= some.length / 2) throw new Error(`${name} is another name`);
+      return [...new Set([...some, ...all])];
+    };
+    const domains = searchDomains(await readFile(configFile, 'utf8').catch(() => ''));
+    const fullNames = [host, ...domains.map((domain) => `${host}.${domain}`)];
+    return Promise.any(fullNames.map(complete)).catch((cause: unknown) => {
+      throw new UsageError('SEEDS_FAILED', CUT_TEXT, { cause });
+    });
+  };
+  return { ...names, addresses };
+}
+
+/** The last such line counts, as resolv.conf(5) says. */
+function searchDomains(config: string): string[] {
+  const last = [...config.matchAll(/^(?:search|domain)[ \t]+([^#;\n]*)/gm)].at(-1);
+  return last?.[1]?.match(/\S+/g) ?? [];
+}
+
+const MUSL_ADDRESSES_MAX = 48;
+const CUT_TEXT =
+  `the system gives ${MUSL_ADDRESSES_MAX} addresses, where Alpine cuts its answers, and no name ` +
+  'server confirms them (set HEARSAY_DNS, and give the full name)';
