@@ -50,7 +50,8 @@ export class Release {
     symlinkSync(join(checkout, 'node_modules'), join(draft, 'node_modules'));
     const node = (...args: string[]) =>
       execFileSync(process.execPath, args, { cwd: draft, stdio: 'pipe' });
-    node(join('node_modules', 'typescript', 'bin', 'tsc'), '-b', 'tsconfig.build.json');
+    const project = ['tsconfig.build.json', 'src'].find((name) => existsSync(join(draft, name)))!;
+    node(join('node_modules', 'typescript', 'bin', 'tsc'), '-b', project);
     for (const script of this.#scripts) node(join('scripts', script));
     // Another process may have built it in the meantime.
     if (existsSync(folder)) rmSync(draft, { recursive: true });
