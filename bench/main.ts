@@ -17,7 +17,7 @@ import { lockMutationSearch, mutationSearch } from './lab/mutations.ts';
 import { closedPorts } from './membership/closed-ports.ts';
 import { coordination } from './cluster/coordination.ts';
 import { locks } from './cluster/locks.ts';
-import { lockFaults, pm2 } from './cluster/recipes.ts';
+import { lockFaults, pm2, postgresFaults } from './cluster/recipes.ts';
 import { lockGaps } from './cluster/lock-gaps.ts';
 import { aggregates, ringWeights } from './cluster/local-reads.ts';
 import { services } from './cluster/services.ts';
@@ -110,6 +110,7 @@ const GROUPS: Readonly<Record<string, Bench>> = {
   'ring-weights': ringWeights,
   pm2,
   'lock-faults': lockFaults,
+  'postgres-faults': postgresFaults,
   'socket-io': socketIo,
   'next-cache': nextCache,
   'rate-limit': rateLimits,

@@ -1,6 +1,6 @@
 /** Locks and jobs in real processes, checked on their recorded history. */
 import { cpSync } from 'node:fs';
-import { ELECTION, FOUNDING, LockFaults } from '../../test/kernel/lock-faults.ts';
+import { ELECTION, FOUNDING, LockFaults, type PostgresUse } from '../../test/kernel/lock-faults.ts';
 import { canCreateNamespaces } from '../../test/kernel/namespace.ts';
 import { holdsOf, jobsOf, longestGapMs } from '../../test/recipes/check-history.ts';
 import { skippedTicksOf, violationsOf } from '../../test/recipes/check-history.ts';
@@ -26,16 +26,29 @@ export async function* pm2({
 }
 
 /** Partitions, pauses, SIGKILL and deploys in network namespaces. It needs root and dnsmasq. */
-export async function* lockFaults(options: BenchOptions): AsyncIterable<Measurement> {
+export function lockFaults(options: BenchOptions): AsyncIterable<Measurement> {
+  return faultsWith(options, 'DNS up to 7 s stale');
+}
+
+/** The same with `postgresReferee`, whose database also crashes and loses its table. */
+export function postgresFaults(options: BenchOptions): AsyncIterable<Measurement> {
+  return faultsWith(options, 'postgresReferee', { POSTGRES: 'referee' });
+}
+
+async function* faultsWith(
+  options: BenchOptions,
+  source: string,
+  use?: PostgresUse,
+): AsyncIterable<Measurement> {
   if (!canCreateNamespaces()) throw new Error('lock-faults needs Linux and root');
   const lengthMs = 1000 * (options.seconds ?? (options.quick ? 60 : 600));
   const machine = new Machine();
   const { history } = machine;
   const faults = new LockFaults(machine.home, history, 1);
   try {
-    await faults.start();
+    await faults.start(undefined, use);
     await faults.runFor(lengthMs);
-    const on = `1 to 10 processes in namespaces, DNS up to 7 s stale, ${seconds(lengthMs, 0)}`;
+    const on = `1 to 10 processes in namespaces, ${source}, ${seconds(lengthMs, 0)}`;
     const counts = (patterns: readonly RegExp[]): string =>
       patterns.map((pattern) => count(history.matching(pattern).length)).join(', ');
     yield* promises(history.entries, on);
@@ -53,7 +66,7 @@ export async function* lockFaults(options: BenchOptions): AsyncIterable<Measurem
     const what = 'longest time from the end of a fault until locks and jobs are granted';
     yield { what, on, measured: longest, target: '' };
   } finally {
-    await faults.replicas.close();
+    await faults.close();
     cpSync(history.file, KEPT_HISTORY);
     process.stderr.write(`  the history is in ${KEPT_HISTORY}\n`);
     await machine.close();

@@ -17,7 +17,7 @@ export const LOAD_USAGE = `With one of these options, only --save writes the res
   --systems NAME,…  brokers, event-scale: ${Object.keys(SYSTEMS).join(', ')}
   --members N,…     event-scale, locks: numbers of processes
   --rounds N        brokers, event-scale, locks: rounds after the warm-up (5); pm2: rounds (5)
-  --seconds N       length of a round (2), or of soak and lock-faults (600)
+  --seconds N       length of a round (2), or of soak and *-faults (600)
   --profile FOLDER  brokers, event-scale, locks, soak: writes a CPU profile of each process`;
 
 type Flags = { readonly [Flag in keyof typeof LOAD_FLAGS]?: string | undefined };

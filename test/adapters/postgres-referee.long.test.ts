@@ -292,7 +292,7 @@ describe.concurrent('a failure names its cause', () => {
     let query = toPrimary;
     const referee = postgresReferee(async (...args) => query(...args), { table: 'copied' });
     const record = await write(referee);
-    const replica = await PostgresServer.create(server);
+    const replica = await PostgresServer.create({ primary: server });
     t.onTestFinished(async () => replica.remove());
     const toReplica = replica.queryOf(t);
     for (const call of [async () => referee.read(SHOP), async () => write(referee, record)]) {

@@ -1,4 +1,4 @@
-/** Real Postgres servers on loopback, and a relay that can cut a client off. */
+/** Real Postgres servers on loopback or in a namespace, and a relay that can cut a client off. */
 import { execFile, execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { chownSync, existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
@@ -9,6 +9,7 @@ import { promisify } from 'node:util';
 import { Pool, type PoolConfig } from 'pg';
 import type { TestContext } from 'vitest';
 import type { PostgresQuery } from '../../src/entries/postgres.ts';
+import type { Namespace } from '../kernel/namespace.ts';
 import {
   freePorts,
   startProcess,
@@ -30,30 +31,33 @@ export class PostgresServer {
   readonly port: number;
   readonly #folder = mkdtempSync(join(tmpdir(), 'hearsay-postgres-'));
   readonly #user = serverUser();
+  readonly #namespace: Namespace | undefined;
   #program: RealProgram | undefined;
 
-  private constructor(port: number) {
+  private constructor(port: number, namespace: Namespace | undefined) {
     this.port = port;
+    this.#namespace = namespace;
     if (this.#user) chownSync(this.#folder, this.#user.uid, this.#user.gid);
   }
 
-  /** Starts an empty server, or a replica of `primary`. */
-  static async create(primary?: PostgresServer): Promise<PostgresServer> {
-    const server = new PostgresServer((await freePorts(1))[0]!);
+  /** Starts an empty server, or a replica of `primary`. It serves all addresses of a `namespace`. */
+  static async create({
+    primary,
+    namespace,
+  }: { primary?: PostgresServer; namespace?: Namespace } = {}): Promise<PostgresServer> {
+    const server = new PostgresServer((await freePorts(1))[0]!, namespace);
     const [tool, args] = primary
       ? ['pg_basebackup', ['-h', '127.0.0.1', '-p', `${primary.port}`, '-R', '-c', 'fast']]
       : ['initdb', ['-A', 'trust']];
     const common = ['-D', server.#folder, '-U', 'postgres', '--no-sync'];
     await promisify(execFile)(join(BIN!, tool), [...args, ...common], server.#asUser);
-    const logins = 'host all guarded 127.0.0.1/32 scram-sha-256\nhost all all 127.0.0.1/32 trust';
-    const file = join(server.#folder, 'pg_hba.conf');
-    writeFileSync(file, `${logins}\nhost replication all 127.0.0.1/32 trust\n`);
+    writeFileSync(join(server.#folder, 'pg_hba.conf'), LOGINS.join('\n'));
     await server.start();
     return server;
   }
 
   pool(config: PoolConfig = {}): Pool {
-    const pool = new Pool({ host: '127.0.0.1', port: this.port, user: 'postgres', ...config });
+    const pool = new Pool({ host: this.#host, port: this.port, user: 'postgres', ...config });
     return pool.on('error', () => {}); // An idle connection has ended.
   }
 
@@ -66,22 +70,22 @@ export class PostgresServer {
 
   /** Runs a client program such as `pg_dump`. */
   async run(tool: string, ...args: string[]): Promise<void> {
-    const login = ['-h', '127.0.0.1', '-p', `${this.port}`, '-U', 'postgres'];
+    const login = ['-h', this.#host, '-p', `${this.port}`, '-U', 'postgres'];
     await promisify(execFile)(join(BIN!, tool), [...login, ...args]);
   }
 
   /** @param more settings such as `synchronous_commit=off` */
   async start(...more: string[]): Promise<void> {
     const settings = [
-      'listen_addresses=127.0.0.1',
-      'unix_socket_directories=',
+      `listen_addresses=${this.#namespace ? '0.0.0.0' : '127.0.0.1'}`,
+      `unix_socket_directories=${this.#namespace ? this.#folder : ''}`,
       'fsync=off',
       'lc_messages=C',
       'max_connections=200',
       ...more,
     ];
     const args = ['-D', this.#folder, '-p', `${this.port}`, ...settings.flatMap((s) => ['-c', s])];
-    const program = startProcess(join(BIN!, 'postgres'), args, this.#asUser);
+    const program = this.#startProgram(join(BIN!, 'postgres'), args);
     this.#program = program;
     await untilPrinted(program, 'is ready to accept');
   }
@@ -126,10 +130,29 @@ export class PostgresServer {
     rmSync(this.#folder, { recursive: true });
   }
 
+  #startProgram(command: string, args: readonly string[]): RealProgram {
+    if (this.#namespace === undefined) return startProcess(command, args, this.#asUser);
+    const { uid, gid } = this.#user!;
+    const asUser = ['setpriv', `--reuid=${uid}`, `--regid=${gid}`, '--clear-groups'];
+    const entered = this.#namespace.enter(...asUser, '--pdeathsig=QUIT', command, ...args);
+    return startProcess('nsenter', entered, { cwd: tmpdir() });
+  }
+
+  /** A socket file also leads into a namespace. */
+  get #host(): string {
+    return this.#namespace ? this.#folder : '127.0.0.1';
+  }
+
   get #asUser(): { cwd: string; uid?: number; gid?: number } {
     return { cwd: tmpdir(), ...this.#user };
   }
 }
+
+const LOGINS = [
+  'host all guarded all scram-sha-256',
+  'host all,replication all all trust',
+  'local all all trust',
+];
 
 /** Postgres refuses to run as root. */
 function serverUser(): { uid: number; gid: number } | undefined {

@@ -94,7 +94,7 @@ describe.concurrent('the table', () => {
   test('refuses a replica, also if only reads go there', async (t) => {
     const toPrimary = server.queryOf(t);
     await postgresSeeds(toPrimary, { table: 'copied' })(request(1));
-    const replica = await PostgresServer.create(server);
+    const replica = await PostgresServer.create({ primary: server });
     t.onTestFinished(async () => replica.remove());
     const toReplica = server.queryOf(t, { port: replica.port });
     const split: PostgresQuery = (text, values) =>

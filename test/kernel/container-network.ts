@@ -56,9 +56,10 @@ export class Container {
 export class ContainerNetwork {
   /** False for a container that the name server hides from another. */
   shows: (listed: Container, viewer: Container) => boolean = () => true;
+  /** Has the bridge. */
+  readonly host = new Namespace();
   readonly #folder: string;
   readonly #name: string;
-  readonly #host = new Namespace();
   readonly #containers = new Set<Container>();
   /** When each container was added to the name, and when it was removed. */
   readonly #listings = new Map<Container, { fromMs: number; untilMs: number }>();
@@ -73,11 +74,11 @@ export class ContainerNetwork {
   }
 
   async open(): Promise<void> {
-    await this.#host.created();
-    await this.#host.sh(`ip link set lo up
+    await this.host.created();
+    await this.host.sh(`ip link set lo up
       ip link add bridge0 address 02:00:00:00:00:01 up type bridge
       ip address add ${BRIDGE_IP}/16 dev bridge0`);
-    const server = new NameServer(this.#host, this.#folder);
+    const server = new NameServer(this.host, this.#folder);
     this.#helpers.push(server);
     await server.started();
     this.#publishing = this.#keepPublishing(server);
@@ -90,7 +91,7 @@ export class ContainerNetwork {
     this.#containers.add(container);
     this.#listings.set(container, { fromMs: performance.now(), untilMs: Infinity });
     await container.namespace.created();
-    await this.#host.sh(`ip link add to${number} up master bridge0 type veth \
+    await this.host.sh(`ip link add to${number} up master bridge0 type veth \
       peer name eth0 netns ${container.namespace.pid}`);
     await container.namespace.sh(`ip link set lo up
       ip link set eth0 up
@@ -108,7 +109,7 @@ export class ContainerNetwork {
 
   /** Returns an agent by which this process reaches the containers. */
   async agent(): Promise<Agent> {
-    const gateway = new Gateway(this.#host, this.#folder);
+    const gateway = new Gateway(this.host, this.#folder);
     this.#helpers.push(gateway);
     await gateway.started();
     return gateway.agent();
@@ -119,7 +120,7 @@ export class ContainerNetwork {
     await this.#publishing;
     await Promise.all(this.#helpers.map(async (helper) => helper.kill()));
     await Promise.all([...this.#containers].map(async (each) => this.remove(each)));
-    await this.#host.close();
+    await this.host.close();
   }
 
   async #keepPublishing(server: NameServer): Promise<void> {

@@ -3,8 +3,9 @@ import { randomBytes } from 'node:crypto';
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Xoshiro128, type Random } from '../../src/core/random.ts';
+import { PostgresServer } from '../adapters/postgres-server.ts';
 import { monotonicMs, type History } from '../recipes/history.ts';
-import { ContainerNetwork, type Container } from './container-network.ts';
+import { BRIDGE_IP, ContainerNetwork, type Container } from './container-network.ts';
 import { Replicas, type IsCut } from './replicas.ts';
 
 /** The first four are the short run: each ends a lease or replaces all voters. */
@@ -24,10 +25,17 @@ export const FAULTS = [
   'rolling deploy with SIGKILL',
   'scale',
 ] as const;
-export type Fault = (typeof FAULTS)[number];
+const DATABASE_FAULTS = ['crash the database', 'empty the table', 'drop the table'] as const;
+export type Fault = (typeof FAULTS | typeof DATABASE_FAULTS)[number];
+
+/** Variables of `lock-user.mjs` for processes that use Postgres instead of DNS. */
+export interface PostgresUse {
+  readonly POSTGRES: 'referee' | 'seeds';
+  readonly RELEASE?: string | undefined;
+}
 
 const NETWORK_FAULTS = FAULTS.filter((fault) => /cut|split|blackout/.test(fault));
-const PROCESS_FAULTS = FAULTS.filter((fault) => !NETWORK_FAULTS.includes(fault));
+const PROCESS_FAULTS = FAULTS.filter((fault) => !NETWORK_FAULTS.some((each) => each === fault));
 
 /** Log lines of a node that has become the leader. */
 export const ELECTION = /leads the locks/;
@@ -38,6 +46,8 @@ export class LockFaults {
   readonly replicas: Replicas;
   /** Time from the end of each round to the next grant and job. */
   readonly recoveriesMs: number[] = [];
+  /** Undefined with DNS. */
+  postgres: PostgresServer | undefined;
   readonly #history: History;
   readonly #random: Random;
 
@@ -56,17 +66,39 @@ export class LockFaults {
     });
   }
 
-  async start(size = SIZE): Promise<void> {
+  async start(size = SIZE, use?: PostgresUse): Promise<void> {
     await this.network.open();
+    if (use !== undefined) {
+      this.postgres = await PostgresServer.create({ namespace: this.network.host });
+      this.deployNext(use);
+    }
     await this.#add(size);
     await this.#recover();
   }
 
-  /** Runs each fault alone, then random pairs: one fault of the network, one of the processes. */
+  /** Sets how the processes of new containers use Postgres. */
+  deployNext(use: PostgresUse): void {
+    const { program } = this.replicas;
+    const login = { PGHOST: BRIDGE_IP, PGPORT: `${this.postgres!.port}`, PGUSER: 'postgres' };
+    const env = { HEARSAY_SECRET: program.env['HEARSAY_SECRET'], ...login, ...use };
+    this.replicas.program = { ...program, env };
+  }
+
+  async close(): Promise<void> {
+    await this.postgres?.remove();
+    await this.replicas.close();
+  }
+
+  /** Runs each fault alone, then random pairs: an outage, and a fault of the processes. */
   async runFor(ms: number): Promise<void> {
+    const ofDatabase = this.postgres ? DATABASE_FAULTS : [];
+    const [all, outages] = [
+      [...FAULTS, ...ofDatabase],
+      [...NETWORK_FAULTS, ...ofDatabase],
+    ];
     for (let i = 0, endMs = monotonicMs() + ms; monotonicMs() < endMs; i++) {
-      const pair = () => [this.#pick(NETWORK_FAULTS), this.#pick(PROCESS_FAULTS)];
-      await this.round(i < FAULTS.length ? [FAULTS[i]!] : pair());
+      const pair = () => [this.#pick(outages), this.#pick(PROCESS_FAULTS)];
+      await this.round(i < all.length ? [all[i]!] : pair());
     }
   }
 
@@ -117,6 +149,14 @@ export class LockFaults {
       case 'blue-green deploy':
         await this.#add(SIZE);
         return this.#remove(all, 'SIGTERM');
+      case 'crash the database':
+        await this.postgres!.crash();
+        await sleep(this.#lengthMs());
+        return this.postgres!.start();
+      case 'empty the table':
+        return this.postgres!.run('psql', '-c', 'DELETE FROM hearsay_processes');
+      case 'drop the table':
+        return this.postgres!.run('psql', '-c', 'DROP TABLE hearsay_processes');
       case 'scale': {
         const size = this.#pick(SIZES.filter((each) => each !== all.length));
         return size > all.length

@@ -1,13 +1,16 @@
 // Uses every kind of lock without a break, and logs it for test/recipes/check-history.ts.
+// RELEASE is the folder of a released package. POSTGRES is the option for it: referee or seeds.
 import { once } from 'node:events';
+import { createRequire } from 'node:module';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { joinCluster } from 'hearsay';
 
 /** Interval of the job. */
 const JOB_MS = 500;
 
+const { RELEASE, POSTGRES } = process.env;
+const load = createRequire(RELEASE ? `${RELEASE}/package.json` : import.meta.url);
 const logger = { debug() {}, info: console.log, warn: console.log, error: console.error };
-const cluster = await joinCluster({ logger });
+const cluster = await load('hearsay').joinCluster({ logger, ...(POSTGRES && postgresOptions()) });
 process.once('SIGTERM', () => cluster.leave().then(() => process.exit()));
 console.log('has joined as', cluster.self.name);
 
@@ -25,6 +28,18 @@ for (
   const time = new Date(due).toISOString();
   cluster.runOnce(`job/${time}`, { due }, () => console.log('runs job', time)).catch(report);
   await sleep(Math.max(0, due - Date.now()));
+}
+
+function postgresOptions() {
+  const pool = new (load('pg').Pool)({
+    max: 1,
+    connectionTimeoutMillis: 4000,
+    query_timeout: 4000,
+  });
+  pool.on('error', () => {});
+  const { postgresReferee, postgresSeeds } = load('hearsay/postgres');
+  const make = POSTGRES === 'referee' ? postgresReferee : postgresSeeds;
+  return { [POSTGRES]: make((text, values) => pool.query(text, values)) };
 }
 
 async function hold(name, { signal, token }, ms) {

@@ -15,7 +15,7 @@ function open(context: TestContext) {
   skipWithoutNamespaces(context, 'dnsmasq', 'setpriv');
   const machine = new Machine();
   const faults = new LockFaults(machine.home, machine.history, 1);
-  context.onTestFinished(async () => faults.replicas.close().then(async () => machine.close()));
+  context.onTestFinished(async () => faults.close().then(async () => machine.close()));
   return { history: machine.history, faults };
 }
 

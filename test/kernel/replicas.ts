@@ -14,9 +14,10 @@ export interface Program {
 export type IsCut = (from: Container, to: Container) => boolean;
 
 export class Replicas {
+  /** What the containers run that are added from now on. */
+  program: Program;
   readonly #network: ContainerNetwork;
   readonly #history: History;
-  readonly #program: Program;
   readonly #processes = new Map<Container, AppProcess>();
   readonly #removed = new WeakSet<Container>();
   #isCut: IsCut = () => false;
@@ -26,7 +27,7 @@ export class Replicas {
   constructor(network: ContainerNetwork, history: History, program: Program) {
     this.#network = network;
     this.#history = history;
-    this.#program = program;
+    this.program = program;
   }
 
   /** The oldest is first. */
@@ -89,7 +90,7 @@ export class Replicas {
   }
 
   async #keepRunning(container: Container): Promise<void> {
-    const { args, cwd, env } = this.#program;
+    const { args, cwd, env } = this.program;
     while (!this.#removed.has(container)) {
       const started = container.start(args, cwd, { ...this.#history.env, ...env });
       this.#processes.set(container, started);
