@@ -1,4 +1,5 @@
 /** Lets one process run each scheduled time of a distributed task of node-cron. */
+import { setTimeout as wait } from 'node:timers/promises';
 import type { RunCoordinator } from 'node-cron';
 import { badArgument, checkOptionNames, checkTimeout } from '../core/arguments.ts';
 import type { Cluster } from '../cluster/cluster.ts';
@@ -26,6 +27,7 @@ export function createRunCoordinator(
   if (voters === undefined) startLocks(cluster);
   const { timeoutMs = TIMEOUT_MS } = options;
   checkTimeout('createRunCoordinator', timeoutMs);
+  warnIfUnused().catch(() => {}); // Some loaders cannot import node-cron from here.
   return {
     async shouldRun(key) {
       const due = Date.parse(SCHEDULED_TIME.exec(key)?.[0] ?? '');
@@ -49,6 +51,27 @@ function startLocks(cluster: Cluster): void {
   if (cluster.lockStatus.state === 'idle') cluster.locks().catch(() => {});
 }
 
+/** A local task beside a distributed one is probably intended, so it gives no warning. */
+async function warnIfUnused(): Promise<void> {
+  const { getTasks } = await import('node-cron');
+  await wait(SCHEDULING_MS, undefined, { ref: false });
+  const tasks = [...getTasks().values()];
+  if (tasks.length === 0 || !tasks.every(isLocal)) return;
+  process.emitWarning(
+    'no task of node-cron uses the coordinator, so each runs in every process: ' +
+      'schedule it with a `name` and `distributed: true`',
+    'HearsayWarning',
+  );
+}
+
+/** node-cron shows this only in a private field. False if a release lacks the field. */
+function isLocal(task: object): boolean {
+  const owner = (task as { runner?: object }).runner ?? task;
+  return 'runCoordinator' in owner && owner.runCoordinator === undefined;
+}
+
+/** Time for an application to schedule its tasks. */
+const SCHEDULING_MS = 3000;
 /** A key of node-cron is the name of the task, a colon, and this. */
 const SCHEDULED_TIME = /\d{4}-\d\d-\d\dT[\d:.]+Z$/;
 /** A background task of node-cron waits only 5 s for its coordinator. */

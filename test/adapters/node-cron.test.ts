@@ -20,6 +20,25 @@ const APP = `
     .on('execution:skipped', ({ reason }) => console.log('skipped', reason));
   console.log('at', cluster.self.address);`;
 
+test.concurrent.for([
+  { options: [{}, { name: 'b' }], warnings: 1 },
+  { options: [{}, { name: 'b', distributed: true }], warnings: 0 },
+  { options: [], warnings: 0 },
+])('tasks with $options give $warnings warnings', async ({ options, warnings }, { expect }) => {
+  const code = `
+    import cron from 'node-cron';
+    import { joinCluster } from 'hearsay';
+    import { createRunCoordinator } from 'hearsay/node-cron';
+    const cluster = await joinCluster({ name: 'a', bind: '127.0.0.1:0' });
+    cron.setRunCoordinator(createRunCoordinator(cluster, { voters: ['a'] }));
+    for (const each of ${JSON.stringify(options)}) cron.schedule('0 3 * * *', () => {}, each);
+    await import('node-cron');
+    setImmediate(() => setTimeout(() => setImmediate(process.exit), 3500));`;
+  const app = new AppProcess(['--input-type=module', '-e', code]);
+  expect(await app.ended()).toBe(0);
+  expect(app.lines.filter((line) => line.includes('distributed: true'))).toHaveLength(warnings);
+});
+
 test.concurrent.for(['inline', 'background'])(
   'each time of a %s task runs once, until the majority is gone',
   async (kind, { expect, onTestFinished }) => {

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { BUILD_MS_MAX, ensureBuilt, root } from '../support/ensure-built.ts';
-import { oneMachineEnv } from '../support/own-home.ts';
+import { ownHomeEnv } from '../support/own-home.ts';
 import { ENTRIES, LATER_OUTPUT, PackageProject } from './package-project.ts';
 
 const project = new PackageProject();
@@ -18,7 +18,7 @@ beforeAll(() => {
 
 test('the program of the README runs in another project and leaves on SIGTERM', async () => {
   project.writeReadmeProgram();
-  const env = { ...process.env, ...oneMachineEnv(project.folder) };
+  const env = { ...process.env, ...ownHomeEnv(project.folder) };
   const app = spawn(process.execPath, ['app.mjs'], { cwd: project.folder, env });
   const ended = once(app, 'exit');
   for await (const line of createInterface(app.stdout)) {
