@@ -1,10 +1,10 @@
-/** Uses the packed package outside the module loader of Node.js: in jest, Bun and Deno. */
+/** Uses the packed package on each runtime that the README names, and in jest. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test, type TestContext } from 'vitest';
 import { AppProcess } from '../support/app-process.ts';
-import { BUILD_MS_MAX, ensureBuilt } from '../support/ensure-built.ts';
-import { oneMachineEnv } from '../support/own-home.ts';
+import { BUILD_MS_MAX, ensureBuilt, root } from '../support/ensure-built.ts';
+import { ownHomeEnv } from '../support/own-home.ts';
 import { skipWithout } from '../support/required-tool.ts';
 import { ENTRIES, PackageProject } from './package-project.ts';
 
@@ -16,12 +16,35 @@ beforeAll(() => {
   project.install();
 }, BUILD_MS_MAX);
 
+/** Takes a lock for each line of its input. */
+const LOCKING = `
+import { createInterface } from 'node:readline';
+import { joinCluster } from 'hearsay';
+const cluster = await joinCluster({ cluster: process.argv[2], oneMachine: true });
+for await (const line of createInterface({ input: process.stdin })) {
+  await cluster.lock('x', () => console.log(line, cluster.name, cluster.lockStatus.leader));
+}`;
+
+/** Alternates between a closed port and an open one. */
+const DATAGRAMS = `
+import { closeSockets, openSockets, sendDatagram } from '${root}dist/live/net/sockets.js';
+const open = () => openSockets([{ ip: '127.0.0.1', port: 0 }]);
+const [sender, receiver, closed] = [await open(), await open(), await open()];
+await closeSockets(closed);
+let count = 0;
+receiver.udp[0].on('message', () => console.log('received', String(++count)));
+for (let i = 0; i < 16; i++) {
+  for (const { places } of [closed, receiver]) sendDatagram(sender.udp[0], Uint8Array.of(i), places[0]);
+}`;
+
 describe.for([
+  { name: 'node', version: undefined, flags: [] },
   { name: 'bun', version: '1.5.0', flags: [] },
   { name: 'deno', version: '2.9.6', flags: ['run', '--allow-all'] },
 ])('$name', ({ name, version, flags }) => {
-  let isInstalled = false;
+  let isInstalled = version === undefined;
   beforeAll(() => {
+    if (isInstalled) return;
     const { status } = project.attempt('npm', 'install', '--prefer-offline', `${name}@${version}`);
     isInstalled = status === 0;
   }, BUILD_MS_MAX);
@@ -30,14 +53,14 @@ describe.for([
     skipWithout(context, name, () => isInstalled);
     // Neither runtime may contact its makers or write to the home folder.
     const env = {
-      ...oneMachineEnv(project.folder),
+      ...ownHomeEnv(project.folder),
       DENO_DIR: join(project.folder, 'deno'),
       DENO_NO_UPDATE_CHECK: '1',
       DO_NOT_TRACK: '1',
       BUN_RUNTIME_TRANSPILER_CACHE_PATH: '0',
     };
     const app = new AppProcess([...flags, ...args], {
-      command: tool(name),
+      command: version === undefined ? process.execPath : tool(name),
       cwd: project.folder,
       env,
     });
@@ -45,7 +68,29 @@ describe.for([
     return app;
   }
 
-  test('two processes of the README see each other, and a crash', async (context) => {
+  test.concurrent('locks go on after SIGKILL of the leader of three', async (context) => {
+    project.write('locking.mjs', LOCKING);
+    const lock = async (app: AppProcess, word: string) => {
+      app.child.stdin.write(`${word}\n`);
+      const [, self, leader] = await app.line(new RegExp(`^${word} (\\S+) (\\S+)$`));
+      return { app, self, leader };
+    };
+    const apps = [1, 2, 3].map(() => start(context, 'locking.mjs', name));
+    await Promise.all(apps.map(async (app) => lock(app, 'started')));
+    const before = await Promise.all(apps.map(async (app) => lock(app, 'before')));
+    const killed = before.find(({ self }) => self === before[0]!.leader)!;
+    await killed.app.kill();
+    for (const app of apps.filter((each) => each !== killed.app)) {
+      expect((await lock(app, 'after')).leader).not.toBe(killed.self);
+    }
+  });
+
+  test.concurrent('a datagram to a closed port does not cost the next one', async (context) => {
+    project.write('datagrams.mjs', DATAGRAMS);
+    await start(context, 'datagrams.mjs').line(/^received 16$/);
+  });
+
+  test.concurrent('two processes of the README see each other, and a crash', async (context) => {
     project.writeReadmeProgram();
     const a = start(context, 'app.mjs');
     const [[, name]] = await Promise.all([a.line(/^(\S+) runs v/), a.line(/^importing$/)]);
@@ -60,7 +105,7 @@ describe.for([
     expect(await b.ended()).toBe(0);
   });
 
-  test('import and require share their classes', async (context) => {
+  test.concurrent('import and require share their classes', async (context) => {
     project.writeSharingProgram();
     const app = start(context, 'same.cjs');
     await app.ended();

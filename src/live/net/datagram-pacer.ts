@@ -1,8 +1,9 @@
 import type { Socket } from 'node:dgram';
-import { type Address, familyOf, ipOf, portOf } from '../../core/index.ts';
+import { type Address, familyOf } from '../../core/index.ts';
 import type { Counters } from './counters.ts';
 import type { ObservedAddresses } from './observed-addresses.ts';
 import type { Impairments } from './impairments.ts';
+import { sendDatagram } from './sockets.ts';
 
 const PER_TURN_MAX = 32;
 
@@ -114,8 +115,8 @@ export class DatagramPacer {
 
   #sendNow({ data, to }: Datagram): void {
     this.#counters.packetBytesOut += data.length;
-    // Without a callback, errors of single datagrams are ignored.
-    this.#sockets.get(familyOf(to))?.send(data, portOf(to), ipOf(to));
+    const socket = this.#sockets.get(familyOf(to));
+    if (socket !== undefined) sendDatagram(socket, data, to);
   }
 }
 

@@ -1,6 +1,6 @@
 import { createSocket, type Socket as UdpSocket } from 'node:dgram';
 import { createServer, isIPv6, type Server } from 'node:net';
-import { HearsayError, type Address, formatAddress } from '../../core/index.ts';
+import { HearsayError, type Address, formatAddress, ipOf, portOf } from '../../core/index.ts';
 
 /**
  * Large enough for packets of hundreds of nodes at once. Linux limits it to `net.core.rmem_max`.
@@ -66,6 +66,31 @@ export async function closeSockets({ tcp, udp }: Pick<Sockets, 'tcp' | 'udp'>): 
     ),
   );
 }
+
+/**
+ * Sends a datagram, and ignores its errors.
+ *
+ * Bun asks Linux for the ICMP errors of a socket. After a datagram to a closed port, the next send
+ * then fails with that error, whatever its destination. So a failed send is repeated there.
+ */
+export function sendDatagram(socket: UdpSocket, data: Uint8Array, to: Address): void {
+  if (IS_BUN) sendWithRetries(socket, data, to, SEND_RETRIES_MAX);
+  else socket.send(data, portOf(to), ipOf(to));
+}
+
+function sendWithRetries(socket: UdpSocket, data: Uint8Array, to: Address, retries: number): void {
+  socket.send(data, portOf(to), ipOf(to), (error) => {
+    try {
+      if (error && retries > 0) sendWithRetries(socket, data, to, retries - 1);
+    } catch {
+      // The socket was closed meanwhile.
+    }
+  });
+}
+
+const IS_BUN = 'bun' in process.versions;
+/** At least every second datagram of a burst goes out, so this is enough for a burst of 256. */
+const SEND_RETRIES_MAX = 8;
 
 /** Returns the code of a system error, such as `ECONNREFUSED`, or an empty text. */
 export function codeOf(error: unknown): string {

@@ -7,9 +7,7 @@ import {
   HearsayError,
   UsageError,
   formatAddress,
-  ipOf,
   parseHostPort,
-  portOf,
 } from '../../../core/index.ts';
 import type { Address, HostEvent } from '../../../core/index.ts';
 import { randomSample } from '../../random-sample.ts';
@@ -23,7 +21,7 @@ import type { PacketSend, ReliableSend } from '../../../live/net/message-sender.
 import { HostEventQueue, ProtocolRunner } from '../../../live/net/protocol-runner.ts';
 import { Rejections } from '../../../live/net/rejections.ts';
 import { RetainedRoutes } from '../../../live/net/retained-routes.ts';
-import { closeSockets, isTransientError } from '../../../live/net/sockets.ts';
+import { closeSockets, isTransientError, sendDatagram } from '../../../live/net/sockets.ts';
 import { SystemRandom } from '../../../live/net/system-random.ts';
 import { Timers } from '../../../live/net/timers.ts';
 import { askMember } from './ask-member.ts';
@@ -231,7 +229,7 @@ export class SerfHost {
   };
 
   #sendPacket(to: Address, parts: readonly Uint8Array[]): void {
-    this.#options.udp.send(encodePacket(parts, this.#options.secrets), portOf(to), ipOf(to));
+    sendDatagram(this.#options.udp, encodePacket(parts, this.#options.secrets), to);
   }
 
   #sendThroughRelays(to: Address, queryId: number, answer: Uint8Array): void {
