@@ -6,6 +6,7 @@ import type { NodeSeedsRequest, SeedsResult } from '../../src/cluster/options/se
 import type { Referee, RefereeRecord, SeedsFunction } from '../../src/entries/hearsay.ts';
 import { postgresReferee, postgresSeeds, type PostgresQuery } from '../../src/entries/postgres.ts';
 import { refereeTests } from '../../src/entries/testing.ts';
+import { RELEASE_WITH_LOCKS } from '../released/build.ts';
 import { skipWithout } from '../support/required-tool.ts';
 import { withCode } from '../support/with-code.ts';
 import { freePorts } from '../systems/live/program-process.ts';
@@ -101,6 +102,23 @@ describe.concurrent('the record', () => {
     await own.start();
     t.expect((await referee.read(SHOP)).record).toEqual(record);
   });
+});
+
+test('released seeds share the rows, and neither see nor delete the record', async (t) => {
+  skipWithout(t, `the commit ${RELEASE_WITH_LOCKS.commit}`, () => RELEASE_WITH_LOCKS.isIn());
+  const released = RELEASE_WITH_LOCKS.load('hearsay/postgres') as {
+    postgresSeeds: typeof postgresSeeds;
+  };
+  const [query, options] = [server.queryOf(t), { table: 'upgraded' }];
+  const [old, referee] = [released.postgresSeeds(query, options), postgresReferee(query, options)];
+  await list(old, 1);
+  const record = await write(referee);
+  const ours = await list(referee.seeds!, 2, { referee });
+  t.expect([ours, ours.isRefereed]).toEqual([['10.0.0.1:7946', '10.0.0.2:7946'], false]);
+  t.expect(await list(old, 1)).toEqual(['10.0.0.1:7946', '10.0.0.2:7946']);
+  await old.remove!(request(1));
+  t.expect((await list(referee.seeds!, 2, { referee })).isRefereed).toBe(true);
+  t.expect((await referee.read(SHOP)).record).toEqual(record);
 });
 
 describe.concurrent('the seeds', () => {

@@ -40,7 +40,7 @@ export class PostgresServer {
     if (this.#user) chownSync(this.#folder, this.#user.uid, this.#user.gid);
   }
 
-  /** Starts an empty server, or a replica of `primary`. It serves all addresses of a `namespace`. */
+  /** Starts an empty server, or a replica of `primary`. In a `namespace`, all can reach it. */
   static async create({
     primary,
     namespace,
