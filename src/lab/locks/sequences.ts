@@ -351,13 +351,12 @@ function founderSlipsAway(world: LockWorld): void {
   world.runUntil(world.choices.between(4000, 10_000));
   const watcher = world.start();
   lagsMs.set(watcher, 0);
-  world.onMoment = () => {
-    world.onMoment = undefined;
-    network.isolate([watcher.machine], 100);
-    lagsMs.set(watcher, 15_000);
-    world.after(1, () => network.cut([watcher.machine], [world.start().machine]));
-    world.after(20, () => world.terminate(founder, 'refuses'));
-  };
+  world.simulation.runUntil(() => founder.locks.isLeader, 40_000);
+  network.isolate([watcher.machine], 100);
+  lagsMs.set(watcher, 15_000);
+  network.cut([watcher.machine], [world.start().machine]);
+  runFor(world, 20);
+  world.terminate(founder, 'refuses');
   world.runUntil(50_000);
 }
 
