@@ -113,6 +113,17 @@ export class Channels {
     this.reach(env, peer);
   }
 
+  /**
+   * For a message that has just left by packet or stream, and may arrive twice. Also carries it if
+   * the member is only reached through a relay, or if the feature has long waited for its reply.
+   * An overdue message is kept during the search for a way, because its next repetition may be late.
+   */
+  backUp(env: MembershipEnv, peer: Peer, message: Message, isOverdue: boolean): void {
+    const isNeeded = isOverdue ? this.#view.roster.isLivePeer(peer) : this.isRelayed(peer);
+    if (!isNeeded || this.carry(env, peer, message)) return;
+    this.#remotes.find(peer)?.keep(message, deadlineOf(message, env.now), env.now);
+  }
+
   /** True if the channel is open, and a message would not wait for acknowledgements. */
   hasRoom(peer: Peer): boolean {
     const remote = this.#remotes.find(peer);
@@ -133,10 +144,14 @@ export class Channels {
     return remote?.isOpen === true ? remote.channel.silentMs(now) : 0;
   }
 
-  /** Drops all that is queued for a member whose process has ended. */
+  /**
+   * Drops all that is queued for a member whose port refuses. The search for a relay goes on,
+   * because a firewall refuses like a process that has ended.
+   */
   clear(peer: Peer): void {
     const remote = this.#remotes.find(peer);
-    if (remote !== undefined) remote.reset();
+    if (remote?.wantsRelay === true) remote.close();
+    else remote?.reset();
   }
 
   /** Returns a test: has all that is queued now arrived, where a member still answers? */
@@ -264,6 +279,10 @@ export class Channels {
       remote.receivedBytes += this.#node.batchCodec.carriedBytes(message) + OVERHEAD_BYTES;
       this.#node.deliver(env, from, message, waitedMs);
     }
+    if (!hadWay && remote.hasWay) {
+      for (const kept of remote.takeKept(env.now))
+        this.#enqueue(env, remote, kept.message, kept.deadlineMs);
+    }
     if (remote.receivedBytes >= ACK_BYTES) channel.forceAck();
     if (channel.hasMessages || channel.isAckDue) this.#flush(env, remote);
     this.#schedule(env, remote);
@@ -307,7 +326,7 @@ export class Channels {
 
   #enqueue(env: ChannelEnv, remote: Remote, message: CarriedMessage, deadlineMs?: number): void {
     const bytes = this.#node.batchCodec.carriedBytes(message);
-    remote.channel.enqueue(message, bytes, env.now, deadlineMs ?? env.now + LIFETIME_MS);
+    remote.channel.enqueue(message, bytes, env.now, deadlineMs ?? deadlineOf(message, env.now));
     if (remote.release === 'silent' && env.now >= remote.askedMs + ASK_MS) this.#ask(env, remote);
     if (remote.countMessage(env.now) || remote.channel.unsentBytes >= BATCH_BYTES_MAX) {
       this.#flush(env, remote);
@@ -356,6 +375,7 @@ export class Channels {
   /** Checks a channel at intervals, unless it is idle. */
   #schedule(env: ChannelEnv, remote: Remote): void {
     if (remote.channel.isIdle && env.now >= remote.openingUntilMs) {
+      remote.dropKept();
       this.#active.delete(remote);
       return;
     }
@@ -402,6 +422,10 @@ export class Channels {
     }
     this.#flush(env, remote);
   }
+}
+
+function deadlineOf({ remainingMs = LIFETIME_MS }: CarriedMessage, now: number): number {
+  return now + remainingMs;
 }
 
 function batchType({ release }: Remote): Batch['type'] {

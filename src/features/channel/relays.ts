@@ -39,10 +39,12 @@ export class Relays {
     const peers = slots.map((slot) => roster.info(slot)!.peer);
     const near = peers.map((peer) => this.#remotes.find(peer));
     // In a large cluster, a random choice rarely meets one of the few open channels.
-    const choices = [...near, ...this.#remotes.byNodeId.values()];
+    const choices = [remote.relayAskedOnce, ...near, ...this.#remotes.byNodeId.values()];
     const relay = choices.find((other) => other?.isOpen === true && other !== remote);
     if (peers[0] !== undefined) this.#channels.open(env, peers[0]);
     if (relay === undefined) return;
+    // A relay drops the first question if it must first open its own channel to the member.
+    remote.relayAskedOnce = relay === remote.relayAskedOnce ? undefined : relay;
     this.sendVia(env, relay, remote, remote.channel.question(env.now));
   }
 

@@ -1,5 +1,10 @@
 import type { NodeId } from '../../core/index.ts';
-import type { Channel } from './channel.ts';
+import type { CarriedMessage, Channel } from './channel.ts';
+
+interface KeptMessage {
+  readonly message: CarriedMessage;
+  readonly deadlineMs: number;
+}
 
 /** An instance that this node has a channel with, and what is known about the way there. */
 export class Remote {
@@ -32,6 +37,10 @@ export class Remote {
   openingUntilMs = -Infinity;
   /** True if that attempt also looks for a relay. */
   wantsRelay = false;
+  /** The member that was last asked to relay, if it was asked only once. */
+  relayAskedOnce: Remote | undefined;
+  /** Messages that are queued if the attempt succeeds. Until then the release may be unknown. */
+  #kept: KeptMessage[] | undefined;
   askedMs = -Infinity;
   /** Time at which the direct way was last tried beside the relay. */
   triedMs = -Infinity;
@@ -73,11 +82,34 @@ export class Remote {
     this.#turnMessages = 0;
   }
 
+  /** Keeps a message for the end of the current attempt to open the channel. */
+  keep(message: CarriedMessage, deadlineMs: number, now: number): void {
+    if (this.hasWay || now >= this.openingUntilMs) return;
+    if ((this.#kept ??= []).push({ message, deadlineMs }) > KEPT_MAX) this.#kept.shift();
+  }
+
+  /** Removes the kept messages, and returns those whose deadline has not passed. */
+  takeKept(now: number): readonly KeptMessage[] {
+    const kept = this.#kept ?? [];
+    this.dropKept();
+    return kept.filter(({ deadlineMs }) => deadlineMs > now);
+  }
+
+  dropKept(): void {
+    this.#kept = undefined;
+  }
+
   /** Drops what is queued, and closes the channel. */
-  reset(): void {
+  close(): void {
     this.channel.clear();
     this.isOpen = false;
     this.relay = undefined;
+  }
+
+  /** Like `close`, and ends the attempt to open it. */
+  reset(): void {
+    this.close();
+    this.dropKept();
     this.openingUntilMs = -Infinity;
   }
 
@@ -88,6 +120,8 @@ export class Remote {
   }
 }
 
+/** One for each query that a member can have open. */
+const KEPT_MAX = 64;
 /** Longer than the pause between two turns of a program that sends at its full rate. */
 export const BURST_MS = 2;
 /** They take four times as long as their frame. The receiver works on them while more are made. */

@@ -9,5 +9,5 @@ export const queriesFeature: FeatureDescriptor<QueryFeature> = {
   codecs: [queryCodec],
   timers: Timer,
   withProofs: withQueryProof,
-  create: (view) => new QueryFeature(view),
+  create: (view, _shared, channels) => new QueryFeature(view, channels),
 };

@@ -9,7 +9,7 @@ export function isOfQueries(message: { readonly type: string }): message is Quer
 /** 64 random bits, as 16 hexadecimal digits. */
 export type QueryId = string;
 
-/** Sent by packet, or by stream if too large for a packet. */
+/** Sent by packet, or by stream if too large for a packet. Around a broken link, in a channel. */
 export type QueryMessage = Query | QueryAck | QueryAnswer;
 
 /**

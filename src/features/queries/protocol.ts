@@ -3,12 +3,16 @@
  *
  * `SentQueries` starts the queries of this node and collects the answers. `ReceivedQueries` answers
  * the queries of other nodes. `QueryForwarder` delivers copies along a tree of members.
+ *
+ * All messages go by packet. One that stays without a receipt also takes the channel, which finds
+ * a relay around a broken link.
  */
 import { UsageError, type Peer, type ResourceUsage } from '../../core/index.ts';
 import { type QueryEnv, type QueryCounts, Timer } from './env.ts';
 import type { Member } from '../../membership/events.ts';
 import { isLive } from '../../membership/members/member-events.ts';
 import type { MembershipView } from '../../membership/members/membership-view.ts';
+import type { Channels } from '../channel/protocol.ts';
 import { NO_VALUE, OWN_PREFIX } from '../kit/payload.ts';
 import { QUERY_BYTES_MAX } from './messages.ts';
 import type {
@@ -47,6 +51,7 @@ export interface QueriesCounts {
 
 export class QueryFeature implements Feature {
   readonly #view: MembershipView;
+  readonly #channels: Channels;
   readonly #forwarder: QueryForwarder;
   readonly #receivedQueries: ReceivedQueries;
   readonly #sentQueries: SentQueries;
@@ -56,10 +61,11 @@ export class QueryFeature implements Feature {
   #strayAnswers = 0;
   #strangers = 0;
 
-  constructor(view: MembershipView) {
+  constructor(view: MembershipView, channels: Channels) {
     this.#view = view;
-    this.#forwarder = new QueryForwarder(view);
-    this.#receivedQueries = new ReceivedQueries(view);
+    this.#channels = channels;
+    this.#forwarder = new QueryForwarder(view, channels);
+    this.#receivedQueries = new ReceivedQueries(view, channels);
     this.#sentQueries = new SentQueries(view, this.#forwarder);
   }
 
@@ -119,7 +125,7 @@ export class QueryFeature implements Feature {
 
   // Inputs.
 
-  handleMessage(env: QueryEnv, from: Peer, message: QueryMessage): void {
+  handleMessage(env: QueryEnv, from: Peer, message: QueryMessage, waitedMs = 0): void {
     const { roster } = this.#view;
     const sender = roster.info(roster.slotOfPeer(from))?.name;
     if (sender === undefined) {
@@ -129,7 +135,9 @@ export class QueryFeature implements Feature {
     const { id } = message;
     switch (message.type) {
       case 'query':
-        return this.#handleQuery(env, from, message);
+        // A copy that a channel has held up may be older than the memory of its query.
+        if (waitedMs <= message.remainingMs) this.#handleQuery(env, from, message);
+        return;
       case 'query-receipt':
         if (message.of !== 'query') this.#receivedQueries.handleReplyAck(from, id, message.of);
         else if (this.#forwarder.handleQueryAck(from, id))
@@ -137,7 +145,7 @@ export class QueryFeature implements Feature {
         return;
       case 'query-answer': {
         const of = message.outcome === 'acknowledged' ? 'acknowledgement' : 'answer';
-        env.send(from, { type: 'query-receipt', id, of });
+        this.#send(env, from, { type: 'query-receipt', id, of });
         const result = this.#sentQueries.handleAnswer(env, sender, message);
         if (result === 'not-asked') this.#strayAnswers++;
       }
@@ -218,15 +226,26 @@ export class QueryFeature implements Feature {
     }
     const result = this.#acceptQuery(env, query);
     if (result === 'busy') {
-      env.send(askerInfo.peer, { type: 'query-answer', id, outcome: 'busy', value: NO_VALUE });
+      this.#send(env, askerInfo.peer, {
+        type: 'query-answer',
+        id,
+        outcome: 'busy',
+        value: NO_VALUE,
+      });
       return;
     }
     if (result === 'again') this.#repeatedCount++;
-    env.send(from, { type: 'query-receipt', id, of: 'query' });
+    this.#send(env, from, { type: 'query-receipt', id, of: 'query' });
     const isForThisNodeOnly =
       query.first > query.last || (query.first === query.last && query.first === self.info.nodeId);
     if (!isForThisNodeOnly && this.#receivedQueries.markForwarded(id, query))
       this.#forwarder.forwardQuery(env, query);
+  }
+
+  /** Sends a reply that is only repeated if its cause is. */
+  #send(env: QueryEnv, to: Peer, message: QueryMessage): void {
+    env.send(to, message);
+    this.#channels.backUp(env, to, message, false);
   }
 
   /** Gives a query to the application, or answers it if the protocol itself can. */

@@ -8,6 +8,7 @@ import { hasTags, type MemberInfo } from '../../membership/members/member-info.t
 import { coverageMark, type Peer } from '../../core/index.ts';
 import { type QueryEnv, Timer } from './env.ts';
 import type { MembershipView } from '../../membership/members/membership-view.ts';
+import type { Channels } from '../channel/protocol.ts';
 import { queryCodec } from './codec.ts';
 import { isWithin, pickDelegate, splitRange } from '../kit/fan-out-tree.ts';
 import type { Query, QueryId } from './messages.ts';
@@ -26,14 +27,16 @@ interface QueryCopy {
 
 export class QueryForwarder {
   readonly #view: MembershipView;
+  readonly #channels: Channels;
   /** By `copyKey`. */
   readonly #copies = new Map<string, QueryCopy>();
   readonly #byTimer = new Map<number, QueryCopy>();
   /** Number of copies not sent because too many were pending. */
   rejected = 0;
 
-  constructor(view: MembershipView) {
+  constructor(view: MembershipView, channels: Channels) {
     this.#view = view;
+    this.#channels = channels;
   }
 
   get openCopies(): number {
@@ -105,10 +108,15 @@ export class QueryForwarder {
   /** Tries the next delegate for a copy that failed, or for all copies to this peer. */
   handleSendFailure(env: QueryEnv, peer: Peer, token: number): void {
     const failed = this.#byTimer.get(token);
-    if (failed !== undefined) return this.#tryNextDelegate(env, failed);
+    if (failed !== undefined) return this.#handleRefusal(env, failed);
     if (token !== 0) return;
     for (const copy of this.#copies.values())
-      if (copy.to.peer === peer) this.#tryNextDelegate(env, copy);
+      if (copy.to.peer === peer) this.#handleRefusal(env, copy);
+  }
+
+  #handleRefusal(env: QueryEnv, copy: QueryCopy): void {
+    this.#backUp(env, copy, true);
+    this.#tryNextDelegate(env, copy);
   }
 
   #startCopy(env: QueryEnv, copy: QueryCopy): void {
@@ -119,21 +127,25 @@ export class QueryForwarder {
   }
 
   #sendAttempt(env: QueryEnv, copy: QueryCopy): void {
-    const { query, expiresMs, to } = copy;
+    const { to } = copy;
     if (++copy.attempts === ATTEMPTS_MAX) this.#view.packetChecks?.check(env, to.peer);
     this.#byTimer.delete(copy.timerNumber);
     copy.timerNumber = this.#view.nextSeq();
     this.#byTimer.set(copy.timerNumber, copy);
-    const remainingMs = Math.max(0, Math.floor(expiresMs - env.now));
-    const message: Query = {
-      ...query,
-      remainingMs,
-      spreadMs: Math.min(query.spreadMs, remainingMs),
-    };
+    const message = messageOf(copy, env.now);
     const bytes = queryCodec.sizeOf(message);
     if (bytes <= this.#view.config.packetBytesMax) env.send(to.peer, message);
     else env.sendReliably(to.peer, message, copy.timerNumber);
+    this.#backUp(env, copy, copy.attempts === ATTEMPTS_MAX);
     env.after(this.#view.config.gossipIntervalMs, Timer.QueryRetransmit, copy.timerNumber);
+  }
+
+  /** Uses the channel for a member whose place no other one can take. */
+  #backUp(env: QueryEnv, copy: QueryCopy, isOverdue: boolean): void {
+    if (copy.members.length > 1) return;
+    // The channel shortens `remainingMs`, and a longer spread would make the message invalid.
+    const message: Query = { ...messageOf(copy, env.now), spreadMs: 0 };
+    this.#channels.backUp(env, copy.to.peer, message, isOverdue);
   }
 
   #tryNextDelegate(env: QueryEnv, copy: QueryCopy): void {
@@ -171,6 +183,11 @@ export class QueryForwarder {
     this.#copies.delete(copyKey(copy.query.id, copy.to.peer));
     this.#byTimer.delete(copy.timerNumber);
   }
+}
+
+function messageOf({ query, expiresMs }: QueryCopy, now: number): Query {
+  const remainingMs = Math.max(0, Math.floor(expiresMs - now));
+  return { ...query, remainingMs, spreadMs: Math.min(query.spreadMs, remainingMs) };
 }
 
 function copyKey(id: QueryId, peer: Peer): string {

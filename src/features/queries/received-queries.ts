@@ -7,6 +7,7 @@
 import { coverageMark, type Peer } from '../../core/index.ts';
 import { type QueryEnv, Timer } from './env.ts';
 import type { MembershipView } from '../../membership/members/membership-view.ts';
+import type { Channels } from '../channel/protocol.ts';
 import { queryCodec } from './codec.ts';
 import { NO_VALUE } from '../kit/payload.ts';
 import type { Query, QueryAck, QueryAnswer, QueryId } from './messages.ts';
@@ -30,6 +31,7 @@ interface InboundQuery {
 
 export class ReceivedQueries {
   readonly #view: MembershipView;
+  readonly #channels: Channels;
   /** Oldest first. */
   readonly #queries = new Map<QueryId, InboundQuery>();
   readonly #byTimer = new Map<number, InboundQuery>();
@@ -39,8 +41,9 @@ export class ReceivedQueries {
   rejected = 0;
   #isTimerSet = false;
 
-  constructor(view: MembershipView) {
+  constructor(view: MembershipView, channels: Channels) {
     this.#view = view;
+    this.#channels = channels;
   }
 
   get size(): number {
@@ -138,10 +141,12 @@ export class ReceivedQueries {
     this.#setTimer(env, inbound, this.#view.config.gossipIntervalMs * factor);
     inbound.attempts++;
     if (to === undefined) return; // It may be in the member list again at the next attempt.
-    if (inbound.attempts >= ATTEMPTS_BEFORE_CHECK) this.#view.packetChecks?.check(env, to);
+    const isOverdue = inbound.attempts >= ATTEMPTS_BEFORE_CHECK;
+    if (isOverdue) this.#view.packetChecks?.check(env, to);
     const bytes = queryCodec.sizeOf(reply);
     if (bytes <= this.#view.config.packetBytesMax) env.send(to, reply);
     else env.sendReliably(to, reply, inbound.timerNumber);
+    this.#channels.backUp(env, to, reply, isOverdue);
   }
 
   #peerOf(name: string): Peer | undefined {

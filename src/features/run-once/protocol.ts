@@ -151,8 +151,13 @@ export class RunOnceFeature implements Feature {
       sentMs: Math.floor(env.now),
     };
     if (to.name === this.#view.self.name) this.#handleReply(env, to, this.#replyTo(env, request));
-    else if (by.rounds > 1 || !voters.includes(to.name)) env.send(to.peer, request);
-    else this.#channels.post(env, to.peer, request);
+    else if (!voters.includes(to.name)) env.send(to.peer, request);
+    else if (by.rounds <= 1) this.#channels.post(env, to.peer, request);
+    else {
+      env.send(to.peer, request);
+      const isOverdue = by.rounds >= OVERDUE_ROUNDS && this.#undecided.has(by);
+      this.#channels.backUp(env, to.peer, request, isOverdue);
+    }
   }
 
   #replyTo(env: RunOnceEnv, request: VoteRequest): VoteReply {
@@ -295,6 +300,8 @@ const OTHER_TURNS = 2;
 /** Members that a new list is compared with, and rounds in which they may reply. */
 const COMPARED_MAX = 64;
 const COMPARE_ROUNDS = 3;
+/** About a second with the preset `lan`. From then on a broken link is likelier than loss. */
+const OVERDUE_ROUNDS = 6;
 
 /**
  * The list of voters that this node uses. Majorities of different lists need not overlap, so a new

@@ -120,8 +120,10 @@ export class SendFeature implements Feature {
     const { roster } = this.#view;
     const info = roster.info(roster.slotOfPeer(peer));
     if (info === undefined) return;
-    const hasEnded = why === 'gone' || (why === 'refused' && info.streams === 'yes');
-    if (!hasEnded) return;
+    // Beside a relay, the refusal comes from the firewall that made the relay necessary.
+    const isRefused =
+      why === 'refused' && info.streams === 'yes' && !this.#channels.isRelayed(peer);
+    if (why !== 'gone' && !isRefused) return;
     coverageMark('receiver-ended');
     this.#channels.clear(peer);
     this.#endRequestsTo(env, info.nodeId);

@@ -3,7 +3,7 @@
  *
  * Requests go in batches through an open channel, and otherwise by packet. Each member has a queue
  * and a window of unanswered requests, so a silent member delays no other one. Each round starts
- * with new queues and empty windows.
+ * with new queues and empty windows. A write that waits long also looks for a relay.
  */
 import { isGuest } from '../../../membership/members/guest.ts';
 import { compareEntries, type Entry } from '../entry.ts';
@@ -23,6 +23,7 @@ interface ReplicaWait {
   readonly type: Entry['type'];
   readonly key: string;
   readonly wanted: number;
+  readonly startMs: number;
   /** Names of members. */
   readonly confirmed: Set<string>;
 }
@@ -59,7 +60,8 @@ export class ReplicaWaits {
    * `write-confirmed`, or undefined if there is no entry.
    */
   start(env: StateEnv, type: Entry['type'], key: string, wanted: number): number | undefined {
-    const wait = { id: ++this.#lastId, type, key, wanted, confirmed: new Set<string>() };
+    const id = ++this.#lastId;
+    const wait = { id, type, key, wanted, startMs: env.now, confirmed: new Set<string>() };
     if (this.#rowOf(wait) === undefined) return undefined;
     this.#waits.set(wait.id, wait);
     this.#queueRequests(env, wait);
@@ -96,7 +98,7 @@ export class ReplicaWaits {
     const isComplete = visible.entryOf(row) !== undefined;
     const held = row?.entry.value === undefined ? row?.entry : isComplete && row.visible;
     if (held && compareEntries(held, entry) >= 0)
-      this.#send(env, from, { type: 'replica-ack', id });
+      this.#send(env, from, { type: 'replica-ack', id }, false);
   }
 
   handleAck(env: StateEnv, from: Peer, { id }: ReplicaAck): void {
@@ -154,15 +156,18 @@ export class ReplicaWaits {
       this.#waits.set(id, wait);
       requests.unanswered++;
       if (!isOpen) this.#unansweredPackets++;
-      this.#send(env, peer, { type: 'replica-request', id, entry: row.entry });
+      const isOverdue = env.now - wait.startMs >= OVERDUE_MS;
+      this.#send(env, peer, { type: 'replica-request', id, entry: row.entry }, isOverdue);
     }
   }
 
   /** Drops the message if the channel is full. The next round repeats the request. */
-  #send(env: StateEnv, peer: Peer, message: ReplicaMessage): void {
+  #send(env: StateEnv, peer: Peer, message: ReplicaMessage, isOverdue: boolean): void {
     const channels = this.#channels;
-    if (!channels.isOpen(peer)) env.send(peer, message);
-    else if (channels.queuedBytes(peer) < QUEUED_BYTES_MAX) channels.send(env, peer, message);
+    if (!channels.isOpen(peer)) {
+      env.send(peer, message);
+      channels.backUp(env, peer, message, isOverdue);
+    } else if (channels.queuedBytes(peer) < QUEUED_BYTES_MAX) channels.send(env, peer, message);
   }
 
   #startTurn(env: StateEnv): void {
@@ -184,6 +189,8 @@ export class ReplicaWaits {
 
 /** Asked in addition, so that a crashed member or a lost packet costs no further round. */
 const SPARE_MEMBERS = 2;
+/** Five rounds with the preset `lan`: loss rarely explains that. */
+const OVERDUE_MS = 500;
 /** Unanswered requests in a channel. With values of 200 bytes they fill a third of its window. */
 const CHANNEL_WINDOW = 1024;
 /** Unanswered packets to one member: they fit the smallest usual receive buffer, 208 kB. */
