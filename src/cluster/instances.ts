@@ -20,7 +20,8 @@ import { Warnings } from './events/warnings.ts';
 import type { Logger } from './events/logger.ts';
 import { isLive } from '../membership/api/member.ts';
 import { EventRouter, MEMBER_EVENTS } from '../membership/api/node-handle.ts';
-import type { AbortSignalLike, WrapPromise, NodeEvent } from '../membership/api/node-handle.ts';
+import type { AbortSignalLike, Detach, NodeEvent } from '../membership/api/node-handle.ts';
+import type { WrapPromise } from '../membership/api/node-handle.ts';
 import type { HearsayEnv, HearsayEvent } from './protocol/features.ts';
 import type { Platform } from './platform.ts';
 import { ZoneSpelling } from './zone-spelling.ts';
@@ -35,6 +36,7 @@ export class Instances implements FeatureNode {
   readonly events = new EventRouter<HearsayEvent | NodeEvent>();
   readonly listeners: EventListeners;
   readonly wrapPromise: WrapPromise = (promise) => this.platform.wrapPromise?.(promise) ?? promise;
+  readonly detach: Detach = (run) => (this.platform.detach ? this.platform.detach(run) : run());
   readonly platform: Platform;
   readonly logger: Logger;
   readonly troubles: Troubles;
@@ -166,7 +168,7 @@ export class Instances implements FeatureNode {
     const newSeeds = (request.seeds ?? []).filter((seed) => !this.#seeds.has(seed));
     for (const seed of newSeeds) this.#seeds.add(seed);
     try {
-      await this.#join(request);
+      await this.detach(() => this.#join(request)); // Its sockets and timers outlast the call.
     } catch (error) {
       if (request.keepSeeds === false) {
         for (const seed of newSeeds) this.#seeds.delete(seed);

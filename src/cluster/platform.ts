@@ -5,7 +5,7 @@ import type { Tags } from '../membership/members/member-info.ts';
 import type { BuiltInAnswers } from '../features/queries/api/queries.ts';
 import type { BuiltInHandlers } from '../features/send/api.ts';
 import type { LockPlatform } from '../features/locks/api/lock-node.ts';
-import type { WrapPromise } from '../membership/api/node-handle.ts';
+import type { Detach, WrapPromise } from '../membership/api/node-handle.ts';
 
 /** Runs one instance of the hearsay protocol. */
 export interface HearsayHost extends Host<HearsayProtocol, HearsayMessage, HearsayEvent> {
@@ -68,6 +68,8 @@ export interface Platform extends LockPlatform {
    * call that would resolve at once awaits it, so that a loop of such calls lets input through.
    */
   yieldIfBusy?(): Promise<void> | undefined;
+  /** Calls `run` outside the async context of the caller, as `after` does with its callback. */
+  readonly detach?: Detach;
   /** Milliseconds from any start. Never goes back. */
   now(): number;
   /** Calls `callback` after a delay, and after waiting input. Returns a function to cancel it. */

@@ -24,6 +24,7 @@ import { hearsay } from '../cluster/protocol/index.ts';
 import { hearsayConfig, PRESETS } from '../membership/config.ts';
 import { isFeatureRecord } from '../membership/saved-records.ts';
 import type { Grant } from '../membership/identity/certificate.ts';
+import { detach } from './net/async-context.ts';
 import { Counters } from './net/counters.ts';
 import { Impairments } from './net/impairments.ts';
 import { keyringOf, type NodeKey } from './net/secret.ts';
@@ -129,6 +130,8 @@ export class LiveCluster implements Platform {
   }
 
   readonly warn = (text: string): void => process.emitWarning(text, 'HearsayWarning');
+
+  readonly detach = detach;
 
   readonly watchCredentials: Credentials['watch'] = (report) => this.credentials.watch(report);
 
@@ -260,7 +263,7 @@ export class LiveCluster implements Platform {
   }
 
   beforeInput(delayMs: number, callback: () => void): void {
-    setTimeout(callback, delayMs).unref();
+    setTimeout(detach, delayMs, callback).unref();
   }
 
   createContext<T>(): AsyncLocalStorage<T> {
@@ -272,7 +275,8 @@ export class LiveCluster implements Platform {
   }
 
   after(delayMs: number, callback: () => void): () => void {
-    return afterInput(delayMs, callback, () => this.#host?.counters.inputs ?? 0);
+    const inputs = (): number => this.#host?.counters.inputs ?? 0;
+    return afterInput(delayMs, () => detach(callback), inputs);
   }
 
   yieldIfBusy(): Promise<void> | undefined {

@@ -85,6 +85,15 @@ describe.for([
     }
   });
 
+  test.concurrent('listeners and handlers inherit no async context', async (context) => {
+    project.write(
+      'context.mjs',
+      readFileSync(join(root, 'test/package/async-context.mjs'), 'utf8'),
+    );
+    const [line] = await start(context, 'context.mjs').line(/^\{.*/);
+    expect(JSON.parse(line)).toEqual({ caller: ['request'], foreign: [], lock: 'granted' });
+  });
+
   test.concurrent('a datagram to a closed port does not cost the next one', async (context) => {
     project.write('datagrams.mjs', DATAGRAMS);
     await start(context, 'datagrams.mjs').line(/^received 16$/);

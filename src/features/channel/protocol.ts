@@ -116,7 +116,7 @@ export class Channels {
   /**
    * For a message that has just left by packet or stream, and may arrive twice. Also carries it if
    * the member is only reached through a relay, or if the feature has long waited for its reply.
-   * An overdue message is kept during the search for a way, because its next repetition may be late.
+   * An overdue message is kept during the search for a way, because its repetition may be late.
    */
   backUp(env: MembershipEnv, peer: Peer, message: Message, isOverdue: boolean): void {
     const isNeeded = isOverdue ? this.#view.roster.isLivePeer(peer) : this.isRelayed(peer);

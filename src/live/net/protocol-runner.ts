@@ -21,6 +21,7 @@ import type {
   SendFailure,
   ByteReader,
 } from '../../core/index.ts';
+import { detach } from './async-context.ts';
 import { countMessage } from './counters.ts';
 import type { InstanceContext } from './instance-context.ts';
 import type { RetainedRoutes } from './retained-routes.ts';
@@ -332,7 +333,8 @@ const KEPT_ENV = 'the Env was used after its handler: use the Env of the current
 
 /**
  * Delivers the events of one host in order. A listener may throw, and it may call the host: events
- * that it causes wait until all listeners have the current one.
+ * that it causes wait until all listeners have the current one. It never runs in the async context
+ * of the command, timer or socket that caused an event.
  */
 export class HostEventQueue<T> {
   #listeners: readonly ((event: T) => void)[] = [];
@@ -360,14 +362,17 @@ export class HostEventQueue<T> {
   }
 
   deliver(): void {
-    if (this.#isHeld || this.#events.length === 0) return;
+    if (!this.#isHeld && this.#events.length > 0) detach(this.#notifyListeners);
+  }
+
+  readonly #notifyListeners = (): void => {
     this.#isHeld = true;
     for (const event of this.#events) {
       for (const listener of this.#listeners) notifyListener(listener, event);
     }
     this.#events = [];
     this.#isHeld = false;
-  }
+  };
 }
 
 /** Reports an error of the listener as an uncaught exception, after this delivery. */

@@ -24,6 +24,8 @@ export interface NodeHandle {
     readonly syncDisk?: (() => Promise<void>) | undefined;
   };
   readonly wrapPromise: WrapPromise;
+  /** For work that a call only starts: it must not see the request or the lock of that caller. */
+  readonly detach: Detach;
   /**
    * Calls `listener` with every event that the program gets. Returns a function that removes it.
    *
@@ -100,6 +102,9 @@ export class EventRouter<E extends Typed> {
 
 /** Converts a promise of this library into the one that the program gets. */
 export type WrapPromise = <T>(promise: Promise<T>) => Promise<T>;
+
+/** Calls `run` outside the async context (`AsyncLocalStorage`) of the caller. */
+export type Detach = <R>(run: () => R) => R;
 
 /** Part of the standard AbortSignal that this library uses. */
 export interface AbortSignalLike {

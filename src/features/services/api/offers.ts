@@ -78,7 +78,7 @@ export class Offers {
       this.#instances.delete(instance);
       throw error;
     }
-    if (this.#nodeId !== undefined) health.start();
+    if (this.#nodeId !== undefined) this.#node.detach(() => health.start());
     return {
       setLoad: (load) => {
         if (load === instance.entry.load) return;
@@ -110,7 +110,7 @@ export class Offers {
     );
     const offered = Array.from(this.#instances, ({ service }) => service);
     for (const service of new Set([...saved, ...offered])) this.#publish(service);
-    for (const { health } of this.#instances) health.start();
+    for (const { health } of this.#instances) this.#node.detach(() => health.start());
   }
 
   /** Writes an offered service again if the program has deleted or replaced its key. */

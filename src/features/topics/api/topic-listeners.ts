@@ -69,7 +69,9 @@ export class TopicListeners {
 
   #replayTo(topic: string, subscription: TopicSubscription): void {
     const kept = this.#handle.command('topic', (topics) => [...topics.storedEvents(topic)]);
-    for (const event of kept) this.#queueNotice([subscription], event);
+    this.#handle.node.detach(() => {
+      for (const event of kept) this.#queueNotice([subscription], event);
+    });
   }
 
   #endReaders(): void {
