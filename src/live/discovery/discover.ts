@@ -5,11 +5,10 @@ import type { DiscoveryOptions, NamedOptions } from '../../cluster/options/join-
 import { discoverySchema, parseOptions } from '../../cluster/options/options-schema.ts';
 import { splitReferee } from '../../cluster/options/referee.ts';
 import { splitSeedsFunction } from '../../cluster/options/seeds-function.ts';
-import { badArgument } from '../../core/arguments.ts';
 import { definedOnly } from '../../core/defined-only.ts';
 import { savedName } from '../disk/data-dir-owner.ts';
+import { withLeases } from '../kubernetes/lease-source.ts';
 import { isLeaseReferee, refereeOfVariables } from '../kubernetes/referee.ts';
-import { stayListed } from '../kubernetes/stay-listed.ts';
 import { runningApplication } from './application.ts';
 import { isContainer } from './container.ts';
 import { noteNetworkApplication } from './machine/cluster-folder.ts';
@@ -55,18 +54,10 @@ function sourceOf(plan: Plan, context: SourceContext): Source {
   if (!context.isObserver) noteNetworkApplication(context);
   const { given, variables, isObserver } = context;
   const referee = given.referee ?? refereeOfVariables(variables, isObserver);
-  const source = networkOptions(plan, { ...given, ...definedOnly({ referee }) }, variables);
   const place = plan.seeds.length > 0 ? `at ${plan.seeds.join(', ')}` : 'through a function';
-  if (!isLeaseReferee(referee)) return { ...source, place };
-  if (plan.seeds.length > 0 || typeof given.seeds === 'function') {
-    return { ...source, place, follow: stayListed(referee.seeds) };
-  }
-  if (source.options.seedsStaleMs !== undefined) {
-    const setting = given.seedsStaleMs === undefined ? 'HEARSAY_JOIN_STALE' : 'seedsStaleMs';
-    throw badArgument(setting, 'remove it, because the Lease lists only some processes');
-  }
-  const cluster = given.cluster ?? referee.leaseCluster;
-  return { ...source, options: { ...source.options, cluster }, place: 'in a Lease of Kubernetes' };
+  const call = { ...given, ...definedOnly({ referee }) };
+  const source = { ...networkOptions(plan, call, variables), place };
+  return isLeaseReferee(referee) ? withLeases(source, referee, given) : source;
 }
 
 /** The random part tells apart threads, and containers with the host name of their machine. */

@@ -63,7 +63,7 @@ function entriesOf(state: LeaseState): Entry[] {
     .sort((a, b) => a.ageMs - b.ageMs);
 }
 
-function addressesOf(state: LeaseState): string[] {
+export function addressesOf(state: LeaseState): string[] {
   return entriesOf(state).map(({ address }) => address);
 }
 
@@ -78,7 +78,7 @@ function keyOf({ id }: SeedsRequest): string {
 
 const KEY_PREFIX = 'hearsay/process-';
 /** One running process is enough to join. The limit keeps the answers small in large clusters. */
-const ENTRIES_MAX = 16;
+export const ENTRIES_MAX = 16;
 /** An idle node calls every 30 s, so it writes at every second call. */
 const RENEWAL_MS = 45_000;
 /** Outlasts one failed renewal. Later, the address may belong to a pod of another application. */

@@ -20,14 +20,16 @@ export interface LeaseState {
 export type Changes = Readonly<Record<string, string | null>>;
 
 export class Lease {
+  readonly name: string;
+  readonly namespace: string;
   readonly #server: ApiServer;
-  readonly #name: string;
   /** All Leases of the referee, for messages. */
   readonly #family: readonly string[];
 
   constructor(server: ApiServer, name: string, family: readonly string[]) {
+    this.name = name;
+    this.namespace = server.namespace;
     this.#server = server;
-    this.#name = name;
     this.#family = family;
   }
 
@@ -43,7 +45,7 @@ export class Lease {
    */
   async ensure(request: RefereeRequest): Promise<LeaseState> {
     // Without a field of its own, a repeated apply would change the version.
-    const metadata = { name: this.#name, labels: { 'app.kubernetes.io/managed-by': 'hearsay' } };
+    const metadata = { name: this.name, labels: { 'app.kubernetes.io/managed-by': 'hearsay' } };
     const value = { apiVersion: API_VERSION, kind: 'Lease', metadata };
     const answer = await this.#call(request, 'PATCH', { type: APPLY, value });
     // Another process has created it in the same moment, or another tool owns the label.
@@ -64,14 +66,14 @@ export class Lease {
     method: ApiRequest['method'],
     body?: ApiRequest['body'],
   ): Promise<ApiAnswer> {
-    const path = `/apis/${API_VERSION}/namespaces/${this.#server.namespace}/leases/${this.#name}`;
+    const path = `/apis/${API_VERSION}/namespaces/${this.namespace}/leases/${this.name}`;
     const query = body === undefined ? '' : '?fieldManager=hearsay';
     return this.#server.call({ method, path: path + query, body, signal });
   }
 
   /** A proxy can answer 404, too, but does not name the Lease. */
   #isMissing({ status, body }: ApiAnswer): boolean {
-    return status === 404 && (body['details'] as { name?: unknown } | null)?.name === this.#name;
+    return status === 404 && (body['details'] as { name?: unknown } | null)?.name === this.name;
   }
 
   #stateOf(answer: ApiAnswer, { cluster }: RefereeRequest): LeaseState {
@@ -81,7 +83,7 @@ export class Lease {
     const owner = annotations[CLUSTER_KEY] ?? cluster;
     if (owner === cluster) return { version, annotations, wallMs };
     throw refereeError(
-      `the Lease ${this.#name} belongs to the cluster ${printable(owner)}, not to ${cluster}`,
+      `the Lease ${this.name} belongs to the cluster ${printable(owner)}, not to ${cluster}`,
       `set HEARSAY_CLUSTER=${printable(owner)} if that is this application, or else choose ` +
         'another Lease; if that cluster has ended, run ' +
         `kubectl delete lease ${this.#family.join(' ')}`,
@@ -94,8 +96,8 @@ export class Lease {
     const [, account, verb] = /User "(?:[^"]*:)?([^"]+)" cannot (\w+) resource/.exec(message) ?? [];
     if (account === undefined) return this.#server.errorOf(answer);
     return refereeError(
-      `the ServiceAccount ${printable(account)} may not ${verb} the Lease ${this.#name} ` +
-        `in the namespace ${this.#server.namespace} (403)`,
+      `the ServiceAccount ${printable(account)} may not ${verb} the Lease ${this.name} ` +
+        `in the namespace ${this.namespace} (403)`,
       'bind it to a Role with the rule { apiGroups: [coordination.k8s.io], resources: [leases], ' +
         `resourceNames: [${this.#family.join(', ')}], verbs: [get, create, patch] }`,
       UsageError,

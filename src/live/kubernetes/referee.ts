@@ -44,21 +44,21 @@ export function refereeOfVariables(
 
 export interface LeaseReferee extends Referee {
   readonly seeds: SeedsFunction;
-  /** The name that a Service with the name of the Lease would give the cluster. */
-  readonly leaseCluster: string;
+  readonly addressLease: Lease;
 }
 
 export function isLeaseReferee(referee: Referee | undefined): referee is LeaseReferee {
-  return referee !== undefined && 'leaseCluster' in referee;
+  return referee !== undefined && 'addressLease' in referee;
 }
 
 export function leaseReferee(server: ApiServer, name: string, isObserver = false): LeaseReferee {
   // Apart, because each new address would make a write of the leader fail.
   const names = [name, name + RECORD_SUFFIX] as const;
   const lease = new Lease(server, names[1], names);
+  const addressLease = new Lease(server, name, names);
   return {
-    leaseCluster: `${name}.${server.namespace}`,
-    seeds: leaseSeeds(new Lease(server, name, names), isObserver),
+    addressLease,
+    seeds: leaseSeeds(addressLease, isObserver),
     read: async (request) => answerOf(await lease.get(request)),
     async replace(request) {
       const changes = { [RECORD_KEY]: request.text };

@@ -1,0 +1,33 @@
+/** The source of a node without `name` that has the referee of Kubernetes. */
+import type { DiscoveryOptions } from '../../cluster/options/join-cluster-options.ts';
+import { badArgument } from '../../core/arguments.ts';
+import type { Source } from '../discovery/source.ts';
+import { refuseOlderPods } from './older-pods.ts';
+import type { LeaseReferee } from './referee.ts';
+import { stayListed } from './stay-listed.ts';
+
+/**
+ * @param source as it would be with any referee
+ * @param given options of the call, with HEARSAY_CLUSTER
+ * @throws UsageError BAD_OPTION
+ */
+export function withLeases(source: Source, referee: LeaseReferee, given: DiscoveryOptions): Source {
+  const { advertise, seeds = [], seedsStaleMs } = source.options;
+  if (seeds.length > 0 || typeof given.seeds === 'function') {
+    return { ...source, follow: stayListed(referee.seeds) };
+  }
+  if (seedsStaleMs !== undefined) {
+    const setting = given.seedsStaleMs === undefined ? 'HEARSAY_JOIN_STALE' : 'seedsStaleMs';
+    throw badArgument(setting, 'remove it, because the Lease lists only some processes');
+  }
+  const { addressLease } = referee;
+  // A Service with the name of the Lease would give the cluster the same name.
+  const cluster = given.cluster ?? `${addressLease.name}.${addressLease.namespace}`;
+  return {
+    ...source,
+    options: { ...source.options, cluster },
+    place: `in the Lease ${addressLease.name}`,
+    // An advertised address need not be the one that DNS shows.
+    ...(advertise === undefined && { prepare: async () => refuseOlderPods(referee, cluster) }),
+  };
+}
