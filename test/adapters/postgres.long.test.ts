@@ -1,5 +1,6 @@
 /** `postgresSeeds` with real servers. The tests mostly wait, so they run at once. */
 import { once } from 'node:events';
+import { setTimeout } from 'node:timers/promises';
 import { Client, type Pool } from 'pg';
 import postgres from 'postgres';
 import { afterAll, beforeAll, beforeEach, describe, test, type TestContext } from 'vitest';
@@ -226,6 +227,27 @@ describe.concurrent('a cluster', () => {
     const node = await start(t, 'crashed', seeds);
     t.expect(await node.lock('migrations', () => 'ran')).toBe('ran');
   });
+
+  test.for(['firewall', 'advertise'])(
+    'does not found beside a renewed row: %s',
+    async (word, t) => {
+      const seeds = postgresSeeds(server.queryOf(t), { table: word });
+      const node = await start(t, word, seeds);
+      const refusing = `127.0.0.1:${(await freePorts(1))[0]}`;
+      const address = word === 'firewall' ? refusing : node.self.address;
+      const renew = async (): Promise<unknown> => seeds({ ...request(1), cluster: word, address });
+      await renew();
+      const locked = node.lock('migrations', () => 'ran');
+      const started = performance.now();
+      const namesCause = (): boolean => node.lockStatus.why?.includes(word) === true;
+      // A founding would take 12 s.
+      while (performance.now() - started < 14_000 || !namesCause()) {
+        await Promise.all([renew(), setTimeout(500)]);
+        t.expect(node.lockStatus.state).toBe('blocked');
+      }
+      t.expect(await locked).toBe('ran');
+    },
+  );
 });
 
 function request(n: number): SeedsRequest {

@@ -162,14 +162,14 @@ test.concurrent('another application with the same secret stays apart', async (c
 
 test.concurrent('named members with fixed seeds: only seeds vote', async (context) => {
   const { expect } = context;
-  const lab = await KernelLab.open(context, 3);
+  const lab = await KernelLab.open(context, 4);
   const members = await lab.startAll(() => ({
-    seeds: [1, 2].map((host) => addressOf(host)),
+    seeds: [1, 2, 3].map((host) => addressOf(host)),
     startAloneAfterMs: 1,
   }));
-  expect(await takeLock(members[2]!)).toBeTypeOf('number');
+  expect(await takeLock(members[3]!)).toBeTypeOf('number');
   await eventually(async () => {
     const voters = await members[0]!.run(({ cluster }) => cluster.lockStatus.voters);
-    expect(voters.toSorted()).toEqual(['n1', 'n2']);
+    expect(voters.toSorted()).toEqual(['n1', 'n2', 'n3']);
   });
 });
