@@ -1,4 +1,8 @@
+import { Command } from 'commander';
 import { expect, test } from 'vitest';
+import { settingVariables, whyUnused } from '../live/discovery/variables.ts';
+import { registerAgent } from './commands/agent.ts';
+import { registerInfo } from './commands/info.ts';
 import { cleanVariables, ignoredVariables } from './environment.ts';
 
 test('an empty variable counts as not set, but not an empty secret', () => {
@@ -58,4 +62,16 @@ test('variables that Kubernetes sets for services are not reported', () => {
     HEARSAY_JOIN_PORT: 'udp://10.0.0.1:7946', // Of a service called hearsay-join.
   };
   expect(ignoredVariables(links, ['HEARSAY_JOIN'])).toEqual([]);
+});
+
+test('the table of variables has those of all flags', () => {
+  const program = new Command();
+  for (const register of [registerAgent, registerInfo]) register(program);
+  const names = program.commands.flatMap(({ options }) => options.flatMap((o) => o.envVar ?? []));
+  const variables = Object.fromEntries(names.map((name) => [name, 'x']));
+  const reasons = settingVariables(variables).map((name) =>
+    whyUnused(name, variables, {}, 'named'),
+  );
+  expect(names.length).toBeGreaterThan(30);
+  expect(reasons.filter((why) => !/^only an agent|^a node with/.test(why ?? ''))).toEqual([]);
 });

@@ -1,4 +1,5 @@
 import { nearestName } from '../core/setting-text.ts';
+import { settingVariables } from '../live/discovery/variables.ts';
 import { flagMeantBy } from './flag-names.ts';
 
 /**
@@ -15,7 +16,7 @@ export function cleanVariables(environment: NodeJS.ProcessEnv): void {
 
 /**
  * Returns a warning for each `HEARSAY_…` variable without effect that resembles a setting. Others
- * may belong to the commands of `--on`, or come from Kubernetes for a service called hearsay.
+ * may belong to the commands of `--on`.
  *
  * @param settings variables of the agent, such as `HEARSAY_JOIN`, and flags without one: `--log`
  */
@@ -23,13 +24,9 @@ export function ignoredVariables(
   environment: NodeJS.ProcessEnv,
   settings: readonly string[],
 ): string[] {
-  const ignored = Object.entries(environment).filter(
-    ([name, value = '']) =>
-      name.startsWith(PREFIX) &&
-      ![...settings, ...OTHER_VARIABLES].includes(name) &&
-      !isServiceLink(name, value),
-  );
-  return ignored.flatMap(([name]) => {
+  const ignored = settingVariables(environment).filter((name) => !settings.includes(name));
+  return ignored.flatMap((name) => {
+    if (name === 'HEARSAY_REFEREE') return `the variable ${name} has no effect on an agent`;
     const meant = nearestSetting(name, settings);
     return meant === undefined ? [] : [`the variable ${name} has no effect: use ${meant}`];
   });
@@ -42,20 +39,4 @@ function nearestSetting(variable: string, settings: readonly string[]): string |
   return nearest === undefined ? undefined : settings[names.indexOf(nearest)];
 }
 
-/** True for `…_SERVICE_HOST`, `…_PORT_7946_TCP` and the like, and `…_PORT=tcp://10.0.0.1:80`. */
-function isServiceLink(name: string, value: string): boolean {
-  return (
-    /_SERVICE_(HOST|PORT)|_PORT_[0-9]+_/.test(name) ||
-    (name.endsWith('_PORT') && value.includes('://'))
-  );
-}
-
 const PREFIX = 'HEARSAY_';
-/** Those of other commands, and what `hearsay lock` tells its command. */
-const OTHER_VARIABLES = [
-  'HEARSAY_LANG',
-  'HEARSAY_HOME',
-  'HEARSAY_REFEREE',
-  'HEARSAY_LOCK',
-  'HEARSAY_LOCK_TOKEN',
-];

@@ -5,6 +5,7 @@ import type {
 } from '../cluster/options/join-cluster-options.ts';
 import { UsageError } from '../core/index.ts';
 import { discover } from './discovery/discover.ts';
+import { warnOfUnusedVariables } from './discovery/variables.ts';
 import { LiveCluster, liveClusterOf } from './live-cluster.ts';
 
 /**
@@ -51,9 +52,13 @@ export async function joinCluster(options: DiscoveryOptions = {}): Promise<Clust
 
 /** Returns a node that has not joined yet. */
 function createNode(given: DiscoveryOptions): LiveCluster {
-  if (given?.name !== undefined) return new LiveCluster(given as JoinClusterOptions);
-  const discovery = discover(given);
-  return new LiveCluster(discovery.options, {}, discovery);
+  const discovery = given?.name === undefined ? discover(given) : undefined;
+  const node = new LiveCluster(discovery?.options ?? (given as JoinClusterOptions), {}, discovery);
+  warnOfUnusedVariables(given, discovery?.type ?? 'named', (text) => {
+    if (given.logger === undefined) node.warn(text);
+    else given.logger.warn(text);
+  });
+  return node;
 }
 
 /**

@@ -125,7 +125,8 @@ export class ShellCommand {
 
 /** Environment of the agent without its secrets and the ways to other agents. */
 function environmentWithoutSecrets(): NodeJS.ProcessEnv {
-  const environment = { ...process.env };
+  // A program with `joinCluster` then does not warn of the settings that it inherits.
+  const environment: NodeJS.ProcessEnv = { ...process.env, HEARSAY_AGENT_PID: `${process.pid}` };
   for (const name of PRIVATE_VARIABLES) delete environment[name];
   return environment;
 }

@@ -20,6 +20,7 @@ import type { Source, SourceContext } from './source.ts';
 export interface Discovery {
   readonly options: NamedOptions;
   readonly source: Source;
+  readonly type: Plan['type'];
   /** Why this source was chosen, such as "HEARSAY_JOIN is set". */
   readonly why: string;
 }
@@ -46,7 +47,12 @@ export function discover(
   const own = plan.type === 'network' && plan.seeds.length > 0 && { seeds: plan.seeds };
   const { oneMachine: _oneMachine, ...chosen } = { ...source.options, ...given, ...own };
   const name = (given.dataDir === undefined ? undefined : savedName(given.dataDir)) ?? drawName();
-  return { options: { cluster: application.name, ...chosen, name }, source, why: plan.why };
+  return {
+    options: { cluster: application.name, ...chosen, name },
+    source,
+    type: plan.type,
+    why: plan.why,
+  };
 }
 
 function sourceOf(plan: Plan, context: SourceContext): Source {

@@ -1,0 +1,67 @@
+import { expect, onTestFinished, test, vi } from 'vitest';
+import type { DiscoveryOptions } from '../../cluster/options/join-cluster-options.ts';
+import { SILENT } from '../../core/logger.ts';
+import { joinCluster } from '../join-cluster.ts';
+import { settingVariables, whyUnused, type NodeKind } from './variables.ts';
+
+type Row = readonly [string, NodeKind, DiscoveryOptions, string?];
+
+function reasonOf([setting, kind, options]: Row): string | undefined {
+  const [name = '', value] = setting.split('=');
+  return whyUnused(name, { [name]: value }, options, kind);
+}
+
+test.for<Row>([
+  ['HEARSAY_SEEDS=a', 'one-machine', {}, 'HEARSAY_JOIN'],
+  ['HEARSAY_PEER=a', 'one-machine', {}, 'HEARSAY_JOIN'],
+  ['HEARSAY_JION=a', 'named', {}, '`seeds`'],
+  ['HEARSAY_ONEMACHINE=1', 'one-machine', {}, 'HEARSAY_ONE_MACHINE'],
+  ['HEARSAY_DATADIR=/d', 'network', {}, '`dataDir`'],
+  ['HEARSAY_WHATEVER=x', 'network', {}, 'no such variable'],
+  ['HEARSAY_TLS_CERT=/c', 'network', {}, '`tls`'],
+  ['HEARSAY_SECRET=k', 'one-machine', {}, 'HEARSAY_JOIN'],
+  ['HEARSAY_SECRET=k', 'named', {}, '`secret`'],
+  ['HEARSAY_JOIN=a', 'named', { seeds: [] }, '`name`'],
+  ['HEARSAY_JOIN=a,b', 'network', { seeds: ['a', 'c'] }, '`seeds` wins'],
+  ['HEARSAY_JOIN=a', 'network', { seeds: () => [] }, '`seeds` wins'],
+  ['HEARSAY_SECRET=k', 'network', { secretFile: '/f' }, '`secretFile` wins'],
+  ['HEARSAY_CLUSTER=staging', 'one-machine', { cluster: 'shop' }, '`cluster` wins'],
+])('%s has no effect on a %s node with %o', (row) => {
+  expect(reasonOf(row)).toContain(row[3]);
+});
+
+test.for<Row>([
+  ['HEARSAY_CLUSTER=shop', 'one-machine', {}],
+  ['HEARSAY_SECRET=k', 'network', {}],
+  ['HEARSAY_JOIN=a', 'network', { seeds: [] }],
+  ['HEARSAY_JOIN=a, b', 'named', { seeds: ['a:7946', 'b:7946'] }],
+  ['HEARSAY_SEEDS=a', 'network', { seeds: ['a'] }],
+  ['HEARSAY_TAGS=role=db', 'network', { tags: { role: 'db' } }],
+  ['HEARSAY_WHATEVER=blue', 'network', { cluster: 'shop-blue' }],
+])('%s is used by a %s node with %o', (row) => {
+  expect(reasonOf(row)).toBeUndefined();
+});
+
+test('variables of commands, of our own tools and of Kubernetes are no mistake', () => {
+  const names = ['HEARSAY_SOCKET', 'HEARSAY_LOCK_TOKEN', 'HEARSAY_SERVICE_HOST', 'PATH'];
+  const variables = Object.fromEntries([...names, 'hearsay_join'].map((name) => [name, 'x']));
+  expect(settingVariables({ ...variables, HEARSAY_TAGS: ' ' })).toEqual(['hearsay_join']);
+  const inherited = { HEARSAY_DATA_DIR: '/d', HEARSAY_AGENT_PID: '7' };
+  expect(whyUnused('HEARSAY_DATA_DIR', inherited, {}, 'named')).toBeUndefined();
+});
+
+test('joinCluster warns once, and not of a variable that another node uses', async () => {
+  onTestFinished(() => void vi.unstubAllEnvs());
+  vi.stubEnv('HEARSAY_ONE_MACHINE', '1');
+  vi.stubEnv('HEARSAY_CLUSTER', 'variables');
+  vi.stubEnv('HEARSAY_SECERT', 'hidden');
+  const warnings: string[] = [];
+  const logger = { ...SILENT, warn: (text: string) => void warnings.push(text) };
+  for (const options of [{}, { name: 'a', bind: '127.0.0.1:0' }]) {
+    await (await joinCluster({ ...options, logger })).leave();
+  }
+  expect(warnings.filter((text) => text.includes('HEARSAY_'))).toEqual([
+    expect.stringMatching(/HEARSAY_SECERT.*HEARSAY_SECRET$/),
+  ]);
+  expect(warnings.join()).not.toContain('hidden');
+});

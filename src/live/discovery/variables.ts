@@ -1,0 +1,163 @@
+/** The table of all `HEARSAY_…` variables, and warnings of those that `joinCluster` does not use. */
+import type { DiscoveryOptions } from '../../cluster/options/join-cluster-options.ts';
+import { nearestName, splitList } from '../../core/setting-text.ts';
+import type { Plan, Variables } from './plan.ts';
+
+/**
+ * The nodes of `joinCluster` that read a variable:
+ *
+ * - `discovering`: all without `name`.
+ * - `network`: those without `name` whose cluster spans several machines.
+ * - `none`: only an agent reads it.
+ */
+type Readers = 'discovering' | 'network' | 'none';
+
+/** Variables that stand for an option of `joinCluster`. */
+const SETTINGS: Readonly<Record<string, readonly [Readers, keyof DiscoveryOptions]>> = {
+  HEARSAY_CLUSTER: ['discovering', 'cluster'],
+  HEARSAY_JOIN: ['discovering', 'seeds'],
+  HEARSAY_REFEREE: ['discovering', 'referee'],
+  HEARSAY_ADVERTISE: ['network', 'advertise'],
+  HEARSAY_BIND: ['network', 'bind'],
+  HEARSAY_DNS: ['network', 'dns'],
+  HEARSAY_JOIN_STALE: ['network', 'seedsStaleMs'],
+  HEARSAY_SECRET: ['network', 'secret'],
+  HEARSAY_SECRET_FILE: ['network', 'secretFile'],
+  HEARSAY_DATA_DIR: ['none', 'dataDir'],
+  HEARSAY_IDENTITY_CERT: ['none', 'identity'],
+  HEARSAY_IDENTITY_KEY: ['none', 'identity'],
+  HEARSAY_IDENTITY_TRUST: ['none', 'identity'],
+  HEARSAY_INSECURE: ['none', 'insecure'],
+  HEARSAY_JOIN_TIMEOUT: ['none', 'joinTimeoutMs'],
+  HEARSAY_LEAVE_TIMEOUT: ['none', 'leaveTimeoutMs'],
+  HEARSAY_PRESET: ['none', 'preset'],
+  HEARSAY_RETRY: ['none', 'retry'],
+  HEARSAY_START_ALONE_AFTER: ['none', 'startAloneAfterMs'],
+  HEARSAY_TAGS: ['none', 'tags'],
+  HEARSAY_TLS_CA: ['none', 'tls'],
+  HEARSAY_TLS_CERT: ['none', 'tls'],
+  HEARSAY_TLS_KEY: ['none', 'tls'],
+  HEARSAY_TRANSPORT: ['none', 'transport'],
+  HEARSAY_ZONE: ['none', 'tags'],
+};
+
+/** Variables without an option. It is no mistake if a process has one and does not read it. */
+const OTHERS: readonly string[] = Object.values({
+  discovery: ['APART', 'HOME', 'ONE_MACHINE'],
+  agent: ['CONFIG', 'LOG_FORMAT'],
+  http: ['HTTP', 'HTTP_CERT', 'HTTP_HOST', 'HTTP_KEY', 'HTTP_TOKENS', 'HTTP_TOKEN_FILE'],
+  commands: ['AGENT', 'CA', 'KEY', 'LANG', 'NAME', 'SOCKET', 'TOKEN', 'TOKEN_FILE'],
+  setByAgent: ['AGENT_PID', 'EVENT', 'EVENT_ZONE', 'FROM', 'MEMBER', 'QUERY', 'TOPIC'],
+  setByLock: ['LOCK', 'LOCK_TOKEN', 'OUTER_LOCKS'],
+  ownTests: ['CI', 'PROGRAMS'],
+}).flatMap((names) => names.map((name) => `HEARSAY_${name}`));
+
+/** Names that other programs have for a setting. */
+const OTHER_NAMES: Readonly<Record<string, string>> = {
+  HEARSAY_CLUSTER_NAME: 'HEARSAY_CLUSTER',
+  HEARSAY_HOST: 'HEARSAY_BIND',
+  HEARSAY_NODES: 'HEARSAY_JOIN',
+  HEARSAY_PASSWORD: 'HEARSAY_SECRET',
+  HEARSAY_PEERS: 'HEARSAY_JOIN',
+  HEARSAY_PORT: 'HEARSAY_BIND',
+  HEARSAY_SEEDS: 'HEARSAY_JOIN',
+};
+
+/** How a node finds the others. */
+export type NodeKind = Plan['type'] | 'named';
+
+/** Warns of each variable that is set and has no effect. The first node of a process decides. */
+export function warnOfUnusedVariables(
+  options: DiscoveryOptions,
+  kind: NodeKind,
+  warn: (text: string) => void,
+): void {
+  for (const name of settingVariables(process.env)) {
+    if (checked.get(name) === process.env[name]) continue;
+    checked.set(name, process.env[name]);
+    const why = whyUnused(name, process.env, options, kind);
+    if (why !== undefined) warn(`the variable ${name} has no effect: ${why}`);
+  }
+}
+
+/** A further node of the same process often has other options on purpose. */
+const checked = new Map<string, string | undefined>();
+
+/** Returns the names of the variables that are set and may be a mistake. */
+export function settingVariables(variables: Variables): string[] {
+  return Object.keys(variables).filter((name) => {
+    const value = variables[name]?.trim();
+    if (!/^HEARSAY_/i.test(name) || !value || OTHERS.includes(name)) return false;
+    // Windows ignores the case of a name.
+    const isOtherCase = /[a-z]/.test(name) && variables[name.toUpperCase()] !== undefined;
+    return !isOtherCase && !isLink(name, value);
+  });
+}
+
+/**
+ * Returns why a variable has no effect on a node and what to do, or undefined if it has one. A
+ * program may pass a variable to an option itself. The text never shows a value.
+ */
+export function whyUnused(
+  name: string,
+  variables: Variables,
+  options: DiscoveryOptions,
+  kind: NodeKind,
+): string | undefined {
+  // The commands of an agent inherit its settings.
+  if (variables['HEARSAY_AGENT_PID']) return undefined;
+  const text = variables[name] ?? '';
+  const meant = name in SETTINGS ? name : nearestVariable(name);
+  const [readers, option] = SETTINGS[meant ?? ''] ?? [];
+  if (readers === undefined || option === undefined) {
+    if (mayComeFrom(text, Object.values(options).flat())) return undefined;
+    return meant === undefined ? 'hearsay has no such variable' : `use ${meant}`;
+  }
+  const given = options[option];
+  if (given !== undefined && mayComeFrom(text, given)) return undefined;
+  // A program may have read the file itself.
+  if (option === 'secretFile' && options.secret !== undefined) return undefined;
+  const isRead = kind !== 'named' && readers !== 'none';
+  if (meant !== name) return isRead ? `use ${meant}` : `give joinCluster the option \`${option}\``;
+  const winner = option === 'secret' && options.secretFile !== undefined ? 'secretFile' : option;
+  if (!isEmpty(options[winner])) return `the option \`${winner}\` wins: remove one of the two`;
+  if (readers === 'none') return `only an agent reads it: give joinCluster \`${option}\``;
+  if (kind === 'named') {
+    return `a node with \`name\` reads no variables: leave out \`name\`, or give \`${option}\``;
+  }
+  if (readers === 'discovering' || kind === 'network') return undefined;
+  return (
+    'this node looks for the others only on this machine: ' +
+    'remove the variable, or set HEARSAY_JOIN or a referee for several machines'
+  );
+}
+
+function nearestVariable(name: string): string | undefined {
+  const known = [...Object.keys(SETTINGS), ...Object.keys(OTHER_NAMES), ...OTHERS];
+  const endOf = (each: string): string => each.slice('HEARSAY_'.length);
+  const nearest = nearestName(endOf(name), known.map(endOf));
+  return nearest && (OTHER_NAMES[`HEARSAY_${nearest}`] ?? `HEARSAY_${nearest}`);
+}
+
+/** Numbers and objects cannot be compared, so they count as computed from the variable. */
+function mayComeFrom(text: string, value: unknown): boolean {
+  if (typeof value !== 'string' && !Array.isArray(value)) return typeof value !== 'function';
+  const given = [value].flat().filter((each) => typeof each === 'string');
+  return splitList(text).every((item) => given.join().includes(item));
+}
+
+/** An empty list of seeds does not replace those of the variable. */
+function isEmpty(value: unknown): boolean {
+  return value === undefined || (Array.isArray(value) && value.length === 0);
+}
+
+/**
+ * True for what Kubernetes sets for a service called hearsay: `…_SERVICE_HOST`, `…_PORT_7946_TCP`,
+ * `…_PORT=tcp://10.0.0.1:80` and the like.
+ */
+function isLink(name: string, value: string): boolean {
+  return (
+    /_SERVICE_(HOST|PORT)|_PORT_[0-9]+_/.test(name) ||
+    (name.endsWith('_PORT') && value.includes('://'))
+  );
+}
