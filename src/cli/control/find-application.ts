@@ -1,16 +1,15 @@
 /** Finds the cluster of the application in the working directory. */
-import { existsSync } from 'node:fs';
-import { join, sep } from 'node:path';
 import { HearsayError, UsageError } from '../../core/index.ts';
-import { applicationAt, isTestEnvironment } from '../../live/discovery/application.ts';
+import { applicationAt } from '../../live/discovery/application.ts';
 import type { Application } from '../../live/discovery/application.ts';
 import { discover, type Discovery } from '../../live/discovery/discover.ts';
 import { asGuest } from '../../live/discovery/guest.ts';
-import { clusterNameOf, knownClusters } from '../../live/discovery/machine/cluster-folder.ts';
-import type { KnownCluster } from '../../live/discovery/machine/cluster-folder.ts';
+import { clusterNameOf } from '../../live/discovery/machine/cluster-folder.ts';
+import type { FoundCluster } from '../../live/discovery/machine/cluster-folder.ts';
 import { runningIn } from '../../live/discovery/machine/process-files.ts';
 import { planDiscovery, type Variables } from '../../live/discovery/plan.ts';
 import type { GuestRole } from '../../membership/members/guest.ts';
+import { clustersAt, isPackage } from './clusters-here.ts';
 
 export interface FoundApplication {
   /** For a node of this role. */
@@ -47,26 +46,15 @@ export async function findApplication(
   return isPackage(here) ? found(discover({}, context), true) : undefined;
 }
 
-type Known = KnownCluster & { readonly folder: string };
-
-/** Includes packages below this one, such as workspaces and the standalone server of Next.js. */
-function clustersAt(here: Application, variables: Variables): Known[] {
-  const { HEARSAY_CLUSTER: name, NODE_ENV: environment } = variables;
-  const isExact = Boolean(environment) || isTestEnvironment(here.environment);
-  return knownClusters(variables).filter((known) => {
-    const { application } = known;
-    const isBelow = isPackage(here) && application.root.startsWith(here.root + sep);
-    if (name) {
-      const isNear = application.root === here.root || isBelow;
-      return known.givenName === name || (isNear && clusterNameOf(known) === name);
-    }
-    if (application.root !== here.root && !isBelow) return false;
-    if (!isExact) return !isTestEnvironment(application.environment);
-    return known.givenName !== undefined || application.environment === here.environment;
-  });
+export function noApplicationError(): HearsayError {
+  const text = `no application runs in ${process.cwd()}`;
+  return new HearsayError('NO_AGENT', `${text}: start it, or change to its folder and its user`);
 }
 
-async function onlyRunning(known: readonly Known[], here: Application): Promise<Known | undefined> {
+async function onlyRunning(
+  known: readonly FoundCluster[],
+  here: Application,
+): Promise<FoundCluster | undefined> {
   const byFolder = new Map(
     known
       .filter(({ source }) => source !== 'network')
@@ -74,7 +62,10 @@ async function onlyRunning(known: readonly Known[], here: Application): Promise<
       .map((each) => [each.folder, each]),
   );
   const counted = await Promise.all(
-    [...byFolder.values()].map(async (each) => ({ ...each, count: await runningIn(each.folder) })),
+    [...byFolder.values()].map(async (each) => ({
+      ...each,
+      count: (await runningIn(each.folder)).length,
+    })),
   );
   const running = counted.filter(({ count }) => count > 0);
   const own = running.filter(({ application }) => application.root === here.root);
@@ -92,7 +83,7 @@ async function onlyRunning(known: readonly Known[], here: Application): Promise<
 }
 
 /** Repeats the choices of the application, which this shell may lack. */
-function discoverKnown(known: Known, role: GuestRole, variables: Variables): Discovery {
+function discoverKnown(known: FoundCluster, role: GuestRole, variables: Variables): Discovery {
   const { application, givenName, hasGivenSecret, source } = known;
   const { HEARSAY_SECRET: secret, HEARSAY_SECRET_FILE: secretFile } = variables;
   if (hasGivenSecret && (secret ?? secretFile) === undefined) {
@@ -104,7 +95,11 @@ function discoverKnown(known: Known, role: GuestRole, variables: Variables): Dis
     { cluster: givenName, oneMachine: source === 'machine', ...keys },
     {
       application,
-      variables: { ...variables, HEARSAY_CLUSTER: undefined },
+      variables: {
+        ...variables,
+        HEARSAY_CLUSTER: undefined,
+        ...(known.isApart && { HEARSAY_APART: '1' }),
+      },
       isObserver: role === 'observer',
     },
   );
@@ -118,13 +113,9 @@ function hasNetwork(variables: Variables): boolean {
   }
 }
 
-function isPackage({ root }: Application): boolean {
-  return existsSync(join(root, 'package.json'));
-}
-
 function networkText({ root }: Application): string {
   return (
-    `no agent runs, and ${root} found its processes through seeds at its last start: ` +
+    `${root} found its processes through seeds at its last start: ` +
     'set HEARSAY_JOIN, HEARSAY_SECRET and HEARSAY_CLUSTER as for the application; ' +
     'if its seeds are a function, join the address of a process, with HEARSAY_CLUSTER=default'
   );

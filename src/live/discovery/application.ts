@@ -18,6 +18,8 @@ export interface Application {
   readonly environment: string;
 }
 
+export const DEFAULT_NAME = 'app';
+
 /** The main script decides, because services start in any folder. */
 export function runningApplication(variables: Variables): Application {
   // Under pm2 the main script is pm2's own. Programs that it starts inherit the variable.
@@ -43,7 +45,7 @@ export function applicationAt(
   const candidates = ancestorsOf(folder).filter((path) => path === folder || path !== homedir());
   const root = candidates.find(isPackage) ?? folder;
   return {
-    name: manifestOf(root)?.name ?? 'app',
+    name: manifestOf(root)?.name ?? DEFAULT_NAME,
     root: throughCurrentLink(root, spellings),
     environment: environmentOf(variables),
   };
@@ -80,7 +82,10 @@ function isPackage(folder: string): boolean {
   );
 }
 
-function manifestOf(folder: string): { name: string | undefined; keys: string[] } | undefined {
+/** Undefined if the file is missing or not plain JSON. */
+export function manifestOf(
+  folder: string,
+): { name: string | undefined; keys: string[] } | undefined {
   try {
     const text = fs.readFileSync(join(folder, 'package.json'), 'utf8');
     const manifest = JSON.parse(text) as { name?: unknown };
@@ -108,7 +113,7 @@ function throughCurrentLink(root: string, spellings: readonly string[]): string 
 }
 
 /** Returns the path, then the folders above it. */
-function ancestorsOf(path: string): string[] {
+export function ancestorsOf(path: string): string[] {
   return dirname(path) === path ? [path] : [path, ...ancestorsOf(dirname(path))];
 }
 

@@ -11,10 +11,10 @@ import { withLeases } from '../kubernetes/lease-source.ts';
 import { isLeaseReferee, refereeOfVariables } from '../kubernetes/referee.ts';
 import { runningApplication } from './application.ts';
 import { isContainer } from './container.ts';
-import { noteNetworkApplication } from './machine/cluster-folder.ts';
 import { MachineSource } from './machine/machine-source.ts';
+import { withNetworkNote } from './machine/network-note.ts';
 import { networkOptions } from './network-options.ts';
-import { planDiscovery, type Plan } from './plan.ts';
+import { planDiscovery, type NetworkPlan, type Plan } from './plan.ts';
 import type { Source, SourceContext } from './source.ts';
 
 export interface Discovery {
@@ -57,7 +57,10 @@ export function discover(
 
 function sourceOf(plan: Plan, context: SourceContext): Source {
   if (plan.type === 'one-machine') return new MachineSource(context, plan.locksRefusal);
-  if (!context.isObserver) noteNetworkApplication(context);
+  return withNetworkNote(networkSource(plan, context), context);
+}
+
+function networkSource(plan: NetworkPlan, context: SourceContext): Source {
   const { given, variables, isObserver } = context;
   const referee = given.referee ?? refereeOfVariables(variables, isObserver);
   const place = plan.seeds.length > 0 ? `at ${plan.seeds.join(', ')}` : 'through a function';

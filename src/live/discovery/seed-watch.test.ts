@@ -29,7 +29,11 @@ function watch(ips: readonly string[], place = OWN) {
   const host = {
     isStopped: false,
     protocol,
-    on: (listener: (event: object) => void) => listener({ type: 'joined' }),
+    tell(_event: object) {},
+    on(listener: (event: object) => void) {
+      this.tell = listener;
+      listener({ type: 'joined' });
+    },
     call: (command: (given: object) => void) => command(protocol),
   };
   void new SeedWatch({
@@ -38,6 +42,7 @@ function watch(ips: readonly string[], place = OWN) {
     node: { place, portSinceMs: 0, ownsPort: place === OWN },
     ownerAddress: () => (place === OWN ? undefined : OWN),
     onListed() {},
+    cluster: 'peers',
     resolveIntervalMs: 30_000,
   });
   return Object.assign(world, { codes, host });
@@ -56,6 +61,20 @@ test.each([
   expect(codes).toEqual([code]);
   await vi.advanceTimersByTimeAsync(600_000);
   expect(codes).toEqual([code]);
+});
+
+test('a listed process of another cluster is reported, unless its address soon leaves', async () => {
+  const [lasting, passing] = [1, 2].map(() => watch(['10.0.0.1', '10.0.0.2', '10.0.0.3']));
+  await vi.advanceTimersByTimeAsync(1000);
+  for (const world of [lasting!, passing!]) {
+    world.members.push('10.0.0.2:7946');
+    world.host.tell({ type: 'rejected', reason: 'wrong-cluster', source: '10.0.0.3:7946' });
+  }
+  await vi.advanceTimersByTimeAsync(20_000);
+  passing!.ips = ['10.0.0.1', '10.0.0.2'];
+  await vi.advanceTimersByTimeAsync(600_000);
+  // Both report to the list of the last one.
+  expect(passing!.codes).toEqual(['WRONG_CLUSTER']);
 });
 
 test('a stranger is contacted until it is a member, although the answer stays', async () => {

@@ -14,7 +14,7 @@ import type { SeedLookup } from './seed-lookup.ts';
 
 export interface SeedWatchOptions extends Pick<
   CheckedOptions,
-  'logger' | 'resolveIntervalMs' | 'seedsStaleMs'
+  'cluster' | 'logger' | 'resolveIntervalMs' | 'seedsStaleMs'
 > {
   readonly host: LiveHost;
   readonly lookup: SeedLookup;
@@ -34,6 +34,8 @@ export class SeedWatch {
   #timer: NodeJS.Timeout | undefined;
   /** The listed address at which each instance has answered. */
   readonly #answeredAt = new BoundedMap<NodeId, Address>(ANSWERS_MAX);
+  /** Listed addresses without a member at which a node of another cluster has answered. */
+  #foreign = new Set<Address>();
   #trouble: { readonly code: ErrorCode; readonly sinceMs: number; isTold: boolean } | undefined;
 
   constructor(options: SeedWatchOptions) {
@@ -45,6 +47,8 @@ export class SeedWatch {
         this.#hasJoined = event.type === 'joined';
       } else if (event.type === 'introduced' && lookup.shows(withoutStream(event.address))) {
         this.#answeredAt.setNewest(event.nodeId, event.address);
+      } else if (event.type === 'rejected' && event.reason === 'wrong-cluster') {
+        if (lookup.shows(event.source)) this.#foreign.add(event.source);
       }
     });
     lookup.onAnswer = (hasChanged) => this.#handleAnswer(hasChanged);
@@ -74,6 +78,7 @@ export class SeedWatch {
       members.set(nodeId, withoutStream(address));
     }
     const strangers = this.#strangers(new Set(members.values()));
+    this.#foreign = new Set(strangers.filter((address) => this.#foreign.has(address)));
     if (hasChanged || lookup.now() - this.#contactedMs >= CONTACT_MS_MIN) this.#contact(strangers);
     this.#report(this.#findTrouble(members, strangers));
   }
@@ -111,6 +116,13 @@ export class SeedWatch {
     if (isExpected && !lookup.shows(place)) {
       const text = notListedText(names, place);
       return { code: 'NOT_LISTED', text, afterMs: this.#isForwarded(members) ? GRACE_MS : afterMs };
+    }
+    const [foreign] = [...this.#foreign].filter((address) => address !== owner);
+    if (foreign !== undefined) {
+      const text =
+        `${names} shows ${foreign}, which is in another cluster than ${this.#options.cluster}: ` +
+        'give all processes the same HEARSAY_CLUSTER, or spell HEARSAY_JOIN in the same way';
+      return { code: 'WRONG_CLUSTER', text, afterMs };
     }
     if (owner !== undefined && strangers.includes(owner)) {
       const advice = 'give this application another port, as in HEARSAY_JOIN=name:7947';

@@ -10,14 +10,14 @@
 import { createHash, randomUUID } from 'node:crypto';
 import fs from 'node:fs';
 import { homedir } from 'node:os';
-import { basename, dirname, join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { HearsayError } from '../../../core/index.ts';
+import { parseSwitch } from '../../../core/setting-text.ts';
 import { createFile, isPrivateFolder, makeFolder } from '../../disk/disk.ts';
 import { SOCKET_PATH_BYTES_MAX } from '../../disk/lock-socket.ts';
 import { expandHome } from '../../files/text-file.ts';
 import type { Application } from '../application.ts';
 import type { Variables } from '../plan.ts';
-import type { SourceContext } from '../source.ts';
 import { SOCKET_NAME_BYTES } from './process-files.ts';
 
 /** A cluster in which an application runs, or has run. */
@@ -26,24 +26,35 @@ export interface KnownCluster {
   /** Undefined if the application has not chosen a name. */
   readonly givenName?: string | undefined;
   readonly hasGivenSecret: boolean;
-  /** `container`: the folder, but locks are refused. `network`: the folder lists no process. */
+  /** `container`: the folder, but locks are refused. `network`: the folder is only a note. */
   readonly source: 'machine' | 'container' | 'network';
+  /** Only with the source `network`, and not from release 0.2.0. */
+  readonly network?: {
+    readonly cluster: string;
+    readonly givenName: string | undefined;
+    readonly place: string;
+  };
+  /** True if HEARSAY_APART is set. */
+  readonly isApart?: boolean;
+}
+
+export interface FoundCluster extends KnownCluster {
+  readonly folder: string;
+  /** Time at which the application last started in this cluster. */
+  readonly startMs: number;
 }
 
 export class ClusterFolder {
   readonly path: string;
-  readonly #known: KnownCluster;
+  readonly known: KnownCluster;
 
   /** @throws HearsayError FOLDER_UNUSABLE */
   constructor(known: KnownCluster, variables: Variables) {
-    this.#known = known;
+    this.known = known;
     const home = homeOf(variables);
-    const { application, givenName } = known;
-    const prefix = hashOf([givenName ?? application.root]);
-    const name = prefix + hashOf([clusterNameOf(known)]);
     try {
       makeFolder(home);
-      this.path = join(fs.realpathSync(home), name);
+      this.path = join(fs.realpathSync(home), folderNameOf(known));
     } catch (error) {
       throw unusableError(home, error);
     }
@@ -74,45 +85,42 @@ export class ClusterFolder {
 
   /** Notes that the application runs in this cluster now. Throws system errors. */
   noteApplication(): void {
-    const { root, environment } = this.#known.application;
-    const path = join(this.path, `${hashOf([root, environment, this.#known.source])}.app`);
+    const { root, environment } = this.known.application;
+    const path = join(this.path, `${hashOf([root, environment, this.known.source])}.app`);
     const temporary = join(this.path, randomUUID());
-    fs.writeFileSync(temporary, JSON.stringify(this.#known));
+    fs.writeFileSync(temporary, JSON.stringify(this.known));
     fs.renameSync(temporary, path);
   }
 }
 
-/** Notes that an application uses seeds, so that a command does not take locks beside it. */
-export function noteNetworkApplication({ application, variables }: SourceContext): void {
-  try {
-    const folder = new ClusterFolder(
-      { application, hasGivenSecret: true, source: 'network' },
-      variables,
-    );
-    makeFolder(folder.path);
-    folder.noteApplication();
-  } catch {
-    // Such a node needs no folder, and its file system is often read-only.
-  }
+export function clusterNameOf({ application, givenName, network }: KnownCluster): string {
+  return network?.cluster ?? givenName ?? `${application.name}-${application.environment}`;
 }
 
-export function clusterNameOf({ application, givenName }: KnownCluster): string {
-  return givenName ?? `${application.name}-${application.environment}`;
+/** Nodes with seeds have another folder, so that nodes of one machine do not join them. */
+export function folderNameOf(known: KnownCluster): string {
+  const { application, givenName, network } = known;
+  const parts = network === undefined ? [] : ['network'];
+  return hashOf([givenName ?? application.root]) + hashOf([clusterNameOf(known), ...parts]);
 }
 
-/**
- * Returns the clusters of this user with their folders, the one with the latest start first.
- *
- * @param root reads only the folders that are named after this package, because there can be many
- */
-export function knownClusters(
-  variables: Variables,
-  root?: string,
-): (KnownCluster & { folder: string })[] {
-  const prefix = root === undefined ? '' : hashOf([root]);
-  return pathsIn(homeOf(variables))
-    .filter((folder) => basename(folder).startsWith(prefix))
-    .flatMap(pathsIn)
+export function isApartSet(variables: Variables): boolean {
+  return parseSwitch(variables['HEARSAY_APART'] ?? '') === true;
+}
+
+/** Returns the clusters of this user, the one with the latest start first. */
+export function knownClusters(variables: Variables): FoundCluster[] {
+  return readNotes(pathsIn(homeOf(variables)).flatMap(pathsIn));
+}
+
+/** Returns only clusters that have the file of a process, because there can be many others. */
+export function usedClusters(variables: Variables): FoundCluster[] {
+  const folders = pathsIn(homeOf(variables)).map(pathsIn);
+  return readNotes(folders.filter((paths) => paths.some((path) => path.endsWith('.json'))).flat());
+}
+
+function readNotes(paths: readonly string[]): FoundCluster[] {
+  return paths
     .filter((path) => path.endsWith('.app'))
     .flatMap((path) => {
       try {

@@ -4,12 +4,12 @@ import type { Address } from '../../../core/index.ts';
 import type { NoProcessList, ProcessList } from '../../../features/locks/process-list.ts';
 import type { LiveHost } from '../../advertised-address.ts';
 import { drawSecret } from '../../net/secret.ts';
-import { isTestEnvironment } from '../application.ts';
 import type { Source, SourceContext, SourceNode } from '../source.ts';
-import { ClusterFolder, clusterNameOf, knownClusters, unusableError } from './cluster-folder.ts';
+import { ClusterFolder, clusterNameOf, isApartSet, unusableError } from './cluster-folder.ts';
 import type { KnownCluster } from './cluster-folder.ts';
 import { FolderList } from './folder-list.ts';
-import { ProcessFiles, runningIn } from './process-files.ts';
+import { ProcessFiles } from './process-files.ts';
+import { warnOfSplits } from './split-warnings.ts';
 
 export class MachineSource implements Source {
   readonly options: DiscoveryOptions;
@@ -36,6 +36,7 @@ export class MachineSource implements Source {
       givenName: given.cluster,
       hasGivenSecret: !this.#usesOwnSecret,
       source: locksRefusal === undefined ? 'machine' : 'container',
+      isApart: isApartSet(variables),
     };
     this.#context = context;
     this.#folder = new ClusterFolder(known, variables);
@@ -67,7 +68,7 @@ export class MachineSource implements Source {
     };
     host.on(({ type }) => type === 'joined' && this.#greetOthers(host));
     setImmediate(() => void check());
-    this.#warnOfOtherEnvironments(node).catch(() => {}); // Their folders do not concern this node.
+    if (!this.#context.isObserver) warnOfSplits(this.#folder, this.#context.variables, node.warn);
     return () => {
       clearTimeout(timer);
       this.#list.exit();
@@ -134,21 +135,6 @@ export class MachineSource implements Source {
       .list()
       .filter((entry) => !files.isOfOtherBoot(entry) && files.isReachable(entry));
     return entries.map(({ address }) => address).filter((address) => address !== host.address);
-  }
-
-  /** A script without NODE_ENV would not exclude the application from a lock. */
-  async #warnOfOtherEnvironments({ warn }: SourceNode): Promise<void> {
-    const { application, given, isObserver, variables } = this.#context;
-    const { environment, root } = application;
-    if (isObserver || given.cluster !== undefined || isTestEnvironment(environment)) return;
-    for (const { application: other, folder } of knownClusters(variables, root)) {
-      const isApart = other.environment === environment || isTestEnvironment(other.environment);
-      if (isApart || (await runningIn(folder)) === 0) continue;
-      warn(
-        `${root} also runs with NODE_ENV=${other.environment}, as another cluster than ` +
-          `${environment}: set the same NODE_ENV to share locks, or \`cluster\` to stay apart`,
-      );
-    }
   }
 
   #otherMachineText(): string {

@@ -121,10 +121,8 @@ export class ProcessFiles {
   }
 
   #listeningIds(): string[] {
-    const start = ` ${this.#folder}/`;
-    const lines = fs.readFileSync(SOCKET_TABLE, 'utf8').split('\n');
-    const own = lines.filter((line) => line.includes(start) && line.includes(LISTENING_FLAGS));
-    return own.flatMap((line) => /([0-9a-f]{12})\.sock$/.exec(line)?.[1] ?? []);
+    const own = listeningSockets().filter((path) => path.startsWith(`${this.#folder}/`));
+    return own.flatMap((path) => /([0-9a-f]{12})\.sock$/.exec(path)?.[1] ?? []);
   }
 
   #names(): string[] {
@@ -166,11 +164,19 @@ export class ProcessFiles {
   }
 }
 
-/** Counts the running processes in a folder. */
-export async function runningIn(folder: string): Promise<number> {
+/** Returns the running processes in a folder. */
+export async function runningIn(folder: string): Promise<ProcessEntry[]> {
   const files = new ProcessFiles(folder);
   await files.removeEnded(files.list());
-  return files.list().filter((entry) => !files.isOfOtherBoot(entry)).length;
+  return files.list().filter((entry) => !files.isOfOtherBoot(entry));
+}
+
+/** Returns the paths of the listening Unix sockets of all users. Empty except on Linux. */
+export function listeningSockets(): string[] {
+  if (!fs.existsSync(SOCKET_TABLE)) return [];
+  const lines = fs.readFileSync(SOCKET_TABLE, 'utf8').split('\n');
+  const listening = lines.filter((line) => line.includes(LISTENING_FLAGS) && line.includes(' /'));
+  return listening.map((line) => line.slice(line.indexOf(' /') + 1));
 }
 
 function parseEntry(text: string): Omit<ProcessEntry, 'id'> | undefined {

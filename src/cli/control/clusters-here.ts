@@ -1,0 +1,57 @@
+/** The clusters of the application in a folder. This module loads quickly, because it has no node. */
+import { existsSync } from 'node:fs';
+import { join, sep } from 'node:path';
+import type { HearsayClient } from '../../agent/client/hearsay-client.ts';
+import { applicationAt, isTestEnvironment } from '../../live/discovery/application.ts';
+import type { Application } from '../../live/discovery/application.ts';
+import { clusterNameOf, knownClusters } from '../../live/discovery/machine/cluster-folder.ts';
+import type { FoundCluster } from '../../live/discovery/machine/cluster-folder.ts';
+import { runningIn } from '../../live/discovery/machine/process-files.ts';
+import type { Variables } from '../../live/discovery/plan.ts';
+import type { GuestRole } from '../../membership/members/guest.ts';
+
+/**
+ * Says that a command uses an agent although this folder has an application in another cluster.
+ *
+ * @param role as which the command could visit the application. Undefined if it needs an agent.
+ */
+export async function choiceText(
+  client: HearsayClient,
+  role: GuestRole | undefined,
+): Promise<string | undefined> {
+  const known = clustersAt(applicationAt(process.cwd(), process.env), process.env);
+  const processes = await Promise.all(known.map(async ({ folder }) => runningIn(folder)));
+  const running = known.find((_each, i) => processes[i]?.length);
+  // A lock must also exclude an application that starts later.
+  const other = running ?? (role === 'voter' ? known[0] : undefined);
+  if (other === undefined) return undefined;
+  const [{ name, cluster }, members] = await Promise.all([client.info(), client.members()]);
+  const addresses = processes.flat().map(({ address }) => address);
+  if (members.some(({ address }) => addresses.includes(address))) return undefined;
+  const advice = role === undefined ? 'this command needs an agent' : 'give --app for that';
+  return (
+    `using the agent ${JSON.stringify(name)} of the cluster ${cluster}, not the application of ` +
+    `this folder (cluster ${clusterNameOf(other)}): ${advice}; --name chooses an agent without this note`
+  );
+}
+
+/** Includes packages below this one, such as workspaces and the standalone server of Next.js. */
+export function clustersAt(here: Application, variables: Variables): FoundCluster[] {
+  const { HEARSAY_CLUSTER: name, NODE_ENV: environment } = variables;
+  const isExact = Boolean(environment) || isTestEnvironment(here.environment);
+  return knownClusters(variables).filter((known) => {
+    const { application } = known;
+    const isBelow = isPackage(here) && application.root.startsWith(here.root + sep);
+    if (name) {
+      const isNear = application.root === here.root || isBelow;
+      return known.givenName === name || (isNear && clusterNameOf(known) === name);
+    }
+    if (application.root !== here.root && !isBelow) return false;
+    if (!isExact) return !isTestEnvironment(application.environment);
+    return known.givenName !== undefined || application.environment === here.environment;
+  });
+}
+
+export function isPackage({ root }: Application): boolean {
+  return existsSync(join(root, 'package.json'));
+}
