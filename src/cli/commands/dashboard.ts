@@ -1,7 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import type { Command } from 'commander';
-import { HearsayError } from '../../core/index.ts';
-import { findApplication } from '../control/find-application.ts';
+import { findApplication, noApplicationError } from '../control/find-application.ts';
 import { visitApplication } from '../control/visit-application.ts';
 import { writeLines } from '../output.ts';
 
@@ -25,10 +24,7 @@ Examples:
 
 async function dashboard({ http }: { readonly http: string }): Promise<void> {
   const application = await findApplication('observer');
-  if (application === undefined) {
-    const text = `no application runs in ${process.cwd()}`;
-    throw new HearsayError('NO_AGENT', `${text}: start it, or change to its folder and its user`);
-  }
+  if (application === undefined) throw noApplicationError();
   const token = randomBytes(TOKEN_BYTES).toString('base64url');
   await visitApplication(
     application,

@@ -1,10 +1,10 @@
 import type { Command } from 'commander';
-import { addControlOptions, print, withCluster } from '../control/control-options.ts';
+import { addClusterOptions, print, withCluster } from '../control/control-options.ts';
 import type { ControlFlags } from '../control/control-options.ts';
 import { terminalColumns } from '../output.ts';
 
 export function registerInfo(program: Command): void {
-  addControlOptions(program.command('info'))
+  addClusterOptions(program.command('info'))
     .description('show the state of an agent: phase, health, counters')
     .addHelpText(
       'after',

@@ -3,6 +3,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { Agents } from '../../../test/agent/agents.ts';
+import { root } from '../../../test/support/ensure-built.ts';
 import { listAllNodes } from '../../../test/support/list-all-nodes.ts';
 import { startCommand, STUBBORN } from '../../../test/support/lock-command.ts';
 import { Program } from '../../../test/support/program.ts';
@@ -32,6 +33,16 @@ test('a command gets its arguments, input and token, and gives its exit code', a
   expect(await codeOf('--', 'sh', '-c', 'kill -9 $$')).toBe(137);
   expect(await codeOf('sleep', '--timeout', '1')).toBe(2);
   expect(program.run(['lock', 'x', '--', 'true'], { env: { HEARSAY_LOCK: 'x' } }).code).toBe(2);
+});
+
+test('a lock that any outer command holds is refused', async () => {
+  const { hearsay } = await start();
+  const inner = [process.execPath, join(root, 'dist/cli/main.js'), 'lock'];
+  const nest = async (last: string) =>
+    hearsay('lock', 'a, 1', '--', ...inner, 'b', '--', ...inner, last, '--', 'echo', 'ran').ended;
+  const [again, other] = [await nest('a, 1'), await nest('a')];
+  expect(again).toEqual({ code: 2, out: '', error: expect.stringContaining('"a, 1" would wait') });
+  expect(other).toMatchObject({ code: 0, out: 'ran\n' });
 });
 
 test('a command waits for the holder and names it, or gives up', async () => {

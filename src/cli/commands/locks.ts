@@ -1,12 +1,12 @@
 import type { Command } from 'commander';
 import { HearsayError, UsageError } from '../../core/index.ts';
-import { addControlOptions, print, withCluster } from '../control/control-options.ts';
+import { addClusterOptions, print, withCluster } from '../control/control-options.ts';
 import type { ControlFlags } from '../control/control-options.ts';
 import { withFlagNames } from '../flag-names.ts';
 import { parseSeconds } from '../flags.ts';
 import { terminalColumns } from '../output.ts';
 import { lockLines } from '../text/lock-text.ts';
-import { runLocked } from './locks/run-locked.ts';
+import { heldLocks, runLocked } from './locks/run-locked.ts';
 
 interface LockFlags extends ControlFlags {
   readonly ifAvailable?: boolean;
@@ -14,7 +14,7 @@ interface LockFlags extends ControlFlags {
 }
 
 export function registerLocks(program: Command): void {
-  const command = addControlOptions(program.command('lock'));
+  const command = addClusterOptions(program.command('lock'));
   // The output belongs to the command.
   command.options.find(({ long }) => long === '--json')?.hideHelp();
   command
@@ -26,7 +26,7 @@ export function registerLocks(program: Command): void {
     .option('--timeout <seconds>', 'wait at most this long (default: no limit)', parseSeconds)
     .addHelpText('after', LOCK_HELP)
     .action(lock);
-  addControlOptions(program.command('locks'))
+  addClusterOptions(program.command('locks'))
     .description('list the holders and waiters of locks')
     .addHelpText('after', LOCKS_HELP)
     .action(async (flags: ControlFlags) => {
@@ -43,10 +43,11 @@ export function registerLocks(program: Command): void {
 }
 
 const LOCK_HELP = `
-It uses an agent, or else joins the application of this folder. The command gets
-HEARSAY_LOCK and the rising fencing token HEARSAY_LOCK_TOKEN. Signals are passed
-on. If the lock is lost, the command and its children get SIGTERM, and SIGKILL
-half a second later. It can read its input, but cannot open /dev/tty.
+It uses an agent. Without one, or with --app, it joins the application of this
+folder. The command gets HEARSAY_LOCK and the rising fencing token
+HEARSAY_LOCK_TOKEN. Signals are passed on. If the lock is lost, the command and
+its children get SIGTERM, and SIGKILL half a second later. It can read its
+input, but cannot open /dev/tty.
 
 The exit code is that of the command, or 13 if the lock was taken or not granted
 in time, 14 if it was lost.
@@ -90,7 +91,7 @@ function checkCommand(name: string, words: readonly string[]): void {
     const example = 'hearsay lock backup -- ./backup.sh';
     throw new UsageError('BAD_OPTION', `give a name, then -- and a command: ${example}`);
   }
-  if (process.env['HEARSAY_LOCK'] === name) {
+  if (heldLocks().includes(name)) {
     const text = `lock ${JSON.stringify(name)} would wait for the command that started it`;
     throw new UsageError('LOCK_NESTED', `${text}: leave out this \`hearsay lock\``);
   }

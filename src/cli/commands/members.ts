@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import type { HearsayClient } from '../../agent/client/hearsay-client.ts';
 import { UsageError } from '../../core/index.ts';
-import { addControlOptions, print, withCluster } from '../control/control-options.ts';
+import { addClusterOptions, print, withCluster } from '../control/control-options.ts';
 import type { ControlFlags } from '../control/control-options.ts';
 import { memberFilter, parseStatuses } from './members/member-filter.ts';
 import type { IsWanted, MemberFilter } from './members/member-filter.ts';
@@ -15,7 +15,7 @@ interface MembersFlags extends ControlFlags, MemberFilter {
 }
 
 export function registerMembers(program: Command): void {
-  addControlOptions(program.command('members'))
+  addClusterOptions(program.command('members'))
     .description('list the members of the cluster, or show the history of one')
     .argument('[member]', 'name of one member')
     .option('--all', 'also list dead, left and evicted members')

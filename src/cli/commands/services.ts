@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { parseTags } from '../../core/setting-text.ts';
 import { hasTags } from '../../membership/members/member-info.ts';
-import { addControlOptions, print, withCluster } from '../control/control-options.ts';
+import { addClusterOptions, print, withCluster } from '../control/control-options.ts';
 import type { ControlFlags } from '../control/control-options.ts';
 import { ExitCode } from '../exit-codes.ts';
 import { terminalColumns, writeError } from '../output.ts';
@@ -13,7 +13,7 @@ interface ServiceFlags extends ControlFlags {
 }
 
 export function registerServices(program: Command): void {
-  addControlOptions(program.command('services'))
+  addClusterOptions(program.command('services'))
     .description('list the instances of services, with their health')
     .usage('[service] [options]')
     .argument('[service]', 'only this service; fails without a healthy instance')

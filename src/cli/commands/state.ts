@@ -4,7 +4,13 @@ import { encodeContent } from '../../agent/control/control-content.ts';
 import type { DataScope, HearsayClient } from '../../agent/client/hearsay-client.ts';
 import type { ListedEntry } from '../../agent/client/messages.ts';
 import { UsageError } from '../../core/index.ts';
-import { addControlOptions, print, withAgent, withCluster } from '../control/control-options.ts';
+import {
+  addClusterOptions,
+  addControlOptions,
+  print,
+  withAgent,
+  withCluster,
+} from '../control/control-options.ts';
 import type { ControlFlags } from '../control/control-options.ts';
 import { ExitCode } from '../exit-codes.ts';
 import { writeContent, writeError, writeJson } from '../output.ts';
@@ -44,7 +50,7 @@ export function registerState(program: Command): void {
 }
 
 function addGet(to: Command, scopeOf: ScopeOf, description: string): Command {
-  return addControlOptions(to.command('get'))
+  return addClusterOptions(to.command('get'))
     .description(description)
     .argument('[key]', 'print only the value of this key')
     .action(async (key: string | undefined, flags: ReadFlags) => {
@@ -85,7 +91,7 @@ async function printAllMembers(
 }
 
 function addAggregate(to: Command): Command {
-  return addControlOptions(to.command('aggregate'))
+  return addClusterOptions(to.command('aggregate'))
     .description('print count, sum, min, max and mean of a key over all live members')
     .argument('<key>', 'key in the state of the members')
     .addHelpText('after', AGGREGATE_HELP)
@@ -130,7 +136,7 @@ function addDelete(to: Command, scope: 'state' | 'map', description: string): Co
 }
 
 function addWatch(to: Command, scopeOf: ScopeOf, description: string): Command {
-  return addControlOptions(to.command('watch'))
+  return addClusterOptions(to.command('watch'))
     .description(description)
     .argument('[prefix]', 'only keys with this prefix')
     .action(async (prefix: string | undefined, flags: ReadFlags) => {

@@ -2,7 +2,13 @@
 import type { Command } from 'commander';
 import { encodeContent } from '../../agent/control/control-content.ts';
 import { UsageError } from '../../core/index.ts';
-import { addControlOptions, print, withAgent, withCluster } from '../control/control-options.ts';
+import {
+  addClusterOptions,
+  addControlOptions,
+  print,
+  withAgent,
+  withCluster,
+} from '../control/control-options.ts';
 import type { ControlFlags } from '../control/control-options.ts';
 import { integerBetween } from '../flags.ts';
 import { followLine } from '../text/content-text.ts';
@@ -20,7 +26,7 @@ interface TraceFlags extends ControlFlags {
 }
 
 export function registerTopics(program: Command): void {
-  addValueType(addControlOptions(program.command('event')))
+  addValueType(addClusterOptions(program.command('event')))
     .description('publish an event to all members, or print the events of a topic')
     .argument('<topic>', 'name of the topic, 1 to 128 bytes')
     .argument('[value]', 'text or JSON, at most 64,512 bytes')

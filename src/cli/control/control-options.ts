@@ -15,6 +15,7 @@ import { variableOption } from '../flags.ts';
 export interface ControlFlags extends RemoteFlags {
   readonly socket?: string;
   readonly name?: string;
+  readonly app?: boolean;
   readonly json?: boolean;
 }
 
@@ -38,9 +39,22 @@ export function addControlOptions(command: Command): Command {
     .hook('preAction', preferFlags);
 }
 
+/** For commands that also work as a guest of an application. */
+export function addClusterOptions(command: Command): Command {
+  return addControlOptions(command).option(
+    '--app',
+    'use the application of this folder, not an agent',
+  );
+}
+
 /** Ignores the variables that select an agent, if `--agent` or `--socket` is given. */
 function preferFlags(command: Command): void {
-  const given = ['agent', 'socket'].filter((key) => command.getOptionValueSource(key) === 'cli');
+  const isGiven = (key: string): boolean => command.getOptionValueSource(key) === 'cli';
+  const selecting = ['agent', 'socket', 'name'].find(isGiven);
+  if (isGiven('app') && selecting !== undefined) {
+    throw new UsageError('BAD_OPTION', `--app uses no agent: remove it or --${selecting}`);
+  }
+  const given = ['agent', 'socket'].filter(isGiven);
   if (given.length === 0) return;
   if (given.length > 1) {
     throw new UsageError('BAD_OPTION', '--agent and --socket each select an agent: give only one');
@@ -61,11 +75,18 @@ async function checkName(client: HearsayClient, flags: ControlFlags): Promise<He
   throw new UsageError('BAD_OPTION', `${problem}: remove ${source} to select by name`);
 }
 
-/** Runs `run` with a client for the selected agent. An error NO_AGENT names the other agents. */
+/**
+ * Runs `run` with a client for the selected agent. An error NO_AGENT names the other agents.
+ *
+ * @param role as which the command could visit an application instead
+ */
 export async function withAgent<T>(
   flags: ControlFlags,
   run: (client: HearsayClient) => Promise<T>,
+  role?: GuestRole,
 ): Promise<T> {
+  if (flags.app === true)
+    throw new UsageError('BAD_OPTION', '--app: a guest cannot write: use an agent');
   if (flags.agent !== undefined) {
     const client = remoteClient(flags.agent, flags);
     return checkName(client, flags)
@@ -77,7 +98,9 @@ export async function withAgent<T>(
   const path = flags.socket ?? (await findSocket(flags.name));
   checkPathLength(path);
   try {
-    return await run(await checkName(new ControlClient(path), flags));
+    const client = await checkName(new ControlClient(path), flags);
+    if (!isSelected(flags)) await noteChoice(client, role);
+    return await run(client);
   } catch (error) {
     if (!(error instanceof HearsayError) || error.code !== 'NO_AGENT')
       throw withMemberAdvice(error);
@@ -87,8 +110,19 @@ export async function withAgent<T>(
   }
 }
 
+function isSelected({ agent, socket, name }: ControlFlags): boolean {
+  return (agent ?? socket ?? name) !== undefined;
+}
+
+/** The command itself reports an agent that does not answer. */
+async function noteChoice(client: HearsayClient, role: GuestRole | undefined): Promise<void> {
+  const { choiceText } = await import('./clusters-here.ts');
+  const text = await choiceText(client, role).catch(() => undefined);
+  if (text !== undefined) writeError(text);
+}
+
 /**
- * Like `withAgent`. Without any agent, joins the cluster of the application in the working
+ * Like `withAgent`. With `--app`, or without any agent, joins the cluster of the application in the working
  * directory as a guest: an `observer` to read, or a `voter` to take locks.
  */
 export async function withCluster<T>(
@@ -96,12 +130,20 @@ export async function withCluster<T>(
   run: (client: HearsayClient) => Promise<T>,
   role: GuestRole = 'observer',
 ): Promise<T> {
-  const isSelected = (flags.agent ?? flags.socket ?? flags.name) !== undefined;
-  if (isSelected || (await hasAgent())) return withAgent(flags, run);
+  const wantsApp = flags.app === true;
+  if (!wantsApp && (isSelected(flags) || (await hasAgent()))) return withAgent(flags, run, role);
+  const explain = (error: unknown): never => {
+    const isMissing = error instanceof HearsayError && error.code === 'NO_AGENT';
+    if (wantsApp || !isMissing) throw withMemberAdvice(error);
+    throw new HearsayError('NO_AGENT', `no agent runs, and ${error.message}`, { cause: error });
+  };
   // Loading takes most of the time of a command.
-  const application = await (await import('./find-application.ts')).findApplication(role);
+  const { findApplication, noApplicationError } = await import('./find-application.ts');
+  const application = await findApplication(role).catch(explain);
+  if (wantsApp && application === undefined) throw noApplicationError();
   // Beside an agent that was killed, a new cluster would grant the locks of the agent's cluster.
-  const isAgentDown = application?.isStopped === true && existsSync(await findSocket(undefined));
+  const isAgentDown =
+    !wantsApp && application?.isStopped === true && existsSync(await findSocket(undefined));
   if (application === undefined || isAgentDown) return withAgent(flags, run);
   const { visitApplication } = await import('./visit-application.ts');
   const { cluster } = application.discovery.options;
@@ -109,9 +151,7 @@ export async function withCluster<T>(
   return visitApplication(application, async (agent) => {
     if (role === 'observer') writeError(`cluster ${cluster}, as a guest sees it`);
     return run(agent.client());
-  }).catch((error) => {
-    throw withMemberAdvice(error);
-  });
+  }).catch(explain);
 }
 
 function withMemberAdvice(error: unknown): unknown {

@@ -21,8 +21,10 @@ export class LockedCommand {
   /** @param variables added to the environment */
   constructor([file = '', ...args]: readonly string[], variables: NodeJS.ProcessEnv) {
     const env = { ...process.env, ...variables };
+    const guard = startGuard();
     this.#child = spawn(file, args, { env, stdio: 'inherit', detached: HAS_GROUPS });
-    this.ended = this.#run(file);
+    if (this.#child.pid !== undefined) guard?.stdin?.write(`${this.#child.pid}\n`);
+    this.ended = this.#run(file, guard);
   }
 
   /** Passes a signal on. The command decides whether it ends. */
@@ -39,8 +41,7 @@ export class LockedCommand {
     void this.ended.then(() => clearTimeout(timer));
   }
 
-  async #run(file: string): Promise<number> {
-    const guard = guardGroup(this.#child.pid);
+  async #run(file: string, guard: ChildProcess | undefined): Promise<number> {
     try {
       const [code, signal] = (await once(this.#child, 'exit')) as [number | null, NodeJS.Signals];
       if (this.#wasSignalled) await this.#endGroup();
@@ -76,13 +77,17 @@ export class LockedCommand {
   }
 }
 
-/** Starts a process that kills the group if this process is killed, which closes its input. */
-function guardGroup(pid: number | undefined): ChildProcess | undefined {
-  if (pid === undefined || !HAS_GROUPS) return undefined;
-  const args = ['-c', 'read line; kill -s KILL -- "-$0"', String(pid)];
-  return spawn('/bin/sh', args, { stdio: ['pipe', 'ignore', 'ignore'], detached: true }).on(
-    'error',
-    ({ message }) => writeError(`the command would outlive a SIGKILL of hearsay: ${message}`),
+/**
+ * Starts a process that reads the ID of a group, and kills the group when its input closes. It runs
+ * before the command, because the lock can pass on as soon as this process is killed.
+ */
+function startGuard(): ChildProcess | undefined {
+  if (!HAS_GROUPS) return undefined;
+  const args = ['-c', 'read group || exit; read line; kill -s KILL -- "-$group"'];
+  const guard = spawn('/bin/sh', args, { stdio: ['pipe', 'ignore', 'ignore'], detached: true });
+  guard.stdin?.on('error', () => {}); // The guard has failed to start.
+  return guard.on('error', ({ message }) =>
+    writeError(`the command would outlive a SIGKILL of hearsay: ${message}`),
   );
 }
 
