@@ -34,7 +34,8 @@ await closeSockets(closed);
 let count = 0;
 receiver.udp[0].on('message', () => console.log('received', String(++count)));
 for (let i = 0; i < 16; i++) {
-  for (const { places } of [closed, receiver]) sendDatagram(sender.udp[0], Uint8Array.of(i), places[0]);
+  const data = Uint8Array.of(i);
+  for (const { places } of [closed, receiver]) sendDatagram(sender.udp[0], data, places[0]);
 }`;
 
 describe.for([

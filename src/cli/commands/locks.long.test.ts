@@ -1,5 +1,5 @@
 /** The commands `lock` and `locks` of the compiled program. */
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { Agents } from '../../../test/agent/agents.ts';
@@ -92,6 +92,24 @@ test('a command does not outlive `hearsay lock`', async () => {
   await holder.printed(/holds/);
   holder.child.kill('SIGKILL');
   expect((await holder.ended).code).toBeNull();
+});
+
+test('the command of a killed guest has ended when the next holder starts', async () => {
+  const cwd = join(program.folder, 'killed');
+  mkdirSync(cwd);
+  writeFileSync(join(cwd, 'package.json'), '{"name":"killed"}');
+  const env = { HEARSAY_HOME: join(program.folder, 'home'), HEARSAY_ONE_MACHINE: '1' };
+  const run = (script: string) =>
+    startCommand(program, ['lock', 'x', '--', 'sh', '-c', script], { cwd, env });
+  const first = run(
+    'trap "" TERM; echo holds; while sleep 0.01; do echo first >> log; done & wait',
+  );
+  await first.printed(/holds/);
+  const second = run('echo second >> log; sleep 0.3');
+  await second.printed(/holds it/);
+  first.child.kill('SIGKILL');
+  expect((await second.ended).code).toBe(0);
+  expect(readFileSync(join(cwd, 'log'), 'utf8')).toMatch(/first\nsecond\n$/);
 });
 
 test('an agent without seeds says which flag locks need', async () => {

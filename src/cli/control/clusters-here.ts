@@ -1,4 +1,4 @@
-/** The clusters of the application in a folder. This module loads quickly, because it has no node. */
+/** The clusters of the application in a folder. Imports no node, so that it loads quickly. */
 import { existsSync } from 'node:fs';
 import { join, sep } from 'node:path';
 import type { HearsayClient } from '../../agent/client/hearsay-client.ts';
@@ -28,10 +28,11 @@ export async function choiceText(
   const [{ name, cluster }, members] = await Promise.all([client.info(), client.members()]);
   const addresses = processes.flat().map(({ address }) => address);
   if (members.some(({ address }) => addresses.includes(address))) return undefined;
-  const advice = role === undefined ? 'this command needs an agent' : 'give --app for that';
+  const advice = role === undefined ? 'this command needs an agent' : 'give --app to use it';
   return (
     `using the agent ${JSON.stringify(name)} of the cluster ${cluster}, not the application of ` +
-    `this folder (cluster ${clusterNameOf(other)}): ${advice}; --name chooses an agent without this note`
+    `this folder (cluster ${clusterNameOf(other)}): ${advice}; ` +
+    'with --name, this note is not shown'
   );
 }
 

@@ -122,8 +122,8 @@ async function noteChoice(client: HearsayClient, role: GuestRole | undefined): P
 }
 
 /**
- * Like `withAgent`. With `--app`, or without any agent, joins the cluster of the application in the working
- * directory as a guest: an `observer` to read, or a `voter` to take locks.
+ * Like `withAgent`. With `--app` or without any agent, joins the cluster of the application in the
+ * working directory as a guest: an `observer` to read, or a `voter` to take locks.
  */
 export async function withCluster<T>(
   flags: ControlFlags,

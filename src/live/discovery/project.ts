@@ -4,7 +4,7 @@ import { homedir, tmpdir } from 'node:os';
 import { basename, dirname, join, sep } from 'node:path';
 import { ancestorsOf, DEFAULT_NAME, manifestOf, type Application } from './application.ts';
 
-/** Returns why two applications with different roots are probably one. Undefined if they are not. */
+/** Returns why two applications with different roots are probably one, or else undefined. */
 export function relationOf(a: Application, b: Application): string | undefined {
   const [aboveA, aboveB] = [foldersAround(a.root), foldersAround(b.root)];
   for (const folder of aboveA.filter((each) => aboveB.includes(each))) {
@@ -51,7 +51,8 @@ function foldersAround(root: string): string[] {
 function faultOf(file: string): string {
   try {
     const hasMark = fs.readFileSync(file, 'utf8').startsWith('\uFEFF');
-    return `is ignored, as it ${hasMark ? 'starts with a byte order mark' : 'is not JSON in UTF-8'}`;
+    const fault = hasMark ? 'starts with a byte order mark' : 'is not JSON in UTF-8';
+    return `is ignored, as it ${fault}`;
   } catch (error) {
     return `cannot be read (${(error as NodeJS.ErrnoException).code})`;
   }

@@ -63,7 +63,7 @@ test.each([
   expect(codes).toEqual([code]);
 });
 
-test('a listed process of another cluster is reported, unless its address soon leaves', async () => {
+test('a listed process of another cluster is reported, unless it soon leaves', async () => {
   const [lasting, passing] = [1, 2].map(() => watch(['10.0.0.1', '10.0.0.2', '10.0.0.3']));
   await vi.advanceTimersByTimeAsync(1000);
   for (const world of [lasting!, passing!]) {

@@ -1,4 +1,4 @@
-/** The table of all `HEARSAY_…` variables, and warnings of those that `joinCluster` does not use. */
+/** Table of all `HEARSAY_…` variables, and warnings of those that `joinCluster` does not use. */
 import type { DiscoveryOptions } from '../../cluster/options/join-cluster-options.ts';
 import { nearestName, splitList } from '../../core/setting-text.ts';
 import type { Plan, Variables } from './plan.ts';

@@ -136,7 +136,7 @@ test('`hearsay lock` excludes an application that starts later with its NODE_ENV
   await app.line(/^holds/);
 });
 
-test('beside an agent, commands say that they use it, and --app chooses the application', async () => {
+test('beside an agent, commands say so, and --app chooses the application', async () => {
   await program.agent('other');
   expect(run(['members']).error).toBe('');
   expect(run(['members', '--app']).code).toBe(3);

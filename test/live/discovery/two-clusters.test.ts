@@ -17,7 +17,8 @@ import { joinCluster } from '${root}dist/entries/hearsay.js';
 const all = JSON.parse(process.argv[2]);
 const nodes = [];
 for (const { seeds, ...options } of all) {
-  nodes.push(await joinCluster({ ...options, ...(seeds && { seeds: () => [], bind: '127.0.0.1:0' }) }));
+  const network = seeds && { seeds: () => [], bind: '127.0.0.1:0' };
+  nodes.push(await joinCluster({ ...options, ...network }));
 }
 console.log('joined');
 process.stdin.resume().on('end', () => nodes.map((node) => node.leave()));`;

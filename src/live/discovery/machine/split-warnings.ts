@@ -108,7 +108,7 @@ async function runsApart(own: FoundCluster, other: FoundCluster): Promise<boolea
   return !running.some(({ pid }) => ownPids.includes(pid));
 }
 
-/** Linux shows the sockets of all users, and the name of their folder is a hash of the application. */
+/** Linux shows the sockets of all users, and their folder is named after the application. */
 function otherHomes(own: FoundCluster): Set<string> {
   if (own.network !== undefined || isTemporary(own.folder)) return new Set();
   const names = [own.application.environment, 'development', 'production'].map((environment) =>
