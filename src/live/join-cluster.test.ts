@@ -100,6 +100,14 @@ test('a node of another cluster is rejected', async () => {
   expect(names(a.members)).toEqual(['a']);
 });
 
+test('a node that is named after another spelling of a DNS name is told so', async () => {
+  const a = await join({ name: 'a', cluster: 'localhost.example' });
+  const seeds = [a.self.address.replace('127.0.0.1', 'localhost')];
+  await expect(joinCluster({ seeds, bind })).rejects.toThrow(
+    withCode('WRONG_CLUSTER', /cluster localhost: .*HEARSAY_CLUSTER/),
+  );
+});
+
 test('joining fails after the timeout if no seed answers', async () => {
   const quiet = createSocket('udp4').bind(0, '127.0.0.1');
   await once(quiet, 'listening');

@@ -3,7 +3,7 @@ import type {
   DiscoveryOptions,
   JoinClusterOptions,
 } from '../cluster/options/join-cluster-options.ts';
-import { UsageError } from '../core/index.ts';
+import { HearsayError, UsageError } from '../core/index.ts';
 import { discover } from './discovery/discover.ts';
 import { warnOfUnusedVariables } from './discovery/variables.ts';
 import { LiveCluster, liveClusterOf } from './live-cluster.ts';
@@ -45,9 +45,23 @@ export async function joinCluster(options: DiscoveryOptions = {}): Promise<Clust
   if (options?.secret !== undefined && options.secretFile !== undefined) {
     throw new UsageError('BAD_OPTION', 'secret: give `secret` or `secretFile`, not both');
   }
-  const { cluster } = createNode(options);
-  await cluster.join({ signal: options.signal });
+  const { cluster, options: chosen } = createNode(options);
+  try {
+    await cluster.join({ signal: options.signal });
+  } catch (error) {
+    const isNameChosen = (options.name ?? options.cluster) === undefined;
+    throw isNameChosen ? withNameAdvice(error, chosen.cluster) : error;
+  }
   return cluster;
+}
+
+/** Two spellings of one DNS name give two clusters, and the user has named neither. */
+function withNameAdvice(error: unknown, name: string): unknown {
+  if (!(error instanceof HearsayError) || error.code !== 'WRONG_CLUSTER') return error;
+  const text =
+    `${error.message}. This node is in the cluster ${name}: ` +
+    'give all processes the same HEARSAY_CLUSTER, or spell HEARSAY_JOIN in the same way';
+  return new HearsayError(error.code, text, { cause: error });
 }
 
 /** Returns a node that has not joined yet. */

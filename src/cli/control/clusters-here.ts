@@ -6,7 +6,6 @@ import { applicationAt, isTestEnvironment } from '../../live/discovery/applicati
 import type { Application } from '../../live/discovery/application.ts';
 import { clusterNameOf, knownClusters } from '../../live/discovery/machine/cluster-folder.ts';
 import type { FoundCluster } from '../../live/discovery/machine/cluster-folder.ts';
-import { runningIn } from '../../live/discovery/machine/process-files.ts';
 import type { Variables } from '../../live/discovery/plan.ts';
 import type { GuestRole } from '../../membership/members/guest.ts';
 
@@ -20,6 +19,8 @@ export async function choiceText(
   role: GuestRole | undefined,
 ): Promise<string | undefined> {
   const known = clustersAt(applicationAt(process.cwd(), process.env), process.env);
+  if (known.length === 0) return undefined;
+  const { runningIn } = await import('../../live/discovery/machine/process-files.ts');
   const processes = await Promise.all(known.map(async ({ folder }) => runningIn(folder)));
   const running = known.find((_each, i) => processes[i]?.length);
   // A lock must also exclude an application that starts later.

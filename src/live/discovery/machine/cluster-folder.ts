@@ -18,7 +18,6 @@ import { SOCKET_PATH_BYTES_MAX } from '../../disk/lock-socket.ts';
 import { expandHome } from '../../files/text-file.ts';
 import type { Application } from '../application.ts';
 import type { Variables } from '../plan.ts';
-import { SOCKET_NAME_BYTES } from './process-files.ts';
 
 /** A cluster in which an application runs, or has run. */
 export interface KnownCluster {
@@ -181,3 +180,6 @@ function pathsIn(folder: string): string[] {
 function hashOf(parts: readonly string[]): string {
   return createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 8);
 }
+
+/** The socket of a process, as `process-files.ts` names it. */
+const SOCKET_NAME_BYTES = '/0123456789ab.sock'.length;

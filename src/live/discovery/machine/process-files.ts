@@ -15,8 +15,6 @@ import { z } from 'zod';
 import { ipOf, isLoopback, type Address } from '../../../core/index.ts';
 import { isListening } from '../../disk/lock-socket.ts';
 
-export const SOCKET_NAME_BYTES = '/0123456789ab.sock'.length;
-
 export interface ProcessEntry {
   readonly id: string;
   readonly address: Address;
