@@ -9,7 +9,8 @@ const JOB_MS = 500;
 
 const { RELEASE, POSTGRES } = process.env;
 const load = createRequire(RELEASE ? `${RELEASE}/package.json` : import.meta.url);
-const logger = { debug() {}, info: console.log, warn: console.log, error: console.error };
+const debug = (text) => text.includes('leads the locks') && console.log(text);
+const logger = { debug, info: console.log, warn: console.log, error: console.error };
 const cluster = await load('hearsay').joinCluster({ logger, ...(POSTGRES && postgresOptions()) });
 process.once('SIGTERM', () => cluster.leave().then(() => process.exit()));
 console.log('has joined as', cluster.self.name);
