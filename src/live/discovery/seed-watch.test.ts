@@ -74,7 +74,7 @@ test('a listed process of another cluster is reported, unless it soon leaves', a
   passing!.ips = ['10.0.0.1', '10.0.0.2'];
   await vi.advanceTimersByTimeAsync(600_000);
   // Both report to the list of the last one.
-  expect(passing!.codes).toEqual(['WRONG_CLUSTER']);
+  expect(passing!.codes).toEqual(['JOIN_TIMEOUT']);
 });
 
 test('a stranger is contacted until it is a member, although the answer stays', async () => {

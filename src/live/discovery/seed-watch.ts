@@ -121,8 +121,9 @@ export class SeedWatch {
     if (foreign !== undefined) {
       const text =
         `${names} shows ${foreign}, which is in another cluster than ${this.#options.cluster}: ` +
-        'give all processes the same HEARSAY_CLUSTER, or spell HEARSAY_JOIN in the same way';
-      return { code: 'WRONG_CLUSTER', text, afterMs };
+        'give all processes the same HEARSAY_CLUSTER or the same spelling of HEARSAY_JOIN, ' +
+        'or take another application out of this list';
+      return { code: 'JOIN_TIMEOUT', text, afterMs };
     }
     if (owner !== undefined && strangers.includes(owner)) {
       const advice = 'give this application another port, as in HEARSAY_JOIN=name:7947';
