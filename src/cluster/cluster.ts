@@ -7,6 +7,7 @@ import type { Tags } from '../membership/members/member-info.ts';
 import type { Traced } from '../features/topics/trace/traced-events.ts';
 import type { ZoneSummary } from '../membership/zones/zones.ts';
 import type { Answers } from '../features/queries/api/answers.ts';
+import { OPTION_DEFAULTS } from './options/join-cluster-options.ts';
 import type { ClusterOptions, JoinRequest } from './options/join-cluster-options.ts';
 import type { Content } from '../features/kit/content.ts';
 import {
@@ -52,6 +53,8 @@ import { LeaderJobs } from '../features/locks/api/jobs.ts';
 import { LockNode, type LockInfo, type LockStatus } from '../features/locks/api/lock-node.ts';
 import type { Lease } from '../features/locks/api/lock-queue.ts';
 import { LocksApi, type LockOptions, type Singleton } from '../features/locks/api/locks.ts';
+import type { SingletonSteps, SingletonWork } from '../features/locks/api/singleton-loop.ts';
+import { RefereeCalls } from './referee-calls.ts';
 import { locksFeature } from '../features/locks/index.ts';
 import { Offers } from '../features/services/api/offers.ts';
 import { Services } from '../features/services/api/services.ts';
@@ -84,7 +87,8 @@ export class Cluster implements AsyncDisposable {
   readonly #runOnce: RunOnceApi;
   readonly #lockNode: LockNode;
   readonly #locks: LocksApi;
-  readonly #leaveTimeoutMs: number;
+  readonly #referee: RefereeCalls | undefined;
+  readonly #options: ClusterOptions;
   readonly #queries: QueriesApi;
   readonly #state: StateHandle;
   readonly #topics: FeatureHandle<TopicFeature>;
@@ -107,9 +111,11 @@ export class Cluster implements AsyncDisposable {
     this.#send = new SendApi(new FeatureHandle(node, sendFeature), platform.builtInHandlers);
     this.#lockNode = new LockNode(new FeatureHandle(node, locksFeature), platform, node);
     this.#locks = new LocksApi(this.#lockNode);
-    this.#leaveTimeoutMs = options.leaveTimeoutMs ?? LEAVE_TIMEOUT_MS;
+    const { referee, cluster = OPTION_DEFAULTS.cluster } = options;
+    this.#referee = referee && new RefereeCalls(this.#lockNode.handle, referee, cluster);
+    this.#options = options;
     const jobs = new LeaderJobs(this.#lockNode);
-    this.#runOnce = new RunOnceApi(new FeatureHandle(node, runOnceFeature), jobs.runOnce);
+    this.#runOnce = new RunOnceApi(new FeatureHandle(node, runOnceFeature), jobs);
     this.#live = new LiveMembers(node);
     this.members = new Members(
       (onlyLive) => node.last?.allMembers(onlyLive) ?? [],
@@ -277,12 +283,29 @@ export class Cluster implements AsyncDisposable {
    * given seeds and resolves when it knows a member there.
    *
    * @throws HearsayError JOIN_TIMEOUT, NAME_TAKEN, STREAM_BLOCKED, WRONG_CLUSTER, WRONG_KEY,
-   * IDENTITY_REFUSED, ABORTED, PORT_IN_USE or ADDRESS_UNAVAILABLE
+   * IDENTITY_REFUSED, REFEREE_FAILED, ABORTED, PORT_IN_USE or ADDRESS_UNAVAILABLE
    */
   join(request: JoinRequest = {}): Promise<void> {
     this.#node.warnOfOptions('join', request, JOIN_OPTIONS);
-    const joined = this.#node.join(request).then(() => this.#offers.start());
-    return this.#node.wrapPromise(withCaller(this.#lockNode.startAfter(joined)));
+    return this.#node.wrapPromise(withCaller(this.#join(request)));
+  }
+
+  async #join(request: JoinRequest): Promise<void> {
+    const {
+      retry = this.#options.retry,
+      timeoutMs = this.#options.joinTimeoutMs,
+      signal,
+    } = request;
+    await this.#node.join(request);
+    this.#offers.start();
+    this.#lockNode.start();
+    try {
+      await this.#referee?.firstAnswer({ timeoutMs: retry ? Infinity : timeoutMs, signal });
+    } catch (error) {
+      await this.#node.leave();
+      throw error;
+    }
+    await this.#lockNode.founded();
   }
 
   /**
@@ -293,7 +316,7 @@ export class Cluster implements AsyncDisposable {
    * Cancels a join that is in progress. Never rejects.
    */
   leave(): Promise<void & Closed> {
-    const closed = this.#locks.leave(this.#leaveTimeoutMs, () => {
+    const closed = this.#locks.leave(this.#options.leaveTimeoutMs ?? LEAVE_TIMEOUT_MS, () => {
       for (const callback of beforeLeave(this)) callback();
       return this.#node.leave();
     });
@@ -418,25 +441,25 @@ export class Cluster implements AsyncDisposable {
    * Waits in order for a lock, calls `run` with its lease, and releases the lock when `run` has
    * finished. Resolves to its result; with `ifAvailable`, to undefined if the lock is taken.
    *
-   * Rejects with the error of `run`, LOCKS_UNAVAILABLE, LOCK_TIMEOUT, LOCK_NESTED, ABORTED,
-   * QUEUE_FULL, BAD_OPTION, NOT_PERMITTED or NOT_RUNNING.
+   * Rejects with the error of `run`, LOCKS_UNAVAILABLE, LOCK_TIMEOUT, LOCK_NESTED, LOCK_LOST,
+   * TOO_MANY_LOCKS, ABORTED, QUEUE_FULL, BAD_OPTION, NOT_PERMITTED or NOT_RUNNING.
    *
-   * @param name text of 1 to 128 bytes
+   * @param name text of 1 to 128 bytes, or a list of up to 256 names that are granted together
    */
-  lock<T>(name: string, run: (lease: Lease) => T): Promise<Awaited<T>>;
-  /** The same with `timeoutMs` or `signal`. */
+  lock<T>(name: string | readonly string[], run: (lease: Lease) => T): Promise<Awaited<T>>;
+  /** The same with `leaseMs`, `timeoutMs` or `signal`. */
   lock<T>(
-    name: string,
+    name: string | readonly string[],
     options: LockOptions & { readonly ifAvailable?: false | undefined },
     run: (lease: Lease) => T,
   ): Promise<Awaited<T>>;
   /** The same with `ifAvailable`. */
   lock<T>(
-    name: string,
+    name: string | readonly string[],
     options: LockOptions,
     run: (lease: Lease) => T,
   ): Promise<Awaited<T> | undefined>;
-  lock(name: string, ...rest: readonly unknown[]): Promise<unknown> {
+  lock(name: string | readonly string[], ...rest: readonly unknown[]): Promise<unknown> {
     const [options = {}, run] = rest.length > 1 ? rest : [{}, ...rest];
     return this.#node.wrapPromise(
       this.#locks.lock(name, options as LockOptions, run as () => void),
@@ -449,8 +472,11 @@ export class Cluster implements AsyncDisposable {
    *
    * @throws HearsayError LOCKS_UNAVAILABLE, HANDLER_TAKEN, BAD_OPTION, NOT_PERMITTED or NOT_RUNNING
    */
-  singleton(name: string, run: (lease: Lease) => unknown): Singleton {
-    return this.#locks.singleton(name, run);
+  singleton(name: string, run: (lease: Lease) => unknown): Singleton;
+  /** The same for work that goes on by itself: calls `start`, and `stop` when the lease ends. */
+  singleton<T>(name: string, steps: SingletonSteps<T>): Singleton;
+  singleton(name: string, work: SingletonWork): Singleton {
+    return this.#locks.singleton(name, work);
   }
 
   /**
@@ -461,9 +487,9 @@ export class Cluster implements AsyncDisposable {
     return this.#node.wrapPromise(this.#lockNode.report());
   }
 
-  /** Says whether locks can be granted, and if not, which address blocks them. Sends nothing. */
+  /** Says whether locks can be granted, and if not, why. Sends nothing. */
   get lockStatus(): LockStatus {
-    return this.#lockNode.status(this.#locks.queue.queued);
+    return this.#lockNode.status();
   }
 
   /**

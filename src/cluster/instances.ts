@@ -109,6 +109,10 @@ export class Instances implements FeatureNode {
     return this.#seedCalls?.processes ?? this.platform.processes;
   }
 
+  get hasReferee(): boolean {
+    return this.#options.referee !== undefined;
+  }
+
   /** Resolves when the running instance has ended, or else the next one. */
   get closed(): Promise<Closed> {
     return this.#closed.promise;

@@ -38,7 +38,7 @@ export type { Disconnected, HearsayClientOptions } from '../agent/client/agent-c
 export type { FetchLike, FetchOptions, FetchResponse, FetchReader } from '../agent/client/fetch.ts';
 export type { Lease } from '../features/locks/api/lock-queue.ts';
 export type { LockInfo, LockStatus } from '../features/locks/api/lock-node.ts';
-export type { LockOptions } from '../features/locks/api/locks.ts';
+export type { LockOptions } from '../agent/client/remote-lock.ts';
 export type { Trace, TraceNode } from '../features/topics/api/trace.ts';
 export type { Traced } from '../features/topics/trace/traced-events.ts';
 export { HearsayError, UsageError, type ErrorCode } from '../core/errors.ts';

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { setTimeout } from 'node:timers/promises';
 import { expect, onTestFinished, test } from 'vitest';
 import { SILENT } from '../core/logger.ts';
-import { LEASE_MS } from '../features/locks/record.ts';
+import { LEASE_MS } from '../features/locks/limits.ts';
 import { joinCluster } from './join-cluster.ts';
 
 test('a holder learns of its loss with the first timers after a pause', async () => {

@@ -63,4 +63,6 @@ export interface FeatureHandOver {
   /** Sends a member what it may lack, and asks what it has. Called again until all is done. */
   sendTo(env: MembershipEnv, to: Peer): void;
   undelivered(): Partial<Undelivered>;
+  /** True if the feature hands over to something else, so that a node waits even if it is alone. */
+  readonly needsNoMember?: boolean;
 }

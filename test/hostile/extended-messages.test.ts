@@ -113,6 +113,75 @@ const GOLDEN: [HearsayMessage, string][] = [
     { type: 'lock-report', term: 1, locks: [{ name: 'x', holder: ID, token: 2, waiters: [ID] }] },
     `3828 ${N1} 01 0178 ${ID} ${TOKEN} 01 ${ID}`,
   ],
+  [
+    {
+      type: 'lock-grant',
+      term: 1,
+      sentMs: 2,
+      mayExit: false,
+      locks: [],
+      results: [],
+      mandate: 'referee',
+    },
+    `3825 ${N1} ${N2} 04 00 00`,
+  ],
+  [
+    {
+      type: 'lock-request',
+      term: 1,
+      session: 2,
+      sentMs: 3,
+      isLeaving: false,
+      parcel: {
+        first: 0,
+        ack: 0,
+        wantsAck: true,
+        items: [
+          {
+            type: 'acquire',
+            call: 4,
+            names: ['x', 'y'],
+            leaseMs: 1000,
+            ifAvailable: true,
+            waitedMs: 5,
+            token: 2,
+          },
+          { type: 'release', call: 4 },
+          { type: 'job', call: 5, key: 'k', dueMs: 6 },
+          { type: 'reported' },
+          { type: 'list' },
+        ],
+      },
+    },
+    `3829 ${N1} 02 ${N3} 00 00 00 01 05 00 04 02 0178 0179 e807 01 05 ${TOKEN} ` +
+      `0104 02 05 016b ${N6} 03 04`,
+  ],
+  [
+    {
+      type: 'lock-reply',
+      term: 1,
+      mandate: 'referee',
+      session: 2,
+      sentMs: 3,
+      coveredMs: 1,
+      waitMs: 4,
+      parcel: {
+        first: 0,
+        ack: 1,
+        wantsAck: false,
+        items: [
+          { type: 'granted', call: 4, token: 2, sentMs: 3 },
+          { type: 'full', call: 5 },
+          { type: 'elsewhere', call: 6, dueMs: 5 },
+          { type: 'listed', lock: { name: 'x', holder: ID, token: 2, waiters: [] } },
+          { type: 'list-ended' },
+        ],
+      },
+    },
+    `382a ${N1} 01 02 ${N3} ${N2} 04 00 01 00 05 00 04 ${TOKEN} ${N3} 0205 0506 ${N5} ` +
+      `08 0178 ${ID} ${TOKEN} 00 09`,
+  ],
+  [{ type: 'lock-notice', term: 1, mandate: undefined, session: 3 }, `382b ${N1} 02 03`],
   [direct, '3803 02 03 04 04 01 00 016e 01 64 02 00 020009'],
   [{ type: 'direct-dial' }, '3804'],
   [
@@ -222,7 +291,7 @@ test('changed bytes never throw', () => {
     isolated.command((node, env) => {
       const addresses = () => [isolated.book.addressOf(env.self)];
       const list = { settleMs: 0, mayVote: true, addresses, listedForMs: () => Infinity };
-      node.feature(locksFeature).start(env, { ...list, problem: undefined });
+      node.feature(locksFeature).start(env, { list: { ...list, problem: undefined } });
     });
     for (let i = 0; i < 100; i++) {
       const bytes = bytesOf(GOLDEN[random.below(GOLDEN.length)]![1]);

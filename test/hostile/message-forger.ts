@@ -152,6 +152,9 @@ export class MessageForger {
       case 'lock-handover':
       case 'lock-inquiry':
       case 'lock-report':
+      case 'lock-request':
+      case 'lock-reply':
+      case 'lock-notice':
       case 'data-mail':
       case 'data-missed':
       case 'replica-request':

@@ -5,26 +5,40 @@
  * | command                | effect                                                        |
  * | ---------------------- | ------------------------------------------------------------- |
  * | `settle 32`            | seconds that a founding waits                                 |
+ * | `referee`              | processes that start from now on have a referee, and no list  |
  * | `start a b`            | starts processes, and lists them                              |
  * | `unlist a`, `expire a` | no list shows the process; with `expire` it knows that        |
  * | `relist a`             | the lists show it again                                       |
  * | `lock a x`, `try a x`  | takes a lock, with `try` only if it is available              |
+ * | `lock a x,y 30`        | takes two names together, with a lease of so many seconds     |
  * | `release a x`          | ends the oldest such call                                     |
  * | `job a key 3`          | applies for a job that is due at this second                  |
  * | `leave a`              | hands over, then stops                                        |
  * | `crash a`              | its address refuses connections, and stays listed             |
  * | `cut a b`, `heal`      | these processes reach only each other                         |
+ * | `down`, `up`, `delete` | the referee fails, works again, or loses its record           |
  * | `run 2`, `watch 0.1`   | lets seconds pass; `watch` also prints messages               |
- * | `status a`             | prints the voters, or what blocks                             |
+ * | `status a`             | prints the record, or what blocks                             |
  */
 import { ANYONE, ByteReader, ByteWriter, nodeId, RecordingEnv } from '../../src/core/index.ts';
 import type { Effect } from '../../src/core/index.ts';
 import { RouteBook } from '../../src/core/transport/route-book.ts';
-import { lockCodec } from '../../src/features/locks/codec.ts';
-import type { LockEnv, LockEvent } from '../../src/features/locks/env.ts';
-import type { LockMessage } from '../../src/features/locks/messages.ts';
+import { callCodec } from '../../src/features/locks/codec.ts';
+import type { LockEnv, LockEvent, LockMessage } from '../../src/features/locks/env.ts';
+import { isCallMessage } from '../../src/features/locks/local-node.ts';
+import { obstacleOf } from '../../src/features/locks/obstacle.ts';
 import { LockFeature } from '../../src/features/locks/protocol.ts';
-import type { LockRecord } from '../../src/features/locks/record.ts';
+import { parseRecord, type RefereeRecord } from '../../src/features/locks/referee/record.ts';
+import { voterCodec } from '../../src/features/locks/voters/codec.ts';
+import type { FeatureCodec } from '../../src/membership/wire/feature-codec.ts';
+import {
+  addressOf,
+  eventText,
+  messageText,
+  nameAt,
+  recordText,
+  refereeText,
+} from './lock-texts.ts';
 import type { FeatureHandOver } from '../../src/membership/env.ts';
 
 export function play(transcript: string): string {
@@ -48,6 +62,8 @@ class Stage {
   readonly #listed = new Set<string>();
   readonly #expired = new Set<string>();
   #side: readonly string[] = [];
+  #referee: 'none' | 'up' | 'down' = 'none';
+  #stored: { text: string; version: string } | undefined;
   #settleMs = 0;
   #now = 0;
   #count = 0;
@@ -62,6 +78,11 @@ class Stage {
     const act = (run: (locks: LockFeature, env: LockEnv) => unknown): void =>
       this.#act(process, run);
     const id = (): number => process.calls.push(subject) - 1;
+    const leaseMs = due === undefined ? undefined : Number(due) * 1000;
+    const acquire = (ifAvailable: boolean): void =>
+      act((locks, env) => {
+        locks.acquire(env, { id: id(), names: subject.split(','), ifAvailable, leaseMs });
+      });
     const commands: Record<string, () => unknown> = {
       '': () => {},
       '#': () => {},
@@ -70,9 +91,12 @@ class Stage {
       unlist: () => words.forEach((each) => this.#listed.delete(each)),
       expire: () => words.forEach((each) => this.#listed.delete(each) && this.#expired.add(each)),
       relist: () => words.forEach((each) => this.#listed.add(each) && this.#expired.delete(each)),
-      lock: () => act((locks, env) => locks.acquire(env, { id: id(), name: subject })),
-      try: () =>
-        act((locks, env) => locks.acquire(env, { id: id(), name: subject, ifAvailable: true })),
+      referee: () => (this.#referee = 'up'),
+      up: () => (this.#referee = 'up'),
+      down: () => (this.#referee = 'down'),
+      delete: () => (this.#stored = undefined),
+      lock: () => acquire(false),
+      try: () => acquire(true),
       release: () => {
         const call = process.calls.indexOf(subject);
         process.calls[call] = undefined;
@@ -93,6 +117,7 @@ class Stage {
     this.#output = [];
     this.#showsMessages = command === 'watch';
     commands[command]!();
+    if (['lock', 'try', 'release', 'job'].includes(command)) this.#run(0);
     return this.#output;
   }
 
@@ -107,11 +132,14 @@ class Stage {
           [...this.#running.values()].flatMap((other) =>
             this.#isCut(name, other.name) ? [] : other.env.self,
           ),
-        nameOf: () => undefined,
+        nameOf: () => name,
         permits: () => true,
         checkRole: () => {},
         reject: () => {},
         nextToken: () => ++this.#count,
+        isObserver: () => false,
+        carry: () => false,
+        isRelayed: () => false,
       });
       const env = new RecordingEnv<LockMessage, LockEvent>(
         book.peer(addressOf(name), nodeId(name.charCodeAt(0), seed)),
@@ -119,15 +147,15 @@ class Stage {
       );
       const process = { name, locks, env, calls: [] };
       this.#running.set(name, process);
-      this.#act(process, (_, current) =>
-        locks.start(current, {
-          settleMs: this.#settleMs,
-          mayVote: true,
-          addresses: () => [...this.#listed].map(addressOf),
-          listedForMs: () => (this.#expired.has(name) ? 0 : Infinity),
-          problem: undefined,
-        }),
-      );
+      const list = {
+        settleMs: this.#settleMs,
+        mayVote: true,
+        addresses: () => [...this.#listed].map(addressOf),
+        listedForMs: () => (this.#expired.has(name) ? 0 : Infinity),
+        problem: undefined,
+      };
+      const setup = this.#referee === 'none' ? { list } : { hasReferee: true };
+      this.#act(process, (_, current) => locks.start(current, setup));
     }
   }
 
@@ -153,7 +181,6 @@ class Stage {
     env.now = this.#now;
     env.wallMs = EPOCH_MS + this.#now;
     run(locks, env);
-    process.handOver?.sendTo(env as LockEnv, env.self);
     for (const effect of env.take()) this.#apply(process, effect);
     if (process.handOver?.isDone() !== true) return;
     this.#print(name, 'exits');
@@ -162,8 +189,11 @@ class Stage {
   }
 
   #apply(process: Process, effect: Effect<LockMessage, LockEvent>): void {
-    if (effect.type === 'emit') this.#print(process.name, eventText(process, effect.event));
-    else if (effect.type === 'after') {
+    if (effect.type === 'emit') {
+      const { event } = effect;
+      if (event.type === 'lock-referee-asked') this.#after(1, () => this.#ask(process, event));
+      else this.#print(process.name, eventText(process.calls, event));
+    } else if (effect.type === 'after') {
       const wake = (): void =>
         this.#act(process, (locks, env) => locks.handleTimer(env, effect.timer, effect.arg));
       this.#after(effect.delayMs, wake);
@@ -171,6 +201,21 @@ class Stage {
       const token = effect.type === 'send' ? undefined : effect.token;
       this.#after(1, () => this.#deliver(process, effect.to, throughCodec(effect.message), token));
     }
+  }
+
+  #ask(process: Process, { text, version }: { text?: string; version?: string }): void {
+    const isUp = this.#referee === 'up';
+    const isStored = isUp && text !== undefined && version === this.#stored?.version;
+    if (isStored) this.#stored = { text, version: `${++this.#count}` };
+    const record = isStored || text === undefined ? this.#stored : undefined;
+    const what = text === undefined ? 'read' : isStored ? `write: ${this.#storedText}` : 'too late';
+    if (this.#showsMessages) this.#print(process.name, `→ referee  ${what}`);
+    const outcome = isUp ? { record } : { failure: 'the referee is down' };
+    this.#after(1, () => this.#act(process, (locks, env) => locks.handleReferee(env, outcome)));
+  }
+
+  get #storedText(): string {
+    return refereeText(parseRecord(this.#stored!.text) as RefereeRecord);
   }
 
   #deliver(from: Process, to: number, message: LockMessage, token: number | undefined): void {
@@ -195,9 +240,16 @@ class Stage {
   }
 
   #printStatus({ name, locks }: Process): void {
+    if (this.#referee !== 'none') {
+      const why = obstacleOf(locks, addressOf(name)).replace(/: (wait|check .*)$/, '');
+      return this.#print(
+        name,
+        locks.state === 'ready' ? `sees ${this.#storedText}` : `waits: ${why}`,
+      );
+    }
     if (locks.state === 'ready') return this.#print(name, `sees ${recordText(locks.node.record)}`);
     this.#print(name, 'has no leader');
-    for (const { address, reason } of locks.blockers) {
+    for (const { address, reason } of locks.voters.election.blockers) {
       this.#print(name, `waits: ${nameAt(address)} ${reason.replace(/:.*/, '')}`);
     }
   }
@@ -208,52 +260,11 @@ class Stage {
   }
 }
 
-function eventText({ calls }: Process, event: LockEvent): string | undefined {
-  if (event.type === 'lock-leader-elected') {
-    return `${event.isFounding ? 'founds' : 'is elected in'} term ${event.term}`;
-  }
-  if (event.type === 'lock-granted') return `holds ${event.name} with token ${event.token}`;
-  if (event.type === 'lock-lost') return `aborts ${calls[event.id]}`;
-  if (event.type === 'lock-busy') return `finds ${calls[event.id]} taken`;
-  return event.type === 'lock-job-decided' ? `job ${calls[event.id]}: ${event.result}` : undefined;
-}
-
-function messageText(message: LockMessage): string {
-  const type = message.type.slice('lock-'.length);
-  if (message.type === 'lock-ask')
-    return message.isVote ? `ask for a vote in term ${message.term}` : 'poll';
-  if (message.type === 'lock-answer') return `answer ${message.yes ? 'yes' : 'no'}`;
-  if (message.type === 'lock-write')
-    return `write ${message.record.version}: ${recordText(message.record)}`;
-  if (message.type === 'lock-ack') return `ack ${message.version}`;
-  if (message.type === 'lock-grant') {
-    const tokens = message.locks.map(({ token }) => ` token ${token}`).join('');
-    return `grant${tokens}${message.mayExit ? ', may exit' : ''}`;
-  }
-  if (message.type !== 'lock-sync') return type;
-  const calls = message.calls.map(({ state, name }) => `, ${state} ${name}`).join('');
-  return `sync${calls}${message.isLeaving ? ', leaving' : ''}`;
-}
-
-function recordText({ voters, locks }: LockRecord): string {
-  const holders = locks.map(
-    ({ name, holder }) => `, ${name} at ${String.fromCharCode(parseInt(holder.slice(0, 8), 16))}`,
-  );
-  return `voters ${voters.map(({ address }) => nameAt(address)).join(' ')}${holders.join('')}`;
-}
-
 function throughCodec(message: LockMessage): LockMessage {
+  const codec = (isCallMessage(message) ? callCodec : voterCodec) as FeatureCodec<LockMessage>;
   const to = new ByteWriter();
-  lockCodec.write(message, to);
-  return lockCodec.read(message.type, new ByteReader(to.copy()))!;
-}
-
-function addressOf(name: string): string {
-  return `10.0.0.${name.charCodeAt(0)}:7946`;
-}
-
-function nameAt(address: string): string {
-  return String.fromCharCode(Number(/(\d+):/.exec(address)![1]));
+  codec.write(message, to);
+  return codec.read(message.type, new ByteReader(to.copy()))!;
 }
 
 /** Wall clock at the start. It is small, so that terms and tokens are easy to read. */

@@ -5,7 +5,6 @@ import type { Content, Json } from '../../features/kit/content.ts';
 import type { Aggregate } from '../../features/state/api/everywhere.ts';
 import type { ServiceInstance } from '../../features/services/instance.ts';
 import type { Lease } from '../../features/locks/api/lock-queue.ts';
-import type { LockOptions } from '../../features/locks/api/locks.ts';
 import type { PublishResult } from '../../features/topics/api/topic-notice.ts';
 import type { Trace } from '../../features/topics/api/trace.ts';
 import type { Traced } from '../../features/topics/trace/traced-events.ts';
@@ -22,7 +21,7 @@ import type { FollowNotice, PublishRequest, QueryNotice, QueryRequest } from './
 import type { KeyChanged, TagsChanged, TraceRequest, WatchNotice } from './messages.ts';
 import { BYTES_TYPE, mediaTypeOf } from './media-types.ts';
 import { AgentConnection } from './agent-connection.ts';
-import { RemoteLock } from './remote-lock.ts';
+import { RemoteLock, type LockOptions } from './remote-lock.ts';
 import type { Disconnected, HearsayClientOptions } from './agent-connection.ts';
 
 /**

@@ -52,7 +52,7 @@ function stateText({ blockers, leader, state, why }: LockStatus): string {
     case 'blocked':
       return `BLOCKED: ${reasonBeside(blockers, why) ?? 'there is no leader'}`;
     case 'ready':
-      return `ready, the leader is ${leader}`;
+      return leader === undefined ? 'ready' : `ready, the leader is ${leader}`;
   }
 }
 

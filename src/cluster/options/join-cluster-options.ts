@@ -125,7 +125,7 @@ export interface DiscoveryOptions extends Omit<JoinClusterOptions, 'name' | 'see
   /** Members to join, or a function that returns them. Default: HEARSAY_JOIN, or this machine. */
   readonly seeds?: readonly string[] | SeedsFunction | undefined;
   /**
-   * Decides who grants the locks, such as `postgresReferee(query)`. All processes need the same one.
+   * Decides who grants the locks, such as `postgresReferee(query)`. All processes need the same.
    * Default: on one machine a file; otherwise none, and the processes vote.
    */
   readonly referee?: Referee | undefined;

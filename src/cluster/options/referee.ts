@@ -36,7 +36,7 @@ export interface RefereeChange {
 export interface RefereeAnswer {
   /** Undefined if there is no record, or if `replace` has stored nothing. */
   readonly record: RefereeRecord | undefined;
-  /** Clock of the referee in ms since 1970, if it has one. It limits what a wrong clock can harm. */
+  /** Clock of the referee in ms since 1970, if it has one. It limits the harm of a wrong clock. */
   readonly wallMs?: number | undefined;
 }
 

@@ -1,295 +1,140 @@
 /**
- * Messages of locks as bytes. Each starts with its term. Terms, times and the numbers of calls have
- * 6 bytes; ids, seats, hashes and tokens 8. A list starts with its length as a varint.
+ * Messages between callers and the leader as bytes. Each starts with its term, of 6 bytes. Times
+ * have 6 bytes, ids and tokens 8. Other numbers are varints, and a list starts with its length.
  *
- * | part          | bytes                                                                       |
- * | ------------- | --------------------------------------------------------------------------- |
- * | lock-ask      | round, flags 1 (isVote), record                                             |
- * | lock-answer   | round, flags 1 (yes, holds, mayVote), quietMs, listHash 4, seat, wallMs,    |
- * |               | list of no or one route, record                                             |
- * | lock-write    | record                                                                      |
- * | lock-ack      | version 6, seat, wallMs                                                     |
- * | lock-sync     | number, sentMs, flags 1 (mayVote, isLeaving, isUrgent), seat, uptimeMs,     |
- * |               | calls (call, name, state 1, waitedMs), jobs (call, key, dueMs)              |
- * | lock-grant    | sentMs, flags 1 (mayExit), locks (call, token), results (call, result 1)    |
- * | lock-handover | routes                                                                      |
- * | lock-inquiry  | nothing                                                                     |
- * | lock-report   | locks (name, holder, token, waiters)                                        |
- * | record        | term, version 6, token, mark, voters (route, seat),                         |
- * |               | locks (holder, call, name, token, unheardMs 2),                             |
- * |               | jobs (holder, call, hash, dueMs)                                            |
- * | route         | nodeId, address                                                             |
+ * | part         | bytes                                                                          |
+ * | ------------ | ------------------------------------------------------------------------------ |
+ * | lock-request | session, sentMs, isLeaving 1, parcel of changes                                |
+ * | lock-reply   | mandate 1, session, sentMs, coveredMs + 1 or 0, waitMs, parcel of results      |
+ * | lock-notice  | mandate 1 (2: none), session                                                   |
+ * | parcel       | first, ack, wantsAck 1, items, each after its type 1                           |
+ * | acquire      | call, names, leaseMs, ifAvailable 1, waitedMs, token                           |
+ * | job          | call, key, dueMs                                                               |
+ * | granted      | call, token, sentMs                                                            |
+ * | listed       | name, holder, token, waiters                                                   |
+ * | other items  | call and dueMs, if they have them                                              |
  */
-import { readAddress, readNodeId, unreachable, writeAddress } from '../../core/index.ts';
-import { writeNodeId, type Reader, type Writer } from '../../core/index.ts';
+import type { Reader, Writer } from '../../core/index.ts';
 import { extendedCodec } from '../../membership/wire/feature-codec.ts';
-import { CALL_RESULTS, CALL_STATES, NODES_NAMED_MAX, type LockMessage } from './messages.ts';
-import { CALLS_MAX, JOB_KEY_BYTES_MAX, LOCK_NAME_BYTES_MAX, LOCKS_MAX } from './record.ts';
-import { RECENT_JOBS_MAX, SYNCED_JOBS_MAX, TERM_MAX } from './record.ts';
-import type { LockRecord, Route } from './record.ts';
+import { readChoice, readList, readReportedLock, readTerm, readToken } from './fields.ts';
+import { writeList, writeReportedLock } from './fields.ts';
+import { JOB_KEY_BYTES_MAX, LEASE_MS_MAX, LOCK_NAME_BYTES_MAX, NAMES_MAX } from './limits.ts';
+import { MANDATES } from './messages.ts';
+import type { CallMessage, Change, Parcel, Result } from './messages.ts';
 
-export const lockCodec = extendedCodec<LockMessage>({
-  numbers: {
-    'lock-ask': 64,
-    'lock-answer': 65,
-    'lock-write': 66,
-    'lock-ack': 67,
-    'lock-sync': 68,
-    'lock-grant': 69,
-    'lock-handover': 70,
-    'lock-inquiry': 71,
-    'lock-report': 72,
-  },
+export const callCodec = extendedCodec<CallMessage>({
+  numbers: { 'lock-request': 73, 'lock-reply': 74, 'lock-notice': 75 },
   write(message, to) {
     to.u48(message.term);
-    writeFields(message, to);
+    if (message.type !== 'lock-request') to.u8(ANY_MANDATE.indexOf(message.mandate));
+    to.varint(message.session);
+    if (message.type === 'lock-notice') return;
+    to.u48(message.sentMs);
+    if (message.type === 'lock-request') {
+      to.u8(Number(message.isLeaving));
+      return writeParcel(to, message.parcel, writeChange);
+    }
+    to.u48((message.coveredMs ?? -1) + 1);
+    to.varint(message.waitMs);
+    writeParcel(to, message.parcel, writeResult);
   },
-  read: (type, from) => readFields(type, readTerm(from), from),
+  read(type, from) {
+    const term = readTerm(from);
+    if (type === 'lock-notice') {
+      return { type, term, mandate: readChoice(from, ANY_MANDATE), session: from.varint() };
+    }
+    if (type === 'lock-request') {
+      const [session, sentMs, isLeaving] = [from.varint(), from.u48(), from.u8() > 0];
+      return { type, term, session, sentMs, isLeaving, parcel: readParcel(from, readChange) };
+    }
+    const [mandate, session, sentMs] = [readChoice(from, MANDATES), from.varint(), from.u48()];
+    const [covered, waitMs, parcel] = [from.u48(), from.varint(), readParcel(from, readResult)];
+    const coveredMs = covered === 0 ? undefined : covered - 1;
+    return { type, term, mandate, session, sentMs, coveredMs, waitMs, parcel };
+  },
 });
 
-function writeFields(message: LockMessage, to: Writer): void {
-  switch (message.type) {
-    case 'lock-ask':
-      to.u48(message.round);
-      writeFlags(to, message.isVote);
-      return writeRecord(to, message.record);
-    case 'lock-answer':
-      to.u48(message.round);
-      writeFlags(to, message.yes, message.holds, message.mayVote);
-      to.u48(message.quietMs);
-      to.u32(message.listHash);
-      writeNodeId(to, message.seat);
-      to.u48(message.wallMs);
-      writeList(to, message.leader ? [message.leader] : [], (route) => writeRoute(to, route));
-      return writeRecord(to, message.record);
-    case 'lock-write':
-      return writeRecord(to, message.record);
-    case 'lock-ack':
-      to.u48(message.version);
-      writeNodeId(to, message.seat);
-      return to.u48(message.wallMs);
-    case 'lock-sync':
-      to.u48(message.number);
-      to.u48(message.sentMs);
-      writeFlags(to, message.mayVote, message.isLeaving, message.isUrgent);
-      writeNodeId(to, message.seat);
-      to.u48(message.uptimeMs);
-      writeList(to, message.calls, ({ call, name, state, waitedMs }) => {
-        to.u48(call);
-        to.text(name);
-        to.u8(CALL_STATES.indexOf(state));
-        to.u48(waitedMs);
-      });
-      return writeList(to, message.jobs, ({ call, key, dueMs }) => {
-        to.u48(call);
-        to.text(key);
-        to.u48(dueMs);
-      });
-    case 'lock-grant':
-      to.u48(message.sentMs);
-      writeFlags(to, message.mayExit);
-      writeList(to, message.locks, ({ call, token }) => {
-        to.u48(call);
-        to.f64(token);
-      });
-      return writeList(to, message.results, ({ call, result }) => {
-        to.u48(call);
-        to.u8(CALL_RESULTS.indexOf(result));
-      });
-    case 'lock-handover':
-      return writeList(to, message.callers, (route) => writeRoute(to, route));
-    case 'lock-inquiry':
-      return;
-    case 'lock-report':
-      return writeList(to, message.locks, ({ name, holder, token, waiters }) => {
-        to.text(name);
-        writeNodeId(to, holder);
-        to.f64(token);
-        writeList(to, waiters, (waiter) => writeNodeId(to, waiter));
-      });
-    default:
-      return unreachable(message);
+/** At least the encoded size, and much quicker to find. */
+export function changeBytes(change: Change): number {
+  if (change.type === 'job') return ITEM_BYTES + 3 * change.key.length;
+  let bytes = ITEM_BYTES;
+  if (change.type !== 'acquire') return bytes;
+  for (const { length } of change.names) bytes += 2 + Math.min(3 * length, LOCK_NAME_BYTES_MAX);
+  return bytes;
+}
+
+export function resultBytes(result: Result): number {
+  if (result.type !== 'listed') return ITEM_BYTES;
+  return ITEM_BYTES + 3 * result.lock.name.length + 8 * result.lock.waiters.length;
+}
+
+function writeParcel<T>(to: Writer, parcel: Parcel<T>, write: (to: Writer, item: T) => void): void {
+  to.varint(parcel.first);
+  to.varint(parcel.ack);
+  to.u8(Number(parcel.wantsAck));
+  writeList(to, parcel.items, (item) => write(to, item));
+}
+
+function readParcel<T>(from: Reader, read: (from: Reader) => T): Parcel<T> {
+  const [first, ack, wantsAck] = [from.varint(), from.varint(), from.u8() > 0];
+  return { first, ack, wantsAck, items: readList(from, ITEMS_MAX, () => read(from)) };
+}
+
+function writeChange(to: Writer, change: Change): void {
+  to.u8(CHANGES.indexOf(change.type));
+  if ('call' in change) to.varint(change.call);
+  if (change.type === 'job') {
+    to.text(change.key);
+    to.u48(change.dueMs);
+  } else if (change.type === 'acquire') {
+    writeList(to, change.names, (name) => to.text(name));
+    to.varint(change.leaseMs);
+    to.u8(Number(change.ifAvailable));
+    to.varint(change.waitedMs);
+    to.f64(change.token);
   }
 }
 
-function readFields(type: LockMessage['type'], term: number, from: Reader): LockMessage {
-  switch (type) {
-    case 'lock-ask':
-      return { type, term, round: from.u48(), isVote: from.u8() > 0, record: readRecord(from) };
-    case 'lock-answer':
-      return readAnswer(term, from);
-    case 'lock-write':
-      return { type, term, record: readRecord(from) };
-    case 'lock-ack':
-      return { type, term, version: from.u48(), seat: readNodeId(from), wallMs: from.u48() };
-    case 'lock-sync':
-      return readSync(term, from);
-    case 'lock-grant': {
-      const [sentMs, mayExit] = [from.u48(), from.u8() > 0];
-      const locks = readList(from, LOCKS_MAX, () => ({ call: from.u48(), token: readToken(from) }));
-      const results = readList(from, CALLS_MAX + SYNCED_JOBS_MAX, () => ({
-        call: from.u48(),
-        result: readChoice(from, CALL_RESULTS),
-      }));
-      return { type, term, sentMs, locks, results, mayExit };
-    }
-    case 'lock-handover':
-      return { type, term, callers: readList(from, NODES_NAMED_MAX, () => readRoute(from)) };
-    case 'lock-inquiry':
-      return { type, term };
-    case 'lock-report': {
-      const locks = readList(from, LOCKS_MAX, () => ({
-        name: from.text(LOCK_NAME_BYTES_MAX),
-        holder: readNodeId(from),
-        token: readToken(from),
-        waiters: readList(from, NODES_NAMED_MAX, () => readNodeId(from)),
-      }));
-      return { type, term, locks };
-    }
-    default:
-      return unreachable(type);
-  }
+function readChange(from: Reader): Change {
+  const type = readChoice(from, CHANGES);
+  if (type === 'reported' || type === 'list') return { type };
+  const call = from.varint();
+  if (type === 'release') return { type, call };
+  if (type === 'job') return { type, call, key: from.text(JOB_KEY_BYTES_MAX), dueMs: from.u48() };
+  const names = readList(from, NAMES_MAX, () => from.text(LOCK_NAME_BYTES_MAX));
+  const [leaseMs, ifAvailable, waitedMs] = [from.varint(), from.u8() > 0, from.varint()];
+  const isSorted = names.every((name, i) => name > (names[i - 1] ?? ''));
+  if (names.length === 0 || !isSorted || leaseMs > LEASE_MS_MAX) from.fail();
+  return { type, call, names, leaseMs, ifAvailable, waitedMs, token: readToken(from) };
 }
 
-function readAnswer(term: number, from: Reader): LockMessage {
-  const [round, flags] = [from.u48(), from.u8()];
-  return {
-    type: 'lock-answer',
-    term,
-    round,
-    yes: (flags & 1) > 0,
-    holds: (flags & 2) > 0,
-    mayVote: (flags & 4) > 0,
-    quietMs: from.u48(),
-    listHash: from.u32(),
-    seat: readNodeId(from),
-    wallMs: from.u48(),
-    leader: readList(from, 1, () => readRoute(from))[0],
-    record: readRecord(from),
-  };
+function writeResult(to: Writer, result: Result): void {
+  to.u8(RESULTS.indexOf(result.type));
+  if (result.type === 'listed') return writeReportedLock(to, result.lock);
+  if (result.type !== 'list-ended') to.varint(result.call);
+  if (result.type === 'granted') {
+    to.f64(result.token);
+    to.u48(result.sentMs);
+  } else if ('dueMs' in result) to.u48(result.dueMs);
 }
 
-function readSync(term: number, from: Reader): LockMessage {
-  const [number, sentMs, flags] = [from.u48(), from.u48(), from.u8()];
-  return {
-    type: 'lock-sync',
-    term,
-    number,
-    sentMs,
-    mayVote: (flags & 1) > 0,
-    isLeaving: (flags & 2) > 0,
-    isUrgent: (flags & 4) > 0,
-    seat: readNodeId(from),
-    uptimeMs: from.u48(),
-    calls: readList(from, CALLS_MAX, () => ({
-      call: from.u48(),
-      name: from.text(LOCK_NAME_BYTES_MAX),
-      state: readChoice(from, CALL_STATES),
-      waitedMs: from.u48(),
-    })),
-    jobs: readList(from, SYNCED_JOBS_MAX, () => ({
-      call: from.u48(),
-      key: from.text(JOB_KEY_BYTES_MAX),
-      dueMs: from.u48(),
-    })),
-  };
+function readResult(from: Reader): Result {
+  const type = readChoice(from, RESULTS);
+  if (type === 'list-ended') return { type };
+  if (type === 'listed') return { type, lock: readReportedLock(from) };
+  const call = from.varint();
+  if (type === 'granted') return { type, call, token: readToken(from), sentMs: from.u48() };
+  if (type === 'busy' || type === 'full' || type === 'again') return { type, call };
+  return { type, call, dueMs: from.u48() };
 }
 
-function writeRecord(to: Writer, record: LockRecord): void {
-  to.u48(record.term);
-  to.u48(record.version);
-  to.f64(record.token);
-  to.u48(record.mark);
-  writeList(to, record.voters, (voter) => {
-    writeRoute(to, voter);
-    writeNodeId(to, voter.seat);
-  });
-  writeList(to, record.locks, ({ holder, call, name, token, unheardMs }) => {
-    writeNodeId(to, holder);
-    to.u48(call);
-    to.text(name);
-    to.f64(token);
-    to.u16(unheardMs);
-  });
-  writeList(to, record.jobs, ({ holder, call, hash, dueMs }) => {
-    writeNodeId(to, holder);
-    to.u48(call);
-    writeNodeId(to, hash);
-    to.u48(dueMs);
-  });
-}
-
-function readRecord(from: Reader): LockRecord {
-  return {
-    term: readTerm(from),
-    version: readTerm(from),
-    token: readToken(from),
-    mark: from.u48(),
-    voters: readList(from, SEATS_MAX, () => ({
-      nodeId: readNodeId(from),
-      address: readAddress(from),
-      seat: readNodeId(from),
-    })),
-    locks: readList(from, LOCKS_MAX, () => ({
-      holder: readNodeId(from),
-      call: from.u48(),
-      name: from.text(LOCK_NAME_BYTES_MAX),
-      token: readToken(from),
-      unheardMs: from.u16(),
-    })),
-    jobs: readList(from, RECENT_JOBS_MAX, () => ({
-      holder: readNodeId(from),
-      call: from.u48(),
-      hash: readNodeId(from),
-      dueMs: from.u48(),
-    })),
-  };
-}
-
-function writeRoute(to: Writer, { nodeId, address }: Route): void {
-  writeNodeId(to, nodeId);
-  writeAddress(to, address);
-}
-
-function readRoute(from: Reader): Route {
-  return { nodeId: readNodeId(from), address: readAddress(from) };
-}
-
-function writeFlags(to: Writer, first: boolean, second = false, third = false): void {
-  to.u8((first ? 1 : 0) + (second ? 2 : 0) + (third ? 4 : 0));
-}
-
-function writeList<T>(to: Writer, items: readonly T[], writeItem: (item: T) => void): void {
-  to.varint(items.length);
-  for (const item of items) writeItem(item);
-}
-
-function readList<T>(from: Reader, lengthMax: number, readItem: () => T): T[] {
-  const length = from.varint();
-  if (length > lengthMax) from.fail();
-  const items: T[] = [];
-  while (items.length < length && from.ok) items.push(readItem());
-  return items;
-}
-
-function readChoice<T>(from: Reader, choices: readonly T[]): T {
-  const index = from.u8();
-  if (index >= choices.length) from.fail();
-  return choices[index]!;
-}
-
-/** Reads a term or a version. Both must have room to rise. */
-function readTerm(from: Reader): number {
-  const term = from.u48();
-  if (term > TERM_MAX) from.fail();
-  return term;
-}
-
-function readToken(from: Reader): number {
-  const token = from.f64();
-  if (!Number.isSafeInteger(token) || token < 0) from.fail();
-  return token;
-}
-
-/** Leaving voters keep their seats until others are added, so a record can have more than five. */
-const SEATS_MAX = 64;
+const ANY_MANDATE = [...MANDATES, undefined];
+const CHANGES = ['acquire', 'release', 'job', 'reported', 'list'] as const;
+const RESULTS = [
+  ...(['granted', 'busy', 'full', 'again'] as const),
+  ...(['ran', 'elsewhere', 'unknown', 'left', 'listed', 'list-ended'] as const),
+];
+/** The fields of an item besides its texts and lists. */
+const ITEM_BYTES = 32;
+/** More than a parcel has room for. */
+const ITEMS_MAX = 2048;

@@ -1,8 +1,10 @@
 /** What locks need from the node, and their timers and events. */
 import type { Book, Env, NodeId, Peer } from '../../core/index.ts';
 import type { MembershipEnv } from '../../membership/env.ts';
-import type { CallResult, LockMessage, ReportedLock } from './messages.ts';
+import type { CallMessage, JobResult, ReportedLock } from './messages.ts';
+import type { VoterMessage } from './voters/messages.ts';
 
+export type LockMessage = CallMessage | VoterMessage;
 export type LockEnv = MembershipEnv<LockMessage, LockEvent>;
 
 /** The part of membership that locks use. The lab has its own, and so runs without probes. */
@@ -12,6 +14,8 @@ export interface LockMembers {
   live(): Iterable<Peer>;
   /** Undefined for an instance that is no member. */
   nameOf(nodeId: NodeId): string | undefined;
+  /** True if this node only looks at the cluster. */
+  isObserver(): boolean;
   /** True if the role of a node covers this lock or job. For `*`: if it may vote and lead. */
   permits(env: Pick<Env<never, never>, 'self'>, peer: Peer, name: string): boolean;
   /** @throws UsageError NOT_PERMITTED */
@@ -20,35 +24,47 @@ export interface LockMembers {
   reject(env: LockEnv, peer: Peer): void;
   /** Returns a token for `sendReliably` that no other part of the node uses. */
   nextToken(): number;
+  /** See `Channels`. */
+  carry(env: LockEnv, peer: Peer, message: LockMessage): boolean;
+  isRelayed(peer: Peer): boolean;
 }
 
 /** Timer numbers. */
 export const Timer = {
-  /** Checks leases, syncs, and writes or polls. */
-  LockTick: 100,
-  /** The leader sends a slow write to all voters, or grants jobs that were not due yet. */
-  LockRetry: 101,
+  /** Some part of the locks has work at this time. */
+  LockWake: 100,
+  /** Tells the leader of the calls of this turn of the event loop. */
+  LockTurn: 101,
   /** Repeats a poll or a vote for the members that have not answered [round]. */
   LockAskAgain: 102,
 } as const;
 
 export type LockEvent =
-  | {
-      readonly type: 'lock-granted';
-      readonly id: number;
-      readonly name: string;
-      readonly token: number;
-    }
-  /** The lease ends within a second. The call stays open until `release`. */
+  | { readonly type: 'lock-granted'; readonly id: number; readonly token: number }
+  /** The lease is about to end. The call stays open until `release`. */
   | { readonly type: 'lock-lost'; readonly id: number }
-  /** A call with `ifAvailable` is over. */
-  | { readonly type: 'lock-busy'; readonly id: number }
-  /** `left`: this node leaves, and has not got the job. */
-  | { readonly type: 'lock-job-decided'; readonly id: number; readonly result: CallResult | 'left' }
+  /** The call is over. `busy`: it had `ifAvailable`. `full`: the cluster is at a limit. */
+  | { readonly type: 'lock-refused'; readonly id: number; readonly why: 'busy' | 'full' }
+  /** A call has a shorter lease than it has asked for. */
+  | { readonly type: 'lock-shortened'; readonly id: number }
+  /** `dueMs`: see `Result`. Undefined if the leader does not tell it. */
+  | {
+      readonly type: 'lock-job-decided';
+      readonly id: number;
+      readonly result: JobResult;
+      readonly dueMs: number | undefined;
+    }
   | { readonly type: 'lock-leader-elected'; readonly term: number; readonly isFounding: boolean }
   | { readonly type: 'lock-voters-changed' }
-  /** This node has heard a leader after a time without one. */
+  /** Locks can be granted, after a time in which they could not. */
   | { readonly type: 'lock-leader-found' }
-  /** Comes at each tick while calls wait and there has been no leader for a while. */
+  /** Comes at each tick while calls wait and nothing has been granted for a while. */
   | { readonly type: 'locks-blocked' }
-  | { readonly type: 'locks-reported'; readonly locks: readonly ReportedLock[] };
+  | { readonly type: 'locks-reported'; readonly locks: readonly ReportedLock[] }
+  /** Asks the host to call the referee, and then `handleReferee`. Without `text`, it reads. */
+  | { readonly type: 'lock-referee-asked'; readonly version?: string; readonly text?: string }
+  | { readonly type: 'lock-referee-taken'; readonly term: number }
+  /** The record is missing, damaged or older than one that this node has seen. */
+  | { readonly type: 'lock-referee-reset' }
+  /** The wall clock of this node differs from that of the referee. */
+  | { readonly type: 'lock-clock-differs'; readonly aheadMs: number };

@@ -1,19 +1,21 @@
 import { isPermitted } from '../../membership/identity/node-identity.ts';
 import { isObserver } from '../../membership/members/guest.ts';
 import type { MembershipView } from '../../membership/members/membership-view.ts';
+import type { Channels } from '../channel/protocol.ts';
 import type { FeatureDescriptor } from '../kit/feature.ts';
-import { lockCodec } from './codec.ts';
+import { callCodec } from './codec.ts';
 import { type LockMembers, Timer } from './env.ts';
 import { LockFeature } from './protocol.ts';
+import { voterCodec } from './voters/codec.ts';
 
 /** Locks, singletons, and jobs without named voters. */
 export const locksFeature: FeatureDescriptor<LockFeature> = {
-  codecs: [lockCodec],
+  codecs: [voterCodec, callCodec],
   timers: Timer,
-  create: (view) => new LockFeature(membersOf(view)),
+  create: (view, _shared, channels) => new LockFeature(membersOf(view, channels)),
 };
 
-function membersOf(view: MembershipView): LockMembers {
+function membersOf(view: MembershipView, channels: Channels): LockMembers {
   const { book, roster, self } = view;
   return {
     book,
@@ -25,6 +27,7 @@ function membersOf(view: MembershipView): LockMembers {
       }
       return undefined;
     },
+    isObserver: () => isObserver(self.info),
     permits(env, peer, name) {
       if (self.signer === undefined) return true;
       const member = peer === env.self ? self : roster.info(roster.slotOfPeer(peer));
@@ -33,5 +36,7 @@ function membersOf(view: MembershipView): LockMembers {
     checkRole: (name) => self.signer?.checkRole('jobs', name),
     reject: (env, peer) => view.refusals.reject(env, peer, 'role'),
     nextToken: () => view.nextSeq(),
+    carry: (env, peer, message) => channels.carry(env, peer, message),
+    isRelayed: (peer) => channels.isRelayed(peer),
   };
 }

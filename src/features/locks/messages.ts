@@ -1,123 +1,95 @@
-/** Messages of locks. Each has the term of its sender. All may be lost, late or repeated. */
-import type { NodeId } from '../../core/index.ts';
-import type { LockRecord, Route } from './record.ts';
+/** Messages between a caller and the leader. All may be lost, late or repeated. */
+import type { Address, NodeId } from '../../core/index.ts';
 
-export type LockMessage = Ask | Answer | Write | Ack | Sync | Grant | Handover | Inquiry | Report;
+export type CallMessage = Request | Reply | Notice;
 
-/** A poll, which changes nothing, or a request for a vote. */
-export interface Ask {
-  readonly type: 'lock-ask';
-  readonly term: number;
-  readonly round: number;
-  readonly isVote: boolean;
-  readonly record: LockRecord;
+/** One instance of a node. */
+export interface Route {
+  readonly nodeId: NodeId;
+  readonly address: Address;
 }
 
-export interface Answer {
-  readonly type: 'lock-answer';
-  readonly term: number;
-  readonly round: number;
-  /** In a poll: the sender has no leader. Otherwise: its vote. */
-  readonly yes: boolean;
-  /** True if the sender has a valid lease. */
-  readonly holds: boolean;
-  /** True if the sender can be a voter or a founder. */
-  readonly mayVote: boolean;
-  /** Time for which the sender has been in the list without hearing a leader. */
-  readonly quietMs: number;
-  /** Checksum of the sender's list if that is fixed, else 0. */
-  readonly listHash: number;
-  readonly seat: string;
-  readonly wallMs: number;
-  readonly leader: Route | undefined;
-  readonly record: LockRecord;
+/** Who has chosen a leader. */
+export const MANDATES = ['voters', 'referee'] as const;
+export type Mandate = (typeof MANDATES)[number];
+
+/** The items of one side that the other has not acknowledged. See `Exchange`. */
+export interface Parcel<T> {
+  /** Number of the first item. */
+  readonly first: number;
+  /** Number of the next item that the sender expects. */
+  readonly ack: number;
+  readonly wantsAck: boolean;
+  readonly items: readonly T[];
 }
 
-export interface Write {
-  readonly type: 'lock-write';
+/** Tells the leader what has changed, and renews all leases of the sender. */
+export interface Request {
+  readonly type: 'lock-request';
   readonly term: number;
-  readonly record: LockRecord;
-}
-
-export interface Ack {
-  readonly type: 'lock-ack';
-  readonly term: number;
-  /** 0 if the write was refused. */
-  readonly version: number;
-  readonly seat: string;
-  readonly wallMs: number;
-}
-
-/** All open calls of a node, for the leader. It renews their leases, and releases other locks. */
-export interface Sync {
-  readonly type: 'lock-sync';
-  readonly term: number;
-  /** Greater than the number of each earlier sync and call of the sender. */
-  readonly number: number;
-  /** Steady clock of the sender, which the grant repeats. */
+  /** Rises with each new start. A session begins with all open calls, and then `reported`. */
+  readonly session: number;
+  /** Steady clock of the sender, which replies repeat. */
   readonly sentMs: number;
-  readonly calls: readonly LockCall[];
-  readonly jobs: readonly JobCall[];
-  readonly seat: string;
-  readonly uptimeMs: number;
-  readonly mayVote: boolean;
   readonly isLeaving: boolean;
-  /** True if the reply should not wait for the leader's next tick. */
-  readonly isUrgent: boolean;
+  readonly parcel: Parcel<Change>;
 }
 
-export interface LockCall {
+export type Change =
+  | Acquire
+  | JobCall
+  /** Ends a call for a lock or a job. */
+  | { readonly type: 'release'; readonly call: number }
+  | { readonly type: 'reported' }
+  /** Asks for all locks that are held. */
+  | { readonly type: 'list' };
+
+export interface Acquire {
+  readonly type: 'acquire';
   readonly call: number;
-  readonly name: string;
-  /** `tries`: it wants the lock only if that is free. `holds`: it has had its grant. */
-  readonly state: (typeof CALL_STATES)[number];
+  readonly names: readonly string[];
+  readonly leaseMs: number;
+  readonly ifAvailable: boolean;
   /** Age of the call, so that the order of waiters outlasts a leader. */
   readonly waitedMs: number;
+  /** 0, unless an earlier leader has granted the call. */
+  readonly token: number;
 }
 
-export const CALL_STATES = ['waits', 'tries', 'holds'] as const;
-
 export interface JobCall {
+  readonly type: 'job';
   readonly call: number;
   readonly key: string;
   readonly dueMs: number;
 }
 
-/** Reply to a sync, after a majority of the voters has the record. */
-export interface Grant {
-  readonly type: 'lock-grant';
+export interface Reply {
+  readonly type: 'lock-reply';
   readonly term: number;
+  readonly mandate: Mandate;
+  readonly session: number;
+  /** `sentMs` of the latest request. Leases count from it. */
   readonly sentMs: number;
-  readonly locks: readonly { readonly call: number; readonly token: number }[];
-  /** Calls that are over without a lease. */
-  readonly results: readonly { readonly call: number; readonly result: CallResult }[];
-  /** True if the leaving receiver is no longer needed as a voter. */
-  readonly mayExit: boolean;
+  /** `sentMs` of the latest request before a confirmed write. Claims count from it. */
+  readonly coveredMs: number | undefined;
+  /** Time for which a process that has not reported may hold any lock. */
+  readonly waitMs: number;
+  readonly parcel: Parcel<Result>;
 }
 
-/** `elsewhere`: another call has the lock or the job. `unknown`: the job may have run before. */
-export const CALL_RESULTS = ['ran', 'elsewhere', 'unknown'] as const;
-export type CallResult = (typeof CALL_RESULTS)[number];
+export type Result =
+  /** The grant is void if its lease, counted from `sentMs`, has ended before it arrives. */
+  | { readonly type: 'granted'; readonly call: number; readonly token: number; sentMs: number }
+  | { readonly type: Refusal; readonly call: number }
+  /** `dueMs`: that of the chosen call; for `unknown`, the time until which jobs may have run. */
+  | { readonly type: JobResult; readonly call: number; readonly dueMs: number }
+  | { readonly type: 'listed'; readonly lock: ReportedLock }
+  | { readonly type: 'list-ended' };
 
-/** A leader that has given up its seat tells a voter to ask for votes at once. */
-export interface Handover {
-  readonly type: 'lock-handover';
-  readonly term: number;
-  /** Nodes that the next leader should inform. */
-  readonly callers: readonly Route[];
-}
-
-/** Asks the leader for a report. */
-export interface Inquiry {
-  readonly type: 'lock-inquiry';
-  readonly term: number;
-}
-
-export interface Report {
-  readonly type: 'lock-report';
-  readonly term: number;
-  readonly locks: readonly ReportedLock[];
-}
+/** `again`: the caller was silent for too long, and must ask again. `full`: a limit is reached. */
+export type Refusal = 'busy' | 'full' | 'again';
+/** `elsewhere`: another call has the job. `unknown`: it may have run. `left`: the caller leaves. */
+export type JobResult = 'ran' | 'elsewhere' | 'unknown' | 'left';
 
 export interface ReportedLock {
   readonly name: string;
@@ -126,5 +98,15 @@ export interface ReportedLock {
   readonly waiters: readonly NodeId[];
 }
 
-/** Callers in a handover, and waiters in a report. Both then fit into one message. */
+/** Says whether the sender leads in this term. */
+export interface Notice {
+  readonly type: 'lock-notice';
+  readonly term: number;
+  /** Undefined if it does not lead. */
+  readonly mandate: Mandate | undefined;
+  /** A session that the leader does not know, so that its caller starts another one; else 0. */
+  readonly session: number;
+}
+
+/** Callers in a handover, and waiters of a listed lock. Both then fit into one message. */
 export const NODES_NAMED_MAX = 1024;

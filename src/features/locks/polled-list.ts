@@ -7,7 +7,7 @@
  */
 import type { Address } from '../../core/index.ts';
 import type { ProcessList } from './process-list.ts';
-import { LEASE_MS } from './record.ts';
+import { LEASE_MS } from './limits.ts';
 import { Renewals, type ListEntry } from './renewals.ts';
 
 /** Interval of the requests. Two of them fit into {@link LIST_AGE_MS_MAX}, so one may fail. */

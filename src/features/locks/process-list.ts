@@ -2,7 +2,7 @@
  * What discovery tells the locks about the processes of a cluster. A first leader needs the consent
  * of every listed address, so a list that omits a running voter can give a lock two holders.
  */
-import type { Address } from '../../core/index.ts';
+import type { Address, NodeId } from '../../core/index.ts';
 
 /** Complete list of the processes that may vote. Handlers call it, so it never waits or throws. */
 export interface ProcessList {
@@ -28,6 +28,11 @@ export interface ProcessList {
    * not expire. Without any time left, the process neither votes, leads nor holds a lock.
    */
   listedForMs(): number;
+  /**
+   * Only for a source in which the kernel shows the end of a process. False if it has no such
+   * instance; undefined while it may lack one.
+   */
+  isRunning?(nodeId: NodeId): boolean | undefined;
   /** Why the list is empty or lacks this process, and what to do. For people. */
   readonly problem: string | undefined;
 }

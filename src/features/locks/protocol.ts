@@ -1,99 +1,127 @@
 /**
- * Locks, and jobs without named voters: a leader copies one record to at most five voters.
+ * Locks, and jobs without named voters. One node leads: it has all locks in memory, and writes a
+ * small ledger for the next leader. A referee keeps that ledger, or else the voters do.
  *
- * This class routes messages, and keeps the rules of terms: a node adopts every higher term and
- * every newer record, votes once in a term, and ignores leaders of older terms. `Election` chooses
- * the leader, `Leader` grants, and `Calls` has the leases of this node.
+ * This class routes messages, and after each input lets all parts do what is due. `Client` has the
+ * calls of this node, `Leader` grants, `Keeper` talks to the referee, and `Voters` replace one.
  */
-import { ANYONE, HearsayError, ROUNDING_MS, unreachable } from '../../core/index.ts';
-import type { Peer, ResourceUsage, SendFailure } from '../../core/index.ts';
+import { HearsayError, type Peer, type ResourceUsage, type SendFailure } from '../../core/index.ts';
 import type { FeatureHandOver } from '../../membership/env.ts';
+import type { Member } from '../../membership/events.ts';
+import { isLive } from '../../membership/members/member-events.ts';
 import type { Feature } from '../kit/feature.ts';
-import { Calls, type JobRequest, type LockRequest } from './calls.ts';
-import { Election, type LockBlocker, type Victory } from './voters/election.ts';
-import { type LockEnv, type LockMembers, Timer } from './env.ts';
-import { CALLERS_MAX, Leader } from './leader.ts';
-import { LocalVoter, wholeMs } from './voters/local-voter.ts';
-import type { Answer, Ask, Grant, LockMessage, Sync, Write } from './messages.ts';
+import type { Calls, JobRequest, LockRequest } from './caller/calls.ts';
+import { Client } from './caller/client.ts';
+import { type LockEnv, type LockMembers, type LockMessage, Timer } from './env.ts';
+import { CALLERS_MAX, JOBS_MAX, LEASE_MS, LOCKS_MAX, SILENCE_MS } from './limits.ts';
+import type { Mandate, Request, Route } from './messages.ts';
+import { permittedPart } from './permitted-part.ts';
 import type { ProcessList } from './process-list.ts';
-import { CALLS_MAX, hasSeat, isNewer, JOBS_MAX, LEASE_MS, NO_RECORD } from './record.ts';
-import { SILENCE_MS, SYNCED_JOBS_MAX, TICK_MS, type Route } from './record.ts';
+import { Keeper, type Needs, type RefereeOutcome } from './referee/keeper.ts';
+import { OldCallers } from './upgrade/old-callers.ts';
+import { RefereeSwitch } from './upgrade/referee-switch.ts';
+import { LocalVoter } from './voters/local-voter.ts';
+import type { Grant, Sync } from './voters/messages.ts';
+import { hasSeat, NO_RECORD } from './voters/record.ts';
+import { Voters } from './voters/voters.ts';
+
+/** How a node finds its leader. It needs at least one of the two. */
+export interface LockSetup {
+  readonly list?: ProcessList | undefined;
+  readonly hasReferee?: boolean | undefined;
+}
 
 export class LockFeature implements Feature {
   readonly node: LocalVoter;
-  readonly calls = new Calls();
-  readonly #election: Election;
-  /** Set while this node leads. */
-  #leader: Leader | undefined;
-  /** Nodes that the last handover named. */
-  #inherited: readonly Route[] = [];
-  /** A node that cannot vote is silent unless it has had a call lately. */
-  #activeUntilMs = -Infinity;
-  #isTicking = false;
-  /** True if the last tick or message found a leader. */
-  #isLed = false;
-  #leaderlessSinceMs = 0;
-  #wantsReport = false;
-  #mayExit = false;
+  readonly client: Client;
+  readonly voters: Voters;
+  /** Set if the node has a referee. */
+  keeper: Keeper | undefined;
+  /** `idle`: this node takes no part at present. */
+  state: 'idle' | 'blocked' | 'ready' = 'idle';
+  /** Time of the last input. */
+  nowMs = 0;
+  /** False for an observer, and for a role that does not cover all locks. */
+  mayLead = false;
+  readonly #oldCallers: OldCallers;
+  #isStarted = false;
+  #tickMs = -Infinity;
+  /** Until then, another node needs a leader. */
+  #wantedUntilMs = -Infinity;
+  /** Last time at which this node had a leader, or needed none. */
+  #servedMs = -Infinity;
+  /** True while the voters need this node, although it leaves. */
+  #hasDuty = false;
   #leaveByMs = Infinity;
+  #mayExit = false;
 
   constructor(members: LockMembers) {
-    this.node = new LocalVoter(members);
-    this.#election = new Election(this.node);
+    this.node = new LocalVoter(members, () => this.voters.resign());
+    this.client = new Client(this.node);
+    this.#oldCallers = new OldCallers(this.node);
+    this.voters = new Voters(this.node, this.client, this.#oldCallers);
+  }
+
+  get calls(): Calls {
+    return this.client.calls;
+  }
+
+  get isLeader(): boolean {
+    return this.node.office !== undefined;
+  }
+
+  /** True if the referee decides for this node. False while it obeys voters. */
+  get isRefereed(): boolean {
+    return this.voters.refereeSwitch?.isOn === true;
   }
 
   /** Starts the quiet time. The node sends nothing before a call, a message or `start`. */
-  setList(env: LockEnv, list: ProcessList): void {
+  setUp(env: LockEnv, { list = this.node.list, hasReferee }: LockSetup): void {
     this.node.list = list;
+    if (hasReferee === true && this.keeper === undefined) {
+      this.voters.refereeSwitch = new RefereeSwitch(this.node);
+      this.keeper = new Keeper(this.node, this.voters.refereeSwitch);
+    }
     this.#checkStanding(env);
   }
 
-  /** Finds or founds a leader now, so that jobs from now on can run. */
-  start(env: LockEnv, list: ProcessList): void {
-    this.setList(env, list);
-    if (list.mayVote || list.isFixed !== true) this.#startTicks(env);
-    this.#handleInbox(env);
+  /** Reads the referee's record, or finds or founds a leader, so that jobs from now on can run. */
+  start(env: LockEnv, setup: LockSetup): void {
+    this.setUp(env, setup);
+    this.#start(env);
+    this.#advance(env);
   }
 
   /**
-   * Waits for a lock, within the limits of `record.ts`. `lock-granted` or `lock-busy` follows.
+   * Waits for a lock, within the limits of `limits.ts`. `lock-granted` or `lock-refused` follows.
    *
    * @throws UsageError NOT_PERMITTED
    */
   acquire(env: LockEnv, request: LockRequest): void {
-    this.node.members.checkRole(request.name);
-    this.calls.addLock(env.now, request);
-    this.#handleCall(env, true);
+    for (const name of request.names) this.node.members.checkRole(name);
+    this.client.acquire(env, request);
   }
 
-  /** Ends a call, whether it holds the lock or waits. */
+  /** Ends a call for a lock or a job, whether it waits or not. */
   release(env: LockEnv, id: number): void {
-    if (this.calls.remove('locks', id)) this.#handleCall(env, false);
+    this.client.release(env, id);
+    if (this.client.isUrgent) this.#handleTurn(env);
   }
 
   /**
-   * Looks for a leader, which must have begun before a job is due. Returns the time until then.
+   * Looks for a leader of the voters, which must have begun before a job is due. Returns the time
+   * until then.
    *
    * @throws UsageError NOT_PERMITTED
    */
   prepareJob(env: LockEnv, key: string, dueMs: number): number {
     this.node.members.checkRole(key);
-    if (!this.#isTicking) this.#handleCall(env, false);
+    if (this.state === 'idle') this.client.touch(env);
     return Math.max(0, dueMs - env.wallMs);
   }
 
-  /** Emits `lock-lost` for the leases that are over. Returns true while one may remain. */
-  checkLeases(env: LockEnv): boolean {
-    return this.calls.checkLeases(env, this.node.listedUntilMs) < Infinity;
-  }
-
-  /** Time until `lock-lost` for a call, unless its lease is renewed. */
-  remainingMs(env: LockEnv, id: number): number {
-    return Math.max(0, this.calls.abortMsOf(id, this.node.listedUntilMs) - env.now);
-  }
-
   /**
-   * Applies for a job. `lock-job-decided` follows, unless the call is withdrawn.
+   * Applies for a job. `lock-job-decided` follows, unless the call is released.
    *
    * @throws HearsayError NOT_PERMITTED or QUEUE_FULL
    */
@@ -103,299 +131,313 @@ export class LockFeature implements Feature {
       const text = `runOnce: ${JOBS_MAX} jobs are undecided: await earlier ones`;
       throw new HearsayError('QUEUE_FULL', text);
     }
-    this.calls.addJob(job);
-    if (this.calls.jobs.size <= SYNCED_JOBS_MAX) this.#handleCall(env, true);
+    this.client.applyForJob(env, job);
   }
 
-  withdraw(env: LockEnv, id: number): void {
-    if (this.calls.remove('jobs', id)) this.#handleCall(env, false);
-  }
-
-  /** Asks the leader for all locks, until `locks-reported` follows or `wanted` is false. */
-  inquire(env: LockEnv, wanted = true): void {
-    this.#wantsReport = wanted;
-    if (wanted) this.#handleCall(env, false);
-  }
-
-  /** `idle`: this node takes no part at present. */
-  get state(): 'idle' | 'blocked' | 'ready' {
-    if (!this.#isTicking) return 'idle';
-    return this.#isLed && !this.calls.isWithholding ? 'ready' : 'blocked';
-  }
-
-  get blockers(): readonly LockBlocker[] {
-    return this.#election.blockers;
-  }
-
-  get isLeader(): boolean {
-    return this.#leader !== undefined;
+  /** Takes the outcome of the last `lock-referee-asked`. */
+  handleReferee(env: LockEnv, outcome: RefereeOutcome): void {
+    const { client, keeper } = this;
+    this.#checkStanding(env);
+    keeper!.handleOutcome(env, outcome, this.#needs(env));
+    this.voters.isSyncDue = true;
+    // A node that may not lead need not wake a leader to learn that nothing is held.
+    if (client.wantsList && this.isRefereed && keeper!.isVacant) {
+      client.wantsList = false;
+      env.emit({ type: 'locks-reported', locks: [] });
+    }
+    this.#advance(env);
   }
 
   handleMessage(env: LockEnv, from: Peer, message: LockMessage): void {
     this.#checkStanding(env);
-    const permitted = this.#permittedPart(env, from, message);
+    const permitted = permittedPart(env, this.node, from, message);
     if (permitted !== undefined) this.#handle(env, this.node.routeOf(from), permitted);
-    if (this.node.mayVote) this.#startTicks(env);
-    this.#handleInbox(env);
+    if (this.node.mayVote) this.#start(env);
+    this.#advance(env);
   }
 
   handleTimer(env: LockEnv, timer: number, arg: number): void {
+    if (timer === Timer.LockTurn) {
+      this.client.isTurnSet = false;
+      return this.#handleTurn(env);
+    }
     this.#checkStanding(env);
-    if (timer === Timer.LockTick) this.#tick(env);
-    else if (timer === Timer.LockAskAgain) this.#election.askAgain(env, arg);
-    else this.#leader?.handleRetry(env);
-    this.#handleInbox(env);
+    if (timer === Timer.LockWake) this.node.handleWake(env.now);
+    else this.voters.election.askAgain(env, arg);
+    this.#advance(env);
   }
 
   handleSendFailure(env: LockEnv, peer: Peer, token: number, why: SendFailure): void {
-    if (why !== 'refused' || !this.#isTicking) return;
+    if (why !== 'refused' || !this.#isStarted || this.isRefereed) return;
     this.#checkStanding(env);
-    this.#lead(env, this.#election.handleRefusal(env, this.node.routeOf(peer).address, token));
-    this.#handleInbox(env);
+    this.voters.handleRefusal(env, this.node.routeOf(peer).address, token);
+    this.#advance(env);
   }
 
-  /** Gives up the seat of this node. The leader passes it on first, if another node can take it. */
+  handleMemberChange(env: LockEnv, before: Member | undefined, after: Member | undefined): void {
+    if (!this.#isStarted || before === undefined || !isLive(before.status)) return;
+    if (after?.nodeId === before.nodeId && after.status !== 'dead') return;
+    this.handleFailure(env, before.nodeId);
+  }
+
+  /** A process has probably crashed. If it has led, the wait for its record begins now. */
+  handleFailure(env: LockEnv, nodeId: string): void {
+    this.node.office?.handleFailure(nodeId);
+    this.keeper?.look();
+    this.#checkStanding(env);
+    this.#advance(env);
+  }
+
+  /** Gives up the claims of this node, and its seat or the referee's record. */
   startHandOver(env: LockEnv): FeatureHandOver {
     const { node } = this;
     if (!node.isLeaving) {
       node.isLeaving = true;
-      const isNeeded = node.hasLeader(env.now) || hasSeat(node.record, node.seat);
-      this.#leaveByMs = env.now + (this.#isTicking && isNeeded ? SILENCE_MS : 0);
-      this.#sendSync(env, true);
-      this.#handleInbox(env);
+      const isVoting = this.state !== 'idle' && !this.isRefereed;
+      this.#hasDuty = isVoting && (node.hasLeader(env.now) || hasSeat(node.record, node.seat));
+      const isBlocked = isVoting && !this.#hasDuty;
+      this.#leaveByMs = env.now + (isBlocked || !this.#isStarted ? 0 : SILENCE_MS);
+      this.#tickMs = -Infinity;
+      this.#advance(env);
     }
-    const check = (current: LockEnv): void => {
-      if (current.now >= this.#leaveByMs) this.#exit(current);
-    };
-    check(env);
-    return { isDone: () => this.#mayExit, sendTo: check, undelivered: () => ({}) };
+    const isDone = (): boolean => this.#mayExit;
+    return { isDone, sendTo: () => {}, undelivered: () => ({}), needsNoMember: this.isRefereed };
   }
 
   resourceUsage(): readonly ResourceUsage[] {
-    if (!this.#isTicking) return [];
+    if (this.state === 'idle') return [];
     return [
-      { what: 'calls of locks', count: this.calls.locks.size, countMax: CALLS_MAX },
+      { what: 'calls of locks', count: this.calls.locks.size, countMax: 2 * LOCKS_MAX },
       { what: 'jobs without voters', count: this.calls.jobs.size, countMax: JOBS_MAX },
-      { what: 'callers of locks', count: this.#leader?.callers.size ?? 0, countMax: CALLERS_MAX },
+      {
+        what: 'callers of locks',
+        count: this.node.office?.callers.size ?? 0,
+        countMax: CALLERS_MAX,
+      },
     ];
   }
 
-  #handleCall(env: LockEnv, isUrgent: boolean): void {
+  #start({ now }: LockEnv): void {
+    if (this.#isStarted) return;
+    this.#isStarted = true;
+    this.#servedMs = now;
+  }
+
+  #handleTurn(env: LockEnv): void {
     this.#checkStanding(env);
-    this.#activeUntilMs = env.now + LEASE_MS;
-    if (this.#isTicking) this.#sendSync(env, isUrgent);
-    else this.#startTicks(env);
-    this.#handleInbox(env);
+    this.#start(env);
+    this.client.isUrgent = true;
+    this.voters.isSyncDue ||= this.node.mandate === undefined;
+    this.#advance(env);
   }
 
   #checkStanding(env: LockEnv): void {
-    const { listedUntilMs } = this.node;
-    if (!this.node.checkStanding(env)) return;
-    this.calls.checkLeases(env, listedUntilMs);
-    this.#leader = undefined;
-    this.#election.withdraw();
-  }
-
-  #startTicks(env: LockEnv): void {
-    if (this.#isTicking) return;
-    this.#isTicking = true;
-    this.#leaderlessSinceMs = env.now;
-    this.#activeUntilMs = env.now + LEASE_MS;
-    this.#tick(env);
-  }
-
-  #tick(env: LockEnv): void {
     const { node, calls } = this;
-    const { now } = env;
-    // A sibling or an entry that has expired can become a voter at any time.
-    const needsCalls = !node.mayVote && node.list.isFixed === true;
-    if (calls.size > 0 || this.#wantsReport) this.#activeUntilMs = now + LEASE_MS;
-    this.#isTicking = !needsCalls || now < this.#activeUntilMs;
-    if (!this.#isTicking) return;
-    const untilAbortMs = calls.checkLeases(env, node.listedUntilMs) - now + ROUNDING_MS;
-    env.after(Math.min(TICK_MS * (0.8 + 0.4 * env.random.float()), untilAbortMs), Timer.LockTick);
-    if (this.#leader && now - this.#leader.committedMs > SILENCE_MS) this.#leader = undefined;
-    this.#sendSync(env, false);
-    if (this.#leader !== undefined) return this.#leader.handleTick(env);
-    if (node.hasLeader(now)) return;
-    if (this.#isLed) this.#leaderlessSinceMs = now;
-    this.#isLed = false;
-    this.#election.poll(env);
-    const isLong = now - this.#leaderlessSinceMs >= SILENCE_MS;
-    if (isLong && calls.size > 0) env.emit({ type: 'locks-blocked' });
+    this.nowMs = env.now;
+    this.mayLead = !node.members.isObserver() && node.members.permits(env, env.self, '*');
+    const hasLapsed = env.now >= node.listedUntilMs;
+    if (node.checkStanding(env)) {
+      if (hasLapsed) this.voters.refereeSwitch?.turn(env, false);
+      if (!this.isRefereed) node.resign();
+    }
+    if (env.now >= node.listedUntilMs && this.#needsList) calls.invalidate(env.now);
+    this.voters.refereeSwitch?.update(env, this.keeper!.reading?.record);
+    calls.validUntilMs = this.#needsList ? node.listedUntilMs : Infinity;
   }
 
-  #handleInbox(env: LockEnv): void {
-    const { node } = this;
-    for (let message = node.inbox.shift(); message !== undefined; message = node.inbox.shift()) {
-      this.#handle(env, node.routeOf(env.self), message);
-    }
-  }
-
-  /** A node whose role covers only some locks neither votes, leads nor passes a record on. */
-  #permittedPart(env: LockEnv, from: Peer, message: LockMessage): LockMessage | undefined {
-    const { members } = this.node;
-    if (members.permits(env, from, '*')) return message;
-    // The role of a node is unknown until it is a member.
-    if (members.nameOf(members.book.nodeIdOf(from)) === undefined) return undefined;
-    const term = Math.min(message.term, this.node.term);
-    if (message.type === 'lock-inquiry') return { ...message, term };
-    if (message.type === 'lock-ack') return undefined;
-    if (message.type === 'lock-ask' && !message.isVote) {
-      return { ...message, term, record: NO_RECORD };
-    }
-    if (message.type === 'lock-answer') {
-      const powers = { mayVote: false, seat: ANYONE, leader: undefined, record: NO_RECORD };
-      return { ...message, term, ...powers };
-    }
-    if (message.type === 'lock-sync') {
-      const mayCall = message.calls.every(({ name }) => members.permits(env, from, name));
-      const mayApply = message.jobs.every(({ key }) => members.permits(env, from, key));
-      if (mayCall && mayApply) return { ...message, term, mayVote: false };
-    }
-    members.reject(env, from);
-    return undefined;
+  /** A referee keeps the claims of a process that no list shows, unless the kernel ends them. */
+  get #needsList(): boolean {
+    const { mandate, list } = this.node;
+    return this.keeper === undefined || mandate !== 'referee' || list.isRunning !== undefined;
   }
 
   #handle(env: LockEnv, from: Route, message: LockMessage): void {
-    const { node } = this;
+    const { node, voters, client } = this;
     const isStale = message.term < node.term;
-    if (message.term > node.term) {
-      node.term = message.term;
-      node.votedFor = ANYONE;
-      this.#leader = undefined;
-      this.#election.withdraw();
-    }
-    if ('record' in message && isNewer(message.record, node.record)) {
-      node.record = message.record;
-      this.#election.withdraw();
-    }
+    node.adoptTerm(message.term);
     switch (message.type) {
-      case 'lock-ask':
-        return this.#sendAnswer(env, from, message, isStale);
-      case 'lock-answer':
-        return this.#handleAnswer(env, from, message);
-      case 'lock-write':
-        return this.#handleWrite(env, from, message, isStale);
-      case 'lock-ack':
-        if (isStale || this.#leader === undefined) return;
-        if (!this.#leader.handleAck(env, from, message)) this.#leader = undefined;
-        return;
+      case 'lock-request':
+        return this.#handleRequest(env, from, message, isStale);
+      case 'lock-reply':
+        if (isStale) return;
+        this.#follow(env, from, message.mandate);
+        return client.handleReply(env, from, message);
+      case 'lock-notice':
+        if (message.mandate && !isStale) voters.follow(env, from, message.mandate);
+        return client.handleNotice(from, message) ? this.keeper?.look() : undefined;
       case 'lock-sync':
-        return this.#leader?.handleSync(env, from, message);
+        return this.#handleSync(env, from, message);
       case 'lock-grant':
         return isStale ? undefined : this.#handleGrant(env, from, message);
-      case 'lock-handover':
-        if (isStale || !hasSeat(node.record, node.seat)) return;
-        this.#inherited = message.callers;
-        return this.#election.askForVotes(env, 'election');
-      case 'lock-inquiry': {
-        const locks = this.#leader?.report(env.now);
-        return locks && node.send(env, from, { type: 'lock-report', term: node.term, locks });
-      }
+      case 'lock-inquiry':
+        return node.office && this.#oldCallers.sendReport(env, node.office, from);
       case 'lock-report':
-        if (isStale) return;
-        if (this.#wantsReport) env.emit({ type: 'locks-reported', locks: message.locks });
-        this.#wantsReport = false;
-        return this.#follow(env, from);
+        if (isStale || node.mandate !== undefined) return;
+        if (client.wantsList) env.emit({ type: 'locks-reported', locks: message.locks });
+        client.wantsList = false;
+        return voters.follow(env, from, undefined);
       default:
-        return unreachable(message);
+        if (message.type === 'lock-ask') this.#wantedUntilMs = env.now + WANTED_MS;
+        return voters.handle(env, from, message, isStale);
     }
   }
 
-  #sendAnswer(env: LockEnv, to: Route, ask: Ask, isStale: boolean): void {
+  #handleRequest(env: LockEnv, from: Route, request: Request, isStale: boolean): void {
     const { node } = this;
-    const hasLeader = this.#leader !== undefined || node.hasLeader(env.now);
-    if (ask.isVote && !isStale && node.votedFor === ANYONE) {
-      node.votedFor = to.nodeId;
-      // A poll of this node would end in a higher term, and depose the winner at once.
-      this.#election.stop();
+    const { office, term } = node;
+    if (office === undefined) {
+      if (this.keeper?.holdBack(from) === true || node.isSelf(env, from)) return;
+      node.send(env, from, { type: 'lock-notice', term, mandate: undefined, session: 0 });
+    } else if (isStale) node.send(env, from, office.notice());
+    else if (!office.handleRequest(env, from, request)) {
+      node.send(env, from, office.notice(request.session));
     }
-    node.send(env, to, {
-      type: 'lock-answer',
-      term: node.term,
-      round: ask.round,
-      yes: ask.isVote ? !isStale && node.votedFor === to.nodeId : !hasLeader,
-      holds: hasLeader || this.calls.holds(env.now),
-      mayVote: node.mayVote && !node.isLeaving,
-      quietMs: wholeMs(env.now - Math.max(node.heardMs, node.seatedMs)),
-      listHash: node.listHash,
-      seat: node.seat,
-      wallMs: wholeMs(env.wallMs),
-      leader: hasLeader ? node.leader : undefined,
-      record: node.record,
-    });
   }
 
-  #handleAnswer(env: LockEnv, from: Route, answer: Answer): void {
+  #handleSync(env: LockEnv, from: Route, sync: Sync): void {
     const { node } = this;
-    const { leader } = answer;
-    const isNews = leader !== undefined && leader.nodeId !== node.leader?.nodeId;
-    if (isNews && answer.term === node.term && !node.hasLeader(env.now)) {
-      node.leader = leader;
-      this.#sendSync(env, true);
-    }
-    this.#lead(env, this.#election.handleAnswer(env, from, answer));
-  }
-
-  #handleWrite(env: LockEnv, from: Route, write: Write, isStale: boolean): void {
-    const { node } = this;
-    if (!isStale) this.#follow(env, from);
-    const { term, seat } = node;
-    const version = isStale ? 0 : write.record.version;
-    node.send(env, from, { type: 'lock-ack', term, version, seat, wallMs: wholeMs(env.wallMs) });
+    const { office, term } = node;
+    const { council } = this.voters;
+    if (sync.hasSessions !== true)
+      return office && this.#oldCallers.handleSync(env, office, from, sync);
+    if (council !== undefined) return council.handleSync(env, from, sync);
+    if (office === undefined) return;
+    office.neededMs = env.now;
+    const empty = { sentMs: sync.sentMs, locks: [], results: [], mayExit: sync.isLeaving };
+    node.send(env, from, { type: 'lock-grant', term, ...empty, mandate: 'referee' });
   }
 
   #handleGrant(env: LockEnv, from: Route, grant: Grant): void {
-    this.#follow(env, from);
-    const hadBacklog = this.calls.jobs.size > SYNCED_JOBS_MAX;
-    this.calls.applyGrant(env, grant, this.node.listedUntilMs);
-    if (hadBacklog && grant.results.length > 0) this.#sendSync(env, true);
-    if (grant.mayExit) this.#exit(env);
+    const { voters } = this;
+    this.#follow(env, from, grant.mandate);
+    voters.refereeSwitch?.handleGrant(env, grant);
+    if (this.node.mandate === undefined && this.#mayCall) {
+      voters.isSyncDue = this.client.oldLeader.applyGrant(env, grant) || voters.isSyncDue;
+    }
+    if (grant.mayExit) this.#hasDuty = false;
   }
 
-  #follow(env: LockEnv, leader: Route): void {
+  #follow(env: LockEnv, leader: Route, mandate: Mandate | undefined): void {
+    this.voters.follow(env, leader, mandate);
+    this.calls.validUntilMs = this.#needsList ? this.node.listedUntilMs : Infinity;
+  }
+
+  /** See `Keeper.doubtedTerm`. */
+  get #mayCall(): boolean {
+    const { keeper, node } = this;
+    return keeper === undefined || node.mandate === 'referee' || keeper.doubtedTerm === node.term;
+  }
+
+  /** Lets each part do what is due, until this node has no further message for itself. */
+  #advance(env: LockEnv): void {
+    const { node, voters, client } = this;
+    if (!this.#isStarted && !node.isLeaving) return;
+    do {
+      for (const message of node.inbox.splice(0))
+        this.#handle(env, node.routeOf(env.self), message);
+      const isVoting = this.#isVoting(env.now);
+      const isTick = env.now >= this.#tickMs && (isVoting || client.isActive(env.now));
+      if (isTick) this.#tick(env, isVoting);
+      this.#advanceOffice(env);
+      voters.advance(env);
+      if (isVoting && (isTick || voters.isSyncDue)) voters.sendSync(env);
+      if (node.mandate !== undefined && this.#mayCall)
+        client.advance(env, isTick, this.#leaseMsMax);
+      this.keeper?.advance(env, this.#needs(env));
+    } while (node.inbox.length > 0);
+    this.#updateState(env);
+    this.#checkExit(env);
+    const ticks = this.#isVoting(env.now) || client.isActive(env.now);
+    const ownMs = Math.min(ticks ? this.#tickMs : Infinity, node.office?.nextMs ?? Infinity);
+    node.wakeAt(env, Math.min(ownMs, this.calls.checkLeases(env)));
+  }
+
+  /** A sibling or an entry that has expired can become a voter at any time. */
+  #isVoting(now: number): boolean {
+    const { mayVote, list } = this.node;
+    const isInUse = this.client.isActive(now) || now < this.client.inquiredMs + LEASE_MS;
+    return !this.isRefereed && (mayVote || list.isFixed !== true || isInUse);
+  }
+
+  #tick(env: LockEnv, isVoting: boolean): void {
+    const { now } = env;
+    this.#tickMs = now + this.calls.tickMs * (0.8 + 0.4 * env.random.float());
+    if (isVoting) this.voters.handleTick(env);
+    else if (!this.mayLead && !this.client.isServed(now)) this.#wakeMember(env);
+    const isLong =
+      now - this.#servedMs >= (isVoting || this.keeper?.failure ? SILENCE_MS : TAKEOVER_MS);
+    if (isLong && this.calls.size > 0) env.emit({ type: 'locks-blocked' });
+  }
+
+  #advanceOffice(env: LockEnv): void {
     const { node } = this;
-    const isNews = leader.nodeId !== node.leader?.nodeId || !node.hasLeader(env.now);
-    node.leader = leader;
-    node.heardMs = env.now;
-    this.#election.stop();
-    if (!this.#isLed) env.emit({ type: 'lock-leader-found' });
-    this.#isLed = true;
-    if (isNews && this.#isTicking) this.#sendSync(env, true);
+    const { office } = node;
+    for (const [to, reply] of office?.advance(env) ?? []) {
+      if (!this.#oldCallers.handleReply(env, office!, to, reply)) node.send(env, to, reply);
+    }
   }
 
-  #lead(env: LockEnv, victory: Victory | undefined): void {
-    if (victory === undefined) return;
+  /** A founding forgets all claims, and only a listed holder without a referee can prevent one. */
+  get #leaseMsMax(): number {
+    const { mandate, mayVote } = this.node;
+    return mandate === 'referee' || (mayVote && this.keeper === undefined) ? Infinity : LEASE_MS;
+  }
+
+  /** Any poll makes its receiver look for a leader, and take a free record. */
+  #wakeMember(env: LockEnv): void {
     const { node } = this;
-    this.#leader = new Leader(node, victory.record, env.now);
-    env.emit({ type: 'lock-leader-elected', term: node.term, isFounding: victory.isFounding });
-    this.#follow(env, node.routeOf(env.self));
-    this.#sendSync(env, true);
-    this.#leader.start(env, this.#inherited);
-    this.#inherited = [];
+    const able = [...node.members.live()].filter((peer) => node.members.permits(env, peer, '*'));
+    if (able.length === 0) return;
+    const to = node.routeOf(able[env.random.below(able.length)]!);
+    node.send(env, to, {
+      type: 'lock-ask',
+      term: node.term,
+      round: 0,
+      isVote: false,
+      record: NO_RECORD,
+    });
   }
 
-  #sendSync(env: LockEnv, isUrgent: boolean): void {
-    const { node } = this;
-    const { leader, term, seat, mayVote, isLeaving } = node;
-    if (leader === undefined) return;
-    const sync: Sync = {
-      type: 'lock-sync',
-      term,
-      ...this.calls.forSync(env.now, node.listedUntilMs),
-      seat,
-      uptimeMs: wholeMs(env.now - node.seatedMs),
-      mayVote,
-      isLeaving,
-      isUrgent: isUrgent || isLeaving,
-    };
-    node.send(env, leader, sync);
-    if (this.#wantsReport) node.send(env, leader, { type: 'lock-inquiry', term });
+  #needs(env: LockEnv): Needs {
+    const { now } = env;
+    const { client, node } = this;
+    const hasLeft = node.isLeaving && !client.mayHaveClaims(now);
+    const isWanted = now < this.#wantedUntilMs && !node.hasLeader(now);
+    const isAdrift = !this.isRefereed && !node.hasLeader(now) && this.#isVoting(now);
+    const isUnserved = client.isActive(now) && !client.isServed(now) && node.mandate !== 'voters';
+    const wantsLeader = !hasLeft && (isWanted || isAdrift || isUnserved);
+    return { wantsLeader, mayLead: this.mayLead, hasLeft };
   }
 
-  #exit(env: LockEnv): void {
+  #updateState(env: LockEnv): void {
+    const { now } = env;
+    const { client, keeper, isRefereed } = this;
+    const isActive = isRefereed ? client.isActive(now) : this.#isVoting(now);
+    const isServed = isRefereed ? client.isServed(now) : this.node.hasLeader(now);
+    if (isServed || !isActive) this.#servedMs = now;
+    const hasGrace =
+      isRefereed && keeper!.failure === undefined && now - this.#servedMs < SILENCE_MS;
+    const mayGrant = this.calls.mayHold(now) && now >= (client.session?.waitsUntilMs ?? 0);
+    const isReady = (isServed || hasGrace) && mayGrant;
+    const state =
+      isReady && (isActive || isRefereed) ? 'ready' : isActive || isRefereed ? 'blocked' : 'idle';
+    if (state === 'ready' && this.state !== 'ready') env.emit({ type: 'lock-leader-found' });
+    this.state = state;
+  }
+
+  #checkExit(env: LockEnv): void {
+    const { node, keeper, client, calls } = this;
+    if (!node.isLeaving || this.#mayExit) return;
+    const hasClaims = node.mandate !== undefined && client.mayHaveClaims(env.now);
+    const hasRecord = keeper !== undefined && (node.office !== undefined || keeper.isWriting);
+    const isNeeded = hasClaims || hasRecord || (this.#hasDuty && !this.isRefereed);
+    if (isNeeded && env.now < this.#leaveByMs) return node.wakeAt(env, this.#leaveByMs);
     this.#mayExit = true;
-    this.calls.giveUpJobs(env);
+    for (const id of calls.jobs.keys()) calls.decideJob(env, id, 'left');
   }
 }
+
+/** Two polls of a node that has no leader. */
+const WANTED_MS = 1200;
+/** Longer than a change of leader by the referee takes. */
+const TAKEOVER_MS = 5000;

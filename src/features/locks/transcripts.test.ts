@@ -6,6 +6,10 @@ import { play } from '../../../test/support/lock-transcript.ts';
 
 const folder = fileURLToPath(new URL('transcripts/', import.meta.url));
 
-test.each(readdirSync(folder))('%s', async (file) => {
+test.each(
+  readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((name) =>
+    name.endsWith('.txt'),
+  ),
+)('%s', async (file) => {
   await expect(play(readFileSync(folder + file, 'utf8'))).toMatchFileSnapshot(folder + file);
 });

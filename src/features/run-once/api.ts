@@ -1,4 +1,4 @@
-/** Runs a job on the one member that a majority of voters chooses. */
+/** Runs a job on one member. Named voters choose it, or else the leader of the locks does. */
 import { NAME_BYTES_MAX } from '../../membership/members/member-info.ts';
 import { withCaller } from '../../membership/api/node-handle.ts';
 import { UsageError, textBytes } from '../../core/index.ts';
@@ -13,7 +13,7 @@ import {
 } from '../../core/arguments.ts';
 import { PendingCalls } from '../kit/pending-calls.ts';
 import type { FeatureHandle } from '../kit/feature-handle.ts';
-import type { JobSpec } from './candidate.ts';
+import type { JobDecider, JobDecision, JobRun } from '../kit/job-decision.ts';
 import type { RunOnceFeature } from './protocol.ts';
 
 export interface RunOnceOptions {
@@ -33,19 +33,13 @@ export type JobOptions = Omit<RunOnceOptions, 'voters'> & {
   readonly voters?: readonly string[] | undefined;
 };
 
-/** Decides on jobs without `voters`, and calls their functions. */
-export type RunByLeader = (
-  job: { readonly key: string; readonly dueMs: number; readonly timeoutMs: number | undefined },
-  run: () => unknown,
-) => Promise<RunOnceResult>;
-
 export class RunOnceApi {
   readonly #handle: FeatureHandle<RunOnceFeature>;
   readonly #calls: PendingCalls<RunOnceFeature, JobOutcome>;
-  readonly #runByLeader: RunByLeader;
+  readonly #leader: JobDecider;
 
-  constructor(handle: FeatureHandle<RunOnceFeature>, runByLeader: RunByLeader) {
-    this.#runByLeader = runByLeader;
+  constructor(handle: FeatureHandle<RunOnceFeature>, leader: JobDecider) {
+    this.#leader = leader;
     this.#handle = handle;
     this.#calls = new PendingCalls(handle, 'runOnce');
     handle.events.on('job-decided', ({ id, outcome }) => this.#calls.resolve(id, outcome));
@@ -58,17 +52,32 @@ export class RunOnceApi {
     checkFunction('runOnce: run', run);
     const { voters, timeoutMs } = options;
     if (timeoutMs !== undefined) checkTimeout('runOnce', timeoutMs);
-    const dueMs = dueMsOf(options.due);
-    if (voters === undefined) return this.#runByLeader({ key, dueMs, timeoutMs }, run);
-    const job = { key, dueMs, voters: sortedVoters(voters), timeoutMs: timeoutMs ?? TIMEOUT_MS };
-    const result = await withCaller(this.#decide(job));
-    if (result === 'ran') await run();
-    return result;
+    const job = { key, dueMs: dueMsOf(options.due), timeoutMs };
+    const names = voters === undefined ? undefined : sortedVoters(voters);
+    const decider: JobDecider = names
+      ? { decide: () => this.#askVoters(job, names) }
+      : this.#leader;
+    const decision = await withCaller(decider.decide(job));
+    this.#warn(job, decision);
+    if (decision.result !== 'ran') return decision.result;
+    const running = (async () => run())();
+    await (decider.track?.(running) ?? running);
+    return 'ran';
   }
 
-  async #decide(job: Omit<JobSpec, 'id'>): Promise<RunOnceResult> {
-    const { logger } = this.#handle.node;
-    const { key } = job;
+  #warn({ key, dueMs }: JobRun, decision: JobDecision): void {
+    const { node } = this.#handle;
+    const job = `job ${JSON.stringify(key)}`;
+    if (decision.result === 'no-majority') {
+      if (decision.why !== undefined) node.warn(`${job} is skipped here: ${decision.why}`);
+    } else if ((decision.dueMs ?? dueMs) !== dueMs) {
+      const advice = 'give the same `due` everywhere, and each run of a job a key of its own';
+      node.warn(`${job} was decided with another due time: ${advice}`);
+    }
+  }
+
+  async #askVoters(run: JobRun, voters: string[]): Promise<JobDecision> {
+    const job = { ...run, voters, timeoutMs: run.timeoutMs ?? TIMEOUT_MS };
     const outcome = await this.#calls.start((voting, env, id) => voting.apply(env, { ...job, id }));
     if (outcome.result === 'voters-differ') {
       const [own, other] = [JSON.stringify(job.voters), JSON.stringify(outcome.voters)];
@@ -76,13 +85,8 @@ export class RunOnceApi {
       const advice = 'use one list for all jobs, and restart the members that have used another';
       throw new UsageError('VOTERS_DIFFER', `runOnce: ${text}: ${advice}`);
     }
-    if (outcome.result === 'no-majority') {
-      logger.warn(`no majority for job "${key}": ${outcome.states.join(', ')}`);
-    } else if (outcome.dueMs !== job.dueMs) {
-      const advice = 'give the same `due` everywhere, and each run of a job a key of its own';
-      logger.warn(`job "${key}" was decided with another due time: ${advice}`);
-    }
-    return outcome.result;
+    if (outcome.result !== 'no-majority') return outcome;
+    return { result: 'no-majority', why: `no majority has voted: ${outcome.states.join(', ')}` };
   }
 }
 

@@ -17,7 +17,7 @@ function run(timeline: readonly object[], falseEvents: readonly FalseEvent[] = [
     simulation.on((_, event: AuditedEvent) => {
       if (event.type === 'direct-ended') results.push(event.outcome);
       if (event.type === 'job-decided') results.push(event.outcome.result);
-      if (event.type === 'lock-granted') results.push(event.name);
+      if (event.type === 'lock-granted') results.push('granted');
       if (event.type === 'lock-job-decided') results.push(event.result);
       if (event.type === 'send-refused' || event.type === 'job-refused') results.push(event.code);
     });
@@ -86,7 +86,7 @@ test('a lock passes from node to node, and a job without voters runs once', () =
     { atMs: 5000, command: 'lock', node: 'all', argument: 'import@1000' },
     { atMs: 9000, command: 'job', node: 'all', argument: 'report@9000' },
   ];
-  const results = ['elsewhere', 'elsewhere', 'import', 'import', 'import', 'ran'];
+  const results = ['elsewhere', 'elsewhere', 'granted', 'granted', 'granted', 'ran'];
   expect(run(timeline)).toEqual({ results, checkers: [] });
 });
 
@@ -95,12 +95,12 @@ test('a lock may have two holders only if a firewall has refused connections', (
     { atMs: 5000, type: 'partition', groups: [['n0']], mode },
     { atMs: 6000, command: 'lock', node: 'n0..n1', argument: 'import@20000' },
   ];
-  expect(run(timeline('reject'))).toEqual({ results: ['import', 'import'], checkers: [] });
+  expect(run(timeline('reject'))).toEqual({ results: ['granted', 'granted'], checkers: [] });
   expect(run(timeline('drop'))).toEqual({ results: [], checkers: [] });
   const grants = [1, 2].map((id): FalseEvent => [
     7000,
     `n${id - 1}`,
-    { type: 'lock-granted', id, name: '', token: id },
+    { type: 'lock-granted', id, token: id },
   ]);
   expect(run(timeline('drop'), grants).checkers).toEqual(['locks']);
 });

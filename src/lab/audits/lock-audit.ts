@@ -101,7 +101,7 @@ export class LockAudit implements Checker {
 
   #acquire(host: HearsaySimulationHost, name: string, holdMs: number): void {
     const { id, caller } = this.#begin(host, { name, holdMs });
-    command(caller, (locks, env) => locks.acquire(env, { id, name }));
+    command(caller, (locks, env) => locks.acquire(env, { id, names: [name] }));
   }
 
   #apply(host: HearsaySimulationHost, key: string, dueMs: number): void {
@@ -133,7 +133,7 @@ export class LockAudit implements Checker {
       },
     };
     this.#callers.set(nodeId, caller);
-    command(caller, (locks, env) => locks.setList(env, this.#list));
+    command(caller, (locks, env) => locks.setUp(env, { list: this.#list }));
     return caller;
   }
 
@@ -145,11 +145,11 @@ export class LockAudit implements Checker {
 
   /** A paused node tells the leader later. */
   #end(call: Call): void {
-    const { caller, holding, holdMs, id } = call;
+    const { caller, holding, id } = call;
     for (const [key, open] of this.#open) if (open === call) this.#open.delete(key);
     if (holding !== undefined) this.#history.endGrant(holding);
     if (caller.isUp && !caller.isRunning) this.#simulation.after(RETRY_MS, () => this.#end(call));
-    command(caller, (locks, env) => locks[holdMs === undefined ? 'withdraw' : 'release'](env, id));
+    command(caller, (locks, env) => locks.release(env, id));
   }
 
   #wasUndisturbed({ name, atMs }: Call, run: Observed): boolean {

@@ -7,9 +7,12 @@ import type { Ending, LockProcess, Machine, Timers } from './lock-process.ts';
 
 export interface ListSource {
   /** Lists a process that starts, and returns the list as it sees it. */
-  add(process: LockProcess): ProcessList;
+  add(process: LockProcess): ProcessList | undefined;
   remove(process: LockProcess, ending: Ending): void;
 }
+
+/** As in Kubernetes with a referee. */
+export const NO_SOURCE: ListSource = { add: () => undefined, remove: () => {} };
 
 /** A name with a record for each machine. Each process sees it as it was some time ago. */
 export class DnsSource implements ListSource {
@@ -90,8 +93,17 @@ export class FolderSource implements ListSource {
   }
 
   add(process: LockProcess): ProcessList {
-    this.#entries.add(process);
-    return listOf(0, () => Array.from(this.#entries, ({ machine }) => machine.host.address));
+    const entries = this.#entries.add(process);
+    const list = listOf(0, () => Array.from(entries, ({ machine }) => machine.host.address));
+    if (!hasReferee(process)) return list;
+    return {
+      ...list,
+      get isRefereed() {
+        return [...entries].every(hasReferee);
+      },
+      isRunning: (nodeId) =>
+        [...entries].some((each) => each.nodeId === nodeId && hasReferee(each)),
+    };
   }
 
   remove(process: LockProcess): void {
@@ -106,6 +118,8 @@ export class TableSource implements ListSource {
   replyMsMax = 2;
   /** Each entry has machines that do not reach the database. */
   readonly outages = new Set<readonly Machine[]>();
+  /** Machines whose rows no other process sees. Only a referee survives that. */
+  hidden: readonly Machine[] = [];
   /** Machines that advertise one address. For all other machines, it leads to the first. */
   twins: readonly Machine[] = [];
   readonly #timers: Timers;
@@ -140,7 +154,11 @@ export class TableSource implements ListSource {
       const { elapsedMs } = this.#timers;
       this.#rows.set(process, elapsedMs + this.expiryMs);
       for (const [owner, untilMs] of this.#rows) if (untilMs <= elapsedMs) this.#rows.delete(owner);
-      const entries = Array.from(this.#rows, ([{ name, machine }, untilMs]) => ({
+      const rows = [...this.#rows].filter(
+        ([owner]) => owner === process || !this.hidden.includes(owner.machine),
+      );
+      const isRefereed = rows.every(([owner]) => hasReferee(owner));
+      const entries = rows.map(([{ name, machine }, untilMs]) => ({
         id: name,
         address: this.#addressOf(machine, process.machine),
         version: `${untilMs}`,
@@ -149,6 +167,7 @@ export class TableSource implements ListSource {
       const handleReply = (): void => {
         list.handleRenewal(sentMs);
         list.handleEntries(entries);
+        if (hasReferee(process)) list.handleReferee(sentMs, isRefereed);
         list.handleList(sentMs, addresses, process.machine.host.address);
       };
       this.#carry(process, this.replyMsMax, () => process.run(handleReply));
@@ -165,6 +184,10 @@ export class TableSource implements ListSource {
     for (const outage of this.outages) if (outage.includes(machine)) return;
     this.#timers.after(this.#choices.between(1, delayMsMax), arrive);
   }
+}
+
+function hasReferee({ release }: LockProcess): boolean {
+  return release === 'referee';
 }
 
 function listOf(settleMs: number, addresses: () => readonly Address[]): ProcessList {

@@ -1,14 +1,19 @@
 /** Measures for how long an ordinary operation interrupts a singleton, new locks and jobs. */
 import { WALL_START_MS } from '../../sim/engine/sim-env.ts';
 import { RunError } from '../../sim/run-error.ts';
+import type { Release } from './lock-process.ts';
 import { tickKey } from './lock-program.ts';
-import { LockWorld, type SourceName } from './lock-world.ts';
+import { LockWorld, type LockWorldOptions, type SourceName } from './lock-world.ts';
 
 export interface Operation {
   /** Default: DNS. */
   readonly source?: SourceName;
+  /** Of the processes before it. Default: `voters`. */
+  readonly release?: Release;
   /** Number of processes before it. */
   readonly processes: number;
+  /** True if each lock has a new name, so that all processes claim all names. */
+  readonly hasManyNames?: boolean;
   /** Whether the leader holds the singleton before it. Default: as it happens. */
   readonly isHeldByLeader?: boolean;
   readonly run: (world: LockWorld) => void;
@@ -24,17 +29,22 @@ export interface LockGaps {
 }
 
 /** @throws RunError if the promise of locks is broken */
-export function measureLockGaps(operation: Operation, seed: number): LockGaps {
-  const { source = 'dns', processes, isHeldByLeader } = operation;
-  const world = new LockWorld({ seed, source });
+export function measureLockGaps(
+  operation: Operation,
+  seed: number,
+  createOldLocks?: LockWorldOptions['createOldLocks'],
+): LockGaps {
+  const { source = 'dns', release, processes, isHeldByLeader } = operation;
+  const world = new LockWorld({ seed, source, release, createOldLocks });
   world.hasMembers = true;
   for (let i = 0; i < processes; i++) world.after(world.choices.below(1000), () => world.start());
+  const restartProbes = probeLocks(world, operation.hasManyNames === true);
   world.runUntil(START_MS - 5000);
   if (isHeldByLeader !== undefined) world.placeHolder(isHeldByLeader);
   world.runUntil(START_MS + world.choices.below(1000));
   const fromMs = world.elapsedMs;
   operation.run(world);
-  const pauseMs = probeLocks(world);
+  const pauseMs = restartProbes();
   let [withoutHolderMs, lastMs, isHeld] = [0, fromMs, true];
   const observe = (): void => {
     if (!isHeld) withoutHolderMs += world.elapsedMs - lastMs;
@@ -52,8 +62,8 @@ export function measureLockGaps(operation: Operation, seed: number): LockGaps {
   return { ...gaps, jobsSkipped: keys.filter((key) => !world.history.hasRun(key)).length };
 }
 
-/** Lets random processes take locks at intervals. Returns a function for the longest pause. */
-function probeLocks(world: LockWorld): () => number {
+/** Lets random processes take locks at intervals. Returns a function that starts a measurement. */
+function probeLocks(world: LockWorld, hasManyNames: boolean): () => () => number {
   let [count, longestMs, lastMs] = [0, 0, world.elapsedMs];
   const pauseMs = (): number => Math.max(longestMs, world.elapsedMs - lastMs);
   const handleGrant = (): void => {
@@ -61,15 +71,19 @@ function probeLocks(world: LockWorld): () => number {
     lastMs = world.elapsedMs;
   };
   const probe = (): void => {
-    const programs = world.live
+    const able = world.live
       .filter(({ isRunning, leavesAs }) => isRunning && leavesAs === undefined)
-      .map((process) => world.programOf(process))
-      .filter(({ openCalls }) => openCalls < OPEN_CALLS_MAX);
-    if (programs.length > 0) world.choices.pick(programs).touch(`probe ${++count}`, handleGrant);
+      .filter((process) => world.programOf(process).openCalls < OPEN_CALLS_MAX);
+    const process = able.length > 0 ? world.choices.pick(able) : undefined;
+    const name = `probe ${hasManyNames ? ++count : process?.name}`;
+    if (process !== undefined) world.programOf(process).touch(name, handleGrant);
     world.after(PROBE_MS, probe);
   };
-  probe();
-  return pauseMs;
+  world.after(START_MS - 10_000, probe);
+  return () => {
+    [longestMs, lastMs] = [0, world.elapsedMs];
+    return pauseMs;
+  };
 }
 
 /** By then there is a leader, and all processes can be voters. */

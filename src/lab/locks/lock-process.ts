@@ -26,6 +26,9 @@ export interface Machine {
  */
 export type Ending = 'refuses' | 'vanishes' | 'loses-power';
 
+/** What a process obeys. `old` stands for release 0.2.0, whose code only tests have. */
+export type Release = 'old' | 'voters' | 'referee';
+
 /** The true time. */
 export interface Timers {
   readonly elapsedMs: number;
@@ -35,7 +38,9 @@ export interface Timers {
 export class LockProcess implements Party {
   readonly name: string;
   readonly machine: Machine;
+  readonly release: Release;
   readonly peer: Peer;
+  readonly nodeId: string;
   readonly startMs: number;
   endMs = Infinity;
   /** Set when it is told to leave. */
@@ -46,10 +51,12 @@ export class LockProcess implements Party {
   /** Overdue tasks, while it is paused. */
   readonly #overdue: (() => void)[] = [];
 
-  constructor(name: string, machine: Machine, timers: Timers) {
+  constructor(name: string, machine: Machine, release: Release, timers: Timers) {
+    this.release = release;
     this.name = name;
     this.machine = machine;
     this.peer = machine.host.self;
+    this.nodeId = machine.host.nodeId;
     this.startMs = timers.elapsedMs;
     this.#timers = timers;
   }

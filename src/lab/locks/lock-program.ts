@@ -1,5 +1,7 @@
-/** The program in each process: a singleton, a job each second, and a lock that all want. */
+/** The program in each process: a singleton, a job each second, and locks that all want. */
+import type { LockRequest } from '../../features/locks/caller/calls.ts';
 import type { LockEvent } from '../../features/locks/env.ts';
+import { abortMarginOf, LEASE_MS } from '../../features/locks/limits.ts';
 import type { Choices } from '../search/scenario-choices.ts';
 import type { Holding, LockHistory } from './lock-history.ts';
 import type { LockProcess } from './lock-process.ts';
@@ -14,20 +16,22 @@ export function tickKey(dueMs: number): string {
 export interface ProgramContext {
   readonly history: LockHistory;
   readonly choices: Choices;
-  /** Adds the contended lock, and further jobs that some processes call late. */
+  /** Adds the contended locks, and further jobs that some processes call late. */
   readonly isBusy: boolean;
+  readonly hasLongLeases: boolean;
   /** Time that a function takes to stop after the loss of its lease is announced. */
   readonly stopMs: number;
   /** Writes a line of the trace, if there is one. */
   readonly log: ((text: string) => void) | undefined;
 }
 
-interface OpenCall {
-  readonly name: string;
+type Wish = Omit<LockRequest, 'id'>;
+
+interface OpenCall extends Wish {
   readonly onGrant: (release: () => void) => void;
   /** Called after a release, a loss or a refusal. */
   readonly onEnd: () => void;
-  holding?: Holding;
+  holdings?: readonly Holding[];
 }
 
 export class LockProgram {
@@ -56,20 +60,16 @@ export class LockProgram {
 
   /** Takes a lock and releases it at once. */
   touch(name: string, onGrant: () => void): void {
-    this.#acquire(
-      name,
-      false,
-      () => {},
-      (release) => {
-        onGrant();
-        release();
-      },
-    );
+    const release = (end: () => void): void => {
+      onGrant();
+      end();
+    };
+    this.#acquire({ names: [name] }, () => {}, release);
   }
 
   /** Ends the call of this name. The singleton then waits for its next turn. */
   release(name: string): void {
-    const id = [...this.#calls].find(([, call]) => call.name === name)?.[0];
+    const id = [...this.#calls].find(([, call]) => call.names.includes(name))?.[0];
     if (id !== undefined) this.#end(id);
   }
 
@@ -84,14 +84,15 @@ export class LockProgram {
     const process = this.#process;
     if (event.type === 'lock-granted') {
       const call = this.#calls.get(event.id)!;
-      log?.(`${process.name} holds "${call.name}" with token ${event.token}`);
-      call.holding = history.addGrant(process, call.name, event.token);
+      log?.(`${process.name} holds "${call.names.join()}" with token ${event.token}`);
+      call.holdings = call.names.map((name) => history.addGrant(process, name, event.token));
       call.onGrant(() => this.#end(event.id));
     } else if (event.type === 'lock-lost') {
-      log?.(`${process.name} is told that its lease of "${this.#calls.get(event.id)?.name}" ends`);
+      const { names = [], leaseMs = LEASE_MS } = this.#calls.get(event.id) ?? {};
+      log?.(`${process.name} is told that its lease of "${names.join()}" ends`);
       if (process.isCatchingUp) this.#end(event.id);
-      else process.after(stopMs, () => this.#end(event.id));
-    } else if (event.type === 'lock-busy') {
+      else process.after(Math.min(stopMs, abortMarginOf(leaseMs)), () => this.#end(event.id));
+    } else if (event.type === 'lock-refused') {
       this.#end(event.id);
     } else if (event.type === 'lock-job-decided') {
       const key = this.#jobs.get(event.id)!;
@@ -103,7 +104,7 @@ export class LockProgram {
   }
 
   #runSingleton(): void {
-    this.#acquire(SINGLETON, false, () => this.#runSingleton());
+    this.#acquire({ names: [SINGLETON] }, () => this.#runSingleton());
   }
 
   /** Some calls do not wait, and some give up. */
@@ -111,24 +112,30 @@ export class LockProgram {
     const { choices } = this.#context;
     const process = this.#process;
     const id = this.#acquire(
-      'contended',
-      choices.chance(0.3),
+      this.#drawWish(),
       () => process.after(choices.below(IDLE_MS_MAX), () => this.#contend()),
       (release) => process.after(choices.below(HOLD_MS_MAX), release),
     );
     if (choices.chance(0.1)) process.after(choices.below(HOLD_MS_MAX), () => this.#end(id));
   }
 
-  #acquire(
-    name: string,
-    ifAvailable: boolean,
-    onEnd: OpenCall['onEnd'],
-    onGrant: OpenCall['onGrant'] = () => {},
-  ): number {
+  /** Most calls want one name. Many names let a process claim all. */
+  #drawWish(): Wish {
+    const { choices, hasLongLeases } = this.#context;
+    const ifAvailable = choices.chance(0.3);
+    if (this.#process.release === 'old')
+      return { names: [choices.pick(NAMES.slice(0, 2))], ifAvailable };
+    const count = choices.pick([1, 1, 1, 2, 3, NAMES.length - 1]);
+    const names = choices.pickSome(NAMES.slice(0, count + 1), count).sort();
+    const leaseMs = choices.pick([...SHORT_LEASES_MS, ...(hasLongLeases ? LONG_LEASES_MS : [])]);
+    return { names, ifAvailable, leaseMs };
+  }
+
+  #acquire(wish: Wish, onEnd: OpenCall['onEnd'], onGrant: OpenCall['onGrant'] = () => {}): number {
     const id = ++this.#lastId;
     if (this.#isLeaving) return id;
-    this.#calls.set(id, { name, onGrant, onEnd });
-    this.#process.call((locks, env) => locks.acquire(env, { id, name, ifAvailable }));
+    this.#calls.set(id, { ...wish, onGrant, onEnd });
+    this.#process.call((locks, env) => locks.acquire(env, { ...wish, id }));
     return id;
   }
 
@@ -136,10 +143,8 @@ export class LockProgram {
     const call = this.#calls.get(id);
     if (call === undefined) return;
     this.#calls.delete(id);
-    if (call.holding !== undefined) {
-      this.#context.log?.(`${this.#process.name} releases "${call.name}"`);
-      this.#context.history.endGrant(call.holding);
-    }
+    if (call.holdings) this.#context.log?.(`${this.#process.name} releases "${call.names.join()}"`);
+    for (const holding of call.holdings ?? []) this.#context.history.endGrant(holding);
     this.#process.call((locks, env) => locks.release(env, id));
     call.onEnd();
   }
@@ -166,11 +171,15 @@ export class LockProgram {
     this.#jobs.set(id, key);
     process.call((locks, env) => locks.applyForJob(env, { id, key, dueMs }));
     process.after(JOB_TIMEOUT_MS, () => {
-      if (this.#jobs.delete(id)) process.call((locks, env) => locks.withdraw(env, id));
+      if (this.#jobs.delete(id)) process.call((locks, env) => locks.release(env, id));
     });
   }
 }
 
+const NAMES = [...'abcdefghijk'];
+const SHORT_LEASES_MS = [undefined, undefined, undefined, 1000, 3000];
+/** The first may be claimed on all names, the second only by name. */
+const LONG_LEASES_MS = [25_000, 70_000];
 const HOLD_MS_MAX = 1500;
 const IDLE_MS_MAX = 6000;
 /** Above the rounding of wall clocks. */

@@ -7,7 +7,9 @@ import { LockWorld } from './lock-world.ts';
 test.each(LOCK_RUN_KINDS)('%s breaks no promise, and grants locks and jobs', (kind) => {
   const { violation, counts } = runLockSeed({ seed: 1, kind });
   expect(violation).toBe(undefined);
-  expect(Math.min(counts.foundings, counts.grants, counts.jobs)).toBeGreaterThan(0);
+  expect(Math.min(counts.foundings + counts.elections, counts.grants, counts.jobs)).toBeGreaterThan(
+    0,
+  );
 });
 
 test('a seed gives the same run, also with its kind and a trace', () => {

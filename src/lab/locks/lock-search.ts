@@ -11,6 +11,7 @@ import { tickKey } from './lock-program.ts';
 import { LockWorld, type LockWorldOptions } from './lock-world.ts';
 import { SEQUENCES, type Sequence } from './sequences.ts';
 import { runStorm } from './storm.ts';
+import { runUpgrades } from './upgrades.ts';
 
 const KINDS = {
   dns: { source: 'dns', run: runStorm, weight: 20 },
@@ -18,6 +19,12 @@ const KINDS = {
   'one-machine': { source: 'one-machine', run: runStorm, weight: 20 },
   table: { source: 'table', run: runStorm, weight: 20 },
   links: { source: 'one-machine', run: flipLinks, weight: 20, machines: LINKED_MACHINES },
+  'file-referee': { source: 'one-machine', release: 'referee', run: runStorm, weight: 20 },
+  postgres: { source: 'table', release: 'referee', run: runStorm, weight: 25 },
+  kubernetes: { source: 'none', release: 'referee', run: runStorm, weight: 25 },
+  'upgrade-dns': { source: 'dns', run: runUpgrades, weight: 10 },
+  'upgrade-one-machine': { source: 'one-machine', run: runUpgrades, weight: 10 },
+  'upgrade-table': { source: 'table', run: runUpgrades, weight: 10 },
   ...SEQUENCES,
 } as const;
 
@@ -30,7 +37,10 @@ interface Kind extends Sequence {
 export type LockRunKind = keyof typeof KINDS;
 export const LOCK_RUN_KINDS = Object.keys(KINDS) as LockRunKind[];
 
-export interface LockRunOptions extends Pick<LockWorldOptions, 'seed' | 'trace'> {
+export interface LockRunOptions extends Pick<
+  LockWorldOptions,
+  'seed' | 'trace' | 'createOldLocks'
+> {
   /** Default: drawn from the seed. */
   readonly kind?: LockRunKind | undefined;
 }
@@ -46,9 +56,9 @@ export interface LockRun {
   readonly traceHash: string;
 }
 
-export function runLockSeed({ seed, kind = kindOf(seed), trace }: LockRunOptions): LockRun {
+export function runLockSeed({ seed, kind = kindOf(seed), ...options }: LockRunOptions): LockRun {
   const { run, ...place }: Kind = KINDS[kind];
-  const world = new LockWorld({ ...place, seed, trace });
+  const world = new LockWorld({ ...place, ...options, seed });
   let violation: Violation | undefined;
   try {
     run(world);

@@ -1,23 +1,28 @@
 /** Processes that take locks and run jobs on the simulator's machines, and the faults of both. */
 import { Xoshiro128, type HostEvent } from '../../core/index.ts';
-import type { LockEvent } from '../../features/locks/env.ts';
-import type { LockMessage } from '../../features/locks/messages.ts';
+import type { LockEvent, LockMembers, LockMessage } from '../../features/locks/env.ts';
+import { LockFeature } from '../../features/locks/protocol.ts';
 import type { Violation } from '../../sim/checkers/checker.ts';
 import { Simulation } from '../../sim/simulation.ts';
 import { Choices } from '../search/scenario-choices.ts';
-import { DnsSource, FolderSource, SeedsSource, TableSource } from './list-sources.ts';
+import { DnsSource, FolderSource, NO_SOURCE, SeedsSource, TableSource } from './list-sources.ts';
 import type { ListSource } from './list-sources.ts';
 import { LockHistory, type BrokenPromise, type Party } from './lock-history.ts';
 import { LockNetwork } from './lock-network.ts';
-import { LockProcess, type Ending, type Machine } from './lock-process.ts';
+import { LockProcess, type Ending, type Machine, type Release } from './lock-process.ts';
 import { LockProgram, SINGLETON, type ProgramContext } from './lock-program.ts';
 import { locksOnly } from './locks-only.ts';
+import { SimReferee } from './sim-referee.ts';
 
-export type SourceName = 'dns' | 'seeds' | 'one-machine' | 'table';
+export type SourceName = 'dns' | 'seeds' | 'one-machine' | 'table' | 'none';
 
 export interface LockWorldOptions {
   readonly seed: number;
   readonly source: SourceName;
+  /** Of the first processes. Default: `voters`. */
+  readonly release?: Release | undefined;
+  /** Makes the locks of release 0.2.0. */
+  readonly createOldLocks?: ((members: LockMembers) => LockFeature) | undefined;
   /** Number of addresses. Default 48. */
   readonly machines?: number;
   /** Gets each line of a readable trace. */
@@ -32,6 +37,9 @@ export class LockWorld implements ProgramContext {
   readonly choices: Choices;
   readonly network: LockNetwork;
   readonly source: ListSource;
+  readonly referee: SimReferee;
+  /** Of the processes that start from now on. */
+  release: Release;
   readonly history = new LockHistory((...broken) => this.#handleBroken(...broken));
   readonly machines: Machine[] = [];
   /** Processes that have not ended, oldest first. */
@@ -39,6 +47,8 @@ export class LockWorld implements ProgramContext {
   /** False if no process knows a member. That leaves all the work to the list. */
   hasMembers = false;
   isBusy = false;
+  /** False if the referee's record may be deleted, which only short leases survive. */
+  hasLongLeases = false;
   stopMs = 0;
   /** It may cut the network at once. Other faults must wait for the end of the handler. */
   onMoment: ((leader: LockProcess, moment: Moment) => void) | undefined;
@@ -52,6 +62,7 @@ export class LockWorld implements ProgramContext {
   readonly log: ((text: string) => void) | undefined;
   readonly #programs = new Map<LockProcess, LockProgram>();
   readonly #isOneMachine: boolean;
+  readonly #createOldLocks: LockWorldOptions['createOldLocks'];
   /** Free machines, the longest unused first. */
   readonly #free = new Set<Machine>();
   readonly #lastWrites = new Map<number, Extract<LockMessage, { type: 'lock-write' }>>();
@@ -60,13 +71,17 @@ export class LockWorld implements ProgramContext {
   /** Time until which a clock was set back. */
   #behindUntilMs = -Infinity;
 
-  constructor({ seed, source, machines = MACHINES, trace }: LockWorldOptions) {
+  constructor(options: LockWorldOptions) {
+    const { seed, source, release = 'voters', machines = MACHINES, trace } = options;
     const simulation = new Simulation({ design: locksOnly, seed, network: { latency: LATENCY } });
     this.simulation = simulation;
     this.choices = new Choices(new Xoshiro128(seed, 'locks'));
     this.log = trace && ((text) => trace(simulation.elapsedMs, text));
     this.network = new LockNetwork(simulation, this.machines, this.log);
     this.#isOneMachine = source === 'one-machine';
+    this.#createOldLocks = options.createOldLocks;
+    this.release = release;
+    this.referee = new SimReferee(simulation, this.choices, !this.#isOneMachine);
     for (let i = 0; i < machines; i++) this.#addMachine();
     this.source = this.#createSource(source);
     simulation.observeMessages({
@@ -78,6 +93,10 @@ export class LockWorld implements ProgramContext {
 
   get elapsedMs(): number {
     return this.simulation.elapsedMs;
+  }
+
+  get hasOldRelease(): boolean {
+    return this.#createOldLocks !== undefined;
   }
 
   /** The leader of the highest term. */
@@ -112,15 +131,21 @@ export class LockWorld implements ProgramContext {
   start(machine = this.#nextMachine()): LockProcess {
     this.#free.delete(machine);
     machine.host.restart();
-    const process = new LockProcess(`p${++this.counts.processes}`, machine, this.simulation);
+    const { release } = this;
+    const process = new LockProcess(
+      `p${++this.counts.processes}`,
+      machine,
+      release,
+      this.simulation,
+    );
     const program = new LockProgram(process, this);
     machine.process = process;
     this.#correctClock(machine);
     this.live = [...this.live, process];
     this.#programs.set(process, program);
-    this.log?.(`${process.name} starts at ${machine.host.address}`);
+    this.log?.(`${process.name} starts at ${machine.host.address}, and obeys: ${release}`);
     const list = this.source.add(process);
-    process.call((locks, env) => locks.start(env, list));
+    process.call((locks, env) => locks.start(env, { list, hasReferee: release === 'referee' }));
     program.start();
     return process;
   }
@@ -132,6 +157,17 @@ export class LockWorld implements ProgramContext {
     const type = ending === 'loses-power' && !this.#isOneMachine ? 'power-off' : 'crash';
     this.simulation.apply({ type, node: process.machine.host.name });
     this.#handleEnd(process, ending);
+    if (!this.hasMembers || type !== 'crash') return;
+    for (const other of this.live) {
+      other.after(CRASH_NEWS_MS, () =>
+        other.call((locks, env) => locks.handleFailure(env, process.nodeId)),
+      );
+    }
+  }
+
+  deleteRecord(): void {
+    this.log?.("the referee's record is deleted");
+    this.referee.record = undefined;
   }
 
   /** As SIGTERM does: the process leaves, and is killed if that takes too long. */
@@ -192,8 +228,10 @@ export class LockWorld implements ProgramContext {
     const node = `m${this.machines.length}`;
     const live = () =>
       this.hasMembers ? this.network.liveMembers(machine, [...this.#programs.keys()]) : [];
+    const createLocks = (members: LockMembers): LockFeature =>
+      this.release === 'old' ? this.#createOldLocks!(members) : new LockFeature(members);
     const machine: Machine = {
-      host: simulation.add(node, live, { idle: true }),
+      host: simulation.add(node, { live, createLocks }, { idle: true }),
       rate: this.#isOneMachine ? 1 : choices.pick(RATES),
       skewMs: this.#isOneMachine ? 0 : choices.between(-SKEW_MS_MAX, SKEW_MS_MAX),
       stepMs: 0,
@@ -206,6 +244,7 @@ export class LockWorld implements ProgramContext {
   }
 
   #createSource(name: SourceName): ListSource {
+    if (name === 'none') return NO_SOURCE;
     if (name === 'dns') return new DnsSource(this.simulation, this.choices);
     if (name === 'table') return new TableSource(this.simulation, this.choices);
     if (name === 'one-machine') return new FolderSource(this.simulation);
@@ -256,6 +295,15 @@ export class LockWorld implements ProgramContext {
       log?.(`${process.name} ${event.isFounding ? 'founds' : 'is elected in'} term ${event.term}`);
       counts[event.isFounding ? 'foundings' : 'elections']++;
       this.hadClocksBehind ||= event.isFounding && this.areClocksBehind;
+    } else if (event.type === 'lock-referee-asked') {
+      // Without a ledger in the record, tokens and jobs rely on the clocks, as in a founding.
+      const isKnown = process.locks.keeper!.reading?.record.ledger !== undefined;
+      this.hadClocksBehind ||= event.text !== undefined && !isKnown && this.areClocksBehind;
+      this.referee.ask(process, event);
+    } else if (event.type === 'lock-referee-taken') {
+      log?.(`${process.name} takes the referee's record in term ${event.term}`);
+      counts.elections++;
+      this.onMoment?.(process, 'elected');
     } else if (event.type === 'lock-voters-changed') {
       log?.(`${process.name} writes the voters ${this.#votersOf(process)}`);
     } else if (event.type === 'lock-granted') counts.grants++;
@@ -264,9 +312,8 @@ export class LockWorld implements ProgramContext {
   }
 
   #votersOf({ locks }: LockProcess): string {
-    const { book } = this.simulation;
     const nameOf = (nodeId: string): string | undefined =>
-      [...this.#programs.keys()].find(({ peer }) => book.nodeIdOf(peer) === nodeId)?.name;
+      [...this.#programs.keys()].find((process) => process.nodeId === nodeId)?.name;
     return locks.node.record.voters.map(({ nodeId }) => nameOf(nodeId)).join(' ');
   }
 
@@ -300,5 +347,7 @@ const SKEW_MS_MAX = 400;
 const CORRECTION_MS = 5000;
 /** A founding uses the clocks in the answers of one round. Skew adds another second. */
 const ANSWER_AGE_MS_MAX = 2000;
+/** Time in which membership finds a crash. */
+const CRASH_NEWS_MS = 250;
 /** Time from SIGTERM to SIGKILL. */
 const GRACE_MS = 5000;

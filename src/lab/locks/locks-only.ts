@@ -1,9 +1,8 @@
 /** A design with the product's locks and nothing else. Without probes, a run takes few events. */
 import type { Design, Env, MemberView, Membership, Peer } from '../../core/index.ts';
 import { InvariantError, type Protocol, type SendFailure } from '../../core/index.ts';
-import type { LockEnv, LockEvent, LockMembers } from '../../features/locks/env.ts';
-import type { LockMessage } from '../../features/locks/messages.ts';
-import { LockFeature } from '../../features/locks/protocol.ts';
+import type { LockEnv, LockEvent, LockMembers, LockMessage } from '../../features/locks/env.ts';
+import type { LockFeature } from '../../features/locks/protocol.ts';
 import type { FeatureHandOver } from '../../membership/env.ts';
 import type { SimHost } from '../../sim/sim-host.ts';
 
@@ -14,8 +13,8 @@ export class LocksOnlyNode implements Protocol<LockMessage, LockEvent>, Membersh
   readonly locks: LockFeature;
   #handOver: FeatureHandOver | undefined;
 
-  constructor(members: LockMembers) {
-    this.locks = new LockFeature(members);
+  constructor(locks: LockFeature) {
+    this.locks = locks;
   }
 
   /** Locks start with a command, which gives them their list. */
@@ -55,9 +54,13 @@ export class LocksOnlyNode implements Protocol<LockMessage, LockEvent>, Membersh
   }
 }
 
-/** The configuration of a node returns its live members. */
+export interface LocksOnlyConfig extends Pick<LockMembers, 'live'> {
+  /** Called at each start of the node. */
+  readonly createLocks: (members: LockMembers) => LockFeature;
+}
+
 export const locksOnly: Design<
-  LockMembers['live'],
+  LocksOnlyConfig,
   LockMessage,
   LockEvent,
   LockMembers['book'],
@@ -67,9 +70,9 @@ export const locksOnly: Design<
   share: (book) => book,
   // No fault here depends on bytes, and counting them takes long.
   codec: () => ({ sizeOf: () => 0, encode: refuseWire, decode: refuseWire }),
-  create(live, book) {
+  create({ live, createLocks }, book) {
     let token = 0;
-    return new LocksOnlyNode({
+    const locks = createLocks({
       book,
       live,
       nameOf: (nodeId) => nodeId,
@@ -77,7 +80,11 @@ export const locksOnly: Design<
       checkRole: () => {},
       reject: () => {},
       nextToken: () => ++token,
+      isObserver: () => false,
+      carry: () => false,
+      isRelayed: () => false,
     });
+    return new LocksOnlyNode(locks);
   },
 };
 

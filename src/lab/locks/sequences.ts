@@ -1,14 +1,16 @@
 /** Sequences of faults that random ones reach too rarely. */
 import { POLL_MS } from '../../features/locks/polled-list.ts';
-import { ABORT_MARGIN_MS, hasSeat } from '../../features/locks/record.ts';
+import { ABORT_MARGIN_MS } from '../../features/locks/limits.ts';
+import { hasSeat } from '../../features/locks/voters/record.ts';
 import type { DnsSource, TableSource } from './list-sources.ts';
-import type { LockProcess, Machine } from './lock-process.ts';
+import type { LockProcess, Machine, Release } from './lock-process.ts';
 import { SINGLETON } from './lock-program.ts';
 import type { LockWorld, SourceName } from './lock-world.ts';
 import { runStorm } from './storm.ts';
 
 export interface Sequence {
   readonly source: SourceName;
+  readonly release?: Release;
   /** Runs a world until the last fault has done its harm. */
   readonly run: (world: LockWorld) => void;
 }

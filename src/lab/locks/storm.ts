@@ -7,8 +7,16 @@ import type { Ending, LockProcess, Machine } from './lock-process.ts';
 import { LATENCY, type LockWorld } from './lock-world.ts';
 
 /** Runs a world until its last fault has begun. */
-export function runStorm(world: LockWorld): void {
-  new Storm(world).run();
+export function runStorm(world: LockWorld, referee?: Refereed): void {
+  new Storm(world, referee ?? (world.release === 'referee' ? 'all' : 'none')).run();
+}
+
+/** Which processes have a referee. With `all`, lists may be wrong, and firewalls reject. */
+type Refereed = 'none' | 'some' | 'all';
+
+/** Longer where a founding waits longer. */
+export function stormMs({ source }: LockWorld): number {
+  return source instanceof DnsSource ? 200_000 : source instanceof FolderSource ? 50_000 : 120_000;
 }
 
 /** Delays, losses and repeats of all packets. Each has the fault that ends it. */
@@ -43,15 +51,18 @@ class Storm {
   readonly #isOneMachine: boolean;
   readonly #reusesAddresses: boolean;
   readonly #endMs: number;
+  readonly #refereed: Refereed;
 
-  constructor(world: LockWorld) {
+  constructor(world: LockWorld, refereed: Refereed) {
     const { choices, source } = world;
+    this.#refereed = refereed;
+    world.hasLongLeases = choices.chance(0.5);
     this.#world = world;
     this.#choices = choices;
     this.#size = choices.pick(SIZES);
     this.#isOneMachine = source instanceof FolderSource;
     this.#reusesAddresses = choices.chance(0.5);
-    const lengthMs = source instanceof DnsSource ? 200_000 : this.#isOneMachine ? 50_000 : 120_000;
+    const lengthMs = stormMs(world);
     this.#endMs = this.#size > 10 ? lengthMs / 2 : lengthMs;
     world.isBusy = true;
     world.stopMs = choices.pick([0, 300]);
@@ -68,6 +79,7 @@ class Storm {
       ...this.#processFaults(),
       ...(this.#isOneMachine ? [] : this.#cuts()),
       ...this.#sourceFaults(),
+      ...this.#refereeFaults(),
       () => this.#disturbPackets(),
       () => this.#disturbPackets(),
     ].filter(() => choices.chance(0.65));
@@ -174,6 +186,53 @@ class Storm {
       () => cutOff(machinesOf(this.#some(0.6))),
       () =>
         this.#during(this.#durationMs(), setDelay(this.#choices.pick([500, 8000])), setDelay(2)),
+    ];
+  }
+
+  #refereeFaults(): (() => void)[] {
+    const world = this.#world;
+    const { referee, source, simulation } = world;
+    const choices = this.#choices;
+    const outage = (machines: readonly Machine[], forMs = this.#durationMs()): void => {
+      world.log?.(`${namesOf(machines)} cannot reach the referee for ${forMs} ms`);
+      const { outages } = referee;
+      this.#during(
+        forMs,
+        () => outages.add(machines),
+        () => outages.delete(machines),
+      );
+    };
+    const setDelays = (requestMsMax: number, replyMsMax: number) => (): void => {
+      world.log?.(`the referee takes up to ${requestMsMax} ms, and its answer ${replyMsMax} ms`);
+      Object.assign(referee, { requestMsMax, replyMsMax });
+    };
+    const slow = (): (() => void) => setDelays(choices.pick(DELAYS_MS), choices.pick(DELAYS_MS));
+    const reject = (): void => {
+      const [name, side] = [`firewall ${world.elapsedMs}`, machinesOf(this.#some(0.5))];
+      const groups = [side.map(({ host }) => host.name)];
+      world.log?.(`a firewall rejects connections of ${namesOf(side)}`);
+      this.#during(
+        this.#cutMs(),
+        () =>
+          side.length > 0 && simulation.apply({ type: 'partition', name, groups, mode: 'reject' }),
+        () => side.length > 0 && simulation.apply({ type: 'heal', name }),
+      );
+    };
+    const hide = (table: TableSource) => (): void => {
+      table.hidden = machinesOf(this.#some(0.5));
+      world.log?.(`the lists of others omit ${namesOf(table.hidden)}`);
+    };
+    const always = [
+      () => outage([...world.machines]),
+      () => outage([this.#victim().machine]),
+      () => this.#during(this.#durationMs(), slow(), setDelays(2, 2)),
+    ];
+    if (this.#refereed !== 'all') return this.#refereed === 'some' ? always : [];
+    return [
+      ...always,
+      ...(world.hasLongLeases ? [] : [() => world.deleteRecord()]),
+      ...(this.#isOneMachine ? [] : [reject]),
+      ...(source instanceof TableSource ? [hide(source)] : []),
     ];
   }
 
@@ -288,5 +347,6 @@ const DURATIONS_MS = [
   [3000, 15_000],
   [15_000, 60_000],
 ] as const;
+const DELAYS_MS = [2, 500, 4000, 12_000];
 /** Fraction of storms in which wall clocks are set wrong. */
 const CLOCK_STEPS = 0.15;

@@ -29,7 +29,7 @@ export function measureQuorum(options: ClusterOptions): QuorumAttempt[] {
   const { nodes, seed } = options;
   const run = convergedCluster(hearsayAdapter, options);
   for (const host of run.hosts) {
-    withLocks(host, (locks, env) => locks.start(env, runningProcesses(run)));
+    withLocks(host, (locks, env) => locks.start(env, { list: runningProcesses(run) }));
     host.call(({ data }, env) => data.mapSet(env, host.name, VALUE));
   }
   run.run(WARM_UP_MS);
@@ -104,7 +104,7 @@ function tryBoth(
     run.after(0, release);
   });
   host.call(({ data }, env) => data.mapSet(env, name, VALUE));
-  withLocks(host, (locks, env) => locks.acquire(env, { id, name }));
+  withLocks(host, (locks, env) => locks.acquire(env, { id, names: [name] }));
   run.run(ATTEMPT_MS);
   stop();
   if (lock.delayMs === null) release();

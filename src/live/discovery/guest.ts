@@ -24,6 +24,9 @@ export function withoutVote(list: ProcessList | NoProcessList): ProcessList | No
     settleMs: list.settleMs,
     isFixed: list.isFixed === true,
     mayVote: false,
+    get isRefereed() {
+      return list.isRefereed;
+    },
     addresses: () => list.addresses(),
     listedForMs: () => Infinity,
     problem: undefined,

@@ -42,13 +42,13 @@ export class HandOver {
   /** True if others have everything, or if there is no use in waiting. */
   isOver({ now }: MembershipEnv): boolean {
     const { messagesReceived } = this.#view;
-    if (this.isAlone || now >= this.#endMs) return true;
+    if (now >= this.#endMs) return true;
     if (messagesReceived !== this.#messagesReceived) {
       this.#messagesReceived = messagesReceived;
       this.#silentRounds = 0;
     }
-    if (this.#silentRounds >= SILENT_ROUNDS_MAX) return true;
-    return this.#features.every((feature) => feature.isDone());
+    const hasNobody = this.isAlone || this.#silentRounds >= SILENT_ROUNDS_MAX;
+    return this.#features.every((each) => (hasNobody && !each.needsNoMember) || each.isDone());
   }
 
   /** Sends the next questions. Returns the delay until the following ones. */

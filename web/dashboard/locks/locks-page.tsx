@@ -14,7 +14,7 @@ const TEXTS = {
     title: 'Locks',
     unavailable: 'This node cannot take locks.',
     idle: 'Locks have not been used yet.',
-    blocked: 'No lock can be granted, because there is no leader.',
+    blocked: 'No lock can be granted at present.',
     ready: 'Locks can be granted.',
     leader: 'Leader',
     voters: 'Voters',
@@ -33,7 +33,7 @@ const TEXTS = {
     title: '锁',
     unavailable: '本节点无法使用锁。',
     idle: '还没有使用过锁。',
-    blocked: '没有领导者，因此无法授予任何锁。',
+    blocked: '目前无法授予任何锁。',
     ready: '可以授予锁。',
     leader: '领导者',
     voters: '投票者',
@@ -82,7 +82,7 @@ function StatePanel({ report }: { report: LockReport }): JSX.Element {
       <p class={state === 'blocked' ? 'problem' : undefined}>
         {texts[state]} {why !== undefined && <span lang="en">{why}</span>}
       </p>
-      {voters.length > 0 && (
+      {(leader !== undefined || voters.length > 0) && (
         <dl class="facts">
           <div>
             <dt class="quiet">{texts.leader}</dt>
@@ -90,12 +90,14 @@ function StatePanel({ report }: { report: LockReport }): JSX.Element {
               <Members names={leader === undefined ? [] : [leader]} />
             </dd>
           </div>
-          <div class="voters">
-            <dt class="quiet">{texts.voters}</dt>
-            <dd>
-              <Members names={voters} />
-            </dd>
-          </div>
+          {voters.length > 0 && (
+            <div class="voters">
+              <dt class="quiet">{texts.voters}</dt>
+              <dd>
+                <Members names={voters} />
+              </dd>
+            </div>
+          )}
         </dl>
       )}
     </section>

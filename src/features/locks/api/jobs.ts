@@ -1,52 +1,60 @@
-/** Runs a job on the one member that the leader of the locks chooses. */
+/** Lets the leader of the locks choose the call that runs a job. */
 import { badArgument } from '../../../core/arguments.ts';
 import { stoppedError } from '../../../core/index.ts';
-import { withCaller } from '../../../membership/api/node-handle.ts';
-import type { CallResult } from '../messages.ts';
+import type { JobDecider, JobDecision, JobRun } from '../../kit/job-decision.ts';
+import type { JobResult } from '../messages.ts';
 import type { LockNode } from './lock-node.ts';
 import { DECISION_MS } from './locks.ts';
 
-interface Job {
-  readonly key: string;
-  readonly dueMs: number;
-  readonly timeoutMs: number | undefined;
-}
+type Decision = { readonly result: JobResult | 'timeout'; readonly dueMs?: number | undefined };
 
-type Decision = CallResult | 'left' | 'timeout';
-
-export class LeaderJobs {
+export class LeaderJobs implements JobDecider {
   readonly #node: LockNode;
   readonly #undecided = new Map<number, (decision: Decision | Error) => void>();
 
   constructor(node: LockNode) {
     this.#node = node;
     const { events } = node.handle;
-    events.on('lock-job-decided', ({ id, result }) => this.#undecided.get(id)?.(result));
+    events.on('lock-job-decided', (event) => this.#undecided.get(event.id)?.(event));
     events.on('instance-ended', () => {
       for (const end of this.#undecided.values())
-        end(node.isLeaving ? 'left' : stoppedError('runOnce'));
+        end(node.isLeaving ? LEFT : stoppedError('runOnce'));
     });
   }
 
-  readonly runOnce = async (
-    job: Job,
-    run: () => unknown,
-  ): Promise<'ran' | 'elsewhere' | 'no-majority'> => {
-    const node = this.#node;
-    const decision = await withCaller(this.#decide(job));
-    if (decision === 'ran') await node.track((async () => run())());
-    if (decision === 'ran' || decision === 'elsewhere') return decision;
-    const why = decision === 'timeout' ? node.why() : MAY_HAVE_RUN;
-    const text = `job ${JSON.stringify(job.key)} is skipped here: ${why}`;
-    if (decision !== 'left') node.handle.node.warn(text);
-    return 'no-majority';
-  };
+  async decide(job: JobRun): Promise<JobDecision> {
+    const { result, dueMs } = await this.#apply(job);
+    if (result === 'ran' || result === 'elsewhere') return { result, dueMs };
+    const why = result === 'unknown' ? this.#mayHaveRun(dueMs) : this.#undecidedText();
+    return { result: 'no-majority', why: result === 'left' ? undefined : why };
+  }
 
-  #decide({ key, dueMs, timeoutMs }: Job): Promise<Decision> {
+  track(running: Promise<unknown>): Promise<unknown> {
+    return this.#node.track(running);
+  }
+
+  #undecidedText(): string {
+    return this.#node.handle.feature?.state === 'ready' ? NOT_DUE : this.#node.why();
+  }
+
+  /** @param untilMs jobs that are due up to this time may have run */
+  #mayHaveRun(untilMs = 0): string {
+    const { handle } = this.#node;
+    const aheadMs = handle.isRunning
+      ? handle.command('runOnce', (_, env) => untilMs - env.wallMs)
+      : 0;
+    if (aheadMs < AHEAD_MS_MIN) return MAY_HAVE_RUN;
+    return (
+      `a clock was ahead, so jobs of the next ${Math.ceil(aheadMs / 1000)} s may have run: ` +
+      'wait, or correct all clocks, stop all processes and delete the record of a referee'
+    );
+  }
+
+  #apply({ key, dueMs, timeoutMs }: JobRun): Promise<Decision> {
     const node = this.#node;
     const { handle } = node;
     const { platform } = handle.node;
-    if (node.isLeaving && handle.isRunning) return Promise.resolve('left');
+    if (node.isLeaving && handle.isRunning) return Promise.resolve(LEFT);
     const settleMs = node.check('runOnce');
     const id = node.nextId();
     const waitMs = handle.command('runOnce', (locks, env) => locks.prepareJob(env, key, dueMs));
@@ -55,11 +63,11 @@ export class LeaderJobs {
       const end = (decision: Decision | Error): void => {
         for (const cancel of timers) cancel();
         this.#undecided.delete(id);
-        if (typeof decision === 'string') resolve(decision);
-        else reject(decision);
+        if (decision instanceof Error) reject(decision);
+        else resolve(decision);
       };
       const apply = (): void => {
-        if (node.isLeaving) return end('left');
+        if (node.isLeaving) return end(LEFT);
         try {
           handle.command('runOnce', (locks, env) => locks.applyForJob(env, { id, key, dueMs }));
         } catch (error) {
@@ -67,8 +75,8 @@ export class LeaderJobs {
         }
       };
       const giveUp = (): void => {
-        end('timeout');
-        handle.later()((locks, env) => locks.withdraw(env, id));
+        end({ result: 'timeout' });
+        handle.later()((locks, env) => locks.release(env, id));
       };
       const timers = [platform.after(waitMs + (timeoutMs ?? settleMs + DECISION_MS), giveUp)];
       this.#undecided.set(id, end);
@@ -80,4 +88,8 @@ export class LeaderJobs {
 
 const MAY_HAVE_RUN =
   'it was due before this leader began, so it may have run: for work at start-up use `lock`';
+const NOT_DUE = 'the leader has not found it due: compare the clocks of the machines';
+const LEFT: Decision = { result: 'left' };
+/** More than a first leader allows for clocks that differ. */
+const AHEAD_MS_MIN = 5000;
 const EARLY_MS_MAX = 86_400_000;

@@ -1,10 +1,12 @@
 /** Connects locks with discovery, says why nothing is granted, and knows the running functions. */
-import { HearsayError, notRunningError } from '../../../core/index.ts';
+import { HearsayError, notRunningError, ReportLimit } from '../../../core/index.ts';
 import type { FeatureHandle } from '../../kit/feature-handle.ts';
-import { endsByItself, type LockBlocker } from '../voters/election.ts';
+import { LEASE_MS } from '../limits.ts';
 import type { ReportedLock } from '../messages.ts';
+import { obstacleOf } from '../obstacle.ts';
 import type { NoProcessList, ProcessList } from '../process-list.ts';
-import type { LockFeature } from '../protocol.ts';
+import type { LockFeature, LockSetup } from '../protocol.ts';
+import { endsByItself, type LockBlocker } from '../voters/election.ts';
 
 /** What locks need from the platform. */
 export interface LockPlatform {
@@ -19,23 +21,29 @@ export interface LockPlatform {
   now(): number;
 }
 
+export interface LockSource extends Pick<LockPlatform, 'processes'> {
+  readonly hasReferee: boolean;
+}
+
 /** Part of the `AsyncLocalStorage` of Node.js. */
 export interface AsyncContext<T> {
-  run<R>(store: T, run: () => R): R;
+  run<R, A>(store: T, run: (argument: A) => R, argument: A): R;
   getStore(): T | undefined;
   disable(): void;
 }
 
 export interface LockStatus {
   /**
-   * `ready`: there is a leader. `blocked`: there is none. `idle`: this node takes no part before
+   * `ready`: locks can be granted. `blocked`: they cannot. `idle`: this node takes no part before
    * its first call. `unavailable`: calls are refused.
    */
   readonly state: 'unavailable' | 'idle' | 'blocked' | 'ready';
   /** Why nothing is granted, and what to do. */
   readonly why?: string;
-  /** Name of the member that grants locks. */
+  /** Name of the member that grants locks. With a referee, it is known only during use. */
   readonly leader?: string;
+  /** Set if a referee decides who leads. Then there are no voters. */
+  readonly referee?: true;
   /** Names of the voters, as this node last heard them. */
   readonly voters: string[];
   /** Addresses that prevent a first leader. */
@@ -51,7 +59,7 @@ export interface LockInfo {
   /** Name of the member. */
   readonly holder: string;
   readonly token: number;
-  /** Names of members, first in line first. At most 16 calls of each member are shown. */
+  /** Names of members, first in line first. At most 1,024 are shown. */
   readonly waiters: string[];
 }
 
@@ -65,26 +73,32 @@ export class LockNode {
   #warned: { readonly why: string; readonly atMs: number } | undefined;
   #report: Promise<LockInfo[]> | undefined;
   #lastId = 0;
-  readonly #source: Pick<LockPlatform, 'processes'>;
+  readonly #source: LockSource;
 
-  /** @param source of the processes, if that is not the platform */
-  constructor(
-    handle: FeatureHandle<LockFeature>,
-    platform: LockPlatform,
-    source: Pick<LockPlatform, 'processes'> = platform,
-  ) {
+  constructor(handle: FeatureHandle<LockFeature>, platform: LockPlatform, source: LockSource) {
     this.#source = source;
     this.handle = handle;
     this.platform = platform;
     handle.events.on('instance-opened', () => {
       this.isLeaving = false;
-      const list = this.#list;
-      if (list !== undefined) handle.command('join', (locks, env) => locks.setList(env, list));
+      const setup = this.#setup;
+      if (setup !== undefined) handle.command('join', (locks, env) => locks.setUp(env, setup));
     });
     handle.events.on('locks-blocked', () => this.#warnOfBlock());
     handle.events.on('lock-leader-elected', ({ term, isFounding }) => {
       const by = isFounding ? 'all listed processes' : 'a majority of the voters';
       handle.node.logger.info(`this node leads the locks in term ${term}, chosen by ${by}`);
+    });
+    handle.events.on('lock-referee-taken', ({ term }) => {
+      handle.node.logger.debug(`this node leads the locks in term ${term}, by the referee`);
+    });
+    handle.events.on('lock-referee-reset', () => handle.node.warn(RESET));
+    const clockWarnings = new ReportLimit(CLOCK_WARNING_MS);
+    handle.events.on('lock-clock-differs', ({ aheadMs }) => {
+      if (clockWarnings.add(platform.now()) === 0) return;
+      const seconds = Math.round(Math.abs(aheadMs) / 1000);
+      const how = `over ${seconds} s ${aheadMs > 0 ? 'ahead of' : 'behind'}`;
+      handle.node.warn(`this machine's clock is ${how} the referee's: ${CLOCK_ADVICE}`);
     });
     handle.events.on('lock-leader-found', () => {
       if (this.#warned !== undefined) handle.node.logger.info('locks and jobs can be granted now');
@@ -103,26 +117,30 @@ export class LockNode {
    */
   check(what: string): number {
     if (!this.handle.isRunning || this.isLeaving) throw notRunningError(what);
-    const list = this.#list;
-    if (list === undefined)
+    const setup = this.#setup;
+    if (setup === undefined) {
       throw new HearsayError('LOCKS_UNAVAILABLE', `${what}: ${this.#refusal}`);
-    if (this.handle.feature!.node.list !== list) {
-      this.handle.command(what, (locks, env) => locks.setList(env, list));
     }
-    return list.settleMs;
+    if (setup.list !== undefined && this.handle.feature!.node.list !== setup.list) {
+      this.handle.command(what, (locks, env) => locks.setUp(env, setup));
+    }
+    return setup.list?.settleMs ?? LEASE_MS;
   }
 
-  /**
-   * Looks for a leader after a join. Where a founding needs no wait, resolves after it, because
-   * jobs that are due up to its millisecond are skipped.
-   */
-  async startAfter(joined: Promise<void>): Promise<void> {
+  /** Reads the referee's record after a join, or looks for a leader. */
+  start(): void {
+    const setup = this.#setup;
+    const starts = setup?.hasReferee === true || this.platform.startsLocks === true;
+    if (setup === undefined || !starts || !this.handle.isRunning) return;
+    this.handle.command('join', (locks, env) => locks.start(env, setup));
+  }
+
+  /** Awaits a founding that needs no wait, because jobs due up to its millisecond are skipped. */
+  async founded(): Promise<void> {
     const { handle } = this;
-    await joined;
-    const list = this.#list;
-    if (list === undefined || this.platform.startsLocks !== true || !handle.isRunning) return;
-    handle.command('join', (locks, env) => locks.start(env, list));
-    if (list.settleMs > 0 || !list.mayVote) return;
+    const list = this.#setup?.list;
+    if (list?.settleMs !== 0 || !list.mayVote || !handle.isRunning) return;
+    if (handle.feature!.state === 'idle') return;
     if (handle.feature!.state !== 'ready') await this.#next('lock-leader-found', FIRST_LEADER_MS);
     await new Promise<void>((resolve) => void handle.node.platform.after(2, resolve));
   }
@@ -151,36 +169,31 @@ export class LockNode {
     });
   }
 
-  /** @param queued calls that the protocol does not know yet */
-  status(queued: number): LockStatus {
+  status(): LockStatus {
     const nothing = { voters: [], blockers: [], held: 0, waiting: 0 };
-    const list = this.#list;
-    if (list === undefined) return { state: 'unavailable', why: this.#refusal, ...nothing };
+    if (this.#setup === undefined) return { state: 'unavailable', why: this.#refusal, ...nothing };
     const locks = this.handle.isRunning ? this.handle.feature : undefined;
     if (locks === undefined) return { state: 'idle', ...nothing };
-    const { state, calls, node } = locks;
-    const { leader, record } = node;
+    const { state, calls, node, isRefereed, nowMs } = locks;
+    const isLed = !isRefereed || node.office !== undefined || locks.client.isActive(nowMs);
+    const leader = state === 'ready' && isLed ? node.leader : undefined;
+    const hasVoters = !isRefereed && node.mandate !== 'referee';
     return {
       state,
       ...(state === 'blocked' && { why: this.why() }),
-      ...(state === 'ready' && leader && { leader: this.#nameOf(leader.nodeId) }),
-      voters: record.voters.map(({ nodeId }) => this.#nameOf(nodeId)),
-      blockers: state === 'blocked' ? [...locks.blockers] : [],
-      held: calls.size - calls.waiting,
-      waiting: calls.waiting + queued,
+      ...(leader && { leader: this.#nameOf(leader.nodeId) }),
+      ...(!hasVoters && { referee: true }),
+      voters: hasVoters ? node.record.voters.map(({ nodeId }) => this.#nameOf(nodeId)) : [],
+      blockers: state === 'blocked' && !isRefereed ? [...locks.voters.election.blockers] : [],
+      held: calls.held,
+      waiting: calls.size - calls.held,
     };
   }
 
-  /** Says why there is no leader, and what to do. */
+  /** Says why nothing is granted, and what to do. */
   why(): string {
-    const { blockers } = this.handle.feature!;
-    const problem = this.#list?.problem;
-    const [first] = blockers;
-    if (first === undefined) return problem ?? NO_VOTER;
-    // A node outside a fixed list takes locks, too. So that is not what blocks it.
-    if (problem !== undefined && this.#list?.isFixed !== true) return problem;
-    const more = blockers.length > 1 ? ` (and ${blockers.length - 1} more)` : '';
-    return `${first.address}${more} ${first.reason}`;
+    const { feature, node } = this.handle;
+    return obstacleOf(feature!, node.last?.member(node.name)?.address ?? '');
   }
 
   /** See `Cluster.locks`. */
@@ -191,17 +204,20 @@ export class LockNode {
 
   async #askLeader(): Promise<LockInfo[]> {
     const reported = this.#next<{ locks: readonly ReportedLock[] }>('locks-reported', REPORT_MS);
-    this.handle.command('locks', (locks, env) => locks.inquire(env));
+    this.handle.command('locks', ({ client }, env) => client.inquire(env));
     const report = await reported;
     if (report === undefined) {
-      this.handle.command('locks', (locks, env) => locks.inquire(env, false));
+      this.handle.command('locks', ({ client }) => (client.wantsList = false));
       throw new HearsayError('LOCK_TIMEOUT', `locks: there is no leader to ask: ${this.why()}`);
     }
+    const names = new Map<string, string>();
+    const nameOf = (id: string): string =>
+      names.get(id) ?? names.set(id, this.#nameOf(id)).get(id)!;
     return report.locks.map(({ name, holder, token, waiters }) => ({
       name,
-      holder: this.#nameOf(holder),
+      holder: nameOf(holder),
       token,
-      waiters: waiters.map((waiter) => this.#nameOf(waiter)),
+      waiters: waiters.map(nameOf),
     }));
   }
 
@@ -238,9 +254,11 @@ export class LockNode {
     return this.handle.feature!.node.members.nameOf(nodeId) ?? nodeId;
   }
 
-  get #list(): ProcessList | undefined {
-    const { processes } = this.#source;
-    return processes === undefined || 'refusal' in processes ? undefined : processes;
+  /** Undefined if this node can take no locks. */
+  get #setup(): LockSetup | undefined {
+    const { processes, hasReferee } = this.#source;
+    const list = processes === undefined || 'refusal' in processes ? undefined : processes;
+    return list !== undefined || hasReferee ? { list, hasReferee } : undefined;
   }
 
   get #refusal(): string {
@@ -250,11 +268,13 @@ export class LockNode {
 }
 
 const NO_LIST =
-  'this node has no complete list of processes: call `joinCluster` without `name`, or give all ' +
-  'members the same addresses as `seeds`';
-const NO_VOTER =
-  'no leader is chosen yet: if this lasts, check that a listed process runs, and that its role ' +
-  "has `jobs: ['*']`";
+  'this node has no complete list of processes: call `joinCluster` without `name`, give it a ' +
+  '`referee`, or give all members the same addresses as `seeds`';
+const RESET =
+  'the record of the referee was deleted, damaged or restored from a backup, so new locks wait ' +
+  'for 10 s, and earlier jobs are skipped: stop all processes before a restore (REFEREE_FAILED)';
+const CLOCK_ADVICE = 'correct the wrong one, because jobs are due by that of the referee';
+const CLOCK_WARNING_MS = 600_000;
 /** Two rounds. A join does not wait for a process that is paused. */
 const FIRST_LEADER_MS = 1000;
 /** Outlasts an election. */

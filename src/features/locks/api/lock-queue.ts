@@ -1,7 +1,8 @@
-/** The calls of this node that wait for a lock or hold it. The protocol gets the first of them. */
-import { HearsayError, stoppedError } from '../../../core/index.ts';
+/** The calls of this node that wait for a lock or hold it. */
+import { HearsayError, ReportLimit, stoppedError } from '../../../core/index.ts';
 import { createAbortController, type Signal } from '../../../membership/api/node-handle.ts';
-import { CALLS_MAX } from '../record.ts';
+import type { LockRequest } from '../caller/calls.ts';
+import { LEASE_MS, LOCKS_MAX, LONG_LEASE_MS, LONG_LOCKS_MAX } from '../limits.ts';
 import type { LockNode } from './lock-node.ts';
 
 /** The right to act as the holder of a lock. */
@@ -14,37 +15,78 @@ export interface Lease {
   readonly remainingMs: number;
 }
 
-export interface QueuedCall {
-  readonly name: string;
+export class QueuedCall {
+  readonly request: LockRequest;
   /** Resolves to undefined if a call with `ifAvailable` does not get the lock. */
   readonly granted: Promise<Lease | undefined>;
-  readonly isGranted: boolean;
+  isGranted = false;
+  #resolve!: (lease: Lease | undefined) => void;
+  #reject!: (reason: unknown) => void;
+  /** Made at its first use, because it costs as much as the rest of a lock. */
+  #controller: ReturnType<typeof createAbortController> | undefined;
+  #aborted: { readonly reason: unknown } | undefined;
+
+  constructor(request: LockRequest) {
+    this.request = request;
+    this.granted = new Promise((resolve, reject) => {
+      this.#resolve = resolve;
+      this.#reject = reject;
+    });
+  }
+
+  /** The names, for a message. */
+  get label(): string {
+    const [first, ...others] = this.request.names;
+    return JSON.stringify(first) + (others.length > 0 ? ` (and ${others.length} more)` : '');
+  }
+
+  get aborted(): { readonly reason: unknown } | undefined {
+    return this.#aborted;
+  }
+
   /** Rejects `granted`, or aborts the signal of its lease. */
-  abort(reason: unknown): void;
-  /** Gives up the lock or the place in the queue. */
-  release(): void;
-}
+  abort(reason: unknown): void {
+    this.#aborted ??= { reason };
+    this.#reject(reason);
+    this.#controller?.abort(reason);
+  }
 
-interface Call extends QueuedCall {
-  readonly id: number;
-  readonly ifAvailable: boolean;
-  grant(token: number | undefined): void;
-}
+  grant(token: number, remainingMs: (call: QueuedCall) => number): void {
+    const signal = (): Signal => this.#signal();
+    const remaining = (): number => (this.#aborted ? 0 : remainingMs(this));
+    this.isGranted = true;
+    this.#resolve({
+      get signal() {
+        return signal();
+      },
+      token,
+      get remainingMs() {
+        return remaining();
+      },
+    });
+  }
 
-/** The calls for one name. */
-interface Line {
-  /** Number of calls that the protocol knows. */
-  open: number;
-  readonly queued: Set<Call>;
+  refuse(): void {
+    this.#resolve(undefined);
+  }
+
+  #signal(): Signal {
+    this.#controller ??= createAbortController();
+    if (this.#aborted !== undefined) this.#controller.abort(this.#aborted.reason);
+    return this.#controller.signal;
+  }
 }
 
 export class LockQueue {
   readonly #node: LockNode;
-  readonly #calls = new Set<Call>();
-  readonly #open = new Map<number, Call>();
-  readonly #lines = new Map<string, Line>();
-  /** Lines with queued calls, in turn. */
-  readonly #backlog = new Set<Line>();
+  readonly #calls = new Map<number, QueuedCall>();
+  /** Number of calls for each name. */
+  readonly #names = new Map<string, number>();
+  /** Number of names in all calls. */
+  #count = 0;
+  /** Thousands of leases can end at once. */
+  readonly #losses = new ReportLimit(WARNING_MS);
+  readonly #overruns = new ReportLimit(WARNING_MS);
   #isWatching = false;
 
   constructor(node: LockNode) {
@@ -52,57 +94,94 @@ export class LockQueue {
     const { events } = node.handle;
     events.on('lock-granted', ({ id, token }) => {
       this.#watchLeases();
-      this.#open.get(id)?.grant(token);
+      this.#calls.get(id)?.grant(token, this.#remainingMs);
     });
-    events.on('lock-busy', ({ id }) => this.#open.get(id)?.grant(undefined));
+    events.on('lock-refused', ({ id, why }) => {
+      const call = this.#calls.get(id);
+      if (why === 'busy') call?.refuse();
+      else call?.abort(tooManyError(call.label, call.request.leaseMs));
+    });
     events.on('lock-lost', ({ id }) => {
-      const call = this.#open.get(id);
+      const call = this.#calls.get(id);
       if (call === undefined) return;
-      const text = `the lease of the lock ${JSON.stringify(call.name)} could not be renewed`;
-      node.handle.node.warn(`${text}, so its function is told to stop`);
+      const text = `the lease of the lock ${call.label} could not be renewed`;
+      if (this.#losses.add(node.platform.now()) > 0) {
+        node.handle.node.warn(`${text}, so its function is told to stop`);
+      }
       call.abort(new HearsayError('LOCK_LOST', `${text}: stop its work, and take the lock again`));
     });
+    events.on('lock-shortened', () => node.handle.node.warnOfUse(SHORTENED));
     events.on('instance-ended', () => {
       this.abortAll();
-      for (const all of [this.#calls, this.#open, this.#lines, this.#backlog]) all.clear();
+      this.#calls.clear();
+      this.#names.clear();
+      this.#count = 0;
     });
-  }
-
-  /** Number of calls that the protocol does not know yet. */
-  get queued(): number {
-    return this.#calls.size - this.#open.size;
   }
 
   /** True if a call of this node holds the lock or waits for it. */
   has(name: string): boolean {
-    return this.#lines.has(name);
+    return this.#names.has(name);
   }
 
-  /** @throws HearsayError NOT_PERMITTED or QUEUE_FULL */
-  add(name: string, ifAvailable: boolean): QueuedCall {
-    this.#node.handle.feature!.node.members.checkRole(name);
-    if (this.#calls.size >= WAITERS_MAX) {
-      const text = `lock: ${WAITERS_MAX} calls of this process wait or hold: await earlier ones`;
+  /** @throws HearsayError NOT_PERMITTED, QUEUE_FULL or TOO_MANY_LOCKS */
+  add(names: readonly string[], ifAvailable = false, leaseMs?: number): QueuedCall {
+    const call = new QueuedCall({ id: this.#node.nextId(), names, ifAvailable, leaseMs });
+    const unused = names.filter((name) => !this.#names.has(name)).length;
+    if (this.#names.size + unused > LOCKS_MAX) throw tooManyError(call.label);
+    if (unused < names.length && this.#count - this.#names.size >= WAITERS_MAX) {
+      const text = `lock: ${WAITERS_MAX} calls of this process wait in line: await earlier ones`;
       throw new HearsayError('QUEUE_FULL', text);
     }
-    const call = this.#createCall(name, ifAvailable);
-    const line = this.#lines.get(name) ?? { open: 0, queued: new Set() };
-    this.#lines.set(name, line);
-    this.#calls.add(call);
-    line.queued.add(call);
-    this.#backlog.add(line);
-    this.#admit();
+    this.#node.handle.command('lock', (locks, env) => locks.acquire(env, call.request));
+    this.#calls.set(call.request.id, call);
+    this.#countNames(names, 1);
     return call;
+  }
+
+  /**
+   * Gives up the lock or the place in the queue. Returns the time for which the lease has been
+   * over, or else 0. Without `leaseMs` in the call, that gives a warning.
+   */
+  release(call: QueuedCall): number {
+    const { id, names, leaseMs } = call.request;
+    if (!this.#calls.delete(id)) return 0;
+    let overMs = 0;
+    this.#countNames(names, -1);
+    this.#node.handle.later({ whileLeaving: true })((locks, env) => {
+      if (call.isGranted) overMs = Math.max(0, Math.ceil(env.now - locks.calls.endMsOf(id)));
+      locks.release(env, id);
+    });
+    if (overMs > 0 && leaseMs === undefined && this.#overruns.add(this.#node.platform.now()) > 0) {
+      this.#node.handle.node.warn(overrunText(call, overMs));
+    }
+    return overMs;
   }
 
   /** Ends all waits, and tells all holders to stop. */
   abortAll(): void {
-    for (const call of this.#calls) {
-      const what = `lock ${JSON.stringify(call.name)}`;
+    for (const call of this.#calls.values()) {
+      const what = `lock ${call.label}`;
       const text = `${what}: this node is leaving or has stopped: end the work`;
       call.abort(call.isGranted ? new HearsayError('NOT_RUNNING', text) : stoppedError(what));
     }
   }
+
+  #countNames(names: readonly string[], by: 1 | -1): void {
+    this.#count += by * names.length;
+    for (const name of names) {
+      const count = (this.#names.get(name) ?? 0) + by;
+      if (count > 0) this.#names.set(name, count);
+      else this.#names.delete(name);
+    }
+  }
+
+  readonly #remainingMs = ({ request: { id } }: QueuedCall): number =>
+    this.#calls.has(id)
+      ? this.#node.handle.command('lock', ({ calls }, env) =>
+          Math.max(0, calls.abortMsOf(id) - env.now),
+        )
+      : 0;
 
   /** After a pause, timers of the protocol wait for all input, while holders already work again. */
   #watchLeases(): void {
@@ -111,81 +190,34 @@ export class LockQueue {
     this.#node.platform.beforeInput?.(WATCH_MS, () => {
       this.#isWatching = false;
       const { handle } = this.#node;
-      if (handle.isRunning && handle.command('lock', (locks, env) => locks.checkLeases(env)))
-        this.#watchLeases();
+      if (!handle.isRunning) return;
+      const nextMs = handle.command('lock', ({ calls }, env) => calls.checkLeases(env));
+      if (nextMs < Infinity) this.#watchLeases();
     });
-  }
-
-  #createCall(name: string, ifAvailable: boolean): Call {
-    const controller = createAbortController();
-    let resolve: (lease: Lease | undefined) => void;
-    let reject: (reason: unknown) => void;
-    const remainingMs = (): number =>
-      controller.signal.aborted || !this.#open.has(call.id)
-        ? 0
-        : this.#node.handle.command('lock', (locks, env) => locks.remainingMs(env, call.id));
-    const call = {
-      id: this.#node.nextId(),
-      name,
-      ifAvailable,
-      isGranted: false,
-      granted: new Promise<Lease | undefined>((...settle) => ([resolve, reject] = settle)),
-      grant(token: number | undefined): void {
-        call.isGranted = token !== undefined;
-        if (token === undefined) return resolve(undefined);
-        resolve({
-          signal: controller.signal,
-          token,
-          get remainingMs() {
-            return remainingMs();
-          },
-        });
-      },
-      abort(reason: unknown): void {
-        reject(reason);
-        controller.abort(reason);
-      },
-      release: (): void => this.#release(call),
-    };
-    return call;
-  }
-
-  #release(call: Call): void {
-    if (!this.#calls.delete(call)) return;
-    const line = this.#lines.get(call.name)!;
-    if (this.#open.delete(call.id)) {
-      line.open--;
-      this.#node.handle.later({ whileLeaving: true })((locks, env) => locks.release(env, call.id));
-    }
-    line.queued.delete(call);
-    if (line.open + line.queued.size === 0) this.#lines.delete(call.name);
-    this.#admit();
-  }
-
-  #admit(): void {
-    const { handle, isLeaving } = this.#node;
-    if (isLeaving || !handle.isRunning) return;
-    for (const line of this.#backlog) {
-      for (const call of line.queued) {
-        if (this.#open.size >= CALLS_MAX) return;
-        if (line.open >= CALLS_PER_NAME_MAX) break;
-        line.queued.delete(call);
-        line.open++;
-        this.#open.set(call.id, call);
-        try {
-          handle.command('lock', (locks, env) => locks.acquire(env, call));
-        } catch (error) {
-          call.abort(error); // The role of this node has changed.
-        }
-      }
-      if (line.queued.size === 0) this.#backlog.delete(line);
-    }
   }
 }
 
+export function overrunText({ label, request }: QueuedCall, overMs: number): string {
+  const advice = request.leaseMs === undefined ? 'set' : 'raise';
+  return (
+    `the function of the lock ${label} ran for ${overMs} ms after the end of its lease, so ` +
+    'another process may have held the lock: stop when `signal` is aborted, and for work that ' +
+    `blocks the event loop, ${advice} \`leaseMs\``
+  );
+}
+
+function tooManyError(label: string, leaseMs = LEASE_MS): HearsayError {
+  const long = `${LONG_LOCKS_MAX} of them with a \`leaseMs\` above ${LONG_LEASE_MS}`;
+  const limit = `at most ${LOCKS_MAX} locks are held${leaseMs > LONG_LEASE_MS ? `, ${long}` : ''}`;
+  return new HearsayError('TOO_MANY_LOCKS', `lock: ${label} is refused: ${limit}: release others`);
+}
+
+const SHORTENED =
+  `lock: the lease is ${LEASE_MS} ms instead of \`leaseMs\`, because the leader is of an earlier ` +
+  'release or setting, or discovery does not list this process: finish the deploy, or use a ' +
+  'referee';
 /** Overdue timers run in the order of their times, so this one comes before most of a program. */
 const WATCH_MS = 100;
 /** Each waiter keeps its function and what that refers to. */
 const WAITERS_MAX = 10_000;
-/** Later calls wait behind these in their process, so that one name leaves room for others. */
-const CALLS_PER_NAME_MAX = 16;
+const WARNING_MS = 1000;

@@ -1,16 +1,22 @@
 /** Runs functions under locks, once or as a singleton. */
 import { badArgument, checkFunction, checkName } from '../../../core/arguments.ts';
 import { checkOptionNames, isObject } from '../../../core/arguments.ts';
-import { HearsayError, UsageError } from '../../../core/index.ts';
+import { HearsayError, RateLimit, UsageError } from '../../../core/index.ts';
 import { withCaller, type AbortSignalLike } from '../../../membership/api/node-handle.ts';
-import { LOCK_NAME_BYTES_MAX } from '../record.ts';
+import { LEASE_MS_MAX, LEASE_MS_MIN, LOCK_NAME_BYTES_MAX, NAMES_MAX } from '../limits.ts';
 import type { AsyncContext, LockNode } from './lock-node.ts';
-import { LockQueue, type Lease, type QueuedCall } from './lock-queue.ts';
-import { SingletonLoop } from './singleton-loop.ts';
+import { LockQueue, overrunText, type Lease, type QueuedCall } from './lock-queue.ts';
+import { functionOf, SingletonLoop, type SingletonWork } from './singleton-loop.ts';
 
 export interface LockOptions {
   /** True: if the lock is taken, resolve to undefined without calling the function. */
   readonly ifAvailable?: boolean | undefined;
+  /**
+   * Time for which the lock outlasts a blocked event loop or a crash, in ms: 1,000 to a day. If the
+   * function runs past the end of this lease, the call rejects with LOCK_LOST. Default: 10,000, and
+   * only a warning.
+   */
+  readonly leaseMs?: number | undefined;
   /** Ends the wait. Once the function runs, it aborts the signal of the lease. */
   readonly signal?: AbortSignalLike | undefined;
   /**
@@ -27,10 +33,23 @@ export interface Singleton {
   stop(): Promise<void>;
 }
 
+export type Names = string | readonly string[];
 export type Locked<T> = (lease: Lease) => T;
 
+/** The function of a lock with `leaseMs` has run past the end of its lease. */
+export class LockLostError extends HearsayError {
+  /** What the function has returned. */
+  readonly result: unknown;
+
+  constructor(message: string, result: unknown) {
+    super('LOCK_LOST', message);
+    this.result = result;
+  }
+}
+
 export class LocksApi {
-  readonly queue: LockQueue;
+  readonly #queue: LockQueue;
+  readonly #stacks = new RateLimit(STACKS_PER_SECOND_MAX);
   readonly #node: LockNode;
   /** The calls inside whose functions the present code runs. */
   #context: AsyncContext<readonly QueuedCall[]> | undefined;
@@ -39,21 +58,21 @@ export class LocksApi {
 
   constructor(node: LockNode) {
     this.#node = node;
-    this.queue = new LockQueue(node);
+    this.#queue = new LockQueue(node);
   }
 
   /** See `Cluster.lock`. */
-  async lock<T>(name: string, options: LockOptions, run: Locked<T>): Promise<T | undefined> {
-    checkName('lock: name', name, LOCK_NAME_BYTES_MAX);
+  async lock<T>(given: Names, options: LockOptions, run: Locked<T>): Promise<T | undefined> {
+    const names = sortedNames(given);
     checkOptions(options);
     checkFunction('lock: run', run);
     const settleMs = this.#node.check('lock');
-    const { ifAvailable = false, signal } = options;
+    const { ifAvailable = false, signal, leaseMs } = options;
     const { timeoutMs = ifAvailable ? settleMs + DECISION_MS : Infinity } = options;
     if (signal?.aborted === true) throw abortedError(signal);
-    if (ifAvailable && this.queue.has(name)) return undefined;
-    this.#checkNesting(name);
-    const call = this.queue.add(name, ifAvailable);
+    if (ifAvailable && names.some((name) => this.#queue.has(name))) return undefined;
+    for (const name of names) this.#checkNesting(name);
+    const call = this.#queue.add(names, ifAvailable, leaseMs && Math.ceil(leaseMs));
     const abort = (): void => call.abort(abortedError(signal!));
     signal?.addEventListener('abort', abort);
     try {
@@ -61,20 +80,20 @@ export class LocksApi {
       return lease && (await this.#node.track(this.#runInside(call, lease, run)));
     } finally {
       signal?.removeEventListener('abort', abort);
-      call.release();
+      this.#queue.release(call);
     }
   }
 
   /** See `Cluster.singleton`. */
-  singleton(name: string, run: Locked<unknown>): Singleton {
+  singleton(name: string, work: SingletonWork): Singleton {
     checkName('singleton: name', name, LOCK_NAME_BYTES_MAX);
-    checkFunction('singleton: run', run);
+    const run = functionOf(work);
     this.#node.check('singleton');
     if (this.#singletons.has(name)) {
       const text = `singleton: this node has one named ${JSON.stringify(name)} already`;
       throw new UsageError('HANDLER_TAKEN', `${text}: stop it first, or choose another name`);
     }
-    const loop = new SingletonLoop(this.#node, () => this.queue.add(name, false), run);
+    const loop = new SingletonLoop(this.#node, this.#queue, name, run);
     this.#singletons.add(name);
     const ended = loop.run().finally(() => this.#singletons.delete(name));
     return {
@@ -97,7 +116,7 @@ export class LocksApi {
     const node = this.#node;
     const deadlineMs = node.platform.now() + timeoutMs;
     node.isLeaving = true;
-    this.queue.abortAll();
+    this.#queue.abortAll();
     const finished = node.finished(deadlineMs);
     if (finished !== undefined) await finished;
     const result = await leave();
@@ -107,11 +126,12 @@ export class LocksApi {
   }
 
   #wait(call: QueuedCall, timeoutMs: number): Promise<Lease | undefined> {
-    const granted = withCaller(call.granted);
+    const hasStack = this.#stacks.allow(this.#node.platform.now());
+    const granted = hasStack ? withCaller(call.granted) : call.granted;
     if (timeoutMs === Infinity) return granted;
     const cancel = this.#node.handle.node.platform.after(timeoutMs, () => {
       if (call.isGranted) return;
-      const text = `lock: ${JSON.stringify(call.name)} was not granted within ${timeoutMs} ms`;
+      const text = `lock: ${call.label} was not granted within ${timeoutMs} ms`;
       const hasLeader = this.#node.handle.feature?.state === 'ready';
       call.abort(
         new HearsayError('LOCK_TIMEOUT', `${text}: ${hasLeader ? HELD : this.#node.why()}`),
@@ -125,32 +145,49 @@ export class LocksApi {
     const context = (this.#context ??= this.#node.platform.createContext?.());
     this.#holding.add(call);
     try {
-      if (lease.signal.aborted) throw lease.signal.reason;
+      if (call.aborted !== undefined) throw call.aborted.reason;
       const outer = (context?.getStore() ?? []).filter((each) => this.#holding.has(each));
-      return await (context ? context.run([...outer, call], () => run(lease)) : run(lease));
+      const result = await (context ? context.run([...outer, call], run, lease) : run(lease));
+      const overMs = this.#queue.release(call);
+      if (overMs === 0 || call.request.leaseMs === undefined) return result;
+      throw new LockLostError(overrunText(call, overMs), result);
     } finally {
       this.#holding.delete(call);
       if (this.#holding.size === 0) context?.disable();
-      call.release();
+      this.#queue.release(call);
     }
   }
 
   #checkNesting(name: string): void {
+    if (!this.#queue.has(name) && !this.#singletons.has(name)) return;
     const text = `lock: ${JSON.stringify(name)} would wait for itself`;
+    const isOuter = (call: QueuedCall): boolean =>
+      this.#holding.has(call) && call.request.names.includes(name);
     if (this.#singletons.has(name)) {
       throw new UsageError('LOCK_NESTED', `${text}: give it another name than the singleton`);
     }
-    if (this.#context?.getStore()?.some((call) => call.name === name && this.#holding.has(call))) {
+    if (this.#context?.getStore()?.some(isOuter)) {
       throw new UsageError('LOCK_NESTED', `${text}: pass the lease of the outer call on instead`);
     }
   }
 }
 
+function sortedNames(given: Names): readonly string[] {
+  const names: readonly string[] = Array.isArray(given) ? given : [given];
+  for (const name of names) checkName('lock: name', name, LOCK_NAME_BYTES_MAX);
+  const sorted = names.length === 1 ? [names[0]!] : [...new Set(names)].sort();
+  if (sorted.length > 0 && sorted.length <= NAMES_MAX) return sorted;
+  throw badArgument('lock: names', `give 1 to ${NAMES_MAX}`);
+}
+
 function checkOptions(options: LockOptions): void {
   if (typeof options === 'function')
     throw badArgument('lock', 'give the options before the function');
-  checkOptionNames('lock', options, ['ifAvailable', 'signal', 'timeoutMs']);
-  const { ifAvailable = false, signal, timeoutMs = Infinity } = options;
+  checkOptionNames('lock', options, ['ifAvailable', 'leaseMs', 'signal', 'timeoutMs']);
+  const { ifAvailable = false, signal, timeoutMs = Infinity, leaseMs = LEASE_MS_MIN } = options;
+  if (!(typeof leaseMs === 'number' && leaseMs >= LEASE_MS_MIN && leaseMs <= LEASE_MS_MAX)) {
+    throw badArgument('lock: leaseMs', `give ${LEASE_MS_MIN} to ${LEASE_MS_MAX} milliseconds`);
+  }
   if (typeof ifAvailable !== 'boolean')
     throw badArgument('lock: ifAvailable', 'give true or false');
   if (signal !== undefined && !(isObject(signal) && 'addEventListener' in signal)) {
@@ -169,6 +206,8 @@ function abortedError({ reason }: AbortSignalLike): HearsayError {
 }
 
 const HELD = 'another call holds it: raise `timeoutMs`, or see who with `hearsay locks`';
+/** A stack costs a third of a lock, so only so many calls get that of their caller. */
+const STACKS_PER_SECOND_MAX = 250;
 /** The same as `leave()` gives a function by default. */
 const STOP_MS = 5000;
 /** Outlasts most pauses and short partitions. */

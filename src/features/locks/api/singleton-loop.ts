@@ -1,24 +1,49 @@
 /** Takes a lock again and again, and runs a function while it has the lock. */
+import { badArgument, isObject } from '../../../core/arguments.ts';
 import { HearsayError, stoppedError } from '../../../core/index.ts';
 import type { LockNode } from './lock-node.ts';
-import type { Lease, QueuedCall } from './lock-queue.ts';
+import type { Lease, LockQueue, QueuedCall } from './lock-queue.ts';
+
+/** Work that goes on by itself after `start`, such as a timer or a consumer of a queue. */
+export interface SingletonSteps<T = unknown> {
+  start(lease: Lease): T | PromiseLike<T>;
+  /** Gets the result of `start` when the lease ends. The lock passes on after it has finished. */
+  stop(started: T): unknown;
+}
+
+export type SingletonWork = SingletonSteps | ((lease: Lease) => unknown);
+
+/** @throws UsageError BAD_OPTION */
+export function functionOf(work: SingletonWork): (lease: Lease) => unknown {
+  if (typeof work === 'function') return work;
+  if (!isObject(work) || typeof work.start !== 'function' || typeof work.stop !== 'function') {
+    throw badArgument('singleton: run', 'give a function, or an object with `start` and `stop`');
+  }
+  return async (lease) => {
+    const { signal } = lease;
+    const started = await work.start(lease);
+    if (!signal.aborted)
+      await new Promise<void>((end) => signal.addEventListener('abort', () => end()));
+    await work.stop(started);
+  };
+}
 
 export class SingletonLoop {
   isRunning = false;
   readonly #node: LockNode;
-  readonly #enqueue: () => QueuedCall;
+  readonly #queue: LockQueue;
   readonly #function: (lease: Lease) => unknown;
   #call: QueuedCall;
   #isStopped = false;
   #wasAborted = false;
   #wake = (): void => {};
 
-  /** @throws HearsayError NOT_PERMITTED or QUEUE_FULL */
-  constructor(node: LockNode, enqueue: () => QueuedCall, run: (lease: Lease) => unknown) {
+  /** @throws HearsayError NOT_PERMITTED, QUEUE_FULL or TOO_MANY_LOCKS */
+  constructor(node: LockNode, queue: LockQueue, name: string, run: (lease: Lease) => unknown) {
     this.#node = node;
-    this.#enqueue = enqueue;
+    this.#queue = queue;
     this.#function = run;
-    this.#call = enqueue();
+    this.#call = queue.add([name]);
   }
 
   /** Never rejects. */
@@ -28,16 +53,16 @@ export class SingletonLoop {
     for (let isFirst = true; !this.#isOver; isFirst = false) {
       let lease: Lease | undefined;
       try {
-        if (!isFirst) this.#call = this.#enqueue();
+        if (!isFirst) this.#call = this.#queue.add(this.#call.request.names);
         lease = await this.#call.granted;
         if (lease?.signal.aborted === false) await this.#node.track(this.#runOnce(lease));
       } catch (error) {
         // A function may end with the reason of its signal, or with any error that this caused.
         const isExpected = lease === undefined ? this.#isOver : this.#wasAborted;
-        const what = `the singleton ${JSON.stringify(this.#call.name)}`;
+        const what = `the singleton ${this.#call.label}`;
         if (!isExpected) handle.node.listeners.errors.add(what, this.#function, error);
       }
-      this.#call.release();
+      this.#queue.release(this.#call);
       if (!this.#isOver) await this.#pause();
     }
     unlisten();
@@ -57,12 +82,14 @@ export class SingletonLoop {
     this.isRunning = true;
     try {
       await this.#function(lease);
+      const text = `the function of the singleton ${this.#call.label} has returned, ${RETURNED}`;
+      if (!lease.signal.aborted) this.#node.handle.node.warnOfUse(text);
     } finally {
       this.isRunning = false;
       this.#wasAborted = lease.signal.aborted;
       // Timers and listeners that the function has left behind must stop, too.
       this.#call.abort(new HearsayError('ABORTED', 'the function of the singleton has ended'));
-      this.#call.release();
+      this.#queue.release(this.#call);
     }
   }
 
@@ -74,5 +101,7 @@ export class SingletonLoop {
   }
 }
 
+const RETURNED =
+  'so it starts again and again: let it wait until `signal` is aborted, or give `{ start, stop }`';
 /** Pause before a singleton runs again on the same node, so that a failing one does not spin. */
 const RESTART_MS = 1000;

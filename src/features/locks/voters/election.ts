@@ -7,10 +7,11 @@
  */
 import { ANYONE, coverageMark, withoutStream, type Address } from '../../../core/index.ts';
 import { type LockEnv, Timer } from '../env.ts';
+import { TERM_MAX } from '../limits.ts';
+import type { Route } from '../messages.ts';
 import type { LocalVoter } from './local-voter.ts';
-import type { Answer, Ask } from '../messages.ts';
-import { hasSeat, majorityOf, NO_RECORD, reachedTime, TERM_MAX } from '../record.ts';
-import type { LockRecord, Route } from '../record.ts';
+import type { Answer, Ask } from './messages.ts';
+import { hasSeat, majorityOf, NO_RECORD, reachedTime, type LockRecord } from './record.ts';
 import { Vacancies } from './vacancies.ts';
 
 /** An address that prevents a founding. */

@@ -1,6 +1,8 @@
 /** Chooses the voters. Safety needs only that a write changes at most one; the rest is policy. */
-import type { Sync } from '../messages.ts';
-import { SILENCE_MS, VOTERS_MAX, type Route, type Voter } from '../record.ts';
+import { SILENCE_MS } from '../limits.ts';
+import type { Route } from '../messages.ts';
+import type { Sync } from './messages.ts';
+import { VOTERS_MAX, type Voter } from './record.ts';
 
 /** A node that syncs with the leader. */
 export interface Follower {

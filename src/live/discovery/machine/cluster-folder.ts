@@ -5,6 +5,7 @@
  * | ---------------------- | ---------------------------------------------------------------- |
  * | `secret`               | the generated key                                                |
  * | `ID.json`, `ID.sock`   | a process, see `process-files.ts`                                |
+ * | `referee-BOOT/N`       | the record of the locks, see `file-referee.ts`                   |
  * | `HASH.app`             | an application that has run here, so that commands find it       |
  */
 import { createHash, randomUUID } from 'node:crypto';
@@ -168,7 +169,7 @@ function createOnce(path: string, text: string): void {
   }
 }
 
-function pathsIn(folder: string): string[] {
+export function pathsIn(folder: string): string[] {
   try {
     return fs.readdirSync(folder).map((name) => join(folder, name));
   } catch {

@@ -3,7 +3,7 @@ import fs from 'node:fs';
 import type { Address } from '../../../core/index.ts';
 import type { ProcessList } from '../../../features/locks/process-list.ts';
 import { unusableError, type ClusterFolder } from './cluster-folder.ts';
-import type { OwnFiles, ProcessFiles } from './process-files.ts';
+import type { OwnFiles, ProcessEntry, ProcessFiles } from './process-files.ts';
 
 /**
  * A process writes its file and then reads all, so of two processes at least one sees the other.
@@ -20,6 +20,7 @@ export class FolderList implements ProcessList {
   #seenMs = -Infinity;
   /** Checks for which this process still counts as not listed, after it has lost its file. */
   #unlistedChecks = 0;
+  #last: { readonly entries: readonly ProcessEntry[]; readonly atMs: number } | undefined;
 
   constructor(folder: ClusterFolder, files: ProcessFiles) {
     this.#folder = folder;
@@ -39,23 +40,27 @@ export class FolderList implements ProcessList {
     return Infinity;
   }
 
+  get isRefereed(): boolean {
+    const entries = this.#recent();
+    return this.problem === undefined && entries.every(({ nodeId }) => nodeId !== undefined);
+  }
+
   addresses(): readonly Address[] {
-    try {
-      const entries = this.#files.list().filter((entry) => !this.#files.isOfOtherBoot(entry));
-      const remote = entries.find((entry) => !this.#files.isReachable(entry));
-      this.problem = remote === undefined ? this.#gap() : this.#remoteText(remote.pid);
-      return this.problem === undefined ? entries.map(({ address }) => address) : [];
-    } catch (error) {
-      this.problem = unusableError(this.#folder.path, error).message;
-      return [];
-    }
+    return this.#read().map(({ address }) => address);
+  }
+
+  /** Only a new reading may say no, because the process may have started since the last one. */
+  isRunning(nodeId: string): boolean | undefined {
+    const isOwn = (entry: ProcessEntry): boolean => entry.nodeId === nodeId;
+    if (this.#recent().some(isOwn) || this.#read().some(isOwn)) return true;
+    return this.problem === undefined ? false : undefined;
   }
 
   /**
    * Writes the file of this process, unless it has one. Call it at intervals. Returns true if the
    * file was lost. Throws system errors.
    */
-  enter(address: Address): boolean {
+  enter(address: Address, nodeId?: string): boolean {
     const before = this.#own;
     if (before?.address === address && before.exist()) {
       if (this.#unlistedChecks > 0) this.#unlistedChecks--;
@@ -64,16 +69,38 @@ export class FolderList implements ProcessList {
     if (before !== undefined) this.#unlistedChecks = UNLISTED_CHECKS;
     this.#folder.noteApplication();
     // The old socket closes last, so that the system lists this process without a gap.
-    this.#own = this.#files.add(address);
+    this.#own = this.#files.add(address, nodeId);
     this.#enteredMs = performance.now();
     before?.remove();
     return before?.address === address;
   }
 
-  exit(): void {
-    this.#own?.remove();
+  /** @param afterMs time for which the files stay, unless the process ends */
+  exit(afterMs = 0): void {
+    const own = this.#own;
+    if (afterMs === 0) own?.remove();
+    else setTimeout(() => own?.remove(), afterMs).unref();
     this.#own = undefined;
     this.#unlistedChecks = 0;
+  }
+
+  #recent(): readonly ProcessEntry[] {
+    const last = this.#last;
+    return last && performance.now() - last.atMs < SEEN_MS ? last.entries : this.#read();
+  }
+
+  #read(): readonly ProcessEntry[] {
+    let entries: readonly ProcessEntry[] = [];
+    try {
+      const all = this.#files.list().filter((entry) => !this.#files.isOfOtherBoot(entry));
+      const remote = all.find((entry) => !this.#files.isReachable(entry));
+      this.problem = remote === undefined ? this.#gap() : this.#remoteText(remote.pid);
+      if (this.problem === undefined) entries = all;
+    } catch (error) {
+      this.problem = unusableError(this.#folder.path, error).message;
+    }
+    this.#last = { entries, atMs: performance.now() };
+    return entries;
   }
 
   /** Says why a running process may be missing in the folder. */

@@ -1,14 +1,17 @@
 /** Finds the processes of one application and user on this machine, through a folder. */
 import type { DiscoveryOptions } from '../../../cluster/options/join-cluster-options.ts';
 import type { Address } from '../../../core/index.ts';
+import { locksFeature } from '../../../features/locks/index.ts';
+import { LEASE_MS } from '../../../features/locks/limits.ts';
 import type { NoProcessList, ProcessList } from '../../../features/locks/process-list.ts';
 import type { LiveHost } from '../../advertised-address.ts';
 import { drawSecret } from '../../net/secret.ts';
 import type { Source, SourceContext, SourceNode } from '../source.ts';
 import { ClusterFolder, clusterNameOf, isApartSet, unusableError } from './cluster-folder.ts';
 import type { KnownCluster } from './cluster-folder.ts';
+import { fileReferee } from './file-referee.ts';
 import { FolderList } from './folder-list.ts';
-import { ProcessFiles } from './process-files.ts';
+import { ProcessFiles, runningIn } from './process-files.ts';
 import { warnOfSplits } from './split-warnings.ts';
 
 export class MachineSource implements Source {
@@ -44,10 +47,12 @@ export class MachineSource implements Source {
     this.#files = new ProcessFiles(this.#folder.path);
     this.#list = new FolderList(this.#folder, this.#files);
     const secret = this.#usesOwnSecret && { secretFile: this.#folder.secretFile };
-    this.options = { cluster: clusterNameOf(known), bind: '127.0.0.1:0', ...secret };
+    const isRefereed = locksRefusal === undefined && given.referee === undefined;
+    const referee = isRefereed && { referee: fileReferee(this.#folder.path, this.#files.boot) };
+    this.options = { cluster: clusterNameOf(known), bind: '127.0.0.1:0', ...secret, ...referee };
     const scope = given.cluster === undefined ? `for ${application.root}, ` : '';
     this.place = `on this machine (${scope}in ${this.#folder.path})`;
-    this.processes = locksRefusal === undefined ? this.#list : { refusal: locksRefusal };
+    this.processes = isRefereed ? this.#list : { refusal: locksRefusal ?? 'its referee decides' };
   }
 
   follow(host: LiveHost, node: SourceNode): () => void {
@@ -66,12 +71,18 @@ export class MachineSource implements Source {
       if (performance.now() - startMs > ANSWER_MS_MAX) startAlone(host);
       timer = setTimeout(() => void check(), CHECK_INTERVAL_MS).unref();
     };
-    host.on(({ type }) => type === 'joined' && this.#greetOthers(host));
+    host.on(({ type }) => {
+      if (type === 'joined') this.#greetOthers(host);
+      // The locks of a process pass on when its files are gone. The next check reports an error.
+      if (type === 'member-suspected' || type === 'member-failed')
+        runningIn(this.#folder.path).catch(() => {});
+    });
     setImmediate(() => void check());
     if (!this.#context.isObserver) warnOfSplits(this.#folder, this.#context.variables, node.warn);
     return () => {
       clearTimeout(timer);
-      this.#list.exit();
+      // A function that outlasts its node keeps its lock for the rest of a lease.
+      this.#list.exit(host.protocol.feature(locksFeature).calls.held > 0 ? LEASE_MS : 0);
     };
   }
 
@@ -85,7 +96,8 @@ export class MachineSource implements Source {
     const { path } = this.#folder;
     this.#folder.create(() => (this.#usesOwnSecret ? keys.secrets() : [drawSecret()]));
     try {
-      if (!this.#list.enter(host.address)) return;
+      const nodeId = this.options.referee && host.protocol.self.nodeId;
+      if (!this.#list.enter(host.address, nodeId)) return;
     } catch (error) {
       throw unusableError(path, error);
     }

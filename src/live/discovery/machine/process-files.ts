@@ -23,6 +23,8 @@ export interface ProcessEntry {
   readonly boot: string;
   /** Network namespace. Empty except on Linux. */
   readonly network: string;
+  /** Only of a process that uses the referee of this folder. */
+  readonly nodeId?: string | undefined;
 }
 
 /** Files of this process. */
@@ -36,7 +38,7 @@ export class ProcessFiles {
   /** True if {@link hasLostProcess} can know the answer. */
   readonly seesLostProcesses = fs.existsSync(SOCKET_TABLE);
   readonly #folder: string;
-  readonly #boot = orEmpty(() => fs.readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim());
+  readonly boot = orEmpty(() => fs.readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim());
   readonly #network = orEmpty(() => fs.readlinkSync('/proc/self/ns/net'));
   /** A file never changes, so it is read once. */
   #entries = new Map<string, ProcessEntry | undefined>();
@@ -48,10 +50,10 @@ export class ProcessFiles {
   }
 
   /** Adds this process. The socket comes first, because others delete a file without one. */
-  add(address: Address): OwnFiles {
+  add(address: Address, nodeId?: string): OwnFiles {
     const id = randomBytes(6).toString('hex');
     const [draft, file, socket] = [this.#path(id, 'new'), this.#path(id, 'json'), this.#socket(id)];
-    const entry = { address, pid: process.pid, boot: this.#boot, network: this.#network };
+    const entry = { address, pid: process.pid, boot: this.boot, network: this.#network, nodeId };
     const server = createServer((connection) => connection.destroy()).unref();
     const remove = (): void => {
       server.close();
@@ -80,7 +82,7 @@ export class ProcessFiles {
 
   /** True if a process of another machine, or of an earlier boot, wrote the entry. */
   isOfOtherBoot({ boot }: ProcessEntry): boolean {
-    return boot !== this.#boot;
+    return boot !== this.boot;
   }
 
   /** False for a loopback address in another container. */
@@ -198,6 +200,7 @@ const entrySchema = z.object({
   pid: z.number(),
   boot: z.string(),
   network: z.string(),
+  nodeId: z.string().optional(),
 });
 const ENTRY_NAME = /^([0-9a-f]{12})\.json$/;
 /** All Unix sockets of this network namespace, each with the path that it was bound to. */

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import { runningProcesses, withLocks } from '../../lab/audits/lock-audit.ts';
-import { convergedCluster } from '../../lab/subjects/converged-cluster.ts';
-import { hearsayAdapter } from '../../lab/systems/hearsay.ts';
+import { runningProcesses, withLocks } from '../../../lab/audits/lock-audit.ts';
+import { convergedCluster } from '../../../lab/subjects/converged-cluster.ts';
+import { hearsayAdapter } from '../../../lab/systems/hearsay.ts';
 
-test('a free lock waits for no tick, although some requests are overtaken by a later sync', () => {
+test('a free lock waits for no tick, although some requests are overtaken by a renewal', () => {
   const run = convergedCluster(hearsayAdapter, { nodes: 3, loss: 0, seed: 1 });
   for (const host of run.hosts) {
-    withLocks(host, (locks, env) => locks.start(env, runningProcesses(run)));
+    withLocks(host, (locks, env) => locks.start(env, { list: runningProcesses(run) }));
   }
   run.run(60_000);
   const waiting = new Set<number>();
@@ -14,7 +14,7 @@ test('a free lock waits for no tick, although some requests are overtaken by a l
   for (let id = 1; id <= 3000; id++) {
     const host = run.host(id % 3);
     waiting.add(id);
-    withLocks(host, (locks, env) => locks.acquire(env, { id, name: `lock-${id}` }));
+    withLocks(host, (locks, env) => locks.acquire(env, { id, names: [`lock-${id}`] }));
     run.run(200);
     withLocks(host, (locks, env) => locks.release(env, id));
   }

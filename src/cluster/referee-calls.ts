@@ -1,0 +1,143 @@
+/** Calls the referee for the locks, and makes a join wait for its first answer. */
+import { isObject } from '../core/arguments.ts';
+import { HearsayError, ReportLimit, UsageError } from '../core/index.ts';
+import type { FeatureHandle } from '../features/kit/feature-handle.ts';
+import type { LockFeature } from '../features/locks/protocol.ts';
+import { createAbortController, type AbortSignalLike } from '../membership/api/node-handle.ts';
+import { causeText } from './joining/returned-seeds.ts';
+import type { Referee, RefereeAnswer, RefereeChange } from './options/referee.ts';
+
+export interface FirstAnswerOptions {
+  /** Infinity to keep trying. */
+  readonly timeoutMs: number;
+  readonly signal: AbortSignalLike | undefined;
+}
+
+export class RefereeCalls {
+  readonly #handle: FeatureHandle<LockFeature>;
+  readonly #referee: Referee;
+  readonly #cluster: string;
+  readonly #warnings = new ReportLimit(WARNING_INTERVAL_MS);
+  #hasWarned = false;
+  /** Gets each outcome while a join waits. */
+  #onOutcome: ((error?: HearsayError) => void) | undefined;
+  #giveUp = (): void => {};
+
+  constructor(handle: FeatureHandle<LockFeature>, referee: Referee, cluster: string) {
+    this.#handle = handle;
+    this.#referee = referee;
+    this.#cluster = cluster;
+    handle.events.on('lock-referee-asked', ({ text, version }) => {
+      void this.#call(text === undefined ? undefined : { text, version });
+    });
+    handle.events.on('instance-ended', () => {
+      this.#onOutcome?.();
+      this.#giveUp();
+    });
+  }
+
+  /** Rejects with REFEREE_FAILED: at once if waiting cannot help, or else after the timeout. */
+  async firstAnswer({ timeoutMs, signal }: FirstAnswerOptions): Promise<void> {
+    const { feature, isRunning, node } = this.#handle;
+    if (!isRunning || feature?.keeper?.reading !== undefined) return;
+    let cancel = (): void => {};
+    let abort = (): void => {};
+    try {
+      await new Promise<void>((resolve, reject) => {
+        let last = slowError(timeoutMs);
+        abort = () => reject(new HearsayError('ABORTED', 'the join was cancelled by its signal'));
+        if (signal?.aborted === true) abort();
+        signal?.addEventListener('abort', abort);
+        if (timeoutMs < Infinity) cancel = node.platform.after(timeoutMs, () => reject(last));
+        this.#onOutcome = (error) => {
+          if (error === undefined) resolve();
+          else if (error instanceof UsageError) reject(error);
+          else if (timeoutMs === Infinity) this.#warn(error);
+          else last = error;
+        };
+      });
+    } finally {
+      this.#onOutcome = undefined;
+      signal?.removeEventListener('abort', abort);
+      cancel();
+    }
+  }
+
+  async #call(change: RefereeChange | undefined): Promise<void> {
+    const { node } = this.#handle;
+    const instance = node.last;
+    const later = this.#handle.later({ whileLeaving: true });
+    const outcome = await this.#ask(change).catch(toRefereeError);
+    if (instance?.phase === 'stopped') return;
+    const error = outcome instanceof HearsayError ? outcome : undefined;
+    later((locks, env) => {
+      locks.handleReferee(
+        env,
+        outcome instanceof HearsayError ? { failure: outcome.message } : outcome,
+      );
+    });
+    if (this.#onOutcome !== undefined) return this.#onOutcome(error);
+    if (error !== undefined) return this.#warn(error);
+    if (this.#hasWarned) node.logger.info('the referee answers again');
+    this.#hasWarned = false;
+  }
+
+  /** Rejects in time, whether or not the referee heeds the signal. */
+  async #ask(change: RefereeChange | undefined): Promise<RefereeAnswer> {
+    const controller = createAbortController();
+    const request = { cluster: this.#cluster, signal: controller.signal };
+    const referee = this.#referee;
+    let cancel = (): void => {};
+    try {
+      const answer = await new Promise<RefereeAnswer>((resolve, reject) => {
+        this.#giveUp = () => {
+          reject(slowError(ANSWER_MS_MAX));
+          controller.abort(slowError(ANSWER_MS_MAX));
+        };
+        cancel = this.#handle.node.platform.after(ANSWER_MS_MAX, this.#giveUp);
+        const asked = change ? referee.replace({ ...request, ...change }) : referee.read(request);
+        Promise.resolve(asked).then(resolve, reject);
+      });
+      return checked(answer, change);
+    } finally {
+      this.#giveUp = () => {};
+      cancel();
+    }
+  }
+
+  #warn({ code, message }: HearsayError): void {
+    const { feature, node } = this.#handle;
+    if (this.#warnings.add(feature!.nowMs) === 0) return;
+    this.#hasWarned = true;
+    node.warn(`${message} (${code})`);
+  }
+}
+
+/** @throws UsageError REFEREE_FAILED */
+function checked(answer: RefereeAnswer, change: RefereeChange | undefined): RefereeAnswer {
+  if (isObject(answer) && 'record' in answer) {
+    const { record } = answer;
+    if (record === undefined) return answer;
+    const isRecord = typeof record?.text === 'string' && typeof record.version === 'string';
+    if (isRecord && (change === undefined || record.text === change.text)) return answer;
+  }
+  const advice = 'return { record: { text, version } }, or { record: undefined }';
+  const method = change === undefined ? 'read' : 'replace';
+  throw new UsageError('REFEREE_FAILED', `referee: \`${method}\` gave a wrong answer: ${advice}`);
+}
+
+/** Keeps an error that has a code already, so that a referee can give its own advice. */
+function toRefereeError(cause: unknown): HearsayError {
+  if (cause instanceof HearsayError) return cause;
+  const text = `referee: it has failed (${causeText(cause)}): check that it runs and is reachable`;
+  return new HearsayError('REFEREE_FAILED', text, { cause });
+}
+
+function slowError(ms: number): HearsayError {
+  const advice = 'check that it runs, and give it a connection that nothing else uses';
+  return new HearsayError('REFEREE_FAILED', `referee: no answer within ${ms / 1000} s: ${advice}`);
+}
+
+/** A leader can try again before its leases end. */
+const ANSWER_MS_MAX = 5000;
+const WARNING_INTERVAL_MS = 60_000;

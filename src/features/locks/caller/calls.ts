@@ -1,0 +1,183 @@
+/** The open calls of this node, and their leases. A lease counts from the sending of a request. */
+import { coverageMark } from '../../../core/index.ts';
+import type { LockEnv } from '../env.ts';
+import { ABORT_MARGIN_MS, abortMarginOf, claimMsOf, LEASE_MS, TICK_MS } from '../limits.ts';
+import type { JobCall, JobResult } from '../messages.ts';
+
+/** `id` is the caller's number for a call, unique among its locks and jobs. Events repeat it. */
+export interface LockRequest {
+  readonly id: number;
+  /** Sorted, without repeats. */
+  readonly names: readonly string[];
+  readonly leaseMs?: number | undefined;
+  readonly ifAvailable?: boolean | undefined;
+}
+
+export interface JobRequest {
+  readonly id: number;
+  readonly key: string;
+  readonly dueMs: number;
+}
+
+export interface OpenLock {
+  readonly id: number;
+  readonly names: readonly string[];
+  readonly wishedMs: number;
+  readonly ifAvailable: boolean;
+  readonly startMs: number;
+  /** The lease that the leader was asked for. */
+  leaseMs: number;
+  /** 0 before the grant. */
+  token: number;
+  lease: SharedLease | undefined;
+}
+
+/** All locks with one `leaseMs` are renewed together, so that their number costs nothing. */
+interface SharedLease {
+  readonly locks: Set<OpenLock>;
+  /** End of what a leader has promised. */
+  untilMs: number;
+  /** `validUntilMs` as of the last renewal. The lease ends then, if that is sooner. */
+  validUntilMs: number;
+}
+
+/** What a leader has promised. See `Reply`. */
+export interface Renewal {
+  readonly sentMs: number;
+  readonly coveredMs: number;
+}
+
+export class Calls {
+  readonly locks = new Map<number, OpenLock>();
+  readonly jobs = new Map<number, JobCall>();
+  /** Number of calls that have had their grant. */
+  held = 0;
+  /** No new lease outlasts this time, because voters forget a holder that no list shows. */
+  validUntilMs = Infinity;
+  /** Leases that are not lost, by their duration. */
+  readonly #leases = new Map<number, SharedLease>();
+  /** End of the last lease that was lost. */
+  #lostUntilMs = -Infinity;
+  #shortLeases = 0;
+
+  get size(): number {
+    return this.locks.size + this.jobs.size;
+  }
+
+  /** Mean interval of the renewals. */
+  get tickMs(): number {
+    return this.#shortLeases > 0 ? TICK_MS / 2 : TICK_MS;
+  }
+
+  holds(now: number): boolean {
+    return this.#leases.size > 0 || (this.held > 0 && this.#lostUntilMs > now);
+  }
+
+  mayHold(now: number): boolean {
+    return this.validUntilMs - ABORT_MARGIN_MS > now;
+  }
+
+  addLock(now: number, request: LockRequest): OpenLock {
+    const { id, names, leaseMs = LEASE_MS, ifAvailable = false } = request;
+    const wish = { id, names, wishedMs: leaseMs, ifAvailable, startMs: now };
+    const lock = Object.assign(wish, { leaseMs, token: 0, lease: undefined });
+    this.locks.set(id, lock);
+    if (leaseMs < SHORT_MS) this.#shortLeases++;
+    return lock;
+  }
+
+  /** Returns false if there is no such call. */
+  remove(id: number): boolean {
+    const lock = this.locks.get(id);
+    if (lock === undefined) return this.jobs.delete(id);
+    const { lease, leaseMs, wishedMs } = lock;
+    if (wishedMs < SHORT_MS) this.#shortLeases--;
+    if (lease !== undefined) this.held--;
+    lease?.locks.delete(lock);
+    if (lease?.locks.size === 0 && this.#leases.get(leaseMs) === lease)
+      this.#leases.delete(leaseMs);
+    return this.locks.delete(id);
+  }
+
+  /** Starts a lease. Returns false if it would be over at once. Call `checkLeases` before. */
+  grant(env: LockEnv, lock: OpenLock, token: number, renewal: Renewal): boolean {
+    const { id, leaseMs } = lock;
+    const untilMs = endOf(leaseMs, renewal);
+    const { validUntilMs } = this;
+    if (Math.min(untilMs, validUntilMs) - abortMarginOf(leaseMs) <= env.now) return false;
+    const lease = this.#leases.get(leaseMs) ?? { locks: new Set(), untilMs, validUntilMs };
+    this.#leases.set(leaseMs, lease);
+    lease.untilMs = Math.max(lease.untilMs, untilMs);
+    lease.validUntilMs = validUntilMs;
+    lease.locks.add(lock);
+    lock.lease = lease;
+    lock.token = token;
+    this.held++;
+    if (leaseMs < lock.wishedMs) env.emit({ type: 'lock-shortened', id });
+    env.emit({ type: 'lock-granted', id, token });
+    return true;
+  }
+
+  /** Call `checkLeases` before, because the leader may have freed a lock whose lease has ended. */
+  renew(renewal: Renewal): void {
+    for (const [leaseMs, lease] of this.#leases) {
+      lease.untilMs = Math.max(lease.untilMs, endOf(leaseMs, renewal));
+      lease.validUntilMs = this.validUntilMs;
+    }
+  }
+
+  /** This process has lost its entry in the list, so that others may take it for ended. */
+  invalidate(now: number): void {
+    for (const lease of this.#leases.values())
+      lease.validUntilMs = Math.min(lease.validUntilMs, now);
+  }
+
+  refuse(env: LockEnv, { id }: OpenLock, why: 'busy' | 'full'): void {
+    this.remove(id);
+    env.emit({ type: 'lock-refused', id, why });
+  }
+
+  decideJob(env: LockEnv, id: number, result: JobResult, dueMs?: number): void {
+    if (this.jobs.delete(id)) env.emit({ type: 'lock-job-decided', id, result, dueMs });
+  }
+
+  /** Reports leases that are about to end. Returns the time at which the next one is. */
+  checkLeases(env: LockEnv): number {
+    let nextMs = Infinity;
+    for (const [leaseMs, lease] of this.#leases) {
+      const abortMs = Math.min(lease.untilMs, lease.validUntilMs) - abortMarginOf(leaseMs);
+      if (abortMs > env.now) nextMs = Math.min(nextMs, abortMs);
+      else {
+        coverageMark('lock-lost');
+        this.#leases.delete(leaseMs);
+        this.#lostUntilMs = Math.max(this.#lostUntilMs, lease.untilMs);
+        for (const { id } of lease.locks) env.emit({ type: 'lock-lost', id });
+      }
+    }
+    return nextMs;
+  }
+
+  /** True from the grant until `lock-lost`. */
+  isValid({ lease, leaseMs }: OpenLock): boolean {
+    return lease !== undefined && this.#leases.get(leaseMs) === lease;
+  }
+
+  /** Time at which the lease of a call ends unless it is renewed; -Infinity if it has none. */
+  endMsOf(id: number): number {
+    const lease = this.locks.get(id)?.lease;
+    return lease === undefined ? -Infinity : Math.min(lease.untilMs, lease.validUntilMs);
+  }
+
+  /** The same for `lock-lost`. */
+  abortMsOf(id: number): number {
+    const lock = this.locks.get(id);
+    return lock && this.isValid(lock) ? this.endMsOf(id) - abortMarginOf(lock.leaseMs) : -Infinity;
+  }
+}
+
+function endOf(leaseMs: number, { sentMs, coveredMs }: Renewal): number {
+  return Math.min(sentMs + leaseMs, coveredMs + claimMsOf(leaseMs));
+}
+
+/** A lease needs four renewals, so that one may be lost. */
+const SHORT_MS = 4 * TICK_MS;

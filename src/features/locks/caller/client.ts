@@ -1,0 +1,145 @@
+/** Brings the calls of this node to its leader, and keeps them there. */
+import { type LockEnv, Timer } from '../env.ts';
+import { LEASE_MS, SILENCE_MS, TICK_MS, wholeMs } from '../limits.ts';
+import type { LocalNode } from '../local-node.ts';
+import type { Notice, Reply, Route } from '../messages.ts';
+import { OldLeader } from '../upgrade/old-leader.ts';
+import { Calls, type JobRequest, type LockRequest } from './calls.ts';
+import { Session } from './session.ts';
+
+export class Client {
+  readonly calls = new Calls();
+  readonly oldLeader = new OldLeader(this.calls);
+  /** True until `locks-reported`. */
+  wantsList = false;
+  inquiredMs = -Infinity;
+  /** True if a request should leave in this handler, and not at the end of the turn. */
+  isUrgent = false;
+  isTurnSet = false;
+  readonly #node: LocalNode;
+  #session: Session | undefined;
+  #sessions = 0;
+  /** Until then the ledger may have claims of this node, which a new leader must hear about. */
+  #claimedUntilMs = -Infinity;
+  /** Time of the first request that said that this node leaves. */
+  #goodbyeMs = Infinity;
+
+  constructor(node: LocalNode) {
+    this.#node = node;
+  }
+
+  /** The session with the present leader, if there is one. */
+  get session(): Session | undefined {
+    const { leader, term } = this.#node;
+    const terms = this.#session?.terms;
+    return terms?.term === term && terms.leader.nodeId === leader?.nodeId
+      ? this.#session
+      : undefined;
+  }
+
+  isActive(now: number): boolean {
+    return this.mayHaveClaims(now) || this.wantsList;
+  }
+
+  mayHaveClaims(now: number): boolean {
+    return this.calls.size > 0 || now < this.#claimedUntilMs;
+  }
+
+  /** False also if the leader replies, but cannot write. */
+  isServed(now: number): boolean {
+    const { repliedMs = -Infinity, coveredMs = -Infinity } = this.session ?? {};
+    return now - repliedMs < 1.5 * TICK_MS && now - coveredMs < STARVED_MS;
+  }
+
+  acquire(env: LockEnv, request: LockRequest): void {
+    const lock = this.calls.addLock(env.now, request);
+    this.session?.ask(lock, env.now);
+    this.touch(env);
+  }
+
+  applyForJob(env: LockEnv, { id: call, key, dueMs }: JobRequest): void {
+    const job = { type: 'job', call, key, dueMs } as const;
+    this.calls.jobs.set(call, job);
+    this.session?.exchange.push(job);
+    this.touch(env);
+  }
+
+  /** The first release of a turn leaves at once, because the program may block or exit next. */
+  release(env: LockEnv, call: number): void {
+    if (!this.calls.remove(call)) return;
+    this.session?.exchange.push({ type: 'release', call });
+    this.isUrgent = !this.isTurnSet;
+    this.touch(env);
+  }
+
+  inquire(env: LockEnv): void {
+    this.wantsList = true;
+    this.inquiredMs = env.now;
+    this.session?.exchange.push({ type: 'list' });
+    this.#setTurn(env);
+  }
+
+  /** Keeps this node in touch with a leader for some seconds. */
+  touch(env: LockEnv): void {
+    this.#claimedUntilMs = env.now + CLAIMED_MS;
+    this.#setTurn(env);
+  }
+
+  /** Sends the request that is due. @param leaseMsMax the longest lease that is safe here */
+  advance(env: LockEnv, isTick: boolean, leaseMsMax: number): void {
+    const { now } = env;
+    const { leader, isLeaving } = this.#node;
+    const { isUrgent } = this;
+    this.isUrgent = false;
+    if (leader === undefined || !this.isActive(now)) return;
+    const known = this.session;
+    const session = known ?? this.#open(leader, leaseMsMax, now);
+    if (!isTick && !session.exchange.isDue) return;
+    if (!isTick && !isUrgent && session === known) return this.#setTurn(env);
+    if (isLeaving) this.#goodbyeMs = Math.min(this.#goodbyeMs, wholeMs(now));
+    this.#node.send(env, leader, session.request(now, isTick, isLeaving));
+  }
+
+  handleReply(env: LockEnv, from: Route, reply: Reply): void {
+    const { session } = this;
+    if (session?.terms.number !== reply.session || session.terms.leader.nodeId !== from.nodeId)
+      return;
+    const locks = session.handleReply(env, reply);
+    if (locks !== undefined) {
+      this.wantsList = false;
+      env.emit({ type: 'locks-reported', locks });
+    }
+    // A write after the goodbye has dropped the claims that are not in use.
+    const isWritten = (reply.coveredMs ?? -1) >= this.#goodbyeMs;
+    if (isWritten && session.exchange.length === 0) this.#claimedUntilMs = -Infinity;
+  }
+
+  /** Returns true if the leader that has served this node says that it leads no longer. */
+  handleNotice(from: Route, { mandate, session: number }: Notice): boolean {
+    const session = this.#session;
+    if (session?.terms.leader.nodeId !== from.nodeId) return false;
+    if (number === session.terms.number) this.#session = undefined;
+    if (mandate !== undefined || session.hasEnded) return false;
+    session.hasEnded = true;
+    session.repliedMs = -Infinity;
+    return true;
+  }
+
+  #open(leader: Route, leaseMsMax: number, now: number): Session {
+    const terms = { number: ++this.#sessions, term: this.#node.term, leader, leaseMsMax };
+    const session = (this.#session = new Session(terms, this.calls, now));
+    if (this.wantsList) session.exchange.push({ type: 'list' });
+    this.oldLeader.forget();
+    return session;
+  }
+
+  #setTurn(env: LockEnv): void {
+    if (!this.isTurnSet) env.after(0, Timer.LockTurn);
+    this.isTurnSet = true;
+  }
+}
+
+/** An unused claim lasts for a lease, and then until the next write. */
+const CLAIMED_MS = LEASE_MS + SILENCE_MS;
+/** Longer than a write and two renewals take together. */
+const STARVED_MS = 3000;

@@ -1,0 +1,104 @@
+/**
+ * The calls of this node at one leader in one term. A session starts with a report of all open
+ * calls, and then carries only changes. From its start on, earlier leaders are ignored.
+ */
+import { unreachable } from '../../../core/index.ts';
+import { changeBytes } from '../codec.ts';
+import type { LockEnv } from '../env.ts';
+import { Exchange } from '../exchange.ts';
+import { wholeMs } from '../limits.ts';
+import type { Change, Reply, ReportedLock, Request, Result, Route } from '../messages.ts';
+import type { Calls, OpenLock } from './calls.ts';
+
+export interface SessionTerms {
+  readonly number: number;
+  readonly term: number;
+  readonly leader: Route;
+  /** Longer wishes get this lease. */
+  readonly leaseMsMax: number;
+}
+
+export class Session {
+  readonly terms: SessionTerms;
+  readonly exchange = new Exchange<Change, Result>(changeBytes);
+  repliedMs = -Infinity;
+  /** Time of the last request that a confirmed write covers; until there is one, of the start. */
+  coveredMs: number;
+  /** Time until which the leader grants nothing, because another process may hold any lock. */
+  waitsUntilMs = -Infinity;
+  /** True if the leader has said that it leads no longer. */
+  hasEnded = false;
+  readonly #calls: Calls;
+  /** Calls whose grant was of no use. They ask again at a later tick. */
+  readonly #postponed = new Set<OpenLock>();
+  readonly #listed: ReportedLock[] = [];
+
+  constructor(terms: SessionTerms, calls: Calls, now: number) {
+    this.terms = terms;
+    this.#calls = calls;
+    this.coveredMs = now;
+    for (const lock of calls.locks.values()) {
+      if (lock.lease === undefined || lock.lease.untilMs > now) this.ask(lock, now);
+    }
+    for (const job of calls.jobs.values()) this.exchange.push(job);
+    this.exchange.push({ type: 'reported' });
+  }
+
+  ask(lock: OpenLock, now: number): void {
+    const { id: call, names, ifAvailable, token } = lock;
+    if (token === 0 && !this.#calls.mayHold(now)) return void this.#postponed.add(lock);
+    if (token === 0) lock.leaseMs = Math.min(lock.wishedMs, this.terms.leaseMsMax);
+    const [leaseMs, waitedMs] = [lock.leaseMs, wholeMs(now - lock.startMs)];
+    this.exchange.push({ type: 'acquire', call, names, leaseMs, ifAvailable, waitedMs, token });
+  }
+
+  /** @param isTick true to ask for a renewal */
+  request(now: number, isTick: boolean, isLeaving: boolean): Request {
+    if (isTick && this.#calls.mayHold(now)) {
+      for (const lock of this.#postponed) if (this.#calls.locks.has(lock.id)) this.ask(lock, now);
+      this.#postponed.clear();
+    }
+    const { term, number: session } = this.terms;
+    const parcel = this.exchange.pack(isTick || isLeaving);
+    return { type: 'lock-request', term, session, sentMs: wholeMs(now), isLeaving, parcel };
+  }
+
+  /** Returns the list of all locks, if this reply completes it. */
+  handleReply(env: LockEnv, reply: Reply): ReportedLock[] | undefined {
+    const results = this.exchange.unpack(reply.parcel);
+    if (results === undefined) return undefined;
+    const { sentMs, coveredMs = -Infinity, waitMs } = reply;
+    this.repliedMs = env.now;
+    this.coveredMs = Math.max(this.coveredMs, coveredMs);
+    this.waitsUntilMs = waitMs > 0 ? env.now + waitMs : -Infinity;
+    this.#calls.checkLeases(env);
+    let list: ReportedLock[] | undefined;
+    for (const result of results) {
+      if (result.type === 'listed') this.#listed.push(result.lock);
+      else if (result.type === 'list-ended') list = this.#listed.splice(0);
+      else this.#apply(env, result, coveredMs);
+    }
+    this.#calls.renew({ sentMs, coveredMs });
+    return list;
+  }
+
+  #apply(env: LockEnv, result: Extract<Result, { call: number }>, coveredMs: number): void {
+    const calls = this.#calls;
+    if ('dueMs' in result) return calls.decideJob(env, result.call, result.type, result.dueMs);
+    const lock = calls.locks.get(result.call);
+    if (lock?.token !== 0) return;
+    switch (result.type) {
+      case 'granted':
+        if (calls.grant(env, lock, result.token, { sentMs: result.sentMs, coveredMs })) return;
+        this.exchange.push({ type: 'release', call: lock.id });
+        return void this.#postponed.add(lock);
+      case 'again':
+        return void this.#postponed.add(lock);
+      case 'busy':
+      case 'full':
+        return calls.refuse(env, lock, result.type);
+      default:
+        return unreachable(result);
+    }
+  }
+}

@@ -1,0 +1,64 @@
+/** A node as its leader sees it, in one session. */
+import type { NodeId } from '../../../core/index.ts';
+import { resultBytes } from '../codec.ts';
+import { Exchange } from '../exchange.ts';
+import { SILENCE_MS } from '../limits.ts';
+import type { Change, JobCall, Result, Route } from '../messages.ts';
+import type { OwnClaim, Owner } from './claims.ts';
+import type { Entry } from './lock-table.ts';
+
+export interface Call extends Entry {
+  readonly caller: Caller;
+  readonly id: number;
+  readonly leaseMs: number;
+  /** One for each name, while it holds them. */
+  claims: readonly OwnClaim[];
+  /** 0 until the grant. A call can hold its names before, while its claims are being written. */
+  token: number;
+}
+
+/** A request, by the clock of its sender and by that of the leader. */
+interface Moment {
+  readonly sentMs: number;
+  readonly heardMs: number;
+}
+
+export class Caller implements Owner {
+  readonly nodeId: NodeId;
+  readonly session: number;
+  readonly exchange = new Exchange<Result, Change>(resultBytes);
+  readonly calls = new Map<number, Call>();
+  readonly jobs = new Map<number, JobCall>();
+  route: Route;
+  /** The latest request. */
+  sentMs = 0;
+  heardMs = -Infinity;
+  /** The latest request before the write in progress, and before the last confirmed one. */
+  covering: Moment | undefined;
+  covered: Moment | undefined;
+  /** Time of the latest call. Later ones do not pass it, whatever their messages took. */
+  calledMs = -Infinity;
+  /** True for a process of release 0.2.0, which must get no message of a session. */
+  isOld = false;
+  hasReported = false;
+  isWatched = false;
+  isLeaving = false;
+  /** True from a report of membership until the next request. */
+  hasFailed = false;
+
+  constructor(route: Route, session: number) {
+    this.nodeId = route.nodeId;
+    this.route = route;
+    this.session = session;
+  }
+
+  /** A silent caller gets no lock and no job, because it has probably crashed. */
+  isSilent(now: number): boolean {
+    return this.hasFailed || now - this.heardMs >= SILENCE_MS;
+  }
+
+  get holds(): boolean {
+    for (const { state } of this.calls.values()) if (state === 'holds') return true;
+    return false;
+  }
+}

@@ -1,0 +1,162 @@
+/**
+ * The claims of a leader: those that it has inherited, and those that cover its own grants.
+ *
+ * A process claims a few names singly, and then all. So the crash of a leader blocks few names, and
+ * a process that takes many locks needs no further writes.
+ */
+import type { NodeId } from '../../../core/index.ts';
+import { ANY_NAME, bounded, type Claim } from '../ledger.ts';
+import { claimMsOf, CLOCK_MARGIN, LEASE_MS, LONG_LEASE_MS, LONG_LOCKS_MAX } from '../limits.ts';
+
+/** A process that has claims. */
+export interface Owner {
+  readonly nodeId: NodeId;
+  readonly heardMs: number;
+  readonly isWatched: boolean;
+  readonly isLeaving: boolean;
+}
+
+export interface OwnClaim {
+  /** Number of locks under it. */
+  users: number;
+  usedMs: number;
+  /** Number of the first write that has it. */
+  readonly write: number;
+}
+
+interface Inherited {
+  readonly claim: Claim;
+  readonly untilMs: number;
+  /** True once a write has left it out. */
+  isOver: boolean;
+}
+
+export class Claims {
+  /** Number of writes that have begun, and of the last one that is confirmed. */
+  begun = 0;
+  confirmed = 0;
+  /** Time at which the last inherited claim on all names ends; -Infinity without one. */
+  allBlockedUntilMs = -Infinity;
+  #inherited: readonly Inherited[] = [];
+  #blockedNames: ReadonlySet<string> = new Set();
+  /** By owner, duration and name. */
+  readonly #own = new Map<Owner, Map<number, Map<string, OwnClaim>>>();
+  #count = 0;
+  /** Claims that are too long to be for all names, by whether they are in use. */
+  readonly #long = new Set<OwnClaim>();
+
+  constructor(inherited: readonly Claim[], now: number) {
+    this.#inherit(inherited.map((claim) => ({ claim, untilMs: now + claim.ms, isOver: false })));
+  }
+
+  get isEmpty(): boolean {
+    return this.#inherited.length + this.#count === 0;
+  }
+
+  /** Owners of inherited claims whose end the kernel would show. */
+  get watchedOwners(): NodeId[] {
+    return this.#inherited.flatMap(({ claim }) => (claim.isWatched ? claim.owner : []));
+  }
+
+  blocks(name: string): boolean {
+    return this.allBlockedUntilMs > -Infinity || this.#blockedNames.has(name);
+  }
+
+  blocksByName(name: string): boolean {
+    return this.#blockedNames.has(name);
+  }
+
+  /** True if a write would end an inherited claim. */
+  hasExpired(now: number): boolean {
+    return this.#inherited.some(({ untilMs, isOver }) => untilMs <= now && !isOver);
+  }
+
+  /** Drops the inherited claims of a process that has reported or ended. True if it had one. */
+  resolve(owner: NodeId): boolean {
+    return this.#inherit(this.#inherited.filter(({ claim }) => claim.owner !== owner));
+  }
+
+  hasRoomFor(names: number, leaseMs: number): boolean {
+    if (claimMsOf(leaseMs) <= WIDE_MS_MAX) return true;
+    return [...this.#long].filter(({ users }) => users > 0).length + names <= LONG_LOCKS_MAX;
+  }
+
+  /** Returns the claim under which the owner can hold a name, and counts one more user. */
+  use(owner: Owner, name: string, leaseMs: number, now: number): OwnClaim {
+    const claimMs = claimMsOf(leaseMs);
+    const byName = entryOf(entryOf(this.#own, owner), claimMs);
+    let claim = byName.get(name) ?? byName.get(ANY_NAME);
+    if (claim === undefined) {
+      const isLong = claimMs > WIDE_MS_MAX;
+      const isSingle =
+        isLong || (byName.size < SINGLE_NAMES_MAX && this.#count < SINGLE_CLAIMS_MAX);
+      claim = { users: 0, usedMs: now, write: this.begun + 1 };
+      byName.set(isSingle ? name : ANY_NAME, claim);
+      this.#count++;
+      if (isLong) this.#long.add(claim);
+    }
+    claim.users++;
+    return claim;
+  }
+
+  /** Returns the claims to write. Each is extended to the last request of its owner. */
+  beginWrite(now: number): readonly Claim[] {
+    const claims: Claim[] = [];
+    this.begun++;
+    for (const each of this.#inherited) {
+      each.isOver ||= each.untilMs <= now;
+      if (!each.isOver) claims.push({ ...each.claim, ms: Math.ceil(each.untilMs - now) });
+    }
+    for (const [owner, byDuration] of this.#own) {
+      for (const [claimMs, byName] of byDuration) {
+        const ms = Math.ceil(owner.heardMs + claimMs * CLOCK_MARGIN - now);
+        // An unused long claim would block its name for long after a crash.
+        const keptMs = owner.isLeaving || claimMs > WIDE_MS_MAX ? 0 : LEASE_MS;
+        for (const [name, claim] of byName) {
+          const isUsed = claim.users > 0 || now - claim.usedMs < keptMs;
+          if (isUsed && ms > 0) {
+            claims.push({ owner: owner.nodeId, name, ms, isWatched: owner.isWatched });
+          } else {
+            byName.delete(name);
+            this.#long.delete(claim);
+            this.#count--;
+          }
+        }
+        if (byName.size === 0) byDuration.delete(claimMs);
+      }
+      if (byDuration.size === 0) this.#own.delete(owner);
+    }
+    return bounded(claims);
+  }
+
+  /**
+   * Only now do expired claims end: until this write, a newer leader may have renewed their locks.
+   * Returns true if one has ended.
+   */
+  confirmWrite(): boolean {
+    this.confirmed = this.begun;
+    return this.#inherit(this.#inherited.filter(({ isOver }) => !isOver));
+  }
+
+  #inherit(claims: readonly Inherited[]): boolean {
+    if (claims.length === this.#inherited.length) return false;
+    const onAll = claims.filter(({ claim }) => claim.name === ANY_NAME);
+    this.#inherited = claims;
+    this.#blockedNames = new Set(claims.map(({ claim }) => claim.name));
+    this.allBlockedUntilMs = Math.max(...onAll.map(({ untilMs }) => untilMs));
+    return true;
+  }
+}
+
+function entryOf<K, V extends Map<unknown, unknown>>(map: Map<K, V>, key: K): V {
+  let entry = map.get(key);
+  if (entry === undefined) map.set(key, (entry = new Map() as V));
+  return entry;
+}
+
+/** Enough for the singletons and migrations of a process. */
+const SINGLE_NAMES_MAX = 8;
+/** Leaves room in the ledger for long claims, and for those on all names. */
+const SINGLE_CLAIMS_MAX = 64;
+/** A claim on all names blocks all locks for this long, if its owner crashes with the leader. */
+const WIDE_MS_MAX = claimMsOf(LONG_LEASE_MS);

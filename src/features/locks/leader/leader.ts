@@ -1,0 +1,387 @@
+/**
+ * Grants locks and jobs for one term. A referee or the voters keep its ledger.
+ *
+ * A leader may have been deposed without knowing it. So it promises only what a confirmed write
+ * covers, and grants a name only when each inherited claim on it is reported or has expired.
+ */
+import { coverageMark, unreachable, type NodeId } from '../../../core/index.ts';
+import type { LockEnv } from '../env.ts';
+import type { Ledger } from '../ledger.ts';
+import { CALLERS_MAX, CLOCK_MARGIN, JOBS_MAX, LEASE_MS_MIN, LOCKS_MAX } from '../limits.ts';
+import { SILENCE_MS, TICK_MS, wholeMs } from '../limits.ts';
+import { NODES_NAMED_MAX } from '../messages.ts';
+import type { Acquire, Change, Mandate, Notice, Refusal, Reply } from '../messages.ts';
+import type { ReportedLock, Request, Result, Route } from '../messages.ts';
+import { Caller, type Call } from './caller.ts';
+import { Claims } from './claims.ts';
+import { JobTable } from './job-table.ts';
+import { LockTable } from './lock-table.ts';
+
+export interface Office {
+  readonly term: number;
+  readonly mandate: Mandate;
+  /** Its claims count from the start of the leader. */
+  readonly ledger: Ledger;
+  /** See `ProcessList.isRunning`. */
+  readonly isRunning: (nodeId: NodeId) => boolean | undefined;
+  /** Returns the time that decides whether a job is due. */
+  readonly timeMs: (env: LockEnv) => number;
+}
+
+export class Leader {
+  readonly office: Office;
+  readonly callers = new Map<NodeId, Caller>();
+  /** True if a call waits for a write. */
+  needsWrite = false;
+  /** Time of the last request or other sign that a leader is needed. */
+  neededMs: number;
+  /** Time at which `advance` has work without a message. */
+  nextMs = -Infinity;
+  readonly #sinceMs: number;
+  readonly #claims: Claims;
+  readonly #jobs: JobTable;
+  readonly #table = new LockTable<Call>({
+    isBlocked: (name) => this.#claims.blocks(name),
+    isSilent: ({ caller }, now) => caller.isSilent(now),
+    handleTurn: (call, now) => this.#take(call, now),
+  });
+  /** Calls that hold their names, and wait for a write. */
+  readonly #unwritten = new Set<Call>();
+  /** Calls with `ifAvailable` whose names an inherited claim blocks. */
+  readonly #undecided = new Set<Call>();
+  /** Calls that a write has found expired. They end when one is confirmed. */
+  readonly #expired = new Set<Call>();
+  /** Callers with undecided jobs. */
+  readonly #applicants = new Set<Caller>();
+  /** Callers that may be owed a reply. */
+  readonly #touched = new Set<Caller>();
+  #token: number;
+  /** Last token at the start of the latest write. */
+  #writtenToken: number;
+  /** Greatest token that the latest write reserves, and that a confirmed one does. */
+  #reserving = 0;
+  #reserved = 0;
+  #calls = 0;
+
+  constructor(office: Office, now: number) {
+    const { ledger, term } = office;
+    this.office = office;
+    this.#sinceMs = this.neededMs = now;
+    this.#claims = new Claims(ledger.claims, now);
+    this.#jobs = new JobTable(ledger);
+    this.#token = this.#writtenToken = Math.max(ledger.token, term * TOKENS_PER_TERM);
+  }
+
+  isIdle(now: number): boolean {
+    return this.#claims.isEmpty && now - this.neededMs >= SILENCE_MS;
+  }
+
+  /** Says that this node leads. @param session one that must start again */
+  notice(session = 0): Notice {
+    return { type: 'lock-notice', term: this.office.term, mandate: this.office.mandate, session };
+  }
+
+  /** Returns false if the session is unknown, so that the caller must start another one. */
+  handleRequest(env: LockEnv, route: Route, request: Request): boolean {
+    const { now } = env;
+    this.neededMs = now;
+    const known = this.callers.get(route.nodeId);
+    // Only the end of their leases shows that the locks of an earlier session are free.
+    const isNext = request.session > (known?.session ?? 0) && known?.holds !== true;
+    if (isNext && request.parcel.first + request.parcel.ack > 0) return false;
+    const caller = isNext ? this.#addCaller(route, request.session, now) : known;
+    if (caller?.session !== request.session) return true;
+    const isFlooding = caller.exchange.length > RESULTS_MAX;
+    const { parcel } = request;
+    const changes = caller.exchange.unpack(isFlooding ? { ...parcel, items: [] } : parcel);
+    if (changes === undefined) return false;
+    if (request.sentMs >= caller.sentMs) this.#hear(caller, route, request, now);
+    for (const change of changes) this.#apply(caller, change, now);
+    this.#touched.add(caller);
+    if (caller.jobs.size > 0) this.#decideJobs(env, caller);
+    return true;
+  }
+
+  /** Membership has found a process dead. It keeps its locks, but gets no others. */
+  handleFailure(nodeId: NodeId): void {
+    const caller = this.callers.get(nodeId);
+    if (caller !== undefined) caller.hasFailed = true;
+  }
+
+  /** Grants what can be granted, and returns the replies that are due. */
+  advance(env: LockEnv): [Route, Reply][] {
+    const { now } = env;
+    if (now >= this.nextMs) this.#tick(env);
+    this.#table.serve(now);
+    for (const call of this.#undecided) this.#try(call, now);
+    const replies: [Route, Reply][] = [];
+    for (const caller of this.#touched) {
+      this.#touched.delete(caller);
+      if (caller.exchange.isDue) replies.push([caller.route, this.#replyTo(caller, now)]);
+    }
+    return replies;
+  }
+
+  /** Returns the ledger to write. After the last one, this leader must not be used again. */
+  beginWrite(env: LockEnv, isLast = false): Ledger {
+    const { now } = env;
+    this.needsWrite = false;
+    for (const caller of this.callers.values()) {
+      const { sentMs, heardMs } = caller;
+      caller.covering = caller.hasReported ? { sentMs, heardMs } : undefined;
+      for (const call of this.#expiredCalls(caller, now)) this.#expired.add(call);
+    }
+    const claims = this.#claims.beginWrite(now);
+    if (isLast) return { token: this.#token, claims, ...this.#jobs.forLastLedger() };
+    // A write that comes late must not end the reserve of an earlier one.
+    const reserve = Math.max(TOKENS_RESERVED, 3 * (this.#token - this.#writtenToken));
+    this.#reserving = Math.max(this.#reserving, this.#token + reserve);
+    this.#writtenToken = this.#token;
+    return { token: this.#reserving, claims, ...this.#jobs.forLedger(this.office.timeMs(env)) };
+  }
+
+  /** The ledger of the last `beginWrite` is safe, and no other leader had begun before that. */
+  confirmWrite(env: LockEnv): void {
+    const { now } = env;
+    this.#reserved = this.#reserving;
+    if (this.#claims.confirmWrite()) this.#table.recheck();
+    for (const call of this.#expired) {
+      coverageMark('lock-expired');
+      if (call.token === 0) this.#refuse(call, 'again', now);
+      else this.#end(call, now);
+    }
+    for (const caller of this.callers.values()) {
+      // The leases of an earlier leader are running out, and a caller that leaves is in a hurry.
+      const isAwaited = caller.covered === undefined || (caller.isLeaving && !caller.isSilent(now));
+      if (isAwaited && caller.covering !== undefined) this.#answer(caller);
+      caller.covered = caller.covering;
+    }
+    for (const call of this.#unwritten) this.#grant(call, now);
+    for (const caller of this.#applicants) this.#decideJobs(env, caller);
+    this.#jobs.forget(this.office.timeMs(env), this.#claims.confirmed);
+  }
+
+  /** Returns all locks that are held. */
+  *list(now: number): Generator<ReportedLock> {
+    for (const { nodeId: holder, calls } of this.callers.values()) {
+      for (const { names, token } of calls.values()) {
+        for (const name of token > 0 ? names : []) {
+          const live = this.#table.waitersOf(name).filter(({ caller }) => !caller.isSilent(now));
+          const waiters = live.slice(0, NODES_NAMED_MAX).map(({ caller }) => caller.nodeId);
+          yield { name, holder, token, waiters };
+        }
+      }
+    }
+  }
+
+  #addCaller(route: Route, session: number, now: number): Caller | undefined {
+    const before = this.callers.get(route.nodeId);
+    if (before !== undefined) this.#removeCaller(before, now);
+    if (this.callers.size >= CALLERS_MAX) return undefined;
+    const caller = new Caller(route, session);
+    caller.isWatched = this.office.isRunning(route.nodeId) === true;
+    this.callers.set(route.nodeId, caller);
+    return caller;
+  }
+
+  #removeCaller(caller: Caller, now: number): void {
+    for (const call of caller.calls.values()) this.#end(call, now);
+    caller.isLeaving = true;
+    this.callers.delete(caller.nodeId);
+    this.#applicants.delete(caller);
+    this.#touched.delete(caller);
+  }
+
+  #hear(caller: Caller, route: Route, { sentMs, isLeaving }: Request, now: number): void {
+    const wasSilent = caller.isSilent(now);
+    caller.route = route;
+    caller.sentMs = sentMs;
+    caller.heardMs = now;
+    caller.hasFailed = false;
+    // A caller that leaves waits for a write without its claims.
+    this.needsWrite ||= isLeaving && !caller.isLeaving;
+    caller.isLeaving ||= isLeaving;
+    for (const { names } of wasSilent ? caller.calls.values() : []) this.#table.recheck(names);
+  }
+
+  #apply(caller: Caller, change: Change, now: number): void {
+    switch (change.type) {
+      case 'acquire':
+        return caller.calls.has(change.call) ? undefined : this.#acquire(caller, change, now);
+      case 'release': {
+        const call = caller.calls.get(change.call);
+        if (call !== undefined) this.#end(call, now);
+        else caller.jobs.delete(change.call);
+        return;
+      }
+      case 'job':
+        if (caller.jobs.size < JOBS_MAX) caller.jobs.set(change.call, change);
+        return;
+      case 'reported':
+        caller.hasReported = true;
+        this.needsWrite ||= caller.calls.size > 0;
+        if (this.#claims.resolve(caller.nodeId)) this.#table.recheck();
+        return;
+      case 'list':
+        if (caller.exchange.length > LOCKS_MAX) return;
+        for (const lock of this.list(now)) this.#answer(caller, { type: 'listed', lock });
+        return this.#answer(caller, { type: 'list-ended' });
+      default:
+        return unreachable(change);
+    }
+  }
+
+  #acquire(caller: Caller, acquire: Acquire, now: number): void {
+    const { call: id, names, leaseMs, token } = acquire;
+    const sinceMs = (caller.calledMs = Math.max(caller.calledMs, now - acquire.waitedMs));
+    const order = this.#calls++;
+    const call: Call = {
+      caller,
+      id,
+      names,
+      leaseMs,
+      token,
+      sinceMs,
+      order,
+      claims: [],
+      state: 'new',
+    };
+    caller.calls.set(id, call);
+    if (this.#table.size >= NAMES_IN_TABLE_MAX) this.#refuse(call, 'full', now);
+    else if (token > 0) this.#hold(call, now);
+    else if (names.every((name) => this.#table.isUnused(name))) this.#take(call, now);
+    else if (acquire.ifAvailable) this.#undecided.add(call);
+    else this.#table.enqueue(call);
+  }
+
+  /** A claim by name whose owner stays silent looks like a holder that has crashed. */
+  #try(call: Call, now: number): void {
+    const hasWaited = now - this.#sinceMs >= SILENCE_MS;
+    const isTaken = (name: string): boolean =>
+      this.#table.isHeld(name) || (hasWaited && this.#claims.blocksByName(name));
+    if (call.names.some(isTaken)) this.#refuse(call, 'busy', now);
+    else if (!call.names.some((name) => this.#claims.blocks(name))) this.#take(call, now);
+  }
+
+  #take(call: Call, now: number): void {
+    const count = call.names.length;
+    const hasRoom = this.#table.held + count <= LOCKS_MAX;
+    if (!hasRoom || !this.#claims.hasRoomFor(count, call.leaseMs)) {
+      return this.#refuse(call, 'full', now);
+    }
+    this.#undecided.delete(call);
+    this.#hold(call, now);
+    this.#grant(call, now);
+  }
+
+  #hold(call: Call, now: number): void {
+    this.#table.hold(call, now);
+    call.claims = call.names.map((name) => this.#claims.use(call.caller, name, call.leaseMs, now));
+  }
+
+  #grant(call: Call, now: number): void {
+    const { caller } = call;
+    const isFresh = now - (caller.covered?.heardMs ?? -Infinity) < COVERED_AGE_MS_MAX;
+    const isWritten = call.claims.every(({ write }) => write <= this.#claims.confirmed);
+    if (isFresh && isWritten && this.#token < this.#reserved && !this.#expired.has(call)) {
+      this.#unwritten.delete(call);
+      call.token = ++this.#token;
+      const { id, token } = call;
+      return this.#answer(caller, { type: 'granted', call: id, token, sentMs: caller.sentMs });
+    }
+    this.#unwritten.add(call);
+    this.needsWrite ||= caller.hasReported && !caller.isSilent(now);
+  }
+
+  #refuse(call: Call, type: Refusal, now: number): void {
+    this.#end(call, now);
+    this.#answer(call.caller, { type, call: call.id });
+  }
+
+  #end(call: Call, now: number): void {
+    call.caller.calls.delete(call.id);
+    this.#table.remove(call);
+    for (const claim of call.claims) {
+      claim.users--;
+      claim.usedMs = now;
+    }
+    for (const calls of [this.#unwritten, this.#undecided, this.#expired]) calls.delete(call);
+  }
+
+  /** The holder counts its lease from sending a request, this node from its receipt, and longer. */
+  *#expiredCalls({ calls, heardMs }: Caller, now: number): Generator<Call> {
+    if (now - heardMs < LEASE_MS_MIN) return;
+    for (const call of calls.values()) {
+      if (call.state === 'holds' && now - heardMs >= call.leaseMs * CLOCK_MARGIN) yield call;
+    }
+  }
+
+  #decideJobs(env: LockEnv, caller: Caller): void {
+    const claims = this.#claims;
+    const timeMs = this.office.timeMs(env);
+    for (const job of caller.jobs.values()) {
+      const { call, dueMs } = job;
+      let result = this.#jobs.resultOf(caller.nodeId, job, claims.confirmed);
+      if (result === undefined && caller.isLeaving) result = { type: 'left', call, dueMs };
+      if (typeof result === 'object') {
+        caller.jobs.delete(call);
+        this.#answer(caller, result);
+      } else if (result === undefined && !caller.isSilent(env.now)) {
+        if (dueMs <= timeMs) {
+          this.#jobs.grant(caller.nodeId, job, claims.begun + 1);
+          this.needsWrite = true;
+        } else this.nextMs = Math.min(this.nextMs, env.now + dueMs - timeMs + 1);
+      }
+    }
+    if (caller.jobs.size > 0) this.#applicants.add(caller);
+    else this.#applicants.delete(caller);
+  }
+
+  #tick(env: LockEnv): void {
+    const { now } = env;
+    const hasEnded = (nodeId: NodeId): boolean => this.office.isRunning(nodeId) === false;
+    this.nextMs = now + TICK_MS / 2;
+    for (const owner of this.#claims.watchedOwners) {
+      if (hasEnded(owner) && this.#claims.resolve(owner)) this.#table.recheck();
+    }
+    this.needsWrite ||= this.#claims.hasExpired(now);
+    for (const caller of this.callers.values()) {
+      const isForgotten = now - caller.heardMs > FORGET_MS && !caller.holds;
+      if (isForgotten || (caller.isWatched && hasEnded(caller.nodeId))) {
+        this.#removeCaller(caller, now);
+      }
+      for (const call of this.#expiredCalls(caller, now)) {
+        this.needsWrite ||= !this.#expired.has(call);
+      }
+    }
+    for (const caller of this.#applicants) this.#decideJobs(env, caller);
+    this.#table.recheckKept();
+  }
+
+  /** Without a result, only the leases are renewed. */
+  #answer(caller: Caller, result?: Result): void {
+    if (result === undefined) caller.exchange.isAckDue = true;
+    else caller.exchange.push(result);
+    this.#touched.add(caller);
+  }
+
+  #replyTo({ session, sentMs, covered, exchange }: Caller, now: number): Reply {
+    const { term, mandate } = this.office;
+    const waitMs = wholeMs(this.#claims.allBlockedUntilMs - now);
+    const [coveredMs, parcel] = [covered?.sentMs, exchange.pack()];
+    return { type: 'lock-reply', term, mandate, session, sentMs, coveredMs, waitMs, parcel };
+  }
+}
+
+/** A term is a time in ms, and no leader grants a thousand locks in one. */
+const TOKENS_PER_TERM = 1000;
+/** More than most clusters grant between two writes, and only 100 ms ahead of the clock. */
+const TOKENS_RESERVED = 100_000;
+/** A new lease then has 3 s, which outlasts its abort margin and a renewal. */
+const COVERED_AGE_MS_MAX = 7000;
+/** Longer than a message is under way, because a late first request would start a session again. */
+const FORGET_MS = 60_000;
+/** Names that are held or waited for. Each takes about 300 bytes. */
+const NAMES_IN_TABLE_MAX = 10 * LOCKS_MAX;
+/** A caller with more results that it has not acknowledged must wait. */
+const RESULTS_MAX = 2 * LOCKS_MAX;

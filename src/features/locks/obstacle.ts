@@ -1,0 +1,46 @@
+/** Says why a node gets no lock, and what to do. */
+import { withoutStream } from '../../core/index.ts';
+import { SILENCE_MS } from './limits.ts';
+import type { LockFeature } from './protocol.ts';
+
+/** A text that ends with `: wait` names something that ends by itself. */
+export function obstacleOf(locks: LockFeature, ownAddress: string): string {
+  const { client, keeper, nowMs } = locks;
+  if (keeper?.failure !== undefined) return keeper.failure;
+  const waitMs = (client.session?.waitsUntilMs ?? 0) - nowMs;
+  if (waitMs > 0) return `${UNKNOWN_HOLDER} for another ${Math.ceil(waitMs / 1000)} s: wait`;
+  const { record, sinceMs = -Infinity } = keeper?.reading ?? {};
+  const isWritten = nowMs - sinceMs < SILENCE_MS;
+  if (record?.leader !== undefined && isWritten && locks.node.office === undefined) {
+    const { name, address } = record.leader;
+    const isSame = withoutStream(address) === withoutStream(ownAddress);
+    const start = `the referee names ${name} at ${address} as the leader, but`;
+    return `${start} ${isSame ? SAME_ADDRESS : UNREACHABLE}`;
+  }
+  if (!locks.isRefereed) return obstacleOfVoters(locks);
+  return locks.mayLead ? 'the referee has not confirmed a leader yet: wait' : NO_ROLE;
+}
+
+function obstacleOfVoters({ node, voters, mayLead }: LockFeature): string {
+  const { problem, isFixed } = node.list;
+  const [first, ...others] = voters.election.blockers;
+  if (first === undefined)
+    return problem ?? (node.mayVote ? NO_VOTE : mayLead ? NO_VOTER : NO_ROLE);
+  // A node outside a fixed list takes locks, too. So that is not what blocks it.
+  if (problem !== undefined && isFixed !== true) return problem;
+  const more = others.length > 0 ? ` (and ${others.length} more)` : '';
+  return `${first.address}${more} ${first.reason}`;
+}
+
+const UNKNOWN_HOLDER =
+  'the record of the locks is new, or a process has ended without `leave()`, ' +
+  'so any lock may be held';
+const UNREACHABLE =
+  'it does not answer: check that both have the same secret and cluster, and reach each other ' +
+  'by UDP and TCP';
+const SAME_ADDRESS =
+  'this node has the same address: set `advertise` to an address that all nodes reach';
+const NO_VOTE = 'no leader is chosen yet: wait';
+const NO_VOTER = 'no leader is chosen yet: if this lasts, check that a listed process runs';
+const NO_ROLE =
+  "no leader is chosen yet: if this lasts, check that a process runs whose role has `jobs: ['*']`";

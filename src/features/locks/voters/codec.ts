@@ -1,0 +1,257 @@
+/**
+ * Messages of voters as bytes. Each starts with its term. Terms, times and the numbers of calls
+ * have 6 bytes; ids, seats, hashes and tokens 8. A list starts with its length as a varint.
+ *
+ * | part          | bytes                                                                       |
+ * | ------------- | --------------------------------------------------------------------------- |
+ * | lock-ask      | round, flags 1 (isVote), record                                             |
+ * | lock-answer   | round, flags 1 (yes, holds, mayVote), quietMs, listHash 4, seat, wallMs,    |
+ * |               | list of no or one route, record                                             |
+ * | lock-write    | record                                                                      |
+ * | lock-ack      | version 6, seat, wallMs                                                     |
+ * | lock-sync     | number, sentMs, flags 1 (mayVote, isLeaving, isUrgent, hasSessions), seat,  |
+ * |               | uptimeMs, calls (call, name, state 1, waitedMs), jobs (call, key, dueMs)    |
+ * | lock-grant    | sentMs, flags 1 (mayExit, mandate of voters, of a referee),                 |
+ * |               | locks (call, token), results (call, result 1)                               |
+ * | lock-handover | routes                                                                      |
+ * | lock-inquiry  | nothing                                                                     |
+ * | lock-report   | locks (name, holder, token, waiters)                                        |
+ * | record        | term, version 6, token, mark, voters (route, seat),                         |
+ * |               | locks (holder, call, name, token, unheardMs 2),                             |
+ * |               | jobs (holder, call, hash, dueMs)                                            |
+ * | route         | nodeId, address                                                             |
+ */
+import { readAddress, readNodeId, unreachable, writeAddress } from '../../../core/index.ts';
+import { writeNodeId, type Reader, type Writer } from '../../../core/index.ts';
+import { extendedCodec } from '../../../membership/wire/feature-codec.ts';
+import { readChoice, readList, readReportedLock, readTerm, readToken } from '../fields.ts';
+import { writeFlags, writeList, writeReportedLock } from '../fields.ts';
+import { RECENT_JOBS_MAX } from '../ledger.ts';
+import { JOB_KEY_BYTES_MAX, LOCK_NAME_BYTES_MAX } from '../limits.ts';
+import { MANDATES, NODES_NAMED_MAX, type Route } from '../messages.ts';
+import { CALL_RESULTS, CALL_STATES, SYNCED_JOBS_MAX, SYNCED_LOCKS_MAX } from './messages.ts';
+import type { VoterMessage } from './messages.ts';
+import type { LockRecord } from './record.ts';
+
+export const voterCodec = extendedCodec<VoterMessage>({
+  numbers: {
+    'lock-ask': 64,
+    'lock-answer': 65,
+    'lock-write': 66,
+    'lock-ack': 67,
+    'lock-sync': 68,
+    'lock-grant': 69,
+    'lock-handover': 70,
+    'lock-inquiry': 71,
+    'lock-report': 72,
+  },
+  write(message, to) {
+    to.u48(message.term);
+    writeFields(message, to);
+  },
+  read: (type, from) => readFields(type, readTerm(from), from),
+});
+
+function writeFields(message: VoterMessage, to: Writer): void {
+  switch (message.type) {
+    case 'lock-ask':
+      to.u48(message.round);
+      writeFlags(to, message.isVote);
+      return writeRecord(to, message.record);
+    case 'lock-answer':
+      to.u48(message.round);
+      writeFlags(to, message.yes, message.holds, message.mayVote);
+      to.u48(message.quietMs);
+      to.u32(message.listHash);
+      writeNodeId(to, message.seat);
+      to.u48(message.wallMs);
+      writeList(to, message.leader ? [message.leader] : [], (route) => writeRoute(to, route));
+      return writeRecord(to, message.record);
+    case 'lock-write':
+      return writeRecord(to, message.record);
+    case 'lock-ack':
+      to.u48(message.version);
+      writeNodeId(to, message.seat);
+      return to.u48(message.wallMs);
+    case 'lock-sync':
+      to.u48(message.number);
+      to.u48(message.sentMs);
+      writeFlags(to, message.mayVote, message.isLeaving, message.isUrgent, !!message.hasSessions);
+      writeNodeId(to, message.seat);
+      to.u48(message.uptimeMs);
+      writeList(to, message.calls, ({ call, name, state, waitedMs }) => {
+        to.u48(call);
+        to.text(name);
+        to.u8(CALL_STATES.indexOf(state));
+        to.u48(waitedMs);
+      });
+      return writeList(to, message.jobs, ({ call, key, dueMs }) => {
+        to.u48(call);
+        to.text(key);
+        to.u48(dueMs);
+      });
+    case 'lock-grant':
+      to.u48(message.sentMs);
+      writeFlags(to, message.mayExit, ...MANDATES.map((each) => each === message.mandate));
+      writeList(to, message.locks, ({ call, token }) => {
+        to.u48(call);
+        to.f64(token);
+      });
+      return writeList(to, message.results, ({ call, result }) => {
+        to.u48(call);
+        to.u8(CALL_RESULTS.indexOf(result));
+      });
+    case 'lock-handover':
+      return writeList(to, message.callers, (route) => writeRoute(to, route));
+    case 'lock-inquiry':
+      return;
+    case 'lock-report':
+      return writeList(to, message.locks, (lock) => writeReportedLock(to, lock));
+    default:
+      return unreachable(message);
+  }
+}
+
+function readFields(type: VoterMessage['type'], term: number, from: Reader): VoterMessage {
+  switch (type) {
+    case 'lock-ask':
+      return { type, term, round: from.u48(), isVote: from.u8() > 0, record: readRecord(from) };
+    case 'lock-answer':
+      return readAnswer(term, from);
+    case 'lock-write':
+      return { type, term, record: readRecord(from) };
+    case 'lock-ack':
+      return { type, term, version: from.u48(), seat: readNodeId(from), wallMs: from.u48() };
+    case 'lock-sync':
+      return readSync(term, from);
+    case 'lock-grant': {
+      const [sentMs, flags] = [from.u48(), from.u8()];
+      const [mayExit, mandate] = [(flags & 1) > 0, MANDATES[(flags >> 1) - 1]];
+      const locks = readList(from, SYNCED_LOCKS_MAX, () => ({
+        call: from.u48(),
+        token: readToken(from),
+      }));
+      const results = readList(from, SYNCED_LOCKS_MAX + SYNCED_JOBS_MAX, () => ({
+        call: from.u48(),
+        result: readChoice(from, CALL_RESULTS),
+      }));
+      return { type, term, sentMs, locks, results, mayExit, ...(mandate && { mandate }) };
+    }
+    case 'lock-handover':
+      return { type, term, callers: readList(from, NODES_NAMED_MAX, () => readRoute(from)) };
+    case 'lock-inquiry':
+      return { type, term };
+    case 'lock-report':
+      return { type, term, locks: readList(from, SYNCED_LOCKS_MAX, () => readReportedLock(from)) };
+    default:
+      return unreachable(type);
+  }
+}
+
+function readAnswer(term: number, from: Reader): VoterMessage {
+  const [round, flags] = [from.u48(), from.u8()];
+  return {
+    type: 'lock-answer',
+    term,
+    round,
+    yes: (flags & 1) > 0,
+    holds: (flags & 2) > 0,
+    mayVote: (flags & 4) > 0,
+    quietMs: from.u48(),
+    listHash: from.u32(),
+    seat: readNodeId(from),
+    wallMs: from.u48(),
+    leader: readList(from, 1, () => readRoute(from))[0],
+    record: readRecord(from),
+  };
+}
+
+function readSync(term: number, from: Reader): VoterMessage {
+  const [number, sentMs, flags] = [from.u48(), from.u48(), from.u8()];
+  return {
+    type: 'lock-sync',
+    term,
+    number,
+    sentMs,
+    mayVote: (flags & 1) > 0,
+    isLeaving: (flags & 2) > 0,
+    isUrgent: (flags & 4) > 0,
+    ...((flags & 8) > 0 && { hasSessions: true }),
+    seat: readNodeId(from),
+    uptimeMs: from.u48(),
+    calls: readList(from, SYNCED_LOCKS_MAX, () => ({
+      call: from.u48(),
+      name: from.text(LOCK_NAME_BYTES_MAX),
+      state: readChoice(from, CALL_STATES),
+      waitedMs: from.u48(),
+    })),
+    jobs: readList(from, SYNCED_JOBS_MAX, () => ({
+      call: from.u48(),
+      key: from.text(JOB_KEY_BYTES_MAX),
+      dueMs: from.u48(),
+    })),
+  };
+}
+
+function writeRecord(to: Writer, record: LockRecord): void {
+  to.u48(record.term);
+  to.u48(record.version);
+  to.f64(record.token);
+  to.u48(record.mark);
+  writeList(to, record.voters, (voter) => {
+    writeRoute(to, voter);
+    writeNodeId(to, voter.seat);
+  });
+  writeList(to, record.locks, ({ holder, call, name, token, unheardMs }) => {
+    writeNodeId(to, holder);
+    to.u48(call);
+    to.text(name);
+    to.f64(token);
+    to.u16(unheardMs);
+  });
+  writeList(to, record.jobs, ({ holder, call, hash, dueMs }) => {
+    writeNodeId(to, holder);
+    to.u48(call);
+    writeNodeId(to, hash);
+    to.u48(dueMs);
+  });
+}
+
+function readRecord(from: Reader): LockRecord {
+  return {
+    term: readTerm(from),
+    version: readTerm(from),
+    token: readToken(from),
+    mark: from.u48(),
+    voters: readList(from, SEATS_MAX, () => ({
+      nodeId: readNodeId(from),
+      address: readAddress(from),
+      seat: readNodeId(from),
+    })),
+    locks: readList(from, SYNCED_LOCKS_MAX, () => ({
+      holder: readNodeId(from),
+      call: from.u48(),
+      name: from.text(LOCK_NAME_BYTES_MAX),
+      token: readToken(from),
+      unheardMs: from.u16(),
+    })),
+    jobs: readList(from, RECENT_JOBS_MAX, () => ({
+      holder: readNodeId(from),
+      call: from.u48(),
+      hash: readNodeId(from),
+      dueMs: from.u48(),
+    })),
+  };
+}
+
+function writeRoute(to: Writer, { nodeId, address }: Route): void {
+  writeNodeId(to, nodeId);
+  writeAddress(to, address);
+}
+
+function readRoute(from: Reader): Route {
+  return { nodeId: readNodeId(from), address: readAddress(from) };
+}
+
+/** Leaving voters keep their seats until others are added, so a record can have more than five. */
+const SEATS_MAX = 64;

@@ -1,0 +1,187 @@
+/**
+ * Copies the record of an elected leader to its voters. Each write changes at most one voter.
+ *
+ * There is one write at a time. It is confirmed when a majority of its voters has it.
+ */
+import { ANYONE, coverageMark, withoutStream, type NodeId } from '../../../core/index.ts';
+import type { LockEnv } from '../env.ts';
+import type { Leader } from '../leader/leader.ts';
+import { CALLERS_MAX, LEASE_MS, SILENCE_MS } from '../limits.ts';
+import { NODES_NAMED_MAX, type Route } from '../messages.ts';
+import { withoutOldVoter } from '../upgrade/old-record.ts';
+import type { LocalVoter } from './local-voter.ts';
+import type { Ack, Sync, Write } from './messages.ts';
+import { fieldsOf, hasSeat, majorityOf, reachedTime, type Voter } from './record.ts';
+import { nextVoters, type Follower } from './voter-choice.ts';
+
+interface OpenWrite {
+  /** Seats that have the record. */
+  readonly acks: Set<string>;
+  /** Followers that get a reply when it is confirmed. */
+  readonly owed: readonly Follower[];
+  readonly hasChangedVoters: boolean;
+  sentMs: number;
+}
+
+export class Council {
+  /** Time at which a majority last had the record. */
+  committedMs: number;
+  /** True once this node has given up its seat, and so must resign. */
+  hasHandedOver = false;
+  readonly #node: LocalVoter;
+  readonly #sinceMs: number;
+  readonly #followers = new Map<NodeId, Follower>();
+  /** Followers whose sync came after the start of the last write. */
+  readonly #owed = new Set<NodeId>();
+  /** Wall clock of each seat, minus the steady clock of this node. */
+  readonly #clocks = new Map<string, { readonly offsetMs: number; readonly heardMs: number }>();
+  #write: OpenWrite | undefined;
+  /** Seats that were first with the last write. Empty until this leader has committed one. */
+  #quorum: ReadonlySet<string> = new Set();
+  #isDirty = false;
+  #turn = 0;
+
+  constructor(node: LocalVoter, now: number) {
+    this.#node = node;
+    this.#sinceMs = this.committedMs = now;
+  }
+
+  /** True if this node is the only voter, and no other one can be elected any more. */
+  get isAlone(): boolean {
+    const isSettled = this.#write === undefined && this.#quorum.size > 0;
+    return isSettled && this.#node.record.voters.length === 1;
+  }
+
+  /** Returns the time that a majority of the voters' clocks has reached. */
+  timeMs(now: number): number {
+    const clocks = [...this.#clocks.values()].filter(({ heardMs }) => now - heardMs < SILENCE_MS);
+    const times = clocks.map(({ offsetMs }) => now + offsetMs);
+    return reachedTime(times, this.#node.record.voters.length);
+  }
+
+  /** Writes, and makes this leader known. */
+  announce(env: LockEnv, callers: readonly Route[]): void {
+    const node = this.#node;
+    this.#startWrite(env);
+    const members = node.list.isFixed === true ? [] : node.liveRoutes();
+    const known = new Set([node.routeOf(env.self), ...node.record.voters].map(addressKey));
+    const listed = node.list.addresses().map((address) => ({ address, nodeId: ANYONE }));
+    for (const route of [...callers, ...members, ...listed]) {
+      if (!known.has(addressKey(route))) node.send(env, route, this.#message);
+      known.add(addressKey(route));
+    }
+  }
+
+  /** Starts the write that is due, or repeats a slow one. */
+  advance(env: LockEnv): void {
+    const write = this.#write;
+    if (write === undefined) {
+      if (this.#isDirty || this.#node.office?.needsWrite === true) this.#startWrite(env);
+    } else if (env.now >= write.sentMs + RETRY_MS) this.#sendWrite(env, write);
+    if (this.#write !== undefined) this.#node.wakeAt(env, this.#write.sentMs + RETRY_MS);
+  }
+
+  handleTick(env: LockEnv): void {
+    const node = this.#node;
+    this.#isDirty = true;
+    // If a broken condition has left two leaders, this makes them meet.
+    const list = node.list.lastKnown?.() ?? node.list.addresses();
+    const address = list[this.#turn++ % list.length];
+    if (address === undefined) return;
+    if (node.record.voters.some((voter) => addressKey(voter) === withoutStream(address))) return;
+    node.send(env, { address, nodeId: ANYONE }, this.#message);
+  }
+
+  handleSync(env: LockEnv, route: Route, sync: Sync): void {
+    const before = this.#followers.get(route.nodeId);
+    this.#isDirty ||= sync.isUrgent;
+    if (before ? before.sync.number > sync.number : this.#followers.size >= CALLERS_MAX) return;
+    this.#followers.set(route.nodeId, { route, sync, heardMs: env.now });
+    this.#owed.add(route.nodeId);
+  }
+
+  handleAck(env: LockEnv, from: Route, ack: Ack): void {
+    const node = this.#node;
+    const { record } = node;
+    const write = this.#write;
+    if (!hasSeat(record, ack.seat)) return;
+    this.#clocks.set(ack.seat, { offsetMs: ack.wallMs - env.now, heardMs: env.now });
+    if (write === undefined || ack.version !== record.version) return;
+    if (write.acks.add(ack.seat).size < majorityOf(record.voters.length)) return;
+    this.#confirm(env, write);
+    if (hasSeat(record, node.seat)) return;
+    coverageMark('lock-handover');
+    const callers = [...this.#followers.values()]
+      .slice(0, NODES_NAMED_MAX)
+      .map(({ route }) => route);
+    node.send(env, from, { type: 'lock-handover', term: node.term, callers });
+    this.hasHandedOver = true;
+  }
+
+  get #message(): Write {
+    return { type: 'lock-write', term: this.#node.term, record: this.#node.record };
+  }
+
+  #startWrite(env: LockEnv): void {
+    const node = this.#node;
+    const { record, term, office } = node;
+    for (const [nodeId, { heardMs }] of this.#followers) {
+      if (env.now - heardMs > 2 * LEASE_MS) this.#followers.delete(nodeId);
+    }
+    // The first write changes no voter, because an earlier leader may have half added another.
+    const isFirst = this.#quorum.size === 0;
+    const voters = isFirst ? record.voters : this.#nextVoters(office, env.now);
+    const hasChangedVoters = voters !== record.voters;
+    const fields = office && fieldsOf(office.beginWrite(env));
+    node.record = { ...record, term, version: record.version + 1, voters, ...fields };
+    node.recordMs = env.now;
+    const owed = [...this.#followers.values()].filter(
+      ({ route, sync }) => this.#owed.has(route.nodeId) || (sync.isLeaving && hasChangedVoters),
+    );
+    this.#owed.clear();
+    this.#write = { acks: new Set(), owed, hasChangedVoters, sentMs: env.now };
+    this.#isDirty = hasChangedVoters || isFirst;
+    if (hasChangedVoters) env.emit({ type: 'lock-voters-changed' });
+    for (const old of this.#clocks.keys()) if (!hasSeat(node.record, old)) this.#clocks.delete(old);
+    this.#sendWrite(env, this.#write);
+  }
+
+  #nextVoters(office: Leader | undefined, now: number): readonly Voter[] {
+    const { record, seat } = this.#node;
+    if (office === undefined) return withoutOldVoter(record.voters, seat, this.#quorum);
+    return nextVoters(record.voters, this.#followers, { seat, sinceMs: this.#sinceMs }, now);
+  }
+
+  #sendWrite(env: LockEnv, write: OpenWrite): void {
+    const node = this.#node;
+    const message = this.#message;
+    write.sentMs = env.now;
+    for (const voter of node.record.voters) {
+      if (write.acks.has(voter.seat)) continue;
+      node.send(env, this.#followers.get(voter.nodeId)?.route ?? voter, message);
+    }
+  }
+
+  #confirm(env: LockEnv, { acks, owed, hasChangedVoters }: OpenWrite): void {
+    const node = this.#node;
+    const { record, term, office } = node;
+    const isLastVoter = record.voters.length === 1 && !hasChangedVoters && this.#quorum.size > 0;
+    this.#write = undefined;
+    this.#quorum = acks;
+    this.committedMs = env.now;
+    if (office === undefined) return;
+    office.confirmWrite(env);
+    for (const { route, sync } of owed) {
+      const mayExit = sync.isLeaving && (!hasSeat(record, sync.seat) || isLastVoter);
+      const empty = { sentMs: sync.sentMs, locks: [], results: [] };
+      node.send(env, route, { type: 'lock-grant', term, ...empty, mayExit, mandate: 'voters' });
+    }
+  }
+}
+
+function addressKey({ address }: Route): string {
+  return withoutStream(address);
+}
+
+/** Many round trips in a data centre. */
+const RETRY_MS = 100;

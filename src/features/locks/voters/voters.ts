@@ -1,0 +1,220 @@
+/**
+ * The part of a node in the choice of a leader without a referee. It finds a leader, follows it and
+ * votes. `Election` chooses one, and `Council` keeps its record.
+ *
+ * A node adopts every newer record, and votes once in a term.
+ */
+import { ANYONE, unreachable, type Address } from '../../../core/index.ts';
+import type { Client } from '../caller/client.ts';
+import type { LockEnv } from '../env.ts';
+import { Leader } from '../leader/leader.ts';
+import { aged, type Ledger } from '../ledger.ts';
+import { SILENCE_MS, wholeMs } from '../limits.ts';
+import type { Mandate, Route } from '../messages.ts';
+import type { OldCallers } from '../upgrade/old-callers.ts';
+import { ledgerOfOldRecord } from '../upgrade/old-record.ts';
+import type { RefereeSwitch } from '../upgrade/referee-switch.ts';
+import { Council } from './council.ts';
+import { Election, type Victory } from './election.ts';
+import type { LocalVoter } from './local-voter.ts';
+import type { Ack, Answer, Ask, Handover, Sync, Write } from './messages.ts';
+import { hasSeat, isNewer, ledgerOf } from './record.ts';
+
+/** The ledger of an election, and the time from which its claims count. */
+interface Won {
+  readonly ledger: Ledger;
+  readonly atMs: number;
+}
+
+export class Voters {
+  readonly election: Election;
+  /** Set from an election of this node until it resigns. */
+  council: Council | undefined;
+  /** True if the leader should get a sync before the next tick. */
+  isSyncDue = false;
+  /** Set if the node has a referee. */
+  refereeSwitch: RefereeSwitch | undefined;
+  readonly #node: LocalVoter;
+  readonly #client: Client;
+  readonly #oldCallers: OldCallers;
+  /** Nodes that the last handover named. */
+  #inherited: readonly Route[] = [];
+  /** What this node has won, while it drops the other voters. */
+  #won: Won | undefined;
+
+  constructor(node: LocalVoter, client: Client, oldCallers: OldCallers) {
+    this.#node = node;
+    this.#client = client;
+    this.#oldCallers = oldCallers;
+    this.election = new Election(node);
+  }
+
+  resign(): void {
+    this.council = this.#won = undefined;
+    this.election.withdraw();
+  }
+
+  handleTick(env: LockEnv): void {
+    const node = this.#node;
+    if (this.council && env.now - this.council.committedMs > SILENCE_MS) node.resign();
+    if (this.council !== undefined) this.council.handleTick(env);
+    else if (!node.hasLeader(env.now)) this.election.poll(env);
+  }
+
+  advance(env: LockEnv): void {
+    const { council } = this;
+    const won = this.#won;
+    if (council?.hasHandedOver === true) this.#node.resign();
+    else if (won !== undefined && council?.isAlone === true) {
+      this.#open(env, council, won);
+    }
+    this.council?.advance(env);
+  }
+
+  /** Sends a sign of life. It has the calls of this node, unless the leader has sessions. */
+  sendSync(env: LockEnv): void {
+    const node = this.#node;
+    const { leader, term, seat, mayVote, isLeaving, members } = node;
+    const { calls, oldLeader, wantsList } = this.#client;
+    const isUrgent = this.isSyncDue || isLeaving;
+    const mayBeOld = node.mandate === undefined;
+    this.isSyncDue = false;
+    if (leader === undefined) return;
+    const sync: Sync = {
+      type: 'lock-sync',
+      term,
+      ...oldLeader.forSync(env.now, mayBeOld),
+      seat,
+      uptimeMs: wholeMs(env.now - node.seatedMs),
+      mayVote,
+      isLeaving,
+      isUrgent,
+      hasSessions: true,
+    };
+    node.send(env, leader, sync);
+    if (!mayBeOld || node.isSelf(env, leader)) return;
+    if (wantsList) node.send(env, leader, { type: 'lock-inquiry', term });
+    // Others have named this leader, so a relay may reach it.
+    if (calls.size > 0 && !node.hasLeader(env.now)) members.carry(env, node.peerOf(leader), sync);
+  }
+
+  handle(
+    env: LockEnv,
+    from: Route,
+    message: Ask | Answer | Write | Ack | Handover,
+    isStale: boolean,
+  ): void {
+    const node = this.#node;
+    if ('record' in message && isNewer(message.record, node.record)) {
+      node.record = message.record;
+      node.recordMs = env.now;
+      this.election.withdraw();
+    }
+    switch (message.type) {
+      case 'lock-ask':
+        return this.#sendAnswer(env, from, message, isStale);
+      case 'lock-answer':
+        return this.#handleAnswer(env, from, message);
+      case 'lock-write':
+        return this.#handleWrite(env, from, message, isStale);
+      case 'lock-ack':
+        return isStale ? undefined : this.council?.handleAck(env, from, message);
+      case 'lock-handover':
+        if (isStale || !hasSeat(node.record, node.seat)) return;
+        this.#inherited = message.callers;
+        return this.election.askForVotes(env, 'election');
+      default:
+        return unreachable(message);
+    }
+  }
+
+  handleRefusal(env: LockEnv, address: Address, token: number): void {
+    this.#lead(env, this.election.handleRefusal(env, address, token));
+  }
+
+  /** Notes a sign of life of the leader of this term. */
+  follow(env: LockEnv, leader: Route, mandate: Mandate | undefined): void {
+    const node = this.#node;
+    this.isSyncDue ||= leader.nodeId !== node.leader?.nodeId || !node.hasLeader(env.now);
+    node.pointTo(leader, mandate);
+    node.heardMs = env.now;
+    this.election.stop();
+  }
+
+  #sendAnswer(env: LockEnv, to: Route, ask: Ask, isStale: boolean): void {
+    const node = this.#node;
+    const hasLeader = this.council !== undefined || node.hasLeader(env.now);
+    const obeysReferee = this.refereeSwitch?.isOn === true;
+    if (ask.isVote && !isStale && node.votedFor === ANYONE) {
+      node.votedFor = to.nodeId;
+      // A poll of this node would end in a higher term, and depose the winner at once.
+      this.election.stop();
+    }
+    const agrees = ask.isVote ? !isStale && node.votedFor === to.nodeId : !hasLeader;
+    node.send(env, to, {
+      type: 'lock-answer',
+      term: node.term,
+      round: ask.round,
+      yes: agrees && !obeysReferee,
+      holds: hasLeader || obeysReferee || this.#client.calls.holds(env.now),
+      mayVote: node.mayVote && !node.isLeaving,
+      quietMs: wholeMs(env.now - Math.max(node.heardMs, node.seatedMs)),
+      listHash: node.listHash,
+      seat: node.seat,
+      wallMs: wholeMs(env.wallMs),
+      leader: hasLeader || node.office ? node.leader : undefined,
+      record: node.record,
+    });
+  }
+
+  #handleAnswer(env: LockEnv, from: Route, answer: Answer): void {
+    const node = this.#node;
+    const { leader } = answer;
+    const isNews = leader !== undefined && leader.nodeId !== node.leader?.nodeId;
+    if (isNews && answer.term === node.term && !node.hasLeader(env.now)) {
+      node.pointTo(leader, undefined);
+      this.isSyncDue = true;
+    }
+    if (this.refereeSwitch?.isOn === true) return;
+    this.#lead(env, this.election.handleAnswer(env, from, answer));
+  }
+
+  #handleWrite(env: LockEnv, from: Route, write: Write, isStale: boolean): void {
+    const node = this.#node;
+    if (!isStale) this.follow(env, from, ledgerOf(write.record) && 'voters');
+    const { term, seat } = node;
+    const version = isStale ? 0 : write.record.version;
+    node.send(env, from, { type: 'lock-ack', term, version, seat, wallMs: wholeMs(env.wallMs) });
+  }
+
+  #lead(env: LockEnv, victory: Victory | undefined): void {
+    if (victory === undefined) return;
+    const node = this.#node;
+    const { record, isFounding } = victory;
+    const council = (this.council = new Council(node, env.now));
+    const ledger = ledgerOf(record);
+    node.record = record;
+    this.#oldCallers.inherit(record);
+    env.emit({ type: 'lock-leader-elected', term: node.term, isFounding });
+    this.follow(env, node.routeOf(env.self), undefined);
+    const won = { ledger: ledger ?? ledgerOfOldRecord(record), atMs: node.recordMs };
+    const keepsVoters = ledger !== undefined && this.refereeSwitch === undefined;
+    if (keepsVoters || record.voters.length === 1) return this.#open(env, council, won);
+    this.#won = won;
+    council.announce(env, this.#inherited);
+  }
+
+  /** Starts to grant, or passes the ledger on to the referee. */
+  #open(env: LockEnv, council: Council, won: Won): void {
+    const ledger = aged(won.ledger, env.now - won.atMs);
+    this.#won = undefined;
+    if (this.refereeSwitch !== undefined) return this.refereeSwitch.handleVictory(env, ledger);
+    const node = this.#node;
+    const timeMs = ({ now }: LockEnv): number => council.timeMs(now);
+    const office = { term: node.term, mandate: 'voters', ledger, timeMs } as const;
+    node.office = new Leader({ ...office, isRunning: () => undefined }, env.now);
+    this.isSyncDue = true;
+    council.announce(env, this.#inherited);
+    this.#inherited = [];
+  }
+}
