@@ -8,8 +8,8 @@ import { joinCluster } from '../../src/entries/hearsay.ts';
 export interface LockRun {
   readonly system: 'hearsay' | 'redlock';
   readonly ms: number;
-  /** True: report the time of each grant. */
-  readonly isContended: boolean;
+  /** `contended`: report the time of each grant. `many`: 64 at once, each with a new name. */
+  readonly kind: 'single' | 'contended' | 'many';
 }
 
 export interface LockRunResult {
@@ -32,25 +32,33 @@ const retries = { retryCount: -1, retryDelay: 1, retryJitter: 0 };
 const redlock = new Redlock([new Redis(redisUrl)], retries);
 
 const SYSTEMS = {
-  hearsay: async (run: () => void) => cluster.lock('bench', run),
-  async redlock(run: () => void) {
-    const lock = await redlock.lock('bench', 10_000);
+  hearsay: async (name: string, run: () => void) => cluster.lock(name, run),
+  async redlock(name: string, run: () => void) {
+    const lock = await redlock.lock(name, 10_000);
     run();
     await lock.unlock();
   },
 };
 
-async function measure({ system, ms, isContended }: LockRun): Promise<LockRunResult> {
+let orders = 0;
+
+async function measure({ system, ms, kind }: LockRun): Promise<LockRunResult> {
   const grantsNs: number[] = [];
-  const run = isContended ? () => void grantsNs.push(Number(process.hrtime.bigint())) : () => {};
+  const run =
+    kind === 'contended' ? () => void grantsNs.push(Number(process.hrtime.bigint())) : () => {};
   const startMs = performance.now();
   let locks = 0;
-  for (; performance.now() - startMs < ms; locks++) await SYSTEMS[system](run);
+  const loop = async (): Promise<void> => {
+    for (; performance.now() - startMs < ms; locks++) {
+      await SYSTEMS[system](kind === 'many' ? `order/${process.pid}/${orders++}` : 'bench', run);
+    }
+  };
+  await Promise.all(Array.from({ length: kind === 'many' ? 64 : 1 }, loop));
   const msPerLock = (performance.now() - startMs) / locks;
   return { msPerLock, isLeader: cluster.lockStatus.leader === cluster.name, grantsNs };
 }
 
-while (cluster.lockStatus.voters.length < Number(size)) await sleep(100);
+while (cluster.members.size < Number(size)) await sleep(100);
 process.stdout.write('ready\n');
 for await (const line of createInterface({ input: process.stdin })) {
   process.stdout.write(`result ${JSON.stringify(await measure(JSON.parse(line) as LockRun))}\n`);

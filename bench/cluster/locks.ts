@@ -4,7 +4,7 @@
  * The time of a lock is that of a round divided by its locks. So it includes the release, which
  * hearsay does not await. Only hearsay encrypts its traffic.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { median, sorted } from '../../src/lab/statistics.ts';
@@ -29,17 +29,22 @@ export async function* locks(options: BenchOptions): AsyncGenerator<Measurement>
   const script = join(import.meta.dirname, 'locks-peer.js');
   const startPeer = (size: number): AppProcess =>
     new AppProcess([...flags, script, `${size}`, redis.url], { env: { HEARSAY_HOME: home } });
-  // All start now, because the last voters get their seats after 10 s.
-  const clusters = members.map((size) => Array.from({ length: size }, () => startPeer(size)));
+  let peers: AppProcess[] = [];
+  const stopPeers = async (): Promise<void> => {
+    for (const { child } of peers) child.stdin.end();
+    await Promise.all(peers.splice(0).map(async (peer) => peer.ended()));
+  };
   try {
-    await Promise.all(clusters.flat().map(async (peer) => peer.line(/^ready$/)));
-    for (const peers of clusters) {
+    for (const size of members) {
+      peers = Array.from({ length: size }, () => startPeer(size));
+      await Promise.all(peers.map(async (peer) => peer.line(/^ready$/)));
       yield* uncontended(peers, schedule);
-      if (peers.length > 1) yield* contended(peers, schedule);
+      if (size > 1) yield* manyNames(peers, schedule, home);
+      if (size > 1) yield* contended(peers, schedule);
+      await stopPeers();
     }
   } finally {
-    for (const { child } of clusters.flat()) child.stdin.end();
-    await Promise.all(clusters.flat().map(async (peer) => peer.ended()));
+    await stopPeers();
     await redis.stop();
     rmSync(home, { recursive: true });
   }
@@ -52,8 +57,8 @@ async function* uncontended(
   const pairs: { readonly hearsay: LockRunResult; readonly redlock: LockRunResult }[] = [];
   for (let round = -WARM_UP_ROUNDS; round < rounds; round++) {
     for (const peer of peers) {
-      const hearsay = await ask(peer, { system: 'hearsay', ms, isContended: false });
-      const redlock = await ask(peer, { system: 'redlock', ms, isContended: false });
+      const hearsay = await ask(peer, { system: 'hearsay', ms, kind: 'single' });
+      const redlock = await ask(peer, { system: 'redlock', ms, kind: 'single' });
       if (round >= 0) pairs.push({ hearsay, redlock });
     }
   }
@@ -67,10 +72,51 @@ async function* uncontended(
       what: `uncontended lock, from ${isLeader ? 'the leader' : 'another member'}`,
       on: `cluster of ${peers.length}; median of ${own.length} rounds`,
       measured: `${rounded(ours)} ms, redlock ${rounded(theirs)} ms: ${ratio.toFixed(2)} ×`,
-      target: 'at most 2 ×',
-      met: ratio <= 2,
+      target: 'at most 1.5 ×',
+      met: ratio <= 1.5,
     };
   }
+}
+
+/** One member that does not lead takes all locks. */
+async function* manyNames(
+  peers: readonly AppProcess[],
+  { rounds, ms }: Schedule,
+  home: string,
+): AsyncGenerator<Measurement> {
+  const { isLeader } = await ask(peers[0]!, { system: 'hearsay', ms: 1, kind: 'single' });
+  const peer = peers[isLeader ? 1 : 0]!;
+  const rates = { hearsay: [] as number[], redlock: [] as number[] };
+  for (let round = -WARM_UP_ROUNDS; round < rounds; round++) {
+    for (const system of ['hearsay', 'redlock'] as const) {
+      const { msPerLock } = await ask(peer, { system, ms: 2 * ms, kind: 'many' });
+      if (round >= 0) rates[system].push(1000 / msPerLock);
+    }
+  }
+  const [ours, theirs] = [middle(rates.hearsay), middle(rates.redlock)];
+  yield {
+    what: 'locks of different names per second, 64 at once, from another member',
+    on: `cluster of ${peers.length}; median of ${rounds} rounds`,
+    measured: `${count(ours)}, redlock ${count(theirs)}: ${(ours / theirs).toFixed(2)} ×`,
+    target: 'at least 1 ×',
+    met: ours >= theirs,
+  };
+  const before = writesIn(home);
+  await ask(peer, { system: 'hearsay', ms: WRITES_MS, kind: 'many' });
+  const perSecond = ((writesIn(home) - before) * 1000) / WRITES_MS;
+  yield {
+    what: 'writes to the referee per second meanwhile',
+    on: `cluster of ${peers.length}; ${WRITES_MS / 1000} s`,
+    measured: perSecond.toFixed(1),
+    target: 'at most 2',
+    met: perSecond <= 2,
+  };
+}
+
+/** The referee of one machine numbers its files by its writes. */
+function writesIn(home: string): number {
+  const paths = readdirSync(home, { recursive: true, encoding: 'utf8' });
+  return paths.reduce((sum, path) => sum + Number(/referee-\w*.(\d+)$/.exec(path)?.[1] ?? 0), 0);
 }
 
 async function* contended(
@@ -80,7 +126,7 @@ async function* contended(
   const rates = { hearsay: [] as Rates[], redlock: [] as Rates[] };
   for (let round = -1; round < rounds; round++) {
     for (const system of ['hearsay', 'redlock'] as const) {
-      const run = { system, ms: 2 * ms, isContended: true };
+      const run = { system, ms: 2 * ms, kind: 'contended' } as const;
       const results = await Promise.all(peers.map(async (peer) => ask(peer, run)));
       if (round >= 0) rates[system].push(ratesOf(results));
     }
@@ -122,5 +168,6 @@ function middle(values: readonly number[]): number {
   return median(sorted(values));
 }
 
+const WRITES_MS = 5000;
 /** Each process compiles its code in these. */
 const WARM_UP_ROUNDS = 3;

@@ -38,12 +38,19 @@ export function createRunCoordinator(
       if (voters === undefined) {
         const reason =
           cluster.lockStatus.why ?? 'it was due before the first leader, or this node left';
-        throw new HearsayError('NO_MAJORITY', `no leader decided on "${key}": ${reason}`);
+        throw skipError(`no leader decided on "${key}": ${reason}`);
       }
       const text = `no majority of the voters ${voters.join(', ')} decided on "${key}"`;
-      throw new HearsayError('NO_MAJORITY', `${text}: check that they run and reach each other`);
+      throw skipError(`${text}: check that they run and reach each other`);
     },
   };
+}
+
+/** node-cron logs the error. Its stack would only make an ordinary start look like a crash. */
+function skipError(text: string): HearsayError {
+  const error = new HearsayError('NO_MAJORITY', text);
+  error.stack = `${error.name}: ${error.message}`;
+  return error;
 }
 
 /** A node with a name would look for a leader only at the first job, and so skip that. */

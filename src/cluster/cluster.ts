@@ -53,7 +53,7 @@ import { LeaderJobs } from '../features/locks/api/jobs.ts';
 import { LockNode, type LockInfo, type LockStatus } from '../features/locks/api/lock-node.ts';
 import type { Lease } from '../features/locks/api/lock-queue.ts';
 import { LocksApi, type LockOptions, type Singleton } from '../features/locks/api/locks.ts';
-import type { SingletonSteps, SingletonWork } from '../features/locks/api/singleton-loop.ts';
+import type { SingletonSteps } from '../features/locks/api/singleton-loop.ts';
 import { RefereeCalls } from './referee-calls.ts';
 import { locksFeature } from '../features/locks/index.ts';
 import { Offers } from '../features/services/api/offers.ts';
@@ -468,15 +468,13 @@ export class Cluster implements AsyncDisposable {
 
   /**
    * Runs `run` on one member at a time, under the lock of this name. If it ends or throws, it runs
-   * again here or elsewhere, until `stop()` or `leave()`.
+   * again here or elsewhere, until `stop()` or `leave()`. For work that goes on by itself, give
+   * `{ start, stop }` instead of a function.
    *
    * @throws HearsayError LOCKS_UNAVAILABLE, HANDLER_TAKEN, BAD_OPTION, NOT_PERMITTED or NOT_RUNNING
    */
-  singleton(name: string, run: (lease: Lease) => unknown): Singleton;
-  /** The same for work that goes on by itself: calls `start`, and `stop` when the lease ends. */
-  singleton<T>(name: string, steps: SingletonSteps<T>): Singleton;
-  singleton(name: string, work: SingletonWork): Singleton {
-    return this.#locks.singleton(name, work);
+  singleton<T>(name: string, run: ((lease: Lease) => unknown) | SingletonSteps<T>): Singleton {
+    return this.#locks.singleton(name, run);
   }
 
   /**

@@ -48,8 +48,8 @@ export class LockFeature implements Feature {
   #tickMs = -Infinity;
   /** Until then, another node needs a leader. */
   #wantedUntilMs = -Infinity;
-  /** Last time at which this node had a leader, or needed none. */
-  #servedMs = -Infinity;
+  /** Time since which this node needs a leader and has none. */
+  #unservedMs = Infinity;
   /** True while the voters need this node, although it leaves. */
   #hasDuty = false;
   #leaveByMs = Infinity;
@@ -88,7 +88,7 @@ export class LockFeature implements Feature {
   /** Reads the referee's record, or finds or founds a leader, so that jobs from now on can run. */
   start(env: LockEnv, setup: LockSetup): void {
     this.setUp(env, setup);
-    this.#start(env);
+    this.#isStarted = true;
     this.#advance(env);
   }
 
@@ -152,7 +152,7 @@ export class LockFeature implements Feature {
     this.#checkStanding(env);
     const permitted = permittedPart(env, this.node, from, message);
     if (permitted !== undefined) this.#handle(env, this.node.routeOf(from), permitted);
-    if (this.node.mayVote) this.#start(env);
+    if (this.node.mayVote) this.#isStarted = true;
     this.#advance(env);
   }
 
@@ -217,15 +217,9 @@ export class LockFeature implements Feature {
     ];
   }
 
-  #start({ now }: LockEnv): void {
-    if (this.#isStarted) return;
-    this.#isStarted = true;
-    this.#servedMs = now;
-  }
-
   #handleTurn(env: LockEnv): void {
     this.#checkStanding(env);
-    this.#start(env);
+    this.#isStarted = true;
     this.client.isUrgent = true;
     this.voters.isSyncDue ||= this.node.mandate === undefined;
     this.#advance(env);
@@ -365,7 +359,7 @@ export class LockFeature implements Feature {
     if (isVoting) this.voters.handleTick(env);
     else if (!this.mayLead && !this.client.isServed(now)) this.#wakeMember(env);
     const isLong =
-      now - this.#servedMs >= (isVoting || this.keeper?.failure ? SILENCE_MS : TAKEOVER_MS);
+      now - this.#unservedMs >= (isVoting || this.keeper?.failure ? SILENCE_MS : TAKEOVER_MS);
     if (isLong && this.calls.size > 0) env.emit({ type: 'locks-blocked' });
   }
 
@@ -414,9 +408,9 @@ export class LockFeature implements Feature {
     const { client, keeper, isRefereed } = this;
     const isActive = isRefereed ? client.isActive(now) : this.#isVoting(now);
     const isServed = isRefereed ? client.isServed(now) : this.node.hasLeader(now);
-    if (isServed || !isActive) this.#servedMs = now;
+    this.#unservedMs = isServed || !isActive ? Infinity : Math.min(this.#unservedMs, now);
     const hasGrace =
-      isRefereed && keeper!.failure === undefined && now - this.#servedMs < SILENCE_MS;
+      isRefereed && keeper!.failure === undefined && now - this.#unservedMs < SILENCE_MS;
     const mayGrant = this.calls.mayHold(now) && now >= (client.session?.waitsUntilMs ?? 0);
     const isReady = (isServed || hasGrace) && mayGrant;
     const state =

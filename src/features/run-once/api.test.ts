@@ -1,3 +1,4 @@
+/** Jobs with named voters. `deciders.test.ts` has what they share with other jobs. */
 import { expect, test, vi } from 'vitest';
 import { worldCluster } from '../../../test/support/world-cluster.ts';
 import { withCode } from '../../../test/support/with-code.ts';
@@ -13,27 +14,6 @@ async function four(options = {}, worldOptions = {}) {
     all.nodes[name].runOnce(key, { due, voters, ...changes }, run);
   return { ...all, run, due, call };
 }
-
-test('one of all calls runs, and no later one', async () => {
-  const { call, run, settle } = await four();
-  const results = await settle(call('a'), call('a'), call('b'), call('c'), call('d'));
-  expect(results.filter((result) => result !== 'elsewhere')).toEqual(['ran']);
-  expect(await settle(call('a'), call('b'), call('c'))).toEqual(Array(3).fill('elsewhere'));
-  expect(run).toHaveBeenCalledOnce();
-});
-
-test('a job waits until it is due, and voters need not call', async () => {
-  const { call, due, nodes, settle } = await four();
-  expect(await settle(call('d', { due: new Date(due + 60_000) }))).toEqual(['ran']);
-  expect(nodes.d.wallMs).toBeGreaterThan(due + 60_000);
-});
-
-test('a job that throws rejects, and does not run again', async () => {
-  const { call, run, settle } = await four();
-  run.mockRejectedValue(new Error('out of ink'));
-  expect(await settle(call('a'))).toEqual([new Error('out of ink')]);
-  expect(await settle(call('b'))).toEqual(['elsewhere']);
-});
 
 test('a minority runs nothing, says why, and uses up no vote', async () => {
   const { call, settle, world } = await four();
@@ -97,14 +77,6 @@ test('a call stops asking a silent voter, and does not delay leave()', async () 
   await world.until(nodes.b.leave(), 1000);
   await world.run(30_000);
   expect(decidedJobs('a')).toBe(0);
-});
-
-test('a call ends at its timeout, which includes the wait for its turn', async () => {
-  const { call, world } = await four();
-  world.partition([['d']]);
-  const calledMs = world.elapsedMs;
-  const endedMs = await world.until(call('d', { timeoutMs: 1000 }).then(() => world.elapsedMs));
-  expect(endedMs - calledMs).toBeCloseTo(1000);
 });
 
 test('a call with the last turn runs within a short timeout', async () => {
@@ -179,30 +151,17 @@ test('two new lists without a common voter do not both run', async () => {
   );
 });
 
-test.each([
-  { due: undefined },
-  { due: 'today' },
-  { due: new Date(NaN) },
-  { due: 2 ** 50 },
-  { voters: [] },
-  { voters: 'abc' },
-  { voters: ['a', 'a'] },
-  { timeoutMs: 0 },
-])('%o is refused', async (changes) => {
-  const { call, settle } = await four();
-  expect(await settle(call('a', changes))).toEqual(['BAD_OPTION']);
-});
+test.each([{ voters: [] }, { voters: 'abc' }, { voters: ['a', 'a'] }])(
+  '%o is refused',
+  async (changes) => {
+    const { call, settle } = await four();
+    expect(await settle(call('a', changes))).toEqual(['BAD_OPTION']);
+  },
+);
 
 test('a misspelled list is named in the log, and blocks no later job', async () => {
   const { call, settle, world } = await four();
   expect(await settle(call('a', { voters: ['A'] }))).toEqual(['no-majority']);
   expect(JSON.stringify(world.log)).toContain('A is not a known member');
   expect(await settle(call('b'))).toEqual(['ran']);
-});
-
-test('a leaving node leaves its waiting job to the others', async () => {
-  const { call, due, nodes, settle } = await four();
-  const calls = [call('a', { due: due + 100 }), call('d', { due: due + 100 })];
-  void nodes.a.leave();
-  expect(await settle(...calls)).toEqual(['no-majority', 'ran']);
 });

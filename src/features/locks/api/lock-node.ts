@@ -92,7 +92,10 @@ export class LockNode {
     handle.events.on('lock-referee-taken', ({ term }) => {
       handle.node.logger.debug(`this node leads the locks in term ${term}, by the referee`);
     });
-    handle.events.on('lock-referee-reset', () => handle.node.warn(RESET));
+    const resets = new ReportLimit(OTHER_WARNING_MS);
+    handle.events.on('lock-referee-reset', () => {
+      if (resets.add(platform.now()) > 0) handle.node.warn(RESET);
+    });
     const clockWarnings = new ReportLimit(CLOCK_WARNING_MS);
     handle.events.on('lock-clock-differs', ({ aheadMs }) => {
       if (clockWarnings.add(platform.now()) === 0) return;
@@ -271,8 +274,8 @@ const NO_LIST =
   'this node has no complete list of processes: call `joinCluster` without `name`, give it a ' +
   '`referee`, or give all members the same addresses as `seeds`';
 const RESET =
-  'the record of the referee was deleted, damaged or restored from a backup, so new locks wait ' +
-  'for 10 s, and earlier jobs are skipped: stop all processes before a restore (REFEREE_FAILED)';
+  'the record of the referee was deleted, damaged or restored from a backup, which can give a ' +
+  'lock two holders: stop all processes before such a change (REFEREE_FAILED)';
 const CLOCK_ADVICE = 'correct the wrong one, because jobs are due by that of the referee';
 const CLOCK_WARNING_MS = 600_000;
 /** Two rounds. A join does not wait for a process that is paused. */

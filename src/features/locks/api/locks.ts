@@ -95,7 +95,9 @@ export class LocksApi {
     }
     const loop = new SingletonLoop(this.#node, this.#queue, name, run);
     this.#singletons.add(name);
-    const ended = loop.run().finally(() => this.#singletons.delete(name));
+    const ended = this.#node.handle.node
+      .detach(() => loop.run())
+      .finally(() => this.#singletons.delete(name));
     return {
       get isRunning() {
         return loop.isRunning;

@@ -96,6 +96,8 @@ export class Leader {
     const changes = caller.exchange.unpack(isFlooding ? { ...parcel, items: [] } : parcel);
     if (changes === undefined) return false;
     if (request.sentMs >= caller.sentMs) this.#hear(caller, route, request, now);
+    if (changes.some((change) => this.#isUnclaimed(change, now)))
+      env.emit({ type: 'lock-referee-reset' });
     for (const change of changes) this.#apply(caller, change, now);
     this.#touched.add(caller);
     if (caller.jobs.size > 0) this.#decideJobs(env, caller);
@@ -172,6 +174,13 @@ export class Leader {
         }
       }
     }
+  }
+
+  /** A holder that reports to a leader without claims shows that the referee has lost a write. */
+  #isUnclaimed(change: Change, now: number): boolean {
+    if (change.type !== 'acquire' || change.token === 0) return false;
+    const isEarly = this.office.mandate === 'referee' && now - this.#sinceMs < SILENCE_MS;
+    return isEarly && this.office.ledger.claims.length === 0;
   }
 
   #addCaller(route: Route, session: number, now: number): Caller | undefined {

@@ -1,0 +1,174 @@
+/** `lock` and `singleton` on the whole protocol, with voters and with a referee. */
+import { describe, expect, test, vi } from 'vitest';
+import { withCode } from '../../../../test/support/with-code.ts';
+import { lockCluster } from '../../../../test/support/world-cluster.ts';
+import { LOCKS_MAX, LONG_LOCKS_MAX } from '../limits.ts';
+
+const forever = () => new Promise<never>(() => {});
+
+describe.each(['voters', 'referee'] as const)('with %s', (decider) => {
+  test('300 transfers that each lock two accounts finish', async () => {
+    const { nodes, settle } = await lockCluster(decider);
+    const { a, b } = nodes;
+    const nested = Array.from({ length: 300 }, (_, i) =>
+      a.lock(`account/${2 * i}`, () => a.lock(`account/${2 * i + 1}`, () => 'done')),
+    );
+    const results = await settle(
+      ...nested,
+      b.lock('migrations', () => 'done'),
+    );
+    expect(new Set(results)).toEqual(new Set(['done']));
+  });
+
+  test('calls with several names in any order exclude each other, and all finish', async () => {
+    const { nodes, settle, sleep } = await lockCluster(decider);
+    const inUse = new Set<string>();
+    const calls = Array.from({ length: 120 }, (_, i) => {
+      const names = [`${i % 5}`, `${(i * 3 + 1) % 7}`, `${i % 5}`];
+      const node = Object.values(nodes)[i % 3]!;
+      return node.lock(names, async () => {
+        const wasFree = names.every((name) => !inUse.has(name));
+        for (const name of names) inUse.add(name);
+        await sleep(node.name, 5);
+        for (const name of names) inUse.delete(name);
+        return wasFree;
+      });
+    });
+    expect(new Set(await settle(...calls))).toEqual(new Set([true]));
+  });
+
+  test('a call with several names does not starve beside calls for each', async () => {
+    const { nodes, world, sleep } = await lockCluster(decider);
+    const hammer = async (node: 'a' | 'b', name: string) => {
+      for (;;) await nodes[node].lock(name, () => sleep(node, 30));
+    };
+    for (const name of ['x', 'y']) for (const node of ['a', 'b'] as const) void hammer(node, name);
+    await world.run(1000);
+    expect(
+      await world.until(
+        nodes.c.lock(['x', 'y'], () => 'both'),
+        500,
+      ),
+    ).toBe('both');
+  });
+
+  test('a long lease outlasts a pause, and the default one gives a warning', async () => {
+    const { nodes, settle, sleep, warnings, world } = await lockCluster(decider);
+    const order: string[] = [];
+    const work = (name: string) => async () => void (await sleep(name[0]!, 1000), order.push(name));
+    const calls = [
+      nodes.a.lock('long', { leaseMs: 30_000 }, work('a long')),
+      nodes.a.lock('x', work('a x')),
+    ];
+    await world.run(500);
+    world.pause('a');
+    calls.push(nodes.b.lock('long', work('b long')), nodes.b.lock('x', work('b x')));
+    await world.run(25_000);
+    world.resume('a');
+    expect(await settle(...calls)).toEqual(Array(4).fill(undefined));
+    expect(order).toEqual(['b x', 'a long', 'a x', 'b long']);
+    expect(warnings.filter((text) => text.includes('`leaseMs`'))).toEqual([
+      expect.stringContaining('"x"'),
+    ]);
+  });
+
+  test('a function that runs past its `leaseMs` rejects with its result', async () => {
+    const { nodes, sleep, world } = await lockCluster(decider);
+    const work = () => sleep('a', 1000).then(() => 42);
+    const late = nodes.a.lock('x', { leaseMs: 2000 }, work).catch((error: unknown) => error);
+    await world.run(500);
+    world.pause('a');
+    await world.run(3000);
+    world.resume('a');
+    expect(await world.until(late)).toMatchObject({ code: 'LOCK_LOST', result: 42 });
+    // Renewals keep even the shortest lease for any time.
+    const patient = nodes.a.lock('x', { leaseMs: 1000 }, () => sleep('a', 60_000).then(() => 43));
+    expect(await world.until(patient, 70_000)).toBe(43);
+  });
+
+  test('a caller that does not reach the leader gets its lock through a relay', async () => {
+    const { nodes, world } = await lockCluster(decider);
+    nodes.a.singleton('one', forever);
+    await world.run(1000);
+    const { leader } = nodes.a.lockStatus;
+    const caller = Object.values(nodes).findLast(({ name }) => name !== leader)!;
+    world.pairCut([[caller.name, leader!]]);
+    await world.run(10_000);
+    expect(
+      await world.until(
+        caller.lock('free', () => 'granted'),
+        6000,
+      ),
+    ).toBe('granted');
+  });
+
+  test('the limit of long leases is named', async () => {
+    const { nodes, world } = await lockCluster(decider);
+    const options = { leaseMs: 3_600_000 };
+    for (let i = 0; i < LONG_LOCKS_MAX; i++) void nodes.a.lock(`${i}`, options, forever);
+    await world.run(1000);
+    await expect(world.until(nodes.b.lock('x', options, forever), 100)).rejects.toThrow(
+      withCode('TOO_MANY_LOCKS', `${LONG_LOCKS_MAX}`),
+    );
+    expect(await world.until(nodes.b.lock('x', { leaseMs: 60_000 }, () => 'ok'))).toBe('ok');
+  });
+
+  test('a singleton with start and stop runs in one place, and moves', async () => {
+    const { nodes, warnings, world } = await lockCluster(decider);
+    const steps: string[] = [];
+    for (const node of [nodes.a, nodes.b]) {
+      node.singleton('poll', {
+        start: () => (steps.push(`start ${node.name}`), node.name),
+        stop: (name) => steps.push(`stop ${name}`),
+      });
+      await world.run(5000);
+    }
+    await world.until(nodes.a.leave());
+    await world.run(1000);
+    expect([steps, warnings]).toEqual([['start a', 'stop a', 'start b'], []]);
+  });
+});
+
+test('100,000 locks outlast their leader, and one more is refused at once', async () => {
+  const { nodes, world } = await lockCluster('referee');
+  const { a, b, c } = nodes;
+  await world.until(c.lock('first', () => {}));
+  const names = (from: number) => Array.from({ length: 250 }, (_, i) => `order/${from + i}`);
+  const lost = vi.fn<() => void>();
+  for (let i = 0; i < LOCKS_MAX; i += 250) {
+    void a.lock(names(i), ({ signal }) => (signal.addEventListener('abort', lost), forever()));
+  }
+  await world.until(() => a.lockStatus.waiting === 0);
+  const refused = withCode('TOO_MANY_LOCKS', `${LOCKS_MAX}`);
+  await expect(world.until(a.lock('more', forever), 1)).rejects.toThrow(refused);
+  await expect(world.until(b.lock('more', forever), 100)).rejects.toThrow(refused);
+  world.crash('c');
+  await world.run(20_000);
+  expect(await world.until(b.lock('order/7', { ifAvailable: true }, () => 'twice'))).toBe(
+    undefined,
+  );
+  expect(await world.until(b.locks())).toHaveLength(LOCKS_MAX);
+  expect(lost).not.toHaveBeenCalled();
+}, 60_000);
+
+test('a singleton whose function returns gives one warning', async () => {
+  const { nodes, warnings, world } = await lockCluster('referee');
+  nodes.a.singleton('poll', () => {});
+  await world.run(10_000);
+  expect(warnings).toEqual([expect.stringMatching(/"poll" has returned.*start, stop/)]);
+});
+
+test.each([0, Number.NaN, -1, 30, Infinity, '5000'])('the lease %o is refused', async (leaseMs) => {
+  const { nodes, settle } = await lockCluster('referee');
+  expect(await settle(nodes.a.lock('x', { leaseMs: leaseMs as number }, () => {}))).toEqual([
+    'BAD_OPTION',
+  ]);
+});
+
+test.each([[[]], [['a', '']], [Array.from({ length: 257 }, (_, i) => `${i}`)]])(
+  'a list of names that is empty, has an empty one or is too long is refused (%#)',
+  async (names) => {
+    const { nodes, settle } = await lockCluster('referee');
+    expect(await settle(nodes.a.lock(names, () => {}))).toEqual(['BAD_OPTION']);
+  },
+);
