@@ -398,7 +398,8 @@ export class LockFeature implements Feature {
     const hasLeft = node.isLeaving && !client.mayHaveClaims(now);
     const isWanted = now < this.#wantedUntilMs && !node.hasLeader(now);
     const isAdrift = !this.isRefereed && !node.hasLeader(now) && this.#isVoting(now);
-    const isUnserved = client.isActive(now) && !client.isServed(now) && node.mandate !== 'voters';
+    const obeysVoters = !this.isRefereed && node.mandate === 'voters';
+    const isUnserved = client.isActive(now) && !client.isServed(now) && !obeysVoters;
     const wantsLeader = !hasLeft && (isWanted || isAdrift || isUnserved);
     return { wantsLeader, mayLead: this.mayLead, hasLeft };
   }

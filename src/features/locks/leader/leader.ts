@@ -256,8 +256,9 @@ export class Leader {
       state: 'new',
     };
     caller.calls.set(id, call);
-    if (this.#table.size >= NAMES_IN_TABLE_MAX) this.#refuse(call, 'full', now);
-    else if (token > 0) this.#hold(call, now);
+    // A holder ignores a refusal, so its report must count also in a full table.
+    if (token > 0) this.#hold(call, now);
+    else if (this.#table.size >= NAMES_IN_TABLE_MAX) this.#refuse(call, 'full', now);
     else if (names.every((name) => this.#table.isUnused(name))) this.#take(call, now);
     else if (acquire.ifAvailable) this.#undecided.add(call);
     else this.#table.enqueue(call);
