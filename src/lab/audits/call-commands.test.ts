@@ -105,6 +105,15 @@ test('a lock may have two holders only if a firewall has refused connections', (
   expect(run(timeline('drop'), grants).checkers).toEqual(['locks']);
 });
 
+test('with a referee, a firewall that refuses gives a lock only one holder', () => {
+  const timeline = [
+    { atMs: 1000, command: 'referee', node: 'n0' },
+    { atMs: 5000, type: 'partition', groups: [['n0']], mode: 'reject' },
+    { atMs: 6000, command: 'lock', node: 'n0..n1', argument: 'import@100000' },
+  ];
+  expect(run(timeline)).toEqual({ results: ['granted'], checkers: [] });
+});
+
 test('rings agree after a crash and a change of tags', () => {
   const timeline = [
     { atMs: 1000, command: 'ring', node: 'all', argument: 'rooms' },

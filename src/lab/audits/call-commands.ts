@@ -1,6 +1,6 @@
 /**
- * The commands `send`, `run-once`, `ring`, `lock` and `job` of scenarios. Each emits an event that
- * tells the audits of its call, because the protocol reports only results.
+ * The commands `send`, `run-once`, `ring`, `lock`, `job` and `referee` of scenarios. Each emits an
+ * event that tells the audits of its call, because the protocol reports only results.
  */
 import type { HearsayEnv, HearsayEvent } from '../../cluster/protocol/features.ts';
 import type { HearsayProtocol } from '../../cluster/protocol/protocol.ts';
@@ -21,6 +21,7 @@ type CallEvent =
   /** The audit makes these calls, because it has the list of processes that they need. */
   | { readonly type: 'lock-wanted'; readonly name: string; readonly holdMs: number }
   | { readonly type: 'job-wanted'; readonly key: string; readonly dueMs: number }
+  | { readonly type: 'referee-wanted' }
   | ({ readonly type: 'ring-opened' } & RingSpec);
 
 /** Any event of a scenario. */
@@ -61,6 +62,10 @@ export const CALL_COMMANDS = {
   job(_protocol: HearsayProtocol, env: HearsayEnv, argument = ''): void {
     const [key, atMs] = timedNameOf(argument);
     emit(env, { type: 'job-wanted', key, dueMs: WALL_START_MS + atMs });
+  },
+  /** Gives all nodes a referee. It has no effect after the first `lock` or `job`. */
+  referee(_protocol: HearsayProtocol, env: HearsayEnv): void {
+    emit(env, { type: 'referee-wanted' });
   },
 };
 

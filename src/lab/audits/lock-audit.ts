@@ -2,10 +2,11 @@
  * Takes the locks and applies for the jobs of a scenario, and checks them: no two holders, no
  * falling token, no job twice. A lock that no other call wants is granted if all nodes are healthy.
  *
- * The list of processes shows the running nodes at once, as that of one machine does. Faults can
+ * The list of processes shows the running nodes at once, as that of one machine does. After the
+ * command `referee`, the nodes have a referee instead, which no fault cuts off. Faults can
  * break the other conditions in the manual: see `#isExcused`.
  */
-import { withoutStream, type NodeId } from '../../core/index.ts';
+import { withoutStream, Xoshiro128, type NodeId } from '../../core/index.ts';
 import type { LockEnv } from '../../features/locks/env.ts';
 import { locksFeature } from '../../features/locks/index.ts';
 import type { ProcessList } from '../../features/locks/process-list.ts';
@@ -23,6 +24,8 @@ import {
   type Holding,
   type Party,
 } from '../locks/lock-history.ts';
+import { SimReferee, type RefereeUser } from '../locks/sim-referee.ts';
+import { Choices } from '../search/scenario-choices.ts';
 import type { HearsaySimulation, HearsaySimulationHost } from '../systems/hearsay-simulation.ts';
 import { callName, type AuditedEvent } from './call-commands.ts';
 import { CALM_MS } from './call-log.ts';
@@ -58,6 +61,7 @@ export class LockAudit implements Checker {
   readonly #open = new Map<string, Call>();
   /** Time at which each lock was last held. */
   readonly #heldMs = new Map<string, number>();
+  #referee: SimReferee | undefined;
   #foundedMs = -Infinity;
   #lastId = 0;
 
@@ -70,6 +74,8 @@ export class LockAudit implements Checker {
   handleEvent(host: HearsaySimulationHost, event: AuditedEvent): void {
     if (event.type === 'lock-wanted') this.#acquire(host, event.name, event.holdMs);
     else if (event.type === 'job-wanted') this.#apply(host, event.key, event.dueMs);
+    else if (event.type === 'referee-wanted') this.#addReferee();
+    else if (event.type === 'lock-referee-asked') this.#referee!.ask(this.#userAt(host), event);
     else if (event.type === 'lock-leader-elected') {
       if (event.isFounding) this.#foundedMs = this.#simulation.elapsedMs;
     } else if (event.type.startsWith('lock-') && 'id' in event) {
@@ -97,6 +103,26 @@ export class LockAudit implements Checker {
       }
     }
     this.#violations.flush(report);
+  }
+
+  /** Nodes with a list and nodes with only a referee would not know of each other. */
+  #addReferee(): void {
+    if (this.#callers.size > 0) return;
+    const choices = new Choices(new Xoshiro128(1, 'referee'));
+    this.#referee ??= new SimReferee(this.#simulation, choices, true);
+  }
+
+  #userAt(host: HearsaySimulationHost): RefereeUser {
+    const caller = this.#callerAt(host);
+    const after = (delayMs: number, task: () => void): void =>
+      this.#simulation.after(delayMs, () => run(task));
+    const run = (task: () => void): void => {
+      if (caller.isRunning) task();
+      else if (caller.isUp) after(RETRY_MS, task);
+    };
+    const handleReferee: RefereeUser['handleReferee'] = (outcome) =>
+      command(caller, (locks, env) => locks.handleReferee(env, outcome));
+    return { machine: host, run, after, handleReferee };
   }
 
   #acquire(host: HearsaySimulationHost, name: string, holdMs: number): void {
@@ -133,7 +159,8 @@ export class LockAudit implements Checker {
       },
     };
     this.#callers.set(nodeId, caller);
-    command(caller, (locks, env) => locks.setUp(env, { list: this.#list }));
+    const setup = this.#referee === undefined ? { list: this.#list } : { hasReferee: true };
+    command(caller, (locks, env) => locks.setUp(env, setup));
     return caller;
   }
 

@@ -86,7 +86,9 @@ function locks(choices: Choices, options: ProgramOptions): ScenarioFault[] {
       return [call(atMs, 'lock', `shared@${holdMs}`), call(atMs, 'job', `job${job}@${dueMs}`)];
     }).flat(),
   );
-  return [...rivals, call(calmTime(choices, options), 'lock', 'last@0')];
+  const last = call(calmTime(choices, options), 'lock', 'last@0');
+  const referee = { atMs: fromMs, type: 'command', node: names[0]!, command: 'referee' } as const;
+  return [...(choices.chance(0.5) ? [referee] : []), ...rivals, last];
 }
 
 /** Some nodes open a ring of all members, or one that depends on a tag that commands change. */
