@@ -1,10 +1,12 @@
 /** Changes a line in a copy of the compiled product and runs the search there. */
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Outcome, Violation } from '../../src/entries/sim.ts';
 import type { LockRun, LockRunKind } from '../../src/lab/locks/lock-search.ts';
+import type { LockRunOptions, runLockSeed } from '../../src/lab/locks/lock-search.ts';
 import type { Mutation } from './mutations.ts';
 
 /** A copy of the product with a planted bug. Call `remove` at the end. */
@@ -33,6 +35,17 @@ export class MutatedBuild {
   searchLocks(kind: LockRunKind, from: number, seeds: number): LockRun | undefined {
     const flags = ['--kind', kind, '--from', `${from}`, '--seeds', `${seeds}`, '--first'];
     return (this.#sim('locks', ...flags) as { readonly found: readonly LockRun[] }).found[0];
+  }
+
+  /** The same beside the code of an older release, which the program does not have. */
+  searchMixedLocks(options: LockRunOptions, seeds: number): LockRun | undefined {
+    const path = join(this.folder, 'dist', 'lab', 'locks', 'lock-search.js');
+    const search = createRequire(import.meta.url)(path) as { runLockSeed: typeof runLockSeed };
+    for (let { seed } = options; seed < options.seed + seeds; seed++) {
+      const run = search.runLockSeed({ ...options, seed });
+      if (run.violation !== undefined) return run;
+    }
+    return undefined;
   }
 
   /** Violations of a recorded scenario in this copy. */

@@ -1,15 +1,36 @@
 /** The locks of release 0.2.0, with the methods that the lab of locks calls today. */
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
+import type { TestContext } from 'vitest';
 import type { LockMembers } from '../../src/features/locks/env.ts';
 import type { LockFeature } from '../../src/features/locks/protocol.ts';
+import { skipWithout } from '../support/required-tool.ts';
 import { RELEASE_WITH_LOCKS } from './build.ts';
 
-/** Messages travel as objects, so one that this release does not know fails the run. */
+interface OldEnv {
+  readonly now: number;
+  emit(event: { type: string }): void;
+}
+
+export function skipWithoutOldLocks(context: TestContext): void {
+  skipWithout(context, `the commit ${RELEASE_WITH_LOCKS.commit}`, () => RELEASE_WITH_LOCKS.isIn());
+}
+
+/** A message that this release does not know fails the run. */
 export function oldLocks(): (members: LockMembers) => LockFeature {
   const path = join(RELEASE_WITH_LOCKS.build(), 'dist', 'features', 'locks', 'protocol.js');
   const Old = createRequire(import.meta.url)(path).LockFeature;
   class Adapted extends Old {
+    constructor(members: LockMembers) {
+      super(members);
+      const applyGrant = this['calls'].applyGrant.bind(this['calls']);
+      this['calls'].applyGrant = (env: OldEnv, ...rest: unknown[]) => {
+        const emit: OldEnv['emit'] = (event) =>
+          env.emit(event.type === 'lock-busy' ? { ...event, type: 'lock-refused' } : event);
+        applyGrant({ now: env.now, emit }, ...rest);
+      };
+    }
+
     start(env: object, { list }: { list: object }) {
       super.start(env, list);
     }
@@ -23,17 +44,7 @@ export function oldLocks(): (members: LockMembers) => LockFeature {
       super.withdraw(env, id);
     }
 
-    handleMessage(env: { emit(event: object): void }, from: number, message: object) {
-      const emit = (event: { type: string }) =>
-        env.emit(event.type === 'lock-busy' ? { ...event, type: 'lock-refused' } : event);
-      const get = (_: object, key: string) => {
-        const value = key === 'emit' ? emit : Reflect.get(env, key);
-        return typeof value === 'function' ? value.bind(env) : value;
-      };
-      super.handleMessage(new Proxy(env, { get }), from, message);
-    }
-
     handleFailure() {}
   }
-  return (members) => Reflect.construct(Adapted, [members]);
+  return (members) => new Adapted(members) as unknown as LockFeature;
 }

@@ -26,6 +26,8 @@ export interface LockGaps {
   readonly pauseMs: number;
   /** Of one job each second, for 130 s. */
   readonly jobsSkipped: number;
+  /** Number of running functions that were aborted. */
+  readonly lostLeases: number;
 }
 
 /** @throws RunError if the promise of locks is broken */
@@ -52,7 +54,7 @@ export function measureLockGaps(
     isHeld = world.holder !== undefined;
   };
   world.runUntil(fromMs + SPAN_MS, observe);
-  const gaps = { withoutHolderMs, pauseMs: pauseMs() };
+  const gaps = { withoutHolderMs, pauseMs: pauseMs(), lostLeases: world.lostLeases };
   world.runUntil(fromMs + SPAN_MS + 5000);
   const { violation } = world;
   if (violation !== undefined) throw new RunError(violation.text, seed, violation.atMs, '');

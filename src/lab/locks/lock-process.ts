@@ -2,6 +2,7 @@
 import type { Peer } from '../../core/index.ts';
 import type { LockEnv } from '../../features/locks/env.ts';
 import type { LockFeature } from '../../features/locks/protocol.ts';
+import type { RefereeOutcome } from '../../features/locks/referee/keeper.ts';
 import { WALL_START_MS } from '../../sim/engine/sim-env.ts';
 import type { Party } from './lock-history.ts';
 import type { LocksOnlyHost } from './locks-only.ts';
@@ -86,6 +87,10 @@ export class LockProcess implements Party {
   /** Runs a command, unless the process has just ended. */
   call(command: (locks: LockFeature, env: LockEnv) => void): void {
     if (this.isUp) this.machine.host.call(({ locks }, env) => command(locks, env));
+  }
+
+  handleReferee(outcome: RefereeOutcome): void {
+    if (this.isUp) this.machine.host.call((node, env) => node.handleReferee(env, outcome));
   }
 
   /** Runs a task by the clock of this process: after a pause, and never after its end. */

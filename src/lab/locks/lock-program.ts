@@ -67,10 +67,26 @@ export class LockProgram {
     this.#acquire({ names: [name] }, () => {}, release);
   }
 
+  /** Takes a lock, and keeps it until `release` or its loss. */
+  hold(name: string, leaseMs?: number): void {
+    this.#acquire({ names: [name], leaseMs }, () => {});
+  }
+
   /** Ends the call of this name. The singleton then waits for its next turn. */
   release(name: string): void {
     const id = [...this.#calls].find(([, call]) => call.names.includes(name))?.[0];
     if (id !== undefined) this.#end(id);
+  }
+
+  applyForJob(key: string, dueMs: number): void {
+    if (this.#isLeaving) return;
+    const id = ++this.#lastId;
+    const process = this.#process;
+    this.#jobs.set(id, key);
+    process.call((locks, env) => locks.applyForJob(env, { id, key, dueMs }));
+    process.after(JOB_TIMEOUT_MS, () => {
+      if (this.#jobs.delete(id)) process.call((locks, env) => locks.release(env, id));
+    });
   }
 
   leave(): void {
@@ -155,23 +171,12 @@ export class LockProgram {
     const { choices, isBusy } = this.#context;
     const dueMs = (Math.floor(process.wallMs / 1000) + 1) * 1000;
     process.after(dueMs - process.wallMs + LATE_MS, () => {
-      if (process.wallMs >= dueMs) this.#apply(tickKey(dueMs), dueMs);
+      if (process.wallMs >= dueMs) this.applyForJob(tickKey(dueMs), dueMs);
       for (const job of isBusy && dueMs % RARE_JOBS_MS === 0 ? ['mail', 'report'] : []) {
         const delayMs = choices.below(choices.pick(CALL_DELAYS_MS));
-        process.after(delayMs, () => this.#apply(`${job}/${dueMs}`, dueMs));
+        process.after(delayMs, () => this.applyForJob(`${job}/${dueMs}`, dueMs));
       }
       this.#scheduleJobs();
-    });
-  }
-
-  #apply(key: string, dueMs: number): void {
-    if (this.#isLeaving) return;
-    const id = ++this.#lastId;
-    const process = this.#process;
-    this.#jobs.set(id, key);
-    process.call((locks, env) => locks.applyForJob(env, { id, key, dueMs }));
-    process.after(JOB_TIMEOUT_MS, () => {
-      if (this.#jobs.delete(id)) process.call((locks, env) => locks.release(env, id));
     });
   }
 }

@@ -9,8 +9,10 @@ import { SeedsSource } from './list-sources.ts';
 import type { LockProcess } from './lock-process.ts';
 import { tickKey } from './lock-program.ts';
 import { LockWorld, type LockWorldOptions } from './lock-world.ts';
+import { REFEREE_SEQUENCES } from './referee-sequences.ts';
 import { SEQUENCES, type Sequence } from './sequences.ts';
 import { runStorm } from './storm.ts';
+import { UPGRADE_SEQUENCES } from './upgrade-sequences.ts';
 import { runUpgrades } from './upgrades.ts';
 
 const KINDS = {
@@ -26,6 +28,8 @@ const KINDS = {
   'upgrade-one-machine': { source: 'one-machine', run: runUpgrades, weight: 10 },
   'upgrade-table': { source: 'table', run: runUpgrades, weight: 10 },
   ...SEQUENCES,
+  ...REFEREE_SEQUENCES,
+  ...UPGRADE_SEQUENCES,
 } as const;
 
 interface Kind extends Sequence {

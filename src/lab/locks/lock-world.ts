@@ -59,6 +59,8 @@ export class LockWorld implements ProgramContext {
   /** True if a token fell or a job repeated for that reason. */
   isExcused = false;
   readonly counts = { processes: 0, elections: 0, foundings: 0, grants: 0, jobs: 0 };
+  /** Number of leases that have ended while their function ran. */
+  lostLeases = 0;
   readonly log: ((text: string) => void) | undefined;
   readonly #programs = new Map<LockProcess, LockProgram>();
   readonly #isOneMachine: boolean;
@@ -73,7 +75,10 @@ export class LockWorld implements ProgramContext {
 
   constructor(options: LockWorldOptions) {
     const { seed, source, release = 'voters', machines = MACHINES, trace } = options;
-    const simulation = new Simulation({ design: locksOnly, seed, network: { latency: LATENCY } });
+    const network = { latency: LATENCY };
+    // The codecs take time, so messages travel as objects in most runs.
+    const wire = seed % 4 === 1;
+    const simulation = new Simulation({ design: locksOnly, seed, network, wire });
     this.simulation = simulation;
     this.choices = new Choices(new Xoshiro128(seed, 'locks'));
     this.log = trace && ((text) => trace(simulation.elapsedMs, text));
@@ -127,6 +132,14 @@ export class LockWorld implements ProgramContext {
     this.simulation.runUntil(isOver, Math.max(0, atMs - this.elapsedMs));
   }
 
+  runFor(ms: number): void {
+    this.runUntil(this.elapsedMs + ms);
+  }
+
+  startSome(count: number): LockProcess[] {
+    return Array.from({ length: count }, () => this.start());
+  }
+
   /** Starts a process: by default on a free seed, or else on the longest unused machine. */
   start(machine = this.#nextMachine()): LockProcess {
     this.#free.delete(machine);
@@ -150,6 +163,12 @@ export class LockWorld implements ProgramContext {
     return process;
   }
 
+  /** Sets `release`, and starts a process. Without the old code, `voters` stands in for it. */
+  startAs(release: Release): LockProcess {
+    this.release = release === 'old' && !this.hasOldRelease ? 'voters' : release;
+    return this.start();
+  }
+
   /** As SIGKILL does. */
   kill(process: LockProcess, ending: Ending): void {
     if (!process.isUp) return;
@@ -163,6 +182,11 @@ export class LockWorld implements ProgramContext {
         other.call((locks, env) => locks.handleFailure(env, process.nodeId)),
       );
     }
+  }
+
+  /** Delays the messages that a process sends or is sent from now on. */
+  slow({ machine }: LockProcess, byMs: number): void {
+    this.simulation.apply({ type: 'slow', node: machine.host.name, byMs });
   }
 
   deleteRecord(): void {
@@ -307,6 +331,7 @@ export class LockWorld implements ProgramContext {
     } else if (event.type === 'lock-voters-changed') {
       log?.(`${process.name} writes the voters ${this.#votersOf(process)}`);
     } else if (event.type === 'lock-granted') counts.grants++;
+    else if (event.type === 'lock-lost') this.lostLeases++;
     else if (event.type === 'lock-job-decided' && event.result === 'ran') counts.jobs++;
     this.programOf(process).handleEvent(event as LockEvent);
   }

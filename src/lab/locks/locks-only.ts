@@ -1,9 +1,14 @@
 /** A design with the product's locks and nothing else. Without probes, a run takes few events. */
 import type { Design, Env, MemberView, Membership, Peer } from '../../core/index.ts';
-import { InvariantError, type Protocol, type SendFailure } from '../../core/index.ts';
+import type { Codec, Protocol, SendFailure } from '../../core/index.ts';
+import { callCodec } from '../../features/locks/codec.ts';
 import type { LockEnv, LockEvent, LockMembers, LockMessage } from '../../features/locks/env.ts';
+import { isCallMessage } from '../../features/locks/local-node.ts';
 import type { LockFeature } from '../../features/locks/protocol.ts';
+import type { RefereeOutcome } from '../../features/locks/referee/keeper.ts';
+import { voterCodec } from '../../features/locks/voters/codec.ts';
 import type { FeatureHandOver } from '../../membership/env.ts';
+import type { FeatureCodec } from '../../membership/wire/feature-codec.ts';
 import type { SimHost } from '../../sim/sim-host.ts';
 
 export type LocksOnlyHost = SimHost<LocksOnlyNode, LockMessage, LockEvent>;
@@ -32,6 +37,11 @@ export class LocksOnlyNode implements Protocol<LockMessage, LockEvent>, Membersh
 
   unreachable(env: NodeEnv, peer: Peer, token: number, why: SendFailure): void {
     this.locks.handleSendFailure(env, peer, token, why);
+  }
+
+  handleReferee(env: NodeEnv, outcome: RefereeOutcome): void {
+    this.locks.handleReferee(env, outcome);
+    this.#stopIfLeft(env);
   }
 
   /** Hands over, and then stops. */
@@ -68,8 +78,7 @@ export const locksOnly: Design<
 > = {
   name: 'locks-only',
   share: (book) => book,
-  // No fault here depends on bytes, and counting them takes long.
-  codec: () => ({ sizeOf: () => 0, encode: refuseWire, decode: refuseWire }),
+  codec: () => codec,
   create({ live, createLocks }, book) {
     let token = 0;
     const locks = createLocks({
@@ -88,6 +97,19 @@ export const locksOnly: Design<
   },
 };
 
-function refuseWire(): never {
-  throw new InvariantError('messages of locks-only travel as objects: leave `wire` off');
-}
+const CODECS = [callCodec, voterCodec] as unknown as readonly FeatureCodec<LockMessage>[];
+const TYPES = CODECS.flatMap((part) =>
+  (Object.keys(part.numbers) as LockMessage['type'][]).map((type) => ({ type, part })),
+);
+const codec: Codec<LockMessage> = {
+  sizeOf: (message) => (isCallMessage(message) ? callCodec : voterCodec).sizeOf(message as never),
+  encode(message, to) {
+    const index = TYPES.findIndex(({ type }) => type === message.type);
+    to.u8(index);
+    TYPES[index]!.part.write(message, to);
+  },
+  decode(from) {
+    const { type, part } = TYPES[from.u8()]!;
+    return part.read(type, from);
+  },
+};

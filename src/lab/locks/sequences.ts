@@ -17,17 +17,22 @@ export interface Sequence {
 
 export const SEQUENCES = {
   'holder-cut-off': { source: 'dns', run: holderCutOff },
+  'holder-of-referee': { source: 'none', release: 'referee', run: holderCutOff },
   'grow-then-cut': { source: 'dns', run: growThenCut },
   'unseen-handover': { source: 'dns', run: unseenHandover },
   'last-job': { source: 'dns', run: lastJob },
-  'late-grant': { source: 'one-machine', run: lateGrant },
+  'late-grant': { source: 'one-machine', run: (world) => lateGrant(world, 'old') },
+  'late-reply': { source: 'one-machine', run: (world) => lateGrant(world, 'referee') },
   'last-term': { source: 'dns', run: lastTerm },
   'slow-grants': { source: 'one-machine', run: slowGrants },
+  'slow-replies': { source: 'none', release: 'referee', run: slowGrants },
   'late-sync': { source: 'one-machine', run: lateSync },
   'late-refusal': { source: 'one-machine', run: lateRefusal },
   'split-vote': { source: 'one-machine', run: splitVote },
   blackout: { source: 'one-machine', run: blackout },
   'half-added': { source: 'one-machine', run: halfAdded },
+  'two-at-once': { source: 'one-machine', run: twoAtOnce },
+  'leader-returns': { source: 'one-machine', run: leaderReturns },
   'two-fifths': { source: 'one-machine', run: twoFifths },
   'seeds-cut-off': { source: 'seeds', run: seedsCutOff },
   'rows-expire': { source: 'table', run: rowsExpire },
@@ -42,12 +47,12 @@ export const SEQUENCES = {
 /** The holder is cut off and stops at the last moment. Its clock may be slow. */
 function holderCutOff(world: LockWorld): void {
   world.stopMs = ABORT_MARGIN_MS;
-  startSome(world, 3);
+  world.startSome(3);
   world.runUntil(45_000);
   for (let i = 0; i < 4; i++) {
     world.placeHolder(false);
     if (world.holder !== undefined) world.network.isolate([world.holder.machine], 14_000);
-    runFor(world, world.choices.between(16_000, 17_000));
+    world.runFor(world.choices.between(16_000, 17_000));
   }
 }
 
@@ -55,10 +60,10 @@ function holderCutOff(world: LockWorld): void {
 function growThenCut(world: LockWorld): void {
   const first = world.start();
   world.runUntil(40_000);
-  startSome(world, 4);
-  runFor(world, world.choices.below(20_000));
+  world.startSome(4);
+  world.runFor(world.choices.below(20_000));
   world.network.isolate([first.machine]);
-  runFor(world, 45_000);
+  world.runFor(45_000);
 }
 
 /**
@@ -67,7 +72,7 @@ function growThenCut(world: LockWorld): void {
  */
 function unseenHandover(world: LockWorld): void {
   const { choices, network } = world;
-  const old = startSome(world, 2);
+  const old = world.startSome(2);
   const { machine } = world.start();
   for (const process of old) world.kill(process, 'refuses');
   world.runUntil(70_000);
@@ -81,14 +86,14 @@ function unseenHandover(world: LockWorld): void {
     world.terminate(process, 'refuses');
     if (choices.chance(0.3)) world.after(6000, () => world.start(process.machine));
   }
-  runFor(world, 40_000);
+  world.runFor(40_000);
 }
 
 /** The majority dies behind a partition just after a job. The survivor's clock may be behind. */
 function lastJob(world: LockWorld): void {
   const others = isolateSlowestClock(world);
   for (const process of others) world.kill(process, 'vanishes');
-  runFor(world, 5000);
+  world.runFor(5000);
 }
 
 /** The same just after an election and a grant. */
@@ -100,14 +105,14 @@ function lastTerm(world: LockWorld): void {
     world.after(5, () => others.forEach((process) => world.programOf(process).release(SINGLETON)));
     world.after(15, () => others.forEach((process) => world.kill(process, 'vanishes')));
   };
-  runFor(world, 8000);
+  world.runFor(8000);
 }
 
 /** Cuts one of three processes off for longer than a founding waits. Returns the others. */
 function isolateSlowestClock(world: LockWorld): LockProcess[] {
-  const [survivor, ...others] = startSome(world, 3).sort(
-    (a, b) => a.machine.skewMs - b.machine.skewMs,
-  );
+  const [survivor, ...others] = world
+    .startSome(3)
+    .sort((a, b) => a.machine.skewMs - b.machine.skewMs);
   world.runUntil(45_000);
   world.network.isolate([survivor!.machine]);
   (world.source as DnsSource).lagsMs.set(survivor!, 0);
@@ -117,35 +122,35 @@ function isolateSlowestClock(world: LockWorld): LockProcess[] {
 
 /** Grants take seconds to reach the holder. Then it is cut off. */
 function slowGrants(world: LockWorld): void {
-  startSome(world, 4);
+  world.startSome(4);
   world.runUntil(15_000);
   world.placeHolder(false);
   const { holder = world.live[0]! } = world;
   const byMs = world.choices.between(1500, 4000);
-  world.simulation.apply({ type: 'slow', node: holder.machine.host.name, byMs });
-  runFor(world, 2 * byMs);
+  world.slow(holder, byMs);
+  world.runFor(2 * byMs);
   world.network.cutOneWay([holder.machine], world.machines);
-  runFor(world, 20_000);
-  world.simulation.apply({ type: 'slow', node: holder.machine.host.name, byMs: 0 });
+  world.runFor(20_000);
+  world.slow(holder, 0);
 }
 
 /** A sync that is older than the holder's call is the first that the next term gets from it. */
 function lateSync(world: LockWorld): void {
   const leader = world.start();
-  const holder = world.start();
-  const node = holder.machine.host.name;
+  world.runUntil(100);
+  const holder = world.startAs('old');
   world.runUntil(1000);
-  world.simulation.apply({ type: 'slow', node, byMs: 5000 });
-  runFor(world, 700);
-  world.simulation.apply({ type: 'slow', node, byMs: 0 });
+  world.slow(holder, 5000);
+  world.runFor(700);
+  world.slow(holder, 0);
   for (const process of [holder, leader]) {
-    runFor(world, 100);
+    world.runFor(100);
     world.programOf(process).release(SINGLETON);
   }
-  runFor(world, 100);
+  world.runFor(100);
   world.network.isolate([holder.machine]);
   world.pause(leader, 2500);
-  runFor(world, 10_000);
+  world.runFor(10_000);
 }
 
 /** The only voter elects itself unheard, grants and dies, within a poll of the other process. */
@@ -155,12 +160,12 @@ function lateRefusal(world: LockWorld): void {
   world.runUntil(1000);
   world.pause(first, pauseMs);
   world.network.isolate([first.machine], pauseMs + 1);
-  runFor(world, pauseMs);
+  world.runFor(pauseMs);
   world.programOf(first).touch('report', () => {});
-  runFor(world, 2);
+  world.runFor(2);
   world.kill(first, 'refuses');
   world.programOf(second).touch('report', () => {});
-  runFor(world, 3000);
+  world.runFor(3000);
 }
 
 /**
@@ -168,9 +173,9 @@ function lateRefusal(world: LockWorld): void {
  * term, because a clock that was ahead has raised the terms above the time.
  */
 function splitVote(world: LockWorld): void {
-  const { network, simulation } = world;
+  const { network } = world;
   world.stepClock(world.start(), 3_600_000, 20_000);
-  const [slow, one, other] = startSome(world, 3) as [LockProcess, LockProcess, LockProcess];
+  const [slow, one, other] = world.startSome(3) as [LockProcess, LockProcess, LockProcess];
   world.runUntil(15_000);
   world.pause(world.live[0]!, 3000);
   world.runUntil(20_000);
@@ -178,24 +183,24 @@ function splitVote(world: LockWorld): void {
   world.runUntil(25_000);
   network.cut([one.machine], [other.machine]);
   network.isolate([slow.machine], 3000);
-  simulation.apply({ type: 'slow', node: slow.machine.host.name, byMs: 150 });
+  world.slow(slow, 150);
   for (const process of [one, other]) world.programOf(process).release(SINGLETON);
-  runFor(world, 20_000);
+  world.runFor(20_000);
 }
 
-/** A grant of a leader that has died arrives after the founding. */
-function lateGrant(world: LockWorld): void {
-  const first = world.start();
+/** A grant of a leader that has died arrives after the next one has begun. */
+function lateGrant(world: LockWorld, release: Release): void {
+  const first = world.startAs(release);
   world.runUntil(1000);
-  startSome(world, 2);
+  const later = [release, release === 'old' ? 'voters' : release] as const;
+  for (const each of world.choices.pickSome(later, 2)) world.startAs(each);
   world.runUntil(5000);
-  const node = first.machine.host.name;
-  world.simulation.apply({ type: 'slow', node, byMs: world.choices.between(2500, 6000) });
+  world.slow(first, world.choices.between(2500, 6000));
   world.programOf(first).release(SINGLETON);
-  runFor(world, 5);
+  world.runFor(5);
   world.kill(first, 'refuses');
-  world.simulation.apply({ type: 'slow', node, byMs: 0 });
-  runFor(world, 10_000);
+  world.slow(first, 0);
+  world.runFor(10_000);
 }
 
 /** All links fail and return, those between voters last. Whoever founds is cut off at once. */
@@ -215,7 +220,7 @@ function blackout(world: LockWorld): void {
 /** A fourth voter is half added, and only a bystander learns it. That voter and the leader die. */
 function halfAdded(world: LockWorld): void {
   const { network } = world;
-  startSome(world, 3);
+  world.startSome(3);
   world.runUntil(15_000);
   const fourth = world.start();
   world.runUntil(20_000);
@@ -237,14 +242,41 @@ function halfAdded(world: LockWorld): void {
   world.kill(fourth, 'refuses');
   network.healAll();
   isolateFounder(world);
-  runFor(world, 20_000);
+  world.runFor(20_000);
+}
+
+/** Two processes can become voters at once. Only they learn of the change. */
+function twoAtOnce(world: LockWorld): void {
+  world.startSome(3);
+  world.runUntil(15_000);
+  const added = world.startSome(2);
+  world.onMoment = (leader) => {
+    world.onMoment = undefined;
+    world.network.isolate([leader, ...added].map(({ machine }) => machine));
+  };
+  world.runUntil(45_000);
+}
+
+/** A leader is cut off until the next one is elected. Then both reach only the third voter. */
+function leaderReturns(world: LockWorld): void {
+  const { network } = world;
+  world.startSome(3);
+  world.runUntil(15_000);
+  const { machine } = world.leader!;
+  network.isolate([machine]);
+  world.onMoment = (next) => {
+    world.onMoment = undefined;
+    network.healAll();
+    network.cut([machine], [next.machine]);
+  };
+  world.runFor(15_000);
 }
 
 /** Two leaders in a row each add a different fifth voter. Then one old voter changes sides. */
 function twoFifths(world: LockWorld): void {
   const { network } = world;
   world.hasMembers = true; // A new leader then reaches all processes in its first round trip.
-  const old = startSome(world, 4);
+  const old = world.startSome(4);
   world.runUntil(15_000);
   const side = [world.leader ?? old[0]!, world.start()].map(({ machine }) => machine);
   world.runUntil(16_000);
@@ -261,15 +293,15 @@ function twoFifths(world: LockWorld): void {
 
 /** All seeds are cut off from the other members, which are more. */
 function seedsCutOff(world: LockWorld): void {
-  const seeds = startSome(world, 3);
-  startSome(world, 4);
+  const seeds = world.startSome(3);
+  world.startSome(4);
   world.runUntil(30_000);
   for (const seed of seeds.slice(1)) world.terminate(seed, 'refuses');
-  runFor(world, 6000);
+  world.runFor(6000);
   for (const { machine } of seeds.slice(1)) world.start(machine);
-  runFor(world, world.choices.below(12_000));
+  world.runFor(world.choices.below(12_000));
   world.network.isolate(seeds.map(({ machine }) => machine));
-  runFor(world, 30_000);
+  world.runFor(30_000);
 }
 
 /** Most voters reach neither the table nor the others. Then they reach the table again. */
@@ -277,29 +309,31 @@ function rowsExpire(world: LockWorld): void {
   const { choices } = world;
   const table = world.source as TableSource;
   table.expiryMs = choices.pick([10_000, 15_000]);
-  const processes = startSome(world, choices.pick([3, 4, 5]));
+  const processes = world.startSome(choices.pick([3, 4, 5]));
   world.runUntil(25_000);
   const hidden = choices.pickSome(processes, processes.length - 1).map(({ machine }) => machine);
   table.replyMsMax = choices.pick([2, 20_000]);
-  runFor(world, POLL_MS);
+  world.runFor(POLL_MS);
   table.replyMsMax = 2;
   world.network.isolate(hidden);
   table.outages.add(hidden);
-  runFor(world, table.expiryMs + choices.below(10_000));
+  world.runFor(table.expiryMs + choices.below(10_000));
   table.outages.clear();
-  runFor(world, 20_000);
+  world.runFor(20_000);
 }
 
 /** One process grows to five while it cannot read the table. Then it is cut off. */
 function oldRows(world: LockWorld): void {
+  const table = world.source as TableSource;
+  const { outages } = table;
+  table.expiryMs = 60_000;
   const { machine } = world.start();
   world.runUntil(15_000);
-  const { outages } = world.source as TableSource;
   outages.add([machine]);
-  startSome(world, 4);
-  runFor(world, world.choices.between(10_000, 14_000));
+  world.startSome(4);
+  world.runFor(world.choices.between(10_000, 14_000));
   world.network.isolate([machine]);
-  runFor(world, 20_000);
+  world.runFor(20_000);
   outages.clear();
 }
 
@@ -316,7 +350,7 @@ function crashLoops(world: LockWorld): void {
       world.after(choices.pick([10, 1000, 6000]), () => loop(machine, lifeMs));
     });
   };
-  for (const { machine } of startSome(world, choices.between(1, 3))) {
+  for (const { machine } of world.startSome(choices.between(1, 3))) {
     loop(machine, choices.pick([2000, 14_000, 34_000]));
   }
   runStorm(world);
@@ -327,21 +361,21 @@ function crashLoops(world: LockWorld): void {
 function votersSlipAway(world: LockWorld): void {
   const { network } = world;
   world.hasMembers = true;
-  const machines = startSome(world, 3).map(({ machine }) => machine);
+  const machines = world.startSome(3).map(({ machine }) => machine);
   world.runUntil(45_000);
   const watcher = world.start();
   (world.source as DnsSource).lagsMs.set(watcher, 30_000);
-  runFor(world, 1000);
+  world.runFor(1000);
   network.cutOneWay(machines, machines, 20_000);
-  runFor(world, 19_000);
+  world.runFor(19_000);
   network.cut([watcher.machine], [world.start().machine]);
-  runFor(world, 1000);
+  world.runFor(1000);
   network.isolate([watcher.machine], world.choices.between(300, 900));
   world.onMoment = () => {
     world.onMoment = undefined;
     for (const { process } of machines) world.after(5, () => world.terminate(process!, 'refuses'));
   };
-  runFor(world, 25_000);
+  world.runFor(25_000);
 }
 
 /** A process whose list lacks a newer one founds and hands over, between two polls of that one. */
@@ -357,7 +391,7 @@ function founderSlipsAway(world: LockWorld): void {
   network.isolate([watcher.machine], 100);
   lagsMs.set(watcher, 15_000);
   network.cut([watcher.machine], [world.start().machine]);
-  runFor(world, 20);
+  world.runFor(20);
   world.terminate(founder, 'refuses');
   world.runUntil(50_000);
 }
@@ -365,12 +399,12 @@ function founderSlipsAway(world: LockWorld): void {
 /** A firewall rejects the connections between two sides, which both reach the table. */
 function rejectingFirewall(world: LockWorld): void {
   const { choices, simulation } = world;
-  const processes = startSome(world, choices.between(2, 5));
+  const processes = world.startSome(choices.between(2, 5));
   world.runUntil(choices.below(30_000));
   const side = choices.pickSome(processes, choices.between(1, processes.length - 1));
   const groups = [side.map(({ machine }) => machine.host.name)];
   simulation.apply({ type: 'partition', name: 'firewall', groups, mode: 'reject' });
-  runFor(world, 40_000);
+  world.runFor(40_000);
   simulation.apply({ type: 'heal', name: 'firewall' });
 }
 
@@ -380,8 +414,8 @@ function equalAddress(world: LockWorld): void {
   const { machine } = world.start();
   world.network.isolate([machine]);
   world.runUntil(world.choices.below(20_000));
-  table.twins = [startSome(world, world.choices.between(1, 3))[0]!.machine, machine];
-  runFor(world, 40_000);
+  table.twins = [world.startSome(world.choices.between(1, 3))[0]!.machine, machine];
+  world.runFor(40_000);
   table.twins = [];
 }
 
@@ -389,12 +423,4 @@ function isolateFounder(world: LockWorld): void {
   world.onMoment = ({ machine }, moment) => {
     if (moment === 'founded') world.network.isolate([machine]);
   };
-}
-
-function startSome(world: LockWorld, count: number): LockProcess[] {
-  return Array.from({ length: count }, () => world.start());
-}
-
-function runFor(world: LockWorld, ms: number): void {
-  world.runUntil(world.elapsedMs + ms);
 }

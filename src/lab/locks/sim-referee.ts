@@ -1,8 +1,18 @@
-/** The referee of a {@link LockWorld}: one record, behind a network that delays and loses. */
+/** The referee of a simulation: one record, behind a network that delays and loses. */
 import type { RefereeOutcome } from '../../features/locks/referee/keeper.ts';
 import { WALL_START_MS } from '../../sim/engine/sim-env.ts';
 import type { Choices } from '../search/scenario-choices.ts';
-import type { LockProcess, Machine, Timers } from './lock-process.ts';
+import type { Timers } from './lock-process.ts';
+
+/** A process that has the referee. */
+export interface RefereeUser {
+  /** Outages name it. */
+  readonly machine: object;
+  /** Runs a task after a pause, and never after the end of the process. */
+  run(task: () => void): void;
+  after(delayMs: number, task: () => void): void;
+  handleReferee(outcome: RefereeOutcome): void;
+}
 
 export class SimReferee {
   record: { readonly text: string; readonly version: string } | undefined;
@@ -11,7 +21,7 @@ export class SimReferee {
   requestMsMax = 2;
   replyMsMax = 2;
   /** Each entry has machines that do not reach the referee. */
-  readonly outages = new Set<readonly Machine[]>();
+  readonly outages = new Set<readonly object[]>();
   readonly #timers: Timers;
   readonly #choices: Choices;
   readonly #hasClock: boolean;
@@ -23,12 +33,12 @@ export class SimReferee {
   }
 
   /** Reads the record or, with `text`, replaces it. */
-  ask(process: LockProcess, { text, version }: { text?: string; version?: string }): void {
+  ask(process: RefereeUser, { text, version }: { text?: string; version?: string }): void {
     let isOpen = true;
     const end = (outcome: RefereeOutcome): void => {
       if (!isOpen) return;
       isOpen = false;
-      process.call((locks, env) => locks.handleReferee(env, outcome));
+      process.handleReferee(outcome);
     };
     process.after(ANSWER_MS_MAX, () => end({ failure: 'the referee does not answer' }));
     this.#carry(process, this.requestMsMax, () => {
@@ -42,7 +52,7 @@ export class SimReferee {
     });
   }
 
-  #carry({ machine }: LockProcess, delayMsMax: number, arrive: () => void): void {
+  #carry({ machine }: RefereeUser, delayMsMax: number, arrive: () => void): void {
     for (const outage of this.outages) if (outage.includes(machine)) return;
     this.#timers.after(this.#choices.between(1, delayMsMax), arrive);
   }

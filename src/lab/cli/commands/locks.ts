@@ -27,14 +27,19 @@ const SEEDS_DEFAULT = 200;
 const SEEDS_MAX = 10_000_000;
 
 const HELP = `
-Each seed gives 1 to 20 processes that take locks and run jobs, a source of
-their list, and deploys, crashes, pauses, partitions and wrong clocks. No lock
-may have two holders, no token may fall, and no job may run twice. After the
-faults, locks and jobs must work again. Exit code 1: there was a violation.
+Each seed gives 1 to 20 processes that take locks and run jobs, and deploys,
+crashes, pauses, partitions and wrong clocks. No lock may have two holders, no
+token may fall, and no job may run twice. After the faults, locks and jobs must
+work again. Exit code 1: there was a violation.
+
+The kinds file-referee, postgres and kubernetes have a referee that can fail,
+lag or lose its record. In the kinds upgrade-*, deploys turn it on and off. The
+kinds dns, seeds, one-machine, table and links have voters. The others are
+scripted sequences.
 
 Examples:
   hearsay sim locks --seeds 2000
-  hearsay sim locks --kind table --seeds 500 --json
+  hearsay sim locks --kind postgres --seeds 500 --json
   hearsay sim locks --from 194 --trace`;
 
 export function registerLocks(sim: Command): void {
