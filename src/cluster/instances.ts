@@ -204,6 +204,7 @@ export class Instances implements FeatureNode {
       {
         seeds: [...this.#seeds],
         hasSeedsFunction: seedsFunction !== undefined,
+        asksReferee: seedsFunction === this.#options.referee?.seeds,
         knownAddresses: liveAddresses.slice(0, KNOWN_ADDRESSES_MAX),
         tags,
         timeoutMs,

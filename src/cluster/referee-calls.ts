@@ -5,7 +5,7 @@ import type { FeatureHandle } from '../features/kit/feature-handle.ts';
 import type { LockFeature } from '../features/locks/protocol.ts';
 import { createAbortController, type AbortSignalLike } from '../membership/api/node-handle.ts';
 import { causeText } from './joining/returned-seeds.ts';
-import type { Referee, RefereeAnswer, RefereeChange } from './options/referee.ts';
+import type { OwnAnswer, Referee, RefereeAnswer, RefereeChange } from './options/referee.ts';
 
 export interface FirstAnswerOptions {
   /** Infinity to keep trying. */
@@ -19,6 +19,7 @@ export class RefereeCalls {
   readonly #cluster: string;
   readonly #warnings = new ReportLimit(WARNING_INTERVAL_MS);
   #hasWarned = false;
+  #loggedDoubt: string | undefined;
   /** Gets each outcome while a join waits. */
   #onOutcome: ((error?: HearsayError) => void) | undefined;
   #giveUp = (): void => {};
@@ -44,7 +45,7 @@ export class RefereeCalls {
     let abort = (): void => {};
     try {
       await new Promise<void>((resolve, reject) => {
-        let last = slowError(timeoutMs);
+        let last = slowRefereeError(timeoutMs);
         abort = () => reject(new HearsayError('ABORTED', 'the join was cancelled by its signal'));
         if (signal?.aborted === true) abort();
         signal?.addEventListener('abort', abort);
@@ -70,6 +71,8 @@ export class RefereeCalls {
     const outcome = await this.#ask(change).catch(toRefereeError);
     if (instance?.phase === 'stopped') return;
     const error = outcome instanceof HearsayError ? outcome : undefined;
+    const { warning = this.#loggedDoubt } = outcome as OwnAnswer;
+    if (warning !== this.#loggedDoubt) node.warn((this.#loggedDoubt = warning!));
     later((locks, env) => {
       locks.handleReferee(
         env,
@@ -91,8 +94,8 @@ export class RefereeCalls {
     try {
       const answer = await new Promise<RefereeAnswer>((resolve, reject) => {
         this.#giveUp = () => {
-          reject(slowError(ANSWER_MS_MAX));
-          controller.abort(slowError(ANSWER_MS_MAX));
+          reject(slowRefereeError(ANSWER_MS_MAX));
+          controller.abort(slowRefereeError(ANSWER_MS_MAX));
         };
         cancel = this.#handle.node.platform.after(ANSWER_MS_MAX, this.#giveUp);
         const asked = change ? referee.replace({ ...request, ...change }) : referee.read(request);
@@ -133,7 +136,7 @@ function toRefereeError(cause: unknown): HearsayError {
   return new HearsayError('REFEREE_FAILED', text, { cause });
 }
 
-function slowError(ms: number): HearsayError {
+export function slowRefereeError(ms: number): HearsayError {
   const advice = 'check that it runs, and give it a connection that nothing else uses';
   return new HearsayError('REFEREE_FAILED', `referee: no answer within ${ms / 1000} s: ${advice}`);
 }

@@ -1,9 +1,15 @@
-/** `postgresReferee` with real servers and clients, but without nodes. */
+/** `postgresReferee` with real servers and clients. `test/kernel` has its locks. */
 import { Client, type Pool, type PoolConfig } from 'pg';
 import postgres from 'postgres';
 import { afterAll, beforeAll, beforeEach, describe, test, type TestContext } from 'vitest';
 import type { NodeSeedsRequest, SeedsResult } from '../../src/cluster/options/seeds-function.ts';
-import type { Referee, RefereeRecord, SeedsFunction } from '../../src/entries/hearsay.ts';
+import { SILENT } from '../../src/core/logger.ts';
+import {
+  joinCluster,
+  type Referee,
+  type RefereeRecord,
+  type SeedsFunction,
+} from '../../src/entries/hearsay.ts';
 import { postgresReferee, postgresSeeds, type PostgresQuery } from '../../src/entries/postgres.ts';
 import { refereeTests } from '../../src/entries/testing.ts';
 import { RELEASE_WITH_LOCKS } from '../released/build.ts';
@@ -189,6 +195,20 @@ describe.concurrent('two schemas', () => {
     await t.expect(second.read(SHOP)).rejects.toMatchObject({ name: 'UsageError' });
   });
 
+  test('give a node one warning, also if it has seeds of its own', async (t) => {
+    const options = { table: 'both' };
+    const [one, other] = [await roleOf(t, 'one'), await roleOf(t, 'other')];
+    for (const query of [one, other])
+      await list(postgresSeeds(query, options), 1, { cluster: 'a' });
+    for (const own of [{}, { seeds: () => [] }]) {
+      const warnings: string[] = [];
+      const logger = { ...SILENT, warn: (text: string) => void warnings.push(text) };
+      const referee = postgresReferee(one, options);
+      await (await joinCluster({ ...NODE, ...own, referee, logger })).leave();
+      t.expect(warnings.filter((text) => text.includes('search_path'))).toHaveLength(1);
+    }
+  });
+
   test('do not move a running process when its search_path changes', async (t) => {
     const query = server.queryOf(t, { max: 1 });
     const referee = postgresReferee(query, { table: 'pinned' });
@@ -231,6 +251,25 @@ describe.concurrent('a failure names its cause', () => {
     const [port = 0] = await freePorts(1);
     await expectFailures(t, server.queryOf(t, { port }), 'down');
     await expectFailures(t, unsafeOf(t, { port }), 'down');
+  });
+
+  test('in a join, with one code whether the server is down or silent', async (t) => {
+    const relay = new Relay();
+    t.onTestFinished(() => relay.close());
+    relay.setCut(true);
+    const [[closed = 0], silent] = [await freePorts(1), await relay.listen(server.port)];
+    const join = async (port: number, joinTimeoutMs: number) =>
+      joinCluster({
+        ...NODE,
+        referee: postgresReferee(server.queryOf(t, { port })),
+        joinTimeoutMs,
+      });
+    await Promise.all([
+      t.expect(join(closed, 4000)).rejects.toThrow(failure('down')),
+      // The join ends before the first call, or after it.
+      t.expect(join(silent, 1000)).rejects.toThrow(failure('no answer')),
+      t.expect(join(silent, 11_000)).rejects.toThrow(failure('no answer')),
+    ]);
   });
 
   test('no right to connect', async (t) => {
@@ -336,6 +375,7 @@ describe.concurrent('a failure names its cause', () => {
   });
 });
 
+const NODE = { cluster: 'nodes', bind: '127.0.0.1:0', logger: SILENT };
 const SHOP = { cluster: 'shop', signal: new AbortController().signal };
 
 function failure(words: string): Error {

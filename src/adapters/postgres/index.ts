@@ -1,5 +1,5 @@
 /** Lets processes find each other and decide about locks through the application's own Postgres. */
-import type { Referee } from '../../cluster/options/referee.ts';
+import type { OwnAnswer, Referee } from '../../cluster/options/referee.ts';
 import { checkExpiry, type SeedsFunction } from '../../cluster/options/seeds-function.ts';
 import { checkFunction, checkOptionNames } from '../../core/arguments.ts';
 import { readRecord, replaceRecord } from './record-row.ts';
@@ -44,7 +44,10 @@ export function postgresReferee(
 ): Referee {
   const { table, expiryMs } = open('referee', query, options);
   const referee: Referee = {
-    read: async ({ cluster, signal }) => table.use(signal, async (run) => readRecord(run, cluster)),
+    async read({ cluster, signal }): Promise<OwnAnswer> {
+      const answer = await table.use(signal, async (run) => readRecord(run, cluster));
+      return { ...answer, warning: table.warning };
+    },
     replace: async ({ cluster, signal, ...change }) =>
       table.use(signal, async (run) => replaceRecord(run, cluster, change)),
   };

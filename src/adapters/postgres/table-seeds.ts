@@ -22,9 +22,13 @@ export function tableSeeds(table: Table, expiryMs: number, referee?: object): Se
       const id = idOf(request);
       const { rows, neighbour } = await renewAndRead(run, { ...request, id, host, expiryMs });
       const reachable = reachableRows(rows, id);
-      const warnings = [table.warning, neighbour && neighbourWarning(request.cluster, neighbour)];
+      const usesReferee = id !== request.id;
+      const warnings = [
+        usesReferee ? undefined : table.warning, // Otherwise `read` tells it.
+        neighbour && neighbourWarning(request.cluster, neighbour),
+      ];
       return withNotes(addressesOf(reachable), {
-        isRefereed: id.endsWith(MARK) ? rows.every((row) => row.id.endsWith(MARK)) : undefined,
+        isRefereed: usesReferee ? rows.every((row) => row.id.endsWith(MARK)) : undefined,
         listEntries: reachable.map((row) => ({ ...row, version: `${row.expiresMs}` })),
         warnings: warnings.filter((text) => typeof text === 'string'),
       });

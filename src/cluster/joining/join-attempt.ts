@@ -16,6 +16,7 @@ import type { Logger } from '../events/logger.ts';
 import type { AbortSignalLike } from '../../membership/api/node-handle.ts';
 import type { Platform } from '../platform.ts';
 import { rejectionText } from './rejection-text.ts';
+import { slowRefereeError } from '../referee-calls.ts';
 import { seedsError } from './returned-seeds.ts';
 import type { SeedsListener } from './seed-calls.ts';
 import { adviceForNames, adviceForSeeds, errorCodeOf } from './seed-problems.ts';
@@ -26,6 +27,8 @@ export interface JoinAttemptOptions {
   readonly seeds: readonly string[];
   /** True if a function gives more seeds. The timeouts start again at its first result. */
   readonly hasSeedsFunction?: boolean;
+  /** True if that function is the referee's, whose failures have their own code. */
+  readonly asksReferee?: boolean;
   /** Members of the previous instance, contacted a few times in addition to the seeds. */
   readonly knownAddresses: readonly Address[];
   readonly tags: Tags;
@@ -153,7 +156,10 @@ export class JoinAttempt implements SeedsListener {
   #awaitSeedsFunction(waitMs: number): void {
     this.#after(waitMs, () => {
       if (this.#resolved.has(FUNCTION)) return;
-      const error = this.#seedsFailure ?? seedsError(`has not answered within ${waitMs / 1000} s`);
+      const slow = this.#options.asksReferee
+        ? slowRefereeError(waitMs)
+        : seedsError(`has not answered within ${waitMs / 1000} s`);
+      const error = this.#seedsFailure ?? slow;
       if (!this.#options.retry) return this.#fail(error);
       this.#options.logger.warn(`${error.message}; this node keeps trying`);
       this.#awaitSeedsFunction(Math.min(waitMs * 2, REPORT_WAIT_MS_MAX));

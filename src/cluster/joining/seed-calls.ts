@@ -11,14 +11,16 @@ import type { NoProcessList, ProcessList } from '../../features/locks/process-li
 import { createAbortController, type Signal } from '../../membership/api/node-handle.ts';
 import type { Logger } from '../events/logger.ts';
 import type { NodeInstance } from '../node-instance.ts';
+import type { Referee } from '../options/referee.ts';
 import type { NodeSeedsRequest, SeedsFunction, SeedsResult } from '../options/seeds-function.ts';
 import type { Platform } from '../platform.ts';
+import { slowRefereeError } from '../referee-calls.ts';
 import { checkReturnedSeeds, seedsError, toSeedsError } from './returned-seeds.ts';
 
 export interface SeedCallsOptions {
   readonly seeds: SeedsFunction;
   readonly cluster: string;
-  readonly referee?: object | undefined;
+  readonly referee?: Referee | undefined;
   /** The option `seedsStaleMs`. */
   readonly staleMs: number | undefined;
   /** Interval and time limit of the calls, if their result is not complete. */
@@ -225,7 +227,10 @@ export class SeedCalls {
     try {
       await new Promise<void>((resolve, reject) => {
         const abort = (): void => {
-          const error = seedsError(`has not answered within ${limitMs / 1000} s`, SLOW_ADVICE);
+          const error =
+            this.#options.seeds === this.#options.referee?.seeds
+              ? slowRefereeError(limitMs)
+              : seedsError(`has not answered within ${limitMs / 1000} s`, SLOW_ADVICE);
           this.#timeoutsInRow++;
           reject(error);
           controller.abort(error);

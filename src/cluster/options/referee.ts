@@ -40,6 +40,12 @@ export interface RefereeAnswer {
   readonly wallMs?: number | undefined;
 }
 
+/** What a referee of this package can tell beside the record. Not public. */
+export interface OwnAnswer extends RefereeAnswer {
+  /** A doubt about the set-up. The node logs it once. */
+  readonly warning?: string | undefined;
+}
+
 export interface RefereeRecord {
   readonly text: string;
   /** Changes with each write. It never returns with another text, not even after a deletion. */
