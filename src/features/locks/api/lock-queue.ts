@@ -52,29 +52,50 @@ export class QueuedCall {
   }
 
   grant(token: number, remainingMs: (call: QueuedCall) => number): void {
-    const signal = (): Signal => this.#signal();
-    const remaining = (): number => (this.#aborted ? 0 : remainingMs(this));
     this.isGranted = true;
-    this.#resolve({
-      get signal() {
-        return signal();
-      },
-      token,
-      get remainingMs() {
-        return remaining();
-      },
-    });
+    this.#resolve(new GrantedLease(this, token, remainingMs));
   }
 
   refuse(): void {
     this.#resolve(undefined);
   }
 
-  #signal(): Signal {
+  get signal(): Signal {
     this.#controller ??= createAbortController();
     if (this.#aborted !== undefined) this.#controller.abort(this.#aborted.reason);
     return this.#controller.signal;
   }
+}
+
+/** Its getters are own properties, so that a copy has them. All leases share their functions. */
+class GrantedLease implements Lease {
+  declare readonly signal: Signal;
+  declare readonly remainingMs: number;
+  readonly token: number;
+  readonly #call: QueuedCall;
+  readonly #remainingMs: (call: QueuedCall) => number;
+
+  constructor(call: QueuedCall, token: number, remainingMs: (call: QueuedCall) => number) {
+    this.#call = call;
+    this.#remainingMs = remainingMs;
+    this.token = token;
+    Object.defineProperty(this, 'signal', GrantedLease.#SIGNAL);
+    Object.defineProperty(this, 'remainingMs', GrantedLease.#REMAINING);
+  }
+
+  static readonly #SIGNAL = {
+    enumerable: true,
+    get(this: GrantedLease): Signal {
+      return this.#call.signal;
+    },
+  };
+
+  static readonly #REMAINING = {
+    enumerable: true,
+    get(this: GrantedLease): number {
+      return this.#call.aborted ? 0 : this.#remainingMs(this.#call);
+    },
+  };
 }
 
 export class LockQueue {

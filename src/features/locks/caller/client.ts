@@ -1,4 +1,5 @@
 /** Brings the calls of this node to its leader, and keeps them there. */
+import { BURST_MS } from '../../channel/remote.ts';
 import { type LockEnv, Timer } from '../env.ts';
 import { LEASE_MS, SILENCE_MS, TICK_MS, wholeMs } from '../limits.ts';
 import type { LocalNode } from '../local-node.ts';
@@ -19,6 +20,7 @@ export class Client {
   readonly #node: LocalNode;
   #session: Session | undefined;
   #sessions = 0;
+  #loopUntilMs = -Infinity;
   /** Until then the ledger may have claims of this node, which a new leader must hear about. */
   #claimedUntilMs = -Infinity;
   /** Time of the first request that said that this node leaves. */
@@ -54,6 +56,7 @@ export class Client {
   acquire(env: LockEnv, request: LockRequest): void {
     const lock = this.calls.addLock(env.now, request);
     this.session?.ask(lock, env.now);
+    if (this.isTurnSet) this.#loopUntilMs = env.now + BURST_MS;
     this.touch(env);
   }
 
@@ -64,11 +67,14 @@ export class Client {
     this.touch(env);
   }
 
-  /** The first release of a turn leaves at once, because the program may block or exit next. */
+  /**
+   * The first release of a turn leaves at once, because the program may block or exit next. In a
+   * loop of locks it waits for the next call, which saves a third of all messages.
+   */
   release(env: LockEnv, call: number): void {
     if (!this.calls.remove(call)) return;
     this.session?.exchange.push({ type: 'release', call });
-    this.isUrgent = !this.isTurnSet;
+    this.isUrgent = !this.isTurnSet && env.now >= this.#loopUntilMs;
     this.touch(env);
   }
 
