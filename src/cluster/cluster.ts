@@ -115,7 +115,9 @@ export class Cluster implements AsyncDisposable {
     this.#referee = referee && new RefereeCalls(this.#lockNode.handle, referee, cluster);
     this.#options = options;
     const jobs = new LeaderJobs(this.#lockNode);
-    this.#runOnce = new RunOnceApi(new FeatureHandle(node, runOnceFeature), jobs);
+    this.#runOnce = new RunOnceApi(new FeatureHandle(node, runOnceFeature), jobs, () =>
+      platform.now(),
+    );
     this.#live = new LiveMembers(node);
     this.members = new Members(
       (onlyLive) => node.last?.allMembers(onlyLive) ?? [],

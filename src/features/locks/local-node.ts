@@ -36,7 +36,7 @@ export class LocalNode {
   }
 
   hasLeader(now: number): boolean {
-    return now - this.heardMs < SILENCE_MS;
+    return this.leader !== undefined && now - this.heardMs < SILENCE_MS;
   }
 
   /** A node adopts every higher term, and from then on ignores the leaders of older ones. */

@@ -11,7 +11,7 @@ export function obstacleOf(locks: LockFeature, ownAddress: string): string {
   if (waitMs > 0) return `${UNKNOWN_HOLDER} for another ${Math.ceil(waitMs / 1000)} s: wait`;
   const { record, sinceMs = -Infinity } = keeper?.reading ?? {};
   const isWritten = nowMs - sinceMs < SILENCE_MS;
-  if (record?.leader !== undefined && isWritten && locks.node.office === undefined) {
+  if (record?.leader !== undefined && isWritten && !locks.node.hasLeader(nowMs)) {
     const { name, address } = record.leader;
     const isSame = withoutStream(address) === withoutStream(ownAddress);
     const start = `the referee names ${name} at ${address} as the leader, but`;

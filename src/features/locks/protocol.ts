@@ -138,6 +138,8 @@ export class LockFeature implements Feature {
   handleReferee(env: LockEnv, outcome: RefereeOutcome): void {
     const { client, keeper } = this;
     this.#checkStanding(env);
+    // After an outage, the leader needs as long again to serve this node.
+    if (keeper!.failure !== undefined && !('failure' in outcome)) this.#unservedMs = Infinity;
     keeper!.handleOutcome(env, outcome, this.#needs(env));
     this.voters.isSyncDue = true;
     // A node that may not lead need not wake a leader to learn that nothing is held.
@@ -183,6 +185,7 @@ export class LockFeature implements Feature {
   /** A process has probably crashed. If it has led, the wait for its record begins now. */
   handleFailure(env: LockEnv, nodeId: string): void {
     this.node.office?.handleFailure(nodeId);
+    this.client.handleFailure(nodeId);
     this.keeper?.look();
     this.#checkStanding(env);
     this.#advance(env);
@@ -258,7 +261,7 @@ export class LockFeature implements Feature {
         return client.handleReply(env, from, message);
       case 'lock-notice':
         if (message.mandate && !isStale) voters.follow(env, from, message.mandate);
-        return client.handleNotice(from, message) ? this.keeper?.look() : undefined;
+        return client.handleNotice(from, message) ? this.#loseLeader(from) : undefined;
       case 'lock-sync':
         return this.#handleSync(env, from, message);
       case 'lock-grant':
@@ -274,6 +277,14 @@ export class LockFeature implements Feature {
         if (message.type === 'lock-ask') this.#wantedUntilMs = env.now + WANTED_MS;
         return voters.handle(env, from, message, isStale);
     }
+  }
+
+  /** The leader has said that it leads no longer, so this node looks for the next one at once. */
+  #loseLeader({ nodeId }: Route): void {
+    this.keeper?.look();
+    if (this.node.leader?.nodeId !== nodeId || this.node.mandate !== 'referee') return;
+    this.node.leader = undefined;
+    this.#tickMs = -Infinity;
   }
 
   #handleRequest(env: LockEnv, from: Route, request: Request, isStale: boolean): void {
@@ -343,6 +354,7 @@ export class LockFeature implements Feature {
     this.#checkExit(env);
     const ticks = this.#isVoting(env.now) || client.isActive(env.now);
     const ownMs = Math.min(ticks ? this.#tickMs : Infinity, node.office?.nextMs ?? Infinity);
+    if (this.keeper && client.isServed(env.now)) node.wakeAt(env, client.servedUntilMs);
     node.wakeAt(env, Math.min(ownMs, this.calls.checkLeases(env)));
   }
 

@@ -1,7 +1,7 @@
 /** Runs a job on one member. Named voters choose it, or else the leader of the locks does. */
 import { NAME_BYTES_MAX } from '../../membership/members/member-info.ts';
 import { withCaller } from '../../membership/api/node-handle.ts';
-import { UsageError, textBytes } from '../../core/index.ts';
+import { ReportLimit, UsageError, textBytes } from '../../core/index.ts';
 import { JOB_KEY_BYTES_MAX, VOTERS_BYTES_MAX, VOTERS_MAX } from './messages.ts';
 import type { JobOutcome, RunOnceResult } from './env.ts';
 import {
@@ -37,8 +37,11 @@ export class RunOnceApi {
   readonly #handle: FeatureHandle<RunOnceFeature>;
   readonly #calls: PendingCalls<RunOnceFeature, JobOutcome>;
   readonly #leader: JobDecider;
+  readonly #now: () => number;
+  #lastWarning: { readonly why: string; readonly limit: ReportLimit } | undefined;
 
-  constructor(handle: FeatureHandle<RunOnceFeature>, leader: JobDecider) {
+  constructor(handle: FeatureHandle<RunOnceFeature>, leader: JobDecider, now: () => number) {
+    this.#now = now;
     this.#leader = leader;
     this.#handle = handle;
     this.#calls = new PendingCalls(handle, 'runOnce');
@@ -65,15 +68,16 @@ export class RunOnceApi {
     return 'ran';
   }
 
+  /** An outage skips many jobs for one reason. */
   #warn({ key, dueMs }: JobRun, decision: JobDecision): void {
-    const { node } = this.#handle;
-    const job = `job ${JSON.stringify(key)}`;
-    if (decision.result === 'no-majority') {
-      if (decision.why !== undefined) node.warn(`${job} is skipped here: ${decision.why}`);
-    } else if ((decision.dueMs ?? dueMs) !== dueMs) {
-      const advice = 'give the same `due` everywhere, and each run of a job a key of its own';
-      node.warn(`${job} was decided with another due time: ${advice}`);
-    }
+    const isSkipped = decision.result === 'no-majority';
+    if (isSkipped ? decision.why === undefined : (decision.dueMs ?? dueMs) === dueMs) return;
+    const why = isSkipped ? `is skipped here: ${decision.why}` : OTHER_DUE;
+    if (this.#lastWarning?.why !== why)
+      this.#lastWarning = { why, limit: new ReportLimit(WARNING_MS) };
+    const count = this.#lastWarning.limit.add(this.#now());
+    const more = count > 1 ? ` (and ${count - 1} before it)` : '';
+    if (count > 0) this.#handle.node.warn(`job ${JSON.stringify(key)}${more} ${why}`);
   }
 
   async #askVoters(run: JobRun, voters: string[]): Promise<JobDecision> {
@@ -111,5 +115,9 @@ function dueMsOf(due: RunOnceOptions['due'] | undefined): number {
   throw badArgument('runOnce: due', 'give the scheduled time as a Date or in ms since 1970');
 }
 
+const OTHER_DUE =
+  'was decided with another due time: give the same `due` everywhere, and each run of a job a ' +
+  'key of its own';
+const WARNING_MS = 10_000;
 /** Outlasts most pauses and short partitions. */
 const TIMEOUT_MS = 30_000;

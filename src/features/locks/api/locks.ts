@@ -54,6 +54,7 @@ export class LocksApi {
   /** The calls inside whose functions the present code runs. */
   #context: AsyncContext<readonly QueuedCall[]> | undefined;
   readonly #holding = new Set<QueuedCall>();
+  #isDisabling = false;
   readonly #singletons = new Set<string>();
 
   constructor(node: LockNode) {
@@ -155,9 +156,19 @@ export class LocksApi {
       throw new LockLostError(overrunText(call, overMs), result);
     } finally {
       this.#holding.delete(call);
-      if (this.#holding.size === 0) context?.disable();
+      this.#disableContextSoon();
       this.#queue.release(call);
     }
+  }
+
+  /** Not at once, because turning the context off and on costs as much as a lock. */
+  #disableContextSoon(): void {
+    if (this.#isDisabling || this.#holding.size > 0) return;
+    this.#isDisabling = true;
+    this.#node.platform.beforeInput?.(CONTEXT_MS, () => {
+      this.#isDisabling = false;
+      if (this.#holding.size === 0) this.#context?.disable();
+    });
   }
 
   #checkNesting(name: string): void {
@@ -210,6 +221,7 @@ function abortedError({ reason }: AbortSignalLike): HearsayError {
 const HELD = 'another call holds it: raise `timeoutMs`, or see who with `hearsay locks`';
 /** A stack costs a third of a lock, so only so many calls get that of their caller. */
 const STACKS_PER_SECOND_MAX = 250;
+const CONTEXT_MS = 10;
 /** The same as `leave()` gives a function by default. */
 const STOP_MS = 5000;
 /** Outlasts most pauses and short partitions. */

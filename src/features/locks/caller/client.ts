@@ -47,10 +47,19 @@ export class Client {
     return this.calls.size > 0 || now < this.#claimedUntilMs;
   }
 
-  /** False also if the leader replies, but cannot write. */
-  isServed(now: number): boolean {
+  /** Time until which this node has a leader, unless it hears more. That leader must also write. */
+  get servedUntilMs(): number {
     const { repliedMs = -Infinity, coveredMs = -Infinity } = this.session ?? {};
-    return now - repliedMs < 1.5 * TICK_MS && now - coveredMs < STARVED_MS;
+    return Math.min(repliedMs + 1.5 * TICK_MS, coveredMs + STARVED_MS);
+  }
+
+  isServed(now: number): boolean {
+    return now < this.servedUntilMs;
+  }
+
+  /** A process has probably crashed. */
+  handleFailure(nodeId: string): void {
+    if (this.#session?.terms.leader.nodeId === nodeId) this.#session.repliedMs = -Infinity;
   }
 
   acquire(env: LockEnv, request: LockRequest): void {

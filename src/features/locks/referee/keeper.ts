@@ -178,7 +178,8 @@ export class Keeper {
       return this.#doubt(env, record);
     if (leader !== undefined && !isOwn) {
       node.adoptTerm(record.term);
-      node.pointTo(leader, 'referee');
+      // An earlier process at this address has ended, and a twin cannot be reached.
+      if (leader.address !== node.routeOf(env.self).address) node.pointTo(leader, 'referee');
     }
     this.#switch.update(env, record);
     if (!this.#switch.isOn || !needs.mayLead || needs.hasLeft) return;
