@@ -74,9 +74,9 @@ export const ERROR_CODES = {
   VOTERS_DIFFER: 'Two calls of `runOnce` in this cluster have different lists of voters.',
   NO_MAJORITY: 'Too few voters replied, so a task of node-cron is skipped.',
   LOCKS_UNAVAILABLE:
-    'Locks, and jobs without `voters`, need a complete list of processes. This node has none.',
+    'Locks, and jobs without `voters`, need a referee or a complete list of processes.',
   LOCK_TIMEOUT: 'A lock was not granted in time, or there was no leader to ask.',
-  LOCK_LOST: 'The lease of a lock could not be renewed. Its function must stop.',
+  LOCK_LOST: 'The lease of a lock could not be renewed, or its function ran past `leaseMs`.',
   LOCK_NESTED: 'A lock was taken inside itself, where it would wait for ever.',
   TOO_MANY_LOCKS: 'The cluster holds 100,000 locks, or 128 with a lease of over a minute.',
   REFEREE_FAILED: 'The referee of the locks is down, slow or read-only, or refuses this process.',

@@ -24,6 +24,7 @@ import { hearsay } from '../cluster/protocol/index.ts';
 import { hearsayConfig, PRESETS } from '../membership/config.ts';
 import { isFeatureRecord } from '../membership/saved-records.ts';
 import type { Grant } from '../membership/identity/certificate.ts';
+import { outerLocks } from './outer-locks.ts';
 import { detach } from './net/async-context.ts';
 import { Counters } from './net/counters.ts';
 import { Impairments } from './net/impairments.ts';
@@ -132,6 +133,7 @@ export class LiveCluster implements Platform {
   readonly warn = (text: string): void => process.emitWarning(text, 'HearsayWarning');
 
   readonly detach = detach;
+  readonly outerLocks = outerLocks();
 
   readonly watchCredentials: Credentials['watch'] = (report) => this.credentials.watch(report);
 

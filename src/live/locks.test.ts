@@ -1,8 +1,9 @@
 /** What locks need from Node.js: its asynchronous context, its clock, and real streams. */
 import { randomUUID } from 'node:crypto';
 import { setTimeout } from 'node:timers/promises';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { withCode } from '../../test/support/with-code.ts';
+import { SILENT } from '../core/logger.ts';
 import { joinCluster } from './join-cluster.ts';
 
 async function join(cluster: string = randomUUID()) {
@@ -22,6 +23,22 @@ test('a lock inside itself is refused, also through another lock', async () => {
   const beside = node.lock('x', () => 'waited');
   await expect(nested).rejects.toThrow(withCode('LOCK_NESTED', '"x"'));
   expect(await beside).toBe('waited');
+});
+
+test('a lock that `hearsay lock` holds around this process gives a warning', async () => {
+  vi.stubEnv('HEARSAY_LOCK', 'migrations');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const logger = { ...SILENT, warn: vi.fn<() => void>() };
+  const node = await joinCluster({ cluster: randomUUID(), oneMachine: true, logger });
+  onTestFinished(async () => void (await node.leave()));
+  for (const name of ['other', 'migrations']) await node.lock(name, () => {});
+  expect(logger.warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('"migrations"'));
+});
+
+test('a copy of a lease has its signal', async () => {
+  const node = await join();
+  const copy = await node.lock('x', (lease) => ({ ...lease }));
+  expect(copy).toMatchObject({ signal: { aborted: false }, remainingMs: expect.any(Number) });
 });
 
 test('work that a function has left behind may take its lock again', async () => {

@@ -6,7 +6,8 @@ import { withFlagNames } from '../flag-names.ts';
 import { parseSeconds } from '../flags.ts';
 import { terminalColumns } from '../output.ts';
 import { lockLines } from '../text/lock-text.ts';
-import { heldLocks, runLocked } from './locks/run-locked.ts';
+import { outerLocks } from '../../live/outer-locks.ts';
+import { runLocked } from './locks/run-locked.ts';
 
 interface LockFlags extends ControlFlags {
   readonly ifAvailable?: boolean;
@@ -91,7 +92,7 @@ function checkCommand(name: string, words: readonly string[]): void {
     const example = 'hearsay lock backup -- ./backup.sh';
     throw new UsageError('BAD_OPTION', `give a name, then -- and a command: ${example}`);
   }
-  if (heldLocks().includes(name)) {
+  if (outerLocks().includes(name)) {
     const text = `lock ${JSON.stringify(name)} would wait for the command that started it`;
     throw new UsageError('LOCK_NESTED', `${text}: leave out this \`hearsay lock\``);
   }

@@ -1,11 +1,10 @@
 /** Waits for a lock, and runs a command while it holds the lock. */
-import { unescape } from 'node:querystring';
 import { setTimeout as wait } from 'node:timers/promises';
 import type { HearsayClient } from '../../../agent/client/hearsay-client.ts';
 import { HearsayError } from '../../../core/index.ts';
-import { splitList } from '../../../core/setting-text.ts';
 import type { Lease } from '../../../features/locks/api/lock-queue.ts';
 import type { LockOptions } from '../../../features/locks/api/locks.ts';
+import { outerLocks } from '../../../live/outer-locks.ts';
 import { ExitCode } from '../../exit-codes.ts';
 import { writeError } from '../../output.ts';
 import { waitText } from '../../text/lock-text.ts';
@@ -36,7 +35,7 @@ export async function runLocked(
     command = new LockedCommand(words, {
       HEARSAY_LOCK: name,
       HEARSAY_LOCK_TOKEN: String(token),
-      HEARSAY_OUTER_LOCKS: heldLocks().map(encodeURIComponent).join(),
+      HEARSAY_OUTER_LOCKS: outerLocks().map(encodeURIComponent).join(),
     });
     const stop = (): void => {
       command?.stop();
@@ -60,12 +59,6 @@ export async function runLocked(
     // A further signal ends the process while its node leaves.
     for (const signal of STOP_SIGNALS) process.off(signal, onSignal);
   }
-}
-
-/** Returns the locks of each `hearsay lock` that has started this process, the outermost first. */
-export function heldLocks(): string[] {
-  const { HEARSAY_LOCK: inner, HEARSAY_OUTER_LOCKS: outer = '' } = process.env;
-  return inner === undefined ? [] : [...splitList(outer).map((name) => unescape(name)), inner];
 }
 
 /** Says what the command waits for, and again if that changes. */

@@ -14,6 +14,8 @@ export interface LockPlatform {
   readonly processes?: ProcessList | NoProcessList | undefined;
   /** True if the node takes part in locks from its join on, not only from their first use. */
   readonly startsLocks?: boolean | undefined;
+  /** Locks that a parent of this process holds until it ends, perhaps in another cluster. */
+  readonly outerLocks?: readonly string[];
   /** Follows a function through its `await`s, to find a lock that is taken inside itself. */
   createContext?<T>(): AsyncContext<T>;
   /** Like `after`, but a late call does not wait for input. It does not keep the process alive. */

@@ -172,6 +172,12 @@ export class LocksApi {
   }
 
   #checkNesting(name: string): void {
+    if (this.#node.platform.outerLocks?.includes(name) === true) {
+      const what = `lock: the \`hearsay lock\` around this process holds ${JSON.stringify(name)}`;
+      this.#node.handle.node.warnOfUse(
+        `${what}, so this call may wait for ever: take it only once`,
+      );
+    }
     if (!this.#queue.has(name) && !this.#singletons.has(name)) return;
     const text = `lock: ${JSON.stringify(name)} would wait for itself`;
     const isOuter = (call: QueuedCall): boolean =>
