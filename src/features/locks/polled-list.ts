@@ -68,6 +68,10 @@ export class PolledList implements ProcessList {
     return isShared && this.mayVote && this.#options.now() - sentMs <= LIST_AGE_MS_MAX;
   }
 
+  get wasRefereed(): boolean {
+    return this.#referee?.isShared === true;
+  }
+
   get problem(): string | undefined {
     if (this.mayVote && this.addresses().length > 0) return undefined;
     if (this.#failure !== undefined) return this.#failure;

@@ -17,6 +17,11 @@ export interface ProcessList {
    * Undefined if the source never tells.
    */
   readonly isRefereed?: boolean | undefined;
+  /**
+   * True if the last answer, however old, had only processes with the referee. A lease then
+   * outlasts the entry of its holder. A source with `isRunning` must not set it.
+   */
+  readonly wasRefereed?: boolean;
   /** Advertised addresses of the processes. Empty while the source fails or is too stale. */
   addresses(): readonly Address[];
   /** The same at any age, for a leader. For a source in which `addresses` causes a lookup. */

@@ -242,10 +242,10 @@ export class LockFeature implements Feature {
     calls.validUntilMs = this.#needsList ? node.listedUntilMs : Infinity;
   }
 
-  /** A referee keeps the claims of a process that no list shows, unless the kernel ends them. */
+  /** A referee keeps the claims of a process that no list shows. Voters and the kernel do not. */
   get #needsList(): boolean {
     const { mandate, list } = this.node;
-    return this.keeper === undefined || mandate !== 'referee' || list.isRunning !== undefined;
+    return this.keeper === undefined || mandate !== 'referee' || list.wasRefereed !== true;
   }
 
   #handle(env: LockEnv, from: Route, message: LockMessage): void {

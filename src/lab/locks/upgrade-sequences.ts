@@ -1,4 +1,5 @@
 /** Sequences of faults in mixed clusters that random ones reach too rarely. */
+import type { TableSource } from './list-sources.ts';
 import type { LockProcess, Release } from './lock-process.ts';
 import type { LockWorld } from './lock-world.ts';
 import { loseReferee } from './referee-sequences.ts';
@@ -8,6 +9,7 @@ export const UPGRADE_SEQUENCES = {
   'outdated-record': { source: 'one-machine', run: outdatedRecord },
   'last-old-vanishes': { source: 'table', run: lastOldVanishes },
   'founder-beside-referee': { source: 'table', run: founderBesideReferee },
+  'unlisted-holder': { source: 'table', run: unlistedHolder },
   'mixed-record': { source: 'table', run: mixedRecord },
   'silent-old-caller': { source: 'one-machine', run: silentOldCaller },
   'unheard-old-holder': { source: 'dns', run: unheardOldHolder },
@@ -57,6 +59,22 @@ function founderBesideReferee(world: LockWorld): void {
   const old = world.startAs('old');
   world.onMoment = () => world.network.cut([old.machine], [other.machine]);
   world.runFor(forMs + 15_000);
+}
+
+/** A holder with the referee loses the table, and a process without the referee, which founds. */
+function unlistedHolder(world: LockWorld): void {
+  const { outages } = world.source as TableSource;
+  const holder = world.startAs('referee');
+  world.runUntil(15_000);
+  for (const process of [holder, world.startAs('old')]) {
+    world.programOf(process).hold('import', 70_000);
+    world.runFor(world.choices.between(2000, 4000));
+  }
+  world.network.isolate([holder.machine]);
+  outages.add([holder.machine]);
+  if (world.choices.chance(0.5)) loseReferee(world, holder, 40_000);
+  world.runFor(40_000);
+  outages.clear();
 }
 
 /** A rollback ends the last process with the referee. The next one starts after all others. */

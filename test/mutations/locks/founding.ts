@@ -135,10 +135,8 @@ export const FOUNDING_MUTATIONS: readonly LockMutation[] = [
     what: 'a lease outlasts the row of its holder',
     kind: 'rows-expire',
     file: 'features/locks/protocol.ts',
-    text:
-      "return this.keeper === undefined || mandate !== 'referee' || list.isRunning !== " +
-      'undefined;',
-    instead: 'return false;',
+    text: 'const { mandate, list } = this.node;',
+    instead: 'return false; const { mandate, list } = this.node;',
   },
   {
     id: 'expired-voter',

@@ -35,6 +35,14 @@ export const UPGRADE_MUTATIONS: readonly LockMutation[] = [
     instead: 'false &&',
   },
   {
+    id: 'unlisted-holder',
+    what: 'a lease outlasts the row of its holder, although some processes lack the referee',
+    kind: 'unlisted-holder',
+    file: 'features/locks/polled-list.ts',
+    text: 'this.#referee?.isShared === true',
+    instead: 'this.#referee !== undefined',
+  },
+  {
     id: 'no-inheritance',
     what: 'the winner of the last vote omits the ledger of the voters',
     kind: 'old-voters-referee',
