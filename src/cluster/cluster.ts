@@ -461,6 +461,12 @@ export class Cluster implements AsyncDisposable {
     options: LockOptions,
     run: (lease: Lease) => T,
   ): Promise<Awaited<T> | undefined>;
+  /** The same with one name. */
+  lock<T>(
+    name: string,
+    options: LockOptions,
+    run: (lease: Lease) => T,
+  ): Promise<Awaited<T> | undefined>;
   lock(name: string | readonly string[], ...rest: readonly unknown[]): Promise<unknown> {
     const [options = {}, run] = rest.length > 1 ? rest : [{}, ...rest];
     return this.#node.wrapPromise(
@@ -475,7 +481,11 @@ export class Cluster implements AsyncDisposable {
    *
    * @throws HearsayError LOCKS_UNAVAILABLE, HANDLER_TAKEN, BAD_OPTION, NOT_PERMITTED or NOT_RUNNING
    */
-  singleton<T>(name: string, run: ((lease: Lease) => unknown) | SingletonSteps<T>): Singleton {
+  singleton<T>(name: string, run: ((lease: Lease) => unknown) | SingletonSteps<T>): Singleton;
+  // Mocks and `Parameters` take their types from the last form, so that stays as it was released.
+  /** The same with only a function. */
+  singleton(name: string, run: (lease: Lease) => unknown): Singleton;
+  singleton(name: string, run: ((lease: Lease) => unknown) | SingletonSteps): Singleton {
     return this.#locks.singleton(name, run);
   }
 

@@ -1,4 +1,4 @@
-/** Each import path still has the names of the releases, and each name is of the same kind. */
+/** Each import path still has the names of the releases, and their types allow the same uses. */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -21,6 +21,11 @@ beforeAll(() => {
 test('no released name is gone', () => {
   const released = parse(readFileSync(new URL('names.yaml', import.meta.url), 'utf8')) as Names;
   expect(failedUses(released)).toEqual([]);
+});
+
+test('a program that was typed against release 0.2.0 compiles', () => {
+  const program = readFileSync(new URL('typed-program.mts.txt', import.meta.url), 'utf8');
+  expect(errorsOf(program)).toBe('');
 });
 
 test('the check finds a missing path, a missing name and a name of another kind', () => {
@@ -47,13 +52,16 @@ function failedUses(names: Names): string[] {
       ...words(classes, types).map((name) => `0 as unknown as ${module}.${name};`),
     ];
   });
-  writeFileSync(join(folder, 'uses.mts'), lines.join('\n'));
-  const tsc = join(root, 'node_modules', 'typescript', 'bin', 'tsc');
-  const args = [tsc, '--noEmit', '--skipLibCheck', '--module', 'nodenext', 'uses.mts'];
-  const { stdout } = spawnSync(process.execPath, args, { cwd: folder, encoding: 'utf8' });
-  return [...stdout.matchAll(/^uses\.mts\((\d+),\d+\): error (.*)/gm)]
+  return [...errorsOf(lines.join('\n')).matchAll(/^uses\.mts\((\d+),\d+\): error (.*)/gm)]
     .filter(([, , error]) => !/Generic type .* requires/.test(error!))
     .map(([, line]) => lines[Number(line) - 1]!);
+}
+
+function errorsOf(program: string): string {
+  writeFileSync(join(folder, 'uses.mts'), program);
+  const tsc = join(root, 'node_modules', 'typescript', 'bin', 'tsc');
+  const args = [tsc, '--noEmit', '--strict', '--skipLibCheck', '--module', 'nodenext', 'uses.mts'];
+  return spawnSync(process.execPath, args, { cwd: folder, encoding: 'utf8' }).stdout;
 }
 
 function words(...texts: (string | undefined)[]): string[] {

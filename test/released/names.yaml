@@ -5,26 +5,28 @@ hearsay:
     SerfNode SharedMap Topic UsageError
   values: ERROR_CODES OBSERVED_SYSTEMS joinCluster joinSerf liveIo metaOf observeCluster
     reloadCertificates rotateKeys
-  types: Accusation Address Answer AnswerError AskedHelper Closed ClusterCounters ClusterEvent
-    ClusterEventOf ClusterEventType Content ErrorCode EventStream EverywhereChange HearsayCounts
-    HostCounters IdentityOptions Io JoinClusterOptions JoinRequest JoinSerfOptions Json
-    ListenOptions Listener Logger MapChange Member MemberValue MembersChange MessageCounts
-    MessageHandler Met NodeId ObserveOptions ObserveTls ObservedEvent ObservedEventOf
-    ObservedEventType ObservedMember ObservedSystem Overflow Preset ProbeFailure ProbePath
-    ProbeRecord Program ProtocolCounters PublishOptions QueryHandler QueryOptions QuerySummary
-    ReceivedMessage ReceivedQuery RingMove RingOptions RotateKeysOptions RotatedKeys
-    RotationProgress RunOnceOptions RunOnceResult SendOptions SerfAnswer SerfNodeEvents SerfNodeHost
-    SerfQueryHandler SerfUserEvent StateChange Status Streams Tags TlsOptions TopicListener
-    TopicNotice Trace TraceNode Traced Tuning Undelivered WatchOptions WriteOptions ZoneSummary
+  types: Accusation Address Aggregate Answer AnswerError AskedHelper Closed ClusterCounters
+    ClusterEvent ClusterEventOf ClusterEventType Content DiscoveryOptions ErrorCode EventStream
+    EverywhereChange HearsayCounts HostCounters IdentityOptions Io JobOptions JoinClusterOptions
+    JoinRequest JoinSerfOptions Json Lease ListenOptions Listener LockBlocker LockInfo LockOptions
+    LockStatus Logger MapChange Member MemberValue MembersChange MessageCounts MessageHandler Met
+    NodeId ObserveOptions ObserveTls ObservedEvent ObservedEventOf ObservedEventType ObservedMember
+    ObservedSystem Offer OfferOptions Overflow Preset ProbeFailure ProbePath ProbeRecord Program
+    ProtocolCounters PublishOptions QueryHandler QueryOptions QuerySummary ReceivedMessage
+    ReceivedQuery RingMove RingOptions RotateKeysOptions RotatedKeys RotationProgress RunOnceOptions
+    RunOnceResult SeedsFunction SeedsRequest SendOptions SerfAnswer SerfNodeEvents SerfNodeHost
+    SerfPublishOptions SerfQueryHandler SerfUserEvent ServiceFilter ServiceInstance Services
+    Singleton StateChange Status Streams Tags TlsOptions TopicListener TopicNotice Trace TraceNode
+    Traced Trouble TroubleCause Tuning Undelivered WatchOptions WriteOptions ZoneSummary
 hearsay/client:
   classes: HearsayClient HearsayError UsageError
   values: BYTES_TYPE
-  types: Access AgentEvent AgentEventsOptions AgentInfo CommandCounts DataDirInfo DataScope
-    Disconnected ErrorCode Expiry FetchLike FetchOptions FetchReader FetchResponse FollowNotice
-    HearsayClientOptions HistoryEntry HistoryEvent IdentityInfo JsonContent KeyChanged ListedEntry
-    ListedMember MemberDetails NamedHistoryEntry PublishRequest QueryNotice QueryRequest
-    RecordedStatus RecordedView RotationNotice TagsChanged Trace TraceNode TraceRequest Traced
-    WatchNotice
+  types: Access AgentEvent AgentEventsOptions AgentInfo Aggregate CommandCounts DataDirInfo
+    DataScope Disconnected ErrorCode Expiry FetchLike FetchOptions FetchReader FetchResponse
+    FollowNotice HearsayClientOptions HistoryEntry HistoryEvent IdentityInfo JsonContent KeyChanged
+    Lease ListedEntry ListedMember LockInfo LockOptions LockReport LockStatus MemberDetails
+    NamedHistoryEntry PublishRequest QueryNotice QueryRequest RecordedStatus RecordedView
+    RotationNotice ServiceInstance TagsChanged Trace TraceNode TraceRequest Traced WatchNotice
 hearsay/core:
   classes: HearsayError InvariantError RecordingEnv UsageError Xoshiro128
   values: ADDRESS_BYTES ANYONE BROKEN ENVELOPE_BYTES ERROR_CODES NOBODY NODE_ID_BYTES
@@ -32,10 +34,10 @@ hearsay/core:
     STREAM_BYTES_MAX STREAM_QUEUE_BYTES_MAX assert broken collectMarks countDuration coverageMark
     equalBytes exp hashText invariantBroken isContent ln log10 log2 mark mix32 newDurationCounts
     proofBytes slotOf unreachable varintBytes
-  types: Address Book Codec Content ContentReference Crypto Design DurationCounts Effect Env
-    ErrorCode HeldEntry Holding Host HostCounters HostEvent Lane LogRecord MemberView Membership
-    MessageCounts NodeId PacketCounts Peer Proof Protocol Random Reader ResourceUsage SendFailure
-    SignatureScheme Status Why Writer
+  types: Address Book Codec Content ContentReference Crypto Design Disconnection DurationCounts
+    Effect Env ErrorCode HeldEntry Holding Host HostCounters HostEvent Lane LogRecord MemberView
+    Membership MessageCounts NodeId PacketCounts Peer Proof Protocol Random Reader ResourceUsage
+    SendFailure SignatureScheme Status StreamTrouble Why Writer
 hearsay/designs/akka:
   classes: AkkaProtocol
   values: AKKA_DEFAULTS MEMBER_STATUSES akka akkaCodec akkaConfig
@@ -72,16 +74,16 @@ hearsay/designs/hearsay:
     HearsayEnv HearsayEvent HearsayMessage Identity IdentityEvent IdentityFault JobDecided
     JobOutcome Join JoinReply LinkNote LinkStep Load LogRange LogRangeRequest MapStatus Member
     MemberInfo MemberUpdate MembershipEvent MembershipMessage Memory Met Nack NamedKey News Note
-    OwnAnswer PacketMessage Page PartMessage Ping PingRequest Preset Probe ProbeAnswer ProbeFailure
-    ProbePath ProbeRecord ProtocolCounters Publication PublishedEvent PushPullRequest PushPullState
-    QueriesCounts Query QueryAck QueryAnswer QueryCounts QueryEnd QueryEvent QueryId QueryMessage
-    QueryOutcome QueryReceipt QuerySpec Question Range Refusal ReplyKind RequestCounts
-    ResourceCounts Role Run RunOnceResult Shown Span StateChecksum StateClockSkew StateEntries
-    StateEqual StateEvent StateGossip StateMessage StateRequest StateSymbols StateVersion
-    StreamMessage StreamPing Streams Sync Tags Ticket Told TopicDigest TopicDoubt TopicEvent
-    TopicFanOut TopicFetch TopicFetchReply TopicFlow TopicLink TopicMessage TopicPage TopicWant
-    TopicWord TraceQuestion TraceReport Traced Trust TrustChange TrustedKey Undelivered Verdict
-    VisibleEntry Vote VoteMessage VoteReply VoteRequest Wanted ZoneSummary
+    OwnAnswer PackPublished PacketMessage Page PartMessage Ping PingRequest Preset Probe ProbeAnswer
+    ProbeFailure ProbePath ProbeRecord ProtocolCounters Publication PublishedEvent PushPullRequest
+    PushPullState QueriesCounts Query QueryAck QueryAnswer QueryCounts QueryEnd QueryEvent QueryId
+    QueryMessage QueryOutcome QueryReceipt QuerySpec Question Range ReceiverLags Refusal ReplyKind
+    RequestCounts ResourceCounts Role Run RunOnceResult Shown Span StateChecksum StateClockSkew
+    StateEntries StateEqual StateEvent StateGossip StateMessage StateRequest StateSymbols
+    StateVersion StreamMessage StreamPing Streams Sync Tags Ticket Told TopicDigest TopicDoubt
+    TopicEvent TopicFanOut TopicFetch TopicFetchReply TopicFlow TopicLink TopicMessage TopicPage
+    TopicWant TopicWord TraceQuestion TraceReport Traced Trust TrustChange TrustedKey Undelivered
+    Verdict VisibleEntry Vote VoteMessage VoteReply VoteRequest Wanted ZoneSummary
 hearsay/designs/heartbeat:
   classes: HeartbeatProtocol
   values: HEARTBEAT_DEFAULTS HEARTBEAT_MAX INCARNATION_MAX NAME_BYTES_MAX Timer heartbeat
@@ -148,9 +150,12 @@ hearsay/next:
   types: CacheHandler CacheHandlerOptions
 hearsay/node-cron:
   values: createRunCoordinator
+hearsay/postgres:
+  values: postgresSeeds
+  types: PostgresQuery PostgresSeedsOptions
 hearsay/rate-limit:
   values: createStore
-  types: RateLimitStoreOptions
+  types: ExactStoreOptions RateLimitStore RateLimitStoreOptions
 hearsay/sim:
   classes: Accuracy Bounded Completeness Convergence DataAgreement Departure Invariants NoGhosts
     NoResurrection NoStuckSuspicion OneLife RunError SimHost Simulation
