@@ -9,6 +9,9 @@ export function obstacleOf(locks: LockFeature, ownAddress: string): string {
   if (keeper?.failure !== undefined) return keeper.failure;
   const waitMs = (client.session?.waitsUntilMs ?? 0) - nowMs;
   if (waitMs > 0) return `${UNKNOWN_HOLDER} for another ${Math.ceil(waitMs / 1000)} s: wait`;
+  const { problem, isFixed } = locks.node.list;
+  // A node outside a fixed list takes locks, too. So that is not what blocks it.
+  if (!locks.isRefereed && problem !== undefined && isFixed !== true) return problem;
   const { record, sinceMs = -Infinity } = keeper?.reading ?? {};
   const isWritten = nowMs - sinceMs < SILENCE_MS;
   if (record?.leader !== undefined && isWritten && !locks.node.hasLeader(nowMs)) {
@@ -22,12 +25,10 @@ export function obstacleOf(locks: LockFeature, ownAddress: string): string {
 }
 
 function obstacleOfVoters({ node, voters, mayLead }: LockFeature): string {
-  const { problem, isFixed } = node.list;
+  const { problem } = node.list;
   const [first, ...others] = voters.election.blockers;
   if (first === undefined)
     return problem ?? (node.mayVote ? NO_VOTE : mayLead ? NO_VOTER : NO_ROLE);
-  // A node outside a fixed list takes locks, too. So that is not what blocks it.
-  if (problem !== undefined && isFixed !== true) return problem;
   const more = others.length > 0 ? ` (and ${others.length} more)` : '';
   return `${first.address}${more} ${first.reason}`;
 }
