@@ -24,6 +24,8 @@ export interface Listing {
   readonly rows: readonly ProcessRow[];
   /** Another cluster that uses the table now, if it or this cluster has the default name. */
   readonly neighbour: string | null;
+  /** True if a referee has ever run for this cluster. */
+  readonly hasRecord: boolean;
 }
 
 /**
@@ -70,7 +72,7 @@ function renewalOf(table: string): string {
       RETURNING expires_at)`;
 }
 
-/** A cluster with a referee and seeds of its own has no rows of processes, only its record. */
+/** Nodes with `name`, a referee and seeds of their own have no rows, only their record. */
 function listingOf(table: string): Statement<Listing>['select'] {
   return {
     rows: `ARRAY(
@@ -83,5 +85,6 @@ function listingOf(table: string): Statement<Listing>['select'] {
         SELECT id FROM ${table} WHERE cluster = ${RECORDS} AND started_at > now() - interval '10s'
       ) AS clusters (name)
       WHERE name <> $1::text AND '${OPTION_DEFAULTS.cluster}' IN (name, $1::text))`,
+    hasRecord: `EXISTS (SELECT FROM ${table} WHERE cluster = ${RECORDS} AND id = $1::text)`,
   };
 }

@@ -1,5 +1,6 @@
 /** Turns the rows of the processes into a value for the option `seeds`. */
 import { hostname } from 'node:os';
+import { OPTION_DEFAULTS } from '../../cluster/options/join-cluster-options.ts';
 import type {
   NodeSeedsRequest,
   SeedsFunction,
@@ -14,21 +15,30 @@ import type { Table } from './table.ts';
 /** @param referee whose record is in this table. The rows of its nodes get a mark. */
 export function tableSeeds(table: Table, expiryMs: number, referee?: object): SeedsFunction {
   const host = hostname();
+  let hasListed = false;
   const idOf = (request: NodeSeedsRequest): string =>
     referee !== undefined && request.referee === referee ? request.id + MARK : request.id;
 
   const seeds = async (request: NodeSeedsRequest): Promise<SeedsResult> =>
     table.use(request.signal, async (run) => {
       const id = idOf(request);
-      const { rows, neighbour } = await renewAndRead(run, { ...request, id, host, expiryMs });
-      const reachable = reachableRows(rows, id);
+      const { rows, neighbour, hasRecord } = await renewAndRead(run, {
+        ...request,
+        id,
+        host,
+        expiryMs,
+      });
       const usesReferee = id !== request.id;
+      const isRefereed = usesReferee ? rows.every((row) => row.id.endsWith(MARK)) : undefined;
+      if (isRefereed && !hasRecord && !hasListed) checkFirstStart(request.cluster, neighbour);
+      hasListed = true;
+      const reachable = reachableRows(rows, id);
       const warnings = [
         usesReferee ? undefined : table.warning, // Otherwise `read` tells it.
         neighbour && neighbourWarning(request.cluster, neighbour),
       ];
       return withNotes(addressesOf(reachable), {
-        isRefereed: usesReferee ? rows.every((row) => row.id.endsWith(MARK)) : undefined,
+        isRefereed,
         listEntries: reachable.map((row) => ({ ...row, version: `${row.expiresMs}` })),
         warnings: warnings.filter((text) => typeof text === 'string'),
       });
@@ -64,6 +74,16 @@ function reachableRows(rows: readonly ProcessRow[], ownId: string): ProcessRow[]
 /** Returns an address twice if two machines have it, as containers on separate bridges do. */
 function addressesOf(rows: readonly ProcessRow[]): string[] {
   return [...new Map(rows.map(({ host, address }) => [`${host} ${address}`, address])).values()];
+}
+
+/** A deploy that drops HEARSAY_JOIN also drops the name that it has given the cluster. */
+function checkFirstStart(cluster: string, neighbour: string | null): void {
+  if (neighbour === null || cluster !== OPTION_DEFAULTS.cluster) return;
+  throw new Problem(
+    printable(`this process would start a cluster without a name beside "${neighbour}"`),
+    'set HEARSAY_CLUSTER to that name if both are one application, otherwise to another one',
+    { isMisuse: true },
+  );
 }
 
 /** HEARSAY_CLUSTER or HEARSAY_JOIN in only some processes splits an application in this way. */

@@ -16,6 +16,7 @@ import { withNetworkNote } from './machine/network-note.ts';
 import { networkOptions } from './network-options.ts';
 import { planDiscovery, type NetworkPlan, type Plan } from './plan.ts';
 import type { Source, SourceContext } from './source.ts';
+import { stayListed } from './stay-listed.ts';
 
 export interface Discovery {
   readonly options: NamedOptions;
@@ -66,6 +67,10 @@ function networkSource(plan: NetworkPlan, context: SourceContext): Source {
   const place = plan.seeds.length > 0 ? `at ${plan.seeds.join(', ')}` : 'through a function';
   const call = { ...given, ...definedOnly({ referee }) };
   const source = { ...networkOptions(plan, call, variables), place };
+  if (plan.seeds.length > 0 || typeof given.seeds === 'function') {
+    const seeds = isObserver || referee?.seeds === given.seeds ? undefined : referee?.seeds;
+    return seeds === undefined ? source : { ...source, follow: stayListed(seeds) };
+  }
   return isLeaseReferee(referee) ? withLeases(source, referee, given) : source;
 }
 

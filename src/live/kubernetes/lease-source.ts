@@ -4,18 +4,14 @@ import { badArgument } from '../../core/arguments.ts';
 import type { Source } from '../discovery/source.ts';
 import { refuseOlderPods } from './older-pods.ts';
 import type { LeaseReferee } from './referee.ts';
-import { stayListed } from './stay-listed.ts';
 
 /**
- * @param source as it would be with any referee
+ * @param source as it would be with any referee, and without seeds of its own
  * @param given options of the call, with HEARSAY_CLUSTER
  * @throws UsageError BAD_OPTION
  */
 export function withLeases(source: Source, referee: LeaseReferee, given: DiscoveryOptions): Source {
-  const { advertise, seeds = [], seedsStaleMs } = source.options;
-  if (seeds.length > 0 || typeof given.seeds === 'function') {
-    return { ...source, follow: stayListed(referee.seeds) };
-  }
+  const { advertise, seedsStaleMs } = source.options;
   if (seedsStaleMs !== undefined) {
     const setting = given.seedsStaleMs === undefined ? 'HEARSAY_JOIN_STALE' : 'seedsStaleMs';
     throw badArgument(setting, 'remove it, because the Lease lists only some processes');
