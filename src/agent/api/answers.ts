@@ -72,7 +72,8 @@ export const serviceInstances = z.array(
 const lockStatus = z.object({
   state: z.enum(['unavailable', 'idle', 'blocked', 'ready']),
   why: z.string().optional().describe('Why no lock can be granted'),
-  leader: z.string().optional(),
+  leader: z.string().optional().describe('With a referee, it is known only during use'),
+  referee: z.literal(true).optional().describe('Set if a referee decides who leads'),
   voters: z.array(z.string()),
   blockers: z.array(z.object({ address: z.string(), reason: z.string() })),
   held: count.describe('Locks of this node'),

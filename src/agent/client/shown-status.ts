@@ -1,3 +1,4 @@
+import type { LockInfo } from '../../features/locks/api/lock-node.ts';
 import type { Member } from '../../membership/api/member.ts';
 import type { ListedMember } from './messages.ts';
 
@@ -40,4 +41,16 @@ export function reasonBeside(
   why: string | undefined,
 ): string | undefined {
   return first !== undefined && why?.startsWith(`${first.address} `) ? undefined : why;
+}
+
+/** Returns at most `countMax` locks, sorted by name. Those with the most waiters are kept. */
+export function shownLocks(locks: readonly LockInfo[], countMax: number): LockInfo[] {
+  return locks
+    .toSorted((a, b) => b.waiters.length - a.waiters.length || byName(a, b))
+    .slice(0, countMax)
+    .sort(byName);
+}
+
+function byName(a: LockInfo, b: LockInfo): number {
+  return a.name < b.name ? -1 : 1;
 }

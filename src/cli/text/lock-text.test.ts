@@ -33,3 +33,19 @@ test('each blocker is named once, up to a limit', () => {
   expect(waitText('x', report)).toMatch(/"x": h:0 is mute.* 11 more/);
   expect(linesOf({ ...report, why: 'DNS fails' })[0]).toContain('DNS fails');
 });
+
+test('a referee is named in each state', () => {
+  for (const state of ['ready', 'blocked'] as const) {
+    expect(linesOf({ ...NOTHING, state, referee: true })[1]).toMatch(/^referee +decides/);
+    expect(linesOf({ ...NOTHING, state })).toHaveLength(1);
+  }
+});
+
+test('of many locks, a terminal shows those with waiters, and a pipe gets all', () => {
+  const locks = Array.from({ length: 1000 }, (_, i) => {
+    return { name: `order/${i}`, holder: 'a', token: 1, waiters: i === 999 ? ['b'] : [] };
+  });
+  const report: LockReport = { ...NOTHING, state: 'ready', locks };
+  expect(linesOf(report).slice(-2).join('\n')).toMatch(/^order\/999 .* 1: b\nand 800 more/);
+  expect(linesOf(report, Infinity)).toHaveLength(1003);
+});

@@ -1,32 +1,36 @@
 /** Locks, their holders, and what blocks them, as text. */
 import type { LockReport } from '../../agent/client/messages.ts';
-import { reasonBeside } from '../../agent/client/shown-status.ts';
+import { reasonBeside, shownLocks } from '../../agent/client/shown-status.ts';
 import type { LockInfo, LockStatus } from '../../features/locks/api/lock-node.ts';
 import { plainTable } from './plain-table.ts';
 import { span, type StyledLine } from './paint.ts';
-import { paragraph, shortened, widthOf } from './width.ts';
+import { paragraph, shortened, widestOf } from './width.ts';
 
 type Field = readonly [name: string, text: string];
 
-/** Output of `hearsay locks`: the state, then one row for each lock. */
+/** Output of `hearsay locks`: the state, then a row for each lock. A terminal gets only some. */
 export function lockLines({ locks, ...status }: LockReport, columns: number): StyledLine[] {
   const head = lockFields(status).flatMap(([name, text]) =>
     paragraph(name.padEnd(LABEL_COLUMNS), text, columns),
   );
   if (locks === null) return head;
-  const table = locks.length === 0 ? [[span('No lock is held.')]] : lockTable(locks, columns);
-  return [...head, [], ...table];
+  if (locks.length === 0) return [...head, [], [span('No lock is held.')]];
+  const shown = shownLocks(locks, columns === Infinity ? Infinity : LOCKS_SHOWN);
+  const more = locks.length - shown.length;
+  const rest = more > 0 ? paragraph('', `and ${more} more; a pipe gets all`, columns) : [];
+  return [...head, [], ...lockTable(shown, columns), ...rest];
 }
 
 /** Rows of `hearsay info`. */
 export function lockFields(status: LockStatus): Field[] {
-  const { blockers, held, voters, waiting } = status;
+  const { blockers, held, referee, voters, waiting } = status;
   const shown = blockers.slice(0, BLOCKERS_SHOWN);
   const more = blockers.length - shown.length;
   return [
     ['locks', stateText(status)],
     ...shown.map(({ address, reason }): Field => ['blocked by', `${address} ${reason}`]),
     ...(more > 0 ? [['', `and ${more} more`] as const] : []),
+    ...(referee ? [['referee', 'decides who grants the locks'] as const] : []),
     ...(voters.length > 0 ? [['voters', voters.join(', ')] as const] : []),
     ...(held + waiting > 0 ? [['this node', `holds ${held}, waits for ${waiting}`] as const] : []),
   ];
@@ -61,21 +65,21 @@ function lockTable(locks: readonly LockInfo[], columns: number): StyledLine[] {
   // Both names share the room, and a short one leaves its part to the other.
   const room = Math.max(16, columns - FIXED_COLUMNS);
   const widest = (key: 'name' | 'holder'): number =>
-    Math.min(Math.floor(room / 2), Math.max(...locks.map((lock) => widthOf(lock[key]))));
+    Math.min(Math.floor(room / 2), widestOf(locks.map((lock) => lock[key])));
   const [nameColumns, holderColumns] = [room - widest('holder'), room - widest('name')];
   const head = ['lock', 'holder', 'token', 'waiting'];
-  const rows = locks
-    .toSorted((a, b) => (a.name < b.name ? -1 : 1))
-    .map(({ holder, name, token, waiters }) => [
-      shortened(name, nameColumns),
-      shortened(holder, holderColumns),
-      String(token),
-      waiters.length === 0 ? '-' : `${waiters.length}: ${waiters.join(', ')}`,
-    ]);
+  const rows = locks.map(({ holder, name, token, waiters }) => [
+    shortened(name, nameColumns),
+    shortened(holder, holderColumns),
+    String(token),
+    waiters.length === 0 ? '-' : `${waiters.length}: ${waiters.join(', ')}`,
+  ]);
   return plainTable(head, rows, columns);
 }
 
 const LABEL_COLUMNS = 12;
+/** More rows would push the state out of a terminal's history. */
+const LOCKS_SHOWN = 200;
 /** Token, gaps and the number of waiters. */
 const FIXED_COLUMNS = 30;
 /** Keeps the text readable. `--json` has all. */

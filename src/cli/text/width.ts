@@ -76,3 +76,8 @@ export function wrap(text: string, columns: number): string[] {
 }
 
 const WORD = /\s+|(?:[^\s\u2E80-\uFFE6]+|[\u2E80-\uFFE6])[、。，：；）]*\s*/gu;
+
+/** Width of the widest text. Unlike `Math.max(...)`, it takes any number of them. */
+export function widestOf(texts: readonly string[]): number {
+  return texts.reduce((widest, text) => Math.max(widest, widthOf(text)), 0);
+}

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import { reasonBeside } from '../../../src/agent/client/shown-status.ts';
+import { reasonBeside, shownLocks } from '../../../src/agent/client/shown-status.ts';
 import type { LockReport } from '../../../src/agent/client/messages.ts';
 import type { LockInfo } from '../../../src/features/locks/api/lock-node.ts';
 import { numberText } from '../../shared/format.ts';
@@ -16,6 +16,7 @@ const TEXTS = {
     idle: 'Locks have not been used yet.',
     blocked: 'No lock can be granted at present.',
     ready: 'Locks can be granted.',
+    referee: 'A referee decides who grants the locks.',
     leader: 'Leader',
     voters: 'Voters',
     blockers: 'What blocks all locks',
@@ -35,6 +36,7 @@ const TEXTS = {
     idle: '还没有使用过锁。',
     blocked: '目前无法授予任何锁。',
     ready: '可以授予锁。',
+    referee: '由仲裁者决定谁来授予锁。',
     leader: '领导者',
     voters: '投票者',
     blockers: '阻塞所有锁的地址',
@@ -82,6 +84,7 @@ function StatePanel({ report }: { report: LockReport }): JSX.Element {
       <p class={state === 'blocked' ? 'problem' : undefined}>
         {texts[state]} {why !== undefined && <span lang="en">{why}</span>}
       </p>
+      {report.referee && <p class="quiet">{texts.referee}</p>}
       {(leader !== undefined || voters.length > 0) && (
         <dl class="facts">
           <div>
@@ -131,35 +134,39 @@ function BlockerPanel({ report }: { report: LockReport }): JSX.Element {
 
 function LockTable({ locks }: { locks: readonly LockInfo[] }): JSX.Element {
   const texts = textsOf(TEXTS);
+  const more = locks.length - LOCKS_SHOWN;
   return (
-    <table class="entries">
-      <thead>
-        <tr>
-          <th>{texts.lock}</th>
-          <th>{texts.holder}</th>
-          <th class="token">{texts.token}</th>
-          <th>{texts.waiters}</th>
-        </tr>
-      </thead>
-      <tbody>
-        {locks.map(({ holder, name, token, waiters }) => (
-          <tr key={name}>
-            <td>
-              <bdi>{name}</bdi>
-            </td>
-            <td>
-              <Members names={[holder]} />
-            </td>
-            <td class="token">
-              <code>{token}</code>
-            </td>
-            <td>
-              <Members names={waiters} />
-            </td>
+    <>
+      <table class="entries">
+        <thead>
+          <tr>
+            <th>{texts.lock}</th>
+            <th>{texts.holder}</th>
+            <th class="token">{texts.token}</th>
+            <th>{texts.waiters}</th>
           </tr>
-        ))}
-      </tbody>
-    </table>
+        </thead>
+        <tbody>
+          {shownLocks(locks, LOCKS_SHOWN).map(({ holder, name, token, waiters }) => (
+            <tr key={name}>
+              <td>
+                <bdi>{name}</bdi>
+              </td>
+              <td>
+                <Members names={[holder]} />
+              </td>
+              <td class="token">
+                <code>{token}</code>
+              </td>
+              <td>
+                <Members names={waiters} />
+              </td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+      {more > 0 && <p class="quiet">{texts.more(numberText(more))}</p>}
+    </>
   );
 }
 
@@ -184,3 +191,5 @@ function Members({ names }: { names: readonly string[] }): JSX.Element {
 
 /** More names than a person reads. */
 const NAMES_MAX = 20;
+/** More rows make the page slow. */
+const LOCKS_SHOWN = 200;
