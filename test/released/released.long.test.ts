@@ -7,7 +7,7 @@ import { certifier } from '../live/security/certifier.ts';
 import { Nodes } from '../live/security/nodes.ts';
 import { Program } from '../support/program.ts';
 import { skipWithout } from '../support/required-tool.ts';
-import { FIRST_RELEASE, LAST_RELEASE } from './build.ts';
+import { FIRST_RELEASE, LAST_RELEASE, RELEASE_WITH_LOCKS } from './build.ts';
 
 const now = new Program();
 const libraryNodes = new Nodes();
@@ -28,7 +28,7 @@ async function eventually(program: Program, agent: Started, args: string[], want
   await vi.waitFor(check, { timeout: 60_000, interval: 500 });
 }
 
-describe.for([FIRST_RELEASE, LAST_RELEASE])('$commit', (release) => {
+describe.for([FIRST_RELEASE, LAST_RELEASE, RELEASE_WITH_LOCKS])('$commit', (release) => {
   const released = new Program(() => (release.isIn() ? release.program() : ''));
   beforeEach(
     (context) => void skipWithout(context, `the commit ${release.commit}`, () => release.isIn()),
@@ -179,6 +179,7 @@ describe.for([FIRST_RELEASE, LAST_RELEASE])('$commit', (release) => {
       ask(program, agent, 'set', 'load', '0.5');
       ask(program, agent, 'map', 'set', 'k', '1');
       const commands = ['members', 'members a', 'info', 'get', 'map get', 'tags', 'trace --list'];
+      if (release === RELEASE_WITH_LOCKS) commands.push('locks');
       const live = commands.map((command) => [
         command,
         ask(program, agent, ...command.split(' '), '--json'),

@@ -1,0 +1,138 @@
+/** `hearsay lock` and `hearsay locks` of release 0.2.0 with this build, and the other way round. */
+import { mkdtempSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { beforeAll, beforeEach, test, type TestContext } from 'vitest';
+import type { LockReport } from '../../src/agent/client/messages.ts';
+import { ControlClient } from '../../src/agent/control/control-client.ts';
+import { AppProcess } from '../support/app-process.ts';
+import { BUILD_MS_MAX, ensureBuilt, root } from '../support/ensure-built.ts';
+import { oneMachineEnv } from '../support/own-home.ts';
+import { skipWithout } from '../support/required-tool.ts';
+import { temporaryFolder } from '../support/temporary-folder.ts';
+import { freePorts } from '../systems/live/program-process.ts';
+import { RELEASE_WITH_LOCKS } from './build.ts';
+
+const PACKAGES = { old: () => RELEASE_WITH_LOCKS.build(), new: () => root };
+type Version = keyof typeof PACKAGES;
+/** Holds the lock `work` until it reads a line. */
+const HOLD = ['lock', 'work', '--', 'sh', '-c', 'echo "holds $HEARSAY_LOCK_TOKEN"; read line'];
+const APP = `
+import { createRequire } from 'node:module';
+const cluster = await createRequire(process.argv[2])('hearsay').joinCluster();
+await cluster.lock('work', async ({ token }) => {
+  console.log('holds', token);
+  await new Promise((resolve) => process.stdin.once('data', resolve));
+});
+`;
+const PATIENT = { timeout: 90_000, interval: 500 };
+const folder = temporaryFolder();
+
+beforeAll(() => {
+  ensureBuilt();
+  if (RELEASE_WITH_LOCKS.isIn()) RELEASE_WITH_LOCKS.build();
+}, BUILD_MS_MAX);
+beforeEach((context) => {
+  skipWithout(context, `the commit ${RELEASE_WITH_LOCKS.commit}`, () => RELEASE_WITH_LOCKS.isIn());
+});
+
+/** A shell in the folder of an application, on a machine of its own. */
+function openShell(context: TestContext) {
+  const cwd = mkdtempSync(join(folder, 'a'));
+  writeFileSync(join(cwd, 'package.json'), '{ "name": "shop" }');
+  writeFileSync(join(cwd, 'app.mjs'), APP);
+  const node = (args: readonly string[], variables = {}): AppProcess => {
+    const env = { ...oneMachineEnv(cwd), XDG_RUNTIME_DIR: cwd, TMPDIR: cwd, ...variables };
+    const started = new AppProcess(args, { cwd, env });
+    context.onTestFinished(async () => started.kill());
+    return started;
+  };
+  const hearsay = (version: Version, args: readonly string[], variables = {}): AppProcess =>
+    node([join(PACKAGES[version](), 'dist/cli/main.js'), ...args], variables);
+  const locks = async (version: Version, variables = {}): Promise<LockReport['locks']> => {
+    const command = hearsay(version, ['locks', '--json'], variables);
+    context.expect(await command.ended()).toBe(0);
+    const out = command.lines.filter((line) => !line.startsWith('hearsay:'));
+    return (JSON.parse(out.join('')) as LockReport).locks;
+  };
+  return { node, hearsay, locks };
+}
+
+async function tokenOf(holder: AppProcess): Promise<number> {
+  return Number((await holder.line(/^holds (\d+)/))[1]);
+}
+
+/** Checks that `next` gets the lock only after `holder`, and with a higher token. */
+async function passOn({ expect }: TestContext, holder: AppProcess, next: AppProcess) {
+  await next.line(/waiting for lock "work": .* holds it/);
+  expect(next.lines.join('\n')).not.toMatch(/^holds/m);
+  holder.child.stdin.write('\n');
+  expect(await tokenOf(next)).toBeGreaterThan(await tokenOf(holder));
+}
+
+test.concurrent.for([
+  { commands: 'old', application: 'new' },
+  { commands: 'new', application: 'old' },
+] as const)(
+  '$commands commands share the locks of an application that is $application',
+  async ({ commands, application }, context) => {
+    const { node, hearsay, locks } = openShell(context);
+    const app = node(['app.mjs', join(PACKAGES[application](), 'package.json')]);
+    const token = await tokenOf(app);
+    context.expect(await locks(commands)).toMatchObject([{ name: 'work', token }]);
+    const trying = hearsay(commands, ['lock', 'work', '--if-available', '--', 'true']);
+    context.expect(await trying.ended()).toBe(13);
+    const command = hearsay(commands, HOLD);
+    await passOn(context, app, command);
+    command.child.stdin.write('\n');
+    context.expect(await command.ended()).toBe(0);
+  },
+);
+
+test.concurrent('old commands work with a new application that uses no lock', async (context) => {
+  const { node, hearsay, locks } = openShell(context);
+  const app = node(['app.mjs', join(root, 'package.json')]);
+  await tokenOf(app);
+  app.child.stdin.write('\n');
+  await sleep(IDLE_MS);
+  context.expect(await locks('old')).toEqual([]);
+  context.expect(await tokenOf(hearsay('old', HOLD))).toBeGreaterThan(await tokenOf(app));
+});
+
+test.concurrent.for([
+  { first: 'old', second: 'new' },
+  { first: 'new', second: 'old' },
+] as const)(
+  'with static seeds, an agent that is $second shares the locks of a leader that is $first',
+  async ({ first, second }, context) => {
+    const { hearsay, locks } = openShell(context);
+    const seeds = (await freePorts(2)).map((port) => `127.0.0.1:${port}`);
+    const startAgent = async (version: Version, bind: string) => {
+      const flags = ['--bind', bind, '--start-alone-after', '0.2', '--join', ...seeds];
+      const agent = hearsay(version, ['agent', '--name', version, '--json', ...flags]);
+      const { socket } = JSON.parse((await agent.line(/^\{.*"socket".*/))[0]) as { socket: string };
+      return { agent, env: { HEARSAY_SOCKET: socket }, client: new ControlClient(socket) };
+    };
+    // Each agent gets the commands of the other version.
+    const a = await startAgent(first, seeds[0]!);
+    const holder = hearsay(second, HOLD, a.env);
+    const token = await tokenOf(holder);
+    const b = await startAgent(second, seeds[1]!);
+    const next = hearsay(first, HOLD, b.env);
+    await context.expect
+      .poll(async () => locks(first, b.env), PATIENT)
+      .toEqual([{ name: 'work', holder: first, token, waiters: [second] }]);
+    await passOn(context, holder, next);
+    for (const { client } of [a, b])
+      context.expect((await client.info()).counters.rejected).toEqual({});
+
+    // A holder outlasts the last old leader. The way back needs a founding, which ends all leases.
+    if (first === 'new') return;
+    await a.agent.kill('SIGTERM');
+    const last = hearsay(second, HOLD, b.env);
+    await passOn(context, next, last);
+  },
+);
+
+/** Time after which an idle leader has freed the record. */
+const IDLE_MS = 15_000;
