@@ -1,6 +1,6 @@
 /** Lets one process run each scheduled time of a distributed task of node-cron. */
 import { setTimeout as wait } from 'node:timers/promises';
-import type { RunCoordinator } from 'node-cron';
+import type * as Cron from 'node-cron';
 import { badArgument, checkOptionNames, checkTimeout } from '../core/arguments.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { type JobOptions, sortedVoters } from '../features/run-once/api.ts';
@@ -16,7 +16,7 @@ import { checkCluster } from './check-cluster.ts';
 export function createRunCoordinator(
   cluster: Cluster,
   options: Omit<JobOptions, 'due'> = {},
-): RunCoordinator {
+): Cron.RunCoordinator {
   checkCluster('createRunCoordinator', cluster);
   checkOptionNames('createRunCoordinator', options, ['voters', 'timeoutMs']);
   const voters = options.voters === undefined ? undefined : sortedVoters(options.voters);
@@ -60,7 +60,11 @@ function startLocks(cluster: Cluster): void {
 
 /** A local task beside a distributed one is probably intended, so it gives no warning. */
 async function warnIfUnused(): Promise<void> {
-  const { getTasks } = await import('node-cron');
+  // A bundler that knew the name would split its output into several files.
+  const name = ['node', 'cron'].join('-');
+  const { getTasks } = (await import(
+    /* webpackIgnore: true */ /* @vite-ignore */ name
+  )) as typeof Cron;
   await wait(SCHEDULING_MS, undefined, { ref: false });
   const tasks = [...getTasks().values()];
   if (tasks.length === 0 || !tasks.every(isLocal)) return;
