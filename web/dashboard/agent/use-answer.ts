@@ -1,4 +1,4 @@
-import { useEffect, useState } from 'preact/hooks';
+import { useEffect, useMemo, useState } from 'preact/hooks';
 import { connection } from './live-cluster.ts';
 
 export interface Answer<T> {
@@ -27,13 +27,20 @@ export function useAnswer<T>(ask: () => Promise<T>, reasons: readonly unknown[])
   return answer;
 }
 
-/** Asks again a second after each answer. Omits a lost connection, which the page shows. */
+/**
+ * Asks again a second after each answer, or later after a slow one, because that has cost the
+ * cluster much work. Omits a lost connection, which the page shows.
+ */
 export function usePolledAnswer<T>(ask: () => Promise<T>): Answer<T> {
   const [round, setRound] = useState(0);
+  const askedMs = useMemo(() => performance.now(), [round]);
   const answer = useAnswer(ask, [round]);
   const isLive = connection.value.state === 'live';
   useEffect(() => {
-    const timer = isLive ? setTimeout(() => setRound(round + 1), REFRESH_MS) : undefined;
+    const pauseMs = Math.min(SLOW_FACTOR * (performance.now() - askedMs), PAUSE_MS_MAX);
+    const timer = isLive
+      ? setTimeout(() => setRound(round + 1), Math.max(pauseMs, REFRESH_MS))
+      : undefined;
     return () => clearTimeout(timer);
   }, [answer, isLive]);
   const { problem: _problem, ...known } = answer;
@@ -41,3 +48,6 @@ export function usePolledAnswer<T>(ask: () => Promise<T>): Answer<T> {
 }
 
 const REFRESH_MS = 1000;
+/** The pause is this many times as long as the answer took, up to a maximum. */
+const SLOW_FACTOR = 4;
+const PAUSE_MS_MAX = 15_000;

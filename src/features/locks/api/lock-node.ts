@@ -208,7 +208,7 @@ export class LockNode {
   }
 
   async #askLeader(): Promise<LockInfo[]> {
-    const reported = this.#next<{ locks: readonly ReportedLock[] }>('locks-reported', REPORT_MS);
+    const reported = this.#nextReport();
     this.handle.command('locks', ({ client }, env) => client.inquire(env));
     const report = await reported;
     if (report === undefined) {
@@ -224,6 +224,16 @@ export class LockNode {
       token,
       waiters: waiters.map(nameOf),
     }));
+  }
+
+  /** A long list takes longer than the timeout, so the wait goes on while its parts arrive. */
+  async #nextReport(): Promise<{ locks: readonly ReportedLock[] } | undefined> {
+    const listed = (): number => this.handle.feature?.client.session?.listedCount ?? 0;
+    for (;;) {
+      const before = listed();
+      const report = await this.#next<{ locks: ReportedLock[] }>('locks-reported', REPORT_MS);
+      if (report !== undefined || listed() <= before || !this.handle.isRunning) return report;
+    }
   }
 
   /** Resolves to the next event of a type, or to undefined after the timeout or the instance. */

@@ -129,6 +129,25 @@ describe.each(['voters', 'referee'] as const)('with %s', (decider) => {
   });
 });
 
+test('a list of locks that takes longer than the timeout arrives whole', async () => {
+  const { nodes, world } = await lockCluster('referee');
+  for (let i = 0; i < 20_000; i += 250) {
+    void nodes.a.lock(
+      Array.from({ length: 250 }, (_, k) => `order/${i + k}`),
+      forever,
+    );
+  }
+  await world.until(() => nodes.a.lockStatus.waiting === 0);
+  world.schedule({
+    atMs: world.elapsedMs,
+    type: 'latency',
+    latency: { type: 'constant', ms: 200 },
+  });
+  const startMs = world.elapsedMs;
+  expect(await world.until(nodes.b.locks())).toHaveLength(20_000);
+  expect(world.elapsedMs - startMs).toBeGreaterThan(3000);
+});
+
 test('100,000 locks outlast their leader, and one more is refused at once', async () => {
   const { nodes, world } = await lockCluster('referee');
   const { a, b, c } = nodes;

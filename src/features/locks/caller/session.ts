@@ -63,6 +63,11 @@ export class Session {
     return { type: 'lock-request', term, session, sentMs: wholeMs(now), isLeaving, parcel };
   }
 
+  /** Number of locks that have arrived of a list that is not complete yet. */
+  get listedCount(): number {
+    return this.#listed.length;
+  }
+
   /** Returns the list of all locks, if this reply completes it. */
   handleReply(env: LockEnv, reply: Reply): ReportedLock[] | undefined {
     const results = this.exchange.unpack(reply.parcel);
