@@ -139,10 +139,14 @@ export class Deployment {
     );
   }
 
-  async #untilLogged({ child }: AppProcess, pattern: RegExp, fromMs: number): Promise<void> {
-    await this.history.until(`${String(pattern)} of process ${child.pid}`, () =>
-      this.history.matching(pattern, fromMs).some(({ pid }) => pid === child.pid),
-    );
+  async #untilLogged({ child, lines }: AppProcess, pattern: RegExp, fromMs: number): Promise<void> {
+    const what = `${String(pattern)} of process ${child.pid}`;
+    await this.history.until(what, () => {
+      const hasEnded = child.exitCode !== null;
+      if (this.history.matching(pattern, fromMs).some(({ pid }) => pid === child.pid)) return true;
+      if (hasEnded) throw new Error(`ended without ${what}:\n${lines.join('\n')}`);
+      return false;
+    });
   }
 }
 
