@@ -18,6 +18,8 @@ export interface ProgramContext {
   readonly choices: Choices;
   /** Adds the contended locks, and further jobs that some processes call late. */
   readonly isBusy: boolean;
+  /** Leaves out the singleton and the job of each second, so that leaders become idle. */
+  readonly isSleepy: boolean;
   readonly hasLongLeases: boolean;
   /** Time that a function takes to stop after the loss of its lease is announced. */
   readonly stopMs: number;
@@ -53,6 +55,7 @@ export class LockProgram {
   }
 
   start(): void {
+    if (this.#context.isSleepy) return this.#doze();
     this.#runSingleton();
     if (this.#context.isBusy) this.#contend();
     this.#scheduleJobs();
@@ -123,6 +126,21 @@ export class LockProgram {
     this.#acquire({ names: [SINGLETON] }, () => this.#runSingleton());
   }
 
+  /** Wakes at about the same times as other processes, for one lock and one job. */
+  #doze(): void {
+    const { choices } = this.#context;
+    const process = this.#process;
+    const dueMs = (Math.floor(process.wallMs / NAP_MS) + 1) * NAP_MS;
+    process.after(dueMs - process.wallMs + choices.below(choices.pick(CALL_DELAYS_MS)) + 1, () => {
+      if (!this.#context.isSleepy) return this.start();
+      this.#doze();
+      if (choices.chance(0.5)) return;
+      this.applyForJob(`backup/${dueMs}`, dueMs);
+      const hold = (release: () => void): void => process.after(choices.below(HOLD_MS_MAX), release);
+      this.#acquire(this.#drawWish(), () => {}, hold);
+    });
+  }
+
   /** Some calls do not wait, and some give up. */
   #contend(): void {
     const { choices } = this.#context;
@@ -187,6 +205,8 @@ const SHORT_LEASES_MS = [undefined, undefined, undefined, 1000, 3000];
 const LONG_LEASES_MS = [25_000, 70_000];
 const HOLD_MS_MAX = 1500;
 const IDLE_MS_MAX = 6000;
+/** A little longer than a leader takes to become idle, so that calls meet it as it resigns. */
+const NAP_MS = 15_000;
 /** Above the rounding of wall clocks. */
 const LATE_MS = 0.01;
 /** Interval of the jobs that share their due time with others. */

@@ -11,7 +11,7 @@ import { tickKey } from './lock-program.ts';
 import { LockWorld, type LockWorldOptions } from './lock-world.ts';
 import { REFEREE_SEQUENCES } from './referee-sequences.ts';
 import { SEQUENCES, type Sequence } from './sequences.ts';
-import { runStorm } from './storm.ts';
+import { runSleepyStorm, runStorm } from './storm.ts';
 import { UPGRADE_SEQUENCES } from './upgrade-sequences.ts';
 import { runUpgrades } from './upgrades.ts';
 
@@ -24,6 +24,7 @@ const KINDS = {
   'file-referee': { source: 'one-machine', release: 'referee', run: runStorm, weight: 20 },
   postgres: { source: 'table', release: 'referee', run: runStorm, weight: 25 },
   kubernetes: { source: 'none', release: 'referee', run: runStorm, weight: 25 },
+  'idle-referee': { source: 'none', release: 'referee', run: runSleepyStorm, weight: 15 },
   'upgrade-dns': { source: 'dns', run: runUpgrades, weight: 10 },
   'upgrade-one-machine': { source: 'one-machine', run: runUpgrades, weight: 10 },
   'upgrade-table': { source: 'table', run: runUpgrades, weight: 10 },

@@ -47,6 +47,7 @@ export class LockWorld implements ProgramContext {
   /** False if no process knows a member. That leaves all the work to the list. */
   hasMembers = false;
   isBusy = false;
+  isSleepy = false;
   /** False if the referee's record may be deleted, which only short leases survive. */
   hasLongLeases = false;
   stopMs = 0;

@@ -11,6 +11,13 @@ export function runStorm(world: LockWorld, referee?: Refereed): void {
   new Storm(world, referee ?? (world.release === 'referee' ? 'all' : 'none')).run();
 }
 
+/** The same with so few calls that leaders free the referee's record in between. */
+export function runSleepyStorm(world: LockWorld): void {
+  world.isSleepy = true;
+  runStorm(world);
+  world.isSleepy = false;
+}
+
 /** Which processes have a referee. With `all`, lists may be wrong, and firewalls reject. */
 type Refereed = 'none' | 'some' | 'all';
 

@@ -32,10 +32,10 @@ crashes, pauses, partitions and wrong clocks. No lock may have two holders, no
 token may fall, and no job may run twice. After the faults, locks and jobs must
 work again. Exit code 1: there was a violation.
 
-The kinds file-referee, postgres and kubernetes have a referee that can fail,
-lag or lose its record. In the kinds upgrade-*, deploys turn it on and off. The
-kinds dns, seeds, one-machine, table and links have voters. The others are
-scripted sequences.
+The kinds file-referee, postgres, kubernetes and idle-referee have a referee
+that can fail, lag or lose its record. In the kinds upgrade-*, deploys turn it
+on and off. The kinds dns, seeds, one-machine, table and links have voters. The
+others are scripted sequences.
 
 Examples:
   hearsay sim locks --seeds 2000
