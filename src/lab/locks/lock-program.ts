@@ -136,7 +136,8 @@ export class LockProgram {
       this.#doze();
       if (choices.chance(0.5)) return;
       this.applyForJob(`backup/${dueMs}`, dueMs);
-      const hold = (release: () => void): void => process.after(choices.below(HOLD_MS_MAX), release);
+      const hold = (release: () => void): void =>
+        process.after(choices.below(HOLD_MS_MAX), release);
       this.#acquire(this.#drawWish(), () => {}, hold);
     });
   }

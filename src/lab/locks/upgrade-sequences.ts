@@ -10,6 +10,7 @@ export const UPGRADE_SEQUENCES = {
   'last-old-vanishes': { source: 'table', run: lastOldVanishes },
   'founder-beside-referee': { source: 'table', run: founderBesideReferee },
   'unlisted-holder': { source: 'table', run: unlistedHolder },
+  'unseen-rollback': { source: 'table', run: unseenRollback },
   'mixed-record': { source: 'table', run: mixedRecord },
   'silent-old-caller': { source: 'one-machine', run: silentOldCaller },
   'unheard-old-holder': { source: 'dns', run: unheardOldHolder },
@@ -17,7 +18,7 @@ export const UPGRADE_SEQUENCES = {
   'old-voters-referee': { source: 'dns', run: (world) => oldVoters(world, 'referee') },
 } as const satisfies Record<string, Sequence>;
 
-/** After a rollback, a process with the referee joins one without it, which then dies. */
+/** After a rollback, a process with the referee joins one without it. Both are replaced. */
 function outdatedRecord(world: LockWorld): void {
   const first = world.startAs('referee');
   world.runFor(2000);
@@ -28,8 +29,9 @@ function outdatedRecord(world: LockWorld): void {
   const next = world.startAs('referee');
   world.runFor(2000);
   const applyAgain = applyForJob(world, old);
-  world.kill(old, 'refuses');
-  applyAgain(next);
+  for (const process of [old, next]) world.kill(process, 'refuses');
+  world.runFor(100);
+  world.startSome(2).forEach(applyAgain);
   world.runFor(15_000);
 }
 
@@ -89,6 +91,22 @@ function mixedRecord(world: LockWorld): void {
   world.terminate(old, 'refuses');
   world.runFor(3000);
   applyAgain(world.startAs('referee'));
+  world.runFor(15_000);
+}
+
+/** The record tells of no rollback. The next process sees the old one only in the table. */
+function unseenRollback(world: LockWorld): void {
+  const first = world.startAs('referee');
+  world.runFor(12_000);
+  world.terminate(first, 'refuses');
+  const old = world.startAs('old');
+  world.runFor(20_000);
+  const applyAgain = applyForJob(world, old);
+  world.network.isolate([old.machine]);
+  const next = world.startAs('referee');
+  world.runFor(1000);
+  world.terminate(old, 'refuses');
+  applyAgain(next);
   world.runFor(15_000);
 }
 

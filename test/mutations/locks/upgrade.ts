@@ -31,8 +31,16 @@ export const UPGRADE_MUTATIONS: readonly LockMutation[] = [
     what: 'a node trusts a record whose writer has seen processes without the referee',
     kind: 'mixed-record',
     file: 'features/locks/upgrade/referee-switch.ts',
-    text: 'isMixed === true &&',
-    instead: 'false &&',
+    text: 'isMixed === true ||',
+    instead: '',
+  },
+  {
+    id: 'mixed-forgotten',
+    what: 'a node trusts an unchanged record although it has seen processes without the referee',
+    kind: 'unseen-rollback',
+    file: 'features/locks/upgrade/referee-switch.ts',
+    text: '|| this.#hasSeenMixed',
+    instead: '',
   },
   {
     id: 'unlisted-holder',

@@ -23,6 +23,8 @@ export class RefereeSwitch {
   /** Time of the last change. */
   sinceMs = Infinity;
   readonly #node: LocalVoter;
+  /** True if a process without the referee has shown itself since the switch last went off. */
+  #hasSeenMixed = false;
   #victory: { readonly ledger: Ledger; readonly atMs: number } | undefined;
 
   constructor(node: LocalVoter) {
@@ -38,8 +40,14 @@ export class RefereeSwitch {
   update(env: LockEnv, record: RefereeRecord | undefined): void {
     const { now } = env;
     const { list, listedUntilMs } = this.#node;
-    if (listedUntilMs <= now || this.followsVoters(now)) return this.turn(env, false);
-    if (this.isOn || record === undefined) return;
+    const followsVoters = this.followsVoters(now);
+    if (listedUntilMs <= now || followsVoters) {
+      this.turn(env, false);
+      return void (this.#hasSeenMixed ||= followsVoters);
+    }
+    if (this.isOn) return;
+    this.#hasSeenMixed ||= list.isRefereed === false && list.wasRefereed !== true;
+    if (record === undefined) return;
     // On one machine, a founding ends the doubt about a missing record sooner than a wait.
     if (record.ledger === undefined && list.isRunning !== undefined) return;
     if (list.isRefereed === true) this.turn(env, true);
@@ -65,7 +73,7 @@ export class RefereeSwitch {
 
   /** True if voters may have granted something since this node first saw the record. */
   doubts({ isMixed }: RefereeRecord, seenMs: number): boolean {
-    return isMixed === true && this.sinceMs >= seenMs;
+    return (isMixed === true || this.#hasSeenMixed) && this.sinceMs >= seenMs;
   }
 
   /** The referee's record has all that the voters knew. */
@@ -77,6 +85,7 @@ export class RefereeSwitch {
   turn(env: LockEnv, isOn: boolean): void {
     if (isOn === this.isOn) return;
     this.isOn = isOn;
+    this.#hasSeenMixed &&= isOn;
     this.sinceMs = env.now;
     this.#victory = undefined;
     this.#node.changeSeat(env);
