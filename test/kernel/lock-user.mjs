@@ -40,7 +40,8 @@ function postgresOptions() {
   pool.on('error', () => {});
   const { postgresReferee, postgresSeeds } = load('hearsay/postgres');
   const make = POSTGRES === 'referee' ? postgresReferee : postgresSeeds;
-  return { [POSTGRES]: make((text, values) => pool.query(text, values)) };
+  // The join must outlast the longest outage of the database.
+  return { [POSTGRES]: make((text, values) => pool.query(text, values)), joinTimeoutMs: 60_000 };
 }
 
 async function hold(name, { signal, token }, ms) {
