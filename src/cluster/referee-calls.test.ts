@@ -106,6 +106,37 @@ test('a restore that only a holder can reveal gives a warning', async () => {
   expect(warnings).toEqual([expect.stringContaining('restored from a backup')]);
 });
 
+test('a script that blocks under a lock and then leaves makes no later process wait', async () => {
+  const world = new World();
+  let isSlow = false;
+  const list = ({ address }: { address: string }) =>
+    isSlow ? forever() : Object.assign([address], { isRefereed: true });
+  const referee = { ...memoryReferee(), seeds: Object.assign(list, { expiryMs: 30_000 }) };
+  const steps: string[] = [];
+  world.start('script', async ({ joinCluster, sleep }) => {
+    const cluster = await joinCluster({ referee });
+    await cluster.lock('migrations', { leaseMs: 60_000 }, () => (steps.push('holds'), sleep(10)));
+    await cluster.leave();
+    steps.push('has left');
+  });
+  await world.until(() => steps.length === 1);
+  // Its list is too old afterwards, which must not look like a process without the referee.
+  isSlow = true;
+  world.pause('script');
+  await world.run(14_000);
+  world.resume('script');
+  await world.until(() => steps.length === 2);
+  isSlow = false;
+  world.start('server', async ({ joinCluster }) => {
+    const cluster = await joinCluster({ referee });
+    steps.push('has joined');
+    await cluster.lock('migrations', () => steps.push('next'));
+  });
+  await world.until(() => steps.length > 2);
+  await world.run(100);
+  expect(steps).toEqual(['holds', 'has left', 'has joined', 'next']);
+});
+
 test('a clock that is ahead is named, and stops no later job', async () => {
   const store = memoryReferee();
   let wallMs = (): number => 0;

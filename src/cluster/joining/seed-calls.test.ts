@@ -207,7 +207,7 @@ test('a list is refereed while its last answer says so, also with an equal addre
   expect(await after(refereed)).toBe(true);
   expect(await after(() => [A])).toBe(false);
   expect(await after(refereed)).toBe(true);
-  expect(await after(() => expect.unreachable(), 5100)).toBe(false);
+  expect(await after(() => expect.unreachable(), 5100)).toBe(undefined);
 });
 
 test('the function learns the referee, and each of its warnings is logged once', async () => {

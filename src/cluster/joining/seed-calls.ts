@@ -102,8 +102,10 @@ export class SeedCalls {
   }
 
   #intervalMs(limitMs: number): number {
-    // Calls that hang pile up in the program, such as in the queue of a pool.
-    if (this.#timeoutsInRow > TIMEOUTS_UNTIL_PAUSE) return limitMs + PAUSE_MS;
+    // Calls that hang pile up in the program, such as in the queue of a pool. But the locks of a
+    // referee return only with the list.
+    const mayPause = this.#options.referee === undefined || this.#list === undefined;
+    if (mayPause && this.#timeoutsInRow > TIMEOUTS_UNTIL_PAUSE) return limitMs + PAUSE_MS;
     if (this.#list !== undefined) return POLL_MS;
     // Nodes that start together may not be in each other's first results.
     return Math.min(this.#options.intervalMs, FIRST_INTERVAL_MS * 2 ** (this.#calls - 1));

@@ -65,7 +65,8 @@ export class PolledList implements ProcessList {
   get isRefereed(): boolean | undefined {
     if (this.#referee === undefined) return undefined;
     const { sentMs, isShared } = this.#referee;
-    return isShared && this.mayVote && this.#options.now() - sentMs <= LIST_AGE_MS_MAX;
+    const isCurrent = this.mayVote && this.#options.now() - sentMs <= LIST_AGE_MS_MAX;
+    return isShared && (isCurrent || undefined);
   }
 
   get wasRefereed(): boolean {

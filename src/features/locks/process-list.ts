@@ -13,8 +13,8 @@ export interface ProcessList {
   /** True for static seeds: all processes have the same list, and other members never vote. */
   readonly isFixed?: boolean;
   /**
-   * True while this process is listed, and every listed process is known to use its referee.
-   * Undefined if the source never tells.
+   * True while this process is listed, and every listed process is known to use its referee. False
+   * if one was seen that does not. Undefined if the source never tells, or fails at present.
    */
   readonly isRefereed?: boolean | undefined;
   /**

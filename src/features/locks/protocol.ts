@@ -12,6 +12,7 @@ import { isLive } from '../../membership/members/member-events.ts';
 import type { Feature } from '../kit/feature.ts';
 import type { Calls, JobRequest, LockRequest } from './caller/calls.ts';
 import { Client } from './caller/client.ts';
+import { Departure } from './departure.ts';
 import { type LockEnv, type LockMembers, type LockMessage, Timer } from './env.ts';
 import { CALLERS_MAX, JOBS_MAX, LEASE_MS, LOCKS_MAX, SILENCE_MS } from './limits.ts';
 import type { Mandate, Request, Route } from './messages.ts';
@@ -22,7 +23,7 @@ import { OldCallers } from './upgrade/old-callers.ts';
 import { RefereeSwitch } from './upgrade/referee-switch.ts';
 import { LocalVoter } from './voters/local-voter.ts';
 import type { Grant, Sync } from './voters/messages.ts';
-import { hasSeat, NO_RECORD } from './voters/record.ts';
+import { NO_RECORD } from './voters/record.ts';
 import { Voters } from './voters/voters.ts';
 
 /** How a node finds its leader. It needs at least one of the two. */
@@ -50,10 +51,7 @@ export class LockFeature implements Feature {
   #wantedUntilMs = -Infinity;
   /** Time since which this node needs a leader and has none. */
   #unservedMs = Infinity;
-  /** True while the voters need this node, although it leaves. */
-  #hasDuty = false;
-  #leaveByMs = Infinity;
-  #mayExit = false;
+  #departure: Departure | undefined;
 
   constructor(members: LockMembers) {
     this.node = new LocalVoter(members, () => this.voters.resign());
@@ -193,17 +191,13 @@ export class LockFeature implements Feature {
 
   /** Gives up the claims of this node, and its seat or the referee's record. */
   startHandOver(env: LockEnv): FeatureHandOver {
-    const { node } = this;
-    if (!node.isLeaving) {
-      node.isLeaving = true;
-      const isVoting = this.state !== 'idle' && !this.isRefereed;
-      this.#hasDuty = isVoting && (node.hasLeader(env.now) || hasSeat(node.record, node.seat));
-      const isBlocked = isVoting && !this.#hasDuty;
-      this.#leaveByMs = env.now + (isBlocked || !this.#isStarted ? 0 : SILENCE_MS);
+    if (this.#departure === undefined) {
+      this.node.isLeaving = true;
+      this.#departure = new Departure(this, this.state !== 'idle' && !this.isRefereed, env.now);
       this.#tickMs = -Infinity;
       this.#advance(env);
     }
-    const isDone = (): boolean => this.#mayExit;
+    const isDone = (): boolean => this.#departure!.isDone;
     return { isDone, sendTo: () => {}, undelivered: () => ({}), needsNoMember: this.isRefereed };
   }
 
@@ -319,7 +313,7 @@ export class LockFeature implements Feature {
     if (this.node.mandate === undefined && this.#mayCall) {
       voters.isSyncDue = this.client.oldLeader.applyGrant(env, grant) || voters.isSyncDue;
     }
-    if (grant.mayExit) this.#hasDuty = false;
+    if (grant.mayExit && this.#departure) this.#departure.hasDuty = false;
   }
 
   #follow(env: LockEnv, leader: Route, mandate: Mandate | undefined): void {
@@ -336,7 +330,7 @@ export class LockFeature implements Feature {
   /** Lets each part do what is due, until this node has no further message for itself. */
   #advance(env: LockEnv): void {
     const { node, voters, client } = this;
-    if (!this.#isStarted && !node.isLeaving) return;
+    if (!this.#isStarted) return this.#departure?.check(env);
     do {
       for (const message of node.inbox.splice(0))
         this.#handle(env, node.routeOf(env.self), message);
@@ -351,7 +345,7 @@ export class LockFeature implements Feature {
       this.keeper?.advance(env, this.#needs(env));
     } while (node.inbox.length > 0);
     this.#updateState(env);
-    this.#checkExit(env);
+    this.#departure?.check(env);
     const ticks = this.#isVoting(env.now) || client.isActive(env.now);
     const ownMs = Math.min(ticks ? this.#tickMs : Infinity, node.office?.nextMs ?? Infinity);
     if (this.keeper && client.isServed(env.now)) node.wakeAt(env, client.servedUntilMs);
@@ -425,22 +419,10 @@ export class LockFeature implements Feature {
     const hasGrace =
       isRefereed && keeper!.failure === undefined && now - this.#unservedMs < SILENCE_MS;
     const mayGrant = this.calls.mayHold(now) && now >= (client.session?.waitsUntilMs ?? 0);
-    const isReady = (isServed || hasGrace) && mayGrant;
-    const state =
-      isReady && (isActive || isRefereed) ? 'ready' : isActive || isRefereed ? 'blocked' : 'idle';
+    const standing = (isServed || hasGrace) && mayGrant ? 'ready' : 'blocked';
+    const state = isActive || isRefereed ? standing : 'idle';
     if (state === 'ready' && this.state !== 'ready') env.emit({ type: 'lock-leader-found' });
     this.state = state;
-  }
-
-  #checkExit(env: LockEnv): void {
-    const { node, keeper, client, calls } = this;
-    if (!node.isLeaving || this.#mayExit) return;
-    const hasClaims = node.mandate !== undefined && client.mayHaveClaims(env.now);
-    const hasRecord = keeper !== undefined && (node.office !== undefined || keeper.isWriting);
-    const isNeeded = hasClaims || hasRecord || (this.#hasDuty && !this.isRefereed);
-    if (isNeeded && env.now < this.#leaveByMs) return node.wakeAt(env, this.#leaveByMs);
-    this.#mayExit = true;
-    for (const id of calls.jobs.keys()) calls.decideJob(env, id, 'left');
   }
 }
 

@@ -257,7 +257,7 @@ export class Leader {
     };
     caller.calls.set(id, call);
     // A holder ignores a refusal, so its report must count also in a full table.
-    if (token > 0) this.#hold(call, now);
+    if (token > 0 && this.#table.size < 2 * NAMES_IN_TABLE_MAX) this.#hold(call, now);
     else if (this.#table.size >= NAMES_IN_TABLE_MAX) this.#refuse(call, 'full', now);
     else if (names.every((name) => this.#table.isUnused(name))) this.#take(call, now);
     else if (acquire.ifAvailable) this.#undecided.add(call);

@@ -40,9 +40,9 @@ export class FolderList implements ProcessList {
     return Infinity;
   }
 
-  get isRefereed(): boolean {
+  get isRefereed(): boolean | undefined {
     const entries = this.#recent();
-    return this.problem === undefined && entries.every(({ nodeId }) => nodeId !== undefined);
+    return this.problem ? undefined : entries.every(({ nodeId }) => nodeId !== undefined);
   }
 
   addresses(): readonly Address[] {
