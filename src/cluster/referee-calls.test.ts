@@ -111,10 +111,10 @@ test('a script that blocks under a lock and then leaves makes no later process w
   let isSlow = false;
   const list = ({ address }: { address: string }) =>
     isSlow ? forever() : Object.assign([address], { isRefereed: true });
-  const referee = { ...memoryReferee(), seeds: Object.assign(list, { expiryMs: 30_000 }) };
+  const options = { referee: memoryReferee(), seeds: Object.assign(list, { expiryMs: 30_000 }) };
   const steps: string[] = [];
   world.start('script', async ({ joinCluster, sleep }) => {
-    const cluster = await joinCluster({ referee });
+    const cluster = await joinCluster(options);
     await cluster.lock('migrations', { leaseMs: 60_000 }, () => (steps.push('holds'), sleep(10)));
     await cluster.leave();
     steps.push('has left');
@@ -128,7 +128,7 @@ test('a script that blocks under a lock and then leaves makes no later process w
   await world.until(() => steps.length === 2);
   isSlow = false;
   world.start('server', async ({ joinCluster }) => {
-    const cluster = await joinCluster({ referee });
+    const cluster = await joinCluster(options);
     steps.push('has joined');
     await cluster.lock('migrations', () => steps.push('next'));
   });
