@@ -32,7 +32,7 @@ export function* lockMutationSearch({ quick }: BenchOptions): Iterable<Measureme
   for (const plant of LOCK_MUTATIONS) {
     const copy = new MutatedBuild(process.cwd(), plant);
     try {
-      const found = copy.searchLocks(plant.kind, 1, seeds);
+      const found = copy.searchLocks(plant, 1, seeds);
       yield {
         what: plant.what,
         on: `seeds 1–${seeds} of the kind ${plant.kind}`,

@@ -27,14 +27,11 @@ test.for(LOCK_MUTATIONS)(
     const { id, kind, text, needsOldRelease } = plant;
     if (needsOldRelease) skipWithoutOldLocks(context);
     const createOldLocks = needsOldRelease && oldLocks();
-    const from = seeds[id] ?? 1;
     expect(occurrences(readFileSync(join(root, 'src', plant.file), 'utf8'), text)).toBe(1);
     const copy = new MutatedBuild(root, plant);
     let found: LockRun | undefined;
     try {
-      found = needsOldRelease
-        ? copy.searchMixedLocks({ seed: from, kind, createOldLocks }, LOCK_SEEDS_MAX)
-        : copy.searchLocks(kind, from, LOCK_SEEDS_MAX);
+      found = copy.searchLocks(plant, seeds[id] ?? 1, LOCK_SEEDS_MAX);
     } finally {
       copy.remove();
     }

@@ -5,8 +5,9 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Outcome, Violation } from '../../src/entries/sim.ts';
-import type { LockRun, LockRunKind } from '../../src/lab/locks/lock-search.ts';
-import type { LockRunOptions, runLockSeed } from '../../src/lab/locks/lock-search.ts';
+import type { LockRun, LockRunKind, runLockSeed } from '../../src/lab/locks/lock-search.ts';
+import { oldLocks } from '../released/old-locks.ts';
+import type { LockMutation } from './locks/lock-mutation.ts';
 import type { Mutation } from './mutations.ts';
 
 /** A copy of the product with a planted bug. Call `remove` at the end. */
@@ -32,26 +33,29 @@ export class MutatedBuild {
   }
 
   /** Searches the lab of locks for the first violation. */
-  searchLocks(kind: LockRunKind, from: number, seeds: number): LockRun | undefined {
+  searchLocks(plant: LockMutation, from: number, seeds: number): LockRun | undefined {
+    const { kind } = plant;
+    if (plant.needsOldRelease) return this.#searchBesideOldLocks(kind, from, seeds);
     const flags = ['--kind', kind, '--from', `${from}`, '--seeds', `${seeds}`, '--first'];
     return (this.#sim('locks', ...flags) as { readonly found: readonly LockRun[] }).found[0];
-  }
-
-  /** The same beside the code of an older release, which the program does not have. */
-  searchMixedLocks(options: LockRunOptions, seeds: number): LockRun | undefined {
-    const path = join(this.folder, 'dist', 'lab', 'locks', 'lock-search.js');
-    const search = createRequire(import.meta.url)(path) as { runLockSeed: typeof runLockSeed };
-    for (let { seed } = options; seed < options.seed + seeds; seed++) {
-      const run = search.runLockSeed({ ...options, seed });
-      if (run.violation !== undefined) return run;
-    }
-    return undefined;
   }
 
   /** Violations of a recorded scenario in this copy. */
   replay(file: string): readonly Violation[] {
     const report = this.#sim('replay', file);
     return (report as { readonly outcome: Outcome }).outcome.violations;
+  }
+
+  /** The program does not have the code of release 0.2.0. */
+  #searchBesideOldLocks(kind: LockRunKind, from: number, seeds: number): LockRun | undefined {
+    const path = join(this.folder, 'dist', 'lab', 'locks', 'lock-search.js');
+    const search = createRequire(import.meta.url)(path) as { runLockSeed: typeof runLockSeed };
+    const createOldLocks = oldLocks();
+    for (let seed = from; seed < from + seeds; seed++) {
+      const run = search.runLockSeed({ seed, kind, createOldLocks });
+      if (run.violation !== undefined) return run;
+    }
+    return undefined;
   }
 
   #sim(...words: string[]): unknown {
