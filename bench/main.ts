@@ -17,7 +17,10 @@ import { lockMutationSearch, mutationSearch } from './lab/mutations.ts';
 import { closedPorts } from './membership/closed-ports.ts';
 import { coordination } from './cluster/coordination.ts';
 import { locks } from './cluster/locks.ts';
-import { lockFaults, pm2, postgresFaults } from './cluster/recipes.ts';
+import { pm2 } from './cluster/recipes.ts';
+import { lockFaults } from './cluster/lock-faults.ts';
+import { lockRecovery } from './cluster/lock-recovery.ts';
+import { lockIdle } from './cluster/lock-idle.ts';
 import { lockGaps } from './cluster/lock-gaps.ts';
 import { aggregates, ringWeights } from './cluster/local-reads.ts';
 import { services } from './cluster/services.ts';
@@ -110,7 +113,8 @@ const GROUPS: Readonly<Record<string, Bench>> = {
   'ring-weights': ringWeights,
   pm2,
   'lock-faults': lockFaults,
-  'postgres-faults': postgresFaults,
+  'lock-recovery': lockRecovery,
+  'lock-idle': lockIdle,
   'socket-io': socketIo,
   'next-cache': nextCache,
   'rate-limit': rateLimits,

@@ -1,4 +1,5 @@
 /** Command line options of the load tests. */
+import { SITES, type SiteName } from '../../test/kernel/lock-sites.ts';
 import type { BenchOptions } from '../support/measurement.ts';
 import { SYSTEMS } from './systems/systems.ts';
 import { WORKS } from './works.ts';
@@ -6,6 +7,7 @@ import { WORKS } from './works.ts';
 export const LOAD_FLAGS = {
   works: { type: 'string' },
   systems: { type: 'string' },
+  sites: { type: 'string' },
   members: { type: 'string' },
   rounds: { type: 'string' },
   seconds: { type: 'string' },
@@ -15,19 +17,22 @@ export const LOAD_FLAGS = {
 export const LOAD_USAGE = `With one of these options, only --save writes the results:
   --works NAME,…    brokers: ${Object.keys(WORKS).join(', ')}
   --systems NAME,…  brokers, event-scale: ${Object.keys(SYSTEMS).join(', ')}
+  --sites NAME,…    lock-faults, lock-recovery: ${Object.keys(SITES).join(', ')}
   --members N,…     event-scale, locks: numbers of processes
-  --rounds N        brokers, event-scale, locks: rounds after the warm-up (5); pm2: rounds (5)
-  --seconds N       length of a round (2), or of soak and *-faults (600)
+  --rounds N        brokers, event-scale, locks: rounds after the warm-up (5); pm2: rounds (5);
+                    lock-recovery: trials (3)
+  --seconds N       length of a round (2), or of soak and lock-faults (600), or of lock-idle (60)
   --profile FOLDER  brokers, event-scale, locks, soak: writes a CPU profile of each process`;
 
 type Flags = { readonly [Flag in keyof typeof LOAD_FLAGS]?: string | undefined };
 
 /** @throws Error with a line for the user */
 export function loadOptions(flags: Flags): Omit<BenchOptions, 'quick'> {
-  const { works, systems, members, rounds, seconds, profile } = flags;
+  const { works, systems, sites, members, rounds, seconds, profile } = flags;
   return {
     works: works?.split(',').map((name) => known('works', name, WORKS)),
     systems: systems?.split(',').map((name) => known('systems', name, SYSTEMS)),
+    sites: sites?.split(',').map((name) => known('sites', name, SITES) as SiteName),
     members: members?.split(',').map((text) => wholeNumber('members', text, 2)),
     rounds: rounds === undefined ? undefined : wholeNumber('rounds', rounds, 1),
     seconds: seconds === undefined ? undefined : duration(seconds),

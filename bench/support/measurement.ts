@@ -1,3 +1,5 @@
+import type { SiteName } from '../../test/kernel/lock-sites.ts';
+
 /** One measurement beside its target. */
 export interface Measurement {
   readonly what: string;
@@ -17,6 +19,7 @@ export interface BenchOptions {
   /** `bench/load/options.ts` describes this option and the following ones. */
   readonly works?: readonly string[] | undefined;
   readonly systems?: readonly string[] | undefined;
+  readonly sites?: readonly SiteName[] | undefined;
   readonly members?: readonly number[] | undefined;
   readonly rounds?: number | undefined;
   readonly seconds?: number | undefined;

@@ -15,12 +15,25 @@ import { Namespace } from './namespace.ts';
 /** Address of the bridge and of the name server. */
 export const BRIDGE_IP = '10.1.0.1';
 
+/** A firewall drops in silence, or rejects as if no process listened. */
+export type Verdict = 'drop' | 'reject';
+
+export function blockingRules(ips: readonly string[], verdict: Verdict): string[] {
+  const rules = ips.map((ip) => `ip saddr ${ip} ${verdict}`);
+  if (verdict === 'drop') return rules;
+  const resets = ips.map((ip) => `ip saddr ${ip} meta l4proto tcp reject with tcp reset`);
+  // The rejections of the other side must arrive.
+  return ['tcp flags & rst == rst accept', 'meta l4proto icmp accept', ...resets, ...rules];
+}
+
 export class Container {
   readonly namespace = new Namespace();
   readonly hostname: string;
   readonly ip: string;
   /** Age of the answers that it gets from the name server. */
   readonly staleMs: number;
+  /** Shell script that runs before each process. It may mount folders. */
+  setup = '';
   readonly #home: string;
 
   constructor(number: number, folder: string, staleMs: number) {
@@ -38,6 +51,7 @@ export class Container {
   start(args: readonly string[], cwd: string, env: NodeJS.ProcessEnv): AppProcess {
     const script = `mount --bind "$HOME/resolv.conf" /etc/resolv.conf
       echo ${this.hostname} > /proc/sys/kernel/hostname
+      ${this.setup}
       exec "$@"`;
     const isolated = ['unshare', '--mount', '--uts', 'sh', '-ec', script, 'sh'];
     return this.namespace.start([...isolated, process.execPath, ...args], {
@@ -46,10 +60,9 @@ export class Container {
     });
   }
 
-  /** Drops all packets from these containers, and no others. */
-  async dropFrom(others: readonly Container[]): Promise<void> {
-    const rules = others.map(({ ip }) => `ip saddr ${ip} drop`);
-    await this.namespace.filter(rules, 'input priority 0');
+  /** Blocks all packets from these addresses, and no others. */
+  async block(ips: readonly string[], verdict: Verdict): Promise<void> {
+    await this.namespace.filter(blockingRules(ips, verdict), 'input priority 0');
   }
 }
 
@@ -57,7 +70,7 @@ export class ContainerNetwork {
   /** False for a container that the name server hides from another. */
   shows: (listed: Container, viewer: Container) => boolean = () => true;
   /** Has the bridge. */
-  readonly host = new Namespace();
+  readonly host: Namespace;
   readonly #folder: string;
   readonly #name: string;
   readonly #containers = new Set<Container>();
@@ -67,8 +80,12 @@ export class ContainerNetwork {
   #publishing: Promise<void> | undefined;
   #isClosed = false;
 
-  /** @param name has the addresses of the containers */
-  constructor(folder: string, name: string) {
+  /**
+   * @param name has the addresses of the containers
+   * @param host a namespace that has its bridge already, instead of `open()`
+   */
+  constructor(folder: string, name: string, host = new Namespace()) {
+    this.host = host;
     this.#folder = folder;
     this.#name = name;
   }

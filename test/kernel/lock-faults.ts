@@ -1,104 +1,80 @@
 /** Processes that use locks, in containers with real partitions, pauses, SIGKILL and deploys. */
-import { randomBytes } from 'node:crypto';
-import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Xoshiro128, type Random } from '../../src/core/random.ts';
-import { PostgresServer } from '../adapters/postgres-server.ts';
 import { monotonicMs, type History } from '../recipes/history.ts';
-import { BRIDGE_IP, ContainerNetwork, type Container } from './container-network.ts';
-import { Replicas, type IsCut } from './replicas.ts';
+import type { Verdict } from './container-network.ts';
+import type { Application, SiteName } from './lock-sites.ts';
+import type { IsCut, Replicas, Slot } from './replicas.ts';
 
-/** The first four are the short run: each ends a lease or replaces all voters. */
-export const FAULTS = [
-  'cut off the holder',
+const NETWORKS: readonly SiteName[] = ['Postgres', 'Kubernetes', 'DNS'];
+const REFEREES: readonly SiteName[] = ['one machine', 'Postgres', 'Kubernetes'];
+/** Voters take a refusal for the end of a process, so their firewalls must not reject. */
+const SERVERS: readonly SiteName[] = ['Postgres', 'Kubernetes'];
+
+/** Each fault, with the sites that can have it. */
+const OUTAGES = {
+  'cut off the holder': NETWORKS,
+  'crash the referee': SERVERS,
+  'reject the packets of the holder': SERVERS,
+  'cut off the leader': NETWORKS,
+  'delete the record': REFEREES,
+  'cut the leader from the referee': SERVERS,
+  split: NETWORKS,
+  'reject in a split': SERVERS,
+  'one-way cut': NETWORKS,
+  'cut all from the referee': SERVERS,
+  blackout: NETWORKS,
+};
+const PROCESS_FAULTS = [
   'pause the holder',
   'kill all',
   'rolling deploy',
-  'cut off the leader',
   'kill the leader',
-  'split',
   'most lose power',
-  'one-way cut',
   'pause the leader',
   'blue-green deploy',
-  'blackout',
+  'kill the holder',
   'rolling deploy with SIGKILL',
   'scale',
 ] as const;
-const DATABASE_FAULTS = ['crash the database', 'empty the table', 'drop the table'] as const;
-export type Fault = (typeof FAULTS | typeof DATABASE_FAULTS)[number];
-
-/** Variables of `lock-user.mjs` for processes that use Postgres instead of DNS. */
-export interface PostgresUse {
-  readonly POSTGRES: 'referee' | 'seeds';
-  readonly RELEASE?: string | undefined;
-}
-
-const NETWORK_FAULTS = FAULTS.filter((fault) => /cut|split|blackout/.test(fault));
-const PROCESS_FAULTS = FAULTS.filter((fault) => !NETWORK_FAULTS.some((each) => each === fault));
+type Outage = keyof typeof OUTAGES;
+export type Fault = Outage | (typeof PROCESS_FAULTS)[number];
 
 /** Log lines of a node that has become the leader. */
 export const ELECTION = /leads the locks/;
 export const FOUNDING = /leads the locks.*all listed/;
 
+/** The processes must run `lock-user.mjs`. */
 export class LockFaults {
-  readonly network: ContainerNetwork;
   readonly replicas: Replicas;
   /** Time from the end of each round to the next grant and job. */
   readonly recoveriesMs: number[] = [];
-  /** Undefined with DNS. */
-  postgres: PostgresServer | undefined;
+  readonly #application: Application;
   readonly #history: History;
   readonly #random: Random;
 
-  constructor(folder: string, history: History, seed: number) {
-    this.#history = history;
+  constructor(application: Application, seed: number) {
+    this.replicas = application.replicas;
+    this.#application = application;
+    this.#history = application.history;
     this.#random = new Xoshiro128(seed);
-    this.network = new ContainerNetwork(folder, 'web');
-    this.replicas = new Replicas(this.network, history, {
-      args: [resolve('test/kernel/lock-user.mjs')],
-      cwd: process.cwd(),
-      env: {
-        HEARSAY_SECRET: randomBytes(32).toString('base64'),
-        HEARSAY_JOIN: 'web',
-        HEARSAY_JOIN_STALE: `${DECLARED_STALE_MS / 1000}s`,
-      },
-    });
   }
 
-  async start(size = SIZE, use?: PostgresUse): Promise<void> {
-    await this.network.open();
-    if (use !== undefined) {
-      this.postgres = await PostgresServer.create({ namespace: this.network.host });
-      this.deployNext(use);
-    }
+  async start(size = SIZE): Promise<void> {
     await this.#add(size);
     await this.#recover();
   }
 
-  /** Sets how the processes of new containers use Postgres. */
-  deployNext(use: PostgresUse): void {
-    const { program } = this.replicas;
-    const login = { PGHOST: BRIDGE_IP, PGPORT: `${this.postgres!.port}`, PGUSER: 'postgres' };
-    const env = { HEARSAY_SECRET: program.env['HEARSAY_SECRET'], ...login, ...use };
-    this.replicas.program = { ...program, env };
-  }
-
-  async close(): Promise<void> {
-    await this.postgres?.remove();
-    await this.replicas.close();
-  }
-
   /** Runs each fault alone, then random pairs: an outage, and a fault of the processes. */
   async runFor(ms: number): Promise<void> {
-    const ofDatabase = this.postgres ? DATABASE_FAULTS : [];
-    const [all, outages] = [
-      [...FAULTS, ...ofDatabase],
-      [...NETWORK_FAULTS, ...ofDatabase],
-    ];
-    for (let i = 0, endMs = monotonicMs() + ms; monotonicMs() < endMs; i++) {
-      const pair = () => [this.#pick(outages), this.#pick(PROCESS_FAULTS)];
-      await this.round(i < all.length ? [all[i]!] : pair());
+    const outages = (Object.keys(OUTAGES) as Outage[]).filter((outage) =>
+      OUTAGES[outage].includes(this.#application.site.name),
+    );
+    const alone = Array.from({ length: Math.max(outages.length, PROCESS_FAULTS.length) })
+      .flatMap((_, i) => [outages[i], PROCESS_FAULTS[i]])
+      .filter((fault) => fault !== undefined);
+    for (const endMs = monotonicMs() + ms; monotonicMs() < endMs;) {
+      await this.round(alone.length > 0 ? alone.splice(0, 1) : this.#pair(outages));
     }
   }
 
@@ -113,10 +89,25 @@ export class LockFaults {
     this.recoveriesMs.push(await this.#recover());
   }
 
+  #pair(outages: readonly Outage[]): Fault[] {
+    const [outage, other] = [this.#pick(outages), this.#pick(PROCESS_FAULTS)];
+    // A deletion is safe only for the default lease, and a paused process may have a longer one.
+    if (outage === 'delete the record' && other.startsWith('pause')) return [other];
+    return [outage, other];
+  }
+
   async #apply(fault: Fault): Promise<unknown> {
-    const { all } = this.replicas;
     const holder = this.#lastToLog(/^holds importer/);
     const leader = this.#lastToLog(ELECTION);
+    const isOutage = (each: Fault): each is Outage => each in OUTAGES;
+    return isOutage(fault)
+      ? this.#applyOutage(fault, holder, leader)
+      : this.#applyToProcesses(fault, holder, leader);
+  }
+
+  async #applyOutage(fault: Outage, holder: Slot, leader: Slot): Promise<unknown> {
+    const { all } = this.replicas;
+    const { site } = this.#application;
     const some = new Set(all.filter(() => this.#random.below(2) === 0));
     switch (fault) {
       case 'cut off the holder':
@@ -129,6 +120,30 @@ export class LockFaults {
         return this.#cut((_, to) => to === leader || some.has(to));
       case 'blackout':
         return this.#cut(() => true);
+      case 'reject the packets of the holder':
+        return this.#cut((from, to) => from === holder || to === holder, LONG_MS, 'reject');
+      case 'reject in a split':
+        return this.#cut((from, to) => some.has(from) !== some.has(to), undefined, 'reject');
+      case 'cut the leader from the referee':
+        return site.cutOff([leader], async () => sleep(LONG_MS));
+      case 'cut all from the referee':
+        return site.cutOff(all, async () => sleep(this.#lengthMs()));
+      case 'crash the referee':
+        return site.crash!(async () => sleep(this.#lengthMs()));
+      case 'delete the record':
+        return this.#application.deleteRecord!();
+    }
+  }
+
+  async #applyToProcesses(
+    fault: Exclude<Fault, Outage>,
+    holder: Slot,
+    leader: Slot,
+  ): Promise<unknown> {
+    const { all } = this.replicas;
+    switch (fault) {
+      case 'kill the holder':
+        return this.replicas.signal(holder, 'SIGKILL');
       case 'pause the holder':
         return this.#pause(holder, LONG_MS);
       case 'pause the leader':
@@ -149,14 +164,6 @@ export class LockFaults {
       case 'blue-green deploy':
         await this.#add(SIZE);
         return this.#remove(all, 'SIGTERM');
-      case 'crash the database':
-        await this.postgres!.crash();
-        await sleep(this.#lengthMs());
-        return this.postgres!.start();
-      case 'empty the table':
-        return this.postgres!.run('psql', '-c', 'DELETE FROM hearsay_processes');
-      case 'drop the table':
-        return this.postgres!.run('psql', '-c', 'DROP TABLE hearsay_processes');
       case 'scale': {
         const size = this.#pick(SIZES.filter((each) => each !== all.length));
         return size > all.length
@@ -166,13 +173,13 @@ export class LockFaults {
     }
   }
 
-  async #cut(isCut: IsCut, ms = this.#lengthMs()): Promise<void> {
-    await this.replicas.cut(isCut);
+  async #cut(isCut: IsCut, ms = this.#lengthMs(), verdict?: Verdict): Promise<void> {
+    await this.replicas.cut(isCut, verdict);
     await sleep(ms);
     await this.replicas.cut(() => false);
   }
 
-  async #pause(container: Container, ms: number): Promise<void> {
+  async #pause(container: Slot, ms: number): Promise<void> {
     this.replicas.signal(container, 'SIGSTOP');
     await sleep(ms);
     this.replicas.signal(container, 'SIGCONT');
@@ -198,16 +205,16 @@ export class LockFaults {
     await Promise.all(adding);
   }
 
-  async #remove(containers: Container[], signal: NodeJS.Signals, listedForMs = 0): Promise<void> {
+  async #remove(containers: Slot[], signal: NodeJS.Signals, listedForMs = 0): Promise<void> {
     await Promise.all(
       containers.map(async (each) => this.replicas.remove(each, signal, listedForMs)),
     );
   }
 
-  /** Waits until each lock and the job are granted. Returns how long that took. */
+  /** Waits until a lock, the job and the singleton are granted. Returns how long that took. */
   async #recover(): Promise<number> {
     const fromMs = monotonicMs();
-    const granted = await this.#history.next(/^holds account/, fromMs);
+    const granted = await this.#history.next(/^holds account /, fromMs);
     const ran = await this.#history.next(/^runs job/, fromMs);
     const importer = await this.#history.until('a live importer', () => {
       const last = this.#history.matching(/^holds importer/).at(-1);
@@ -220,7 +227,7 @@ export class LockFaults {
   }
 
   /** Returns the container that has logged this last, or a random one if that has ended. */
-  #lastToLog(pattern: RegExp): Container {
+  #lastToLog(pattern: RegExp): Slot {
     const { all } = this.replicas;
     const pid = this.#history.matching(pattern).at(-1)?.pid;
     return all.find((each) => this.replicas.pidOf(each) === pid) ?? this.#pick(all);
@@ -238,9 +245,7 @@ export class LockFaults {
 /** Processes at the start, and after `scale`. */
 const SIZE = 5;
 const SIZES = [1, 2, 3, 5, 8];
-/** Less than in the recipes, so that more partitions outlast the wait for a founding. */
-const DECLARED_STALE_MS = 10_000;
-/** Real age of answers. The rest of the declared age is for a busy machine. */
+/** Real age of the answers of DNS. The rest of the declared age is for a busy machine. */
 const STALE_MS_MAX = 7000;
 /** Longer than a lease. */
 const LONG_MS = 13_000;

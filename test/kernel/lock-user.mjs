@@ -1,25 +1,23 @@
 // Uses every kind of lock without a break, and logs it for test/recipes/check-history.ts.
-// RELEASE is the folder of a released package. POSTGRES is the option for it: referee or seeds.
 import { once } from 'node:events';
-import { createRequire } from 'node:module';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { join, report } from './lock-member.mjs';
 
 /** Interval of the job. */
 const JOB_MS = 500;
+/** More than a process claims singly. */
+const ACCOUNTS = 12;
 
-const { RELEASE, POSTGRES } = process.env;
-const load = createRequire(RELEASE ? `${RELEASE}/package.json` : import.meta.url);
-const debug = (text) => text.includes('leads the locks') && console.log(text);
-const logger = { debug, info: console.log, warn: console.log, error: console.error };
-const cluster = await load('hearsay').joinCluster({ logger, ...(POSTGRES && postgresOptions()) });
-process.once('SIGTERM', () => cluster.leave().then(() => process.exit()));
-console.log('has joined as', cluster.self.name);
+const cluster = await join();
 
 cluster.singleton('importer', async (lease) => hold('importer', lease, Infinity));
 // A short hold gives many grants. A long one is held in most faults.
 repeat(() => cluster.lock('account', (lease) => hold('account', lease, 150)));
-repeat(() => cluster.lock('report', (lease) => hold('report', lease, 3000)));
-repeat(() => cluster.lock('cache', { ifAvailable: true }, (lease) => hold('cache', lease, 400)));
+repeat(() => cluster.lock('report', { leaseMs: 15_000 }, (lease) => hold('report', lease, 3000)));
+const briefly = { ifAvailable: true, leaseMs: 5000 };
+repeat(() => cluster.lock('cache', briefly, (lease) => hold('cache', lease, 400)));
+// Some processes use so many names that they claim all.
+if (Math.random() < 0.5) repeat(transfer);
 
 for (
   let due = Math.ceil(Date.now() / JOB_MS) * JOB_MS;
@@ -31,17 +29,11 @@ for (
   await sleep(Math.max(0, due - Date.now()));
 }
 
-function postgresOptions() {
-  const pool = new (load('pg').Pool)({
-    max: 1,
-    connectionTimeoutMillis: 4000,
-    query_timeout: 4000,
-  });
-  pool.on('error', () => {});
-  const { postgresReferee, postgresSeeds } = load('hearsay/postgres');
-  const make = POSTGRES === 'referee' ? postgresReferee : postgresSeeds;
-  // The join must outlast the longest outage of the database.
-  return { [POSTGRES]: make((text, values) => pool.query(text, values)), joinTimeoutMs: 60_000 };
+async function transfer() {
+  const from = Math.floor(Math.random() * ACCOUNTS);
+  const to = (from + 1 + Math.floor(Math.random() * (ACCOUNTS - 1))) % ACCOUNTS;
+  const names = [`account/${from}`, `account/${to}`];
+  await cluster.lock(names, (lease) => Promise.all(names.map((name) => hold(name, lease, 600))));
 }
 
 async function hold(name, { signal, token }, ms) {
@@ -52,8 +44,4 @@ async function hold(name, { signal, token }, ms) {
 
 async function repeat(call) {
   for (; cluster.phase === 'running'; await sleep(300)) await call().catch(report);
-}
-
-function report(error) {
-  console.log('is refused:', error.code ?? error);
 }

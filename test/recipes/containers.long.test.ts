@@ -1,9 +1,9 @@
 /** The recipe for Compose, with namespaces and dnsmasq in place of the platform. */
 import { randomBytes } from 'node:crypto';
 import { beforeAll, test, type TestContext } from 'vitest';
-import { ContainerNetwork, type Container } from '../kernel/container-network.ts';
+import { ContainerNetwork } from '../kernel/container-network.ts';
 import { skipWithoutNamespaces } from '../kernel/kernel-lab.ts';
-import { Replicas } from '../kernel/replicas.ts';
+import { Replicas, type Slot } from '../kernel/replicas.ts';
 import { BUILD_MS_MAX, ensureBuilt } from '../support/ensure-built.ts';
 import { NO_VIOLATIONS, violationsOf } from './check-history.ts';
 import { Machine } from './machine.ts';
@@ -26,11 +26,11 @@ async function openPlatform(context: TestContext, workload: Workload) {
   context.onTestFinished(async () => replicas.close().then(async () => machine.close()));
   await network.open();
   const visitor = new Visitor(history, await network.agent());
-  const urlOf = ({ ip }: Container): string => `http://${ip}:${workload.port}`;
+  const urlOf = ({ ip }: Slot): string => `http://${ip}:${workload.port}`;
   return {
     history,
     replicas,
-    ready: async (container: Container) =>
+    ready: async (container: Slot) =>
       history.until(`the readiness of ${container.hostname}`, async () =>
         visitor.get(urlOf(container) + workload.readyPath).catch(() => undefined),
       ),
