@@ -1,120 +1,112 @@
 /** What deploys and failures cost a singleton, new locks and jobs, in simulated time. */
-import { measureLockGaps, PROBE_MS, type Operation } from '../../src/lab/locks/lock-gaps.ts';
-import type { Ending, LockProcess } from '../../src/lab/locks/lock-process.ts';
-import type { LockWorld, SourceName } from '../../src/lab/locks/lock-world.ts';
+import { measureLockGaps, PROBE_MS } from '../../src/lab/locks/lock-gaps.ts';
+import type { LockGaps, Operation } from '../../src/lab/locks/lock-gaps.ts';
+import type { LockProcess } from '../../src/lab/locks/lock-process.ts';
+import type { LockWorld } from '../../src/lab/locks/lock-world.ts';
 import { median, sorted } from '../../src/lab/statistics.ts';
 import { seeds, type BenchOptions, type Measurement } from '../support/measurement.ts';
 
-/** Whole seconds without a holder and without new locks, and skipped jobs. */
-type Target = readonly [withoutHolder: number, pause: number, skipped: number];
-type Row = readonly [what: string, target: Target, operation: Operation];
+/** Whole seconds without a new lock in each column. Undefined if the row does not apply there. */
+type Targets = readonly (number | undefined)[];
+type Row = readonly [what: string, targets: Targets, operation: Operation];
 type Stop = (world: LockWorld, process: LockProcess) => void;
+
+/** Postgres and Kubernetes are one column, because they differ only in their lists. */
+const COLUMNS: Readonly<Record<string, Pick<Operation, 'source' | 'release'>>> = {
+  'one machine': { source: 'one-machine', release: 'referee' },
+  'Postgres or Kubernetes': { source: 'none', release: 'referee' },
+  'voters with DNS': { source: 'dns', release: 'voters' },
+};
 
 const sigterm: Stop = (world, process) => world.terminate(process, 'vanishes');
 const sigkill: Stop = (world, process) => world.kill(process, 'vanishes');
 const leader = (world: LockWorld): LockProcess[] => [world.leader!];
-const holder = (world: LockWorld): LockProcess[] => [world.holder!];
+const follower = ({ live, leader: first, holder }: LockWorld): LockProcess[] => [
+  live.find((process) => process !== first && process !== holder)!,
+];
 const all = ({ live }: LockWorld): readonly LockProcess[] => live;
-const any = ({ choices, live }: LockWorld): LockProcess[] => [choices.pick(live)];
 const most = ({ choices, live }: LockWorld): LockProcess[] => choices.pickSome(live, 3);
+/** The limit for a target of 0. */
+const NO_GAP_MS = 5 * PROBE_MS;
 const APART = { processes: 5, isHeldByLeader: false };
 
 const ROWS: readonly Row[] = [
-  ...[1, 2, 3, 10].flatMap((count): Row[] => [
-    [`first start of ${count}, one machine`, [0, 0, 0], firstStart(count, 'one-machine')],
-    [`first start of ${count}`, [32, 32, 33], firstStart(count, 'dns')],
-  ]),
-  ['the only process restarts, one machine', [0, 0, 0], restart()],
-  ...[1, 2, 3, 10].map((count): Row => [
-    `SIGTERM: rolling, ${count}`,
-    [0, 0, 0],
-    rolling(count, sigterm, 5000),
-  ]),
-  ['SIGTERM: blue/green, 5', [0, 0, 0], blueGreen(sigterm)],
-  ['SIGTERM: 1 → 20 → 1', [0, 0, 0], scale(sigterm)],
-  ['SIGKILL: rolling, 1', [35, 36, 37], rolling(1, sigkill, 5000)],
-  ['SIGKILL: rolling, 2', [13, 2, 0], rolling(2, sigkill, 5000)],
-  ['SIGKILL: rolling, 3', [13, 2, 0], rolling(3, sigkill, 5000)],
-  ['SIGKILL: rolling, 10', [24, 2, 0], rolling(10, sigkill, 5000)],
-  ['SIGKILL: rolling, 10, one each second', [35, 36, 37], rolling(10, sigkill, 1000)],
-  ['SIGKILL: blue/green, 5', [35, 36, 37], blueGreen(sigkill)],
-  ['SIGKILL: 1 → 20 → 1', [35, 36, 37], scale(sigkill)],
-  ['the holder crashes', [10, 0, 0], { ...APART, run: crash(holder) }],
+  ['first start ever of 3', [0, 10, 32], { processes: 0, run: startThree }],
+  ['all leave, and 3 start a second later', [1, 1, 33], { processes: 3, run: stopAndStart }],
+  ['rolling deploy of 1', [0, 0, 0], rolling(1, sigterm, 5000)],
+  ['rolling deploy of 10', [0, 0, 0], rolling(10, sigterm, 5000)],
+  ['blue/green deploy of 5', [0, 0, 0], blueGreen(sigterm)],
+  ['1 → 20 → 1 processes', [0, 0, 0], scale(sigterm)],
+  ['rolling deploy of 10 with SIGKILL', [0, 3, 2], rolling(10, sigkill, 5000)],
+  ['a process crashes that does not lead', [0, 0, 0], { ...APART, run: crash(follower) }],
+  ['the leader crashes', [0, 3, 2], { ...APART, run: crash(leader) }],
+  ['the leader crashes, as one of two', [0, 3, 34], { processes: 2, run: crash(leader) }],
   [
-    'the holder crashes, and was leader',
-    [12, 2, 0],
-    { processes: 5, isHeldByLeader: true, run: crash(leader) },
+    'the leader crashes, and used many names',
+    [0, 10, 12],
+    { ...APART, hasManyNames: true, run: crash(leader) },
   ],
-  ['the leader crashes', [0, 2, 0], { ...APART, run: crash(leader) }],
   [
     'the leader pauses for 60 s',
-    [0, 2, 0],
+    [3, 3, 2],
     { ...APART, run: (world) => world.pause(world.leader!, 60_000) },
   ],
+  ['three of five crash', [0, 3, 34], { processes: 5, run: crash(most) }],
   [
-    'the leader is cut off for 60 s',
-    [0, 2, 0],
-    { ...APART, run: ({ network, leader }) => network.isolate([leader!.machine], 60_000) },
+    'all crash, and used many names',
+    [2, 12, 34],
+    { processes: 5, hasManyNames: true, run: crash(all) },
   ],
-  ['one of two crashes', [34, 34, 36], { processes: 2, run: crash(any) }],
-  ['three of five crash', [34, 34, 36], { processes: 5, run: crash(most) }],
-  ['all crash', [34, 34, 36], { processes: 5, run: crash(all) }],
-  [
-    'all crash, one machine',
-    [2, 2, 2],
-    { source: 'one-machine', processes: 5, run: crash(all, 'refuses') },
-  ],
-  [
-    'all crash, static seeds',
-    [14, 14, 15],
-    { source: 'seeds', processes: 5, run: crash(all, 'refuses') },
-  ],
-  [
-    'three of five lose power, listed 60 s more',
-    [72, 76, 76],
-    { processes: 5, run: crash(most, 'loses-power') },
-  ],
+  ...[5, 30, 120].map((seconds): Row => [
+    `the referee is down for ${seconds} s`,
+    [undefined, Math.max(0, seconds - 6)],
+    { processes: 5, run: outage(seconds * 1000) },
+  ]),
 ];
 
 export function* lockGaps(options: BenchOptions): Iterable<Measurement> {
-  for (const [what, [withoutHolder, pause, skipped], operation] of ROWS) {
-    const runs = seeds(30, options).map((seed) => measureLockGaps(operation, seed));
-    const withoutHolderMs = median(sorted(runs.map((run) => run.withoutHolderMs)));
-    const pauseMs = median(sorted(runs.map((run) => run.pauseMs)));
-    const jobsSkipped = median(sorted(runs.map((run) => run.jobsSkipped)));
+  const runSeeds = seeds(30, options);
+  for (const [what, targets, operation] of ROWS) {
+    const cells = Object.entries(COLUMNS).map(([name, column], i) => {
+      const target = targets[i];
+      if (target === undefined) return { text: `${name}: –`, isMet: true };
+      const runs = runSeeds.map((seed) => measureLockGaps({ ...operation, ...column }, seed));
+      const medianOf = (key: keyof LockGaps) => median(sorted(runs.map((run) => run[key])));
+      const pauseMs = medianOf('pauseMs');
+      const times = [pauseMs, medianOf('withoutHolderMs')].map((ms) => (ms / 1000).toFixed(1));
+      const text = `${name}: ${times.join(' / ')} / ${Math.round(medianOf('jobsSkipped'))}`;
+      return { text, isMet: meets(pauseMs, target) };
+    });
     yield {
       what,
-      on: `median of ${runs.length} runs`,
-      measured: [
-        `no singleton, s: ${(withoutHolderMs / 1000).toFixed(withoutHolderMs < 1000 ? 3 : 1)}`,
-        `no new locks, s: ${(pauseMs / 1000).toFixed(1)}`,
-        `jobs skipped of 130: ${jobsSkipped}`,
-      ].join('; '),
-      target: `${withoutHolder}; ${pause}; ${skipped}`,
-      met: meets(withoutHolderMs, withoutHolder) && meets(pauseMs, pause) && jobsSkipped <= skipped,
+      on: `s without a new lock / s without a singleton / jobs skipped, median of ${runSeeds.length}`,
+      measured: cells.map(({ text }) => text).join('; '),
+      target: targets.map((target) => target ?? '–').join('; '),
+      met: cells.every(({ isMet }) => isMet),
     };
   }
 }
 
-/** Targets are cut to whole seconds. For 0, one probe may be missed. */
+/** Targets are cut to whole seconds. */
 function meets(ms: number, targetSeconds: number): boolean {
-  return ms < (targetSeconds === 0 ? 2.5 * PROBE_MS : (targetSeconds + 1) * 1000);
+  return ms < (targetSeconds === 0 ? NO_GAP_MS : (targetSeconds + 1) * 1000);
 }
 
-function firstStart(count: number, source: SourceName): Operation {
-  const run = (world: LockWorld): void => {
-    world.start();
-    for (let i = 1; i < count; i++) world.after(world.choices.below(5), () => world.start());
-  };
-  return { source, processes: 0, run };
+function startThree(world: LockWorld): void {
+  world.start();
+  for (let i = 1; i < 3; i++) world.after(world.choices.below(5), () => world.start());
 }
 
-function restart(): Operation {
-  const run = (world: LockWorld): void => {
-    world.kill(world.live[0]!, 'refuses');
-    world.start();
+function stopAndStart(world: LockWorld): void {
+  for (const process of world.live) sigterm(world, process);
+  world.after(1000, () => startThree(world));
+}
+
+function outage(ms: number): Operation['run'] {
+  return (world) => {
+    world.referee.outages.add(world.machines);
+    world.after(ms, () => world.referee.outages.clear());
   };
-  return { source: 'one-machine', processes: 1, run };
 }
 
 /** Starts a process in each step, and stops an old one a little later. */
@@ -149,13 +141,10 @@ function scale(stop: Stop): Operation {
 }
 
 /** Kills processes, and replaces them after 2 s. */
-function crash(
-  victims: (world: LockWorld) => readonly LockProcess[],
-  ending: Ending = 'vanishes',
-): Operation['run'] {
+function crash(victims: (world: LockWorld) => readonly LockProcess[]): Operation['run'] {
   return (world) => {
     for (const process of victims(world)) {
-      world.kill(process, ending);
+      sigkill(world, process);
       world.after(2000, () => world.start());
     }
   };

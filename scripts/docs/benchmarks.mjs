@@ -25,7 +25,7 @@ export const BENCH_TABLES = {
   state: ['data', 'values', 'month', 'aggregates'],
   queries: ['queries'],
   calls: ['coordination', 'ring-weights'],
-  locks: ['start', 'locks', 'pm2', 'lock-faults'],
+  locks: ['start', 'locks', 'lock-idle', 'pm2'],
   services: ['services'],
   compression: ['compression'],
   adapters: ['socket-io', 'next-cache', 'rate-limit', 'exact-limit'],
@@ -81,7 +81,8 @@ function withoutNotes(text) {
 
 /** The machines, each with the groups that were measured on it. */
 export function benchMachines() {
-  const groups = ['brokers', 'event-scale', 'soak', ...Object.values(BENCH_TABLES).flat()];
+  const inColumns = ['event-scale', 'soak', 'lock-recovery', 'lock-faults'];
+  const groups = ['brokers', ...inColumns, ...Object.values(BENCH_TABLES).flat()];
   const machineOf = (group) => benchResults()[group].machine.replace(/, load .*$/, '');
   const rows = [...new Set(groups.map(machineOf))].map((machine) => [
     machine,

@@ -118,6 +118,8 @@ export const sections = {
   'headline-zh': { make: () => headline('zh') },
   'bench-brokers': { make: brokersTable },
   'bench-event-scale': { make: () => columnTable('event-scale', 'members') },
+  'bench-lock-recovery': { make: () => columnTable('lock-recovery', 'event') },
+  'bench-lock-faults': { make: () => columnTable('lock-faults', '') },
   'bench-lock-gaps': { make: () => columnTable('lock-gaps', 'operation') },
   'bench-soak': { make: () => columnTable('soak', 'after') },
   'bench-growth': { make: () => columnTable('growth', 'members') },

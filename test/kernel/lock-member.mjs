@@ -1,11 +1,16 @@
 // Joins as an application does at each site of lock-sites.ts, and logs for a History.
-import { joinCluster } from 'hearsay';
+// RELEASE is the folder of a released package. POSTGRES is the option for it: referee or seeds.
+import { createRequire } from 'node:module';
+
+const { RELEASE, POSTGRES = process.env.PGHOST && 'referee' } = process.env;
+const load = createRequire(RELEASE ? `${RELEASE}/package.json` : import.meta.url);
 
 export async function join() {
   const logger = { debug, info: console.log, warn: console.log, error: console.error };
-  const referee = process.env.PGHOST && (await postgres());
+  const { joinCluster } = load('hearsay');
+  const options = { logger, ...(POSTGRES && postgresOptions()) };
   console.log('joins');
-  const cluster = await joinCluster({ logger, ...(referee && { referee }) });
+  const cluster = await joinCluster(options);
   process.once('SIGTERM', () => cluster.leave().then(() => process.exit()));
   console.log('has joined as', cluster.self.name);
   return cluster;
@@ -19,10 +24,11 @@ function debug(text) {
   if (text.includes('leads the locks')) console.log(text);
 }
 
-async function postgres() {
-  const { default: pg } = await import('pg');
-  const { postgresReferee } = await import('hearsay/postgres');
-  const pool = new pg.Pool({ max: 1, connectionTimeoutMillis: 4000, query_timeout: 4000 });
+function postgresOptions() {
+  const { Pool } = load('pg');
+  const pool = new Pool({ max: 1, connectionTimeoutMillis: 4000, query_timeout: 4000 });
   pool.on('error', () => {});
-  return postgresReferee((text, values) => pool.query(text, values));
+  const { postgresReferee, postgresSeeds } = load('hearsay/postgres');
+  const make = POSTGRES === 'referee' ? postgresReferee : postgresSeeds;
+  return { [POSTGRES]: make((text, values) => pool.query(text, values)) };
 }

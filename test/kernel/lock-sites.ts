@@ -11,6 +11,7 @@ import { Replicas, type Platform, type Slot } from './replicas.ts';
 
 /** One cluster. Those of a site share its network and its server, and nothing else. */
 export interface Application {
+  readonly id: string;
   readonly site: Site;
   readonly history: History;
   readonly replicas: Replicas;
@@ -29,7 +30,7 @@ export abstract class Site {
   abstract readonly name: SiteName;
   abstract readonly network: ContainerNetwork;
   /** Outside of the checkout, because the path of a socket must be short. */
-  protected readonly folder = mkdtempSync(join(tmpdir(), 'hearsay-test-'));
+  readonly folder = mkdtempSync(join(tmpdir(), 'hearsay-test-'));
   readonly #applications: Application[] = [];
   #deployed = 0;
 
@@ -50,7 +51,7 @@ export abstract class Site {
     };
     const program = { args: [resolve('test/kernel', script)], cwd: process.cwd(), env };
     const replicas = new Replicas({ ...containers, ...platform }, history, program);
-    const application = { site: this, history, replicas, deleteRecord };
+    const application = { id, site: this, history, replicas, deleteRecord };
     this.#applications.push(application);
     return application;
   }
@@ -102,10 +103,15 @@ class OneMachine extends Site {
   }
 }
 
-class Postgres extends Site {
+export class Postgres extends Site {
   readonly name = 'Postgres';
   readonly network = new ContainerNetwork(this.folder, 'web');
   #server: PostgresServer | undefined;
+
+  /** Each application has the database of its `id`. */
+  get server(): PostgresServer {
+    return this.#server!;
+  }
 
   override async open(): Promise<void> {
     await super.open();
@@ -113,18 +119,19 @@ class Postgres extends Site {
   }
 
   override async crash(whileDown: () => Promise<void>): Promise<void> {
-    await this.#server!.crash();
+    await this.server.crash();
     await whileDown();
-    await this.#server!.start();
+    await this.server.start();
   }
 
   protected async prepare(id: string): Promise<Setting> {
-    const server = this.#server!;
+    const { server } = this;
     await server.run('createdb', id);
     const login = { PGHOST: BRIDGE_IP, PGPORT: `${server.port}`, PGUSER: 'postgres' };
     let deletions = 0;
     return {
-      env: { ...newSecret(), ...login, PGDATABASE: id },
+      env: { ...newSecret(), ...login, PGDATABASE: id, POSTGRES: 'referee' },
+      // Empties the table, and drops it the next time.
       deleteRecord: async () => {
         const verb = deletions++ % 2 === 0 ? 'DELETE FROM' : 'DROP TABLE';
         await server.run('psql', '-d', id, '-c', `${verb} hearsay_processes`);

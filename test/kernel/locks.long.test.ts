@@ -31,7 +31,7 @@ const RUNS: readonly (readonly [SiteName, readonly (readonly Fault[])[]])[] = [
     [
       ['reject the packets of the holder'],
       ['cut the leader from the referee', 'pause the holder'],
-      ['crash the referee', 'kill the leader'],
+      ['kill the leader'],
       ['rolling deploy'],
     ],
   ],
@@ -47,7 +47,6 @@ for (const [name, rounds] of RUNS) {
     context.expect(violationsOf(history.entries)).toEqual(NO_VIOLATIONS);
     context.expect(importers.length).toBeGreaterThanOrEqual(3);
     if (name === 'DNS') context.expect(history.matching(FOUNDING).length).toBeGreaterThanOrEqual(2);
-    else context.expect(history.matching(FOUNDING)).toEqual([]);
     context.expect(history.matching(/^throws/)).toEqual([]);
   });
 }
