@@ -17,7 +17,7 @@ interface GroupResults {
 }
 
 export class BenchResults {
-  readonly #groups = JSON.parse(readFileSync(FILE, 'utf8')) as Record<string, GroupResults>;
+  readonly #groups = readGroups();
 
   /** Previous result of a group's measurement with this index. */
   previous(group: string, index: number, { what }: Measurement): string | undefined {
@@ -27,9 +27,15 @@ export class BenchResults {
 
   save(group: string, machine: string, lines: readonly Measurement[], seconds: number): void {
     const date = new Date().toISOString().slice(0, 10);
-    this.#groups[group] = { commit: commit(), date, machine, seconds, lines };
-    writeFileSync(FILE, `${JSON.stringify(this.#groups, undefined, 2)}\n`);
+    const results = { commit: commit(), date, machine, seconds, lines };
+    // Another command may have saved its groups in the meantime.
+    const groups = { ...readGroups(), [group]: results };
+    writeFileSync(FILE, `${JSON.stringify(groups, undefined, 2)}\n`);
   }
+}
+
+function readGroups(): Record<string, GroupResults> {
+  return JSON.parse(readFileSync(FILE, 'utf8')) as Record<string, GroupResults>;
 }
 
 function commit(): string {

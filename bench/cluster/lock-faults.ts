@@ -87,13 +87,12 @@ async function runAt(site: Site, lengthMs: number): Promise<Cell[]> {
   } catch (error) {
     failures.push(String(error));
   }
+  await replicas.close();
   const kept = `.cache/lock-faults-${site.name.toLowerCase().replace(' ', '-')}.jsonl`;
   cpSync(history.file, kept);
   process.stderr.write(`  the history is in ${kept}\n`);
   const run = { history, recoveriesMs: faults.recoveriesMs, failures };
-  const cells = Object.values(ROWS).map((cellOf) => cellOf(run));
-  await replicas.close();
-  return cells;
+  return Object.values(ROWS).map((cellOf) => cellOf(run));
 }
 
 function counts(history: History, ...patterns: RegExp[]): string {

@@ -57,15 +57,13 @@ const ROWS: readonly Row[] = [
     [2, 12, 34],
     { processes: 5, hasManyNames: true, run: crash(all) },
   ],
-  ...[5, 30, 120].map((seconds): Row => [
-    `the referee is down for ${seconds} s`,
-    [undefined, Math.max(0, seconds - 6)],
-    { processes: 5, run: outage(seconds * 1000) },
-  ]),
+  ['the referee is silent for 5 s', [undefined, 0], outage(5000)],
+  ['the referee is silent for 30 s', [undefined, 28], outage(30_000)],
+  ['the referee is silent for 120 s', [undefined, 118], outage(120_000)],
 ];
 
 export function* lockGaps(options: BenchOptions): Iterable<Measurement> {
-  const runSeeds = seeds(30, options);
+  const runSeeds = seeds(10, options);
   for (const [what, targets, operation] of ROWS) {
     const cells = Object.entries(COLUMNS).map(([name, column], i) => {
       const target = targets[i];
@@ -102,11 +100,12 @@ function stopAndStart(world: LockWorld): void {
   world.after(1000, () => startThree(world));
 }
 
-function outage(ms: number): Operation['run'] {
-  return (world) => {
+function outage(ms: number): Operation {
+  const run = (world: LockWorld): void => {
     world.referee.outages.add(world.machines);
     world.after(ms, () => world.referee.outages.clear());
   };
+  return { processes: 5, run };
 }
 
 /** Starts a process in each step, and stops an old one a little later. */

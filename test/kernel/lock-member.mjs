@@ -2,7 +2,7 @@
 // RELEASE is the folder of a released package. POSTGRES is the option for it: referee or seeds.
 import { createRequire } from 'node:module';
 
-const { RELEASE, POSTGRES = process.env.PGHOST && 'referee' } = process.env;
+const { RELEASE, POSTGRES } = process.env;
 const load = createRequire(RELEASE ? `${RELEASE}/package.json` : import.meta.url);
 
 export async function join() {

@@ -165,7 +165,8 @@ class Kubernetes extends Site {
   override async crash(whileDown: () => Promise<void>): Promise<void> {
     await this.#plane.killApiServer();
     await whileDown();
-    await this.#plane.startApiServer();
+    // On a busy machine, the server gives up on its own start. A kubelet would start it again too.
+    await this.#plane.startApiServer().catch(async () => this.#plane.startApiServer());
   }
 
   protected async prepare(id: string): Promise<Setting> {
