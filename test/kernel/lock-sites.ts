@@ -45,8 +45,8 @@ export abstract class Site {
     const history = new History(join(this.folder, id));
     const { env, platform, deleteRecord } = await this.prepare(id);
     const containers: Platform = {
-      add: this.network.add.bind(this.network),
-      remove: this.network.remove.bind(this.network) as Platform['remove'],
+      add: async (staleMs) => this.network.add(staleMs),
+      remove: this.network.remove.bind(this.network),
       close: async () => {},
     };
     const program = { args: [resolve('test/kernel', script)], cwd: process.cwd(), env };
