@@ -2,13 +2,15 @@
 // RELEASE is the folder of a released package. POSTGRES is the option for it: referee or seeds.
 import { createRequire } from 'node:module';
 
-const { RELEASE, POSTGRES } = process.env;
+const { RELEASE, POSTGRES, HEARSAY_REFEREE } = process.env;
 const load = createRequire(RELEASE ? `${RELEASE}/package.json` : import.meta.url);
 
 export async function join() {
   const logger = { debug, info: console.log, warn: console.log, error: console.error };
   const { joinCluster } = load('hearsay');
   const options = { logger, ...(POSTGRES && postgresOptions()) };
+  // The join must outlast the longest outage of the server.
+  if (POSTGRES || HEARSAY_REFEREE) options.joinTimeoutMs = 60_000;
   console.log('joins');
   const cluster = await joinCluster(options);
   process.once('SIGTERM', () => cluster.leave().then(() => process.exit()));
