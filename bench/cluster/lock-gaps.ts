@@ -77,7 +77,7 @@ export function* lockGaps(options: BenchOptions): Iterable<Measurement> {
     });
     yield {
       what,
-      on: `s without a new lock / s without a singleton / jobs skipped, median of ${runSeeds.length}`,
+      on: `s without a new lock / without a singleton / jobs skipped, ${runSeeds.length} runs`,
       measured: cells.map(({ text }) => text).join('; '),
       target: targets.map((target) => target ?? '–').join('; '),
       met: cells.every(({ isMet }) => isMet),
