@@ -21,7 +21,8 @@ export function obstacleOf(locks: LockFeature, ownAddress: string): string {
     return `${start} ${isSame ? SAME_ADDRESS : UNREACHABLE}`;
   }
   if (!locks.isRefereed) return obstacleOfVoters(locks);
-  return locks.mayLead ? 'the referee has not confirmed a leader yet: wait' : NO_ROLE;
+  const hasRole = locks.mayLead || locks.node.members.isObserver();
+  return hasRole ? 'the referee has not confirmed a leader yet: wait' : NO_ROLE;
 }
 
 function obstacleOfVoters({ node, voters, mayLead }: LockFeature): string {
