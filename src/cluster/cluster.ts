@@ -53,7 +53,7 @@ import { LeaderJobs } from '../features/locks/api/jobs.ts';
 import { LockNode, type LockInfo, type LockStatus } from '../features/locks/api/lock-node.ts';
 import type { Lease } from '../features/locks/api/lock-queue.ts';
 import { LocksApi, type LockOptions, type Singleton } from '../features/locks/api/locks.ts';
-import type { SingletonSteps } from '../features/locks/api/singleton-loop.ts';
+import type { SingletonSteps, SingletonWork } from '../features/locks/api/singleton-loop.ts';
 import { RefereeCalls } from './referee-calls.ts';
 import { locksFeature } from '../features/locks/index.ts';
 import { Offers } from '../features/services/api/offers.ts';
@@ -479,14 +479,15 @@ export class Cluster implements AsyncDisposable {
    * again here or elsewhere, until `stop()` or `leave()`. For work that goes on by itself, give
    * `{ start, stop }` instead of a function.
    *
-   * @throws HearsayError LOCKS_UNAVAILABLE, HANDLER_TAKEN, BAD_OPTION, NOT_PERMITTED or NOT_RUNNING
+   * @throws HearsayError LOCKS_UNAVAILABLE, HANDLER_TAKEN, BAD_OPTION, NOT_PERMITTED,
+   * TOO_MANY_LOCKS or NOT_RUNNING
    */
   singleton<T>(name: string, run: ((lease: Lease) => unknown) | SingletonSteps<T>): Singleton;
   // Mocks and `Parameters` take their types from the last form, so that stays as it was released.
   /** The same with only a function. */
   singleton(name: string, run: (lease: Lease) => unknown): Singleton;
-  singleton(name: string, run: ((lease: Lease) => unknown) | SingletonSteps): Singleton {
-    return this.#locks.singleton(name, run);
+  singleton(name: string, run: SingletonWork, extra?: unknown): Singleton {
+    return this.#locks.singleton(name, run, extra);
   }
 
   /**

@@ -137,6 +137,38 @@ test('a script that blocks under a lock and then leaves makes no later process w
   expect(steps).toEqual(['holds', 'has left', 'has joined', 'next']);
 });
 
+test.each([1000, 60_000])('a long lease passes on after a block and a cut of %d ms', async (ms) => {
+  const world = new World();
+  const addresses = new Set<string>();
+  const list = ({ address }: { address: string }) =>
+    Object.assign([...addresses.add(address)], { isRefereed: true });
+  const options = { referee: memoryReferee(), seeds: Object.assign(list, { expiryMs: 30_000 }) };
+  const steps: string[] = [];
+  world.start('script', async ({ joinCluster, sleep }) => {
+    const cluster = await joinCluster(options);
+    await cluster.lock(
+      'migrations',
+      { leaseMs: 300_000 },
+      () => (steps.push('holds'), sleep(5000)),
+    );
+    if (ms < 5000) await cluster.leave();
+  });
+  await world.until(() => steps.length === 1);
+  world.start('server', async ({ joinCluster }) => {
+    await (await joinCluster(options)).lock('migrations', () => steps.push('next'));
+  });
+  await world.run(3000);
+  // Its entry in the list expires meanwhile, and the server takes the record.
+  world.pause('script');
+  await world.run(30_000);
+  world.partition([['script'], ['server']]);
+  world.resume('script');
+  await world.run(ms);
+  world.heal();
+  await world.run(5000);
+  expect(steps).toEqual(['holds', 'next']);
+});
+
 test('a clock that is ahead is named, and stops no later job', async () => {
   const store = memoryReferee();
   let wallMs = (): number => 0;

@@ -39,7 +39,8 @@ export function lockFields(status: LockStatus): Field[] {
 /** `waiting for lock "backup": web-1 holds it` */
 export function waitText(name: string, { blockers, locks, why }: LockReport): string {
   const start = `waiting for lock ${JSON.stringify(name)}`;
-  const holder = locks?.find((lock) => lock.name === name)?.holder;
+  const { holder, token } = locks?.find((lock) => lock.name === name) ?? {};
+  if (token === 0) return `${start}: it is reserved until the lease of a silent process ends`;
   if (holder !== undefined) return `${start}: ${holder} holds it`;
   const [first, ...others] = blockers;
   if (first === undefined) return why === undefined ? start : `${start}: ${why}`;
@@ -71,7 +72,7 @@ function lockTable(locks: readonly LockInfo[], columns: number): StyledLine[] {
   const rows = locks.map(({ holder, name, token, waiters }) => [
     shortened(name, nameColumns),
     shortened(holder, holderColumns),
-    String(token),
+    token === 0 ? 'reserved' : String(token),
     waiters.length === 0 ? '-' : `${waiters.length}: ${waiters.join(', ')}`,
   ]);
   return plainTable(head, rows, columns);

@@ -12,7 +12,7 @@
  * | job          | call, key, dueMs                                                               |
  * | granted      | call, token, sentMs                                                            |
  * | listed       | name, holder, token, waiters                                                   |
- * | other items  | call and dueMs, if they have them                                              |
+ * | other items  | call, and dueMs or ms, if they have them                                       |
  */
 import type { Reader, Writer } from '../../core/index.ts';
 import { extendedCodec } from '../../membership/wire/feature-codec.ts';
@@ -116,6 +116,7 @@ function writeResult(to: Writer, result: Result): void {
     to.f64(result.token);
     to.u48(result.sentMs);
   } else if ('dueMs' in result) to.u48(result.dueMs);
+  else if ('ms' in result) to.u48(result.ms);
 }
 
 function readResult(from: Reader): Result {
@@ -125,6 +126,7 @@ function readResult(from: Reader): Result {
   const call = from.varint();
   if (type === 'granted') return { type, call, token: readToken(from), sentMs: from.u48() };
   if (type === 'busy' || type === 'full' || type === 'again') return { type, call };
+  if (type === 'reserved') return { type, call, ms: from.u48() };
   return { type, call, dueMs: from.u48() };
 }
 
@@ -132,7 +134,7 @@ const ANY_MANDATE = [...MANDATES, undefined];
 const CHANGES = ['acquire', 'release', 'job', 'reported', 'list'] as const;
 const RESULTS = [
   ...(['granted', 'busy', 'full', 'again'] as const),
-  ...(['ran', 'elsewhere', 'unknown', 'left', 'listed', 'list-ended'] as const),
+  ...(['ran', 'elsewhere', 'unknown', 'left', 'listed', 'list-ended', 'reserved'] as const),
 ];
 /** The fields of an item besides its texts and lists. */
 const ITEM_BYTES = 32;

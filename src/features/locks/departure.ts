@@ -34,6 +34,8 @@ export class Departure {
     const hasClaims = node.mandate !== undefined && client.mayHaveClaims(env.now);
     const hasRecord = keeper !== undefined && (node.office !== undefined || keeper.isWriting);
     const isNeeded = hasClaims || hasRecord || (this.hasDuty && !isRefereed);
+    // Only the timeout of `leave()` ends this wait.
+    if (client.isReleasing(env.now) && node.mandate !== undefined) return;
     if (isNeeded && env.now < this.#endMs) return node.wakeAt(env, this.#endMs);
     this.isDone = true;
     for (const id of client.calls.jobs.keys()) client.calls.decideJob(env, id, 'left');

@@ -47,6 +47,8 @@ export type LockEvent =
   | { readonly type: 'lock-refused'; readonly id: number; readonly why: 'busy' | 'full' }
   /** A call has a shorter lease than it has asked for. */
   | { readonly type: 'lock-shortened'; readonly id: number }
+  /** A call waits this long for the lease of a process that is silent. */
+  | { readonly type: 'lock-reserved'; readonly id: number; readonly ms: number }
   /** `dueMs`: see `Result`. Undefined if the leader does not tell it. */
   | {
       readonly type: 'lock-job-decided';

@@ -81,6 +81,8 @@ export type Result =
   /** The grant is void if its lease, counted from `sentMs`, has ended before it arrives. */
   | { readonly type: 'granted'; readonly call: number; readonly token: number; sentMs: number }
   | { readonly type: Refusal; readonly call: number }
+  /** The call waits this long for the lease of a process that has not reported to the leader. */
+  | { readonly type: 'reserved'; readonly call: number; readonly ms: number }
   /** `dueMs`: that of the chosen call; for `unknown`, the time until which jobs may have run. */
   | { readonly type: JobResult; readonly call: number; readonly dueMs: number }
   | { readonly type: 'listed'; readonly lock: ReportedLock }

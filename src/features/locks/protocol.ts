@@ -191,14 +191,16 @@ export class LockFeature implements Feature {
 
   /** Gives up the claims of this node, and its seat or the referee's record. */
   startHandOver(env: LockEnv): FeatureHandOver {
+    // After a long pause the switch is off, although the leader is the referee's.
+    const needsNoMember = this.isRefereed || this.node.mandate === 'referee';
     if (this.#departure === undefined) {
       this.node.isLeaving = true;
-      this.#departure = new Departure(this, this.state !== 'idle' && !this.isRefereed, env.now);
+      this.#departure = new Departure(this, this.state !== 'idle' && !needsNoMember, env.now);
       this.#tickMs = -Infinity;
       this.#advance(env);
     }
     const isDone = (): boolean => this.#departure!.isDone;
-    return { isDone, sendTo: () => {}, undelivered: () => ({}), needsNoMember: this.isRefereed };
+    return { isDone, sendTo: () => {}, undelivered: () => ({}), needsNoMember };
   }
 
   resourceUsage(): readonly ResourceUsage[] {

@@ -25,7 +25,7 @@ export class LeaderJobs implements JobDecider {
   async decide(job: JobRun): Promise<JobDecision> {
     const { result, dueMs } = await this.#apply(job);
     if (result === 'ran' || result === 'elsewhere') return { result, dueMs };
-    const why = result === 'unknown' ? this.#mayHaveRun(dueMs) : this.#undecidedText();
+    const why = result === 'unknown' ? this.#mayHaveRun(job, dueMs) : this.#undecidedText();
     return { result: 'no-majority', why: result === 'left' ? undefined : why };
   }
 
@@ -38,7 +38,8 @@ export class LeaderJobs implements JobDecider {
   }
 
   /** @param untilMs jobs that are due up to this time may have run */
-  #mayHaveRun(untilMs = 0): string {
+  #mayHaveRun({ dueMs }: JobRun, untilMs = 0): string {
+    if (dueMs < untilMs / 100) return IN_SECONDS;
     const { handle } = this.#node;
     const aheadMs = handle.isRunning
       ? handle.command('runOnce', (_, env) => untilMs - env.wallMs)
@@ -88,6 +89,7 @@ export class LeaderJobs implements JobDecider {
 
 const MAY_HAVE_RUN =
   'it was due before this leader began, so it may have run: for work at start-up use `lock`';
+const IN_SECONDS = 'it was due in 1970: give `due` as a Date or in milliseconds, not in seconds';
 const NOT_DUE = 'the leader has not found it due: compare the clocks of the machines';
 const LEFT: Decision = { result: 'left' };
 /** More than a first leader allows for clocks that differ. */

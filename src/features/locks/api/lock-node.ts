@@ -60,6 +60,7 @@ export interface LockInfo {
   readonly name: string;
   /** Name of the member. */
   readonly holder: string;
+  /** 0 if the lock is only reserved, for a holder that has crashed or blocks its event loop. */
   readonly token: number;
   /** Names of members, first in line first. At most 1,024 are shown. */
   readonly waiters: string[];
@@ -167,7 +168,7 @@ export class LockNode {
         const advice =
           'end it when its signal is aborted, do not await leave() inside it, ' +
           'or raise `leaveTimeoutMs`';
-        node.warnOfUse(`leave: the function of a lock or job still runs: ${advice}`);
+        node.warnOfUse(`leave: the function of a lock or job still runs, ${PASSES_ON}: ${advice}`);
         resolve();
       });
       void Promise.allSettled(this.#running).then(() => resolve(cancel()));
@@ -288,6 +289,7 @@ const NO_LIST =
 const RESET =
   'the record of the referee was deleted, damaged or restored from a backup, which can give a ' +
   'lock two holders: stop all processes before such a change (REFEREE_FAILED)';
+const PASSES_ON = 'and its lock passes on when the lease ends';
 const CLOCK_ADVICE = 'correct the wrong one, because jobs are due by that of the referee';
 const CLOCK_WARNING_MS = 600_000;
 /** Two rounds. A join does not wait for a process that is paused. */

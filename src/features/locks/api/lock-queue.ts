@@ -1,5 +1,5 @@
 /** The calls of this node that wait for a lock or hold it. */
-import { HearsayError, ReportLimit, stoppedError } from '../../../core/index.ts';
+import { HearsayError, ReportLimit } from '../../../core/index.ts';
 import { createAbortController, type Signal } from '../../../membership/api/node-handle.ts';
 import type { LockRequest } from '../caller/calls.ts';
 import { LEASE_MS, LOCKS_MAX, LONG_LEASE_MS, LONG_LOCKS_MAX } from '../limits.ts';
@@ -108,6 +108,7 @@ export class LockQueue {
   /** Thousands of leases can end at once. */
   readonly #losses = new ReportLimit(WARNING_MS);
   readonly #overruns = new ReportLimit(WARNING_MS);
+  readonly #reservations = new ReportLimit(WARNING_MS);
   #isWatching = false;
 
   constructor(node: LockNode) {
@@ -130,6 +131,12 @@ export class LockQueue {
         node.handle.node.warn(`${text}, so its function is told to stop`);
       }
       call.abort(new HearsayError('LOCK_LOST', `${text}: stop its work, and take the lock again`));
+    });
+    events.on('lock-reserved', ({ id, ms }) => {
+      const call = this.#calls.get(id);
+      if (call === undefined || this.#reservations.add(node.platform.now()) === 0) return;
+      const text = `the lock ${call.label} is reserved for up to ${Math.ceil(ms / 1000)} s more`;
+      node.handle.node.warn(`${text}: ${RESERVED}`);
     });
     events.on('lock-shortened', () => node.handle.node.warnOfUse(SHORTENED));
     events.on('instance-ended', () => {
@@ -182,9 +189,9 @@ export class LockQueue {
   /** Ends all waits, and tells all holders to stop. */
   abortAll(): void {
     for (const call of this.#calls.values()) {
-      const what = `lock ${call.label}`;
-      const text = `${what}: this node is leaving or has stopped: end the work`;
-      call.abort(call.isGranted ? new HearsayError('NOT_RUNNING', text) : stoppedError(what));
+      const what = `lock ${call.label}: this node is leaving or has stopped`;
+      const advice = call.isGranted ? 'end the work' : 'catch this error, which ends each wait';
+      call.abort(new HearsayError('NOT_RUNNING', `${what}: ${advice}`));
     }
   }
 
@@ -228,11 +235,16 @@ export function overrunText({ label, request }: QueuedCall, overMs: number): str
 }
 
 function tooManyError(label: string, leaseMs = LEASE_MS): HearsayError {
-  const long = `${LONG_LOCKS_MAX} of them with a \`leaseMs\` above ${LONG_LEASE_MS}`;
-  const limit = `at most ${LOCKS_MAX} locks are held${leaseMs > LONG_LEASE_MS ? `, ${long}` : ''}`;
-  return new HearsayError('TOO_MANY_LOCKS', `lock: ${label} is refused: ${limit}: release others`);
+  const limit =
+    leaseMs > LONG_LEASE_MS
+      ? `at most ${LONG_LOCKS_MAX} locks have a \`leaseMs\` above ${LONG_LEASE_MS}, and ` +
+        `${LOCKS_MAX} are held in all: lower it, or`
+      : `at most ${LOCKS_MAX} locks are held:`;
+  return new HearsayError('TOO_MANY_LOCKS', `lock: ${label} is refused: ${limit} release others`);
 }
 
+const RESERVED =
+  'its holder has crashed or blocks its event loop, and only it can end its `leaseMs` sooner';
 const SHORTENED =
   `lock: the lease is ${LEASE_MS} ms instead of \`leaseMs\`, because the leader is of an earlier ` +
   'release or setting, or discovery does not list this process: finish the deploy, or use a ' +

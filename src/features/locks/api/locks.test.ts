@@ -20,6 +20,45 @@ describe.each(['voters', 'referee'] as const)('with %s', (decider) => {
     expect(new Set(results)).toEqual(new Set(['done']));
   });
 
+  test('a long lease of a crashed leader is shown, and its waiter is told how long', async () => {
+    const { nodes, settle, warnings, world } = await lockCluster(decider);
+    await settle(nodes.a.lock('first', () => {}));
+    const leader = Object.entries(nodes).find(
+      ([, { name }]) => name === nodes.a.lockStatus.leader,
+    )!;
+    const other = Object.values(nodes).find((node) => node !== leader[1])!;
+    void leader[1].lock('migrations', { leaseMs: 300_000 }, forever);
+    await world.run(2000);
+    world.crash(leader[0]);
+    void other.lock('migrations', () => {});
+    await world.run(20_000);
+    expect(await settle(other.locks())).toMatchObject([
+      [{ name: 'migrations', token: 0, waiters: [other.name] }],
+    ]);
+    expect(warnings.filter((text) => text.includes('reserved'))).toEqual([
+      expect.stringMatching(/"migrations" is reserved for up to 3\d\d s more/),
+    ]);
+  });
+
+  test('a singleton reports an error of its stop, but not the abort itself', async () => {
+    const { nodes, settle, warnings, world } = await lockCluster(decider);
+    const failing = nodes.a.singleton('x', {
+      start() {},
+      stop: () => Promise.reject(Error('full')),
+    });
+    const aborted = nodes.a.singleton('y', ({ signal }) => {
+      return new Promise((_, reject) =>
+        signal.addEventListener('abort', () => reject(signal.reason)),
+      );
+    });
+    await world.run(2000);
+    await settle(failing.stop(), aborted.stop());
+    expect(warnings).toEqual([expect.stringMatching(/"x" threw while it stopped.*: full/)]);
+    expect(() =>
+      nodes.a.singleton('z', { start() {}, stop() {}, leaseMs: 30_000 } as never),
+    ).toThrow(withCode('BAD_OPTION'));
+  });
+
   test('calls with several names in any order exclude each other, and all finish', async () => {
     const { nodes, settle, sleep } = await lockCluster(decider);
     const inUse = new Set<string>();
@@ -67,7 +106,7 @@ describe.each(['voters', 'referee'] as const)('with %s', (decider) => {
     world.resume('a');
     expect(await settle(...calls)).toEqual(Array(4).fill(undefined));
     expect(order).toEqual(['b x', 'a long', 'a x', 'b long']);
-    expect(warnings.filter((text) => text.includes('`leaseMs`'))).toEqual([
+    expect(warnings.filter((text) => text.includes('set `leaseMs`'))).toEqual([
       expect.stringContaining('"x"'),
     ]);
   });

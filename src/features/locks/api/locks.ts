@@ -86,9 +86,9 @@ export class LocksApi {
   }
 
   /** See `Cluster.singleton`. */
-  singleton(name: string, work: SingletonWork): Singleton {
+  singleton(name: string, work: SingletonWork, extra?: unknown): Singleton {
     checkName('singleton: name', name, LOCK_NAME_BYTES_MAX);
-    const run = functionOf(work);
+    const run = functionOf(work, extra);
     this.#node.check('singleton');
     if (this.#singletons.has(name)) {
       const text = `singleton: this node has one named ${JSON.stringify(name)} already`;
@@ -122,7 +122,9 @@ export class LocksApi {
     this.#queue.abortAll();
     const finished = node.finished(deadlineMs);
     if (finished !== undefined) await finished;
+    const locks = node.handle.feature;
     const result = await leave();
+    if (locks?.client.isReleasing(locks.nowMs) === true) node.handle.node.warn(UNRELEASED);
     // The leader may have granted a job before it learnt that this node leaves.
     await node.finished(deadlineMs);
     return result;
@@ -224,6 +226,9 @@ function abortedError({ reason }: AbortSignalLike): HearsayError {
   });
 }
 
+const UNRELEASED =
+  'leave: no leader has confirmed the release of a lock, so others may wait for the rest of its ' +
+  '`leaseMs`: raise `leaveTimeoutMs`, and end the connection of a referee only after leave()';
 const HELD = 'another call holds it: raise `timeoutMs`, or see who with `hearsay locks`';
 /** A stack costs a third of a lock, so only so many calls get that of their caller. */
 const STACKS_PER_SECOND_MAX = 250;

@@ -1,6 +1,7 @@
 /** Takes a lock again and again, and runs a function while it has the lock. */
 import { badArgument, isObject } from '../../../core/arguments.ts';
 import { HearsayError, stoppedError } from '../../../core/index.ts';
+import { describeError } from '../../../core/logger.ts';
 import type { LockNode } from './lock-node.ts';
 import type { Lease, LockQueue, QueuedCall } from './lock-queue.ts';
 
@@ -14,7 +15,10 @@ export interface SingletonSteps<T = unknown> {
 export type SingletonWork = SingletonSteps | ((lease: Lease) => unknown);
 
 /** @throws UsageError BAD_OPTION */
-export function functionOf(work: SingletonWork): (lease: Lease) => unknown {
+export function functionOf(work: SingletonWork, extra: unknown): (lease: Lease) => unknown {
+  if ([work, extra].some((each) => isObject(each) && 'leaseMs' in each)) {
+    throw badArgument('singleton', NO_LEASE);
+  }
   if (typeof work === 'function') return work;
   if (!isObject(work) || typeof work.start !== 'function' || typeof work.stop !== 'function') {
     throw badArgument('singleton: run', 'give a function, or an object with `start` and `stop`');
@@ -57,10 +61,7 @@ export class SingletonLoop {
         lease = await this.#call.granted;
         if (lease?.signal.aborted === false) await this.#node.track(this.#runOnce(lease));
       } catch (error) {
-        // A function may end with the reason of its signal, or with any error that this caused.
-        const isExpected = lease === undefined ? this.#isOver : this.#wasAborted;
-        const what = `the singleton ${this.#call.label}`;
-        if (!isExpected) handle.node.listeners.errors.add(what, this.#function, error);
+        this.#report(error, lease);
       }
       this.#queue.release(this.#call);
       if (!this.#isOver) await this.#pause();
@@ -93,6 +94,19 @@ export class SingletonLoop {
     }
   }
 
+  /** The abort may have caused an error after it, so that gives only a warning. */
+  #report(error: unknown, lease: Lease | undefined): void {
+    const { node } = this.#node.handle;
+    const what = `${lease ? '' : 'the lock of '}the singleton ${this.#call.label}`;
+    if (lease === undefined ? !this.#isOver : !this.#wasAborted) {
+      node.listeners.errors.add(what, this.#function, error);
+    } else if (lease !== undefined && !isAbort(error, lease)) {
+      node.warn(
+        `${what} threw while it stopped, so check that its work ends: ${describeError(error)}`,
+      );
+    }
+  }
+
   #pause(): Promise<void> {
     return new Promise((resolve) => {
       const cancel = this.#node.handle.node.platform.after(RESTART_MS, resolve);
@@ -101,6 +115,14 @@ export class SingletonLoop {
   }
 }
 
+/** True for an error that says no more than that the lease or the node has ended. */
+function isAbort(error: unknown, { signal }: Lease): boolean {
+  const { name, code, cause } = (error ?? {}) as Record<string, unknown>;
+  const isReason = error === signal.reason || cause === signal.reason;
+  return isReason || name === 'AbortError' || code === 'NOT_RUNNING' || code === 'ABORTED';
+}
+
+const NO_LEASE = 'there is no `leaseMs`: move work that blocks for seconds into a worker thread';
 const RETURNED =
   'so it starts again and again: let it wait until `signal` is aborted, or give `{ start, stop }`';
 /** Pause before a singleton runs again on the same node, so that a failing one does not spin. */

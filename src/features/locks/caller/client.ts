@@ -25,6 +25,8 @@ export class Client {
   #claimedUntilMs = -Infinity;
   /** Time of the first request that said that this node leaves. */
   #goodbyeMs = Infinity;
+  /** The last release of a long lease, until a write has followed it or its claim has expired. */
+  #longRelease: { readonly atMs: number; readonly untilMs: number } | undefined;
 
   constructor(node: LocalNode) {
     this.#node = node;
@@ -44,7 +46,12 @@ export class Client {
   }
 
   mayHaveClaims(now: number): boolean {
-    return this.calls.size > 0 || now < this.#claimedUntilMs;
+    return this.calls.size > 0 || now < this.#claimedUntilMs || this.isReleasing(now);
+  }
+
+  /** True if others would wait for a long lease, unless this node reaches a leader. */
+  isReleasing(now: number): boolean {
+    return now < (this.#longRelease?.untilMs ?? -Infinity);
   }
 
   /** Time until which this node has a leader, unless it hears more. That leader must also write. */
@@ -81,7 +88,12 @@ export class Client {
    * loop of locks it waits for the next call, which saves a third of all messages.
    */
   release(env: LockEnv, call: number): void {
+    const { token = 0, leaseMs = 0 } = this.calls.locks.get(call) ?? {};
     if (!this.calls.remove(call)) return;
+    if (token > 0 && leaseMs > LEASE_MS) {
+      const untilMs = Math.max(env.now + leaseMs, this.#longRelease?.untilMs ?? 0);
+      this.#longRelease = { atMs: wholeMs(env.now), untilMs };
+    }
     this.session?.exchange.push({ type: 'release', call });
     this.isUrgent = !this.isTurnSet && env.now >= this.#loopUntilMs;
     this.touch(env);
@@ -124,9 +136,11 @@ export class Client {
       this.wantsList = false;
       env.emit({ type: 'locks-reported', locks });
     }
+    if (session.exchange.length > 0) return;
     // A write after the goodbye has dropped the claims that are not in use.
-    const isWritten = (reply.coveredMs ?? -1) >= this.#goodbyeMs;
-    if (isWritten && session.exchange.length === 0) this.#claimedUntilMs = -Infinity;
+    const { coveredMs = -1 } = reply;
+    if (coveredMs >= this.#goodbyeMs) this.#claimedUntilMs = -Infinity;
+    if (coveredMs >= (this.#longRelease?.atMs ?? 0)) this.#longRelease = undefined;
   }
 
   /** Returns true if the leader that has served this node says that it leads no longer. */

@@ -99,6 +99,8 @@ export class Session {
         return void this.#postponed.add(lock);
       case 'again':
         return void this.#postponed.add(lock);
+      case 'reserved':
+        return env.emit({ type: 'lock-reserved', id: lock.id, ms: result.ms });
       case 'busy':
       case 'full':
         return calls.refuse(env, lock, result.type);

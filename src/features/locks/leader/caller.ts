@@ -15,6 +15,8 @@ export interface Call extends Entry {
   claims: readonly OwnClaim[];
   /** 0 until the grant. A call can hold its names before, while its claims are being written. */
   token: number;
+  /** True once its caller has been told of a long reservation. */
+  isWarned?: true;
 }
 
 /** A request, by the clock of its sender and by that of the leader. */

@@ -24,7 +24,7 @@ export interface OwnClaim {
   readonly write: number;
 }
 
-interface Inherited {
+export interface Inherited {
   readonly claim: Claim;
   readonly untilMs: number;
   /** True once a write has left it out. */
@@ -56,6 +56,11 @@ export class Claims {
   /** Owners of inherited claims whose end the kernel would show. */
   get watchedOwners(): NodeId[] {
     return this.#inherited.flatMap(({ claim }) => (claim.isWatched ? claim.owner : []));
+  }
+
+  /** Inherited claims on single names whose owners have not reported. */
+  get reservations(): Inherited[] {
+    return this.#inherited.filter(({ claim }) => claim.name !== ANY_NAME);
   }
 
   blocks(name: string): boolean {

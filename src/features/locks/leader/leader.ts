@@ -7,13 +7,13 @@
 import { coverageMark, unreachable, type NodeId } from '../../../core/index.ts';
 import type { LockEnv } from '../env.ts';
 import type { Ledger } from '../ledger.ts';
-import { CALLERS_MAX, CLOCK_MARGIN, JOBS_MAX, LEASE_MS_MIN, LOCKS_MAX } from '../limits.ts';
-import { SILENCE_MS, TICK_MS, wholeMs } from '../limits.ts';
+import { CALLERS_MAX, CLOCK_MARGIN, JOBS_MAX, LEASE_MS, LEASE_MS_MIN } from '../limits.ts';
+import { LOCKS_MAX, SILENCE_MS, TICK_MS, wholeMs } from '../limits.ts';
 import { NODES_NAMED_MAX } from '../messages.ts';
 import type { Acquire, Change, Mandate, Notice, Refusal, Reply } from '../messages.ts';
 import type { ReportedLock, Request, Result, Route } from '../messages.ts';
 import { Caller, type Call } from './caller.ts';
-import { Claims } from './claims.ts';
+import { Claims, type Inherited } from './claims.ts';
 import { JobTable } from './job-table.ts';
 import { LockTable } from './lock-table.ts';
 
@@ -163,16 +163,33 @@ export class Leader {
     this.#jobs.forget(this.office.timeMs(env), this.#claims.confirmed);
   }
 
-  /** Returns all locks that are held. */
+  /** Returns all locks that are held, and with token 0 those that are reserved. */
   *list(now: number): Generator<ReportedLock> {
-    for (const { nodeId: holder, calls } of this.callers.values()) {
+    const lockOf = (name: string, holder: NodeId, token: number): ReportedLock => {
+      const live = this.#table.waitersOf(name).filter(({ caller }) => !caller.isSilent(now));
+      const waiters = live.slice(0, NODES_NAMED_MAX).map(({ caller }) => caller.nodeId);
+      return { name, holder, token, waiters };
+    };
+    for (const { nodeId, calls } of this.callers.values()) {
       for (const { names, token } of calls.values()) {
-        for (const name of token > 0 ? names : []) {
-          const live = this.#table.waitersOf(name).filter(({ caller }) => !caller.isSilent(now));
-          const waiters = live.slice(0, NODES_NAMED_MAX).map(({ caller }) => caller.nodeId);
-          yield { name, holder, token, waiters };
-        }
+        for (const name of token > 0 ? names : []) yield lockOf(name, nodeId, token);
       }
+    }
+    const reserved = new Map(this.#reservations(now).map(({ claim }) => [claim.name, claim.owner]));
+    for (const [name, owner] of reserved)
+      if (!this.#table.isHeld(name)) yield lockOf(name, owner, 0);
+  }
+
+  /** Owners that run report within moments. The others have crashed, or block their event loop. */
+  #reservations(now: number): Inherited[] {
+    return now - this.#sinceMs < SILENCE_MS ? [] : this.#claims.reservations;
+  }
+
+  #warnWaiters({ claim, untilMs }: Inherited, now: number): void {
+    for (const call of untilMs - now > LEASE_MS ? this.#table.waitersOf(claim.name) : []) {
+      if (call.isWarned) continue;
+      call.isWarned = true;
+      this.#answer(call.caller, { type: 'reserved', call: call.id, ms: wholeMs(untilMs - now) });
     }
   }
 
@@ -355,6 +372,7 @@ export class Leader {
       if (hasEnded(owner) && this.#claims.resolve(owner)) this.#table.recheck();
     }
     this.needsWrite ||= this.#claims.hasExpired(now);
+    for (const reservation of this.#reservations(now)) this.#warnWaiters(reservation, now);
     for (const caller of this.callers.values()) {
       const isForgotten = now - caller.heardMs > FORGET_MS && !caller.holds;
       if (isForgotten || (caller.isWatched && hasEnded(caller.nodeId))) {

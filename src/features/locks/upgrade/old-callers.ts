@@ -64,7 +64,7 @@ export class OldCallers {
     if (proxy === undefined) return false;
     const { calls, exchange, sync } = proxy;
     for (const result of exchange.unpack(reply.parcel) ?? []) {
-      if (!('call' in result) || !calls.has(result.call)) continue;
+      if (!('call' in result) || result.type === 'reserved' || !calls.has(result.call)) continue;
       const { type, call } = result;
       if (type === 'granted') this.#tokens.set(keyOf(route.nodeId, call), result.token);
       if (type === 'full' || type === 'again') calls.delete(call);
