@@ -115,8 +115,9 @@ function hasNetwork(variables: Variables): boolean {
 
 function networkText({ root }: Application): string {
   return (
-    `${root} found its processes through seeds at its last start: ` +
+    `${root} found its processes through seeds or a referee at its last start: ` +
     'set HEARSAY_JOIN, HEARSAY_SECRET and HEARSAY_CLUSTER as for the application; ' +
-    'if its seeds are a function, join the address of a process, with HEARSAY_CLUSTER=default'
+    'with Postgres or a function as seeds, join the address of a process, such as one from the ' +
+    'table, with HEARSAY_CLUSTER=default'
   );
 }

@@ -24,7 +24,7 @@ export interface OwnClaim {
   readonly write: number;
 }
 
-export interface Inherited {
+interface Inherited {
   readonly claim: Claim;
   readonly untilMs: number;
   /** True once a write has left it out. */
@@ -37,8 +37,9 @@ export class Claims {
   confirmed = 0;
   /** Time at which the last inherited claim on all names ends; -Infinity without one. */
   allBlockedUntilMs = -Infinity;
+  /** The longest inherited claim on each single name. */
+  reservations: ReadonlyMap<string, Inherited> = new Map();
   #inherited: readonly Inherited[] = [];
-  #blockedNames: ReadonlySet<string> = new Set();
   /** By owner, duration and name. */
   readonly #own = new Map<Owner, Map<number, Map<string, OwnClaim>>>();
   #count = 0;
@@ -58,17 +59,8 @@ export class Claims {
     return this.#inherited.flatMap(({ claim }) => (claim.isWatched ? claim.owner : []));
   }
 
-  /** Inherited claims on single names whose owners have not reported. */
-  get reservations(): Inherited[] {
-    return this.#inherited.filter(({ claim }) => claim.name !== ANY_NAME);
-  }
-
   blocks(name: string): boolean {
-    return this.allBlockedUntilMs > -Infinity || this.#blockedNames.has(name);
-  }
-
-  blocksByName(name: string): boolean {
-    return this.#blockedNames.has(name);
+    return this.allBlockedUntilMs > -Infinity || this.reservations.has(name);
   }
 
   /** True if a write would end an inherited claim. */
@@ -147,7 +139,9 @@ export class Claims {
     if (claims.length === this.#inherited.length) return false;
     const onAll = claims.filter(({ claim }) => claim.name === ANY_NAME);
     this.#inherited = claims;
-    this.#blockedNames = new Set(claims.map(({ claim }) => claim.name));
+    const single = claims.filter(({ claim }) => claim.name !== ANY_NAME);
+    single.sort((a, b) => a.untilMs - b.untilMs);
+    this.reservations = new Map(single.map((each) => [each.claim.name, each]));
     this.allBlockedUntilMs = Math.max(...onAll.map(({ untilMs }) => untilMs));
     return true;
   }

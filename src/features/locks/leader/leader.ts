@@ -13,7 +13,7 @@ import { NODES_NAMED_MAX } from '../messages.ts';
 import type { Acquire, Change, Mandate, Notice, Refusal, Reply } from '../messages.ts';
 import type { ReportedLock, Request, Result, Route } from '../messages.ts';
 import { Caller, type Call } from './caller.ts';
-import { Claims, type Inherited } from './claims.ts';
+import { Claims } from './claims.ts';
 import { JobTable } from './job-table.ts';
 import { LockTable } from './lock-table.ts';
 
@@ -175,21 +175,20 @@ export class Leader {
         for (const name of token > 0 ? names : []) yield lockOf(name, nodeId, token);
       }
     }
-    const reserved = new Map(this.#reservations(now).map(({ claim }) => [claim.name, claim.owner]));
-    for (const [name, owner] of reserved)
-      if (!this.#table.isHeld(name)) yield lockOf(name, owner, 0);
+    for (const [name, { claim }] of this.#claims.reservations) {
+      if (!this.#table.isHeld(name)) yield lockOf(name, claim.owner, 0);
+    }
   }
 
   /** Owners that run report within moments. The others have crashed, or block their event loop. */
-  #reservations(now: number): Inherited[] {
-    return now - this.#sinceMs < SILENCE_MS ? [] : this.#claims.reservations;
-  }
-
-  #warnWaiters({ claim, untilMs }: Inherited, now: number): void {
-    for (const call of untilMs - now > LEASE_MS ? this.#table.waitersOf(claim.name) : []) {
-      if (call.isWarned) continue;
-      call.isWarned = true;
-      this.#answer(call.caller, { type: 'reserved', call: call.id, ms: wholeMs(untilMs - now) });
+  #warnWaiters(now: number): void {
+    if (now - this.#sinceMs < SILENCE_MS) return;
+    for (const [name, { untilMs }] of this.#claims.reservations) {
+      for (const call of untilMs - now > LEASE_MS ? this.#table.waitersOf(name) : []) {
+        if (call.isWarned) continue;
+        call.isWarned = true;
+        this.#answer(call.caller, { type: 'reserved', call: call.id, ms: wholeMs(untilMs - now) });
+      }
     }
   }
 
@@ -285,7 +284,7 @@ export class Leader {
   #try(call: Call, now: number): void {
     const hasWaited = now - this.#sinceMs >= SILENCE_MS;
     const isTaken = (name: string): boolean =>
-      this.#table.isHeld(name) || (hasWaited && this.#claims.blocksByName(name));
+      this.#table.isHeld(name) || (hasWaited && this.#claims.reservations.has(name));
     if (call.names.some(isTaken)) this.#refuse(call, 'busy', now);
     else if (!call.names.some((name) => this.#claims.blocks(name))) this.#take(call, now);
   }
@@ -372,7 +371,7 @@ export class Leader {
       if (hasEnded(owner) && this.#claims.resolve(owner)) this.#table.recheck();
     }
     this.needsWrite ||= this.#claims.hasExpired(now);
-    for (const reservation of this.#reservations(now)) this.#warnWaiters(reservation, now);
+    this.#warnWaiters(now);
     for (const caller of this.callers.values()) {
       const isForgotten = now - caller.heardMs > FORGET_MS && !caller.holds;
       if (isForgotten || (caller.isWatched && hasEnded(caller.nodeId))) {
