@@ -57,7 +57,7 @@ export class Client {
   /** Time until which this node has a leader, unless it hears more. That leader must also write. */
   get servedUntilMs(): number {
     const { repliedMs = -Infinity, coveredMs = -Infinity } = this.session ?? {};
-    return Math.min(repliedMs + 1.5 * TICK_MS, coveredMs + STARVED_MS);
+    return Math.min(repliedMs + 1.25 * TICK_MS, coveredMs + STARVED_MS);
   }
 
   isServed(now: number): boolean {
