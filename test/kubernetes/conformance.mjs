@@ -19,7 +19,8 @@ function connect() {
 }
 
 function remove(cluster) {
-  const read = (file) => readFileSync(`/var/run/secrets/kubernetes.io/serviceaccount/${file}`);
+  const read = (file) =>
+    readFileSync(`/var/run/secrets/kubernetes.io/serviceaccount/${file}`, 'utf8');
   const leases = `/apis/coordination.k8s.io/v1/namespaces/${read('namespace')}/leases`;
   const options = {
     host: process.env.KUBERNETES_SERVICE_HOST,
