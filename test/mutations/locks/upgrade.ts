@@ -55,7 +55,7 @@ export const UPGRADE_MUTATIONS: readonly LockMutation[] = [
     what: 'the winner of the last vote omits the ledger of the voters',
     kind: 'old-voters-referee',
     file: 'features/locks/referee/keeper.ts',
-    text: 'merged(ledger, inheritance)',
+    text: 'merged(ledger, this.#switch.inheritance(now) ?? NO_LEDGER)',
     instead: 'ledger',
   },
   {

@@ -34,11 +34,13 @@ export class Client {
 
   /** The session with the present leader, if there is one. */
   get session(): Session | undefined {
-    const { leader, term } = this.#node;
-    const terms = this.#session?.terms;
-    return terms?.term === term && terms.leader.nodeId === leader?.nodeId
-      ? this.#session
-      : undefined;
+    const session = this.#sessionOfTerm;
+    return session?.terms.leader.nodeId === this.#node.leader?.nodeId ? session : undefined;
+  }
+
+  /** Takes all changes, because a late message can name another leader for a moment. */
+  get #sessionOfTerm(): Session | undefined {
+    return this.#session?.terms.term === this.#node.term ? this.#session : undefined;
   }
 
   isActive(now: number): boolean {
@@ -71,7 +73,7 @@ export class Client {
 
   acquire(env: LockEnv, request: LockRequest): void {
     const lock = this.calls.addLock(env.now, request);
-    this.session?.ask(lock, env.now);
+    this.#sessionOfTerm?.ask(lock, env.now);
     if (this.isTurnSet) this.#loopUntilMs = env.now + BURST_MS;
     this.touch(env);
   }
@@ -79,7 +81,7 @@ export class Client {
   applyForJob(env: LockEnv, { id: call, key, dueMs }: JobRequest): void {
     const job = { type: 'job', call, key, dueMs } as const;
     this.calls.jobs.set(call, job);
-    this.session?.exchange.push(job);
+    this.#sessionOfTerm?.exchange.push(job);
     this.touch(env);
   }
 
@@ -94,7 +96,7 @@ export class Client {
       const untilMs = Math.max(env.now + leaseMs, this.#longRelease?.untilMs ?? 0);
       this.#longRelease = { atMs: wholeMs(env.now), untilMs };
     }
-    this.session?.exchange.push({ type: 'release', call });
+    this.#sessionOfTerm?.exchange.push({ type: 'release', call });
     this.isUrgent = !this.isTurnSet && env.now >= this.#loopUntilMs;
     this.touch(env);
   }
@@ -102,7 +104,7 @@ export class Client {
   inquire(env: LockEnv): void {
     this.wantsList = true;
     this.inquiredMs = env.now;
-    this.session?.exchange.push({ type: 'list' });
+    this.#sessionOfTerm?.exchange.push({ type: 'list' });
     this.#setTurn(env);
   }
 

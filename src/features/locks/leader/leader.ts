@@ -136,7 +136,7 @@ export class Leader {
     const claims = this.#claims.beginWrite(now);
     if (isLast) return { token: this.#token, claims, ...this.#jobs.forLastLedger() };
     // A write that comes late must not end the reserve of an earlier one.
-    const reserve = Math.max(TOKENS_RESERVED, 3 * (this.#token - this.#writtenToken));
+    const reserve = Math.max(this.#leastReserve(env), 3 * (this.#token - this.#writtenToken));
     this.#reserving = Math.max(this.#reserving, this.#token + reserve);
     this.#writtenToken = this.#token;
     return { token: this.#reserving, claims, ...this.#jobs.forLedger(this.office.timeMs(env)) };
@@ -190,6 +190,13 @@ export class Leader {
         this.#answer(call.caller, { type: 'reserved', call: call.id, ms: wholeMs(untilMs - now) });
       }
     }
+  }
+
+  /** A founding may know only the clock, so the voters' tokens must not run ahead of it. */
+  #leastReserve(env: LockEnv): number {
+    if (this.office.mandate === 'referee') return TOKENS_RESERVED;
+    const untilNow = wholeMs(this.office.timeMs(env)) * TOKENS_PER_TERM - this.#token;
+    return Math.min(Math.max(untilNow, TOKENS_PER_TERM), TOKENS_RESERVED);
   }
 
   /** A holder that reports to a leader without claims shows that the referee has lost a write. */

@@ -8,7 +8,7 @@
 import { coverageMark, type NodeId } from '../../../core/index.ts';
 import type { LockEnv } from '../env.ts';
 import { Leader } from '../leader/leader.ts';
-import { aged, claimOnAll, merged, NO_LEDGER, type Ledger } from '../ledger.ts';
+import { aged, claimOnAll, merged, NO_LEDGER } from '../ledger.ts';
 import { CALLERS_MAX, CLOCK_MARGIN, LEASE_MS, TERM_MAX, wholeMs } from '../limits.ts';
 import type { LocalNode } from '../local-node.ts';
 import type { Route } from '../messages.ts';
@@ -112,7 +112,7 @@ export class Keeper {
       if (hasLeft || office.isIdle(now)) return this.#free(env, office);
       atMs = this.#sentMs + WRITE_MS;
       if (office.needsWrite) atMs = Math.min(atMs, this.#spentMs - BURST_MS);
-    } else if (wantsLeader || this.#mustDoubt(now) || this.#switch.inheritance(now)) {
+    } else if (wantsLeader || this.#mustDoubt(now) || this.#switch.isHeir(now)) {
       atMs = this.#sentMs + (this.#node.isLeaving || !wantsLeader ? QUICK_READ_MS : READ_MS);
     }
     if (atMs > now) return this.#node.wakeAt(env, atMs);
@@ -183,7 +183,6 @@ export class Keeper {
     }
     this.#switch.update(env, record);
     if (!this.#switch.isOn || !needs.mayLead || needs.hasLeft) return;
-    const inheritance = this.#switch.inheritance(env.now);
     const isAbandoned =
       leader === undefined ||
       isOwn ||
@@ -191,8 +190,7 @@ export class Keeper {
       node.list.isRunning?.(leader.nodeId) === false;
     // Its first leader ends the wait that a missing record needs, so that no later call pays it.
     const isWanted = needs.wantsLeader || (before === undefined && record.ledger === undefined);
-    if (inheritance !== undefined || (isWanted && isAbandoned))
-      this.#take(env, reading, inheritance);
+    if (this.#switch.isHeir(env.now) || (isWanted && isAbandoned)) this.#take(env, reading);
   }
 
   /** Returns undefined if the text must be left alone. */
@@ -219,13 +217,14 @@ export class Keeper {
     this.#ask(env, { sentMs: env.now, record: { ...doubted(record), write: record.write + 1 } });
   }
 
-  #take(env: LockEnv, { record, sinceMs }: Reading, inheritance: Ledger | undefined): void {
+  #take(env: LockEnv, { record, sinceMs }: Reading): void {
     const node = this.#node;
     const { now } = env;
     let timeMs = this.#clock.timeMs(env);
     let ledger = aged(record.ledger ?? record.earlier ?? NO_LEDGER, now - sinceMs);
-    if (inheritance !== undefined) ledger = merged(ledger, inheritance);
-    else if (record.ledger === undefined || this.#switch.doubts(record, sinceMs)) {
+    ledger = merged(ledger, this.#switch.inheritance(now) ?? NO_LEDGER);
+    const isDoubted = record.ledger === undefined || this.#switch.doubts(record, sinceMs);
+    if (isDoubted && !this.#switch.isHeir(now)) {
       // The record may have been deleted. Then any process may hold any lock for a whole lease.
       const lostMs = now - Math.max(sinceMs, this.#switch.sinceMs);
       const claims = [claimOnAll(LEASE_MS * CLOCK_MARGIN - lostMs)];

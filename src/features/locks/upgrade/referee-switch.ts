@@ -64,11 +64,14 @@ export class RefereeSwitch {
     this.#victory = { ledger, atMs: env.now };
   }
 
-  /** Returns the last ledger of the voters, if this node has just ended their time. */
+  /** True if this node has just ended the time of the voters, so that nobody has led since. */
+  isHeir(now: number): boolean {
+    return now - (this.#victory?.atMs ?? -Infinity) <= LEASE_MS;
+  }
+
+  /** Returns the last ledger of the voters, until the referee's record has it. */
   inheritance(now: number): Ledger | undefined {
-    const victory = this.#victory;
-    if (victory === undefined || now - victory.atMs > LEASE_MS) return undefined;
-    return aged(victory.ledger, now - victory.atMs);
+    return this.#victory && aged(this.#victory.ledger, now - this.#victory.atMs);
   }
 
   /** True if voters may have granted something since this node first saw the record. */
