@@ -153,7 +153,7 @@ describe.for([FIRST_RELEASE, LAST_RELEASE, RELEASE_WITH_LOCKS])('$commit', (rele
     expect(now.run(['map', 'get', 'gone', '--socket', after.socket]).code).not.toBe(0);
   });
 
-  test('the released program opens an unsigned directory, and refuses a signed one', async () => {
+  test('the released program opens an unsigned directory, and refuses a later format', async () => {
     const dataDir = join(released.folder, 'back');
     const write = async (options: object): Promise<void> => {
       const node = await libraryNodes.join('back', { ...options, dataDir });
@@ -166,6 +166,8 @@ describe.for([FIRST_RELEASE, LAST_RELEASE, RELEASE_WITH_LOCKS])('$commit', (rele
     ask(released, old, 'leave');
     await old.ended;
 
+    // Signed entries need format 2, which this release reads.
+    if (release === RELEASE_WITH_LOCKS) return;
     await write(certifier(libraryNodes)('back'));
     const log = readFileSync(join(dataDir, 'log'));
     const flags = ['--name', 'back', '--bind', '127.0.0.1:0', '--data-dir', dataDir];
