@@ -49,6 +49,22 @@ test.concurrent('app.mjs imports in one process, and then in the other', async (
   context.expect([...a.lines, ...b.lines].join('\n')).not.toMatch(/warning|error/i);
 });
 
+test.concurrent('app.mjs ends cleanly at Ctrl-C while it waits for its lock', async (context) => {
+  const holding = `import { joinCluster } from 'hearsay';
+    const cluster = await joinCluster({ oneMachine: true });
+    cluster.on('member-left', () => console.log('left'));
+    await cluster.lock('migrations', () => new Promise(() => {
+      setInterval(async () => console.log('waiters', (await cluster.locks())[0].waiters.length), 50);
+    }));`;
+  const holder = programOf('holder', holding, context)();
+  await holder.line(/^waiters 0$/);
+  const app = programOf('waiter', APP, context)(ownHomeEnv(join(homes, 'holder')));
+  await holder.line(/^waiters 1$/);
+  await app.kill('SIGINT');
+  context.expect([await app.ended(), app.lines]).toEqual([0, []]);
+  await holder.line(/^left$/);
+});
+
 test.concurrent('server.mjs sends each news once to the users of all servers', async (context) => {
   const start = programOf('server', SERVER, context);
   const ports = await freePorts(2);
