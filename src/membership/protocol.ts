@@ -345,6 +345,11 @@ export abstract class MembershipProtocol<M extends Message> {
     return this.#lifecycle.addSeeds(env, seeds);
   }
 
+  /** Sends a join request to a member that is no seed, unless a seed has accepted this node. */
+  joinThrough(env: MembershipEnv, member: Peer): void {
+    this.#joinClient.handleContact(env, member);
+  }
+
   /** Stops contacting these seeds. */
   forgetSeeds(seeds: readonly Address[]): void {
     this.#joinClient.forgetSeeds(seeds);

@@ -35,6 +35,7 @@ async function attempt(
   const state = {
     stopped: false,
     aloneStarts: 0,
+    askedMembers: [] as number[],
     starts: [] as NodeInstanceOptions[],
     reseeds: [] as string[],
   };
@@ -53,6 +54,7 @@ async function attempt(
     enableProbeRecords() {},
     replaceSeeds: (_: unknown, addresses: readonly string[]) =>
       state.reseeds.push(addresses.join()),
+    joinThrough: (_: unknown, peer: number) => state.askedMembers.push(peer),
     startAlone: () => state.aloneStarts++,
   };
   const host = {
@@ -312,3 +314,15 @@ test('with `startAloneAfterMs` the node starts alone, unless a seed rejects it',
   rejected.expire();
   expect(await rejected.outcome).toMatch(/^JOIN_TIMEOUT: .* within 8 s: /);
 });
+
+test.for([
+  [ALONE_MS, [7]],
+  [undefined, []],
+] as const)(
+  'asks its first member at once only if it may start alone: %s',
+  async ([startAloneAfterMs, asked]) => {
+    const { emit, state } = await attempt({ startAloneAfterMs });
+    for (const peer of [7, 8]) emit({ type: 'member-joined', member: { peer } } as HearsayEvent);
+    expect(state.askedMembers).toEqual(asked);
+  },
+);

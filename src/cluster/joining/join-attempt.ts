@@ -6,7 +6,7 @@
  * seeds are resolved again meanwhile, because a wrong DNS entry may be the cause.
  */
 import { HearsayError, UsageError } from '../../core/index.ts';
-import type { Address, HostEvent, NodeId } from '../../core/index.ts';
+import type { Address, HostEvent, NodeId, Peer } from '../../core/index.ts';
 import { IDENTITY_FAULTS } from '../../membership/identity/identity-faults.ts';
 import type { HearsayEvent } from '../protocol/features.ts';
 import type { IdentityEvent } from '../../membership/events.ts';
@@ -60,6 +60,7 @@ export class JoinAttempt implements SeedsListener {
   /** True until each seed was resolved once, and one has an address. */
   #awaitsSeeds = true;
   #isContactDue = false;
+  #hasAskedMember = false;
   /** Last failure of the seeds function, until its first result. */
   #seedsFailure: HearsayError | undefined;
   #instance: NodeInstance | undefined;
@@ -198,6 +199,17 @@ export class JoinAttempt implements SeedsListener {
     this.#after(START_ALONE_RETRY_MS, () => this.#startAlone(instance));
   }
 
+  /**
+   * Joins a node that has joined through this one, without waiting for the next round of requests.
+   * The first of several new processes may find only the addresses of ended ones.
+   */
+  #askFirstMember(instance: NodeInstance, member: Peer): void {
+    if (this.#hasAskedMember || this.#options.startAloneAfterMs === undefined) return;
+    if (instance.phase !== 'running' || this.#isRejected()) return;
+    this.#hasAskedMember = true;
+    instance.command('join', (protocol, env) => protocol.joinThrough(env, member));
+  }
+
   /** Resolves a seed again and again until the attempt is over. */
   async #watchSeed(seed: string): Promise<void> {
     const next = (waitMs: number): number => Math.min(waitMs * 2, RESOLVE_WAIT_MS_MAX);
@@ -274,6 +286,7 @@ export class JoinAttempt implements SeedsListener {
       if (event.members === 1) this.#warnAboutNewCluster(instance);
       this.#succeed(instance);
     }
+    if (event.type === 'member-joined') this.#askFirstMember(instance, event.member.peer);
     if (event.type === 'failed') this.#fail(toHearsayError(event.error));
     if (event.type === 'stopped') this.cancel(`the node stopped (${event.reason})`);
     const asksKnownMembers = this.#seeds.length === 0;
