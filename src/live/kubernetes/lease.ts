@@ -5,7 +5,7 @@
  * and would drop what other tools have added. A Lease belongs to the first cluster that writes it.
  */
 import type { RefereeRequest } from '../../cluster/options/referee.ts';
-import { UsageError, type HearsayError } from '../../core/index.ts';
+import { HearsayError, UsageError } from '../../core/index.ts';
 import { printable } from '../../core/printable.ts';
 import { refereeError, type ApiAnswer, type ApiRequest, type ApiServer } from './api-server.ts';
 
@@ -25,6 +25,8 @@ export class Lease {
   readonly #server: ApiServer;
   /** All Leases of the referee, for messages. */
   readonly #family: readonly string[];
+  /** Start of the unbroken denials of each kind of request. A Role may lack only one verb. */
+  readonly #deniedSinceMs = new Map<string, number>();
 
   constructor(server: ApiServer, name: string, family: readonly string[]) {
     this.name = name;
@@ -68,7 +70,16 @@ export class Lease {
   ): Promise<ApiAnswer> {
     const path = `/apis/${API_VERSION}/namespaces/${this.namespace}/leases/${this.name}`;
     const query = body === undefined ? '' : '?fieldManager=hearsay';
-    return this.#server.call({ method, path: path + query, body, signal });
+    const kind = body?.type ?? method;
+    let denial: HearsayError | undefined;
+    try {
+      const answer = await this.#server.call({ method, path: path + query, body, signal });
+      denial = this.#denialOf(answer, kind);
+      if (denial !== undefined) throw denial;
+      return answer;
+    } finally {
+      if (denial === undefined) this.#deniedSinceMs.delete(kind);
+    }
   }
 
   /** A proxy can answer 404, too, but does not name the Lease. */
@@ -79,7 +90,7 @@ export class Lease {
   #stateOf(answer: ApiAnswer, { cluster }: RefereeRequest): LeaseState {
     const { status, body, wallMs } = answer;
     const { resourceVersion: version, annotations = {} } = (body['metadata'] ?? {}) as Metadata;
-    if (status >= 300 || version === undefined) throw this.#errorOf(answer);
+    if (status >= 300 || version === undefined) throw this.#server.errorOf(answer);
     const owner = annotations[CLUSTER_KEY] ?? cluster;
     if (owner === cluster) return { version, annotations, wallMs };
     throw refereeError(
@@ -91,16 +102,19 @@ export class Lease {
     );
   }
 
-  #errorOf(answer: ApiAnswer): HearsayError {
+  /** Only a lasting denial ends a join, because a server answers before it has read the Roles. */
+  #denialOf(answer: ApiAnswer, kind: string): HearsayError | undefined {
     const message = answer.status === 403 ? String(answer.body['message']) : '';
     const [, account, verb] = /User "(?:[^"]*:)?([^"]+)" cannot (\w+) resource/.exec(message) ?? [];
-    if (account === undefined) return this.#server.errorOf(answer);
+    if (account === undefined) return undefined;
+    const sinceMs = this.#deniedSinceMs.get(kind) ?? performance.now();
+    this.#deniedSinceMs.set(kind, sinceMs);
     return refereeError(
       `the ServiceAccount ${printable(account)} may not ${verb} the Lease ${this.name} ` +
         `in the namespace ${this.namespace} (403)`,
       'bind it to a Role with the rule { apiGroups: [coordination.k8s.io], resources: [leases], ' +
         `resourceNames: [${this.#family.join(', ')}], verbs: [get, create, patch] }`,
-      UsageError,
+      performance.now() - sinceMs < DENIED_MS_MAX ? HearsayError : UsageError,
     );
   }
 }
@@ -114,6 +128,8 @@ function nothing({ wallMs }: ApiAnswer): LeaseState {
   return { version: undefined, annotations: {}, wallMs };
 }
 
+/** Outlasts the start of a busy API server, and is below the default timeout of a join. */
+const DENIED_MS_MAX = 5000;
 const API_VERSION = 'coordination.k8s.io/v1';
 const APPLY = 'application/apply-patch+yaml';
 const MERGE = 'application/merge-patch+json';

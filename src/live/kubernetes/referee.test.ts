@@ -23,6 +23,9 @@ const folder = temporaryFolder();
 const REQUEST = { cluster: 'web.shop', signal: new AbortController().signal };
 const CREATE = { ...REQUEST, version: undefined, text: '1' };
 const failure = (named: string | RegExp): Error => withCode('REFEREE_FAILED', named);
+const DENIAL = {
+  message: 'User "system:serviceaccount:shop:default" cannot patch resource "leases"',
+};
 let certificate: TlsTexts | undefined;
 
 async function setUp(context: TestContext, host?: string) {
@@ -122,13 +125,39 @@ describe('the connection', () => {
     }
   });
 
-  test('names the missing rule, and ends a join', async (context) => {
+  test('names the missing rule, and ends even a join with `retry`', async (context) => {
     const { answer, referee, expect } = await setUp(context);
-    const message = 'User "system:serviceaccount:shop:default" cannot patch resource "leases"';
-    answer(403, { message });
+    answer(403, DENIAL);
     const rule = /ServiceAccount default may not patch .*resourceNames: \[web, web-locks\]/;
     await expect(referee.replace(CREATE)).rejects.toThrow(failure(rule));
-    await expect(joinCluster({ ...LOCAL, referee })).rejects.toThrow(failure(rule));
+    await expect(joinCluster({ ...LOCAL, referee, retry: true })).rejects.toThrow(failure(rule));
+  });
+
+  test('lets a join outlast the denial of a server that starts', async (context) => {
+    const { mock, answer, referee, expect } = await setUp(context);
+    answer(403, DENIAL);
+    const warn = vi.fn<(text: string) => void>(() => (mock.fault = undefined));
+    const logger = { debug() {}, info() {}, warn, error() {} };
+    const cluster = await joinCluster({ ...LOCAL, referee, logger });
+    await cluster.leave();
+    expect(warn).toHaveBeenCalledWith(expect.stringContaining('403'));
+  });
+
+  test('counts a denial until the same kind of request succeeds', async (context) => {
+    const { mock, answer, referee, expect } = await setUp(context);
+    const clock = vi.spyOn(performance, 'now').mockReturnValue(0);
+    context.onTestFinished(() => clock.mockRestore());
+    const write = async () => referee.replace(CREATE);
+    const denialAfter = async (allowed: () => unknown): Promise<unknown> => {
+      mock.fault = undefined;
+      await allowed();
+      answer(403, DENIAL);
+      clock.mockReturnValue(performance.now() + 60_000);
+      return write().catch((error: Error) => error.name);
+    };
+    expect(await denialAfter(write)).toBe('HearsayError');
+    expect(await denialAfter(write)).toBe('HearsayError');
+    expect(await denialAfter(() => referee.read(REQUEST))).toBe('UsageError');
   });
 
   test('pauses for as long as the server asks', async (context) => {
