@@ -30,12 +30,11 @@ export class Fifo<T> {
   }
 
   shift(): T | undefined {
-    if (this.length === 0) return undefined;
+    if (this.#items.length <= 1) return this.#items.pop();
     const item = this.#items[this.#headIndex];
     this.#items[this.#headIndex++] = undefined as T; // Lets the item die young.
-    if (this.length === 0) {
-      this.clear();
-    } else if (this.#headIndex > 64 && this.#headIndex * 2 > this.#items.length) {
+    const { length } = this;
+    if (length === 0 || (this.#headIndex > 64 && this.#headIndex > length)) {
       this.#items = this.#items.slice(this.#headIndex);
       this.#headIndex = 0;
     }

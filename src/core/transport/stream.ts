@@ -30,7 +30,7 @@ import { readAddress, writeAddress } from '../bytes/address.ts';
 import { crc32 } from '../bytes/crc32.ts';
 import { TAG_BYTES, WIRE_VERSION, type Checksum } from './envelope.ts';
 import { readNodeId, writeNodeId } from '../bytes/node-id.ts';
-import { ByteReader } from '../bytes/reader.ts';
+import { ByteReader, toUint8Array } from '../bytes/reader.ts';
 import { ByteWriter } from '../bytes/writer.ts';
 
 /** Size of a frame without its body. */
@@ -186,7 +186,7 @@ export class FrameDecoder {
   push(chunk: Uint8Array): void {
     if (this.#flaw !== undefined || chunk.length === 0) return;
     if (this.held === 0) {
-      this.#data = chunk;
+      this.#data = toUint8Array(chunk); // `subarray` of a Buffer is several times slower.
       this.#start = 0;
       this.#end = chunk.length;
       this.#owned = false;

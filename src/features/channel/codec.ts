@@ -76,7 +76,10 @@ export class ChannelCodec implements FeatureCodec<ChannelMessage> {
   #writeBatch(batch: Batch, to: Writer): void {
     const { hasGap, wantsAck, ack, oldest, seq, messages, type } = batch;
     to.u8((hasGap ? HAS_GAP : 0) + (wantsAck ? WANTS_ACK : 0));
-    for (const number of [ack, oldest, seq, messages.length]) to.varint(number);
+    to.varint(ack);
+    to.varint(oldest);
+    to.varint(seq);
+    to.varint(messages.length);
     if (type === 'channel-batch') to.u48(batch.sentMs);
     for (const message of messages) {
       const carried = message && this.#byType.get(message.type)!;
@@ -87,7 +90,10 @@ export class ChannelCodec implements FeatureCodec<ChannelMessage> {
 
   #readBatch(type: Batch['type'], from: Reader): Batch {
     const flags = from.u8();
-    const [ack, oldest, seq, count] = [from.varint(), from.varint(), from.varint(), from.varint()];
+    const ack = from.varint();
+    const oldest = from.varint();
+    const seq = from.varint();
+    const count = from.varint();
     if (flags > HAS_GAP + WANTS_ACK || oldest > seq || seq > SEQ_MAX) from.fail();
     const sentMs = type === 'channel-batch' ? from.u48() : 0;
     const implied = type === 'channel-batch' ? undefined : this.#byType.get(FRAGMENT_TYPE)!.number;
@@ -99,7 +105,8 @@ export class ChannelCodec implements FeatureCodec<ChannelMessage> {
       if (message === undefined && number !== DROPPED) from.fail();
       messages.push(message);
     }
-    const [hasGap, wantsAck] = [(flags & HAS_GAP) > 0, (flags & WANTS_ACK) > 0];
+    const hasGap = (flags & HAS_GAP) > 0;
+    const wantsAck = (flags & WANTS_ACK) > 0;
     return { type, ack, hasGap, wantsAck, oldest, seq, sentMs, messages };
   }
 }

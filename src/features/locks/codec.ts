@@ -44,11 +44,17 @@ export const callCodec = extendedCodec<CallMessage>({
       return { type, term, mandate: readChoice(from, ANY_MANDATE), session: from.varint() };
     }
     if (type === 'lock-request') {
-      const [session, sentMs, isLeaving] = [from.varint(), from.u48(), from.u8() > 0];
+      const session = from.varint();
+      const sentMs = from.u48();
+      const isLeaving = from.u8() > 0;
       return { type, term, session, sentMs, isLeaving, parcel: readParcel(from, readChange) };
     }
-    const [mandate, session, sentMs] = [readChoice(from, MANDATES), from.varint(), from.u48()];
-    const [covered, waitMs, parcel] = [from.u48(), from.varint(), readParcel(from, readResult)];
+    const mandate = readChoice(from, MANDATES);
+    const session = from.varint();
+    const sentMs = from.u48();
+    const covered = from.u48();
+    const waitMs = from.varint();
+    const parcel = readParcel(from, readResult);
     const coveredMs = covered === 0 ? undefined : covered - 1;
     return { type, term, mandate, session, sentMs, coveredMs, waitMs, parcel };
   },
@@ -76,7 +82,9 @@ function writeParcel<T>(to: Writer, parcel: Parcel<T>, write: (to: Writer, item:
 }
 
 function readParcel<T>(from: Reader, read: (from: Reader) => T): Parcel<T> {
-  const [first, ack, wantsAck] = [from.varint(), from.varint(), from.u8() > 0];
+  const first = from.varint();
+  const ack = from.varint();
+  const wantsAck = from.u8() > 0;
   return { first, ack, wantsAck, items: readList(from, ITEMS_MAX, () => read(from)) };
 }
 
@@ -102,7 +110,9 @@ function readChange(from: Reader): Change {
   if (type === 'release') return { type, call };
   if (type === 'job') return { type, call, key: from.text(JOB_KEY_BYTES_MAX), dueMs: from.u48() };
   const names = readList(from, NAMES_MAX, () => from.text(LOCK_NAME_BYTES_MAX));
-  const [leaseMs, ifAvailable, waitedMs] = [from.varint(), from.u8() > 0, from.varint()];
+  const leaseMs = from.varint();
+  const ifAvailable = from.u8() > 0;
+  const waitedMs = from.varint();
   const isSorted = names.every((name, i) => name > (names[i - 1] ?? ''));
   if (names.length === 0 || !isSorted || leaseMs > LEASE_MS_MAX) from.fail();
   return { type, call, names, leaseMs, ifAvailable, waitedMs, token: readToken(from) };

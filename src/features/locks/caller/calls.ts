@@ -79,8 +79,16 @@ export class Calls {
 
   addLock(now: number, request: LockRequest): OpenLock {
     const { id, names, leaseMs = LEASE_MS, ifAvailable = false } = request;
-    const wish = { id, names, wishedMs: leaseMs, ifAvailable, startMs: now };
-    const lock = Object.assign(wish, { leaseMs, token: 0, lease: undefined });
+    const lock = {
+      id,
+      names,
+      wishedMs: leaseMs,
+      ifAvailable,
+      startMs: now,
+      leaseMs,
+      token: 0,
+      lease: undefined,
+    };
     this.locks.set(id, lock);
     if (leaseMs < SHORT_MS) this.#shortLeases++;
     return lock;

@@ -48,7 +48,8 @@ export class Session {
     const { id: call, names, ifAvailable, token } = lock;
     if (token === 0 && !this.#calls.mayHold(now)) return void this.#postponed.add(lock);
     if (token === 0) lock.leaseMs = Math.min(lock.wishedMs, this.terms.leaseMsMax);
-    const [leaseMs, waitedMs] = [lock.leaseMs, wholeMs(now - lock.startMs)];
+    const leaseMs = lock.leaseMs;
+    const waitedMs = wholeMs(now - lock.startMs);
     this.exchange.push({ type: 'acquire', call, names, leaseMs, ifAvailable, waitedMs, token });
   }
 

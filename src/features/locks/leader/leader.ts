@@ -402,7 +402,8 @@ export class Leader {
   #replyTo({ session, sentMs, covered, exchange }: Caller, now: number): Reply {
     const { term, mandate } = this.office;
     const waitMs = wholeMs(this.#claims.allBlockedUntilMs - now);
-    const [coveredMs, parcel] = [covered?.sentMs, exchange.pack()];
+    const coveredMs = covered?.sentMs;
+    const parcel = exchange.pack();
     return { type: 'lock-reply', term, mandate, session, sentMs, coveredMs, waitMs, parcel };
   }
 }
