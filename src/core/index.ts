@@ -1,4 +1,5 @@
 export * from './bytes/bytes.ts';
+export * from './contract/alarm.ts';
 export * from './contract/design.ts';
 export * from './contract/env.ts';
 export * from './errors.ts';
