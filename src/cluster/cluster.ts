@@ -355,7 +355,7 @@ export class Cluster implements AsyncDisposable {
    * `options` can select members.
    *
    * @param name text of 1 to 128 bytes
-   * @param payload JSON or a Uint8Array, at most 1,023 bytes
+   * @param payload JSON or a Uint8Array, at most 64 kB
    * @throws HearsayError NOT_RUNNING, QUERY_TOO_LARGE, TOO_MANY_QUERIES, VALUE_UNUSABLE,
    * BAD_OPTION, TAGS_TOO_LARGE or NOT_PERMITTED
    */

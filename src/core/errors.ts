@@ -53,7 +53,7 @@ export const ERROR_CODES = {
     'A value must be a Uint8Array or JSON. JSON has no undefined, NaN or Map, for example.',
   VALUE_TOO_LARGE: 'A value exceeds the size limit of an entry of the state or the map.',
   DATA_FULL: 'The state of this node, the shared map or the queue of writes is full.',
-  QUERY_TOO_LARGE: 'The payload of a query, or an answer to it, exceeds 1 kB.',
+  QUERY_TOO_LARGE: 'The payload of a query, or an answer to it, exceeds 64 kB.',
   TOO_MANY_QUERIES: 'This node has too many open queries. Wait until one is finished.',
   HANDLER_TAKEN:
     'There is already a handler for queries or messages, or a singleton, of this name.',

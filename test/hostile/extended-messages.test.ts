@@ -28,6 +28,7 @@ const direct = {
   oldest: 4,
   seq: 4,
   sentMs: 0,
+  readsLarge: false,
   messages: [fragment],
 } as const;
 const request = {
@@ -188,6 +189,11 @@ const GOLDEN: [HearsayMessage, string][] = [
     { ...direct, type: 'channel-batch', sentMs: 5, messages: [undefined, fragment] },
     '3810 02 03 04 04 02 000000000005 00 34 00 016e 01 64 02 00 020009',
   ],
+  [
+    { ...direct, type: 'channel-batch', sentMs: 5, readsLarge: true, messages: [] },
+    '3810 02 03 04 04 00 400000000005',
+  ],
+  [{ type: 'channel-part', length: 3, offset: 2, bytes: Uint8Array.of(7) }, '3815 03 02 0107'],
   [{ type: 'channel-hello' }, '3811'],
   [
     { type: 'channel-relay', name: 'a', nodeId: ID, body: Uint8Array.of(7) },

@@ -141,6 +141,7 @@ export class MessageForger {
       case 'channel-hello':
       case 'channel-relay':
       case 'channel-relayed':
+      case 'channel-part':
       case 'vote-request':
       case 'vote-reply':
       case 'lock-ask':

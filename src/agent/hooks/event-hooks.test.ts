@@ -37,7 +37,7 @@ test('a query runs the commands of all agents and returns their output', async (
     { refused: { failed: 1, 'no-handler': 1 } },
   ]);
   expect(await ask(a.client, { name: 'flood', tags: { role: 'x' } })).toMatchObject([
-    { from: 'b', error: { why: 'failed', text: 'killed: it wrote more than 1023 bytes' } },
+    { from: 'b', error: { why: 'failed', text: 'killed: it wrote more than 65536 bytes' } },
     { asked: 1 },
   ]);
   expect(await ask(a.client, { name: 'info', names: ['b'] })).toMatchObject([

@@ -265,7 +265,7 @@ function outputContent(output: Uint8Array): Content {
 
 const TOPIC_PREFIX = 'event:';
 /** Maximum size of an answer. */
-const OUTPUT_BYTES_MAX = 1023;
+const OUTPUT_BYTES_MAX = 64 * 1024;
 /** Limits the load of the machine by queries. */
 const RUNNING_MAX = 16;
 /** Part of the query timeout that is left to report a killed command. */

@@ -44,7 +44,7 @@ function changesIn(value: Content | undefined): RecordedStatus[] | undefined {
 
 const STATUSES: readonly Status[] = ['alive', 'suspect', 'dead', 'left', 'evicted'];
 
-/** An answer has at most 1,023 bytes. */
+/** An answer that all releases read has at most 1,023 bytes. */
 const CHANGES_MAX = 30;
 /** More rows than a person compares. */
 const MEMBERS_MAX = 20;

@@ -79,6 +79,11 @@ export class Channel {
     return this.queuedBytes === 0 ? 0 : now - this.#progressMs;
   }
 
+  /** Time for which the oldest message has waited for its acknowledgement. */
+  delayMs(now: number): number {
+    return now - ((this.#unacked.head ?? this.#unsent.head)?.queuedMs ?? now);
+  }
+
   /** Returns a test: are all messages queued so far acknowledged or dropped? */
   mark(): () => boolean {
     const end = this.#oldest + this.#unacked.length + this.#unsent.length;
@@ -108,6 +113,7 @@ export class Channel {
       oldest: this.#oldest,
       seq: this.#oldest + this.#unacked.length,
       sentMs: type === 'channel-batch' ? Math.floor(now) : 0,
+      readsLarge: type === 'channel-batch',
       messages,
     };
     this.#ack = 'sent';
@@ -128,7 +134,7 @@ export class Channel {
   /** Returns a batch that only asks for an acknowledgement, for another way than the usual one. */
   question(now: number): Batch {
     const [ack, seq, sentMs] = [this.#expected, this.#oldest, Math.floor(now)];
-    const flags = { hasGap: false, wantsAck: true };
+    const flags = { hasGap: false, wantsAck: true, readsLarge: true };
     return { type: 'channel-batch', ...flags, ack, oldest: seq, seq, sentMs, messages: [] };
   }
 

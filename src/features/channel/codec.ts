@@ -7,6 +7,9 @@
  * | message          | number of its type, then its fields; 0 for a dropped one                 |
  * | direct-fragments | flags 1, ack, oldest, seq, count, fields of each fragment                |
  * | channel-relay    | name, nodeId 8, length and body                                          |
+ * | channel-part     | length of the whole, offset, length and bytes                            |
+ *
+ * `readsLarge` adds 2^46 to `sentMs`. Release 0.2.0 refuses unknown flags, but takes any clock.
  */
 import { NODE_ID_BYTES, readNodeId, textBytes, varintBytes } from '../../core/index.ts';
 import { writeNodeId } from '../../core/index.ts';
@@ -14,7 +17,8 @@ import type { Reader, Writer } from '../../core/index.ts';
 import { NAME_BYTES_MAX } from '../../membership/members/member-info.ts';
 import type { Message } from '../../membership/messages.ts';
 import type { FeatureCodec } from '../../membership/wire/feature-codec.ts';
-import { FRAGMENT_TYPE, type Batch, type ChannelMessage, type ChannelRelay } from './messages.ts';
+import { FRAGMENT_TYPE, MESSAGE_BYTES_MAX } from './messages.ts';
+import type { Batch, ChannelMessage, ChannelPart, ChannelRelay } from './messages.ts';
 
 export class ChannelCodec implements FeatureCodec<ChannelMessage> {
   readonly numbers = {
@@ -24,6 +28,7 @@ export class ChannelCodec implements FeatureCodec<ChannelMessage> {
     'channel-hello': 49,
     'channel-relay': 50,
     'channel-relayed': 51,
+    'channel-part': 53,
   };
 
   readonly #byType = new Map<string, Carried>();
@@ -34,7 +39,7 @@ export class ChannelCodec implements FeatureCodec<ChannelMessage> {
     for (const codec of [...codecs, this] as FeatureCodec<Message>[]) {
       for (const [type, number] of Object.entries(codec.numbers)) {
         // A batch in a batch could nest without end.
-        if (codec === (this as object) && !type.startsWith('channel-relay')) continue;
+        if (codec === (this as object) && !/^channel-(relay|part)/.test(type)) continue;
         this.#byType.set(type, { type, number, codec });
         this.#byNumber[number] = { type, number, codec };
       }
@@ -43,12 +48,18 @@ export class ChannelCodec implements FeatureCodec<ChannelMessage> {
 
   sizeOf(message: ChannelMessage): number {
     if ('body' in message) return relayBytes(message);
+    if ('offset' in message) return partBytes(message);
     if (!('messages' in message)) return TYPE_BYTES;
     const { ack, oldest, seq, messages, type } = message;
     let bytes = TYPE_BYTES + 1 + (type === 'channel-batch' ? 6 : 0);
     for (const number of [ack, oldest, seq, messages.length]) bytes += varintBytes(number);
     for (const each of messages) bytes += each === undefined ? 1 : this.carriedBytes(each);
     return bytes;
+  }
+
+  /** True if a message belongs to a feature. Only those are cut into parts. */
+  isOfFeature({ type }: Message): boolean {
+    return this.#byType.has(type) && !(type in this.numbers);
   }
 
   /** Maximum size of a message in a batch. */
@@ -63,12 +74,18 @@ export class ChannelCodec implements FeatureCodec<ChannelMessage> {
       writeNodeId(to, message.nodeId);
       to.varint(message.body.length);
       to.bytes(message.body);
+    } else if ('offset' in message) {
+      to.varint(message.length);
+      to.varint(message.offset);
+      to.varint(message.bytes.length);
+      to.bytes(message.bytes);
     }
   }
 
   read(type: ChannelMessage['type'], from: Reader): ChannelMessage {
     if (type === 'direct-dial' || type === 'channel-hello') return { type };
     if (type === 'channel-batch' || type === 'direct-fragments') return this.#readBatch(type, from);
+    if (type === 'channel-part') return readPart(from);
     const [name, nodeId] = [from.text(NAME_BYTES_MAX), readNodeId(from)];
     return { type, name, nodeId, body: from.bytes(from.varint()).slice() };
   }
@@ -80,7 +97,7 @@ export class ChannelCodec implements FeatureCodec<ChannelMessage> {
     to.varint(oldest);
     to.varint(seq);
     to.varint(messages.length);
-    if (type === 'channel-batch') to.u48(batch.sentMs);
+    if (type === 'channel-batch') to.u48(batch.sentMs + (batch.readsLarge ? READS_LARGE : 0));
     for (const message of messages) {
       const carried = message && this.#byType.get(message.type)!;
       if (type === 'channel-batch') to.varint(carried?.number ?? DROPPED);
@@ -95,7 +112,9 @@ export class ChannelCodec implements FeatureCodec<ChannelMessage> {
     const seq = from.varint();
     const count = from.varint();
     if (flags > HAS_GAP + WANTS_ACK || oldest > seq || seq > SEQ_MAX) from.fail();
-    const sentMs = type === 'channel-batch' ? from.u48() : 0;
+    const clock = type === 'channel-batch' ? from.u48() : 0;
+    const readsLarge = clock >= READS_LARGE;
+    const sentMs = readsLarge ? clock - READS_LARGE : clock;
     const implied = type === 'channel-batch' ? undefined : this.#byType.get(FRAGMENT_TYPE)!.number;
     const messages: (Message | undefined)[] = [];
     for (let i = 0; i < count && from.ok; i++) {
@@ -107,7 +126,7 @@ export class ChannelCodec implements FeatureCodec<ChannelMessage> {
     }
     const hasGap = (flags & HAS_GAP) > 0;
     const wantsAck = (flags & WANTS_ACK) > 0;
-    return { type, ack, hasGap, wantsAck, oldest, seq, sentMs, messages };
+    return { type, ack, hasGap, wantsAck, oldest, seq, sentMs, readsLarge, messages };
   }
 }
 
@@ -122,7 +141,20 @@ function relayBytes({ body, name }: ChannelRelay): number {
   return sizes.reduce((sum, size) => sum + varintBytes(size) + size, TYPE_BYTES + NODE_ID_BYTES);
 }
 
+function partBytes({ length, offset, bytes }: ChannelPart): number {
+  const head = varintBytes(length) + varintBytes(offset) + varintBytes(bytes.length);
+  return TYPE_BYTES + head + bytes.length;
+}
+
+function readPart(from: Reader): ChannelPart {
+  const [length, offset, bytes] = [from.varint(), from.varint(), from.bytes(from.varint())];
+  if (length > MESSAGE_BYTES_MAX || offset + bytes.length > length) from.fail();
+  return { type: 'channel-part', length, offset, bytes: bytes.slice() };
+}
+
 const TYPE_BYTES = 2;
+/** 2,200 years in ms, which no steady clock reaches. */
+const READS_LARGE = 2 ** 46;
 const HAS_GAP = 1;
 const WANTS_ACK = 2;
 const DROPPED = 0;

@@ -2,7 +2,7 @@ import type { NodeId } from '../../core/index.ts';
 import type { Message } from '../../membership/messages.ts';
 
 /** Messages that open a channel and carry the messages of other features. */
-export type ChannelMessage = Batch | ChannelHello | ChannelDial | ChannelRelay;
+export type ChannelMessage = Batch | ChannelHello | ChannelDial | ChannelRelay | ChannelPart;
 
 /** Numbered messages, and an acknowledgement. By stream. */
 export interface Batch {
@@ -19,6 +19,8 @@ export interface Batch {
   readonly seq: number;
   /** Steady clock of the sender, in whole ms. 0 in the older format. */
   readonly sentMs: number;
+  /** True if the sender is newer than release 0.2.0, so that it reads parts and large values. */
+  readonly readsLarge: boolean;
   /** Undefined in the place of a message that was dropped. */
   readonly messages: readonly (Message | undefined)[];
 }
@@ -42,6 +44,18 @@ export interface ChannelRelay {
   /** The encoded batch. With identities its sender has signed it. */
   readonly body: Uint8Array;
 }
+
+/** A piece of an encoded message that exceeds a batch. In a channel. */
+export interface ChannelPart {
+  readonly type: 'channel-part';
+  /** Size of the whole message. With identities its sender has signed it. */
+  readonly length: number;
+  readonly offset: number;
+  readonly bytes: Uint8Array;
+}
+
+/** A value of 1 MiB, with room for its fields and signatures. */
+export const MESSAGE_BYTES_MAX = 2 ** 20 + 2 ** 16;
 
 /** The only message that the older format carries. */
 export const FRAGMENT_TYPE = 'direct-fragment' as const;

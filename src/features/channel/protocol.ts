@@ -11,7 +11,7 @@
  * while messages are queued, and after `carry` has refused one. It stays until it is silent, or a
  * direct batch arrives.
  */
-import { coverageMark, type Peer, type ResourceUsage } from '../../core/index.ts';
+import { Alarm, coverageMark, type Peer, type ResourceUsage } from '../../core/index.ts';
 import type { FeatureHandOver, MembershipEnv } from '../../membership/env.ts';
 import type { Member } from '../../membership/events.ts';
 import { isLive } from '../../membership/members/member-events.ts';
@@ -19,10 +19,26 @@ import type { MembershipView } from '../../membership/members/membership-view.ts
 import { HELLO_SEQ, type Message } from '../../membership/messages.ts';
 import { OVERHEAD_BYTES, WINDOW_BYTES, type CarriedMessage } from './channel.ts';
 import { Timer, type ChannelEnv, type ChannelNode } from './env.ts';
-import type { Batch, ChannelMessage } from './messages.ts';
+import type { Batch, ChannelMessage, ChannelPart } from './messages.ts';
+import { decodeNested, encodeNested } from './nested.ts';
+import { INCOMPLETE_BYTES_MAX, PartJoiner, partsOf } from './parts.ts';
 import { Relays } from './relays.ts';
 import type { Remote } from './remote.ts';
 import { Remotes, REMOTES_MAX } from './remotes.ts';
+
+/**
+ * Decides the carrier of a posted message. One that exceeds a packet takes a stream instead.
+ *
+ * | use        | in the channel                     | by packet                              |
+ * | ---------- | ---------------------------------- | -------------------------------------- |
+ * | `frequent` | yes, and it is opened for this     | if the channel is closed, full or slow |
+ * | `rare`     | only if a third member relays it   | yes                                    |
+ * | `overdue`  | yes, and a relay is looked for     | yes                                    |
+ */
+export type Use = 'frequent' | 'rare' | 'overdue';
+
+/** `wait`: `onChange` may follow. `no-tcp`: the member answers, but only by packet. */
+export type LargeWay = 'open' | 'wait' | 'older' | 'no-tcp';
 
 export class Channels {
   readonly #node: ChannelNode;
@@ -33,7 +49,8 @@ export class Channels {
   readonly #active = new Set<Remote>();
   /** Remotes with something to send at the end of this turn. */
   readonly #due = new Set<Remote>();
-  #isCheckTimerSet = false;
+  readonly #checks = new Alarm(Timer.ChannelCheck);
+  readonly #parts = new PartJoiner<Remote>();
   #strangers = 0;
 
   constructor(node: ChannelNode) {
@@ -83,7 +100,8 @@ export class Channels {
   }
 
   /**
-   * Queues a message of at most 64 kB. Only fragments may be queued while the channel is not open.
+   * Queues a message of at most 60 kB, or with a value of 1 MiB if the member {@link readsLarge}.
+   * Only fragments may be queued before the channel has had a way.
    * The caller limits the queue, see {@link queuedBytes}.
    *
    * @param deadlineMs from then on the message is no longer sent
@@ -106,22 +124,49 @@ export class Channels {
     return false;
   }
 
-  /** Like {@link carry}, but sends the message by packet if the channel does not take it. */
-  post<M extends Message>(env: MembershipEnv<M>, peer: Peer, message: M): void {
-    if (this.#offer(env, peer, message)) return;
-    env.send(peer, message);
+  /**
+   * Sends a message of at most 56 kB that its feature repeats if it is lost. It may arrive twice.
+   * The member must know its type, because it drops a whole batch with an unknown one.
+   *
+   * @param token names the message in a send failure, if it is too large for a packet
+   */
+  post<M extends Message>(
+    env: MembershipEnv<M>,
+    peer: Peer,
+    message: M,
+    use: Use,
+    token?: number,
+  ): void {
+    const { config, roster } = this.#view;
+    const remote = this.#remotes.find(peer);
+    const wantsChannel =
+      use === 'frequent' || (use === 'rare' ? remote?.isRelayed : roster.isLivePeer(peer));
+    const isQueued = wantsChannel === true && this.#offer(env, peer, message);
+    if (isQueued && use === 'frequent' && remote!.channel.delayMs(env.now) < SLOW_MS) return;
+    const bytes = this.#node.batchCodec.carriedBytes(message);
+    if (bytes <= config.packetBytesMax) env.send(peer, message);
+    else env.sendReliably(peer, message, token ?? this.#view.nextSeq());
+    if (isQueued || wantsChannel !== true) return;
     this.reach(env, peer);
+    // Its repetition may come long after a way is found.
+    if (use === 'overdue')
+      this.#remotes.find(peer)?.keep(message, deadlineOf(message, env.now), env.now);
   }
 
-  /**
-   * For a message that has just left by packet or stream, and may arrive twice. Also carries it if
-   * the member is only reached through a relay, or if the feature has long waited for its reply.
-   * An overdue message is kept during the search for a way, because its repetition may be late.
-   */
-  backUp(env: MembershipEnv, peer: Peer, message: Message, isOverdue: boolean): void {
-    const isNeeded = isOverdue ? this.#view.roster.isLivePeer(peer) : this.isRelayed(peer);
-    if (!isNeeded || this.carry(env, peer, message)) return;
-    this.#remotes.find(peer)?.keep(message, deadlineOf(message, env.now), env.now);
+  /** True if the member is newer than release 0.2.0. Undefined before its channel first opens. */
+  readsLarge(peer: Peer): boolean | undefined {
+    return this.#view.config.channels && this.#remotes.find(peer)?.readsLarge;
+  }
+
+  /** Says whether a message that release 0.2.0 cannot read may be queued, and looks for a way. */
+  wayForLarge(env: MembershipEnv, peer: Peer): LargeWay {
+    if (this.readsLarge(peer) === false) return 'older';
+    this.reach(env, peer);
+    const remote = this.#remotes.find(peer);
+    if (remote?.hasWay !== true) return (remote?.hellos ?? 0) >= HELLOS_MAX ? 'no-tcp' : 'wait';
+    const hasRoom =
+      remote.channel.queuedBytes < 2 * WINDOW_BYTES && this.queuedBytes() < LARGE_BYTES_MAX;
+    return hasRoom ? 'open' : 'wait';
   }
 
   /** True if the channel is open, and a message would not wait for acknowledgements. */
@@ -154,6 +199,11 @@ export class Channels {
     else remote?.reset();
   }
 
+  /** Returns a test: has all that is queued for a member now arrived, or been dropped? */
+  markOf(peer: Peer): () => boolean {
+    return this.#remotes.find(peer)?.channel.mark() ?? (() => true);
+  }
+
   /** Returns a test: has all that is queued now arrived, where a member still answers? */
   mark(): () => boolean {
     const marks = [...this.#active].map((remote) => ({ remote, isPast: remote.channel.mark() }));
@@ -168,6 +218,7 @@ export class Channels {
     const remote = this.#remotes.find(from);
     if (remote === undefined || (type === 'ack' && remote.release === 'current')) return;
     remote.lacksChannels = type === 'ack';
+    if (remote.lacksChannels) remote.readsLarge = false;
     this.#noteReply(env, remote, type === 'ack' ? 'older' : 'current');
     if (type === 'ack') this.#node.onChange(env, from);
   }
@@ -181,6 +232,7 @@ export class Channels {
     }
     switch (message.type) {
       case 'channel-hello':
+        if (env.now - remote.heardMs >= ASK_MS / 2) remote.hellos++;
         return this.#noteReply(env, remote, 'current');
       case 'direct-dial':
         coverageMark('dial-requested');
@@ -190,6 +242,8 @@ export class Channels {
         return this.#relays.passOn(env, remote, message);
       case 'channel-relayed':
         return this.#relays.handleRelayed(env, remote, message);
+      case 'channel-part': // It belongs into a batch.
+        return void this.#parts.dropped++;
       default:
         this.handleBatch(env, remote, message, undefined);
     }
@@ -200,10 +254,10 @@ export class Channels {
       for (const remote of this.#due) {
         this.#flush(env, remote);
         this.#due.delete(remote); // A relay may become due again.
-        remote.endTurn(env.now);
+        remote.turn.end(env.now);
       }
     } else if (timer === Timer.ChannelCheck) {
-      this.#isCheckTimerSet = false;
+      this.#checks.handleTimer(env.now);
       for (const remote of this.#active) this.#check(env, remote);
     } else {
       const remote = this.#remotes.byToken.get(token);
@@ -239,16 +293,22 @@ export class Channels {
 
   removeExpired({ now }: ChannelEnv): void {
     this.#remotes.removeExpired(now);
+    this.#parts.removeExpired(now);
   }
 
   resourceUsage(): readonly ResourceUsage[] {
     return [
       { what: 'message channels', count: this.#remotes.byNodeId.size, countMax: REMOTES_MAX },
+      { what: 'bytes of message parts', count: this.#parts.bytes, countMax: INCOMPLETE_BYTES_MAX },
     ];
   }
 
   rejectionCounts(): Readonly<Record<string, number>> {
-    return { messagesOfNonMembers: this.#strangers, relayedBatches: this.#relays.dropped };
+    return {
+      messagesOfNonMembers: this.#strangers,
+      relayedBatches: this.#relays.dropped,
+      incompleteMessages: this.#parts.dropped,
+    };
   }
 
   // Receiving.
@@ -274,10 +334,14 @@ export class Channels {
       remote.isRelayReported = true;
       env.emit({ type: 'relay-used', name: remote.name, relay: remote.relay.name });
     }
-    for (const message of messages) {
+    let seq = batch.seq + batch.messages.length - messages.length;
+    for (let message of messages) {
+      seq++;
       if (message === undefined) continue;
       remote.receivedBytes += this.#node.batchCodec.carriedBytes(message) + OVERHEAD_BYTES;
-      this.#node.deliver(env, from, message, waitedMs);
+      if (message.type === 'channel-part')
+        message = this.#join(env, remote, message as ChannelPart, seq - 1);
+      if (message !== undefined) this.#node.deliver(env, from, message, waitedMs);
     }
     if (!hadWay && remote.hasWay) {
       for (const kept of remote.takeKept(env.now))
@@ -290,9 +354,20 @@ export class Channels {
     if (hasProgress || hasChanged) this.#node.onChange(env, from);
   }
 
+  /** Returns a message with its last part. */
+  #join(env: ChannelEnv, remote: Remote, part: ChannelPart, seq: number): Message | undefined {
+    const body = this.#parts.add(remote, part, seq, env.now);
+    if (body === undefined) return undefined;
+    const message = decodeNested(env, this.#node, this.#remotes.infoOf(remote)!.peer, body);
+    if (message !== undefined && this.#node.batchCodec.isOfFeature(message)) return message;
+    return void this.#parts.dropped++;
+  }
+
   /** Learns from a batch what the other side reads, and which way works. */
-  #noteWay({ now }: ChannelEnv, remote: Remote, { type }: Batch, relay: Remote | undefined): void {
-    if (type === 'channel-batch' && this.#view.config.channels) remote.release = 'current';
+  #noteWay({ now }: ChannelEnv, remote: Remote, batch: Batch, relay: Remote | undefined): void {
+    remote.hellos = 0;
+    if (batch.type === 'channel-batch') remote.readsLarge = batch.readsLarge;
+    if (batch.type === 'channel-batch' && this.#view.config.channels) remote.release = 'current';
     else if (remote.release === 'silent') remote.release = 'older';
     if (relay !== undefined) {
       if (now - remote.batchMs < RELAY_MS) return;
@@ -326,13 +401,20 @@ export class Channels {
 
   #enqueue(env: ChannelEnv, remote: Remote, message: CarriedMessage, deadlineMs?: number): void {
     const bytes = this.#node.batchCodec.carriedBytes(message);
-    remote.channel.enqueue(message, bytes, env.now, deadlineMs ?? deadlineOf(message, env.now));
+    deadlineMs ??= deadlineOf(message, env.now);
+    const isLarge = bytes + OVERHEAD_BYTES > RELAYED_BYTES_MAX;
+    if (isLarge && remote.readsLarge === true && this.#node.batchCodec.isOfFeature(message)) {
+      const body = encodeNested(env, this.#node, this.#remotes.infoOf(remote)!.peer, message);
+      for (const part of body ? partsOf(body) : []) this.#enqueue(env, remote, part, deadlineMs);
+      return;
+    }
+    remote.channel.enqueue(message, bytes, env.now, deadlineMs);
     if (remote.release === 'silent' && env.now >= remote.askedMs + ASK_MS) this.#ask(env, remote);
-    if (remote.countMessage(env.now) || remote.channel.unsentBytes >= BATCH_BYTES_MAX) {
+    if (remote.turn.add(env) || remote.channel.unsentBytes >= BATCH_BYTES_MAX) {
       this.#flush(env, remote);
     }
     if (this.#due.has(remote)) return;
-    if (this.#due.add(remote).size === 1) env.after(0, Timer.ChannelTurn);
+    this.#due.add(remote);
     this.#schedule(env, remote);
   }
 
@@ -380,8 +462,7 @@ export class Channels {
       return;
     }
     this.#active.add(remote);
-    if (!this.#isCheckTimerSet) env.after(CHECK_MS, Timer.ChannelCheck);
-    this.#isCheckTimerSet = true;
+    this.#checks.set(env, CHECK_MS);
   }
 
   #check(env: ChannelEnv, remote: Remote): void {
@@ -449,6 +530,12 @@ const ASK_MS_MAX = 1000;
 const RELAY_MS = 1000;
 /** Time without a reply after which features use packets. */
 const STALL_MS = 2000;
+/** A lease must not wait behind bulk data for longer than the interval of its renewals. */
+const SLOW_MS = 500;
+/** Replies by packet after which TCP counts as blocked: 3 s, in which a relay would be found. */
+const HELLOS_MAX = 12;
+/** Large messages wait in their feature while all channels hold this much. */
+const LARGE_BYTES_MAX = 128 * 2 ** 20;
 /** Pause between attempts to open a channel. */
 const REOPEN_MS = 2000;
 /** Deadline of the messages that anti-entropy or their feature repairs. */

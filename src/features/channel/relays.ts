@@ -2,12 +2,12 @@
  * Batches by way of a third member, for two that do not reach each other. They travel in the
  * channels of that member, which may drop them: their own channel retransmits them.
  */
-import { ByteReader, ByteWriter, coverageMark, type Peer } from '../../core/index.ts';
+import { coverageMark, type Peer } from '../../core/index.ts';
 import type { MembershipView } from '../../membership/members/membership-view.ts';
-import type { BaseMessage } from '../../membership/messages.ts';
 import { WINDOW_BYTES } from './channel.ts';
 import type { ChannelEnv, ChannelNode } from './env.ts';
 import type { Batch, ChannelRelay } from './messages.ts';
+import { decodeNested, encodeNested } from './nested.ts';
 import type { Remote } from './remote.ts';
 import type { Remotes } from './remotes.ts';
 
@@ -49,14 +49,10 @@ export class Relays {
   }
 
   sendVia(env: ChannelEnv, relay: Remote, to: Remote, batch: Batch): void {
-    const { codec, gate } = this.#node;
-    const sealed =
-      gate === undefined ? batch : gate.seal(env, this.#remotes.infoOf(to)!.peer, batch);
-    if (sealed === undefined) return;
-    const body = new ByteWriter();
-    codec().encode(sealed, body, this.#view.book);
+    const body = encodeNested(env, this.#node, this.#remotes.infoOf(to)!.peer, batch);
+    if (body === undefined) return;
     const { name, nodeId } = to;
-    this.#sendRelayed(env, relay, { type: 'channel-relay', name, nodeId, body: body.copy() });
+    this.#sendRelayed(env, relay, { type: 'channel-relay', name, nodeId, body });
   }
 
   passOn(env: ChannelEnv, { name, nodeId }: Remote, message: ChannelRelay): void {
@@ -78,11 +74,9 @@ export class Relays {
   }
 
   handleRelayed(env: ChannelEnv, relay: Remote, message: ChannelRelay): void {
-    const { codec, gate } = this.#node;
     const from = this.#remotes.infoOf(message)?.peer;
     const remote = from === undefined ? undefined : this.#remotes.use(env, from);
-    let batch = remote && codec().decode(new ByteReader(message.body), this.#view.book);
-    if (batch !== undefined && gate) batch = gate.open(env, from!, batch as BaseMessage);
+    const batch = remote && decodeNested(env, this.#node, from!, message.body);
     if (remote === undefined || remote === relay || batch?.type !== 'channel-batch') {
       this.dropped++;
       return;

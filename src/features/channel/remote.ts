@@ -1,5 +1,6 @@
 import type { NodeId } from '../../core/index.ts';
 import type { CarriedMessage, Channel } from './channel.ts';
+import type { Turn } from './turn.ts';
 
 interface KeptMessage {
   readonly message: CarriedMessage;
@@ -13,10 +14,13 @@ export class Remote {
   /** Names its sends in failures and timers. */
   readonly token: number;
   readonly channel: Channel;
+  readonly turn: Turn;
   /** `silent`: it has not replied yet. `older`: it is only known to read `direct-fragments`. */
   release: 'silent' | 'older' | 'current' = 'silent';
   /** True if it has replied to the hello as an older release does. */
   lacksChannels = false;
+  /** See `Batch.readsLarge`. Undefined until the member has shown its release. */
+  readsLarge: boolean | undefined;
   /** True from a batch over a direct connection until the channel stalls. */
   isOpen = false;
   /** True if nothing was acknowledged for seconds, at the last check. */
@@ -25,11 +29,13 @@ export class Remote {
   relay: Remote | undefined;
   /** True once the application knows about the relay. */
   isRelayReported = false;
-  usedMs: number;
+  usedMs = 0;
   /** Time of the last batch over a direct connection. */
   batchMs = -Infinity;
   /** Time of the last sign of life over a direct way, by packet or by stream. */
   heardMs = -Infinity;
+  /** Replies by packet since the last batch. Those that arrive together count once. */
+  hellos = 0;
   /** True if a send has failed since the last batch arrived. */
   hasFailed = false;
   /** Start of the attempt to open the channel, and the time when it is given up. */
@@ -44,10 +50,6 @@ export class Remote {
   askedMs = -Infinity;
   /** Time at which the direct way was last tried beside the relay. */
   triedMs = -Infinity;
-  /** Messages queued in this turn of the event loop. */
-  #turnMessages = 0;
-  /** Until then, the first message of a turn probably has followers, and waits for them. */
-  #burstUntilMs = -Infinity;
   /** Bytes of batches that may still be in the queue of the host. */
   hostBytes = 0;
   /** The part of them for which `afterSent` was called. */
@@ -55,12 +57,12 @@ export class Remote {
   /** Bytes received since the last acknowledgement. */
   receivedBytes = 0;
 
-  constructor(name: string, nodeId: NodeId, token: number, channel: Channel, now: number) {
+  constructor(name: string, nodeId: NodeId, token: number, channel: Channel, turn: Turn) {
     this.name = name;
     this.nodeId = nodeId;
     this.token = token;
     this.channel = channel;
-    this.usedMs = now;
+    this.turn = turn;
   }
 
   get isRelayed(): boolean {
@@ -70,16 +72,6 @@ export class Remote {
   /** True if batches with all types of messages get there, directly or through a relay. */
   get hasWay(): boolean {
     return this.isOpen || this.isRelayed;
-  }
-
-  /** Counts a message. Returns true if a batch should leave before the end of the turn. */
-  countMessage(now: number): boolean {
-    return ++this.#turnMessages === (now < this.#burstUntilMs ? EARLY_MESSAGES : 1);
-  }
-
-  endTurn(now: number): void {
-    this.#burstUntilMs = this.#turnMessages > 2 ? now + BURST_MS : -Infinity;
-    this.#turnMessages = 0;
   }
 
   /** Keeps a message for the end of the current attempt to open the channel. */
@@ -122,7 +114,3 @@ export class Remote {
 
 /** One for each query that a member can have open. */
 const KEPT_MAX = 64;
-/** Longer than the pause between two turns of a program that sends at its full rate. */
-export const BURST_MS = 2;
-/** They take four times as long as their frame. The receiver works on them while more are made. */
-const EARLY_MESSAGES = 32;

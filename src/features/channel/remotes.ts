@@ -1,17 +1,20 @@
 /** The instances that this node has channels with. */
 import { TIMEOUT_MS_MAX } from '../../core/arguments.ts';
-import type { NodeId, Peer } from '../../core/index.ts';
+import { Alarm, type NodeId, type Peer } from '../../core/index.ts';
 import type { MembershipEnv } from '../../membership/env.ts';
 import type { MemberInfo } from '../../membership/members/member-info.ts';
 import type { MembershipView } from '../../membership/members/membership-view.ts';
 import { Channel, type ChannelTotals } from './channel.ts';
+import { Timer } from './env.ts';
 import { Remote } from './remote.ts';
+import { Turn } from './turn.ts';
 
 export class Remotes {
   readonly byNodeId = new Map<NodeId, Remote>();
   readonly byToken = new Map<number, Remote>();
   readonly totals: ChannelTotals = { messages: 0, queuedBytes: 0 };
   readonly #view: MembershipView;
+  readonly #turnEnd = new Alarm(Timer.ChannelTurn);
 
   constructor(view: MembershipView) {
     this.#view = view;
@@ -32,7 +35,8 @@ export class Remotes {
     if (remote === undefined) {
       if (this.byNodeId.size >= REMOTES_MAX) return undefined;
       const channel = new Channel(this.totals);
-      remote = new Remote(info.name, info.nodeId, this.#view.nextSeq(), channel, now);
+      const turn = new Turn(this.#turnEnd, BURST_MESSAGES);
+      remote = new Remote(info.name, info.nodeId, this.#view.nextSeq(), channel, turn);
       this.byNodeId.set(info.nodeId, remote);
       this.byToken.set(remote.token, remote);
     }
@@ -58,5 +62,7 @@ export class Remotes {
   }
 }
 
+/** So many messages cost four times as much as their frame. The receiver starts on them early. */
+const BURST_MESSAGES = 32;
 /** More instances than a cluster has. */
 export const REMOTES_MAX = 65_536;

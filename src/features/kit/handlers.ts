@@ -53,7 +53,7 @@ function isCode(code: unknown): code is string | number {
   return typeof code === 'string' || Number.isFinite(code);
 }
 
-/** UTF-16 units. Each takes at most three bytes, and an answer has 1,023. */
+/** UTF-16 units. Each takes at most three bytes, and the text of a refusal has 1,024. */
 const TEXT_MAX = 300;
 const CODE_BYTES_MAX = 100;
 const ERROR_BYTES_MAX = 1024;

@@ -85,26 +85,34 @@ test('cut or changed messages never throw', () => {
 });
 
 test.each([
-  ['a payload over 1 kB', { payload: new Uint8Array(1025) }],
+  ['a payload over 64 kB', { payload: new Uint8Array(65_538) }],
   ['more time than there is', { remainingMs: QUERY_MS_MAX + 1 }],
-  ['to be silent for longer than is asked', { spreadMs: 6000 }],
   ['nobody who asks', { asker: '' }],
   ['no name', { name: '' }],
   ['a name over its bound', { name: 'n'.repeat(129) }],
 ])('invalid input is refused: %s', (_what, change) => {
-  const sound = {
-    type: 'query',
-    id: '00000000000000aa',
-    asker: 'a',
-    name: 'b',
-    payload: new Uint8Array(),
-    where: {},
-    ...NO_RANGE,
-    remainingMs: 5000,
-    spreadMs: 0,
-    acknowledge: false,
-  } as const;
   const from = new ByteReader(bytesOf({ ...sound, ...change }));
   queryCodec.read('query', from);
   expect(from.ok).toBe(false);
 });
+
+test('a spread beyond the deadline is shortened when written, and refused when read', () => {
+  const bytes = bytesOf({ ...sound, remainingMs: 5, spreadMs: 6 });
+  expect(queryCodec.read('query', new ByteReader(bytes))).toMatchObject({ spreadMs: 5 });
+  const from = new ByteReader(bytes.with(-1, 6));
+  queryCodec.read('query', from);
+  expect(from.ok).toBe(false);
+});
+
+const sound = {
+  type: 'query',
+  id: '00000000000000aa',
+  asker: 'a',
+  name: 'b',
+  payload: new Uint8Array(),
+  where: {},
+  ...NO_RANGE,
+  remainingMs: 5000,
+  spreadMs: 0,
+  acknowledge: false,
+} as const;

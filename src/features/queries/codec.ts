@@ -21,7 +21,7 @@ import {
 import type { Reader, Writer } from '../../core/index.ts';
 import type { FeatureCodec } from '../../membership/wire/feature-codec.ts';
 import { isWithin, NO_RANGE } from '../kit/fan-out-tree.ts';
-import { QUERY_BYTES_MAX, QUERY_MS_MAX, QUERY_NAME_BYTES_MAX } from './messages.ts';
+import { LARGE_BYTES_MAX, QUERY_MS_MAX, QUERY_NAME_BYTES_MAX } from './messages.ts';
 import type { Query, QueryMessage, QueryAck, QueryOutcome } from './messages.ts';
 import { hasNoTags, readTags, writeTags, encodedTagsBytes } from '../../membership/wire/tags.ts';
 
@@ -50,9 +50,9 @@ function sizeOf(message: QueryMessage): number {
   const bytes = 1 + NODE_ID_BYTES + 1;
   if (message.type === 'query-receipt') return bytes;
   if (message.type === 'query-answer') return bytes + prefixedBytes(message.value.length);
-  const { asker, name, payload, remainingMs, spreadMs } = message;
+  const { asker, name, payload, remainingMs } = message;
   let sum = bytes + prefixedBytes(textBytes(asker)) + prefixedBytes(textBytes(name));
-  sum += prefixedBytes(payload.length) + varintBytes(remainingMs) + varintBytes(spreadMs);
+  sum += prefixedBytes(payload.length) + varintBytes(remainingMs) + varintBytes(spreadOf(message));
   sum += proofBytes(message.proof);
   if (!hasNoTags(message.where)) sum += 1 + encodedTagsBytes(message.where);
   return hasRange(message) ? sum + 2 * NODE_ID_BYTES : sum;
@@ -80,7 +80,7 @@ function writeQuery(query: Query, to: Writer): void {
   to.text(query.name);
   writeBytes(query.payload, to);
   to.varint(query.remainingMs);
-  to.varint(query.spreadMs);
+  to.varint(spreadOf(query));
   if (!hasNoTags(where)) writeTags(where, to);
   if (!isForwarded) return;
   writeNodeId(to, query.first);
@@ -125,8 +125,13 @@ function writeBytes(value: Uint8Array, to: Writer): void {
 /** Copies the bytes, because the read buffer is used again. */
 function readBytes(from: Reader): Uint8Array {
   const length = from.varint();
-  if (length > QUERY_BYTES_MAX) from.fail();
+  if (length > LARGE_BYTES_MAX) from.fail();
   return from.ok ? from.bytes(length).slice() : new Uint8Array();
+}
+
+/** A channel shortens `remainingMs`, and a longer spread would make the message invalid. */
+function spreadOf({ remainingMs, spreadMs }: Query): number {
+  return Math.min(spreadMs, remainingMs);
 }
 
 function hasRange({ first, last }: Query): boolean {

@@ -9,7 +9,6 @@ export function isOfQueries(message: { readonly type: string }): message is Quer
 /** 64 random bits, as 16 hexadecimal digits. */
 export type QueryId = string;
 
-/** Sent by packet, or by stream if too large for a packet. Around a broken link, in a channel. */
 export type QueryMessage = Query | QueryAck | QueryAnswer;
 
 /**
@@ -57,14 +56,16 @@ export type QueryOutcome = 'acknowledged' | 'answered' | Refusal;
  * - `failed`: the handler threw an error, or its command failed.
  * - `no-handler`: the member has no handler for this name.
  * - `busy`: too many queries are open at the member.
- * - `too-large`: the answer exceeds the limit.
+ * - `too-large`: the answer exceeds the limit, or a large payload or answer has no way.
  */
 export type Refusal = 'failed' | 'no-handler' | 'busy' | 'too-large';
 
-/** Limit of payload and answer. A message with usual headers fits one packet. */
+/** Limit of a payload or an answer that all releases read. It usually fits into one packet. */
 export const QUERY_BYTES_MAX = 1024;
-/** One byte is the type of the payload. */
-export const PAYLOAD_BYTES_MAX = QUERY_BYTES_MAX - 1;
+/** Limit of the value in a payload or an answer. */
+export const PAYLOAD_BYTES_MAX = 64 * 1024;
+/** One more byte is the type of the value. */
+export const LARGE_BYTES_MAX = PAYLOAD_BYTES_MAX + 1;
 export const QUERY_NAME_BYTES_MAX = 128;
 /** 10 minutes. */
 export const QUERY_MS_MAX = 600_000;

@@ -167,7 +167,7 @@ test('a delegate that fails is replaced by another member of its part', () => {
 });
 
 test.each([
-  ['QUERY_TOO_LARGE', { payload: new Uint8Array(1025) }],
+  ['QUERY_TOO_LARGE', { payload: new Uint8Array(65_538) }],
   ['BAD_OPTION', { name: '' }],
   ['BAD_OPTION', { name: 'n'.repeat(129) }],
   ['BAD_OPTION', { name: 5 as never }],
@@ -260,11 +260,11 @@ test('an answer after the deadline is refused, and the query is removed later', 
   expect(remembered()).toBe(0);
 });
 
-test('an answer over 1 kB throws, and the other node receives a refusal', () => {
+test('an answer over 64 kB throws, and the other node receives a refusal', () => {
   const world = among('b');
   world.receive('b', queryFrom('b'));
   expect(() =>
-    world.command((node, env) => node.queries.respond(env, ID, new Uint8Array(1025))),
+    world.command((node, env) => node.queries.respond(env, ID, new Uint8Array(65_538))),
   ).toThrow(withCode('QUERY_TOO_LARGE'));
   world.run(1);
   expect(world.sentOf('query-answer').at(-1)).toMatchObject({ message: { outcome: 'too-large' } });

@@ -4,8 +4,8 @@
  * `SentQueries` starts the queries of this node and collects the answers. `ReceivedQueries` answers
  * the queries of other nodes. `QueryForwarder` delivers copies along a tree of members.
  *
- * All messages go by packet. One that stays without a receipt also takes the channel, which finds
- * a relay around a broken link.
+ * Small messages go by packet. One that stays without a receipt also takes the channel, which finds
+ * a relay around a broken link. Large ones take only the channel.
  */
 import { UsageError, type Peer, type ResourceUsage } from '../../core/index.ts';
 import { type QueryEnv, type QueryCounts, Timer } from './env.ts';
@@ -14,7 +14,8 @@ import { isLive } from '../../membership/members/member-events.ts';
 import type { MembershipView } from '../../membership/members/membership-view.ts';
 import type { Channels } from '../channel/protocol.ts';
 import { NO_VALUE, OWN_PREFIX } from '../kit/payload.ts';
-import { QUERY_BYTES_MAX } from './messages.ts';
+import { isLarge } from './large.ts';
+import { LARGE_BYTES_MAX, QUERY_BYTES_MAX } from './messages.ts';
 import type {
   Query,
   QueryAnswer,
@@ -64,7 +65,9 @@ export class QueryFeature implements Feature {
   constructor(view: MembershipView, channels: Channels) {
     this.#view = view;
     this.#channels = channels;
-    this.#forwarder = new QueryForwarder(view, channels);
+    this.#forwarder = new QueryForwarder(view, channels, (env, by, refusal) =>
+      this.#sentQueries.handleAnswer(env, by, refusal),
+    );
     this.#receivedQueries = new ReceivedQueries(view, channels);
     this.#sentQueries = new SentQueries(view, this.#forwarder);
   }
@@ -96,9 +99,9 @@ export class QueryFeature implements Feature {
    * @throws UsageError QUERY_TOO_LARGE; the query is then refused as `too-large`
    */
   respond(env: QueryEnv, id: QueryId, value: Uint8Array): boolean {
-    if (value.length <= QUERY_BYTES_MAX) return this.#reply(env, id, 'answered', value);
+    if (value.length <= LARGE_BYTES_MAX) return this.#reply(env, id, 'answered', value);
     this.#reply(env, id, 'too-large', NO_VALUE);
-    const text = `an answer of ${value.length} bytes exceeds ${QUERY_BYTES_MAX}`;
+    const text = `an answer of ${value.length} bytes exceeds ${LARGE_BYTES_MAX}`;
     throw new UsageError('QUERY_TOO_LARGE', text);
   }
 
@@ -175,6 +178,11 @@ export class QueryFeature implements Feature {
     }
   }
 
+  handleChannelChange(env: QueryEnv, peer: Peer): void {
+    this.#forwarder.sendWaiting(env, peer);
+    this.#receivedQueries.sendWaiting(env, peer);
+  }
+
   /** Only for copies of queries. Replies are sent again by their timer. */
   handleSendFailure(env: QueryEnv, peer: Peer, token: number): void {
     this.#forwarder.handleSendFailure(env, peer, token);
@@ -238,14 +246,13 @@ export class QueryFeature implements Feature {
     this.#send(env, from, { type: 'query-receipt', id, of: 'query' });
     const isForThisNodeOnly =
       query.first > query.last || (query.first === query.last && query.first === self.info.nodeId);
-    if (!isForThisNodeOnly && this.#receivedQueries.markForwarded(id, query))
-      this.#forwarder.forwardQuery(env, query);
+    if (isForThisNodeOnly || isLarge(query.payload)) return;
+    if (this.#receivedQueries.markForwarded(id, query)) this.#forwarder.forwardQuery(env, query);
   }
 
   /** Sends a reply that is only repeated if its cause is. */
   #send(env: QueryEnv, to: Peer, message: QueryMessage): void {
-    env.send(to, message);
-    this.#channels.backUp(env, to, message, false);
+    this.#channels.post(env, to, message, 'rare');
   }
 
   /** Gives a query to the application, or answers it if the protocol itself can. */

@@ -9,9 +9,9 @@ import { coverageMark, type Peer } from '../../core/index.ts';
 import { type QueryEnv, Timer } from './env.ts';
 import type { MembershipView } from '../../membership/members/membership-view.ts';
 import type { Channels } from '../channel/protocol.ts';
-import { queryCodec } from './codec.ts';
+import { isLarge, LargeSends, refusalOf } from './large.ts';
 import { isWithin, pickDelegate, splitRange } from '../kit/fan-out-tree.ts';
-import type { Query, QueryId } from './messages.ts';
+import type { Query, QueryAnswer, QueryId } from './messages.ts';
 
 interface QueryCopy {
   readonly query: Query;
@@ -25,18 +25,25 @@ interface QueryCopy {
   attempts: number;
 }
 
+type RefusalListener = (env: QueryEnv, by: string, refusal: QueryAnswer) => void;
+
 export class QueryForwarder {
   readonly #view: MembershipView;
   readonly #channels: Channels;
+  readonly #large: LargeSends<QueryCopy>;
+  readonly #onRefusal: RefusalListener;
   /** By `copyKey`. */
   readonly #copies = new Map<string, QueryCopy>();
   readonly #byTimer = new Map<number, QueryCopy>();
   /** Number of copies not sent because too many were pending. */
   rejected = 0;
 
-  constructor(view: MembershipView, channels: Channels) {
+  /** @param onRefusal called if a large payload has no way to a member */
+  constructor(view: MembershipView, channels: Channels, onRefusal: RefusalListener) {
     this.#view = view;
     this.#channels = channels;
+    this.#large = new LargeSends(channels);
+    this.#onRefusal = onRefusal;
   }
 
   get openCopies(): number {
@@ -96,6 +103,11 @@ export class QueryForwarder {
     for (const copy of this.#copies.values()) if (copy.query.id === id) this.#removeCopy(copy);
   }
 
+  /** Sends the large copies that have waited for the channel to a member. */
+  sendWaiting(env: QueryEnv, peer: Peer): void {
+    for (const copy of this.#large.waitingFor(peer)) this.#sendLarge(env, copy);
+  }
+
   /** A copy was not acknowledged in time. */
   handleRetransmit(env: QueryEnv, timerNumber: number): void {
     const copy = this.#byTimer.get(timerNumber);
@@ -115,7 +127,8 @@ export class QueryForwarder {
   }
 
   #handleRefusal(env: QueryEnv, copy: QueryCopy): void {
-    this.#backUp(env, copy, true);
+    if (copy.members.length === 1 && !isLarge(copy.query.payload))
+      this.#channels.post(env, copy.to.peer, messageOf(copy, env.now), 'overdue');
     this.#tryNextDelegate(env, copy);
   }
 
@@ -127,25 +140,24 @@ export class QueryForwarder {
   }
 
   #sendAttempt(env: QueryEnv, copy: QueryCopy): void {
-    const { to } = copy;
-    if (++copy.attempts === ATTEMPTS_MAX) this.#view.packetChecks?.check(env, to.peer);
     this.#byTimer.delete(copy.timerNumber);
     copy.timerNumber = this.#view.nextSeq();
     this.#byTimer.set(copy.timerNumber, copy);
-    const message = messageOf(copy, env.now);
-    const bytes = queryCodec.sizeOf(message);
-    if (bytes <= this.#view.config.packetBytesMax) env.send(to.peer, message);
-    else env.sendReliably(to.peer, message, copy.timerNumber);
-    this.#backUp(env, copy, copy.attempts === ATTEMPTS_MAX);
     env.after(this.#view.config.gossipIntervalMs, Timer.QueryRetransmit, copy.timerNumber);
+    if (isLarge(copy.query.payload)) return this.#sendLarge(env, copy);
+    const isLast = ++copy.attempts === ATTEMPTS_MAX;
+    if (isLast) this.#view.packetChecks?.check(env, copy.to.peer);
+    // A relay is only worth it for a member whose place no other one can take.
+    const use = isLast && copy.members.length === 1 ? 'overdue' : 'rare';
+    this.#channels.post(env, copy.to.peer, messageOf(copy, env.now), use, copy.timerNumber);
   }
 
-  /** Uses the channel for a member whose place no other one can take. */
-  #backUp(env: QueryEnv, copy: QueryCopy, isOverdue: boolean): void {
-    if (copy.members.length > 1) return;
-    // The channel shortens `remainingMs`, and a longer spread would make the message invalid.
-    const message: Query = { ...messageOf(copy, env.now), spreadMs: 0 };
-    this.#channels.backUp(env, copy.to.peer, message, isOverdue);
+  #sendLarge(env: QueryEnv, copy: QueryCopy): void {
+    const { name, peer } = copy.to;
+    const result = this.#large.send(env, copy, peer, messageOf(copy, env.now));
+    if (result === 'sent' || result === 'wait') return;
+    this.#removeCopy(copy);
+    this.#onRefusal(env, name, refusalOf(copy.query.id, name, result));
   }
 
   #tryNextDelegate(env: QueryEnv, copy: QueryCopy): void {
@@ -180,6 +192,7 @@ export class QueryForwarder {
   }
 
   #removeCopy(copy: QueryCopy): void {
+    this.#large.forget(copy);
     this.#copies.delete(copyKey(copy.query.id, copy.to.peer));
     this.#byTimer.delete(copy.timerNumber);
   }

@@ -4,11 +4,11 @@
  *
  * Finished queries are kept for a while, so that late copies are recognized.
  */
-import { coverageMark, type Peer } from '../../core/index.ts';
+import { Alarm, coverageMark, type Peer } from '../../core/index.ts';
 import { type QueryEnv, Timer } from './env.ts';
 import type { MembershipView } from '../../membership/members/membership-view.ts';
 import type { Channels } from '../channel/protocol.ts';
-import { queryCodec } from './codec.ts';
+import { isLarge, LargeSends, refusalOf } from './large.ts';
 import { NO_VALUE } from '../kit/payload.ts';
 import type { Query, QueryAck, QueryAnswer, QueryId } from './messages.ts';
 import type { Range } from '../kit/fan-out-tree.ts';
@@ -39,11 +39,13 @@ export class ReceivedQueries {
   openCount = 0;
   /** Number of queries refused because too many were open. */
   rejected = 0;
-  #isTimerSet = false;
+  readonly #expiry = new Alarm(Timer.QueryExpiry);
+  readonly #large: LargeSends<InboundQuery>;
 
   constructor(view: MembershipView, channels: Channels) {
     this.#view = view;
     this.#channels = channels;
+    this.#large = new LargeSends(channels);
   }
 
   get size(): number {
@@ -76,10 +78,7 @@ export class ReceivedQueries {
       inbound.reply = { type: 'query-answer', id, outcome: 'acknowledged', value: NO_VALUE };
       this.#setTimer(env, inbound, inbound.replyFromMs - env.now);
     }
-    if (!this.#isTimerSet) {
-      this.#isTimerSet = true;
-      env.after(EXPIRY_INTERVAL_MS, Timer.QueryExpiry);
-    }
+    this.#expiry.set(env, EXPIRY_INTERVAL_MS);
     return 'new';
   }
 
@@ -124,13 +123,18 @@ export class ReceivedQueries {
     if (inbound !== undefined) this.#sendReply(env, inbound);
   }
 
+  /** Sends the large answers that have waited for the channel to a member. */
+  sendWaiting(env: QueryEnv, peer: Peer): void {
+    for (const inbound of this.#large.waitingFor(peer)) this.#sendLarge(env, inbound, peer);
+  }
+
   expireQueries(env: QueryEnv): void {
     for (const inbound of this.#queries.values()) {
       if (env.now >= inbound.expiresMs) this.#finish(inbound);
       if (env.now >= inbound.expiresMs + REMEMBERED_MS) this.#queries.delete(inbound.id);
     }
-    this.#isTimerSet = this.#queries.size > 0;
-    if (this.#isTimerSet) env.after(EXPIRY_INTERVAL_MS, Timer.QueryExpiry);
+    this.#expiry.handleTimer(env.now);
+    if (this.#queries.size > 0) this.#expiry.set(env, EXPIRY_INTERVAL_MS);
   }
 
   #sendReply(env: QueryEnv, inbound: InboundQuery): void {
@@ -141,12 +145,19 @@ export class ReceivedQueries {
     this.#setTimer(env, inbound, this.#view.config.gossipIntervalMs * factor);
     inbound.attempts++;
     if (to === undefined) return; // It may be in the member list again at the next attempt.
+    if (isLarge(reply.value)) return this.#sendLarge(env, inbound, to);
     const isOverdue = inbound.attempts >= ATTEMPTS_BEFORE_CHECK;
     if (isOverdue) this.#view.packetChecks?.check(env, to);
-    const bytes = queryCodec.sizeOf(reply);
-    if (bytes <= this.#view.config.packetBytesMax) env.send(to, reply);
-    else env.sendReliably(to, reply, inbound.timerNumber);
-    this.#channels.backUp(env, to, reply, isOverdue);
+    this.#channels.post(env, to, reply, isOverdue ? 'overdue' : 'rare', inbound.timerNumber);
+  }
+
+  #sendLarge(env: QueryEnv, inbound: InboundQuery, to: Peer): void {
+    const result = this.#large.send(env, inbound, to, inbound.reply!);
+    if (result === 'sent') return;
+    inbound.attempts = 1; // The intervals grow only while copies stay without a receipt.
+    if (result === 'wait') return;
+    inbound.reply = refusalOf(inbound.id, inbound.asker, result);
+    this.#sendReply(env, inbound);
   }
 
   #peerOf(name: string): Peer | undefined {
@@ -164,6 +175,7 @@ export class ReceivedQueries {
     if (inbound.isFinished) return;
     inbound.isFinished = true;
     inbound.reply = undefined;
+    this.#large.forget(inbound);
     this.openCount--;
     this.#byTimer.delete(inbound.timerNumber);
   }

@@ -14,7 +14,8 @@ import { type QueryEnv, type QueryCounts, type QueryEnd, Timer } from './env.ts'
 import type { MembershipView } from '../../membership/members/membership-view.ts';
 import { NO_RANGE } from '../kit/fan-out-tree.ts';
 import { NO_VALUE } from '../kit/payload.ts';
-import { QUERY_BYTES_MAX, QUERY_MS_MAX, QUERY_NAME_BYTES_MAX } from './messages.ts';
+import { isLarge } from './large.ts';
+import { LARGE_BYTES_MAX, QUERY_MS_MAX, QUERY_NAME_BYTES_MAX } from './messages.ts';
 import type { Query, QueryAnswer, QueryId } from './messages.ts';
 import { FANOUT, type QueryForwarder } from './query-forwarder.ts';
 import { QueryProgress } from './query-progress.ts';
@@ -23,7 +24,7 @@ import { queryStatement } from './signed-queries.ts';
 export interface QuerySpec {
   /** 1 … 128 bytes. The protocol itself answers names that begin with `hearsay:`. */
   readonly name: string;
-  /** At most 1,024 bytes. */
+  /** At most 65,537 bytes. */
   readonly payload: Uint8Array;
   /** Only members that have all of these tags. */
   readonly where?: Tags;
@@ -73,8 +74,8 @@ export class SentQueries {
     const id = nodeId(env.random.u32(), env.random.u32());
     const asker = this.#view.self.name;
     const targets = this.#targets(spec);
-    // A forwarded query does not contain names.
-    const isForwarded = spec.names === undefined && targets.length > FANOUT;
+    // A forwarded query does not contain names. Only the asker can report a large one as refused.
+    const isForwarded = spec.names === undefined && targets.length > FANOUT && !isLarge(payload);
     const spreadMs = isForwarded
       ? Math.min(targets.length * REPLY_SPREAD_MS, deadlineMs * REPLY_SPREAD_SHARE_MAX)
       : 0;
@@ -240,8 +241,8 @@ function checkQuerySpec(spec: QuerySpec): void {
   if (!Array.isArray(names) || names.some((one) => typeof one !== 'string')) {
     throw new UsageError('BAD_OPTION', 'query: names must be a list of names');
   }
-  if (payload.length > QUERY_BYTES_MAX) {
-    const text = `query: a payload of ${payload.length} bytes exceeds ${QUERY_BYTES_MAX}`;
+  if (payload.length > LARGE_BYTES_MAX) {
+    const text = `query: a payload of ${payload.length} bytes exceeds ${LARGE_BYTES_MAX}`;
     throw new UsageError('QUERY_TOO_LARGE', text);
   }
   if (!isWithinRange(deadlineMs, QUERY_MS_MAX)) {

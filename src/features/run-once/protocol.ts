@@ -13,7 +13,7 @@ import { type RunOnceEnv, type JobOutcome, Timer } from './env.ts';
 import type { MembershipView } from '../../membership/members/membership-view.ts';
 import { VOTE_MS } from './messages.ts';
 import type { Ticket, VoteMessage, VoteReply, VoteRequest } from './messages.ts';
-import type { Channels } from '../channel/protocol.ts';
+import type { Channels, Use } from '../channel/protocol.ts';
 import type { Feature } from '../kit/feature.ts';
 import { Candidate, type JobSpec } from './candidate.ts';
 import { Voter, VOTES_MAX } from './voter.ts';
@@ -70,7 +70,7 @@ export class RunOnceFeature implements Feature {
     if (sender === undefined) this.#strangers++;
     else if (message.type === 'vote-reply') this.#handleReply(env, sender, message);
     else if (acceptsSender(env, this.#view, sender, 'jobs', message.key))
-      this.#channels.post(env, from, this.#replyTo(env, message));
+      this.#channels.post(env, from, this.#replyTo(env, message), 'frequent');
   }
 
   handleTimer(env: RunOnceEnv, _timer: number, id: number): void {
@@ -151,13 +151,13 @@ export class RunOnceFeature implements Feature {
       sentMs: Math.floor(env.now),
     };
     if (to.name === this.#view.self.name) this.#handleReply(env, to, this.#replyTo(env, request));
-    else if (!voters.includes(to.name)) env.send(to.peer, request);
-    else if (by.rounds <= 1) this.#channels.post(env, to.peer, request);
-    else {
-      env.send(to.peer, request);
-      const isOverdue = by.rounds >= OVERDUE_ROUNDS && this.#undecided.has(by);
-      this.#channels.backUp(env, to.peer, request, isOverdue);
-    }
+    else this.#channels.post(env, to.peer, request, this.#useOf(by, to));
+  }
+
+  #useOf(by: Candidate, to: MemberInfo): Use {
+    if (!by.job.voters.includes(to.name)) return 'rare';
+    if (by.rounds <= 1) return 'frequent';
+    return by.rounds >= OVERDUE_ROUNDS && this.#undecided.has(by) ? 'overdue' : 'rare';
   }
 
   #replyTo(env: RunOnceEnv, request: VoteRequest): VoteReply {

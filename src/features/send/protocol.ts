@@ -3,7 +3,7 @@
  *
  * The channel to the member carries the fragments of both, and `Reassembly` joins them.
  */
-import { coverageMark, HearsayError } from '../../core/index.ts';
+import { Alarm, coverageMark, HearsayError } from '../../core/index.ts';
 import type { NodeId, Peer, ResourceUsage, SendFailure } from '../../core/index.ts';
 import type { FeatureHandOver } from '../../membership/env.ts';
 import type { Member } from '../../membership/events.ts';
@@ -48,7 +48,7 @@ export class SendFeature implements Feature {
   readonly #departed = new Map<NodeId, number>();
   #receivedCount = 0;
   #rejected = 0;
-  #isTimerSet = false;
+  readonly #checks = new Alarm(Timer.DirectCheck);
 
   constructor(view: MembershipView, channels: Channels) {
     this.#view = view;
@@ -105,7 +105,7 @@ export class SendFeature implements Feature {
   }
 
   handleTimer(env: SendEnv): void {
-    this.#isTimerSet = false;
+    this.#checks.handleTimer(env.now);
     this.#reassembly.removeExpired(env.now);
     for (const id of this.#sent.expired(env.now)) this.#endRequest(env, id, 'timeout');
     for (const number of this.#received.expired(env.now)) this.#received.take(number);
@@ -216,11 +216,8 @@ export class SendFeature implements Feature {
   }
 
   #startTimer(env: SendEnv): void {
-    if (this.#isTimerSet) return;
     const open = this.#sent.size + this.#received.size + this.#departed.size;
-    if (open + this.#reassembly.bytes === 0) return;
-    this.#isTimerSet = true;
-    env.after(CHECK_MS, Timer.DirectCheck);
+    if (open + this.#reassembly.bytes > 0) this.#checks.set(env, CHECK_MS);
   }
 
   #endRequestsTo(env: SendEnv, nodeId: NodeId): void {

@@ -1,5 +1,5 @@
 /** Brings the calls of this node to its leader, and keeps them there. */
-import { BURST_MS } from '../../channel/remote.ts';
+import { BURST_MS } from '../../channel/turn.ts';
 import { type LockEnv, Timer } from '../env.ts';
 import { LEASE_MS, SILENCE_MS, TICK_MS, wholeMs } from '../limits.ts';
 import type { LocalNode } from '../local-node.ts';

@@ -55,13 +55,13 @@ test('the sender learns that there is no handler, that it threw or wrote too muc
   for (const one of [a, b]) await world.until(one.join());
   await world.run(1000);
   a.answer('x', async () => Promise.reject(new Error('not today')));
-  b.answer('x', () => 'x'.repeat(2000));
+  b.answer('x', () => 'x'.repeat(70_000));
   const answers = a.query('x');
   expect(await all(world, answers)).toEqual([
     { from: 'a', error: { why: 'failed', text: 'not today' } },
     {
       from: 'b',
-      error: { why: 'too-large', text: expect.stringContaining('2002 bytes') as unknown },
+      error: { why: 'too-large', text: expect.stringContaining('70002 bytes') as unknown },
     },
   ]);
   expect(warnings.join()).toContain('the handler of query "x" threw: Error: not today');
@@ -136,7 +136,7 @@ test('handlers stay after rejoining, and wrong arguments throw at the call', asy
   await world.until(b.join());
   await world.run(2000);
   expect(await all(world, a.query('x', 1, { names: ['b'] }))).toEqual([{ from: 'b', value: 7 }]);
-  for (const payload of ['x'.repeat(1100), new Uint8Array(1100)]) {
+  for (const payload of ['x'.repeat(65_537), new Uint8Array(65_537)]) {
     expect(() => a.query('x', payload)).toThrow(withCode('QUERY_TOO_LARGE'));
   }
   for (const payload of [() => 1, 1n]) {

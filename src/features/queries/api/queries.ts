@@ -38,7 +38,7 @@ export interface ReceivedQuery<T = Content> {
 }
 
 /**
- * Returns the answer: JSON or a Uint8Array, at most 1,023 bytes. If it throws, the sender gets the
+ * Returns the answer: JSON or a Uint8Array, at most 64 kB. If it throws, the sender gets the
  * message of the error.
  */
 export type QueryHandler<T = Content> = (query: ReceivedQuery<T>) => unknown;

@@ -12,7 +12,7 @@ import type { Member } from '../../../membership/events.ts';
 import { isLive } from '../../../membership/members/member-events.ts';
 import type { MembershipView } from '../../../membership/members/membership-view.ts';
 import type { Channels } from '../../channel/protocol.ts';
-import { BURST_MS } from '../../channel/remote.ts';
+import { BURST_MS } from '../../channel/turn.ts';
 import type { EntryRow } from '../entry-table.ts';
 import { type StateEnv, Timer } from '../env.ts';
 import type { StateReplica } from '../state-replica.ts';

@@ -165,8 +165,7 @@ export class ReplicaWaits {
   #send(env: StateEnv, peer: Peer, message: ReplicaMessage, isOverdue: boolean): void {
     const channels = this.#channels;
     if (!channels.isOpen(peer)) {
-      env.send(peer, message);
-      channels.backUp(env, peer, message, isOverdue);
+      channels.post(env, peer, message, isOverdue ? 'overdue' : 'rare');
     } else if (channels.queuedBytes(peer) < QUEUED_BYTES_MAX) channels.send(env, peer, message);
   }
 

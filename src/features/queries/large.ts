@@ -1,0 +1,58 @@
+/** Payloads and answers above 1 kB. They take the channel, and release 0.2.0 cannot read them. */
+import type { Peer } from '../../core/index.ts';
+import type { Channels, LargeWay } from '../channel/protocol.ts';
+import { encodeError } from '../kit/handlers.ts';
+import type { QueryEnv } from './env.ts';
+import { QUERY_BYTES_MAX, type QueryAnswer, type QueryId, type QueryMessage } from './messages.ts';
+
+/** Repeats the message of a task only after the channel has delivered or dropped the last one. */
+export class LargeSends<Task extends { readonly expiresMs: number }> {
+  readonly #channels: Channels;
+  readonly #hasLeft = new Map<Task, () => boolean>();
+  readonly #waiting = new Map<Task, Peer>();
+
+  constructor(channels: Channels) {
+    this.#channels = channels;
+  }
+
+  send(
+    env: QueryEnv,
+    task: Task,
+    to: Peer,
+    message: QueryMessage,
+  ): Exclude<LargeWay, 'open'> | 'sent' {
+    if (this.#hasLeft.get(task)?.() === false) return 'sent';
+    const way = this.#channels.wayForLarge(env, to);
+    if (way === 'wait') this.#waiting.set(task, to);
+    else this.#waiting.delete(task);
+    if (way !== 'open') return way;
+    this.#channels.send(env, to, message, task.expiresMs);
+    this.#hasLeft.set(task, this.#channels.markOf(to));
+    return 'sent';
+  }
+
+  /** The tasks that wait until the channel to a member opens, or has room. */
+  *waitingFor(peer: Peer): Generator<Task> {
+    for (const [task, to] of this.#waiting) if (to === peer) yield task;
+  }
+
+  forget(task: Task): void {
+    this.#hasLeft.delete(task);
+    this.#waiting.delete(task);
+  }
+}
+
+export function isLarge(value: Uint8Array): boolean {
+  return value.length > QUERY_BYTES_MAX;
+}
+
+/** Returns the reply that says why a large payload or answer does not reach the member `to`. */
+export function refusalOf(id: QueryId, to: string, why: keyof typeof CAUSES): QueryAnswer {
+  const text = `${to} gets at most ${QUERY_BYTES_MAX - 1} bytes, because ${CAUSES[why]}`;
+  return { type: 'query-answer', id, outcome: 'too-large', value: encodeError(text) };
+}
+
+const CAUSES = {
+  older: 'it runs release 0.2.0 or earlier, or `tuning.channels` is off: upgrade it, or send less',
+  'no-tcp': 'only UDP reaches it: allow TCP between the members, or send less',
+};
