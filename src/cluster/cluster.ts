@@ -31,7 +31,7 @@ import type { Platform } from './platform.ts';
 import { QueriesApi } from '../features/queries/api/queries.ts';
 import type { QueryHandler, QueryOptions } from '../features/queries/api/queries.ts';
 import { Ring, type RingOptions } from '../features/ring/api.ts';
-import { RunOnceApi, type JobOptions } from '../features/run-once/api.ts';
+import { RunOnceApi, type JobArgument } from '../features/run-once/api.ts';
 import { SharedMap } from '../features/state/api/shared-map.ts';
 import { MemberState, OwnState } from '../features/state/api/state.ts';
 import { PublishQueue } from '../features/topics/api/publish-queue.ts';
@@ -435,7 +435,11 @@ export class Cluster implements AsyncDisposable {
    *
    * @param key names one run of a job, such as `report/2026-03-01`; 1 to 256 bytes
    */
-  runOnce(key: string, options: JobOptions, run: () => unknown): Promise<RunOnceResult> {
+  runOnce<Use = 'call'>(
+    key: string,
+    options: JobArgument<Use>,
+    run: () => unknown,
+  ): Promise<RunOnceResult> {
     return this.#node.wrapPromise(this.#runOnce.runOnce(key, options, run));
   }
 

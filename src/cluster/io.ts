@@ -12,7 +12,7 @@ export interface Io {
   /** Name of the program. */
   readonly name: string;
   /** Starts a node and joins it to a cluster. */
-  readonly joinCluster: (options?: DiscoveryOptions) => Promise<Cluster>;
+  readonly joinCluster: Joiner['joinCluster'];
   /** Monotonic time in ms, like `performance.now()`. */
   readonly now: () => number;
   /** Resolves after `ms` milliseconds. */
@@ -25,6 +25,11 @@ export interface Io {
   readonly external: <T>(promise: Promise<T>) => Promise<T>;
   /** Prints a line. */
   readonly log: (text: string) => void;
+}
+
+/** As a method, it also takes a wrapper whose options must have a `name`. */
+interface Joiner {
+  joinCluster(options?: DiscoveryOptions): Promise<Cluster>;
 }
 
 /** Program that runs on a real network or in a simulated world. */

@@ -1,6 +1,6 @@
 /** Queries above 1 kB in a cluster with a released build, with and without identities. */
 import { expect, test } from 'vitest';
-import { joinCluster, type Cluster, type JoinClusterOptions } from '../../src/entries/hearsay.ts';
+import { joinCluster, type Cluster } from '../../src/entries/hearsay.ts';
 import { drawSecret } from '../../src/entries/net.ts';
 import { certifier } from '../live/security/certifier.ts';
 import { eventually, Nodes } from '../live/security/nodes.ts';
@@ -31,16 +31,13 @@ test.for([
     skipWithout(context, `the commit ${release.commit}`, () => release.isIn());
     release.build();
     const secret = drawSecret();
-    const start = async (
-      name: string,
-      join: (options: JoinClusterOptions) => Promise<Cluster> = joinCluster,
-    ) => {
+    const start = async (name: string, join = joinCluster) => {
       const node = await nodes.join(name, { secret, ...(hasIdentities && certified(name)) }, join);
       node.answer('report', ({ payload }) => payload ?? (name === 'old' ? 'small' : LARGEST));
       return node;
     };
     const [a, b] = [await start('a'), await start('b')];
-    const old = await start('old', ({ leaveTimeoutMs: _newer, ...options }) =>
+    const old = await start('old', ({ leaveTimeoutMs: _newer, ...options } = {}) =>
       release.library().joinCluster(options),
     );
     await eventually(() =>

@@ -23,8 +23,8 @@ test('no released name is gone', () => {
   expect(failedUses(released)).toEqual([]);
 });
 
-test('a program that was typed against release 0.2.0 compiles', () => {
-  const program = readFileSync(new URL('typed-program.mts.txt', import.meta.url), 'utf8');
+test.each(['ae56019', '373cee04', '9c359f58'])('a program typed against %s compiles', (commit) => {
+  const program = readFileSync(new URL(`typed/${commit}.mts.txt`, import.meta.url), 'utf8');
   expect(errorsOf(program)).toBe('');
 });
 

@@ -33,12 +33,21 @@ export type JobOptions = Omit<RunOnceOptions, 'voters'> & {
   readonly voters?: readonly string[] | undefined;
 };
 
+/**
+ * `JobOptions` in a call. In `Parameters<Cluster['runOnce']>`, where `Use` is unknown, `voters` may
+ * be both left out and read without a check, because releases have allowed one or the other.
+ */
+export type JobArgument<Use> = Omit<JobOptions, 'voters'> & {
+  // oxlint-disable-next-line typescript/no-explicit-any
+  readonly voters?: unknown extends Use ? any : JobOptions['voters'];
+};
+
 export class RunOnceApi {
   readonly #handle: FeatureHandle<RunOnceFeature>;
   readonly #calls: PendingCalls<RunOnceFeature, JobOutcome>;
   readonly #leader: JobDecider;
   readonly #now: () => number;
-  #lastWarning: { readonly why: string; readonly limit: ReportLimit } | undefined;
+  readonly #warnings = new ReportLimit(WARNING_MS);
 
   constructor(handle: FeatureHandle<RunOnceFeature>, leader: JobDecider, now: () => number) {
     this.#now = now;
@@ -73,9 +82,7 @@ export class RunOnceApi {
     const isSkipped = decision.result === 'no-majority';
     if (isSkipped ? decision.why === undefined : (decision.dueMs ?? dueMs) === dueMs) return;
     const why = isSkipped ? `is skipped here: ${decision.why}` : OTHER_DUE;
-    if (this.#lastWarning?.why !== why)
-      this.#lastWarning = { why, limit: new ReportLimit(WARNING_MS) };
-    const count = this.#lastWarning.limit.add(this.#now());
+    const count = this.#warnings.add(this.#now(), why);
     const more = count > 1 ? ` (and ${count - 1} before it)` : '';
     if (count > 0) this.#handle.node.warn(`job ${JSON.stringify(key)}${more} ${why}`);
   }
