@@ -44,8 +44,8 @@ export type SendFailure = 'refused' | 'gone' | 'lost' | 'local';
 
 /**
  * End of a watch:
- * - `closed`: the other side has closed in order, as the end of a process does, or a proxy.
- * - `reset`: the connection broke, as behind a firewall that rejects.
+ * - `closed`: the other side has closed in order, as the end of a process does.
+ * - `reset`: the connection broke, as behind a firewall that rejects, or a proxy may have closed it.
  * - `failed`: it did not open, or this node has aborted it.
  */
 export type Disconnection = 'closed' | 'reset' | 'failed';

@@ -237,6 +237,32 @@ test.each([
   expect(streams.count).toBe(0);
 });
 
+test.each([
+  ['its own', 'closed'],
+  ['another', 'reset'],
+])('the end of a watch on a node that advertises %s address counts as %s', async (which, how) => {
+  const [near, far] = await pair();
+  const address = which === 'another' ? PLACE : `127.0.0.1:${port}`;
+  const [listener, dial] = [
+    new TestListener(),
+    { lane: 'control', nodeId: OWN_ID, isWatch: true } as const,
+  ];
+  const watched = new Connection({ ...createContext(), address }, near, new TestListener(), PLACE);
+  const watch = new Connection(
+    { ...createContext(), nodeId: RAW_NODE_ID },
+    far,
+    listener,
+    address,
+    dial,
+  );
+  await listener.whenOpened;
+  watched.checkTimeouts(1000);
+  expect(watched.isAtRest).toBe(true);
+  near.end();
+  await listener.whenClosed;
+  expect(watch.disconnection).toBe(how);
+});
+
 test('a send on an open connection is repeated if that closes within five seconds', async () => {
   const { connection, listener, far } = await accepted(openFrame(PLACE, OWN_ID));
   connection.send(send(1));

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import { NOBODY, STREAM_BYTES_MAX, STREAM_QUEUE_BYTES_MAX } from '../../core/index.ts';
-import { FrameKind, ipOf } from '../../core/index.ts';
+import { formatAddress, FrameKind, ipOf, withoutStream } from '../../core/index.ts';
 import type { Address, Disconnection, Frame, Peer, SendFailure } from '../../core/index.ts';
 import type { StreamLane, StreamOpen, StreamTrouble } from '../../core/index.ts';
 import { IDLE_MS, type ConnectionEnd } from '../../core/transport/connection-rules.ts';
@@ -21,6 +21,9 @@ const CLOSE_TIMEOUT_MS = 5_000;
 
 /** Interval of the kernel's keep-alive probes. Firewalls forget idle flows after some minutes. */
 const KEEP_ALIVE_MS = 60_000;
+
+/** A dialler with a message sends it with its `open` frame, so it has arrived by then. */
+const FIRST_MESSAGE_MS = 200;
 
 const NO_BYTES = new Uint8Array(0);
 
@@ -63,6 +66,11 @@ export class Connection implements ConnectionEnd {
   /** Set if this side has closed the connection with a reason. */
   #closeReason: SendFailure | undefined;
   #hasCarriedMessage = false;
+  /**
+   * A proxy that restarts closes a watch as the end of a process does. So a node that was dialled at
+   * another address than its own says so, with a receipt. A watch gets no other receipts.
+   */
+  #proxyNotice: 'none' | 'due' | 'sent' | 'received' = 'none';
   /** Lets the successor send. Set while this connection drains. */
   #releaseSuccessor: (() => void) | undefined;
 
@@ -116,12 +124,14 @@ export class Connection implements ConnectionEnd {
 
   /** True if only input or a send can change it: a watch, at either end. */
   get isAtRest(): boolean {
+    if (this.#proxyNotice === 'due') return false;
     return this.#isWatchEnd && !this.#progress.hasPartialFrame && this.#wire.tls === undefined;
   }
 
   /** Says how the connection has ended. */
   get disconnection(): Disconnection {
     if (!this.#hasOpened || this.#closeReason !== undefined) return 'failed';
+    if (this.#proxyNotice === 'received') return 'reset';
     return this.#socket.readableEnded && this.#wire.errorCode === '' ? 'closed' : 'reset';
   }
 
@@ -188,6 +198,10 @@ export class Connection implements ConnectionEnd {
       const timeoutMs = this.#state === 'draining' ? IDLE_MS : CLOSE_TIMEOUT_MS;
       if (stateMs > timeoutMs) this.#socket.destroy();
       return;
+    }
+    if (this.#proxyNotice === 'due' && this.#isWatchEnd && stateMs >= FIRST_MESSAGE_MS) {
+      this.#proxyNotice = 'sent';
+      this.#wire.write(FrameKind.Receipt, NO_BYTES);
     }
     const progress = this.#progress;
     const { bytesFlushed, io, tls } = this.#wire;
@@ -311,7 +325,10 @@ export class Connection implements ConnectionEnd {
       case FrameKind.Message:
         if (!this.#hasOpened) return this.#reject('unopened');
         this.#pending.handleResponse(this.#wire.bytesFlushed);
-        if (frame.kind === FrameKind.Receipt) return;
+        if (frame.kind === FrameKind.Receipt) {
+          if (this.isWatch) this.#proxyNotice = 'received';
+          return;
+        }
         this.#noteMessage();
         this.#context.counters.framesIn++;
         this.#listener.onMessage(this, frame.body);
@@ -328,6 +345,7 @@ export class Connection implements ConnectionEnd {
     this.#progress.handleOpened();
     if (this.lane === 'control') this.#socket.setKeepAlive(true, KEEP_ALIVE_MS);
     if (this.isDialled) this.#context.counters.dialsOpened++;
+    else if (this.#isForwarded) this.#proxyNotice = 'due';
     this.#wire.frames.bodyMax = STREAM_BYTES_MAX;
     this.#pending.handleResponse(this.#wire.bytesFlushed);
     this.#listener.onOpen(this, open);
@@ -335,6 +353,12 @@ export class Connection implements ConnectionEnd {
 
   get #hasOpened(): boolean {
     return this.openedAt < Infinity;
+  }
+
+  /** True if an accepted connection has arrived at another address than the advertised one. */
+  get #isForwarded(): boolean {
+    const { localAddress = '', localPort = 0 } = this.#socket;
+    return formatAddress(localAddress, localPort) !== withoutStream(this.#context.address);
   }
 
   get #isReading(): boolean {
