@@ -65,19 +65,24 @@ writeFileSync(join(bundle, 'load-yaml.cjs'), `exports.loadYaml = () => require('
 
 function writeBundle(paths, extension, output, ...plugins) {
   const isContained = (name) =>
-    name.startsWith('.') || isAbsolute(name) || (output.format === 'cjs' && ESM_ONLY.test(name));
+    name.startsWith('.') ||
+    isAbsolute(name) ||
+    name === 'zod' ||
+    (output.format === 'cjs' && ESM_ONLY.test(name));
   return build({
     cwd: root,
     input: Object.fromEntries(paths.map((path) => [path, join(dist, `${path}.js`)])),
     platform: 'node',
     external: (name) => !isContained(name),
-    plugins: [...plugins, relativePaths(), sourceNames()],
+    plugins: [...plugins, usedPartsOfZod(), relativePaths(), sourceNames()],
     output: {
       ...output,
       dir: bundle,
       entryFileNames: `[name].${extension}`,
       chunkFileNames: (chunk) => `${chunkName(chunk)}.${extension}`,
-      codeSplitting: { groups: CHUNKS.map(chunkGroup) },
+      codeSplitting: {
+        groups: [{ name: 'zod', test: /node_modules.zod/ }, ...CHUNKS.map(chunkGroup)],
+      },
       keepNames: true,
       minifyInternalExports: false,
       // V8 keeps the text in its heap. Comments would add 7 % to the heap of `import 'hearsay'`.
@@ -114,6 +119,13 @@ function mainPath(files, depth = 1) {
   const isMost = most > 0.7 * [...bytes.values()].reduce((sum, size) => sum + size);
   if (!isMost) return depth === 1 ? path : undefined;
   return path.split('/').length < depth ? path : (mainPath(files, depth + 1) ?? path);
+}
+
+/** Lets the bundle leave out most of zod, which has about 100 files and 64 languages. */
+function usedPartsOfZod() {
+  const whole = "import { z } from 'zod'";
+  const handler = (code) => code.replace(whole, "import * as z from 'zod'");
+  return { name: 'used-parts-of-zod', transform: { filter: { code: whole }, handler } };
 }
 
 /** Names the source file in the comment above the code of each module. */

@@ -76,7 +76,8 @@ export function checkOptions(given: NamedOptions): CheckedOptions {
 
 /** @throws UsageError BAD_OPTION. The message names all wrong options. */
 export function parseOptions<T extends z.ZodType>(schema: T, given: object): z.infer<T> {
-  const checked = schema.safeParse(given, { error: adviceFor });
+  // Compiling the schema takes longer than checking the options once.
+  const checked = schema.safeParse(given, { error: adviceFor, jitless: true });
   if (checked.success) return checked.data;
   const texts = checked.error.issues.map((issue) => issueText(issue, given));
   throw new UsageError('BAD_OPTION', texts.join('; '));
