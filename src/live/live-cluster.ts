@@ -19,7 +19,7 @@ import {
   parseHostPort,
   portOf,
 } from '../core/index.ts';
-import type { Address, LogRecord } from '../core/index.ts';
+import { ReportLimit, type Address, type LogRecord } from '../core/index.ts';
 import { hearsay } from '../cluster/protocol/index.ts';
 import { hearsayConfig, PRESETS } from '../membership/config.ts';
 import { isFeatureRecord } from '../membership/saved-records.ts';
@@ -81,7 +81,8 @@ export class LiveCluster implements Platform {
   readonly #discovery: Discovery | undefined;
   /** Ends the work of the source for the running instance. */
   #unfollow: (() => void | Promise<void>) | undefined;
-  #lastWarnings: readonly string[] = [];
+  /** A source repeats a few warnings at each check. */
+  readonly #sourceWarnings = new ReportLimit();
 
   /**
    * @param answers to queries with further reserved names
@@ -213,8 +214,7 @@ export class LiveCluster implements Platform {
   get #sourceNode(): SourceNode {
     const { keys, options } = this;
     const warn = (text: string): void => {
-      if (this.#lastWarnings.includes(text)) return;
-      this.#lastWarnings = [text, ...this.#lastWarnings].slice(0, WARNINGS_MAX);
+      if (!this.#sourceWarnings.isFirst(text)) return;
       if (options.logger === undefined) this.warn(text);
       else options.logger.warn(text);
     };
@@ -330,8 +330,6 @@ export class LiveCluster implements Platform {
 
 /** Lets an agent learn whether there is a leader, without starting an election. */
 export const LOCK_STATE_QUERY = 'hearsay:lock-state';
-/** A source repeats a few warnings at each check, and each is shown once. */
-const WARNINGS_MAX = 16;
 
 const liveClusters = new WeakMap<Cluster, LiveCluster>();
 

@@ -7,7 +7,7 @@ import { randomInt } from 'node:crypto';
 import { z } from 'zod';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { Logger } from '../../cluster/events/logger.ts';
-import { HearsayError, UsageError } from '../../core/index.ts';
+import { ReportLimit, HearsayError, UsageError } from '../../core/index.ts';
 import type { Role } from '../../membership/identity/certificate.ts';
 import { permits } from '../../membership/identity/rights.ts';
 import { ALL_TAGS, slotOf } from './tag-table.ts';
@@ -30,7 +30,7 @@ export class UpdateSender {
   readonly #unwritten: Unsent = new Map();
   readonly #unpublished: Unsent = new Map();
   /** Codes of the errors that were logged since the last time without unsent updates. */
-  readonly #reported = new Set<string>();
+  readonly #reported = new ReportLimit();
   #cluster: Cluster | undefined;
   #timer: NodeJS.Timeout | undefined;
 
@@ -88,8 +88,7 @@ export class UpdateSender {
     keep(unsent, updates);
     this.#timer ??= setTimeout(() => void this.#repeat(), REPEAT_MS).unref();
     const code = error instanceof HearsayError ? error.code : 'FAILED';
-    if (this.#reported.has(code)) return;
-    this.#reported.add(code);
+    if (!this.#reported.isFirst(String(code))) return;
     this.#logger.warn(`hearsay/next: an updated tag waits until it can be sent: ${String(error)}`);
   }
 

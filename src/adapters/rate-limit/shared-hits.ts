@@ -1,6 +1,7 @@
 /** Keeps the hits of the current window, and exchanges them with the other stores. */
 import { randomInt } from 'node:crypto';
 import { z } from 'zod';
+import { ReportLimit } from '../../core/index.ts';
 import { beforeLeave } from '../../cluster/before-leave.ts';
 import { printable } from '../../core/printable.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
@@ -26,7 +27,7 @@ export class SharedHits {
   readonly #timer: NodeJS.Timeout;
   #windowMs: number | undefined;
   #endMs = 0;
-  #hasWarned = false;
+  readonly #warnings = new ReportLimit();
 
   constructor(cluster: Cluster, options: SharedHitsOptions) {
     const { countersMax, exact, name, syncMs } = options;
@@ -136,8 +137,7 @@ export class SharedHits {
   }
 
   #warnOfWindow(from: string, windowMs: number): void {
-    if (this.#windowMs === undefined || this.#hasWarned) return;
-    this.#hasWarned = true;
+    if (this.#windowMs === undefined || !this.#warnings.isFirst()) return;
     const { exact, name } = this.#options;
     const effect = exact ? 'mixes windows' : 'shares no counts';
     const problem = `${printable(from)} has the windowMs ${windowMs}, not ${this.#windowMs}`;

@@ -1,4 +1,4 @@
-import { BoundedMap } from '../../core/index.ts';
+import { ReportLimit } from '../../core/index.ts';
 import { printable } from '../../core/printable.ts';
 import type { Platform } from '../platform.ts';
 import type { Logger } from './logger.ts';
@@ -7,7 +7,7 @@ import type { Logger } from './logger.ts';
 export class Warnings {
   readonly #platform: Platform;
   readonly #logger: Logger | undefined;
-  readonly #shown = new BoundedMap<string, true>(WARNINGS_MAX);
+  readonly #shown = new ReportLimit();
 
   constructor(platform: Platform, logger: Logger | undefined) {
     this.#platform = platform;
@@ -22,11 +22,6 @@ export class Warnings {
   }
 
   showOnce(text: string): void {
-    if (this.#shown.has(text)) return;
-    this.#shown.set(text, true);
-    this.show(text);
+    if (this.#shown.isFirst(text)) this.show(text);
   }
 }
-
-/** A program has few wrong calls, unless it makes up the names of options. */
-const WARNINGS_MAX = 64;

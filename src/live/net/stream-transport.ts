@@ -74,7 +74,7 @@ export class StreamTransport implements ConnectionListener {
   /** The standby of each silent connection, until the standby opens. */
   readonly #standbys = new Map<Connection, Connection>();
   readonly #watches = new Map<Peer, Connection>();
-  readonly #troubleReports = new Map<StreamTrouble, ReportLimit>();
+  readonly #troubleReports = new ReportLimit(REPORT_INTERVAL_MS);
   #isCheckScheduled = false;
   #isClosed = false;
   #onAllClosed: (() => void) | undefined;
@@ -243,9 +243,7 @@ export class StreamTransport implements ConnectionListener {
 
   onTrouble(address: Address, reason: StreamTrouble): void {
     this.#context.counters.streamTroubles[reason]++;
-    const limit = this.#troubleReports.get(reason) ?? new ReportLimit(REPORT_INTERVAL_MS);
-    this.#troubleReports.set(reason, limit);
-    const count = limit.add(this.#context.now());
+    const count = this.#troubleReports.add(this.#context.now(), reason);
     if (count > 0) this.#options.onTrouble(reason, address, count);
   }
 

@@ -1,5 +1,5 @@
 /** Counts and reports refused identities on both sides. Nodes without an identity use it, too. */
-import { BoundedMap, RateLimit, ReportLimit, coverageMark } from '../../core/index.ts';
+import { RateLimit, ReportLimit, coverageMark } from '../../core/index.ts';
 import type { Address, Book, Peer } from '../../core/index.ts';
 import type { MembershipEnv } from '../env.ts';
 import { rejectionReason, type IdentityFault } from './identity-faults.ts';
@@ -14,7 +14,7 @@ export class Refusals {
   /** Rejected messages and items, by reason. */
   readonly counts: Record<string, number> = {};
   readonly #node: RefusingNode;
-  readonly #reports = new BoundedMap<string, ReportLimit>(REPORTS_MAX);
+  readonly #reports = new ReportLimit(REPORT_INTERVAL_MS, REPORTS_MAX);
   readonly #replyLimit = new RateLimit(REPLIES_PER_SECOND_MAX);
 
   constructor(node: RefusingNode) {
@@ -48,9 +48,7 @@ export class Refusals {
   /** A joining node reports each seed, because the join fails when all have refused. */
   #countReport(env: MembershipEnv, reason: string, address: Address | undefined): number {
     const key = this.#node.selfSlot < 0 || address === undefined ? `${reason} ${address}` : reason;
-    const limit = this.#reports.get(key) ?? new ReportLimit(REPORT_INTERVAL_MS);
-    this.#reports.set(key, limit);
-    return limit.add(env.now);
+    return this.#reports.add(env.now, key);
   }
 }
 

@@ -73,7 +73,8 @@ export class LockNode {
   isLeaving = false;
   /** Functions of locks and jobs. */
   readonly #running = new Set<Promise<unknown>>();
-  #warned: { readonly why: string; readonly atMs: number } | undefined;
+  /** Limits for the warnings of one block: with any cause, and with the same. */
+  #warned: { readonly any: ReportLimit; readonly same: ReportLimit } | undefined;
   #report: Promise<LockInfo[]> | undefined;
   #lastId = 0;
   readonly #source: LockSource;
@@ -258,9 +259,12 @@ export class LockNode {
 
   #warnOfBlock(): void {
     const [why, atMs] = [this.why(), this.platform.now()];
-    const pauseMs = why === this.#warned?.why ? SAME_WARNING_MS : OTHER_WARNING_MS;
-    if (atMs - (this.#warned?.atMs ?? -Infinity) < pauseMs) return;
-    this.#warned = { why, atMs };
+    const { any, same } = (this.#warned ??= {
+      any: new ReportLimit(OTHER_WARNING_MS),
+      same: new ReportLimit(SAME_WARNING_MS, 1),
+    });
+    if (!any.isDue(atMs) || same.add(atMs, why) === 0) return;
+    any.add(atMs);
     const when = endsByItself(why) ? ' yet, as after each start or loss of most processes' : '';
     this.handle.node.warn(`no lock or job can be granted${when}: ${why}`);
   }
