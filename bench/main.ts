@@ -46,6 +46,7 @@ import { scenarioRuns } from './lab/runs.ts';
 import { speed } from './sim/speed.ts';
 import { starvation } from './membership/starvation.ts';
 import { crashes } from './live/crash.ts';
+import { importCost } from './live/import-cost.ts';
 import { starts } from './live/start.ts';
 import { live } from './live/live.ts';
 import { liveScale } from './live/live-scale.ts';
@@ -105,6 +106,7 @@ const GROUPS: Readonly<Record<string, Bench>> = {
   live,
   crash: crashes,
   start: starts,
+  import: importCost,
   'live-scale': liveScale,
   coordination,
   locks,

@@ -1,4 +1,6 @@
 /** hearsay beside Redis and NATS: four application processes do the same work with each. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { median, quantile, sorted } from '../../src/lab/statistics.ts';
 import type { BenchOptions, Measurement } from '../support/measurement.ts';
 import { LoadCluster, type Round } from './load-cluster.ts';
 import { medianOf, rounded, scheduleOf, usableSystems } from './rounds.ts';
@@ -8,28 +10,34 @@ import { WORKS, type Pause, type Work } from './works.ts';
 
 type WorkName = keyof typeof WORKS;
 
-export async function* brokers(options: BenchOptions): AsyncIterable<Measurement> {
+export async function* brokers(given: BenchOptions): AsyncIterable<Measurement> {
+  const { quick, rounds = quick ? 1 : 15, seconds = 0.5 } = given;
+  const options = { ...given, rounds, seconds };
   const systems = yield* usableSystems(options, ['hearsay', 'redis', 'nats', 'bare']);
   for (const name of (options.works ?? Object.keys(WORKS)) as readonly WorkName[]) {
     const work: Work = WORKS[name];
     const able = systems.filter((system) => !SYSTEMS[system].lacks?.includes(work.kind));
-    const results = await measure(name, able, options);
+    const results = new Map(able.map((system) => [system, [] as Round[]]));
+    const roundsEach = work.burst === undefined ? rounds : YOUNG_ROUNDS;
+    for (let left = rounds; left > 0; left -= roundsEach)
+      await measure(name, results, { ...options, rounds: Math.min(left, roundsEach) });
     for (const system of able) yield lineOf(work, system, results, scheduleOf(options).text);
   }
 }
 
-/** The systems take turns, so that other load on the machine affects all alike. */
+/** Adds rounds of new processes. The systems take turns, so that other load affects all alike. */
 async function measure(
   name: WorkName,
-  systems: readonly SystemName[],
+  results: ReadonlyMap<SystemName, Round[]>,
   options: BenchOptions,
-): Promise<Map<SystemName, Round[]>> {
+): Promise<void> {
   const work: Work = WORKS[name];
-  const { rounds, seconds, warmUpSeconds } = scheduleOf(options);
-  const clusters = systems.map((system) => new LoadCluster(system, work));
-  const results = new Map(systems.map((system) => [system, [] as Round[]]));
+  const { rounds, seconds } = scheduleOf(options);
+  const warmUpSeconds = options.quick ? seconds : WARM_UP_SECONDS;
+  const clusters = [...results.keys()].map((system) => new LoadCluster(system, work));
   try {
     for (const cluster of clusters) await cluster.start(PROCESSES);
+    if (work.burst !== undefined) await sleep(YOUNG_WAIT_MS);
     // Single messages take other paths than a flood, and those are to be compiled.
     const pause = work.pauseMs === undefined ? 0 : 'turn';
     for (const cluster of clusters) await checkedRound(cluster, work, warmUpSeconds, pause);
@@ -40,7 +48,6 @@ async function measure(
       results.get(cluster.system)!.push(await checkedRound(cluster, work, seconds, work.pauseMs));
     }
     for (const save of saves) await save();
-    return results;
   } finally {
     for (const cluster of clusters) await cluster.stop();
   }
@@ -67,14 +74,21 @@ function lineOf(
   schedule: string,
 ): Measurement {
   const isDelay = work.pauseMs !== undefined;
-  const figureOf = (round: Round): number => (isDelay ? round.delayMs : round.perSecond);
+  const figureOf = (round: Round): number =>
+    work.isCpu ? round.cpuMicros / 1000 : round[isDelay ? 'delayMs' : 'perSecond'];
   const rounds = results.get(system)!;
   const value = medianOf(rounds, figureOf);
   const cpuMicros = medianOf(rounds, (round) => round.cpuMicros);
   const redis = results.get('redis');
-  const ratio = redis && value / medianOf(redis, figureOf);
+  const ratios = redis && ratiosOf(rounds, redis, figureOf);
+  const ratio = ratios && median(ratios);
+  const spread =
+    ratios && [0.25, 0.75].map((share) => quantile(ratios, share).toFixed(2)).join(' to ');
+  const p99 =
+    redis && isDelay && !work.isCpu && median(ratiosOf(rounds, redis, (round) => round.delayP99Ms));
+  const notes = `(${spread})${p99 ? `, p99 ${p99.toFixed(2)} ×` : ''}`;
   const unit = isDelay ? ' ms' : '/s';
-  const ratioText = ratio === undefined ? '' : `, ${ratio.toFixed(2)} ×`;
+  const ratioText = ratio === undefined ? '' : `, ${ratio.toFixed(2)} × ${notes}`;
   const isJudged = system === 'hearsay' && ratio !== undefined;
   return {
     what: `${work.title}: ${SYSTEMS[system].title}`,
@@ -82,8 +96,29 @@ function lineOf(
     measured: `${rounded(value)}${unit}${ratioText}, ${rounded(cpuMicros)} µs CPU`,
     target: isJudged ? `${isDelay ? '≤' : '≥'} ${work.goal} × Redis` : '–',
     met: isJudged ? (isDelay ? ratio <= work.goal : ratio >= work.goal) : undefined,
-    figures: { work: work.title, system: fullTitleOf(system), isDelay, value, cpuMicros },
+    figures: {
+      work: work.title,
+      system: fullTitleOf(system),
+      isDelay,
+      value,
+      cpuMicros,
+      ...(isJudged && { ratio, notes }),
+    },
   };
 }
 
+/** The ratios of the rounds that ran side by side, sorted. */
+function ratiosOf(
+  own: readonly Round[],
+  redis: readonly Round[],
+  figureOf: (round: Round) => number,
+): Float64Array {
+  return sorted(own.map((round, i) => figureOf(round) / figureOf(redis[i]!)));
+}
+
 const PROCESSES = 4;
+const WARM_UP_SECONDS = 6;
+/** With their start, young processes have then run for about two seconds. */
+const YOUNG_WAIT_MS = 1000;
+/** Measured bursts of the same processes. One burst before them opens the connections. */
+const YOUNG_ROUNDS = 3;

@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { median, sorted } from '../../src/lab/statistics.ts';
+import { median, quantile, sorted } from '../../src/lab/statistics.ts';
 import { StepProcess } from '../../test/support/step-process.ts';
 import type { RealProgram } from '../../test/systems/live/program-process.ts';
 import type { PeerOptions, PeerSteps } from './load-peer.ts';
@@ -23,6 +23,7 @@ export interface Round {
   readonly cpuMicros: number;
   /** Median time until a listener of another process runs. NaN at the full rate. */
   readonly delayMs: number;
+  readonly delayP99Ms: number;
   /** Growth in this round. */
   readonly counts: Counts;
 }
@@ -63,7 +64,7 @@ export class LoadCluster {
     if (window !== undefined) this.#confirmEvery(window / 4).catch(() => {});
   }
 
-  /** Sends for some time, then waits until all have all. */
+  /** Sends for some time, or the burst of the work. Then waits until all have all. */
   async round(seconds: number, pause: Pause = 0): Promise<Round> {
     const before = await this.counts();
     const startMs = performance.now();
@@ -76,6 +77,7 @@ export class LoadCluster {
       perSecond: (1000 * operations) / tookMs,
       cpuMicros: (1000 * counts.cpuMs) / operations,
       delayMs: median(sorted(delaysMs)),
+      delayP99Ms: quantile(sorted(delaysMs), 0.99),
       counts,
     };
   }

@@ -115,7 +115,8 @@ async function answer({ id, step, args }: StepCall): Promise<void> {
 
 async function sendUntil(endMs: number, pause: Pause): Promise<void> {
   const window = WINDOWS[work.kind];
-  while (performance.now() < endMs) {
+  const end = sent + (work.burst ?? 0);
+  while (work.burst === undefined ? performance.now() < endMs : sent < end) {
     if (window !== undefined && sent % (window / TURNS_PER_WINDOW) === 0) {
       await nextTurn();
       await confirmed.reach(sent + window / TURNS_PER_WINDOW - window);

@@ -11,6 +11,10 @@ export interface Work {
   readonly parallel?: number;
   /** Pause after each message. A work with a pause measures delay, the others measure a rate. */
   readonly pauseMs?: number;
+  /** Messages in a round of young processes. Without it, warm processes send for a time. */
+  readonly burst?: number;
+  /** True if the figure is the CPU time for a message. */
+  readonly isCpu?: boolean;
   /** Goal for the figure of hearsay, divided by that of Redis. */
   readonly goal: number;
 }
@@ -24,13 +28,51 @@ export const WORKS = {
     doAllSend: true,
     goal: 2,
   },
-  'large-events': { title: 'events of 16 kB', kind: 'events', bytes: 16_000, goal: 1 },
+  'large-events': { title: 'events of 16 kB', kind: 'events', bytes: 16_000, goal: 0.9 },
   'calls-in-turn': { title: 'calls in turn', kind: 'calls', bytes: 200, goal: 2 },
   'calls-at-once': { title: 'calls, 64 at once', kind: 'calls', bytes: 200, parallel: 64, goal: 2 },
   writes: { title: 'writes that all see', kind: 'writes', bytes: 200, goal: 1 },
   emits: { title: 'socket.io emits', kind: 'emits', bytes: 200, goal: 1.2 },
   'event-delay': { title: 'delay of an event', kind: 'events', bytes: 200, pauseMs: 2, goal: 1.1 },
   'write-delay': { title: 'delay of a write', kind: 'writes', bytes: 200, pauseMs: 10, goal: 1.5 },
+  'young-writes': {
+    title: 'writes of 200 B, young',
+    kind: 'writes',
+    bytes: 200,
+    burst: 4000,
+    goal: 1,
+  },
+  'young-writes-2k': {
+    title: 'writes of 2 kB, young',
+    kind: 'writes',
+    bytes: 2000,
+    burst: 3000,
+    goal: 1,
+  },
+  'young-events-2k': {
+    title: 'events of 2 kB, young',
+    kind: 'events',
+    bytes: 2000,
+    burst: 10_000,
+    goal: 1.2,
+  },
+  'write-delay-2k': {
+    title: 'delay of a 2 kB write, young',
+    kind: 'writes',
+    bytes: 2000,
+    burst: 100,
+    pauseMs: 10,
+    goal: 1.5,
+  },
+  'event-cpu': {
+    title: 'CPU at 400 events/s, young',
+    kind: 'events',
+    bytes: 200,
+    burst: 500,
+    pauseMs: 2,
+    isCpu: true,
+    goal: 1.2,
+  },
 } as const satisfies Record<string, Work>;
 
 /** Pause after each message: none at 0, and one turn of the event loop with `turn`. */

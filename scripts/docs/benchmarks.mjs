@@ -20,7 +20,7 @@ export const BENCH_TABLES = {
     'mass-restart',
     'flapping',
   ],
-  node: ['live', 'chaos', 'http', 'pages'],
+  node: ['import', 'live', 'chaos', 'http', 'pages'],
   large: ['storm', 'scale', 'zones', 'adaptive', 'live-scale'],
   state: ['data', 'values', 'month', 'aggregates'],
   queries: ['queries'],

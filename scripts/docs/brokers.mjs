@@ -25,12 +25,13 @@ export function brokersTable() {
       const result = work.results.find((one) => one.system === system);
       return result === undefined ? '–' : `${valueText(result)} (${rounded(result.cpuMicros)} µs)`;
     }),
-    ratioText(work),
+    `${ratioText(work)} ${ownResult(work).notes}`,
   ]);
   const head = ['work', ...systems, 'hearsay ÷ Redis'];
   const schedule = benchResults().brokers.lines.at(-1).on.split(':')[0];
   const cpu = 'In brackets is the CPU time of all processes for one operation.';
-  const lead = `Medians of ${schedule}. ${cpu}`;
+  const spread = 'A factor is the median of paired rounds, and its range holds half of them.';
+  const lead = `Medians of ${schedule}. ${cpu}\n${spread}`;
   return `${lead}\n\n${table(head, rows, { right: head.map((_, i) => i > 0) })}`;
 }
 
@@ -109,13 +110,14 @@ function measuredWorks() {
   }));
 }
 
-function ratioText({ title, results }) {
-  const valueOf = (name) => {
-    const result = results.find(({ system }) => system.startsWith(name));
-    if (result === undefined) throw new Error(`bench/results.json: ${title} lacks ${name}`);
-    return result.value;
-  };
-  const ratio = valueOf('hearsay') / valueOf('Redis');
+function ownResult({ title, results }) {
+  const result = results.find(({ ratio }) => ratio !== undefined);
+  if (result === undefined) throw new Error(`bench/results.json: ${title} lacks hearsay or Redis`);
+  return result;
+}
+
+function ratioText(work) {
+  const { ratio } = ownResult(work);
   return `${ratio.toLocaleString('en', { maximumSignificantDigits: ratio < 1 ? 2 : 3 })} ×`;
 }
 

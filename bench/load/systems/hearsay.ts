@@ -8,7 +8,7 @@ import { CALLED, KEYS } from '../works.ts';
 import type { Client, ClientOptions, MemberCounts, Message } from './client.ts';
 
 export async function connect(options: ClientOptions): Promise<Client> {
-  const { system, index, processes, address, secret, folder } = options;
+  const { index, processes, address, secret, folder } = options;
   const load = createRequire(join(folder, 'package.json'));
   const cluster = await (load('hearsay') as typeof Library).joinCluster({
     name: String(index),
@@ -26,7 +26,6 @@ export async function connect(options: ClientOptions): Promise<Client> {
         else receiveGap(Number(notice.origin), notice.from - 1, notice.to - 1);
       });
       await allJoined();
-      if (system === 'released') return (message) => publishWhenReady(topic, message);
       return (message) => topic.publish(message, { wait: true });
     },
     async calls({ receive }) {
@@ -47,18 +46,6 @@ export async function connect(options: ClientOptions): Promise<Client> {
     },
     counts: () => countsOf(cluster.counters()),
   };
-}
-
-/** The last release lacks the option `wait`. */
-async function publishWhenReady(topic: Library.Topic<Message>, message: Message): Promise<unknown> {
-  for (;;) {
-    try {
-      return await topic.publish(message);
-    } catch (error) {
-      if ((error as Library.HearsayError).code !== 'QUEUE_FULL') throw error;
-      await topic.drained();
-    }
-  }
 }
 
 function countsOf({ protocol, host }: Library.ClusterCounters): MemberCounts {
