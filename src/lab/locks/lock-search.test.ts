@@ -1,8 +1,10 @@
 import { expect, test } from 'vitest';
+import { CRASH_LOOP } from '../../features/locks/voters/election.ts';
 import type { DnsSource } from './list-sources.ts';
 import { measureLockGaps } from './lock-gaps.ts';
 import { LOCK_RUN_KINDS, runLockSeed } from './lock-search.ts';
 import { LockWorld } from './lock-world.ts';
+import { crashAtNewAddresses } from './sequences.ts';
 
 test.each(LOCK_RUN_KINDS)('%s breaks no promise, and grants locks and jobs', (kind) => {
   const { violation, counts } = runLockSeed({ seed: 1, kind });
@@ -43,6 +45,36 @@ test.each([
     crash();
   };
   expect(measureLockGaps({ source, processes: 2, run }, 1).pauseMs).toBeLessThan(ms);
+});
+
+test.each([
+  { source: 'dns', processes: 1, loops: 1, lifeMs: 11_000, apartMs: 0 },
+  { source: 'table', processes: 2, loops: 2, lifeMs: 5000, apartMs: 4000 },
+  { source: 'dns', processes: 2, loops: 3, lifeMs: 20_000, apartMs: 0 },
+] as const)(
+  '$loops crash loops at new addresses do not depose the leader of $processes healthy processes',
+  ({ loops, lifeMs, apartMs, ...cluster }) => {
+    const run = (world: LockWorld): void => {
+      for (let i = 0; i < loops; i++) {
+        world.after(i * apartMs, () => crashAtNewAddresses(world, lifeMs, 500));
+      }
+    };
+    const gaps = measureLockGaps({ ...cluster, run }, 2);
+    expect(gaps).toMatchObject({ withoutHolderMs: 0, lostLeases: 0 });
+  },
+);
+
+test.each(['dns', 'table'] as const)('with %s, a crash loop that blocks is named', (source) => {
+  const world = new LockWorld({ seed: 1, source });
+  const { election } = world.start().locks.voters;
+  const stop = crashAtNewAddresses(world, 5000, 0);
+  world.runUntil(10_000);
+  expect(election.blockers.map(({ reason }) => reason)).not.toContain(CRASH_LOOP);
+  world.runUntil(80_000);
+  expect(election.blockers[0]?.reason).toBe(CRASH_LOOP);
+  stop();
+  world.runUntil(125_000);
+  expect(world.holder).toBeDefined();
 });
 
 test('of two processes, the one that does not lead votes only after ten minutes', () => {

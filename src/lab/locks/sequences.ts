@@ -38,6 +38,7 @@ export const SEQUENCES = {
   'rows-expire': { source: 'table', run: rowsExpire },
   'old-rows': { source: 'table', run: oldRows },
   'crash-loops': { source: 'dns', run: crashLoops },
+  'moving-crash-loops': { source: 'dns', run: movingCrashLoops },
   'voters-slip-away': { source: 'dns', run: votersSlipAway },
   'founder-slips-away': { source: 'dns', run: founderSlipsAway },
   'rejecting-firewall': { source: 'table', run: rejectingFirewall },
@@ -355,6 +356,33 @@ function crashLoops(world: LockWorld): void {
   }
   runStorm(world);
   isOver = true;
+}
+
+/** Processes restart at ever new addresses. At some time, the leader is cut off. */
+function movingCrashLoops(world: LockWorld): void {
+  const { choices } = world;
+  world.startSome(choices.between(1, 3));
+  world.runUntil(45_000);
+  const stops = Array.from({ length: choices.between(1, 3) }, () =>
+    crashAtNewAddresses(world, choices.between(3000, 20_000), choices.pick([10, 500, 3000])),
+  );
+  world.runFor(choices.below(40_000));
+  if (world.leader !== undefined) world.network.isolate([world.leader.machine]);
+  world.runFor(45_000);
+  for (const stop of stops) stop();
+}
+
+/** Starts a crash loop. Returns a function that ends its restarts. */
+export function crashAtNewAddresses(world: LockWorld, lifeMs: number, downMs: number): () => void {
+  let isOver = false;
+  const loop = (): void => {
+    if (isOver) return;
+    const process = world.start();
+    world.after(lifeMs, () => world.kill(process, 'vanishes'));
+    world.after(lifeMs + downMs, loop);
+  };
+  loop();
+  return () => void (isOver = true);
 }
 
 /** Voters that cannot elect answer a process for long. Between two of its polls they hand over. */

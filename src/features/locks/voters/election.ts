@@ -9,6 +9,7 @@ import { ANYONE, coverageMark, withoutStream, type Address } from '../../../core
 import { type LockEnv, Timer } from '../env.ts';
 import { TERM_MAX } from '../limits.ts';
 import type { Route } from '../messages.ts';
+import { Arrivals } from './arrivals.ts';
 import type { LocalVoter } from './local-voter.ts';
 import type { Answer, Ask } from './messages.ts';
 import { hasSeat, majorityOf, NO_RECORD, reachedTime, type LockRecord } from './record.ts';
@@ -55,6 +56,7 @@ export class Election {
   /** Time at which a poll first allowed a founding. */
   #unblockedMs: number | undefined;
   readonly #vacancies = new Vacancies();
+  readonly #arrivals = new Arrivals();
 
   constructor(node: LocalVoter) {
     this.#node = node;
@@ -65,6 +67,7 @@ export class Election {
     this.#round = undefined;
     this.#unblockedMs = undefined;
     this.blockers = [];
+    this.#arrivals.clear();
   }
 
   /** Ends a candidacy, because its term, its record or its seat is outdated. */
@@ -74,7 +77,7 @@ export class Election {
 
   poll(env: LockEnv): void {
     const round = this.#round;
-    if (round?.kind === 'poll') this.blockers = [...this.#blockersOf(env, round)].sort(waitsLast);
+    if (round?.kind === 'poll') this.blockers = this.#explain(env, round);
     else if (round !== undefined && env.now - round.startMs < VOTE_MS) return;
     this.#ask(env, 'poll');
   }
@@ -199,6 +202,16 @@ export class Election {
     return { record: { ...NO_RECORD, voters, token: record.token, mark }, isFounding: true };
   }
 
+  /** Each address of a crash loop blocks only for a while, so its own reason would mislead. */
+  #explain(env: LockEnv, round: Round): LockBlocker[] {
+    const addresses = [...round.listed, ...round.unlisted];
+    const recurring = this.#arrivals.handlePoll(addresses, env.now, this.#node.list.settleMs);
+    return Array.from(this.#blockersOf(env, round), ({ address, reason }) => {
+      const isPassing = endsByItself(reason) || reason === SILENT || reason === UNLISTED;
+      return { address, reason: isPassing && recurring.has(address) ? CRASH_LOOP : reason };
+    }).sort((a, b) => rankOf(a) - rankOf(b));
+  }
+
   /** Runs for each answer, so it stops when its caller has seen enough. */
   *#blockersOf(env: LockEnv, round: Round): Generator<LockBlocker> {
     for (const address of round.listed) {
@@ -246,14 +259,17 @@ function presentTime(env: LockEnv, { startMs, answers }: Round): number {
 }
 
 /** Messages name the first blocker, so one that ends by itself must not hide the others. */
-function waitsLast(a: LockBlocker, b: LockBlocker): number {
-  return Number(endsByItself(a.reason)) - Number(endsByItself(b.reason));
+function rankOf({ reason }: LockBlocker): number {
+  return endsByItself(reason) ? 2 : Number(reason === CRASH_LOOP);
 }
 
 export function endsByItself(reason: string): boolean {
   return reason.endsWith(': wait');
 }
 
+export const CRASH_LOOP =
+  'is one of several new addresses, as in a crash loop, and each begins the wait anew: ' +
+  'stop the process that keeps restarting, or give it a fixed address; a `referee` prevents this';
 const SILENT =
   'is listed but does not answer: check that it is reachable and has this release, or remove it';
 const UNLISTED =

@@ -2,7 +2,7 @@
 import { SILENCE_MS } from '../limits.ts';
 import type { Route } from '../messages.ts';
 import type { Sync } from './messages.ts';
-import { VOTERS_MAX, type Voter } from './record.ts';
+import { majorityOf, VOTERS_MAX, type Voter } from './record.ts';
 
 /** A node that syncs with the leader. */
 export interface Follower {
@@ -31,23 +31,26 @@ export function nextVoters(
   const without = (gone: Voter): Voter[] => voters.filter((voter) => voter !== gone);
   const leaving = voters.filter((voter) => stateOf(voter) === 'leaving');
   const silent = voters.filter((voter) => stateOf(voter) === 'silent');
-  // Three voters keep a silent one, which may return. Two would survive no failure either.
-  if (silent.length > 0 && voters.length > 1 && (voters.length > 3 || leaving.length > 0)) {
-    return without(silent[0]!);
+  const sound = voters.filter((voter) => stateOf(voter) === 'sound');
+  const [spare, ...others] = sound.length < VOTERS_MAX ? sparesOf(voters, followers, now) : [];
+  // Three voters keep a silent one, which may return, until a spare can replace it. The silent one
+  // goes first, because four voters would have no majority if the spare has crashed, too.
+  const isReplaced = voters.length === 3 && spare !== undefined;
+  const mayShrink = voters.length > 3 || leaving.length > 0 || isReplaced;
+  if (silent.length > 0 && voters.length > 1 && mayShrink) return without(silent[0]!);
+  if (spare !== undefined) {
+    const isNeeded = sound.length < voters.length || voters.length === 2;
+    const uptimesMs = sound.map(({ nodeId }) => followers.get(nodeId)?.sync.uptimeMs ?? 0);
+    const staysPair = voters.length === 1 && !others.some((other) => hasRunBeside(spare, other));
+    if (isNeeded || spare.sync.uptimeMs >= (staysPair ? PROVEN_MS : ripeMsOf(uptimesMs))) {
+      return [...voters, { ...spare.route, seat: spare.sync.seat }];
+    }
   }
-  const sound = voters.length - leaving.length - silent.length;
-  const [spare, nextSpare] = sound < VOTERS_MAX ? sparesOf(voters, followers, now) : [];
-  const isNeeded = sound < voters.length || voters.length === 2;
-  const staysPair = voters.length === 1 && nextSpare === undefined;
-  const ripeMs = staysPair ? PAIR_RIPE_MS : RIPE_MS;
-  if (spare !== undefined && (isNeeded || spare.sync.uptimeMs >= ripeMs)) {
-    return [...voters, { ...spare.route, seat: spare.sync.seat }];
-  }
-  if (voters.length === 2 && sound === 2) {
+  if (voters.length === 2 && sound.length === 2) {
     // A deploy can leave a pair whose second voter would not have been added.
     const other = voters.find(({ seat }) => seat !== leader.seat)!;
     const follower = followers.get(other.nodeId);
-    if (follower !== undefined && follower.sync.uptimeMs < PAIR_RIPE_MS) return without(other);
+    if (follower !== undefined && follower.sync.uptimeMs < PROVEN_MS) return without(other);
   }
   if (leaving.length === 0 || voters.length === 1) return voters;
   return without(leaving.find(({ seat }) => seat !== leader.seat) ?? leaving[0]!);
@@ -65,10 +68,27 @@ function sparesOf(
     .sort((a, b) => b.sync.uptimeMs - a.sync.uptimeMs);
 }
 
-/** Uptime that a further voter needs. Otherwise processes in a crash loop take the majority. */
+/** False if the younger process may be the restart of the older one. */
+function hasRunBeside(older: Follower, younger: Follower): boolean {
+  return older.heardMs > younger.heardMs - younger.sync.uptimeMs;
+}
+
+/**
+ * Returns the uptime that a further voter needs. Much younger processes may be in a crash loop, so
+ * they get no fourth or fifth seat that would cost the older ones their majority.
+ */
+function ripeMsOf(uptimesMs: readonly number[]): number {
+  const count = uptimesMs.length;
+  const oldMs = Math.min(Math.max(...uptimesMs) / 2, PROVEN_MS);
+  const old = uptimesMs.filter((ms) => ms >= oldMs).length;
+  const endsMajority = count >= 3 && old >= majorityOf(count) && old < majorityOf(count + 1);
+  return Math.max(RIPE_MS, endsMajority ? oldMs : 0);
+}
+
+/** Least uptime of a further voter. Otherwise processes in a crash loop take the majority. */
 const RIPE_MS = 10_000;
 /**
- * Uptime that the second of only two voters needs. Two voters survive no crash, but they keep a
- * leader from going on alone if a wrong list hides it. Crash loops are shorter than this.
+ * Uptime that no process in a crash loop reaches. The second of only two voters needs it: two
+ * survive no crash, but they keep a leader from going on alone if a wrong list hides it.
  */
-const PAIR_RIPE_MS = 600_000;
+const PROVEN_MS = 600_000;
