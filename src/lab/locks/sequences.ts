@@ -28,6 +28,7 @@ export const SEQUENCES = {
   'slow-replies': { source: 'none', release: 'referee', run: slowGrants },
   'late-sync': { source: 'one-machine', run: lateSync },
   'late-refusal': { source: 'one-machine', run: lateRefusal },
+  'quick-foundings': { source: 'one-machine', run: quickFoundings },
   'split-vote': { source: 'one-machine', run: splitVote },
   blackout: { source: 'one-machine', run: blackout },
   'half-added': { source: 'one-machine', run: halfAdded },
@@ -166,6 +167,23 @@ function lateRefusal(world: LockWorld): void {
   world.runFor(2);
   world.kill(first, 'refuses');
   world.programOf(second).touch('report', () => {});
+  world.runFor(3000);
+}
+
+/** A leader hands over just after its founding. The next grants and dies, and a third founds. */
+function quickFoundings(world: LockWorld): void {
+  const first = world.start();
+  const step = (): void => world.runFor(world.choices.between(5, 15));
+  step();
+  const second = world.start();
+  step();
+  world.terminate(first, 'refuses');
+  step();
+  world.programOf(second).release(SINGLETON);
+  step();
+  world.kill(second, 'refuses');
+  step();
+  world.start();
   world.runFor(3000);
 }
 

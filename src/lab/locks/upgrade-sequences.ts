@@ -12,6 +12,7 @@ export const UPGRADE_SEQUENCES = {
   'unlisted-holder': { source: 'table', run: unlistedHolder },
   'unseen-rollback': { source: 'table', run: unseenRollback },
   'mixed-record': { source: 'table', run: mixedRecord },
+  'late-heir': { source: 'dns', run: lateHeir },
   'silent-old-caller': { source: 'one-machine', run: silentOldCaller },
   'unheard-old-holder': { source: 'dns', run: unheardOldHolder },
   'old-voters': { source: 'dns', run: (world) => oldVoters(world, 'voters') },
@@ -108,6 +109,26 @@ function unseenRollback(world: LockWorld): void {
   world.terminate(old, 'refuses');
   applyAgain(next);
   world.runFor(15_000);
+}
+
+/**
+ * After a rollback, the winner of the last vote reaches the referee only after more than a lease.
+ * It finds a record that looks sound, but lacks the jobs of the voters.
+ */
+function lateHeir(world: LockWorld): void {
+  const first = world.startAs('referee');
+  world.runUntil(35_000);
+  world.terminate(first, 'vanishes');
+  const old = world.startAs('old');
+  world.runUntil(75_000);
+  const applyAgain = applyForJob(world, old);
+  const heir = world.startAs('referee');
+  loseReferee(world, heir, world.choices.between(16_000, 20_000));
+  world.runFor(3000);
+  world.terminate(old, 'vanishes');
+  world.runFor(12_000);
+  applyAgain(heir);
+  world.runFor(20_000);
 }
 
 /** An old process misses its grant, and is cut off until the next process holds the lock. */

@@ -130,6 +130,14 @@ export const GRANT_MUTATIONS: readonly LockMutation[] = [
     instead: 'next.names.some(isNext)',
   },
   {
+    id: 'reserve-ahead',
+    what: 'a leader of the voters reserves tokens that are ahead of the clock',
+    kind: 'quick-foundings',
+    file: 'features/locks/leader/leader.ts',
+    text: 'this.#leastReserve(env)',
+    instead: 'TOKENS_RESERVED',
+  },
+  {
     id: 'no-reserve',
     what: 'a write reserves no tokens',
     kind: 'many-tokens',

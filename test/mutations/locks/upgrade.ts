@@ -59,6 +59,14 @@ export const UPGRADE_MUTATIONS: readonly LockMutation[] = [
     instead: 'ledger',
   },
   {
+    id: 'inheritance-expires',
+    what: 'the winner of the last vote forgets the ledger of the voters after a lease',
+    kind: 'late-heir',
+    file: 'features/locks/upgrade/referee-switch.ts',
+    text: 'return this.#victory &&',
+    instead: 'return !this.isHeir(now) ? undefined :',
+  },
+  {
     id: 'voters-stay',
     what: 'the winner of a vote takes the record without dropping the other voters',
     kind: 'old-voters-referee',
