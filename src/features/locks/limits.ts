@@ -13,6 +13,8 @@ export const LEASE_MS_MAX = 86_400_000;
 export const ABORT_MARGIN_MS = 1000;
 /** Covers steady clocks that err by 1 % in opposite directions. */
 export const CLOCK_MARGIN = 1.03;
+/** Difference between the wall clocks of machines that the loss of the ledger tolerates. */
+export const SKEW_MS = 1000;
 
 export const LOCK_NAME_BYTES_MAX = 128;
 /** Locks that are held at once in a cluster. The leader needs about 500 bytes for each. */

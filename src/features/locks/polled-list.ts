@@ -6,7 +6,7 @@
  * because the source may have handled it at any moment until the reply.
  */
 import type { Address } from '../../core/index.ts';
-import type { ProcessList } from './process-list.ts';
+import { SETTLE_MARGIN_MS, type ProcessList } from './process-list.ts';
 import { LEASE_MS } from './limits.ts';
 import { Renewals, type ListEntry } from './renewals.ts';
 
@@ -134,8 +134,6 @@ export class PolledList implements ProcessList {
 
 /** An entry outlasts a request that hangs, the request after it, and the interval before both. */
 const REQUESTS_PER_ENTRY = 2.5;
-/** The two rounds of a founding take up to 1 s each. */
-const SETTLE_MARGIN_MS = 2000;
 /** The clocks of this process and of the source may each err by 1 %. */
 const DRIFT = 0.03;
 /** Covers a step of the source's clock, or one renewal that the source loses in a failover. */

@@ -53,7 +53,7 @@ export function settleMsOf(staleMs: number): number {
   return Math.max(SETTLE_MS_MIN, staleMs + SETTLE_MARGIN_MS);
 }
 
-/** Half for the age of a lookup, half for a round of the election. */
+/** Covers the time from reading a list to the end of a founding's vote. */
 export const SETTLE_MARGIN_MS = 2000;
 /** Longer than a lease, because a holder need not be listed. */
 const SETTLE_MS_MIN = 12_000;

@@ -9,7 +9,7 @@ import { coverageMark, type NodeId } from '../../../core/index.ts';
 import type { LockEnv } from '../env.ts';
 import { Leader } from '../leader/leader.ts';
 import { aged, claimOnAll, merged, NO_LEDGER } from '../ledger.ts';
-import { CALLERS_MAX, CLOCK_MARGIN, LEASE_MS, TERM_MAX, wholeMs } from '../limits.ts';
+import { CALLERS_MAX, CLOCK_MARGIN, LEASE_MS, SKEW_MS, TERM_MAX, wholeMs } from '../limits.ts';
 import type { LocalNode } from '../local-node.ts';
 import type { Route } from '../messages.ts';
 import type { RefereeSwitch } from '../upgrade/referee-switch.ts';
@@ -320,6 +320,4 @@ const IDLE_RETRY_MS = 5000;
 /** A leader writes at most ten times a second, apart from a first twenty. */
 const SPACING_MS = 100;
 const BURST_MS = 2000;
-/** Difference between the wall clocks of machines that the loss of the record tolerates. */
-const SKEW_MS = 1000;
 const LATER_FORMAT = 'a later release has written the record of the referee: upgrade this process';

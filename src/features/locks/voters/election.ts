@@ -7,7 +7,7 @@
  */
 import { ANYONE, coverageMark, withoutStream, type Address } from '../../../core/index.ts';
 import { type LockEnv, Timer } from '../env.ts';
-import { TERM_MAX } from '../limits.ts';
+import { SKEW_MS, TERM_MAX } from '../limits.ts';
 import type { Route } from '../messages.ts';
 import { Arrivals } from './arrivals.ts';
 import type { LocalVoter } from './local-voter.ts';
@@ -288,5 +288,3 @@ const VOTE_MS = 400;
 const REPEAT_MS = 100;
 /** Older answers no longer describe the present. */
 const ROUND_MS = 1000;
-/** Difference between the wall clocks of machines that a founding tolerates. */
-const SKEW_MS = 1000;
