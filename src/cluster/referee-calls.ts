@@ -31,6 +31,10 @@ export class RefereeCalls {
     handle.events.on('lock-referee-asked', ({ text, version }) => {
       void this.#call(text === undefined ? undefined : { text, version });
     });
+    const bypasses = new ReportLimit(WARNING_INTERVAL_MS);
+    handle.events.on('lock-referee-bypassed', () => {
+      if (bypasses.add(handle.feature!.nowMs) > 0) handle.node.warn(BYPASSED);
+    });
     handle.events.on('instance-ended', () => {
       this.#onOutcome?.();
       this.#giveUp();
@@ -141,6 +145,10 @@ export function slowRefereeError(ms: number): HearsayError {
   return new HearsayError('REFEREE_FAILED', `referee: no answer within ${ms / 1000} s: ${advice}`);
 }
 
+const BYPASSED =
+  'referee: a process without it has started, so a cut of the network can give a lock two ' +
+  'holders: give all processes this release and the referee; in a rollback, end the locks with a ' +
+  'long `leaseMs` first, and delete the record before the referee is used again';
 /** A leader can try again before its leases end. */
 const ANSWER_MS_MAX = 5000;
 const WARNING_INTERVAL_MS = 60_000;

@@ -54,7 +54,11 @@ test.concurrent('DNS, voters, and a referee', { timeout }, async (context) => {
 
 test.concurrent('DNS, and a referee at once', { timeout }, async (context) => {
   const { deployment, both } = await startWithPostgres(context);
-  for (const version of [both, released(DNS)]) await deployment.rollTo(version);
+  const warnings = () => deployment.history.matching(/in a rollback/);
+  await deployment.rollTo(both);
+  context.expect(warnings()).toEqual([]);
+  await deployment.rollTo(released(DNS));
+  context.expect(warnings()).not.toEqual([]);
   await deployment.finish();
 });
 

@@ -68,5 +68,7 @@ export type LockEvent =
   | { readonly type: 'lock-referee-taken'; readonly term: number }
   /** The record is missing, damaged or older than one that this node has seen. */
   | { readonly type: 'lock-referee-reset' }
+  /** A process without the referee has started while the referee decides. */
+  | { readonly type: 'lock-referee-bypassed' }
   /** The wall clock of this node differs from that of the referee. */
   | { readonly type: 'lock-clock-differs'; readonly aheadMs: number };

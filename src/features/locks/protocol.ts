@@ -298,7 +298,8 @@ export class LockFeature implements Feature {
   #handleSync(env: LockEnv, from: Route, sync: Sync): void {
     const { node } = this;
     const { office, term } = node;
-    const { council } = this.voters;
+    const { council, refereeSwitch } = this.voters;
+    if (office !== undefined) refereeSwitch?.handleSync(env, sync);
     if (sync.hasSessions !== true)
       return office && this.#oldCallers.handleSync(env, office, from, sync);
     if (council !== undefined) return council.handleSync(env, from, sync);

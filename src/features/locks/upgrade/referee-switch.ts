@@ -16,13 +16,15 @@ import { aged, type Ledger } from '../ledger.ts';
 import { LEASE_MS } from '../limits.ts';
 import type { RefereeRecord } from '../referee/record.ts';
 import type { LocalVoter } from '../voters/local-voter.ts';
-import type { Grant } from '../voters/messages.ts';
+import type { Grant, Sync } from '../voters/messages.ts';
+import { RollbackWatch } from './rollback-watch.ts';
 
 export class RefereeSwitch {
   isOn = false;
   /** Time of the last change. */
   sinceMs = Infinity;
   readonly #node: LocalVoter;
+  readonly #rollbacks = new RollbackWatch();
   /** True if a process without the referee has shown itself since the switch last went off. */
   #hasSeenMixed = false;
   #victory: { readonly ledger: Ledger; readonly atMs: number } | undefined;
@@ -41,6 +43,7 @@ export class RefereeSwitch {
     const { now } = env;
     const { list, listedUntilMs } = this.#node;
     const followsVoters = this.followsVoters(now);
+    this.#rollbacks.checkList(env, list);
     if (listedUntilMs <= now || followsVoters) {
       this.turn(env, false);
       return void (this.#hasSeenMixed ||= followsVoters);
@@ -55,6 +58,11 @@ export class RefereeSwitch {
 
   handleGrant(env: LockEnv, { mandate, sentMs }: Grant): void {
     if (mandate === 'referee' && sentMs >= Math.floor(this.#node.seatedMs)) this.turn(env, true);
+  }
+
+  /** Takes a sync that this node gets as the leader. */
+  handleSync(env: LockEnv, sync: Sync): void {
+    this.#rollbacks.handleSync(env, sync, this.sinceMs);
   }
 
   handleVictory(env: LockEnv, ledger: Ledger): void {
