@@ -138,8 +138,7 @@ class Stage {
         reject: () => {},
         nextToken: () => ++this.#count,
         isObserver: () => false,
-        carry: () => false,
-        isRelayed: () => false,
+        post: (env, peer, message) => env.send(peer, message),
       });
       const env = new RecordingEnv<LockMessage, LockEvent>(
         book.peer(addressOf(name), nodeId(name.charCodeAt(0), seed)),

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { Alarm } from './alarm.ts';
 
-test('only an earlier time sets another timer, and an overtaken timer starts no second series', () => {
+test('only an earlier time sets another timer, and an overtaken one starts no series', () => {
   const times: number[] = [];
   const at = (now: number) => ({ now, after: (ms: number) => void times.push(now + ms) });
   const alarm = new Alarm(1);

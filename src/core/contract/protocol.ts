@@ -45,7 +45,7 @@ export type SendFailure = 'refused' | 'gone' | 'lost' | 'local';
 /**
  * End of a watch:
  * - `closed`: the other side has closed in order, as the end of a process does.
- * - `reset`: the connection broke, as behind a firewall that rejects, or a proxy may have closed it.
+ * - `reset`: the connection broke, as behind a firewall that rejects, or a proxy is between.
  * - `failed`: it did not open, or this node has aborted it.
  */
 export type Disconnection = 'closed' | 'reset' | 'failed';

@@ -1,6 +1,6 @@
 import { BoundedMap } from './bounded-map.ts';
 
-/** Merges the reports of a repeated problem: one per interval and cause, with the number of cases. */
+/** Merges reports of a repeated problem: one per interval and cause, with the number of cases. */
 export class ReportLimit {
   readonly #intervalMs: number;
   readonly #causesMax: number;

@@ -8,7 +8,7 @@
  * once a batch has arrived over TCP. While it is not, features use packets.
  *
  * If two members do not reach each other, a third one relays their batches. A relay is looked for
- * while messages are queued, and after `carry` has refused one. It stays until it is silent, or a
+ * while messages are queued, and after `post` has found no way. It stays until it is silent, or a
  * direct batch arrives.
  */
 import { Alarm, coverageMark, type Peer, type ResourceUsage } from '../../core/index.ts';
@@ -109,19 +109,6 @@ export class Channels {
   send(env: MembershipEnv, peer: Peer, message: CarriedMessage, deadlineMs?: number): void {
     const remote = this.#remotes.use(env, peer);
     if (remote !== undefined) this.#enqueue(env, remote, message, deadlineMs);
-  }
-
-  /**
-   * Queues a message of at most 56 kB that its feature repeats if it is lost. The member must know
-   * the type of the message, because it drops a whole batch with an unknown one.
-   *
-   * @returns false if the channel is full, or is neither open nor relayed. The caller then sends
-   * the message by packet or stream, and this node tries to {@link reach} the member.
-   */
-  carry(env: MembershipEnv, peer: Peer, message: Message): boolean {
-    if (this.#offer(env, peer, message)) return true;
-    this.reach(env, peer);
-    return false;
   }
 
   /**

@@ -29,7 +29,7 @@ function callers({ count = 3, latencyMs = 1, hasChannels = true } = {}) {
   const message: QueryAck = { type: 'query-receipt', id: 'a'.repeat(16), of: 'query' };
   let replies = 0;
   callee.queries.handleMessage = (env: MembershipEnv, from: Peer) =>
-    void callee.channels.carry(env, from, message);
+    callee.channels.post<QueryAck>(env, from, message, 'frequent');
   caller.queries.handleMessage = () => void replies++;
   /** Returns the number of calls that the channel took, and of replies. */
   const call = (times: number) => {
@@ -37,7 +37,9 @@ function callers({ count = 3, latencyMs = 1, hasChannels = true } = {}) {
     let taken = 0;
     for (let i = 0; i < times; i++) {
       const host = simulation.host('n1');
-      if (host.call((_node, env) => caller.channels.carry(env, caller.peer, message))) taken++;
+      const queuedBytes = caller.channels.queuedBytes(caller.peer);
+      host.call((_node, env) => caller.channels.post(env, caller.peer, message, 'frequent'));
+      if (caller.channels.queuedBytes(caller.peer) > queuedBytes) taken++;
       simulation.run(500);
     }
     return { taken, replies: replies - before };
@@ -54,7 +56,7 @@ const CUTS: Record<string, Fault> = {
 };
 
 test.each(Object.keys(CUTS).flatMap((cut) => [0, 4].map((calls) => [cut, calls] as const)))(
-  'carry finds and keeps a relay if a link %s after %i calls',
+  'post finds and keeps a relay if a link %s after %i calls',
   (cut, calls) => {
     const { call, isRelayed, simulation } = callers();
     call(calls);
@@ -67,14 +69,14 @@ test.each(Object.keys(CUTS).flatMap((cut) => [0, 4].map((calls) => [cut, calls] 
   },
 );
 
-test.each([{ count: 100 }, { count: 5, latencyMs: 60 }])('carry finds a relay with %o', (size) => {
+test.each([{ count: 100 }, { count: 5, latencyMs: 60 }])('post finds a relay with %o', (size) => {
   const { call, simulation } = callers(size);
   simulation.apply(CUTS['drops']!);
   call(8);
   expect(call(10)).toEqual({ taken: 10, replies: 10 });
 });
 
-test('carry finds another relay if the first one is cut off, too', () => {
+test('post finds another relay if the first one is cut off, too', () => {
   const { call, simulation } = callers({ count: 4 });
   for (const other of ['n0', 'n3']) {
     simulation.apply({ type: 'heal' });
@@ -84,7 +86,7 @@ test('carry finds another relay if the first one is cut off, too', () => {
   }
 });
 
-test('carry refuses all messages to a member without channels', () => {
+test('post queues nothing for a member without channels', () => {
   const { call, simulation } = callers({ hasChannels: false });
   expect(call(10).taken).toBe(0);
   simulation.apply(CUTS['drops']!);

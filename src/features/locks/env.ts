@@ -1,6 +1,7 @@
 /** What locks need from the node, and their timers and events. */
 import type { Book, Env, NodeId, Peer } from '../../core/index.ts';
 import type { MembershipEnv } from '../../membership/env.ts';
+import type { Use } from '../channel/protocol.ts';
 import type { CallMessage, JobResult, ReportedLock } from './messages.ts';
 import type { VoterMessage } from './voters/messages.ts';
 
@@ -25,8 +26,7 @@ export interface LockMembers {
   /** Returns a token for `sendReliably` that no other part of the node uses. */
   nextToken(): number;
   /** See `Channels`. */
-  carry(env: LockEnv, peer: Peer, message: LockMessage): boolean;
-  isRelayed(peer: Peer): boolean;
+  post(env: LockEnv, peer: Peer, message: LockMessage, use: Use): void;
 }
 
 /** Timer numbers. */

@@ -36,7 +36,6 @@ function membersOf(view: MembershipView, channels: Channels): LockMembers {
     checkRole: (name) => self.signer?.checkRole('jobs', name),
     reject: (env, peer) => view.refusals.reject(env, peer, 'role'),
     nextToken: () => view.nextSeq(),
-    carry: (env, peer, message) => channels.carry(env, peer, message),
-    isRelayed: (peer) => channels.isRelayed(peer),
+    post: (env, peer, message, use) => channels.post(env, peer, message, use),
   };
 }

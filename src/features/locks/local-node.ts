@@ -1,12 +1,12 @@
 /** What one node knows of the leader. Its roles as caller, leader and voter share this. */
 import { ROUNDING_MS, type Peer } from '../../core/index.ts';
+import type { Use } from '../channel/protocol.ts';
 import { callCodec } from './codec.ts';
 import { type LockEnv, type LockMembers, type LockMessage, Timer } from './env.ts';
 import type { Leader } from './leader/leader.ts';
 import { SILENCE_MS } from './limits.ts';
 import type { CallMessage, Mandate, Route } from './messages.ts';
 import type { ProcessList } from './process-list.ts';
-import { voterCodec } from './voters/codec.ts';
 
 export class LocalNode {
   readonly members: LockMembers;
@@ -87,15 +87,14 @@ export class LocalNode {
    * Messages of calls prefer the channel. Those of voters take it only for its relay, because a
    * stream that stalls would look like a node that has failed.
    */
-  send(env: LockEnv, to: Route, message: LockMessage): void {
-    if (this.isSelf(env, to)) return void this.inbox.push(message);
-    const { members } = this;
-    const peer = this.peerOf(to);
-    const isCall = isCallMessage(message);
-    if ((isCall || members.isRelayed(peer)) && members.carry(env, peer, message)) return;
-    const bytes = isCall ? callCodec.sizeOf(message) : voterCodec.sizeOf(message);
-    if (bytes <= PACKET_BYTES) env.send(peer, message);
-    else env.sendReliably(peer, message, members.nextToken());
+  send(
+    env: LockEnv,
+    to: Route,
+    message: LockMessage,
+    use: Use = isCallMessage(message) ? 'frequent' : 'rare',
+  ): void {
+    if (this.isSelf(env, to)) this.inbox.push(message);
+    else this.members.post(env, this.peerOf(to), message, use);
   }
 
   liveRoutes(): Route[] {
@@ -107,8 +106,6 @@ export function isCallMessage(message: LockMessage): message is CallMessage {
   return message.type in callCodec.numbers;
 }
 
-/** Leaves room for a signature. Longer messages, with many locks or jobs, take a stream. */
-const PACKET_BYTES = 1024;
 /** A node without a list only answers, so that it does not block a founding by silence. */
 const NO_LIST: ProcessList = {
   settleMs: 0,

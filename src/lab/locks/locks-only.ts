@@ -90,13 +90,17 @@ export const locksOnly: Design<
       reject: () => {},
       nextToken: () => ++token,
       isObserver: () => false,
-      carry: () => false,
-      isRelayed: () => false,
+      post(env, peer, message) {
+        if (codec.sizeOf(message) <= PACKET_BYTES) env.send(peer, message);
+        else env.sendReliably(peer, message, ++token);
+      },
     });
     return new LocksOnlyNode(locks);
   },
 };
 
+/** There are no channels, so longer messages, with many locks or jobs, take a stream. */
+const PACKET_BYTES = 1024;
 const CODECS = [callCodec, voterCodec] as unknown as readonly FeatureCodec<LockMessage>[];
 const TYPES = CODECS.flatMap((part) =>
   (Object.keys(part.numbers) as LockMessage['type'][]).map((type) => ({ type, part })),

@@ -67,7 +67,7 @@ export class Connection implements ConnectionEnd {
   #closeReason: SendFailure | undefined;
   #hasCarriedMessage = false;
   /**
-   * A proxy that restarts closes a watch as the end of a process does. So a node that was dialled at
+   * A proxy that restarts closes a watch as the end of a process does. A node that was dialled at
    * another address than its own says so, with a receipt. A watch gets no other receipts.
    */
   #proxyNotice: 'none' | 'due' | 'sent' | 'received' = 'none';

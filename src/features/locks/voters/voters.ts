@@ -74,7 +74,7 @@ export class Voters {
   /** Sends a sign of life. It has the calls of this node, unless the leader has sessions. */
   sendSync(env: LockEnv): void {
     const node = this.#node;
-    const { leader, term, seat, mayVote, isLeaving, members } = node;
+    const { leader, term, seat, mayVote, isLeaving } = node;
     const { calls, oldLeader, wantsList } = this.#client;
     const isUrgent = this.isSyncDue || isLeaving;
     const mayBeOld = node.mandate === undefined;
@@ -91,11 +91,11 @@ export class Voters {
       isUrgent,
       hasSessions: true,
     };
-    node.send(env, leader, sync);
+    // Others have named this leader, so a relay may reach it.
+    const isOverdue = mayBeOld && calls.size > 0 && !node.hasLeader(env.now);
+    node.send(env, leader, sync, isOverdue ? 'overdue' : 'rare');
     if (!mayBeOld || node.isSelf(env, leader)) return;
     if (wantsList) node.send(env, leader, { type: 'lock-inquiry', term });
-    // Others have named this leader, so a relay may reach it.
-    if (calls.size > 0 && !node.hasLeader(env.now)) members.carry(env, node.peerOf(leader), sync);
   }
 
   handle(
