@@ -49,6 +49,8 @@ export interface Platform extends LockPlatform {
     onChange: (addresses: readonly Address[]) => void,
     isAlone: () => boolean,
   ): () => void;
+  /** Resolves soon: true if a process has this TCP port, even a busy one. Optional. */
+  isListening?(address: Address): Promise<boolean>;
   /** Reports at intervals why a certificate is not valid, or that it is. Returns its stop. */
   watchCredentials?(report: (of: 'tls' | 'identity', why: string | undefined) => void): () => void;
   /** True if the data directory has all state and map entries of the last instance. */

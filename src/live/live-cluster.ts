@@ -37,6 +37,7 @@ import { Credentials } from './identity/credentials.ts';
 import { DataDir, type DataDirOptions } from './disk/data-dir.ts';
 import { logExpiry, logTrustChange } from './identity/grant-text.ts';
 import { Keys } from './keys/keys.ts';
+import { isListening } from './discovery/is-listening.ts';
 import { watchNames } from './discovery/name-watch.ts';
 import { SeedSource } from './discovery/seed-source.ts';
 import { isLive } from '../membership/api/member.ts';
@@ -242,6 +243,13 @@ export class LiveCluster implements Platform {
 
   async resolve(seeds: readonly string[], onFound?: OnFound): Promise<ResolvedSeeds> {
     return this.#advertised.resolveSeeds(seeds, onFound);
+  }
+
+  async isListening(address: Address): Promise<boolean> {
+    const { preset, tuning } = this.options;
+    const probeTimeoutMs = tuning.probeTimeoutMs ?? PRESETS[preset].probeTimeoutMs;
+    // Unlike a probe, it needs no time of the other process.
+    return isListening(ipOf(address), portOf(address), probeTimeoutMs / 2);
   }
 
   watch(

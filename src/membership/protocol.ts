@@ -270,6 +270,7 @@ export abstract class MembershipProtocol<M extends Message> {
         this.#reconnector.handleReplacedInstance(env, peer);
       return;
     }
+    this.view.seedReplies?.handleAbsence(env, this.view.book.addressOf(peer));
     if (this.#prober.handleSendFailure(env, peer, token, why)) return;
     if (this.#joinServer.handleSendFailure(env, peer, token, why)) return;
     this.#joinClient.handleSendFailure(env, token, why);
@@ -527,9 +528,8 @@ export abstract class MembershipProtocol<M extends Message> {
     return this.view.broadcasts.gossipRounds;
   }
 
-  /** The member that has accepted this node. */
-  protected get server(): Peer | undefined {
-    return this.#joinClient.server;
+  protected get askedSeeds(): Iterable<Address> {
+    return this.#joinClient.asked;
   }
 
   /** Sets `view.features` on first use. */
@@ -575,6 +575,7 @@ export abstract class MembershipProtocol<M extends Message> {
     const broadcast = this.#joinClient.hasJoined;
     const needsRefutation = this.#pushPull.handleState(env, from, page, broadcast);
     if (needsRefutation) this.#pingSender.sendRefutation(env, from);
+    if (page.last) this.view.seedReplies?.handleLastPage(env, from);
     if (this.#joinClient.handlePage(from, page)) this.#lifecycle.completeJoin(env, from);
     else if (page.last && from === this.#joinClient.server) this.#lifecycle.endBurst(env);
     this.#joinServer.sendTimeIfAhead(env, from);

@@ -54,12 +54,12 @@ test.concurrent('app.mjs ends cleanly at Ctrl-C while it waits for its lock', as
     const cluster = await joinCluster({ oneMachine: true });
     cluster.on('member-left', () => console.log('left'));
     await cluster.lock('migrations', () => new Promise(() => {
-      setInterval(async () => console.log('waiters', (await cluster.locks())[0].waiters.length), 50);
+      setInterval(async () => console.log('queue', (await cluster.locks())[0].waiters.length), 50);
     }));`;
   const holder = programOf('holder', holding, context)();
-  await holder.line(/^waiters 0$/);
+  await holder.line(/^queue 0$/);
   const app = programOf('waiter', APP, context)(ownHomeEnv(join(homes, 'holder')));
-  await holder.line(/^waiters 1$/);
+  await holder.line(/^queue 1$/);
   await app.kill('SIGINT');
   context.expect([await app.ended(), app.lines]).toEqual([0, []]);
   await holder.line(/^left$/);

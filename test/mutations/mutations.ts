@@ -118,6 +118,13 @@ export const MUTATIONS: readonly Mutation[] = [
     instead: "if (order <= 0 || (known !== undefined && entry.value === undefined)) return 'old';",
   },
   {
+    id: 'synced-with-newcomer',
+    what: 'nodes that start together take each other for synced members',
+    file: 'features/state/sync/initial-sync.ts',
+    text: 'const SILENCE_MS_MAX = 2000;',
+    instead: 'const SILENCE_MS_MAX = 0;',
+  },
+  {
     id: 'sync-without-deletions',
     what: 'a sync does not send deletions',
     file: 'features/state/sync/sync-responder.ts',

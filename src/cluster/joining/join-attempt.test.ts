@@ -35,6 +35,7 @@ async function attempt(
   const state = {
     stopped: false,
     aloneStarts: 0,
+    members: [] as { peer: number }[],
     askedMembers: [] as number[],
     starts: [] as NodeInstanceOptions[],
     reseeds: [] as string[],
@@ -47,11 +48,12 @@ async function attempt(
   };
   const protocol = {
     self: { address: own, tags: {} },
-    allMembers: () => [],
+    allMembers: () => state.members,
     checksum: () => 0,
     holdings: () => [],
     health: 0,
     enableProbeRecords() {},
+    startInitialSync() {},
     replaceSeeds: (_: unknown, addresses: readonly string[]) =>
       state.reseeds.push(addresses.join()),
     joinThrough: (_: unknown, peer: number) => state.askedMembers.push(peer),
@@ -322,7 +324,20 @@ test.for([
   'asks its first member at once only if it may start alone: %s',
   async ([startAloneAfterMs, asked]) => {
     const { emit, state } = await attempt({ startAloneAfterMs });
-    for (const peer of [7, 8]) emit({ type: 'member-joined', member: { peer } } as HearsayEvent);
+    for (const peer of [7, 8]) {
+      state.members.push({ peer });
+      emit({ type: 'member-joined' } as HearsayEvent);
+    }
     expect(state.askedMembers).toEqual(asked);
   },
 );
+
+test('asks its first member only after the seeds are known', async () => {
+  const options = { seeds: [], hasSeedsFunction: true, startAloneAfterMs: ALONE_MS };
+  const { emit, joining, state } = await attempt(options);
+  state.members.push({ peer: 7 });
+  emit({ type: 'member-joined' } as HearsayEvent);
+  expect(state.askedMembers).toEqual([]);
+  joining.handleReturnedSeeds([own, first]);
+  expect(state.askedMembers).toEqual([7]);
+});

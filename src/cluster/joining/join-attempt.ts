@@ -6,7 +6,7 @@
  * seeds are resolved again meanwhile, because a wrong DNS entry may be the cause.
  */
 import { HearsayError, UsageError } from '../../core/index.ts';
-import type { Address, HostEvent, NodeId, Peer } from '../../core/index.ts';
+import type { Address, HostEvent, NodeId } from '../../core/index.ts';
 import { IDENTITY_FAULTS } from '../../membership/identity/identity-faults.ts';
 import type { HearsayEvent } from '../protocol/features.ts';
 import type { IdentityEvent } from '../../membership/events.ts';
@@ -15,6 +15,7 @@ import { NodeInstance } from '../node-instance.ts';
 import type { Logger } from '../events/logger.ts';
 import type { AbortSignalLike } from '../../membership/api/node-handle.ts';
 import type { Platform } from '../platform.ts';
+import { checkSilentSeeds } from './check-silent-seeds.ts';
 import { rejectionText } from './rejection-text.ts';
 import { slowRefereeError } from '../referee-calls.ts';
 import { seedsError } from './returned-seeds.ts';
@@ -127,6 +128,8 @@ export class JoinAttempt implements SeedsListener {
     this.#resolved.add(FUNCTION);
     this.#found.set(FUNCTION, new Set(addresses));
     this.#contactSeeds();
+    // Such lists keep killed processes for a while, so the check does not wait for the join.
+    checkSilentSeeds(this.#platform, this.#instance);
   }
 
   handleSeedsFailure(error: HearsayError): void {
@@ -147,7 +150,10 @@ export class JoinAttempt implements SeedsListener {
     this.#cleanUps.add(instance.host.on((event) => this.#handleEvent(event)));
     this.#onOpened(instance);
     // The first command starts a simulated node, so all listeners must be there.
-    instance.command('join', (protocol) => protocol.enableProbeRecords());
+    instance.command('join', (protocol, env) => {
+      protocol.enableProbeRecords();
+      protocol.startInitialSync(env);
+    });
     if (hasSeedsFunction) this.#awaitSeedsFunction(this.#options.timeoutMs);
     else this.#startTimeouts(instance);
     this.#contactSeeds();
@@ -203,11 +209,13 @@ export class JoinAttempt implements SeedsListener {
    * Joins a node that has joined through this one, without waiting for the next round of requests.
    * The first of several new processes may find only the addresses of ended ones.
    */
-  #askFirstMember(instance: NodeInstance, member: Peer): void {
+  #askFirstMember(instance: NodeInstance): void {
     if (this.#hasAskedMember || this.#options.startAloneAfterMs === undefined) return;
-    if (instance.phase !== 'running' || this.#isRejected()) return;
+    if (instance.phase !== 'running' || this.#awaitsSeeds || this.#isRejected()) return;
+    const [member] = instance.protocol.allMembers(true);
+    if (member === undefined) return;
     this.#hasAskedMember = true;
-    instance.command('join', (protocol, env) => protocol.joinThrough(env, member));
+    instance.command('join', (protocol, env) => protocol.joinThrough(env, member.peer));
   }
 
   /** Resolves a seed again and again until the attempt is over. */
@@ -259,6 +267,7 @@ export class JoinAttempt implements SeedsListener {
     instance.command('reseed', (protocol, env) => {
       protocol.replaceSeeds(env, addresses, awaitsSeeds);
     });
+    this.#askFirstMember(instance);
   }
 
   /**
@@ -286,7 +295,7 @@ export class JoinAttempt implements SeedsListener {
       if (event.members === 1) this.#warnAboutNewCluster(instance);
       this.#succeed(instance);
     }
-    if (event.type === 'member-joined') this.#askFirstMember(instance, event.member.peer);
+    if (event.type === 'member-joined') this.#askFirstMember(instance);
     if (event.type === 'failed') this.#fail(toHearsayError(event.error));
     if (event.type === 'stopped') this.cancel(`the node stopped (${event.reason})`);
     const asksKnownMembers = this.#seeds.length === 0;

@@ -3,6 +3,7 @@ import type { AbortSignalLike } from '../../membership/api/node-handle.ts';
 import type { NodeInstance } from '../node-instance.ts';
 import type { Platform } from '../platform.ts';
 import type { Logger } from '../events/logger.ts';
+import { checkSilentSeeds } from './check-silent-seeds.ts';
 import type { JoinAttemptOptions } from './join-attempt.ts';
 
 /** Without `retry`, joining and loading the data share the timeout. */
@@ -20,7 +21,7 @@ export async function waitForData(
   try {
     const instance = await joined;
     if (instance.phase !== 'running') return;
-    instance.command('join', (protocol, env) => protocol.syncWithServer(env));
+    checkSilentSeeds(platform, instance);
     deadline ??= new JoinDeadline(platform, timeoutMs);
     await deadline.waitForData(instance, signal, logger);
   } finally {

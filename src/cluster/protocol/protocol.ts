@@ -1,5 +1,5 @@
 /** The protocol object of one node: membership, with all features. */
-import type { HeldEntry, LogRecord, Membership, Protocol } from '../../core/index.ts';
+import type { Address, HeldEntry, LogRecord, Membership, Protocol } from '../../core/index.ts';
 import type { Feature, FeatureDescriptor } from '../../features/kit/feature.ts';
 import { queriesFeature } from '../../features/queries/index.ts';
 import type { QueryFeature } from '../../features/queries/protocol.ts';
@@ -59,9 +59,26 @@ export class HearsayProtocol
     return this.feature(runOnceFeature);
   }
 
-  /** Gets the state and the map of the member that accepted this node. `synced` follows. */
-  syncWithServer(env: HearsayEnv): void {
-    this.data.startInitialSync(env, this.server);
+  /** Gets the state and the map of the cluster. Call it before the join. `synced` follows. */
+  startInitialSync(env: HearsayEnv): void {
+    this.data.startInitialSync(env, this.askedSeeds);
+  }
+
+  /** True from `startInitialSync` until `synced`. */
+  get isSyncing(): boolean {
+    return this.view.seedReplies !== undefined;
+  }
+
+  /** Seeds that the initial sync may wait for. */
+  get silentSeeds(): Address[] {
+    const replies = this.view.seedReplies;
+    if (replies === undefined) return [];
+    return replies.seniors.some((seed) => replies.wasMember(seed)) ? [] : replies.silent;
+  }
+
+  /** Stops waiting for the entries of a seed, because no process listens there. */
+  handleAbsentSeed(env: HearsayEnv, seed: Address): void {
+    this.view.seedReplies?.handleAbsence(env, seed);
   }
 
   /** Also removes the entries that are no longer trusted. */

@@ -82,7 +82,7 @@ export type StateEvent =
   | { readonly type: 'map-keys-unused'; readonly cause: UnusedCause; readonly count: number }
   /** One more member has a write that this node waits for. */
   | { readonly type: 'write-confirmed'; readonly id: number; readonly replicas: number }
-  /** This node has the entries of the member that accepted it. Only after `syncWithServer`. */
+  /** This node has the entries of a synced member. Only after `startInitialSync`. */
   | { readonly type: 'synced' }
   /**
    * Pending writes to the map were dropped, because this node could not join within three seconds.

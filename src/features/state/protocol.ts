@@ -5,7 +5,7 @@ import { KEY_BYTES_MAX, type Entry, type MapEntry, type StateEntry } from './ent
 import type { Tags } from '../../membership/members/member-info.ts';
 import type { SetChecksum } from './reconcile/reconciliation-set.ts';
 import { UsageError, textBytes } from '../../core/index.ts';
-import type { HeldEntry, ResourceUsage, LogRecord, Peer } from '../../core/index.ts';
+import type { Address, HeldEntry, ResourceUsage, LogRecord, Peer } from '../../core/index.ts';
 import { isLive } from '../../membership/members/member-events.ts';
 import type { Member } from '../../membership/events.ts';
 import type { Feature } from '../kit/feature.ts';
@@ -52,7 +52,7 @@ export class StateFeature implements Feature {
     this.#mail = new EntryMail(view, channels, this.#replica, this.#antiEntropy);
     this.#pendingWrites = new PendingMapWrites(view, this.#replica, this.#antiEntropy);
     this.replicaWaits = new ReplicaWaits(view, channels, this.#replica, this.#mail);
-    this.#initialSync = new InitialSync(view, this.#antiEntropy, this.#largeValues.fetcher);
+    this.#initialSync = new InitialSync(view, this.#antiEntropy, this.#replica);
   }
 
   /**
@@ -172,9 +172,9 @@ export class StateFeature implements Feature {
     return this.#replica.table.digests.checksum;
   }
 
-  /** Syncs with the member that accepted this node. The event `synced` follows. */
-  startInitialSync(env: StateEnv, server: Peer | undefined): void {
-    this.#initialSync.start(env, server);
+  /** Syncs when this node has joined. The event `synced` follows. */
+  startInitialSync(env: StateEnv, askedSeeds: Iterable<Address>): void {
+    this.#initialSync.start(env, askedSeeds);
   }
 
   restore(env: StateEnv, records: readonly LogRecord[], absentMs: number): void {
@@ -195,6 +195,7 @@ export class StateFeature implements Feature {
   handleJoined(env: StateEnv): void {
     this.#replica.handleJoined(env);
     this.#pendingWrites.handleJoined(env);
+    this.#initialSync.handleJoined(env);
     this.#antiEntropy.scheduleSync(env);
   }
 
@@ -229,6 +230,7 @@ export class StateFeature implements Feature {
         break;
       }
       default: {
+        if (message.type === 'data-compare' && this.#initialSync.delays(env, from, message)) break;
         this.#handleOutcome(env, this.#antiEntropy.handleMessage(env, from, message));
         this.#initialSync.handleMessage(env, from, message);
       }
@@ -342,7 +344,7 @@ export class StateFeature implements Feature {
     this.#replica.log.reportUnused(env);
     if (outcome === undefined) return;
     this.#pendingWrites.markReady(env);
-    this.#initialSync.handleOutcome(env);
+    this.#initialSync.handleOutcome(env, outcome);
   }
 
   #handleGossip(env: StateEnv, from: Peer, entries: readonly Entry[]): void {

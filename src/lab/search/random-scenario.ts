@@ -23,6 +23,7 @@ import { BOUND_MS, SEARCH_TARGETS, type SearchTarget } from './search-targets.ts
 import { firstSeedFails } from './node-faults.ts';
 import { topicEvents } from './topic-events.ts';
 import { minorityFaults } from './minority-faults.ts';
+import { newcomers } from './newcomers.ts';
 import { Choices, ScenarioChoices, type FaultGenerator } from './scenario-choices.ts';
 
 export const FAULT_SETS = ['all', 'half-broken'] as const;
@@ -47,6 +48,7 @@ export function randomScenario(options: RandomScenarioOptions): Scenario {
   const { seed, design, build } = options;
   const target = targetOf(design);
   if (hasBrokenMinority(options)) return minorityScenario(options, target);
+  if (hasNewcomers(options)) return newcomerScenario(options, target);
   const random = new Xoshiro128(seed, 'search');
   const nodes = options.nodes ?? size(random);
   const isFounded = random.float() < SEED_REPLACED;
@@ -159,6 +161,28 @@ function minorityScenario(options: RandomScenarioOptions, target: SearchTarget):
   };
 }
 
+function hasNewcomers({ design, nodes, seed }: RandomScenarioOptions): boolean {
+  const isPossible = design === 'hearsay' && nodes === undefined;
+  return isPossible && new Xoshiro128(seed, 'growth').float() < NEWCOMERS;
+}
+
+/** A cluster with default options and a map, which several nodes join at once. */
+function newcomerScenario(options: RandomScenarioOptions, target: SearchTarget): Scenario {
+  const { seed, design, build } = options;
+  const random = new Xoshiro128(seed, 'search');
+  return {
+    version: 1,
+    build,
+    seed,
+    design,
+    config: { seeds: [addressOf(0)] },
+    ...newcomers(seed, Math.max(3, size(random))),
+    network: randomNetwork(random),
+    untilMs: LENGTH_MS_MIN,
+    checks: [...CHECKS, ...target.checks],
+  };
+}
+
 /**
  * Activity of programs. Each kind has a separate random stream, so that the rest stays the same.
  */
@@ -255,6 +279,8 @@ const CHECKS: readonly ScenarioCheck[] = [
 /** Fraction of scenarios in which only a minority has faults. */
 const BROKEN_MINORITY = 0.1;
 const MINORITY_NODES_MIN = 3;
+/** Fraction of scenarios in which several nodes join at once, without other faults. */
+const NEWCOMERS = 0.03;
 /** Fraction of scenarios with the option `zones`. */
 const ZONED = 0.25;
 /** Fraction of scenarios in which the only seed is replaced at the end. */

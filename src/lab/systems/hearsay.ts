@@ -18,6 +18,7 @@ import { auditReplacements } from '../audits/replacement-audit.ts';
 import { auditRings } from '../audits/ring-audit.ts';
 import { auditJobs } from '../audits/run-once-audit.ts';
 import { auditSends } from '../audits/send-audit.ts';
+import { auditSyncs } from '../audits/sync-audit.ts';
 import { auditTopics } from '../audits/topic-audit.ts';
 import { auditWrites } from '../audits/write-audit.ts';
 import {
@@ -91,6 +92,8 @@ const hearsayRuns = scenarioDesign(
     },
     /** Exchanges state from now on, as agents do. Otherwise a node begins with an entry. */
     sync: (protocol) => void protocol.data,
+    /** Loads the state and the map, as `joinCluster` does. Give it at the start of the node. */
+    'first-sync': (protocol, env) => protocol.startInitialSync(env),
     /** Listens to events, as a program does. Otherwise a node begins with the first event. */
     listen: (protocol, env) => protocol.topics.start(env),
     /** Argument: `key=text*times`. The key may be empty. */
@@ -112,6 +115,7 @@ const hearsayRuns = scenarioDesign(
     auditTopics(simulation),
     auditValues(simulation),
     auditWrites(simulation),
+    auditSyncs(simulation),
     auditDepartures(simulation),
     auditReplacements(simulation),
     auditForgeries(simulation),

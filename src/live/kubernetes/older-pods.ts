@@ -2,13 +2,12 @@
  * Refuses a pod that has only the Leases while older pods have only DNS, because both would grant
  * locks. It sees the older pods only behind a Service with the name of the Lease.
  */
-import { once } from 'node:events';
-import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { PORT_DEFAULT } from '../../cluster/options/join-cluster-options.ts';
 import type { RefereeRequest } from '../../cluster/options/referee.ts';
 import { parseHostPort, UsageError } from '../../core/index.ts';
 import { kubernetesNamespace } from '../discovery/container.ts';
+import { isListening } from '../discovery/is-listening.ts';
 import { createNameResolver, withOneFamily } from '../discovery/name-resolver.ts';
 import { refereeError } from './api-server.ts';
 import { addressesOf, ENTRIES_MAX } from './lease-seeds.ts';
@@ -59,10 +58,7 @@ async function findOlderPod(
 
 /** Returns the address if it accepts a connection at the port of hearsay. */
 async function ifListening(host: string): Promise<string[]> {
-  const socket = connect({ host, port: PORT_DEFAULT, signal: AbortSignal.timeout(CONNECT_MS_MAX) });
-  const isOpen = await once(socket, 'connect').then(Boolean, () => false);
-  socket.destroy();
-  return isOpen ? [host] : [];
+  return (await isListening(host, PORT_DEFAULT, CONNECT_MS_MAX)) ? [host] : [];
 }
 
 /** A network policy may keep this pod from DNS. */

@@ -46,6 +46,11 @@ export class JoinClient {
     return this.#acceptedBy;
   }
 
+  /** Seeds with an open request. */
+  get asked(): Iterable<Address> {
+    return this.#joinsSent?.values() ?? [];
+  }
+
   /** Returns the new ones. */
   addSeeds(env: MembershipEnv, seeds: Iterable<Address>): Address[] {
     const given = [...seeds];
@@ -169,6 +174,7 @@ export class JoinClient {
   #sendJoin(env: MembershipEnv, seed: Address): void {
     const token = this.#view.nextSeq();
     (this.#joinsSent ??= new Map()).set(token, seed);
+    this.#view.seedReplies?.noteRequest(seed, env.now);
     const message = { type: 'join', info: this.#view.self.info } as const;
     env.sendReliably(this.#anyPeerAt(seed), message, token, 'bulk');
   }
@@ -181,6 +187,7 @@ export class JoinClient {
   /** Handles the reply of a seed. Only the first acceptance counts. */
   handleJoinReply(env: MembershipEnv, from: Peer, reply: JoinReply): void {
     const { self, clusterClock, roster } = this.#view;
+    this.#view.seedReplies?.handleReply(from, reply);
     // A node that started a cluster alone takes over the time, too, until a member shares its own.
     const isTimeShared = self.isClockConfirmed && roster.size > 1;
     const adoptsTime = this.hasJoined ? !isTimeShared : this.#acceptedBy === undefined;

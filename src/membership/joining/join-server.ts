@@ -42,6 +42,7 @@ export class JoinServer {
       return;
     }
     this.#pingSender.noteInboundStream(env, from); // The joining node opened a connection.
+    this.#view.seedReplies?.handleJoin(env, from);
     this.#view.clusterClock.receiveGeneration(env, info.generation);
     for (const { joiningNode } of this.#allPending()) if (joiningNode === from) return;
     if (this.pendingCount >= PENDING_JOINS_MAX || !env.keep(from)) {

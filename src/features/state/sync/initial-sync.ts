@@ -1,78 +1,182 @@
 /**
  * First sync after this node has joined, which `joinCluster` awaits.
  *
- * The member that accepted this node sends its entries by itself. So this node compares entries
- * with it until they are equal, over the same stream as its own announcement: when the answer
- * comes, that member also lists this node. Then it waits for large values that are in transfer.
+ * It must be with a member that is synced itself. So this node compares entries with a senior seed
+ * (see `SeedReplies`), and delays its own answers to comparisons until it is synced. If all seeds
+ * are newcomers or absent, the cluster is new, and its nodes compare with each other.
+ *
+ * A seed sends its entries by itself. So this node compares until they are equal, over the same
+ * stream as its own announcement. Then it waits for large values that are in transfer.
  */
-import type { Peer } from '../../../core/index.ts';
+import type { Address, NodeId, Peer } from '../../../core/index.ts';
 import { type StateEnv, Timer } from '../env.ts';
+import { SeedReplies } from '../../../membership/joining/seed-replies.ts';
 import type { MembershipView } from '../../../membership/members/membership-view.ts';
-import type { ChunkMessage } from '../large-values/messages.ts';
-import type { StateMessage } from '../messages.ts';
+import type { StateChecksum, StateMessage } from '../messages.ts';
+import { isSameChecksum } from '../reconcile/reconciliation-set.ts';
+import type { StateReplica } from '../state-replica.ts';
 import type { AntiEntropy } from './anti-entropy.ts';
-import type { ValueFetcher } from '../large-values/value-fetcher.ts';
+import type { SyncOutcome } from './sync-initiator.ts';
 
 export class InitialSync {
   readonly #view: MembershipView;
   readonly #antiEntropy: AntiEntropy;
-  readonly #fetcher: ValueFetcher;
-  #step: 'idle' | 'entries' | 'values' = 'idle';
+  readonly #replica: StateReplica;
+  #step: 'idle' | 'joining' | 'entries' | 'values' = 'idle';
+  /** The member that accepted this node. */
   #server: Peer | undefined;
+  /** The member with which this node compares. */
+  #partner: Peer | undefined;
   #rounds = 0;
+  #nextRoundMs = 0;
+  #partialSyncs = 0;
+  /** Last time with a sign that the entries will come. */
+  #progressMs = -Infinity;
+  /** Comparisons of other nodes that wait for an answer. */
+  #delayed: Map<NodeId, readonly [Address, StateChecksum]> | undefined;
   /** Large values that were missing when the entries were complete, by `contentKey`. */
   #missingValues: string[] = [];
 
-  constructor(view: MembershipView, antiEntropy: AntiEntropy, fetcher: ValueFetcher) {
+  constructor(view: MembershipView, antiEntropy: AntiEntropy, replica: StateReplica) {
     this.#view = view;
     this.#antiEntropy = antiEntropy;
-    this.#fetcher = fetcher;
+    this.#replica = replica;
   }
 
-  /** Emits `synced` when it is complete. `server`: the member that accepted this node. */
-  start(env: StateEnv, server: Peer | undefined): void {
-    this.#step = 'entries';
-    this.#server = server;
-    this.handleTimer(env);
+  /** Emits `synced` when it is complete. `asked`: seeds that have got a join request already. */
+  start(env: StateEnv, asked: Iterable<Address>): void {
+    if (this.#step !== 'idle') return;
+    this.#step = 'joining';
+    this.#progressMs = env.now;
+    this.#view.seedReplies = new SeedReplies(this.#view.book, (later) => this.#advance(later));
+    for (const seed of asked) this.#replies.noteRequest(seed, env.now);
+    if (this.#view.selfSlot >= 0) this.handleJoined(env);
   }
 
-  handleMessage(env: StateEnv, from: Peer, message: StateMessage | ChunkMessage): void {
-    if (this.#step !== 'entries' || from !== this.#server) return;
-    // It compares, too, so its entries are coming. Two syncs would bring each entry twice.
-    if (message.type === 'data-compare') this.#antiEntropy.cancelSync(from);
-    if (message.type === 'data-page' && message.last) this.#antiEntropy.syncWith(env, from, true);
+  /** Waits a turn if there is a server, because the announcement of this node must go first. */
+  handleJoined(env: StateEnv): void {
+    if (this.#step !== 'joining') return;
+    this.#server = this.#view.self.greeter;
+    if (this.#server === undefined) this.handleTimer(env);
+    else env.after(0, Timer.InitialSync);
+  }
+
+  /** Returns true if the answer must wait, because the sender would take it for all entries. */
+  delays(env: StateEnv, from: Peer, message: StateChecksum): boolean {
+    if (this.#mayAnswer(env, from)) return false;
+    const { book } = this.#view;
+    const delayed = (this.#delayed ??= new Map());
+    if (delayed.size < DELAYED_MAX)
+      delayed.set(book.nodeIdOf(from), [book.addressOf(from), message]);
+    return true;
+  }
+
+  handleMessage(env: StateEnv, from: Peer, message: StateMessage): void {
+    if (this.#step !== 'entries' || from !== this.#partner) return;
+    if (message.type === 'data-symbols' || message.type === 'data-ask') {
+      // The next round would start this comparison again.
+      this.#nextRoundMs = env.now + this.#view.config.probeTimeoutMs / 2;
+    } else if (message.type === 'data-page') {
+      if (message.entries.length > 0 && this.#isWaiting(env)) this.#progressMs = env.now;
+      if (message.last) this.#antiEntropy.syncWith(env, from, true);
+    } else if (message.type === 'data-compare' && !this.#replies.isNewcomer(from)) {
+      // It compares, too, so its entries are coming. Two syncs would bring each entry twice.
+      const { checksum } = this.#replica.table.digests;
+      if (!isSameChecksum(message.checksum, checksum)) this.#antiEntropy.cancelSync(from);
+    }
   }
 
   /** A sync is complete that this node started. */
-  handleOutcome(env: StateEnv): void {
+  handleOutcome(env: StateEnv, { isPartial, peer }: SyncOutcome): void {
     if (this.#step !== 'entries') return;
+    if (this.#replies.isNewcomer(peer) && this.#isWaiting(env)) return;
+    if (isPartial && this.#partialSyncs++ < PARTIAL_SYNCS_MAX) return;
     this.#step = 'values';
-    this.#missingValues = this.#fetcher.missingKeys;
-    this.#checkValues(env);
+    this.#missingValues = this.#replica.visible.largeValues.fetcher.missingKeys;
+    this.#advance(env);
   }
 
-  /** Compares again, because packets may be lost, or checks if large values have arrived. */
   handleTimer(env: StateEnv): void {
-    if (this.#step === 'values') this.#checkValues(env);
-    if (this.#step !== 'entries') return;
-    const { roster } = this.#view;
-    if (roster.live <= 1) return this.#finish(env);
-    if (this.#server === undefined || !roster.isLivePeer(this.#server)) {
-      this.#server = roster.info(this.#view.pickReachable(env.random))?.peer;
+    if (this.#step === 'joining') this.#step = 'entries';
+    this.#advance(env);
+    if (this.#step !== 'idle') env.after(CHECK_MS, Timer.InitialSync);
+  }
+
+  get #replies(): SeedReplies {
+    return this.#view.seedReplies!;
+  }
+
+  #advance(env: StateEnv): void {
+    if (this.#step === 'entries') this.#compare(env);
+    else if (this.#step === 'values') this.#checkValues(env);
+    for (const [nodeId, [address, message]] of this.#delayed ?? []) {
+      const peer = this.#view.book.peer(address, nodeId);
+      if (!this.#mayAnswer(env, peer)) continue;
+      this.#delayed?.delete(nodeId);
+      this.#antiEntropy.handleMessage(env, peer, message);
     }
-    if (this.#server !== undefined) this.#antiEntropy.syncWith(env, this.#server, true);
-    env.after(RETRY_MS * (1 << Math.min(this.#rounds++, 3)), Timer.InitialSync);
+  }
+
+  /** Compares with a new partner at once, and then again, because packets may be lost. */
+  #compare(env: StateEnv): void {
+    const { roster } = this.#view;
+    const isServerLive = this.#server !== undefined && roster.isLivePeer(this.#server);
+    const server = isServerLive ? this.#server : undefined;
+    const { seniors } = this.#replies;
+    const senior = seniors.find((peer) => roster.isLivePeer(peer));
+    // It has joined before this node, so such waits cannot form a circle, and need no limit.
+    if (senior !== undefined && senior === server && this.#replies.wasMember(senior))
+      this.#progressMs = env.now;
+    const isWaiting = this.#isWaiting(env);
+    // A silent seed may be the only one with the entries.
+    if (isWaiting && seniors.length === 0 && this.#server !== undefined) return;
+    if (roster.live <= 1) return this.#finish(env);
+    const chosen = senior ?? (isWaiting ? undefined : server);
+    if (chosen !== undefined && chosen !== this.#partner) this.#rounds = 0;
+    else if (env.now < this.#nextRoundMs) return;
+    this.#partner = chosen ?? roster.info(this.#view.pickReachable(env.random))?.peer;
+    if (this.#partner !== undefined) this.#antiEntropy.syncWith(env, this.#partner, true);
+    const doublings = chosen === undefined && isWaiting ? 0 : Math.min(this.#rounds++, 3);
+    this.#nextRoundMs = env.now + RETRY_MS * (1 << doublings);
+  }
+
+  /** True while there is reason to expect the entries of a synced member. */
+  #isWaiting(env: StateEnv): boolean {
+    const replies = this.#replies;
+    if (!this.#hasPatience(env)) return false;
+    return this.#step === 'joining' || replies.seniors.length > 0 || replies.silent.length > 0;
+  }
+
+  #hasPatience({ now }: StateEnv): boolean {
+    const { askedMs, seniors } = this.#replies;
+    const hasSenior = seniors.some((peer) => this.#view.roster.isLivePeer(peer));
+    return now - Math.max(this.#progressMs, askedMs) < (hasSenior ? SENIOR_MS_MAX : SILENCE_MS_MAX);
+  }
+
+  #mayAnswer(env: StateEnv, to: Peer): boolean {
+    if (this.#step === 'idle') return true;
+    if (this.#step === 'values') return !this.#replies.isNewcomer(to);
+    // A senior seed knows that this node is new.
+    if (this.#replies.isSenior(to) || !this.#hasPatience(env)) return true;
+    if (this.#isWaiting(env)) return false;
+    // The server is a newcomer. If it asked first, it may be waiting for this node, and otherwise
+    // for a seed that this node does not know.
+    const server = this.#server;
+    return (
+      server === undefined || this.#replies.hasAskedFirst(server) || this.#replies.hasReplied(to)
+    );
   }
 
   #checkValues(env: StateEnv): void {
+    const { fetcher } = this.#replica.visible.largeValues;
     const keys = this.#missingValues;
-    while (keys.length > 0 && !this.#fetcher.isMissing(keys.at(-1)!)) keys.pop();
-    if (keys.length > 0 && this.#fetcher.isReceiving) env.after(CHECK_MS, Timer.InitialSync);
-    else this.#finish(env);
+    while (keys.length > 0 && !fetcher.isMissing(keys.at(-1)!)) keys.pop();
+    if (keys.length === 0 || !fetcher.isReceiving) this.#finish(env);
   }
 
   #finish(env: StateEnv): void {
     this.#step = 'idle';
+    this.#view.seedReplies = undefined;
     env.emit({ type: 'synced' });
   }
 }
@@ -80,3 +184,11 @@ export class InitialSync {
 /** Longer than most round trips. */
 const RETRY_MS = 250;
 const CHECK_MS = 20;
+/** Wait for a silent seed. A single node without `name` waits as long before it starts alone. */
+const SILENCE_MS_MAX = 2000;
+/** Wait for a senior seed that is not synced. It ends, because seeds can form a circle. */
+const SENIOR_MS_MAX = 5000;
+/** Further nodes repeat their comparisons. */
+const DELAYED_MAX = 64;
+/** A key that changes all the time is missing in each sync. */
+const PARTIAL_SYNCS_MAX = 4;

@@ -23,6 +23,9 @@ import type { SymbolPreparation } from './symbol-preparation.ts';
 
 /** Result of a completed sync. */
 export interface SyncOutcome {
+  readonly peer: Peer;
+  /** True if fewer entries have arrived than this node lacked, as after a lost packet. */
+  readonly isPartial: boolean;
   /** Number of entries that were new to this node. */
   readonly added: number;
   readonly theirStatus: MapStatus;
@@ -53,7 +56,13 @@ export class SyncInitiator {
   sendChecksum(env: StateEnv, to: Peer, byStream: boolean): void {
     removeOldSessions(this.sessions, env.now, INITIATOR_SESSIONS_MAX);
     this.sessions.delete(to);
-    this.sessions.set(to, { activeMs: env.now, decoder: undefined, changes: 0, added: 0 });
+    this.sessions.set(to, {
+      activeMs: env.now,
+      decoder: undefined,
+      changes: 0,
+      added: 0,
+      lacking: 0,
+    });
     const { mapStatus, table } = this.#replica;
     const { checksum } = table.digests;
     const message: StateChecksum = { type: 'data-compare', checksum, mapStatus };
@@ -64,7 +73,9 @@ export class SyncInitiator {
   handleEqual(from: Peer, { checksum, mapStatus }: StateEqual): SyncOutcome | undefined {
     const { table } = this.#replica;
     if (isSameChecksum(checksum, table.digests.checksum)) table.markShared();
-    return this.sessions.delete(from) ? { added: 0, theirStatus: mapStatus } : undefined;
+    return this.sessions.delete(from)
+      ? { peer: from, isPartial: false, added: 0, theirStatus: mapStatus }
+      : undefined;
   }
 
   handleSymbols(env: StateEnv, from: Peer, message: StateSymbols): SyncOutcome | undefined {
@@ -100,6 +111,7 @@ export class SyncInitiator {
       case 'done':
         return this.#exchangeDifference(env, from, session, message.mapStatus);
       case 'exhausted':
+        session.lacking = message.entryCount - this.#replica.table.digests.size;
         this.#sendAllEntries(env, from, message.mapStatus);
         return undefined;
       case 'invalid':
@@ -113,27 +125,30 @@ export class SyncInitiator {
   handleEntries(
     env: StateEnv,
     from: Peer,
-    { last, mapStatus: theirStatus }: StateEntries,
+    { entries, last, mapStatus: theirStatus }: StateEntries,
     added: number,
   ): SyncOutcome | undefined {
     const session = this.sessions.get(from);
     if (session?.decoder === undefined) return undefined;
     session.added += added;
+    session.lacking -= entries.length;
     session.activeMs = env.now;
     this.sessions.delete(from);
     if (!last) {
       this.sessions.set(from, session); // The oldest session stays the first one.
       return undefined;
     }
-    return { added: session.added, theirStatus };
+    const isPartial = session.lacking > 0 || session.decoder.state === 'more';
+    return { peer: from, isPartial, added: session.added, theirStatus };
   }
 
   #exchangeDifference(
     env: StateEnv,
     to: Peer,
-    { changes, decoder }: InitiatorSession,
+    session: InitiatorSession,
     theirStatus: MapStatus,
   ): SyncOutcome | undefined {
+    const { changes, decoder } = session;
     const { onlyHere, onlyThereIds: ids } = decoder!.difference!;
     const { completeness, table } = this.#replica;
     const rows: EntryRow[] = [];
@@ -147,8 +162,9 @@ export class SyncInitiator {
     if (rows.length > 0) this.#responder.sendEntries(env, to, rows);
     if (ids.length === 0) {
       this.sessions.delete(to);
-      return { added: 0, theirStatus };
+      return { peer: to, isPartial: false, added: 0, theirStatus };
     }
+    session.lacking = ids.length;
     const request = { type: 'data-ask', symbolsEnd: 0, ids } as const;
     if (ids.length <= IDS_PER_PACKET) env.send(to, request);
     else env.sendReliably(to, request, this.#view.nextSeq(), 'bulk');
@@ -175,6 +191,8 @@ interface InitiatorSession {
   /** Changes of the table when the decoder was created. */
   changes: number;
   added: number;
+  /** Minimum number of entries that are still to come. */
+  lacking: number;
 }
 
 /** A node syncs with one member at a time, and with each joining node that it serves. */

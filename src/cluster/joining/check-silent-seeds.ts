@@ -1,0 +1,21 @@
+import type { Address } from '../../core/index.ts';
+import type { NodeInstance } from '../node-instance.ts';
+import type { Platform } from '../platform.ts';
+
+/** A silent seed may be a busy member with the data, or the address of a machine that has gone. */
+export function checkSilentSeeds(platform: Platform, instance: NodeInstance): void {
+  if (platform.isListening === undefined) return;
+  const check = async (seed: Address): Promise<void> => {
+    if ((await platform.isListening?.(seed)) || instance.phase !== 'running') return;
+    instance.command('join', (protocol, env) => protocol.handleAbsentSeed(env, seed));
+  };
+  const cancel = platform.after(REPLY_MS, () => {
+    for (const seed of instance.protocol.silentSeeds.slice(0, CHECKS_MAX)) void check(seed);
+  });
+  void instance.synced.then(cancel);
+}
+
+/** Most seeds reply sooner, and need no check. */
+const REPLY_MS = 50;
+/** As many as one round of join requests has. */
+const CHECKS_MAX = 64;

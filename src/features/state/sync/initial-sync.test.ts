@@ -1,0 +1,59 @@
+import { expect, test, type TestContext } from 'vitest';
+import { World } from '../../../entries/testing.ts';
+
+const KEYS = 200;
+type Seeds = Readonly<Record<string, string>>;
+const addressOf = (name: string): string => `10.0.0.${'abcdz'.indexOf(name) + 1}:7946`;
+
+function setUp({ onTestFinished }: TestContext) {
+  const world = new World({ seed: 1 });
+  onTestFinished(() => world.close());
+  /** Starts nodes, whose seeds are letters. Returns the keys that each has when it is synced. */
+  const start = async (nodes: Seeds, writes = 0): Promise<number[]> => {
+    const counts: number[] = [];
+    for (const [name, letters] of Object.entries(nodes)) {
+      const seeds = letters.split('').map(addressOf);
+      world.start(name, async ({ joinCluster }) => {
+        const cluster = await joinCluster({ name, seeds, startAloneAfterMs: 2000 });
+        await cluster.synced;
+        for (let i = 0; i < writes; i++) await cluster.map.set(`${i}`, i);
+        counts.push([...cluster.map].length);
+      });
+    }
+    await world.until(() => counts.length === Object.keys(nodes).length);
+    return counts;
+  };
+  return { world, start };
+}
+
+test.for<Seeds>([
+  { b: 'abcd', c: 'abcd', d: 'abcd' },
+  { b: 'a', c: 'ab', d: 'abc' },
+  { b: 'a', c: 'b', d: 'b' },
+  { b: 'a', c: 'b', d: 'c' },
+])('newcomers get the map of a busy member: %o', async (nodes, context) => {
+  const { world, start } = setUp(context);
+  await start({ a: '' }, KEYS);
+  world.apply({ type: 'pause', node: 'a' });
+  world.schedule({ atMs: world.elapsedMs + 800, type: 'resume', node: 'a' });
+  expect(await start(nodes)).toEqual([KEYS, KEYS, KEYS]);
+});
+
+test.for<Seeds>([
+  { a: 'abc', b: 'abc', c: 'abc' },
+  { a: 'ab', b: 'ab', c: 'ab' },
+  { a: 'a', b: 'ab', c: 'abc' },
+])('a new cluster waits for no timer: %o', async (nodes, context) => {
+  const { world, start } = setUp(context);
+  await start(nodes);
+  expect(world.elapsedMs).toBeLessThan(250);
+});
+
+test.for<Seeds>([
+  { a: 'b', b: 'c', c: 'a' },
+  { a: 'abcz', b: 'abcz', c: 'abcz' },
+])('the wait for a synced member ends if there is none: %o', async (nodes, context) => {
+  const { world, start } = setUp(context);
+  await start(nodes);
+  expect(world.elapsedMs).toBeLessThan(5500);
+});
