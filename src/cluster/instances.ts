@@ -3,6 +3,7 @@ import { HearsayError, notRunningError } from '../core/index.ts';
 import { faultText } from '../membership/identity/trust.ts';
 import type { HearsayProtocol } from './protocol/protocol.ts';
 import type { Tags } from '../membership/members/member-info.ts';
+import { busySeedText } from './joining/check-silent-seeds.ts';
 import { joinMoreSeeds } from './joining/join-more-seeds.ts';
 import { waitForData } from './joining/wait-for-data.ts';
 import { OPTION_DEFAULTS } from './options/join-cluster-options.ts';
@@ -84,6 +85,9 @@ export class Instances implements FeatureNode {
     });
     logTroubles(this.events, logger, platform);
     this.events.on('map-keys-unused', (event) => this.#warnings.showOnce(unusedKeysText(event)));
+    this.events.on('seeds-stayed-silent', (event) => {
+      void busySeedText(platform, event.seeds).then((text) => text && this.warn(text));
+    });
     this.troubles = new Troubles(platform, logger, () => this.#last);
     this.troubles.listenTo(this.events);
     this.events.on('identity-refused', ({ by, fault }) => {
@@ -216,7 +220,8 @@ export class Instances implements FeatureNode {
       (instance) => this.#handleInstanceOpened(instance, tags),
     );
     const joined = this.#runAttempt(attempt, leaving);
-    const wait = { timeoutMs, retry, signal: request.signal, logger: this.logger };
+    const logger = { ...SILENT, warn: (text: string) => this.warn(text) };
+    const wait = { timeoutMs, retry, signal: request.signal, logger };
     const done = waitForData(this.platform, joined, wait);
     this.#attempt = { attempt, joined, done };
     return done;

@@ -15,6 +15,20 @@ export function checkSilentSeeds(platform: Platform, instance: NodeInstance): vo
   void instance.synced.then(cancel);
 }
 
+/** Returns a warning if one of these seeds runs, although the join has ended without its reply. */
+export async function busySeedText(
+  platform: Platform,
+  seeds: readonly Address[],
+): Promise<string | undefined> {
+  const checks = seeds.slice(0, CHECKS_MAX).map(async (seed) => platform.isListening?.(seed));
+  const busy = seeds[(await Promise.all(checks)).indexOf(true)];
+  return (
+    busy &&
+    `joined without the state and the map of ${busy}, which runs but does not answer: ` +
+      'keys may be missing until it does, so do not replace a missing key with a default'
+  );
+}
+
 /** Most seeds reply sooner, and need no check. */
 const REPLY_MS = 50;
 /** As many as one round of join requests has. */

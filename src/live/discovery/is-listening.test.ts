@@ -1,6 +1,8 @@
 import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
 import { expect, test } from 'vitest';
+import { SILENT } from '../../core/logger.ts';
+import { joinCluster } from '../join-cluster.ts';
 import { isListening } from './is-listening.ts';
 
 test('tells a silent process from one that has ended, and closes its connection', async () => {
@@ -10,4 +12,19 @@ test('tells a silent process from one that has ended, and closes its connection'
   expect(await isListening('127.0.0.1', port, 60_000)).toBe(true);
   await once(server.close(), 'close');
   expect(await isListening('127.0.0.1', port, 60_000)).toBe(false);
+});
+
+test('a node that starts without the map of a blocked seed says so', async ({ onTestFinished }) => {
+  const server = createServer((socket) => socket.resume().on('error', () => {})).listen(
+    0,
+    '127.0.0.1',
+  );
+  await once(server, 'listening');
+  const seed = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const warnings: string[] = [];
+  const logger = { ...SILENT, warn: (text: string) => void warnings.push(text) };
+  const options = { name: 'a', bind: '127.0.0.1:0', seeds: [seed], startAloneAfterMs: 200 };
+  const cluster = await joinCluster({ ...options, logger });
+  onTestFinished(async () => void [await cluster.leave(), server.close()]);
+  await expect.poll(() => warnings.join(), { timeout: 10_000 }).toContain(`the map of ${seed}`);
 });

@@ -175,6 +175,8 @@ export class InitialSync {
   }
 
   #finish(env: StateEnv): void {
+    const { seniors, silent: seeds } = this.#replies;
+    if (seniors.length === 0 && seeds.length > 0) env.emit({ type: 'seeds-stayed-silent', seeds });
     this.#step = 'idle';
     this.#view.seedReplies = undefined;
     env.emit({ type: 'synced' });
