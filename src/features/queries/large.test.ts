@@ -53,6 +53,16 @@ test.each(['echo', 'report'])(
   },
 );
 
+test.each(['echo', 'report'])('a large %s arrives once TCP is no longer blocked', async (name) => {
+  const { ask, world } = await cluster();
+  for (const node of ['a', 'b', 'c']) world.tcpPort(node, 'drops');
+  expect(await ask(name)).not.toEqual([true, true, true]);
+  await world.run(15_000);
+  for (const node of ['a', 'b', 'c']) world.tcpPort(node, 'sound');
+  await world.run(60_000);
+  expect(await ask(name)).toEqual([true, true, true]);
+});
+
 /** 65,536 bytes with its quotes. No two parts of it are equal. */
 const LARGEST = Array.from({ length: 20_000 }, (_, i) => i)
   .join()

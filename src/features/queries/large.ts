@@ -9,7 +9,7 @@ import { QUERY_BYTES_MAX, type QueryAnswer, type QueryId, type QueryMessage } fr
 export class LargeSends<Task extends { readonly expiresMs: number }> {
   readonly #channels: Channels;
   readonly #hasLeft = new Map<Task, () => boolean>();
-  readonly #waiting = new Map<Task, Peer>();
+  readonly #waiting = new Map<Task, { readonly to: Peer; readonly sinceMs: number }>();
 
   constructor(channels: Channels) {
     this.#channels = channels;
@@ -23,8 +23,14 @@ export class LargeSends<Task extends { readonly expiresMs: number }> {
   ): Exclude<LargeWay, 'open'> | 'sent' {
     if (this.#hasLeft.get(task)?.() === false) return 'sent';
     const way = this.#channels.wayForLarge(env, to);
-    if (way === 'wait') this.#waiting.set(task, to);
-    else this.#waiting.delete(task);
+    const sinceMs = this.#waiting.get(task)?.sinceMs ?? env.now;
+    // TCP also looks blocked after two lost handshakes, and just after a firewall has opened.
+    const waitMs = Math.min(TCP_WAIT_MS_MAX, TCP_WAIT_SHARE * (task.expiresMs - sinceMs));
+    if (way === 'wait' || (way === 'no-tcp' && env.now < sinceMs + waitMs)) {
+      this.#waiting.set(task, { to, sinceMs });
+      return 'wait';
+    }
+    this.#waiting.delete(task);
     if (way !== 'open') return way;
     this.#channels.send(env, to, message, task.expiresMs);
     this.#hasLeft.set(task, this.#channels.markOf(to));
@@ -33,7 +39,7 @@ export class LargeSends<Task extends { readonly expiresMs: number }> {
 
   /** The tasks that wait until the channel to a member opens, or has room. */
   *waitingFor(peer: Peer): Generator<Task> {
-    for (const [task, to] of this.#waiting) if (to === peer) yield task;
+    for (const [task, { to }] of this.#waiting) if (to === peer) yield task;
   }
 
   forget(task: Task): void {
@@ -51,6 +57,11 @@ export function refusalOf(id: QueryId, to: string, why: keyof typeof CAUSES): Qu
   const text = `${to} gets at most ${QUERY_BYTES_MAX - 1} bytes, because ${CAUSES[why]}`;
   return { type: 'query-answer', id, outcome: 'too-large', value: encodeError(text) };
 }
+
+/** Part of its time for which a task waits for TCP. The rest is for the refusal to arrive. */
+const TCP_WAIT_SHARE = 2 / 3;
+/** TCP repeats a handshake four times within this time. */
+const TCP_WAIT_MS_MAX = 30_000;
 
 const CAUSES = {
   older: 'it runs release 0.2.0 or earlier, or `tuning.channels` is off: upgrade it, or send less',

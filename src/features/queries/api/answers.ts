@@ -14,7 +14,7 @@ export type Answer<T = Content> =
 export interface AnswerError {
   /**
    * `failed`: the handler threw · `busy`: the member has too many open queries · `too-large`: the
-   * answer exceeds 1,023 bytes.
+   * answer exceeds 64 kB, or a payload or answer above 1,023 bytes has no way.
    */
   readonly why: Exclude<Refusal, 'no-handler'>;
   /** Error message of the handler; empty if `busy`. */
