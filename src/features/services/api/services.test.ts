@@ -34,6 +34,21 @@ test('a failed check, a crash and a withdrawal each remove an instance everywher
   expect(seen).toEqual(['', '1', '12', '2', '12', '1', '', 'end']);
 });
 
+test('a watcher gets the instance of its own node back after a long sleep', async () => {
+  const { nodes, world } = await worldCluster(['a', 'b'], { tuning: { tombstoneMs: 90_000 } });
+  nodes.b.services.offer('web', { port: 1 });
+  const seen: number[] = [];
+  world.start('reader', async () => {
+    for await (const list of nodes.b.services.watch('web')) seen.push(list.length);
+  });
+  await world.run(1000);
+  world.apply({ type: 'pause', node: 'b' });
+  await world.run(120_000);
+  world.apply({ type: 'resume', node: 'b' });
+  await world.run(10_000);
+  expect(seen).toEqual([1, 0, 1]);
+});
+
 test('a slow watcher gets only the latest list', async () => {
   const { nodes, settle } = await worldCluster(['a']);
   const lists = nodes.a.services.watch('web');

@@ -111,7 +111,7 @@ export class Services {
         if (offering.has(member.name) || this.#states.has(member.name, SERVICE_PREFIX + name))
           update();
       }),
-      events.on('slept', update),
+      events.on(['slept', 'joined'], update),
       events.on('instance-ended', () => stream.end()),
     ];
     // At most one list is unread, so there is no overflow.

@@ -151,6 +151,8 @@ export class Everywhere {
     const stops = [
       events.on('state-changed', ({ key, name }) => push(entries.updateKey(name, key))),
       events.on('slept', () => push(entries.updateAll())),
+      // This node lists itself from now on, without an event about a member.
+      events.on('joined', () => push(entries.updateMember(node.name))),
       events.on(MEMBER_EVENTS, ({ member }) => push(entries.updateMember(member.name))),
       events.on('instance-ended', () => stream.end()),
     ];
