@@ -51,6 +51,11 @@ export class EventStream<T> implements AsyncIterableIterator<T | Overflow> {
     this.#options = options;
   }
 
+  /** Reads the buffered events without promises, for the audits of the simulator. */
+  static *takeUnread<T>(stream: EventStream<T>): Generator<T | Overflow> {
+    for (let next = stream.#takeNext(); next !== undefined; next = stream.#takeNext()) yield next;
+  }
+
   /** @param bytes size of the texts and values of the event */
   push(event: T, bytes = 0): void {
     this.#add({ event, create: undefined, bytes: bytes + EVENT_BYTES });

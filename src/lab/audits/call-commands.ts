@@ -1,15 +1,24 @@
 /**
- * The commands `send`, `run-once`, `ring`, `lock`, `job` and `referee` of scenarios. Each emits an
- * event that tells the audits of its call, because the protocol reports only results.
+ * The commands of scenarios that only the simulator has. Each emits an event that tells the audits
+ * of its call, because the protocol reports only results.
  */
 import type { HearsayEnv, HearsayEvent } from '../../cluster/protocol/features.ts';
 import type { HearsayProtocol } from '../../cluster/protocol/protocol.ts';
 import { hashText, HearsayError, type HostEvent, type NodeId } from '../../core/index.ts';
+import { toValue } from '../../features/kit/content.ts';
 import type { JobSpec } from '../../features/run-once/candidate.ts';
 import type { DirectRequest } from '../../features/send/protocol.ts';
 import { WALL_START_MS } from '../../sim/engine/sim-env.ts';
-import { jobOf, messagesOf, ringOf, timedNameOf } from '../scenario/command-arguments.ts';
-import type { RingSpec } from '../scenario/command-arguments.ts';
+import {
+  askOf,
+  jobOf,
+  messagesOf,
+  offerOf,
+  ringOf,
+  timedNameOf,
+  TOPIC,
+} from '../scenario/command-arguments.ts';
+import type { OfferSpec, RingSpec } from '../scenario/command-arguments.ts';
 import { largeBytes } from '../state/large-bytes.ts';
 
 type CallEvent =
@@ -22,6 +31,15 @@ type CallEvent =
   | { readonly type: 'lock-wanted'; readonly name: string; readonly holdMs: number }
   | { readonly type: 'job-wanted'; readonly key: string; readonly dueMs: number }
   | { readonly type: 'referee-wanted' }
+  | {
+      readonly type: 'ask-called';
+      readonly id: string;
+      readonly payload: Uint8Array;
+      readonly answerBytes: number;
+      readonly deadlineMs: number;
+    }
+  | { readonly type: 'gauge-set'; readonly key: string }
+  | ({ readonly type: 'offer-wanted' } & OfferSpec)
   | ({ readonly type: 'ring-opened' } & RingSpec);
 
 /** Any event of a scenario. */
@@ -52,6 +70,25 @@ export const CALL_COMMANDS = {
   /** Argument: `name`, `name=tag:value` or `name*weightTag`. */
   ring(_protocol: HearsayProtocol, env: HearsayEnv, argument = ''): void {
     emit(env, { type: 'ring-opened', ...ringOf(argument) });
+  },
+  /** Argument: `payloadBytes,answerBytes@deadlineMs`. */
+  ask(protocol: HearsayProtocol, env: HearsayEnv, argument = ''): void {
+    const { payloadBytes, answerBytes, deadlineMs } = askOf(argument);
+    const payload = payloadOf(callName(protocol.info.nodeId, nextId(protocol)), payloadBytes);
+    const id = protocol.queries.ask(env, { name: TOPIC, payload, deadlineMs });
+    emit(env, { type: 'ask-called', id, payload, answerBytes, deadlineMs });
+  },
+  /** Argument: `service:port=state*weight@load`. */
+  offer(_protocol: HearsayProtocol, env: HearsayEnv, argument = ''): void {
+    emit(env, { type: 'offer-wanted', ...offerOf(argument) });
+  },
+  /** Argument: `name=number`, `name=text`, or `name=` to delete it. The key is `gauges/name`. */
+  gauge({ data }: HearsayProtocol, env: HearsayEnv, argument = ''): void {
+    const [key = '', text = ''] = `gauges/${argument}`.split('=');
+    const number = Number(text);
+    if (text === '') data.delete(env, key);
+    else data.set(env, key, toValue('gauge', Number.isFinite(number) ? number : text));
+    emit(env, { type: 'gauge-set', key });
   },
   /** Argument: `name@holdMs`. */
   lock(_protocol: HearsayProtocol, env: HearsayEnv, argument = ''): void {

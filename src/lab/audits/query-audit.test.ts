@@ -1,7 +1,14 @@
 import { expect, test } from 'vitest';
 import type { HearsayEvent } from '../../entries/designs/hearsay.ts';
-import { type Observed, type ObservedNode, runScenario, type Scenario } from '../../entries/sim.ts';
+import {
+  type Observed,
+  type ObservedNode,
+  parseScenario,
+  runScenario,
+  type Scenario,
+} from '../../entries/sim.ts';
 import { SCENARIO_DESIGNS } from '../scenario/scenario-designs.ts';
+import type { HearsaySimulation } from '../systems/hearsay-simulation.ts';
 import { QueryAudit, type QueryEventSource } from './query-audit.ts';
 
 const a: QueryEventSource = { node: 'a', member: 'a', instance: 1 };
@@ -142,4 +149,19 @@ test('a scenario with queries is checked', () => {
   const { failure, marks, violations } = runScenario(scenario, SCENARIO_DESIGNS);
   expect({ failure, violations }).toEqual({ failure: undefined, violations: [] });
   expect(marks['query-passed-on']).toBeGreaterThan(0);
+});
+
+test.each(['payload', 'value'])('a changed %s is a violation', (field) => {
+  const timeline = [{ atMs: 5000, command: 'ask', node: 'n0', argument: '65537,65537@5000' }];
+  const scenario = parseScenario({ nodes: 2, timeline, untilMs: 12_000 }, SCENARIO_DESIGNS);
+  const { violations } = runScenario(scenario, SCENARIO_DESIGNS, (run) => {
+    // Listeners of a host come before the audits.
+    for (const host of (run as HearsaySimulation).hosts) {
+      host.on((event) => {
+        if (event.type.startsWith('query-') && field in event)
+          Object.assign(event, { [field]: new Uint8Array(65_537) });
+      });
+    }
+  });
+  expect(violations.map(({ checker }) => checker)).toEqual(['answers', 'answers']);
 });

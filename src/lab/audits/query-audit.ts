@@ -6,8 +6,10 @@
  * The audit also answers the queries for all members.
  */
 import type { HearsayEvent } from '../../cluster/protocol/features.ts';
+import { isLarge } from '../../features/queries/large.ts';
 import type { Checker, Observed, Report } from '../../sim/checkers/checker.ts';
 import type { HearsaySimulation } from '../systems/hearsay-simulation.ts';
+import { auditAnswers } from './answer-audit.ts';
 import { ViolationBuffer } from './violation-buffer.ts';
 
 /** Node, member and instance that emitted an event. */
@@ -20,6 +22,7 @@ export interface QueryEventSource {
 interface AuditedQuery {
   readonly asker: QueryEventSource;
   readonly endsMs: number;
+  readonly isLarge: boolean;
   /** Members that received the query, and members that answered or refused. */
   readonly received: Set<string>;
   readonly answered: Set<string>;
@@ -41,7 +44,7 @@ export class QueryAudit implements Checker {
     const { type } = event;
     if (type === 'query-received') this.#handleReceived(source, event, atMs);
     if (type === 'query-answered' || type === 'query-refused') {
-      this.#handleAnswered(source, event.id, event.by);
+      this.#handleAnswered(source, event);
     }
     if (type === 'query-ended') this.#handleEnded(source, event);
     if (type === 'member-failed' || type === 'member-left' || type === 'member-evicted') {
@@ -76,7 +79,7 @@ export class QueryAudit implements Checker {
 
   #handleReceived(
     source: QueryEventSource,
-    { id, from, leftMs }: Extract<HearsayEvent, { type: 'query-received' }>,
+    { id, from, leftMs, payload }: Extract<HearsayEvent, { type: 'query-received' }>,
     atMs: number,
   ): void {
     const key = `${source.node} ${source.instance} ${id}`;
@@ -87,18 +90,24 @@ export class QueryAudit implements Checker {
     if (from === source.member && !this.#queries.has(id)) {
       const endsMs = atMs + leftMs;
       const [received, answered, gone] = [new Set<string>(), new Set<string>(), new Set<string>()];
-      const fresh = { hasEnded: false, complete: undefined };
+      const fresh = { isLarge: isLarge(payload), hasEnded: false, complete: undefined };
       this.#queries.set(id, { asker: source, endsMs, received, answered, gone, ...fresh });
     }
     this.#queries.get(id)?.received.add(source.member);
   }
 
-  #handleAnswered(source: QueryEventSource, id: string, by: string): void {
+  #handleAnswered(
+    source: QueryEventSource,
+    event: Extract<HearsayEvent, { type: 'query-answered' | 'query-refused' }>,
+  ): void {
+    const { id, by } = event;
     const query = this.#queries.get(id);
     if (query === undefined) return;
     if (query.hasEnded)
       this.#violations.add(source, 'an answer was reported after the end of its query');
-    if (!query.received.has(by))
+    // The caller itself reports that a large payload has no way to a member.
+    const isUnsent = query.isLarge && event.type === 'query-refused' && event.why === 'too-large';
+    if (!query.received.has(by) && !isUnsent)
       this.#violations.add(source, `${by} answered a query that it never received`);
     if (query.answered.has(by)) this.#violations.add(source, `${by} answered twice`);
     query.answered.add(by);
@@ -117,7 +126,8 @@ export class QueryAudit implements Checker {
 }
 
 /** Subscribes to a run and answers its queries. */
-export function auditQueries(simulation: HearsaySimulation): QueryAudit {
+export function auditQueries(simulation: HearsaySimulation): Checker[] {
+  const answers = auditAnswers(simulation);
   const audit = new QueryAudit();
   simulation.on((host, event) => {
     if (!/^(query|member)-/.test(event.type)) return;
@@ -129,10 +139,11 @@ export function auditQueries(simulation: HearsaySimulation): QueryAudit {
     const workMs = WORK_MS[parseInt(event.id[0]!, 16) % WORK_MS.length]!;
     simulation.at(simulation.elapsedMs + workMs, () => {
       if (!host.isRunning || host.self !== instance) return;
-      host.call(({ queries }, env) => queries.respond(env, event.id, event.payload));
+      const answer = answers.answerOf(event.id, member) ?? event.payload;
+      host.call(({ queries }, env) => queries.respond(env, event.id, answer));
     });
   });
-  return audit;
+  return [audit, answers];
 }
 
 /** Time to answer; equal for all members of one query. */

@@ -1,4 +1,5 @@
 import { ByteWriter } from '../../core/index.ts';
+import { LARGE_BYTES_MAX, QUERY_MS_MAX } from '../../features/queries/messages.ts';
 import {
   JOB_KEY_BYTES_MAX,
   VOTERS_BYTES_MAX,
@@ -29,6 +30,12 @@ const ARGUMENTS: Readonly<Record<string, readonly [pattern: RegExp, example: str
   send: [/^[^=]+=\d{1,5}\*\d+(@[1-9]\d*)?$/, 'member=count*bytes@timeoutMs, such as n1=3*100@5000'],
   'run-once': [/^[^=]+=[^,@]+(,[^,@]+)*@\d+$/, 'key=voters@dueMs, such as report=n0,n1,n2@20000'],
   ring: [/^[^=]+(=[^:]+:.*)?$/, 'name, name=tag:value or name*weightTag'],
+  ask: [/^\d+,\d+@[1-9]\d*$/, 'payloadBytes,answerBytes@deadlineMs, such as 100,60000@5000'],
+  offer: [
+    /^[\w/-]{1,128}:[1-9]\d*=(passes|fails|hangs|withdrawn)(\*\d{1,9})?(@\d{1,9})?$/,
+    'service:port=passes, fails, hangs or withdrawn, such as web:80=passes',
+  ],
+  gauge: [/^[\w/-]{1,128}=[\w.+-]{0,128}$/, 'name=number, such as users=12'],
   lock: [/^[\w/-]{1,128}@\d{1,9}$/, 'name@holdMs, such as import@5000'],
   job: [/^[\w/-]{1,128}@\d{1,9}$/, 'key@dueMs, such as report@20000'],
 };
@@ -50,6 +57,13 @@ function exceededLimit(command: string, argument: string): string | undefined {
     if (bytes >= DIRECT_BYTES_MAX) return `at most ${DIRECT_BYTES_MAX - 1} bytes`;
     if (count * bytes > SENT_BYTES_MAX) return `at most ${SENT_BYTES_MAX} bytes in all`;
     if (timeoutMs > DIRECT_MS_MAX) return `a timeout of at most ${DIRECT_MS_MAX} ms`;
+  } else if (command === 'ask') {
+    const { payloadBytes, answerBytes, deadlineMs } = askOf(argument);
+    if (Math.max(payloadBytes, answerBytes) > LARGE_BYTES_MAX)
+      return `at most ${LARGE_BYTES_MAX} bytes`;
+    if (deadlineMs > QUERY_MS_MAX) return `a deadline of at most ${QUERY_MS_MAX} ms`;
+  } else if (command === 'offer') {
+    if (offerOf(argument).port > 65_535) return 'a port of at most 65535';
   } else if (command === 'run-once') {
     const { key, voters } = jobOf(argument);
     if (textBytes(key).length > JOB_KEY_BYTES_MAX) {
@@ -131,6 +145,30 @@ export function jobOf(argument: string): {
 } {
   const [, key = '', names = '', atMs] = /^(.*?)=(.*)@(\d+)$/.exec(argument) ?? [];
   return { key, voters: [...new Set(names.split(','))].sort(), atMs: Number(atMs) };
+}
+
+/** Parses `payloadBytes,answerBytes@deadlineMs`. */
+export function askOf(
+  argument: string,
+): Record<'payloadBytes' | 'answerBytes' | 'deadlineMs', number> {
+  const [payloadBytes = 0, answerBytes = 0, deadlineMs = 0] = argument.split(/[,@]/).map(Number);
+  return { payloadBytes, answerBytes, deadlineMs };
+}
+
+/** Parses `service:port=state*weight@load`. Weight and load have the defaults of `offer`. */
+export function offerOf(argument: string): OfferSpec {
+  const [, service = '', port, state = '', weight = 1, load = 0] =
+    /^(.*):(\d+)=(\w+)(?:\*(\d+))?(?:@(\d+))?$/.exec(argument) ?? [];
+  return { service, port: Number(port), state, weight: Number(weight), load: Number(load) };
+}
+
+export interface OfferSpec {
+  readonly service: string;
+  readonly port: number;
+  /** `withdrawn`, or what its check does: `passes`, `fails` or `hangs`. */
+  readonly state: string;
+  readonly weight: number;
+  readonly load: number;
 }
 
 /** Parses `name@ms`. */

@@ -1,16 +1,18 @@
 /**
- * Calls of `send`, `runOnce` and `lock`, and rings, in some scenarios. They come at random
- * times, close to faults, and after the calm that follows the last fault, when they must succeed.
+ * Messages, large queries, jobs, locks, rings, services and aggregates in some scenarios. Calls
+ * come at random times, close to faults, and after the last calm, when they must succeed.
  * Each feature has a separate random stream, so that the rest of a seed stays the same.
  */
 import { Xoshiro128 } from '../../core/index.ts';
+import { LARGE_BYTES_MAX, QUERY_BYTES_MAX } from '../../features/queries/messages.ts';
 import type { ScenarioFault } from '../../sim/scenario/scenario.ts';
 import { CALM_MS } from '../audits/call-log.ts';
 import type { ProgramOptions } from './data-writes.ts';
 import { Choices } from './scenario-choices.ts';
 
 export function featureCalls(seed: number, options: ProgramOptions): ScenarioFault[] {
-  return Object.entries({ sends, jobs, rings, locks }).flatMap(([stream, generate]) => {
+  const features = { sends, jobs, rings, locks, asks, offers, gauges };
+  return Object.entries(features).flatMap(([stream, generate]) => {
     const choices = new Choices(new Xoshiro128(seed, stream));
     return choices.chance(SHARE) ? generate(choices, options) : [];
   });
@@ -101,8 +103,70 @@ function rings(choices: Choices, { fromMs, names }: ProgramOptions): ScenarioFau
     'rooms=text:000',
   ]);
   return choices
-    .pickSome(names, RING_NODES_MAX)
+    .pickSome(names, READERS_MAX)
     .map((node) => ({ atMs: fromMs, type: 'command', node, command: 'ring', argument }));
+}
+
+/** Queries whose payload and answers have any size, often one at a limit. */
+function asks(choices: Choices, options: ProgramOptions): ScenarioFault[] {
+  const nodes = choices.pickSome(options.names, 2);
+  const bytes = (): number => {
+    const [least, most] = choices.pick(QUERY_BYTES);
+    return choices.between(least, most);
+  };
+  const ask = (atMs: number, deadlineMs: number): ScenarioFault => {
+    const argument = `${bytes()},${bytes()}@${deadlineMs}`;
+    return { atMs, type: 'command', node: choices.pick(nodes), command: 'ask', argument };
+  };
+  const count = Math.ceil(ANSWERS_MAX / options.names.length);
+  const disturbed = choices
+    .pickSome(timesOf(choices, options, options.names), count)
+    .map((atMs) => ask(atMs, choices.between(1, choices.pick(TIMEOUTS_MS))));
+  return [...disturbed, ask(calmTime(choices, options), CALM_TIMEOUT_MS)];
+}
+
+/** Instances of one service that come, change and go. */
+function offers(choices: Choices, options: ProgramOptions): ScenarioFault[] {
+  return changes(choices, options, 'offer', () => {
+    const [port, state] = [choices.between(80, 81), choices.pick(OFFER_STATES)];
+    return `web:${port}=${state}*${choices.below(3)}@${choices.below(3)}`;
+  });
+}
+
+/** Mostly tenths, because their sum depends on the order of the additions. */
+function gauges(choices: Choices, options: ProgramOptions): ScenarioFault[] {
+  return changes(choices, options, 'gauge', () => {
+    const value = choices.chance(0.8) ? choices.between(-99, 999) / 10 : choices.pick(['', 'many']);
+    return `users=${value}`;
+  });
+}
+
+/** Gives a command to some nodes at the start, and again from time to time. */
+function changes(
+  choices: Choices,
+  options: ProgramOptions,
+  command: string,
+  draw: () => string,
+): ScenarioFault[] {
+  return choices.pickSome(options.names, READERS_MAX).flatMap((node) => {
+    const later = choices.pickSome(timesOf(choices, options, [node]), choices.below(CHANGES_MAX));
+    return [options.fromMs, ...later].map((atMs): ScenarioFault => ({
+      atMs,
+      type: 'command',
+      node,
+      command,
+      argument: draw(),
+    }));
+  });
+}
+
+/** Some random times, and some that are close to the faults of these nodes. */
+function timesOf(choices: Choices, options: ProgramOptions, nodes: readonly string[]): number[] {
+  const near = faultsOf(choices, options, nodes).map(({ atMs }) => {
+    const spanMs = choices.pick(NEAR_MS);
+    return within(options, atMs + choices.between(-spanMs, spanMs));
+  });
+  return [...repeat(4, () => choices.between(options.fromMs, options.untilMs)), ...near];
 }
 
 /** Draws some of the faults that affect these nodes or the whole network. */
@@ -176,5 +240,18 @@ const OTHER_LIST = 0.1;
 
 /** Shorter than a tick, and longer than a lease. */
 const HOLDS_MS = [100, 3000, 30_000];
-/** Limits the time that the audit takes. */
-const RING_NODES_MAX = 5;
+/** Nodes with a ring, services or aggregates. Limits the time that their audits take. */
+const READERS_MAX = 5;
+const CHANGES_MAX = 8;
+const OFFER_STATES = ['passes', 'passes', 'passes', 'fails', 'hangs', 'withdrawn'];
+
+/** Ranges: one packet, its limit, any size, about the size that needs two parts, the largest. */
+const QUERY_BYTES = [
+  [0, QUERY_BYTES_MAX],
+  [QUERY_BYTES_MAX, QUERY_BYTES_MAX + 1],
+  [0, LARGE_BYTES_MAX],
+  [60_000, 62_000],
+  [LARGE_BYTES_MAX, LARGE_BYTES_MAX],
+] as const;
+/** Answers to all queries during the faults. Each costs the simulator up to 128 kB. */
+const ANSWERS_MAX = 40;

@@ -28,7 +28,7 @@ export interface SearchTarget {
   readonly hasQueries: boolean;
   /** True if the design has topics. */
   readonly hasTopics: boolean;
-  /** True if the design has `send`, `runOnce` and rings. */
+  /** True if the design has the commands of `featureCalls`. */
   readonly hasCalls: boolean;
   /** Checks in addition to those for all designs. */
   readonly checks: readonly ScenarioCheck[];

@@ -32,7 +32,7 @@ test('all faults end two minutes before the end', () => {
     for (const fault of faults) {
       // Some calls come after the calm, when they must succeed.
       const isCall =
-        fault.type === 'command' && ['send', 'run-once', 'lock'].includes(fault.command);
+        fault.type === 'command' && ['send', 'run-once', 'lock', 'ask'].includes(fault.command);
       expect(fault.atMs).toBeLessThanOrEqual(untilMs - (isCall ? 55_000 : 120_000));
     }
   }

@@ -8,6 +8,7 @@ import { hearsay } from '../../cluster/protocol/index.ts';
 import { simulatedIdentity } from '../../membership/identity/simulated-identity.ts';
 import { scenarioDesign } from '../../sim/scenario/run-scenario.ts';
 import type { GivenConfig } from '../../sim/scenario/scenario-nodes.ts';
+import { auditAggregates } from '../audits/aggregate-audit.ts';
 import { CALL_COMMANDS } from '../audits/call-commands.ts';
 import { auditDepartures } from '../audits/departure-audit.ts';
 import { auditForgeries } from '../audits/forgery-audit.ts';
@@ -19,6 +20,7 @@ import { auditRings } from '../audits/ring-audit.ts';
 import { auditJobs } from '../audits/run-once-audit.ts';
 import { auditSends } from '../audits/send-audit.ts';
 import { auditSyncs } from '../audits/sync-audit.ts';
+import { auditServices } from '../audits/service-audit.ts';
 import { auditTopics } from '../audits/topic-audit.ts';
 import { auditWrites } from '../audits/write-audit.ts';
 import {
@@ -111,7 +113,7 @@ const hearsayRuns = scenarioDesign(
     },
   },
   (simulation, faults) => [
-    auditQueries(simulation),
+    ...auditQueries(simulation),
     auditTopics(simulation),
     auditValues(simulation),
     auditWrites(simulation),
@@ -122,6 +124,8 @@ const hearsayRuns = scenarioDesign(
     auditSends(simulation, faults),
     auditJobs(simulation, faults),
     auditRings(simulation),
+    auditServices(simulation),
+    auditAggregates(simulation),
     auditLocks(simulation, faults),
   ],
   {

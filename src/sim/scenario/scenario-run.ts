@@ -160,4 +160,9 @@ export function refusalOf(command: () => void): string | undefined {
   }
 }
 
-const REFUSALS: ReadonlySet<string> = new Set(['NOT_RUNNING', 'DATA_FULL', 'QUEUE_FULL']);
+const REFUSALS: ReadonlySet<string> = new Set([
+  'NOT_RUNNING',
+  'DATA_FULL',
+  'QUEUE_FULL',
+  'TOO_MANY_QUERIES',
+]);

@@ -31,17 +31,30 @@ export interface CheckOptions {
   readonly successes?: number | undefined;
 }
 
+/** Calls `check` later, and then `end`. A scenario has its own, because it runs no promises. */
+export type CheckRunner = (
+  check: () => unknown,
+  end: (failure: string | undefined) => void,
+) => void;
+
 export class HealthCheck {
   /** Why the instance is not healthy. */
   why: string | undefined;
   readonly #options: CheckOptions;
   readonly #platform: NodeHandle['platform'];
   readonly #onChange: () => void;
+  readonly #run: CheckRunner;
   /** Results in a row that contradict the present health. */
   #contradictions = 0;
   #stop = (): void => {};
 
-  constructor(options: CheckOptions, platform: NodeHandle['platform'], onChange: () => void) {
+  constructor(
+    options: CheckOptions,
+    platform: NodeHandle['platform'],
+    onChange: () => void,
+    run: CheckRunner = runCheck,
+  ) {
+    this.#run = run;
     this.#options = options;
     this.#platform = platform;
     this.#onChange = onChange;
@@ -74,10 +87,7 @@ export class HealthCheck {
       cancelNext();
       controller.abort(undefined);
     };
-    Promise.resolve()
-      .then(() => isOver || check({ signal: controller.signal }))
-      .then(failureIn)
-      .then(end, (error: unknown) => end(failureText(error)));
+    this.#run(() => isOver || check({ signal: controller.signal }), end);
   }
 
   /** Ends the checks, and forgets their results. */
@@ -115,6 +125,13 @@ export function checkHealthOptions(what: string, options: CheckOptions): void {
   checkTimeout(what, timeoutMs);
   checkCount(`${what}: failures`, failures, 1);
   checkCount(`${what}: successes`, successes, 1);
+}
+
+function runCheck(check: () => unknown, end: (failure: string | undefined) => void): void {
+  Promise.resolve()
+    .then(check)
+    .then(failureIn)
+    .then(end, (error: unknown) => end(failureText(error)));
 }
 
 function failureIn(result: unknown): string | undefined {

@@ -12,7 +12,12 @@ import {
   SERVICE_PREFIX,
   type ServiceEntry,
 } from '../instance.ts';
-import { checkHealthOptions, HealthCheck, type CheckOptions } from './health-check.ts';
+import {
+  checkHealthOptions,
+  HealthCheck,
+  type CheckOptions,
+  type CheckRunner,
+} from './health-check.ts';
 
 export interface OfferOptions extends CheckOptions {
   readonly port: number;
@@ -51,13 +56,15 @@ export class Offers {
   readonly #node: NodeHandle;
   readonly #store: Store;
   readonly #now: () => number;
+  readonly #runCheck: CheckRunner | undefined;
   readonly #instances = new Set<OwnInstance>();
   /** Services whose write waits, each with the function that cancels it. */
   readonly #delayed = new Map<string, () => void>();
   /** Undefined unless the node has joined. */
   #nodeId: string | undefined;
 
-  constructor(node: NodeHandle, store: Store, now: () => number) {
+  constructor(node: NodeHandle, store: Store, now: () => number, runCheck?: CheckRunner) {
+    this.#runCheck = runCheck;
     this.#now = now;
     this.#node = node;
     this.#store = store;
@@ -67,8 +74,11 @@ export class Offers {
   /** See `Services.offer`. */
   add(service: string, options: OfferOptions): Offer {
     const entry = checkOffer(service, options, [...this.#instances]);
-    const health = new HealthCheck({ ...options }, this.#node.platform, () =>
-      this.#handleHealth(instance),
+    const health = new HealthCheck(
+      { ...options },
+      this.#node.platform,
+      () => this.#handleHealth(instance),
+      this.#runCheck,
     );
     const instance = { service, health, entry, warnings: new ReportLimit(WARNING_MS) };
     this.#instances.add(instance);
