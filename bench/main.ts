@@ -13,7 +13,7 @@ import { LOAD_FLAGS, LOAD_USAGE, loadOptions } from './load/options.ts';
 import { soak } from './load/soak.ts';
 import { flaps, restarts } from './membership/restarts-and-flaps.ts';
 import type { Bench, BenchOptions, Measurement } from './support/measurement.ts';
-import { lockMutationSearch, mutationSearch } from './lab/mutations.ts';
+import { mutationSearch } from './lab/mutations.ts';
 import { closedPorts } from './membership/closed-ports.ts';
 import { coordination } from './cluster/coordination.ts';
 import { locks } from './cluster/locks.ts';
@@ -93,7 +93,6 @@ const GROUPS: Readonly<Record<string, Bench>> = {
   'event-scale': eventScale,
   soak,
   planted: mutationSearch,
-  'planted-locks': lockMutationSearch,
   speed,
   released,
   rumor,

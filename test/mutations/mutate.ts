@@ -1,83 +1,57 @@
-/** Changes a line in a copy of the compiled product and runs the search there. */
-import { spawnSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+/** Loads the compiled product with one changed line. */
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import type { Outcome, Violation } from '../../src/entries/sim.ts';
-import type { LockRun, LockRunKind, runLockSeed } from '../../src/lab/locks/lock-search.ts';
-import { oldLocks } from '../released/old-locks.ts';
-import type { LockMutation } from './locks/lock-mutation.ts';
-import type { Mutation } from './mutations.ts';
+import { dirname, join, relative } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import type { LockRunKind } from '../../src/lab/locks/lock-search.ts';
 
-/** A copy of the product with a planted bug. Call `remove` at the end. */
-export class MutatedBuild {
-  readonly folder: string;
-
-  /** @param root folder of the project, which must be built */
-  constructor(root: string, { file, text, instead }: Mutation) {
-    this.folder = mkdtempSync(join(tmpdir(), 'hearsay-planted-'));
-    for (const name of ['dist', 'package.json']) {
-      cpSync(join(root, name), join(this.folder, name), { recursive: true, filter: isNeeded });
-    }
-    symlinkSync(join(root, 'node_modules'), join(this.folder, 'node_modules'));
-    const path = join(this.folder, 'dist', compiled(file));
-    writeFileSync(path, replaced(readFileSync(path, 'utf8'), text, instead));
-  }
-
-  /** Searches these seeds for the first violation. */
-  search(seeds: number, shrinkRuns = 0): Finding | undefined {
-    const flags = ['--seeds', `${seeds}`, '--shrink-runs', `${shrinkRuns}`, '--first'];
-    const report = this.#sim('search', ...flags, '--out', this.folder);
-    return (report as { readonly found: readonly Finding[] }).found[0];
-  }
-
-  /** Searches the lab of locks for the first violation. */
-  searchLocks(plant: LockMutation, from: number, seeds: number): LockRun | undefined {
-    const { kind } = plant;
-    if (plant.needsOldRelease) return this.#searchBesideOldLocks(kind, from, seeds);
-    const flags = ['--kind', kind, '--from', `${from}`, '--seeds', `${seeds}`, '--first'];
-    return (this.#sim('locks', ...flags) as { readonly found: readonly LockRun[] }).found[0];
-  }
-
-  /** Violations of a recorded scenario in this copy. */
-  replay(file: string): readonly Violation[] {
-    const report = this.#sim('replay', file);
-    return (report as { readonly outcome: Outcome }).outcome.violations;
-  }
-
-  /** The program does not have the code of release 0.2.0. */
-  #searchBesideOldLocks(kind: LockRunKind, from: number, seeds: number): LockRun | undefined {
-    const path = join(this.folder, 'dist', 'lab', 'locks', 'lock-search.js');
-    const search = createRequire(import.meta.url)(path) as { runLockSeed: typeof runLockSeed };
-    const createOldLocks = oldLocks();
-    for (let seed = from; seed < from + seeds; seed++) {
-      const run = search.runLockSeed({ seed, kind, createOldLocks });
-      if (run.violation !== undefined) return run;
-    }
-    return undefined;
-  }
-
-  #sim(...words: string[]): unknown {
-    const main = join(this.folder, 'dist', 'cli', 'main.js');
-    const run = spawnSync(process.execPath, [main, 'sim', ...words, '--json'], {
-      encoding: 'utf8',
-      maxBuffer: 64_000_000,
-    });
-    if (run.status !== 0 && run.status !== 1) throw new Error(`sim failed: ${run.stderr}`);
-    return JSON.parse(run.stdout);
-  }
-
-  remove(): void {
-    rmSync(this.folder, { recursive: true });
-  }
+export interface Mutation {
+  readonly id: string;
+  /** Effect of the bug. */
+  readonly what: string;
+  /** Path below `src/`. */
+  readonly file: string;
+  /** Occurs exactly once in the source and in its compiled file, ignoring white space. */
+  readonly text: string;
+  readonly instead: string;
+  /** A command of scenarios that the bug needs. It speeds up the search for a first recording. */
+  readonly command?: string;
+  /** For a bug that `sim locks` finds instead of `sim search`: the kind that finds it soonest. */
+  readonly kind?: LockRunKind;
+  /** Set if it shows only beside the locks of release 0.2.0. */
+  readonly needsOldRelease?: true;
 }
 
-export interface Finding {
-  readonly seed: number;
-  readonly violation: Violation;
-  /** Path of the replay file in the copy. */
-  readonly file: string;
+/**
+ * Returns the exports of some modules, with the bug if one is given. Only the changed module and
+ * those that import it are loaded anew. All bugs share the others, which V8 has already optimised.
+ *
+ * @param root folder of the project, which must be compiled
+ * @param files paths below `src/`
+ */
+export function load(root: string, files: readonly string[], mutation?: Mutation): unknown {
+  const compiled = (file: string): string => join(root, 'dist', file.replace(/\.ts$/, '.js'));
+  const entries = files.map(compiled);
+  if (mutation === undefined) return exportsOf(entries);
+  const changed = compiled(mutation.file);
+  const copied = dependentsOf(changed, entries);
+  // Inside the project, so that the copies find its packages.
+  mkdirSync(join(root, '.cache'), { recursive: true });
+  const folder = mkdtempSync(join(root, '.cache', 'planted-'));
+  const placeOf = (path: string): string =>
+    copied.has(path) ? join(folder, relative(root, path)) : path;
+  try {
+    for (const path of copied) {
+      const code = readFileSync(path, 'utf8').replaceAll(IMPORT, (specifier) =>
+        JSON.stringify(pathToFileURL(placeOf(resolved(path, specifier)))),
+      );
+      mkdirSync(dirname(placeOf(path)), { recursive: true });
+      writeFileSync(placeOf(path), path === changed ? replaced(code, mutation) : code);
+    }
+    return exportsOf(entries.map(placeOf));
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
 }
 
 /** Counts a text in another one, ignoring white space. */
@@ -85,16 +59,38 @@ export function occurrences(whole: string, text: string): number {
   return [...whole.matchAll(patternOf(text))].length;
 }
 
-/** True for files that Node.js runs, not for types and maps. */
-function isNeeded(path: string): boolean {
-  return !/\.(d\.ts|map|tsbuildinfo)$/.test(path);
+function exportsOf(paths: readonly string[]): unknown {
+  return Object.assign({}, ...paths.map((path) => createRequire(import.meta.url)(path)));
 }
 
-export function compiled(file: string): string {
-  return file.replace(/\.ts$/, '.js');
+/** A module, and all modules through which the entries import it. */
+function dependentsOf(changed: string, entries: readonly string[]): Set<string> {
+  const reached = new Set(entries);
+  for (const path of reached) for (const imported of importsOf(path)) reached.add(imported);
+  if (!reached.has(changed)) throw new Error(`the search does not import ${changed}`);
+  const dependents = new Set([changed]);
+  for (const dependent of dependents) {
+    for (const path of reached) if (importsOf(path).includes(dependent)) dependents.add(path);
+  }
+  return dependents;
 }
 
-function replaced(whole: string, text: string, instead: string): string {
+function importsOf(path: string): readonly string[] {
+  if (!imports.has(path)) {
+    const specifiers = readFileSync(path, 'utf8').match(IMPORT) ?? [];
+    imports.set(
+      path,
+      specifiers.map((specifier) => resolved(path, specifier)),
+    );
+  }
+  return imports.get(path)!;
+}
+
+function resolved(importer: string, specifier: string): string {
+  return join(dirname(importer), specifier.slice(1, -1));
+}
+
+function replaced(whole: string, { text, instead }: Mutation): string {
   if (occurrences(whole, text) !== 1) throw new Error(`this text must stand once: ${text}`);
   return whole.replace(patternOf(text), () => instead);
 }
@@ -106,3 +102,7 @@ function patternOf(text: string): RegExp {
     'gu',
   );
 }
+
+const imports = new Map<string, readonly string[]>();
+/** A relative specifier with its quotes. */
+const IMPORT = /(?<=\b(?:from|import) )['"]\.\.?\/[^'"]+['"]/g;

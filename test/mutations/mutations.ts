@@ -1,19 +1,13 @@
 /**
- * Planted bugs: each changes one line of the product. The search must find each of them. `found/`
- * has a scenario for each, which causes a violation only with the bug.
- *
- * `text` occurs exactly once in the source and in its compiled file, ignoring white space.
- * `mutate.ts` replaces it in a copy of the build.
+ * Planted bugs. The search must find each of them. Each has a recorded run that causes a violation
+ * only with the bug. `npm run mutations` checks the recordings, and finds stale ones again.
  */
-export interface Mutation {
-  readonly id: string;
-  /** Effect of the bug. */
-  readonly what: string;
-  /** Path below `src/`. */
-  readonly file: string;
-  readonly text: string;
-  readonly instead: string;
-}
+import { ELECTION_MUTATIONS } from './locks/election.ts';
+import { FOUNDING_MUTATIONS } from './locks/founding.ts';
+import { GRANT_MUTATIONS } from './locks/grant.ts';
+import { REFEREE_MUTATIONS } from './locks/referee.ts';
+import { UPGRADE_MUTATIONS } from './locks/upgrade.ts';
+import type { Mutation } from './mutate.ts';
 
 export const MUTATIONS: readonly Mutation[] = [
   {
@@ -328,6 +322,7 @@ export const MUTATIONS: readonly Mutation[] = [
   {
     id: 'fragments-out-of-order',
     what: 'fragments after a gap are handled at once',
+    command: 'send',
     file: 'features/channel/channel.ts',
     text: "this.#ack = 'gap'; return [];",
     instead: "this.#ack = 'gap'; return messages;",
@@ -381,4 +376,73 @@ export const MUTATIONS: readonly Mutation[] = [
     text: 'hasTags(member.tags, where)',
     instead: 'true',
   },
+  {
+    id: 'part-damaged',
+    what: 'the first part of a large message loses its last byte',
+    command: 'ask',
+    file: 'features/channel/parts.ts',
+    text: 'known.body.set(bytes, offset);',
+    instead: 'known.body.set(offset === 0 ? bytes.subarray(0, -1) : bytes, offset);',
+  },
+  {
+    id: 'second-part-dropped',
+    what: 'a message of two parts never arrives',
+    command: 'ask',
+    file: 'features/channel/parts.ts',
+    text: 'known.nextSeq++;',
+    instead: '',
+  },
+  {
+    id: 'service-of-dead-member',
+    what: 'the instances of a service stay cached when members change',
+    command: 'offer',
+    file: 'features/services/api/services.ts',
+    text: 'if (this.#cachedFor !== this.#live.list) this.#cache.clear();',
+    instead: '',
+  },
+  {
+    id: 'service-from-disk',
+    what: 'instances that an earlier process has saved are listed',
+    command: 'offer',
+    file: 'features/services/instance.ts',
+    text: 'if (nodeId !== member.nodeId) return [];',
+    instead: '',
+  },
+  {
+    id: 'hanging-check-passes',
+    what: 'a check passes at its timeout',
+    command: 'offer',
+    file: 'features/services/api/health-check.ts',
+    text: 'timeoutMs, () => end(',
+    instead: 'timeoutMs, () => end(void ',
+  },
+  {
+    id: 'withdrawal-unpublished',
+    what: 'other members are not told of a withdrawn instance',
+    command: 'offer',
+    file: 'features/services/api/offers.ts',
+    text: 'if (this.#instances.delete(instance)) this.#publish(service);',
+    instead: 'this.#instances.delete(instance);',
+  },
+  {
+    id: 'dead-member-counted',
+    what: 'aggregates include members that are no longer live',
+    command: 'gauge',
+    file: 'features/state/api/everywhere.ts',
+    text: 'for (const { name } of this.#live.list) {',
+    instead: 'for (const { name } of this.#handle.node.last.allMembers()) {',
+  },
+  {
+    id: 'own-entry-unwatched',
+    what: 'a watch lacks the entries of its own node after that has joined again',
+    command: 'gauge',
+    file: 'features/state/api/everywhere.ts',
+    text: 'push(entries.updateMember(node.name))',
+    instead: '{}',
+  },
+  ...ELECTION_MUTATIONS,
+  ...FOUNDING_MUTATIONS,
+  ...GRANT_MUTATIONS,
+  ...REFEREE_MUTATIONS,
+  ...UPGRADE_MUTATIONS,
 ];

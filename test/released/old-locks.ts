@@ -17,8 +17,8 @@ export function skipWithoutOldLocks(context: TestContext): void {
 }
 
 /** A message that this release does not know fails the run. */
-export function oldLocks(): (members: LockMembers) => LockFeature {
-  const path = join(RELEASE_WITH_LOCKS.build(), 'dist', 'features', 'locks', 'protocol.js');
+export function oldLocks(checkout?: string): (members: LockMembers) => LockFeature {
+  const path = join(RELEASE_WITH_LOCKS.build(checkout), 'dist', 'features', 'locks', 'protocol.js');
   const Old = createRequire(import.meta.url)(path).LockFeature;
   class Adapted extends Old {
     constructor(members: LockMembers) {

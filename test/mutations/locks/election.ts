@@ -1,7 +1,7 @@
 /** Planted bugs in the election of a leader by voters, and its writes. */
-import type { LockMutation } from './lock-mutation.ts';
+import type { Mutation } from '../mutate.ts';
 
-export const ELECTION_MUTATIONS: readonly LockMutation[] = [
+export const ELECTION_MUTATIONS: readonly Mutation[] = [
   {
     id: 'old-record',
     what: 'a candidate ignores a newer record in an answer',

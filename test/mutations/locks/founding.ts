@@ -1,7 +1,7 @@
 /** Planted bugs in the founding of a first leader, and the list of processes. */
-import type { LockMutation } from './lock-mutation.ts';
+import type { Mutation } from '../mutate.ts';
 
-export const FOUNDING_MUTATIONS: readonly LockMutation[] = [
+export const FOUNDING_MUTATIONS: readonly Mutation[] = [
   {
     id: 'most-of-list',
     what: 'most listed addresses are enough for a founding',

@@ -1,7 +1,7 @@
 /** Planted bugs in claims, leases, tokens and jobs. */
-import type { LockMutation } from './lock-mutation.ts';
+import type { Mutation } from '../mutate.ts';
 
-export const GRANT_MUTATIONS: readonly LockMutation[] = [
+export const GRANT_MUTATIONS: readonly Mutation[] = [
   {
     id: 'lease-from-reply',
     what: 'a holder counts its lease from the grant',

@@ -1,7 +1,7 @@
 /** Planted bugs in the record of a referee. */
-import type { LockMutation } from './lock-mutation.ts';
+import type { Mutation } from '../mutate.ts';
 
-export const REFEREE_MUTATIONS: readonly LockMutation[] = [
+export const REFEREE_MUTATIONS: readonly Mutation[] = [
   {
     id: 'no-compare',
     what: 'a leader writes over the record of a newer one',

@@ -1,7 +1,7 @@
 /** Planted bugs in a cluster in which only some processes have the referee, or this release. */
-import type { LockMutation } from './lock-mutation.ts';
+import type { Mutation } from '../mutate.ts';
 
-export const UPGRADE_MUTATIONS: readonly LockMutation[] = [
+export const UPGRADE_MUTATIONS: readonly Mutation[] = [
   {
     id: 'switch-in-mixed-list',
     what: 'a node obeys the referee although a process without it is listed',

@@ -1,0 +1,87 @@
+/** `npm run mutations`: checks the recordings of planted bugs, and finds stale ones again. */
+import { Command } from 'commander';
+import { root } from '../support/ensure-built.ts';
+import type { Mutation } from './mutate.ts';
+import { MUTATIONS } from './mutations.ts';
+import { searchFor, whyStale, type Search } from './searches.ts';
+
+const PROGRESS_MS = 5000;
+
+const command: Command = new Command('npm run mutations --')
+  .argument('[ids...]', 'ids of bugs, or folders such as features/topics/ (default: all)')
+  .option('--check', 'only name the stale recordings')
+  .option('--seconds <n>', 'time after which no further run is tried for a bug', Number, 300)
+  .parse();
+const { check, seconds } = command.opts<{ check?: true; seconds: number }>();
+if (!(seconds > 0)) command.error('--seconds: give a number above 0');
+
+const chosen = new Set(command.args.length === 0 ? MUTATIONS : command.args.flatMap(named));
+const unsettled = new Set(chosen);
+const stale = new Map<Mutation, Search>();
+forEach([...chosen], (mutation) => {
+  const search = searchFor(root, mutation);
+  const why = whyStale(search);
+  if (why === undefined) unsettled.delete(mutation);
+  else stale.set(mutation, search);
+  return why ?? 'ok';
+});
+forEach(check ? [] : [...stale.keys()], (mutation) => {
+  const text = findAgain(mutation, stale.get(mutation)!);
+  unsettled.delete(mutation);
+  return text;
+});
+console.log(`${chosen.size - unsettled.size} of ${chosen.size} recordings show their bug.`);
+if (unsettled.size > 0) {
+  console.log(`These do not: ${Array.from(unsettled, ({ id }) => id).join(' ')}`);
+  process.exitCode = 1;
+}
+
+function named(word: string): Mutation[] {
+  const found = MUTATIONS.filter(
+    ({ file, id }) => id === word || (word.includes('/') && file.startsWith(word)),
+  );
+  return found.length > 0 ? found : command.error(`no planted bug has the id or folder ${word}`);
+}
+
+/** Prints the result of a step for each bug. An error ends only the step of that bug. */
+function forEach(mutations: readonly Mutation[], step: (mutation: Mutation) => string): void {
+  for (const [i, mutation] of mutations.entries()) {
+    const startMs = Date.now();
+    let text: string;
+    try {
+      text = step(mutation);
+    } catch (error) {
+      text = `FAILED: ${(error as Error).message}`;
+    }
+    const time = ((Date.now() - startMs) / 1000).toFixed(1);
+    console.log(`${i + 1}/${mutations.length} ${mutation.id}: ${text} (${time} s)`);
+  }
+}
+
+/** Records the first candidate that fails only with the bug. @throws Error if there is none */
+function findAgain({ id }: Mutation, search: Search): string {
+  const endMs = Date.now() + seconds * 1000;
+  let [runs, shownMs] = [0, Date.now()];
+  const show = (text: string): void => {
+    if (Date.now() - shownMs < PROGRESS_MS) return;
+    shownMs = Date.now();
+    console.log(`  ${id}: ${text}`);
+  };
+  const passesWithoutBug = (run: unknown): boolean => {
+    const violation = search.withoutBug(run);
+    if (violation)
+      console.log(`  ${id}: fails without the bug, too: ${JSON.stringify({ violation, run })}`);
+    return violation === undefined;
+  };
+  for (const candidate of search.candidates()) {
+    if (Date.now() > endMs) throw new Error(`not found in ${runs} runs: raise --seconds`);
+    show(`run ${++runs}`);
+    const violation = search.withBug(candidate);
+    if (violation === undefined) continue;
+    const run = search.reduce(candidate, violation, (step) => show(`reducing, step ${step}`));
+    if (!search.isReduced(run) || !passesWithoutBug(run)) continue;
+    search.record(run);
+    return `recorded run ${runs}, ${violation.checker}: ${violation.text}`;
+  }
+  throw new Error(`not found in ${runs} runs: the search no longer reaches this bug`);
+}

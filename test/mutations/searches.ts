@@ -1,0 +1,195 @@
+/** The searches that find planted bugs, `sim search` and `sim locks`, behind one interface. */
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { Xoshiro128 } from '../../src/core/index.ts';
+import type { parseReplay, recordReplay, runScenario } from '../../src/entries/sim.ts';
+import type { Scenario, Violation } from '../../src/entries/sim.ts';
+import type { runLockSeed } from '../../src/lab/locks/lock-search.ts';
+import type { SCENARIO_DESIGNS } from '../../src/lab/scenario/scenario-designs.ts';
+import type { randomScenario } from '../../src/lab/search/random-scenario.ts';
+import type { firstViolation } from '../../src/lab/search/search.ts';
+import type { shrink } from '../../src/lab/search/shrink.ts';
+import { oldLocks } from '../released/old-locks.ts';
+import { load, type Mutation } from './mutate.ts';
+
+/** The search for one bug. A `Run` is what repeats a run: a scenario, or a seed. */
+export interface Search<Run = unknown> {
+  /** The search must find the bug within so many seeds. */
+  readonly seedsMax: number;
+  readonly recorded: Run | undefined;
+  draw(seed: number): Run;
+  withBug(run: Run): Violation | undefined;
+  withoutBug(run: Run): Violation | undefined;
+  /** Runs that may show the bug, the cheap and likely ones first. */
+  candidates(): Iterable<Run>;
+  reduce(run: Run, violation: Violation, onRun: (runs: number) => void): Run;
+  isReduced(run: Run): boolean;
+  record(run: Run): void;
+}
+
+/** @param root folder of the project, which must be compiled */
+export function searchFor(root: string, mutation: Mutation): Search {
+  return mutation.kind === undefined ? scenarioSearch(root, mutation) : lockSearch(root, mutation);
+}
+
+/**
+ * Says why a bug needs a new recording; undefined if it does not.
+ *
+ * @throws Error if the unchanged product fails, because a new recording would hide a real bug
+ */
+export function whyStale(search: Search): string | undefined {
+  const { recorded } = search;
+  if (recorded === undefined) return 'it has no recording';
+  if (!search.isReduced(recorded)) return 'its recording is not reduced';
+  const violation = search.withoutBug(recorded);
+  if (violation) throw new Error(`it fails without the bug: ${JSON.stringify(violation)}`);
+  return search.withBug(recorded) ? undefined : 'its recording no longer shows the bug';
+}
+
+function scenarioSearch(root: string, mutation: Mutation): Search<Scenario> {
+  const file = join(root, 'test', 'mutations', 'found', `${mutation.id}.json`);
+  const clean = load(root, SCENARIO_MODULES) as ScenarioLab;
+  const planted = load(root, SCENARIO_MODULES, mutation) as ScenarioLab;
+  const recorded = existsSync(file) ? clean.parseReplay(readJson(file)).scenario : undefined;
+  const outcomeOf = (lab: ScenarioLab, run: Scenario) => lab.runScenario(run, lab.SCENARIO_DESIGNS);
+  const draw = (seed: number): Scenario =>
+    clean.randomScenario({ seed, design: 'hearsay', build: `planted ${mutation.id}` });
+  const isReduced = ({ faults }: Scenario): boolean => faults.length <= FAULTS_MAX;
+  return {
+    seedsMax: SEEDS_MAX,
+    recorded,
+    draw,
+    withBug: (run) => clean.firstViolation(outcomeOf(planted, run)),
+    withoutBug: (run) => clean.firstViolation(outcomeOf(clean, run)),
+    *candidates() {
+      const needs = new Set(mutation.command === undefined ? [] : [mutation.command]);
+      if (recorded !== undefined && isReduced(recorded)) {
+        for (const seed of seedsTo(VARIANTS)) yield variantOf(recorded, seed);
+        for (const kind of kindsIn(recorded)) needs.add(kind);
+      }
+      const drawn = seedsTo(SEEDS_MAX).map(draw);
+      if (needs.size > 0)
+        yield* cheapestFirst(
+          drawn.map((one) => focused(one, needs)),
+          needs,
+        ).slice(0, FOCUSED);
+      yield* cheapestFirst(drawn, needs);
+    },
+    reduce: (run, { checker }, onRun) => planted.shrink(run, checker, { onRun }).scenario,
+    isReduced,
+    record: (run) => writeJson(file, clean.recordReplay(run, outcomeOf(planted, run))),
+  };
+}
+
+/** Runs of locks are scripts that only a seed varies, so there is nothing to reduce. */
+function lockSearch(root: string, mutation: Mutation): Search<number> {
+  const { id, kind, needsOldRelease } = mutation;
+  const file = join(root, 'test', 'mutations', 'lock-seeds.json');
+  const clean = load(root, LOCK_MODULES) as LockLab;
+  const planted = load(root, LOCK_MODULES, mutation) as LockLab;
+  const createOldLocks = needsOldRelease && oldLocks(root);
+  return {
+    seedsMax: LOCK_SEEDS_MAX,
+    recorded: readJson(file)[id] as number | undefined,
+    draw: (seed) => seed,
+    withBug(seed) {
+      const { violation } = planted.runLockSeed({ seed, kind, createOldLocks });
+      return violation && UNSAFE.has(violation.checker) ? violation : undefined;
+    },
+    withoutBug: (seed) => clean.runLockSeed({ seed, kind, createOldLocks }).violation,
+    candidates: () => seedsTo(LOCK_SEEDS_MAX),
+    reduce: (seed) => seed,
+    isReduced: () => true,
+    record: (seed) => writeJson(file, { ...readJson(file), [id]: seed }),
+  };
+}
+
+/** The same scenario with other random numbers, a later end, and often with shifted commands. */
+function variantOf(scenario: Scenario, seed: number): Scenario {
+  const random = new Xoshiro128(seed, 'variant');
+  const spanMs = SHIFTS_MS[(seed - 1) % SHIFTS_MS.length]!;
+  const faults = scenario.faults.map((fault) => {
+    const shiftMs = fault.type === 'command' ? random.below(2 * spanMs + 1) - spanMs : 0;
+    return { ...fault, atMs: Math.max(0, fault.atMs + shiftMs) };
+  });
+  faults.sort((a, b) => a.atMs - b.atMs);
+  return { ...scenario, seed, faults, untilMs: scenario.untilMs + LATER_MS };
+}
+
+/** Leaves out the commands that a bug does not need, because they take most of the time. */
+function focused(scenario: Scenario, needs: ReadonlySet<string>): Scenario {
+  const faults = scenario.faults.filter((one) => one.type !== 'command' || needs.has(one.command));
+  return { ...scenario, faults };
+}
+
+/** Sorts by a guess of the cost. A scenario counts tenfold for each needed kind that it lacks. */
+function cheapestFirst(scenarios: readonly Scenario[], needs: ReadonlySet<string>): Scenario[] {
+  const rated = scenarios.map((scenario) => {
+    const { faults, nodes } = scenario;
+    const kinds = kindsIn(scenario);
+    const lacking = [...needs].filter((kind) => !kinds.has(kind)).length;
+    const size = typeof nodes === 'number' ? nodes : nodes.length;
+    return { scenario, cost: size * (faults.length + IDLE_COST) * 10 ** lacking };
+  });
+  return rated.sort((a, b) => a.cost - b.cost).map(({ scenario }) => scenario);
+}
+
+function kindsIn({ faults }: Scenario): Set<string> {
+  return new Set(faults.map((fault) => (fault.type === 'command' ? fault.command : fault.type)));
+}
+
+function seedsTo(last: number): number[] {
+  return Array.from({ length: last }, (_, i) => i + 1);
+}
+
+function readJson(file: string): Record<string, unknown> {
+  return JSON.parse(readFileSync(file, 'utf8'));
+}
+
+function writeJson(file: string, value: object): void {
+  writeFileSync(file, `${JSON.stringify(value, undefined, 2)}\n`);
+}
+
+interface ScenarioLab {
+  readonly SCENARIO_DESIGNS: typeof SCENARIO_DESIGNS;
+  readonly randomScenario: typeof randomScenario;
+  readonly firstViolation: typeof firstViolation;
+  readonly shrink: typeof shrink;
+  readonly parseReplay: typeof parseReplay;
+  readonly recordReplay: typeof recordReplay;
+  readonly runScenario: typeof runScenario;
+}
+
+const SCENARIO_MODULES = [
+  'lab/scenario/scenario-designs.ts',
+  'lab/search/random-scenario.ts',
+  'lab/search/search.ts',
+  'lab/search/shrink.ts',
+  'sim/scenario/replay.ts',
+  'sim/scenario/run-scenario.ts',
+];
+
+interface LockLab {
+  readonly runLockSeed: typeof runLockSeed;
+}
+
+const LOCK_MODULES = ['lab/locks/lock-search.ts'];
+/** A bug of locks must break their promise. Locks that only stop working do not count. */
+const UNSAFE = new Set(['two-holders', 'token-fell', 'job-twice']);
+
+/** The number that the manual promises. */
+const SEEDS_MAX = 500;
+/** Ten times the seeds that the rarest bug takes on average. */
+const LOCK_SEEDS_MAX = 2000;
+/** Most recordings have fewer than seven faults. One with many depends on luck, and goes stale. */
+const FAULTS_MAX = 25;
+/** Variants of a reduced scenario. Together they cost about as much as a few drawn ones. */
+const VARIANTS = 60;
+/** Scenarios that are first tried without other commands. Few more have all that a bug needs. */
+const FOCUSED = 100;
+/** No shift, and shifts within a round trip, a transfer, and the detection of a fault. */
+const SHIFTS_MS = [0, 20, 300, 3000];
+/** A reduced scenario ends at its violation, which may now come later. */
+const LATER_MS = 15_000;
+/** Cost of a scenario without faults, as a number of faults. */
+const IDLE_COST = 100;
