@@ -37,6 +37,7 @@ export async function featureMessages() {
   const folders = [
     'state',
     'state/large-values',
+    'state/mail',
     'state/replicas',
     'topics',
     'queries',

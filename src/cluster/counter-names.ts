@@ -60,6 +60,8 @@ const COUNTER_NAMES: Readonly<Record<string, string>> = {
   'data-not-told': 'queued entries',
   'data-writes': 'waiting writes',
   'values-no-room': 'large values',
+  'data-mail-dropped': 'backlogs of writes for slow members',
+  'values-overdue': 'stalled transfers of large values',
   'values-busy': 'fetches of large values',
   'values-strangers': 'fetches by non-members',
   'chunks-false': 'invalid chunks',

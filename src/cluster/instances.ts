@@ -1,3 +1,4 @@
+import { ReportLimit } from '../core/limits/report-limit.ts';
 import { bytesOf } from '../features/state/value.ts';
 import { HearsayError, notRunningError } from '../core/index.ts';
 import { faultText } from '../membership/identity/trust.ts';
@@ -65,7 +66,12 @@ export class Instances implements FeatureNode {
     this.#options = options;
     this.logger = logger;
     this.#warnings = new Warnings(platform, options.logger);
-    const local = { name: options.name, hasZones: () => this.#last?.zones !== undefined };
+    const refusals = new ReportLimit(REFUSAL_LOG_MS);
+    const local = {
+      name: options.name,
+      hasZones: () => this.#last?.zones !== undefined,
+      logsRefusal: () => refusals.add(platform.now()) > 0,
+    };
     const now = (): number => platform.now();
     const { onListenerError } = options;
     const logError = (text: string, count: number, isFirst: boolean): void => {
@@ -342,3 +348,6 @@ class ClosedPromise {
 const LISTED_WAIT_MS = 2000;
 /** One running member is enough to find the others. */
 const KNOWN_ADDRESSES_MAX = 16;
+
+/** Minimum time between two lines about values without room, as for other warnings. */
+const REFUSAL_LOG_MS = 10_000;

@@ -86,6 +86,8 @@ const OPTIONS = {
   stateEntriesMax: { lan: 4096, range: [0, 1_000_000] },
   /** Maximum size of the state of one node, in bytes, without large values. */
   stateBytesMax: { lan: 2 ** 20, range: [0, 2 ** 30] },
+  /** Time for which the state of a departed member is kept, if it is below `tombstoneMs`. */
+  departedStateMs: { lan: 31 * DAY_MS, range: [1000, 31 * DAY_MS] },
   /** Maximum number of keys in the shared map. As many deleted ones are remembered. */
   mapEntriesMax: { lan: 65_536, range: [0, 1_000_000] },
   /** Maximum memory for the map and the state of other nodes, in bytes, without large values. */

@@ -7,6 +7,7 @@ import { locksFeature } from '../../src/features/locks/index.ts';
 import { withoutBody } from '../../src/features/topics/published-event.ts';
 import { IsolatedNode } from '../support/isolated-node.ts';
 
+const VALUE = { length: 513, hash: '0f'.repeat(32) };
 const ID = '0123456789abcdef';
 const book = new RouteBook({ permanent: true });
 const codec = hearsay.codec(hearsay.share(book, { sha256: () => new Uint8Array(32) }));
@@ -244,6 +245,35 @@ const GOLDEN: [HearsayMessage, string][] = [
     `3818 01 01 02 016b ${ID} 01 0109`,
   ],
   [{ type: 'data-missed' }, '3819'],
+  [
+    {
+      type: 'data-parcel',
+      isForAll: true,
+      items: [
+        {
+          entry: {
+            type: 'state',
+            owner: ID,
+            key: 'k',
+            version: 1,
+            value: { kind: 'bytes', ...VALUE },
+            ageMs: 0,
+          },
+          waitId: 5,
+          bytes: new Uint8Array(513),
+        },
+      ],
+    },
+    `381a 01 01 06 016b ${ID} 01 8104 ${VALUE.hash} 05 8104 ${'00'.repeat(513)}`,
+  ],
+  [{ type: 'replica-receipt', ids: [5, 6] }, '381b 02 05 06'],
+  [{ type: 'values-request', references: [VALUE] }, `381c 01 ${VALUE.hash} 8104`],
+  [
+    { type: 'values-reply', values: [{ of: VALUE, bytes: new Uint8Array(513) }] },
+    `381d 01 ${VALUE.hash} 8104 ${'00'.repeat(513)}`,
+  ],
+  [{ type: 'values-offer', references: [VALUE] }, `381e 01 ${VALUE.hash} 8104`],
+  [{ type: 'values-held', references: [VALUE] }, `381f 01 ${VALUE.hash} 8104`],
   [{ type: 'identity-refusal', fault: 'expired' }, '380f 06'],
   [
     {

@@ -23,7 +23,8 @@ import type { Peer, Random, Status } from '../../src/core/index.ts';
 import { memberInfoBytes } from '../../src/membership/wire/member-codec.ts';
 import { hearsay } from '../../src/entries/designs/hearsay.ts';
 import type { HearsayMessage, QueryMessage } from '../../src/entries/designs/hearsay.ts';
-import type { StateMail } from '../../src/features/state/mail/messages.ts';
+import { mailedLengthOf } from '../../src/features/state/value.ts';
+import type { StateParcel } from '../../src/features/state/mail/messages.ts';
 import { forgeEntries, forgeState } from './state-forger.ts';
 import { forgeTopic, type KnownPublishers } from './topic-forger.ts';
 
@@ -70,10 +71,14 @@ export class MessageForger {
     const batch = this.#codec.decode(new ByteReader(bytes), this.#book);
     if (!this.enabled || batch?.type !== 'channel-batch') return bytes;
     const messages = batch.messages.map((message) => {
-      if (message?.type !== 'data-mail') return message;
+      if (message?.type !== 'data-parcel') return message;
       this.changedCount++;
-      const entries = forgeEntries((message as StateMail).entries, random, this.#options.wallMs);
-      return { ...message, entries, isForAll: random.below(2) === 0 };
+      const given = (message as StateParcel).items.map(({ entry }) => entry);
+      const items = forgeEntries(given, random, this.#options.wallMs).map((entry) => {
+        const bytes = new Uint8Array(mailedLengthOf(entry.value));
+        return { entry, waitId: random.below(3), bytes };
+      });
+      return { ...message, items, isForAll: random.below(2) === 0 };
     });
     const to = new ByteWriter();
     this.#codec.encode({ ...batch, messages }, to, this.#book);
@@ -158,6 +163,12 @@ export class MessageForger {
       case 'lock-notice':
       case 'data-mail':
       case 'data-missed':
+      case 'data-parcel':
+      case 'values-request':
+      case 'values-reply':
+      case 'values-offer':
+      case 'values-held':
+      case 'replica-receipt':
       case 'replica-request':
       case 'replica-ack':
       case 'signed':

@@ -16,9 +16,12 @@ export interface LocalNode {
   readonly name: string;
   /** True with the option `zones`. Without it, `zone` is an ordinary tag. */
   readonly hasZones: () => boolean;
+  /** Counts a value without room. True if it gets a line, because thousands can come at once. */
+  readonly logsRefusal?: () => boolean;
 }
 
 export function logEvent(logger: Logger, event: ClusterEvent, local?: LocalNode): void {
+  if (event.type === 'value-refused' && local?.logsRefusal?.() === false) return;
   const text = printable(eventText(event, local));
   const level = levelOf(event, local);
   if (logger.logEvent === undefined) logger[level](text);

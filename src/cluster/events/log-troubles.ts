@@ -54,6 +54,14 @@ export function logTroubles(
     warnOfLag(1, () => `${text}: it may get gaps; check its CPU, listeners and network`);
   });
   events.on('stream-trouble', (event) => logger.warn(streamTroubleText(event)));
+  events.on('mail-dropped', ({ name }) => {
+    const text = `member ${name} takes writes too slowly, so it gets them later by a sync`;
+    logger.warn(printable(`${text}: check its CPU, listeners and network`));
+  });
+  events.on('values-overdue', ({ count }) => {
+    const text = `no member delivers the values above 512 bytes that this node lacks (${count})`;
+    logger.warn(`${text}: check that TCP works between members, and that their writer runs`);
+  });
   events.on('relay-used', ({ name, relay }) => {
     const text = `member ${name} cannot be reached directly, so ${relay} relays messages`;
     logger.warn(printable(`${text}: check the network between the two`));

@@ -197,10 +197,14 @@ export function writeEntries(entries: readonly Entry[], to: Writer): void {
 }
 
 export function readEntries(from: Reader): readonly Entry[] {
-  const count = from.varint();
-  const entries: Entry[] = [];
-  for (let i = 0; i < count && from.ok; i++) entries.push(readEntry(from));
-  return entries;
+  return readList(from, readEntry);
+}
+
+/** Reads a count, and as many items. */
+export function readList<T>(from: Reader, readItem: (from: Reader) => T): T[] {
+  const items: T[] = [];
+  for (let left = from.varint(); left > 0 && from.ok; left--) items.push(readItem(from));
+  return items;
 }
 
 /** Writes an entry for a message or a record. */
@@ -259,7 +263,8 @@ function readStamp(from: Reader): Stamp {
 
 /** Entries in a row mostly have one writer. They share its nodeId, which saves time and memory. */
 function readWriter(from: Reader): NodeId {
-  const [high, low] = [from.u32(), from.u32()];
+  const high = from.u32();
+  const low = from.u32();
   if (high !== lastWriter.high || low !== lastWriter.low) {
     lastWriter = { high, low, id: nodeId(high, low) };
   }

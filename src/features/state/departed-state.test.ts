@@ -141,3 +141,32 @@ test('large values that a failed member took with it do not delay new ones', asy
     await world.run(60_000);
   }
 });
+
+test('`departedStateMs` ends the state of a departed member, also for newcomers', async () => {
+  const { world, join, visit } = clusterOf({ departedStateMs: 60_000 });
+  const [a, keeper] = [await join('a'), await join('keeper', { departedStateMs: 3_600_000 })];
+  writeKeys(keeper);
+  await visit('p', writeKeys);
+  await world.run(50_000);
+  expect(sizesAt(a, 'p')).toEqual([40]);
+  await world.run(80_000);
+  const late = await join('late');
+  const changed: string[] = [];
+  for (const node of [a, late]) node.on('state-changed', ({ name }) => changed.push(name));
+  await world.run(200_000);
+  for (const node of [a, late]) expect(sizesAt(node, 'p', 'keeper')).toEqual([0, 40]);
+  expect([sizesAt(keeper, 'p'), changed]).toEqual([[40], []]);
+});
+
+test('a dead member that returns after `departedStateMs` brings its state back', async () => {
+  const { world, join } = clusterOf({ departedStateMs: 1000 });
+  const [a] = [await join('a'), await join('b')];
+  writeKeys(await join('p'));
+  await world.run(5000);
+  world.pause('p');
+  await world.run(120_000);
+  expect(sizesAt(a, 'p')).toEqual([0]);
+  world.resume('p');
+  await world.run(60_000);
+  expect(sizesAt(a, 'p')).toEqual([40]);
+});

@@ -1,5 +1,6 @@
 /**
- * State of dead, left and evicted members. It stays readable while no other data needs its room.
+ * State of dead, left and evicted members. It stays readable for `departedStateMs`, while no other
+ * data needs its room.
  *
  * It always leaves room for one more entry. If room is short, the whole state of one member after
  * the other is dropped. Order and sizes are the same on all nodes, so they drop the same entries
@@ -28,6 +29,7 @@ interface Departed extends Pick<Member, 'name' | 'nodeId' | 'start' | 'status'> 
 export class DepartedState {
   /** Number of members whose state was dropped for lack of room. */
   droppedCount = 0;
+  readonly #view: MembershipView;
   readonly #table: EntryTable;
   readonly #largeValues: LargeValues;
   readonly #sizesMax: Sizes;
@@ -36,6 +38,7 @@ export class DepartedState {
   readonly #held = new Set<Departed>();
 
   constructor(view: MembershipView, table: EntryTable, largeValues: LargeValues) {
+    this.#view = view;
     this.#table = table;
     this.#largeValues = largeValues;
     const { dataBytesMax, valuesBytesMax } = view.config;
@@ -43,6 +46,11 @@ export class DepartedState {
     this.#sizesMax = { values: entriesMax, tombstones: entriesMax, large: valuesBytesMax };
     for (const slot of view.tombstones.keys())
       this.handleMemberChange(undefined, view.member(slot));
+  }
+
+  /** True if no departed member has entries here. */
+  get isEmpty(): boolean {
+    return this.#held.size === 0;
   }
 
   handleMemberChange(before: Member | undefined, after: Member | undefined): void {
@@ -69,8 +77,9 @@ export class DepartedState {
   }
 
   /** True for an entry of dropped state that would be dropped again. */
-  refuses(entry: Entry): boolean {
+  refuses(entry: Entry, now: number): boolean {
     const member = this.#ownerOf(entry);
+    if (member !== undefined && this.#isExpired(member, now)) return true;
     if (member?.dropped === undefined) return false;
     if (member.refusedAt === this.#table.changes) return true;
     const sizes = this.#totals;
@@ -127,6 +136,21 @@ export class DepartedState {
     this.#held.delete(first);
     this.droppedCount++;
     return first;
+  }
+
+  /** Yields the members whose state the caller must drop, because its time is over. */
+  *takeExpired(now: number): Generator<Pick<Member, 'name' | 'nodeId'>> {
+    for (const member of this.#held) {
+      if (!this.#isExpired(member, now)) continue;
+      this.#held.delete(member);
+      yield member;
+    }
+  }
+
+  /** Tombstones travel with their age, so the time ends on all nodes together. */
+  #isExpired({ name }: Departed, now: number): boolean {
+    const { config, roster, tombstones } = this.#view;
+    return tombstones.ageMs(roster.slot(name), now) > config.departedStateMs;
   }
 
   #ownerOf(entry: Entry): Departed | undefined {

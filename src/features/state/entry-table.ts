@@ -48,8 +48,8 @@ export class EntryTable {
   /** Another member is known to have the rows up to this change, except for `#missing`. */
   #sharedTo = 0;
   #missing = NO_ROWS;
-  /** The last result of `rowOf`, which each write asks for several times. */
-  #found: { readonly entry: Entry; row: EntryRow | undefined } | undefined;
+  /** The last entry of `rowOf`, with its row and size, which each write needs several times. */
+  #found: { readonly entry: Entry; row: EntryRow | undefined; bytes: number } | undefined;
   readonly #digestWriter = new ByteWriter(1024);
   #lastId = 0;
   #bytes = 0;
@@ -102,7 +102,7 @@ export class EntryTable {
   /** Row with the key of this entry. */
   rowOf(entry: Entry): EntryRow | undefined {
     if (this.#found?.entry !== entry) {
-      this.#found = { entry, row: this.#keySpaceOf(entry)?.rows.get(entry.key) };
+      this.#found = { entry, row: this.#keySpaceOf(entry)?.rows.get(entry.key), bytes: 0 };
     }
     return this.#found.row;
   }
@@ -116,12 +116,12 @@ export class EntryTable {
     const { dataBytesMax, mapEntriesMax, stateBytesMax, stateEntriesMax } = this.#config;
     const known = this.rowOf(entry);
     const replaced = known?.entry.value === undefined ? undefined : known;
-    const addedBytes = entryBytes(entry) - (replaced?.bytes ?? 0);
+    const addedBytes = (this.#found!.bytes ||= entryBytes(entry)) - (replaced?.bytes ?? 0);
     const addedKeys = replaced === undefined ? 1 : 0;
     if (addedBytes <= 0 && addedKeys === 0) return undefined;
     const isOwn = entry.type === 'state' && entry.owner === ownNodeId;
-    const othersBytes = this.#bytes - memoryOf(this.stateOf(ownNodeId));
-    if (!isOwn && othersBytes + addedBytes + addedKeys * ROW_BYTES > dataBytesMax) {
+    const excess = this.#bytes + addedBytes + addedKeys * ROW_BYTES - dataBytesMax;
+    if (!isOwn && excess > 0 && excess > memoryOf(this.stateOf(ownNodeId))) {
       return `${dataBytesMax} bytes of data`;
     }
     const keySpace = this.#keySpaceOf(entry);
@@ -159,13 +159,13 @@ export class EntryTable {
       entry,
       visible: undefined,
       bytes: 0,
-      writtenMs: 0,
+      writtenMs: now,
       digestSlot: -1,
       change: 0,
     };
     row.entry = entry;
     row.change = this.#changes;
-    row.bytes = entryBytes(entry);
+    row.bytes = this.#found!.bytes || entryBytes(entry);
     row.writtenMs = now - entry.ageMs;
     if (!isQueued) this.#unhashed.push(row);
     this.#hashRows(UNHASHED_MAX);

@@ -1,14 +1,19 @@
 /** Timers and events of the own state and the shared map. */
 import type { Address } from '../../core/index.ts';
 import type { MembershipEnv } from '../../membership/env.ts';
-import type { ChunkMessage } from './large-values/messages.ts';
+import type { BatchMessage, ChunkMessage } from './large-values/messages.ts';
 import type { MailMessage } from './mail/messages.ts';
 import type { Stamp } from './map/hybrid-clock.ts';
 import type { StateMessage } from './messages.ts';
 import type { ReplicaMessage } from './replicas/messages.ts';
 import type { HeldValue } from './value.ts';
 
-export type AnyStateMessage = StateMessage | MailMessage | ChunkMessage | ReplicaMessage;
+export type AnyStateMessage =
+  | StateMessage
+  | MailMessage
+  | ChunkMessage
+  | BatchMessage
+  | ReplicaMessage;
 export type StateEnv = MembershipEnv<AnyStateMessage, StateEvent>;
 
 /** Timer numbers, with their argument in brackets. */
@@ -19,7 +24,7 @@ export const Timer = {
   StateAntiEntropy: 21,
   /** Applies pending map writes without waiting for a sync [number of the wait]. */
   MapReadyTimeout: 22,
-  /** Requests missing chunks of large values again [number of the tick]. */
+  /** Requests missing chunks of large values again. */
   ChunkRetry: 23,
   /** Continues the first sync after joining. */
   InitialSync: 24,
@@ -27,8 +32,8 @@ export const Timer = {
   SymbolPreparation: 25,
   /** Sends the writes again that wait for other members. */
   ReplicaRetry: 26,
-  /** Sends the requests for confirmation of this turn of the event loop. */
-  ReplicaTurn: 27,
+  /** Requests many missing values at once. */
+  ValueBatch: 27,
   /** Mails the writes of this turn of the event loop. */
   MailTurn: 28,
   /** Checks if the channels for mail have opened. */
@@ -78,6 +83,10 @@ export type StateEvent =
       /** Size of the value in bytes. */
       readonly length: number;
     }
+  /** A live member has not read its mail in time. A sync brings it these writes. */
+  | { readonly type: 'mail-dropped'; readonly name: string }
+  /** No member has delivered a part of any missing value for a while. */
+  | { readonly type: 'values-overdue'; readonly count: number }
   /** This node has set stored values of the map aside, or has removed them. */
   | { readonly type: 'map-keys-unused'; readonly cause: UnusedCause; readonly count: number }
   /** One more member has a write that this node waits for. */

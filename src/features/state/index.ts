@@ -1,7 +1,7 @@
 import type { FeatureDescriptor } from '../kit/feature.ts';
 import { stateCodec } from './codec.ts';
 import { Timer } from './env.ts';
-import { chunkCodec } from './large-values/codec.ts';
+import { batchCodec, chunkCodec } from './large-values/codec.ts';
 import { mailCodec } from './mail/codec.ts';
 import { StateFeature } from './protocol.ts';
 import { replicaCodec } from './replicas/codec.ts';
@@ -10,7 +10,7 @@ import { withEntryProofs } from './signed-entries.ts';
 
 /** Keys and values of each member, and the map that all members write. */
 export const stateFeature: FeatureDescriptor<StateFeature> = {
-  codecs: [stateCodec, mailCodec, chunkCodec, replicaCodec],
+  codecs: [stateCodec, mailCodec, chunkCodec, batchCodec, replicaCodec],
   timers: Timer,
   records: STATE_RECORDS,
   withProofs: withEntryProofs,

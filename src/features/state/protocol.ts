@@ -46,7 +46,9 @@ export class StateFeature implements Feature {
   constructor(view: MembershipView, shared: ProcessSharedData, channels: Channels) {
     this.#view = view;
     this.#shared = shared;
-    this.#replica = new StateReplica(view, shared, (env, row) => this.#mail.send(env, row));
+    this.#replica = new StateReplica(view, shared, channels, (env, row) =>
+      this.#mail.send(env, row),
+    );
     this.#largeValues = this.#replica.visible.largeValues;
     this.#antiEntropy = new AntiEntropy(view, this.#replica);
     this.#mail = new EntryMail(view, channels, this.#replica, this.#antiEntropy);
@@ -205,9 +207,21 @@ export class StateFeature implements Feature {
       case 'want':
       case 'chunk':
       case 'lack':
-        return this.#largeValues.handleChunkMessage(env, from, message);
+        this.#largeValues.handleChunkMessage(env, from, message);
+        if (message.type === 'chunk') this.replicaWaits.handleFetched(env);
+        return;
+      case 'values-request':
+      case 'values-reply':
+      case 'values-offer':
+      case 'values-held':
+        this.#largeValues.handleBatchMessage(env, from, message);
+        return this.replicaWaits.handleFetched(env);
       case 'data-gossip':
         this.#handleGossip(env, from, message.entries);
+        break;
+      case 'data-parcel':
+        this.#mail.handleMessage(env, from, message);
+        this.replicaWaits.handleParcel(env, from, message);
         break;
       case 'data-mail':
       case 'data-missed':
@@ -218,7 +232,9 @@ export class StateFeature implements Feature {
         this.replicaWaits.handleRequest(env, from, message);
         break;
       case 'replica-ack':
-        return this.replicaWaits.handleAck(env, from, message);
+        return this.replicaWaits.handleAcks(env, from, [message.id]);
+      case 'replica-receipt':
+        return this.replicaWaits.handleAcks(env, from, message.ids);
       case 'data-ahead':
         this.#handleClockSkew(env, from, message);
         break;
@@ -240,10 +256,10 @@ export class StateFeature implements Feature {
 
   handleTimer(env: StateEnv, timer: number, arg: number): void {
     this.#correctStamps(env);
-    if (timer === Timer.ChunkRetry) this.#largeValues.handleChunkRetry(env, arg);
+    if (timer === Timer.ChunkRetry) this.#largeValues.handleChunkRetry(env);
     else if (timer === Timer.MailTurn || timer === Timer.MailCheck)
       this.#mail.handleTimer(env, timer);
-    else if (timer === Timer.ReplicaTurn) this.replicaWaits.handleTurnEnd(env);
+    else if (timer === Timer.ValueBatch) this.#largeValues.batches.handleTimer(env);
     else if (timer === Timer.ReplicaRetry) this.replicaWaits.handleRetry(env);
     else if (timer === Timer.InitialSync) this.#initialSync.handleTimer(env);
     else if (timer === Timer.SymbolPreparation)
@@ -294,7 +310,8 @@ export class StateFeature implements Feature {
   }
 
   syncWith(env: StateEnv, to: Peer, isJoining: boolean): void {
-    this.#antiEntropy.syncWith(env, to, isJoining);
+    if (isJoining) this.#antiEntropy.syncWith(env, to, true);
+    else this.#antiEntropy.syncAgain(env, to);
   }
 
   removeExpired(env: StateEnv): void {
@@ -330,6 +347,7 @@ export class StateFeature implements Feature {
       ...REMOVED_COUNTS,
       'data-departed-members': departed.droppedCount,
       'data-not-told': broadcast.droppedEntries,
+      'data-mail-dropped': this.#mail.droppedCount,
       'data-writes': this.#pendingWrites.dropped,
       ...this.#antiEntropy.rejectionCounts(),
       ...this.#largeValues.rejectionCounts(),
@@ -392,7 +410,7 @@ export class StateFeature implements Feature {
     }
     if (bytes.length <= INLINE_BYTES_MAX) return value;
     const content = contentOf(bytes, this.#shared.crypto);
-    const large = { kind, ...content.reference };
+    const large = { kind, length: bytes.length, hash: content.reference.hash };
     const replica = this.#replica;
     // A write that is refused anyway drops nothing.
     if (

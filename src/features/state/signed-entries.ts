@@ -43,6 +43,12 @@ export function withEntryProofs(
     return typeof proof === 'string' ? [] : [{ ...entry, proof }];
   };
   if ('entries' in message) return { ...message, entries: message.entries.flatMap(proven) };
+  if ('items' in message) {
+    const items = message.items.flatMap((item) =>
+      proven(item.entry).map((entry) => ({ ...item, entry })),
+    );
+    return { ...message, items };
+  }
   if (!('entry' in message)) return message;
   const [entry] = proven(message.entry);
   return entry && { ...message, entry };

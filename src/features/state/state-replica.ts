@@ -14,6 +14,7 @@ import type { StateEnv } from './env.ts';
 import type { ProcessSharedData } from '../../membership/process-shared-data.ts';
 import { isReserved } from '../../membership/wire/tags.ts';
 import type { MembershipView } from '../../membership/members/membership-view.ts';
+import type { Channels } from '../channel/protocol.ts';
 import { ClockSkewReports } from './map/clock-skew-reports.ts';
 import { AvailableValues, referenceOf } from './large-values/available-values.ts';
 import { OwnerNames } from './owner-names.ts';
@@ -51,14 +52,14 @@ export class StateReplica {
   readonly #noRoomReports = new ReportLimit(NO_ROOM_REPORT_MS);
   #joinedMs = -Infinity;
 
-  constructor(view: MembershipView, shared: ProcessSharedData, mail: Mail) {
+  constructor(view: MembershipView, shared: ProcessSharedData, channels: Channels, mail: Mail) {
     this.#view = view;
     this.#mail = mail;
     this.#mapClock = new MapClock(view);
     this.table = new EntryTable(shared.crypto, view.config);
     this.owners = new OwnerNames(view);
     this.broadcast = new EntryBroadcast(view, this.completeness);
-    this.visible = new AvailableValues(view, shared, this.owners);
+    this.visible = new AvailableValues(view, shared, channels, this.owners);
     this.log = new EntryLog(this.table, this.visible);
     this.departed = new DepartedState(view, this.table, this.visible.largeValues);
     this.clockSkew = new ClockSkewReports(view, this.owners, shared);
@@ -153,12 +154,23 @@ export class StateReplica {
     return added;
   }
 
-  /** Applies an entry from another node, if it is newer than the known one. */
-  applyEntry(env: StateEnv, entry: Entry, from: Peer, shouldBroadcast: boolean): ApplyResult {
+  /**
+   * Applies an entry from another node, if it is newer than the known one.
+   *
+   * @param bytes its large value, if that has come with it
+   */
+  applyEntry(
+    env: StateEnv,
+    entry: Entry,
+    from: Peer,
+    shouldBroadcast: boolean,
+    bytes?: Uint8Array,
+  ): ApplyResult {
     const known = this.table.rowOf(entry);
     const order = known === undefined ? 1 : compareEntries(entry, known.entry);
     if (known !== undefined && order === 0) {
       this.table.backdateDeletion(known, env.now - entry.ageMs);
+      if (bytes) this.visible.largeValues.receive(env, referenceOf(entry)!, bytes, from);
     }
     if (order <= 0) return 'old';
     const rejection = this.#rejectionOf(env, entry, known);
@@ -172,7 +184,7 @@ export class StateReplica {
           return 'old';
         }
       }
-      this.#storeEntry(env, entry, from, shouldBroadcast);
+      this.#storeEntry(env, entry, from, shouldBroadcast, bytes);
       return 'new';
     }
     const reason = `data-${rejection}`;
@@ -191,6 +203,7 @@ export class StateReplica {
 
   /** Corrects stamps in the future, see `MapClock`. Returns true if there were any. */
   correctStamps(env: StateEnv): boolean {
+    if (!this.#mapClock.isAhead(env)) return false;
     const corrected = this.#mapClock.correctStamps(env, this.table.map.rows.values());
     for (const entry of corrected) this.#replaceStamp(env, entry);
     if (corrected.length === 0) return false;
@@ -208,6 +221,7 @@ export class StateReplica {
 
   /** Drops state of departed members until live ones have room, also for this large value. */
   makeRoom(env: StateEnv, reference?: ContentReference): void {
+    if (this.departed.isEmpty) return;
     const isMissing = reference && this.visible.largeValues.get(reference) === undefined;
     const bytes = isMissing ? reference.length : 0;
     for (let member; (member = this.departed.takeExcess(bytes)) !== undefined;) {
@@ -262,6 +276,9 @@ export class StateReplica {
       coverageMark('tombstone-expired');
       this.#removeRow(env, row);
     }
+    for (const { nodeId, name } of this.departed.takeExpired(env.now)) {
+      this.forgetOwner(env, nodeId, name);
+    }
     this.visible.largeValues.deleteExpired(env);
   }
 
@@ -273,7 +290,7 @@ export class StateReplica {
     if (entry.type === 'state') {
       if (entry.owner === this.ownNodeId) return 'not-mine';
       if (this.owners.nameOf(entry.owner) === undefined) return 'unknown-life';
-      if (this.departed.refuses(entry)) return 'departed';
+      if (this.departed.refuses(entry, env.now)) return 'departed';
     } else if (!this.#view.clusterClock.acceptsWriteTime(env, entry.stamp.wallMs)) {
       return 'stamp-ahead';
     }
@@ -297,23 +314,30 @@ export class StateReplica {
   }
 
   /** Stores an entry that is newer than the known one. */
-  #storeEntry(env: StateEnv, entry: Entry, from: Peer, shouldBroadcast = true): void {
+  #storeEntry(
+    env: StateEnv,
+    entry: Entry,
+    from: Peer,
+    shouldBroadcast = true,
+    bytes?: Uint8Array,
+  ): void {
     const reference = referenceOf(entry);
     if (reference !== undefined && !this.departed.includes(entry)) this.makeRoom(env, reference);
+    if (bytes) this.visible.largeValues.receive(env, reference!, bytes, from);
     const before = this.table.rowOf(entry)?.entry;
     const row = this.table.put(entry, env.now);
-    this.completeness.unmarkStale(row);
+    if (before !== undefined) this.completeness.unmarkStale(row);
     // The map must count as complete by the time that this tombstone expires.
     if (entry.value === undefined)
       this.completeness.updateStatus(env.now, this.#view.config.tombstoneMs);
     const isMailed = from === env.self && this.#mail(env, row);
     if (shouldBroadcast && !isMailed) this.broadcast.enqueue(env, row);
-    else this.broadcast.dequeue(row);
+    else if (before !== undefined) this.broadcast.dequeue(row);
     this.log.save(env, row);
     this.visible.replaceEntry(env, row, before, from);
     this.departed.noteStored(entry);
     this.makeRoom(env);
-    this.#dropExcessTombstones(env, entry);
+    if (this.table.tombstoneBytes > 0) this.#dropExcessTombstones(env, entry);
   }
 
   #dropExcessTombstones(env: StateEnv, entry: Entry): void {

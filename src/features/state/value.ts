@@ -2,7 +2,7 @@
  * Values of state and map: bytes, which are a JSON text or binary data.
  *
  * A small value is in the entry itself. For a large one the entry has a reference with its hash,
- * and each node fetches the value separately.
+ * and the bytes travel beside the entry in mail, or are fetched.
  */
 import { joinChunks, type Content, type ContentReference } from './large-values/content.ts';
 
@@ -59,6 +59,16 @@ function compareBytes(a: Uint8Array, b: Uint8Array): number {
 
 /** A packet has room for two entries with such values. */
 export const INLINE_BYTES_MAX = 512;
+
+/** Larger values are fetched, so that members serve each other and spare the writer's link. */
+export const MAILED_BYTES_MAX = 65_536;
+
+/** Size of the bytes that mail carries beside an entry with this value. */
+export function mailedLengthOf(value: Value | undefined): number {
+  return value === undefined || isInline(value) || value.length > MAILED_BYTES_MAX
+    ? 0
+    : value.length;
+}
 
 /** Size in bytes; 0 for no value. */
 export function lengthOf(value: Value | undefined): number {

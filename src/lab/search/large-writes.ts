@@ -41,6 +41,11 @@ export function largeWrites(random: Random, options: ProgramOptions): LargeWrite
     writes.add(place.node, Math.min(untilMs, Math.max(fromMs, place.atMs)));
   }
   const bitsPerSecond = [5_000_000, 20_000_000, 100_000_000][random.below(3)]!;
+  if (names.length <= SMALL_NODES_MAX && !isHuge && random.below(3) === 0) {
+    const places = faults.flatMap((fault) => writeNear(fault, random, names) ?? []);
+    const { node = names[0]!, atMs = fromMs } = places[random.below(places.length + 1)] ?? {};
+    writes.addBurst(node, Math.min(untilMs, Math.max(fromMs, atMs)));
+  }
   return {
     faults: writes.faults,
     bandwidth: isHuge || random.below(4) === 0 ? { bandwidth: { bitsPerSecond } } : {},
@@ -82,6 +87,14 @@ class LargeWriteScript {
     }
   }
 
+  /** Adds so many values that a member which misses their mail fetches them in batches. */
+  addBurst(node: string, atMs: number): void {
+    const map = this.#random.below(2) === 0 ? 'map-' : '';
+    for (let i = 0; i < BURST_WRITES; i++) {
+      this.#write(node, atMs, `${map}set-large`, `u${i}=${i}*${513 + this.#random.below(4000)}`);
+    }
+  }
+
   #write(node: string, atMs: number, command: string, argument: string): void {
     this.faults.push({ atMs, type: 'command', node, command, argument });
   }
@@ -107,10 +120,11 @@ function writeNear(fault: ScenarioFault, random: Random, names: readonly string[
 
 /** Fraction of scenarios. They take longer than others. */
 const SHARE = 0.2;
-/** Ranges in bytes: one chunk, several chunks, many chunks. */
+/** Ranges in bytes: one chunk, around the limit of mail, several chunks, many chunks. */
 const SIZES = [
   [600, 10_000],
   [10_000, 60_000],
+  [59_000, 67_000],
   [60_001, 200_000],
   [60_001, 300_000],
 ] as const;
@@ -125,6 +139,7 @@ const HUGE = [1_000_000, 2_000_000] as const;
 const HUGE_NODES_MAX = 8;
 const CONTENTS_MAX = 8;
 const WRITES_MAX = 6;
+const BURST_WRITES = 24;
 const AT_FAULTS_MAX = 10;
 /** `k0` is also used for small values. */
 const KEYS = ['v0', 'v1', 'v2', 'k0'] as const;

@@ -237,7 +237,7 @@ function lostAuthor(choices: ScenarioChoices): readonly ScenarioFault[] {
   const count = choices.between(5, 8);
   const goneMs = atMs + choices.between(100, 400);
   const writes = Array.from({ length: count }, (_, i): ScenarioFault => {
-    const argument = `w${i}=${100 + i}*${choices.between(10_000, 60_000)}`;
+    const argument = `w${i}=${100 + i}*${choices.between(66_000, 80_000)}`;
     return { atMs: atMs + choices.below(100), type: 'command', node, command, argument };
   });
   const type = choices.pick(['power-off', 'crash', 'pause'] as const);

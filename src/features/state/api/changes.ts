@@ -2,6 +2,7 @@
 import type { NodeId } from '../../../core/index.ts';
 import { fromValue, type Content } from '../../kit/content.ts';
 import type { StateEvent } from '../env.ts';
+import { wholeOf } from '../large-values/content.ts';
 import { bytesOf, isInline, lengthOf, type HeldValue } from '../value.ts';
 
 /** A key in the state of a member has changed, also in the state of this node. */
@@ -36,8 +37,8 @@ export type MapChange = {
 
 export function fromHeld(value: HeldValue): Content {
   if (isInline(value)) return fromValue(value);
-  const bytes = bytesOf(value); // A copy already.
-  return value.kind === 'bytes' ? bytes : fromValue({ kind: value.kind, bytes });
+  if (value.kind === 'bytes') return bytesOf(value); // A copy already.
+  return fromValue({ kind: value.kind, bytes: wholeOf(value.content) });
 }
 
 /** Size of the key and the values of a change; 0 for other events. */
@@ -64,7 +65,8 @@ type HeldValues = Readonly<Record<Field, HeldValue | undefined> & { key: string 
 function withValues<C extends object>(change: C, held: HeldValues): C & Pick<MapChange, Field> {
   Object.defineProperty(change, HELD, { value: held, configurable: true });
   Object.defineProperty(change, 'value', GETTERS.value);
-  Object.defineProperty(change, 'before', GETTERS.before);
+  if (held.before !== undefined) Object.defineProperty(change, 'before', GETTERS.before);
+  else (change as { before?: undefined }).before = undefined; // A getter costs ten times as much.
   return change as C & Pick<MapChange, Field>;
 }
 

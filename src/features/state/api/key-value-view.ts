@@ -57,8 +57,8 @@ export class KeyValueView<C extends KeyValueChange, E extends KeyValueEntry> {
   }
 
   /**
-   * Returns the value of a key; undefined if the key does not exist. After a change of a value
-   * above 512 bytes, returns the previous value until the new one has arrived.
+   * Returns the value of a key; undefined if the key does not exist. While a large value is
+   * being fetched, returns the previous one.
    *
    * @typeParam T type that the writers give to the value; not checked
    */

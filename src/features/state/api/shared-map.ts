@@ -7,8 +7,6 @@ import { checkText } from '../../../core/arguments.ts';
 import { KeyValueView, type StateHandle } from './key-value-view.ts';
 import type { WriteOptions, WriteWaits } from './write-waits.ts';
 import { fromHeld, type MapChange } from './changes.ts';
-import type { Command } from '../../kit/feature-handle.ts';
-import type { StateFeature } from '../protocol.ts';
 
 /**
  * Map that all members can read and write. The last write of a key wins.
@@ -60,7 +58,10 @@ export class SharedMap extends KeyValueView<MapChange, VisibleEntry<MapEntry>> {
     const write = (): Promise<void> | undefined => {
       checkText('map.set: key', key);
       const value = toValue(`map.set ${key}`, content);
-      return this.#write('map.set', key, (state, env) => state.mapSet(env, key, value));
+      const isApplied = this.#handle.command('map.set', (state, env) =>
+        state.mapSet(env, key, value),
+      );
+      return isApplied ? undefined : this.#untilApplied('map.set', key);
     };
     if (options === undefined) return this.#handle.node.wrapPromise(this.#writeAndYield(write));
     return this.#waits.write('map.set', key, options, write);
@@ -70,7 +71,10 @@ export class SharedMap extends KeyValueView<MapChange, VisibleEntry<MapEntry>> {
   delete(key: string, options?: WriteOptions): Promise<void> {
     const write = (): Promise<void> | undefined => {
       checkText('map.delete: key', key);
-      return this.#write('map.delete', key, (state, env) => state.mapDelete(env, key));
+      const isApplied = this.#handle.command('map.delete', (state, env) =>
+        state.mapDelete(env, key),
+      );
+      return isApplied ? undefined : this.#untilApplied('map.delete', key);
     };
     // `keys.forEach` passes an index.
     if (typeof options === 'object') return this.#waits.write('map.delete', key, options, write);
@@ -81,13 +85,8 @@ export class SharedMap extends KeyValueView<MapChange, VisibleEntry<MapEntry>> {
     return write() ?? this.#handle.node.platform.yieldIfBusy?.();
   }
 
-  /** Returns a promise if `write` returns false: the write waits until the map is loaded. */
-  #write(
-    what: string,
-    key: string,
-    write: Command<StateFeature, boolean>,
-  ): Promise<void> | undefined {
-    if (this.#handle.command(what, write)) return undefined;
+  /** Waits for a write that is delayed until the map is loaded. */
+  #untilApplied(what: string, key: string): Promise<void> {
     const applied = new Promise<void>((resolve, reject) => {
       const types = ['map-ready', 'map-unavailable', 'instance-ended'] as const;
       const stopListening = this.#handle.events.on(types, (event) => {

@@ -9,8 +9,8 @@ import { fromHeld, type StateChange } from './changes.ts';
 /**
  * State of one member: keys and values that only this member writes and all members read.
  *
- * The state of a dead member stays readable until the member is forgotten. A restarted member
- * starts with an empty state, unless it has a data directory.
+ * The state of a dead member stays readable for a day (`tuning.departedStateMs`). A restarted
+ * member starts with an empty state, unless it has a data directory.
  */
 export class MemberState extends KeyValueView<StateChange, VisibleEntry<StateEntry>> {
   /** Name of the member. */

@@ -11,6 +11,7 @@ import type { StateEnv } from '../env.ts';
 import type { ProcessSharedData } from '../../../membership/process-shared-data.ts';
 import { decodeTags, isReserved, TAGS_KEY } from '../../../membership/wire/tags.ts';
 import type { MembershipView } from '../../../membership/members/membership-view.ts';
+import type { Channels } from '../../channel/protocol.ts';
 import type { OwnerNames } from '../owner-names.ts';
 import type { EntryRow, KeySpace } from '../entry-table.ts';
 import { LargeValues } from './large-values.ts';
@@ -25,10 +26,15 @@ export class AvailableValues {
   readonly #owners: OwnerNames;
   readonly #pending = new PendingRows();
 
-  constructor(view: MembershipView, shared: ProcessSharedData, owners: OwnerNames) {
+  constructor(
+    view: MembershipView,
+    shared: ProcessSharedData,
+    channels: Channels,
+    owners: OwnerNames,
+  ) {
     this.#view = view;
     this.#owners = owners;
-    this.largeValues = new LargeValues(view, shared.crypto, {
+    this.largeValues = new LargeValues(view, shared.crypto, channels, {
       handleValueArrived: (env, content) => this.#handleValueArrived(env, content),
       handleValueRefused: (env, reference) => this.#handleValueRefused(env, reference),
     });
@@ -54,15 +60,21 @@ export class AvailableValues {
 
   /** Shows an entry restored from a log, without an event. */
   restoreEntry(env: StateEnv, row: EntryRow): void {
-    if (!this.#showNewest(env, row, undefined, [])) return;
+    if (!this.#showNewest(env, row, undefined, undefined)) return;
     const { entry } = row;
     if (entry.type === 'state') this.#updateTags(env, entry, this.#withContent(entry.value));
   }
 
   /** Shows the new entry of a row that had `before`, as soon as its value is in memory. */
   replaceEntry(env: StateEnv, row: EntryRow, before: Entry | undefined, from: Peer): void {
+    const { entry, visible } = row;
+    // Without a large value, nothing is pending and nothing has references.
+    if (visible === before && !referenceOf(entry) && !referenceOf(before)) {
+      row.visible = entry;
+      return this.#emitChange(env, entry, before?.value as HeldValue | undefined);
+    }
     const visibleValue = this.#withContent(row.visible?.value);
-    if (!this.#showNewest(env, row, before, this.#holdersOf(row.entry, from))) return;
+    if (!this.#showNewest(env, row, before, from)) return;
     this.#emitChange(env, row.entry, visibleValue);
   }
 
@@ -90,7 +102,7 @@ export class AvailableValues {
     env: StateEnv,
     row: EntryRow,
     before: Entry | undefined,
-    holders: readonly Peer[],
+    from: Peer | undefined,
   ): boolean {
     const { visible } = row;
     const wasPending = this.#pending.delete(row);
@@ -98,7 +110,10 @@ export class AvailableValues {
     const isStored = reference === undefined || this.largeValues.get(reference) !== undefined;
     if (isStored) row.visible = row.entry;
     else this.#pending.add(row, reference);
-    if (reference !== undefined) this.largeValues.addReference(env, reference, holders);
+    if (reference !== undefined) {
+      const holders = isStored || from === undefined ? [] : this.#holdersOf(row.entry, from);
+      this.largeValues.addReference(env, reference, holders);
+    }
     if (wasPending) this.#removeReference(env, before);
     if (isStored) this.#removeReference(env, visible);
     return isStored;
@@ -145,9 +160,8 @@ export class AvailableValues {
 
   /** Members that probably have the value of an entry: its author and the sender. */
   #holdersOf(entry: Entry, from: Peer): Peer[] {
-    if (referenceOf(entry) === undefined) return [];
     const author = this.#owners.infoOf(entry.type === 'map' ? entry.stamp.by : entry.owner);
-    return author === undefined ? [from] : [author.peer, from];
+    return author === undefined || author.peer === from ? [from] : [author.peer, from];
   }
 
   #removeReference(env: StateEnv, entry: Entry | undefined): void {
@@ -159,7 +173,7 @@ export class AvailableValues {
   #withContent(value: Value | undefined): HeldValue | undefined {
     if (value === undefined || isInline(value)) return value;
     const content = this.largeValues.get(value);
-    return content && { ...value, content };
+    return content && { kind: value.kind, length: value.length, hash: value.hash, content };
   }
 }
 

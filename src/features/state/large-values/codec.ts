@@ -10,6 +10,7 @@
  * | have  | number of bytes, 0 or one for each 8 chunks of the value; bits  |
  * | index | 0 for the list of chunk hashes, otherwise the chunk's index + 1 |
  *
+ * A message about many values has their number, then each `value`; in a reply with its bytes.
  * Lengths, numbers of bytes and indices are varints.
  */
 import {
@@ -24,8 +25,14 @@ import { ChunkSet } from './chunk-set.ts';
 import { HASH_LIST } from './content-fetch.ts';
 import { varintBytes } from '../../../core/index.ts';
 import type { ContentReference, Reader, Writer } from '../../../core/index.ts';
-import type { FeatureCodec } from '../../../membership/wire/feature-codec.ts';
-import { REQUESTED_CHUNKS_MAX, type ChunkMessage } from './messages.ts';
+import { extendedCodec, type FeatureCodec } from '../../../membership/wire/feature-codec.ts';
+import { readList } from '../codec.ts';
+import {
+  BATCH_VALUES_MAX,
+  REQUESTED_CHUNKS_MAX,
+  type BatchMessage,
+  type ChunkMessage,
+} from './messages.ts';
 
 export const chunkCodec: FeatureCodec<ChunkMessage> = {
   numbers: { want: 14, chunk: 15, lack: 16 },
@@ -33,6 +40,46 @@ export const chunkCodec: FeatureCodec<ChunkMessage> = {
   write,
   read,
 };
+
+export const batchCodec = extendedCodec<BatchMessage>({
+  numbers: { 'values-request': 60, 'values-reply': 61, 'values-offer': 62, 'values-held': 63 },
+  write(message, to) {
+    if (message.type === 'values-reply') {
+      to.varint(message.values.length);
+      for (const { of, bytes } of message.values) {
+        writeReference(of, to);
+        to.bytes(bytes);
+      }
+    } else {
+      to.varint(message.references.length);
+      for (const reference of message.references) writeReference(reference, to);
+    }
+  },
+  read(type, from) {
+    if (type === 'values-reply') {
+      const values = readList(from, () => {
+        const of = readReference(from);
+        return { of, bytes: from.bytes(of.length).slice() };
+      });
+      return { type, values };
+    }
+    const references = readList(from, readReference);
+    if (references.length > BATCH_VALUES_MAX) from.fail();
+    return { type, references };
+  },
+});
+
+function writeReference({ hash, length }: ContentReference, to: Writer): void {
+  writeHash(hash, to);
+  to.varint(length);
+}
+
+function readReference(from: Reader): ContentReference {
+  const hash = readHash(from);
+  const length = from.varint();
+  if (length < 1 || length > CONTENT_BYTES_MAX) from.fail();
+  return { length, hash };
+}
 
 function sizeOf(message: ChunkMessage): number {
   const { have, of, type } = message;
@@ -42,8 +89,7 @@ function sizeOf(message: ChunkMessage): number {
 }
 
 function write(message: ChunkMessage, to: Writer): void {
-  writeHash(message.of.hash, to);
-  to.varint(message.of.length);
+  writeReference(message.of, to);
   to.varint(message.have.length);
   to.bytes(message.have);
   switch (message.type) {
@@ -61,9 +107,8 @@ function write(message: ChunkMessage, to: Writer): void {
 }
 
 function read(type: ChunkMessage['type'], from: Reader): ChunkMessage {
-  const of: ContentReference = { hash: readHash(from), length: from.varint() };
+  const of = readReference(from);
   const count = chunkCount(of.length);
-  if (of.length < 1 || of.length > CONTENT_BYTES_MAX) from.fail();
   const bits = from.varint();
   if (bits !== 0 && bits !== ChunkSet.byteCount(count)) from.fail();
   const have = from.bytes(from.ok ? bits : 0).slice();

@@ -40,7 +40,8 @@ export class ContentStore {
     this.#unreferenced.delete(key);
     if (!stored?.references) this.referencedBytes += reference.length;
     if (stored !== undefined) stored.references++;
-    else this.#contents.set(key, { reference, references: 1, content: undefined });
+    else
+      this.#contents.set(key, { reference, references: 1, content: undefined, holders: undefined });
   }
 
   removeReference(reference: ContentReference, now: number): void {
@@ -56,19 +57,22 @@ export class ContentStore {
   addHolder(reference: ContentReference, peer: Peer): void {
     const stored = this.#contents.get(contentKey(reference));
     if (stored === undefined) return;
-    stored.holders ??= new Set();
-    if (stored.holders.size < HOLDERS_MAX) stored.holders.add(peer);
+    const { holders } = stored;
+    if (holders === undefined) stored.holders = [peer];
+    else if (holders.length < HOLDERS_MAX && !holders.includes(peer)) holders.push(peer);
   }
 
   /** Call if a member has left or cannot be reached. */
   removeHolder(peer: Peer): void {
-    for (const { holders } of this.#contents.values()) holders?.delete(peer);
+    for (const { holders } of this.#contents.values()) {
+      if (holders?.includes(peer)) holders.splice(holders.indexOf(peer), 1);
+    }
   }
 
   /** References to the stored values that no other member is known to have. */
   *unshared(): Generator<ContentReference> {
     for (const { content, holders, reference, references } of this.#contents.values()) {
-      if (references > 0 && content !== undefined && !holders?.size) yield reference;
+      if (references > 0 && content !== undefined && !holders?.length) yield reference;
     }
   }
 
@@ -87,6 +91,7 @@ export class ContentStore {
   /** True if there is room for `bytes` and `reserved` others without the unreferenced values. */
   fits(bytes: number, reserved = 0): boolean {
     let excess = this.#bytes + reserved + bytes - this.#bytesMax;
+    if (excess <= 0) return true;
     for (const key of this.#unreferenced.keys()) {
       if (excess <= 0) break; // Keys that change often leave thousands of such values.
       excess -= this.#contents.get(key)!.reference.length;
@@ -106,9 +111,12 @@ export class ContentStore {
 
   /** Deletes unreferenced values until there is room. Returns false if there is not enough. */
   makeRoom(bytes: number, reserved: number): boolean {
+    if (this.#bytes + reserved + bytes <= this.#bytesMax) return true;
     if (!this.fits(bytes, reserved)) return false;
+    const keptMax = Math.max(MANY_VALUES, this.#unreferenced.size - DELETED_AT_ONCE);
     for (const key of this.#unreferenced.keys()) {
-      if (this.#bytes + reserved + bytes <= this.#bytesMax) break;
+      const hasRoom = this.#bytes + reserved + bytes <= this.#bytesMax;
+      if (hasRoom && this.#unreferenced.size <= keptMax) break;
       this.#delete(key);
     }
     return true;
@@ -124,7 +132,7 @@ export class ContentStore {
     this.#bytes += reference.length;
     if (stored !== undefined) stored.content = content;
     else {
-      this.#contents.set(key, { reference, references: 0, content });
+      this.#contents.set(key, { reference, references: 0, content, holders: undefined });
       this.#unreferenced.set(key, now);
     }
     return true;
@@ -149,8 +157,12 @@ interface StoredContent {
   /** Undefined if the value is missing. */
   content: Content | undefined;
   /** Other members that have the value, undefined if none is known. */
-  holders?: Set<Peer>;
+  holders: Peer[] | undefined;
 }
 
+/** From this size on, a `Map` is slow to find its first key behind the deleted ones. */
+const MANY_VALUES = 8192;
+/** So many unreferenced values then share the cost of that search. */
+const DELETED_AT_ONCE = 256;
 /** One is enough. The others count if it leaves. */
 const HOLDERS_MAX = 4;

@@ -29,28 +29,35 @@ export function chunkLength(length: number, index: number): number {
 
 /** Splits a value into chunks. The bytes are not copied, so they must not change. */
 export function contentOf(bytes: Uint8Array, crypto: Crypto): Content {
+  const { length } = bytes;
+  if (chunkCount(length) === 1) {
+    const list = new Uint8Array(crypto.sha256(bytes)); // The result may be a part of a pool.
+    return {
+      reference: { length, hash: contentHash(length, list, crypto) },
+      list,
+      chunks: [bytes],
+    };
+  }
   const chunks: Uint8Array[] = [];
   for (let start = 0; start < bytes.length; start += CHUNK_BYTES) {
     chunks.push(bytes.subarray(start, start + CHUNK_BYTES));
   }
   const list = new Uint8Array(chunks.length * HASH_BYTES);
   for (const [i, chunk] of chunks.entries()) list.set(crypto.sha256(chunk), i * HASH_BYTES);
-  const { length } = bytes;
   return { reference: { length, hash: contentHash(length, list, crypto) }, list, chunks };
 }
 
 /** Hash of a value: SHA-256 over its length, in 6 bytes, and its list of chunk hashes. */
 export function contentHash(length: number, list: Uint8Array, crypto: Crypto): string {
-  const input = new Uint8Array(LENGTH_BYTES + list.length);
+  const input =
+    list.length === HASH_BYTES ? shortInput : new Uint8Array(LENGTH_BYTES + list.length);
   let left = length;
   for (let i = LENGTH_BYTES - 1; i >= 0; i--) {
     input[i] = left % 256;
     left = Math.floor(left / 256);
   }
   input.set(list, LENGTH_BYTES);
-  let hash = '';
-  for (const byte of crypto.sha256(input)) hash += byte.toString(16).padStart(2, '0');
-  return hash;
+  return hexOf(crypto.sha256(input));
 }
 
 /** True if the chunk has the hash at this index of the list. */
@@ -66,7 +73,17 @@ export function matchesHashList(
 
 /** Map key for a reference. */
 export function contentKey({ hash, length }: ContentReference): string {
-  return `${hash} ${length}`;
+  if (hash !== last.hash || length !== last.length)
+    last = { hash, length, key: `${hash} ${length}` };
+  return last.key;
+}
+
+/** One write looks its value up many times, and a `Map` must hash each new string. */
+let last = { hash: '', length: -1, key: '' };
+
+/** Returns the whole value, which must not be changed. */
+export function wholeOf(content: Content): Uint8Array {
+  return content.chunks.length === 1 ? content.chunks[0]! : joinChunks(content);
 }
 
 /** Returns a copy of the whole value. */
@@ -77,6 +94,8 @@ export function joinChunks({ reference, chunks }: Content): Uint8Array {
 }
 
 const LENGTH_BYTES = 6;
+/** Reused, because V8 moves a small array out of its heap before native code can read it. */
+const shortInput = new Uint8Array(LENGTH_BYTES + HASH_BYTES);
 
 /** SHA-256 hashes: 32 bytes on the wire, 64 hexadecimal digits in memory. */
 export function writeHash(hash: string, to: Writer): void {
@@ -84,7 +103,17 @@ export function writeHash(hash: string, to: Writer): void {
 }
 
 export function readHash(from: Reader): string {
-  let hash = '';
-  for (let i = 0; i < 8; i++) hash += from.u32().toString(16).padStart(8, '0');
-  return hash;
+  return hexOf(from.bytes(HASH_BYTES));
 }
+
+/** Makes the string in one step, because each `+=` would leave an object. */
+function hexOf(hash: Uint8Array): string {
+  for (let i = 0; i < HASH_BYTES; i++) {
+    digits[2 * i] = DIGITS[hash[i]! >> 4]!;
+    digits[2 * i + 1] = DIGITS[hash[i]! & 15]!;
+  }
+  return String.fromCharCode(...digits);
+}
+
+const DIGITS = Uint8Array.from('0123456789abcdef', (digit) => digit.charCodeAt(0));
+const digits: number[] = [];

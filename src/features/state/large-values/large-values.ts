@@ -2,12 +2,12 @@
  * Large values of this node, which its entries refer to. Other members get chunks of them, also
  * while this node still fetches the rest.
  */
-import { chunkCount, contentKey } from './content.ts';
+import { chunkCount, contentKey, contentOf, wholeOf } from './content.ts';
 import { ChunkService, REQUESTERS_MAX } from './chunk-service.ts';
 import { ChunkSet } from './chunk-set.ts';
 import { ContentStore } from './content-store.ts';
 import { HASH_LIST } from './content-fetch.ts';
-import { coverageMark } from '../../../core/index.ts';
+import { Alarm, coverageMark } from '../../../core/index.ts';
 import type {
   Content,
   ContentReference,
@@ -17,27 +17,40 @@ import type {
 } from '../../../core/index.ts';
 import { type StateEnv, Timer } from '../env.ts';
 import type { MembershipView } from '../../../membership/members/membership-view.ts';
-import type { ChunkMessage, ChunkRequest } from './messages.ts';
+import type { Channels } from '../../channel/protocol.ts';
+import { MAILED_BYTES_MAX } from '../value.ts';
+import { BATCH_BYTES_MAX, BATCH_VALUES_MAX } from './messages.ts';
+import type { BatchMessage, ChunkMessage, ChunkRequest } from './messages.ts';
+import { ValueBatches } from './value-batches.ts';
 import { preparedPages } from '../../../membership/wire/pages.ts';
 import { FETCHES_MAX, NO_CHUNKS, ValueFetcher, type LargeValueListener } from './value-fetcher.ts';
 
 export class LargeValues {
   readonly fetcher: ValueFetcher;
+  readonly batches: ValueBatches;
   readonly #view: MembershipView;
+  readonly #crypto: Crypto;
+  readonly #channels: Channels;
   readonly #listener: LargeValueListener;
   readonly #store: ContentStore;
   readonly #chunkService = new ChunkService();
   /** Number of messages from nodes that are not members. */
   #strangers = 0;
-  #timerMs = Infinity;
-  /** Number of the current timer; earlier ones are ignored. */
-  #timerNumber = 0;
+  readonly #retries = new Alarm(Timer.ChunkRetry);
 
-  constructor(view: MembershipView, crypto: Crypto, listener: LargeValueListener) {
+  constructor(
+    view: MembershipView,
+    crypto: Crypto,
+    channels: Channels,
+    listener: LargeValueListener,
+  ) {
     this.#view = view;
+    this.#crypto = crypto;
+    this.#channels = channels;
     this.#listener = listener;
     this.#store = new ContentStore(view.config.valuesBytesMax, UNREFERENCED_MS);
     this.fetcher = new ValueFetcher(view, crypto, this.#store, listener);
+    this.batches = new ValueBatches(channels, this.fetcher);
   }
 
   /**
@@ -46,6 +59,20 @@ export class LargeValues {
    */
   put(env: StateEnv, content: Content, isOwnState: boolean): boolean {
     return this.#put(env, content, isOwnState ? this.#ownBytesMax : 0);
+  }
+
+  /** Stores the value of an accepted entry. If it is false or finds no room, it stays missing. */
+  receive(env: StateEnv, reference: ContentReference, bytes: Uint8Array, from: Peer): void {
+    if (this.#store.has(reference)) return;
+    const content = contentOf(bytes, this.#crypto);
+    if (content.reference.hash !== reference.hash)
+      return void this.fetcher.rejected['chunks-false']++;
+    if (!this.#store.put(content, env.now, -this.fetcher.bytes)) return;
+    coverageMark('value-carried');
+    this.#store.addHolder(reference, from);
+    const wasFetched = this.fetcher.fetchOf(reference) !== undefined;
+    if (this.fetcher.remove(env, reference)) this.#listener.handleValueArrived(env, content);
+    if (wasFetched) this.fetcher.startFetches(env);
   }
 
   /** True if `put` would find room for `bytes` once these references are removed. */
@@ -76,6 +103,12 @@ export class LargeValues {
     if (this.#store.has(reference)) return;
     this.fetcher.add(env, reference, holders);
     this.#setTimer(env);
+    if (reference.length > MAILED_BYTES_MAX || !this.fetcher.isQueued(reference)) return;
+    // The sender comes before the author, which all other members would ask, too.
+    for (const peer of holders.toReversed()) {
+      const isLive = peer !== env.self && this.#view.roster.isLivePeer(peer);
+      if (isLive) this.batches.add(env, reference, peer);
+    }
   }
 
   removeReference(env: StateEnv, reference: ContentReference): void {
@@ -110,10 +143,32 @@ export class LargeValues {
     } else if (this.fetcher.handleChunk(env, from, message, chunks)) this.#setTimer(env);
   }
 
+  handleBatchMessage(env: StateEnv, from: Peer, message: BatchMessage): void {
+    if (!this.#view.isOtherMember(from)) return void this.#strangers++;
+    if (message.type === 'values-reply') {
+      for (const { of, bytes } of message.values) {
+        if (this.#store.isReferenced(of)) this.receive(env, of, bytes, from);
+      }
+      return this.batches.handleReply(env, from);
+    }
+    const references = message.references.filter((of) => this.#store.has(of));
+    if (message.type === 'values-held') {
+      for (const of of references) this.#store.addHolder(of, from);
+    } else if (message.type === 'values-offer') {
+      this.#sendBatch(env, from, { type: 'values-held', references });
+    } else {
+      coverageMark('values-batched');
+      let room = BATCH_BYTES_MAX;
+      const fitting = references.filter(({ length }) => (room -= length) >= 0);
+      const values = fitting.map((of) => ({ of, bytes: wholeOf(this.#store.get(of)!) }));
+      this.#sendBatch(env, from, { type: 'values-reply', values });
+    }
+  }
+
   /** Repeats requests and chunks, as long as chunks are in transfer. */
-  handleChunkRetry(env: StateEnv, number: number): void {
-    if (number !== this.#timerNumber) return;
-    this.#timerMs = Infinity;
+  handleChunkRetry(env: StateEnv): void {
+    this.#retries.handleTimer(env.now);
+    if (this.#retries.isSet) return; // An earlier timer has overtaken this one.
     this.#chunkService.expire(env.now);
     this.#sendChunks(env);
     this.fetcher.retry(env);
@@ -125,11 +180,14 @@ export class LargeValues {
     return new Set([...this.#store.unshared()].map(contentKey));
   }
 
-  /** Asks a member for the list of chunk hashes of values that only this node may have. */
+  /** Asks a member which values it has of those that only this node may have. */
   requestHolders(env: StateEnv, to: Peer): void {
-    let count = 0;
-    for (const of of this.#store.unshared()) {
-      if (count++ >= HOLDER_REQUESTS_MAX) return;
+    const references = [...this.#store.unshared()].slice(0, BATCH_VALUES_MAX);
+    if (references.length > HOLDER_REQUESTS_MAX) {
+      this.#sendBatch(env, to, { type: 'values-offer', references });
+    }
+    // All releases answer a request for the list of chunk hashes.
+    for (const of of references.slice(0, HOLDER_REQUESTS_MAX)) {
       env.send(to, { type: 'want', of, have: this.#chunkBits(of), indices: [HASH_LIST] });
     }
   }
@@ -139,11 +197,13 @@ export class LargeValues {
     this.#chunkService.forget(peer);
     this.#store.removeHolder(peer);
     this.fetcher.removePeer(peer);
+    this.batches.removePeer(peer);
   }
 
   removeAllPeers(): void {
     this.#chunkService.clear();
     this.fetcher.removeAllPeers();
+    this.batches.removeAllPeers();
   }
 
   resourceUsage(): ResourceUsage[] {
@@ -175,6 +235,11 @@ export class LargeValues {
     // An entry of another member may refer to the same value.
     if (this.fetcher.remove(env, reference)) this.#listener.handleValueArrived(env, content);
     return true;
+  }
+
+  /** Drops the message if the channel has no way or room. Single requests do the same work. */
+  #sendBatch(env: StateEnv, to: Peer, message: BatchMessage): void {
+    if (this.#channels.wayForLarge(env, to) === 'open') this.#channels.send(env, to, message);
   }
 
   #handleChunkRequest(env: StateEnv, from: Peer, { indices, of }: ChunkRequest): void {
@@ -217,10 +282,7 @@ export class LargeValues {
 
   #setTimer(env: StateEnv): void {
     if (this.fetcher.size + this.#chunkService.size === 0) return;
-    const { retryMs } = this.fetcher;
-    if (this.#timerMs <= env.now + retryMs) return;
-    this.#timerMs = env.now + retryMs;
-    env.after(retryMs, Timer.ChunkRetry, ++this.#timerNumber);
+    this.#retries.set(env, this.fetcher.retryMs);
   }
 }
 

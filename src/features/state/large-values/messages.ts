@@ -35,3 +35,35 @@ export interface ChunkUnavailable {
 
 /** Four times the number that this version requests at once. */
 export const REQUESTED_CHUNKS_MAX = 16;
+
+/** Messages about many values at once. Release 0.2.0 does not read them. */
+export type BatchMessage = ValuesRequest | ValuesReply | ValuesOffer | ValuesHeld;
+
+/** Requests whole values of up to 64 kB each. In a channel; answered by `values-reply`. */
+export interface ValuesRequest {
+  readonly type: 'values-request';
+  readonly references: readonly ContentReference[];
+}
+
+/** The requested values that the sender has. In a channel. */
+export interface ValuesReply {
+  readonly type: 'values-reply';
+  readonly values: readonly { readonly of: ContentReference; readonly bytes: Uint8Array }[];
+}
+
+/** Values that a leaving member has. In a channel; answered by `values-held`. */
+export interface ValuesOffer {
+  readonly type: 'values-offer';
+  readonly references: readonly ContentReference[];
+}
+
+/** The offered values that the sender has, too. In a channel. */
+export interface ValuesHeld {
+  readonly type: 'values-held';
+  readonly references: readonly ContentReference[];
+}
+
+/** Size of the values of one reply: as much as the four chunks that a node fetches at a time. */
+export const BATCH_BYTES_MAX = 240_000;
+/** Number of values in one message: their references take 600 kB. */
+export const BATCH_VALUES_MAX = 16_384;

@@ -23,7 +23,12 @@ export interface LargeValueListener {
 }
 
 export class ValueFetcher {
-  readonly rejected = { 'values-no-room': 0, 'chunks-false': 0, 'chunks-unasked': 0 };
+  readonly rejected = {
+    'values-no-room': 0,
+    'chunks-false': 0,
+    'chunks-unasked': 0,
+    'values-overdue': 0,
+  };
   readonly #view: MembershipView;
   readonly #crypto: Crypto;
   readonly #store: ContentStore;
@@ -33,6 +38,8 @@ export class ValueFetcher {
   readonly #missing = new MissingValues();
   /** Calls of `retry` since the last chunk or the start of a fetch. */
   #idleTicks = 0;
+  /** Time of the report that no chunk arrives; infinite after it. Undefined while chunks arrive. */
+  #overdueAtMs: number | undefined;
 
   constructor(
     view: MembershipView,
@@ -68,6 +75,15 @@ export class ValueFetcher {
     return this.#missing.has(key);
   }
 
+  get queuedCount(): number {
+    return this.#missing.queue.length;
+  }
+
+  /** True if a missing value has room, and waits for its fetch. */
+  isQueued(reference: ContentReference): boolean {
+    return this.#missing.get(reference)?.isRefused === false && !this.fetchOf(reference);
+  }
+
   /** True if a chunk has arrived within the last 3 s. */
   get isReceiving(): boolean {
     return this.#fetches.size > 0 && this.#idleTicks <= RECENT_TICKS;
@@ -98,18 +114,22 @@ export class ValueFetcher {
       if (missing.holders.size < HOLDERS_MAX) missing.holders.add(peer);
       if (this.#view.isOtherMember(peer)) this.fetchOf(reference)?.addPartner(peer);
     }
+    // Thousands of values without room must not each start a search through the queue.
+    if (this.#refuses(env, missing)) return;
     if (this.#fetches.size >= FETCHES_MAX) this.#cancelHopelessFetch(env);
     this.startFetches(env);
   }
 
   /** Call if a value is no longer missing or needed. Returns false if it was not missing. */
   remove(env: StateEnv, reference: ContentReference): boolean {
+    if (this.#missing.size === 0) return false;
     this.#cancelFetch(env, contentKey(reference));
     return this.#missing.delete(reference);
   }
 
   /** Cancels fetches until there are `bytes` for a value that is written on this node. */
   makeRoom(env: StateEnv, { reference }: Content, bytes: number): void {
+    if (this.#fetches.size === 0) return;
     this.#cancelFetch(env, contentKey(reference));
     if (this.#store.fits(bytes)) this.cancelFetchesFor(env, bytes);
   }
@@ -135,6 +155,7 @@ export class ValueFetcher {
       this.#addRandomSource(env, fetch);
     }
     this.startFetches(env);
+    this.#reportIfOverdue(env);
   }
 
   /** Starts fetches of missing values for which there is room, and continues the others. */
@@ -142,14 +163,8 @@ export class ValueFetcher {
     const { queue } = this.#missing;
     for (let next = 0; next < queue.length && this.#fetches.size < FETCHES_MAX;) {
       const missing = queue[next]!;
-      const { holders, isRefused, reference } = missing;
-      missing.isRefused = !this.#store.fits(reference.length);
-      if (missing.isRefused && !isRefused) {
-        coverageMark('value-refused');
-        this.rejected['values-no-room']++;
-        this.#listener.handleValueRefused(env, reference);
-      }
-      if (!this.#store.makeRoom(reference.length, this.bytes)) {
+      const { holders, reference } = missing;
+      if (this.#refuses(env, missing) || !this.#store.makeRoom(reference.length, this.bytes)) {
         next++;
         continue;
       }
@@ -181,6 +196,7 @@ export class ValueFetcher {
     if (fetch === undefined || result !== 'taken') return false;
     this.#missing.get(of)?.lackedBy.clear();
     this.#idleTicks = 0;
+    this.#overdueAtMs = undefined;
     fetch.handleChunkSet(from, chunks, env.now);
     if (fetch.isDone) return this.#finishFetch(env, fetch);
     this.#requestMore(env, fetch, from);
@@ -212,6 +228,27 @@ export class ValueFetcher {
       for (const peer of fetch.partners) fetch.forget(peer);
     }
     for (const { holders } of this.#missing.all()) holders.clear();
+  }
+
+  /** True if a value has no room. Reports that once. */
+  #refuses(env: StateEnv, missing: MissingValue): boolean {
+    const { isRefused, reference } = missing;
+    missing.isRefused = !this.#store.fits(reference.length);
+    if (missing.isRefused && !isRefused) {
+      coverageMark('value-refused');
+      this.rejected['values-no-room']++;
+      this.#listener.handleValueRefused(env, reference);
+    }
+    return missing.isRefused;
+  }
+
+  #reportIfOverdue(env: StateEnv): void {
+    if (this.#fetches.size === 0) this.#overdueAtMs = undefined;
+    else if (env.now >= (this.#overdueAtMs ??= env.now + OVERDUE_MS)) {
+      this.#overdueAtMs = Infinity;
+      this.rejected['values-overdue']++;
+      env.emit({ type: 'values-overdue', count: this.#missing.size });
+    }
   }
 
   /** True if the other members have reported to have no part of a value. */
@@ -287,6 +324,8 @@ const HOLDERS_MAX = 8;
 const LOST_MS = 5 * 60_000;
 /** If a tenth of the members had the value, one of so many would have it with 97 %. */
 const LACKED_BY_MIN = 32;
+/** Several members have been asked by then. */
+const OVERDUE_MS = 30_000;
 const TICK_MS = 200;
 /** Lost packets delay a chunk by up to 3 s. */
 const RECENT_TICKS = 15;

@@ -1,49 +1,73 @@
-/** Mail as bytes: `isForAll` 1, then the entries as in `data-gossip`. */
-import { ByteWriter, varintBytes } from '../../../core/index.ts';
+/**
+ * Mail as bytes: `isForAll` 1, the number of entries, and the entries as in `data-gossip`. In a
+ * parcel, each entry is followed by `waitId`, and by the length and the bytes of its large value.
+ */
+import { ByteWriter, proofBytes, type Reader } from '../../../core/index.ts';
 import type { FeatureCodec } from '../../../membership/wire/feature-codec.ts';
-import { entryBytes, readEntries, writeEntries } from '../codec.ts';
-import type { MailMessage, StateMail } from './messages.ts';
+import { readEntries, readEntry, readList, writeEntries, writeEntry } from '../codec.ts';
+import { mailedLengthOf } from '../value.ts';
+import type { MailMessage, ParcelItem, StateMail, StateParcel } from './messages.ts';
 
 export const mailCodec: FeatureCodec<MailMessage> = {
-  numbers: { 'data-mail': 56, 'data-missed': 57 },
-  sizeOf: (message) => (message.type === 'data-mail' ? encodingOf(message).size : TYPE_BYTES),
+  numbers: { 'data-mail': 56, 'data-missed': 57, 'data-parcel': 58 },
+  sizeOf: (message) =>
+    message.type === 'data-missed' ? TYPE_BYTES : (ENCODINGS.get(message) ?? encode(message)).size,
   write(message, to) {
-    if (message.type === 'data-mail') to.bytes((encodingOf(message).bytes ??= encode(message)));
+    if (message.type === 'data-missed') return;
+    to.bytes(ENCODINGS.get(message)?.bytes ?? encode(message).bytes);
   },
   read(type, from) {
     if (type === 'data-missed') return { type };
     const left = from.left;
     const flags = from.u8();
     if (flags > 1) from.fail();
-    const mail = { type, isForAll: flags === 1, entries: readEntries(from) };
+    const isForAll = flags === 1;
+    const mail =
+      type === 'data-mail'
+        ? { type, isForAll, entries: readEntries(from) }
+        : { type, isForAll, items: readList(from, readItem) };
     ENCODINGS.set(mail, { size: TYPE_BYTES + left - from.left });
     return mail;
   },
 };
 
 interface Encoding {
+  /** With the proofs of the entries, for which a batch needs room. */
   readonly size: number;
-  bytes?: Uint8Array;
+  readonly bytes?: Uint8Array;
 }
 
-function encodingOf(mail: StateMail): Encoding {
-  let encoding = ENCODINGS.get(mail);
-  if (encoding === undefined) {
-    const headBytes = TYPE_BYTES + 1 + varintBytes(mail.entries.length);
-    const size = mail.entries.reduce((sum, entry) => sum + entryBytes(entry), headBytes);
-    ENCODINGS.set(mail, (encoding = { size }));
+function encode(mail: StateMail | StateParcel): Required<Encoding> {
+  let size = TYPE_BYTES;
+  scratch.clear();
+  scratch.u8(mail.isForAll ? 1 : 0);
+  if (mail.type === 'data-mail') {
+    writeEntries(mail.entries, scratch);
+    for (const { proof } of mail.entries) size += proofBytes(proof);
+  } else {
+    scratch.varint(mail.items.length);
+    for (const { entry, waitId, bytes } of mail.items) {
+      writeEntry(entry, scratch);
+      scratch.varint(waitId);
+      scratch.varint(bytes?.length ?? 0);
+      if (bytes !== undefined) scratch.bytes(bytes);
+      size += proofBytes(entry.proof);
+    }
   }
+  const encoding = { size: size + scratch.length, bytes: scratch.copy() };
+  ENCODINGS.set(mail, encoding);
   return encoding;
 }
 
-function encode({ isForAll, entries }: StateMail): Uint8Array {
-  scratch.clear();
-  scratch.u8(isForAll ? 1 : 0);
-  writeEntries(entries, scratch);
-  return scratch.copy();
+function readItem(from: Reader): ParcelItem {
+  const entry = readEntry(from);
+  const waitId = from.varint();
+  const length = from.varint();
+  if (length > 0 && length !== mailedLengthOf(entry.value)) from.fail();
+  return { entry, waitId, bytes: length > 0 ? from.bytes(length).slice() : undefined };
 }
 
-/** All receivers get the same message, so it is measured and encoded once. */
-const ENCODINGS = new WeakMap<StateMail, Encoding>();
+/** Most receivers get the same message, so it is encoded once. */
+const ENCODINGS = new WeakMap<StateMail | StateParcel, Encoding>();
 const scratch = new ByteWriter();
 const TYPE_BYTES = 2;

@@ -5,12 +5,23 @@ import type { Node, StateCluster } from '../../../../test/state/state-cluster.ts
 import { hearsayConfig, type HearsayConfig } from '../../../membership/config.ts';
 import type { Message } from '../../../membership/messages.ts';
 import { addressOf } from '../../../sim/simulation.ts';
+import { contentOf } from '../large-values/content.ts';
+import { pureCrypto } from '../../../sim/sha256.ts';
 import { unbatched } from '../../channel/messages.ts';
 
 function write(node: Node, key: string, bytes = 1): void {
-  node.call(({ data }, env) =>
-    data.mapSet(env, key, { kind: 'bytes', bytes: new Uint8Array(bytes) }),
-  );
+  const value = { kind: 'bytes', bytes: new TextEncoder().encode(key.padEnd(bytes)) } as const;
+  node.call(({ data }, env) => data.mapSet(env, key, value));
+}
+
+function countEvents(node: Node, type: string): () => number {
+  let count = 0;
+  node.on((event) => void (count += Number(event.type === type)));
+  return () => count;
+}
+
+function sizeAt(node: Node): number {
+  return [...node.protocol.data.mapEntries()].length;
 }
 
 function holders(world: StateCluster, key: string): number {
@@ -47,7 +58,7 @@ test('a write reaches all members in one hop, and nobody gossips it', () => {
   world.run(100);
   expect(holders(world, 'k')).toBe(8);
   world.run(3000);
-  expect([counts.get('data-mail'), counts.get('data-gossip')]).toEqual([7, undefined]);
+  expect([counts.get('data-parcel'), counts.get('data-gossip')]).toEqual([7, undefined]);
 });
 
 test('a large cluster only gossips', () => {
@@ -55,7 +66,7 @@ test('a large cluster only gossips', () => {
   const counts = countMessages(world);
   write(writer, 'k');
   world.run(3000);
-  expect([holders(world, 'k'), counts.get('data-mail')]).toEqual([33, undefined]);
+  expect([holders(world, 'k'), counts.get('data-parcel')]).toEqual([33, undefined]);
 });
 
 test.each([
@@ -102,7 +113,7 @@ test('a paused member holds nothing up, and gets only the newest values', () => 
   expect(changes).toBeLessThan(5000);
 });
 
-test.each([true, false])('waiting writes have a window, channels: %s', (channels) => {
+test.each([true, false])('requests take the outbox or have a window, channels: %s', (channels) => {
   const { world, writer } = warmCluster(3, 5, { channels });
   const counts = countMessages(world);
   let confirmed = 0;
@@ -112,7 +123,102 @@ test.each([true, false])('waiting writes have a window, channels: %s', (channels
     writer.call(({ data }, env) => data.replicaWaits.start(env, 'map', `k${i}`, 2));
   }
   world.run(0.5);
-  expect(counts.get('replica-request')).toBe(channels ? 2 * 1024 : 2 * 64);
+  expect(counts.get('replica-request')).toBe(channels ? undefined : 2 * 64);
   expect(world.runUntil(() => confirmed === 4000, 5000)).toBe(true);
-  expect(counts.get('replica-request')).toBeLessThan(8000);
+  expect(counts.get('replica-request') ?? 0).toBeLessThan(8000);
+});
+
+test.each([513, 60_001, 65_536, 65_537])('only values above 64 kB are fetched: %i B', (bytes) => {
+  const { world, writer } = warmCluster(4, 6);
+  const counts = countMessages(world);
+  write(writer, 'k', bytes);
+  world.run(2000);
+  expect([holders(world, 'k'), counts.has('want')]).toEqual([4, bytes > 65_536]);
+});
+
+test.each([4, 33])('a value of 2 kB is confirmed in the first round, members: %i', (count) => {
+  const { world, writer } = warmCluster(count, 7, { gossipIntervalMs: 1000 });
+  const confirmed = countEvents(writer, 'write-confirmed');
+  write(writer, 'k', 2000);
+  writer.call(({ data }, env) => data.replicaWaits.start(env, 'map', 'k', 2));
+  expect(world.runUntil(() => confirmed() === 2, 400)).toBe(true);
+  expect(holders(world, 'k')).toBeGreaterThan(2);
+});
+
+test('writes that nobody confirms do not delay a new one', () => {
+  const { world, writer } = warmCluster(3, 8, { channels: false });
+  world.apply({ type: 'pause', node: 'n2' });
+  const start = (wanted: number) =>
+    writer.call(({ data }, env) => data.replicaWaits.start(env, 'map', 'first', wanted));
+  for (let i = 0; i < 500; i++) start(2);
+  world.run(1010);
+  const confirmed = countEvents(writer, 'write-confirmed');
+  start(1);
+  world.run(50);
+  expect(confirmed()).toBe(1);
+});
+
+test('bytes that do not match their entry are counted, and neither shown nor confirmed', () => {
+  const { world, writer } = warmCluster(2, 9);
+  const [reader, counts] = [nodeAt(world, 1), countMessages(world)];
+  const { reference } = contentOf(new Uint8Array(600).fill(1), pureCrypto);
+  const value = { kind: 'bytes', ...reference } as const;
+  const entry = {
+    type: 'state',
+    owner: writer.nodeId,
+    key: 'k',
+    version: 1,
+    value,
+    ageMs: 0,
+  } as const;
+  const deliver = (fill: number) => {
+    const items = [{ entry, waitId: 1, bytes: new Uint8Array(600).fill(fill) }];
+    const parcel = { type: 'data-parcel', isForAll: true, items } as const;
+    reader.call((node, env) => node.data.handleMessage(env, node.member('n0')!.peer, parcel));
+    world.run(100);
+    return [reader.protocol.data.get('n0', 'k') !== undefined, counts.has('replica-receipt')];
+  };
+  expect(deliver(0)).toEqual([false, false]);
+  expect(reader.protocol.load.turnedAway['chunks-false']).toBe(1);
+  expect(deliver(1)).toEqual([true, true]);
+});
+
+test('a new member fetches many values in few requests', () => {
+  const { world, writer } = warmCluster(2, 10);
+  for (let i = 0; i < 1000; i++) write(writer, `k${i}`, 1000);
+  world.run(20_000);
+  const counts = countMessages(world);
+  world.add('late', hearsayConfig({ name: 'late', seeds: [addressOf(1)] }));
+  world.run(2000);
+  expect(sizeAt(nodeAt(world, 2))).toBe(1001);
+  expect(counts.get('chunk')).toBeLessThan(200);
+});
+
+test('a member that never reads its mail again is reported once, and holds nobody up', () => {
+  const { world, writer } = warmCluster(3, 11, { compareIntervalMs: 30_000 });
+  const reports = countEvents(writer, 'mail-dropped');
+  world.apply({ type: 'pair-cut', pairs: [['n0', 'n2']] });
+  for (let i = 0; i < 1000; i++) write(writer, `k${i}`, 3000);
+  world.run(1500);
+  expect(sizeAt(nodeAt(world, 1))).toBe(1001);
+  world.run(200_000);
+  const { parts, turnedAway } = writer.protocol.load;
+  expect([reports(), turnedAway['data-mail-dropped'], parts['writes to mail']]).toEqual([1, 1, 0]);
+  expect(sizeAt(nodeAt(world, 2))).toBe(1001);
+});
+
+test('without TCP small values arrive, and the lack of the others is reported once', () => {
+  const { world, writer } = warmCluster(2, 12);
+  const reader = nodeAt(world, 1);
+  const reports = countEvents(reader, 'values-overdue');
+  for (const node of ['n0', 'n1']) world.apply({ type: 'tcp-port', node, is: 'drops' });
+  world.apply({ type: 'forget-flows' });
+  for (let i = 0; i < 100; i++) write(writer, `k${i}`, 3000);
+  write(writer, 'small');
+  world.run(200_000);
+  const { turnedAway } = reader.protocol.load;
+  expect([sizeAt(reader), reports(), turnedAway['values-overdue']]).toEqual([2, 1, 1]);
+  for (const node of ['n0', 'n1']) world.apply({ type: 'tcp-port', node, is: 'sound' });
+  world.run(60_000);
+  expect(sizeAt(reader)).toBe(102);
 });

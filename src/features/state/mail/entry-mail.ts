@@ -1,5 +1,6 @@
 /**
  * Sends the writes of this node at once to each other member: direct mail (Demers et al. 1987).
+ * Values of up to 64 kB and requests for confirmation travel with them, except to release 0.2.0.
  *
  * If all members have an open channel, nobody gossips these entries. Otherwise gossip carries them,
  * too: to older releases, to other zones, and around broken links. Large clusters only gossip.
@@ -7,18 +8,28 @@
  * If a writer fails or loses a channel, a member may lack its last mail. Then the receivers gossip
  * that mail after all, and sync.
  */
-import { coverageMark, type NodeId, type Peer, type ResourceUsage } from '../../../core/index.ts';
+import {
+  Alarm,
+  coverageMark,
+  type NodeId,
+  type Peer,
+  type ResourceUsage,
+} from '../../../core/index.ts';
 import type { Member } from '../../../membership/events.ts';
 import { isLive } from '../../../membership/members/member-events.ts';
 import type { MembershipView } from '../../../membership/members/membership-view.ts';
 import type { Channels } from '../../channel/protocol.ts';
-import { BURST_MS } from '../../channel/turn.ts';
-import type { EntryRow } from '../entry-table.ts';
+import { Turn } from '../../channel/turn.ts';
+import type { Entry } from '../entry.ts';
+import { entryWithAge, type EntryRow } from '../entry-table.ts';
 import { type StateEnv, Timer } from '../env.ts';
 import type { StateReplica } from '../state-replica.ts';
 import type { AntiEntropy } from '../sync/anti-entropy.ts';
-import type { MailMessage, StateMail } from './messages.ts';
-import { Outbox, OUTBOX_WRITES_MAX, PAGE_BYTES_MAX } from './outbox.ts';
+import { mailedLengthOf } from '../value.ts';
+import { wholeOf } from '../large-values/content.ts';
+import type { MailMessage, ParcelItem } from './messages.ts';
+import { mailBytesOf, Outbox, OUTBOX_ITEMS_MAX, PAGE_BYTES_MAX } from './outbox.ts';
+import type { OutboxItem, Request } from './outbox.ts';
 import { RECENT_ROWS_MAX, RecentMail } from './recent-mail.ts';
 
 interface Receiver {
@@ -29,9 +40,19 @@ interface Receiver {
   readonly positions: number[];
   /** `new`: its channel is expected to open. `none`: it depends on gossip, until that happens. */
   trust: 'new' | 'open' | 'none';
+  /** True from the report that it has missed mail until it has caught up. */
+  isReported: boolean;
+}
+
+/** A message, and the position in the outbox after it. */
+interface Page {
+  readonly mail: MailMessage | undefined;
+  readonly end: number;
 }
 
 export class EntryMail {
+  /** Number of times that a member has not read its mail in time. */
+  droppedCount = 0;
   readonly #view: MembershipView;
   readonly #channels: Channels;
   readonly #replica: StateReplica;
@@ -47,10 +68,12 @@ export class EntryMail {
   /** True if receivers have mail that they have not gossiped. */
   #hasSentForAll = false;
   #unsentBytes = 0;
-  /** Until then, the first write of a turn probably has followers, and waits for them. */
-  #burstUntilMs = -Infinity;
-  #isTurnStarted = false;
-  #isCheckTimerSet = false;
+  /** Number of writes since the last timer `MailTurn`. */
+  #turnWrites = 0;
+  #flushedMs = -Infinity;
+  readonly #turnEnd = new Alarm(Timer.MailTurn);
+  readonly #turn = new Turn(this.#turnEnd);
+  readonly #checks = new Alarm(Timer.MailCheck);
 
   constructor(
     view: MembershipView,
@@ -66,7 +89,7 @@ export class EntryMail {
 
   resourceUsage(): ResourceUsage {
     const count = this.#outboxes[0].size + this.#outboxes[1].size;
-    return { what: 'writes to mail', count, countMax: 4 * OUTBOX_WRITES_MAX };
+    return { what: 'writes to mail', count, countMax: 4 * OUTBOX_ITEMS_MAX };
   }
 
   /**
@@ -75,30 +98,38 @@ export class EntryMail {
    */
   send(env: StateEnv, row: EntryRow): boolean {
     if (!this.#isInUse) return false;
-    this.#outboxes[row.entry.type === 'map' ? 1 : 0].add(row);
-    this.#unsentBytes += row.bytes;
-    const isAlone = !this.#isTurnStarted && env.now >= this.#burstUntilMs;
-    if (isAlone || this.#unsentBytes + row.bytes > PAGE_BYTES_MAX) this.flush(env);
-    this.#startTurn(env);
+    this.#add(env, row, undefined);
+    this.#turnWrites++;
     if (!this.#isForAll || this.#hasMembersChanged) return false;
     this.#noteMailed(env, this.#replica.ownNodeId, row);
     return true;
+  }
+
+  /** Asks members to confirm a row after its write. Returns the members that get no parcels. */
+  request(env: StateEnv, row: EntryRow, waitId: number, asked: readonly Peer[]): readonly Peer[] {
+    if (!this.#isInUse || this.#outboxOf(row).size >= OUTBOX_ITEMS_MAX) return asked;
+    const peers = asked.filter(
+      (peer) => this.#receivers.get(peer)?.trust === 'open' && this.#channels.readsLarge(peer),
+    );
+    if (peers.length > 0) this.#add(env, row, { waitId, peers, startMs: env.now });
+    return asked.filter((peer) => !peers.includes(peer));
   }
 
   /** Sends all writes for which the channels have room. */
   flush(env: StateEnv): void {
     if (!this.#hasWrites) return;
     this.#unsentBytes = 0;
+    this.#flushedMs = env.now;
     if (this.#hasMembersChanged) this.#listReceivers(env);
     if (!this.#hasWrites) return;
     this.#isForAll = true;
     for (const receiver of this.#receivers.values()) {
       if (!this.#checkChannel(env, receiver)) this.#isForAll = false;
     }
-    for (const [index, outbox] of this.#outboxes.entries()) {
-      this.#sendPages(env, index, outbox);
-      outbox.dropBefore(env.now - KEEP_MS);
-    }
+    this.#outboxes.forEach((outbox, index) => {
+      if (outbox.size > 0 || outbox.lostEnd > 0) this.#sendPages(env, index, outbox);
+    });
+    this.removeExpired(env);
   }
 
   handleMessage(env: StateEnv, from: Peer, message: MailMessage): void {
@@ -108,19 +139,21 @@ export class EntryMail {
     if (writer === undefined) return;
     if (message.type === 'data-missed') return this.#gossipRecent(env, writer);
     const needsGossip = !message.isForAll || roster.status(slot) !== 'alive';
-    for (const entry of message.entries) {
-      const result = this.#replica.applyEntry(env, entry, from, needsGossip);
+    const apply = (entry: Entry, bytes: Uint8Array | undefined): void => {
+      const result = this.#replica.applyEntry(env, entry, from, needsGossip, bytes);
       this.#antiEntropy.handleNews(env, result);
-      if (result !== 'new' || needsGossip) continue;
+      if (result !== 'new' || needsGossip) return;
       const row = this.#replica.table.rowOf(entry);
       if (row !== undefined) this.#noteMailed(env, writer, row);
-    }
+    };
+    if (message.type === 'data-mail') for (const entry of message.entries) apply(entry, undefined);
+    else for (const { entry, bytes } of message.items) apply(entry, bytes);
   }
 
   handleTimer(env: StateEnv, timer: number): void {
-    if (timer === Timer.MailTurn) this.#isTurnStarted = false;
-    else this.#isCheckTimerSet = false;
-    if (this.#unsentBytes > 0) this.#burstUntilMs = env.now + BURST_MS;
+    if (timer === Timer.MailTurn && this.#extendTurn(env)) return;
+    if (timer === Timer.MailTurn) this.#turn.end(env.now);
+    else this.#checks.handleTimer(env.now);
     if (timer === Timer.MailCheck || this.#unsentBytes > 0 || this.#hasMembersChanged) {
       this.flush(env);
     }
@@ -142,7 +175,7 @@ export class EntryMail {
     if (before !== undefined && hasEnded) this.#receivers.delete(before.peer);
     this.#hasMembersChanged = true;
     // A new member may have synced before the last writes of this node reached its partner.
-    if (this.#hasWrites) this.#startTurn(env);
+    if (this.#hasWrites) this.#turnEnd.set(env, 0);
   }
 
   /** Drops the writes, too, because the clock of a suspended machine has not aged them. */
@@ -154,10 +187,14 @@ export class EntryMail {
   /** Drops old writes also if no new ones follow. */
   removeExpired(env: StateEnv): void {
     for (const outbox of this.#outboxes) outbox.dropBefore(env.now - KEEP_MS);
+    for (const receiver of this.#receivers.values()) {
+      if (this.#isBehind(receiver)) this.#reportIfDropped(env, receiver);
+      else receiver.isReported = false;
+    }
   }
 
   get #hasWrites(): boolean {
-    return this.#outboxes.some(({ size }) => size > 0);
+    return this.#outboxes[0].size + this.#outboxes[1].size > 0;
   }
 
   get #isInUse(): boolean {
@@ -170,9 +207,25 @@ export class EntryMail {
     for (const outbox of this.#outboxes) outbox.dropBefore(Infinity);
   }
 
-  #startTurn(env: StateEnv): void {
-    if (!this.#isTurnStarted) env.after(0, Timer.MailTurn);
-    this.#isTurnStarted = true;
+  #outboxOf({ entry }: EntryRow): Outbox {
+    return this.#outboxes[entry.type === 'map' ? 1 : 0];
+  }
+
+  #add(env: StateEnv, row: EntryRow, request: Request | undefined): void {
+    const bytes = mailBytesOf(row);
+    this.#outboxOf(row).add(row, request);
+    this.#unsentBytes += bytes;
+    if (this.#turn.add(env) || this.#unsentBytes + bytes > PAGE_BYTES_MAX) this.flush(env);
+  }
+
+  /** A loop of writes yields every few milliseconds. Its turns count as one, to fill pages. */
+  #extendTurn(env: StateEnv): boolean {
+    const isLoop = this.#turnWrites >= LOOP_WRITES_MIN;
+    this.#turnWrites = 0;
+    if (!isLoop || env.now >= this.#flushedMs + EXTENDED_MS_MAX) return false;
+    this.#turnEnd.handleTimer(env.now);
+    this.#turnEnd.set(env, 0);
+    return true;
   }
 
   #listReceivers(env: StateEnv): void {
@@ -190,7 +243,14 @@ export class EntryMail {
       const { peer } = roster.info(slot)!;
       const positions = this.#outboxes.map((outbox) => outbox.positionOfLast(RECENT_ROWS_MAX));
       const isNear = zones?.isLocal(slot) ?? true;
-      this.#receivers.set(peer, { peer, positions, trust: 'new', ...before.get(peer), isNear });
+      this.#receivers.set(peer, {
+        peer,
+        positions,
+        trust: 'new',
+        isReported: false,
+        ...before.get(peer),
+        isNear,
+      });
     }
   }
 
@@ -204,8 +264,7 @@ export class EntryMail {
     if (isNear && this.#isBehind(receiver)) this.#channels.open(env, peer);
     if (receiver.trust === 'none') return false;
     if (receiver.trust === 'new' && isNear && this.#channels.isOpening(peer, env.now)) {
-      if (!this.#isCheckTimerSet) env.after(CHECK_MS, Timer.MailCheck);
-      this.#isCheckTimerSet = true;
+      this.#checks.set(env, CHECK_MS);
     } else {
       receiver.trust = 'none';
       this.#reportMissed(env);
@@ -214,33 +273,62 @@ export class EntryMail {
   }
 
   #sendPages(env: StateEnv, index: number, outbox: Outbox): void {
-    // Receivers at the same position share a message.
-    const pages = new Map<number, { readonly mail: StateMail; readonly end: number }>();
+    // Receivers at the same position share a parcel, unless it asks only some of them to confirm.
+    const shared = new Map<number, Page>();
     for (const { peer, isNear, positions } of this.#receivers.values()) {
       if (!isNear) continue;
       while (positions[index]! < outbox.end && this.#channels.hasRoom(peer)) {
         const position = positions[index]!;
         if (position < outbox.lostEnd) this.#antiEntropy.syncWith(env, peer, false);
-        let page = pages.get(position);
-        if (page === undefined) {
-          const { entries, end } = outbox.pageAt(position, env.now);
-          page = { mail: { type: 'data-mail', isForAll: this.#isForAll, entries }, end };
-          pages.set(position, page);
+        const type = this.#channels.readsLarge(peer) === true ? 'data-parcel' : 'data-mail';
+        let page = shared.get(position);
+        if (page?.mail?.type !== type) {
+          const { items, end } = outbox.pageAt(position);
+          const own = items.filter(({ request }) => request?.peers.includes(peer) ?? true);
+          page = { mail: own.length > 0 ? this.#mailOf(env, type, own) : undefined, end };
+          if (items.every(({ request }) => request === undefined)) shared.set(position, page);
         }
         positions[index] = page.end;
         this.#hasSentForAll ||= this.#isForAll;
-        if (page.mail.entries.length > 0) this.#channels.send(env, peer, page.mail);
+        if (page.mail !== undefined) this.#channels.send(env, peer, page.mail);
       }
     }
   }
 
+  #mailOf({ now }: StateEnv, type: 'data-parcel' | 'data-mail', items: OutboxItem[]): MailMessage {
+    const isForAll = this.#isForAll;
+    return type === 'data-mail'
+      ? { type, isForAll, entries: items.map(({ row }) => entryWithAge(row, now)) }
+      : { type, isForAll, items: items.map((item) => this.#parcelItemOf(item, now)) };
+  }
+
+  #parcelItemOf({ row, change, request }: OutboxItem, now: number): ParcelItem {
+    const entry = entryWithAge(row, now);
+    const followsValue = request !== undefined && change === row.change;
+    const isCarried = !followsValue && mailedLengthOf(entry.value) > 0;
+    const content = isCarried ? this.#replica.visible.largeContentOf(entry) : undefined;
+    return { entry, waitId: request?.waitId ?? 0, bytes: content && wholeOf(content) };
+  }
+
   #isBehind({ positions }: Receiver): boolean {
-    return this.#outboxes.some(({ end }, index) => positions[index]! < end);
+    return positions[0]! < this.#outboxes[0].end || positions[1]! < this.#outboxes[1].end;
   }
 
   #noteMailed(env: StateEnv, writer: NodeId, row: EntryRow): void {
     this.#recent.add(writer, row, env.now);
     this.#antiEntropy.noteMail();
+  }
+
+  #reportIfDropped(env: StateEnv, receiver: Receiver): void {
+    const { peer, positions, isNear, isReported } = receiver;
+    if (isReported || !isNear || this.#channels.readsLarge(peer) !== true) return;
+    if (this.#outboxes.every(({ lostEnd }, index) => positions[index]! >= lostEnd)) return;
+    const { roster } = this.#view;
+    const slot = roster.slotOfPeer(peer);
+    if (roster.status(slot) !== 'alive') return; // The suspicion has been reported.
+    receiver.isReported = true;
+    this.droppedCount++;
+    env.emit({ type: 'mail-dropped', name: roster.info(slot)!.name });
   }
 
   /** Asks for gossip, because a member may lack mail of this node. */
@@ -269,5 +357,9 @@ export class EntryMail {
 export const MAIL_MEMBERS_MAX = 32;
 /** Time for which a slow or new member still gets a write by mail, and not by a sync. */
 const KEEP_MS = 10_000;
+/** Fewer writes in a turn are probably not a loop that has yielded. */
+const LOOP_WRITES_MIN = 8;
+/** Longest time for which a loop of writes keeps a page open. */
+const EXTENDED_MS_MAX = 20;
 /** Interval at which channels are checked that are being opened. */
 const CHECK_MS = 250;

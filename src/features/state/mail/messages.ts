@@ -1,12 +1,27 @@
 /** Messages with which a writer sends its entries directly to other members. */
 import type { Entry } from '../entry.ts';
 
-export type MailMessage = StateMail | StateMailMissed;
+export type MailMessage = StateParcel | StateMail | StateMailMissed;
 
-/** Entries that the sender has just written. In a channel. */
+/** Entries that the sender has just written or waits for, with their values. In a channel. */
+export interface StateParcel {
+  readonly type: 'data-parcel';
+  /** True if all members get them this way, so that the receiver does not gossip them. */
+  readonly isForAll: boolean;
+  readonly items: readonly ParcelItem[];
+}
+
+export interface ParcelItem {
+  readonly entry: Entry;
+  /** Id that the receiver confirms in a `replica-receipt`; 0 for none. */
+  readonly waitId: number;
+  /** The large value that the entry refers to, if it has at most 64 kB. */
+  readonly bytes: Uint8Array | undefined;
+}
+
+/** Entries that the sender has just written, as release 0.2.0 reads them. In a channel. */
 export interface StateMail {
   readonly type: 'data-mail';
-  /** True if all members get them this way, so that the receiver does not gossip them. */
   readonly isForAll: boolean;
   readonly entries: readonly Entry[];
 }

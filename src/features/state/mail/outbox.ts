@@ -1,74 +1,90 @@
 /**
- * The recent writes of this node to one key space, in order. Each receiver has a position in it, so
- * a slow one costs no memory, and never gets a write that a newer one has replaced.
+ * The recent writes of this node to one key space, and its requests to confirm them, in order. Each
+ * receiver has a position in it, so a slow one costs no memory, and never gets a replaced write.
  */
+import type { Peer } from '../../../core/index.ts';
 import { Fifo } from '../../../core/limits/fifo.ts';
-import type { Entry } from '../entry.ts';
-import { entryWithAge, type EntryRow } from '../entry-table.ts';
+import type { EntryRow } from '../entry-table.ts';
+import { mailedLengthOf } from '../value.ts';
 
-/** The entries of one message, and the position after them. */
-export interface OutboxPage {
-  readonly entries: readonly Entry[];
-  readonly end: number;
+export interface OutboxItem {
+  readonly row: EntryRow;
+  /** The row has another number once the entry is replaced or removed. */
+  readonly change: number;
+  /** Undefined for the write itself. */
+  readonly request: Request | undefined;
+}
+
+/** Asks some members to confirm the newest entry of a row. */
+export interface Request {
+  readonly waitId: number;
+  readonly peers: readonly Peer[];
+  readonly startMs: number;
 }
 
 export class Outbox {
   /** A receiver before this position lacks a write that is no longer here. */
   lostEnd = 0;
-  readonly #writes = new Fifo<Write>();
+  readonly #items = new Fifo<OutboxItem>();
   #start = 0;
 
   get size(): number {
-    return this.#writes.length;
+    return this.#items.length;
   }
 
-  /** Position of the next write. */
+  /** Position of the next item. */
   get end(): number {
-    return this.#start + this.#writes.length;
+    return this.#start + this.#items.length;
   }
 
-  add(row: EntryRow): void {
-    this.#writes.push({ row, change: row.change });
+  add(row: EntryRow, request: Request | undefined): void {
+    this.#items.push({ row, change: row.change, request });
   }
 
-  /** Position of the last `count` writes, as far as they are here. */
+  /** Position of the last `count` items, as far as they are here. */
   positionOfLast(count: number): number {
     return Math.max(this.#start, this.end - count);
   }
 
-  pageAt(position: number, now: number): OutboxPage {
-    const entries: Entry[] = [];
+  /** Returns the items of one message, and the position after them. */
+  pageAt(position: number): { readonly items: readonly OutboxItem[]; readonly end: number } {
+    const items: OutboxItem[] = [];
     let bytes = 0;
-    let end = Math.max(position, this.#start);
-    for (; end < this.end; end++) {
-      const { row, change } = this.#writes.at(end - this.#start)!;
-      if (row.change !== change) continue;
-      bytes += row.bytes;
-      if (bytes > PAGE_BYTES_MAX && entries.length > 0) break;
-      entries.push(entryWithAge(row, now));
+    let index = Math.max(position - this.#start, 0);
+    for (const { size } = this; index < size; index++) {
+      const item = this.#items.at(index)!;
+      if (!isCurrent(item)) continue;
+      bytes += mailBytesOf(item.row);
+      if (bytes > PAGE_BYTES_MAX && items.length > 0) break;
+      items.push(item);
     }
-    return { entries, end };
+    return { items, end: this.#start + index };
   }
 
-  /** Drops the oldest writes if they are replaced, too many, or from before `timeMs`. */
+  /** Drops the oldest items if they are replaced, too many, or from before `timeMs`. */
   dropBefore(timeMs: number): void {
-    for (let first = this.#writes.head; first !== undefined; first = this.#writes.head) {
-      const isCurrent = first.row.change === first.change;
-      if (isCurrent && first.row.writtenMs >= timeMs && this.size <= OUTBOX_WRITES_MAX) return;
-      this.#writes.shift();
+    for (let first = this.#items.head; first !== undefined; first = this.#items.head) {
+      const addedMs = first.request?.startMs ?? first.row.writtenMs;
+      if (isCurrent(first) && addedMs >= timeMs && this.size <= OUTBOX_ITEMS_MAX) return;
+      this.#items.shift();
       this.#start++;
-      if (isCurrent) this.lostEnd = this.#start;
+      if (isCurrent(first) && first.request === undefined) this.lostEnd = this.#start;
     }
   }
 }
 
-interface Write {
-  readonly row: EntryRow;
-  /** The row has another number once the entry is replaced or removed. */
-  readonly change: number;
+/** Maximum size of a row in a page. */
+export function mailBytesOf({ bytes, entry }: EntryRow): number {
+  return bytes + mailedLengthOf(entry.value) + ITEM_BYTES_MAX;
+}
+
+function isCurrent({ row, change, request }: OutboxItem): boolean {
+  return request === undefined ? row.change === change : row.change > 0;
 }
 
 /** A page fills a batch of the channel. */
 export const PAGE_BYTES_MAX = 59_000;
+/** The id of a wait and the length of a value, as varints. */
+const ITEM_BYTES_MAX = 10;
 /** As many as the map has keys by default: 3 MB. */
-export const OUTBOX_WRITES_MAX = 65_536;
+export const OUTBOX_ITEMS_MAX = 65_536;

@@ -32,11 +32,14 @@ export class MapClock {
     this.#clock.update(stamp);
   }
 
+  /** True if two clocks agree that a stamp of this node is in the future. */
+  isAhead(env: StateEnv): boolean {
+    return this.#clock.wallMs > this.#latestMs(env) && this.#view.clusterClock.isConfirmed(env);
+  }
+
   /** Returns the entries with a stamp in the future, with a corrected one. */
   correctStamps(env: StateEnv, rows: Iterable<EntryRow<MapEntry>>): MapEntry[] {
-    const { clusterClock } = this.#view;
-    const latestMs = clusterClock.clusterTimeMs(env) + STAMP_AHEAD_MS_MAX;
-    if (this.#clock.wallMs <= latestMs || !clusterClock.isConfirmed(env)) return [];
+    const latestMs = this.#latestMs(env);
     this.#clock = new HybridClock();
     const corrected: MapEntry[] = [];
     for (const row of rows) {
@@ -48,6 +51,10 @@ export class MapClock {
       this.#clock.update(stamp);
     }
     return corrected;
+  }
+
+  #latestMs(env: StateEnv): number {
+    return this.#view.clusterClock.clusterTimeMs(env) + STAMP_AHEAD_MS_MAX;
   }
 
   /**

@@ -1,16 +1,20 @@
-/** Messages of waiting writes as bytes: the id as a varint, and in a request the entry. */
+/** Messages of waiting writes as bytes: an id, or a count and ids; in a request also the entry. */
 import { proofBytes } from '../../../core/index.ts';
 import { extendedCodec, type FeatureCodec } from '../../../membership/wire/feature-codec.ts';
 import type { ReplicaMessage } from './messages.ts';
-import { readEntry, writeEntry } from '../codec.ts';
+import { readEntry, readList, writeEntry } from '../codec.ts';
 
 const unsignedCodec = extendedCodec<ReplicaMessage>({
-  numbers: { 'replica-request': 39, 'replica-ack': 40 },
+  numbers: { 'replica-request': 39, 'replica-ack': 40, 'replica-receipt': 59 },
   write(message, to) {
-    to.varint(message.id);
+    if (message.type === 'replica-receipt') {
+      to.varint(message.ids.length);
+      for (const id of message.ids) to.varint(id);
+    } else to.varint(message.id);
     if (message.type === 'replica-request') writeEntry(message.entry, to);
   },
   read(type, from) {
+    if (type === 'replica-receipt') return { type, ids: readList(from, () => from.varint()) };
     const id = from.varint();
     return type === 'replica-ack' ? { type, id } : { type, id, entry: readEntry(from) };
   },

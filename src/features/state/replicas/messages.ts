@@ -1,7 +1,7 @@
 /** Messages with which a writer learns that other members have its entry. */
 import type { Entry } from '../entry.ts';
 
-export type ReplicaMessage = ReplicaRequest | ReplicaAck;
+export type ReplicaMessage = ReplicaRequest | ReplicaAck | ReplicaReceipt;
 
 /** An entry that its writer waits for. In a channel or by packet. */
 export interface ReplicaRequest {
@@ -14,4 +14,10 @@ export interface ReplicaRequest {
 export interface ReplicaAck {
   readonly type: 'replica-ack';
   readonly id: number;
+}
+
+/** Confirms several entries of a `data-parcel`, like `replica-ack`. In a channel or by packet. */
+export interface ReplicaReceipt {
+  readonly type: 'replica-receipt';
+  readonly ids: readonly number[];
 }

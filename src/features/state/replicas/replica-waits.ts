@@ -1,20 +1,19 @@
 /**
- * Sends written entries directly to other members, until enough of them have confirmed.
+ * Asks other members to confirm written entries, until enough of them have done so.
  *
- * Requests go in batches through an open channel, and otherwise by packet. Each member has a queue
- * and a window of unanswered requests, so a silent member delays no other one. Each round starts
- * with new queues and empty windows. A write that waits long also looks for a relay.
+ * A request follows its write through the outbox. It is posted to members that get no parcels, and
+ * again in each round. A write that waits long also looks for a relay.
  */
 import { isGuest } from '../../../membership/members/guest.ts';
 import { compareEntries, type Entry } from '../entry.ts';
-import type { NodeId, Peer } from '../../../core/index.ts';
+import { Alarm, type NodeId, type Peer } from '../../../core/index.ts';
 import { Fifo } from '../../../core/limits/fifo.ts';
 import { type StateEnv, Timer } from '../env.ts';
 import type { MembershipView } from '../../../membership/members/membership-view.ts';
-import { WINDOW_BYTES } from '../../channel/channel.ts';
-import type { Channels } from '../../channel/protocol.ts';
+import type { Channels, Use } from '../../channel/protocol.ts';
 import type { EntryMail } from '../mail/entry-mail.ts';
-import type { ReplicaAck, ReplicaMessage, ReplicaRequest } from './messages.ts';
+import type { StateParcel } from '../mail/messages.ts';
+import type { ReplicaRequest } from './messages.ts';
 import type { EntryRow } from '../entry-table.ts';
 import type { StateReplica } from '../state-replica.ts';
 
@@ -26,13 +25,8 @@ interface ReplicaWait {
   readonly startMs: number;
   /** Names of members. */
   readonly confirmed: Set<string>;
-}
-
-/** The requests to one member in this round. */
-interface Requests {
-  readonly name: string;
-  readonly unsent: Fifo<ReplicaWait>;
-  unanswered: number;
+  /** Part of `#load` that its requests take, until the first reply or the next round. */
+  load: number;
 }
 
 export class ReplicaWaits {
@@ -42,11 +36,14 @@ export class ReplicaWaits {
   readonly #mail: EntryMail;
   /** In the order of their last request, so that each one gets its turn. */
   readonly #waits = new Map<number, ReplicaWait>();
-  readonly #requests = new Map<NodeId, Requests>();
-  #unansweredPackets = 0;
+  /** The waits that have still to post their requests in this round. */
+  readonly #due = new Fifo<ReplicaWait>();
+  /** Requests of other members that wait for a value. */
+  readonly #kept = new Fifo<{ writer: NodeId; id: number; entry: Entry }>();
+  readonly #rounds = new Alarm(Timer.ReplicaRetry);
+  /** Posted requests without a reply, as a share of what the network takes at once. */
+  #load = 0;
   #lastId = 0;
-  #isTurnStarted = false;
-  #isRetryTimerSet = false;
 
   constructor(view: MembershipView, channels: Channels, replica: StateReplica, mail: EntryMail) {
     this.#view = view;
@@ -61,123 +58,130 @@ export class ReplicaWaits {
    */
   start(env: StateEnv, type: Entry['type'], key: string, wanted: number): number | undefined {
     const id = ++this.#lastId;
-    const wait = { id, type, key, wanted, startMs: env.now, confirmed: new Set<string>() };
-    if (this.#rowOf(wait) === undefined) return undefined;
-    this.#waits.set(wait.id, wait);
-    this.#queueRequests(env, wait);
-    if (this.#waits.size === 1) this.#sendRequests(env);
-    else this.#startTurn(env);
-    this.#scheduleRetry(env);
-    return wait.id;
+    const wait = { id, type, key, wanted, startMs: env.now, confirmed: new Set<string>(), load: 0 };
+    const row = this.#rowOf(wait);
+    if (row === undefined) return undefined;
+    this.#waits.set(id, wait);
+    const others = this.#mail.request(env, row, id, this.#pickPeers(env, wait));
+    if (this.#load < 1) this.#post(env, wait, others);
+    else if (others.length > 0) this.#due.push(wait);
+    this.#rounds.set(env, this.#view.config.gossipIntervalMs / 2);
+    return id;
   }
 
   cancel(id: number): void {
     this.#waits.delete(id);
   }
 
-  handleTurnEnd(env: StateEnv): void {
-    this.#isTurnStarted = false;
-    this.#sendRequests(env);
-  }
-
   /** Starts a round. */
   handleRetry(env: StateEnv): void {
-    this.#isRetryTimerSet = false;
-    this.#requests.clear();
-    this.#unansweredPackets = 0;
-    if (this.#waits.size === 0) return;
-    for (const wait of this.#waits.values()) this.#queueRequests(env, wait);
-    this.#sendRequests(env);
-    this.#scheduleRetry(env);
-  }
-
-  /** Call after the entry was applied. A large value is confirmed in a later round. */
-  handleRequest(env: StateEnv, from: Peer, { id, entry }: ReplicaRequest): void {
-    const { table, visible } = this.#replica;
-    const row = table.rowOf(entry);
-    const isComplete = visible.entryOf(row) !== undefined;
-    const held = row?.entry.value === undefined ? row?.entry : isComplete && row.visible;
-    if (held && compareEntries(held, entry) >= 0)
-      this.#send(env, from, { type: 'replica-ack', id }, false);
-  }
-
-  handleAck(env: StateEnv, from: Peer, { id }: ReplicaAck): void {
-    const { roster } = this.#view;
-    const info = roster.info(roster.slotOfPeer(from));
-    if (info === undefined) return;
-    const requests = this.#requests.get(info.nodeId);
-    if (requests !== undefined && requests.unanswered > 0) {
-      requests.unanswered--;
-      if (this.#unansweredPackets > 0 && !this.#channels.isOpen(from)) this.#unansweredPackets--;
+    this.#rounds.handleTimer(env.now);
+    this.#due.clear();
+    this.#load = 0;
+    for (const wait of this.#waits.values()) {
+      wait.load = 0;
+      this.#due.push(wait);
     }
-    const wait = this.#waits.get(id);
-    if (wait !== undefined && !wait.confirmed.has(info.name)) {
-      const replicas = wait.confirmed.add(info.name).size;
+    this.#postDue(env);
+    if (this.#waits.size > 0) this.#rounds.set(env, this.#view.config.gossipIntervalMs / 2);
+  }
+
+  /** Call after the entry was applied. */
+  handleRequest(env: StateEnv, from: Peer, { id, entry }: ReplicaRequest): void {
+    if (!this.#holds(entry)) return this.#keepRequest(from, id, entry);
+    this.#channels.post(env, from, { type: 'replica-ack', id }, this.#useOf(from, 0));
+  }
+
+  /** Confirms the entries whose values have been fetched since their request. */
+  handleFetched(env: StateEnv): void {
+    for (const { writer, id, entry } of this.#kept.clear()) {
+      const info = this.#replica.owners.infoOf(writer);
+      if (info?.nodeId === writer)
+        this.handleRequest(env, info.peer, { type: 'replica-request', id, entry });
+    }
+  }
+
+  /** Call after the entries were applied. */
+  handleParcel(env: StateEnv, from: Peer, { items }: StateParcel): void {
+    const held: number[] = [];
+    for (const { entry, waitId } of items) {
+      if (waitId === 0) continue;
+      if (this.#holds(entry)) held.push(waitId);
+      else this.#keepRequest(from, waitId, entry);
+    }
+    for (let start = 0; start < held.length; start += RECEIPT_IDS_MAX) {
+      const ids = held.slice(start, start + RECEIPT_IDS_MAX);
+      this.#channels.post(env, from, { type: 'replica-receipt', ids }, 'frequent');
+    }
+  }
+
+  handleAcks(env: StateEnv, from: Peer, ids: readonly number[]): void {
+    const { roster } = this.#view;
+    const name = roster.info(roster.slotOfPeer(from))?.name;
+    if (name === undefined) return;
+    for (const id of ids) {
+      const wait = this.#waits.get(id);
+      if (wait === undefined || wait.confirmed.has(name)) continue;
+      this.#load -= wait.load; // So a silent member delays no other one.
+      wait.load = 0;
+      const replicas = wait.confirmed.add(name).size;
       if (replicas >= wait.wanted) this.#waits.delete(id);
       env.emit({ type: 'write-confirmed', id, replicas });
     }
-    if (this.#waits.size > 1) this.#startTurn(env);
-    else if (this.#waits.size === 1) this.#sendRequests(env);
+    this.#postDue(env);
   }
 
-  #queueRequests(env: StateEnv, wait: ReplicaWait): void {
+  /** True if this node has the entry with its value, or a newer one. */
+  #holds(entry: Entry): boolean {
+    const { table, visible } = this.#replica;
+    const row = table.rowOf(entry);
+    const held = row?.entry.value === undefined ? row?.entry : visible.entryOf(row) && row.visible;
+    return held !== undefined && compareEntries(held, entry) >= 0;
+  }
+
+  #keepRequest(from: Peer, id: number, entry: Entry): void {
+    this.#kept.push({ writer: this.#view.book.nodeIdOf(from), id, entry });
+    if (this.#kept.length > PACKET_WAITS_MAX) this.#kept.shift(); // The next round repeats it.
+  }
+
+  #pickPeers(env: StateEnv, wait: ReplicaWait): Peer[] {
     const { roster, selfSlot } = this.#view;
-    for (const slot of roster.pickSome(wait.wanted + SPARE_MEMBERS, env.random, selfSlot)) {
-      const info = roster.info(slot)!;
-      const { name, nodeId } = info;
-      if (wait.confirmed.has(name) || isGuest(info)) continue;
-      const requests = this.#requests.get(nodeId) ?? { name, unsent: new Fifo(), unanswered: 0 };
-      this.#requests.set(nodeId, requests);
-      requests.unsent.push(wait);
+    const row = this.#rowOf(wait);
+    // A stale entry would undo a deletion.
+    if (row === undefined || this.#replica.completeness.isStale(row)) return [];
+    return roster
+      .pickSome(wait.wanted + SPARE_MEMBERS, env.random, selfSlot)
+      .map((slot) => roster.info(slot)!)
+      .filter((info) => !wait.confirmed.has(info.name) && !isGuest(info))
+      .map(({ peer }) => peer);
+  }
+
+  #postDue(env: StateEnv): void {
+    while (this.#due.length > 0 && this.#load < DUE_LOAD_MAX) {
+      const wait = this.#due.shift()!;
+      if (!this.#waits.delete(wait.id)) continue;
+      this.#waits.set(wait.id, wait);
+      this.#post(env, wait, this.#pickPeers(env, wait));
     }
   }
 
-  #sendRequests(env: StateEnv): void {
-    const { roster } = this.#view;
+  #post(env: StateEnv, wait: ReplicaWait, peers: readonly Peer[]): void {
+    if (peers.length === 0) return;
     this.#mail.flush(env); // A request that overtakes its mail would start gossip.
-    for (const [nodeId, requests] of this.#requests) {
-      const info = roster.info(roster.slot(requests.name));
-      if (info?.nodeId === nodeId) this.#fillWindow(env, info.peer, requests);
+    const packets = peers.filter((peer) => !this.#channels.hasRoom(peer)).length;
+    wait.load = Math.max(1 / (packets > 0 ? PACKET_WAITS_MAX : WAITS_MAX), packets / PACKETS_MAX);
+    this.#load += wait.load;
+    const { entry } = this.#rowOf(wait)!;
+    for (const peer of peers) {
+      const use = this.#useOf(peer, env.now - wait.startMs);
+      this.#channels.post(env, peer, { type: 'replica-request', id: wait.id, entry }, use);
     }
   }
 
-  #fillWindow(env: StateEnv, peer: Peer, requests: Requests): void {
-    const isOpen = this.#channels.isOpen(peer);
-    const window = isOpen ? CHANNEL_WINDOW : PACKET_WINDOW;
-    const packetsMax = isOpen ? Infinity : PACKETS_MAX;
-    while (requests.unanswered < window && this.#unansweredPackets < packetsMax) {
-      const wait = requests.unsent.shift();
-      if (wait === undefined) return;
-      const { id } = wait;
-      const row = this.#rowOf(wait);
-      if (row === undefined || wait.confirmed.has(requests.name)) continue;
-      if (this.#replica.completeness.isStale(row)) continue; // It would undo a deletion.
-      if (!this.#waits.delete(id)) continue;
-      this.#waits.set(id, wait);
-      requests.unanswered++;
-      if (!isOpen) this.#unansweredPackets++;
-      const isOverdue = env.now - wait.startMs >= OVERDUE_MS;
-      this.#send(env, peer, { type: 'replica-request', id, entry: row.entry }, isOverdue);
-    }
-  }
-
-  /** Drops the message if the channel is full. The next round repeats the request. */
-  #send(env: StateEnv, peer: Peer, message: ReplicaMessage, isOverdue: boolean): void {
-    const channels = this.#channels;
-    if (!channels.isOpen(peer)) {
-      channels.post(env, peer, message, isOverdue ? 'overdue' : 'rare');
-    } else if (channels.queuedBytes(peer) < QUEUED_BYTES_MAX) channels.send(env, peer, message);
-  }
-
-  #startTurn(env: StateEnv): void {
-    if (!this.#isTurnStarted) env.after(0, Timer.ReplicaTurn);
-    this.#isTurnStarted = true;
-  }
-
-  #scheduleRetry(env: StateEnv): void {
-    if (this.#isRetryTimerSet) return;
-    this.#isRetryTimerSet = true;
-    env.after(this.#view.config.gossipIntervalMs / 2, Timer.ReplicaRetry);
+  /** Requests go to random members, so they do not repay a new connection. */
+  #useOf(peer: Peer, waitedMs: number): Use {
+    if (this.#channels.isOpen(peer)) return 'frequent';
+    return waitedMs < OVERDUE_MS ? 'rare' : 'overdue';
   }
 
   #rowOf({ type, key }: ReplicaWait): EntryRow | undefined {
@@ -190,11 +194,13 @@ export class ReplicaWaits {
 const SPARE_MEMBERS = 2;
 /** Five rounds with the preset `lan`: loss rarely explains that. */
 const OVERDUE_MS = 500;
-/** Unanswered requests in a channel. With values of 200 bytes they fill a third of its window. */
-const CHANNEL_WINDOW = 1024;
-/** Unanswered packets to one member: they fit the smallest usual receive buffer, 208 kB. */
-const PACKET_WINDOW = 64;
-/** The same for all members together, so that pings find room in the send queue of the host. */
+/** Waits with unanswered requests. A slow channel sends all of them by packet, too. */
+const WAITS_MAX = 256;
+/** The same without a channel: their packets fit the smallest usual receive buffer, 208 kB. */
+const PACKET_WAITS_MAX = 64;
+/** Packets to all members together, so that pings find room in the send queue of the host. */
 const PACKETS_MAX = 256;
-/** Above the window of the channel, so that a flood of mail or events does not block requests. */
-const QUEUED_BYTES_MAX = 1.5 * WINDOW_BYTES;
+/** The rest is for new writes, which must not wait behind writes that nobody confirms. */
+const DUE_LOAD_MAX = 7 / 8;
+/** A receipt fits a packet, which it takes if the channel is full. */
+const RECEIPT_IDS_MAX = 128;

@@ -45,6 +45,8 @@ export class AntiEntropy {
   #timerSetMs = 0;
   /** Until then, a flood of mail may postpone the next sync. */
   #postponableUntilMs = Infinity;
+  /** True if the last sync that this node started has brought no entry. */
+  #wasComplete = false;
 
   constructor(view: MembershipView, replica: StateReplica) {
     this.#view = view;
@@ -99,15 +101,19 @@ export class AntiEntropy {
   handleSyncTimer(env: StateEnv, timerNumber: number): void {
     if (timerNumber !== this.#timerNumber) return;
     this.#timerNumber = 0;
-    // During a flood, a sync finds the mail that is on its way, and sends it again.
-    const isFlood = this.#mailed > (env.now - this.#timerSetMs) * FLOOD_PER_MS;
-    if (isFlood && env.now < this.#postponableUntilMs) {
+    if (this.#isFlood(env) && env.now < this.#postponableUntilMs) {
       this.#postponableUntilMs = Math.min(this.#postponableUntilMs, env.now + POSTPONED_MS_MAX);
     } else {
       this.#postponableUntilMs = Infinity;
       this.syncWithRandomMember(env);
     }
     this.#setTimer(env);
+  }
+
+  /** Syncs as a precaution. If the last sync has brought nothing, a flood postpones it. */
+  syncAgain(env: StateEnv, to: Peer): void {
+    if (this.#wasComplete && this.#isFlood(env)) this.#shortenInterval(env);
+    else this.syncWith(env, to, false);
   }
 
   syncWithRandomMember(env: StateEnv): void {
@@ -176,6 +182,11 @@ export class AntiEntropy {
     return this.#view.streamSender.isSending(peer, 'data-page');
   }
 
+  /** During a flood, a sync finds the mail that is on its way, and sends it again. */
+  #isFlood({ now }: StateEnv): boolean {
+    return this.#mailed > (now - this.#timerSetMs) * FLOOD_PER_MS;
+  }
+
   #handleChecksum(env: StateEnv, from: Peer, message: StateChecksum): void {
     if (this.#isTransferring(env, from)) return;
     this.#replica.expireTombstones(env);
@@ -221,6 +232,7 @@ export class AntiEntropy {
     if (outcome === undefined) return undefined;
     if (outcome.theirStatus === 'whole') this.#replica.completeness.markComplete();
     this.#replica.completeness.saveStatus(env);
+    this.#wasComplete = outcome.added === 0;
     if (outcome.added > 0) this.#shortenInterval(env);
     else this.#syncInterval.backOff();
     return outcome;
