@@ -75,7 +75,7 @@ test.each<[string, (cluster: Cluster) => unknown]>([
   ['KEY_UNUSABLE', (cluster) => cluster.state.set('', 1)],
   ['KEY_UNUSABLE', (cluster) => cluster.map.set('', 1)],
   ['WRITE_TIMEOUT', (cluster) => cluster.map.set('k', 1, { replicas: 5, timeoutMs: 10 })],
-  ['EVENT_TOO_LARGE', (cluster) => cluster.topic('t').publish(new Uint8Array(70_000))],
+  ['EVENT_TOO_LARGE', (cluster) => cluster.topic('t').publish(new Uint8Array(2 ** 20 + 1))],
   ['JOB_TOO_OLD', (cluster) => cluster.runOnce('k', { due: 0, voters: ['a'] }, () => {})],
   ['JOIN_TIMEOUT', (cluster) => cluster.join({ seeds: ['10.99.0.1:1'], timeoutMs: 10 })],
   ['BAD_OPTION', (cluster) => cluster.setTags({ x: 1 } as never)],

@@ -47,7 +47,7 @@ test('values that are too large or too deep are refused', async () => {
   expect(await send('PUT /v1/map/x', deep)).toMatch(/^400 map\.set x: .* is nested too deeply/);
   const large = JSON.stringify('x'.repeat(17_000_000));
   expect(await send('PUT /v1/map/x', large)).toMatch(/^413 /);
-  expect(await send('POST /v1/topics/x', `{"value":"${'x'.repeat(70_000)}"}`)).toMatch(/^413 /);
+  expect(await send('POST /v1/topics/x', `{"value":"${'x'.repeat(2 ** 20)}"}`)).toMatch(/^413 /);
 });
 
 test('an unknown route says what exists', async () => {

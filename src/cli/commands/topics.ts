@@ -29,7 +29,7 @@ export function registerTopics(program: Command): void {
   addValueType(addClusterOptions(program.command('event')))
     .description('publish an event to all members, or print the events of a topic')
     .argument('<topic>', 'name of the topic, 1 to 128 bytes')
-    .argument('[value]', 'text or JSON, at most 64,512 bytes')
+    .argument('[value]', 'text or JSON, at most 1 MiB')
     .option('--file <path>', 'publish the content of this file; -: standard input')
     .option('--key <key>', 'replace unsent events that have the same key')
     .option('--trace', 'record the path to each member; `hearsay trace` shows it')

@@ -1,5 +1,6 @@
 /** Warnings about overload, connections and stored data. Programs have no events for them. */
 import type { UnusedCause } from '../../features/state/env.ts';
+import type { ReceiverLags } from '../../features/topics/env.ts';
 import type { HostEvent, StreamTrouble } from '../../core/index.ts';
 import type { EventRouter, NodeEvent, NodeHandle } from '../../membership/api/node-handle.ts';
 import type { HearsayEvent } from '../protocol/features.ts';
@@ -38,7 +39,7 @@ export function logTroubles(
       if (cancel === undefined) report();
     };
   };
-  const [warnOfGap, warnOfBlock, warnOfLag] = [summed(), summed(), summed()];
+  const [warnOfGap, warnOfBlock] = [summed(), summed()];
   events.on('loop-blocked', ({ forMs }) => warnOfBlock(forMs, blockText));
   events.on('events-missed', ({ from, origin, replayed, to }) => {
     if (replayed) return;
@@ -49,10 +50,10 @@ export function logTroubles(
       return `missed events ${last}${all}: ${why}`;
     });
   });
-  events.on('receiver-lags', ({ name }) => {
-    const text = `member ${name} takes events too slowly, so this node does not wait for it`;
-    warnOfLag(1, () => `${text}: it may get gaps; check its CPU, listeners and network`);
-  });
+  // The protocol limits these for each member.
+  events.on('receiver-lags', ({ name, why }) =>
+    logger.warn(printable(`member ${name} ${LAGS[why]}`)),
+  );
   events.on('stream-trouble', (event) => logger.warn(streamTroubleText(event)));
   events.on('mail-dropped', ({ name }) => {
     const text = `member ${name} takes writes too slowly, so it gets them later by a sync`;
@@ -67,6 +68,21 @@ export function logTroubles(
     logger.warn(printable(`${text}: check the network between the two`));
   });
 }
+
+const LAGS: Readonly<Record<ReceiverLags['why'], string>> = {
+  slow:
+    'takes events too slowly, so this node does not wait for it: ' +
+    'it may get gaps; check its CPU, listeners and network',
+  behind:
+    'takes events too slowly or was away, and is left behind: this node keeps at most 32 MiB ' +
+    'of its events, so that member gets a gap; check its CPU, listeners and network',
+  older:
+    'gets a gap in the place of each event above 63 KiB: ' +
+    'upgrade it, and leave `tuning.channels` on',
+  'no-tcp':
+    'waits for an event above 63 KiB, and gets no later ones of that publisher: ' +
+    'open the TCP port between the two nodes',
+};
 
 function blockText(sumMs: number, count: number): string {
   const all = count === 1 ? '' : ` in ${count} pauses`;

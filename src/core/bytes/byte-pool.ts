@@ -5,7 +5,13 @@
  */
 export class BytePool {
   #slab = new ArrayBuffer(0);
-  #used = SLAB_BYTES + 1;
+  #used: number;
+  readonly #slabBytes: number;
+
+  constructor(slabBytes = SLAB_BYTES) {
+    this.#slabBytes = slabBytes;
+    this.#used = slabBytes + 1;
+  }
 
   take(length: number): Uint8Array {
     if (!this.#makeRoom(length)) return new Uint8Array(length);
@@ -14,8 +20,12 @@ export class BytePool {
 
   /** Returns a text in UTF-8. */
   encode(text: string): Uint8Array {
-    if (!this.#makeRoom(text.length * UNIT_BYTES_MAX)) return encoder.encode(text);
-    return this.#cut(encoder.encodeInto(text, new Uint8Array(this.#slab, this.#used)).written);
+    // Most texts have one byte for each character.
+    if (!this.#makeRoom(text.length)) return encoder.encode(text);
+    const { read, written } = encoder.encodeInto(text, new Uint8Array(this.#slab, this.#used));
+    if (read === text.length) return this.#cut(written);
+    this.#used = this.#slabBytes; // The next text would probably not fit either.
+    return encoder.encode(text);
   }
 
   #cut(length: number): Uint8Array {
@@ -26,9 +36,9 @@ export class BytePool {
 
   /** Returns false if the array is too large for a slab. */
   #makeRoom(length: number): boolean {
-    if (length > SLAB_BYTES / 2) return false;
-    if (this.#used + length > SLAB_BYTES) {
-      this.#slab = new ArrayBuffer(SLAB_BYTES);
+    if (length > this.#slabBytes / 2) return false;
+    if (this.#used + length > this.#slabBytes) {
+      this.#slab = new ArrayBuffer(this.#slabBytes);
       this.#used = 0;
     }
     return true;
@@ -37,10 +47,9 @@ export class BytePool {
 
 declare const TextEncoder: new () => {
   encode(text: string): Uint8Array;
-  encodeInto(text: string, into: Uint8Array): { readonly written: number };
+  encodeInto(text: string, into: Uint8Array): { readonly read: number; readonly written: number };
 };
 const encoder = new TextEncoder();
 
 /** The size of the pool of `Buffer` in Node.js. */
 const SLAB_BYTES = 8192;
-const UNIT_BYTES_MAX = 3;

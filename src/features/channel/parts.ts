@@ -44,6 +44,11 @@ export class PartJoiner<Sender> {
     return known.body;
   }
 
+  /** Time since the last part of an incomplete message, or Infinity. */
+  pauseMs(sender: Sender, now: number): number {
+    return now + PAUSE_MS_MAX - (this.#incomplete.get(sender)?.expiresMs ?? -Infinity);
+  }
+
   removeExpired(now: number): void {
     for (const [sender, { expiresMs }] of this.#incomplete) {
       if (expiresMs <= now) this.#remove(sender);

@@ -25,6 +25,7 @@ import { INCOMPLETE_BYTES_MAX, PartJoiner, partsOf } from './parts.ts';
 import { Relays } from './relays.ts';
 import type { Remote } from './remote.ts';
 import { Remotes, REMOTES_MAX } from './remotes.ts';
+import type { Traffic } from './traffic.ts';
 
 /**
  * Decides the carrier of a posted message. One that exceeds a packet takes a stream instead.
@@ -140,6 +141,32 @@ export class Channels {
       this.#remotes.find(peer)?.keep(message, deadlineOf(message, env.now), env.now);
   }
 
+  /**
+   * Like {@link post}, for a small request whose reply takes the same way. Attempts alternate
+   * between packet and stream, in case one of them is blocked.
+   */
+  request<M extends Message>(
+    env: MembershipEnv<M>,
+    peer: Peer,
+    message: M,
+    failures: number,
+    hasLongReply = false,
+  ): void {
+    if ((failures % 2 === 0) !== hasLongReply) this.post(env, peer, message, 'rare');
+    else env.sendReliably(peer, message, this.#view.nextSeq(), 'bulk');
+  }
+
+  /** Chooses the carrier for a feature that cuts its items to size, and opens the channel. */
+  carrierFor(env: MembershipEnv, peer: Peer, traffic: Traffic): 'channel' | 'packet' {
+    if (!traffic.wantsChannel(env.now)) return 'packet';
+    if (!this.isOpen(peer)) {
+      this.open(env, peer);
+      return 'packet';
+    }
+    traffic.noteCarried(env.now);
+    return 'channel';
+  }
+
   /** True if the member is newer than release 0.2.0. Undefined before its channel first opens. */
   readsLarge(peer: Peer): boolean | undefined {
     return this.#view.config.channels && this.#remotes.find(peer)?.readsLarge;
@@ -170,10 +197,16 @@ export class Channels {
     );
   }
 
-  /** Time for which an open channel has waited for an acknowledgement. */
-  silentMs(peer: Peer, now: number): number {
+  /** True if an open channel has waited too long for an acknowledgement. */
+  isStalled(peer: Peer, now: number): boolean {
     const remote = this.#remotes.find(peer);
-    return remote?.isOpen === true ? remote.channel.silentMs(now) : 0;
+    return remote?.isOpen === true && remote.channel.silentMs(now) > ANSWER_MS;
+  }
+
+  /** True while the parts of a large message of this member keep arriving. */
+  isReceivingLarge(peer: Peer, now: number): boolean {
+    const remote = this.#remotes.find(peer);
+    return remote !== undefined && this.#parts.pauseMs(remote, now) < STALL_MS;
   }
 
   /**
@@ -515,6 +548,8 @@ const ASK_MS = 200;
 const ASK_MS_MAX = 1000;
 /** Longer than the first two retransmissions of TCP. */
 const RELAY_MS = 1000;
+/** A healthy node answers within this time, even on a busy machine. */
+export const ANSWER_MS = 1000;
 /** Time without a reply after which features use packets. */
 const STALL_MS = 2000;
 /** A lease must not wait behind bulk data for longer than the interval of its renewals. */

@@ -3,11 +3,9 @@
  *
  * A node that forwards events reports to their sender its fullest queue, or the highest pressure
  * that other links report, reduced by a tenth for each hop. So a report fades even in a cycle.
- *
- * A link that stays full for 10 s, and takes less than a healthy member does, no longer counts: the
- * member behind it fetches what it can, and publishers go on.
  */
 import { eventCount } from './event-pack.ts';
+import type { BroadcastTree } from './overlay/broadcast-tree.ts';
 import type { OverlayLink } from './overlay/overlay-link.ts';
 import type { PublishedEvent } from './published-event.ts';
 import type { TopicContext } from './topic-context.ts';
@@ -25,7 +23,7 @@ export function backpressureFor(topics: TopicContext, receiver: OverlayLink, now
   if (topics.isFarBehind(now)) return 255;
   let pressure = 0;
   for (const link of topics.overlay.links()) {
-    if (link === receiver || link.isStalled || link.isSlow) continue;
+    if (link === receiver || !link.progress.rules.holdsPublishers) continue;
     pressure = Math.max(pressure, localPressure(link), remotePressure(link, now) * HOP_FACTOR);
   }
   return Math.floor(pressure);
@@ -36,7 +34,7 @@ export function backpressureFor(topics: TopicContext, receiver: OverlayLink, now
  * would carry the pressure, so this asks for one if the pressure has changed.
  */
 export function notePressure(topics: TopicContext, link: OverlayLink, now: number): void {
-  link.wasFull ||= fullness(link, WAITING_BYTES_MAX) >= 1 / 2;
+  if (!link.backlog.isEmpty) link.progress.noteFullness(fullness(link, WAITING_BYTES_MAX));
   if (!needsReports(link, now)) return;
   const pressure = backpressureFor(topics, link, now);
   const { reportedPressure: reported } = link;
@@ -47,36 +45,29 @@ export function notePressure(topics: TopicContext, link: OverlayLink, now: numbe
   link.ackDueMs = Math.min(link.ackDueMs, now + (hasChanged ? REPORT_DELAY_MS : FADE_MS / 5));
 }
 
-/** True if a queue is full enough to make publishers wait. */
-export function isAnyQueueFull(
+/**
+ * True if a link that holds publishers is full, or more than half of those that carry the events of
+ * this node. Slow and stalled links count there, because the cause may be this node.
+ */
+export function mustPublisherWait(
   links: Iterable<OverlayLink>,
+  ownTree: BroadcastTree,
   { share, bytesMax }: FillLevel,
   now: number,
 ): boolean {
+  let majority = 0;
   for (const link of links) {
-    if (link.isStalled || link.isSlow) continue;
-    if (fullness(link, bytesMax) >= share || remotePressure(link, now) >= PRESSURE_MAX * share)
+    const isFull = fullness(link, bytesMax) >= share;
+    if ((isFull || remoteFullness(link, now) >= share) && link.progress.rules.holdsPublishers)
       return true;
+    if (ownTree.isEager(link.index)) majority += isFull ? 1 : -1;
   }
-  return false;
-}
-
-/**
- * True if more than half of the eager links are full. Slow and stalled links count here, because
- * the cause may be this node.
- */
-export function isPublisherBehind(
-  eagerLinks: readonly OverlayLink[],
-  { share, bytesMax }: FillLevel,
-): boolean {
-  return (
-    eagerLinks.filter((link) => fullness(link, bytesMax) >= share).length * 2 > eagerLinks.length
-  );
+  return majority > 0;
 }
 
 /** True if only queues behind the other side make publishers wait. */
 export function isHeldByRemote(link: OverlayLink): boolean {
-  return link.pressure > 0 && link.queued === 0 && link.sendWindow.inFlight === 0;
+  return link.pressure > 0 && link.backlog.isEmpty && link.sendWindow.inFlight === 0;
 }
 
 /** The share of the limits of a queue that these events take. */
@@ -89,15 +80,9 @@ export function loadOf(event: PublishedEvent, carrier: 'packet' | 'channel'): nu
   return (event.bytes + eventCount(event) * EVENT_LOAD_BYTES) / HEALTHY_BYTES_PER_SECOND[carrier];
 }
 
-/** Call it once a second: it measures how long a link has held publishers up. */
-export function updateIsSlow(link: OverlayLink, now: number): void {
-  const isFull = link.wasFull || remotePressure(link, now) >= PRESSURE_MAX / 2;
-  const isHoldingUp = isFull && (link.isSlow || link.sentLoad < 1);
-  link.slowChecks = Math.max(0, Math.min(SLOW_CHECKS, link.slowChecks + (isHoldingUp ? 1 : -1)));
-  link.isSlow = link.slowChecks >= (link.isSlow ? 1 : SLOW_CHECKS);
-  link.hasOverflowed = false;
-  link.wasFull = false;
-  link.sentLoad = 0;
+/** The share of their limit that the queues behind the other side take. */
+export function remoteFullness(link: OverlayLink, now: number): number {
+  return remotePressure(link, now) / PRESSURE_MAX;
 }
 
 /** True if this node passes on the events of a link, or has asked the other side to wait. */
@@ -114,11 +99,8 @@ function localPressure(link: OverlayLink): number {
   return Math.min(255, 255 * fullness(link));
 }
 
-function fullness(
-  { hasOverflowed, queuedBytes, queuedEvents }: OverlayLink,
-  bytesMax?: number,
-): number {
-  return hasOverflowed ? 1 : queueShare(queuedEvents, queuedBytes, bytesMax);
+function fullness({ backlog }: OverlayLink, bytesMax?: number): number {
+  return queueShare(backlog.events, backlog.bytes, bytesMax);
 }
 
 /**
@@ -146,5 +128,3 @@ const FADE_MS = 1000;
 const REPORT_DELAY_MS = 1;
 /** The pressure of a full queue six hops away. */
 const PRESSURE_MAX = 128;
-/** Seconds: longer than a short overload of a member. */
-const SLOW_CHECKS = 10;

@@ -12,7 +12,8 @@ function filledLog(sizeOf: (seq: number) => number) {
       const body = new Uint8Array(sizeOf(seq)).fill(seq);
       const plain = { form: 'whole', topic: 't', key: '', format: 'bytes' } as const;
       log.add(makePublishedEvent({ ...plain, seq, body, trace: undefined }));
-      log.keep(log.deliver()!, store);
+      log.deliver();
+      log.keepBelow(Infinity, store);
       log.trim();
       buffers.add(log.get(seq)!.body.buffer);
     }

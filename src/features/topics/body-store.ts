@@ -15,7 +15,7 @@ export class BodyStore implements ItemStore<PublishedEvent> {
 
   keep(event: PublishedEvent): PublishedEvent {
     const { length } = event.body;
-    // A smaller event becomes part of a pack. Links look up an event with a key in the log.
+    // A smaller event becomes part of a pack. One with a key is not dropped in order.
     if (length <= PACKED_BYTES_MAX || event.key !== '') return event;
     const size = Math.ceil(length / STEP_BYTES) * STEP_BYTES;
     const spare = this.#spare.get(size)?.pop();

@@ -61,8 +61,14 @@ export interface EventsDrained {
   readonly type: 'events-drained';
 }
 
-/** A member takes events so slowly that this node goes on without it. */
+/** This node goes on without a member. */
 export interface ReceiverLags {
   readonly type: 'receiver-lags';
   readonly name: string;
+  /**
+   * - `slow`: publishers no longer wait for it.
+   * - `behind`: this node has dropped own events that the member lacks.
+   * - `older`, `no-tcp`: it cannot take a large event.
+   */
+  readonly why: 'slow' | 'behind' | 'older' | 'no-tcp';
 }

@@ -22,6 +22,7 @@ import {
 } from '../../core/index.ts';
 import type { Reader, Writer } from '../../core/index.ts';
 import {
+  BODY_BYTES_MAX,
   EVENT_PATHS,
   HOPS_MAX,
   KEY_BYTES_MAX,
@@ -131,7 +132,7 @@ function readEvent(from: Reader, before: PublishedEvent | undefined): PublishedE
   const trace = (flags & TRACE_BIT) > 0 ? readTrace(from) : undefined;
   const length = from.varint();
   const body = length <= from.left ? storable(from.bytes(length), key) : NO_BYTES;
-  if (body.length !== length) from.fail();
+  if (body.length !== length || length > BODY_BYTES_MAX) from.fail();
   const format = (flags & JSON_BIT) > 0 ? 'json' : 'bytes';
   if (isPack && (last > SEQ_MAX || !isPackBody(body, last - seq + 1))) from.fail();
   const event = { seq, form: isPack ? 'packed' : form, topic, key, format, body, trace } as const;

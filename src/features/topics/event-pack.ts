@@ -36,9 +36,13 @@ export function unpack(item: PublishedEvent, from = item.seq, to = item.last): P
   const { format, topic } = item;
   const bodies = new ByteReader(item.body);
   for (let seq = item.seq; seq <= Math.min(to, item.last); seq++) {
+    if (seq < from) {
+      bodies.skip(bodies.varint());
+      continue;
+    }
     const body = bodies.bytes(bodies.varint());
     const event = { seq, form: 'whole', topic, key: '', format, body, trace: undefined } as const;
-    if (seq >= from) events.push(makePublishedEvent(event));
+    events.push(makePublishedEvent(event));
   }
   return events;
 }

@@ -1,15 +1,16 @@
 /**
- * Numbers, signs and sends the events of this node. The first event of a turn of the event loop
- * leaves at once. The others leave as packs, when one is full or the turn ends.
+ * Numbers, signs and sends the events of this node. A single event leaves at once. The others of a
+ * turn of the event loop leave as packs, when one is full or the turn ends.
  */
-import { HearsayError } from '../../core/index.ts';
+import { Alarm, HearsayError } from '../../core/index.ts';
+import { Turn } from '../channel/turn.ts';
 import { Timer, type TopicEnv } from './env.ts';
 import type { EventFanOut } from './event-fan-out.ts';
 import { PACK_BYTES_MAX, PACK_EVENTS_MAX, packEvents } from './event-pack.ts';
 import type { OriginLog } from './origin-log.ts';
 import { ORIGINS_MAX } from './origin-logs.ts';
 import { HAVE_DELAY_MS, type LinkSender } from './overlay/link-sender.ts';
-import { makePublishedEvent, type Format, type PublishedEvent } from './published-event.ts';
+import { makePublishedEvent, type Format } from './published-event.ts';
 import { eventStatement } from './signed-events.ts';
 import type { TopicContext } from './topic-context.ts';
 
@@ -27,10 +28,10 @@ export class EventPublisher {
   readonly #topics: TopicContext;
   readonly #sender: LinkSender;
   readonly #fanOut: EventFanOut;
-  /** Events that are in the log, but in no queue yet. */
-  #unsent: PublishedEvent[] = [];
+  readonly #turn = new Turn(new Alarm(Timer.PublishTurn));
+  /** The first event of the log that no link knows of yet, and the size from there on. */
+  #unsentFrom = 0;
   #unsentBytes = 0;
-  #isTurnStarted = false;
 
   constructor(topics: TopicContext, sender: LinkSender, fanOut: EventFanOut) {
     this.#topics = topics;
@@ -39,7 +40,7 @@ export class EventPublisher {
   }
 
   get hasUnsent(): boolean {
-    return this.#unsent.length > 0;
+    return this.#unsentBytes > 0;
   }
 
   /** Stores an event and delivers it to the application of this node. Returns its number. */
@@ -54,38 +55,32 @@ export class EventPublisher {
     own.log.add(event);
     counters.published++;
     traces.record(env, own.publisher, event);
-    origins.deliverEvents(env, own);
-    this.#unsent.push(event);
+    origins.emitNext(env, own);
+    if (!this.hasUnsent) this.#unsentFrom = seq;
     this.#unsentBytes += event.bytes;
     // The next event is probably as large as this one.
     const isFull =
-      this.#unsentBytes + event.bytes > PACK_BYTES_MAX || this.#unsent.length >= PACK_EVENTS_MAX;
-    if (isFull || !this.#isTurnStarted) this.queueUnsent(env);
-    if (!this.#isTurnStarted) env.after(0, Timer.PublishTurn);
-    this.#isTurnStarted = true;
+      this.#unsentBytes + event.bytes > PACK_BYTES_MAX ||
+      seq + 1 - this.#unsentFrom >= PACK_EVENTS_MAX;
+    if (this.#turn.add(env) || isFull) this.queueUnsent(env);
     return seq;
   }
 
-  handleTurnEnd(): void {
-    this.#isTurnStarted = false;
+  handleTurnEnd(now: number): void {
+    this.#turn.end(now);
   }
 
-  /** Queues the unsent events on each link. */
+  /** Packs the unsent events in the log, and queues them on each link. */
   queueUnsent(env: TopicEnv): void {
     if (!this.hasUnsent) return;
     const own = this.#ownLog();
-    const items = packEvents(this.#unsent);
-    this.#unsent = [];
     this.#unsentBytes = 0;
-    for (const item of items) {
-      if (item.form === 'packed') {
-        own.log.pack(item);
-        this.#topics.origins.keep(env, own, item);
-      }
+    for (const item of own.log.pack(this.#unsentFrom, packEvents)) {
       if (this.#fanOut.publish(env, own, item))
         this.#sender.announce(env, own, env.self, HAVE_DELAY_MS);
       else this.#sender.forward(env, own, item);
     }
+    this.#topics.origins.trim(env, own);
   }
 
   #ownLog(): OriginLog {

@@ -4,7 +4,7 @@
  */
 import { PACKET_BYTES_MAX, type Peer } from '../../core/index.ts';
 import type { TopicEnv } from './env.ts';
-import { eventCount, packEvents } from './event-pack.ts';
+import { eventCount } from './event-pack.ts';
 import { BATCH_AHEAD_MAX } from './publisher-event-log.ts';
 import type { PublishedEvent } from './published-event.ts';
 import type { EventRun, LinkNote, TopicFetchReply } from './messages.ts';
@@ -38,7 +38,7 @@ export class EventReceiver {
         // A `have` before a graft says where the link must go on.
         const before = notes[i - 1];
         if (!isResumed || before?.type !== 'have' || before.nodeId !== note.nodeId) continue;
-        for (const event of origin.log.between(before.last + 1, Infinity))
+        for (const event of origin.log.peek(before.last + 1, Infinity))
           this.#sender.queueEvent(env, link, origin, event);
       }
     }
@@ -55,7 +55,7 @@ export class EventReceiver {
     const publishers = [...ranges, ...runs.map(({ origin }) => origin)];
     for (const nodeId of new Set(publishers.map((publisher) => publisher.nodeId))) {
       const origin = origins.get(nodeId);
-      if (origin !== undefined) this.#fetcher.handleFetchReply(env, origin, from, runs.length > 0);
+      if (origin !== undefined) this.#fetcher.handleFetchReply(env, origin, from, runs);
     }
   }
 
@@ -135,8 +135,7 @@ export class EventReceiver {
       this.#sender.announce(env, origin, from, by === 'fan-out' ? HAVE_DELAY_MS : 0);
       return false;
     }
-    const items = by === undefined && origin.isBusy(env.now) ? packEvents(events) : events;
-    return items.filter((item) => this.#sender.forward(env, origin, item, from)).length > 0;
+    return events.filter((item) => this.#sender.forward(env, origin, item, from)).length > 0;
   }
 
   /** Stores an event. Returns true if it is new and must be forwarded. */

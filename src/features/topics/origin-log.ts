@@ -99,11 +99,15 @@ export class OriginLog {
     return { nodeId: this.nodeId, first: this.log.first, last: this.last };
   }
 
-  /** The events that a new listener or member gets. A log with packs holds more, for repairs. */
+  /** The events that a new listener or member gets. A log may hold more, for repairs. */
   get replayRange(): EventRange {
     let left = LOG_LIMITS.eventsMax;
+    let room = LOG_LIMITS.bytesMax;
     for (const item of this.log.newest()) {
-      if (item.last <= this.last) left -= eventCount(item);
+      if (item.last > this.last) continue;
+      left -= eventCount(item);
+      room -= item.bytes;
+      if (room < 0) return { ...this.range, first: item.last + 1 };
       if (left < 0) return { ...this.range, first: item.seq - left };
     }
     return this.range;

@@ -3,6 +3,9 @@
  *
  * The number of publishers and the total size are limited. If the size is exceeded, the logs of
  * departed publishers go first. Then the largest log loses its oldest events.
+ *
+ * A log holds a replay, and more while a link needs it. The publisher holds more for all members,
+ * because one that was away has no link, and asks the publisher before it reports a gap.
  */
 import { BoundedMap } from '../../core/limits/bounded-map.ts';
 import { coverageMark, mix32, type NodeId, type Peer } from '../../core/index.ts';
@@ -13,15 +16,24 @@ import type { EventRange } from './messages.ts';
 import type { Origin, PublishedEvent } from './published-event.ts';
 import { unpack } from './event-pack.ts';
 import { OriginLog } from './origin-log.ts';
+import type { Overlay } from './overlay/overlay.ts';
+import type { OverlayLink } from './overlay/overlay-link.ts';
+import { NEEDED_BYTES_MAX } from './publisher-event-log.ts';
 
 export class OriginLogs {
   readonly #view: MembershipView;
+  readonly #overlay: Overlay;
   readonly #origins = new Map<NodeId, OriginLog>();
   /** The last delivered event of each removed log. Members that still have the log offer it. */
   readonly #removed = new BoundedMap<NodeId, number>(REMOVED_MAX);
   /** Logs of departed publishers that all members have had time to fetch. */
   readonly #quiet = new Set<OriginLog>();
+  /** Without the own log. */
   readonly #total = { bytes: 0 };
+  /** All members have had time to fetch the own events up to this one. */
+  #releasedTo = 0;
+  /** The time since which no member was behind, and the last own event before it. */
+  #calm: { readonly sinceMs: number; readonly last: number } | undefined;
   readonly #bodies = new BodyStore();
   /** Incomplete replays and their start. Earlier instances come first, as in the greeting. */
   readonly #replays = new Map<OriginLog, number>();
@@ -32,7 +44,8 @@ export class OriginLogs {
   replayUntilMs = -Infinity;
   emitsPacks = false;
 
-  constructor(view: MembershipView) {
+  constructor(view: MembershipView, overlay: Overlay) {
+    this.#overlay = overlay;
     this.#view = view;
   }
 
@@ -41,7 +54,7 @@ export class OriginLogs {
   }
 
   get bytes(): number {
-    return this.#total.bytes;
+    return this.#total.bytes + (this.own?.log.bytes ?? 0);
   }
 
   all(): IterableIterator<OriginLog> {
@@ -64,11 +77,12 @@ export class OriginLogs {
       return known;
     }
     const { self } = this.#view;
-    const publisher = { nodeId, name: nodeId === self.info.nodeId ? self.name : name };
+    const isOwn = nodeId === self.info.nodeId;
+    const publisher = { nodeId, name: isOwn ? self.name : name };
     if (this.#origins.size >= ORIGINS_MAX) {
       if (!this.isMember(publisher) || !this.#makeRoom()) return undefined;
     }
-    const origin = new OriginLog(publisher, this.#total);
+    const origin = new OriginLog(publisher, isOwn ? undefined : this.#total);
     const delivered = this.#removed.get(nodeId);
     if (delivered !== undefined) origin.log.startAt(delivered + 1);
     this.#origins.set(nodeId, origin);
@@ -105,8 +119,13 @@ export class OriginLogs {
   }
 
   #deliverNext(env: TopicEnv, origin: OriginLog): void {
+    if (this.emitNext(env, origin)) this.trim(env, origin);
+  }
+
+  /** Emits the events that are next in order. Returns true if there are any. */
+  emitNext(env: TopicEnv, origin: OriginLog): boolean {
     let event = origin.log.deliver();
-    if (event === undefined) return;
+    if (event === undefined) return false;
     origin.lastEventMs = env.now;
     origin.missingSinceMs = undefined;
     origin.failedFetches = 0;
@@ -115,14 +134,44 @@ export class OriginLogs {
       if (event.form === 'skipped') continue;
       origin.supersedePrevious(event);
       this.#emitEvents(env, origin, event);
-      this.keep(env, origin, event);
     }
-    this.#trim(origin);
+    return true;
   }
 
-  /** Call it for a delivered item. Simulated nodes save more by sharing its body. */
-  keep(env: TopicEnv, { log }: OriginLog, item: PublishedEvent): void {
-    if (env.ownsMessages === true) log.keep(item, this.#bodies);
+  /** Call it after new events were delivered and queued on the links. */
+  trim(env: TopicEnv, origin: OriginLog): void {
+    const { log } = origin;
+    // Simulated nodes save more by sharing bodies. A link would have to copy a kept one.
+    if (env.ownsMessages === true) log.keepBelow(this.#firstUnsent(origin), this.#bodies);
+    origin.forgetKeysOf(log.trim(this.#neededFrom(origin)));
+    if (this.#total.bytes <= BYTES_MAX) return;
+    for (const quiet of this.#quiet) {
+      if (this.#total.bytes <= BYTES_MAX) break;
+      if (quiet !== origin && !this.isMember(quiet.publisher)) this.#remove(quiet);
+    }
+    while (this.#total.bytes > BYTES_MAX && this.#trimLargest());
+  }
+
+  /** A member lacks events of this node, or may do so. */
+  keepOwn(): void {
+    this.#calm = undefined;
+  }
+
+  /** Lets go of the own events that are followed by a minute in which no member was behind. */
+  releaseOwn(env: TopicEnv): void {
+    const { own } = this;
+    if (own === undefined) return;
+    const { roster } = this.#view;
+    const isAway = (slot: number): boolean => ['suspect', 'dead'].includes(roster.status(slot));
+    const isBehind = ({ progress }: OverlayLink): boolean => progress.state !== 'flowing';
+    if ([...roster.slots()].some(isAway) || [...this.#overlay.links()].some(isBehind))
+      return this.keepOwn();
+    if (this.#calm !== undefined) {
+      if (env.now - this.#calm.sinceMs < QUIET_MS) return;
+      this.#releasedTo = this.#calm.last;
+      own.forgetKeysOf(own.log.trim(this.#neededFrom(own)));
+    }
+    this.#calm = { sinceMs: env.now, last: own.last };
   }
 
   /** All stored events of a topic and the gaps before them, each publisher's in order. */
@@ -133,9 +182,10 @@ export class OriginLogs {
       if (first > 1 && unreportedGapTo === 0) {
         yield { type: 'events-missed', origin, from: 1, to: first - 1, replayed: true };
       }
-      for (const item of log.between(first, last)) {
+      for (const item of log.peek(first, last)) {
         if (item.topic !== topic) continue;
-        for (const event of unpack(item, first)) yield eventPublished(origin, event, true);
+        for (const event of unpack(log.lasting(item), first))
+          yield eventPublished(origin, event, true);
       }
     }
   }
@@ -231,6 +281,8 @@ export class OriginLogs {
   ): void {
     if (this.emitsPacks && item.form === 'packed' && item.seq > replayedTo)
       return env.emit({ type: 'pack-published', origin, pack: item });
+    if (item.form !== 'packed')
+      return env.emit(eventPublished(origin, item, item.seq <= replayedTo));
     for (const event of unpack(item))
       env.emit(eventPublished(origin, event, event.seq <= replayedTo));
   }
@@ -251,25 +303,34 @@ export class OriginLogs {
     return -1;
   }
 
-  #trim(origin: OriginLog): void {
-    origin.forgetKeysOf(origin.log.trim());
-    if (this.bytes <= BYTES_MAX) return;
-    for (const quiet of this.#quiet) {
-      if (this.bytes <= BYTES_MAX) break;
-      if (quiet !== origin && !this.isMember(quiet.publisher)) this.#remove(quiet);
-    }
-    while (this.bytes > BYTES_MAX && this.#trimLargest());
+  /** The first event that a flowing link has still to send. */
+  #firstUnsent(origin: OriginLog): number {
+    let first = Infinity;
+    for (const { backlog, progress } of this.#overlay.links())
+      if (progress.rules.keeps === 'unsent') first = Math.min(first, backlog.firstOf(origin));
+    return first;
+  }
+
+  #neededFrom(origin: OriginLog): number {
+    for (const { index, progress } of this.#overlay.links())
+      if (progress.rules.keeps === 'all' && origin.tree.forwardsOn(index, true)) return 0;
+    const unreleased = origin === this.own ? this.#releasedTo + 1 : Infinity;
+    return Math.min(unreleased, this.#firstUnsent(origin));
   }
 
   #trimLargest(): boolean {
+    const { own } = this;
     let largest: OriginLog | undefined;
     for (const origin of this.#origins.values()) {
-      if (largest === undefined || origin.log.bytes > largest.log.bytes) largest = origin;
+      if (origin !== own && origin.log.bytes > (largest?.log.bytes ?? 0)) largest = origin;
     }
-    const dropped = largest?.log.dropOldest();
-    if (largest === undefined || dropped === undefined) return false;
+    if (largest === undefined) return false;
+    const hasRoom = this.#total.bytes <= BYTES_MAX + NEEDED_BYTES_MAX;
+    const neededFrom = hasRoom ? this.#neededFrom(largest) : Infinity;
+    const dropped = largest.log.trim(neededFrom, largest.log.bytes - 1);
+    if (dropped.length === 0) return false;
     coverageMark('events-pushed-out');
-    largest.forgetKeysOf([dropped]);
+    largest.forgetKeysOf(dropped);
     return true;
   }
 }
@@ -281,7 +342,7 @@ function eventPublished(origin: Origin, event: PublishedEvent, replayed: boolean
 
 /** More than the members of the largest cluster that was measured with full membership. */
 export const ORIGINS_MAX = 4096;
-/** The documented limit for a whole node. */
+/** The documented limit for the events of all other publishers. */
 const BYTES_MAX = 64 * 1024 * 1024;
 /** Enough to fetch an event a second time. */
 const REPLAY_WAIT_MS_MAX = 2000;

@@ -317,7 +317,7 @@ test('a node that missed expired events receives a gap and the rest', () => {
   world.simulation.run(2000);
   world.simulation.apply({ type: 'partition', groups: [['n3'], ['n0', 'n1', 'n2']] });
   for (let i = 2; i <= 5001; i++) {
-    publish(nodes[0]!, `${i}`);
+    publish(nodes[0]!, `${i}`, { bytes: 7925 }); // With its overhead, 8 KiB of the log.
     world.simulation.run(5); // Each in a turn of its own, so that none is packed.
   }
   world.simulation.run(5000);
@@ -349,8 +349,8 @@ test('publish refuses invalid topics, keys and bodies', () => {
   expect(codeOf(undefined as never, '', 0)).toBe('BAD_TOPIC');
   expect(codeOf('t', 'x'.repeat(129), 0)).toBe('BAD_OPTION');
   expect(codeOf('t', 5 as never, 0)).toBe('BAD_OPTION');
-  expect(codeOf('t', '', 64_513)).toBe('EVENT_TOO_LARGE');
-  expect(codeOf('t', '', 64_512)).toBe('taken');
+  expect(codeOf('t', '', 2 ** 20 + 1)).toBe('EVENT_TOO_LARGE');
+  expect(codeOf('t', '', 2 ** 20)).toBe('taken');
   expect(node.protocol.topics.counters.published).toBe(1);
 });
 

@@ -11,15 +11,18 @@
  * - `EventAntiEntropy` compares what random pairs of members have stored.
  * - `PublishBackpressure` makes a publisher wait that is faster than its links.
  *
+ * A published value waits in `PublishQueue` for room, in the log for its links, in the channel for
+ * its acknowledgement, and in `TopicListeners` for a microtask. A link has only positions in logs.
+ *
  * All members store and forward all events, whether or not they listen to the topic.
  */
-import type { ResourceUsage, Peer, SendFailure } from '../../core/index.ts';
+import { UsageError, type ResourceUsage, type Peer, type SendFailure } from '../../core/index.ts';
 import type { FeatureHandOver } from '../../membership/env.ts';
 import { type TopicEnv, type TopicEvent, Timer } from './env.ts';
 import type { Member } from '../../membership/events.ts';
 import { isLive } from '../../membership/members/member-events.ts';
 import type { MembershipView } from '../../membership/members/membership-view.ts';
-import { checkBody, checkKey, checkTopic } from './published-event.ts';
+import { checkBody, checkKey, checkTopic, streamedBytesMax } from './published-event.ts';
 import type { TopicFlow, TopicMessage } from './messages.ts';
 import { decodeTraceQuestion, encodeTraceReport } from './trace/trace-report.ts';
 import type { TraceQuestion, TraceReport } from './trace/trace-report.ts';
@@ -33,6 +36,7 @@ import { EventFetcher } from './repair/event-fetcher.ts';
 import { EventReceiver } from './event-receiver.ts';
 import { FetchResponder } from './repair/fetch-responder.ts';
 import { LinkMonitor } from './overlay/link-monitor.ts';
+import type { LinkState } from './overlay/link-progress.ts';
 import { LinkSender } from './overlay/link-sender.ts';
 import { ORIGINS_MAX, type OriginLogs } from './origin-logs.ts';
 import { LINKS_MAX, type Overlay } from './overlay/overlay.ts';
@@ -77,7 +81,7 @@ export class TopicFeature implements Feature {
     this.#receiver = new EventReceiver(topics, sender, fetcher);
     this.#rangeRequests = rangeRequests;
     this.#fetcher = fetcher;
-    this.#fetchResponder = new FetchResponder(topics);
+    this.#fetchResponder = new FetchResponder(topics, rangeRequests);
     this.#antiEntropy = new EventAntiEntropy(topics, fetcher);
   }
 
@@ -109,7 +113,9 @@ export class TopicFeature implements Feature {
     this.#checkedTopic = topic;
     if (key !== '') checkKey(key);
     const { signer } = this.#topics.view.self;
-    checkBody(body, signer !== undefined);
+    checkBody(body);
+    const bytesMax = streamedBytesMax(signer !== undefined);
+    if (body.length > bytesMax) this.#checkAllReadLarge(body.length, bytesMax);
     signer?.checkPermission('publish', topic, env.wallMs);
   }
 
@@ -191,7 +197,7 @@ export class TopicFeature implements Feature {
     this.#publisher.queueUnsent(env);
     switch (timer) {
       case Timer.PublishTurn:
-        this.#publisher.handleTurnEnd();
+        this.#publisher.handleTurnEnd(env.now);
         break;
       case Timer.LinkSend: {
         const link = this.#overlay.linkAt(arg);
@@ -222,7 +228,7 @@ export class TopicFeature implements Feature {
   handleChannelChange(env: TopicEnv, peer: Peer): void {
     const link = this.#overlay.linkTo(peer);
     if (link === undefined) return;
-    this.#linkMonitor.handleChannelChange(env, link);
+    this.#linkMonitor.handleChannelChange(link);
     this.#flush(env);
   }
 
@@ -238,7 +244,10 @@ export class TopicFeature implements Feature {
     // In a mesh nobody forwards its events, and the first announcements may be lost.
     const ended = wasLive && !isLiveNow ? this.#origins.get(before.nodeId) : undefined;
     if (ended !== undefined && this.#overlay.isMesh) this.#sender.announce(env, ended, env.self);
-    if (isLiveNow && !wasLive && before !== undefined) this.#overlay.noteReturned(after.peer);
+    if (isLiveNow && !wasLive && before !== undefined) {
+      this.#overlay.noteReturned(after.peer);
+      this.#origins.keepOwn();
+    }
     if (isLiveNow && after.nodeId !== before?.nodeId && after.peer !== env.self)
       this.#linkMonitor.handleMemberJoined(env, after.peer);
     const { roster, self, selfSlot } = this.#topics.view;
@@ -263,6 +272,7 @@ export class TopicFeature implements Feature {
 
   removeExpired(env: TopicEnv): void {
     this.#origins.removeIdle(env);
+    this.#origins.releaseOwn(env);
   }
 
   // Status.
@@ -273,6 +283,10 @@ export class TopicFeature implements Feature {
 
   neighbours(): Peer[] {
     return [...this.#overlay.links()].map(({ peer }) => peer);
+  }
+
+  linkState(peer: Peer): LinkState | undefined {
+    return this.#overlay.linkTo(peer)?.progress.state;
   }
 
   resourceUsage(): ResourceUsage[] {
@@ -286,9 +300,30 @@ export class TopicFeature implements Feature {
   }
 
   rejectionCounts(): Record<string, number> {
-    const { rejected, unansweredFetches } = this.counters;
+    const { clearedQueues, refused, rejected, unansweredFetches, unsentLarge } = this.counters;
     // Release 0.1.0 counted `claims` and `words`; programs may read these keys.
-    return { events: rejected, claims: 0, words: 0, wants: unansweredFetches };
+    return {
+      events: rejected,
+      claims: 0,
+      words: 0,
+      wants: unansweredFetches,
+      eventBacklogs: clearedQueues,
+      largeEvents: unsentLarge,
+      publishCalls: refused,
+    };
+  }
+
+  /** A member whose release this node does not know yet gets a gap instead. */
+  #checkAllReadLarge(bytes: number, bytesMax: number): void {
+    const { channels, view } = this.#topics;
+    for (const { name, peer } of view.liveMembers()) {
+      if (channels.readsLarge(peer) !== false) continue;
+      throw new UsageError(
+        'EVENT_TOO_LARGE',
+        `an event of ${bytes} bytes exceeds the ${bytesMax} that member ${name} can take: ` +
+          'upgrade it, and leave `tuning.channels` on',
+      );
+    }
   }
 
   #handleLinkPacket(env: TopicEnv, from: Peer, message: TopicFlow): void {
@@ -311,5 +346,5 @@ export class TopicFeature implements Feature {
 
 /** Time in which a node that has met a cluster opens its first links. */
 const MEETING_MS = 5000;
-/** The documented limit, with room for events that wait to be delivered. */
-const EVENT_BYTES_MAX = 96 * 1024 * 1024;
+/** The documented limits, with room for events that wait to be delivered. */
+const EVENT_BYTES_MAX = 160 * 1024 * 1024;

@@ -3,10 +3,10 @@
  * `publish` is refused or waits, and `events-drained` is emitted once the backlog has shrunk.
  */
 import { degreeTarget } from './overlay/active-view-policy.ts';
-import { HearsayError, coverageMark } from '../../core/index.ts';
+import { Alarm, HearsayError, coverageMark } from '../../core/index.ts';
 import { eventCount } from './event-pack.ts';
 import { type TopicEnv, Timer } from './env.ts';
-import { isAnyQueueFull, isHeldByRemote, isPublisherBehind, queueShare } from './backpressure.ts';
+import { isHeldByRemote, mustPublisherWait, queueShare } from './backpressure.ts';
 import { FILL_LEVELS, type FillLevel } from './backpressure.ts';
 import type { LinkSender } from './overlay/link-sender.ts';
 import type { OriginLog } from './origin-log.ts';
@@ -17,6 +17,7 @@ export class PublishBackpressure {
   readonly #sender: LinkSender;
   /** The application waits for `events-drained`. */
   #isWaiting = false;
+  readonly #checks = new Alarm(Timer.PublishQueue);
 
   constructor(topics: TopicContext, sender: LinkSender) {
     this.#topics = topics;
@@ -48,14 +49,15 @@ export class PublishBackpressure {
 
   /** Requests new reports from members with full queues, because without traffic they send none. */
   handleQueueTimer(env: TopicEnv): void {
+    this.#checks.handleTimer(env.now);
     if (!this.#isWaiting) return;
     for (const link of this.#topics.overlay.links())
       if (isHeldByRemote(link)) this.#sender.requestAck(env, link);
-    env.after(CHECK_INTERVAL_MS, Timer.PublishQueue);
+    this.#checks.set(env, CHECK_INTERVAL_MS);
   }
 
   #startWaiting(env: TopicEnv): void {
-    if (!this.#isWaiting) env.after(CHECK_INTERVAL_MS, Timer.PublishQueue);
+    this.#checks.set(env, CHECK_INTERVAL_MS);
     this.#isWaiting = true;
   }
 
@@ -70,9 +72,7 @@ export class PublishBackpressure {
     const lacksLinks =
       level === FILL_LEVELS.refuse ? overlay.degree === 0 : overlay.isIncomplete(env.now);
     if (lacksLinks && unofferedShare(own, level.bytesMax) >= level.share) return true;
-    if (isAnyQueueFull(overlay.links(), level, env.now)) return true;
-    const eagerLinks = [...overlay.links()].filter(({ index }) => own.tree.isEager(index));
-    return isPublisherBehind(eagerLinks, level);
+    return mustPublisherWait(overlay.links(), own.tree, level, env.now);
   }
 }
 

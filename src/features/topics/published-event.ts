@@ -100,24 +100,33 @@ export function checkKey(key: string): void {
 }
 
 /** @throws UsageError EVENT_TOO_LARGE */
-export function checkBody(body: Uint8Array, isSigned = false): void {
-  const bytesMax = isSigned ? SIGNED_BODY_BYTES_MAX : BODY_BYTES_MAX;
-  if (body.length <= bytesMax) return;
+export function checkBody(body: Uint8Array): void {
+  if (body.length <= BODY_BYTES_MAX) return;
   throw new UsageError(
     'EVENT_TOO_LARGE',
-    `an event of ${body.length} bytes exceeds ${bytesMax}: keep larger things in ` +
+    `an event of ${body.length} bytes exceeds ${BODY_BYTES_MAX}: keep larger things in ` +
       'cluster.map or cluster.state, and watch their key',
   );
+}
+
+/** True if only a channel can carry the event, and only to members newer than release 0.2.0. */
+export function isLarge({ body, proof }: PublishedEvent): boolean {
+  return body.length > streamedBytesMax(proof !== undefined);
+}
+
+/** A stream message, less 1 kB for topic, key and trace, and 1 kB for signatures. */
+export function streamedBytesMax(isSigned: boolean): number {
+  return (isSigned ? 62 : 63) * 1024;
 }
 
 export const TOPIC_BYTES_MAX = 128;
 export const KEY_BYTES_MAX = 128;
 /** Key of an event without a key. */
 export const EMPTY_KEY = '';
-/** Size of a stream message, less 1 kB for topic, key and trace. */
-export const BODY_BYTES_MAX = 63 * 1024;
-/** Leaves another kB for signatures and a certificate. */
-const SIGNED_BODY_BYTES_MAX = 62 * 1024;
+/** The largest value that a channel carries. */
+export const BODY_BYTES_MAX = 2 ** 20;
+/** Time for which a channel tries to send a large event: enough for two at 150 kbit/s. */
+export const LARGE_LIFETIME_MS = 120_000;
 /** A longer path would mean that the event runs in circles. */
 export const HOPS_MAX = 32;
 

@@ -29,9 +29,12 @@ export class PublisherEventLog<E extends LogItem> {
   #store: ItemStore<E> | undefined;
   #first = 1;
   #next = 1;
-  /** Number of delivered items, without placeholders. */
+  /** Number and size of delivered items, without placeholders. */
   #count = 0;
+  #deliveredBytes = 0;
   #bytes = 0;
+  /** The last event that was offered to the store. */
+  #keptTo = 0;
 
   /** @param total size of several logs together, kept up to date by all of them */
   constructor(
@@ -79,13 +82,23 @@ export class PublisherEventLog<E extends LogItem> {
     return item !== undefined && item.seq <= seq ? item : undefined;
   }
 
-  /** All stored items that overlap this range, in order. */
-  *between(from: number, to: number): Generator<E> {
+  /** All stored items that overlap a range, in order. Bodies are valid until the log changes. */
+  *peek(from: number, to: number): Generator<E> {
     for (let i = this.#indexOf(from); i < this.#items.length; i++) {
       const item = this.#items[i]!;
       if (item.seq > to) return;
-      yield this.#store?.read(item) ?? item;
+      yield item;
     }
+  }
+
+  /** Like `peek`, with bodies that stay valid. */
+  *between(from: number, to: number): Generator<E> {
+    for (const item of this.peek(from, to)) yield this.lasting(item);
+  }
+
+  /** Returns a stored item with a body that stays valid. */
+  lasting(item: E): E {
+    return this.#store?.read(item) ?? item;
   }
 
   /** Starts delivery at a later event. Has no effect after the first delivery. */
@@ -107,7 +120,9 @@ export class PublisherEventLog<E extends LogItem> {
     }
     if (seq - this.#next >= aheadMax && seq - this.#contiguousEnd >= aheadMax) return 'far';
     const ahead = seq > this.#next;
-    if (ahead && this.#bytes + event.bytes > this.#limits.bytesMax * 2) return 'far';
+    const { bytesMax } = this.#limits;
+    const room = bytesMax + Math.max(bytesMax, this.#deliveredBytes) - this.#bytes;
+    if (ahead && event.bytes > room) return 'far';
     if (seq - this.#next >= AHEAD_MAX && this.size - this.#count >= 2 * AHEAD_MAX) return 'far';
     if (last > seq) {
       const gaps = this.#gaps(Math.max(seq, this.#next), last);
@@ -124,7 +139,9 @@ export class PublisherEventLog<E extends LogItem> {
     const event = this.get(this.#next);
     if (event === undefined) return undefined;
     this.#next = event.last + 1;
-    if (!this.#placeholders.isPlaceholder(event)) this.#count++;
+    if (this.#placeholders.isPlaceholder(event)) return event;
+    this.#count++;
+    this.#deliveredBytes += event.bytes;
     return event;
   }
 
@@ -137,21 +154,29 @@ export class PublisherEventLog<E extends LogItem> {
     this.#insert(this.#placeholders.make(seq, seq));
   }
 
-  /** Replaces delivered events by their pack, if all of them are still stored. */
-  pack(pack: E): void {
-    if (pack.seq < this.#first) return;
-    const removed = this.#items.splice(this.#indexOf(pack.seq), pack.last - pack.seq + 1, pack);
-    for (const event of removed) this.#uncount(event);
-    this.#count++;
-    this.#addBytes(pack.bytes);
+  /** Replaces the newest items, which must be delivered, by their packs. Returns these. */
+  pack(from: number, toPacks: (items: readonly E[]) => E[]): E[] {
+    const start = this.#indexOf(from);
+    const items = this.#items.slice(start, this.#indexOf(this.#next));
+    const packs = items.length > 1 ? toPacks(items) : items;
+    if (packs.length === items.length) return items;
+    this.#items.splice(start, items.length, ...packs);
+    const bytes = sumOfBytes(packs) - sumOfBytes(items);
+    this.#count += packs.length - items.length;
+    this.#deliveredBytes += bytes;
+    this.#addBytes(bytes);
+    return packs;
   }
 
-  /** Moves a delivered item to a store, which must be the same each time. */
-  keep(item: E, store: ItemStore<E>): void {
-    const index = this.#indexOf(item.seq);
-    if (this.#items[index] !== item) return;
+  /** Moves the delivered items below a number to a store, which must be the same each time. */
+  keepBelow(end: number, store: ItemStore<E>): void {
     this.#store = store;
-    this.#items[index] = store.keep(item);
+    const items = this.#items;
+    const below = Math.min(end, this.#next);
+    for (let i = this.#indexOf(this.#keptTo + 1); i < items.length && items[i]!.last < below; i++) {
+      this.#keptTo = items[i]!.last;
+      items[i] = store.keep(items[i]!);
+    }
   }
 
   /** The first missing ranges up to `last`. */
@@ -169,26 +194,27 @@ export class PublisherEventLog<E extends LogItem> {
     return removed;
   }
 
-  /** Removes and returns the oldest events above the limits. */
-  trim(): E[] {
-    const dropped: E[] = [];
-    const { eventsMax, bytesMax } = this.#limits;
-    while (this.#count > eventsMax || this.#bytes > bytesMax) {
-      const event = this.dropOldest();
-      if (event === undefined) break;
-      dropped.push(event);
+  /**
+   * Removes and returns the oldest delivered events above the limits.
+   *
+   * @param neededFrom events from this one on stay, up to {@link NEEDED_BYTES_MAX}
+   */
+  trim(neededFrom = Infinity, bytesMax = this.#limits.bytesMax): E[] {
+    const items = this.#items;
+    // V8 moves all of a long array to remove its start, so a long log drops many items at once.
+    const slack = items.length > 2 * AHEAD_MAX ? items.length >> 8 : 0;
+    let count = 0;
+    for (; count < items.length && items[count]!.last < this.#next; count++) {
+      const oldest = items[count]!;
+      const isOver =
+        oldest.last < neededFrom
+          ? this.#count > this.#limits.eventsMax || this.#bytes > bytesMax
+          : this.#bytes + (this.#count + (count === 0 ? 0 : slack)) * ITEM_BYTES > NEEDED_BYTES_MAX;
+      if (!isOver) break;
+      this.#uncount(oldest);
+      this.#first = oldest.last + 1;
     }
-    return dropped;
-  }
-
-  /** Removes and returns the oldest event, if it was delivered. */
-  dropOldest(): E | undefined {
-    const oldest = this.#items[0];
-    if (oldest === undefined || oldest.last >= this.#next) return undefined;
-    this.#items.shift();
-    this.#uncount(oldest);
-    this.#first = oldest.last + 1;
-    return oldest;
+    return count === 1 ? [items.shift()!] : items.splice(0, count);
   }
 
   /** Index of the item that contains a sequence number, or of the next one. */
@@ -209,7 +235,7 @@ export class PublisherEventLog<E extends LogItem> {
   /** The first missing event. */
   get #contiguousEnd(): number {
     let end = this.#next;
-    for (const { last, seq } of this.between(end, Infinity)) {
+    for (const { last, seq } of this.peek(end, Infinity)) {
       if (seq > end) break;
       end = last + 1;
     }
@@ -219,7 +245,7 @@ export class PublisherEventLog<E extends LogItem> {
   #gaps(from: number, to: number, countMax = Infinity): SeqRange[] {
     const gaps: SeqRange[] = [];
     let next = from;
-    for (const { last, seq } of this.between(from, to)) {
+    for (const { last, seq } of this.peek(from, to)) {
       if (gaps.length >= countMax) return gaps;
       if (seq > next) gaps.push({ from: next, to: seq - 1 });
       next = last + 1;
@@ -265,13 +291,19 @@ export class PublisherEventLog<E extends LogItem> {
   #uncount(event: E): void {
     this.#store?.drop(event);
     this.#addBytes(-event.bytes);
-    if (event.seq < this.#next && !this.#placeholders.isPlaceholder(event)) this.#count--;
+    if (event.seq >= this.#next || this.#placeholders.isPlaceholder(event)) return;
+    this.#count--;
+    this.#deliveredBytes -= event.bytes;
   }
 
   #addBytes(bytes: number): void {
     this.#bytes += bytes;
     this.#total.bytes += bytes;
   }
+}
+
+function sumOfBytes(items: readonly LogItem[]): number {
+  return items.reduce((sum, { bytes }) => sum + bytes, 0);
 }
 
 export interface PlaceholderFactory<E> {
@@ -299,6 +331,10 @@ export interface LogLimits {
 export const PLACEHOLDER_SEQS_MAX = 2 ** 20;
 /** The documented limits for one publisher. At high rates most items are packs. */
 export const LOG_LIMITS: LogLimits = { eventsMax: 4096, bytesMax: 8 * 1024 * 1024 };
+/** Memory for events that a member may need: a minute of 1,000 small ones a second. */
+export const NEEDED_BYTES_MAX = 32 * 2 ** 20;
+/** Memory of an item besides its encoded size. */
+const ITEM_BYTES = 256;
 /** Equal to the events that are kept: an event further ahead would push out the missing ones. */
 export const AHEAD_MAX = 4096;
 /** For events in a channel, which may bring this many in a few seconds. */

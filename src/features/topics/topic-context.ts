@@ -1,3 +1,6 @@
+import type { Peer } from '../../core/index.ts';
+import { ReportLimit } from '../../core/limits/report-limit.ts';
+import type { ReceiverLags, TopicEnv } from './env.ts';
 import type { MembershipView } from '../../membership/members/membership-view.ts';
 import type { Channels } from '../channel/protocol.ts';
 import type { OriginLog } from './origin-log.ts';
@@ -18,13 +21,24 @@ export class TopicContext {
   laggingLog: OriginLog | undefined;
   /** Time at which that log has last got new events. */
   catchingUpMs = -Infinity;
+  readonly #warnings = new ReportLimit(WARNING_INTERVAL_MS);
 
   constructor(view: MembershipView, channels: Channels) {
     this.view = view;
     this.channels = channels;
-    this.origins = new OriginLogs(view);
     this.overlay = new Overlay(view);
+    this.origins = new OriginLogs(view, this.overlay);
     this.traces = new TracedEvents(view);
+  }
+
+  /** Counts and reports that a member may not get all events. */
+  warnOf(env: TopicEnv, peer: Peer, why: ReceiverLags['why']): void {
+    if (why === 'behind') this.counters.clearedQueues++;
+    else if (why !== 'slow') this.counters.unsentLarge++;
+    const { roster } = this.view;
+    const name = roster.info(roster.slotOfPeer(peer))?.name;
+    if (name !== undefined && this.#warnings.add(env.now, `${why} ${name}`) > 0)
+      env.emit({ type: 'receiver-lags', name, why });
   }
 
   /** True while events are being fetched. */
@@ -47,3 +61,5 @@ export class TopicContext {
 
 /** Two timeouts of a fetch. Events that no member sends by then may not exist. */
 const CATCH_UP_MS = 2000;
+/** For each member and cause. */
+const WARNING_INTERVAL_MS = 60_000;

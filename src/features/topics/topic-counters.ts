@@ -19,8 +19,10 @@ export class TopicCounters {
   unansweredFetches = 0;
   /** Gaps reported to the application. */
   gaps = 0;
-  /** Link queues cleared because they were full. */
+  /** Times that a member needed events of this node that it no longer has. */
   clearedQueues = 0;
+  /** Requests for large events by members that cannot take them. */
+  unsentLarge = 0;
   /** Calls of `publish` refused because the queue was full. */
   refused = 0;
   /** Received events that were over a limit. */

@@ -73,6 +73,10 @@ export class Program {
     return () => void (isCancelled = true);
   }
 
+  now(): number {
+    return this.#simulation.elapsedMs;
+  }
+
   /** The values of the live members by name, read from the protocol without any cache. */
   heldValues<T>(key: string): MemberValue<T>[] {
     const { protocol } = this.host;

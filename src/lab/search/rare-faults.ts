@@ -147,7 +147,7 @@ function outrunPublisher(choices: ScenarioChoices): readonly ScenarioFault[] {
   const name = `outrun ${away}`;
   const atMs = choices.between(choices.fromMs, choices.untilMs - OUTRUN_MS);
   // Logs keep the small events as packs, but not all of the large ones.
-  const argument = choices.pick(['1100', '130*5000']);
+  const argument = choices.pick(['1100', '100*25000']);
   const bursts = Array.from({ length: OUTRUN_BURSTS }, (_, i): ScenarioFault => {
     const laterMs = atMs + 10 + i * OUTRUN_EVERY_MS;
     return { atMs: laterMs, type: 'command', node, command: 'publish-many', argument };
@@ -260,7 +260,7 @@ const NEARLY_MS_MORE = 20_000;
 const ABSENT_MS_MIN = 130_000;
 const ABSENT_MS_MORE = 40_000;
 const BURST_MS_MAX = 2_000;
-/** About 11 MB of large events. Nodes keep 8 MB. */
+/** About 38 MB of large events. Their publisher keeps 32 MiB. */
 const OUTRUN_BURSTS = 8;
 const OUTRUN_EVERY_MS = 1_500;
 const OUTRUN_MS = 14_000;

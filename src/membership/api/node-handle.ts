@@ -20,6 +20,7 @@ export interface NodeHandle {
   readonly platform: {
     /** Calls `callback` after a delay. Returns a function that cancels this. */
     after(delayMs: number, callback: () => void): () => void;
+    now(): number;
     yieldIfBusy?(): Promise<void> | undefined;
     readonly syncDisk?: (() => Promise<void>) | undefined;
   };

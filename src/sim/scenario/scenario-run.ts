@@ -164,5 +164,6 @@ const REFUSALS: ReadonlySet<string> = new Set([
   'NOT_RUNNING',
   'DATA_FULL',
   'QUEUE_FULL',
+  'EVENT_TOO_LARGE',
   'TOO_MANY_QUERIES',
 ]);

@@ -1,7 +1,7 @@
 /** The promise of topics under faults: four real processes, and a publisher at its full rate. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { QUEUE_BYTES_MAX } from '../../../src/features/topics/overlay/link-sender.ts';
+import { NEEDED_BYTES_MAX } from '../../../src/features/topics/publisher-event-log.ts';
 import {
   eventually,
   expectAllEvents,
@@ -15,8 +15,8 @@ const processes = new MemberProcesses();
 const start = () => processes.start(['publisher', 'a', 'b', 'c']);
 /** More than a publisher can send without an acknowledgement. */
 const STRETCH_EVENTS = 5000;
-/** A full queue of a link, and as much again for the log, the channels and the sockets. */
-const GROWTH_BYTES_MAX = 2 * QUEUE_BYTES_MAX;
+/** A full log, and as much again for the channels and the sockets. */
+const GROWTH_BYTES_MAX = 2 * NEEDED_BYTES_MAX;
 /** Twice the memory that the publisher may keep for them. */
 const FLOOD = { count: Math.ceil((2 * GROWTH_BYTES_MAX) / 1000), bytes: 1000 };
 /** One line for each ten seconds of the time limit of a test. */

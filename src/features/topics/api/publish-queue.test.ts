@@ -47,7 +47,7 @@ test('waiting calls keep their order and their values, and others are refused', 
   nodes['n2']!.topic<unknown[]>('t').on(({ value }) => values.push(value?.[0]));
   const reused = [0, TEXT];
   const calls = numbers(3000).map((i) => topic.publish(reused.fill(i, 0, 1), WAIT));
-  const refused = [topic.publish(0), topic.publish(new Uint8Array(70_000), WAIT)];
+  const refused = [topic.publish(0), topic.publish(new Uint8Array(2 ** 20 + 1), WAIT)];
   const results = await settle(...refused, topic.drained(), ...calls);
   expect(results.slice(0, 3)).toEqual(['QUEUE_FULL', 'EVENT_TOO_LARGE', undefined]);
   expect(results.at(-1)).toEqual({ origin: 'n1', seq: 3000 });
@@ -244,3 +244,12 @@ test.each([
     expect(await rate(10)).toBeGreaterThan(0.97);
   },
 );
+
+test('of many large events at once, 64 MiB wait and arrive, and others are refused', async () => {
+  const { received, settle, topic, world } = await start(2);
+  const value = new Uint8Array(2 ** 20);
+  const results = await settle(...numbers(200).map(() => topic.publish(value, WAIT)));
+  expect(results.slice(66)).toEqual(numbers(134).map(() => 'QUEUE_FULL'));
+  await world.run(1000);
+  expect(received[1]).toEqual(numbers(66));
+});

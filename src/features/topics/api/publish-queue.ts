@@ -11,6 +11,7 @@ import { queueShare } from '../backpressure.ts';
 import type { TopicEnv } from '../env.ts';
 import type { EventToPublish } from '../event-publisher.ts';
 import type { TopicFeature } from '../protocol.ts';
+import { streamedBytesMax } from '../published-event.ts';
 import { QUEUE_FULL_TEXT } from '../publish-backpressure.ts';
 
 interface Waiter {
@@ -27,6 +28,9 @@ export class PublishQueue {
   readonly #waiting = new Map<string, number>();
   /** Share of the limits of a queue that calls without `wait` may take, even if it is full. */
   #reserve = 0;
+  /** Size of the waiting events that are large. */
+  #largeBytes = 0;
+  #nextYieldMs = -Infinity;
 
   constructor(handle: FeatureHandle<TopicFeature>) {
     this.#handle = handle;
@@ -54,6 +58,10 @@ export class PublishQueue {
         if (topics.awaitRoom(env)) return topics.publish(env, event, true);
       }
       topics.check(env, event);
+      if (this.#largeBytes + largeBytes(event) > LARGE_BYTES_MAX) {
+        topics.counters.refused++;
+        throw new HearsayError('QUEUE_FULL', TOO_MANY_TEXT);
+      }
       this.#count(topics, event, 1);
       return undefined;
     });
@@ -63,6 +71,17 @@ export class PublishQueue {
   async drained(): Promise<void> {
     const hasRoom = this.#handle.command('drained', (topics, env) => topics.awaitRoom(env));
     if (!hasRoom || this.#waiting.size > 0) await this.#wait(undefined);
+    else await this.yieldIfBusy();
+  }
+
+  /** A loop that always finds room must await this, or it would keep timers and probes waiting. */
+  yieldIfBusy(): Promise<void> | undefined {
+    const { platform } = this.#handle.node;
+    const now = platform.now();
+    if (now < this.#nextYieldMs) return undefined;
+    const pause = platform.yieldIfBusy?.();
+    if (pause === undefined) this.#nextYieldMs = now + TURN_MS;
+    return pause;
   }
 
   #wait(event: EventToPublish | undefined): Promise<number> {
@@ -95,11 +114,14 @@ export class PublishQueue {
   #rejectAll(): void {
     this.#waiting.clear();
     this.#reserve = 0;
+    this.#largeBytes = 0;
     for (const { event, reject } of this.#waiters.clear())
       reject(stoppedError(event === undefined ? 'drained' : 'publish'));
   }
 
-  #count(topics: TopicFeature, { topic }: EventToPublish, change: 1 | -1): void {
+  #count(topics: TopicFeature, event: EventToPublish, change: 1 | -1): void {
+    const { topic } = event;
+    this.#largeBytes += change * largeBytes(event);
     topics.waitingEvents += change;
     const count = (this.#waiting.get(topic) ?? 0) + change;
     if (count === 0) this.#waiting.delete(topic);
@@ -107,5 +129,16 @@ export class PublishQueue {
   }
 }
 
+/** Smaller events do not count, because programs rely on any number of them waiting. */
+function largeBytes({ body }: EventToPublish): number {
+  return body.length > streamedBytesMax(false) ? body.length : 0;
+}
+
+/** As much as a `for await` loop may leave unread. */
+const LARGE_BYTES_MAX = 64 * 2 ** 20;
+const TOO_MANY_TEXT =
+  'publish: 64 MiB of large events wait already: await each call before the next one';
+/** Enough for several packs. Small packs in each turn cost 32 members a third of their rate. */
+const TURN_MS = 20;
 /** 512 events or 3 MB. With it, a full queue still holds less than a log keeps. */
 const RESERVE = 1 / 2;

@@ -135,7 +135,7 @@ test('wrong input is rejected, close() ends streams, and rejoining keeps listene
   expect(() => a.topic('')).toThrow(withCode('BAD_TOPIC'));
   const topic = a.topic<unknown>('t');
   await expect(topic.publish(undefined)).rejects.toMatchObject({ code: 'VALUE_UNUSABLE' });
-  await expect(topic.publish(new Uint8Array(70_000))).rejects.toMatchObject({
+  await expect(topic.publish(new Uint8Array(2 ** 20 + 1))).rejects.toMatchObject({
     code: 'EVENT_TOO_LARGE',
   });
   const ending = topic.events().next();

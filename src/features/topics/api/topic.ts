@@ -43,10 +43,10 @@ export class Topic<T> implements AsyncIterable<TopicNotice<T> | { readonly type:
   }
 
   /**
-   * Publishes JSON or a Uint8Array of at most 64,512 bytes. Resolves when the event is in the send
+   * Publishes JSON or a Uint8Array of at most 1 MiB. Resolves when the event is in the send
    * queue, before other members have it, to its publisher and number.
    *
-   * Rejects with QUEUE_FULL (unless the option `wait` is given), NOT_RUNNING, EVENT_TOO_LARGE,
+   * Rejects with QUEUE_FULL (with `wait` only if 64 MiB wait), NOT_RUNNING, EVENT_TOO_LARGE,
    * VALUE_UNUSABLE or BAD_OPTION.
    */
   publish(value: T, options: PublishOptions = {}): Promise<void & PublishResult> {
@@ -131,15 +131,14 @@ export class Topic<T> implements AsyncIterable<TopicNotice<T> | { readonly type:
     const event = { topic: this.name, body, format, key, trace };
     const seq = wait ? this.#queue.publishOrWait(event) : this.#queue.publish(event);
     if (typeof seq !== 'number') return { origin: node.name, seq: await withCaller(seq) };
-    // A loop that always finds room would keep timers and probes waiting.
-    if (wait && seq % EVENTS_PER_YIELD === 0) await node.platform.yieldIfBusy?.();
+    const pause = wait ? this.#queue.yieldIfBusy() : undefined;
+    if (pause !== undefined) await pause;
     return { origin: node.name, seq };
   }
 }
 
-const pool = new BytePool();
-/** Several packs. With 64, the small packs of each turn cost 32 members a third of their rate. */
-const EVENTS_PER_YIELD = 2048;
+/** A slab takes the events of one pack. */
+const pool = new BytePool(2 ** 16);
 const PUBLISH_OPTIONS = ['key', 'trace', 'wait'];
 /** Number of events of one publisher that the cluster stores. */
 const EVENTS_MAX = 4096;

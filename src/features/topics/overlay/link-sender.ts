@@ -9,18 +9,18 @@
  * is in flight. Otherwise it waits a few milliseconds for more events.
  */
 import { coverageMark, NOBODY, ROUNDING_MS, type Peer } from '../../../core/index.ts';
-import { type TopicEnv, Timer } from '../env.ts';
+import type { TopicEnv } from '../env.ts';
+import { RunList } from '../run-list.ts';
 import { runBytes } from '../event-codec.ts';
-import { eventCount, PACK_BYTES_MAX, unpack } from '../event-pack.ts';
+import { eventCount, PACK_BYTES_MAX, sliceOf, unpack } from '../event-pack.ts';
 import { FLOW_BYTES, NOTE_BYTES } from '../codec.ts';
 import type { LinkNote, EventRun, TopicFlow } from '../messages.ts';
-import { withoutBody } from '../published-event.ts';
-import type { Origin, PublishedEvent } from '../published-event.ts';
+import { isLarge, LARGE_LIFETIME_MS, withoutBody } from '../published-event.ts';
+import type { PublishedEvent } from '../published-event.ts';
 import { backpressureFor, loadOf, notePressure } from '../backpressure.ts';
 import type { OriginLog } from '../origin-log.ts';
 import type { Overlay } from './overlay.ts';
-import { currentEvent } from './overlay-link.ts';
-import type { OverlayLink, PacketContent, QueuedEvent } from './overlay-link.ts';
+import type { OverlayLink, SentContent } from './overlay-link.ts';
 import type { TopicContext } from '../topic-context.ts';
 import type { TopicCounters } from '../topic-counters.ts';
 import type { TracedEvents } from '../trace/traced-events.ts';
@@ -71,23 +71,9 @@ export class LinkSender {
 
   /** Queues an event on a link. Call `flush` afterwards. */
   queueEvent(env: TopicEnv, link: OverlayLink, origin: OriginLog, event: PublishedEvent): void {
-    if (link.queued >= QUEUE_MAX || link.queuedBytes >= QUEUE_BYTES_MAX) {
-      // The member is so far behind that fetching by stream is cheaper for it.
-      coverageMark('link-lags');
-      this.#counters.clearedQueues++;
-      link.hasOverflowed = true;
-      for (const queued of link.clear()) link.haves.add(queued.origin);
-    }
-    link.push({ origin, event, path: 'eager' });
-    // In a large cluster, connections are only worth it for events that packets would delay.
-    const pauseMs = env.now - link.queuedMs;
-    link.followers = pauseMs < FREQUENT_MS ? link.followers + 1 : 0;
-    const isFrequent = this.#overlay.isMesh
-      ? pauseMs < CHANNEL_MS
-      : link.followers >= FOLLOWERS_MIN;
-    if (isFrequent || event.bytes > this.#packetBytesMax)
-      link.channelUntilMs = env.now + CHANNEL_MS;
-    link.queuedMs = env.now;
+    if (link.backlog.firstOf(origin) < origin.log.first) this.#leaveBehind(env, link, origin);
+    link.backlog.add(origin, event);
+    link.traffic.noteItem(env.now, event.bytes <= this.#packetBytesMax, this.#overlay.isMesh);
   }
 
   /** Queues the sequence numbers of a publisher's events on a link. */
@@ -96,14 +82,18 @@ export class LinkSender {
     link.haveDueMs = Math.min(link.haveDueMs, env.now + delayMs);
   }
 
-  /** Queues the content of lost packets before everything else. */
-  requeueLost(link: OverlayLink, lost: readonly PacketContent[]): void {
-    const events: QueuedEvent[] = [];
-    for (const content of lost) {
-      for (const queued of content.events) events.push({ ...queued, path: 'retransmit' });
-      for (const origin of content.treeUpdates) link.treeUpdates.add(origin);
+  /** Queues the content of lost messages again, as far as the logs have it. */
+  requeueLost(link: OverlayLink, lost: readonly SentContent[]): void {
+    for (const { runs, treeUpdates = [] } of lost) {
+      for (const origin of treeUpdates) link.treeUpdates.add(origin);
+      for (const run of runs) {
+        const origin = this.#topics.origins.get(run.origin.nodeId);
+        for (const sent of run.events) {
+          const stored = origin?.log.get(sent.seq);
+          if (stored !== undefined) link.backlog.add(origin!, stored, sent, true);
+        }
+      }
     }
-    link.pushFirst(events);
   }
 
   flushAll(env: TopicEnv): void {
@@ -112,44 +102,44 @@ export class LinkSender {
 
   /** Sends what is due and fits the send window, and sets a timer for the rest. */
   flush(env: TopicEnv, link: OverlayLink): void {
-    const isHeld = env.now < link.heldUntilMs - ROUNDING_MS;
+    const { channels } = this.#topics;
+    const { backlog, inChannel, peer } = link;
+    const { sendsPackets } = link.progress.rules;
     // Packets repeat what a closed channel holds, because fetching many events needs TCP, too.
-    if (!isHeld && !link.inChannel.isEmpty && !this.#topics.channels.isOpen(link.peer)) {
-      this.requeueLost(link, [{ events: link.inChannel.events(), treeUpdates: [] }]);
-      link.inChannel.trimTo(0);
-    }
-    const hasEvents = link.queued > 0 && this.#sendBatches(env, link) && !isHeld;
+    if (sendsPackets && inChannel.length > 0 && !channels.isOpen(peer))
+      this.requeueLost(link, inChannel.clear());
+    const carrier = backlog.isEmpty ? undefined : channels.carrierFor(env, peer, link.traffic);
+    if (carrier === 'channel') this.#sendBatches(env, link);
+    const hasEvents = carrier === 'packet' && sendsPackets;
     while (link.sendWindow.hasRoom && this.#isPacketDue(env, link, hasEvents))
       this.#sendPacket(env, link, hasEvents);
     notePressure(this.#topics, link, env.now);
     if (env.now >= link.haveDueMs - ROUNDING_MS) this.#sendHaves(env, link);
     const isAckDue = env.now >= link.ackDueMs - ROUNDING_MS;
     if (isAckDue || link.unacked >= PACKETS_PER_ACK) this.#sendUnnumbered(env, link, []);
-    const dueMs = Math.min(nextDueMs(link), isHeld ? link.heldUntilMs : Infinity);
-    if (dueMs >= link.timerMs) return;
-    link.timerMs = dueMs;
-    env.after(Math.max(0, dueMs - env.now), Timer.LinkSend, link.index);
+    link.alarm.set(env, Math.max(0, nextDueMs(link) - env.now));
   }
 
   /** Sends an empty packet that must be acknowledged. */
   requestAck(env: TopicEnv, link: OverlayLink): void {
-    const number = link.sendWindow.addSent(env.now, { events: [], treeUpdates: [] });
+    const number = link.sendWindow.addSent(env.now, { runs: [] });
     this.#sendMessage(env, link, number, [], []);
   }
 
-  /** Sends events in the channel. Returns true if packets must carry them instead. */
-  #sendBatches(env: TopicEnv, link: OverlayLink): boolean {
+  /** The log no longer has the next event of a link. Its member fetches what it can. */
+  #leaveBehind(env: TopicEnv, link: OverlayLink, origin: OriginLog): void {
+    coverageMark('link-lags');
+    link.backlog.remove(origin);
+    this.queueHave(env, link, origin, HAVE_DELAY_MS);
+    if (origin === this.#topics.origins.own) this.#topics.warnOf(env, link.peer, 'behind');
+  }
+
+  #sendBatches(env: TopicEnv, link: OverlayLink): void {
     const { channels } = this.#topics;
-    if (env.now >= link.channelUntilMs) return true;
-    if (!channels.isOpen(link.peer)) {
-      channels.open(env, link.peer);
-      return true;
-    }
-    link.channelUntilMs = Math.max(link.channelUntilMs, env.now + CHANNEL_MS / 2);
-    while (link.queued > 0 && channels.hasRoom(link.peer)) {
-      const { bytes, events, runs } = this.#takeEvents(env, link, PACK_BYTES_MAX, 'channel');
+    while (!link.backlog.isEmpty && channels.hasRoom(link.peer)) {
+      const list = this.#takeEvents(env, link, PACK_BYTES_MAX, 'channel');
+      const runs = list.packed();
       if (runs.length === 0) continue;
-      link.inChannel.add(events, bytes);
       // No spread, because V8 would make a new hidden class for each message.
       const flow: TopicFlow = {
         type: 'topic-flow',
@@ -159,28 +149,28 @@ export class LinkSender {
         notes: [],
         runs,
       };
-      channels.send(env, link.peer, flow);
+      channels.send(env, link.peer, flow, list.hasLarge ? env.now + LARGE_LIFETIME_MS : undefined);
+      link.inChannel.push({ runs, isPast: channels.markOf(link.peer) });
     }
-    return false;
   }
 
   /** True if the next event is too large for a packet, and must not be announced yet. */
-  #isHeldBack({ now }: TopicEnv, { fetchedMs, head, peer }: OverlayLink): boolean {
-    if (head?.event.form !== 'whole' || head.event.bytes <= this.#packetBytesMax) return false;
-    const { channels } = this.#topics;
-    // It can no longer be fetched, but a stalled channel may return until its messages expire.
-    if (head.event.seq < head.origin.log.first && channels.queuedBytes(peer) > 0) return true;
-    return fetchedMs > now + FETCH_LEAD_MS || channels.isOpening(peer, now);
+  #isHeldBack({ now }: TopicEnv, { backlog, fetchedMs, peer }: OverlayLink): boolean {
+    const { origin, ranges } = backlog.head!;
+    const item = origin.log.get(ranges[0]!.from);
+    if (item === undefined || item.bytes <= this.#packetBytesMax * (item.last - item.seq + 1))
+      return false;
+    return fetchedMs > now + FETCH_LEAD_MS || this.#topics.channels.isOpening(peer, now);
   }
 
   #isPacketDue(env: TopicEnv, link: OverlayLink, carriesEvents: boolean): boolean {
-    const hasEvents = carriesEvents && link.queued > 0 && !this.#isHeldBack(env, link);
+    const hasEvents = carriesEvents && !link.backlog.isEmpty && !this.#isHeldBack(env, link);
     if (!hasEvents && link.treeUpdates.size === 0) {
       link.sendDueMs = Infinity;
       return false;
     }
     if (hasEvents && link.sendWindow.inFlight === 0) return true;
-    const eventBytes = hasEvents ? link.queuedBytes : 0;
+    const eventBytes = hasEvents ? link.backlog.bytes : 0;
     if (eventBytes + link.treeUpdates.size * NOTE_BYTES >= this.#packetBytesMax) return true;
     link.sendDueMs = Math.min(link.sendDueMs, env.now + BATCHING_MS);
     return env.now >= link.sendDueMs - ROUNDING_MS;
@@ -203,74 +193,71 @@ export class LinkSender {
       }
       notes.push({ type, nodeId: origin.nodeId });
     }
-    const { events, runs } = carriesEvents
-      ? this.#takeEvents(env, link, room, 'packet')
-      : NO_EVENTS;
+    const runs = carriesEvents ? this.#takeEvents(env, link, room, 'packet').runs : [];
     link.sendDueMs = Infinity;
     if (notes.length === 0 && runs.length === 0) return; // All events were expired or pruned.
-    const number = link.sendWindow.addSent(env.now, { events, treeUpdates });
+    const number = link.sendWindow.addSent(env.now, { runs, treeUpdates });
     this.#sendMessage(env, link, number, notes, runs);
   }
 
-  /** Takes the queued events that fit a message. A channel takes the first one of any size. */
-  #takeEvents(
-    env: TopicEnv,
-    link: OverlayLink,
-    bytesMax: number,
-    carrier: 'packet' | 'channel',
-  ): TakenEvents {
-    const taken: QueuedEvent[] = [];
-    const runs: { readonly origin: Origin; readonly events: PublishedEvent[] }[] = [];
-    let room = bytesMax;
-    for (let head = link.head; head !== undefined; head = link.head) {
-      const { publisher } = head.origin;
+  /** Takes the unsent events that fit a message. A channel takes the first one of any size. */
+  #takeEvents(env: TopicEnv, link: OverlayLink, room: number, carrier: Carrier): RunList {
+    const { backlog } = link;
+    const list = new RunList();
+    while (!backlog.isEmpty) {
       if (carrier === 'packet' && this.#isHeldBack(env, link)) break;
-      if (carrier === 'packet' && head.event.form === 'packed') {
-        link.shift();
-        link.pushFirst(unpack(head.event).map((event) => ({ ...head, event })));
-        continue;
+      const { origin, ranges } = backlog.head!;
+      const item = origin.log.get(ranges[0]!.from);
+      if (!origin.tree.isEager(link.index)) {
+        backlog.remove(origin); // The link was pruned after the events were queued.
+        this.queueHave(env, link, origin, HAVE_DELAY_MS);
+      } else if (item === undefined) this.#leaveBehind(env, link, origin);
+      else if (!this.#takeItem(env, link, item, list, room, carrier)) {
+        if (list.runs.at(-1)?.origin === origin.publisher) backlog.endTurn(origin);
+        break;
       }
-      const event = this.#eventToSend(env, link, head, carrier);
-      if (event === undefined) {
-        link.shift();
-        continue;
-      }
-      const run = runs.at(-1);
-      const before = run?.events.at(-1);
-      const isSameRun =
-        run?.origin === publisher && before !== undefined && before.last < event.seq;
-      const bytes = event.bytes + (isSameRun ? 0 : runBytes(publisher));
-      if (bytes > room && (carrier === 'packet' || taken.length > 0)) break;
-      room -= bytes;
-      if (isSameRun) run.events.push(event);
-      else runs.push({ origin: publisher, events: [event] });
-      taken.push(head);
-      link.shift();
-      this.#counters.payloads[head.path] += eventCount(event);
-      link.sentLoad += loadOf(head.event, carrier);
-      if (event.form === 'named')
-        link.fetchedMs = Math.max(link.fetchedMs, env.now) + head.event.bytes / FETCH_BYTES_PER_MS;
     }
-    return { events: taken, runs, bytes: bytesMax - room };
+    return list;
   }
 
-  /** The queued event as it is sent. Undefined if the link no longer needs it. */
-  #eventToSend(
+  /** Takes events from the item at the head of the backlog. Returns false if the list is full. */
+  #takeItem(
     env: TopicEnv,
     link: OverlayLink,
-    head: QueuedEvent,
-    carrier: 'packet' | 'channel',
-  ): PublishedEvent | undefined {
-    const { origin, path } = head;
-    if (!origin.tree.isEager(link.index)) {
-      link.haves.add(origin); // The link was pruned after the event was queued.
-      if (link.haveDueMs === Infinity) link.haveDueMs = env.now + HAVE_DELAY_MS;
-      return undefined;
+    item: PublishedEvent,
+    list: RunList,
+    room: number,
+    carrier: Carrier,
+  ): boolean {
+    const { lostTo, origin, ranges } = link.backlog.head!;
+    const { from } = ranges[0]!;
+    const to = Math.min(ranges[0]!.to, item.last);
+    const mayExceed = carrier === 'channel' && list.bytes === 0;
+    if (carrier === 'channel' && !mayExceed && list.bytes + item.bytes > room) return false;
+    const stored = origin.log.lasting(item);
+    const parts =
+      carrier === 'packet' && item.form === 'packed'
+        ? unpack(stored, from, Math.min(to, from + UNPACKED_MAX))
+        : [sliceOf(stored, from, to)];
+    for (const part of parts) {
+      const path = part.seq <= lostTo ? 'retransmit' : 'eager';
+      const traced = this.#traces.addHop(env, origin.nodeId, part, path);
+      const event = this.#canCarry(link, origin, traced, carrier) ? traced : withoutBody(part.seq);
+      if (!list.add(origin.publisher, event, mayExceed ? Infinity : room)) return false;
+      link.backlog.advance(origin, item, part.last);
+      link.progress.noteSent(loadOf(part, carrier));
+      this.#counters.payloads[path] += eventCount(event);
+      // Publishers do not wait for a member that may have no way to fetch a large event.
+      if (event.form === 'named' && !isLarge(part))
+        link.fetchedMs = Math.max(link.fetchedMs, env.now) + part.bytes / FETCH_BYTES_PER_MS;
     }
-    const event = this.#traces.addHop(env, origin.nodeId, currentEvent(head), path);
-    if (carrier === 'channel') return event;
-    const bytes = FLOW_BYTES + runBytes(origin.publisher) + event.bytes;
-    return bytes > this.#packetBytesMax ? withoutBody(event.seq) : event;
+    return true;
+  }
+
+  #canCarry(link: OverlayLink, origin: OriginLog, event: PublishedEvent, by: Carrier): boolean {
+    if (by === 'packet')
+      return FLOW_BYTES + runBytes(origin.publisher) + event.bytes <= this.#packetBytesMax;
+    return !isLarge(event) || this.#topics.channels.readsLarge(link.peer) === true;
   }
 
   /** Sends the sequence numbers of events that this link does not carry. */
@@ -318,16 +305,11 @@ export class LinkSender {
   }
 }
 
-interface TakenEvents {
-  readonly events: readonly QueuedEvent[];
-  /** The same events as they are sent, and their size. */
-  readonly runs: readonly EventRun[];
-  readonly bytes: number;
-}
+type Carrier = 'packet' | 'channel';
 
-function nextDueMs({ ackDueMs, haveDueMs, sendWindow, sendDueMs }: OverlayLink): number {
+function nextDueMs({ ackDueMs, haveDueMs, progress, sendWindow, sendDueMs }: OverlayLink): number {
   const packetDueMs = sendWindow.hasRoom ? sendDueMs : Infinity;
-  return Math.min(packetDueMs, ackDueMs, haveDueMs, sendWindow.timeoutAtMs);
+  return Math.min(packetDueMs, ackDueMs, haveDueMs, sendWindow.timeoutAtMs, progress.dueMs);
 }
 
 /** At 3,000 events/s a packet is full after 2 ms. */
@@ -336,18 +318,9 @@ const BATCHING_MS = 4;
 const PACKETS_PER_ACK = 2;
 /** Longer than most retransmissions take, so that a lost event is not fetched as well. */
 export const HAVE_DELAY_MS = 100;
-/** Three quarters of the events that a log keeps, so that the rest can still be fetched. */
-const QUEUE_MAX = 3072;
-/** All links share the queued events. A member that is stopped for a moment misses nothing. */
-export const QUEUE_BYTES_MAX = 32 * 2 ** 20;
-/** A link uses its channel this long after frequent events: half the idle time of a connection. */
-const CHANNEL_MS = 10_000;
-/** An event that follows another within this time would wait for its acknowledgement. */
-const FREQUENT_MS = 10;
-/** Fewer come together after a loss, and with loss packets are faster than TCP. */
-const FOLLOWERS_MIN = 8;
+/** About the events of a packet, so that few are taken out of their pack in vain. */
+const UNPACKED_MAX = 16;
 /** Pace of large events without a channel. A member answers fetches with 8 MiB/s for all links. */
 const FETCH_BYTES_PER_MS = 1000;
 /** The links are checked once a second. With a full queue, more would not be in the log. */
 const FETCH_LEAD_MS = 1000;
-const NO_EVENTS = { events: [], runs: [] } as const;

@@ -14,6 +14,7 @@ import type { OriginLogs } from '../origin-logs.ts';
 import type { TopicContext } from '../topic-context.ts';
 
 export class EventAntiEntropy {
+  readonly #topics: TopicContext;
   readonly #view: MembershipView;
   readonly #origins: OriginLogs;
   readonly #fetcher: EventFetcher;
@@ -21,9 +22,10 @@ export class EventAntiEntropy {
   /** Index of the first publisher in the next digest, if not all fit a packet. */
   #nextIndex = 0;
 
-  constructor({ origins, view }: TopicContext, fetcher: EventFetcher) {
-    this.#view = view;
-    this.#origins = origins;
+  constructor(topics: TopicContext, fetcher: EventFetcher) {
+    this.#topics = topics;
+    this.#view = topics.view;
+    this.#origins = topics.origins;
     this.#fetcher = fetcher;
   }
 
@@ -70,7 +72,10 @@ export class EventAntiEntropy {
     // A later greeting may name events that were published after the application began to listen.
     const { self, selfSlot } = this.#view;
     const isBeforeJoin = purpose === 'greeting' && (selfSlot < 0 || from === self.greeter);
+    const { own } = this.#origins;
     for (const range of ranges) {
+      if (range.nodeId === own?.nodeId && range.last + 1 < own.log.first && purpose === 'answer')
+        this.#topics.warnOf(env, from, 'behind');
       if (!isNonEmpty(range)) continue;
       const isReplay = isBeforeJoin && this.#origins.startReplay(env, range);
       const delayMs = isReplay ? 0 : FETCH_DELAY_MS;

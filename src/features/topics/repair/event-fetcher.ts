@@ -5,10 +5,11 @@
  * If no reachable member has an event any more, it becomes a gap: at once if the publisher or two
  * members confirm it, otherwise after two minutes.
  */
-import { RateLimit, coverageMark, type Peer, ROUNDING_MS } from '../../../core/index.ts';
+import { Alarm, RateLimit, coverageMark, type Peer, ROUNDING_MS } from '../../../core/index.ts';
 import type { SeqRange } from '../publisher-event-log.ts';
 import { type TopicEnv, Timer } from '../env.ts';
-import type { EventRange, TopicFetch } from '../messages.ts';
+import type { EventRange, EventRun, TopicFetch } from '../messages.ts';
+import { isLarge } from '../published-event.ts';
 import { RANGE_EVENTS_MAX, RANGES_MAX } from './fetch-responder.ts';
 import type { LinkSender } from '../overlay/link-sender.ts';
 import type { OriginLog } from '../origin-log.ts';
@@ -21,8 +22,7 @@ export class EventFetcher {
   readonly #rangeRequests: PublisherRangeRequests;
   /** Publishers with missing events. */
   readonly #incomplete = new Set<OriginLog>();
-  /** Time of the earliest timer that is set. */
-  #timerMs = Infinity;
+  readonly #alarm = new Alarm(Timer.EventFetch);
   /** For publishers that are not live members. A joining node can miss events of thousands. */
   readonly #nonMemberLimit = new RateLimit(NON_MEMBER_FETCHES_PER_SECOND_MAX);
 
@@ -59,7 +59,7 @@ export class EventFetcher {
   }
 
   handleFetchTimer(env: TopicEnv): void {
-    if (env.now >= this.#timerMs - ROUNDING_MS) this.#timerMs = Infinity;
+    this.#alarm.handleTimer(env.now);
     let nextMs = Infinity;
     // With many publishers the timer fires less often, because each call visits all of them.
     const pauseMs = Math.floor(this.#incomplete.size / ORIGINS_PER_MS);
@@ -71,12 +71,12 @@ export class EventFetcher {
   }
 
   /** Call it after the events of a reply were stored. Fetches the rest at once. */
-  handleFetchReply(env: TopicEnv, origin: OriginLog, from: Peer, hasEvents: boolean): void {
+  handleFetchReply(env: TopicEnv, origin: OriginLog, from: Peer, runs: readonly EventRun[]): void {
     const { openFetch } = origin;
     if (openFetch?.peer !== from) return;
     const hasProgress = origin.log.next > openFetch.next;
     // If each page of an earlier request caused a new one, their replies would multiply.
-    const isLate = !hasProgress && (hasEvents || openFetch.latePages > 0);
+    const isLate = !hasProgress && (runs.length > 0 || openFetch.latePages > 0);
     if (isLate && ++openFetch.latePages <= LATE_PAGES_MAX) {
       coverageMark('fetch-late-page');
       openFetch.deadlineMs = Math.max(openFetch.deadlineMs, env.now + openFetch.timeoutMs);
@@ -86,7 +86,8 @@ export class EventFetcher {
     openFetch.latePages = 0;
     // A reply without progress counts as a failure, so that another member is asked next.
     if (!hasProgress) this.#noteFailure(origin);
-    const hasMore = hasProgress && origin.log.next <= openFetch.to;
+    const isOnlyPage = runs.some(({ events }) => events.some(isLarge));
+    const hasMore = hasProgress && !isOnlyPage && origin.log.next <= openFetch.to;
     openFetch.next = origin.log.next;
     if (hasMore) openFetch.deadlineMs = env.now + REPLY_MS_MAX; // The next page is on its way.
     else origin.openFetch = undefined;
@@ -111,6 +112,7 @@ export class EventFetcher {
     const hasNoHole = origin.log.highest <= origin.last;
     if (patienceMs > 1 && hasNoHole && origin.tree.parent >= 0)
       return this.scheduleFetch(env, origin, patienceMs);
+    if (this.#mayBeArriving(env, origin)) return this.scheduleFetch(env, origin, RETRY_MS);
     if (!origins.isMember(origin.publisher) && !this.#nonMemberLimit.allow(env.now)) {
       coverageMark('fetch-postponed');
       const delayMs = (1000 * this.#incomplete.size) / NON_MEMBER_FETCHES_PER_SECOND_MAX;
@@ -123,8 +125,18 @@ export class EventFetcher {
     else this.#sendFetch(env, origin, source, missing);
   }
 
+  /** True while a large message arrives that is probably the next event. */
+  #mayBeArriving({ now }: TopicEnv, origin: OriginLog): boolean {
+    const { channels, overlay } = this.#topics;
+    const { log, missingSinceMs = now, openFetch, tree } = origin;
+    const parent = log.highest <= origin.last ? overlay.linkAt(tree.parent) : undefined;
+    const source = (openFetch ?? parent)?.peer;
+    if (source === undefined || now - missingSinceMs >= ARRIVING_MS_MAX) return false;
+    return channels.isReceivingLarge(source, now);
+  }
+
   #sendFetch(env: TopicEnv, origin: OriginLog, to: Peer, missing: readonly SeqRange[]): void {
-    const { counters, view } = this.#topics;
+    const { channels, counters } = this.#topics;
     const { next } = origin.log;
     const { failures, last } = origin.claims.get(to)!;
     const ranges = rangesToFetch(missing, last);
@@ -140,9 +152,7 @@ export class EventFetcher {
       type: 'topic-want',
       ranges: ranges.map((range) => ({ nodeId, ...range })),
     };
-    // Every second attempt goes by stream, in case packets do not arrive. So does its reply.
-    if (fitsPacket && failures % 2 === 0) env.send(to, message);
-    else env.sendReliably(to, message, view.nextSeq(), 'bulk');
+    channels.request(env, to, message, failures, !fitsPacket);
     if (origin.failedFetches >= FAILURES_BEFORE_CHECK)
       this.#rangeRequests.requestRange(env, origin);
     if (next > origin.replayedTo) this.#graftLink(env, origin, to);
@@ -221,10 +231,19 @@ export class EventFetcher {
       return this.scheduleFetch(env, origin, delayMs);
     }
     counters.gaps++;
+    if (isConfirmed && log.next > origin.replayedTo) this.#reportGap(env, origin);
     origins.skipGap(env, origin, resumeAt);
     this.scheduleFetch(env, origin, 0);
     // Events behind the gap have been missing for as long.
     if (this.#incomplete.has(origin)) origin.missingSinceMs = missingSinceMs;
+  }
+
+  /** Shows the publisher where this node stands, so that it can name whom it has left behind. */
+  #reportGap(env: TopicEnv, origin: OriginLog): void {
+    const { channels, origins } = this.#topics;
+    const peer = origins.peerOf(origin);
+    const digest = { type: 'topic-digest', purpose: 'answer', checksum: 0 } as const;
+    if (peer !== undefined) channels.post(env, peer, { ...digest, ranges: [origin.range] }, 'rare');
   }
 
   /** The first events of all live members that have only events after the next one. */
@@ -256,9 +275,7 @@ export class EventFetcher {
   }
 
   #setTimer(env: TopicEnv, atMs: number): void {
-    if (atMs >= this.#timerMs) return;
-    this.#timerMs = atMs;
-    env.after(Math.max(0, atMs - env.now), Timer.EventFetch);
+    this.#alarm.set(env, Math.max(0, atMs - env.now));
   }
 }
 
@@ -276,7 +293,7 @@ function rangesToFetch(missing: readonly SeqRange[], last: number): SeqRange[] {
 }
 
 function lowestStored({ log }: OriginLog): number {
-  for (const { seq } of log.between(log.next, Infinity)) return seq;
+  for (const { seq } of log.peek(log.next, Infinity)) return seq;
   return Infinity;
 }
 
@@ -286,6 +303,8 @@ const REPLY_MS_MAX = 1000;
 const LINK_TIMEOUT_FACTOR = 1.5;
 /** The pages of six replies. A member that repeats old ones for ever must not block a fetch. */
 const LATE_PAGES_MAX = 30;
+/** A large event takes this long at 1 Mbit/s. Other large messages must not delay a fetch more. */
+const ARRIVING_MS_MAX = 10_000;
 const PAUSE_MS = 20;
 const RETRY_MS = 500;
 const RETRY_MS_MAX = 5000;

@@ -1,52 +1,95 @@
-/** Sends stored events to members that fetch them, at a limited rate. */
-import { RateLimit, ENVELOPE_BYTES, STREAM_BYTES_MAX, type Peer } from '../../../core/index.ts';
+/**
+ * Sends stored events to members that fetch them, at a limited rate.
+ *
+ * A reply with a large event takes the channel. A member of an older release cannot read it. When
+ * it has all earlier events, it is told that the log starts later, and so reports a gap.
+ */
+import { BoundedMap, RateLimit, ENVELOPE_BYTES, STREAM_BYTES_MAX } from '../../../core/index.ts';
+import type { Peer } from '../../../core/index.ts';
 import type { TopicEnv } from '../env.ts';
-import type { Origin, PublishedEvent } from '../published-event.ts';
+import { isLarge, LARGE_LIFETIME_MS, type PublishedEvent } from '../published-event.ts';
 import { unpack } from '../event-pack.ts';
-import { runBytes } from '../event-codec.ts';
 import { LIST_BYTES, EVENT_RANGE_BYTES } from '../codec.ts';
-import type { EventRange, TopicFetchReply, TopicFetch } from '../messages.ts';
+import type { EventRange, FetchRange, TopicFetchReply, TopicFetch } from '../messages.ts';
 import { preparedPages } from '../../../membership/wire/pages.ts';
+import type { OriginLog } from '../origin-log.ts';
+import { RunList } from '../run-list.ts';
 import type { TopicContext } from '../topic-context.ts';
+import type { PublisherRangeRequests } from './publisher-range-requests.ts';
 
 export class FetchResponder {
   readonly #topics: TopicContext;
+  readonly #rangeRequests: PublisherRangeRequests;
   readonly #byteLimit = new RateLimit(REPLY_BYTES_PER_SECOND_MAX);
+  /** Tests whether a reply in a channel has arrived, by member and first event. */
+  readonly #largeReplies = new BoundedMap<string, () => boolean>(LARGE_REPLIES_MAX);
 
-  constructor(topics: TopicContext) {
+  constructor(topics: TopicContext, rangeRequests: PublisherRangeRequests) {
     this.#topics = topics;
+    this.#rangeRequests = rangeRequests;
   }
 
   handleFetch(env: TopicEnv, from: Peer, { ranges }: TopicFetch): void {
-    const { counters, origins, traces, view } = this.#topics;
+    const [next] = ranges;
+    const origin = next && this.#topics.origins.get(next.nodeId);
+    if (origin === this.#topics.origins.own) this.#topics.origins.keepOwn();
+    const item = next && origin?.log.get(next.from);
+    if (item !== undefined && isLarge(item)) this.#sendLarge(env, from, origin!, item);
+    else this.#sendPages(env, from, ranges);
+  }
+
+  #sendLarge(env: TopicEnv, to: Peer, origin: OriginLog, item: PublishedEvent): void {
+    const { channels, counters, traces } = this.#topics;
+    const way = channels.wayForLarge(env, to);
+    if (way === 'older' || way === 'no-tcp') this.#topics.warnOf(env, to, way);
+    if (way === 'older') return this.#sendGap(env, to, origin, item.seq);
+    const id = `${to} ${origin.nodeId} ${item.seq}`;
+    // The member repeats its request.
+    if (way !== 'open' || this.#largeReplies.get(id)?.() === false) return;
+    if (!this.#allows(env, item)) return;
+    counters.payloads.fetch++;
+    const events = [traces.addHop(env, origin.nodeId, origin.log.lasting(item), 'fetch')];
+    const runs = [{ origin: origin.publisher, events }];
+    const page: TopicFetchReply = { type: 'topic-page', ranges: [origin.range], runs };
+    channels.send(env, to, page, env.now + LARGE_LIFETIME_MS);
+    this.#largeReplies.set(id, channels.markOf(to));
+  }
+
+  #sendGap(env: TopicEnv, to: Peer, origin: OriginLog, seq: number): void {
+    let first = seq;
+    for (const item of origin.log.peek(seq, origin.last)) {
+      if (!isLarge(item)) break;
+      first++;
+    }
+    if (first === seq) return; // This node has not delivered it yet.
+    if (origin === this.#topics.origins.own) this.#rangeRequests.sendGap(env, to, first);
+    // The member skips events only for a later one. The reply to its next fetch corrects `last`.
+    const range = { nodeId: origin.nodeId, first, last: Math.max(first, origin.last) };
+    env.send(to, { type: 'topic-page', ranges: [range], runs: [] });
+  }
+
+  #sendPages(env: TopicEnv, from: Peer, ranges: readonly FetchRange[]): void {
+    const { origins, view } = this.#topics;
     const available: EventRange[] = [];
-    const pages = new EventPages();
-    for (const { nodeId, from: first, to } of ranges.slice(0, RANGES_MAX)) {
-      const origin = origins.get(nodeId);
+    const pages = [new RunList()];
+    let isCut = false;
+    for (const range of ranges.slice(0, RANGES_MAX)) {
+      const origin = origins.get(range.nodeId);
       if (origin === undefined) continue;
       available.push(origin.range);
-      let left = RANGE_EVENTS_MAX;
-      for (const event of singleEvents(origin.log.between(first, to), first, to)) {
-        if (left-- === 0) break;
-        if (pages.areFull || !this.#byteLimit.allow(env.now, event.bytes)) {
-          counters.unansweredFetches++;
-          break;
-        }
-        if (event.form === 'whole') counters.payloads.fetch++;
-        pages.add(origin.publisher, traces.addHop(env, nodeId, event, 'fetch'));
-      }
+      isCut ||= !this.#addEvents(env, pages, origin, range);
     }
     if (available.length === 0) return;
-    const bytes = pages.lastPageBytes + available.length * EVENT_RANGE_BYTES;
-    const fitsPacket = pages.list.length === 1 && bytes <= view.config.packetBytesMax;
-    const replies = pages.list.map((runs, i): TopicFetchReply => {
+    const bytes = LIST_BYTES + pages[0]!.bytes + available.length * EVENT_RANGE_BYTES;
+    const replies = pages.map(({ runs }, i): TopicFetchReply => {
       return { type: 'topic-page', ranges: i === 0 ? available : [], runs };
     });
+    const lastSent = pages.at(-1)!.runs.at(-1)?.events.at(-1)?.last ?? Infinity;
+    const fitsPacket = pages.length === 1 && bytes <= view.config.packetBytesMax;
     // Without this the member would wait for the next page.
-    const lastSent = pages.list.at(-1)!.at(-1)?.events.at(-1)?.last ?? Infinity;
-    const isCut = !fitsPacket && lastSent < ranges.at(-1)!.to;
-    if (isCut) replies.push({ type: 'topic-page', ranges: available, runs: [] });
-    if (fitsPacket) return env.send(from, replies[0]!);
+    if ((isCut || !fitsPacket) && lastSent < ranges.at(-1)!.to)
+      replies.push({ type: 'topic-page', ranges: available, runs: [] });
+    if (fitsPacket) return replies.forEach((reply) => env.send(from, reply));
     // A member has one open fetch for each publisher, so it has given up the one before.
     const subject = available[0]!.nodeId;
     view.streamSender.send(
@@ -56,36 +99,31 @@ export class FetchResponder {
       Object.assign(preparedPages(replies), { subject }),
     );
   }
-}
 
-function* singleEvents(
-  items: Iterable<PublishedEvent>,
-  from: number,
-  to: number,
-): Generator<PublishedEvent> {
-  for (const item of items) yield* unpack(item, from, to);
-}
-
-/** Splits events into messages for a stream. */
-class EventPages {
-  readonly list: { readonly origin: Origin; readonly events: PublishedEvent[] }[][] = [[]];
-  lastPageBytes = LIST_BYTES;
-
-  get areFull(): boolean {
-    return this.list.length >= PAGES_MAX && this.lastPageBytes > PAGE_BYTES_MAX / 2;
+  /** Returns false if a limit or a large event ends the reply. */
+  #addEvents(env: TopicEnv, pages: RunList[], origin: OriginLog, range: FetchRange): boolean {
+    const { counters, traces } = this.#topics;
+    let left = RANGE_EVENTS_MAX;
+    for (const item of origin.log.peek(range.from, range.to)) {
+      if (isLarge(item)) return false;
+      for (const single of unpack(origin.log.lasting(item), range.from, range.to)) {
+        const page = pages.at(-1)!;
+        const areFull = pages.length >= PAGES_MAX && page.bytes > PAGE_BYTES_MAX / 2;
+        if (left-- === 0 || areFull || !this.#allows(env, single)) return false;
+        if (single.form === 'whole') counters.payloads.fetch++;
+        const event = traces.addHop(env, origin.nodeId, single, 'fetch');
+        if (page.add(origin.publisher, event, page.bytes > 0 ? PAGE_BYTES_MAX : Infinity)) continue;
+        pages.push(new RunList());
+        pages.at(-1)!.add(origin.publisher, event);
+      }
+    }
+    return true;
   }
 
-  add(origin: Origin, event: PublishedEvent): void {
-    const bytes = event.bytes + runBytes(origin);
-    if (this.lastPageBytes + bytes > PAGE_BYTES_MAX && this.lastPageBytes > LIST_BYTES) {
-      this.list.push([]);
-      this.lastPageBytes = LIST_BYTES;
-    }
-    this.lastPageBytes += bytes;
-    const runs = this.list.at(-1)!;
-    const run = runs.at(-1);
-    if (run?.origin === origin && run.events.at(-1)!.last < event.seq) run.events.push(event);
-    else runs.push({ origin, events: [event] });
+  #allows({ now }: TopicEnv, { bytes }: PublishedEvent): boolean {
+    const isAllowed = this.#byteLimit.allow(now, bytes);
+    if (!isAllowed) this.#topics.counters.unansweredFetches++;
+    return isAllowed;
   }
 }
 
@@ -94,6 +132,9 @@ export const RANGES_MAX = 16;
 export const RANGE_EVENTS_MAX = 1024;
 /** More would take longer than the fetching node waits for the next page. */
 const PAGES_MAX = 4;
-const PAGE_BYTES_MAX = STREAM_BYTES_MAX - ENVELOPE_BYTES - RANGES_MAX * EVENT_RANGE_BYTES;
+/** Leaves 2 kB of a stream message for ranges, a signature and a certificate. */
+const PAGE_BYTES_MAX = STREAM_BYTES_MAX - ENVELOPE_BYTES - 2048;
+/** The replies of two seconds. */
+const LARGE_REPLIES_MAX = 256;
 /** For all members together. */
 const REPLY_BYTES_PER_SECOND_MAX = 8 * 1024 * 1024;

@@ -2,7 +2,7 @@
  * Asks a publisher which of its events it still has. If it has deleted a missing event, the gap is
  * reported at once.
  */
-import { coverageMark, type Peer } from '../../../core/index.ts';
+import { BoundedMap, coverageMark, type NodeId, type Peer } from '../../../core/index.ts';
 import type { TopicEnv } from '../env.ts';
 import type { LogRangeRequest, LogRange } from '../messages.ts';
 import type { OriginLog } from '../origin-log.ts';
@@ -10,6 +10,8 @@ import type { TopicContext } from '../topic-context.ts';
 
 export class PublisherRangeRequests {
   readonly #topics: TopicContext;
+  /** For members of older releases: the event after the large one that they have asked for. */
+  readonly #resumeAt = new BoundedMap<NodeId, number>(OLDER_MEMBERS_MAX);
 
   constructor(topics: TopicContext) {
     this.#topics = topics;
@@ -20,7 +22,7 @@ export class PublisherRangeRequests {
    * is not a live member.
    */
   requestRange(env: TopicEnv, origin: OriginLog): boolean {
-    const { counters, origins, view } = this.#topics;
+    const { channels, counters, origins } = this.#topics;
     const peer = origins.peerOf(origin);
     if (peer === undefined) return false;
     const waitMs = Math.min(TIMEOUT_MS_MAX, TIMEOUT_MS * (origin.openRequests + 1));
@@ -30,19 +32,22 @@ export class PublisherRangeRequests {
     counters.rangeRequests++;
     coverageMark('origin-asked');
     const message: LogRangeRequest = { type: 'topic-doubt', nonce: 0 };
-    // Every second attempt goes by stream, in case packets do not arrive. So does its reply.
-    if (origin.openRequests % 2 === 1) env.send(peer, message);
-    else env.sendReliably(peer, message, view.nextSeq());
+    channels.request(env, peer, message, origin.openRequests - 1);
     return true;
   }
 
-  /** Reports to another member which of its events this node has, in the log or on the link. */
-  handleRangeRequest(env: TopicEnv, from: Peer, { nonce }: LogRangeRequest): void {
-    const { origins, overlay } = this.#topics;
-    const { own } = origins;
-    const { first = 1, last = 0 } = own?.range ?? {};
-    const queued = own && overlay.linkTo(from)?.firstUndelivered(own);
-    env.send(from, { type: 'topic-word', nonce, first: Math.min(first, queued ?? first), last });
+  /** Reports to another member which of its events this node has. */
+  handleRangeRequest(env: TopicEnv, from: Peer, { nonce }: Pick<LogRangeRequest, 'nonce'>): void {
+    const { origins, view } = this.#topics;
+    const { first = 1, last = 0 } = origins.own?.range ?? {};
+    const resumeAt = this.#resumeAt.get(view.book.nodeIdOf(from)) ?? first;
+    env.send(from, { type: 'topic-word', nonce, first: Math.max(first, resumeAt), last });
+  }
+
+  /** Tells a member that the own events before this one are gone, so that it reports a gap. */
+  sendGap(env: TopicEnv, to: Peer, resumeAt: number): void {
+    this.#resumeAt.setNewest(this.#topics.view.book.nodeIdOf(to), resumeAt);
+    this.handleRangeRequest(env, to, { nonce: 0 });
   }
 
   /** Applies a publisher's report. Returns undefined if the sender has published nothing. */
@@ -62,3 +67,5 @@ export class PublisherRangeRequests {
 const TIMEOUT_MS = 500;
 /** The timeout grows with each attempt up to this. */
 const TIMEOUT_MS_MAX = 4000;
+/** A member that is forgotten asks for its event again. */
+const OLDER_MEMBERS_MAX = 1024;
