@@ -39,8 +39,8 @@ export const GRANT_MUTATIONS: readonly Mutation[] = [
     what: 'a leader renews leases beyond its last confirmed write',
     kind: 'deposed-leader',
     file: 'features/locks/leader/leader.ts',
-    text: '[covered?.sentMs, exchange.pack()]',
-    instead: '[sentMs, exchange.pack()]',
+    text: 'coveredMs = covered?.sentMs',
+    instead: 'coveredMs = sentMs',
   },
   {
     id: 'grant-unwritten',
