@@ -89,7 +89,7 @@ export class Instances implements FeatureNode {
     this.events.on(MEMBER_EVENTS, ({ member }) => {
       if (isLive(member)) this.#zoneSpelling.check(this.#last!, member);
     });
-    logTroubles(this.events, logger, platform);
+    logTroubles(this.events, logger, platform, (text) => this.warn(text));
     this.events.on('map-keys-unused', (event) => this.#warnings.showOnce(unusedKeysText(event)));
     this.events.on('seeds-stayed-silent', (event) => {
       void busySeedText(platform, event.seeds).then((text) => text && this.warn(text));

@@ -88,7 +88,7 @@ export class UpdateSender {
     keep(unsent, updates);
     this.#timer ??= setTimeout(() => void this.#repeat(), REPEAT_MS).unref();
     const code = error instanceof HearsayError ? error.code : 'FAILED';
-    if (!this.#reported.isFirst(String(code))) return;
+    if (!this.#reported.isFirst(code)) return;
     this.#logger.warn(`hearsay/next: an updated tag waits until it can be sent: ${String(error)}`);
   }
 

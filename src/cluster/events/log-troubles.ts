@@ -13,10 +13,12 @@ const REPORT_INTERVAL_MS = 10_000;
 
 type SumText = (sum: number, count: number) => string;
 
+/** @param warn for data that does not arrive, which also a program without a logger must see */
 export function logTroubles(
   events: EventRouter<HearsayEvent | NodeEvent>,
   logger: Logger,
   platform: Pick<NodeHandle['platform'], 'after'>,
+  warn = (text: string): void => logger.warn(text),
 ): void {
   /** Warns of the first case at once, and of the sum of later ones at the end of each interval. */
   const summed = (): ((amount: number, textOf: SumText) => void) => {
@@ -51,9 +53,11 @@ export function logTroubles(
     });
   });
   // The protocol limits these for each member.
-  events.on('receiver-lags', ({ name, why }) =>
-    logger.warn(printable(`member ${name} ${LAGS[why]}`)),
-  );
+  events.on('receiver-lags', ({ name, why }) => {
+    const text = printable(`member ${name} ${LAGS[why]}`);
+    if (why === 'slow') logger.warn(text);
+    else warn(text);
+  });
   events.on('stream-trouble', (event) => logger.warn(streamTroubleText(event)));
   events.on('mail-dropped', ({ name }) => {
     const text = `member ${name} takes writes too slowly, so it gets them later by a sync`;
@@ -61,7 +65,7 @@ export function logTroubles(
   });
   events.on('values-overdue', ({ count }) => {
     const text = `no member delivers the values above 512 bytes that this node lacks (${count})`;
-    logger.warn(`${text}: check that TCP works between members, and that their writer runs`);
+    warn(`${text}: check that TCP works between members, and that their writer runs`);
   });
   events.on('relay-used', ({ name, relay }) => {
     const text = `member ${name} cannot be reached directly, so ${relay} relays messages`;

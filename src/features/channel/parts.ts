@@ -32,7 +32,8 @@ export class PartJoiner<Sender> {
     if (offset === 0) this.#begin(sender, length, seq);
     const known = this.#incomplete.get(sender);
     if (known?.nextSeq !== seq || known.filled !== offset || known.body.length !== length) {
-      return void this.#remove(sender);
+      this.#remove(sender);
+      return undefined;
     }
     known.body.set(bytes, offset);
     known.filled += bytes.length;

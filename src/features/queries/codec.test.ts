@@ -99,7 +99,7 @@ test.each([
 test('a spread beyond the deadline is shortened when written, and refused when read', () => {
   const bytes = bytesOf({ ...sound, remainingMs: 5, spreadMs: 6 });
   expect(queryCodec.read('query', new ByteReader(bytes))).toMatchObject({ spreadMs: 5 });
-  const from = new ByteReader(bytes.with(-1, 6));
+  const from = new ByteReader(bytes.map((byte, i) => (i === bytes.length - 1 ? 6 : byte)));
   queryCodec.read('query', from);
   expect(from.ok).toBe(false);
 });
