@@ -38,7 +38,7 @@ test('query prints answers and a summary, and sets the exit code', async () => {
     error: expect.stringContaining('nobody'),
   });
   expect(query('x'.repeat(200))).toMatchObject({ code: 2, lines: [''] });
-  expect(query('info', 'x'.repeat(2000))).toMatchObject({ code: 2, lines: [''] });
+  expect(query('info', 'x'.repeat(70_000))).toMatchObject({ code: 2, lines: [''] });
   expect(query('info', '--limit', '0')).toMatchObject({ code: 2 });
 });
 

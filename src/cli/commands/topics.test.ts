@@ -43,7 +43,11 @@ test('an event of one agent can be followed and traced at another', async () => 
   }
   expect(event('deploy', 'x', '--replay')).toMatchObject({ code: 2, out: '' });
   expect(event('deploy')).toMatchObject({ code: 2 });
-  expect(event('deploy', 'x'.repeat(70_000))).toMatchObject({ code: 2 });
+  const input = 'x'.repeat(2 ** 20 + 1);
+  expect(program.run(['event', 'deploy', '--file', '-', '--name', 'a'], { input })).toMatchObject({
+    code: 2,
+    error: expect.stringContaining('1048576'),
+  });
 });
 
 test('shows as a tree which member sent the event to which', () => {
