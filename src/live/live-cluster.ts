@@ -115,6 +115,7 @@ export class LiveCluster implements Platform {
       [KEYS_QUERY]: () => this.#keyring.fingerprints(),
       ...(discovery && { [DISCOVERY_QUERY]: () => true }),
       [LOCK_STATE_QUERY]: () => this.cluster.lockStatus.state,
+      [REFEREE_BLOCK_QUERY]: () => (options.referee && this.cluster.lockStatus.why) ?? null,
     };
     this.builtInHandlers = { [ROTATION_MESSAGE]: (message) => participant.handleMessage(message) };
     this.cluster = new Cluster(this, options);
@@ -338,6 +339,8 @@ export class LiveCluster implements Platform {
 
 /** Lets an agent learn whether there is a leader, without starting an election. */
 export const LOCK_STATE_QUERY = 'hearsay:lock-state';
+/** Asks why a member that has a referee gets no lock. */
+export const REFEREE_BLOCK_QUERY = 'hearsay:referee-block';
 
 const liveClusters = new WeakMap<Cluster, LiveCluster>();
 

@@ -1,14 +1,33 @@
 /** Lists the locks of a cluster without using them, because a first use starts an election. */
 import type { Cluster } from '../../cluster/cluster.ts';
 import { HearsayError, withoutStream } from '../../core/index.ts';
-import { LOCK_STATE_QUERY, liveClusterOf } from '../../live/live-cluster.ts';
+import { printable } from '../../core/printable.ts';
+import { LOCK_STATE_QUERY, liveClusterOf, REFEREE_BLOCK_QUERY } from '../../live/live-cluster.ts';
 import type { LockReport } from '../client/messages.ts';
 
 export async function reportLocks(cluster: Cluster): Promise<LockReport> {
   const locks = (await mayHaveLeader(cluster))
     ? await cluster.locks().catch(nullWithoutLeader)
     : null;
-  return { ...cluster.lockStatus, locks };
+  const why = await refereeBlock(cluster).catch(noneIfNotPermitted);
+  return {
+    ...cluster.lockStatus,
+    ...(why !== undefined && { state: 'blocked', why, blockers: [] }),
+    locks,
+  };
+}
+
+/** A node without the referee of the application cannot see its failure, so it asks the others. */
+async function refereeBlock(cluster: Cluster): Promise<string | undefined> {
+  const { state, voters } = cluster.lockStatus;
+  if (liveClusterOf('locks', cluster).options.referee !== undefined) return undefined;
+  if (state === 'unavailable' || voters.length > 0 || cluster.phase !== 'running') return undefined;
+  const names = [...cluster.members].slice(0, MEMBERS_MAX).map(({ name }) => name);
+  const answers = cluster.query(REFEREE_BLOCK_QUERY, undefined, { names, timeoutMs: TIMEOUT_MS });
+  for await (const { from, value } of answers) {
+    if (typeof value === 'string') return printable(`${from} reports: ${value}`);
+  }
+  return undefined;
 }
 
 async function mayHaveLeader(cluster: Cluster): Promise<boolean> {
@@ -37,6 +56,11 @@ async function isUsedElsewhere(cluster: Cluster): Promise<boolean> {
 /** The status then says what blocks an election. */
 function nullWithoutLeader(error: unknown): null {
   if (error instanceof HearsayError && error.code === 'LOCK_TIMEOUT') return null;
+  throw error;
+}
+
+function noneIfNotPermitted(error: unknown): undefined {
+  if (error instanceof HearsayError && error.code === 'NOT_PERMITTED') return undefined;
   throw error;
 }
 
