@@ -314,7 +314,7 @@ export class Cluster implements AsyncDisposable {
    * Leaves the cluster. First it aborts the functions of locks, and awaits them and those of jobs
    * without `voters`. Then another member gets what only this node has published and written. Each
    * step takes at most `leaveTimeoutMs`. Then the others are informed, for at most 2 s, and the
-   * sockets are closed. Resolves like `closed`; `undelivered` names what did not arrive in time.
+   * sockets are closed. Resolves like `closed`; `undelivered` names what no other member keeps.
    * Cancels a join that is in progress. Never rejects.
    */
   leave(): Promise<void & Closed> {
@@ -427,8 +427,8 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Calls and awaits `run` if a majority of the voters chooses this call. At most one call with
-   * this key runs. Without a majority none does. Without `voters`, the cluster chooses them.
+   * Calls and awaits `run` if this call is chosen, by the leader of the locks or by a majority of
+   * `voters`. At most one call with this key runs. Without a decision none does.
    *
    * Rejects with the error of `run`, VOTERS_DIFFER, JOB_TOO_OLD, QUEUE_FULL, BAD_OPTION,
    * LOCKS_UNAVAILABLE, NOT_PERMITTED or NOT_RUNNING.
@@ -465,7 +465,7 @@ export class Cluster implements AsyncDisposable {
     options: LockOptions,
     run: (lease: Lease) => T,
   ): Promise<Awaited<T> | undefined>;
-  /** The same with one name. */
+  /** The same. `Parameters<Cluster['lock']>` gives this form, in which `name` is one text. */
   lock<T>(
     name: string,
     options: LockOptions,

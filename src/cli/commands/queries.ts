@@ -23,7 +23,7 @@ export function registerQueries(program: Command): void {
     .description('send a query to all or some members and print their answers')
     .usage('<query> [payload] [options]')
     .argument('[query]', '`info`, or a name that members answer (agents: --on)')
-    .argument('[payload]', 'sent with the query: text or JSON, at most 1 kB')
+    .argument('[payload]', 'sent with the query: text or JSON, at most 64 kB')
     .addOption(
       new Option('--tag <key=value...>', 'only members with all these tags').default([], 'any'),
     )

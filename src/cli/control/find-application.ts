@@ -118,6 +118,6 @@ function networkText({ root }: Application): string {
     `${root} found its processes through seeds or a referee at its last start: ` +
     'set HEARSAY_JOIN, HEARSAY_SECRET and HEARSAY_CLUSTER as for the application; ' +
     'with Postgres or a function as seeds, join the address of a process, such as one from the ' +
-    'table, with HEARSAY_CLUSTER=default'
+    'table, with HEARSAY_CLUSTER=default; if it is back on one machine, start it once that way'
   );
 }

@@ -53,4 +53,6 @@ async function hasApplication({ cluster }: Agent, source: Source): Promise<boole
   return source.suppliesSeeds === true && cluster.locks().then(Array.isArray, () => false);
 }
 
-const ADVICE = 'check that it runs, and calls joinCluster without a name and without certificates';
+const ADVICE =
+  'check that it runs, does not block its event loop, ' +
+  'and calls joinCluster without a name and without certificates';

@@ -25,7 +25,7 @@ export async function busySeedText(
   return (
     busy &&
     `joined without the state and the map of ${busy}, which runs but does not answer: ` +
-      'keys may be missing until it does, so do not replace a missing key with a default'
+      'keys may be missing until some seconds after it does, so do not write defaults for them'
   );
 }
 

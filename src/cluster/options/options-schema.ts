@@ -196,4 +196,6 @@ export const discoverySchema = settingsObject({
   ...optionsSchema.shape,
   name: optionsSchema.shape.name.optional(),
   oneMachine: switchSetting,
-} satisfies Record<Exclude<keyof DiscoveryOptions, 'referee'>, z.ZodType>);
+  // `splitReferee` has taken it. Its name is here as the advice for a mistyped one.
+  referee: z.undefined().optional(),
+} satisfies Record<keyof DiscoveryOptions, z.ZodType>);

@@ -216,5 +216,5 @@ export const FANOUT = 8;
 const ATTEMPTS_MAX = 4;
 /** After these attempts the node that started the query asks the other members directly. */
 const DELEGATES_MAX = 3;
-/** Eight copies of 1 kB for each of 512 queries. */
+/** Eight copies for each of 512 queries. */
 export const QUERY_COPIES_MAX = 4096;

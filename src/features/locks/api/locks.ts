@@ -12,7 +12,7 @@ export interface LockOptions {
   /** True: if the lock is taken, resolve to undefined without calling the function. */
   readonly ifAvailable?: boolean | undefined;
   /**
-   * Time for which the lock outlasts a blocked event loop or a crash, in ms: 1,000 to a day. If the
+   * Time for which the lock outlasts a blocked event loop, in ms: 1,000 to a day. If the
    * function runs past the end of this lease, the call rejects with LOCK_LOST. Default: 10,000, and
    * only a warning.
    */
@@ -207,7 +207,7 @@ function checkOptions(options: LockOptions): void {
   checkOptionNames('lock', options, ['ifAvailable', 'leaseMs', 'signal', 'timeoutMs']);
   const { ifAvailable = false, signal, timeoutMs = Infinity, leaseMs = LEASE_MS_MIN } = options;
   if (!(typeof leaseMs === 'number' && leaseMs >= LEASE_MS_MIN && leaseMs <= LEASE_MS_MAX)) {
-    throw badArgument('lock: leaseMs', `give ${LEASE_MS_MIN} to ${LEASE_MS_MAX} milliseconds`);
+    throw badArgument('lock: leaseMs', `give ${LEASE_MS_MIN} to ${LEASE_MS_MAX} ms, as a number`);
   }
   if (typeof ifAvailable !== 'boolean')
     throw badArgument('lock: ifAvailable', 'give true or false');
