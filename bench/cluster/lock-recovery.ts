@@ -39,8 +39,10 @@ const SETTLE_MS = 2000;
 export async function* lockRecovery(options: BenchOptions): AsyncIterable<Measurement> {
   const { quick, rounds = quick ? 1 : LANES } = options;
   const sites = options.sites?.filter((name) => SITES.includes(name)) ?? SITES;
-  const turns = new Turns();
-  const columns = await withSites(sites, async (site) => trialsAt(site, rounds, turns));
+  const columns: Gaps[][] = [];
+  // One site at a time, because the processes of all sites would overload two cores.
+  for (const name of sites)
+    columns.push(...(await withSites([name], async (site) => trialsAt(site, rounds))));
   for (const [what, [alone, withServer]] of Object.entries(GOALS)) {
     const cells = sites.map((site, i) => {
       const times = sorted(columns[i]!.map((gaps) => gaps[what as Event]! / 1000));
@@ -57,7 +59,8 @@ export async function* lockRecovery(options: BenchOptions): AsyncIterable<Measur
   }
 }
 
-async function trialsAt(site: Site, count: number, turns: Turns): Promise<Gaps[]> {
+async function trialsAt(site: Site, count: number): Promise<Gaps[]> {
+  const turns = new Turns();
   const results: Gaps[] = [];
   let begun = 0;
   const lane = async (): Promise<void> => {
