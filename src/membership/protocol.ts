@@ -41,7 +41,7 @@ import { StreamCheck } from './stream-check.ts';
 import { Timer } from './timers.ts';
 import { UDP_CHECK_SEQ, UdpFallback } from './udp-fallback.ts';
 import type { Identity, TrustChange } from './identity/trust.ts';
-import { resourceUsage, resourceCounts, type ResourceCounts } from './usage.ts';
+import { resourceUsage, resourceCounts, type CountedParts, type ResourceCounts } from './usage.ts';
 import type { Grant } from './identity/certificate.ts';
 import type { Right } from './identity/rights.ts';
 import type { DisablingTrouble } from './members/quality.ts';
@@ -510,18 +510,23 @@ export abstract class MembershipProtocol<M extends Message> {
   }
 
   get load(): ResourceCounts {
-    return resourceCounts({
+    return resourceCounts(this.#countedParts);
+  }
+
+  get #countedParts(): CountedParts {
+    return {
       pingRequests: this.#pingRequests,
       joinServer: this.#joinServer,
       pingSender: this.#pingSender,
       pushPull: this.#pushPull,
       view: this.view,
-    });
+    };
   }
 
   holdings(): ResourceUsage[] {
-    const parts = [this.view.features, this.view.self.signer];
-    return [...resourceUsage(this.load), ...parts.flatMap((part) => part?.resourceUsage() ?? [])];
+    const { features, self } = this.view;
+    const own = resourceUsage(this.#countedParts);
+    return own.concat(features?.resourceUsage() ?? [], self.signer?.resourceUsage() ?? []);
   }
 
   get gossipRounds(): number {

@@ -41,29 +41,19 @@ export interface ResourceCounts {
   };
 }
 
-export function resourceCounts({
-  pingRequests,
-  joinServer,
-  pingSender,
-  pushPull,
-  view,
-}: {
+export interface CountedParts {
   readonly pingRequests: PingRequestHandler;
   readonly joinServer: JoinServer;
   readonly pingSender: PingSender;
   readonly pushPull: PushPull;
   readonly view: MembershipView;
-}): ResourceCounts {
+}
+
+export function resourceCounts(parts: CountedParts): ResourceCounts {
+  const { pingRequests, joinServer, pushPull, view } = parts;
   const featureUsage = view.features?.resourceUsage() ?? [];
   return {
-    members: view.roster.size,
-    suspicions: view.suspicions.size,
-    certificates: view.tombstones.size,
-    hot: view.broadcasts.size,
-    relays: pingRequests.openCount,
-    admissions: joinServer.pendingCount,
-    told: pushPull.bufferedUpdates,
-    dialled: pingSender.recentDialCount,
+    ...itemCounts(parts),
     parts: Object.fromEntries(featureUsage.map(({ what, count }) => [what, count])),
     turnedAway: {
       starts: view.clusterClock.rejected,
@@ -79,7 +69,8 @@ export function resourceCounts({
 }
 
 /** The same numbers with their limits, without those of the features. */
-export function resourceUsage(counts: ResourceCounts): ResourceUsage[] {
+export function resourceUsage(parts: CountedParts): ResourceUsage[] {
+  const counts = itemCounts(parts);
   return [
     { what: 'suspicions', count: counts.suspicions, countMax: counts.members },
     { what: 'tombstones', count: counts.certificates, countMax: counts.members },
@@ -89,4 +80,18 @@ export function resourceUsage(counts: ResourceCounts): ResourceUsage[] {
     { what: 'buffered updates', count: counts.told, countMax: BUFFERED_UPDATES_MAX },
     { what: 'recent streams', count: counts.dialled, countMax: RECENT_DIALS_MAX },
   ];
+}
+
+function itemCounts(parts: CountedParts): Omit<ResourceCounts, 'parts' | 'turnedAway'> {
+  const { pingRequests, joinServer, pingSender, pushPull, view } = parts;
+  return {
+    members: view.roster.size,
+    suspicions: view.suspicions.size,
+    certificates: view.tombstones.size,
+    hot: view.broadcasts.size,
+    relays: pingRequests.openCount,
+    admissions: joinServer.pendingCount,
+    told: pushPull.bufferedUpdates,
+    dialled: pingSender.recentDialCount,
+  };
 }

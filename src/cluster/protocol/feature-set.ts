@@ -124,7 +124,9 @@ export class FeatureSet implements FeatureHooks {
   }
 
   resourceUsage(): ResourceUsage[] {
-    return [...this.#created.values()].flatMap((feature) => feature.resourceUsage?.() ?? []);
+    const all: ResourceUsage[] = []; // Checkers ask all the time, and `flatMap` is slow.
+    for (const feature of this.#created.values()) all.push(...(feature.resourceUsage?.() ?? []));
+    return all;
   }
 
   rejectionCounts(): Record<string, number> {
