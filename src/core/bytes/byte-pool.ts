@@ -36,7 +36,7 @@ export class BytePool {
 
   /** Returns false if the array is too large for a slab. */
   #makeRoom(length: number): boolean {
-    if (length > this.#slabBytes / 2) return false;
+    if (length > Math.min(this.#slabBytes / 2, CUT_BYTES_MAX)) return false;
     if (this.#used + length > this.#slabBytes) {
       this.#slab = new ArrayBuffer(this.#slabBytes);
       this.#used = 0;
@@ -53,3 +53,5 @@ const encoder = new TextEncoder();
 
 /** The size of the pool of `Buffer` in Node.js. */
 const SLAB_BYTES = 8192;
+/** For a larger array, filling its part of a slab with zeros costs more than an allocation. */
+const CUT_BYTES_MAX = 4096;
