@@ -158,7 +158,7 @@ export class LockFeature implements Feature {
 
   handleTimer(env: LockEnv, timer: number, arg: number): void {
     if (timer === Timer.LockTurn) {
-      this.client.isTurnSet = false;
+      this.client.turnEnd.handleTimer(env.now);
       return this.#handleTurn(env);
     }
     this.#checkStanding(env);

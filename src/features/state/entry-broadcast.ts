@@ -8,7 +8,7 @@
  */
 import { FairShare } from './fair-share.ts';
 import { TransmitQueue } from '../../membership/members/transmit-queue.ts';
-import { coverageMark, type ResourceUsage } from '../../core/index.ts';
+import { Alarm, coverageMark, type ResourceUsage } from '../../core/index.ts';
 import { STATE_MESSAGE_BYTES } from './codec.ts';
 import { transmitLimit } from '../../membership/members/broadcast-queue.ts';
 import { type StateEnv, Timer } from './env.ts';
@@ -24,17 +24,12 @@ export class EntryBroadcast {
   readonly #stateQueue = new TransmitQueue<EntryRow>();
   readonly #mapQueue = new TransmitQueue<EntryRow>();
   readonly #fairShare = new FairShare([1, 1]);
-  #isActive = false;
+  readonly #round = new Alarm(Timer.StateGossip);
   #nextRoundMs = 0;
 
   constructor(view: MembershipView, completeness: MapCompleteness) {
     this.#view = view;
     this.#completeness = completeness;
-  }
-
-  /** True while the gossip timer runs. */
-  get isActive(): boolean {
-    return this.#isActive;
   }
 
   resourceUsage(): ResourceUsage[] {
@@ -62,19 +57,18 @@ export class EntryBroadcast {
 
   /** Starts the gossip timer, if this node is a member and the queue is not empty. */
   startGossip(env: StateEnv): void {
-    if (this.#isActive || this.#queued === 0 || this.#view.selfSlot < 0) return;
-    this.#isActive = true;
+    if (this.#round.isSet || this.#queued === 0 || this.#view.selfSlot < 0) return;
     const waitMs = Math.max(0, this.#nextRoundMs - env.now);
     const batchingMs = env.random.float() * this.#view.config.gossipIntervalMs * BATCHING_SHARE;
-    env.after(waitMs + batchingMs, Timer.StateGossip);
+    this.#round.set(env, waitMs + batchingMs);
   }
 
   sendRound(env: StateEnv): void {
     const { config, selfSlot } = this.#view;
-    this.#isActive = this.#queued > 0 && selfSlot >= 0;
-    if (!this.#isActive) return;
+    this.#round.handleTimer(env.now);
+    if (this.#queued === 0 || selfSlot < 0) return;
     this.#nextRoundMs = env.now + config.gossipIntervalMs;
-    env.after(config.gossipIntervalMs, Timer.StateGossip);
+    this.#round.set(env, config.gossipIntervalMs);
     for (let packet = 0; packet < PACKETS_MAX && this.#queued > 0; packet++) this.#sendPacket(env);
   }
 

@@ -1,4 +1,5 @@
 /** Brings the calls of this node to its leader, and keeps them there. */
+import { Alarm } from '../../../core/index.ts';
 import { BURST_MS } from '../../channel/turn.ts';
 import { type LockEnv, Timer } from '../env.ts';
 import { LEASE_MS, SILENCE_MS, TICK_MS, wholeMs } from '../limits.ts';
@@ -16,7 +17,7 @@ export class Client {
   inquiredMs = -Infinity;
   /** True if a request should leave in this handler, and not at the end of the turn. */
   isUrgent = false;
-  isTurnSet = false;
+  readonly turnEnd = new Alarm(Timer.LockTurn);
   readonly #node: LocalNode;
   #session: Session | undefined;
   #sessions = 0;
@@ -74,7 +75,7 @@ export class Client {
   acquire(env: LockEnv, request: LockRequest): void {
     const lock = this.calls.addLock(env.now, request);
     this.#sessionOfTerm?.ask(lock, env.now);
-    if (this.isTurnSet) this.#loopUntilMs = env.now + BURST_MS;
+    if (this.turnEnd.isSet) this.#loopUntilMs = env.now + BURST_MS;
     this.touch(env);
   }
 
@@ -97,7 +98,7 @@ export class Client {
       this.#longRelease = { atMs: wholeMs(env.now), untilMs };
     }
     this.#sessionOfTerm?.exchange.push({ type: 'release', call });
-    this.isUrgent = !this.isTurnSet && env.now >= this.#loopUntilMs;
+    this.isUrgent = !this.turnEnd.isSet && env.now >= this.#loopUntilMs;
     this.touch(env);
   }
 
@@ -105,13 +106,13 @@ export class Client {
     this.wantsList = true;
     this.inquiredMs = env.now;
     this.#sessionOfTerm?.exchange.push({ type: 'list' });
-    this.#setTurn(env);
+    this.turnEnd.set(env, 0);
   }
 
   /** Keeps this node in touch with a leader for some seconds. */
   touch(env: LockEnv): void {
     this.#claimedUntilMs = env.now + CLAIMED_MS;
-    this.#setTurn(env);
+    this.turnEnd.set(env, 0);
   }
 
   /** Sends the request that is due. @param leaseMsMax the longest lease that is safe here */
@@ -124,7 +125,7 @@ export class Client {
     const known = this.session;
     const session = known ?? this.#open(leader, leaseMsMax, now);
     if (!isTick && !session.exchange.isDue) return;
-    if (!isTick && !isUrgent && session === known) return this.#setTurn(env);
+    if (!isTick && !isUrgent && session === known) return this.turnEnd.set(env, 0);
     if (isLeaving) this.#goodbyeMs = Math.min(this.#goodbyeMs, wholeMs(now));
     this.#node.send(env, leader, session.request(now, isTick, isLeaving));
   }
@@ -162,11 +163,6 @@ export class Client {
     if (this.wantsList) session.exchange.push({ type: 'list' });
     this.oldLeader.forget();
     return session;
-  }
-
-  #setTurn(env: LockEnv): void {
-    if (!this.isTurnSet) env.after(0, Timer.LockTurn);
-    this.isTurnSet = true;
   }
 }
 
