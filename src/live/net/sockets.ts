@@ -1,5 +1,5 @@
 import { createSocket, type Socket as UdpSocket } from 'node:dgram';
-import { createServer, isIPv6, type Server } from 'node:net';
+import { createServer, isIPv4, type Server } from 'node:net';
 import { HearsayError, type Address, formatAddress, ipOf, portOf } from '../../core/index.ts';
 
 /**
@@ -164,7 +164,7 @@ class SocketOpener {
 }
 
 async function openUdp(ip: string, port: number): Promise<UdpSocket> {
-  const family = isIPv6(ip) ? 6 : 4;
+  const family = isIPv4(ip) ? 4 : 6; // The pattern of `isIPv6` takes milliseconds to compile.
   const udp = createSocket({
     type: `udp${family}`,
     ipv6Only: family === 6,
@@ -193,7 +193,7 @@ async function openTcp(ip: string, port: number): Promise<Server> {
   const tcp = createServer({ noDelay: true });
   return new Promise((resolve, reject) => {
     tcp.once('error', reject);
-    const options = { host: ip, port, backlog: BACKLOG, exclusive: true, ipv6Only: isIPv6(ip) };
+    const options = { host: ip, port, backlog: BACKLOG, exclusive: true, ipv6Only: !isIPv4(ip) };
     tcp.listen(options, () => {
       tcp.off('error', reject);
       resolve(tcp);
