@@ -75,6 +75,7 @@ export class LiveCluster implements Platform {
   readonly builtInAnswers: BuiltInAnswers;
   readonly builtInHandlers: BuiltInHandlers;
   readonly credentials: Credentials;
+  readonly waitsForBusySeeds: boolean;
   readonly #turn = new TurnBudget();
   /** Host of the running instance, or of the last one. */
   #host: LiveHost | undefined;
@@ -94,6 +95,7 @@ export class LiveCluster implements Platform {
     this.#discovery = discovery;
     const options = withSecretOfFile(checkOptions(given));
     this.options = options;
+    this.waitsForBusySeeds = (discovery?.given ?? options).startAloneAfterMs === undefined;
     this.#binds = [options.bind].flat().map((text) => parseBind(text));
     this.#lastBinds = this.#binds;
     this.#sharesPort = discovery?.source.sharesPort === true;

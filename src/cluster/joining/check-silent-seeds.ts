@@ -6,8 +6,12 @@ import type { Platform } from '../platform.ts';
 export function checkSilentSeeds(platform: Platform, instance: NodeInstance): void {
   if (platform.isListening === undefined) return;
   const check = async (seed: Address): Promise<void> => {
-    if ((await platform.isListening?.(seed)) || instance.phase !== 'running') return;
-    instance.command('join', (protocol, env) => protocol.handleAbsentSeed(env, seed));
+    const isListening = await platform.isListening?.(seed);
+    if (instance.phase !== 'running') return;
+    instance.command('join', (protocol, env) => {
+      if (!isListening) protocol.handleAbsentSeed(env, seed);
+      else if (platform.waitsForBusySeeds) protocol.noteBusySeed(seed);
+    });
   };
   const cancel = platform.after(REPLY_MS, () => {
     for (const seed of instance.protocol.silentSeeds.slice(0, CHECKS_MAX)) void check(seed);

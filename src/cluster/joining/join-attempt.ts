@@ -176,6 +176,8 @@ export class JoinAttempt implements SeedsListener {
   /** Starts the timeouts now, because loading a large data directory takes seconds. */
   #startTimeouts(instance: NodeInstance): void {
     const { retry, startAloneAfterMs, timeoutMs } = this.#options;
+    if (this.#platform.waitsForBusySeeds)
+      this.#after(BUSY_CHECK_MS, () => checkSilentSeeds(this.#platform, instance));
     if (startAloneAfterMs !== undefined) {
       this.#after(startAloneAfterMs, () => this.#startAlone(instance));
     }
@@ -414,6 +416,8 @@ const RESOLVE_WAIT_MS = 1000;
 const RESOLVE_WAIT_MS_MAX = 10_000;
 /** Interval of further attempts to start alone, because a seed that answered can fail. */
 const START_ALONE_RETRY_MS = 1000;
+/** Half of the time after which a node starts alone by default. */
+const BUSY_CHECK_MS = 1000;
 const REPORT_WAIT_MS_MAX = 600_000;
 /** Seeds in an error message. */
 const SEEDS_LISTED = 8;

@@ -57,8 +57,12 @@ class JoinDeadline {
     });
     const result = await Promise.race([instance.synced, this.#passed, aborted]);
     stopListening();
-    if (result === 'passed') {
-      logger.warn('joined, but the state and map of the cluster are still arriving');
-    }
+    if (result !== 'passed') return;
+    const [seed] = instance.protocol.silentSeeds;
+    const cause = seed === undefined ? '' : `, because ${seed} does not answer`;
+    logger.warn(
+      `joined, but the state and map of the cluster are still arriving${cause}: ` +
+        'await cluster.synced before you write defaults for missing keys',
+    );
   }
 }

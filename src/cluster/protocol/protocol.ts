@@ -81,6 +81,11 @@ export class HearsayProtocol
     this.view.seedReplies?.handleAbsence(env, seed);
   }
 
+  /** Waits longer for the entries of a silent seed, because a process listens there. */
+  noteBusySeed(seed: Address): void {
+    this.view.seedReplies?.noteListening(seed);
+  }
+
   /** Also removes the entries that are no longer trusted. */
   override setIdentity(env: HearsayEnv, identity: Identity): TrustChange {
     const { members } = super.setIdentity(env, identity);

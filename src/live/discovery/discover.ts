@@ -24,6 +24,8 @@ export interface Discovery {
   readonly type: Plan['type'];
   /** Why this source was chosen, such as "HEARSAY_JOIN is set". */
   readonly why: string;
+  /** The options of the call, without the chosen ones. */
+  readonly given: DiscoveryOptions;
 }
 
 /** @throws HearsayError like `joinCluster` */
@@ -53,6 +55,7 @@ export function discover(
     source,
     type: plan.type,
     why: plan.why,
+    given,
   };
 }
 

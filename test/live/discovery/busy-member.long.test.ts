@@ -1,0 +1,60 @@
+/** Processes that start while the only member with the map has a blocked event loop. */
+import { randomUUID } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { describe, expect, test, type TestContext } from 'vitest';
+import { AppProcess } from '../../support/app-process.ts';
+import { root } from '../../support/ensure-built.ts';
+
+const SCRIPT = `
+import { joinCluster } from '${root}dist/bundle/entries/hearsay.js';
+console.log('joins');
+const cluster = await joinCluster(JSON.parse(process.argv[1]));
+await cluster.synced;
+if (!cluster.map.has('owner')) await cluster.map.set('owner', process.pid);
+console.log('owner', cluster.map.get('owner'));
+`;
+
+async function pausedMember({ onTestFinished }: TestContext) {
+  const common = { oneMachine: true, cluster: randomUUID() };
+  const start = (options = {}): AppProcess => {
+    const argument = JSON.stringify({ ...common, ...options });
+    const app = new AppProcess(['--input-type=module', '--eval', SCRIPT, argument]);
+    onTestFinished(async () => app.kill());
+    return app;
+  };
+  const first = start();
+  await ownerAt(first);
+  first.child.kill('SIGSTOP');
+  return { first: first.child, start };
+}
+
+async function ownerAt(app: AppProcess): Promise<number> {
+  return Number((await app.line(/^owner (\d+)/))[1]);
+}
+
+describe.concurrent('beside a member that does not answer', () => {
+  test.for([1, 3])('%i new processes wait for its map', async (count, context) => {
+    const { first, start } = await pausedMember(context);
+    const apps = Array.from({ length: count }, () => start());
+    for (const app of apps) await app.line(/^joins/);
+    await sleep(6000);
+    first.kill('SIGCONT');
+    for (const app of apps) expect(await ownerAt(app)).toBe(first.pid);
+  });
+
+  test('the join ends with a warning, and `synced` waits longer', async (context) => {
+    const { first, start } = await pausedMember(context);
+    const app = start();
+    await app.line(/still arriving, because 127\.0\.0\.1:\d+ does not answer/);
+    first.kill('SIGCONT');
+    expect(await ownerAt(app)).toBe(first.pid);
+  });
+
+  test.for([{}, { startAloneAfterMs: 500 }])('the wait ends: %o', async (options, context) => {
+    const app = (await pausedMember(context)).start(options);
+    expect(await ownerAt(app)).toBe(app.child.pid);
+    await app.line(/which runs but does not answer/);
+    const hasWaited = app.lines.some((line) => line.includes('still arriving'));
+    expect(hasWaited).toBe(options.startAloneAfterMs === undefined);
+  });
+});
