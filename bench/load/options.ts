@@ -20,7 +20,7 @@ export const LOAD_USAGE = `With one of these options, only --save writes the res
   --sites NAME,…    lock-faults, lock-recovery: ${Object.keys(SITES).join(', ')}
   --members N,…     event-scale, locks: numbers of processes
   --rounds N        brokers, event-scale, locks: rounds after the warm-up (15, 5, 7);
-                    pm2: rounds (5); lock-recovery: trials (3)
+                    pm2: rounds (5); lock-recovery: trials (3); released: pairs
   --seconds N       length of a round (2; brokers 0.5), or of soak and lock-faults (600),
                     or of lock-idle (60)
   --profile FOLDER  brokers, event-scale, locks, soak: writes a CPU profile of each process`;

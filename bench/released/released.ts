@@ -9,7 +9,7 @@ import type { Costs, LoadName } from './released-peer.ts';
 
 const RATIO_MAX = 1.05;
 
-export function* released({ quick }: BenchOptions): Iterable<Measurement> {
+export function* released({ quick, rounds }: BenchOptions): Iterable<Measurement> {
   if (!RELEASE_WITH_LOCKS.isIn(process.cwd())) {
     const measured = 'not measured: run `git fetch --unshallow`';
     yield { what: 'comparison with the release', on: 'a clone without it', measured, target: '–' };
@@ -20,7 +20,7 @@ export function* released({ quick }: BenchOptions): Iterable<Measurement> {
   const library = { now: join(now, 'hearsay.js'), old: join(old, 'cluster', 'index.js') };
   const lab = { now: join(now, 'lab.js'), old: join(old, 'lab', 'index.js') };
   // Single pairs differ by a quarter on a shared machine. All loads together take 14 minutes.
-  const pairs = (count: number): number => (quick ? 2 : count);
+  const pairs = (count: number): number => rounds ?? (quick ? 2 : count);
   yield* compare('a new process', pairs(61), library, 'import-peer');
   yield* compare('1,000 simulated nodes', pairs(31), lab, 'released-peer', 'simulator', 1000);
   yield* compare('100 simulated nodes', 1, lab, 'released-peer', 'detection', 100);

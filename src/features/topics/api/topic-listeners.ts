@@ -1,6 +1,3 @@
-/** @param bytes size of the encoded value */
-export type SizedListener = (notice: TopicNotice<unknown>, bytes: number) => unknown;
-
 /** Listeners of all topics. They stay when the node leaves and joins again. */
 import { EMPTY_KEY } from '../published-event.ts';
 import { valuesOf } from '../event-pack.ts';
@@ -9,6 +6,9 @@ import { fromValue } from '../../kit/content.ts';
 import type { TopicNotice } from './topic-notice.ts';
 import type { FeatureHandle } from '../../kit/feature-handle.ts';
 import type { TopicFeature } from '../protocol.ts';
+
+/** @param bytes size of the encoded value */
+export type SizedListener = (notice: TopicNotice<unknown>, bytes: number) => unknown;
 
 export class TopicListeners {
   readonly #handle: FeatureHandle<TopicFeature>;
