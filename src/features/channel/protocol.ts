@@ -404,7 +404,8 @@ export class Channels {
     remote.hasFailed = false;
     remote.relay = undefined;
     remote.isRelayReported = false;
-    remote.isOpen = remote.release === 'current';
+    // A current member sends batches of the older type until it knows the release of this node.
+    remote.isOpen = remote.release === 'current' && remote.readsLarge !== undefined;
     if (remote.isOpen) remote.openingUntilMs = -Infinity;
   }
 
