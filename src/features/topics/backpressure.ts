@@ -45,23 +45,24 @@ export function notePressure(topics: TopicContext, link: OverlayLink, now: numbe
   link.ackDueMs = Math.min(link.ackDueMs, now + (hasChanged ? REPORT_DELAY_MS : FADE_MS / 5));
 }
 
+/** True if a link or a queue behind it is full, and its member is neither slow nor stalled. */
+export function holdsPublishers(link: OverlayLink, level: FillLevel, now: number): boolean {
+  const share = Math.max(fullness(link, level.bytesMax), remoteFullness(link, now));
+  return share >= level.share && link.progress.rules.holdsPublishers;
+}
+
 /**
- * True if a link that holds publishers is full, or more than half of those that carry the events of
- * this node. Slow and stalled links count there, because the cause may be this node.
+ * True if more than half of the links are full that carry the events of this node. Slow and stalled
+ * links count, because the cause may be this node.
  */
-export function mustPublisherWait(
+export function areMostFull(
   links: Iterable<OverlayLink>,
   ownTree: BroadcastTree,
   { share, bytesMax }: FillLevel,
-  now: number,
 ): boolean {
   let majority = 0;
-  for (const link of links) {
-    const isFull = fullness(link, bytesMax) >= share;
-    if ((isFull || remoteFullness(link, now) >= share) && link.progress.rules.holdsPublishers)
-      return true;
-    if (ownTree.isEager(link.index)) majority += isFull ? 1 : -1;
-  }
+  for (const link of links)
+    if (ownTree.isEager(link.index)) majority += fullness(link, bytesMax) >= share ? 1 : -1;
   return majority > 0;
 }
 

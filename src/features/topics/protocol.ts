@@ -103,6 +103,7 @@ export class TopicFeature implements Feature {
     // The queues change only when events are put into them.
     if (!hasRoom && !this.#publisher.hasUnsent) this.#publishBackpressure.checkRoom(env);
     const seq = this.#publisher.publish(env, event);
+    this.#publishBackpressure.notePublished(event.body.length);
     if (!this.#publisher.hasUnsent) this.#flush(env);
     return seq;
   }
@@ -244,6 +245,8 @@ export class TopicFeature implements Feature {
     // In a mesh nobody forwards its events, and the first announcements may be lost.
     const ended = wasLive && !isLiveNow ? this.#origins.get(before.nodeId) : undefined;
     if (ended !== undefined && this.#overlay.isMesh) this.#sender.announce(env, ended, env.self);
+    if (after?.status === 'alive' && before?.nodeId === after.nodeId && before.status !== 'alive')
+      this.#topics.grace = 1;
     if (isLiveNow && !wasLive && before !== undefined) {
       this.#overlay.noteReturned(after.peer);
       this.#origins.keepOwn();

@@ -6,7 +6,7 @@ import { degreeTarget } from './overlay/active-view-policy.ts';
 import { Alarm, HearsayError, coverageMark } from '../../core/index.ts';
 import { eventCount } from './event-pack.ts';
 import { type TopicEnv, Timer } from './env.ts';
-import { isHeldByRemote, mustPublisherWait, queueShare } from './backpressure.ts';
+import { areMostFull, holdsPublishers, isHeldByRemote, queueShare } from './backpressure.ts';
 import { FILL_LEVELS, type FillLevel } from './backpressure.ts';
 import type { LinkSender } from './overlay/link-sender.ts';
 import type { OriginLog } from './origin-log.ts';
@@ -40,6 +40,10 @@ export class PublishBackpressure {
     return !isFull;
   }
 
+  notePublished(bytes: number): void {
+    if (this.#topics.grace > 0) this.#topics.grace -= queueShare(1 / GRACE_QUEUES, bytes);
+  }
+
   /** Call it after links have sent events. */
   emitDrainedIfRoom(env: TopicEnv): void {
     if (!this.#isWaiting || this.#isFull(env, FILL_LEVELS.resume)) return;
@@ -62,7 +66,7 @@ export class PublishBackpressure {
   }
 
   #isFull(env: TopicEnv, level: FillLevel): boolean {
-    const { origins, overlay, view } = this.#topics;
+    const { grace, origins, overlay, view } = this.#topics;
     const { own } = origins;
     // No member takes events from a node that has announced that it leaves.
     if (view.selfSlot >= 0 && !view.roster.isLive(view.selfSlot)) return true;
@@ -72,7 +76,10 @@ export class PublishBackpressure {
     const lacksLinks =
       level === FILL_LEVELS.refuse ? overlay.degree === 0 : overlay.isIncomplete(env.now);
     if (lacksLinks && unofferedShare(own, level.bytesMax) >= level.share) return true;
-    return mustPublisherWait(overlay.links(), own.tree, level, env.now);
+    if (areMostFull(overlay.links(), own.tree, level)) return true;
+    if (level === FILL_LEVELS.refuse && grace > 0) return false;
+    for (const link of overlay.links()) if (holdsPublishers(link, level, env.now)) return true;
+    return false;
   }
 }
 
@@ -89,4 +96,6 @@ function unofferedShare({ log, offeredTo }: OriginLog, bytesMax: number): number
 
 export const QUEUE_FULL_TEXT =
   'publish: the send queue is full: give { wait: true }, or await drained() and publish again';
+/** The grace lasts for 8,192 events or 6 MiB, which is a quarter of what a publisher keeps. */
+const GRACE_QUEUES = 8;
 const CHECK_INTERVAL_MS = 50;

@@ -21,6 +21,11 @@ export class TopicContext {
   laggingLog: OriginLog | undefined;
   /** Time at which that log has last got new events. */
   catchingUpMs = -Infinity;
+  /**
+   * 1 after a member was away, and falls with each own event. Above 0, that member may still be
+   * catching up, which is no reason to refuse calls that cannot wait.
+   */
+  grace = 0;
   readonly #warnings = new ReportLimit(WARNING_INTERVAL_MS);
 
   constructor(view: MembershipView, channels: Channels) {

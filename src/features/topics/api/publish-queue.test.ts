@@ -41,6 +41,30 @@ test.each([
   for (const got of received) expect(got.join()).toBe(numbers(count).join());
 });
 
+test('large events wait for channels that are slow to open', async () => {
+  const { received, topic, world } = await start(3);
+  const value = new Uint8Array(100_000);
+  for (const node of ['n1', 'n2', 'n3']) world.apply({ type: 'tcp-port', node, is: 'rejects' });
+  for (let i = 0; i < 500; i++) void topic.publish(value, WAIT);
+  await world.run(1700);
+  for (const node of ['n1', 'n2', 'n3']) world.apply({ type: 'tcp-port', node, is: 'sound' });
+  await world.run(15_000);
+  for (const got of received) expect(got.join()).toBe(numbers(500).join());
+});
+
+test.each([3000, 10_000])('no call is refused after a pause of %i ms', async (pauseMs) => {
+  const { received, topic, world } = await start(3);
+  const calls = [];
+  for (let ms = -500; ms < pauseMs + 2000; ms += 2) {
+    if (ms === 0) world.apply({ type: 'pause', node: 'n3' });
+    if (ms === pauseMs) world.apply({ type: 'resume', node: 'n3' });
+    for (let i = 0; i < 4; i++) calls.push(topic.publish(TEXT).catch(() => {}));
+    await world.run(2);
+  }
+  await world.run(5000);
+  for (const got of received) expect(got.join()).toBe(numbers(calls.length).join());
+});
+
 test('waiting calls keep their order and their values, and others are refused', async () => {
   const { nodes, settle, topic } = await start(2);
   const values: unknown[] = [];

@@ -70,6 +70,7 @@ export class LinkMonitor implements OverlayListener {
     const silentCarrier = this.#silentCarrier(env, link);
     progress.noteFullness(remoteFullness(link, env.now));
     if (progress.checkPace()) this.#topics.warnOf(env, link.peer, 'slow');
+    if (progress.state === 'held') this.#topics.grace = 1; // For a second by now.
     progress.checkSilence(silentCarrier);
     const isHeld = progress.state === 'held';
     if (isHeld ? progress.isHeldTooLong : sendWindow.silentMs(env.now) > BROKEN_MS) {

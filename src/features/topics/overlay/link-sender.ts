@@ -155,12 +155,14 @@ export class LinkSender {
   }
 
   /** True if the next event is too large for a packet, and must not be announced yet. */
-  #isHeldBack({ now }: TopicEnv, { backlog, fetchedMs, peer }: OverlayLink): boolean {
+  #isHeldBack(env: TopicEnv, { backlog, fetchedMs, peer }: OverlayLink): boolean {
+    const { channels } = this.#topics;
     const { origin, ranges } = backlog.head!;
     const item = origin.log.get(ranges[0]!.from);
     if (item === undefined || item.bytes <= this.#packetBytesMax * (item.last - item.seq + 1))
       return false;
-    return fetchedMs > now + FETCH_LEAD_MS || this.#topics.channels.isOpening(peer, now);
+    if (isLarge(item) && channels.wayForLarge(env, peer) === 'wait') return true;
+    return fetchedMs > env.now + FETCH_LEAD_MS || channels.isOpening(peer, env.now);
   }
 
   #isPacketDue(env: TopicEnv, link: OverlayLink, carriesEvents: boolean): boolean {
@@ -247,8 +249,8 @@ export class LinkSender {
       link.backlog.advance(origin, item, part.last);
       link.progress.noteSent(loadOf(part, carrier));
       this.#counters.payloads[path] += eventCount(event);
-      // Publishers do not wait for a member that may have no way to fetch a large event.
-      if (event.form === 'named' && !isLarge(part))
+      // Publishers do not wait for a member that has no way to fetch a large event.
+      if (event.form === 'named' && (!isLarge(part) || this.#topics.channels.isRelayed(link.peer)))
         link.fetchedMs = Math.max(link.fetchedMs, env.now) + part.bytes / FETCH_BYTES_PER_MS;
     }
     return true;
