@@ -33,21 +33,22 @@ async function ownerAt(app: AppProcess): Promise<number> {
 }
 
 describe.concurrent('beside a member that does not answer', () => {
-  test.for([1, 3])('%i new processes wait for its map', async (count, context) => {
+  test('a new process waits for its map', async (context) => {
     const { first, start } = await pausedMember(context);
-    const apps = Array.from({ length: count }, () => start());
-    for (const app of apps) await app.line(/^joins/);
+    const app = start();
+    await app.line(/^joins/);
     await sleep(6000);
     first.kill('SIGCONT');
-    for (const app of apps) expect(await ownerAt(app)).toBe(first.pid);
+    expect(await ownerAt(app)).toBe(first.pid);
   });
 
   test('the join ends with a warning, and `synced` waits longer', async (context) => {
     const { first, start } = await pausedMember(context);
-    const app = start();
-    await app.line(/still arriving, because 127\.0\.0\.1:\d+ does not answer/);
+    const apps = [start(), start(), start()];
+    for (const app of apps) await app.line(/still arriving/);
+    expect(apps.flatMap(({ lines }) => lines).join()).toMatch(/127\.0\.0\.1:\d+ does not answer/);
     first.kill('SIGCONT');
-    expect(await ownerAt(app)).toBe(first.pid);
+    for (const app of apps) expect(await ownerAt(app)).toBe(first.pid);
   });
 
   test.for([{}, { startAloneAfterMs: 500 }])('the wait ends: %o', async (options, context) => {

@@ -122,11 +122,12 @@ export class InitialSync {
     const { roster } = this.#view;
     const isServerLive = this.#server !== undefined && roster.isLivePeer(this.#server);
     const server = isServerLive ? this.#server : undefined;
-    const { hasBusySeed, seniors } = this.#replies;
+    const { askedMs, hasBusySeed, seniors } = this.#replies;
     const senior = seniors.find((peer) => roster.isLivePeer(peer));
     // It has joined before this node, so such waits cannot form a circle, and need no limit.
     if (senior !== undefined && senior === server && this.#replies.wasMember(senior))
       this.#progressMs = env.now;
+    if (hasBusySeed && env.now - askedMs < BUSY_MS_MAX) this.#progressMs = env.now;
     const isWaiting = this.#isWaiting(env);
     // A silent seed may be the only one with the entries.
     if (isWaiting && seniors.length === 0 && (this.#server !== undefined || hasBusySeed)) return;
@@ -148,10 +149,9 @@ export class InitialSync {
   }
 
   #hasPatience({ now }: StateEnv): boolean {
-    const { askedMs, hasBusySeed, seniors } = this.#replies;
+    const { askedMs, seniors } = this.#replies;
     const hasSenior = seniors.some((peer) => this.#view.roster.isLivePeer(peer));
-    const silenceMs = hasBusySeed ? BUSY_MS_MAX : SILENCE_MS_MAX;
-    return now - Math.max(this.#progressMs, askedMs) < (hasSenior ? SENIOR_MS_MAX : silenceMs);
+    return now - Math.max(this.#progressMs, askedMs) < (hasSenior ? SENIOR_MS_MAX : SILENCE_MS_MAX);
   }
 
   #mayAnswer(env: StateEnv, to: Peer): boolean {
@@ -189,8 +189,8 @@ const RETRY_MS = 250;
 const CHECK_MS = 20;
 /** Wait for a silent seed. A single node without `name` waits as long before it starts alone. */
 const SILENCE_MS_MAX = 2000;
-/** Wait for a silent seed whose process runs. Its connection is given up after 20 s. */
-const BUSY_MS_MAX = 18_000;
+/** Further wait if the process of that seed runs. Its connection is given up after 20 s. */
+const BUSY_MS_MAX = 16_000;
 /** Wait for a senior seed that is not synced. It ends, because seeds can form a circle. */
 const SENIOR_MS_MAX = 5000;
 /** Further nodes repeat their comparisons. */
