@@ -16,9 +16,9 @@ export function* released({ quick, rounds }: BenchOptions): Iterable<Measurement
     return;
   }
   const now = join(process.cwd(), 'dist', 'bundle', 'entries');
-  const old = join(RELEASE_WITH_LOCKS.build(process.cwd()), 'dist', 'bundle');
-  const library = { now: join(now, 'hearsay.js'), old: join(old, 'cluster', 'index.js') };
-  const lab = { now: join(now, 'lab.js'), old: join(old, 'lab', 'index.js') };
+  const old = join(RELEASE_WITH_LOCKS.build(process.cwd()), 'dist', 'bundle', 'entries');
+  const library = { now: join(now, 'hearsay.js'), old: join(old, 'hearsay.js') };
+  const lab = { now: join(now, 'lab.js'), old: join(old, 'lab.js') };
   // Single pairs differ by a quarter on a shared machine. All loads together take 14 minutes.
   const pairs = (count: number): number => rounds ?? (quick ? 2 : count);
   yield* compare('a new process', pairs(61), library, 'import-peer');

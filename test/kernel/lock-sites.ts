@@ -1,6 +1,6 @@
 /** The places where processes use locks: each referee, and voters with DNS. All use namespaces. */
 import { randomBytes } from 'node:crypto';
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { PostgresServer } from '../adapters/postgres-server.ts';
@@ -96,8 +96,8 @@ class OneMachine extends Site {
       deleteRecord: async () => {
         const [cluster] = readdirSync(home);
         const record = readdirSync(join(home, cluster!)).find((name) => name.startsWith('referee'));
-        // The leader may be writing into the folder.
-        rmSync(join(home, cluster!, record!), { recursive: true, force: true, maxRetries: 5 });
+        // A removal would fail while the leader writes into the folder.
+        renameSync(join(home, cluster!, record!), mkdtempSync(join(this.folder, 'lost-')));
       },
     };
   }
