@@ -45,6 +45,10 @@ export async function joinCluster(options: DiscoveryOptions = {}): Promise<Clust
   if (options?.secret !== undefined && options.secretFile !== undefined) {
     throw new UsageError('BAD_OPTION', 'secret: give `secret` or `secretFile`, not both');
   }
+  if (options?.name !== undefined && options.oneMachine !== undefined) {
+    const text = 'oneMachine: a node with `name` finds others only by `seeds`: remove `name`';
+    throw new UsageError('BAD_OPTION', text);
+  }
   const { cluster, options: chosen } = createNode(options);
   try {
     await cluster.join({ signal: options.signal });

@@ -421,7 +421,7 @@ export class StateFeature implements Feature {
     }
     if (!this.#largeValues.put(env, content, isOwnState)) {
       const text = `large values have no room for ${bytes.length} B: at most ${valuesBytesMax} B`;
-      throw new UsageError('DATA_FULL', text);
+      throw new UsageError('DATA_FULL', `${text} (tuning.valuesBytesMax), so ${key} was not set`);
     }
     return large;
   }
