@@ -194,3 +194,7 @@ test('events are written to the logger', async () => {
     'this node knows no other live member',
   ]);
 });
+
+test('`oneMachine` beside a name is refused with the cause', async () => {
+  await expect(joinCluster({ name: 'a', oneMachine: true })).rejects.toThrow(/remove `name`/);
+});

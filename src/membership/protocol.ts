@@ -524,9 +524,7 @@ export abstract class MembershipProtocol<M extends Message> {
   }
 
   holdings(): ResourceUsage[] {
-    const { features, self } = this.view;
-    const own = resourceUsage(this.#countedParts);
-    return own.concat(features?.resourceUsage() ?? [], self.signer?.resourceUsage() ?? []);
+    return resourceUsage(this.#countedParts);
   }
 
   get gossipRounds(): number {

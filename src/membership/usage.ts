@@ -68,8 +68,9 @@ export function resourceCounts(parts: CountedParts): ResourceCounts {
   };
 }
 
-/** The same numbers with their limits, without those of the features. */
+/** The same numbers with their limits. */
 export function resourceUsage(parts: CountedParts): ResourceUsage[] {
+  const { features, self } = parts.view;
   const counts = itemCounts(parts);
   return [
     { what: 'suspicions', count: counts.suspicions, countMax: counts.members },
@@ -79,6 +80,8 @@ export function resourceUsage(parts: CountedParts): ResourceUsage[] {
     { what: 'join requests', count: counts.admissions, countMax: PENDING_JOINS_MAX },
     { what: 'buffered updates', count: counts.told, countMax: BUFFERED_UPDATES_MAX },
     { what: 'recent streams', count: counts.dialled, countMax: RECENT_DIALS_MAX },
+    ...(features?.resourceUsage() ?? []),
+    ...(self.signer?.resourceUsage() ?? []),
   ];
 }
 

@@ -244,7 +244,8 @@ function tooManyError(label: string, leaseMs = LEASE_MS): HearsayError {
 }
 
 const RESERVED =
-  'its holder has crashed or blocks its event loop: wait, and choose `leaseMs` no longer than needed';
+  'its holder has crashed or blocks its event loop: wait, and choose `leaseMs` ' +
+  'no longer than needed';
 const SHORTENED =
   `lock: the lease is ${LEASE_MS} ms instead of \`leaseMs\`, because the leader is of an earlier ` +
   'release or setting, or discovery does not list this process: finish the deploy, or use a ' +
