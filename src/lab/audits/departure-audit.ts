@@ -4,6 +4,7 @@
  */
 import type { HeldEntry, NodeId, Peer } from '../../core/index.ts';
 import type { HearsayEvent } from '../../cluster/protocol/features.ts';
+import { SERVICE_PREFIX } from '../../features/services/instance.ts';
 import type { Undelivered } from '../../membership/events.ts';
 import type { Checker, Observed, Report } from '../../sim/checkers/checker.ts';
 import type { HearsaySimulationHost, HearsaySimulation } from '../systems/hearsay-simulation.ts';
@@ -78,6 +79,8 @@ export class DepartureAudit implements Checker {
       const isOwn = entry.isOwn || (entry.owner === undefined && written.has(entry.key));
       if (!isOwn || reported.has(entry.key) || undelivered.tags) continue;
       if (entry.isOwn && (isReplaced || hasGivenWay)) continue;
+      // Its services end with it, so `undelivered` leaves them out.
+      if (entry.isOwn && entry.key.startsWith(SERVICE_PREFIX)) continue;
       if (ranks.some((byName) => (byName.get(nameOf(entry)) ?? '') >= entry.rank)) continue;
       this.#violations.add(by, `it left, but no other member has ${nameOf(entry)}`);
     }

@@ -115,6 +115,8 @@ export class Programs {
   atRest(run: Observed): Program[][] {
     const calmMs = run.elapsedMs - Math.max(run.quietSinceMs ?? Infinity, this.#usedMs);
     if (this.#byHost.size === 0 || calmMs < CALM_MS) return [];
+    // A leave ends the quiet time of the run only when the node stops.
+    if ([...this.#byHost.values()].some(({ phase }) => phase === 'leaving')) return [];
     const clusters = new Map(membersFor(run, CALM_MS).map(({ cluster, name }) => [name, cluster]));
     return Array.from(new Set(clusters.values()), (cluster) =>
       this.running.filter(({ host }) => clusters.get(host.name) === cluster),
