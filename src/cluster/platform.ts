@@ -51,7 +51,7 @@ export interface Platform extends LockPlatform {
   ): () => void;
   /** Resolves soon: true if a process has this TCP port, even a busy one. Optional. */
   isListening?(address: Address): Promise<boolean>;
-  /** True unless the program has said how long it waits for silent seeds. Optional. */
+  /** False if the node only looks, or the program has set the wait for silent seeds. Optional. */
   readonly waitsForBusySeeds?: boolean;
   /** Reports at intervals why a certificate is not valid, or that it is. Returns its stop. */
   watchCredentials?(report: (of: 'tls' | 'identity', why: string | undefined) => void): () => void;

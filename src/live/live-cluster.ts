@@ -95,7 +95,8 @@ export class LiveCluster implements Platform {
     this.#discovery = discovery;
     const options = withSecretOfFile(checkOptions(given));
     this.options = options;
-    this.waitsForBusySeeds = (discovery?.given ?? options).startAloneAfterMs === undefined;
+    this.waitsForBusySeeds =
+      !isObserver(options) && (discovery?.given ?? options).startAloneAfterMs === undefined;
     this.#binds = [options.bind].flat().map((text) => parseBind(text));
     this.#lastBinds = this.#binds;
     this.#sharesPort = discovery?.source.sharesPort === true;
