@@ -54,6 +54,10 @@ import { LockNode, type LockInfo, type LockStatus } from '../features/locks/api/
 import type { Lease } from '../features/locks/api/lock-queue.ts';
 import { LocksApi, type LockOptions, type Singleton } from '../features/locks/api/locks.ts';
 import type { SingletonSteps, SingletonWork } from '../features/locks/api/singleton-loop.ts';
+import type { Cache } from '../features/cache/api/cache.ts';
+import { Caches } from '../features/cache/api/caches.ts';
+import type { CacheOptions } from '../features/cache/api/options.ts';
+import { cacheFeature } from '../features/cache/index.ts';
 import { RefereeCalls } from './referee-calls.ts';
 import { locksFeature } from '../features/locks/index.ts';
 import { Offers } from '../features/services/api/offers.ts';
@@ -84,6 +88,7 @@ export class Cluster implements AsyncDisposable {
   readonly #live: LiveMembers;
   readonly #stacks = new RateLimit(STACKS_PER_SECOND_MAX);
   readonly #send: SendApi;
+  readonly #caches: Caches;
   readonly #runOnce: RunOnceApi;
   readonly #lockNode: LockNode;
   readonly #locks: LocksApi;
@@ -109,6 +114,7 @@ export class Cluster implements AsyncDisposable {
     this.#topicListeners = new TopicListeners(this.#topics);
     this.#publishQueue = new PublishQueue(this.#topics);
     this.#send = new SendApi(new FeatureHandle(node, sendFeature), platform.builtInHandlers);
+    this.#caches = new Caches(this, new FeatureHandle(node, cacheFeature));
     this.#lockNode = new LockNode(new FeatureHandle(node, locksFeature), platform, node);
     this.#locks = new LocksApi(this.#lockNode);
     const { referee, cluster = OPTION_DEFAULTS.cluster } = options;
@@ -505,6 +511,15 @@ export class Cluster implements AsyncDisposable {
   /** Says whether locks can be granted, and if not, why. Sends nothing. */
   get lockStatus(): LockStatus {
     return this.#lockNode.status();
+  }
+
+  /**
+   * Returns the cache of this name, which all members that open it share.
+   *
+   * @throws UsageError NOT_PERMITTED, or BAD_OPTION, also if it is open with other options
+   */
+  cache<T = unknown>(name: string, options?: CacheOptions): Cache<T> {
+    return this.#caches.open(name, options) as Cache<T>;
   }
 
   /**

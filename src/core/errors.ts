@@ -48,10 +48,11 @@ export const ERROR_CODES = {
   DATA_DIR_FOREIGN: 'The data directory belongs to another node or cluster.',
   DATA_DIR_UNUSABLE: 'The data directory cannot be read or written.',
   NO_SUCH_KEY: 'This key of the state or the map has no value.',
-  KEY_UNUSABLE: 'A key of the state or the map must be text of 1 to 256 bytes.',
+  KEY_UNUSABLE:
+    'A key of the state or the map must be text of 1 to 256 bytes, of a cache to 1,024.',
   VALUE_UNUSABLE:
     'A value must be a Uint8Array or JSON. JSON has no undefined, NaN or Map, for example.',
-  VALUE_TOO_LARGE: 'A value exceeds the size limit of an entry of the state or the map.',
+  VALUE_TOO_LARGE: 'A value exceeds the size limit of an entry of the state, the map or a cache.',
   DATA_FULL: 'The state of this node, the shared map or the queue of writes is full.',
   QUERY_TOO_LARGE: 'The payload of a query, or an answer to it, exceeds 64 kB.',
   TOO_MANY_QUERIES: 'This node has too many open queries. Wait until one is finished.',
@@ -81,6 +82,8 @@ export const ERROR_CODES = {
   LOCK_NESTED: 'A lock was taken inside itself, where it would wait for ever.',
   TOO_MANY_LOCKS: 'The cluster holds 100,000 locks, or 128 with a lease of over a minute.',
   REFEREE_FAILED: 'The referee of the locks is down, slow or read-only, or refuses this process.',
+  LOAD_TIMEOUT: 'The loader of a cache has not ended within `timeoutMs`.',
+  LOAD_NESTED: 'The loader of a cache asks for its own key, where it would wait for ever.',
   JOB_TOO_OLD: 'The job was due more than 24 hours ago, so its voters have forgotten it.',
 } as const;
 

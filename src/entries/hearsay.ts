@@ -56,6 +56,9 @@ export {
 export type { ServiceInstance } from '../features/services/instance.ts';
 export type { Offer, OfferOptions } from '../features/services/api/offers.ts';
 export type { ServiceFilter, Services } from '../features/services/api/services.ts';
+export { Cache, type CacheStats, type Loader } from '../features/cache/api/cache.ts';
+export type { CacheOptions, EntryOptions } from '../features/cache/api/options.ts';
+export type { Confirmations } from '../features/cache/env.ts';
 export { Ring, type RingMove, type RingOptions } from '../features/ring/api.ts';
 export type { MembersChange } from '../membership/api/live-members.ts';
 export type { MessageHandler, ReceivedMessage, SendOptions } from '../features/send/api.ts';

@@ -35,11 +35,12 @@ export interface FeatureHooks {
   handleSendFailure(env: MembershipEnv, peer: Peer, token: number, why: SendFailure): void;
   /** This node has joined or rejoined. A feature that is created later is not told. */
   handleJoined(env: MembershipEnv): void;
-  /** Another member was added, changed or removed. */
+  /** Another member was added, changed or removed. `hasCrashed`: dead, and its port refuses. */
   handleMemberChange(
     env: MembershipEnv,
     before: Member | undefined,
     after: Member | undefined,
+    hasCrashed?: boolean,
   ): void;
   /** Starts anti-entropy with a member; `isJoining`: with a joining node that this node serves. */
   syncWith(env: MembershipEnv, to: Peer, isJoining: boolean): void;

@@ -19,7 +19,8 @@ export async function installProject(source: string, folder: string): Promise<vo
 export function addHearsay(folder: string): void {
   const target = join(folder, 'node_modules/hearsay');
   rmSync(target, { recursive: true, force: true });
-  for (const path of ['package.json', 'dist', 'node_modules/zod', 'node_modules/yaml']) {
+  const packages = ['lru-cache', 'yaml', 'zod'].map((name) => `node_modules/${name}`);
+  for (const path of ['package.json', 'dist', ...packages]) {
     cpSync(path, join(target, path), { recursive: true, dereference: true });
   }
 }

@@ -98,8 +98,10 @@ export class FeatureSet implements FeatureHooks {
     env: MembershipEnv,
     before: Member | undefined,
     after: Member | undefined,
+    hasCrashed?: boolean,
   ): void {
-    for (const feature of this.#created.values()) feature.handleMemberChange?.(env, before, after);
+    for (const feature of this.#created.values())
+      feature.handleMemberChange?.(env, before, after, hasCrashed);
   }
 
   syncWith(env: MembershipEnv, to: Peer, isJoining: boolean): void {

@@ -1,5 +1,6 @@
 /** The list of features, and the messages and events that follow from it. */
 import type { Env } from '../../core/index.ts';
+import { cacheFeature } from '../../features/cache/index.ts';
 import { ChannelCodec } from '../../features/channel/codec.ts';
 import type { Channels } from '../../features/channel/protocol.ts';
 import type { EventOf, MessageOf } from '../../features/kit/feature.ts';
@@ -17,6 +18,7 @@ export const FEATURES = [
   topicsFeature,
   queriesFeature,
   sendFeature,
+  cacheFeature,
   runOnceFeature,
   locksFeature,
 ];

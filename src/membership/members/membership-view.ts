@@ -246,7 +246,7 @@ export class MembershipView extends MemberList {
     if (isLive(status) && !(wasLive && before.address === after.address)) {
       this.#saveAddress(env, after.address);
     }
-    this.features?.handleMemberChange(env, before, after);
+    this.features?.handleMemberChange(env, before, after, isCrash(update));
     const { from, path } = source;
     const afterMs = suspectedAt === undefined ? 0 : env.now - suspectedAt;
     const own = from === env.self;

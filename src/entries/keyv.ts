@@ -1,0 +1,1 @@
+export { createKeyvStore, type KeyvStore, type KeyvStoreOptions } from '../adapters/keyv.ts';

@@ -1,0 +1,244 @@
+import { expect, test, vi } from 'vitest';
+import { withCode } from '../../../../test/support/with-code.ts';
+import { worldCluster } from '../../../../test/support/world-cluster.ts';
+import { SILENT } from '../../../core/logger.ts';
+import type { CacheOptions } from './options.ts';
+
+const KEYS = Array.from({ length: 20 }, (_, i) => `key${i}`);
+
+/** Three members with a cache, and `d`, which has not opened it. */
+async function caches(options?: CacheOptions) {
+  const warnings: string[] = [];
+  const logger = { ...SILENT, warn: (text: string) => void warnings.push(text) };
+  const all = await worldCluster(['a', 'b', 'c', 'd'], { logger });
+  const [a, b, c] = (['a', 'b', 'c'] as const).map((name) => all.nodes[name].cache('x', options));
+  await all.world.run(1000);
+  const slowly = (name: string, value: unknown, ms = 500) =>
+    vi.fn(async () => (await all.sleep(name, ms), value));
+  const fill = (value: unknown) =>
+    all.settle(...[a, b, c].flatMap((one) => KEYS.map((key) => one.getOrLoad(key, () => value))));
+  return { ...all, a, b, c, slowly, fill, warnings };
+}
+
+test('simultaneous misses on all members cause one load, and then hits', async () => {
+  const { a, b, c, settle, slowly } = await caches();
+  const load = slowly('a', { n: 1 });
+  const calls = [a, b, c].flatMap((one) => KEYS.map(() => one.getOrLoad('k', load)));
+  expect(await settle(...calls)).toEqual(calls.map(() => ({ n: 1 })));
+  expect(await b.getOrLoad('k', load)).toEqual({ n: 1 }); // Time stands still.
+  expect(load).toHaveBeenCalledTimes(1);
+  expect(b.stats).toMatchObject({ hits: 1, misses: 20, entries: 1 });
+});
+
+test('a member that opens the cache later gets the stored values and the running loads', async () => {
+  const { a, nodes, settle, slowly, world } = await caches();
+  await settle(...KEYS.map((key) => a.set(key, 1)));
+  for (const key of KEYS) void a.getOrLoad(`slow ${key}`, slowly('a', 1));
+  await world.run(100);
+  const d = nodes.d.cache('x');
+  const calls = KEYS.flatMap((key) => [
+    d.get(key),
+    d.getOrLoad(key, () => 2),
+    d.getOrLoad(`slow ${key}`, () => 2),
+  ]);
+  expect(new Set(await settle(...calls))).toEqual(new Set([1]));
+});
+
+test.each(['delete', 'deleteByTag', 'clear'] as const)(
+  '%s outdates a running load',
+  async (call) => {
+    const { a, b, c, settle, slowly, world } = await caches();
+    const early = b.getOrLoad('k', slowly('b', 'old'), { tags: ['k'] });
+    await world.run(100);
+    const [result] = await settle(a[call]('k'));
+    expect(result.confirmed.sort()).toEqual(['b', 'c', 'd']);
+    expect(await settle(early, b.getOrLoad('k', slowly('b', 'new', 900)))).toEqual(['old', 'new']);
+    expect(await settle(a.get('k'), b.get('k'), c.get('k'))).toEqual(['new', 'new', 'new']);
+  },
+);
+
+test('a tag deletes only its entries, and the result says if there were any', async () => {
+  const { a, b, settle } = await caches();
+  await settle(a.set('1', 1, { tags: ['t', 'u'] }), a.set('2', 2, { tags: ['u'] }));
+  expect(await settle(b.deleteByTag('t'), b.delete('3'))).toMatchObject([
+    { found: true },
+    { found: false },
+  ]);
+  expect(await settle(a.get('1'), a.get('2'))).toEqual([undefined, 2]);
+});
+
+test('after simultaneous calls of set, all members read the same one of the values', async () => {
+  const { a, b, c, settle } = await caches();
+  for (const key of KEYS) {
+    await settle(a.set(key, 'a'), b.set(key, 'b'), c.set(key, 'c'));
+    expect((await settle(a.get(key), b.get(key), c.get(key))).join()).toMatch(/^([abc]),\1,\1$/);
+  }
+});
+
+test('a member that is cut off is named, stops using old entries, and drops them later', async () => {
+  const { a, b, c, fill, settle, world, warnings } = await caches();
+  await fill('old');
+  world.partition([['c'], ['a', 'b', 'd']]);
+  expect(await settle(a.delete('key0'))).toMatchObject([{ unconfirmed: ['c'] }]);
+  await world.run(4000);
+  expect(await settle(c.get('key0'), b.get('key1'))).toEqual([undefined, 'old']);
+  await world.run(60_000);
+  expect(await settle(c.get('key0'), a.delete('z'))).toMatchObject([
+    undefined,
+    { unconfirmed: ['c'] },
+  ]);
+  expect([b.stats.isCutOff, c.stats.isCutOff]).toEqual([false, true]);
+  expect(warnings.join()).toMatch(/c did not confirm.*cache: no reply from/);
+  world.heal();
+  await world.run(60_000);
+  expect(await settle(a.get('key0'), c.get('key0'))).toEqual([undefined, undefined]);
+  expect([b.stats, c.stats]).toMatchObject([{ resets: 0 }, { resets: 1, isCutOff: false }]);
+});
+
+test('the last member keeps its entries when the others crash', async () => {
+  const { a, fill, world } = await caches();
+  await fill('old');
+  for (const name of ['b', 'c', 'd']) world.crash(name);
+  await world.run(30_000);
+  expect(await a.get('key0')).toBe('old');
+});
+
+test('callers load by themselves if the owner or the loading member hangs', async () => {
+  const { a, c, settle, slowly, world } = await caches();
+  for (const key of KEYS) void c.getOrLoad(key, slowly('c', 'c'));
+  await world.run(100);
+  world.pause('c', 20_000);
+  const startMs = world.elapsedMs;
+  const values = await settle(...KEYS.map((key) => a.getOrLoad(key, () => 'a')));
+  expect(new Set(values)).toEqual(new Set(['a']));
+  expect(world.elapsedMs - startMs).toBeLessThan(2500);
+});
+
+test('an error reaches its own caller, and a failing source gets two attempts', async () => {
+  const { a, b, settle } = await caches();
+  const error = new Error('down');
+  const fail = vi.fn(() => Promise.reject(error));
+  expect(
+    await settle(
+      a.getOrLoad('k', fail),
+      a.getOrLoad('k', () => 1),
+    ),
+  ).toEqual([error, 1]);
+  expect(await settle(...KEYS.map(() => b.getOrLoad('l', fail)))).toEqual(KEYS.map(() => error));
+  expect(fail).toHaveBeenCalledTimes(3);
+});
+
+test('an expired value stands in for a failed load, but a deleted one does not', async () => {
+  const { a, b, fill, settle, world } = await caches({ ttlMs: 1000, staleOnErrorMs: 10_000 });
+  const error = new Error('down');
+  const read = (key: string) => a.getOrLoad(key, () => Promise.reject(error));
+  await fill('old');
+  await world.run(2000);
+  await settle(b.delete('key1'));
+  expect(await settle(read('key0'), read('key1'), a.get('key0'))).toEqual([
+    'old',
+    error,
+    undefined,
+  ]);
+  await world.run(10_000);
+  expect(await settle(read('key0'))).toEqual([error]);
+});
+
+test('a loader that hangs or asks for its own key ends with an error', async () => {
+  const { a, settle, sleep } = await caches({ timeoutMs: 2000 });
+  let signal;
+  const hanging = a.getOrLoad('h', (load) => new Promise(() => (signal = load.signal)));
+  const nested = () => a.getOrLoad('n', nested);
+  const later = () => a.getOrLoad('l', async () => (await sleep('a', 1), later()));
+  const other = a.getOrLoad('o', () => a.getOrLoad('p', () => 1));
+  expect(await settle(hanging, nested(), later(), other)).toEqual([
+    'LOAD_TIMEOUT',
+    'LOAD_NESTED',
+    'LOAD_TIMEOUT',
+    1,
+  ]);
+  expect(signal.aborted).toBe(true);
+  expect(await settle(a.getOrLoad('h', () => 2))).toEqual([2]);
+});
+
+test('undefined is shared with those that wait, but only null is kept', async () => {
+  const { a, b, settle, slowly } = await caches();
+  const load = slowly('a', undefined);
+  expect(await settle(a.getOrLoad('k', load), b.getOrLoad('k', load))).toEqual([
+    undefined,
+    undefined,
+  ]);
+  expect(load).toHaveBeenCalledTimes(1);
+  await settle(a.getOrLoad('k', () => null));
+  expect(await settle(b.getOrLoad('k', load))).toEqual([null]);
+});
+
+test('dates and bytes arrive as they were, and a caller cannot change the stored value', async () => {
+  const { a, b, settle } = await caches();
+  const row = () => ({ text: new Date(1).toJSON(), list: [{ at: new Date(2) }], 7: 'é' });
+  await settle(a.set('row', row()), a.set('bytes', Uint8Array.of(1)));
+  for (let i = 0; i < 4; i++) {
+    const [value, bytes] = await settle(b.get('row'), b.get('bytes'));
+    expect([value, bytes]).toEqual([row(), Uint8Array.of(1)]);
+    value.list.pop().at.setTime(0);
+    bytes[0] = 2;
+  }
+});
+
+test('a value of 1 MiB is shared; a larger one is loaded locally, and never leaves an old one', async () => {
+  const { a, b, settle, warnings } = await caches();
+  const [largest, larger] = [0, 1].map((more) => new Uint8Array(2 ** 20 + more));
+  await settle(a.set('k', largest));
+  expect((await settle(b.get('k')))[0]).toHaveLength(2 ** 20);
+  expect(await settle(a.set('k', larger))).toEqual(['VALUE_TOO_LARGE']);
+  for (const value of await settle(
+    a.getOrLoad('k', () => larger),
+    b.getOrLoad('k', () => larger),
+  ))
+    expect(value).toHaveLength(2 ** 20 + 1);
+  expect(warnings.join()).toContain('1048577 bytes');
+});
+
+test('entries and their tags stay within bytesMax', async () => {
+  const { a, settle } = await caches({ bytesMax: 65_536 });
+  await settle(...Array.from({ length: 500 }, (_, i) => a.set(`k${i}`, i, { tags: [`t${i}`] })));
+  expect(a.stats.bytes).toBeLessThanOrEqual(65_536);
+  expect(a.stats.evictions).toBeGreaterThan(350);
+});
+
+test('wrong use has a code', async () => {
+  const { a, nodes, settle } = await caches();
+  const tags = Array.from({ length: 100_000 }, (_, i) => `t${i}`);
+  for (const key of ['k'.repeat(10_000), '', 7, '\ud800'])
+    expect(
+      new Set(
+        await settle(
+          a.get(key),
+          a.delete(key),
+          a.set(key, 1),
+          a.getOrLoad(key, () => 1),
+        ),
+      ),
+    ).toEqual(new Set(['KEY_UNUSABLE']));
+  for (const options of [{ tags }, { tags: 't' }, { ttl: 1 }, { ttlMs: 0 }, 60])
+    expect(await settle(a.getOrLoad('k', () => 1, options))).toEqual(['BAD_OPTION']);
+  expect(await settle(a.getOrLoad('k', () => new Map()))).toEqual(['VALUE_UNUSABLE']);
+  expect(nodes.a.cache('x')).toBe(a);
+  expect(() => nodes.a.cache('x', { ttlMs: 5 })).toThrow(withCode('BAD_OPTION'));
+  expect(() => nodes.a.cache('y', { bytesMax: 64 })).toThrow(withCode('BAD_OPTION'));
+});
+
+test('a leave delivers the last invalidation; then calls only load, until the next join', async () => {
+  const { a, b, fill, nodes, settle } = await caches();
+  await fill('old');
+  await settle(a.delete('key0'), nodes.a.leave());
+  expect(
+    await settle(
+      b.get('key0'),
+      a.getOrLoad('key1', () => 'new'),
+      a.clear(),
+    ),
+  ).toEqual([undefined, 'new', 'NOT_RUNNING']);
+  await settle(nodes.a.join());
+  expect(await settle(a.get('key1'))).toEqual(['old']);
+});

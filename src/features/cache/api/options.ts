@@ -1,0 +1,82 @@
+/** The options of caches and of their calls. */
+import { badArgument, checkCount, checkName, checkOptionNames } from '../../../core/arguments.ts';
+import { checkText, checkTimeout } from '../../../core/arguments.ts';
+import { textBytes, UsageError } from '../../../core/index.ts';
+import { KEY_BYTES_MAX, TAG_BYTES_MAX, TAGS_MAX, TTL_MS_MAX } from '../messages.ts';
+
+export interface CacheOptions {
+  /** Time for which an entry is used. No entry is kept for more than a day. Default: 10 minutes. */
+  readonly ttlMs?: number | undefined;
+  /** Memory for the entries in this process. Default: 64 MiB. */
+  readonly bytesMax?: number | undefined;
+  /** If a load fails, an entry that expired at most so long ago is returned. Default: 0. */
+  readonly staleOnErrorMs?: number | undefined;
+  /** Time after which a load fails with LOAD_TIMEOUT: 1 to 600,000 ms. Default: 30,000. */
+  readonly timeoutMs?: number | undefined;
+}
+
+export interface EntryOptions {
+  /** Replaces `ttlMs` of the cache for this entry. */
+  readonly ttlMs?: number | undefined;
+  /** Names for `deleteByTag`: up to 64 texts of 1 to 256 bytes. */
+  readonly tags?: readonly string[] | undefined;
+}
+
+export type CacheSettings = { readonly [Name in keyof CacheOptions]-?: number };
+
+export const DEFAULTS: CacheSettings = {
+  ttlMs: 600_000,
+  bytesMax: 64 * 2 ** 20,
+  staleOnErrorMs: 0,
+  timeoutMs: 30_000,
+};
+
+/** @throws UsageError BAD_OPTION */
+export function settingsOf(options: CacheOptions, defaults: CacheSettings): CacheSettings {
+  checkOptionNames('cache', options, Object.keys(DEFAULTS));
+  const { ttlMs = defaults.ttlMs, bytesMax = defaults.bytesMax } = options;
+  const { staleOnErrorMs = defaults.staleOnErrorMs, timeoutMs = defaults.timeoutMs } = options;
+  checkCount('cache: bytesMax', bytesMax, BYTES_MIN);
+  checkTimeout('cache', timeoutMs);
+  return {
+    ttlMs: durationOf('cache: ttlMs', ttlMs, 1),
+    bytesMax,
+    staleOnErrorMs: durationOf('cache: staleOnErrorMs', staleOnErrorMs, 0),
+    timeoutMs: Math.ceil(timeoutMs),
+  };
+}
+
+/** @throws UsageError BAD_OPTION */
+export function entrySettingsOf(
+  what: string,
+  options: EntryOptions,
+  cache: CacheSettings,
+): { readonly ttlMs: number; readonly tags: readonly string[] } {
+  checkOptionNames(what, options, ['ttlMs', 'tags']);
+  const { ttlMs = cache.ttlMs, tags = [] } = options;
+  if (!(Array.isArray(tags) as boolean) || tags.length > TAGS_MAX)
+    throw badArgument(`${what}: tags`, `give an array of at most ${TAGS_MAX} texts`);
+  for (const tag of tags) checkName(`${what}: tag`, tag, TAG_BYTES_MAX);
+  return { ttlMs: durationOf(`${what}: ttlMs`, ttlMs, 1), tags: [...tags] };
+}
+
+/** Half of a surrogate pair would arrive as another key. */
+export function isUsableKey(key: string): boolean {
+  return key !== '' && textBytes(key) <= KEY_BYTES_MAX && !/\p{Surrogate}/u.test(key);
+}
+
+/** @throws UsageError KEY_UNUSABLE */
+export function checkKey(what: string, key: string): void {
+  checkText(`${what}: key`, key);
+  if (isUsableKey(key)) return;
+  const advice = `give well-formed text of 1 to ${KEY_BYTES_MAX} bytes, or a hash of a longer key`;
+  throw new UsageError('KEY_UNUSABLE', `${what}: this key has ${textBytes(key)} bytes: ${advice}`);
+}
+
+function durationOf(what: string, ms: unknown, min: number): number {
+  if (typeof ms === 'number' && ms >= min) return Math.min(ms, TTL_MS_MAX);
+  throw badArgument(what, `give a number of milliseconds from ${min}`);
+}
+
+/** A smaller number was probably meant as megabytes, or as a number of entries. */
+const BYTES_MIN = 65_536;

@@ -1,0 +1,108 @@
+/**
+ * Converts between the values of a program and those of a cache. Besides JSON and bytes, a cache
+ * keeps dates, because most rows of a database have one.
+ *
+ * | value           | form in the cache                                               |
+ * | --------------- | --------------------------------------------------------------- |
+ * | Uint8Array      | bytes                                                           |
+ * | undefined       | empty text                                                      |
+ * | JSON            | its text                                                        |
+ * | JSON with dates | `D`, then the JSON of `[value, indexes]`: the strings with these |
+ * |                 | indexes, counted in the order of the text, are dates            |
+ */
+import { Fifo } from '../../../core/limits/fifo.ts';
+import { isObject } from '../../../core/arguments.ts';
+import { toJsonText } from '../../kit/content.ts';
+import type { Value } from '../messages.ts';
+import { memoryOf, type Entry } from '../store.ts';
+
+/** @throws UsageError VALUE_UNUSABLE */
+export function encode(what: string, content: unknown): Value {
+  if (content === undefined) return '';
+  if (content instanceof Uint8Array) return new Uint8Array(content);
+  const text = toJsonText(what, content);
+  if (!text.includes('Z"')) return text;
+  const indexes: number[] = [];
+  let strings = 0;
+  const json = JSON.stringify(
+    content,
+    function (this: Record<string, unknown>, key, item: unknown) {
+      if (typeof item !== 'string') return item;
+      if (Object.prototype.toString.call(this[key]) === '[object Date]') indexes.push(strings);
+      strings++;
+      return item;
+    },
+  );
+  return indexes.length === 0 ? text : `D[${json},[${indexes.join()}]]`;
+}
+
+/** Returns a new object. Invalid text from another program is returned as it is. */
+export function decode(value: Value): unknown {
+  if (typeof value !== 'string') return new Uint8Array(value);
+  if (value === '') return undefined;
+  try {
+    if (!value.startsWith('D')) return JSON.parse(value);
+    const [content, indexes] = JSON.parse(value.slice(1)) as [unknown, number[]];
+    let [strings, dates] = [0, 0];
+    const revive = (item: unknown): unknown => {
+      if (typeof item === 'string' && strings++ === indexes[dates]) {
+        dates++;
+        return new Date(item);
+      }
+      const fields = item as Record<string, unknown>;
+      if (isObject(item)) for (const key of Object.keys(fields)) fields[key] = revive(fields[key]);
+      return item;
+    };
+    return revive(content);
+  } catch {
+    return value;
+  }
+}
+
+/** Keeps the values of frequent hits decoded, because a copy is several times faster than JSON. */
+export class HotValues {
+  readonly #entries = new Fifo<Entry>();
+  readonly #bytesMax: number;
+  #bytes = 0;
+  #skipped = 0;
+
+  constructor(cacheBytesMax: number) {
+    this.#bytesMax = cacheBytesMax * HOT_SHARE;
+  }
+
+  /** Returns a value that the caller may change. */
+  read(entry: Entry): unknown {
+    if (entry.decoded !== undefined) return copyOf(entry.decoded);
+    const value = decode(entry.value);
+    const bytes = memoryOf('', entry);
+    if (value instanceof Uint8Array || bytes > this.#bytesMax) return value;
+    if (this.#bytes + bytes > this.#bytesMax && ++this.#skipped % SAMPLE > 0) return value;
+    entry.decoded = value;
+    this.#entries.push(entry);
+    this.#bytes += bytes;
+    while (this.#bytes > this.#bytesMax) {
+      const oldest = this.#entries.shift()!;
+      oldest.decoded = undefined;
+      this.#bytes -= memoryOf('', oldest);
+    }
+    return copyOf(value);
+  }
+}
+
+/** Unlike `plainCopy`, it checks nothing, because it gets only results of `decode`. */
+function copyOf(value: unknown): unknown {
+  if (!isObject(value)) return value;
+  if (Array.isArray(value)) return value.map(copyOf);
+  if (value instanceof Date) return new Date(value.getTime());
+  const copy: Record<string, unknown> = { ...value };
+  for (const key in copy) {
+    const field = copy[key];
+    if (isObject(field)) copy[key] = copyOf(field);
+  }
+  return copy;
+}
+
+/** Decoded values take a few times the memory of their text. */
+const HOT_SHARE = 1 / 32;
+/** Without room, only one of so many hits displaces others, so that mostly frequent ones do. */
+const SAMPLE = 16;

@@ -1,0 +1,201 @@
+/**
+ * Messages of caches as bytes. Numbers without a size are varints, and a list starts with a count.
+ *
+ * | part         | bytes                                                                 |
+ * | ------------ | --------------------------------------------------------------------- |
+ * | message      | remainingMs, since, version, list of (id 6, seq, ageMs), kind 1, body |
+ * | sync, synced | askedMs 8, known, list of (name, movedMs)                             |
+ * | invalidate   | origin 6, seq, cache, scope 1, name, copy                             |
+ * | ack          | foundSeq                                                              |
+ * | ask          | id, cache, key, loadMs                                                |
+ * | answer       | id, copy                                                              |
+ * | done         | id, cache, key, copy                                                  |
+ * | copy         | form 1 (none, text, bytes), ageMs, leftMs, list of tags, value        |
+ */
+import { TIMEOUT_MS_MAX } from '../../core/arguments.ts';
+import { decodeChoice, textBytes, type Reader, type Writer } from '../../core/index.ts';
+import type { FeatureCodec } from '../../membership/wire/feature-codec.ts';
+import { CACHE_NAME_BYTES_MAX, CACHES_MAX, KEY_BYTES_MAX, MESSAGE_MS } from './messages.ts';
+import { ORIGINS_MAX, TAG_BYTES_MAX, TAGS_MAX, TTL_MS_MAX, VALUE_BYTES_MAX } from './messages.ts';
+import type { Body, CacheMessage, Copy } from './messages.ts';
+
+export const cacheCodec: FeatureCodec<CacheMessage> = {
+  numbers: { 'cache-message': 80 },
+
+  sizeOf: ({ body, progress }) =>
+    HEAD_BYTES + progress.origins.length * ORIGIN_BYTES + bodyBytes(body),
+
+  write({ body, progress, remainingMs }, to) {
+    to.varint(remainingMs);
+    to.varint(progress.since);
+    to.varint(progress.version);
+    to.varint(progress.origins.length);
+    for (const { id, seq, ageMs } of progress.origins) {
+      to.u48(id);
+      to.varint(seq);
+      to.varint(ageMs);
+    }
+    to.u8(KINDS.indexOf(body.kind));
+    writeBody(body, to);
+  },
+
+  read(type, from) {
+    const remainingMs = readUpTo(MESSAGE_MS, from);
+    const since = from.varint();
+    const version = from.varint();
+    const origins = readList(ORIGINS_MAX, from, () => ({
+      id: from.u48(),
+      seq: from.varint(),
+      ageMs: from.varint(),
+    }));
+    return { type, remainingMs, progress: { since, version, origins }, body: readBody(from) };
+  },
+};
+
+function bodyBytes(body: Body): number {
+  switch (body.kind) {
+    case 'sync':
+    case 'synced':
+      return body.caches.reduce((sum, { name }) => sum + textBytes(name) + 6, 0);
+    case 'invalidate':
+      return textBytes(body.cache) + textBytes(body.name) + copyBytes(body.copy);
+    case 'ask':
+      return textBytes(body.cache) + textBytes(body.key);
+    case 'answer':
+      return copyBytes(body.copy);
+    case 'done':
+      return textBytes(body.cache) + textBytes(body.key) + copyBytes(body.copy);
+    case 'ack':
+      return 0;
+  }
+}
+
+function writeBody(body: Body, to: Writer): void {
+  switch (body.kind) {
+    case 'sync':
+    case 'synced':
+      to.f64(body.askedMs);
+      to.varint(body.known);
+      to.varint(body.caches.length);
+      for (const { name, movedMs } of body.caches) {
+        to.text(name);
+        to.varint(movedMs);
+      }
+      return;
+    case 'invalidate':
+      to.u48(body.origin);
+      to.varint(body.seq);
+      to.text(body.cache);
+      to.u8(SCOPES.indexOf(body.scope));
+      to.text(body.name);
+      return writeCopy(body.copy, to);
+    case 'ask':
+    case 'done':
+      to.varint(body.id);
+      to.text(body.cache);
+      to.text(body.key);
+      return body.kind === 'ask' ? to.varint(body.loadMs) : writeCopy(body.copy, to);
+    case 'answer':
+      to.varint(body.id);
+      return writeCopy(body.copy, to);
+    case 'ack':
+      return to.varint(body.foundSeq);
+  }
+}
+
+function readBody(from: Reader): Body {
+  const kind = decodeChoice(KINDS, from.u8(), from);
+  switch (kind) {
+    case 'sync':
+    case 'synced': {
+      const askedMs = from.f64();
+      if (!Number.isFinite(askedMs)) from.fail();
+      const known = from.varint();
+      const caches = readList(CACHES_MAX, from, () => ({
+        name: from.text(CACHE_NAME_BYTES_MAX),
+        movedMs: readUpTo(TTL_MS_MAX, from),
+      }));
+      return { kind, askedMs, known, caches };
+    }
+    case 'invalidate':
+      return {
+        kind,
+        origin: from.u48(),
+        seq: from.varint(),
+        cache: from.text(CACHE_NAME_BYTES_MAX),
+        scope: decodeChoice(SCOPES, from.u8(), from),
+        name: from.text(KEY_BYTES_MAX),
+        copy: readCopy(from),
+      };
+    case 'ask':
+    case 'done': {
+      const id = from.varint();
+      const cache = from.text(CACHE_NAME_BYTES_MAX);
+      const key = from.text(KEY_BYTES_MAX);
+      return kind === 'ask'
+        ? { kind, id, cache, key, loadMs: readUpTo(TIMEOUT_MS_MAX, from) }
+        : { kind, id, cache, key, copy: readCopy(from) };
+    }
+    case 'answer':
+      return { kind, id: from.varint(), copy: readCopy(from) };
+    case 'ack':
+      return { kind, foundSeq: from.varint() };
+  }
+}
+
+function copyBytes(copy: Copy | undefined): number {
+  return copy?.tags.reduce((sum, tag) => sum + textBytes(tag) + 2, COPY_BYTES + copy.bytes) ?? 0;
+}
+
+function writeCopy(copy: Copy | undefined, to: Writer): void {
+  if (copy === undefined) return to.u8(FORMS.indexOf('none'));
+  const { ageMs, leftMs, tags, value } = copy;
+  to.u8(FORMS.indexOf(typeof value === 'string' ? 'text' : 'bytes'));
+  to.varint(ageMs);
+  to.varint(leftMs);
+  to.varint(tags.length);
+  for (const tag of tags) to.text(tag);
+  if (typeof value === 'string') return to.text(value);
+  to.varint(value.length);
+  to.bytes(value);
+}
+
+function readCopy(from: Reader): Copy | undefined {
+  const form = decodeChoice(FORMS, from.u8(), from);
+  if (form === 'none') return undefined;
+  const ageMs = readUpTo(2 * TTL_MS_MAX, from);
+  const leftMs = readUpTo(TTL_MS_MAX, from);
+  const tags = readList(TAGS_MAX, from, () => from.text(TAG_BYTES_MAX));
+  const value =
+    form === 'text'
+      ? from.text(VALUE_BYTES_MAX)
+      : new Uint8Array(from.bytes(readUpTo(VALUE_BYTES_MAX, from)));
+  return { value, bytes: valueBytes(value), tags, ageMs, leftMs };
+}
+
+export function valueBytes(value: Copy['value']): number {
+  return typeof value === 'string' && /[\u0080-\uffff]/.test(value)
+    ? textBytes(value)
+    : value.length;
+}
+
+function readUpTo(max: number, from: Reader): number {
+  const number = from.varint();
+  if (number > max) from.fail();
+  return number;
+}
+
+function readList<T>(countMax: number, from: Reader, readItem: () => T): T[] {
+  const items: T[] = [];
+  for (let left = readUpTo(countMax, from); left > 0 && from.ok; left--) items.push(readItem());
+  return items;
+}
+
+// The most that the numbers and lengths of each part take.
+const HEAD_BYTES = 44;
+const ORIGIN_BYTES = 22;
+const COPY_BYTES = 12;
+// Never reordered: the index is the number on the wire.
+const KINDS = ['sync', 'synced', 'invalidate', 'ack', 'ask', 'answer', 'done'] as const;
+const SCOPES = ['key', 'tag', 'all'] as const;
+const FORMS = ['none', 'text', 'bytes'] as const;

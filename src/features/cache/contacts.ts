@@ -1,0 +1,138 @@
+/** The other members that could have a cache, and the messages that wait for a channel to them. */
+import type { NodeId } from '../../core/index.ts';
+import { Fifo } from '../../core/limits/fifo.ts';
+import type { MemberInfo } from '../../membership/members/member-info.ts';
+import type { MembershipView } from '../../membership/members/membership-view.ts';
+import { isGuest } from '../../membership/members/guest.ts';
+import type { Channels } from '../channel/protocol.ts';
+import { cacheCodec } from './codec.ts';
+import type { CacheEnv } from './env.ts';
+import { RemoteVector, type History, type Origin } from './history.ts';
+import { MESSAGE_MS, type Body, type CacheMessage } from './messages.ts';
+
+/**
+ * | state        | means                                       | gets messages | is waited for |
+ * | ------------ | ------------------------------------------- | ------------- | ------------- |
+ * | `responsive` | it replies within a second                  | yes           | yes           |
+ * | `silent`     | it is a live member, but owes a reply       | yes           | no            |
+ * | `lost`       | it was declared dead, but it may still run  | no            | no            |
+ * | `gone`       | it has ended, or its release has no cache   | no            | no            |
+ */
+type State = 'responsive' | 'silent' | 'lost' | 'gone';
+
+/** An instance of a member. */
+export class Contact {
+  readonly name: string;
+  readonly nodeId: NodeId;
+  readonly isGuest: boolean;
+  state: State = 'responsive';
+  /** Since then it owes a reply, or is lost. */
+  awaitedMs = Infinity;
+  /** The caches that it has opened, each with the time until which it has moved entries. */
+  caches: ReadonlyMap<string, number> = new Map();
+  readonly vector = new RemoteVector();
+  /** Version of the local vector that was last sent to it. */
+  sentVersion = 0;
+  /** This node has applied all that the member had applied at this time. */
+  syncedMs = -Infinity;
+  /** A later sync, which counts once these invalidations have arrived. */
+  ahead: { readonly askedMs: number; readonly origins: readonly Origin[] } | undefined;
+  readonly outbox = new Fifo<{ message: CacheMessage; bytes: number; deadlineMs: number }>();
+  outboxBytes = 0;
+
+  constructor(member: Pick<MemberInfo, 'name' | 'nodeId' | 'tags'>) {
+    this.name = member.name;
+    this.nodeId = member.nodeId;
+    this.isGuest = isGuest(member);
+  }
+}
+
+export class Contacts {
+  /** Those that are not gone. The list is replaced, and never changed. */
+  list: readonly Contact[] = [];
+  /** True after a change of the list or of a state, until the protocol has reacted. */
+  hasChanged = false;
+  outboxBytes = 0;
+  /** Messages for which there was no room. */
+  dropped = 0;
+  readonly #byNodeId = new Map<NodeId, Contact>();
+  readonly #view: MembershipView;
+  readonly #channels: Channels;
+  readonly #history: History;
+
+  constructor(view: MembershipView, channels: Channels, history: History) {
+    this.#view = view;
+    this.#channels = channels;
+    this.#history = history;
+  }
+
+  find(nodeId: NodeId | undefined): Contact | undefined {
+    return nodeId === undefined ? undefined : this.#byNodeId.get(nodeId);
+  }
+
+  add(contact: Contact): Contact {
+    this.#byNodeId.set(contact.nodeId, contact);
+    this.list = [...this.list, contact];
+    this.hasChanged = true;
+    return contact;
+  }
+
+  setState(contact: Contact, state: State): void {
+    if (contact.state === state) return;
+    contact.state = state;
+    this.hasChanged = true;
+    if (state !== 'gone') return;
+    while (contact.outbox.length > 0) this.#shift(contact);
+    this.#byNodeId.delete(contact.nodeId);
+    this.list = this.list.filter((other) => other !== contact);
+  }
+
+  send(env: CacheEnv, to: Contact, body: Body): void {
+    if (to.state === 'lost' || to.state === 'gone') return;
+    const progress = this.#history.progressSince(to.sentVersion, env.now);
+    const message: CacheMessage = {
+      type: 'cache-message',
+      remainingMs: MESSAGE_MS,
+      progress,
+      body,
+    };
+    const bytes = cacheCodec.sizeOf(message) + MESSAGE_BYTES;
+    const isRequest = body.kind === 'sync' || body.kind === 'invalidate' || body.kind === 'ask';
+    if (isRequest) to.awaitedMs = Math.min(to.awaitedMs, env.now);
+    // Each member may take half of what is free, so that a silent one leaves room for the others.
+    if (to.outboxBytes + bytes > OUTBOX_BYTES_MAX - this.outboxBytes) return void this.dropped++;
+    to.sentVersion = progress.version;
+    to.outbox.push({ message, bytes, deadlineMs: env.now + MESSAGE_MS });
+    to.outboxBytes += bytes;
+    this.outboxBytes += bytes;
+    this.flush(env, to);
+  }
+
+  /** Passes messages to the channel, once the member is known to read them. */
+  flush(env: CacheEnv, to: Contact): void {
+    const { roster } = this.#view;
+    const info = roster.info(roster.slot(to.name));
+    if (info?.nodeId !== to.nodeId) return this.setState(to, 'gone');
+    while (to.outbox.length > 0) {
+      const { message, deadlineMs } = to.outbox.head!;
+      if (deadlineMs > env.now && to.state !== 'lost') {
+        const way = this.#channels.wayForLarge(env, info.peer);
+        if (way === 'older') this.setState(to, 'gone');
+        if (way !== 'open') return;
+        this.#channels.send(env, info.peer, message, deadlineMs);
+      }
+      this.#shift(to);
+    }
+  }
+
+  #shift(contact: Contact): void {
+    const { bytes } = contact.outbox.shift()!;
+    contact.outboxBytes -= bytes;
+    this.outboxBytes -= bytes;
+  }
+}
+
+/** Room for 100,000 invalidations at once to each of several members. */
+export const OUTBOX_BYTES_MAX = 256 * 2 ** 20;
+/** Memory of a waiting message besides its encoded size. */
+const MESSAGE_BYTES = 256;

@@ -1,0 +1,34 @@
+/** Timers and events of caches. */
+import type { MembershipEnv } from '../../membership/env.ts';
+import type { CacheMessage, Value } from './messages.ts';
+
+export type CacheEnv = MembershipEnv<CacheMessage, CacheEvent>;
+
+export const Timer = {
+  /** Starts syncs, and ends the waits for silent members. */
+  CacheTick: 110,
+} as const;
+
+/** An `id` names one call of this instance. Each call gets exactly one event. */
+export type CacheEvent =
+  | CallEnded
+  /** This node no longer hears from most members, or hears from them again. */
+  | { readonly type: 'cache-cut-off'; readonly isCutOff: boolean; readonly silent: string[] };
+
+export type CallEnded =
+  | { readonly type: 'cache-read'; readonly id: number; readonly value: Value | undefined }
+  /** The caller must load the value, and then call `finishLoad` or `failLoad`. */
+  | { readonly type: 'cache-load-due'; readonly id: number }
+  /** The load of another call has failed. */
+  | { readonly type: 'cache-load-failed'; readonly id: number; readonly error: unknown }
+  | ({ readonly type: 'cache-written'; readonly id: number } & Confirmations);
+
+/** Result of `set`, `delete`, `deleteByTag` and `clear`. */
+export interface Confirmations {
+  /** Names of the other members that no longer return the old value. */
+  readonly confirmed: string[];
+  /** Names of the members that did not reply. They may be paused, cut off or switched off. */
+  readonly unconfirmed: string[];
+  /** True if this node or a member that has confirmed had an entry to remove. */
+  readonly found: boolean;
+}

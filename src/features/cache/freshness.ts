@@ -1,0 +1,167 @@
+/**
+ * Decides whether this node may trust its entries. Each second it compares its version vector with
+ * those of the other members.
+ *
+ * - If one has applied an invalidation that does not arrive here, all entries are dropped.
+ * - Without a recent sync with a majority, only recent entries count. That majority has a member in
+ *   common with each half that has confirmed an invalidation.
+ * - After a pause, and after a cache is opened, calls wait for the next sync.
+ */
+import { coverageMark } from '../../core/index.ts';
+import { Fifo } from '../../core/limits/fifo.ts';
+import { ANSWER_MS } from '../channel/protocol.ts';
+import type { Contact, Contacts } from './contacts.ts';
+import type { CacheEnv } from './env.ts';
+import type { History } from './history.ts';
+import { ANSWER_MS_MAX } from './misses.ts';
+import type { Entry } from './store.ts';
+
+export interface FreshnessNode {
+  readonly self: Contact;
+  sendSync(env: CacheEnv, to: Contact): void;
+  dropAll(env: CacheEnv): void;
+}
+
+type Call = (env: CacheEnv) => void;
+
+export class Freshness {
+  isCutOff = false;
+  readonly #node: FreshnessNode;
+  readonly #contacts: Contacts;
+  readonly #history: History;
+  /** This node has applied all that a majority had applied at this time. */
+  #majorityMs = -Infinity;
+  #askedMs = -Infinity;
+  /** The last time at which this node was known to run. */
+  #awakeMs = -Infinity;
+  /** The syncs that calls wait for, oldest first. */
+  readonly #holds = new Fifo<{ readonly askedMs: number; readonly calls: Call[] }>();
+
+  constructor(node: FreshnessNode, contacts: Contacts, history: History) {
+    this.#node = node;
+    this.#contacts = contacts;
+    this.#history = history;
+  }
+
+  get hasHeldCalls(): boolean {
+    return this.#holds.length > 0;
+  }
+
+  /** False if invalidations may wait unread in the sockets. */
+  isCurrent(now: number): boolean {
+    return now - this.#awakeMs < PAUSE_MS && this.#holds.length === 0;
+  }
+
+  trusts({ beganMs }: Entry, now: number): boolean {
+    return now - Math.max(this.#majorityMs, beganMs) < CUT_OFF_MS;
+  }
+
+  /** Runs a call now, or after the sync that is awaited. Calls keep their order. */
+  whenCurrent(env: CacheEnv, call: Call): void {
+    this.#noticePause(env);
+    if (this.#holds.length === 0) call(env);
+    else this.#holds.at(this.#holds.length - 1)!.calls.push(call);
+  }
+
+  /** Holds further calls until all responsive members have replied. */
+  hold(env: CacheEnv): void {
+    this.#holds.push({ askedMs: env.now, calls: [] });
+    this.#contacts.hasChanged = true;
+    if (!this.#noticePause(env)) this.#askAll(env);
+  }
+
+  handleTick(env: CacheEnv): void {
+    this.#noticePause(env);
+    this.#awakeMs = env.now;
+    for (const contact of this.#contacts.list) {
+      if (contact.state === 'responsive' && env.now - contact.awaitedMs >= ANSWER_MS)
+        this.#contacts.setState(contact, 'silent');
+      this.#compare(env, contact);
+    }
+    if (env.now - this.#askedMs >= SYNC_MS) this.#askAll(env);
+  }
+
+  handleSynced(env: CacheEnv, from: Contact, askedMs: number): void {
+    this.#compare(env, from);
+    from.ahead ??= {
+      askedMs,
+      origins: this.#history.missing(from.vector.origins.values(), env.now),
+    };
+    this.#compare(env, from);
+    if (this.hasHeldCalls || this.isCutOff) this.#contacts.hasChanged = true;
+  }
+
+  /** An invalidation has arrived, for which a sync may have waited. */
+  handleProgress(env: CacheEnv): void {
+    if (!this.hasHeldCalls) return;
+    for (const contact of this.#contacts.list) this.#compare(env, contact);
+  }
+
+  /** Finds the time of the majority, and runs the calls that need not wait any longer. */
+  check(env: CacheEnv): void {
+    const { list } = this.#contacts;
+    const voters = [this.#node.self, ...list].filter(({ isGuest }) => !isGuest);
+    const times = voters.map(({ syncedMs }) => syncedMs).sort((a, b) => (a < b ? 1 : -1));
+    // A newcomer has not replied yet, but that does not undo an earlier sync.
+    const majorityMs = times[Math.floor(times.length / 2)] ?? this.#askedMs;
+    this.#majorityMs = Math.max(this.#majorityMs, majorityMs);
+    while (this.#holds.length > 0) {
+      const { askedMs, calls } = this.#holds.head!;
+      const isAwaited = list.some((one) => one.state === 'responsive' && one.syncedMs < askedMs);
+      if (isAwaited && this.#awakeMs - askedMs < ANSWER_MS_MAX) return;
+      this.#holds.shift();
+      for (const call of calls) call(env);
+    }
+    const silent = voters.filter(
+      ({ state, awaitedMs }) => state !== 'responsive' && this.#awakeMs - awaitedMs >= CUT_OFF_MS,
+    );
+    const isCutOff = silent.length > 0 && this.#awakeMs - this.#majorityMs >= CUT_OFF_MS;
+    if (isCutOff === this.isCutOff) return;
+    this.isCutOff = isCutOff;
+    coverageMark('cache-cut-off');
+    env.emit({ type: 'cache-cut-off', isCutOff, silent: silent.map(({ name }) => name) });
+  }
+
+  #noticePause(env: CacheEnv): boolean {
+    const pausedMs = env.now - this.#awakeMs;
+    if (pausedMs < PAUSE_MS) return false;
+    this.#awakeMs = env.now;
+    // Replies may wait unread, so only one tick of the pause counts as silence of the others.
+    for (const contact of this.#contacts.list) {
+      if (contact.state === 'responsive')
+        contact.awaitedMs = Math.min(env.now, contact.awaitedMs + pausedMs - TICK_MS);
+    }
+    this.hold(env);
+    return true;
+  }
+
+  #askAll(env: CacheEnv): void {
+    this.#askedMs = this.#node.self.syncedMs = env.now;
+    for (const contact of this.#contacts.list) this.#node.sendSync(env, contact);
+  }
+
+  #compare(env: CacheEnv, contact: Contact): void {
+    if (contact.ahead === undefined) return;
+    const { askedMs, origins } = contact.ahead;
+    const missing = this.#history.missing(origins, env.now);
+    if (missing.length > 0) {
+      // Usually the invalidations are on their way. But none was sent before this node was known.
+      const isNew = this.#majorityMs === -Infinity || contact.syncedMs === -Infinity;
+      if (!(isNew && this.hasHeldCalls) && this.#awakeMs - askedMs < ANSWER_MS) return;
+      this.#node.dropAll(env);
+      for (const origin of missing) this.#history.advance(origin);
+    }
+    contact.syncedMs = Math.max(contact.syncedMs, askedMs);
+    contact.ahead = undefined;
+    if (this.hasHeldCalls) this.#contacts.hasChanged = true;
+  }
+}
+
+/** A member that is cut off returns no value that was invalidated longer ago than this. */
+export const CUT_OFF_MS = 5000;
+/** Several syncs in a row may be late before entries stop counting. */
+const SYNC_MS = 1000;
+/** Precision of the timeouts. */
+export const TICK_MS = 250;
+/** Shorter than the time for which others wait for a confirmation. */
+const PAUSE_MS = 900;

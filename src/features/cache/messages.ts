@@ -1,0 +1,118 @@
+import { ADAPTER_PREFIX } from '../kit/payload.ts';
+
+/** All messages of caches. In a channel. */
+export interface CacheMessage {
+  readonly type: 'cache-message';
+  /** Starts at `MESSAGE_MS`, so it shows how long the message has waited at its sender. */
+  readonly remainingMs: number;
+  readonly progress: Progress;
+  readonly body: Body;
+}
+
+/** The changes of the sender's version vector between two of its versions. */
+export interface Progress {
+  readonly since: number;
+  readonly version: number;
+  /** `ageMs`: time since the last invalidation of that origin. */
+  readonly origins: readonly {
+    readonly id: number;
+    readonly seq: number;
+    readonly ageMs: number;
+  }[];
+}
+
+export type Body = Sync | Invalidate | Ask | Answer | Done | Ack;
+
+/** Asks a member for its version vector and its caches. `synced` is the reply. */
+export interface Sync {
+  readonly kind: 'sync' | 'synced';
+  /** The time of the request, by the clock of the member that asks. */
+  readonly askedMs: number;
+  /** Version of the receiver's vector that the sender knows completely. */
+  readonly known: number;
+  /** `movedMs`: time for which the sender has entries from before the last change of owners. */
+  readonly caches: readonly { readonly name: string; readonly movedMs: number }[];
+}
+
+/** Says which entries are no longer valid. */
+export interface Target {
+  readonly cache: string;
+  readonly scope: 'key' | 'tag' | 'all';
+  /** The key or the tag. */
+  readonly name: string;
+}
+
+/** The reply is `ack`, whose progress confirms it. */
+export interface Invalidate extends Target {
+  readonly kind: 'invalidate';
+  readonly origin: number;
+  readonly seq: number;
+  /** The new value of a `set`. Only the owner of the key gets it. */
+  readonly copy: Copy | undefined;
+}
+
+/** Replies to `invalidate`, or to an `ask` that must wait. */
+export interface Ack {
+  readonly kind: 'ack';
+  /** Number of the invalidation if it has removed an entry, and otherwise 0. */
+  readonly foundSeq: number;
+}
+
+export interface Ask {
+  readonly kind: 'ask';
+  readonly id: number;
+  readonly cache: string;
+  readonly key: string;
+  /** Time that the sender may need for a load. 0: it loads nothing, and waits for no load. */
+  readonly loadMs: number;
+}
+
+/** Without a copy, it is the turn of the receiver to load. */
+export interface Answer {
+  readonly kind: 'answer';
+  readonly id: number;
+  readonly copy: Copy | undefined;
+}
+
+/** Ends an `ask`, with the value if the sender has got one. */
+export interface Done {
+  readonly kind: 'done';
+  readonly id: number;
+  readonly cache: string;
+  readonly key: string;
+  readonly copy: Copy | undefined;
+}
+
+/** An entry on its way. It has durations instead of times, so clocks need not agree. */
+export interface Copy {
+  readonly value: Value;
+  /** Size of the value on the wire. */
+  readonly bytes: number;
+  readonly tags: readonly string[];
+  /** Time since its load began. */
+  readonly ageMs: number;
+  /** Time until it expires. */
+  readonly leftMs: number;
+}
+
+/** Text, whose form `api/value.ts` defines, or bytes. */
+export type Value = string | Uint8Array;
+
+/** With identities, the right `adapters` must allow this name. */
+export function rightOf(cache: string): string {
+  return `${ADAPTER_PREFIX}cache/${cache}`;
+}
+
+/** After this time a message is dropped. The next sync shows what was lost. */
+export const MESSAGE_MS = 10_000;
+/** No entry lives longer, so older invalidations can be forgotten. */
+export const TTL_MS_MAX = 24 * 3_600_000;
+/** Each sync names all caches of its sender. */
+export const CACHES_MAX = 256;
+// Together, these limits fit the largest message of a channel.
+export const VALUE_BYTES_MAX = 2 ** 20;
+export const CACHE_NAME_BYTES_MAX = 128;
+export const KEY_BYTES_MAX = 1024;
+export const TAG_BYTES_MAX = 256;
+export const TAGS_MAX = 64;
+export const ORIGINS_MAX = 2048;

@@ -1,0 +1,230 @@
+/**
+ * Finds the values that this node lacks. Calls for the same key share one miss.
+ *
+ * | phase       | the miss waits for                              | without a value, it goes on |
+ * | ----------- | ----------------------------------------------- | --------------------------- |
+ * | `asking`    | the owner: a copy, or the turn to load          | `searching` or `loading`    |
+ * | `searching` | other members, which may have owned the key     | `loading`                   |
+ * | `loading`   | the loader of its first call                    | with the remaining calls    |
+ * | `outdated`  | the same, but only its own calls get that value | with the remaining calls    |
+ */
+import { coverageMark } from '../../core/index.ts';
+import type { Contact } from './contacts.ts';
+import type { CacheEnv } from './env.ts';
+import { fullKey, type CacheNode, type LocalCache } from './local-cache.ts';
+import type { Target, Value } from './messages.ts';
+import { Entry, isHit } from './store.ts';
+
+/** A call of `getOrLoad` or `get`. */
+export interface Read {
+  readonly id: number;
+  readonly cache: LocalCache;
+  readonly key: string;
+  readonly tags: readonly string[];
+  /** Longest time of its load, and of its wait for that of another member. 0: it cannot load. */
+  readonly loadMs: number;
+  /** True if it has waited for a load that failed. */
+  readonly isRepeated?: boolean;
+}
+
+interface Miss {
+  /** The first call, which names the miss. */
+  readonly read: Read;
+  readonly followers: Read[];
+  phase: 'asking' | 'searching' | 'loading' | 'outdated';
+  sinceMs: number;
+  /** Members whose answer is due. */
+  awaited: readonly Contact[];
+  /** Owners that must hear the result. */
+  owners: readonly Contact[];
+  attempts: number;
+}
+
+export class Misses {
+  readonly #node: CacheNode;
+  readonly #byId = new Map<number, Miss>();
+  /** Misses that further calls may join, by full key. */
+  readonly #joinable = new Map<string, Miss>();
+
+  constructor(node: CacheNode) {
+    this.#node = node;
+  }
+
+  /** Returns the call to which an answer belongs, if that is due from this member. */
+  awaiting(from: Contact, id: number): Read | undefined {
+    const miss = this.#byId.get(id);
+    return miss?.awaited.includes(from) === true ? miss.read : undefined;
+  }
+
+  start(env: CacheEnv, read: Read): void {
+    const { id, cache, key, loadMs } = read;
+    const entry = this.#node.valid(cache, key, env.now);
+    if (entry !== undefined) return env.emit({ type: 'cache-read', id, value: entry.value });
+    const miss: Miss = {
+      read,
+      followers: [],
+      phase: 'asking',
+      sinceMs: env.now,
+      awaited: [],
+      owners: [],
+      attempts: 0,
+    };
+    // A `get` joins no other, because that may have missed a value that was set since.
+    if (loadMs > 0) {
+      const name = fullKey(cache, key);
+      const running = this.#joinable.get(name);
+      if (running !== undefined) return void running.followers.push(read);
+      this.#joinable.set(name, miss);
+    }
+    this.#byId.set(id, miss);
+    this.#askOwner(env, miss);
+  }
+
+  handleAnswer(
+    env: CacheEnv,
+    from: Contact,
+    id: number,
+    answer: Entry | 'none' | 'outdated',
+  ): void {
+    const miss = this.#byId.get(id)!;
+    miss.awaited = miss.awaited.filter((other) => other !== from);
+    if (answer !== 'none') miss.owners = miss.owners.filter((other) => other !== from);
+    if (answer instanceof Entry) {
+      env.emit({ type: 'cache-read', id, value: answer.value });
+      this.#finish(env, miss, answer);
+    } else if (miss.phase === 'asking') {
+      if (answer === 'none') this.#search(env, miss, from);
+      else this.#askOwner(env, miss);
+    } else if (miss.awaited.length === 0) {
+      this.#load(env, miss);
+    }
+  }
+
+  finishLoad(env: CacheEnv, id: number, value: Value, ttlMs: number): void {
+    const miss = this.#byId.get(id);
+    if (miss === undefined) return;
+    this.#finish(env, miss, new Entry(value, miss.read.tags, miss.sinceMs, env.now + ttlMs));
+  }
+
+  /**
+   * Lets the next call load, because the error may be that of one caller only. A call takes the
+   * second error as its own, so that a failing database does not get one attempt for each.
+   *
+   * @param isFinal true if all calls get this error
+   */
+  failLoad(env: CacheEnv, id: number, error: unknown, isFinal: boolean): void {
+    const miss = this.#byId.get(id);
+    if (miss === undefined) return;
+    this.#byId.delete(id);
+    this.#release(env, miss, undefined);
+    for (const read of miss.followers) {
+      if (isFinal || read.isRepeated) env.emit({ type: 'cache-load-failed', id: read.id, error });
+      else this.start(env, { ...read, isRepeated: true });
+    }
+  }
+
+  /** Keeps the running loads that an invalidation hits from being stored or passed on. */
+  outdate(env: CacheEnv, cache: LocalCache, target: Target): void {
+    const candidates =
+      target.scope === 'key'
+        ? [this.#joinable.get(fullKey(cache, target.name))]
+        : [...this.#joinable.values()];
+    const outdated = candidates.filter(
+      (miss): miss is Miss =>
+        miss?.phase === 'loading' &&
+        miss.read.cache === cache &&
+        isHit(target, miss.read.key, miss.read.tags),
+    );
+    for (const miss of outdated) {
+      coverageMark('cache-load-outdated');
+      miss.phase = 'outdated';
+      this.#release(env, miss, undefined);
+    }
+  }
+
+  /** Stops waiting for members that are silent or late, and tells new owners of running loads. */
+  check(env: CacheEnv): void {
+    for (const miss of this.#byId.values()) {
+      const { awaited, phase, read, sinceMs } = miss;
+      if (phase === 'outdated') continue;
+      if (phase === 'loading') {
+        const owner = this.#ownerOf(read);
+        if (!miss.owners.includes(owner)) this.#register(env, miss, owner);
+      } else if (env.now - sinceMs > ((phase === 'asking' && read.loadMs) || ANSWER_MS_MAX)) {
+        this.#load(env, miss);
+      } else if (awaited.every(({ state }) => state !== 'responsive')) {
+        coverageMark('cache-owner-silent');
+        if (phase === 'asking') this.#askOwner(env, miss);
+        else this.#load(env, miss);
+      }
+    }
+  }
+
+  #askOwner(env: CacheEnv, miss: Miss): void {
+    const owner = this.#ownerOf(miss.read);
+    if (++miss.attempts > ATTEMPTS_MAX || miss.owners.includes(owner)) return this.#load(env, miss);
+    miss.awaited = [owner];
+    this.#register(env, miss, owner);
+  }
+
+  #register(env: CacheEnv, miss: Miss, owner: Contact): void {
+    const { id, cache, key, loadMs } = miss.read;
+    miss.owners = [...miss.owners, owner];
+    this.#node.send(env, owner, { kind: 'ask', id, cache: cache.name, key, loadMs });
+  }
+
+  #search(env: CacheEnv, miss: Miss, owner: Contact): void {
+    const { id, cache, key, loadMs } = miss.read;
+    // Without a loader, nothing else can bring the value back.
+    if (loadMs > 0 && !cache.hasMovedEntries(env.now)) return this.#load(env, miss);
+    const others = cache.ring.ranked(key).filter((one) => one !== owner && one !== this.#node.self);
+    if (others.length === 0) return this.#load(env, miss);
+    miss.phase = 'searching';
+    miss.sinceMs = env.now;
+    miss.awaited = others.slice(0, SEARCHED_MAX);
+    for (const other of miss.awaited)
+      this.#node.send(env, other, { kind: 'ask', id, cache: cache.name, key, loadMs: 0 });
+  }
+
+  #load(env: CacheEnv, miss: Miss): void {
+    const { id, loadMs } = miss.read;
+    miss.phase = 'loading';
+    miss.sinceMs = env.now;
+    miss.awaited = [];
+    if (loadMs > 0) return env.emit({ type: 'cache-load-due', id });
+    this.#byId.delete(id);
+    env.emit({ type: 'cache-read', id, value: undefined });
+  }
+
+  #finish(env: CacheEnv, miss: Miss, entry: Entry): void {
+    const { cache, key } = miss.read;
+    this.#byId.delete(miss.read.id);
+    if (miss.phase !== 'outdated') cache.store.set(key, entry, env.now);
+    for (const { id } of miss.followers) env.emit({ type: 'cache-read', id, value: entry.value });
+    this.#release(env, miss, entry);
+  }
+
+  /** From now on nobody else waits for this miss. */
+  #release(env: CacheEnv, miss: Miss, entry: Entry | undefined): void {
+    const { owners, read } = miss;
+    const { id, cache, key } = read;
+    const name = fullKey(cache, key);
+    if (this.#joinable.get(name) === miss) this.#joinable.delete(name);
+    miss.owners = [];
+    for (const owner of owners) {
+      const copy = entry?.copy(env.now);
+      this.#node.send(env, owner, { kind: 'done', id, cache: cache.name, key, copy });
+    }
+  }
+
+  #ownerOf({ cache, key }: Read): Contact {
+    return cache.ring.first(key) ?? this.#node.self;
+  }
+}
+
+/** Ends the wait for a reply that was lost, although its member answers other messages. */
+export const ANSWER_MS_MAX = 5000;
+/** An owner that lags behind an invalidation usually has it one round trip later. */
+const ATTEMPTS_MAX = 4;
+/** The former owner of a key is among the next ones, unless many members have joined at once. */
+const SEARCHED_MAX = 8;

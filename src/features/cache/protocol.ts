@@ -1,0 +1,403 @@
+/**
+ * Caches: each member keeps the entries that it uses, and those of the keys that it owns.
+ *
+ * A miss asks the owner of the key (`misses.ts`), which lets one member load (`turns.ts`). An
+ * invalidation goes to all members, and waits for their confirmations (`writes.ts`). Version vectors
+ * (`history.ts`) keep an old value from coming back as a copy, and show a member what it has missed
+ * (`freshness.ts`). A member without a cache only counts invalidations, and replies.
+ */
+import { Alarm, coverageMark } from '../../core/index.ts';
+import type { Peer, ResourceUsage } from '../../core/index.ts';
+import type { FeatureHandOver } from '../../membership/env.ts';
+import type { Member } from '../../membership/events.ts';
+import { acceptsSender, isPermitted } from '../../membership/identity/node-identity.ts';
+import { isGuest } from '../../membership/members/guest.ts';
+import { isLive } from '../../membership/members/member-events.ts';
+import type { MembershipView } from '../../membership/members/membership-view.ts';
+import { badArgument } from '../../core/arguments.ts';
+import { ANSWER_MS, type Channels } from '../channel/protocol.ts';
+import type { Feature } from '../kit/feature.ts';
+import { Contact, Contacts, OUTBOX_BYTES_MAX } from './contacts.ts';
+import { Timer, type CacheEnv } from './env.ts';
+import { Freshness, TICK_MS, type FreshnessNode } from './freshness.ts';
+import { History } from './history.ts';
+import { LocalCache, type CacheLimits, type CacheNode } from './local-cache.ts';
+import { MESSAGE_MS, ORIGINS_MAX, rightOf, TTL_MS_MAX } from './messages.ts';
+import type { Body, CacheMessage, Copy, Invalidate, Sync, Target, Value } from './messages.ts';
+import { Misses, type Read } from './misses.ts';
+import { Entry, isHit } from './store.ts';
+import { ASKERS_MAX, Turns } from './turns.ts';
+import { Writes } from './writes.ts';
+
+/** The value of a `set`. */
+export interface Replacement {
+  readonly value: Value;
+  readonly tags: readonly string[];
+  readonly ttlMs: number;
+}
+
+export class CacheFeature implements Feature, CacheNode, FreshnessNode {
+  readonly self: Contact;
+  readonly misses = new Misses(this);
+  readonly #view: MembershipView;
+  readonly #caches = new Map<string, LocalCache>();
+  readonly #history = new History();
+  readonly #contacts: Contacts;
+  readonly #freshness: Freshness;
+  readonly #turns = new Turns(this);
+  readonly #writes = new Writes();
+  readonly #tick = new Alarm(Timer.CacheTick);
+  /** The last invalidation of this node. */
+  #own = { origin: 0, seq: 0, atMs: -Infinity };
+
+  constructor(view: MembershipView, channels: Channels) {
+    this.#view = view;
+    this.self = new Contact(view.self.info);
+    this.#contacts = new Contacts(view, channels, this.#history);
+    this.#freshness = new Freshness(this, this.#contacts, this.#history);
+  }
+
+  // For programs.
+
+  get isCutOff(): boolean {
+    return this.#freshness.isCutOff;
+  }
+
+  /** @throws UsageError NOT_PERMITTED, or BAD_OPTION without channels */
+  open(env: CacheEnv, name: string, limits: CacheLimits): LocalCache {
+    const { config, roster, self, selfSlot } = this.#view;
+    if (!config.channels) throw badArgument('cache', 'remove the option tuning.channels: false');
+    self.signer?.checkRole('adapters', rightOf(name));
+    const cache = new LocalCache(name, limits);
+    this.#caches.set(name, cache);
+    for (const slot of roster.slots()) {
+      const info = roster.info(slot)!;
+      const isOther = slot !== selfSlot && roster.isLive(slot) && !isGuest(info);
+      if (isOther && !this.#contacts.find(info.nodeId)) this.#contacts.add(new Contact(info));
+    }
+    this.#tick.set(env, TICK_MS);
+    this.#freshness.hold(env);
+    this.#react(env);
+    return cache;
+  }
+
+  /**
+   * Returns an entry that a call may use at once. It has no effects, so it needs no command.
+   *
+   * @param staleMs time for which the entry may have been expired
+   */
+  hit(cache: LocalCache, key: string, now: number, staleMs = 0): Entry | undefined {
+    return this.#freshness.isCurrent(now) ? this.valid(cache, key, now, staleMs) : undefined;
+  }
+
+  /** `cache-read`, `cache-load-due` or `cache-load-failed` follows. */
+  read(env: CacheEnv, read: Read): void {
+    this.#freshness.whenCurrent(env, (later) => this.misses.start(later, read));
+    this.#react(env);
+  }
+
+  /** Invalidates entries on all members. `cache-written` follows. */
+  write(env: CacheEnv, id: number, target: Target, replacement?: Replacement): void {
+    this.#freshness.whenCurrent(env, (later) => this.#sendWrite(later, id, target, replacement));
+    this.#react(env);
+  }
+
+  // For the parts of the protocol.
+
+  valid(cache: LocalCache, key: string, now: number, staleMs = 0): Entry | undefined {
+    const entry = cache.store.get(key);
+    if (entry === undefined || now >= entry.expiresMs + staleMs) return undefined;
+    return this.#freshness.trusts(entry, now) ? entry : undefined;
+  }
+
+  send(env: CacheEnv, to: Contact, body: Body): void {
+    if (to === this.self) this.#handleBody(env, to, body, env.now);
+    else this.#contacts.send(env, to, body);
+  }
+
+  sendSync(env: CacheEnv, to: Contact, request?: Sync): void {
+    const caches = Array.from(this.#caches.values(), ({ name, movedUntilMs }) => ({
+      name,
+      movedMs: Math.max(0, Math.floor(movedUntilMs - env.now)),
+    }));
+    const [kind, askedMs] = request
+      ? (['synced', request.askedMs] as const)
+      : (['sync', env.now] as const);
+    this.send(env, to, { kind, askedMs, known: to.vector.version, caches });
+  }
+
+  dropAll(env: CacheEnv): void {
+    for (const cache of this.#caches.values()) {
+      if (!this.#invalidate(env, cache, { cache: cache.name, scope: 'all', name: '' })) continue;
+      coverageMark('cache-dropped');
+      cache.resets++;
+    }
+  }
+
+  // Inputs.
+
+  handleMessage(env: CacheEnv, peer: Peer, message: CacheMessage, waitedMs = 0): void {
+    const { body, progress, remainingMs } = message;
+    const { roster } = this.#view;
+    const info = roster.info(roster.slotOfPeer(peer));
+    if (info === undefined || peer === env.self) return;
+    if ('cache' in body && !acceptsSender(env, this.#view, info, 'adapters', rightOf(body.cache)))
+      return;
+    let from = this.#contacts.find(info.nodeId);
+    if (from === undefined) {
+      from = this.#contacts.add(new Contact(info));
+      // The invalidations of a member count even after its end.
+      if (!roster.isLivePeer(peer)) this.#contacts.setState(from, 'gone');
+      else if (this.#caches.size > 0) this.sendSync(env, from);
+    }
+    from.vector.apply(progress, env.now);
+    const isReply = body.kind === 'ack' || body.kind === 'answer' || body.kind === 'synced';
+    if (isReply && from.state === 'silent') this.#contacts.setState(from, 'responsive');
+    if (isReply && from.state === 'responsive') from.awaitedMs = Infinity;
+    this.#handleBody(env, from, body, env.now - waitedMs - (MESSAGE_MS - remainingMs));
+    if (body.kind === 'synced' && from.vector.version === progress.version)
+      this.#freshness.handleSynced(env, from, Math.min(env.now, body.askedMs));
+    this.#react(env);
+  }
+
+  handleTimer(env: CacheEnv): void {
+    this.#tick.handleTimer(env.now);
+    this.#tick.set(env, TICK_MS);
+    this.#freshness.handleTick(env);
+    this.#checkContacts(env);
+    this.#contacts.hasChanged = true;
+    this.#react(env);
+  }
+
+  handleChannelChange(env: CacheEnv, peer: Peer): void {
+    const { roster } = this.#view;
+    const contact = this.#contacts.find(roster.info(roster.slotOfPeer(peer))?.nodeId);
+    if (contact === undefined || contact.outbox.length === 0) return;
+    this.#contacts.flush(env, contact);
+    this.#react(env);
+  }
+
+  handleMemberChange(
+    env: CacheEnv,
+    before: Member | undefined,
+    after: Member | undefined,
+    hasCrashed = false,
+  ): void {
+    const known = this.#contacts.find(before?.nodeId);
+    const isSame = before?.nodeId === after?.nodeId;
+    if (known !== undefined && !(isSame && isLive(after!.status))) {
+      const mayRun = isSame && after!.status === 'dead' && !hasCrashed && !known.isGuest;
+      known.awaitedMs = Math.min(known.awaitedMs, env.now);
+      this.#contacts.setState(known, mayRun ? 'lost' : 'gone');
+    }
+    if (after !== undefined && isLive(after.status) && !(isSame && isLive(before!.status)))
+      this.#welcome(env, after, before === undefined);
+    this.#react(env);
+  }
+
+  forgetAll(env: CacheEnv): void {
+    this.dropAll(env);
+    for (const contact of this.#contacts.list) this.#contacts.setState(contact, 'gone');
+    this.#react(env);
+  }
+
+  removeExpired(env: CacheEnv): void {
+    this.#history.removeExpired(env.now);
+    this.#checkContacts(env);
+    for (const { limits, store } of this.#caches.values())
+      store.removeExpired(env.now - limits.staleMs);
+  }
+
+  /** Waits for the confirmations of all invalidations. */
+  startHandOver(): FeatureHandOver {
+    const isDone = (): boolean => this.#writes.size === 0 && !this.#freshness.hasHeldCalls;
+    return { isDone, sendTo: () => {}, undelivered: () => ({}) };
+  }
+
+  resourceUsage(): readonly ResourceUsage[] {
+    const rows = [
+      ['waits for loads', this.#turns.size, ASKERS_MAX],
+      ['origins of invalidations', this.#history.size, ORIGINS_MAX],
+      ['bytes of cache messages', this.#contacts.outboxBytes, OUTBOX_BYTES_MAX],
+    ] as const;
+    return rows.map(([what, count, countMax]) => ({ what, count, countMax }));
+  }
+
+  rejectionCounts(): Readonly<Record<string, number>> {
+    return { cacheMessages: this.#turns.rejected + this.#contacts.dropped };
+  }
+
+  // Messages.
+
+  /** @param sentMs the time at which its sender made the message, by the local clock */
+  #handleBody(env: CacheEnv, from: Contact, body: Body, sentMs: number): void {
+    switch (body.kind) {
+      case 'sync':
+      case 'synced':
+        return this.#handleSync(env, from, body);
+      case 'invalidate': {
+        const found = this.#applyWrite(env, from, body, sentMs);
+        this.send(env, from, { kind: 'ack', foundSeq: found ? body.seq : 0 });
+        return this.#freshness.handleProgress(env);
+      }
+      case 'ack':
+        return this.#writes.noteFound(body.foundSeq);
+      case 'ask':
+        return this.#turns.handleAsk(env, from, this.#caches.get(body.cache), body);
+      case 'answer': {
+        const read = this.misses.awaiting(from, body.id);
+        if (read === undefined) return;
+        const entry = body.copy && this.#accept(from, read.cache, read.key, body.copy, sentMs);
+        return this.misses.handleAnswer(
+          env,
+          from,
+          body.id,
+          entry ?? (body.copy ? 'outdated' : 'none'),
+        );
+      }
+      case 'done': {
+        const cache = this.#caches.get(body.cache);
+        if (cache === undefined) return;
+        const entry = body.copy && this.#accept(from, cache, body.key, body.copy, sentMs);
+        if (entry === undefined) return this.#turns.handleRetreat(env, from, cache, body);
+        if (!this.valid(cache, body.key, env.now)) cache.store.set(body.key, entry, env.now);
+        return this.#turns.handleValue(env, cache, body.key, entry);
+      }
+    }
+  }
+
+  #handleSync(env: CacheEnv, from: Contact, sync: Sync): void {
+    // A member closes no cache, so their number shows a change.
+    if (sync.caches.length !== from.caches.size) this.#contacts.hasChanged = true;
+    from.caches = new Map(sync.caches.map(({ name, movedMs }) => [name, env.now + movedMs]));
+    if (sync.kind === 'synced') return;
+    this.#react(env); // A new owner hears of running loads before it starts its own.
+    from.sentVersion = Math.min(from.sentVersion, sync.known);
+    this.sendSync(env, from, sync);
+  }
+
+  #sendWrite(
+    env: CacheEnv,
+    id: number,
+    target: Target,
+    replacement: Replacement | undefined,
+  ): void {
+    const { now, random } = env;
+    // Other members forget an origin that rests, and would take its next number for a gap.
+    if (
+      now - this.#own.atMs > TTL_MS_MAX ||
+      this.#history.seqOf(this.#own.origin) !== this.#own.seq
+    )
+      this.#own = { origin: random.u32() * 2 ** 16 + random.below(2 ** 16), seq: 0, atMs: now };
+    const { origin } = this.#own;
+    const seq = ++this.#own.seq;
+    this.#own.atMs = now;
+    const { scope, name } = target;
+    const cache = this.#caches.get(target.cache)!;
+    const entry =
+      replacement && new Entry(replacement.value, replacement.tags, now, now + replacement.ttlMs);
+    const owner = entry && cache.ring.first(name);
+    const contacts = this.#contacts.list;
+    const bodyFor = (to: Contact): Invalidate => {
+      const copy = to === owner ? entry?.copy(now) : undefined;
+      return { kind: 'invalidate', origin, seq, cache: cache.name, scope, name, copy };
+    };
+    const found = this.#applyWrite(env, this.self, bodyFor(this.self), now);
+    if (entry !== undefined) cache.store.set(name, entry, now);
+    for (const contact of contacts) this.send(env, contact, bodyFor(contact));
+    this.#writes.add({ id, origin, seq, contacts, sentMs: now, found });
+  }
+
+  /** Returns true if an entry was removed. */
+  #applyWrite(env: CacheEnv, from: Contact, write: Invalidate, sentMs: number): boolean {
+    const { origin, seq, scope, name, copy } = write;
+    if (seq > this.#history.seqOf(origin) + 1) this.dropAll(env);
+    const cache = this.#caches.get(write.cache);
+    const found = cache !== undefined && this.#invalidate(env, cache, write);
+    const isOwnedSet = copy !== undefined;
+    this.#history.add({ origin, seq, cache: write.cache, scope, name, isOwnedSet }, env.now);
+    if (cache === undefined || copy === undefined) return found;
+    // Of simultaneous calls of `set`, the last to arrive wins, while its caller surely still waits.
+    const entry = this.#accept(from, cache, name, copy, sentMs, env.now - sentMs < ANSWER_MS / 2);
+    if (entry === undefined) return found;
+    cache.store.set(name, entry, env.now);
+    this.#turns.handleValue(env, cache, name, entry);
+    return found;
+  }
+
+  #invalidate(env: CacheEnv, cache: LocalCache, target: Target): boolean {
+    const found = cache.store.remove(target, env.now);
+    this.misses.outdate(env, cache, target);
+    return found;
+  }
+
+  /** Returns a copy as an entry, unless its sender lacked an invalidation that hits it. */
+  #accept(
+    from: Contact,
+    cache: LocalCache,
+    key: string,
+    copy: Copy,
+    sentMs: number,
+    replacesSets = false,
+  ): Entry | undefined {
+    const entry = Entry.of(copy, sentMs);
+    if (from === this.self) return entry;
+    const isOutdated = this.#history.outdates(
+      from.vector,
+      entry.beganMs,
+      (one) =>
+        one.cache === cache.name &&
+        isHit(one, key, entry.tags) &&
+        !(replacesSets && one.isOwnedSet),
+    );
+    return isOutdated ? undefined : entry;
+  }
+
+  // Members.
+
+  /** Lets all that waits go on, as far as it can. */
+  #react(env: CacheEnv): void {
+    while (this.#contacts.hasChanged && this.#caches.size > 0) {
+      this.#contacts.hasChanged = false;
+      for (const cache of this.#caches.values()) cache.setOwners(this.#ownersOf(cache));
+      this.#freshness.check(env);
+      this.#turns.check(env);
+      this.misses.check(env);
+    }
+    this.#writes.check(env);
+  }
+
+  #ownersOf({ name }: LocalCache): Contact[] {
+    const others = this.#contacts.list.filter(
+      (one) =>
+        one.state === 'responsive' &&
+        one.caches.has(name) &&
+        isPermitted(this.#view, one.name, 'adapters', rightOf(name)),
+    );
+    return [this.self, ...others].filter((one) => !one.isGuest);
+  }
+
+  /** A guest becomes a contact by its first message, because most guests open no cache. */
+  #welcome(env: CacheEnv, member: Member, isNewName: boolean): void {
+    const known = this.#contacts.find(member.nodeId);
+    if (known === undefined && (isGuest(member) || this.#caches.size === 0)) return;
+    // Otherwise, a deploy that switches machines off would end with a minority.
+    const replaced = isNewName && this.#contacts.list.find(({ state }) => state === 'lost');
+    if (replaced) this.#contacts.setState(replaced, 'gone');
+    const contact = known ?? this.#contacts.add(new Contact(member));
+    this.#contacts.setState(contact, 'responsive');
+    contact.awaitedMs = Infinity;
+    if (this.#caches.size > 0) this.sendSync(env, contact);
+  }
+
+  #checkContacts(env: CacheEnv): void {
+    for (const contact of this.#contacts.list) {
+      const isForgotten = contact.state === 'lost' && env.now - contact.awaitedMs > LOST_MS;
+      if (isForgotten) this.#contacts.setState(contact, 'gone');
+      else this.#contacts.flush(env, contact);
+    }
+  }
+}
+
+/** After ten minutes a lost member counts as switched off, so that the cache works fully again. */
+const LOST_MS = 600_000;

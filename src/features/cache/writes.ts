@@ -1,0 +1,47 @@
+/** The invalidations of this node that wait for confirmations, in the order of their numbers. */
+import { Fifo } from '../../core/limits/fifo.ts';
+import type { Contact } from './contacts.ts';
+import type { CacheEnv } from './env.ts';
+import { ANSWER_MS_MAX } from './misses.ts';
+
+interface Pending {
+  readonly id: number;
+  readonly origin: number;
+  readonly seq: number;
+  readonly contacts: readonly Contact[];
+  readonly sentMs: number;
+  found: boolean;
+}
+
+export class Writes {
+  readonly #pending = new Fifo<Pending>();
+
+  get size(): number {
+    return this.#pending.length;
+  }
+
+  add(pending: Pending): void {
+    this.#pending.push(pending);
+  }
+
+  noteFound(seq: number): void {
+    const pending = this.#pending.at(seq - (this.#pending.head?.seq ?? 0));
+    if (pending?.seq === seq) pending.found = true;
+  }
+
+  /** Ends those for which no further confirmation can be expected. */
+  check(env: CacheEnv): void {
+    while (this.#pending.length > 0) {
+      const { id, origin, seq, contacts, sentMs, found } = this.#pending.head!;
+      const confirmed: string[] = [];
+      const unconfirmed: string[] = [];
+      for (const { name, state, vector } of contacts) {
+        if (vector.seqOf(origin) >= seq) confirmed.push(name);
+        else if (state === 'responsive' && env.now < sentMs + ANSWER_MS_MAX) return;
+        else if (state !== 'gone') unconfirmed.push(name);
+      }
+      this.#pending.shift();
+      env.emit({ type: 'cache-written', id, confirmed, unconfirmed, found });
+    }
+  }
+}
