@@ -52,8 +52,9 @@ function scenarioSearch(root: string, mutation: Mutation): Search<Scenario> {
   const planted = load(root, SCENARIO_MODULES, mutation) as ScenarioLab;
   const recorded = existsSync(file) ? clean.parseReplay(readJson(file)).scenario : undefined;
   const outcomeOf = (lab: ScenarioLab, run: Scenario) => lab.runScenario(run, lab.SCENARIO_DESIGNS);
+  const set = mutation.command === 'cache' ? 'cache' : 'all';
   const draw = (seed: number): Scenario =>
-    clean.randomScenario({ seed, design: 'hearsay', build: `planted ${mutation.id}` });
+    clean.randomScenario({ seed, design: 'hearsay', faults: set, build: `planted ${mutation.id}` });
   const isReduced = ({ faults }: Scenario): boolean => faults.length <= FAULTS_MAX;
   return {
     seedsMax: SEEDS_MAX,

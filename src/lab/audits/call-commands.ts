@@ -38,6 +38,12 @@ type CallEvent =
       readonly answerBytes: number;
       readonly deadlineMs: number;
     }
+  | {
+      readonly type: 'cache-wanted';
+      readonly calls: number;
+      readonly writesPercent: number;
+      readonly spanMs: number;
+    }
   | { readonly type: 'gauge-set'; readonly key: string }
   | ({ readonly type: 'offer-wanted' } & OfferSpec)
   | ({ readonly type: 'ring-opened' } & RingSpec);
@@ -89,6 +95,11 @@ export const CALL_COMMANDS = {
     if (text === '') data.delete(env, key);
     else data.set(env, key, toValue('gauge', Number.isFinite(number) ? number : text));
     emit(env, { type: 'gauge-set', key });
+  },
+  /** Argument: `calls,writes%@spanMs`. */
+  cache(_protocol: HearsayProtocol, env: HearsayEnv, argument = ''): void {
+    const [calls = 0, writesPercent = 0, spanMs = 0] = argument.split(/\D+/).map(Number);
+    emit(env, { type: 'cache-wanted', calls, writesPercent, spanMs });
   },
   /** Argument: `name@holdMs`. */
   lock(_protocol: HearsayProtocol, env: HearsayEnv, argument = ''): void {

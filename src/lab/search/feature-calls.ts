@@ -1,17 +1,18 @@
 /**
- * Messages, large queries, jobs, locks, rings, services and aggregates in some scenarios. Calls
- * come at random times, close to faults, and after the last calm, when they must succeed.
+ * Messages, large queries, jobs, locks, rings, services, aggregates and caches in some scenarios.
+ * Calls come at random times, close to faults, and after the last calm, when they must succeed.
  * Each feature has a separate random stream, so that the rest of a seed stays the same.
  */
 import { Xoshiro128 } from '../../core/index.ts';
 import { LARGE_BYTES_MAX, QUERY_BYTES_MAX } from '../../features/queries/messages.ts';
 import type { ScenarioFault } from '../../sim/scenario/scenario.ts';
 import { CALM_MS } from '../audits/call-log.ts';
+import { cacheCalls } from './cache-calls.ts';
 import type { ProgramOptions } from './data-writes.ts';
 import { Choices } from './scenario-choices.ts';
 
 export function featureCalls(seed: number, options: ProgramOptions): ScenarioFault[] {
-  const features = { sends, jobs, rings, locks, asks, offers, gauges };
+  const features = { sends, jobs, rings, locks, asks, offers, gauges, caches };
   return Object.entries(features).flatMap(([stream, generate]) => {
     const choices = new Choices(new Xoshiro128(seed, stream));
     return choices.chance(SHARE) ? generate(choices, options) : [];
@@ -141,6 +142,10 @@ function gauges(choices: Choices, options: ProgramOptions): ScenarioFault[] {
   });
 }
 
+function caches(choices: Choices, options: ProgramOptions): ScenarioFault[] {
+  return options.names.length > CACHE_NODES_MAX ? [] : cacheCalls(choices, options);
+}
+
 /** Gives a command to some nodes at the start, and again from time to time. */
 function changes(
   choices: Choices,
@@ -242,6 +247,8 @@ const OTHER_LIST = 0.1;
 const HOLDS_MS = [100, 3000, 30_000];
 /** Nodes with a ring, services or aggregates. Limits the time that their audits take. */
 const READERS_MAX = 5;
+/** In a larger cluster, the syncs of a cache would take most of the time of the search. */
+const CACHE_NODES_MAX = 8;
 const CHANGES_MAX = 8;
 const OFFER_STATES = ['passes', 'passes', 'passes', 'fails', 'hangs', 'withdrawn'];
 

@@ -12,6 +12,7 @@ import type { NetworkModel } from '../../core/network/network.ts';
 import type { Scenario, ScenarioCheck, ScenarioNode } from '../../sim/scenario/scenario.ts';
 import { areClocksNear, clockErrorMs, dataWrites, isStateWrite } from './data-writes.ts';
 import type { ProgramOptions } from './data-writes.ts';
+import { CACHE_CALM_MS, cacheCalls } from './cache-calls.ts';
 import { featureCalls } from './feature-calls.ts';
 import { forgottenFlows } from './network-faults.ts';
 import { forgedData } from './forged-data.ts';
@@ -26,7 +27,7 @@ import { minorityFaults } from './minority-faults.ts';
 import { newcomers } from './newcomers.ts';
 import { Choices, ScenarioChoices, type FaultGenerator } from './scenario-choices.ts';
 
-export const FAULT_SETS = ['all', 'half-broken'] as const;
+export const FAULT_SETS = ['all', 'half-broken', 'cache'] as const;
 export type FaultSet = (typeof FAULT_SETS)[number];
 
 export interface RandomScenarioOptions {
@@ -39,7 +40,8 @@ export interface RandomScenarioOptions {
   readonly nodes?: number;
   /**
    * `half-broken`: only a minority of three or more nodes has faults, and must harm no other node.
-   * Default: `all`, in which some scenarios are of this kind.
+   * `cache`: short runs of few nodes that use only a cache, with all kinds of faults.
+   * Default: `all`, in which some scenarios have a broken minority, and some a cache.
    */
   readonly faults?: FaultSet;
 }
@@ -47,6 +49,7 @@ export interface RandomScenarioOptions {
 export function randomScenario(options: RandomScenarioOptions): Scenario {
   const { seed, design, build } = options;
   const target = targetOf(design);
+  if (options.faults === 'cache') return cacheScenario(options, target);
   if (hasBrokenMinority(options)) return minorityScenario(options, target);
   if (hasNewcomers(options)) return newcomerScenario(options, target);
   const random = new Xoshiro128(seed, 'search');
@@ -158,6 +161,37 @@ function minorityScenario(options: RandomScenarioOptions, target: SearchTarget):
     faults,
     untilMs: LENGTH_MS_MIN,
     checks: [check, ...CHECKS, ...target.checks],
+  };
+}
+
+function cacheScenario(options: RandomScenarioOptions, target: SearchTarget): Scenario {
+  const { seed, design, build } = options;
+  if (!target.hasCalls)
+    throw new UsageError('BAD_OPTION', 'faults: cache needs the design hearsay');
+  const random = new Xoshiro128(seed, 'cache');
+  const nodes = options.nodes ?? 2 + random.below(4);
+  const network = randomNetwork(random);
+  const span = { fromMs: FROM_MS, untilMs: FROM_MS + CACHE_FAULTS_MS };
+  const plain = { seeds: 1, isSeedReplaced: false, hasFewFaults: false };
+  const choices = new ScenarioChoices(random, { nodes, network, ...span, ...plain });
+  const kinds = Object.values(target.faults);
+  const separating = ['partition', 'partition', 'pair-cut', 'one-way-cut', 'pause'];
+  const faults = [
+    ...target.faults[choices.pick(separating)]!(choices),
+    ...Array.from({ length: random.below(4) }, () => choices.pick(kinds)(choices)).flat(),
+  ].filter(({ atMs }) => atMs >= 0 && atMs <= span.untilMs);
+  const calls = cacheCalls(choices, { names: choices.allNames, ...span, faults });
+  return {
+    version: 1,
+    build,
+    seed,
+    design,
+    config: { seeds: [addressOf(0)] },
+    nodes: [...initialNodes(choices, nodes), ...choices.extraNodes],
+    network,
+    faults: [...faults, ...calls].sort((a, b) => a.atMs - b.atMs),
+    untilMs: span.untilMs + CACHE_CALM_MS,
+    checks: [{ type: 'invariants' }],
   };
 }
 
@@ -310,6 +344,8 @@ const FAULT_WEIGHTS: Readonly<Record<string, number>> = {
 /** Faults last one to four minutes. */
 const LENGTH_MS = 60_000;
 const LENGTHS = 4;
+/** Long enough for a member to be declared dead, and to return. */
+const CACHE_FAULTS_MS = 30_000;
 /** Five minutes, so that rare timers such as the deletion of tombstones run several times. */
 const LENGTH_MS_MIN = 300_000;
 const FAULTS_MAX = 16;

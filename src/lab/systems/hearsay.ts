@@ -8,6 +8,7 @@ import { hearsay } from '../../cluster/protocol/index.ts';
 import { simulatedIdentity } from '../../membership/identity/simulated-identity.ts';
 import { scenarioDesign } from '../../sim/scenario/run-scenario.ts';
 import type { GivenConfig } from '../../sim/scenario/scenario-nodes.ts';
+import { auditCaches } from '../audits/cache-audit.ts';
 import { auditAggregates } from '../audits/aggregate-audit.ts';
 import { CALL_COMMANDS } from '../audits/call-commands.ts';
 import { auditDepartures } from '../audits/departure-audit.ts';
@@ -126,6 +127,7 @@ const hearsayRuns = scenarioDesign(
     auditRings(simulation),
     auditServices(simulation),
     auditAggregates(simulation),
+    auditCaches(simulation),
     auditLocks(simulation, faults),
   ],
   {

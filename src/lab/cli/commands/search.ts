@@ -78,7 +78,10 @@ export function registerSearch(sim: Command): void {
     .option('--nodes <n>', 'cluster size (default: random, 2 to 40)', integerBetween(2, NODES_MAX))
     .addOption(designOption('protocol to test', SUBJECT_NAMES).default('hearsay'))
     .addOption(
-      new Option('--faults <set>', 'half-broken: only a minority has faults')
+      new Option(
+        '--faults <set>',
+        'half-broken: only a minority has faults; cache: short runs of a cache',
+      )
         .choices(FAULT_SETS)
         .default('all'),
     )
