@@ -31,6 +31,7 @@ import { month } from './membership/month.ts';
 import { http } from './agent/http.ts';
 import { identities } from './membership/identities.ts';
 import { nextCache } from './adapters/next-cache.ts';
+import { caches } from './cache/cache.ts';
 import { exactLimits } from './adapters/exact-limit.ts';
 import { rateLimits } from './adapters/rate-limit.ts';
 import { socketIo } from './adapters/socket-io.ts';
@@ -109,6 +110,7 @@ const GROUPS: Readonly<Record<string, Bench>> = {
   'live-scale': liveScale,
   coordination,
   locks,
+  cache: caches,
   services,
   aggregates,
   'ring-weights': ringWeights,

@@ -26,6 +26,7 @@ export const BENCH_TABLES = {
   queries: ['queries'],
   calls: ['coordination', 'ring-weights'],
   locks: ['start', 'locks', 'lock-idle', 'pm2'],
+  cache: ['cache'],
   services: ['services'],
   compression: ['compression'],
   adapters: ['socket-io', 'next-cache', 'rate-limit', 'exact-limit'],

@@ -1,0 +1,41 @@
+import * as vitest from 'vitest';
+import { joinCluster } from '../../src/entries/hearsay.ts';
+import { createKeyvStore } from '../../src/entries/keyv.ts';
+import { importOtherCache, installOtherCaches } from './other-caches.ts';
+
+const { afterAll, describe, expect, test } = vitest;
+await installOtherCaches();
+const { default: testSuite } = await importOtherCache('@keyv/test-suite');
+const { createCache } = await importOtherCache('cache-manager');
+const { Keyv } = await importOtherCache('keyv');
+const a = await joinCluster({ name: 'a', bind: '127.0.0.1:0' });
+const b = await joinCluster({ name: 'b', bind: '127.0.0.1:0', seeds: [a.self.address] });
+afterAll(() => Promise.all([a.leave(), b.leave()]));
+
+describe('the suite of Keyv, with its stores on two members in turn', () => {
+  let stores = 0;
+  testSuite(vitest, Keyv, () => createKeyvStore(stores++ % 2 === 0 ? a : b));
+});
+
+test.for(['keyv', 'keyv6'])('%s shares values with any key, by namespace', async (name) => {
+  const { Keyv: Version } = await importOtherCache(name);
+  const open = (node, namespace) =>
+    new Version({ store: createKeyvStore(node, { name }), namespace });
+  const [here, there, other] = [open(a, 'one'), open(b, 'one'), open(b, 'two')];
+  const keys = ['k', `/search?q=${'x'.repeat(10_000)}`, '\ud800'];
+  await here.setMany(keys.map((key, value) => ({ key, value, ttl: 60_000 })));
+  await other.set('k', 'other');
+  expect(await there.get(keys)).toEqual([0, 1, 2]);
+  expect([await there.delete('k'), await here.delete('k')]).toEqual([true, false]);
+  await there.clear();
+  expect([await here.has(keys[1]), await other.get('k')]).toEqual([false, 'other']);
+});
+
+test('cache-manager reads and deletes what another member has wrapped', async () => {
+  const [here, there] = [a, b].map((node) =>
+    createCache({ stores: [new Keyv({ store: createKeyvStore(node) })] }),
+  );
+  expect([await here.wrap('w', () => 1), await there.wrap('w', () => 2)]).toEqual([1, 1]);
+  await there.del('w');
+  expect(await here.wrap('w', () => 3)).toBe(3);
+});
