@@ -86,6 +86,7 @@ export const METHOD_TABLES = {
     names: 'services',
     classes: [['src/features/services/api/services.ts', 'Services', 'cluster.services']],
   },
+  cache: { names: 'cache', classes: [['src/features/cache/api/cache.ts', 'Cache', 'cache']] },
   ring: { names: 'ring', classes: [['src/features/ring/api.ts', 'Ring', 'ring']] },
 };
 

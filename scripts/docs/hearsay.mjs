@@ -42,6 +42,7 @@ export async function featureMessages() {
     'topics',
     'queries',
     'send',
+    'cache',
     'run-once',
     'locks',
     'channel',

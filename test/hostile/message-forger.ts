@@ -138,7 +138,8 @@ export class MessageForger {
         return { ...message, generation: this.#start(message.generation, random) };
       case 'sync':
         return { ...message, checksum: random.u32() };
-      // extended-messages.test.ts changes these.
+      // extended-messages.test.ts and cache.test.ts change these.
+      case 'cache-message':
       case 'direct-fragments':
       case 'direct-dial':
       case 'direct-fragment':

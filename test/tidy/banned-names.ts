@@ -31,6 +31,7 @@ export function bannedNames(sources: readonly Source[]): Problem[] {
     walk(source.program, (node, parent, field) => {
       let what = bannedName(node, parent, field, declared);
       if (folder === 'sim/testing' && what === 'setImmediate') what = undefined;
+      if (kind !== 'pure' && what === 'Date' && isDateValue(parent)) what = undefined;
       if (kind === 'pure') what ??= asynchrony(node, parent, field) ?? inexact(node);
       if (what !== undefined) problems.push(problemAt(source, node, `${folder} uses ${what}`));
     });
@@ -54,6 +55,12 @@ function bannedName(
     return 'Math as a value';
   }
   return undefined;
+}
+
+/** `instanceof Date` and `new Date(value)` read no clock, so an API may pass dates on. */
+function isDateValue(parent: Node | undefined): boolean {
+  if (parent?.type === 'NewExpression') return (parent['arguments'] as unknown[]).length === 1;
+  return parent?.['operator'] === 'instanceof';
 }
 
 function bannedMember(node: Node): string | undefined {

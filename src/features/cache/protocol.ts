@@ -2,7 +2,7 @@
  * Caches: each member keeps the entries that it uses, and those of the keys that it owns.
  *
  * A miss asks the owner of the key (`misses.ts`), which lets one member load (`turns.ts`). An
- * invalidation goes to all members, and waits for their confirmations (`writes.ts`). Version vectors
+ * invalidation goes to all members, and waits for confirmations (`writes.ts`). Version vectors
  * (`history.ts`) keep an old value from coming back as a copy, and show a member what it has missed
  * (`freshness.ts`). A member without a cache only counts invalidations, and replies.
  */

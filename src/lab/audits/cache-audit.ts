@@ -145,7 +145,8 @@ class CacheAudit implements Checker, CacheRecord {
   #handleOldRead(call: CacheCall, { call: write, informed }: Invalidation, ageMs: number): void {
     const { start, target, user } = call;
     const cause = `${write.user.host.name} invalidated at ${Math.round(write.start.atMs)} ms`;
-    const text = `a read at ${Math.round(start.atMs)} ms returned a value of ${target.name} that ${cause}`;
+    const read = `a read at ${Math.round(start.atMs)} ms`;
+    const text = `${read} returned a value of ${target.name} that ${cause}`;
     if (informed.has(user.instance)) return this.#add(user, `${text}, although it had confirmed`);
     coverageMark('cache-unconfirmed-old-read');
     const { hosts } = this.#simulation;

@@ -14,7 +14,7 @@ async function caches(options?: CacheOptions) {
   const [a, b, c] = (['a', 'b', 'c'] as const).map((name) => all.nodes[name].cache('x', options));
   await all.world.run(1000);
   const slowly = (name: string, value: unknown, ms = 500) =>
-    vi.fn(async () => (await all.sleep(name, ms), value));
+    vi.fn<() => unknown>(async () => (await all.sleep(name, ms), value));
   const fill = (value: unknown) =>
     all.settle(...[a, b, c].flatMap((one) => KEYS.map((key) => one.getOrLoad(key, () => value))));
   return { ...all, a, b, c, slowly, fill, warnings };
@@ -30,7 +30,7 @@ test('simultaneous misses on all members cause one load, and then hits', async (
   expect(b.stats).toMatchObject({ hits: 1, misses: 20, entries: 1 });
 });
 
-test('a member that opens the cache later gets the stored values and the running loads', async () => {
+test('a member that opens the cache later gets stored values and running loads', async () => {
   const { a, nodes, settle, slowly, world } = await caches();
   await settle(...KEYS.map((key) => a.set(key, 1)));
   for (const key of KEYS) void a.getOrLoad(`slow ${key}`, slowly('a', 1));
@@ -75,7 +75,7 @@ test('after simultaneous calls of set, all members read the same one of the valu
   }
 });
 
-test('a member that is cut off is named, stops using old entries, and drops them later', async () => {
+test('a member that is cut off is named, avoids old entries, and later drops them', async () => {
   const { a, b, c, fill, settle, world, warnings } = await caches();
   await fill('old');
   world.partition([['c'], ['a', 'b', 'd']]);
@@ -117,7 +117,7 @@ test('callers load by themselves if the owner or the loading member hangs', asyn
 test('an error reaches its own caller, and a failing source gets two attempts', async () => {
   const { a, b, settle } = await caches();
   const error = new Error('down');
-  const fail = vi.fn(() => Promise.reject(error));
+  const fail = vi.fn<() => unknown>(() => Promise.reject(error));
   expect(
     await settle(
       a.getOrLoad('k', fail),
@@ -173,7 +173,7 @@ test('undefined is shared with those that wait, but only null is kept', async ()
   expect(await settle(b.getOrLoad('k', load))).toEqual([null]);
 });
 
-test('dates and bytes arrive as they were, and a caller cannot change the stored value', async () => {
+test('dates and bytes arrive whole, and a caller cannot change the stored value', async () => {
   const { a, b, settle } = await caches();
   const row = () => ({ text: new Date(1).toJSON(), list: [{ at: new Date(2) }], 7: 'é' });
   await settle(a.set('row', row()), a.set('bytes', Uint8Array.of(1)));
@@ -185,7 +185,15 @@ test('dates and bytes arrive as they were, and a caller cannot change the stored
   }
 });
 
-test('a value of 1 MiB is shared; a larger one is loaded locally, and never leaves an old one', async () => {
+test('an instance of a class is plain already for its first caller, with one warning', async () => {
+  const { a, settle, warnings } = await caches();
+  const load = () => ({ home: new URL('https://example.com/') });
+  const [first] = await settle(a.getOrLoad('1', load), a.getOrLoad('2', load));
+  expect(first).toEqual({ home: 'https://example.com/' });
+  expect(warnings.filter((text) => text.includes('URL'))).toHaveLength(1);
+});
+
+test('1 MiB is shared; a larger value is loaded locally, and leaves no old one', async () => {
   const { a, b, settle, warnings } = await caches();
   const [largest, larger] = [0, 1].map((more) => new Uint8Array(2 ** 20 + more));
   await settle(a.set('k', largest));
@@ -228,7 +236,7 @@ test('wrong use has a code', async () => {
   expect(() => nodes.a.cache('y', { bytesMax: 64 })).toThrow(withCode('BAD_OPTION'));
 });
 
-test('a leave delivers the last invalidation; then calls only load, until the next join', async () => {
+test('a leave delivers the last invalidation; then calls only load, until a join', async () => {
   const { a, b, fill, nodes, settle } = await caches();
   await fill('old');
   await settle(a.delete('key0'), nodes.a.leave());

@@ -207,7 +207,7 @@ export class Cache<T = unknown> {
     if (end?.type === 'cache-load-failed') return this.#staleOr(end.error, key);
     let value: Value;
     try {
-      value = encode(this.#describe(key), await this.#load(key, load));
+      value = this.#encode(key, await this.#load(key, load));
     } catch (error) {
       this.#counts.failedLoads++;
       const isFinal = error instanceof HearsayError && error.code === 'LOAD_TIMEOUT';
@@ -287,7 +287,7 @@ export class Cache<T = unknown> {
     const { tags, ttlMs } = entrySettingsOf('cache.set', options, this.options);
     let value: Value;
     try {
-      value = encode(this.#describe(key), content);
+      value = this.#encode(key, content);
       const excess = this.#excessOf(key, value, tags);
       if (excess !== undefined) throw new UsageError('VALUE_TOO_LARGE', `${excess}: split it`);
     } catch (error) {
@@ -312,11 +312,19 @@ export class Cache<T = unknown> {
     )) as Confirmations;
     if (unconfirmed.length > 0) {
       this.#counts.unconfirmed++;
-      const text = `cache "${this.name}": ${listedNames(unconfirmed)} did not confirm an invalidation`;
-      this.#context.warn('unconfirmed', `${text}, and may be paused, cut off or switched off`);
+      const text = `${listedNames(unconfirmed)} did not confirm an invalidation`;
+      const causes = 'may be paused, cut off or switched off';
+      this.#context.warn('unconfirmed', `cache "${this.name}": ${text}, and ${causes}`);
     }
     if (confirmed.length === 0) await this.#node.platform.yieldIfBusy?.();
     return { confirmed, unconfirmed, found };
+  }
+
+  #encode(key: string, content: unknown): Value {
+    return encode(this.#describe(key), content, (name) => {
+      const text = `cache "${this.name}": an instance of ${name} comes back without its class`;
+      this.#node.warnOfUse(`${text}: give plain objects, dates or a Uint8Array`);
+    });
   }
 
   /** Says which limit a value exceeds, if any. */
@@ -337,5 +345,5 @@ function ignoreStop(error: unknown): undefined {
   if (!(error instanceof HearsayError && error.code === 'NOT_RUNNING')) throw error;
 }
 
-/** A loop of hits lets input through. Asking after each one would cost a second look at the clock. */
+/** A loop of hits lets input through. Asking after each one would read the clock twice. */
 const HITS_IN_A_ROW = 64;

@@ -53,8 +53,9 @@ export function entrySettingsOf(
   cache: CacheSettings,
 ): { readonly ttlMs: number; readonly tags: readonly string[] } {
   checkOptionNames(what, options, ['ttlMs', 'tags']);
-  const { ttlMs = cache.ttlMs, tags = [] } = options;
-  if (!(Array.isArray(tags) as boolean) || tags.length > TAGS_MAX)
+  const { ttlMs = cache.ttlMs } = options;
+  const tags = options.tags ?? [];
+  if (!Array.isArray(options.tags ?? []) || tags.length > TAGS_MAX)
     throw badArgument(`${what}: tags`, `give an array of at most ${TAGS_MAX} texts`);
   for (const tag of tags) checkName(`${what}: tag`, tag, TAG_BYTES_MAX);
   return { ttlMs: durationOf(`${what}: ttlMs`, ttlMs, 1), tags: [...tags] };

@@ -13,27 +13,41 @@
 import { Fifo } from '../../../core/limits/fifo.ts';
 import { isObject } from '../../../core/arguments.ts';
 import { toJsonText } from '../../kit/content.ts';
+import { plainCopy } from '../../kit/plain-copy.ts';
 import type { Value } from '../messages.ts';
 import { memoryOf, type Entry } from '../store.ts';
 
-/** @throws UsageError VALUE_UNUSABLE */
-export function encode(what: string, content: unknown): Value {
+/**
+ * @param onInstance gets the name of each class whose instance will come back as something else
+ * @throws UsageError VALUE_UNUSABLE
+ */
+export function encode(what: string, content: unknown, onInstance: (name: string) => void): Value {
   if (content === undefined) return '';
-  if (content instanceof Uint8Array) return new Uint8Array(content);
-  const text = toJsonText(what, content);
-  if (!text.includes('Z"')) return text;
+  if (content instanceof Uint8Array) {
+    if (content.constructor.name !== 'Uint8Array') onInstance(content.constructor.name);
+    return new Uint8Array(content);
+  }
+  const plain = plainCopy(content);
+  if (plain !== undefined) return JSON.stringify(plain);
+  toJsonText(what, content);
   const indexes: number[] = [];
   let strings = 0;
-  const json = JSON.stringify(
-    content,
-    function (this: Record<string, unknown>, key, item: unknown) {
-      if (typeof item !== 'string') return item;
-      if (Object.prototype.toString.call(this[key]) === '[object Date]') indexes.push(strings);
-      strings++;
-      return item;
-    },
-  );
-  return indexes.length === 0 ? text : `D[${json},[${indexes.join()}]]`;
+  function inspect(this: Record<string, unknown>, key: string, item: unknown): unknown {
+    const given = this[key];
+    const name = isObject(given) && !Array.isArray(given) ? classOf(given) : 'Object';
+    if (name === 'Date' && typeof item === 'string') indexes.push(strings);
+    else if (name !== 'Object') onInstance(name);
+    if (typeof item === 'string') strings++;
+    return item;
+  }
+  const json = JSON.stringify(content, inspect);
+  return indexes.length === 0 ? json : `D[${json},[${indexes.join()}]]`;
+}
+
+/** Goes by name, because jest gives a test other classes than those of Node.js. */
+function classOf(value: object): string {
+  if (Object.prototype.toString.call(value) === '[object Date]') return 'Date';
+  return (Object.getPrototypeOf(value) as object | null)?.constructor?.name ?? 'Object';
 }
 
 /** Returns a new object. Invalid text from another program is returned as it is. */
