@@ -34,6 +34,9 @@ test('a forgotten origin does not come back as a missed one', () => {
   }));
   for (const origin of origins) history.advance(origin);
   expect([history.size, history.missing(origins, 2 * HOUR_MS)]).toEqual([ORIGINS_MAX, []]);
+  expect(
+    history.missing([{ id: -1, seq: 1, atMs: (ORIGINS_MAX + 5) * 1000 }], 2 * HOUR_MS),
+  ).toHaveLength(1);
   history.removeExpired(27 * HOUR_MS);
   expect([history.size, history.missing(origins, 27 * HOUR_MS)]).toEqual([0, []]);
 });

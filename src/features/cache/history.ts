@@ -69,7 +69,7 @@ export class History {
     this.#forget(id);
     if (this.size === ORIGINS_MAX) {
       const oldest = this.#origins.reduce((a, b) => (a.atMs < b.atMs ? a : b));
-      this.#forgottenMs = oldest.atMs + CLOCK_MARGIN_MS;
+      this.#forgottenMs = Math.max(this.#forgottenMs, oldest.atMs + EDGE_MS);
       this.#forget(oldest.id);
     }
     const origin = { id, seq, atMs, version: ++this.version };
@@ -97,6 +97,7 @@ export class History {
     for (const { id, seq, atMs } of this.#origins) {
       const known = sender.seqOf(id);
       if (known >= seq || atMs + CLOCK_MARGIN_MS < beganMs) continue;
+      if (atMs < this.#forgottenMs + EDGE_MS) continue; // The sender may have forgotten it.
       let unchecked = seq - known;
       for (let i = this.#recent.length - 1; i >= 0 && unchecked > 0; i--) {
         const applied = this.#recent.at(i)!;
@@ -127,6 +128,8 @@ export class History {
 const RECENT_MAX = 8192;
 /** Times that were passed on as durations differ by less than this between members. */
 const CLOCK_MARGIN_MS = 600_000;
+/** They usually differ by less than this, so full vectors forget the same origins. */
+const EDGE_MS = 1000;
 /** An older invalidation hits only expired entries, even after the longest load. */
 const RELEVANT_MS = TTL_MS_MAX + 2 * CLOCK_MARGIN_MS;
 /** Longer, so that a forgotten origin does not come back as a missed one. */
