@@ -95,15 +95,22 @@ test('topic events run their command in order, and each text is a line', async (
   ]);
 });
 
-test('events are dropped with a warning if the queue of a command is full', async () => {
+test.for([
+  { bytes: 1, waiting: 256 },
+  { bytes: 2 ** 20, waiting: 16 },
+])('$waiting events of $bytes B wait for a command, and no more', async ({ bytes, waiting }) => {
   const warnings: string[] = [];
   const logger = { debug() {}, info() {}, warn: (text: string) => warnings.push(text), error() {} };
-  const { agent } = await agents.start({ name: 'h', on: { 'event:t': 'sleep 600' }, logger });
+  const { agent } = await agents.start({
+    name: `h${bytes}`,
+    on: { 'event:t': 'sleep 600' },
+    logger,
+  });
   const topic = agent.cluster.topic('t');
-  for (let i = 0; i < 300; i++) await topic.publish(i);
-  await vi.waitUntil(() => agent.info().handlers.dropped === 43, 20_000); // One runs, 256 wait.
-  const text = 'more than 256 events wait for the command of event:t: further events are dropped';
-  expect(warnings).toEqual([`${text} until it has caught up`]);
+  for (let i = 0; i < waiting + 4; i++) await topic.publish(new Uint8Array(bytes));
+  await vi.waitUntil(() => agent.info().handlers.dropped === 3, 20_000); // One runs.
+  const text = 'more than 256 events or 16 MiB wait for the command of event:t: further events';
+  expect(warnings).toEqual([`${text} are dropped until it has caught up`]);
 });
 
 test('invalid handlers are rejected before the agent starts', async () => {

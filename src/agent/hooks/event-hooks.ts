@@ -95,7 +95,9 @@ export class EventHooks {
       const queue = this.#newQueue<TopicNotice<Content>>(name, async (notice) => {
         await this.#runForTopic(hook.command, topic.name, notice);
       });
-      hook.remove = topic.on((notice) => queue.push(notice));
+      hook.remove = topic.on((notice) =>
+        queue.push(notice, Buffer.byteLength(commandInput(notice.value))),
+      );
     } else {
       checkQueryName(name);
       hook.remove = cluster.answer(name, async (query) => this.#answerQuery(hook.command, query));
@@ -107,7 +109,8 @@ export class EventHooks {
     return new EventHookQueue(run, (isFirst) => {
       this.#counts.dropped++;
       if (!isFirst) return;
-      const text = `more than ${WAITING_MAX} events wait for the command of ${name}`;
+      const limits = `${WAITING_MAX} events or ${WAITING_BYTES_MAX / 2 ** 20} MiB`;
+      const text = `more than ${limits} wait for the command of ${name}`;
       this.#options.logger.warn(`${text}: further events are dropped until it has caught up`);
     });
   }
@@ -202,7 +205,7 @@ type HookEvent = Extract<ClusterEvent, { readonly type: (typeof HOOK_EVENTS)[num
 class EventHookQueue<E> {
   readonly #run: (event: E) => Promise<void>;
   readonly #onDropped: (isFirst: boolean) => void;
-  readonly #waiting: E[] = [];
+  readonly #waiting: { readonly event: E; readonly bytes: number }[] = [];
   #isBusy = false;
   #isFull = false;
 
@@ -214,8 +217,10 @@ class EventHookQueue<E> {
     this.#onDropped = onDropped;
   }
 
-  push(event: E): void {
-    if (this.#waiting.length < WAITING_MAX) this.#waiting.push(event);
+  push(event: E, bytes = 0): void {
+    const totalBytes = this.#waiting.reduce((sum, waiting) => sum + waiting.bytes, bytes);
+    const hasRoom = this.#waiting.length < WAITING_MAX && totalBytes <= WAITING_BYTES_MAX;
+    if (hasRoom) this.#waiting.push({ event, bytes });
     else {
       this.#onDropped(!this.#isFull);
       this.#isFull = true;
@@ -225,9 +230,7 @@ class EventHookQueue<E> {
 
   async #runWaiting(): Promise<void> {
     this.#isBusy = true;
-    for (let event = this.#waiting.shift(); event !== undefined; event = this.#waiting.shift()) {
-      await this.#run(event);
-    }
+    while (this.#waiting.length > 0) await this.#run(this.#waiting.shift()!.event);
     this.#isBusy = false;
     this.#isFull = false;
   }
@@ -273,6 +276,8 @@ const RESERVED_SHARE = 0.2;
 const RESERVED_MS_MAX = 1000;
 /** Queue length of each handler. */
 const WAITING_MAX = 256;
+/** Size of the values in that queue. It is full by number first if they have at most 64 kB. */
+const WAITING_BYTES_MAX = 16 * 2 ** 20;
 /** The output is ignored, but a command that writes without end is killed. */
 const EVENT_OUTPUT_BYTES_MAX = 64 * 1024;
 /** Longer work can continue in the background. */
