@@ -55,6 +55,14 @@ class Player {
         for (const { name } of this.#nodes)
           simulation.apply({ type: 'tcp-port', node: name, is: 'drops' });
         return simulation.apply({ type: 'forget-flows' });
+      case 'block-tcp-of': // It can neither accept nor open a connection.
+        simulation.apply({ type: 'tcp-port', node, is: 'drops' });
+        simulation.apply({ type: 'descriptors', node, are: 'short' });
+        return simulation.apply({ type: 'forget-flows', node });
+      case 'allow-tcp':
+        for (const { name } of this.#nodes)
+          simulation.apply({ type: 'tcp-port', node: name, is: 'sound' });
+        return;
       case 'status':
         return this.#noteStatus();
       default:

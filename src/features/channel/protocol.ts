@@ -183,6 +183,11 @@ export class Channels {
     return hasRoom ? 'open' : 'wait';
   }
 
+  /** True if the member has answered only by packet for longer than a short outage of TCP. */
+  staysBlocked(peer: Peer, now: number): boolean {
+    return now >= (this.#remotes.find(peer)?.blockedMs ?? Infinity) + OUTAGE_MS;
+  }
+
   /** True if the channel is open, and a message would not wait for acknowledgements. */
   hasRoom(peer: Peer): boolean {
     const remote = this.#remotes.find(peer);
@@ -252,7 +257,8 @@ export class Channels {
     }
     switch (message.type) {
       case 'channel-hello':
-        if (env.now - remote.heardMs >= ASK_MS / 2) remote.hellos++;
+        if (env.now - remote.heardMs >= ASK_MS / 2 && ++remote.hellos === HELLOS_MAX)
+          remote.blockedMs = env.now;
         return this.#noteReply(env, remote, 'current');
       case 'direct-dial':
         coverageMark('dial-requested');
@@ -386,6 +392,7 @@ export class Channels {
   /** Learns from a batch what the other side reads, and which way works. */
   #noteWay({ now }: ChannelEnv, remote: Remote, batch: Batch, relay: Remote | undefined): void {
     remote.hellos = 0;
+    remote.blockedMs = Infinity;
     if (batch.type === 'channel-batch') remote.readsLarge = batch.readsLarge;
     if (batch.type === 'channel-batch' && this.#view.config.channels) remote.release = 'current';
     else if (remote.release === 'silent') remote.release = 'older';
@@ -557,6 +564,8 @@ const STALL_MS = 2000;
 const SLOW_MS = 500;
 /** Replies by packet after which TCP counts as blocked: 3 s, in which a relay would be found. */
 const HELLOS_MAX = 12;
+/** With those 3 s, as long as publishers wait for a slow member. */
+const OUTAGE_MS = 7000;
 /** Large messages wait in their feature while all channels hold this much. */
 const LARGE_BYTES_MAX = 128 * 2 ** 20;
 /** Pause between attempts to open a channel. */

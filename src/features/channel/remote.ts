@@ -36,6 +36,8 @@ export class Remote {
   heardMs = -Infinity;
   /** Replies by packet since the last batch. Those that arrive together count once. */
   hellos = 0;
+  /** Time at which these replies became so many that TCP counts as blocked. */
+  blockedMs = Infinity;
   /** True if a send has failed since the last batch arrived. */
   hasFailed = false;
   /** Start of the attempt to open the channel, and the time when it is given up. */

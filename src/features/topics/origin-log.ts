@@ -118,9 +118,9 @@ export class OriginLog {
     return now < this.busyMs + BUSY_MS;
   }
 
-  /** True if many events wait behind a missing one. */
+  /** True if many events or bytes wait behind a missing one. */
   get isFarBehind(): boolean {
-    return this.log.highest - this.last > AHEAD_MAX;
+    return this.log.highest - this.last > AHEAD_MAX || this.log.waitingBytes > FAR_BEHIND_BYTES;
   }
 
   /** This node has just joined: events up to `last` are a replay, those before `first` are gone. */
@@ -183,6 +183,8 @@ const PLACEHOLDERS: PlaceholderFactory<PublishedEvent> = {
   slice: sliceOf,
 };
 
+/** Leaves room in the log for the events that are on their way when publishers start to wait. */
+const FAR_BEHIND_BYTES = LOG_LIMITS.bytesMax / 4;
 /** Longer than it takes to notice that a parent is silent. */
 const BUSY_MS = 5000;
 /** All links, and a few members from anti-entropy. */

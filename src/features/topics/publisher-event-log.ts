@@ -66,6 +66,11 @@ export class PublisherEventLog<E extends LogItem> {
     return this.#bytes;
   }
 
+  /** Size of the undelivered events, and of placeholders. */
+  get waitingBytes(): number {
+    return this.#bytes - this.#deliveredBytes;
+  }
+
   /** Number of stored items. A placeholder counts once. */
   get size(): number {
     return this.#items.length;

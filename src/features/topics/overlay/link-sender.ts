@@ -162,6 +162,7 @@ export class LinkSender {
     if (item === undefined || item.bytes <= this.#packetBytesMax * (item.last - item.seq + 1))
       return false;
     if (isLarge(item) && channels.wayForLarge(env, peer) === 'wait') return true;
+    if (channels.staysBlocked(peer, env.now)) return false;
     return fetchedMs > env.now + FETCH_LEAD_MS || channels.isOpening(peer, env.now);
   }
 
@@ -249,8 +250,9 @@ export class LinkSender {
       link.backlog.advance(origin, item, part.last);
       link.progress.noteSent(loadOf(part, carrier));
       this.#counters.payloads[path] += eventCount(event);
-      // Publishers do not wait for a member that has no way to fetch a large event.
-      if (event.form === 'named' && (!isLarge(part) || this.#topics.channels.isRelayed(link.peer)))
+      // Publishers do not wait for a member that has no way to fetch the event.
+      const isFetched = event.form === 'named' && this.#canCarry(link, origin, part, 'channel');
+      if (isFetched && !this.#topics.channels.staysBlocked(link.peer, env.now))
         link.fetchedMs = Math.max(link.fetchedMs, env.now) + part.bytes / FETCH_BYTES_PER_MS;
     }
     return true;
