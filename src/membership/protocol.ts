@@ -348,7 +348,7 @@ export abstract class MembershipProtocol<M extends Message> {
 
   /** Sends a join request to a member that is no seed, unless a seed has accepted this node. */
   joinThrough(env: MembershipEnv, member: Peer): void {
-    this.#joinClient.handleContact(env, member);
+    this.#joinClient.joinThrough(env, member);
   }
 
   /** Stops contacting these seeds. */

@@ -163,7 +163,11 @@ export class JoinClient {
    * only known member, if no seed is left and the saved addresses were lost.
    */
   handleContact(env: MembershipEnv, from: Peer): void {
-    const address = this.#view.book.addressOf(from);
+    if (!this.#asksOnlySeeds(this.#round)) this.joinThrough(env, from);
+  }
+
+  joinThrough(env: MembershipEnv, member: Peer): void {
+    const address = this.#view.book.addressOf(member);
     if (this.hasJoined || this.#acceptedBy !== undefined) return;
     const joinsSentTo = [...(this.#joinsSent?.values() ?? [])];
     if (joinsSentTo.includes(address) || joinsSentTo.length >= CANDIDATES_MAX) return;
@@ -314,13 +318,22 @@ export class JoinClient {
     const candidates = this.#allAddresses();
     const asked = [...(this.#joinsSent?.values() ?? [])];
     const isSeedBusy = asked.some((seed) => this.#answered?.has(seed) === true);
-    const members = isSeedBusy ? [] : [...this.#view.liveMembers()];
+    const members = isSeedBusy || this.#asksOnlySeeds(round) ? [] : [...this.#view.liveMembers()];
     for (let i = 0; i < Math.min(members.length, MEMBERS_EACH_ROUND); i++) {
       const { peer } = members[(round * MEMBERS_EACH_ROUND + i) % members.length]!;
       candidates.add(book.addressOf(peer));
     }
     candidates.delete(book.addressOf(env.self));
     return candidates;
+  }
+
+  /**
+   * True while a seed may still reply, and the known members may have joined through this node. A
+   * request would tell them that the cluster is new, so they would stop waiting for its data.
+   */
+  #asksOnlySeeds(round: number): boolean {
+    const replies = this.#view.seedReplies;
+    return round < ROUNDS_FOR_SEEDS && replies?.hasNewcomers === true && replies.silent.length > 0;
   }
 
   #withoutOwn(env: MembershipEnv, addresses: readonly Address[]): ReadonlySet<Address> {
@@ -352,5 +365,7 @@ const PREVIOUS_ADDRESS_TRIES = 3;
 const STREAM_BLOCKED_MS = 2000;
 /** Rounds in which only other nodes can accept this one. They take 3 s. */
 const ROUNDS_FOR_OTHERS = 2;
+/** They take 7 to 9 s: longer than a newcomer waits for this node, and within the join timeout. */
+const ROUNDS_FOR_SEEDS = 3;
 const RETRY_MS = 1000;
 const RETRY_MS_MAX = 10_000;

@@ -43,6 +43,10 @@ export class SeedReplies {
       .map(([nodeId, { address }]) => this.#book.peer(address, nodeId));
   }
 
+  get hasNewcomers(): boolean {
+    return this.#newcomers.size > 0;
+  }
+
   isNewcomer(peer: Peer): boolean {
     return this.#newcomers.has(this.#book.nodeIdOf(peer));
   }

@@ -151,7 +151,9 @@ export class InitialSync {
   #hasPatience({ now }: StateEnv): boolean {
     const { askedMs, seniors } = this.#replies;
     const hasSenior = seniors.some((peer) => this.#view.roster.isLivePeer(peer));
-    return now - Math.max(this.#progressMs, askedMs) < (hasSenior ? SENIOR_MS_MAX : SILENCE_MS_MAX);
+    // Until it has joined, this node is the senior seed for which others wait.
+    const waitMs = hasSenior || this.#step === 'joining' ? SENIOR_MS_MAX : SILENCE_MS_MAX;
+    return now - Math.max(this.#progressMs, askedMs) < waitMs;
   }
 
   #mayAnswer(env: StateEnv, to: Peer): boolean {

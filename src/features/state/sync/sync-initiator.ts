@@ -62,6 +62,7 @@ export class SyncInitiator {
       changes: 0,
       added: 0,
       lacking: 0,
+      arrived: undefined,
     });
     const { mapStatus, table } = this.#replica;
     const { checksum } = table.digests;
@@ -131,7 +132,11 @@ export class SyncInitiator {
     const session = this.sessions.get(from);
     if (session?.decoder === undefined) return undefined;
     session.added += added;
-    session.lacking -= entries.length;
+    for (const entry of session.lacking > 0 ? entries : []) {
+      const row = this.#replica.table.rowOf(entry);
+      if (row === undefined || session.arrived?.has(row) !== true) session.lacking--;
+      if (row !== undefined) (session.arrived ??= new WeakSet()).add(row);
+    }
     session.activeMs = env.now;
     this.sessions.delete(from);
     if (!last) {
@@ -193,6 +198,8 @@ interface InitiatorSession {
   added: number;
   /** Minimum number of entries that are still to come. */
   lacking: number;
+  /** Entries that count only once. If both sides sync at the same time, each page comes twice. */
+  arrived: WeakSet<EntryRow> | undefined;
 }
 
 /** A node syncs with one member at a time, and with each joining node that it serves. */
