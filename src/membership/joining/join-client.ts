@@ -191,7 +191,7 @@ export class JoinClient {
   /** Handles the reply of a seed. Only the first acceptance counts. */
   handleJoinReply(env: MembershipEnv, from: Peer, reply: JoinReply): void {
     const { self, clusterClock, roster } = this.#view;
-    this.#view.seedReplies?.handleReply(from, reply);
+    this.#view.seedReplies?.handleReply(from, reply, this.seeds);
     // A node that started a cluster alone takes over the time, too, until a member shares its own.
     const isTimeShared = self.isClockConfirmed && roster.size > 1;
     const adoptsTime = this.hasJoined ? !isTimeShared : this.#acceptedBy === undefined;

@@ -56,8 +56,10 @@ export class SeedReplies {
     return this.#newcomers.get(this.#book.nodeIdOf(peer)) === 'first';
   }
 
+  /** False for a node that was asked only because it had joined through this one. */
   hasReplied(peer: Peer): boolean {
-    return this.#replies.has(this.#book.nodeIdOf(peer));
+    const reply = this.#replies.get(this.#book.nodeIdOf(peer));
+    return reply !== undefined && (reply.isSeed || !this.hasAskedFirst(peer));
   }
 
   isSenior(peer: Peer): boolean {
@@ -92,11 +94,12 @@ export class SeedReplies {
     this.#onChange(env);
   }
 
-  handleReply(from: Peer, { wallMs }: JoinReply): void {
+  handleReply(from: Peer, { wallMs }: JoinReply, seeds: ReadonlySet<Address>): void {
     const book = this.#book;
     const [address, nodeId] = [book.addressOf(from), book.nodeIdOf(from)];
     if (this.#replies.has(nodeId) || this.#replies.size >= NODES_MAX) return;
-    this.#replies.set(nodeId, { address, wasMember: wallMs > 0, hasList: false });
+    const isSeed = seeds.has(address);
+    this.#replies.set(nodeId, { address, isSeed, wasMember: wallMs > 0, hasList: false });
   }
 
   handleLastPage(env: MembershipEnv, from: Peer): void {
@@ -116,6 +119,7 @@ export class SeedReplies {
 /** Has no `Peer`, because its route is not kept. */
 interface Reply {
   readonly address: Address;
+  readonly isSeed: boolean;
   readonly wasMember: boolean;
   hasList: boolean;
 }

@@ -5,8 +5,8 @@ const KEYS = 200;
 type Seeds = Readonly<Record<string, string>>;
 const addressOf = (name: string): string => `10.0.0.${'abcdz'.indexOf(name) + 1}:7946`;
 
-function setUp({ onTestFinished }: TestContext) {
-  const world = new World({ seed: 1 });
+function setUp({ onTestFinished }: TestContext, seed = 1) {
+  const world = new World({ seed });
   onTestFinished(() => world.close());
   /** Starts nodes, whose seeds are letters. Returns the keys that each has when it is synced. */
   const start = async (nodes: Seeds, writes = 0): Promise<number[]> => {
@@ -26,16 +26,17 @@ function setUp({ onTestFinished }: TestContext) {
   return { world, start };
 }
 
-test.for<Seeds>([
-  { b: 'abcd', c: 'abcd', d: 'abcd' },
-  { b: 'a', c: 'ab', d: 'abc' },
-  { b: 'a', c: 'b', d: 'b' },
-  { b: 'a', c: 'b', d: 'c' },
-])('newcomers get the map of a busy member: %o', async (nodes, context) => {
-  const { world, start } = setUp(context);
+test.for<[Seeds, number]>([
+  [{ b: 'abcd', c: 'abcd', d: 'abcd' }, 1],
+  [{ b: 'a', c: 'ab', d: 'abc' }, 1],
+  [{ b: 'a', c: 'b', d: 'b' }, 1],
+  // In a chain, much depends on the order in which the requests arrive.
+  ...Array.from({ length: 12 }, (_, i): [Seeds, number] => [{ b: 'a', c: 'b', d: 'c' }, i + 1]),
+])('newcomers get the map of a busy member: %o, run %d', async ([nodes, seed], context) => {
+  const { world, start } = setUp(context, seed);
   await start({ a: '' }, KEYS);
   world.apply({ type: 'pause', node: 'a' });
-  world.schedule({ atMs: world.elapsedMs + 800, type: 'resume', node: 'a' });
+  world.schedule({ atMs: world.elapsedMs + 1600, type: 'resume', node: 'a' });
   expect(await start(nodes)).toEqual([KEYS, KEYS, KEYS]);
 });
 

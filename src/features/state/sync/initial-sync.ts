@@ -89,7 +89,9 @@ export class InitialSync {
   /** A sync is complete that this node started. */
   handleOutcome(env: StateEnv, { isPartial, peer }: SyncOutcome): void {
     if (this.#step !== 'entries') return;
-    if (this.#replies.isNewcomer(peer) && this.#isWaiting(env)) return;
+    // A node that has joined through this one answers at once, although it waits itself.
+    const isSource = peer === this.#partner || this.#replies.hasReplied(peer);
+    if (this.#replies.isNewcomer(peer) && (!isSource || this.#isWaiting(env))) return;
     if (isPartial && this.#partialSyncs++ < PARTIAL_SYNCS_MAX) return;
     this.#step = 'values';
     this.#missingValues = this.#replica.visible.largeValues.fetcher.missingKeys;
