@@ -578,7 +578,7 @@ export abstract class MembershipProtocol<M extends Message> {
     const broadcast = this.#joinClient.hasJoined;
     const needsRefutation = this.#pushPull.handleState(env, from, page, broadcast);
     if (needsRefutation) this.#pingSender.sendRefutation(env, from);
-    if (page.last) this.view.seedReplies?.handleLastPage(env, from);
+    if (page.last) this.#lifecycle.handleLastPage(env, from);
     if (this.#joinClient.handlePage(from, page)) this.#lifecycle.completeJoin(env, from);
     else if (page.last && from === this.#joinClient.server) this.#lifecycle.endBurst(env);
     this.#joinServer.sendTimeIfAhead(env, from);

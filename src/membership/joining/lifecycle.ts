@@ -99,6 +99,14 @@ export class Lifecycle {
     else this.#schedulePushPull(env);
   }
 
+  /** Announces this node to a seed that replies late, because the gossip about it may be over. */
+  handleLastPage(env: MembershipEnv, from: Peer): void {
+    const { joinClient, pushPull, view } = this.#parts;
+    const isLate = joinClient.hasJoined && view.seedReplies?.awaitsListOf(from) === true;
+    if (isLate && view.seedReplies?.isSenior(from) === true) pushPull.sendOwnUpdate(env, from);
+    view.seedReplies?.handleLastPage(env, from);
+  }
+
   /** Starts gossip and push-pull after a burst of joins, see `join-burst.ts`. */
   endBurst(env: MembershipEnv): void {
     const { joinClient, view } = this.#parts;

@@ -62,6 +62,10 @@ export class SeedReplies {
     return reply !== undefined && (reply.isSeed || !this.hasAskedFirst(peer));
   }
 
+  awaitsListOf(peer: Peer): boolean {
+    return this.#replies.get(this.#book.nodeIdOf(peer))?.hasList === false;
+  }
+
   isSenior(peer: Peer): boolean {
     return this.hasReplied(peer) && !this.isNewcomer(peer);
   }
