@@ -10,15 +10,11 @@ import type { Answers } from '../features/queries/api/answers.ts';
 import { OPTION_DEFAULTS } from './options/join-cluster-options.ts';
 import type { ClusterOptions, JoinRequest } from './options/join-cluster-options.ts';
 import type { Content } from '../features/kit/content.ts';
-import {
-  SendApi,
-  type MessageHandler,
-  type Receiver,
-  type SendOptions,
-} from '../features/send/api.ts';
+import { SendApi } from '../features/send/api.ts';
+import type { MessageHandler, Receiver, SendOptions } from '../features/send/api.ts';
 import { Everywhere } from '../features/state/api/everywhere.ts';
-import { EventStream, streamOptions } from '../features/kit/event-stream.ts';
-import { eventBytesOf } from './events/event-translator.ts';
+import type { EventStream } from '../features/kit/event-stream.ts';
+import { streamEvents, type EventsOptions } from './events/stream-events.ts';
 import type { Closed, ClusterEvent, ClusterEventType } from './events/events.ts';
 import type { ClusterCounters } from './node-instance.ts';
 import type { Listener } from './events/event-listeners.ts';
@@ -64,6 +60,7 @@ import { Offers } from '../features/services/api/offers.ts';
 import { Services } from '../features/services/api/services.ts';
 import type { Trouble } from './trouble-causes.ts';
 import { checkRole } from '../membership/identity/rights.ts';
+import type { SubscribeOptions } from '../membership/api/subscription.ts';
 
 /**
  * Node in a cluster. Gives access to members, events, shared state and queries.
@@ -248,14 +245,14 @@ export class Cluster implements AsyncDisposable {
   }
 
   /** Adds a listener for one type of event. It may call any method, also `leave()`. */
-  on<T extends ClusterEventType>(type: T, listener: Listener<T>): this {
-    this.#node.listeners.add(type, listener, false);
+  on<T extends ClusterEventType>(type: T, listener: Listener<T>, options?: SubscribeOptions): this {
+    this.#node.listeners.add(type, listener, false, options);
     return this;
   }
 
   /** Adds a listener that is removed after the first event. */
-  once<T extends ClusterEventType>(type: T, listener: Listener<T>): this {
-    this.#node.listeners.add(type, listener, true);
+  once<T extends ClusterEventType>(type: T, listener: Listener<T>, options?: SubscribeOptions): this {
+    this.#node.listeners.add(type, listener, true, options);
     return this;
   }
 
@@ -271,18 +268,8 @@ export class Cluster implements AsyncDisposable {
    *
    * @throws HearsayError NOT_RUNNING
    */
-  events(options: { readonly bufferMax?: number } = {}): EventStream<ClusterEvent> {
-    this.#node.warnOfOptions('events', options, ['bufferMax']);
-    const onEnd = this.#node.listenToAll('events', (event) => {
-      stream.push(event, eventBytesOf(event));
-      if (event.type === 'closed') stream.end();
-    });
-    const stream = new EventStream<ClusterEvent>({
-      bufferMax: options.bufferMax ?? EVENTS_MAX,
-      ...streamOptions('events', this.#node),
-      onEnd,
-    });
-    return stream;
+  events(options: EventsOptions = {}): EventStream<ClusterEvent> {
+    return streamEvents(this.#node, options);
   }
 
   /**
@@ -374,8 +361,8 @@ export class Cluster implements AsyncDisposable {
    *
    * @throws UsageError HANDLER_TAKEN, or BAD_OPTION if the name starts with `hearsay:`
    */
-  answer<T = Content>(name: string, handler: QueryHandler<T>): () => void {
-    return this.#queries.addHandler(name, handler as QueryHandler<unknown>);
+  answer<T = Content>(name: string, handler: QueryHandler<T>, options?: SubscribeOptions): () => void {
+    return this.#queries.addHandler(name, handler as QueryHandler<unknown>, options);
   }
 
   /**
@@ -426,10 +413,10 @@ export class Cluster implements AsyncDisposable {
    *
    * @throws UsageError HANDLER_TAKEN, BAD_OPTION or NOT_PERMITTED
    */
-  receive<T = Content | undefined>(name: string, handler: MessageHandler<T>): () => void {
+  receive<T = Content | undefined>(name: string, handler: MessageHandler<T>, options?: SubscribeOptions): () => void {
     const role = this.identity?.role;
     if (role !== undefined && typeof name === 'string') checkRole(role, 'adapters', name);
-    return this.#send.addHandler(name, handler as MessageHandler<unknown>);
+    return this.#send.addHandler(name, handler as MessageHandler<unknown>, options);
   }
 
   /**
@@ -492,7 +479,7 @@ export class Cluster implements AsyncDisposable {
    * @throws HearsayError LOCKS_UNAVAILABLE, HANDLER_TAKEN, BAD_OPTION, NOT_PERMITTED,
    * TOO_MANY_LOCKS or NOT_RUNNING
    */
-  singleton<T>(name: string, run: ((lease: Lease) => unknown) | SingletonSteps<T>): Singleton;
+  singleton<T, Use = AsyncDisposable>(name: string, run: ((lease: Lease) => unknown) | SingletonSteps<T>): Singleton & NoInfer<Use>;
   // Mocks and `Parameters` take their types from the last form, so that stays as it was released.
   /** The same with only a function. */
   singleton(name: string, run: (lease: Lease) => unknown): Singleton;
@@ -571,5 +558,3 @@ const STACKS_MAX = 4;
 /** They take less than 1 % of a core. */
 const STACKS_PER_SECOND_MAX = 250;
 const JOIN_OPTIONS = ['seeds', 'timeoutMs', 'retry', 'keepSeeds', 'signal'];
-/** Some 300 bytes each. */
-const EVENTS_MAX = 1024;

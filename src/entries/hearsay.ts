@@ -29,6 +29,7 @@ export type { SeedsFunction, SeedsRequest } from '../cluster/options/seeds-funct
 export type { Listener } from '../cluster/events/event-listeners.ts';
 export type { Logger } from '../cluster/events/logger.ts';
 export type { Trouble, TroubleCause } from '../cluster/trouble-causes.ts';
+export type { SubscribeOptions } from '../membership/api/subscription.ts';
 export type { Member } from '../membership/api/member.ts';
 export {
   Answers,

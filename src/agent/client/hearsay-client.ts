@@ -213,9 +213,9 @@ export class HearsayClient {
   }
 
   /** Events of a topic until the agent ends. With `replay`, stored events come first. */
-  follow(topic: string, replay: boolean): AsyncGenerator<FollowNotice, void> {
+  follow(topic: string, replay: boolean, signal?: AbortSignalLike): AsyncGenerator<FollowNotice, void> {
     const route = `/v1/topics/${pathSegment('topic', topic)}`;
-    return this.#connection.events('GET', replay ? `${route}?replay` : route);
+    return this.#connection.events('GET', replay ? `${route}?replay` : route, { signal });
   }
 
   /** Latest traced events, newest first. */
@@ -229,8 +229,8 @@ export class HearsayClient {
   }
 
   /** Answers as they arrive, then the summary. Rejects with the errors of `cluster.query`. */
-  query(request: QueryRequest): AsyncGenerator<QueryNotice, void> {
-    return this.#connection.events('POST', '/v1/query', { body: request });
+  query(request: QueryRequest, signal?: AbortSignalLike): AsyncGenerator<QueryNotice, void> {
+    return this.#connection.events('POST', '/v1/query', { body: request, signal });
   }
 
   /** Count, sum, least, greatest and mean of the numbers that live members have for a key. */

@@ -4,6 +4,7 @@ import { logEvent, type LocalNode } from './log-event.ts';
 import { SILENT } from '../../core/logger.ts';
 import type { ListenerErrors } from './listener-errors.ts';
 import type { Logger } from './logger.ts';
+import { onlySignalOf, untilAborted, type SubscribeOptions } from '../../membership/api/subscription.ts';
 
 export type Listener<T extends ClusterEventType> = (event: ClusterEventOf<T>) => unknown;
 
@@ -39,17 +40,22 @@ export class EventListeners {
    *
    * @throws UsageError BAD_OPTION if there is no such event
    */
-  add<T extends ClusterEventType>(type: T, listener: Listener<T>, once: boolean): void {
+  add<T extends ClusterEventType>(type: T, listener: Listener<T>, once: boolean, options?: SubscribeOptions): void {
     checkEventType(type);
-    const registration: EventRegistration = { listener: listener as AnyListener, once };
+    const signal = onlySignalOf(once ? 'once' : 'on', options);
+    if (signal?.aborted === true) return;
+    const remove = untilAborted(signal, () => {
+      const others = this.#byType.get(type)!.filter((other) => other !== registration);
+      this.#byType.set(type, others);
+    });
+    const registration = { listener: listener as AnyListener, once, signal, remove };
     this.#byType.set(type, [...(this.#byType.get(type) ?? []), registration]);
   }
 
   /** Removes the latest registration of this listener, if there is one. */
   remove<T extends ClusterEventType>(type: T, listener: Listener<T>): void {
     const all = this.#byType.get(type) ?? [];
-    const index = all.findLastIndex((registration) => registration.listener === listener);
-    if (index >= 0) this.#byType.set(type, all.toSpliced(index, 1));
+    all.findLast((registration) => registration.listener === listener)?.remove();
   }
 
   /**
@@ -95,7 +101,8 @@ export class EventListeners {
     const number = this.#delivered++;
     for (const [listener, first] of this.#allEventListeners) if (number >= first) listener(event);
     for (const registration of this.#byType.get(event.type) ?? []) {
-      if (registration.once) this.remove(event.type, registration.listener);
+      if (registration.signal?.aborted === true) continue;
+      if (registration.once) registration.remove();
       this.call(event.type, registration.listener, event);
     }
   }
@@ -103,7 +110,8 @@ export class EventListeners {
 
 type AnyListener = (event: ClusterEvent) => unknown;
 
-interface EventRegistration {
+interface EventRegistration extends SubscribeOptions {
   readonly listener: AnyListener;
   readonly once: boolean;
+  readonly remove: () => void;
 }

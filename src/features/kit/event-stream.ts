@@ -1,5 +1,6 @@
 import { Fifo } from '../../core/limits/fifo.ts';
 import type { NodeHandle, WrapPromise } from '../../membership/api/node-handle.ts';
+import { onAbort, type SubscribeOptions } from '../../membership/api/subscription.ts';
 
 /** Takes the place of events that were dropped because the reader was too slow. */
 export interface Overflow {
@@ -8,13 +9,13 @@ export interface Overflow {
   readonly dropped: number;
 }
 
-export interface EventStreamOptions {
+export interface EventStreamOptions extends SubscribeOptions {
   /** Maximum number of unread events. */
   readonly bufferMax: number;
   /** Called once, when the first event is dropped. */
   readonly onOverflow?: () => void;
   readonly wrapPromise?: WrapPromise;
-  /** Called once, when the reader stops or has read the last event. */
+  /** Called once, when the reader stops or is done; by the constructor if `signal` is aborted. */
   readonly onEnd?: () => void;
 }
 
@@ -37,6 +38,7 @@ export function streamOptions(
 export class EventStream<T> implements AsyncIterableIterator<T | Overflow> {
   readonly #options: EventStreamOptions;
   readonly #buffer = new Fifo<Unread<T>>();
+  readonly #releaseSignal: (() => void) | undefined;
   #bytes = 0;
   #dropped = 0;
   /** Size of the last burst that found the reader waiting. */
@@ -49,6 +51,7 @@ export class EventStream<T> implements AsyncIterableIterator<T | Overflow> {
 
   constructor(options: EventStreamOptions) {
     this.#options = options;
+    this.#releaseSignal = onAbort(options.signal, () => void this.return());
   }
 
   /** Reads the buffered events without promises, for the audits of the simulator. */
@@ -69,6 +72,7 @@ export class EventStream<T> implements AsyncIterableIterator<T | Overflow> {
   /** Ends the stream after the buffered events. */
   end(): void {
     this.#isEnded = true;
+    this.#releaseSignal?.();
     this.#serveReaders();
   }
 
@@ -92,6 +96,10 @@ export class EventStream<T> implements AsyncIterableIterator<T | Overflow> {
 
   [Symbol.asyncIterator](): this {
     return this;
+  }
+
+  [Symbol.dispose](): void {
+    void this.return();
   }
 
   #add(unread: Unread<T>): void {

@@ -3,6 +3,7 @@ import { checkFunction } from '../../core/arguments.ts';
 import { ByteReader, ByteWriter, UsageError } from '../../core/index.ts';
 import { toValue } from './content.ts';
 import { decodePayload, encodeValue, NO_VALUE } from './payload.ts';
+import { onlySignalOf, untilAborted, type SubscribeOptions } from '../../membership/api/subscription.ts';
 
 /** Handlers of the program, one for each name. */
 export class Handlers<H> extends Map<string, H> {
@@ -11,16 +12,17 @@ export class Handlers<H> extends Map<string, H> {
    *
    * @throws UsageError HANDLER_TAKEN or BAD_OPTION
    */
-  add(what: string, name: string, handler: H): () => void {
+  add(what: string, name: string, handler: H, options?: SubscribeOptions): () => void {
+    const signal = onlySignalOf(what, options);
     checkFunction(`${what}: handler of "${name}"`, handler);
     if (this.has(name)) {
       const text = `${what}: "${name}" already has a handler: remove it first`;
       throw new UsageError('HANDLER_TAKEN', text);
     }
     this.set(name, handler);
-    return () => {
+    return untilAborted(signal, () => {
       if (this.get(name) === handler) this.delete(name);
-    };
+    });
   }
 }
 

@@ -6,6 +6,7 @@ import { Subscriptions } from '../../membership/api/live-members.ts';
 import type { LiveMembers, MembersChange } from '../../membership/api/live-members.ts';
 import type { Member } from '../../membership/api/member.ts';
 import { ringOwners, weightIn } from './owners.ts';
+import type { SubscribeOptions } from '../../membership/api/subscription.ts';
 
 export interface RingOptions {
   /** Only members with all of these tags own keys. Default: all live members. */
@@ -102,8 +103,8 @@ export class Ring {
   /**
    * Adds a listener for `moved`: members or weights have changed and settled, or the node stopped.
    */
-  on(type: 'moved', listener: (move: RingMove) => unknown): this {
-    this.#subscriptions.add(type, listener);
+  on(type: 'moved', listener: (move: RingMove) => unknown, options?: SubscribeOptions): this {
+    this.#subscriptions.add(type, listener, options);
     return this;
   }
 

@@ -24,6 +24,7 @@ import { PendingCalls } from '../kit/pending-calls.ts';
 import type { FeatureHandle } from '../kit/feature-handle.ts';
 import { decodeError, encodeError, Handlers } from '../kit/handlers.ts';
 import type { SendFeature } from './protocol.ts';
+import type { SubscribeOptions } from '../../membership/api/subscription.ts';
 
 export interface SendOptions {
   /** Time until the reply must have arrived: 1 to 600,000 ms. Default: 5,000. */
@@ -137,13 +138,13 @@ export class SendApi {
   }
 
   /** @throws UsageError HANDLER_TAKEN or BAD_OPTION */
-  addHandler(name: string, handler: MessageHandler<unknown>): () => void {
+  addHandler(name: string, handler: MessageHandler<unknown>, options?: SubscribeOptions): () => void {
     checkName('receive: name', name, DIRECT_NAME_BYTES_MAX);
     if (name.startsWith(OWN_PREFIX)) {
       const text = `receive: names that start with ${OWN_PREFIX} are reserved: choose another name`;
       this.#handle.node.warnOfUse(text);
     }
-    return this.#handlers.add('receive', name, handler);
+    return this.#handlers.add('receive', name, handler, options);
   }
 
   /** Starts handlers in a microtask, because they may call any method of the cluster. */

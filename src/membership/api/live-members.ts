@@ -2,6 +2,7 @@
 import { badArgument, checkFunction } from '../../core/arguments.ts';
 import { preferSound, type Member } from './member.ts';
 import { MEMBER_EVENTS, type NodeHandle } from './node-handle.ts';
+import { onAbort, onlySignalOf, type SubscribeOptions } from './subscription.ts';
 
 /** Event: the set of sound members has changed. A restarted member is both removed and added. */
 export interface MembersChange {
@@ -101,11 +102,18 @@ export class Subscriptions<E> {
     this.#subscribe = subscribe;
   }
 
-  /** @throws UsageError BAD_OPTION */
-  add(type: string, listener: (event: E) => unknown): void {
+  /**
+   * Ignores a listener that it has already, as an EventTarget does.
+   *
+   * @throws UsageError BAD_OPTION
+   */
+  add(type: string, listener: (event: E) => unknown, options?: SubscribeOptions): void {
     if (type !== this.#type) throw badArgument('on', `unknown event ${type}: use ${this.#type}`);
     checkFunction('on: listener', listener);
-    if (!this.#stops.has(listener)) this.#stops.set(listener, this.#subscribe(listener));
+    const signal = onlySignalOf('on', options);
+    if (this.#stops.has(listener) || signal?.aborted === true) return;
+    const stops = [this.#subscribe(listener), onAbort(signal, () => this.remove(listener))];
+    this.#stops.set(listener, () => stops.forEach((stop) => stop()));
   }
 
   remove(listener: (event: E) => unknown): void {

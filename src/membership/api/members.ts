@@ -3,6 +3,7 @@ import type { Quality } from '../members/quality.ts';
 import { badArgument, checkOptionNames, isObject } from '../../core/arguments.ts';
 import { Subscriptions, type LiveMembers, type MembersChange } from './live-members.ts';
 import { isLive, type Member } from './member.ts';
+import type { SubscribeOptions } from './subscription.ts';
 
 /**
  * Members of the cluster that this node knows, itself included.
@@ -79,8 +80,8 @@ export class Members implements Iterable<Member> {
    * Adds a listener for `change`: the set of live, sound members has changed. Then it had no
    * change for half a second and has no suspect member. The event comes after 5 s at the latest.
    */
-  on(type: 'change', listener: (change: MembersChange) => unknown): this {
-    this.#subscriptions.add(type, listener);
+  on(type: 'change', listener: (change: MembersChange) => unknown, options?: SubscribeOptions): this {
+    this.#subscriptions.add(type, listener, options);
     return this;
   }
 

@@ -49,6 +49,10 @@ export class ClusterObserver extends TypedEvents<EventsByType> {
     this.#reader.close();
   }
 
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
   #readLater(): NodeJS.Timeout {
     return setTimeout(() => void this.#readNow(), this.#intervalMs);
   }

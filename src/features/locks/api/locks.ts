@@ -99,7 +99,8 @@ export class LocksApi {
     const ended = this.#node.handle.node
       .detach(() => loop.run())
       .finally(() => this.#singletons.delete(name));
-    return {
+    const singleton: Singleton & AsyncDisposable = {
+      [Symbol.asyncDispose]: () => singleton.stop(),
       get isRunning() {
         return loop.isRunning;
       },
@@ -112,6 +113,7 @@ export class LocksApi {
         return node.wrapPromise(ended.finally(cancel));
       },
     };
+    return singleton;
   }
 
   /** Ends all locks and jobs, then calls `leave`. If no function runs, it does so at once. */

@@ -80,6 +80,10 @@ export class Answers<T = Content> implements AsyncIterableIterator<Answer<T>> {
     return this;
   }
 
+  [Symbol.dispose](): void {
+    void this.return();
+  }
+
   /** @internal */
   acknowledge(from: string): void {
     this.#acks.add(from);

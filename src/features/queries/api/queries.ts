@@ -12,6 +12,7 @@ import type { FeatureHandle } from '../../kit/feature-handle.ts';
 import { decodeError, encodeError, Handlers } from '../../kit/handlers.ts';
 import { decodePayload, encodePayload, OWN_PREFIX } from '../../kit/payload.ts';
 import type { QueryFeature } from '../protocol.ts';
+import { onAbort, signalOf, type SubscribeOptions } from '../../../membership/api/subscription.ts';
 
 export interface QueryOptions {
   /** Only members with all of these tags. At most 512 bytes. */
@@ -78,7 +79,8 @@ export class QueriesApi {
   /** @throws HearsayError; see `Cluster.query` */
   sendQuery(name: string, payload: unknown, options: QueryOptions): Answers {
     const { node } = this.#handle;
-    const { where, names, timeoutMs = TIMEOUT_MS, limit, signal } = options;
+    const { where, names, timeoutMs = TIMEOUT_MS, limit } = options;
+    const signal = signalOf('query', options);
     node.warnOfOptions('query', options, ['where', 'names', 'timeoutMs', 'limit', 'signal']);
     if (where !== undefined) node.warnOfOptions('query: where', where, ['tags']);
     const spec = {
@@ -98,27 +100,26 @@ export class QueriesApi {
       if (this.#openQueries.has(id)) complete((queries, env) => queries.cancel(env, id));
     };
     const answers = new Answers(cancel, node.wrapPromise);
-    const release = (): void => signal?.removeEventListener('abort', cancel);
-    this.#openQueries.set(id, { answers, counts, release });
-    signal?.addEventListener('abort', cancel);
-    if (signal?.aborted === true) cancel();
+    const open: OpenQuery = { answers, counts };
+    this.#openQueries.set(id, open);
+    open.release = onAbort(signal, cancel);
     return answers;
   }
 
   /** @throws UsageError HANDLER_TAKEN or BAD_OPTION */
-  addHandler(name: string, handler: QueryHandler<unknown>): () => void {
+  addHandler(name: string, handler: QueryHandler<unknown>, options?: SubscribeOptions): () => void {
     checkQueryName(name);
     if (name.startsWith(OWN_PREFIX)) {
       const text = `answer: names that start with ${OWN_PREFIX} are reserved: choose another name`;
       throw new UsageError('BAD_OPTION', text);
     }
-    return this.#handlers.add('answer', name, handler);
+    return this.#handlers.add('answer', name, handler, options);
   }
 
   #endQuery(id: QueryId, why: QuerySummary['why']): void {
     const open = this.#openQueries.get(id);
     this.#openQueries.delete(id);
-    open?.release();
+    open?.release?.();
     open?.answers.end({ ...open.counts(), why });
   }
 
@@ -148,7 +149,7 @@ interface OpenQuery {
   readonly answers: Answers;
   readonly counts: () => QueryCounts;
   /** Leaves the signal, which may outlast many queries whose answers nobody reads. */
-  readonly release: () => void;
+  release?: () => void;
 }
 
 const TIMEOUT_MS = 5000;

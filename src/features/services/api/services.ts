@@ -8,11 +8,15 @@ import { hasTags, type Tags } from '../../../membership/members/member-info.ts';
 import { EventStream } from '../../kit/event-stream.ts';
 import { instancesIn, pickInstance, SERVICE_PREFIX, type ServiceInstance } from '../instance.ts';
 import { checkServiceName, type Offer, type OfferOptions, type Offers } from './offers.ts';
+import { signalOf, type SubscribeOptions } from '../../../membership/api/subscription.ts';
 
 export interface ServiceFilter {
   /** Only instances with all of these tags. */
   readonly where?: Tags | undefined;
 }
+
+type WatchFilter = ServiceFilter & SubscribeOptions;
+type Lists = AsyncIterableIterator<ServiceInstance[]>;
 
 /** The state of all live members. */
 interface States {
@@ -57,8 +61,12 @@ export class Services {
    * @param name text of 1 to 128 bytes
    * @throws HearsayError BAD_OPTION, DATA_FULL or NOT_PERMITTED
    */
+  offer<Use = Disposable>(name: string, options: OfferOptions): Offer & NoInfer<Use>;
+  // The compiler ignores `Use` when it compares a mock with overloads, so a mock needs no disposal.
+  offer<_Use = Disposable>(name: string, options: OfferOptions): Offer;
   offer(name: string, options: OfferOptions): Offer {
-    return this.#offers.add(name, options);
+    const offer = this.#offers.add(name, options);
+    return Object.assign(offer, { [Symbol.dispose]: () => offer.withdraw() });
   }
 
   /** Returns the healthy instances of a service, sorted by member. */
@@ -85,11 +93,14 @@ export class Services {
    *
    * @throws HearsayError NOT_RUNNING or BAD_OPTION
    */
-  watch(name: string, filter: ServiceFilter = {}): AsyncIterableIterator<ServiceInstance[]> {
+  watch<Use = Disposable>(name: string, filter?: WatchFilter): Lists & NoInfer<Use>;
+  watch<_Use = Disposable>(name: string, filter?: WatchFilter): Lists;
+  watch(name: string, options: WatchFilter = {}): Lists {
+    checkOptionNames('services.watch', options, ['where', 'signal']);
+    const [filter, signal] = [{ where: options.where }, signalOf('services.watch', options)];
+    this.list(name, filter); // Throws before anything listens.
     const { events, phase, wrapPromise } = this.#node;
     if (phase === 'stopped') throw notRunningError('services.watch');
-    const onEnd = (): void => stops.forEach((stop) => stop());
-    const stream = new EventStream<ServiceInstance[]>({ bufferMax: 1, wrapPromise, onEnd });
     let [last, isUnread] = ['', false];
     let offering = new Set<string>();
     const update = (): void => {
@@ -104,7 +115,6 @@ export class Services {
         return this.list(name, filter);
       });
     };
-    update();
     const stops = [
       this.#states.onChange(({ key }) => key === SERVICE_PREFIX + name && update()),
       events.on(MEMBER_EVENTS, ({ member }) => {
@@ -114,8 +124,11 @@ export class Services {
       events.on(['slept', 'joined'], update),
       events.on('instance-ended', () => stream.end()),
     ];
+    const onEnd = (): void => stops.forEach((stop) => stop());
+    const stream = new EventStream<ServiceInstance[]>({ bufferMax: 1, wrapPromise, onEnd, signal });
+    update();
     // At most one list is unread, so there is no overflow.
-    return stream as AsyncIterableIterator<ServiceInstance[]>;
+    return stream as Lists;
   }
 
   /** Returns the instances of all services on live members, also those that are not healthy. */

@@ -3,13 +3,14 @@ import { compareValues, isInline, lengthOf, type HeldValue } from '../value.ts';
 import { checkCount, checkFunction, checkOptionNames, checkText } from '../../../core/arguments.ts';
 import { type Content } from '../../kit/content.ts';
 import { EventStream, streamOptions } from '../../kit/event-stream.ts';
-import { CHANGES_MAX, type WatchOptions, type StateHandle } from './key-value-view.ts';
+import { CHANGES_MAX, WATCH_OPTIONS, type WatchOptions, type StateHandle } from './key-value-view.ts';
 import type { LiveMembers } from '../../../membership/api/live-members.ts';
 import { isLive, type Member } from '../../../membership/api/member.ts';
 import { notRunningError } from '../../../core/index.ts';
 import { MEMBER_EVENTS, type InstanceHandle } from '../../../membership/api/node-handle.ts';
 import type { StateFeature } from '../protocol.ts';
 import { fromHeld } from './changes.ts';
+import { signalOf } from '../../../membership/api/subscription.ts';
 
 /** Value of a key in the state of one member. */
 export interface MemberValue<T = Content> {
@@ -137,7 +138,8 @@ export class Everywhere {
    * @throws HearsayError NOT_RUNNING, KEY_UNUSABLE, BAD_OPTION
    */
   watch<T = Content>(prefix = '', options: WatchOptions = {}): EventStream<EverywhereChange<T>> {
-    checkOptionNames('everywhere.watch', options, ['present', 'bufferMax']);
+    checkOptionNames('everywhere.watch', options, WATCH_OPTIONS);
+    const signal = signalOf('everywhere.watch', options);
     const { bufferMax = CHANGES_MAX, present = false } = options;
     checkText('everywhere.watch: prefix', prefix);
     checkCount('bufferMax', bufferMax, 1);
@@ -160,6 +162,7 @@ export class Everywhere {
       bufferMax: Math.max(bufferMax, present ? existing.length : 0),
       ...streamOptions('everywhere.watch', node),
       onEnd: () => stops.forEach((stop) => stop()),
+      signal,
     });
     for (const change of present ? existing : []) stream.pushLazily(() => decoded<T>(change));
     return stream;

@@ -5,6 +5,7 @@ import { EventStream, streamOptions } from '../../kit/event-stream.ts';
 import type { FeatureHandle } from '../../kit/feature-handle.ts';
 import type { StateFeature } from '../protocol.ts';
 import { fromHeld, changeBytesOf, type MapChange, type StateChange } from './changes.ts';
+import { signalOf, type SubscribeOptions } from '../../../membership/api/subscription.ts';
 
 export type StateHandle = FeatureHandle<StateFeature>;
 export type KeyValueChange = StateChange | MapChange;
@@ -14,7 +15,7 @@ export type ChangeTo<C extends KeyValueChange, T> = Omit<C, 'value' | 'before'> 
   readonly [key in 'value' | 'before']: T | undefined;
 };
 
-export interface WatchOptions {
+export interface WatchOptions extends SubscribeOptions {
   /** Starts with a change for each existing key. Default: false. */
   readonly present?: boolean;
   /** Maximum number of unread changes; `overflow` replaces further ones. Default: 4,096. */
@@ -100,7 +101,8 @@ export class KeyValueView<C extends KeyValueChange, E extends KeyValueEntry> {
   watch<T = Content>(prefix = '', options: WatchOptions = {}): EventStream<ChangeTo<C, T>> {
     const { label, type, toChange, includesChange } = this.#source;
     const { bufferMax = CHANGES_MAX, present = false } = options;
-    this.#handle.node.warnOfOptions(`${label}.watch`, options, ['present', 'bufferMax']);
+    this.#handle.node.warnOfOptions(`${label}.watch`, options, WATCH_OPTIONS);
+    const signal = signalOf(`${label}.watch`, options);
     checkText(`${label}.watch: prefix`, prefix);
     checkCount('bufferMax', bufferMax, 1);
     const existing = present ? [...this.#entries(prefix)] : [];
@@ -117,6 +119,7 @@ export class KeyValueView<C extends KeyValueChange, E extends KeyValueEntry> {
       bufferMax: Math.max(bufferMax, existing.length),
       ...streamOptions(`${label}.watch`, this.#handle.node),
       onEnd,
+      signal,
     });
     for (const entry of existing) stream.pushLazily(() => toChange(entry));
     return stream as EventStream<unknown> as EventStream<ChangeTo<C, T>>;
@@ -127,4 +130,5 @@ export class KeyValueView<C extends KeyValueChange, E extends KeyValueEntry> {
   }
 }
 
+export const WATCH_OPTIONS = ['present', 'bufferMax', 'signal'];
 export const CHANGES_MAX = 4096;

@@ -8,8 +8,9 @@ import { toValue } from '../../kit/content.ts';
 import type { FeatureHandle } from '../../kit/feature-handle.ts';
 import type { TopicFeature } from '../protocol.ts';
 import { checkTopic } from '../published-event.ts';
+import { signalOf, untilAborted, type SubscribeOptions } from '../../../membership/api/subscription.ts';
 
-export interface ListenOptions {
+export interface ListenOptions extends SubscribeOptions {
   /** Start with stored earlier events, marked as `replayed`. Default: false. */
   readonly replay?: boolean | undefined;
 }
@@ -67,20 +68,22 @@ export class Topic<T> implements AsyncIterable<TopicNotice<T> | { readonly type:
    */
   on(listener: TopicListener<T>, options: ListenOptions = {}): () => void {
     const { replay = false } = options;
+    const signal = signalOf('topic.on', options);
     const { node } = this.#handle;
-    if (typeof listener === 'function') node.warnOfOptions('topic.on', options, ['replay']);
+    if (typeof listener === 'function') node.warnOfOptions('topic.on', options, LISTEN_OPTIONS);
     else node.warnOfUse('topic.on: give the listener as the first argument');
     const stop = this.#listeners.listen(
       this.name,
       (notice) => listener(notice as TopicNotice<T>),
       replay,
     );
-    const end = (): void => {
+    const end = (): void => unsubscribe();
+    this.#stopFunctions.add(end);
+    const unsubscribe = untilAborted(signal, () => {
       this.#stopFunctions.delete(end);
       stop();
-    };
-    this.#stopFunctions.add(end);
-    return end;
+    });
+    return unsubscribe;
   }
 
   /**
@@ -91,7 +94,8 @@ export class Topic<T> implements AsyncIterable<TopicNotice<T> | { readonly type:
     options: ListenOptions & { readonly bufferMax?: number } = {},
   ): EventStream<TopicNotice<T>> {
     const { bufferMax = EVENTS_MAX, replay = false } = options;
-    this.#handle.node.warnOfOptions('topic.events', options, ['replay', 'bufferMax']);
+    this.#handle.node.warnOfOptions('topic.events', options, [...LISTEN_OPTIONS, 'bufferMax']);
+    const signal = signalOf('topic.events', options);
     const end = (): void => {
       onEnd();
       stream.end();
@@ -102,12 +106,13 @@ export class Topic<T> implements AsyncIterable<TopicNotice<T> | { readonly type:
       this.#stopFunctions.delete(end);
       stop();
     };
+    this.#stopFunctions.add(end);
     const stream = new EventStream<TopicNotice<T>>({
       bufferMax,
       ...streamOptions('topic.events', this.#handle.node),
       onEnd,
+      signal,
     });
-    this.#stopFunctions.add(end);
     if (this.#listeners.hasEnded) end();
     return stream;
   }
@@ -120,6 +125,10 @@ export class Topic<T> implements AsyncIterable<TopicNotice<T> | { readonly type:
   close(): void {
     for (const end of this.#stopFunctions) end();
     this.#stopFunctions.clear();
+  }
+
+  [Symbol.dispose](): void {
+    this.close();
   }
 
   async #publish(value: T, options: PublishOptions): Promise<PublishResult> {
@@ -139,6 +148,7 @@ export class Topic<T> implements AsyncIterable<TopicNotice<T> | { readonly type:
 
 /** A slab takes the events of one pack. */
 const pool = new BytePool(2 ** 16);
+const LISTEN_OPTIONS = ['replay', 'signal'];
 const PUBLISH_OPTIONS = ['key', 'trace', 'wait'];
 /** Number of events of one publisher that the cluster stores. */
 const EVENTS_MAX = 4096;

@@ -6,6 +6,7 @@ import type { SerfProtocol } from '../protocol.ts';
 import type { ObservedMember } from '../../observe/observed-member.ts';
 import { TypedEvents } from '../../observe/typed-events.ts';
 import { encodeTags } from './tags.ts';
+import { onAbort, onlySignalOf, type SubscribeOptions } from '../../../membership/api/subscription.ts';
 
 /** Event that a member of the cluster has published. */
 export interface SerfUserEvent {
@@ -132,28 +133,32 @@ export class SerfNode extends TypedEvents<SerfNodeEvents> {
     name: string,
     payload: string | Uint8Array = '',
     timeoutMs = QUERY_MS,
+    options?: SubscribeOptions,
   ): AsyncIterable<SerfAnswer> {
+    const signal = onlySignalOf('query', options);
     const bytes = Buffer.from(payload);
     if (Buffer.byteLength(name) + bytes.length > QUERY_BYTES_MAX)
       throw new UsageError('QUERY_TOO_LARGE', 'Serf allows 1024 bytes for name and payload');
-    const answers = new EventStream<SerfAnswer>({ bufferMax: Infinity });
     const text = bytes.toString('latin1');
     const waitMs = timeoutMs > 0 ? Math.min(timeoutMs, QUERY_MS_MAX) : 0;
     const id = this.#host.call((protocol, env) =>
       protocol.messages.ask(env, name, text, { wantsAck: false, timeoutMs: waitMs }),
     );
+    const answers = new EventStream<SerfAnswer>({ bufferMax: Infinity, signal });
     this.#queries.set(id, { answers, names: new Set() });
     setTimeout(() => this.#endQuery(id), waitMs).unref();
     return answers as AsyncIterable<SerfAnswer>;
   }
 
   /** Answers queries with this name. */
-  answer(name: string, handler: SerfQueryHandler): void {
+  answer(name: string, handler: SerfQueryHandler, options?: SubscribeOptions): void {
+    const signal = onlySignalOf('answer', options);
     if (name.startsWith(OWN_PREFIX))
       throw new UsageError('BAD_OPTION', `${name}: Serf itself uses names with ${OWN_PREFIX}`);
     if (this.#handlers.has(name))
       throw new UsageError('HANDLER_TAKEN', `another handler answers ${name}`);
     this.#handlers.set(name, handler);
+    onAbort(signal, () => this.#handlers.delete(name));
   }
 
   /** Announces other tags. @throws UsageError TAGS_TOO_LARGE or NOT_RUNNING */
@@ -173,6 +178,10 @@ export class SerfNode extends TypedEvents<SerfNodeEvents> {
     });
     this.#host.call((protocol, env) => protocol.leave(env));
     await closed;
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.leave();
   }
 
   #handleEvent(event: SerfEvent | HostEvent): void {

@@ -1,0 +1,81 @@
+/// <reference lib="esnext.disposable" preserve="true" />
+/** Ends listeners, handlers and iterators by a call, by a signal or by `using`. */
+import { badArgument, checkOptionNames, isObject } from '../../core/arguments.ts';
+import type { AbortSignalLike } from './node-handle.ts';
+
+export interface SubscribeOptions {
+  /** Ends the subscription. A loop then ends without an error, and drops what is unread. */
+  readonly signal?: AbortSignalLike | undefined;
+}
+
+/** Removes a listener or a handler. */
+export type Unsubscribe = (() => void) & Disposable;
+
+/**
+ * Returns the signal of the options. Call it before subscribing, so that an error leaves nothing.
+ *
+ * @throws UsageError BAD_OPTION
+ */
+export function signalOf(what: string, options: SubscribeOptions): AbortSignalLike | undefined {
+  if (isSignal(options)) throw badArgument(what, 'give the signal as an option: { signal }');
+  const signal = options.signal ?? undefined;
+  if (signal === undefined || isSignal(signal)) return signal;
+  throw badArgument(`${what}: signal`, 'give an AbortSignal, such as `controller.signal`');
+}
+
+/** Like `signalOf`, for a method that has no other option. */
+export function onlySignalOf(
+  what: string,
+  options: SubscribeOptions = {},
+): AbortSignalLike | undefined {
+  if (!isSignal(options)) checkOptionNames(what, options, ['signal']);
+  return signalOf(what, options);
+}
+
+/** Calls `remove` when the result is called or disposed, or when the signal is aborted. */
+export function untilAborted(signal: AbortSignalLike | undefined, remove: () => void): Unsubscribe {
+  const release = onAbort(signal, () => remove());
+  const unsubscribe = (): void => {
+    release();
+    remove();
+  };
+  return Object.assign(unsubscribe, { [Symbol.dispose]: unsubscribe });
+}
+
+/** Calls `callback` at the abort, or now if that has happened. Returns a function that cancels. */
+export function onAbort(signal: AbortSignalLike | undefined, callback: () => void): () => void {
+  if (signal === undefined || signal.aborted) {
+    if (signal !== undefined) callback();
+    return () => {};
+  }
+  const { callbacks, listener } = watches.get(signal) ?? createWatch(signal);
+  if (callbacks.add(callback).size === 1) signal.addEventListener('abort', listener);
+  return () => {
+    callbacks.delete(callback);
+    if (callbacks.size === 0) signal.removeEventListener('abort', listener);
+  };
+}
+
+/** All subscriptions of a signal share one listener, because Node.js warns of more than ten. */
+interface Watch {
+  readonly callbacks: Set<() => void>;
+  readonly listener: () => void;
+}
+
+const watches = new WeakMap<AbortSignalLike, Watch>();
+
+function createWatch(signal: AbortSignalLike): Watch {
+  const callbacks = new Set<() => void>();
+  const listener = (): void => {
+    signal.removeEventListener('abort', listener);
+    for (const callback of callbacks) callback();
+    callbacks.clear();
+  };
+  const watch = { callbacks, listener };
+  watches.set(signal, watch);
+  return watch;
+}
+
+function isSignal(value: unknown): boolean {
+  return isObject(value) && 'aborted' in value && 'addEventListener' in value;
+}
