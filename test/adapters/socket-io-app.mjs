@@ -3,6 +3,7 @@ import { createServer } from 'node:http';
 import { joinCluster } from 'hearsay';
 import { createAdapter } from 'hearsay/socket.io';
 import { Server } from 'socket.io';
+import parser from 'socket.io-msgpack-parser';
 
 const [name, ...seeds] = process.argv.slice(2);
 const cluster = await joinCluster({ name, bind: '127.0.0.1:0', seeds });
@@ -11,6 +12,7 @@ const io = new Server(http, {
   adapter: createAdapter(cluster),
   maxHttpBufferSize: 1e8,
   ...(name.startsWith('recovering') && { connectionStateRecovery: {} }),
+  ...(name.includes('msgpack') && { parser }),
 });
 process.once('SIGTERM', () => void io.close().then(() => cluster.leave()));
 for (const namespace of [io.of('/'), io.of('/admin')]) {
@@ -20,6 +22,8 @@ for (const namespace of [io.of('/'), io.of('/admin')]) {
     join: (id, room) => namespace.in(id).socketsJoin(room),
     sockets: async () => (await patient.fetchSockets()).map(({ data }) => data.server),
     clients: () => patient.emitWithAck('name'),
+    echoes: (value) => patient.emitWithAck('echo', value),
+    burst: (values) => values.forEach((value) => namespace.emit('news', value)),
     servers: () => namespace.serverSideEmitWithAck('name'),
   };
   namespace.on('name', (reply) => reply(name));

@@ -1,18 +1,27 @@
 import { randomBytes } from 'node:crypto';
+import { createRequire } from 'node:module';
 import { io, type Socket } from 'socket.io-client';
 import { afterEach, expect, test } from 'vitest';
 import { expectSoon, webServers } from './web-servers.ts';
 
 const startServer = webServers('socket-io-app.mjs');
+const require = createRequire(import.meta.url);
+const parser: unknown = require('socket.io-msgpack-parser');
 const sockets: Socket[] = [];
 afterEach(() => sockets.splice(0).forEach((socket) => socket.close()));
 
 function connect(url: string, name: string) {
-  const socket = io(url, { transports: ['websocket'], forceNew: true, reconnection: false });
+  const socket = io(url, {
+    transports: ['websocket'],
+    forceNew: true,
+    reconnection: false,
+    ...(name.includes('msgpack') && { parser }),
+  });
   sockets.push(socket);
   const news: unknown[] = [];
   socket.on('news', (value) => news.push(value));
   socket.on('name', (reply) => reply(Buffer.from(name)));
+  socket.on('echo', (value, reply) => reply(value));
   const names = async (command: string) =>
     (await socket.emitWithAck(command)).map(String).sort().join('');
   const emit = (value: unknown, rooms: string[] = []) => socket.emitWithAck('emit', rooms, value);
@@ -55,6 +64,22 @@ test('large broadcasts keep their order; one above the limit stays local and war
   expect(large.equals(b.news[0] as Buffer)).toBe(true);
   expect(b.news.slice(1)).toEqual(rest);
   await a.app.line(/MESSAGE_TOO_LARGE.*exceeds 16 MB/);
+});
+
+test('with msgpack, broadcasts, replies and recovery keep dates and all numbers', async () => {
+  const a = await start('recovering-msgpack-a');
+  const b = await start('recovering-msgpack-b', a.address);
+  await expectSoon(() => b.names('servers')).toBe('recovering-msgpack-a');
+  const offer = { until: new Date(5), stock: [Infinity, -Infinity, NaN, null] };
+  const values = [offer, offer, new Date(7), new Date(7).toJSON()];
+  await b.socket.emitWithAck('burst', values);
+  await expectSoon(() => [a.news, b.news]).toEqual([values, values]);
+  expect(await b.socket.emitWithAck('echoes', offer)).toEqual([offer, offer]);
+  await a.app.kill('SIGTERM');
+  await b.emit(offer);
+  Object.assign(a.socket.io, { uri: b.url });
+  a.socket.connect();
+  await expectSoon(() => a.news).toEqual([...values, offer]);
 });
 
 test('SIGKILL ends waiting requests and loses no broadcast; a restart counts again', async () => {

@@ -6,6 +6,7 @@ import { messagesOf } from './batches.ts';
 import { decodeBinaryJson } from './binary-json.ts';
 import { MessageChunks } from './chunks.ts';
 import { isCall, isServerMessage, type ServerMessage } from './server-message.ts';
+import { restoreExactValues } from './exact-values.ts';
 
 export interface InboxListener {
   /** True if a broadcast to this room would change nothing. */
@@ -81,6 +82,7 @@ export class Inbox {
   #handleMessage(server: string, message: unknown, isOlder: boolean): void {
     if (!isServerMessage(message)) return;
     try {
+      restoreExactValues(message);
       this.#listener.handleMessage(server, message, isOlder);
     } catch (error) {
       if (isCall(message)) throw error; // The reply tells the sender.

@@ -9,7 +9,7 @@
 import { randomInt } from 'node:crypto';
 import type { BroadcastOptions, MessageType, Room, Session } from 'socket.io-adapter';
 import type { HearsayError } from '../../core/index.ts';
-import { decodeBinaryJson, encodeBinaryJson, toBinaryJson } from './binary-json.ts';
+import { decodeArguments, encodeArguments } from './exact-values.ts';
 import { isClosed } from './link.ts';
 import { EVENT, fromOptions, type Packet } from './local-sockets.ts';
 import { indexOf, latestStamps, PacketLog, packetOf, packetsAfter, selects } from './packet-log.ts';
@@ -183,7 +183,7 @@ export class Recovery {
     { rooms, except }: { readonly rooms: Room[]; readonly except: Room[] },
     stamp: Stamp | 'local' | undefined,
   ): Packet {
-    const bytes = encodeBinaryJson(toBinaryJson(packet.data));
+    const bytes = encodeArguments(packet.data);
     const offset = this.log.add({ nsp, rooms, except, bytes, stamp });
     return { ...packet, data: [...packet.data, offset] };
   }
@@ -200,8 +200,7 @@ function isRecoverable({ type, id }: Packet, flags: BroadcastOptions['flags']): 
 }
 
 function toArguments({ offset, bytes }: StoredPacket): unknown[] {
-  const values = decodeBinaryJson(Buffer.from(bytes));
-  return [...(Array.isArray(values) ? values : []), offset];
+  return [...decodeArguments(Buffer.from(bytes)), offset];
 }
 
 /** By default, a server notices a lost client after up to 45 s. */

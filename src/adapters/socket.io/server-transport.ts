@@ -16,6 +16,7 @@ import { MessageChunks } from './chunks.ts';
 import { Inbox, type InboxListener } from './inbox.ts';
 import { Link, type Frame, type LinkHost } from './link.ts';
 import { isCall, type ServerMessage } from './server-message.ts';
+import { withExactValues } from './exact-values.ts';
 
 /** A server has the name of its member. */
 export interface TransportListener extends InboxListener {
@@ -88,7 +89,7 @@ export class ServerTransport {
       return false;
     }
     try {
-      const value = toBinaryJson(message);
+      const value = toBinaryJson(withExactValues(message));
       const frame = { count: 1, isCall: isCall(message), onOlderReply };
       const fitsBatch = server === undefined && !frame.isCall && value.binaries.length === 0;
       if (fitsBatch && this.#allReadBatches() && this.#batches.add(message, value.json))

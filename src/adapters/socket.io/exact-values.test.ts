@@ -1,0 +1,32 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { decodeBinaryJson, encodeBinaryJson, toBinaryJson } from './binary-json.ts';
+import { decodeArguments, encodeArguments } from './exact-values.ts';
+
+const encode = (value: object) => encodeBinaryJson(toBinaryJson(value));
+
+test('stored arguments keep dates and all numbers, and older releases read them as before', () => {
+  const { tree } = fc.letrec((tie) => ({
+    tree: fc.oneof(
+      { maxDepth: 3 },
+      fc.constantFrom<unknown>('\0', 'é', null, 1.5, NaN, Infinity, -Infinity, Buffer.of(1)),
+      fc.date({ noInvalidDate: true }),
+      fc.array(tie('tree')),
+      fc.dictionary(fc.constantFrom('b', 'a', '1', '\0'), tie('tree')),
+    ),
+  }));
+  fc.assert(
+    fc.property(fc.array(tree), (values) => {
+      const bytes = encodeArguments(values);
+      expect(decodeArguments(bytes)).toEqual(values);
+      expect(decodeBinaryJson(bytes)).toEqual(decodeBinaryJson(encode(values)));
+    }),
+  );
+});
+
+test('a list that does not fit the arguments changes nothing', () => {
+  const values = [{ a: 1 }, 'text'];
+  const inherited = [['__proto__', [['__proto__', 'NaN']]]];
+  const exact = [null, [{}, 1], [7, 1], ['length', 1], [1, 'NaN'], [0, inherited]];
+  expect(decodeArguments(Buffer.concat([encode(values), encode(exact)]))).toStrictEqual(values);
+});
