@@ -118,7 +118,7 @@ function publicMembers(path, name, object) {
   const { body } = declarations(source).get(name).body;
   return body
     .filter(({ key, kind }) => key.type === 'Identifier' && kind !== 'constructor')
-    .filter((member, i, all) => !member.value?.body || all[i - 1]?.key.name !== member.key.name)
+    .filter((member, i, all) => source.docOf(member) || all[i - 1]?.key.name !== member.key.name)
     .map((member) => {
       const isMethod = member.type === 'MethodDefinition' && member.kind === 'method';
       const takes = isMethod ? `(${parameters(member)})` : '';

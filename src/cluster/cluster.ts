@@ -251,7 +251,11 @@ export class Cluster implements AsyncDisposable {
   }
 
   /** Adds a listener that is removed after the first event. */
-  once<T extends ClusterEventType>(type: T, listener: Listener<T>, options?: SubscribeOptions): this {
+  once<T extends ClusterEventType>(
+    type: T,
+    listener: Listener<T>,
+    options?: SubscribeOptions,
+  ): this {
     this.#node.listeners.add(type, listener, true, options);
     return this;
   }
@@ -361,7 +365,11 @@ export class Cluster implements AsyncDisposable {
    *
    * @throws UsageError HANDLER_TAKEN, or BAD_OPTION if the name starts with `hearsay:`
    */
-  answer<T = Content>(name: string, handler: QueryHandler<T>, options?: SubscribeOptions): () => void {
+  answer<T = Content>(
+    name: string,
+    handler: QueryHandler<T>,
+    options?: SubscribeOptions,
+  ): () => void {
     return this.#queries.addHandler(name, handler as QueryHandler<unknown>, options);
   }
 
@@ -413,7 +421,11 @@ export class Cluster implements AsyncDisposable {
    *
    * @throws UsageError HANDLER_TAKEN, BAD_OPTION or NOT_PERMITTED
    */
-  receive<T = Content | undefined>(name: string, handler: MessageHandler<T>, options?: SubscribeOptions): () => void {
+  receive<T = Content | undefined>(
+    name: string,
+    handler: MessageHandler<T>,
+    options?: SubscribeOptions,
+  ): () => void {
     const role = this.identity?.role;
     if (role !== undefined && typeof name === 'string') checkRole(role, 'adapters', name);
     return this.#send.addHandler(name, handler as MessageHandler<unknown>, options);
@@ -479,7 +491,10 @@ export class Cluster implements AsyncDisposable {
    * @throws HearsayError LOCKS_UNAVAILABLE, HANDLER_TAKEN, BAD_OPTION, NOT_PERMITTED,
    * TOO_MANY_LOCKS or NOT_RUNNING
    */
-  singleton<T, Use = AsyncDisposable>(name: string, run: ((lease: Lease) => unknown) | SingletonSteps<T>): Singleton & NoInfer<Use>;
+  singleton<T, Use = AsyncDisposable>(
+    name: string,
+    run: ((lease: Lease) => unknown) | SingletonSteps<T>,
+  ): Singleton & NoInfer<Use>;
   // Mocks and `Parameters` take their types from the last form, so that stays as it was released.
   /** The same with only a function. */
   singleton(name: string, run: (lease: Lease) => unknown): Singleton;

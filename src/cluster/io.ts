@@ -1,6 +1,8 @@
 import type { Cluster } from './cluster.ts';
 import type { DiscoveryOptions } from './options/join-cluster-options.ts';
 import type { Signal } from '../membership/api/node-handle.ts';
+import type { Contract } from './contract/contract.ts';
+import type { ClusterOf } from './contract/typed-cluster.ts';
 
 export type { Signal };
 
@@ -29,7 +31,9 @@ export interface Io {
 
 /** As a method, it also takes a wrapper whose options must have a `name`. */
 interface Joiner {
-  joinCluster(options?: DiscoveryOptions): Promise<Cluster>;
+  joinCluster<C extends Contract<C> = never>(options?: DiscoveryOptions): Promise<ClusterOf<C>>;
+  // With a second form, a wrapper needs no type parameter.
+  joinCluster<_C extends Contract<_C> = never>(options?: DiscoveryOptions): Promise<Cluster>;
 }
 
 /** Program that runs on a real network or in a simulated world. */

@@ -133,10 +133,12 @@ test('`using` ends a topic, a handler, an offer and a query', async () => {
   {
     using topic = a.topic('t');
     topic.on(listener);
-    using _handler = a.receive('m', listener) as unknown as Disposable;
-    using _offer = a.services.offer('s', { port: 80 });
-    using _answers = answers;
-    expect(a.services.all()).toHaveLength(1);
+  }
+  const handler = a.receive('m', listener) as unknown as Disposable;
+  const offer = a.services.offer('s', { port: 80 });
+  expect(a.services.all()).toHaveLength(1);
+  for (const handle of [handler, offer, answers]) {
+    using _ = handle;
   }
   await causeEvents();
   expect([listener.mock.calls, a.services.all()]).toEqual([[], []]);

@@ -23,6 +23,7 @@ import { BYTES_TYPE, mediaTypeOf } from './media-types.ts';
 import { AgentConnection } from './agent-connection.ts';
 import { RemoteLock, type LockOptions } from './remote-lock.ts';
 import type { Disconnected, HearsayClientOptions } from './agent-connection.ts';
+import type { JsonLike } from '../../features/kit/sendable.ts';
 
 /**
  * Client for the HTTP API of an agent, in Node.js and in browsers.
@@ -120,7 +121,11 @@ export class HearsayClient {
   }
 
   /** Writes a key. Rejects with the errors of `state.set` or `map.set`. */
-  async set(scope: 'state' | 'map', key: string, content: Content): Promise<void> {
+  async set<V extends object>(
+    scope: 'state' | 'map',
+    key: string,
+    content: Content | JsonLike<V>,
+  ): Promise<void> {
     await this.#connection.request('PUT', dataRoute(scope, key), content);
   }
 
@@ -208,12 +213,19 @@ export class HearsayClient {
   }
 
   /** Rejects with the errors of `topic.publish`. */
-  async publish(topic: string, request: PublishRequest): Promise<PublishResult> {
+  async publish<V extends object>(
+    topic: string,
+    request: PublishRequest<Json | JsonLike<V>>,
+  ): Promise<PublishResult> {
     return this.#connection.request('POST', `/v1/topics/${pathSegment('topic', topic)}`, request);
   }
 
   /** Events of a topic until the agent ends. With `replay`, stored events come first. */
-  follow(topic: string, replay: boolean, signal?: AbortSignalLike): AsyncGenerator<FollowNotice, void> {
+  follow(
+    topic: string,
+    replay: boolean,
+    signal?: AbortSignalLike,
+  ): AsyncGenerator<FollowNotice, void> {
     const route = `/v1/topics/${pathSegment('topic', topic)}`;
     return this.#connection.events('GET', replay ? `${route}?replay` : route, { signal });
   }
@@ -229,7 +241,10 @@ export class HearsayClient {
   }
 
   /** Answers as they arrive, then the summary. Rejects with the errors of `cluster.query`. */
-  query(request: QueryRequest, signal?: AbortSignalLike): AsyncGenerator<QueryNotice, void> {
+  query<V extends object>(
+    request: QueryRequest<Json | JsonLike<V>>,
+    signal?: AbortSignalLike,
+  ): AsyncGenerator<QueryNotice, void> {
     return this.#connection.events('POST', '/v1/query', { body: request, signal });
   }
 

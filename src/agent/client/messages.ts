@@ -32,8 +32,8 @@ export interface MemberDetails {
 }
 
 /** Value as JSON or as base64. Both are missing if there is no value. */
-export interface JsonContent {
-  readonly value?: Json | undefined;
+export interface JsonContent<V = Json> {
+  readonly value?: V | undefined;
   /** The bytes, if the value is a Uint8Array. */
   readonly base64?: string | undefined;
 }
@@ -75,9 +75,9 @@ export type QueryNotice =
   | ({ readonly type: 'summary' } & QuerySummary);
 
 /** Query to the members with these names or tags, by default to all. */
-export interface QueryRequest {
+export interface QueryRequest<V = Json> {
   readonly name: string;
-  readonly payload?: Json | undefined;
+  readonly payload?: V | undefined;
   readonly tags?: Tags | undefined;
   readonly names?: readonly string[] | undefined;
   readonly timeoutMs?: number | undefined;
@@ -85,7 +85,7 @@ export interface QueryRequest {
 }
 
 /** Event to publish. Give `value` or `base64`. */
-export interface PublishRequest extends JsonContent {
+export interface PublishRequest<V = Json> extends JsonContent<V> {
   readonly key?: string | undefined;
   /** Records the path of the event to each member. */
   readonly trace?: boolean | undefined;

@@ -4,7 +4,11 @@ import { logEvent, type LocalNode } from './log-event.ts';
 import { SILENT } from '../../core/logger.ts';
 import type { ListenerErrors } from './listener-errors.ts';
 import type { Logger } from './logger.ts';
-import { onlySignalOf, untilAborted, type SubscribeOptions } from '../../membership/api/subscription.ts';
+import {
+  onlySignalOf,
+  untilAborted,
+  type SubscribeOptions,
+} from '../../membership/api/subscription.ts';
 
 export type Listener<T extends ClusterEventType> = (event: ClusterEventOf<T>) => unknown;
 
@@ -40,7 +44,12 @@ export class EventListeners {
    *
    * @throws UsageError BAD_OPTION if there is no such event
    */
-  add<T extends ClusterEventType>(type: T, listener: Listener<T>, once: boolean, options?: SubscribeOptions): void {
+  add<T extends ClusterEventType>(
+    type: T,
+    listener: Listener<T>,
+    once: boolean,
+    options?: SubscribeOptions,
+  ): void {
     checkEventType(type);
     const signal = onlySignalOf(once ? 'once' : 'on', options);
     if (signal?.aborted === true) return;

@@ -11,19 +11,19 @@ export interface EventsOptions extends SubscribeOptions {
 
 /** See `Cluster.events`. */
 export function streamEvents(node: Instances, options: EventsOptions): EventStream<ClusterEvent> {
-    node.warnOfOptions('events', options, ['bufferMax', 'signal']);
-    const signal = signalOf('events', options);
-    const onEnd = node.listenToAll('events', (event) => {
-      stream.push(event, eventBytesOf(event));
-      if (event.type === 'closed') stream.end();
-    });
-    const stream = new EventStream<ClusterEvent>({
-      bufferMax: options.bufferMax ?? EVENTS_MAX,
-      ...streamOptions('events', node),
-      onEnd,
-      signal,
-    });
-    return stream;
+  node.warnOfOptions('events', options, ['bufferMax', 'signal']);
+  const signal = signalOf('events', options);
+  const onEnd = node.listenToAll('events', (event) => {
+    stream.push(event, eventBytesOf(event));
+    if (event.type === 'closed') stream.end();
+  });
+  const stream = new EventStream<ClusterEvent>({
+    bufferMax: options.bufferMax ?? EVENTS_MAX,
+    ...streamOptions('events', node),
+    onEnd,
+    signal,
+  });
+  return stream;
 }
 
 /** Some 300 bytes each. */

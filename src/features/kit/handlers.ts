@@ -3,7 +3,11 @@ import { checkFunction } from '../../core/arguments.ts';
 import { ByteReader, ByteWriter, UsageError } from '../../core/index.ts';
 import { toValue } from './content.ts';
 import { decodePayload, encodeValue, NO_VALUE } from './payload.ts';
-import { onlySignalOf, untilAborted, type SubscribeOptions } from '../../membership/api/subscription.ts';
+import {
+  onlySignalOf,
+  untilAborted,
+  type SubscribeOptions,
+} from '../../membership/api/subscription.ts';
 
 /** Handlers of the program, one for each name. */
 export class Handlers<H> extends Map<string, H> {

@@ -138,7 +138,11 @@ export class SendApi {
   }
 
   /** @throws UsageError HANDLER_TAKEN or BAD_OPTION */
-  addHandler(name: string, handler: MessageHandler<unknown>, options?: SubscribeOptions): () => void {
+  addHandler(
+    name: string,
+    handler: MessageHandler<unknown>,
+    options?: SubscribeOptions,
+  ): () => void {
     checkName('receive: name', name, DIRECT_NAME_BYTES_MAX);
     if (name.startsWith(OWN_PREFIX)) {
       const text = `receive: names that start with ${OWN_PREFIX} are reserved: choose another name`;

@@ -80,7 +80,11 @@ export class Members implements Iterable<Member> {
    * Adds a listener for `change`: the set of live, sound members has changed. Then it had no
    * change for half a second and has no suspect member. The event comes after 5 s at the latest.
    */
-  on(type: 'change', listener: (change: MembersChange) => unknown, options?: SubscribeOptions): this {
+  on(
+    type: 'change',
+    listener: (change: MembersChange) => unknown,
+    options?: SubscribeOptions,
+  ): this {
     this.#subscriptions.add(type, listener, options);
     return this;
   }

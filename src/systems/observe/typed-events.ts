@@ -1,5 +1,9 @@
 import { checkFunction } from '../../core/arguments.ts';
-import { onlySignalOf, untilAborted, type SubscribeOptions } from '../../membership/api/subscription.ts';
+import {
+  onlySignalOf,
+  untilAborted,
+  type SubscribeOptions,
+} from '../../membership/api/subscription.ts';
 
 /**
  * Listeners by the type of the event. `Events` has the event of each type.
@@ -9,17 +13,27 @@ import { onlySignalOf, untilAborted, type SubscribeOptions } from '../../members
 export class TypedEvents<Events extends object> {
   readonly #registrations = new Set<Registration>();
 
-  on<T extends keyof Events & string>(type: T, listener: (event: Events[T]) => unknown, options?: SubscribeOptions): this {
+  on<T extends keyof Events & string>(
+    type: T,
+    listener: (event: Events[T]) => unknown,
+    options?: SubscribeOptions,
+  ): this {
     return this.#add('on', type, listener, options);
   }
 
   /** Adds a listener for the next event of this type only. */
-  once<T extends keyof Events & string>(type: T, listener: (event: Events[T]) => unknown, options?: SubscribeOptions): this {
+  once<T extends keyof Events & string>(
+    type: T,
+    listener: (event: Events[T]) => unknown,
+    options?: SubscribeOptions,
+  ): this {
     return this.#add('once', type, listener, options);
   }
 
   off<T extends keyof Events & string>(type: T, listener: (event: Events[T]) => unknown): this {
-    this.#of(type).findLast((each) => each.listener === listener)?.remove();
+    this.#of(type)
+      .findLast((each) => each.listener === listener)
+      ?.remove();
     return this;
   }
 

@@ -3,7 +3,12 @@ import { compareValues, isInline, lengthOf, type HeldValue } from '../value.ts';
 import { checkCount, checkFunction, checkOptionNames, checkText } from '../../../core/arguments.ts';
 import { type Content } from '../../kit/content.ts';
 import { EventStream, streamOptions } from '../../kit/event-stream.ts';
-import { CHANGES_MAX, WATCH_OPTIONS, type WatchOptions, type StateHandle } from './key-value-view.ts';
+import {
+  CHANGES_MAX,
+  WATCH_OPTIONS,
+  type WatchOptions,
+  type StateHandle,
+} from './key-value-view.ts';
 import type { LiveMembers } from '../../../membership/api/live-members.ts';
 import { isLive, type Member } from '../../../membership/api/member.ts';
 import { notRunningError } from '../../../core/index.ts';

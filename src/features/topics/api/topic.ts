@@ -4,11 +4,16 @@ import { EventStream, streamOptions } from '../../kit/event-stream.ts';
 import type { PublishResult, PublishOptions, TopicListener, TopicNotice } from './topic-notice.ts';
 import type { SizedListener, TopicListeners } from './topic-listeners.ts';
 import { withCaller } from '../../../membership/api/node-handle.ts';
-import { toValue } from '../../kit/content.ts';
+import { toValue, type Json } from '../../kit/content.ts';
 import type { FeatureHandle } from '../../kit/feature-handle.ts';
 import type { TopicFeature } from '../protocol.ts';
 import { checkTopic } from '../published-event.ts';
-import { signalOf, untilAborted, type SubscribeOptions } from '../../../membership/api/subscription.ts';
+import {
+  signalOf,
+  untilAborted,
+  type SubscribeOptions,
+} from '../../../membership/api/subscription.ts';
+import type { JsonLike } from '../../kit/sendable.ts';
 
 export interface ListenOptions extends SubscribeOptions {
   /** Start with stored earlier events, marked as `replayed`. Default: false. */
@@ -50,7 +55,10 @@ export class Topic<T> implements AsyncIterable<TopicNotice<T> | { readonly type:
    * Rejects with QUEUE_FULL (with `wait` only if 64 MiB wait), NOT_RUNNING, EVENT_TOO_LARGE,
    * VALUE_UNUSABLE or BAD_OPTION.
    */
-  publish(value: T, options: PublishOptions = {}): Promise<void & PublishResult> {
+  publish<V extends object>(
+    value: T | AnyJson<T, V>,
+    options: PublishOptions = {},
+  ): Promise<void & PublishResult> {
     // `void` keeps programs valid that return this promise as `Promise<void>`.
     return this.#handle.node.wrapPromise(this.#publish(value, options)) as Promise<
       void & PublishResult
@@ -131,7 +139,7 @@ export class Topic<T> implements AsyncIterable<TopicNotice<T> | { readonly type:
     this.close();
   }
 
-  async #publish(value: T, options: PublishOptions): Promise<PublishResult> {
+  async #publish(value: unknown, options: PublishOptions): Promise<PublishResult> {
     const { key, trace, wait } = options;
     const { node } = this.#handle;
     node.warnOfOptions('publish', options, PUBLISH_OPTIONS);
@@ -145,6 +153,9 @@ export class Topic<T> implements AsyncIterable<TopicNotice<T> | { readonly type:
     return { origin: node.name, seq };
   }
 }
+
+/** For a topic that takes all JSON. With `T` after `extends`, `Topic` would not be covariant. */
+type AnyJson<T, V> = ((value: T) => void) extends (value: Json) => void ? JsonLike<V> : never;
 
 /** A slab takes the events of one pack. */
 const pool = new BytePool(2 ** 16);

@@ -6,7 +6,11 @@ import type { SerfProtocol } from '../protocol.ts';
 import type { ObservedMember } from '../../observe/observed-member.ts';
 import { TypedEvents } from '../../observe/typed-events.ts';
 import { encodeTags } from './tags.ts';
-import { onAbort, onlySignalOf, type SubscribeOptions } from '../../../membership/api/subscription.ts';
+import {
+  onAbort,
+  onlySignalOf,
+  type SubscribeOptions,
+} from '../../../membership/api/subscription.ts';
 
 /** Event that a member of the cluster has published. */
 export interface SerfUserEvent {

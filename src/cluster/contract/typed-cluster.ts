@@ -1,0 +1,100 @@
+/**
+ * The signatures of a `Cluster` with a contract.
+ *
+ * Nobody can call the overloads with `this: never`. They match any signature, so a typed cluster
+ * stays assignable to `Cluster`, and each adapter takes it.
+ */
+import type { Cache } from '../../features/cache/api/cache.ts';
+import type { CacheOptions } from '../../features/cache/api/options.ts';
+import type { Answers } from '../../features/queries/api/answers.ts';
+import type { QueryOptions } from '../../features/queries/api/queries.ts';
+import type { ReceivedMessage, Receiver, SendOptions } from '../../features/send/api.ts';
+import type { TopicListener } from '../../features/topics/api/topic-notice.ts';
+import type { ListenOptions, Topic } from '../../features/topics/api/topic.ts';
+import type { SubscribeOptions, Unsubscribe } from '../../membership/api/subscription.ts';
+import type { Cluster } from '../cluster.ts';
+import type { Contract, NameIn, PayloadOf, ResultOf, Section } from './contract.ts';
+import type { TypedEverywhere, TypedMap, TypedMemberState, TypedOwnState } from './typed-keys.ts';
+
+/** A {@link Cluster} that takes only the names and values of the contract `C`. */
+export interface TypedCluster<C extends Contract<C>> extends Cluster {
+  /** Never set. It keeps clusters with different contracts apart. */
+  readonly [CONTRACT]?: C;
+  readonly state: TypedOwnState<Section<C, 'state'>>;
+  readonly map: TypedMap<Section<C, 'map'>>;
+  readonly everywhere: TypedEverywhere<Section<C, 'state'>>;
+  stateOf(member: Receiver): TypedMemberState<Section<C, 'state'>>;
+
+  topic(this: never): never;
+  topic<N extends NameIn<Topics<C>>>(name: N): TypedTopic<Exclude<Topics<C>[N], undefined>>;
+
+  cache(this: never): never;
+  cache<N extends NameIn<Caches<C>>>(name: N, options?: CacheOptions): Cache<Caches<C>[N]>;
+
+  send(this: never): never;
+  send<N extends NameIn<Messages<C>>>(
+    member: Receiver | undefined,
+    name: N,
+    ...rest: Rest<Messages<C>[N], SendOptions>
+  ): Promise<ResultOf<Messages<C>[N]>>;
+
+  notify(this: never): never;
+  notify<N extends NameIn<Messages<C>>>(
+    members: Receiver | Iterable<Receiver>,
+    name: N,
+    ...rest: Rest<Messages<C>[N], SendOptions>
+  ): string[];
+
+  receive(this: never): never;
+  receive<N extends NameIn<Messages<C>>>(
+    name: N,
+    handler: Handlers<Messages<C>>[N],
+    options?: SubscribeOptions,
+  ): Unsubscribe;
+
+  query(this: never): never;
+  query<N extends NameIn<Queries<C>>>(
+    name: N,
+    ...rest: Rest<Queries<C>[N], QueryOptions>
+  ): Answers<ResultOf<Queries<C>[N]>>;
+
+  answer(this: never): never;
+  answer<N extends NameIn<Queries<C>>>(
+    name: N,
+    handler: Handlers<Queries<C>>[N],
+    options?: SubscribeOptions,
+  ): Unsubscribe;
+}
+
+export interface TypedTopic<T> extends Topic<T> {
+  on(listener: TopicListener<T>, options?: ListenOptions): Unsubscribe;
+}
+
+/**
+ * A plain `Cluster` for `never`, which stands for no contract. Also for `any`, which the compiler
+ * inserts when it compares a wrapper or a mock with the overloads of `joinCluster`.
+ */
+export type ClusterOf<C extends Contract<C>> = PropertyKey extends keyof C
+  ? Cluster
+  : TypedCluster<C>;
+
+declare const CONTRACT: unique symbol;
+
+type Caches<C> = Section<C, 'caches'>;
+type Topics<C> = Section<C, 'topics'>;
+type Messages<C> = Section<C, 'messages'>;
+type Queries<C> = Section<C, 'queries'>;
+
+/** The payload can be left out if it may be undefined. */
+type Rest<F, Options> =
+  undefined extends PayloadOf<F>
+    ? [payload?: PayloadOf<F>, options?: Options]
+    : [payload: PayloadOf<F>, options?: Options];
+
+/** A table, because the compiler would otherwise widen a result such as `'on'` to `string`. */
+type Handlers<S> = {
+  [N in keyof S]: (message: ReceivedMessage<PayloadOf<S[N]>>) => Returned<ResultOf<S[N]>>;
+};
+
+/** As for any callback, `void` allows every result. */
+type Returned<R> = void extends R ? unknown : R | PromiseLike<R>;

@@ -1,0 +1,63 @@
+/** Tells the compiler which values arrive as they were sent. */
+
+/**
+ * A type that `T` is assignable to, unless a part of it would arrive changed.
+ *
+ * @typeParam Kept what the feature keeps besides JSON
+ */
+export type Sendable<T, Kept = never> = T extends Uint8Array
+  ? T extends HasToJson
+    ? Refused<'a Buffer arrives as a Uint8Array: declare that'>
+    : T
+  : AsJson<T, Kept>;
+
+/**
+ * Accepts JSON that is declared with `interface`, which lacks the index signature of `Json`. For
+ * mocks and `Parameters`, `V` is `object`. Then it adds only null, which is JSON already.
+ */
+export type JsonLike<V> = V extends unknown
+  ? keyof V extends never
+    ? null
+    : V & NoInfer<AsJson<V>>
+  : never;
+
+/** No value has this type. The compiler prints `Why` in its error. */
+export interface Refused<Why> {
+  readonly refused: Why;
+}
+
+/** Like `Sendable`, for a part of a value. */
+export type AsJson<T, Kept = never> = unknown extends T
+  ? T
+  : T extends string | number | boolean | null | undefined | void | Kept
+    ? T
+    : [Loss<T>] extends [never]
+      ? T extends readonly unknown[]
+        ? readonly AsJson<T[number], Kept>[]
+        : { [K in keyof T]: AsJson<T[K], Kept> }
+      : Refused<Loss<T>>;
+
+type Loss<T> = T extends DateLike
+  ? 'a Date arrives as a string: use a number or a string'
+  : T extends ReadonlyMap<unknown, unknown>
+    ? 'JSON has no Map: use a Record or an array'
+    : T extends ReadonlySet<unknown>
+      ? 'JSON has no Set: use an array'
+      : T extends ArrayBufferLike | ArrayBufferView
+        ? 'bytes need a Uint8Array as the whole value'
+        : T extends bigint | symbol
+          ? 'JSON has no bigint or symbol: use a string'
+          : T extends Function
+            ? 'a function or method does not arrive: use plain data'
+            : T extends HasToJson
+              ? 'only the result of toJSON arrives: declare that'
+              : never;
+
+export interface DateLike {
+  getTime(): number;
+  toISOString(): string;
+}
+
+interface HasToJson {
+  toJSON(...args: never): unknown;
+}
