@@ -3,6 +3,14 @@ import type { ProtocolCounters } from '../membership/counters.ts';
 import type { ProbeFailure } from '../membership/members/accusation.ts';
 
 export { Cluster } from '../cluster/cluster.ts';
+export type { Contract } from '../cluster/contract/contract.ts';
+export type { ClusterOf, TypedCluster, TypedTopic } from '../cluster/contract/typed-cluster.ts';
+export type {
+  TypedEverywhere,
+  TypedMap,
+  TypedMemberState,
+  TypedOwnState,
+} from '../cluster/contract/typed-keys.ts';
 export { Members } from '../membership/api/members.ts';
 export { MemberState, OwnState } from '../features/state/api/state.ts';
 export { type StateChange } from '../features/state/api/changes.ts';
@@ -29,7 +37,7 @@ export type { SeedsFunction, SeedsRequest } from '../cluster/options/seeds-funct
 export type { Listener } from '../cluster/events/event-listeners.ts';
 export type { Logger } from '../cluster/events/logger.ts';
 export type { Trouble, TroubleCause } from '../cluster/trouble-causes.ts';
-export type { SubscribeOptions } from '../membership/api/subscription.ts';
+export type { SubscribeOptions, Unsubscribe } from '../membership/api/subscription.ts';
 export type { Member } from '../membership/api/member.ts';
 export {
   Answers,

@@ -1,5 +1,6 @@
 /** The API for tests: programs with the real cluster code, in virtual time. */
 export type { Cluster } from '../cluster/cluster.ts';
+export type { TypedCluster } from '../cluster/contract/typed-cluster.ts';
 export type { ClusterEvent } from '../cluster/events/events.ts';
 export type { Io, Program } from '../cluster/io.ts';
 export type { JoinClusterOptions } from '../cluster/options/join-cluster-options.ts';

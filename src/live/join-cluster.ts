@@ -7,6 +7,8 @@ import { HearsayError, UsageError } from '../core/index.ts';
 import { discover } from './discovery/discover.ts';
 import { warnOfUnusedVariables } from './discovery/variables.ts';
 import { LiveCluster, liveClusterOf } from './live-cluster.ts';
+import type { Contract } from '../cluster/contract/contract.ts';
+import type { ClusterOf } from '../cluster/contract/typed-cluster.ts';
 
 /**
  * Starts a node that finds the other processes of its application: on this machine, or on all that
@@ -16,10 +18,13 @@ import { LiveCluster, liveClusterOf } from './live-cluster.ts';
  * @example
  * const cluster = await joinCluster();
  *
+ * @typeParam C the contract: names and values of topics, messages, queries, keys and caches
  * @throws UsageError NO_DISCOVERY, NO_PEER_NETWORK or NO_SECRET if it cannot find its replicas
  * @throws HearsayError FOLDER_UNUSABLE, and the errors of a call with `name`
  */
-export function joinCluster(options?: DiscoveryOptions): Promise<Cluster>;
+export function joinCluster<C extends Contract<C> = never>(
+  options?: DiscoveryOptions,
+): Promise<ClusterOf<C>>;
 /**
  * Starts a node with a name and joins it to a cluster. It reads no environment variables.
  *
@@ -40,7 +45,9 @@ export function joinCluster(options?: DiscoveryOptions): Promise<Cluster>;
  * @throws HearsayError BAD_IDENTITY or IDENTITY_REFUSED if this node or a seed refuses `identity`
  * @throws HearsayError ABORTED if `signal` is aborted
  */
-export function joinCluster(options: JoinClusterOptions): Promise<Cluster>;
+export function joinCluster<_C extends Contract<_C> = never>(
+  options: JoinClusterOptions,
+): Promise<Cluster>;
 export async function joinCluster(options: DiscoveryOptions = {}): Promise<Cluster> {
   if (options?.secret !== undefined && options.secretFile !== undefined) {
     throw new UsageError('BAD_OPTION', 'secret: give `secret` or `secretFile`, not both');
