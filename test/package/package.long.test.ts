@@ -1,5 +1,6 @@
 /** Uses the packed package with compilers and bundlers, and runs its commands. */
 import { generateKeyPairSync } from 'node:crypto';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { root } from '../support/ensure-built.ts';
@@ -53,6 +54,34 @@ test.each([
     files.map(() => expect.stringMatching(/^a\..*'number' is not assignable/s)),
   );
 });
+
+test.each(['5.4', '7'])(
+  'TypeScript %s checks contracts, and compiles programs without',
+  (version) => {
+    const read = (path: string) => readFileSync(join(root, 'test', path), 'utf8');
+    const released = readdirSync(join(root, 'test/released/typed')).map((name) => {
+      project.write(`${name}.mts`, read(`released/typed/${name}`));
+      return `${name}.mts`;
+    });
+    const lines = read('package/contract.mts.txt').split('\n');
+    project.write('contract.mts', ...lines);
+    const { stdout } = project.attempt(
+      tool(version === '7' ? root : project.folder, 'tsc'),
+      ...'--strict --noEmit --skipLibCheck --target es2022 --types node --module nodenext'.split(
+        ' ',
+      ),
+      'contract.mts',
+      ...released,
+    );
+    const errors = stdout.trim().split(/\n(?! )/);
+    expect(errors.map((error) => [error.split(',')[0], error])).toEqual(
+      lines.flatMap((line, index) => {
+        const [, words] = line.split('; // error: ');
+        return words ? [[`contract.mts(${index + 1}`, expect.stringContaining(words)]] : [];
+      }),
+    );
+  },
+);
 
 describe.each(['5.4', '7'])('TypeScript %s without the types of Node.js', (version) => {
   test.each([
