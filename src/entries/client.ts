@@ -44,3 +44,4 @@ export type { Traced } from '../features/topics/trace/traced-events.ts';
 export { HearsayError, UsageError, type ErrorCode } from '../core/errors.ts';
 export type { Aggregate } from '../features/state/api/everywhere.ts';
 export type { ServiceInstance } from '../features/services/instance.ts';
+export type { JsonLike } from '../features/kit/sendable.ts';

@@ -47,6 +47,7 @@ export {
 } from '../features/queries/api/answers.ts';
 export type { QueryHandler, QueryOptions, ReceivedQuery } from '../features/queries/api/queries.ts';
 export type { Content, Json } from '../features/kit/content.ts';
+export type { JsonLike } from '../features/kit/sendable.ts';
 export type { WatchOptions } from '../features/state/api/key-value-view.ts';
 export { Topic, type ListenOptions } from '../features/topics/api/topic.ts';
 export type {
