@@ -14,7 +14,7 @@ import { SendApi } from '../features/send/api.ts';
 import type { MessageHandler, Receiver, SendOptions } from '../features/send/api.ts';
 import { Everywhere } from '../features/state/api/everywhere.ts';
 import type { EventStream } from '../features/kit/event-stream.ts';
-import { streamEvents, type EventsOptions } from './events/stream-events.ts';
+import { streamEvents } from './events/stream-events.ts';
 import type { Closed, ClusterEvent, ClusterEventType } from './events/events.ts';
 import type { ClusterCounters } from './node-instance.ts';
 import type { Listener } from './events/event-listeners.ts';
@@ -272,7 +272,9 @@ export class Cluster implements AsyncDisposable {
    *
    * @throws HearsayError NOT_RUNNING
    */
-  events(options: EventsOptions = {}): EventStream<ClusterEvent> {
+  events(
+    options: SubscribeOptions & { readonly bufferMax?: number } = {},
+  ): EventStream<ClusterEvent> {
     return streamEvents(this.#node, options);
   }
 

@@ -4,7 +4,7 @@ import type { Instances } from '../instances.ts';
 import { eventBytesOf } from './event-translator.ts';
 import type { ClusterEvent } from './events.ts';
 
-export interface EventsOptions extends SubscribeOptions {
+interface EventsOptions extends SubscribeOptions {
   /** Maximum number of unread events. Default: 1,024. */
   readonly bufferMax?: number;
 }
