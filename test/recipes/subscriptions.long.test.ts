@@ -28,7 +28,8 @@ beforeAll(async () => {
 test.each(RECIPES)('%s: a client gets events and losses until it leaves', async (name) => {
   const machine = new Machine();
   onTestFinished(async () => machine.close());
-  const start = () => machine.start(['server.mjs', name], {}, folder);
+  // Without the recorder of the machine, which would take the output.
+  const start = () => machine.start(['server.mjs', name], { NODE_OPTIONS: '' }, folder);
   const server = start();
   const run = (command: string, result: RegExp, on = server) => {
     on.child.stdin.write(`${command}\n`);
