@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../core/index.ts';
 import { isLive } from '../../membership/api/member.ts';
 import { MEMBER_EVENTS, type NodeEvent } from '../../membership/api/node-handle.ts';
 import { isGuest } from '../../membership/members/guest.ts';
@@ -9,6 +10,8 @@ type Event = HearsayEvent | NodeEvent;
 export class GuestFilter {
   /** Names of the other live members that are guests. */
   readonly #live = new Set<string>();
+  /** Names of the latest guests, because their state is dropped after they have gone. */
+  readonly #recent = new BoundedMap<string, true>(RECENT_MAX);
   /** True if the last change of a member was the end of a guest. */
   #hasGuestGone = false;
 
@@ -18,6 +21,7 @@ export class GuestFilter {
 
   /** Returns undefined for an event that only concerns a guest. */
   filter(event: Event): Event | undefined {
+    if (event.type === 'state-changed') return this.#recent.has(event.name) ? undefined : event;
     if (!TYPES.has(event.type)) return event;
     if (event.type === 'isolated') return this.#hasGuestGone ? undefined : event;
     if (event.type === 'joined') return { ...event, members: event.members - this.#live.size };
@@ -26,9 +30,13 @@ export class GuestFilter {
     const { member } = event;
     if (isGuest(member) && isLive(member)) this.#live.add(member.name);
     else this.#live.delete(member.name);
+    if (isGuest(member)) this.#recent.setNewest(member.name, true);
+    else this.#recent.delete(member.name);
     this.#hasGuestGone = isGuest(member) && !isLive(member);
     return isGuest(member) ? undefined : event;
   }
 }
 
+/** More than visit a cluster within the minute in which their state is dropped. */
+const RECENT_MAX = 1024;
 const TYPES: ReadonlySet<string> = new Set([...MEMBER_EVENTS, 'isolated', 'joined', 'slept']);

@@ -1,12 +1,13 @@
 /**
  * State of dead, left and evicted members. It stays readable for `departedStateMs`, while no other
- * data needs its room.
+ * data needs its room. That of a guest ends with the guest.
  *
  * It always leaves room for one more entry. If room is short, the whole state of one member after
  * the other is dropped. Order and sizes are the same on all nodes, so they drop the same entries
  * and do not send them to each other again.
  */
 import type { NodeId } from '../../core/index.ts';
+import { isGuest } from '../../membership/members/guest.ts';
 import { isLive } from '../../membership/members/member-events.ts';
 import type { MembershipView } from '../../membership/members/membership-view.ts';
 import type { Member } from '../../membership/events.ts';
@@ -20,6 +21,7 @@ const KINDS = ['values', 'tombstones', 'large'] as const;
 type Sizes = Record<(typeof KINDS)[number], number>;
 
 interface Departed extends Pick<Member, 'name' | 'nodeId' | 'start' | 'status'> {
+  readonly wasGuest: boolean;
   /** Sizes of its state, if that was dropped. */
   dropped?: Sizes | undefined;
   /** Change of the table at which these sizes last did not fit. */
@@ -62,7 +64,7 @@ export class DepartedState {
     if (after === undefined || isLive(after.status)) return;
     const { name, nodeId, start, status } = after;
     const dropped = known?.nodeId === nodeId ? known.dropped : undefined;
-    const member = { name, nodeId, start, status, dropped };
+    const member = { name, nodeId, start, status, dropped, wasGuest: isGuest(after) };
     this.#members.set(nodeId, member);
     if (this.#table.stateOf(nodeId) !== undefined) this.#held.add(member);
   }
@@ -148,9 +150,9 @@ export class DepartedState {
   }
 
   /** Tombstones travel with their age, so the time ends on all nodes together. */
-  #isExpired({ name }: Departed, now: number): boolean {
+  #isExpired({ name, wasGuest }: Departed, now: number): boolean {
     const { config, roster, tombstones } = this.#view;
-    return tombstones.ageMs(roster.slot(name), now) > config.departedStateMs;
+    return wasGuest || tombstones.ageMs(roster.slot(name), now) > config.departedStateMs;
   }
 
   #ownerOf(entry: Entry): Departed | undefined {

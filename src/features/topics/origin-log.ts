@@ -9,6 +9,7 @@ import {
   PublisherEventLog,
   type PlaceholderFactory,
 } from './publisher-event-log.ts';
+import type { MembershipView } from '../../membership/members/membership-view.ts';
 import { BroadcastTree } from './overlay/broadcast-tree.ts';
 import { eventCount, sliceOf } from './event-pack.ts';
 import type { EventRange } from './messages.ts';
@@ -49,6 +50,7 @@ export class OriginLog {
   offeredTo = 0;
   /** The last event that another member is known to have. */
   sharedTo = 0;
+  readonly #view: Pick<MembershipView, 'keepsCopies'> | undefined;
   /** Sequence number of the latest stored event for each topic and key. */
   #latestByKey: Map<string, number> | undefined;
 
@@ -83,7 +85,8 @@ export class OriginLog {
   openRequests = 0;
 
   /** @param total size of all logs of this node */
-  constructor(publisher: Origin, total = { bytes: 0 }) {
+  constructor(publisher: Origin, total = { bytes: 0 }, view?: Pick<MembershipView, 'keepsCopies'>) {
+    this.#view = view;
     this.nodeId = publisher.nodeId;
     this.publisher = publisher;
     this.log = new PublisherEventLog(PLACEHOLDERS, LOG_LIMITS, total);
@@ -139,7 +142,7 @@ export class OriginLog {
   /** @param hasAnswered the member has just sent events or a report, so its failures are reset */
   addClaim(peer: Peer, first: number, last: number, hasAnswered = false): void {
     const failures = hasAnswered ? 0 : (this.claims.get(peer)?.failures ?? 0);
-    this.sharedTo = Math.max(this.sharedTo, last);
+    if (last > this.sharedTo && this.#view?.keepsCopies(peer) !== false) this.sharedTo = last;
     this.claims.setNewest(peer, { first, last, failures });
   }
 

@@ -82,7 +82,7 @@ export class OriginLogs {
     if (this.#origins.size >= ORIGINS_MAX) {
       if (!this.isMember(publisher) || !this.#makeRoom()) return undefined;
     }
-    const origin = new OriginLog(publisher, isOwn ? undefined : this.#total);
+    const origin = new OriginLog(publisher, isOwn ? undefined : this.#total, this.#view);
     const delivered = this.#removed.get(nodeId);
     if (delivered !== undefined) origin.log.startAt(delivered + 1);
     this.#origins.set(nodeId, origin);

@@ -5,6 +5,7 @@
  * One other member is asked again and again what it has, and gets what it lacks. Earlier copies do
  * not count, because their members may have failed or left since.
  */
+import { isGuest } from '../members/guest.ts';
 import type { MemberInfo } from '../members/member-info.ts';
 import type { FeatureHandOver, MembershipEnv } from '../env.ts';
 import type { Undelivered } from '../events.ts';
@@ -78,8 +79,17 @@ export class HandOver {
   #chooseSuccessor(env: MembershipEnv): void {
     // A successor that is gone may have been the only member with the data.
     if (!this.#view.roster.isLive(this.#successorSlot)) this.#startFeatures(env);
-    this.#successorSlot = this.#view.pickReachable(env.random);
+    this.#successorSlot = this.#pickSuccessor(env);
     this.#nextSuccessorMs = env.now + SUCCESSOR_MS;
+  }
+
+  /** Avoids guests, because two that leave together would hand their data only to each other. */
+  #pickSuccessor({ random }: MembershipEnv): number {
+    const { roster, selfSlot } = this.#view;
+    const slot = this.#view.pickReachable(random);
+    if (slot < 0 || !isGuest(roster.info(slot)!)) return slot;
+    const others = roster.pickSome(roster.live, random, selfSlot, slot);
+    return others.find((other) => !isGuest(roster.info(other)!)) ?? slot;
   }
 
   #startFeatures(env: MembershipEnv): void {

@@ -3,6 +3,7 @@ import { NOBODY } from '../../core/index.ts';
 import type { BoundedMap, Book, NodeId, Peer, Random, Status } from '../../core/index.ts';
 import { MemberTable } from './member-table.ts';
 import { NO_ACCUSERS, type MemberInfo, type MemberUpdate, type Tags } from './member-info.ts';
+import { isGuest } from './guest.ts';
 import type { MemberInterner } from './member-interner.ts';
 import { MESSAGE_BYTES } from '../codec.ts';
 import type { HearsayConfig } from '../config.ts';
@@ -179,6 +180,16 @@ export class MemberList {
   isOtherMember(peer: Peer): boolean {
     const slot = this.roster.slotOfPeer(peer);
     return slot !== this.selfSlot && this.roster.isLive(slot);
+  }
+
+  /** False for a guest, which may end at any moment, unless all other members are guests. */
+  keepsCopies(peer: Peer): boolean {
+    const info = this.roster.info(this.roster.slotOfPeer(peer));
+    if (info === undefined || !isGuest(info)) return true;
+    for (const other of this.liveMembers()) {
+      if (!isGuest(other) && this.isOtherMember(other.peer)) return false;
+    }
+    return true;
   }
 
   /** Returns a random other member. Undefined if alone. */

@@ -2,6 +2,7 @@
  * Tags of a member. Up to 512 bytes travel inline, in every update about the member. If there are
  * more, all tags are also a value of the member's own state, under a reserved key.
  */
+import { GUEST_TAG } from '../members/guest.ts';
 import { TAGS_BYTES_MAX, type Tags } from '../members/member-info.ts';
 import {
   TROUBLE_MARKS,
@@ -45,7 +46,9 @@ export function inlineTags(
   const inline: Record<string, string> = mark === undefined ? {} : { [UNSOUND_TAG]: mark };
   let bytes = tagsBytes(inline);
   if (bytes + tagsBytes(tags) <= TAGS_BYTES_MAX) return { ...tags, ...inline };
-  const pairs = Object.entries(tags).sort((a, b) => pairBytes(...a) - pairBytes(...b));
+  const rank = (key: string, value: string): number =>
+    key === GUEST_TAG ? 0 : pairBytes(key, value);
+  const pairs = Object.entries(tags).sort((a, b) => rank(...a) - rank(...b));
   for (const [key, value] of pairs) {
     bytes += pairBytes(key, value);
     if (bytes > TAGS_BYTES_MAX) break;

@@ -69,7 +69,7 @@ export class LargeValues {
       return void this.fetcher.rejected['chunks-false']++;
     if (!this.#store.put(content, env.now, -this.fetcher.bytes)) return;
     coverageMark('value-carried');
-    this.#store.addHolder(reference, from);
+    this.#addHolder(reference, from);
     const wasFetched = this.fetcher.fetchOf(reference) !== undefined;
     if (this.fetcher.remove(env, reference)) this.#listener.handleValueArrived(env, content);
     if (wasFetched) this.fetcher.startFetches(env);
@@ -130,7 +130,7 @@ export class LargeValues {
     }
     const { have, of } = message;
     const chunks = ChunkSet.fromBits(chunkCount(of.length), have);
-    if (chunks.isFull) this.#store.addHolder(of, from);
+    if (chunks.isFull) this.#addHolder(of, from);
     if (message.type === 'want') {
       this.#handleChunkRequest(env, from, message);
       this.fetcher.handleChunkSet(env, from, of, chunks);
@@ -153,7 +153,7 @@ export class LargeValues {
     }
     const references = message.references.filter((of) => this.#store.has(of));
     if (message.type === 'values-held') {
-      for (const of of references) this.#store.addHolder(of, from);
+      for (const of of references) this.#addHolder(of, from);
     } else if (message.type === 'values-offer') {
       this.#sendBatch(env, from, { type: 'values-held', references });
     } else {
@@ -225,6 +225,10 @@ export class LargeValues {
 
   get #ownBytesMax(): number {
     return Math.floor(this.#store.bytesMax * OWN_SHARE);
+  }
+
+  #addHolder(reference: ContentReference, peer: Peer): void {
+    if (this.#view.keepsCopies(peer)) this.#store.addHolder(reference, peer);
   }
 
   #put(env: StateEnv, content: Content, extraBytes: number): boolean {

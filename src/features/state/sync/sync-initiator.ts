@@ -73,7 +73,8 @@ export class SyncInitiator {
 
   handleEqual(from: Peer, { checksum, mapStatus }: StateEqual): SyncOutcome | undefined {
     const { table } = this.#replica;
-    if (isSameChecksum(checksum, table.digests.checksum)) table.markShared();
+    const isSame = isSameChecksum(checksum, table.digests.checksum);
+    if (isSame && this.#view.keepsCopies(from)) table.markShared();
     return this.sessions.delete(from)
       ? { peer: from, isPartial: false, added: 0, theirStatus: mapStatus }
       : undefined;
@@ -163,7 +164,7 @@ export class SyncInitiator {
       if (theirStatus === 'whole' && completeness.isStale(row)) this.#replica.dropStale(env, row);
       else rows.push(row);
     }
-    table.markShared(changes, new Set(rows));
+    if (this.#view.keepsCopies(to)) table.markShared(changes, new Set(rows));
     if (rows.length > 0) this.#responder.sendEntries(env, to, rows);
     if (ids.length === 0) {
       this.sessions.delete(to);

@@ -38,7 +38,7 @@ export class SyncResponder {
   handleChecksum(env: StateEnv, from: Peer, { checksum }: StateChecksum): void {
     const { mapStatus, table } = this.#replica;
     if (isSameChecksum(checksum, table.digests.checksum)) {
-      table.markShared();
+      if (this.#view.keepsCopies(from)) table.markShared();
       env.send(from, { type: 'data-agree', checksum, mapStatus });
       return;
     }

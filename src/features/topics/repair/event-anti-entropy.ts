@@ -66,6 +66,7 @@ export class EventAntiEntropy {
   /** Fetches what a member has and this node lacks. Replies to a question. */
   handleDigest(env: TopicEnv, from: Peer, { purpose, checksum, ranges }: TopicDigest): void {
     if (purpose === 'question' && checksum === this.#origins.checksum) {
+      if (!this.#view.keepsCopies(from)) return;
       for (const origin of this.#origins.all()) origin.sharedTo = origin.last;
       return;
     }
