@@ -8,11 +8,13 @@
  * for as long again as the timer was late.
  *
  * @param inputs returns the number of inputs so far
+ * @param unref true if the delay does not keep the process alive
  */
 export function afterInput(
   delayMs: number,
   callback: () => void,
   inputs: () => number,
+  unref = false,
 ): () => void {
   const dueMs = performance.now() + delayMs;
   let immediate: NodeJS.Immediate | undefined;
@@ -27,6 +29,7 @@ export function afterInput(
     const now = performance.now();
     readInput(now + Math.min(READING_MS_MAX, now - dueMs));
   }, delayMs);
+  if (unref) timer.unref();
   return () => {
     clearTimeout(timer);
     clearImmediate(immediate);

@@ -20,6 +20,8 @@ export interface HostContext {
   /** Returns the current certificates, if streams use TLS. */
   readonly tls?: (() => StreamTls | undefined) | undefined;
   readonly compress?: boolean | undefined;
+  /** True if sockets and timers do not keep the process alive. */
+  readonly unref?: boolean | undefined;
   readonly counters: Counters;
   readonly rejections: Rejections;
   readonly impairments: Impairments;

@@ -76,7 +76,7 @@ export class LiveInstance<P extends Protocol<M, E>, M, E> {
     this.nodeId = nodeId;
     this.protocol = options.create();
     const onBlocked = (forMs: number): void => onHostEvent({ type: 'loop-blocked', forMs });
-    this.#timers = new Timers({ now, counters, onBlocked });
+    this.#timers = new Timers({ now, counters, onBlocked, unref: options.unref });
     this.#retainedRoutes = new RetainedRoutes(book);
     this.#context = {
       ...options,

@@ -27,6 +27,7 @@ export interface NetHostOptions<P, M, E> extends Pick<
   | 'keyring'
   | 'log'
   | 'tls'
+  | 'unref'
 > {
   readonly sockets: Sockets;
   /** Seed of the protocol's random stream. Undefined: a random seed. */
@@ -244,6 +245,7 @@ export class NetHost<P extends Protocol<M, E>, M, E> implements Host<P, M, E> {
       server.on('connection', (socket) => this.#node.streams.accept(socket));
     }
     for (const socket of [...udp, ...tcp]) {
+      if (this.#options.unref) socket.unref();
       socket.on('error', (error) => {
         if (!isTransientError(error)) void this.#close({ type: 'failed', error });
       });

@@ -51,6 +51,8 @@ export interface OpenHostOptions<C, M, E, S, P extends Protocol<M, E> & Membersh
   readonly tls?: (() => StreamTls | undefined) | undefined;
   /** Offers compression on encrypted streams. Default false. */
   readonly compress?: boolean;
+  /** True if sockets and timers do not keep the process alive. */
+  readonly unref?: boolean | undefined;
   /** Allows other addresses than loopback without a secret. Default false. */
   readonly insecure?: boolean;
   /** Seed for the random numbers of the protocol. Default: random. NodeIds are always random. */
@@ -108,6 +110,7 @@ export async function openHost<C, M, E, S, P extends Protocol<M, E> & Membership
       seed: options.seed,
       tls: options.tls,
       compress: options.compress,
+      unref: options.unref,
     });
   } catch (error) {
     await closeSockets(sockets);

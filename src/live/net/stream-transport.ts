@@ -155,6 +155,7 @@ export class StreamTransport implements ConnectionListener {
     if (oldest !== undefined) rejections.count('unknown', oldest.source, now());
     if (!this.#isClosed && this.#pool.makeRoom()) {
       const stream = this.#context.tls?.()?.accept(socket) ?? socket;
+      if (this.#context.unref) stream.unref();
       this.#add(new Connection(this.#context, stream, this, source));
     } else {
       rejections.count('connections', source, now());
@@ -332,6 +333,7 @@ export class StreamTransport implements ConnectionListener {
     const localAddress = sourceIp(this.#context.places, target);
     const route = { host: ipOf(target), port: portOf(target), ...definedOnly({ localAddress }) };
     const socket = this.#context.tls?.()?.dial(route) ?? connect(route);
+    if (this.#context.unref) socket.unref();
     const dialled = { lane, nodeId: book.nodeIdOf(peer), isWatch };
     const connection = new Connection(this.#context, socket, this, address, dialled);
     counters.dials++;

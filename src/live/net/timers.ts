@@ -26,6 +26,8 @@ export interface TimersOptions {
   /** Milliseconds with fractions. Never goes back. */
   readonly now: () => number;
   readonly counters: Counters;
+  /** True if the timers do not keep the process alive. */
+  readonly unref?: boolean | undefined;
   /** Called if timers are so late that the event loop was blocked or the process paused. */
   readonly onBlocked?: (forMs: number) => void;
 }
@@ -103,6 +105,7 @@ export class Timers {
     const leftMs = Math.max(0, first.at - this.#options.now());
     const delay = Math.min(Math.ceil(leftMs > LATE_MS ? leftMs + SLACK_MS : leftMs), DELAY_MS_MAX);
     this.#timeout = setTimeout(() => this.#handleTimeout(), delay);
+    if (this.#options.unref) this.#timeout.unref();
   }
 
   #handleTimeout(): void {
