@@ -5,6 +5,7 @@ import { badArgument, checkOptionNames, checkTimeout } from '../core/arguments.t
 import type { Cluster } from '../cluster/cluster.ts';
 import { type JobOptions, sortedVoters } from '../features/run-once/api.ts';
 import { HearsayError } from '../core/index.ts';
+import { isGuest } from '../membership/members/guest.ts';
 import { checkCluster } from './check-cluster.ts';
 
 /**
@@ -21,7 +22,7 @@ export function createRunCoordinator(
   checkOptionNames('createRunCoordinator', options, ['voters', 'timeoutMs']);
   const voters = options.voters === undefined ? undefined : sortedVoters(options.voters);
   const { state, why } = cluster.lockStatus;
-  if (voters === undefined && state === 'unavailable') {
+  if (voters === undefined && state === 'unavailable' && !isGuestNode(cluster)) {
     throw new HearsayError('LOCKS_UNAVAILABLE', `createRunCoordinator: ${why}`);
   }
   if (voters === undefined) startLocks(cluster);
@@ -44,6 +45,11 @@ export function createRunCoordinator(
       throw skipError(`${text}: check that they run and reach each other`);
     },
   };
+}
+
+/** A guest runs no job, so it needs no locks. The node of a build has none. */
+function isGuestNode(cluster: Cluster): boolean {
+  return cluster.phase === 'running' && isGuest(cluster.self);
 }
 
 /** node-cron logs the error. Its stack would only make an ordinary start look like a crash. */

@@ -233,7 +233,8 @@ export class Cluster implements AsyncDisposable {
 
   /** Resolves when the node has left or stopped and its sockets are closed. Never rejects. */
   get closed(): Promise<Closed> {
-    return this.#node.wrapPromise(this.#node.closed);
+    // A guest that waited for its own end would never leave.
+    return this.#node.isGuest ? this.#node.closed : this.#node.wrapPromise(this.#node.closed);
   }
 
   /**

@@ -30,11 +30,13 @@ import { ZoneSpelling } from './zone-spelling.ts';
 import { optionProblem } from '../core/arguments.ts';
 import type { FeatureNode } from '../features/kit/feature-handle.ts';
 import { checkTags } from '../membership/config.ts';
+import { withGuestTag } from '../membership/members/guest.ts';
 import { Troubles } from './troubles.ts';
 
 /** Starts and ends the instances of one node. A new one keeps seeds, tags and own state. */
 export class Instances implements FeatureNode {
   readonly name: string;
+  readonly isGuest: boolean;
   readonly events = new EventRouter<HearsayEvent | NodeEvent>();
   readonly listeners: EventListeners;
   readonly wrapPromise: WrapPromise = (promise) => this.platform.wrapPromise?.(promise) ?? promise;
@@ -62,6 +64,7 @@ export class Instances implements FeatureNode {
   constructor(platform: Platform, options: ClusterOptions) {
     const { logger = SILENT, seeds, tags } = options;
     this.name = options.name;
+    this.isGuest = options.guest === true;
     this.platform = platform;
     this.#options = options;
     this.logger = logger;
@@ -167,7 +170,9 @@ export class Instances implements FeatureNode {
   }
 
   /** Also sets the tags of later instances, and of one that is still opening its sockets. */
-  setTags(tags: Tags): void {
+  setTags(given: Tags): void {
+    if (this.isGuest) checkTags(given);
+    const tags = this.isGuest ? withGuestTag(given) : given;
     if (this.#attempt !== undefined && this.#last?.phase !== 'running') {
       checkTags(tags);
       this.#tags = { ...tags };

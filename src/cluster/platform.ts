@@ -63,7 +63,7 @@ export interface Platform extends LockPlatform {
   readonly builtInAnswers?: BuiltInAnswers;
   /** The same for messages. */
   readonly builtInHandlers?: BuiltInHandlers;
-  /** In a simulation, returns promises that reject if the simulation is not running. */
+  /** Gets each promise of the API: a simulation must run for it, and a guest's process stays. */
   readonly wrapPromise?: WrapPromise;
   /** Shows a warning about wrong use, if the node has no logger. */
   readonly warn?: (text: string) => void;

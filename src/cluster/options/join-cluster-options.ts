@@ -136,6 +136,11 @@ export interface DiscoveryOptions extends Omit<JoinClusterOptions, 'name' | 'see
    * replicas. Only without `name`. Default: HEARSAY_ONE_MACHINE.
    */
   readonly oneMachine?: boolean | undefined;
+  /**
+   * True for a script or a test. Members do not see the node. It owns no keys, runs no singleton or
+   * job, and lets its process end when no call is open. Default: without `name`, HEARSAY_GUEST.
+   */
+  readonly guest?: boolean | undefined;
 }
 
 /** Options of a node whose name is given or chosen. */
@@ -178,6 +183,7 @@ export type CheckedOptions = Pick<JoinClusterOptions, WithoutDefault> & {
   /** The option `seeds` if it is a function. The list `seeds` is empty then. */
   readonly seedsFunction?: SeedsFunction | undefined;
   readonly referee?: Referee | undefined;
+  readonly guest?: boolean | undefined;
 };
 
 /** Options of a {@link Cluster}. */
@@ -194,6 +200,7 @@ export interface ClusterOptions
       | 'logger'
       | 'seedsFunction'
       | 'referee'
+      | 'guest'
     >,
     Pick<JoinClusterOptions, 'cluster' | 'resolveIntervalMs' | 'seedsStaleMs'> {
   readonly leaveTimeoutMs?: JoinClusterOptions['leaveTimeoutMs'];

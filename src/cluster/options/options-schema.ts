@@ -3,6 +3,7 @@ import { NO_ENCRYPTION } from '../../core/transport/keyring.ts';
 import { definedOnly } from '../../core/defined-only.ts';
 import { UsageError, formatAddress, isLoopback, parseHostPort } from '../../core/index.ts';
 import { hearsayConfig, PRESETS } from '../../membership/config.ts';
+import { withGuestTag } from '../../membership/members/guest.ts';
 import { NOT_TUNABLE, OPTION_DEFAULTS, PORT_DEFAULT } from './join-cluster-options.ts';
 import type {
   CheckedOptions,
@@ -40,9 +41,14 @@ import {
 export function checkOptions(given: NamedOptions): CheckedOptions {
   const [rest, referee] = splitReferee(given);
   const [texts, ownFunction] = splitSeedsFunction(rest);
-  const checked = parseOptions(optionsSchema, texts);
+  const checked = parseOptions(namedSchema, texts);
   const seedsFunction = ownFunction ?? (checked.seeds?.length ? undefined : referee?.seeds);
-  const parsed = { ...checked, seedsFunction, referee };
+  const parsed = {
+    ...checked,
+    ...(checked.guest && guestOptions(checked)),
+    seedsFunction,
+    referee,
+  };
   const options = { ...OPTION_DEFAULTS, ...definedOnly(parsed) } as CheckedOptions;
   const { name, tags, tuning, preset, bind, insecure, secret, secretFile } = options;
   hearsayConfig({ ...tuning, name, tags }, preset); // Checks the ranges.
@@ -72,6 +78,14 @@ export function checkOptions(given: NamedOptions): CheckedOptions {
     );
   }
   return options;
+}
+
+/** A script often has the options of its server, which uses the data directory and the port. */
+function guestOptions({
+  bind = '127.0.0.1:0',
+  tags = {},
+}: Pick<NamedOptions, 'bind' | 'tags'>): DiscoveryOptions {
+  return { bind, tags: withGuestTag(tags), dataDir: undefined };
 }
 
 /** @throws UsageError BAD_OPTION. The message names all wrong options. */
@@ -191,9 +205,12 @@ export const optionsSchema = settingsObject({
   insecure: switchSetting,
 } satisfies Record<keyof JoinClusterOptions, z.ZodType>);
 
+/** An agent is never a guest. */
+const namedSchema = settingsObject({ ...optionsSchema.shape, guest: switchSetting });
+
 /** The options of a node without `name`. */
 export const discoverySchema = settingsObject({
-  ...optionsSchema.shape,
+  ...namedSchema.shape,
   name: optionsSchema.shape.name.optional(),
   oneMachine: switchSetting,
   // `splitReferee` has taken it. Its name is here as the advice for a mistyped one.

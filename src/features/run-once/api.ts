@@ -66,6 +66,7 @@ export class RunOnceApi {
     if (timeoutMs !== undefined) checkTimeout('runOnce', timeoutMs);
     const job = { key, dueMs: dueMsOf(options.due), timeoutMs };
     const names = voters === undefined ? undefined : sortedVoters(voters);
+    if (this.#handle.node.isGuest) return 'elsewhere';
     const decider: JobDecider = names
       ? { decide: () => this.#askVoters(job, names) }
       : this.#leader;

@@ -6,6 +6,8 @@ import type { Member } from './member.ts';
 
 export interface NodeHandle {
   readonly name: string;
+  /** True with the option `guest`. Such a node runs no singleton and no job. */
+  readonly isGuest?: boolean;
   readonly logger: TextLogger;
   readonly phase: 'joining' | 'running' | 'leaving' | 'stopped';
   /** The running instance, or else the last one. Undefined before the first `join`. */

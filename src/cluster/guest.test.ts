@@ -1,0 +1,49 @@
+import { expect, test } from 'vitest';
+import { World, type Cluster } from '../entries/testing.ts';
+
+async function join(world: World, name: string): Promise<Cluster> {
+  let node: Cluster | undefined;
+  world.start(name, async ({ joinCluster }) => {
+    node = await joinCluster({
+      name,
+      seeds: ['a'],
+      leaveTimeoutMs: 3000,
+      guest: name.startsWith('script'),
+    });
+  });
+  await world.until(() => node !== undefined);
+  return node!;
+}
+
+test('a guest leaves no member, state or event behind, also for newcomers', async () => {
+  const world = new World();
+  const [a, guest] = [await join(world, 'a'), await join(world, 'script')];
+  const changed: string[] = [];
+  a.on('state-changed', ({ name }) => changed.push(name));
+  await world.until(guest.state.set('load', 1, { replicas: 1 }));
+  await world.until(guest.leave());
+  const late = await join(world, 'late');
+  await world.run(70_000);
+  for (const node of [a, late]) {
+    expect([node.members.all().length, node.stateOf('script').size]).toEqual([2, 0]);
+  }
+  expect(changed).toEqual([]);
+});
+
+test.each(['event', 'entry', 'large value'])(
+  'the %s of a guest is not delivered while only another guest has it',
+  async (kind) => {
+    const world = new World();
+    await join(world, 'a');
+    const [guest, other] = [await join(world, 'script-1'), await join(world, 'script-2')];
+    for (const node of [guest, other]) node.topic('mail').on(() => {});
+    await world.run(3000);
+    world.pause('a');
+    const value = 'x'.repeat(kind === 'large value' ? 500_000 : 1);
+    await world.until(
+      kind === 'event' ? guest.topic('mail').publish(value) : guest.map.set('key', value),
+    );
+    const { undelivered } = await world.until(guest.leave());
+    expect(undelivered).toMatchObject(kind === 'event' ? { events: 1 } : { map: ['key'] });
+  },
+);
