@@ -1,7 +1,7 @@
 /// <reference lib="esnext.disposable" preserve="true" />
 /** Ends listeners, handlers and iterators by a call, by a signal or by `using`. */
 import { badArgument, checkOptionNames, isObject } from '../../core/arguments.ts';
-import type { AbortSignalLike } from './node-handle.ts';
+import { createAbortController, type AbortSignalLike } from './node-handle.ts';
 
 export interface SubscribeOptions {
   /** Ends the subscription. A loop then ends without an error, and drops what is unread. */
@@ -11,6 +11,9 @@ export interface SubscribeOptions {
 /** Removes a listener or a handler. */
 export type Unsubscribe = (() => void) & Disposable;
 
+/** Inside the function of `shareCluster`, `signal` returns what ends all that the function adds. */
+export const runningSetup: { signal?: () => AbortSignalLike | undefined } = {};
+
 /**
  * Returns the signal of the options. Call it before subscribing, so that an error leaves nothing.
  *
@@ -19,7 +22,7 @@ export type Unsubscribe = (() => void) & Disposable;
 export function signalOf(what: string, options: SubscribeOptions): AbortSignalLike | undefined {
   if (isSignal(options)) throw badArgument(what, 'give the signal as an option: { signal }');
   const signal = options.signal ?? undefined;
-  if (signal === undefined || isSignal(signal)) return signal;
+  if (signal === undefined || isSignal(signal)) return firstOf(signal, runningSetup.signal?.());
   throw badArgument(`${what}: signal`, 'give an AbortSignal, such as `controller.signal`');
 }
 
@@ -74,6 +77,17 @@ function createWatch(signal: AbortSignalLike): Watch {
   const watch = { callbacks, listener };
   watches.set(signal, watch);
   return watch;
+}
+
+function firstOf(a?: AbortSignalLike, b?: AbortSignalLike): AbortSignalLike | undefined {
+  if (a === undefined || b === undefined) return a ?? b;
+  const either = createAbortController();
+  for (const signal of [a, b])
+    onAbort(
+      either.signal,
+      onAbort(signal, () => either.abort(signal.reason)),
+    );
+  return either.signal;
 }
 
 function isSignal(value: unknown): boolean {

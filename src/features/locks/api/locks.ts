@@ -3,6 +3,7 @@ import { badArgument, checkFunction, checkName } from '../../../core/arguments.t
 import { checkOptionNames, isObject } from '../../../core/arguments.ts';
 import { HearsayError, RateLimit, UsageError } from '../../../core/index.ts';
 import { withCaller, type AbortSignalLike } from '../../../membership/api/node-handle.ts';
+import { onAbort, runningSetup } from '../../../membership/api/subscription.ts';
 import { LEASE_MS_MAX, LEASE_MS_MIN, LOCK_NAME_BYTES_MAX, NAMES_MAX } from '../limits.ts';
 import type { AsyncContext, LockNode } from './lock-node.ts';
 import { LockQueue, overrunText, type Lease, type QueuedCall } from './lock-queue.ts';
@@ -55,7 +56,7 @@ export class LocksApi {
   #context: AsyncContext<readonly QueuedCall[]> | undefined;
   readonly #holding = new Set<QueuedCall>();
   #isDisabling = false;
-  readonly #singletons = new Set<string>();
+  readonly #singletons = new Map<string, SingletonLoop>();
 
   constructor(node: LockNode) {
     this.#node = node;
@@ -89,16 +90,18 @@ export class LocksApi {
   singleton(name: string, work: SingletonWork, extra?: unknown): Singleton {
     checkName('singleton: name', name, LOCK_NAME_BYTES_MAX);
     const run = functionOf(work, extra);
+    if (this.#node.handle.node.isGuest) return NEVER_RUNNING;
     this.#node.check('singleton');
-    if (this.#singletons.has(name)) {
+    // A stopped one keeps its lock until its function has finished, so the new one waits.
+    if (this.#singletons.get(name)?.isStopped === false) {
       const text = `singleton: this node has one named ${JSON.stringify(name)} already`;
       throw new UsageError('HANDLER_TAKEN', `${text}: stop it first, or choose another name`);
     }
     const loop = new SingletonLoop(this.#node, this.#queue, name, run);
-    this.#singletons.add(name);
+    this.#singletons.set(name, loop);
     const ended = this.#node.handle.node
       .detach(() => loop.run())
-      .finally(() => this.#singletons.delete(name));
+      .finally(() => this.#singletons.get(name) === loop && this.#singletons.delete(name));
     const singleton: Singleton & AsyncDisposable = {
       [Symbol.asyncDispose]: () => singleton.stop(),
       get isRunning() {
@@ -113,6 +116,7 @@ export class LocksApi {
         return node.wrapPromise(ended.finally(cancel));
       },
     };
+    onAbort(runningSetup.signal?.(), () => void singleton.stop());
     return singleton;
   }
 
@@ -228,6 +232,11 @@ function abortedError({ reason }: AbortSignalLike): HearsayError {
   });
 }
 
+const NEVER_RUNNING: Singleton & AsyncDisposable = {
+  isRunning: false,
+  stop: async () => {},
+  [Symbol.asyncDispose]: async () => {},
+};
 const UNRELEASED =
   'leave: no leader has confirmed the release of a lock, so others may wait for the rest of its ' +
   '`leaseMs`: raise `leaveTimeoutMs`, and end the connection of a referee only after leave()';

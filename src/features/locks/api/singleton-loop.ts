@@ -34,11 +34,11 @@ export function functionOf(work: SingletonWork, extra: unknown): (lease: Lease) 
 
 export class SingletonLoop {
   isRunning = false;
+  isStopped = false;
   readonly #node: LockNode;
   readonly #queue: LockQueue;
   readonly #function: (lease: Lease) => unknown;
   #call: QueuedCall;
-  #isStopped = false;
   #wasAborted = false;
   #wake = (): void => {};
 
@@ -70,13 +70,13 @@ export class SingletonLoop {
   }
 
   stop(reason: unknown): void {
-    this.#isStopped = true;
+    this.isStopped = true;
     this.#call.abort(reason);
     this.#wake();
   }
 
   get #isOver(): boolean {
-    return this.#isStopped || this.#node.isLeaving;
+    return this.isStopped || this.#node.isLeaving;
   }
 
   async #runOnce(lease: Lease): Promise<void> {

@@ -8,7 +8,12 @@ import { hasTags, type Tags } from '../../../membership/members/member-info.ts';
 import { EventStream } from '../../kit/event-stream.ts';
 import { instancesIn, pickInstance, SERVICE_PREFIX, type ServiceInstance } from '../instance.ts';
 import { checkServiceName, type Offer, type OfferOptions, type Offers } from './offers.ts';
-import { signalOf, type SubscribeOptions } from '../../../membership/api/subscription.ts';
+import {
+  onAbort,
+  runningSetup,
+  signalOf,
+  type SubscribeOptions,
+} from '../../../membership/api/subscription.ts';
 
 export interface ServiceFilter {
   /** Only instances with all of these tags. */
@@ -66,6 +71,7 @@ export class Services {
   offer<_Use = Disposable>(name: string, options: OfferOptions): Offer;
   offer(name: string, options: OfferOptions): Offer {
     const offer = this.#offers.add(name, options);
+    onAbort(runningSetup.signal?.(), () => offer.withdraw());
     return Object.assign(offer, { [Symbol.dispose]: () => offer.withdraw() });
   }
 
