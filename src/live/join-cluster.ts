@@ -3,17 +3,24 @@ import type {
   DiscoveryOptions,
   JoinClusterOptions,
 } from '../cluster/options/join-cluster-options.ts';
+import { switchSetting } from '../cluster/options/setting-schema.ts';
 import { HearsayError, UsageError } from '../core/index.ts';
-import { discover } from './discovery/discover.ts';
+import { discoveryInBuild, isBuild } from './discovery/build.ts';
+import { discover, type Discovery } from './discovery/discover.ts';
+import { onAnyPort } from './discovery/guest.ts';
+import { isOn } from './discovery/plan.ts';
 import { warnOfUnusedVariables } from './discovery/variables.ts';
 import { LiveCluster, liveClusterOf } from './live-cluster.ts';
 import type { Contract } from '../cluster/contract/contract.ts';
 import type { ClusterOf } from '../cluster/contract/typed-cluster.ts';
+import { warnOfReload } from './reload-warning.ts';
 
 /**
  * Starts a node that finds the other processes of its application: on this machine, or on all that
  * HEARSAY_JOIN names. It chooses its name, its port and the name of the cluster, and on one machine
  * a secret. Options that are given win.
+ *
+ * Each call makes a member. If a framework evaluates the module again, use `shareCluster`.
  *
  * @example
  * const cluster = await joinCluster();
@@ -49,21 +56,19 @@ export function joinCluster<_C extends Contract<_C> = never>(
   options: JoinClusterOptions,
 ): Promise<Cluster>;
 export async function joinCluster(options: DiscoveryOptions = {}): Promise<Cluster> {
-  if (options?.secret !== undefined && options.secretFile !== undefined) {
-    throw new UsageError('BAD_OPTION', 'secret: give `secret` or `secretFile`, not both');
-  }
-  if (options?.name !== undefined && options.oneMachine !== undefined) {
-    const text = 'oneMachine: a node with `name` finds others only by `seeds`: remove `name`';
-    throw new UsageError('BAD_OPTION', text);
-  }
-  const { cluster, options: chosen } = createNode(options);
+  const node = createNode(options);
+  await joinNode(node, options);
+  return node.cluster;
+}
+
+/** Joins a node that `createNode` has made from these options. */
+export async function joinNode(node: LiveCluster, given: DiscoveryOptions): Promise<void> {
   try {
-    await cluster.join({ signal: options.signal });
+    await node.cluster.join({ signal: given.signal });
   } catch (error) {
-    const isNameChosen = (options.name ?? options.cluster) === undefined;
-    throw isNameChosen ? withNameAdvice(error, chosen.cluster) : error;
+    const isNameChosen = (given.name ?? given.cluster) === undefined;
+    throw isNameChosen ? withNameAdvice(error, node.options.cluster) : error;
   }
-  return cluster;
 }
 
 /** Two spellings of one DNS name give two clusters, and the user has named neither. */
@@ -76,14 +81,34 @@ function withNameAdvice(error: unknown, name: string): unknown {
 }
 
 /** Returns a node that has not joined yet. */
-function createNode(given: DiscoveryOptions): LiveCluster {
-  const discovery = given?.name === undefined ? discover(given) : undefined;
-  const node = new LiveCluster(discovery?.options ?? (given as JoinClusterOptions), {}, discovery);
-  warnOfUnusedVariables(given, discovery?.type ?? 'named', (text) => {
-    if (given.logger === undefined) node.warn(text);
-    else given.logger.warn(text);
-  });
+export function createNode(given: DiscoveryOptions): LiveCluster {
+  if (given?.secret !== undefined && given.secretFile !== undefined) {
+    throw new UsageError('BAD_OPTION', 'secret: give `secret` or `secretFile`, not both');
+  }
+  if (given?.name !== undefined && given.oneMachine !== undefined) {
+    const text = 'oneMachine: a node with `name` finds others only by `seeds`: remove `name`';
+    throw new UsageError('BAD_OPTION', text);
+  }
+  const isNamed = given?.name !== undefined;
+  const guest = switchSetting.safeParse(given?.guest).data; // A wrong value is refused below.
+  const isGuestSet = !isNamed && guest !== false && isOn('HEARSAY_GUEST');
+  if (isBuild() && !isGuestSet) return nodeOf(discoveryInBuild(given));
+  const isGuest = isGuestSet || guest === true;
+  const discovery = isNamed ? undefined : isGuest ? discoverAsGuest(given) : discover(given);
+  const node = discovery ? nodeOf(discovery) : new LiveCluster(given as JoinClusterOptions);
+  warnOfUnusedVariables(given, discovery?.type ?? 'named', node.warnOnce);
+  if (discovery !== undefined) warnOfReload(node);
   return node;
+}
+
+function nodeOf(discovery: Discovery): LiveCluster {
+  return new LiveCluster(discovery.options, {}, discovery);
+}
+
+/** The name in `dataDir` and a fixed port belong to the server whose options a script imports. */
+function discoverAsGuest(given: DiscoveryOptions): Discovery {
+  const discovery = discover({ ...given, guest: given?.guest ?? true, dataDir: undefined });
+  return discovery.source.sharesPort ? discovery : onAnyPort(discovery);
 }
 
 /**

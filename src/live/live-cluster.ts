@@ -24,6 +24,8 @@ import { hearsay } from '../cluster/protocol/index.ts';
 import { hearsayConfig, PRESETS } from '../membership/config.ts';
 import { isFeatureRecord } from '../membership/saved-records.ts';
 import type { Grant } from '../membership/identity/certificate.ts';
+import type { WrapPromise } from '../membership/api/node-handle.ts';
+import { keepProcessFor, leaveBeforeExit } from './guest-process.ts';
 import { outerLocks } from './outer-locks.ts';
 import { detach } from './net/async-context.ts';
 import { Counters } from './net/counters.ts';
@@ -76,6 +78,7 @@ export class LiveCluster implements Platform {
   readonly builtInHandlers: BuiltInHandlers;
   readonly credentials: Credentials;
   readonly waitsForBusySeeds: boolean;
+  readonly wrapPromise?: WrapPromise;
   readonly #turn = new TurnBudget();
   /** Host of the running instance, or of the last one. */
   #host: LiveHost | undefined;
@@ -84,7 +87,7 @@ export class LiveCluster implements Platform {
   /** Ends the work of the source for the running instance. */
   #unfollow: (() => void | Promise<void>) | undefined;
   /** A source repeats a few warnings at each check. */
-  readonly #sourceWarnings = new ReportLimit();
+  readonly #warnings = new ReportLimit();
 
   /**
    * @param answers to queries with further reserved names
@@ -122,6 +125,11 @@ export class LiveCluster implements Platform {
     };
     this.builtInHandlers = { [ROTATION_MESSAGE]: (message) => participant.handleMessage(message) };
     this.cluster = new Cluster(this, options);
+    if (options.guest) {
+      this.wrapPromise = keepProcessFor;
+      // A logger gets the event `closed`, which says the same.
+      leaveBeforeExit(this.cluster, options.logger === undefined ? this.warn : () => {});
+    }
     const participant = new RotationParticipant({
       cluster: this.cluster,
       keys: this.keys,
@@ -137,6 +145,11 @@ export class LiveCluster implements Platform {
   }
 
   readonly warn = (text: string): void => process.emitWarning(text, 'HearsayWarning');
+
+  /** Warns through the logger, if there is one. */
+  readonly warnOnce = (text: string): void => {
+    if (this.#warnings.isFirst(text)) (this.options.logger ?? this).warn(text);
+  };
 
   readonly detach = detach;
   readonly outerLocks = outerLocks();
@@ -218,12 +231,7 @@ export class LiveCluster implements Platform {
 
   get #sourceNode(): SourceNode {
     const { keys, options } = this;
-    const warn = (text: string): void => {
-      if (!this.#sourceWarnings.isFirst(text)) return;
-      if (options.logger === undefined) this.warn(text);
-      else options.logger.warn(text);
-    };
-    return { options, keys, seeds: this.#seeds, warn };
+    return { options, keys, seeds: this.#seeds, warn: this.warnOnce };
   }
 
   /** A rotation may have replaced the keys while this node was no member. */
@@ -290,7 +298,7 @@ export class LiveCluster implements Platform {
 
   after(delayMs: number, callback: () => void): () => void {
     const inputs = (): number => this.#host?.counters.inputs ?? 0;
-    return afterInput(delayMs, () => detach(callback), inputs);
+    return afterInput(delayMs, () => detach(callback), inputs, this.options.guest);
   }
 
   yieldIfBusy(): Promise<void> | undefined {
@@ -314,6 +322,7 @@ export class LiveCluster implements Platform {
         transport,
         insecure,
         compress: this.options.compress,
+        unref: this.options.guest,
         impairments: this.impairments,
         ...(advertise && { advertise }),
         keyring: this.#keyring,

@@ -55,7 +55,7 @@ export function isTestEnvironment(environment: string): boolean {
   return /^test|-worker-/.test(environment);
 }
 
-function environmentOf(variables: Variables): string {
+export function environmentOf(variables: Variables): string {
   const given = variables['NODE_ENV']?.trim() || undefined;
   const worker = variables['VITEST_POOL_ID'] ?? variables['JEST_WORKER_ID'];
   if (worker !== undefined) return `${given ?? 'test'}-worker-${worker}`;

@@ -1,4 +1,4 @@
-/** Options and source of a command that visits the cluster of an application. */
+/** Options and source of a command or script that visits the cluster of an application. */
 import { SILENT } from '../../core/logger.ts';
 import { parseHostPort } from '../../core/index.ts';
 import type { NoProcessList, ProcessList } from '../../features/locks/process-list.ts';
@@ -12,9 +12,14 @@ export function asGuest(discovery: Discovery, role: GuestRole): Discovery {
   const options = { ...discovery.options, tags: { [GUEST_TAG]: role } };
   if (role === 'voter') return { ...discovery, options };
   // Lists show the port of the application, so an observer takes another one.
+  return onAnyPort({ ...discovery, options: { ...options, logger: SILENT } });
+}
+
+/** Leaves the port of `bind` to the application. */
+export function onAnyPort({ options, ...discovery }: Discovery): Discovery {
   const bind = [options.bind ?? []].flat().map((text) => `${withoutPort(text)}:0`);
   const advertise = options.advertise && withoutPort(options.advertise);
-  return { ...discovery, options: { ...options, bind, advertise, logger: SILENT } };
+  return { ...discovery, options: { ...options, bind, advertise } };
 }
 
 /** Returns the same addresses for a node that asks the leader, but never votes. */

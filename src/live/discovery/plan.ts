@@ -52,7 +52,10 @@ export function planDiscovery({ variables, isContainer, options }: Surroundings)
     : hasRefereeVariable
       ? 'HEARSAY_REFEREE'
       : undefined;
-  if (options.oneMachine ?? (!hasSeeds && !hasRefereeSeeds && isOneMachineSet(read))) {
+  if (
+    options.oneMachine ??
+    (!hasSeeds && !hasRefereeSeeds && isOn('HEARSAY_ONE_MACHINE', variables))
+  ) {
     const setting = options.oneMachine ? '`oneMachine`' : 'HEARSAY_ONE_MACHINE';
     const other = hasSeeds ? '`seeds`' : (referee ?? (joined.length > 0 && 'HEARSAY_JOIN'));
     if (other === false) return { type: 'one-machine', why: `${setting} is set` };
@@ -173,11 +176,12 @@ function isVercelDeployment(read: Read): boolean {
   return read('VERCEL') !== undefined && !isLocal;
 }
 
-function isOneMachineSet(read: Read): boolean {
-  const text = read('HEARSAY_ONE_MACHINE') ?? '0';
+/** @throws UsageError BAD_OPTION if the variable is neither on nor off */
+export function isOn(name: string, variables: Variables = process.env): boolean {
+  const text = variables[name]?.trim() || '0';
   const isSet = parseSwitch(text);
   if (isSet !== undefined) return isSet;
-  throw new UsageError('BAD_OPTION', `HEARSAY_ONE_MACHINE: give 1 or 0, not ${text}`);
+  throw new UsageError('BAD_OPTION', `${name}: give 1 or 0, not ${text}`);
 }
 
 const JOIN_ADVICE = 'HEARSAY_JOIN to a DNS name with the addresses of all replicas';

@@ -15,6 +15,7 @@ type Readers = 'discovering' | 'network' | 'none';
 /** Variables that stand for an option of `joinCluster`. */
 const SETTINGS: Readonly<Record<string, readonly [Readers, keyof DiscoveryOptions]>> = {
   HEARSAY_CLUSTER: ['discovering', 'cluster'],
+  HEARSAY_GUEST: ['discovering', 'guest'],
   HEARSAY_JOIN: ['discovering', 'seeds'],
   HEARSAY_REFEREE: ['discovering', 'referee'],
   HEARSAY_ADVERTISE: ['network', 'advertise'],
@@ -43,7 +44,7 @@ const SETTINGS: Readonly<Record<string, readonly [Readers, keyof DiscoveryOption
 
 /** Variables without an option. It is no mistake if a process has one and does not read it. */
 const OTHERS: readonly string[] = Object.values({
-  discovery: ['APART', 'HOME', 'ONE_MACHINE'],
+  discovery: ['APART', 'BUILD', 'HOME', 'ONE_MACHINE'],
   agent: ['CONFIG', 'LOG_FORMAT'],
   http: ['HTTP', 'HTTP_CERT', 'HTTP_HOST', 'HTTP_KEY', 'HTTP_TOKENS', 'HTTP_TOKEN_FILE'],
   commands: ['AGENT', 'CA', 'KEY', 'LANG', 'NAME', 'SOCKET', 'TOKEN', 'TOKEN_FILE'],

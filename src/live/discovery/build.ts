@@ -1,0 +1,42 @@
+/** Keeps a build out of the cluster, because a framework evaluates the modules of routes in it. */
+import type { DiscoveryOptions } from '../../cluster/options/join-cluster-options.ts';
+import { SILENT } from '../../core/logger.ts';
+import { drawSecret } from '../net/secret.ts';
+import type { Discovery } from './discover.ts';
+import { isOn } from './plan.ts';
+
+/** Also true in the workers of `next dev`, which evaluate a page to find its paths. */
+export function isBuild(): boolean {
+  const { env } = process;
+  const isNext = env['NEXT_PHASE'] === 'phase-production-build' || env['IS_NEXT_WORKER'] === 'true';
+  return isNext || isOn('HEARSAY_BUILD');
+}
+
+/**
+ * Describes a guest of an empty cluster, so that the calls of a module work and have no effect. It
+ * needs none of the secrets, files and servers of the application.
+ */
+export function discoveryInBuild(options: DiscoveryOptions): Discovery {
+  // A server that inherits the variable from its image must not run alone in silence.
+  if (isOn('HEARSAY_BUILD')) process.emitWarning(IS_SET, 'HearsayWarning');
+  const { name, tags, tuning } = options ?? {};
+  return {
+    options: {
+      name: name || 'build',
+      tags,
+      tuning,
+      guest: true,
+      secret: drawSecret(),
+      logger: SILENT,
+    },
+    source: { options: {}, place: 'nowhere', processes: { refusal: NO_LOCKS } },
+    type: 'one-machine',
+    why: 'this is a build',
+    given: options,
+  };
+}
+
+const IS_SET = 'HEARSAY_BUILD is set, so this process joins no cluster: set it only for a build';
+const NO_LOCKS =
+  'a build joins no cluster, so it gets no lock: move this call into the function of ' +
+  '`shareCluster`, which a build skips, or build with HEARSAY_GUEST=1';
