@@ -1,7 +1,7 @@
 /** The app in `next-app` on real servers, with a database and a seed in this process. */
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, rmSync } from 'node:fs';
+import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join, resolve } from 'node:path';
@@ -9,6 +9,8 @@ import { promisify } from 'node:util';
 import type { Cluster } from '../../src/entries/hearsay.ts';
 import { AppProcess } from '../support/app-process.ts';
 import { addHearsay, installProject } from '../support/installed-project.ts';
+import { ownHomeEnv } from '../support/own-home.ts';
+import { installPm2, PM2_OFFLINE } from '../recipes/pm2-deploys.ts';
 import { freePorts } from '../systems/live/program-process.ts';
 
 export class NextSite {
@@ -19,6 +21,7 @@ export class NextSite {
   readonly #seed: Cluster;
   readonly #standalone: string;
   readonly #processes: AppProcess[] = [];
+  #pm2: ((command: string) => AppProcess) | undefined;
   readonly #database = createServer((request, response) => {
     const text = `version-${this.versions.get(request.url!.slice(1)) ?? 0}`;
     void Promise.resolve(this.beforeAnswer?.()).then(() => response.end(text));
@@ -30,13 +33,32 @@ export class NextSite {
     this.#standalone = standalone;
   }
 
-  async build(): Promise<void> {
+  /** Resolves with the output. */
+  async build(): Promise<string> {
     await install();
     await once(this.#database.listen(0, '127.0.0.1'), 'listening');
     const build = this.#spawn([NEXT, 'build']);
     if ((await build.ended()) !== 0) throw new Error(build.lines.join('\n'));
     const options = { recursive: true, verbatimSymlinks: true };
     cpSync(join(FOLDER, '.next/standalone'), this.#standalone, options);
+    return build.lines.join('\n');
+  }
+
+  /** Runs `next start` as two processes with one port. */
+  async startUnderPm2(env: object): Promise<NextServer> {
+    const [port] = await freePorts(1);
+    const program = await installPm2();
+    const own = { ...env, ...PM2_OFFLINE, PM2_HOME: join(this.#standalone, 'pm2') };
+    this.#pm2 = (command) => this.#spawn([program, ...command.split(' ')], own);
+    await this.#pm2(`start ${NEXT} -i 2 -- start -H 127.0.0.1 -p ${port}`).ended();
+    const child = this.#pm2('logs --raw --lines 1000');
+    return new NextServer(child, `http://127.0.0.1:${port}`);
+  }
+
+  /** Changes a file of the app, as an editor does. */
+  save(path: string, before: string, after: string): void {
+    const file = join(FOLDER, path);
+    writeFileSync(file, readFileSync(file, 'utf8').replace(before, after));
   }
 
   async start(mode: 'start' | 'dev' | 'standalone', env = {}): Promise<NextServer> {
@@ -58,17 +80,21 @@ export class NextSite {
 
   /** Sends SIGTERM, because `next dev` must end its child process. */
   async close(): Promise<void> {
+    await this.#pm2?.('kill').ended();
     this.#database.close().closeAllConnections();
     await Promise.all(this.#processes.map(async (child) => child.kill('SIGTERM')));
   }
 
   #spawn(args: readonly string[], extra = {}): AppProcess {
     const env = {
+      ...ownHomeEnv(this.#standalone),
       NEXT_TELEMETRY_DISABLED: '1',
       NODE_ENV: 'production',
       HOSTNAME: '127.0.0.1',
       DATABASE: `http://127.0.0.1:${(this.#database.address() as AddressInfo).port}`,
-      SEEDS: this.#seed.self.address,
+      HEARSAY_JOIN: this.#seed.self.address,
+      HEARSAY_CLUSTER: 'default',
+      HEARSAY_BIND: '127.0.0.1:0',
       ...extra,
     };
     const child = new AppProcess(args, { cwd: FOLDER, env });

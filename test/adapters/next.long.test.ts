@@ -1,6 +1,6 @@
 import { EventEmitter, once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { joinCluster } from '../../src/entries/hearsay.ts';
 import { BUILD_MS_MAX } from '../support/ensure-built.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
@@ -9,10 +9,11 @@ import { NextSite, pathsOf, type NextServer } from './next-site.ts';
 const seed = await joinCluster({ name: 'seed', bind: '127.0.0.1:0' });
 const site = new NextSite(seed, temporaryFolder());
 const PATIENT = { timeout: 20_000 };
+let buildOutput: string;
 let a: NextServer, b: NextServer, c: NextServer;
 
 beforeAll(async () => {
-  await site.build();
+  buildOutput = await site.build();
   [a, b, c] = await Promise.all([
     site.start('start'),
     site.start('start'),
@@ -48,6 +49,7 @@ async function delivered(): Promise<void> {
 }
 
 test('each server starts one node without a request, and the build starts none', async () => {
+  expect(buildOutput).not.toMatch(/setting up|HearsayWarning/);
   await expect.poll(() => seed.members.size, PATIENT).toBe(4);
   const names = await Promise.all([a, b, c].map(async (server) => server.text('/cluster')));
   expect(new Set(seed.members.all().map(({ name }) => name))).toEqual(new Set(['seed', ...names]));
@@ -122,7 +124,7 @@ test('an update outlasts its killed sender and reaches a later server', async ()
 
 test('a server that cannot join serves, and sends its updates later', async () => {
   await using blocker = await joinCluster({ name: 'blocker', bind: '127.0.0.1:0' });
-  const alone = await site.start('start', { BIND: blocker.self.address });
+  const alone = await site.start('start', { HEARSAY_BIND: blocker.self.address });
   expect(await alone.text('/cluster')).toBe('not joined');
   await alone.process.line(/does not share updated tags/);
   await cacheAndChange('alone', [alone, b]);
@@ -132,12 +134,65 @@ test('a server that cannot join serves, and sends its updates later', async () =
   await expect.poll(async () => versions('alone', [b]), PATIENT).toEqual([1]);
 });
 
-test('next dev starts one node and receives updates', async () => {
-  const before = seed.members.all().length;
-  const dev = await site.start('dev');
+/** Returns the variables of a site on one machine, and a guest that looks at it. */
+async function oneMachine(cluster: string) {
+  const { HEARSAY_HOME } = process.env;
+  const unset = { HEARSAY_JOIN: undefined, HEARSAY_BIND: undefined };
+  const HEARSAY_CLUSTER = `${cluster}-${process.pid}`;
+  const guest = await joinCluster({ cluster: HEARSAY_CLUSTER, oneMachine: true, guest: true });
+  onTestFinished(async () => guest.leave());
+  const counts = () =>
+    [...guest.members]
+      .flatMap((member) => [...guest.stateOf(member).entries()])
+      .map(([key, count]) => `${key} ${Number(count)}`)
+      .sort();
+  return {
+    guest,
+    counts,
+    env: { ...unset, HEARSAY_HOME, HEARSAY_CLUSTER, HEARSAY_ONE_MACHINE: '1' },
+  };
+}
+
+const POST = { method: 'POST' };
+
+test('under pm2 and standalone, each process is one member for the cache and the app', async () => {
+  const { guest, counts, env } = await oneMachine('pm2');
+  const servers = await Promise.all([site.startUnderPm2(env), site.start('standalone', env)]);
+  const [pm2, standalone] = servers;
+  await expect.poll(async () => (await guest.query('code').result).answered, PATIENT).toBe(3);
+  expect(await standalone.text('/mail', POST)).toBe(await standalone.text('/cluster'));
+  await pm2.text('/mail', POST);
+  await expect
+    .poll(counts, PATIENT)
+    .toEqual(['importer/first 1', ...Array(3).fill('mail/first 2')]);
+  await cacheAndChange('pm2', [standalone]);
+  await pm2.update({ tag: 'pm2' });
+  await expect.poll(async () => versions('pm2', servers), PATIENT).toEqual([1]);
+  expect(guest.members.all()).toHaveLength(3);
+  for (const server of servers) {
+    expect(server.process.lines.join('\n')).not.toContain('HearsayWarning');
+    await server.text('/plain', POST);
+    await server.process.line(/HearsayWarning: .*shareCluster/);
+  }
+});
+
+test('next dev stays one member, which runs the newest code and receives updates', async () => {
+  const { guest, counts, env } = await oneMachine('dev');
+  const dev = await site.start('dev', env);
+  const name = await dev.text('/mail', POST);
+  for (const [before, after] of [
+    ['first', 'second'],
+    ['second', 'third'],
+  ] as const) {
+    site.save('app/shared.js', before, after);
+    const load = async () => dev.text('/mail', { method: 'OPTIONS' }).then(counts);
+    await expect.poll(load, PATIENT).toContain(`importer/${after} 1`);
+  }
+  expect(await dev.text('/mail', POST)).toBe(name);
+  await expect.poll(counts, PATIENT).toEqual(['importer/third 1', 'mail/first 1', 'mail/third 1']);
   await cacheAndChange('dev', [dev]);
-  await b.update({ tag: 'dev' });
+  expect(guest.members.all()).toMatchObject([{ name }]);
+  const other = await site.start('standalone', env);
+  await other.update({ tag: 'dev' });
   await expect.poll(async () => versions('dev', [dev]), PATIENT).toEqual([1]);
-  expect(seed.members.get(await dev.text('/cluster'))).toBeDefined();
-  expect(seed.members.all()).toHaveLength(before + 1);
 });

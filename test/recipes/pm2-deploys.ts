@@ -25,7 +25,7 @@ const ROUND = [
 export const STARTS_PER_ROUND = 10;
 
 export async function pm2Deploys(rounds: number): Promise<Pm2Report> {
-  await installProject('test/recipes/pm2', PM2_FOLDER);
+  const program = await installPm2();
   const machine = new Machine();
   const { history } = machine;
   const [port] = await freePorts(1);
@@ -34,10 +34,7 @@ export async function pm2Deploys(rounds: number): Promise<Pm2Report> {
   const pm2 = async (command: string): Promise<void> => {
     history.note(`pm2 ${command}`);
     const env = { ...PM2_OFFLINE, PM2_HOME: join(machine.home, 'pm2'), PORT: String(port) };
-    const run = machine.start(
-      [join(PM2_FOLDER, 'node_modules/pm2/bin/pm2'), ...command.split(' ')],
-      env,
-    );
+    const run = machine.start([program, ...command.split(' ')], env);
     if ((await run.ended()) !== 0) throw new Error(`pm2 ${command}:\n${history.tail}`);
   };
   let stopRequests: (() => Promise<Requests>) | undefined;
@@ -59,6 +56,12 @@ export async function pm2Deploys(rounds: number): Promise<Pm2Report> {
   }
 }
 
+/** Resolves with the path of the program. */
+export async function installPm2(): Promise<string> {
+  await installProject('test/recipes/pm2', PM2_FOLDER);
+  return join(PM2_FOLDER, 'node_modules/pm2/bin/pm2');
+}
+
 const PM2_FOLDER = resolve('.cache/recipes/pm2');
 /** Keeps pm2 from asking its makers for a newer version. */
-const PM2_OFFLINE = { PM2_DISCRETE_MODE: 'true', PM2_DISABLE_VERSION_CHECK: 'true' };
+export const PM2_OFFLINE = { PM2_DISCRETE_MODE: 'true', PM2_DISABLE_VERSION_CHECK: 'true' };

@@ -1,5 +1,5 @@
 /** Handler for `cacheHandler`: pages, route handlers, `fetch` and `unstable_cache`. */
-import { LruCache } from './lru-cache.ts';
+import { sizedCache } from './sized-cache.ts';
 import type { Durations, SharedTags } from './shared-tags.ts';
 import { nowMs } from './tag-table.ts';
 
@@ -49,7 +49,7 @@ export function createIncrementalHandler(
   bytesMax: number,
   readPrerendered: ReadPrerendered,
 ): IncrementalHandlerClass {
-  const entries = new LruCache<StoredEntry>(bytesMax);
+  const entries = sizedCache<StoredEntry>(bytesMax);
   /** Pages of the build. A replaced page must not return after an eviction. */
   const prerendered = new Map<string, 'current' | 'replaced'>();
   /** Next.js stores a served value again if its regeneration fails. */
@@ -59,7 +59,7 @@ export function createIncrementalHandler(
     readonly #server: object;
     readonly #createdMs = nowMs();
     /** Time of the first `get` of each key, because `set` lacks the start of the computation. */
-    readonly #readMs = new LruCache<number>(READ_TIMES_BYTES_MAX);
+    readonly #readMs = sizedCache<number>(READ_TIMES_BYTES_MAX);
 
     constructor(server: object) {
       this.#server = server;

@@ -4,10 +4,12 @@ import type { Cluster } from '../../cluster/cluster.ts';
 import type { JoinClusterOptions } from '../../cluster/options/join-cluster-options.ts';
 import { SILENT } from '../../core/logger.ts';
 import { withoutErrors } from '../../cluster/events/logger.ts';
-import { LiveCluster } from '../../live/live-cluster.ts';
+import { isBuild } from '../../live/discovery/build.ts';
+import type { LiveCluster } from '../../live/live-cluster.ts';
+import { sharedNode, type ShareOptions } from '../../live/share-cluster.ts';
 import type { Role } from '../../membership/identity/certificate.ts';
 import { createIncrementalHandler, type IncrementalHandlerClass } from './incremental-cache.ts';
-import { checkVersion, installedVersion, isServer, readPrerendered } from './next-internals.ts';
+import { checkVersion, installedVersion, readPrerendered } from './next-internals.ts';
 import { SharedTags } from './shared-tags.ts';
 import { stayJoined } from './stay-joined.ts';
 import { checkRole } from './update-sender.ts';
@@ -18,6 +20,8 @@ export interface CacheHandlerOptions extends Omit<JoinClusterOptions, 'signal'> 
   readonly cacheBytesMax?: number | undefined;
 }
 
+type Options = ShareOptions & Pick<CacheHandlerOptions, 'cacheBytesMax'>;
+
 /** Class for `cacheHandler`. Its static methods are the handler for `cacheHandlers`. */
 export interface CacheHandler extends IncrementalHandlerClass, UseCacheHandler {
   /** Resolves with the node of this process. Undefined in a build and while it is not joined. */
@@ -25,12 +29,16 @@ export interface CacheHandler extends IncrementalHandlerClass, UseCacheHandler {
 }
 
 /**
- * Starts the node of this process, except in a build. Later calls return the first handler, because
- * Next.js loads a module once for each bundle.
+ * Starts the node of this process, except in a build. It finds the others as `joinCluster` does,
+ * and is the node of `shareCluster`. Later calls return the first handler, because Next.js loads a
+ * module once for each bundle.
  *
  * @throws UsageError for a wrong option, an old Next.js, or a role that may not update tags
  */
-export function createCacheHandler(options: CacheHandlerOptions): CacheHandler {
+export function createCacheHandler(options?: Options): CacheHandler;
+/** The same for a node with a name, which discovers nothing. */
+export function createCacheHandler(options: CacheHandlerOptions): CacheHandler;
+export function createCacheHandler(options: Options = {}): CacheHandler {
   if (typeof options !== 'object' || options === null || 'signal' in options) {
     throw badArgument('createCacheHandler', 'give the options of joinCluster, without signal');
   }
@@ -38,20 +46,18 @@ export function createCacheHandler(options: CacheHandlerOptions): CacheHandler {
   return (globals[Symbol.for('hearsay/next')] ??= start(options));
 }
 
-function start({
-  cacheBytesMax = CACHE_BYTES_MAX,
-  startAloneAfterMs = START_ALONE_AFTER_MS,
-  logger = { ...SILENT, warn: console.warn, error: console.error },
-  ...options
-}: CacheHandlerOptions): CacheHandler {
+function start({ cacheBytesMax = CACHE_BYTES_MAX, ...options }: Options): CacheHandler {
+  const { logger = { ...SILENT, warn: console.warn, error: console.error } } = options;
   checkCount('createCacheHandler: cacheBytesMax', cacheBytesMax, 0);
   const log = withoutErrors(logger);
   checkVersion(installedVersion(), log);
-  const node = isServer() ? new LiveCluster({ ...options, startAloneAfterMs, logger }) : undefined;
+  const startAloneAfterMs = options.name === undefined ? undefined : START_ALONE_AFTER_MS;
+  const shared = isBuild() ? undefined : sharedNode(options, { startAloneAfterMs, logger });
+  const node = shared?.node;
   const role = node && roleOf(node);
   if (role !== undefined) checkRole(role);
   const tags = new SharedTags(log);
-  const ready = node ? stayJoined(node.cluster, tags, log) : Promise.resolve();
+  const ready = shared ? stayJoined(shared, tags, log) : Promise.resolve();
   return Object.assign(
     createIncrementalHandler(tags, ready, cacheBytesMax, readPrerendered),
     createUseCacheHandler(tags, ready, cacheBytesMax),

@@ -5,12 +5,6 @@ import { badArgument } from '../../core/arguments.ts';
 import { STALE_TAG } from './incremental-cache.ts';
 import type { IncrementalHandlerClass, ReadPrerendered } from './incremental-cache.ts';
 
-/** False in a build and in the workers of `next dev`, which also load the handlers. */
-export function isServer(): boolean {
-  const { env } = process;
-  return env['NEXT_PHASE'] !== 'phase-production-build' && env['IS_NEXT_WORKER'] !== 'true';
-}
-
 /** Returns undefined without Next.js, as in a unit test of an application. */
 export function installedVersion(): string | undefined {
   try {

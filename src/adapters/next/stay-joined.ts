@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Cluster } from '../../cluster/cluster.ts';
 import type { Logger } from '../../cluster/events/logger.ts';
 import { HearsayError } from '../../core/index.ts';
+import type { SharedNode } from '../../live/share-cluster.ts';
 import type { SharedTags } from './shared-tags.ts';
 
 /**
@@ -9,11 +9,13 @@ import type { SharedTags } from './shared-tags.ts';
  * requests have waited long enough. Never rejects.
  */
 export async function stayJoined(
-  cluster: Cluster,
+  shared: SharedNode,
   tags: SharedTags,
   logger: Pick<Logger, 'warn'>,
 ): Promise<void> {
+  const { cluster } = shared.node;
   let lastProblem: string | undefined;
+  shared.isKept = true;
 
   function warn(problem: string): void {
     if (problem === lastProblem) return;
@@ -28,7 +30,7 @@ export async function stayJoined(
 
   async function join(): Promise<void> {
     try {
-      await cluster.join();
+      await shared.join();
       tags.attach(cluster);
       lastProblem = undefined;
     } catch (error) {

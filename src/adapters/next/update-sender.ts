@@ -10,6 +10,7 @@ import type { Logger } from '../../cluster/events/logger.ts';
 import { ReportLimit, HearsayError, UsageError } from '../../core/index.ts';
 import type { Role } from '../../membership/identity/certificate.ts';
 import { permits } from '../../membership/identity/rights.ts';
+import { isGuest } from '../../membership/members/guest.ts';
 import { ALL_TAGS, slotOf } from './tag-table.ts';
 
 export const tagUpdate = z.object({
@@ -51,7 +52,8 @@ export class UpdateSender {
       for (const unsent of [this.#unwritten, this.#unpublished]) keep(unsent, updates);
       return;
     }
-    const replicas = updates.length > CONFIRMED_TAGS_MAX ? 0 : cluster.members.size - 1;
+    const others = cluster.members.size - (isGuest(cluster.self) ? 0 : 1);
+    const replicas = updates.length > CONFIRMED_TAGS_MAX ? 0 : others;
     const writes: Promise<unknown>[] = [];
     const linked = updates.map((update) => {
       const next = withPrevious(cluster, update);

@@ -1,6 +1,6 @@
 /** Handler for `cacheHandlers`: results of `'use cache'`. */
 import { buffer } from 'node:stream/consumers';
-import { LruCache } from './lru-cache.ts';
+import { sizedCache } from './sized-cache.ts';
 import type { Durations, SharedTags } from './shared-tags.ts';
 
 export interface UseCacheEntry {
@@ -26,7 +26,7 @@ export function createUseCacheHandler(
   ready: Promise<void>,
   bytesMax: number,
 ): UseCacheHandler {
-  const entries = new LruCache<Omit<UseCacheEntry, 'value'> & { value: Uint8Array }>(bytesMax);
+  const entries = sizedCache<Omit<UseCacheEntry, 'value'> & { value: Uint8Array }>(bytesMax);
   const writes = new Map<string, Promise<void>>();
 
   async function store(key: string, pending: Promise<UseCacheEntry>): Promise<void> {

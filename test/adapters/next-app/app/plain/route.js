@@ -1,0 +1,6 @@
+import { joinCluster } from 'hearsay';
+
+export async function POST() {
+  await (await joinCluster()).leave();
+  return new Response();
+}
