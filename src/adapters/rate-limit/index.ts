@@ -5,7 +5,7 @@ import { badArgument, checkCount, checkOptionNames } from '../../core/arguments.
 import type { Cluster } from '../../cluster/cluster.ts';
 import { checkCluster } from '../check-cluster.ts';
 import { counterOf, totalHits, type ClientHits } from './hit-table.ts';
-import { OwnerCalls, type Count } from './owner-calls.ts';
+import { OwnerCalls, type Call, type Count } from './owner-calls.ts';
 import { HASH_LENGTH, SharedHits, WINDOW_MS_MAX } from './shared-hits.ts';
 
 export interface RateLimitStoreOptions {
@@ -57,12 +57,9 @@ export function createStore(
 ): RateLimitStore<boolean> {
   checkCluster('createStore', cluster);
   checkOptionNames('createStore', options, ['name', 'exact', 'syncMs', 'countersMax']);
-  const { name = 'default', exact = false, syncMs = 100, countersMax = 100_000 } = options;
+  const { name = 'default', exact = false } = options;
   if (typeof exact !== 'boolean') throw badArgument('createStore: exact', 'give a boolean');
-  checkCount('createStore: syncMs', syncMs, 1);
-  if (syncMs > SYNC_MS_MAX) throw badArgument('createStore: syncMs', `give at most ${SYNC_MS_MAX}`);
-  checkCount('createStore: countersMax', countersMax, 1);
-  const hits = new SharedHits(cluster, { name, exact, syncMs, countersMax });
+  const hits = new SharedHits(cluster, { name, exact, ...sharingOf('createStore', options) });
   const counting: Counting<boolean> = exact ? countAtOwner(cluster, name, hits) : countHere(hits);
   let givenWindow: unknown = hits.windowMs;
   const checkedKey = (key: unknown): string => {
@@ -82,6 +79,17 @@ export function createStore(
     resetKey: (key) => counting.resetKey(checkedKey(key)),
     shutdown: () => counting.shutdown(),
   };
+}
+
+/** @throws UsageError BAD_OPTION */
+export function sharingOf(
+  what: string,
+  { syncMs = 100, countersMax = 100_000 }: RateLimitStoreOptions,
+): { syncMs: number; countersMax: number } {
+  checkCount(`${what}: syncMs`, syncMs, 1);
+  if (syncMs > SYNC_MS_MAX) throw badArgument(`${what}: syncMs`, `give at most ${SYNC_MS_MAX}`);
+  checkCount(`${what}: countersMax`, countersMax, 1);
+  return { syncMs, countersMax };
 }
 
 function countHere(hits: SharedHits): Counting<false> {
@@ -117,22 +125,21 @@ function countHere(hits: SharedHits): Counting<false> {
 
 function countAtOwner(cluster: Cluster, name: string, hits: SharedHits): Counting<true> {
   const owners = new OwnerCalls(cluster, name, hits);
+  const call = (type: Call['type'], key: string) =>
+    owners.call({ type, key, windowMs: hits.windowMs });
   const infoOf = (count: Count): ClientRateLimitInfo => ({
     totalHits: count.hits,
     resetTime: new Date(Date.now() + count.leftMs),
   });
   return {
     async get(key) {
-      const count = await owners.call('get', key);
+      const count = await call('get', key);
       return count.leftMs === 0 ? undefined : infoOf(count);
     },
-    increment: async (key) => infoOf(await owners.call('increment', key)),
-    decrement: async (key) => void (await owners.call('decrement', key)),
-    resetKey: async (key) => void (await owners.call('reset', key)),
-    shutdown() {
-      owners.close();
-      hits.close();
-    },
+    increment: async (key) => infoOf(await call('increment', key)),
+    decrement: async (key) => void (await call('decrement', key)),
+    resetKey: async (key) => void (await call('reset', key)),
+    shutdown: () => owners.close(),
   };
 }
 
@@ -141,15 +148,15 @@ function countAtOwner(cluster: Cluster, name: string, hits: SharedHits): Countin
  *
  * @throws UsageError BAD_OPTION
  */
-function parseWindow(given: unknown): number {
+export function parseWindow(given: unknown, what = 'rateLimit: windowMs'): number {
   const ms = typeof given === 'string' ? Number(given) : given;
   if (typeof ms === 'number' && ms >= 1 && ms <= WINDOW_MS_MAX) return Math.ceil(ms);
   const advice = `give milliseconds from 1 to ${WINDOW_MS_MAX}, not ${String(given)}`;
-  throw badArgument('rateLimit: windowMs', advice);
+  throw badArgument(what, advice);
 }
 
 /** Gives all keys one size. A `keyGenerator` in JavaScript can return any type. */
-function hashedKey(key: unknown): string {
+export function hashedKey(key: unknown): string {
   return createHash('sha256')
     .update(String(key))
     .digest()

@@ -2,6 +2,7 @@ import { afterEach, expect, test, vi } from 'vitest';
 import { withCode } from '../../../test/support/with-code.ts';
 import { worldCluster } from '../../../test/support/world-cluster.ts';
 import { createStore, type RateLimitStore } from './index.ts';
+import type { Count } from './owner-calls.ts';
 
 const CALLS = 'hearsay/rate-limit/owner/default';
 /** Each store owns some of them. */
@@ -71,6 +72,59 @@ test('no count is lost when a store starts, or its node leaves', async () => {
   expect(await hit([c, d])).toEqual([3, 4]);
   await settle(nodes.a.leave());
   expect(await hit([b, c, d])).toEqual([5, 6, 7]);
+});
+
+test('a new store waits for the counts, also if they need several messages', async () => {
+  const { open, a, hit } = await threeStores();
+  const keys = Array.from({ length: 4000 }, (_, i) => `client-${i}`);
+  for (let i = 0; i < keys.length; i += 1000) await hit([a], keys.slice(i, i + 1000));
+  expect(await hit([open('d')], keys.slice(-1000))).toEqual([2]);
+});
+
+test('stores that start together count each request once', async () => {
+  const { nodes, hit } = await threeStores();
+  const stores = Object.values(nodes).map((node) =>
+    createStore(node, { exact: true, name: 'new' }),
+  );
+  expect(await hit(stores)).toEqual([1, 2, 3, 4]);
+});
+
+test('a call that reaches the previous owner is passed on', async () => {
+  const { nodes, settle } = await threeStores();
+  const call = { type: 'increment', key: 'x'.repeat(16), windowMs: 1000 };
+  const counts = ['a', 'b', 'c'].map(
+    async (to) => (await nodes.d.send<Count>(to, CALLS, call)).hits,
+  );
+  expect(new Set(await settle(...counts))).toEqual(new Set([1, 2, 3]));
+});
+
+test('a store that returns waits for the counts that it has missed', async () => {
+  const { world, nodes, a, b, hit, sync } = await threeStores();
+  world.partition([['a']]);
+  await world.run(60_000);
+  for (let i = 0; i < 4; i++)
+    await hit(
+      [b, b],
+      Array.from({ length: 500 }, (_, j) => `busy-${i}-${j}`),
+    );
+  await hit([b]);
+  for (let i = 0; i < 3; i++) await sync();
+  let counts: number[] | undefined;
+  let isAsked = false;
+  nodes.a.on('member-rejoined', async ({ member }) => {
+    if (isAsked || member.name === 'd') return;
+    isAsked = true;
+    counts = await Promise.all(KEYS.map(async (key) => (await a.increment(key)).totalHits));
+  });
+  world.heal();
+  await world.until(() => counts !== undefined);
+  expect(new Set(counts)).toEqual(new Set([2]));
+});
+
+test('a new store counts although a member never sends its counts', async () => {
+  const { nodes, hit } = await threeStores();
+  nodes.b.receive('hearsay/rate-limit/exact/new', async () => new Promise(() => {}));
+  expect(await hit([createStore(nodes.a, { exact: true, name: 'new' })])).toEqual([1]);
 });
 
 test('each side of a partition counts exactly, and the counts are added afterwards', async () => {

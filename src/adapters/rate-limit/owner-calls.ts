@@ -1,6 +1,7 @@
 /**
  * Exact counting: each call for a key runs at the store that owns the key. The owner shares its
- * counts like any store, so the next owner continues with them.
+ * counts like any store, so the next owner continues with them. A store that meets another
+ * one counts nothing until it has the counts of that store.
  */
 import { z } from 'zod';
 import type { Cluster } from '../../cluster/cluster.ts';
@@ -15,8 +16,10 @@ const callSchema = z.object({
   key: z.string().length(HASH_LENGTH),
   /** Length of the window that this call starts if none is open. */
   windowMs: z.int().min(1).max(WINDOW_MS_MAX),
+  /** The first hit beyond `limit` moves the end of the window to `forMs` after that hit. */
+  block: z.object({ limit: z.uint32(), forMs: z.int().min(1).max(WINDOW_MS_MAX) }).optional(),
 });
-type Call = z.infer<typeof callSchema>;
+export type Call = z.infer<typeof callSchema>;
 
 /** No window is open if `leftMs` is 0. It is a duration, because clocks differ. */
 const countSchema = z.object({
@@ -45,27 +48,48 @@ export class OwnerCalls {
     try {
       this.#removeHandler = cluster.receive(this.#name, ({ payload }) => {
         const { data: call } = callSchema.safeParse(payload);
-        return call && this.#apply(call);
+        return call && this.call(call, true);
       });
     } catch (error) {
       hits.close();
       throw error;
     }
+    // A store that has just started is not announced here yet.
+    for (const { name: member } of this.#ring.members)
+      if (member !== cluster.name && !hits.isPeer(member)) hits.fetchFrom(member, SEARCH_MS);
   }
 
-  /** Asks the stores in the order of the ring. Rejects like `send` if the owner is alive. */
-  async call(type: Call['type'], key: string): Promise<Count> {
-    const call = { type, key, windowMs: this.#hits.windowMs };
-    for (const { name } of this.#ring.owners(key, this.#cluster.members.size)) {
-      if (name === this.#cluster.name) break;
-      const count = this.#hits.isPeer(name) ? await this.#ask(name, call) : undefined;
-      if (count !== undefined) return count;
+  /**
+   * Asks the stores in the order of the ring. Rejects like `send` if the owner is alive.
+   *
+   * @param isPassedOn true for the call of another store, which may not know a new owner yet
+   */
+  async call(call: Call, isPassedOn = false): Promise<Count> {
+    const gone: string[] = [];
+    for (;;) {
+      const owner = this.#storesBefore(call.key, isPassedOn).find((name) => !gone.includes(name));
+      if (owner === undefined) {
+        if (this.#hits.fetching === undefined) return this.#apply(call);
+        await this.#hits.fetching;
+      } else {
+        const count = await this.#ask(owner, call);
+        if (count !== undefined) return count;
+        gone.push(owner);
+      }
     }
-    return this.#apply(call);
   }
 
   close(): void {
     this.#removeHandler();
+    this.#hits.close();
+  }
+
+  /** A call is passed on only to a better rank, so that it cannot go round in a circle. */
+  #storesBefore(key: string, isPassedOn: boolean): string[] {
+    const names = this.#ring.owners(key, this.#cluster.members.size).map(({ name }) => name);
+    const rank = names.indexOf(this.#cluster.name);
+    if (rank < 0 && isPassedOn) return [];
+    return (rank < 0 ? names : names.slice(0, rank)).filter((name) => this.#hits.isPeer(name));
   }
 
   /** Returns undefined if the member has failed, is leaving, or does not serve the call. */
@@ -97,7 +121,7 @@ export class OwnerCalls {
     resets: number,
     nowMs: number,
   ): ClientHits | undefined {
-    const { key, type, windowMs } = call;
+    const { key, type, windowMs, block } = call;
     const { storeId } = this.#hits;
     const changed = (client: ClientHits, counter: HitCounter) => ({
       ...client,
@@ -108,6 +132,9 @@ export class OwnerCalls {
       case 'get':
         return undefined;
       case 'increment': {
+        if (block !== undefined && block.limit === (open ? totalHits(open) : 0)) {
+          return changed({ ...next, endMs: nowMs + block.forMs }, [storeId, block.limit + 1, 0]);
+        }
         const [, added, removed] = counterOf(open, storeId);
         return changed(open ?? next, [storeId, added + 1, removed]);
       }
@@ -135,5 +162,7 @@ const GONE_CODES: readonly ErrorCode[] = [
   'NO_HANDLER',
   'NOT_RUNNING',
 ];
+/** Longest wait for a member that is not known to have a store. */
+const SEARCH_MS = 1000;
 /** Longer than failure detection in a small cluster, so a request outlasts a failed owner. */
 const OPTIONS = { timeoutMs: 15_000 };

@@ -5,6 +5,7 @@ import { ReportLimit } from '../../core/index.ts';
 import { beforeLeave } from '../../cluster/before-leave.ts';
 import { printable } from '../../core/printable.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
+import { isGuest } from '../../membership/members/guest.ts';
 import { PeerGroup } from '../peer-group.ts';
 import { BATCH_COUNTERS_MAX, hasEnded, HitTable, type ClientHits, totalHits } from './hit-table.ts';
 
@@ -24,6 +25,10 @@ export class SharedHits {
   readonly #group: PeerGroup;
   readonly #table: HitTable;
   readonly #queues = new Map<string, HitQueue>();
+  /** Open requests for the counts of other members. */
+  readonly #fetches = new Set<Promise<unknown>>();
+  /** Members that have asked for the counts before this node took them for alive. */
+  readonly #earlyAskers = new Map<string, () => void>();
   readonly #timer: NodeJS.Timeout;
   #windowMs: number | undefined;
   #endMs = 0;
@@ -41,17 +46,21 @@ export class SharedHits {
         const queue = new HitQueue();
         for (const client of this.#table.values()) queue.add(client);
         this.#queues.set(peer, queue);
-        // A new owner gets the counts before the first request of this store.
+        this.#earlyAskers.get(peer)?.();
+        // A store of an older release does not ask.
         if (exact) void this.#send(peer, queue);
+        this.fetchFrom(peer, FETCH_MS);
       },
       removed: (peer) => this.#queues.delete(peer),
-      received: (from, payload) => this.#receive(from, payload),
+      received: (from, payload) =>
+        payload === FETCH ? this.#handleFetch(from) : this.#receive(from, payload),
     });
     this.#group.open();
     beforeLeave(cluster).add(this.#sendAll);
     this.#timer = setInterval(() => {
       this.#advanceWindow();
-      for (const [peer, queue] of this.#queues) if (!queue.isSending) void this.#send(peer, queue);
+      for (const [peer, queue] of this.#queues)
+        if (!queue.isSending && !queue.isEmpty) void this.#send(peer, queue);
     }, syncMs).unref();
   }
 
@@ -67,6 +76,20 @@ export class SharedHits {
   /** End of the common window of the last `read`, in ms since 1970. */
   get endMs(): number {
     return this.#endMs;
+  }
+
+  /** Resolves when the counts that this store has asked for are here. Undefined if they are. */
+  get fetching(): Promise<unknown> | undefined {
+    return this.#fetches.values().next().value;
+  }
+
+  /** Asks a member for all its counts. From its answer on, that member knows this store. */
+  fetchFrom(member: string, timeoutMs: number): void {
+    if (isGuest(this.#cluster.self)) return;
+    const end = (): boolean => this.#fetches.delete(fetch);
+    // A member that does not answer has no store, or sends its counts when it can.
+    const fetch = this.#group.send(member, FETCH, timeoutMs).then(end, end);
+    this.#fetches.add(fetch);
   }
 
   isPeer(member: string): boolean {
@@ -103,12 +126,30 @@ export class SharedHits {
   }
 
   readonly #sendAll = (): void => {
-    for (const [peer, queue] of this.#queues) while (!queue.isEmpty) void this.#send(peer, queue);
+    for (const [peer, queue] of this.#queues) void this.#flush(peer, queue);
   };
+
+  async #handleFetch(from: string): Promise<void> {
+    if (!this.isPeer(from)) {
+      await new Promise<void>((resolve) => {
+        this.#earlyAskers.set(from, resolve);
+        setTimeout(resolve, FETCH_MS).unref();
+      });
+      this.#earlyAskers.delete(from);
+    }
+    const queue = this.#queues.get(from);
+    if (queue !== undefined) await this.#flush(from, queue);
+  }
+
+  /** Sends at least one batch, because its answer shows that all earlier ones have arrived. */
+  async #flush(peer: string, queue: HitQueue): Promise<void> {
+    const sent = [this.#send(peer, queue)];
+    while (!queue.isEmpty) sent.push(this.#send(peer, queue));
+    await Promise.all(sent);
+  }
 
   async #send(peer: string, queue: HitQueue): Promise<void> {
     const clients = queue.takeBatch();
-    if (clients.length === 0) return;
     queue.isSending = true;
     const batch = { windowMs: this.windowMs, endMs: this.#endMs, clients };
     const isDone = await this.#group.send(peer, batch).catch(() => false);
@@ -121,7 +162,7 @@ export class SharedHits {
   #receive(from: string, payload: unknown): boolean {
     const { exact } = this.#options;
     const { data: batch } = (exact ? exactBatchSchema : batchSchema).safeParse(payload);
-    if (batch === undefined) return true;
+    if (batch === undefined || batch.clients.length === 0) return true;
     this.#advanceWindow();
     if (batch.windowMs !== this.windowMs) {
       this.#warnOfWindow(from, batch.windowMs);
@@ -147,6 +188,10 @@ export class SharedHits {
   }
 }
 
+/** Asks for all counts. An older release answers at once, after its first batch. */
+const FETCH = 'fetch';
+/** Longest wait for the counts of a store. A full table needs about a second. */
+const FETCH_MS = 5000;
 /** V8 stores smaller numbers without an allocation. */
 const STORE_IDS = 2 ** 30;
 /** An ended window stays so long, so that the next one replaces it at stores with a slow clock. */
