@@ -17,7 +17,7 @@ import { mutationSearch } from './lab/mutations.ts';
 import { closedPorts } from './membership/closed-ports.ts';
 import { coordination } from './cluster/coordination.ts';
 import { locks } from './cluster/locks.ts';
-import { pm2 } from './cluster/recipes.ts';
+import { nestjs, pm2 } from './cluster/recipes.ts';
 import { lockFaults } from './cluster/lock-faults.ts';
 import { lockRecovery } from './cluster/lock-recovery.ts';
 import { lockIdle } from './cluster/lock-idle.ts';
@@ -115,6 +115,7 @@ const GROUPS: Readonly<Record<string, Bench>> = {
   aggregates,
   'ring-weights': ringWeights,
   pm2,
+  nestjs,
   'lock-faults': lockFaults,
   'lock-recovery': lockRecovery,
   'lock-idle': lockIdle,

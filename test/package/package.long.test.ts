@@ -143,11 +143,16 @@ test('the agent serves its dashboard', async () => {
 describe('a bundle with all import paths joins a cluster', () => {
   beforeAll(() => {
     project.linkPeers();
+    // NestJS itself cannot be bundled without a list of its optional packages.
+    const imports = IMPORTS.filter((line) => !line.includes('nestjs'));
     project.write(
       'app.mjs',
-      ...IMPORTS,
+      ...imports,
       `import './join.mjs';`,
-      `globalThis.kept = [${ENTRIES.map((_, index) => `entry${index}`).join()}];`,
+      `globalThis.kept = [${imports
+        .join()
+        .match(/entry\d+/g)!
+        .join()}];`,
     );
     project.write(
       'join.mjs',
