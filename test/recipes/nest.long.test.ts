@@ -1,41 +1,65 @@
-import { spawnSync } from 'node:child_process';
-import { cpSync } from 'node:fs';
-import { resolve } from 'node:path';
-import { beforeAll, expect, onTestFinished, test } from 'vitest';
+import { mkdirSync, symlinkSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { BUILD_MS_MAX, ensureBuilt } from '../support/ensure-built.ts';
-import { addHearsay, installProject } from '../support/installed-project.ts';
 import { NO_VIOLATIONS, violationsOf } from './check-history.ts';
 import { Machine } from './machine.ts';
-import { Visitor } from './visitor.ts';
+import { extraLogins, nestDeploys } from './nest-deploys.ts';
+import { buildNestProject, linesWithHearsay } from './nest-project.ts';
+import { NEST_VERSIONS, unpackHearsay } from './nest-project.ts';
 
-const folder = resolve('.cache/recipes/nest');
+/** The 100 ms after which counts are shared, and the delays of a busy machine. */
+const LOST_MS = 2000;
+const SCRIPT = `
+  import { NestFactory } from '@nestjs/core';
+  import { ClusterJob, HearsayModule } from 'hearsay/nestjs';
+  class Tasks { run() { console.log('runs'); void app.close(); } }
+  ClusterJob('a', '* * * * * *')(Tasks.prototype, 'run', { value: Tasks.prototype.run });
+  const root = { module: class App {}, imports: [HearsayModule.forRoot()], providers: [Tasks] };
+  const app = await NestFactory.createApplicationContext(root);`;
 
-beforeAll(async () => {
-  ensureBuilt();
-  await installProject('test/recipes/nest', folder);
-  addHearsay(folder);
-  cpSync('examples/nest', folder, { recursive: true });
-}, BUILD_MS_MAX);
-
-test('NestJS runs each job once, reaches all clients, and hands over at its shutdown', async () => {
-  const tsc = ['node_modules/typescript/bin/tsc', '-p', folder];
-  expect(spawnSync(process.execPath, tsc, { encoding: 'utf8' }).stdout).toBe('');
+function newMachine(): Machine {
   const machine = new Machine();
   onTestFinished(async () => machine.close());
-  const { history } = machine;
-  const visitor = new Visitor(history);
-  const processes = [1, 2, 3].map(() => machine.start(['main.js'], { PORT: '0' }, folder));
-  await history.until('three servers', () => history.matching(/^serves/).length === 3);
-  const urls = history
-    .matching(/^serves/)
-    .map(({ text }) => `http://127.0.0.1:${text.split(' ').at(-1)}`);
-  await visitor.seeOneSite(urls, 3);
+  return machine;
+}
 
-  const first = await history.next(/^holds importer/, 0);
-  await processes.find(({ child }) => child.pid === first.pid)!.kill('SIGTERM');
-  expect(history.matching(/^frees importer/)).toMatchObject([{ pid: first.pid }]);
-  await history.next(/^holds importer/, first.atMs);
-  await visitor.seeOneSite(urls, 2);
-  expect(violationsOf(history.entries)).toEqual(NO_VIOLATIONS);
-  expect(processes.flatMap(({ lines }) => lines.filter((line) => /ERROR/.test(line)))).toEqual([]);
+test('at most 12 lines of the example name hearsay', () => {
+  expect(linesWithHearsay().length).toBeLessThanOrEqual(12);
+});
+
+describe.each(NEST_VERSIONS)('NestJS %i', (version) => {
+  let folder: string;
+  beforeAll(async () => {
+    ensureBuilt();
+    folder = await buildNestProject(version);
+  }, BUILD_MS_MAX);
+
+  test('testing modules work, and their process ends', async () => {
+    const spec = newMachine().start(['--test-reporter=tap', 'module.spec.js'], {}, folder);
+    const result = { code: await spec.ended(), output: spec.lines.join('\n') };
+    expect(result).toEqual({ code: 0, output: expect.stringMatching(/# pass 6\n/) });
+  });
+
+  test('a job needs only the core of NestJS', async () => {
+    const machine = newMachine();
+    const modules = join(machine.home, 'node_modules');
+    await unpackHearsay(machine.home);
+    mkdirSync(join(modules, '@nestjs'));
+    symlinkSync(resolve('node_modules/croner'), join(modules, 'croner'));
+    for (const name of ['@nestjs/common', '@nestjs/core'])
+      symlinkSync(join(folder, 'node_modules', name), join(modules, name));
+    const script = machine.start(['--input-type=module', '-e', SCRIPT], {}, machine.home);
+    expect(await script.ended()).toBe(0);
+    expect(machine.history.matching(/^runs/)).not.toEqual([]);
+  });
+
+  test('jobs and limits hold through a pause, kill -9 and a rolling deploy', async () => {
+    const report = await nestDeploys(folder, 1);
+    expect(violationsOf(report.entries)).toEqual(NO_VIOLATIONS);
+    expect(extraLogins(report, LOST_MS)).toEqual([]);
+    const statuses = report.logins.map(({ status }) => status).filter((status) => status !== 0);
+    expect(new Set(statuses)).toEqual(new Set([201, 429]));
+    expect(report.errors).toEqual([]);
+  });
 });

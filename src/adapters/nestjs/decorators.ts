@@ -1,0 +1,123 @@
+/** Marks methods as jobs and singletons, and finds them in an application. */
+import type { ModulesContainer } from '@nestjs/core';
+import { badArgument, checkName, checkOptionNames } from '../../core/arguments.ts';
+import { checkTimeout, isObject } from '../../core/arguments.ts';
+import { UsageError } from '../../core/index.ts';
+import type { Lease } from '../../features/locks/api/lock-queue.ts';
+import { LOCK_NAME_BYTES_MAX } from '../../features/locks/limits.ts';
+import { Schedule } from './schedule.ts';
+
+export interface ClusterJobOptions {
+  /** Such as `Europe/Berlin`. Default: that of the process, which must then be equal everywhere. */
+  readonly timeZone?: string | undefined;
+  /** Time for the decision which process runs the job, as in `runOnce`. */
+  readonly timeoutMs?: number | undefined;
+}
+
+export interface ScheduledRun {
+  /** The scheduled time, also if the run starts late. */
+  readonly due: Date;
+  /** Is aborted when the application shuts down. */
+  readonly signal: AbortSignal;
+}
+
+export type JobMark = { type: 'job'; name: string; schedule: Schedule } & ClusterJobOptions;
+type Mark = JobMark | { type: 'singleton'; name: string };
+/** A marked method of one instance. */
+export type Work<M = Mark> = M & { readonly run: (argument: ScheduledRun | Lease) => unknown };
+
+type DecoratorFor<Argument> = <Method extends (argument: Argument) => unknown>(
+  target: object,
+  key: string | symbol,
+  descriptor: TypedPropertyDescriptor<Method>,
+) => void;
+
+/**
+ * Runs a method in at most one process for each time of a cron expression.
+ *
+ * @param name identifies the job in all processes and releases; 1 to 128 bytes
+ * @param cron five fields, or six with the seconds first
+ * @throws UsageError BAD_OPTION
+ */
+export function ClusterJob(
+  name: string,
+  cron: string,
+  options: ClusterJobOptions = {},
+): DecoratorFor<ScheduledRun> {
+  checkName('ClusterJob: name', name, LOCK_NAME_BYTES_MAX);
+  const what = `ClusterJob ${JSON.stringify(name)}`;
+  if (typeof cron !== 'string') throw badArgument(what, 'give a name, then a cron expression');
+  checkOptionNames(what, options, ['timeZone', 'timeoutMs']);
+  const { timeZone, timeoutMs } = options;
+  if (timeoutMs !== undefined) checkTimeout(what, timeoutMs);
+  return marker({ type: 'job', name, schedule: new Schedule(what, cron, timeZone), timeoutMs });
+}
+
+/**
+ * Runs a method in one process at a time. It must run until the signal of its lease is aborted.
+ *
+ * @throws UsageError BAD_OPTION
+ */
+export function ClusterSingleton(name: string): DecoratorFor<Lease> {
+  checkName('ClusterSingleton: name', name, LOCK_NAME_BYTES_MAX);
+  return marker({ type: 'singleton', name });
+}
+
+/**
+ * Returns the marked methods of all providers and controllers.
+ *
+ * @throws UsageError BAD_OPTION or HANDLER_TAKEN
+ */
+export function findWork(modules: ModulesContainer): Work[] {
+  const found = new Map<string, Work & { instance: object; key: PropertyKey }>();
+  const wrappers = [...modules.values()].flatMap(({ providers, controllers }) => [
+    ...providers.values(),
+    ...controllers.values(),
+  ]);
+  for (const wrapper of wrappers) {
+    const instance = wrapper.instance as Record<PropertyKey, Work['run']>;
+    for (const { key, ...mark } of marksOf(instance)) {
+      const label = labelOf(mark);
+      if (wrapper.isTransient || !wrapper.isDependencyTreeStatic())
+        throw badArgument(label, SCOPED);
+      const other = found.get(label);
+      // An alias of a provider has the same instance.
+      if (other !== undefined && (other.instance !== instance || other.key !== key)) {
+        const places = `${other.instance.constructor.name} and in ${instance.constructor.name}`;
+        throw new UsageError('HANDLER_TAKEN', `${label} is in ${places}: ${TWICE}`);
+      }
+      found.set(label, { ...mark, instance, key, run: (argument) => instance[key]!(argument) });
+    }
+  }
+  return [...found.values()];
+}
+
+export function labelOf({ type, name }: Mark): string {
+  return `the ${type} ${JSON.stringify(name)}`;
+}
+
+function marker(mark: Mark): (target: object, key: PropertyKey, how?: PropertyDescriptor) => void {
+  return (target, key, descriptor) => {
+    if (!isObject(target) || typeof descriptor?.value !== 'function') {
+      throw badArgument(labelOf(mark), 'put its decorator on a method that is not static');
+    }
+    const others = marks.get(target) ?? [];
+    if (others.some((other) => labelOf(other) === labelOf(mark))) {
+      throw new UsageError('HANDLER_TAKEN', `${labelOf(mark)} exists twice: choose another name`);
+    }
+    marks.set(target, [...others, { ...mark, key }]);
+  };
+}
+
+/** Inherited marks come first, so that a subclass can replace them. */
+function marksOf(value: unknown): MethodMark[] {
+  if (!isObject(value)) return [];
+  return [...marksOf(Object.getPrototypeOf(value)), ...(marks.get(value) ?? [])];
+}
+
+type MethodMark = Mark & { key: PropertyKey };
+/** By prototype and not by function, because other decorators may replace the function. */
+const marks = new WeakMap<object, MethodMark[]>();
+const SCOPED =
+  'its class is transient or depends on a request: move it to a provider of the default scope';
+const TWICE = 'give each its own name, and list a provider in only one module';

@@ -1,0 +1,98 @@
+/** Starts and ends jobs, singletons and the node with the application. */
+import type { OnApplicationBootstrap, OnApplicationShutdown } from '@nestjs/common';
+import type { OnModuleDestroy } from '@nestjs/common';
+import type { ModulesContainer } from '@nestjs/core';
+import { setMaxListeners } from 'node:events';
+import type { Cluster } from '../../cluster/cluster.ts';
+import { describeError, type TextLogger } from '../../core/logger.ts';
+import { LEAVE_TIMEOUT_MS } from '../../membership/config.ts';
+import { isGuest } from '../../membership/members/guest.ts';
+import { prepareJobs } from '../prepare-jobs.ts';
+import { findWork, labelOf, type JobMark, type Work } from './decorators.ts';
+
+export interface LifecycleOptions {
+  readonly logger: TextLogger;
+  readonly leaveTimeoutMs?: number | undefined;
+}
+
+export class Lifecycle implements OnApplicationBootstrap, OnModuleDestroy, OnApplicationShutdown {
+  readonly #cluster: Cluster;
+  readonly #modules: ModulesContainer;
+  readonly #options: LifecycleOptions;
+  readonly #shutdown = new AbortController();
+  /** What the shutdown waits for, each with its label. */
+  readonly #unfinished = new Map<Promise<void>, string>();
+
+  constructor(cluster: Cluster, modules: ModulesContainer, options: LifecycleOptions) {
+    this.#cluster = cluster;
+    this.#modules = modules;
+    this.#options = options;
+    setMaxListeners(0, this.#shutdown.signal);
+  }
+
+  async onApplicationBootstrap(): Promise<void> {
+    try {
+      for (const work of findWork(this.#modules)) {
+        if (isGuest(this.#cluster.self)) return;
+        this.#shutdown.signal.addEventListener('abort', this.#start(work));
+      }
+    } catch (error) {
+      // NestJS 11 calls no further hook after a failed start, also not in `close()`.
+      await this.onModuleDestroy();
+      await this.onApplicationShutdown();
+      throw error;
+    }
+  }
+
+  /** Ends the work while the providers that it needs are still there. */
+  async onModuleDestroy(): Promise<void> {
+    const { logger, leaveTimeoutMs = LEAVE_TIMEOUT_MS } = this.#options;
+    this.#shutdown.abort();
+    let timer: NodeJS.Timeout | undefined;
+    const timeout = new Promise((resolve) => (timer = setTimeout(resolve, leaveTimeoutMs)));
+    await Promise.race([Promise.all(this.#unfinished.keys()), timeout]);
+    clearTimeout(timer);
+    for (const label of new Set(this.#unfinished.values())) {
+      const advice = this.#cluster.lockStatus.why ?? UNFINISHED;
+      logger.warn(`the shutdown goes on, although ${label} has not finished: ${advice}`);
+    }
+  }
+
+  /** The servers have closed, so no request needs the node any more. */
+  async onApplicationShutdown(): Promise<void> {
+    await this.#cluster.leave();
+  }
+
+  /** Returns the function that stops the work. */
+  #start(work: Work): () => void {
+    const label = labelOf(work);
+    if (work.type === 'singleton') {
+      const singleton = this.#cluster.singleton(work.name, work.run);
+      return () => this.#track(label, singleton.stop());
+    }
+    prepareJobs(label, this.#cluster);
+    return work.schedule.follow((due, hasMissed) => {
+      if (hasMissed)
+        this.#options.logger.warn(`this process has missed times of ${label}${MISSED}`);
+      this.#track(label, this.#runJob(work, due));
+    });
+  }
+
+  async #runJob({ name, timeoutMs, run }: Work<JobMark>, due: Date): Promise<void> {
+    const key = `${name}/${due.toISOString()}`;
+    const { signal } = this.#shutdown;
+    try {
+      await this.#cluster.runOnce(key, { due, timeoutMs }, () => run({ due, signal }));
+    } catch (error) {
+      this.#options.logger.error(`job ${JSON.stringify(key)} has failed: ${describeError(error)}`);
+    }
+  }
+
+  #track(label: string, finished: Promise<void>): void {
+    this.#unfinished.set(finished, label);
+    void finished.then(() => this.#unfinished.delete(finished));
+  }
+}
+
+const UNFINISHED = 'end it when its signal is aborted, or raise `leaveTimeoutMs`';
+const MISSED = ', which only others can have run: check what blocks its event loop';

@@ -1,0 +1,85 @@
+/** The module that gives an application of NestJS its node. */
+import { Logger } from '@nestjs/common';
+import type { DynamicModule, FactoryProvider, ModuleMetadata } from '@nestjs/common';
+import { ModulesContainer } from '@nestjs/core';
+import { Cluster } from '../../cluster/cluster.ts';
+import type { DiscoveryOptions } from '../../cluster/options/join-cluster-options.ts';
+import { badArgument, checkFunction, checkOptionNames, isObject } from '../../core/arguments.ts';
+import type { TextLogger } from '../../core/logger.ts';
+import { joinCluster } from '../../live/join-cluster.ts';
+import { ClusterHealthIndicator } from './health-indicator.ts';
+import { Lifecycle, type LifecycleOptions } from './lifecycle.ts';
+
+export interface HearsayModuleAsyncOptions {
+  readonly imports?: ModuleMetadata['imports'];
+  readonly inject?: FactoryProvider['inject'];
+  /** Gets the providers of `inject`, and returns the options of `joinCluster`. */
+  readonly useFactory: FactoryProvider<DiscoveryOptions>['useFactory'];
+}
+
+/** Provides `Cluster` and `ClusterHealthIndicator` to all modules, and runs jobs and singletons. */
+// oxlint-disable-next-line typescript/no-extraneous-class -- NestJS knows a module by its class.
+export class HearsayModule {
+  /** Takes the options of `joinCluster`. */
+  static forRoot(options: DiscoveryOptions = {}): DynamicModule {
+    return HearsayModule.forRootAsync({ useFactory: () => options });
+  }
+
+  /** @throws UsageError BAD_OPTION */
+  static forRootAsync(options: HearsayModuleAsyncOptions): DynamicModule {
+    checkOptionNames('HearsayModule.forRootAsync', options, ['imports', 'inject', 'useFactory']);
+    const { imports = [], inject = [], useFactory } = options;
+    checkFunction('HearsayModule.forRootAsync: useFactory', useFactory);
+    const providers: FactoryProvider[] = [
+      {
+        provide: OPTIONS,
+        inject: [ModulesContainer, ...inject],
+        useFactory: async (modules: ModulesContainer, ...injected: unknown[]) => {
+          placeOutermost(modules);
+          return withLogger(await useFactory(...injected));
+        },
+      },
+      { provide: Cluster, inject: [OPTIONS], useFactory: joinCluster },
+      {
+        provide: Lifecycle,
+        inject: [Cluster, ModulesContainer, OPTIONS],
+        useFactory: (...parts: ConstructorParameters<typeof Lifecycle>) => new Lifecycle(...parts),
+      },
+      {
+        provide: ClusterHealthIndicator,
+        inject: [Cluster],
+        useFactory: (cluster: Cluster) => new ClusterHealthIndicator(cluster),
+      },
+    ];
+    const exports = [Cluster, ClusterHealthIndicator];
+    return { module: HearsayModule, global: true, imports, providers, exports };
+  }
+}
+
+/**
+ * Makes the hooks of this module the last at the start, and the first at the end. Those of a global
+ * module have the opposite order, so jobs would run while their database is not connected.
+ */
+function placeOutermost(modules: ModulesContainer): void {
+  const own = [...modules.values()].filter(({ metatype }) => metatype === HearsayModule);
+  const advice = 'it is imported more than once: keep only the import in the root module';
+  if (own.length > 1) throw badArgument('HearsayModule', advice);
+  for (const each of own) each.distance = -1;
+}
+
+function withLogger(options: DiscoveryOptions): DiscoveryOptions & LifecycleOptions {
+  if (!isObject(options)) throw badArgument('HearsayModule', 'give the options as an object');
+  return { ...options, logger: options.logger ?? nestLogger() };
+}
+
+function nestLogger(): TextLogger {
+  const logger = new Logger('Hearsay');
+  return {
+    debug() {}, // NestJS prints all levels by default.
+    info: (text) => logger.log(text),
+    warn: (text) => logger.warn(text),
+    error: (text) => logger.error(text),
+  };
+}
+
+const OPTIONS = Symbol('options of HearsayModule');

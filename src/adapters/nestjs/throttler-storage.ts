@@ -1,0 +1,65 @@
+/** A storage for @nestjs/throttler, on exact counts. It needs no code of that package. */
+import type { Cluster } from '../../cluster/cluster.ts';
+import { badArgument, checkOptionNames } from '../../core/arguments.ts';
+import { checkCluster } from '../check-cluster.ts';
+import { hashedKey, parseWindow, sharingOf } from '../rate-limit/index.ts';
+import type { RateLimitStoreOptions } from '../rate-limit/index.ts';
+import { OwnerCalls } from '../rate-limit/owner-calls.ts';
+import { SharedHits } from '../rate-limit/shared-hits.ts';
+
+export interface ClusterThrottlerStorage {
+  /** Takes milliseconds and returns seconds, as the throttler demands. */
+  increment(
+    key: string,
+    ttl: number,
+    limit: number,
+    blockDuration: number,
+    throttlerName: string,
+  ): Promise<{
+    totalHits: number;
+    timeToExpire: number;
+    isBlocked: boolean;
+    timeToBlockExpire: number;
+  }>;
+  /** NestJS calls it. */
+  onApplicationShutdown(): void;
+}
+
+/**
+ * Returns the `storage` of `ThrottlerModule`. One serves all throttlers and routes. The default of
+ * `name` is `throttler`.
+ *
+ * @throws UsageError BAD_OPTION, HANDLER_TAKEN or NOT_PERMITTED
+ */
+export function createThrottlerStorage(
+  cluster: Cluster,
+  options: RateLimitStoreOptions = {},
+): ClusterThrottlerStorage {
+  const what = 'createThrottlerStorage';
+  checkCluster(what, cluster);
+  checkOptionNames(what, options, ['name', 'syncMs', 'countersMax']);
+  const { name = 'throttler' } = options;
+  const hits = new SharedHits(cluster, { name, exact: true, ...sharingOf(what, options) });
+  const owners = new OwnerCalls(cluster, name, hits);
+  return {
+    async increment(key, ttl, givenLimit, blockDuration, throttlerName) {
+      const limit = Math.min(Math.floor(givenLimit), HITS_MAX);
+      if (!(limit >= 0)) throw badArgument('throttler: limit', 'give a number from 0');
+      const count = await owners.call({
+        type: 'increment',
+        key: hashedKey(JSON.stringify([throttlerName, key])),
+        windowMs: parseWindow(ttl, 'throttler: ttl'),
+        ...(blockDuration > 0 && {
+          block: { limit, forMs: parseWindow(blockDuration, 'throttler: blockDuration') },
+        }),
+      });
+      const [isBlocked, timeToExpire] = [count.hits > limit, Math.ceil(count.leftMs / 1000)];
+      const timeToBlockExpire = isBlocked ? timeToExpire : 0;
+      return { totalHits: count.hits, timeToExpire, isBlocked, timeToBlockExpire };
+    },
+    onApplicationShutdown: () => owners.close(),
+  };
+}
+
+/** A counter has 32 bits. */
+const HITS_MAX = 2 ** 32 - 2;

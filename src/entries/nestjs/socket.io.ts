@@ -1,0 +1,1 @@
+export { ClusterIoAdapter } from '../../adapters/nestjs/io-adapter.ts';
