@@ -48,7 +48,7 @@ export class SharedHits {
         this.#queues.set(peer, queue);
         this.#earlyAskers.get(peer)?.();
         // A store of an older release does not ask.
-        if (exact) void this.#send(peer, queue);
+        if (exact && !queue.isEmpty) void this.#send(peer, queue);
         this.fetchFrom(peer, FETCH_MS);
       },
       removed: (peer) => this.#queues.delete(peer),
