@@ -38,8 +38,9 @@ const PROJECT = {
 test('all samples compile', () => {
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true });
+  // test/recipes/nest-project.ts compiles the samples of NestJS, because it has their packages.
   const docs = readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' }).filter(
-    (name) => name.endsWith('.md'),
+    (name) => name.endsWith('.md') && basename(name) !== 'nestjs.md',
   );
   const samples = ['README.md', ...docs.map((name) => `docs/${name}`)].flatMap(samplesOf);
   expect(samples.length).toBeGreaterThan(10);

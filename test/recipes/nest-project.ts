@@ -1,6 +1,6 @@
 /** `examples/nest` with the packed package: as CommonJS with NestJS 11, as ES modules with 12. */
 import { execFile } from 'node:child_process';
-import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { AppProcess } from '../support/app-process.ts';
@@ -18,6 +18,10 @@ export async function buildNestProject(version: number): Promise<string> {
   await unpackHearsay(folder);
   cpSync('examples/nest', folder, { recursive: true });
   cpSync('test/recipes/nest/module.spec.ts', join(folder, 'module.spec.ts'));
+  const samples = readFileSync('docs/features/nestjs.md', 'utf8').match(
+    /(?<=```ts\n).*?(?=```)/gs,
+  )!;
+  for (const [i, text] of samples.entries()) writeFileSync(join(folder, `sample-${i}.ts`), text);
   const tsc = new AppProcess(['node_modules/typescript/bin/tsc'], { cwd: folder });
   if ((await tsc.ended()) !== 0) throw new Error(tsc.lines.join('\n'));
   return folder;
