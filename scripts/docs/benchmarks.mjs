@@ -29,7 +29,7 @@ export const BENCH_TABLES = {
   cache: ['cache'],
   services: ['services'],
   compression: ['compression'],
-  adapters: ['socket-io', 'next-cache', 'rate-limit', 'exact-limit'],
+  adapters: ['socket-io', 'next-cache', 'rate-limit', 'exact-limit', 'nestjs'],
   security: ['security', 'identities', 'tls'],
   simulator: ['speed', 'testing', 'rumor', 'flagship', 'scenarios', 'reality', 'advice'],
 };
