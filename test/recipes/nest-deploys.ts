@@ -1,4 +1,4 @@
-/** Three processes of `examples/nest` under logins, through a pause, kill -9 and a rolling deploy. */
+/** Three processes of `examples/nest` through a pause, kill -9 and a rolling deploy. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { io } from 'socket.io-client';
 import type { AppProcess } from '../support/app-process.ts';

@@ -92,7 +92,7 @@ void test('a singleton moves when its application closes', async (context) => {
   await until(() => second.get(Heir).token > first.get(Heir).token);
 });
 
-void test('a job that throws is logged, and one that hangs lets the shutdown go on', async (context) => {
+void test('jobs that throw or hang are logged, and the shutdown goes on', async (context) => {
   const lines: string[] = [];
   const log = (text: string) => void lines.push(text);
   const logger = { debug() {}, info() {}, warn: log, error: log };
