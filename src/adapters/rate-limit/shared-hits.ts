@@ -170,7 +170,10 @@ export class SharedHits {
     }
     if (!exact && batch.endMs !== this.#endMs) return batch.endMs < this.#endMs;
     for (const received of batch.clients) {
-      if (hasEnded(received)) continue;
+      const known = this.#table.get(received.key);
+      // An ended window still replaces the reset before it, which would shorten the next window.
+      const followsReset = known && known.resets < received.resets && totalHits(known) === 0;
+      if (hasEnded(received) && !followsReset) continue;
       const client = this.#table.merge(received);
       if (client.resets > received.resets) this.#queues.get(from)?.add(client);
     }
