@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { UsageError } from './errors.ts';
+import { withoutNamedSecrets } from './without-secrets.ts';
 
 const BODY = 'MC4CAQAwBQYDK2VwBCIEIA+/a';
 const START = '-----BEGIN PRIVATE KEY-----';
@@ -25,4 +26,19 @@ test.each([
   '/run/secrets/cluster_key cannot be read: write:x',
 ])('an error keeps %j', (text) => {
   expect(new UsageError('BAD_OPTION', text).message).toBe(text);
+});
+
+test.each([
+  ['host=db password=a&b;c user=me', 'host=db password=[hidden] user=me'],
+  ["PGPASSWORD='a b' psql", 'PGPASSWORD=[hidden] psql'],
+  ['{"apiKey": "a\\"b c","up":false}', '{"apiKey": [hidden],"up":false}'],
+  ['"{\\"secret\\":\\"a b\\"}"', '"{\\"secret\\":[hidden]}"'],
+  ['GET /health?access_token=abc failed', 'GET /health?access_token=[hidden] failed'],
+  ['> Authorization: Basic abc\n< 401', '> Authorization: [hidden]\n< 401'],
+  ['tool --db-password abc -u me:abc up', 'tool --db-password [hidden] -u [hidden] up'],
+  ['Bearer abc or eyJhbGciOiJub25lIn0.e30.x', 'Bearer [hidden] or [hidden]'],
+  ['sesame at redis://:pw@db', '[hidden] at redis://[hidden]@db'],
+  ['password authentication failed in /srv/app', 'password authentication failed in /srv/app'],
+])('the output %j is shown as %j', (text, shown) => {
+  expect(withoutNamedSecrets(text, { DB_PASS: 'sesame', PWD: '/srv/app' })).toBe(shown);
 });

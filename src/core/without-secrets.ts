@@ -7,7 +7,45 @@ export function withoutSecrets(text: string): string {
   return shown.includes('@') ? shown.replace(/\S+/g, withoutLogin) : shown;
 }
 
+/**
+ * Also hides each value whose name suggests a secret. It is for the output of other programs,
+ * because messages of this library have advice after the name of an option.
+ *
+ * @param variables the environment of that program, whose secrets are hidden without their names
+ */
+export function withoutNamedSecrets(
+  text: string,
+  variables: Readonly<Record<string, string | undefined>> = {},
+): string {
+  let shown = withoutSecrets(text).replace(NAMED_SECRETS, `$1$2$3${HIDDEN}`);
+  for (const [name, value = ''] of Object.entries(variables)) {
+    const isSecret = value.length >= SECRET_LENGTH_MIN && SECRET_VARIABLE.test(name);
+    if (isSecret) shown = shown.replaceAll(value, HIDDEN);
+  }
+  return shown;
+}
+
 const HIDDEN = '[hidden]';
+/** A shorter value, such as `true`, is also a part of harmless text. */
+const SECRET_LENGTH_MIN = 6;
+const NAME =
+  '(?:passw(?:or)?d|passphrase|_pass|_pwd|secret|token|credentials?|signature|' +
+  '(?:api|access|account|private|secret)[_-]?key)';
+const SECRET_VARIABLE = new RegExp(`${NAME}$`, 'i');
+const VALUE = String.raw`(?:\\".*?\\"|"(?:\\.|[^"\\\n])*"?|'[^'\n]*'?|\S+)`;
+const ASSIGNS = String.raw`\\?["']? {0,8}(?:=>|[=:]) {0,8}`;
+
+/** The groups have the text that stays. */
+const NAMED_SECRETS = new RegExp(
+  [
+    `((?:authorization|cookie)${ASSIGNS}).+`,
+    String.raw`((?:${NAME}|\bpwd)${ASSIGNS}|\bpass=|--[\w-]{0,20}${NAME} |\bbearer )${VALUE}`,
+    // The login of curl, and a JSON Web Token.
+    String.raw`( (?:-u|--user) )[^\s:]+:\S+`,
+    String.raw`\beyJ[\w-]{8,}\.[\w.-]+`,
+  ].join('|'),
+  'gi',
+);
 
 const SECRETS = new RegExp(
   [

@@ -28,6 +28,8 @@ test('checks by HTTP, TCP and command pass, fail, hang and flood', async () => {
   const { address, close } = await serve(({ url }, response) => {
     if (url !== '/hang') response.writeHead(Number(url!.slice(1))).write('a body without an end');
   });
+  vi.stubEnv('DB_PASSWORD', 'open sesame');
+  onTestFinished(() => void vi.unstubAllEnvs());
   const cases = [
     [{ http: `http://${address}/200` }, 'passes'],
     [{ tcp: address }, 'passes'],
@@ -35,7 +37,12 @@ test('checks by HTTP, TCP and command pass, fail, hang and flood', async () => {
     [{ http: `http://${address}/503` }, '503'],
     [{ http: `http://${address}/hang` }, '2000 ms'],
     [{ command: 'echo full >&2; exit 3' }, '3: full'],
-    [{ command: 'sleep 100' }, '2000 ms'],
+    [{ command: 'echo connecting; sleep 100' }, '2 s: connecting'],
+    [{ command: 'sleep 100 & exit 0' }, 'passes'],
+    [{ command: 'sleep 100 & echo down; exit 1' }, '1: down'],
+    [{ command: 'echo password=abc host=db; exit 1' }, '1: password=[hidden] host=db'],
+    [{ command: 'printf token=%0500d 1; exit 1' }, '1: token=[hidden]'],
+    [{ command: 'echo $DB_PASSWORD is wrong; exit 1' }, '1: [hidden] is wrong'],
     [{ http: `https://${address}/200` }, 'http://'],
     [{ command: 'echo CRITICAL; exit 2' }, '2: CRITICAL'],
     [{ command: 'yes >&2' }, '1048576 bytes'],
@@ -54,7 +61,20 @@ test('checks by HTTP, TCP and command pass, fail, hang and flood', async () => {
   close();
   await expect
     .poll(() => b.agent.cluster.services.list('web'), PATIENT)
-    .toMatchObject([{ port: 3 }]);
+    .toMatchObject([{ port: 3 }, { port: 8 }]);
+});
+
+test('an HTTP check names itself, and lets the server finish its answer', async () => {
+  const requests: unknown[] = [];
+  const { address } = await serve(({ headers }, response) => {
+    response.on('close', () => requests.push([headers['user-agent'], response.writableEnded]));
+    response.write('the start');
+    setTimeout(() => response.end(Buffer.alloc(2 ** 21)), 200);
+  });
+  const check = { http: `http://${address}/` };
+  await agents.start({ name: 'a', services: [{ name: 'web', port: 1, check, timeoutMs: 60_000 }] });
+  await expect.poll(() => requests.length, PATIENT).toBeGreaterThan(0);
+  expect(requests[0]).toEqual(['hearsay-health-check', true]);
 });
 
 test('a reload keeps unchanged services, and a wrong one changes nothing', async () => {

@@ -6,6 +6,7 @@
  * or by {@link ShellCommand.stop}.
  */
 import { spawn, type ChildProcess } from 'node:child_process';
+import { withoutNamedSecrets } from '../../core/without-secrets.ts';
 
 export interface CommandOptions {
   /** Command line for `sh -c`. */
@@ -16,8 +17,11 @@ export interface CommandOptions {
   readonly timeoutMs: number;
   /** Maximum size of standard output. */
   readonly outputBytesMax: number;
-  /** Treats both outputs as one, because checks give their reason on either. */
-  readonly mergesOutputs?: boolean;
+  /**
+   * A check gives its reason on either output. It has its result when the shell exits, even if a
+   * process in the background keeps an output open until the timeout.
+   */
+  readonly isCheck?: boolean;
 }
 
 /** Failure of a command. */
@@ -43,7 +47,7 @@ export class ShellCommand {
   readonly #chunks: Uint8Array[] = [];
   #bytes = 0;
   /** End of the output that gives the reason of a failure. */
-  #reasonTail = '';
+  #reasonTail = Buffer.alloc(0);
   #killError: ShellCommandError | undefined;
 
   constructor(options: CommandOptions) {
@@ -65,7 +69,7 @@ export class ShellCommand {
     const { input, outputBytesMax, timeoutMs } = this.#options;
     const child = this.#child;
     const timer = setTimeout(() => {
-      this.#kill('hung', `killed: it took longer than ${secondsText(timeoutMs)}`);
+      this.#kill('hung', this.#withReason(`killed: it took longer than ${secondsText(timeoutMs)}`));
     }, timeoutMs);
     const collect = (chunk: Uint8Array): void => {
       this.#bytes += chunk.length;
@@ -73,36 +77,45 @@ export class ShellCommand {
       else this.#kill('flooded', `killed: it wrote more than ${outputBytesMax} bytes`);
     };
     const keepTail = (chunk: Uint8Array): void => {
-      this.#reasonTail = (this.#reasonTail + String(chunk)).slice(-REASON_TAIL_CHARS);
+      this.#reasonTail = Buffer.concat([this.#reasonTail, chunk]).subarray(-REASON_TAIL_BYTES);
     };
     child.stdout?.on('data', collect);
     child.stderr?.on('data', keepTail);
-    if (this.#options.mergesOutputs) {
+    if (this.#options.isCheck) {
       child.stderr?.on('data', collect);
       child.stdout?.on('data', keepTail);
     }
     // A command may end without reading its input.
     child.stdin?.on('error', () => {});
     child.stdin?.end(input);
-    try {
-      return await new Promise((resolve, reject) => {
-        child.on('error', (error) => reject(new ShellCommandError('exit', error.message)));
-        child.on('close', (code, signal) => {
-          const failure = this.#killError ?? this.#failureOf(code, signal);
-          if (failure === undefined) resolve(Buffer.concat(this.#chunks));
-          else reject(failure);
-        });
+    for (const event of ['error', 'close']) child.on(event, () => clearTimeout(timer));
+    return new Promise((resolve, reject) => {
+      child.on('error', (error) => reject(new ShellCommandError('exit', error.message)));
+      const end = (code: number | null, signal: string | null): void => {
+        const failure = this.#killError ?? this.#failureOf(code, signal);
+        if (failure === undefined) resolve(Buffer.concat(this.#chunks));
+        else reject(failure);
+      };
+      child.on('close', end);
+      if (!this.#options.isCheck) return;
+      child.on('exit', (code, signal) => {
+        if (code === 0) end(code, signal);
+        else setTimeout(end, LAST_OUTPUT_MS, code, signal).unref();
       });
-    } finally {
-      clearTimeout(timer);
-    }
+    });
   }
 
   #failureOf(code: number | null, signal: string | null): ShellCommandError | undefined {
     if (code === 0) return undefined;
     const what = signal === null ? `exit code ${code}` : `ended by ${signal}`;
-    const line = this.#reasonTail.trimEnd().split('\n').at(-1) ?? '';
-    return new ShellCommandError('exit', line === '' ? what : `${what}: ${line}`);
+    return new ShellCommandError('exit', this.#withReason(what));
+  }
+
+  /** Adds the last line of output. Secrets are hidden first, because a part has lost their form. */
+  #withReason(what: string): string {
+    const shown = withoutNamedSecrets(String(this.#reasonTail), process.env);
+    const line = shown.trimEnd().split('\n').at(-1)!.slice(-REASON_LENGTH_MAX);
+    return line === '' ? what : `${what}: ${line}`;
   }
 
   #kill(why: ShellCommandError['why'], message: string): void {
@@ -157,4 +170,8 @@ function secondsText(ms: number): string {
   return `${Math.round(ms) / 1000} s`;
 }
 
-const REASON_TAIL_CHARS = 400;
+/** Enough for a whole private key. */
+const REASON_TAIL_BYTES = 8192;
+const REASON_LENGTH_MAX = 400;
+/** Output that a shell wrote before its exit may be read after it. */
+const LAST_OUTPUT_MS = 50;

@@ -2,24 +2,23 @@
 import { once } from 'node:events';
 import { get, type IncomingMessage } from 'node:http';
 import { connect } from 'node:net';
-import { TIMEOUT_MS_MAX } from '../../core/arguments.ts';
 import { parseHostPort } from '../../core/index.ts';
 import { ShellCommand } from '../hooks/shell-command.ts';
 
 /** Each rejects if its target is not healthy. The signal is aborted when the check is over. */
 export const CHECKS = {
-  /** Reads no body and follows no redirect, so a check reaches only what the operator has named. */
-  async http(target: string, signal: AbortSignal): Promise<void> {
+  /** Follows no redirect, so a check reaches only what the operator has named. */
+  async http(target: string, signal: AbortSignal, timeoutMs: number): Promise<void> {
     const url = new URL(target);
     const send = url.protocol === 'https:' ? (await import('node:https')).get : get;
-    const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      send(url, { agent: false, signal }, resolve).on('error', (error: NodeJS.ErrnoException) =>
-        reject(
-          error.code === 'EPROTO' ? new Error('TLS failed: does this port need http://?') : error,
-        ),
-      );
-    });
-    const { statusCode = 0 } = response.destroy();
+    const request = send(url, { agent: false, headers: HEADERS }).on('error', () => {});
+    const [response] = (await once(request, 'response', { signal }).catch((error: unknown) => {
+      request.destroy();
+      const isPlain = (error as NodeJS.ErrnoException).code === 'EPROTO';
+      throw isPlain ? new Error('TLS failed: does this port need http://?') : error;
+    })) as [IncomingMessage];
+    discardBody(response, timeoutMs);
+    const { statusCode = 0 } = response;
     if (statusCode < 200 || statusCode > 299) throw new Error(`HTTP status ${statusCode}`);
   },
 
@@ -29,14 +28,14 @@ export const CHECKS = {
     await once(socket, 'connect', { signal }).finally(() => socket.destroy());
   },
 
-  async command(command: string, signal: AbortSignal): Promise<void> {
-    const limits = { timeoutMs: TIMEOUT_MS_MAX, outputBytesMax: OUTPUT_BYTES_MAX };
+  async command(command: string, signal: AbortSignal, timeoutMs: number): Promise<void> {
     const shell = new ShellCommand({
       command,
       input: '',
       environment: {},
-      mergesOutputs: true,
-      ...limits,
+      isCheck: true,
+      timeoutMs,
+      outputBytesMax: OUTPUT_BYTES_MAX,
     });
     const stop = (): void => shell.stop();
     signal.addEventListener('abort', stop);
@@ -44,5 +43,17 @@ export const CHECKS = {
   },
 };
 
+/** Reads the body after the check, because a server logs an error if it cannot write it. */
+function discardBody(response: IncomingMessage, timeoutMs: number): void {
+  const timer = setTimeout(() => response.destroy(), timeoutMs).unref();
+  const socket = response.socket.unref();
+  response.on('close', () => clearTimeout(timer));
+  response.on('data', () => socket.bytesRead > BODY_BYTES_MAX && response.destroy());
+}
+
+/** Some firewalls and frameworks refuse a request without these. */
+const HEADERS = { 'User-Agent': 'hearsay-health-check', Accept: '*/*' };
+/** A body without an end must not keep the agent busy. */
+const BODY_BYTES_MAX = 16 * 2 ** 20;
 /** Enough for a page that `curl` prints. */
 const OUTPUT_BYTES_MAX = 2 ** 20;

@@ -14,6 +14,8 @@ import {
   tagsSetting,
   textSetting,
 } from '../../cluster/options/setting-schema.ts';
+import { TIMEOUT_MS_MAX } from '../../core/arguments.ts';
+import { CHECK_TIMEOUT_MS } from '../../features/services/api/health-check.ts';
 import { parseHostPort, UsageError } from '../../core/index.ts';
 import { checkOffer, type Offer, type OfferOptions } from '../../features/services/api/offers.ts';
 import { SERVICE_PREFIX, type ServiceEntry } from '../../features/services/instance.ts';
@@ -81,11 +83,9 @@ export class ConfiguredServices {
     for (const [index, config] of services.entries()) {
       const isNew = !this.#offers.has(keyOf(config));
       if (isNew && role !== undefined) checkRole(role, 'adapters', SERVICE_PREFIX + config.name);
+      const { name, check: _check, ...options } = config;
       try {
-        checked.push({
-          service: config.name,
-          entry: checkOffer(config.name, optionsOf(config), checked),
-        });
+        checked.push({ service: name, entry: checkOffer(name, options, checked) });
       } catch (error) {
         throw withPath(error as UsageError, index, config);
       }
@@ -122,5 +122,13 @@ function keyOf({ tags: _tags, weight: _weight, ...checked }: ServiceConfig): str
 function optionsOf({ name: _name, check = {}, ...options }: ServiceConfig): OfferOptions {
   const [kind, target] = Object.entries(check).find(([, text]) => text !== undefined) ?? [];
   if (target === undefined) return options;
-  return { ...options, check: async ({ signal }) => CHECKS[kind as CheckKind](target, signal) };
+  const { timeoutMs = CHECK_TIMEOUT_MS } = options;
+  return {
+    ...options,
+    timeoutMs: kind === 'command' ? Math.min(timeoutMs + KILL_MS, TIMEOUT_MS_MAX) : timeoutMs,
+    check: async ({ signal }) => CHECKS[kind as CheckKind](target, signal, timeoutMs),
+  };
 }
+
+/** A command is killed at its own timeout, and has this time to report its last output. */
+const KILL_MS = 1000;

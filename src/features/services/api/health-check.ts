@@ -6,7 +6,7 @@ import {
   checkTimeout,
   TIMEOUT_MS_MAX,
 } from '../../../core/arguments.ts';
-import { withoutSecrets } from '../../../core/without-secrets.ts';
+import { withoutNamedSecrets } from '../../../core/without-secrets.ts';
 import {
   createAbortController,
   type NodeHandle,
@@ -62,7 +62,7 @@ export class HealthCheck {
   }
 
   start(): void {
-    const { check, intervalMs = 5000, timeoutMs = 2000 } = this.#options;
+    const { check, intervalMs = 5000, timeoutMs = CHECK_TIMEOUT_MS } = this.#options;
     if (check === undefined) return;
     const controller = createAbortController();
     let [isOver, isNextDue] = [false, false];
@@ -159,7 +159,7 @@ function failureText(error: unknown): string {
   const { cause } = Object(error) as { readonly cause?: unknown };
   const text = [error, cause].map(messageOf).filter(Boolean).join(': ') || 'the check threw';
   // A secret that is cut off has lost its form.
-  return withoutSecrets(text.slice(0, 20 * WHY_LENGTH_MAX)).slice(0, WHY_LENGTH_MAX);
+  return withoutNamedSecrets(text.slice(0, 20 * WHY_LENGTH_MAX)).slice(0, WHY_LENGTH_MAX);
 }
 
 function messageOf(error: unknown): string | undefined {
@@ -169,5 +169,7 @@ function messageOf(error: unknown): string | undefined {
     ?.trim();
 }
 
+/** Shorter than the default interval. */
+export const CHECK_TIMEOUT_MS = 2000;
 /** Bounds the writes of a check that flaps. */
 const INTERVAL_MS_MIN = 100;
