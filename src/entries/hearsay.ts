@@ -63,6 +63,7 @@ export {
   type EverywhereChange,
   type MemberValue,
 } from '../features/state/api/everywhere.ts';
+export type { ServiceEvent } from '../features/services/health-changes.ts';
 export type { ServiceInstance } from '../features/services/instance.ts';
 export type { Offer, OfferOptions } from '../features/services/api/offers.ts';
 export type { ServiceFilter, Services } from '../features/services/api/services.ts';

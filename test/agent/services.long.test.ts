@@ -1,6 +1,6 @@
 /** Services of agents, with real servers, commands and Prometheus. */
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
@@ -75,6 +75,19 @@ test('an HTTP check names itself, and lets the server finish its answer', async 
   await agents.start({ name: 'a', services: [{ name: 'web', port: 1, check, timeoutMs: 60_000 }] });
   await expect.poll(() => requests.length, PATIENT).toBeGreaterThan(0);
   expect(requests[0]).toEqual(['hearsay-health-check', true]);
+});
+
+test('an agent runs a command for each instance that fails on another member', async () => {
+  const file = join(agents.folder, 'failed');
+  const on = { 'service-failed': `echo $HEARSAY_EVENT_SERVICE $HEARSAY_MEMBER >> ${file}` };
+  const { address } = await agents.start({ name: 'a', on });
+  const services = [1, 2, 3, 4, 5, 6].map((port) => ({
+    name: 'web',
+    port,
+    check: { command: `exit ${port % 2}` },
+  }));
+  await agents.start({ name: 'b', seeds: [address], services });
+  await expect.poll(() => readFileSync(file, 'utf8'), PATIENT).toBe('web b\n'.repeat(3));
 });
 
 test('a reload keeps unchanged services, and a wrong one changes nothing', async () => {

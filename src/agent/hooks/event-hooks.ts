@@ -3,7 +3,7 @@
  *
  * - `--on NAME=COMMAND` answers the queries with a name. Up to {@link RUNNING_MAX} run in parallel.
  * - `--on event:TOPIC=COMMAND` handles the events of a topic, one after another.
- * - `--on member-failed=COMMAND` handles events of members, one after another.
+ * - `--on member-failed=COMMAND` handles events of members and services, one after another.
  */
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { ClusterEvent } from '../../cluster/events/events.ts';
@@ -13,6 +13,7 @@ import type { Logger } from '../../cluster/events/logger.ts';
 import type { TopicNotice } from '../../features/topics/api/topic-notice.ts';
 import { EVENT_LEVELS, unknownEventText } from '../../cluster/events/event-types.ts';
 import { HearsayError, UsageError } from '../../core/index.ts';
+import { SERVICE_EVENTS, type ServiceEvent } from '../../features/services/health-changes.ts';
 import { ShellCommand, ShellCommandError, type CommandOptions } from './shell-command.ts';
 import type { CommandCounts } from '../client/agent-info.ts';
 import { HOOK_EVENTS } from '../membership/member-events.ts';
@@ -83,6 +84,7 @@ export class EventHooks {
     const { cluster } = this.#options;
     const hook: EventHook = { command, remove: () => {} };
     const type = HOOK_EVENTS.find((event) => event === name);
+    const serviceType = SERVICE_EVENTS.find((event) => event === name);
     if (type !== undefined) {
       const queue = this.#newQueue<HookEvent>(name, async (event) =>
         this.#runForMemberOrZone(hook.command, event),
@@ -90,6 +92,11 @@ export class EventHooks {
       const listener = (event: HookEvent): void => queue.push(event);
       cluster.on(type, listener);
       hook.remove = () => cluster.off(type, listener);
+    } else if (serviceType !== undefined) {
+      const queue = this.#newQueue<ServiceEvent>(name, async (event) =>
+        this.#runForService(hook.command, event),
+      );
+      hook.remove = cluster.services.on(serviceType, (event) => queue.push(event));
     } else if (name.startsWith(TOPIC_PREFIX)) {
       const topic = cluster.topic(name.slice(TOPIC_PREFIX.length));
       const queue = this.#newQueue<TopicNotice<Content>>(name, async (notice) => {
@@ -144,6 +151,14 @@ export class EventHooks {
     const { name, address, status, tags } = member;
     const input = `${JSON.stringify({ type, name, address, status, tags })}\n`;
     await this.#runForEvent(command, input, { HEARSAY_EVENT: type, HEARSAY_MEMBER: name });
+  }
+
+  async #runForService(command: string, event: ServiceEvent): Promise<void> {
+    await this.#runForEvent(command, `${JSON.stringify(event)}\n`, {
+      HEARSAY_EVENT: event.type,
+      HEARSAY_MEMBER: event.instance.member,
+      HEARSAY_EVENT_SERVICE: event.instance.service,
+    });
   }
 
   async #runForTopic(command: string, topic: string, notice: TopicNotice<Content>): Promise<void> {

@@ -146,6 +146,7 @@ Names for --on:
     ${HOOK_EVENTS.slice(0, 4).join(' ')}
     ${HOOK_EVENTS.slice(4, 8).join(' ')}
     ${HOOK_EVENTS.slice(8).join(' ')}
+  service-failed an instance of a service fails; also service-healthy
 
 Examples:
   hearsay agent --name a

@@ -117,6 +117,8 @@ function isBetween(value: unknown, min: number, max: number): boolean {
 
 /** The right `adapters` of a role covers these keys. */
 export const SERVICE_PREFIX = `${ADAPTER_PREFIX}services/`;
+/** `why` before the first result. Members of other releases write the same text. */
+export const UNCHECKED = 'its check has not passed yet';
 /** Instances of one member. They take at most a sixteenth of the keys of its state. */
 export const OFFERS_MAX = 256;
 /** Usually keeps a value below 512 bytes, so that it travels with its write. */

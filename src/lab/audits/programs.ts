@@ -154,7 +154,7 @@ function nodeOf(program: Program): FeatureNode {
     events,
     platform: program,
     logger: SILENT,
-    listeners: { call: (_, listener) => void listener(), errors: { add: ignore } },
+    listeners: { call: (_, listener, ...args) => void listener(...args), errors: { add: ignore } },
     wrapPromise: (promise) => promise,
     detach: (run) => run(),
     listenToAll: () => ignore,

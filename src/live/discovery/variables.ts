@@ -48,7 +48,16 @@ const OTHERS: readonly string[] = Object.values({
   agent: ['CONFIG', 'LOG_FORMAT'],
   http: ['HTTP', 'HTTP_CERT', 'HTTP_HOST', 'HTTP_KEY', 'HTTP_TOKENS', 'HTTP_TOKEN_FILE'],
   commands: ['AGENT', 'CA', 'KEY', 'LANG', 'NAME', 'SOCKET', 'TOKEN', 'TOKEN_FILE'],
-  setByAgent: ['AGENT_PID', 'EVENT', 'EVENT_ZONE', 'FROM', 'MEMBER', 'QUERY', 'TOPIC'],
+  setByAgent: [
+    'AGENT_PID',
+    'EVENT',
+    'EVENT_SERVICE',
+    'EVENT_ZONE',
+    'FROM',
+    'MEMBER',
+    'QUERY',
+    'TOPIC',
+  ],
   setByLock: ['LOCK', 'LOCK_TOKEN', 'OUTER_LOCKS'],
   ownTests: ['CI', 'PROGRAMS'],
 }).flatMap((names) => names.map((name) => `HEARSAY_${name}`));

@@ -16,7 +16,7 @@ export interface NodeHandle {
   readonly events: Pick<EventRouter<NodeEvent>, 'on'>;
   /** `call` runs a listener of the program, and reports its error or rejection. */
   readonly listeners: {
-    call(type: string, listener: () => unknown): void;
+    call<A extends unknown[]>(type: string, listener: (...args: A) => unknown, ...args: A): void;
     readonly errors: { add(type: string, listener: object, error: unknown): void };
   };
   readonly platform: {

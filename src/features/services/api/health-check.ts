@@ -12,7 +12,7 @@ import {
   type NodeHandle,
   type Signal,
 } from '../../../membership/api/node-handle.ts';
-import { WHY_LENGTH_MAX } from '../instance.ts';
+import { UNCHECKED, WHY_LENGTH_MAX } from '../instance.ts';
 
 export interface CheckOptions {
   /**
@@ -94,7 +94,7 @@ export class HealthCheck {
   stop(): void {
     this.#stop();
     this.#contradictions = 0;
-    this.why = this.#options.check && 'its check has not passed yet';
+    this.why = this.#options.check && UNCHECKED;
   }
 
   #handleResult(failure: string | undefined): void {

@@ -49,6 +49,48 @@ test('a watcher gets the instance of its own node back after a long sleep', asyn
   expect(seen).toEqual([1, 0, 1]);
 });
 
+test('each change of health is one event, but a withdrawal and a leave are none', async () => {
+  const { nodes, world } = await worldCluster(['a', 'b', 'c', 'd']);
+  const seen: string[] = [];
+  let failure: Error | undefined;
+  nodes.b.services.offer('web', { port: 2 });
+  nodes.d.services.offer('web', { port: 4 });
+  await world.run(1000);
+  const controller = new AbortController();
+  for (const type of ['service-failed', 'service-healthy'] as const) {
+    nodes.c.services.on(
+      type,
+      ({ instance: { port, why = 'passes' }, healthy }) =>
+        seen.push(`${type} ${port}, ${healthy} left: ${why}`),
+      { signal: controller.signal },
+    );
+  }
+  const offer = nodes.a.services.offer('web', { port: 1, intervalMs: 500, check: () => failure });
+  for (const step of [
+    () => offer.setLoad(3),
+    () => (failure = new Error('password=abc')),
+    () => (failure = new Error('another reason')),
+    () => (failure = undefined),
+    () => world.crash('b'),
+    () => offer.withdraw(),
+    () => void nodes.d.leave(),
+    () => nodes.a.services.offer('db', { port: 5, check: () => false }),
+    () => controller.abort(),
+    () => nodes.a.services.offer('db', { port: 6 }),
+  ]) {
+    step();
+    await world.run(5000);
+  }
+  expect(seen).toEqual([
+    'service-healthy 1, 3 left: passes',
+    'service-failed 1, 2 left: password=[hidden]',
+    'service-healthy 1, 3 left: passes',
+    'service-failed 2, 2 left: its member has failed',
+    'service-failed 5, 0 left: the check returned false',
+  ]);
+  expect(() => nodes.c.services.on('web' as never, () => {})).toThrow(withCode('BAD_OPTION'));
+});
+
 test('a slow watcher gets only the latest list', async () => {
   const { nodes, settle } = await worldCluster(['a']);
   const lists = nodes.a.services.watch('web');

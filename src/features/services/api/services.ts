@@ -1,11 +1,16 @@
-import { checkOptionNames } from '../../../core/arguments.ts';
+import { badArgument, checkFunction, checkOptionNames } from '../../../core/arguments.ts';
 import { notRunningError, Xoshiro128 } from '../../../core/index.ts';
 import type { LiveMembers } from '../../../membership/api/live-members.ts';
 import { preferSound, type Member } from '../../../membership/api/member.ts';
-import { MEMBER_EVENTS, type NodeHandle } from '../../../membership/api/node-handle.ts';
+import {
+  MEMBER_EVENTS,
+  type AbortSignalLike,
+  type NodeHandle,
+} from '../../../membership/api/node-handle.ts';
 import { checkTags } from '../../../membership/config.ts';
 import { hasTags, type Tags } from '../../../membership/members/member-info.ts';
 import { EventStream } from '../../kit/event-stream.ts';
+import { healthChanges, SERVICE_EVENTS, type ServiceEvent } from '../health-changes.ts';
 import { instancesIn, pickInstance, SERVICE_PREFIX, type ServiceInstance } from '../instance.ts';
 import { checkServiceName, type Offer, type OfferOptions, type Offers } from './offers.ts';
 import {
@@ -137,10 +142,69 @@ export class Services {
     return stream as Lists;
   }
 
+  /**
+   * Calls `listener` when an instance of any service fails, or becomes healthy. Returns a function
+   * that removes the listener.
+   *
+   * @param type `service-failed` or `service-healthy`
+   * @throws UsageError BAD_OPTION
+   */
+  on(
+    type: ServiceEvent['type'],
+    listener: (event: ServiceEvent) => unknown,
+    options: { readonly signal?: AbortSignalLike | undefined } = {},
+  ): () => void {
+    if (!SERVICE_EVENTS.includes(type))
+      throw badArgument('services.on: type', `give ${SERVICE_EVENTS.join(' or ')}`);
+    checkFunction('services.on: listener', listener);
+    checkOptionNames('services.on', options, ['signal']);
+    const stop = this.#followHealth((event) => {
+      if (event.type === type) this.#node.listeners.call(type, listener, event);
+    });
+    if (options.signal?.aborted === true) stop();
+    else options.signal?.addEventListener('abort', stop);
+    return stop;
+  }
+
   /** Returns the instances of all services on live members, also those that are not healthy. */
   all(): ServiceInstance[] {
-    const keys = new Set(Array.from(this.#states.entries(SERVICE_PREFIX), ({ key }) => key));
-    return [...keys].sort().flatMap((key) => this.#read(key));
+    return this.#keys().flatMap((key) => this.#read(key));
+  }
+
+  #keys(): string[] {
+    return [...new Set(Array.from(this.#states.entries(SERVICE_PREFIX), ({ key }) => key))].sort();
+  }
+
+  /** Compares in a microtask, because a listener may call any method of the cluster. */
+  #followHealth(report: (event: ServiceEvent) => void): () => void {
+    const node = this.#node;
+    const known = new Map(this.#keys().map((key) => [key, this.#read(key)]));
+    const changed = new Set<string>();
+    let [isStopped, haveMembersChanged] = [false, false];
+    const isDead = (name: string): boolean => node.last?.member(name)?.status === 'dead';
+    const compare = (): void => {
+      const keys = new Set(haveMembersChanged ? [...known.keys(), ...this.#keys()] : changed);
+      changed.clear();
+      haveMembersChanged = false;
+      for (const key of keys) {
+        const [before, after] = [known.get(key) ?? [], this.#read(key)];
+        if (after.length > 0) known.set(key, after);
+        else known.delete(key);
+        for (const event of healthChanges(before, after, isDead)) if (!isStopped) report(event);
+      }
+    };
+    const handleChange = (key?: string): void => {
+      const isFirst = changed.size === 0 && !haveMembersChanged;
+      if (isFirst) void node.detach(() => Promise.resolve().then(compare));
+      if (key === undefined) haveMembersChanged = true;
+      else changed.add(key);
+    };
+    const stops = [
+      this.#states.onChange(({ key }) => key.startsWith(SERVICE_PREFIX) && handleChange(key)),
+      node.events.on([...MEMBER_EVENTS, 'joined'], () => handleChange()),
+      () => (isStopped = true),
+    ];
+    return () => stops.forEach((stop) => stop());
   }
 
   #read(key: string): readonly ServiceInstance[] {

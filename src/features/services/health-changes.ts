@@ -1,0 +1,41 @@
+/** Finds the instances whose health has changed. */
+import { healthyIn } from './by-service.ts';
+import { UNCHECKED, type ServiceInstance } from './instance.ts';
+
+export const SERVICE_EVENTS = ['service-failed', 'service-healthy'] as const;
+
+export interface ServiceEvent {
+  readonly type: (typeof SERVICE_EVENTS)[number];
+  readonly instance: ServiceInstance;
+  /** Number of healthy instances that the service has now. */
+  readonly healthy: number;
+}
+
+/** Compares two lists of one service. An instance that is withdrawn or has left has not failed. */
+export function healthChanges(
+  before: readonly ServiceInstance[],
+  after: readonly ServiceInstance[],
+  isDead: (member: string) => boolean,
+): ServiceEvent[] {
+  const known = new Map(before.filter(isChecked).map((each) => [idOf(each), each.isHealthy]));
+  const changed = after
+    .filter(isChecked)
+    .filter((each) => known.get(idOf(each)) !== each.isHealthy);
+  const lost = before
+    .filter(({ isHealthy, member }) => isHealthy && isDead(member))
+    .map((each) => Object.freeze({ ...each, isHealthy: false, why: 'its member has failed' }));
+  const healthy = healthyIn(after);
+  return [...changed, ...lost].map((instance) => ({
+    type: instance.isHealthy ? 'service-healthy' : 'service-failed',
+    instance,
+    healthy,
+  }));
+}
+
+function isChecked({ why }: ServiceInstance): boolean {
+  return why !== UNCHECKED;
+}
+
+function idOf({ address, member }: ServiceInstance): string {
+  return `${address} ${member}`;
+}
