@@ -20,6 +20,7 @@ import { ListenerErrors } from './events/listener-errors.ts';
 import { logTroubles, unusedKeysText } from './events/log-troubles.ts';
 import { Warnings } from './events/warnings.ts';
 import type { Logger } from './events/logger.ts';
+import { CallCounts } from '../membership/api/diagnostics.ts';
 import { isLive } from '../membership/api/member.ts';
 import { EventRouter, MEMBER_EVENTS } from '../membership/api/node-handle.ts';
 import type { AbortSignalLike, Detach, NodeEvent } from '../membership/api/node-handle.ts';
@@ -44,6 +45,7 @@ export class Instances implements FeatureNode {
   readonly platform: Platform;
   readonly logger: Logger;
   readonly troubles: Troubles;
+  readonly calls: CallCounts;
   readonly #options: ClusterOptions;
   readonly #seeds: Set<string>;
   readonly #warnings: Warnings;
@@ -66,6 +68,7 @@ export class Instances implements FeatureNode {
     this.name = options.name;
     this.isGuest = options.guest === true;
     this.platform = platform;
+    this.calls = platform.calls ?? new CallCounts();
     this.#options = options;
     this.logger = logger;
     this.#warnings = new Warnings(platform, options.logger);

@@ -1,6 +1,7 @@
 import type { Address, Host } from '../core/index.ts';
 import type { HearsayEvent, HearsayMessage } from './protocol/features.ts';
 import type { HearsayProtocol } from './protocol/protocol.ts';
+import type { CallCounts, Tracing } from '../membership/api/diagnostics.ts';
 import type { Tags } from '../membership/members/member-info.ts';
 import type { BuiltInAnswers } from '../features/queries/api/queries.ts';
 import type { BuiltInHandlers } from '../features/send/api.ts';
@@ -65,6 +66,10 @@ export interface Platform extends LockPlatform {
   readonly builtInHandlers?: BuiltInHandlers;
   /** Gets each promise of the API: a simulation must run for it, and a guest's process stays. */
   readonly wrapPromise?: WrapPromise;
+  /** Reports calls to the subscribers of `node:diagnostics_channel`. */
+  readonly tracing?: Tracing;
+  /** Where the node counts its locks and jobs, if the platform has metrics. */
+  readonly calls?: CallCounts;
   /** Shows a warning about wrong use, if the node has no logger. */
   readonly warn?: (text: string) => void;
   /**

@@ -26,6 +26,8 @@ import { isFeatureRecord } from '../membership/saved-records.ts';
 import type { Grant } from '../membership/identity/certificate.ts';
 import type { WrapPromise } from '../membership/api/node-handle.ts';
 import { keepProcessFor, leaveBeforeExit } from './guest-process.ts';
+import { CallCounts } from '../membership/api/diagnostics.ts';
+import { TRACING } from './tracing.ts';
 import { outerLocks } from './outer-locks.ts';
 import { detach } from './net/async-context.ts';
 import { Counters } from './net/counters.ts';
@@ -69,6 +71,8 @@ export class LiveCluster implements Platform {
   #lastBinds: readonly Bind[];
   /** Network counters of the running instance, or of the last one. */
   counters = new Counters();
+  readonly calls = new CallCounts();
+  readonly tracing = TRACING;
   readonly impairments = new Impairments();
   /** Data directory of the running instance, or of the last one. */
   dataDir: DataDir | undefined;

@@ -1,7 +1,7 @@
 /** Runs a job on one member. Named voters choose it, or else the leader of the locks does. */
 import { NAME_BYTES_MAX } from '../../membership/members/member-info.ts';
 import { withCaller } from '../../membership/api/node-handle.ts';
-import { ReportLimit, UsageError, textBytes } from '../../core/index.ts';
+import { ReportLimit, UsageError, textBytes, type HearsayError } from '../../core/index.ts';
 import { JOB_KEY_BYTES_MAX, VOTERS_BYTES_MAX, VOTERS_MAX } from './messages.ts';
 import type { JobOutcome, RunOnceResult } from './env.ts';
 import {
@@ -58,7 +58,14 @@ export class RunOnceApi {
   }
 
   /** See `Cluster.runOnce`. */
-  async runOnce(key: string, options: JobOptions, run: () => unknown): Promise<RunOnceResult> {
+  runOnce(key: string, options: JobOptions, run: () => unknown): Promise<RunOnceResult> {
+    const { node } = this.#handle;
+    const tracer = node.platform.tracing?.runOnce;
+    if (!tracer?.hasSubscribers) return this.#runOnce(key, options, run);
+    return tracer.trace({ node: node.name, key }, () => this.#runOnce(key, options, run));
+  }
+
+  async #runOnce(key: string, options: JobOptions, run: () => unknown): Promise<RunOnceResult> {
     checkName('runOnce: key', key, JOB_KEY_BYTES_MAX);
     checkOptionNames('runOnce', options, ['due', 'voters', 'timeoutMs']);
     checkFunction('runOnce: run', run);
@@ -70,12 +77,35 @@ export class RunOnceApi {
     const decider: JobDecider = names
       ? { decide: () => this.#askVoters(job, names) }
       : this.#leader;
-    const decision = await withCaller(decider.decide(job));
+    const { jobs } = this.#handle.node.calls;
+    let decision: JobDecision;
+    try {
+      decision = await withCaller(decider.decide(job));
+    } catch (error) {
+      if ((error as HearsayError).code !== 'NOT_RUNNING') jobs.skipped++;
+      throw error;
+    }
     this.#warn(job, decision);
+    if (decision.result === 'elsewhere') jobs.elsewhere++;
+    if (decision.result === 'no-majority' && decision.why !== undefined) jobs.skipped++;
     if (decision.result !== 'ran') return decision.result;
-    const running = (async () => run())();
+    const running = this.#run(run);
     await (decider.track?.(running) ?? running);
     return 'ran';
+  }
+
+  async #run(run: () => unknown): Promise<void> {
+    const { calls } = this.#handle.node;
+    calls.runningJobs++;
+    try {
+      await run();
+      calls.jobs.ran++;
+    } catch (error) {
+      calls.jobs.failed++;
+      throw error;
+    } finally {
+      calls.runningJobs--;
+    }
   }
 
   /** An outage skips many jobs for one reason. */

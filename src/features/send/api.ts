@@ -12,6 +12,7 @@ import type { DirectEvent } from './env.ts';
 import { checkName, checkOptionNames, checkTimeout, isObject } from '../../core/arguments.ts';
 import type { Content } from '../kit/content.ts';
 import { describeError } from '../../core/logger.ts';
+import { isTraced } from '../../membership/api/diagnostics.ts';
 import type { Member } from '../../membership/api/member.ts';
 import {
   ADAPTER_PREFIX,
@@ -74,7 +75,23 @@ export class SendApi {
   }
 
   /** See `Cluster.send`. */
-  async send(
+  send(
+    member: Receiver | undefined,
+    name: string,
+    content: unknown,
+    options: SendOptions,
+  ): Promise<unknown> {
+    const { node } = this.#handle;
+    const tracer = node.platform.tracing?.send;
+    if (!tracer?.hasSubscribers || !isTraced(name))
+      return this.#send(member, name, content, options);
+    const to = typeof member === 'string' ? member : (member?.name ?? '');
+    return tracer.trace({ node: node.name, name, to, payload: content }, ({ payload }) =>
+      this.#send(member, name, payload, options),
+    );
+  }
+
+  async #send(
     member: Receiver | undefined,
     name: string,
     content: unknown,
@@ -195,12 +212,22 @@ export class SendApi {
     };
     let result: unknown;
     try {
-      result = handler({ name, payload: decodePayload(payload), from, leftMs });
+      result = this.#call(handler, { name, payload: decodePayload(payload), from, leftMs });
     } catch (error) {
       return fail(error);
     }
     if (isObject(result) && 'then' in result) Promise.resolve(result).then(answer, fail);
     else answer(result);
+  }
+
+  #call(handler: MessageHandler<unknown>, message: ReceivedMessage<unknown>): unknown {
+    const { node } = this.#handle;
+    const tracer = node.platform.tracing?.receive;
+    if (!tracer?.hasSubscribers || !isTraced(message.name)) return handler(message);
+    const { name, from, payload } = message;
+    return tracer.trace({ node: node.name, name, from, payload }, (context) =>
+      handler({ ...message, payload: context.payload }),
+    );
   }
 
   #warnOfUnhandled({ from, name }: DirectReceived): void {

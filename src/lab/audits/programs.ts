@@ -13,6 +13,7 @@ import { Everywhere, type MemberValue } from '../../features/state/api/everywher
 import { OwnState } from '../../features/state/api/state.ts';
 import { WriteWaits } from '../../features/state/api/write-waits.ts';
 import { stateFeature } from '../../features/state/index.ts';
+import { CallCounts } from '../../membership/api/diagnostics.ts';
 import { LiveMembers } from '../../membership/api/live-members.ts';
 import { publicMember } from '../../membership/api/member.ts';
 import { EventRouter, type NodeEvent } from '../../membership/api/node-handle.ts';
@@ -154,6 +155,7 @@ function nodeOf(program: Program): FeatureNode {
     events,
     platform: program,
     logger: SILENT,
+    calls: new CallCounts(),
     listeners: { call: (_, listener, ...args) => void listener(...args), errors: { add: ignore } },
     wrapPromise: (promise) => promise,
     detach: (run) => run(),

@@ -2,6 +2,7 @@
 import { withStackOf, type HostEvent } from '../../core/index.ts';
 import type { TextLogger } from '../../core/logger.ts';
 import type { IdentityEvent, MembershipEvent } from '../events.ts';
+import type { CallCounts, Tracing } from './diagnostics.ts';
 import type { Member } from './member.ts';
 
 export interface NodeHandle {
@@ -23,9 +24,11 @@ export interface NodeHandle {
     /** Calls `callback` after a delay. Returns a function that cancels this. */
     after(delayMs: number, callback: () => void): () => void;
     now(): number;
+    readonly tracing?: Tracing;
     yieldIfBusy?(): Promise<void> | undefined;
     readonly syncDisk?: (() => Promise<void>) | undefined;
   };
+  readonly calls: CallCounts;
   readonly wrapPromise: WrapPromise;
   /** For work that a call only starts: it must not see the request or the lock of that caller. */
   readonly detach: Detach;

@@ -126,6 +126,7 @@ export class LockQueue {
     events.on('lock-lost', ({ id }) => {
       const call = this.#calls.get(id);
       if (call === undefined) return;
+      node.handle.node.calls.leases.lost++;
       const text = `the lease of the lock ${call.label} could not be renewed`;
       if (this.#losses.add(node.platform.now()) > 0) {
         node.handle.node.warn(`${text}, so its function is told to stop`);
@@ -180,6 +181,7 @@ export class LockQueue {
       if (call.isGranted) overMs = Math.max(0, Math.ceil(env.now - locks.calls.endMsOf(id)));
       locks.release(env, id);
     });
+    if (overMs > 0) this.#node.handle.node.calls.leases.overrun++;
     if (overMs > 0 && leaseMs === undefined && this.#overruns.add(this.#node.platform.now()) > 0) {
       this.#node.handle.node.warn(overrunText(call, overMs));
     }

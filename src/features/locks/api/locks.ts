@@ -1,7 +1,7 @@
 /** Runs functions under locks, once or as a singleton. */
 import { badArgument, checkFunction, checkName } from '../../../core/arguments.ts';
 import { checkOptionNames, isObject } from '../../../core/arguments.ts';
-import { HearsayError, RateLimit, UsageError } from '../../../core/index.ts';
+import { countDuration, HearsayError, RateLimit, UsageError } from '../../../core/index.ts';
 import { withCaller, type AbortSignalLike } from '../../../membership/api/node-handle.ts';
 import { onAbort, runningSetup } from '../../../membership/api/subscription.ts';
 import { LEASE_MS_MAX, LEASE_MS_MIN, LOCK_NAME_BYTES_MAX, NAMES_MAX } from '../limits.ts';
@@ -64,7 +64,15 @@ export class LocksApi {
   }
 
   /** See `Cluster.lock`. */
-  async lock<T>(given: Names, options: LockOptions, run: Locked<T>): Promise<T | undefined> {
+  lock<T>(given: Names, options: LockOptions, run: Locked<T>): Promise<T | undefined> {
+    const { node } = this.#node.handle;
+    const tracer = node.platform.tracing?.lock;
+    if (!tracer?.hasSubscribers) return this.#lock(given, options, run);
+    const context = { node: node.name, names: [given].flat() };
+    return tracer.trace(context, () => this.#lock(given, options, run));
+  }
+
+  async #lock<T>(given: Names, options: LockOptions, run: Locked<T>): Promise<T | undefined> {
     const names = sortedNames(given);
     checkOptions(options);
     checkFunction('lock: run', run);
@@ -72,13 +80,20 @@ export class LocksApi {
     const { ifAvailable = false, signal, leaseMs } = options;
     const { timeoutMs = ifAvailable ? settleMs + DECISION_MS : Infinity } = options;
     if (signal?.aborted === true) throw abortedError(signal);
-    if (ifAvailable && names.some((name) => this.#queue.has(name))) return undefined;
+    const { calls } = this.#node.handle.node;
+    if (ifAvailable && names.some((name) => this.#queue.has(name))) {
+      calls.locks.busy++;
+      return undefined;
+    }
     for (const name of names) this.#checkNesting(name);
     const call = this.#queue.add(names, ifAvailable, leaseMs && Math.ceil(leaseMs));
     const abort = (): void => call.abort(abortedError(signal!));
     signal?.addEventListener('abort', abort);
     try {
-      const lease = await this.#wait(call, timeoutMs);
+      const startMs = this.#node.platform.now();
+      const lease = await this.#wait(call, startMs, timeoutMs);
+      calls.locks[lease ? 'granted' : 'busy']++;
+      if (lease) countDuration(calls.lockWaits, this.#node.platform.now() - startMs);
       return lease && (await this.#node.track(this.#runInside(call, lease, run)));
     } finally {
       signal?.removeEventListener('abort', abort);
@@ -136,12 +151,13 @@ export class LocksApi {
     return result;
   }
 
-  #wait(call: QueuedCall, timeoutMs: number): Promise<Lease | undefined> {
-    const hasStack = this.#stacks.allow(this.#node.platform.now());
+  #wait(call: QueuedCall, startMs: number, timeoutMs: number): Promise<Lease | undefined> {
+    const hasStack = this.#stacks.allow(startMs);
     const granted = hasStack ? withCaller(call.granted) : call.granted;
     if (timeoutMs === Infinity) return granted;
     const cancel = this.#node.handle.node.platform.after(timeoutMs, () => {
       if (call.isGranted) return;
+      this.#node.handle.node.calls.locks.timeout++;
       const text = `lock: ${call.label} was not granted within ${timeoutMs} ms`;
       const hasLeader = this.#node.handle.feature?.state === 'ready';
       call.abort(

@@ -80,13 +80,16 @@ export class SingletonLoop {
   }
 
   async #runOnce(lease: Lease): Promise<void> {
+    const { singletons } = this.#node.handle.node.calls;
     this.isRunning = true;
+    singletons.running++;
     try {
       await this.#function(lease);
       const text = `the function of the singleton ${this.#call.label} has returned, ${RETURNED}`;
       if (!lease.signal.aborted) this.#node.handle.node.warnOfUse(text);
     } finally {
       this.isRunning = false;
+      singletons.running--;
       this.#wasAborted = lease.signal.aborted;
       // Timers and listeners that the function has left behind must stop, too.
       this.#call.abort(new HearsayError('ABORTED', 'the function of the singleton has ended'));
@@ -99,6 +102,7 @@ export class SingletonLoop {
     const { node } = this.#node.handle;
     const what = `${lease ? '' : 'the lock of '}the singleton ${this.#call.label}`;
     if (lease === undefined ? !this.#isOver : !this.#wasAborted) {
+      node.calls.singletons.failed++;
       node.listeners.errors.add(what, this.#function, error);
     } else if (lease !== undefined && !isAbort(error, lease)) {
       node.warn(

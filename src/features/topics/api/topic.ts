@@ -4,6 +4,7 @@ import { EventStream, streamOptions } from '../../kit/event-stream.ts';
 import type { PublishResult, PublishOptions, TopicListener, TopicNotice } from './topic-notice.ts';
 import type { SizedListener, TopicListeners } from './topic-listeners.ts';
 import { withCaller } from '../../../membership/api/node-handle.ts';
+import { isTraced } from '../../../membership/api/diagnostics.ts';
 import { toValue, type Json } from '../../kit/content.ts';
 import type { FeatureHandle } from '../../kit/feature-handle.ts';
 import type { TopicFeature } from '../protocol.ts';
@@ -139,7 +140,15 @@ export class Topic<T> implements AsyncIterable<TopicNotice<T> | { readonly type:
     this.close();
   }
 
-  async #publish(value: unknown, options: PublishOptions): Promise<PublishResult> {
+  #publish(value: unknown, options: PublishOptions): Promise<PublishResult> {
+    const { node } = this.#handle;
+    const tracer = node.platform.tracing?.publish;
+    if (!tracer?.hasSubscribers || !isTraced(this.name)) return this.#enqueue(value, options);
+    const context = { node: node.name, topic: this.name, value };
+    return tracer.trace(context, () => this.#enqueue(value, options));
+  }
+
+  async #enqueue(value: unknown, options: PublishOptions): Promise<PublishResult> {
     const { key, trace, wait } = options;
     const { node } = this.#handle;
     node.warnOfOptions('publish', options, PUBLISH_OPTIONS);

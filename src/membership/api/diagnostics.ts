@@ -1,0 +1,45 @@
+/** What the calls of a program report to its platform, for traces and metrics. */
+import { newDurationCounts, type DurationCounts } from '../../core/index.ts';
+import { ADAPTER_PREFIX, OWN_PREFIX } from '../identity/rights.ts';
+
+/** What the subscribers of each tracing channel get. `node` is the name of the local member. */
+export interface TracingContexts {
+  publish: { readonly node: string; readonly topic: string; readonly value: unknown };
+  /** A subscriber of `start` may replace `payload`, here and in `receive`. */
+  send: { readonly node: string; readonly name: string; readonly to: string; payload: unknown };
+  receive: {
+    readonly node: string;
+    readonly name: string;
+    readonly from: string;
+    payload: unknown;
+  };
+  lock: { readonly node: string; readonly names: readonly string[] };
+  runOnce: { readonly node: string; readonly key: string };
+  load: { readonly node: string; readonly cache: string; readonly key: string };
+}
+
+export type Tracing = { readonly [K in keyof TracingContexts]: Tracer<TracingContexts[K]> };
+
+export interface Tracer<C> {
+  /** Callers make a context only if this is true. */
+  readonly hasSubscribers: boolean;
+  /** Calls `run` at once, and reports its start and its result. */
+  trace<R>(context: C, run: (context: C) => R | PromiseLike<R>): Promise<R>;
+}
+
+/** False for messages and topics of the library, whose payloads no subscriber may change. */
+export function isTraced(name: unknown): boolean {
+  return (
+    typeof name === 'string' && !name.startsWith(ADAPTER_PREFIX) && !name.startsWith(OWN_PREFIX)
+  );
+}
+
+/** Counts without names, because those of locks and jobs often contain an id or a time. */
+export class CallCounts {
+  readonly locks = { granted: 0, busy: 0, timeout: 0 };
+  readonly lockWaits: DurationCounts = newDurationCounts();
+  readonly leases = { lost: 0, overrun: 0 };
+  readonly singletons = { running: 0, failed: 0 };
+  readonly jobs = { ran: 0, failed: 0, elsewhere: 0, skipped: 0 };
+  runningJobs = 0;
+}
