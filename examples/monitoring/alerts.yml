@@ -8,17 +8,25 @@ groups:
         for: 2m
         labels: { severity: warning }
         annotations:
-          summary: No metrics from the agent at {{ $labels.instance }}.
+          summary: No metrics from the node at {{ $labels.instance }}.
           action: >-
-            Run `hearsay members --all` on another node. If the member is dead, start its agent. If it
-            is alive, check the address, the token and the certificate of `--http`.
+            Run `hearsay members --all` on another node. If the member is dead, start its process. If it
+            is alive, check the address, the token and the certificate of its HTTP server.
+
+      - alert: HearsayMemberSilent
+        expr: hearsay_member_up == 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: No metrics from the process {{ $labels.member }} behind {{ $labels.instance }}.
+          action: Check whether its event loop is blocked for seconds, or it is short of CPU.
 
       - alert: HearsayNotJoined
         expr: hearsay_node_joined == 0
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: The agent at {{ $labels.instance }} cannot join its cluster.
+          summary: The node at {{ $labels.instance }} cannot join its cluster.
           action: >-
             Read its log: it names each seed and why it did not accept the node. Check that a seed is
             running and that its port is open for UDP and TCP.
@@ -73,7 +81,7 @@ groups:
             thread. Other members may suspect this node.
 
       - alert: HearsayInputRejected
-        expr: sum by (instance, reason) (rate(hearsay_input_rejected_total[5m])) > 0.1
+        expr: sum by (instance, member, reason) (rate(hearsay_input_rejected_total[5m])) > 0.1
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -140,9 +148,69 @@ groups:
             Run `hearsay locks` there, or read `hearsay_locks_blocker`, for the addresses that block.
             Start, upgrade or reconnect their processes, or remove those that are gone from the list.
 
+      - alert: HearsayLockLost
+        expr: increase(hearsay_lock_losses_total[10m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: The node at {{ $labels.instance }} lost a lock, and its work was told to stop.
+          action: The log names the lock. Check the event loop delay, the network and the referee.
+
+      - alert: HearsayLockOverrun
+        expr: increase(hearsay_lock_overruns_total[10m]) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: Work at {{ $labels.instance }} ran past its lease, perhaps beside another holder.
+          action: >-
+            The log or the error LOCK_LOST names the lock: check the data that it protects. Stop work
+            when `signal` is aborted, and raise `leaseMs` for work that blocks the event loop.
+
+      - alert: HearsaySingletonFailing
+        expr: sum by (job) (increase(hearsay_singleton_failures_total[10m])) > 3
+        labels: { severity: warning }
+        annotations:
+          summary: A singleton of {{ $labels.job }} throws again and again.
+          action: Read its name and its error in the log.
+
+      - alert: HearsayJobFailed
+        expr: increase(hearsay_jobs_total{result="failed"}[10m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: A job at {{ $labels.instance }} threw an error.
+          action: Find the error with which `runOnce` rejected. No member repeats that run.
+
+      - alert: HearsayJobSkipped
+        expr: sum by (job) (increase(hearsay_jobs_total{result="skipped"}[10m])) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: A node of {{ $labels.job }} got no decision on a job, which may not have run.
+          action: The log names the job and the cause. Run it by hand if no other member did.
+
+      - alert: HearsayServiceFailing
+        expr: >-
+          max by (job, service) (hearsay_service_instances{health="failing"}) > 0
+          and max by (job, service) (hearsay_service_instances{health="healthy"}) > 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $value }} instances of the service {{ $labels.service }} fail.'
+          action: Run `hearsay services`, which says why each one fails.
+
+      # Looks back, because a service has no series after its last member has crashed.
+      - alert: HearsayServiceDown
+        expr: >-
+          max by (job, service) (max_over_time(hearsay_service_instances[1h]))
+          unless max by (job, service) (hearsay_service_instances{health="healthy"}) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: The service {{ $labels.service }} of {{ $labels.job }} has no healthy instance.
+          action: >-
+            Run `hearsay services` and `hearsay members --status dead`. If no member offers the service
+            any more, this alert ends after an hour.
+
       - alert: HearsayCertificateExpires
         expr: hearsay_certificate_expiry_timestamp_seconds - time() < 14 * 86400
         labels: { severity: warning }
         annotations:
           summary: The {{ $labels.kind }} certificate of {{ $labels.instance }}, or its authority, expires within two weeks.
-          action: Replace its file with a new certificate, and send SIGHUP to the agent.
+          action: Replace its file with a new certificate. Then send SIGHUP to an agent, or call `reloadCertificates`.

@@ -1,5 +1,6 @@
-# Collects the metrics of all agents: prometheus --config.file=prometheus.yml
-# Each agent needs `--http`. Paths are relative to this file.
+# Collects the metrics of all nodes: prometheus --config.file=prometheus.yml
+# An agent needs `--http`, an application `clusterRoutes(cluster, { metrics: true })`.
+# Paths are relative to this file.
 
 global:
   scrape_interval: 15s

@@ -2,6 +2,8 @@
 
 const DATASOURCE = { type: 'prometheus', uid: '${datasource}' };
 const COLUMNS = 24;
+/** Only processes that share an address have the label `member`. */
+const NODE = '{{instance}} {{member}}';
 
 /** Selects the nodes that are chosen at the top of the dashboard. */
 const of = (metric, labels = '') => `${metric}{job="$job",instance=~"$instance"${labels}}`;
@@ -17,7 +19,7 @@ const ROWS = {
   Cluster: [
     number(
       'Live members',
-      `max(${sum(of('hearsay_members', ',status=~"alive|suspect"'), 'instance')})`,
+      `max(${sum(of('hearsay_members', ',status=~"alive|suspect"'), 'instance, member')})`,
     ),
     number('Suspected members', `max(${of('hearsay_members', ',status="suspect"')})`, 1),
     number(
@@ -40,6 +42,35 @@ const ROWS = {
       '{{zone}}': `max by (zone) (${of('hearsay_zone_members')})`,
     }),
   ],
+  'Locks and jobs': [
+    number('Nodes without locks', sum(of('hearsay_locks_state', ',state="blocked"')), 1),
+    number('Held locks', sum(of('hearsay_locks_held'))),
+    number('Running singletons', sum(of('hearsay_singletons_running'))),
+    number('Running jobs', sum(of('hearsay_jobs_running'))),
+    graph('Calls of lock', 'ops', {
+      '{{result}}': sum(rate('hearsay_lock_calls_total'), 'result'),
+    }),
+    graph('Wait for a lock', 's', {
+      mean: `${sum(rate('hearsay_lock_wait_seconds_sum'))} / ${sum(rate('hearsay_lock_wait_seconds_count'))}`,
+      '99 %, up to 5 s': quantile(0.99, 'hearsay_lock_wait_seconds', 'le'),
+    }),
+    graph('Jobs', 'short', {
+      '{{result}}': sum(increase('hearsay_jobs_total', ',result!="elsewhere"'), 'result'),
+    }),
+    graph('Failures of holders', 'short', {
+      'lease lost': sum(increase('hearsay_lock_losses_total')),
+      'ran past its lease': sum(increase('hearsay_lock_overruns_total')),
+      'singleton threw': sum(increase('hearsay_singleton_failures_total')),
+    }),
+  ],
+  Services: [
+    graph('Healthy instances', 'short', {
+      '{{service}}': `max by (service) (${of('hearsay_service_instances', ',health="healthy"')})`,
+    }),
+    graph('Failing instances', 'short', {
+      '{{service}}': `max by (service) (${of('hearsay_service_instances', ',health="failing"')})`,
+    }),
+  ],
   Probes: [
     graph('Round trips', 's', {
       median: quantile(0.5, 'hearsay_probe_round_trip_seconds', 'le'),
@@ -49,10 +80,10 @@ const ROWS = {
       '{{reason}}': sum(rate('hearsay_probe_failures_total'), 'reason'),
     }),
     graph('Health score: 0 is healthy, 8 the worst', 'short', {
-      '{{instance}}': of('hearsay_health_score'),
+      [NODE]: of('hearsay_health_score'),
     }),
     graph('Event loop delay, 99 %', 's', {
-      '{{instance}}': quantile(0.99, 'hearsay_event_loop_delay_seconds', 'le, instance'),
+      [NODE]: quantile(0.99, 'hearsay_event_loop_delay_seconds', 'le, instance, member'),
     }),
   ],
   Traffic: [
@@ -83,8 +114,8 @@ const ROWS = {
     }),
   ],
   Resources: [
-    graph('CPU', 'percentunit', { '{{instance}}': rate('process_cpu_seconds_total') }),
-    graph('Memory', 'bytes', { '{{instance}}': of('process_resident_memory_bytes') }),
+    graph('CPU', 'percentunit', { [NODE]: rate('process_cpu_seconds_total') }),
+    graph('Memory', 'bytes', { [NODE]: of('process_resident_memory_bytes') }),
     graph('Fullest queues: share of the limit', 'percentunit', {
       '{{queue}}': largest(
         `max by (queue) (${of('hearsay_queue_length')} / (${of('hearsay_queue_length_max')} > 0))`,

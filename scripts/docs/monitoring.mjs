@@ -2,18 +2,9 @@
 import { compiled } from './files.mjs';
 import { table } from './table.mjs';
 
-const modules = [
-  'agent-metrics',
-  'membership-metrics',
-  'lock-metrics',
-  'service-metrics',
-  'network-metrics',
-];
-
 export async function metricTable() {
-  const files = await Promise.all(modules.map((name) => compiled(`agent/metrics/${name}.js`)));
-  const metrics = files.flatMap((exports) => Object.values(exports).flat());
-  const rows = metrics.map(({ name, type, labels = [], help }) => [
+  const { GROUP_METRICS } = await compiled('adapters/metrics/metrics-group.js');
+  const rows = GROUP_METRICS.map(({ name, type, labels = [], help }) => [
     `\`${name}\``,
     type,
     labels.map((label) => `\`${label}\``).join(', '),

@@ -155,7 +155,7 @@ const GROUP_EVENTS = [
   'closed',
 ] as const;
 /** Leaves room for the prefix in the 128 bytes of a message name. */
-const GROUP_NAME_BYTES_MAX = 100;
+export const GROUP_NAME_BYTES_MAX = 100;
 /** Longer than failure detection, so a pause that a member survives loses no message. */
 const SEND_TIMEOUT_MS = 30_000;
 /** Leaves time for the `send` that reports a loss. */

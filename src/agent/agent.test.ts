@@ -8,7 +8,7 @@ import { withCode } from '../../test/support/with-code.ts';
 import { HearsayClient } from '../entries/client.ts';
 import { worldCluster } from '../../test/support/world-cluster.ts';
 import { ControlClient } from './control/control-client.ts';
-import { listZones } from './agent.ts';
+import { listZones } from '../cluster/list-zones.ts';
 
 const agents = new Agents();
 

@@ -8,8 +8,7 @@ import type { Json } from '../features/kit/content.ts';
 import { grantInfo } from '../live/identity/grant-text.ts';
 import { LiveCluster } from '../live/live-cluster.ts';
 import type { Impairments } from '../live/net/impairments.ts';
-import { zoneOf } from '../membership/members/member-info.ts';
-import type { ZoneSummary } from '../membership/zones/zones.ts';
+import { listZones } from '../cluster/list-zones.ts';
 import type { Discovery } from '../live/discovery/discover.ts';
 import type { HearsayClient } from './client/hearsay-client.ts';
 import { memoryClient } from './control/memory-client.ts';
@@ -30,7 +29,7 @@ import type { ApiEnv, Caller } from './api/route.ts';
 import { serveRoutes } from './api/serve-routes.ts';
 import { socketPaths } from './control/socket-path.ts';
 import { ConfiguredServices } from './services/configured-services.ts';
-import { version } from './version.ts';
+import { version } from '../live/version.ts';
 
 /** Node with a control socket and an HTTP API. They already answer while the node joins. */
 export class Agent {
@@ -251,30 +250,4 @@ function controlServer(api: Hono<ApiEnv>): Server {
   const caller: Caller = { role: 'admin', isLocal: true, mayImpair: true };
   const fetch = (request: Request, env: object) => api.fetch(request, { ...env, caller });
   return createAdaptorServer({ fetch }) as Server;
-}
-
-/** Limits answers and the labels of metrics, because other members choose the names. */
-const ZONES_MAX = 64;
-
-/**
- * Returns the own zone, then lost zones, then the others. A lost zone has dead members and no live
- * one. It stays listed until these members return, are evicted or are forgotten.
- */
-export function listZones(
-  cluster: Pick<Cluster, 'zones' | 'members'>,
-  own: string | null,
-): {
-  readonly zones: ZoneSummary[];
-  readonly zonesOmitted: number;
-} {
-  const live = cluster.zones ?? [];
-  const dead = cluster.members.all().filter(({ status }) => status === 'dead');
-  const lost = new Set(dead.map(zoneOf));
-  for (const name of ['', ...live.map((zone) => zone.name)]) lost.delete(name);
-  const zones = [
-    ...live.filter(({ name }) => name === own),
-    ...[...lost].sort().map((name) => ({ name, members: 0, relays: [] })),
-    ...live.filter(({ name }) => name !== own),
-  ];
-  return { zones: zones.slice(0, ZONES_MAX), zonesOmitted: Math.max(0, zones.length - ZONES_MAX) };
 }

@@ -1,6 +1,6 @@
 /** The program `hearsay`. */
 import { Command } from 'commander';
-import { version } from '../agent/version.ts';
+import { version } from '../live/version.ts';
 import { cleanVariables } from '../cli/environment.ts';
 import { EXIT_CODES_HELP } from '../cli/exit-codes.ts';
 import { writeError } from '../cli/output.ts';

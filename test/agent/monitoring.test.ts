@@ -50,6 +50,7 @@ test('the configuration of Prometheus is valid', (context) => {
 /** A series for each alert. */
 const CAUSES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   HearsayAgentDown: { 'up{job="hearsay"}': '1x20 0x20' },
+  HearsayMemberSilent: { 'hearsay_member_up{member="a"}': '1x20 0x20' },
   HearsayNotJoined: { hearsay_node_joined: '0x40' },
   HearsayMembersDiffer: {
     'hearsay_members_checksum{job="a",instance="1"}': '7x40',
@@ -76,6 +77,16 @@ const CAUSES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'hearsay_locks_state{state="blocked"}': '0x20 1x20',
     'hearsay_locks_state{state="idle"}': '1x20 0x20',
   },
+  HearsayLockLost: { hearsay_lock_losses_total: '0x27 1x20' },
+  HearsayLockOverrun: { hearsay_lock_overruns_total: '0x27 1x20' },
+  HearsaySingletonFailing: { hearsay_singleton_failures_total: '0+1x40' },
+  HearsayJobFailed: { 'hearsay_jobs_total{result="failed"}': '0x27 1x20' },
+  HearsayJobSkipped: { 'hearsay_jobs_total{result="skipped"}': '0x27 1x20' },
+  HearsayServiceFailing: {
+    'hearsay_service_instances{service="web",health="healthy"}': '6x20 3x20',
+    'hearsay_service_instances{service="web",health="failing"}': '0x20 3x20',
+  },
+  HearsayServiceDown: { 'hearsay_service_instances{service="web",health="healthy"}': '2x20 stale' },
   HearsayCertificateExpires: { hearsay_certificate_expiry_timestamp_seconds: '86400x40' },
 };
 
@@ -97,6 +108,7 @@ async function agentMetrics(context: TestContext): Promise<string[]> {
   const { agent, client, address } = await agents.start({ name: 'a', http: '0', ...zoned });
   await agents.start({ name: 'b', seeds: [address] });
   await client.set('map', 'key', 1);
+  agent.cluster.services.offer('web', { port: 1 });
   const text = await (await fetch(`${agent.url}/metrics`)).text();
   return text.split('\n').filter((line) => line !== '' && !line.startsWith('#'));
 }

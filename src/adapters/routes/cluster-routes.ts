@@ -1,15 +1,20 @@
-/** Health and member routes for any web framework, with the paths and JSON of the agent. */
-import { badArgument, checkOptionNames } from '../../core/arguments.ts';
+/** Routes for any web framework, with the paths and answers of the agent. */
+import { badArgument, checkOptionNames, isObject } from '../../core/arguments.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { checkCluster } from '../check-cluster.ts';
 import { healthOf } from '../../cluster/health.ts';
+import { createMetrics, type MetricsOptions } from '../metrics/index.ts';
 
 export interface ClusterRoutesOptions {
   /** False leaves out `/v1/members`, which shows addresses and tags. Default: true. */
   readonly members?: boolean | undefined;
+  /** True or options add `/metrics` for Prometheus. Default: false. */
+  readonly metrics?: boolean | MetricsOptions | undefined;
 }
 
-interface JsonReply {
+type Handler = (url: string) => Reply | Promise<Reply>;
+
+interface Reply {
   readonly status: 200 | 400 | 503;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string;
@@ -23,21 +28,29 @@ interface JsonReply {
 export function routeHandlers(
   cluster: Cluster,
   options: ClusterRoutesOptions = {},
-): Map<string, (url: string) => JsonReply> {
+): Map<string, Handler> {
   checkCluster('clusterRoutes', cluster);
-  checkOptionNames('clusterRoutes', options, ['members']);
-  const { members = true } = options;
+  checkOptionNames('clusterRoutes', options, ['members', 'metrics']);
+  const { members = true, metrics = false } = options;
   if (typeof members !== 'boolean') throw badArgument('clusterRoutes: members', 'give a boolean');
   const health = (isUp: boolean) => jsonReply(isUp ? 200 : 503, healthOf(cluster));
-  const handlers = new Map<string, (url: string) => JsonReply>([
+  const handlers = new Map<string, Handler>([
     ['/v1/health/live', () => health(true)],
     ['/v1/health/ready', () => health(cluster.isReady)],
   ]);
   if (members) handlers.set('/v1/members', (url) => membersReply(cluster, url));
+  if (metrics !== false) handlers.set('/metrics', metricsHandler(cluster, metrics));
   return handlers;
 }
 
-function membersReply({ members }: Cluster, url: string): JsonReply {
+function metricsHandler(cluster: Cluster, options: true | MetricsOptions): Handler {
+  if (options !== true && !isObject(options))
+    throw badArgument('clusterRoutes: metrics', 'give a boolean, or an object with `group`');
+  const metrics = createMetrics(cluster, options === true ? {} : options);
+  return async () => reply(200, await metrics.text(), metrics.contentType);
+}
+
+function membersReply({ members }: Cluster, url: string): Reply {
   const all = new URLSearchParams(url.split('?')[1]).get('all')?.toLowerCase() ?? 'false';
   const wantsAll = ['', 'true', '1'].includes(all);
   if (!wantsAll && !['false', '0'].includes(all)) {
@@ -54,15 +67,15 @@ function membersReply({ members }: Cluster, url: string): JsonReply {
   return jsonReply(200, listed);
 }
 
-function jsonReply(
-  status: JsonReply['status'],
-  json: unknown,
-  type = 'application/json',
-): JsonReply {
+function jsonReply(status: Reply['status'], json: unknown, type = 'application/json'): Reply {
+  return reply(status, JSON.stringify(json), type);
+}
+
+function reply(status: Reply['status'], body: string, type: string): Reply {
   const headers = {
     'content-type': type,
     'cache-control': 'no-store',
     'x-content-type-options': 'nosniff',
   };
-  return { status, headers, body: JSON.stringify(json) };
+  return { status, headers, body };
 }

@@ -10,9 +10,11 @@ import { routeHandlers, type ClusterRoutesOptions } from './cluster-routes.ts';
 export function clusterRoutes(cluster: Cluster, options?: ClusterRoutesOptions): Router {
   const router = Router();
   for (const [path, handle] of routeHandlers(cluster, options)) {
-    router.get(path, (request, response) => {
-      const { status, headers, body } = handle(request.url);
-      response.writeHead(status, headers).end(body);
+    router.get(path, (request, response, next) => {
+      // Express 4 does not catch the rejection of a handler.
+      Promise.resolve(handle(request.url))
+        .then(({ status, headers, body }) => response.writeHead(status, headers).end(body))
+        .catch(next);
     });
   }
   return router;

@@ -14,8 +14,8 @@ export function clusterRoutes(
   const handlers = routeHandlers(cluster, options);
   return async (app) => {
     for (const [path, handle] of handlers) {
-      app.get(path, (request, reply) => {
-        const { status, headers, body } = handle(request.url);
+      app.get(path, async (request, reply) => {
+        const { status, headers, body } = await handle(request.url);
         return reply.code(status).headers(headers).send(body);
       });
     }

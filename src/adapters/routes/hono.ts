@@ -23,7 +23,7 @@ export function clusterRoutes(cluster: Cluster, options?: ClusterRoutesOptions):
     const segments = path.split('/').slice(routePath.split('/').length - 1);
     const handle = handlers.get(`/${segments.join('/')}`);
     if (handle === undefined || (method !== 'GET' && method !== 'HEAD')) return next();
-    const { status, headers, body } = handle(url);
+    const { status, headers, body } = await handle(url);
     return context.newResponse(body, status, headers);
   };
 }

@@ -1,7 +1,7 @@
 /** Describes the routes for other programs, from the schemas that check their requests. */
 import { z } from 'zod';
 import { BYTES_TYPE, EVENTS_TYPE } from '../client/media-types.ts';
-import { version } from '../version.ts';
+import { version } from '../../live/version.ts';
 import { content } from './fields.ts';
 import type { Route } from './route.ts';
 

@@ -1,14 +1,8 @@
 import { z } from 'zod';
 import { route } from '../api/route.ts';
-import type { Cluster } from '../../cluster/cluster.ts';
-import type { AgentInfo } from '../client/agent-info.ts';
-import { AGENT_METRICS, PROCESS_METRICS } from '../metrics/agent-metrics.ts';
-import { LOCK_METRICS } from '../metrics/lock-metrics.ts';
-import { MEMBERSHIP_METRICS } from '../metrics/membership-metrics.ts';
-import { metricText, type Metric } from '../metrics/metric.ts';
-import { NETWORK_METRICS } from '../metrics/network-metrics.ts';
 import { healthOf } from '../../cluster/health.ts';
-import { SERVICE_METRICS } from '../metrics/service-metrics.ts';
+import { liveClusterOf } from '../../live/live-cluster.ts';
+import { METRICS_TYPE, metricsText, readMetrics } from '../../live/metrics/read-metrics.ts';
 
 const health = z.object({ phase: z.string(), troubles: z.array(z.string()).optional() });
 
@@ -31,26 +25,11 @@ export const monitoringRoutes = [
     role: 'read',
     summary: 'Metrics of the node and its process as text for Prometheus',
     textType: 'text/plain',
-    handle: ({ agent, context }) =>
-      context.body(metricsText(agent.cluster, agent.info()), 200, { 'content-type': METRICS_TYPE }),
+    handle: ({ agent, context }) => {
+      const { handlers, https } = agent.info();
+      const facts = { commands: { ...handlers }, httpsExpiresMs: https?.expires };
+      const reading = readMetrics(liveClusterOf('metrics', agent.cluster), facts);
+      return context.body(metricsText(reading), 200, { 'content-type': METRICS_TYPE });
+    },
   }),
 ];
-
-/** Media type of the text format of Prometheus. */
-const METRICS_TYPE = 'text/plain; version=0.0.4; charset=utf-8';
-
-/** Returns the metrics of an agent and its process. */
-function metricsText(cluster: Cluster, info: AgentInfo): string {
-  return [
-    textOf(AGENT_METRICS, info),
-    info.protocol === null ? '' : textOf(MEMBERSHIP_METRICS, { ...cluster.counters(), cluster }),
-    textOf(LOCK_METRICS, cluster.lockStatus),
-    textOf(SERVICE_METRICS, cluster),
-    textOf(NETWORK_METRICS, info.counters),
-    textOf(PROCESS_METRICS, process),
-  ].join('');
-}
-
-function textOf<T>(metrics: readonly Metric<T>[], source: T): string {
-  return metrics.map((metric) => metricText(metric, source)).join('');
-}

@@ -1,6 +1,6 @@
 /** A report as one HTML file that opens without a network. */
 import { html, raw } from 'hono/html';
-import { BUILD } from '../../agent/version.ts';
+import { BUILD } from '../../live/version.ts';
 import { printable } from '../../core/printable.ts';
 import type { SimTexts } from './text/english.ts';
 import type { Chart } from './charts/chart.ts';

@@ -5,7 +5,7 @@ import { parseReplay, runReplay, type Replay } from '../../../sim/scenario/repla
 import { ExitCode } from '../../../cli/exit-codes.ts';
 import { writeJson, writeText } from '../../../cli/output.ts';
 import { replayReport } from '../text/replay-text.ts';
-import { BUILD } from '../../../agent/version.ts';
+import { BUILD } from '../../../live/version.ts';
 import { readScenarioFile } from '../scenario-file.ts';
 import { addTableFlags, checkOutputFlags, writeResultFiles } from '../result-files.ts';
 import type { OutputFlags } from '../result-files.ts';

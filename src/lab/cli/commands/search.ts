@@ -12,7 +12,7 @@ import { ExitCode } from '../../../cli/exit-codes.ts';
 import { exitWithUsageError, integerBetween } from '../../../cli/flags.ts';
 import { counted } from '../../../cli/text/quantities.ts';
 import { searchReport, violationText } from '../text/search-text.ts';
-import { BUILD } from '../../../agent/version.ts';
+import { BUILD } from '../../../live/version.ts';
 import { writeJson, writeText } from '../../../cli/output.ts';
 import { Progress } from '../progress.ts';
 import { designOption } from '../design-flags.ts';

@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
 import { countDuration, newDurationCounts } from '../../core/index.ts';
-import { metrics, metricText, type Metric } from './metric.ts';
+import { linesOf, metrics, metricText, type Metric } from './metric.ts';
+
+const textOf = <T>(metric: Metric<T>, source: T) => metricText(metric, linesOf(metric, source));
 
 test('samples have their labels, with escapes', () => {
   const metric: Metric<string> = {
@@ -13,20 +15,20 @@ test('samples have their labels, with escapes', () => {
       [0.5, 'milk', ''],
     ],
   };
-  expect(metricText(metric, 'a"b\\c\n').split('\n')).toEqual([
+  expect(textOf(metric, 'a"b\\c\n').split('\n')).toEqual([
     '# HELP cups Cups.',
     '# TYPE cups gauge',
     String.raw`cups{of="tea",for="a\"b\\c\n"} 2`,
     'cups{of="milk",for=""} 0.5',
     '',
   ]);
-  expect(metricText({ ...metric, read: () => [] }, '')).toBe('');
+  expect(textOf({ ...metric, read: () => [] }, '')).toBe('');
 });
 
 test('each bucket of a histogram includes the smaller ones, in seconds', () => {
   const durations = newDurationCounts();
   for (const ms of [0.1, 1, 1.1, 9999]) countDuration(durations, ms);
-  const lines = metricText(
+  const lines = textOf(
     { name: 'wait_seconds', type: 'histogram', help: 'Waits.', durations: () => durations },
     undefined,
   ).split('\n');
@@ -49,7 +51,7 @@ test('the type follows from the name, and a number is one sample', () => {
     wait_seconds: { help: 'Waits.', durations: () => undefined },
   });
   expect(all.map(({ type }) => type)).toEqual(['counter', 'gauge', 'histogram']);
-  expect(all.map((metric) => metricText(metric, 2).split('\n')[2])).toEqual([
+  expect(all.map((metric) => textOf(metric, 2).split('\n')[2])).toEqual([
     'cups_total 2',
     'pots 0',
     undefined,

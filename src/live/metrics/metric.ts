@@ -36,15 +36,35 @@ export function metrics<T>(byName: Readonly<Record<string, Definition<T>>>): rea
   });
 }
 
-/** Returns the lines of a metric; nothing if it has no samples. */
-export function metricText<T>(metric: Metric<T>, source: T): string {
-  const { name, type, help } = metric;
-  const lines =
-    'durations' in metric
-      ? histogramLines(name, metric.durations(source))
-      : sampleLines(name, metric.labels ?? [], metric.read(source));
+/** Returns a line for each sample of a metric. */
+export function linesOf<T>(metric: Metric<T>, source: T): string[] {
+  return 'durations' in metric
+    ? histogramLines(metric.name, metric.durations(source))
+    : sampleLines(metric.name, metric.labels ?? [], metric.read(source));
+}
+
+/** Puts the description of a metric before its lines; returns nothing if there are none. */
+export function metricText({ name, type, help }: Metric<never>, lines: readonly string[]): string {
   if (lines.length === 0) return '';
   return [`# HELP ${name} ${help}`, `# TYPE ${name} ${type}`, ...lines, ''].join('\n');
+}
+
+/** Matches the lines that {@link linesOf} can return for a metric. */
+export function linePattern(metric: Metric<never>): RegExp {
+  const braces = (labels: readonly string[] = []): string =>
+    labels.length === 0 ? '' : `\\{${labels.map((label) => `${label}=${QUOTED}`).join(',')}\\}`;
+  const rest =
+    'durations' in metric ? `(?:_sum|_count|_bucket${braces(['le'])})` : braces(metric.labels);
+  return new RegExp(`^${metric.name}${rest} ${NUMBER}$`);
+}
+
+const QUOTED = String.raw`"(?:[^"\\\n\0]|\\["\\n]){0,2048}"`;
+const NUMBER = String.raw`-?(?:\d{1,21}(?:\.\d{1,30})?(?:e[+-]\d\d?)?|Infinity)`;
+
+/** Adds a first label to a line. */
+export function withLabel(line: string, label: string, value: string): string {
+  const pair = `${label}="${escaped(value)}"`;
+  return line.replace(/[{ ]/, (next) => (next === '{' ? `{${pair},` : `{${pair}} `));
 }
 
 function histogramLines(name: string, durations: Readonly<DurationCounts> | undefined): string[] {

@@ -1,27 +1,46 @@
 import { printable } from '../../core/printable.ts';
-import type { AgentInfo } from '../client/agent-info.ts';
+import { listZones } from '../../cluster/list-zones.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import { grantInfo } from '../identity/grant-text.ts';
+import type { LiveCluster } from '../live-cluster.ts';
+import { version } from '../version.ts';
 import { samplesOf, metrics } from './metric.ts';
 import { TROUBLES } from '../../cluster/trouble-causes.ts';
 
-/** Metrics of the agent. They exist before it has joined a cluster. */
-export const AGENT_METRICS = metrics<AgentInfo>({
+/** What only an agent has. */
+export interface AgentFacts {
+  readonly commands?: Readonly<Record<string, number>>;
+  readonly httpsExpiresMs?: number | undefined;
+}
+
+interface MeasuredNode extends AgentFacts {
+  readonly cluster: Cluster;
+  readonly live: LiveCluster;
+}
+
+export function isJoined({ phase }: Cluster): boolean {
+  return phase === 'running' || phase === 'leaving';
+}
+
+/** Metrics that exist before the node has joined a cluster. */
+export const NODE_METRICS = metrics<MeasuredNode>({
   hearsay_node_info: {
     help: 'Always 1. The labels describe this node.',
     labels: ['name', 'cluster', 'version'],
-    read: ({ name, cluster, version }) => [[1, name, cluster, version]],
+    read: ({ live: { options } }) => [[1, options.name, options.cluster, version]],
   },
   hearsay_node_joined: {
     help: '1 if this node is in its cluster, 0 while it joins or leaves.',
-    read: ({ phase }) => (phase === 'running' ? 1 : 0),
+    read: ({ cluster }) => (cluster.phase === 'running' ? 1 : 0),
   },
   hearsay_node_ready: {
     help: '1 if this node is in its cluster and can work.',
-    read: ({ isReady }) => (isReady === true ? 1 : 0),
+    read: ({ cluster }) => (cluster.isReady ? 1 : 0),
   },
   hearsay_node_trouble: {
     help: '1 while this node has a trouble with this cause.',
     labels: ['cause'],
-    read: ({ troubles = [] }) =>
+    read: ({ cluster: { troubles } }) =>
       Object.keys(TROUBLES).map((cause) => [
         troubles.some((one) => one.cause === cause) ? 1 : 0,
         cause,
@@ -29,42 +48,46 @@ export const AGENT_METRICS = metrics<AgentInfo>({
   },
   hearsay_health_score: {
     help: 'Local health of this node, from 0 (healthy) to 8 (slow or cut off).',
-    read: ({ health }) => health,
+    read: ({ cluster }) => (isJoined(cluster) ? cluster.health : 0),
   },
   hearsay_data_dir_writable: {
     help: '0 if the data directory cannot be written. Absent without a data directory.',
-    read: ({ dataDir }) => (dataDir === null ? [] : [[dataDir.blocked ? 0 : 1]]),
+    read: ({ live: { dataDir } }) => (dataDir ? Number(!dataDir.info.blocked) : []),
   },
   hearsay_data_dir_bytes: {
     help: 'Size of the data directory.',
-    read: ({ dataDir }) => (dataDir === null ? [] : [[dataDir.logBytes + dataDir.valueBytes]]),
+    read: ({ live: { dataDir } }) =>
+      dataDir ? dataDir.info.logBytes + dataDir.info.valueBytes : [],
   },
   hearsay_identity_info: {
     help: 'Always 1. Absent without a signed identity.',
     labels: ['public_key'],
-    read: ({ identity }) => (identity ? [[1, identity.publicKey]] : []),
+    read: ({ live: { credentials } }) =>
+      credentials.grant ? [[1, grantInfo(credentials.grant).publicKey]] : [],
   },
   hearsay_certificate_expiry_timestamp_seconds: {
     help: 'End of a certificate or its authority, in seconds since 1970: identity, tls, https.',
     labels: ['kind'],
-    read: (info) =>
-      (['identity', 'tls', 'https'] as const).flatMap((kind) => {
-        const expires = info[kind]?.expires;
-        return expires ? [[expires / 1000, kind]] : [];
-      }),
+    read: ({ live, httpsExpiresMs: https }) => {
+      const { grant, tls } = live.credentials;
+      const endsMs = { identity: grant && grantInfo(grant).expires, tls: tls?.expiresMs, https };
+      return Object.entries(endsMs).flatMap(([kind, ms]) => (ms ? [[ms / 1000, kind]] : []));
+    },
   },
   hearsay_commands_total: {
     help: 'Commands of the option --on that have ended, by result.',
     labels: ['result'],
-    read: ({ handlers }) => samplesOf({ ...handlers }),
+    read: ({ commands = {} }) => samplesOf(commands),
   },
   hearsay_zone_members: {
     help: 'Live members of at most 64 zones; 0 for a lost zone. Absent if zones are off.',
     labels: ['zone'],
-    read: ({ zones }) => {
+    read: ({ cluster, live: { options } }) => {
+      if (options.tuning.zones !== true) return [];
+      const { tags } = isJoined(cluster) ? cluster.self : options;
       // Two names can have the same printable form, and a series must not appear twice.
       const counts = new Map<string, number>();
-      for (const { name, members } of zones ?? []) {
+      for (const { name, members } of listZones(cluster, tags['zone'] ?? null).zones) {
         const label = printable(name);
         counts.set(label, (counts.get(label) ?? 0) + members);
       }

@@ -121,6 +121,10 @@ export const MEMBERSHIP_METRICS = metrics<JoinedCluster>({
     help: 'Gaps in the events of a publisher.',
     read: ({ protocol }) => protocol.events?.gaps ?? 0,
   },
+  hearsay_listener_errors_total: {
+    help: "Errors of the program's listeners and singletons.",
+    read: ({ listenerErrors }) => listenerErrors,
+  },
   hearsay_queue_length: {
     help: 'Items in queues and tables.',
     labels: ['queue'],

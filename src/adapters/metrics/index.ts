@@ -1,0 +1,69 @@
+/** The metrics of an agent, for an application. */
+import workers from 'node:cluster';
+import { createHash } from 'node:crypto';
+import { hostname } from 'node:os';
+import type { Cluster } from '../../cluster/cluster.ts';
+import { badArgument, checkName, checkOptionNames } from '../../core/arguments.ts';
+import { ipOf, withoutStream } from '../../core/index.ts';
+import { liveClusterOf } from '../../live/live-cluster.ts';
+import { METRICS_TYPE, metricsText, readMetrics } from '../../live/metrics/read-metrics.ts';
+import { checkCluster } from '../check-cluster.ts';
+import { GROUP_NAME_BYTES_MAX } from '../peer-group.ts';
+import { GROUP_METRICS, groupOf } from './metrics-group.ts';
+
+export interface MetricsOptions {
+  /**
+   * Name for the processes behind one address. Each answers for all, with the label `member`. With
+   * false, this process answers only for itself. Default: the workers of one application of pm2 or
+   * `node:cluster` are a group.
+   */
+  readonly group?: string | false | undefined;
+}
+
+export interface Metrics {
+  /** Value for the header `Content-Type`. */
+  readonly contentType: string;
+  /**
+   * Resolves to the metrics in the text format of Prometheus.
+   *
+   * @param others text of another library, which is added; of two equal names, its metric stays
+   */
+  text(others?: string): Promise<string>;
+}
+
+/**
+ * Returns the metrics of a node. Call it at the start of each process, so that its group knows it.
+ *
+ * @throws UsageError BAD_OPTION, or NOT_PERMITTED in a group
+ */
+export function createMetrics(cluster: Cluster, options: MetricsOptions = {}): Metrics {
+  checkCluster('createMetrics', cluster);
+  checkOptionNames('metrics', options, ['group']);
+  const live = liveClusterOf('metrics', cluster);
+  const { group: name = workers.isWorker && workersName(cluster) } = options;
+  if (name !== false) checkName('metrics: group', name, GROUP_NAME_BYTES_MAX);
+  const group = name === false ? undefined : groupOf(live, name);
+  return {
+    contentType: METRICS_TYPE,
+    async text(others = '') {
+      if (typeof others !== 'string')
+        throw badArgument('metrics.text', 'give a text, such as `await register.metrics()`');
+      const taken = new Set(others.match(/^\w+/gm));
+      const reading = (await group?.read()) ?? readMetrics(live);
+      return (
+        metricsText(
+          reading,
+          GROUP_METRICS.filter((metric) => !taken.has(metric.name)),
+        ) + others
+      );
+    },
+  };
+}
+
+/** The daemon of pm2 is the parent of all its applications, and gives each its `name`. */
+function workersName({ members, name }: Cluster): string {
+  const address = members.get(name)?.address;
+  const machine = [hostname(), address && ipOf(withoutStream(address))];
+  const place = JSON.stringify([machine, process.ppid, process.env['name']]);
+  return `workers-${createHash('sha256').update(place).digest('hex').slice(0, 16)}`;
+}
