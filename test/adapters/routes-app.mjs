@@ -11,7 +11,10 @@ const [name, ...seeds] = process.argv.slice(2);
 const cluster = await joinCluster({ name, bind: '127.0.0.1:0', seeds });
 process.on('SIGTERM', () => void cluster.leave());
 const { clusterRoutes } = await import(`hearsay/${name}`);
-const [all, health] = [clusterRoutes(cluster), clusterRoutes(cluster, { members: false })];
+const [all, health] = [
+  clusterRoutes(cluster, { metrics: true }),
+  clusterRoutes(cluster, { members: false }),
+];
 const servers = {
   express: () => createServer(express().use(all).use('/public', health)),
   hono: () => createAdaptorServer(new Hono().use(all).use('/public/*', health)),

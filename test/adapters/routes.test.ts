@@ -25,6 +25,10 @@ test.each([
   expect(await get('/v1/members?all=maybe')).toMatchObject([400, { code: 'BAD_OPTION' }]);
   expect((await fetch(`${url}/public/v1/members`)).status).toBe(404);
   expect((await fetch(`${url}/public/v1/health/live`, { method: 'HEAD' })).status).toBe(200);
+  expect((await fetch(`${url}/public/metrics`)).status).toBe(404);
+  const metrics = await fetch(`${url}/metrics`);
+  expect(metrics.headers.get('content-type')).toBe('text/plain; version=0.0.4; charset=utf-8');
+  expect(await metrics.text()).toContain('\nhearsay_members{status="alive"} 2\n');
 
   await other.app.kill();
   await expectSoon(statuses).toEqual({ [name]: 'alive' });

@@ -5,7 +5,7 @@ import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { AppProcess } from '../support/app-process.ts';
+import { startPrometheus } from '../support/prometheus.ts';
 import { Program } from '../support/program.ts';
 import { skipWithout } from '../support/required-tool.ts';
 import { withCode } from '../support/with-code.ts';
@@ -152,21 +152,10 @@ test('Prometheus scrapes an instance while it is healthy', async (context) => {
   const tags = { 'app.io/版本': '2' };
   agent.cluster.services.offer('web', { port, tags, intervalMs: 100, check: () => isUp });
   agent.cluster.services.offer('other', { port });
-  const file = join(agents.folder, 'prometheus.yml');
   const source = { url: `${agent.url}/v1/prometheus/targets?service=web`, refresh_interval: '1s' };
   const job = { job_name: 'web', scrape_interval: '1s', http_sd_configs: [source] };
-  writeFileSync(file, JSON.stringify({ scrape_configs: [job] }));
-  const prometheus = new AppProcess(
-    [
-      `--config.file=${file}`,
-      `--storage.tsdb.path=${file}.data`,
-      '--web.listen-address=127.0.0.1:0',
-    ],
-    { command: 'prometheus' },
-  );
-  onTestFinished(() => prometheus.kill());
-  const [, address] = await prometheus.line(/address=(127\.0\.0\.1:[1-9]\d*)/);
-  const targets = async () => (await fetch(`http://${address}/api/v1/targets`)).json();
+  const api = await startPrometheus(agents.folder, { scrape_configs: [job] });
+  const targets = async () => (await fetch(`${api}/targets`)).json();
   const discoveredLabels = { __meta_hearsay_member: 'a', __meta_hearsay_tag_app_io___: '2' };
   await expect
     .poll(targets, PATIENT)

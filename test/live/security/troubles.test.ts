@@ -26,7 +26,7 @@ async function signsOf({ cluster, url }: Agent) {
   const ready = await fetch(`${url}/v1/health/ready`);
   const metrics = await (await fetch(`${url}/metrics`)).text();
   return {
-    status: [ready.status, routeHandlers(cluster).get('/v1/health/ready')!('').status],
+    status: [ready.status, (await routeHandlers(cluster).get('/v1/health/ready')!('')).status],
     body: await ready.json(),
     metrics: metrics.match(/^hearsay_node_(ready|trouble).* 1$/gm),
     quality: cluster.self.quality,
