@@ -207,7 +207,7 @@ export class Cache<T = unknown> {
     if (end?.type === 'cache-load-failed') return this.#staleOr(end.error, key);
     let value: Value;
     try {
-      value = this.#encode(key, await this.#load(key, load));
+      value = this.#encode(key, await this.#traceLoad(key, load));
     } catch (error) {
       this.#counts.failedLoads++;
       const isFinal = error instanceof HearsayError && error.code === 'LOAD_TIMEOUT';
@@ -237,6 +237,13 @@ export class Cache<T = unknown> {
     // A node that owns the key has not waited for anything.
     await this.#node.platform.yieldIfBusy?.();
     return end;
+  }
+
+  #traceLoad(key: string, load: Loader<unknown>): Promise<unknown> {
+    const tracer = this.#node.platform.tracing?.load;
+    if (!tracer?.hasSubscribers) return this.#load(key, load);
+    const context = { node: this.#node.name, cache: this.name, key };
+    return tracer.trace(context, () => this.#load(key, load));
   }
 
   async #load(key: string, load: Loader<unknown>): Promise<unknown> {
