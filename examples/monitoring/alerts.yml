@@ -208,6 +208,32 @@ groups:
             Run `hearsay services` and `hearsay members --status dead`. If no member offers the service
             any more, this alert ends after an hour.
 
+      - alert: HearsayCacheLoadsFail
+        expr: >-
+          sum by (job, cache) (rate(hearsay_cache_load_failures_total[5m]))
+          / sum by (job, cache) (rate(hearsay_cache_loads_total[5m])) > 0.1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $value | humanizePercentage }} of the loads of the cache {{ $labels.cache }} fail.'
+          action: Check the source of its values. With `staleOnErrorMs`, callers get expired values.
+
+      - alert: HearsayCacheUnconfirmed
+        expr: sum by (job, cache) (rate(hearsay_cache_unconfirmed_total[5m])) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: Members do not confirm invalidations of the cache {{ $labels.cache }}, and may return old values.
+          action: The log names these members. Check their network and their event loop delay.
+
+      - alert: HearsayCacheCutOff
+        expr: max without (cache) (hearsay_cache_cut_off) == 1
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: The caches at {{ $labels.instance }} reach few members, so they load more often.
+          action: The log names the silent members. Check the network, and the load of your database.
+
       - alert: HearsayCertificateExpires
         expr: hearsay_certificate_expiry_timestamp_seconds - time() < 14 * 86400
         labels: { severity: warning }

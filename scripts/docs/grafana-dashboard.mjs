@@ -10,6 +10,7 @@ const of = (metric, labels = '') => `${metric}{job="$job",instance=~"$instance"$
 const rate = (metric, labels) => `rate(${of(metric, labels)}[$__rate_interval])`;
 const increase = (metric, labels) => `increase(${of(metric, labels)}[$__rate_interval])`;
 const sum = (query, by) => (by === undefined ? `sum(${query})` : `sum by (${by}) (${query})`);
+const byCache = (counter) => sum(rate(`hearsay_cache_${counter}_total`), 'cache');
 const largest = (query) => `topk(8, ${query})`;
 const quantile = (share, histogram, by) =>
   `histogram_quantile(${share}, ${sum(rate(`${histogram}_bucket`), by)})`;
@@ -61,6 +62,24 @@ const ROWS = {
       'lease lost': sum(increase('hearsay_lock_losses_total')),
       'ran past its lease': sum(increase('hearsay_lock_overruns_total')),
       'singleton threw': sum(increase('hearsay_singleton_failures_total')),
+    }),
+  ],
+  Caches: [
+    graph('Share of local hits', 'percentunit', {
+      '{{cache}}': `${byCache('hits')} / (${byCache('hits')} + ${byCache('misses')})`,
+    }),
+    graph('Loads', 'ops', {
+      '{{cache}}': byCache('loads'),
+      '{{cache}}: failed': byCache('load_failures'),
+      '{{cache}}: expired value used': byCache('stale_reads'),
+    }),
+    graph('Invalidations', 'ops', {
+      '{{cache}}': byCache('invalidations'),
+      '{{cache}}: not confirmed': byCache('unconfirmed'),
+      '{{cache}}: all entries dropped': byCache('resets'),
+    }),
+    graph('Memory of caches: share of the limit', 'percentunit', {
+      '{{cache}}': `max by (cache) (${of('hearsay_cache_bytes')} / ${of('hearsay_cache_max_bytes')})`,
     }),
   ],
   Services: [

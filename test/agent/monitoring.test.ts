@@ -3,6 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test, type TestContext } from 'vitest';
+import { GROUP_METRICS } from '../../src/adapters/metrics/metrics-group.ts';
 import { Agents } from './agents.ts';
 import { root } from '../support/ensure-built.ts';
 import { skipWithout } from '../support/required-tool.ts';
@@ -87,6 +88,15 @@ const CAUSES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'hearsay_service_instances{service="web",health="failing"}': '0x20 3x20',
   },
   HearsayServiceDown: { 'hearsay_service_instances{service="web",health="healthy"}': '2x20 stale' },
+  HearsayCacheLoadsFail: {
+    hearsay_cache_loads_total: '0+10x40',
+    hearsay_cache_load_failures_total: '0+2x40',
+  },
+  HearsayCacheUnconfirmed: { hearsay_cache_unconfirmed_total: '0+1x40' },
+  HearsayCacheCutOff: {
+    'hearsay_cache_cut_off{cache="a"}': '1x40',
+    'hearsay_cache_cut_off{cache="b"}': '1x40',
+  },
   HearsayCertificateExpires: { hearsay_certificate_expiry_timestamp_seconds: '86400x40' },
 };
 
@@ -102,6 +112,13 @@ test('each alert has a cause that fires only this alert', (context) => {
   expect(testRules(tests)).toBe('valid');
 });
 
+test('the alerts name only metrics that exist', () => {
+  const names = readFileSync(ALERTS, 'utf8')
+    .replaceAll('_bucket', '')
+    .match(/hearsay_\w+/g)!;
+  expect(names.filter((name) => !GROUP_METRICS.some((metric) => metric.name === name))).toEqual([]);
+});
+
 async function agentMetrics(context: TestContext): Promise<string[]> {
   skipWithout(context, 'promtool');
   const zoned = { tags: { zone: 'east' }, tuning: { zones: true } };
@@ -109,6 +126,7 @@ async function agentMetrics(context: TestContext): Promise<string[]> {
   await agents.start({ name: 'b', seeds: [address] });
   await client.set('map', 'key', 1);
   agent.cluster.services.offer('web', { port: 1 });
+  agent.cluster.cache('users');
   const text = await (await fetch(`${agent.url}/metrics`)).text();
   return text.split('\n').filter((line) => line !== '' && !line.startsWith('#'));
 }

@@ -49,8 +49,12 @@ test('three processes behind one port fill the alerts and the Grafana page', asy
     return data.result.map(({ metric, value }) => ({ ...metric, value: Number(value[1]) }));
   };
   await expectSoon(() => samples('sum(hearsay_lock_calls_total)')).toEqual([{ value: 3 }]);
+  const name = 'a "b"\\\\u{a}} 名';
+  await expectSoon(() => samples('sum by (cache) (hearsay_cache_loads_total)')).toEqual([
+    { cache: name, value: 3 },
+  ]);
   await expectSoon(() => samples('ALERTS{alertname=~"HearsayService.*"}')).toMatchObject([
-    { alertname: 'HearsayServiceFailing', service: 'a "b"\\\\u{a}} 名' },
+    { alertname: 'HearsayServiceFailing', service: name },
   ]);
 
   const { panels } = JSON.parse(readFileSync('examples/monitoring/grafana.json', 'utf8')) as {
@@ -133,7 +137,8 @@ test('one trace follows a job into the handlers of another process', async () =>
     '  shop: send reserve',
     '    stock: receive reserve',
     '      stock: lock',
-    '        stock: own span',
+    '        stock: load items',
+    '          stock: own span',
     '        stock: publish reserved',
   ]);
   expect(new Set(spans.map(({ traceId }) => traceId)).size).toBe(1);

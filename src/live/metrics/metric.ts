@@ -3,6 +3,7 @@
  * `_total` for counters.
  */
 import type { DurationCounts } from '../../core/index.ts';
+import { printable } from '../../core/printable.ts';
 
 export type Metric<T> = Definition<T> & {
   readonly name: string;
@@ -11,10 +12,10 @@ export type Metric<T> = Definition<T> & {
 
 type Definition<T> = NumberMetric<T> | HistogramMetric<T>;
 
-interface NumberMetric<T> {
+export interface NumberMetric<T> {
   /** One sentence. */
   readonly help: string;
-  /** Their values come from fixed sets. Zones, services and blockers of locks have a limit. */
+  /** Their values come from fixed sets. Names, as of zones and services, have a limit. */
   readonly labels?: readonly string[];
   readonly read: (source: T) => number | readonly Sample[];
 }
@@ -99,4 +100,14 @@ function escaped(value: string): string {
 /** One sample for each key of a record, with the key as its label. */
 export function samplesOf(counts: Readonly<Record<string, number>>): Sample[] {
   return Object.entries(counts).map(([key, count]) => [count, key]);
+}
+
+/** Adds the numbers of names with the same printable form, because each series is unique. */
+export function samplesByName(numbers: readonly (readonly [string, number])[]): Sample[] {
+  const sums = new Map<string, number>();
+  for (const [name, number] of numbers) {
+    const label = printable(name);
+    sums.set(label, (sums.get(label) ?? 0) + number);
+  }
+  return [...sums].map(([label, sum]) => [sum, label]);
 }

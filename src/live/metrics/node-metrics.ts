@@ -1,10 +1,9 @@
-import { printable } from '../../core/printable.ts';
 import { listZones } from '../../cluster/list-zones.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { grantInfo } from '../identity/grant-text.ts';
 import type { LiveCluster } from '../live-cluster.ts';
 import { version } from '../version.ts';
-import { samplesOf, metrics } from './metric.ts';
+import { samplesByName, samplesOf, metrics } from './metric.ts';
 import { TROUBLES } from '../../cluster/trouble-causes.ts';
 
 /** What only an agent has. */
@@ -85,13 +84,8 @@ export const NODE_METRICS = metrics<MeasuredNode>({
     read: ({ cluster, live: { options } }) => {
       if (options.tuning.zones !== true) return [];
       const { tags } = isJoined(cluster) ? cluster.self : options;
-      // Two names can have the same printable form, and a series must not appear twice.
-      const counts = new Map<string, number>();
-      for (const { name, members } of listZones(cluster, tags['zone'] ?? null).zones) {
-        const label = printable(name);
-        counts.set(label, (counts.get(label) ?? 0) + members);
-      }
-      return [...counts].map(([label, count]) => [count, label]);
+      const { zones } = listZones(cluster, tags['zone'] ?? null);
+      return samplesByName(zones.map(({ name, members }) => [name, members]));
     },
   },
 });

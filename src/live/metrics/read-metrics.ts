@@ -1,5 +1,7 @@
 /** All metrics of a node, for agents and applications alike. */
+import { openCaches } from '../../features/cache/api/caches.ts';
 import type { LiveCluster } from '../live-cluster.ts';
+import { CACHE_METRICS } from './cache-metrics.ts';
 import { CALL_METRICS, LOCK_METRICS } from './lock-metrics.ts';
 import { MEMBERSHIP_METRICS } from './membership-metrics.ts';
 import { linesOf, metricText, type Metric } from './metric.ts';
@@ -22,6 +24,7 @@ const PARTS = [
   part(LOCK_METRICS, ({ cluster }) => cluster.lockStatus),
   part(CALL_METRICS, ({ calls }) => calls),
   part(SERVICE_METRICS, ({ cluster }) => cluster),
+  part(CACHE_METRICS, ({ cluster }) => openCaches(cluster)),
   part(NETWORK_METRICS, ({ counters }) => counters),
 ];
 

@@ -7,7 +7,9 @@ const cluster = await joinCluster();
 if (other === undefined) {
   cluster.receive('reserve', async ({ payload }) => {
     await cluster.lock('stock', async () => {
-      trace.getTracer('shop').startSpan('own span').end();
+      await cluster
+        .cache('items')
+        .getOrLoad('7', () => trace.getTracer('shop').startSpan('own span').end());
       await cluster.topic('reserved').publish(payload);
     });
     return payload;

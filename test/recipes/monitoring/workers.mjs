@@ -13,6 +13,7 @@ if (workers.isPrimary) {
   const name = 'a "b"\\\n} 名';
   for (const port of [1, 2]) cluster.services.offer(name, { port, check: () => port === 1 });
   await cluster.lock('migrations', () => {});
+  await cluster.cache(name).getOrLoad(cluster.name, () => 1);
 
   collectDefaultMetrics();
   const metrics = createMetrics(cluster);
