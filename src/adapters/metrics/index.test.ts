@@ -45,7 +45,10 @@ test('locks, singletons and jobs are counted by result, without their names', as
     await expectSoon(() => signal.aborted).toBe(true);
   });
   await expect(overrun).rejects.toThrow(withCode('LOCK_LOST'));
-  cluster.singleton('mine', { start: vi.fn().mockImplementationOnce(fail), stop: () => {} });
+  cluster.singleton('mine', {
+    start: vi.fn<() => unknown>().mockImplementationOnce(fail),
+    stop: () => {},
+  });
   const metrics = createMetrics(cluster);
   await expectSoon(() => lines(metrics, 'hearsay_singleton')).toEqual([
     'hearsay_singletons_running 1',
@@ -69,7 +72,7 @@ test('locks, singletons and jobs are counted by result, without their names', as
 });
 
 test('each member of a group answers for it, and its messages are not traced', async () => {
-  const traced = vi.fn();
+  const traced = vi.fn<() => unknown>();
   subscribe('tracing:hearsay:send:asyncEnd', traced);
   onTestFinished(() => void unsubscribe('tracing:hearsay:send:asyncEnd', traced));
   const a = await start('a');

@@ -10,11 +10,13 @@ import { routeHandlers, type ClusterRoutesOptions } from './cluster-routes.ts';
 export function clusterRoutes(cluster: Cluster, options?: ClusterRoutesOptions): Router {
   const router = Router();
   for (const [path, handle] of routeHandlers(cluster, options)) {
-    router.get(path, (request, response, next) => {
-      // Express 4 does not catch the rejection of a handler.
-      Promise.resolve(handle(request.url))
-        .then(({ status, headers, body }) => response.writeHead(status, headers).end(body))
-        .catch(next);
+    router.get(path, async (request, response, next) => {
+      try {
+        const { status, headers, body } = await handle(request.url);
+        response.writeHead(status, headers).end(body);
+      } catch (error) {
+        next(error); // Express 4 does not catch the rejection of a handler.
+      }
     });
   }
   return router;
