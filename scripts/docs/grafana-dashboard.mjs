@@ -11,6 +11,8 @@ const rate = (metric, labels) => `rate(${of(metric, labels)}[$__rate_interval])`
 const increase = (metric, labels) => `increase(${of(metric, labels)}[$__rate_interval])`;
 const sum = (query, by) => (by === undefined ? `sum(${query})` : `sum by (${by}) (${query})`);
 const byCache = (counter) => sum(rate(`hearsay_cache_${counter}_total`), 'cache');
+const mean = (histogram) => `${sum(rate(`${histogram}_sum`))} / ${sum(rate(`${histogram}_count`))}`;
+const fullest = (used, limit, by) => `max by (${by}) (${of(used)} / ${of(limit)})`;
 const largest = (query) => `topk(8, ${query})`;
 const quantile = (share, histogram, by) =>
   `histogram_quantile(${share}, ${sum(rate(`${histogram}_bucket`), by)})`;
@@ -52,7 +54,7 @@ const ROWS = {
       '{{result}}': sum(rate('hearsay_lock_calls_total'), 'result'),
     }),
     graph('Wait for a lock', 's', {
-      mean: `${sum(rate('hearsay_lock_wait_seconds_sum'))} / ${sum(rate('hearsay_lock_wait_seconds_count'))}`,
+      mean: mean('hearsay_lock_wait_seconds'),
       '99 %, up to 5 s': quantile(0.99, 'hearsay_lock_wait_seconds', 'le'),
     }),
     graph('Jobs', 'short', {
@@ -79,7 +81,7 @@ const ROWS = {
       '{{cache}}: all entries dropped': byCache('resets'),
     }),
     graph('Memory of caches: share of the limit', 'percentunit', {
-      '{{cache}}': `max by (cache) (${of('hearsay_cache_bytes')} / ${of('hearsay_cache_max_bytes')})`,
+      '{{cache}}': fullest('hearsay_cache_bytes', 'hearsay_cache_max_bytes', 'cache'),
     }),
   ],
   Services: [

@@ -81,7 +81,7 @@ export class MetricsGroup {
     const members = [cluster.name, ...this.#peers].sort();
     if (members.length > MEMBERS_MAX && !this.#hasWarned) {
       this.#hasWarned = true;
-      const text = `metrics: only ${MEMBERS_MAX} members of the group are shown: make smaller groups`;
+      const text = `metrics: a group shows only ${MEMBERS_MAX} members: make smaller groups`;
       (options.logger ?? { warn }).warn(text);
     }
     return members.slice(0, MEMBERS_MAX);

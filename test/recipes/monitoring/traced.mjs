@@ -1,4 +1,4 @@
-// The first process has the handlers. The second one, which gets its name, runs a job that calls them.
+// The first process has the handlers. The second one gets its name, and calls them in a job.
 import { trace } from '@opentelemetry/api';
 import { joinCluster } from 'hearsay';
 
