@@ -10,6 +10,7 @@ import { routeHandlers, type ClusterRoutesOptions } from './cluster-routes.ts';
 export function clusterRoutes(cluster: Cluster, options?: ClusterRoutesOptions): Router {
   const router = Router();
   for (const [path, handle] of routeHandlers(cluster, options)) {
+    // oxlint-disable-next-line oxc/no-async-endpoint-handlers
     router.get(path, async (request, response, next) => {
       try {
         const { status, headers, body } = await handle(request.url);
