@@ -5,8 +5,8 @@ import { badArgument, checkOptionNames, checkTimeout } from '../core/arguments.t
 import type { Cluster } from '../cluster/cluster.ts';
 import { type JobOptions, sortedVoters } from '../features/run-once/api.ts';
 import { HearsayError } from '../core/index.ts';
-import { isGuest } from '../membership/members/guest.ts';
 import { checkCluster } from './check-cluster.ts';
+import { prepareJobs } from './prepare-jobs.ts';
 
 /**
  * Returns a coordinator for `setRunCoordinator`. It uses `cluster.runOnce`. Without a majority the
@@ -21,11 +21,7 @@ export function createRunCoordinator(
   checkCluster('createRunCoordinator', cluster);
   checkOptionNames('createRunCoordinator', options, ['voters', 'timeoutMs']);
   const voters = options.voters === undefined ? undefined : sortedVoters(options.voters);
-  const { state, why } = cluster.lockStatus;
-  if (voters === undefined && state === 'unavailable' && !isGuestNode(cluster)) {
-    throw new HearsayError('LOCKS_UNAVAILABLE', `createRunCoordinator: ${why}`);
-  }
-  if (voters === undefined) startLocks(cluster);
+  if (voters === undefined) prepareJobs('createRunCoordinator', cluster);
   const { timeoutMs = TIMEOUT_MS } = options;
   checkTimeout('createRunCoordinator', timeoutMs);
   warnIfUnused().catch(() => {}); // Some loaders cannot import node-cron from here.
@@ -47,21 +43,11 @@ export function createRunCoordinator(
   };
 }
 
-/** A guest runs no job, so it needs no locks. The node of a build has none. */
-function isGuestNode(cluster: Cluster): boolean {
-  return cluster.phase === 'running' && isGuest(cluster.self);
-}
-
 /** node-cron logs the error. Its stack would only make an ordinary start look like a crash. */
 function skipError(text: string): HearsayError {
   const error = new HearsayError('NO_MAJORITY', text);
   error.stack = `${error.name}: ${error.message}`;
   return error;
-}
-
-/** A node with a name would look for a leader only at the first job, and so skip that. */
-function startLocks(cluster: Cluster): void {
-  if (cluster.lockStatus.state === 'idle') cluster.locks().catch(() => {});
 }
 
 /** A local task beside a distributed one is probably intended, so it gives no warning. */

@@ -4,7 +4,6 @@ import type { LiveMembers } from '../../../membership/api/live-members.ts';
 import { preferSound, type Member } from '../../../membership/api/member.ts';
 import {
   MEMBER_EVENTS,
-  type AbortSignalLike,
   type NodeHandle,
 } from '../../../membership/api/node-handle.ts';
 import { checkTags } from '../../../membership/config.ts';
@@ -152,18 +151,16 @@ export class Services {
   on(
     type: ServiceEvent['type'],
     listener: (event: ServiceEvent) => unknown,
-    options: { readonly signal?: AbortSignalLike | undefined } = {},
-  ): () => void {
+    options?: SubscribeOptions,
+  ): Unsubscribe {
     if (!SERVICE_EVENTS.includes(type))
       throw badArgument('services.on: type', `give ${SERVICE_EVENTS.join(' or ')}`);
     checkFunction('services.on: listener', listener);
-    checkOptionNames('services.on', options, ['signal']);
+    const signal = onlySignalOf('services.on', options);
     const stop = this.#followHealth((event) => {
       if (event.type === type) this.#node.listeners.call(type, listener, event);
     });
-    if (options.signal?.aborted === true) stop();
-    else options.signal?.addEventListener('abort', stop);
-    return stop;
+    return untilAborted(signal, stop);
   }
 
   /** Returns the instances of all services on live members, also those that are not healthy. */
