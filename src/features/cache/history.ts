@@ -34,7 +34,8 @@ export class RemoteVector {
   }
 
   apply({ origins, since, version }: Progress, now: number): void {
-    for (const { id, seq, ageMs } of origins) this.origins.set(id, { id, seq, atMs: now - ageMs });
+    for (const { id, seq, ageMs } of origins)
+      this.origins.setNewest(id, { id, seq, atMs: now - ageMs });
     if (since <= this.version) this.version = version;
   }
 }

@@ -38,7 +38,10 @@ export class Caches implements CacheContext {
     for (const option of Object.keys(settings) as (keyof CacheOptions)[]) {
       if (settings[option] === known.options[option]) continue;
       const text = `it is open with ${option}: ${known.options[option]}`;
-      throw badArgument(`cache "${name}"`, `${text}: give the same options, or restart the process`);
+      throw badArgument(
+        `cache "${name}"`,
+        `${text}: give the same options, or restart the process`,
+      );
     }
     return known;
   }
