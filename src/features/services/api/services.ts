@@ -2,10 +2,7 @@ import { badArgument, checkFunction, checkOptionNames } from '../../../core/argu
 import { notRunningError, Xoshiro128 } from '../../../core/index.ts';
 import type { LiveMembers } from '../../../membership/api/live-members.ts';
 import { preferSound, type Member } from '../../../membership/api/member.ts';
-import {
-  MEMBER_EVENTS,
-  type NodeHandle,
-} from '../../../membership/api/node-handle.ts';
+import { MEMBER_EVENTS, type NodeHandle } from '../../../membership/api/node-handle.ts';
 import { checkTags } from '../../../membership/config.ts';
 import { hasTags, type Tags } from '../../../membership/members/member-info.ts';
 import { EventStream } from '../../kit/event-stream.ts';
@@ -13,6 +10,9 @@ import { healthChanges, SERVICE_EVENTS, type ServiceEvent } from '../health-chan
 import { instancesIn, pickInstance, SERVICE_PREFIX, type ServiceInstance } from '../instance.ts';
 import { checkServiceName, type Offer, type OfferOptions, type Offers } from './offers.ts';
 import {
+  onlySignalOf,
+  untilAborted,
+  type Unsubscribe,
   onAbort,
   runningSetup,
   signalOf,
