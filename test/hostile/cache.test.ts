@@ -77,6 +77,7 @@ test('calls end, and memory stays bounded', () => {
   read(2000);
   simulation.run(1000);
   expect([results.size, results.get(2000)]).toEqual([2001, '1']);
-  expect(cache.resets).toBeGreaterThan(0);
+  const full = { what: 'origins of invalidations', count: 2048, countMax: 2048 };
+  expect(a.protocol.holdings()).toContainEqual(full);
   expect(a.protocol.holdings().filter(({ count, countMax }) => count > countMax)).toEqual([]);
 });
