@@ -1,5 +1,5 @@
 import * as vitest from 'vitest';
-import { joinCluster } from '../../src/entries/hearsay.ts';
+import { joinCluster, type Cluster } from '../../src/entries/hearsay.ts';
 import { createKeyvStore } from '../../src/entries/keyv.ts';
 import { importOtherCache, installOtherCaches } from './other-caches.ts';
 
@@ -19,7 +19,7 @@ describe('the suite of Keyv, with its stores on two members in turn', () => {
 
 test.for(['keyv', 'keyv6'])('%s shares values with any key, by namespace', async (name) => {
   const { Keyv: Version } = await importOtherCache(name);
-  const open = (node, namespace) =>
+  const open = (node: Cluster, namespace: string) =>
     new Version({ store: createKeyvStore(node, { name }), namespace });
   const [here, there, other] = [open(a, 'one'), open(b, 'one'), open(b, 'two')];
   const keys = ['k', `/search?q=${'x'.repeat(10_000)}`, '\ud800'];

@@ -9,7 +9,8 @@ export async function installOtherCaches(): Promise<void> {
   await installProject('test/adapters/other-caches', FOLDER);
 }
 
-export async function importOtherCache<Module>(name: string): Promise<Module> {
+// oxlint-disable-next-line typescript/no-explicit-any -- Their types are not in the checkout.
+export async function importOtherCache<Module = any>(name: string): Promise<Module> {
   const url = pathToFileURL(join(FOLDER, 'packages.mjs')).href;
   return ((await import(url)) as { load(name: string): Promise<Module> }).load(name);
 }

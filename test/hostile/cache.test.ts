@@ -4,6 +4,8 @@ import { expect, test } from 'vitest';
 import { hearsay, hearsayConfig } from '../../src/entries/designs/hearsay.ts';
 import { Simulation } from '../../src/entries/sim.ts';
 import { cacheFeature } from '../../src/features/cache/index.ts';
+import type { CacheFeature } from '../../src/features/cache/protocol.ts';
+import type { Command } from '../../src/features/kit/feature-handle.ts';
 
 const number = fc.oneof(fc.nat(5), fc.constant(Number.MAX_SAFE_INTEGER));
 const name = fc.constantFrom('c', 'c', 'c', '');
@@ -45,11 +47,11 @@ test('calls end, and memory stays bounded', () => {
     network: { latency: { type: 'constant', ms: 1 } },
     corrupt: (bytes) => bytes,
   });
-  const [a, b, liar] = ['a', 'b', 'liar'].map((one) =>
-    simulation.add(one, hearsayConfig({ name: one, seeds: ['10.0.0.1:7946'] })),
-  );
+  const add = (one: string) =>
+    simulation.add(one, hearsayConfig({ name: one, seeds: ['10.0.0.1:7946'] }));
+  const [a, b, liar] = [add('a'), add('b'), add('liar')];
   simulation.run(10_000);
-  const call = (host, run) =>
+  const call = <R>(host: typeof a, run: Command<CacheFeature, R>) =>
     host.call((protocol, env) => run(protocol.feature(cacheFeature), env));
   const limits = { bytesMax: 65_536, staleMs: 0 };
   const [cache] = [a, b].map((host) =>
@@ -58,7 +60,9 @@ test('calls end, and memory stays bounded', () => {
   const results = new Map<number, unknown>();
   a.on((event) => event.type === 'cache-read' && results.set(event.id, event.value));
   const read = (id: number) =>
-    call(a, (feature, env) => feature.read(env, { id, cache, key: 'c', tags: [], loadMs: 0 }));
+    call(a, (feature, env) =>
+      feature.read(env, { id, cache: cache!, key: 'c', tags: [], loadMs: 0 }),
+    );
   for (const [id, one] of fc.sample(message, 2000).entries()) {
     liar.call((_, env) => env.send(liar.book.peer(a.address, a.nodeId), one));
     read(id);

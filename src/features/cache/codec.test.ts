@@ -8,12 +8,12 @@ import * as limits from './messages.ts';
 const copy = { value: '"é"', bytes: 4, tags: ['t'], ageMs: 1, leftMs: 2 };
 const HEAD = '640102010000000000070304';
 
-function messageOf(body, origins = [{ id: 7, seq: 3, ageMs: 4 }]) {
+function messageOf(body: object, origins = [{ id: 7, seq: 3, ageMs: 4 }]) {
   const progress = { since: 1, version: 2, origins };
-  return { type: 'cache-message', remainingMs: 100, progress, body } as const;
+  return { type: 'cache-message', remainingMs: 100, progress, body } as limits.CacheMessage;
 }
 
-function encoded(message): Uint8Array {
+function encoded(message: limits.CacheMessage): Uint8Array {
   const writer = new ByteWriter();
   cacheCodec.write(message, writer);
   expect(writer.length + 2).toBeLessThanOrEqual(cacheCodec.sizeOf(message));
@@ -75,7 +75,7 @@ test('any bytes are refused, or give a message that can be sent on', () => {
   fc.assert(
     fc.property(fc.uint8Array({ max: 6, minLength: 30 }), (bytes) => {
       const reader = new ByteReader(bytes);
-      const message = cacheCodec.read('cache-message', reader);
+      const message = cacheCodec.read('cache-message', reader)!;
       if (reader.ok) expect(encoded(message).length).toBe(bytes.length - reader.left);
     }),
     { numRuns: 2000 },

@@ -2,6 +2,7 @@ import { expect, test, vi } from 'vitest';
 import { withCode } from '../../../../test/support/with-code.ts';
 import { worldCluster } from '../../../../test/support/world-cluster.ts';
 import { SILENT } from '../../../core/logger.ts';
+import type { Confirmations } from '../env.ts';
 import type { CacheOptions } from './options.ts';
 
 const KEYS = Array.from({ length: 20 }, (_, i) => `key${i}`);
@@ -11,7 +12,8 @@ async function caches(options?: CacheOptions) {
   const warnings: string[] = [];
   const logger = { ...SILENT, warn: (text: string) => void warnings.push(text) };
   const all = await worldCluster(['a', 'b', 'c', 'd'], { logger });
-  const [a, b, c] = (['a', 'b', 'c'] as const).map((name) => all.nodes[name].cache('x', options));
+  const open = (name: 'a' | 'b' | 'c') => all.nodes[name].cache('x', options);
+  const [a, b, c] = [open('a'), open('b'), open('c')];
   await all.world.run(1000);
   const slowly = (name: string, value: unknown, ms = 500) =>
     vi.fn<() => unknown>(async () => (await all.sleep(name, ms), value));
@@ -50,7 +52,7 @@ test.each(['delete', 'deleteByTag', 'clear'] as const)(
     const { a, b, c, settle, slowly, world } = await caches();
     const early = b.getOrLoad('k', slowly('b', 'old'), { tags: ['k'] });
     await world.run(100);
-    const [result] = await settle(a[call]('k'));
+    const [result] = (await settle(a[call]('k'))) as [Confirmations];
     expect(result.confirmed.sort()).toEqual(['b', 'c', 'd']);
     expect(await settle(early, b.getOrLoad('k', slowly('b', 'new', 900)))).toEqual(['old', 'new']);
     expect(await settle(a.get('k'), b.get('k'), c.get('k'))).toEqual(['new', 'new', 'new']);
@@ -107,7 +109,7 @@ test('callers load by themselves if the owner or the loading member hangs', asyn
   const { a, c, settle, slowly, world } = await caches();
   for (const key of KEYS) void c.getOrLoad(key, slowly('c', 'c'));
   await world.run(100);
-  world.pause('c', 20_000);
+  world.pause('c');
   const startMs = world.elapsedMs;
   const values = await settle(...KEYS.map((key) => a.getOrLoad(key, () => 'a')));
   expect(new Set(values)).toEqual(new Set(['a']));
@@ -146,10 +148,11 @@ test('an expired value stands in for a failed load, but a deleted one does not',
 
 test('a loader that hangs or asks for its own key ends with an error', async () => {
   const { a, settle, sleep } = await caches({ timeoutMs: 2000 });
-  let signal;
+  let signal: AbortSignal | undefined;
   const hanging = a.getOrLoad('h', (load) => new Promise(() => (signal = load.signal)));
-  const nested = () => a.getOrLoad('n', nested);
-  const later = () => a.getOrLoad('l', async () => (await sleep('a', 1), later()));
+  const nested = (): Promise<unknown> => a.getOrLoad('n', nested);
+  const later = (): Promise<unknown> =>
+    a.getOrLoad('l', async () => (await sleep('a', 1), later()));
   const other = a.getOrLoad('o', () => a.getOrLoad('p', () => 1));
   expect(await settle(hanging, nested(), later(), other)).toEqual([
     'LOAD_TIMEOUT',
@@ -157,7 +160,7 @@ test('a loader that hangs or asks for its own key ends with an error', async () 
     'LOAD_TIMEOUT',
     1,
   ]);
-  expect(signal.aborted).toBe(true);
+  expect(signal?.aborted).toBe(true);
   expect(await settle(a.getOrLoad('h', () => 2))).toEqual([2]);
 });
 
@@ -178,9 +181,12 @@ test('dates and bytes arrive whole, and a caller cannot change the stored value'
   const row = () => ({ text: new Date(1).toJSON(), list: [{ at: new Date(2) }], 7: 'é' });
   await settle(a.set('row', row()), a.set('bytes', Uint8Array.of(1)));
   for (let i = 0; i < 4; i++) {
-    const [value, bytes] = await settle(b.get('row'), b.get('bytes'));
+    const [value, bytes] = (await settle(b.get('row'), b.get('bytes'))) as [
+      ReturnType<typeof row>,
+      Uint8Array,
+    ];
     expect([value, bytes]).toEqual([row(), Uint8Array.of(1)]);
-    value.list.pop().at.setTime(0);
+    value.list.pop()!.at.setTime(0);
     bytes[0] = 2;
   }
 });
@@ -217,7 +223,7 @@ test('entries and their tags stay within bytesMax', async () => {
 test('wrong use has a code', async () => {
   const { a, nodes, settle } = await caches();
   const tags = Array.from({ length: 100_000 }, (_, i) => `t${i}`);
-  for (const key of ['k'.repeat(10_000), '', 7, '\ud800'])
+  for (const key of ['k'.repeat(10_000), '', 7 as never, '\ud800'])
     expect(
       new Set(
         await settle(
@@ -228,7 +234,7 @@ test('wrong use has a code', async () => {
         ),
       ),
     ).toEqual(new Set(['KEY_UNUSABLE']));
-  for (const options of [{ tags }, { tags: 't' }, { ttl: 1 }, { ttlMs: 0 }, 60])
+  for (const options of [{ tags }, { tags: 't' }, { ttl: 1 }, { ttlMs: 0 }, 60] as never[])
     expect(await settle(a.getOrLoad('k', () => 1, options))).toEqual(['BAD_OPTION']);
   expect(await settle(a.getOrLoad('k', () => new Map()))).toEqual(['VALUE_UNUSABLE']);
   expect(nodes.a.cache('x')).toBe(a);
