@@ -5,6 +5,7 @@ import { UseGuards, UseInterceptors } from '@nestjs/common';
 import { ThrottlerGuard, ThrottlerModule } from '@nestjs/throttler';
 import { WebSocketGateway, WebSocketServer } from '@nestjs/websockets';
 import { Cluster } from 'hearsay';
+import { Keyv } from 'keyv';
 import { createKeyvStore } from 'hearsay/keyv';
 import { ClusterJob, createThrottlerStorage, HearsayModule } from 'hearsay/nestjs';
 import type { Server } from 'socket.io';
@@ -51,7 +52,10 @@ class Site {
     }),
     CacheModule.registerAsync({
       inject: [Cluster],
-      useFactory: (cluster: Cluster) => ({ stores: createKeyvStore(cluster), ttl: 600_000 }),
+      useFactory: (cluster: Cluster) => ({
+        stores: new Keyv({ store: createKeyvStore(cluster) }),
+        ttl: 600_000,
+      }),
     }),
   ],
   controllers: [Site],

@@ -2,6 +2,9 @@
 import { createHash } from 'node:crypto';
 import type { Cluster } from '../cluster/cluster.ts';
 import { checkOptionNames } from '../core/arguments.ts';
+import { ReportLimit, UsageError } from '../core/index.ts';
+import { printable } from '../core/printable.ts';
+import { TTL_MS_MAX } from '../features/cache/messages.ts';
 import type { Cache } from '../features/cache/api/cache.ts';
 import { isUsableKey } from '../features/cache/api/options.ts';
 import { checkCluster } from './check-cluster.ts';
@@ -34,12 +37,15 @@ export class KeyvStore {
   /** Keyv 5 requires this field. */
   readonly opts: Record<string, unknown> = {};
   readonly #cache: Cache;
+  readonly #warnings = new ReportLimit();
 
   constructor(cache: Cache) {
     this.#cache = cache;
   }
 
   async get<Value>(key: string): Promise<Value | undefined> {
+    // Only a caller that takes this store for a Keyv gives options.
+    if (arguments.length > 1) this.#warn('bare', 'give cache-manager `new Keyv({ store })`');
     return this.#cache.get(this.#keyOf(key)) as Promise<Value | undefined>;
   }
 
@@ -49,7 +55,12 @@ export class KeyvStore {
 
   async set(key: string, value: unknown, ttlMs?: number): Promise<boolean> {
     const options = { ttlMs: ttlMs ? Math.max(1, ttlMs) : Infinity, tags: [this.#prefix] };
-    await this.#cache.set(this.#keyOf(key), value, options);
+    if (ttlMs !== undefined && ttlMs > TTL_MS_MAX)
+      this.#warn('ttl', 'an entry is kept for a day at most: put lasting data into a database');
+    await this.#cache.set(this.#keyOf(key), value, options).catch((error: unknown) => {
+      if (error instanceof UsageError) this.#warn(error.code, error.message);
+      throw error;
+    });
     return true;
   }
 
@@ -78,6 +89,12 @@ export class KeyvStore {
   /** Keyv listens for `error`. This store emits none, because its calls reject. */
   on(): this {
     return this;
+  }
+
+  /** An error would not do, because cache-manager hides those of its stores. */
+  #warn(cause: string, text: string): void {
+    if (this.#warnings.isFirst(cause))
+      process.emitWarning(`hearsay/keyv: ${printable(text)}`, 'HearsayWarning');
   }
 
   get #prefix(): string {

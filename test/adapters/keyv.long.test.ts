@@ -39,3 +39,18 @@ test('cache-manager reads and deletes what another member has wrapped', async ()
   await there.del('w');
   expect(await here.wrap('w', () => 3)).toBe(3);
 });
+
+test('what would fail in silence gives a warning', async ({ onTestFinished }) => {
+  const warn = vitest.vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+  onTestFinished(() => warn.mockRestore());
+  const store = createKeyvStore(a, { name: 'warnings' });
+  const cache = createCache({ stores: [new Keyv({ store })] });
+  await cache.wrap('fine', () => 1);
+  await cache.set('large', 'x'.repeat(2 ** 21));
+  await cache.set('lasting', 1, 7 * 86_400_000);
+  await createCache({ stores: [store] }).wrap('bare', () => 1);
+  const guest = await joinCluster({ name: 'guest', bind: '127.0.0.1:0', guest: true });
+  await guest.cache('x').delete('k');
+  await guest.leave();
+  expect(warn.mock.calls.join()).toMatch(/1 MiB.*a day.*new Keyv.*reached no member/);
+});

@@ -52,7 +52,7 @@ test.each(['delete', 'deleteByTag', 'clear'] as const)(
     const { a, b, c, settle, slowly, world } = await caches();
     const early = b.getOrLoad('k', slowly('b', 'old'), { tags: ['k'] });
     await world.run(100);
-    const [result] = (await settle(a[call]('k'))) as [Confirmations];
+    const [result] = (await settle(call === 'clear' ? a.clear() : a[call]('k'))) as [Confirmations];
     expect(result.confirmed.sort()).toEqual(['b', 'c', 'd']);
     expect(await settle(early, b.getOrLoad('k', slowly('b', 'new', 900)))).toEqual(['old', 'new']);
     expect(await settle(a.get('k'), b.get('k'), c.get('k'))).toEqual(['new', 'new', 'new']);
@@ -237,6 +237,8 @@ test('wrong use has a code', async () => {
   for (const options of [{ tags }, { tags: 't' }, { ttl: 1 }, { ttlMs: 0 }, 60] as never[])
     expect(await settle(a.getOrLoad('k', () => 1, options))).toEqual(['BAD_OPTION']);
   expect(await settle(a.getOrLoad('k', () => new Map()))).toEqual(['VALUE_UNUSABLE']);
+  // @ts-expect-error JavaScript allows it.
+  expect(await settle(a.delete('1', '2'), a.clear('a:'))).toEqual(['BAD_OPTION', 'BAD_OPTION']);
   expect(nodes.a.cache('x')).toBe(a);
   expect(() => nodes.a.cache('x', { ttlMs: 5 })).toThrow(withCode('BAD_OPTION'));
   expect(() => nodes.a.cache('y', { bytesMax: 64 })).toThrow(withCode('BAD_OPTION'));

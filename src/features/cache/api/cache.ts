@@ -1,4 +1,4 @@
-import { checkFunction, checkName } from '../../../core/arguments.ts';
+import { badArgument, checkFunction, checkName } from '../../../core/arguments.ts';
 import { HearsayError, notRunningError, UsageError } from '../../../core/index.ts';
 import { listedNames } from '../../../core/listed-names.ts';
 import { describeError } from '../../../core/logger.ts';
@@ -144,17 +144,19 @@ export class Cache<T = unknown> {
    * Rejects with KEY_UNUSABLE or NOT_RUNNING.
    */
   delete(key: string): Promise<Confirmations> {
-    return this.#node.wrapPromise(this.#write('cache.delete', 'key', key));
+    return this.#node.wrapPromise(this.#delete('cache.delete', 'key', key, arguments.length - 1));
   }
 
   /** Like {@link delete}, for all entries with this tag. */
   deleteByTag(tag: string): Promise<Confirmations> {
-    return this.#node.wrapPromise(this.#write('cache.deleteByTag', 'tag', tag));
+    return this.#node.wrapPromise(
+      this.#delete('cache.deleteByTag', 'tag', tag, arguments.length - 1),
+    );
   }
 
   /** Like {@link delete}, for all entries. */
   clear(): Promise<Confirmations> {
-    return this.#node.wrapPromise(this.#write('cache.clear', 'all', ''));
+    return this.#node.wrapPromise(this.#delete('cache.clear', 'all', '', arguments.length));
   }
 
   /** Returns undefined unless the node has joined and runs. */
@@ -304,14 +306,25 @@ export class Cache<T = unknown> {
     return this.#write('cache.set', 'key', key, value === '' ? undefined : { value, tags, ttlMs });
   }
 
+  /** @param extra number of further arguments, which may be meant as keys or patterns */
+  async #delete(
+    what: string,
+    scope: Target['scope'],
+    name: string,
+    extra: number,
+  ): Promise<Confirmations> {
+    if (extra > 0) throw badArgument(what, 'too many arguments: delete each key or tag by itself');
+    if (scope === 'key') checkKey(what, name);
+    if (scope === 'tag') checkName(`${what}: tag`, name, TAG_BYTES_MAX);
+    return this.#write(what, scope, name);
+  }
+
   async #write(
     what: string,
     scope: Target['scope'],
     name: string,
     replacement?: Replacement,
   ): Promise<Confirmations> {
-    if (scope === 'key') checkKey(what, name);
-    if (scope === 'tag') checkName(`${what}: tag`, name, TAG_BYTES_MAX);
     if (this.#open() === undefined) throw notRunningError(what);
     this.#counts.invalidations++;
     const { confirmed, unconfirmed, found } = (await this.#context.calls.start((feature, env, id) =>
@@ -322,6 +335,10 @@ export class Cache<T = unknown> {
       const text = `${listedNames(unconfirmed)} did not confirm an invalidation`;
       const causes = 'may be paused, cut off or switched off';
       this.#context.warn('unconfirmed', `cache "${this.name}": ${text}, and ${causes}`);
+    }
+    if (this.#node.isGuest && confirmed.length + unconfirmed.length === 0) {
+      const advice = 'check that the application runs in the same cluster';
+      this.#context.warn('alone', `${what}: this guest has reached no member: ${advice}`);
     }
     if (confirmed.length === 0) await this.#node.platform.yieldIfBusy?.();
     return { confirmed, unconfirmed, found };
