@@ -52,10 +52,7 @@ class Site {
     }),
     CacheModule.registerAsync({
       inject: [Cluster],
-      useFactory: (cluster: Cluster) => ({
-        stores: new Keyv({ store: createKeyvStore(cluster) }),
-        ttl: 600_000,
-      }),
+      useFactory: (cluster: Cluster) => ({ stores: new Keyv({ store: createKeyvStore(cluster) }) }),
     }),
   ],
   controllers: [Site],
