@@ -117,7 +117,8 @@ export type {
   ObservedMember,
 } from '../systems/observe/observed-member.ts';
 export { joinCluster, reloadCertificates } from '../live/join-cluster.ts';
-export { shareCluster, type ClusterSetup, type ShareOptions } from '../live/share-cluster.ts';
+export { shareCluster } from '../live/share-cluster.ts';
+export type { ClusterSetup, ShareOptions } from '../live/share-options.ts';
 export { liveIo } from '../live/live-io.ts';
 export { rotateKeys } from '../live/keys/rotate-keys.ts';
 export type { RotatedKeys, RotateKeysOptions, RotationProgress } from '../cluster/key-rotation.ts';

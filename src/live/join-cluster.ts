@@ -3,17 +3,10 @@ import type {
   DiscoveryOptions,
   JoinClusterOptions,
 } from '../cluster/options/join-cluster-options.ts';
-import { switchSetting } from '../cluster/options/setting-schema.ts';
-import { HearsayError, UsageError } from '../core/index.ts';
-import { discoveryInBuild, isBuild } from './discovery/build.ts';
-import { discover, type Discovery } from './discovery/discover.ts';
-import { onAnyPort } from './discovery/guest.ts';
-import { isOn } from './discovery/plan.ts';
-import { warnOfUnusedVariables } from './discovery/variables.ts';
-import { LiveCluster, liveClusterOf } from './live-cluster.ts';
 import type { Contract } from '../cluster/contract/contract.ts';
 import type { ClusterOf } from '../cluster/contract/typed-cluster.ts';
-import { warnOfReload } from './reload-warning.ts';
+import { createNode, joinNode } from './create-node.ts';
+import { liveClusterOf } from './live-cluster.ts';
 
 /**
  * Starts a node that finds the other processes of its application: on this machine, or on all that
@@ -59,56 +52,6 @@ export async function joinCluster(options: DiscoveryOptions = {}): Promise<Clust
   const node = createNode(options);
   await joinNode(node, options);
   return node.cluster;
-}
-
-/** Joins a node that `createNode` has made from these options. */
-export async function joinNode(node: LiveCluster, given: DiscoveryOptions): Promise<void> {
-  try {
-    await node.cluster.join({ signal: given.signal });
-  } catch (error) {
-    const isNameChosen = (given.name ?? given.cluster) === undefined;
-    throw isNameChosen ? withNameAdvice(error, node.options.cluster) : error;
-  }
-}
-
-/** Two spellings of one DNS name give two clusters, and the user has named neither. */
-function withNameAdvice(error: unknown, name: string): unknown {
-  if (!(error instanceof HearsayError) || error.code !== 'WRONG_CLUSTER') return error;
-  const text =
-    `${error.message}. This node is in the cluster ${name}: ` +
-    'give all processes the same HEARSAY_CLUSTER, or spell HEARSAY_JOIN in the same way';
-  return new HearsayError(error.code, text, { cause: error });
-}
-
-/** Returns a node that has not joined yet. */
-export function createNode(given: DiscoveryOptions): LiveCluster {
-  if (given?.secret !== undefined && given.secretFile !== undefined) {
-    throw new UsageError('BAD_OPTION', 'secret: give `secret` or `secretFile`, not both');
-  }
-  if (given?.name !== undefined && given.oneMachine !== undefined) {
-    const text = 'oneMachine: a node with `name` finds others only by `seeds`: remove `name`';
-    throw new UsageError('BAD_OPTION', text);
-  }
-  const isNamed = given?.name !== undefined;
-  const guest = switchSetting.safeParse(given?.guest).data; // A wrong value is refused below.
-  const isGuestSet = !isNamed && guest !== false && isOn('HEARSAY_GUEST');
-  if (isBuild() && !isGuestSet) return nodeOf(discoveryInBuild(given));
-  const isGuest = isGuestSet || guest === true;
-  const discovery = isNamed ? undefined : isGuest ? discoverAsGuest(given) : discover(given);
-  const node = discovery ? nodeOf(discovery) : new LiveCluster(given as JoinClusterOptions);
-  warnOfUnusedVariables(given, discovery?.type ?? 'named', node.warnOnce);
-  if (discovery !== undefined) warnOfReload(node);
-  return node;
-}
-
-function nodeOf(discovery: Discovery): LiveCluster {
-  return new LiveCluster(discovery.options, {}, discovery);
-}
-
-/** The name in `dataDir` and a fixed port belong to the server whose options a script imports. */
-function discoverAsGuest(given: DiscoveryOptions): Discovery {
-  const discovery = discover({ ...given, guest: given?.guest ?? true, dataDir: undefined });
-  return discovery.source.sharesPort ? discovery : onAnyPort(discovery);
 }
 
 /**

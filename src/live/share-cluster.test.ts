@@ -3,7 +3,9 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { afterEach, expect, test, vi } from 'vitest';
 import { withCode } from '../../test/support/with-code.ts';
 import { SILENT } from '../core/logger.ts';
-import { shareCluster, sharedNode, type ClusterSetup } from './share-cluster.ts';
+import { shareCluster } from './share-cluster.ts';
+import { sharedNode } from './shared-node.ts';
+import type { ClusterSetup } from './share-options.ts';
 
 const warn = vi.fn<(text: string) => void>();
 const OPTIONS = { cluster: `shared-${process.pid}`, oneMachine: true, logger: { ...SILENT, warn } };

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Logger } from '../../cluster/events/logger.ts';
 import { HearsayError } from '../../core/index.ts';
-import type { SharedNode } from '../../live/share-cluster.ts';
+import type { SharedNode } from '../../live/shared-node.ts';
 import type { SharedTags } from './shared-tags.ts';
 
 /**
