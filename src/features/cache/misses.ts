@@ -30,7 +30,7 @@ export interface Read {
 interface Miss {
   /** The first call, which names the miss. */
   readonly read: Read;
-  readonly followers: Read[];
+  readonly followers: { readonly read: Read; readonly sinceMs: number }[];
   phase: 'asking' | 'searching' | 'loading' | 'outdated';
   sinceMs: number;
   /** Members whose answer is due. */
@@ -73,7 +73,8 @@ export class Misses {
     if (loadMs > 0) {
       const name = fullKey(cache, key);
       const running = this.#joinable.get(name);
-      if (running !== undefined) return void running.followers.push(read);
+      if (running !== undefined)
+        return void running.followers.push({ read, sinceMs: Math.floor(env.now) });
       this.#joinable.set(name, miss);
     }
     this.#byId.set(id, miss);
@@ -117,7 +118,7 @@ export class Misses {
     if (miss === undefined) return;
     this.#byId.delete(id);
     this.#release(env, miss, undefined);
-    for (const read of miss.followers) {
+    for (const { read } of miss.followers) {
       if (isFinal || read.isRepeated) env.emit({ type: 'cache-load-failed', id: read.id, error });
       else this.start(env, { ...read, isRepeated: true });
     }
@@ -200,8 +201,12 @@ export class Misses {
     const { cache, key } = miss.read;
     this.#byId.delete(miss.read.id);
     if (miss.phase !== 'outdated') cache.store.set(key, entry, env.now);
-    for (const { id } of miss.followers) env.emit({ type: 'cache-read', id, value: entry.value });
     this.#release(env, miss, entry);
+    for (const { read, sinceMs } of miss.followers) {
+      // A copy can expire on its way, before a call joins the wait for it.
+      if (sinceMs > entry.expiresMs) this.start(env, read);
+      else env.emit({ type: 'cache-read', id: read.id, value: entry.value });
+    }
   }
 
   /** From now on nobody else waits for this miss. */
