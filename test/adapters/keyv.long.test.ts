@@ -52,5 +52,5 @@ test('what would fail in silence gives a warning', async ({ onTestFinished }) =>
   const guest = await joinCluster({ name: 'guest', bind: '127.0.0.1:0', guest: true });
   await guest.cache('x').delete('k');
   await guest.leave();
-  expect(warn.mock.calls.join()).toMatch(/1 MiB.*a day.*new Keyv.*reached no member/);
+  expect(JSON.stringify(warn.mock.calls)).toMatch(/1 MiB.*a day.*new Keyv.*reached no member/);
 });
