@@ -248,18 +248,18 @@ export class CacheFeature implements Feature, CacheNode, FreshnessNode {
         const read = this.misses.awaiting(from, body.id);
         if (read === undefined) return;
         const entry = body.copy && this.#accept(from, read.cache, read.key, body.copy, sentMs);
-        return this.misses.handleAnswer(
-          env,
-          from,
-          body.id,
-          entry ?? (body.copy ? 'outdated' : 'none'),
-        );
+        // Its sender may be cut off, too, without knowing it.
+        const isTrusted = entry !== undefined && this.#freshness.trusts(entry, env.now);
+        const answer = isTrusted ? entry : body.copy ? 'outdated' : 'none';
+        return this.misses.handleAnswer(env, from, body.id, answer);
       }
       case 'done': {
         const cache = this.#caches.get(body.cache);
         if (cache === undefined) return;
         const entry = body.copy && this.#accept(from, cache, body.key, body.copy, sentMs);
-        if (entry === undefined) return this.#turns.handleRetreat(env, from, cache, body);
+        // A value that is not to be kept expires at once, but still serves those that have waited.
+        if (entry === undefined || entry.expiresMs < env.now - TICK_MS)
+          return this.#turns.handleRetreat(env, from, cache, body);
         if (!this.valid(cache, body.key, env.now)) cache.store.set(body.key, entry, env.now);
         return this.#turns.handleValue(env, cache, body.key, entry);
       }
