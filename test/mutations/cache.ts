@@ -87,8 +87,8 @@ export const CACHE_MUTATIONS: readonly Mutation[] = [
     what: 'a copy lives longer than its original',
     command: 'cache',
     file: 'features/cache/store.ts',
-    text: 'sentMs + leftMs)',
-    instead: 'sentMs + leftMs + ageMs + 2000)',
+    text: 'sentMs + leftMs,',
+    instead: 'sentMs + leftMs + ageMs + 2000,',
   },
   {
     id: 'cache-wait-without-end',

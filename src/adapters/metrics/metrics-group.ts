@@ -44,7 +44,6 @@ export class MetricsGroup {
   readonly #peers: PeerGroup;
   readonly #patterns = METRICS.map((metric) => [metric.name, linePattern(metric)] as const);
   #reading: Promise<Reading> | undefined;
-  #hasWarned = false;
 
   constructor(live: LiveCluster, name: string) {
     this.#live = live;
@@ -77,13 +76,10 @@ export class MetricsGroup {
 
   /** Sorted, so that each process chooses the same ones at the limit. */
   #members(): string[] {
-    const { cluster, options, warn } = this.#live;
+    const { cluster, warnOnce } = this.#live;
     const members = [cluster.name, ...this.#peers].sort();
-    if (members.length > MEMBERS_MAX && !this.#hasWarned) {
-      this.#hasWarned = true;
-      const text = `metrics: a group shows only ${MEMBERS_MAX} members: make smaller groups`;
-      (options.logger ?? { warn }).warn(text);
-    }
+    if (members.length > MEMBERS_MAX)
+      warnOnce(`metrics: a group shows only ${MEMBERS_MAX} members: make smaller groups`);
     return members.slice(0, MEMBERS_MAX);
   }
 

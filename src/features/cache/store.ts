@@ -14,17 +14,23 @@ export class Entry {
   /** For the API, which keeps the values of some entries decoded. */
   decoded: unknown;
 
-  constructor(value: Value, tags: readonly string[], beganMs: number, expiresMs: number) {
+  constructor(
+    value: Value,
+    tags: readonly string[],
+    beganMs: number,
+    expiresMs: number,
+    bytes = valueBytes(value),
+  ) {
     this.value = value;
-    this.bytes = valueBytes(value);
+    this.bytes = bytes;
     // A copy has no spare room, and whole numbers need no object of their own.
     this.tags = tags.length === 0 ? NO_TAGS : tags.slice();
     this.beganMs = Math.floor(beganMs);
     this.expiresMs = Math.floor(expiresMs);
   }
 
-  static of({ ageMs, leftMs, tags, value }: Copy, sentMs: number): Entry {
-    return new Entry(value, tags, sentMs - ageMs, sentMs + leftMs);
+  static of({ ageMs, bytes, leftMs, tags, value }: Copy, sentMs: number): Entry {
+    return new Entry(value, tags, sentMs - ageMs, sentMs + leftMs, bytes);
   }
 
   /** Returns undefined if the value is too large for a message. */
