@@ -7,7 +7,10 @@ import { printable } from '../core/printable.ts';
 import { TTL_MS_MAX } from '../features/cache/messages.ts';
 import type { Cache } from '../features/cache/api/cache.ts';
 import { isUsableKey } from '../features/cache/api/options.ts';
+import type { Confirmations } from '../features/cache/env.ts';
+import { isGuest } from '../membership/members/guest.ts';
 import { checkCluster } from './check-cluster.ts';
+import { KeyvNamespaces } from './keyv-namespaces.ts';
 
 export interface KeyvStoreOptions {
   /** Name of the cache. Default: `keyv`. */
@@ -28,19 +31,41 @@ export function createKeyvStore(cluster: Cluster, options: KeyvStoreOptions = {}
   checkCluster('createKeyvStore', cluster);
   checkOptionNames('createKeyvStore', options, ['name', 'bytesMax']);
   const { name = 'keyv', bytesMax } = options;
-  return new KeyvStore(cluster.cache(name, { bytesMax }));
+  return new KeyvStore(cluster, cluster.cache(name, { bytesMax }));
 }
 
 export class KeyvStore {
-  /** Set by Keyv. Each entry has it as a tag, so that `clear` spares other namespaces. */
-  namespace: string | undefined = undefined;
   /** Keyv 5 requires this field. */
   readonly opts: Record<string, unknown> = {};
   readonly #cache: Cache;
   readonly #warnings = new ReportLimit();
+  readonly #cluster: Cluster;
+  readonly #namespaces: KeyvNamespaces;
+  #namespace: string | undefined;
+  #isCompared = false;
+  #isRenamed = false;
+  /** Number of Keyv objects that have this store. */
+  #users = 0;
 
-  constructor(cache: Cache) {
+  constructor(cluster: Cluster, cache: Cache) {
+    this.#cluster = cluster;
     this.#cache = cache;
+    this.#namespaces = new KeyvNamespaces(cluster, cache.name);
+    this.#namespaces.count('', 1);
+  }
+
+  /** Set by Keyv. Each entry has it as a tag, so that `clear` spares other namespaces. */
+  get namespace(): string | undefined {
+    return this.#namespace;
+  }
+
+  set namespace(namespace: string | undefined) {
+    this.#isRenamed ||=
+      this.#namespace !== namespace && (this.#namespace !== undefined || this.#users > 1);
+    if (this.#isRenamed && this.#users > 1) this.#warn('shared', SHARED);
+    this.#namespaces.count(this.#namespace ?? '', -1);
+    this.#namespaces.count(namespace ?? '', 1);
+    this.#namespace = namespace;
   }
 
   async get<Value>(key: string): Promise<Value | undefined> {
@@ -57,19 +82,24 @@ export class KeyvStore {
     const options = { ttlMs: ttlMs ? Math.max(1, ttlMs) : Infinity, tags: [this.#prefix] };
     if (ttlMs !== undefined && ttlMs > TTL_MS_MAX)
       this.#warn('ttl', 'an entry is kept for a day at most: put lasting data into a database');
-    await this.#cache.set(this.#keyOf(key), value, options).catch((error: unknown) => {
-      if (error instanceof UsageError) this.#warn(error.code, error.message);
-      throw error;
-    });
+    const result = await this.#cache
+      .set(this.#keyOf(key), value, options)
+      .catch((error: unknown) => {
+        if (error instanceof UsageError) this.#warn(error.code, error.message);
+        throw error;
+      });
+    await this.#compareNamespace(result);
     return true;
   }
 
   async delete(key: string): Promise<boolean> {
-    return (await this.#cache.delete(this.#keyOf(key))).found;
+    const result = await this.#cache.delete(this.#keyOf(key));
+    await this.#compareNamespace(result);
+    return result.found;
   }
 
   async clear(): Promise<void> {
-    await this.#cache.deleteByTag(this.#prefix);
+    await this.#compareNamespace(await this.#cache.deleteByTag(this.#prefix));
   }
 
   // Keyv 6 gives its namespace only to a store that has the next three methods.
@@ -87,8 +117,23 @@ export class KeyvStore {
   }
 
   /** Keyv listens for `error`. This store emits none, because its calls reject. */
-  on(): this {
+  on(event?: string): this {
+    if (event === 'error') this.#users++;
     return this;
+  }
+
+  /** Checks the first write of a guest. A member may well have a namespace of its own. */
+  async #compareNamespace({ confirmed, found }: Confirmations): Promise<void> {
+    if (this.#isCompared || found || confirmed.length === 0) return;
+    this.#isCompared = true;
+    if (!isGuest(this.#cluster.self)) return;
+    const used = await this.#namespaces.insteadOf(this.#namespace ?? '', confirmed);
+    if (used.length === 0) return;
+    const text = `no member uses ${optionOf(this.#namespace)}, so this script misses their entries`;
+    this.#warn(
+      'namespace',
+      `${text}: give its Keyv ${used.slice(0, 5).map(optionOf).join(' or ')}`,
+    );
   }
 
   /** An error would not do, because cache-manager hides those of its stores. */
@@ -107,3 +152,10 @@ export class KeyvStore {
     return isUsableKey(full) ? full : createHash('sha256').update(full, 'utf16le').digest('base64');
   }
 }
+
+function optionOf(namespace: string | undefined): string {
+  return `\`namespace: ${namespace ? JSON.stringify(namespace) : 'undefined'}\``;
+}
+
+const SHARED =
+  'two namespaces share a store, which mixes their entries: call createKeyvStore for each Keyv';

@@ -54,3 +54,29 @@ test('what would fail in silence gives a warning', async ({ onTestFinished }) =>
   await guest.leave();
   expect(JSON.stringify(warn.mock.calls)).toMatch(/1 MiB.*a day.*new Keyv.*reached no member/);
 });
+
+test.for(['keyv', 'keyv6'])('%s warns only of a wrong namespace', async (version, context) => {
+  const warn = vitest.vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+  context.onTestFinished(() => warn.mockRestore());
+  const { Keyv: Version } = await importOtherCache(version);
+  const storeOf = (node: Cluster) => createKeyvStore(node, { name: `script-${version}` });
+  const open = (node: Cluster, namespace?: string) =>
+    new Version({ store: storeOf(node), namespace });
+  const seeds = [a.self.address];
+  const guest = await joinCluster({ name: version, bind: '127.0.0.1:0', seeds, guest: true });
+  context.onTestFinished(() => guest.leave());
+  await open(a).set('k', 1);
+  open(b, 'first').namespace = 'idle';
+  await open(guest).delete('absent');
+  await open(guest, 'idle').clear();
+  expect(warn.mock.calls).toEqual([]);
+  const wrong = open(guest, 'wrong');
+  await wrong.delete('k');
+  await wrong.clear();
+  const store = storeOf(a);
+  for (const namespace of ['one', 'two']) await new Version({ store, namespace }).get('k');
+  expect(warn.mock.calls.map(([text]) => text)).toEqual([
+    expect.stringMatching(/"wrong".*namespace: undefined/),
+    expect.stringContaining('each Keyv'),
+  ]);
+});
