@@ -10,8 +10,7 @@ import type { LiveCluster } from './live-cluster.ts';
  * from the same place counts, because two calls in a program are meant to give two members.
  */
 export function warnOfReload({ cluster, options, warnOnce }: LiveCluster): void {
-  // mocha and jasmine set no variable.
-  if (isTestEnvironment(environmentOf(process.env)) || 'describe' in globalThis) return;
+  if (isTestProcess()) return;
   const { stack = '' } = new Error();
   const place = isInFramework(stack) ? '' : placeOf(stack);
   const key = JSON.stringify([options.cluster, options.tags, options.dataDir, place]);
@@ -21,6 +20,11 @@ export function warnOfReload({ cluster, options, warnOnce }: LiveCluster): void 
   for (const [each, node] of latest) if (!isMember(node.deref())) latest.delete(each);
   if (latest.has(key)) warnOnce(TEXT);
   latest.set(key, new WeakRef(cluster));
+}
+
+export function isTestProcess(): boolean {
+  // mocha and jasmine set no variable.
+  return isTestEnvironment(environmentOf(process.env)) || 'describe' in globalThis;
 }
 
 function isMember(cluster: Cluster | undefined): boolean {

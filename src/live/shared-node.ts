@@ -8,7 +8,9 @@ import { runningSetup } from '../membership/api/subscription.ts';
 import { createNode, joinNode } from './create-node.ts';
 import type { LiveCluster } from './live-cluster.ts';
 import { detach } from './net/async-context.ts';
+import { isTestProcess } from './reload-warning.ts';
 import type { ClusterSetup, ShareOptions } from './share-options.ts';
+import { StrayListeners } from './stray-listeners.ts';
 
 /**
  * Returns the node of this process. It is global, because each bundle can have a copy of this file.
@@ -36,6 +38,7 @@ export class SharedNode {
   isKept = false;
   readonly #options: ShareOptions;
   readonly #runs = new Map<string, SetupRun>();
+  readonly #strays = new StrayListeners((text) => this.node.warnOnce(text));
   #joining: Promise<void> | undefined;
 
   constructor(options: ShareOptions, defaults: ShareOptions) {
@@ -93,6 +96,8 @@ export class SharedNode {
     const last = this.#runs.get(key);
     const isFinal = process.env['NODE_ENV'] === 'production';
     if (isFinal && last?.controller.signal.aborted === false) return last.done;
+    if (!isFinal && !isTestProcess()) runningSetup.outside = (what) => this.#strays.follow(what);
+    if (last?.controller.signal.aborted === false) this.#strays.reloads++;
     const controller = new AbortController();
     // The module may be evaluated for a request, whose context the setup must not keep.
     const done = detach(async () => {

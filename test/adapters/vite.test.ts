@@ -71,3 +71,26 @@ test.each([
 ])('joinCluster is quiet for %s', async (_, module, main, variables) => {
   expect(await run(module, main, variables)).toBe('');
 });
+
+const SHARE = `const cluster = await hearsay.shareCluster('app', () => {});`;
+const LISTEN = `cluster.topic('mail').on(() => {});`;
+
+test.each([
+  ['Vite', SHARE + LISTEN, VITE],
+  ['a query', `${SHARE} cluster.on('member-failed', () => {});`, TWICE],
+  [
+    'a reload of only the importer',
+    LISTEN,
+    `import * as hearsay from 'hearsay'; ${SHARE} globalThis.cluster = cluster; ${VITE}`,
+  ],
+])('a listener outside the setup gives one warning with %s', async (_, module, main) => {
+  expect((await run(module, main)).match(/Warning: .*app.mjs.*shareCluster/g)).toHaveLength(1);
+});
+
+test.each([
+  ['without a reload', LISTEN + LISTEN, `await import('./app.mjs');`],
+  ['if the module removes it', `globalThis.stop?.(); globalThis.stop = ${LISTEN}`, TWICE],
+  ['in a request', `function GET() { ${LISTEN} } GET();`, TWICE],
+])('a listener outside the setup is quiet %s', async (_, module, main) => {
+  expect(await run(SHARE + module, main)).toBe('');
+});

@@ -12,7 +12,11 @@ export interface SubscribeOptions {
 export type Unsubscribe = (() => void) & Disposable;
 
 /** Inside the function of `shareCluster`, `signal` returns what ends all that the function adds. */
-export const runningSetup: { signal?: () => AbortSignalLike | undefined } = {};
+export const runningSetup: {
+  signal?: () => AbortSignalLike | undefined;
+  /** In development, returns a signal that observes a subscription outside that function. */
+  outside?: (what: string) => AbortSignalLike | undefined;
+} = {};
 
 /**
  * Returns the signal of the options. Call it before subscribing, so that an error leaves nothing.
@@ -22,7 +26,8 @@ export const runningSetup: { signal?: () => AbortSignalLike | undefined } = {};
 export function signalOf(what: string, options: SubscribeOptions): AbortSignalLike | undefined {
   if (isSignal(options)) throw badArgument(what, 'give the signal as an option: { signal }');
   const signal = options.signal ?? undefined;
-  if (signal === undefined || isSignal(signal)) return firstOf(signal, runningSetup.signal?.());
+  if (signal === undefined || isSignal(signal))
+    return firstOf(signal, runningSetup.signal?.()) ?? runningSetup.outside?.(what);
   throw badArgument(`${what}: signal`, 'give an AbortSignal, such as `controller.signal`');
 }
 
