@@ -55,6 +55,24 @@ describe.each(NEST_VERSIONS)('NestJS %i', (version) => {
     expect(machine.history.matching(/^runs/)).not.toEqual([]);
   });
 
+  test.each([
+    ['warn once without the module', '', 'production', 1],
+    ['are quiet with the module', 'HearsayModule.forRoot()', 'development', 0],
+    ['are quiet in a test of their provider', '', 'test', 0],
+  ])('decorators %s', async (_, imports, NODE_ENV, warnings) => {
+    const text = SCRIPT.replace('HearsayModule.forRoot()', imports).replace(
+      'run() {',
+      `word = 'own hook'; onApplicationBootstrap() { console.log(this.word); } run() {`,
+    );
+    const env = { NODE_ENV, NODE_OPTIONS: '' }; // The history would take the output.
+    const script = newMachine().start(['--input-type=module', '-e', text], env, folder);
+    expect(await script.ended()).toBe(0);
+    expect(script.lines).toContainEqual(expect.stringContaining('own hook'));
+    expect(script.lines.filter((line) => /"a" of Tasks.*forRoot/.test(line))).toHaveLength(
+      warnings,
+    );
+  });
+
   test('jobs and limits hold through a pause, kill -9 and a rolling deploy', async () => {
     const report = await nestDeploys(folder, 1);
     expect(violationsOf(report.entries)).toEqual(NO_VIOLATIONS);

@@ -5,6 +5,7 @@ import { checkTimeout, isObject } from '../../core/arguments.ts';
 import { UsageError } from '../../core/index.ts';
 import type { Lease } from '../../features/locks/api/lock-queue.ts';
 import { LOCK_NAME_BYTES_MAX } from '../../features/locks/limits.ts';
+import { expectModule } from './missing-module.ts';
 import { Schedule } from './schedule.ts';
 
 export interface ClusterJobOptions {
@@ -105,6 +106,7 @@ function marker(mark: Mark): (target: object, key: PropertyKey, how?: PropertyDe
     if (others.some((other) => labelOf(other) === labelOf(mark))) {
       throw new UsageError('HANDLER_TAKEN', `${labelOf(mark)} exists twice: choose another name`);
     }
+    if (others.length === 0) expectModule(target, labelOf(mark));
     marks.set(target, [...others, { ...mark, key }]);
   };
 }

@@ -9,6 +9,7 @@ import type { TextLogger } from '../../core/logger.ts';
 import { joinCluster } from '../../live/join-cluster.ts';
 import { ClusterHealthIndicator } from './health-indicator.ts';
 import { Lifecycle, type LifecycleOptions } from './lifecycle.ts';
+import { noteModule } from './missing-module.ts';
 
 export interface HearsayModuleAsyncOptions {
   readonly imports?: ModuleMetadata['imports'];
@@ -35,6 +36,7 @@ export class HearsayModule {
         provide: OPTIONS,
         inject: [ModulesContainer, ...inject],
         useFactory: async (modules: ModulesContainer, ...injected: unknown[]) => {
+          noteModule();
           placeOutermost(modules);
           return withLogger(await useFactory(...injected));
         },
