@@ -35,6 +35,8 @@ export class Contact {
   sentVersion = 0;
   /** This node has applied all that the member had applied at this time. */
   syncedMs = -Infinity;
+  /** Time of its fastest sync. It bounds the part of a delay that the channel cannot measure. */
+  roundTripMs = Infinity;
   /** A later sync, which counts once these invalidations have arrived. */
   ahead: { readonly askedMs: number; readonly origins: readonly Origin[] } | undefined;
   readonly outbox = new Fifo<{ message: CacheMessage; bytes: number; deadlineMs: number }>();

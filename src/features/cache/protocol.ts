@@ -270,7 +270,10 @@ export class CacheFeature implements Feature, CacheNode, FreshnessNode {
     // A member closes no cache, so their number shows a change.
     if (sync.caches.length !== from.caches.size) this.#contacts.hasChanged = true;
     from.caches = new Map(sync.caches.map(({ name, movedMs }) => [name, env.now + movedMs]));
-    if (sync.kind === 'synced') return;
+    if (sync.kind === 'synced') {
+      from.roundTripMs = Math.min(from.roundTripMs, Math.max(0, env.now - sync.askedMs));
+      return;
+    }
     this.#react(env); // A new owner hears of running loads before it starts its own.
     from.sentVersion = Math.min(from.sentVersion, sync.known);
     this.sendSync(env, from, sync);
@@ -331,7 +334,7 @@ export class CacheFeature implements Feature, CacheNode, FreshnessNode {
     return found;
   }
 
-  /** Returns a copy as an entry, unless its sender lacked an invalidation that hits it. */
+  /** Returns a copy as an entry, unless its age is unknown or its sender lacked an invalidation. */
   #accept(
     from: Contact,
     cache: LocalCache,
@@ -340,8 +343,9 @@ export class CacheFeature implements Feature, CacheNode, FreshnessNode {
     sentMs: number,
     replacesSets = false,
   ): Entry | undefined {
-    const entry = Entry.of(copy, sentMs);
-    if (from === this.self) return entry;
+    if (from === this.self) return Entry.of(copy, sentMs);
+    if (from.roundTripMs === Infinity) return undefined;
+    const entry = Entry.of(copy, sentMs - Math.floor(from.roundTripMs));
     const isOutdated = this.#history.outdates(
       from.vector,
       entry.beganMs,

@@ -253,7 +253,7 @@ export function auditCaches(simulation: HearsaySimulation): Checker {
 const BOUND_MS = 5000;
 /** The slowest clock of the search. */
 const RATE_MIN = 0.9;
-/** A copy seems younger by the usual delay of its way, which no member can measure. */
+/** A value that has just expired still serves the calls that have waited for it. */
 const DELAY_MS_MAX = 500;
 /** Time in which connections recover, and a sync shows what a member has missed. */
 const HEALED_MS = 15_000;
