@@ -26,6 +26,8 @@ export class Contact {
   readonly nodeId: NodeId;
   readonly isGuest: boolean;
   state: State = 'responsive';
+  /** True if it counts as gone only because it stayed lost, so it may still run. */
+  isGivenUp = false;
   /** Since then it owes a reply, or is lost. */
   awaitedMs = Infinity;
   /** The caches that it has opened, each with the time until which it has moved entries. */
@@ -87,6 +89,11 @@ export class Contacts {
     while (contact.outbox.length > 0) this.#shift(contact);
     this.#byNodeId.delete(contact.nodeId);
     this.list = this.list.filter((other) => other !== contact);
+  }
+
+  giveUp(contact: Contact): void {
+    contact.isGivenUp = true;
+    this.setState(contact, 'gone');
   }
 
   send(env: CacheEnv, to: Contact, body: Body): void {

@@ -387,7 +387,7 @@ export class CacheFeature implements Feature, CacheNode, FreshnessNode {
     if (known === undefined && (isGuest(member) || this.#caches.size === 0)) return;
     // Otherwise, a deploy that switches machines off would end with a minority.
     const replaced = isNewName && this.#contacts.list.find(({ state }) => state === 'lost');
-    if (replaced) this.#contacts.setState(replaced, 'gone');
+    if (replaced) this.#contacts.giveUp(replaced);
     const contact = known ?? this.#contacts.add(new Contact(member));
     this.#contacts.setState(contact, 'responsive');
     contact.awaitedMs = Infinity;
@@ -397,7 +397,7 @@ export class CacheFeature implements Feature, CacheNode, FreshnessNode {
   #checkContacts(env: CacheEnv): void {
     for (const contact of this.#contacts.list) {
       const isForgotten = contact.state === 'lost' && env.now - contact.awaitedMs > LOST_MS;
-      if (isForgotten) this.#contacts.setState(contact, 'gone');
+      if (isForgotten) this.#contacts.giveUp(contact);
       else this.#contacts.flush(env, contact);
     }
   }

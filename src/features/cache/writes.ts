@@ -35,10 +35,10 @@ export class Writes {
       const { id, origin, seq, contacts, sentMs, found } = this.#pending.head!;
       const confirmed: string[] = [];
       const unconfirmed: string[] = [];
-      for (const { name, state, vector } of contacts) {
+      for (const { isGivenUp, name, state, vector } of contacts) {
         if (vector.seqOf(origin) >= seq) confirmed.push(name);
         else if (state === 'responsive' && env.now < sentMs + ANSWER_MS_MAX) return;
-        else if (state !== 'gone') unconfirmed.push(name);
+        else if (state !== 'gone' || isGivenUp) unconfirmed.push(name);
       }
       this.#pending.shift();
       env.emit({ type: 'cache-written', id, confirmed, unconfirmed, found });
