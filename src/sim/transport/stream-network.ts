@@ -130,7 +130,7 @@ export class StreamNetwork<P extends Protocol<M, E>, M, E> {
   closeAccepted(node: SimNode<P, E>): void {
     this.watches.closeAt(node, false);
     for (const connection of node.streams?.connections ?? []) {
-      if (connection.target === undefined) this.#closer.close(connection, true);
+      if (connection.target === undefined) this.#closer.failConnection(connection, 'lost');
     }
   }
 
