@@ -42,7 +42,7 @@ export interface FeatureHooks {
     after: Member | undefined,
     hasCrashed?: boolean,
   ): void;
-  /** Starts anti-entropy with a member; `isJoining`: with a joining node that this node serves. */
+  /** Starts anti-entropy with a member; `isJoining`: with a node that is not listed here yet. */
   syncWith(env: MembershipEnv, to: Peer, isJoining: boolean): void;
   /** This node was offline for too long: it has cleared its member list and rejoins. */
   forgetAll(env: MembershipEnv): void;

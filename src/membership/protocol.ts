@@ -148,6 +148,7 @@ export abstract class MembershipProtocol<M extends Message> {
         if (message.seq === UDP_CHECK_SEQ) return this.#udpFallback.handlePing(env, from);
         if (message.seq === ROLL_CALL_SEQ) return this.#pingSender.sendBareAck(env, from, message);
         const needsRefutation = this.#applyUpdates(env, from, message.updates);
+        this.#pushPull.handlePing(env, from);
         // Its sender may have missed the ack of a ping.
         if (message.type === 'probe') this.#udpFallback.handleLostPing(env, from);
         return this.#pingSender.sendAck(env, from, message, needsRefutation);
@@ -575,8 +576,7 @@ export abstract class MembershipProtocol<M extends Message> {
 
   #handlePushPullState(env: MembershipEnv, from: Peer, page: PushPullState): void {
     if (this.#joinClient.ignoresUpdates) return;
-    const broadcast = this.#joinClient.hasJoined;
-    const needsRefutation = this.#pushPull.handleState(env, from, page, broadcast);
+    const needsRefutation = this.#pushPull.handleState(env, from, page, this.#joinClient.hasJoined);
     if (needsRefutation) this.#pingSender.sendRefutation(env, from);
     if (page.last) this.#lifecycle.handleLastPage(env, from);
     if (this.#joinClient.handlePage(from, page)) this.#lifecycle.completeJoin(env, from);

@@ -40,6 +40,8 @@ export class PushPull {
   readonly #replyLimit = new RateLimit(REPLIES_PER_SECOND_MAX);
   /** The last node that can read a digest, until its request arrives. */
   #digestReader: Peer = NOBODY;
+  /** The first ping of an unknown member since the member list last changed. */
+  #unknownPing: { readonly atMs: number; readonly version: number } | undefined;
   /** Incomplete member lists dropped because there were too many, or they were too long. */
   abandonedStates = 0;
 
@@ -89,6 +91,18 @@ export class PushPull {
     if (this.#view.broadcasts.isCrowded) this.sendRequestToRandomMember(env);
   }
 
+  /** Compares member lists if unknown members go on probing, and gossip brings no news of them. */
+  handlePing(env: MembershipEnv, from: Peer): void {
+    const { roster, selfSlot } = this.#view;
+    if (selfSlot < 0 || roster.slotOfPeer(from) >= 0) return;
+    if (this.#unknownPing?.version !== roster.version) {
+      this.#unknownPing = { atMs: env.now, version: roster.version };
+    } else if (env.now - this.#unknownPing.atMs >= UNKNOWN_MS) {
+      this.#unknownPing = undefined;
+      this.sendRequest(env, from, true);
+    }
+  }
+
   /** Returns the receiver, or `NOBODY`. */
   sendRequestToRandomMember(env: MembershipEnv): Peer {
     const info = this.#view.roster.info(this.#view.pickReachable(env.random));
@@ -110,6 +124,8 @@ export class PushPull {
     coverageMark('exchange');
     if (this.#usesDigest && acceptsDigest) this.#sendHashes(env, from, 'digest', this.#hashes());
     else this.sendAllUpdates(env, from, true);
+    // Its seed may have ended before it passed on any entry. A node without entries asks for none.
+    if (this.#view.roster.slotOfPeer(from) < 0) this.#view.features?.syncWith(env, from, true);
   }
 
   handleDigestOffer(from: Peer): void {
@@ -283,3 +299,5 @@ export const BUFFERED_UPDATES_MAX = 131_072;
 const REPLIES_PER_SECOND_MAX = 64;
 /** Longer than the longest suspicion with the preset `lan`, so that its result is compared. */
 const CALM_INTERVALS = 4;
+/** Longer than the gossip about a new member takes. */
+const UNKNOWN_MS = 5000;
