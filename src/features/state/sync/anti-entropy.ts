@@ -47,6 +47,8 @@ export class AntiEntropy {
   #postponableUntilMs = Infinity;
   /** True if the last sync that this node started has brought no entry. */
   #wasComplete = false;
+  /** True from a sign that another member has entries, until a sync of this node is complete. */
+  #expectsEntries = false;
 
   constructor(view: MembershipView, replica: StateReplica) {
     this.#view = view;
@@ -75,7 +77,7 @@ export class AntiEntropy {
     };
   }
 
-  /** Starts the timer, if it is not running and there are entries. */
+  /** Starts the timer, if it is not running and there are entries, here or elsewhere. */
   scheduleSync(env: StateEnv): void {
     if (this.#timerNumber === 0) this.#setTimer(env);
   }
@@ -188,6 +190,7 @@ export class AntiEntropy {
   }
 
   #handleChecksum(env: StateEnv, from: Peer, message: StateChecksum): void {
+    this.#expectsEntries ||= message.checksum.high !== 0 || message.checksum.low !== 0;
     if (this.#isTransferring(env, from)) return;
     this.#replica.expireTombstones(env);
     // The node with a stale map must be the initiator, because only the initiator drops entries.
@@ -232,6 +235,7 @@ export class AntiEntropy {
     if (outcome === undefined) return undefined;
     if (outcome.theirStatus === 'whole') this.#replica.completeness.markComplete();
     this.#replica.completeness.saveStatus(env);
+    this.#expectsEntries = false;
     this.#wasComplete = outcome.added === 0;
     if (outcome.added > 0) this.#shortenInterval(env);
     else this.#syncInterval.backOff();
@@ -247,7 +251,7 @@ export class AntiEntropy {
     this.#mailed = 0;
     this.#timerSetMs = env.now;
     const { roster, selfSlot } = this.#view;
-    if (selfSlot < 0 || this.#replica.table.isEmpty) return;
+    if (selfSlot < 0 || (this.#replica.table.isEmpty && !this.#expectsEntries)) return;
     this.#timerNumber = ++this.#timersSet;
     const delayMs = this.#syncInterval.nextMs(roster.live, env.random);
     env.after(delayMs, Timer.StateAntiEntropy, this.#timerNumber);
