@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { command } from './command-output.mjs';
 
-export const CLASSIC = 'sim converge --nodes 5,10,20,50,100 --fanout 2,3,5';
+export const CLASSIC = 'sim converge --classic';
 
 export function convergePicture() {
   const folder = mkdtempSync(join(tmpdir(), 'hearsay-'));

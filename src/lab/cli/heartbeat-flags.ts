@@ -6,6 +6,7 @@ import type { CommonFlags } from './design-flags.ts';
 
 export interface TimeFlags extends Pick<CommonFlags, 'design'> {
   readonly interval?: number;
+  readonly heartbeatInterval?: number;
   readonly suspectAfter?: number;
   readonly deadAfter?: number;
 }
@@ -15,8 +16,13 @@ export function addTimeFlags(command: Command): Command {
     .optionsGroup('Options of the heartbeat protocol:')
     .option('--interval <time>', 'length of a round (default: 500ms)', parseMilliseconds)
     .option(
+      '--heartbeat-interval <time>',
+      'time between two heartbeats of a node (default: 1s)',
+      parseMilliseconds,
+    )
+    .option(
       '--suspect-after <time>',
-      'silence until a suspicion (default: 10 rounds, at least 5s)',
+      'silence until a suspicion (default: 10 rounds or 5 heartbeats, at least 5s)',
       parseMilliseconds,
     )
     .option(
@@ -26,8 +32,9 @@ export function addTimeFlags(command: Command): Command {
     );
 }
 
-export function hasTimes({ interval, suspectAfter, deadAfter }: TimeFlags): boolean {
-  return (interval ?? suspectAfter ?? deadAfter) !== undefined;
+export function hasTimes(flags: TimeFlags): boolean {
+  const { interval, heartbeatInterval, suspectAfter, deadAfter } = flags;
+  return (interval ?? heartbeatInterval ?? suspectAfter ?? deadAfter) !== undefined;
 }
 
 export function timesOf(command: Command, flags: TimeFlags): Partial<HeartbeatConfig> {
@@ -35,9 +42,13 @@ export function timesOf(command: Command, flags: TimeFlags): Partial<HeartbeatCo
     exitWithUsageError(command, '--design', 'only heartbeat takes times here: use `sim sweep`');
   }
   const { interval = HEARTBEAT_DEFAULTS.gossipIntervalMs } = flags;
-  const { suspectAfter = Math.max(10 * interval, HEARTBEAT_DEFAULTS.failureTimeoutMs) } = flags;
+  const { heartbeatInterval = HEARTBEAT_DEFAULTS.heartbeatIntervalMs } = flags;
+  const silenceMs = Math.max(10 * interval, 5 * heartbeatInterval);
+  const { suspectAfter = Math.max(silenceMs, HEARTBEAT_DEFAULTS.failureTimeoutMs) } = flags;
   const { deadAfter = 2 * suspectAfter } = flags;
   if (interval < 10) exitWithUsageError(command, '--interval', 'give at least 10ms, such as 1s');
+  if (heartbeatInterval < 10 || heartbeatInterval > 3_600_000)
+    exitWithUsageError(command, '--heartbeat-interval', 'give 10ms to 1h, such as 1s');
   if (suspectAfter < 20)
     exitWithUsageError(command, '--suspect-after', 'give at least 20ms, such as 5s');
   if (deadAfter <= suspectAfter) {
@@ -49,6 +60,7 @@ export function timesOf(command: Command, flags: TimeFlags): Partial<HeartbeatCo
   }
   return {
     gossipIntervalMs: interval,
+    heartbeatIntervalMs: heartbeatInterval,
     failureTimeoutMs: suspectAfter,
     cleanupTimeoutMs: deadAfter,
   };

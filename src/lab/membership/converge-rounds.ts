@@ -5,6 +5,7 @@
 import { Xoshiro128, type Random } from '../../core/index.ts';
 import type { HeartbeatMode } from '../../systems/heartbeat/config.ts';
 import { TraceHash } from '../../sim/engine/trace-hash.ts';
+import { drawPeers } from './trial.ts';
 
 export interface ConvergeRoundsOptions {
   readonly mode: HeartbeatMode;
@@ -15,10 +16,20 @@ export interface ConvergeRoundsOptions {
   readonly seed: number;
 }
 
+/** Assumptions in which programs for this experiment differ. */
+interface Assumptions {
+  /** Number of random others that each node knows at first. Default: all know the first node. */
+  readonly peers?: number | undefined;
+  /** True if lists arrive at the end of the round, so that news travels one hop in a round. */
+  readonly isInStep?: boolean;
+  /** Number of complete lists that ends the run. Default: all. */
+  readonly completeMin?: number;
+}
+
 export interface ConvergeRoundsResult {
   /** False if some node did not know all others after {@link ROUNDS_MAX} rounds. */
   readonly converged: boolean;
-  /** Rounds that the median node had started when the last list was complete. */
+  /** Rounds that any node had begun when the last list was complete. */
   readonly rounds: number;
   /** The same with the share of the last round. */
   readonly time: number;
@@ -28,13 +39,12 @@ export interface ConvergeRoundsResult {
   readonly traceHash: string;
 }
 
-/** At first, each node knows itself and the first node. */
-export function convergeRounds(options: ConvergeRoundsOptions): ConvergeRoundsResult {
+export function convergeRounds(options: ConvergeRoundsOptions & Assumptions): ConvergeRoundsResult {
   return new MemberBits(options).run();
 }
 
 class MemberBits {
-  readonly #options: ConvergeRoundsOptions;
+  readonly #options: ConvergeRoundsOptions & Assumptions;
   readonly #random: Random;
   readonly #hash = new TraceHash();
   /** Bits for each node, `#words` words each. */
@@ -42,45 +52,52 @@ class MemberBits {
   readonly #words: number;
   /** Number of nodes that each node knows, itself included. */
   readonly #counts: Uint32Array;
+  /** Lists and their lengths as nodes send them. In step, copies from the start of the round. */
+  #sent: { readonly known: Uint32Array; readonly counts: Uint32Array };
   #complete = 0;
   #messages = 0;
   #entries = 0;
 
-  constructor(options: ConvergeRoundsOptions) {
-    const { nodes, seed } = options;
+  constructor(options: ConvergeRoundsOptions & Assumptions) {
+    const { nodes, peers, seed } = options;
     this.#options = options;
     this.#random = new Xoshiro128(seed, 'converge');
     this.#words = Math.ceil(nodes / 32);
     this.#known = new Uint32Array(nodes * this.#words);
     this.#counts = new Uint32Array(nodes);
+    this.#sent = { known: this.#known, counts: this.#counts };
+    const drawn = peers === undefined ? undefined : drawPeers(nodes, peers, seed);
     for (let node = 0; node < nodes; node++) {
-      this.#add(node, node);
-      if (node > 0) this.#add(node, 0);
+      for (const other of new Set([node, ...(drawn?.[node] ?? [0])])) this.#add(node, other);
     }
   }
 
   run(): ConvergeRoundsResult {
-    const { nodes } = this.#options;
+    const { nodes, isInStep = false } = this.#options;
     // Each node has its own phase, and gossips in the same order in each round.
     const phases = Float64Array.from({ length: nodes }, () => this.#random.float()).sort();
     const order = this.#randomOrder();
     for (let round = 0; round < ROUNDS_MAX; round++) {
+      if (isInStep) this.#sent = { known: this.#known.slice(), counts: this.#counts.slice() };
       for (let turn = 0; turn < nodes; turn++) {
-        if (this.#complete === nodes) return this.#result(round, turn, phases);
+        if (this.#isConverged) return this.#result(round, turn, phases);
         this.#gossip(order[turn]!);
       }
     }
     return this.#result(ROUNDS_MAX, 0, phases);
   }
 
+  get #isConverged(): boolean {
+    return this.#complete >= (this.#options.completeMin ?? this.#options.nodes);
+  }
+
   /** `turn`: number of nodes that have started the round after `round` rounds. */
   #result(round: number, turn: number, phases: Float64Array): ConvergeRoundsResult {
     const { nodes } = this.#options;
-    const hasMedianStarted = turn >= nodes - Math.floor((nodes - 1) / 2);
     const lastPhase = turn > 0 ? phases[turn - 1]! : round > 0 ? phases[nodes - 1]! - 1 : 0;
     return {
-      converged: this.#complete === nodes,
-      rounds: round + (hasMedianStarted ? 1 : 0),
+      converged: this.#isConverged,
+      rounds: round + (turn > 0 ? 1 : 0),
       time: round + lastPhase,
       messages: this.#messages,
       entries: this.#entries,
@@ -100,7 +117,7 @@ class MemberBits {
   /** Returns false if the message is lost. A request names only its sender. */
   #send(from: number, to: number, isRequest = false): boolean {
     this.#messages++;
-    this.#entries += isRequest ? 1 : this.#counts[from]!;
+    this.#entries += isRequest ? 1 : this.#sent.counts[from]!;
     if (this.#random.float() < this.#options.loss) return false;
     if (!isRequest) this.#merge(from, to);
     else if (!this.#knows(to, from)) this.#add(to, from);
@@ -108,13 +125,13 @@ class MemberBits {
   }
 
   #merge(from: number, to: number): void {
-    const known = this.#known;
+    const [known, sent] = [this.#known, this.#sent.known];
     if (this.#counts[to] === this.#options.nodes) return;
     const source = from * this.#words;
     const target = to * this.#words;
     let added = 0;
     for (let i = 0; i < this.#words; i++) {
-      const news = known[source + i]! & ~known[target + i]!;
+      const news = sent[source + i]! & ~known[target + i]!;
       if (news === 0) continue;
       known[target + i]! |= news;
       added += bitCount(news);
@@ -124,7 +141,7 @@ class MemberBits {
 
   #targetsOf(node: number): number[] {
     const { fanout, nodes } = this.#options;
-    const others = this.#counts[node]! - 1;
+    const others = this.#sent.counts[node]! - 1;
     if (others <= Math.max(fanout, nodes / SPARSE)) {
       const all = this.#othersOf(node);
       for (let i = 0; i < Math.min(fanout, others); i++) {
@@ -136,7 +153,11 @@ class MemberBits {
     const targets: number[] = [];
     while (targets.length < fanout) {
       const target = this.#random.below(nodes);
-      if (target !== node && this.#knows(node, target) && !targets.includes(target))
+      if (
+        target !== node &&
+        this.#knows(node, target, this.#sent.known) &&
+        !targets.includes(target)
+      )
         targets.push(target);
     }
     return targets;
@@ -145,7 +166,7 @@ class MemberBits {
   #othersOf(node: number): number[] {
     const others: number[] = [];
     for (let i = 0; i < this.#words; i++) {
-      let bits = this.#known[node * this.#words + i]!;
+      let bits = this.#sent.known[node * this.#words + i]!;
       while (bits !== 0) {
         const bit = 31 - Math.clz32(bits);
         bits ^= 1 << bit;
@@ -155,8 +176,8 @@ class MemberBits {
     return others;
   }
 
-  #knows(node: number, other: number): boolean {
-    return ((this.#known[node * this.#words + (other >>> 5)]! >>> (other & 31)) & 1) === 1;
+  #knows(node: number, other: number, known = this.#known): boolean {
+    return ((known[node * this.#words + (other >>> 5)]! >>> (other & 31)) & 1) === 1;
   }
 
   #add(node: number, other: number): void {

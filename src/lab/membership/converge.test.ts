@@ -43,3 +43,14 @@ test('losses slow down the gossip, not the first contact', () => {
     expect(rounds).toBeLessThanOrEqual(10);
   }
 });
+
+test('a begun round counts', () => {
+  for (let seed = 1; seed <= 30; seed++) {
+    const small = { ...textbook, nodes: 5, fanout: 5, seed };
+    const { rounds, timeMs } = converge({ ...small, peers: 2, mode: 'push' });
+    // The last packet travels for up to 20 ms.
+    expect(rounds).toBeGreaterThanOrEqual(Math.max(1, (timeMs! - 20) / 500));
+    expect(rounds).toBeLessThanOrEqual(Math.ceil(timeMs! / 500));
+    expect(converge({ ...small, design: 'hearsay', nodes: 2 }).rounds).toBeGreaterThan(0);
+  }
+});

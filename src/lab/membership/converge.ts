@@ -34,7 +34,7 @@ export interface ConvergeResult {
   readonly seed: number;
   /** True if every member list was complete within 240 rounds, by default two minutes. */
   readonly converged: boolean;
-  /** Number of rounds that the median node had started when the last list was complete. */
+  /** Rounds until the last list was complete. A round counts as soon as one node has begun it. */
   readonly rounds: number | null;
   readonly timeMs: number | null;
   readonly messagesPerNode: number;
@@ -69,7 +69,7 @@ export function converge(options: ConvergeOptions): ConvergeResult {
     loss,
     seed,
     converged,
-    rounds: converged ? medianRounds(trial) : null,
+    rounds: converged ? begunRounds(trial) : null,
     timeMs: converged ? milliseconds(trial.elapsedMs) : null,
     messagesPerNode: (counters.packets + counters.streamMessages) / nodes,
     bytesPerNode: counters.bytes / nodes,
@@ -112,8 +112,8 @@ function untilComplete(trial: Trial, waitMs: number): boolean {
   return trial.runUntil(() => incomplete.size === 0, waitMs);
 }
 
-function medianRounds(trial: Trial): number {
+/** A join over TCP can end before any timer fires. It still takes a part of the first round. */
+function begunRounds(trial: Trial): number {
   const rounds = Array.from({ length: trial.size }, (_, node) => trial.rounds(node));
-  rounds.sort((a, b) => a - b);
-  return rounds[Math.floor((trial.size - 1) / 2)]!;
+  return rounds.reduce((a, b) => Math.max(a, b), trial.elapsedMs > 0 ? 1 : 0);
 }

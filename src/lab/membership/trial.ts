@@ -219,7 +219,8 @@ class ProtocolTrial<
   }
 }
 
-function drawPeers(nodes: number, peers: number, seed: number): number[][] {
+/** Draws the others that each node knows at the start. */
+export function drawPeers(nodes: number, peers: number, seed: number): number[][] {
   const random = new Xoshiro128(seed, 'peers');
   const all = Array.from({ length: nodes }, (_, node) => node);
   return all.map((node) => randomSample(all.toSpliced(node, 1), peers, random));

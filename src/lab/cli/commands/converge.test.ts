@@ -55,3 +55,39 @@ test('the sentence of converge agrees with its table if a run does not converge'
   const [, rounds] = /^ +10 +3 +([\d.]+) .* 1 of 5/m.exec(out)!;
   expect(out.replaceAll('\n', ' ')).toContain(`10 nodes ${rounds}. 1 of 10 runs did not converge`);
 });
+
+test('--classic writes one row for each size and fanout, with the means of its runs', async () => {
+  const file = scratch()('classic.csv');
+  const { out } = await hearsay('sim', 'converge', '--classic', '--json', '--csv', file);
+  const runs = (JSON.parse(out) as ConvergeResult[]).slice(0, 5);
+  const setting = { design: 'heartbeat', mode: 'push', nodes: 5, fanout: 2, peers: 2 } as const;
+  expect(runs[0]).toEqual(converge({ ...setting, loss: 0, seed: 1 }));
+  const [head, ...rows] = readFileSync(file, 'utf8').trimEnd().split('\n');
+  expect(head).toBe(
+    'num_agents,gossip_fanout,converged_rounds,converged_time_s,max_rounds_reached',
+  );
+  expect(rows).toHaveLength(15);
+  const mean = (key: 'rounds' | 'timeMs') => runs.reduce((sum, run) => sum + run[key]!, 0) / 5;
+  expect(rows[0]).toBe(
+    `5,2,${mean('rounds').toFixed(1)},${(mean('timeMs') / 1000).toFixed(2)},false`,
+  );
+});
+
+test('other flags change --classic, and islands reach the maximum of rounds', async () => {
+  const run = (flags: string) => hearsay(...`sim converge --classic ${flags}`.split(' '));
+  expect((await run('--nodes 10 --fanout 3 --peers 1')).out).toMatch(/^ +10 +3 .* true$/m);
+  expect((await run('--design serf')).code).toBe(2);
+  expect((await run('--heartbeat-interval 1ms')).code).toBe(2);
+  const events = async (time: string): Promise<number> =>
+    JSON.parse((await run(`--nodes 5 --json --heartbeat-interval ${time}`)).out)[0].events;
+  expect(await events('10ms')).toBeGreaterThan(2 * (await events('1s')));
+});
+
+test.each([
+  ['--fanout 3', true],
+  ['--fanout 3,5', true],
+  ['--mode push', false],
+])('with %s, the output explains a mode that it chose: %s', async (flags, isChosen) => {
+  const { out } = await hearsay(...`sim converge --nodes 5 ${flags}`.split(' '));
+  expect(out.includes('--mode')).toBe(isChosen);
+});

@@ -7,10 +7,12 @@ import { convergeChart } from '../charts/converge-chart.ts';
 import { addOutputFlags, checkOutputFlags, writeResultFiles } from '../result-files.ts';
 import type { OutputFlags } from '../result-files.ts';
 import type { ResultReport } from '../html-report.ts';
-import { integerBetween, listOf } from '../../../cli/flags.ts';
+import { exitWithUsageError, integerBetween, listOf } from '../../../cli/flags.ts';
 import { HEARTBEAT_MODES } from '../../../systems/heartbeat/config.ts';
 import type { HeartbeatConfig, HeartbeatMode } from '../../../systems/heartbeat/config.ts';
 import { convergeSummary, convergeTableText, convergeText } from '../text/converge-text.ts';
+import { classicRows, classicText } from '../text/classic-text.ts';
+import { wrapped } from '../text/results.ts';
 import type { SimTexts } from '../text/english.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
 import { writeError, writeJson, writeText } from '../../../cli/output.ts';
@@ -27,6 +29,7 @@ interface ConvergeFlags extends Omit<CommonFlags, 'nodes'>, OutputFlags, TimeFla
   readonly fanout?: readonly number[];
   readonly mode?: readonly HeartbeatMode[];
   readonly peers?: number;
+  readonly classic?: boolean;
 }
 
 /** The default table: two seconds of computation. */
@@ -38,6 +41,8 @@ const TABLE = {
 };
 /** The same for a simulated protocol, which takes longer. */
 const SIMULATED_TABLE = { nodes: [5, 10, 20, 50, 100], fanout: [2, 3, 5], runs: 5 };
+/** The experiment with which introductions to gossip begin. */
+const CLASSIC = { ...SIMULATED_TABLE, peers: 2, mode: ['push'] } as const;
 
 const NODES_DEFAULT = 100;
 const FANOUT_DEFAULT = 3;
@@ -48,8 +53,12 @@ loss rates, from a model of the heartbeat protocol. With sizes, fanouts, peers,
 times, several modes or another protocol, it simulates every message. The mode
 is push in a table, and push-pull for one setting.
 
+--classic stands for --nodes 5,10,20,50,100 --fanout 2,3,5 --peers 2 --mode push
+--runs 5, and each of these flags changes it. Its table and CSV have one row for
+each size and fanout; --json has every run.
+
 Examples:
-  hearsay sim converge --nodes 5,10,20,50,100 --fanout 2,3,5 --csv table.csv
+  hearsay sim converge --classic --csv table.csv
   hearsay sim converge --nodes 10,100 --mode push,pull,push-pull --peers 2
   hearsay sim converge --nodes 100 --fanout 3 --mode push --runs 20
   hearsay sim converge --design hearsay --nodes 200 --loss 5% --json`;
@@ -60,6 +69,7 @@ export function registerConverge(sim: Command): void {
   );
   const command = addOutputFlags(addCommonFlags(sim.command('converge'), sizes))
     .description('measure the time until all nodes of a new cluster know each other')
+    .option('--classic', 'the classic experiment: agents with heartbeat tables')
     .option('--fanout <k,…>', 'contacts of a node in each round', listOf(integerBetween(1, 64)))
     .option(
       '--peers <k>',
@@ -69,30 +79,52 @@ export function registerConverge(sim: Command): void {
   addTimeFlags(command)
     .option('--mode <mode,…>', HEARTBEAT_MODES.join(', '), listOf(parseMode))
     .addHelpText('after', EXAMPLES)
-    .action(async (flags: ConvergeFlags) => {
-      checkOutputFlags(command, flags);
-      const hasLoss = command.getOptionValueSource('loss') !== 'default';
-      const times = timesOf(command, flags);
-      const plan = isModelled(flags) ? [] : plannedRuns(flags, times);
-      checkCost(command, plan.map(convergeCost));
-      const results = isModelled(flags)
-        ? runAll(plannedEstimates(flags, hasLoss), estimateConverge)
-        : runAll(plan, converge);
-      const texts = SIM_TEXTS[flags.lang];
-      const text = isModelled(flags)
-        ? convergeTableText(results, texts)
-        : convergeText(results, texts, flags.peers);
-      if (flags.json === true)
-        writeJson(flags.runs === undefined && results.length === 1 ? results[0] : results, 2);
-      else writeText(text);
-      const rows = results.map((run) => ({
+    .action((flags: ConvergeFlags) =>
+      measure(command, flags.classic === true ? { ...CLASSIC, ...flags } : flags),
+    );
+}
+
+async function measure(command: Command, flags: ConvergeFlags): Promise<void> {
+  const { classic = false, design, peers } = flags;
+  checkOutputFlags(command, flags);
+  if (classic && design !== 'heartbeat')
+    exitWithUsageError(command, '--classic', 'it runs the design heartbeat: leave out --design');
+  const hasLoss = command.getOptionValueSource('loss') !== 'default';
+  const times = timesOf(command, flags);
+  const intervalMs = roundMs(design, times);
+  const plan = isModelled(flags) ? [] : plannedRuns(flags, times);
+  checkCost(command, plan.map(convergeCost));
+  const results = isModelled(flags)
+    ? runAll(plannedEstimates(flags, hasLoss), estimateConverge)
+    : runAll(plan, converge);
+  const text = textOf(results, flags, intervalMs);
+  if (flags.json === true)
+    writeJson(flags.runs === undefined && results.length === 1 ? results[0] : results, 2);
+  else writeText(text);
+  const rows = classic
+    ? classicRows(results)
+    : results.map((run) => ({
         ...run,
         seconds: run.timeMs && Math.round(run.timeMs) / 1000,
-        peers: flags.peers ?? null,
-        intervalMs: roundMs(flags.design, times),
+        peers: peers ?? null,
+        intervalMs,
       }));
-      await writeResultFiles(command, flags, rows, () => reportOf(results, text, texts));
-    });
+  await writeResultFiles(command, flags, rows, () =>
+    reportOf(results, text, SIM_TEXTS[flags.lang]),
+  );
+}
+
+function textOf(
+  results: readonly ConvergeResult[],
+  flags: ConvergeFlags,
+  intervalMs: number,
+): string {
+  const texts = SIM_TEXTS[flags.lang];
+  if (isModelled(flags)) return convergeTableText(results, texts);
+  if (flags.classic === true) return classicText(results, texts, flags.peers, intervalMs);
+  const { mode } = results[0]!;
+  const why = flags.mode === undefined && mode !== null ? texts.converge.defaultMode(mode) : '';
+  return convergeText(results, texts, flags.peers) + wrapped(why);
 }
 
 /** The length of a round. Redis has no option for it, and counts seconds. */

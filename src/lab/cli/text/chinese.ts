@@ -169,6 +169,22 @@ export const chinese: SimTexts = {
       peers === undefined
         ? '开始时，大家只认识同一个种子节点。'
         : `开始时，每个节点最多认识 ${peers} 个随机节点。`,
+    columns:
+      '只要有一个节点开始了某一轮，这一轮就计入。“消息/节点”和“kB/节点”是每个节点到结束时的发送量。',
+    defaultMode: (mode) =>
+      mode === 'push'
+        ? '给出多个节点数或扇出时，默认模式是推（push）：接收方不回复。' +
+          '只有一种设置时默认用更快的推拉（push-pull）。可用 --mode 指定。'
+        : '只有一种节点数和扇出时，默认模式是推拉（push-pull）：接收方回复自己的列表。' +
+          '有多种设置时默认用较慢的推（push）。可用 --mode 指定。',
+    classic: {
+      head: (mode, roundMs, percent) =>
+        `各节点每 ${roundMs} 毫秒传播一次心跳表（${mode}，丢失 ${percent}）。`,
+      columns:
+        'num_agents 是节点数，gossip_fanout 是每个节点每轮联系的节点数。converged_rounds 和 ' +
+        'converged_time_s 是每张表都列出全部节点所需的平均轮数和秒数，已开始的一轮也计入。' +
+        '若某次运行 240 轮后仍未收敛，max_rounds_reached 为 true。',
+    },
     spread: (runs) => `数值为 ${runs} 次运行的平均值 ± 标准差。`,
     summary: ({ fanout, small, large, lossy, pushPull, failed }) =>
       [
@@ -177,7 +193,9 @@ export const chinese: SimTexts = {
         pushPull && `如果接收方也回复自己的列表（--mode push-pull），只需 ${pushPull} 轮。`,
         lossy &&
           `丢失 ${lossy.percent} 的消息时，${(large ?? small).rounds} 轮变为 ${lossy.rounds} 轮。`,
-        failed && `${failed} 次运行未收敛，只计入开销：可增大 --peers 或 --suspect-after。`,
+        failed &&
+          `${failed} 次运行未收敛，只计入开销。互不认识的几组节点永远不会相遇，` +
+            '久无消息的成员会被移除：可增大 --peers 或 --suspect-after。',
       ].join(''),
     chart: {
       title: '所有节点互相认识需要多少轮',

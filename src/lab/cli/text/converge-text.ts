@@ -26,7 +26,13 @@ export function convergeText(
       return `${wrapped(head)}\n${alignedTable(rows)}`;
     },
   );
-  const summary = wrapped(texts.converge.start(peers)) + wrapped(convergeSummary(results, texts));
+  const summary = [
+    texts.converge.start(peers),
+    texts.converge.columns,
+    convergeSummary(results, texts),
+  ]
+    .map(wrapped)
+    .join('');
   return protocolHint(design, texts) + tables.join('\n') + runLabel(results, texts) + summary;
 }
 

@@ -184,6 +184,23 @@ export const english = {
       peers === undefined
         ? 'At first, all know one seed node.'
         : `At first, each node knows up to ${counted(peers, 'other')}, drawn at random.`,
+    columns:
+      'A round counts as soon as one node has begun it. "msgs/node" and "kB/node" are what a ' +
+      'node sent until the end.',
+    defaultMode: (mode: HeartbeatMode): string =>
+      mode === 'push'
+        ? 'The mode is push, the default for several sizes or fanouts: receivers do not answer. ' +
+          'A single setting uses push-pull, which is faster. Choose with --mode.'
+        : 'The mode is push-pull, the default for one size and fanout: receivers answer with ' +
+          'their lists. Several settings use push, which is slower. Choose with --mode.',
+    classic: {
+      head: (mode: HeartbeatMode, roundMs: number, percent: string) =>
+        `Agents gossip their heartbeat tables every ${roundMs} ms (${mode}, ${percent} lost).`,
+      columns:
+        'gossip_fanout is the number of others that an agent contacts in a round. Rounds and ' +
+        'seconds are means, until every table lists every agent; a begun round counts. ' +
+        'max_rounds_reached is true if a run had not converged after 240 rounds.',
+    },
     spread: (runs: number) => `Mean ± deviation of ${runs} runs.`,
     summary: ({ fanout, small, large, lossy, pushPull, failed }: ConvergeFacts) =>
       [
@@ -194,7 +211,8 @@ export const english = {
         lossy &&
           ` A loss of ${lossy.percent} turns ${(large ?? small).rounds} into ${lossy.rounds}.`,
         failed &&
-          ` ${failed} runs did not converge, and count only for the costs: ` +
+          ` ${failed} runs did not converge, and count only for the costs. ` +
+            'Groups that know nobody outside never meet, and silent members are dropped: ' +
             'try more --peers or a longer --suspect-after.',
       ].join(''),
     chart: {
