@@ -14,10 +14,11 @@ const LABELS = {
     down: 'down',
     cutOff: 'cut off',
     running: 'running',
+    calm: 'running, has noticed no crash',
     suspects: 'suspects the crash',
     knows: 'knows of the crash',
-    suspected: 'suspected by others',
-    dead: 'listed as dead by others',
+    suspected: 'running, but suspected',
+    dead: 'running, but listed as dead',
     suspectedBy: (count: number) => `suspected by ${count}`,
     deadBy: (count: number) => `listed as dead by ${count}`,
   },
@@ -28,10 +29,11 @@ const LABELS = {
     down: '已停机',
     cutOff: '已隔离',
     running: '运行中',
+    calm: '运行中，未察觉崩溃',
     suspects: '怀疑有崩溃',
     knows: '已得知崩溃',
-    suspected: '被其他节点怀疑',
-    dead: '被其他节点判定为死亡',
+    suspected: '仍在运行，却被怀疑',
+    dead: '仍在运行，却被判定死亡',
     suspectedBy: (count: number) => `${count} 个节点怀疑它`,
     deadBy: (count: number) => `${count} 个节点判定它死亡`,
   },
@@ -57,7 +59,7 @@ function memberLooks(labels: Labels): NodeLook[] {
     { label: labels.down, colour: 'dead', shape: 'cross' },
     { label: labels.suspects, colour: 'suspect', shape: 'half' },
     { label: labels.knows, colour: 'accent', shape: 'disc' },
-    { label: labels.running, colour: 'alive', shape: 'ring' },
+    { label: labels.calm, colour: 'alive', shape: 'ring' },
     { label: labels.suspected, colour: 'suspect', shape: 'triangle' },
     { label: labels.dead, colour: 'dead', shape: 'square' },
     ...['quiet', 'suspect', 'dead'].map((colour): NodeLook => ({
@@ -78,10 +80,20 @@ export function legendOf(question: Question, language: Language): readonly NodeL
   return looksOf(question, language).slice(0, Look.Paused + 1);
 }
 
-/** Returns the number of nodes for each look of the legend. */
+/** Counts the nodes to which each label of the legend applies; 0 if none has its look. */
 export function legendCounts(frame: Frame): readonly number[] {
   const counts = Array.from({ length: Look.Paused + 1 }, () => 0);
-  for (const look of statesOf(frame)) counts[Math.min(look, Look.Paused)]!++;
+  const states = statesOf(frame);
+  for (const look of states) counts[Math.min(look, Look.Paused)]!++;
+  if (frame.question === 'news') return counts;
+  // A node that others accuse shows only that, but more labels apply to it.
+  for (const [node, look] of states.entries()) {
+    if (look <= Look.Running || look >= Look.Paused) continue;
+    const [, suspects, dead, ofCrashed] = valuesOf(frame.values, node);
+    const hidden: number[] = [[Look.Running, Look.Suspects, Look.Knows][ofCrashed]!];
+    if (suspects > 0 && dead > 0) hidden.push(Look.Running + ListedAs.Suspect);
+    for (const other of hidden) if (counts[other]! > 0) counts[other]!++;
+  }
   return counts;
 }
 
@@ -114,7 +126,7 @@ export function describeNode(
   if (isCutOff) parts.push(labels.cutOff);
   if (suspects > 0) parts.push(labels.suspectedBy(suspects));
   if (dead > 0) parts.push(labels.deadBy(dead));
-  return `n${node}: ${parts.join(', ')}`;
+  return language === 'zh' ? `n${node}：${parts.join('，')}` : `n${node}: ${parts.join(', ')}`;
 }
 
 /** State, how many suspect it and list it as dead, and how it lists the crashed node. */

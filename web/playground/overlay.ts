@@ -1,115 +1,197 @@
 /** Drawings over the nodes: names, packets, and the mark of a crash. */
+import { packetLabel } from '../../src/lab/playground/packet-label.ts';
 import type { Packet } from '../../src/lab/playground/packet-log.ts';
+import type { Wording } from '../../src/lab/playground/packet-words.ts';
 import type { Surface } from '../shared/node-field.tsx';
 import { colour } from '../shared/theme.ts';
+import {
+  gapBetween,
+  LABEL_HEIGHT,
+  LabelPlaces,
+  squareAt,
+  type Box,
+  type Point,
+} from './label-places.ts';
 
-type Point = readonly [x: number, y: number];
+export interface Scene {
+  readonly ms: number;
+  /** Number of nodes that show their name: all or none. */
+  readonly named: number;
+  readonly crash: { readonly node: number; readonly text: string } | undefined;
+  readonly packets: readonly Packet[];
+  readonly opened: Packet | undefined;
+  readonly wording: Wording;
+  /** The word for a lost packet. */
+  readonly lost: string;
+}
+
+/** The dot or the label of a packet. */
+export interface PacketTarget {
+  readonly packet: Packet;
+  readonly box: Box;
+}
+
+interface Tag {
+  readonly text: string;
+  readonly colourName: string;
+  readonly isFilled: boolean;
+}
+
+/** A packet at one moment. */
+interface Flight extends Tag {
+  readonly packet: Packet;
+  readonly start: Point;
+  readonly at: Point;
+  readonly end: Point;
+  readonly opacity: number;
+}
 
 /** Part of its time after which a lost packet stops and fades. */
 const LOST_AT = 0.4;
-/** In CSS pixels. */
-const TAG_HEIGHT = 18;
+/** CSS pixels by which a finger can miss a packet. */
+const REACH = 14;
+/** CSS pixels beside the text of a label, on both sides together. */
+const PADDING = 12;
 
-export function drawNames(surface: Surface, nodes: number): void {
+/** Draws each packet as a dot on its way, then the labels that have room, the important first. */
+export function drawScene(surface: Surface, scene: Scene): readonly PacketTarget[] {
+  const { centreOf, context, hint, nodeRadius } = surface;
+  const isOpened = ({ packet }: Flight): boolean => packet.id === scene.opened?.id;
+  const rank = (flight: Flight): number =>
+    isOpened(flight) ? -1 : Number(flight.colourName === 'quiet');
+  const flights = scene.packets
+    .map((packet) => flightOf(surface, packet, scene))
+    .toSorted((a, b) => rank(a) - rank(b));
+  for (const flight of flights) drawFlight(context, flight, isOpened(flight));
+  context.globalAlpha = 1;
+
+  const nodes = Array.from({ length: scene.named }, (_, node) => node);
+  const places = new LabelPlaces(
+    surface,
+    nodes.map((node) => squareAt(centreOf(node), 2 * nodeRadius)),
+  );
+  drawNames(
+    surface,
+    places,
+    nodes.filter((node) => node !== scene.crash?.node),
+  );
+  setFont(context, '12px');
+  if (scene.crash !== undefined) drawCrash(surface, places, scene.crash.node, scene.crash.text);
+  if (hint !== undefined) {
+    const tag = { text: hint.text, colourName: 'text', isFilled: true };
+    drawTag(context, places, tag, inwards(surface, centreOf(hint.node)));
+  }
+
+  const targets = flights.map(({ at, packet }) => ({ packet, box: squareAt(at, 0) }));
+  for (const flight of flights) {
+    const { at, opacity, packet } = flight;
+    context.globalAlpha = opacity;
+    const [x, y] = at;
+    const near: Point[] = [at, [x, y - 14], [x, y + 14]];
+    const box = drawTag(
+      context,
+      places,
+      flight,
+      isOpened(flight) ? [...near, ...inwards(surface, at)] : near,
+    );
+    if (box !== undefined) targets.push({ packet, box });
+  }
+  context.globalAlpha = 1;
+  return targets;
+}
+
+/** Returns the packet at a point, or the nearest one within reach. */
+export function packetAt(targets: readonly PacketTarget[], point: Point): Packet | undefined {
+  const gap = ({ box }: PacketTarget): number => gapBetween(box, squareAt(point, 0));
+  return targets.filter((target) => gap(target) <= REACH).toSorted((a, b) => gap(a) - gap(b))[0]
+    ?.packet;
+}
+
+function drawNames(surface: Surface, places: LabelPlaces, nodes: readonly number[]): void {
   const { context } = surface;
   setFont(context, 'bold 14px');
   context.fillStyle = colour('text');
-  for (let node = 0; node < nodes; node++) context.fillText(`n${node}`, ...beside(surface, node));
+  for (const node of nodes) {
+    const { width } = context.measureText(`n${node}`);
+    const box = places.take(width, beside(surface, node, width));
+    if (box !== undefined) context.fillText(`n${node}`, box.x, box.y);
+  }
 }
 
 /** Draws a halo that is large even around a tiny node, and a text in the place of its name. */
-export function drawCrash(surface: Surface, node: number, text: string): void {
+function drawCrash(surface: Surface, places: LabelPlaces, node: number, text: string): void {
   const { centreOf, context, nodeRadius } = surface;
   context.beginPath();
   context.arc(...centreOf(node), Math.max(14, nodeRadius + 6), 0, 2 * Math.PI);
   context.strokeStyle = colour('dead');
   context.lineWidth = 3;
   context.stroke();
-  drawTag(context, boxOf(surface, beside(surface, node), text), text, 'dead', true);
+  const centres = beside(surface, node, context.measureText(text).width + PADDING);
+  drawTag(context, places, { text, colourName: 'dead', isFilled: true }, centres);
 }
 
-/** Draws each packet as a dot on its way, then the labels that have room, the important first. */
-export function drawPackets(
-  surface: Surface,
-  packets: readonly Packet[],
-  ms: number,
-  lost: string,
-): void {
-  const { context } = surface;
-  const flights = packets
-    .map((packet) => flightOf(surface, packet, ms, lost))
-    .toSorted((a, b) => Number(a.colourName === 'quiet') - Number(b.colourName === 'quiet'));
-  for (const { at, colourName, end, opacity, start } of flights) {
-    context.strokeStyle = colour(colourName);
-    context.globalAlpha = 0.7 * opacity;
-    drawLine(context, start, at, []);
-    drawLine(context, end, at, [2, 5]);
-    context.fillStyle = colour(colourName);
-    context.beginPath();
-    context.arc(...at, 4, 0, 2 * Math.PI);
-    context.fill();
-  }
-  const taken: Box[] = [];
-  for (const { at, colourName, isFilled, opacity, text } of flights) {
-    const box = boxOf(surface, at, text);
-    if (taken.some((other) => overlap(box, other))) continue;
-    taken.push(box);
-    context.globalAlpha = opacity;
-    drawTag(context, box, text, colourName, isFilled);
-  }
-  context.globalAlpha = 1;
+function drawFlight(context: CanvasRenderingContext2D, flight: Flight, isOpened: boolean): void {
+  const { at, colourName, end, opacity, start } = flight;
+  context.strokeStyle = colour(colourName);
+  context.lineWidth = isOpened ? 3 : 1.5;
+  context.globalAlpha = 0.7 * opacity;
+  drawLine(context, start, at, []);
+  drawLine(context, end, at, [2, 5]);
+  context.fillStyle = colour(colourName);
+  context.beginPath();
+  context.arc(...at, isOpened ? 6 : 4, 0, 2 * Math.PI);
+  context.fill();
 }
 
-/** A packet at one moment. */
-interface Flight {
-  readonly start: Point;
-  readonly at: Point;
-  readonly end: Point;
-  readonly text: string;
-  readonly colourName: string;
-  readonly isFilled: boolean;
-  readonly opacity: number;
-}
-
-function flightOf(
-  { centreOf, nodeRadius }: Surface,
-  packet: Packet,
-  ms: number,
-  lost: string,
-): Flight {
-  const { endMs, isLost, label, sentMs, tells } = packet;
+function flightOf({ centreOf, nodeRadius }: Surface, packet: Packet, scene: Scene): Flight {
+  const { endMs, id, isLost, isStreamed, sentMs } = packet;
   const [from, to] = [centreOf(packet.from), centreOf(packet.to)];
   const rim = Math.min(0.5, (nodeRadius + 3) / Math.hypot(to[0] - from[0], to[1] - from[1]));
   const [start, end] = [between(from, to, rim), between(to, from, rim)];
-  const part = (ms - sentMs) / (endMs - sentMs);
-  if (isLost && part > LOST_AT) {
-    const opacity = 1 - ((part - LOST_AT) / (1 - LOST_AT)) ** 3;
-    const at = between(start, end, LOST_AT);
-    return {
-      start,
-      at,
-      end,
-      text: `✕ ${lost}: ${label}`,
-      colourName: 'dead',
-      isFilled: false,
-      opacity,
-    };
-  }
-  const colourName = tells === 'news' ? 'accent' : (tells ?? 'quiet');
-  const at = between(start, end, part);
-  return { start, at, end, text: label, colourName, isFilled: tells !== undefined, opacity: 1 };
+  const part = (scene.ms - sentMs) / (endMs - sentMs);
+  const { label, tells } = packetLabel(packet, scene.wording);
+  const hasStopped = isLost && part > LOST_AT;
+  const isOpened = scene.opened?.id === id;
+  const fading = hasStopped ? 1 - ((part - LOST_AT) / (1 - LOST_AT)) ** 3 : 1;
+  const opacity = scene.opened === undefined ? fading : isOpened ? 1 : 0.4 * fading;
+  const way = { packet, start, end, opacity, at: between(start, end, hasStopped ? LOST_AT : part) };
+  if (hasStopped)
+    return { ...way, text: `✕ ${scene.lost}: ${label}`, colourName: 'dead', isFilled: false };
+  // TCP is worth a word only in a system that also uses UDP.
+  const text =
+    isStreamed && ['hearsay', 'serf'].includes(scene.wording.design) ? `TCP ${label}` : label;
+  const colourName = tells === 'news' ? 'accent' : (tells ?? (isOpened ? 'text' : 'quiet'));
+  return { ...way, text, colourName, isFilled: colourName !== 'quiet' };
 }
 
 function between([x, y]: Point, [toX, toY]: Point, part: number): Point {
   return [x + (toX - x) * part, y + (toY - y) * part];
 }
 
-/** Above or below a node: outwards, if the picture has room there. */
-function beside({ centreOf, height, nodeRadius }: Surface, node: number): Point {
+/** Centres for a label of a node, the outer ones first. */
+function beside(surface: Surface, node: number, labelWidth: number): readonly Point[] {
+  const { centreOf, height, nodeRadius, width } = surface;
   const [x, y] = centreOf(node);
-  const outwards = (y < height / 2 ? -1 : 1) * (Math.max(8, nodeRadius) + 15);
-  const hasRoom = Math.abs(y + outwards - height / 2) <= (height - TAG_HEIGHT) / 2;
-  return [x, hasRoom ? y + outwards : y - outwards];
+  const radius = Math.max(8, nodeRadius);
+  const dx = (x < width / 2 ? -1 : 1) * (radius + 7 + labelWidth / 2);
+  const dy = (y < height / 2 ? -1 : 1) * (radius + 15);
+  const around: Point[] = [
+    [x, y + dy],
+    [x + dx / 2, y + dy],
+    [x + dx, y],
+    [x - dx, y],
+    [x, y - dy],
+  ];
+  // Above or below a node at the side, a name would stand close to the neighbour.
+  if (Math.abs(y - height / 2) < height / 5) around.unshift([x + dx, y], [x - dx, y]);
+  const fits = ([, top]: Point): boolean =>
+    Math.abs(top - height / 2) <= (height - LABEL_HEIGHT) / 2;
+  return [...around.filter(fits), ...inwards(surface, [x, y])];
+}
+
+/** Centres from a point to the middle of the picture and a little beyond. */
+function inwards({ height, width }: Surface, from: Point): readonly Point[] {
+  return Array.from({ length: 14 }, (_, i) => between(from, [width / 2, height / 2], (i + 1) / 10));
 }
 
 function drawLine(
@@ -118,7 +200,6 @@ function drawLine(
   to: Point,
   dashes: number[],
 ): void {
-  context.lineWidth = 1.5;
   context.setLineDash(dashes);
   context.beginPath();
   context.moveTo(...from);
@@ -127,40 +208,26 @@ function drawLine(
   context.setLineDash([]);
 }
 
-/** Centre and half the width of a label. */
-interface Box {
-  readonly x: number;
-  readonly y: number;
-  readonly half: number;
-}
-
-/** Sets the font of labels, and returns a place inside the picture. */
-function boxOf({ context, width }: Surface, [x, y]: Point, text: string): Box {
-  setFont(context, '12px');
-  const half = context.measureText(text).width / 2 + 6;
-  return { x: Math.max(half + 1, Math.min(x, width - half - 1)), y, half };
-}
-
-function overlap(a: Box, b: Box): boolean {
-  return Math.abs(a.x - b.x) < a.half + b.half && Math.abs(a.y - b.y) < TAG_HEIGHT;
-}
-
+/** Draws a label at the first of the centres that has room, if any has. */
 function drawTag(
   context: CanvasRenderingContext2D,
-  { half, x, y }: Box,
-  text: string,
-  colourName: string,
-  isFilled: boolean,
-): void {
+  places: LabelPlaces,
+  { colourName, isFilled, text }: Tag,
+  centres: readonly Point[],
+): Box | undefined {
+  const box = places.take(context.measureText(text).width + PADDING, centres);
+  if (box === undefined) return undefined;
+  const { height, width, x, y } = box;
   context.beginPath();
-  context.roundRect(x - half, y - TAG_HEIGHT / 2, 2 * half, TAG_HEIGHT, 5);
+  context.roundRect(x - width / 2, y - height / 2, width, height, 5);
   context.fillStyle = colour(isFilled ? colourName : 'panel');
   context.strokeStyle = colour(isFilled ? 'panel' : colourName);
   context.lineWidth = 1;
   context.fill();
   context.stroke();
   context.fillStyle = colour(isFilled ? 'panel' : colourName);
-  context.fillText(text, x, y + 1);
+  context.fillText(text, x, y + 1, width - 2);
+  return box;
 }
 
 function setFont(context: CanvasRenderingContext2D, size: string): void {

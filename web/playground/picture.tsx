@@ -1,10 +1,15 @@
 import type { JSX } from 'preact';
-import { useMemo } from 'preact/hooks';
+import { useMemo, useRef } from 'preact/hooks';
 import { NodeState } from '../../src/lab/playground/node-history.ts';
+import { isCloseUp } from '../../src/lab/playground/settings.ts';
 import { language, textsOf } from '../shared/language.ts';
 import { NodeField, type NodeFieldProps } from '../shared/node-field.tsx';
-import { describeNode, looksOf, statesOf } from './node-looks.ts';
-import { drawCrash, drawNames, drawPackets } from './overlay.ts';
+import { NodeLegend } from '../shared/node-legend.tsx';
+import { RecordTables } from './member-table.tsx';
+import { describeNode, legendCounts, looksOf, statesOf } from './node-looks.ts';
+import { closeOnEscape, closePacket, NextPacket, openedIn, openPacket } from './opened-packet.tsx';
+import { drawScene, packetAt, type PacketTarget } from './overlay.ts';
+import './picture.css';
 import {
   nodesCutOff,
   secondsUntilKnown,
@@ -13,8 +18,8 @@ import {
   shownRuns,
   type ShownRun,
 } from './playground.ts';
+import { wordingOf } from './row-table.tsx';
 import { runTitle } from './titles.ts';
-import type { Frame } from './worker-messages.ts';
 
 const TEXTS = {
   en: {
@@ -44,17 +49,23 @@ const TEXTS = {
 /** Pictures of one run, or of two beside each other. */
 export function Pictures(): JSX.Element {
   const runs = shownRuns.value;
+  const { settings } = runs[0]!;
+  const isClose = isCloseUp(settings);
   return (
-    <div class="pictures">
-      {runs.map((run, i) => (
-        <figure key={i}>
-          <figcaption>
-            {runs.length > 1 && <span>{captionOf(run)}</span>}
-            <Round run={run} />
-          </figcaption>
-          <Picture run={run} />
-        </figure>
-      ))}
+    <div class="scene" onKeyDown={closeOnEscape}>
+      <div class="pictures">
+        {runs.map((run, i) => (
+          <figure key={i}>
+            <figcaption>
+              {runs.length > 1 && <span class="run-title">{captionOf(run)}</span>}
+              <Round run={run} />
+              {isClose && <NextPacket run={run} />}
+            </figcaption>
+            <Picture run={run} />
+          </figure>
+        ))}
+      </div>
+      {isClose && settings.question === 'news' && <RecordTables />}
     </div>
   );
 }
@@ -85,20 +96,34 @@ function Round({ run: { session, settings } }: { readonly run: ShownRun }): JSX.
 }
 
 /** Draws the crash, and in a small cluster names and packets. */
-function useOverlay({ closeUp, ms, values }: Frame, nodes: number): NodeFieldProps['overlay'] {
+function useOverlay(run: ShownRun, nodes: number): Pick<NodeFieldProps, 'overlay' | 'actionAt'> {
+  const { closeUp, ms, values } = run.session.frame.value;
   const texts = textsOf(TEXTS);
   const crash = shownCrash.value;
   const node = crash !== undefined && 'nodes' in crash ? crash.nodes.at(-1)! : Infinity;
   const isDown = values[node] === NodeState.Down;
   const isMarked = node < nodes && (isDown || ms < crash!.atMs);
+  const opened = openedIn(run);
+  const targets = useRef<readonly PacketTarget[]>([]);
   return useMemo(() => {
-    if (closeUp === undefined && !isMarked) return undefined;
-    return (surface) => {
-      if (closeUp !== undefined) drawNames(surface, nodes);
-      if (isMarked) drawCrash(surface, node, `n${node} ${isDown ? texts.down : texts.soon}`);
-      if (closeUp !== undefined) drawPackets(surface, closeUp.packets, ms, texts.lost);
+    if (closeUp === undefined && !isMarked) return {};
+    const scene = {
+      ms,
+      named: closeUp === undefined ? 0 : nodes,
+      crash: isMarked ? { node, text: `n${node} ${isDown ? texts.down : texts.soon}` } : undefined,
+      packets: closeUp?.packets ?? [],
+      opened,
+      wording: wordingOf(run),
+      lost: texts.lost,
     };
-  }, [closeUp, node, isMarked, isDown, texts]);
+    return {
+      overlay: (surface) => (targets.current = drawScene(surface, scene)),
+      actionAt(x, y) {
+        const packet = packetAt(targets.current, [x, y]);
+        return packet && (() => openPacket({ run, packet, ms }));
+      },
+    };
+  }, [run, closeUp, node, isMarked, isDown, texts, opened]);
 }
 
 /** All nodes at the shown moment. */
@@ -107,26 +132,32 @@ function Picture({ run }: { readonly run: ShownRun }): JSX.Element {
   const { messages, question } = frame;
   const looks = useMemo(() => looksOf(question, language.value), [question, language.value]);
   const states = useMemo(() => statesOf(frame), [frame]);
-  const overlay = useOverlay(frame, states.length);
+  const overlay = useOverlay(run, states.length);
   const cutOff = nodesCutOff();
   const isHalved =
     cutOff.length === Math.floor(run.settings.nodes / 2) &&
     cutOff.every((node) => node < cutOff.length);
   return (
-    <div class={`picture ${isHalved ? 'halved' : ''}`}>
-      <NodeField
-        label={textsOf(TEXTS).nodes}
-        states={states}
-        looks={looks}
-        lines={messages}
-        selected={selected.value}
-        isHalved={isHalved}
-        isNamed={frame.closeUp !== undefined}
-        overlay={overlay}
-        circled={isHalved ? [] : cutOff.filter((node) => node < states.length)}
-        onSelect={(node) => (selected.value = node)}
-        describe={(node) => describeNode(frame, node, language.value, cutOff.includes(node))}
-      />
+    <div class="drawing">
+      <div class={`picture ${isHalved ? 'halved' : ''}`}>
+        <NodeField
+          label={textsOf(TEXTS).nodes}
+          states={states}
+          looks={looks}
+          lines={messages}
+          selected={selected.value}
+          isHalved={isHalved}
+          isNamed={frame.closeUp !== undefined}
+          {...overlay}
+          circled={isHalved ? [] : cutOff.filter((node) => node < states.length)}
+          onSelect={(node) => {
+            closePacket();
+            selected.value = node;
+          }}
+          describe={(node) => describeNode(frame, node, language.value, cutOff.includes(node))}
+        />
+      </div>
+      {shownRuns.value.length > 1 && <NodeLegend looks={looks} counts={legendCounts(frame)} />}
     </div>
   );
 }

@@ -27,7 +27,7 @@ export interface LineChartProps {
   readonly yTitle?: string;
   /** True: x values are seconds since 1970. Default: they are numbers. */
   readonly isTime?: boolean;
-  /** Default: from 0 to the largest value. */
+  /** Range of a count, so the axis has only whole numbers. Default: from 0 to the largest value. */
   readonly yRange?: readonly [min: number, max: number];
   /** Vertical lines at these x values. */
   readonly marks?: readonly number[];
@@ -110,7 +110,12 @@ function optionsOf(props: LineChartProps, width: number): UPlot.Options {
         ...(props.xTitle !== undefined && { size: 30 }),
         ...(isTime && { values: times, space: 90, incrs: STEPS }),
       },
-      { ...axis, ...titled(props.yTitle), size: 60 },
+      {
+        ...axis,
+        ...titled(props.yTitle),
+        size: 60,
+        ...(yRange !== undefined && { incrs: COUNT_STEPS, space: 18 }),
+      },
     ],
     legend: { markers: { dash: (_chart, i) => (props.lines[i - 1]?.dashed ? 'dashed' : 'solid') } },
     series: [
@@ -147,6 +152,12 @@ function fromZero(_chart: UPlot, _min: number, max: number): [number, number] {
   return [0, max > 0 ? max * 1.1 : 1];
 }
 
+/** Distances between two labels of an axis that counts. */
+const COUNT_STEPS = [1, 10, 100, 1000, 10_000, 100_000].flatMap((step) => [
+  step,
+  2 * step,
+  5 * step,
+]);
 /** Shortest time axis. */
 const SECONDS_MIN = 120;
 /** Seconds between two labels of a time axis. */

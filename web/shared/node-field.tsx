@@ -29,6 +29,8 @@ export interface NodeFieldProps {
   readonly isNamed?: boolean;
   /** Draws over the nodes. */
   readonly overlay?: ((surface: Surface) => void) | undefined;
+  /** Returns what a click does at a point of the overlay, if there is something. */
+  readonly actionAt?: (x: number, y: number) => (() => void) | undefined;
   /** Nodes with a circle around them. */
   readonly circled?: readonly number[];
   readonly onSelect?: (node: number | undefined) => void;
@@ -43,14 +45,15 @@ export interface Surface {
   readonly height: number;
   readonly nodeRadius: number;
   readonly centreOf: (node: number) => readonly [x: number, y: number];
+  /** Text about the named node under the mouse. The overlay finds room for it. */
+  readonly hint: { readonly node: number; readonly text: string } | undefined;
 }
 
 /** 1 to 50,000 nodes as a picture. Mouse and arrow keys select a node. */
 export function NodeField(props: NodeFieldProps): JSX.Element {
-  const { describe, looks, onSelect, overlay, selected, states } = props;
+  const { describe, looks, overlay, selected, states } = props;
   const { circled = [], isHalved = false, isNamed = false, lines = [] } = props;
   const place = useRef<HTMLDivElement>(null);
-  const [hovered, hover] = useState<number>();
   const size = useSize(place);
   const { height, scale, width } = size;
   const arrange = isNamed ? placeNamed : isHalved ? placeHalves : placeNodes;
@@ -60,12 +63,13 @@ export function NodeField(props: NodeFieldProps): JSX.Element {
   );
   const canvas = usePainter(layout, looks, states);
 
-  const nodeUnder = (event: MouseEvent): number | undefined =>
-    nodeAt(layout, event.offsetX * scale, event.offsetY * scale);
+  const [hovered, pointer] = usePointer(layout, scale, props);
   const onKeyDown = useArrowKeys(layout, props);
 
   const marks = { selected, hovered };
-  const described = hovered ?? (isNamed ? undefined : selected);
+  const described = isNamed ? undefined : (hovered ?? selected);
+  const hasHint = isNamed && hovered !== undefined && hovered < states.length;
+  const hint = hasHint && describe ? { node: hovered, text: describe(hovered) } : undefined;
   return (
     <div class="node-field" ref={place}>
       {lines.length > 0 && <NodeLines layout={layout} lines={lines} size={size} />}
@@ -77,11 +81,9 @@ export function NodeField(props: NodeFieldProps): JSX.Element {
         role="application"
         aria-label={props.label}
         onKeyDown={onKeyDown}
-        onClick={(event) => onSelect?.(nodeUnder(event))}
-        onMouseMove={(event) => hover(nodeUnder(event))}
-        onMouseLeave={() => hover(undefined)}
+        {...pointer}
       />
-      {overlay !== undefined && <Overlay draw={overlay} layout={layout} size={size} />}
+      {overlay !== undefined && <Overlay draw={overlay} hint={hint} layout={layout} size={size} />}
       {circled.map((node) => (
         <span key={node} class="node-mark circled" style={markAt(layout, node, scale)} />
       ))}
@@ -105,11 +107,12 @@ export function NodeField(props: NodeFieldProps): JSX.Element {
 }
 
 function Overlay(props: {
+  readonly hint: Surface['hint'];
   readonly draw: (surface: Surface) => void;
   readonly layout: NodeLayout;
   readonly size: Size;
 }): JSX.Element {
-  const { draw, layout, size } = props;
+  const { draw, hint, layout, size } = props;
   const { height, scale, width } = size;
   const canvas = useRef<HTMLCanvasElement>(null);
   useLayoutEffect(() => {
@@ -120,8 +123,8 @@ function Overlay(props: {
       layout.x[node]! / scale,
       layout.y[node]! / scale,
     ];
-    draw({ context, width, height, nodeRadius: layout.size / scale / 2, centreOf });
-  }, [draw, layout, shade.value]);
+    draw({ context, width, height, nodeRadius: layout.size / scale / 2, centreOf, hint });
+  }, [draw, hint?.text, layout, shade.value]);
   return <canvas ref={canvas} class="overlay" width={width * scale} height={height * scale} />;
 }
 
@@ -140,6 +143,37 @@ function NodeLines(props: {
       <path d={path} />
     </svg>
   );
+}
+
+/** Returns the node under the mouse, and the handlers of the canvas. */
+function usePointer(
+  layout: NodeLayout,
+  scale: number,
+  { actionAt, onSelect }: NodeFieldProps,
+): readonly [number | undefined, Record<string, (event: MouseEvent) => void>] {
+  const [hovered, hover] = useState<number>();
+  // What moves is elsewhere when the button rises, so the press decides.
+  const pressed = useRef<(() => void) | undefined>(undefined);
+  const nodeUnder = (event: MouseEvent, reach?: number): number | undefined =>
+    nodeAt(layout, event.offsetX * scale, event.offsetY * scale, reach);
+  const actionUnder = (event: MouseEvent): (() => void) | undefined => {
+    const action = actionAt?.(event.offsetX, event.offsetY);
+    return action && nodeUnder(event, 0) === undefined ? action : undefined;
+  };
+  return [
+    hovered,
+    {
+      onPointerDown: (event) => (pressed.current = actionUnder(event)),
+      onClick: (event) => (pressed.current ? pressed.current() : onSelect?.(nodeUnder(event))),
+      onMouseMove(event) {
+        const node = nodeUnder(event);
+        hover(node);
+        const isTarget = (node ?? actionUnder(event)) !== undefined;
+        (event.currentTarget as HTMLElement).style.cursor = isTarget ? 'pointer' : '';
+      },
+      onMouseLeave: () => hover(undefined),
+    },
+  ];
 }
 
 const STEPS: Readonly<Record<string, readonly [dx: number, dy: number]>> = {

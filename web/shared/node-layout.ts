@@ -31,7 +31,7 @@ export function placeHalves(count: number, width: number, height: number): NodeL
 }
 
 /**
- * Places a few nodes on an ellipse, with room for packets between them and a name above or below.
+ * Places a few nodes on an ellipse, with room for packets between them and a name beside each.
  *
  * @param scale pixels in one CSS pixel
  */
@@ -43,7 +43,7 @@ export function placeNamed(
 ): NodeLayout {
   const size = Math.ceil(Math.min(34 * scale, width / 9, height / 8));
   const b = (height - size) / 2 - NAME_HEIGHT * scale;
-  const a = Math.min(width / 2 - size, 1.8 * b);
+  const a = Math.min((width - size) / 2 - NAME_WIDTH * scale, 1.8 * b);
   // The first half stands on the left, the last node at the top, and none between the halves.
   const offset = count % 2 === 0 ? 0.5 : 0.75;
   const angles = Array.from(
@@ -59,6 +59,8 @@ export function placeNamed(
 
 /** CSS pixels for a line of text and its distance from the node. */
 const NAME_HEIGHT = 26;
+/** The same for a name at the side of a node. */
+const NAME_WIDTH = 30;
 
 /** Returns the node at a point, or the nearest one if `reach` pixels or less are between. */
 export function nodeAt(layout: NodeLayout, x: number, y: number, reach = 4): number | undefined {

@@ -6,20 +6,27 @@ import { shade } from './theme.ts';
 
 const SIZE = 14;
 
-/** Explains the looks of nodes, and says how many nodes have them. */
-export function NodeLegend(props: {
+/** Explains the looks that nodes have, and says how many have them. Without counts, none has. */
+export function NodeLegend({
+  counts,
+  looks,
+}: {
   readonly looks: readonly NodeLook[];
-  readonly counts?: readonly number[] | undefined;
-}): JSX.Element {
+  readonly counts: readonly number[] | undefined;
+}): JSX.Element | null {
+  if (counts === undefined) return null;
   return (
     <ul class="legend">
-      {props.looks.map((look, i) => (
-        <li key={look.label}>
-          <Symbol look={look} />
-          {look.label}
-          {props.counts !== undefined && <b>{props.counts[i]!.toLocaleString('en')}</b>}
-        </li>
-      ))}
+      {looks.map(
+        (look, i) =>
+          counts[i]! > 0 && (
+            <li key={look.label}>
+              <Symbol look={look} />
+              {look.label}
+              <b>{counts[i]!.toLocaleString('en')}</b>
+            </li>
+          ),
+      )}
     </ul>
   );
 }

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { EXAMPLES } from './examples.ts';
 import { parseLink } from './link.ts';
-import type { Packet } from './packet-log.ts';
+import { packetLabel } from './packet-label.ts';
+import { packetDesign, type Packet } from './packet-log.ts';
 import { PRESETS } from './presets.ts';
 import { PlaygroundRun } from './run.ts';
 
@@ -12,22 +13,34 @@ function recorded(link: string) {
   const run = new PlaygroundRun(settings, clicks);
   const recording = run.record();
   run.advanceTo(END_MS);
-  const seen = new Set<Packet>();
+  const seen = new Map<number, Packet>();
   for (let ms = 0; ms <= END_MS; ms += 5)
-    for (const packet of recording.packets?.at(ms) ?? []) seen.add(packet);
-  return { ...recording, run, seen: [...seen] };
+    for (const packet of recording.packets?.at(ms) ?? []) seen.set(packet.id, packet);
+  const wording = { design: packetDesign(settings), language: 'en' } as const;
+  const labelled = [...seen.values()].map((packet) => ({
+    ...packet,
+    ...packetLabel(packet, wording),
+  }));
+  return { ...recording, run, seen: labelled };
 }
 
 test.each(Object.keys(PRESETS))('recording does not change a run of %s', (preset) => {
   const faults =
     'crash:1@900,pause:2@1000,restart:1@9000,resume:2@9500,partition:0-2@12000,heal@20000';
-  const { run, tables, events } = recorded(
+  const { run, tables, events, seen } = recorded(
     `#v1&question=members&preset=${preset}&nodes=6&do=${faults}`,
   );
   const plain = new PlaygroundRun(run.settings, run.clicks);
   plain.advanceTo(END_MS);
   expect(run.traceHash).toBe(plain.traceHash);
   expect(tables!.at(0, 3).map(({ status }) => status)).toEqual(Array(6).fill('alive'));
+  const rows = seen.flatMap((packet) => [
+    packet.fields,
+    ...packet.rows,
+    ...(packet.requests ?? []),
+  ]);
+  const names = new Set(rows.flatMap(({ name, target }) => name ?? target ?? []));
+  expect(names).toEqual(new Set(['n0', 'n1', 'n2', 'n3', 'n4', 'n5']));
   expect(events!.until(800)).toEqual([]);
 });
 
@@ -43,7 +56,7 @@ test('the packets are those that the simulator counts, and a node learns as one 
     expect([`n${packet.from}`, `n${packet.to}`, packet.label, packet.isLost]).toEqual([
       from,
       node,
-      'news',
+      'reply x=42 v2',
       false,
     ]);
   }
@@ -53,13 +66,41 @@ test.each([
   [EXAMPLES.failure.link, /^gossip: n7 suspect$/],
   [`${EXAMPLES.failure.link}&preset=consul`, /^gossip: n7 dead$/],
   [EXAMPLES.refutation.link, /: n5 alive$/],
-  [EXAMPLES.redis.link, /fail: n5 dead$/],
-  [EXAMPLES.cassandra.link, /ack2$/],
+  [EXAMPLES.redis.link, /^FAIL: n5$/],
+  [EXAMPLES.redis.link, /^PONG: n5 PFAIL$/],
+  [EXAMPLES.cassandra.link, /^ACK2$/],
   [`${EXAMPLES.heartbeats.link}&mode=pull`, /^pull$/],
 ])('%s has a packet %s', (link, label) => {
   expect(recorded(link).seen.map((packet) => packet.label)).toContainEqual(
     expect.stringMatching(label),
   );
+});
+
+test('a pull has the version of its sender, and only an answer to one is a reply', () => {
+  const { run, seen } = recorded('#v1&preset=textbook&nodes=8&latency=200&mode=pull');
+  const states = new Uint16Array(8);
+  for (const { from, requests, sentMs } of seen.filter(({ kind }) => kind === 'pull')) {
+    run.frameAt(sentMs, states);
+    expect(requests).toEqual([{ key: 'x', held: states[from]! + 1 }]);
+  }
+  const kinds = ['push', 'pull', 'push-pull'].map((mode) => {
+    const packets = recorded(`#v1&preset=textbook&nodes=12&latency=200&mode=${mode}`).seen;
+    return [...new Set(packets.map(({ kind }) => kind))].toSorted().join();
+  });
+  expect(kinds).toEqual(['push', 'pull,reply', 'pull,push,reply']);
+});
+
+test('a heartbeat packet has the table that its sender had', () => {
+  const { seen, tables } = recorded(
+    '#v1&question=members&preset=textbook&nodes=5&fanout=1&latency=100',
+  );
+  expect(seen.length).toBeGreaterThan(20);
+  for (const { from, rows, sentMs } of seen.slice(0, 20)) {
+    const table = tables!
+      .at(sentMs + 1, from)
+      .map(({ counter, name, status }) => ({ name, status, heartbeat: counter }));
+    expect(new Set(rows)).toEqual(new Set(table));
+  }
 });
 
 test('a member table changes when the log says so', () => {

@@ -1,0 +1,81 @@
+/** Words of packets and member tables. A system's own names, such as PFAIL, are not translated. */
+
+export interface Wording {
+  readonly design: string;
+  readonly language: 'en' | 'zh';
+}
+
+type Words = Readonly<Record<string, readonly [en: string, zh: string]>>;
+
+const FIELDS = {
+  name: ['name', '名称'],
+  key: ['key', '键'],
+  value: ['value', '值'],
+  version: ['version', '版本'],
+  held: ['version at the sender', '发送方现有版本'],
+  status: ['status', '状态'],
+  incarnation: ['incarnation', '版本'],
+  heartbeat: ['heartbeat', '心跳'],
+  generation: ['generation', '启动代次'],
+  epoch: ['epoch', '纪元'],
+  currentEpoch: ['currentEpoch', '当前纪元'],
+  configEpoch: ['configEpoch', '配置纪元'],
+  role: ['role', '角色'],
+  replicaOf: ['replica of', '所属主节点'],
+  owner: ['owner of the slots', '槽位所有者'],
+  slots: ['slots', '槽位'],
+  from: ['by', '报告者'],
+  seq: ['sequence number', '序号'],
+  target: ['node to probe', '探测目标'],
+  failure: ['result of the probe', '探测结果'],
+  outcome: ['answer', '答复'],
+  checksum: ['checksum', '校验和'],
+  hashes: ['number of hashes', '哈希数量'],
+  height: ['height of the ledger', '账本高度'],
+  wantsReply: ['asks for a reply', '要求回复'],
+  useful: ['the update was new', '此前未收到该更新'],
+} as const satisfies Words;
+export type Field = keyof typeof FIELDS;
+
+const TERMS: Words = {
+  alive: ['alive', '在线'],
+  suspect: ['suspect', '被怀疑'],
+  dead: ['dead', '已死亡'],
+  left: ['left', '已离开'],
+  evicted: ['evicted', '已移除'],
+  joining: ['joining', '正在加入'],
+  leaving: ['leaving', '正在离开'],
+  master: ['master', '主节点'],
+  replica: ['replica', '从节点'],
+  silence: ['no answer', '无响应'],
+  refused: ['refused', '连接被拒绝'],
+  gone: ['gone', '进程已不存在'],
+  welcome: ['welcome', '允许加入'],
+  'name-taken': ['name is taken', '名称已被占用'],
+  true: ['yes', '是'],
+  false: ['no', '否'],
+  none: ['none', '无'],
+  push: ['push', '推送'],
+  pull: ['pull', '拉取'],
+  'push-pull': ['push-pull', '推拉'],
+  reply: ['reply', '回复'],
+  feedback: ['feedback', '反馈'],
+  other: ['other news', '其他消息'],
+  table: ['table', '成员表'],
+  'table + pull': ['table + pull', '成员表 + 拉取'],
+};
+
+const OWN_TERMS: Readonly<Record<string, Words>> = {
+  'redis-cluster': { alive: ['ok', '正常'], suspect: ['PFAIL', 'PFAIL'], dead: ['FAIL', 'FAIL'] },
+  cassandra: { alive: ['UP', 'UP'], dead: ['DOWN', 'DOWN'] },
+};
+
+export function fieldName(field: Field, { language }: Wording): string {
+  return FIELDS[field][language === 'en' ? 0 : 1];
+}
+
+/** Translates a status, a type of message or another fixed word. Other values stay as they are. */
+export function termOf(value: string | number | boolean, { design, language }: Wording): string {
+  const text = String(value);
+  return (OWN_TERMS[design]?.[text] ?? TERMS[text])?.[language === 'en' ? 0 : 1] ?? text;
+}

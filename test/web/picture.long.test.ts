@@ -1,0 +1,154 @@
+import type { Page } from 'playwright-core';
+import { expect, test } from 'vitest';
+import { Program } from '../support/program.ts';
+import { accessibilityProblems, TestBrowser } from './browser.ts';
+import { playgroundOpener } from './playground-page.ts';
+
+const browser = new TestBrowser();
+const program = new Program(); // Its processes end first.
+const open = playgroundOpener(browser, program);
+
+const PAUSED = { reducedMotion: 'reduce' } as const;
+const PATIENT = { timeout: 60_000 };
+const NEWS = '#v1&preset=textbook&latency=200&loss=0';
+const MEMBERS = '#v1&question=members&latency=200';
+
+/** Keeps on each canvas the texts that it shows, with the room that their letters take. */
+const WATCH_TEXTS = `{
+  const drawing = CanvasRenderingContext2D.prototype;
+  const { clearRect, fillText } = drawing;
+  drawing.clearRect = function (...area) {
+    this.canvas.texts = [];
+    clearRect.apply(this, area);
+  };
+  drawing.fillText = function (text, x, y, ...rest) {
+    const { width } = this.measureText(text);
+    this.canvas.texts?.push({ text: String(text), x, y, width, align: this.textAlign });
+    fillText.call(this, text, x, y, ...rest);
+  };
+}`;
+
+interface Text {
+  readonly text: string;
+  readonly x: number;
+  readonly y: number;
+  readonly width: number;
+  readonly align: string;
+}
+
+async function watchTexts(page: Page): Promise<void> {
+  await page.addInitScript(WATCH_TEXTS);
+  await page.reload();
+  await expect.poll(async () => textsOn(page), PATIENT).not.toEqual([]);
+}
+
+async function textsOn(page: Page, canvas = '.overlay'): Promise<Text[]> {
+  return page.evaluate(`document.querySelector('${canvas}')?.texts ?? []`);
+}
+
+test('a press on a moving packet pauses and shows it', async (context) => {
+  const page = await open(context, `${NEWS}&nodes=6&mode=push`, PAUSED);
+  await watchTexts(page);
+  await page.getByRole('row', { name: 'n1 x 17 1' }).waitFor();
+  await page.locator('.next-packet').click();
+  const card = page.locator('.packet-card');
+  await card.waitFor();
+  const content = await card.textContent();
+  const { x, y } = (await textsOn(page)).find(({ text }) => text === 'push x=42 v2')!;
+  await page.getByRole('application').hover({ position: { x, y } });
+  await page.mouse.down();
+  await page.locator('.play-bar .main').dispatchEvent('click');
+  await card.waitFor({ state: 'detached' });
+  await page.mouse.up();
+  await card.getByRole('row', { name: 'x 42 2' }).waitFor();
+  expect(await card.textContent()).toBe(content);
+  expect(await page.locator('.play-bar .main').textContent()).toBe('Play');
+  expect(await accessibilityProblems(page)).toEqual([]);
+
+  await page.locator('.play-bar .time').press('End');
+  await page.getByRole('row', { name: 'n1 x 42 2' }).waitFor();
+  await page.locator('.next-packet').click();
+  await card.waitFor();
+});
+
+test('the keyboard opens one packet after another', async (context) => {
+  const page = await open(context, `${MEMBERS}&preset=redis-cluster&nodes=6`, PAUSED);
+  await watchTexts(page);
+  const card = page.locator('.packet-card');
+  const seen: (string | null)[] = [];
+  while (seen.length < 5) {
+    await page.locator('.next-packet').press('Enter');
+    await expect.poll(async () => seen.includes(await card.textContent()), PATIENT).toBe(false);
+    seen.push(await card.textContent());
+  }
+  expect(seen[0]).toMatch(/P[IO]NG.*currentEpoch\d+configEpoch\d/);
+  await page.keyboard.press('Escape');
+  await card.waitFor({ state: 'detached' });
+});
+
+test('markup in a packet stays text', async (context) => {
+  const page = await open(context, `${NEWS}&nodes=6&mode=push`, PAUSED);
+  await page.addInitScript(`Worker = class extends Worker {
+    constructor(...given) {
+      super(...given);
+      this.addEventListener('message', ({ data }) => {
+        for (const { rows } of data.closeUp?.packets ?? []) rows[0].value = '<b>bold</b>';
+      });
+    }
+  }`);
+  await watchTexts(page);
+  await page.locator('.next-packet').click();
+  await page.getByRole('cell', { name: '<b>bold</b>' }).waitFor();
+});
+
+test.for([
+  [`${NEWS}&mode=push-pull&rival=pull&fanout=3`, 1366, 'en-US'],
+  [`${MEMBERS}&loss=0.2&do=crash:11@500`, 360, 'en-US'],
+  [`${MEMBERS}&preset=textbook&do=crash:3@500`, 360, 'zh-CN'],
+  [`${MEMBERS}&preset=redis-cluster&rival=consul&do=crash:2@500`, 1366, 'en-US'],
+] as const)(
+  'no label covers another in %s at %i pixels',
+  async ([link, width, locale], context) => {
+    const page = await open(context, `${link}&nodes=12`, {
+      ...PAUSED,
+      locale,
+      viewport: { width, height: 768 },
+    });
+    await watchTexts(page);
+    const time = page.locator('.play-bar .time');
+    let packetLabels = 0;
+    for (let step = 1; step < 25; step++) {
+      const endMs = Math.min(3000, Number(await time.getAttribute('max')));
+      await time.fill(String(Math.floor((endMs * step) / 25)));
+      await page.evaluate('new Promise(requestAnimationFrame)');
+      const texts = await textsOn(page);
+      expect(texts.filter(({ text }) => /^n\d/.test(text))).toHaveLength(12);
+      expect(
+        texts.filter((a) =>
+          texts.some(
+            (b) =>
+              a !== b && Math.abs(a.x - b.x) < (a.width + b.width) / 2 && Math.abs(a.y - b.y) < 16,
+          ),
+        ),
+      ).toEqual([]);
+      packetLabels += texts.length - 12;
+    }
+    expect(packetLabels).toBeGreaterThan(0);
+  },
+);
+
+test('the legend has only states that occur, and the axis whole nodes', async (context) => {
+  const page = await open(context, `${MEMBERS}&nodes=5&loss=0&do=crash:4@5000`, PAUSED);
+  await watchTexts(page);
+  const legend = page.locator('.legend li');
+  expect(await legend.locator('b').allTextContents()).toEqual(['5']);
+  await page.locator('.play-bar .time').fill('30000');
+  await legend.filter({ hasText: 'knows of the crash4' }).waitFor();
+  expect(await legend.allTextContents()).toEqual(['down1', 'knows of the crash4']);
+  const axis = async () =>
+    (await textsOn(page, '.uplot canvas'))
+      .filter(({ align }) => align === 'right')
+      .map(({ text }) => text)
+      .join(' ');
+  await expect.poll(axis, PATIENT).toMatch(/^0( \d)+$/);
+});

@@ -1,0 +1,63 @@
+import type { JSX } from 'preact';
+import type { Row } from '../../src/lab/playground/packet-content.ts';
+import { packetDesign } from '../../src/lab/playground/packet-log.ts';
+import {
+  fieldName,
+  termOf,
+  type Field,
+  type Wording,
+} from '../../src/lab/playground/packet-words.ts';
+import { language } from '../shared/language.ts';
+import type { ShownRun } from './playground.ts';
+
+/** Members or records, of a node or in a packet, in the words of the run's system. */
+export function RowTable(props: {
+  readonly run: ShownRun;
+  readonly caption: string | undefined;
+  readonly rows: readonly Row[];
+  /** True for each row that stands out. */
+  readonly marks?: readonly boolean[];
+}): JSX.Element {
+  const { caption, marks = [], rows } = props;
+  const wording = wordingOf(props.run);
+  const fields = fieldsOf(rows);
+  return (
+    <table>
+      {caption !== undefined && <caption>{caption}</caption>}
+      <thead>
+        <tr>
+          {fields.map((field) => (
+            <th key={field}>{fieldName(field, wording)}</th>
+          ))}
+        </tr>
+      </thead>
+      <tbody>
+        {[...rows.entries()]
+          .toSorted(([, a], [, b]) => byName(a, b))
+          .map(([i, row]) => (
+            <tr key={i} class={marks[i] === true ? 'changed' : ''}>
+              {fields.map((field) => (
+                <td key={field} class={field === 'status' ? `is-${row.status}` : ''}>
+                  {termOf(row[field] ?? '', wording)}
+                </td>
+              ))}
+            </tr>
+          ))}
+      </tbody>
+    </table>
+  );
+}
+
+export function fieldsOf(rows: readonly Row[]): readonly Field[] {
+  return [...new Set(rows.flatMap((row) => Object.keys(row) as Field[]))];
+}
+
+export function wordingOf({ settings }: ShownRun): Wording {
+  return { design: packetDesign(settings), language: language.value };
+}
+
+/** Puts n2 before n10. */
+function byName(first: Row, second: Row): number {
+  const [a, b] = [String(first.name), String(second.name)];
+  return a.length - b.length || a.localeCompare(b);
+}
