@@ -3,8 +3,40 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { command } from './command-output.mjs';
+import { compiled } from './files.mjs';
+import { table } from './table.mjs';
 
 export const CLASSIC = 'sim converge --classic';
+
+const ASSUMPTIONS = {
+  'none: push, two peers, all tables complete': {},
+  pull: { mode: 'pull' },
+  'push-pull': { mode: 'push-pull' },
+  'one common seed node at the start': { peers: undefined },
+  'ten peers at the start': { peers: 10 },
+  'converged when half of the tables are complete': { completeMin: 50 },
+  'one contact in a round instead of three': { fanout: 1 },
+};
+
+/** Mean rounds of 100 agents, with one assumption changed in each row. */
+export async function assumptionsTable() {
+  const { convergeRounds } = await compiled('lab/membership/converge-rounds.js');
+  const { mean } = await compiled('lab/statistics.js');
+  const classic = { mode: 'push', nodes: 100, fanout: 3, loss: 0, peers: 2 };
+  const rounds = (change) =>
+    mean(
+      Array.from(
+        { length: 100 },
+        (_, i) => convergeRounds({ ...classic, ...change, seed: i + 1 }).rounds,
+      ),
+    ).toFixed(1);
+  const rows = Object.entries(ASSUMPTIONS).map(([name, change]) => [
+    name,
+    rounds(change),
+    rounds({ ...change, isInStep: true }),
+  ]);
+  return table(['change', 'own timers', 'in step'], rows, { right: [false, true, true] });
+}
 
 export function convergePicture() {
   const folder = mkdtempSync(join(tmpdir(), 'hearsay-'));

@@ -13,7 +13,7 @@ import {
 } from './cluster.mjs';
 import { command, demo, firstApp, guideOutput } from './command-output.mjs';
 import { complaintTable } from './complaints.mjs';
-import { CLASSIC, convergePicture } from './converge.mjs';
+import { assumptionsTable, CLASSIC, convergePicture } from './converge.mjs';
 import { errorCodes, exitCodes } from './errors.mjs';
 import { eventRates, eventWays } from './event-cost.mjs';
 import { eventHealing } from './event-healing.mjs';
@@ -104,6 +104,7 @@ export const sections = {
     make: () => command('sim show examples/scenarios/partition-and-heal.yaml --member n3'),
   },
   'predict-converge': { make: () => command(CLASSIC) },
+  'predict-assumptions': { make: assumptionsTable },
   'predict-aggregate': { make: () => command('sim aggregate') },
   'predict-settings': {
     make: () => command('sim advise --nodes 50 --loss 0.02 --detect-within 5s'),

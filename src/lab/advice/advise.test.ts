@@ -50,7 +50,21 @@ test('goals that exclude each other are reported, with the nearest settings', ()
   expect([poor.isFastEnough, poor.isCheapEnough]).toEqual([true, false]);
   const hurried = advise({ ...goal, nodes: 5, rttMs: 100, detectWithinMs: 500 });
   expect(hurried.isFastEnough).toBe(false);
-  expect(hurried.chosen.probeIntervalMs).toBe(600);
+  expect(hurried.chosen.probeIntervalMs).toBe(250);
+});
+
+test('a tight limit gets an interval below six round trips', () => {
+  const advice = advise({ ...goal, loss: 0.1, rttMs: 80, detectWithinMs: 4000 });
+  expect(advice).toMatchObject({ isFastEnough: true, isCheapEnough: true });
+  expect(advice.chosen.probeIntervalMs).toBeLessThan(480);
+});
+
+test('settings between the measured ones are found if only they keep both limits', () => {
+  const small = { ...goal, nodes: 5, loss: 0, detectWithinMs: 5000 };
+  const bytesPerSecond = advise(small).chosen.bytesPerSecond - 1;
+  const { chosen, confirmation } = advise({ ...small, bytesPerSecond });
+  expect(chosen.bytesPerSecond).toBeLessThanOrEqual(bytesPerSecond);
+  expect(confirmation!.kept).toBeGreaterThanOrEqual(99);
 });
 
 test.each([

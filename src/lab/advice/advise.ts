@@ -99,16 +99,20 @@ export function* searchKnob<S extends AdvisedSettings>(
     const seed = options.seed + tries * FRESH_RUNS;
     const times = yield* freshTimes({ ...options, seed }, knob, valueOf(chosen));
     const kept = times.filter((ms) => ms <= options.detectWithinMs).length;
-    if (kept >= KEPT_MIN || tries === FRESH_TRIES || valueOf(chosen) === low) {
-      return {
+    if (kept >= KEPT_MIN || valueOf(chosen) === low) {
+      const advice = {
         chosen,
         isFastEnough: kept >= KEPT_MIN,
         isCheapEnough: chosen.bytesPerSecond <= options.bytesPerSecond,
         confirmation: { runs: FRESH_RUNS, kept },
         tradeOff,
       };
+      if (!advice.isFastEnough || advice.isCheapEnough) return advice;
+      return (yield* searchCheaper(options, knob, advice)) ?? advice;
     }
-    const needed = (valueOf(chosen) * aimMs) / Math.min(times[KEPT_MIN - 1]!, UNDETECTED_MS);
+    // The last try takes the lowest value, because only its failure shows that none is enough.
+    const slowMs = Math.min(times[KEPT_MIN - 1]!, UNDETECTED_MS);
+    const needed = tries < FRESH_TRIES - 1 ? (valueOf(chosen) * aimMs) / slowMs : low;
     if (Math.max(low, needed) < valueOf(tradeOff[0]!)) {
       tradeOff.unshift(
         ...(yield* measureSettings(options, knob, [allowed(needed * MARGIN)], EXACT_RUNS)),
@@ -116,6 +120,31 @@ export function* searchKnob<S extends AdvisedSettings>(
     }
     chosen = tradeOff.findLast((one) => valueOf(one) <= needed) ?? tradeOff[0]!;
   }
+}
+
+/** Tries the fastest settings within the limit of bytes, which can lie between the measured ones. */
+function* searchCheaper<S extends AdvisedSettings>(
+  options: AdviceOptions,
+  knob: Knob<S>,
+  advice: Advice<S>,
+): Steps<Advice<S> | undefined> {
+  const valueOf = (settings: S): number => settings[knob.option]!;
+  let { chosen } = advice;
+  for (let tries = 0; chosen.bytesPerSecond > options.bytesPerSecond; tries++) {
+    const factor = Math.min(chosen.bytesPerSecond / options.bytesPerSecond, GROWTH_MAX);
+    const value = Math.ceil(valueOf(chosen) * Math.max(factor, GROWTH_MIN));
+    if (tries === CHEAPER_TRIES || value > knob.range(options.rttMs)[1]) return undefined;
+    chosen = (yield* measureSettings(options, knob, [value], EXACT_RUNS))[0]!;
+    if ((chosen.meanDetectMs ?? Infinity) > options.detectWithinMs) return undefined;
+  }
+  const seed = options.seed + (FRESH_TRIES + 1) * FRESH_RUNS;
+  const times = yield* freshTimes({ ...options, seed }, knob, valueOf(chosen));
+  const kept = times.filter((ms) => ms <= options.detectWithinMs).length;
+  if (kept < KEPT_MIN) return undefined;
+  const others = advice.tradeOff.filter((one) => valueOf(one) !== valueOf(chosen));
+  const tradeOff = [...others, chosen].sort((a, b) => valueOf(a) - valueOf(b));
+  const confirmation = { runs: FRESH_RUNS, kept };
+  return { chosen, isFastEnough: true, isCheapEnough: true, confirmation, tradeOff };
 }
 
 /** Returns sorted detection times. The runs are short, because they measure nothing else. */
@@ -153,7 +182,7 @@ function* measureSettings<S extends AdvisedSettings>(
     values.map((value) => plannedRun({ ...options, seed }, value, knob)),
   );
   return values.map((value, i) => ({
-    ...knob.settings(value, options.rttMs),
+    ...knob.settings(value),
     ...summaryOf(results.filter((_, run) => run % values.length === i)),
   }));
 }
@@ -173,7 +202,7 @@ export function plannedRun(
     loss,
     latency: { type: 'uniform', minMs: 0.4 * rttMs, maxMs: 0.6 * rttMs },
     seed,
-    tuning: { [knob.design]: knob.settings(value, rttMs) },
+    tuning: { [knob.design]: knob.settings(value) },
     ...(beforeMs !== undefined && { beforeMs }),
   };
 }
@@ -210,7 +239,11 @@ const FACTORS = [0.4, 0.5, 0.6, 0.7, 0.85, 1];
 const FRESH_RUNS = 100;
 /** Settings that miss the limit in 5 % of all runs pass this in only 4 % of the tries. */
 const KEPT_MIN = 99;
-const FRESH_TRIES = 4;
+const FRESH_TRIES = 6;
+const CHEAPER_TRIES = 6;
+/** Limits of one step to a cheaper value. Traffic falls only roughly in proportion. */
+const GROWTH_MIN = 1.01;
+const GROWTH_MAX = 2;
 /** A value that is just fast enough for some seeds would fail with every second set of others. */
 const MARGIN = 0.85;
 /** Lets losses raise the health scores, as in a cluster that has run for long. */
@@ -222,4 +255,8 @@ const UNDETECTED_MS = 240_000;
 const AIM_MS_MAX = 100_000;
 /** Runs of a search whose first choice is confirmed. */
 export const ADVICE_RUNS = ROUGH_TRIES * ROUGH_RUNS + FACTORS.length * EXACT_RUNS + FRESH_RUNS;
-export const ADVICE_RUNS_MAX = ADVICE_RUNS + (FRESH_TRIES - 1) * (EXACT_RUNS + FRESH_RUNS);
+export const ADVICE_RUNS_MAX =
+  ADVICE_RUNS +
+  (FRESH_TRIES - 1) * (EXACT_RUNS + FRESH_RUNS) +
+  CHEAPER_TRIES * EXACT_RUNS +
+  FRESH_RUNS;

@@ -10,16 +10,24 @@ import type { RunCost } from '../pool/run-cost.ts';
 const ANNOUNCED_MS = 5000;
 /** A shorter time needs no advice. */
 const LONG_MS = 60_000;
+/** Earlier runs are slow, because Node.js compiles the code. */
+const WARM_UP_MS = 1000;
+/** Evens out pauses for garbage collection. */
+const SAMPLE_MS = 1000;
+/** A longer silence would look like a hang. */
+const AWAITED_MS_MAX = 10_000;
 
-/** Checks runs that this thread computes one after another. */
-export function checkCost(command: Command, runs: readonly RunCost[]): void {
+/** Checks a single run, and announces its predicted time. */
+export function checkCost(command: Command, run: RunCost): void {
+  checkRuns(command, [run]);
+  announceTime(run.ms, 1);
+}
+
+/** Checks the memory of runs that this thread computes one after another. */
+export function checkRuns(command: Command, runs: readonly Pick<RunCost, 'bytes'>[]): void {
   const peak = runs.reduce((most, { bytes }) => Math.max(most, bytes), 0);
   checkMemory(command, peak);
   checkHeap(command, peak);
-  announceTime(
-    runs.reduce((sum, { ms }) => sum + ms, 0),
-    1,
-  );
 }
 
 /** Returns how many workers have the memory for a run each. */
@@ -39,7 +47,39 @@ export function announceTime(
 ): void {
   if (ms < ANNOUNCED_MS) return;
   const time = `this takes about ${estimateText(ms)} on ${counted(cores, 'core')}`;
+  if (process.stderr.isTTY) process.stderr.write('\r\u001B[K'); // Removes a progress bar.
   writeError(ms < LONG_MS ? time : `${time}; ${advice}`);
+}
+
+/** Announces the time of runs in this thread once, after the first have shown the machine's pace. */
+export class Forecast {
+  readonly #startMs = performance.now();
+  #lastMs = this.#startMs;
+  #leftMs: number;
+  #runningMs = 0;
+  readonly #sample = { predictedMs: 0, takenMs: 0 };
+  #isAnnounced = false;
+
+  /** @param totalMs predicted time of all runs on a usual machine */
+  constructor(totalMs: number) {
+    this.#leftMs = totalMs;
+  }
+
+  /** Takes the predicted time of the run that begins. A long run is not awaited. */
+  beginRun(predictedMs: number): void {
+    if (this.#isAnnounced) return;
+    const [nowMs, sample] = [performance.now(), this.#sample];
+    if (nowMs - this.#startMs > WARM_UP_MS) {
+      sample.predictedMs += this.#runningMs;
+      sample.takenMs += nowMs - this.#lastMs;
+    }
+    const pace = sample.predictedMs > 0 ? sample.takenMs / sample.predictedMs : 1;
+    this.#isAnnounced = sample.takenMs > SAMPLE_MS || predictedMs * pace > AWAITED_MS_MAX;
+    if (this.#isAnnounced) announceTime(this.#leftMs * pace, 1);
+    this.#leftMs -= predictedMs;
+    this.#runningMs = predictedMs;
+    this.#lastMs = nowMs;
+  }
 }
 
 /** Ends the program if a run needs more memory than is free. Returns how often it fits. */

@@ -1,7 +1,6 @@
 import { Option, type Command } from 'commander';
-import { integerBetween } from '../../cli/flags.ts';
 import { DESIGN_NAMES, type DesignName } from '../membership/trial.ts';
-import { lossOption, NODES_MAX, runsOption, seedOption } from './flags.ts';
+import { lossOption, nodesOption, runsOption, seedOption } from './flags.ts';
 import { systemKey } from '../systems/system-names.ts';
 
 /** Option that takes one of the designs, also by a well-known name. */
@@ -24,16 +23,13 @@ export interface CommonFlags {
   readonly json?: boolean;
 }
 
-export function addCommonFlags(
-  command: Command,
-  nodes = new Option('--nodes <n>', 'cluster size').argParser(integerBetween(1, NODES_MAX)),
-): Command {
+export function addCommonFlags(command: Command): Command {
   const design = designOption('protocol to test: hearsay is that of this library', DESIGN_NAMES);
   return command
     .addOption(design.default('heartbeat'))
-    .addOption(nodes)
+    .addOption(nodesOption('cluster sizes'))
     .addOption(lossOption())
     .addOption(seedOption())
     .addOption(runsOption())
-    .option('--json', 'print JSON: one object, or an array with --runs');
+    .option('--json', 'print JSON: one object, or an array with --runs or lists');
 }

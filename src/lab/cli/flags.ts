@@ -1,6 +1,6 @@
 /** Options that several commands of `sim` have. */
 import { Option } from 'commander';
-import { integerBetween, parseFraction } from '../../cli/flags.ts';
+import { integerBetween, listOf, parseFraction } from '../../cli/flags.ts';
 
 /** Ten thousand nodes that know each other have 10^8 entries: the memory of a large machine. */
 export const NODES_MAX = 10_000;
@@ -9,7 +9,11 @@ const RUNS_MAX = 100_000;
 export const SEED_MAX = Number.MAX_SAFE_INTEGER - RUNS_MAX;
 
 export function lossOption(description = 'packets lost, such as 0.05 or 5%'): Option {
-  return new Option('--loss <p>', description).argParser(parseFraction).default(0);
+  return new Option('--loss <p,…>', description).argParser(listOf(parseFraction)).default([0], '0');
+}
+
+export function nodesOption(description: string, min = 1, max = NODES_MAX): Option {
+  return new Option('--nodes <n,…>', description).argParser(listOf(integerBetween(min, max)));
 }
 
 export function seedOption(seedMax = SEED_MAX): Option {

@@ -1,4 +1,5 @@
 import { estimateText } from '../../cli/text/quantities.ts';
+import { Forecast } from './check-cost.ts';
 
 /** A progress bar on stderr. Without a terminal, it is one line a minute. */
 export class Progress {
@@ -58,12 +59,23 @@ export class Progress {
   }
 }
 
-/** Runs an experiment with each of the options, and shows the progress. */
-export function runAll<O, R>(plan: readonly O[], run: (options: O) => R): R[] {
-  const progress = new Progress(plan.length, 'runs');
+/**
+ * Runs an experiment with each of the options, and shows the progress.
+ *
+ * @param costMs rough time of one run on a usual machine
+ */
+export function runAll<O, R>(
+  plan: readonly O[],
+  run: (options: O) => R,
+  costMs: (options: O) => number,
+): R[] {
+  const totalMs = plan.reduce((sum, options) => sum + costMs(options), 0);
+  const forecast = new Forecast(totalMs);
+  const progress = new Progress(plan.length, 'runs', totalMs);
   const results = plan.map((options) => {
+    forecast.beginRun(costMs(options));
     const result = run(options);
-    progress.step();
+    progress.step('', costMs(options));
     return result;
   });
   progress.clear();

@@ -54,7 +54,7 @@ const INTERVAL_MS = 1000;
 /** Time to continue after all know the crash, because a dead member might still return. */
 const AFTER_MS = 30_000;
 /** Longest time from the crash to the end of the run. */
-const WAIT_MS = 120_000;
+export const WAIT_MS = 120_000;
 
 export function detect(options: DetectOptions): DetectResult {
   const { design, nodes, crash, latency, loss, seed, tuning = {} } = options;

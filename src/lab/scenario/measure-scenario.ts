@@ -18,6 +18,7 @@ import { CommandResults, type CommandResult } from './command-results.ts';
 import { deliveredKey, type NodeEvent } from './event-keys.ts';
 import { WriteSpread } from './write-spread.ts';
 import { HealingTime } from './healing-time.ts';
+import { missingMajority } from './lasting-faults.ts';
 import { Separation } from './separation.ts';
 import { hasMemberLists, SpreadTracker, type ChangeTimes } from './spread-tracker.ts';
 import { TrafficMeasures, type MessageTotal } from './traffic-measures.ts';
@@ -116,6 +117,7 @@ export function startMeasures(
       ...spreadMeasures(times),
       ...(claims.failovers !== undefined && { failovers: claims.failovers }),
       ...(hasMemberLists(scenario) && memberMeasures),
+      ...missingMajority(run, scenario),
       ...traffic.measures,
       ...commands.measures,
     };

@@ -166,6 +166,11 @@ export class RedisClusterProtocol
     return this.#role.isMaster;
   }
 
+  /** Masters with slots, as this node sees them. Only they vote. */
+  get voters(): MemberView[] {
+    return [...this.members()].filter(({ name }) => this.#role.owners.hasSlots(name));
+  }
+
   /** Slots that clients can use at this node. */
   get servedSlots(): SlotSet {
     return this.#isAvailable && this.isMaster ? this.#role.slots : NO_SLOTS;

@@ -14,6 +14,22 @@ export function withScaleNotes(spec: Spec, note: string): Spec {
   });
 }
 
+/** Hides ticks such as 2.5 on each axis with `tickMinStep: 1`, because Vega can still draw them. */
+export function withWholeTicks(spec: Spec): Spec {
+  const ifWhole = { condition: { test: 'datum.value % 1', value: 0 }, value: 1 };
+  return mapParts(spec, (part) =>
+    part['tickMinStep'] === 1
+      ? {
+          ...part,
+          format: ',d',
+          labelExpr: "datum.value % 1 ? '' : datum.label",
+          tickOpacity: ifWhole,
+          gridWidth: ifWhole,
+        }
+      : part,
+  );
+}
+
 /** Puts all panels in one column, each `width` pixels wide. */
 export function inOneColumn(spec: Spec, width: number): Spec {
   return mapParts(spec, ({ hconcat, ...part }, key) => {

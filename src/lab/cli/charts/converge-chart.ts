@@ -29,7 +29,12 @@ export function convergeChart(results: readonly ConvergeResult[], texts: SimText
     title: labels.fanout,
     legend: { symbolOpacity: 1 },
   };
-  const y = { field: 'rounds', type: 'quantitative', title: labels.rounds };
+  const y = {
+    field: 'rounds',
+    type: 'quantitative',
+    title: labels.rounds,
+    axis: { tickMinStep: 1 },
+  };
   return {
     title,
     caption,

@@ -9,7 +9,7 @@ import { printable } from '../../../core/printable.ts';
 import type { Chart } from './chart.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
 import type { SimTexts } from '../text/english.ts';
-import { inOneColumn, withNamesAbove, withScaleNotes } from './adapt-spec.ts';
+import { inOneColumn, withNamesAbove, withScaleNotes, withWholeTicks } from './adapt-spec.ts';
 import { STATUS_COLOURS } from './status-colours.ts';
 
 export function chartSvg(chart: Chart, texts: SimTexts = SIM_TEXTS.en): Promise<string> {
@@ -53,7 +53,7 @@ async function draw(
     config: STYLE,
     background: 'transparent',
     padding: 12,
-    ...withScaleNotes(spec, texts.logarithmic),
+    ...withScaleNotes(withWholeTicks(spec), texts.logarithmic),
   };
   const compiled = compile(styled as unknown as TopLevelSpec).spec;
   const svg = await new View(parse(compiled), { renderer: 'none' }).toSVG();

@@ -3,16 +3,16 @@ import { ADVICE_RUNS, runSearch, searchKnob } from '../../advice/advise.ts';
 import type { Advice, AdviceOptions } from '../../advice/advise.ts';
 import { detectCost } from '../../pool/run-cost.ts';
 import { adviceChart } from '../charts/advice-chart.ts';
-import { addOutputFlags, checkOutputFlags, writeResultFiles } from '../result-files.ts';
+import { addOutputFlags, checkOutputFlags } from '../result-files.ts';
+import { answerEach, type Answer } from '../answer-each.ts';
 import type { OutputFlags } from '../result-files.ts';
 import type { ResultReport } from '../html-report.ts';
 import { ExitCode } from '../../../cli/exit-codes.ts';
 import { integerBetween, parseMilliseconds } from '../../../cli/flags.ts';
-import { writeJson, writeText } from '../../../cli/output.ts';
 import { adviceSummary, adviceText } from '../text/advice-text.ts';
 import type { SimTexts } from '../text/english.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
-import { lossOption, seedOption } from '../flags.ts';
+import { lossOption, nodesOption, seedOption } from '../flags.ts';
 import { workersOption } from '../measure-runs.ts';
 import { Progress } from '../progress.ts';
 import { detect, type DetectResult } from '../../membership/detect.ts';
@@ -20,6 +20,7 @@ import { IS_COMPILED, openPool } from '../../pool/open-pool.ts';
 import {
   ADVISED_DESIGNS,
   KNOBS,
+  knobText,
   type AdvisedDesign,
   type AdvisedSettings,
   type Knob,
@@ -68,11 +69,7 @@ export function registerAdvise(sim: Command): void {
     .addOption(
       designOption('system to advise, also consul or redis', ADVISED_DESIGNS).default('hearsay'),
     )
-    .option(
-      '--nodes <n>',
-      'cluster size (default: 100; Redis and Cassandra: 12)',
-      integerBetween(2, 2000),
-    )
+    .addOption(nodesOption('cluster sizes (default: 100; Redis and Cassandra: 12)', 2, 2000))
     .addOption(lossOption())
     .option('--rtt <time>', 'round-trip time, in ms or as 40ms', parseMilliseconds, 20)
     .option(
@@ -89,33 +86,46 @@ export function registerAdvise(sim: Command): void {
     .addOption(workersOption())
     .option('--json', 'print JSON')
     .addHelpText('after', EXAMPLES)
-    .action(async (flags: AdviseFlags) => {
-      checkOutputFlags(command, flags);
-      const { design } = flags;
-      const [knob, defaults] = [KNOBS[design], DEFAULTS[design]];
-      const options: AdviceOptions = {
-        nodes: flags.nodes ?? defaults.nodes,
-        loss: flags.loss,
-        rttMs: flags.rtt,
-        detectWithinMs: flags.detectWithin ?? defaults.detectWithinMs,
-        bytesPerSecond: flags.bytesPerSecond ?? defaults.bytesPerSecond,
-        seed: flags.seed,
-      };
-      const { bytes, ms } = detectCost({ design, nodes: options.nodes });
-      const workers = fittingWorkers(command, bytes, flags.workers);
-      announceTime((ms * ADVICE_RUNS) / workers, workers);
-      const advice = await adviseInPool(options, knob, workers);
-      const texts = SIM_TEXTS[flags.lang];
-      const text = adviceText(advice, options, knob, texts);
-      if (flags.json === true)
-        writeJson({ ...advice, design, native: knob.native(advice.chosen) }, 2);
-      else writeText(text);
-      const rows = advice.tradeOff.map((settings) => ({ ...settings }));
-      await writeResultFiles(command, flags, rows, () =>
-        reportOf(advice, options, knob, text, texts),
+    .action((files: OutputFlags) => {
+      checkOutputFlags(command, files);
+      return answerEach(
+        command,
+        ['nodes', 'loss'],
+        (flags: AdviseFlags) => () => answer(command, flags),
       );
-      if (!advice.isFastEnough || !advice.isCheapEnough) process.exitCode = ExitCode.Failed;
     });
+}
+
+async function answer(command: Command, flags: AdviseFlags): Promise<Answer> {
+  const { design } = flags;
+  const [knob, defaults] = [KNOBS[design], DEFAULTS[design]];
+  const options: AdviceOptions = {
+    nodes: flags.nodes ?? defaults.nodes,
+    loss: flags.loss,
+    rttMs: flags.rtt,
+    detectWithinMs: flags.detectWithin ?? defaults.detectWithinMs,
+    bytesPerSecond: flags.bytesPerSecond ?? defaults.bytesPerSecond,
+    seed: flags.seed,
+  };
+  const { bytes, ms } = detectCost({ design, nodes: options.nodes });
+  const workers = fittingWorkers(command, bytes, flags.workers);
+  announceTime((ms * ADVICE_RUNS) / workers, workers);
+  const advice = await adviseInPool(options, knob, workers);
+  const texts = SIM_TEXTS[flags.lang];
+  const text = adviceText(advice, options, knob, texts);
+  const isPossible = advice.isFastEnough && advice.isCheapEnough;
+  if (!isPossible) process.exitCode = ExitCode.Failed;
+  return {
+    json: { ...advice, design, native: knob.native(advice.chosen) },
+    text,
+    rows: advice.tradeOff.map((settings) => ({ ...settings })),
+    figures: {
+      [texts.advise.knobs[knob.option]]: knobText(knob, advice.chosen),
+      [texts.columns.bytesPerSecond]: Math.round(advice.chosen.bytesPerSecond),
+      [texts.advise.keepsLimits]: isPossible ? texts.yes : texts.no,
+    },
+    report: () => reportOf(advice, options, knob, text, texts),
+  };
 }
 
 function reportOf(

@@ -1,4 +1,4 @@
-import { InvalidArgumentError, Option, type Command } from 'commander';
+import { InvalidArgumentError, type Command } from 'commander';
 import { combinations } from '../../combinations.ts';
 import { converge, estimateConverge } from '../../membership/converge.ts';
 import type { ConvergeOptions, ConvergeResult } from '../../membership/converge.ts';
@@ -11,20 +11,21 @@ import { exitWithUsageError, integerBetween, listOf } from '../../../cli/flags.t
 import { HEARTBEAT_MODES } from '../../../systems/heartbeat/config.ts';
 import type { HeartbeatConfig, HeartbeatMode } from '../../../systems/heartbeat/config.ts';
 import { convergeSummary, convergeTableText, convergeText } from '../text/converge-text.ts';
-import { classicRows, classicText } from '../text/classic-text.ts';
+import { classicRows, classicText, narrowed } from '../text/classic-text.ts';
 import { wrapped } from '../text/results.ts';
 import type { SimTexts } from '../text/english.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
 import { writeError, writeJson, writeText } from '../../../cli/output.ts';
 import { runAll } from '../progress.ts';
-import { NODES_MAX, seedsOf } from '../flags.ts';
+import { seedsOf } from '../flags.ts';
 import { addCommonFlags, type CommonFlags } from '../design-flags.ts';
 import { addTimeFlags, hasTimes, timesOf, type TimeFlags } from '../heartbeat-flags.ts';
-import { checkCost } from '../check-cost.ts';
+import { checkRuns } from '../check-cost.ts';
 import { convergeCost } from '../../pool/run-cost.ts';
 import { DESIGN_OPTIONS } from '../../systems/design-options.ts';
 
-interface ConvergeFlags extends Omit<CommonFlags, 'nodes'>, OutputFlags, TimeFlags {
+interface ConvergeFlags extends Omit<CommonFlags, 'nodes' | 'loss'>, OutputFlags, TimeFlags {
+  readonly loss: readonly number[];
   readonly nodes?: readonly number[];
   readonly fanout?: readonly number[];
   readonly mode?: readonly HeartbeatMode[];
@@ -43,6 +44,9 @@ const TABLE = {
 const SIMULATED_TABLE = { nodes: [5, 10, 20, 50, 100], fanout: [2, 3, 5], runs: 5 };
 /** The experiment with which introductions to gossip begin. */
 const CLASSIC = { ...SIMULATED_TABLE, peers: 2, mode: ['push'] } as const;
+
+/** Time of a run of the model. */
+const MODEL_MS_PER_NODE = 0.005;
 
 const NODES_DEFAULT = 100;
 const FANOUT_DEFAULT = 3;
@@ -64,10 +68,7 @@ Examples:
   hearsay sim converge --design hearsay --nodes 200 --loss 5% --json`;
 
 export function registerConverge(sim: Command): void {
-  const sizes = new Option('--nodes <n,…>', 'cluster sizes').argParser(
-    listOf(integerBetween(1, NODES_MAX)),
-  );
-  const command = addOutputFlags(addCommonFlags(sim.command('converge'), sizes))
+  const command = addOutputFlags(addCommonFlags(sim.command('converge')))
     .description('measure the time until all nodes of a new cluster know each other')
     .option('--classic', 'the classic experiment: agents with heartbeat tables')
     .option('--fanout <k,…>', 'contacts of a node in each round', listOf(integerBetween(1, 64)))
@@ -93,14 +94,18 @@ async function measure(command: Command, flags: ConvergeFlags): Promise<void> {
   const times = timesOf(command, flags);
   const intervalMs = roundMs(design, times);
   const plan = isModelled(flags) ? [] : plannedRuns(flags, times);
-  checkCost(command, plan.map(convergeCost));
+  checkRuns(command, plan.map(convergeCost));
   const results = isModelled(flags)
-    ? runAll(plannedEstimates(flags, hasLoss), estimateConverge)
-    : runAll(plan, converge);
+    ? runAll(
+        plannedEstimates(flags, hasLoss),
+        estimateConverge,
+        ({ nodes }) => nodes * MODEL_MS_PER_NODE,
+      )
+    : runAll(plan, converge, (run) => convergeCost(run).ms);
   const text = textOf(results, flags, intervalMs);
   if (flags.json === true)
     writeJson(flags.runs === undefined && results.length === 1 ? results[0] : results, 2);
-  else writeText(text);
+  else writeText(classic ? narrowed(text) : text);
   const rows = classic
     ? classicRows(results)
     : results.map((run) => ({
@@ -156,7 +161,7 @@ function plannedEstimates(flags: ConvergeFlags, hasLoss: boolean): ConvergeRound
   const modes = flags.mode ?? (['push', 'push-pull'] as const);
   return combinations({
     mode: modes,
-    loss: hasLoss ? [flags.loss] : TABLE.loss,
+    loss: hasLoss ? flags.loss : TABLE.loss,
     nodes: TABLE.nodes,
     fanout: TABLE.fanout,
     seed: seedsOf(flags.seed, flags.runs ?? TABLE.runs),
@@ -172,10 +177,11 @@ function plannedRuns(flags: ConvergeFlags, heartbeat: Partial<HeartbeatConfig>):
   const isTable = nodes.length * fanout.length * (flags.mode?.length ?? 1) > 1;
   return combinations({
     mode: hasModes ? (flags.mode ?? ([isTable ? 'push' : 'push-pull'] as const)) : [undefined],
+    loss,
     nodes,
     fanout,
     seed: seedsOf(flags.seed, flags.runs ?? (isTable ? SIMULATED_TABLE.runs : 1)),
-  }).map((setting) => ({ ...setting, design, loss, peers, heartbeat }));
+  }).map((setting) => ({ ...setting, design, peers, heartbeat }));
 }
 
 function reportOf(

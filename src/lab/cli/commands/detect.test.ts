@@ -21,7 +21,7 @@ test('detect prints a table', async () => {
   const { out } = await hearsay(...'sim detect --nodes 10 --runs 2'.split(' '));
   expect(out).toMatch(/^This is .*\nTextbook, 10 nodes, 1 crashed, loss 0 %\n\nmeasure +mean +±/);
   expect(out).toMatch(/\nlisted as dead by all, ms +\d+ +\d+ +\d+ +\d+ +\d+ +2\n/);
-  expect(out).toMatch(/\nseeds 1–2\n$/);
+  expect(out).toMatch(/\nseeds 1–2\n/);
 });
 
 test('detect takes the timeouts of the textbook protocol', async () => {

@@ -1,24 +1,24 @@
 import type { Command } from 'commander';
 import { detect, type DetectOptions, type DetectResult } from '../../membership/detect.ts';
 import { integerBetween, exitWithUsageError } from '../../../cli/flags.ts';
-import { addOutputFlags, checkOutputFlags, writeResultFiles } from '../result-files.ts';
+import { addOutputFlags, checkOutputFlags } from '../result-files.ts';
+import { answerEach, type Answer } from '../answer-each.ts';
 import type { OutputFlags } from '../result-files.ts';
 import type { ResultReport } from '../html-report.ts';
 import { barRows } from '../charts/row-charts.ts';
-import { systemTitle } from '../../systems/system-names.ts';
 import { addTimeFlags, timesOf, type TimeFlags } from '../heartbeat-flags.ts';
-import { checkCost } from '../check-cost.ts';
+import { checkRuns } from '../check-cost.ts';
 import { detectCost } from '../../pool/run-cost.ts';
 import { mean } from '../../statistics.ts';
 import { runSummary } from '../text/run-summary.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
-import { writeJson, writeText } from '../../../cli/output.ts';
 import { runAll } from '../progress.ts';
 import { seedsOf } from '../flags.ts';
 import { addCommonFlags, type CommonFlags } from '../design-flags.ts';
 import type { SimTexts } from '../text/english.ts';
 import { measureTable } from '../text/measure-table.ts';
-import { protocolHint, runLabel } from '../text/results.ts';
+import { numberText, protocolHint, runLabel, wrapped } from '../text/results.ts';
+import { detectReasons } from '../text/reasons.ts';
 
 interface DetectFlags extends CommonFlags, OutputFlags, TimeFlags {
   readonly crash: number;
@@ -40,6 +40,7 @@ headers of IP, UDP or TCP.
 
 Examples:
   hearsay sim detect --design hearsay --runs 20
+  hearsay sim detect --design hearsay --nodes 10,100 --loss 0,10%
   hearsay sim detect --design heartbeat --nodes 50 --crash 3 --loss 0.05
   hearsay sim detect --nodes 20 --suspect-after 2s --loss 30%
   hearsay sim detect --design hearsay --power-off --json`;
@@ -51,21 +52,37 @@ export function registerDetect(sim: Command): void {
     .option('--power-off', 'the machines fail too, so they refuse no connections');
   addTimeFlags(command)
     .addHelpText('after', EXAMPLES)
-    .action(async (flags: DetectFlags) => {
-      checkOutputFlags(command, flags);
-      const plan = plannedRuns(command, flags);
-      checkCost(
-        command,
-        plan.map((run) => detectCost(run)),
-      );
-      const results = runAll(plan, detect);
-      const texts = SIM_TEXTS[flags.lang];
-      const text = detectText(results, flags.powerOff === true, texts);
-      if (flags.json === true) writeJson(flags.runs === undefined ? results[0] : results, 2);
-      else writeText(text);
-      const rows = results.map((result) => ({ ...result }));
-      await writeResultFiles(command, flags, rows, () => reportOf(results, text, texts));
+    .action((files: OutputFlags) => {
+      checkOutputFlags(command, files);
+      return answerEach(command, ['nodes', 'loss'], (flags: DetectFlags) => {
+        const plan = plannedRuns(command, flags);
+        return () => answer(command, plan, flags);
+      });
     });
+}
+
+function answer(command: Command, plan: readonly DetectOptions[], flags: DetectFlags): Answer {
+  checkRuns(
+    command,
+    plan.map((run) => detectCost(run)),
+  );
+  const results = runAll(plan, detect, (run) => detectCost(run).ms);
+  const texts = SIM_TEXTS[flags.lang];
+  const text = detectText(results, flags.powerOff === true, texts);
+  const figures = (['allDeadMs', 'falseDeaths', 'bytesPerNodePerSecond'] as const).map(
+    (key) =>
+      [
+        texts.detect.measures[key],
+        numberText(mean(results.flatMap((result) => result[key] ?? [])), DIGITS[key]),
+      ] as const,
+  );
+  return {
+    json: flags.runs === undefined ? results[0]! : results,
+    text,
+    rows: results.map((result) => ({ ...result })),
+    figures: Object.fromEntries(figures),
+    report: () => reportOf(results, text, texts),
+  };
 }
 
 function reportOf(results: readonly DetectResult[], table: string, texts: SimTexts): ResultReport {
@@ -128,8 +145,13 @@ export function detectText(
     return { label: texts.detect.measures[key], digits, values };
   });
   const table = measureTable(measures, results.length, texts);
-  const title = `${protocolHint(design, texts)}${systemTitle(design)}, ${head}`;
-  return `${title}\n\n${table}${runLabel(results, texts)}`;
+  const title = `${protocolHint(design, texts)}${texts.system(design)}, ${head}`;
+  const notes = [
+    texts.detect.columns,
+    results.length > 1 ? texts.statistics : '',
+    detectReasons(results, texts),
+  ];
+  return `${title}\n\n${table}${runLabel(results, texts)}${notes.map(wrapped).join('')}`;
 }
 
 /** Digits after the point, in the order of the table. */

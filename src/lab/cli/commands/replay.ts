@@ -32,7 +32,7 @@ export function registerReplay(sim: Command): void {
       checkOutputFlags(command, flags);
       const replay = readScenarioFile(command, file, replayIn);
       const design = designKey(replay.scenario.design, SCENARIO_DESIGNS);
-      checkCost(command, [scenarioCost({ ...replay.scenario, design })]);
+      checkCost(command, scenarioCost({ ...replay.scenario, design }));
       const result = runReplay(replay, SCENARIO_DESIGNS, BUILD);
       const report = replayReport(replay, result, flags.lang);
       if (flags.json === true) writeJson(result, 2);

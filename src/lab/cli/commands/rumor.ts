@@ -5,14 +5,15 @@ import type { RumorOptions } from '../../rumor/rumor.ts';
 import { RUMOR_MODES, type RumorMode } from '../../../systems/rumor/config.ts';
 import { STOP_RULES, type StopRuleName } from '../../../systems/rumor/stop-rule.ts';
 import type { LatencyRange } from '../../rumor/latency-simulation.ts';
-import { exitWithUsageError, integerBetween } from '../../../cli/flags.ts';
-import { lossOption, runsOption, seedOption } from '../flags.ts';
+import { exitWithUsageError, integerBetween, listOf } from '../../../cli/flags.ts';
+import { lossOption, nodesOption, runsOption, seedOption } from '../flags.ts';
 import { Progress } from '../progress.ts';
-import { referencesReport, rumorReport } from '../text/rumor-text.ts';
+import { referencesReport, rumorFigures, rumorReport } from '../text/rumor-text.ts';
 import { writeError, writeJson, writeText } from '../../../cli/output.ts';
 import { addOutputFlags, checkOutputFlags, writeResultFiles } from '../result-files.ts';
+import { answerEach, type Answer } from '../answer-each.ts';
 import type { OutputFlags } from '../result-files.ts';
-import { announceTime, checkMemory } from '../check-cost.ts';
+import { checkMemory, Forecast } from '../check-cost.ts';
 import type { Row } from '../../../core/table.ts';
 
 interface RumorFlags extends OutputFlags {
@@ -55,7 +56,7 @@ A node stops sending by one of these rules:
   transmit-limited  after the round of its k-th transmission
 
 Examples:
-  hearsay sim rumor --mode push --nodes 100000 --runs 20
+  hearsay sim rumor --mode push --nodes 100,10000 --fanout 1,3 --runs 20
   hearsay sim rumor --fanout 3 --stop infect-and-die --loss 0.1
   hearsay sim rumor --mode push-pull --latency 0.1..2
   hearsay sim rumor --stop feedback-counter --k 2 --runs 1000 --json
@@ -69,11 +70,10 @@ export function registerRumor(sim: Command): void {
         .choices(RUMOR_MODES)
         .default('push'),
     )
-    .option(
-      '--fanout <k>',
-      'number of contacts of a node in each round',
-      integerBetween(1, FANOUT_MAX),
-      1,
+    .addOption(
+      new Option('--fanout <k,…>', 'number of contacts of a node in each round')
+        .argParser(listOf(integerBetween(1, FANOUT_MAX)))
+        .default([1], '1'),
     )
     .addOption(
       new Option('--stop <rule>', 'rule by which a node stops sending')
@@ -81,7 +81,7 @@ export function registerRumor(sim: Command): void {
         .default('none'),
     )
     .option('--k <c>', 'parameter k of the stop rule', integerBetween(1, K_MAX))
-    .option('--nodes <n>', 'number of nodes', integerBetween(1, RUMOR_NODES_MAX), 1000)
+    .addOption(nodesOption('numbers of nodes', 1, RUMOR_NODES_MAX).default([1000], '1000'))
     .addOption(lossOption('messages lost, such as 0.05 or 5%'))
     .option(
       '--latency <min..max>',
@@ -91,15 +91,20 @@ export function registerRumor(sim: Command): void {
     .addOption(runsOption(`number of runs, with seeds s, s+1, … (default: ${RUNS_DEFAULT})`))
     .addOption(seedOption())
     .option('--references', 'compare with theory and published measurements')
-    .option('--json', 'print JSON: one object; with --references an array')
+    .option('--json', 'print JSON: one object; with lists or --references an array')
     .addHelpText('after', EXAMPLES)
     .action(async (flags: RumorFlags) => {
       checkOutputFlags(command, flags);
-      await (flags.references === true ? runReferences : runOne)(command, flags);
+      if (flags.references === true) return runReferences(command, flags);
+      return answerEach(
+        command,
+        ['nodes', 'fanout', 'loss'],
+        (one: RumorFlags) => () => answer(command, one),
+      );
     });
 }
 
-async function runOne(command: Command, flags: RumorFlags): Promise<void> {
+function answer(command: Command, flags: RumorFlags): Answer {
   const { mode, fanout, stop, nodes, loss, latency, seed, runs = RUNS_DEFAULT } = flags;
   const hasK = stop !== 'none' && stop !== 'infect-and-die';
   if (hasK && flags.k === undefined)
@@ -111,13 +116,16 @@ async function runOne(command: Command, flags: RumorFlags): Promise<void> {
   checkMemory(command, rumorBytes(options));
   // Without latency and a stop rule, a whole round is drawn at once.
   const inRoundsMs = stop === 'none' ? 0 : MS_PER_NODE;
-  announceTime(runs * nodes * (latency === undefined ? inRoundsMs : MS_PER_NODE_WITH_LATENCY), 1);
+  const runMs = nodes * (latency === undefined ? inRoundsMs : MS_PER_NODE_WITH_LATENCY);
+  const forecast = new Forecast(runs * runMs);
+  forecast.beginRun(runMs);
   const progress = new Progress(runs, 'runs');
-  const sample = spreadRumors(options, () => progress.step());
+  const sample = spreadRumors(options, () => {
+    progress.step();
+    forecast.beginRun(runMs);
+  });
   progress.clear();
   const report = rumorReport(sample, seed, flags.lang);
-  if (flags.json === true) writeJson(sample.result, 2);
-  else writeText(report.table);
   const settings = {
     mode,
     fanout,
@@ -133,7 +141,8 @@ async function runOne(command: Command, flags: RumorFlags): Promise<void> {
     seed: seed + run,
     ...Object.fromEntries(measures.map(([name, values]) => [name, values[run]!])),
   }));
-  await writeResultFiles(command, flags, rows, () => report);
+  const figures = rumorFigures(sample.result, flags.lang);
+  return { json: sample.result, text: report.table, rows, figures, report: () => report };
 }
 
 /** Parses `0.1..0.5`, or one number for a constant latency. */

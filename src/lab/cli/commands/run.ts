@@ -5,7 +5,8 @@ import { recordTimeline } from '../../scenario/timeline.ts';
 import { startMeasures, type MeasuredRun, type Measures } from '../../scenario/measure-scenario.ts';
 import type { Scenario } from '../../../sim/scenario/scenario.ts';
 import type { Chart } from '../charts/chart.ts';
-import { addOutputFlags, checkOutputFlags, writeResultFiles } from '../result-files.ts';
+import { addOutputFlags, checkOutputFlags } from '../result-files.ts';
+import { answerEach, type Answer } from '../answer-each.ts';
 import type { OutputFlags } from '../result-files.ts';
 import { detectionChart, spreadChart } from '../charts/run-charts.ts';
 import { timelineChart } from '../charts/timeline-chart.ts';
@@ -14,7 +15,7 @@ import { exitWithUsageError, integerBetween } from '../../../cli/flags.ts';
 import { withAgentConditions } from '../live/agent-conditions.ts';
 import { checkLive } from '../live/check-live.ts';
 import { runLive } from '../live/live-run.ts';
-import { writeJson, writeText } from '../../../cli/output.ts';
+import { writeText } from '../../../cli/output.ts';
 import { faultMarks } from '../text/replay-text.ts';
 import { comparisonText, measuredRow, scenarioRunText } from '../text/scenario-run-text.ts';
 import type { LiveRuns } from '../text/scenario-run-text.ts';
@@ -24,7 +25,7 @@ import { SIM_TEXTS } from '../text/texts.ts';
 import { measureRuns, workersOption } from '../measure-runs.ts';
 import { Progress } from '../progress.ts';
 import { readScenarioFile, scenarioIn } from '../scenario-file.ts';
-import { NODES_MAX, runsOption, SEED_MAX, seedsOf } from '../flags.ts';
+import { nodesOption, runsOption, SEED_MAX, seedsOf } from '../flags.ts';
 
 interface RunFlags extends OutputFlags {
   readonly runs: number;
@@ -56,11 +57,7 @@ export function registerRun(sim: Command): void {
       'first seed (default: that of the file, or 1)',
       integerBetween(0, SEED_MAX),
     )
-    .option(
-      '--nodes <n>',
-      'cluster size, instead of that of the file',
-      integerBetween(1, NODES_MAX),
-    )
+    .addOption(nodesOption('cluster sizes, instead of that of the file'))
     .addOption(workersOption())
     .addOption(
       new Option('--live [runs]', 'also run it with real agents on this machine, and compare')
@@ -69,42 +66,53 @@ export function registerRun(sim: Command): void {
     )
     .option('--json', 'print JSON: an array with one object for each run')
     .addHelpText('after', HELP)
-    .action(async (file: string, flags: RunFlags) => {
-      checkOutputFlags(command, flags);
-      const scenario = readScenario(command, file, flags);
-      const { seed: first = scenario.seed } = flags;
-      const measured = flags.live === undefined ? scenario : withAgentConditions(scenario);
-      const plan = seedsOf(first, flags.runs).map((seed) => ({ ...measured, seed }));
-      const advice = 'a smaller --runs takes less';
-      const runs: MeasuredRun[] = [];
-      for await (const run of measureRuns(command, plan, flags.workers, advice)) runs.push(run);
-      const texts = SIM_TEXTS[flags.lang];
-      const print = (text: string): void => void (flags.json !== true && writeText(text));
-      let text = scenarioRunText(scenario, runs, texts);
-      print(text);
-      const live = await measureLive(scenario, flags.live ?? 0);
-      if (live.measures.length > 0) {
-        const comparison = comparisonText(runs, live, texts);
-        print(comparison);
-        text += comparison;
-      }
-      const liveRuns = live.measures.map((measures) => ({ live: true, measures }));
-      if (flags.json === true) writeJson([...runs, ...liveRuns], 2);
-      const isSound = runs.every(
-        ({ violations, failure }) => violations.length === 0 && failure === undefined,
-      );
-      if (!isSound) process.exitCode = ExitCode.Failed;
-      return writeResultFiles(command, flags, runs.map(measuredRow), () => ({
-        title: scenario.title ?? texts.run.question,
-        summary: [runSummary(runs, texts), scenario.description].join(' '),
-        charts: [
-          spreadChart(runs, texts),
-          ...(runs.some(({ spread }) => spread.crash) ? [detectionChart(runs, texts)] : []),
-          ...(flags.report === undefined ? [] : timelinesOf({ ...scenario, seed: first }, texts)),
-        ],
-        table: text,
-      }));
+    .action((file: string, files: OutputFlags) => {
+      checkOutputFlags(command, files);
+      return answerEach(command, ['nodes'], (flags: RunFlags) => {
+        const scenario = readScenario(command, file, flags);
+        return () => answer(command, scenario, flags);
+      });
     });
+}
+
+/** Prints the prediction itself, because real agents take minutes after it. */
+async function answer(command: Command, scenario: Scenario, flags: RunFlags): Promise<Answer> {
+  const { seed: first = scenario.seed } = flags;
+  const measured = flags.live === undefined ? scenario : withAgentConditions(scenario);
+  const plan = seedsOf(first, flags.runs).map((seed) => ({ ...measured, seed }));
+  const advice = 'a smaller --runs takes less';
+  const runs: MeasuredRun[] = [];
+  for await (const run of measureRuns(command, plan, flags.workers, advice)) runs.push(run);
+  const texts = SIM_TEXTS[flags.lang];
+  const print = (text: string): void => void (flags.json !== true && writeText(text));
+  let text = scenarioRunText(scenario, runs, texts);
+  print(text);
+  const live = await measureLive(scenario, flags.live ?? 0);
+  if (live.measures.length > 0) {
+    const comparison = comparisonText(runs, live, texts);
+    print(comparison);
+    text += comparison;
+  }
+  const liveRuns = live.measures.map((measures) => ({ live: true, measures }));
+  const isSound = runs.every(
+    ({ violations, failure }) => violations.length === 0 && failure === undefined,
+  );
+  if (!isSound) process.exitCode = ExitCode.Failed;
+  return {
+    json: [...runs, ...liveRuns],
+    text: '',
+    rows: runs.map(measuredRow),
+    report: () => ({
+      title: scenario.title ?? texts.run.question,
+      summary: [runSummary(runs, texts), scenario.description].join(' '),
+      charts: [
+        spreadChart(runs, texts),
+        ...(runs.some(({ spread }) => spread.crash) ? [detectionChart(runs, texts)] : []),
+        ...(flags.report === undefined ? [] : timelinesOf({ ...scenario, seed: first }, texts)),
+      ],
+      table: text,
+    }),
+  };
 }
 
 function readScenario(command: Command, file: string, { live, nodes }: RunFlags): Scenario {

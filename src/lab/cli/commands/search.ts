@@ -13,10 +13,12 @@ import { exitWithUsageError, integerBetween } from '../../../cli/flags.ts';
 import { counted } from '../../../cli/text/quantities.ts';
 import { searchReport, violationText } from '../text/search-text.ts';
 import { BUILD } from '../../../live/version.ts';
-import { writeJson, writeText } from '../../../cli/output.ts';
+import { writeText } from '../../../cli/output.ts';
+import { nodesOption } from '../flags.ts';
 import { Progress } from '../progress.ts';
 import { designOption } from '../design-flags.ts';
-import { addOutputFlags, checkOutputFlags, writeResultFiles } from '../result-files.ts';
+import { addOutputFlags, checkOutputFlags } from '../result-files.ts';
+import { answerEach, type Answer } from '../answer-each.ts';
 import type { OutputFlags } from '../result-files.ts';
 import { systemTitle } from '../../systems/system-names.ts';
 
@@ -75,7 +77,7 @@ export function registerSearch(sim: Command): void {
       integerBetween(0, Number.MAX_SAFE_INTEGER - SEEDS_MAX),
       1,
     )
-    .option('--nodes <n>', 'cluster size (default: random, 2 to 40)', integerBetween(2, NODES_MAX))
+    .addOption(nodesOption('cluster sizes (default: random, 2 to 40)', 2, NODES_MAX))
     .addOption(designOption('protocol to test', SUBJECT_NAMES).default('hearsay'))
     .addOption(
       new Option(
@@ -95,21 +97,29 @@ export function registerSearch(sim: Command): void {
     .option('--out <dir>', 'directory for recorded scenarios', '.')
     .option('--json', 'print JSON')
     .addHelpText('after', HELP)
-    .action(async (flags: SearchFlags) => {
-      const { design, from, out: _folder, ...files } = flags;
+    .action(({ out: _folder, ...files }: SearchFlags) => {
       checkOutputFlags(command, files);
-      const { found, coverage, seeds, seconds } = search(command, flags);
-      const rows = coverage.map((one) => ({ kind: one.kind, reached: one.name, seeds: one.seeds }));
-      const bars = coverage
-        .filter(({ kind }) => kind === 'fault')
-        .map((one) => ({ row: one.name, value: one.seeds }));
-      const run = { subject: systemTitle(design), from, seeds, seconds, violations: found.length };
-      const report = searchReport({ ...run, rows, bars }, flags.lang);
-      if (flags.json === true) writeJson({ design, from, seeds, seconds, found, coverage }, 2);
-      else writeText(report.table);
-      if (found.length > 0) process.exitCode = ExitCode.Failed;
-      await writeResultFiles(command, flags, rows, () => report);
+      const hasSizes = (command.opts<{ nodes?: number[] }>().nodes?.length ?? 0) > 1;
+      return answerEach(command, ['nodes'], (flags: SearchFlags) => {
+        // A recording is named by its seed, and each size uses the same seeds.
+        const out = hasSizes ? join(flags.out, `nodes-${flags.nodes}`) : flags.out;
+        return () => answer(command, { ...flags, out });
+      });
     });
+}
+
+function answer(command: Command, flags: SearchFlags): Answer {
+  const { design, from } = flags;
+  const { found, coverage, seeds, seconds } = search(command, flags);
+  const rows = coverage.map((one) => ({ kind: one.kind, reached: one.name, seeds: one.seeds }));
+  const bars = coverage
+    .filter(({ kind }) => kind === 'fault')
+    .map((one) => ({ row: one.name, value: one.seeds }));
+  const run = { subject: systemTitle(design), from, seeds, seconds, violations: found.length };
+  const report = searchReport({ ...run, rows, bars }, flags.lang);
+  if (found.length > 0) process.exitCode = ExitCode.Failed;
+  const json = { design, from, seeds, seconds, found, coverage };
+  return { json, text: report.table, rows, report: () => report };
 }
 
 function search(command: Command, flags: SearchFlags) {

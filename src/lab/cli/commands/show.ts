@@ -17,7 +17,6 @@ import { causesText, timelineText } from '../text/timeline-text.ts';
 import { SEED_MAX } from '../flags.ts';
 import { readScenarioFile, scenarioIn } from '../scenario-file.ts';
 import { alignedTable, wrapped } from '../text/results.ts';
-import { systemTitle } from '../../systems/system-names.ts';
 import { checkCost } from '../check-cost.ts';
 import { scenarioCost } from '../../pool/run-cost.ts';
 
@@ -57,7 +56,7 @@ export function registerShow(sim: Command): void {
       const scenario = readScenarioFile(command, file, (data) =>
         scenarioIn(data, flags.seed === undefined ? {} : { seed: flags.seed }),
       );
-      checkCost(command, [scenarioCost(scenario)]);
+      checkCost(command, scenarioCost(scenario));
       const texts = SIM_TEXTS[flags.lang];
       const { event, member } = flags;
       const shown =
@@ -68,7 +67,7 @@ export function registerShow(sim: Command): void {
       else writeText(shown.table);
       const source =
         scenario.title ??
-        `${systemTitle(scenario.design)}, ${texts.seeds(scenario.seed, scenario.seed)}`;
+        `${texts.system(scenario.design)}, ${texts.seeds(scenario.seed, scenario.seed)}`;
       await writeResultFiles(command, flags, shown.rows, () => ({
         ...shown,
         table: `${source}\n\n${shown.table}`,

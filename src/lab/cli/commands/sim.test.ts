@@ -11,8 +11,8 @@ test('--lang zh prints an aligned Chinese table, and the same JSON', async () =>
   const flags = 'sim converge --nodes 9 --runs 2'.split(' ');
   const { out } = await hearsay(...flags, '--lang', 'zh');
   expect(out).toContain('所有节点互相认识所需的时间');
-  expect(out).toContain('\n节点数  fanout  轮数  ');
-  expect(out).toMatch(/\n {5}9 {7}3 {3}\d\.\d {2}/);
+  expect(out).toContain('\n节点数  扇出  轮数  ');
+  expect(out).toMatch(/\n {5}9 {5}3 {3}\d\.\d {2}/);
   const json = await hearsay(...flags, '--lang', 'zh', '--json');
   expect(json).toEqual(await hearsay(...flags, '--json'));
 });

@@ -8,7 +8,7 @@ import { cheapestText, syncReport, type MeasuredSync } from '../text/sync-text.t
 import { writeJson, writeText } from '../../../cli/output.ts';
 import { addOutputFlags, checkOutputFlags, writeResultFiles } from '../result-files.ts';
 import type { OutputFlags } from '../result-files.ts';
-import { checkCost } from '../check-cost.ts';
+import { checkRuns, Forecast } from '../check-cost.ts';
 import { Progress } from '../progress.ts';
 
 interface SyncFlags extends OutputFlags {
@@ -121,11 +121,13 @@ export function registerSync(sim: Command): void {
 function runAllStrategies(command: Command, flags: SyncFlags): MeasuredSync[] {
   const { strategy, mode, facts, differences, owners, freeTrips: isTripFree } = flags;
   const strategies = strategy === 'all' ? SYNC_STRATEGIES : [strategy];
-  const ms = (flags.runs ?? 1) * strategies.length * facts * MS_PER_FACT;
-  checkCost(command, [{ ms, bytes: facts * BYTES_PER_FACT }]);
+  const runMs = strategies.length * facts * MS_PER_FACT;
+  checkRuns(command, [{ bytes: facts * BYTES_PER_FACT }]);
+  const forecast = new Forecast((flags.runs ?? 1) * runMs);
   const results: MeasuredSync[] = [];
   const progress = new Progress((flags.runs ?? 1) * strategies.length, 'runs');
   for (let run = 0; run < (flags.runs ?? 1); run++) {
+    forecast.beginRun(runMs);
     const trial = new SyncTrial({ facts, differences, owners, seed: flags.seed + run });
     for (const candidate of strategies) {
       try {

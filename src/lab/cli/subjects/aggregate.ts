@@ -56,7 +56,7 @@ function answer(rows: readonly PushSumRound[], flags: AggregateFlags): SubjectAn
   );
   const [whole, lossy] = points.filter(({ x }) => x === rounds).map(text);
   const axes = {
-    x: { title: texts.columns.rounds },
+    x: { title: texts.columns.rounds, axis: { tickMinStep: 1 } },
     y: { title: texts.aggregate.error, scale: { type: 'log' } },
   };
   return {

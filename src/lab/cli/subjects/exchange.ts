@@ -65,7 +65,10 @@ function answer(rows: readonly ExchangeRound[], flags: SubjectFlags): SubjectAns
     caption: texts.caption(flags),
     table,
     summary: texts.summary(modes.map(({ rounds }) => rounds)),
-    spec: namedLines(points, { x: { title: texts.rounds }, y: { title: texts.known } }),
+    spec: namedLines(points, {
+      x: { title: texts.rounds, axis: { tickMinStep: 1 } },
+      y: { title: texts.known },
+    }),
   };
 }
 
@@ -73,6 +76,7 @@ const en = {
   title: 'Push, pull or push-pull?',
   caption: ({ nodes, runs }: SubjectFlags): string =>
     `Each of ${nodes} nodes starts with one entry of 100 bytes. ` +
+    'In a round, it sends its entries to one other (push), asks for new ones (pull), or both. ' +
     `Rounds are those of an average entry; costs count until the slowest has arrived. ` +
     `Runs: ${runs}.`,
   mode: 'mode',
@@ -90,6 +94,7 @@ const zh: typeof en = {
   title: '推、拉，还是推拉？',
   caption: ({ nodes, runs }) =>
     `${nodes} 个节点，起初各有一条 100 字节的数据。` +
+    '每一轮，节点把数据发给另一个节点（推，push）、向它索取（拉，pull），或两者都做。' +
     `轮数为各条数据的平均值；开销计至最慢的一条到达。运行 ${runs} 次。`,
   mode: '模式',
   exchange: '每次交换的消息数',

@@ -89,7 +89,7 @@ const en = {
   title: 'Fabric: how does a peer get a block?',
   caption: ({ nodes, runs }: FabricFlags): string =>
     `One block among ${nodes} peers of Fabric. ` +
-    `Median delays of at least ${SAMPLES_MIN} arrivals. Runs: ${runs}.`,
+    `Delays are medians; a dash means fewer than ${SAMPLES_MIN} such arrivals. Runs: ${runs}.`,
   fanout: 'fanout',
   push: 'by push',
   pushMs: 'push, ms',
@@ -106,7 +106,8 @@ const en = {
 const zh: typeof en = {
   title: 'Fabric：节点如何得到区块？',
   caption: ({ nodes, runs }) =>
-    `一个区块，${nodes} 个 Fabric 节点。延迟为至少 ${SAMPLES_MIN} 个样本的中位数。运行 ${runs} 次。`,
+    `一个区块，${nodes} 个 Fabric 节点。` +
+    `延迟为中位数，短横线表示样本不足 ${SAMPLES_MIN} 个。运行 ${runs} 次。`,
   fanout: '扇出',
   push: '靠推送',
   pushMs: '推送，毫秒',

@@ -53,7 +53,11 @@ function answer(rows: readonly QuorumAttempt[], flags: SubjectFlags): SubjectAns
     title: texts.title,
     caption: texts.caption(flags),
     table,
-    summary: [...sides, texts.merged(merged, writes.length)].join(' '),
+    summary: [
+      ...sides,
+      texts.noMajority((flags.nodes - 1) >> 1, flags.nodes),
+      texts.merged(merged, writes.length),
+    ].join(' '),
     spec: chartOf(rows, texts),
   };
 }
@@ -113,6 +117,8 @@ const en = {
   operations: { map: 'map write', lock: 'lock' },
   summary: (side: string, map: string, lock: string): string =>
     `The ${side} completes ${map} of its writes and ${lock} of its locks.`,
+  noMajority: (few: number, all: number): string =>
+    `There, ${few} of ${all} nodes can vote, and a lock needs ${(all >> 1) + 1}.`,
   merged: (merged: number, all: number): string =>
     `A minute after the last write, ${merged} of ${all} writes are on all nodes.` +
     (merged < all ? ' The rest wait for their repair over TCP, which is slow at this loss.' : ''),
@@ -133,6 +139,8 @@ const zh: typeof en = {
   sides: { majority: '多数一侧', minority: '少数一侧' },
   operations: { map: '写入 map', lock: '加锁' },
   summary: (side, map, lock) => `${side}完成了 ${map} 的写入和 ${lock} 的加锁。`,
+  noMajority: (few, all) =>
+    `这一侧只有 ${few} 个节点能投票，而加锁需要 ${all} 票中的 ${(all >> 1) + 1} 票。`,
   merged: (merged, all) =>
     `最后一次写入一分钟后，${all} 次写入中有 ${merged} 次到达所有节点。` +
     (merged < all ? '其余的在等待 TCP 修复，在此丢包率下修复很慢。' : ''),

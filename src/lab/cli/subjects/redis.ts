@@ -3,6 +3,7 @@ import { exitWithUsageError, parseMilliseconds } from '../../../cli/flags.ts';
 import { REDIS_CLUSTER_DEFAULTS } from '../../../systems/redis-cluster/config.ts';
 import { measureRedis, REDIS_STEPS, type RedisTimes } from '../../subjects/redis.ts';
 import { barRows } from '../charts/row-charts.ts';
+import { SIM_TEXTS } from '../text/texts.ts';
 import { answerWith, medianOf } from './subject-command.ts';
 import type { SubjectAnswer, SubjectFlags } from './subject-command.ts';
 
@@ -46,7 +47,9 @@ export function registerRedis(sim: Command): void {
 function answer(rows: readonly RedisTimes[], flags: RedisFlags): SubjectAnswer {
   const texts = TEXTS[flags.lang];
   const text = (ms: number | null): string =>
-    ms === null || ms === Infinity ? texts.never : `${(ms / 1000).toFixed(2)} s`;
+    ms === null || ms === Infinity
+      ? texts.never
+      : SIM_TEXTS[flags.lang].seconds((ms / 1000).toFixed(2));
   const steps = REDIS_STEPS.map((step) => {
     const times = rows.map((row) => row[step]);
     return {
@@ -74,7 +77,8 @@ function answer(rows: readonly RedisTimes[], flags: RedisFlags): SubjectAnswer {
 const en = {
   title: 'Redis Cluster: how long does a failover take?',
   caption: ({ nodes, runs, timeout }: RedisFlags): string =>
-    `Redis Cluster with ${nodes} nodes and cluster-node-timeout ${timeout}. Runs: ${runs}.`,
+    `Redis Cluster with ${nodes} nodes and cluster-node-timeout ${timeout}. Runs: ${runs}. ` +
+    'PFAIL is the suspicion of one node. It becomes FAIL when a majority of the masters agrees.',
   step: 'step',
   median: 'median',
   worst: 'longest',
@@ -94,7 +98,8 @@ const en = {
 const zh: typeof en = {
   title: 'Redis Cluster：故障转移需要多久？',
   caption: ({ nodes, runs, timeout }) =>
-    `Redis Cluster，${nodes} 个节点，cluster-node-timeout ${timeout}。运行 ${runs} 次。`,
+    `Redis Cluster，${nodes} 个节点，cluster-node-timeout ${timeout}。运行 ${runs} 次。` +
+    'PFAIL 是单个节点的怀疑；多数主节点同意后，它变为 FAIL。',
   step: '步骤',
   median: '中位数',
   worst: '最长',

@@ -1,20 +1,14 @@
 /** A command that answers one question with a table, a sentence and a chart. */
 import type { Command } from 'commander';
 import { integerBetween } from '../../../cli/flags.ts';
-import { writeJson, writeText } from '../../../cli/output.ts';
 import type { Row } from '../../../core/table.ts';
 import { median, sorted } from '../../statistics.ts';
 import type { ClusterOptions } from '../../subjects/converged-cluster.ts';
 import type { Chart } from '../charts/chart.ts';
-import { announceTime } from '../check-cost.ts';
-import { lossOption, runsOption, seedOption, seedsOf } from '../flags.ts';
+import { answerEach, type Answer } from '../answer-each.ts';
+import { lossOption, nodesOption, runsOption, seedOption, seedsOf } from '../flags.ts';
 import { runAll } from '../progress.ts';
-import {
-  addOutputFlags,
-  checkOutputFlags,
-  writeResultFiles,
-  type OutputFlags,
-} from '../result-files.ts';
+import { addOutputFlags, checkOutputFlags, type OutputFlags } from '../result-files.ts';
 import { alignedTable, wrapped } from '../text/results.ts';
 
 export interface SubjectFlags extends OutputFlags, ClusterOptions {
@@ -46,33 +40,45 @@ export function answerWith<F extends SubjectFlags, V extends object, R extends R
 ): void {
   const [min, byDefault, max] = subject.nodes;
   command
-    .option('--nodes <n>', `number of nodes, ${min} to ${max}`, integerBetween(min, max), byDefault)
-    .addOption(lossOption().default(subject.loss ?? 0))
+    .addOption(
+      nodesOption(`numbers of nodes, ${min} to ${max}`, min, max).default(
+        [byDefault],
+        `${byDefault}`,
+      ),
+    )
+    .addOption(lossOption().default([subject.loss ?? 0], `${subject.loss ?? 0}`))
     .addOption(seedOption())
     .addOption(runsOption().argParser(integerBetween(1, RUNS_MAX)).default(subject.runs))
     .option('--json', 'print JSON: the rows of the CSV file');
-  addOutputFlags(command).action(async (flags: F) => {
-    checkOutputFlags(command, flags);
-    const { nodes, loss } = flags;
-    const plan = subject
-      .variants(flags)
-      .flatMap((variant) =>
-        seedsOf(flags.seed, flags.runs).map((seed) => ({ nodes, loss, seed, ...variant })),
-      );
-    const ms = plan.reduce((sum, options) => sum + subject.costMs(options), 0);
-    announceTime(ms, 1);
-    const rows = runAll(plan, (options) => subject.run(options)).flat();
-    const { table: cells, summary, ...chart } = subject.answer(rows, flags);
-    const table = alignedTable(cells);
-    if (flags.json === true) writeJson(rows, 2);
-    else writeText(`${wrapped(chart.caption)}\n${table}\n${wrapped(summary)}`);
-    await writeResultFiles(command, flags, rows, () => ({
-      title: chart.title,
-      summary,
-      charts: [chart],
-      table,
-    }));
+  addOutputFlags(command).action((files: OutputFlags) => {
+    checkOutputFlags(command, files);
+    return answerEach(command, ['nodes', 'loss'], (flags: F) => () => answer(subject, flags));
   });
+}
+
+function answer<F extends SubjectFlags, V extends object, R extends Row>(
+  subject: Subject<F, V, R>,
+  flags: F,
+): Answer {
+  const { nodes, loss } = flags;
+  const plan = subject
+    .variants(flags)
+    .flatMap((variant) =>
+      seedsOf(flags.seed, flags.runs).map((seed) => ({ nodes, loss, seed, ...variant })),
+    );
+  const rows = runAll(
+    plan,
+    (options) => subject.run(options),
+    (options) => subject.costMs(options),
+  ).flat();
+  const { table: cells, summary, ...chart } = subject.answer(rows, flags);
+  const table = alignedTable(cells);
+  return {
+    json: rows,
+    text: `${wrapped(chart.caption)}\n${table}\n${wrapped(summary)}`,
+    rows,
+    report: () => ({ title: chart.title, summary, charts: [chart], table }),
+  };
 }
 
 /** Null counts as "never", so the median is null if half of the values are. */

@@ -2,7 +2,7 @@ import type { Advice, AdviceOptions } from '../../advice/advise.ts';
 import type { Row } from '../../../core/table.ts';
 import type { SimTexts } from './english.ts';
 import { alignedTable, numberText, wrapped } from './results.ts';
-import { knobText, type AdvisedSettings, type Knob } from '../../advice/knobs.ts';
+import { knobText, RTTS_SAFE, type AdvisedSettings, type Knob } from '../../advice/knobs.ts';
 import { systemTitle } from '../../systems/system-names.ts';
 
 /** Settings to paste, what they lead to, and the settings around them. */
@@ -15,7 +15,11 @@ export function adviceText(
   const { chosen, tradeOff } = advice;
   const { loss, nodes, rttMs } = options;
   const notes = [
-    advice.isFastEnough && texts.advise.choice,
+    advice.isFastEnough ? texts.advise.choice : texts.advise.floors[knob.option],
+    knob.option !== 'phiThreshold' &&
+      chosen[knob.option]! < RTTS_SAFE * rttMs &&
+      texts.advise.tight,
+    chosen.falseDeaths > 0 && texts.advise.falseDeaths(chosen.falseDeaths),
     knob.design === 'cassandra' && texts.advise.young,
   ].map((note) => (note === false ? '' : `\n${wrapped(note)}`));
   const rows = tradeOff.map((settings) => rowOf(settings, settings === chosen, knob, texts));
@@ -59,9 +63,10 @@ export function adviceSummary(
     (confirmation
       ? texts.advise.confirmed(confirmation.kept, confirmation.runs, detectWithinMs / 1000)
       : '');
-  if (!isFastEnough) return tooSlow(detectWithinMs / 1000) + result;
+  const [name, value] = [texts.advise.knobs[knob.option], knobText(knob, chosen)];
+  if (!isFastEnough) return tooSlow(detectWithinMs / 1000, name, value) + result;
   if (!isCheapEnough) return tooCostly(bytesPerSecond) + result;
-  return possible(texts.advise.knobs[knob.option], knobText(knob, chosen)) + result;
+  return possible(name, value) + result;
 }
 
 function seconds(ms: number | null, texts: SimTexts): string | null {

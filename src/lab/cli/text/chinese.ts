@@ -1,6 +1,7 @@
 import type { ProbePath } from '../../../membership/events.ts';
 import { chineseDuration, percentText } from '../../../cli/text/quantities.ts';
 import type { Formula } from '../../scenario/theory.ts';
+import { systemTitle } from '../../systems/system-names.ts';
 import { chineseComparison } from './chinese-comparison.ts';
 import { chineseFaults } from './chinese-faults.ts';
 import type { SimTexts } from './english.ts';
@@ -19,7 +20,7 @@ const formulas: Readonly<Record<Formula, string>> = {
     '首次怀疑之后，再经过怀疑超时的最小值到最大值；连接被拒绝时更短（Lifeguard，Dadgar 等，2017）',
   heartbeat:
     '最后一次心跳之后的超时；该心跳最多比崩溃早一个间隔，并且需要时间传播（van Renesse 等，1998）',
-  push: '2 ln n / fanout 轮 gossip（Janson，1999），加上种子节点认识所有节点所需的大约一轮',
+  push: '2 ln n / 扇出 轮 gossip（Janson，1999），加上种子节点认识所有节点所需的大约一轮',
   'push-pull': '两轮 gossip：第一轮后种子节点认识所有节点，并会回复',
 };
 
@@ -104,8 +105,9 @@ export const chinese: SimTexts = {
     max: '最大',
     runs: '次数',
     nodes: '节点数',
-    fanout: 'fanout',
+    fanout: '扇出',
     rounds: '轮数',
+    loss: '丢包率',
     range: '最小–最大',
     seconds: '秒',
     notConverged: '未收敛',
@@ -128,9 +130,14 @@ export const chinese: SimTexts = {
   },
   partOf: (part, all) => `${part}/${all}`,
   percent: (fraction) => percentText(fraction).replace(' ', ''),
+  system: (name) =>
+    ({ Textbook: '教科书式协议', Rumor: '谣言传播' })[systemTitle(name)] ?? systemTitle(name),
+  yes: '是',
+  no: '否',
+  statistics: '“± 95%”是平均值的置信区间；95% 的运行不超过“p95”；“次数”是发生了该情况的运行数。',
   duration: chineseDuration,
   seconds: (seconds) => `${seconds} 秒`,
-  seeds: (first, last) => (first === last ? `种子 ${first}` : `种子 ${first}–${last}`),
+  seeds: (first, last) => (first === last ? `随机种子 ${first}` : `随机种子 ${first}–${last}`),
   trace: (hash) => `，轨迹 ${hash}`,
   scenario: (nodes, faults, commands, seconds) =>
     [
@@ -142,6 +149,30 @@ export const chinese: SimTexts = {
   textbookProtocol: '这是教科书式的协议。测量 hearsay 的协议：--design hearsay',
   logarithmic: '（对数刻度）',
   madeBy: (build) => `由 ${build} 生成：`,
+
+  reasons: {
+    noMajority: (voting, masters) =>
+      `达不到多数：${masters} 个主节点中只有 ${voting} 个能投票，而至少需要 ${(masters >> 1) + 1} 个。` +
+      '因此 PFAIL 不会变为 FAIL，也没有副本能当选。',
+    minority: (left, nodes) =>
+      `达不到多数：${nodesText(nodes)}只剩 ${left} 个，脑裂处理器会让它们停止。`,
+    healedEarly: (time) => `分区在 ${time}后就恢复了，两侧还没来得及把对方全部判为离线。`,
+    restarted: (node, time) =>
+      `${node} 在崩溃 ${time}后重启。在超时之前回来的节点不会被判定失效，也不会被接替。`,
+    paused: (nodes) => `暂停的节点收不到任何消息。结束时仍在暂停：${nodes}。`,
+    cut: (time) =>
+      `网络在 ${time}时被切断，之后没有恢复。在时间线中加入 heal，消息才能到达所有节点。`,
+    noLock: '有锁或任务未获批准：它需要多数投票节点同意，且没有其他持有者。',
+    noWrite: '有写入未能完成，因为确认它的副本太少。',
+    noReply: '有消息未得到回复：接收方必须在运行且可达。',
+    missed: '如果其他节点都已停止转发，漏掉事件的节点就再也收不到它。',
+    ended: (time) => `运行在最后一次变化的 ${time}后结束。增大 untilMs 可以看出是否只是时间不够。`,
+    unfinished: '有运行在此之前就结束了。用这些设置运行 `hearsay sim run` 可查看原因。',
+    noCrash: '没有节点崩溃，所以没有时间可测。要测量请加 --crash 1。',
+    noSuspicion: '节点未经怀疑就被判定失效时，没有“首次被怀疑”的时间。',
+    undetected: (late, runs, time) =>
+      `${runs} 次运行中有 ${late} 次，到崩溃 ${time}后运行结束时，仍有节点没有判定它失效。`,
+  },
 
   aggregate: {
     question: 'push-sum 多快能算出平均值？',
@@ -156,12 +187,12 @@ export const chinese: SimTexts = {
   },
   converge: {
     question: '所有节点要多久才能互相认识？',
-    fanout: (fanout) => `fanout ${fanout}`,
+    fanout: (fanout) => `扇出 ${fanout}`,
     loss: (percent) => `消息丢失率 ${percent}`,
     textbook: (mode) =>
       '教科书式 gossip：所有节点互相认识需要多少轮。每一轮，每个节点把' +
       `${mode === 'pull' ? '请求' : '成员列表'}发给另外 k 个节点` +
-      `（fanout k）${mode === 'push' ? '' : '，对方回复自己的列表'}。开始时，大家只认识同一个种子节点，` +
+      `（扇出为 k）${mode === 'push' ? '' : '，对方回复自己的列表'}。开始时，大家只认识同一个种子节点，` +
       '它很快就认识所有节点。不用种子节点：--peers 2。',
     hint: '以上是模型的结果。要模拟 hearsay 自己的协议，请加 --design hearsay',
     simulated: (design, percent) => `${design}，消息丢失率 ${percent}：所有节点互相认识所需的时间`,
@@ -188,7 +219,7 @@ export const chinese: SimTexts = {
     spread: (runs) => `数值为 ${runs} 次运行的平均值 ± 标准差。`,
     summary: ({ fanout, small, large, lossy, pushPull, failed }) =>
       [
-        `fanout 为 ${fanout} 时，${nodesText(small.nodes)}需要 ${small.rounds} 轮`,
+        `扇出为 ${fanout} 时，${nodesText(small.nodes)}需要 ${small.rounds} 轮`,
         large === undefined ? '。' : `，${nodesText(large.nodes)}需要 ${large.rounds} 轮。`,
         pushPull && `如果接收方也回复自己的列表（--mode push-pull），只需 ${pushPull} 轮。`,
         lossy &&
@@ -202,7 +233,7 @@ export const chinese: SimTexts = {
       caption: '线：各次运行的平均值。色带：一个标准差。',
       nodes: '节点数',
       rounds: '轮数',
-      fanout: 'fanout',
+      fanout: '扇出',
       lost: (percent) => `丢失 ${percent}`,
     },
   },
@@ -211,6 +242,7 @@ export const chinese: SimTexts = {
     question: '崩溃多久后被得知？',
     head: (nodes, crashes, isPowerOff, percent) =>
       `${nodesText(nodes)}，其中 ${crashes} 个${isPowerOff ? '断电' : '崩溃'}，丢包率 ${percent}`,
+    columns: '时间从崩溃时算起，流量是崩溃之前的。误怀疑和误判指的是把健康节点当成故障节点。',
     measures: {
       firstSuspectedMs: '首次被怀疑 (ms)',
       firstDeadMs: '首次被判定失效 (ms)',
@@ -254,7 +286,7 @@ export const chinese: SimTexts = {
       '因此测得的结果不准确：请把它推迟，例如 10s。',
     explanation:
       '“90% 节点得知”是指从变化发生到 90% 的在线节点得知它所用的时间；' +
-      '每次运行取最慢的一次变化，各列再汇总所有运行。“± 95%”是平均值的置信区间。',
+      '每次运行取最慢的一次变化。',
     bytes: (shares) => `各类消息所占字节 (%)：${shares.join('，')}`,
     otherMessages: '其他',
     theory: (measure, formula) => `“${measure}”的理论值：${formulas[formula]}。`,
@@ -292,22 +324,22 @@ export const chinese: SimTexts = {
       `${what}，最快用时 ${least.value}（${least.settings}），` +
       `最慢用时 ${most.value}（${most.settings}）。`,
     same: (measure) => `这些运行的“${measure}”没有差别。`,
-    spread: '数值为各种子的平均值 ± 95% 置信区间。',
+    spread: '数值为各随机种子的平均值 ± 95% 置信区间。',
     unmeasured: (measure) => `没有一次运行得到“${measure}”的值。`,
     missing: (missing, all) => `${all} 次运行中缺少 ${missing} 次。`,
     violations: (count, first, settings) =>
       `违反检查项：${count} 次。第一次是 ${first}（${settings}）。`,
     lineChart: {
       title: (measure, parameter) => `${measure}，随 ${parameter} 变化`,
-      caption: '线：各种子的平均值。色带：一个标准差。',
+      caption: '线：各随机种子的平均值。色带：一个标准差。',
     },
     heatMap: {
       title: (measure) => `${measure}，颜色深浅表示大小`,
-      caption: '每一格是各种子的平均值，颜色越深数值越大。',
+      caption: '每一格是各随机种子的平均值，颜色越深数值越大。',
     },
     comparisonChart: {
       title: '各设置对比',
-      caption: '柱：各种子的平均值。细线：一个标准差。每个指标使用各自的刻度。',
+      caption: '柱：各随机种子的平均值。细线：一个标准差。每个指标使用各自的刻度。',
     },
   },
 
@@ -327,10 +359,19 @@ export const chinese: SimTexts = {
         : `在 ${runs} 次运行中最慢的一次，所有成员在 ${slowest}后得知机器失效`) +
       `，每个节点每秒发送 ${bytes} 字节。`,
     confirmed: (kept, runs, seconds) =>
-      `另用新种子运行 ${runs} 次，其中 ${kept} 次不超过 ${seconds} 秒。`,
+      `另用新的随机种子运行 ${runs} 次，其中 ${kept} 次不超过 ${seconds} 秒。`,
     choice: '标记的是建议值。更大的值可能通过少数几次运行，但运行次数多了就会超出限制。',
     possible: (knob, value) => `请把${knob}设为 ${value}。这样，`,
-    tooSlow: (seconds) => `无法满足：没有设置能在 ${seconds} 秒内检测到。使用最接近的设置，`,
+    tooSlow: (seconds, knob, floor) =>
+      `无法满足：即使${knob}低至 ${floor}，也不能在 ${seconds} 秒内检测到。此时，`,
+    keepsLimits: '满足限制',
+    floors: {
+      probeIntervalMs: '搜索的下限是 50 ms 或 2.5 倍往返时间，因为应答必须在半个间隔内到达。',
+      nodeTimeoutMs: '搜索的下限是 500 ms 或 2.5 倍往返时间，因为应答必须在超时的一半之内到达。',
+      phiThreshold: '搜索的下限是 5，因为 Cassandra 不接受更低的阈值。',
+    },
+    tight: '这样留给应答的时间不到往返时间的三倍，繁忙的成员很容易被怀疑。',
+    falseDeaths: (count) => `注意：这些运行中，健康成员被误判失效 ${count} 次。`,
     tooCostly: (bytes) => `无法满足：每秒 ${bytes} 字节不够用。使用最接近的设置，`,
     chart: {
       title: (nodes) => `${nodesText(nodes)}的检测时间与流量`,

@@ -23,6 +23,11 @@ export function classicRows(results: readonly ConvergeResult[]): Row[] {
   }));
 }
 
+/** Removes one space before the last column, because the five names need 81 columns. */
+export function narrowed(text: string): string {
+  return text.replaceAll(/ ( (?:max_rounds_reached|-+|true|false))$/gm, '$1');
+}
+
 export function classicText(
   results: readonly ConvergeResult[],
   texts: SimTexts,

@@ -1,26 +1,27 @@
 import { groupBy } from '../../../core/group-by.ts';
 import { mean, deviation } from '../../statistics.ts';
 import type { ConvergeResult } from '../../membership/converge.ts';
+import { ROUNDS_MAX } from '../../membership/converge-rounds.ts';
 import type { Row } from '../../../core/table.ts';
 import type { SimTexts } from './english.ts';
 import { alignedTable, numberText, protocolHint, runLabel, wrapped } from './results.ts';
 import { sparkline } from './sparkline.ts';
-import { systemTitle } from '../../systems/system-names.ts';
 
-/** A table for each mode, with one row for each setting, averaged over its seeds. */
+/** A table for each mode and loss, with one row for each setting, averaged over its seeds. */
 export function convergeText(
   results: readonly ConvergeResult[],
   texts: SimTexts,
   peers?: number,
 ): string {
-  const { design, loss } = results[0]!;
+  const { design } = results[0]!;
   const tables = Array.from(
-    groupBy(results, ({ mode }) => mode ?? ''),
-    ([mode, ofMode]) => {
+    groupBy(results, ({ mode, loss }) => `${mode} ${loss}`).values(),
+    (ofMode) => {
+      const { mode, loss } = ofMode[0]!;
       const settings = groupBy(ofMode, ({ fanout, nodes }) => `${nodes} ${fanout}`);
       const rows = Array.from(settings.values(), (runs) => settingRow(runs, texts));
       const head = texts.converge.simulated(
-        mode === '' ? systemTitle(design) : `${systemTitle(design)} (${mode})`,
+        mode === null ? texts.system(design) : `${texts.system(design)} (${mode})`,
         texts.percent(loss),
       );
       return `${wrapped(head)}\n${alignedTable(rows)}`;
@@ -106,10 +107,10 @@ function curvesOf(results: readonly ConvergeResult[], nameOf: (fanout: number) =
   return Object.fromEntries(curves.map(([name, means]) => [name, sparkline(means, most)]));
 }
 
-function cellOf(runs: readonly ConvergeResult[]): string | null {
-  if (runs.some(({ converged }) => !converged)) return null;
+function cellOf(runs: readonly ConvergeResult[]): string {
+  if (runs.some(({ converged }) => !converged)) return `> ${ROUNDS_MAX}`;
   const rounds = runs.map((run) => run.rounds!);
-  const text = numberText(mean(rounds), 1);
+  const text = mean(rounds).toFixed(1);
   return runs.length > 1 ? `${text} ± ${numberText(deviation(rounds), 1)}` : text;
 }
 
@@ -126,7 +127,7 @@ export function convergeSummary(results: readonly ConvergeResult[], texts: SimTe
     const runs = results.filter((result) =>
       Object.entries(wanted).every(([key, value]) => result[key as keyof ConvergeResult] === value),
     );
-    return numberText(mean(runs.flatMap(({ rounds }) => rounds ?? [])), 1) ?? '> 240';
+    return numberText(mean(runs.flatMap(({ rounds }) => rounds ?? [])), 1) ?? `> ${ROUNDS_MAX}`;
   };
   const loss = losses.at(-1)!;
   const hasModes = results.some((result) => result.mode !== mode && result.mode === 'push-pull');

@@ -5,6 +5,7 @@ import type { ChangeKind } from '../../scenario/spread-tracker.ts';
 import type { Formula } from '../../scenario/theory.ts';
 import type { Opinion } from '../../scenario/timeline.ts';
 import { counted, durationText, percentText } from '../../../cli/text/quantities.ts';
+import { systemTitle } from '../../systems/system-names.ts';
 import { englishComparison } from './english-comparison.ts';
 import { englishFaults } from './english-faults.ts';
 
@@ -118,6 +119,7 @@ export const english = {
     nodes: 'nodes',
     fanout: 'fanout',
     rounds: 'rounds',
+    loss: 'loss',
     range: 'min–max',
     seconds: 'seconds',
     notConverged: 'did not converge',
@@ -139,6 +141,12 @@ export const english = {
     falseDeaths: 'false deaths',
   },
   partOf: (part: number, all: number) => `${part} of ${all}`,
+  system: systemTitle,
+  yes: 'yes',
+  no: 'no',
+  statistics:
+    '"± 95 %" is the confidence interval of the mean, and 95 % of the runs stay within "p95". ' +
+    '"runs" counts those in which it happened.',
   percent: percentText,
   duration: durationText,
   seconds: (seconds: string) => `${seconds} s`,
@@ -156,6 +164,37 @@ export const english = {
   /** Charts add it to the title of each logarithmic axis. */
   logarithmic: ' (logarithmic)',
   madeBy: (build: string) => `Made by ${build}:`,
+
+  reasons: {
+    noMajority: (voting: number, masters: number) =>
+      `No majority: ${voting} of ${masters} masters can vote, and ${(masters >> 1) + 1} are needed. ` +
+      'So PFAIL does not become FAIL, and no replica is elected.',
+    minority: (left: number, nodes: number) =>
+      `No majority: ${left} of ${nodes} nodes are left, so the split brain resolver stops them.`,
+    healedEarly: (time: string) =>
+      `The partition healed after ${time}, before each side had given up the other.`,
+    restarted: (node: string, time: string) =>
+      `${node} restarted ${time} after its crash. A node that returns before the timeout is ` +
+      'not declared dead or replaced.',
+    paused: (nodes: string) => `A paused node learns nothing. Still paused at the end: ${nodes}.`,
+    cut: (time: string) =>
+      `The network was cut at ${time} and never healed. ` +
+      'Add a "heal" to the timeline, so that news can reach all nodes.',
+    noLock:
+      'A lock or job was not granted. It needs a majority of the voters, and no other holder.',
+    noWrite: 'A write was not stored, because too few replicas confirmed it.',
+    noReply: 'A message got no answer. Its receiver must run and be reachable.',
+    missed: 'An event misses a node for good if all others have stopped passing it on. ',
+    ended: (time: string) =>
+      `The run ended ${time} after its last change. ` +
+      'A greater untilMs shows whether the rest only needs more time.',
+    unfinished: 'A run ended before it happened. `hearsay sim run` with these settings says why.',
+    noCrash: 'No node crashed, so there are no times. Give --crash 1 to measure them.',
+    noSuspicion: 'There is no time of suspicion if a node is declared dead without that step.',
+    undetected: (late: number, runs: number, time: string) =>
+      `In ${late} of ${runs} runs, not all nodes had declared the death when the run ended, ` +
+      `${time} after the crash.`,
+  },
 
   aggregate: {
     question: 'How fast does push-sum find the mean?',
@@ -229,6 +268,9 @@ export const english = {
     question: 'How soon is a crash known?',
     head: (nodes: number, crashes: number, isPowerOff: boolean, percent: string) =>
       `${nodes} nodes, ${crashes} ${isPowerOff ? 'powered off' : 'crashed'}, loss ${percent}`,
+    columns:
+      'Times count from the crash, and traffic is that before it. ' +
+      'A suspicion or death is false if the node was healthy.',
     measures: {
       firstSuspectedMs: 'first suspicion, ms',
       firstDeadMs: 'first declared dead, ms',
@@ -276,8 +318,7 @@ export const english = {
       'So its effect is measured wrongly: let it happen later, such as at 10s.',
     explanation:
       '"known to 90 %" is the time until 90 % of the live nodes knew of a change, for the ' +
-      'slowest such change in each run; the columns summarize the runs. "± 95 %" is the ' +
-      'confidence interval of the mean.',
+      'slowest such change in each run.',
     bytes: (shares: readonly string[]) => `Bytes by message, in %: ${shares.join(', ')}`,
     otherMessages: 'others',
     theory: (measure: string, formula: Formula) => `Theory for "${measure}": ${formulas[formula]}.`,
@@ -365,8 +406,20 @@ export const english = {
       ` ${kept} of ${runs} fresh runs kept the limit of ${seconds} s.`,
     choice: 'Marked: the advice. A greater value can pass a few runs, but miss the limit in many.',
     possible: (knob: string, value: string) => `Set the ${knob} to ${value}. With that, `,
-    tooSlow: (seconds: number) =>
-      `Not possible: no settings detect it within ${seconds} s. With the nearest settings, `,
+    tooSlow: (seconds: number, knob: string, floor: string) =>
+      `Not possible: no ${knob} down to ${floor} detects it within ${seconds} s. With that, `,
+    keepsLimits: 'keeps the limits',
+    floors: {
+      probeIntervalMs:
+        'The search ends at 50 ms or 2.5 round trips, because an ack must arrive in half an interval.',
+      nodeTimeoutMs:
+        'The search ends at 500 ms or 2.5 round trips, because a pong must arrive in half a timeout.',
+      phiThreshold: 'The search ends at 5, because Cassandra accepts no lower threshold.',
+    },
+    tight:
+      'This leaves less than three round trips for a reply, so a busy member is soon suspected.',
+    falseDeaths: (count: number) =>
+      `Take care: these runs had ${counted(count, 'false death')} of healthy members.`,
     tooCostly: (bytes: number) =>
       `Not possible: ${bytes} bytes per second are too few for that. With the nearest settings, `,
     chart: {

@@ -5,7 +5,6 @@ import { faultText } from './fault-text.ts';
 import type { Language } from '../../../cli/text/language.ts';
 import type { ResultReport } from '../html-report.ts';
 import { SIM_TEXTS } from './texts.ts';
-import { systemTitle } from '../../systems/system-names.ts';
 import { printable } from '../../../core/printable.ts';
 
 /** `3 nodes, 2 faults, 1 command, 60 s` */
@@ -29,7 +28,7 @@ export function replayReport(
   const [texts, common] = [TEXTS[lang], SIM_TEXTS[lang]];
   const summary = isSame ? texts.same(traceHash) : texts.other(outcome.traceHash, traceHash);
   const lines = [
-    `${systemTitle(design)}, ${scenarioText(scenario, common)}, ${common.seeds(seed, seed)}`,
+    `${common.system(design)}, ${scenarioText(scenario, common)}, ${common.seeds(seed, seed)}`,
     ...faultLines(scenario, lang),
     summary,
   ];

@@ -4,7 +4,7 @@ import type { RumorResult, RumorSample } from '../../rumor/rumor.ts';
 import { deviation, mean } from '../../statistics.ts';
 import type { Row } from '../../../core/table.ts';
 import { sparkline } from './sparkline.ts';
-import { alignedTable, numberText } from './results.ts';
+import { alignedTable, numberText, wrapped } from './results.ts';
 import type { Language } from '../../../cli/text/language.ts';
 import type { ResultReport } from '../html-report.ts';
 import { SIM_TEXTS } from './texts.ts';
@@ -32,6 +32,8 @@ export function rumorReport(
     measureRow(lang, texts.messages, values.messagesPerNode, 3),
   ];
   const notes = [
+    wrapped(texts.rules[stop]).trimEnd(),
+    wrapped(texts.explanation).trimEnd(),
     rounds && texts.roundsTheory(rounds.formula),
     residue && texts.residueTheory(residue.formula),
     isLate && inRounds ? texts.late : undefined,
@@ -49,6 +51,16 @@ export function rumorReport(
   };
 }
 
+/** The means by which several settings are compared. */
+export function rumorFigures(result: RumorResult, lang: Language): Row {
+  const { rounds, residue, messages } = TEXTS[lang];
+  return {
+    [rounds]: result.roundsMean.toFixed(2),
+    [residue]: result.residueMean.toFixed(5),
+    [messages]: result.messagesPerNodeMean.toFixed(3),
+  };
+}
+
 function curveOf(known: readonly number[], lang: Language): Chart['spec'] {
   const { columns, run } = SIM_TEXTS[lang];
   return {
@@ -57,7 +69,7 @@ function curveOf(known: readonly number[], lang: Language): Chart['spec'] {
     height: 240,
     mark: { type: 'line', color: '#0072b2' },
     encoding: {
-      x: { field: 'round', type: 'quantitative', title: columns.rounds },
+      x: { field: 'round', type: 'quantitative', title: columns.rounds, axis: { tickMinStep: 1 } },
       y: { field: 'percent', type: 'quantitative', title: run.spreadChart.nodes },
     },
   };
@@ -105,7 +117,11 @@ export function referencesReport(comparisons: readonly Comparison[], lang: Langu
   );
   const tables = Array.from(
     groupBy(comparisons, ({ reference }) => heading(reference)),
-    ([head, all]) => `${head}\n${alignedTable(all.map(comparisonRow), columns)}\n`,
+    ([head, all]) =>
+      `${head}\n${alignedTable(
+        all.map((one) => comparisonRow(one, lang)),
+        columns,
+      )}\n`,
   );
   const caption = summary(count(comparisons), comparisons.length);
   return {
@@ -116,7 +132,7 @@ export function referencesReport(comparisons: readonly Comparison[], lang: Langu
   };
 }
 
-function comparisonRow(comparison: Comparison): Row {
+function comparisonRow(comparison: Comparison, lang: Language): Row {
   const { reference, value, measured, runs, allowed, agrees } = comparison;
   const { fanout, k, nodes } = reference;
   const digits = value < 0.1 ? 4 : 3;
@@ -129,7 +145,7 @@ function comparisonRow(comparison: Comparison): Row {
     measured: measured.toFixed(digits),
     runs,
     allowed: allowed.toFixed(digits),
-    agrees: agrees ? 'yes' : 'NO',
+    agrees: agrees ? SIM_TEXTS[lang].yes : SIM_TEXTS[lang].no.toUpperCase(),
   };
 }
 
@@ -148,6 +164,18 @@ const en = {
   residue: 'residue: nodes not reached',
   messages: 'messages/node',
   deviation: 'sd',
+  explanation:
+    '"sd" is the standard deviation of the runs, and the residue is a share of all nodes. ' +
+    'A dash under "theory" means that no formula applies.',
+  rules: {
+    none: 'A node never stops sending the rumor.',
+    'infect-and-die': 'A node sends the rumor for one round.',
+    'blind-coin': 'After each round, a node stops sending with probability 1/k.',
+    'blind-counter': 'A node sends the rumor for k rounds.',
+    'feedback-coin': 'A node stops with probability 1/k for each contact that knew the rumor.',
+    'feedback-counter': 'A node stops after k successive rounds in which all contacts knew it.',
+    'transmit-limited': 'A node stops after the round of its k-th transmission.',
+  },
   roundsTheory: (formula: string): string => `Theory for rounds: ${formula}, plus a constant`,
   residueTheory: (formula: string): string => `Theory for residue: ${formula}`,
   late: 'No theory for rounds: messages take longer than a round',
@@ -166,7 +194,7 @@ const en = {
 const zh: typeof en = {
   question: '一条谣言是怎样传播的？',
   head: ({ mode, fanout, stop, k, nodes, loss, latency, runs }) =>
-    `${mode}，fanout ${fanout}，停止规则 ${stop}${k === null ? '' : `（k = ${k}）`}，` +
+    `${mode}，扇出 ${fanout}，停止规则 ${stop}${k === null ? '' : `（k = ${k}）`}，` +
     `${nodes} 个节点${loss === 0 ? '' : `，丢失率 ${loss}`}` +
     (latency === null ? '' : `，延迟 ${[...new Set(latency)].join(' 到 ')} 轮`) +
     `，运行 ${runs} 次`,
@@ -177,6 +205,16 @@ const zh: typeof en = {
   residue: '残留：未得知的节点',
   messages: '消息/节点',
   deviation: '标准差',
+  explanation: '残留是未得知的节点所占的比例。“理论”一列的短横线表示没有适用的公式。',
+  rules: {
+    none: '节点会一直传播谣言，从不停止。',
+    'infect-and-die': '每个节点只传播一轮。',
+    'blind-coin': '每轮结束后，节点以 1/k 的概率停止传播。',
+    'blind-counter': '每个节点传播 k 轮。',
+    'feedback-coin': '每遇到一个已知情的节点，就以 1/k 的概率停止传播。',
+    'feedback-counter': '连续 k 轮只遇到已知情的节点后，停止传播。',
+    'transmit-limited': '节点发出第 k 条消息后，在该轮结束时停止传播。',
+  },
   roundsTheory: (formula) => `轮数的理论值：${formula}，再加一个常数`,
   residueTheory: (formula) => `残留的理论值：${formula}`,
   late: '轮数没有理论值：消息的传输时间超过一轮',
@@ -187,6 +225,7 @@ const zh: typeof en = {
     heading: ({ mode, source, stop }) => `${mode}，停止规则 ${stop}（${source}）`,
     agreeing: '一致的结果数',
     columns: {
+      fanout: '扇出',
       nodes: '节点数',
       measure: '指标',
       reference: '参考值',

@@ -7,10 +7,10 @@ import { messageName } from '../../../cluster/counter-names.ts';
 import type { SimTexts } from './english.ts';
 import { measureTable, type MeasuredValues } from './measure-table.ts';
 import { needsRow, shownMeasures } from './measures.ts';
+import { scenarioReasons } from './reasons.ts';
 import { scenarioText } from './replay-text.ts';
 import { alignedTable, numberText, runLabel, wrapped } from './results.ts';
 import { curvesText, earlyFaultText, runSummary } from './run-summary.ts';
-import { systemTitle } from '../../systems/system-names.ts';
 import { groupBy } from '../../../core/group-by.ts';
 
 const VIOLATIONS_SHOWN = 5;
@@ -34,7 +34,7 @@ export function scenarioRunText(
     }));
   return [
     title === undefined ? '' : `${title}\n`,
-    `${systemTitle(design)}, ${scenarioText(scenario, texts)}\n\n`,
+    `${texts.system(design)}, ${scenarioText(scenario, texts)}\n\n`,
     measureTable(measures, runs.length, texts),
     ...measures.map((measure) => theoryText(measure, texts)),
     commandsText(runs, texts),
@@ -43,7 +43,9 @@ export function scenarioRunText(
     runLabel(runs, texts),
     ...violationLines(runs, texts).map((line) => `${line}\n`),
     `\n${wrapped(texts.run.explanation)}`,
+    runs.length > 1 ? wrapped(texts.statistics) : '',
     wrapped(runSummary(runs, texts)),
+    ...scenarioReasons(scenario, runs, texts).map(wrapped),
     wrapped(earlyFaultText(scenario, runs, texts)),
   ].join('');
 }

@@ -56,6 +56,22 @@ const VIOLATION_TEXTS: Readonly<Record<string, string>> = {
   [EXCEPTION]: 'the protocol threw an exception',
 };
 
+const CHINESE_VIOLATION_TEXTS: typeof VIOLATION_TEXTS = {
+  accuracy: '健康的成员被判定失效',
+  completeness: '已故障的成员仍被列为在线',
+  'no-resurrection': '已失效的成员没有重启，却又被列为在线',
+  convergence: '网络已恢复，但各成员的列表仍不一致',
+  departure: '主动离开的成员被列为失效',
+  invariants: '节点进入了无效状态',
+  bounded: '节点超出了某项内存上限',
+  'one-life': '已结束的实例或同名的第二个实例被列为在线',
+  'no-ghosts': '节点列出了从未存在的成员',
+  'no-stuck-suspicion': '怀疑没有及时被反驳或确认',
+  'broken-minority': '少数故障节点损害了健康成员，或自身未被标记',
+  locks: '锁有两个持有者或未被授予、令牌变小，或任务执行了两次',
+  [EXCEPTION]: '协议抛出了异常',
+};
+
 interface SearchRun {
   /** What was searched. */
   readonly subject: string;
@@ -99,8 +115,8 @@ const en = {
 const zh: typeof en = {
   question: '随机故障会破坏保证吗？',
   reached: '运行覆盖的情形',
-  seeds: '种子',
-  violation: (checker) => `违反 ${checker}`,
+  seeds: '随机种子',
+  violation: (checker) => CHINESE_VIOLATION_TEXTS[checker] ?? `违反 ${checker}`,
   place: (ms, node) => `${ms} ms 时${node === '' ? '' : `，节点 ${node}`}`,
   smallest: (scenario) => `最小场景：${scenario}`,
   again: (command) => `重现：${command}`,
@@ -108,7 +124,7 @@ const zh: typeof en = {
   columns: {
     kind: '类别',
     reached: '覆盖',
-    seeds: '种子数',
+    seeds: '随机种子数',
     runs: '次数',
     processes: '进程',
     elections: '选举',

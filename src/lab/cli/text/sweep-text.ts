@@ -7,6 +7,7 @@ import { sparkline } from './sparkline.ts';
 import type { SimTexts } from './english.ts';
 import { shownMeasure, type ShownMeasure } from './measures.ts';
 import { alignedTable, numberText, runsText, wrapped } from './results.ts';
+import { majorityReason } from './reasons.ts';
 import { outcomeText } from './run-summary.ts';
 
 /** One row for each combination of the parameters, with means over the seeds. */
@@ -16,6 +17,7 @@ export function sweepText(
   texts: SimTexts,
 ): string {
   const { missing: missingText, spread, unmeasured, violations: violationsText } = texts.sweep;
+  const { nodes, loss, fanout } = texts.columns;
   // With more parts than runs, some parts are empty.
   if (rows.length === 0) return wrapped(missingText(head.runs, head.runs));
   const columns = [measure, ...sideMeasures(rows, measure, texts)].map((shown) => ({
@@ -42,11 +44,21 @@ export function sweepText(
       : [violationsText(violations, violated.violatedCheck ?? '?', settingsText(violated))]),
   ];
   return [
-    `${alignedTable(table)}\n`,
+    `${alignedTable(table, { nodes, loss, fanout })}\n`,
     curvesText(summaries, head.parameters, measure, texts),
     wrapped(notes.join(' ')),
     wrapped(sweepSummary(summaries, measure, texts)),
+    reasonsText(rows, measure, texts),
   ].join('');
+}
+
+/** Says for which settings the measure did not happen, and why. */
+function reasonsText(rows: SweepResults['rows'], { key }: ShownMeasure, texts: SimTexts): string {
+  const lacking = rows.filter(({ measures }) => measures[key] === null);
+  return Array.from(
+    groupBy(lacking, (row) => majorityReason([row], texts) || texts.reasons.unfinished),
+    ([reason, same]) => wrapped(`${[...new Set(same.map(settingsText))].join('; ')}: ${reason}`),
+  ).join('');
 }
 
 /** What went wrong in any run, and the traffic. A column of zeros gives way to another trouble. */

@@ -20,20 +20,24 @@ export function syncReport(results: readonly MeasuredSync[], lang: Language): Re
   const seeds = SIM_TEXTS[lang].seeds(seed, last);
   const rows = SYNC_STRATEGIES.flatMap((strategy) => {
     const runs = results.filter((result) => result.strategy === strategy);
-    return runs.length === 0 ? [] : [strategyRow(runs)];
+    return runs.length === 0 ? [] : [strategyRow(runs, lang)];
   });
   const [title, caption] = [texts.question, texts.head(results[0]!, seeds, last > seed)];
   const bars = rows.map(({ strategy, bytes }) => ({ row: String(strategy), value: Number(bytes) }));
+  const ways = SYNC_STRATEGIES.filter((name) => bars.some(({ row }) => row === name)).map(
+    (strategy) => ({ strategy, sends: texts.strategies[strategy] }),
+  );
+  const tables = [rows, ways].map((table) => alignedTable(table, texts.columns));
   const least = bars.reduce((a, b) => (b.value < a.value ? b : a));
   return {
     title,
     summary: texts.summary(least.row, least.value),
     charts: [{ title, caption, spec: barRows(bars, texts.bytes) }],
-    table: `${wrapped(caption)}\n${alignedTable(rows, texts.columns)}`,
+    table: [wrapped(caption), ...tables, wrapped(texts.explanation)].join('\n'),
   };
 }
 
-function strategyRow(results: readonly MeasuredSync[]): Row {
+function strategyRow(results: readonly MeasuredSync[], lang: Language): Row {
   const [first] = results;
   const meanOf = (field: 'bytes' | 'factBytes' | 'messages' | 'roundTrips' | 'symbols'): number =>
     mean(results.map((result) => result[field]));
@@ -45,7 +49,7 @@ function strategyRow(results: readonly MeasuredSync[]): Row {
     messages: text(meanOf('messages')),
     trips: text(meanOf('roundTrips')),
     symbols: text(meanOf('symbols')),
-    complete: results.every(({ complete }) => complete) ? 'yes' : 'no',
+    complete: SIM_TEXTS[lang][results.every(({ complete }) => complete) ? 'yes' : 'no'],
     'cpu ms': median(sorted(results.map(({ cpuMs }) => cpuMs))).toFixed(1),
   };
 }
@@ -73,6 +77,18 @@ const en = {
     `The cheapest strategy here is ${strategy}, with ${bytes} bytes besides the entries.`,
   bytes: 'bytes',
   columns: {},
+  strategies: {
+    full: 'all entries',
+    checksum: 'a checksum, then all entries if it differs',
+    digest: 'the latest version of each owner, then what is newer',
+    'three-way': 'versions, wishes, then the wished entries (Cassandra)',
+    rateless: 'coded symbols until the differences are found (hearsay)',
+    memberlist: 'all entries, with the message sizes of memberlist',
+    chitchat: 'a digest, with the message sizes of chitchat',
+  },
+  explanation:
+    '"entry bytes" are the missing entries, and "bytes" all that was sent besides. "trips" are ' +
+    'round trips. "complete" means that both sides have all entries, which needs push-pull.',
   from: (strategy: string, differences: number): string =>
     `${strategy} from ${differences} difference${differences === 1 ? '' : 's'}`,
   cheapest: (parts: readonly string[]): string =>
@@ -95,7 +111,21 @@ const zh: typeof en = {
     trips: '往返',
     symbols: '符号',
     complete: '完整',
+    'cpu ms': 'CPU 毫秒',
+    sends: '发送的内容',
   },
+  strategies: {
+    full: '全部条目',
+    checksum: '先发校验和，不一致再发全部条目',
+    digest: '先发各节点的最新版本号，再发较新的条目',
+    'three-way': '版本号、所缺条目的清单、所缺的条目（Cassandra）',
+    rateless: '编码符号，直到找出全部差异（hearsay）',
+    memberlist: '全部条目，消息大小同 memberlist',
+    chitchat: '版本摘要，消息大小同 chitchat',
+  },
+  explanation:
+    '“条目字节”是缺失条目本身的大小，“字节”是除此之外的全部发送量。' +
+    '“完整”表示两侧都得到了全部条目，只有推拉模式能做到。',
   from: (strategy, differences) => `从 ${differences} 起为 ${strategy}`,
   cheapest: (parts) =>
     `按差异数，字节最少的策略：${parts.join('，')}。这些界限只是粗略值，只试了少数几种差异数。`,

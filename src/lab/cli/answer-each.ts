@@ -1,0 +1,108 @@
+/** Repeats a command for each combination of the lists in `--nodes`, `--loss` and `--fanout`. */
+import type { Command } from 'commander';
+import { writeJson, writeText } from '../../cli/output.ts';
+import type { Row } from '../../core/table.ts';
+import { combinations } from '../combinations.ts';
+import type { ResultReport } from './html-report.ts';
+import { writeResultFiles, type OutputFlags } from './result-files.ts';
+import { alignedTable } from './text/results.ts';
+import { SIM_TEXTS } from './text/texts.ts';
+
+type ListFlag = 'nodes' | 'loss' | 'fanout';
+type Setting = Readonly<Partial<Record<ListFlag, number>>>;
+
+interface AnswerFlags extends OutputFlags {
+  readonly json?: boolean;
+}
+
+/** The result of a command for one setting. */
+export interface Answer {
+  readonly json: object | readonly object[];
+  /** Text for the terminal that the command has not printed yet. */
+  readonly text: string;
+  /** Rows of the CSV file. */
+  readonly rows: readonly Row[];
+  /** Main results, for a last table that compares several settings. */
+  readonly figures?: Row;
+  readonly report: () => ResultReport;
+}
+
+interface SettingAnswer extends Answer {
+  readonly setting: Setting;
+}
+
+/**
+ * Prints the answers and writes the files. Several settings give one JSON array and one CSV file.
+ *
+ * @param prepare checks the flags of one setting, before any setting runs
+ */
+export async function answerEach<F extends AnswerFlags>(
+  command: Command,
+  lists: readonly (ListFlag & keyof F)[],
+  prepare: (flags: F) => () => Answer | Promise<Answer>,
+): Promise<void> {
+  const flags = command.opts<F>();
+  const given = lists.filter((name) => flags[name] !== undefined);
+  const values = Object.fromEntries(given.map((name) => [name, flags[name] as number[]]));
+  const varied = given.filter((name) => values[name]!.length > 1);
+  const plan = combinations<Setting>(values).map((setting) => ({
+    setting: Object.fromEntries(varied.map((name) => [name, setting[name]])),
+    run: prepare({ ...flags, ...setting }),
+  }));
+  const print = (text: string): void => void (flags.json !== true && writeText(text));
+  const answers: SettingAnswer[] = [];
+  for (const { setting, run } of plan) {
+    if (plan.length > 1) print(`${answers.length > 0 ? '\n' : ''}${flagsText(setting)}\n\n`);
+    answers.push({ ...(await run()), setting });
+    print(answers.at(-1)!.text);
+  }
+  const { json, text, rows, report } = plan.length > 1 ? joined(answers, flags) : answers[0]!;
+  if (flags.json === true) writeJson(json, 2);
+  if (plan.length > 1) print(text);
+  await writeResultFiles(command, flags, rows, report);
+}
+
+function joined(answers: readonly SettingAnswer[], { lang }: OutputFlags): Answer {
+  const { nodes, loss, fanout } = SIM_TEXTS[lang].columns;
+  const compared = answers.flatMap(({ setting, figures }) =>
+    figures ? [{ ...setting, ...figures }] : [],
+  );
+  const text = compared.length > 0 ? `\n${alignedTable(compared, { nodes, loss, fanout })}` : '';
+  return {
+    json: answers.flatMap(({ setting, json }) =>
+      [json].flat().map((one) => ({ ...setting, ...one })),
+    ),
+    text,
+    rows: answers.flatMap(({ setting, rows }) => rows.map((row) => ({ ...setting, ...row }))),
+    report: () => joinedReport(answers, text),
+  };
+}
+
+function joinedReport(answers: readonly SettingAnswer[], comparison: string): ResultReport {
+  const reports = answers.map(({ setting, report }) => ({ ...report(), name: flagsText(setting) }));
+  const { title } = reports[0]!;
+  const panels = reports.map((one) => ({
+    ...one.charts[0]!.spec,
+    title: { text: one.name, fontSize: 12, fontWeight: 'normal' },
+  }));
+  return {
+    title,
+    summary: reports.map(({ name, summary }) => `${name}: ${summary}`).join(' '),
+    charts: reports.flatMap((one) =>
+      one.charts.map((chart) => ({ ...chart, title: `${chart.title} (${one.name})` })),
+    ),
+    overview: {
+      title,
+      caption: reports.map(({ name }) => name).join('; '),
+      spec: { vconcat: panels },
+    },
+    table: reports.map(({ name, table }) => `${name}\n\n${table}`).join('\n') + comparison,
+  };
+}
+
+/** `--nodes 10 --loss 0.05` */
+function flagsText(setting: Setting): string {
+  return Object.entries(setting)
+    .map(([name, value]) => `--${name} ${value}`)
+    .join(' ');
+}

@@ -1,0 +1,71 @@
+/** Says why something did not happen, where a table has a dash. */
+import type { Scenario } from '../../../sim/scenario/scenario.ts';
+import { WAIT_MS, type DetectResult } from '../../membership/detect.ts';
+import { happenedFaults, lastingFaults } from '../../scenario/lasting-faults.ts';
+import type { MeasuredRun } from '../../scenario/measure-scenario.ts';
+import type { SimTexts } from './english.ts';
+
+type Runs = readonly Pick<MeasuredRun, 'measures'>[];
+
+/** Returns each reason once, for all measures that some run lacks. */
+export function scenarioReasons(scenario: Scenario, runs: Runs, texts: SimTexts): string[] {
+  const majority = majorityReason(runs, texts);
+  const missing = runs.flatMap(({ measures }) =>
+    Object.keys(measures).filter((key) => measures[key] === null),
+  );
+  const reasons = [...new Set(missing)]
+    .filter((key) => key.endsWith('Ms') && !(majority && /^(crash|failover)Known/.test(key)))
+    .map((key) => reasonFor(key, scenario, texts));
+  return [...new Set([majority, ...reasons])].filter((reason) => reason !== '');
+}
+
+/** Empty unless a run of Redis Cluster ended without a majority. */
+export function majorityReason(runs: Runs, { reasons }: SimTexts): string {
+  const found = runs.find(({ measures }) => 'votingMasters' in measures)?.measures;
+  return found ? reasons.noMajority(found['votingMasters']!, found['masters']!) : '';
+}
+
+function reasonFor(key: string, scenario: Scenario, { duration, reasons }: SimTexts): string {
+  const faults = happenedFaults(scenario);
+  const { cutsMs, paused } = lastingFaults(scenario);
+  if (key === 'separatedMs') {
+    const cutMs = faults.find(({ type }) => type === 'partition')!.atMs;
+    const heal = faults.find(({ atMs, type }) => type === 'heal' && atMs > cutMs);
+    if (heal) return reasons.healedEarly(duration(heal.atMs - cutMs));
+  }
+  if (key === 'lockGrantedMs' || key === 'jobDecidedMs') return reasons.noLock;
+  if (key === 'writeStoredMs') return reasons.noWrite;
+  if (key === 'sendAnsweredMs') return reasons.noReply;
+  const outage = /^(crash|failover)/.test(key) && shortestOutage(scenario);
+  if (outage) return reasons.restarted(outage.node, duration(outage.ms));
+  if (paused.length > 0) return reasons.paused(paused.join(', '));
+  if (cutsMs.length > 0 && key !== 'separatedMs') return reasons.cut(duration(cutsMs[0]!));
+  const ended = reasons.ended(duration(scenario.untilMs - (faults.at(-1)?.atMs ?? 0)));
+  return key.startsWith('event') ? reasons.missed + ended : ended;
+}
+
+/** The node that restarted soonest after its crash. */
+function shortestOutage(scenario: Scenario): { node: string; ms: number } | undefined {
+  const downSince = new Map<string, number>();
+  const outages = happenedFaults(scenario).flatMap((fault) => {
+    if (fault.type === 'crash' || fault.type === 'power-off') downSince.set(fault.node, fault.atMs);
+    if (fault.type !== 'restart' || !downSince.has(fault.node)) return [];
+    return { node: fault.node, ms: fault.atMs - downSince.get(fault.node)! };
+  });
+  return outages.toSorted((a, b) => a.ms - b.ms)[0];
+}
+
+export function detectReasons(results: readonly DetectResult[], texts: SimTexts): string {
+  const { reasons } = texts;
+  const { crash, design, nodes } = results[0]!;
+  if (crash === 0) return reasons.noCrash;
+  const late = results.filter(({ allDeadMs }) => allDeadMs === null).length;
+  if (late === 0)
+    return results.some(({ firstSuspectedMs }) => firstSuspectedMs === null)
+      ? reasons.noSuspicion
+      : '';
+  if (design === 'redis-cluster' && 2 * crash >= nodes)
+    return reasons.noMajority(nodes - crash, nodes);
+  if (design === 'akka' && 2 * crash >= nodes) return reasons.minority(nodes - crash, nodes);
+  return reasons.undetected(late, results.length, texts.duration(WAIT_MS));
+}
