@@ -12,7 +12,7 @@ export function playgroundOpener(
   browser: TestBrowser,
   program: Program,
 ): (context: TestContext, link?: string, options?: PageOptions) => Promise<Page> {
-  return async (context, link = '', options) => {
+  return async (context, link = '#v1', options) => {
     const line = await firstLine(program.spawn(['playground', '--port', '0']));
     return browser.open(context, `${/http:\S+/.exec(line)![0]}${link}`, options);
   };

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { LESSONS } from '../../src/lab/playground/lessons/lessons.ts';
 import { accessibilityProblems, TestBrowser } from './browser.ts';
 import { Program } from '../support/program.ts';
 import { hashInNode, playgroundOpener, traceHash } from './playground-page.ts';
@@ -8,7 +9,7 @@ const browser = new TestBrowser();
 const program = new Program(); // Its processes end first.
 const open = playgroundOpener(browser, program);
 
-test('the page opens with the question and its answer', async (context) => {
+test('the free experiment opens with the question and its answer', async (context) => {
   const page = await open(context);
   await page
     .getByText(/^All 1,000 know after \d\.\d s; \d\.\d s in the worst of 100 runs\.$/)
@@ -132,27 +133,43 @@ test('two systems run under the same faults', async (context) => {
   expect(readFileSync(await (await download).path(), 'utf8')).toContain('"push-pull"');
 });
 
-test('the end of the tour leads back to the own run', async (context) => {
+test('the lessons lead back to the own run', async (context) => {
   const link = '#v1&preset=consul&nodes=60&loss=0.1&seed=7&do=crash:3@300';
   const page = await open(context, link);
-  await page.getByRole('button', { name: 'Tour' }).click();
-  await page.waitForURL(/nodes=100&/);
-  await page.getByRole('button', { name: 'End the tour' }).click();
+  await page.getByRole('link', { name: 'Lessons' }).click();
+  await page.getByRole('link', { name: 'How does Redis use it?' }).click();
+  await page.getByRole('link', { name: 'Free experiment', exact: true }).click();
   await page.waitForURL((url) => url.hash.startsWith(link));
+  expect(await traceHash(page)).toBe(hashInNode(link));
 });
 
-test('the tour goes forward and back, on a phone and in Chinese', async (context) => {
-  const page = await open(context, '', { locale: 'zh-CN', viewport: { width: 360, height: 740 } });
-  await page.getByRole('button', { name: '五步导览' }).click();
-  for (const title of ['丢包', '故障', '怀疑与反驳', '网络分区与恢复']) {
-    await page.getByRole('button', { name: '下一步' }).click();
-    await page.getByRole('heading', { name: title, exact: true }).waitFor();
-  }
-  await page.getByRole('button', { name: '上一步' }).click();
-  await page.getByText('n7 暂停').waitFor();
-  const width = await page.evaluate('document.documentElement.scrollWidth');
-  expect(width).toBe(360);
+test('all lessons follow each other, on a phone and in Chinese', async (context) => {
+  const viewport = { width: 360, height: 740 };
+  const page = await open(context, '', { ...PAUSED, locale: 'zh-CN', viewport });
   expect(await accessibilityProblems(page)).toEqual([]);
+  await page.getByRole('link', { name: '节点如何找到彼此' }).click();
+  for (const step of Object.values(LESSONS).flat()) {
+    await page.locator(`.task nav [aria-current=true][href*="step=${step}"]`).waitFor();
+    await page.locator('.finding code').waitFor();
+    const text = (await page.locator('.lesson :is(h2, h3, p, a, th)').allInnerTexts()).join(' ');
+    expect(text.replaceAll(/hearsay|Gossip|Redis|Raft|ping-request|Push-Sum|log/g, '')).not.toMatch(
+      /[a-z]{3}/,
+    );
+    expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(360);
+    if (step === 'repair') expect(await accessibilityProblems(page)).toEqual([]);
+    await page.getByRole('link', { name: '下一步' }).click();
+  }
+  await page.locator('.question').waitFor();
+});
+
+test.for([
+  ['#v1&lesson=<img>', 'lesson: give one of discovery'],
+  ['#v1&lesson=cost&value=1e99', 'value: give one of 100, 1000, 10000'],
+  ['#v1&lesson=cost&seed=-1', 'seed: give a whole number'],
+])('the bad link %s is explained above the lessons', async ([link, problem], context) => {
+  const page = await open(context, link);
+  await page.getByText(problem!).waitFor();
+  expect(await page.getByRole('listitem').count()).toBe(8);
 });
 
 test('up and down keep the column', async (context) => {
@@ -233,8 +250,11 @@ test('a run opens before its fault, and its files have the whole run', async (co
 });
 
 test('a small cluster has a member table and a log, with the controls in view', async (context) => {
-  const page = await open(context, '#v1&nodes=20', PAUSED);
-  await page.getByLabel('Examples').selectOption('Failure detection: no power');
+  const page = await open(
+    context,
+    '#v1&question=members&nodes=8&latency=100&do=power-off:7@5000',
+    PAUSED,
+  );
   await page.getByRole('row', { name: 'n7 alive' }).waitFor();
   await page.getByLabel('Node', { exact: true }).fill('2');
   await page.getByLabel('Time').fill('30000');

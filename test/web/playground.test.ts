@@ -1,6 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { lessonAnswer } from '../../src/lab/playground/lessons/answers.ts';
+import { parseLessonLink } from '../../src/lab/playground/lessons/lesson-link.ts';
 import { TestBrowser } from './browser.ts';
 import { Program } from '../support/program.ts';
 import { hashInNode, playgroundOpener, traceHash } from './playground-page.ts';
@@ -22,6 +24,22 @@ test('a link and its scenario file give the trace hash of Node.js', async (conte
   await (await download).saveAs(file);
   expect(readFileSync(file, 'utf8')).toContain('"n0..n29"');
   expect(program.run(['sim', 'run', file, '--runs', '1']).out).toContain(`trace ${hash}`);
+});
+
+test('the page opens with lessons, whose file and command give their answer', async (context) => {
+  const page = await open(context, '');
+  await page.getByRole('link', { name: 'How is a failure detected?' }).click();
+  await page.getByRole('link', { name: 'crash', exact: true }).click();
+  await page.getByText('timeout-crash.json').waitFor();
+  const download = page.waitForEvent('download');
+  await page.getByRole('link', { name: 'Save its file' }).click();
+  await (await download).saveAs(join(program.folder, (await download).suggestedFilename()));
+  const words = (await page.locator('.finding code').innerText()).split(' ').slice(2);
+  const { en } = lessonAnswer(
+    parseLessonLink(page.url()),
+    JSON.parse(program.run([...words, '--json'], { cwd: program.folder }).out),
+  );
+  expect(await page.locator('.finding > p').textContent()).toBe(en);
 });
 
 test('the keyboard plays, steps and selects', async (context) => {

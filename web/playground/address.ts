@@ -1,12 +1,18 @@
 /** Keeps the address of the page and the run alike, so that a copied address is this run. */
-import { effect, signal } from '@preact/signals';
+import { batch, effect, signal } from '@preact/signals';
+import { isLessonLink, parseLessonLink } from '../../src/lab/playground/lessons/lesson-link.ts';
+import { lessonRun, STEPS, type LessonChoice } from '../../src/lab/playground/lessons/lessons.ts';
 import { linkOf, parseLink } from '../../src/lab/playground/link.ts';
-import { clicks, openRun, rival, settings } from './playground.ts';
+import { clicks, openRun, player, rival, settings, speedAtStart } from './playground.ts';
 import { VERSION } from './version.ts';
 
 /** Browsers refuse more than a few changes each second. */
 const WRITE_AFTER_MS = 300;
 
+/** What the page shows: the list of lessons, one of them, or the free experiment. */
+export const view = signal<'list' | LessonChoice | 'free'>('list');
+/** Leads back to the last free experiment. */
+export const freeLink = signal('#v1');
 /** Says what is wrong with the opened link. */
 export const linkProblem = signal<string | undefined>(undefined);
 /** Build that made the opened link, if it is another one. */
@@ -22,22 +28,45 @@ export function startAddress(): void {
   addEventListener('hashchange', openLink);
   let timer: ReturnType<typeof setTimeout> | undefined;
   effect(() => {
-    const hash = currentHash();
     clearTimeout(timer);
+    if (view.value !== 'free') return;
+    const hash = currentHash();
+    freeLink.value = hash;
     timer = setTimeout(() => history.replaceState(null, '', hash), WRITE_AFTER_MS);
   });
 }
 
 function openLink(): void {
-  linkProblem.value = undefined;
-  if (location.hash === '') return;
-  try {
-    const run = parseLink(location.hash);
-    openRun(run);
-    otherBuild.value = run.build === '' || run.build === VERSION ? undefined : run.build;
-  } catch (error) {
-    linkProblem.value = (error as Error).message;
-  }
+  const { hash } = location;
+  batch(() => {
+    linkProblem.value = undefined;
+    otherBuild.value = undefined;
+    view.value = 'list';
+    try {
+      if (isLessonLink(hash)) openLesson(parseLessonLink(hash));
+      else if (hash !== '') openExperiment(hash);
+    } catch (error) {
+      linkProblem.value = (error as Error).message;
+      if (!isLessonLink(hash)) openExperiment('#v1');
+    }
+    if (view.value === 'list') player.pause();
+  });
+}
+
+function openLesson(choice: LessonChoice): void {
+  view.value = choice;
+  const run = lessonRun(choice);
+  if (run === undefined) return player.pause();
+  openRun(run);
+  player.setSpeed(STEPS[choice.step].speed ?? 1);
+}
+
+function openExperiment(link: string): void {
+  const run = parseLink(link);
+  view.value = 'free';
+  openRun(run);
+  player.setSpeed(speedAtStart(run.settings));
+  if (run.build !== '' && run.build !== VERSION) otherBuild.value = run.build;
 }
 
 function currentHash(): string {

@@ -1,97 +1,56 @@
 import type { JSX } from 'preact';
-import { useMemo, useState } from 'preact/hooks';
-import { EXAMPLES } from '../../src/lab/playground/examples.ts';
-import { parseLink } from '../../src/lab/playground/link.ts';
-import { isCloseUp } from '../../src/lab/playground/settings.ts';
-import { language, textsOf } from '../shared/language.ts';
-import { NodeLegend } from '../shared/node-legend.tsx';
+import { textsOf } from '../shared/language.ts';
 import { PageHeader } from '../shared/page-header.tsx';
+import { view } from './address.ts';
 import { Announcements } from './announcements.tsx';
 import { Choices } from './choices.tsx';
-import { ClickList } from './click-list.tsx';
-import { Curve } from './curve.tsx';
-import { MemberTables } from './member-table.tsx';
+import { LessonList, Navigation } from './lessons/lesson-list.tsx';
+import { Lesson } from './lessons/lesson.tsx';
 import { NodeActions } from './node-actions.tsx';
-import { legendCounts, legendOf } from './node-looks.ts';
 import { Notices } from './notices.tsx';
-import { Pictures } from './picture.tsx';
 import { PlayBar } from './play-bar.tsx';
 import './playground.css';
-import { hasLog, openRun, settings, shownRuns } from './playground.ts';
+import './lessons/lessons.css';
 import { Question } from './question.tsx';
 import { RunDetails } from './run-details.tsx';
 import { SettingsPanel } from './settings-panel.tsx';
-import { Tour, TourButton, tourStep } from './tour.tsx';
+import { Stage } from './stage.tsx';
 
 export function App(): JSX.Element {
+  const { value } = view;
   return (
     <>
-      <PageHeader title="hearsay playground">
-        <TourButton />
-        <Examples />
+      <PageHeader title={textsOf(TEXTS).title}>
+        <Navigation />
         <DashboardLink />
       </PageHeader>
       <main>
-        <div class="screen">
-          <Notices />
-          <Announcements />
-          {tourStep.value === undefined ? <Question /> : <Tour step={tourStep.value} />}
-          {tourStep.value === undefined && <Choices />}
-          <Stage />
-          <div class="panel controls">
-            <PlayBar />
-            <NodeActions />
-          </div>
-        </div>
-        <SettingsPanel />
-        <RunDetails />
+        {value !== 'free' && <Notices />}
+        {value === 'list' && <LessonList />}
+        {value === 'free' && <FreeExperiment />}
+        {typeof value === 'object' && <Lesson choice={value} />}
       </main>
     </>
   );
 }
 
-function Stage(): JSX.Element {
-  const hasTables = settings.value.question === 'members' && isCloseUp(settings.value);
+function FreeExperiment(): JSX.Element {
   return (
-    <div class="stage">
-      <section class="panel nodes">
-        <Pictures />
-        <Legend />
-      </section>
-      {hasTables && <MemberTables />}
-      <section class="panel side">
-        <Curve height={hasLog.value ? 150 : 240} />
-        <ClickList />
-      </section>
-    </div>
-  );
-}
-
-/** Opens a run for each subject. The choice stays shown until people change its settings. */
-function Examples(): JSX.Element {
-  const { examples } = textsOf(TEXTS);
-  const [opened, setOpened] = useState<{ readonly link: string; readonly settings: object }>();
-  const open = (link: string): void => {
-    tourStep.value = undefined;
-    openRun(parseLink(link));
-    setOpened({ link, settings: settings.value });
-  };
-  return (
-    <select
-      class="examples"
-      aria-label={examples}
-      value={opened?.settings === settings.value ? opened.link : ''}
-      onChange={({ currentTarget }) => open(currentTarget.value)}
-    >
-      <option value="" disabled>
-        {examples}
-      </option>
-      {Object.values(EXAMPLES).map((example) => (
-        <option key={example.link} value={example.link}>
-          {example[language.value]}
-        </option>
-      ))}
-    </select>
+    <>
+      <div class="screen">
+        <Notices />
+        <Announcements />
+        <Question />
+        <Choices />
+        <Stage />
+        <div class="panel controls">
+          <PlayBar />
+          <NodeActions />
+        </div>
+      </div>
+      <SettingsPanel />
+      <RunDetails />
+    </>
   );
 }
 
@@ -102,17 +61,6 @@ function DashboardLink(): JSX.Element | null {
 }
 
 const TEXTS = {
-  en: { dashboard: 'Dashboard', examples: 'Examples' },
-  zh: { dashboard: '仪表板', examples: '示例' },
+  en: { dashboard: 'Dashboard', title: 'hearsay playground' },
+  zh: { dashboard: '仪表板', title: 'hearsay 演练场' },
 };
-
-/** Explains the looks. With one run, it counts the nodes at the shown moment. */
-function Legend(): JSX.Element {
-  const runs = shownRuns.value;
-  const frame = runs[0]!.session.frame.value;
-  const looks = useMemo(
-    () => legendOf(frame.question, language.value),
-    [frame.question, language.value],
-  );
-  return <NodeLegend looks={looks} counts={runs.length === 1 ? legendCounts(frame) : undefined} />;
-}

@@ -34,7 +34,7 @@ const TEXTS = {
 };
 
 /** Actions of this run, with those of the past marked, and what the nodes make of them. */
-export function ClickList(): JSX.Element | null {
+export function ClickList({ isFixed }: { readonly isFixed: boolean }): JSX.Element | null {
   const texts = textsOf(TEXTS);
   if (clicks.value.length === 0 && !hasLog.value) return null;
   const inOrder = clicks.value.toSorted((a, b) => a.atMs - b.atMs);
@@ -51,6 +51,7 @@ export function ClickList(): JSX.Element | null {
             <li key={click} class={click.atMs <= player.ms.value ? '' : 'quiet'}>
               {(click.atMs / 1000).toFixed(2)} s: {textOf(click)}{' '}
               <button
+                hidden={isFixed}
                 aria-label={`${texts.remove}: ${textOf(click)}`}
                 title={texts.remove}
                 onClick={({ currentTarget }) => {

@@ -1,10 +1,9 @@
 import { openPage } from '../shared/open-page.tsx';
 import { startAddress } from './address.ts';
 import { App } from './app.tsx';
-import { player, startPlayground } from './playground.ts';
+import { startPlayground } from './playground.ts';
 import { startSurvey } from './survey.ts';
 
-player.open();
 startAddress();
 startPlayground();
 startSurvey();

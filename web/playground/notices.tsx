@@ -1,19 +1,21 @@
 import type { JSX } from 'preact';
 import { printable } from '../../src/core/printable.ts';
 import { textsOf } from '../shared/language.ts';
-import { linkProblem, otherBuild } from './address.ts';
+import { linkProblem, otherBuild, view } from './address.ts';
 import { shownRuns } from './playground.ts';
 import { VERSION } from './version.ts';
 
 const TEXTS = {
   en: {
     link: (problem: string) => `This link does not work: ${problem}. This is the default run.`,
+    lesson: (problem: string) => `This link does not work: ${problem}. Choose a lesson below.`,
     build: (other: string) =>
       `hearsay ${other} made this link. This is ${VERSION}, so the run can differ.`,
     failure: (problem: string) => `The simulation failed: ${problem}. Reload the page.`,
   },
   zh: {
     link: (problem: string) => `链接${wrongPart(problem)}有误，现在显示默认的运行。`,
+    lesson: (problem: string) => `链接${wrongPart(problem)}有误，请在下面选择一课。`,
     build: (other: string) =>
       `此链接由 hearsay ${other} 生成，当前版本是 ${VERSION}，结果可能不同。`,
     failure: (problem: string) => `模拟失败：${problem}。请重新加载页面。`,
@@ -31,7 +33,7 @@ export function Notices(): JSX.Element {
   const texts = textsOf(TEXTS);
   const failures = shownRuns.value.flatMap(({ session }) => session.failure.value ?? []);
   const notices = [
-    linkProblem.value && texts.link(linkProblem.value),
+    linkProblem.value && texts[view.value === 'free' ? 'link' : 'lesson'](linkProblem.value),
     otherBuild.value && texts.build(otherBuild.value),
     ...failures.map(texts.failure),
   ].filter((text) => text !== undefined);

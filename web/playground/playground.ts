@@ -96,7 +96,7 @@ export function openRun(run: Pick<LinkedRun, 'settings' | 'clicks' | 'rival'>): 
   playFromStart(before);
 }
 
-function speedAtStart(run: PlaygroundSettings): Speed {
+export function speedAtStart(run: PlaygroundSettings): Speed {
   return isCloseUp(run) ? 'packets' : SPEED_AT_START[run.question];
 }
 

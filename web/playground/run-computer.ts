@@ -78,6 +78,7 @@ export class RunComputer {
       values,
       messages: messages?.between(atMs - messagesMs, atMs) ?? [],
       log: events?.until(atMs) ?? [],
+      readings: run.readingsAt(atMs),
       closeUp: packets && {
         // A run that has ended leaves no packet in the air.
         packets: isOver ? [] : packets.at(atMs),

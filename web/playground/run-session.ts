@@ -36,12 +36,13 @@ export class RunSession {
   open(settings: PlaygroundSettings, clicks: readonly Click[]): void {
     this.progress.value = { ...this.progress.peek(), hasEnded: false };
     this.#send({ type: 'open', id: ++this.#openId, settings, clicks, build: `hearsay ${VERSION}` });
+    if (!this.#isWaiting) this.#requestFrame();
   }
 
   /** Sets the moment of {@link frame}. */
   show(moment: Omit<ShowRequest, 'type'>): void {
     this.#next = { type: 'show', ...moment };
-    if (!this.#isWaiting) this.#requestFrame();
+    if (!this.#isWaiting && this.#openId > 0) this.#requestFrame();
   }
 
   /** Returns the whole run as a scenario file. */

@@ -3,6 +3,7 @@ import { answerText } from '../../src/lab/playground/answer-text.ts';
 import type { PlaygroundSettings } from '../../src/lab/playground/settings.ts';
 import type { SurveyResult } from '../../src/lab/playground/answer.ts';
 import { language, textsOf } from '../shared/language.ts';
+import { view } from './address.ts';
 import { hasOwnFaults, settings, shownRuns } from './playground.ts';
 import { startWorker } from './run-session.ts';
 import { runTitle } from './titles.ts';
@@ -58,7 +59,7 @@ function keepAsking(
     progressMs.value = 0;
     result.value = undefined;
     isComplete.value = false;
-    const asked = current();
+    const asked = view.value === 'free' ? current() : undefined;
     if (asked === undefined) return;
     if (worker === undefined) {
       worker = startWorker();

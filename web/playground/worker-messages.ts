@@ -1,4 +1,6 @@
 import type { LogEntry } from '../../src/lab/playground/event-log.ts';
+import type { LessonAnswer } from '../../src/lab/playground/lessons/answers.ts';
+import type { LessonChoice } from '../../src/lab/playground/lessons/lessons.ts';
 import type { MemberRow } from '../../src/lab/playground/member-tables.ts';
 import type { Packet } from '../../src/lab/playground/packet-log.ts';
 import type { Click } from '../../src/lab/playground/clicks.ts';
@@ -6,7 +8,12 @@ import type { PlaygroundSettings, Question } from '../../src/lab/playground/sett
 import type { SurveyResult } from '../../src/lab/playground/answer.ts';
 
 /** Requests to the worker that simulates. */
-export type WorkerRequest = OpenRequest | ShowRequest | SurveyRequest | { readonly type: 'export' };
+export type WorkerRequest =
+  | OpenRequest
+  | ShowRequest
+  | SurveyRequest
+  | { readonly type: 'export' }
+  | { readonly type: 'lesson'; readonly choice: LessonChoice };
 
 /** Opens a run, or continues the open one if only later clicks are new. */
 export interface OpenRequest {
@@ -48,6 +55,7 @@ export type WorkerNotice =
       readonly answer: SurveyResult;
       readonly isComplete: boolean;
     }
+  | { readonly type: 'lesson'; readonly answer: LessonAnswer }
   | { readonly type: 'scenario'; readonly scenario: object };
 
 /** All nodes at one moment. */
@@ -60,6 +68,7 @@ export interface Frame {
   /** Sender and receiver of recent messages. */
   readonly messages: readonly number[];
   readonly log: readonly LogEntry[];
+  readonly readings?: readonly string[] | undefined;
   readonly closeUp?: CloseUp | undefined;
 }
 

@@ -75,17 +75,7 @@ export function linkOf({ build, clicks, rival, settings }: LinkedRun): string {
  * @throws UsageError with one sentence that says what is wrong
  */
 export function parseLink(link: string): LinkedRun {
-  const [version, ...parts] = link.slice(link.indexOf('#') + 1).split('&');
-  if (version !== VERSION) refuse(`this link begins with "${version}" instead of "${VERSION}"`);
-  const fields = new Map<string, string>();
-  for (const part of parts.filter((part) => part !== '')) {
-    const [key = '', value = ''] = splitAt(part, '=');
-    if (!KEYS.includes(key)) {
-      const nearest = nearestName(key, KEYS);
-      refuse(`unknown "${key}"${nearest === undefined ? '' : `: did you mean ${nearest}?`}`);
-    }
-    fields.set(key, decoded(value));
-  }
+  const fields = fieldsIn(link, KEYS);
   const settings = settingsIn(fields);
   const clicks = (fields.get('do') ?? '').split(',').filter((text) => text !== '');
   return {
@@ -101,16 +91,8 @@ function settingsIn(fields: ReadonlyMap<string, string>): PlaygroundSettings {
   const preset = choiceIn(fields, 'preset', PRESET_NAMES);
   const numbers: { -readonly [K in keyof typeof LIMITS]?: number } = {};
   for (const [key, setting] of Object.entries(NUMBERS)) {
-    const text = fields.get(key);
-    if (text === undefined) continue;
-    const [low, high] = LIMITS[setting];
-    const value = Number(text);
-    const isFraction = setting === 'loss';
-    const isNumber = text !== '' && (isFraction || Number.isInteger(value));
-    if (!isNumber || !(value >= low && value <= high)) {
-      refuse(`${key}: give a ${isFraction ? '' : 'whole '}number from ${low} to ${high}`);
-    }
-    numbers[setting] = value;
+    const value = numberIn(fields, key, LIMITS[setting]);
+    if (value !== undefined) numbers[setting] = value;
   }
   const settings = completeSettings({
     ...(question !== undefined && { question }),
@@ -132,7 +114,38 @@ function settingsIn(fields: ReadonlyMap<string, string>): PlaygroundSettings {
   return settings;
 }
 
-function choiceIn<T extends string>(
+export function fieldsIn(link: string, keys: readonly string[]): ReadonlyMap<string, string> {
+  const [version, ...parts] = link.slice(link.indexOf('#') + 1).split('&');
+  if (version !== VERSION) refuse(`this link begins with "${version}" instead of "${VERSION}"`);
+  const fields = new Map<string, string>();
+  for (const part of parts.filter((part) => part !== '')) {
+    const [key = '', value = ''] = splitAt(part, '=');
+    if (!keys.includes(key)) {
+      const nearest = nearestName(key, keys);
+      refuse(`unknown "${key}"${nearest === undefined ? '' : `: did you mean ${nearest}?`}`);
+    }
+    fields.set(key, decoded(value));
+  }
+  return fields;
+}
+
+export function numberIn(
+  fields: ReadonlyMap<string, string>,
+  key: string,
+  [low, high]: readonly [number, number],
+): number | undefined {
+  const text = fields.get(key);
+  if (text === undefined) return undefined;
+  const value = Number(text);
+  const isFraction = key === 'loss';
+  const isNumber = text !== '' && (isFraction || Number.isInteger(value));
+  if (!isNumber || !(value >= low && value <= high)) {
+    refuse(`${key}: give a ${isFraction ? '' : 'whole '}number from ${low} to ${high}`);
+  }
+  return value;
+}
+
+export function choiceIn<T extends string>(
   fields: ReadonlyMap<string, string>,
   key: string,
   choices: readonly T[],

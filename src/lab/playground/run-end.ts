@@ -19,7 +19,10 @@ export function advanceToEnd(run: PlaygroundRun, sliceMs: number): boolean {
 }
 
 /** End of a run if it is known before; undefined if it depends on what happens. */
-export function plannedEndMs({ clicks, settings }: PlaygroundRun): number | undefined {
+export function plannedEndMs({
+  clicks,
+  settings,
+}: Pick<PlaygroundRun, 'clicks' | 'settings'>): number | undefined {
   const { intervalMs, question } = settings;
   if (question === 'news') return undefined;
   return Math.ceil((lastClickMs(clicks) + MEMBERS_MS) / intervalMs) * intervalMs;

@@ -3,6 +3,7 @@ import type { SteeredRun } from '../../sim/scenario/scenario-design.ts';
 import { faultsOf, type Action, type Click } from './clicks.ts';
 import { historyOf, type NodeHistory } from './node-history.ts';
 import { PLAYGROUND_DESIGNS } from './designs.ts';
+import { Readings } from './lessons/readings.ts';
 import { record, type Recording } from './recording.ts';
 import { scenarioFileOf, scenarioOf } from './scenario.ts';
 import type { PlaygroundSettings } from './settings.ts';
@@ -19,6 +20,7 @@ export class PlaygroundRun {
   readonly #run: SteeredRun;
   readonly #history: NodeHistory;
   #elapsedMs = 0;
+  #readings: Readings | undefined;
 
   /** @param clicks in the order in which they were made; they can lie in the future */
   constructor(settings: PlaygroundSettings, clicks: readonly Click[] = [], build = '') {
@@ -105,6 +107,13 @@ export class PlaygroundRun {
 
   /** Records messages, events and member lists. Call it once, before the run advances. */
   record(): Recording {
-    return record(this.#run.observed, this.settings);
+    const [{ observed }, { scene }] = [this.#run, this.settings];
+    this.#readings = scene && new Readings(observed, scene.name);
+    return record(this.#readings?.sharedRun ?? observed, this.settings);
+  }
+
+  /** In the recorded run of a lesson: the value of each node that the lesson is about. */
+  readingsAt(atMs: number): readonly string[] | undefined {
+    return this.#readings?.at(atMs);
   }
 }

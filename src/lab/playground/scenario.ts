@@ -1,5 +1,6 @@
 import type { Scenario } from '../../sim/scenario/scenario.ts';
 import { faultsOf, timelineEntryOf, type Click } from './clicks.ts';
+import { sceneOf } from './lessons/scenes.ts';
 import { PRESETS, type PlaygroundPreset } from './presets.ts';
 import { latencyOf, roomOf, stopOf, type PlaygroundSettings } from './settings.ts';
 
@@ -15,7 +16,10 @@ export function scenarioOf(
 ): Scenario {
   return {
     ...commonFields(settings, untilMs, build),
-    faults: withFirstPublication(settings, clicks).flatMap(faultsOf),
+    faults: [
+      ...(sceneOf(settings).faults ?? []),
+      ...withFirstPublication(settings, clicks).flatMap(faultsOf),
+    ],
   };
 }
 
@@ -28,7 +32,10 @@ export function scenarioFileOf(
 ): object {
   return {
     ...commonFields(settings, untilMs, build),
-    timeline: withFirstPublication(settings, clicks).map(timelineEntryOf),
+    timeline: [
+      ...(sceneOf(settings).faults ?? []),
+      ...withFirstPublication(settings, clicks).map(timelineEntryOf),
+    ],
   };
 }
 
@@ -44,14 +51,17 @@ function commonFields(
   untilMs: number,
   build: string,
 ): Omit<Scenario, 'faults'> {
-  const { loss, nodes, seed } = settings;
+  const { loss, seed } = settings;
+  const { config, design } = designOf(settings);
+  const { config: added, nodes = settings.nodes, start = 'converged' } = sceneOf(settings);
   return {
     version: 1,
     build,
     seed,
-    ...designOf(settings),
+    design,
+    config: { ...config, ...added },
     nodes,
-    start: 'converged',
+    start,
     network: { latency: latencyOf(settings), loss },
     untilMs,
     checks: [],

@@ -24,7 +24,20 @@ export interface PlaygroundSettings {
   /** Mean time that a message travels. */
   readonly latencyMs: number;
   readonly seed: number;
+  /** Only in a lesson: what its run has in addition. The scene says what `value` means. */
+  readonly scene?: { readonly name: SceneName; readonly value?: number } | undefined;
 }
+
+export type SceneName =
+  | 'strangers'
+  | 'repair'
+  | 'broken-link'
+  | 'writes'
+  | 'locks'
+  | 'slots'
+  | 'zones'
+  | 'interval'
+  | 'service';
 
 /** Lowest and highest values. `nodesMaxOf` can be lower. */
 export const LIMITS = {
@@ -70,7 +83,8 @@ export function completeSettings(
   const { news } = PRESETS[preset];
   const { mode = question === 'news' ? news.mode : HEARTBEAT_DEFAULTS.mode } = given;
   const { spread = news.stop === 'none' ? 'anti-entropy' : 'rumor' } = given;
-  return { question, preset, mode, spread, nodes, fanout, intervalMs, loss, latencyMs, seed };
+  const all = { question, preset, mode, spread, nodes, fanout, intervalMs, loss, latencyMs, seed };
+  return given.scene === undefined ? all : { ...all, scene: given.scene };
 }
 
 /** Returns the settings that are not those of the preset anyway. */

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
 import { Survey, type SurveyResult } from './answer.ts';
-import { EXAMPLES } from './examples.ts';
 import { linkOf, parseLink } from './link.ts';
 import { rivalSettings } from './rival.ts';
 
@@ -15,7 +14,9 @@ function answersOf(link: string): readonly SurveyResult[] {
 }
 
 test.each([
-  ...Object.values(EXAMPLES).map(({ link }) => link),
+  '#v1&preset=textbook&mode=push&rival=pull',
+  '#v1&question=members&rival=consul&do=crash:49@5000',
+  '#v1&question=members&nodes=6&latency=100&do=pause:5@5000,resume:5@8500',
   '#v1&mode=pull&spread=anti-entropy',
 ])('%s survives the address bar', (link) => {
   const run = parseLink(link);
@@ -23,14 +24,14 @@ test.each([
 });
 
 test('push-pull is faster than push and than pull', () => {
-  const [push, pull] = answersOf(EXAMPLES['push-or-pull'].link);
-  const [, both] = answersOf(EXAMPLES['push-pull'].link);
+  const [push, pull] = answersOf('#v1&preset=textbook&mode=push&rival=pull');
+  const [, both] = answersOf('#v1&preset=textbook&mode=push&rival=push-pull');
   expect(both!.medianMs).toBeLessThan(Math.min(push!.medianMs!, pull!.medianMs!));
   expect(pull!.messagesPerNode).toBeGreaterThan(push!.messagesPerNode);
 });
 
 test('anti-entropy reaches all; rumor mongering sends less and misses some', () => {
-  const [antiEntropy, rumor] = answersOf(EXAMPLES['anti-entropy'].link);
+  const [antiEntropy, rumor] = answersOf('#v1&preset=textbook&spread=anti-entropy&rival=rumor');
   expect([antiEntropy!.completeRuns, rumor!.completeRuns]).toEqual([10, 0]);
   expect(rumor!.messagesPerNode).toBeLessThan(antiEntropy!.messagesPerNode / 1.5);
 });

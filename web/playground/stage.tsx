@@ -1,0 +1,46 @@
+import type { ComponentChildren, JSX } from 'preact';
+import { useMemo } from 'preact/hooks';
+import { language } from '../shared/language.ts';
+import { isCloseUp } from '../../src/lab/playground/settings.ts';
+import { NodeLegend } from '../shared/node-legend.tsx';
+import { ClickList } from './click-list.tsx';
+import { Curve } from './curve.tsx';
+import { MemberTables } from './member-table.tsx';
+import { legendCounts, legendOf } from './node-looks.ts';
+import { Pictures } from './picture.tsx';
+import { hasLog, settings, shownRuns } from './playground.ts';
+
+/** The nodes, their tables, the curve and the log. `children` stand below the nodes. */
+export function Stage(props: {
+  readonly isLesson?: boolean;
+  readonly children?: ComponentChildren;
+}): JSX.Element {
+  const { children, isLesson = false } = props;
+  const hasCurve = !isLesson || !hasLog.value;
+  const hasTables = settings.value.question === 'members' && isCloseUp(settings.value);
+  return (
+    <div class="stage">
+      <section class="panel nodes">
+        <Pictures />
+        <Legend />
+        {children}
+      </section>
+      {hasTables && <MemberTables />}
+      <section class="panel side">
+        {hasCurve && <Curve height={hasLog.value ? 150 : 240} />}
+        <ClickList isFixed={isLesson} />
+      </section>
+    </div>
+  );
+}
+
+/** Explains the looks. With one run, it counts the nodes at the shown moment. */
+function Legend(): JSX.Element {
+  const runs = shownRuns.value;
+  const frame = runs[0]!.session.frame.value;
+  const looks = useMemo(
+    () => legendOf(frame.question, language.value),
+    [frame.question, language.value],
+  );
+  return <NodeLegend looks={looks} counts={runs.length === 1 ? legendCounts(frame) : undefined} />;
+}
