@@ -1,7 +1,8 @@
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { lessonAnswer } from '../../src/lab/playground/lessons/answers.ts';
+import { parseLessonLink } from '../../src/lab/playground/lessons/lesson-link.ts';
 import { LESSON_NAMES, LESSONS, STEPS } from '../../src/lab/playground/lessons/lessons.ts';
 import { Program } from '../support/program.ts';
 
@@ -19,4 +20,23 @@ test.for(choices)('the answer of $lesson, $step is that of its command', (choice
   });
   expect(lessonAnswer(choice, JSON.parse(out))).toEqual(answer);
   expect(answer.en + answer.zh).not.toMatch(/undefined|NaN|null|Infinity/);
+});
+
+const numbersIn = (text: string) => [...(text.match(/\d+([.,]\d+)*/g) ?? [])].sort();
+const figuresOf = (page: string) =>
+  Array.from(
+    readFileSync(`docs/lab/${page}.md`, 'utf8').matchAll(
+      /\[([^\]]+)\]\(http:\S+?(#v1&lesson=.+?)\)/g,
+    ),
+    ([, text, link]) => ({ link: link!, numbers: numbersIn(text!) }),
+  );
+
+test('both pages of subjects quote the same figures of lessons', () => {
+  expect(figuresOf('subjects').length).toBeGreaterThan(LESSON_NAMES.length);
+  expect(figuresOf('subjects.zh-CN')).toEqual(figuresOf('subjects'));
+});
+
+test.for(figuresOf('subjects'))('$link has the figures of the page', ({ link, numbers }) => {
+  const { en } = lessonAnswer(parseLessonLink(link));
+  expect(numbersIn(en)).toEqual(expect.arrayContaining(numbers));
 });

@@ -18,6 +18,8 @@ export function Stage(props: {
   const { children, isLesson = false } = props;
   const hasCurve = !isLesson || !hasLog.value;
   const hasTables = settings.value.question === 'members' && isCloseUp(settings.value);
+  // A close-up of the news has its tables beside the nodes, and a lesson has no room for more.
+  const hasSide = !isLesson || hasTables || !isCloseUp(settings.value);
   return (
     <div class="stage">
       <section class="panel nodes">
@@ -26,10 +28,12 @@ export function Stage(props: {
         {children}
       </section>
       {hasTables && <MemberTables />}
-      <section class="panel side">
-        {hasCurve && <Curve height={hasLog.value ? 150 : 240} />}
-        <ClickList isFixed={isLesson} />
-      </section>
+      {hasSide && (
+        <section class="panel side">
+          {hasCurve && <Curve height={hasLog.value ? 150 : 240} />}
+          <ClickList isFixed={isLesson} />
+        </section>
+      )}
     </div>
   );
 }

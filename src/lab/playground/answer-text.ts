@@ -87,6 +87,6 @@ function amount(value: number): string {
 }
 
 /** With commas between thousands. */
-function count(value: number): string {
+export function count(value: number): string {
   return String(value).replace(/\B(?=(\d{3})+$)/g, ',');
 }

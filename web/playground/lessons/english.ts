@@ -70,7 +70,7 @@ const steps: Record<StepName, StepTexts> = {
   rumor: {
     title: 'A rumor ends',
     watch:
-      'On the left, a node repeats the news for three rounds. On the right, it never stops. ' +
+      'With a rumor, a node repeats the news for three rounds. With anti-entropy, it never stops. ' +
       'Look for the rings that stay empty.',
     knob: 'Fanout: peers in each round',
   },

@@ -3,6 +3,7 @@ import { log2 } from '../../../core/index.ts';
 import { PRESETS } from '../../../membership/config.ts';
 import { RUMOR_MODES } from '../../../systems/rumor/config.ts';
 import { mean } from '../../statistics.ts';
+import { count } from '../answer-text.ts';
 import { CALM_MS, EXPERIMENTS, SIZES, type Experiment } from './experiments.ts';
 import type { LessonChoice, StepName } from './lessons.ts';
 
@@ -85,11 +86,11 @@ const FINDINGS: { [S in StepName]: (results: Results<S>, value: string) => Findi
     const bytes = (name: string) => rows.find(({ strategy }) => strategy === name)!.bytes;
     return {
       en:
-        `To find ${value} differences among 1,000 entries takes ${big(bytes('rateless'))} ` +
-        `bytes. To send everything takes ${big(bytes('full'))}.`,
+        `To find ${value} differences among 1,000 entries takes ${count(bytes('rateless'))} ` +
+        `bytes. To send everything takes ${count(bytes('full'))}.`,
       zh:
-        `在 1,000 条数据中找出 ${value} 处差异需要 ${big(bytes('rateless'))} 字节，` +
-        `全量发送则要 ${big(bytes('full'))} 字节。`,
+        `在 1,000 条数据中找出 ${value} 处差异需要 ${count(bytes('rateless'))} 字节，` +
+        `全量发送则要 ${count(bytes('full'))} 字节。`,
       unit: { en: 'bytes', zh: '字节' },
       bars: [
         ['all entries', '全量发送', bytes('full')],
@@ -198,10 +199,10 @@ const FINDINGS: { [S in StepName]: (results: Results<S>, value: string) => Findi
     const [sent, spare] = [fixed(messagesPerNodeMean), fixed(100 - 100 / messagesPerNodeMean, 0)];
     return {
       en:
-        `Each of ${big(nodes)} nodes sends ${sent} messages, and the last one learns after ` +
+        `Each of ${count(nodes)} nodes sends ${sent} messages, and the last one learns after ` +
         `${fixed(lastToldMean)} rounds. A node needs one copy, so ${spare} % are redundant.`,
       zh:
-        `${big(nodes)} 个节点各发送 ${sent} 条消息，最后一个节点在 ${fixed(lastToldMean)} 轮后得知。每个节点只需要一份，` +
+        `${count(nodes)} 个节点各发送 ${sent} 条消息，最后一个节点在 ${fixed(lastToldMean)} 轮后得知。每个节点只需要一份，` +
         `所以 ${spare} % 是冗余的。`,
     };
   },
@@ -210,21 +211,21 @@ const FINDINGS: { [S in StepName]: (results: Results<S>, value: string) => Findi
     const each = Math.round(run!.measures['bytesPerNodePerSecond']!);
     return {
       en:
-        `${big(between)} bytes cross between the zones each second. ` +
+        `${count(between)} bytes cross between the zones each second. ` +
         `Each of the 40 nodes sends ${each} bytes a second.`,
-      zh: `每秒有 ${big(between)} 字节跨区传输；40 个节点平均每个每秒发送 ${each} 字节。`,
+      zh: `每秒有 ${count(between)} 字节跨区传输；40 个节点平均每个每秒发送 ${each} 字节。`,
     };
   },
   interval([run], value) {
     const [nodes, base] = [Number(value), PRESETS.lan.compareIntervalMs / 1000];
-    const { count } = run!.messages['data-compare']!;
-    const [minutes, interval] = [CALM_MS / 60_000, fixed((nodes * CALM_MS) / count / 1000, 0)];
+    const { count: compared } = run!.messages['data-compare']!;
+    const [minutes, interval] = [CALM_MS / 60_000, fixed((nodes * CALM_MS) / compared / 1000, 0)];
     const formula = `${base} × (1 + ln N)`;
     return {
       en:
-        `In the ${minutes} minutes after a write, ${nodes} nodes compare ${big(count)} times: ` +
+        `In the ${minutes} minutes after a write, ${nodes} nodes compare ${count(compared)} times: ` +
         `on average, each does so every ${interval} s.`,
-      zh: `写入后的 ${minutes} 分钟里，${nodes} 个节点共比对 ${big(count)} 次，平均每个节点 ${interval} 秒一次。`,
+      zh: `写入后的 ${minutes} 分钟里，${nodes} 个节点共比对 ${count(compared)} 次，平均每个节点 ${interval} 秒一次。`,
       unit: SECONDS,
       bars: [
         ['fixed interval', '固定间隔', base],
@@ -283,8 +284,4 @@ function seconds(ms: number | null | undefined): number {
 
 function fixed(value: number, digits = 1): number {
   return Number(value.toFixed(digits));
-}
-
-function big(value: number): string {
-  return value.toLocaleString('en');
 }

@@ -32,6 +32,8 @@ interface Step {
   /** Settings and faults, as in a link. Push-sum has no protocol, so a chart shows its run. */
   readonly run?: (value: string) => string;
   readonly scene?: (value: string) => PlaygroundSettings['scene'];
+  /** The node whose table is shown first, if not n0. */
+  readonly viewer?: number;
   readonly speed?: number | 'packets';
 }
 
@@ -93,6 +95,7 @@ export const STEPS: Readonly<Record<StepName, Step>> = {
     values: ['2', '5', '15'],
     run: () => `${REDIS}&nodes=6&do=power-off:0@6000`,
     scene: (seconds) => ({ name: 'slots', value: msOf(seconds) }),
+    viewer: 1,
     speed: 0.25,
   },
   slot: {
