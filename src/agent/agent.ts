@@ -29,6 +29,7 @@ import type { ApiEnv, Caller } from './api/route.ts';
 import { serveRoutes } from './api/serve-routes.ts';
 import { socketPaths } from './control/socket-path.ts';
 import { ConfiguredServices } from './services/configured-services.ts';
+import { isGuest } from '../membership/members/guest.ts';
 import { version } from '../live/version.ts';
 
 /** Node with a control socket and an HTTP API. They already answer while the node joins. */
@@ -42,6 +43,7 @@ export class Agent {
   #socket: ControlSocket | undefined;
   #http: HttpServer | undefined;
   #httpSettings: HttpSettings | undefined;
+  readonly #isGuest: boolean;
   readonly #startedMs = performance.now();
 
   /**
@@ -50,8 +52,8 @@ export class Agent {
    *
    * @throws HearsayError like `joinCluster`, also SOCKET_TAKEN or SOCKET_UNUSABLE
    */
-  static async start(options: AgentOptions): Promise<Agent> {
-    const agent = await Agent.open(options);
+  static async start(options: AgentOptions, discovery?: Discovery): Promise<Agent> {
+    const agent = await Agent.open(options, discovery);
     try {
       await agent.cluster.join({ signal: options.signal });
     } catch (error) {
@@ -64,12 +66,12 @@ export class Agent {
   /**
    * Opens only the control socket and the HTTP API. `POST /v1/join` then starts the node.
    *
-   * @param guest discovery of a command, which has no control socket
+   * @param discovery finds the processes of an application. A guest has no control socket.
    */
-  static async open(options: AgentOptions, guest?: Discovery): Promise<Agent> {
-    const agent = new Agent(options, guest);
+  static async open(options: AgentOptions, discovery?: Discovery): Promise<Agent> {
+    const agent = new Agent(options, discovery);
     try {
-      if (guest === undefined) await agent.#openSocket(options);
+      if (!agent.#isGuest) await agent.#openSocket(options);
       await agent.#openHttp(options);
     } catch (error) {
       await agent.close();
@@ -78,19 +80,20 @@ export class Agent {
     return agent;
   }
 
-  private constructor(options: AgentOptions, guest: Discovery | undefined) {
+  private constructor(options: AgentOptions, discovery: Discovery | undefined) {
+    this.#isGuest = discovery !== undefined && isGuest({ tags: options.tags ?? {} });
     this.#liveCluster = new LiveCluster(
-      { ...joinOptionsOf(options), referee: guest?.options.referee },
+      { ...joinOptionsOf(options), referee: discovery?.options.referee },
       {
         [VIEWS_QUERY]: ({ payload }) => answerView(history.entriesOf(String(payload))),
       },
-      guest,
+      discovery,
     );
     this.cluster = this.#liveCluster.cluster;
     const history = new MemberHistory(this.cluster, Date.now, (name) =>
       this.#liveCluster.grantOf(name),
     );
-    if (guest === undefined) this.cluster.answer('info', () => this.#shortInfo());
+    if (!this.#isGuest) this.cluster.answer('info', () => this.#shortInfo());
     const { logger = SILENT } = this.#liveCluster.options;
     this.#eventCommands = new EventHooks(options.on ?? {}, {
       cluster: this.cluster,
@@ -158,6 +161,7 @@ export class Agent {
     return {
       name: options.name,
       cluster: options.cluster,
+      ...(this.#isGuest && { isGuest: true }),
       phase,
       address: self?.address ?? null,
       nodeId: self?.nodeId ?? null,

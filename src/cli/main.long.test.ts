@@ -139,6 +139,10 @@ test('the demo completes one round, with JSON and with Chinese output', async ()
     nodes: 3,
     loss: 0.05,
     convergedMs: expect.any(Number),
+    spreadMs: expect.any(Number),
+    cacheLoads: expect.any(Number),
+    unlistedMs: expect.any(Number),
+    lockPassedMs: expect.any(Number),
     suspectedMs: expect.any(Number),
     detectedMs: expect.any(Number),
     rejoinedMs: expect.any(Number),
@@ -148,6 +152,7 @@ test('the demo completes one round, with JSON and with Chinese output', async ()
   });
   const story = /fir 被杀死[^]*fir 已死[^]*fir 重新启动[^]*ash、elm \| fir[^]*网络恢复/;
   expect(chinese).toMatch(story);
+  expect(chinese).toMatch(/fir 拿到了锁[^]*传遍[^]*加载了 1 次[^]*避开[^]*(ash|elm) 接手了锁/);
 });
 
 test('flags and environment take precedence over a configuration file', async () => {

@@ -82,7 +82,15 @@ const lockStatus = z.object({
 const token = count.describe('Fencing token: it rises with each grant');
 export const lockReport = lockStatus.extend({
   locks: z
-    .array(z.object({ name: z.string(), holder: z.string(), token, waiters: z.array(z.string()) }))
+    .array(
+      z.object({
+        name: z.string(),
+        holder: z.string(),
+        token,
+        waiters: z.array(z.string()),
+        since: milliseconds.optional().describe('Time of the grant, if the holder has told it'),
+      }),
+    )
     .nullable()
     .describe('Null if no leader is known'),
 });
@@ -96,6 +104,7 @@ export const agentInfo = z
   .object({
     name: z.string(),
     cluster: z.string(),
+    isGuest: z.literal(true).optional().describe('Set if a command only visits the cluster'),
     phase: z.string(),
     address: z.string().nullable(),
     nodeId: z.string().nullable(),

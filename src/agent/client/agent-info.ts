@@ -13,6 +13,8 @@ import type { Trouble } from '../../cluster/trouble-causes.ts';
 export interface AgentInfo {
   readonly name: string;
   readonly cluster: string;
+  /** Set if a command such as `hearsay dashboard` only visits the cluster. */
+  readonly isGuest?: true;
   readonly phase: Cluster['phase'];
   /** This and other fields are null while the node joins. */
   readonly address: string | null;

@@ -1,4 +1,5 @@
-import type { Command } from 'commander';
+import { Option, type Command } from 'commander';
+import type { ApplicationOptions } from '../demo/demo-messages.ts';
 import { parseFraction, integerBetween, exitWithUsageError } from '../flags.ts';
 import { languageOption, type Language } from '../text/language.ts';
 
@@ -9,6 +10,7 @@ interface DemoFlags {
   readonly once?: boolean;
   readonly json?: boolean;
   readonly lang: Language;
+  readonly asNode?: string;
 }
 
 /** Each node is a process of about 50 MB. */
@@ -17,7 +19,7 @@ const NODES_MAX = 40;
 export function registerDemo(program: Command): void {
   const command = program.command('demo');
   command
-    .description('watch a local cluster detect a killed process and heal a network partition')
+    .description('watch a local cluster share data and a lock, and survive a crash and a partition')
     .option('--nodes <n>', 'number of processes', integerBetween(3, NODES_MAX), 5)
     .option('--loss <p>', 'fraction of packets to drop', parseFraction, 0)
     .option(
@@ -28,6 +30,7 @@ export function registerDemo(program: Command): void {
     .option('--once', 'run one round and print a summary; exit code 1 if a step fails')
     .option('--json', 'with --once: print the summary as JSON')
     .addOption(languageOption())
+    .addOption(new Option('--as-node <json>', 'run one process of a demo').hideHelp())
     .addHelpText(
       'after',
       `
@@ -37,12 +40,16 @@ stops them.
 
 --json prints nodes, loss, falseSuspicions (of running, reachable nodes) and:
   convergedMs  from the first start until all nodes knew each other
+  spreadMs     from a write until all nodes had the value
+  cacheLoads   loads of a cached value that all nodes read at once
+  unlistedMs   from the failure of a service until no node listed it
+  lockPassedMs from the kill until another node held the lock
   suspectedMs  from the kill until the first suspicion
   detectedMs   from the kill until all other nodes knew of the death
   rejoinedMs   from the restart until all nodes knew each other again
   halvesMs     from the partition until each half suspected all of the other
   healedMs     from the end of the partition until all knew each other again
-A time is null if the step did not happen.
+A figure is null if the step did not happen.
 
 Examples:
   hearsay demo
@@ -51,6 +58,10 @@ Examples:
   hearsay demo --once --json`,
     )
     .action(async (flags: DemoFlags) => {
+      if (flags.asNode !== undefined) {
+        const { runApplication } = await import('../demo/demo-application.ts');
+        return runApplication(JSON.parse(flags.asNode) as ApplicationOptions);
+      }
       const { nodes, loss, once = false, json = false, lang: language } = flags;
       if (json && !once) exitWithUsageError(command, '--json', 'use it together with --once');
       if (once && flags.port !== undefined)

@@ -101,7 +101,7 @@ async function processExit(child: ChildProcess): Promise<ProcessExit> {
   child.stderr?.setEncoding('utf8').on('data', (text: string) => {
     stderr = (stderr + text).slice(-STDERR_CHARS_MAX);
   });
-  child.stdin?.on('error', () => {}); // Nothing is written to it.
+  child.stdin?.on('error', () => {}); // `close` reports the end of the process.
   return new Promise((resolve) => {
     child.once('error', (error) => resolve({ code: null, signal: null, stderr: error.message }));
     child.once('close', (code, signal) => resolve({ code, signal, stderr: stderr.trim() }));

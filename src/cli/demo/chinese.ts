@@ -1,5 +1,6 @@
 import type { ProbeFailure } from '../../membership/members/accusation.ts';
 import { chineseDuration } from '../text/quantities.ts';
+import { KEY, LOCK, SERVICE, VALUE } from './demo-messages.ts';
 import { groupByResult, probeResultGroups, side, type ResultGroups } from './demo-texts.ts';
 import type { DemoTexts } from './english.ts';
 
@@ -28,12 +29,18 @@ export const chinese: DemoTexts = {
   more: (rows) => `……另有 ${rows} 个`,
   gone: '未运行',
   starting: '正在启动',
+  facts: {
+    value: (have, of) => `值：${of} 个节点中 ${have} 个已收到`,
+    cache: (loads) => (loads === null ? '缓存：空' : `缓存：加载了 ${loads} 次`),
+    service: (healthy, of) => `服务：${of} 个实例中 ${healthy} 个健康`,
+    lock: (holder) => (holder === undefined ? '锁：无人持有' : `锁：由 ${holder} 持有`),
+  },
   headline: {
-    starting: (nodes) => `${nodes} 个进程正在启动，每个只知道另外一个。`,
+    starting: (nodes) => `${nodes} 个进程正在启动，它们会在本机找到彼此。`,
     joining: (know, nodes) => `${nodes} 个里已有 ${know} 个认识所有人。`,
     converged: (after) => `所有人都互相认识了，距第一个进程启动 ${after}。`,
     idle: '所有人都互相认识，并且不断互相询问：你还在吗？',
-    killed: (name, ago) => `${name} 在 ${ago} 前被杀死，其他人还没有察觉。`,
+    killed: (name, ago) => `${name} 在 ${ago}前被杀死，其他人还没有察觉。`,
     suspected: (name, by, of) => `${name} 被怀疑：${of} 个里已有 ${by} 个听说。`,
     spreading: (name, by, of) => `${name} 被宣布死亡：${of} 个里已有 ${by} 个知道。`,
     dead: (name, after) => `其他所有人都知道 ${name} 已死，用时 ${after}。`,
@@ -43,11 +50,15 @@ export const chinese: DemoTexts = {
     separated: (ours, theirs) =>
       `现在是两个各自完整的集群：${nameList(ours)} 与 ${nameList(theirs)}。`,
     healing: (know, nodes) => `网络恢复了。${nodes} 个里已有 ${know} 个重新认识所有人。`,
-    reunited: (after) => `又是一个集群：恢复 ${after} 后所有人重新互相认识。`,
+    reunited: (after) => `又是一个集群：恢复 ${after}后所有人重新互相认识。`,
   },
   next: {
     joining: '它们正在互相告知都有谁在。',
-    kill: (name, seconds) => `${seconds} 秒后 ${name} 会被杀死，来不及道别。`,
+    lock: '接下来：一个节点拿到锁，其余的排队等待。',
+    write: (name) => `接下来：${name} 往共享映射里写入一个值。`,
+    read: '接下来：所有节点同时读取一个还没有缓存的键。',
+    break: (name) => `接下来：${name} 上的服务出故障，通不过健康检查。`,
+    kill: (name, seconds) => `${seconds} 秒后，持有锁的 ${name} 会被杀死，来不及道别。`,
     killed: '接下来：谁问它都得不到回答，于是请别人也去问。',
     suspected: (name) => `接下来：如果 ${name} 还活着，现在就会反驳。其他人各自核实。`,
     spreading: '接下来：消息传遍所有人。',
@@ -64,6 +75,13 @@ export const chinese: DemoTexts = {
     allUp: (nodes, after) => `${nodes} 个进程全部启动，用时 ${after}。`,
     converged: (after) => `所有人都互相认识了：距第一个启动 ${after}。`,
     killed: (name) => `${name} 被杀死（SIGKILL），没有人得到通知。`,
+    spread: (name, after) => `${name} 写入 ${KEY}=${VALUE}，${after}后传遍所有节点。`,
+    loaded: (nodes, loads) => `${nodes} 个节点同时读取缓存的同一个键，总共加载了 ${loads} 次。`,
+    unlisted: (name, after) =>
+      `${name} 上的 ${SERVICE} 服务出了故障，${after}后所有节点都避开了它。`,
+    locked: (name) => `${name} 拿到了锁 ${LOCK}。`,
+    unlocked: (name) => `${name} 的租约即将到期，于是放弃了锁。`,
+    lockPassed: (from, to, after) => `${from} 被杀 ${after}后，${to} 接手了锁。`,
     ended: (name) => `${name} 结束了：是别人杀死了它。`,
     suspected: (accuser, name, path) =>
       `${accuser} 怀疑 ${name}：${Math.round(path.tookMs)} 毫秒没有回答。` +
@@ -76,17 +94,21 @@ export const chinese: DemoTexts = {
     refuted: (name) => `${name} 反驳：它还活着。`,
     cut: (ours, theirs) =>
       `网络被切断：${nameList(ours)} | ${nameList(theirs)}。两边之间一切都被拒绝。`,
-    separated: (after) => `切断 ${after} 后，每一边都发现对面全部失联。`,
+    separated: (after) => `切断 ${after}后，每一边都发现对面全部失联。`,
     healed: '网络恢复，没有人得到通知。',
-    reunited: (after) => `恢复 ${after} 后，所有人重新互相认识。`,
+    reunited: (after) => `恢复 ${after}后，所有人重新互相认识。`,
   },
   summary: {
-    converged: (nodes, after) => `${nodes} 个进程在 ${after} 后互相认识。`,
-    suspected: (after) => `被杀死的进程在 ${after} 后被怀疑，`,
-    detected: (after) => `在 ${after} 后其他所有人都知道它已死，`,
-    rejoined: (after) => `重启 ${after} 后所有人都知道它又活了。`,
-    halves: (after) => `网络切成两半，${after} 后每一边都发现对面失联；`,
-    healed: (after) => `恢复 ${after} 后又成为一个集群。`,
+    converged: (nodes, after) => `${nodes} 个进程在 ${after}后互相认识。`,
+    spread: (after) => `写入的值在 ${after}后传遍所有节点。`,
+    loaded: (loads) => `所有节点读取同一个缓存值，总共加载了 ${loads} 次。`,
+    unlisted: (after) => `服务出故障 ${after}后，所有节点都避开了它。`,
+    lockPassed: (after) => `它的锁在 ${after}后由别的节点接手，`,
+    suspected: (after) => `被杀死的进程在 ${after}后被怀疑，`,
+    detected: (after) => `在 ${after}后其他所有人都知道它已死，`,
+    rejoined: (after) => `重启 ${after}后所有人都知道它又活了。`,
+    halves: (after) => `网络切成两半，${after}后每一边都发现对面失联；`,
+    healed: (after) => `恢复 ${after}后又成为一个集群。`,
     loss: (percent) => `其间故意丢弃了 ${percent}% 的包。`,
     falseSuspicions: (count) => (count === 0 ? '没有人被错怪。' : `错误的怀疑：${count} 次。`),
     cost: (bytes) => `最近几秒每个节点平均每秒发送 ${bytes} 字节（含重启）。`,

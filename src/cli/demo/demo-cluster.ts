@@ -5,6 +5,7 @@ import type { NodeId } from '../../core/index.ts';
 import type { ImpairmentSettings } from '../../core/network/impairment-settings.ts';
 import { ExitCode } from '../exit-codes.ts';
 import { AgentProcess, StartError } from './agent-process.ts';
+import type { ApplicationCommand, ApplicationFacts, ApplicationOptions } from './demo-messages.ts';
 import { ReportedStatuses } from './reported-statuses.ts';
 
 /** A node of the demo. After a restart it has the same object and a new process. */
@@ -15,6 +16,8 @@ export interface DemoNode {
   address: string;
   nodeId: NodeId;
   pid: number;
+  /** What its latest process has reported. */
+  facts: ApplicationFacts;
   /** Bytes sent per second over UDP and TCP, averaged over the last samples. */
   sent: number | undefined;
   readonly samples: { readonly atMs: number; readonly bytes: number }[];
@@ -22,6 +25,7 @@ export interface DemoNode {
 
 export interface DemoObserver {
   handleEvent(node: DemoNode, event: AgentEvent): void;
+  handleFacts(node: DemoNode, change: ApplicationFacts): void;
   /** A process has ended that the demo did not kill. */
   handleExit(node: DemoNode): void;
 }
@@ -37,7 +41,7 @@ export class DemoCluster {
   readonly #loss: number;
 
   /**
-   * @param folder for the control sockets
+   * @param folder for the control sockets, and for the processes to find each other
    * @param loss fraction of packets that each agent drops
    */
   constructor(count: number, folder: string, loss: number, observer: DemoObserver) {
@@ -51,6 +55,7 @@ export class DemoCluster {
       address: ANY_PORT,
       nodeId: '',
       pid: 0,
+      facts: {},
       sent: undefined,
       samples: [],
     }));
@@ -58,6 +63,14 @@ export class DemoCluster {
 
   get running(): DemoNode[] {
     return this.nodes.filter(({ state }) => state === 'up');
+  }
+
+  get holder(): DemoNode | undefined {
+    return this.running.find(({ facts }) => facts.holdsLock);
+  }
+
+  send(command: ApplicationCommand, nodes: readonly DemoNode[]): void {
+    for (const { process } of nodes) process?.send(command);
   }
 
   /** Number of running nodes that list all running nodes as alive. */
@@ -77,15 +90,20 @@ export class DemoCluster {
 
   /** Starts a process at the last address of the node. Resolves when it has joined. */
   async start(node: DemoNode): Promise<void> {
-    const reachable = this.#sideOf(node).filter(({ state }) => state === 'up');
-    const seeds = reachable.map(({ address }) => address).slice(0, SEEDS);
     try {
-      await this.#start(node, seeds);
+      await this.#start(node);
     } catch (error) {
       if (!(error instanceof StartError) || error.code !== ExitCode.PortInUse) throw error;
       node.address = ANY_PORT; // Another process uses the last port.
-      await this.#start(node, seeds);
+      await this.#start(node);
     }
+  }
+
+  /** Starts a node again. It gets in line for the lock, and publishes a traced event. */
+  async restart(node: DemoNode): Promise<void> {
+    await this.start(node);
+    this.send('lock', [node]);
+    this.send('publish', [node]);
   }
 
   kill(node: DemoNode): void {
@@ -156,12 +174,12 @@ export class DemoCluster {
     );
   }
 
-  async #start(node: DemoNode, seeds: readonly string[]): Promise<void> {
+  async #start(node: DemoNode): Promise<void> {
     const { name, address } = node;
     const socket = join(this.#folder, `${name}.sock`);
-    const flags = ['--name', name, '--bind', address, '--socket', socket, '--json'];
-    const seedFlags = seeds.length > 0 ? ['--join', ...seeds] : [];
-    const command = [PROGRAM, 'agent', '--with-parent', ...flags, ...seedFlags];
+    const tags = { role: this.nodes.indexOf(node) % 2 === 0 ? 'web' : 'worker' };
+    const options: ApplicationOptions = { name, bind: address, tags, socket, folder: this.#folder };
+    const command = [PROGRAM, 'demo', '--as-node', JSON.stringify(options)];
     const process = new AgentProcess({ command, socket });
     node.process = process;
     node.state = 'starting';
@@ -170,6 +188,14 @@ export class DemoCluster {
     node.address = info.address ?? ANY_PORT;
     node.nodeId = info.nodeId ?? '';
     node.pid = info.pid;
+    node.facts = {};
+    process.readLines((line) => {
+      if (node.process !== process) return;
+      const change = JSON.parse(line) as ApplicationFacts;
+      node.facts = { ...node.facts, ...change };
+      this.#observer.handleFacts(node, change);
+    });
+    this.send('watch', [node]);
     if (this.#loss > 0 || this.#separated.size > 0) await this.#impair(node);
     void process.follow((event) => {
       if (node.process !== process) return; // Event of a process that was killed.
@@ -194,8 +220,6 @@ export class DemoCluster {
 
 const PROGRAM = fileURLToPath(new URL('../../entries/program.js', import.meta.url));
 const ANY_PORT = '127.0.0.1:0';
-/** Seeds of a started node. One would be enough. */
-const SEEDS = 3;
 /** One sample per second: enough to average over several probes. */
 const SAMPLES_MAX = 8;
 

@@ -70,7 +70,7 @@ export class DemoControls {
   async #restart(node: DemoNode): Promise<void> {
     if (node.state !== 'down') return;
     this.#script.report(this.#texts.restarted(node.name));
-    await this.#script.cluster.start(node);
+    await this.#script.cluster.restart(node);
   }
 
   #nodeOf(name: string | undefined): DemoNode {

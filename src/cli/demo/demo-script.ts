@@ -1,20 +1,25 @@
 /**
- * The steps of the demo. All nodes start and join. One is killed, declared dead and restarted, then
- * the network is partitioned and heals. After that, or before, a person can take over.
+ * The steps of the demo. All nodes join and use the cluster. The holder of the lock is killed,
+ * declared dead and restarted, then the network is partitioned and heals. After that, or before, a
+ * person can take over.
  */
 import type { AgentEvent } from '../../agent/client/messages.ts';
 import type { NodeId } from '../../core/index.ts';
 import { DemoCluster, type DemoNode } from './demo-cluster.ts';
+import type { ApplicationFacts } from './demo-messages.ts';
+import { showFeatures, type FeatureResult } from './feature-steps.ts';
 import { StepWaiter } from './step-waiter.ts';
 import type { DemoTexts } from './english.ts';
 
 /** Results. Times are in ms by this process's clock; null if not reached. */
-export interface DemoResult {
+export interface DemoResult extends FeatureResult {
   readonly nodes: number;
   /** Fraction of packets dropped on purpose. */
   readonly loss: number;
   /** From the first start until all nodes knew each other. */
   convergedMs: number | null;
+  /** From the kill until another node held the lock. */
+  lockPassedMs: number | null;
   /** From the kill to the first suspicion. */
   suspectedMs: number | null;
   /** From the kill until all other nodes knew of the death. */
@@ -57,8 +62,8 @@ export class DemoScript {
   /** True from the start of the partition until all nodes know each other again. */
   #isSplit = false;
   #isTakenOver = false;
-  readonly #converged: Promise<void>;
-  #markConverged = (): void => {};
+  readonly #prepared: Promise<void>;
+  #markPrepared = (): void => {};
   readonly #options: DemoScriptOptions;
   readonly #startMs = performance.now();
   readonly #steps: StepWaiter;
@@ -72,11 +77,15 @@ export class DemoScript {
   constructor(options: DemoScriptOptions) {
     this.#options = options;
     this.#steps = new StepWaiter(options.texts.summary.failed);
-    this.#converged = new Promise((resolve) => (this.#markConverged = resolve));
+    this.#prepared = new Promise((resolve) => (this.#markPrepared = resolve));
     this.result = {
       nodes: options.nodes,
       loss: options.loss,
       convergedMs: null,
+      spreadMs: null,
+      cacheLoads: null,
+      unlistedMs: null,
+      lockPassedMs: null,
       suspectedMs: null,
       detectedMs: null,
       rejoinedMs: null,
@@ -86,6 +95,7 @@ export class DemoScript {
     };
     this.cluster = new DemoCluster(options.nodes, options.folder, options.loss, {
       handleEvent: (node, notice) => this.#handleEvent(node, notice),
+      handleFacts: (node, change) => this.#handleFacts(node, change),
       handleExit: (node) => this.#handleExit(node),
     });
   }
@@ -101,7 +111,8 @@ export class DemoScript {
    */
   async play(): Promise<void> {
     await this.#converge();
-    this.#markConverged();
+    await this.#showFeatures();
+    this.#markPrepared();
     try {
       const victim = this.#killVictim(await this.#chooseVictim());
       await this.#awaitDetection(victim);
@@ -113,10 +124,10 @@ export class DemoScript {
     this.#showCurrentState();
   }
 
-  /** Ends the script, because a person controls the nodes. Waits until all have joined. */
+  /** Ends the script, because a person controls the nodes. Waits for the features first. */
   async takeOver(): Promise<void> {
-    await this.#converged;
     this.#isTakenOver = true;
+    await this.#prepared;
     this.#steps.cancel();
     this.#showCurrentState();
   }
@@ -150,13 +161,36 @@ export class DemoScript {
     this.headline = () => texts.headline.converged(after);
   }
 
+  async #showFeatures(): Promise<void> {
+    const { texts, isFast } = this.#options;
+    const { cluster, result } = this;
+    const steps = this.#steps;
+    const announce = async (next: string): Promise<void> => {
+      const endMs = this.elapsedMs + (isFast ? 0 : FEATURE_MS);
+      this.nextStep = () => next;
+      await steps.until(
+        next,
+        () => this.elapsedMs >= endMs || this.#isTakenOver || cluster.nodes.some(isDown),
+      );
+    };
+    const conclude = (text: string): void => {
+      this.report(text);
+      this.headline = () => text;
+    };
+    this.nextStep = () => texts.next.lock;
+    await showFeatures(
+      { cluster, result, texts, steps, announce, conclude },
+      cluster.nodes[FIRST_VICTIM]!,
+    );
+  }
+
   /** Waits some seconds, or until the user kills a process. Returns the next node to kill. */
   async #chooseVictim(): Promise<DemoNode> {
     const { texts, isFast } = this.#options;
     const { nodes } = this.cluster;
     const endMs = this.elapsedMs + (isFast ? FAST_PAUSE_MS : IDLE_MS);
     this.victim = undefined;
-    const victim = nodes[FIRST_VICTIM % nodes.length] as DemoNode;
+    const victim = this.cluster.holder ?? nodes[FIRST_VICTIM]!;
     this.nextStep = () => texts.next.kill(victim.name, Math.ceil((endMs - this.elapsedMs) / 1000));
     const isOver = (): boolean => this.elapsedMs >= endMs || nodes.some(isDown);
     await this.#steps.until(texts.headline.idle, isOver);
@@ -207,6 +241,8 @@ export class DemoScript {
     const after = texts.duration(this.elapsedMs - atMs);
     this.report(texts.event.deathKnown(victim.name, others(), after));
     this.headline = () => headline.dead(victim.name, after);
+    this.nextStep = () => next.lock;
+    await this.#steps.until(next.lock, () => cluster.holder !== undefined || others() === 0);
     await this.#pause(isFast ? FAST_PAUSE_MS : AFTER_FAILURE_MS, (left) =>
       next.dead(victim.name, left),
     );
@@ -219,7 +255,7 @@ export class DemoScript {
     this.report(texts.event.restarted(victim.name));
     this.headline = () => texts.headline.restarting(victim.name);
     this.nextStep = () => texts.next.restarting;
-    await this.#start(victim);
+    await cluster.restart(victim);
     await this.#steps.until(
       texts.next.restarting,
       () => cluster.convergedCount === cluster.running.length,
@@ -311,6 +347,19 @@ export class DemoScript {
     this.#steps.check();
   }
 
+  #handleFacts({ name }: DemoNode, { holdsLock }: ApplicationFacts): void {
+    const { duration, event } = this.#options.texts;
+    const { result, victim } = this;
+    const killed = victim?.facts.holdsLock === true && this.#endedInstances.get(victim);
+    if (holdsLock === true && killed && result.lockPassedMs === null) {
+      result.lockPassedMs = Math.round(this.elapsedMs - killed.atMs);
+      this.report(event.lockPassed(victim.name, name, duration(result.lockPassedMs)));
+    } else if (holdsLock !== undefined) {
+      this.report(holdsLock ? event.locked(name) : event.unlocked(name));
+    }
+    this.#steps.check();
+  }
+
   #handleExit(node: DemoNode): void {
     this.#endedInstances.set(node, { nodeId: node.nodeId, atMs: this.elapsedMs });
     this.report(this.#options.texts.event.ended(node.name));
@@ -340,6 +389,7 @@ const FIRST_VICTIM = 2;
 const LISTED_MAX = 10;
 const HISTORY_MAX = 200;
 /** Time for viewers to read the screen. */
-const IDLE_MS = 8000;
+const IDLE_MS = 4000;
+const FEATURE_MS = 2500;
 const AFTER_FAILURE_MS = 5000;
 const FAST_PAUSE_MS = 500;

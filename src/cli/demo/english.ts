@@ -1,5 +1,6 @@
 import type { Accusation, ProbeFailure } from '../../membership/members/accusation.ts';
 import { durationText } from '../text/quantities.ts';
+import { KEY, LOCK, SERVICE, VALUE } from './demo-messages.ts';
 import { groupByResult, probeResultGroups, side, type ResultGroups } from './demo-texts.ts';
 import type { ProbePath } from '../../membership/events.ts';
 
@@ -16,6 +17,8 @@ function resultText(all: ResultGroups): string {
     .join('');
 }
 
+const times = (count: number): string => (count === 1 ? 'once' : `${count} times`);
+
 export const english = {
   duration: durationText,
   title: (nodes: number) => `hearsay: a cluster of ${nodes} processes on this machine`,
@@ -29,8 +32,16 @@ export const english = {
   more: (rows: number) => `… and ${rows} more`,
   gone: 'not running',
   starting: 'starting',
+  /** Below the table. */
+  facts: {
+    value: (have: number, of: number) => `Value: ${have} of ${of} nodes have it`,
+    cache: (loads: number | null) =>
+      `Cache: ${loads === null ? 'empty' : `loaded ${times(loads)}`}`,
+    service: (healthy: number, of: number) => `Service: ${healthy} of ${of} are healthy`,
+    lock: (holder = 'no node') => `Lock: ${holder} holds it`,
+  },
   headline: {
-    starting: (nodes: number) => `${nodes} processes start. Each knows the address of one other.`,
+    starting: (nodes: number) => `${nodes} processes start, and find each other on this machine.`,
     joining: (know: number, nodes: number) => `${know} of ${nodes} nodes know all others.`,
     converged: (after: string) => `All nodes know each other, ${after} after the first start.`,
     idle: 'All nodes know each other. They send pings to detect failures.',
@@ -54,8 +65,12 @@ export const english = {
   },
   next: {
     joining: 'They exchange their member lists.',
+    lock: 'Next: one node gets the lock, and the others wait in line.',
+    write: (name: string) => `Next: ${name} writes a value into the shared map.`,
+    read: 'Next: all nodes ask the cache for the same missing key at once.',
+    break: (name: string) => `Next: the web server of ${name} begins to fail its health check.`,
     kill: (name: string, seconds: number) =>
-      `In ${seconds} s the demo kills ${name}, which cannot leave first.`,
+      `In ${seconds} s the demo kills ${name}, which holds the lock.`,
     killed: 'Next: a ping to it gets no reply, and other nodes try indirect pings.',
     suspected: (name: string) => `Next: ${name} could refute the suspicion now if it were alive.`,
     spreading: 'Next: gossip spreads the update.',
@@ -73,6 +88,16 @@ export const english = {
     allUp: (nodes: number, after: string) => `All ${nodes} processes have joined after ${after}.`,
     converged: (after: string) => `All nodes know each other, ${after} after the first start.`,
     killed: (name: string) => `${name} is killed (SIGKILL).`,
+    spread: (name: string, after: string) =>
+      `${name} writes ${KEY}=${VALUE}. All nodes have it after ${after}.`,
+    loaded: (nodes: number, loads: number) =>
+      `${nodes} nodes read one key of the cache. It is loaded ${times(loads)}.`,
+    unlisted: (name: string, after: string) =>
+      `The service "${SERVICE}" fails on ${name}. All nodes avoid it after ${after}.`,
+    locked: (name: string) => `${name} holds the lock "${LOCK}".`,
+    unlocked: (name: string) => `${name} gives up the lock, because its lease is ending.`,
+    lockPassed: (from: string, to: string, after: string) =>
+      `The lock passes from ${from} to ${to}, ${after} after the kill.`,
     ended: (name: string) => `${name} has ended: it was not killed by the demo.`,
     suspected: (accuser: string, name: string, path: ProbePath) =>
       `${accuser} suspects ${name}: no reply within ${Math.round(path.tookMs)} ms.` +
@@ -94,6 +119,10 @@ export const english = {
   summary: {
     converged: (nodes: number, after: string) =>
       `All ${nodes} nodes knew each other after ${after}.`,
+    spread: (after: string) => `A value reached all nodes after ${after}.`,
+    loaded: (loads: number) => `A cached value that all nodes read was loaded ${times(loads)}.`,
+    unlisted: (after: string) => `All nodes avoided a failing service after ${after}.`,
+    lockPassed: (after: string) => `Another node held its lock after ${after}.`,
     suspected: (after: string) => `The killed node was suspected after ${after}.`,
     detected: (after: string) => `All others knew of its death after ${after}.`,
     rejoined: (after: string) => `After its restart, all nodes knew it after ${after}.`,

@@ -1,9 +1,10 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ExitCode } from '../exit-codes.ts';
 import { Screen } from '../text/screen.ts';
 import type { Language } from '../text/language.ts';
+import { padStart } from '../text/width.ts';
 import { StartError } from './agent-process.ts';
 import { DemoControls } from './demo-controls.ts';
 import { DemoScript } from './demo-script.ts';
@@ -29,7 +30,7 @@ export async function runDemo(options: DemoOptions): Promise<void> {
   const texts = TEXTS[options.language];
   const { stdout } = process;
   const onScreen = !options.once && stdout.isTTY && process.env['TERM'] !== 'dumb';
-  const folder = mkdtempSync(join(tmpdir(), 'hearsay-demo-'));
+  const folder = mkdtempSync(join(shortTmpdir(), 'hearsay-demo-'));
   const script = new DemoScript({
     nodes: options.nodes,
     loss: options.loss,
@@ -38,7 +39,7 @@ export async function runDemo(options: DemoOptions): Promise<void> {
     isFast: options.once,
     onMessage: (atMs, text) => {
       if (!onScreen && !options.json)
-        stdout.write(`${texts.duration(atMs).padStart(8)}  ${text}\n`);
+        stdout.write(`${padStart(texts.duration(atMs), 8)}  ${text}\n`);
       screen?.draw();
     },
   });
@@ -48,7 +49,7 @@ export async function runDemo(options: DemoOptions): Promise<void> {
   process.once('exit', () => {
     screen?.close();
     script.cluster.killAll();
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
   });
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
     process.once(signal, () => {
@@ -82,6 +83,14 @@ export async function runDemo(options: DemoOptions): Promise<void> {
   stdout.write(options.json ? `${JSON.stringify(script.result)}\n` : summary(script, texts));
 }
 
+/** The path of a Unix socket is limited, and the temporary folder of macOS takes most of it. */
+function shortTmpdir(): string {
+  const isShort = Buffer.byteLength(realpathSync(tmpdir())) <= TMPDIR_BYTES_MAX;
+  return isShort || process.platform === 'win32' ? tmpdir() : '/tmp';
+}
+
+/** Leaves room for the folders of the demo and its cluster, and for the name of a socket. */
+const TMPDIR_BYTES_MAX = 44;
 const MEASURE_MS = 1000;
 const FRAME_MS = 100;
 
@@ -93,8 +102,12 @@ function summary({ result, cluster }: DemoScript, { summary, duration }: DemoTex
     if (ms !== null) lines.push(text(duration(ms)));
   };
   addLine(convergedMs, (after) => summary.converged(nodes, after));
+  addLine(result.spreadMs, summary.spread);
+  if (result.cacheLoads !== null) lines.push(summary.loaded(result.cacheLoads));
+  addLine(result.unlistedMs, summary.unlisted);
   addLine(suspectedMs, summary.suspected);
   addLine(detectedMs, summary.detected);
+  addLine(result.lockPassedMs, summary.lockPassed);
   addLine(rejoinedMs, summary.rejoined);
   addLine(halvesMs, summary.halves);
   addLine(healedMs, summary.healed);

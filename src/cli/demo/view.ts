@@ -24,11 +24,12 @@ export function renderDemo(
   const width = columns - 1; // Some terminals wrap when the last column is used.
   const head = heading(script, texts, width);
   const foot = footer(script, texts, width);
-  const room = rows - head.length - foot.length - FRAME_ROWS;
+  const facts = rows < FACTS_ROWS_MIN ? [] : factLines(script, texts);
+  const room = rows - head.length - facts.length - foot.length - FRAME_ROWS;
   const table = statusTable(script, texts, Math.max(2, room - HISTORY_ROWS_MIN), width);
-  const left = rows - head.length - table.length - foot.length - 2;
+  const left = rows - head.length - table.length - facts.length - foot.length - 2;
   const messages = left < 2 ? [] : messageLines(script, texts, left - 1, width);
-  const body = [...head, ...table, [], ...messages];
+  const body = [...head, ...table, ...facts, [], ...messages];
   while (body.length < rows - foot.length) body.push([]);
   return [...body.slice(0, rows - foot.length), ...foot];
 }
@@ -36,6 +37,22 @@ export function renderDemo(
 /** Blank lines, and the title above the messages. */
 const FRAME_ROWS = 3;
 const HISTORY_ROWS_MIN = 3;
+/** A lower terminal needs its rows for the table. */
+const FACTS_ROWS_MIN = 20;
+const FACT_COLUMNS = 34;
+
+/** The present state of the value, the cache, the service and the lock. */
+function factLines({ cluster, result }: DemoScript, texts: DemoTexts): StyledLine[] {
+  const { holder, nodes, running } = cluster;
+  const { cache, lock, service, value } = texts.facts;
+  const have = running.filter(({ facts }) => facts.hasValue).length;
+  const healthy = running.filter(({ facts, name }) => facts.healthy?.includes(name)).length;
+  return [
+    [],
+    [span(` ${padEnd(value(have, nodes.length), FACT_COLUMNS)}${cache(result.cacheLoads)}`)],
+    [span(` ${padEnd(service(healthy, nodes.length), FACT_COLUMNS)}${lock(holder?.name)}`)],
+  ];
+}
 
 function heading(script: DemoScript, texts: DemoTexts, width: number): StyledLine[] {
   const title = ` ${texts.title(script.cluster.nodes.length)}`;
