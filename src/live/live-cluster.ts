@@ -10,6 +10,7 @@ import type {
   ResolvedSeeds,
 } from '../cluster/platform.ts';
 import type { BuiltInAnswers } from '../features/queries/api/queries.ts';
+import { locksFeature } from '../features/locks/index.ts';
 import { KEYS_QUERY, NO_ENCRYPTION, type Keyring } from '../core/transport/keyring.ts';
 import {
   HearsayError,
@@ -125,6 +126,7 @@ export class LiveCluster implements Platform {
       [KEYS_QUERY]: () => this.#keyring.fingerprints(),
       ...(discovery && { [DISCOVERY_QUERY]: () => true }),
       [LOCK_STATE_QUERY]: () => this.cluster.lockStatus.state,
+      [LOCK_AGES_QUERY]: ({ payload }) => this.#lockAges(new Set([payload].flat())),
       [REFEREE_BLOCK_QUERY]: () => (options.referee && this.cluster.lockStatus.why) ?? null,
     };
     this.builtInHandlers = { [ROTATION_MESSAGE]: (message) => participant.handleMessage(message) };
@@ -163,6 +165,12 @@ export class LiveCluster implements Platform {
   /** Role and period of validity of a member. Undefined without identities. */
   grantOf(name: string): Grant | undefined {
     return this.#host?.protocol.grantOf(name);
+  }
+
+  #lockAges(tokens: ReadonlySet<unknown>): Record<number, number> {
+    return this.#host!.call((protocol, { now }) =>
+      protocol.feature(locksFeature).calls.agesOf(now, tokens),
+    );
   }
 
   #mayEvict(name: string): boolean {
@@ -355,6 +363,8 @@ export class LiveCluster implements Platform {
 
 /** Lets an agent learn whether there is a leader, without starting an election. */
 export const LOCK_STATE_QUERY = 'hearsay:lock-state';
+/** Asks a member how long it has held the locks with some tokens. */
+export const LOCK_AGES_QUERY = 'hearsay:lock-ages';
 /** Asks why a member that has a referee gets no lock. */
 export const REFEREE_BLOCK_QUERY = 'hearsay:referee-block';
 

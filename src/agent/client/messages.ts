@@ -133,7 +133,12 @@ export type RotationNotice =
 /** State of locks at an agent, with the holders and waiters of the whole cluster. */
 export interface LockReport extends LockStatus {
   /** Null if no leader is known, because only the leader has the list. */
-  readonly locks: readonly LockInfo[] | null;
+  readonly locks: readonly ListedLock[] | null;
+}
+
+export interface ListedLock extends LockInfo {
+  /** Time of the grant, in ms since 1970. Absent if the holder has not told it. */
+  readonly since?: number;
 }
 
 export interface LockRequest {

@@ -43,8 +43,11 @@ export function reasonBeside(
   return first !== undefined && why?.startsWith(`${first.address} `) ? undefined : why;
 }
 
+/** More rows make a page slow, and push the first lines out of a terminal's history. */
+export const LOCKS_SHOWN = 200;
+
 /** Returns at most `countMax` locks, sorted by name. Those with the most waiters are kept. */
-export function shownLocks(locks: readonly LockInfo[], countMax: number): LockInfo[] {
+export function shownLocks<T extends LockInfo>(locks: readonly T[], countMax: number): T[] {
   return locks
     .toSorted((a, b) => b.waiters.length - a.waiters.length || byName(a, b))
     .slice(0, countMax)

@@ -4,16 +4,20 @@ import { HearsayError, withoutStream } from '../../core/index.ts';
 import { printable } from '../../core/printable.ts';
 import { LOCK_STATE_QUERY, liveClusterOf, REFEREE_BLOCK_QUERY } from '../../live/live-cluster.ts';
 import type { LockReport } from '../client/messages.ts';
+import { withGrantTimes } from './grant-times.ts';
 
 export async function reportLocks(cluster: Cluster): Promise<LockReport> {
   const locks = (await mayHaveLeader(cluster))
     ? await cluster.locks().catch(nullWithoutLeader)
     : null;
-  const why = await refereeBlock(cluster).catch(noneIfNotPermitted);
+  const [why, timed] = await Promise.all([
+    refereeBlock(cluster).catch(noneIfNotPermitted),
+    withGrantTimes(cluster, locks ?? []).catch(noneIfNotPermitted),
+  ]);
   return {
     ...cluster.lockStatus,
     ...(why !== undefined && { state: 'blocked', why, blockers: [] }),
-    locks,
+    locks: locks && (timed ?? locks),
   };
 }
 

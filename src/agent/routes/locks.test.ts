@@ -72,6 +72,26 @@ test('clients get a lock in turn with rising tokens, and are listed', async () =
   expect(await a.client.lock('a/1', { ifAvailable: true }, () => 'ran')).toBe('ran');
 });
 
+test('each agent learns from the holders since when they have their locks', async () => {
+  const [a, b] = await startTwo();
+  const startMs = Date.now();
+  const stop = new AbortController();
+  const stopped = once(stop.signal, 'abort');
+  // So many that the question does not fit a packet.
+  const held = Array.from({ length: 201 }, (_, i) => a.agent.cluster.lock(`${i}`, () => stopped));
+  await expect.poll(() => a.agent.cluster.lockStatus.held, PATIENT).toBe(201);
+  for (const { client } of [a, b]) {
+    const times = async () =>
+      ((await client.locks()).locks ?? []).flatMap(({ since }) => since ?? []);
+    await expect.poll(times, PATIENT).toHaveLength(200);
+    const first = await times();
+    expect(Math.min(...first)).toBeGreaterThan(startMs - 5); // Both clocks round.
+    expect(await times()).toEqual(first);
+  }
+  stop.abort();
+  await Promise.all(held);
+});
+
 test('a closed stream ends a wait, and releases a lock that was never renewed', async () => {
   const [a, b] = await startTwo();
   const holder = await request(a.client.url, 'x');

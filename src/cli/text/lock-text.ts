@@ -1,6 +1,6 @@
 /** Locks, their holders, and what blocks them, as text. */
 import type { LockReport } from '../../agent/client/messages.ts';
-import { reasonBeside, shownLocks } from '../../agent/client/shown-status.ts';
+import { LOCKS_SHOWN, reasonBeside, shownLocks } from '../../agent/client/shown-status.ts';
 import type { LockInfo, LockStatus } from '../../features/locks/api/lock-node.ts';
 import { plainTable } from './plain-table.ts';
 import { span, type StyledLine } from './paint.ts';
@@ -79,8 +79,6 @@ function lockTable(locks: readonly LockInfo[], columns: number): StyledLine[] {
 }
 
 const LABEL_COLUMNS = 12;
-/** More rows would push the state out of a terminal's history. */
-const LOCKS_SHOWN = 200;
 /** Token, gaps and the number of waiters. */
 const FIXED_COLUMNS = 30;
 /** Keeps the text readable. `--json` has all. */

@@ -29,6 +29,7 @@ export interface OpenLock {
   leaseMs: number;
   /** 0 before the grant. */
   token: number;
+  grantedMs: number;
   lease: SharedLease | undefined;
 }
 
@@ -87,6 +88,7 @@ export class Calls {
       startMs: now,
       leaseMs,
       token: 0,
+      grantedMs: 0,
       lease: undefined,
     };
     this.locks.set(id, lock);
@@ -120,6 +122,7 @@ export class Calls {
     lease.locks.add(lock);
     lock.lease = lease;
     lock.token = token;
+    lock.grantedMs = env.now;
     this.held++;
     if (leaseMs < lock.wishedMs) env.emit({ type: 'lock-shortened', id });
     env.emit({ type: 'lock-granted', id, token });
@@ -168,6 +171,14 @@ export class Calls {
   /** True from the grant until `lock-lost`. */
   isValid({ lease, leaseMs }: OpenLock): boolean {
     return lease !== undefined && this.#leases.get(leaseMs) === lease;
+  }
+
+  /** Returns the time in ms since each of these grants, by token. Omits those of other nodes. */
+  agesOf(now: number, tokens: ReadonlySet<unknown>): Record<number, number> {
+    const held = [...this.locks.values()].filter(({ token }) => token > 0 && tokens.has(token));
+    return Object.fromEntries(
+      held.map(({ token, grantedMs }) => [token, Math.round(now - grantedMs)]),
+    );
   }
 
   /** Time at which the lease of a call ends unless it is renewed; -Infinity if it has none. */
