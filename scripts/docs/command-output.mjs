@@ -19,16 +19,12 @@ export function command(line, ...more) {
   return terminal(`$ hearsay ${line}\n${stdout}`);
 }
 
-/** The demo without its repeated lines: of all joins, suspicions and deaths the first ones. */
+/** The demo without the lines that each node repeats. */
 export function demo() {
   const { stdout, stderr, status } = run([main, 'demo', '--once'], process.env);
   if (status !== 0) throw new Error(`hearsay demo --once: ${stderr}`);
   const story = stdout.slice(0, stdout.indexOf('\n\n')).split('\n');
-  const crash = story.findIndex((line) => line.includes('(SIGKILL)'));
-  const shown = story.filter((line, i) => {
-    if (line.includes(' joined ')) return false;
-    return i < crash + 3 || !/ (suspects|declares|refutes|restarted) /.test(`${line} `);
-  });
+  const shown = story.filter((line) => !/ (joined|suspects|declares|refutes) /.test(line));
   return terminal(`$ npm start -- --once\n${shown.join('\n')}\n`);
 }
 

@@ -127,6 +127,20 @@ test('the nodes of the demo are controlled from the page', async (context) => {
   await page.getByRole('button', { name: '3 alive' }).waitFor();
 });
 
+test('the dashboard of an application is titled with its cluster', async (context) => {
+  const env = {
+    HEARSAY_HOME: join(program.folder, 'home'),
+    HEARSAY_ONE_MACHINE: '1',
+    HEARSAY_CLUSTER: 'shop',
+  };
+  await firstLine(program.spawn(['lock', 'x', '--', 'sh', '-c', 'echo held; sleep 600'], { env }));
+  const [url] = /http:\S+/.exec(await firstLine(program.spawn(['dashboard'], { env })))!;
+  const page = await browser.open(context, url);
+  await page.getByText('1 held, 0 waiting').waitFor();
+  await page.getByText('hearsay: shop', { exact: true }).waitFor();
+  await page.close();
+});
+
 test('the page says that its agent is gone, and connects again', async (context) => {
   const [a] = await start(['a']);
   const page = await browser.open(context, a!.http);

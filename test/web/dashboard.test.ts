@@ -34,6 +34,7 @@ test('a frozen agent becomes suspect, then dead, and a crash is explained', asyn
   // The suspicion after a crash can end before the page is drawn again.
   c!.kill();
   await member(page, /^c dead/).waitFor();
+  await page.getByRole('link', { name: 'c is dead' }).waitFor();
   await page.getByRole('link', { name: 'Events', exact: true }).click();
   await page
     .getByText(/^suspected by/)
@@ -70,10 +71,12 @@ test('the page of locks shows what blocks them, then holders and waiters', async
   const stop = new AbortController();
   const held = a.agent.cluster.lock('<b>x', async () => once(stop.signal, 'abort'));
   await page.getByRole('row', { name: listed[0]! }).waitFor();
+  await page.getByRole('link', { name: 'Overview' }).click();
+  await page.getByRole('link', { name: 'See why' }).click();
   listed.pop();
-  await page.getByRole('row', { name: /^<b>x a \d+ –$/ }).waitFor();
+  await page.getByRole('row', { name: /^<b>x a [\d:]+ for .* \d+ –$/ }).waitFor();
   const waited = b.agent.cluster.lock('<b>x', () => {});
-  await page.getByRole('row', { name: /^<b>x a \d+ b$/ }).waitFor();
+  await page.getByRole('row', { name: /^<b>x a [\d:]+ for .* \d+ b$/ }).waitFor();
   expect(await accessibilityProblems(page)).toEqual([]);
   stop.abort();
   await Promise.all([held, waited]);
@@ -91,7 +94,7 @@ test('the page of services shows health, and why a check fails', async (context)
     check: () => Promise.reject(new Error('<i>y')),
   });
   await page.getByRole('heading', { name: '<b>x 1 of 2 healthy' }).waitFor();
-  await page.getByRole('row', { name: /:81 a.*failing <i>y/ }).waitFor();
+  await page.getByRole('row', { name: /^a \S+:81.*failing <i>y/ }).waitFor();
   for (let i = 0; i < 101; i++) agent.cluster.services.offer(`${i}`, { port: 1 });
   await page.getByText('And 2 more').waitFor();
   expect(await page.locator('main h2').nth(1).textContent()).toContain('<b>x');
@@ -113,7 +116,7 @@ test('tags filter members, `..` has a page, and no text reverses a line', async 
     check: () => Promise.reject(new Error(odd)),
   });
   const page = await browser.open(context, a.agent.url!);
-  const tag = page.getByRole('button', { name: 'role=web 1' });
+  const tag = page.getByRole('button', { name: 'role=web (1)' });
   await tag.click();
   await member(page, /web-2/).waitFor({ state: 'detached' });
   expect(await accessibilityProblems(page)).toEqual([]);
@@ -121,7 +124,9 @@ test('tags filter members, `..` has a page, and no text reverses a line', async 
   await member(page, /web-2/).waitFor();
   for (const [hash, place] of [
     ['overview', '.members'],
-    ['members/..', '.member .entries'],
+    ['members/..', '.member .entries:not(.instances)'],
+    ['members/..', '.member .instances'],
+    ['overview', '.health'],
     ['services', '.services [lang]'],
     ['map', '.map .entries'],
   ] as const) {

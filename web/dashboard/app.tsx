@@ -55,7 +55,7 @@ const TEXTS = {
 };
 
 export function App(): JSX.Element {
-  const name = info.value?.name;
+  const name = info.value?.isGuest ? info.value.cluster : info.value?.name;
   const { value } = connection;
   useEffect(() => void (document.title = printable(name ?? 'hearsay')), [name]);
   return (

@@ -1,16 +1,17 @@
 import type { JSX } from 'preact';
 import { HearsayError, type ErrorCode } from '../../src/core/index.ts';
 import { textsOf } from '../shared/language.ts';
+import { EnglishDetail } from './english-detail.tsx';
 
 /** Says why a request failed. The English detail from the agent follows a translated summary. */
 export function Problem({ error }: { error: Error | undefined }): JSX.Element | null {
   if (error === undefined) return null;
   const summary = error instanceof HearsayError ? CHINESE[error.code] : undefined;
   return (
-    <p role="alert" class="problem">
+    <div role="alert" class="problem">
       {textsOf({ en: '', zh: summary ?? '请求失败。' })}
-      <span lang="en">{error.message}</span>
-    </p>
+      <EnglishDetail text={error.message} />
+    </div>
   );
 }
 

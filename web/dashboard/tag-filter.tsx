@@ -31,7 +31,7 @@ export function TagFilter({ items, chosen, onChange }: TagFilterProps): JSX.Elem
           aria-pressed={chosen[key] === value}
           onClick={() => toggle(key, value)}
         >
-          <bdi>{`${key}=${value}`.slice(0, LENGTH_MAX)}</bdi> <b>{numberText(count)}</b>
+          <bdi>{`${key}=${value}`.slice(0, LENGTH_MAX)}</bdi> <small>({numberText(count)})</small>
         </button>
       ))}
     </div>

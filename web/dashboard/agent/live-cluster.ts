@@ -6,9 +6,10 @@ import type { AgentInfo } from '../../../src/agent/client/agent-info.ts';
 import type { Disconnected } from '../../../src/agent/client/agent-connection.ts';
 import type { HearsayError } from '../../../src/core/index.ts';
 import type { NamedHistoryEntry } from '../../../src/agent/client/history-entry.ts';
+import { textsOf } from '../../shared/language.ts';
 import { applyEvents, membersByName } from './member-changes.ts';
 import type { ArrivedEvent, MembersByName } from './member-changes.ts';
-import { addSample } from './samples.ts';
+import { addSample, hasChart } from './samples.ts';
 
 export type Connection =
   | { readonly state: 'connecting' | 'live' }
@@ -50,6 +51,12 @@ export const events = signal<readonly ArrivedEvent[]>([]);
 export const showsData = signal(false);
 let stream = new AbortController();
 
+/** Name of the agent for people. That of a guest is random, and no list of members shows it. */
+export function ownName(): string {
+  const { isGuest, name = '' } = info.value ?? {};
+  return isGuest ? textsOf({ en: 'this dashboard', zh: '本仪表板' }) : name;
+}
+
 /** Connects again, with or without changes of the state and the map. */
 export function showData(isShown: boolean): void {
   showsData.value = isShown;
@@ -66,6 +73,7 @@ export function signIn(token?: string): void {
 /** Follows the agent until the page is closed, and connects again after each interruption. */
 export async function followAgent(): Promise<void> {
   setInterval(() => void refresh(), REFRESH_MS);
+  const first = setInterval(() => (hasChart() ? clearInterval(first) : void refresh()), FIRST_MS);
   while (connection.value.state !== 'refused') {
     try {
       await connect();
@@ -164,7 +172,7 @@ async function readHistory(): Promise<void> {
 
 function setInfo(report: AgentInfo): void {
   info.value = report;
-  addSample(report, REFRESH_MS / 2);
+  addSample(report, (hasChart() ? REFRESH_MS : FIRST_MS) / 2);
 }
 
 /** Applies all waiting events at once, so that many events draw the page once. */
@@ -179,6 +187,8 @@ function flush(): void {
 
 const RETRY_MS = 1000;
 const REFRESH_MS = 5000;
+/** Interval of the first samples, so that the charts begin soon. */
+const FIRST_MS = 1000;
 /** A long list costs the agent more, so it is read less often: 1,000 members every 20 s. */
 const MS_PER_MEMBER = 20;
 /** Time to collect events. It looks immediate. */

@@ -6,6 +6,11 @@ import { sampleOf, type Sample } from './rates.ts';
 /** Oldest first. */
 export const samples = signal<readonly Sample[]>([]);
 
+/** True if there are enough samples for a line: two rates need three. */
+export function hasChart(): boolean {
+  return samples.value.length >= 3;
+}
+
 /** Ignores a report within `gapMsMin` of the last, because rates over a short time would jump. */
 export function addSample(info: AgentInfo, gapMsMin: number): void {
   const at = Date.now();

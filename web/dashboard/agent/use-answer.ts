@@ -28,10 +28,10 @@ export function useAnswer<T>(ask: () => Promise<T>, reasons: readonly unknown[])
 }
 
 /**
- * Asks again a second after each answer, or later after a slow one, because that has cost the
+ * Asks again `refreshMs` after each answer, or later after a slow one, because that has cost the
  * cluster much work. Omits a lost connection, which the page shows.
  */
-export function usePolledAnswer<T>(ask: () => Promise<T>): Answer<T> {
+export function usePolledAnswer<T>(ask: () => Promise<T>, refreshMs = REFRESH_MS): Answer<T> {
   const [round, setRound] = useState(0);
   const askedMs = useMemo(() => performance.now(), [round]);
   const answer = useAnswer(ask, [round]);
@@ -39,7 +39,7 @@ export function usePolledAnswer<T>(ask: () => Promise<T>): Answer<T> {
   useEffect(() => {
     const pauseMs = Math.min(SLOW_FACTOR * (performance.now() - askedMs), PAUSE_MS_MAX);
     const timer = isLive
-      ? setTimeout(() => setRound(round + 1), Math.max(pauseMs, REFRESH_MS))
+      ? setTimeout(() => setRound(round + 1), Math.max(pauseMs, refreshMs))
       : undefined;
     return () => clearTimeout(timer);
   }, [answer, isLive]);

@@ -1,11 +1,11 @@
 import type { JSX } from 'preact';
-import { reasonBeside, shownLocks } from '../../../src/agent/client/shown-status.ts';
-import type { LockReport } from '../../../src/agent/client/messages.ts';
-import type { LockInfo } from '../../../src/features/locks/api/lock-node.ts';
-import { numberText } from '../../shared/format.ts';
+import { LOCKS_SHOWN, reasonBeside, shownLocks } from '../../../src/agent/client/shown-status.ts';
+import type { ListedLock, LockReport } from '../../../src/agent/client/messages.ts';
+import { durationText, numberText, timeText } from '../../shared/format.ts';
 import { textsOf } from '../../shared/language.ts';
 import { client } from '../agent/live-cluster.ts';
 import { usePolledAnswer } from '../agent/use-answer.ts';
+import { EnglishDetail } from '../english-detail.tsx';
 import { Problem } from '../problem.tsx';
 import { memberHref } from '../route.ts';
 
@@ -26,6 +26,10 @@ const TEXTS = {
     none: 'No lock is held.',
     lock: 'Lock',
     holder: 'Holder',
+    since: 'Held since',
+    age: (time: string) => `for ${time}`,
+    untold: 'unknown',
+    reserved: 'reserved until its lease ends',
     token: 'Token',
     waiters: 'Waiting, in order',
     more: (count: string) => `and ${count} more`,
@@ -46,6 +50,10 @@ const TEXTS = {
     none: '没有锁被持有。',
     lock: '锁',
     holder: '持有者',
+    since: '获得时间',
+    age: (time: string) => `已持有 ${time}`,
+    untold: '未知',
+    reserved: '保留至租约到期',
     token: '防护令牌',
     waiters: '等待者（按顺序）',
     more: (count: string) => `另有 ${count} 个`,
@@ -81,9 +89,9 @@ function StatePanel({ report }: { report: LockReport }): JSX.Element {
   return (
     <section class="panel">
       <h2>{texts.title}</h2>
-      <p class={state === 'blocked' ? 'problem' : undefined}>
-        {texts[state]} {why !== undefined && <span lang="en">{why}</span>}
-      </p>
+      <div class={state === 'blocked' ? 'problem' : 'lock-state'}>
+        {texts[state]} {why !== undefined && <EnglishDetail text={why} />}
+      </div>
       {report.referee && <p class="quiet">{texts.referee}</p>}
       {(leader !== undefined || voters.length > 0) && (
         <dl class="facts">
@@ -123,7 +131,9 @@ function BlockerPanel({ report }: { report: LockReport }): JSX.Element {
           {report.blockers.map(({ address, reason }) => (
             <tr key={address}>
               <td class="address">{address}</td>
-              <td lang="en">{reason}</td>
+              <td>
+                <EnglishDetail text={reason} />
+              </td>
             </tr>
           ))}
         </tbody>
@@ -132,7 +142,7 @@ function BlockerPanel({ report }: { report: LockReport }): JSX.Element {
   );
 }
 
-function LockTable({ locks }: { locks: readonly LockInfo[] }): JSX.Element {
+function LockTable({ locks }: { locks: readonly ListedLock[] }): JSX.Element {
   const texts = textsOf(TEXTS);
   const more = locks.length - LOCKS_SHOWN;
   return (
@@ -142,12 +152,13 @@ function LockTable({ locks }: { locks: readonly LockInfo[] }): JSX.Element {
           <tr>
             <th>{texts.lock}</th>
             <th>{texts.holder}</th>
+            <th>{texts.since}</th>
             <th class="token">{texts.token}</th>
             <th>{texts.waiters}</th>
           </tr>
         </thead>
         <tbody>
-          {shownLocks(locks, LOCKS_SHOWN).map(({ holder, name, token, waiters }) => (
+          {shownLocks(locks, LOCKS_SHOWN).map(({ holder, name, since, token, waiters }) => (
             <tr key={name}>
               <td>
                 <bdi>{name}</bdi>
@@ -155,6 +166,7 @@ function LockTable({ locks }: { locks: readonly LockInfo[] }): JSX.Element {
               <td>
                 <Members names={[holder]} />
               </td>
+              <td>{token === 0 ? texts.reserved : <HeldSince since={since} now={Date.now()} />}</td>
               <td class="token">
                 <code>{token}</code>
               </td>
@@ -166,6 +178,17 @@ function LockTable({ locks }: { locks: readonly LockInfo[] }): JSX.Element {
         </tbody>
       </table>
       {more > 0 && <p class="quiet">{texts.more(numberText(more))}</p>}
+    </>
+  );
+}
+
+function HeldSince({ since, now }: { since: number | undefined; now: number }): JSX.Element {
+  const texts = textsOf(TEXTS);
+  if (since === undefined) return <span class="quiet">{texts.untold}</span>;
+  return (
+    <>
+      <time>{timeText(since)}</time>{' '}
+      <small class="quiet">{texts.age(durationText(now - since))}</small>
     </>
   );
 }
@@ -191,5 +214,3 @@ function Members({ names }: { names: readonly string[] }): JSX.Element {
 
 /** More names than a person reads. */
 const NAMES_MAX = 20;
-/** More rows make the page slow. */
-const LOCKS_SHOWN = 200;

@@ -4,13 +4,15 @@ import { shownStatus } from '../../../src/agent/client/shown-status.ts';
 import { english } from '../../../src/agent/client/explanation/english.ts';
 import { explainSuspicion } from '../../../src/agent/client/explanation/explain-suspicion.ts';
 import type { MemberDetails } from '../../../src/agent/client/messages.ts';
+import { SERVICE_PREFIX } from '../../../src/features/services/instance.ts';
 import { durationText, timeText } from '../../shared/format.ts';
 import { textsOf } from '../../shared/language.ts';
-import { access, client, info, members } from '../agent/live-cluster.ts';
+import { access, client, info, members, ownName } from '../agent/live-cluster.ts';
 import { useAnswer } from '../agent/use-answer.ts';
 import { ConfirmedAction } from '../confirmed-action.tsx';
 import { historyText } from '../events/event-texts.ts';
 import { Problem } from '../problem.tsx';
+import { InstanceTable } from '../services/instance-table.tsx';
 import { StatusLabel } from '../status-mark.tsx';
 import { EntryTable } from './entry-table.tsx';
 import { MEMBER_TEXTS } from './member-texts.ts';
@@ -45,25 +47,25 @@ function KnownMember({ name }: { name: string }): JSX.Element {
         <Problem error={problem} />
       </main>
     );
-  const { member, history, entries } = value;
+  const { member, history, entries, instances } = value;
   const explanation = { ...textsOf(EXPLANATIONS), time: timeText };
   const why = explainSuspicion(member, history, Date.now(), explanation);
   return (
     <main tabIndex={-1} class="member">
       <Title member={member} />
       <Panel title={texts.timeline}>
-        <StatusTimeline
-          self={info.value?.name ?? ''}
-          history={history}
-          views={views}
-          now={Date.now()}
-        />
+        <StatusTimeline self={ownName()} history={history} views={views} now={Date.now()} />
         <ul class="why">
           {why.map((sentence) => (
             <li key={sentence}>{sentence}</li>
           ))}
         </ul>
       </Panel>
+      {instances.length > 0 && (
+        <Panel title={texts.services}>
+          <InstanceTable instances={instances} by="service" />
+        </Panel>
+      )}
       <Panel title={texts.details}>
         <Facts member={member} />
       </Panel>
@@ -72,16 +74,7 @@ function KnownMember({ name }: { name: string }): JSX.Element {
           <RoundTrips probe={member.probe} />
         </Panel>
       )}
-      <Panel title={texts.events}>
-        {history.length === 0 && <p class="quiet">{texts.noEvents}</p>}
-        <ol class="history">
-          {history.toReversed().map((entry, i) => (
-            <li key={history.length - i}>
-              <time class="quiet">{timeText(entry.at)}</time> <bdi>{historyText(entry)}</bdi>
-            </li>
-          ))}
-        </ol>
-      </Panel>
+      <EventsPanel history={history} />
       <Panel title={texts.state}>
         {entries.length === 0 ? (
           <p class="quiet">{texts.noState}</p>
@@ -90,6 +83,22 @@ function KnownMember({ name }: { name: string }): JSX.Element {
         )}
       </Panel>
     </main>
+  );
+}
+
+function EventsPanel({ history }: Pick<MemberDetails, 'history'>): JSX.Element {
+  const texts = textsOf(MEMBER_TEXTS);
+  return (
+    <Panel title={texts.events}>
+      {history.length === 0 && <p class="quiet">{texts.noEvents}</p>}
+      <ol class="history">
+        {history.toReversed().map((entry, i) => (
+          <li key={history.length - i}>
+            <time class="quiet">{timeText(entry.at)}</time> <bdi>{historyText(entry)}</bdi>
+          </li>
+        ))}
+      </ol>
+    </Panel>
   );
 }
 
@@ -123,11 +132,16 @@ function canBeEvicted({ name, status }: MemberDetails['member']): boolean {
 const EXPLANATIONS = { en: english, zh: chinese };
 
 async function readMember(name: string) {
-  const [details, entries] = await Promise.all([
+  const [details, entries, services] = await Promise.all([
     client.member(name),
     client.entries({ member: name }),
+    client.services(),
   ]);
-  return { ...details, entries };
+  return {
+    ...details,
+    entries: entries.filter(({ key }) => !key.startsWith(SERVICE_PREFIX)),
+    instances: services.filter(({ member }) => member === name),
+  };
 }
 
 function Panel(props: { title: string; children: ComponentChildren }): JSX.Element {

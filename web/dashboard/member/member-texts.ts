@@ -10,6 +10,7 @@ interface MemberTexts {
   readonly evict: string;
   readonly evictAsk: (name: string) => string;
   readonly timeline: string;
+  readonly services: string;
   readonly details: string;
   readonly events: string;
   readonly noEvents: string;
@@ -36,6 +37,7 @@ const en: MemberTexts = {
   evict: 'Evict',
   evictAsk: (name) => `All members will remove ${name}, and its process will stop.`,
   timeline: 'Status, as members saw it',
+  services: 'Services',
   details: 'Details',
   events: 'Events',
   noEvents: 'This agent has recorded no event of this member.',
@@ -68,6 +70,7 @@ const zh: MemberTexts = {
   evict: '移除',
   evictAsk: (name) => `所有成员都会移除 ${name}，它的进程会停止。`,
   timeline: '各成员看到的状态',
+  services: '服务',
   details: '详情',
   events: '事件',
   noEvents: '本代理没有记录到该成员的事件。',
@@ -89,7 +92,7 @@ const zh: MemberTexts = {
   before: (known) => `最后已知：${known}`,
   started: '启动时间',
   instance: '实例',
-  incarnation: '版本（incarnation）',
+  incarnation: '状态版本号',
   tag: '标签',
 };
 

@@ -3,7 +3,7 @@ import type { JSX } from 'preact';
 import { numberText } from '../../shared/format.ts';
 import { shownStatus } from '../../../src/agent/client/shown-status.ts';
 import { textsOf } from '../../shared/language.ts';
-import { access, info, members } from '../agent/live-cluster.ts';
+import { access, members, ownName } from '../agent/live-cluster.ts';
 import { DemoPanel } from '../demo/demo-panel.tsx';
 import { latestLines } from '../events/event-line.ts';
 import { EventList } from '../events/event-list.tsx';
@@ -11,6 +11,7 @@ import { StatusLabel } from '../status-mark.tsx';
 import { STATUSES, type Status } from '../status.ts';
 import { SearchField } from '../search-field.tsx';
 import { ClusterPicture } from './cluster-picture.tsx';
+import { HealthCards } from './health-cards.tsx';
 import { MemberTable } from './member-table.tsx';
 import { selectMembers, type Column, type Selection } from './select-members.ts';
 import { TagFilter } from '../tag-filter.tsx';
@@ -57,9 +58,10 @@ export function OverviewPage(): JSX.Element {
   return (
     <main tabIndex={-1} class="overview">
       {access.value.isDemo === true && <DemoPanel />}
+      <HealthCards />
       <section class="panel">
         <h2>{texts.picture}</h2>
-        <ClusterPicture members={[...members.value.values()]} self={info.value?.name ?? ''} />
+        <ClusterPicture members={[...members.value.values()]} self={ownName()} />
       </section>
       <section class="panel">
         <h2>{texts.members}</h2>

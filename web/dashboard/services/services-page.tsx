@@ -6,11 +6,10 @@ import { textsOf } from '../../shared/language.ts';
 import { client } from '../agent/live-cluster.ts';
 import { usePolledAnswer } from '../agent/use-answer.ts';
 import { Problem } from '../problem.tsx';
-import { memberHref } from '../route.ts';
 import { hasTags, type Tags } from '../../../src/membership/members/member-info.ts';
-import { tagsText } from '../overview/select-members.ts';
 import { SearchField } from '../search-field.tsx';
 import { TagFilter } from '../tag-filter.tsx';
+import { InstanceTable } from './instance-table.tsx';
 
 const TEXTS = {
   en: {
@@ -20,12 +19,6 @@ const TEXTS = {
     search: 'Search services',
     hint: 'service or member',
     more: (count: number) => `And ${count} more: search to see them.`,
-    instance: 'Instance',
-    health: 'Health',
-    healthy: 'healthy',
-    failing: 'failing',
-    weight: 'Weight',
-    load: 'Load',
   },
   zh: {
     title: '服务',
@@ -34,12 +27,6 @@ const TEXTS = {
     search: '搜索服务',
     hint: '服务或成员',
     more: (count: number) => `另有 ${count} 个：请搜索。`,
-    instance: '实例',
-    health: '健康状况',
-    healthy: '健康',
-    failing: '异常',
-    weight: '权重',
-    load: '负载',
   },
 };
 
@@ -94,38 +81,7 @@ function ServicePanel({ instances }: { instances: readonly ServiceInstance[] }):
         <bdi>{instances[0]!.service}</bdi>{' '}
         <small class="quiet">{texts.share(healthy, instances.length)}</small>
       </h2>
-      <table class="entries">
-        <thead>
-          <tr>
-            <th>{texts.instance}</th>
-            <th>{texts.health}</th>
-          </tr>
-        </thead>
-        <tbody>
-          {instances.map(({ address, member, tags, isHealthy, why, weight, load }, i) => (
-            <tr key={i}>
-              <td>
-                {address}{' '}
-                <a href={memberHref(member)}>
-                  <bdi>{member}</bdi>
-                </a>
-                <div class="quiet">
-                  <bdi>{tagsText(tags)}</bdi>
-                </div>
-              </td>
-              <td>
-                <strong class={isHealthy ? 'alive' : 'dead'}>
-                  {isHealthy ? `✓ ${texts.healthy}` : `✕ ${texts.failing}`}
-                </strong>
-                <div lang="en">{why}</div>
-                <div class="quiet">
-                  {texts.weight} {weight} · {texts.load} {Number(load.toFixed(2))}
-                </div>
-              </td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
+      <InstanceTable instances={instances} by="member" />
     </section>
   );
 }

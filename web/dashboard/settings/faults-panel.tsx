@@ -13,7 +13,9 @@ export function FaultsPanel(): JSX.Element {
   const [loss, delay] = [useSignal(10), useSignal(0)];
   const changes = useSignal(0);
   const { value = {} } = useAnswer(async () => client.impairments(), [changes.value, info.value]);
-  const active = Object.entries(value).map(([name, setting]) => `${name}: ${String(setting)}`);
+  const active = Object.entries(value).map(
+    ([name, setting]) => `${texts.faultWord(name)}: ${texts.faultWord(String(setting))}`,
+  );
   const impair = async (settings: Parameters<typeof client.impair>[0]): Promise<void> => {
     await client.impair(settings);
     changes.value++;

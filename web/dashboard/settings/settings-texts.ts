@@ -24,6 +24,8 @@ const en = {
   removeAsk: (key: string) => `This agent will reject traffic that is encrypted with ${key}.`,
   faults: 'Simulated network faults',
   noFaults: 'None. The network of this agent works normally.',
+  /** Translates the name or the value of a setting. */
+  faultWord: (word: string) => word,
   activeFaults: (settings: string) => `Active: ${settings}`,
   loss: 'Lost packets (%)',
   delay: 'Delay (ms)',
@@ -35,6 +37,21 @@ const en = {
   signOut: 'Sign out',
   session: 'Session',
   role: (role: string) => `Your token has the role ${role}.`,
+};
+
+const FAULT_WORDS: Readonly<Record<string, string>> = {
+  loss: '丢包率',
+  delayMs: '延迟（毫秒）',
+  jitterMs: '抖动（毫秒）',
+  cut: '切断',
+  block: '阻断',
+  mode: '方式',
+  drop: '丢弃',
+  reject: '拒绝',
+  direction: '方向',
+  in: '接收',
+  out: '发送',
+  both: '双向',
 };
 
 const zh: typeof en = {
@@ -62,6 +79,7 @@ const zh: typeof en = {
   removeAsk: (key) => `本代理将拒绝用 ${key} 加密的通信。`,
   faults: '模拟的网络故障',
   noFaults: '没有。本代理的网络正常工作。',
+  faultWord: (word) => FAULT_WORDS[word] ?? word.toUpperCase(),
   activeFaults: (settings) => `正在模拟：${settings}`,
   loss: '丢包（%）',
   delay: '延迟（毫秒）',

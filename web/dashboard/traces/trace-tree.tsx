@@ -17,7 +17,7 @@ const TEXTS = {
     paths: { eager: 'pushed', retransmit: 'sent again', fetch: 'fetched', replay: 'replayed' },
   },
   zh: {
-    reached: (members: string, time: string) => `在 ${time} 内到达其他 ${members} 个成员。`,
+    reached: (members: string, time: string) => `在 ${time}内到达其他 ${members} 个成员。`,
     late: (members: string) => `之后加入：${members}。`,
     silent: (names: string) => `没有报告：${names}`,
     published: '发布者',

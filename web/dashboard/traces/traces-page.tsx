@@ -16,6 +16,7 @@ const TEXTS = {
     forgotten: 'This agent no longer knows this event. Choose or publish another one.',
     publish: 'Publish a test event',
     topic: 'Topic',
+    test: 'test',
     by: (origin: string, seq: number) => `event ${seq} of ${origin}`,
   },
   zh: {
@@ -25,6 +26,7 @@ const TEXTS = {
     forgotten: '本代理已不再知道这个事件。请选择或发布另一个。',
     publish: '发布测试事件',
     topic: '主题',
+    test: '测试',
     by: (origin: string, seq: number) => `${origin} 的第 ${seq} 个事件`,
   },
 };
@@ -87,7 +89,7 @@ export function TracesPage({ origin, seq }: TracesPageProps): JSX.Element {
 
 function PublishForm({ onPublished }: { onPublished: () => void }): JSX.Element {
   const texts = textsOf(TEXTS);
-  const topic = useSignal('test');
+  const topic = useSignal(texts.test);
   const publish = useAction(async () => {
     await client.publish(topic.value, { value: 'from the dashboard', trace: true });
     location.hash = '#/traces';

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { textsOf } from '../../shared/language.ts';
 import { LineChart, type Line } from '../../shared/line-chart.tsx';
-import { samples } from '../agent/samples.ts';
+import { hasChart, samples } from '../agent/samples.ts';
 import { ratesOf, type Counter } from '../agent/rates.ts';
 
 const TEXTS = {
@@ -16,7 +16,7 @@ const TEXTS = {
     failed: 'failed',
     health: 'Health score of this agent: 0 is healthy, 8 is worst',
     score: 'score',
-    wait: 'Collecting values. The charts begin ten seconds after the dashboard was opened.',
+    wait: 'Collecting values. The charts begin two seconds after the dashboard was opened.',
   },
   zh: {
     time: '时间',
@@ -29,13 +29,13 @@ const TEXTS = {
     failed: '失败',
     health: '本代理的健康分数：0 为健康，8 为最差',
     score: '分数',
-    wait: '正在收集数值。打开仪表板十秒钟后开始绘图。',
+    wait: '正在收集数值。打开仪表板两秒钟后开始绘图。',
   },
 };
 
 export function TrafficPage(): JSX.Element {
   const texts = textsOf(TEXTS);
-  if (samples.value.length < 3) {
+  if (!hasChart()) {
     return (
       <main tabIndex={-1}>
         <p class="panel quiet">{texts.wait}</p>
