@@ -8,7 +8,6 @@ import type { AddressInfo } from 'node:net';
 import { createInterface } from 'node:readline';
 import { setTimeout as wait } from 'node:timers/promises';
 import { Agent } from '../../agent/agent.ts';
-import { tuneGarbageCollector } from '../../agent/heap.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { JoinClusterOptions } from '../../cluster/options/join-cluster-options.ts';
 import { SILENT } from '../../core/logger.ts';
@@ -19,14 +18,13 @@ import type { ApplicationCommand, ApplicationFacts, ApplicationOptions } from '.
 /** Runs until the node leaves or stdin ends. */
 export async function runApplication(given: ApplicationOptions): Promise<never> {
   const { bind, folder, name, socket, tags } = given;
-  tuneGarbageCollector();
   // No variable of the user counts, so the demo never joins a real application.
   const variables = { HEARSAY_HOME: folder, HEARSAY_APART: '1' };
   const wanted = { oneMachine: true, cluster: 'demo', bind, tags, logger: SILENT };
   const discovery = discover(wanted, { variables });
   const options = { ...(discovery.options as JoinClusterOptions), name, socket };
   const agent = await Agent.start(options, discovery);
-  const commands = await startFeatures(agent.cluster);
+  const commands = await startFeatures(agent.cluster, given.serves);
   writeLine(agent.info());
   createInterface(process.stdin)
     .on('line', (line) => void commands[line as ApplicationCommand]())
@@ -35,9 +33,12 @@ export async function runApplication(given: ApplicationOptions): Promise<never> 
   process.exit();
 }
 
-async function startFeatures(cluster: Cluster): Promise<Record<ApplicationCommand, () => unknown>> {
+async function startFeatures(
+  cluster: Cluster,
+  serves: boolean,
+): Promise<Record<ApplicationCommand, () => unknown>> {
   const prices = cluster.cache('prices');
-  const breakServer = await offerServer(cluster);
+  const breakServer = serves ? await offerServer(cluster) : undefined;
   cluster.state.set('pid', process.pid);
   const load = async (): Promise<number> => {
     report({ hasLoaded: true });
@@ -48,8 +49,9 @@ async function startFeatures(cluster: Cluster): Promise<Record<ApplicationComman
     write: () => cluster.map.set(KEY, VALUE),
     publish: () => cluster.topic('deploys').publish(VALUE, { trace: true }),
     read: () => prices.getOrLoad('tea', load).then(() => report({ hasRead: true })),
-    break: breakServer,
+    break: () => breakServer?.(),
     lock: () =>
+      serves &&
       cluster.singleton(LOCK, {
         start: () => report({ holdsLock: true }),
         stop: () => report({ holdsLock: false }),

@@ -65,6 +65,11 @@ export class DemoCluster {
     return this.nodes.filter(({ state }) => state === 'up');
   }
 
+  /** Nodes that offer the service and compete for the lock. */
+  get servers(): DemoNode[] {
+    return this.nodes.slice(0, SERVERS_MAX);
+  }
+
   get holder(): DemoNode | undefined {
     return this.running.find(({ facts }) => facts.holdsLock);
   }
@@ -178,7 +183,14 @@ export class DemoCluster {
     const { name, address } = node;
     const socket = join(this.#folder, `${name}.sock`);
     const tags = { role: this.nodes.indexOf(node) % 2 === 0 ? 'web' : 'worker' };
-    const options: ApplicationOptions = { name, bind: address, tags, socket, folder: this.#folder };
+    const options: ApplicationOptions = {
+      name,
+      bind: address,
+      tags,
+      serves: this.servers.includes(node),
+      socket,
+      folder: this.#folder,
+    };
     const command = [PROGRAM, 'demo', '--as-node', JSON.stringify(options)];
     const process = new AgentProcess({ command, socket });
     node.process = process;
@@ -220,6 +232,8 @@ export class DemoCluster {
 
 const PROGRAM = fileURLToPath(new URL('../../entries/program.js', import.meta.url));
 const ANY_PORT = '127.0.0.1:0';
+/** Checks and leases in all nodes of a large demo would overload a small machine. */
+const SERVERS_MAX = 5;
 /** One sample per second: enough to average over several probes. */
 const SAMPLES_MAX = 8;
 

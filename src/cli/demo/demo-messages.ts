@@ -5,6 +5,8 @@ export interface ApplicationOptions {
   readonly name: string;
   readonly bind: string;
   readonly tags: Tags;
+  /** True if it offers the service and competes for the lock. */
+  readonly serves: boolean;
   readonly socket: string;
   /** Folder in which the processes find each other. */
   readonly folder: string;

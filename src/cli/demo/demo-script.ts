@@ -242,7 +242,10 @@ export class DemoScript {
     this.report(texts.event.deathKnown(victim.name, others(), after));
     this.headline = () => headline.dead(victim.name, after);
     this.nextStep = () => next.lock;
-    await this.#steps.until(next.lock, () => cluster.holder !== undefined || others() === 0);
+    await this.#steps.until(
+      next.lock,
+      () => cluster.holder !== undefined || cluster.servers.every(isDown),
+    );
     await this.#pause(isFast ? FAST_PAUSE_MS : AFTER_FAILURE_MS, (left) =>
       next.dead(victim.name, left),
     );

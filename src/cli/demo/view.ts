@@ -43,14 +43,14 @@ const FACT_COLUMNS = 34;
 
 /** The present state of the value, the cache, the service and the lock. */
 function factLines({ cluster, result }: DemoScript, texts: DemoTexts): StyledLine[] {
-  const { holder, nodes, running } = cluster;
+  const { holder, nodes, running, servers } = cluster;
   const { cache, lock, service, value } = texts.facts;
   const have = running.filter(({ facts }) => facts.hasValue).length;
   const healthy = running.filter(({ facts, name }) => facts.healthy?.includes(name)).length;
   return [
     [],
     [span(` ${padEnd(value(have, nodes.length), FACT_COLUMNS)}${cache(result.cacheLoads)}`)],
-    [span(` ${padEnd(service(healthy, nodes.length), FACT_COLUMNS)}${lock(holder?.name)}`)],
+    [span(` ${padEnd(service(healthy, servers.length), FACT_COLUMNS)}${lock(holder?.name)}`)],
   ];
 }
 
