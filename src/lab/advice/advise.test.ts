@@ -50,7 +50,7 @@ test('goals that exclude each other are reported, with the nearest settings', ()
   expect([poor.isFastEnough, poor.isCheapEnough]).toEqual([true, false]);
   const hurried = advise({ ...goal, nodes: 5, rttMs: 100, detectWithinMs: 500 });
   expect(hurried.isFastEnough).toBe(false);
-  expect(hurried.chosen.probeIntervalMs).toBe(250);
+  expect(hurried.chosen.probeIntervalMs).toBe(130);
 });
 
 test('a tight limit gets an interval below six round trips', () => {

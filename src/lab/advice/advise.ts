@@ -122,7 +122,7 @@ export function* searchKnob<S extends AdvisedSettings>(
   }
 }
 
-/** Tries the fastest settings within the limit of bytes, which can lie between the measured ones. */
+/** Tries the fastest settings within the limit of bytes, which can lie between measured ones. */
 function* searchCheaper<S extends AdvisedSettings>(
   options: AdviceOptions,
   knob: Knob<S>,
@@ -182,7 +182,7 @@ function* measureSettings<S extends AdvisedSettings>(
     values.map((value) => plannedRun({ ...options, seed }, value, knob)),
   );
   return values.map((value, i) => ({
-    ...knob.settings(value),
+    ...knob.settings(value, options.rttMs),
     ...summaryOf(results.filter((_, run) => run % values.length === i)),
   }));
 }
@@ -202,7 +202,7 @@ export function plannedRun(
     loss,
     latency: { type: 'uniform', minMs: 0.4 * rttMs, maxMs: 0.6 * rttMs },
     seed,
-    tuning: { [knob.design]: knob.settings(value) },
+    tuning: { [knob.design]: knob.settings(value, rttMs) },
     ...(beforeMs !== undefined && { beforeMs }),
   };
 }

@@ -22,7 +22,7 @@ export interface Knob<S extends AdvisedSettings = AdvisedSettings> {
   /** The file of the real system that takes the settings. */
   readonly file: string;
   range(rttMs: number): readonly [low: number, high: number];
-  settings(value: number): S;
+  settings(value: number, rttMs: number): S;
   /** The settings as they are written in `file`. */
   native(settings: S): string;
   /**
@@ -37,8 +37,10 @@ export interface Knob<S extends AdvisedSettings = AdvisedSettings> {
 export const ADVISED_DESIGNS = ['hearsay', 'serf', 'redis-cluster', 'cassandra'] as const;
 export type AdvisedDesign = (typeof ADVISED_DESIGNS)[number];
 
-/** A reply must arrive in half of the setting, and the slowest takes 1.2 round trips. */
-const RTTS_MIN = 2.5;
+/** Shortest wait for a reply, because the slowest takes 1.2 round trips. */
+const TIMEOUT_RTTS = 1.25;
+/** A probe interval must be longer than its timeout. */
+const INTERVAL_RTTS = 1.3;
 /** Leaves three round trips for a reply, which takes longer on a busy machine. */
 export const RTTS_SAFE = 6;
 
@@ -48,10 +50,10 @@ export const HEARSAY_KNOB: Knob<ProbeSettings> = {
   first: 1000,
   nodesMin: 2,
   file: 'agent.yaml',
-  range: (rttMs) => [Math.max(50, Math.ceil(RTTS_MIN * rttMs)), Infinity],
-  settings: (probeIntervalMs) => ({
+  range: (rttMs) => [Math.max(50, Math.ceil(INTERVAL_RTTS * rttMs)), Infinity],
+  settings: (probeIntervalMs, rttMs) => ({
     probeIntervalMs,
-    probeTimeoutMs: Math.round(probeIntervalMs / 2),
+    probeTimeoutMs: Math.round(Math.max(probeIntervalMs / 2, TIMEOUT_RTTS * rttMs)),
   }),
   native: ({ probeIntervalMs, probeTimeoutMs }) => `tuning:
   probeIntervalMs: ${probeIntervalMs}
@@ -78,7 +80,7 @@ export const KNOBS: Readonly<Record<AdvisedDesign, Knob>> = {
     nodesMin: 3,
     file: 'redis.conf',
     // After half of the timeout, Redis reconnects. TCP needs 200 ms to repeat a lost segment.
-    range: (rttMs) => [Math.max(500, Math.ceil(RTTS_MIN * rttMs)), Infinity],
+    range: (rttMs) => [Math.max(500, Math.ceil(2 * TIMEOUT_RTTS * rttMs)), Infinity],
     settings: (nodeTimeoutMs) => ({ nodeTimeoutMs }),
     native: ({ nodeTimeoutMs }) => `cluster-node-timeout ${nodeTimeoutMs}`,
     beforeMs: (timeoutMs, random) => timeoutMs * (2 + random),

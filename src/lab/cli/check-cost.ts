@@ -51,7 +51,7 @@ export function announceTime(
   writeError(ms < LONG_MS ? time : `${time}; ${advice}`);
 }
 
-/** Announces the time of runs in this thread once, after the first have shown the machine's pace. */
+/** Announces the time of runs in this thread once, after the first have shown the pace. */
 export class Forecast {
   readonly #startMs = performance.now();
   #lastMs = this.#startMs;

@@ -48,6 +48,9 @@ const DEFAULTS = {
   cassandra: { nodes: 12, detectWithinMs: 30_000, bytesPerSecond: Infinity },
 } as const;
 
+/** Mean simulated time of a run. Most runs end as soon as the failure is known. */
+const RUN_SECONDS = 30;
+
 const EXAMPLES = `
 Simulates failures of machines with different probe intervals; for Redis Cluster
 with node timeouts, for Cassandra with thresholds. Crashed processes can be
@@ -107,7 +110,7 @@ async function answer(command: Command, flags: AdviseFlags): Promise<Answer> {
     bytesPerSecond: flags.bytesPerSecond ?? defaults.bytesPerSecond,
     seed: flags.seed,
   };
-  const { bytes, ms } = detectCost({ design, nodes: options.nodes });
+  const { bytes, ms } = detectCost({ design, nodes: options.nodes }, RUN_SECONDS);
   const workers = fittingWorkers(command, bytes, flags.workers);
   announceTime((ms * ADVICE_RUNS) / workers, workers);
   const advice = await adviseInPool(options, knob, workers);

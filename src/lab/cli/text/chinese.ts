@@ -366,7 +366,7 @@ export const chinese: SimTexts = {
       `无法满足：即使${knob}低至 ${floor}，也不能在 ${seconds} 秒内检测到。此时，`,
     keepsLimits: '满足限制',
     floors: {
-      probeIntervalMs: '搜索的下限是 50 ms 或 2.5 倍往返时间，因为应答必须在半个间隔内到达。',
+      probeIntervalMs: '搜索的下限是 50 ms 或 1.3 倍往返时间，因为应答必须在一个间隔内到达。',
       nodeTimeoutMs: '搜索的下限是 500 ms 或 2.5 倍往返时间，因为应答必须在超时的一半之内到达。',
       phiThreshold: '搜索的下限是 5，因为 Cassandra 不接受更低的阈值。',
     },

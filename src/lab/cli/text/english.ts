@@ -167,7 +167,8 @@ export const english = {
 
   reasons: {
     noMajority: (voting: number, masters: number) =>
-      `No majority: ${voting} of ${masters} masters can vote, and ${(masters >> 1) + 1} are needed. ` +
+      `No majority: ${voting} of ${masters} masters can vote, ` +
+      `and ${(masters >> 1) + 1} are needed. ` +
       'So PFAIL does not become FAIL, and no replica is elected.',
     minority: (left: number, nodes: number) =>
       `No majority: ${left} of ${nodes} nodes are left, so the split brain resolver stops them.`,
@@ -411,9 +412,9 @@ export const english = {
     keepsLimits: 'keeps the limits',
     floors: {
       probeIntervalMs:
-        'The search ends at 50 ms or 2.5 round trips, because an ack must arrive in half an interval.',
+        'The search ends at 50 ms or 1.3 round trips, because an ack must arrive in the interval.',
       nodeTimeoutMs:
-        'The search ends at 500 ms or 2.5 round trips, because a pong must arrive in half a timeout.',
+        'The search ends at 500 ms or 2.5 round trips, because a pong is due in half a timeout.',
       phiThreshold: 'The search ends at 5, because Cassandra accepts no lower threshold.',
     },
     tight:
