@@ -230,7 +230,9 @@ export class StreamNetwork<P extends Protocol<M, E>, M, E> {
   /** False if no acknowledgement has returned for so long that the kernel sends no new data. */
   #isAcknowledged(connection: NodeConnection<P, E>, other: NodeConnection<P, E>): boolean {
     const { network, now } = this.#world;
-    const isCut = network.partitions.between(other.node.index, connection.node.index) === 'drop';
+    const isCut =
+      network.partitions.between(other.node.index, connection.node.index) === 'drop' ||
+      (connection.target === undefined && connection.node.tcpFault === 'drops');
     connection.unacknowledgedSince = isCut
       ? Math.min(connection.unacknowledgedSince, now)
       : Infinity;
