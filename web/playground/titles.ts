@@ -5,18 +5,26 @@ import { rival, type ShownRun } from './playground.ts';
 
 const TEXTS = {
   en: {
+    textbook: 'Textbook',
     push: 'push',
     pull: 'pull',
     'push-pull': 'push-pull',
     'anti-entropy': 'anti-entropy',
     rumor: 'rumor mongering',
   },
-  zh: { push: '推', pull: '拉', 'push-pull': '推拉', 'anti-entropy': '反熵', rumor: '谣言传播' },
+  zh: {
+    textbook: '教科书',
+    push: '推',
+    pull: '拉',
+    'push-pull': '推拉',
+    'anti-entropy': '反熵',
+    rumor: '谣言传播',
+  },
 };
 
 /** Name of a system, mode or spread. */
 export function titleOf(choice: Rival): string {
-  return isPreset(choice) ? PRESETS[choice].title : textsOf(TEXTS)[choice];
+  return isPreset(choice) && choice !== 'textbook' ? PRESETS[choice].title : textsOf(TEXTS)[choice];
 }
 
 /** The choice that tells a run from its rival. */

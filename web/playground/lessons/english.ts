@@ -146,7 +146,7 @@ const steps: Record<StepName, StepTexts> = {
   zones: {
     title: 'Zones',
     watch:
-      'n0 to n19 are in one zone, and the rest in another. If nodes prefer their own zone, ' +
+      'The left half is one zone, and the right another. If nodes prefer their own zone, ' +
       'a few relays carry most of what crosses.',
     knob: 'Prefer the own zone',
     readings: 'Messages to the other zone so far',

@@ -26,7 +26,7 @@ export function Lesson({ choice }: Props): JSX.Element {
   const heading = useRef<HTMLHeadingElement>(null);
   useEffect(() => heading.current?.focus(), [choice.lesson]);
   return (
-    <article class="lesson">
+    <article class="lesson" data-step={choice.step}>
       <header>
         <h2 ref={heading} tabIndex={-1}>
           <span>{LESSON_NAMES.indexOf(choice.lesson) + 1}</span> {question}
