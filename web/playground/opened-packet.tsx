@@ -19,7 +19,7 @@ const TEXTS = {
     lost: (sent: string) => `Sent at ${sent} s, and lost on its way.`,
     rows: 'It tells',
     requests: 'It asks for',
-    empty: 'It tells nothing else.',
+    empty: 'It carries no update.',
   },
   zh: {
     open: '查看数据包',
@@ -31,7 +31,7 @@ const TEXTS = {
     lost: (sent: string) => `第 ${sent} 秒发出，在途中丢失。`,
     rows: '携带的内容',
     requests: '请求的内容',
-    empty: '没有携带其他内容。',
+    empty: '没有携带更新。',
   },
 };
 

@@ -1,14 +1,17 @@
 import type { JSX } from 'preact';
-import type { Row } from '../../src/lab/playground/packet-content.ts';
 import { packetDesign } from '../../src/lab/playground/packet-log.ts';
 import {
   fieldName,
   termOf,
   type Field,
+  type Row,
   type Wording,
 } from '../../src/lab/playground/packet-words.ts';
 import { language } from '../shared/language.ts';
 import type { ShownRun } from './playground.ts';
+
+/** Fields whose text comes from the nodes, and so is never translated. */
+const DATA_FIELDS = new Set<Field>(['name', 'key', 'value', 'lock']);
 
 /** Members or records, of a node or in a packet, in the words of the run's system. */
 export function RowTable(props: {
@@ -37,8 +40,8 @@ export function RowTable(props: {
           .map(([i, row]) => (
             <tr key={i} class={marks[i] === true ? 'changed' : ''}>
               {fields.map((field) => (
-                <td key={field} class={field === 'status' ? `is-${row.status}` : ''}>
-                  {termOf(row[field] ?? '', wording)}
+                <td key={field} class={field === 'status' ? `is-${row.status}` : `field-${field}`}>
+                  {DATA_FIELDS.has(field) ? row[field] : termOf(row[field] ?? '', wording)}
                 </td>
               ))}
             </tr>

@@ -1,7 +1,7 @@
 /** What a message of any design carries, as fields and tables that a page can show. */
 import type { Address, Peer } from '../../core/index.ts';
-import type { MembershipMessage } from '../../membership/messages.ts';
-import type { MemberDigestMessage } from '../../membership/wire/digest-codec.ts';
+import type { HearsayMessage } from '../../cluster/protocol/features.ts';
+import { unbatched } from '../../features/channel/messages.ts';
 import type { CassandraMessage } from '../../systems/cassandra/messages.ts';
 import type { FabricMessage } from '../../systems/fabric/messages.ts';
 import type { HeartbeatMessage } from '../../systems/heartbeat/messages.ts';
@@ -9,9 +9,8 @@ import type { RedisClusterMessage } from '../../systems/redis-cluster/messages.t
 import { slotsOf, type SlotSet } from '../../systems/redis-cluster/slots.ts';
 import type { RumorMessage } from '../../systems/rumor/messages.ts';
 import type { SerfMessage } from '../../systems/serf/messages.ts';
-import type { Field } from './packet-words.ts';
-
-export type Row = { readonly [F in Field]?: string | number | boolean | undefined };
+import { featureFields, featureRows } from './packet-features.ts';
+import type { Field, Row } from './packet-words.ts';
 
 export interface PacketContent {
   /** Type of the message, as its system calls it. */
@@ -38,9 +37,11 @@ export const RECORD = {
   new: { key: 'x', value: 42, version: 2 },
 } as const;
 
+type Reader = (message: never, context: PacketContext) => PacketContent;
+
 const READERS = {
   rumor: rumorContent,
-  hearsay: hearsayContent,
+  hearsay: batchContent,
   serf: serfContent,
   cassandra: cassandraContent,
   'redis-cluster': redisContent,
@@ -54,7 +55,8 @@ export function packetContent(
   message: object,
   context: PacketContext,
 ): PacketContent {
-  return READERS[design](message as never, context);
+  const readers: Record<PacketDesign, Reader> = READERS;
+  return readers[design](message as never, context);
 }
 
 function rumorContent(
@@ -78,24 +80,35 @@ function heartbeatContent({ entries, wantsReply }: HeartbeatMessage): PacketCont
   };
 }
 
-function hearsayContent(
-  message: MembershipMessage | MemberDigestMessage,
-  { nameOf }: PacketContext,
-): PacketContent {
+/** A batch has the name and the fields of its first message, and the rows of all. */
+function batchContent(message: HearsayMessage, context: PacketContext): PacketContent {
+  const parts = unbatched(message).map((part) => hearsayContent(part as HearsayMessage, context));
+  return {
+    ...(parts[0] ?? hearsayContent(message, context)),
+    rows: parts.flatMap(({ rows }) => rows),
+  };
+}
+
+function hearsayContent(message: HearsayMessage, { nameOf }: PacketContext): PacketContent {
   return {
     kind: message.type,
     fields: {
       ...pick(message, ['seq', 'failure', 'outcome', 'checksum', 'wantsReply']),
-      ...('target' in message && { target: nameOf(message.target) }),
+      ...pick(message, ['term', 'isVote', 'yes']),
+      ...featureFields(message),
+      ...(message.type === 'ping-request' && { target: nameOf(message.target) }),
       ...('info' in message && pick(message.info, ['name', 'incarnation'])),
       ...('hashes' in message && { hashes: message.hashes.length }),
     },
-    rows: ('updates' in message ? message.updates : []).map(({ accusers, info, status }) => ({
-      name: info.name,
-      status,
-      incarnation: info.incarnation,
-      ...(accusers.length > 0 && { from: accusers.map(({ by }) => by).join(' ') }),
-    })),
+    rows:
+      'updates' in message
+        ? message.updates.map(({ accusers, info, status }) => ({
+            name: info.name,
+            status,
+            incarnation: info.incarnation,
+            ...(accusers.length > 0 && { from: accusers.map(({ by }) => by).join(' ') }),
+          }))
+        : featureRows(message),
   };
 }
 

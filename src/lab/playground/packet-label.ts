@@ -9,6 +9,8 @@ export interface PacketLabel {
 }
 
 const GRAVEST_FIRST = ['dead', 'suspect', 'alive'] as const;
+/** Characters of key and value with which a label still fits between the nodes. */
+const PAIR_LENGTH_MAX = 14;
 
 export function packetLabel(
   { kind, requests, rows }: PacketContent,
@@ -17,7 +19,10 @@ export function packetLabel(
   const type = termOf(kind, wording);
   const [record, request] = [rows[0], requests?.[0]];
   if (record?.key !== undefined) {
-    return { label: `${type} ${record.key}=${record.value} v${record.version}`, tells: 'news' };
+    const pair = `${record.key}=${record.value}`;
+    const short = pair.length > PAIR_LENGTH_MAX ? `${pair.slice(0, PAIR_LENGTH_MAX)}…` : pair;
+    const version = typeof record.version === 'number' ? ` v${record.version}` : '';
+    return { label: `${type} ${short}${version}${rows.length > 1 ? ', …' : ''}`, tells: 'news' };
   }
   if (request?.key !== undefined) return { label: `${type} ${request.key}`, tells: undefined };
   // In a list of members, those that are alive are no news.

@@ -33,9 +33,19 @@ const FIELDS = {
   hashes: ['number of hashes', '哈希数量'],
   height: ['height of the ledger', '账本高度'],
   wantsReply: ['asks for a reply', '要求回复'],
+  entryCount: ['entries at the sender', '发送方的条目数'],
+  symbols: ['coded symbols', '编码符号数'],
+  omitted: ['entries not shown here', '未列出的条目数'],
+  term: ['term', '任期'],
+  isVote: ['asks for a vote', '请求投票'],
+  yes: ['agrees', '同意'],
+  step: ['step', '操作'],
+  lock: ['lock', '锁'],
+  token: ['token', '令牌'],
   useful: ['the update was new', '此前未收到该更新'],
 } as const satisfies Words;
 export type Field = keyof typeof FIELDS;
+export type Row = { readonly [F in Field]?: string | number | boolean | undefined };
 
 const TERMS: Words = {
   alive: ['alive', '在线'],
@@ -52,6 +62,14 @@ const TERMS: Words = {
   gone: ['gone', '进程已不存在'],
   welcome: ['welcome', '允许加入'],
   'name-taken': ['name is taken', '名称已被占用'],
+  acquire: ['acquire', '申请'],
+  release: ['release', '释放'],
+  granted: ['granted', '已授予'],
+  busy: ['busy', '已被占用'],
+  reported: ['reported', '已上报'],
+  waits: ['waits', '等待'],
+  tries: ['tries', '尝试'],
+  holds: ['holds', '持有'],
   true: ['yes', '是'],
   false: ['no', '否'],
   none: ['none', '无'],

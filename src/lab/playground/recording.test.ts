@@ -1,10 +1,13 @@
 import { expect, test } from 'vitest';
+import { PLAYGROUND_DESIGNS } from './designs.ts';
 import { EXAMPLES } from './examples.ts';
 import { parseLink } from './link.ts';
 import { packetLabel } from './packet-label.ts';
 import { packetDesign, type Packet } from './packet-log.ts';
 import { PRESETS } from './presets.ts';
+import { record } from './recording.ts';
 import { PlaygroundRun } from './run.ts';
+import { scenarioOf } from './scenario.ts';
 
 const END_MS = 40_000;
 
@@ -101,6 +104,24 @@ test('a heartbeat packet has the table that its sender had', () => {
       .map(({ counter, name, status }) => ({ name, status, heartbeat: counter }));
     expect(new Set(rows)).toEqual(new Set(table));
   }
+});
+
+test('packets of hearsay have the keys and locks of its nodes', () => {
+  const { settings } = parseLink('#v1&question=members&nodes=3&latency=50&loss=0');
+  const run = PLAYGROUND_DESIGNS['hearsay']!.open(scenarioOf(settings));
+  const { packets } = record(run.observed, settings);
+  for (const node of ['n0', 'n1', 'n2']) {
+    run.add({ atMs: 100, type: 'command', node, command: 'map-set', argument: `${node}=<b>` });
+    run.add({ atMs: 200, type: 'command', node, command: 'lock', argument: 'door@500' });
+  }
+  run.runUntil(END_MS);
+  const seen = Array.from({ length: END_MS / 20 }, (_, i) => packets!.at(20 * i)).flat();
+  const rows = seen.flatMap(({ fields, rows: told }) => [fields, ...told]);
+  expect(rows).toContainEqual(expect.objectContaining({ key: 'n1', value: '<b>' }));
+  expect(rows).toContainEqual({ step: 'acquire', lock: 'door' });
+  expect(
+    rows.flatMap((row) => Object.values(row)).filter((cell) => typeof cell === 'object'),
+  ).toEqual([]);
 });
 
 test('a member table changes when the log says so', () => {
