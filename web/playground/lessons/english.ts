@@ -70,7 +70,7 @@ const steps: Record<StepName, StepTexts> = {
   rumor: {
     title: 'A rumor ends',
     watch:
-      'With a rumor, a node repeats the news for three rounds. With anti-entropy, it never stops. ' +
+      'A node repeats a rumor for three rounds. With anti-entropy, it never stops. ' +
       'Look for the rings that stay empty.',
     knob: 'Fanout: peers in each round',
   },

@@ -223,7 +223,7 @@ const FINDINGS: { [S in StepName]: (results: Results<S>, value: string) => Findi
     const formula = `${base} × (1 + ln N)`;
     return {
       en:
-        `In the ${minutes} minutes after a write, ${nodes} nodes compare ${count(compared)} times: ` +
+        `In ${minutes} minutes after a write, ${nodes} nodes compare ${count(compared)} times: ` +
         `on average, each does so every ${interval} s.`,
       zh: `写入后的 ${minutes} 分钟里，${nodes} 个节点共比对 ${count(compared)} 次，平均每个节点 ${interval} 秒一次。`,
       unit: SECONDS,
