@@ -22,7 +22,7 @@ function rounds(
   );
   const [least, most] = [taken[0]!, taken.at(-1)!];
   return {
-    what: `heartbeat, ${mode}: rounds until all member lists are complete, median node`,
+    what: `heartbeat, ${mode}: rounds until all member lists are complete`,
     on: `N = 100, fanout 3, no loss, ${taken.length} seeds`,
     measured: `${least}–${most}, median ${median(taken)}`,
     target: `${low}–${high} on every seed`,
