@@ -18,15 +18,6 @@ const PICTURES = {
       await page.getByLabel('Time', { exact: true }).fill('680');
     },
   },
-  'playground-compared': {
-    command: ['playground', '--port', '0'],
-    link: '#v1&question=members&rival=consul&nodes=50&do=crash:49@5000',
-    height: 760,
-    async prepare(page) {
-      await page.getByText('20 runs').nth(1).waitFor();
-      await page.getByLabel('Time', { exact: true }).fill('8000');
-    },
-  },
   'playground-packets': {
     command: ['playground', '--port', '0'],
     link: '#v1&question=members&preset=consul&nodes=8&loss=0.1&latency=100&do=crash:7@5000',
