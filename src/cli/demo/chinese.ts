@@ -56,7 +56,7 @@ export const chinese: DemoTexts = {
     joining: '它们正在互相告知都有谁在。',
     lock: '接下来：一个节点拿到锁，其余的排队等待。',
     write: (name) => `接下来：${name} 往共享映射里写入一个值。`,
-    read: '接下来：所有节点同时读取一个还没有缓存的键。',
+    read: '接下来：多个节点同时读取一个还没有缓存的键。',
     break: (name) => `接下来：${name} 上的服务出故障，通不过健康检查。`,
     kill: (name, seconds) => `${seconds} 秒后，持有锁的 ${name} 会被杀死，来不及道别。`,
     killed: '接下来：谁问它都得不到回答，于是请别人也去问。',
@@ -101,7 +101,7 @@ export const chinese: DemoTexts = {
   summary: {
     converged: (nodes, after) => `${nodes} 个进程在 ${after}后互相认识。`,
     spread: (after) => `写入的值在 ${after}后传遍所有节点。`,
-    loaded: (loads) => `所有节点读取同一个缓存值，总共加载了 ${loads} 次。`,
+    loaded: (loads) => `多个节点读取同一个缓存值，总共加载了 ${loads} 次。`,
     unlisted: (after) => `服务出故障 ${after}后，所有节点都避开了它。`,
     lockPassed: (after) => `它的锁在 ${after}后由别的节点接手，`,
     suspected: (after) => `被杀死的进程在 ${after}后被怀疑，`,

@@ -37,7 +37,7 @@ async function startFeatures(
   cluster: Cluster,
   serves: boolean,
 ): Promise<Record<ApplicationCommand, () => unknown>> {
-  const prices = cluster.cache('prices');
+  const prices = serves ? cluster.cache('prices') : undefined;
   const breakServer = serves ? await offerServer(cluster) : undefined;
   cluster.state.set('pid', process.pid);
   const load = async (): Promise<number> => {
@@ -48,7 +48,7 @@ async function startFeatures(
     watch: () => Promise.all([watchValue(cluster), watchService(cluster)]),
     write: () => cluster.map.set(KEY, VALUE),
     publish: () => cluster.topic('deploys').publish(VALUE, { trace: true }),
-    read: () => prices.getOrLoad('tea', load).then(() => report({ hasRead: true })),
+    read: () => prices?.getOrLoad('tea', load).then(() => report({ hasRead: true })),
     break: () => breakServer?.(),
     lock: () =>
       serves &&

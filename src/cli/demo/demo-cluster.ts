@@ -65,7 +65,7 @@ export class DemoCluster {
     return this.nodes.filter(({ state }) => state === 'up');
   }
 
-  /** Nodes that offer the service and compete for the lock. */
+  /** Nodes that have the cache, offer the service and compete for the lock. */
   get servers(): DemoNode[] {
     return this.nodes.slice(0, SERVERS_MAX);
   }
@@ -232,7 +232,7 @@ export class DemoCluster {
 
 const PROGRAM = fileURLToPath(new URL('../../entries/program.js', import.meta.url));
 const ANY_PORT = '127.0.0.1:0';
-/** Checks and leases in all nodes of a large demo would overload a small machine. */
+/** Caches, checks and leases in all nodes of a large demo would overload a small machine. */
 const SERVERS_MAX = 5;
 /** One sample per second: enough to average over several probes. */
 const SAMPLES_MAX = 8;

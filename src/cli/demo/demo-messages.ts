@@ -5,7 +5,7 @@ export interface ApplicationOptions {
   readonly name: string;
   readonly bind: string;
   readonly tags: Tags;
-  /** True if it offers the service and competes for the lock. */
+  /** True if it has the cache, offers the service and competes for the lock. */
   readonly serves: boolean;
   readonly socket: string;
   /** Folder in which the processes find each other. */

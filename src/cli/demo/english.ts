@@ -67,7 +67,7 @@ export const english = {
     joining: 'They exchange their member lists.',
     lock: 'Next: one node gets the lock, and the others wait in line.',
     write: (name: string) => `Next: ${name} writes a value into the shared map.`,
-    read: 'Next: all nodes ask the cache for the same missing key at once.',
+    read: 'Next: several nodes ask the cache for the same missing key at once.',
     break: (name: string) => `Next: the web server of ${name} begins to fail its health check.`,
     kill: (name: string, seconds: number) =>
       `In ${seconds} s the demo kills ${name}, which holds the lock.`,
@@ -120,7 +120,7 @@ export const english = {
     converged: (nodes: number, after: string) =>
       `All ${nodes} nodes knew each other after ${after}.`,
     spread: (after: string) => `A value reached all nodes after ${after}.`,
-    loaded: (loads: number) => `A cached value that all nodes read was loaded ${times(loads)}.`,
+    loaded: (loads: number) => `A cached value that several nodes read was loaded ${times(loads)}.`,
     unlisted: (after: string) => `All nodes avoided a failing service after ${after}.`,
     lockPassed: (after: string) => `Another node held its lock after ${after}.`,
     suspected: (after: string) => `The killed node was suspected after ${after}.`,
