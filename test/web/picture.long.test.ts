@@ -143,12 +143,32 @@ test('the legend has only states that occur, and the axis whole nodes', async (c
   const legend = page.locator('.legend li');
   expect(await legend.locator('b').allTextContents()).toEqual(['5']);
   await page.locator('.play-bar .time').fill('30000');
-  await legend.filter({ hasText: 'knows of the crash4' }).waitFor();
-  expect(await legend.allTextContents()).toEqual(['down1', 'knows of the crash4']);
+  await legend.filter({ hasText: 'knows of the failure4' }).waitFor();
+  expect(await legend.allTextContents()).toEqual(['down1', 'knows of the failure4']);
   const axis = async () =>
     (await textsOn(page, '.uplot canvas'))
       .filter(({ align }) => align === 'right')
       .map(({ text }) => text)
       .join(' ');
   await expect.poll(axis, PATIENT).toMatch(/^0( \d)+$/);
+});
+
+test('a lesson shows its broken link, its writes, and the words of Redis', async (context) => {
+  const page = await open(context, '#v1&lesson=failures&step=link', PAUSED);
+  await watchTexts(page);
+  expect((await textsOn(page)).map(({ text }) => text)).toContain('✕ broken link');
+  await page.evaluate(`location.hash = '#v1&lesson=partition'`);
+  await page.getByText('8.00 s: n0 writes C').waitFor();
+  const redis = await open(context, '#v1&lesson=redis', PAUSED);
+  await watchTexts(redis);
+  await redis.locator('.play-bar .time').fill('30000');
+  for (const text of ['marks n0 as PFAIL', 'n3 is elected master', 'the failure (FAIL)'])
+    await redis.getByText(text).first().waitFor();
+});
+
+test('a packet to a node without power does not arrive', async (context) => {
+  const page = await open(context, `${MEMBERS}&nodes=2&loss=0&do=power-off:1@1`, PAUSED);
+  await watchTexts(page);
+  await page.locator('.next-packet').click();
+  expect(await page.locator('.packet-card').textContent()).toContain('n1 is down and never gets');
 });

@@ -156,6 +156,8 @@ test('all lessons follow each other, on a phone and in Chinese', async (context)
       /[a-z]{3}/,
     );
     expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(360);
+    const answer = (await page.locator('.finding > [role=status]').boundingBox())!;
+    expect(answer.y - (await page.locator('.knob').boundingBox())!.y).toBeLessThan(150);
     if (step === 'repair') expect(await accessibilityProblems(page)).toEqual([]);
     await page.getByRole('link', { name: '下一步' }).click();
   }
@@ -263,7 +265,7 @@ test('a small cluster has a member table and a log, with the controls in view', 
     .getByText(/n\d suspects n7, told by n\d/)
     .first()
     .waitFor();
-  await page.getByText('Round 125 after the crash').waitFor();
+  await page.getByText('Round 125 after the failure').waitFor();
   expect(await accessibilityProblems(page)).toEqual([]);
   for (const size of [
     { width: 1366, height: 650 },

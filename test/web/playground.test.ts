@@ -32,14 +32,14 @@ test('the page opens with lessons, whose file and command give their answer', as
   await page.getByRole('link', { name: 'crash', exact: true }).click();
   await page.getByText('timeout-crash.json').waitFor();
   const download = page.waitForEvent('download');
-  await page.getByRole('link', { name: 'Save its file' }).click();
+  await page.getByRole('link', { name: 'First save the scenario file' }).click();
   await (await download).saveAs(join(program.folder, (await download).suggestedFilename()));
   const words = (await page.locator('.finding code').innerText()).split(' ').slice(2);
   const { en } = lessonAnswer(
     parseLessonLink(page.url()),
     JSON.parse(program.run([...words, '--json'], { cwd: program.folder }).out),
   );
-  expect(await page.locator('.finding > p').textContent()).toBe(en);
+  expect(await page.locator('.finding > [role=status]').textContent()).toBe(en);
 });
 
 test('the keyboard plays, steps and selects', async (context) => {

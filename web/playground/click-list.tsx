@@ -1,8 +1,10 @@
 import type { JSX } from 'preact';
+import { useMemo } from 'preact/hooks';
 import type { Click } from '../../src/lab/playground/clicks.ts';
 import { textsOf } from '../shared/language.ts';
 import { EventList } from './event-list.tsx';
-import { clicks, hasLog, player, removeClick } from './playground.ts';
+import { sceneActions } from './lessons/scene-actions.ts';
+import { clicks, hasLog, player, removeClick, settings } from './playground.ts';
 
 const TEXTS = {
   en: {
@@ -36,31 +38,36 @@ const TEXTS = {
 /** Actions of this run, with those of the past marked, and what the nodes make of them. */
 export function ClickList({ isFixed }: { readonly isFixed: boolean }): JSX.Element | null {
   const texts = textsOf(TEXTS);
+  const ofScene = useMemo(() => sceneActions(settings.value), [settings.value, texts]);
   if (clicks.value.length === 0 && !hasLog.value) return null;
-  const inOrder = clicks.value.toSorted((a, b) => a.atMs - b.atMs);
   const textOf = (click: Click): string => {
     const nodes = 'nodes' in click ? click.nodes : [];
     return texts[click.type](nodes.length === 1 ? `n${nodes[0]}` : texts.nodes(nodes.length));
   };
+  const inOrder: { atMs: number; text: string; click?: Click }[] = [
+    ...ofScene,
+    ...clicks.value.map((click) => ({ atMs: click.atMs, text: textOf(click), click })),
+  ].toSorted((a, b) => a.atMs - b.atMs);
   return (
     <section class="click-list">
       <h2>{texts.title}</h2>
       <div class="log" role="group" aria-label={texts.title} tabIndex={0}>
         <ol class="clicks">
-          {inOrder.map((click) => (
-            <li key={click} class={click.atMs <= player.ms.value ? '' : 'quiet'}>
-              {(click.atMs / 1000).toFixed(2)} s: {textOf(click)}{' '}
-              <button
-                hidden={isFixed}
-                aria-label={`${texts.remove}: ${textOf(click)}`}
-                title={texts.remove}
-                onClick={({ currentTarget }) => {
-                  focusBeside(currentTarget);
-                  removeClick(click);
-                }}
-              >
-                ✕
-              </button>
+          {inOrder.map(({ atMs, click, text }) => (
+            <li key={click ?? text} class={atMs <= player.ms.value ? '' : 'quiet'}>
+              {(atMs / 1000).toFixed(2)} s: {text}{' '}
+              {click && !isFixed && (
+                <button
+                  aria-label={`${texts.remove}: ${text}`}
+                  title={texts.remove}
+                  onClick={({ currentTarget }) => {
+                    focusBeside(currentTarget);
+                    removeClick(click);
+                  }}
+                >
+                  ✕
+                </button>
+              )}
             </li>
           ))}
         </ol>

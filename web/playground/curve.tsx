@@ -11,7 +11,7 @@ import { runTitle } from './titles.ts';
 const TEXTS = {
   en: {
     news: 'Nodes that know',
-    members: 'Nodes that know of the last crash',
+    members: 'Nodes that know of the last failure',
     seconds: 'Seconds',
     time: 'time (s)',
     nodes: 'nodes',
@@ -20,7 +20,7 @@ const TEXTS = {
   },
   zh: {
     news: '知道的节点数',
-    members: '得知最近一次崩溃的节点数',
+    members: '得知最近一次故障的节点数',
     seconds: '秒',
     time: '时间（秒）',
     nodes: '节点（个）',

@@ -1,14 +1,14 @@
 /** Files of the shown run. Each has the whole run, however much of it was played. */
 import { theoryCurve } from '../../src/lab/playground/theory.ts';
-import { language } from '../shared/language.ts';
 import { chartCanvas, type Line } from '../shared/line-chart.tsx';
-import { drawShape } from '../shared/node-sprites.ts';
+import { drawShape, type NodeLook } from '../shared/node-sprites.ts';
 import { colour } from '../shared/theme.ts';
 import { currentLink } from './address.ts';
 import { curveTimes, expectedAt, knownAt } from './curve-points.ts';
 import { chartOf } from './curve.tsx';
-import { legendOf } from './node-looks.ts';
+import { legendCounts, legendOf } from './node-looks.ts';
 import { finishRuns, player, rival, settings, shownRuns, type ShownRun } from './playground.ts';
+import { wordingOf } from './row-table.tsx';
 import { answer, answerLines, rivalAnswer } from './survey.ts';
 import { choiceOf, runTitle } from './titles.ts';
 
@@ -45,14 +45,25 @@ const CHART = { width: 480, height: 280 };
 /** The nodes at the shown moment and the whole curves, with the answer and the link. */
 export async function downloadPicture(): Promise<void> {
   const parts = [...document.querySelectorAll('.picture')].map(copyOfNodes);
+  const looks = shownLooks();
   if (!(await finishRuns(isAnswered))) return;
   const chart = chartOf(Infinity, player.endMs.value);
   if (chart !== undefined) {
     const canvas = await chartCanvas({ ...chart, height: CHART.height }, CHART.width);
     parts.push({ title: chart.label, canvas, lines: chart.lines });
   }
-  const blob = await new Promise<Blob | null>((resolve) => pictureOf(parts).toBlob(resolve));
+  const blob = await new Promise<Blob | null>((resolve) => pictureOf(parts, looks).toBlob(resolve));
   if (blob !== null) download(blob, 'hearsay.png');
+}
+
+/** Each look that a node has at the shown moment, once. */
+function shownLooks(): readonly NodeLook[] {
+  const looks = shownRuns.value.flatMap((run) => {
+    const frame = run.session.frame.value;
+    const counts = legendCounts(frame);
+    return legendOf(frame.question, wordingOf(run)).filter((_, i) => counts[i]! > 0);
+  });
+  return [...new Map(looks.map((look) => [look.label, look])).values()];
 }
 
 function isAnswered(): boolean {
@@ -70,7 +81,7 @@ function copyOfNodes(picture: Element, index: number): PicturePart {
   return { title: `${runTitle(run)}, ${seconds} s`, canvas, lines: [] };
 }
 
-function pictureOf(parts: readonly PicturePart[]): HTMLCanvasElement {
+function pictureOf(parts: readonly PicturePart[], looks: readonly NodeLook[]): HTMLCanvasElement {
   const scale = Math.ceil(devicePixelRatio);
   const gap = 20 * scale;
   const canvas = document.createElement('canvas');
@@ -99,7 +110,7 @@ function pictureOf(parts: readonly PicturePart[]): HTMLCanvasElement {
     left += part.width + gap;
   }
   left = gap;
-  for (const look of legendOf(settings.value.question, language.value)) {
+  for (const look of looks) {
     const size = 12 * scale;
     context.save();
     context.translate(left, legendY - size);

@@ -1,8 +1,10 @@
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import type { LogEntry } from '../../src/lab/playground/event-log.ts';
+import { ownTermOf } from '../../src/lab/playground/packet-words.ts';
 import { textsOf } from '../shared/language.ts';
-import { shownRuns } from './playground.ts';
+import { shownRuns, type ShownRun } from './playground.ts';
+import { wordingOf } from './row-table.tsx';
 import { runTitle } from './titles.ts';
 
 const TEXTS = {
@@ -12,6 +14,10 @@ const TEXTS = {
     suspect: ({ about, node }: LogEntry) => `${node} suspects ${about}`,
     dead: ({ about, isOwn, node }: LogEntry) =>
       isOwn ? `${node} declares ${about} dead` : `${node} lists ${about} as dead`,
+    'vote-request': ({ node }: LogEntry) => `${node} asks for votes`,
+    vote: ({ about, node }: LogEntry) => `${node} votes for ${about}`,
+    promoted: ({ node }: LogEntry) => `${node} is elected master`,
+    marks: ({ about, node }: LogEntry, term: string) => `${node} marks ${about} as ${term}`,
     from: (name: string) => `, told by ${name}`,
   },
   zh: {
@@ -20,9 +26,19 @@ const TEXTS = {
     suspect: ({ about, node }: LogEntry) => `${node} 怀疑 ${about}`,
     dead: ({ about, isOwn, node }: LogEntry) =>
       isOwn ? `${node} 判定 ${about} 死亡` : `${node} 将 ${about} 记为死亡`,
+    'vote-request': ({ node }: LogEntry) => `${node} 请求投票`,
+    vote: ({ about, node }: LogEntry) => `${node} 投票给 ${about}`,
+    promoted: ({ node }: LogEntry) => `${node} 当选主节点`,
+    marks: ({ about, node }: LogEntry, term: string) => `${node} 将 ${about} 标记为 ${term}`,
     from: (name: string) => `（来自 ${name}）`,
   },
 };
+
+function textOf(entry: LogEntry, run: ShownRun): string {
+  const texts = textsOf(TEXTS);
+  const term = ownTermOf(entry.type, wordingOf(run));
+  return term === undefined ? texts[entry.type](entry) : texts.marks(entry, term);
+}
 
 /** What nodes have learned up to the shown moment, the newest first. */
 export function EventList(): JSX.Element {
@@ -38,9 +54,7 @@ export function EventList(): JSX.Element {
         {newestFirst.map(({ entry, run }, i) => (
           <li key={i}>
             {(entry.atMs / 1000).toFixed(2)} s{runs.length > 1 && `, ${runTitle(run)}`}:{' '}
-            <span class={`is-${entry.type} ${entry.isOwn ? 'own' : ''}`}>
-              {texts[entry.type](entry)}
-            </span>
+            <span class={`is-${entry.type} ${entry.isOwn ? 'own' : ''}`}>{textOf(entry, run)}</span>
             {entry.from !== undefined && <span class="quiet">{texts.from(entry.from)}</span>}
           </li>
         ))}

@@ -1,8 +1,8 @@
 /** How nodes look: what a node does, what it knows, and what the others believe of it. */
 import { NodeState } from '../../src/lab/playground/node-history.ts';
 import { ListedAs } from '../../src/lab/playground/opinions.ts';
+import { ownTermOf, type Wording } from '../../src/lab/playground/packet-words.ts';
 import type { Question } from '../../src/lab/playground/settings.ts';
-import type { Language } from '../shared/language.ts';
 import type { NodeLook } from '../shared/node-sprites.ts';
 import type { Frame } from './worker-messages.ts';
 
@@ -14,9 +14,9 @@ const LABELS = {
     down: 'down',
     cutOff: 'cut off',
     running: 'running',
-    calm: 'running, has noticed no crash',
-    suspects: 'suspects the crash',
-    knows: 'knows of the crash',
+    calm: 'running, has noticed no failure',
+    suspects: 'suspects the failure',
+    knows: 'knows of the failure',
     suspected: 'running, but suspected',
     dead: 'running, but listed as dead',
     suspectedBy: (count: number) => `suspected by ${count}`,
@@ -29,17 +29,36 @@ const LABELS = {
     down: '已停机',
     cutOff: '已隔离',
     running: '运行中',
-    calm: '运行中，未察觉崩溃',
-    suspects: '怀疑有崩溃',
-    knows: '已得知崩溃',
+    calm: '运行中，未察觉故障',
+    suspects: '怀疑有故障',
+    knows: '已得知故障',
     suspected: '仍在运行，却被怀疑',
     dead: '仍在运行，却被判定死亡',
     suspectedBy: (count: number) => `${count} 个节点怀疑它`,
     deadBy: (count: number) => `${count} 个节点判定它死亡`,
   },
-} as const;
+};
 
-type Labels = (typeof LABELS)[Language];
+type Labels = (typeof LABELS)['en'];
+
+/** Adds the system's own names, such as PFAIL, to the labels that they stand for. */
+function labelsOf(wording: Wording): Labels {
+  const labels = LABELS[wording.language];
+  const [suspect, dead] = ['suspect', 'dead'].map((status) => ownTermOf(status, wording));
+  const named = (label: string, term: string | undefined): string => {
+    if (term === undefined) return label;
+    return wording.language === 'zh' ? `${label}（${term}）` : `${label} (${term})`;
+  };
+  return {
+    ...labels,
+    suspects: named(labels.suspects, suspect),
+    suspected: named(labels.suspected, suspect),
+    suspectedBy: (count) => named(labels.suspectedBy(count), suspect),
+    knows: named(labels.knows, dead),
+    dead: named(labels.dead, dead),
+    deadBy: (count) => named(labels.deadBy(count), dead),
+  };
+}
 
 /** In the order of `NodeState`. */
 function newsLooks(labels: Labels): NodeLook[] {
@@ -71,13 +90,13 @@ function memberLooks(labels: Labels): NodeLook[] {
 }
 
 /** Looks of all states that `statesOf` returns. */
-export function looksOf(question: Question, language: Language): readonly NodeLook[] {
-  return (question === 'news' ? newsLooks : memberLooks)(LABELS[language]);
+export function looksOf(question: Question, wording: Wording): readonly NodeLook[] {
+  return (question === 'news' ? newsLooks : memberLooks)(labelsOf(wording));
 }
 
 /** Looks that a legend explains. */
-export function legendOf(question: Question, language: Language): readonly NodeLook[] {
-  return looksOf(question, language).slice(0, Look.Paused + 1);
+export function legendOf(question: Question, wording: Wording): readonly NodeLook[] {
+  return looksOf(question, wording).slice(0, Look.Paused + 1);
 }
 
 /** Counts the nodes to which each label of the legend applies; 0 if none has its look. */
@@ -114,10 +133,10 @@ export function statesOf({ question, values }: Frame): Uint8Array {
 export function describeNode(
   { question, values }: Frame,
   node: number,
-  language: Language,
+  wording: Wording,
   isCutOff = false,
 ): string {
-  const labels = LABELS[language];
+  const labels = labelsOf(wording);
   const [state, suspects, dead, ofCrashed] =
     question === 'news' ? [values[node]!, 0, 0, 0] : valuesOf(values, node);
   const parts = [stateLabel(labels, question, state)];
@@ -126,7 +145,9 @@ export function describeNode(
   if (isCutOff) parts.push(labels.cutOff);
   if (suspects > 0) parts.push(labels.suspectedBy(suspects));
   if (dead > 0) parts.push(labels.deadBy(dead));
-  return language === 'zh' ? `n${node}：${parts.join('，')}` : `n${node}: ${parts.join(', ')}`;
+  return wording.language === 'zh'
+    ? `n${node}：${parts.join('，')}`
+    : `n${node}: ${parts.join(', ')}`;
 }
 
 /** State, how many suspect it and list it as dead, and how it lists the crashed node. */

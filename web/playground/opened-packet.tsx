@@ -2,10 +2,11 @@
 import { batch, effect, signal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
+import { outageAt } from '../../src/lab/playground/clicks.ts';
 import { flightMsMax, type Packet } from '../../src/lab/playground/packet-log.ts';
 import { fieldName, termOf } from '../../src/lab/playground/packet-words.ts';
 import { textsOf } from '../shared/language.ts';
-import { player, shownRuns, type ShownRun } from './playground.ts';
+import { clicks, player, shownRuns, type ShownRun } from './playground.ts';
 import { fieldsOf, RowTable, wordingOf } from './row-table.tsx';
 
 const TEXTS = {
@@ -17,6 +18,9 @@ const TEXTS = {
     arrives: (sent: string, ms: string) => `Sent at ${sent} s, arrives ${ms} ms later.`,
     streamed: (end: string) => `Arrives by TCP at ${end} s.`,
     lost: (sent: string) => `Sent at ${sent} s, and lost on its way.`,
+    down: (sent: string, to: number) => `Sent at ${sent} s, but n${to} is down and never gets it.`,
+    paused: (sent: string, to: number) =>
+      `Sent at ${sent} s, but n${to} is paused when it arrives.`,
     rows: 'It tells',
     requests: 'It asks for',
     empty: 'It carries no update.',
@@ -29,6 +33,8 @@ const TEXTS = {
     arrives: (sent: string, ms: string) => `第 ${sent} 秒发出，${ms} 毫秒后到达。`,
     streamed: (end: string) => `经 TCP 传输，第 ${end} 秒到达。`,
     lost: (sent: string) => `第 ${sent} 秒发出，在途中丢失。`,
+    down: (sent: string, to: number) => `第 ${sent} 秒发出，但 n${to} 已停机，收不到。`,
+    paused: (sent: string, to: number) => `第 ${sent} 秒发出，但到达时 n${to} 正处于暂停中。`,
     rows: '携带的内容',
     requests: '请求的内容',
     empty: '没有携带更新。',
@@ -147,9 +153,11 @@ function PacketCard({ packet, run }: SeenPacket): JSX.Element {
   );
 }
 
-function journeyOf({ endMs, isLost, isStreamed, sentMs }: Packet): string {
+function journeyOf({ endMs, isLost, isStreamed, sentMs, to }: Packet): string {
   const texts = textsOf(TEXTS);
   if (isStreamed) return texts.streamed((endMs / 1000).toFixed(2));
   const sent = (sentMs / 1000).toFixed(2);
-  return isLost ? texts.lost(sent) : texts.arrives(sent, (endMs - sentMs).toFixed(0));
+  if (isLost) return texts.lost(sent);
+  const outage = outageAt(clicks.value, to, endMs);
+  return outage ? texts[outage](sent, to) : texts.arrives(sent, (endMs - sentMs).toFixed(0));
 }

@@ -1,4 +1,4 @@
-/** Drawings over the nodes: names, packets, and the mark of a crash. */
+/** Drawings over the nodes: names, packets, broken links, and the mark of a crash. */
 import { packetLabel } from '../../src/lab/playground/packet-label.ts';
 import type { Packet } from '../../src/lab/playground/packet-log.ts';
 import type { Wording } from '../../src/lab/playground/packet-words.ts';
@@ -18,6 +18,10 @@ export interface Scene {
   /** Number of nodes that show their name: all or none. */
   readonly named: number;
   readonly crash: { readonly node: number; readonly text: string } | undefined;
+  readonly broken: {
+    readonly links: readonly (readonly [number, number])[];
+    readonly text: string;
+  };
   readonly packets: readonly Packet[];
   readonly opened: Packet | undefined;
   readonly wording: Wording;
@@ -77,6 +81,7 @@ export function drawScene(surface: Surface, scene: Scene): readonly PacketTarget
   );
   setFont(context, '12px');
   if (scene.crash !== undefined) drawCrash(surface, places, scene.crash.node, scene.crash.text);
+  for (const link of scene.broken.links) drawBrokenLink(surface, places, link, scene.broken.text);
   if (hint !== undefined) {
     const tag = { text: hint.text, colourName: 'text', isFilled: true };
     drawTag(context, places, tag, inwards(surface, centreOf(hint.node)));
@@ -130,6 +135,22 @@ function drawCrash(surface: Surface, places: LabelPlaces, node: number, text: st
   drawTag(context, places, { text, colourName: 'dead', isFilled: true }, centres);
 }
 
+function drawBrokenLink(
+  surface: Surface,
+  places: LabelPlaces,
+  link: readonly [number, number],
+  text: string,
+): void {
+  const { context } = surface;
+  const [start, end] = wayBetween(surface, ...link);
+  context.strokeStyle = colour('dead');
+  context.lineWidth = 3;
+  drawLine(context, start, end, [7, 5]);
+  const middle = between(start, end, 0.5);
+  const tag = { text: `✕ ${text}`, colourName: 'dead', isFilled: false };
+  drawTag(context, places, tag, [middle, ...inwards(surface, middle)]);
+}
+
 function drawFlight(context: CanvasRenderingContext2D, flight: Flight, isOpened: boolean): void {
   const { at, colourName, end, opacity, start } = flight;
   context.strokeStyle = colour(colourName);
@@ -143,11 +164,9 @@ function drawFlight(context: CanvasRenderingContext2D, flight: Flight, isOpened:
   context.fill();
 }
 
-function flightOf({ centreOf, nodeRadius }: Surface, packet: Packet, scene: Scene): Flight {
+function flightOf(surface: Surface, packet: Packet, scene: Scene): Flight {
   const { endMs, id, isLost, isStreamed, sentMs } = packet;
-  const [from, to] = [centreOf(packet.from), centreOf(packet.to)];
-  const rim = Math.min(0.5, (nodeRadius + 3) / Math.hypot(to[0] - from[0], to[1] - from[1]));
-  const [start, end] = [between(from, to, rim), between(to, from, rim)];
+  const [start, end] = wayBetween(surface, packet.from, packet.to);
   const part = (scene.ms - sentMs) / (endMs - sentMs);
   const { label, tells } = packetLabel(packet, scene.wording);
   const hasStopped = isLost && part > LOST_AT;
@@ -162,6 +181,13 @@ function flightOf({ centreOf, nodeRadius }: Surface, packet: Packet, scene: Scen
     isStreamed && ['hearsay', 'serf'].includes(scene.wording.design) ? `TCP ${label}` : label;
   const colourName = tells === 'news' ? 'accent' : (tells ?? (isOpened ? 'text' : 'quiet'));
   return { ...way, text, colourName, isFilled: colourName !== 'quiet' };
+}
+
+/** From the rim of one node to that of another. */
+function wayBetween({ centreOf, nodeRadius }: Surface, a: number, b: number): [Point, Point] {
+  const [from, to] = [centreOf(a), centreOf(b)];
+  const rim = Math.min(0.5, (nodeRadius + 3) / Math.hypot(to[0] - from[0], to[1] - from[1]));
+  return [between(from, to, rim), between(to, from, rim)];
 }
 
 function between([x, y]: Point, [toX, toY]: Point, part: number): Point {

@@ -1,5 +1,6 @@
 import type { JSX } from 'preact';
 import { useMemo, useRef } from 'preact/hooks';
+import { brokenLinks } from '../../src/lab/playground/lessons/scenes.ts';
 import { NodeState } from '../../src/lab/playground/node-history.ts';
 import { isCloseUp } from '../../src/lab/playground/settings.ts';
 import { language, textsOf } from '../shared/language.ts';
@@ -26,23 +27,25 @@ const TEXTS = {
     nodes: 'Nodes. Arrow keys select one.',
     known: (system: string, seconds: string) => `${system}: all know after ${seconds} s`,
     round: (round: number) => `Round ${round}`,
-    roundAfter: (round: number) => `Round ${round} after the crash`,
-    before: 'Before the crash',
+    roundAfter: (round: number) => `Round ${round} after the failure`,
+    before: 'Before the failure',
     complete: (round: number) => `, all knew in round ${round}`,
     soon: 'is about to fail',
     down: 'is down',
     lost: 'lost',
+    broken: 'broken link',
   },
   zh: {
     nodes: '节点。用方向键选择。',
     known: (system: string, seconds: string) => `${system}：${seconds} 秒后全部知道`,
     round: (round: number) => `第 ${round} 轮`,
-    roundAfter: (round: number) => `崩溃后第 ${round} 轮`,
-    before: '崩溃之前',
+    roundAfter: (round: number) => `故障后第 ${round} 轮`,
+    before: '故障之前',
     complete: (round: number) => `，第 ${round} 轮全部知道`,
     soon: '即将故障',
     down: '已停机',
     lost: '丢失',
+    broken: '链路中断',
   },
 };
 
@@ -115,6 +118,7 @@ function useOverlay(run: ShownRun, nodes: number): Pick<NodeFieldProps, 'overlay
       opened,
       wording: wordingOf(run),
       lost: texts.lost,
+      broken: { links: nodes === 0 ? [] : brokenLinks(run.settings), text: texts.broken },
     };
     return {
       overlay: (surface) => (targets.current = drawScene(surface, scene)),
@@ -130,7 +134,7 @@ function useOverlay(run: ShownRun, nodes: number): Pick<NodeFieldProps, 'overlay
 function Picture({ run }: { readonly run: ShownRun }): JSX.Element {
   const frame = run.session.frame.value;
   const { messages, question } = frame;
-  const looks = useMemo(() => looksOf(question, language.value), [question, language.value]);
+  const looks = useMemo(() => looksOf(question, wordingOf(run)), [run, question, language.value]);
   const states = useMemo(() => statesOf(frame), [frame]);
   const overlay = useOverlay(run, states.length);
   const cutOff = nodesCutOff();
@@ -154,7 +158,7 @@ function Picture({ run }: { readonly run: ShownRun }): JSX.Element {
             closePacket();
             selected.value = node;
           }}
-          describe={(node) => describeNode(frame, node, language.value, cutOff.includes(node))}
+          describe={(node) => describeNode(frame, node, wordingOf(run), cutOff.includes(node))}
         />
       </div>
       {shownRuns.value.length > 1 && <NodeLegend looks={looks} counts={legendCounts(frame)} />}

@@ -9,6 +9,7 @@ import { MemberTables } from './member-table.tsx';
 import { legendCounts, legendOf } from './node-looks.ts';
 import { Pictures } from './picture.tsx';
 import { hasLog, settings, shownRuns } from './playground.ts';
+import { wordingOf } from './row-table.tsx';
 
 /** The nodes, their tables, the curve and the log. `children` stand below the nodes. */
 export function Stage(props: {
@@ -43,8 +44,8 @@ function Legend(): JSX.Element {
   const runs = shownRuns.value;
   const frame = runs[0]!.session.frame.value;
   const looks = useMemo(
-    () => legendOf(frame.question, language.value),
-    [frame.question, language.value],
+    () => legendOf(frame.question, wordingOf(runs[0]!)),
+    [runs, frame.question, language.value],
   );
   return <NodeLegend looks={looks} counts={runs.length === 1 ? legendCounts(frame) : undefined} />;
 }

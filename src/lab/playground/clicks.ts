@@ -59,3 +59,20 @@ export function nodeRanges(nodes: readonly number[]): readonly (readonly [number
   }
   return ranges;
 }
+
+/** Says why a node does not run at a time; undefined if it runs. */
+export function outageAt(
+  clicks: readonly Click[],
+  node: number,
+  atMs: number,
+): 'down' | 'paused' | undefined {
+  let outage: 'down' | 'paused' | undefined;
+  for (const click of clicks.toSorted((a, b) => a.atMs - b.atMs)) {
+    if (click.atMs > atMs || click.type === 'heal' || !click.nodes.includes(node)) continue;
+    if (click.type === 'pause') outage ??= 'paused';
+    if (click.type === 'restart' || (click.type === 'resume' && outage === 'paused'))
+      outage = undefined;
+    if (isCrash(click)) outage = 'down';
+  }
+  return outage;
+}

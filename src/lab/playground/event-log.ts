@@ -1,14 +1,15 @@
 /** Who suspected whom, and who told whom. */
 import type { ObservedRun } from '../../sim/scenario/scenario-design.ts';
+import type { RedisClusterMessage } from '../../systems/redis-cluster/messages.ts';
 import { statusChangeOf, type DesignEvent } from '../membership/status-change.ts';
 import { countUntil } from './time-series.ts';
 
 export interface LogEntry {
   readonly atMs: number;
-  readonly type: 'news' | 'alive' | 'suspect' | 'dead';
+  readonly type: 'news' | 'alive' | 'suspect' | 'dead' | 'vote-request' | 'vote' | 'promoted';
   /** The node that learns something. */
   readonly node: string;
-  /** The member that it is about; empty for the news. */
+  /** The member that it is about; empty if there is none. */
   readonly about: string;
   /** True if the node found out by itself. */
   readonly isOwn: boolean;
@@ -47,8 +48,18 @@ export class EventLog {
     this.#receipt = { atMs: this.#run.elapsedMs, node, sender };
   }
 
+  /** Follows an election of Redis, whose votes are messages without an event. */
+  handleRedisSend({ type }: RedisClusterMessage, node: number, receiver: number): void {
+    const { elapsedMs, hosts } = this.#run;
+    if (type === 'vote') this.#add(node, type, hosts[receiver]!.name, true);
+    const last = this.#entries.at(-1);
+    const isCopy = last?.type === type && last.atMs === elapsedMs;
+    if (type === 'vote-request' && !isCopy) this.#add(node, type, '', true);
+  }
+
   #handleEvent(node: number, event: DesignEvent & { readonly own?: boolean }): void {
     if (event.type === 'informed') return this.#add(node, 'news', '', false);
+    if (event.type === 'promoted') return this.#add(node, 'promoted', '', true);
     const change = statusChangeOf(event);
     if (change === undefined || change.verdict === 'left') return;
     const { name, verdict } = change;

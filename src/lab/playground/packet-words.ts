@@ -92,6 +92,11 @@ export function fieldName(field: Field, { language }: Wording): string {
   return FIELDS[field][language === 'en' ? 0 : 1];
 }
 
+/** The system's own name of a status, if it has one. */
+export function ownTermOf(status: string, { design, language }: Wording): string | undefined {
+  return OWN_TERMS[design]?.[status]?.[language === 'en' ? 0 : 1];
+}
+
 /** Translates a status, a type of message or another fixed word. Other values stay as they are. */
 export function termOf(value: string | number | boolean, { design, language }: Wording): string {
   const text = String(value);

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
 import { PLAYGROUND_DESIGNS } from './designs.ts';
-import { EXAMPLES } from './examples.ts';
 import { parseLink } from './link.ts';
 import { packetLabel } from './packet-label.ts';
 import { packetDesign, type Packet } from './packet-log.ts';
@@ -10,6 +9,14 @@ import { PlaygroundRun } from './run.ts';
 import { scenarioOf } from './scenario.ts';
 
 const END_MS = 40_000;
+const EXAMPLES = {
+  packets: '#v1&preset=textbook&nodes=8&loss=0.2&latency=200',
+  heartbeats: '#v1&question=members&preset=textbook&nodes=5&fanout=1&latency=100&do=crash:4@5000',
+  failure: '#v1&question=members&nodes=8&latency=100&do=power-off:7@5000',
+  refutation: '#v1&question=members&nodes=6&latency=100&do=pause:5@5000,resume:5@8500',
+  redis: '#v1&question=members&preset=redis-cluster&nodes=6&latency=100&do=crash:5@5000',
+  cassandra: '#v1&question=members&preset=cassandra&nodes=5&latency=100',
+};
 
 function recorded(link: string) {
   const { clicks, settings } = parseLink(link);
@@ -48,7 +55,7 @@ test.each(Object.keys(PRESETS))('recording does not change a run of %s', (preset
 });
 
 test('the packets are those that the simulator counts, and a node learns as one arrives', () => {
-  const { events, packets, run, seen } = recorded(`${EXAMPLES.packets.link}&mode=pull`);
+  const { events, packets, run, seen } = recorded(`${EXAMPLES.packets}&mode=pull`);
   expect(seen).toHaveLength(run.counters.packets);
   expect(seen.filter(({ isLost }) => isLost)).toHaveLength(run.counters.packetsLost);
   expect(packets!.quietUntil(0)).toBe(seen[0]!.sentMs);
@@ -66,13 +73,13 @@ test('the packets are those that the simulator counts, and a node learns as one 
 });
 
 test.each([
-  [EXAMPLES.failure.link, /^gossip: n7 suspect$/],
-  [`${EXAMPLES.failure.link}&preset=consul`, /^gossip: n7 dead$/],
-  [EXAMPLES.refutation.link, /: n5 alive$/],
-  [EXAMPLES.redis.link, /^FAIL: n5$/],
-  [EXAMPLES.redis.link, /^PONG: n5 PFAIL$/],
-  [EXAMPLES.cassandra.link, /^ACK2$/],
-  [`${EXAMPLES.heartbeats.link}&mode=pull`, /^pull$/],
+  [EXAMPLES.failure, /^gossip: n7 suspect$/],
+  [`${EXAMPLES.failure}&preset=consul`, /^gossip: n7 dead$/],
+  [EXAMPLES.refutation, /: n5 alive$/],
+  [EXAMPLES.redis, /^FAIL: n5$/],
+  [EXAMPLES.redis, /^PONG: n5 PFAIL$/],
+  [EXAMPLES.cassandra, /^ACK2$/],
+  [`${EXAMPLES.heartbeats}&mode=pull`, /^pull$/],
 ])('%s has a packet %s', (link, label) => {
   expect(recorded(link).seen.map((packet) => packet.label)).toContainEqual(
     expect.stringMatching(label),
@@ -125,7 +132,7 @@ test('packets of hearsay have the keys and locks of its nodes', () => {
 });
 
 test('a member table changes when the log says so', () => {
-  const { events, tables } = recorded(EXAMPLES.failure.link);
+  const { events, tables } = recorded(EXAMPLES.failure);
   const entries = events!.until(END_MS).filter(({ about }) => about === 'n7');
   expect(entries[0]).toMatchObject({ type: 'suspect', isOwn: true });
   expect(entries.filter(({ type }) => type === 'dead')).toHaveLength(7);

@@ -1,8 +1,9 @@
 /** What the page shows of a run beside the states of its nodes. A larger cluster records less. */
 import type { ObservedRun } from '../../sim/scenario/scenario-design.ts';
+import type { RedisClusterMessage } from '../../systems/redis-cluster/messages.ts';
 import { EventLog } from './event-log.ts';
 import { MemberTables } from './member-tables.ts';
-import { PacketLog } from './packet-log.ts';
+import { packetDesign, PacketLog } from './packet-log.ts';
 import { isCloseUp, type PlaygroundSettings } from './settings.ts';
 import { countUntil } from './time-series.ts';
 
@@ -22,8 +23,10 @@ export function record(run: ObservedRun, settings: PlaygroundSettings): Recordin
   const messages = new MessageLog();
   const packets = isClose ? new PacketLog(run, settings) : undefined;
   const tables = isClose && hasMembers ? new MemberTables(run) : undefined;
+  const isRedis = packetDesign(settings) === 'redis-cluster';
   run.observeMessages?.({
-    handleSend(message: object, _bytes, node) {
+    handleSend(message: object, _bytes, node, _peer, receiver) {
+      if (isRedis) events?.handleRedisSend(message as RedisClusterMessage, node, receiver);
       packets?.handleSend(message);
       tables?.handleActivity(node);
     },

@@ -6,6 +6,8 @@ interface StepTexts {
   readonly watch: string;
   /** The thing to change. */
   readonly knob: string;
+  /** Where the answer comes from, if not just from the shown run. */
+  readonly source?: string;
   /** What the value of each node below the picture means. */
   readonly readings?: string;
 }
@@ -13,8 +15,8 @@ interface StepTexts {
 const lessons: Record<LessonName, readonly [question: string, text: string]> = {
   discovery: [
     'How do agents find each other?',
-    'Each agent starts with two random peers and sends its table of heartbeats to a few ' +
-      'that it knows. The receiver keeps the higher heartbeat of each row.',
+    'Each agent starts with the addresses of two random peers, and sends its table of ' +
+      'heartbeats around. The receiver keeps the higher heartbeat of each row.',
   ],
   replicas: [
     'How do replicas agree?',
@@ -56,9 +58,12 @@ const lessons: Record<LessonName, readonly [question: string, text: string]> = {
 const steps: Record<StepName, StepTexts> = {
   tables: {
     title: 'Heartbeat tables',
-    watch: 'Click a node and watch its table fill. Each packet carries the table of its sender.',
+    watch:
+      'At first, a table has only its own agent: a peer gets a row when its heartbeat arrives. ' +
+      'Click a node to see its table.',
     knob: 'Fanout: peers in each round',
-    readings: 'Members that each agent knows',
+    source: 'Measured in other runs than the one you see.',
+    readings: 'Live members in the table of each agent, including itself',
   },
   exchange: {
     title: 'Push and pull',
@@ -66,6 +71,7 @@ const steps: Record<StepName, StepTexts> = {
       'Only n0 has the new version. Click a packet to read it. ' +
       'Push is slow to find the last nodes; pull is slow to start.',
     knob: 'Direction',
+    source: 'Measured in another run: the picture has only 6 replicas and one entry.',
   },
   rumor: {
     title: 'A rumor ends',
@@ -73,6 +79,9 @@ const steps: Record<StepName, StepTexts> = {
       'A node repeats a rumor for three rounds. With anti-entropy, it never stops. ' +
       'Look for the rings that stay empty.',
     knob: 'Fanout: peers in each round',
+    source:
+      'This is the mean of 100 other runs. The picture shows a single run, so its figures ' +
+      'differ.',
   },
   repair: {
     title: 'Repair',
@@ -80,6 +89,7 @@ const steps: Record<StepName, StepTexts> = {
       'n4 is cut off while n0 writes. When it returns at 14 s, the rumor has ended, ' +
       'and a comparison brings the keys.',
     knob: 'Missed keys',
+    source: 'Measured in another run, with two nodes and more entries than in the picture.',
     readings: 'Keys that each node has',
   },
   timeout: {
@@ -107,9 +117,9 @@ const steps: Record<StepName, StepTexts> = {
   merge: {
     title: 'Write and merge',
     watch:
-      'The network splits at 5 s. n5 writes B on one side, ' +
-      'and two seconds later n0 writes C on the other.',
-    knob: 'Seconds apart',
+      'All have A when the network splits at 5 s. At 6 s, n5 writes B on one side. ' +
+      'At 8 s, n0 writes C on the other.',
+    knob: 'Partition in seconds',
     readings: 'Value of the key at each node',
   },
   quorum: {
@@ -118,14 +128,18 @@ const steps: Record<StepName, StepTexts> = {
       'Each node asks for a free lock every two seconds. From 30 s to 60 s, ' +
       'the counts of the smaller side stand still.',
     knob: 'Nodes',
+    source: 'Measured in another run, which also tries writes.',
     readings: 'Locks granted to each node so far',
   },
   failover: {
     title: 'Failover',
     watch:
-      'The master n0 loses power. The masters n1 and n2 agree on FAIL, ' +
+      'The master n0 loses power at 6 s. The masters n1 and n2 agree on FAIL, ' +
       'and then vote for its replica n3.',
     knob: 'Node timeout in seconds',
+    source:
+      'Measured in another run. In the picture, packets are slower and n0 fails at another ' +
+      'moment between two pings, so its times differ.',
     readings: 'Owner of slot 12182 · its epoch (?: the cluster is down)',
   },
   slot: {
@@ -134,6 +148,9 @@ const steps: Record<StepName, StepTexts> = {
       'At 3 s, n0 takes slot 12182 with the highest epoch. ' +
       'Each node that hears the claim drops the old owner.',
     knob: 'Nodes',
+    source:
+      'Measured in another run. In the picture, packets are slower, so that you can follow ' +
+      'them.',
     readings: 'Owner of slot 12182 · its epoch (?: the cluster is down)',
   },
   copies: {
@@ -142,6 +159,9 @@ const steps: Record<StepName, StepTexts> = {
       'A node repeats the news about four times for each digit of the cluster size. ' +
       'Its cost grows like log N.',
     knob: 'Nodes',
+    source:
+      'This is the mean of 100 other runs. The picture shows a single run, so its figures ' +
+      'differ.',
   },
   zones: {
     title: 'Zones',
@@ -157,7 +177,8 @@ const steps: Record<StepName, StepTexts> = {
       'A node doubles its wait after each comparison without differences, ' +
       'up to a limit that grows with the cluster. The textbook multiplies by 1 + ln N.',
     knob: 'Nodes',
-    readings: 'Seconds between the last two comparisons',
+    source: 'The picture shows the first minute of the measured run.',
+    readings: 'Seconds between the last two comparisons (?: fewer than two so far)',
   },
   'push-sum': {
     title: 'Push-sum',
@@ -172,11 +193,52 @@ const steps: Record<StepName, StepTexts> = {
       'n0 offers a service, which breaks at 4 s. Its checks notice that, ' +
       'and all stop using the service, although n0 stays alive.',
     knob: 'Nodes',
-    readings: 'Health of the service, as each node knows it',
+    readings: 'Health of the service, as each node knows it (?: not heard of yet)',
   },
 };
 
+const words = {
+  heartbeat: 'A heartbeat is a counter that an agent keeps raising to show that it is alive.',
+  round: 'A round is the time in which each node gossips once.',
+  replica: 'A replica is a node with a copy of the data.',
+  checksum: 'A checksum is a short number that is the same for the same data.',
+  ping: 'A ping asks a node to answer.',
+  incarnation: 'An incarnation is a version number that a node raises to prove that it is alive.',
+  partition: 'A partition splits the network into sides that cannot reach each other.',
+  quorum: 'A quorum is more than half of the nodes, so only one side can have it.',
+  slot: 'A slot is one of 16,384 groups of keys. A master owns it, and its replica keeps a copy.',
+  epoch: 'An epoch is the version number of a claim.',
+  zone: 'A zone is a group of nodes that are close together, as in one data centre.',
+  comparison: 'In a comparison, two nodes check whether they have the same data.',
+  size: 'N is the number of nodes.',
+  weight:
+    'The weight says how many values a sum stands for. A node starts with its own value and ' +
+    'weight 1.',
+  check: 'A check tests at regular times whether a service works.',
+};
+
+/** The words that each step explains. */
+export const WORDS: Record<StepName, readonly (keyof typeof words)[]> = {
+  tables: ['heartbeat', 'round', 'size'],
+  exchange: ['replica', 'round'],
+  rumor: ['round', 'checksum'],
+  repair: ['checksum', 'comparison'],
+  timeout: ['ping', 'round', 'incarnation'],
+  refutation: ['ping', 'incarnation'],
+  link: ['ping', 'incarnation'],
+  merge: ['partition', 'quorum'],
+  quorum: ['partition', 'quorum'],
+  failover: ['slot', 'epoch'],
+  slot: ['slot', 'epoch'],
+  copies: ['round', 'size'],
+  zones: ['zone'],
+  interval: ['comparison', 'size'],
+  service: ['check'],
+  'push-sum': ['weight', 'round'],
+};
+
 export const en = {
+  words,
   lessons,
   steps,
   values: { 'power-off': 'no power' } as Record<string, string>,
@@ -193,7 +255,10 @@ export const en = {
   failed: 'The measurement failed. Try another seed, or reload the page.',
   repeat: 'Repeat it in a terminal',
   copy: 'Copy',
-  save: 'Save its file',
+  save: 'First save the scenario file',
+  afterSaving: ', then run this in its folder:',
+  shownRun: 'Measured in the run that you see.',
+  seedMeans: 'The same seed gives the same random choices.',
   seed: 'Another seed',
   next: 'Next',
 };

@@ -37,20 +37,23 @@ export function Answer(props: {
   const texts = textsOf({ en, zh });
   const seed = (choice.seed % LESSON_SEED_MAX) + 1;
   return (
-    <section class="finding panel">
-      <div class="row">
-        <h3>{texts.answer}</h3>
-        <a href={lessonLink({ ...choice, seed })}>{texts.seed}</a>
-      </div>
-      <p role="status">{typeof answer === 'string' ? texts[answer] : textsOf(answer)}</p>
-      {children}
+    <>
+      <section class="finding panel">
+        <div class="row">
+          <h3>{texts.answer}</h3>
+          <a href={lessonLink({ ...choice, seed })}>{texts.seed}</a>
+        </div>
+        <p role="status">{typeof answer === 'string' ? texts[answer] : textsOf(answer)}</p>
+        <p class="quiet">{texts.steps[choice.step].source ?? texts.shownRun}</p>
+      </section>
       {typeof answer === 'object' && (
-        <>
+        <section class="finding evidence panel">
+          {children}
           <Bars {...answer} />
           <Command {...answer} />
-        </>
+        </section>
       )}
-    </section>
+    </>
   );
 }
 
@@ -60,16 +63,20 @@ function Command({ command, file }: LessonAnswer): JSX.Element {
     <>
       <div class="row">
         <h3>{texts.repeat}</h3>
-        {file && (
+        <CopyButton text={() => command}>{texts.copy}</CopyButton>
+      </div>
+      {file && (
+        <p>
           <a download={file.name} href={`data:application/json,${encodeURIComponent(file.text)}`}>
             {texts.save}
           </a>
-        )}
-        <CopyButton text={() => command}>{texts.copy}</CopyButton>
-      </div>
+          {texts.afterSaving}
+        </p>
+      )}
       <code>
         {command.split(/( )/).map((word, i) => (word === ' ' ? word : <span key={i}>{word}</span>))}
       </code>
+      <p class="quiet">{texts.seedMeans}</p>
     </>
   );
 }

@@ -9,7 +9,7 @@ import { PlayBar } from '../play-bar.tsx';
 import { shownRuns } from '../playground.ts';
 import { Stage } from '../stage.tsx';
 import { zh } from './chinese.ts';
-import { en } from './english.ts';
+import { en, WORDS } from './english.ts';
 import { Answer, Charts, useAnswer } from './lesson-answer.tsx';
 
 interface Props {
@@ -36,6 +36,7 @@ export function Lesson({ choice }: Props): JSX.Element {
         </a>
         <p>{text}</p>
       </header>
+      <p class="words quiet">{WORDS[choice.step].map((word) => texts.words[word]).join(' ')}</p>
       <Task choice={choice} />
       {hasRun ? (
         <div class="lesson-run">

@@ -1,11 +1,13 @@
 /** The answer of each step in words and as a chart, from the results of its experiment. */
 import { log2 } from '../../../core/index.ts';
+import { sizeFactor } from '../../../membership/members/sync-interval.ts';
 import { PRESETS } from '../../../membership/config.ts';
 import { RUMOR_MODES } from '../../../systems/rumor/config.ts';
 import { mean } from '../../statistics.ts';
 import { count } from '../answer-text.ts';
 import { CALM_MS, EXPERIMENTS, SIZES, type Experiment } from './experiments.ts';
 import type { LessonChoice, StepName } from './lessons.ts';
+import { LAST_WRITE_MS, SPLIT_MS } from './scenes.ts';
 
 export type Words = Readonly<Record<'en' | 'zh', string>>;
 
@@ -66,9 +68,12 @@ const FINDINGS: { [S in StepName]: (results: Results<S>, value: string) => Findi
     const kB = fixed(bytes / 1000);
     return {
       en:
-        `With ${mode}, an entry reaches 100 replicas in ${rounds(mode)} rounds. ` +
-        `A node sends ${kB} kB until all 100 entries agree.`,
-      zh: `用“${MODES[mode]}”，一条数据 ${rounds(mode)} 轮传遍 100 个副本；到 100 条数据全部一致，每个节点发送 ${kB} kB。`,
+        `Each of 100 replicas starts with one new entry. With ${mode}, an entry reaches ` +
+        `them in ${rounds(mode)} rounds on average. ` +
+        `A node sends ${kB} kB until all have all entries.`,
+      zh:
+        `100 个副本起初各有一条新数据。用“${MODES[mode]}”，一条数据平均 ${rounds(mode)} 轮传到各副本；` +
+        `到所有副本都收齐，每个节点发送 ${kB} kB。`,
       unit: ROUNDS,
       bars: RUMOR_MODES.map((each) => [each, MODES[each], rounds(each)]),
     };
@@ -110,8 +115,10 @@ const FINDINGS: { [S in StepName]: (results: Results<S>, value: string) => Findi
             '沉默不算确证，只能等怀疑超时。',
           ];
     return {
-      en: `n5 is suspected after ${first} s, and all list it as dead after ${all} s. ${en}`,
-      zh: `n5 在 ${first} 秒后受到怀疑，${all} 秒后被所有节点记为死亡。${zh}`,
+      en:
+        `n5 is suspected ${first} s after it fails, ` +
+        `and all list it as dead after ${all} s. ${en}`,
+      zh: `n5 在故障 ${first} 秒后受到怀疑，${all} 秒后被所有节点记为死亡。${zh}`,
     };
   },
   refutation([run], value) {
@@ -141,14 +148,14 @@ const FINDINGS: { [S in StepName]: (results: Results<S>, value: string) => Findi
     };
   },
   merge([run], value) {
-    const slowest = seconds(run!.measures['mapKnown100Ms']);
-    const healed = seconds(run!.measures['healedMs']);
+    const healed = seconds(SPLIT_MS) + Number(value);
+    const values = fixed(seconds(LAST_WRITE_MS) + seconds(run!.measures['mapKnown100Ms']), 2);
+    const lists = fixed(healed + seconds(run!.measures['healedMs']), 2);
     return {
       en:
-        `Both sides write, and the later write wins. With ${value} s apart, all agree ` +
-        `${slowest} s after C was written. ` +
-        `The member lists agree ${healed} s after the network heals.`,
-      zh: `两侧都能写入，后写的胜出。分区 ${value} 秒时，写入 C 之后 ${slowest} 秒所有节点一致；成员表在网络恢复 ${healed} 秒后一致。`,
+        `Both sides write, and the later write wins. The network heals at ${healed} s. ` +
+        `All have C at ${values} s, and the member lists agree at ${lists} s.`,
+      zh: `两侧都能写入，后写的胜出。网络在第 ${healed} 秒恢复；第 ${values} 秒所有节点的值都是 C，第 ${lists} 秒成员表一致。`,
     };
   },
   quorum(rows) {
@@ -180,7 +187,7 @@ const FINDINGS: { [S in StepName]: (results: Results<S>, value: string) => Findi
         'In a network with 1 to 20 ms of latency, ' +
         `all know the new master ${known} s after the power failure.`,
       zh: `网络延迟为 1 至 20 毫秒时，断电 ${known} 秒后，所有节点都知道了新的主节点。`,
-      unit: SECONDS,
+      unit: { en: 'seconds after the power failure', zh: '断电后的秒数' },
       bars: [
         ['PFAIL: one suspects', 'PFAIL：疑似下线', seconds(run!.suspectedMs)],
         ['FAIL: most agree', 'FAIL：多数确认', seconds(run!.failedMs)],
@@ -195,14 +202,16 @@ const FINDINGS: { [S in StepName]: (results: Results<S>, value: string) => Findi
       `${seconds(run!.slotKnownMs)} s, because it tells each of them itself.`,
     zh: `延迟为 1 至 20 毫秒时，${value} 个节点在 ${seconds(run!.slotKnownMs)} 秒后都知道了槽的新归属，因为新主人会直接通知每个节点。`,
   }),
-  copies({ lastToldMean, messagesPerNodeMean, nodes }) {
+  copies({ fanout, k, lastToldMean, messagesPerNodeMean, nodes }) {
     const [sent, spare] = [fixed(messagesPerNodeMean), fixed(100 - 100 / messagesPerNodeMean, 0)];
     return {
       en:
-        `Each of ${count(nodes)} nodes sends ${sent} messages, and the last one learns after ` +
+        `Each of ${count(nodes)} nodes sends ${sent} messages: ${fanout} in each round, until it ` +
+        `has sent at least k = ${k}. The last node learns after ` +
         `${fixed(lastToldMean)} rounds. A node needs one copy, so ${spare} % are redundant.`,
       zh:
-        `${count(nodes)} 个节点各发送 ${sent} 条消息，最后一个节点在 ${fixed(lastToldMean)} 轮后得知。每个节点只需要一份，` +
+        `${count(nodes)} 个节点各发送 ${sent} 条消息：每轮 ${fanout} 条，达到或超过 k = ${k} 条就停止。` +
+        `最后一个节点在 ${fixed(lastToldMean)} 轮后得知。每个节点只需要一份，` +
         `所以 ${spare} % 是冗余的。`,
     };
   },
@@ -221,11 +230,15 @@ const FINDINGS: { [S in StepName]: (results: Results<S>, value: string) => Findi
     const { count: compared } = run!.messages['data-compare']!;
     const [minutes, interval] = [CALM_MS / 60_000, fixed((nodes * CALM_MS) / compared / 1000, 0)];
     const formula = `${base} × (1 + ln N)`;
+    const limit = base * sizeFactor(nodes);
     return {
       en:
         `In ${minutes} minutes after a write, ${nodes} nodes compare ${count(compared)} times: ` +
-        `on average, each does so every ${interval} s.`,
-      zh: `写入后的 ${minutes} 分钟里，${nodes} 个节点共比对 ${count(compared)} 次，平均每个节点 ${interval} 秒一次。`,
+        `on average, each does so every ${interval} s. The wait starts short, to repair ` +
+        `quickly, and can grow to about ${limit} s at this size.`,
+      zh:
+        `写入后的 ${minutes} 分钟里，${nodes} 个节点共比对 ${count(compared)} 次，平均每个节点 ${interval} 秒一次。` +
+        `间隔起初很短，以便尽快修复；在这个规模下，上限约为 ${limit} 秒。`,
       unit: SECONDS,
       bars: [
         ['fixed interval', '固定间隔', base],

@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
+import { openingMs } from '../chosen-clicks.ts';
 import { PlaygroundRun } from '../run.ts';
+import { lessonAnswer } from './answers.ts';
 import { EXPERIMENTS } from './experiments.ts';
 import { lessonLink, parseLessonLink } from './lesson-link.ts';
 import { lessonRun } from './lessons.ts';
@@ -9,9 +11,9 @@ const choiceOf = (link: string) => parseLessonLink(`#v1&lesson=${link}`);
 function played(link: string, untilMs: number) {
   const { clicks, settings } = lessonRun(choiceOf(link))!;
   const run = new PlaygroundRun(settings, clicks);
-  const { events } = run.record();
+  const { events, tables } = run.record();
   run.advanceTo(untilMs);
-  return { run, events: events!.until(untilMs) };
+  return { run, tables, events: events!.until(untilMs) };
 }
 
 test.for([
@@ -24,12 +26,39 @@ test.for([
   ['redis&step=slot', 2900, /^(n2 · \d,?){6}$/],
   ['redis&step=slot', 4000, /^(n0 · \d,?){6}$/],
   ['redis', 15_000, /^✕(,n3 · \d){5}$/],
-  ['cost&step=interval', 60_000, /^(\d\d\.\d,?){8}$/],
+  ['cost&step=interval&value=8', 60_000, /^(\d\d\.\d,?){8}$/],
   ['sums&step=service', 3900, /^✓(,✓){5}$/],
   ['sums&step=service', 9000, /^✕(,✕){5}$/],
 ] as const)('the run of %s shows at %i ms what its text says', ([link, atMs, readings]) => {
   expect(played(link, atMs).run.readingsAt(atMs)!.join()).toMatch(readings);
 });
+
+test('the count of an agent is that of its table at each moment', () => {
+  const { run, tables } = played('discovery', 3000);
+  for (let ms = 0; ms < 3000; ms += 5)
+    expect(run.readingsAt(ms)![0]).toBe(String(tables!.at(ms, 0).length));
+});
+
+test.for(['step=slot', 'step=slot&value=12', 'value=15'])('Redis is up when %s opens', (link) => {
+  const { run } = played(`redis&${link}`, 6000);
+  expect(run.readingsAt(openingMs(run.settings, run.clicks))).not.toContain('?');
+});
+
+test('the log of Redis ends with the election', () => {
+  const types = played('redis', 15_000).events.map(({ type }) => type);
+  expect(types.slice(-4)).toEqual(['vote-request', 'vote', 'vote', 'promoted']);
+});
+
+test.for(['value=10', 'value=30&seed=2', 'value=60&seed=3'])(
+  'with %s, all have C when the answer says so',
+  (choice) => {
+    const link = `partition&${choice}`;
+    const atMs = 1000 * Number(/C at (\S+) s/.exec(lessonAnswer(choiceOf(link)).en)![1]);
+    const { run } = played(link, Math.ceil(atMs) + 100);
+    expect(run.readingsAt(atMs - 10)).toContain('B');
+    expect(run.readingsAt(atMs + 10)!.join('')).toBe('CCCCCC');
+  },
+);
 
 test('the short pause is suspected and refuted', () => {
   const { events } = played('failures&step=refutation', 20_000);

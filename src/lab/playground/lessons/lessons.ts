@@ -1,6 +1,7 @@
 /** The lessons. Each has steps, and a step has a run and one thing to change in it. */
 import { parseLink, type LinkedRun } from '../link.ts';
 import type { PlaygroundSettings } from '../settings.ts';
+import { SPLIT_MS } from './scenes.ts';
 
 export const LESSONS = {
   discovery: ['tables'],
@@ -81,7 +82,8 @@ export const STEPS: Readonly<Record<StepName, Step>> = {
   },
   merge: {
     values: ['10', '30', '60'],
-    run: (seconds) => `${MEMBERS}&nodes=6&do=partition:0-2@5000,heal@${5000 + msOf(seconds)}`,
+    run: (seconds) =>
+      `${MEMBERS}&nodes=6&do=partition:0-2@${SPLIT_MS},heal@${SPLIT_MS + msOf(seconds)}`,
     scene: () => ({ name: 'writes' }),
   },
   quorum: {
@@ -111,7 +113,7 @@ export const STEPS: Readonly<Record<StepName, Step>> = {
     scene: (state) => ({ name: 'zones', value: Number(state === 'on') }),
   },
   interval: {
-    values: ['8', '50', '100'],
+    values: ['100', '50', '8'],
     run: (nodes) => `question=members&nodes=${nodes}`,
     scene: () => ({ name: 'interval' }),
     speed: 2,

@@ -19,6 +19,7 @@ export class Readings {
   readonly #run: ObservedRun;
   readonly #scene: SceneName;
   readonly #times: number[] = [];
+  readonly #due = new Set<number>();
   readonly #rows: (readonly string[])[] = [];
   readonly #nodes: readonly { locks: number; comparedMs: number[]; crossings: number }[];
 
@@ -28,8 +29,10 @@ export class Readings {
     this.#nodes = run.hosts.map(() => ({ locks: 0, comparedMs: [], crossings: 0 }));
     run.on(({ index }, event) => {
       if ((event as { type: string }).type === 'lock-granted') this.#nodes[index]!.locks++;
+      // The member tables are read at the same moment, so the two agree.
+      this.#sampleAt(Math.floor(run.elapsedMs) + 1);
     });
-    run.at(1, () => this.#sample());
+    this.#sampleAt(1);
   }
 
   /** The run for another observer of messages, because a run has only one. */
@@ -65,6 +68,15 @@ export class Readings {
     if (from < half !== to < half) node.crossings++;
   };
 
+  #sampleAt(atMs: number): void {
+    if (this.#due.has(atMs)) return;
+    this.#due.add(atMs);
+    this.#run.at(atMs, () => {
+      this.#due.delete(atMs);
+      this.#sample();
+    });
+  }
+
   #sample(): void {
     const { elapsedMs, hosts } = this.#run;
     const row = hosts.slice(0, NODES_MAX).map((host) => (host.isUp ? this.#read(host) : '✕'));
@@ -72,7 +84,7 @@ export class Readings {
       this.#times.push(elapsedMs);
       this.#rows.push(row);
     }
-    this.#run.at(elapsedMs + SAMPLE_MS, () => this.#sample());
+    this.#sampleAt((Math.floor(Math.round(elapsedMs) / SAMPLE_MS) + 1) * SAMPLE_MS);
   }
 
   #read({ index, protocol }: ObservedHost): string {

@@ -12,10 +12,18 @@ type Scene = (settings: PlaygroundSettings, value: number) => Additions;
 /** Its slot is 12,182, so the first master does not begin with it. */
 export const SCENE_KEY = 'foo';
 export const SCENE_SERVICE = 'web';
+export const SLOT_MOVES_MS = 3000;
+export const SPLIT_MS = 5000;
+export const LAST_WRITE_MS = 8000;
 
 export function sceneOf(settings: PlaygroundSettings): Additions {
   const { scene } = settings;
   return scene === undefined ? {} : SCENES[scene.name](settings, scene.value ?? 0);
+}
+
+/** Pairs of nodes that cannot reach each other in the whole run. */
+export function brokenLinks({ scene }: PlaygroundSettings): (readonly [number, number])[] {
+  return scene?.name === 'broken-link' ? [[0, 1]] : [];
 }
 
 const SCENES: Readonly<Record<SceneName, Scene>> = {
@@ -32,16 +40,22 @@ const SCENES: Readonly<Record<SceneName, Scene>> = {
   repair: ({ nodes }, keys) => ({
     faults: [...syncing(nodes), command(2500, 0, 'map-fill', `key=${keys}*8`)],
   }),
-  'broken-link': (_, helpers) => ({
+  'broken-link': (settings, helpers) => ({
     config: { helpers: helpers },
-    faults: [{ atMs: 1, type: 'pair-cut', pairs: [['n0', 'n1']] }],
+    faults: [
+      {
+        atMs: 1,
+        type: 'pair-cut',
+        pairs: brokenLinks(settings).map(([a, b]) => [`n${a}`, `n${b}`]),
+      },
+    ],
   }),
   writes: ({ nodes }) => ({
     faults: [
       ...syncing(nodes),
       command(1000, 0, 'map-set', `${SCENE_KEY}=A`),
       command(6000, nodes - 1, 'map-set', `${SCENE_KEY}=B`),
-      command(8000, 0, 'map-set', `${SCENE_KEY}=C`),
+      command(LAST_WRITE_MS, 0, 'map-set', `${SCENE_KEY}=C`),
     ],
   }),
   locks: ({ nodes }) => ({
@@ -60,7 +74,7 @@ const SCENES: Readonly<Record<SceneName, Scene>> = {
             ? { slots: `${first(i)}-${first(i + 1) - 1}` }
             : { replicaOf: `n${i % masters}` },
       })),
-      faults: [command(3000, 0, 'take-slots', String(keySlot(SCENE_KEY)))],
+      faults: [command(SLOT_MOVES_MS, 0, 'take-slots', String(keySlot(SCENE_KEY)))],
     };
   },
   zones: ({ nodes }, isAware) => ({
