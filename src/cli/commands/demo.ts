@@ -41,7 +41,7 @@ stops them.
 --json prints nodes, loss, falseSuspicions (of running, reachable nodes) and:
   convergedMs  from the first start until all nodes knew each other
   spreadMs     from a write until all nodes had the value
-  cacheLoads   loads of a cached value that all nodes read at once
+  cacheLoads   loads of a cached value that up to five nodes read at once
   unlistedMs   from the failure of a service until no node listed it
   lockPassedMs from the kill until another node held the lock
   suspectedMs  from the kill until the first suspicion

@@ -8,7 +8,7 @@ import type { StepWaiter } from './step-waiter.ts';
 export interface FeatureResult {
   /** From the write until all nodes had the value. */
   spreadMs: number | null;
-  /** Calls of the loader, while all nodes read one key of the cache. */
+  /** Calls of the loader, while several nodes read one key of the cache. */
   cacheLoads: number | null;
   /** From the failure of a server until no node listed it. */
   unlistedMs: number | null;
