@@ -51,11 +51,11 @@ async function spreadValue(stage: FeatureStage, writer: DemoNode): Promise<void>
 async function readCache(stage: FeatureStage): Promise<void> {
   const { cluster, result, steps, texts } = stage;
   await stage.announce(texts.next.read);
-  const readers = cluster.running.filter((node) => cluster.servers.includes(node));
-  cluster.send('read', readers);
-  await steps.until(texts.next.read, () => readers.every(({ facts }) => facts.hasRead));
+  const readers = () => cluster.running.filter((node) => cluster.servers.includes(node));
+  cluster.send('read', readers());
+  await steps.until(texts.next.read, () => readers().every(({ facts }) => facts.hasRead));
   result.cacheLoads = cluster.nodes.filter(({ facts }) => facts.hasLoaded).length;
-  stage.conclude(texts.event.loaded(readers.length, result.cacheLoads));
+  stage.conclude(texts.event.loaded(readers().length, result.cacheLoads));
 }
 
 async function breakService(stage: FeatureStage, node: DemoNode): Promise<void> {
