@@ -11,7 +11,7 @@ export async function* compression({ quick }: BenchOptions): AsyncIterable<Measu
     'JSON: the lockfile, without spaces': Buffer.from(
       JSON.stringify(JSON.parse(readFileSync('package-lock.json', 'utf8'))),
     ),
-    'text: a page of the manual': readFileSync('docs/features/locks.md'),
+    'text: a page of the manual': readFileSync('docs/reference/locks.md'),
     'random bytes': randomBytes(100_000),
   };
   const rounds = quick ? 1 : 5;

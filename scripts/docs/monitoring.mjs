@@ -1,4 +1,4 @@
-// The table of metrics in docs/operate/monitoring.md.
+// The table of metrics in docs/reference/monitoring.md.
 import { compiled } from './files.mjs';
 import { table } from './table.mjs';
 

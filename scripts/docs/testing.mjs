@@ -4,7 +4,7 @@ import { declarations, parse } from './syntax.mjs';
 import { table, terminal } from './table.mjs';
 
 export function exploredLeader() {
-  return terminal(runPage('docs/lab/testing.md', 'leader.mjs'));
+  return terminal(runPage('docs/reference/testing.md', 'leader.mjs'));
 }
 
 export function io() {

@@ -18,7 +18,7 @@ export async function buildNestProject(version: number): Promise<string> {
   await unpackHearsay(folder);
   cpSync('examples/nest', folder, { recursive: true });
   cpSync('test/recipes/nest/module.spec.ts', join(folder, 'module.spec.ts'));
-  const samples = readFileSync('docs/features/nestjs.md', 'utf8').match(
+  const samples = readFileSync('docs/reference/nestjs.md', 'utf8').match(
     /(?<=```ts\n).*?(?=```)/gs,
   )!;
   for (const [i, text] of samples.entries()) writeFileSync(join(folder, `sample-${i}.ts`), text);

@@ -14,7 +14,7 @@ beforeAll(async () => {
   ensureBuilt();
   await installProject('test/recipes/subscriptions', folder);
   addHearsay(folder);
-  const page = readFileSync('docs/features/topics.md', 'utf8');
+  const page = readFileSync('docs/reference/topics.md', 'utf8');
   for (const name of RECIPES) {
     const [, code] = page.split(`### ${name}\n`)[1]!.split(/```\w*\n/);
     writeFileSync(join(folder, `${name}.ts`), code!);
