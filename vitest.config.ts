@@ -6,7 +6,7 @@ import { QuietReporter } from './test/support/quiet-reporter.ts';
 /** Start of the paths of tests that open sockets or start processes. */
 const LIVE = [
   'src/{live,adapters,agent,cli,lab/cli,systems/observe,systems/*/live}/**/*',
-  'test/{live,*/live,adapters,agent,package,released,support,web}/**/*',
+  'test/{live,*/live,adapters,agent,manual,package,released,support,web}/**/*',
   'test/{examples,new-feature}',
 ];
 const live = LIVE.map((start) => `${start}.test.ts`);
