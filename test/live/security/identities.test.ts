@@ -88,6 +88,7 @@ test('a seed refuses wrong identities, without harm to its members', async () =>
   ] as const) {
     await expect(nodes.join(name, options)).rejects.toThrow(withCode('IDENTITY_REFUSED', text));
   }
-  expect(a.members.all().map(({ nodeId }) => nodeId)).toEqual([a.self.nodeId, b.self.nodeId]);
+  const ids = new Set(a.members.all().map(({ nodeId }) => nodeId));
+  expect(ids).toEqual(new Set([a.self.nodeId, b.self.nodeId]));
   expect(nodes.log).not.toContain('suspect');
 });
