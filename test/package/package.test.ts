@@ -22,7 +22,7 @@ test('the program of the README runs in another project and leaves on SIGTERM', 
   const app = spawn(process.execPath, ['app.mjs'], { cwd: project.folder, env });
   const ended = once(app, 'exit');
   for await (const line of createInterface(app.stdout)) {
-    if (line.endsWith(` runs ${process.version}`)) app.kill('SIGTERM');
+    if (line === `tick from ${app.pid}`) app.kill('SIGTERM');
   }
   expect(await ended).toEqual([0, null]);
 });

@@ -100,8 +100,8 @@ describe.for([
     await start(context, 'datagrams.mjs').line(/^received 16$/);
   });
 
-  test.concurrent('two processes of the README see each other, and a crash', async (context) => {
-    project.writeReadmeProgram();
+  test.concurrent('two processes see each other, and a crash', async (context) => {
+    project.write('app.mjs', readFileSync(join(root, 'test/package/many-features.mjs'), 'utf8'));
     const a = start(context, 'app.mjs');
     const [[, name]] = await Promise.all([a.line(/^(\S+) runs v/), a.line(/^importing$/)]);
     const from = a.lines.length;

@@ -1,0 +1,58 @@
+import { join } from 'node:path';
+import { expect } from 'vitest';
+import { root } from '../support/ensure-built.ts';
+import { describePage, sampleWith } from './samples.ts';
+
+/** The programs must run as printed, also in a container. */
+const env = { HEARSAY_ONE_MACHINE: undefined };
+
+describePage('README.md', {
+  '// app.mjs': async (sample) => {
+    const a = sample.start({ env });
+    await a.line(/^tick/);
+    const b = sample.start({ env });
+    await b.line(/^tick/, 1);
+    expect(new Set([...a.lines, ...b.lines])).toEqual(new Set([`tick from ${a.child.pid}`]));
+    await a.kill('SIGINT');
+    expect(await a.ended()).toBe(0);
+    await b.line(new RegExp(`^tick from ${b.child.pid}$`));
+  },
+});
+
+const before = sampleWith('docs/getting-started.md', '// first-app.mjs');
+
+describePage('docs/getting-started.md', {
+  '// first-app.mjs': async (sample) => {
+    const a = sample.start({ env });
+    const [, first] = await a.line(/^importing with token (\d+)$/);
+    const b = sample.start({ env });
+    const [, name] = await b.line(/^this is (\S+) in a cluster of 2$/);
+    await a.kill('SIGINT');
+    expect(a.lines.at(-1)).toBe('the import stops');
+    const [, second] = await b.line(/^importing with token (\d+)$/);
+    expect(Number(second)).toBeGreaterThan(Number(first));
+    const code = `import ${JSON.stringify(join(root, 'dist/cli/main.js'))};`;
+    for (const command of ['members', 'locks']) {
+      await sample.start({ env, code, args: [command, '--json'] }).line(new RegExp(name!));
+    }
+  },
+  'member-failed': async (sample) => {
+    const a = sample.start({ env, before });
+    await a.line(/^importing/);
+    const [b, c] = [sample.start({ env, before }), sample.start({ env, before })];
+    for (const app of [b, c]) await app.line(/^this is/);
+    await a.line(new RegExp(`-${c.child.pid}-\\w+ joined$`));
+    await c.kill('SIGINT');
+    await a.line(/ left$/);
+    await a.kill();
+    await b.line(new RegExp(`-${a.child.pid}-\\w+ failed$`));
+    await b.line(/^importing/);
+  },
+  getOrLoad: async (sample) => {
+    const a = sample.start({ env, before });
+    await a.line(/^tea costs 3$/);
+    const b = sample.start({ env, before });
+    await b.line(/^tea costs 3$/);
+    expect([a, b].map(({ lines }) => lines.includes('asking the database'))).toEqual([true, false]);
+  },
+});
