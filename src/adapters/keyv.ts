@@ -12,10 +12,11 @@ import { isGuest } from '../membership/members/guest.ts';
 import { checkCluster } from './check-cluster.ts';
 import { KeyvNamespaces } from './keyv-namespaces.ts';
 
+/** Options of {@link createKeyvStore}. */
 export interface KeyvStoreOptions {
   /** Name of the cache. Default: `keyv`. */
   readonly name?: string | undefined;
-  /** Memory for the entries in this process. Default: 64 MiB. */
+  /** Memory for the entries in this process, in bytes. Default: 64 MiB. */
   readonly bytesMax?: number | undefined;
 }
 
@@ -34,6 +35,7 @@ export function createKeyvStore(cluster: Cluster, options: KeyvStoreOptions = {}
   return new KeyvStore(cluster, cluster.cache(name, { bytesMax }));
 }
 
+/** Store for Keyv and cache-manager, from {@link createKeyvStore}. Keyv calls its methods. */
 export class KeyvStore {
   /** Keyv 5 requires this field. */
   readonly opts: Record<string, unknown> = {};
@@ -47,6 +49,7 @@ export class KeyvStore {
   /** Number of Keyv objects that have this store. */
   #users = 0;
 
+  /** @internal */
   constructor(cluster: Cluster, cache: Cache) {
     this.#cluster = cluster;
     this.#cache = cache;
@@ -68,16 +71,22 @@ export class KeyvStore {
     this.#namespace = namespace;
   }
 
+  /** Resolves to the value of a key from this or another process, or to undefined. */
   async get<Value>(key: string): Promise<Value | undefined> {
     // Only a caller that takes this store for a Keyv gives options.
     if (arguments.length > 1) this.#warn('bare', 'give cache-manager `new Keyv({ store })`');
     return this.#cache.get(this.#keyOf(key)) as Promise<Value | undefined>;
   }
 
+  /** Resolves to true if the key has a value. */
   async has(key: string): Promise<boolean> {
     return (await this.get(key)) !== undefined;
   }
 
+  /**
+   * Replaces the value of a key for all processes. It expires after `ttlMs`, and after a day at the
+   * latest. Rejects with VALUE_UNUSABLE or VALUE_TOO_LARGE.
+   */
   async set(key: string, value: unknown, ttlMs?: number): Promise<boolean> {
     const options = { ttlMs: ttlMs ? Math.max(1, ttlMs) : Infinity, tags: [this.#prefix] };
     if (ttlMs !== undefined && ttlMs > TTL_MS_MAX)
@@ -92,26 +101,31 @@ export class KeyvStore {
     return true;
   }
 
+  /** Deletes a key in all processes. Resolves to true if it had a value. */
   async delete(key: string): Promise<boolean> {
     const result = await this.#cache.delete(this.#keyOf(key));
     await this.#compareNamespace(result);
     return result.found;
   }
 
+  /** Deletes the entries of this namespace in all processes. */
   async clear(): Promise<void> {
     await this.#compareNamespace(await this.#cache.deleteByTag(this.#prefix));
   }
 
   // Keyv 6 gives its namespace only to a store that has the next three methods.
 
+  /** Calls `has` for each key. */
   async hasMany(keys: readonly string[]): Promise<boolean[]> {
     return Promise.all(keys.map((key) => this.has(key)));
   }
 
+  /** Calls `set` for each entry. `ttl` is in ms. */
   async setMany(entries: readonly { key: string; value: unknown; ttl?: number }[]): Promise<void> {
     await Promise.all(entries.map(({ key, value, ttl }) => this.set(key, value, ttl)));
   }
 
+  /** Calls `delete` for each key. Resolves to true if any of them had a value. */
   async deleteMany(keys: readonly string[]): Promise<boolean> {
     return (await Promise.all(keys.map((key) => this.delete(key)))).includes(true);
   }

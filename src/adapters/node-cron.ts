@@ -9,8 +9,12 @@ import { checkCluster } from './check-cluster.ts';
 import { prepareJobs } from './prepare-jobs.ts';
 
 /**
- * Returns a coordinator for `setRunCoordinator`. It uses `cluster.runOnce`. Without a majority the
- * task is skipped with the reason `coordinator-error`.
+ * Returns a coordinator for `setRunCoordinator` of node-cron, so that at most one process runs each
+ * scheduled task. **Each task needs a `name` and `distributed: true`**, or it runs in every
+ * process.
+ *
+ * It uses `cluster.runOnce`. If the cluster cannot choose a process in time, the task is skipped
+ * with the reason `coordinator-error`.
  *
  * @throws HearsayError BAD_OPTION, or LOCKS_UNAVAILABLE without `voters`
  */

@@ -63,12 +63,13 @@ import { checkRole } from '../membership/identity/rights.ts';
 import type { SubscribeOptions } from '../membership/api/subscription.ts';
 
 /**
- * Node in a cluster. Gives access to members, events, shared state and queries.
+ * The connection of this process to the others, as `joinCluster` returns it. "This node" means the
+ * local end of it, and a member is any process that the cluster lists.
  *
- * After `leave()` or an eviction the last known data stays readable. `join()` then starts a new
- * instance of the node.
+ * After `leave()` or an eviction the last known data stays readable, and `join()` starts again.
  */
 export class Cluster implements AsyncDisposable {
+  /** Name of this node, unique in the cluster. */
   readonly name: string;
   /** Members that this node knows, itself included. */
   readonly members: Members;
@@ -76,7 +77,7 @@ export class Cluster implements AsyncDisposable {
   readonly state: OwnState;
   /** Map that all members can read and write. */
   readonly map: SharedMap;
-  /** Index over the state of all live members. */
+  /** Looks up a key in the `state` of all live members, for example to see who is online. */
   readonly everywhere: Everywhere;
   /** Services that members offer, with their health. */
   readonly services: Services;
@@ -97,7 +98,7 @@ export class Cluster implements AsyncDisposable {
   readonly #topicListeners: TopicListeners;
   readonly #publishQueue: PublishQueue;
 
-  /** Does not open sockets yet; `join()` does. */
+  /** @internal Does not open sockets yet; `join()` does. */
   constructor(platform: Platform, options: ClusterOptions) {
     checkTags(options.tags);
     const node = new Instances(platform, options);
@@ -156,15 +157,12 @@ export class Cluster implements AsyncDisposable {
     return this.#node.last?.protocol.grant;
   }
 
-  /**
-   * Zones by name, each with its number of live `members` and the names of its `relays`. Undefined
-   * without the option `zones`.
-   */
+  /** Zones with their live members, sorted by name. Undefined without `tuning.zones`. */
   get zones(): readonly ZoneSummary[] | undefined {
     return this.#node.last?.zones;
   }
 
-  /** Returns the state of a member. It is empty if the member is unknown. */
+  /** Returns the state of a member, read-only. It is empty if the member is unknown. */
   stateOf(member: string | Pick<Member, 'name'>): MemberState {
     return new MemberState(this.#state, typeof member === 'string' ? member : member.name);
   }
@@ -174,7 +172,10 @@ export class Cluster implements AsyncDisposable {
     return this.#node.phase;
   }
 
-  /** True if this node is running and can work: no trouble makes it give up its keys. */
+  /**
+   * True if this node can take work, for a readiness probe. False unless it is `running`, and while
+   * its certificate or identity is not valid or its process has too many open files.
+   */
   get isReady(): boolean {
     return this.phase === 'running' && !this.#node.troubles.isDisabled;
   }
@@ -185,8 +186,7 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Lifeguard's local health score, from 0 (healthy) to 8. It rises if this node is slow or cannot
-   * reach others.
+   * Health score of this node, from 0 (healthy) to 8. It rises if the node is slow or cut off.
    *
    * @throws HearsayError NOT_RUNNING before the first join
    */
@@ -280,9 +280,9 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Joins the cluster again after `leave()`. Resolves when this node has the member list and,
-   * unless the timeout ends first, the state and the map. If the node is running, contacts the
-   * given seeds and resolves when it knows a member there.
+   * Joins the cluster again after `leave()`, with the same listeners, handlers, tags and own state.
+   * Resolves when this node has the member list and, unless the timeout ends first, the state and
+   * the map. A running node contacts the given seeds, and resolves when it knows a member there.
    *
    * @throws HearsayError JOIN_TIMEOUT, NAME_TAKEN, STREAM_BLOCKED, WRONG_CLUSTER, WRONG_KEY,
    * IDENTITY_REFUSED, REFEREE_FAILED, ABORTED, PORT_IN_USE or ADDRESS_UNAVAILABLE
@@ -311,11 +311,13 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Leaves the cluster. First it aborts the functions of locks, and awaits them and those of jobs
-   * without `voters`. Then another member gets what only this node has published and written. Each
-   * step takes at most `leaveTimeoutMs`. Then the others are informed, for at most 2 s, and the
-   * sockets are closed. Resolves like `closed`; `undelivered` names what no other member keeps.
-   * Cancels a join that is in progress. Never rejects.
+   * Leaves the cluster, for a graceful shutdown, or cancels a join. It does not end the process.
+   *
+   * First it aborts the signals of locks, and waits for their functions and for jobs without
+   * `voters`. Then it hands over events and writes that only this node has. Each step takes at most
+   * `leaveTimeoutMs`. Then it informs the others, for at most 2 s, and closes its sockets.
+   *
+   * Never rejects. In the result, `undelivered` names what no other member has received.
    */
   leave(): Promise<void & Closed> {
     const closed = this.#locks.leave(this.#options.leaveTimeoutMs ?? LEAVE_TIMEOUT_MS, () => {
@@ -326,6 +328,7 @@ export class Cluster implements AsyncDisposable {
     return this.#node.wrapPromise(closed) as Promise<void & Closed>;
   }
 
+  /** Calls `leave()` at the end of a block with `await using`. */
   async [Symbol.asyncDispose](): Promise<void> {
     await this.leave();
   }
@@ -420,7 +423,7 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Adds the handler for messages with this name. Returns a function that removes it.
+   * Adds the handler for `send` and `notify` with this name. Returns a function that removes it.
    *
    * @throws UsageError HANDLER_TAKEN, BAD_OPTION or NOT_PERMITTED
    */
@@ -435,11 +438,11 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Calls and awaits `run` if this call is chosen, by the leader of the locks or by a majority of
-   * `voters`. At most one call with this key runs. Without a decision none does.
+   * Runs a scheduled job in at most one process. All processes call it with the same `key` and
+   * `due`, and the cluster chooses one. A job that is skipped or interrupted is not repeated.
    *
-   * Rejects with the error of `run`, VOTERS_DIFFER, JOB_TOO_OLD, QUEUE_FULL, BAD_OPTION,
-   * LOCKS_UNAVAILABLE, NOT_PERMITTED or NOT_RUNNING.
+   * Rejects with the error of `run`, which then counts as run, or with VOTERS_DIFFER, JOB_TOO_OLD,
+   * QUEUE_FULL, BAD_OPTION, LOCKS_UNAVAILABLE, NOT_PERMITTED or NOT_RUNNING.
    *
    * @param key names one run of a job, such as `report/2026-03-01`; 1 to 256 bytes
    */
@@ -452,8 +455,8 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Waits in order for a lock, calls `run` with its lease, and releases the lock when `run` has
-   * finished. Resolves to its result; with `ifAvailable`, to undefined if the lock is taken.
+   * Takes a distributed lock, calls `run`, and releases the lock when `run` has finished. Resolves
+   * to the result of `run`. Callers wait in line, without a time limit. Locks are not reentrant.
    *
    * Rejects with the error of `run`, LOCKS_UNAVAILABLE, LOCK_TIMEOUT, LOCK_NESTED, LOCK_LOST,
    * TOO_MANY_LOCKS, ABORTED, QUEUE_FULL, BAD_OPTION, NOT_PERMITTED or NOT_RUNNING.
@@ -461,19 +464,22 @@ export class Cluster implements AsyncDisposable {
    * @param name text of 1 to 128 bytes, or a list of up to 256 names that are granted together
    */
   lock<T>(name: string | readonly string[], run: (lease: Lease) => T): Promise<Awaited<T>>;
-  /** The same with `leaseMs`, `timeoutMs` or `signal`. */
+  /** Calls `run` under a distributed lock, with the options `leaseMs`, `timeoutMs` or `signal`. */
   lock<T>(
     name: string | readonly string[],
     options: LockOptions & { readonly ifAvailable?: false | undefined },
     run: (lease: Lease) => T,
   ): Promise<Awaited<T>>;
-  /** The same with `ifAvailable`. */
+  /**
+   * Calls `run` under a distributed lock. With `ifAvailable`, resolves to undefined if the lock is
+   * taken.
+   */
   lock<T>(
     name: string | readonly string[],
     options: LockOptions,
     run: (lease: Lease) => T,
   ): Promise<Awaited<T> | undefined>;
-  /** The same. `Parameters<Cluster['lock']>` gives this form, in which `name` is one text. */
+  /** Calls `run` under one distributed lock. `Parameters<Cluster['lock']>` gives this form. */
   lock<T>(
     name: string,
     options: LockOptions,
@@ -487,9 +493,9 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Runs `run` on one member at a time, under the lock of this name. If it ends or throws, it runs
-   * again here or elsewhere, until `stop()` or `leave()`. For work that goes on by itself, give
-   * `{ start, stop }` instead of a function.
+   * Runs `run` in one process at a time (leader election), under the lock of this name. It should
+   * work until its `signal` is aborted. If it ends or throws, it runs again here or elsewhere,
+   * until `stop()` or `leave()`. For a timer or a consumer, give `{ start, stop }` instead.
    *
    * @throws HearsayError LOCKS_UNAVAILABLE, HANDLER_TAKEN, BAD_OPTION, NOT_PERMITTED,
    * TOO_MANY_LOCKS or NOT_RUNNING
@@ -499,21 +505,21 @@ export class Cluster implements AsyncDisposable {
     run: ((lease: Lease) => unknown) | SingletonSteps<T>,
   ): Singleton & NoInfer<Use>;
   // Mocks and `Parameters` take their types from the last form, so that stays as it was released.
-  /** The same with only a function. */
+  /** Runs a function in one process at a time. It should work until its `signal` is aborted. */
   singleton(name: string, run: (lease: Lease) => unknown): Singleton;
   singleton(name: string, run: SingletonWork, extra?: unknown): Singleton {
     return this.#locks.singleton(name, run, extra);
   }
 
   /**
-   * Asks the leader for all locks that are held, with their holders and waiters. Rejects with
-   * LOCKS_UNAVAILABLE, NOT_RUNNING, or LOCK_TIMEOUT if there is no leader for 3 s.
+   * Lists all locks that are held in the cluster, with their holders and waiters. Rejects with
+   * LOCKS_UNAVAILABLE, NOT_RUNNING, or LOCK_TIMEOUT if there is no lock leader for 3 s.
    */
   locks(): Promise<LockInfo[]> {
     return this.#node.wrapPromise(this.#lockNode.report());
   }
 
-  /** Says whether locks can be granted, and if not, why. Sends nothing. */
+  /** Says whether locks can be granted, and if not, why. Needs no network request. */
   get lockStatus(): LockStatus {
     return this.#lockNode.status();
   }
@@ -528,7 +534,7 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Returns a ring, which assigns each key to one live member, a sound one if there is any.
+   * Returns a ring, which assigns each key to one live member (sharding by consistent hashing).
    *
    * @throws UsageError BAD_OPTION
    */
@@ -541,7 +547,7 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Returns a topic, to publish events and to listen to them.
+   * Returns a topic for pub/sub: any member publishes events, and the listeners of all get them.
    *
    * @param name text of 1 to 128 bytes
    * @throws UsageError BAD_TOPIC

@@ -219,9 +219,9 @@ interface InstanceSnapshot {
 
 /** Counters of this node since it joined. */
 export interface ClusterCounters {
-  /** Lifeguard's local health score: 0 is good, 8 the worst. */
+  /** Health score of this node, from 0 (healthy) to 8. */
   readonly health: number;
-  /** Probes, suspicions, failures and push-pulls. */
+  /** Probes, suspicions, failures and exchanges of member lists. */
   readonly protocol: ProtocolCounters;
   /** Items and bytes in queues and tables, with their limits. */
   readonly resources: readonly ResourceUsage[];

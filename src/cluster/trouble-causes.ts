@@ -11,10 +11,22 @@ export const TROUBLES = {
   'tcp-out': 'it cannot open TCP connections to other members: open their port for TCP',
 } as const;
 
+/**
+ * Kind of a problem in `cluster.troubles`:
+ *
+ * - `tls`, `identity`: the certificate or the identity is not valid now.
+ * - `descriptors`: the process has too many open files.
+ * - `suspected`: other members often get no reply from this node.
+ * - `disk`: the data directory cannot be written.
+ * - `clock`: the clock is ahead, so members reject writes to the map.
+ * - `refused`: another node refuses the identity.
+ * - `tcp-in`, `tcp-out`: incoming or outgoing TCP connections fail.
+ */
 export type TroubleCause = keyof typeof TROUBLES;
 
 /** A reason why a running node cannot do all of its work. */
 export interface Trouble {
+  /** Kind of the problem, for programs. */
   readonly cause: TroubleCause;
   /** What is wrong, for people. */
   readonly why: string;

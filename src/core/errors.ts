@@ -1,9 +1,7 @@
 import { withoutSecrets } from './without-secrets.ts';
 
 /**
- * Descriptions of all error codes that a user can meet.
- *
- * The documentation lists this table. A code never changes its name, because programs compare it.
+ * All error codes with their descriptions. Codes are never renamed, so programs can compare them.
  */
 export const ERROR_CODES = {
   BAD_OPTION: 'An option is missing, misspelled or out of range.',
@@ -87,11 +85,14 @@ export const ERROR_CODES = {
   JOB_TOO_OLD: 'The job was due more than 24 hours ago, so its voters have forgotten it.',
 } as const;
 
+/** The `code` of a {@link HearsayError}. Codes are never renamed. */
 export type ErrorCode = keyof typeof ERROR_CODES;
 
-/** Failure with a stable code. Its cause lies outside of this library. */
+/** Base class of the errors of hearsay. Compare its `code`, because the message may change. */
 export class HearsayError extends Error {
+  /** Name of the error's class. */
   override readonly name: string = 'HearsayError';
+  /** Says what has failed, such as `LOCK_TIMEOUT`. {@link ERROR_CODES} describes each code. */
   readonly code: ErrorCode;
 
   constructor(code: ErrorCode, message: string, options?: { readonly cause?: unknown }) {
@@ -102,6 +103,7 @@ export class HearsayError extends Error {
 
 /** Wrong use by the calling code or the configuration. The message says what to do. */
 export class UsageError extends HearsayError {
+  /** Name of the error's class. */
   override readonly name: string = 'UsageError';
 }
 

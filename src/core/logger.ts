@@ -1,8 +1,12 @@
 /** Receives log lines. */
 export interface TextLogger {
+  /** Logs a detail for debugging. */
   debug(text: string): void;
+  /** Logs a normal change. */
   info(text: string): void;
+  /** Logs a problem that may need attention. */
   warn(text: string): void;
+  /** Logs a failure. */
   error(text: string): void;
 }
 

@@ -13,6 +13,7 @@ import {
 import { inlineTags, LARGE_TAGS_BYTES_MAX, tagsBytes } from './wire/tags.ts';
 import type { Identity } from './identity/trust.ts';
 
+/** Set of timers: `lan` for one data centre, `wan` for several, `local` for one machine. */
 export type Preset = 'lan' | 'wan' | 'local';
 
 /** One option of the protocol. Presets that are left out have the value of `lan`. */

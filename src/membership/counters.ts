@@ -2,7 +2,7 @@ import type { ProbeFailure } from './members/accusation.ts';
 import type { DurationCounts } from '../core/index.ts';
 import type { MembershipEvent } from './events.ts';
 
-/** Counters of the membership protocol since the start of this instance. */
+/** Counters of the membership protocol since this node joined. */
 export interface ProtocolCounters {
   /** Probes by this node, one member each period. */
   readonly probes: {
@@ -18,6 +18,7 @@ export interface ProtocolCounters {
   };
   /** Indirect pings for other members. */
   readonly relays: RequestCounts;
+  /** Suspicions that a member has failed. */
   readonly suspicions: {
     /** Started by failed probes of this node. */
     readonly raised: number;
@@ -27,6 +28,7 @@ export interface ProtocolCounters {
     readonly confirmed: number;
     readonly refuted: number;
   };
+  /** Members that were declared dead. */
   readonly deaths: {
     /** Declared by the suspicion timeout of this node. */
     readonly declared: number;
@@ -39,6 +41,7 @@ export interface ProtocolCounters {
   readonly held: { readonly paused: number; readonly deaf: number };
   /** Suspicions of this node that it refuted. */
   readonly refutations: number;
+  /** Comparisons of the member list with another member (push-pull). */
   readonly exchanges: {
     /** Requests sent. */
     readonly asked: number;
@@ -47,8 +50,9 @@ export interface ProtocolCounters {
     /** Requests received with another checksum. */
     readonly differing: number;
   };
+  /** Changes of members that were spread by gossip. */
   readonly updates: UpdateCounters;
-  /** Undefined before the first event. */
+  /** Events of all topics. Undefined before the first event. */
   readonly events: EventCounters | undefined;
 }
 

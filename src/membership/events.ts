@@ -7,46 +7,58 @@ import type { IdentityFault } from './identity/identity-faults.ts';
 
 /** Snapshot of a member for the application. */
 export interface Member {
+  /** Name, unique in the cluster. */
   readonly name: string;
+  /** IP address and port at which the other members reach it. */
   readonly address: Address;
+  /** Random ID, which changes at each start of the member. */
   readonly nodeId: NodeId;
   readonly peer: Peer;
+  /** `alive` or `suspect` for a live member; otherwise `dead`, `left` or `evicted`. */
   readonly status: Status;
-  /** `unsound` if the member runs, but others often fail to reach it. Agents of 0.1.0 omit it. */
+  /**
+   * `unsound` if the member runs, but others often fail to reach it or it cannot work. Otherwise
+   * `sound`. It is always set, except by agents of release 0.1.
+   */
   readonly quality?: Quality;
-  /** Only if the member is unsound because it cannot work: the cause. */
+  /** Why the member cannot work, if that is what makes it `unsound`. */
   readonly trouble?: DisablingTrouble;
+  /** Labels that the member has set with the option `tags` or with `setTags`. */
   readonly tags: Tags;
-  /** `yes` if others can open TCP connections to it. */
+  /**
+   * Whether others can open TCP connections to it: `yes`, `no`, or `unknown` before the first try.
+   */
   readonly streams: Streams;
   /**
-   * Generation of this instance: its start in ms since 1970 by its own clock, or higher if an
-   * earlier instance demands that.
+   * Start time in ms since 1970, by its own clock. It is raised if necessary, so that a restarted
+   * member has a greater value than before.
    */
   readonly start: number;
-  /** Incarnation: rises with each refutation and each change of the member's own data. */
+  /** Incarnation number. The member raises it to refute a suspicion or to change its tags. */
   readonly counter: number;
 }
 
 /** Details of a failed probe by this node. */
 export interface ProbePath {
-  /** Time from the ping to the suspicion. */
+  /** Time from the ping to the suspicion, in ms. */
   readonly tookMs: number;
-  /** Result of the stream ping; `open`: neither an answer nor a failure. */
+  /** Result of the ping over TCP. `open` means that it had neither an answer nor a failure yet. */
   readonly stream: ProbeFailure | 'open' | 'untried';
+  /** The members that were asked to ping it, too. */
   readonly helpers: readonly AskedHelper[];
-  /** Smoothed round trip of earlier pings to this member, if known. */
+  /** Smoothed round-trip time of earlier pings to this member in ms, if known. */
   readonly rttMs: number | undefined;
   /** Local health score at that time: 0 is good, 8 the worst. */
   readonly health: number;
 }
 
-/** Answer of one helper in a failed probe. */
+/** A member that this node asked to ping a silent member, and its answer. */
 export interface AskedHelper {
+  /** Name of the helper. */
   readonly name: string;
-  /** Undefined if the helper itself did not answer. */
+  /** How its ping failed. Undefined if the helper itself did not answer. */
   readonly met: ProbeFailure | undefined;
-  /** Time from the ping request to the helper's first answer. */
+  /** Time from the request to the helper's first answer, in ms. */
   readonly tookMs: number | undefined;
 }
 
@@ -72,7 +84,7 @@ export type CommonEvent<M> =
   | { readonly type: 'member-unsound'; readonly member: M }
   /** An unsound member has recovered, or has restarted. */
   | { readonly type: 'member-sound'; readonly member: M }
-  /** The last live member of a zone has failed. Only with the option `zones`. */
+  /** The last live member of a zone has failed. Only with `tuning.zones`. */
   | { readonly type: 'zone-lost'; readonly zone: string }
   /** A lost zone has a live member again. */
   | { readonly type: 'zone-returned'; readonly zone: string }
@@ -157,7 +169,7 @@ export type MembershipEvent =
 export interface Undelivered {
   /** Number of published events. */
   readonly events: number;
-  /** True for tags that are too many for a membership update. */
+  /** True if its tags were too large to spread by gossip, and no member has fetched them. */
   readonly tags: boolean;
   /** Keys of its own state. */
   readonly state: readonly string[];

@@ -9,6 +9,7 @@ import type { MembershipView } from './members/membership-view.ts';
 export interface ResourceCounts {
   /** Known members of any status; at most as many as the address book has routes. */
   readonly members: number;
+  /** Members that are suspected now. */
   readonly suspicions: number;
   /** Tombstones: dead, left and evicted members. */
   readonly certificates: number;

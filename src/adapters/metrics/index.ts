@@ -11,28 +11,31 @@ import { checkCluster } from '../check-cluster.ts';
 import { GROUP_NAME_BYTES_MAX } from '../peer-group.ts';
 import { GROUP_METRICS, groupOf } from './metrics-group.ts';
 
+/** Options of {@link createMetrics}. */
 export interface MetricsOptions {
   /**
-   * Name for the processes behind one address. Each answers for all, with the label `member`. With
-   * false, this process answers only for itself. Default: the workers of one application of pm2 or
-   * `node:cluster` are a group.
+   * Name for the processes that share one HTTP port. Whichever of them is scraped reports the
+   * metrics of all, with the label `member`. With false, this process reports only its own.
+   * Default: the workers of one application of pm2 or `node:cluster` are a group.
    */
   readonly group?: string | false | undefined;
 }
 
+/** Prometheus metrics of a process, from {@link createMetrics}. */
 export interface Metrics {
   /** Value for the header `Content-Type`. */
   readonly contentType: string;
   /**
    * Resolves to the metrics in the text format of Prometheus.
    *
-   * @param others text of another library, which is added; of two equal names, its metric stays
+   * @param others metrics of another library to include; they win if a name occurs in both
    */
   text(others?: string): Promise<string>;
 }
 
 /**
- * Returns the metrics of a node. Call it at the start of each process, so that its group knows it.
+ * Returns the Prometheus metrics of this process, for a route of your own. Call it when the process
+ * starts, so that the other processes of its `group` can include it in their answers.
  *
  * @throws UsageError BAD_OPTION, or NOT_PERMITTED in a group
  */

@@ -8,13 +8,18 @@ import { LOCK_NAME_BYTES_MAX } from '../../features/locks/limits.ts';
 import { expectModule } from './missing-module.ts';
 import { Schedule } from './schedule.ts';
 
+/** Options of {@link ClusterJob}. */
 export interface ClusterJobOptions {
-  /** Such as `Europe/Berlin`. Default: that of the process, which must then be equal everywhere. */
+  /**
+   * Time zone of the cron expression, such as `Europe/Berlin`. Default: the time zone of the
+   * process, which must then be the same in all processes.
+   */
   readonly timeZone?: string | undefined;
-  /** Time for the decision which process runs the job, as in `runOnce`. */
+  /** Time to decide which process runs the job, in ms. Default: as in `cluster.runOnce`. */
   readonly timeoutMs?: number | undefined;
 }
 
+/** Argument of a method that is decorated with {@link ClusterJob}. */
 export interface ScheduledRun {
   /** The scheduled time, also if the run starts late. */
   readonly due: Date;

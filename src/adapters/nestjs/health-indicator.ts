@@ -4,14 +4,16 @@ import { healthOf } from '../../cluster/health.ts';
 
 type Health = ReturnType<typeof healthOf> & { status: 'up' | 'down' };
 
+/** Health indicator for `@nestjs/terminus`. Inject it from `HearsayModule`. */
 export class ClusterHealthIndicator {
   readonly #cluster: Cluster;
 
+  /** @internal */
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
   }
 
-  /** Reports `up` under this key while the node is running and can work. Sends nothing. */
+  /** Reports `up` under this key while `cluster.isReady` is true. Needs no network request. */
   isHealthy(key: string = 'cluster'): Record<string, Health> {
     return { [key]: { status: this.#cluster.isReady ? 'up' : 'down', ...healthOf(this.#cluster) } };
   }

@@ -6,7 +6,12 @@ import { badArgument } from '../../core/arguments.ts';
 import { UsageError } from '../../core/index.ts';
 import { createAdapter, type SocketAdapterOptions } from '../socket.io/index.ts';
 
-/** Use: `app.useWebSocketAdapter(new ClusterIoAdapter(app))`. */
+/**
+ * Connects the socket.io gateways of all processes, so that a broadcast reaches every client.
+ *
+ * @example
+ * app.useWebSocketAdapter(new ClusterIoAdapter(app));
+ */
 export class ClusterIoAdapter extends IoAdapter {
   readonly #cluster: Cluster;
   readonly #options: SocketAdapterOptions;

@@ -11,8 +11,11 @@ import { ClusterHealthIndicator } from './health-indicator.ts';
 import { Lifecycle, type LifecycleOptions } from './lifecycle.ts';
 import { noteModule } from './missing-module.ts';
 
+/** Options of {@link HearsayModule.forRootAsync}. */
 export interface HearsayModuleAsyncOptions {
+  /** Modules that export the providers of `inject`. */
   readonly imports?: ModuleMetadata['imports'];
+  /** Providers to pass to `useFactory`. */
   readonly inject?: FactoryProvider['inject'];
   /** Gets the providers of `inject`, and returns the options of `joinCluster`. */
   readonly useFactory: FactoryProvider<DiscoveryOptions>['useFactory'];
@@ -21,12 +24,16 @@ export interface HearsayModuleAsyncOptions {
 /** Provides `Cluster` and `ClusterHealthIndicator` to all modules, and runs jobs and singletons. */
 // oxlint-disable-next-line typescript/no-extraneous-class -- NestJS knows a module by its class.
 export class HearsayModule {
-  /** Takes the options of `joinCluster`. */
+  /** Joins the cluster when the application starts. Takes the options of `joinCluster`. */
   static forRoot(options: DiscoveryOptions = {}): DynamicModule {
     return HearsayModule.forRootAsync({ useFactory: () => options });
   }
 
-  /** @throws UsageError BAD_OPTION */
+  /**
+   * Like `forRoot`, with options that come from other providers, such as `ConfigService`.
+   *
+   * @throws UsageError BAD_OPTION
+   */
   static forRootAsync(options: HearsayModuleAsyncOptions): DynamicModule {
     checkOptionNames('HearsayModule.forRootAsync', options, ['imports', 'inject', 'useFactory']);
     const { imports = [], inject = [], useFactory } = options;

@@ -7,8 +7,9 @@ import type { RateLimitStoreOptions } from '../rate-limit/index.ts';
 import { OwnerCalls } from '../rate-limit/owner-calls.ts';
 import { SharedHits } from '../rate-limit/shared-hits.ts';
 
+/** Storage for `@nestjs/throttler`, which calls its methods. */
 export interface ClusterThrottlerStorage {
-  /** Takes milliseconds and returns seconds, as the throttler demands. */
+  /** Counts a request. Takes milliseconds and returns seconds, as the throttler demands. */
   increment(
     key: string,
     ttl: number,
@@ -21,7 +22,7 @@ export interface ClusterThrottlerStorage {
     isBlocked: boolean;
     timeToBlockExpire: number;
   }>;
-  /** NestJS calls it. */
+  /** Stops sharing counts. NestJS calls it at shutdown. */
   onApplicationShutdown(): void;
 }
 

@@ -29,7 +29,7 @@ export interface IncrementalHandler {
   resetRequestCache(): void;
 }
 
-/** Next.js creates a handler for each request. */
+/** Class for the option `cacheHandler` of Next.js, which creates an instance for each request. */
 export type IncrementalHandlerClass = new (server: object) => IncrementalHandler;
 
 export type ReadPrerendered = (

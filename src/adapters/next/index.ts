@@ -16,6 +16,7 @@ import { stayJoined } from './stay-joined.ts';
 import { checkRole } from './update-sender.ts';
 import { createUseCacheHandler, type UseCacheHandler } from './use-cache-handler.ts';
 
+/** Options of {@link createCacheHandler} for a node with a fixed `name`. */
 export interface CacheHandlerOptions extends Omit<JoinClusterOptions, 'signal'> {
   /** Memory for the entries of each of the two caches, in bytes. Default: 50 MiB. */
   readonly cacheBytesMax?: number | undefined;
@@ -30,14 +31,16 @@ export interface CacheHandler extends IncrementalHandlerClass, UseCacheHandler {
 }
 
 /**
- * Starts the node of this process, except in a build. It finds the others as `joinCluster` does,
- * and is the node of `shareCluster`. Later calls return the first handler, because Next.js loads a
- * module once for each bundle.
+ * Returns a cache handler for Next.js, with which `revalidateTag` and `revalidatePath` reach all
+ * processes.
+ *
+ * It joins the cluster as `shareCluster` does, and uses the same node. During a build it does not
+ * join. Later calls return the first handler, because Next.js loads a module once for each bundle.
  *
  * @throws UsageError for a wrong option, an old Next.js, or a role that may not update tags
  */
 export function createCacheHandler(options?: Options): CacheHandler;
-/** The same for a node with a name, which discovers nothing. */
+/** Returns a cache handler for Next.js whose node has a fixed `name`, and so needs `seeds`. */
 export function createCacheHandler(options: CacheHandlerOptions): CacheHandler;
 export function createCacheHandler(options: Options = {}): CacheHandler {
   if (typeof options !== 'object' || options === null || 'signal' in options) {

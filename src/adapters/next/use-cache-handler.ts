@@ -13,11 +13,17 @@ export interface UseCacheEntry {
   readonly expire: number;
 }
 
+/** Handler for the results of `'use cache'`. Next.js calls its methods. */
 export interface UseCacheHandler {
+  /** Resolves to the entry of this process, unless it is missing or one of its tags has expired. */
   get(key: string, softTags: readonly string[]): Promise<UseCacheEntry | undefined>;
+  /** Stores an entry in this process. If `entry` rejects, the previous one stays. */
   set(key: string, entry: Promise<UseCacheEntry>): Promise<void>;
+  /** Waits for the start of the handler. After that, changes of tags arrive by themselves. */
   refreshTags(): Promise<void>;
+  /** Resolves to `Infinity`, which makes Next.js leave the check of tags to `get`. */
   getExpiration(): Promise<number>;
+  /** Invalidates the entries with these tags in all processes. */
   updateTags(tags: readonly string[], durations?: Durations): Promise<void>;
 }
 

@@ -7,6 +7,7 @@ import type { PostgresQuery } from './statement.ts';
 import { tableSeeds } from './table-seeds.ts';
 import { Table, USES, type Use } from './table.ts';
 
+/** Options of {@link postgresReferee}. */
 export interface PostgresRefereeOptions {
   /** `table` or `schema.table`. Created if it is missing. Default: `hearsay_processes`. */
   readonly table?: string | undefined;
@@ -17,6 +18,7 @@ export interface PostgresRefereeOptions {
   readonly expiryMs?: number | undefined;
 }
 
+/** Options of {@link postgresSeeds}. */
 export interface PostgresSeedsOptions {
   /** `table` or `schema.table`. Created if it is missing. Default: `hearsay_processes`. */
   readonly table?: string | undefined;
@@ -29,8 +31,10 @@ export interface PostgresSeedsOptions {
 }
 
 /**
- * Returns a value for the option `referee`. It also finds the other processes. Give it a connection
- * of its own, because the holders of locks can fill a pool.
+ * Returns a value for the option `referee`. Through a table in Postgres, the processes then find
+ * each other and decide which of them grants locks.
+ *
+ * Give it a connection of its own. In a shared pool, your own queries can take all connections.
  *
  * @example
  * const referee = postgresReferee((text, values) => pool.query(text, values));

@@ -8,17 +8,25 @@ import { counterOf, totalHits, type ClientHits } from './hit-table.ts';
 import { OwnerCalls, type Call, type Count } from './owner-calls.ts';
 import { HASH_LENGTH, SharedHits, WINDOW_MS_MAX } from './shared-hits.ts';
 
+/** Options of a store for rate limits. */
 export interface RateLimitStoreOptions {
   /** Stores with the same name share counts. Each limiter needs its own. Default: `default`. */
   readonly name?: string | undefined;
-  /** Time between two messages to each other store: 1 to 60,000 ms. Default: 100. */
+  /** Interval at which new counts go to the other processes: 1 to 60,000 ms. Default: 100. */
   readonly syncMs?: number | undefined;
-  /** Counters in memory. A client has one for each process that it has used. Default: 100,000. */
+  /**
+   * Maximum number of counters in memory. A client has one for each process that it has used.
+   * Default: 100,000.
+   */
   readonly countersMax?: number | undefined;
 }
 
+/** Options of {@link createStore} for a limit that must be exact, such as for logins. */
 export interface ExactStoreOptions extends RateLimitStoreOptions {
-  /** True to count each request at the one store that owns its key. Default: false. */
+  /**
+   * If true, one process counts all requests of a client, which costs a round trip for each
+   * request. If false, each process decides from its own copy of the counts. Default: false.
+   */
   readonly exact: boolean | undefined;
 }
 
@@ -26,22 +34,34 @@ export interface ExactStoreOptions extends RateLimitStoreOptions {
 type Result<T, Exact extends boolean> = Exact extends true ? Promise<T> : T;
 
 interface Counting<Exact extends boolean> {
+  /** Returns the count of a client and the end of its window, without counting a request. */
   get(key: string): Result<ClientRateLimitInfo | undefined, Exact>;
+  /** Counts a request. Returns the new count of the client and the end of its window. */
   increment(key: string): Result<ClientRateLimitInfo, Exact>;
+  /** Takes back one counted request. */
   decrement(key: string): Result<void, Exact>;
+  /** Resets the count of a client in all processes. */
   resetKey(key: string): Result<void, Exact>;
+  /** Stops sharing counts with the other processes. */
   shutdown(): void;
 }
 
+/** Store for express-rate-limit, from {@link createStore}. The limiter calls its methods. */
 export interface RateLimitStore<Exact extends boolean = false> extends Counting<Exact> {
+  /** Identifies this store for the limiter: `hearsay/NAME/`. */
   readonly prefix: string;
+  /** Tells the limiter that other processes share the counts. */
   readonly localKeys: false;
-  /** After a wrong window, each other method fails, because the limiter only logs this error. */
+  /**
+   * Sets the length of the window, in ms. If it is invalid, all other methods fail too, because the
+   * limiter only logs an error of this method.
+   */
   init(options: { readonly windowMs: number | string }): void;
 }
 
 /**
- * Returns the store for one limiter: `rateLimit({ store: createStore(cluster) })`.
+ * Returns a store for express-rate-limit that counts exactly across all processes. Its methods
+ * return promises.
  *
  * @throws UsageError BAD_OPTION, HANDLER_TAKEN or NOT_PERMITTED
  */
@@ -49,7 +69,17 @@ export function createStore(
   cluster: Cluster,
   options: ExactStoreOptions & { readonly exact: true },
 ): RateLimitStore<true>;
+/** Returns a store for express-rate-limit. With `exact`, its methods return promises. */
 export function createStore(cluster: Cluster, options: ExactStoreOptions): RateLimitStore<boolean>;
+/**
+ * Returns a store for express-rate-limit that shares its counts with the other processes every
+ * `syncMs`. Each limiter needs its own store and `name`.
+ *
+ * @example
+ * app.use(rateLimit({ limit: 100, store: createStore(cluster) }));
+ *
+ * @throws UsageError BAD_OPTION, HANDLER_TAKEN or NOT_PERMITTED
+ */
 export function createStore(cluster: Cluster, options?: RateLimitStoreOptions): RateLimitStore;
 export function createStore(
   cluster: Cluster,

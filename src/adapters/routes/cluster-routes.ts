@@ -5,10 +5,13 @@ import { checkCluster } from '../check-cluster.ts';
 import { healthOf } from '../../cluster/health.ts';
 import { createMetrics, type MetricsOptions } from '../metrics/index.ts';
 
+/** Options of `clusterRoutes`. */
 export interface ClusterRoutesOptions {
   /** False leaves out `/v1/members`, which shows addresses and tags. Default: true. */
   readonly members?: boolean | undefined;
-  /** True or options add `/metrics` for Prometheus. Default: false. */
+  /**
+   * Adds `/metrics` for Prometheus. Give true, or the options of `createMetrics`. Default: false.
+   */
   readonly metrics?: boolean | MetricsOptions | undefined;
 }
 

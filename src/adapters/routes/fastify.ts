@@ -3,7 +3,8 @@ import type { Cluster } from '../../cluster/cluster.ts';
 import { routeHandlers, type ClusterRoutesOptions } from './cluster-routes.ts';
 
 /**
- * Returns the health and member routes: `app.register(clusterRoutes(cluster))`.
+ * Returns the routes `/v1/health/live`, `/v1/health/ready` and `/v1/members` for Fastify:
+ * `app.register(clusterRoutes(cluster))`.
  *
  * @throws UsageError BAD_OPTION
  */

@@ -11,7 +11,8 @@ type HonoMiddleware = (
 ) => Promise<Response | void>;
 
 /**
- * Returns the health and member routes: `app.use(clusterRoutes(cluster))`.
+ * Returns the routes `/v1/health/live`, `/v1/health/ready` and `/v1/members` for Hono:
+ * `app.use(clusterRoutes(cluster))`.
  *
  * @throws UsageError BAD_OPTION
  */

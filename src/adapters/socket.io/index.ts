@@ -8,6 +8,7 @@ import { NamespaceAdapter } from './namespace-adapter.ts';
 import { Namespaces } from './namespaces.ts';
 import { throttledWarning } from './throttled-warning.ts';
 
+/** Options of the adapter for socket.io. */
 export interface SocketAdapterOptions {
   /** Servers with the same name are connected. Default: `default`. */
   readonly name?: string | undefined;
@@ -20,7 +21,8 @@ export interface SocketAdapterOptions {
 }
 
 /**
- * Returns the adapter for one server: `new Server({ adapter: createAdapter(cluster) })`.
+ * Returns a socket.io adapter, with which broadcasts reach the clients of all processes. Each
+ * server needs its own: `new Server({ adapter: createAdapter(cluster) })`.
  *
  * @throws UsageError BAD_OPTION
  */

@@ -2,7 +2,9 @@
 import type { AsJson, DateLike, Refused, Sendable } from '../../features/kit/sendable.ts';
 
 /**
- * Checks a contract, as in `C extends Contract<C>`.
+ * A contract is an interface that declares the names and types of your `topics`, `messages`,
+ * `queries`, `state`, `map` and `caches`. Pass it as `joinCluster<App>()`. Only the compiler checks
+ * it. In generic code, write `C extends Contract<C>`.
  *
  * @example
  * interface App {

@@ -18,19 +18,26 @@ import type { TypedEverywhere, TypedMap, TypedMemberState, TypedOwnState } from 
 
 /** A {@link Cluster} that takes only the names and values of the contract `C`. */
 export interface TypedCluster<C extends Contract<C>> extends Cluster {
-  /** Never set. It keeps clusters with different contracts apart. */
+  /**
+   * Never set. It keeps clusters with different contracts apart.
+   *
+   * @internal
+   */
   readonly [CONTRACT]?: C;
   readonly state: TypedOwnState<Section<C, 'state'>>;
   readonly map: TypedMap<Section<C, 'map'>>;
   readonly everywhere: TypedEverywhere<Section<C, 'state'>>;
   stateOf(member: Receiver): TypedMemberState<Section<C, 'state'>>;
 
+  /** @internal */
   topic(this: never): never;
   topic<N extends NameIn<Topics<C>>>(name: N): TypedTopic<Exclude<Topics<C>[N], undefined>>;
 
+  /** @internal */
   cache(this: never): never;
   cache<N extends NameIn<Caches<C>>>(name: N, options?: CacheOptions): Cache<Caches<C>[N]>;
 
+  /** @internal */
   send(this: never): never;
   send<N extends NameIn<Messages<C>>>(
     member: Receiver | undefined,
@@ -38,6 +45,7 @@ export interface TypedCluster<C extends Contract<C>> extends Cluster {
     ...rest: Rest<Messages<C>[N], SendOptions>
   ): Promise<ResultOf<Messages<C>[N]>>;
 
+  /** @internal */
   notify(this: never): never;
   notify<N extends NameIn<Messages<C>>>(
     members: Receiver | Iterable<Receiver>,
@@ -45,6 +53,7 @@ export interface TypedCluster<C extends Contract<C>> extends Cluster {
     ...rest: Rest<Messages<C>[N], SendOptions>
   ): string[];
 
+  /** @internal */
   receive(this: never): never;
   receive<N extends NameIn<Messages<C>>>(
     name: N,
@@ -52,12 +61,14 @@ export interface TypedCluster<C extends Contract<C>> extends Cluster {
     options?: SubscribeOptions,
   ): Unsubscribe;
 
+  /** @internal */
   query(this: never): never;
   query<N extends NameIn<Queries<C>>>(
     name: N,
     ...rest: Rest<Queries<C>[N], QueryOptions>
   ): Answers<ResultOf<Queries<C>[N]>>;
 
+  /** @internal */
   answer(this: never): never;
   answer<N extends NameIn<Queries<C>>>(
     name: N,
@@ -66,13 +77,14 @@ export interface TypedCluster<C extends Contract<C>> extends Cluster {
   ): Unsubscribe;
 }
 
+/** A topic whose events have the type that the contract declares. */
 export interface TypedTopic<T> extends Topic<T> {
   on(listener: TopicListener<T>, options?: ListenOptions): Unsubscribe;
 }
 
 /**
- * A plain `Cluster` for `never`, which stands for no contract. Also for `any`, which the compiler
- * inserts when it compares a wrapper or a mock with the overloads of `joinCluster`.
+ * Result of `joinCluster<C>()`: a {@link TypedCluster}, or a plain `Cluster` without a contract.
+ * `any` counts as no contract, because the compiler inserts it when it checks a wrapper or a mock.
  */
 export type ClusterOf<C extends Contract<C>> = PropertyKey extends keyof C
   ? Cluster

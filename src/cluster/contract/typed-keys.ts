@@ -11,6 +11,7 @@ import type { WriteOptions } from '../../features/state/api/write-waits.ts';
 import type { Member } from '../../membership/api/member.ts';
 import type { NameIn } from './contract.ts';
 
+/** `cluster.map` with the keys and values that the contract declares under `map`. */
 export interface TypedMap<S> extends SharedMap {
   get: Reads<S, MapChange>['get'];
   has(key: NameIn<S>): boolean;
@@ -18,11 +19,13 @@ export interface TypedMap<S> extends SharedMap {
   values: Reads<S, MapChange>['values'];
   entries: Reads<S, MapChange>['entries'];
   watch: Reads<S, MapChange>['watch'];
+  /** @internal */
   set(this: never): never;
   set<K extends NameIn<S>>(key: K, content: Value<S, K>, options?: WriteOptions): Promise<void>;
   delete(key: NameIn<S>, options?: WriteOptions): Promise<void>;
 }
 
+/** `cluster.stateOf(member)` with the keys and values that the contract declares under `state`. */
 export interface TypedMemberState<S> extends MemberState {
   get: Reads<S, StateChange>['get'];
   has(key: NameIn<S>): boolean;
@@ -32,6 +35,7 @@ export interface TypedMemberState<S> extends MemberState {
   watch: Reads<S, StateChange>['watch'];
 }
 
+/** `cluster.state` with the keys and values that the contract declares under `state`. */
 export interface TypedOwnState<S> extends OwnState {
   get: Reads<S, StateChange>['get'];
   has(key: NameIn<S>): boolean;
@@ -39,6 +43,7 @@ export interface TypedOwnState<S> extends OwnState {
   values: Reads<S, StateChange>['values'];
   entries: Reads<S, StateChange>['entries'];
   watch: Reads<S, StateChange>['watch'];
+  /** @internal */
   set(this: never): never;
   set<K extends NameIn<S>>(key: K, content: Value<S, K>): void;
   set<K extends NameIn<S>>(key: K, content: Value<S, K>, options: WriteOptions): Promise<void>;
@@ -46,9 +51,12 @@ export interface TypedOwnState<S> extends OwnState {
   delete(key: NameIn<S>, options: WriteOptions): Promise<boolean>;
 }
 
+/** `cluster.everywhere` with the keys and values that the contract declares under `state`. */
 export interface TypedEverywhere<S> extends Everywhere {
+  /** @internal */
   get(this: never): never;
   get<K extends NameIn<S>>(key: K): MemberValue<Value<S, K>>[];
+  /** @internal */
   find(this: never): never;
   find<K extends NameIn<S>>(
     key: K,
@@ -60,6 +68,7 @@ export interface TypedEverywhere<S> extends Everywhere {
   mean(key: NumberKey<S>): number | undefined;
   count(key: NumberKey<S>): number;
   aggregate(key: NumberKey<S>): Aggregate;
+  /** @internal */
   entries(this: never): never;
   entries<P extends string = ''>(prefix?: Prefix<S, P>): Generator<MemberEntry<Entry<S, P>>>;
   watch: Reads<S, EverywhereChange>['watch'];

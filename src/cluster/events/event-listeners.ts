@@ -10,6 +10,14 @@ import {
   type SubscribeOptions,
 } from '../../membership/api/subscription.ts';
 
+/**
+ * Listener for `cluster.on`. It runs after the change that it reports, and may call any method.
+ *
+ * If it throws or rejects, the node continues. The error goes to the `logger`, at most every 10 s
+ * for each listener. Without a `logger`, the first error of each listener is a process warning.
+ *
+ * It sees no store of an `AsyncLocalStorage`, unless you wrap it in `AsyncLocalStorage.bind`.
+ */
 export type Listener<T extends ClusterEventType> = (event: ClusterEventOf<T>) => unknown;
 
 /**

@@ -4,9 +4,10 @@ import type { CommonEvent, ProbePath, Undelivered } from '../../membership/event
 import type { Member } from '../../membership/api/member.ts';
 import type { MapChange, StateChange } from '../../features/state/api/changes.ts';
 
+/** Any event of `cluster.on` and `cluster.events`. The field `type` tells them apart. */
 export type ClusterEvent =
   | CommonEvent<Member>
-  /** A known member is back: `restarted` as a new instance, `returned` as the same one. */
+  /** A known member is back: it has `restarted`, or has `returned` without a restart. */
   | {
       readonly type: 'member-rejoined';
       readonly member: Member;
@@ -22,6 +23,7 @@ export type ClusterEvent =
       readonly accusers: readonly Accusation[];
       /** Failed probe of this node; undefined if another member reported the suspicion. */
       readonly path: ProbePath | undefined;
+      /** True if the member was already suspected. */
       readonly again: boolean;
     }
   /** A suspected member has answered, so it is alive. */
@@ -56,6 +58,7 @@ export type ClusterEvent =
   | {
       readonly type: 'stamp-refused';
       readonly key: string;
+      /** Time by which the clock of the writer is ahead, in ms. */
       readonly aheadMs: number;
       /** Member that sent the write or, if `own`, rejected it. */
       readonly source: Address;
@@ -87,8 +90,12 @@ export type ClusterEvent =
 
 /** Why the node has stopped. */
 export interface Closed {
+  /**
+   * `left` after `leave()`, `evicted` after an `evict()`, `name-taken` if another node has kept the
+   * name, or `failed` after an error.
+   */
   readonly reason: 'left' | 'evicted' | 'name-taken' | 'failed';
-  /** Set if the reason is `failed`. */
+  /** The error, if the reason is `failed`. */
   readonly error?: unknown;
   /**
    * Published or written by this node, but not received by any other member in time. If the last
@@ -97,5 +104,7 @@ export interface Closed {
   readonly undelivered?: Undelivered;
 }
 
+/** Name of an event of `cluster.on`, such as `member-joined`. */
 export type ClusterEventType = ClusterEvent['type'];
+/** The event with this name, such as `ClusterEventOf<'member-failed'>`. */
 export type ClusterEventOf<T extends ClusterEventType> = Extract<ClusterEvent, { type: T }>;

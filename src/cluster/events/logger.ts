@@ -3,7 +3,7 @@ import type { ClusterEvent } from './events.ts';
 
 /** Receives log lines. `console` and pino loggers have this interface. */
 export interface Logger extends TextLogger {
-  /** Receives the lines about events, if it exists. For loggers that write fields. */
+  /** If defined, receives the lines about events together with the event, for structured logs. */
   logEvent?(level: LogMethod, text: string, event: ClusterEvent): void;
 }
 

@@ -4,8 +4,12 @@ import type { Signal } from '../../membership/api/node-handle.ts';
 import type { SeedsFunction } from './seeds-function.ts';
 
 /**
- * Keeps one text for each cluster, and replaces it only if it is unchanged. It must never lose a
- * write that it has confirmed. A method that cannot answer rejects, and its message says why.
+ * A store that decides which process grants locks. Implement it to use a database other than
+ * Postgres, and check it with `refereeTests` of `hearsay/testing`.
+ *
+ * It keeps one text for each cluster, and replaces it only if it is unchanged (compare-and-swap).
+ * It must never lose a write that it has confirmed. A method that cannot answer rejects, and its
+ * message says why.
  */
 export interface Referee {
   /** Returns the record as of the last confirmed write, never from a replica or a cache. */
@@ -19,6 +23,7 @@ export interface Referee {
   readonly seeds?: SeedsFunction | undefined;
 }
 
+/** Argument of the methods of a {@link Referee}. */
 export interface RefereeRequest {
   /** Name of the cluster. */
   readonly cluster: string;
@@ -26,6 +31,7 @@ export interface RefereeRequest {
   readonly signal: Signal;
 }
 
+/** The write that {@link Referee.replace} is asked for. */
 export interface RefereeChange {
   /** Version of the record to replace. Undefined to create the record. */
   readonly version: string | undefined;
@@ -33,8 +39,9 @@ export interface RefereeChange {
   readonly text: string;
 }
 
+/** Result of the methods of a {@link Referee}. */
 export interface RefereeAnswer {
-  /** Undefined if there is no record, or if `replace` has stored nothing. */
+  /** The stored record. Undefined if there is none, or if `replace` has stored nothing. */
   readonly record: RefereeRecord | undefined;
   /** Clock of the referee in ms since 1970, if it has one. It limits the harm of a wrong clock. */
   readonly wallMs?: number | undefined;
@@ -46,9 +53,11 @@ export interface OwnAnswer extends RefereeAnswer {
   readonly warning?: string | undefined;
 }
 
+/** What a {@link Referee} stores for one cluster. */
 export interface RefereeRecord {
+  /** The text of the last write, unchanged. */
   readonly text: string;
-  /** Changes with each write. It never returns with another text, not even after a deletion. */
+  /** Changes with each write. Never reuse a version for another text, even after a deletion. */
   readonly version: string;
 }
 

@@ -21,6 +21,7 @@ export interface SeedsRequest {
  * node starts a cluster. It calls the function again from time to time, until it leaves.
  */
 export interface SeedsFunction {
+  /** Returns the addresses to join through. */
   (request: SeedsRequest): readonly string[] | PromiseLike<readonly string[]>;
   /**
    * Declares the result complete, so that locks work: each call first stores `address` under `id`

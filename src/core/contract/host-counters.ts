@@ -1,12 +1,15 @@
 import type { DurationCounts } from './duration-counts.ts';
 import type { SendFailure } from './protocol.ts';
 
-/** Traffic of one message type: bodies, without envelopes and frames. */
+/** Traffic of one message type. Sizes do not include headers. */
 export interface MessageCounts {
+  /** Number of messages in UDP packets. */
   packets: number;
+  /** Bytes of the messages in UDP packets. */
   packetBytes: number;
-  /** Messages sent or received over streams. */
+  /** Number of messages over TCP. */
   streamed: number;
+  /** Bytes of the messages over TCP. */
   streamedBytes: number;
 }
 
@@ -27,27 +30,35 @@ export interface PacketCounts {
  */
 export type StreamTrouble = 'silent' | 'unread' | 'descriptors' | 'limit';
 
-/** Counters of a live host since it was opened. */
+/** Network counters of this node since it joined. Packets use UDP, and streams use TCP. */
 export interface HostCounters {
   /** Delivered messages by type. */
   readonly messagesIn: Readonly<Record<string, Readonly<MessageCounts>>>;
+  /** Sent messages by type. */
   readonly messagesOut: Readonly<Record<string, Readonly<MessageCounts>>>;
   /** Accepted packets by kind. */
   readonly packetsIn: Readonly<PacketCounts>;
+  /** Sent packets by kind. */
   readonly packetsOut: Readonly<PacketCounts>;
-  /** UDP payload in bytes, including rejected packets and those that impairments have lost. */
+  /** Bytes of UDP payload received, including packets that were then rejected or dropped. */
   readonly packetBytesIn: number;
+  /** Bytes of UDP payload sent. */
   readonly packetBytesOut: number;
-  /** Bytes read from and written to TCP. */
+  /** Bytes read from TCP. */
   readonly streamBytesIn: number;
+  /** Bytes written to TCP. */
   readonly streamBytesOut: number;
-  /** Messages over streams. */
+  /** Messages received over TCP. */
   readonly framesIn: number;
+  /** Messages sent over TCP. */
   readonly framesOut: number;
-  /** Connections opened by this node: attempts, successes, and failures by reason. */
+  /** Attempts of this node to open a TCP connection. */
   readonly dials: number;
+  /** TCP connections that this node has opened. */
   readonly dialsOpened: number;
+  /** Failed attempts to open a TCP connection, by reason. */
   readonly dialsFailed: Readonly<Record<SendFailure, number>>;
+  /** Incoming TCP connections. */
   readonly accepts: number;
   /** Connections that were given up or not dialled, by reason. */
   readonly streamTroubles: Readonly<Record<StreamTrouble, number>>;
@@ -65,7 +76,7 @@ export interface HostCounters {
   readonly heldDropped: number;
   /** Packets dropped because too many waited for the socket or the stream. */
   readonly packetsDropped: number;
-  /** Packets dropped by impairments that were set on this node. */
+  /** Packets dropped on purpose, by faults that an experiment has set on this node. */
   readonly packetsImpaired: number;
   /** Packets sent over a stream because UDP does not work. Also counted as frames. */
   readonly packetsStreamed: number;

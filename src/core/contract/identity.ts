@@ -5,7 +5,7 @@
  * A {@link Peer} is an interned (address, nodeId): the route to one instance as a small number.
  */
 
-/** 64 random bits, drawn by the host at each start: 16 lowercase hexadecimal digits. */
+/** Random ID that a node gets at each start: 64 bits as 16 lowercase hexadecimal digits. */
 export type NodeId = string;
 
 /** NodeId of a route if only the address is known. */

@@ -1,5 +1,14 @@
 import type { NodeId, Peer } from './identity.ts';
 
+/**
+ * Status of a member. The first two count as live.
+ *
+ * - `alive`: it answers.
+ * - `suspect`: it has missed a probe, and still has time to answer.
+ * - `dead`: it has crashed or cannot be reached.
+ * - `left`: it has called `leave()`.
+ * - `evicted`: it was removed with `evict()`.
+ */
 export type Status = 'alive' | 'suspect' | 'dead' | 'left' | 'evicted';
 
 /** True for members that are not known to have ended. */

@@ -9,7 +9,7 @@ import type { Bandwidth } from './bandwidth-queue.ts';
 import { BandwidthLimits } from './bandwidth-limits.ts';
 import { NO_ZONE, ZoneLatencySampler, type ZoneLatency } from './zone-latency.ts';
 
-/** Options of a {@link Network}. */
+/** Latency, loss and bandwidth of a simulated network. */
 export interface NetworkModel {
   /** One-way latency. */
   readonly latency: LatencyModel | ZoneLatency;
@@ -19,7 +19,7 @@ export interface NetworkModel {
   readonly duplication?: number;
   /** Fraction of packets that are delayed, each by a random time below `byMs`. Default 0. */
   readonly reordering?: { readonly fraction: number; readonly byMs: number };
-  /** Bandwidth of each place's link. Default: no limit. */
+  /** Bandwidth of each machine's link. Default: no limit. */
   readonly bandwidth?: Bandwidth;
 }
 

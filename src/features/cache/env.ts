@@ -23,7 +23,10 @@ export type CallEnded =
   | { readonly type: 'cache-load-failed'; readonly id: number; readonly error: unknown }
   | ({ readonly type: 'cache-written'; readonly id: number } & Confirmations);
 
-/** Result of `set`, `delete`, `deleteByTag` and `clear`. */
+/**
+ * Result of `set`, `delete`, `deleteByTag` and `clear` of a cache. If a member has not confirmed,
+ * the process also warns.
+ */
 export interface Confirmations {
   /** Names of the other members that no longer return the old value. */
   readonly confirmed: string[];

@@ -6,7 +6,7 @@ export type ChannelMessage = Batch | ChannelHello | ChannelDial | ChannelRelay |
 
 /** Numbered messages, and an acknowledgement. By stream. */
 export interface Batch {
-  /** `direct-fragments` is the format of release 373cee04, which carries only fragments. */
+  /** `direct-fragments` is the format of the second build of 0.1, which carries only fragments. */
   readonly type: 'channel-batch' | 'direct-fragments';
   /** Number of the next message that the sender expects. */
   readonly ack: number;
@@ -60,7 +60,7 @@ export const MESSAGE_BYTES_MAX = 2 ** 20 + 2 ** 16;
 /** The only message that the older format carries. */
 export const FRAGMENT_TYPE = 'direct-fragment' as const;
 
-/** The messages of channels that release 373cee04 knows. */
+/** The messages of channels that the second build of 0.1 knows. */
 export type DirectMessage = Batch | ChannelDial;
 
 export function isDirect(message: Message): message is DirectMessage {

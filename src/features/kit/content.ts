@@ -4,6 +4,7 @@ import type { BytePool } from '../../core/bytes/byte-pool.ts';
 import { findJsonLoss } from './json-loss.ts';
 import { plainCopy } from './plain-copy.ts';
 
+/** A value that JSON can hold. Fields that are `undefined` are left out. */
 export type Json =
   | null
   | boolean
@@ -12,7 +13,10 @@ export type Json =
   | readonly Json[]
   | { readonly [key: string]: Json | undefined };
 
-/** Value of the state, the map, an event or a query. A Uint8Array stays bytes. */
+/**
+ * Value of the state, the map, an event, a message or a query. A Uint8Array stays bytes only as the
+ * whole value. Inside JSON, a Buffer or a Date becomes what its `toJSON` returns.
+ */
 export type Content = Json | Uint8Array;
 
 export interface EncodedValue {

@@ -4,6 +4,7 @@ import { onAbort, type SubscribeOptions } from '../../membership/api/subscriptio
 
 /** Takes the place of events that were dropped because the reader was too slow. */
 export interface Overflow {
+  /** Tells this notice apart from the events. */
   readonly type: 'overflow';
   /** Number of dropped events. */
   readonly dropped: number;
@@ -30,10 +31,9 @@ export function streamOptions(
 }
 
 /**
- * Buffered events for a `for await` loop. If there are more than `bufferMax`, or more than 64 MB,
- * the oldest event is dropped and the reader gets an `overflow`.
- *
- * Events that arrive together while the reader waits do not count, because it is not too slow.
+ * Events for a `for await` loop. If the loop falls behind by more than `bufferMax` events or 64
+ * MiB, the oldest are dropped and it gets an {@link Overflow}. A burst that arrives while the loop
+ * is waiting does not count as falling behind.
  */
 export class EventStream<T> implements AsyncIterableIterator<T | Overflow> {
   readonly #options: EventStreamOptions;
@@ -49,33 +49,50 @@ export class EventStream<T> implements AsyncIterableIterator<T | Overflow> {
   #hasNotifiedEnd = false;
   #readers: ((result: IteratorResult<T | Overflow, undefined>) => void)[] = [];
 
+  /** @internal */
   constructor(options: EventStreamOptions) {
     this.#options = options;
     this.#releaseSignal = onAbort(options.signal, () => void this.return());
   }
 
-  /** Reads the buffered events without promises, for the audits of the simulator. */
+  /**
+   * Reads the buffered events without promises, for the audits of the simulator.
+   *
+   * @internal
+   */
   static *takeUnread<T>(stream: EventStream<T>): Generator<T | Overflow> {
     for (let next = stream.#takeNext(); next !== undefined; next = stream.#takeNext()) yield next;
   }
 
-  /** @param bytes size of the texts and values of the event */
+  /**
+   * @param bytes size of the texts and values of the event
+   * @internal
+   */
   push(event: T, bytes = 0): void {
     this.#add({ event, create: undefined, bytes: bytes + EVENT_BYTES });
   }
 
-  /** Adds an event about data that the node holds anyway. It is created when it is read. */
+  /**
+   * Adds an event about data that the node holds anyway. It is created when it is read.
+   *
+   * @internal
+   */
   pushLazily(create: () => T): void {
     this.#add({ event: undefined, create, bytes: 0 });
   }
 
-  /** Ends the stream after the buffered events. */
+  /**
+   * Ends the stream after the buffered events.
+   *
+   * @internal
+   */
   end(): void {
     this.#isEnded = true;
     this.#releaseSignal?.();
     this.#serveReaders();
   }
 
+  /** Waits for the next event. */
   next(): Promise<IteratorResult<T | Overflow, undefined>> {
     const next = new Promise<IteratorResult<T | Overflow, undefined>>((resolve) => {
       this.#readers.push(resolve);
@@ -94,10 +111,12 @@ export class EventStream<T> implements AsyncIterableIterator<T | Overflow> {
     return { done: true, value: undefined };
   }
 
+  /** Lets `for await` read the events. */
   [Symbol.asyncIterator](): this {
     return this;
   }
 
+  /** Ends the stream at the end of a block with `using`. */
   [Symbol.dispose](): void {
     void this.return();
   }

@@ -12,8 +12,8 @@ export type Sendable<T, Kept = never> = T extends Uint8Array
   : AsJson<T, Kept>;
 
 /**
- * Accepts JSON that is declared with `interface`, which lacks the index signature of `Json`. For
- * mocks and `Parameters`, `V` is `object`. Then it adds only null, which is JSON already.
+ * Accepts a JSON value whose type is an `interface`, which TypeScript does not assign to `Json`. In
+ * mocks and `Parameters`, where `V` is `object`, it accepts nothing more than `Json`.
  */
 export type JsonLike<V> = V extends unknown
   ? keyof V extends never

@@ -62,9 +62,10 @@ export type QueryEnd = 'complete' | 'enough' | 'deadline' | 'cancelled';
 export interface QueryCounts {
   /** Number of members that the query is for. */
   readonly asked: number;
-  /** Members known to have received it, including all counted below. */
+  /** Number of members known to have received it, including those that answered or refused. */
   readonly acknowledged: number;
+  /** Number of members that have answered. */
   readonly answered: number;
-  /** Refusals by reason. */
+  /** Number of members that could not answer, by reason. */
   readonly refused: Readonly<Record<Refusal, number>>;
 }

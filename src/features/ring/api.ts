@@ -8,10 +8,15 @@ import type { Member } from '../../membership/api/member.ts';
 import { ringOwners, weightIn } from './owners.ts';
 import type { SubscribeOptions } from '../../membership/api/subscription.ts';
 
+/** Options of `cluster.ring`. Give the same ones in all processes. */
 export interface RingOptions {
   /** Only members with all of these tags own keys. Default: all live members. */
   readonly where?: Tags | undefined;
-  /** Tag with the weight of each member, which owns keys in proportion. Without the tag it is 1. */
+  /**
+   * Name of a tag that holds the weight of each member, such as `'2'` or `'0.5'`. A member owns
+   * keys in proportion. Without the tag its weight is 1. With `'0'`, or text that is no number, it
+   * owns no keys. Default: equal weights.
+   */
   readonly weightTag?: string | undefined;
 }
 
@@ -22,15 +27,18 @@ export interface RingMove extends MembersChange {
 }
 
 /**
- * Assigns each key to a sound member, by rendezvous hashing. Members with the same member list
- * agree. A key can have two owners for moments after a change, and one on each side of a partition.
+ * Assigns each key to one live member, for sharding. If a member comes or goes, only its own keys
+ * move (rendezvous hashing). The ring reads local memory, and moves no data.
+ *
+ * Members with the same member list agree. A key can have two owners for moments after a change,
+ * and one on each side of a partition. `unsound` members own keys only if all are unsound.
  *
  * @example
  * const ring = cluster.ring('rooms', { where: { role: 'worker' } });
  * await cluster.send(ring.ownerOf('lobby'), 'enter', 'lobby');
  */
 export class Ring {
-  /** Rings with different names spread the same keys differently. */
+  /** Name of the ring. Rings with different names spread the same keys differently. */
   readonly name: string;
   readonly #self: string;
   readonly #where: Tags;
@@ -40,6 +48,7 @@ export class Ring {
   readonly #subscriptions: Subscriptions<RingMove>;
   #cache: { readonly of: readonly Member[]; readonly hashing: Rendezvous<Member> } | undefined;
 
+  /** @internal */
   constructor(
     name: string,
     options: RingOptions,
@@ -101,7 +110,8 @@ export class Ring {
   }
 
   /**
-   * Adds a listener for `moved`: members or weights have changed and settled, or the node stopped.
+   * Adds a listener for `moved`, which says that keys have other owners. It comes once after a
+   * burst of changes to members or weights, and when this node stops. `ownerOf` changes earlier.
    */
   on(type: 'moved', listener: (move: RingMove) => unknown, options?: SubscribeOptions): this {
     this.#subscriptions.add(type, listener, options);

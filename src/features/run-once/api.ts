@@ -16,19 +16,27 @@ import type { FeatureHandle } from '../kit/feature-handle.ts';
 import type { JobDecider, JobDecision, JobRun } from '../kit/job-decision.ts';
 import type { RunOnceFeature } from './protocol.ts';
 
+/** Options of `cluster.runOnce` with a fixed list of voters. */
 export interface RunOnceOptions {
-  /** Time for which the job is scheduled, the same on all members: a Date or ms since 1970. */
+  /**
+   * Time for which the job is scheduled: a Date or ms since 1970. It must be the same in all
+   * processes, so do not use `Date.now()`. An earlier call waits for it, up to 24 hours.
+   */
   readonly due: { getTime(): number } | number;
-  /** Names of 1 to 15 members, usually three or five. The list is the same on all members. */
+  /**
+   * Names of the 1 to 15 members whose majority chooses who runs the job, usually three or five.
+   * The list must be the same in all processes.
+   */
   readonly voters: readonly string[];
   /**
-   * Time to find a majority, from the call or `due` if later: 1 to 600,000 ms.
-   * Default: 30,000; without `voters`, that much more than a first leader takes.
+   * Time to choose a process, from the call or from `due` if that is later: 1 to 600,000 ms. Then
+   * the result is `no-majority`. Default: 30,000. Without `voters` and without a referee, the time
+   * that a new cluster needs for its first election is added.
    */
   readonly timeoutMs?: number | undefined;
 }
 
-/** Without `voters`, the leader of the locks decides. */
+/** Options of `cluster.runOnce`. Without `voters`, the lock leader chooses who runs the job. */
 export type JobOptions = Omit<RunOnceOptions, 'voters'> & {
   readonly voters?: readonly string[] | undefined;
 };

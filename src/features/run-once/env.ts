@@ -27,5 +27,11 @@ export type JobOutcome =
       readonly voters: readonly string[];
     };
 
-/** `elsewhere`: the voters chose another call. `no-majority`: this call learnt of no choice. */
+/**
+ * Result of `cluster.runOnce`:
+ *
+ * - `ran`: this call ran the function, and it has finished.
+ * - `elsewhere`: another call was chosen. It may still be running, or may have crashed.
+ * - `no-majority`: this call got no decision in time. The job may have run elsewhere.
+ */
 export type RunOnceResult = 'ran' | 'elsewhere' | 'no-majority';

@@ -27,14 +27,20 @@ import { decodeError, encodeError, Handlers } from '../kit/handlers.ts';
 import type { SendFeature } from './protocol.ts';
 import type { SubscribeOptions } from '../../membership/api/subscription.ts';
 
+/** Options of `cluster.send` and `cluster.notify`. */
 export interface SendOptions {
-  /** Time until the reply must have arrived: 1 to 600,000 ms. Default: 5,000. */
+  /**
+   * Time to wait for the reply, or with `notify` for the delivery: 1 to 600,000 ms. Then `send`
+   * rejects with SEND_TIMEOUT, although the handler may have run. Default: 5,000.
+   */
   readonly timeoutMs?: number | undefined;
 }
 
 /** Message that a {@link MessageHandler} gets. */
 export interface ReceivedMessage<T = Content | undefined> {
+  /** Name of the message. */
   readonly name: string;
+  /** The value that was passed to `send` or `notify`; undefined if there was none. */
   readonly payload: T;
   /** Name of the member that sent the message. */
   readonly from: string;
@@ -42,7 +48,11 @@ export interface ReceivedMessage<T = Content | undefined> {
   readonly leftMs: number;
 }
 
-/** Returns the result for the sender: JSON, a Uint8Array or nothing, at most 1 MiB. */
+/**
+ * Handler for `cluster.receive`. Returns the result for the sender: JSON, a Uint8Array or nothing,
+ * at most 1 MiB. It may return a promise, and the next message does not wait for it. If it throws,
+ * `send` rejects with HANDLER_FAILED.
+ */
 export type MessageHandler<T = Content | undefined> = (message: ReceivedMessage<T>) => unknown;
 
 /** Handlers of the library itself, by their reserved name. */

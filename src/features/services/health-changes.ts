@@ -4,8 +4,14 @@ import { UNCHECKED, type ServiceInstance } from './instance.ts';
 
 export const SERVICE_EVENTS = ['service-failed', 'service-healthy'] as const;
 
+/** Event of `cluster.services.on`. A withdrawal and a `leave()` cause no event. */
 export interface ServiceEvent {
+  /**
+   * `service-failed` if the check starts to fail, or the member is declared dead or unsound.
+   * `service-healthy` if the instance is listed, for the first time or again.
+   */
   readonly type: (typeof SERVICE_EVENTS)[number];
+  /** The instance whose health has changed. */
   readonly instance: ServiceInstance;
   /** Number of healthy instances that the service has now. */
   readonly healthy: number;

@@ -8,19 +8,25 @@ import type { Member } from '../../membership/api/member.ts';
 import { ADAPTER_PREFIX } from '../../membership/identity/rights.ts';
 import type { Tags } from '../../membership/members/member-info.ts';
 
-/** Frozen, because all callers get the same object. */
+/** One address at which a service is offered. It is frozen, because all callers share it. */
 export interface ServiceInstance {
+  /** Name of the service. */
   readonly service: string;
   /** Name of the member that offers it. */
   readonly member: string;
   /** `host:port`, with brackets for IPv6, as a URL needs it. */
   readonly address: string;
+  /** IP address or host name. */
   readonly host: string;
+  /** Port on which it listens. */
   readonly port: number;
+  /** Labels of the offer. */
   readonly tags: Tags;
+  /** Relative share of the results of `pick`. */
   readonly weight: number;
   /** Last reported load; 0 without a report. */
   readonly load: number;
+  /** True if `list` includes it. Otherwise `why` has the reason. */
   readonly isHealthy: boolean;
   /** Why it is not healthy. */
   readonly why?: string;

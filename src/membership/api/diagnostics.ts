@@ -2,19 +2,29 @@
 import { newDurationCounts, type DurationCounts } from '../../core/index.ts';
 import { ADAPTER_PREFIX, OWN_PREFIX } from '../identity/rights.ts';
 
-/** What the subscribers of each tracing channel get. `node` is the name of the local member. */
+/**
+ * What the subscribers of each tracing channel of `node:diagnostics_channel` get. `node` is the
+ * name of the local member.
+ */
 export interface TracingContexts {
+  /** A call of `topic.publish`. */
   publish: { readonly node: string; readonly topic: string; readonly value: unknown };
-  /** A subscriber of `start` may replace `payload`, here and in `receive`. */
+  /**
+   * A call of `cluster.send`. A subscriber of `start` may replace `payload`, here and in `receive`.
+   */
   send: { readonly node: string; readonly name: string; readonly to: string; payload: unknown };
+  /** A call of a handler of `cluster.receive`. */
   receive: {
     readonly node: string;
     readonly name: string;
     readonly from: string;
     payload: unknown;
   };
+  /** A call of `cluster.lock`. */
   lock: { readonly node: string; readonly names: readonly string[] };
+  /** A call of `cluster.runOnce`. */
   runOnce: { readonly node: string; readonly key: string };
+  /** A call of the loader of a cache. */
   load: { readonly node: string; readonly cache: string; readonly key: string };
 }
 

@@ -4,12 +4,16 @@ import { preferSound, type Member } from './member.ts';
 import { MEMBER_EVENTS, type NodeHandle } from './node-handle.ts';
 import { onAbort, onlySignalOf, type SubscribeOptions } from './subscription.ts';
 
-/** Event: the set of sound members has changed. A restarted member is both removed and added. */
+/**
+ * Event: the members that can take work, those that are live and `sound`, have changed. A restarted
+ * member is both removed and added.
+ */
 export interface MembersChange {
+  /** Members that are new in the set. */
   readonly added: readonly Member[];
-  /** Snapshots from before the change. */
+  /** Members that are no longer in the set, as they were before the change. */
   readonly removed: readonly Member[];
-  /** The new set. */
+  /** All members of the set after the change. */
   readonly members: readonly Member[];
 }
 

@@ -1,7 +1,7 @@
 import type { Member as Snapshot } from '../events.ts';
 import type { ProbeRecord } from '../probing/probe-records.ts';
 
-/** Snapshot of a member. It does not change; read the member again for current values. */
+/** A process as the cluster lists it. It is a snapshot, so read it again for current values. */
 export interface Member extends Omit<Snapshot, 'peer'> {
   /** Smoothed round-trip time of this node's pings, in ms. Absent before the first reply. */
   readonly rttMs?: number;

@@ -20,6 +20,7 @@ export class Members implements Iterable<Member> {
   readonly #live: () => number;
   readonly #subscriptions: Subscriptions<MembersChange>;
 
+  /** @internal */
   constructor(
     all: (onlyLive?: boolean) => Iterable<Member>,
     get: (name: string) => Member | undefined,
@@ -39,6 +40,7 @@ export class Members implements Iterable<Member> {
     );
   }
 
+  /** Iterates over the live members, this node included. */
   *[Symbol.iterator](): Iterator<Member> {
     for (const member of this.#all(true)) if (isLive(member)) yield member;
   }
@@ -77,8 +79,9 @@ export class Members implements Iterable<Member> {
   }
 
   /**
-   * Adds a listener for `change`: the set of live, sound members has changed. Then it had no
-   * change for half a second and has no suspect member. The event comes after 5 s at the latest.
+   * Adds a listener for `change`: the set of live, `sound` members has changed. A burst of changes
+   * gives one event. It comes after half a second without changes and without a suspect member, and
+   * after 5 s at the latest.
    */
   on(
     type: 'change',

@@ -3,6 +3,7 @@
 import { badArgument, checkOptionNames, isObject } from '../../core/arguments.ts';
 import { createAbortController, type AbortSignalLike } from './node-handle.ts';
 
+/** Options of the methods that add a listener or a handler, or return events for a loop. */
 export interface SubscribeOptions {
   /** Ends the subscription. A loop then ends without an error, and drops what is unread. */
   readonly signal?: AbortSignalLike | undefined;

@@ -8,7 +8,7 @@
  * | patterns    | count, then length and UTF-8 of each                                      |
  *
  * The patterns of the {@link LIMITS} come first in `publish`, as NUL, field, `=` and pattern. So
- * release 373cee04 accepts such a certificate, and takes them for topics that no program has.
+ * release 0.1 accepts such a certificate, and takes them for topics that no program has.
  */
 import { NAME_BYTES_MAX } from '../members/member-info.ts';
 import {
@@ -50,8 +50,11 @@ export interface NamedKey {
 
 /** A role for the key of a node, and its period of validity in ms since 1970. */
 export interface Grant extends NamedKey {
+  /** What the node may do. */
   readonly role: Role;
+  /** Start of the validity. */
   readonly notBeforeMs: number;
+  /** End of the validity. */
   readonly notAfterMs: number;
   /** True if `notAfterMs` is from the trust of this node, not from a certificate. */
   readonly endsByTrust?: boolean;

@@ -6,14 +6,19 @@
  */
 
 /**
- * Result of a failed probe. `silence`: no reply. `refused`: the machine refused the connection.
- * `gone`: another instance answered.
+ * How a probe of a member has failed:
+ *
+ * - `silence`: no reply came in time.
+ * - `refused`: the machine refused the TCP connection, so it is up but the process does not listen.
+ * - `gone`: another process answers at this address, so the member has restarted or moved.
  */
 export type ProbeFailure = 'silence' | 'refused' | 'gone';
 
+/** Report of one member that it could not reach another. */
 export interface Accusation {
-  /** Name of the accuser. */
+  /** Name of the member that reports it. */
   readonly by: string;
+  /** How its probe failed. */
   readonly met: ProbeFailure;
 }
 

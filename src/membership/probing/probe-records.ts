@@ -7,18 +7,22 @@
 import { BoundedMap, countDuration, newDurationCounts, type Peer } from '../../core/index.ts';
 import type { ProbeFailure } from '../members/accusation.ts';
 
+/** Result of a probe: the ping with which this node checks that a member is alive. */
 export interface ProbeRecord {
   /** End of the probe, ms since 1970. */
   readonly at: number;
-  /** The path of the ack, or the failure. */
+  /**
+   * How the member answered: `direct`, `indirect` (through the member `via`) or `stream` (over
+   * TCP). If it did not answer, how the probe failed.
+   */
   readonly path: ProbeAnswer | ProbeFailure;
-  /** Name of the helper that forwarded the ack. */
+  /** Name of the member that forwarded the answer. */
   readonly via?: string;
-  /** Time from the ping to the ack or the suspicion. */
+  /** Time from the ping to the answer or the suspicion, in ms. */
   readonly tookMs: number;
-  /** Round trip of the last direct ping with an ack. */
+  /** Round-trip time of the last direct ping that was answered, in ms. */
   readonly rttLastMs?: number;
-  /** Smoothed over about eight such pings. */
+  /** Round-trip time in ms, smoothed over about eight direct pings. */
   readonly rttMs?: number;
 }
 

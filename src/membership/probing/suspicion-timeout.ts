@@ -57,5 +57,5 @@ export function hasConclusiveAccusers(accusers: readonly Accusation[], live: num
 
 /** Three, because one or two accusers may have a broken path. */
 export const CONCLUSIVE_ACCUSERS = 3;
-/** Measured with 100 nodes: all know of a crashed process about 3 s later. */
+/** Shortens the suspicion to 1 s with 100 nodes, which still leaves time for a refutation. */
 const CONCLUSIVE_DIVISOR = 8;

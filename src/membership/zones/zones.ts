@@ -14,9 +14,11 @@ import { Zone } from './zone.ts';
 
 /** A zone with live members. Members without the tag `zone` share the empty name. */
 export interface ZoneSummary {
+  /** Value of the tag `zone`. */
   readonly name: string;
   /** Number of live members. */
   readonly members: number;
+  /** Names of the members that gossip with other zones. */
   readonly relays: readonly string[];
 }
 

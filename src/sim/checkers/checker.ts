@@ -2,11 +2,13 @@ import type { HeldEntry, ResourceUsage, MemberView, Peer } from '../../core/inde
 
 /** State of a run at one moment. Times are milliseconds since the start. */
 export interface Observed {
+  /** Current simulated time. */
   readonly elapsedMs: number;
   /**
    * Time since which no node has started, ended or had a fault; undefined while there is a fault.
    */
   readonly quietSinceMs: number | undefined;
+  /** All nodes, including those that are down. */
   readonly nodes: readonly ObservedNode[];
   /**
    * The node of which a route names an instance, past or present. For a route without a nodeId: the
@@ -17,9 +19,11 @@ export interface Observed {
 
 /** State of one node and its view of the cluster. */
 export interface ObservedNode {
+  /** Name of the node in the simulation. */
   readonly name: string;
   /** Name of the member. It differs from `name` only if several nodes claim one name. */
   readonly member: string;
+  /** Name of its cluster. */
   readonly cluster: string;
   /** Route to the current or last instance. */
   readonly self: Peer;
@@ -31,7 +35,10 @@ export interface ObservedNode {
   readonly healthySinceMs: number | undefined;
   /** Time since which the node has no process; undefined while it has one. */
   readonly downSinceMs: number | undefined;
-  /** The same array for nodes of one cluster with equal lists, if the design counts its changes. */
+  /**
+   * Returns its member list. The same array for nodes of one cluster with equal lists, if the
+   * design counts its changes.
+   */
   members(): readonly MemberView[];
   /** Resource usage as reported by the design. */
   holdings(): Iterable<ResourceUsage>;
@@ -41,25 +48,30 @@ export interface ObservedNode {
   heldData(): Iterable<HeldEntry>;
   /** Number of pending timers of the current instance. */
   timers(): number;
+  /** Returns the checksum of its member list. */
   checksum(): number;
 }
 
-/** A broken promise. */
+/** A failure that a {@link Checker} has reported. */
 export interface Violation {
+  /** Name of the checker. */
   readonly checker: string;
   /** Milliseconds since the start. */
   readonly atMs: number;
   /** Name of the node at which it was seen. */
   readonly node: string;
+  /** What is wrong. */
   readonly text: string;
 }
 
 /** Reports a violation at a node. */
 export type Report = (node: string, text: string) => void;
 
-/** Checks a property of a run; `observe` is called at intervals. */
+/** Checks a property of a simulated cluster. Pass it to `world.watch`. */
 export interface Checker {
+  /** Name of the property, for the reports of violations. */
   readonly name: string;
+  /** Inspects the run at intervals, and calls `report` for each violation. */
   observe(run: Observed, report: Report): void;
 }
 

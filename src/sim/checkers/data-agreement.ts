@@ -3,6 +3,7 @@ import { OfflinePeriods, type OfflinePeriodsOptions } from './offline-periods.ts
 import { membersFor } from './checker.ts';
 import type { Checker, Observed, ObservedNode, Report } from './checker.ts';
 
+/** Options of {@link DataAgreement}. Times are in ms. */
 export interface DataAgreementOptions extends OfflinePeriodsOptions {
   /** Maximum time until all nodes agree, once there are no faults and no writes. */
   readonly boundMs: number;

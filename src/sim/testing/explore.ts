@@ -4,8 +4,9 @@ import { drawTroubles, type Trouble, type TroubleOptions } from './troubles.ts';
 import { describeWorld, faultText, WorldError, type TimedFault } from './world-error.ts';
 import { World } from './world.ts';
 
+/** Options of {@link explore}. */
 export interface Exploration {
-  /** Number of seeds, counted from 1, or a list of seeds. */
+  /** Number of worlds, with the random seeds 1, 2, 3 and so on, or a list of random seeds. */
   readonly seeds: number | readonly number[];
   /** Test of one world: starts programs, lets time pass, and checks. It fails if it throws. */
   readonly test: (world: World) => unknown;
@@ -29,6 +30,7 @@ export interface Explored {
 /** A failing seed, with the fewest faults that still make it fail. */
 export class ExploreError extends Error {
   override readonly name: string = 'ExploreError';
+  /** Random seed of the world that failed. */
   readonly seed: number;
   /** Faults that reproduce the failure, together with `seed`. */
   readonly faults: readonly TimedFault[];

@@ -80,7 +80,9 @@ export abstract class FaultMethods {
     this.apply({ type: 'heal', ...(name !== undefined && { name }) });
   }
 
-  /** Loses a fraction of all packets, or of one process in addition. */
+  /**
+   * Drops a fraction (0 to 1) of all packets. With `node`, adds loss for that process. 0 ends it.
+   */
   loss(loss: number, node?: string): void {
     this.apply({ type: 'loss', loss, ...(node !== undefined && { node }) });
   }
@@ -132,14 +134,12 @@ export abstract class FaultMethods {
     this.apply({ type: 'forget-flows', ...(node === undefined ? {} : { node }) });
   }
 
-  /**
-   * Runs out of file descriptors: dials fail at once, which is no evidence against the other node.
-   */
+  /** With `short`, the process has too many open files to connect to others. `enough` ends it. */
   descriptors(node: string, are: 'short' | 'enough'): void {
     this.apply({ type: 'descriptors', node, are });
   }
 
-  /** Fills the address book: the node can learn of no new member. */
+  /** With `full`, the node has no room for the address of a new member. `roomy` ends it. */
   book(node: string, is: 'full' | 'roomy'): void {
     this.apply({ type: 'book', node, is });
   }

@@ -5,6 +5,7 @@ import { HearsayError } from '../../core/index.ts';
 import { mix32 } from '../../core/random.ts';
 import { createAbortController } from '../../membership/api/node-handle.ts';
 
+/** Options of {@link refereeTests}. */
 export interface RefereeTestOptions {
   /** Returns a new client, as another process would have. All clients must use the same store. */
   readonly connect: () => Referee | PromiseLike<Referee>;
@@ -14,7 +15,9 @@ export interface RefereeTestOptions {
   readonly remove?: ((cluster: string) => unknown) | undefined;
 }
 
+/** One test from {@link refereeTests}, for any test runner. */
 export interface RefereeTest {
+  /** Title of the test. */
   readonly name: string;
   /** Rejects with REFEREE_FAILED if the referee fails the test, or with the referee's own error. */
   readonly run: () => Promise<void>;

@@ -11,11 +11,13 @@ import { ProgramRun } from './program-run.ts';
 import { SimulatedPlatform, type WorldNames } from './simulated-platform.ts';
 import type { Role } from '../../membership/identity/certificate.ts';
 
-/** A program on its own machine. */
+/** A program on its own simulated machine, from `world.start`. */
 export interface Process {
+  /** Name that was given to `world.start`. */
   readonly name: string;
   /** IP address of the machine. Other processes can also use the name of the process. */
   readonly ip: string;
+  /** Whether the process runs now. */
   readonly state: 'running' | 'paused' | 'down';
   /** Number of times that the program was called. */
   readonly runs: number;
@@ -23,12 +25,13 @@ export interface Process {
   readonly log: readonly LogLine[];
 }
 
+/** Options of `world.start`. */
 export interface StartOptions {
   /** Zone of the machine, for latencies by zone. */
   readonly zone?: string;
   /**
-   * Restarts a program that throws after this delay, as a supervisor does. Default: a program that
-   * throws fails the test.
+   * If the program throws, restarts it after this many ms, as a supervisor does. Default: a program
+   * that throws fails the test.
    */
   readonly restartAfterMs?: number;
   /** Gives the nodes of this program signed identities with this role; `true`: with all rights. */

@@ -5,17 +5,19 @@ import type { TimedFault } from './world-error.ts';
 /** Faults that belong together: the first starts a problem, the last ends it. */
 export type Trouble = readonly TimedFault[];
 
+/** Selects the random faults of `explore`. */
 export interface TroubleOptions {
-  /** Number of troubles in each run; default 5. */
+  /** Number of faults in each run. Default: 5. */
   readonly count?: number;
-  /** Earliest start in milliseconds after the start of the world; default 10,000. */
+  /** Earliest start of a fault, in ms after the start of the world. Default: 10,000. */
   readonly fromMs?: number;
-  /** Time at which all troubles have ended; default 70,000. */
+  /** Time by which all faults have ended, in ms after the start of the world. Default: 70,000. */
   readonly untilMs?: number;
-  /** Default: all kinds. */
+  /** Kinds of faults to draw from. Default: all. */
   readonly kinds?: readonly TroubleKind[];
 }
 
+/** Kind of random fault that `explore` can inject. */
 export type TroubleKind = keyof typeof KINDS;
 
 /** Draws random troubles. Equal seeds and processes give equal troubles. */

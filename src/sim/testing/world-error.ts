@@ -27,6 +27,7 @@ export class WorldError extends Error {
   override readonly name: string = 'WorldError';
   /** The problem, without the state of the world. */
   readonly summary: string;
+  /** Random seed of the world, with which the failure can be repeated. */
   readonly seed: number;
   /** Milliseconds since the start of the world. */
   readonly elapsedMs: number;

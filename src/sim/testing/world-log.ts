@@ -7,7 +7,9 @@ export interface LogLine {
   readonly atMs: number;
   /** Name of the process. */
   readonly by: string;
+  /** Severity of the line. */
   readonly level: 'debug' | 'info' | 'warn' | 'error';
+  /** The logged text. */
   readonly text: string;
 }
 

@@ -21,10 +21,11 @@ import { Registry } from './process-lists.ts';
 import { SimulatedProcess, type Process, type StartOptions } from './simulated-process.ts';
 import { WorldError, type WorldStatus, type TimedFault } from './world-error.ts';
 
+/** Options of a {@link World}. */
 export interface WorldOptions {
-  /** 0 … 2^53 − 1. Equal seeds and programs give equal runs. Default 1. */
+  /** Random seed, from 0 to 2^53 − 1. Equal seeds and programs give equal runs. Default: 1. */
   readonly seed?: number;
-  /** Default: a local network, 0.2 to 2 ms each way, without loss. */
+  /** Latency and loss. Default: a local network, 0.2 to 2 ms each way, without loss. */
   readonly network?: Partial<NetworkModel>;
   /**
    * Faults with their times. A function is called when time first moves, and gets the names of the
@@ -74,7 +75,11 @@ export class World extends FaultMethods {
   #planFaults: ((processes: readonly string[]) => readonly TimedFault[]) | undefined;
   #failure: Error | undefined;
 
-  /** @param cleanUp not public: lets a measurement of memory free what real hosts free */
+  /**
+   * Creates a world without processes. Add them with `start`.
+   *
+   * @param cleanUp not public: lets a measurement of memory free what real hosts free
+   */
   constructor(
     { seed = 1, network, faults = [] }: WorldOptions = {},
     cleanUp?: { readonly bury: boolean; readonly snapshotEveryMs: number },
@@ -92,6 +97,7 @@ export class World extends FaultMethods {
     this.#planFaults = typeof faults === 'function' ? faults : () => faults;
   }
 
+  /** Random seed of this world. */
   get seed(): number {
     return this.#simulation.seed;
   }
@@ -170,10 +176,14 @@ export class World extends FaultMethods {
   }
 
   /**
-   * Runs until a condition holds or a promise settles, and returns its value. The condition is
-   * checked after every event. Rejects with a WorldError after `maxMs` (default: ten minutes).
+   * Runs until a condition holds. It is checked after every event. Rejects with a WorldError after
+   * `maxMs` of simulated time (default: ten minutes).
    */
   async until(condition: () => boolean, maxMs?: number): Promise<void>;
+  /**
+   * Runs until a promise settles, and returns its value. Rejects with a WorldError after `maxMs` of
+   * simulated time (default: ten minutes).
+   */
   async until<T>(promise: Promise<T>, maxMs?: number): Promise<T>;
   async until<T>(what: (() => boolean) | Promise<T>, maxMs = WAIT_MS_MAX): Promise<T | void> {
     if (typeof what === 'function') {
@@ -196,7 +206,7 @@ export class World extends FaultMethods {
     throw this.#worldError(`the promise has not settled within ${maxMs / 1000} s`);
   }
 
-  /** Runs a function at a time after the start. */
+  /** Calls a function `atMs` milliseconds after the start of the world. */
   at(atMs: number, run: () => void): void {
     this.#simulation.at(atMs, () => {
       this.#driver.noteProgramRun();
@@ -211,7 +221,7 @@ export class World extends FaultMethods {
     });
   }
 
-  /** Applies a fault at a time after the start. */
+  /** Applies a fault `atMs` milliseconds after the start of the world. */
   schedule({ atMs, ...fault }: TimedFault): void {
     this.#simulation.at(atMs, () => this.apply(fault));
   }

@@ -28,7 +28,10 @@ export class ClusterObserver extends TypedEvents<EventsByType> {
   #isReachable = true;
   #isClosed = false;
 
-  /** @param members first list, as {@link MemberReader.read} returned it */
+  /**
+   * @param members first list, as {@link MemberReader.read} returned it
+   * @internal
+   */
   constructor(reader: MemberReader, members: readonly ObservedMember[], intervalMs: number) {
     super();
     this.#reader = reader;
@@ -37,7 +40,7 @@ export class ClusterObserver extends TypedEvents<EventsByType> {
     this.#timer = this.#readLater();
   }
 
-  /** Members by the last list, sorted by name. */
+  /** Members as of the last reading, sorted by name. */
   get members(): readonly ObservedMember[] {
     return [...this.#members.values()];
   }
@@ -49,6 +52,7 @@ export class ClusterObserver extends TypedEvents<EventsByType> {
     this.#reader.close();
   }
 
+  /** Calls `close()` at the end of a block with `using`. */
   [Symbol.dispose](): void {
     this.close();
   }

@@ -1,5 +1,9 @@
+/** Options of `observeCluster`. */
 export interface ObserveOptions {
-  /** `serf` also stands for Consul, Nomad, Alertmanager, Loki, and others with memberlist. */
+  /**
+   * System that the cluster runs. `serf` also stands for Consul, Nomad, Alertmanager, Loki, and
+   * others with memberlist.
+   */
   readonly system: ObservedSystem;
   /** Nodes to ask, as `host:port`: one is enough, another one replaces it if it fails. */
   readonly nodes: string | readonly string[];
@@ -24,16 +28,18 @@ export interface ObserveOptions {
    * the address of this machine on the route to them, and any free port.
    */
   readonly advertise?: string;
-  /** Time between two readings. Default 1 s. */
+  /** Time between two readings, in ms. Default: 1,000. */
   readonly intervalMs?: number;
-  /** Longest time for one reading. Default 5 s. */
+  /** Longest time for one reading, in ms. Default: 5,000. */
   readonly timeoutMs?: number;
 }
 
+/** The systems whose clusters `observeCluster` can read. */
 export const OBSERVED_SYSTEMS = ['serf', 'redis-cluster', 'cassandra'] as const;
+/** A system whose clusters `observeCluster` can read. */
 export type ObservedSystem = (typeof OBSERVED_SYSTEMS)[number];
 
-/** Certificates and keys are PEM text. */
+/** The option `tls` of `observeCluster`. Certificates and keys are PEM text. */
 export interface ObserveTls {
   /** Authorities that sign the certificates of the nodes. Default: the public ones. */
   readonly ca?: string;

@@ -6,6 +6,7 @@ export interface ObservedMember {
   readonly name: string;
   /** `host:port` of the gossip; Redis: of the clients. */
   readonly address: string;
+  /** Status in that cluster, translated to the statuses of hearsay. */
   readonly status: Status;
   /** Tags of Serf, or facts of the other systems: role, slots, version, rack. */
   readonly tags: Readonly<Record<string, string>>;
@@ -33,6 +34,7 @@ type MemberEvents = {
   [T in MemberEventType]: { readonly type: T; readonly member: ObservedMember };
 };
 
+/** Any event of a `ClusterObserver`. The field `type` tells them apart. */
 export type ObservedEvent =
   | MemberEvents[MemberEventType]
   | {
@@ -46,7 +48,9 @@ export type ObservedEvent =
   | { readonly type: 'unreachable'; readonly error: Error }
   | { readonly type: 'reachable' };
 
+/** Name of an event of a `ClusterObserver`, such as `member-failed`. */
 export type ObservedEventType = ObservedEvent['type'];
+/** The event of a `ClusterObserver` with this name. */
 export type ObservedEventOf<T extends ObservedEventType> = Extract<
   ObservedEvent,
   { readonly type: T }

@@ -13,6 +13,7 @@ import {
 export class TypedEvents<Events extends object> {
   readonly #registrations = new Set<Registration>();
 
+  /** Adds a listener for one type of event. */
   on<T extends keyof Events & string>(
     type: T,
     listener: (event: Events[T]) => unknown,
@@ -30,6 +31,7 @@ export class TypedEvents<Events extends object> {
     return this.#add('once', type, listener, options);
   }
 
+  /** Removes a listener. */
   off<T extends keyof Events & string>(type: T, listener: (event: Events[T]) => unknown): this {
     this.#of(type)
       .findLast((each) => each.listener === listener)
@@ -37,6 +39,7 @@ export class TypedEvents<Events extends object> {
     return this;
   }
 
+  /** @internal */
   protected emit<T extends keyof Events & string>(type: T, event: Events[T]): void {
     for (const { listener, method, remove, signal } of this.#of(type)) {
       if (method === 'once') remove();

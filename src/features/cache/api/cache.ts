@@ -25,19 +25,23 @@ export interface CacheStats {
   readonly hits: number;
   /** All other reads. Those that another member or call has answered cause no load. */
   readonly misses: number;
+  /** Calls of a loader in this process. */
   readonly loads: number;
+  /** Loads that have failed. */
   readonly failedLoads: number;
   /** Reads that got an expired value, because their load had failed. */
   readonly staleReads: number;
   /** Calls of `set`, `delete`, `deleteByTag` and `clear`. */
   readonly invalidations: number;
-  /** Those of them that some member did not confirm. */
+  /** Invalidations that some member did not confirm. */
   readonly unconfirmed: number;
   /** Entries that were removed to make room. */
   readonly evictions: number;
   /** Times that all entries were dropped because of a missed invalidation. */
   readonly resets: number;
+  /** Number of entries in memory now. */
   readonly entries: number;
+  /** Memory that the entries take now, in bytes. */
   readonly bytes: number;
   /** True while most members do not reply, so that only recent entries are used. */
   readonly isCutOff: boolean;
@@ -60,8 +64,12 @@ interface Opened {
 }
 
 /**
- * Cache in the memory of each process. Simultaneous misses on all members cause one load, and an
- * invalidation reaches all of them. Values are JSON, which may contain dates, or a Uint8Array.
+ * Cache in the memory of each process, from `cluster.cache`. Simultaneous misses in all processes
+ * cause one load, so there is no stampede. An invalidation reaches all processes.
+ *
+ * Values are JSON, which may contain dates, or a Uint8Array. Each caller gets its own copy. An
+ * instance of a class comes back as its JSON, and a Buffer as a Uint8Array. A Map, a bigint or NaN
+ * is refused with VALUE_UNUSABLE.
  *
  * @example
  * const users = cluster.cache('users', { ttlMs: 60_000 });
@@ -70,6 +78,7 @@ interface Opened {
  * await users.delete(id);
  */
 export class Cache<T = unknown> {
+  /** Name of the cache. Processes that use the same name share it. */
   readonly name: string;
   /** The options of this cache, with their defaults. */
   readonly options: CacheSettings;
@@ -89,6 +98,7 @@ export class Cache<T = unknown> {
   /** The key whose loader is on the stack. */
   #loadingKey: string | undefined;
 
+  /** @internal */
   constructor(name: string, options: CacheSettings, context: CacheContext) {
     this.name = name;
     this.options = options;
@@ -99,6 +109,7 @@ export class Cache<T = unknown> {
     this.#node.events.on('instance-ended', () => (this.#opened = undefined));
   }
 
+  /** Hits, misses and size of this cache in this process. */
   get stats(): CacheStats {
     const { feature, local } = this.#opened ?? {};
     const { evictions = 0, size: entries = 0, bytes = 0 } = local?.store ?? {};
@@ -107,8 +118,9 @@ export class Cache<T = unknown> {
   }
 
   /**
-   * Returns the value of a key. If no member has it, one of the callers on all members runs its
-   * `load`. The result `undefined` is not kept, but `null` is. A node that does not run only loads.
+   * Returns the value of a key. If no process has it, only one caller in the cluster runs its
+   * `load`, and the others get that result. `undefined` is not cached, so return `null` to remember
+   * that something does not exist. After `leave()`, the value is loaded and not cached.
    *
    * Rejects with the error of `load`, LOAD_TIMEOUT, LOAD_NESTED, KEY_UNUSABLE, VALUE_UNUSABLE or
    * BAD_OPTION.
@@ -138,23 +150,22 @@ export class Cache<T = unknown> {
   }
 
   /**
-   * Deletes a key on all members. Call it after the change of the source. When it resolves, no
-   * member that has confirmed returns the old value, not even from a load that began earlier.
-   *
-   * Rejects with KEY_UNUSABLE or NOT_RUNNING.
+   * Invalidates a key in all processes. Call it after you have changed the data in its source. When
+   * it resolves, no member that has confirmed returns the old value, not even from a load that
+   * began earlier. Rejects with KEY_UNUSABLE or NOT_RUNNING.
    */
   delete(key: string): Promise<Confirmations> {
     return this.#node.wrapPromise(this.#delete('cache.delete', 'key', key, arguments.length - 1));
   }
 
-  /** Like {@link delete}, for all entries with this tag. */
+  /** Invalidates all entries with this tag in all processes. Resolves like {@link delete}. */
   deleteByTag(tag: string): Promise<Confirmations> {
     return this.#node.wrapPromise(
       this.#delete('cache.deleteByTag', 'tag', tag, arguments.length - 1),
     );
   }
 
-  /** Like {@link delete}, for all entries. */
+  /** Invalidates all entries in all processes. Resolves like {@link delete}. */
   clear(): Promise<Confirmations> {
     return this.#node.wrapPromise(this.#delete('cache.clear', 'all', '', arguments.length));
   }

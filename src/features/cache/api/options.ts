@@ -4,19 +4,33 @@ import { checkText, checkTimeout } from '../../../core/arguments.ts';
 import { textBytes, UsageError } from '../../../core/index.ts';
 import { KEY_BYTES_MAX, TAG_BYTES_MAX, TAGS_MAX, TTL_MS_MAX } from '../messages.ts';
 
+/** Options of `cluster.cache`. */
 export interface CacheOptions {
-  /** Time for which an entry is used. No entry is kept for more than a day. Default: 10 minutes. */
+  /**
+   * Time to live (TTL) of an entry, in ms. No entry is kept for more than a day. Default: 600,000
+   * (10 minutes).
+   */
   readonly ttlMs?: number | undefined;
-  /** Memory for the entries in this process. Default: 64 MiB. */
+  /**
+   * Memory for the entries in this process, in bytes. The least recently used entries make room.
+   * Default: 64 MiB.
+   */
   readonly bytesMax?: number | undefined;
-  /** If a load fails, an entry that expired at most so long ago is returned. Default: 0. */
+  /**
+   * If a load fails, returns an entry of this process that expired at most this many ms ago. A
+   * deleted entry is never returned. Default: 0.
+   */
   readonly staleOnErrorMs?: number | undefined;
-  /** Time after which a load fails with LOAD_TIMEOUT: 1 to 600,000 ms. Default: 30,000. */
+  /**
+   * Time after which a load fails with LOAD_TIMEOUT, and its `signal` is aborted: 1 to 600,000 ms.
+   * Default: 30,000.
+   */
   readonly timeoutMs?: number | undefined;
 }
 
+/** Options of `cache.getOrLoad` and `cache.set`. */
 export interface EntryOptions {
-  /** Replaces `ttlMs` of the cache for this entry. */
+  /** Time to live of this entry, in ms. Default: `ttlMs` of the cache. */
   readonly ttlMs?: number | undefined;
   /** Names for `deleteByTag`: up to 64 texts of 1 to 256 bytes. */
   readonly tags?: readonly string[] | undefined;

@@ -34,35 +34,48 @@ export interface AsyncContext<T> {
   disable(): void;
 }
 
+/** Says whether locks, singletons and jobs work now. See `cluster.lockStatus`. */
 export interface LockStatus {
   /**
-   * `ready`: locks can be granted. `blocked`: they cannot. `idle`: this node takes no part before
-   * its first call. `unavailable`: calls are refused.
+   * Whether this node can get locks:
+   *
+   * - `ready`: locks can be granted.
+   * - `blocked`: they cannot be granted now, so calls wait.
+   * - `idle`: this node has not used locks yet.
+   * - `unavailable`: calls are refused.
    */
   readonly state: 'unavailable' | 'idle' | 'blocked' | 'ready';
   /** Why nothing is granted, and what to do. */
   readonly why?: string;
-  /** Name of the member that grants locks. With a referee, it is known only during use. */
+  /**
+   * Name of the lock leader, the member that grants locks. With a referee, it is known only while
+   * locks are in use.
+   */
   readonly leader?: string;
-  /** Set if a referee decides who leads. Then there are no voters. */
+  /** Set if a referee chooses the lock leader. Then there are no voters. */
   readonly referee?: true;
-  /** Names of the voters, as this node last heard them. */
+  /** Names of the members that elect the lock leader, as far as this node knows. */
   readonly voters: string[];
-  /** Addresses that prevent a first leader. */
+  /** Processes that keep a new cluster from electing its first lock leader. */
   readonly blockers: LockBlocker[];
-  /** Locks that this node holds. */
+  /** Number of locks that this node holds. */
   readonly held: number;
-  /** Calls of this node that wait for a lock or a job. */
+  /** Number of calls of this node that wait for a lock or a job. */
   readonly waiting: number;
 }
 
+/** A lock that is held, as `cluster.locks()` lists it. */
 export interface LockInfo {
+  /** Name of the lock. */
   readonly name: string;
-  /** Name of the member. */
+  /** Name of the member that holds it. */
   readonly holder: string;
-  /** 0 if the lock is only reserved, for a holder that has crashed or blocks its event loop. */
+  /**
+   * Fencing token of the holder. 0 if the lock is only reserved, for a holder that has crashed or
+   * blocks its event loop.
+   */
   readonly token: number;
-  /** Names of members, first in line first. At most 1,024 are shown. */
+  /** Names of the members that wait for it, first in line first. At most 1,024 are shown. */
   readonly waiters: string[];
 }
 

@@ -5,13 +5,25 @@ import type { LockRequest } from '../caller/calls.ts';
 import { LEASE_MS, LOCKS_MAX, LONG_LEASE_MS, LONG_LOCKS_MAX } from '../limits.ts';
 import type { LockNode } from './lock-node.ts';
 
-/** The right to act as the holder of a lock. */
+/**
+ * Argument of the function of a lock or a singleton. A lease is the right to hold the lock for a
+ * limited time. It is renewed for as long as the function runs.
+ */
 export interface Lease {
-  /** Aborted a second before the lease can end, and by `leave()`. Stop work at once then. */
+  /**
+   * Aborted shortly before the lock can be lost, and by `leave()`. Stop work at once then. `lock`
+   * still settles as your function does, so call `signal.throwIfAborted()` to make it reject.
+   */
   readonly signal: Signal;
-  /** Fencing token: greater than that of every earlier holder. A whole number below 2^53. */
+  /**
+   * Fencing token: greater than that of every earlier holder. A whole number below 2^53. Pass it
+   * with each write, so that your database can refuse a holder that has lost the lock.
+   */
   readonly token: number;
-  /** Time until `signal` is aborted, unless the lease is renewed before. 0 once it is aborted. */
+  /**
+   * Time in ms until `signal` is aborted, unless the lease is renewed before. It is 0 once the
+   * signal is aborted, and already right after a long pause of the process.
+   */
   readonly remainingMs: number;
 }
 

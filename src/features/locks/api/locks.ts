@@ -9,35 +9,51 @@ import type { AsyncContext, LockNode } from './lock-node.ts';
 import { LockQueue, overrunText, type Lease, type QueuedCall } from './lock-queue.ts';
 import { functionOf, SingletonLoop, type SingletonWork } from './singleton-loop.ts';
 
+/** Options of `cluster.lock`. */
 export interface LockOptions {
-  /** True: if the lock is taken, resolve to undefined without calling the function. */
+  /**
+   * If true and the lock is taken, resolves to undefined without calling the function. The call
+   * still waits while the cluster has no lock leader. Default: false.
+   */
   readonly ifAvailable?: boolean | undefined;
   /**
-   * Time for which the lock outlasts a blocked event loop, in ms: 1,000 to a day. If the
-   * function runs past the end of this lease, the call rejects with LOCK_LOST. Default: 10,000, and
-   * only a warning.
+   * Time for which the lock is kept without a renewal, in ms: 1,000 to a day. Default: 10,000.
+   *
+   * Raise it only for work that blocks the event loop for more than 7 s. Asynchronous work of any
+   * length renews the lease. The lock of a crashed holder can stay taken for this long.
+   *
+   * If you set it and the function outlasts the lease, the call rejects with LOCK_LOST. If you do
+   * not set it, that gives only a warning.
    */
   readonly leaseMs?: number | undefined;
-  /** Ends the wait. Once the function runs, it aborts the signal of the lease. */
+  /** Ends the wait with ABORTED. Once the function runs, it aborts the signal of the lease. */
   readonly signal?: AbortSignalLike | undefined;
   /**
-   * Longest wait for the lock, in ms. Default: no limit; with `ifAvailable`, 30,000 more than a
-   * first leader takes.
+   * Longest wait for the lock, in ms. Then the call rejects with LOCK_TIMEOUT. Default: no limit.
+   * With `ifAvailable` it is 30,000, plus the time that a new cluster without a referee needs for
+   * its first election.
    */
   readonly timeoutMs?: number | undefined;
 }
 
+/** Handle of a task that runs in one process at a time, from `cluster.singleton`. */
 export interface Singleton {
   /** True while the function runs on this node. */
   readonly isRunning: boolean;
-  /** Ends the singleton on this node. Resolves when its function has finished. */
+  /**
+   * Ends the singleton on this node. Resolves when its function has finished. Do not await it
+   * inside that function, where it would wait for itself.
+   */
   stop(): Promise<void>;
 }
 
 export type Names = string | readonly string[];
 export type Locked<T> = (lease: Lease) => T;
 
-/** The function of a lock with `leaseMs` has run past the end of its lease. */
+/**
+ * The function of a lock with `leaseMs` has run past the end of its lease. Another process may have
+ * held the lock meanwhile. The `code` is LOCK_LOST.
+ */
 export class LockLostError extends HearsayError {
   /** What the function has returned. */
   readonly result: unknown;

@@ -7,6 +7,7 @@ import type { Lease, LockQueue, QueuedCall } from './lock-queue.ts';
 
 /** Work that goes on by itself after `start`, such as a timer or a consumer of a queue. */
 export interface SingletonSteps<T = unknown> {
+  /** Starts the work when this process takes over. Its result is passed to `stop`. */
   start(lease: Lease): T | PromiseLike<T>;
   /** Gets the result of `start` when the lease ends. The lock passes on after it has finished. */
   stop(started: T): unknown;

@@ -15,10 +15,11 @@ import type { Answer, Ask } from './messages.ts';
 import { hasSeat, majorityOf, NO_RECORD, reachedTime, type LockRecord } from './record.ts';
 import { Vacancies } from './vacancies.ts';
 
-/** An address that prevents a founding. */
+/** A process that keeps a new cluster from electing its first lock leader. */
 export interface LockBlocker {
+  /** Address of the process. */
   readonly address: string;
-  /** Completes a sentence that starts with the address. */
+  /** What is wrong with it, as the rest of a sentence that starts with the address. */
   readonly reason: string;
 }
 

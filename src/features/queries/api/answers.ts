@@ -4,17 +4,22 @@ import type { Content } from '../../kit/content.ts';
 import { EventStream } from '../../kit/event-stream.ts';
 import type { WrapPromise } from '../../../membership/api/node-handle.ts';
 
-/** Answer of one member to a query. */
+/** Answer of one member to a query. `from` is its name. It has either a `value` or an `error`. */
 export type Answer<T = Content> =
   /** `value` is undefined if the handler returned nothing. */
   | { readonly from: string; readonly value: T | undefined }
   /** This member cannot answer. */
   | { readonly from: string; readonly value?: undefined; readonly error: AnswerError };
 
+/** Why a member could not answer a query. */
 export interface AnswerError {
   /**
-   * `failed`: the handler threw · `busy`: the member has too many open queries · `too-large`: the
-   * answer exceeds 64 kB, or a payload or answer above 1,023 bytes has no way.
+   * Kind of the failure:
+   *
+   * - `failed`: the handler threw.
+   * - `busy`: the member has too many open queries.
+   * - `too-large`: the answer exceeds 64 kB. Without TCP, or with a member of release 0.2 or older,
+   * payload and answer are limited to 1,023 bytes.
    */
   readonly why: Exclude<Refusal, 'no-handler'>;
   /** Error message of the handler; empty if `busy`. */
@@ -26,8 +31,13 @@ export interface AnswerError {
 /** Result of a finished query. */
 export interface QuerySummary extends QueryCounts {
   /**
-   * `complete`: all members have replied · `enough`: `limit` answers have arrived · `deadline`: the
-   * timeout has expired · `cancelled` · `closed`: this node has left or stopped.
+   * Why the query has ended:
+   *
+   * - `complete`: all members have replied.
+   * - `enough`: `limit` answers have arrived.
+   * - `deadline`: the timeout has expired.
+   * - `cancelled`: the caller has left the loop or aborted the signal.
+   * - `closed`: this node has left or stopped.
    */
   readonly why: QueryEnd | 'closed';
 }
@@ -45,7 +55,10 @@ export class Answers<T = Content> implements AsyncIterableIterator<Answer<T>> {
   readonly #acks = new Set<string>();
   #resolve: (summary: QuerySummary) => void = () => {};
 
-  /** @param cancel called when the reader stops or has read all answers */
+  /**
+   * @param cancel called when the reader stops or has read all answers
+   * @internal
+   */
   constructor(cancel: () => void, wrapPromise: WrapPromise) {
     // Each member answers once, so the number of members limits the buffer.
     this.#stream = new EventStream({ bufferMax: Infinity, wrapPromise, onEnd: cancel });
@@ -65,6 +78,7 @@ export class Answers<T = Content> implements AsyncIterableIterator<Answer<T>> {
     return this.#wrapPromise(this.#result);
   }
 
+  /** Waits for the next answer. */
   next(): Promise<IteratorResult<Answer<T>, undefined>> {
     // No cluster has enough members for an overflow.
     return this.#stream.next() as Promise<IteratorResult<Answer<T>, undefined>>;
@@ -76,10 +90,12 @@ export class Answers<T = Content> implements AsyncIterableIterator<Answer<T>> {
     return { done: true, value: undefined };
   }
 
+  /** Lets `for await` read the answers. */
   [Symbol.asyncIterator](): this {
     return this;
   }
 
+  /** Cancels the query at the end of a block with `using`. */
   [Symbol.dispose](): void {
     void this.return();
   }

@@ -14,12 +14,13 @@ import { decodePayload, encodePayload, OWN_PREFIX } from '../../kit/payload.ts';
 import type { QueryFeature } from '../protocol.ts';
 import { onAbort, signalOf, type SubscribeOptions } from '../../../membership/api/subscription.ts';
 
+/** Options of `cluster.query`. */
 export interface QueryOptions {
-  /** Only members with all of these tags. At most 512 bytes. */
+  /** Asks only members with all of these tags, at most 512 bytes. Default: all members. */
   readonly where?: { readonly tags: Tags } | undefined;
-  /** Only the live members with these names. */
+  /** Asks only the live members with these names. Default: all members. */
   readonly names?: readonly string[] | undefined;
-  /** 1 to 600,000 ms. Default: 5,000. */
+  /** Time to wait for answers: 1 to 600,000 ms. Later answers are ignored. Default: 5,000. */
   readonly timeoutMs?: number | undefined;
   /** Ends the query after this number of answers. Default: no limit. */
   readonly limit?: number | undefined;
@@ -29,8 +30,9 @@ export interface QueryOptions {
 
 /** Query that a {@link QueryHandler} answers. */
 export interface ReceivedQuery<T = Content> {
+  /** Name of the query. */
   readonly name: string;
-  /** Undefined if the query has no payload. */
+  /** The value that was passed to `query`; undefined if there was none. */
   readonly payload: T | undefined;
   /** Name of the member that sent the query. */
   readonly from: string;
@@ -39,8 +41,8 @@ export interface ReceivedQuery<T = Content> {
 }
 
 /**
- * Returns the answer: JSON or a Uint8Array, at most 64 kB. If it throws, the sender gets the
- * message of the error.
+ * Handler for `cluster.answer`. Returns JSON, a Uint8Array or nothing, at most 64 kB, directly or
+ * as a promise. If it throws, the sender gets the message of the error.
  */
 export type QueryHandler<T = Content> = (query: ReceivedQuery<T>) => unknown;
 

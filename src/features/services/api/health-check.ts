@@ -14,16 +14,20 @@ import {
 } from '../../../membership/api/node-handle.ts';
 import { UNCHECKED, WHY_LENGTH_MAX } from '../instance.ts';
 
+/** Options for the health check of a service. */
 export interface CheckOptions {
   /**
-   * Fails if it throws, takes too long, or returns false, null, 0, an error or an HTTP response
-   * with a status from 300. Of a list, each item must pass, or be null or 0. Returning
-   * nothing passes.
+   * Health check. Return true if the instance is healthy, and return false or throw if not. The
+   * instance is listed after the first success. Default: always healthy.
+   *
+   * It also fails if it takes too long, or returns null, 0, an error, a request of `node:http` or a
+   * response with a status from 300. Everything else passes, even `undefined`. In an array, each
+   * item must pass, or be null or 0.
    */
   readonly check?: ((context: { readonly signal: Signal }) => unknown) | undefined;
-  /** Time from the start of a check to the next, from 100 ms. Default: 5,000. */
+  /** Time from the start of one check to the next, in ms: at least 100. Default: 5,000. */
   readonly intervalMs?: number | undefined;
-  /** Time after which a check fails, and its signal is aborted. Default: 2,000. */
+  /** Time after which a check fails and its signal is aborted, in ms. Default: 2,000. */
   readonly timeoutMs?: number | undefined;
   /** Failed checks in a row that remove a healthy instance. Default: 1. */
   readonly failures?: number | undefined;

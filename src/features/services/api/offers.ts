@@ -19,21 +19,30 @@ import {
   type CheckRunner,
 } from './health-check.ts';
 
+/** Options of `cluster.services.offer`. */
 export interface OfferOptions extends CheckOptions {
+  /** Port on which the instance listens. A member can offer one service on several ports. */
   readonly port: number;
-  /** Default: the IP address of this member. */
+  /**
+   * Host at which others reach it. Default, also for `0.0.0.0` and `::`: this member's IP address.
+   */
   readonly host?: string | undefined;
+  /** Labels that the filter `where` can select. Default: none. */
   readonly tags?: Tags | undefined;
-  /** Share of the picks. With 0 the instance is listed, but never picked. Default: 1. */
+  /** Relative share of the results of `pick`. With 0 it is listed, but never picked. Default: 1. */
   readonly weight?: number | undefined;
 }
 
+/** Handle of an instance that this process offers, from `cluster.services.offer`. */
 export interface Offer {
-  /** Reports the load, such as the open requests. It is sent at most every 50 ms. */
+  /**
+   * Reports the load, such as the number of open requests, so that `pick` prefers idle instances.
+   * All instances must use the same unit. It is sent at most every 50 ms.
+   */
   setLoad(load: number): void;
   /** Changes the weight or replaces the tags. The instance keeps its health. */
   update(changes: Pick<OfferOptions, 'tags' | 'weight'>): void;
-  /** Removes the instance everywhere, and ends its checks. */
+  /** Removes the instance everywhere, and ends its checks. Call it before you close the server. */
   withdraw(): void;
 }
 

@@ -19,6 +19,7 @@ import {
   type SubscribeOptions,
 } from '../../../membership/api/subscription.ts';
 
+/** Selects instances in `list`, `pick` and `watch`. */
 export interface ServiceFilter {
   /** Only instances with all of these tags. */
   readonly where?: Tags | undefined;
@@ -37,7 +38,7 @@ interface States {
 }
 
 /**
- * Services that members offer, with their health. Reading sends nothing.
+ * Service discovery: the services that members offer, with their health. Reads use local memory.
  *
  * @example
  * cluster.services.offer('search', { port: 8080, check: () => index.isLoaded });
@@ -53,6 +54,7 @@ export class Services {
   #cachedFor: readonly Member[] | undefined;
   #random: Xoshiro128 | undefined;
 
+  /** @internal */
   constructor(node: NodeHandle, live: LiveMembers, offers: Offers, states: States) {
     this.#node = node;
     this.#live = live;
@@ -72,6 +74,7 @@ export class Services {
    */
   offer<Use = Disposable>(name: string, options: OfferOptions): Offer & NoInfer<Use>;
   // The compiler ignores `Use` when it compares a mock with overloads, so a mock needs no disposal.
+  /** @internal */
   offer<_Use = Disposable>(name: string, options: OfferOptions): Offer;
   offer(name: string, options: OfferOptions): Offer {
     const offer = this.#offers.add(name, options);
@@ -90,7 +93,10 @@ export class Services {
     );
   }
 
-  /** Returns a healthy instance, by weight and load; undefined if there is none. */
+  /**
+   * Returns a healthy instance, for load balancing; undefined if there is none. It draws two
+   * instances by weight, and takes the one with less load.
+   */
   pick(name: string, filter: ServiceFilter = {}): ServiceInstance | undefined {
     const { last, name: own } = this.#node;
     this.#random ??= new Xoshiro128(0, last?.member(own)?.nodeId ?? own);
@@ -104,6 +110,7 @@ export class Services {
    * @throws HearsayError NOT_RUNNING or BAD_OPTION
    */
   watch<Use = Disposable>(name: string, filter?: WatchFilter): Lists & NoInfer<Use>;
+  /** @internal */
   watch<_Use = Disposable>(name: string, filter?: WatchFilter): Lists;
   watch(name: string, options: WatchFilter = {}): Lists {
     checkOptionNames('services.watch', options, ['where', 'signal']);

@@ -30,7 +30,7 @@ export type MapChange = {
   /** Time of the write by the clock of the writer, in ms since 1970. */
   readonly at: number | undefined;
   /**
-   * `nodeId` of the writer. Both are undefined if this node has cleared its copy of the map.
+   * `nodeId` of the writer. It and `at` are undefined if this node has cleared its map.
    */
   readonly by: NodeId | undefined;
 };

@@ -19,35 +19,45 @@ import { signalOf } from '../../../membership/api/subscription.ts';
 
 /** Value of a key in the state of one member. */
 export interface MemberValue<T = Content> {
+  /** The member whose state has the key. */
   readonly member: Member;
+  /** The value that this member has set. */
   readonly value: T;
 }
 
 /** The numbers that live members have for one key. */
 export interface Aggregate {
+  /** Number of members that have a number for the key. */
   readonly count: number;
+  /** Sum of the numbers; 0 without any. */
   readonly sum: number;
-  /** Absent without any number, like `max` and `mean`. */
+  /** Least number; absent without any. */
   readonly min?: number;
+  /** Greatest number; absent without any. */
   readonly max?: number;
+  /** Mean of the numbers; absent without any. */
   readonly mean?: number;
-  /** Members that are left out, because their value is no number. */
+  /** Number of members that are left out, because their value is not a number. */
   readonly skipped: number;
 }
 
 /** Event: an entry has appeared, changed or disappeared. */
 export interface EverywhereChange<T = Content> {
+  /** Tells a change apart from an `overflow`. */
   readonly type: 'entry-changed';
+  /** The member whose state has the key. */
   readonly member: Member;
+  /** The key that has changed. */
   readonly key: string;
-  /** Undefined if the key was deleted, or if its member is no longer live. */
+  /** The new value. Undefined if the key was deleted, or if its member is no longer live. */
   readonly value: T | undefined;
+  /** The previous value; undefined if the entry is new. */
   readonly before: T | undefined;
 }
 
 /**
- * Index over the state of all live members, this node included. Entries disappear with their
- * member.
+ * Looks up keys in the state of all live members, this node included, for example for presence.
+ * Entries disappear when their member fails or leaves. Reads use local memory.
  *
  * @example
  * cluster.state.set('users/ada', { since: Date.now() });
@@ -57,6 +67,7 @@ export class Everywhere {
   readonly #handle: StateHandle;
   readonly #live: LiveMembers;
 
+  /** @internal */
   constructor(handle: StateHandle, live: LiveMembers) {
     this.#handle = handle;
     this.#live = live;
@@ -87,17 +98,17 @@ export class Everywhere {
     return this.#aggregateOrWarn(key).sum;
   }
 
-  /** Returns the least of these numbers; undefined without any. */
+  /** Returns the least number that a live member has for this key; undefined without any. */
   min(key: string): number | undefined {
     return this.#aggregateOrWarn(key).min;
   }
 
-  /** Returns the greatest of these numbers; undefined without any. */
+  /** Returns the greatest number that a live member has for this key; undefined without any. */
   max(key: string): number | undefined {
     return this.#aggregateOrWarn(key).max;
   }
 
-  /** Returns the mean of these numbers; undefined without any. */
+  /** Returns the mean of the numbers that live members have for this key; undefined without any. */
   mean(key: string): number | undefined {
     return this.#aggregateOrWarn(key).mean;
   }
@@ -107,7 +118,7 @@ export class Everywhere {
     return this.#aggregateOrWarn(key).count;
   }
 
-  /** Returns all five at once, and as `skipped` how many values are no numbers. */
+  /** Returns `count`, `sum`, `min`, `max` and `mean` of this key at once. */
   aggregate(key: string): Aggregate {
     checkText('everywhere: key', key);
     const { feature } = this.#handle;

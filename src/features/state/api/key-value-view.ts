@@ -15,10 +15,14 @@ export type ChangeTo<C extends KeyValueChange, T> = Omit<C, 'value' | 'before'> 
   readonly [key in 'value' | 'before']: T | undefined;
 };
 
+/** Options of `watch` on the state, the map and `everywhere`. */
 export interface WatchOptions extends SubscribeOptions {
   /** Starts with a change for each existing key. Default: false. */
   readonly present?: boolean;
-  /** Maximum number of unread changes; `overflow` replaces further ones. Default: 4,096. */
+  /**
+   * Maximum number of unread changes. Beyond it, or beyond 64 MiB, an `overflow` replaces the
+   * oldest. Default: 4,096.
+   */
   readonly bufferMax?: number;
 }
 
@@ -45,6 +49,7 @@ export class KeyValueView<C extends KeyValueChange, E extends KeyValueEntry> {
   readonly #handle: StateHandle;
   readonly #source: KeyValueSource<C, E>;
 
+  /** @internal */
   constructor(handle: StateHandle, source: KeyValueSource<C, E>) {
     this.#handle = handle;
     this.#source = source;

@@ -23,6 +23,7 @@ export class SharedMap extends KeyValueView<MapChange, VisibleEntry<MapEntry>> {
   readonly #handle: StateHandle;
   readonly #waits: WriteWaits;
 
+  /** @internal */
   constructor(handle: StateHandle, waits: WriteWaits) {
     super(handle, {
       label: 'map',

@@ -16,6 +16,7 @@ export class MemberState extends KeyValueView<StateChange, VisibleEntry<StateEnt
   /** Name of the member. */
   readonly name: string;
 
+  /** @internal */
   constructor(handle: StateHandle, name: string) {
     super(handle, {
       label: 'state',
@@ -36,11 +37,12 @@ export class MemberState extends KeyValueView<StateChange, VisibleEntry<StateEnt
   }
 }
 
-/** State of this node. All members can read it. */
+/** Keys and values that only this node writes and all members read: `cluster.state`. */
 export class OwnState extends MemberState {
   readonly #handle: StateHandle;
   readonly #waits: WriteWaits;
 
+  /** @internal */
   constructor(handle: StateHandle, waits: WriteWaits) {
     super(handle, handle.node.name);
     this.#waits = waits;
@@ -75,7 +77,7 @@ export class OwnState extends MemberState {
    * @throws HearsayError NOT_RUNNING, KEY_UNUSABLE
    */
   delete(key: string): boolean;
-  /** Deletes a key, and waits like `set`. */
+  /** Deletes a key, and waits for other members or the disk. May reject with WRITE_TIMEOUT. */
   delete(key: string, options: WriteOptions): Promise<boolean>;
   delete(key: string, options?: WriteOptions): boolean | Promise<boolean> {
     // `keys.forEach` passes an index.

@@ -9,12 +9,19 @@ import {
 } from '../../../core/arguments.ts';
 import type { StateHandle } from './key-value-view.ts';
 
+/** Options of `set` and `delete` on the state and the map, to wait until a write is stored. */
 export interface WriteOptions {
   /** Waits until this many other members have the value, or a newer one, in memory. Default: 0. */
   readonly replicas?: number | undefined;
-  /** Waits until the value is on the disk of this node. Needs `dataDir`. Default: false. */
+  /**
+   * Waits until the value is on the disk of this node. Needs `dataDir`. If the disk fails, the call
+   * rejects with DATA_DIR_UNUSABLE. Default: false.
+   */
   readonly durable?: boolean | undefined;
-  /** Time limit from the call: 1 to 600,000 ms. Default: 5,000. */
+  /**
+   * Longest wait: 1 to 600,000 ms. Then the call rejects with WRITE_TIMEOUT, which does not undo
+   * the write. Default: 5,000.
+   */
   readonly timeoutMs?: number | undefined;
 }
 

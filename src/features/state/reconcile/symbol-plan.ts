@@ -42,12 +42,11 @@ const SYMBOL_BYTES = 26;
 const SYMBOLS_MIN = 64;
 /** These fit into one packet, and are usually enough for up to 8 differences. */
 export const SYMBOLS_FIRST = 16;
-/** Between 1.35, the paper's limit, and 1.38, the median of 300 runs with 1,000 differences. */
+/** Slightly above the paper's limit of 1.35, which only very large differences reach. */
 const SYMBOLS_PER_DIFFERENCE = 1.4;
 /*
  * Requests rather too few symbols while the estimate is rough, and later rather too many instead of
- * another round trip. Measured in 200 runs with 1,000 differences: 1.51 symbols for each difference
- * (99 %: 1.7) in 3.5 round trips (at most 6). Steps of 1.06 took 1.43 symbols in up to 10.
+ * another round trip. Smaller steps would save few symbols, and cost several more round trips.
  */
 const UNCERTAINTY_SMALL = 0.2;
 const CAUTION_FACTOR = 1.2;

@@ -1,17 +1,21 @@
 import type { NodeId } from '../../../core/index.ts';
 
-/** Event of a topic, or a gap in the sequence of events. */
+/**
+ * Event of a topic, or a gap in the sequence of events. Check `type` before you use `value`. The
+ * listeners of one process share a `value`, so do not change it.
+ */
 export type TopicNotice<T> =
   | {
       readonly type: 'event';
+      /** The value that was published. */
       readonly value: T;
       /** Option `key` of `publish`. */
       readonly key: string | undefined;
       /** Name of the publisher. It can be this node. */
       readonly origin: string;
-      /** Instance of the publisher. */
+      /** ID of the publisher. After a restart it is new, and `seq` counts from 1 again. */
       readonly nodeId: NodeId;
-      /** Counts the events of this instance on all topics. Events arrive once and in this order. */
+      /** Counts the events of the publisher on all topics. Events arrive once and in this order. */
       readonly seq: number;
       /** True if it was published before this node joined or before the listener was added. */
       readonly replayed: boolean;
@@ -22,31 +26,41 @@ export type TopicNotice<T> =
   | {
       readonly type: 'gap';
       readonly value?: undefined;
+      /** Name of the publisher; empty if no member knows it any more. */
       readonly origin: string;
       readonly nodeId: NodeId;
-      /** First and last missing `seq`. */
+      /** First missing `seq`. */
       readonly from: number;
+      /** Last missing `seq`. */
       readonly to: number;
       /** True if they were published before. Only listeners with `replay` get such a gap. */
       readonly replayed: boolean;
     };
 
-/** Identifies an event, for example in {@link Cluster.traced}. */
+/** Identifies a published event, for example in `cluster.traced()`. */
 export interface PublishResult {
   /** Name of the publisher. */
   readonly origin: string;
+  /** Number of the event among those of its publisher. */
   readonly seq: number;
 }
 
+/** Options of `topic.publish`. */
 export interface PublishOptions {
   /**
-   * At most 128 bytes. A newer event with the same topic and key replaces an event that is still in
-   * the send queue.
+   * For events of which only the latest matters: a newer event with the same topic and key replaces
+   * one that is not sent yet. No `gap` reports that. At most 128 bytes. Default: none.
    */
   readonly key?: string | undefined;
-  /** Records the path of the event to each member, for `cluster.trace` and `hearsay trace`. */
+  /**
+   * Records the path of the event to each member, for `cluster.trace` and `hearsay trace`. Default:
+   * false.
+   */
   readonly trace?: boolean | undefined;
-  /** Waits for room if the send queue is full, instead of rejecting. Calls keep their order. */
+  /**
+   * Waits for room if the send queue is full, instead of rejecting with QUEUE_FULL. Calls keep
+   * their order. Default: false.
+   */
   readonly wait?: boolean | undefined;
 }
 

@@ -16,13 +16,18 @@ import {
 } from '../../../membership/api/subscription.ts';
 import type { JsonLike } from '../../kit/sendable.ts';
 
+/** Options of `topic.on` and `topic.events`. */
 export interface ListenOptions extends SubscribeOptions {
-  /** Start with stored earlier events, marked as `replayed`. Default: false. */
+  /**
+   * Starts with the earlier events that the cluster still has, marked as `replayed`: up to 4,096 of
+   * each publisher. Default: false.
+   */
   readonly replay?: boolean | undefined;
 }
 
 /**
- * Named channel for events. Any member can publish, and all listeners in the cluster get the event.
+ * Pub/sub channel, from `cluster.topic`. Any member can publish, and all listeners in the cluster
+ * get the event, including those of the publisher.
  *
  * @example
  * const deploys = cluster.topic('deploys');
@@ -30,12 +35,14 @@ export interface ListenOptions extends SubscribeOptions {
  * await deploys.publish({ version: 7 });
  */
 export class Topic<T> implements AsyncIterable<TopicNotice<T> | { readonly type: 'overflow' }> {
+  /** Name of the topic. */
   readonly name: string;
   readonly #listeners: TopicListeners;
   readonly #queue: PublishQueue;
   readonly #handle: FeatureHandle<TopicFeature>;
   readonly #stopFunctions = new Set<() => void>();
 
+  /** @internal */
   constructor(
     name: string,
     handle: FeatureHandle<TopicFeature>,
@@ -50,11 +57,11 @@ export class Topic<T> implements AsyncIterable<TopicNotice<T> | { readonly type:
   }
 
   /**
-   * Publishes JSON or a Uint8Array of at most 1 MiB. Resolves when the event is in the send
-   * queue, before other members have it, to its publisher and number.
+   * Publishes JSON or a Uint8Array of at most 1 MiB. Resolves when the event is in the send queue,
+   * before other members have it. So await `cluster.leave()` before the process exits.
    *
-   * Rejects with QUEUE_FULL (with `wait` only if 64 MiB wait), NOT_RUNNING, EVENT_TOO_LARGE,
-   * VALUE_UNUSABLE or BAD_OPTION.
+   * Rejects with NOT_RUNNING, EVENT_TOO_LARGE, VALUE_UNUSABLE, BAD_OPTION or QUEUE_FULL. With
+   * `wait`, QUEUE_FULL comes only if 64 MiB of events are already waiting.
    */
   publish<V extends object>(
     value: T | AnyJson<T, V>,
@@ -126,6 +133,7 @@ export class Topic<T> implements AsyncIterable<TopicNotice<T> | { readonly type:
     return stream;
   }
 
+  /** Makes `for await (const notice of topic)` short for `topic.events()`. */
   [Symbol.asyncIterator](): EventStream<TopicNotice<T>> {
     return this.events();
   }
@@ -136,6 +144,7 @@ export class Topic<T> implements AsyncIterable<TopicNotice<T> | { readonly type:
     this.#stopFunctions.clear();
   }
 
+  /** Calls `close()` at the end of a block with `using`. */
   [Symbol.dispose](): void {
     this.close();
   }

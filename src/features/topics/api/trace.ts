@@ -7,18 +7,21 @@ import type { Member } from '../../../membership/api/member.ts';
 
 /** Member on the path of an event, and the members that got the event from it. */
 export interface TraceNode {
+  /** Name of the member. */
   readonly member: string;
   /** How the event arrived. Undefined for the publisher. */
   readonly path: TraceReport['path'] | undefined;
-  /** Time between arrival at the sender and sending, in ms. */
+  /** Time for which the previous member had the event before it sent it on, in ms. */
   readonly heldMs: number;
   /** Time since publication, in ms. Includes the difference between the clocks. */
   readonly atMs: number;
+  /** The members that got the event from this one. */
   readonly children: readonly TraceNode[];
 }
 
+/** The paths on which an event reached the members, from `cluster.trace`. */
 export interface Trace extends Traced {
-  /** The publisher. If it did not answer, the first members after it. */
+  /** Start of the paths: the publisher or, if it did not answer, the first members after it. */
   readonly roots: readonly TraceNode[];
   /** Members that did not answer or no longer know the event. */
   readonly silent: readonly string[];

@@ -10,8 +10,11 @@ import type { TraceQuestion, TraceReport } from './trace-report.ts';
 export interface Traced {
   /** Name of the publisher. */
   readonly origin: string;
+  /** ID of the publisher, which changes when it restarts. */
   readonly nodeId: NodeId;
+  /** Number of the event among those of its publisher. */
   readonly seq: number;
+  /** Name of the topic. */
   readonly topic: string;
 }
 

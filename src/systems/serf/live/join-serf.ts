@@ -13,6 +13,7 @@ import { keysSetting, parseKeys } from './encryption.ts';
 import type { SerfNode } from './serf-node.ts';
 import type { CheckedSerfOptions } from './start-node.ts';
 
+/** Options of {@link joinSerf}. */
 export interface JoinSerfOptions {
   /** Name of the node, unique in the cluster. */
   readonly name: string;
@@ -26,8 +27,9 @@ export interface JoinSerfOptions {
   readonly key?: string | readonly string[];
   /** Label of the cluster, if it has one. */
   readonly cluster?: string;
+  /** Labels that all members see, at most 512 bytes. Default: none. */
   readonly tags?: Readonly<Record<string, string>>;
-  /** Longest time to join. Default: 10 s. */
+  /** Longest time to join, in ms. Default: 10,000. */
   readonly joinTimeoutMs?: number;
 }
 

@@ -14,10 +14,13 @@ import {
 
 /** Event that a member of the cluster has published. */
 export interface SerfUserEvent {
+  /** Name of the event or the query. */
   readonly name: string;
+  /** The bytes that were sent with it. */
   readonly payload: Uint8Array;
 }
 
+/** Options of {@link SerfNode.publish}. */
 export interface SerfPublishOptions {
   /**
    * Lets agents skip the event if a later one of the same name follows within seconds, as
@@ -26,13 +29,15 @@ export interface SerfPublishOptions {
   readonly coalesce?: boolean;
 }
 
-/** Returns the answer, or nothing. */
+/** Handler for {@link SerfNode.answer}. Returns the answer, or nothing. */
 export type SerfQueryHandler = (query: SerfUserEvent) => SerfReply | Promise<SerfReply>;
 type SerfReply = string | Uint8Array | undefined | void;
 
+/** Answer of one member to {@link SerfNode.query}. */
 export interface SerfAnswer {
   /** Name of the member. */
   readonly from: string;
+  /** The bytes of the answer. */
   readonly payload: Uint8Array;
 }
 
@@ -40,17 +45,23 @@ interface SerfMemberEvent {
   readonly member: ObservedMember;
 }
 
-/** Events by type. */
+/** The events of a {@link SerfNode}, by type. */
 export interface SerfNodeEvents {
+  /** A new member has joined. */
   'member-joined': SerfMemberEvent;
   /** A member that had failed or left is back. */
   'member-rejoined': SerfMemberEvent;
+  /** A member does not answer. */
   'member-suspected': SerfMemberEvent;
+  /** A suspected member has answered, so it is alive. */
   'member-refuted': SerfMemberEvent;
+  /** A member was declared dead. */
   'member-failed': SerfMemberEvent;
+  /** A member has left. */
   'member-left': SerfMemberEvent;
-  /** Its tags have changed. */
+  /** The tags of a member have changed. */
   'member-updated': SerfMemberEvent;
+  /** A member has published an event. */
   'user-event': SerfUserEvent;
   /** Invalid input was dropped, `count` times since the last such event. */
   rejected: { readonly reason: string; readonly source: string; readonly count: number };
@@ -62,7 +73,11 @@ export interface SerfNodeEvents {
   closed: { readonly error?: unknown };
 }
 
-/** Runs the protocol. */
+/**
+ * Runs the protocol.
+ *
+ * @internal
+ */
 export interface SerfNodeHost {
   readonly isStopped: boolean;
   readonly members: readonly ObservedMember[];
@@ -95,7 +110,9 @@ interface OpenQuery {
 
 /** This process as a member of a Serf cluster. */
 export class SerfNode extends TypedEvents<SerfNodeEvents> {
+  /** Name of this node. */
   readonly name: string;
+  /** IP address and port at which the other members reach this node. */
   readonly address: Address;
   readonly #host: SerfNodeHost;
   readonly #traits: Uint8Array;
@@ -103,6 +120,7 @@ export class SerfNode extends TypedEvents<SerfNodeEvents> {
   readonly #queries = new Map<number, OpenQuery>();
   #isLeaving = false;
 
+  /** @internal */
   constructor(host: SerfNodeHost, name: string, address: Address, traits: Uint8Array) {
     super();
     this.name = name;
@@ -165,7 +183,7 @@ export class SerfNode extends TypedEvents<SerfNodeEvents> {
     onAbort(signal, () => this.#handlers.delete(name));
   }
 
-  /** Announces other tags. @throws UsageError TAGS_TOO_LARGE or NOT_RUNNING */
+  /** Replaces all tags of this node. */
   setTags(tags: Readonly<Record<string, string>>): void {
     // The update would announce this node as alive again, and it would end as failed.
     if (this.#isLeaving) throw new UsageError('NOT_RUNNING', 'setTags: this node is leaving');
@@ -184,6 +202,7 @@ export class SerfNode extends TypedEvents<SerfNodeEvents> {
     await closed;
   }
 
+  /** Calls `leave()` at the end of a block with `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.leave();
   }
@@ -259,7 +278,13 @@ export class SerfNode extends TypedEvents<SerfNodeEvents> {
   }
 }
 
-/** @throws UsageError TAGS_TOO_LARGE */
+/**
+ * Encodes tags as the metadata of a Serf member.
+ *
+ * @internal
+ *
+ * @throws UsageError TAGS_TOO_LARGE
+ */
 export function metaOf(tags: Readonly<Record<string, string>>, traits: Uint8Array): Uint8Array {
   const encoded = encodeTags(tags);
   if (encoded.length > TAGS_BYTES_MAX)
