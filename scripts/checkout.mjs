@@ -48,10 +48,11 @@ export function run(command, args, options = {}) {
   });
 }
 
-export function ensureInstalled() {
-  if (isInstalled()) return;
+/** @param project folder with a lockfile, from the root */
+export function ensureInstalled(project = '.') {
+  if (isInstalled(project)) return;
   alone(() => {
-    if (isInstalled()) return;
+    if (isInstalled(project)) return;
     say('installing (npm ci) …');
     const npm = process.env.npm_execpath; // npm sets this to the path of its script.
     const [command, prefix] = npm?.endsWith('.js') ? [process.execPath, [npm]] : ['npm', []];
@@ -59,17 +60,17 @@ export function ensureInstalled() {
     const whole = ['--include=dev', '--no-dry-run', '--no-global', '--ignore-scripts'];
     const args = [...prefix, 'ci', ...whole, '--no-progress', '--loglevel=error'];
     const shell = command === 'npm' && process.platform === 'win32';
-    const done = spawnSync(command, args, { cwd: root, encoding: 'utf8', shell });
+    const done = spawnSync(command, args, { cwd: at(project), encoding: 'utf8', shell });
     if (done.status !== 0) fail('npm ci', done);
   });
 }
 
 /** True if the installed packages match the lockfile. npm lists them in node_modules. */
-function isInstalled() {
-  const note = readIfAny(at('node_modules', '.package-lock.json'));
+function isInstalled(project) {
+  const note = readIfAny(at(project, 'node_modules', '.package-lock.json'));
   if (note === undefined) return false;
   const found = JSON.parse(note).packages;
-  const wanted = JSON.parse(readIfAny(at('package-lock.json'))).packages;
+  const wanted = JSON.parse(readIfAny(at(project, 'package-lock.json'))).packages;
   return Object.entries(wanted).every(
     ([path, { version, optional }]) => path === '' || optional || found[path]?.version === version,
   );

@@ -3,8 +3,9 @@
 // instead, and its exit code is their number.
 //
 // A section stands between `<!-- made by: NAME -->` and `<!-- end: NAME -->`; a chart is a file.
-import { existsSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+// The name `api` stands for the pages of docs/api/.
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { ensureBuilt, ensureInstalled, requireNode, root } from './checkout.mjs';
 
 requireNode();
@@ -37,20 +38,29 @@ for (const path of markdownFiles()) {
     else if (isWanted(name)) made.set(name, await textOf(name));
   }
   const text = read(path); // Again, because making can take minutes.
-  update(path, text, replaceSections(text, made));
+  update(path, replaceSections(text, made));
 }
 for (const [path, { make }] of Object.entries(charts)) {
-  if (isWanted(path)) update(path, existsSync(join(root, path)) ? read(path) : '', await make());
+  if (isWanted(path)) update(path, await make());
+}
+if (isWanted('api')) {
+  ensureInstalled('site');
+  const pages = await (await import('../site/api/pages.mjs')).apiPages();
+  for (const [path, text] of pages) update(path, text);
+  for (const path of markdownFiles('docs/api'))
+    if (!pages.has(path)) problems.push(`${path} belongs to no import path: delete it`);
 }
 for (const problem of problems) process.stderr.write(`docs: ${problem}\n`);
 process.exitCode = problems.length;
 
-function update(path, before, after) {
-  if (before === after) return;
+function update(path, text) {
+  const file = join(root, path);
+  if (existsSync(file) && read(path) === text) return;
   if (check) {
     problems.push(`${path} is out of date: npm run docs`);
     return;
   }
-  writeFileSync(join(root, path), after);
+  mkdirSync(dirname(file), { recursive: true });
+  writeFileSync(file, text);
   process.stderr.write(`docs: ${path} written\n`);
 }

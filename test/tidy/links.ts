@@ -21,15 +21,16 @@ export function deadAnchors(sources: readonly Source[]): Problem[] {
     .map(({ path, line, target }) => ({ path, line, what: `no heading for ${target}` }));
 }
 
-/** Finds pages of the manual that its index does not link to. */
+/** Finds pages of the manual that its index does not link to. docs/api/ has its own index. */
 export function unlistedPages(sources: readonly Source[]): Problem[] {
-  const index = 'docs/README.md';
-  const links = sources.filter(({ path }) => path === index).flatMap(linksOf);
-  const listed = new Set([index, ...links.map(({ file }) => file)]);
+  const indexOf = (page: string): string =>
+    page.startsWith('docs/api/') ? 'docs/reference/api.md' : 'docs/README.md';
+  const links = sources.flatMap(linksOf).filter(({ path, file }) => path === indexOf(file));
+  const listed = new Set(['docs/README.md', ...links.map(({ file }) => file)]);
   return sources
     .filter((source) => isPage(source) && source.path.startsWith('docs/'))
     .filter(({ path }) => !listed.has(path))
-    .map(({ path }) => ({ path, line: 1, what: `${index} has no link to this page` }));
+    .map(({ path }) => ({ path, line: 1, what: `${indexOf(path)} has no link to this page` }));
 }
 
 /**

@@ -1,0 +1,115 @@
+// The API reference: TypeDoc reads the declarations in dist/, and makes a page for each import path.
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Application, Converter, ReflectionKind, ReflectionType } from 'typedoc';
+import { load as markdown } from 'typedoc-plugin-markdown';
+import { load as missingExports } from 'typedoc-plugin-missing-exports';
+import { root } from '../../scripts/checkout.mjs';
+import { entryPoints } from '../../scripts/entry-points.mjs';
+import { CompactTheme, namesIn } from './theme.mjs';
+
+const names = entryPoints.map((path) => path.replace('entries/', ''));
+export const BUILDING_BLOCKS = names.filter((name) =>
+  /^(core|net|sim|lab|designs\/.*)$/.test(name),
+);
+/** The main path is first, because a name is described where it occurs first. */
+export const API = [...new Set(['hearsay', ...names])].filter((n) => !BUILDING_BLOCKS.includes(n));
+
+/** Pages of docs/api/ by path. They include the types that are used and not exported. */
+export function apiPages() {
+  return pagesOf(API, { plugin: [markdown, missingExports], placeInternalsInOwningModule: true });
+}
+
+/** Only the site has these pages, because they are large and change often. */
+export function buildingBlockPages() {
+  return pagesOf(BUILDING_BLOCKS, { plugin: [markdown] });
+}
+
+async function pagesOf(modules, options) {
+  const out = mkdtempSync(join(tmpdir(), 'hearsay-api-'));
+  try {
+    const app = await createApp(modules, { ...options, out });
+    const project = await app.convert();
+    if (project !== undefined) await app.generateOutputs(project);
+    if (app.logger.hasErrors()) throw new Error('TypeDoc has failed.');
+    const text = (name) => readFileSync(join(out, `${name}.md`), 'utf8');
+    return new Map(modules.map((name) => [`docs/api/${name}.md`, text(name)]));
+  } finally {
+    rmSync(out, { recursive: true });
+  }
+}
+
+async function createApp(modules, options) {
+  const entries = join(root, 'dist', 'entries').replaceAll('\\', '/');
+  const app = await Application.bootstrapWithPlugins({
+    entryPoints: modules.map((name) => `${entries}/${name}.d.ts`),
+    tsconfig: join(import.meta.dirname, 'tsconfig.json'),
+    skipErrorChecking: true,
+    disableSources: true,
+    excludeExternals: true,
+    excludeInternal: true,
+    excludeProtected: true,
+    sort: ['source-order'],
+    readme: 'none',
+    logLevel: 'Warn',
+    router: 'module',
+    theme: 'compact',
+    expandObjects: true,
+    expandParameters: true,
+    ...options,
+  });
+  app.renderer.defineTheme('compact', CompactTheme);
+  keepNamesOfUnions(app.converter);
+  let exported;
+  // The search for missing types runs between these two listeners.
+  const before = ({ project }) => (exported = new Set(declarationsOf(project)));
+  app.converter.on(Converter.EVENT_RESOLVE_BEGIN, before, Infinity);
+  app.converter.on(Converter.EVENT_END, ({ project }) => {
+    dropInternalConstructors(project);
+    dropInternalTypes(project, exported);
+  });
+  return app;
+}
+
+/** Shows a long union as the source writes it. The compiler would list all codes of `ErrorCode`. */
+function keepNamesOfUnions(converter) {
+  const restore = (context, model, node) => {
+    if (node && model.type?.types?.length > 8) model.type = converter.convertType(context, node);
+  };
+  converter.on(Converter.EVENT_CREATE_DECLARATION, (context, model) => {
+    if (!model.kindOf(ReflectionKind.Property)) return;
+    restore(context, model, context.getSymbolFromReflection(model)?.valueDeclaration?.type);
+  });
+  converter.on(Converter.EVENT_CREATE_SIGNATURE, (context, signature, node) => {
+    for (const key of ['parameters', 'typeParameters']) {
+      for (const [i, model] of signature[key]?.entries() ?? [])
+        restore(context, model, node?.[key]?.[i]?.type ?? node?.[key]?.[i]?.constraint);
+    }
+  });
+}
+
+/** Users get the objects of the main path from functions, and construct only its errors. */
+function dropInternalConstructors(project) {
+  for (const constructor of project.getReflectionsByKind(ReflectionKind.Constructor)) {
+    const { name, parent } = constructor.parent;
+    if (parent.name === 'hearsay' && !name.endsWith('Error')) project.removeReflection(constructor);
+  }
+}
+
+/** Keeps a type that is not exported only if an exported one names it, also through aliases. */
+function dropInternalTypes(project, exported) {
+  const kept = new Set(exported);
+  for (const model of kept) {
+    if (!exported.has(model) && !model.type) continue;
+    for (const used of namesIn([new ReflectionType(model)]))
+      if (!used.kindOf(ReflectionKind.Class) && !isComputation(used)) kept.add(used);
+  }
+  for (const model of declarationsOf(project)) {
+    model.isUnexported = !exported.has(model);
+    if (!kept.has(model)) project.removeReflection(model);
+  }
+}
+
+const isComputation = ({ type, typeParameters }) => typeParameters && type?.type === 'conditional';
+const declarationsOf = (project) => project.children.flatMap(({ children = [] }) => children);
