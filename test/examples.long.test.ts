@@ -40,14 +40,13 @@ test('skills disappear with their agent', async () => {
   expect(after).toContain('shout by elm: NEWS TRAVELS FAST\n  count: no agent has this skill');
 });
 
-/** Examples, and samples of README and manual, that handle a signal. Recipes have their tests. */
+/** Examples and samples that handle a signal, unless `manual/` or `recipes/` runs them. */
 const signalSamples = ['docs', 'examples']
   .flatMap((folder) =>
     readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((name) => `${folder}/${name}`),
   )
-  .concat('README.md')
   .filter((path) => /\.(md|m?js|ts)$/.test(path) && !path.includes('.zh-CN.'))
-  .filter((path) => !path.startsWith('examples/app/'))
+  .filter((path) => !/^(examples\/app\/|docs\/(guide\/|recipes\/|getting-started))/.test(path))
   .flatMap((path) => {
     const text = readFileSync(path, 'utf8').replaceAll(/made by: recipe-.*?end: recipe-/gs, '');
     const samples = path.endsWith('.md')
@@ -73,7 +72,7 @@ function withServer(path: string, code: string): string {
 }
 
 test('the samples that handle a signal are found', () => {
-  expect(signalSamples.map(({ path }) => path)).toContain('README.md');
+  expect(signalSamples.map(({ path }) => path)).toContain('examples/members.js');
 });
 
 describe.each(signalSamples)('the signal handler of $path', ({ path, code }) => {

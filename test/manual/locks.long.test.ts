@@ -1,4 +1,6 @@
 import { expect } from 'vitest';
+import { openDatabase } from './database.ts';
+import { EVALUATOR, nameOf, waitFor } from './evaluate.ts';
 import { describePage } from './samples.ts';
 
 describePage('docs/guide/locks.md', {
@@ -14,5 +16,73 @@ describePage('docs/guide/locks.md', {
     const apps = [sample.start({ before }), sample.start({ before })];
     for (const app of apps) await app.line(/^migrated$/);
     expect(apps.flatMap(({ lines }) => lines)).toEqual(['migrated', 'migrated']);
+  },
+
+  ifAvailable: async (sample) => {
+    const code = `await cluster.lock('backup', () => new Promise(() => console.log('holds')));`;
+    await sample.start({ code }).line(/^holds$/);
+    const app = sample.start({
+      before: `const backUp = () => 'ran';
+        process.on('uncaughtException', ({ code }) => console.log('ends:', result, code));`,
+    });
+    expect((await app.line(/^ends: (.*)/))[1]).toBe('undefined LOCK_TIMEOUT');
+  },
+
+  'transfer(': async (sample) => {
+    const before = `const [from, to] = process.argv.slice(2);
+      ${waitFor('cluster.members.size === 2')}
+      async function transfer() {
+        const own = (await cluster.locks()).filter(({ holder }) => holder === cluster.self.name);
+        console.log('holds', own.map(({ name }) => name).sort().join(' '));
+      }`;
+    const apps = ['3 7', '7 3'].map((ids) => sample.start({ before, args: ids.split(' ') }));
+    for (const app of apps) expect((await app.line(/^holds (.*)/))[1]).toBe('account/3 account/7');
+  },
+
+  throwIfAborted: async (sample) => {
+    const app = sample.start({
+      before: `const batches = [1, 2, 3];
+        function save(batch) {
+          console.log('saved', batch);
+          if (batch === 2) cluster.leave();
+        }`,
+    });
+    expect(await app.ended()).toBe(1);
+    expect(app.lines.filter((line) => line.startsWith('saved'))).toEqual(['saved 1', 'saved 2']);
+  },
+
+  'UPDATE imports': async (sample, context) => {
+    const { db, url } = await openDatabase(context);
+    await db.query(`CREATE TABLE imports (id text, position text, token bigint NOT NULL DEFAULT 0);
+      INSERT INTO imports VALUES ('orders')`);
+    const before = `import pg from 'pg';
+      const pool = new pg.Pool({ connectionString: '${url}' });
+      const position = process.argv[2];
+      const db = { query(...args) {
+        console.log('holds');
+        if (position === 'late') process.kill(process.pid, 'SIGSTOP');
+        return pool.query(...args);
+      } };`;
+    const code = sample.code.replace("lock('orders',", '$& { leaseMs: 2000 },');
+    await nameOf(sample.start({ code: `await cluster.lock('first', () => {}); ${EVALUATOR}` }));
+    const frozen = sample.start({ before, code, args: ['late'] });
+    await frozen.line(/^holds$/);
+    await nameOf(sample.start({ before, args: ['next'], after: EVALUATOR }));
+    await frozen.kill('SIGCONT');
+    expect(frozen.lines).toContain('Error: another process has taken over');
+    expect((await db.query('SELECT position FROM imports')).rows).toEqual([{ position: 'next' }]);
+  },
+});
+
+describePage('docs/recipes/migrations.md', {
+  '// migrate.mjs': async (sample, context) => {
+    const { db, url } = await openDatabase(context);
+    const apps = [0, 1].map(() => sample.start({ env: { DATABASE_URL: url } }));
+    for (const app of apps) expect([await app.ended(), app.lines]).toEqual([0, app.lines]);
+    expect(apps.map(({ lines }) => lines.join(', ')).sort()).toEqual([
+      'applied 001-users, applied 002-email, up to date',
+      'up to date',
+    ]);
+    expect((await db.query('SELECT id, email FROM users')).rows).toEqual([]);
   },
 });
