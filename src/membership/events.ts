@@ -69,7 +69,9 @@ export type CommonEvent<M> =
   /** A member was declared dead. */
   | {
       readonly type: 'member-failed';
+      /** The member as it is now. */
       readonly member: M;
+      /** The members whose probes have failed, and how. */
       readonly accusers: readonly Accusation[];
       /** True if this node declared it dead; false if another member did. */
       readonly own: boolean;
@@ -91,7 +93,9 @@ export type CommonEvent<M> =
   /** Other members suspected this node or declared it dead. It has refuted that. */
   | {
       readonly type: 'accused';
+      /** What the other members took this node for. */
       readonly status: 'suspect' | 'dead';
+      /** The members whose probes have failed, and how. */
       readonly accusers: readonly Accusation[];
       /** `cluster.health` at that moment. */
       readonly health: number;

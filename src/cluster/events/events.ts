@@ -10,16 +10,21 @@ export type ClusterEvent =
   /** A known member is back: it has `restarted`, or has `returned` without a restart. */
   | {
       readonly type: 'member-rejoined';
+      /** The member as it is now. */
       readonly member: Member;
+      /** The member as it was before this event. */
       readonly before: Member;
+      /** Whether the member has restarted meanwhile. */
       readonly why: 'restarted' | 'returned';
     }
   /** A member does not answer. Repeated with `again` when another member suspects it, too. */
   | {
       readonly type: 'member-suspected';
+      /** The member as it is now. */
       readonly member: Member;
       /** Name of the member that suspects it now. `accusers` lists all, with their reasons. */
       readonly accuser: string;
+      /** The members whose probes have failed, and how. */
       readonly accusers: readonly Accusation[];
       /** Failed probe of this node; undefined if another member reported the suspicion. */
       readonly path: ProbePath | undefined;
@@ -29,7 +34,9 @@ export type ClusterEvent =
   /** A suspected member has answered, so it is alive. */
   | {
       readonly type: 'member-refuted';
+      /** The member as it is now. */
       readonly member: Member;
+      /** The member as it was before this event. */
       readonly before: Member;
       /** Duration of the suspicion on this node, in ms. */
       readonly afterMs: number;
@@ -37,14 +44,19 @@ export type ClusterEvent =
   /** The address, TCP reachability or tags of a member have changed. */
   | {
       readonly type: 'member-updated';
+      /** The member as it is now. */
       readonly member: Member;
+      /** The member as it was before this event. */
       readonly before: Member;
+      /** The fields of the member that have changed. */
       readonly changed: readonly ('address' | 'streams' | 'tags')[];
     }
   /** TCP connections to (`out`) or from (`in`) other members are blocked, or work again. */
   | {
       readonly type: 'streams-blocked';
+      /** True when the problem starts, and false when it ends. */
       readonly blocked: boolean;
+      /** Whether incoming or outgoing connections are affected. */
       readonly direction: 'in' | 'out';
     }
   /** The data directory cannot be written, or works again. Missed records are written then. */
@@ -57,12 +69,15 @@ export type ClusterEvent =
    */
   | {
       readonly type: 'stamp-refused';
+      /** Key of the refused write. */
       readonly key: string;
       /** Time by which the clock of the writer is ahead, in ms. */
       readonly aheadMs: number;
       /** Member that sent the write or, if `own`, rejected it. */
       readonly source: Address;
+      /** True if this node was the writer. */
       readonly own: boolean;
+      /** Number of cases that this event stands for. */
       readonly count: number;
     }
   /**
@@ -71,7 +86,9 @@ export type ClusterEvent =
    */
   | {
       readonly type: 'value-refused';
+      /** Member whose state has the key; undefined for the map. */
       readonly name: string | undefined;
+      /** Key of the refused write. */
       readonly key: string;
       /** Size of the value in bytes. */
       readonly length: number;
@@ -79,8 +96,11 @@ export type ClusterEvent =
   /** Invalid input from the network was dropped, `count` times since the last such event. */
   | {
       readonly type: 'rejected';
+      /** Why the input was dropped. */
       readonly reason: string;
+      /** Where the input came from. */
       readonly source: string;
+      /** Number of cases that this event stands for. */
       readonly count: number;
       /** For TLS, the reason that OpenSSL gives. */
       readonly detail?: string;

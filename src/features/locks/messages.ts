@@ -63,6 +63,7 @@ export interface JobCall {
   readonly dueMs: number;
 }
 
+/** Answers a `lock-request`: carries the results of calls, and confirms the renewal of leases. */
 export interface Reply {
   readonly type: 'lock-reply';
   readonly term: number;

@@ -30,8 +30,8 @@ export interface RunOnceOptions {
   readonly voters: readonly string[];
   /**
    * Time to choose a process, from the call or from `due` if that is later: 1 to 600,000 ms. Then
-   * the result is `no-majority`. Default: 30,000. Without `voters` and without a referee, the time
-   * that a new cluster needs for its first election is added.
+   * the result is `no-majority`. Default: 30,000. Without `voters`, the time that a new cluster
+   * needs before its first lock is added.
    */
   readonly timeoutMs?: number | undefined;
 }

@@ -49,8 +49,8 @@ export interface StateRequest {
   readonly ids: readonly number[];
 }
 /**
- * Entries that a comparison has shown to be lacking there. `last` ends them; `wantsReply`: they are
- * part of all that I hold, so answer the last ones with what I lack.
+ * Entries that the receiver lacks. `last` marks the final page. With `wantsReply`, the pages hold
+ * all entries of the sender, and the receiver answers with those that the sender lacks.
  */
 export interface StateEntries {
   readonly type: 'data-page';

@@ -30,8 +30,7 @@ export interface LockOptions {
   readonly signal?: AbortSignalLike | undefined;
   /**
    * Longest wait for the lock, in ms. Then the call rejects with LOCK_TIMEOUT. Default: no limit.
-   * With `ifAvailable` it is 30,000, plus the time that a new cluster without a referee needs for
-   * its first election.
+   * With `ifAvailable` it is 30,000, plus the time that a new cluster needs before its first lock.
    */
   readonly timeoutMs?: number | undefined;
 }

@@ -10,12 +10,14 @@ export type StateChange = {
   readonly type: 'state-changed';
   /** Name of the member. */
   readonly name: string;
+  /** The key that has changed. */
   readonly key: string;
   /**
    * Undefined if the key was deleted, the member has restarted or is forgotten, or a large
    * value has not arrived yet.
    */
   readonly value: Content | undefined;
+  /** The previous value; undefined if there was none. */
   readonly before: Content | undefined;
   /** Number of writes by this instance of the member; 0 if it has ended or is forgotten. */
   readonly version: number;
@@ -24,8 +26,11 @@ export type StateChange = {
 /** A key of the shared map has changed. */
 export type MapChange = {
   readonly type: 'map-changed';
+  /** The key that has changed. */
   readonly key: string;
+  /** The new value; undefined if the key has none now. */
   readonly value: Content | undefined;
+  /** The previous value; undefined if there was none. */
   readonly before: Content | undefined;
   /** Time of the write by the clock of the writer, in ms since 1970. */
   readonly at: number | undefined;
