@@ -25,18 +25,12 @@ export async function realityTable() {
           const [middle, least, most] = [median(values), values[0], values.at(-1)].map(text);
           return `${middle}${measure === 'idle' ? '' : ' s'} (${least} … ${most})`;
         });
-        const ratio = (median(model) / median(real)).toFixed(2);
+        const ratio = (median(model) / median(real)).toFixed(1);
         return [`${name} ${version}`, what, ...cells, ratio];
       });
   });
   const head = ['system', 'what', 'real program: median (range)', 'simulated', 'ratio'];
-  const loads = Object.entries(names).map(([system, name]) => {
-    return `${recordings[system].loadMax.toFixed(0)} (${name})`;
-  });
-  return [
-    table(head, rows, { right: [false, false, true, true, true] }),
-    `A crash is a \`kill -9\`. Load of the two cores: up to ${loads.join(', ')}.`,
-  ].join('\n\n');
+  return table(head, rows, { right: [false, false, true, true, true] });
 }
 
 function seconds(ms) {
