@@ -34,8 +34,14 @@ export const BENCH_TABLES = {
   simulator: ['speed', 'testing', 'rumor', 'flagship', 'scenarios', 'reality', 'advice'],
 };
 
-/** Variants that add little to their neighbours, by a pattern of `what; conditions`. */
+/**
+ * Results that add little, or whose figure stands elsewhere. A pattern matches `what; conditions`
+ * of a line, or the name of a column.
+ */
 const omitted = {
+  crash: /blocked process/,
+  live: /^50 agents|agents crashes|UDP payload/,
+  nestjs: /^lines/,
   'mass-crash': /18 of 20/,
   starve: /^Lifeguard without|relative to/,
   'mass-restart': /3 seeds/,
@@ -43,12 +49,13 @@ const omitted = {
   chaos: /descriptors/,
   pages: /with 1,000 nodes/,
   storm: /^200/,
+  growth: /^crash known/,
   zones: /between zones: (5 power|11 events)|whole zone/,
   adaptive: /; 100 nodes|slowest/,
   'live-scale': /250/,
   data: /^adaptive|^comparison every/,
   queries: /N = 10,/,
-  coordination: /keys that move/,
+  coordination: /keys that move|SIGKILL/,
   locks: /hand-overs/,
   'next-cache': /^(fetch|unstable)/,
   security: /invalid packets per second|each of 10 |packet of 100 B/,
@@ -64,7 +71,12 @@ export function benchTable(groups) {
   const rows = groups.flatMap((group) =>
     results[group].lines
       .filter(({ what, on }) => !omitted[group]?.test(`${what}; ${on}`))
-      .map(({ what, on, measured }) => [what, withoutNotes(on), withoutNotes(measured)])
+      .map(withSystemNames)
+      .map(({ what, on, measured }) => [
+        withoutNotes(what),
+        withoutNotes(on),
+        roundRatios(withoutNotes(measured)),
+      ])
       .map((row, i, all) => [
         i === 0 ? `\`${group}\`` : '',
         ...row.map((cell, at) => (at < 2 && cell === all[i - 1]?.[at] ? 'the same' : cell)),
@@ -73,9 +85,25 @@ export function benchTable(groups) {
   return table(['group', 'what', 'conditions', 'result'], rows);
 }
 
-/** Removes what concerns one run only: the load of the machine, and an earlier release. */
+/** Moves the names of compared systems from the end of `what` to their values. */
+function withSystemNames(line) {
+  const [what, systems] = line.what.split(/: (?=hearsay; )/);
+  if (systems === undefined) return line;
+  const values = line.measured.split('; ');
+  const named = systems.split('; ').map((system, i) => `${system} ${values[i]}`);
+  return { ...line, what, measured: named.join('; ') };
+}
+
+/** Keeps two digits, because the third differs from run to run. */
+function roundRatios(text) {
+  return text.replaceAll(/\b[1-9]\.\d\d(?= ×)/g, (ratio) => Number(ratio).toFixed(1));
+}
+
+/** Removes what concerns one run only: its load, controls and samples, and an earlier release. */
 function withoutNotes(text) {
   return text
+    .replace(/ and two with a leak| other(?= agents in ten)/, '')
+    .replaceAll(/, without the first third.*$| \(([\d.]+, )+[\d.]+\)$/g, '')
     .replace(/[,;] (load [\d.]+|process \d+ % busy).*$/, '')
     .replace(/; \d+ % of the released.*$/, '');
 }
@@ -98,8 +126,9 @@ export function benchMachines() {
 /** A row for each line of a group, and a column for each of its values. */
 export function columnTable(group, firstHead) {
   const { lines } = benchResults()[group];
-  const head = [firstHead, ...columnsOf(lines[0]).map(([name]) => name)];
-  const rows = lines.map((line) => [line.what, ...columnsOf(line).map(([, value]) => value)]);
+  const shown = (line) => columnsOf(line).filter(([name]) => !omitted[group]?.test(name));
+  const head = [firstHead, ...shown(lines[0]).map(([name]) => name)];
+  const rows = lines.map((line) => [line.what, ...shown(line).map(([, value]) => value)]);
   return table(head, rows, { right: head.map((_, i) => i > 0) });
 }
 
@@ -137,8 +166,8 @@ function columnsOf({ measured }) {
 
 /** Measured with LAN defaults on two cores, loopback, all agents in one process. */
 const others = [
-  ['memberlist 0.7.0', '1.04 s; 2 of 10: 60 … 66 s', '11.4 s (9.8 … 13.0)', '93 → 93'],
-  ['Serf 0.11.0', '1.0 s; 1 of 3: 60 s', '10.0 s (9.5 … 12.3)', '225'],
+  ['memberlist 0.7.0', '1.04 s; 60 … 66 s in 2 of 10 runs', '11.4 s (9.8 … 13.0)', '93 → 93'],
+  ['Serf 0.11.0', '1.0 s; 60 s in 1 of 3 runs', '10.0 s (9.5 … 12.3)', '225'],
   ['chitchat 0.13.0', '5 … 6 s', '10.0 s (9.0 … 12.0)', '3,100 → 30,200'],
   ['foca 2.0.0', '1 … 30 s', '10.0 s (9.4 … 12.3)', '50 → 83'],
 ];
@@ -154,24 +183,20 @@ export function liveComparison() {
   return table(head, [hearsayRow(), ...others]);
 }
 
-/** Median time until all know of a crash: with hearsay, and with memberlist. */
-export function crashTimes() {
-  const rows = [hearsayRow(), others.find(([name]) => name.startsWith('memberlist'))];
-  return rows.map((row) => row[2].split(' (')[0]);
+/** The result of the first line of a group whose `what` matches. */
+export function resultOf(group, pattern) {
+  const line = benchResults()[group].lines.find(({ what }) => pattern.test(what));
+  if (line === undefined) throw new Error(`bench/results.json: no ${group} result for ${pattern}`);
+  return line.measured;
 }
 
 function hearsayRow() {
-  const { lines } = benchResults().live;
-  const measured = (pattern) => {
-    const line = lines.find(({ what }) => pattern.test(what));
-    if (line === undefined) throw new Error(`bench/results.json: no live result for ${pattern}`);
-    return line.measured;
-  };
   const medianAndWorst = (pattern) => {
-    const [median, worst] = measured(pattern).split(', ');
+    const [median, worst] = resultOf('live', pattern).split(', ');
     return `${median} (worst ${worst})`;
   };
-  const bytes = (agents) => measured(new RegExp(`each of ${agents} idle`)).replace(/ B\/s$/, '');
+  const bytes = (agents) =>
+    resultOf('live', new RegExp(`each of ${agents} idle`)).replace(/ B\/s$/, '');
   return [
     '**hearsay**',
     medianAndWorst(/^50 agents join/),

@@ -1,5 +1,5 @@
 // Table and chart of the benchmark group `brokers`: each work with hearsay, Redis and NATS.
-import { benchResults, crashTimes } from './benchmarks.mjs';
+import { benchResults, resultOf } from './benchmarks.mjs';
 import { table } from './table.mjs';
 
 /** Sizes in pixels. The chart fits a phone without scaling. */
@@ -25,44 +25,67 @@ export function brokersTable() {
       const result = work.results.find((one) => one.system === system);
       return result === undefined ? '–' : `${valueText(result)} (${rounded(result.cpuMicros)} µs)`;
     }),
-    `${ratioText(work)} ${ownResult(work).notes}`,
+    `${ratioText(work)} ${ownResult(work).notes.replaceAll(/\d+\.\d+/g, tenths)}`,
   ]);
   const head = ['work', ...systems, 'hearsay ÷ Redis'];
   const schedule = benchResults().brokers.lines.at(-1).on.split(':')[0];
   const cpu = 'In brackets is the CPU time of all processes for one operation.';
-  const spread = 'A factor is the median of paired rounds, and its range holds half of them.';
+  const spread =
+    'The last column has the median ratio, and the range of the middle half of the rounds.';
   const lead = `Medians of ${schedule}. ${cpu}\n${spread}`;
   return `${lead}\n\n${table(head, rows, { right: head.map((_, i) => i > 0) })}`;
 }
 
-/** The figures on the first screen of a README. */
+/** The three results of a README. */
 export function headline(language) {
-  const [own, memberlist] = crashTimes();
-  const [events, calls, emits, large, delay] = [
-    'one publisher',
-    '64 at once',
-    'emits',
-    '16 kB',
-    'an event',
-  ].map((end) => ratioText(measuredWorks().find(({ title }) => title.endsWith(end))));
-  const [redis, others] = ['redis-and-nats', 'other-libraries'].map(
+  const { small, large, hits, redisHits, crash } = headlineFigures(language);
+  const [messages, cache, failures] = ['redis-and-nats', 'cache', 'failure-detection'].map(
     (anchor) => `docs/reference/performance.md#${anchor}`,
   );
   return {
     en: [
-      `- **[Against Redis](${redis}):** ${events} the small events a second, ${calls} the`,
-      `  parallel calls, ` +
-        `${emits} the socket.io emits. But ${large} the events of 16 kB, and ${delay} the delay.`,
-      `- **[Against memberlist](${others}):** 100 members know of a crash`,
-      `  after ${own} instead of ${memberlist}. A process that hangs takes some seconds.`,
+      `- **[Messages](${messages}):** With four processes on one machine, a publisher`,
+      `  delivers about ${times(small)} as many small messages a second as through Redis.`,
+      `  Redis is about ${times(large)} as fast with messages of 16 kB. It also has lower latency,`,
+      '  and is faster in the first seconds of a process.',
+      `- **[Cache](${cache}):** A hit needs no network, so four processes read about`,
+      `  ${hits} entries a second, against ${redisHits} from Redis.`,
+      '  Invalidating an entry takes longer than with Redis.',
+      `- **[Crashes](${failures}):** When a process crashes, a cluster of 100`,
+      `  knows it after about ${crash} seconds.`,
+      '  A frozen process or a lost machine takes some seconds to detect.',
     ],
+    // A line break would show as a space between Chinese characters.
     zh: [
-      `- **[对比 Redis](${redis})**：每秒的小事件为 ${events}，并发调用为 ${calls}，`,
-      `  socket.io 广播为 ${emits}。但 16 kB 的事件为 ${large}，延迟为 ${delay}。`,
-      `- **[对比 memberlist](${others})**：100 个成员得知一次崩溃`,
-      `  只需 ${own}，而非 ${memberlist}。进程卡住时需要几秒。`,
+      `- **[消息](${messages})**：单机四个进程、一个发布者时，` +
+        `小消息的吞吐量约为 Redis 的 ${small} 倍。` +
+        `换成 16 kB 的消息，Redis 的吞吐量约为 hearsay 的 ${large} 倍；` +
+        'Redis 的延迟也更低，在进程刚启动的几秒内同样更快。',
+      `- **[缓存](${cache})**：命中时不走网络，四个进程每秒可读取约 ${hits}次，` +
+        `从 Redis 读取则约为 ${redisHits}次。不过，让缓存失效比 Redis 慢。`,
+      `- **[故障检测](${failures})**：在 100 个成员的集群中，一个进程崩溃后约 ${crash} 秒，` +
+        '所有成员就都知道了。进程卡死或机器掉线则要数秒才能发现。',
     ],
   }[language].join('\n');
+}
+
+function headlineFigures(language) {
+  const [small, large] = ['one publisher', '16 kB'].map(
+    (end) => ownResult(measuredWorks().find(({ title }) => title.endsWith(end))).ratio,
+  );
+  if (small <= 1 || large >= 1) throw new Error('the winners have changed: rewrite the headline');
+  const [hits, redisHits] = resultOf('cache', /^hits/)
+    .replaceAll(',', '')
+    .split('; ')
+    .map((rate) => inWords(Number(rate), language));
+  const crashMs = Number.parseFloat(resultOf('crash', /of a process: until all of 100/));
+  return {
+    small: halves(small),
+    large: halves(1 / large),
+    hits,
+    redisHits,
+    crash: tenths(crashMs / 1000),
+  };
 }
 
 /** A panel of bars for each work, with its own scale that starts at zero. */
@@ -117,8 +140,28 @@ function ownResult({ title, results }) {
 }
 
 function ratioText(work) {
-  const { ratio } = ownResult(work);
-  return `${ratio.toLocaleString('en', { maximumSignificantDigits: ratio < 1 ? 2 : 3 })} ×`;
+  return `${tenths(ownResult(work).ratio)} ×`;
+}
+
+/** Ratios differ by up to a third between runs, so further digits would mean nothing. */
+function tenths(value) {
+  return Number(value).toFixed(1);
+}
+
+/** Rounds to two digits: 83,000 and 2.7 million, or 8.3 万 and 270 万. */
+function inWords(value, language) {
+  const notation = language === 'en' && value < 1e6 ? 'standard' : 'compact';
+  return value
+    .toLocaleString(language, { notation, compactDisplay: 'long', maximumSignificantDigits: 2 })
+    .replace(/[万亿]/, ' $&');
+}
+
+function times(factor) {
+  return factor === 2 ? 'twice' : `${factor} times`;
+}
+
+function halves(value) {
+  return Math.round(2 * value) / 2;
 }
 
 function valueText({ isDelay, value }) {
