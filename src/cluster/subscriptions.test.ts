@@ -154,3 +154,14 @@ test('`await using` stops a singleton and waits for it', async () => {
   };
   expect(await settle(use().then(() => singleton.isRunning))).toEqual([false]);
 });
+
+test('calls of lock share one listener on their signal, so Node.js does not warn', async () => {
+  const { world, a, controller, signal, onSignal } = await setUp();
+  const calls = Array.from({ length: 20 }, async (_, i) =>
+    a.lock(`account/${i}`, { signal }, () => {}).catch(({ code }) => code),
+  );
+  expect(onSignal()).toBe(1);
+  controller.abort();
+  expect(new Set(await world.until(Promise.all(calls)))).toEqual(new Set(['ABORTED']));
+  expect(onSignal()).toBe(0);
+});

@@ -7,6 +7,7 @@
 import { HearsayError } from '../../core/index.ts';
 import type { Lease } from '../../features/locks/api/lock-queue.ts';
 import type { LockOptions as NodeLockOptions } from '../../features/locks/api/locks.ts';
+import { onAbort } from '../../membership/api/subscription.ts';
 import { SILENCE_MS_MAX, type AgentConnection } from './agent-connection.ts';
 import type { LockNotice } from './messages.ts';
 
@@ -45,9 +46,8 @@ export class RemoteLock {
       const text = `${this.#what}: the call was cancelled by its signal`;
       this.#fail(new HearsayError('ABORTED', text, { cause: signal?.reason }));
     };
-    if (signal?.aborted === true) abort();
+    const leaveSignal = onAbort(signal, abort);
     if (this.#failure.signal.aborted) return this.#failed;
-    signal?.addEventListener('abort', abort);
     const notices = this.#connection.events<LockNotice>('POST', route, {
       body: { ...others, timeoutMs, renews: true },
       signal: this.#closing.signal,
@@ -65,7 +65,7 @@ export class RemoteLock {
     } finally {
       this.#stopTimers();
       this.#closing.abort();
-      signal?.removeEventListener('abort', abort);
+      leaveSignal();
     }
   }
 

@@ -1,4 +1,5 @@
 import type { AbortSignalLike } from '../../membership/api/node-handle.ts';
+import { onAbort } from '../../membership/api/subscription.ts';
 import type { FetchResponse } from './fetch.ts';
 
 export interface ServerSentEvent {
@@ -22,8 +23,7 @@ export async function* readServerSentEvents(
   const reader = response.body?.getReader();
   if (reader === undefined) return;
   const cancel = (): void => void reader.cancel().catch(() => {});
-  signal?.addEventListener('abort', cancel);
-  if (signal?.aborted === true) cancel();
+  const leaveSignal = onAbort(signal, cancel);
   const decoder = new TextDecoder();
   let rest = '';
   try {
@@ -39,7 +39,7 @@ export async function* readServerSentEvents(
       }
     }
   } finally {
-    signal?.removeEventListener('abort', cancel);
+    leaveSignal();
     cancel();
   }
 }

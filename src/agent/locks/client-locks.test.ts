@@ -1,4 +1,5 @@
 /** Agent and client in virtual time, on a connection that can stall or break. */
+import { setMaxListeners } from 'node:events';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { withCode } from '../../../test/support/with-code.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
@@ -116,6 +117,7 @@ test('a client without renewals keeps its lock, and gets a second to stop', asyn
 test('an agent takes 256 locks for its clients, and another one after a release', async () => {
   const setting = new Setting();
   const { locks } = setting;
+  setMaxListeners(0, setting.nodeLease.signal); // Real leases have a signal each.
   const [first] = await Promise.all(Array.from({ length: 256 }, async () => locks.open('x', {})));
   await expect(locks.open('x', {})).rejects.toThrow(withCode('TOO_MANY_REQUESTS', '256'));
   expect(setting.held).toBe(256);

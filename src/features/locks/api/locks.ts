@@ -102,8 +102,7 @@ export class LocksApi {
     }
     for (const name of names) this.#checkNesting(name);
     const call = this.#queue.add(names, ifAvailable, leaseMs && Math.ceil(leaseMs));
-    const abort = (): void => call.abort(abortedError(signal!));
-    signal?.addEventListener('abort', abort);
+    const leaveSignal = onAbort(signal, () => call.abort(abortedError(signal!)));
     try {
       const startMs = this.#node.platform.now();
       const lease = await this.#wait(call, startMs, timeoutMs);
@@ -111,7 +110,7 @@ export class LocksApi {
       if (lease) countDuration(calls.lockWaits, this.#node.platform.now() - startMs);
       return lease && (await this.#node.track(this.#runInside(call, lease, run)));
     } finally {
-      signal?.removeEventListener('abort', abort);
+      leaveSignal();
       this.#queue.release(call);
     }
   }
