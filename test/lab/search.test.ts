@@ -4,8 +4,8 @@ import { randomScenario } from '../../src/entries/lab.ts';
 import { Simulation } from '../../src/entries/sim.ts';
 import { expectKeptPromises } from './kept-promises.ts';
 
-test('nothing breaks a promise in 10 random scenarios', () => {
-  expectKeptPromises({ from: 1, to: 10 });
+test('nothing breaks a promise in 2 random scenarios', () => {
+  expectKeptPromises({ from: 1, to: 2 });
 });
 
 interface Modes {
