@@ -1,0 +1,48 @@
+// VitePress sends the functions of `miniSearch` to the browser as text, so they use no other names.
+export const search = {
+  provider: 'local',
+  options: {
+    detailedView: true,
+    _render(text, env, md) {
+      const isLeftOut = /^(files\/|api\/(core|net|sim|lab|designs)\b)/.test(env.relativePath);
+      return isLeftOut ? '' : md.render(text, env);
+    },
+    miniSearch: {
+      options: {
+        // Chinese has no spaces, so each two neighbouring characters count as a word.
+        tokenize: (text) =>
+          (text.match(/\p{sc=Han}+|[\p{sc=Latin}\d]+/gu) ?? []).flatMap((word) =>
+            /^\p{sc=Han}{2}/u.test(word)
+              ? Array.from(word.slice(1), (_, i) => word.slice(i, i + 2))
+              : word,
+          ),
+        // Makes "invalidate", "invalidated" and "invalidation" one word, and "port" and "ports".
+        processTerm: (word) =>
+          word
+            .toLowerCase()
+            .replace(/(?<=..[^s])s$/, '')
+            .replace(/(?<=.{4})(ing|ion|ed|e)$/, ''),
+      },
+      searchOptions: {
+        fuzzy: (word) => (word.length > 5 ? 0.2 : false),
+        boostDocument: (id, _word, { titles }) => {
+          const isGuide = /\/(guide|recipes)\/[^/]+$|\/(getting-started|concepts)\.html/.test(id);
+          const weight = isGuide ? 3 : id.includes('/api/') ? 0.7 : 1;
+          return titles.length === 0 ? weight * 1.5 : weight;
+        },
+      },
+    },
+  },
+};
+
+/** Corrects the roles in the search dialog of VitePress, which has controls inside controls. */
+export const searchRoles = {
+  name: 'search-roles',
+  enforce: 'pre',
+  transform(code, id) {
+    if (!id.endsWith('VPLocalSearchBox.vue')) return undefined;
+    return code
+      .replace(/role="button".*?aria-haspopup="listbox"/s, 'role="dialog" aria-modal="true"')
+      .replace(/(:id="'localsearch-item-'.*?role="option")\s*>\s*<a/s, 'role="none"><a $1');
+  },
+};

@@ -1,0 +1,1 @@
+export const languageOf = (page) => (page.endsWith('.zh-CN.md') ? 'zh-CN' : 'en');

@@ -1,0 +1,47 @@
+// Builds the site: the pages, their Markdown for language models, and the playground.
+import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { build } from 'vitepress';
+import { root } from '../scripts/checkout.mjs';
+import { buildingBlockPages, API, BUILDING_BLOCKS } from './api/pages.mjs';
+import { importPath } from './api/theme.mjs';
+import { llmsText, manualGroups } from './contents.mjs';
+import { siteFiles } from './files.mjs';
+
+const site = import.meta.dirname;
+const BACK = `<nav aria-label="Site" lang="en" style="padding: 0.3rem 1rem">
+<a href="../">← hearsay manual</a></nav>`;
+
+/** Returns the folder of the site. */
+export async function buildSite(base) {
+  const [pages, out] = [join(site, '.cache', 'pages'), join(site, 'dist')];
+  const groups = [
+    ...manualGroups(),
+    apiGroup('API', API),
+    apiGroup('Building blocks', BUILDING_BLOCKS),
+  ];
+  const files = siteFiles(await buildingBlockPages());
+  files.set('llms.txt', llmsText(groups, base));
+  rmSync(pages, { recursive: true, force: true });
+  for (const [path, content] of files) {
+    mkdirSync(dirname(join(pages, path)), { recursive: true });
+    writeFileSync(join(pages, path), content);
+  }
+  // VitePress loads its configuration by itself, so it gets these in a file.
+  writeFileSync(join(site, '.cache', 'site.json'), JSON.stringify({ base, groups }));
+  await build(site);
+  cpSync(pages, out, { recursive: true });
+  addPlayground(join(out, 'playground'));
+  return out;
+}
+
+function apiGroup(title, names) {
+  const pages = names.map((name) => ({ title: importPath(name), path: `api/${name}.md` }));
+  return { title, pages };
+}
+
+function addPlayground(folder) {
+  cpSync(join(root, 'dist', 'web', 'playground'), folder, { recursive: true });
+  const page = join(folder, 'index.html');
+  writeFileSync(page, readFileSync(page, 'utf8').replace('<body>', `<body>${BACK}`));
+}
