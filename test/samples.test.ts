@@ -1,7 +1,7 @@
-/** Compiles the samples of the README, and those in TypeScript of the docs, in strict mode. */
+/** Compiles the TypeScript samples of the manual in strict mode. */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 
@@ -38,11 +38,12 @@ const PROJECT = {
 test('all samples compile', () => {
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true });
-  // test/recipes/nest-project.ts compiles the samples of NestJS, because it has their packages.
+  // test/recipes/nest.long.test.ts compiles the samples of NestJS, because it has their packages.
+  // The blocks in api/ are signatures.
   const docs = readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' }).filter(
-    (name) => name.endsWith('.md') && basename(name) !== 'nestjs.md',
+    (name) => name.endsWith('.md') && !/^(api|guide.nestjs)\b/.test(name),
   );
-  const samples = ['README.md', ...docs.map((name) => `docs/${name}`)].flatMap(samplesOf);
+  const samples = docs.flatMap(samplesOf);
   expect(samples.length).toBeGreaterThan(10);
   for (const { name, text } of samples) writeFileSync(join(folder, name), text);
   writeFileSync(join(folder, 'names.d.ts'), NAMES);
@@ -53,10 +54,11 @@ test('all samples compile', () => {
 });
 
 function samplesOf(page: string): { readonly name: string; readonly text: string }[] {
-  const language = page === 'README.md' ? 'js' : 'ts';
-  const blocks = readFileSync(join(root, page), 'utf8').split(`\`\`\`${language}\n`).slice(1);
+  const blocks = readFileSync(join(root, 'docs', page), 'utf8')
+    .split('```ts\n')
+    .slice(1);
   return blocks.map((block, index) => ({
-    name: `${basename(page, '.md')}-${index + 1}.ts`,
+    name: `${page.replaceAll(/\W/g, '-')}-${index + 1}.ts`,
     text: `${block.slice(0, block.indexOf('```'))}\nexport {};\n`,
   }));
 }

@@ -1,6 +1,8 @@
+import { runInThisContext } from 'node:vm';
 import * as vitest from 'vitest';
 import { joinCluster, type Cluster } from '../../src/entries/hearsay.ts';
 import { createKeyvStore } from '../../src/entries/keyv.ts';
+import { sampleWith } from '../manual/samples.ts';
 import { importOtherCache, installOtherCaches } from './other-caches.ts';
 
 const { afterAll, describe, expect, test } = vitest;
@@ -38,6 +40,13 @@ test('cache-manager reads and deletes what another member has wrapped', async ()
   expect([await here.wrap('w', () => 1), await there.wrap('w', () => 2)]).toEqual([1, 1]);
   await there.del('w');
   expect(await here.wrap('w', () => 3)).toBe(3);
+});
+
+test('another member gets what the sample of the guide has set', async () => {
+  const code = sampleWith('docs/guide/cache.md', 'createKeyvStore').replaceAll(/^import .*/gm, '');
+  const run = runInThisContext(`async (cluster, createCache, createKeyvStore, Keyv) => {${code}}`);
+  await run(a, createCache, createKeyvStore, Keyv);
+  expect(await new Keyv({ store: createKeyvStore(b) }).get('motto')).toBe('hello');
 });
 
 test('what would fail in silence gives a warning', async ({ onTestFinished }) => {

@@ -1,6 +1,6 @@
 /** `examples/nest` with the packed package: as CommonJS with NestJS 11, as ES modules with 12. */
 import { execFile } from 'node:child_process';
-import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { AppProcess } from '../support/app-process.ts';
@@ -11,17 +11,20 @@ export const NEST_VERSIONS = [11, 12] as const;
 const run = promisify(execFile);
 let packing: Promise<{ stdout: string }> | undefined;
 
-/** Returns the folder of the compiled application. */
-export async function buildNestProject(version: number): Promise<string> {
+/**
+ * Returns the folder of the compiled application.
+ * @param addFiles writes more files to compile
+ */
+export async function buildNestProject(
+  version: number,
+  addFiles?: (folder: string) => void,
+): Promise<string> {
   const folder = resolve(`.cache/recipes/nest-${version}`);
   await installProject(`test/recipes/nest/${version}`, folder);
   await unpackHearsay(folder);
   cpSync('examples/nest', folder, { recursive: true });
   cpSync('test/recipes/nest/module.spec.ts', join(folder, 'module.spec.ts'));
-  const samples = readFileSync('docs/reference/nestjs.md', 'utf8').match(
-    /(?<=```ts\n).*?(?=```)/gs,
-  )!;
-  for (const [i, text] of samples.entries()) writeFileSync(join(folder, `sample-${i}.ts`), text);
+  addFiles?.(folder);
   const tsc = new AppProcess(['node_modules/typescript/bin/tsc'], { cwd: folder });
   if ((await tsc.ended()) !== 0) throw new Error(tsc.lines.join('\n'));
   return folder;

@@ -42,6 +42,12 @@ test.each(['app/kubernetes.yaml', 'deploy/kubernetes.yaml', 'sweep/kubernetes.ya
   },
 );
 
+test('the StatefulSet of the recipe for feature flags is valid', () => {
+  const page = readFileSync(join(root, 'docs/recipes/feature-flags.md'), 'utf8');
+  const [document] = parseAllDocuments(/```yaml\n(.*?)```/s.exec(page)![1]!);
+  expect(problems(document!.toJS() as Manifest)).toEqual([]);
+});
+
 test('the agent accepts the options in the ConfigMap', () => {
   const { data = {} } = read('deploy/kubernetes.yaml').find(({ kind }) => kind === 'ConfigMap')!;
   const file = join(folder, 'agent.yaml');
