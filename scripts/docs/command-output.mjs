@@ -10,7 +10,6 @@ import { read } from './files.mjs';
 import { terminal } from './table.mjs';
 
 export const main = join(root, 'dist', 'cli', 'main.js');
-const guide = 'docs/getting-started.md';
 
 /** A command with output that is the same on every machine. */
 export function command(line, ...more) {
@@ -61,7 +60,7 @@ export function run(args, env) {
 export async function firstApp() {
   const home = mkdtempSync(join(tmpdir(), 'hearsay-docs-'));
   const env = { PATH: process.env.PATH, HOME: home, HEARSAY_ONE_MACHINE: '1' };
-  const args = [programOf(guide, 'first-app.mjs')];
+  const args = [programOf('docs/getting-started.md', 'first-app.mjs')];
   const started = [];
   try {
     for (const awaited of [/importing/, /this is/]) {
@@ -84,7 +83,7 @@ export async function firstApp() {
   }
 }
 
-/** Runs the three terminals of the guide once. Each section shows a part of the output. */
+/** Runs the three agents of the guide once. Each section shows a part of the output. */
 let guideOutputs;
 
 export async function guideOutput(name) {
@@ -115,47 +114,32 @@ class GuideTerminals {
 
   async run() {
     const outputs = {};
-    const a = this.#agent('--name a --log debug');
+    const a = this.#agent('--name a --http 8080 --log info');
     await a.prints(/is up at/);
-    const commandOfB = '--name b --bind 127.0.0.1:7947 --join 127.0.0.1:7946 --tag role=worker';
-    const b = this.#agent(commandOfB);
+    outputs.first = a.text();
+    const b = this.#agent('--name b --bind 127.0.0.1:7947 --join 127.0.0.1 --tag role=db');
     await b.prints(/is up at/);
-    const c = this.#agent('--name c --bind 127.0.0.1:7948 --join 127.0.0.1:7946');
+    const c = this.#agent('--name c --bind 127.0.0.1:7948 --join 127.0.0.1');
     await c.prints(/is up at/);
     await a.prints(/member c \(instance \w+\) joined/);
     outputs.second = b.text();
     outputs.third = c.text();
-    outputs.first = a.text();
     outputs.members = this.#hearsay('members --name a');
     const program = this.#start('$ node first-cluster.mjs', [
-      programOf(guide, 'first-cluster.mjs'),
+      programOf('docs/guide/agent.md', 'first-cluster.mjs'),
     ]);
     await program.prints(/(?:.*\n){4}/);
     await sleep(3000); // Until all agents have pinged each other.
 
     a.mark();
-    const killed = new Date();
     b.kill();
     await a.prints(/member b \(instance \w+\) failed/);
-    const seconds = (Date.parse(lastLine(a.text()).split(' ')[0]) - killed) / 1000;
-    outputs.kill = [
-      `$ kill -9 ${b.pid}                # at ${killed.toISOString()}\n`,
-      `# the first terminal\n${a.text()}`,
-      `# ${seconds.toFixed(1)} s after the kill`,
-    ].join('\n');
-    outputs.all = this.#hearsay('members --name a --all');
-
-    a.mark();
-    const b2 = this.#agent(commandOfB);
-    await a.prints(/member b \(instance \w+\) is alive again/);
-    await b2.prints(/is up at/);
-    outputs.restart = `# the first terminal\n${a.text()}`;
+    outputs.kill = `$ kill -9 ${b.pid}\n\n# the first terminal\n${a.text()}`;
 
     a.mark();
     const left = this.#hearsay('leave --name c');
     await a.prints(/member c \(instance \w+\) left/);
     outputs.leave = `${left}\n\n# the first terminal\n${a.text()}`;
-    await program.prints(/c has left/);
     outputs.program = program.text();
     return outputs;
   }
@@ -183,10 +167,6 @@ class GuideTerminals {
   #public(text) {
     return text.replaceAll(this.#folder, '/run/user/1000');
   }
-}
-
-function lastLine(text) {
-  return text.slice(text.lastIndexOf('\n') + 1);
 }
 
 /** A process with its recorded output. */

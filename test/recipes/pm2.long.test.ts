@@ -1,3 +1,4 @@
+/** Runs the files of docs/recipes/pm2.md under pm2. */
 import { beforeAll, expect, test } from 'vitest';
 import { BUILD_MS_MAX, ensureBuilt } from '../support/ensure-built.ts';
 import { holdsOf, NO_VIOLATIONS, skippedTicksOf, violationsOf } from './check-history.ts';
