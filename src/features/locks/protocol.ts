@@ -14,7 +14,7 @@ import type { Calls, JobRequest, LockRequest } from './caller/calls.ts';
 import { Client } from './caller/client.ts';
 import { Departure } from './departure.ts';
 import { type LockEnv, type LockMembers, type LockMessage, Timer } from './env.ts';
-import { CALLERS_MAX, JOBS_MAX, LEASE_MS, LOCKS_MAX, SILENCE_MS } from './limits.ts';
+import { CALLERS_MAX, JOBS_MAX, LEASE_MS, LOCKS_MAX, SILENCE_MS, TICK_MS } from './limits.ts';
 import type { Mandate, Request, Route } from './messages.ts';
 import { permittedPart } from './permitted-part.ts';
 import type { ProcessList } from './process-list.ts';
@@ -140,7 +140,7 @@ export class LockFeature implements Feature {
     if (keeper!.failure !== undefined && !('failure' in outcome)) this.#unservedMs = Infinity;
     keeper!.handleOutcome(env, outcome, this.#needs(env));
     this.voters.isSyncDue = true;
-    // A node that may not lead need not wake a leader to learn that nothing is held.
+    // No leader is needed to learn that nothing is held.
     if (client.wantsList && this.isRefereed && keeper!.isVacant) {
       client.wantsList = false;
       env.emit({ type: 'locks-reported', locks: [] });
@@ -355,20 +355,25 @@ export class LockFeature implements Feature {
     node.wakeAt(env, Math.min(ownMs, this.calls.checkLeases(env)));
   }
 
-  /** A sibling or an entry that has expired can become a voter at any time. */
+  /** A sibling or an entry that has expired can become a voter at any time, an observer never. */
   #isVoting(now: number): boolean {
-    const { mayVote, list } = this.node;
+    const { mayVote, list, members } = this.node;
+    const mayVoteLater = list.isFixed !== true && !members.isObserver();
     const isInUse = this.client.isActive(now) || now < this.client.inquiredMs + LEASE_MS;
-    return !this.isRefereed && (mayVote || list.isFixed !== true || isInUse);
+    return !this.isRefereed && (mayVote || mayVoteLater || isInUse);
   }
 
   #tick(env: LockEnv, isVoting: boolean): void {
     const { now } = env;
+    const { client, keeper } = this;
+    // The next reading may show that nothing is held, which answers an inquiry.
+    const awaitsRecord =
+      !client.mayHaveClaims(now) && (keeper?.isVacant || now - client.inquiredMs < TICK_MS);
     this.#tickMs = now + this.calls.tickMs * (0.8 + 0.4 * env.random.float());
     if (isVoting) this.voters.handleTick(env);
-    else if (!this.mayLead && !this.client.isServed(now)) this.#wakeMember(env);
+    else if (!this.mayLead && !client.isServed(now) && !awaitsRecord) this.#wakeMember(env);
     const isLong =
-      now - this.#unservedMs >= (isVoting || this.keeper?.failure ? SILENCE_MS : TAKEOVER_MS);
+      now - this.#unservedMs >= (isVoting || keeper?.failure ? SILENCE_MS : TAKEOVER_MS);
     if (isLong && this.calls.size > 0) env.emit({ type: 'locks-blocked' });
   }
 
@@ -410,7 +415,8 @@ export class LockFeature implements Feature {
     const obeysVoters = !this.isRefereed && node.mandate === 'voters';
     const isUnserved = client.isActive(now) && !client.isServed(now) && !obeysVoters;
     const wantsLeader = !hasLeft && (isWanted || isAdrift || isUnserved);
-    return { wantsLeader, mayLead: this.mayLead, hasLeft };
+    const onlyLooks = !isWanted && !isAdrift && !client.mayHaveClaims(now);
+    return { wantsLeader, onlyLooks, mayLead: this.mayLead, hasLeft };
   }
 
   #updateState(env: LockEnv): void {

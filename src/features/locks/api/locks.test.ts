@@ -2,9 +2,44 @@
 import { describe, expect, test, vi } from 'vitest';
 import { withCode } from '../../../../test/support/with-code.ts';
 import { lockCluster } from '../../../../test/support/world-cluster.ts';
+import { memoryReferee, type Cluster } from '../../../entries/testing.ts';
+import { GUEST_TAG } from '../../../membership/members/guest.ts';
 import { LOCKS_MAX, LONG_LOCKS_MAX } from '../limits.ts';
 
 const forever = () => new Promise<never>(() => {});
+
+test.each([
+  ['a', 1000],
+  ['b', 3000],
+  ['observer', 1000],
+  ['observer', 3000],
+] as const)('%s lists locks each %i ms, and nobody writes to the referee', async (name, ms) => {
+  const referee = memoryReferee();
+  const replace = vi.spyOn(referee, 'replace');
+  const { nodes, settle, world } = await lockCluster('referee', { referee });
+  const tags = { [GUEST_TAG]: 'observer' };
+  let observer!: Cluster;
+  world.start('observer', async ({ joinCluster }) => {
+    observer = await joinCluster({ referee, seeds: () => ['a'], tags });
+  });
+  await world.run(5000);
+  const viewer = { ...nodes, observer }[name];
+  const look = async (): Promise<void> => {
+    for (let passedMs = 0; passedMs < 30_000; passedMs += ms) {
+      expect(await settle(viewer.locks())).toEqual([[]]);
+      await world.run(ms);
+    }
+  };
+  await settle(nodes.a.lock('x', () => {}));
+  await look();
+  expect(replace).toHaveBeenCalled();
+  replace.mockClear();
+  await look();
+  expect(replace).toHaveBeenCalledTimes(0);
+  void nodes.c.lock('y', forever);
+  await world.run(1000);
+  expect(await settle(viewer.locks())).toMatchObject([[{ name: 'y', holder: nodes.c.name }]]);
+});
 
 describe.each(['voters', 'referee'] as const)('with %s', (decider) => {
   test('300 transfers that each lock two accounts finish', async () => {

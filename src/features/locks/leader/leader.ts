@@ -84,8 +84,9 @@ export class Leader {
   /** Returns false if the session is unknown, so that the caller must start another one. */
   handleRequest(env: LockEnv, route: Route, request: Request): boolean {
     const { now } = env;
-    this.neededMs = now;
     const known = this.callers.get(route.nodeId);
+    const hasCalls = known !== undefined && known.calls.size + known.jobs.size > 0;
+    if (hasCalls || !isInquiry(request)) this.neededMs = now;
     // Only the end of their leases shows that the locks of an earlier session are free.
     const isNext = request.session > (known?.session ?? 0) && known?.holds !== true;
     if (isNext && request.parcel.first + request.parcel.ack > 0) return false;
@@ -406,6 +407,12 @@ export class Leader {
     const parcel = exchange.pack();
     return { type: 'lock-reply', term, mandate, session, sentMs, coveredMs, waitMs, parcel };
   }
+}
+
+/** True if a request only asks for the list of locks, which must not keep an idle leader. */
+function isInquiry({ parcel: { items } }: Request): boolean {
+  const asks = items.some(({ type }) => type === 'list');
+  return asks && items.every(({ type }) => type === 'list' || type === 'reported');
 }
 
 /** A term is a time in ms, and no leader grants a thousand locks in one. */

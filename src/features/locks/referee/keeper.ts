@@ -36,6 +36,8 @@ export interface Reading {
 export interface Needs {
   /** True if calls of this node, or of others, have no leader that serves them. */
   readonly wantsLeader: boolean;
+  /** True if a leader is wanted only for its list of locks, which a vacant record also gives. */
+  readonly onlyLooks: boolean;
   readonly mayLead: boolean;
   /** True if this node leaves, and has no further business with a leader. */
   readonly hasLeft: boolean;
@@ -188,8 +190,9 @@ export class Keeper {
       isOwn ||
       env.now - sinceMs >= PATIENCE_MS ||
       node.list.isRunning?.(leader.nodeId) === false;
+    const isNeeded = needs.wantsLeader && !(needs.onlyLooks && this.isVacant);
     // Its first leader ends the wait that a missing record needs, so that no later call pays it.
-    const isWanted = needs.wantsLeader || (before === undefined && record.ledger === undefined);
+    const isWanted = isNeeded || (before === undefined && record.ledger === undefined);
     if (this.#switch.isHeir(env.now) || (isWanted && isAbandoned)) this.#take(env, reading);
   }
 
