@@ -6,6 +6,7 @@ import { EXIT_CODES_HELP } from '../cli/exit-codes.ts';
 import { writeError } from '../cli/output.ts';
 import { loadCommands, underHeadings, type CommandModules } from '../cli/load-commands.ts';
 import { reportError, usageText } from '../cli/report-error.ts';
+import { wantsChinese } from '../cli/text/language.ts';
 
 const EXAMPLES = `Try:
   hearsay demo                         five processes, a crash and a partition
@@ -18,7 +19,7 @@ const program = new Command('hearsay')
   .version(version)
   .exitOverride()
   .configureOutput({
-    outputError: (text) => writeError(usageText(text, knownFlags())),
+    outputError: (text) => writeError(translate(usageText(text, knownFlags()))),
   })
   .addHelpText('before', EXAMPLES)
   .addHelpText('after', EXIT_CODES_HELP);
@@ -72,6 +73,10 @@ if (process.argv[2] === 'help' && process.argv.length > 4) {
 }
 const [wanted, subcommand] = process.argv.slice(2).filter((word) => !word.startsWith('-'));
 const isAgent = wanted === 'agent';
+const translate =
+  wanted === 'sim' && wantsChinese(process.argv, process.env)
+    ? (await import('../lab/cli/text/chinese-errors.ts')).chineseError
+    : (text: string) => text;
 /** Time for the reader of an ended agent. */
 const LAST_LINES_MS = 500;
 
@@ -88,7 +93,7 @@ try {
   program.helpCommand('help [command]');
   await program.parseAsync();
 } catch (error) {
-  reportError(error, knownFlags());
+  reportError(error, knownFlags(), (text) => process.stderr.write(`hearsay: ${translate(text)}\n`));
 }
 // Unread lines, or a request to a frozen agent, would keep the process running.
 if (isAgent || wanted === 'lock') setTimeout(() => process.exit(), LAST_LINES_MS).unref();

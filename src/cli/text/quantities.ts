@@ -1,7 +1,11 @@
 /** Durations, counts and percentages for people. */
 
 export function chineseDuration(ms: number): string {
-  return durationText(ms).replace(/[a-z]+$/, (unit) => CHINESE_UNITS[unit] ?? unit);
+  return chineseUnits(durationText(ms));
+}
+
+export function chineseUnits(duration: string): string {
+  return duration.replaceAll(/[a-z]+/g, (unit) => CHINESE_UNITS[unit] ?? unit);
 }
 
 const CHINESE_UNITS: Readonly<Record<string, string>> = {

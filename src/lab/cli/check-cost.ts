@@ -3,8 +3,9 @@ import { getHeapStatistics } from 'node:v8';
 import type { Command } from 'commander';
 import { exitWithUsageError } from '../../cli/flags.ts';
 import { writeError } from '../../cli/output.ts';
-import { counted, estimateText } from '../../cli/text/quantities.ts';
+import type { Language } from '../../cli/text/language.ts';
 import type { RunCost } from '../pool/run-cost.ts';
+import { PROGRESS_TEXTS, type Remedy } from './text/progress-texts.ts';
 
 /** A shorter time is not announced. */
 const ANNOUNCED_MS = 5000;
@@ -20,7 +21,7 @@ const AWAITED_MS_MAX = 10_000;
 /** Checks a single run, and announces its predicted time. */
 export function checkCost(command: Command, run: RunCost): void {
   checkRuns(command, [run]);
-  announceTime(run.ms, 1);
+  announceTime(command.opts<{ lang: Language }>().lang, run.ms, 1);
 }
 
 /** Checks the memory of runs that this thread computes one after another. */
@@ -39,20 +40,21 @@ export function fittingWorkers(command: Command, neededBytes: number, workers: n
   return Math.min(workers, fitting);
 }
 
-/** @param advice what to do about a long time */
 export function announceTime(
+  lang: Language,
   ms: number,
   cores: number,
-  advice = 'smaller or fewer runs take less',
+  remedy: Remedy = 'smaller',
 ): void {
   if (ms < ANNOUNCED_MS) return;
-  const time = `this takes about ${estimateText(ms)} on ${counted(cores, 'core')}`;
+  const { estimate, remedies } = PROGRESS_TEXTS[lang];
   if (process.stderr.isTTY) process.stderr.write('\r\u001B[K'); // Removes a progress bar.
-  writeError(ms < LONG_MS ? time : `${time}; ${advice}`);
+  writeError(estimate(ms, cores) + (ms < LONG_MS ? '' : remedies[remedy]));
 }
 
 /** Announces the time of runs in this thread once, after the first have shown the pace. */
 export class Forecast {
+  readonly #lang: Language;
   readonly #startMs = performance.now();
   #lastMs = this.#startMs;
   #leftMs: number;
@@ -61,7 +63,8 @@ export class Forecast {
   #isAnnounced = false;
 
   /** @param totalMs predicted time of all runs on a usual machine */
-  constructor(totalMs: number) {
+  constructor(lang: Language, totalMs: number) {
+    this.#lang = lang;
     this.#leftMs = totalMs;
   }
 
@@ -75,7 +78,7 @@ export class Forecast {
     }
     const pace = sample.predictedMs > 0 ? sample.takenMs / sample.predictedMs : 1;
     this.#isAnnounced = sample.takenMs > SAMPLE_MS || predictedMs * pace > AWAITED_MS_MAX;
-    if (this.#isAnnounced) announceTime(this.#leftMs * pace, 1);
+    if (this.#isAnnounced) announceTime(this.#lang, this.#leftMs * pace, 1);
     this.#leftMs -= predictedMs;
     this.#runningMs = predictedMs;
     this.#lastMs = nowMs;

@@ -1,8 +1,11 @@
-import { estimateText } from '../../cli/text/quantities.ts';
+import type { Language } from '../../cli/text/language.ts';
+import { fit, padEnd } from '../../cli/text/width.ts';
 import { Forecast } from './check-cost.ts';
+import { PROGRESS_TEXTS, type ProgressTexts } from './text/progress-texts.ts';
 
 /** A progress bar on stderr. Without a terminal, it is one line a minute. */
 export class Progress {
+  readonly texts: ProgressTexts;
   readonly #total: number;
   readonly #unit: string;
   readonly #work: number;
@@ -12,9 +15,10 @@ export class Progress {
   #shownMs = this.#startMs;
 
   /** @param work sum of the work of all units, if some take longer than others */
-  constructor(total: number, unit: string, work = total) {
+  constructor(lang: Language, total: number, unit: keyof ProgressTexts['units'], work = total) {
+    this.texts = PROGRESS_TEXTS[lang];
     this.#total = total;
-    this.#unit = unit;
+    this.#unit = this.texts.units[unit];
     this.#work = work;
   }
 
@@ -22,7 +26,7 @@ export class Progress {
   step(note = '', work = 1): void {
     this.#done++;
     this.#workDone += work;
-    this.update((nowMs) => this.#text(nowMs) + (note === '' ? '' : `, ${note}`));
+    this.update((nowMs) => this.#text(nowMs) + (note === '' ? '' : this.texts.comma + note));
   }
 
   /** Shows a text in the place of the bar, as often as the bar would change. */
@@ -37,7 +41,7 @@ export class Progress {
 
   /** Shows a text until the next step. */
   show(text: string): void {
-    if (process.stderr.isTTY) process.stderr.write(`\r${text.padEnd(COLUMNS)}`);
+    if (process.stderr.isTTY) process.stderr.write(`\r${padEnd(fit(text, COLUMNS), COLUMNS)}`);
   }
 
   /** Removes the bar from the screen. */
@@ -53,9 +57,10 @@ export class Progress {
     const bar = '#'.repeat(filled) + '-'.repeat(BAR_COLUMNS - filled);
     const passedMs = nowMs - this.#startMs;
     const perSecond = this.#done / (passedMs / 1000);
-    const rate = perSecond < 1 ? '' : `, ${perSecond.toFixed(0)}/s`;
-    const left = share < SHARE_MIN ? '' : `, ${estimateText(passedMs / share - passedMs)} left`;
-    return `[${bar}] ${this.#done} of ${this.#total} ${this.#unit}${rate}${left}`;
+    const parts = [this.texts.done(this.#done, this.#total, this.#unit)];
+    if (perSecond >= 1) parts.push(this.texts.rate(perSecond.toFixed(0)));
+    if (share >= SHARE_MIN) parts.push(this.texts.left(passedMs / share - passedMs));
+    return `[${bar}] ${parts.join(this.texts.comma)}`;
   }
 }
 
@@ -65,13 +70,14 @@ export class Progress {
  * @param costMs rough time of one run on a usual machine
  */
 export function runAll<O, R>(
+  lang: Language,
   plan: readonly O[],
   run: (options: O) => R,
   costMs: (options: O) => number,
 ): R[] {
   const totalMs = plan.reduce((sum, options) => sum + costMs(options), 0);
-  const forecast = new Forecast(totalMs);
-  const progress = new Progress(plan.length, 'runs', totalMs);
+  const forecast = new Forecast(lang, totalMs);
+  const progress = new Progress(lang, plan.length, 'runs', totalMs);
   const results = plan.map((options) => {
     forecast.beginRun(costMs(options));
     const result = run(options);

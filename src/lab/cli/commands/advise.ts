@@ -27,6 +27,7 @@ import {
 } from '../../advice/knobs.ts';
 import { announceTime, fittingWorkers } from '../check-cost.ts';
 import { designOption } from '../design-flags.ts';
+import type { Language } from '../../../cli/text/language.ts';
 
 interface AdviseFlags extends OutputFlags {
   readonly design: AdvisedDesign;
@@ -112,8 +113,8 @@ async function answer(command: Command, flags: AdviseFlags): Promise<Answer> {
   };
   const { bytes, ms } = detectCost({ design, nodes: options.nodes }, RUN_SECONDS);
   const workers = fittingWorkers(command, bytes, flags.workers);
-  announceTime((ms * ADVICE_RUNS) / workers, workers);
-  const advice = await adviseInPool(options, knob, workers);
+  announceTime(flags.lang, (ms * ADVICE_RUNS) / workers, workers);
+  const advice = await adviseInPool(options, knob, workers, flags.lang);
   const texts = SIM_TEXTS[flags.lang];
   const text = adviceText(advice, options, knob, texts);
   const isPossible = advice.isFastEnough && advice.isCheapEnough;
@@ -151,6 +152,7 @@ async function adviseInPool(
   options: AdviceOptions,
   knob: Knob,
   workers: number,
+  lang: Language,
 ): Promise<Advice<AdvisedSettings>> {
   const search = searchKnob(options, knob);
   if (!IS_COMPILED) return runSearch(search);
@@ -159,7 +161,7 @@ async function adviseInPool(
   try {
     while (next.done !== true) {
       // The number of steps depends on their results, so each has its own bar.
-      const progress = new Progress(next.value.length, 'runs');
+      const progress = new Progress(lang, next.value.length, 'runs');
       const runs = next.value.map(async (plan) => pool.run(plan).finally(() => progress.step()));
       next = search.next((await Promise.all(runs)) as DetectResult[]);
       progress.clear();

@@ -23,6 +23,7 @@ import { addTimeFlags, hasTimes, timesOf, type TimeFlags } from '../heartbeat-fl
 import { checkRuns } from '../check-cost.ts';
 import { convergeCost } from '../../pool/run-cost.ts';
 import { DESIGN_OPTIONS } from '../../systems/design-options.ts';
+import { PROGRESS_TEXTS } from '../text/progress-texts.ts';
 
 interface ConvergeFlags extends Omit<CommonFlags, 'nodes' | 'loss'>, OutputFlags, TimeFlags {
   readonly loss: readonly number[];
@@ -97,11 +98,12 @@ async function measure(command: Command, flags: ConvergeFlags): Promise<void> {
   checkRuns(command, plan.map(convergeCost));
   const results = isModelled(flags)
     ? runAll(
+        flags.lang,
         plannedEstimates(flags, hasLoss),
         estimateConverge,
         ({ nodes }) => nodes * MODEL_MS_PER_NODE,
       )
-    : runAll(plan, converge, (run) => convergeCost(run).ms);
+    : runAll(flags.lang, plan, converge, (run) => convergeCost(run).ms);
   const text = textOf(results, flags, intervalMs);
   if (flags.json === true)
     writeJson(flags.runs === undefined && results.length === 1 ? results[0] : results, 2);
@@ -171,7 +173,7 @@ function plannedEstimates(flags: ConvergeFlags, hasLoss: boolean): ConvergeRound
 function plannedRuns(flags: ConvergeFlags, heartbeat: Partial<HeartbeatConfig>): ConvergeOptions[] {
   const { design, loss, peers } = flags;
   const hasModes = design === 'heartbeat';
-  if (flags.mode && !hasModes) writeError(`--mode is ignored: the design ${design} has no modes`);
+  if (flags.mode && !hasModes) writeError(PROGRESS_TEXTS[flags.lang].noModes(design));
   const { nodes = [NODES_DEFAULT], fanout = [FANOUT_DEFAULT] } =
     (flags.nodes ?? flags.fanout) ? flags : SIMULATED_TABLE;
   const isTable = nodes.length * fanout.length * (flags.mode?.length ?? 1) > 1;

@@ -66,7 +66,7 @@ function answer(command: Command, plan: readonly DetectOptions[], flags: DetectF
     command,
     plan.map((run) => detectCost(run)),
   );
-  const results = runAll(plan, detect, (run) => detectCost(run).ms);
+  const results = runAll(flags.lang, plan, detect, (run) => detectCost(run).ms);
   const texts = SIM_TEXTS[flags.lang];
   const text = detectText(results, flags.powerOff === true, texts);
   const figures = (['allDeadMs', 'falseDeaths', 'bytesPerNodePerSecond'] as const).map(

@@ -2,7 +2,6 @@ import { Option, type Command } from 'commander';
 import { ExitCode } from '../../../cli/exit-codes.ts';
 import { integerBetween } from '../../../cli/flags.ts';
 import { writeJson, writeText } from '../../../cli/output.ts';
-import { counted } from '../../../cli/text/quantities.ts';
 import { addOutputFlags, checkOutputFlags, writeResultFiles } from '../result-files.ts';
 import type { OutputFlags } from '../result-files.ts';
 import type { Language } from '../../../cli/text/language.ts';
@@ -84,7 +83,7 @@ export function registerLocks(sim: Command): void {
 function search(flags: LocksFlags) {
   const { from, kind, first, trace, json, lang, seeds = trace ? 1 : SEEDS_DEFAULT } = flags;
   const startMs = Date.now();
-  const progress = new Progress(seeds, 'seeds');
+  const progress = new Progress(lang, seeds, 'seeds');
   const kinds: Partial<Record<LockRunKind, Totals>> = {};
   const found: LockRun[] = [];
   let end = from;
@@ -97,7 +96,8 @@ function search(flags: LocksFlags) {
       if (json !== true) writeText(violationText(run, lang));
       if (first === true) break;
     }
-    if (trace !== true) progress.step(found.length > 0 ? counted(found.length, 'violation') : '');
+    if (trace !== true)
+      progress.step(found.length > 0 ? progress.texts.violations(found.length) : '');
   }
   progress.clear();
   return { from, seeds: end - from, seconds: (Date.now() - startMs) / 1000, found, kinds };

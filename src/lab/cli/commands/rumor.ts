@@ -15,6 +15,7 @@ import { answerEach, type Answer } from '../answer-each.ts';
 import type { OutputFlags } from '../result-files.ts';
 import { checkMemory, Forecast } from '../check-cost.ts';
 import type { Row } from '../../../core/table.ts';
+import { PROGRESS_TEXTS } from '../text/progress-texts.ts';
 
 interface RumorFlags extends OutputFlags {
   readonly mode: RumorMode;
@@ -109,17 +110,16 @@ function answer(command: Command, flags: RumorFlags): Answer {
   const hasK = stop !== 'none' && stop !== 'infect-and-die';
   if (hasK && flags.k === undefined)
     exitWithUsageError(command, '--k', `${stop} needs a value, such as --k 2`);
-  if (!hasK && flags.k !== undefined)
-    writeError(`--k is ignored: the rule ${stop} has no parameter`);
+  if (!hasK && flags.k !== undefined) writeError(PROGRESS_TEXTS[flags.lang].noParameter(stop));
   const k = hasK ? flags.k : undefined;
   const options: RumorOptions = { mode, fanout, stop, k, nodes, loss, latency, runs, seed };
   checkMemory(command, rumorBytes(options));
   // Without latency and a stop rule, a whole round is drawn at once.
   const inRoundsMs = stop === 'none' ? 0 : MS_PER_NODE;
   const runMs = nodes * (latency === undefined ? inRoundsMs : MS_PER_NODE_WITH_LATENCY);
-  const forecast = new Forecast(runs * runMs);
+  const forecast = new Forecast(flags.lang, runs * runMs);
   forecast.beginRun(runMs);
-  const progress = new Progress(runs, 'runs');
+  const progress = new Progress(flags.lang, runs, 'runs');
   const sample = spreadRumors(options, () => {
     progress.step();
     forecast.beginRun(runMs);
@@ -155,7 +155,7 @@ function parseLatency(text: string): LatencyRange {
 }
 
 async function runReferences(command: Command, flags: RumorFlags): Promise<void> {
-  const progress = new Progress(REFERENCES.length, 'settings');
+  const progress = new Progress(flags.lang, REFERENCES.length, 'settings');
   const comparisons = REFERENCES.flatMap((reference) => {
     const compared = compare(reference, flags.runs ?? runsFor(reference), flags.seed);
     progress.step();

@@ -26,6 +26,7 @@ import { measureRuns, workersOption } from '../measure-runs.ts';
 import { Progress } from '../progress.ts';
 import { readScenarioFile, scenarioIn } from '../scenario-file.ts';
 import { nodesOption, runsOption, SEED_MAX, seedsOf } from '../flags.ts';
+import type { Language } from '../../../cli/text/language.ts';
 
 interface RunFlags extends OutputFlags {
   readonly runs: number;
@@ -80,14 +81,13 @@ async function answer(command: Command, scenario: Scenario, flags: RunFlags): Pr
   const { seed: first = scenario.seed } = flags;
   const measured = flags.live === undefined ? scenario : withAgentConditions(scenario);
   const plan = seedsOf(first, flags.runs).map((seed) => ({ ...measured, seed }));
-  const advice = 'a smaller --runs takes less';
   const runs: MeasuredRun[] = [];
-  for await (const run of measureRuns(command, plan, flags.workers, advice)) runs.push(run);
+  for await (const run of measureRuns(command, plan, flags.workers, 'fewer')) runs.push(run);
   const texts = SIM_TEXTS[flags.lang];
   const print = (text: string): void => void (flags.json !== true && writeText(text));
   let text = scenarioRunText(scenario, runs, texts);
   print(text);
-  const live = await measureLive(scenario, flags.live ?? 0);
+  const live = await measureLive(scenario, flags.live ?? 0, flags.lang);
   if (live.measures.length > 0) {
     const comparison = comparisonText(runs, live, texts);
     print(comparison);
@@ -134,12 +134,12 @@ function timelinesOf(scenario: Scenario, texts: SimTexts): Chart[] {
 }
 
 /** Runs the scenario with real agents, one run after the other. */
-async function measureLive(scenario: Scenario, runs: number): Promise<LiveRuns> {
+async function measureLive(scenario: Scenario, runs: number, lang: Language): Promise<LiveRuns> {
   const seconds = Math.floor(scenario.untilMs / 1000);
-  const progress = new Progress(runs * seconds, 'seconds with real agents');
+  const progress = new Progress(lang, runs * seconds, 'live');
   const all: Measures[] = [];
   while (all.length < runs) {
-    progress.show('starting the agents');
+    progress.show(progress.texts.starting);
     const { measures } = await runLive(
       scenario,
       (run) => startMeasures(run, scenario),

@@ -10,7 +10,6 @@ import { recordReplay } from '../../../sim/scenario/replay.ts';
 import type { Violation } from '../../../sim/checkers/checker.ts';
 import { ExitCode } from '../../../cli/exit-codes.ts';
 import { exitWithUsageError, integerBetween } from '../../../cli/flags.ts';
-import { counted } from '../../../cli/text/quantities.ts';
 import { searchReport, violationText } from '../text/search-text.ts';
 import { BUILD } from '../../../live/version.ts';
 import { writeText } from '../../../cli/output.ts';
@@ -125,7 +124,7 @@ function answer(command: Command, flags: SearchFlags): Answer {
 function search(command: Command, flags: SearchFlags) {
   const { design, faults, from, nodes, seeds } = flags;
   const startMs = Date.now();
-  const progress = new Progress(seeds, 'seeds');
+  const progress = new Progress(flags.lang, seeds, 'seeds');
   const coverage = new SearchCoverage();
   const found: FoundViolation[] = [];
   let end = from;
@@ -140,7 +139,7 @@ function search(command: Command, flags: SearchFlags) {
     });
     coverage.add(result);
     if (result.violation !== undefined) found.push(saveViolation(command, flags, result, progress));
-    progress.step(found.length > 0 ? counted(found.length, 'violation') : '');
+    progress.step(found.length > 0 ? progress.texts.violations(found.length) : '');
   }
   progress.clear();
   const seconds = (Date.now() - startMs) / 1000;
@@ -157,9 +156,7 @@ function saveViolation(
   const { seed, scenario, violation } = result;
   const runsMax = Math.max(1, flags.shrinkRuns); // The first run repeats the scenario.
   const onRun = (runs: number): void =>
-    progress.update(
-      () => `reducing the violation of seed ${seed}: run ${runs} of at most ${runsMax}`,
-    );
+    progress.update(() => progress.texts.reducing(seed, runs, runsMax));
   const shrunk = shrink(scenario, violation!.checker, { runsMax, onRun });
   const file = join(flags.out, `${flags.design}-${seed}.json`);
   const replay = recordReplay(shrunk.scenario, shrunk.outcome);

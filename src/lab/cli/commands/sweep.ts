@@ -30,6 +30,7 @@ import { SIM_TEXTS } from '../text/texts.ts';
 import { measureRuns, workersOption } from '../measure-runs.ts';
 import { readScenarioFile } from '../scenario-file.ts';
 import { runsOption, SEED_MAX, seedsOf } from '../flags.ts';
+import { PROGRESS_TEXTS } from '../text/progress-texts.ts';
 
 export interface SweepOutputFlags extends OutputFlags {
   /** Name in JSON of the measure to show. */
@@ -111,8 +112,7 @@ export function addSweepFlags<F extends string | undefined>(
       checkOutputFlags(command, flags);
       const plan = planOf(file, flags);
       const { missingCommands: missing } = plan;
-      if (missing.length > 0)
-        writeError(`left out, because not all protocols have it: ${missing.join(', ')}`);
+      if (missing.length > 0) writeError(PROGRESS_TEXTS[flags.lang].leftOut(missing.join(', ')));
       const results = await runSweep(command, plan, flags);
       await printSweep(command, results, flags);
     });
@@ -133,7 +133,7 @@ export function planSweepOf(
 async function runSweep(
   command: Command,
   plan: SweepPlan,
-  { out, resume, shard, workers }: SweepFlags,
+  { lang, out, resume, shard, workers }: SweepFlags,
 ): Promise<SweepResults> {
   if (out !== undefined && resume !== true && existsSync(out)) {
     exitWithUsageError(command, '--out', `${out} exists: continue it with --resume, or delete it`);
@@ -149,9 +149,8 @@ async function runSweep(
   const interrupt = (): void => interruption.abort();
   process.on('SIGINT', interrupt);
   const scenarios = missing.map(({ scenario }) => scenario);
-  const resuming = `${out === undefined ? 'with --out, ' : ''}--resume goes on after a break`;
-  const advice = `${resuming}, --shard 1/4 computes a part`;
-  const results = measureRuns(command, scenarios, workers, advice, signal);
+  const remedy = out === undefined ? 'save' : 'resume';
+  const results = measureRuns(command, scenarios, workers, remedy, signal);
   if (out !== undefined && rows.length > 0) replaceSweepFile(out, { head, rows });
   else if (out !== undefined) createSweepFile(out, { head, rows });
   let next = 0;
@@ -163,8 +162,7 @@ async function runSweep(
   }
   process.off('SIGINT', interrupt);
   if (signal.aborted) {
-    const how = out === undefined ? 'with --out, --resume could go on' : '--resume goes on';
-    writeError(`interrupted after ${next} of ${missing.length} runs; ${how}`);
+    writeError(PROGRESS_TEXTS[lang].interrupted(next, missing.length, out !== undefined));
     process.exitCode = ExitCode.Failed;
   }
   return { head, rows: rows.toSorted((a, b) => a.run - b.run) };

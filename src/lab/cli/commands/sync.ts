@@ -123,9 +123,9 @@ function runAllStrategies(command: Command, flags: SyncFlags): MeasuredSync[] {
   const strategies = strategy === 'all' ? SYNC_STRATEGIES : [strategy];
   const runMs = strategies.length * facts * MS_PER_FACT;
   checkRuns(command, [{ bytes: facts * BYTES_PER_FACT }]);
-  const forecast = new Forecast((flags.runs ?? 1) * runMs);
+  const forecast = new Forecast(flags.lang, (flags.runs ?? 1) * runMs);
   const results: MeasuredSync[] = [];
-  const progress = new Progress((flags.runs ?? 1) * strategies.length, 'runs');
+  const progress = new Progress(flags.lang, (flags.runs ?? 1) * strategies.length, 'runs');
   for (let run = 0; run < (flags.runs ?? 1); run++) {
     forecast.beginRun(runMs);
     const trial = new SyncTrial({ facts, differences, owners, seed: flags.seed + run });

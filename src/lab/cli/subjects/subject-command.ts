@@ -67,6 +67,7 @@ function answer<F extends SubjectFlags, V extends object, R extends Row>(
       seedsOf(flags.seed, flags.runs).map((seed) => ({ nodes, loss, seed, ...variant })),
     );
   const rows = runAll(
+    flags.lang,
     plan,
     (options) => subject.run(options),
     (options) => subject.costMs(options),

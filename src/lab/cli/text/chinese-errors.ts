@@ -1,0 +1,169 @@
+/**
+ * Translates the errors of `sim` by their English text, as gettext does, because most come from
+ * commander and the library. An error without an entry stays English.
+ */
+
+/** `{0}` stands for a value, which stays as it is, and `<0>` for another entry. */
+const ENTRIES: Readonly<Record<string, string>> = {
+  // Commander:
+  '<0> (Did you mean one of {1}?)': '<0>（是想用 {1} 之一吗？）',
+  '<0> (Did you mean {1}?)': '<0>（是想用 {1} 吗？）',
+  "option '{0} {1}' argument '{2}' is invalid. <3>": "{0} 不能是 '{2}'。<3>",
+  "option '{0} {1}' argument missing": '{0} 后面缺少取值',
+  "option '{0}' cannot be used with option '{1}'": "'{0}' 不能与 '{1}' 同时使用",
+  "required option '{0} {1}' not specified": '必须给出 {0}',
+  "unknown option '{0}'": "没有选项 '{0}'",
+  "unknown command '{0}'": "没有命令 '{0}'",
+  "missing required argument '{0}'": '缺少参数 <{0}>',
+  "too many arguments for '{0}'. Expected {1} {2} but got {3}.":
+    '{0} 需要 {1} 个参数，实际为 {3}。',
+  'Allowed choices are {0}.': '可选值：{0}。',
+
+  // Values of flags:
+  'Choose from {0}.': '可选值：{0}。',
+  'Give one of {0}.': '可选值：{0}。',
+  'Use {0}.': '请用 {0}。',
+  'Give a whole number, {0} to {1}.': '请给出 {0} 到 {1} 的整数。',
+  'Write the list without spaces.': '列表中不要加空格。',
+  'Give a fraction from 0 to below 1, such as {0} or {1}.':
+    '请给出不小于 0 且小于 1 的比例，例如 {0} 或 {1}。',
+  'Give a time such as {0} or {1}.': '请给出时间，例如 {0} 或 {1}。',
+  'Give rounds such as {0}, from 0 to {1}.': '请给出 0 到 {1} 的轮数，例如 {0}。',
+  'Give a name and values, such as {0}.': '请给出名称和取值，例如 {0}。',
+  'Give a part such as 3/8.': '请指明是第几份，例如 3/8。',
+  'give at least {0}, such as {1}': '至少为 {0}，例如 {1}',
+  'give {0}ms to {1}, such as {2}': '应在 {0}ms 到 {1} 之间，例如 {2}',
+  'give a time from {0} to {1}': '应在 {0} 到 {1} 之间',
+  'give more than {0}, {1}': '应大于 {0}（{1}）',
+  'give 0 to {0}: one of the {1} nodes must survive': '应为 0 到 {0}：{1} 个节点中须有一个存活',
+  'give at most {0}, twice the number of --facts': '最多为 {0}，即 --facts 的两倍',
+  'give values such as {0}': '取值应形如 {0}',
+  '{0} ms is less than four round trips of {1} ms: give more, such as 5s':
+    '{0} 毫秒不足四次往返（每次 {1} 毫秒）：请放宽，例如 5s',
+  '{0} needs a value, such as {1}': '{0} 需要一个值，例如 {1}',
+  '{0} needs a scenario file': '改变 {0} 需要场景文件',
+  '{0} needs the design hearsay': '{0} 需要 hearsay 协议',
+  '{0} needs the design hearsay and at least {1} nodes': '{0} 需要 hearsay 协议和至少 {1} 个节点',
+  '{0} has no {1}, but {2} and {3}': '{0} 不支持 {1}，只支持 {2} 和 {3}',
+  '{0} has no {1}, but {2}': '{0} 不支持 {1}，只支持 {2}',
+  'it runs the design heartbeat: leave out --design': '它固定使用 heartbeat 协议：请去掉 --design',
+  'only heartbeat takes times here: use {0}': '这里只有 heartbeat 可以设置时间：请用 {0}',
+  'the file lists its nodes by name: change it there': '文件按名称列出了节点：请在文件中修改',
+  'the nodes published {0} events, so there is no number {1}':
+    '节点共发布了 {0} 个事件，没有第 {1} 个',
+  'nodes of {0} list no members': '{0} 的节点没有成员列表',
+  '{0} settings with {1} seeds are over {2} runs': '{0} 组设置乘 {1} 个随机种子，超过了 {2} 次运行',
+  'this run needs {0} of memory, {1} are free': '这次运行需要 {0} 内存，但只有 {1} 可用',
+  'this run needs {0} of memory, Node.js allows {1}: set {2}':
+    '这次运行需要 {0} 内存，但 Node.js 只允许 {1}：请设置 {2}',
+
+  // Files:
+  '{0} cannot be read: ENOENT{1}': '文件 {0} 不存在',
+  '{0} cannot be read: {1}: {2}': '无法读取 {0}（{1}）',
+  "ENOENT: no such file or directory, open '{0}'": '文件 {0} 不存在',
+  'there is no folder {0}': '文件夹 {0} 不存在',
+  '{0} would be overwritten: give another name': '{0} 会被覆盖：请换一个名称',
+  'give a file name that ends in {0} or {1}': '文件名应以 {0} 或 {1} 结尾',
+  'give a file name that ends in {0}': '文件名应以 {0} 结尾',
+  'PNG needs another package: {0}, or write an .svg file': 'PNG 需要另装一个包：{0}；也可改用 .svg',
+  'no installed font has Chinese characters: install one, write .svg, or add --lang en':
+    '没有找到中文字体：请安装一种，或改用 .svg，或加上 --lang en',
+  '{0} exists: continue it with --resume, or delete it': '{0} 已存在：请用 --resume 继续，或删除它',
+  'needs --out': '需要同时给出 --out',
+  '{0} has results of another sweep': '{0} 中是另一次参数扫描的结果',
+  'belongs to another sweep': '属于另一次参数扫描',
+  'is not a result of {0}': '不是 {0} 的结果',
+  'no results yet': '还没有结果',
+
+  // Syntax of scenarios:
+  'this is not YAML or JSON: check indentation, commas, colons and brackets here':
+    '这不是 YAML 或 JSON：请检查此处的缩进、逗号、冒号和括号',
+  'this letter is not in UTF-8, perhaps in Latin-1: save the file as UTF-8':
+    '此字符不是 UTF-8 编码：请将文件另存为 UTF-8',
+  'a closing quote is missing before this place': '此处之前缺少右引号',
+  'a closing {0} is missing before this place': '此处之前缺少 {0}',
+  'a comma is missing near this place': '此处附近缺少逗号',
+  'indent this line like the others of its list or object': '此行的缩进应与同级各行一致',
+  'indent with spaces, not with tabs': '请用空格缩进，不要用制表符',
+  'put this value in quotes': '请给这个值加上引号',
+  'check the indentation of the next line, or put a value with ": " in quotes':
+    '请检查下一行的缩进，或给含有 ": " 的值加上引号',
+  'this name is given twice: keys must be unique': '此名称出现了两次：键不能重复',
+  'give options, each as `name: value`': '每个选项应写成 `名称: 值`，使用半角冒号',
+  'write `name: value`, with a space after the colon; comments begin with #':
+    '请写成 `名称: 值`，使用半角冒号并在其后加空格；注释以 # 开头',
+
+  // Fields of scenarios:
+  'write `{0}` instead of `{1}`': '请把 `{1}` 改为 `{0}`',
+  'write `{0}`': '请写成 `{0}`',
+  'unknown field {0}: <1>': '没有字段 {0}：<1>',
+  'unknown {0}: <1>': '无法识别 {0}：<1>',
+  'no design {0}; <1>': '没有协议 {0}；<1>',
+  'no command {0}: <1>': '没有命令 {0}：<1>',
+  'there is no node {0}: <1>': '没有节点 {0}：<1>',
+  'there is no {0}: use {1}': '没有 {0}：请用 {1}',
+  'there is no {0}': '没有 {0}',
+  'this design has no such option: see {0}': '此协议没有这个选项：参见 {0}',
+  'did you mean {0}?': '是想用 {0} 吗？',
+  'choose one of {0}': '可选值：{0}',
+  'there are {0}, from {1} to {2}': '共有 {0} 个，从 {1} 到 {2}',
+  'there are {0}': '可选值：{0}',
+  '{0} exists already': '{0} 已存在',
+  '{0} is more than the {1} nodes': '{0} 超过了节点数 {1}',
+  'the run ends before, at {0} ms: see {1}': '运行在此之前（{0} 毫秒）就已结束：参见 {1}',
+  'give both {0} and {1}, or neither of them': '{0} 和 {1} 须同时给出，或都不给出',
+  'give <0>, not nothing': '缺少此项，应为<0>',
+  'give <0>, not {1}': '应为<0>，而不是 {1}',
+  'give {0} to {1}, not {2}': '应在 {0} 到 {1} 之间，而不是 {2}',
+  'a number from 0 to 1, such as {0} or {1}': ' 0 到 1 的数（例如 {0} 或 {1}）',
+  'milliseconds from {0} to {1}, or a time such as 5s': ' {0} 到 {1} 的毫秒数，或 5s 这样的时间',
+  'milliseconds from {0}, or a time such as 5s': '不小于 {0} 的毫秒数，或 5s 这样的时间',
+  '<0> from {1} to {2}': ' {1} 到 {2} 的<0>',
+  '<0> from {1}': '不小于 {1} 的<0>',
+  '{0} must be below {1}, {2}': '{0} 应小于 {1}（{2}）',
+  'at most {0} nodes': '最多 {0} 个节点',
+  'at most {0}': '不超过 {0} 的值',
+  'one of {0}': ' {0} 之一',
+  '{0} for a {1}, or one of {2}': ' {0}，或 {2} 之一',
+  'a whole number': '整数',
+  'whole numbers': '整数',
+  'an integer': '整数',
+  'a number': '数字',
+  'a text': '文本',
+  'a text in quotes': '带引号的文本',
+  'a list': '列表',
+  'an object': '对象',
+  'true or false': ' true 或 false',
+};
+
+const PLACEHOLDER = /[{<](\d)[}>]/g;
+
+const PATTERNS = Object.entries(ENTRIES).map(([english, chinese]) => {
+  const source = english.replaceAll(/[.?()]/g, '\\$&').replaceAll(PLACEHOLDER, '(.*?)');
+  return { pattern: new RegExp(`^${source}$`), chinese };
+});
+
+export function chineseError(text: string): string {
+  return translated(text) ?? text;
+}
+
+/** Keeps the flags, files and fields that stand before the reason. */
+function translated(text: string): string | undefined {
+  const [, place, rest] = /^(.+?): (.+)$/.exec(text) ?? [];
+  const placed = (): string | undefined => {
+    const reason = rest && translated(rest);
+    return reason && `${/^files?$/.test(place!) ? '' : `${place}: `}${reason}`;
+  };
+  // Words before a colon are more often the start of a sentence than the name of a file.
+  return place?.includes(' ') ? (entryOf(text) ?? placed()) : (placed() ?? entryOf(text));
+}
+
+function entryOf(text: string): string | undefined {
+  for (const { pattern, chinese } of PATTERNS) {
+    const values = pattern.exec(text)?.slice(1);
+    const parts = values?.map((value, i) => (chinese.includes(`<${i}>`) ? entryOf(value) : value));
+    if (parts === undefined || parts.includes(undefined)) continue;
+    return chinese.replaceAll(PLACEHOLDER, (_, index: string) => parts[Number(index)]!);
+  }
+  return undefined;
+}

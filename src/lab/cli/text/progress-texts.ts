@@ -1,0 +1,60 @@
+/** What the commands write to stderr while they work. */
+import type { Language } from '../../../cli/text/language.ts';
+import { chineseUnits, counted, estimateText } from '../../../cli/text/quantities.ts';
+
+const en = {
+  units: { runs: 'runs', seeds: 'seeds', settings: 'settings', live: 'seconds with real agents' },
+  comma: ', ',
+  done: (done: number, total: number, unit: string) => `${done} of ${total} ${unit}`,
+  rate: (perSecond: string) => `${perSecond}/s`,
+  left: (ms: number) => `${estimateText(ms)} left`,
+  violations: (count: number) => counted(count, 'violation'),
+  reducing: (seed: number, run: number, runsMax: number) =>
+    `reducing the violation of seed ${seed}: run ${run} of at most ${runsMax}`,
+  starting: 'starting the agents',
+  estimate: (ms: number, cores: number) =>
+    `this takes about ${estimateText(ms)} on ${counted(cores, 'core')}`,
+  remedies: {
+    smaller: '; smaller or fewer runs take less',
+    fewer: '; a smaller --runs takes less',
+    resume: '; --resume goes on after a break, --shard 1/4 computes a part',
+    save: '; with --out, --resume goes on after a break, --shard 1/4 computes a part',
+  },
+  interrupted: (done: number, total: number, isSaved: boolean) =>
+    `interrupted after ${done} of ${total} runs; ` +
+    (isSaved ? '--resume goes on' : 'with --out, --resume could go on'),
+  noModes: (design: string) => `--mode is ignored: the design ${design} has no modes`,
+  noParameter: (rule: string) => `--k is ignored: the rule ${rule} has no parameter`,
+  leftOut: (commands: string) => `left out, because not all protocols have it: ${commands}`,
+};
+
+const zh: ProgressTexts = {
+  units: { runs: '次运行', seeds: '个随机种子', settings: '组设置', live: '秒（真实 agent）' },
+  comma: '，',
+  done: (done, total, unit) => `${done}/${total} ${unit}`,
+  rate: (perSecond) => `${perSecond}/秒`,
+  left: (ms) => `还需 ${chineseUnits(estimateText(ms))}`,
+  violations: (count) => `违反 ${count} 次`,
+  reducing: (seed, run, runsMax) =>
+    `正在精简随机种子 ${seed} 的反例：第 ${run} 次运行，最多 ${runsMax} 次`,
+  starting: '正在启动 agent',
+  estimate: (ms, cores) => `用 ${cores} 个核大约需要 ${chineseUnits(estimateText(ms))}`,
+  remedies: {
+    smaller: '；缩小规模或减少运行次数会更快',
+    fewer: '；减小 --runs 会更快',
+    resume: '；中断后可用 --resume 继续，--shard 1/4 只计算一部分',
+    save: '；加上 --out，中断后可用 --resume 继续；--shard 1/4 只计算一部分',
+  },
+  interrupted: (done, total, isSaved) =>
+    `已中断，完成了 ${total} 次运行中的 ${done} 次；` +
+    (isSaved ? '可用 --resume 继续' : '下次加上 --out，就能用 --resume 继续'),
+  noModes: (design) => `已忽略 --mode：协议 ${design} 不分模式`,
+  noParameter: (rule) => `已忽略 --k：规则 ${rule} 没有参数`,
+  leftOut: (commands) => `以下命令并非所有协议都支持，已略去：${commands}`,
+};
+
+export type ProgressTexts = typeof en;
+/** What to do about a long time. */
+export type Remedy = keyof ProgressTexts['remedies'];
+
+export const PROGRESS_TEXTS: Readonly<Record<Language, ProgressTexts>> = { en, zh };
