@@ -26,6 +26,7 @@ import { aggregates, ringWeights } from './cluster/local-reads.ts';
 import { services } from './cluster/services.ts';
 import { compression } from './live/compression.ts';
 import { advice } from './lab/advice.ts';
+import { adviceRefusals } from './lab/advice-refusals.ts';
 import { growth } from './membership/growth.ts';
 import { month } from './membership/month.ts';
 import { http } from './agent/http.ts';
@@ -101,6 +102,7 @@ const GROUPS: Readonly<Record<string, Bench>> = {
   scenarios: scenarioRuns,
   reality,
   advice,
+  'advice-refusals': adviceRefusals,
   systems,
   testing,
   live,

@@ -11,6 +11,7 @@ export const LOAD_FLAGS = {
   members: { type: 'string' },
   rounds: { type: 'string' },
   seconds: { type: 'string' },
+  seed: { type: 'string' },
   profile: { type: 'string' },
 } as const;
 
@@ -23,13 +24,14 @@ export const LOAD_USAGE = `With one of these options, only --save writes the res
                     pm2: rounds (5); lock-recovery: trials (3); released: pairs
   --seconds N       length of a round (2; brokers 0.5), or of soak and lock-faults (600),
                     or of lock-idle (60)
+  --seed N          advice-refusals: draws other questions (1)
   --profile FOLDER  brokers, event-scale, locks, soak: writes a CPU profile of each process`;
 
 type Flags = { readonly [Flag in keyof typeof LOAD_FLAGS]?: string | undefined };
 
 /** @throws Error with a line for the user */
 export function loadOptions(flags: Flags): Omit<BenchOptions, 'quick'> {
-  const { works, systems, sites, members, rounds, seconds, profile } = flags;
+  const { works, systems, sites, members, rounds, seconds, seed, profile } = flags;
   return {
     works: works?.split(',').map((name) => known('works', name, WORKS)),
     systems: systems?.split(',').map((name) => known('systems', name, SYSTEMS)),
@@ -37,6 +39,7 @@ export function loadOptions(flags: Flags): Omit<BenchOptions, 'quick'> {
     members: members?.split(',').map((text) => wholeNumber('members', text, 2)),
     rounds: rounds === undefined ? undefined : wholeNumber('rounds', rounds, 1),
     seconds: seconds === undefined ? undefined : duration(seconds),
+    seed: seed === undefined ? undefined : wholeNumber('seed', seed, 0),
     profile,
   };
 }

@@ -23,6 +23,7 @@ export interface BenchOptions {
   readonly members?: readonly number[] | undefined;
   readonly rounds?: number | undefined;
   readonly seconds?: number | undefined;
+  readonly seed?: number | undefined;
   readonly profile?: string | undefined;
 }
 

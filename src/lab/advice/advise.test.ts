@@ -68,6 +68,19 @@ test('settings between the measured ones are found if only they keep both limits
 });
 
 test.each([
+  [2, true, 300],
+  [3, false, 300],
+  [7, false, 100],
+])('with %i misses in 100 runs, the lowest value is enough: %s', (misses, isFastEnough, runs) => {
+  const result = { ...detect(plannedRun(goal, 1000)), bytesPerNodePerSecond: 1 };
+  const search = searchKnob(goal, KNOBS.hearsay);
+  let next = search.next([]);
+  while (next.done !== true)
+    next = search.next(next.value.map((_, i) => ({ ...result, allDeadMs: i < misses ? 4000 : 1 })));
+  expect(next.value).toMatchObject({ isFastEnough, confirmation: { runs } });
+});
+
+test.each([
   [{ nodes: 1 }, /^nodes: /],
   [{ rttMs: 1000 }, /^detectWithin: /],
 ])('%j is refused', (change, message) => {

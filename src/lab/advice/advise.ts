@@ -96,22 +96,11 @@ export function* searchKnob<S extends AdvisedSettings>(
   const tradeOff = yield* measureSettings(options, knob, [...values], EXACT_RUNS);
   let chosen = tradeOff.findLast((one) => isFastEnough(one, options)) ?? tradeOff[0]!;
   for (let tries = 1; ; tries++) {
-    const seed = options.seed + tries * FRESH_RUNS;
-    const times = yield* freshTimes({ ...options, seed }, knob, valueOf(chosen));
-    const kept = times.filter((ms) => ms <= options.detectWithinMs).length;
-    if (kept >= KEPT_MIN || valueOf(chosen) === low) {
-      const advice = {
-        chosen,
-        isFastEnough: kept >= KEPT_MIN,
-        isCheapEnough: chosen.bytesPerSecond <= options.bytesPerSecond,
-        confirmation: { runs: FRESH_RUNS, kept },
-        tradeOff,
-      };
-      if (!advice.isFastEnough || advice.isCheapEnough) return advice;
+    const { advice, slowMs } = yield* confirm(options, knob, { chosen, tradeOff }, tries);
+    if (advice.isFastEnough && !advice.isCheapEnough)
       return (yield* searchCheaper(options, knob, advice)) ?? advice;
-    }
+    if (advice.isFastEnough || valueOf(chosen) === low) return advice;
     // The last try takes the lowest value, because only its failure shows that none is enough.
-    const slowMs = Math.min(times[KEPT_MIN - 1]!, UNDETECTED_MS);
     const needed = tries < FRESH_TRIES - 1 ? (valueOf(chosen) * aimMs) / slowMs : low;
     if (Math.max(low, needed) < valueOf(tradeOff[0]!)) {
       tradeOff.unshift(
@@ -126,10 +115,10 @@ export function* searchKnob<S extends AdvisedSettings>(
 function* searchCheaper<S extends AdvisedSettings>(
   options: AdviceOptions,
   knob: Knob<S>,
-  advice: Advice<S>,
+  costly: Advice<S>,
 ): Steps<Advice<S> | undefined> {
   const valueOf = (settings: S): number => settings[knob.option]!;
-  let { chosen } = advice;
+  let { chosen } = costly;
   for (let tries = 0; chosen.bytesPerSecond > options.bytesPerSecond; tries++) {
     const factor = Math.min(chosen.bytesPerSecond / options.bytesPerSecond, GROWTH_MAX);
     const value = Math.ceil(valueOf(chosen) * Math.max(factor, GROWTH_MIN));
@@ -137,14 +126,44 @@ function* searchCheaper<S extends AdvisedSettings>(
     chosen = (yield* measureSettings(options, knob, [value], EXACT_RUNS))[0]!;
     if ((chosen.meanDetectMs ?? Infinity) > options.detectWithinMs) return undefined;
   }
-  const seed = options.seed + (FRESH_TRIES + 1) * FRESH_RUNS;
-  const times = yield* freshTimes({ ...options, seed }, knob, valueOf(chosen));
-  const kept = times.filter((ms) => ms <= options.detectWithinMs).length;
-  if (kept < KEPT_MIN) return undefined;
-  const others = advice.tradeOff.filter((one) => valueOf(one) !== valueOf(chosen));
+  const others = costly.tradeOff.filter((one) => valueOf(one) !== valueOf(chosen));
   const tradeOff = [...others, chosen].sort((a, b) => valueOf(a) - valueOf(b));
-  const confirmation = { runs: FRESH_RUNS, kept };
-  return { chosen, isFastEnough: true, isCheapEnough: true, confirmation, tradeOff };
+  const { advice } = yield* confirm(options, knob, { chosen, tradeOff }, CHEAPER_ATTEMPT);
+  return advice.isFastEnough ? advice : undefined;
+}
+
+/**
+ * Judges a choice by fresh runs. `slowMs` is the tightest limit that the choice would keep.
+ *
+ * @param attempt from 1; each has its own seeds
+ */
+function* confirm<S extends AdvisedSettings>(
+  options: AdviceOptions,
+  knob: Knob<S>,
+  { chosen, tradeOff }: Pick<Advice<S>, 'chosen' | 'tradeOff'>,
+  attempt: number,
+): Steps<{ advice: Advice<S>; slowMs: number }> {
+  const value = chosen[knob.option]!;
+  const batch = (index: number): Steps<number[]> =>
+    freshTimes({ ...options, seed: options.seed + index * FRESH_RUNS }, knob, value);
+  const times = yield* batch(attempt);
+  const slowMs = Math.min(times[KEPT_MIN - 1]!, UNDETECTED_MS);
+  const misses = (): number => times.filter((ms) => ms > options.detectWithinMs).length;
+  let isFast = FRESH_RUNS - misses() >= KEPT_MIN;
+  // A near miss can be bad luck, so it is no reason to call the question impossible.
+  if (!isFast && (attempt === CHEAPER_ATTEMPT || value === knob.range(options.rttMs)[0])) {
+    for (let i = 1; i <= FURTHER_BATCHES && misses() <= MISSES_MAX; i++)
+      times.push(...(yield* batch(attempt + i * CHEAPER_ATTEMPT)));
+    isFast = misses() <= MISSES_MAX;
+  }
+  const advice = {
+    chosen,
+    isFastEnough: isFast,
+    isCheapEnough: chosen.bytesPerSecond <= options.bytesPerSecond,
+    confirmation: { runs: times.length, kept: times.length - misses() },
+    tradeOff,
+  };
+  return { advice, slowMs };
 }
 
 /** Returns sorted detection times. The runs are short, because they measure nothing else. */
@@ -239,7 +258,11 @@ const FACTORS = [0.4, 0.5, 0.6, 0.7, 0.85, 1];
 const FRESH_RUNS = 100;
 /** Settings that miss the limit in 5 % of all runs pass this in only 4 % of the tries. */
 const KEPT_MIN = 99;
+/** After a near miss, 294 of 300 runs decide. Such settings pass that in less than 1 %. */
+const FURTHER_BATCHES = 2;
+const MISSES_MAX = 6;
 const FRESH_TRIES = 6;
+const CHEAPER_ATTEMPT = FRESH_TRIES + 1;
 const CHEAPER_TRIES = 6;
 /** Limits of one step to a cheaper value. Traffic falls only roughly in proportion. */
 const GROWTH_MIN = 1.01;
@@ -259,4 +282,4 @@ export const ADVICE_RUNS_MAX =
   ADVICE_RUNS +
   (FRESH_TRIES - 1) * (EXACT_RUNS + FRESH_RUNS) +
   CHEAPER_TRIES * EXACT_RUNS +
-  FRESH_RUNS;
+  (1 + 2 * FURTHER_BATCHES) * FRESH_RUNS;
