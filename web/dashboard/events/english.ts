@@ -4,7 +4,7 @@ import type { EventTexts } from './shown-event.ts';
 
 const RESULTS: ProbeResultTexts = {
   gone: (names) => `another instance answered ${names}`,
-  refused: (names) => `connection refused to ${names}`,
+  refused: (names) => `it refused connections from ${names}`,
   silence: (names) => `no reply to ${names}`,
 };
 const reasons = (accusers: Parameters<typeof accusersText>[0]): string =>

@@ -17,7 +17,7 @@ const TEXTS = {
     none: 'No member offers a service. Use cluster.services.offer, or services in a config file.',
     share: (healthy: number, all: number) => `${healthy} of ${all} healthy`,
     search: 'Search services',
-    hint: 'service or member',
+    hint: 'Service or member',
     more: (count: number) => `And ${count} more: search to see them.`,
   },
   zh: {

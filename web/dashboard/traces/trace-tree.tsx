@@ -14,7 +14,7 @@ const TEXTS = {
     from: 'Member',
     after: 'After',
     scale: (time: string) => `Time until arrival, 0 to ${time}`,
-    paths: { eager: 'pushed', retransmit: 'sent again', fetch: 'fetched', replay: 'replayed' },
+    paths: { eager: 'by push', retransmit: 'by a retry', fetch: 'fetched it', replay: 'by replay' },
   },
   zh: {
     reached: (members: string, time: string) => `在 ${time}内到达其他 ${members} 个成员。`,
@@ -22,9 +22,9 @@ const TEXTS = {
     silent: (names: string) => `没有报告：${names}`,
     published: '发布者',
     from: '成员',
-    after: '之后',
+    after: '用时',
     scale: (time: string) => `到达用时，0 至 ${time}`,
-    paths: { eager: '主动推送', retransmit: '重新发送', fetch: '主动获取', replay: '补发' },
+    paths: { eager: '收到推送', retransmit: '收到重发', fetch: '主动获取', replay: '收到补发' },
   },
 };
 
