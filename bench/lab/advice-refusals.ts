@@ -1,4 +1,4 @@
-/** Asks `sim advise` random questions, and checks each "not possible" against a grid of settings. */
+/** Asks `sim advise` random questions, and checks each refusal against a grid of settings. */
 import { Xoshiro128 } from '../../src/core/index.ts';
 import { plannedRun, runSearch, searchKnob } from '../../src/lab/advice/advise.ts';
 import type { AdviceOptions } from '../../src/lab/advice/advise.ts';
