@@ -55,19 +55,27 @@ export class NextSite {
     return new NextServer(child, `http://127.0.0.1:${port}`);
   }
 
+  /** Builds another app with the same packages, and starts two servers of it. */
+  async startOther(write: (folder: string) => void, env: object): Promise<NextServer[]> {
+    write(join(FOLDER, 'other'));
+    const build = this.#spawn([NEXT, 'build', 'other']);
+    if ((await build.ended()) !== 0) throw new Error(build.lines.join('\n'));
+    return [await this.start('start', env, 'other'), await this.start('start', env, 'other')];
+  }
+
   /** Changes a file of the app, as an editor does. */
   save(path: string, before: string, after: string): void {
     const file = join(FOLDER, path);
     writeFileSync(file, readFileSync(file, 'utf8').replace(before, after));
   }
 
-  async start(mode: 'start' | 'dev' | 'standalone', env = {}): Promise<NextServer> {
+  async start(mode: 'start' | 'dev' | 'standalone', env = {}, app = '.'): Promise<NextServer> {
     // The standalone server reads port 0 as 3000.
     const [PORT] = mode === 'standalone' ? await freePorts(1) : [0];
     const args =
       mode === 'standalone'
         ? [join(this.#standalone, 'server.js')]
-        : [NEXT, mode, '-H', '127.0.0.1', '-p', '0'];
+        : [NEXT, mode, app, '-H', '127.0.0.1', '-p', '0'];
     const child = this.#spawn(args, {
       ...env,
       PORT,
@@ -135,7 +143,7 @@ export function pathsOf(tag: string): string[] {
 
 async function install(): Promise<void> {
   await promisify(execFile)(process.execPath, ['scripts/build.mjs']);
-  for (const path of ['app', '.next']) rmSync(join(FOLDER, path), { recursive: true, force: true });
+  for (const path of ['app', 'other', '.next']) rmSync(join(FOLDER, path), { recursive: true, force: true });
   await installProject('test/adapters/next-app', FOLDER);
   addHearsay(FOLDER);
 }

@@ -1,7 +1,10 @@
 import { EventEmitter, once } from 'node:events';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { joinCluster } from '../../src/entries/hearsay.ts';
+import { writeSamples } from '../manual/sample-files.ts';
 import { BUILD_MS_MAX } from '../support/ensure-built.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 import { NextSite, pathsOf, type NextServer } from './next-site.ts';
@@ -195,4 +198,32 @@ test('next dev stays one member, which runs the newest code and receives updates
   const other = await site.start('standalone', env);
   await other.update({ tag: 'dev' });
   await expect.poll(async () => versions('dev', [dev]), PATIENT).toEqual([1]);
+});
+
+/** Writes the files of the guide, and a route with a cached value. */
+function writeGuide(folder: string): void {
+  // The first setting prevents requests to the internet. The second finds the installed packages.
+  const settings = `experimental: { agentUpgrade: false },
+    outputFileTracingRoot: ${JSON.stringify(join(folder, '..'))},`;
+  writeSamples('docs/guide/next.md', folder, (code) =>
+    code.replace('cacheHandler:', `${settings} $&`),
+  );
+  const route = `import { revalidateTag, unstable_cache } from 'next/cache';
+    const read = unstable_cache(async () => Math.random(), [], { tags: ['random'] });
+    export const GET = async () => Response.json(await read());
+    export const POST = () => new Response(revalidateTag('random', { expire: 0 }));`;
+  writeFileSync(join(folder, 'app/route.js'), route);
+}
+
+test('the app of the guide publishes and revalidates on all servers', async () => {
+  const { env } = await oneMachine('guide');
+  const [here, there] = (await site.startOther(writeGuide, env)) as [NextServer, NextServer];
+  const read = async () => there.text('/');
+  await expect.poll(async () => (await read()) === (await read()), PATIENT).toBe(true);
+  const cached = await read();
+  await here.text('/news', { ...POST, body: 'hello' });
+  await there.process.line(/^news: hello$/);
+  expect(await read()).toBe(cached);
+  await here.text('/', POST);
+  await expect.poll(read, PATIENT).not.toBe(cached);
 });

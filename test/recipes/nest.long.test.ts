@@ -1,6 +1,9 @@
-import { mkdirSync, symlinkSync } from 'node:fs';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { expectSoon } from '../adapters/web-servers.ts';
+import { writeSamples } from '../manual/sample-files.ts';
+import { admitted, ON_LOOPBACK, textOf, urlOf } from '../manual/web-sample.ts';
 import { BUILD_MS_MAX, ensureBuilt } from '../support/ensure-built.ts';
 import { NO_VIOLATIONS, violationsOf } from './check-history.ts';
 import { Machine } from './machine.ts';
@@ -18,6 +21,27 @@ const SCRIPT = `
   const root = { module: class App {}, imports: [HearsayModule.forRoot()], providers: [Tasks] };
   const app = await NestFactory.createApplicationContext(root);`;
 
+/** Routes that use the throttler and the cache of the guide. */
+const ROUTES = `
+  import { CacheInterceptor } from '@nestjs/cache-manager';
+  import { Controller, Get, UseGuards, UseInterceptors } from '@nestjs/common';
+  import { ThrottlerGuard } from '@nestjs/throttler';
+  @Controller() class Routes {
+    @Get('cached') @UseInterceptors(CacheInterceptor) cached() { return process.pid; }
+    @Get('limited') @UseGuards(ThrottlerGuard) limited() {}
+  }`;
+
+/** Adds the application of the guide, with these routes and with its job due each second. */
+function addGuide(folder: string): void {
+  writeSamples('docs/guide/nestjs.md', join(folder, 'guide'), (code) =>
+    code
+      .replace('0 3 * * *', '* * * * * *')
+      .replace('@Module({\n', `${ROUTES} $& controllers: [Routes],`),
+  );
+  writeFileSync(join(folder, 'guide.ts'), "import './guide/main.js';");
+  writeFileSync(join(folder, 'loopback.mjs'), ON_LOOPBACK);
+}
+
 function newMachine(): Machine {
   const machine = new Machine();
   onTestFinished(async () => machine.close());
@@ -32,13 +56,32 @@ describe.each(NEST_VERSIONS)('NestJS %i', (version) => {
   let folder: string;
   beforeAll(async () => {
     ensureBuilt();
-    folder = await buildNestProject(version);
+    folder = await buildNestProject(version, addGuide);
   }, BUILD_MS_MAX);
 
   test('testing modules work, and their process ends', async () => {
     const spec = newMachine().start(['--test-reporter=tap', 'module.spec.js'], {}, folder);
     const result = { code: await spec.ended(), output: spec.lines.join('\n') };
     expect(result).toEqual({ code: 0, output: expect.stringMatching(/# pass 6\n/) });
+  });
+
+  test('two processes of the guide share jobs, limits and the cache', async () => {
+    const machine = newMachine();
+    const env = { NODE_OPTIONS: '--import ./loopback.mjs' };
+    const apps = [0, 1].map(() => machine.start(['guide.js'], env, folder));
+    const urls = await Promise.all(apps.map(urlOf));
+    const reports = () => apps.flatMap(({ lines }) => lines.filter((it) => it.startsWith('report')));
+    const earlier = reports().length;
+    await expectSoon(() => reports().length).toBeGreaterThan(earlier + 2);
+    expect(await admitted(urls.map((url) => `${url}/limited`), 10)).toBe(5);
+    const cached = async () => Promise.all(urls.map(async (url) => textOf(`${url}/cached`)));
+    await expectSoon(async () => new Set(await cached()).size).toBe(1);
+    expect(await textOf(`${urls[0]}/health`)).toContain('"status":"up"');
+    const importers = apps.filter(({ lines }) => lines.includes('importing'));
+    expect(importers).toHaveLength(1);
+    await importers[0]!.kill('SIGTERM');
+    await apps.find((app) => app !== importers[0])!.line(/^importing$/);
+    expect(reports()).toEqual([...new Set(reports())]);
   });
 
   test('a job needs only the core of NestJS', async () => {
