@@ -143,7 +143,8 @@ export function pathsOf(tag: string): string[] {
 
 async function install(): Promise<void> {
   await promisify(execFile)(process.execPath, ['scripts/build.mjs']);
-  for (const path of ['app', 'other', '.next']) rmSync(join(FOLDER, path), { recursive: true, force: true });
+  for (const path of ['app', 'other', '.next'])
+    rmSync(join(FOLDER, path), { recursive: true, force: true });
   await installProject('test/adapters/next-app', FOLDER);
   addHearsay(FOLDER);
 }

@@ -70,10 +70,16 @@ describe.each(NEST_VERSIONS)('NestJS %i', (version) => {
     const env = { NODE_OPTIONS: '--import ./loopback.mjs' };
     const apps = [0, 1].map(() => machine.start(['guide.js'], env, folder));
     const urls = await Promise.all(apps.map(urlOf));
-    const reports = () => apps.flatMap(({ lines }) => lines.filter((it) => it.startsWith('report')));
+    const reports = () =>
+      apps.flatMap(({ lines }) => lines.filter((it) => it.startsWith('report')));
     const earlier = reports().length;
     await expectSoon(() => reports().length).toBeGreaterThan(earlier + 2);
-    expect(await admitted(urls.map((url) => `${url}/limited`), 10)).toBe(5);
+    expect(
+      await admitted(
+        urls.map((url) => `${url}/limited`),
+        10,
+      ),
+    ).toBe(5);
     const cached = async () => Promise.all(urls.map(async (url) => textOf(`${url}/cached`)));
     await expectSoon(async () => new Set(await cached()).size).toBe(1);
     expect(await textOf(`${urls[0]}/health`)).toContain('"status":"up"');
