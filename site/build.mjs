@@ -9,8 +9,11 @@ import { llmsText, manualGroups } from './contents.mjs';
 import { siteFiles } from './files.mjs';
 
 const site = import.meta.dirname;
-const BACK = `<nav aria-label="Site" lang="en" style="padding: 0.3rem 1rem">
-<a href="../">← hearsay manual</a></nav>`;
+/** Runs after the script of the playground, which replaces all that the body contains. */
+const LINK_BACK = `<script type="module">
+document.querySelector('.page-header nav')
+  .insertAdjacentHTML('beforeend', '<a href="../" lang="en">Manual</a>');
+</script>`;
 
 /** Returns the folder of the site. */
 export async function buildSite(base) {
@@ -43,5 +46,5 @@ function apiGroup(title, names) {
 function addPlayground(folder) {
   cpSync(join(root, 'dist', 'web', 'playground'), folder, { recursive: true });
   const page = join(folder, 'index.html');
-  writeFileSync(page, readFileSync(page, 'utf8').replace('<body>', `<body>${BACK}`));
+  writeFileSync(page, readFileSync(page, 'utf8').replace('<body>', `<body>${LINK_BACK}`));
 }

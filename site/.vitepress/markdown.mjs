@@ -5,7 +5,7 @@ import { slug } from 'github-slugger';
 /** Links that follow the first paragraph of a page. */
 const BUTTONS = {
   'index.md': { 'Get started': 'getting-started.html', 'Open the playground': 'playground/' },
-  'index.zh-CN.md': { 快速上手: 'getting-started.zh-CN.html', '打开 Playground': 'playground/' },
+  'index.zh-CN.md': { 快速上手: 'getting-started.zh-CN.html', 打开演练场: 'playground/' },
   'lab/playground.md': { 'Open the playground': 'playground/' },
 };
 /** A browser would show a space for a line break between these characters. */

@@ -11,7 +11,9 @@ export const search = {
       options: {
         // Chinese has no spaces, so each two neighbouring characters count as a word.
         tokenize: (text) =>
-          (text.match(/\p{sc=Han}+|[\p{sc=Latin}\d]+/gu) ?? []).flatMap((word) =>
+          (
+            text.replace(/pubsub/gi, 'pub sub').match(/\p{sc=Han}+|[\p{sc=Latin}\d_]+/gu) ?? []
+          ).flatMap((word) =>
             /^\p{sc=Han}{2}/u.test(word)
               ? Array.from(word.slice(1), (_, i) => word.slice(i, i + 2))
               : word,

@@ -1,4 +1,4 @@
-// The API reference: TypeDoc reads the declarations in dist/, and makes a page for each import path.
+// The API reference: TypeDoc reads the declarations in dist/. Each import path gets a page.
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

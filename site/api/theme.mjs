@@ -32,7 +32,7 @@ class ModulePage extends MarkdownThemeContext {
     return paragraphs(
       '<!-- `npm run docs` makes this page from the comments in src/. -->',
       `# ${importPath(name)}`,
-      `The names that you can import from \`${importPath(name)}\`. [API](${index}) lists all paths.`,
+      `All that you can import from \`${importPath(name)}\`. [API](${index}) lists all paths.`,
       again.length > 0 && `Also exported here: ${this.#links(again)}.`,
       Object.entries(GROUPS).map(([title, kind]) =>
         this.#group(
@@ -64,6 +64,7 @@ class ModulePage extends MarkdownThemeContext {
 
   #declaration(model) {
     const own = model.children ?? [];
+    const methods = own.filter((child) => child.signatures);
     const bases = model.extendedTypes
       ?.filter((type) => type.reflection ?? (type.package !== 'hearsay' && !type.typeArguments))
       .map((type) => this.#type(type));
@@ -76,14 +77,14 @@ class ModulePage extends MarkdownThemeContext {
       model.signatures?.map((signature) => this.#signature(signature)),
       model.indexSignatures?.map((signature) => this.partials.indexSignature(signature, {})),
       model.type && this.#definition(model),
+      methods.length > 8 &&
+        `Methods: ${this.#links(methods.filter(({ name }) => name[0] !== '['))}.`,
       this.#fields(own.filter((child) => !child.signatures)),
-      own
-        .filter((child) => child.signatures)
-        .map((method) => [
-          `#### ${titleOf(method)}`,
-          this.#comment(method.comment),
-          method.signatures.map((signature) => this.#signature(signature)),
-        ]),
+      methods.map((method) => [
+        `#### ${titleOf(method)}`,
+        this.#comment(method.comment),
+        method.signatures.map((signature) => this.#signature(signature)),
+      ]),
     ];
   }
 
