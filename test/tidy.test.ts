@@ -5,6 +5,7 @@ import { forbiddenImports, ownIndexImports } from './tidy/imports.ts';
 import { deadAnchors, deadLinks, unlistedPages, unpackedLinks } from './tidy/links.ts';
 import { lockfileHoles, machineTraces } from './tidy/machine-paths.ts';
 import { longLines } from './tidy/long-lines.ts';
+import { untestedPages } from './tidy/samples.ts';
 import type { Problem } from './tidy/source.ts';
 import { slowStarts } from './tidy/startup.ts';
 import { translationGaps } from './tidy/translations.ts';
@@ -25,9 +26,11 @@ const checks: Record<string, () => Problem[]> = {
   'links lead to headings': () => deadAnchors(tree),
   'the index links to each page of the manual': () => unlistedPages(tree),
   'links of the package are not broken': () => unpackedLinks(tree, json('package.json').files),
+  'tests run the samples of the guide': () => untestedPages(tree),
   'translations are complete': () => translationGaps(tree),
   'no file names a path or registry of this machine': () => machineTraces(tree, registry),
   'the lockfile is complete': () => lockfileHoles(json('package-lock.json')),
+  'the lockfile of the site is complete': () => lockfileHoles(json('site/package-lock.json')),
 };
 
 test.each(Object.keys(checks))('%s', (name) => {

@@ -12,10 +12,13 @@ test('a link to a missing heading is found', () => {
 
 test('a page that the index lacks is found', () => {
   const problems = unlistedPages([
-    sourceOf('docs/README.md', '[a](x/a.md#top)'),
+    sourceOf('docs/README.md', '[a](x/a.md#top) [API](reference/api.md)'),
     sourceOf('docs/x/a.md', '[b](b.md)'),
     sourceOf('docs/x/b.md', ''),
+    sourceOf('docs/reference/api.md', '[c](../api/c.md)'),
+    sourceOf('docs/api/c.md', ''),
+    sourceOf('docs/api/d.md', ''),
     sourceOf('CHANGELOG.md', ''),
   ]);
-  expect(problems.map(({ path }) => path)).toEqual(['docs/x/b.md']);
+  expect(problems.map(({ path }) => path)).toEqual(['docs/x/b.md', 'docs/api/d.md']);
 });

@@ -1,0 +1,153 @@
+/** Builds the site for a sub-path, and reads it in a browser. */
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Page } from 'playwright-core';
+import { afterAll, afterEach, describe, expect, test, type TestContext } from 'vitest';
+import { AppProcess } from '../support/app-process.ts';
+import { root } from '../support/ensure-built.ts';
+import { skipWithout } from '../support/required-tool.ts';
+import { accessibilityProblems, type PageOptions, TestBrowser } from './browser.ts';
+import { hashInNode, traceHash } from './playground-page.ts';
+
+const SCREENS = { desktop: { width: 1360, height: 900 }, phone: { width: 360, height: 740 } };
+/** One page of each kind, because axe needs about a second for a page. */
+const KINDS = [
+  '',
+  'concepts.zh-CN.html',
+  'guide/locks.html',
+  'recipes/kubernetes.html',
+  'reference/send.html',
+  'api/nestjs.html',
+  'files/examples/chat-mjs.html',
+];
+/** The first test also installs the tools and builds. */
+const TEST_MS_MAX = 900_000;
+
+const browser = new TestBrowser();
+const foreignRequests: string[] = [];
+let server: AppProcess | undefined;
+let home: string;
+
+afterAll(async () => server?.kill());
+afterEach(() => {
+  if (foreignRequests.length > 0) throw new Error(`requests: ${foreignRequests.splice(0).join()}`);
+});
+
+describe('the site', { timeout: TEST_MS_MAX }, () => {
+  test('each page fits a phone, and its links, anchors and pictures exist', async (context) => {
+    const page = await open(context, '', { viewport: SCREENS.phone });
+    const paths = readdirSync(join(root, 'site', 'dist'), { recursive: true, encoding: 'utf8' });
+    const targets = new Set(paths.map((path) => home + path));
+    const links = new Map<string, string>();
+    const tooWide: string[] = [];
+    for (const path of paths.filter((one) => /^(?!playground|404).*\.html$/.test(one))) {
+      await visit(page, path);
+      const found = await page.evaluate<{ ids: string[]; urls: string[]; width: number }>(`({
+        ids: [...document.querySelectorAll('[id]')].map(({ id }) => id),
+        urls: [...document.links, ...document.images].map(({ href, src }) => href ?? src),
+        width: document.documentElement.scrollWidth,
+      })`);
+      for (const id of found.ids) targets.add(`${home}${path}#${id}`);
+      for (const url of found.urls) links.set(url, path);
+      if (found.width > SCREENS.phone.width) tooWide.push(path);
+    }
+    const own = [...links].filter(([url]) => url.startsWith(new URL(home).origin));
+    const targetOf = (url: string): string =>
+      decodeURI(url)
+        .replace(/(?<=playground\/)#.*/, '')
+        .replace(/\/(?=#|$)/, '/index.html');
+    expect(own.length).toBeGreaterThan(1000);
+    expect.soft(own.filter(([url]) => !targets.has(targetOf(url)))).toEqual([]);
+    expect(tooWide).toEqual([]);
+  });
+
+  test.for([
+    ['desktop', 'light'],
+    ['desktop', 'dark'],
+    ['phone', 'light'],
+    ['phone', 'dark'],
+  ] as const)('axe finds nothing: %s, %s', async ([screen, colorScheme], context) => {
+    const page = await open(context, '', { viewport: SCREENS[screen], colorScheme });
+    expect(await page.locator('html.dark').count()).toBe(colorScheme === 'dark' ? 1 : 0);
+    const problems: Record<string, string[]> = {};
+    for (const path of KINDS) {
+      await visit(page, path);
+      problems[path] = await accessibilityProblems(page);
+    }
+    await search(page, 'cron');
+    problems['search'] = await accessibilityProblems(page);
+    expect(Object.entries(problems).filter(([, found]) => found.length > 0)).toEqual([]);
+  });
+
+  test.for([
+    ['invalidate', /^(guide\/cache|recipes\/invalidate-cache)\./],
+    ['leader election', /^guide\/leader-election\./],
+    ['pub/sub', /^guide\/topics\./],
+    ['cron', /^(guide\/jobs|recipes\/cron)\./],
+    ['port', /^guide\/ports\./],
+    ['LockOptions', /^api\/hearsay\.html#lockoptions$/],
+    ['集群', /\.zh-CN\./],
+  ] as const)('the search finds %s', async ([words, wanted], context) => {
+    const results = await search(await open(context, ''), words);
+    expect(results.slice(0, 3)).toContainEqual(expect.stringMatching(wanted));
+  });
+
+  test('the playground opens from the menu and from a lesson, and runs', async (context) => {
+    const page = await open(context, 'lab/subjects.html');
+    await page.locator('main a[href*="lesson=discovery"]').first().click();
+    await page.locator('canvas').first().waitFor();
+    await page.getByRole('link', { name: 'Manual' }).click();
+    await page.getByRole('banner').getByRole('link', { name: 'Playground' }).click();
+    await page.locator('.page-header').waitFor();
+    const link = '#v1&nodes=30&seed=7';
+    await page.goto(`${home}playground/${link}`);
+    expect(await traceHash(page)).toBe(hashInNode(link));
+  });
+
+  test('a page names its language, also after a click', async (context) => {
+    const page = await open(context, 'index.zh-CN.html');
+    expect(await (await fetch(page.url())).text()).toContain('<html lang="zh-CN"');
+    expect(await page.locator('html').getAttribute('lang')).toBe('zh-CN');
+    await page.getByRole('banner').getByRole('link', { name: 'Manual' }).click();
+    await page.locator('html[lang=en]').waitFor();
+  });
+
+  test('llms.txt leads to the Markdown of the pages', async (context) => {
+    await open(context, '');
+    const text = async (path: string) => (await fetch(new URL(path, home))).text();
+    const paths = (await text('llms.txt')).match(/(?<=\]\()[^)]+/g) ?? [];
+    expect(paths).toContain('/hearsay/guide/locks.md');
+    for (const path of paths) expect(await text(path)).toMatch(/^# /m);
+  });
+});
+
+async function open(context: TestContext, path: string, options?: PageOptions): Promise<Page> {
+  skipWithout(context, 'chromium');
+  server ??= new AppProcess(['scripts/site.mjs', '--serve', '--port=0', '--base=/hearsay/'], {
+    cwd: root,
+  });
+  home = (await server.line(/(?<=^The site is at )\S+/))[0];
+  const page = await browser.open(context, 'about:blank', { reducedMotion: 'reduce', ...options });
+  page.context().on('request', (request) => {
+    if (!request.url().startsWith(home)) foreignRequests.push(request.url());
+  });
+  await visit(page, path);
+  return page;
+}
+
+/** Waits until the scripts of the page have taken over. */
+async function visit(page: Page, path: string): Promise<void> {
+  await page.goto(home + path);
+  await page.waitForFunction('document.querySelector("#app").__vue_app__ !== undefined');
+}
+
+/** Returns the paths of the results. */
+async function search(page: Page, words: string): Promise<string[]> {
+  await page.getByRole('button', { name: 'Search' }).click();
+  await page.locator('#localsearch-input').fill(words);
+  await page.locator('a.result .excerpt').first().waitFor();
+  const urls = await page.evaluate<string[]>(
+    '[...document.querySelectorAll("a.result")].map(({ href }) => href)',
+  );
+  return urls.map((url) => url.replace(home, ''));
+}
