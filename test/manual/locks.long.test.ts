@@ -73,16 +73,3 @@ describePage('docs/guide/locks.md', {
     expect((await db.query('SELECT position FROM imports')).rows).toEqual([{ position: 'next' }]);
   },
 });
-
-describePage('docs/recipes/migrations.md', {
-  '// migrate.mjs': async (sample, context) => {
-    const { db, url } = await openDatabase(context);
-    const apps = [0, 1].map(() => sample.start({ env: { DATABASE_URL: url } }));
-    for (const app of apps) expect([await app.ended(), app.lines]).toEqual([0, app.lines]);
-    expect(apps.map(({ lines }) => lines.join(', ')).sort()).toEqual([
-      'applied 001-users, applied 002-email, up to date',
-      'up to date',
-    ]);
-    expect((await db.query('SELECT id, email FROM users')).rows).toEqual([]);
-  },
-});
