@@ -13,8 +13,8 @@ import { prepareJobs } from './prepare-jobs.ts';
  * scheduled task. **Each task needs a `name` and `distributed: true`**, or it runs in every
  * process.
  *
- * It uses `cluster.runOnce`. If the cluster cannot choose a process in time, the task is skipped
- * with the reason `coordinator-error`.
+ * It uses `cluster.runOnce`. If the cluster cannot choose a process within `timeoutMs` (default:
+ * 15,000), the task is skipped with the reason `coordinator-error`.
  *
  * @throws HearsayError BAD_OPTION, or LOCKS_UNAVAILABLE without `voters`
  */
@@ -81,5 +81,5 @@ function isLocal(task: object): boolean {
 const SCHEDULING_MS = 3000;
 /** A key of node-cron is the name of the task, a colon, and this. */
 const SCHEDULED_TIME = /\d{4}-\d\d-\d\dT[\d:.]+Z$/;
-/** A background task of node-cron waits only 5 s for its coordinator. */
-const TIMEOUT_MS = 4000;
+/** Outlasts the crash of the lock leader, which pauses jobs for up to 11 s with a referee. */
+const TIMEOUT_MS = 15_000;

@@ -14,7 +14,8 @@ const APP = `
   import { createRunCoordinator } from 'hearsay/node-cron';
   const [file, name, ...seeds] = process.argv.slice(1);
   const cluster = await joinCluster({ name, bind: '127.0.0.1:0', seeds });
-  cron.setRunCoordinator(createRunCoordinator(cluster, { voters: ['a', 'b', 'c'] }));
+  const options = { voters: ['a', 'b', 'c'], timeoutMs: 4000 };
+  cron.setRunCoordinator(createRunCoordinator(cluster, options));
   cron
     .schedule('* * * * * *', file || (${TASK}), { name: 'report:eu', distributed: true })
     .on('execution:skipped', ({ reason }) => console.log('skipped', reason));
