@@ -4,13 +4,6 @@ import { agentOptions, httpRoutes } from './agent.mjs';
 import { BENCH_TABLES, benchMachines, benchTable, columnTable } from './benchmarks.mjs';
 import { liveComparison, stormTable } from './benchmarks.mjs';
 import { brokersPicture, brokersTable, headline } from './brokers.mjs';
-import {
-  clusterEvents,
-  featureMethods,
-  joinOptions,
-  METHOD_TABLES,
-  nodeMethods,
-} from './cluster.mjs';
 import { command, demo, firstApp, guideOutput } from './command-output.mjs';
 import { complaintTable } from './complaints.mjs';
 import { assumptionsTable, CLASSIC, convergePicture } from './converge.mjs';
@@ -30,7 +23,7 @@ import { roleTable, troubleTable } from './security.mjs';
 import { checkers, faults } from './simulation.mjs';
 import { suspicionOutput } from './suspicion.mjs';
 import { syncTable } from './sync.mjs';
-import { exploredLeader, io } from './testing.mjs';
+import { exploredLeader } from './testing.mjs';
 import {
   blocksPicture,
   failoverPicture,
@@ -50,15 +43,9 @@ import {
   wireLimits,
 } from './wire.mjs';
 
-const guideParts = 'first second third members kill all restart leave program'.split(' ');
+const guideParts = 'first second third members kill leave program'.split(' ');
 
 export const sections = {
-  'join-options': { make: joinOptions },
-  'node-methods': { make: nodeMethods },
-  ...named(Object.keys(METHOD_TABLES), '*-methods', (name) => ({
-    make: () => featureMethods(METHOD_TABLES[name]),
-  })),
-  'cluster-events': { make: clusterEvents },
   roles: { make: roleTable },
   troubles: { make: troubleTable },
   'agent-options': { make: agentOptions },
@@ -88,7 +75,6 @@ export const sections = {
   'scenario-network-fields': { make: scenarioNetworkFields },
   'scenario-node-fields': { make: scenarioNodeFields },
   'explored-leader': { make: exploredLeader },
-  io: { make: io },
   ...named(Object.keys(RECIPES), 'recipe-*', (name) => ({ make: () => recipe(name) })),
 
   'sync-table': { make: syncTable },
