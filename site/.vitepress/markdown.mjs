@@ -18,6 +18,8 @@ export const markdown = {
   config(md) {
     md.core.ruler.push('buttons', addButtons);
     md.core.ruler.push('playground', linkPlayground);
+    // An indented block gets the frame and the scroll bar of a fenced one.
+    md.renderer.rules.code_block = md.renderer.rules.fence;
     const render = md.renderer.render.bind(md.renderer);
     // Vue would evaluate what stands in double braces.
     md.renderer.render = (...args) =>

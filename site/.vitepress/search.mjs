@@ -2,7 +2,6 @@
 export const search = {
   provider: 'local',
   options: {
-    detailedView: true,
     _render(text, env, md) {
       const isLeftOut = /^(files\/|api\/(core|net|sim|lab|designs)\b)/.test(env.relativePath);
       return isLeftOut ? '' : md.render(text, env);
@@ -44,6 +43,7 @@ export const searchRoles = {
   transform(code, id) {
     if (!id.endsWith('VPLocalSearchBox.vue')) return undefined;
     return code
+      .replaceAll('<kbd :aria-label', '<kbd role="img" :aria-label')
       .replace(/role="button".*?aria-haspopup="listbox"/s, 'role="dialog" aria-modal="true"')
       .replace(/(:id="'localsearch-item-'.*?role="option")\s*>\s*<a/s, 'role="none"><a $1');
   },

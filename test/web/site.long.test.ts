@@ -12,13 +12,13 @@ import { hashInNode, traceHash } from './playground-page.ts';
 const SCREENS = { desktop: { width: 1360, height: 900 }, phone: { width: 360, height: 740 } };
 /** One page of each kind, because axe needs about a second for a page. */
 const KINDS = [
-  '',
   'concepts.zh-CN.html',
   'guide/locks.html',
   'recipes/kubernetes.html',
   'reference/send.html',
   'api/nestjs.html',
   'files/examples/chat-mjs.html',
+  'index.html',
 ];
 /** The first test also installs the tools and builds. */
 const TEST_MS_MAX = 900_000;
@@ -41,7 +41,7 @@ describe('the site', { timeout: TEST_MS_MAX }, () => {
     const links = new Map<string, string>();
     const tooWide: string[] = [];
     for (const path of paths.filter((one) => /^(?!playground|404).*\.html$/.test(one))) {
-      await visit(page, path);
+      await follow(page, path);
       const found = await page.evaluate<{ ids: string[]; urls: string[]; width: number }>(`({
         ids: [...document.querySelectorAll('[id]')].map(({ id }) => id),
         urls: [...document.links, ...document.images].map(({ href, src }) => href ?? src),
@@ -71,7 +71,7 @@ describe('the site', { timeout: TEST_MS_MAX }, () => {
     expect(await page.locator('html.dark').count()).toBe(colorScheme === 'dark' ? 1 : 0);
     const problems: Record<string, string[]> = {};
     for (const path of KINDS) {
-      await visit(page, path);
+      await follow(page, path);
       problems[path] = await accessibilityProblems(page);
     }
     await search(page, 'cron');
@@ -131,21 +131,25 @@ async function open(context: TestContext, path: string, options?: PageOptions): 
   page.context().on('request', (request) => {
     if (!request.url().startsWith(home)) foreignRequests.push(request.url());
   });
-  await visit(page, path);
+  await page.goto(home + path);
+  await page.waitForFunction('document.querySelector("#app").__vue_app__ !== undefined');
   return page;
 }
 
-/** Waits until the scripts of the page have taken over. */
-async function visit(page: Page, path: string): Promise<void> {
-  await page.goto(home + path);
-  await page.waitForFunction('document.querySelector("#app").__vue_app__ !== undefined');
+/** Goes to another page by a link, which is much quicker than loading the site again. */
+async function follow(page: Page, path: string): Promise<void> {
+  await page.evaluate(`{
+    const link = Object.assign(document.createElement('a'), { id: 'next', href: '${home}${path}' });
+    document.querySelector('main h1').appendChild(link).click();
+  }`);
+  await page.waitForFunction('document.querySelector("a#next") === null');
 }
 
 /** Returns the paths of the results. */
 async function search(page: Page, words: string): Promise<string[]> {
   await page.getByRole('button', { name: 'Search' }).click();
   await page.locator('#localsearch-input').fill(words);
-  await page.locator('a.result .excerpt').first().waitFor();
+  await page.locator('a.result').first().waitFor();
   const urls = await page.evaluate<string[]>(
     '[...document.querySelectorAll("a.result")].map(({ href }) => href)',
   );
