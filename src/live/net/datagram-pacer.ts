@@ -25,7 +25,7 @@ export interface OutboxOptions {
  * Sends datagrams, at most 32 in each turn of the event loop.
  *
  * Node.js reads at most 32 datagrams per turn, so larger bursts overflow the buffer of the
- * receiver. Measured: of 256 datagrams per turn 87 % were lost, of 32 none.
+ * receiver.
  */
 export class DatagramPacer {
   readonly #sockets = new Map<4 | 6, Socket>();

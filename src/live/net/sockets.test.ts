@@ -1,8 +1,8 @@
 import { createSocket } from 'node:dgram';
 import { readdirSync } from 'node:fs';
-import { createServer } from 'node:net';
+import { createServer, Server } from 'node:net';
 import { once } from 'node:events';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { EchoHost } from '../../../test/live/net/echo-host.ts';
 import { portOf } from '../../core/index.ts';
 import { closeSockets, isTransientError, openSockets } from './sockets.ts';
@@ -29,6 +29,19 @@ test('a port is in use if UDP or TCP is', async () => {
   const { port } = tcp.address() as { port: number };
   await expect(openSockets([{ ip, port }])).rejects.toMatchObject({ code: 'PORT_IN_USE' });
   tcp.close();
+});
+
+test('on Windows, another port is tried if the free one is reserved for TCP', async () => {
+  const listen = vi.spyOn(Server.prototype, 'listen');
+  onTestFinished(() => listen.mockRestore());
+  const open = async (platform: NodeJS.Platform) => {
+    listen.mockImplementationOnce(() => {
+      throw Object.assign(new Error('reserved'), { code: 'EACCES' });
+    });
+    return openSockets([{ ip, port: 0 }], 'udp', platform);
+  };
+  await expect(open('linux')).rejects.toMatchObject({ code: 'ADDRESS_UNAVAILABLE' });
+  await closeSockets(await open('win32'));
 });
 
 test('a failed bind leaves no descriptor open', async () => {

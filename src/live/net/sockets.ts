@@ -1,3 +1,4 @@
+import { randomInt } from 'node:crypto';
 import { createSocket, type Socket as UdpSocket } from 'node:dgram';
 import { createServer, isIPv4, type Server } from 'node:net';
 import { HearsayError, type Address, formatAddress, ipOf, portOf } from '../../core/index.ts';
@@ -15,6 +16,9 @@ const BACKLOG = 4096;
 
 /** Attempts to find a port that is free for all sockets. */
 const ATTEMPTS_MAX = 32;
+
+/** Start of the ports that IANA assigns to no service. */
+const DYNAMIC_PORT_MIN = 49_152;
 
 /** Local address. Port 0: any free port. */
 export interface Bind {
@@ -41,16 +45,22 @@ export interface Sockets {
 export async function openSockets(
   binds: readonly Bind[],
   transport: Transport = 'udp',
+  platform = process.platform,
 ): Promise<Sockets> {
+  let anyPort = 0;
   for (let attempt = 1; ; attempt++) {
     const opener = new SocketOpener(transport);
     try {
-      return await opener.openAll(binds);
+      return await opener.openAll(binds, anyPort);
     } catch (error) {
       await opener.close();
       const mayRetry = binds.some(({ port }) => port === 0);
-      if (mayRetry && codeOf(error) === 'EADDRINUSE' && attempt < ATTEMPTS_MAX) continue;
-      throw bindError(error, opener.current);
+      const isReserved = platform === 'win32' && codeOf(error) === 'EACCES';
+      const isTaken = isReserved || codeOf(error) === 'EADDRINUSE';
+      if (!mayRetry || !isTaken || attempt >= ATTEMPTS_MAX)
+        throw bindError(error, opener.current, platform);
+      // Hyper-V reserves hundreds of ports in a row, and Windows would offer the next of them.
+      if (platform === 'win32') anyPort = randomInt(DYNAMIC_PORT_MIN, 2 ** 16);
     }
   }
 }
@@ -132,9 +142,10 @@ class SocketOpener {
     this.#transport = transport;
   }
 
-  async openAll(binds: readonly Bind[]): Promise<Sockets> {
+  /** @param anyPort for binds with port 0. With 0, the system chooses. */
+  async openAll(binds: readonly Bind[], anyPort: number): Promise<Sockets> {
     const places: Address[] = [];
-    let sharedPort = 0;
+    let sharedPort = anyPort;
     for (const bind of binds) {
       this.current = bind;
       const port = await this.#openBind(bind.ip, bind.port === 0 ? sharedPort : bind.port);
@@ -168,7 +179,6 @@ async function openUdp(ip: string, port: number): Promise<UdpSocket> {
   const udp = createSocket({
     type: `udp${family}`,
     ipv6Only: family === 6,
-    recvBufferSize: RECEIVE_BUFFER_BYTES,
     // Destinations are IP addresses. The default lookup would delay each packet by a turn.
     lookup: (host, _options, done) => done(null, host, family),
   });
@@ -180,9 +190,21 @@ async function openUdp(ip: string, port: number): Promise<UdpSocket> {
     udp.once('error', fail);
     udp.bind({ address: ip, port, exclusive: true }, () => {
       udp.off('error', fail);
+      growReceiveBuffer(udp);
       resolve(udp);
     });
   });
+}
+
+/** macOS and the BSDs can refuse a size above `kern.ipc.maxsockbuf`. */
+function growReceiveBuffer(udp: UdpSocket): void {
+  for (const divisor of [1, 2, 4, 8]) {
+    try {
+      return udp.setRecvBufferSize(RECEIVE_BUFFER_BYTES / divisor);
+    } catch {
+      // The socket also works with less.
+    }
+  }
 }
 
 /**
@@ -201,7 +223,7 @@ async function openTcp(ip: string, port: number): Promise<Server> {
   });
 }
 
-function bindError(error: unknown, { ip, port }: Bind): unknown {
+function bindError(error: unknown, { ip, port }: Bind, platform: NodeJS.Platform): unknown {
   switch (codeOf(error)) {
     case 'EADDRINUSE':
       return new HearsayError(
@@ -222,7 +244,15 @@ function bindError(error: unknown, { ip, port }: Bind): unknown {
     case 'EACCES':
       return new HearsayError(
         'ADDRESS_UNAVAILABLE',
-        `no permission to listen on port ${port}: choose a port above 1023`,
+        platform === 'win32'
+          ? `Windows or another program has reserved port ${port}: choose another, or 0 for any`
+          : `no permission to listen on port ${port}: choose a port above 1023`,
+        { cause: error },
+      );
+    case 'ERR_ACCESS_DENIED':
+      return new HearsayError(
+        'ADDRESS_UNAVAILABLE',
+        'node --permission forbids the network: add --allow-net',
         { cause: error },
       );
     default:
