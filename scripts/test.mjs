@@ -1,10 +1,14 @@
 // `npm test [-- args]`: the tests that take seconds, from their sources; `npm run test:long`: those
 // that take minutes; `npm run test:peers`: those with real programs that are hard to install.
 // Arguments select files by their path, or go to vitest.
+import { realpathSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { ensureInstalled, requireNode, run, tool } from './checkout.mjs';
 
 requireNode();
 ensureInstalled();
+// Tests compare paths. This folder is behind a link on macOS, and can be abbreviated on Windows.
+process.env[process.platform === 'win32' ? 'TEMP' : 'TMPDIR'] = realpathSync.native(tmpdir());
 const GROUPS = {
   '--long': ['long', 'long-live', 'long-alone', 'long-kernel'],
   '--peers': ['peers'],

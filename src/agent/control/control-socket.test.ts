@@ -7,7 +7,7 @@ import { afterEach, expect, test, vi } from 'vitest';
 import { temporaryFolder } from '../../../test/support/temporary-folder.ts';
 import { withCode } from '../../../test/support/with-code.ts';
 import { SILENT } from '../../core/logger.ts';
-import { isListening } from '../../live/disk/lock-socket.ts';
+import { isListening } from '../../live/disk/local-socket.ts';
 import { ControlSocket, listenOn } from './control-socket.ts';
 import { socketPaths } from './socket-path.ts';
 

@@ -1,12 +1,14 @@
+import { once } from 'node:events';
 import { existsSync, lstatSync, renameSync, unlinkSync } from 'node:fs';
 import type { Server as HttpServer } from 'node:http';
 import type { Server } from 'node:net';
 import { setTimeout as wait } from 'node:timers/promises';
 import type { Logger } from '../../cluster/events/logger.ts';
-import { isListening } from '../../live/disk/lock-socket.ts';
+import { isListening, isPipe, isSocketFile, listenAt } from '../../live/disk/local-socket.ts';
 import { UsageError } from '../../core/index.ts';
 import { closeServer } from '../http/http-server.ts';
 import { checkPathLength, createSocketFolder } from './socket-path.ts';
+import { ownerText } from '../../live/disk/access.ts';
 
 export interface ControlSocketOptions {
   readonly server: HttpServer;
@@ -15,15 +17,16 @@ export interface ControlSocketOptions {
   readonly logger: Logger;
 }
 
-/** Unix socket of an agent. Listens again if its file is deleted, for example at a logout. */
+/** Socket of an agent. Listens again if its file is deleted, for example at a logout. */
 export class ControlSocket {
   readonly #options: ControlSocketOptions;
   #path = '';
+  #remove: (() => void) | undefined;
   #timer: NodeJS.Timeout | undefined;
   /** Pending while the socket listens again. */
   #renewal: Promise<void> | undefined;
   /** Deletes the file if the process ends without {@link close}. */
-  readonly #onExit = (): void => void this.#options.server.close();
+  readonly #onExit = (): void => this.#remove?.();
 
   /** @throws UsageError SOCKET_TAKEN or SOCKET_UNUSABLE */
   static async open(options: ControlSocketOptions): Promise<ControlSocket> {
@@ -50,11 +53,13 @@ export class ControlSocket {
     clearInterval(this.#timer);
     process.off('exit', this.#onExit);
     await this.#renewal;
-    await closeServer(server);
+    const closed = closeServer(server);
+    this.#remove?.();
+    await closed;
   }
 
   #check(): void {
-    if (this.#renewal !== undefined || existsSync(this.#path)) return;
+    if (this.#renewal !== undefined || isPipe(this.#path) || existsSync(this.#path)) return;
     this.#renewal = this.#renew().finally(() => (this.#renewal = undefined));
   }
 
@@ -62,6 +67,7 @@ export class ControlSocket {
     const { server, logger } = this.#options;
     const before = this.#path;
     server.close();
+    this.#remove?.();
     try {
       await this.#listen();
       logger.info(`control socket ${before} was deleted: listening again at ${this.#path}`);
@@ -74,7 +80,7 @@ export class ControlSocket {
     const { server, paths } = this.#options;
     for (const path of paths) {
       try {
-        await listenOn(server, path);
+        this.#remove = await listenOn(server, path);
         this.#path = path;
         return;
       } catch (error) {
@@ -86,36 +92,46 @@ export class ControlSocket {
 }
 
 /**
- * Listens on a Unix socket that only this user can open. Replaces the socket of an ended agent.
+ * Listens on a socket that only this user can open. Replaces the socket of an ended agent.
+ * Resolves to a function that deletes its files.
  *
  * @throws UsageError SOCKET_TAKEN or SOCKET_UNUSABLE
  */
-export async function listenOn(server: Server, path: string): Promise<void> {
+export async function listenOn(server: Server, path: string): Promise<() => void> {
   checkPathLength(path);
-  createSocketFolder(path);
-  await removeStaleSocket(path);
-  await new Promise<void>((resolve, reject) => {
-    const fail = (error: NodeJS.ErrnoException): void => {
-      if (error.code === 'EADDRINUSE') return reject(takenError(path));
-      const text = `control socket ${path}: ${error.message}: choose another path with --socket`;
-      reject(new UsageError('SOCKET_UNUSABLE', text, { cause: error }));
-    };
-    server.once('error', fail);
-    // Sets the mode at creation. `listen` creates the socket before it returns.
-    const before = process.umask(0o177);
-    server.listen(path, () => {
-      server.off('error', fail);
-      resolve();
-    });
+  try {
+    if (!isPipe(path)) {
+      createSocketFolder(path);
+      await removeStaleSocket(path);
+    }
+    const remove = privately(() => listenAt(server, path));
+    await once(server, 'listening');
+    return remove;
+  } catch (error) {
+    if (error instanceof UsageError) throw error;
+    const { code, message } = error as NodeJS.ErrnoException;
+    if (code === 'EADDRINUSE' || code === 'EEXIST') throw takenError(path);
+    const why = (code === 'EACCES' && ownerText(path)) || message;
+    const text = `control socket ${path}: ${why}: choose another path with --socket`;
+    throw new UsageError('SOCKET_UNUSABLE', text, { cause: error });
+  }
+}
+
+/** Sets the mode of a socket at its creation. */
+function privately<T>(create: () => T): T {
+  const before = process.umask(0o177);
+  try {
+    return create();
+  } finally {
     process.umask(before);
-  });
+  }
 }
 
 /** Deletes a socket without a listening process. */
 async function removeStaleSocket(path: string): Promise<void> {
   const found = lstatSync(path, { throwIfNoEntry: false });
   if (found === undefined) return;
-  if (!found.isSocket()) {
+  if (!isSocketFile(path, found)) {
     const text = `${path} is not a socket: delete it or choose another path with --socket`;
     throw new UsageError('SOCKET_UNUSABLE', text);
   }
@@ -138,7 +154,9 @@ async function removeStaleSocket(path: string): Promise<void> {
 
 function takenError(path: string): UsageError {
   const text = `another agent uses ${path}: stop it or choose another path with --socket`;
-  return new UsageError('SOCKET_TAKEN', text);
+  // The socket of another user cannot be asked whether its agent has ended.
+  const owner = ownerText(path);
+  return new UsageError('SOCKET_TAKEN', owner ? `${text}. It may have ended: ${owner}` : text);
 }
 
 const CHECK_MS = 2000;

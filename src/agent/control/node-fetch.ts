@@ -4,10 +4,11 @@ import { Readable, type Duplex } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { urlToHttpOptions } from 'node:url';
 import type { FetchLike, FetchResponse } from '../client/fetch.ts';
+import { connectTo } from '../../live/disk/local-socket.ts';
 
-/** Returns a `fetch` for URLs that start with the path of a Unix socket. */
+/** Returns a `fetch` for URLs that start with the path of a control socket. */
 export function socketFetch(socketPath: string): FetchLike {
-  return fetchFrom((url) => ({ socketPath, path: url.slice(socketPath.length) }));
+  return streamFetch(socketPath, () => connectTo(socketPath));
 }
 
 /** Returns a `fetch` for URLs that start with `base`. Each request gets a stream from `connect`. */

@@ -2,7 +2,8 @@ import { existsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { isPrivateFolder, makeFolder, userId } from '../../live/disk/disk.ts';
-import { SOCKET_PATH_BYTES_MAX } from '../../live/disk/lock-socket.ts';
+import { ownerText, refusalText } from '../../live/disk/access.ts';
+import { excessBytes } from '../../live/disk/short-path.ts';
 import { UsageError } from '../../core/index.ts';
 
 /**
@@ -36,12 +37,12 @@ export function checkPathLength(path: string): void {
       'the path of the control socket is empty: give one with --socket',
     );
   }
-  const bytes = Buffer.byteLength(path);
-  if (bytes <= SOCKET_PATH_BYTES_MAX) return;
+  const bytes = excessBytes(path);
+  if (bytes <= 0) return;
   throw new UsageError(
     'SOCKET_UNUSABLE',
-    `the path of the control socket has ${bytes} bytes, but the system allows only ` +
-      `${SOCKET_PATH_BYTES_MAX}: choose a shorter one with --socket (${path})`,
+    `the name of the control socket is ${bytes} bytes too long for the system: ` +
+      `choose a shorter one with --socket (${path})`,
   );
 }
 
@@ -60,8 +61,8 @@ export function createSocketFolder(path: string): void {
   try {
     makeFolder(folder);
   } catch (error) {
-    const { code = '' } = error as NodeJS.ErrnoException;
-    const text = `${folder} cannot be created (${code}): choose another socket with --socket`;
+    const why = refusalText(error, folder) ?? (error as NodeJS.ErrnoException).code;
+    const text = `${folder} cannot be created (${why}): choose another socket with --socket`;
     throw new UsageError('SOCKET_UNUSABLE', text, { cause: error });
   }
   checkPrivate(folder);
@@ -74,8 +75,6 @@ export function createSocketFolder(path: string): void {
  */
 export function checkPrivate(folder: string): void {
   if (!existsSync(folder) || isPrivateFolder(folder)) return;
-  throw new UsageError(
-    'SOCKET_UNUSABLE',
-    `${folder} must belong to this user with mode 0700: correct that or give --socket`,
-  );
+  const why = ownerText(folder) ?? `${folder} must belong to this user with mode 0700`;
+  throw new UsageError('SOCKET_UNUSABLE', `${why}: correct that or give --socket`);
 }

@@ -4,7 +4,7 @@ import { hostname } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { checkPrivate, searchedFolders, socketPaths } from '../../agent/control/socket-path.ts';
 import { isPrivateFolder } from '../../live/disk/disk.ts';
-import { isListening } from '../../live/disk/lock-socket.ts';
+import { isListening } from '../../live/disk/local-socket.ts';
 
 /**
  * Returns the control socket of the agent with this name. Without a name: of the only running agent
@@ -64,7 +64,7 @@ function agentName(path: string): string {
 /** Killed agents leave their sockets behind, and these do not count. */
 async function runningSockets(): Promise<string[]> {
   const paths = searchedFolders().filter(isPrivateFolder).flatMap(socketsIn);
-  const isRunning = await Promise.all(paths.map(isListening));
+  const isRunning = await Promise.all(paths.map(async (path) => isListening(path)));
   return paths.filter((_path, i) => isRunning[i]);
 }
 

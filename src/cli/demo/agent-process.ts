@@ -3,6 +3,7 @@ import { createInterface, type Interface } from 'node:readline';
 import { ControlClient } from '../../agent/control/control-client.ts';
 import type { AgentInfo } from '../../agent/client/agent-info.ts';
 import type { AgentEvent } from '../../agent/client/messages.ts';
+import { UsageError } from '../../core/index.ts';
 
 export interface AgentProcessOptions {
   /** Program with its arguments, which prints its `AgentInfo` when it is ready. */
@@ -33,6 +34,7 @@ export class AgentProcess {
     this.#child = spawn(process.execPath, command, {
       stdio: ['pipe', 'pipe', 'pipe'],
       detached: true,
+      windowsHide: true,
     });
     this.#lines = createInterface(this.#child.stdout!);
     this.client = new ControlClient(socket);
@@ -47,6 +49,9 @@ export class AgentProcess {
   }
 
   signal(signal: 'SIGSTOP' | 'SIGCONT'): void {
+    if (process.platform === 'win32') {
+      throw new UsageError('BAD_OPTION', 'Windows cannot pause a process: simulate this scenario');
+    }
     this.#child.kill(signal);
   }
 

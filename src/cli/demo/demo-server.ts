@@ -17,6 +17,7 @@ import type { Access } from '../../agent/client/messages.ts';
 import { HearsayError } from '../../core/index.ts';
 import type { DemoNode } from './demo-cluster.ts';
 import type { DemoControls } from './demo-controls.ts';
+import { connectTo } from '../../live/disk/local-socket.ts';
 
 /** Listens on loopback only. Prefers always the same port, so that an open page works again. */
 export async function openDemoServer(controls: DemoControls, wanted?: number): Promise<HttpServer> {
@@ -67,7 +68,8 @@ type DemoRequest = z.output<typeof requestBody>;
 /** Returns undefined if the agent was killed before it answered, and another one can be asked. */
 async function forward({ body, headers, method, signal, url }: Request, socketPath: string) {
   const path = url.slice(new URL(url).origin.length);
-  const options = { socketPath, path, method, headers: Object.fromEntries(headers), agent: false };
+  const createConnection = () => connectTo(socketPath);
+  const options = { createConnection, path, method, headers: Object.fromEntries(headers) };
   const response = await new Promise<IncomingMessage | undefined>((resolve, reject) => {
     const call = request(options, resolve);
     call.on('error', (cause) => {

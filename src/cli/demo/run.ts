@@ -1,4 +1,4 @@
-import { mkdtempSync, realpathSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ExitCode } from '../exit-codes.ts';
@@ -30,7 +30,7 @@ export async function runDemo(options: DemoOptions): Promise<void> {
   const texts = TEXTS[options.language];
   const { stdout } = process;
   const onScreen = !options.once && stdout.isTTY && process.env['TERM'] !== 'dumb';
-  const folder = mkdtempSync(join(shortTmpdir(), 'hearsay-demo-'));
+  const folder = mkdtempSync(join(tmpdir(), 'hearsay-demo-'));
   const script = new DemoScript({
     nodes: options.nodes,
     loss: options.loss,
@@ -49,7 +49,7 @@ export async function runDemo(options: DemoOptions): Promise<void> {
   process.once('exit', () => {
     screen?.close();
     script.cluster.killAll();
-    rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
+    rmSync(folder, { recursive: true, force: true, maxRetries: 10 });
   });
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
     process.once(signal, () => {
@@ -83,14 +83,6 @@ export async function runDemo(options: DemoOptions): Promise<void> {
   stdout.write(options.json ? `${JSON.stringify(script.result)}\n` : summary(script, texts));
 }
 
-/** The path of a Unix socket is limited, and the temporary folder of macOS takes most of it. */
-function shortTmpdir(): string {
-  const isShort = Buffer.byteLength(realpathSync(tmpdir())) <= TMPDIR_BYTES_MAX;
-  return isShort || process.platform === 'win32' ? tmpdir() : '/tmp';
-}
-
-/** Leaves room for the folders of the demo and its cluster, and for the name of a socket. */
-const TMPDIR_BYTES_MAX = 44;
 const MEASURE_MS = 1000;
 const FRAME_MS = 100;
 

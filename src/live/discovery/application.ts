@@ -8,6 +8,7 @@ import fs from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, dirname, isAbsolute, join, relative, sep } from 'node:path';
 import type { Variables } from './plan.ts';
+import { exists } from '../disk/access.ts';
 
 export interface Application {
   /** Name in package.json, or else `app`. The same on all machines. */
@@ -33,14 +34,16 @@ export function runningApplication(variables: Variables): Application {
 }
 
 /**
- * @param folder real path of the package, or of a folder in it
+ * @param given path of the package, or of a folder in it
  * @param spellings paths as the user wrote them, which can lead through a link
  */
 export function applicationAt(
-  folder: string,
+  given: string,
   variables: Variables,
   spellings: readonly string[] = [variables['PWD'] ?? ''],
 ): Application {
+  // On Windows, the working directory keeps the case and the links with which it was typed.
+  const folder = realPath(given) ?? given;
   // A stray package.json in the home folder would unite all scripts of the user.
   const candidates = ancestorsOf(folder).filter((path) => path === folder || path !== homedir());
   const root = candidates.find(isPackage) ?? folder;
@@ -117,6 +120,6 @@ export function ancestorsOf(path: string): string[] {
   return dirname(path) === path ? [path] : [path, ...ancestorsOf(dirname(path))];
 }
 
-function realPath(path: string): string | undefined {
-  return fs.existsSync(path) ? fs.realpathSync.native(path) : undefined;
+export function realPath(path: string): string | undefined {
+  return exists(path) ? fs.realpathSync.native(path) : undefined;
 }

@@ -13,7 +13,8 @@ export type Variables = Readonly<Record<string, string | undefined>>;
 
 export interface Surroundings {
   readonly variables: Variables;
-  readonly isContainer: boolean;
+  /** Undefined if it is not known. */
+  readonly isContainer: boolean | undefined;
   /** Options of the call. They win over the variables. */
   readonly options: Pick<DiscoveryOptions, 'oneMachine' | 'seeds' | 'advertise' | 'referee'>;
 }
@@ -87,6 +88,7 @@ export function planDiscovery({ variables, isContainer, options }: Surroundings)
     );
   }
   const plan = { type: 'one-machine', why: 'HEARSAY_JOIN is not set' } as const;
+  if (isContainer === undefined) return { ...plan, locksRefusal: CONFINED_REFUSAL };
   return isContainer ? { ...plan, locksRefusal: CONTAINER_REFUSAL } : plan;
 }
 
@@ -189,3 +191,6 @@ const ONE_MACHINE_ADVICE = 'set HEARSAY_ONE_MACHINE=1 if only one instance ever 
 const CONTAINER_REFUSAL =
   'this process runs in a container and cannot know whether it has replicas: set HEARSAY_SECRET, ' +
   `HEARSAY_JOIN to the name of the service and HEARSAY_JOIN_STALE=30s, or ${ONE_MACHINE_ADVICE}`;
+const CONFINED_REFUSAL =
+  'node --permission hides whether this process runs in a container with replicas: set ' +
+  `HEARSAY_SECRET and HEARSAY_JOIN, or ${ONE_MACHINE_ADVICE}`;

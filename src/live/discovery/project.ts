@@ -2,7 +2,14 @@
 import fs from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { basename, dirname, join, sep } from 'node:path';
-import { ancestorsOf, DEFAULT_NAME, manifestOf, type Application } from './application.ts';
+import {
+  ancestorsOf,
+  DEFAULT_NAME,
+  manifestOf,
+  realPath,
+  type Application,
+} from './application.ts';
+import { exists } from '../disk/access.ts';
 
 /** Returns why two applications with different roots are probably one, or else undefined. */
 export function relationOf(a: Application, b: Application): string | undefined {
@@ -18,16 +25,17 @@ export function relationOf(a: Application, b: Application): string | undefined {
 /** @param folder has both applications, or is the root of one */
 function relationIn(folder: string, both: readonly Application[]): string | undefined {
   const [file, manifest] = [join(folder, 'package.json'), manifestOf(folder)];
-  const hasFile = (name: string): boolean => fs.existsSync(join(folder, name));
+  const hasFile = (name: string): boolean => exists(join(folder, name)) === true;
   if (manifest?.keys.includes('workspaces') || WORKSPACE_FILES.some(hasFile)) {
     return `each package of the workspace ${folder} is a cluster of its own`;
   }
   const inner = both.filter(({ root }) => root !== folder);
   const packages = inner.filter(({ root }) => manifestOf(root) !== undefined);
   // Unrelated programs share these folders, and `npm install` leaves a nameless package.json there.
-  const isShared = [homedir(), tmpdir()].flatMap(ancestorsOf).includes(folder);
+  const shared = [homedir(), tmpdir()].map((path) => realPath(path) ?? path);
+  const isShared = shared.flatMap(ancestorsOf).includes(folder);
   if (isShared && packages.some(({ name }) => name !== manifest?.name)) return undefined;
-  if (manifest === undefined && fs.existsSync(file)) return `${file} ${faultOf(file)}`;
+  if (manifest === undefined && exists(file)) return `${file} ${faultOf(file)}`;
   if (isShared && manifest?.name === undefined) return undefined;
   if (manifest === undefined) {
     const isNested = inner.length === 1 && packages.length === 0;
@@ -43,7 +51,7 @@ function relationIn(folder: string, both: readonly Application[]): string | unde
 function foldersAround(root: string): string[] {
   const folders = ancestorsOf(root);
   // Another checkout is another project, also if it lies inside this one.
-  const top = folders.findIndex((folder) => fs.existsSync(join(folder, '.git')));
+  const top = folders.findIndex((folder) => exists(join(folder, '.git')));
   return top < 0 ? folders : folders.slice(0, top + 1);
 }
 

@@ -1,27 +1,21 @@
 /** Errors and reports of the data directory, with advice for the operator. */
-import { HearsayError, UsageError } from '../../core/index.ts';
+import { join } from 'node:path';
+import { HearsayError } from '../../core/index.ts';
 import type { LogContents, saveDamagedLog } from './log-file.ts';
-import { LOCK_NAME_BYTES, SOCKET_PATH_BYTES_MAX } from './lock-socket.ts';
-
-export function checkPathLength(path: string): void {
-  const bytes = Buffer.byteLength(path);
-  const max = SOCKET_PATH_BYTES_MAX - LOCK_NAME_BYTES;
-  if (bytes <= max) return;
-  throw new UsageError(
-    'DATA_DIR_UNUSABLE',
-    `data directory ${path}: the path has ${bytes} bytes, but the lock socket in it allows only ` +
-      `${max}: choose a shorter path`,
-  );
-}
+import { lockNamesIn } from './lock-socket.ts';
+import { ownerText, refusalText } from './access.ts';
 
 export function takenError(path: string): HearsayError {
   const text = `data directory ${path} is used by another process: stop it or choose another`;
-  return new HearsayError('DATA_DIR_TAKEN', text);
+  // The socket of another user cannot be asked whether its process has ended.
+  const [owner] = lockNamesIn(path).flatMap((name) => ownerText(join(path, name), path) ?? []);
+  return new HearsayError('DATA_DIR_TAKEN', owner ? `${text}. It may have ended: ${owner}` : text);
 }
 
 export function unusableError(path: string, cause: unknown): HearsayError {
   const { code = '', message } = cause as NodeJS.ErrnoException;
-  const text = `data directory ${path}: ${REMEDIES[code] ?? 'it cannot be used'} (${message})`;
+  const remedy = refusalText(cause, path) ?? REMEDIES[code] ?? 'it cannot be used';
+  const text = `data directory ${path}: ${remedy} (${message})`;
   return new HearsayError('DATA_DIR_UNUSABLE', text, { cause });
 }
 

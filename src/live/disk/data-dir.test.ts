@@ -102,11 +102,16 @@ test('a wrong path or a log of a newer version is rejected with advice', async (
   fs.writeFileSync(file, '');
   await refuses(file, /not a directory; choose another/);
   await refuses(join(file, 'x'), /not a directory; choose another/);
-  await refuses(join(folder, 'x'.repeat(120)), /bytes.*choose a shorter/);
   if (process.platform === 'linux') await refuses('/proc/hearsay', /choose another/);
   fs.writeFileSync(join(folder, 'log'), 'hearsay log 3\nwho knows');
   await refuses(folder, /version 3: use a newer version of hearsay/);
   expect(fs.readFileSync(join(folder, 'log'), 'utf8')).toMatch(/who knows/);
+});
+
+test('a directory whose path is too long for a socket is locked, too', async () => {
+  const path = join(folder, 'x'.repeat(120));
+  await dataDir({ path });
+  await expect(dataDir({ path })).rejects.toMatchObject({ code: 'DATA_DIR_TAKEN' });
 });
 
 test('a damaged log is read up to the damage, and the rest is moved to a file', async () => {

@@ -14,13 +14,7 @@
 import { join, resolve } from 'node:path';
 import { type Content, HearsayError, isContent, type LogRecord } from '../../core/index.ts';
 import { isSignedRecord } from '../../features/state/saved-entries.ts';
-import {
-  checkPathLength,
-  damagedLogText,
-  lostValueText,
-  takenError,
-  unusableError,
-} from './data-dir-errors.ts';
+import { damagedLogText, lostValueText, takenError, unusableError } from './data-dir-errors.ts';
 import { checkOwner } from './data-dir-owner.ts';
 import { makeFolder } from './disk.ts';
 import { LockSocket } from './lock-socket.ts';
@@ -78,7 +72,6 @@ export class DataDir {
    */
   static async open(options: DataDirOptions): Promise<DataDir> {
     const path = resolve(options.path);
-    checkPathLength(path);
     try {
       makeFolder(path);
       const lock = await LockSocket.acquire(path);

@@ -51,12 +51,34 @@ export function replaceFile(path: string, data: Uint8Array): void {
     createFile(temporary, data);
     fs.chownSync(temporary, uid, gid);
     fs.chmodSync(temporary, mode);
-    fs.renameSync(temporary, file);
+    renameFile(temporary, file);
   } finally {
     fs.rmSync(temporary, { force: true });
   }
   syncFolder(dirname(file));
 }
+
+/** Renames a file, also over another one. */
+export function renameFile(from: string, to: string): void {
+  retryWhileBusy(() => fs.renameSync(from, to));
+}
+
+/** Windows refuses a file for a moment while another process reads, scans or deletes it. */
+export function retryWhileBusy<T>(use: () => T, platform = process.platform): T {
+  for (let waitMs = 1; ; waitMs *= 2) {
+    try {
+      return use();
+    } catch (error) {
+      const { code } = error as NodeJS.ErrnoException;
+      const isBusy = platform === 'win32' && (code === 'EPERM' || code === 'EBUSY');
+      if (!isBusy || waitMs > BUSY_WAIT_MS_MAX) throw error;
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, waitMs);
+    }
+  }
+}
+
+/** All waits together block the process for half a second, which a lease survives. */
+const BUSY_WAIT_MS_MAX = 256;
 
 /** Repeats the write, because the system may write fewer bytes than requested. */
 export function writeFully(fd: number, data: Uint8Array, position: number): void {

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { HearsayError } from '../../core/index.ts';
 import { countUnsignedKeys } from '../../features/state/saved-entries.ts';
-import { checkPathLength, takenError, unusableError } from './data-dir-errors.ts';
+import { takenError, unusableError } from './data-dir-errors.ts';
 import { checkVersion } from './data-dir-owner.ts';
 import { LockSocket } from './lock-socket.ts';
 import { readLog, writeLogVersion } from './log-file.ts';
@@ -24,7 +24,6 @@ interface Downgrade {
 export async function downgradeDataDir(given: string): Promise<Downgrade> {
   const path = resolve(given);
   const file = join(path, 'log');
-  checkPathLength(path);
   if (!existsSync(file)) throw noLogError(path);
   let lock: LockSocket | undefined;
   try {

@@ -1,5 +1,5 @@
 /**
- * Lock for a folder, so that only one process uses it. A Unix socket in the folder accepts
+ * Lock for a folder, so that only one process uses it. A socket in the folder accepts
  * connections exactly as long as its process runs. Process IDs are wrong across containers, and
  * Node.js has no file locks.
  *
@@ -8,20 +8,17 @@
  * has ended, or will connect to this one later. So it is deleted.
  *
  * Of two processes, the one that listens last finds the other. Both may give up, so they try again
- * after a random time. This does not protect a network folder that several machines use, and does
- * not work on Windows.
+ * after a random time. This does not protect a network folder that several machines use.
  */
+import { once } from 'node:events';
 import fs from 'node:fs';
-import { connect, createServer, type Server } from 'node:net';
+import { createServer, type Server } from 'node:net';
 import { join } from 'node:path';
-
-/** Size of `sun_path` without the final zero: 108 bytes on Linux, 104 on macOS and the BSDs. */
-export const SOCKET_PATH_BYTES_MAX = process.platform === 'linux' ? 107 : 103;
-
-export const LOCK_NAME_BYTES = '/lock-00000000'.length;
+import { isListening, listenAt, removeSocket } from './local-socket.ts';
 
 export class LockSocket {
   readonly #server: Server;
+  #remove: (() => void) | undefined;
 
   /** Resolves to undefined if another process has the folder. Rejects with system errors. */
   static async acquire(folder: string): Promise<LockSocket | undefined> {
@@ -32,8 +29,13 @@ export class LockSocket {
         .padStart(8, '0')}`;
       const lock = new LockSocket();
       await lock.#listen(join(folder, name));
-      if (!(await isUsedByOthers(folder, name)) && fs.existsSync(join(folder, name))) return lock;
-      await lock.release();
+      let isAlone = false;
+      try {
+        isAlone = !(await isUsedByOthers(folder, name)) && fs.existsSync(join(folder, name));
+      } finally {
+        if (!isAlone) await lock.release();
+      }
+      if (isAlone) return lock;
     }
     return undefined;
   }
@@ -44,46 +46,32 @@ export class LockSocket {
 
   /** Closes and deletes the socket. */
   async release(): Promise<void> {
+    this.#remove?.();
     await new Promise<void>((resolve) => this.#server.close(() => resolve()));
   }
 
   async #listen(path: string): Promise<void> {
-    await new Promise<void>((resolve, reject) => {
-      this.#server.once('error', reject);
-      this.#server.listen({ path, exclusive: true }, () => {
-        // Later errors concern single connections.
-        this.#server.off('error', reject).on('error', () => {});
-        resolve();
-      });
-    });
+    this.#remove = listenAt(this.#server, path);
+    await once(this.#server, 'listening');
+    this.#server.on('error', () => {}); // Later errors concern single connections.
   }
+}
+
+export function lockNamesIn(folder: string): string[] {
+  return fs.readdirSync(folder).filter((name) => LOCK_NAME.test(name));
 }
 
 /** Also deletes the sockets of ended processes. */
 async function isUsedByOthers(folder: string, own: string): Promise<boolean> {
-  const others = fs.readdirSync(folder).filter((name) => LOCK_NAME.test(name) && name !== own);
+  const others = lockNamesIn(folder).filter((name) => name !== own);
   const isRunning = await Promise.all(
     others.map(async (name) => {
       const isRunning = await isListening(join(folder, name));
-      if (!isRunning) fs.rmSync(join(folder, name), { force: true });
+      if (!isRunning) removeSocket(join(folder, name));
       return isRunning;
     }),
   );
   return isRunning.includes(true);
-}
-
-/** True also for a stopped process, because the system accepts the connection. */
-export async function isListening(path: string): Promise<boolean> {
-  return new Promise((resolve) => {
-    const socket = connect(path, () => {
-      socket.destroy();
-      resolve(true);
-    });
-    socket.once('error', ({ code }: NodeJS.ErrnoException) => {
-      // After any other error the process may still run.
-      resolve(code !== 'ECONNREFUSED' && code !== 'ENOENT');
-    });
-  });
 }
 
 async function wait(ms: number): Promise<void> {

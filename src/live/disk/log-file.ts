@@ -7,7 +7,7 @@
 import fs from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import { createFile, syncFolder, writeFully } from './disk.ts';
+import { createFile, renameFile, retryWhileBusy, syncFolder, writeFully } from './disk.ts';
 import { decodeFrames, encodeFrame, logLine, versionOf, type LogVersion } from './log-frames.ts';
 import { SIGNED_VERSION, UNSIGNED_VERSION } from './log-frames.ts';
 import { PieceWriter } from './piece-writer.ts';
@@ -148,7 +148,7 @@ export class LogFile {
       await file.flush();
       if (this.#isClosed) throw new Error('the log was closed meanwhile');
       file.add(this.#readFrom(copied));
-      commitLog(file, this.#path);
+      this.#commit(file);
     } catch (error) {
       file.close();
       throw error;
@@ -161,6 +161,18 @@ export class LogFile {
   close(): void {
     this.#isClosed = true;
     fs.closeSync(this.#fd);
+  }
+
+  /** Windows cannot replace a file that is open. */
+  #commit(file: PieceWriter): void {
+    if (process.platform !== 'win32') return commitLog(file, this.#path);
+    fs.closeSync(this.#fd);
+    this.#fd = -1; // If the next `open` fails, no write may reach another file with this number.
+    try {
+      commitLog(file, this.#path);
+    } finally {
+      this.#fd = retryWhileBusy(() => fs.openSync(this.#path, 'r+'));
+    }
   }
 
   #readFrom(position: number): Uint8Array {
@@ -190,7 +202,7 @@ function startLog(path: string, head: LogHead): PieceWriter {
 /** Puts the started log in place. */
 function commitLog(file: PieceWriter, path: string): void {
   file.flushNow();
-  fs.renameSync(`${path}.new`, path);
+  renameFile(`${path}.new`, path);
   syncFolder(dirname(path));
 }
 

@@ -10,7 +10,7 @@ import { promisify } from 'node:util';
 import { contentOf } from '../../features/state/large-values/content.ts';
 import { type Content, ByteWriter } from '../../core/index.ts';
 import { nodeCrypto } from '../net/system-random.ts';
-import { syncFolder, writeFully } from './disk.ts';
+import { renameFile, syncFolder, writeFully } from './disk.ts';
 
 export class ValueFiles {
   readonly #folder: string;
@@ -105,7 +105,7 @@ export class ValueFiles {
   }
 
   #commitTemp({ path, reference }: TempFile): void {
-    fs.renameSync(path, join(this.#folder, reference.hash));
+    renameFile(path, join(this.#folder, reference.hash));
     syncFolder(this.#folder);
     this.#noteSize(reference.hash, reference.length);
   }
@@ -121,7 +121,7 @@ export class ValueFiles {
     this.#sizes.delete(hash);
     const damagedFiles = this.#names().filter((name) => name.endsWith(DAMAGED_SUFFIX));
     for (const name of damagedFiles.slice(DAMAGED_MAX - 1)) fs.rmSync(join(this.#folder, name));
-    fs.renameSync(join(this.#folder, hash), join(this.#folder, `${hash}${DAMAGED_SUFFIX}`));
+    renameFile(join(this.#folder, hash), join(this.#folder, `${hash}${DAMAGED_SUFFIX}`));
   }
 
   #names(): string[] {

@@ -1,14 +1,14 @@
 /** Reads files that people write: up to a size limit, and in UTF-8 or UTF-16. */
-import { existsSync, closeSync, createReadStream, openSync, readSync } from 'node:fs';
+import { closeSync, createReadStream, openSync, readSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { isObject } from '../../core/arguments.ts';
 import { UsageError } from '../../core/index.ts';
 import { withoutSecrets } from '../../core/without-secrets.ts';
+import { exists, ownerText } from '../disk/access.ts';
 
 /** Enough for any settings, and for thousands of seeds. */
 const TEXT_BYTES_MAX = 2 ** 20;
-const LINE_END = /\r\n?/g;
 
 /**
  * Returns the text of a file, with `\n` at the end of each line.
@@ -16,7 +16,7 @@ const LINE_END = /\r\n?/g;
  * @throws UsageError BAD_OPTION; names the file and the reason
  */
 export function readTextFile(path: string, bytesMax = TEXT_BYTES_MAX): string {
-  return decodeText(readBytes(path, bytesMax), path).replaceAll(LINE_END, '\n');
+  return plainLines(decodeText(readBytes(path, bytesMax), path));
 }
 
 /** Like `readBytes`, for a file with keys or tokens. */
@@ -30,12 +30,12 @@ export function readSecretBytes(path: string): Uint8Array {
 
 /** Like `readTextFile`, for a file with keys or tokens. */
 export function readSecretText(path: string): string {
-  return decodeText(readSecretBytes(path), path).replaceAll(LINE_END, '\n');
+  return plainLines(decodeText(readSecretBytes(path), path));
 }
 
 /** Like `readTextFile`, without blocking the process, also for standard input: `-`. */
 export async function loadTextFile(path: string, bytesMax = TEXT_BYTES_MAX): Promise<string> {
-  return decodeText(await loadBytes(path, bytesMax), path).replaceAll(LINE_END, '\n');
+  return plainLines(decodeText(await loadBytes(path, bytesMax), path));
 }
 
 /** Returns the content of a file, or of standard input for `-`. */
@@ -97,6 +97,11 @@ export function readOption<T>(option: string, path: string, read: (path: string)
 /** @throws UsageError BAD_OPTION */
 export function checkPathGiven(option: string, path: string): void {
   if (path.trim() === '') throw new UsageError('BAD_OPTION', `${option}: is empty: give a file`);
+}
+
+/** Replaces the line ends of all systems by `\n`. */
+export function plainLines(text: string): string {
+  return text.replaceAll(/\r\n?/g, '\n');
 }
 
 /** Returns the lines with content. `#` starts a comment. */
@@ -171,7 +176,9 @@ function tooLargeError(path: string, bytesMax: number): UsageError {
 function unreadableError(path: string, error: Error): UsageError {
   if (withoutSecrets(path) !== path) return secretPathError(error);
   const reason = error.message.replace(/, \w+(?: '.*')?$/s, ''); // Without `, open 'PATH'`.
-  return new UsageError('BAD_OPTION', `${path} cannot be read: ${reason}`, { cause: error });
+  const owner = (error as NodeJS.ErrnoException).code === 'EACCES' && ownerText(expandHome(path));
+  const text = `${path} cannot be read: ${reason}${owner ? ` (${owner})` : ''}`;
+  return new UsageError('BAD_OPTION', text, { cause: error });
 }
 
 /**
@@ -180,7 +187,7 @@ function unreadableError(path: string, error: Error): UsageError {
  */
 export function withoutSecretPath(path: string, error: unknown): unknown {
   const cause = error instanceof UsageError ? error.cause : undefined;
-  const isMissing = isObject(cause) && 'syscall' in cause && !existsSync(expandHome(path));
+  const isMissing = isObject(cause) && 'syscall' in cause && !exists(expandHome(path));
   return isMissing && !LIKE_A_PATH.test(path) ? secretPathError(cause) : error;
 }
 

@@ -1,6 +1,6 @@
 /** Reads keys, certificates and trust from a path or a text. Readers throw BAD_OPTION. */
 import { UsageError } from '../../core/index.ts';
-import { decodeText, readSecretBytes } from '../files/text-file.ts';
+import { decodeText, plainLines, readSecretBytes } from '../files/text-file.ts';
 
 /** Marks of the files that are easily confused. */
 const PEM_KINDS = {
@@ -26,7 +26,7 @@ export function pemKindOf(text: string): PemKind | undefined {
 
 /** Returns the content of a file, or the given text. */
 export function contentOf(given: string): string {
-  if (isPemText(given)) return given;
+  if (isPemText(given)) return plainLines(given);
   const bytes = readSecretBytes(given);
   // DER starts with a sequence, and has an object identifier.
   if (bytes[0] === 0x30 && bytes.includes(0x06)) {
@@ -34,12 +34,12 @@ export function contentOf(given: string): string {
       'convert it to PEM with `openssl x509 -inform der` or `openssl pkey -inform der`';
     throw new UsageError('BAD_OPTION', `${given} is in the binary format DER: ${advice}`);
   }
-  return decodeText(bytes, given);
+  return plainLines(decodeText(bytes, given));
 }
 
 /** Refuses a file of another known kind. The caller's parser refuses all other content. */
 export function readPem(given: string, wanted: PemKind): string {
-  const text = contentOf(given).replaceAll(/\r\n?/g, '\n');
+  const text = contentOf(given);
   const found = PEM_KINDS[wanted].test(text) ? undefined : pemKindOf(text);
   if (found === undefined) return text.replaceAll(/^\s+|[^\S\n]+$/gm, '');
   const advice = 'give the right file; two options may be swapped';

@@ -14,8 +14,8 @@ import { homedir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { HearsayError } from '../../../core/index.ts';
 import { parseSwitch } from '../../../core/setting-text.ts';
-import { createFile, isPrivateFolder, makeFolder } from '../../disk/disk.ts';
-import { SOCKET_PATH_BYTES_MAX } from '../../disk/lock-socket.ts';
+import { isPrivateFolder, makeFolder, renameFile } from '../../disk/disk.ts';
+import { ownerText, refusalText } from '../../disk/access.ts';
 import { expandHome } from '../../files/text-file.ts';
 import type { Application } from '../application.ts';
 import type { Variables } from '../plan.ts';
@@ -58,10 +58,6 @@ export class ClusterFolder {
     } catch (error) {
       throw unusableError(home, error);
     }
-    const bytes = Buffer.byteLength(this.path) + SOCKET_NAME_BYTES;
-    if (process.platform !== 'win32' && bytes > SOCKET_PATH_BYTES_MAX) {
-      throw unusableError(home, `its path is ${bytes - SOCKET_PATH_BYTES_MAX} bytes too long`);
-    }
   }
 
   get secretFile(): string {
@@ -76,7 +72,8 @@ export class ClusterFolder {
   create(secrets: () => readonly string[]): void {
     try {
       makeFolder(this.path);
-      if (!isPrivateFolder(this.path)) throw new Error('it must belong to this user with mode 700');
+      if (!isPrivateFolder(this.path))
+        throw new Error(ownerText(this.path, this.path) ?? 'it must have mode 700');
       if (!fs.existsSync(this.secretFile)) createOnce(this.secretFile, secrets().join('\n'));
     } catch (error) {
       throw unusableError(this.path, error);
@@ -89,7 +86,7 @@ export class ClusterFolder {
     const path = join(this.path, `${hashOf([root, environment, this.known.source])}.app`);
     const temporary = join(this.path, randomUUID());
     fs.writeFileSync(temporary, JSON.stringify(this.known));
-    fs.renameSync(temporary, path);
+    renameFile(temporary, path);
   }
 }
 
@@ -138,9 +135,10 @@ function readNotes(paths: readonly string[]): FoundCluster[] {
 export function unusableError(path: string, why: unknown): HearsayError {
   if (why instanceof HearsayError) return why;
   const { code, message = String(why) } = why as Partial<NodeJS.ErrnoException>;
+  const cause = refusalText(why, path) ?? code ?? message;
   return new HearsayError(
     'FOLDER_UNUSABLE',
-    `processes find each other in ${path}, which is unusable (${code ?? message}): correct that, ` +
+    `processes find each other in ${path}, which is unusable (${cause}): correct that, ` +
       'or set HEARSAY_HOME to one writable folder for all processes of the application',
     { cause: why },
   );
@@ -160,7 +158,8 @@ function homeOf(variables: Variables): string {
 function createOnce(path: string, text: string): void {
   const temporary = `${path}.${randomUUID()}`;
   try {
-    createFile(temporary, Buffer.from(`${text}\n`));
+    // The flag `s` waits for the disk, and is allowed under `node --permission`.
+    fs.writeFileSync(temporary, `${text}\n`, { flag: 'as', mode: 0o600 });
     fs.linkSync(temporary, path);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
@@ -181,6 +180,3 @@ export function pathsIn(folder: string): string[] {
 function hashOf(parts: readonly string[]): string {
   return createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 8);
 }
-
-/** The socket of a process, as `process-files.ts` names it. */
-const SOCKET_NAME_BYTES = '/0123456789ab.sock'.length;

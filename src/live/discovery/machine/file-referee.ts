@@ -9,14 +9,22 @@ import fs from 'node:fs';
 import { uptime } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import type { Referee, RefereeChange, RefereeRecord } from '../../../cluster/options/referee.ts';
-import { makeFolder } from '../../disk/disk.ts';
+import { makeFolder, retryWhileBusy } from '../../disk/disk.ts';
 import { pathsIn, unusableError } from './cluster-folder.ts';
 
-/** @param boot tells apart machines that share the folder. Empty if it is not known. */
-export function fileReferee(clusterFolder: string, boot: string): Referee {
+/**
+ * @param boot tells apart machines that share the folder. Empty if it is not known.
+ * @param check rejects if this process must not use the record
+ */
+export function fileReferee(
+  clusterFolder: string,
+  boot: string,
+  check?: () => Promise<void>,
+): Referee {
   const folder = join(clusterFolder, `${PREFIX}${boot.slice(0, 8)}`);
   const answer = async (run: () => RefereeRecord | undefined) => {
     try {
+      await check?.();
       return { record: run() };
     } catch (error) {
       throw unusableError(clusterFolder, error);
@@ -33,8 +41,12 @@ function read(folder: string): RefereeRecord | undefined {
   for (;;) {
     const [number] = numbersIn(folder);
     if (number === undefined) return undefined;
+    const path = join(folder, `${number}`);
     try {
-      return recordOf(number, fs.readFileSync(join(folder, `${number}`), 'utf8'));
+      return recordOf(
+        number,
+        retryWhileBusy(() => fs.readFileSync(path, 'utf8')),
+      );
     } catch (error) {
       // A writer has just replaced it.
       if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
@@ -50,18 +62,22 @@ function replace(folder: string, { version, text }: RefereeChange): RefereeRecor
     // The draft comes first, so that the link fails if the folder is deleted after the comparison.
     fs.writeFileSync(draft, text, { mode: 0o600 });
     if (read(folder)?.version !== version) return undefined;
-    fs.linkSync(draft, join(folder, `${number}`));
+    retryWhileBusy(() => fs.linkSync(draft, join(folder, `${number}`)));
   } catch (error) {
     if (['EEXIST', 'ENOENT'].includes((error as NodeJS.ErrnoException).code ?? ''))
       return undefined;
     throw error;
   } finally {
-    fs.rmSync(draft, { force: true });
+    remove(draft);
   }
   // After a pause of this process, the number may have been used and deleted again.
   const [highest, ...older] = numbersIn(folder);
-  for (const each of older) fs.rmSync(join(folder, `${each}`), { force: true });
+  for (const each of older) remove(join(folder, `${each}`));
   return highest === number ? recordOf(number, text) : undefined;
+}
+
+function remove(path: string): void {
+  retryWhileBusy(() => fs.rmSync(path, { force: true }));
 }
 
 /** Numbers start again after a deletion, so the version also has a hash. */

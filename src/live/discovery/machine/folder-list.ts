@@ -84,6 +84,15 @@ export class FolderList implements ProcessList {
     this.#unlistedChecks = 0;
   }
 
+  /** Time for which the folder may still lack the processes of a deleted one. */
+  newForMs(): number {
+    if (this.#files.seesLostProcesses) return 0;
+    const secret = fs.statSync(this.#folder.secretFile, { throwIfNoEntry: false });
+    if (secret === undefined) return NEW_FOLDER_MS;
+    const ageMs = Math.max(Date.now() - secret.mtimeMs, performance.now() - this.#enteredMs);
+    return Math.max(0, NEW_FOLDER_MS - ageMs);
+  }
+
   #recent(): readonly ProcessEntry[] {
     const last = this.#last;
     return last && performance.now() - last.atMs < SEEN_MS ? last.entries : this.#read();
@@ -105,16 +114,11 @@ export class FolderList implements ProcessList {
 
   /** Says why a running process may be missing in the folder. */
   #gap(): string | undefined {
-    const { path, secretFile } = this.#folder;
+    const { path } = this.#folder;
     if (this.#files.hasLostProcess()) {
       return `a running process has lost its file in ${path}: end it if it hangs`;
     }
-    if (this.#files.seesLostProcesses) return undefined;
-    const ageMs = Math.max(
-      Date.now() - fs.statSync(secretFile).mtimeMs,
-      performance.now() - this.#enteredMs,
-    );
-    return ageMs < NEW_FOLDER_MS ? `${path} is new, and may lack a process: wait` : undefined;
+    return this.newForMs() > 0 ? `${path} is new, and may lack a process: wait` : undefined;
   }
 
   #remoteText(pid: number): string {

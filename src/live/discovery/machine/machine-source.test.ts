@@ -123,7 +123,7 @@ test('an unusable folder fails the call', async () => {
   fs.chmodSync(folder(), 0o755);
   await expect(start()).rejects.toMatchObject({ code });
   fs.chmodSync(folder(), 0o700);
-  for (const path of [join(folder(), 'secret', 'below-a-file'), join(home, 'long'.repeat(25))]) {
+  for (const path of [join(folder(), 'secret', 'below-a-file'), join(home, 'long'.repeat(70))]) {
     await expect(async () =>
       discover({}, { variables: { HEARSAY_HOME: path } }),
     ).rejects.toMatchObject({ code });

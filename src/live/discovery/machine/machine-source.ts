@@ -1,6 +1,6 @@
 /** Finds the processes of one application and user on this machine, through a folder. */
 import type { DiscoveryOptions } from '../../../cluster/options/join-cluster-options.ts';
-import type { Address } from '../../../core/index.ts';
+import { HearsayError, type Address } from '../../../core/index.ts';
 import { locksFeature } from '../../../features/locks/index.ts';
 import { LEASE_MS } from '../../../features/locks/limits.ts';
 import type { NoProcessList, ProcessList } from '../../../features/locks/process-list.ts';
@@ -11,7 +11,7 @@ import { ClusterFolder, clusterNameOf, isApartSet, unusableError } from './clust
 import type { KnownCluster } from './cluster-folder.ts';
 import { fileReferee } from './file-referee.ts';
 import { FolderList } from './folder-list.ts';
-import { ProcessFiles, runningIn } from './process-files.ts';
+import { KERNEL_FILES, ProcessFiles, runningIn } from './process-files.ts';
 import { warnOfSplits } from './split-warnings.ts';
 
 export class MachineSource implements Source {
@@ -24,6 +24,7 @@ export class MachineSource implements Source {
   readonly #files: ProcessFiles;
   readonly #list: FolderList;
   readonly #usesOwnSecret: boolean;
+  #isAmongAlike = false;
   /** Listed addresses without a member at the last check, and the checks since they changed. */
   #strangers = { key: '', checks: 0 };
 
@@ -48,7 +49,9 @@ export class MachineSource implements Source {
     this.#list = new FolderList(this.#folder, this.#files);
     const secret = this.#usesOwnSecret && { secretFile: this.#folder.secretFile };
     const isRefereed = locksRefusal === undefined && given.referee === undefined;
-    const referee = isRefereed && { referee: fileReferee(this.#folder.path, this.#files.boot) };
+    const referee = isRefereed && {
+      referee: fileReferee(this.#folder.path, this.#files.boot, async () => this.#checkAlike()),
+    };
     this.options = { cluster: clusterNameOf(known), bind: '127.0.0.1:0', ...secret, ...referee };
     const scope = given.cluster === undefined ? `for ${application.root}, ` : '';
     this.place = `on this machine (${scope}in ${this.#folder.path})`;
@@ -57,13 +60,16 @@ export class MachineSource implements Source {
 
   follow(host: LiveHost, node: SourceNode): () => void {
     this.#enter(host, node);
-    const startMs = performance.now();
+    // The join waits for a new folder. A first lock that waited for it would warn of a fault.
+    const waitMs = Math.min(this.#list.newForMs(), node.options.joinTimeoutMs / 2);
+    const startMs = performance.now() + waitMs;
     let timer: NodeJS.Timeout | undefined;
     const check = async (): Promise<void> => {
       if (host.isStopped) return;
       try {
         this.#enter(host, node);
         await this.#contactOthers(host, node);
+        await this.#checkAlike();
       } catch (error) {
         node.warn(unusableError(this.#folder.path, error).message);
       }
@@ -77,7 +83,8 @@ export class MachineSource implements Source {
       if (type === 'member-suspected' || type === 'member-failed')
         runningIn(this.#folder.path).catch(() => {});
     });
-    setImmediate(() => void check());
+    if (waitMs === 0) setImmediate(() => void check());
+    else timer = setTimeout(() => void check(), waitMs);
     if (!this.#context.isObserver) warnOfSplits(this.#folder, this.#context.variables, node.warn);
     return () => {
       clearTimeout(timer);
@@ -104,6 +111,25 @@ export class MachineSource implements Source {
     warn(`files in ${path} were deleted, so this process gave up its locks: do not clean it`);
   }
 
+  /**
+   * Keeps the later of two processes from the locks if they would use different referees. Each
+   * looks after it has written its file, so at least one sees the other.
+   *
+   * @throws HearsayError FOLDER_UNUSABLE
+   */
+  async #checkAlike(): Promise<void> {
+    if (this.#isAmongAlike) return;
+    const isListed = this.#list.mayVote;
+    const other = await this.#files.findRunningUnlike();
+    if (other === undefined) return void (this.#isAmongAlike ||= isListed);
+    const flags = KERNEL_FILES.map((path) => `--allow-fs-read=${path}`).join(' ');
+    throw new HearsayError(
+      'FOLDER_UNUSABLE',
+      `this process cannot join process ${other.pid}, because node --permission hides the ` +
+        `machine from ${other.isConfined ? 'that' : 'this'} one: start it with ${flags}`,
+    );
+  }
+
   async #contactOthers(host: LiveHost, { keys, warn }: SourceNode): Promise<void> {
     const files = this.#files;
     const members = new Set([host.address]);
@@ -116,7 +142,8 @@ export class MachineSource implements Source {
     if (checks >= EAGER_CHECKS && checks % EAGER_CHECKS !== 0) return;
     await files.removeEnded(unknown);
     if (host.isStopped) return;
-    if (files.list().some((entry) => files.isOfOtherBoot(entry))) warn(this.#otherMachineText());
+    const alike = files.list().filter((entry) => !files.isUnlike(entry));
+    if (alike.some((entry) => files.isOfOtherBoot(entry))) warn(this.#otherMachineText());
     const others = this.#otherAddresses(host);
     const isAlone = others.length === 0 && !files.hasLostProcess();
     const strangers = others.filter((address) => !members.has(address));

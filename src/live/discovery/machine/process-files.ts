@@ -13,7 +13,10 @@ import { uptime } from 'node:os';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { ipOf, isLoopback, type Address } from '../../../core/index.ts';
-import { isListening } from '../../disk/lock-socket.ts';
+import { exists } from '../../disk/access.ts';
+import { renameFile, retryWhileBusy } from '../../disk/disk.ts';
+import { isListening, listenAt, removeSocket } from '../../disk/local-socket.ts';
+import { boundIn } from '../../disk/short-path.ts';
 
 export interface ProcessEntry {
   readonly id: string;
@@ -23,6 +26,8 @@ export interface ProcessEntry {
   readonly boot: string;
   /** Network namespace. Empty except on Linux. */
   readonly network: string;
+  /** True if `node --permission` hides `boot` and `network` from the process. */
+  readonly isConfined?: boolean | undefined;
   /** Only of a process that uses the referee of this folder. */
   readonly nodeId?: string | undefined;
 }
@@ -36,10 +41,12 @@ export interface OwnFiles {
 
 export class ProcessFiles {
   /** True if {@link hasLostProcess} can know the answer. */
-  readonly seesLostProcesses = fs.existsSync(SOCKET_TABLE);
+  readonly seesLostProcesses = exists(SOCKET_TABLE) === true;
   readonly #folder: string;
-  readonly boot = orEmpty(() => fs.readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim());
-  readonly #network = orEmpty(() => fs.readlinkSync('/proc/self/ns/net'));
+  readonly isConfined =
+    process.platform === 'linux' && KERNEL_FILES.some((path) => exists(path) === undefined);
+  readonly boot = this.#orEmpty(() => fs.readFileSync(BOOT_ID, 'utf8').trim());
+  readonly #network = this.#orEmpty(() => fs.readlinkSync(NETWORK_ID));
   /** A file never changes, so it is read once. */
   #entries = new Map<string, ProcessEntry | undefined>();
   /** Names in the folder when no process was lost. */
@@ -53,24 +60,26 @@ export class ProcessFiles {
   add(address: Address, nodeId?: string): OwnFiles {
     const id = randomBytes(6).toString('hex');
     const [draft, file, socket] = [this.#path(id, 'new'), this.#path(id, 'json'), this.#socket(id)];
-    const entry = { address, pid: process.pid, boot: this.boot, network: this.#network, nodeId };
+    const { boot, isConfined } = this;
+    const entry = { address, pid: process.pid, boot, network: this.#network, isConfined, nodeId };
     const server = createServer((connection) => connection.destroy()).unref();
+    let removeOwnSocket: (() => void) | undefined;
     const remove = (): void => {
+      removeOwnSocket?.();
       server.close();
       this.#remove(id);
     };
     try {
       fs.writeFileSync(draft, JSON.stringify(entry), { mode: 0o600 });
-      // With `exclusive` it listens at once, also in a worker of node:cluster.
-      server.on('error', () => {}).listen({ path: socket, exclusive: true });
+      server.on('error', () => {});
+      removeOwnSocket = listenAt(server, socket);
       if (!server.listening) throw new Error('it cannot hold a Unix socket');
-      fs.renameSync(draft, file);
+      renameFile(draft, file);
     } catch (error) {
       remove();
       throw error;
     }
-    const paths = process.platform === 'win32' ? [file] : [file, socket];
-    return { address, exist: () => paths.every((path) => fs.existsSync(path)), remove };
+    return { address, exist: () => [file, socket].every((path) => fs.existsSync(path)), remove };
   }
 
   /** Reads the folder. Ended processes are listed until {@link removeEnded} finds them. */
@@ -85,6 +94,17 @@ export class ProcessFiles {
     return boot !== this.boot;
   }
 
+  /** True if only one of the two processes is confined. They then use different referees. */
+  isUnlike({ isConfined = false }: ProcessEntry): boolean {
+    return isConfined !== this.isConfined;
+  }
+
+  async findRunningUnlike(): Promise<ProcessEntry | undefined> {
+    for (const entry of this.list())
+      if (this.isUnlike(entry) && (await isListening(this.#socket(entry.id)))) return entry;
+    return undefined;
+  }
+
   /** False for a loopback address in another container. */
   isReachable({ address, network }: ProcessEntry): boolean {
     return network === this.#network || !isLoopback(ipOf(address));
@@ -95,7 +115,7 @@ export class ProcessFiles {
     const bootMs = Date.now() - uptime() * 1000;
     const hasEnded = async (entry: ProcessEntry): Promise<boolean> =>
       // A socket of another machine refuses, too.
-      this.isOfOtherBoot(entry)
+      this.isOfOtherBoot(entry) && entry.isConfined !== true
         ? this.#writtenMs(entry.id) < bootMs
         : !(await isListening(this.#socket(entry.id)));
     await Promise.all(
@@ -121,8 +141,16 @@ export class ProcessFiles {
   }
 
   #listeningIds(): string[] {
-    const own = listeningSockets().filter((path) => path.startsWith(`${this.#folder}/`));
+    const own = boundIn(this.#folder, listeningSockets());
     return own.flatMap((path) => /([0-9a-f]{12})\.sock$/.exec(path)?.[1] ?? []);
+  }
+
+  #orEmpty(read: () => string): string {
+    try {
+      return this.isConfined || process.platform !== 'linux' ? '' : read();
+    } catch {
+      return '';
+    }
   }
 
   #names(): string[] {
@@ -133,7 +161,7 @@ export class ProcessFiles {
   #read(id: string): ProcessEntry | undefined {
     let text: string;
     try {
-      text = fs.readFileSync(this.#path(id, 'json'), 'utf8');
+      text = retryWhileBusy(() => fs.readFileSync(this.#path(id, 'json'), 'utf8'));
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
       throw error;
@@ -149,7 +177,8 @@ export class ProcessFiles {
 
   #remove(id: string): void {
     try {
-      for (const type of ['json', 'sock', 'new']) fs.rmSync(this.#path(id, type), { force: true });
+      for (const type of ['json', 'new']) fs.rmSync(this.#path(id, type), { force: true });
+      removeSocket(this.#socket(id));
     } catch {
       // The folder has become read-only. The next process that starts reports it.
     }
@@ -160,7 +189,7 @@ export class ProcessFiles {
   }
 
   #socket(id: string): string {
-    return process.platform === 'win32' ? `\\\\.\\pipe\\hearsay-${id}` : this.#path(id, 'sock');
+    return this.#path(id, 'sock');
   }
 }
 
@@ -173,7 +202,7 @@ export async function runningIn(folder: string): Promise<ProcessEntry[]> {
 
 /** Returns the paths of the listening Unix sockets of all users. Empty except on Linux. */
 export function listeningSockets(): string[] {
-  if (!fs.existsSync(SOCKET_TABLE)) return [];
+  if (!exists(SOCKET_TABLE)) return [];
   const lines = fs.readFileSync(SOCKET_TABLE, 'utf8').split('\n');
   const listening = lines.filter((line) => line.includes(LISTENING_FLAGS) && line.includes(' /'));
   return listening.map((line) => line.slice(line.indexOf(' /') + 1));
@@ -187,22 +216,19 @@ function parseEntry(text: string): Omit<ProcessEntry, 'id'> | undefined {
   }
 }
 
-function orEmpty(read: () => string): string {
-  try {
-    return read();
-  } catch {
-    return '';
-  }
-}
-
 const entrySchema = z.object({
   address: z.string().refine((text) => isIP(ipOf(text)) !== 0),
   pid: z.number(),
   boot: z.string(),
   network: z.string(),
+  isConfined: z.boolean().optional(),
   nodeId: z.string().optional(),
 });
 const ENTRY_NAME = /^([0-9a-f]{12})\.json$/;
 /** All Unix sockets of this network namespace, each with the path that it was bound to. */
 const SOCKET_TABLE = '/proc/net/unix';
 const LISTENING_FLAGS = ' 00010000 ';
+const BOOT_ID = '/proc/sys/kernel/random/boot_id';
+const NETWORK_ID = '/proc/self/ns/net';
+/** They show on Linux that two processes share a machine. */
+export const KERNEL_FILES = [BOOT_ID, NETWORK_ID];
