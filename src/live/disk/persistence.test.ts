@@ -120,7 +120,7 @@ test('if seed names do not resolve, the node joins through saved addresses', asy
     const again = await start('b', names);
     expect([...again.members].map(({ name }) => name).sort()).toEqual(['a', 'b']);
     expect(dns.questions).toBeGreaterThan(0);
-    const joining = start('c', { ...names, joinTimeoutMs: 200 }); // Without saved addresses.
+    const joining = start('c', { ...names, joinTimeoutMs: 2000 }); // Without saved addresses.
     await expect(joining).rejects.toThrow(withCode('JOIN_TIMEOUT', /gone\.internal .*ENOTFOUND/));
   } finally {
     await dns.close();

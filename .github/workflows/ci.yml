@@ -1,0 +1,54 @@
+# This workflow has not run on GitHub yet. `.ci/run` checks it with actionlint, and also runs the
+# long tests, which need root and many other programs.
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.workflow }}-${{ github.ref }}
+  cancel-in-progress: true
+
+jobs:
+  test:
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { os: ubuntu-latest, node: 20 }
+          - { os: ubuntu-latest, node: 24 }
+          - { os: macos-latest, node: 22 }
+          - { os: windows-latest, node: 22 }
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    defaults:
+      run:
+        shell: bash
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # Tests build earlier releases from their commits.
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: ${{ matrix.node }}
+          cache: npm
+      - name: Install, build and play the demo
+        run: npm start -- --once
+      - name: Run npm under a lock
+        run: node dist/cli/main.js lock ci -- npm --version
+      - name: Quick tests
+        if: runner.os != 'Windows'
+        run: npm test
+      # Most tests with real processes use signals, file modes or sh.
+      - name: Quick tests of the protocols
+        if: runner.os == 'Windows'
+        run: npm test -- src/core/ src/membership/ src/features/ src/cluster/ src/sim/
+      - name: Static checks
+        if: runner.os == 'Linux' && matrix.node == 20
+        run: npm run check -- --static

@@ -1,0 +1,95 @@
+/** What a user does first, with Node.js for Windows. */
+import fs from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeEach, expect, test } from 'vitest';
+import { ExitCode } from '../../src/cli/exit-codes.ts';
+import { BUILD_MS_MAX, root } from '../support/ensure-built.ts';
+import { temporaryFolder } from '../support/temporary-folder.ts';
+import { Wine } from './wine.ts';
+
+const wine = new Wine(temporaryFolder());
+beforeEach(async (context) => wine.open(context), BUILD_MS_MAX);
+afterAll(async () => wine.close());
+
+async function hearsay(...args: string[]): Promise<string> {
+  const { code, text } = await wine.hearsay(...args).ended;
+  expect(code, text).toBe(0);
+  return text;
+}
+
+test('the program of the README runs twice, and the second takes over after a kill', async () => {
+  const readme = fs.readFileSync(join(root, 'README.md'), 'utf8');
+  wine.write('app.mjs', /```js\n(.*?)```/s.exec(readme)![1]!);
+  const first = wine.node('app.mjs');
+  const [, pid] = await first.line(/tick from (\d+)\n/);
+  const second = wine.node('app.mjs');
+  await second.line(new RegExp(`tick from ${pid}\n`));
+  expect(await hearsay('locks')).toContain('clock');
+  expect((await first.kill()).text).not.toMatch(/is new|wait/);
+  await second.line(new RegExp(`tick from (?!${pid}\n)\\d+\n`));
+  await second.kill();
+});
+
+test('`hearsay lock` runs npm with awkward arguments, and returns its exit code', async () => {
+  // Without `%`, because the cmd.exe of Wine expands the arguments of a batch file again.
+  const values = ['two words', 'say "hi"', 'a&b|c>d', '^!(x);', 'C:\\my folder\\', '你好'];
+  const pairs = values.map((value, i) => `config.v${i}=${value}`);
+  await hearsay('lock', 'deploy', '--', 'npm', 'pkg', 'set', ...pairs);
+  const { config } = JSON.parse(fs.readFileSync(join(wine.project, 'package.json'), 'utf8'));
+  expect(Object.values(config)).toEqual(values);
+  wine.write('fail.cmd', '@echo in %HEARSAY_LOCK%\r\n@exit 42\r\n');
+  const lock = async (...words: string[]) => wine.hearsay('lock', 'deploy', '--', ...words).ended;
+  expect(await lock('fail')).toEqual({ code: 42, text: expect.stringContaining('in deploy') });
+  expect(await lock('fail', 'two\nlines')).toMatchObject({ code: ExitCode.CommandUnusable });
+});
+
+test('an agent answers commands, and starts again after a kill', async () => {
+  const start = () =>
+    wine.hearsay('agent', '--name=a', '--bind=127.0.0.1:0', '--on=hello=echo from %OS%');
+  const first = start();
+  await first.line(/control socket/);
+  await hearsay('map', 'set', 'colour', 'blue');
+  expect(await hearsay('map', 'get', 'colour', '--name=a')).toContain('blue');
+  expect(await hearsay('query', 'hello', '--timeout=60')).toContain('from Windows_NT');
+  expect((await start().ended).text).toContain('another agent uses');
+  await first.kill();
+  expect(await wine.hearsay('info').ended).toMatchObject({ code: ExitCode.NoAgent });
+  const second = start();
+  await second.line(/control socket/);
+  expect(await hearsay('members')).toContain('alive');
+  await hearsay('leave');
+  expect(await second.ended).toMatchObject({ code: 0 });
+});
+
+/** Writes until a shorter log has replaced the long one. Then its event loop stands still. */
+const WRITER = `import { statSync, writeSync } from 'node:fs';
+import { joinCluster } from 'hearsay';
+const { map } = await joinCluster({ name: 'a', bind: '127.0.0.1:0', dataDir: 'data' });
+const options = { durable: true, timeoutMs: 60_000 };
+for (let i = 0, last = 0, size; (size = statSync('data/log').size) >= last; i++, last = size)
+  await Promise.all([...'abcdefghij'].map((key) => map.set(key.repeat(200), i, options)));
+await map.set('large', 'x'.repeat(200_000), options);
+await map.set('small', 'kept', options);
+writeSync(1, 'written');
+Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);`;
+
+const READER = `import { joinCluster } from 'hearsay';
+const cluster = await joinCluster({ name: 'a', bind: '127.0.0.1:0', dataDir: 'data' });
+console.log(cluster.map.get('small'), String(cluster.map.get('large').length));
+await cluster.leave();`;
+
+test('a data directory stays with a process that hangs, and keeps its data through a kill', async () => {
+  wine.write('writer.mjs', WRITER);
+  wine.write('reader.mjs', READER);
+  const writer = wine.node('writer.mjs');
+  await writer.line(/written$/);
+  expect((await wine.node('reader.mjs').ended).text).toContain('DATA_DIR_TAKEN');
+  await writer.kill();
+  expect((await wine.node('reader.mjs').ended).text).toContain('kept 200000');
+  expect(fs.readdirSync(join(wine.project, 'data'))).toEqual(['log', 'values']);
+});
+
+test('the demo plays all of its steps', async () => {
+  const result = JSON.parse(await hearsay('demo', '--once', '--json', '--nodes=3'));
+  expect(result).toMatchObject({ lockPassedMs: expect.any(Number), healedMs: expect.any(Number) });
+});
