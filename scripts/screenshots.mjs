@@ -27,6 +27,16 @@ const PICTURES = {
       await page.getByLabel('Time', { exact: true }).fill('10540');
     },
   },
+  'playground-lesson': {
+    command: ['playground', '--port', '0'],
+    link: '#v1&lesson=partition',
+    height: 700,
+    async prepare(page) {
+      await page.locator('.finding code').waitFor();
+      await page.getByLabel('Time', { exact: true }).fill('35300');
+      await page.getByRole('cell', { name: 'granted' }).waitFor();
+    },
+  },
   dashboard: {
     command: ['demo'],
     link: '',

@@ -3,7 +3,13 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { lessonAnswer } from '../../src/lab/playground/lessons/answers.ts';
 import { parseLessonLink } from '../../src/lab/playground/lessons/lesson-link.ts';
-import { LESSON_NAMES, LESSONS, STEPS } from '../../src/lab/playground/lessons/lessons.ts';
+import {
+  LESSON_NAMES,
+  lessonRun,
+  LESSONS,
+  STEPS,
+} from '../../src/lab/playground/lessons/lessons.ts';
+import { PlaygroundRun } from '../../src/lab/playground/run.ts';
 import { Program } from '../support/program.ts';
 
 const program = new Program();
@@ -12,7 +18,7 @@ const choices = LESSON_NAMES.flatMap((lesson) =>
   LESSONS[lesson].map((step) => ({ lesson, step, value: STEPS[step].values[1]!, seed: 7 })),
 );
 
-test.for(choices)('the answer of $lesson, $step is that of its command', (choice) => {
+test.for(choices)('answer and run of $lesson, $step are those of its command', (choice) => {
   const answer = lessonAnswer(choice);
   if (answer.file) writeFileSync(join(program.folder, answer.file.name), answer.file.text);
   const { out } = program.run([...answer.command.split(' ').slice(2), '--json'], {
@@ -20,6 +26,19 @@ test.for(choices)('the answer of $lesson, $step is that of its command', (choice
   });
   expect(lessonAnswer(choice, JSON.parse(out))).toEqual(answer);
   expect(answer.en + answer.zh).not.toMatch(/undefined|NaN|null|Infinity/);
+
+  const shown = lessonRun(choice);
+  if (shown === undefined) return;
+  const rows = JSON.parse(out) as { traceHash: string; nodes?: number; timeMs: number }[];
+  const run = new PlaygroundRun(shown.settings, shown.clicks);
+  run.record();
+  // `sim converge` stops at its result, whose time it rounds to microseconds.
+  run.advanceTo(
+    answer.file
+      ? (JSON.parse(answer.file.text) as { untilMs: number }).untilMs
+      : rows.find(({ nodes }) => nodes === shown.settings.nodes)!.timeMs + 0.001,
+  );
+  expect(rows.map(({ traceHash }) => traceHash)).toContain(run.traceHash);
 });
 
 const numbersIn = (text: string) => [...(text.match(/\d+([.,]\d+)*/g) ?? [])].sort();

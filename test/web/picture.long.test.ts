@@ -86,19 +86,51 @@ test('the keyboard opens one packet after another', async (context) => {
   await card.waitFor({ state: 'detached' });
 });
 
-test('markup in a packet stays text', async (context) => {
-  const page = await open(context, `${NEWS}&nodes=6&mode=push`, PAUSED);
-  await page.addInitScript(`Worker = class extends Worker {
-    constructor(...given) {
-      super(...given);
-      this.addEventListener('message', ({ data }) => {
-        for (const { rows } of data.closeUp?.packets ?? []) rows[0].value = '<b>bold</b>';
-      });
-    }
-  }`);
-  await watchTexts(page);
+test('markup in a key and a value stays text', async (context) => {
+  const page = await open(context, '#v1&lesson=replicas', PAUSED);
+  await page.getByRole('textbox').fill('<i>&=<b>b</b>');
+  await page.keyboard.press('Enter');
+  await page.getByRole('row', { name: 'n0 <i>& <b>b</b> 2' }).waitFor();
   await page.locator('.next-packet').click();
-  await page.getByRole('cell', { name: '<b>bold</b>' }).waitFor();
+  await page.locator('.packet-card').getByRole('row', { name: '<i>& <b>b</b> 2' }).waitFor();
+});
+
+test('the estimates of push-sum come together', async (context) => {
+  const page = await open(context, '#v1&lesson=sums');
+  const spread = async () => {
+    const heights = await page.evaluate<number[]>(
+      `[...document.querySelectorAll('.estimates div')].map((bar) => bar.offsetHeight)`,
+    );
+    return Math.max(...heights) - Math.min(...heights);
+  };
+  await page.locator('.narration', { hasText: /Round [1-9]/ }).waitFor();
+  await page.locator('.time').fill('0');
+  await expect.poll(spread, PATIENT).toBeGreaterThan(200);
+  await page.locator('.time').press('End');
+  await expect.poll(spread, PATIENT).toBeLessThan(2);
+});
+
+test('a picture that is saved before the first frame has the nodes', async (context) => {
+  const page = await open(context, '#v1&nodes=30', PAUSED);
+  // Holds back the requests to the workers, and counts the coloured pixels of the first layer.
+  await page.addInitScript(`{
+    const released = new Promise((resolve) => (window.release = resolve));
+    const { postMessage } = Worker.prototype;
+    Worker.prototype.postMessage = function (...given) {
+      released.then(() => postMessage.apply(this, given));
+    };
+    const { drawImage } = CanvasRenderingContext2D.prototype;
+    CanvasRenderingContext2D.prototype.drawImage = function (...given) {
+      drawImage.apply(this, given);
+      const { data } = this.getImageData(0, 0, this.canvas.width, this.canvas.height);
+      window.drawn ??= data.filter(Boolean).length;
+    };
+  }`);
+  await page.reload();
+  await page.getByText('Share this run').click();
+  await page.getByRole('button', { name: 'Picture (PNG)' }).click();
+  await Promise.all([page.waitForEvent('download'), page.evaluate('release()')]);
+  expect(await page.evaluate('drawn')).toBeGreaterThan(1000);
 });
 
 test.for([
@@ -158,10 +190,10 @@ test('a lesson shows its broken link, its writes, and the words of Redis', async
   await watchTexts(page);
   expect((await textsOn(page)).map(({ text }) => text)).toContain('✕ broken link');
   await page.evaluate(`location.hash = '#v1&lesson=partition'`);
-  await page.getByText('8.00 s: n0 writes C').waitFor();
+  await page.getByText('33.00 s: n0 writes C').waitFor();
   const redis = await open(context, '#v1&lesson=redis', PAUSED);
   await watchTexts(redis);
-  await redis.locator('.play-bar .time').fill('30000');
+  await redis.locator('.play-bar .time').fill('15000');
   for (const text of ['marks n0 as PFAIL', 'n3 is elected master', 'the failure (FAIL)'])
     await redis.getByText(text).first().waitFor();
 });

@@ -151,7 +151,9 @@ test('all lessons follow each other, on a phone and in Chinese', async (context)
   for (const step of Object.values(LESSONS).flat()) {
     await page.locator(`.task nav [aria-current=true][href*="step=${step}"]`).waitFor();
     await page.locator('.finding code').waitFor();
-    const text = (await page.locator('.lesson :is(h2, h3, p, a, th)').allInnerTexts()).join(' ');
+    const text = (
+      await page.locator('.lesson :is(h2, h3, p, a, th, td, li, label)').allInnerTexts()
+    ).join(' ');
     expect(text.replaceAll(/hearsay|Gossip|Redis|Raft|ping-request|Push-Sum|log/g, '')).not.toMatch(
       /[a-z]{3}/,
     );

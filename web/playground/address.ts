@@ -3,7 +3,7 @@ import { batch, effect, signal } from '@preact/signals';
 import { isLessonLink, parseLessonLink } from '../../src/lab/playground/lessons/lesson-link.ts';
 import { lessonRun, STEPS, type LessonChoice } from '../../src/lab/playground/lessons/lessons.ts';
 import { linkOf, parseLink } from '../../src/lab/playground/link.ts';
-import { clicks, openRun, player, rival, selected, settings, speedAtStart } from './playground.ts';
+import { clicks, openRun, player, rival, settings, speedAtStart } from './playground.ts';
 import { VERSION } from './version.ts';
 
 /** Browsers refuse more than a few changes each second. */
@@ -59,7 +59,6 @@ function openLesson(choice: LessonChoice): void {
   if (run === undefined) return player.pause();
   openRun(run);
   player.setSpeed(STEPS[choice.step].speed ?? 1);
-  selected.value = STEPS[choice.step].viewer;
 }
 
 function openExperiment(link: string): void {

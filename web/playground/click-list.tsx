@@ -1,5 +1,5 @@
+import { computed } from '@preact/signals';
 import type { JSX } from 'preact';
-import { useMemo } from 'preact/hooks';
 import type { Click } from '../../src/lab/playground/clicks.ts';
 import { textsOf } from '../shared/language.ts';
 import { EventList } from './event-list.tsx';
@@ -29,31 +29,35 @@ const TEXTS = {
     pause: (who: string) => `${who} 暂停`,
     resume: (who: string) => `${who} 恢复运行`,
     restart: (who: string) => `${who} 重启`,
-    partition: (who: string) => `${who}与其他节点断开`,
+    partition: (who: string) => `${who.replace(/\d$/, '$& ')}与其他节点断开`,
     heal: () => '网络恢复',
     nodes: (count: number) => `${count} 个节点`,
   },
 };
 
-/** Actions of this run, with those of the past marked, and what the nodes make of them. */
-export function ClickList({ isFixed }: { readonly isFixed: boolean }): JSX.Element | null {
+/** What people or a lesson do to the cluster, in words and in the order of time. */
+export const actions = computed((): readonly { atMs: number; text: string; click?: Click }[] => {
   const texts = textsOf(TEXTS);
-  const ofScene = useMemo(() => sceneActions(settings.value), [settings.value, texts]);
-  if (clicks.value.length === 0 && !hasLog.value) return null;
   const textOf = (click: Click): string => {
     const nodes = 'nodes' in click ? click.nodes : [];
     return texts[click.type](nodes.length === 1 ? `n${nodes[0]}` : texts.nodes(nodes.length));
   };
-  const inOrder: { atMs: number; text: string; click?: Click }[] = [
-    ...ofScene,
+  return [
+    ...sceneActions(settings.value),
     ...clicks.value.map((click) => ({ atMs: click.atMs, text: textOf(click), click })),
   ].toSorted((a, b) => a.atMs - b.atMs);
+});
+
+/** Actions of this run, with those of the past marked, and what the nodes make of them. */
+export function ClickList({ isFixed }: { readonly isFixed: boolean }): JSX.Element | null {
+  const texts = textsOf(TEXTS);
+  if (clicks.value.length === 0 && !hasLog.value) return null;
   return (
     <section class="click-list">
       <h2>{texts.title}</h2>
       <div class="log" role="group" aria-label={texts.title} tabIndex={0}>
         <ol class="clicks">
-          {inOrder.map(({ atMs, click, text }) => (
+          {actions.value.map(({ atMs, click, text }) => (
             <li key={click ?? text} class={atMs <= player.ms.value ? '' : 'quiet'}>
               {(atMs / 1000).toFixed(2)} s: {text}{' '}
               {click && !isFixed && (

@@ -44,6 +44,7 @@ const CHART = { width: 480, height: 280 };
 
 /** The nodes at the shown moment and the whole curves, with the answer and the link. */
 export async function downloadPicture(): Promise<void> {
+  await nodesDrawn();
   const parts = [...document.querySelectorAll('.picture')].map(copyOfNodes);
   const looks = shownLooks();
   if (!(await finishRuns(isAnswered))) return;
@@ -54,6 +55,14 @@ export async function downloadPicture(): Promise<void> {
   }
   const blob = await new Promise<Blob | null>((resolve) => pictureOf(parts, looks).toBlob(resolve));
   if (blob !== null) download(blob, 'hearsay.png');
+}
+
+/** Waits if the page has just opened, because the first frame comes from a worker. */
+async function nodesDrawn(): Promise<void> {
+  const isEmpty = ({ session }: ShownRun): boolean =>
+    session.frame.value.values.length === 0 && session.failure.value === undefined;
+  do await new Promise(requestAnimationFrame);
+  while (shownRuns.value.some(isEmpty));
 }
 
 /** Each look that a node has at the shown moment, once. */

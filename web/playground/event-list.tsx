@@ -17,6 +17,13 @@ const TEXTS = {
     'vote-request': ({ node }: LogEntry) => `${node} asks for votes`,
     vote: ({ about, node }: LogEntry) => `${node} votes for ${about}`,
     promoted: ({ node }: LogEntry) => `${node} is elected master`,
+    keys: ({ about, node }: LogEntry) => `${node} has ${about} keys`,
+    merged: ({ about, node }: LogEntry) => `${node} has ${about}`,
+    decided: ({ about, node }: LogEntry) =>
+      about === 'waits' ? `${node} asks for a lock` : `${node} gets its lock`,
+    slotOwner: ({ about, node }: LogEntry) => `${node} finds the slot at ${about}`,
+    health: ({ about, node }: LogEntry) =>
+      `${node} knows that the service ${about === 'fails' ? 'fails' : 'works'}`,
     marks: ({ about, node }: LogEntry, term: string) => `${node} marks ${about} as ${term}`,
     from: (name: string) => `, told by ${name}`,
   },
@@ -29,12 +36,18 @@ const TEXTS = {
     'vote-request': ({ node }: LogEntry) => `${node} 请求投票`,
     vote: ({ about, node }: LogEntry) => `${node} 投票给 ${about}`,
     promoted: ({ node }: LogEntry) => `${node} 当选主节点`,
+    keys: ({ about, node }: LogEntry) => `${node} 已有 ${about} 个键`,
+    merged: ({ about, node }: LogEntry) => `${node} 的值变为 ${about}`,
+    decided: ({ about, node }: LogEntry) => `${node} ${about === 'waits' ? '申请锁' : '拿到了锁'}`,
+    slotOwner: ({ about, node }: LogEntry) => `${node} 得知槽归 ${about} 所有`,
+    health: ({ about, node }: LogEntry) =>
+      `${node} 得知服务${about === 'fails' ? '出了故障' : '正常'}`,
     marks: ({ about, node }: LogEntry, term: string) => `${node} 将 ${about} 标记为 ${term}`,
     from: (name: string) => `（来自 ${name}）`,
   },
 };
 
-function textOf(entry: LogEntry, run: ShownRun): string {
+export function entryText(entry: LogEntry, run: ShownRun): string {
   const texts = textsOf(TEXTS);
   const term = ownTermOf(entry.type, wordingOf(run));
   return term === undefined ? texts[entry.type](entry) : texts.marks(entry, term);
@@ -54,7 +67,9 @@ export function EventList(): JSX.Element {
         {newestFirst.map(({ entry, run }, i) => (
           <li key={i}>
             {(entry.atMs / 1000).toFixed(2)} s{runs.length > 1 && `, ${runTitle(run)}`}:{' '}
-            <span class={`is-${entry.type} ${entry.isOwn ? 'own' : ''}`}>{textOf(entry, run)}</span>
+            <span class={`is-${entry.type} ${entry.isOwn ? 'own' : ''}`}>
+              {entryText(entry, run)}
+            </span>
             {entry.from !== undefined && <span class="quiet">{texts.from(entry.from)}</span>}
           </li>
         ))}

@@ -116,13 +116,14 @@ export function legendCounts(frame: Frame): readonly number[] {
   return counts;
 }
 
-/** Returns the index of each node's look in a frame of `PlaygroundRun`. */
-export function statesOf({ question, values }: Frame): Uint8Array {
+/** Returns the index of each node's look in a frame. `isPlain` hides all suspicions. */
+export function statesOf({ question, values }: Frame, isPlain = false): Uint8Array {
   if (question === 'news') return new Uint8Array(values);
   return Uint8Array.from({ length: values.length / 4 }, (_, node) => {
     const [state, suspects, dead, ofCrashed] = valuesOf(values, node);
     const listedAs = dead > 0 ? ListedAs.Dead : suspects > 0 ? ListedAs.Suspect : ListedAs.Alive;
     if (state === NodeState.Down) return Look.Down;
+    if (isPlain) return Look.Running;
     if (state === NodeState.Paused) return Look.Paused + listedAs;
     if (listedAs !== ListedAs.Alive || ofCrashed === ListedAs.Alive) return Look.Running + listedAs;
     return ofCrashed === ListedAs.Dead ? Look.Knows : Look.Suspects;

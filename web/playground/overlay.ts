@@ -17,12 +17,16 @@ export interface Scene {
   readonly ms: number;
   /** Number of nodes that show their name: all or none. */
   readonly named: number;
+  /** What each node has, shown beside it. */
+  readonly badges: readonly (readonly Tag[])[];
   readonly crash: { readonly node: number; readonly text: string } | undefined;
   readonly broken: {
     readonly links: readonly (readonly [number, number])[];
     readonly text: string;
   };
   readonly packets: readonly Packet[];
+  /** True fades the packets without data or calls for locks, and omits their labels. */
+  readonly isAboutData: boolean;
   readonly opened: Packet | undefined;
   readonly wording: Wording;
   /** The word for a lost packet. */
@@ -35,7 +39,7 @@ export interface PacketTarget {
   readonly box: Box;
 }
 
-interface Tag {
+export interface Tag {
   readonly text: string;
   readonly colourName: string;
   readonly isFilled: boolean;
@@ -50,6 +54,7 @@ interface Flight extends Tag {
   readonly opacity: number;
 }
 
+const DATA_KINDS = /^(data-|lock-(request|reply))/;
 /** Part of its time after which a lost packet stops and fades. */
 const LOST_AT = 0.4;
 /** CSS pixels by which a finger can miss a packet. */
@@ -81,6 +86,8 @@ export function drawScene(surface: Surface, scene: Scene): readonly PacketTarget
   );
   setFont(context, '12px');
   if (scene.crash !== undefined) drawCrash(surface, places, scene.crash.node, scene.crash.text);
+  for (const node of nodes) drawBadges(surface, places, node, scene.badges[node] ?? []);
+  setFont(context, '12px');
   for (const link of scene.broken.links) drawBrokenLink(surface, places, link, scene.broken.text);
   if (hint !== undefined) {
     const tag = { text: hint.text, colourName: 'text', isFilled: true };
@@ -89,10 +96,16 @@ export function drawScene(surface: Surface, scene: Scene): readonly PacketTarget
 
   const targets = flights.map(({ at, packet }) => ({ packet, box: squareAt(at, 0) }));
   for (const flight of flights) {
-    const { at, opacity, packet } = flight;
+    const { at, end, opacity, packet, start, text } = flight;
+    if (text === '') continue;
     context.globalAlpha = opacity;
     const [x, y] = at;
-    const near: Point[] = [at, [x, y - 14], [x, y + 14]];
+    const near: Point[] = [
+      at,
+      [x, y - 14],
+      [x, y + 14],
+      between(at, between(start, end, 0.5), 0.5),
+    ];
     const box = drawTag(
       context,
       places,
@@ -120,6 +133,30 @@ function drawNames(surface: Surface, places: LabelPlaces, nodes: readonly number
     const { width } = context.measureText(`n${node}`);
     const box = places.take(width, beside(surface, node, width));
     if (box !== undefined) context.fillText(`n${node}`, box.x, box.y);
+  }
+}
+
+/** Prefers the outer side, where no packets fly. Round ends tell a badge from a packet. */
+function drawBadges(
+  surface: Surface,
+  places: LabelPlaces,
+  node: number,
+  badges: readonly Tag[],
+): void {
+  const { centreOf, context, nodeRadius } = surface;
+  const [x, y] = centreOf(node);
+  const dy = nodeRadius + LABEL_HEIGHT / 2 + 3;
+  setFont(context, 'bold 13px');
+  for (const badge of badges) {
+    const width = context.measureText(badge.text).width + PADDING;
+    const dx = (x < surface.width / 2 ? -1 : 1) * (nodeRadius + 4 + width / 2);
+    const centres: Point[] = [
+      [x + dx, y],
+      [x, y + dy],
+      [x, y - dy],
+      ...beside(surface, node, width),
+    ];
+    drawTag(context, places, badge, centres, LABEL_HEIGHT / 2);
   }
 }
 
@@ -174,6 +211,8 @@ function flightOf(surface: Surface, packet: Packet, scene: Scene): Flight {
   const fading = hasStopped ? 1 - ((part - LOST_AT) / (1 - LOST_AT)) ** 3 : 1;
   const opacity = scene.opened === undefined ? fading : isOpened ? 1 : 0.4 * fading;
   const way = { packet, start, end, opacity, at: between(start, end, hasStopped ? LOST_AT : part) };
+  if (scene.isAboutData && !isOpened && !DATA_KINDS.test(packet.kind))
+    return { ...way, opacity: 0.25 * opacity, text: '', colourName: 'quiet', isFilled: false };
   if (hasStopped)
     return { ...way, text: `✕ ${scene.lost}: ${label}`, colourName: 'dead', isFilled: false };
   // TCP is worth a word only in a system that also uses UDP.
@@ -240,12 +279,13 @@ function drawTag(
   places: LabelPlaces,
   { colourName, isFilled, text }: Tag,
   centres: readonly Point[],
+  radius = 3,
 ): Box | undefined {
   const box = places.take(context.measureText(text).width + PADDING, centres);
   if (box === undefined) return undefined;
   const { height, width, x, y } = box;
   context.beginPath();
-  context.roundRect(x - width / 2, y - height / 2, width, height, 5);
+  context.roundRect(x - width / 2, y - height / 2, width, height, radius);
   context.fillStyle = colour(isFilled ? colourName : 'panel');
   context.strokeStyle = colour(isFilled ? 'panel' : colourName);
   context.lineWidth = 1;

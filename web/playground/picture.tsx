@@ -1,12 +1,12 @@
 import type { JSX } from 'preact';
 import { useMemo, useRef } from 'preact/hooks';
-import { brokenLinks } from '../../src/lab/playground/lessons/scenes.ts';
+import { brokenLinks, isAboutData } from '../../src/lab/playground/lessons/scenes.ts';
 import { NodeState } from '../../src/lab/playground/node-history.ts';
 import { isCloseUp } from '../../src/lab/playground/settings.ts';
 import { language, textsOf } from '../shared/language.ts';
 import { NodeField, type NodeFieldProps } from '../shared/node-field.tsx';
 import { NodeLegend } from '../shared/node-legend.tsx';
-import { RecordTables } from './member-table.tsx';
+import { badgesOf } from './lessons/badges.ts';
 import { describeNode, legendCounts, looksOf, statesOf } from './node-looks.ts';
 import { closeOnEscape, closePacket, NextPacket, openedIn, openPacket } from './opened-packet.tsx';
 import { drawScene, packetAt, type PacketTarget } from './overlay.ts';
@@ -55,20 +55,17 @@ export function Pictures(): JSX.Element {
   const { settings } = runs[0]!;
   const isClose = isCloseUp(settings);
   return (
-    <div class="scene" onKeyDown={closeOnEscape}>
-      <div class="pictures">
-        {runs.map((run, i) => (
-          <figure key={i}>
-            <figcaption>
-              {runs.length > 1 && <span class="run-title">{captionOf(run)}</span>}
-              <Round run={run} />
-              {isClose && <NextPacket run={run} />}
-            </figcaption>
-            <Picture run={run} />
-          </figure>
-        ))}
-      </div>
-      {isClose && settings.question === 'news' && <RecordTables />}
+    <div class="pictures" onKeyDown={closeOnEscape}>
+      {runs.map((run, i) => (
+        <figure key={i}>
+          <figcaption>
+            {runs.length > 1 && <span class="run-title">{captionOf(run)}</span>}
+            <Round run={run} />
+            {isClose && <NextPacket run={run} />}
+          </figcaption>
+          <Picture run={run} />
+        </figure>
+      ))}
     </div>
   );
 }
@@ -84,6 +81,9 @@ function captionOf(run: ShownRun): string {
 function Round({ run: { session, settings } }: { readonly run: ShownRun }): JSX.Element {
   const texts = textsOf(TEXTS);
   const { ms } = session.frame.value;
+  // Only these lessons speak of rounds.
+  if (settings.scene && !['strangers', 'record'].includes(settings.scene.name))
+    return <span class="round" />;
   const { allKnowSinceMs = Infinity } = session.progress.value;
   const crash = settings.question === 'members' ? shownCrash.value : undefined;
   const startMs = crash?.atMs ?? 0;
@@ -100,7 +100,7 @@ function Round({ run: { session, settings } }: { readonly run: ShownRun }): JSX.
 
 /** Draws the crash, and in a small cluster names and packets. */
 function useOverlay(run: ShownRun, nodes: number): Pick<NodeFieldProps, 'overlay' | 'actionAt'> {
-  const { closeUp, ms, values } = run.session.frame.value;
+  const { closeUp, ms, readings = [], values } = run.session.frame.value;
   const texts = textsOf(TEXTS);
   const crash = shownCrash.value;
   const node = crash !== undefined && 'nodes' in crash ? crash.nodes.at(-1)! : Infinity;
@@ -113,9 +113,11 @@ function useOverlay(run: ShownRun, nodes: number): Pick<NodeFieldProps, 'overlay
     const scene = {
       ms,
       named: closeUp === undefined ? 0 : nodes,
+      badges: run.settings.scene ? readings.map((row) => badgesOf(row, nodes)) : [],
       crash: isMarked ? { node, text: `n${node} ${isDown ? texts.down : texts.soon}` } : undefined,
       packets: closeUp?.packets ?? [],
       opened,
+      isAboutData: isAboutData(run.settings),
       wording: wordingOf(run),
       lost: texts.lost,
       broken: { links: nodes === 0 ? [] : brokenLinks(run.settings), text: texts.broken },
@@ -135,7 +137,7 @@ function Picture({ run }: { readonly run: ShownRun }): JSX.Element {
   const frame = run.session.frame.value;
   const { messages, question } = frame;
   const looks = useMemo(() => looksOf(question, wordingOf(run)), [run, question, language.value]);
-  const states = useMemo(() => statesOf(frame), [frame]);
+  const states = useMemo(() => statesOf(frame, isAboutData(run.settings)), [frame]);
   const overlay = useOverlay(run, states.length);
   const cutOff = nodesCutOff();
   const isHalved =
@@ -150,7 +152,7 @@ function Picture({ run }: { readonly run: ShownRun }): JSX.Element {
           looks={looks}
           lines={messages}
           selected={selected.value}
-          isHalved={isHalved}
+          isHalved={isHalved || run.settings.scene?.name === 'zones'}
           isNamed={frame.closeUp !== undefined}
           {...overlay}
           circled={isHalved ? [] : cutOff.filter((node) => node < states.length)}

@@ -1,8 +1,8 @@
 import type { JSX } from 'preact';
 import { isCloseUp } from '../../src/lab/playground/settings.ts';
 import { textsOf } from '../shared/language.ts';
-import { player, settings } from './playground.ts';
-import { SPEEDS } from './player.ts';
+import { player as runPlayer, settings } from './playground.ts';
+import { SPEEDS, type Player } from './player.ts';
 
 const TEXTS = {
   en: {
@@ -25,10 +25,14 @@ const TEXTS = {
   },
 };
 
-export function PlayBar(): JSX.Element {
+/** Controls the shown run, or another player with its length of a round. */
+export function PlayBar(props: {
+  readonly player?: Player;
+  readonly intervalMs?: number;
+}): JSX.Element {
+  const { player = runPlayer, intervalMs = settings.value.intervalMs } = props;
   const texts = textsOf(TEXTS);
   const { ms, endMs, isPlaying } = player;
-  const { intervalMs } = settings.value;
   return (
     <div class="play-bar row">
       <button class="main" onClick={() => (isPlaying.value ? player.pause() : player.play())}>
@@ -71,7 +75,9 @@ export function PlayBar(): JSX.Element {
           player.setSpeed(value === 'packets' ? value : Number(value))
         }
       >
-        {isCloseUp(settings.value) && <option value="packets">{texts.packets}</option>}
+        {player === runPlayer && isCloseUp(settings.value) && (
+          <option value="packets">{texts.packets}</option>
+        )}
         {SPEEDS.map((factor) => (
           <option key={factor} value={factor}>
             {factor}×

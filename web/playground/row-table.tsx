@@ -12,6 +12,8 @@ import type { ShownRun } from './playground.ts';
 
 /** Fields whose text comes from the nodes, and so is never translated. */
 const DATA_FIELDS = new Set<Field>(['name', 'key', 'value', 'lock']);
+/** Fields whose text has a colour. */
+const STATE_FIELDS = new Set<Field>(['status', 'verdict', 'decided', 'health']);
 
 /** Members or records, of a node or in a packet, in the words of the run's system. */
 export function RowTable(props: {
@@ -40,7 +42,10 @@ export function RowTable(props: {
           .map(([i, row]) => (
             <tr key={i} class={marks[i] === true ? 'changed' : ''}>
               {fields.map((field) => (
-                <td key={field} class={field === 'status' ? `is-${row.status}` : `field-${field}`}>
+                <td
+                  key={field}
+                  class={STATE_FIELDS.has(field) ? `is-${row[field]}` : `field-${field}`}
+                >
                   {DATA_FIELDS.has(field) ? row[field] : termOf(row[field] ?? '', wording)}
                 </td>
               ))}

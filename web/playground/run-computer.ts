@@ -9,6 +9,8 @@ import type { Curve, OpenRequest, ShowRequest, WorkerNotice } from './worker-mes
 const SLICE_MS = 12;
 /** Simulated time between two looks at the clock. */
 const STEP_MS = 5;
+/** Simulated time for which a changed reading stands out. */
+const FRESH_MS = 1000;
 /** Points of the curve. The chart can show a quarter of them. */
 const CURVE_POINTS = 800;
 
@@ -64,7 +66,7 @@ export class RunComputer {
   show({ aheadMs, messagesMs, ms, node }: ShowRequest): void {
     if (this.#run === undefined) this.#openRequested();
     const run = this.#run!;
-    const { events, messages, packets, tables } = this.#recording;
+    const { events, messages, packets, readings, tables } = this.#recording;
     // A message by TCP is known only when it has arrived.
     this.#neededMs = ms + aheadMs + (packets === undefined ? 0 : flightMsMax(run.settings));
     const values = new Uint16Array(run.frameLength);
@@ -78,7 +80,8 @@ export class RunComputer {
       values,
       messages: messages?.between(atMs - messagesMs, atMs) ?? [],
       log: events?.until(atMs) ?? [],
-      readings: run.readingsAt(atMs),
+      readings: readings?.at(atMs),
+      earlier: readings?.at(atMs - FRESH_MS),
       closeUp: packets && {
         // A run that has ended leaves no packet in the air.
         packets: isOver ? [] : packets.at(atMs),

@@ -1,15 +1,15 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
+import { isAboutData } from '../../src/lab/playground/lessons/scenes.ts';
 import { language } from '../shared/language.ts';
-import { isCloseUp } from '../../src/lab/playground/settings.ts';
 import { NodeLegend } from '../shared/node-legend.tsx';
 import { ClickList } from './click-list.tsx';
 import { Curve } from './curve.tsx';
-import { MemberTables } from './member-table.tsx';
 import { legendCounts, legendOf } from './node-looks.ts';
 import { Pictures } from './picture.tsx';
 import { hasLog, settings, shownRuns } from './playground.ts';
 import { wordingOf } from './row-table.tsx';
+import { Tables } from './tables.tsx';
 
 /** The nodes, their tables, the curve and the log. `children` stand below the nodes. */
 export function Stage(props: {
@@ -18,23 +18,18 @@ export function Stage(props: {
 }): JSX.Element {
   const { children, isLesson = false } = props;
   const hasCurve = !isLesson || !hasLog.value;
-  const hasTables = settings.value.question === 'members' && isCloseUp(settings.value);
-  // A close-up of the news has its tables beside the nodes, and a lesson has no room for more.
-  const hasSide = !isLesson || hasTables || !isCloseUp(settings.value);
   return (
     <div class="stage">
       <section class="panel nodes">
         <Pictures />
-        <Legend />
+        {!isAboutData(settings.value) && <Legend />}
         {children}
       </section>
-      {hasTables && <MemberTables />}
-      {hasSide && (
-        <section class="panel side">
-          {hasCurve && <Curve height={hasLog.value ? 150 : 240} />}
-          <ClickList isFixed={isLesson} />
-        </section>
-      )}
+      <Tables />
+      <section class="panel side">
+        {hasCurve && <Curve height={hasLog.value ? 150 : 240} />}
+        <ClickList isFixed={isLesson} />
+      </section>
     </div>
   );
 }

@@ -3,6 +3,7 @@ import type { LessonAnswer } from '../../src/lab/playground/lessons/answers.ts';
 import type { LessonChoice } from '../../src/lab/playground/lessons/lessons.ts';
 import type { MemberRow } from '../../src/lab/playground/member-tables.ts';
 import type { Packet } from '../../src/lab/playground/packet-log.ts';
+import type { Row } from '../../src/lab/playground/packet-words.ts';
 import type { Click } from '../../src/lab/playground/clicks.ts';
 import type { PlaygroundSettings, Question } from '../../src/lab/playground/settings.ts';
 import type { SurveyResult } from '../../src/lab/playground/answer.ts';
@@ -68,7 +69,9 @@ export interface Frame {
   /** Sender and receiver of recent messages. */
   readonly messages: readonly number[];
   readonly log: readonly LogEntry[];
-  readonly readings?: readonly string[] | undefined;
+  readonly readings?: readonly Row[] | undefined;
+  /** The same a moment earlier, to mark what has changed. */
+  readonly earlier?: readonly Row[] | undefined;
   readonly closeUp?: CloseUp | undefined;
 }
 

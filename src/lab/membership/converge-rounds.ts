@@ -5,7 +5,7 @@
 import { Xoshiro128, type Random } from '../../core/index.ts';
 import type { HeartbeatMode } from '../../systems/heartbeat/config.ts';
 import { TraceHash } from '../../sim/engine/trace-hash.ts';
-import { drawPeers } from './trial.ts';
+import { drawPeers } from './draw-peers.ts';
 
 export interface ConvergeRoundsOptions {
   readonly mode: HeartbeatMode;

@@ -1,5 +1,4 @@
-import { Xoshiro128, type HostEvent, type MemberView } from '../../core/index.ts';
-import { randomSample } from '../../systems/random-sample.ts';
+import type { HostEvent, MemberView } from '../../core/index.ts';
 import { addressOf, Simulation } from '../../sim/simulation.ts';
 import { LATENCY_DEFAULT } from '../../sim/scenario/parse-scenario.ts';
 import type { Checker, Violation } from '../../sim/checkers/checker.ts';
@@ -16,6 +15,7 @@ import { hearsayAdapter } from '../systems/hearsay.ts';
 import { heartbeatAdapter } from '../systems/heartbeat.ts';
 import { redisClusterAdapter } from '../systems/redis-cluster.ts';
 import { serfAdapter } from '../systems/serf.ts';
+import { drawPeers } from './draw-peers.ts';
 import { statusChangeOf, type StatusChange, type DesignEvent } from './status-change.ts';
 
 /** Names of the designs that experiments can use. */
@@ -217,13 +217,6 @@ class ProtocolTrial<
   get violations(): readonly Violation[] {
     return this.#simulation.violations;
   }
-}
-
-/** Draws the others that each node knows at the start. */
-export function drawPeers(nodes: number, peers: number, seed: number): number[][] {
-  const random = new Xoshiro128(seed, 'peers');
-  const all = Array.from({ length: nodes }, (_, node) => node);
-  return all.map((node) => randomSample(all.toSpliced(node, 1), peers, random));
 }
 
 /** Checks if all nodes of a trial list all others as alive. */

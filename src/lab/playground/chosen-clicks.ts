@@ -1,5 +1,4 @@
 import { firstHalf, type Click } from './clicks.ts';
-import { SLOT_MOVES_MS } from './lessons/scenes.ts';
 import { PRESETS } from './presets.ts';
 import { rivalPreset, type Rival } from './rival.ts';
 import { isCloseUp, type PlaygroundSettings } from './settings.ts';
@@ -36,9 +35,7 @@ export function askedClicks(
 
 /** Moment from which a run is played: the start of the news, or just before the first fault. */
 export function openingMs(settings: PlaygroundSettings, clicks: readonly Click[]): number {
-  // A Redis cluster that has just started is still down.
-  if (settings.scene?.name === 'slots' && clicks.length === 0)
-    return SLOT_MOVES_MS - LEAD_MS.closeUp;
+  if (settings.scene?.fromMs !== undefined) return settings.scene.fromMs;
   if (settings.question === 'news' || clicks.length === 0) return 0;
   const firstMs = Math.min(...clicks.map(({ atMs }) => atMs));
   return Math.max(0, firstMs - (isCloseUp(settings) ? LEAD_MS.closeUp : LEAD_MS.crowd));

@@ -4,12 +4,23 @@ import type { RedisClusterMessage } from '../../systems/redis-cluster/messages.t
 import { statusChangeOf, type DesignEvent } from '../membership/status-change.ts';
 import { countUntil } from './time-series.ts';
 
+/** Readings whose changes are entries of the log. */
+export const LOGGED_FIELDS = ['keys', 'merged', 'decided', 'slotOwner', 'health'] as const;
+
 export interface LogEntry {
   readonly atMs: number;
-  readonly type: 'news' | 'alive' | 'suspect' | 'dead' | 'vote-request' | 'vote' | 'promoted';
+  readonly type:
+    | 'news'
+    | 'alive'
+    | 'suspect'
+    | 'dead'
+    | 'vote-request'
+    | 'vote'
+    | 'promoted'
+    | (typeof LOGGED_FIELDS)[number];
   /** The node that learns something. */
   readonly node: string;
-  /** The member that it is about; empty if there is none. */
+  /** The member that it is about, or the new reading; empty if there is none. */
   readonly about: string;
   /** True if the node found out by itself. */
   readonly isOwn: boolean;
@@ -31,11 +42,14 @@ export class EventLog {
   readonly #accused = new Set<string>();
   #receipt = { atMs: -1, node: -1, sender: -1 };
 
-  /** @param isComplete false leaves out what nodes only repeat, which all of them do */
-  constructor(run: ObservedRun, isComplete: boolean) {
+  /**
+   * @param isComplete false leaves out what nodes only repeat, which all of them do
+   * @param isAboutData true leaves out all but readings
+   */
+  constructor(run: ObservedRun, isComplete: boolean, isAboutData: boolean) {
     this.#run = run;
     this.#isComplete = isComplete;
-    run.on(({ index }, event) => this.#handleEvent(index, event as DesignEvent));
+    if (!isAboutData) run.on(({ index }, event) => this.#handleEvent(index, event as DesignEvent));
   }
 
   /** Returns the last entries up to a time, the oldest first. */
@@ -46,6 +60,10 @@ export class EventLog {
 
   handleReceipt(node: number, sender: number): void {
     this.#receipt = { atMs: this.#run.elapsedMs, node, sender };
+  }
+
+  handleReading(node: number, field: (typeof LOGGED_FIELDS)[number], value: string): void {
+    this.#add(node, field, value, false);
   }
 
   /** Follows an election of Redis, whose votes are messages without an event. */
@@ -72,10 +90,10 @@ export class EventLog {
 
   #add(node: number, type: LogEntry['type'], about: string, isOwn: boolean): void {
     if (this.#times.length === ENTRIES_MAX) return;
-    const { elapsedMs: atMs, hosts } = this.#run;
+    const { elapsedMs: atMs } = this.#run;
     const isTold = !isOwn && this.#receipt.atMs === atMs && this.#receipt.node === node;
-    const from = isTold ? hosts[this.#receipt.sender]?.name : undefined;
+    const from = isTold && this.#receipt.sender >= 0 ? `n${this.#receipt.sender}` : undefined;
     this.#times.push(atMs);
-    this.#entries.push({ atMs, type, node: hosts[node]!.name, about, isOwn, from });
+    this.#entries.push({ atMs, type, node: `n${node}`, about, isOwn, from });
   }
 }

@@ -121,7 +121,7 @@ class MembersHistory extends NodeHistory {
     super(run, 4 * nodes);
     this.#nodes = nodes;
     this.#opinions = new Opinions(nodes);
-    this.#indexOf = new Map(run.hosts.map(({ name, index }) => [name, index]));
+    this.#indexOf = new Map(run.hosts.map(({ index }) => [`n${index}`, index]));
     for (let node = 0; node < nodes; node++) this.setState(node, NodeState.Informed);
   }
 

@@ -27,15 +27,7 @@ export interface PacketContext {
   readonly nameOf: (node: Peer | Address) => string;
   /** True if the message answers a pull. */
   readonly isReply: boolean;
-  /** True if the sender has the news. */
-  readonly isInformed: boolean;
 }
-
-/** The news as an update of one record. The model only tracks who has it, so this is an example. */
-export const RECORD = {
-  old: { key: 'x', value: 17, version: 1 },
-  new: { key: 'x', value: 42, version: 2 },
-} as const;
 
 type Reader = (message: never, context: PacketContext) => PacketContent;
 
@@ -59,14 +51,12 @@ export function packetContent(
   return readers[design](message as never, context);
 }
 
-function rumorContent(
-  message: RumorMessage,
-  { isInformed, isReply }: PacketContext,
-): PacketContent {
+function rumorContent(message: RumorMessage, { isReply }: PacketContext): PacketContent {
   const { type } = message;
-  if (type === 'rumor') return { kind: isReply ? 'reply' : 'push', fields: {}, rows: [RECORD.new] };
+  if (type === 'rumor')
+    return { kind: isReply ? 'reply' : 'push', fields: {}, rows: [message.record!] };
   if (type !== 'pull') return { kind: type, fields: pick(message, ['useful']), rows: [] };
-  const { key, version } = isInformed ? RECORD.new : RECORD.old;
+  const { key, version } = message.held!;
   return { kind: type, fields: {}, rows: [], requests: [{ key, held: version }] };
 }
 

@@ -24,7 +24,8 @@ export function packetLabel(
     const version = typeof record.version === 'number' ? ` v${record.version}` : '';
     return { label: `${type} ${short}${version}${rows.length > 1 ? ', …' : ''}`, tells: 'news' };
   }
-  if (request?.key !== undefined) return { label: `${type} ${request.key}`, tells: undefined };
+  if (request?.key !== undefined)
+    return { label: `${type} ${request.key} v${request.held}`, tells: undefined };
   // In a list of members, those that are alive are no news.
   const isList = ['heartbeat', 'redis-cluster'].includes(wording.design) || kind === 'push-pull';
   for (const tells of GRAVEST_FIRST) {

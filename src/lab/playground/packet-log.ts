@@ -125,17 +125,8 @@ export class PacketLog {
     this.#names.set(host.self, host.name); // A restart gives a node another route.
     const pull = this.#pull;
     const isReply = pull?.from === to && pull.to === from && pull.endMs === sentMs;
-    const isInformed =
-      host.isUp && 'isInformed' in host.protocol && host.protocol.isInformed === true;
     const place = countUntil(this.#times, sentMs);
     this.#times.splice(place, 0, sentMs);
-    this.#packets.splice(place, 0, {
-      id,
-      message,
-      journey,
-      isReply,
-      isInformed,
-      nameOf: this.#nameOf,
-    });
+    this.#packets.splice(place, 0, { id, message, journey, isReply, nameOf: this.#nameOf });
   }
 }

@@ -43,9 +43,21 @@ const FIELDS = {
   lock: ['lock', '锁'],
   token: ['token', '令牌'],
   useful: ['the update was new', '此前未收到该更新'],
+  members: ['live members', '在线成员数'],
+  keys: ['keys', '键数'],
+  merged: ['gossip: value', 'Gossip：值'],
+  decided: ['quorum: lock', '多数派：锁'],
+  verdict: ['sees n0', 'n0 状态'],
+  slotOwner: ['slot at', '槽归属'],
+  crossings: ['messages to the other zone', '跨区消息数'],
+  interval: ['last interval in seconds', '最近的间隔（秒）'],
+  health: ['service of n0', 'n0 的服务'],
 } as const satisfies Words;
 export type Field = keyof typeof FIELDS;
 export type Row = { readonly [F in Field]?: string | number | boolean | undefined };
+
+/** Stands for a value that a node does not have. */
+export const NOTHING = '–';
 
 const TERMS: Words = {
   alive: ['alive', '在线'],
@@ -70,6 +82,8 @@ const TERMS: Words = {
   waits: ['waits', '等待'],
   tries: ['tries', '尝试'],
   holds: ['holds', '持有'],
+  passes: ['healthy', '正常'],
+  fails: ['failing', '故障'],
   true: ['yes', '是'],
   false: ['no', '否'],
   none: ['none', '无'],

@@ -2,15 +2,18 @@
 import type { ObservedRun } from '../../sim/scenario/scenario-design.ts';
 import type { RedisClusterMessage } from '../../systems/redis-cluster/messages.ts';
 import { EventLog } from './event-log.ts';
+import { Readings } from './lessons/readings.ts';
+import { isAboutData } from './lessons/scenes.ts';
 import { MemberTables } from './member-tables.ts';
 import { packetDesign, PacketLog } from './packet-log.ts';
-import { isCloseUp, type PlaygroundSettings } from './settings.ts';
+import { isCloseUp, sceneIn, type PlaygroundSettings } from './settings.ts';
 import { countUntil } from './time-series.ts';
 
 export interface Recording {
   readonly messages?: MessageLog | undefined;
   readonly events?: EventLog | undefined;
   readonly packets?: PacketLog | undefined;
+  readonly readings?: Readings | undefined;
   readonly tables?: MemberTables | undefined;
 }
 
@@ -18,15 +21,19 @@ export interface Recording {
 export function record(run: ObservedRun, settings: PlaygroundSettings): Recording {
   const isClose = isCloseUp(settings);
   const hasMembers = settings.question === 'members';
-  const events = isClose || hasMembers ? new EventLog(run, isClose) : undefined;
+  const events =
+    isClose || hasMembers ? new EventLog(run, isClose, isAboutData(settings)) : undefined;
   if (settings.nodes > MESSAGE_NODES_MAX) return { events };
   const messages = new MessageLog();
   const packets = isClose ? new PacketLog(run, settings) : undefined;
   const tables = isClose && hasMembers ? new MemberTables(run) : undefined;
+  const scene = sceneIn(settings);
+  const readings = scene && new Readings(run, scene.name, events);
   const isRedis = packetDesign(settings) === 'redis-cluster';
   run.observeMessages?.({
     handleSend(message: object, _bytes, node, _peer, receiver) {
       if (isRedis) events?.handleRedisSend(message as RedisClusterMessage, node, receiver);
+      readings?.handleSend(message, node, receiver);
       packets?.handleSend(message);
       tables?.handleActivity(node);
     },
@@ -40,7 +47,7 @@ export function record(run: ObservedRun, settings: PlaygroundSettings): Recordin
       tables?.handleActivity(node);
     },
   });
-  return { messages, events, packets, tables };
+  return { messages, events, packets, readings, tables };
 }
 
 /** More messages than this in view hide each other, so large clusters record none. */

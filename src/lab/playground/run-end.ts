@@ -23,9 +23,10 @@ export function plannedEndMs({
   clicks,
   settings,
 }: Pick<PlaygroundRun, 'clicks' | 'settings'>): number | undefined {
-  const { intervalMs, question } = settings;
+  const { intervalMs, question, scene } = settings;
   if (question === 'news') return undefined;
-  return Math.ceil((lastClickMs(clicks) + MEMBERS_MS) / intervalMs) * intervalMs;
+  const endMs = scene?.untilMs ?? lastClickMs(clicks) + MEMBERS_MS;
+  return Math.ceil(endMs / intervalMs) * intervalMs;
 }
 
 /** The run to its end as a scenario file. Simulates the rest if only that shows the end. */

@@ -3,7 +3,7 @@ import type { SteeredRun } from '../../sim/scenario/scenario-design.ts';
 import { faultsOf, type Action, type Click } from './clicks.ts';
 import { historyOf, type NodeHistory } from './node-history.ts';
 import { PLAYGROUND_DESIGNS } from './designs.ts';
-import { Readings } from './lessons/readings.ts';
+import { sceneOf } from './lessons/scenes.ts';
 import { record, type Recording } from './recording.ts';
 import { scenarioFileOf, scenarioOf } from './scenario.ts';
 import type { PlaygroundSettings } from './settings.ts';
@@ -20,7 +20,7 @@ export class PlaygroundRun {
   readonly #run: SteeredRun;
   readonly #history: NodeHistory;
   #elapsedMs = 0;
-  #readings: Readings | undefined;
+  #recording: Recording = {};
 
   /** @param clicks in the order in which they were made; they can lie in the future */
   constructor(settings: PlaygroundSettings, clicks: readonly Click[] = [], build = '') {
@@ -29,6 +29,7 @@ export class PlaygroundRun {
     this.#clicks = [...clicks];
     const scenario = scenarioOf(settings, clicks, 0, build);
     this.#run = PLAYGROUND_DESIGNS[scenario.design]!.open(scenario);
+    sceneOf(settings).prepare?.(this.#run.observed);
     this.#history = historyOf(settings, this.#run.observed);
     for (const click of clicks) this.#history.watch(click);
   }
@@ -79,6 +80,7 @@ export class PlaygroundRun {
     for (const fault of faultsOf(click)) this.#run.add(fault);
     this.#clicks.push(click);
     this.#history.watch(click);
+    this.#recording.readings?.sampleAt(click.atMs);
     this.advanceTo(click.atMs);
     return click;
   }
@@ -107,13 +109,8 @@ export class PlaygroundRun {
 
   /** Records messages, events and member lists. Call it once, before the run advances. */
   record(): Recording {
-    const [{ observed }, { scene }] = [this.#run, this.settings];
-    this.#readings = scene && new Readings(observed, scene.name);
-    return record(this.#readings?.sharedRun ?? observed, this.settings);
-  }
-
-  /** In the recorded run of a lesson: the value of each node that the lesson is about. */
-  readingsAt(atMs: number): readonly string[] | undefined {
-    return this.#readings?.at(atMs);
+    this.#recording = record(this.#run.observed, this.settings);
+    for (const { atMs } of this.#clicks) this.#recording.readings?.sampleAt(atMs);
+    return this.#recording;
   }
 }

@@ -24,16 +24,34 @@ export interface PlaygroundSettings {
   /** Mean time that a message travels. */
   readonly latencyMs: number;
   readonly seed: number;
-  /** Only in a lesson: what its run has in addition. The scene says what `value` means. */
-  readonly scene?: { readonly name: SceneName; readonly value?: number } | undefined;
+  readonly scene?: Scene | undefined;
+}
+
+/** What the run of a lesson has in addition. */
+export interface Scene {
+  readonly name: SceneName;
+  /** Each scene says what it means. */
+  readonly value?: number;
+  /** The news, as `key=value`. */
+  readonly write?: string | undefined;
+  /** The part that is worth playing. */
+  readonly fromMs?: number;
+  readonly untilMs?: number;
+  readonly latency?: Latency;
+}
+
+interface Latency {
+  readonly type: 'uniform';
+  readonly minMs: number;
+  readonly maxMs: number;
 }
 
 export type SceneName =
   | 'strangers'
+  | 'record'
   | 'repair'
   | 'broken-link'
-  | 'writes'
-  | 'locks'
+  | 'partition'
   | 'slots'
   | 'zones'
   | 'interval'
@@ -55,7 +73,7 @@ const NODES_DEFAULT = { news: 1000, members: 50 };
 const CLOSE_UP_NODES_MAX = 12;
 
 /** Rounds of rumor mongering in a system without a rule of its own: few, so it misses nodes. */
-const RUMOR_ROUNDS = 3;
+export const RUMOR_ROUNDS = 3;
 
 /** Leaves these settings to the preset. */
 const AS_PRESET = { fanout: undefined, intervalMs: undefined, mode: undefined, spread: undefined };
@@ -124,6 +142,12 @@ export function isCloseUp({ nodes }: PlaygroundSettings): boolean {
   return nodes <= CLOSE_UP_NODES_MAX;
 }
 
+/** A close-up of the news shows a record, also outside the lessons. */
+export function sceneIn(settings: PlaygroundSettings): Scene | undefined {
+  const hasRecord = settings.question === 'news' && isCloseUp(settings);
+  return settings.scene ?? (hasRecord ? { name: 'record' } : undefined);
+}
+
 /** Rule by which a node stops to spread the news. */
 export function stopOf({
   nodes,
@@ -154,12 +178,8 @@ export function roomOf({ nodes, preset }: PlaygroundSettings): number {
 }
 
 /** Time that messages travel: between half and one and a half times the mean. */
-export function latencyOf({ latencyMs }: PlaygroundSettings): {
-  readonly type: 'uniform';
-  readonly minMs: number;
-  readonly maxMs: number;
-} {
-  return { type: 'uniform', minMs: latencyMs / 2, maxMs: latencyMs * 1.5 };
+export function latencyOf({ latencyMs, scene }: PlaygroundSettings): Latency {
+  return scene?.latency ?? { type: 'uniform', minMs: latencyMs / 2, maxMs: latencyMs * 1.5 };
 }
 
 /** True if the system has this setting, so that a control makes sense. */

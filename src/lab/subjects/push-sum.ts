@@ -26,20 +26,28 @@ export type PushSumRound = {
   readonly error: number;
 };
 
+export function pushSum(options: PushSumOptions): PushSumRound[] {
+  return Array.from(pushSumRounds(options), ({ summary }) => summary);
+}
+
 /** Values are uniform from 0 to 100. Values and receivers depend on the seed, not on the loss. */
-export function pushSum({ nodes, rounds, loss, seed }: PushSumOptions): PushSumRound[] {
+export function* pushSumRounds({
+  nodes,
+  rounds,
+  loss,
+  seed,
+}: PushSumOptions): Iterable<{ summary: PushSumRound; estimates: Float64Array }> {
   const random = new Xoshiro128(seed, 'push-sum');
   const sums = Float64Array.from({ length: nodes }, () => 100 * random.float());
   const weights = new Float64Array(nodes).fill(1);
   const exact = sums.reduce((total, value) => total + value) / nodes;
-  const results: PushSumRound[] = [];
   for (let round = 0; ; round++) {
     const estimates = sums.map((sum, node) => sum / weights[node]!);
     const least = estimates.reduce((a, b) => Math.min(a, b));
     const greatest = estimates.reduce((a, b) => Math.max(a, b));
     const error = Math.max(exact - least, greatest - exact) / exact;
-    results.push({ loss, seed, round, exact, least, greatest, error });
-    if (round === rounds) return results;
+    yield { summary: { loss, seed, round, exact, least, greatest, error }, estimates };
+    if (round === rounds) return;
     const [sentSums, sentWeights] = [sums.map((x) => x / 2), weights.map((x) => x / 2)];
     sums.set(sentSums);
     weights.set(sentWeights);

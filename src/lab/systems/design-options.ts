@@ -210,6 +210,12 @@ export const DESIGN_OPTIONS: Readonly<Record<SystemKey, readonly DesignOption[]>
       en: 'Starts all rounds together, and draws contacts with replacement.',
       zh: '所有节点同时开始每一轮，并有放回地抽取对象。',
     },
+    key: {
+      en: 'Makes the news an update of the record with this key.',
+      zh: '让消息成为对这个键的一次更新。',
+    },
+    value: { en: 'Value of the record at the start.', zh: '这个键的初始值。' },
+    newValue: { en: 'Value that a node writes if it publishes.', zh: '节点发布消息时写入的值。' },
   }),
 };
 

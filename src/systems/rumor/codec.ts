@@ -1,4 +1,5 @@
-import type { Codec, Reader, Writer } from '../../core/index.ts';
+import { textBytes, type Codec, type Reader, type Writer } from '../../core/index.ts';
+import { TEXT_BYTES_MAX } from './config.ts';
 import type { RumorMessage } from './messages.ts';
 
 /** Messages by their number. */
@@ -10,11 +11,15 @@ const MESSAGES: readonly RumorMessage[] = [
   { type: 'other' },
 ];
 
-/** A small update, such as that of a member. The text itself is not sent. */
+/** A small update, such as that of a member. A record fits into it. */
 const RUMOR_BYTES = 100;
 
 export const rumorCodec: Codec<RumorMessage> = {
-  sizeOf: ({ type }) => (type === 'rumor' ? RUMOR_BYTES : 1),
+  sizeOf(message: RumorMessage): number {
+    if (message.type === 'rumor') return RUMOR_BYTES;
+    // Type, length of the key and version take a byte each.
+    return message.type === 'pull' && message.held ? 3 + textBytes(message.held.key) : 1;
+  },
 
   encode(message: RumorMessage, to: Writer): void {
     to.u8(
@@ -24,10 +29,23 @@ export const rumorCodec: Codec<RumorMessage> = {
           (message.type !== 'feedback' || (other as typeof message).useful === message.useful),
       ),
     );
+    const record = message.type === 'rumor' ? message.record : undefined;
+    const head = message.type === 'pull' ? message.held : record;
+    if (head === undefined) return;
+    to.text(head.key);
+    to.varint(head.version);
+    if (record !== undefined) to.text(record.value);
   },
 
   decode(from: Reader): RumorMessage | undefined {
-    const message = MESSAGES[from.u8()];
+    let message = MESSAGES[from.u8()];
+    if (from.left > 0 && (message?.type === 'rumor' || message?.type === 'pull')) {
+      const held = { key: from.text(TEXT_BYTES_MAX), version: from.varint() };
+      message =
+        message.type === 'pull'
+          ? { type: 'pull', held }
+          : { type: 'rumor', record: { ...held, value: from.text(TEXT_BYTES_MAX) } };
+    }
     return from.ok && from.left === 0 ? message : undefined;
   },
 };

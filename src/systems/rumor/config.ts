@@ -1,6 +1,9 @@
 import { K_MAX, STOP_RULES, stopRule, type StopRuleName } from './stop-rule.ts';
-import { UsageError, type Address } from '../../core/index.ts';
+import { textBytes, UsageError, type Address } from '../../core/index.ts';
 import { checkConfig, type GivenOptions } from '../../core/check-config.ts';
+
+/** Longest key or value, so that a record fits into the 100 bytes of a rumor. */
+export const TEXT_BYTES_MAX = 48;
 
 export const RUMOR_MODES = ['push', 'pull', 'push-pull'] as const;
 
@@ -31,6 +34,12 @@ export interface RumorConfig {
    * contacts are different other nodes.
    */
   readonly asInTheory: boolean;
+  /** Makes the news an update of the record with this key. Default: the news has no content. */
+  readonly key?: string;
+  /** Value of the record when the node starts, as version 1. */
+  readonly value?: string;
+  /** Value that the node writes if it publishes, as version 2. */
+  readonly newValue?: string;
 }
 
 /** Gossip of memberlist in a cluster of 100 to 999 nodes: 4 times the number of digits. */
@@ -43,6 +52,9 @@ export const RUMOR_DEFAULTS: Omit<RumorConfig, 'name'> = {
   k: 12,
   room: 1,
   asInTheory: false,
+  key: '',
+  value: '',
+  newValue: '',
 };
 
 /**
@@ -55,6 +67,10 @@ export function rumorConfig(given: GivenOptions<RumorConfig>): RumorConfig {
   checkChoice('mode', config.mode, RUMOR_MODES);
   checkChoice('stop', config.stop, STOP_RULES);
   stopRule(config.stop, config.k);
+  for (const option of ['key', 'value', 'newValue'] as const) {
+    if (textBytes(config[option] ?? '') > TEXT_BYTES_MAX)
+      throw new UsageError('BAD_OPTION', `${option}: give at most ${TEXT_BYTES_MAX} bytes`);
+  }
   return config;
 }
 

@@ -1,10 +1,17 @@
+export interface RumorRecord {
+  readonly key: string;
+  readonly value: string;
+  readonly version: number;
+}
+
+/** Only nodes with the option `key` send `record` and `held`. */
 export type RumorMessage =
   /** The news itself. */
-  | { readonly type: 'rumor' }
+  | { readonly type: 'rumor'; readonly record?: RumorRecord }
   /** Had no room for the news. */
   | { readonly type: 'other' }
   /** Asks for the news. */
-  | { readonly type: 'pull' }
+  | { readonly type: 'pull'; readonly held?: Omit<RumorRecord, 'value'> }
   /** Reply to the news: was it new to the receiver? Only some stop rules need it. */
   | { readonly type: 'feedback'; readonly useful: boolean };
 

@@ -3,11 +3,14 @@ import { Simulation } from '../../entries/sim.ts';
 import { rumor } from './protocol.ts';
 import { rumorConfig, type RumorConfig } from './config.ts';
 
-function newsAmong(nodes: number, options: Partial<RumorConfig>, wire = false) {
+function newsAmong(nodes: number, options: Partial<RumorConfig>, wire = false, newValue = '') {
   const latency = { type: 'constant', ms: 5 } as const;
   const simulation = new Simulation({ design: rumor, seed: 1, network: { latency }, wire });
   for (let i = 0; i < nodes; i++) {
-    simulation.add(`n${i}`, rumorConfig({ name: `n${i}`, ...options }));
+    simulation.add(
+      `n${i}`,
+      rumorConfig({ name: `n${i}`, ...options, ...(i === 0 && { newValue }) }),
+    );
   }
   simulation.host(0).call((protocol, env) => protocol.publish(env));
   return simulation;
@@ -46,4 +49,15 @@ test('news needs more messages if not all have room for it', () => {
   expect(sent / simulation.counters.packets).toBeLessThan(0.3);
   simulation.run(30_000);
   expect(simulation.hosts.every(({ protocol }) => protocol.isInformed)).toBe(true);
+});
+
+test.each(['push', 'pull'] as const)('%s carries a record, which changes no run', (mode) => {
+  const options = { mode, stop: 'none', key: '键', value: 'old' } as const;
+  const plain = newsAmong(20, { mode, stop: 'none' });
+  const simulation = newsAmong(20, options, true, 'new');
+  expect(simulation.host(1).protocol.record).toEqual({ key: '键', value: 'old', version: 1 });
+  for (const each of [plain, simulation]) each.run(5000);
+  for (const { protocol } of simulation.hosts)
+    expect(protocol.record).toEqual({ key: '键', value: 'new', version: 2 });
+  expect(simulation.traceHash).toBe(plain.traceHash);
 });

@@ -3,7 +3,7 @@ import type { Env, MemberView, Membership, Peer, Protocol, Design } from '../../
 import { COOLED, type RoundFeedback, type StopRule } from './stop-rule.ts';
 import { AllNodes } from './all-nodes.ts';
 import type { RumorConfig } from './config.ts';
-import type { RumorEvent, RumorMessage } from './messages.ts';
+import type { RumorEvent, RumorMessage, RumorRecord } from './messages.ts';
 import { rumorCodec } from './codec.ts';
 
 export type RumorEnv = Env<RumorMessage, RumorEvent>;
@@ -39,6 +39,8 @@ export class RumorProtocol implements Protocol<RumorMessage, RumorEvent>, Member
   readonly #canPush: boolean;
   readonly #canPull: boolean;
   readonly #asInTheory: boolean;
+  readonly #newValue: string;
+  #record: RumorRecord | undefined;
   #position = 0;
   #isScheduled = false;
   #isSpreading = false;
@@ -57,7 +59,7 @@ export class RumorProtocol implements Protocol<RumorMessage, RumorEvent>, Member
   #firstRoundMs = 0;
 
   constructor(config: RumorConfig, nodes: AllNodes) {
-    const { mode } = config;
+    const { key = '', mode, newValue = '', value = '' } = config;
     this.#nodes = nodes;
     this.#rule = nodes.stopRuleOf(config);
     this.#fanout = config.fanout;
@@ -66,6 +68,13 @@ export class RumorProtocol implements Protocol<RumorMessage, RumorEvent>, Member
     this.#canPush = mode !== 'pull';
     this.#canPull = mode !== 'push';
     this.#asInTheory = config.asInTheory;
+    this.#newValue = newValue;
+    if (key !== '') this.#record = { key, value, version: 1 };
+  }
+
+  /** Undefined without the option `key`. */
+  get record(): RumorRecord | undefined {
+    return this.#record;
   }
 
   get isInformed(): boolean {
@@ -86,14 +95,15 @@ export class RumorProtocol implements Protocol<RumorMessage, RumorEvent>, Member
 
   /** Gives the news to this node. */
   publish(env: RumorEnv): void {
-    this.#learn(env);
+    const old = this.#record;
+    this.#learn(env, old && { ...old, value: this.#newValue, version: old.version + 1 });
   }
 
   receive(env: RumorEnv, from: Peer, message: RumorMessage): void {
     switch (message.type) {
       case 'rumor':
         if (this.#rule.needsFeedback) env.send(from, this.#knewBefore ? USELESS : USEFUL);
-        this.#learn(env);
+        this.#learn(env, message.record);
         return;
       case 'pull':
         if (this.#isSpreading && this.#knewBefore) this.#sendRumor(env, from);
@@ -118,7 +128,7 @@ export class RumorProtocol implements Protocol<RumorMessage, RumorEvent>, Member
       : this.#nodes.drawOthers(this.#position, this.#fanout, env.random);
     for (const to of contacts) {
       if (pushes) this.#sendRumor(env, to);
-      else env.send(to, PULL);
+      else this.#sendPull(env, to);
     }
     env.after(this.#intervalMs, 0);
   }
@@ -139,8 +149,9 @@ export class RumorProtocol implements Protocol<RumorMessage, RumorEvent>, Member
     return this.isInformed && !(this.#asInTheory && this.#learnedRound === this.rounds);
   }
 
-  #learn(env: RumorEnv): void {
+  #learn(env: RumorEnv, record: RumorRecord | undefined): void {
     if (this.isInformed) return;
+    this.#record = record;
     this.#learnedRound = this.rounds;
     this.#isSpreading = true;
     env.emit({ type: 'informed' });
@@ -151,7 +162,13 @@ export class RumorProtocol implements Protocol<RumorMessage, RumorEvent>, Member
     if (this.#room < 1 && env.random.float() >= this.#room) return env.send(to, OTHER);
     this.transmissions++;
     this.#sent++;
-    env.send(to, RUMOR);
+    env.send(to, this.#record ? { type: 'rumor', record: this.#record } : RUMOR);
+  }
+
+  #sendPull(env: RumorEnv, to: Peer): void {
+    if (this.#record === undefined) return env.send(to, PULL);
+    const { key, version } = this.#record;
+    env.send(to, { type: 'pull', held: { key, version } });
   }
 
   /** Decides after a round in which this node sent the news if it continues. */

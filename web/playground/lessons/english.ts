@@ -6,16 +6,12 @@ interface StepTexts {
   readonly watch: string;
   /** The thing to change. */
   readonly knob: string;
-  /** Where the answer comes from, if not just from the shown run. */
-  readonly source?: string;
-  /** What the value of each node below the picture means. */
-  readonly readings?: string;
 }
 
 const lessons: Record<LessonName, readonly [question: string, text: string]> = {
   discovery: [
     'How do agents find each other?',
-    'Each agent starts with the addresses of two random peers, and sends its table of ' +
+    'Each agent starts with two random peers, and sends its table of ' +
       'heartbeats around. The receiver keeps the higher heartbeat of each row.',
   ],
   replicas: [
@@ -59,19 +55,16 @@ const steps: Record<StepName, StepTexts> = {
   tables: {
     title: 'Heartbeat tables',
     watch:
-      'At first, a table has only its own agent: a peer gets a row when its heartbeat arrives. ' +
-      'Click a node to see its table.',
+      'A table starts with its own agent and two peers: 3/10. Click a node to watch its table ' +
+      'fill.',
     knob: 'Fanout: peers in each round',
-    source: 'Measured in other runs than the one you see.',
-    readings: 'Live members in the table of each agent, including itself',
   },
   exchange: {
     title: 'Push and pull',
     watch:
-      'Only n0 has the new version. Click a packet to read it. ' +
-      'Push is slow to find the last nodes; pull is slow to start.',
+      'n0 writes version 2. Push is slow to find the last nodes. ' +
+      'With pull, they ask for it themselves.',
     knob: 'Direction',
-    source: 'Measured in another run: the picture has only 6 replicas and one entry.',
   },
   rumor: {
     title: 'A rumor ends',
@@ -79,18 +72,13 @@ const steps: Record<StepName, StepTexts> = {
       'A node repeats a rumor for three rounds. With anti-entropy, it never stops. ' +
       'Look for the rings that stay empty.',
     knob: 'Fanout: peers in each round',
-    source:
-      'This is the mean of 100 other runs. The picture shows a single run, so its figures ' +
-      'differ.',
   },
   repair: {
     title: 'Repair',
     watch:
-      'n4 is cut off while n0 writes. When it returns at 14 s, the rumor has ended, ' +
-      'and a comparison brings the keys.',
+      'n4 is cut off while n0 writes. When it returns at 18 s, the rumor has ended, and a ' +
+      'comparison (data-compare) brings the keys.',
     knob: 'Missed keys',
-    source: 'Measured in another run, with two nodes and more entries than in the picture.',
-    readings: 'Keys that each node has',
   },
   timeout: {
     title: 'Timeout',
@@ -109,38 +97,30 @@ const steps: Record<StepName, StepTexts> = {
   link: {
     title: 'Broken link',
     watch:
-      'Only n0 and n1 cannot reach each other. Before one suspects the other, ' +
-      'it asks helpers to ping for it (ping-request).',
+      'Only n0 and n1 cannot reach each other. Before one suspects the other, it asks helpers ' +
+      'to ping for it (ping-request). 5/5 means that a node lists all as alive.',
     knob: 'Helpers',
-    readings: 'Members that each node lists as alive',
   },
   merge: {
-    title: 'Write and merge',
+    title: 'Merge or wait',
     watch:
-      'All have A when the network splits at 5 s. At 6 s, n5 writes B on one side. ' +
-      'At 8 s, n0 writes C on the other.',
+      'The network splits at 30 s. One side writes B, and the other C. Then n1 and n4 each ask ' +
+      'for a free lock, which needs a quorum.',
     knob: 'Partition in seconds',
-    readings: 'Value of the key at each node',
   },
   quorum: {
     title: 'Quorum',
     watch:
-      'Each node asks for a free lock every two seconds. From 30 s to 60 s, ' +
-      'the counts of the smaller side stand still.',
+      'From 30 s to 60 s, n1 can reach only one other node. It asks for a free lock at 35 s. ' +
+      'Are two nodes enough?',
     knob: 'Nodes',
-    source: 'Measured in another run, which also tries writes.',
-    readings: 'Locks granted to each node so far',
   },
   failover: {
     title: 'Failover',
     watch:
-      'The master n0 loses power at 6 s. The masters n1 and n2 agree on FAIL, ' +
-      'and then vote for its replica n3.',
+      'The master n0 loses power at 6 s. The masters n1 and n2 agree on FAIL, and then vote for' +
+      ' its replica n3. Until it wins, nobody serves the slot.',
     knob: 'Node timeout in seconds',
-    source:
-      'Measured in another run. In the picture, packets are slower and n0 fails at another ' +
-      'moment between two pings, so its times differ.',
-    readings: 'Owner of slot 12182 · its epoch (?: the cluster is down)',
   },
   slot: {
     title: 'A slot moves',
@@ -148,10 +128,6 @@ const steps: Record<StepName, StepTexts> = {
       'At 3 s, n0 takes slot 12182 with the highest epoch. ' +
       'Each node that hears the claim drops the old owner.',
     knob: 'Nodes',
-    source:
-      'Measured in another run. In the picture, packets are slower, so that you can follow ' +
-      'them.',
-    readings: 'Owner of slot 12182 · its epoch (?: the cluster is down)',
   },
   copies: {
     title: 'Redundancy',
@@ -159,9 +135,6 @@ const steps: Record<StepName, StepTexts> = {
       'A node repeats the news about four times for each digit of the cluster size. ' +
       'Its cost grows like log N.',
     knob: 'Nodes',
-    source:
-      'This is the mean of 100 other runs. The picture shows a single run, so its figures ' +
-      'differ.',
   },
   zones: {
     title: 'Zones',
@@ -169,7 +142,6 @@ const steps: Record<StepName, StepTexts> = {
       'The left half is one zone, and the right another. If nodes prefer their own zone, ' +
       'a few relays carry most of what crosses.',
     knob: 'Prefer the own zone',
-    readings: 'Messages to the other zone so far',
   },
   interval: {
     title: 'Interval',
@@ -177,8 +149,6 @@ const steps: Record<StepName, StepTexts> = {
       'A node doubles its wait after each comparison without differences, ' +
       'up to a limit that grows with the cluster. The textbook multiplies by 1 + ln N.',
     knob: 'Nodes',
-    source: 'The picture shows the first minute of the measured run.',
-    readings: 'Seconds between the last two comparisons (?: fewer than two so far)',
   },
   'push-sum': {
     title: 'Push-sum',
@@ -193,7 +163,6 @@ const steps: Record<StepName, StepTexts> = {
       'n0 offers a service, which breaks at 4 s. Its checks notice that, ' +
       'and all stop using the service, although n0 stays alive.',
     knob: 'Nodes',
-    readings: 'Health of the service, as each node knows it (?: not heard of yet)',
   },
 };
 
@@ -257,7 +226,8 @@ export const en = {
   copy: 'Copy',
   save: 'First save the scenario file',
   afterSaving: ', then run this in its folder:',
-  shownRun: 'Measured in the run that you see.',
+  write: 'Key=value to write',
+  writeForm: 'Give key=value, each with 1 to 12 characters.',
   seedMeans: 'The same seed gives the same random choices.',
   seed: 'Another seed',
   next: 'Next',

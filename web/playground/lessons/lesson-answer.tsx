@@ -1,4 +1,4 @@
-import type { ComponentChildren, JSX } from 'preact';
+import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import type { LessonAnswer, LessonChart } from '../../../src/lab/playground/lessons/answers.ts';
 import { LESSON_SEED_MAX, lessonLink } from '../../../src/lab/playground/lessons/lesson-link.ts';
@@ -14,7 +14,7 @@ import { en } from './english.ts';
 type AnswerState = LessonAnswer | 'measuring' | 'failed';
 
 /** Measures in a worker of its own, which the next choice ends. */
-export function useAnswer(choice: LessonChoice): AnswerState {
+function useAnswer(choice: LessonChoice): AnswerState {
   const [done, setDone] = useState<{ choice: LessonChoice; answer: AnswerState }>();
   useEffect(() => {
     const worker = startWorker();
@@ -28,12 +28,8 @@ export function useAnswer(choice: LessonChoice): AnswerState {
   return done?.choice === choice ? done.answer : 'measuring';
 }
 
-export function Answer(props: {
-  readonly choice: LessonChoice;
-  readonly answer: AnswerState;
-  readonly children: ComponentChildren;
-}): JSX.Element {
-  const { answer, children, choice } = props;
+export function Answer({ choice }: { readonly choice: LessonChoice }): JSX.Element {
+  const answer = useAnswer(choice);
   const texts = textsOf({ en, zh });
   const seed = (choice.seed % LESSON_SEED_MAX) + 1;
   return (
@@ -41,14 +37,15 @@ export function Answer(props: {
       <section class="finding panel">
         <div class="row">
           <h3>{texts.answer}</h3>
-          <a href={lessonLink({ ...choice, seed })}>{texts.seed}</a>
+          <a href={lessonLink({ ...choice, seed })} title={texts.seedMeans}>
+            {texts.seed}
+          </a>
         </div>
         <p role="status">{typeof answer === 'string' ? texts[answer] : textsOf(answer)}</p>
-        <p class="quiet">{texts.steps[choice.step].source ?? texts.shownRun}</p>
       </section>
       {typeof answer === 'object' && (
         <section class="finding evidence panel">
-          {children}
+          {answer.chart && <Chart {...answer.chart} height={125} />}
           <Bars {...answer} />
           <Command {...answer} />
         </section>
@@ -76,7 +73,6 @@ function Command({ command, file }: LessonAnswer): JSX.Element {
       <code>
         {command.split(/( )/).map((word, i) => (word === ' ' ? word : <span key={i}>{word}</span>))}
       </code>
-      <p class="quiet">{texts.seedMeans}</p>
     </>
   );
 }
@@ -100,28 +96,21 @@ function Bars({ bars, unit }: LessonAnswer): JSX.Element | null {
   );
 }
 
-export function Charts(props: {
-  readonly charts: readonly LessonChart[];
-  readonly height: number;
-}): JSX.Element {
+export function Chart(props: LessonChart & { readonly height: number }): JSX.Element {
+  const { lines, x, xTitle, yTitle } = props;
   return (
-    <>
-      {props.charts.map(({ lines, x, xTitle, yTitle }) => (
-        <LineChart
-          key={yTitle.en}
-          label={textsOf(yTitle)}
-          height={props.height}
-          xLabel={textsOf(xTitle)}
-          xTitle={textsOf(xTitle)}
-          yTitle={textsOf(yTitle)}
-          data={[[...x], ...lines.map(({ y }) => [...y])]}
-          lines={lines.map(({ isTheory = false, label }, i) => ({
-            label: textsOf(label),
-            colour: isTheory ? 'quiet' : i === 0 ? 'accent' : 'suspect',
-            dashed: isTheory,
-          }))}
-        />
-      ))}
-    </>
+    <LineChart
+      label={textsOf(yTitle)}
+      height={props.height}
+      xLabel={textsOf(xTitle)}
+      xTitle={textsOf(xTitle)}
+      yTitle={textsOf(yTitle)}
+      data={[[...x], ...lines.map(({ y }) => [...y])]}
+      lines={lines.map(({ isTheory = false, label }) => ({
+        label: textsOf(label),
+        colour: isTheory ? 'quiet' : 'accent',
+        dashed: isTheory,
+      }))}
+    />
   );
 }

@@ -1,16 +1,19 @@
 import type { JSX } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
-import { lessonLink } from '../../../src/lab/playground/lessons/lesson-link.ts';
+import { lessonLink, WRITE_PATTERN } from '../../../src/lab/playground/lessons/lesson-link.ts';
 import { LESSON_NAMES, LESSONS, STEPS } from '../../../src/lab/playground/lessons/lessons.ts';
 import type { LessonChoice } from '../../../src/lab/playground/lessons/lessons.ts';
+import { WRITE_DEFAULT } from '../../../src/lab/playground/lessons/scenes.ts';
 import { textsOf } from '../../shared/language.ts';
 import { freeLink } from '../address.ts';
 import { PlayBar } from '../play-bar.tsx';
-import { shownRuns } from '../playground.ts';
+import { hasLog } from '../playground.ts';
 import { Stage } from '../stage.tsx';
 import { zh } from './chinese.ts';
 import { en, WORDS } from './english.ts';
-import { Answer, Charts, useAnswer } from './lesson-answer.tsx';
+import { Answer } from './lesson-answer.tsx';
+import { Narration } from './narration.tsx';
+import { PushSum } from './push-sum.tsx';
 
 interface Props {
   readonly choice: LessonChoice;
@@ -19,10 +22,6 @@ interface Props {
 export function Lesson({ choice }: Props): JSX.Element {
   const texts = textsOf({ en, zh });
   const [question, text] = texts.lessons[choice.lesson];
-  const { readings } = texts.steps[choice.step];
-  const answer = useAnswer(choice);
-  const hasRun = STEPS[choice.step].run !== undefined;
-  const charts = (typeof answer === 'object' && answer.charts) || [];
   const heading = useRef<HTMLHeadingElement>(null);
   useEffect(() => heading.current?.focus(), [choice.lesson]);
   return (
@@ -36,24 +35,24 @@ export function Lesson({ choice }: Props): JSX.Element {
         </a>
         <p>{text}</p>
       </header>
-      <p class="words quiet">{WORDS[choice.step].map((word) => texts.words[word]).join(' ')}</p>
       <Task choice={choice} />
-      {hasRun ? (
-        <div class="lesson-run">
-          <Stage isLesson>{readings && <Readings title={readings} />}</Stage>
-          <div class="panel controls">
-            <PlayBar />
-          </div>
-        </div>
-      ) : (
-        <div class="lesson-run panel">
-          <Charts charts={charts} height={240} />
-        </div>
-      )}
-      <Answer choice={choice} answer={answer}>
-        {hasRun && <Charts charts={charts} height={135} />}
-      </Answer>
+      <div class="lesson-run">
+        {choice.step === 'push-sum' ? <PushSum choice={choice} /> : <Run />}
+      </div>
+      <Answer choice={choice} />
+      <p class="words quiet">{WORDS[choice.step].map((word) => texts.words[word]).join(' ')}</p>
     </article>
+  );
+}
+
+function Run(): JSX.Element {
+  return (
+    <>
+      <Stage isLesson>{hasLog.value && <Narration />}</Stage>
+      <div class="panel controls">
+        <PlayBar />
+      </div>
+    </>
   );
 }
 
@@ -76,6 +75,7 @@ function Task({ choice }: Props): JSX.Element {
         ))}
       </nav>
       <p>{watch}</p>
+      {choice.step === 'exchange' && <Write choice={choice} />}
       <div class="knob" role="group" aria-label={knob}>
         <strong>{knob}</strong>
         {STEPS[choice.step].values.map((value) => (
@@ -92,21 +92,22 @@ function Task({ choice }: Props): JSX.Element {
   );
 }
 
-/** One value for each node. A new value lights up. */
-function Readings({ title }: { readonly title: string }): JSX.Element {
-  const { readings = [] } = shownRuns.value[0]!.session.frame.value;
+/** Lets people write a key and a value of their own. */
+function Write({ choice }: Props): JSX.Element {
+  const texts = textsOf({ en, zh });
   return (
-    <div class="readings">
-      <p class="quiet">{title}</p>
-      <dl>
-        {readings.map((text, node) => (
-          <div key={node}>
-            <dt>n{node}</dt>
-            <dd key={text}>{text}</dd>
-          </div>
-        ))}
-      </dl>
-    </div>
+    <label class="write">
+      <strong>{texts.write}</strong>
+      <input
+        value={choice.write ?? WRITE_DEFAULT}
+        required
+        pattern={WRITE_PATTERN}
+        title={texts.writeForm}
+        onChange={({ currentTarget: input }) => {
+          if (input.reportValidity()) location.hash = lessonLink({ ...choice, write: input.value });
+        }}
+      />
+    </label>
   );
 }
 

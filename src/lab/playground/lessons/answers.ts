@@ -5,9 +5,10 @@ import { PRESETS } from '../../../membership/config.ts';
 import { RUMOR_MODES } from '../../../systems/rumor/config.ts';
 import { mean } from '../../statistics.ts';
 import { count } from '../answer-text.ts';
-import { CALM_MS, EXPERIMENTS, SIZES, type Experiment } from './experiments.ts';
-import type { LessonChoice, StepName } from './lessons.ts';
-import { LAST_WRITE_MS, SPLIT_MS } from './scenes.ts';
+import { RUMOR_ROUNDS } from '../settings.ts';
+import { EXPERIMENTS, RUNS, SIZES, type Experiment } from './experiments.ts';
+import { CALM_MS, type LessonChoice, type StepName } from './lessons.ts';
+import { LAST_WRITE_MS, LOCK_MS, REPAIR, SPLIT_MS } from './scenes.ts';
 
 export type Words = Readonly<Record<'en' | 'zh', string>>;
 
@@ -15,14 +16,14 @@ export interface LessonChart {
   readonly xTitle: Words;
   readonly yTitle: Words;
   readonly x: readonly number[];
-  readonly lines: readonly { label: Words; y: readonly number[]; isTheory?: boolean }[];
+  readonly lines: readonly { label: Words; y: readonly (number | null)[]; isTheory?: boolean }[];
 }
 
 interface Finding extends Words {
   /** Values with the same unit. */
   readonly bars?: readonly (readonly [en: string, zh: string, value: number])[];
   readonly unit?: Words;
-  readonly charts?: readonly LessonChart[];
+  readonly chart?: LessonChart;
 }
 
 export interface LessonAnswer extends Finding, Omit<Experiment<unknown>, 'measure'> {}
@@ -52,55 +53,61 @@ const FINDINGS: { [S in StepName]: (results: Results<S>, value: string) => Findi
     );
     const theory = { label: { en: 'log₂ N', zh: 'log₂ N' }, y: SIZES.map(log2), isTheory: true };
     const lines = [{ label: MEASURED, y }, theory];
+    const shown = runs.find(({ nodes }) => nodes === 10)!.rounds ?? unfinished();
     return {
       en:
-        `10 agents know each other after ${y[1]} rounds, and 100 after ${y[4]}. ` +
-        'The rounds grow like log N.',
-      zh: `10 个节点 ${y[1]} 轮后互相认识，100 个节点也只需 ${y[4]} 轮：轮数按 log N 增长。`,
-      charts: [{ xTitle: { en: 'agents', zh: '节点数' }, yTitle: ROUNDS, x: SIZES, lines }],
+        `These 10 agents know each other in round ${shown}. On average, 10 need ${y[1]} rounds ` +
+        `and 100 need ${y[4]}: the rounds grow like log N.`,
+      zh: `图中的 10 个节点在第 ${shown} 轮互相认识。平均而言，10 个节点需要 ${y[1]} 轮，100 个也只需 ${y[4]} 轮：轮数按 log N 增长。`,
+      chart: { xTitle: { en: 'agents', zh: '节点数' }, yTitle: ROUNDS, x: SIZES, lines },
     };
   },
-  exchange(rows, value) {
-    const of = (mode: string) => rows.filter((row) => row.mode === mode);
-    // An entry counts once for each round in which a node lacks it.
-    const rounds = (mode: string) => fixed(of(mode).reduce((sum, row) => sum + 1 - row.known, 0));
-    const { bytes, mode } = of(value).at(-1)!;
-    const kB = fixed(bytes / 1000);
+  exchange(runs, value) {
+    const times = (nodes: number, mode: string, percent = 100): number[] =>
+      runs
+        .filter(({ settings }) => settings.nodes === nodes && settings.mode === mode)
+        .map(({ measures }) => seconds(measures[`eventKnown${percent}Ms`]));
+    const [shown] = times(6, value);
+    const [half, all] = [50, 100].map((percent) => fixed(mean(times(100, value, percent))));
     return {
       en:
-        `Each of 100 replicas starts with one new entry. With ${mode}, an entry reaches ` +
-        `them in ${rounds(mode)} rounds on average. ` +
-        `A node sends ${kB} kB until all have all entries.`,
+        `These 6 replicas agree after ${shown} s. Of 100 replicas, half have version 2 ` +
+        `after ${half} s on average, and all after ${all} s.`,
+      zh: `图中的 6 个副本在 ${shown} 秒后达成一致。换成 100 个副本，平均 ${half} 秒后半数拿到版本 2，${all} 秒后全部拿到。`,
+      unit: { en: 'seconds until 100 replicas agree', zh: '100 个副本达成一致所需的秒数' },
+      bars: RUMOR_MODES.map((mode) => [mode, MODES[mode], fixed(mean(times(100, mode)))]),
+    };
+  },
+  rumor(runs, fanout) {
+    // Each node that hears the rumor sends the same number of messages.
+    const each = RUMOR_ROUNDS * Number(fanout);
+    const missed = runs.map(({ messages }) => 200 - messages['rumor']!.count / each);
+    const percent = fixed((100 * mean(missed)) / 200, 2);
+    return {
+      en:
+        `A node stops after ${each} messages. This rumor misses ${missed[0]} of 200 nodes: ` +
+        `a node is missed if nobody picks it. The mean of ${RUNS} runs is ${percent} %.`,
       zh:
-        `100 个副本起初各有一条新数据。用“${MODES[mode]}”，一条数据平均 ${rounds(mode)} 轮传到各副本；` +
-        `到所有副本都收齐，每个节点发送 ${kB} kB。`,
-      unit: ROUNDS,
-      bars: RUMOR_MODES.map((each) => [each, MODES[each], rounds(each)]),
+        `每个节点发出 ${each} 条消息就停止，从未被选中的节点便会漏掉。` +
+        `图中 200 个节点漏掉了 ${missed[0]} 个，${RUNS} 次运行平均漏掉 ${percent} %。`,
     };
   },
-  rumor({ messagesPerNodeMean, residueMean, roundsMean }) {
-    const [missed, sent] = [fixed(100 * residueMean, 2), fixed(messagesPerNodeMean)];
+  repair([run], value) {
+    const bytes = (type: string): number => run!.messages[`data-${type}`]?.bytes ?? 0;
+    const checksum = Math.round(bytes('compare') / run!.messages['data-compare']!.count);
+    const finding = bytes('symbols') + bytes('ask');
+    const keys = REPAIR.keys + Number(value);
+    const done = moment(REPAIR.writeMs, run!.measures['mapKnown100Ms']);
     return {
       en:
-        `On average, the rumor ends after ${fixed(roundsMean)} rounds and ${sent} messages ` +
-        `per node. It misses ${missed} % of the nodes: those that nobody happened to pick.`,
-      zh: `平均而言，谣言在 ${fixed(roundsMean)} 轮后停止，每个节点发送 ${sent} 条消息；${missed} % 的节点恰好从未被选中，因此被漏掉。`,
-    };
-  },
-  repair(rows, value) {
-    const bytes = (name: string) => rows.find(({ strategy }) => strategy === name)!.bytes;
-    return {
-      en:
-        `To find ${value} differences among 1,000 entries takes ${count(bytes('rateless'))} ` +
-        `bytes. To send everything takes ${count(bytes('full'))}.`,
-      zh:
-        `在 1,000 条数据中找出 ${value} 处差异需要 ${count(bytes('rateless'))} 字节，` +
-        `全量发送则要 ${count(bytes('full'))} 字节。`,
+        `n4 has all ${keys} keys at ${done} s. A checksum shows that something differs, ` +
+        `and finding the ${value} missing keys takes ${count(finding)} bytes.`,
+      zh: `第 ${done} 秒，n4 补齐了全部 ${keys} 个键。校验和先发现数据不一致，找出缺少的 ${value} 个键用了 ${count(finding)} 字节。`,
       unit: { en: 'bytes', zh: '字节' },
       bars: [
-        ['all entries', '全量发送', bytes('full')],
-        ['list of versions', '版本列表', bytes('digest')],
-        ['checksum, difference', '校验和加差异', bytes('rateless')],
+        ['send one checksum', '发送一个校验和', checksum],
+        ['find the difference', '找出差异', finding],
+        ['send the difference', '发送差异', bytes('page')],
       ],
     };
   },
@@ -148,71 +155,66 @@ const FINDINGS: { [S in StepName]: (results: Results<S>, value: string) => Findi
     };
   },
   merge([run], value) {
-    const healed = seconds(SPLIT_MS) + Number(value);
-    const values = fixed(seconds(LAST_WRITE_MS) + seconds(run!.measures['mapKnown100Ms']), 2);
-    const lists = fixed(healed + seconds(run!.measures['healedMs']), 2);
+    const { lockGrantedMs, mapKnown100Ms } = run!.measures;
+    const healed = moment(SPLIT_MS, 1000 * Number(value));
+    const merged = moment(LAST_WRITE_MS, mapKnown100Ms);
+    const locked = lockGrantedMs === null ? undefined : moment(LOCK_MS, lockGrantedMs);
+    const [en, zh] =
+      locked === undefined
+        ? ['gives up waiting for its lock', '一直等不到锁，最终放弃']
+        : [`gets its lock only at ${locked} s`, `直到第 ${locked} 秒才拿到锁`];
     return {
       en:
-        `Both sides write, and the later write wins. The network heals at ${healed} s. ` +
-        `All have C at ${values} s, and the member lists agree at ${lists} s.`,
-      zh: `两侧都能写入，后写的胜出。网络在第 ${healed} 秒恢复；第 ${values} 秒所有节点的值都是 C，第 ${lists} 秒成员表一致。`,
+        `The network heals at ${healed} s. The later write wins: all have C at ${merged} s. ` +
+        `The quorum stops the smaller side: n1 ${en}.`,
+      zh: `网络在第 ${healed} 秒恢复。后写的胜出，第 ${merged} 秒所有节点的值都是 C。少数一侧凑不齐多数派，n1 ${zh}。`,
     };
   },
-  quorum(rows) {
-    const done = (side: string, operation: string): number => {
-      const tries = rows.filter(
-        (row) => row.phase === 'apart' && row.side === side && row.operation === operation,
-      );
-      return Math.floor(mean(tries.map(({ delayMs }) => (delayMs === null ? 0 : 100))));
-    };
-    const [writes, locks] = [done('minority', 'map'), done('minority', 'lock')];
+  quorum([run], nodes) {
+    const waited = seconds(run!.measures['lockGrantedMs']);
+    const [en, zh] =
+      nodes === '3'
+        ? ['a quorum', '已经过半']
+        : ['no quorum, so only the healing helps', '没有过半，只能等网络恢复'];
     return {
-      en:
-        `The minority completes ${writes} % of its writes by gossip, ` +
-        `and ${locks} % of its locks, which need a quorum.`,
-      zh: `少数一侧的写入完成了 ${writes} %，而需要多数派的加锁完成了 ${locks} %。`,
-      unit: { en: '% done in the partition', zh: '分区期间的完成率，%' },
-      bars: [
-        ['majority writes', '多数侧写入', done('majority', 'map')],
-        ['minority writes', '少数侧写入', writes],
-        ['majority locks', '多数侧加锁', done('majority', 'lock')],
-        ['minority locks', '少数侧加锁', locks],
-      ],
+      en: `n1 waits ${waited} s for its lock. Its side has 2 of ${nodes} nodes, which is ${en}.`,
+      zh: `n1 等了 ${waited} 秒才拿到锁。它这一侧占 ${nodes} 个节点中的 2 个，${zh}。`,
     };
   },
-  failover([run]) {
-    const known = seconds(run!.replicaKnownMs);
+  failover([run], value) {
+    const { crashDetectedMs, crashKnown100Ms, failoverKnown100Ms } = run!.measures;
+    const known = seconds(failoverKnown100Ms);
     return {
       en:
-        'In a network with 1 to 20 ms of latency, ' +
-        `all know the new master ${known} s after the power failure.`,
-      zh: `网络延迟为 1 至 20 毫秒时，断电 ${known} 秒后，所有节点都知道了新的主节点。`,
+        `All know the new master ${known} s after the power failure. ` +
+        `First, a ping must stay unanswered for ${value} s.`,
+      zh: `断电 ${known} 秒后，所有节点都知道了新的主节点。心跳要先有 ${value} 秒得不到回应，才会标记 PFAIL。`,
       unit: { en: 'seconds after the power failure', zh: '断电后的秒数' },
       bars: [
-        ['PFAIL: one suspects', 'PFAIL：疑似下线', seconds(run!.suspectedMs)],
-        ['FAIL: most agree', 'FAIL：多数确认', seconds(run!.failedMs)],
-        ['replica is elected', '从节点当选', seconds(run!.promotedMs)],
-        ['all know it', '全部得知', known],
+        ['first PFAIL', '首次标记 PFAIL', seconds(crashDetectedMs)],
+        ['all know FAIL', '全部得知 FAIL', seconds(crashKnown100Ms)],
+        ['all know the master', '全部得知新主节点', known],
       ],
     };
   },
-  slot: ([run], value) => ({
-    en:
-      `With 1 to 20 ms of latency, all ${value} nodes know the new owner after ` +
-      `${seconds(run!.slotKnownMs)} s, because it tells each of them itself.`,
-    zh: `延迟为 1 至 20 毫秒时，${value} 个节点在 ${seconds(run!.slotKnownMs)} 秒后都知道了槽的新归属，因为新主人会直接通知每个节点。`,
-  }),
-  copies({ fanout, k, lastToldMean, messagesPerNodeMean, nodes }) {
-    const [sent, spare] = [fixed(messagesPerNodeMean), fixed(100 - 100 / messagesPerNodeMean, 0)];
+  slot([run], value) {
+    const known = seconds(run!.measures['slotsKnown100Ms']);
+    return {
+      en: `All ${value} nodes know the new owner after ${known} s, because n0 tells them all.`,
+      zh: `${known} 秒后，${value} 个节点都知道了槽的新归属，因为 n0 会直接通知每个节点。`,
+    };
+  },
+  copies([run], value) {
+    const nodes = Number(value);
+    const sent = fixed(run!.messages['rumor']!.count / nodes);
+    const [known, spare] = [seconds(run!.measures['eventKnown100Ms']), fixed(100 - 100 / sent, 0)];
     return {
       en:
-        `Each of ${count(nodes)} nodes sends ${sent} messages: ${fanout} in each round, until it ` +
-        `has sent at least k = ${k}. The last node learns after ` +
-        `${fixed(lastToldMean)} rounds. A node needs one copy, so ${spare} % are redundant.`,
+        `All ${count(nodes)} nodes know after ${known} s, and each sends ${sent} messages ` +
+        `before it stops. A node needs one copy, so ${spare} % are redundant.`,
       zh:
-        `${count(nodes)} 个节点各发送 ${sent} 条消息：每轮 ${fanout} 条，达到或超过 k = ${k} 条就停止。` +
-        `最后一个节点在 ${fixed(lastToldMean)} 轮后得知。每个节点只需要一份，` +
-        `所以 ${spare} % 是冗余的。`,
+        `${known} 秒后 ${count(nodes)} 个节点全部得知，每个节点发满 ${sent} 条消息才停止。` +
+        `其实每个节点收到一份就够，所以 ${spare} % 是冗余的。`,
     };
   },
   zones([run]) {
@@ -250,21 +252,6 @@ const FINDINGS: { [S in StepName]: (results: Results<S>, value: string) => Findi
   'push-sum'(all, value) {
     const rows = all.filter(({ loss }) => loss === Number(value) / 100);
     const error = Number((100 * rows.at(-1)!.error).toPrecision(2));
-    const x = rows.map(({ round }) => round);
-    const estimates = [
-      { label: { en: 'highest', zh: '最高' }, y: rows.map(({ greatest }) => greatest) },
-      { label: { en: 'lowest', zh: '最低' }, y: rows.map(({ least }) => least) },
-      {
-        label: { en: 'true mean', zh: '真实均值' },
-        y: rows.map((row) => row.exact),
-        isTheory: true,
-      },
-    ];
-    // The squared error halves in each round (Kempe, Dobra and Gehrke 2003).
-    const digits = [
-      { label: MEASURED, y: rows.map((row) => Math.max(0, -log2(row.error) / log2(10))) },
-      { label: { en: 'theory', zh: '理论' }, y: x.map((at) => at / 2 / log2(10)), isTheory: true },
-    ];
     const [en, zh] =
       value === '0'
         ? ['The error shrinks exponentially.', '误差按指数缩小。']
@@ -272,10 +259,6 @@ const FINDINGS: { [S in StepName]: (results: Results<S>, value: string) => Findi
     return {
       en: `After 40 rounds, the worst of 100 estimates is off by ${error} %. ${en}`,
       zh: `40 轮后，100 个估计值中最差的偏离 ${error} %。${zh}`,
-      charts: [
-        { xTitle: ROUNDS, yTitle: { en: 'estimate', zh: '估计值' }, x, lines: estimates },
-        { xTitle: ROUNDS, yTitle: { en: 'correct digits', zh: '准确位数' }, x, lines: digits },
-      ],
     };
   },
   service([run], value) {
@@ -289,10 +272,18 @@ const FINDINGS: { [S in StepName]: (results: Results<S>, value: string) => Findi
   },
 };
 
-/** @throws Error if it did not happen, because no sentence here would be true then */
 function seconds(ms: number | null | undefined): number {
-  if (typeof ms !== 'number') throw new Error('the run ended too early with this seed');
-  return fixed(ms / 1000, 2);
+  return moment(0, ms);
+}
+
+/** The second of the run at which a measured time ends. */
+function moment(fromMs: number, ms: number | null | undefined): number {
+  return fixed((fromMs + (ms ?? unfinished())) / 1000, 2);
+}
+
+/** No sentence here is true if the awaited thing did not happen. */
+function unfinished(): never {
+  throw new Error('the run ended too early with this seed');
 }
 
 function fixed(value: number, digits = 1): number {

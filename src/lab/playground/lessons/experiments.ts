@@ -1,18 +1,13 @@
-/** The command of each step, and the same measurement for a browser. */
+/** The command of each step, and the same measurement for a browser. Each has the shown run. */
 import { RUMOR_MODES } from '../../../systems/rumor/config.ts';
 import { converge } from '../../membership/converge.ts';
-import { spreadRumors, type RumorOptions } from '../../rumor/rumor.ts';
 import { measureScenario } from '../../scenario/measure-scenario.ts';
-import { SyncTrial } from '../../state/sync.ts';
-import { exchangeRounds } from '../../subjects/exchange.ts';
 import { pushSum } from '../../subjects/push-sum.ts';
-import { measureQuorum } from '../../subjects/quorum.ts';
-import { measureRedis } from '../../subjects/redis.ts';
 import { PLAYGROUND_DESIGNS } from '../designs.ts';
 import { plannedEndMs } from '../run-end.ts';
 import { scenarioFileOf, scenarioOf } from '../scenario.ts';
-import { stopOf } from '../settings.ts';
-import { lessonRun, type LessonChoice } from './lessons.ts';
+import type { PlaygroundSettings } from '../settings.ts';
+import { lessonRun, pushSumOf, type LessonChoice } from './lessons.ts';
 
 export interface Experiment<R> {
   /** The words after `hearsay sim`. */
@@ -24,89 +19,83 @@ export interface Experiment<R> {
 }
 
 export const SIZES = [5, 10, 20, 50, 100];
-/** Long enough that the short intervals at the start weigh little. */
-export const CALM_MS = 900_000;
-const RUNS = 5;
+/** Seeds for a mean. More would delay the answer. */
+export const RUNS = 10;
+/** After so many rounds, the news of a lesson reaches no further node. */
+const NEWS_ROUNDS = 40;
 
 export const EXPERIMENTS = {
   tables: ({ seed, value }: LessonChoice) => ({
-    command:
-      `converge --nodes ${SIZES.join()} --fanout ${value} --peers 2 --mode push --runs ` +
-      `${RUNS}`,
+    command: `converge --nodes ${SIZES.join()} --fanout ${value} --peers 2 --mode push --runs 5`,
     measure() {
       const common = { design: 'heartbeat', mode: 'push', peers: 2, loss: 0 } as const;
       return SIZES.flatMap((nodes) =>
-        seedsFrom(seed).map((seed) => converge({ ...common, nodes, fanout: Number(value), seed })),
+        seedsFrom(seed, 5).map((seed) =>
+          converge({ ...common, nodes, fanout: Number(value), seed }),
+        ),
       );
     },
   }),
-  exchange: ({ seed }: LessonChoice) => ({
-    command: 'exchange --nodes 100 --runs 1',
-    measure: () =>
-      RUMOR_MODES.flatMap((mode) => exchangeRounds({ mode, nodes: 100, loss: 0, seed })),
-  }),
-  rumor: shownRumor,
-  repair: ({ seed, value }: LessonChoice) => ({
-    command: `sync --facts 1000 --differences ${value}`,
-    measure() {
-      const trial = new SyncTrial({ facts: 1000, differences: Number(value), seed });
-      return (['full', 'digest', 'rateless'] as const).map((strategy) => trial.run({ strategy }));
-    },
-  }),
-  timeout: shownScenario,
-  refutation: shownScenario,
-  link: shownScenario,
-  merge: shownScenario,
-  quorum: ({ seed, value }: LessonChoice) => ({
-    command: `quorum --nodes ${value} --runs 1`,
-    measure: () => measureQuorum({ nodes: Number(value), loss: 0, seed }),
-  }),
-  failover: shownRedis,
-  slot: shownRedis,
-  copies: shownRumor,
-  zones: shownScenario,
-  interval: (choice: LessonChoice) => shownScenario(choice, CALM_MS),
-  'push-sum': ({ seed, value }: LessonChoice) => ({
-    command: `aggregate --nodes 100 --rounds 40 --loss ${value}% --runs 1`,
-    measure: () => pushSum({ nodes: 100, rounds: 40, loss: Number(value) / 100, seed }),
-  }),
-  service: shownScenario,
+  exchange(choice: LessonChoice) {
+    const { file, measureWith } = scenarioIn(choice);
+    const varied = [6, 100].flatMap((nodes) => RUMOR_MODES.map((mode) => ({ nodes, mode })));
+    return {
+      command:
+        `sweep ${file.name} --vary nodes=6,100 ` +
+        `--vary mode=${RUMOR_MODES.join()} --runs ${RUNS}`,
+      file,
+      measure: () =>
+        varied.flatMap((settings) =>
+          seedsFrom(choice.seed, RUNS).map((seed) => ({
+            settings,
+            ...measureWith({ ...settings, seed }),
+          })),
+        ),
+    };
+  },
+  rumor: (choice: LessonChoice) => shownRun(choice, RUNS),
+  repair: shownRun,
+  timeout: shownRun,
+  refutation: shownRun,
+  link: shownRun,
+  merge: shownRun,
+  quorum: shownRun,
+  failover: shownRun,
+  slot: shownRun,
+  copies: shownRun,
+  zones: shownRun,
+  interval: shownRun,
+  'push-sum'(choice: LessonChoice) {
+    const options = pushSumOf(choice);
+    const { nodes, rounds } = options;
+    return {
+      command: `aggregate --nodes ${nodes} --rounds ${rounds} --loss ${choice.value}% --runs 1`,
+      measure: () => pushSum(options),
+    };
+  },
+  service: shownRun,
 };
 
-function shownScenario(choice: LessonChoice, untilMs?: number) {
-  const run = lessonRun(choice)!;
-  const endMs = untilMs ?? plannedEndMs(run)!;
-  const scenario = scenarioFileOf(run.settings, run.clicks, endMs, '');
-  const name = `${choice.step}-${choice.value}.json`;
+function shownRun(choice: LessonChoice, runs = 1) {
+  const { file, measureWith } = scenarioIn(choice);
   return {
-    command: `run ${name} --runs 1`,
-    file: { name, text: `${JSON.stringify(scenario, undefined, 2)}\n` },
-    measure: () => [
-      measureScenario(scenarioOf(run.settings, run.clicks, endMs), PLAYGROUND_DESIGNS),
-    ],
+    command: `run ${file.name} --runs ${runs}`,
+    file,
+    measure: () => seedsFrom(choice.seed, runs).map((seed) => measureWith({ seed })),
   };
 }
 
-function shownRumor(choice: LessonChoice) {
-  const { settings } = lessonRun(choice)!;
-  const { fanout, mode, nodes, seed } = settings;
-  const { k, stop } = stopOf(settings);
-  const options: RumorOptions = { mode, fanout, stop, k, nodes, runs: 100, seed };
+function scenarioIn(choice: LessonChoice) {
+  const { clicks, settings } = lessonRun(choice)!;
+  const endMs = plannedEndMs({ clicks, settings }) ?? NEWS_ROUNDS * settings.intervalMs;
+  const text = `${JSON.stringify(scenarioFileOf(settings, clicks, endMs, ''), undefined, 2)}\n`;
   return {
-    command: `rumor --nodes ${nodes} --fanout ${fanout} --stop ${stop} --k ${k}`,
-    measure: () => spreadRumors(options).result,
+    file: { name: `${choice.step}-${choice.value}.json`, text },
+    measureWith: (changes: Partial<PlaygroundSettings>) =>
+      measureScenario(scenarioOf({ ...settings, ...changes }, clicks, endMs), PLAYGROUND_DESIGNS),
   };
 }
 
-function shownRedis(choice: LessonChoice) {
-  const { nodes, scene, seed } = lessonRun(choice)!.settings;
-  const timeoutMs = scene!.value!;
-  return {
-    command: `redis --nodes ${nodes} --timeout ${timeoutMs / 1000}s --runs 1`,
-    measure: () => [measureRedis({ nodes, loss: 0, seed, timeoutMs })],
-  };
-}
-
-function seedsFrom(first: number): number[] {
-  return Array.from({ length: RUNS }, (_, i) => first + i);
+function seedsFrom(first: number, runs: number): number[] {
+  return Array.from({ length: runs }, (_, i) => first + i);
 }

@@ -1,8 +1,11 @@
 /** A lesson as the end of an address: `#v1&lesson=failures&step=link&value=0&seed=7`. */
+import { UsageError } from '../../../core/index.ts';
 import { choiceIn, fieldsIn, numberIn } from '../link.ts';
 import { LESSON_NAMES, LESSONS, STEPS, type LessonChoice } from './lessons.ts';
 
-const KEYS = ['lesson', 'step', 'value', 'seed'] as const;
+const KEYS = ['lesson', 'step', 'value', 'seed', 'write'] as const;
+/** A key and a value that fit into the picture. */
+export const WRITE_PATTERN = '[^=]{1,12}=[^=]{1,12}';
 /** Leaves room for the seeds of further runs. */
 export const LESSON_SEED_MAX = 1_000_000;
 
@@ -11,9 +14,8 @@ export function isLessonLink(link: string): boolean {
 }
 
 export function lessonLink(choice: Partial<LessonChoice>): string {
-  return ['#v1', ...KEYS.flatMap((key) => (key in choice ? `${key}=${choice[key]}` : []))].join(
-    '&',
-  );
+  const given = KEYS.filter((key) => key in choice);
+  return ['#v1', ...given.map((key) => `${key}=${encodeURIComponent(choice[key]!)}`)].join('&');
 }
 
 /** @throws UsageError with one sentence that says what is wrong */
@@ -24,5 +26,11 @@ export function parseLessonLink(link: string): LessonChoice {
   const lesson = chosen('lesson', LESSON_NAMES);
   const step = chosen('step', LESSONS[lesson]);
   const value = chosen('value', STEPS[step].values);
-  return { lesson, step, value, seed: numberIn(fields, 'seed', [0, LESSON_SEED_MAX]) ?? 1 };
+  const seed = numberIn(fields, 'seed', [0, LESSON_SEED_MAX]) ?? 1;
+  const write = fields.get('write');
+  if (write === undefined) return { lesson, step, value, seed };
+  if (step !== 'exchange') throw new UsageError('BAD_OPTION', 'write: only lesson=replicas has it');
+  if (!new RegExp(`^${WRITE_PATTERN}$`, 'u').test(write))
+    throw new UsageError('BAD_OPTION', 'write: give key=value, each with 1 to 12 characters');
+  return { lesson, step, value, seed, write };
 }

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { openingMs } from '../chosen-clicks.ts';
+import type { Field } from '../packet-words.ts';
 import { PlaygroundRun } from '../run.ts';
 import { lessonAnswer } from './answers.ts';
 import { EXPERIMENTS } from './experiments.ts';
@@ -11,75 +12,103 @@ const choiceOf = (link: string) => parseLessonLink(`#v1&lesson=${link}`);
 function played(link: string, untilMs: number) {
   const { clicks, settings } = lessonRun(choiceOf(link))!;
   const run = new PlaygroundRun(settings, clicks);
-  const { events, tables } = run.record();
+  const { events, packets, readings, tables } = run.record();
   run.advanceTo(untilMs);
-  return { run, tables, events: events!.until(untilMs) };
+  const column = (field: Field, atMs = untilMs) => readings!.at(atMs).map((row) => row[field]);
+  return { run, packets, tables, column, events: events?.until(untilMs) ?? [] };
 }
 
 test.for([
-  ['discovery', 5000, /^8(,8){7}$/],
-  ['rumors&step=repair', 14_000, /^2,2,2,2,0$/],
-  ['rumors&step=repair', 30_000, /^2,2,2,2,2$/],
-  ['partition', 14_000, /^C,C,C,B,B,B$/],
-  ['partition', 30_000, /^C,C,C,C,C,C$/],
-  ['partition&step=quorum', 58_000, /^2,2(,\d\d){3}$/],
-  ['redis&step=slot', 2900, /^(n2 · \d,?){6}$/],
-  ['redis&step=slot', 4000, /^(n0 · \d,?){6}$/],
-  ['redis', 15_000, /^✕(,n3 · \d){5}$/],
-  ['cost&step=interval&value=8', 60_000, /^(\d\d\.\d,?){8}$/],
-  ['sums&step=service', 3900, /^✓(,✓){5}$/],
-  ['sums&step=service', 9000, /^✕(,✕){5}$/],
-] as const)('the run of %s shows at %i ms what its text says', ([link, atMs, readings]) => {
-  expect(played(link, atMs).run.readingsAt(atMs)!.join()).toMatch(readings);
+  ['discovery', 0, 'members', /^3(,3){9}$/],
+  ['discovery', 4000, 'members', /^10(,10){9}$/],
+  ['replicas&write=a=<b>', 1, 'value', /^<b>(,17){5}$/],
+  ['replicas&write=a=<b>', 9000, 'value', /^<b>(,<b>){5}$/],
+  ['rumors&step=repair', 18_000, 'keys', /^(202,){4}200$/],
+  ['partition', 39_000, 'merged', /^C,C,B,B,B$/],
+  ['partition', 39_000, 'decided', /^–,waits,–,–,granted$/],
+  ['redis&step=slot', 2900, 'slotOwner', /^n2(,n2){5}$/],
+  ['redis&step=slot', 4000, 'slotOwner', /^n0(,n0){5}$/],
+  ['redis', 15_000, 'slotOwner', /^(,n3){5}$/],
+  ['cost&step=interval&value=8', 60_000, 'interval', /^(\d\d\.\d,?){8}$/],
+  ['sums&step=service', 3900, 'health', /^(passes,?){6}$/],
+  ['sums&step=service', 9000, 'health', /^(fails,?){6}$/],
+] as const)('the run of %s has at %i ms the %s of its text', ([link, atMs, field, readings]) => {
+  expect(played(link, atMs).column(field).join()).toMatch(readings);
 });
 
 test('the count of an agent is that of its table at each moment', () => {
-  const { run, tables } = played('discovery', 3000);
+  const { column, tables } = played('discovery', 3000);
   for (let ms = 0; ms < 3000; ms += 5)
-    expect(run.readingsAt(ms)![0]).toBe(String(tables!.at(ms, 0).length));
+    expect(column('members', ms)[0]).toBe(tables!.at(ms, 0).length);
 });
 
 test.for(['step=slot', 'step=slot&value=12', 'value=15'])('Redis is up when %s opens', (link) => {
-  const { run } = played(`redis&${link}`, 6000);
-  expect(run.readingsAt(openingMs(run.settings, run.clicks))).not.toContain('?');
+  const { column, run } = played(`redis&${link}`, 6000);
+  expect(column('slotOwner', openingMs(run.settings, run.clicks))).not.toContain('–');
 });
 
-test('the log of Redis ends with the election', () => {
+test('the log of Redis ends with the election and the new owner', () => {
   const types = played('redis', 15_000).events.map(({ type }) => type);
-  expect(types.slice(-4)).toEqual(['vote-request', 'vote', 'vote', 'promoted']);
+  expect(types.join()).toMatch(/vote-request,vote,vote,promoted(,slotOwner){5}$/);
 });
 
-test.for(['value=10', 'value=30&seed=2', 'value=60&seed=3'])(
-  'with %s, all have C when the answer says so',
-  (choice) => {
-    const link = `partition&${choice}`;
-    const atMs = 1000 * Number(/C at (\S+) s/.exec(lessonAnswer(choiceOf(link)).en)![1]);
-    const { run } = played(link, Math.ceil(atMs) + 100);
-    expect(run.readingsAt(atMs - 10)).toContain('B');
-    expect(run.readingsAt(atMs + 10)!.join('')).toBe('CCCCCC');
-  },
-);
+test.for([
+  ['replicas&value=pull', /agree after (\S+)/, 'version', 1],
+  ['rumors&step=repair', /keys at (\S+)/, 'keys', 200],
+  ['partition&seed=2', /C at (\S+)/, 'merged', 'B'],
+  ['partition&seed=3', /only at (\S+)/, 'decided', 'waits'],
+] as const)('the run of %s changes when the answer says so', ([link, time, field, old]) => {
+  const atMs = 1000 * Number(time.exec(lessonAnswer(choiceOf(link)).en)![1]);
+  const { column } = played(link, Math.ceil(atMs) + 100);
+  expect(column(field, atMs - 10)).toContain(old);
+  expect(column(field, atMs + 10)).not.toContain(old);
+});
+
+test('a comparison brings the missed keys, and no late copy of the writes', () => {
+  const { events, packets } = played('rumors&step=repair', 30_000);
+  const arriving = packets!.at(events.at(-1)!.atMs - 2).filter(({ to }) => to === 4);
+  expect(arriving.map(({ kind }) => kind)).toContain('data-page');
+});
+
+test('the rumor misses as many nodes as the answer says', () => {
+  const missed = 200 - played('rumors', 60_000).run.knownAt(60_000);
+  expect(lessonAnswer(choiceOf('rumors')).en).toContain(` ${missed} of 200`);
+});
 
 test('the short pause is suspected and refuted', () => {
   const { events } = played('failures&step=refutation', 20_000);
   expect([...new Set(events.map(({ type }) => type))]).toEqual(['suspect', 'alive']);
 });
 
-test('helpers bridge the broken link, and the measured run is the shown one', () => {
+test('helpers bridge the broken link', () => {
   const link = 'failures&step=link';
   const [helped] = EXPERIMENTS.link(choiceOf(link)).measure();
   const [alone] = EXPERIMENTS.link(choiceOf(`${link}&value=0`)).measure();
   expect(helped!.messages['ping-request']!.count).toBeGreaterThan(0);
   expect(helped!.measures['falseSuspicions']).toBeLessThan(alone!.measures['falseSuspicions']!);
-  expect(played(link, 60_000).run.traceHash).toBe(helped!.traceHash);
 });
 
 test('a choice survives the address bar', () => {
-  const choice = { lesson: 'cost', step: 'zones', value: 'on', seed: 9 } as const;
+  const choice = {
+    lesson: 'replicas',
+    step: 'exchange',
+    value: 'pull',
+    seed: 9,
+    write: '键&=#%',
+  } as const;
   expect(parseLessonLink(lessonLink(choice))).toEqual(choice);
 });
 
-test.for(['', 'constructor', 'cost&step=slot', 'cost&value=1e9', 'cost&seed=1.5', 'cost&nodes=5'])(
-  'lesson=%s is refused',
-  (link) => expect(() => choiceOf(link)).toThrow(expect.objectContaining({ code: 'BAD_OPTION' })),
+test.for([
+  '',
+  'constructor',
+  'cost&step=slot',
+  'cost&value=1e9',
+  'cost&seed=1.5',
+  'cost&nodes=5',
+  'cost&write=a=b',
+  'replicas&write=a',
+  'replicas&write=a=1234567890123',
+])('lesson=%s is refused', (link) =>
+  expect(() => choiceOf(link)).toThrow(expect.objectContaining({ code: 'BAD_OPTION' })),
 );

@@ -1,7 +1,8 @@
 /** The lessons. Each has steps, and a step has a run and one thing to change in it. */
+import type { PushSumOptions } from '../../subjects/push-sum.ts';
 import { parseLink, type LinkedRun } from '../link.ts';
-import type { PlaygroundSettings } from '../settings.ts';
-import { SPLIT_MS } from './scenes.ts';
+import type { Scene } from '../settings.ts';
+import { REPAIR, SLOT_MOVES_MS, SPLIT_MS } from './scenes.ts';
 
 export const LESSONS = {
   discovery: ['tables'],
@@ -25,16 +26,16 @@ export interface LessonChoice {
   /** One of the step's `values`. */
   readonly value: string;
   readonly seed: number;
+  /** What n0 writes in the step `exchange`, as `key=value`. */
+  readonly write?: string;
 }
 
 interface Step {
   /** Choices for the thing to change. The step opens with the first. */
   readonly values: readonly string[];
-  /** Settings and faults, as in a link. Push-sum has no protocol, so a chart shows its run. */
+  /** Settings and faults, as in a link. Push-sum has no protocol, and a picture of its own. */
   readonly run?: (value: string) => string;
-  readonly scene?: (value: string) => PlaygroundSettings['scene'];
-  /** The node whose table is shown first, if not n0. */
-  readonly viewer?: number;
+  readonly scene?: (value: string) => Scene;
   readonly speed?: number | 'packets';
 }
 
@@ -42,16 +43,26 @@ interface Step {
 const MEMBERS = 'question=members&latency=100';
 const REDIS = `${MEMBERS}&preset=redis-cluster`;
 
+/** Long enough that the short intervals at the start weigh little. */
+export const CALM_MS = 900_000;
+/** Long enough that a majority without a leader elects one. */
+const QUORUM_SPLIT_MS = 30_000;
+
 export const STEPS: Readonly<Record<StepName, Step>> = {
   tables: {
     values: ['2', '3', '5'],
-    run: (fanout) => `${MEMBERS}&preset=textbook&mode=push&nodes=8&fanout=${fanout}`,
-    scene: () => ({ name: 'strangers' }),
+    run: (fanout) => `${MEMBERS}&preset=textbook&mode=push&nodes=10&fanout=${fanout}`,
+    scene: () => ({
+      name: 'strangers',
+      untilMs: 4000,
+      latency: { type: 'uniform', minMs: 1, maxMs: 20 },
+    }),
     speed: 'packets',
   },
   exchange: {
     values: ['push', 'pull', 'push-pull'],
     run: (mode) => `preset=textbook&nodes=6&latency=200&mode=${mode}`,
+    scene: () => ({ name: 'record' }),
     speed: 'packets',
   },
   rumor: {
@@ -61,8 +72,8 @@ export const STEPS: Readonly<Record<StepName, Step>> = {
   },
   repair: {
     values: ['2', '10', '100'],
-    run: () => `${MEMBERS}&nodes=5&do=partition:4@2000,heal@14000`,
-    scene: (keys) => ({ name: 'repair', value: Number(keys) }),
+    run: () => `${MEMBERS}&nodes=5&do=partition:4@${REPAIR.cutMs},heal@${REPAIR.healMs}`,
+    scene: (keys) => ({ name: 'repair', value: Number(keys), untilMs: 40_000 }),
   },
   timeout: {
     values: ['power-off', 'crash'],
@@ -82,29 +93,33 @@ export const STEPS: Readonly<Record<StepName, Step>> = {
   },
   merge: {
     values: ['10', '30', '60'],
-    run: (seconds) =>
-      `${MEMBERS}&nodes=6&do=partition:0-2@${SPLIT_MS},heal@${SPLIT_MS + msOf(seconds)}`,
-    scene: () => ({ name: 'writes' }),
+    run: (seconds) => split(5, msOf(seconds)),
+    scene: (seconds) => ({
+      name: 'partition',
+      value: 2,
+      untilMs: SPLIT_MS + msOf(seconds) + 20_000,
+    }),
   },
   quorum: {
     values: ['5', '3'],
-    run: (nodes) =>
-      `${MEMBERS}&nodes=${nodes}&do=partition:0-${(Number(nodes) - 3) / 2}@30000,heal@60000`,
-    scene: () => ({ name: 'locks' }),
-    speed: 2,
+    run: (nodes) => split(Number(nodes), QUORUM_SPLIT_MS),
+    scene: () => ({ name: 'partition', value: 1, untilMs: SPLIT_MS + QUORUM_SPLIT_MS + 20_000 }),
   },
   failover: {
     values: ['2', '5', '15'],
     run: () => `${REDIS}&nodes=6&do=power-off:0@6000`,
-    scene: (seconds) => ({ name: 'slots', value: msOf(seconds) }),
-    viewer: 1,
+    scene: (seconds) => ({
+      name: 'slots',
+      value: msOf(seconds),
+      untilMs: 15_000 + 2 * msOf(seconds),
+    }),
     speed: 0.25,
   },
   slot: {
     values: ['6', '12'],
     run: (nodes) => `${REDIS}&nodes=${nodes}`,
-    scene: () => ({ name: 'slots', value: 15_000 }),
-    speed: 0.5,
+    scene: () => ({ name: 'slots', value: 15_000, fromMs: SLOT_MOVES_MS - 200, untilMs: 5000 }),
+    speed: 0.1,
   },
   copies: { values: ['100', '1000', '10000'], run: (nodes) => `nodes=${nodes}`, speed: 0.25 },
   zones: {
@@ -115,22 +130,34 @@ export const STEPS: Readonly<Record<StepName, Step>> = {
   interval: {
     values: ['100', '50', '8'],
     run: (nodes) => `question=members&nodes=${nodes}`,
-    scene: () => ({ name: 'interval' }),
-    speed: 2,
+    scene: () => ({ name: 'interval', untilMs: CALM_MS }),
+    speed: 10,
   },
   'push-sum': { values: ['0', '5', '20'] },
   service: {
     values: ['6', '12', '50'],
     run: (nodes) => `${MEMBERS}&nodes=${nodes}`,
-    scene: () => ({ name: 'service' }),
+    scene: () => ({ name: 'service', untilMs: 12_000 }),
   },
 };
 
-export function lessonRun({ seed, step, value }: LessonChoice): LinkedRun | undefined {
+export function lessonRun({ seed, step, value, write }: LessonChoice): LinkedRun | undefined {
   const { run, scene } = STEPS[step];
   if (run === undefined) return undefined;
   const linked = parseLink(`#v1&loss=0&seed=${seed}&${run(value)}`);
-  return scene ? { ...linked, settings: { ...linked.settings, scene: scene(value) } } : linked;
+  return scene
+    ? { ...linked, settings: { ...linked.settings, scene: { ...scene(value), write } } }
+    : linked;
+}
+
+export function pushSumOf({ seed, value }: LessonChoice): PushSumOptions {
+  return { nodes: 100, rounds: 40, loss: Number(value) / 100, seed };
+}
+
+/** Cuts off the smaller half of an odd number of nodes. */
+function split(nodes: number, forMs: number): string {
+  const faults = `partition:0-${(nodes - 3) / 2}@${SPLIT_MS},heal@${SPLIT_MS + forMs}`;
+  return `${MEMBERS}&nodes=${nodes}&do=${faults}`;
 }
 
 function msOf(seconds: string): number {

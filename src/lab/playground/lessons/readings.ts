@@ -1,122 +1,128 @@
-/** The one value of each node that a lesson is about, read from its protocol over time. */
+/** What a lesson shows of each node, read from its protocol over time. */
 import type { HearsayProtocol } from '../../../cluster/protocol/protocol.ts';
 import { SERVICE_PREFIX, type ServiceEntry } from '../../../features/services/instance.ts';
 import { fromHeld } from '../../../features/state/api/changes.ts';
-import type { MessageObserver } from '../../../sim/engine/world.ts';
 import type { ObservedHost, ObservedRun } from '../../../sim/scenario/scenario-design.ts';
 import type { RedisClusterProtocol } from '../../../systems/redis-cluster/protocol.ts';
+import type { RumorProtocol } from '../../../systems/rumor/protocol.ts';
+import { LOGGED_FIELDS, type EventLog } from '../event-log.ts';
+import { NOTHING, type Row } from '../packet-words.ts';
 import type { SceneName } from '../settings.ts';
 import { countUntil } from '../time-series.ts';
 import { SCENE_KEY, SCENE_SERVICE } from './scenes.ts';
 
 /** Shorter than the flight of a packet in a lesson. */
 const SAMPLE_MS = 25;
-/** As many as fit below the picture. */
+/** As many as fit beside the picture. */
 const NODES_MAX = 12;
-const NOTHING = '?';
+const LOCK_STATES: Readonly<Record<string, string>> = {
+  'lock-wanted': 'waits',
+  'lock-granted': 'granted',
+};
 
 export class Readings {
   readonly #run: ObservedRun;
   readonly #scene: SceneName;
+  readonly #log: EventLog | undefined;
   readonly #times: number[] = [];
   readonly #due = new Set<number>();
-  readonly #rows: (readonly string[])[] = [];
-  readonly #nodes: readonly { locks: number; comparedMs: number[]; crossings: number }[];
+  readonly #tables: (readonly Row[])[] = [];
+  readonly #nodes: readonly { lock: string; comparedMs: number[]; crossings: number }[];
 
-  constructor(run: ObservedRun, scene: SceneName) {
+  constructor(run: ObservedRun, scene: SceneName, log: EventLog | undefined) {
     this.#run = run;
     this.#scene = scene;
-    this.#nodes = run.hosts.map(() => ({ locks: 0, comparedMs: [], crossings: 0 }));
+    this.#log = log;
+    this.#nodes = run.hosts.map(() => ({ lock: NOTHING, comparedMs: [], crossings: 0 }));
     run.on(({ index }, event) => {
-      if ((event as { type: string }).type === 'lock-granted') this.#nodes[index]!.locks++;
+      const node = this.#nodes[index]!;
+      node.lock = LOCK_STATES[(event as { type: string }).type] ?? node.lock;
       // The member tables are read at the same moment, so the two agree.
-      this.#sampleAt(Math.floor(run.elapsedMs) + 1);
+      this.sampleAt(Math.floor(run.elapsedMs) + 1);
     });
-    this.#sampleAt(1);
+    this.sampleAt(0);
   }
 
-  /** The run for another observer of messages, because a run has only one. */
-  get sharedRun(): ObservedRun {
-    const run = this.#run;
-    return {
-      get elapsedMs() {
-        return run.elapsedMs;
-      },
-      hosts: run.hosts,
-      on: run.on.bind(run),
-      at: run.at.bind(run),
-      measureTraffic: run.measureTraffic.bind(run),
-      observeMessages: (observer) =>
-        run.observeMessages?.({
-          ...observer,
-          handleSend: (...sent) => {
-            observer.handleSend(...sent);
-            this.#handleSend(...sent);
-          },
-        }),
-    };
+  /** Returns a row for each of the first nodes. It is empty while the node is down. */
+  at(atMs: number): readonly Row[] {
+    return this.#tables[Math.max(0, countUntil(this.#times, atMs) - 1)] ?? [];
   }
 
-  at(atMs: number): readonly string[] {
-    return this.#rows[Math.max(0, countUntil(this.#times, atMs) - 1)] ?? [];
-  }
-
-  readonly #handleSend: MessageObserver['handleSend'] = (message, _bytes, from, _peer, to) => {
+  handleSend(message: object, from: number, to: number): void {
     const [node, half] = [this.#nodes[from]!, this.#nodes.length / 2];
     const { type } = message as { type: string };
     if (type === 'data-compare') node.comparedMs.push(this.#run.elapsedMs);
     if (from < half !== to < half) node.crossings++;
-  };
+  }
 
-  #sampleAt(atMs: number): void {
+  sampleAt(atMs: number): void {
     if (this.#due.has(atMs)) return;
     this.#due.add(atMs);
     this.#run.at(atMs, () => {
       this.#due.delete(atMs);
       this.#sample();
+      // A record changes only with an event or a click, and its run can take hours.
+      if (this.#scene !== 'record') this.sampleAt(atMs - (atMs % SAMPLE_MS) + SAMPLE_MS);
     });
   }
 
   #sample(): void {
     const { elapsedMs, hosts } = this.#run;
-    const row = hosts.slice(0, NODES_MAX).map((host) => (host.isUp ? this.#read(host) : '✕'));
-    if (row.join() !== this.#rows.at(-1)?.join()) {
-      this.#times.push(elapsedMs);
-      this.#rows.push(row);
+    const rows = hosts.slice(0, NODES_MAX).map((host) => (host.isUp ? this.#read(host) : {}));
+    const before = this.#tables.at(-1);
+    if (JSON.stringify(rows) === JSON.stringify(before)) return;
+    this.#times.push(elapsedMs);
+    this.#tables.push(rows);
+    for (const [node, old] of before?.entries() ?? []) {
+      for (const field of LOGGED_FIELDS) {
+        const value = rows[node]![field] ?? NOTHING;
+        if (value !== NOTHING && value !== old[field])
+          this.#log?.handleReading(node, field, String(value));
+      }
     }
-    this.#sampleAt((Math.floor(Math.round(elapsedMs) / SAMPLE_MS) + 1) * SAMPLE_MS);
   }
 
-  #read({ index, protocol }: ObservedHost): string {
-    const { comparedMs, crossings, locks } = this.#nodes[index]!;
+  #read({ index, protocol }: ObservedHost): Row {
+    const { comparedMs, crossings, lock } = this.#nodes[index]!;
     const hearsay = protocol as HearsayProtocol;
     switch (this.#scene) {
       case 'strangers':
       case 'broken-link':
-        return String([...protocol.members()].filter(({ status }) => status === 'alive').length);
+        return {
+          members: [...protocol.members()].filter(({ status }) => status === 'alive').length,
+        };
+      case 'record':
+        return (protocol as RumorProtocol).record!;
       case 'repair':
-        return String([...hearsay.data.mapEntries()].length);
-      case 'writes': {
+        return { keys: [...hearsay.data.mapEntries()].length };
+      case 'partition': {
         const held = hearsay.data.mapGet(SCENE_KEY);
-        return held ? String.fromCodePoint((fromHeld(held) as Uint8Array).at(-1)!) : NOTHING;
+        const letter = held && String.fromCodePoint((fromHeld(held) as Uint8Array).at(-1)!);
+        return { merged: letter ?? NOTHING, decided: lock };
       }
-      case 'locks':
-        return String(locks);
-      case 'slots': {
-        const owner = (protocol as RedisClusterProtocol).nodeForKey(SCENE_KEY);
-        const member = [...protocol.members()].find(({ name }) => name === owner);
-        return member ? `${member.name} · ${member.counter}` : NOTHING;
-      }
+      case 'slots':
+        return redisRow(protocol as RedisClusterProtocol);
       case 'zones':
-        return String(crossings);
+        return { crossings };
       case 'interval':
-        if (comparedMs.length < 2) return NOTHING;
-        return ((comparedMs.at(-1)! - comparedMs.at(-2)!) / 1000).toFixed(1);
+        if (comparedMs.length < 2) return { interval: NOTHING };
+        return { interval: ((comparedMs.at(-1)! - comparedMs.at(-2)!) / 1000).toFixed(1) };
       case 'service': {
         const held = hearsay.data.get('n0', SERVICE_PREFIX + SCENE_SERVICE);
         const entry = held && (fromHeld(held) as unknown as { entries: ServiceEntry[] }).entries[0];
-        return entry === undefined ? NOTHING : entry.why ? '✕' : '✓';
+        return { health: entry === undefined ? NOTHING : entry.why ? 'fails' : 'passes' };
       }
     }
   }
+}
+
+function redisRow(protocol: RedisClusterProtocol): Row {
+  const members = new Map(Array.from(protocol.members(), (member) => [member.name, member]));
+  const slotOwner = protocol.nodeForKey(SCENE_KEY) ?? NOTHING;
+  return {
+    role: protocol.ownHeader.master === undefined ? 'master' : 'replica',
+    verdict: members.get('n0')?.status,
+    slotOwner,
+    epoch: members.get(slotOwner)?.counter ?? NOTHING,
+  };
 }

@@ -1,24 +1,37 @@
 /** What the run of a lesson has beside settings and clicks: roles, zones, commands, cut links. */
-import { Xoshiro128 } from '../../../core/index.ts';
+import type { ObservedRun } from '../../../sim/scenario/scenario-design.ts';
 import type { Scenario, ScenarioFault, ScenarioNode } from '../../../sim/scenario/scenario.ts';
 import { addressOf } from '../../../sim/simulation.ts';
-import { randomSample } from '../../../systems/random-sample.ts';
 import { keySlot, SLOTS } from '../../../systems/redis-cluster/slots.ts';
-import type { PlaygroundSettings, SceneName } from '../settings.ts';
+import { drawPeers } from '../../membership/draw-peers.ts';
+import type { heartbeatAdapter } from '../../systems/heartbeat.ts';
+import { sceneIn, type PlaygroundSettings, type SceneName } from '../settings.ts';
 
-type Additions = Partial<Pick<Scenario, 'nodes' | 'start' | 'config' | 'faults'>>;
-type Scene = (settings: PlaygroundSettings, value: number) => Additions;
+interface Additions extends Partial<Pick<Scenario, 'nodes' | 'start' | 'config' | 'faults'>> {
+  /** Does before the start what a scenario cannot say. */
+  prepare?(run: ObservedRun): void;
+}
 
 /** Its slot is 12,182, so the first master does not begin with it. */
 export const SCENE_KEY = 'foo';
 export const SCENE_SERVICE = 'web';
+export const WRITE_DEFAULT = 'x=42';
 export const SLOT_MOVES_MS = 3000;
-export const SPLIT_MS = 5000;
-export const LAST_WRITE_MS = 8000;
+/** Leaves the time to choose the voters for locks. */
+export const SPLIT_MS = 30_000;
+export const LAST_WRITE_MS = SPLIT_MS + 3000;
+export const LOCK_MS = SPLIT_MS + 5000;
+/** All have `keys` keys when the last node is cut off. Then n0 writes more. */
+export const REPAIR = { keys: 200, cutMs: 10_000, writeMs: 11_000, healMs: 18_000 };
 
 export function sceneOf(settings: PlaygroundSettings): Additions {
-  const { scene } = settings;
+  const scene = sceneIn(settings);
   return scene === undefined ? {} : SCENES[scene.name](settings, scene.value ?? 0);
+}
+
+/** True if the changes of member lists would only distract. */
+export function isAboutData({ scene }: PlaygroundSettings): boolean {
+  return scene?.name === 'repair' || scene?.name === 'partition';
 }
 
 /** Pairs of nodes that cannot reach each other in the whole run. */
@@ -26,22 +39,41 @@ export function brokenLinks({ scene }: PlaygroundSettings): (readonly [number, n
   return scene?.name === 'broken-link' ? [[0, 1]] : [];
 }
 
-const SCENES: Readonly<Record<SceneName, Scene>> = {
+const SCENES: Record<SceneName, (settings: PlaygroundSettings, value: number) => Additions> = {
+  /** A run of `sim converge --peers 2`. The name of a host decides its random numbers. */
   strangers({ nodes, seed }) {
-    const random = new Xoshiro128(seed, 'peers');
-    const othersOf = (node: number): number[] => range(nodes).filter((other) => other !== node);
+    const drawn = drawPeers(nodes, 2, seed);
     return {
       start: 'seeded',
-      nodes: named(nodes, (node) => ({
-        config: { seeds: randomSample(othersOf(node), 2, random).map(addressOf) },
+      nodes: drawn.map((peers, i) => ({
+        name: `node-${i}`,
+        member: `n${i}`,
+        config: { seeds: peers.map(addressOf) },
       })),
+      prepare(run) {
+        const hosts = run.hosts as Parameters<typeof heartbeatAdapter.introduce>[0];
+        for (const host of hosts) {
+          const entries = drawn[host.index]!.map((i) => hosts[i]!.call(({ ownEntry }) => ownEntry));
+          host.call((protocol, env) => protocol.loadMembers(env, entries));
+        }
+      },
     };
   },
-  repair: ({ nodes }, keys) => ({
-    faults: [...syncing(nodes), command(2500, 0, 'map-fill', `key=${keys}*8`)],
+  record({ scene }) {
+    const [key, newValue] = (scene?.write ?? WRITE_DEFAULT).split('=');
+    return { config: { key, value: '17', newValue } };
+  },
+  repair: ({ nodes }, missed) => ({
+    // A channel would keep the writes and deliver them later, before any comparison.
+    config: { channels: false },
+    faults: [
+      ...syncing(nodes),
+      command(1000, 0, 'map-fill', `old=${REPAIR.keys}*8`),
+      command(REPAIR.writeMs, 0, 'map-fill', `new=${missed}*8`),
+    ],
   }),
   'broken-link': (settings, helpers) => ({
-    config: { helpers: helpers },
+    config: { helpers },
     faults: [
       {
         atMs: 1,
@@ -50,18 +82,18 @@ const SCENES: Readonly<Record<SceneName, Scene>> = {
       },
     ],
   }),
-  writes: ({ nodes }) => ({
+  /** n1 asks for a lock, and with two askers also the last node. A job starts the election. */
+  partition: ({ nodes }, askers) => ({
     faults: [
       ...syncing(nodes),
+      ...range(nodes).map((node) => command(1000, node, 'job', 'start@2000')),
       command(1000, 0, 'map-set', `${SCENE_KEY}=A`),
-      command(6000, nodes - 1, 'map-set', `${SCENE_KEY}=B`),
+      command(SPLIT_MS + 1000, nodes - 1, 'map-set', `${SCENE_KEY}=B`),
       command(LAST_WRITE_MS, 0, 'map-set', `${SCENE_KEY}=C`),
+      ...[1, nodes - 1]
+        .slice(0, askers)
+        .map((node) => command(LOCK_MS, node, 'lock', `lock-${node}@500`)),
     ],
-  }),
-  locks: ({ nodes }) => ({
-    faults: [1000, ...range(30).map((i) => 29_000 + 2000 * i)].flatMap((atMs) =>
-      range(nodes).map((node) => command(atMs, node, 'lock', `n${node}-${atMs}@500`)),
-    ),
   }),
   slots({ nodes }, nodeTimeoutMs) {
     const masters = Math.floor(nodes / 2);

@@ -1,12 +1,12 @@
 import type { JSX } from 'preact';
 import { NodeState } from '../../src/lab/playground/node-history.ts';
-import { RECORD } from '../../src/lab/playground/packet-content.ts';
 import { flightMsMax } from '../../src/lab/playground/packet-log.ts';
 import { PRESETS } from '../../src/lab/playground/presets.ts';
+import { isCloseUp, sceneIn } from '../../src/lab/playground/settings.ts';
 import { textsOf } from '../shared/language.ts';
 import { closeOnEscape, OpenedPacket } from './opened-packet.tsx';
-import { shownRuns, viewer, type ShownRun } from './playground.ts';
-import { RowTable } from './row-table.tsx';
+import { settings, shownRuns, viewer, type ShownRun } from './playground.ts';
+import { fieldsOf, RowTable } from './row-table.tsx';
 import { runTitle } from './titles.ts';
 
 const TEXTS = {
@@ -14,19 +14,19 @@ const TEXTS = {
     title: (name: string) => `Member table of ${name}`,
     hint: 'Click another node to see its table, or a packet to see its content.',
     down: 'It is down, so it has no table.',
-    records: 'Table of each node',
-    example: 'Key and values are examples. The simulation decides who has which version.',
+    each: 'What each node has',
+    first: 'The first nodes',
+    packet: 'Click a packet to see its content.',
     isDown: 'down',
-    isPaused: 'paused',
   },
   zh: {
     title: (name: string) => `${name} 的成员表`,
     hint: '点击其他节点可查看它的成员表，点击数据包可查看其内容。',
     down: '它已停机，没有成员表。',
-    records: '各节点的数据表',
-    example: '传播的消息是一次更新。键和值只是示例，各节点持有哪个版本则来自模拟。',
+    each: '各节点的现状',
+    first: '前几个节点',
+    packet: '点击数据包可查看其内容。',
     isDown: '已停机',
-    isPaused: '已暂停',
   },
 };
 
@@ -40,18 +40,23 @@ const COUNTER_OF = {
   'redis-cluster': 'epoch',
 } as const;
 
-/** What the chosen node believes at the shown moment, in each run. */
-export function MemberTables(): JSX.Element {
+/** The member table of the chosen node, or a row for each node if the run is about other things. */
+export function Tables(): JSX.Element | null {
   const texts = textsOf(TEXTS);
-  const title = texts.title(`n${viewer.value}`);
+  const isClose = isCloseUp(settings.value);
+  const scene = sceneIn(settings.value)?.name;
+  const hasMembers = scene === undefined || scene === 'strangers' || scene === 'broken-link';
+  if (hasMembers && !isClose) return null;
+  const Table = hasMembers ? MemberTable : ReadingTable;
+  const title = hasMembers ? texts.title(`n${viewer.value}`) : isClose ? texts.each : texts.first;
   return (
     <section class="panel tables" aria-label={title} tabIndex={0} onKeyDown={closeOnEscape}>
       <OpenedPacket />
       <h2>{title}</h2>
       {shownRuns.value.map((run, i) => (
-        <MemberTable key={i} run={run} />
+        <Table key={i} run={run} />
       ))}
-      <p class="quiet">{texts.hint}</p>
+      {isClose && <p class="quiet">{hasMembers ? texts.hint : texts.packet}</p>}
     </section>
   );
 }
@@ -74,34 +79,14 @@ function MemberTable({ run }: { readonly run: ShownRun }): JSX.Element {
   );
 }
 
-/** The version of the record that each node has at the shown moment, in each run. */
-export function RecordTables(): JSX.Element {
-  const texts = textsOf(TEXTS);
-  return (
-    <section class="tables" aria-label={texts.records} tabIndex={0}>
-      <OpenedPacket />
-      <h2>{texts.records}</h2>
-      {shownRuns.value.map((run, i) => (
-        <RecordTable key={i} run={run} />
-      ))}
-      <p class="quiet">{texts.example}</p>
-    </section>
-  );
-}
-
-function RecordTable({ run }: { readonly run: ShownRun }): JSX.Element {
-  const texts = textsOf(TEXTS);
-  const { closeUp, question, values } = run.session.frame.value;
-  // The frame can still be that of the run before.
-  const states = question === 'news' && closeUp !== undefined ? [...values] : [];
-  const records = {
-    [NodeState.Unaware]: RECORD.old,
-    [NodeState.Informed]: RECORD.new,
-    [NodeState.Paused]: { key: '', value: texts.isPaused, version: '' },
-    [NodeState.Down]: { key: '', value: texts.isDown, version: '' },
-  };
-  const rows = states.map((state, node) => ({ name: `n${node}`, ...records[state as NodeState] }));
-  const marks = rows.map(({ version }) => version === RECORD.new.version);
+function ReadingTable({ run }: { readonly run: ShownRun }): JSX.Element {
+  const { earlier = [], readings = [], values } = run.session.frame.value;
+  const down = { [fieldsOf(readings)[0] ?? 'status']: textsOf(TEXTS).isDown };
+  const rows = readings.map((row, node) => ({
+    name: `n${node}`,
+    ...(values[node] === NodeState.Down ? down : row),
+  }));
+  const marks = readings.map((row, node) => JSON.stringify(row) !== JSON.stringify(earlier[node]));
   return <RowTable run={run} caption={captionOf(run)} rows={rows} marks={marks} />;
 }
 

@@ -1,0 +1,56 @@
+import { REPAIR } from '../../../src/lab/playground/lessons/scenes.ts';
+import { NOTHING, type Row } from '../../../src/lab/playground/packet-words.ts';
+import { textsOf } from '../../shared/language.ts';
+import type { Tag } from '../overlay.ts';
+
+const TEXTS = {
+  en: {
+    keys: 'keys',
+    slot: 'slot at',
+    waits: 'waits for lock',
+    granted: 'got lock',
+    uses: 'uses n0',
+    avoids: 'avoids n0',
+  },
+  zh: {
+    keys: '个键',
+    slot: '槽归',
+    waits: '等锁中',
+    granted: '已获锁',
+    uses: '选用 n0',
+    avoids: '避开 n0',
+  },
+};
+
+const COLOURS: Readonly<Record<string, string>> = {
+  A: 'quiet',
+  B: 'text',
+  waits: 'suspect',
+  fails: 'dead',
+};
+
+/** The readings of a node in a few letters, which stand beside it. */
+export function badgesOf(row: Row, nodes: number): readonly Tag[] {
+  const texts = textsOf(TEXTS);
+  const { decided, health, interval, keys, members, merged, slotOwner, value, version } = row;
+  const badge = (reading: Row['value'], text: string, isFilled = true): Tag[] =>
+    reading === undefined || reading === NOTHING
+      ? []
+      : [
+          {
+            text,
+            colourName: isFilled ? (COLOURS[String(reading)] ?? 'accent') : 'quiet',
+            isFilled,
+          },
+        ];
+  return [
+    ...badge(members, `${members}/${nodes}`, members === nodes),
+    ...badge(version, `${value} v${version}`, version !== 1),
+    ...badge(keys, `${keys} ${texts.keys}`, Number(keys) > REPAIR.keys),
+    ...badge(merged, String(merged)),
+    ...badge(decided, decided === 'waits' ? texts.waits : texts.granted),
+    ...badge(slotOwner, `${texts.slot} ${slotOwner}`, slotOwner === 'n0'),
+    ...badge(health, health === 'fails' ? texts.avoids : texts.uses),
+    ...badge(interval, `${interval} s`),
+  ];
+}
