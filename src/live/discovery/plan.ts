@@ -154,7 +154,7 @@ const PLATFORMS: readonly HostingPlatform[] = [
   {
     name: 'Amazon ECS',
     isHere: anyOf('ECS_CONTAINER_METADATA_URI_V4', 'ECS_CONTAINER_METADATA_URI'),
-    advice: 'HEARSAY_JOIN to the name of the service in Cloud Map',
+    advice: 'the option `referee` to `postgresReferee(query)`, or, without locks, HEARSAY_JOIN',
   },
   { name: 'Nomad', isHere: anyOf('NOMAD_ALLOC_ID') },
   { name: 'Cloud Foundry', isHere: anyOf('CF_INSTANCE_GUID') },
