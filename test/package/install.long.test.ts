@@ -1,6 +1,6 @@
 /** Installs the package from git, as another project does before there is a release. */
-import { execFileSync } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { root } from '../support/ensure-built.ts';
@@ -38,7 +38,7 @@ test('a global installation that npm would break is refused with the remedy', ()
   expect(() => run('npm', ...install)).toThrow('add --install-links');
 });
 
-test('npm pack builds a clone', () => {
+test('npm pack builds a clone, and its file installs without a warning', () => {
   run('git', 'clone', '--quiet', root, 'clone');
   const out = execFileSync('npm', ['pack', '--json'], {
     cwd: join(folder, 'clone'),
@@ -46,6 +46,14 @@ test('npm pack builds a clone', () => {
     stdio: 'pipe',
   });
   expect(out).toContain('"dist/cli/main.js"');
+  const [, file] = /"filename": "(.+)"/.exec(out)!;
+  const cwd = join(folder, 'project');
+  mkdirSync(cwd);
+  writeFileSync(join(cwd, 'package.json'), '{}');
+  const install = ['install', '--prefer-offline', '--loglevel=warn', `../clone/${file}`];
+  const { status, stderr } = spawnSync('npm', install, { cwd, encoding: 'utf8' });
+  // Warnings about the configuration of npm belong to the machine.
+  expect([status, stderr.match(/^npm warn (?!.*config).*/gm)]).toEqual([0, null]);
 });
 
 function run(command: string, ...args: string[]): string {
