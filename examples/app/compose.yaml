@@ -8,4 +8,4 @@ services:
     ports: ['3000'] # Each container gets a free port of the machine.
     deploy: { replicas: 3 }
     restart: unless-stopped
-    stop_grace_period: 15s
+    stop_grace_period: 20s

@@ -50,7 +50,7 @@ spec:
       labels: { app: web }
     spec:
       serviceAccountName: web
-      terminationGracePeriodSeconds: 20
+      terminationGracePeriodSeconds: 30
       securityContext:
         runAsNonRoot: true
         seccompProfile: { type: RuntimeDefault }
