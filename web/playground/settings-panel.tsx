@@ -22,7 +22,7 @@ const TEXTS = {
   zh: {
     title: '设置：规模、节奏、网络、随机种子',
     seed: '随机种子',
-    redraw: '下一个种子',
+    redraw: '下一个随机种子',
     nodes: '节点数',
     fanout: '扇出',
     interval: '间隔',
