@@ -106,8 +106,9 @@ function runScript(name) {
 
 /** Name, size and time of all files that the build reads. */
 function fingerprint() {
-  const hash = createHash('sha256');
-  const files = ['package.json', 'package-lock.json', 'tsconfig.base.json'].map((name) => at(name));
+  // `npm pack` rewrites package.json, so its content counts instead.
+  const hash = createHash('sha256').update(readFileSync(at('package.json')));
+  const files = ['package-lock.json', 'tsconfig.base.json'].map((name) => at(name));
   for (const folder of ['scripts', 'src', 'web']) {
     const entries = readdirSync(at(folder), { recursive: true }).toSorted((a, b) =>
       a < b ? -1 : 1,

@@ -46,6 +46,7 @@ test('npm pack builds a clone, and its file installs without a warning', () => {
     stdio: 'pipe',
   });
   expect(out).toContain('"dist/cli/main.js"');
+  expect(run('git', '-C', 'clone', 'diff')).toBe('');
   const [, file] = /"filename": "(.+)"/.exec(out)!;
   const cwd = join(folder, 'project');
   mkdirSync(cwd);

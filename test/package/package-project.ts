@@ -32,7 +32,7 @@ export class PackageProject {
 
   install(...others: string[]): void {
     this.write('package.json', '{}');
-    this.run('npm', 'pack', root);
+    this.run('npm', 'pack', '--ignore-scripts', root);
     this.run('npm', 'install', '--prefer-offline', '--ignore-scripts', this.tarball, ...others);
   }
 

@@ -31,7 +31,12 @@ export async function buildNestProject(
 }
 
 export async function unpackHearsay(folder: string): Promise<void> {
-  packing ??= run('npm', ['pack', '--silent', '--pack-destination=.cache/recipes']);
+  packing ??= run('npm', [
+    'pack',
+    '--ignore-scripts',
+    '--silent',
+    '--pack-destination=.cache/recipes',
+  ]);
   const tarball = join('.cache/recipes', (await packing).stdout.trim().split('\n').at(-1)!);
   const target = join(folder, 'node_modules/hearsay');
   rmSync(target, { recursive: true, force: true });

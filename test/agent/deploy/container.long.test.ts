@@ -45,7 +45,10 @@ function install(): void {
   chmodSync(folder, 0o755);
   mkdirSync(data);
   chmodSync(data, 0o770);
-  execFileSync('npm', ['pack', '--pack-destination', folder], { cwd: root, stdio: 'pipe' });
+  execFileSync('npm', ['pack', '--ignore-scripts', '--pack-destination', folder], {
+    cwd: root,
+    stdio: 'pipe',
+  });
   const file = readdirSync(folder).find((name) => name.endsWith('.tgz')) ?? '';
   const flags = ['--global', '--prefer-offline', '--prefix', folder];
   execFileSync('npm', ['install', ...flags, join(folder, file)], { stdio: 'pipe' });
