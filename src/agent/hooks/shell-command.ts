@@ -7,9 +7,10 @@
  */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { withoutNamedSecrets } from '../../core/without-secrets.ts';
+import { HAS_GROUPS, signalGroup } from './process-group.ts';
 
 export interface CommandOptions {
-  /** Command line for `sh -c`. */
+  /** Command line for `sh -c`, or for cmd.exe on Windows. */
   readonly command: string;
   readonly input: string | Uint8Array;
   /** Added to the environment of the agent. */
@@ -54,7 +55,8 @@ export class ShellCommand {
     this.#options = options;
     this.#child = spawn(options.command, {
       shell: true,
-      detached: process.platform !== 'win32', // Windows has no process groups.
+      detached: HAS_GROUPS,
+      windowsHide: true,
       env: { ...environmentWithoutSecrets(), ...withoutNulCharacters(options.environment) },
       stdio: 'pipe',
     });
@@ -121,15 +123,7 @@ export class ShellCommand {
   #kill(why: ShellCommandError['why'], message: string): void {
     if (this.#killError !== undefined) return;
     this.#killError = new ShellCommandError(why, message);
-    const { pid } = this.#child;
-    // Node.js would use 0 for a process that could not start, and so kill the agent's own group.
-    if (pid === undefined) return;
-    try {
-      if (process.platform !== 'win32') process.kill(-pid, 'SIGKILL');
-      else this.#child.kill('SIGKILL');
-    } catch {
-      // The process has just ended.
-    }
+    signalGroup(this.#child, 'SIGKILL');
     // A child that has left the group may still have these open.
     this.#child.stdout?.destroy();
     this.#child.stderr?.destroy();

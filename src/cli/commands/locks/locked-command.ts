@@ -7,24 +7,22 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { constants } from 'node:os';
 import { setTimeout as wait } from 'node:timers/promises';
+import spawnCommand from 'cross-spawn';
+import { HAS_GROUPS, signalGroup } from '../../../agent/hooks/process-group.ts';
 import { ExitCode } from '../../exit-codes.ts';
 import { writeError } from '../../output.ts';
 
 export class LockedCommand {
   /** Exit code as a shell reports it. Resolves when the lock may be released. */
   readonly ended: Promise<number>;
-  readonly #child: ChildProcess;
+  #child: ChildProcess | undefined;
   /** Time after which the processes that remain of a stopped command are killed. */
   #killAtMs = Infinity;
   #wasSignalled = false;
 
   /** @param variables added to the environment */
   constructor([file = '', ...args]: readonly string[], variables: NodeJS.ProcessEnv) {
-    const env = { ...process.env, ...variables };
-    const guard = startGuard();
-    this.#child = spawn(file, args, { env, stdio: 'inherit', detached: HAS_GROUPS });
-    if (this.#child.pid !== undefined) guard?.stdin?.write(`${this.#child.pid}\n`);
-    this.ended = this.#run(file, guard);
+    this.ended = this.#run(file, args, { ...process.env, ...variables });
   }
 
   /** Passes a signal on. The command decides whether it ends. */
@@ -41,15 +39,19 @@ export class LockedCommand {
     void this.ended.then(() => clearTimeout(timer));
   }
 
-  async #run(file: string, guard: ChildProcess | undefined): Promise<number> {
+  async #run(file: string, args: string[], env: NodeJS.ProcessEnv): Promise<number> {
+    const guard = startGuard();
     try {
+      // On Windows, npm and most other tools are batch files, which need cmd.exe and its quoting.
+      this.#child = spawnCommand(file, args, { env, stdio: 'inherit', detached: HAS_GROUPS });
+      if (this.#child.pid !== undefined) guard?.stdin?.write(`${this.#child.pid}\n`);
       const [code, signal] = (await once(this.#child, 'exit')) as [number | null, NodeJS.Signals];
       if (this.#wasSignalled) await this.#endGroup();
       return code ?? exitCodeAfter(signal);
     } catch (error) {
-      const { code } = error as NodeJS.ErrnoException;
+      const { code, message } = error as NodeJS.ErrnoException;
       const isMissing = code === 'ENOENT';
-      writeError(`${file}: ${isMissing ? MISSING_TEXT : `cannot be run (${code})`}`);
+      writeError(`${file}: ${isMissing ? MISSING_TEXT : `cannot be run (${code ?? message})`}`);
       return isMissing ? ExitCode.CommandMissing : ExitCode.CommandUnusable;
     } finally {
       guard?.kill('SIGKILL');
@@ -68,12 +70,7 @@ export class LockedCommand {
 
   /** Returns false if no process of the command is left. */
   #send(signal: NodeJS.Signals | 0): boolean {
-    const { pid } = this.#child;
-    try {
-      return pid !== undefined && process.kill(HAS_GROUPS ? -pid : pid, signal);
-    } catch {
-      return false;
-    }
+    return this.#child !== undefined && signalGroup(this.#child, signal);
   }
 }
 
@@ -98,8 +95,8 @@ export function exitCodeAfter(signal: NodeJS.Signals): number {
 
 export const STOP_SIGNALS: readonly NodeJS.Signals[] = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'];
 
-const HAS_GROUPS = process.platform !== 'win32';
-const MISSING_TEXT = "no such command: give a program, or sh -c '…' for a line of the shell";
+const SHELL = HAS_GROUPS ? "sh -c '…'" : 'cmd /c "…"';
+const MISSING_TEXT = `no such command: give a program, or ${SHELL} for a line of the shell`;
 /** Half of the second between the signal of a lease and its end. */
 const KILL_MS = 500;
 /** Half of the time that Docker waits after SIGTERM. */
