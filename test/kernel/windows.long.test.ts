@@ -13,7 +13,7 @@ afterAll(async () => wine.close());
 
 async function hearsay(...args: string[]): Promise<string> {
   const { code, text } = await wine.hearsay(...args).ended;
-  expect(code, text).toBe(0);
+  if (code !== 0) throw new Error(`${args.join(' ')}: exit code ${code}\n${text}`);
   return text;
 }
 

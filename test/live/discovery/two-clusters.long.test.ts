@@ -81,10 +81,17 @@ test.concurrent.for<[string, Start, Start]>([
 
 test.concurrent.for([
   { TMPDIR: '/elsewhere', count: 1 },
-  { TMPDIR: top, count: 0 },
+  { TMPDIR: '/tmp', count: 0 },
 ])('another home gives $count warnings if $TMPDIR is temporary', async (row, context) => {
   skipWithout(context, '/proc/net/unix', fs.existsSync);
+  // The kernel shows the home of a process only if its path is short enough for a socket.
+  const home = fs.mkdtempSync('/tmp/hearsay-test-');
+  context.onTestFinished(() => fs.rmSync(home, { recursive: true }));
   const second = { env: { HEARSAY_HOME: 'i', TMPDIR: row.TMPDIR } };
-  const warnings = await warningsOf({ env: PRODUCTION }, second, context);
+  const warnings = await warningsOf(
+    { env: { ...PRODUCTION, HEARSAY_HOME: home } },
+    second,
+    context,
+  );
   context.expect(warnings.filter((text) => text.includes('HEARSAY_HOME'))).toHaveLength(row.count);
 });
