@@ -78,7 +78,7 @@ const cluster = await joinCluster({ name: 'a', bind: '127.0.0.1:0', dataDir: 'da
 console.log(cluster.map.get('small'), String(cluster.map.get('large').length));
 await cluster.leave();`;
 
-test('a data directory stays with a process that hangs, and keeps its data through a kill', async () => {
+test('a data directory stays with a process that hangs, and survives its kill', async () => {
   wine.write('writer.mjs', WRITER);
   wine.write('reader.mjs', READER);
   const writer = wine.node('writer.mjs');

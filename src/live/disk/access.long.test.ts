@@ -36,7 +36,7 @@ function permission(...readable: string[]): string[] {
   ];
 }
 
-test('the project and its folder are enough for locks, and a first start does not warn', async () => {
+test('the project and its folder are enough for a first lock, without a warning', async () => {
   const first = start(permission());
   await first.line(/^locked/);
   expect(first.lines.filter((line) => /hearsay/i.test(line))).toEqual([]);
