@@ -88,6 +88,7 @@ async function attempt(
   const joining = new JoinAttempt(
     platform,
     {
+      cluster: 'shop',
       seeds,
       knownAddresses: [],
       tags: {},
@@ -167,6 +168,7 @@ test('the join fails at once if every seed belongs to another cluster', async ()
   reject('10.9.9.9:1'); // Not a seed.
   reject(second);
   expect(await outcome).toMatch(/^WRONG_CLUSTER: .*10\.0\.0\.2:7946 belongs to another cluster/);
+  expect(await outcome).toContain('"shop"');
 });
 
 test('the join waits while a seed may still answer, then reports all seeds', async () => {

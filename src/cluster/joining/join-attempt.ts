@@ -25,6 +25,8 @@ import { isFinal, isRefusal, PROBLEMS } from './seed-problems.ts';
 import type { ProblemCode, SeedProblem } from './seed-problems.ts';
 
 export interface JoinAttemptOptions {
+  /** Name of the cluster, for the text of a refusal. */
+  readonly cluster?: string;
   readonly seeds: readonly string[];
   /** True if a function gives more seeds. The timeouts start again at its first result. */
   readonly hasSeedsFunction?: boolean;
@@ -340,7 +342,8 @@ export class JoinAttempt implements SeedsListener {
       this.#options.logger.warn(`this node started a new cluster, because ${why}: ${advice}`);
     if (this.#seeds.length === 0) {
       const codes = [...this.#problems.values()].map(({ code }) => code);
-      if (codes.some(isRefusal)) warn('the members that it knew reject it', adviceForSeeds(codes));
+      const advice = adviceForSeeds(codes, this.#options.cluster);
+      if (codes.some(isRefusal)) warn('the members that it knew reject it', advice);
     } else if (this.#seeds.includes(FUNCTION)) {
       this.#options.logger.info('this node started a new cluster: no other listed node answers');
     } else if (this.#addresses.every((seed) => seed === self.address)) {
@@ -380,7 +383,7 @@ export class JoinAttempt implements SeedsListener {
 
   #advice(): string {
     if (this.#addresses.length === 0) return adviceForNames([...this.#problems.values()]);
-    return adviceForSeeds(this.#seedCodes());
+    return adviceForSeeds(this.#seedCodes(), this.#options.cluster);
   }
 
   /** True if a seed has answered, but cannot accept this node. */

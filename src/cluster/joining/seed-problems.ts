@@ -48,8 +48,13 @@ export function errorCodeOf(codes: readonly (ProblemCode | undefined)[]): ErrorC
 }
 
 /** Returns the advice for these problems. Rejections are certain, so they go before guesses. */
-export function adviceForSeeds(codes: readonly (ProblemCode | undefined)[]): string {
-  const hints = REFUSALS.filter((code) => codes.includes(code)).map((code) => HINTS[code]);
+export function adviceForSeeds(
+  codes: readonly (ProblemCode | undefined)[],
+  cluster?: string,
+): string {
+  const hints = REFUSALS.filter((code) => codes.includes(code)).map((code) =>
+    code === 'WRONG_CLUSTER' ? clusterHint(cluster) : HINTS[code],
+  );
   if (hints.length > 0) return [...new Set(hints)].join(', and ');
   return codes.includes('STREAM_CLOSED')
     ? `check that a seed is running, also behind a proxy, and ${COMPARE_TLS}`
@@ -65,8 +70,17 @@ export function adviceForNames(problems: readonly SeedProblem[]): string {
 
 const COMPARE_TLS = 'compare the TLS options of this node and the seeds';
 
-const HINTS: Readonly<Record<Refusal, string>> = {
-  WRONG_CLUSTER: 'check the option `cluster` and the addresses of the seeds',
+/** A seed sends only a hash of the name of its cluster. */
+function clusterHint(cluster: string | undefined): string {
+  const own = cluster === undefined ? '' : `this node is in the cluster "${cluster}": `;
+  return (
+    `${own}check the addresses of the seeds, ` +
+    'or set the option `cluster` to the name that `hearsay info` shows at a seed ' +
+    '(agents and applications choose different names by default)'
+  );
+}
+
+const HINTS: Readonly<Record<Exclude<Refusal, 'WRONG_CLUSTER'>, string>> = {
   WRONG_KEY: 'check the option `secret` and the keys of the seeds',
   IDENTITY_REFUSED: 'check the option `identity` and the clock, here and at the seeds',
   STREAM_BLOCKED: 'open the TCP port of the seeds, too, or allow more time if a node is overloaded',
