@@ -108,8 +108,15 @@ function addAggregate(to: Command): Command {
     });
 }
 
+/** A guest writes only the map, because its state would end with the command. */
+const WRITERS = {
+  state: { addOptions: addControlOptions, withClient: withAgent },
+  map: { addOptions: addClusterOptions, withClient: withCluster },
+};
+
 function addSet(to: Command, scope: 'state' | 'map', description: string): Command {
-  return addValueType(addControlOptions(to.command('set')))
+  const { addOptions, withClient } = WRITERS[scope];
+  return addValueType(addOptions(to.command('set')))
     .description(description)
     .argument('<key>', 'name of the key, 1 to 256 bytes')
     .argument('[value]', 'text or JSON')
@@ -117,17 +124,18 @@ function addSet(to: Command, scope: 'state' | 'map', description: string): Comma
     .addHelpText('after', '\nAn agent with --data-dir writes the value to disk within a second.')
     .action(async (key: string, value: string | undefined, flags: WriteFlags) => {
       const content = await readValue(value, flags);
-      await withAgent(flags, async (client) => client.set(scope, key, content));
+      await withClient(flags, async (client) => client.set(scope, key, content));
       print(flags, { key, ...encodeContent(content) }, []);
     });
 }
 
 function addDelete(to: Command, scope: 'state' | 'map', description: string): Command {
-  return addControlOptions(to.command('delete'))
+  const { addOptions, withClient } = WRITERS[scope];
+  return addOptions(to.command('delete'))
     .description(description)
     .argument('<key>', 'name of the key')
     .action(async (key: string, flags: ControlFlags) => {
-      const deleted = await withAgent(flags, async (client) => client.delete(scope, key));
+      const deleted = await withClient(flags, async (client) => client.delete(scope, key));
       print(flags, { key, deleted }, []);
       if (deleted) return;
       writeError(`nothing deleted: there is no key ${key}`);
@@ -180,6 +188,7 @@ const MAP_HELP = `
 Every member can read and write the map. Of two writes to one key, all members
 keep the later one by the writers' clocks. Writes from a clock more than five
 minutes ahead are rejected.
+Without an agent, it uses the cluster of the application in this folder.
 
 Examples:
   hearsay map set flags/dark true

@@ -43,7 +43,7 @@ export function registerTopics(program: Command): void {
       }
       const { key, trace } = flags;
       const content = await readValue(value, flags);
-      await withAgent(flags, async (client) => {
+      await withCluster(flags, async (client) => {
         await client.publish(topic, { ...encodeContent(content), key, trace });
       });
       print(flags, { topic, ...encodeContent(content) }, []);
@@ -87,6 +87,7 @@ const EVENT_HELP = `
 Each member receives the events of a publisher once and in order. After a
 network failure it fetches the missed events. The cluster keeps the last 4,096
 events or 8 MB of each publisher.
+Without an agent, it uses the cluster of the application in this folder.
 
 Examples:
   hearsay event deploy '{"sha":"5f0c1a2b"}'

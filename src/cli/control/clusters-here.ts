@@ -37,6 +37,11 @@ export async function choiceText(
   );
 }
 
+/** True if an application runs in the working directory, or has run there. */
+export function hasRunHere(): boolean {
+  return clustersAt(applicationAt(process.cwd(), process.env), process.env).length > 0;
+}
+
 /** Includes packages below this one, such as workspaces and the standalone server of Next.js. */
 export function clustersAt(here: Application, variables: Variables): FoundCluster[] {
   const { HEARSAY_CLUSTER: name, NODE_ENV: environment } = variables;

@@ -85,8 +85,6 @@ export async function withAgent<T>(
   run: (client: HearsayClient) => Promise<T>,
   role?: GuestRole,
 ): Promise<T> {
-  if (flags.app === true)
-    throw new UsageError('BAD_OPTION', '--app: a guest cannot write: use an agent');
   if (flags.agent !== undefined) {
     const client = remoteClient(flags.agent, flags);
     return checkName(client, flags)
@@ -123,7 +121,7 @@ async function noteChoice(client: HearsayClient, role: GuestRole | undefined): P
 
 /**
  * Like `withAgent`. With `--app` or without any agent, joins the cluster of the application in the
- * working directory as a guest: an `observer` to read, or a `voter` to take locks.
+ * working directory as a guest: an `observer` to read and write, or a `voter` to take locks.
  */
 export async function withCluster<T>(
   flags: ControlFlags,

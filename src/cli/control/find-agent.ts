@@ -36,6 +36,8 @@ export async function selectionHint(
   const others = (await runningSockets()).filter((other) => other !== path).map(agentName);
   const hints: string[] = [];
   if (socket === undefined && name === undefined) {
+    const { hasRunHere } = await import('./clusters-here.ts');
+    if (others.length === 0 && !existsSync(path) && hasRunHere()) return APPLICATION_HINT;
     hints.push(`without --name, the host name is assumed: "${agentName(path)}"`);
   }
   hints.push(
@@ -45,11 +47,18 @@ export async function selectionHint(
   );
   if (socket === undefined && !existsSync(path)) {
     hints.push(
-      'for a program that calls `joinCluster()`, run `hearsay members` in its folder while it runs',
+      'a program that calls `joinCluster()` needs no agent: run `hearsay members` in its folder ' +
+        'while it runs',
     );
   }
   return hints.join('; ');
 }
+
+const APPLICATION_HINT =
+  'a new agent would not join the application of this folder; while the application runs, ' +
+  'commands that have the option --app work with it, such as members, event and map; ' +
+  'for other tasks, use the API in the application, or in a script with ' +
+  '`joinCluster({ guest: true })`';
 
 /** Inverse of `socketPaths`. */
 function agentName(path: string): string {

@@ -1,6 +1,7 @@
 /** Joins the cluster of an application as a guest, with an agent inside this process. */
 import { Agent } from '../../agent/agent.ts';
 import type { HttpOptions } from '../../agent/http/http-options.ts';
+import { undeliveredText } from '../../cluster/events/log-event.ts';
 import type { JoinClusterOptions } from '../../cluster/options/join-cluster-options.ts';
 import { HearsayError } from '../../core/index.ts';
 import { DISCOVERY_QUERY } from '../../live/discovery/guest.ts';
@@ -12,7 +13,8 @@ import type { FoundApplication } from './find-application.ts';
 /**
  * Calls `run` while the guest is a member.
  *
- * @throws HearsayError NO_AGENT if no process of the application answers an observer
+ * @throws HearsayError NO_AGENT if no process of the application answers an observer, or confirms
+ * its writes
  */
 export async function visitApplication<T>(
   { discovery }: FoundApplication,
@@ -38,11 +40,21 @@ export async function visitApplication<T>(
       throw onlyLooks ? missing(text, error) : new HearsayError(error.code, text, { cause: error });
     });
     if (onlyLooks && !(await hasApplication(agent, source))) throw missing(ADVICE);
-    return await run(agent);
+    const result = await run(agent);
+    await handOver(agent);
+    return result;
   } finally {
     await agent.cluster.leave();
     await agent.close();
   }
+}
+
+/** Leaves. The events and writes of a guest end with it, unless a member takes them. */
+async function handOver({ cluster }: Agent): Promise<void> {
+  const { events = 0, map = [] } = (await cluster.leave()).undelivered ?? {};
+  if (events + map.length === 0) return;
+  const lost = undeliveredText({ events, map, state: [], tags: false });
+  throw new HearsayError('NO_AGENT', `${lost}: check that the application still runs`);
 }
 
 /** Agents do not count, because a check of a stopped agent must fail although its peers run. */

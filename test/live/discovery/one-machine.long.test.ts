@@ -101,7 +101,14 @@ test('commands show the cluster of the folder, and the application sees nothing'
   await app.line(/^holds/);
   expect(JSON.parse(run(['members', '--all', '--json']).out)).toMatchObject([{ name }]);
   expect(run(['members', '--name', 'agent-1']).code).toBe(3);
-  expect(run(['map', 'set', 'k', '1']).code).toBe(3);
+  expect(run(['map', 'set', 'k', '1']).code).toBe(0);
+  expect(run(['map', 'get', 'k']).out.trim()).toBe('1');
+  expect([1, 2].map(() => run(['map', 'delete', 'k', '--app']).code)).toEqual([0, 1]);
+  const refused = run(['set', 'k', '1']);
+  expect([refused.code, refused.error]).toEqual([3, expect.not.stringContaining('hearsay agent')]);
+  const details = run(['members', name!]).out;
+  expect(details).toContain('--watch');
+  expect(details).not.toMatch(/No suspicion|alive for/);
 
   const dashboard = program.spawn(['dashboard'], { cwd, env: shell });
   const [, url, token] = /(http:\S+)#token=(\S+)/.exec(await firstLine(dashboard))!;
