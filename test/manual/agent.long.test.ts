@@ -26,7 +26,10 @@ describePage(PAGE, {
     const commands = readFileSync(PAGE, 'utf8').match(/(?<=^|^\$ )(hearsay|node|curl) .*/gm)!;
     const env = { ...ownHomeEnv(home), XDG_RUNTIME_DIR: home, no_proxy: '*' };
     const type = (text: string) => {
-      const [name = '', ...args] = commands.find((line) => line.includes(text))!.split(' ');
+      const [name = '', ...args] = commands
+        .find((line) => line.includes(text))!
+        .replaceAll("'", '')
+        .split(' ');
       const app = namespace.start([...(PROGRAMS[name] ?? [name]), ...args], { cwd: folder, env });
       context.onTestFinished(async () => app.kill());
       return app;
@@ -38,7 +41,10 @@ describePage(PAGE, {
 
     for (const text of ['map set', 'deploys v7']) expect(await type(text).ended()).toBe(0);
     await expectSoon(async () => type('map get').line(/hello/)).toBeTruthy();
-    await type('--follow').line(/v7/);
+    const follower = type('--follow');
+    await follower.line(/v7/);
+    type('/v1/topics');
+    await follower.line(/v8/);
     await type('/v1/members').line(/"name":"c"/);
     await type('/v1/map').line(/hello/);
     writeFileSync(join(folder, 'first-cluster.mjs'), code);
