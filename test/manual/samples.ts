@@ -49,7 +49,7 @@ export function sampleWith(page: string, text: string): string {
 
 /** Defines the tests of a page. The key of a check is a text that only its sample contains. */
 export function describePage(page: string, checks: Record<string, Check>): void {
-  describe(page, () => {
+  describe(`the page ${page}`, () => {
     const homes = temporaryFolder();
     beforeAll(ensureBuilt, BUILD_MS_MAX);
 
@@ -59,7 +59,7 @@ export function describePage(page: string, checks: Record<string, Check>): void 
     });
 
     for (const [text, check] of Object.entries(checks)) {
-      test(text, async (context) => {
+      test(`the sample with ${text}`, async (context) => {
         if (typeof check === 'string') expect(readFileSync(check, 'utf8')).toContain(page);
         else await check(runnable(sampleWith(page, text), homes, context), context);
       });
