@@ -220,6 +220,7 @@ export class Instances implements FeatureNode {
     const attempt = new JoinAttempt(
       this.platform,
       {
+        cluster: this.#options.cluster ?? OPTION_DEFAULTS.cluster,
         seeds: [...this.#seeds],
         hasSeedsFunction: seedsFunction !== undefined,
         asksReferee: seedsFunction === this.#options.referee?.seeds,

@@ -26,7 +26,7 @@ import type { ProblemCode, SeedProblem } from './seed-problems.ts';
 
 export interface JoinAttemptOptions {
   /** Name of the cluster, for the text of a refusal. */
-  readonly cluster?: string;
+  readonly cluster: string;
   readonly seeds: readonly string[];
   /** True if a function gives more seeds. The timeouts start again at its first result. */
   readonly hasSeedsFunction?: boolean;

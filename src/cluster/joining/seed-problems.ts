@@ -50,7 +50,7 @@ export function errorCodeOf(codes: readonly (ProblemCode | undefined)[]): ErrorC
 /** Returns the advice for these problems. Rejections are certain, so they go before guesses. */
 export function adviceForSeeds(
   codes: readonly (ProblemCode | undefined)[],
-  cluster?: string,
+  cluster: string,
 ): string {
   const hints = REFUSALS.filter((code) => codes.includes(code)).map((code) =>
     code === 'WRONG_CLUSTER' ? clusterHint(cluster) : HINTS[code],
@@ -71,10 +71,9 @@ export function adviceForNames(problems: readonly SeedProblem[]): string {
 const COMPARE_TLS = 'compare the TLS options of this node and the seeds';
 
 /** A seed sends only a hash of the name of its cluster. */
-function clusterHint(cluster: string | undefined): string {
-  const own = cluster === undefined ? '' : `this node is in the cluster "${cluster}": `;
+function clusterHint(cluster: string): string {
   return (
-    `${own}check the addresses of the seeds, ` +
+    `this node is in the cluster "${cluster}": check the addresses of the seeds, ` +
     'or set the option `cluster` to the name that `hearsay info` shows at a seed ' +
     '(agents and applications choose different names by default)'
   );

@@ -6,7 +6,7 @@ import type { Tags } from './member-info.ts';
  */
 export const GUEST_TAG = 'hearsay:guest';
 
-/** An `observer` only reads. A `voter` is a listed process, and takes locks. */
+/** An `observer` never votes. A `voter` is a listed process, and takes locks. */
 export type GuestRole = 'observer' | 'voter';
 
 /** Returns the tags of a node with the option `guest`. It votes, so that it can lock alone. */
