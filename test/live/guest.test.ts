@@ -66,13 +66,19 @@ test('guests that end together lose nothing that they have not awaited', async (
   let [events, notes] = [0, 0];
   server.topic('bulk').on(({ type }) => type === 'event' && events++);
   server.receive('note', () => notes++);
-  const code = `for (let i = 0; i < 1000; i++) cluster.topic('bulk').publish('x'.repeat(500));
+  const code = `console.log('joined');
+    await process.stdin.toArray();
+    for (let i = 0; i < 1000; i++) cluster.topic('bulk').publish('x'.repeat(500));
     cluster.map.set('large/' + cluster.name, cluster.name.repeat(50_000));
     cluster.notify(cluster.members, 'note');`;
-  const outputs = await Promise.all(
-    [1, 2, 3].map(async () => outputOf(start(code, { leaveTimeoutMs: 60_000 }))),
-  );
-  expect(outputs.flat()).toEqual([]);
+  const guests: AppProcess[] = [];
+  for (let i = 0; i < 3; i++) {
+    guests.push(start(code, { leaveTimeoutMs: 60_000 }));
+    await guests[i]!.line(/joined/);
+  }
+  for (const { child } of guests) child.stdin.end();
+  const outputs = await Promise.all(guests.map(outputOf));
+  expect(outputs).toEqual(guests.map(() => ['joined']));
   expect([events, notes, [...server.map.values('large/')].length]).toEqual([3000, 3, 3]);
 });
 
