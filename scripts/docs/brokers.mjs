@@ -60,9 +60,9 @@ export function headline(language) {
       `- **[消息](${messages})**：单机四个进程、一个发布者时，` +
         `小消息的吞吐量约为 Redis 的 ${small} 倍。` +
         `换成 16 kB 的消息，Redis 的吞吐量约为 hearsay 的 ${large} 倍；` +
-        'Redis 的延迟也更低，在进程刚启动的几秒内同样更快。',
+        'Redis 的延迟也更低；进程刚启动的几秒内，也是 Redis 更快。',
       `- **[缓存](${cache})**：命中时不走网络，四个进程每秒可读取约 ${hits}次，` +
-        `从 Redis 读取则约为 ${redisHits}次。不过，让缓存失效比 Redis 慢。`,
+        `从 Redis 读取则约为 ${redisHits}次。不过，缓存失效操作比 Redis 慢。`,
       `- **[故障检测](${failures})**：在 100 个成员的集群中，一个进程崩溃后约 ${crash} 秒，` +
         '所有成员就都知道了。进程卡死或机器掉线则要数秒才能发现。',
     ],

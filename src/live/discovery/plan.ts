@@ -187,10 +187,11 @@ export function isOn(name: string, variables: Variables = process.env): boolean 
 }
 
 const JOIN_ADVICE = 'HEARSAY_JOIN to a DNS name with the addresses of all replicas';
-const ONE_MACHINE_ADVICE = 'set HEARSAY_ONE_MACHINE=1 if only one instance ever runs';
+const ONE_MACHINE_ADVICE = 'set HEARSAY_ONE_MACHINE=1 if only one container ever runs';
 const CONTAINER_REFUSAL =
   'this process runs in a container and cannot know whether it has replicas: set HEARSAY_SECRET, ' +
-  `HEARSAY_JOIN to the name of the service and HEARSAY_JOIN_STALE=30s, or ${ONE_MACHINE_ADVICE}`;
+  'HEARSAY_JOIN to the name of the service and HEARSAY_JOIN_STALE=30s, or give the secret and a ' +
+  `\`referee\` such as Postgres, or ${ONE_MACHINE_ADVICE}`;
 const CONFINED_REFUSAL =
   'node --permission hides whether this process runs in a container with replicas: set ' +
   `HEARSAY_SECRET and HEARSAY_JOIN, or ${ONE_MACHINE_ADVICE}`;
