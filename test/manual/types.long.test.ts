@@ -2,7 +2,7 @@ import { expect } from 'vitest';
 import { evaluate, EVALUATOR } from './evaluate.ts';
 import { describePage } from './samples.ts';
 
-// test/samples.test.ts checks what the compiler accepts and refuses.
+// test/samples.long.test.ts checks what the compiler accepts and refuses.
 describePage('docs/guide/types.md', {
   "receive('length'": async (sample) => {
     expect(await evaluate(sample.start({ after: EVALUATOR }), 'length')).toBe(4);
