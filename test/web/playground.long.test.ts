@@ -167,13 +167,32 @@ test('all lessons follow each other, on a phone and in Chinese', async (context)
 });
 
 test.for([
-  ['#v1&lesson=<img>', 'lesson: give one of discovery'],
+  ['#v1&lesson=<img>', 'There is no lesson with this name'],
   ['#v1&lesson=cost&value=1e99', 'value: give one of 100, 1000, 10000'],
   ['#v1&lesson=cost&seed=-1', 'seed: give a whole number'],
 ])('the bad link %s is explained above the lessons', async ([link, problem], context) => {
   const page = await open(context, link);
   await page.getByText(problem!).waitFor();
   expect(await page.getByRole('listitem').count()).toBe(8);
+});
+
+test('neither a packet nor the play bar hides what a lesson shows', async (context) => {
+  const viewport = { width: 1366, height: 768 };
+  const page = await open(context, '#v1&lesson=redis', { ...PAUSED, viewport });
+  const bottomOf = async (selector: string) => {
+    const { y, height } = (await page.locator(selector).boundingBox())!;
+    return y + height;
+  };
+  const barTop = async () => (await page.locator('.controls').boundingBox())!.y;
+  await page.locator('.events li').first().waitFor();
+  await page.locator('.finding code').waitFor();
+  await page.locator('.next-packet').click();
+  await page.locator('.packet-card').waitFor();
+  expect(await bottomOf('.tables > table')).toBeLessThan(await bottomOf('.tables'));
+  expect(await bottomOf('.tables > table')).toBeLessThan(await barTop());
+  await page.setViewportSize({ width: 375, height: 740 });
+  await page.evaluate('scrollTo(0, 0)');
+  expect(await bottomOf('.nodes')).toBeLessThan(await barTop());
 });
 
 test('up and down keep the column', async (context) => {

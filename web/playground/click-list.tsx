@@ -9,6 +9,7 @@ import { clicks, hasLog, player, removeClick, settings } from './playground.ts';
 const TEXTS = {
   en: {
     title: 'What happens in this run',
+    plan: 'Planned actions, earliest first',
     remove: 'Remove',
     publish: (who: string) => `${who} publishes the news`,
     crash: (who: string) => `${who} crashes`,
@@ -22,6 +23,7 @@ const TEXTS = {
   },
   zh: {
     title: '这次运行中发生的事',
+    plan: '安排的操作（从早到晚）',
     remove: '删除',
     publish: (who: string) => `${who} 发布消息`,
     crash: (who: string) => `${who} 崩溃`,
@@ -56,6 +58,7 @@ export function ClickList({ isFixed }: { readonly isFixed: boolean }): JSX.Eleme
     <section class="click-list">
       <h2>{texts.title}</h2>
       <div class="log" role="group" aria-label={texts.title} tabIndex={0}>
+        {actions.value.length > 0 && <h3>{texts.plan}</h3>}
         <ol class="clicks">
           {actions.value.map(({ atMs, click, text }) => (
             <li key={click ?? text} class={atMs <= player.ms.value ? '' : 'quiet'}>

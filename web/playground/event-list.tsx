@@ -9,6 +9,7 @@ import { runTitle } from './titles.ts';
 
 const TEXTS = {
   en: {
+    title: 'What the nodes learn, newest first',
     news: ({ node }: LogEntry) => `${node} has the news`,
     alive: ({ about, node }: LogEntry) => `${node} lists ${about} as alive`,
     suspect: ({ about, node }: LogEntry) => `${node} suspects ${about}`,
@@ -28,6 +29,7 @@ const TEXTS = {
     from: (name: string) => `, told by ${name}`,
   },
   zh: {
+    title: '节点得知的事（最新的在前）',
     news: ({ node }: LogEntry) => `${node} 获知消息`,
     alive: ({ about, node }: LogEntry) => `${node} 将 ${about} 记为在线`,
     suspect: ({ about, node }: LogEntry) => `${node} 怀疑 ${about}`,
@@ -63,17 +65,20 @@ export function EventList(): JSX.Element {
     const entries = logs.flatMap((log, i) => log.map((entry) => ({ entry, run: runs[i]! })));
     const newestFirst = entries.toSorted((a, b) => a.entry.atMs - b.entry.atMs).toReversed();
     return (
-      <ol class="events">
-        {newestFirst.map(({ entry, run }, i) => (
-          <li key={i}>
-            {(entry.atMs / 1000).toFixed(2)} s{runs.length > 1 && `, ${runTitle(run)}`}:{' '}
-            <span class={`is-${entry.type} ${entry.isOwn ? 'own' : ''}`}>
-              {entryText(entry, run)}
-            </span>
-            {entry.from !== undefined && <span class="quiet">{texts.from(entry.from)}</span>}
-          </li>
-        ))}
-      </ol>
+      <>
+        {entries.length > 0 && <h3>{texts.title}</h3>}
+        <ol class="events">
+          {newestFirst.map(({ entry, run }, i) => (
+            <li key={i}>
+              {(entry.atMs / 1000).toFixed(2)} s{runs.length > 1 && `, ${runTitle(run)}`}:{' '}
+              <span class={`is-${entry.type} ${entry.isOwn ? 'own' : ''}`}>
+                {entryText(entry, run)}
+              </span>
+              {entry.from !== undefined && <span class="quiet">{texts.from(entry.from)}</span>}
+            </li>
+          ))}
+        </ol>
+      </>
     );
   }, [version, runs, texts]);
 }

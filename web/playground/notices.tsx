@@ -8,14 +8,20 @@ import { VERSION } from './version.ts';
 const TEXTS = {
   en: {
     link: (problem: string) => `This link does not work: ${problem}. This is the default run.`,
-    lesson: (problem: string) => `This link does not work: ${problem}. Choose a lesson below.`,
+    lesson: (problem: string) =>
+      problem.startsWith('lesson:')
+        ? 'There is no lesson with this name. Choose one below.'
+        : `This link does not work (${problem}). Choose a lesson below.`,
     build: (other: string) =>
       `hearsay ${other} made this link. This is ${VERSION}, so the run can differ.`,
     failure: (problem: string) => `The simulation failed: ${problem}. Reload the page.`,
   },
   zh: {
     link: (problem: string) => `链接${wrongPart(problem)}有误，现在显示默认的运行。`,
-    lesson: (problem: string) => `链接${wrongPart(problem)}有误，请在下面选择一课。`,
+    lesson: (problem: string) =>
+      problem.startsWith('lesson:')
+        ? '没有这一课，请在下面另选一课。'
+        : `链接${wrongPart(problem)}有误，请在下面选择一课。`,
     build: (other: string) =>
       `此链接由 hearsay ${other} 生成，当前版本是 ${VERSION}，结果可能不同。`,
     failure: (problem: string) => `模拟失败：${problem}。请重新加载页面。`,

@@ -5,14 +5,14 @@ import { groupByResult, probeResultGroups, side, type ResultGroups } from './dem
 import type { DemoTexts } from './english.ts';
 
 const RESULTS: Readonly<Record<ProbeFailure | 'nothing', string>> = {
-  silence: '无人应答',
-  refused: '端口已关闭',
-  gone: '已换成新的实例',
-  nothing: '尚无回音',
+  silence: '没有得到回答',
+  refused: '发起的连接被拒绝',
+  gone: '连到了另一个实例',
+  nothing: '还没有结果',
 };
 
 function resultText(all: ResultGroups): string {
-  return all.map(([met, names]) => `${RESULTS[met ?? 'nothing']}：${names.join('、')}。`).join('');
+  return all.map(([met, names]) => `${names.join('、')} ${RESULTS[met ?? 'nothing']}。`).join('');
 }
 
 const nameList = (names: readonly string[]): string => side(names, '、');
@@ -92,9 +92,11 @@ export const chinese: DemoTexts = {
     restarted: (name) => `${name} 重新启动。`,
     rejoined: (name, after) => `所有人都知道 ${name} 的新实例，距启动 ${after}。`,
     refuted: (name) => `${name} 反驳：它还活着。`,
-    cut: (ours, theirs) =>
-      `网络被切断：${nameList(ours)} | ${nameList(theirs)}。两边之间一切都被拒绝。`,
-    separated: (after) => `切断 ${after}后，每一边都发现对面全部失联。`,
+    cut: (ours, theirs) => `网络被切断：${nameList(ours)} | ${nameList(theirs)}。`,
+    rejects: '演示用拒绝连接来切断网络，所以活着的节点看起来也像崩溃了。',
+    lost: (after) => `切断 ${after}后，每一边都把对面记为被怀疑或已死亡。`,
+    late: (text) => `分区的滞后影响：${text}`,
+    separated: (after) => `切断 ${after}后，每一边都把对面记为已死亡。`,
     healed: '网络恢复，没有人得到通知。',
     reunited: (after) => `恢复 ${after}后，所有人重新互相认识。`,
   },
@@ -110,7 +112,7 @@ export const chinese: DemoTexts = {
     halves: (after) => `网络切成两半，${after}后每一边都发现对面失联；`,
     healed: (after) => `恢复 ${after}后又成为一个集群。`,
     loss: (percent) => `其间故意丢弃了 ${percent}% 的包。`,
-    falseSuspicions: (count) => (count === 0 ? '没有人被错怪。' : `错误的怀疑：${count} 次。`),
+    falseSuspicions: (count) => `不计分区期间，错误的怀疑有 ${count} 次。`,
     cost: (bytes) => `最近几秒每个节点平均每秒发送 ${bytes} 字节（含重启）。`,
     failed: (step, seconds) => `${seconds} 秒之内没有发生：${step}。`,
   },

@@ -284,6 +284,7 @@ export class DemoScript {
     this.victim = undefined;
     this.#isSplit = true;
     this.report(event.cut(ours, theirs));
+    this.report(event.rejects);
     await cluster.partition(larger);
     /** Number of nodes that list all of the other half as failed. */
     const countListing = (how: 'dead' | 'lost'): number =>
@@ -297,7 +298,7 @@ export class DemoScript {
     await this.#steps.until(next.halves, () => countListing(how) === cluster.running.length);
     this.result.halvesMs = Math.round(this.elapsedMs - cutMs);
     const separatedAfter = texts.duration(this.elapsedMs - cutMs);
-    this.report(event.separated(separatedAfter));
+    this.report(isFast ? event.lost(separatedAfter) : event.separated(separatedAfter));
     this.headline = () => headline.separated(ours, theirs);
     await this.#pause(isFast ? FAST_PAUSE_MS : AFTER_FAILURE_MS, next.heal);
     const healMs = this.elapsedMs;
@@ -338,9 +339,13 @@ export class DemoScript {
         this.#falseSuspicions.add(`${member.nodeId} ${member.counter}`);
         this.result.falseSuspicions = this.#falseSuspicions.size;
       }
-      if (path !== undefined) this.report(event.suspected(accuser, member.name, path));
+      if (path !== undefined)
+        this.#reportAccusation(member.nodeId, event.suspected(accuser, member.name, path));
     } else if (notice.type === 'member-failed' && notice.own) {
-      this.report(event.declaredDead(node.name, notice.member.name, notice.accusers));
+      this.#reportAccusation(
+        notice.member.nodeId,
+        event.declaredDead(node.name, notice.member.name, notice.accusers),
+      );
     } else if (notice.type === 'member-refuted') {
       const text = event.refuted(notice.member.name);
       // All nodes report the refutation. Show it once.
@@ -348,6 +353,13 @@ export class DemoScript {
       if (!recent.some((message) => message.text === text)) this.report(text);
     }
     this.#steps.check();
+  }
+
+  /** Probes and suspicions that began in the partition can end after it. */
+  #reportAccusation(accused: NodeId, text: string): void {
+    const isHealing = this.#isSplit && !this.#isTakenOver && this.cluster.separated.length === 0;
+    const isLate = isHealing && this.#isRunning(accused);
+    this.report(isLate ? this.#options.texts.event.late(text) : text);
   }
 
   #handleFacts({ name }: DemoNode, { holdsLock }: ApplicationFacts): void {
@@ -371,6 +383,10 @@ export class DemoScript {
 
   #isReachable(nodeId: NodeId): boolean {
     if (this.#isSplit || this.#isTakenOver) return false; // Unknown.
+    return this.#isRunning(nodeId);
+  }
+
+  #isRunning(nodeId: NodeId): boolean {
     return this.cluster.running.some((node) => node.nodeId === nodeId);
   }
 

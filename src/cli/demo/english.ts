@@ -5,15 +5,15 @@ import { groupByResult, probeResultGroups, side, type ResultGroups } from './dem
 import type { ProbePath } from '../../membership/events.ts';
 
 const RESULTS: Readonly<Record<ProbeFailure | 'nothing', string>> = {
-  silence: 'No reply to',
-  refused: 'Connection refused to',
-  gone: 'Another instance replied to',
-  nothing: 'No result yet from',
+  silence: 'got no reply',
+  refused: 'got "connection refused"',
+  gone: 'reached another instance',
+  nothing: 'had no result yet',
 };
 
 function resultText(all: ResultGroups): string {
   return all
-    .map(([result, names]) => ` ${RESULTS[result ?? 'nothing']} ${names.join(', ')}.`)
+    .map(([result, names]) => ` ${names.join(', ')} ${RESULTS[result ?? 'nothing']}.`)
     .join('');
 }
 
@@ -112,7 +112,10 @@ export const english = {
     refuted: (name: string) => `${name} refutes the suspicion.`,
     cut: (ours: readonly string[], theirs: readonly string[]) =>
       `The network is partitioned: ${side(ours)} | ${side(theirs)}.`,
-    separated: (after: string) => `Each side lists the other as failed after ${after}.`,
+    rejects: 'The cut rejects connections, so live nodes look like crashed ones.',
+    lost: (after: string) => `Each side lists the other as suspect or dead after ${after}.`,
+    late: (text: string) => `Late effect of the partition: ${text}`,
+    separated: (after: string) => `Each side lists the other as dead after ${after}.`,
     healed: 'The partition ends.',
     reunited: (after: string) => `All nodes know each other again after ${after}.`,
   },
@@ -126,11 +129,10 @@ export const english = {
     suspected: (after: string) => `The killed node was suspected after ${after}.`,
     detected: (after: string) => `All others knew of its death after ${after}.`,
     rejoined: (after: string) => `After its restart, all nodes knew it after ${after}.`,
-    halves: (after: string) =>
-      `In the partition, each side listed the other as failed after ${after}.`,
+    halves: (after: string) => `In the partition, each side had lost the other after ${after}.`,
     healed: (after: string) => `After the partition, all nodes knew each other after ${after}.`,
     loss: (percent: number) => `The demo dropped ${percent} % of the packets.`,
-    falseSuspicions: (count: number) => `False suspicions: ${count}.`,
+    falseSuspicions: (count: number) => `False suspicions outside the partition: ${count}.`,
     cost: (bytes: number) => `Recent traffic: each node sent ${bytes} bytes per second.`,
     failed: (step: string, seconds: number) =>
       `The demo stopped. A step took more than ${seconds} s: ${step}`,

@@ -64,9 +64,9 @@ test('each row shows by glyphs how a node sees the others', () => {
   expect(row('elm')).toMatch(/^ elm +✓ +- +✗ +✓ +✓ /);
   expect(row('fir')).toMatch(/not running/);
   expect(lines.join('\n')).toContain(
-    'ash suspects fir: no reply within 755 ms. Connection refused to',
+    'ash suspects fir: no reply within 755 ms. ash, oak got "connection',
   );
-  expect(lines.join('\n')).toContain('No result yet from yew.');
+  expect(lines.join('\n')).toContain('yew had no result yet.');
 });
 
 test.each(LANGUAGES)('the screen fits terminals of any size: %s', (language) => {

@@ -10,8 +10,8 @@ interface StepTexts {
 
 const lessons: Record<LessonName, readonly [question: string, text: string]> = {
   discovery: [
-    'How do agents find each other?',
-    'Each agent starts with two random peers, and sends its table of ' +
+    'How do nodes find each other?',
+    'Each node starts with two random peers, and sends its table of ' +
       'heartbeats around. The receiver keeps the higher heartbeat of each row.',
   ],
   replicas: [
@@ -55,15 +55,15 @@ const steps: Record<StepName, StepTexts> = {
   tables: {
     title: 'Heartbeat tables',
     watch:
-      'A table starts with its own agent and two peers: 3/10. Click a node to watch its table ' +
+      'A table starts with its own node and two peers: 3/10. Click a node to watch its table ' +
       'fill.',
     knob: 'Fanout: peers in each round',
   },
   exchange: {
     title: 'Push and pull',
     watch:
-      'n0 writes version 2. Push is slow to find the last nodes. ' +
-      'With pull, they ask for it themselves.',
+      'n0 writes version 2. Among 6 nodes, chance decides whether push or pull wins. ' +
+      'Among 100, push is slow to find the last ones: see the bars.',
     knob: 'Direction',
   },
   rumor: {
@@ -104,8 +104,8 @@ const steps: Record<StepName, StepTexts> = {
   merge: {
     title: 'Merge or wait',
     watch:
-      'The network splits at 30 s. One side writes B, and the other C. Then n1 and n4 each ask ' +
-      'for a free lock, which needs a quorum.',
+      'The network splits at 30 s. One side writes B, and the other C. Then n1 and n4 ask ' +
+      'for two different locks. Both are free, but each needs a quorum.',
     knob: 'Partition in seconds',
   },
   quorum: {
@@ -147,7 +147,8 @@ const steps: Record<StepName, StepTexts> = {
     title: 'Interval',
     watch:
       'A node doubles its wait after each comparison without differences, ' +
-      'up to a limit that grows with the cluster. The textbook multiplies by 1 + ln N.',
+      'up to a limit that grows with the cluster. The textbook instead multiplies a fixed ' +
+      'wait by 1 + ln N, so that a larger cluster compares less often and saves traffic.',
     knob: 'Nodes',
   },
   'push-sum': {
@@ -160,14 +161,14 @@ const steps: Record<StepName, StepTexts> = {
   service: {
     title: 'A failing check',
     watch:
-      'n0 offers a service, which breaks at 4 s. Its checks notice that, ' +
-      'and all stop using the service, although n0 stays alive.',
+      'n0 offers a service, which breaks at 4 s. It checks the service every 5 s, and notices ' +
+      'at about 6 s. Then all stop using the service, although n0 stays alive.',
     knob: 'Nodes',
   },
 };
 
 const words = {
-  heartbeat: 'A heartbeat is a counter that an agent keeps raising to show that it is alive.',
+  heartbeat: 'A heartbeat is a counter that a node keeps raising to show that it is alive.',
   round: 'A round is the time in which each node gossips once.',
   replica: 'A replica is a node with a copy of the data.',
   checksum: 'A checksum is a short number that is the same for the same data.',
@@ -175,9 +176,14 @@ const words = {
   incarnation: 'An incarnation is a version number that a node raises to prove that it is alive.',
   partition: 'A partition splits the network into sides that cannot reach each other.',
   quorum: 'A quorum is more than half of the nodes, so only one side can have it.',
+  raft:
+    'Raft is a protocol in which a quorum elects a leader, which decides for all. ' +
+    'The term in a packet is the number of an election.',
   slot: 'A slot is one of 16,384 groups of keys. A master owns it, and its replica keeps a copy.',
   epoch: 'An epoch is the version number of a claim.',
   zone: 'A zone is a group of nodes that are close together, as in one data centre.',
+  relay: 'A relay is a node that passes news between its zone and the others.',
+  ln: 'ln is the natural logarithm: ln 100 is about 4.6.',
   comparison: 'In a comparison, two nodes check whether they have the same data.',
   size: 'N is the number of nodes.',
   weight:
@@ -195,13 +201,13 @@ export const WORDS: Record<StepName, readonly (keyof typeof words)[]> = {
   timeout: ['ping', 'round', 'incarnation'],
   refutation: ['ping', 'incarnation'],
   link: ['ping', 'incarnation'],
-  merge: ['partition', 'quorum'],
-  quorum: ['partition', 'quorum'],
+  merge: ['partition', 'quorum', 'raft'],
+  quorum: ['partition', 'quorum', 'raft'],
   failover: ['slot', 'epoch'],
   slot: ['slot', 'epoch'],
   copies: ['round', 'size'],
-  zones: ['zone'],
-  interval: ['comparison', 'size'],
+  zones: ['zone', 'relay'],
+  interval: ['comparison', 'size', 'ln'],
   service: ['check'],
   'push-sum': ['weight', 'round'],
 };
@@ -225,7 +231,7 @@ export const en = {
   repeat: 'Repeat it in a terminal',
   copy: 'Copy',
   save: 'First save the scenario file',
-  afterSaving: ', then run this in its folder:',
+  afterSaving: ', move it to the folder where hearsay is installed, and run this there:',
   write: 'Key=value to write',
   writeForm: 'Give key=value, each with 1 to 12 characters.',
   seedMeans: 'The same seed gives the same random choices.',

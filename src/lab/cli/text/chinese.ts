@@ -260,7 +260,7 @@ export const chinese: SimTexts = {
     question: '这个场景会给集群带来什么影响？',
     answers: {
       healed: '分区结束后，所有成员列表恢复正确',
-      crash: '所有在线节点得知崩溃',
+      crash: '所有在线节点得知故障',
       leave: '所有其他节点得知有节点离开',
       join: '所有节点得知新节点',
       event: '所有节点收到事件',
@@ -286,7 +286,9 @@ export const chinese: SimTexts = {
       '因此测得的结果不准确：请把它推迟，例如 10s。',
     explanation:
       '“90% 节点得知”是指从变化发生到 90% 的在线节点得知它所用的时间；' +
-      '每次运行取最慢的一次变化。',
+      '每次运行取最慢的一次变化。“违反检查项”是指协议没有兑现承诺，例如故障始终未被发现。',
+    resurrection: '“失效成员重现”是指已经结束的进程又被某个节点记为在线。',
+    powerOff: '“崩溃”各行也包括断电。',
     bytes: (shares) => `各类消息所占字节 (%)：${shares.join('，')}`,
     otherMessages: '其他',
     theory: (measure, formula) => `“${measure}”的理论值：${formulas[formula]}。`,

@@ -193,7 +193,8 @@ export const english = {
     noCrash: 'No node crashed, so there are no times. Give --crash 1 to measure them.',
     noSuspicion: 'There is no time of suspicion if a node is declared dead without that step.',
     undetected: (late: number, runs: number, time: string) =>
-      `In ${late} of ${runs} runs, not all nodes had declared the death when the run ended, ` +
+      `In ${late} of ${counted(runs, 'run')}, ` +
+      'not all nodes had declared the death when the run ended, ' +
       `${time} after the crash.`,
   },
 
@@ -202,7 +203,7 @@ export const english = {
     error: 'error, %',
     caption: (nodes: number, runs: number) =>
       `Push-sum among ${nodes} nodes with values from 0 to 100: distance of the worst estimate ` +
-      `from the exact mean, median of ${runs} runs.`,
+      `from the exact mean, ${runs === 1 ? 'in one run' : `median of ${runs} runs`}.`,
     summary: (rounds: number, whole: string, lossy: string | undefined) =>
       `After ${rounds} rounds the error is ${whole}.` +
       (lossy ? ` With loss it is ${lossy}.` : '') +
@@ -289,7 +290,7 @@ export const english = {
     question: 'What does this scenario do to a cluster?',
     answers: {
       healed: 'After the partition, all member lists were right again',
-      crash: 'All live nodes knew of a crash',
+      crash: 'All live nodes knew of a failed node',
       leave: 'All other nodes knew that a node had left',
       join: 'All nodes knew of a new node',
       event: 'All nodes had an event',
@@ -310,7 +311,7 @@ export const english = {
     answer: (what: string, median: string, slowest?: string) =>
       `${what} after ${median}${slowest ? `, or ${slowest} in the slowest run` : ''}.`,
     unanswered: (what: string, missing: number, all: number) =>
-      `${what}: this did not happen in ${missing} of ${all} runs.`,
+      `${what}: this did not happen in ${missing} of ${counted(all, 'run')}.`,
     early: (first: string, formed?: string) =>
       `Something happens at ${first}, but the nodes ` +
       (formed === undefined
@@ -319,7 +320,10 @@ export const english = {
       'So its effect is measured wrongly: let it happen later, such as at 10s.',
     explanation:
       '"known to 90 %" is the time until 90 % of the live nodes knew of a change, for the ' +
-      'slowest such change in each run.',
+      'slowest such change in each run. A violation is a broken promise of the protocol, such ' +
+      'as a failure that is never detected.',
+    resurrection: 'A resurrection is an ended process that a node lists as alive again.',
+    powerOff: 'The rows for "crash" include a loss of power.',
     bytes: (shares: readonly string[]) => `Bytes by message, in %: ${shares.join(', ')}`,
     otherMessages: 'others',
     theory: (measure: string, formula: Formula) => `Theory for "${measure}": ${formulas[formula]}.`,
@@ -401,10 +405,11 @@ export const english = {
     measured: (bytes: string, slowest: string | null, runs: number) =>
       (slowest === null
         ? 'some members did not know of a failed machine for minutes'
-        : `all members knew of a failed machine after ${slowest} in the slowest of ${runs} runs`) +
+        : `all members knew of a failed machine after ${slowest} ` +
+          `in the slowest of ${counted(runs, 'run')}`) +
       `, for ${bytes} bytes per node and second.`,
     confirmed: (kept: number, runs: number, seconds: number) =>
-      ` ${kept} of ${runs} fresh runs kept the limit of ${seconds} s.`,
+      ` ${kept} of ${counted(runs, 'fresh run')} kept the limit of ${seconds} s.`,
     choice: 'Marked: the advice. A greater value can pass a few runs, but miss the limit in many.',
     possible: (knob: string, value: string) => `Set the ${knob} to ${value}. With that, `,
     tooSlow: (seconds: number, knob: string, floor: string) =>

@@ -43,6 +43,8 @@ export function scenarioRunText(
     runLabel(runs, texts),
     ...violationLines(runs, texts).map((line) => `${line}\n`),
     `\n${wrapped(texts.run.explanation)}`,
+    measures.some(({ key }) => key === 'resurrections') ? wrapped(texts.run.resurrection) : '',
+    scenario.faults.some(({ type }) => type === 'power-off') ? wrapped(texts.run.powerOff) : '',
     runs.length > 1 ? wrapped(texts.statistics) : '',
     wrapped(runSummary(runs, texts)),
     ...scenarioReasons(scenario, runs, texts).map(wrapped),

@@ -10,7 +10,7 @@ import { curvesText, earlyFaultText, runSummary } from './run-summary.ts';
 import { sweepSummary } from './sweep-text.ts';
 import { SIM_TEXTS } from './texts.ts';
 
-/** A run in which the nodes learned of a crash one after the other. */
+/** A run in which the nodes learned of a failed node one after the other. */
 function crashRun(allKnownMs: number | null): MeasuredRun {
   const timesMs = SPREAD_PERCENTS.map((percent) => allKnownMs && (percent / 100) * allKnownMs);
   return {
@@ -26,11 +26,13 @@ function crashRun(allKnownMs: number | null): MeasuredRun {
 test('a run ends with the answer that most people ask for', () => {
   const { en, zh } = SIM_TEXTS;
   const runs = [crashRun(4000), crashRun(2000), crashRun(6000)];
-  const answer = 'All live nodes knew of a crash after 4 s, or 6 s in the slowest run.';
+  const answer = 'All live nodes knew of a failed node after 4 s, or 6 s in the slowest run.';
   expect(runSummary(runs, en)).toBe(answer);
-  expect(runSummary(runs, zh)).toBe('所有在线节点得知崩溃，用时 4 秒，最慢的一次运行用时 6 秒。');
-  expect(runSummary([crashRun(999)], en)).toBe('All live nodes knew of a crash after 999 ms.');
-  const never = 'All live nodes knew of a crash: this did not happen in 1 of 1 runs.';
+  expect(runSummary(runs, zh)).toBe('所有在线节点得知故障，用时 4 秒，最慢的一次运行用时 6 秒。');
+  expect(runSummary([crashRun(999)], en)).toBe(
+    'All live nodes knew of a failed node after 999 ms.',
+  );
+  const never = 'All live nodes knew of a failed node: this did not happen in 1 of 1 run.';
   expect(runSummary([crashRun(null)], en)).toBe(never);
   expect(curvesText(runs, en)).toMatch(/\ncrash +▁+▂+▃+▄+▅+▆+▇+█ +4 s\n$/);
   expect(curvesText([crashRun(null)], en)).toBe('');

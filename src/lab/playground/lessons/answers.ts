@@ -56,10 +56,10 @@ const FINDINGS: { [S in StepName]: (results: Results<S>, value: string) => Findi
     const shown = runs.find(({ nodes }) => nodes === 10)!.rounds ?? unfinished();
     return {
       en:
-        `These 10 agents know each other in round ${shown}. On average, 10 need ${y[1]} rounds ` +
+        `These 10 nodes know each other in round ${shown}. On average, 10 need ${y[1]} rounds ` +
         `and 100 need ${y[4]}: the rounds grow like log N.`,
       zh: `图中的 10 个节点在第 ${shown} 轮互相认识。平均而言，10 个节点需要 ${y[1]} 轮，100 个也只需 ${y[4]} 轮：轮数按 log N 增长。`,
-      chart: { xTitle: { en: 'agents', zh: '节点数' }, yTitle: ROUNDS, x: SIZES, lines },
+      chart: { xTitle: { en: 'nodes', zh: '节点数' }, yTitle: ROUNDS, x: SIZES, lines },
     };
   },
   exchange(runs, value) {
@@ -101,8 +101,11 @@ const FINDINGS: { [S in StepName]: (results: Results<S>, value: string) => Findi
     return {
       en:
         `n4 has all ${keys} keys at ${done} s. A checksum shows that something differs, ` +
-        `and finding the ${value} missing keys takes ${count(finding)} bytes.`,
-      zh: `第 ${done} 秒，n4 补齐了全部 ${keys} 个键。校验和先发现数据不一致，找出缺少的 ${value} 个键用了 ${count(finding)} 字节。`,
+        `and finding the ${value} missing keys takes ${count(finding)} bytes. ` +
+        'The search sends whole batches, so 2 keys can cost as much as 10.',
+      zh:
+        `第 ${done} 秒，n4 补齐了全部 ${keys} 个键。校验和先发现数据不一致，找出缺少的 ${value} 个键用了 ${count(finding)} 字节。` +
+        '查找用的数据成批发送，所以缺 2 个键和缺 10 个键的开销可能相同。',
       unit: { en: 'bytes', zh: '字节' },
       bars: [
         ['send one checksum', '发送一个校验和', checksum],
@@ -116,7 +119,10 @@ const FINDINGS: { [S in StepName]: (results: Results<S>, value: string) => Findi
     const all = seconds(run!.measures['crashKnown100Ms']);
     const [en, zh] =
       value === 'crash'
-        ? ['Its machine refuses connections, which is proof.', '机器拒绝连接，这就是确证。']
+        ? [
+            'Its machine refuses connections, which counts as proof of a crash.',
+            '机器拒绝连接，这被视为崩溃的确证。',
+          ]
         : [
             'Silence is no proof, so the suspicion must time out.',
             '沉默不算确证，只能等怀疑超时。',
@@ -166,8 +172,11 @@ const FINDINGS: { [S in StepName]: (results: Results<S>, value: string) => Findi
     return {
       en:
         `The network heals at ${healed} s. The later write wins: all have C at ${merged} s. ` +
-        `The quorum stops the smaller side: n1 ${en}.`,
-      zh: `网络在第 ${healed} 秒恢复。后写的胜出，第 ${merged} 秒所有节点的值都是 C。少数一侧凑不齐多数派，n1 ${zh}。`,
+        `The quorum stops the smaller side: n1 ${en}. ` +
+        'n4 is on the larger side, which can grant locks as soon as it has a leader.',
+      zh:
+        `网络在第 ${healed} 秒恢复。后写的胜出，第 ${merged} 秒所有节点的值都是 C。少数一侧凑不齐多数派，n1 ${zh}。` +
+        'n4 在多数一侧，这一侧只要有领导者就能加锁。',
     };
   },
   quorum([run], nodes) {
@@ -265,9 +274,9 @@ const FINDINGS: { [S in StepName]: (results: Results<S>, value: string) => Findi
     const known = seconds(run!.measures['stateKnown100Ms']);
     return {
       en:
-        `Each new result of the check reaches all ${value} nodes within ${known} s. ` +
-        'Only n0 runs the check.',
-      zh: `检查结果每次变化，都在 ${known} 秒内传到全部 ${value} 个节点，而执行检查的只有 n0。`,
+        'Nobody knows of the failure until n0 runs its next check. ' +
+        `From then on, the result reaches all ${value} nodes within ${known} s.`,
+      zh: `在 n0 下一次检查之前，没有节点知道故障。从那次检查算起，结果在 ${known} 秒内传到全部 ${value} 个节点。`,
     };
   },
 };

@@ -36,7 +36,7 @@ test.for([
   expect(played(link, atMs).column(field).join()).toMatch(readings);
 });
 
-test('the count of an agent is that of its table at each moment', () => {
+test('the count of a node is that of its table at each moment', () => {
   const { column, tables } = played('discovery', 3000);
   for (let ms = 0; ms < 3000; ms += 5)
     expect(column('members', ms)[0]).toBe(tables!.at(ms, 0).length);
@@ -68,6 +68,12 @@ test('a comparison brings the missed keys, and no late copy of the writes', () =
   const { events, packets } = played('rumors&step=repair', 30_000);
   const arriving = packets!.at(events.at(-1)!.atMs - 2).filter(({ to }) => to === 4);
   expect(arriving.map(({ kind }) => kind)).toContain('data-page');
+});
+
+test('the service fails in the log only with the check at about 6 s', () => {
+  const { events } = played('sums&step=service', 9000);
+  const failures = events.filter(({ about }) => about === 'fails');
+  expect(failures.map(({ atMs }) => Math.round(atMs / 1000))).toEqual([6, 6, 6, 6, 6, 6]);
 });
 
 test('the rumor misses as many nodes as the answer says', () => {

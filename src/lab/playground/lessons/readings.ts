@@ -1,6 +1,10 @@
 /** What a lesson shows of each node, read from its protocol over time. */
 import type { HearsayProtocol } from '../../../cluster/protocol/protocol.ts';
-import { SERVICE_PREFIX, type ServiceEntry } from '../../../features/services/instance.ts';
+import {
+  SERVICE_PREFIX,
+  UNCHECKED,
+  type ServiceEntry,
+} from '../../../features/services/instance.ts';
 import { fromHeld } from '../../../features/state/api/changes.ts';
 import type { ObservedHost, ObservedRun } from '../../../sim/scenario/scenario-design.ts';
 import type { RedisClusterProtocol } from '../../../systems/redis-cluster/protocol.ts';
@@ -110,7 +114,8 @@ export class Readings {
       case 'service': {
         const held = hearsay.data.get('n0', SERVICE_PREFIX + SCENE_SERVICE);
         const entry = held && (fromHeld(held) as unknown as { entries: ServiceEntry[] }).entries[0];
-        return { health: entry === undefined ? NOTHING : entry.why ? 'fails' : 'passes' };
+        if (entry === undefined || entry.why === UNCHECKED) return { health: NOTHING };
+        return { health: entry.why ? 'fails' : 'passes' };
       }
     }
   }
