@@ -333,7 +333,7 @@ function memberRoute(name: string, rest = ''): string {
 }
 
 /** Rejects `.` and `..`, because URLs resolve them even if they are encoded (URL standard, 4.4). */
-function pathSegment(what: string, text: string): string {
+export function pathSegment(what: string, text: string): string {
   if (!['', '.', '..'].includes(text)) return encodeURIComponent(text);
   const why =
     text === '' ? 'it is empty: give a name' : `"${text}" is not allowed: give another name`;

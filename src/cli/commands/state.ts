@@ -1,5 +1,6 @@
 /** `get`, `set`, `delete` and `watch` for state, the same under `map`, and `aggregate`. */
 import type { Command } from 'commander';
+import { pathSegment } from '../../agent/client/hearsay-client.ts';
 import { encodeContent } from '../../agent/control/control-content.ts';
 import type { DataScope, HearsayClient } from '../../agent/client/hearsay-client.ts';
 import type { ListedEntry } from '../../agent/client/messages.ts';
@@ -124,6 +125,7 @@ function addSet(to: Command, scope: 'state' | 'map', description: string): Comma
     .addHelpText('after', '\nAn agent with --data-dir writes the value to disk within a second.')
     .action(async (key: string, value: string | undefined, flags: WriteFlags) => {
       const content = await readValue(value, flags);
+      pathSegment('key', key); // Wrong usage comes before the search for a cluster.
       await withClient(flags, async (client) => client.set(scope, key, content));
       print(flags, { key, ...encodeContent(content) }, []);
     });
@@ -135,6 +137,7 @@ function addDelete(to: Command, scope: 'state' | 'map', description: string): Co
     .description(description)
     .argument('<key>', 'name of the key')
     .action(async (key: string, flags: ControlFlags) => {
+      pathSegment('key', key);
       const deleted = await withClient(flags, async (client) => client.delete(scope, key));
       print(flags, { key, deleted }, []);
       if (deleted) return;

@@ -1,5 +1,6 @@
 /** The commands `event` and `trace`. */
 import type { Command } from 'commander';
+import { pathSegment } from '../../agent/client/hearsay-client.ts';
 import { encodeContent } from '../../agent/control/control-content.ts';
 import { UsageError } from '../../core/index.ts';
 import {
@@ -41,6 +42,7 @@ export function registerTopics(program: Command): void {
       if (flags.replay === true) {
         throw new UsageError('BAD_OPTION', '--replay: use it together with --follow');
       }
+      pathSegment('topic', topic); // Wrong usage comes before the search for a cluster.
       const { key, trace } = flags;
       const content = await readValue(value, flags);
       await withCluster(flags, async (client) => {
