@@ -103,7 +103,8 @@ async function clientOf(url = ''): Promise<CheckedClient> {
 
 test('the agent gives each documented answer, and no other', async () => {
   listAllNodes();
-  const [secret, second] = [drawSecret(), drawSecret()];
+  // One pair of random secrets in 255 has the same id.
+  const [secret, second] = [btoa('a'.repeat(32)), btoa('b'.repeat(32))];
   const { agent } = await agents.start({ name: 'a', http: '0', allowImpairments: true, secret });
   const other = await agents.start({ name: 'b', secret });
   const client = await clientOf(agent.url);

@@ -1,6 +1,6 @@
 import type { Namespace } from 'socket.io';
 import { expect, test, vi } from 'vitest';
-import { FakeClient, socketWorld } from '../../../test/support/socket-io-world.ts';
+import { FakeClient, socketWorld } from '../support/socket-io-world.ts';
 
 async function withTeamAtB() {
   const setup = await socketWorld();
