@@ -332,9 +332,13 @@ function memberRoute(name: string, rest = ''): string {
   return `/v1/members/${pathSegment('member', name)}${rest}`;
 }
 
+function pathSegment(what: string, text: string): string {
+  return encodeURIComponent(checkedName(what, text));
+}
+
 /** Rejects `.` and `..`, because URLs resolve them even if they are encoded (URL standard, 4.4). */
-export function pathSegment(what: string, text: string): string {
-  if (!['', '.', '..'].includes(text)) return encodeURIComponent(text);
+export function checkedName(what: string, text: string): string {
+  if (!['', '.', '..'].includes(text)) return text;
   const why =
     text === '' ? 'it is empty: give a name' : `"${text}" is not allowed: give another name`;
   throw new UsageError('BAD_OPTION', `${what}: ${why}`);

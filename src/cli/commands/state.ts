@@ -1,6 +1,6 @@
 /** `get`, `set`, `delete` and `watch` for state, the same under `map`, and `aggregate`. */
 import type { Command } from 'commander';
-import { pathSegment } from '../../agent/client/hearsay-client.ts';
+import { checkedName } from '../../agent/client/hearsay-client.ts';
 import { encodeContent } from '../../agent/control/control-content.ts';
 import type { DataScope, HearsayClient } from '../../agent/client/hearsay-client.ts';
 import type { ListedEntry } from '../../agent/client/messages.ts';
@@ -91,10 +91,14 @@ async function printAllMembers(
   print(flags, found, lines);
 }
 
+function parseKey(text: string): string {
+  return checkedName('key', text);
+}
+
 function addAggregate(to: Command): Command {
   return addClusterOptions(to.command('aggregate'))
     .description('print count, sum, min, max and mean of a key over all live members')
-    .argument('<key>', 'key in the state of the members')
+    .argument('<key>', 'key in the state of the members', parseKey)
     .addHelpText('after', AGGREGATE_HELP)
     .action(async (key: string, flags: ControlFlags) => {
       const aggregate = await withCluster(flags, async (client) => client.aggregate(key));
@@ -119,13 +123,12 @@ function addSet(to: Command, scope: 'state' | 'map', description: string): Comma
   const { addOptions, withClient } = WRITERS[scope];
   return addValueType(addOptions(to.command('set')))
     .description(description)
-    .argument('<key>', 'name of the key, 1 to 256 bytes')
+    .argument('<key>', 'name of the key, 1 to 256 bytes', parseKey)
     .argument('[value]', 'text or JSON')
     .option('--file <path>', 'write the content of this file; -: standard input')
     .addHelpText('after', '\nAn agent with --data-dir writes the value to disk within a second.')
     .action(async (key: string, value: string | undefined, flags: WriteFlags) => {
       const content = await readValue(value, flags);
-      pathSegment('key', key); // Wrong usage comes before the search for a cluster.
       await withClient(flags, async (client) => client.set(scope, key, content));
       print(flags, { key, ...encodeContent(content) }, []);
     });
@@ -135,9 +138,8 @@ function addDelete(to: Command, scope: 'state' | 'map', description: string): Co
   const { addOptions, withClient } = WRITERS[scope];
   return addOptions(to.command('delete'))
     .description(description)
-    .argument('<key>', 'name of the key')
+    .argument('<key>', 'name of the key', parseKey)
     .action(async (key: string, flags: ControlFlags) => {
-      pathSegment('key', key);
       const deleted = await withClient(flags, async (client) => client.delete(scope, key));
       print(flags, { key, deleted }, []);
       if (deleted) return;

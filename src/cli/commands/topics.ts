@@ -1,6 +1,6 @@
 /** The commands `event` and `trace`. */
 import type { Command } from 'commander';
-import { pathSegment } from '../../agent/client/hearsay-client.ts';
+import { checkedName } from '../../agent/client/hearsay-client.ts';
 import { encodeContent } from '../../agent/control/control-content.ts';
 import { UsageError } from '../../core/index.ts';
 import {
@@ -29,7 +29,7 @@ interface TraceFlags extends ControlFlags {
 export function registerTopics(program: Command): void {
   addValueType(addClusterOptions(program.command('event')))
     .description('publish an event to all members, or print the events of a topic')
-    .argument('<topic>', 'name of the topic, 1 to 128 bytes')
+    .argument('<topic>', 'name of the topic, 1 to 128 bytes', (text) => checkedName('topic', text))
     .argument('[value]', 'text or JSON, at most 1 MiB')
     .option('--file <path>', 'publish the content of this file; -: standard input')
     .option('--key <key>', 'replace unsent events that have the same key')
@@ -42,7 +42,6 @@ export function registerTopics(program: Command): void {
       if (flags.replay === true) {
         throw new UsageError('BAD_OPTION', '--replay: use it together with --follow');
       }
-      pathSegment('topic', topic); // Wrong usage comes before the search for a cluster.
       const { key, trace } = flags;
       const content = await readValue(value, flags);
       await withCluster(flags, async (client) => {
