@@ -100,7 +100,7 @@ export function NextPacket({ run }: { readonly run: ShownRun }): JSX.Element {
     setSearch({ after: openedIn(run) });
   };
   return (
-    <button class="next-packet" onClick={begin}>
+    <button class="next-packet" disabled={frame.closeUp === undefined} onClick={begin}>
       {(openedIn(run) ?? search?.after) === undefined ? texts.open : texts.next}
     </button>
   );
