@@ -9,11 +9,12 @@ import { createNode, joinNode } from './create-node.ts';
 import { liveClusterOf } from './live-cluster.ts';
 
 /**
- * Starts a node that finds the other processes of its application: on this machine, or on all that
- * HEARSAY_JOIN names. It chooses its name, its port and the name of the cluster, and on one machine
- * a secret. Options that are given win.
+ * Connects this process to the other processes of its application. On one machine, that needs no
+ * setup. On several, set `HEARSAY_SECRET`, and give a `referee` or `HEARSAY_JOIN`. Options that you
+ * pass override these variables.
  *
- * Each call makes a member. If a framework evaluates the module again, use `shareCluster`.
+ * Call it once in each process, because each call adds a member. If a framework loads your module
+ * again, as for a hot reload, use `shareCluster`.
  *
  * @example
  * const cluster = await joinCluster();
@@ -26,7 +27,8 @@ export function joinCluster<C extends Contract<C> = never>(
   options?: DiscoveryOptions,
 ): Promise<ClusterOf<C>>;
 /**
- * Starts a node with a name and joins it to a cluster. It reads no environment variables.
+ * Joins a cluster under a name of your choice. The option `name` turns discovery off, so pass
+ * `seeds` and `secret` yourself: `HEARSAY_JOIN` and `HEARSAY_SECRET` are ignored.
  *
  * Resolves when a seed has accepted the node and sent its member list. Without seeds, starts a new
  * cluster and resolves at once. If it rejects, all sockets are closed.
@@ -40,8 +42,8 @@ export function joinCluster<C extends Contract<C> = never>(
  * @throws HearsayError DATA_DIR_TAKEN, DATA_DIR_FOREIGN or DATA_DIR_UNUSABLE if `dataDir` fails
  * @throws HearsayError NAME_TAKEN if a live member has this name
  * @throws HearsayError JOIN_TIMEOUT if no seed accepts the node in time, or STREAM_BLOCKED if
- * the seeds answer only by UDP. WRONG_CLUSTER or WRONG_KEY, without waiting, if that is the reason
- * of every seed. With `retry`, none of these.
+ * the seeds answer only by UDP. It fails at once with WRONG_CLUSTER or WRONG_KEY if all seeds have
+ * another cluster name or secret. With `retry`, it keeps trying in all of these cases.
  * @throws HearsayError BAD_IDENTITY or IDENTITY_REFUSED if this node or a seed refuses `identity`
  * @throws HearsayError ABORTED if `signal` is aborted
  */

@@ -8,8 +8,8 @@ import type { ClusterSetup, ShareOptions } from './share-options.ts';
 import { sharedNode } from './shared-node.ts';
 
 /**
- * Resolves to the one node of this process, and calls `setup` with it. Use it where a framework
- * evaluates a module again, as Next.js and Vite do.
+ * Joins the cluster once for the whole process, and calls `setup` with it. Use it in place of
+ * `joinCluster` where a framework loads a module several times, as Next.js and Vite do.
  *
  * A later call with the same `key` ends the handlers, listeners, singletons and offers that `setup`
  * has added, and calls the new function. With NODE_ENV=production the first function stays. A build
@@ -20,14 +20,14 @@ import { sharedNode } from './shared-node.ts';
  *   cluster.receive('mail', ({ payload }) => deliver(payload));
  * });
  *
- * @param key tells this function from those of other modules
+ * @param key a name for this `setup`; give each module its own
  * @throws HearsayError like `joinCluster`, and the error of `setup`
  */
 export function shareCluster<C extends Contract<C> = never>(
   key: string,
   setup: ClusterSetup<NoInfer<ClusterOf<C>>>,
 ): Promise<ClusterOf<C>>;
-/** The same with options. */
+/** Joins the cluster once for the whole process, with options, and calls `setup` with it. */
 export function shareCluster<C extends Contract<C> = never>(
   key: string,
   options: ShareOptions,
