@@ -138,11 +138,15 @@ export async function withCluster<T>(
   // Loading takes most of the time of a command.
   const { findApplication, noApplicationError } = await import('./find-application.ts');
   const application = await findApplication(role).catch(explain);
-  if (wantsApp && application === undefined) throw noApplicationError();
   // Beside an agent that was killed, a new cluster would grant the locks of the agent's cluster.
   const isAgentDown =
-    !wantsApp && application?.isStopped === true && existsSync(await findSocket(undefined));
-  if (application === undefined || isAgentDown) return withAgent(flags, run);
+    !wantsApp && application?.isStopped !== false && existsSync(await findSocket(undefined));
+  if (isAgentDown) return withAgent(flags, run);
+  if (application === undefined) {
+    const { hasRunHere } = await import('./clusters-here.ts');
+    if (wantsApp || hasRunHere()) throw noApplicationError();
+    return withAgent(flags, run);
+  }
   const { visitApplication } = await import('./visit-application.ts');
   const { cluster } = application.discovery.options;
   if (application.isStopped) writeError(`no process runs here: using the cluster ${cluster}`);
