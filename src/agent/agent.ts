@@ -22,8 +22,6 @@ import { exposureOf, httpSettings, type HttpSettings } from './http/http-options
 import { HttpServer } from './http/http-server.ts';
 import { EventLogs } from './events/event-logs.ts';
 import { ClientLocks } from './locks/client-locks.ts';
-import { MemberHistory } from './membership/member-history.ts';
-import { answerView, VIEWS_QUERY } from './membership/member-views.ts';
 import { Reloader, type ReloadedOptions } from './options/reload.ts';
 import type { ApiEnv, Caller } from './api/route.ts';
 import { serveRoutes } from './api/serve-routes.ts';
@@ -84,15 +82,9 @@ export class Agent {
     this.#isGuest = discovery !== undefined && isGuest({ tags: options.tags ?? {} });
     this.#liveCluster = new LiveCluster(
       { ...joinOptionsOf(options), referee: discovery?.options.referee },
-      {
-        [VIEWS_QUERY]: ({ payload }) => answerView(history.entriesOf(String(payload))),
-      },
       discovery,
     );
     this.cluster = this.#liveCluster.cluster;
-    const history = new MemberHistory(this.cluster, Date.now, (name) =>
-      this.#liveCluster.grantOf(name),
-    );
     if (!this.#isGuest) this.cluster.answer('info', () => this.#shortInfo());
     const { logger = SILENT } = this.#liveCluster.options;
     this.#eventCommands = new EventHooks(options.on ?? {}, {
@@ -116,7 +108,7 @@ export class Agent {
     });
     this.#api = serveRoutes({
       cluster: this.cluster,
-      history,
+      history: this.#liveCluster.history,
       events: new EventLogs(this.cluster),
       impairments: this.#liveCluster.impairments,
       keys: this.#liveCluster.keys,

@@ -12,7 +12,7 @@ export type {
   RecordedView,
   RecordedStatus,
   Expiry,
-} from '../agent/client/history-entry.ts';
+} from '../cluster/events/history-entry.ts';
 export { HearsayClient } from '../agent/client/hearsay-client.ts';
 export type { AgentEventsOptions, DataScope } from '../agent/client/hearsay-client.ts';
 export type {

@@ -54,7 +54,7 @@ export function createNode(given: DiscoveryOptions): LiveCluster {
 }
 
 function nodeOf(discovery: Discovery): LiveCluster {
-  return new LiveCluster(discovery.options, {}, discovery);
+  return new LiveCluster(discovery.options, discovery);
 }
 
 /** The name in `dataDir` and a fixed port belong to the server whose options a script imports. */

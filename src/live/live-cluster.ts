@@ -55,6 +55,8 @@ import type { Discovery } from './discovery/discover.ts';
 import { DISCOVERY_QUERY, withoutVote } from './discovery/guest.ts';
 import { isObserver } from '../membership/members/guest.ts';
 import type { SourceNode } from './discovery/source.ts';
+import { historyAnswers } from './history/history-answers.ts';
+import { MemberHistory } from './history/member-history.ts';
 import { expandHome } from './files/text-file.ts';
 
 /** Platform with real sockets, DNS and timers, and the {@link Cluster} that runs on it. */
@@ -77,6 +79,7 @@ export class LiveCluster implements Platform {
   readonly impairments = new Impairments();
   /** Data directory of the running instance, or of the last one. */
   dataDir: DataDir | undefined;
+  readonly history: MemberHistory;
   readonly keys: Keys;
   readonly #keyring: Keyring<NodeKey>;
   readonly builtInAnswers: BuiltInAnswers;
@@ -95,11 +98,10 @@ export class LiveCluster implements Platform {
   readonly #warnings = new ReportLimit();
 
   /**
-   * @param answers to queries with further reserved names
    * @param discovery of a node without a given name
    * @throws UsageError for a wrong option
    */
-  constructor(given: NamedOptions, answers: BuiltInAnswers = {}, discovery?: Discovery) {
+  constructor(given: NamedOptions, discovery?: Discovery) {
     this.#discovery = discovery;
     const options = withSecretOfFile(checkOptions(given));
     this.options = options;
@@ -122,7 +124,7 @@ export class LiveCluster implements Platform {
       logTrustChange(options.logger, change);
     });
     this.builtInAnswers = {
-      ...answers,
+      ...historyAnswers(() => this.history),
       [KEYS_QUERY]: () => this.#keyring.fingerprints(),
       ...(discovery && { [DISCOVERY_QUERY]: () => true }),
       [LOCK_STATE_QUERY]: () => this.cluster.lockStatus.state,
@@ -131,6 +133,7 @@ export class LiveCluster implements Platform {
     };
     this.builtInHandlers = { [ROTATION_MESSAGE]: (message) => participant.handleMessage(message) };
     this.cluster = new Cluster(this, options);
+    this.history = new MemberHistory(this.cluster, Date.now, (name) => this.grantOf(name));
     if (options.guest) {
       this.wrapPromise = keepProcessFor;
       // A logger gets the event `closed`, which says the same.

@@ -61,7 +61,7 @@ function membersReply({ members }: Cluster, url: string): Reply {
     const problem = { type: 'about:blank', title: 'Bad Request', status: 400, detail, code };
     return jsonReply(400, problem, 'application/problem+json');
   }
-  // Only an agent records the history that `since` comes from.
+  // `Cluster` does not show the history that `since` comes from.
   const listed = Array.from(wantsAll ? members.all() : members, (member) => ({
     ...member,
     rttMs: member.rttMs ?? null,

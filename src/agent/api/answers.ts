@@ -42,6 +42,7 @@ export const memberView = z.object({
 export const memberDetails = z.object({
   member: listedMember,
   history: z.array(historyEntry),
+  recordedBy: z.string().optional().describe('Set if a guest has the history from this member'),
   why: z.array(z.string()).describe('Explains the last suspicion and what to check'),
 });
 

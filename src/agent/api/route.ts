@@ -10,7 +10,7 @@ import type { Keys } from '../../live/keys/keys.ts';
 import type { Impairments } from '../../live/net/impairments.ts';
 import type { EventLogs } from '../events/event-logs.ts';
 import type { ClientLocks } from '../locks/client-locks.ts';
-import type { MemberHistory } from '../membership/member-history.ts';
+import type { MemberHistory } from '../../live/history/member-history.ts';
 
 /** Rights of a caller. Each role includes the ones before it. Without a token it is `none`. */
 export const ROLES = ['none', 'read', 'write', 'admin'] as const;

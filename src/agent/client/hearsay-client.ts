@@ -14,7 +14,7 @@ import type { ListedKey } from '../../core/transport/keyring.ts';
 import { HearsayError, UsageError } from '../../core/index.ts';
 import type { Tags } from '../../membership/members/member-info.ts';
 import type { AgentInfo } from './agent-info.ts';
-import type { RecordedView, NamedHistoryEntry } from './history-entry.ts';
+import type { RecordedView, NamedHistoryEntry } from '../../cluster/events/history-entry.ts';
 import type { Access, AgentEvent, ListedEntry, ListedMember } from './messages.ts';
 import type { LockReport, MemberDetails, RotationNotice } from './messages.ts';
 import type { FollowNotice, PublishRequest, QueryNotice, QueryRequest } from './messages.ts';

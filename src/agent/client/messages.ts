@@ -11,7 +11,7 @@ import type { Overflow } from '../../features/kit/event-stream.ts';
 import type { TopicNotice } from '../../features/topics/api/topic-notice.ts';
 import type { Tags } from '../../membership/members/member-info.ts';
 import type { AgentInfo } from './agent-info.ts';
-import type { HistoryEntry } from './history-entry.ts';
+import type { HistoryEntry } from '../../cluster/events/history-entry.ts';
 
 /** Member as an agent lists it. */
 export interface ListedMember extends Omit<Member, 'rttMs'> {
@@ -27,6 +27,8 @@ export interface ListedMember extends Omit<Member, 'rttMs'> {
 export interface MemberDetails {
   readonly member: ListedMember;
   readonly history: readonly HistoryEntry[];
+  /** The member that has recorded `history`, if that is not the answering node. */
+  readonly recordedBy?: string;
   /** Sentences that explain the last suspicion and what to check. */
   readonly why: readonly string[];
 }

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { Agents } from '../../../test/agent/agents.ts';
 import type { HistoryEntry } from '../../entries/client.ts';
-import { answerView } from './member-views.ts';
+import { answerView } from '../../live/history/history-answers.ts';
 
 const agents = new Agents();
 

@@ -2,10 +2,12 @@ import { z } from 'zod';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { Member } from '../../membership/api/member.ts';
 import type { ListedMember, MemberDetails } from '../client/messages.ts';
-import { explainSuspicion } from '../client/explanation/explain-suspicion.ts';
+import { explainRecord } from '../client/explanation/explain-suspicion.ts';
 import { shownStatus } from '../client/shown-status.ts';
 import { HearsayError } from '../../core/index.ts';
 import { collectViews } from '../membership/member-views.ts';
+import { witnessedHistory } from '../membership/witnesses.ts';
+import { isGuest } from '../../membership/members/guest.ts';
 import * as answers from '../api/answers.ts';
 import { dottedMember, flag } from '../api/fields.ts';
 import { route, type AgentParts, type ApiContext } from '../api/route.ts';
@@ -28,16 +30,18 @@ export const memberRoutes = [
     summary: 'Show a member, its history and why it was suspected',
     query: dottedMember,
     answer: answers.memberDetails,
-    handle: ({ agent, path, query }): MemberDetails => {
+    handle: async ({ agent, path, query }): Promise<MemberDetails> => {
       const member = memberOf(agent.cluster, query.member || path.name);
-      const history = agent.history.entriesOf(member.name);
-      const why = explainSuspicion(member, history, Date.now());
-      return { member: listedMember(agent, member), history, why };
+      const witnessed =
+        isGuest(agent.cluster.self) && (await witnessedHistory(agent.cluster, member.name));
+      const record = witnessed || { history: agent.history.entriesOf(member.name) };
+      const why = explainRecord({ member, ...record }, Date.now());
+      return { member: listedMember(agent, member), ...record, why };
     },
   }),
   route('GET', '/v1/members/{name}/views', {
     role: 'read',
-    summary: 'Ask up to 20 other agents how they saw a member over time',
+    summary: 'Ask up to 20 other members how they saw a member over time',
     query: dottedMember,
     answer: z.array(answers.memberView),
     handle: async ({ agent, path, query }) =>

@@ -1,7 +1,5 @@
 import type { Command } from 'commander';
 import type { HearsayClient } from '../../agent/client/hearsay-client.ts';
-import type { MemberDetails } from '../../agent/client/messages.ts';
-import { shownStatus } from '../../agent/client/shown-status.ts';
 import { UsageError } from '../../core/index.ts';
 import { addClusterOptions, print, withCluster } from '../control/control-options.ts';
 import type { ControlFlags } from '../control/control-options.ts';
@@ -34,7 +32,7 @@ An "unsound" member runs, but is often suspected; in JSON this is its "quality".
 For one member: its history, why it was last suspected, and what to check.
 With --watch, members that fail or leave stay in the list.
 Without an agent, it shows the cluster of the application in this folder.
-The history and "since" then go back only to the start of the command.
+The history and "since" then come from its oldest processes.
 
 Examples:
   hearsay members
@@ -83,23 +81,6 @@ function checkOnlyMember(flags: MembersFlags): void {
 }
 
 async function showMember(client: HearsayClient, name: string, flags: MembersFlags): Promise<void> {
-  const [seen, { isGuest }] = await Promise.all([client.member(name), client.info()]);
-  const details = isGuest === true ? withGuestNote(seen) : seen;
-  // For a guest, the age of a status is only the time since it has joined.
-  const member = { ...details.member, ...(isGuest && { since: null }) };
-  print(flags, details, memberDetails({ ...details, member }, Date.now(), terminalColumns()));
+  const details = await client.member(name);
+  print(flags, details, memberDetails(details, Date.now(), terminalColumns()));
 }
-
-/** A guest has just joined, so its lack of records must not read as good news. */
-function withGuestNote(details: MemberDetails): MemberDetails {
-  const { member, history, why } = details;
-  const isQuiet = shownStatus(member) === 'alive' && history.every(({ type }) => type === 'joined');
-  return { ...details, why: [...GUEST_NOTE, ...(isQuiet ? [] : why)] };
-}
-
-const GUEST_NOTE = [
-  'This command has only just joined the cluster, so it cannot tell whether the member was ' +
-    'suspected or failed earlier. The history starts with this command.',
-  'To catch the next failure, pass `logger: console` to `joinCluster`, or leave ' +
-    '`hearsay dashboard` or `hearsay members --watch` running.',
-];

@@ -1,11 +1,13 @@
 /** Joins the cluster of an application as a guest, with an agent inside this process. */
 import { Agent } from '../../agent/agent.ts';
 import type { HttpOptions } from '../../agent/http/http-options.ts';
+import { backdateMembers } from '../../agent/membership/witnesses.ts';
 import { undeliveredText } from '../../cluster/events/log-event.ts';
 import type { JoinClusterOptions } from '../../cluster/options/join-cluster-options.ts';
 import { HearsayError } from '../../core/index.ts';
 import { DISCOVERY_QUERY } from '../../live/discovery/guest.ts';
 import type { Source } from '../../live/discovery/source.ts';
+import { liveClusterOf } from '../../live/live-cluster.ts';
 import { isObserver } from '../../membership/members/guest.ts';
 import { withFlagNames } from '../flag-names.ts';
 import type { FoundApplication } from './find-application.ts';
@@ -40,6 +42,8 @@ export async function visitApplication<T>(
       throw onlyLooks ? missing(text, error) : new HearsayError(error.code, text, { cause: error });
     });
     if (onlyLooks && !(await hasApplication(agent, source))) throw missing(ADVICE);
+    if (onlyLooks)
+      await backdateMembers(agent.cluster, liveClusterOf('visit', agent.cluster).history);
     const result = await run(agent);
     await handOver(agent);
     return result;

@@ -1,4 +1,4 @@
-import type { HistoryEntry } from '../../agent/client/history-entry.ts';
+import type { HistoryEntry } from '../../cluster/events/history-entry.ts';
 import type { MemberDetails } from '../../agent/client/messages.ts';
 import { shownSince, shownStatus } from '../../agent/client/shown-status.ts';
 import { accusersText, probeText } from '../../cluster/events/log-event.ts';

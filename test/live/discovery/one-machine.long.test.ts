@@ -14,6 +14,9 @@ const cluster = await joinCluster();
 console.log('joined', cluster.name, cluster.self.address);
 const report = () => console.log('members', cluster.members.size);
 cluster.on('member-joined', report).on('member-left', report);
+cluster.on('member-suspected', () => console.log('suspected'));
+for (const type of ['member-refuted', 'member-rejoined'])
+  cluster.on(type, () => console.log('back'));
 report();
 setInterval(() => console.log('status', cluster.lockStatus.state, cluster.lockStatus.why), 200);
 cluster.singleton('work', async ({ signal }) => {
@@ -106,9 +109,6 @@ test('commands show the cluster of the folder, and the application sees nothing'
   expect([1, 2].map(() => run(['map', 'delete', 'k', '--app']).code)).toEqual([0, 1]);
   const refused = run(['set', 'k', '1']);
   expect([refused.code, refused.error]).toEqual([3, expect.not.stringContaining('hearsay agent')]);
-  const details = run(['members', name!]).out;
-  expect(details).toContain('--watch');
-  expect(details).not.toMatch(/No suspicion|alive for/);
 
   const dashboard = program.spawn(['dashboard'], { cwd, env: shell });
   const [, url, token] = /(http:\S+)#token=(\S+)/.exec(await firstLine(dashboard))!;
@@ -125,6 +125,26 @@ test('commands show the cluster of the folder, and the application sees nothing'
   expect([code, error]).toEqual([2, expect.stringMatching(/shop-production.*shop-staging/)]);
   const chosen = run(['info', '--json'], { HEARSAY_CLUSTER: 'shop-staging' });
   expect(JSON.parse(chosen.out)).toMatchObject({ cluster: 'shop-staging', members: 1 });
+});
+
+test('a command explains a suspicion that has ended before its start', async () => {
+  const slow = start();
+  const [, name] = await slow.line(/^joined (\S+)/);
+  const witness = start();
+  const [, recordedBy] = await witness.line(/^joined (\S+)/);
+  slow.child.kill('SIGSTOP');
+  await witness.line(/^suspected/);
+  const resumedMs = Date.now();
+  slow.child.kill('SIGCONT');
+  await witness.line(/^back/);
+  const { member, history, ...details } = JSON.parse(run(['members', name!, '--json']).out);
+  expect(details.recordedBy).toBe(recordedBy);
+  expect(details.why[1]).toContain(`${name} was suspected by ${recordedBy}`);
+  expect(history[1]).toMatchObject({ type: 'suspected', path: { helpers: [] } });
+  expect(member.since).toBeGreaterThanOrEqual(resumedMs);
+  await Promise.all([slow.kill(), witness.kill()]);
+  const { code, error } = run(['members']);
+  expect([code, error]).toEqual([3, expect.stringContaining('no application runs')]);
 });
 
 test('`hearsay lock` excludes an application that starts later with its NODE_ENV', async () => {

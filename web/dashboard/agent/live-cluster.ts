@@ -5,7 +5,7 @@ import type { AgentEvent, Access } from '../../../src/agent/client/messages.ts';
 import type { AgentInfo } from '../../../src/agent/client/agent-info.ts';
 import type { Disconnected } from '../../../src/agent/client/agent-connection.ts';
 import type { HearsayError } from '../../../src/core/index.ts';
-import type { NamedHistoryEntry } from '../../../src/agent/client/history-entry.ts';
+import type { NamedHistoryEntry } from '../../../src/cluster/events/history-entry.ts';
 import { textsOf } from '../../shared/language.ts';
 import { applyEvents, membersByName } from './member-changes.ts';
 import type { ArrivedEvent, MembersByName } from './member-changes.ts';

@@ -1,5 +1,5 @@
 import { computed } from '@preact/signals';
-import { type NamedHistoryEntry, STATUS_AFTER } from '../../../src/agent/client/history-entry.ts';
+import { type NamedHistoryEntry, STATUS_AFTER } from '../../../src/cluster/events/history-entry.ts';
 import { shownStatus } from '../../../src/agent/client/shown-status.ts';
 import { events, history, members } from '../agent/live-cluster.ts';
 import type { ArrivedEvent } from '../agent/member-changes.ts';

@@ -1,5 +1,5 @@
 /** Describes an event without its subject, which stands before it. */
-import type { HistoryEntry } from '../../../src/agent/client/history-entry.ts';
+import type { HistoryEntry } from '../../../src/cluster/events/history-entry.ts';
 import { textsOf } from '../../shared/language.ts';
 import { chinese } from './chinese.ts';
 import { english } from './english.ts';

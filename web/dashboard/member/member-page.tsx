@@ -2,7 +2,7 @@ import type { ComponentChildren, JSX } from 'preact';
 import { chinese } from '../../../src/agent/client/explanation/chinese.ts';
 import { shownStatus } from '../../../src/agent/client/shown-status.ts';
 import { english } from '../../../src/agent/client/explanation/english.ts';
-import { explainSuspicion } from '../../../src/agent/client/explanation/explain-suspicion.ts';
+import { explainRecord } from '../../../src/agent/client/explanation/explain-suspicion.ts';
 import type { MemberDetails } from '../../../src/agent/client/messages.ts';
 import { SERVICE_PREFIX } from '../../../src/features/services/instance.ts';
 import { durationText, timeText } from '../../shared/format.ts';
@@ -47,14 +47,20 @@ function KnownMember({ name }: { name: string }): JSX.Element {
         <Problem error={problem} />
       </main>
     );
-  const { member, history, entries, instances } = value;
+  const { member, history, recordedBy, entries, instances } = value;
   const explanation = { ...textsOf(EXPLANATIONS), time: timeText };
-  const why = explainSuspicion(member, history, Date.now(), explanation);
+  const why = explainRecord(value, Date.now(), explanation);
   return (
     <main tabIndex={-1} class="member">
       <Title member={member} />
       <Panel title={texts.timeline}>
-        <StatusTimeline self={ownName()} history={history} views={views} now={Date.now()} />
+        <StatusTimeline
+          self={ownName()}
+          recordedBy={recordedBy}
+          history={history}
+          views={views}
+          now={Date.now()}
+        />
         <ul class="why">
           {why.map((sentence) => (
             <li key={sentence}>{sentence}</li>

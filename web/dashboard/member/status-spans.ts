@@ -1,6 +1,6 @@
 /** Turns the recorded events of a member into periods, for a drawing. */
-import { STATUS_AFTER } from '../../../src/agent/client/history-entry.ts';
-import type { HistoryEntry, RecordedStatus } from '../../../src/agent/client/history-entry.ts';
+import { STATUS_AFTER } from '../../../src/cluster/events/history-entry.ts';
+import type { HistoryEntry, RecordedStatus } from '../../../src/cluster/events/history-entry.ts';
 import type { Status } from '../status.ts';
 
 export interface StatusSpan {

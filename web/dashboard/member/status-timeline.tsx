@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import type { HistoryEntry, RecordedView } from '../../../src/agent/client/history-entry.ts';
+import type { HistoryEntry, RecordedView } from '../../../src/cluster/events/history-entry.ts';
 import { durationText, timeText } from '../../shared/format.ts';
 import { textsOf } from '../../shared/language.ts';
 import { statusText } from '../status-mark.tsx';
@@ -29,20 +29,22 @@ const TEXTS = {
   },
 };
 
-/** The status on each agent. Below are members without an agent that could not reach the member. */
+/** The status as each member saw it. Below are further members that could not reach it. */
 export function StatusTimeline(props: {
   self: string;
+  recordedBy: string | undefined;
   history: readonly HistoryEntry[];
   views: readonly RecordedView[];
   now: number;
 }): JSX.Element | null {
-  const { self, history, views, now } = props;
+  const { self, recordedBy, history, now } = props;
+  const views = props.views.filter((view) => view.from !== recordedBy);
   const texts = textsOf(TEXTS);
   const own = statusSpans(history, now);
   const starts = views.map(({ changes }) => changes[0]?.at ?? now);
   const from = Math.max(Math.min(own[0]?.from ?? now, ...starts), now - WINDOW_MS);
   if (from === now) return null;
-  const known = new Set([self, ...views.map((view) => view.from)]);
+  const known = new Set([recordedBy ?? self, ...views.map((view) => view.from)]);
   const others = accuserSpans(history, now).filter(({ accuser, spans }) => {
     return !known.has(accuser) && spans.some(({ to }) => to > from);
   });
@@ -54,7 +56,12 @@ export function StatusTimeline(props: {
   const frame = { from, to: now };
   return (
     <div class="timeline" role="img" aria-label={texts.label}>
-      <TimelineRow name={texts.self} spans={own} textOf={statusText} {...frame} />
+      <TimelineRow
+        name={recordedBy === undefined ? texts.self : texts.here(recordedBy)}
+        spans={own}
+        textOf={statusText}
+        {...frame}
+      />
       {views.map((view) => (
         <TimelineRow
           key={view.from}

@@ -13,6 +13,7 @@ export const chinese: ExplanationTexts = {
   duration: (ms) =>
     ms < 60_000 ? `${(ms / 1000).toFixed(1)} 秒` : `${Math.round(ms / 60_000)} 分钟`,
   time: (at) => new Date(at).toISOString(),
+  recordedBy: (name) => `以下记录来自 ${name}，“本节点”指的就是它。`,
   neverSuspected: (name, since) =>
     `${since === undefined ? '' : `自 ${since} 起，`}没有记录到对 ${name} 的怀疑。`,
   unsound: (name) =>
@@ -79,8 +80,8 @@ export const chinese: ExplanationTexts = {
       '它还活着，而且代为 ping 的成员也没有回应本节点。很可能是本节点被隔离或缺少 CPU。' +
       '请先检查本节点。',
     aliveButSlow: (after) =>
-      `它还活着。有 ${after}它被暂停或缺少 CPU，或者发给它的包丢失了。请检查它的 CPU、` +
-      '它迟到的定时器（在那里运行 `hearsay info`）和网络。',
+      `它还活着。有 ${after}它被暂停或缺少 CPU，或者发给它的包丢失了。请检查它的 CPU ` +
+      '和网络，并确认事件循环没有被阻塞。',
     returnedAfterCut: (after) =>
       '它并没有故障，而且代为 ping 的成员也没有回应本节点。很可能是本节点被隔离或缺少 CPU，' +
       `持续了 ${after}。请先检查本节点。`,

@@ -22,6 +22,7 @@ export const english = {
     ms < 60_000 ? `${(ms / 1000).toFixed(1)} s` : `${Math.round(ms / 60_000)} min`,
   /** Time of an event, in ms since 1970. */
   time: (at: number) => new Date(at).toISOString(),
+  recordedBy: (name: string) => `This is the record of ${name}, which is "this node" below.`,
   neverSuspected: (name: string, since: string | undefined) =>
     `No suspicion of ${name} was recorded${since === undefined ? '' : ` since ${since}`}.`,
   unsound: (name: string) =>
@@ -107,7 +108,7 @@ export const english = {
       'or short of CPU. Check this node first.',
     aliveButSlow: (after: string) =>
       `It is alive. For ${after} it was paused or short of CPU, or packets to it were lost. ` +
-      'Check its CPU, its late timers (`hearsay info` there) and the network.',
+      'Check its CPU and the network, and whether it blocks its event loop.',
     returnedAfterCut: (after: string) =>
       'It had not failed, and no helper replied to this node either. This node was probably ' +
       `cut off or short of CPU for ${after}. Check this node first.`,

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Member } from '../../../membership/api/member.ts';
 import type { ProbeFailure, ProbePath } from '../../../entries/designs/hearsay.ts';
-import type { HistoryEntry } from '../history-entry.ts';
+import type { HistoryEntry } from '../../../cluster/events/history-entry.ts';
 import { chinese } from './chinese.ts';
 import { explainSuspicion } from './explain-suspicion.ts';
 

@@ -1,11 +1,12 @@
 /**
  * Explains in sentences why a member was suspected: how the probes failed, what happened next, and
- * what to check. Uses only the events that this agent received.
+ * what to check. Uses only the events that one node has recorded.
  */
 import type { Member } from '../../../membership/api/member.ts';
 import type { Accusation } from '../../../membership/members/accusation.ts';
 import type { ProbePath } from '../../../membership/events.ts';
-import type { Expiry, HistoryEntry } from '../history-entry.ts';
+import type { Expiry, HistoryEntry } from '../../../cluster/events/history-entry.ts';
+import type { MemberDetails } from '../messages.ts';
 import { shownStatus } from '../shown-status.ts';
 import { english, type ExplanationTexts, type SuspicionStart } from './english.ts';
 
@@ -27,6 +28,17 @@ interface Episode {
   readonly end: HistoryEntryOf<'refuted' | 'failed' | 'rejoined' | 'left' | 'evicted'> | undefined;
   /** The return after a death. */
   readonly rejoined: HistoryEntryOf<'rejoined'> | undefined;
+}
+
+/** Like `explainSuspicion`, and names the member that has lent its history. */
+export function explainRecord(
+  record: Pick<MemberDetails, 'history' | 'recordedBy'> & { readonly member: NamedMember },
+  now: number,
+  texts: ExplanationTexts = english,
+): string[] {
+  const { member, history, recordedBy } = record;
+  const why = explainSuspicion(member, history, now, texts);
+  return recordedBy === undefined ? why : [texts.recordedBy(recordedBy), ...why];
 }
 
 /** Sentences, the most important first. */

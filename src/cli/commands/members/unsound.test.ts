@@ -1,7 +1,7 @@
 import { Command } from 'commander';
 import { expect, test } from 'vitest';
 import { worldCluster } from '../../../../test/support/world-cluster.ts';
-import { MemberHistory } from '../../../agent/membership/member-history.ts';
+import { MemberHistory } from '../../../live/history/member-history.ts';
 import { listedMembers } from '../../../agent/routes/membership.ts';
 import type { AgentParts } from '../../../agent/api/route.ts';
 import { explainSuspicion } from '../../../agent/client/explanation/explain-suspicion.ts';

@@ -42,7 +42,7 @@ async function startIn(root: string, environment: string, role?: GuestRole): Pro
   const application = { name: 'shop', root, environment };
   const found = discover({ logger }, { application, isObserver: role === 'observer' });
   const discovery = role === undefined ? found : asGuest(found, role);
-  const { cluster } = new LiveCluster(discovery.options, {}, discovery);
+  const { cluster } = new LiveCluster(discovery.options, discovery);
   clusters.push(cluster);
   await cluster.join();
   return cluster;

@@ -8,13 +8,13 @@ import type { Cluster } from '../../cluster/cluster.ts';
 import type { ClusterEvent, ClusterEventType } from '../../cluster/events/events.ts';
 import type { Member } from '../../membership/api/member.ts';
 import { BoundedMap } from '../../core/index.ts';
-import { STATUS_AFTER } from '../client/history-entry.ts';
+import { STATUS_AFTER } from '../../cluster/events/history-entry.ts';
 import type {
   HistoryEntry,
   HistoryEvent,
   NamedHistoryEntry,
   Expiry,
-} from '../client/history-entry.ts';
+} from '../../cluster/events/history-entry.ts';
 import type { Grant } from '../../membership/identity/certificate.ts';
 import { MEMBER_EVENTS } from '../../membership/api/node-handle.ts';
 
@@ -69,6 +69,12 @@ export class MemberHistory {
       return (this.#leftAt ??= this.#clock());
     }
     return this.#members.get(name)?.since;
+  }
+
+  /** Moves the last status change back to a time that an older member has recorded. */
+  backdate(name: string, ageMs: number): void {
+    const log = this.#members.get(name);
+    if (log !== undefined) log.since = Math.min(log.since, this.#clock() - ageMs);
   }
 
   /** Returns the time at which a member last became unsound, or returned as unsound. */

@@ -138,3 +138,10 @@ test('the status `left` of this node does not count from its join', () => {
   emit({ type: 'member-joined', member: member('x') });
   expect(history.since('me')).toBe(1020);
 });
+
+test('a status can be moved back in time, but not forward', () => {
+  const { history, emit } = createHistory();
+  emit({ type: 'joined' });
+  for (const ageMs of [500, 100, -100]) history.backdate('me', ageMs);
+  expect(history.since('me')).toBe(510);
+});

@@ -1,9 +1,9 @@
-import type { ClusterEventOf, ClusterEventType } from '../../cluster/events/events.ts';
+import type { ClusterEventOf, ClusterEventType } from './events.ts';
 import type { NodeId, Status } from '../../core/index.ts';
 
 /** Recorded event of a member. */
 export type HistoryEntry = {
-  /** Time on this agent, in ms since 1970. */
+  /** Time on the node that recorded it, in ms since 1970. */
   readonly at: number;
   /** `nodeId` of the instance. */
   readonly life: NodeId;
@@ -27,9 +27,9 @@ export type HistoryEvent =
       readonly members: number;
       /** Number of other suspects with a closed port or another instance. Missing if 0. */
       readonly refusing?: number;
-      /** Health score of this agent, from 0 (healthy) to 8. */
+      /** Health score of the recording node, from 0 (healthy) to 8. */
       readonly health: number;
-      /** True if this agent has just rejected packets from the member, because of their key. */
+      /** True if that node has just rejected packets from the member, because of their key. */
       readonly otherKey?: boolean;
       /** Set if the identity of the member had ended by then. */
       readonly expired?: Expiry;
@@ -56,15 +56,15 @@ type EventFields<T extends ClusterEventType, K extends keyof ClusterEventOf<T>> 
   K
 >;
 
-/** Status changes of a member as another agent recorded them, oldest first. */
+/** Status changes of a member as another member recorded them, oldest first. */
 export interface RecordedView {
-  /** Name of the member with that agent. */
+  /** Name of the member that recorded them. */
   readonly from: string;
   readonly changes: readonly RecordedStatus[];
 }
 
 export interface RecordedStatus {
-  /** Time on that agent, in ms since 1970. */
+  /** Time on that member, in ms since 1970. */
   readonly at: number;
   readonly status: Status;
 }

@@ -1,0 +1,40 @@
+/** Queries by which commands and dashboards read the history that a node has recorded. */
+import { STATUS_AFTER, type HistoryEntry } from '../../cluster/events/history-entry.ts';
+import type { Status } from '../../core/index.ts';
+import type { BuiltInAnswers } from '../../features/queries/api/queries.ts';
+import type { MemberHistory } from './member-history.ts';
+
+/** Asks for the latest status changes of a member. */
+export const VIEWS_QUERY = 'hearsay:member-view';
+/** Asks for the latest entries about a member. */
+export const ENTRIES_QUERY = 'hearsay:member-history';
+/** Asks how long each member of a list has had its status, in ms. Null means that it is unknown. */
+export const AGES_QUERY = 'hearsay:member-ages';
+
+export function historyAnswers(history: () => MemberHistory): BuiltInAnswers {
+  const ageOf = (name: unknown): number | null => {
+    const since = history().since(String(name));
+    return since === undefined ? null : Date.now() - since;
+  };
+  return {
+    [VIEWS_QUERY]: ({ payload }) => answerView(history().entriesOf(String(payload))),
+    [ENTRIES_QUERY]: ({ payload }) => history().entriesOf(String(payload)).slice(-ENTRIES_MAX),
+    [AGES_QUERY]: ({ payload }) => [payload].flat().slice(0, AGES_MAX).map(ageOf),
+  };
+}
+
+/** Returns the latest changes as `[time, status]`, so that they fit an answer. */
+export function answerView(history: readonly HistoryEntry[]): [number, Status][] {
+  const changes: [number, Status][] = [];
+  for (const { at, type } of history) {
+    const status = STATUS_AFTER[type];
+    if (status !== undefined && status !== changes.at(-1)?.[1]) changes.push([at, status]);
+  }
+  return changes.slice(-CHANGES_MAX);
+}
+
+/** An answer that all releases read has at most 1,023 bytes. */
+const CHANGES_MAX = 30;
+/** So many entries, and so many names, fit the 64 kB of a query even if all names are long. */
+const ENTRIES_MAX = 32;
+export const AGES_MAX = 250;
