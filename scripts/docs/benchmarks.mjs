@@ -55,7 +55,7 @@ const omitted = {
   'live-scale': /250/,
   data: /^adaptive|^comparison every/,
   queries: /N = 10,/,
-  coordination: /keys that move|SIGKILL/,
+  coordination: /keys that move/,
   locks: /hand-overs/,
   'next-cache': /^(fetch|unstable)/,
   security: /invalid packets per second|each of 10 |packet of 100 B/,
