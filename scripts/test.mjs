@@ -7,14 +7,18 @@ import { ensureInstalled, requireNode, run, tool } from './checkout.mjs';
 
 requireNode();
 ensureInstalled();
+const isWindows = process.platform === 'win32';
 // Tests compare paths. This folder is behind a link on macOS, and can be abbreviated on Windows.
-process.env[process.platform === 'win32' ? 'TEMP' : 'TMPDIR'] = realpathSync.native(tmpdir());
+process.env[isWindows ? 'TEMP' : 'TMPDIR'] = realpathSync.native(tmpdir());
 const GROUPS = {
   '--long': ['long', 'long-live', 'long-alone', 'long-kernel'],
   '--peers': ['peers'],
 };
 const group = GROUPS[process.argv[2]];
-const projects = (group ?? ['pure', 'live']).map((name) => `--project=${name}`);
+const quick = isWindows ? ['pure'] : ['pure', 'live'];
+if (isWindows && group === undefined)
+  process.stdout.write('skipped: the tests with real processes, which need Unix: use WSL\n');
+const projects = (group ?? quick).map((name) => `--project=${name}`);
 const args = process.argv.slice(group === undefined ? 2 : 3);
 process.exitCode = await run(process.execPath, [
   tool('vitest/vitest.mjs'),

@@ -43,12 +43,7 @@ jobs:
       - name: Run npm under a lock
         run: node dist/cli/main.js lock ci -- npm --version
       - name: Quick tests
-        if: runner.os != 'Windows'
         run: npm test
-      # Most tests with real processes use signals, file modes or sh.
-      - name: Quick tests of the protocols
-        if: runner.os == 'Windows'
-        run: npm test -- src/core/ src/membership/ src/features/ src/cluster/ src/sim/
       - name: Static checks
         if: runner.os == 'Linux' && matrix.node == 20
         run: npm run check -- --static
