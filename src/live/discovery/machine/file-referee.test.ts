@@ -1,7 +1,9 @@
 import { execFile } from 'node:child_process';
+import { hash } from 'node:crypto';
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, expect, test } from 'vitest';
 import { BUILD_MS_MAX, ensureBuilt, root } from '../../../../test/support/ensure-built.ts';
@@ -13,8 +15,8 @@ const home = fs.mkdtempSync(join(tmpdir(), 'referee-'));
 const request = { cluster: '', signal: new AbortController().signal };
 afterAll(() => fs.rmSync(home, { recursive: true }));
 
-/** Each cluster has a folder of its own. */
-const folderOf = (cluster: string) => join(home, encodeURIComponent(cluster));
+/** Each cluster has a folder of its own, also on a disk that ignores case. */
+const folderOf = (cluster: string) => join(home, hash('sha256', cluster));
 const connect = (): Referee => ({
   read: (asked) => fileReferee(folderOf(asked.cluster), 'boot').read(asked),
   replace: (asked) => fileReferee(folderOf(asked.cluster), 'boot').replace(asked),
@@ -40,7 +42,13 @@ test(
       if (record !== undefined) console.log(word), confirmed++;
     }`;
     const module = join(root, 'dist', 'live', 'discovery', 'machine', 'file-referee.js');
-    const args = ['--input-type=module', '-e', program, module, folderOf('race')];
+    const args = [
+      '--input-type=module',
+      '-e',
+      program,
+      pathToFileURL(module).href,
+      folderOf('race'),
+    ];
     const runs = await Promise.all(
       [1, 2, 3].map(() => promisify(execFile)(process.execPath, args)),
     );
