@@ -71,11 +71,8 @@ test('guests that end together lose nothing that they have not awaited', async (
     for (let i = 0; i < 1000; i++) cluster.topic('bulk').publish('x'.repeat(500));
     cluster.map.set('large/' + cluster.name, cluster.name.repeat(50_000));
     cluster.notify(cluster.members, 'note');`;
-  const guests: AppProcess[] = [];
-  for (let i = 0; i < 3; i++) {
-    guests.push(start(code, { leaveTimeoutMs: 60_000 }));
-    await guests[i]!.line(/joined/);
-  }
+  const guests = [1, 2, 3].map(() => start(code, { leaveTimeoutMs: 60_000 }));
+  for (const guest of guests) await guest.line(/^joined/);
   for (const { child } of guests) child.stdin.end();
   const outputs = await Promise.all(guests.map(outputOf));
   expect(outputs).toEqual(guests.map(() => ['joined']));

@@ -70,6 +70,11 @@ export class SeedReplies {
     return this.hasReplied(peer) && !this.isNewcomer(peer);
   }
 
+  /** True for a seed that is no newcomer, and whose member list has not arrived. */
+  isSilentSenior(peer: Peer): boolean {
+    return this.#seeds.get(this.#book.addressOf(peer)) === 'silent' && !this.isNewcomer(peer);
+  }
+
   /** True if the seed had joined when it replied. */
   wasMember(peer: Peer): boolean {
     return this.#replies.get(this.#book.nodeIdOf(peer))?.wasMember === true;

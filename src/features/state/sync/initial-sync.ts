@@ -30,6 +30,8 @@ export class InitialSync {
   #rounds = 0;
   #nextRoundMs = 0;
   #partialSyncs = 0;
+  /** True if the entries of a seed have come before its reply to the join. */
+  #hasSeedEntries = false;
   /** Last time with a sign that the entries will come. */
   #progressMs = -Infinity;
   /** Comparisons of other nodes that wait for an answer. */
@@ -47,6 +49,7 @@ export class InitialSync {
   start(env: StateEnv, asked: Iterable<Address>): void {
     if (this.#step !== 'idle') return;
     this.#step = 'joining';
+    this.#hasSeedEntries = false;
     this.#progressMs = env.now;
     this.#view.seedReplies = new SeedReplies(this.#view.book, (later) => this.#advance(later));
     for (const seed of asked) this.#replies.noteRequest(seed, env.now);
@@ -94,6 +97,7 @@ export class InitialSync {
     if (this.#replies.isNewcomer(peer) && (!isSource || this.#isWaiting(env))) return;
     if (isPartial && this.#partialSyncs++ < PARTIAL_SYNCS_MAX) return;
     this.#step = 'values';
+    this.#hasSeedEntries = this.#replies.isSilentSenior(peer);
     this.#missingValues = this.#replica.visible.largeValues.fetcher.missingKeys;
     this.#advance(env);
   }
@@ -181,7 +185,8 @@ export class InitialSync {
 
   #finish(env: StateEnv): void {
     const { seniors, silent: seeds } = this.#replies;
-    if (seniors.length === 0 && seeds.length > 0) env.emit({ type: 'seeds-stayed-silent', seeds });
+    const hasSource = seniors.length > 0 || this.#hasSeedEntries;
+    if (!hasSource && seeds.length > 0) env.emit({ type: 'seeds-stayed-silent', seeds });
     this.#step = 'idle';
     this.#view.seedReplies = undefined;
     env.emit({ type: 'synced' });
