@@ -10,6 +10,8 @@ import { SILENT } from '../../../core/logger.ts';
 import type { GuestRole } from '../../../membership/members/guest.ts';
 import { joinCluster } from '../../join-cluster.ts';
 import { LiveCluster } from '../../live-cluster.ts';
+import type { ProcessList } from '../../../features/locks/process-list.ts';
+import { MachineSource } from './machine-source.ts';
 import { discover } from '../discover.ts';
 import { asGuest } from '../guest.ts';
 
@@ -157,4 +159,18 @@ test('programs do not see guests, and only a voter is listed', async () => {
   await Promise.all(clusters.filter((each) => each !== app).map(async (each) => each.leave()));
   await expect.poll(() => app.load.certificates, PATIENT).toBe(2);
   expect([...events, ...log.filter((line) => line.startsWith(`member ${voter.name}`))]).toEqual([]);
+});
+
+test('a process that refuses locks is not taken for one whose voters may grant them', async () => {
+  const application = { name: 'shop', root: '/srv/a', environment: 'production' };
+  const found = discover({ logger }, { application });
+  const source = new MachineSource({ application, given: {}, variables: process.env }, 'refused');
+  const { cluster } = new LiveCluster(
+    { ...found.options, referee: undefined },
+    { ...found, source },
+  );
+  clusters.push(cluster);
+  await cluster.join();
+  const list = found.source.processes as ProcessList;
+  expect([list.addresses(), list.isRefereed]).toEqual([[cluster.self.address], true]);
 });

@@ -103,7 +103,7 @@ export class MachineSource implements Source {
     const { path } = this.#folder;
     this.#folder.create(() => (this.#usesOwnSecret ? keys.secrets() : [drawSecret()]));
     try {
-      const nodeId = this.options.referee && host.protocol.self.nodeId;
+      const nodeId = this.#context.given.referee ? undefined : host.protocol.self.nodeId;
       if (!this.#list.enter(host.address, nodeId)) return;
     } catch (error) {
       throw unusableError(path, error);

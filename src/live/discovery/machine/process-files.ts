@@ -28,7 +28,7 @@ export interface ProcessEntry {
   readonly network: string;
   /** True if `node --permission` hides `boot` and `network` from the process. */
   readonly isConfined?: boolean | undefined;
-  /** Only of a process that uses the referee of this folder. */
+  /** Only of a process that uses the referee of this folder, or refuses all locks. */
   readonly nodeId?: string | undefined;
 }
 
