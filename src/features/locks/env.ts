@@ -62,6 +62,8 @@ export type LockEvent =
   | { readonly type: 'lock-leader-found' }
   /** Comes at each tick while calls wait and nothing has been granted for a while. */
   | { readonly type: 'locks-blocked' }
+  /** The leader grants nothing until the lease of an unknown holder has ended. */
+  | { readonly type: 'locks-delayed' }
   | { readonly type: 'locks-reported'; readonly locks: readonly ReportedLock[] }
   /** Asks the host to call the referee, and then `handleReferee`. Without `text`, it reads. */
   | { readonly type: 'lock-referee-asked'; readonly version?: string; readonly text?: string }

@@ -102,6 +102,7 @@ export class LockNode {
       if (setup !== undefined) handle.command('join', (locks, env) => locks.setUp(env, setup));
     });
     handle.events.on('locks-blocked', () => this.#warnOfBlock());
+    handle.events.on('locks-delayed', () => handle.node.logger.info(this.why()));
     handle.events.on('lock-leader-elected', ({ term, isFounding }) => {
       const by = isFounding ? 'all listed processes' : 'a majority of the voters';
       handle.node.logger.info(`this node leads the locks in term ${term}, chosen by ${by}`);

@@ -76,7 +76,9 @@ export class Session {
     const { sentMs, coveredMs = -Infinity, waitMs } = reply;
     this.repliedMs = env.now;
     this.coveredMs = Math.max(this.coveredMs, coveredMs);
+    const wasWaiting = this.waitsUntilMs > env.now;
     this.waitsUntilMs = waitMs > 0 ? env.now + waitMs : -Infinity;
+    if (waitMs > 0 && !wasWaiting) env.emit({ type: 'locks-delayed' });
     this.#calls.checkLeases(env);
     let list: ReportedLock[] | undefined;
     for (const result of results) {
