@@ -32,7 +32,11 @@ test('malformed entries are left out', async () => {
 
 test('the age of a status comes from the oldest other member, if it is possible', async () => {
   const backdate = vi.fn<MemberHistory['backdate']>();
-  const cluster = clusterOf({ a: [900, 800, 1e300], b: [30, 801, 700], c: [31, 700, 701] });
+  const cluster = clusterOf({ a: [[900], [800], [1e300]], b: [[30, 20]], c: [[31, 21]] });
   await backdateMembers(cluster, { backdate } as unknown as MemberHistory);
-  expect(Object.fromEntries(backdate.mock.calls)).toEqual({ a: 30, b: 800 });
+  expect(backdate.mock.calls.map(String)).toEqual([
+    'a,since,30',
+    'a,unsoundSince,20',
+    'b,since,800',
+  ]);
 });

@@ -1,7 +1,7 @@
 /** A guest has only just joined, so it asks the oldest members what happened before. */
 import type { Cluster } from '../../cluster/cluster.ts';
 import { AGES_MAX, AGES_QUERY, ENTRIES_QUERY } from '../../live/history/history-answers.ts';
-import type { MemberHistory } from '../../live/history/member-history.ts';
+import { MEMBER_TIMES, type MemberHistory } from '../../live/history/member-history.ts';
 import type { MemberDetails } from '../client/messages.ts';
 import { parseEntries } from './parse-entries.ts';
 
@@ -15,13 +15,16 @@ export async function witnessedHistory(
     .find(({ history }) => history.length > 0);
 }
 
-/** Tells the history since when the live members have had their status. */
+/** Tells the history since when the live members have had their status and quality. */
 export async function backdateMembers(cluster: Cluster, history: MemberHistory): Promise<void> {
   const names = [...cluster.members].slice(0, AGES_MAX).map(({ name }) => name);
   const reports = await askWitnesses(cluster, AGES_QUERY, names);
   for (const [i, name] of names.entries()) {
-    const ageMs = othersFirst(reports, name)[0]?.items[i];
-    if (typeof ageMs === 'number' && ageMs < Date.now()) history.backdate(name, ageMs);
+    const ages = [othersFirst(reports, name)[0]?.items[i]].flat();
+    for (const [at, time] of MEMBER_TIMES.entries()) {
+      const ageMs = ages[at];
+      if (typeof ageMs === 'number' && ageMs < Date.now()) history.backdate(name, time, ageMs);
+    }
   }
 }
 

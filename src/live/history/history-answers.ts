@@ -2,24 +2,24 @@
 import { STATUS_AFTER, type HistoryEntry } from '../../cluster/events/history-entry.ts';
 import type { Status } from '../../core/index.ts';
 import type { BuiltInAnswers } from '../../features/queries/api/queries.ts';
-import type { MemberHistory } from './member-history.ts';
+import { MEMBER_TIMES, type MemberHistory } from './member-history.ts';
 
 /** Asks for the latest status changes of a member. */
 export const VIEWS_QUERY = 'hearsay:member-view';
 /** Asks for the latest entries about a member. */
 export const ENTRIES_QUERY = 'hearsay:member-history';
-/** Asks how long each member of a list has had its status, in ms. Null means that it is unknown. */
+/** Asks for the age of the `MEMBER_TIMES` of each member in a list, in ms. 0 if it is unknown. */
 export const AGES_QUERY = 'hearsay:member-ages';
 
 export function historyAnswers(history: () => MemberHistory): BuiltInAnswers {
-  const ageOf = (name: unknown): number | null => {
-    const since = history().since(String(name));
-    return since === undefined ? null : Date.now() - since;
-  };
+  const agesOf = (name: unknown): number[] =>
+    MEMBER_TIMES.map((time) =>
+      Math.max(0, Date.now() - (history()[time](String(name)) ?? Infinity)),
+    );
   return {
     [VIEWS_QUERY]: ({ payload }) => answerView(history().entriesOf(String(payload))),
     [ENTRIES_QUERY]: ({ payload }) => history().entriesOf(String(payload)).slice(-ENTRIES_MAX),
-    [AGES_QUERY]: ({ payload }) => [payload].flat().slice(0, AGES_MAX).map(ageOf),
+    [AGES_QUERY]: ({ payload }) => [payload].flat().slice(0, AGES_MAX).map(agesOf),
   };
 }
 

@@ -142,6 +142,6 @@ test('the status `left` of this node does not count from its join', () => {
 test('a status can be moved back in time, but not forward', () => {
   const { history, emit } = createHistory();
   emit({ type: 'joined' });
-  for (const ageMs of [500, 100, -100]) history.backdate('me', ageMs);
+  for (const ageMs of [500, 100, -100]) history.backdate('me', 'since', ageMs);
   expect(history.since('me')).toBe(510);
 });

@@ -20,6 +20,8 @@ import { MEMBER_EVENTS } from '../../membership/api/node-handle.ts';
 
 type GrantOf = (member: string) => Grant | undefined;
 
+export const MEMBER_TIMES = ['since', 'unsoundSince'] as const;
+
 export class MemberHistory {
   readonly #cluster: Cluster;
   readonly #clock: () => number;
@@ -71,10 +73,10 @@ export class MemberHistory {
     return this.#members.get(name)?.since;
   }
 
-  /** Moves the last status change back to a time that an older member has recorded. */
-  backdate(name: string, ageMs: number): void {
+  /** Moves a time back to the one that an older member has recorded. */
+  backdate(name: string, time: (typeof MEMBER_TIMES)[number], ageMs: number): void {
     const log = this.#members.get(name);
-    if (log !== undefined) log.since = Math.min(log.since, this.#clock() - ageMs);
+    if (log?.[time] !== undefined) log[time] = Math.min(log[time], this.#clock() - ageMs);
   }
 
   /** Returns the time at which a member last became unsound, or returned as unsound. */

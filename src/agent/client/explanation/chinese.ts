@@ -86,7 +86,7 @@ export const chinese: ExplanationTexts = {
       '它并没有故障，而且代为 ping 的成员也没有回应本节点。很可能是本节点被隔离或缺少 CPU，' +
       `持续了 ${after}。请先检查本节点。`,
     returned: (after) =>
-      `它并没有故障。有 ${after}它被暂停，或与本节点隔离。请检查它的机器，` +
+      `它并没有故障。有 ${after}它被暂停，或与本节点隔离。请检查它的事件循环是否被阻塞，再检查它的机器，` +
       '以及它与怀疑者之间的网络。',
     noListener: (address) =>
       `没有进程在 ${address} 监听：它的进程已经结束，或者它的 TCP 端口已关闭。`,

@@ -27,7 +27,7 @@ export const english = {
     `No suspicion of ${name} was recorded${since === undefined ? '' : ` since ${since}`}.`,
   unsound: (name: string) =>
     `${name} is unsound: it runs, but many members suspect it again and again. ` +
-    'Check its network and CPU. It becomes sound after a time without suspicion.',
+    'Check its network, CPU and event loop. It becomes sound after a time without suspicion.',
   disabled: (name: string, trouble: DisablingTrouble) =>
     `${name} is unsound, because ${TROUBLES[trouble]}.`,
   unrecorded: (name: string) =>
@@ -113,8 +113,8 @@ export const english = {
       'It had not failed, and no helper replied to this node either. This node was probably ' +
       `cut off or short of CPU for ${after}. Check this node first.`,
     returned: (after: string) =>
-      `It had not failed. For ${after} it was paused, or cut off from this node. Check its ` +
-      'machine, and the network between it and the accusers.',
+      `It had not failed. For ${after} it was paused, or cut off from this node. Check ` +
+      'whether it blocks its event loop, then its machine and its network to the accusers.',
     noListener: (address: string) =>
       `No process listens on ${address}: its process has ended, or its TCP port is closed.`,
     otherKey: (address: string) =>
