@@ -34,6 +34,8 @@ const BYTES_PER_RUMOR_NODE = 5000;
 
 /** For each node that receives a write or an event. */
 const MS_PER_CALL_AND_NODE = 0.03;
+/** For the messages of each such command, which its calls share. */
+const MS_PER_COMMAND_AND_NODE = 0.09;
 const MS_PER_BYTE_AND_NODE = 0.000_03;
 const BYTES_PER_CALL_AND_NODE = 300;
 /** A node's queue takes about so many events at once. */
@@ -94,8 +96,9 @@ export function runMs(scenario: Scenario): number {
   const perEntry = MS_PER_SENT_ENTRY[design];
   if (perEntry !== undefined) return MS_PER_RUN + size ** 2 * seconds * perEntry;
   const faultsMs = faults.filter(({ type }) => type !== 'command').length * MS_PER_FAULT_AND_NODE;
-  const { calls, bytes } = dataOf(scenario);
-  const changesMs = faultsMs + calls * MS_PER_CALL_AND_NODE + bytes * MS_PER_BYTE_AND_NODE;
+  const { commands, calls, bytes } = dataOf(scenario);
+  const callsMs = commands * MS_PER_COMMAND_AND_NODE + calls * MS_PER_CALL_AND_NODE;
+  const changesMs = faultsMs + callsMs + bytes * MS_PER_BYTE_AND_NODE;
   return MS_PER_RUN + size * (seconds * MS_PER_NODE_SECOND + size * MS_PER_ENTRY + changesMs);
 }
 
@@ -112,17 +115,18 @@ export function runBytes(scenario: Scenario): number {
 }
 
 /** The writes and events of a scenario, without those that the limits of a node refuse. */
-function dataOf({ config, faults }: Scenario): { readonly calls: number; readonly bytes: number } {
+function dataOf({ config, faults }: Scenario): Record<'commands' | 'calls' | 'bytes', number> {
   const { mapEntriesMax, stateEntriesMax, valuesBytesMax } = { ...PRESETS.lan, ...config };
-  const total = { calls: 0, bytes: 0 };
+  const total = { commands: 0, calls: 0, bytes: 0 };
   for (const fault of faults) {
     if (fault.type !== 'command' || !/set|fill|publish/.test(fault.command)) continue;
     const { argument, command } = fault;
     const callsMax = { fill: stateEntriesMax, 'map-fill': mapEntriesMax }[command] ?? EVENTS_MAX;
     const calls = Math.min(callCount(command, argument), callsMax);
+    total.commands++;
     total.calls += calls;
     total.bytes += Math.min(calls * callBytes(command, argument), valuesBytesMax);
   }
   // A recorded run is checked only when it starts.
-  return { calls: total.calls || 0, bytes: total.bytes || 0 };
+  return { ...total, calls: total.calls || 0, bytes: total.bytes || 0 };
 }

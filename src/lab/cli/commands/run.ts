@@ -82,7 +82,8 @@ async function answer(command: Command, scenario: Scenario, flags: RunFlags): Pr
   const measured = flags.live === undefined ? scenario : withAgentConditions(scenario);
   const plan = seedsOf(first, flags.runs).map((seed) => ({ ...measured, seed }));
   const runs: MeasuredRun[] = [];
-  for await (const run of measureRuns(command, plan, flags.workers, 'fewer')) runs.push(run);
+  const remedy = plan.length > 1 ? 'fewer' : 'shorter';
+  for await (const run of measureRuns(command, plan, flags.workers, remedy)) runs.push(run);
   const texts = SIM_TEXTS[flags.lang];
   const print = (text: string): void => void (flags.json !== true && writeText(text));
   let text = scenarioRunText(scenario, runs, texts);

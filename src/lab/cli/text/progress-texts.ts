@@ -17,6 +17,7 @@ const en = {
   remedies: {
     smaller: '; smaller or fewer runs take less',
     fewer: '; a smaller --runs takes less',
+    shorter: '; fewer nodes or a smaller untilMs take less',
     resume: '; --resume goes on after a break, --shard 1/4 computes a part',
     save: '; with --out, --resume goes on after a break, --shard 1/4 computes a part',
   },
@@ -42,6 +43,7 @@ const zh: ProgressTexts = {
   remedies: {
     smaller: '；缩小规模或减少运行次数会更快',
     fewer: '；减小 --runs 会更快',
+    shorter: '；减少节点或减小 untilMs 会更快',
     resume: '；中断后可用 --resume 继续，--shard 1/4 只计算一部分',
     save: '；加上 --out，中断后可用 --resume 继续；--shard 1/4 只计算一部分',
   },
