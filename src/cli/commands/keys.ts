@@ -161,13 +161,16 @@ function registerKeygen(program: Command): void {
     .addHelpText(
       'after',
       `
+For a rotation, set HEARSAY_SECRET to the old key. The new one then surely
+works beside it; otherwise one pair in 255 is refused.
+
 Examples:
   hearsay keygen > cluster.key && chmod 600 cluster.key
   hearsay agent --secret-file cluster.key --bind 0.0.0.0:7946`,
     )
     .action(async ({ json }: { readonly json?: boolean }) => {
-      const { drawSecret, parseSecret } = await import('../../live/net/secret.ts');
-      const secret = drawSecret();
+      const { drawSecretBeside, parseSecret } = await import('../../live/net/secret.ts');
+      const secret = drawSecretBeside(process.env['HEARSAY_SECRET'] ?? '');
       const { fingerprint } = parseSecret(secret);
       process.stdout.write(
         json === true ? `${JSON.stringify({ secret, fingerprint })}\n` : `${secret}\n`,

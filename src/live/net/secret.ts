@@ -23,6 +23,16 @@ export function drawSecret(): string {
   return randomBytes(SECRET_BYTES).toString('base64');
 }
 
+/** Returns a secret that a node can have beside those in this text, because its id differs. */
+export function drawSecretBeside(text: string): string {
+  const others = text.match(/[A-Za-z0-9+/]{42}[AEIMQUYcgkosw048]=/g) ?? [];
+  const ids = others.slice(0, IDS - 1).map((other) => parseSecret(other).id);
+  for (;;) {
+    const secret = drawSecret();
+    if (!ids.includes(parseSecret(secret).id)) return secret;
+  }
+}
+
 /**
  * Parses a secret: base64 of 32 random bytes. Passwords are refused, because they can be guessed.
  *
@@ -36,7 +46,7 @@ export function parseSecret(text: string): SecretKey {
   const material = createSecretKey(bytes);
   const idBytes = Buffer.from(deriveBytes(material, NO_SALT, 'fingerprint', 5));
   return {
-    id: 1 + (idBytes[4]! % 255),
+    id: 1 + (idBytes[4]! % IDS),
     fingerprint: idBytes.subarray(0, 4).toString('hex'),
     material,
   };
@@ -83,4 +93,6 @@ export function deriveBytes(
   return hkdfSync('sha256', material, salt, `hearsay 1 ${purpose}`, bytes);
 }
 
+/** An id has one byte, and 0 means no encryption. */
+const IDS = 255;
 const NO_SALT = new Uint8Array(0);
