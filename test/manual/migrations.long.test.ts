@@ -37,10 +37,14 @@ test('pods take turns before any application runs', { timeout: 300_000 }, async 
   const server = await PostgresServer.create({ namespace: lab.plane.network });
   context.onTestFinished(async () => server.remove());
 
-  const [init, job] = readFileSync(PAGE, 'utf8').match(/(?<=```yaml\n).*?(?=```)/gs)!;
+  const [init, ...others] = readFileSync(PAGE, 'utf8').match(/(?<=```yaml\n).*?(?=```)/gs)!;
   const deployment = readFileSync('examples/app/kubernetes.yaml', 'utf8');
   await lab.apply(deployment + init.replaceAll(/^(?=.)/gm, ' '.repeat(6)));
-  await lab.plane.kubectl(['create', '--dry-run=server', '--warnings-as-errors', '-f', '-'], job);
+  for (const text of others)
+    await lab.plane.kubectl(
+      ['create', '--dry-run=server', '--warnings-as-errors', '-f', '-'],
+      text,
+    );
   await lab.rolledOut();
 
   const args = ['--input-type=module', '-e', sampleWith(PAGE, '// migrate.mjs')];
