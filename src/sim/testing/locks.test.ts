@@ -7,6 +7,7 @@ import type { Cluster } from '../../cluster/cluster.ts';
 import type { Io } from '../../cluster/io.ts';
 import type { DiscoveryOptions } from '../../cluster/options/join-cluster-options.ts';
 import { explore } from './explore.ts';
+import { memoryReferee } from './memory-referee.ts';
 import { World } from './world.ts';
 
 const NAMES = ['a', 'b', 'c'];
@@ -113,4 +114,16 @@ test.each([1, 2, 3])('30 nodes find their first leader with 10 %% loss, seed %i'
   }
   await world.run(15_000);
   expect(nodes.filter(({ lockStatus }) => lockStatus.state === 'ready').length).toBeGreaterThan(25);
+});
+
+test('the log says once why the first lock of a referee waits', async () => {
+  const world = new World();
+  const lines: string[] = [];
+  const logger = { ...SILENT, info: (text: string) => lines.push(text) };
+  world.start('a', async ({ joinCluster }) => {
+    const cluster = await joinCluster({ name: 'a', referee: memoryReferee(), logger });
+    await cluster.lock('x', () => lines.push('held'));
+  });
+  await world.until(() => lines.includes('held'));
+  expect(lines.filter((line) => /may be held for another \d+ s/.test(line))).toHaveLength(1);
 });
