@@ -35,6 +35,7 @@ const common = {
 };
 const first = {
   ...common,
+  setupFiles: [...common.setupFiles, 'test/support/plain-exports.ts'],
   maxWorkers: 2,
   sequence: { groupOrder: 0 },
   // Simulations make many short-lived objects. More room for them saves a seventh of the time.
