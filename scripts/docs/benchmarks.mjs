@@ -36,7 +36,7 @@ export const BENCH_TABLES = {
 
 /**
  * Results that add little, or whose figure stands elsewhere. A pattern matches `what; conditions`
- * of a line, or the name of a column.
+ * of a line.
  */
 const omitted = {
   crash: /blocked process/,
@@ -49,7 +49,6 @@ const omitted = {
   chaos: /descriptors/,
   pages: /with 1,000 nodes/,
   storm: /^200/,
-  growth: /^crash known/,
   zones: /between zones: (5 power|11 events)|whole zone/,
   adaptive: /; 100 nodes|slowest/,
   'live-scale': /250/,
@@ -126,9 +125,8 @@ export function benchMachines() {
 /** A row for each line of a group, and a column for each of its values. */
 export function columnTable(group, firstHead) {
   const { lines } = benchResults()[group];
-  const shown = (line) => columnsOf(line).filter(([name]) => !omitted[group]?.test(name));
-  const head = [firstHead, ...shown(lines[0]).map(([name]) => name)];
-  const rows = lines.map((line) => [line.what, ...shown(line).map(([, value]) => value)]);
+  const head = [firstHead, ...columnsOf(lines[0]).map(([name]) => name)];
+  const rows = lines.map((line) => [line.what, ...columnsOf(line).map(([, value]) => value)]);
   return table(head, rows, { right: head.map((_, i) => i > 0) });
 }
 
