@@ -8,7 +8,8 @@ beforeAll(() => {
   const worker = Reflect.get(globalThis, '__vitest_worker__') as WorkerGlobalState;
   for (const { evaluated, exports, url } of worker.evaluatedModules.idToModuleMap.values()) {
     if (!evaluated || !url.startsWith('/src/')) continue;
-    for (const [name, { get }] of Object.entries(Object.getOwnPropertyDescriptors(exports ?? {})))
-      if (get) Object.defineProperty(exports, name, { value: exports[name], writable: true });
+    for (const [name, own] of Object.entries(Object.getOwnPropertyDescriptors(exports ?? {})))
+      if ('get' in own)
+        Object.defineProperty(exports, name, { value: exports[name], writable: true });
   }
 });

@@ -164,7 +164,10 @@ test('programs do not see guests, and only a voter is listed', async () => {
 test('a process that refuses locks is not taken for one whose voters may grant them', async () => {
   const application = { name: 'shop', root: '/srv/a', environment: 'production' };
   const found = discover({ logger }, { application });
-  const source = new MachineSource({ application, given: {}, variables: process.env }, 'refused');
+  const source = new MachineSource(
+    { application, given: {}, variables: process.env, isObserver: false },
+    'refused',
+  );
   const { cluster } = new LiveCluster(
     { ...found.options, referee: undefined },
     { ...found, source },
