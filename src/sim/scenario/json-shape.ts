@@ -188,8 +188,8 @@ export function variant(types: Readonly<Record<string, Shapes>>, implied?: strin
       const object = record.read(value, path) as Readonly<Record<string, unknown>>;
       const isImplied = implied !== undefined && object[implied] !== undefined;
       const given = object['type'] ?? (isImplied ? implied : undefined);
-      const isUnknown = typeof given === 'string' && nearestName(given, names) === undefined;
-      if (implied !== undefined && isUnknown && !names.includes(given)) {
+      const isUnknown = typeof given === 'string' && !names.includes(given);
+      if (implied !== undefined && isUnknown && nearestName(given, names) === undefined) {
         const wanted = `\`${implied}: …\` for a ${implied}, or one of ${names.join(', ')}`;
         fail([...path, 'type'], wanted, given);
       }

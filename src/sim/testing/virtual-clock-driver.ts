@@ -6,6 +6,7 @@
  * which reach no program and need no pause.
  */
 import { HearsayError, UsageError } from '../../core/index.ts';
+import { Fifo } from '../../core/limits/fifo.ts';
 
 async function eventLoopTurn(): Promise<void> {
   return new Promise((resolve) => nextTurn(resolve));
@@ -116,7 +117,7 @@ function nextTurn(callback: () => void): void {
   channel.port2.postMessage(undefined);
 }
 
-const callbacks: (() => void)[] = [];
+const callbacks = new Fifo<() => void>();
 let channel: Channel | undefined;
 
 function openChannel(): Channel {
