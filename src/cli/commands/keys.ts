@@ -169,8 +169,8 @@ Examples:
   hearsay agent --secret-file cluster.key --bind 0.0.0.0:7946`,
     )
     .action(async ({ json }: { readonly json?: boolean }) => {
-      const { drawSecretBeside, parseSecret } = await import('../../live/net/secret.ts');
-      const secret = drawSecretBeside(process.env['HEARSAY_SECRET'] ?? '');
+      const { drawSecretBeside, keysIn, parseSecret } = await import('../../live/net/secret.ts');
+      const secret = drawSecretBeside(keysIn(process.env['HEARSAY_SECRET'] ?? ''));
       const { fingerprint } = parseSecret(secret);
       process.stdout.write(
         json === true ? `${JSON.stringify({ secret, fingerprint })}\n` : `${secret}\n`,

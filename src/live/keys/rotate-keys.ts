@@ -9,7 +9,7 @@ import type {
   RotationProgress,
 } from '../../cluster/key-rotation.ts';
 import { HearsayError, UsageError, type NodeId } from '../../core/index.ts';
-import { drawSecret, parseSecret } from '../net/secret.ts';
+import { drawSecretBeside, parseSecret } from '../net/secret.ts';
 import { liveClusterOf } from '../live-cluster.ts';
 import { listedNames } from '../../core/listed-names.ts';
 import { KeyExchange } from './key-exchange.ts';
@@ -176,14 +176,10 @@ class Rotation {
 
   /** Returns a key with a one-byte id that no other key of any member has. */
   #chooseSecret(): string {
-    const { secret: given } = this.#options;
     const known = [...this.#confirmed.values()].flatMap(({ keys }) => keys);
-    const candidates = given === undefined ? Array.from({ length: DRAWS }, drawSecret) : [given];
-    const secret = candidates.find((candidate) => {
-      const { id, fingerprint } = parseSecret(candidate);
-      return !known.some((key) => key.id === id && key.fingerprint !== fingerprint);
-    });
-    if (secret !== undefined) return secret;
+    const { secret = drawSecretBeside(known) } = this.#options;
+    const { id, fingerprint } = parseSecret(secret);
+    if (!known.some((key) => key.id === id && key.fingerprint !== fingerprint)) return secret;
     throw new UsageError('BAD_KEY', 'the new key has the same id as an old key: make another key');
   }
 
@@ -223,8 +219,6 @@ const MEMBERS_AT_ONCE = 64;
 const SETTLE_MS = 1000;
 /** Shorter than a probe, so that a new member gets the key before it is suspected. */
 const POLL_MS = 50;
-/** One random key in 255 has the id of a given key. */
-const DRAWS = 16;
 
 const NO_ANSWER = 'no answer';
 const HAS_FAILED = 'failed, and would be locked out';

@@ -23,10 +23,14 @@ export function drawSecret(): string {
   return randomBytes(SECRET_BYTES).toString('base64');
 }
 
-/** Returns a secret that a node can have beside those in this text, because its id differs. */
-export function drawSecretBeside(text: string): string {
-  const others = text.match(/[A-Za-z0-9+/]{42}[AEIMQUYcgkosw048]=/g) ?? [];
-  const ids = others.slice(0, IDS - 1).map((other) => parseSecret(other).id);
+/** Returns the keys of the secrets in a text, and skips all other words. */
+export function keysIn(text: string): SecretKey[] {
+  return (text.match(/[A-Za-z0-9+/]{42}[AEIMQUYcgkosw048]=/g) ?? []).map(parseSecret);
+}
+
+/** Returns a secret that a node can have beside these keys, unless they have taken every id. */
+export function drawSecretBeside(keys: readonly RingKey[]): string {
+  const ids = [...new Set(keys.map(({ id }) => id))].slice(0, IDS - 1);
   for (;;) {
     const secret = drawSecret();
     if (!ids.includes(parseSecret(secret).id)) return secret;
