@@ -2,7 +2,7 @@ import { z } from 'zod';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { Member } from '../../membership/api/member.ts';
 import type { ListedMember, MemberDetails } from '../client/messages.ts';
-import { explainRecord } from '../client/explanation/explain-suspicion.ts';
+import { explainSuspicion } from '../client/explanation/explain-suspicion.ts';
 import { shownStatus } from '../client/shown-status.ts';
 import { HearsayError } from '../../core/index.ts';
 import { collectViews } from '../membership/member-views.ts';
@@ -35,7 +35,7 @@ export const memberRoutes = [
       const witnessed =
         isGuest(agent.cluster.self) && (await witnessedHistory(agent.cluster, member.name));
       const record = witnessed || { history: agent.history.entriesOf(member.name) };
-      const why = explainRecord({ member, ...record }, Date.now());
+      const why = explainSuspicion({ member, ...record }, Date.now());
       return { member: listedMember(agent, member), ...record, why };
     },
   }),

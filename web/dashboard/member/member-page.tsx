@@ -2,7 +2,7 @@ import type { ComponentChildren, JSX } from 'preact';
 import { chinese } from '../../../src/agent/client/explanation/chinese.ts';
 import { shownStatus } from '../../../src/agent/client/shown-status.ts';
 import { english } from '../../../src/agent/client/explanation/english.ts';
-import { explainRecord } from '../../../src/agent/client/explanation/explain-suspicion.ts';
+import { explainSuspicion } from '../../../src/agent/client/explanation/explain-suspicion.ts';
 import type { MemberDetails } from '../../../src/agent/client/messages.ts';
 import { SERVICE_PREFIX } from '../../../src/features/services/instance.ts';
 import { durationText, timeText } from '../../shared/format.ts';
@@ -49,7 +49,7 @@ function KnownMember({ name }: { name: string }): JSX.Element {
     );
   const { member, history, recordedBy, entries, instances } = value;
   const explanation = { ...textsOf(EXPLANATIONS), time: timeText };
-  const why = explainRecord(value, Date.now(), explanation);
+  const why = explainSuspicion(value, Date.now(), explanation);
   return (
     <main tabIndex={-1} class="member">
       <Title member={member} />

@@ -47,7 +47,7 @@ function failed(own = true): HistoryEntry {
 }
 
 const explain = (...history: HistoryEntry[]) =>
-  explainSuspicion(member, [joined, ...history], 10_000);
+  explainSuspicion({ member, history: [joined, ...history] }, 10_000);
 
 test('a member that replies on no path while helpers do: it hangs, or its network is down', () => {
   expect(explain(suspected(), failed())).toEqual([
@@ -155,7 +155,7 @@ test('explains that nothing was recorded, and why others suspected this node', (
 
 test('the same sentences exist in Chinese', () => {
   const history = [joined, suspected(), failed()];
-  expect(explainSuspicion(member, history, 10_000, chinese)).toEqual([
+  expect(explainSuspicion({ member, history }, 10_000, chinese)).toEqual([
     '1970-01-01T00:00:01.000Z，x 被 me、b、c 怀疑；4.0 秒后本节点宣布它死亡。',
     'me、b、c 没有收到回应。',
     '本节点的 ping 在 1000 毫秒内没有回应（平时的往返时间：0.41 毫秒）；TCP 探测也没有回应。',

@@ -30,28 +30,18 @@ interface Episode {
   readonly rejoined: HistoryEntryOf<'rejoined'> | undefined;
 }
 
-/** Like `explainSuspicion`, and names the member that has lent its history. */
-export function explainRecord(
+/** Sentences, the most important first. */
+export function explainSuspicion(
   record: Pick<MemberDetails, 'history' | 'recordedBy'> & { readonly member: NamedMember },
   now: number,
   texts: ExplanationTexts = english,
 ): string[] {
   const { member, history, recordedBy } = record;
-  const why = explainSuspicion(member, history, now, texts);
-  return recordedBy === undefined ? why : [texts.recordedBy(recordedBy), ...why];
-}
-
-/** Sentences, the most important first. */
-export function explainSuspicion(
-  member: NamedMember,
-  history: readonly HistoryEntry[],
-  now: number,
-  texts: ExplanationTexts = english,
-): string[] {
   const { name, trouble } = member;
+  const witness = recordedBy === undefined ? [] : [texts.recordedBy(recordedBy)];
   const why = trouble === undefined ? texts.unsound(name) : texts.disabled(name, trouble);
   const quality = shownStatus(member) === 'unsound' ? [why] : [];
-  return [...quality, ...explainHistory(member, history, now, texts)];
+  return [...witness, ...quality, ...explainHistory(member, history, now, texts)];
 }
 
 function explainHistory(

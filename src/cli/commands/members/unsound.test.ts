@@ -25,7 +25,9 @@ test('filter, table, changes, history and explanation show an unsound member', a
   expect(await changesWith(0.7)).toContain('member-unsound');
   const rows = memberTable(watched.list, 0).map((line) => line.map(({ text }) => text).join(''));
   expect(rows.slice(1)).toEqual([expect.stringMatching(/^! +f +unsound /)]);
-  expect(explainSuspicion(watched.list[0]!, [], 0)[0]).toMatch(/^f is unsound/);
+  expect(explainSuspicion({ member: watched.list[0]!, history: [] }, 0)[0]).toMatch(
+    /^f is unsound/,
+  );
   expect(await changesWith(0)).toContain('member-sound');
   const ownLines = world.log
     .map(({ text }) => text)
@@ -87,7 +89,10 @@ test('the explanation of an unsound member does not blame the path to its last a
   } as const;
   const history = [{ ...suspicion, at: 0, life: 'f1', suspects: 1, members: 6, health: 0 }];
   const why = (quality: 'sound' | 'unsound') =>
-    explainSuspicion({ name: 'f', address: 'f:1', status: 'suspect', quality }, history, 0).join();
+    explainSuspicion(
+      { member: { name: 'f', address: 'f:1', status: 'suspect', quality }, history },
+      0,
+    ).join();
   expect(why('sound')).toContain('Only a suspected it');
   expect(why('unsound')).not.toContain('Only a');
 });
