@@ -13,14 +13,14 @@ describePage('docs/guide/leader-election.md', {
     await second.line(/^polling$/);
   },
 
-  "'outbox'": async (sample) => {
+  "'feed'": async (sample) => {
     const before = `let calls = 0;
-      function sendPendingMail() {
-        if (++calls === 1) throw new Error('the mail server is down');
-        console.log('sent');
+      function importNewItems() {
+        if (++calls === 1) throw new Error('the feed is down');
+        console.log('imported');
       }`;
     const app = sample.start({ before });
-    await app.line(/^sent$/);
+    await app.line(/^imported$/);
     await app.kill('SIGTERM');
     expect(await app.ended()).toBe(0);
     expect(app.lines.join('\n')).not.toContain('still runs');
