@@ -24,7 +24,9 @@ const kernel = 'test/{kernel,recipes}/*.long.test.ts';
 const peers = 'test/systems/live/*.peers.test.ts';
 
 const common = {
-  setupFiles: ['test/support/seed.ts', 'test/support/exit-code.ts', 'test/support/warnings.ts'],
+  setupFiles: ['seed', 'exit-code', 'warnings', 'equal-bytes'].map(
+    (name) => `test/support/${name}.ts`,
+  ),
   // Selects English texts, and keeps the folders of discovery out of the user's home.
   env: { LC_ALL: 'C.UTF-8', HEARSAY_HOME: join(tmpdir(), `hearsay-tests-${process.getuid?.()}`) },
   // A test that needs longer hangs, because a busy machine is slower by a factor of ten at most.

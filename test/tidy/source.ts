@@ -53,7 +53,7 @@ export function walk(
       for (const item of value) descend(item, parent, field);
     } else if (isNode(value)) {
       visit(value, parent, field);
-      for (const [name, child] of Object.entries(value)) descend(child, value, name);
+      for (const name in value) descend(value[name], value, name);
     }
   };
   descend(node, undefined, '');
