@@ -85,6 +85,8 @@ describe('the site', { timeout: TEST_MS_MAX }, () => {
     ['pub/sub', /^guide\/topics\./],
     ['cron', /^(guide\/jobs|recipes\/cron)\./],
     ['port', /^guide\/ports\./],
+    ['consume a feed', /^guide\/leader-election\./],
+    ['keeps failing and coming back', /^troubleshooting\./],
     ['LockOptions', /^api\/hearsay\.html#lockoptions$/],
     ['集群', /\.zh-CN\./],
   ] as const)('the search finds %s', async ([words, wanted], context) => {
@@ -104,12 +106,14 @@ describe('the site', { timeout: TEST_MS_MAX }, () => {
     expect(await traceHash(page)).toBe(hashInNode(link));
   });
 
-  test('a page names its language, also after a click', async (context) => {
+  test('a page names its language and has its menus, also after a click', async (context) => {
     const page = await open(context, 'index.zh-CN.html');
     expect(await (await fetch(page.url())).text()).toContain('<html lang="zh-CN"');
     expect(await page.locator('html').getAttribute('lang')).toBe('zh-CN');
-    await page.getByRole('banner').getByRole('link', { name: 'Manual' }).click();
+    await page.getByRole('button', { name: '搜索' }).waitFor();
+    await page.getByRole('banner').getByRole('link', { name: 'English' }).click();
     await page.locator('html[lang=en]').waitFor();
+    await page.getByRole('button', { name: 'Search' }).waitFor();
   });
 
   test('llms.txt leads to the Markdown of the pages', async (context) => {

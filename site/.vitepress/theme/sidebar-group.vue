@@ -5,14 +5,12 @@ import { useData, withBase } from 'vitepress';
 defineProps({ item: Object, depth: Number });
 const { page } = useData();
 const isCurrent = ({ link }) => link === `/${page.value.relativePath.replace(/md$/, 'html')}`;
-const isHome = () => page.value.relativePath === 'index.md';
+const isOpenAtHome = ({ collapsed, text }) =>
+  ({ 'index.md': !collapsed, 'index.zh-CN.md': text === '中文' })[page.value.relativePath];
 </script>
 
 <template>
-  <details
-    class="sidebar-group"
-    :open="item.items.some(isCurrent) || (isHome() && !item.collapsed)"
-  >
+  <details class="sidebar-group" :open="item.items.some(isCurrent) || isOpenAtHome(item)">
     <summary>{{ item.text }}<span class="vpi-chevron-right" /></summary>
     <a
       v-for="one in item.items"
