@@ -47,6 +47,7 @@ const PICTURES = {
       }
       await page.getByRole('button', { name: 'Kill elm' }).click();
       await page.getByRole('row', { name: 'elm' }).getByText('dead').waitFor();
+      await page.waitForTimeout(10_000); // Each living member gets a round-trip time.
     },
   },
 };
