@@ -42,6 +42,18 @@ export function hasRunHere(): boolean {
   return clustersAt(applicationAt(process.cwd(), process.env), process.env).length > 0;
 }
 
+/** Names the clusters of the working directory that the variables of this shell rule out. */
+export function hiddenClustersText(): string | undefined {
+  const names = (variables: Variables): string[] =>
+    clustersAt(applicationAt(process.cwd(), variables), variables).map(clusterNameOf);
+  const shown = names(process.env);
+  const all = names({ ...process.env, NODE_ENV: undefined, HEARSAY_CLUSTER: undefined });
+  const hidden = [...new Set(all)].filter((name) => !shown.includes(name));
+  if (hidden.length === 0) return undefined;
+  const variable = process.env['HEARSAY_CLUSTER'] ? 'HEARSAY_CLUSTER' : 'NODE_ENV';
+  return `with ${variable}=${process.env[variable]}: unset it to look at ${hidden.join(' or ')}`;
+}
+
 /** Includes packages below this one, such as workspaces and the standalone server of Next.js. */
 export function clustersAt(here: Application, variables: Variables): FoundCluster[] {
   const { HEARSAY_CLUSTER: name, NODE_ENV: environment } = variables;

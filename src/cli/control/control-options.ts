@@ -143,8 +143,8 @@ export async function withCluster<T>(
     !wantsApp && application?.isStopped !== false && existsSync(await findSocket(undefined));
   if (isAgentDown) return withAgent(flags, run);
   if (application === undefined) {
-    const { hasRunHere } = await import('./clusters-here.ts');
-    if (wantsApp || hasRunHere()) throw noApplicationError();
+    const { hasRunHere, hiddenClustersText } = await import('./clusters-here.ts');
+    if (wantsApp || hasRunHere() || hiddenClustersText()) throw noApplicationError();
     return withAgent(flags, run);
   }
   const { visitApplication } = await import('./visit-application.ts');

@@ -9,7 +9,7 @@ import type { FoundCluster } from '../../live/discovery/machine/cluster-folder.t
 import { runningIn } from '../../live/discovery/machine/process-files.ts';
 import { planDiscovery, type Variables } from '../../live/discovery/plan.ts';
 import type { GuestRole } from '../../membership/members/guest.ts';
-import { clustersAt, isPackage } from './clusters-here.ts';
+import { clustersAt, hiddenClustersText, isPackage } from './clusters-here.ts';
 
 export interface FoundApplication {
   /** For a node of this role. */
@@ -48,6 +48,8 @@ export async function findApplication(
 
 export function noApplicationError(): HearsayError {
   const text = `no application runs in ${process.cwd()}`;
+  const hidden = hiddenClustersText();
+  if (hidden !== undefined) return new HearsayError('NO_AGENT', `${text} ${hidden}`);
   return new HearsayError('NO_AGENT', `${text}: start it, or change to its folder and its user`);
 }
 
