@@ -44,7 +44,9 @@ function truncatedFormat(digits: Intl.NumberFormatOptions) {
 
 const WHOLE = { maximumFractionDigits: 0 };
 const TENTHS = { maximumFractionDigits: 1 };
-const [whole, tenths] = [truncatedFormat(WHOLE), truncatedFormat(TENTHS)];
+const whole = truncatedFormat(WHOLE);
+/** Rounded, like the times in the explanation of a suspicion. */
+const tenths = forLanguage((tag) => new Intl.NumberFormat(tag, TENTHS));
 const threeDigits = truncatedFormat({ maximumSignificantDigits: 3 });
 const SECOND = { en: 's', zh: '秒' };
 const DAYS = { length: 86_400_000, format: whole, unit: { en: 'd', zh: '天' } };

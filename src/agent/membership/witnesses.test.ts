@@ -1,13 +1,15 @@
 import { expect, test, vi } from 'vitest';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { MemberHistory } from '../../live/history/member-history.ts';
-import { backdateMembers, witnessedHistory } from './witnesses.ts';
+import { adoptLatest, backdateMembers, witnessedHistory } from './witnesses.ts';
 
 /** Members from the oldest to the youngest, with their answers. The youngest answers first. */
 function clusterOf(answers: Record<string, unknown>): Cluster {
+  const all = Object.keys(answers).map((name, start) => ({ name, start, status: 'alive' }));
+  const get = (name: string) => all.find((member) => member.name === name);
   return {
     phase: 'running',
-    members: Object.keys(answers).map((name, start) => ({ name, start, status: 'alive' })),
+    members: Object.assign([...all], { all: () => all, get }),
     query: (_query: string, _payload: unknown, { names }: { names: string[] }) =>
       names.toReversed().map((from) => ({ from, value: answers[from] })),
   } as unknown as Cluster;
@@ -39,4 +41,11 @@ test('the age of a status comes from the oldest other member, if it is possible'
     'a,unsoundSince,20',
     'b,since,800',
   ]);
+});
+
+test('the latest entries come from the oldest member, whose verdicts are not our own', async () => {
+  const adopt = vi.fn<MemberHistory['adopt']>();
+  const failed = { ...LEFT, name: 'c', type: 'failed', accusers: [], own: true, afterMs: 1 };
+  await adoptLatest(clusterOf({ a: [LEFT, failed], b: [] }), { adopt } as unknown as MemberHistory);
+  expect(adopt).toHaveBeenCalledExactlyOnceWith([{ ...failed, own: false }]);
 });

@@ -1,7 +1,14 @@
 /** A guest has only just joined, so it asks the oldest members what happened before. */
 import type { Cluster } from '../../cluster/cluster.ts';
-import { AGES_MAX, AGES_QUERY, ENTRIES_QUERY } from '../../live/history/history-answers.ts';
+import type { NamedHistoryEntry } from '../../cluster/events/history-entry.ts';
+import {
+  AGES_MAX,
+  AGES_QUERY,
+  ENTRIES_QUERY,
+  LATEST_QUERY,
+} from '../../live/history/history-answers.ts';
 import { MEMBER_TIMES, type MemberHistory } from '../../live/history/member-history.ts';
+import { isLive } from '../../membership/api/member.ts';
 import type { MemberDetails } from '../client/messages.ts';
 import { parseEntries } from './parse-entries.ts';
 
@@ -15,17 +22,37 @@ export async function witnessedHistory(
     .find(({ history }) => history.length > 0);
 }
 
-/** Tells the history since when the live members have had their status and quality. */
+/** Tells the history since when the members have had their status and quality. */
 export async function backdateMembers(cluster: Cluster, history: MemberHistory): Promise<void> {
-  const names = [...cluster.members].slice(0, AGES_MAX).map(({ name }) => name);
-  const reports = await askWitnesses(cluster, AGES_QUERY, names);
-  for (const [i, name] of names.entries()) {
-    const ages = [othersFirst(reports, name)[0]?.items[i]].flat();
+  const departed = cluster.members.all().filter((member) => !isLive(member));
+  const members = [...cluster.members, ...departed].slice(0, AGES_MAX);
+  const pairs = members.map(({ name, status }) => [name, status]);
+  const reports = await askWitnesses(cluster, AGES_QUERY, pairs);
+  for (const [i, { name, status }] of members.entries()) {
+    // A witness that hangs delays the others, and may be suspected meanwhile.
+    if (cluster.members.get(name)?.status !== status) continue;
+    const ages = othersFirst(reports, name).map(({ items }) => [items[i]].flat());
     for (const [at, time] of MEMBER_TIMES.entries()) {
-      const ageMs = ages[at];
-      if (typeof ageMs === 'number' && ageMs < Date.now()) history.backdate(name, time, ageMs);
+      const ageMs = ages.map((each) => each[at]).find(isAge);
+      if (ageMs !== undefined) history.backdate(name, time, ageMs);
     }
   }
+}
+
+/** Gives the history the latest entries of the oldest witness. */
+export async function adoptLatest(cluster: Cluster, history: MemberHistory): Promise<void> {
+  const [oldest] = await askWitnesses(cluster, LATEST_QUERY, undefined);
+  history.adopt(
+    parseEntries(oldest?.items ?? [])
+      .filter(
+        (entry): entry is NamedHistoryEntry => 'name' in entry && typeof entry.name === 'string',
+      )
+      .map((entry) => (entry.type === 'failed' ? { ...entry, own: false } : entry)),
+  );
+}
+
+function isAge(ms: unknown): ms is number {
+  return typeof ms === 'number' && ms > 0 && ms < Date.now();
 }
 
 interface Report {

@@ -1,5 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import type { Command } from 'commander';
+import { adoptLatest } from '../../agent/membership/witnesses.ts';
+import { liveClusterOf } from '../../live/live-cluster.ts';
 import { findApplication, noApplicationError } from '../control/find-application.ts';
 import { visitApplication } from '../control/visit-application.ts';
 import { writeLines } from '../output.ts';
@@ -29,6 +31,7 @@ async function dashboard({ http }: { readonly http: string }): Promise<void> {
   await visitApplication(
     application,
     async ({ cluster, url }) => {
+      await adoptLatest(cluster, liveClusterOf('dashboard', cluster).history);
       const name = application.discovery.options.cluster;
       writeLines([`Dashboard of ${name}, until Ctrl-C: ${url}/#token=${token}`]);
       for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => void cluster.leave());

@@ -51,7 +51,7 @@ function streamsText({ status, streams }: MemberDetails['member']): string {
 }
 
 function lastProbeText(probe: ProbeRecord | undefined, now: number): string {
-  if (probe === undefined) return 'none yet';
+  if (probe === undefined) return 'none from here yet';
   const { path, via, tookMs, rttMs } = probe;
   const took = durationText(tookMs);
   const usual = rttMs === undefined ? '' : `; usual round trip ${durationText(rttMs)}`;

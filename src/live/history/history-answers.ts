@@ -8,17 +8,20 @@ import { MEMBER_TIMES, type MemberHistory } from './member-history.ts';
 export const VIEWS_QUERY = 'hearsay:member-view';
 /** Asks for the latest entries about a member. */
 export const ENTRIES_QUERY = 'hearsay:member-history';
-/** Asks for the age of the `MEMBER_TIMES` of each member in a list, in ms. 0 if it is unknown. */
+/** Asks for the latest entries about all members. */
+export const LATEST_QUERY = 'hearsay:latest-history';
+/** Asks for the ages of the `MEMBER_TIMES` of each `[name, status]`, in ms. 0 if one is unknown. */
 export const AGES_QUERY = 'hearsay:member-ages';
 
 export function historyAnswers(history: () => MemberHistory): BuiltInAnswers {
-  const agesOf = (name: unknown): number[] =>
-    MEMBER_TIMES.map((time) =>
-      Math.max(0, Date.now() - (history()[time](String(name)) ?? Infinity)),
-    );
+  const agesOf = (pair: unknown): number[] => {
+    const [name, status] = [pair].flat();
+    return MEMBER_TIMES.map((time) => history().ageOf(String(name), status, time));
+  };
   return {
     [VIEWS_QUERY]: ({ payload }) => answerView(history().entriesOf(String(payload))),
     [ENTRIES_QUERY]: ({ payload }) => history().entriesOf(String(payload)).slice(-ENTRIES_MAX),
+    [LATEST_QUERY]: () => history().latest(ENTRIES_MAX),
     [AGES_QUERY]: ({ payload }) => [payload].flat().slice(0, AGES_MAX).map(agesOf),
   };
 }
@@ -37,4 +40,4 @@ export function answerView(history: readonly HistoryEntry[]): [number, Status][]
 const CHANGES_MAX = 30;
 /** So many entries, and so many names, fit the 64 kB of a query even if all names are long. */
 const ENTRIES_MAX = 32;
-export const AGES_MAX = 250;
+export const AGES_MAX = 200;

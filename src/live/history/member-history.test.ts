@@ -145,3 +145,24 @@ test('a status can be moved back in time, but not forward', () => {
   for (const ageMs of [500, 100, -100]) history.backdate('me', 'since', ageMs);
   expect(history.since('me')).toBe(510);
 });
+
+test('an age is known only for the present status, if this node saw it begin', () => {
+  const members = new Map([1, 3].map((start) => [`n${start}`, { ...member(`n${start}`), start }]));
+  const { history, emit } = createHistory({ members, self: { name: 'me', start: 2 } });
+  for (const each of members.values()) emit({ type: 'member-joined', member: each });
+  emit({ type: 'joined' });
+  expect(history.ageOf('n1', 'alive', 'since')).toBe(0);
+  expect(history.ageOf('n3', 'alive', 'since')).toBe(10);
+  expect(history.ageOf('n3', 'suspect', 'since')).toBe(0);
+});
+
+test('adopted entries replace the earlier ones, and later ones follow', () => {
+  const { history, emit } = createHistory();
+  emit({ type: 'member-joined', member: member('x') });
+  history.adopt([{ name: 'y', type: 'left', at: 5, life: 'y1' }]);
+  emit({ type: 'member-left', member: member('x') });
+  expect(history.latest(9).map(({ name, type }) => `${name} ${type}`)).toEqual([
+    'y left',
+    'x left',
+  ]);
+});

@@ -21,6 +21,7 @@ import { MEMBER_EVENTS } from '../../membership/api/node-handle.ts';
 type GrantOf = (member: string) => Grant | undefined;
 
 export const MEMBER_TIMES = ['since', 'unsoundSince'] as const;
+type MemberTime = (typeof MEMBER_TIMES)[number];
 
 export class MemberHistory {
   readonly #cluster: Cluster;
@@ -34,6 +35,10 @@ export class MemberHistory {
   /** Suspects with a closed port or another instance at their address. */
   readonly #refusing = new Set<string>();
   #leftAt: number | undefined;
+  /** Members that had departed before this node came, with the time that a witness gives. */
+  readonly #departures = new Map<string, number>();
+  /** What a witness has recorded up to a time. */
+  #adopted = { entries: [] as readonly NamedHistoryEntry[], until: -Infinity };
 
   /** @param clock milliseconds since 1970 */
   constructor(cluster: Cluster, clock: () => number = Date.now, grantOf?: GrantOf) {
@@ -61,7 +66,13 @@ export class MemberHistory {
     const all = [...this.#members].flatMap(([name, { entries }]) =>
       entries.map((entry) => ({ name, ...entry })),
     );
-    return all.sort((a, b) => a.at - b.at).slice(-count);
+    const own = all.filter(({ at }) => at > this.#adopted.until).sort((a, b) => a.at - b.at);
+    return [...this.#adopted.entries, ...own].slice(-count);
+  }
+
+  /** Replaces the latest entries so far, in which all members seem to have joined just now. */
+  adopt(entries: readonly NamedHistoryEntry[]): void {
+    this.#adopted = { entries, until: this.#clock() };
   }
 
   /** Returns the time of the last status change in ms since 1970; undefined if not recorded. */
@@ -70,13 +81,25 @@ export class MemberHistory {
     if (name === this.#cluster.name && this.#cluster.members.get(name)?.status === 'left') {
       return (this.#leftAt ??= this.#clock());
     }
-    return this.#members.get(name)?.since;
+    return this.#members.get(name)?.since ?? this.#departures.get(name);
+  }
+
+  /** Returns 0 if the member has another status here, or had it before this node came. */
+  ageOf(name: string, status: unknown, time: MemberTime): number {
+    const member = this.#cluster.members.get(name);
+    const at = this[time](name);
+    if (at === undefined || member === undefined || member.status !== status) return 0;
+    const isFirstSight = at === this.entriesOf(name)[0]?.at;
+    if (isFirstSight && member.start < this.#cluster.self.start) return 0;
+    return Math.max(1, this.#clock() - at);
   }
 
   /** Moves a time back to the one that an older member has recorded. */
-  backdate(name: string, time: (typeof MEMBER_TIMES)[number], ageMs: number): void {
+  backdate(name: string, time: MemberTime, ageMs: number): void {
     const log = this.#members.get(name);
-    if (log?.[time] !== undefined) log[time] = Math.min(log[time], this.#clock() - ageMs);
+    const at = this.#clock() - ageMs;
+    if (log?.[time] !== undefined) log[time] = Math.min(log[time], at);
+    else if (time === 'since') this.#departures.set(name, at);
   }
 
   /** Returns the time at which a member last became unsound, or returned as unsound. */

@@ -2,6 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { AppProcess } from '../../support/app-process.ts';
 import { root } from '../../support/ensure-built.ts';
@@ -125,6 +126,22 @@ test('commands show the cluster of the folder, and the application sees nothing'
   expect([code, error]).toEqual([2, expect.stringMatching(/shop-production.*shop-staging/)]);
   const chosen = run(['info', '--json'], { HEARSAY_CLUSTER: 'shop-staging' });
   expect(JSON.parse(chosen.out)).toMatchObject({ cluster: 'shop-staging', members: 1 });
+});
+
+test('a command knows since when the oldest process runs, and when another one died', async () => {
+  const oldest = start();
+  const [, name] = await oldest.line(/^joined (\S+)/);
+  await setTimeout(2000); // More than the query of the ages may take.
+  const other = start();
+  const [, otherName] = await other.line(/^joined (\S+)/);
+  const since = (wanted?: string): number =>
+    JSON.parse(run(['members', wanted!, '--json']).out).member.since;
+  const { history } = JSON.parse(run(['members', otherName!, '--json']).out);
+  expect(since(name)).toBeLessThan(history[0].at);
+  expect(run(['members'], { NODE_ENV: 'other' }).error).toMatch(/NODE_ENV=other: unset it .* shop/);
+  const killedMs = Date.now();
+  await other.kill();
+  await expect.poll(() => since(otherName), { timeout: 60_000 }).toBeGreaterThan(killedMs);
 });
 
 test('a command explains a suspicion that has ended before its start', async () => {

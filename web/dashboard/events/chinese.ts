@@ -20,7 +20,7 @@ export const chinese: EventTexts = {
     `被 ${accuser} 怀疑：${reasons(withHelpers(accusers, path))}`,
   'member-refuted': ({ afterMs }) => `${durationText(afterMs)}后反驳了怀疑`,
   'member-failed': ({ accusers, own, afterMs }) =>
-    `被怀疑 ${durationText(afterMs)}后，由${own ? '本代理' : '其他成员'}宣布死亡：` +
+    `被怀疑 ${durationText(afterMs)}后，由${own ? '本节点' : '其他成员'}宣布死亡：` +
     reasons(accusers),
   'member-left': () => '离开了集群',
   'member-evicted': () => '被管理员移除',

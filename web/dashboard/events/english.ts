@@ -20,7 +20,7 @@ export const english: EventTexts = {
     `suspected by ${accuser}: ${reasons(withHelpers(accusers, path))}`,
   'member-refuted': ({ afterMs }) => `refuted the suspicion after ${durationText(afterMs)}`,
   'member-failed': ({ accusers, own, afterMs }) =>
-    `declared dead by ${own ? 'this agent' : 'another member'}, ${durationText(afterMs)} after ` +
+    `declared dead by ${own ? 'this node' : 'another member'}, ${durationText(afterMs)} after ` +
     `the suspicion: ${reasons(accusers)}`,
   'member-left': () => 'left the cluster',
   'member-evicted': () => 'evicted by an operator',

@@ -107,13 +107,13 @@ export const english = {
       'It is alive, and no helper replied to this node either. This node was probably cut off ' +
       'or short of CPU. Check this node first.',
     aliveButSlow: (after: string) =>
-      `It is alive. For ${after} it was paused or short of CPU, or packets to it were lost. ` +
-      'Check its CPU and the network, and whether it blocks its event loop.',
+      `It is alive. For at least ${after} it was paused or short of CPU, or packets to it were ` +
+      'lost. Check its CPU and the network, and whether it blocks its event loop.',
     returnedAfterCut: (after: string) =>
       'It had not failed, and no helper replied to this node either. This node was probably ' +
-      `cut off or short of CPU for ${after}. Check this node first.`,
+      `cut off or short of CPU for at least ${after}. Check this node first.`,
     returned: (after: string) =>
-      `It had not failed. For ${after} it was paused, or cut off from this node. Check ` +
+      `It had not failed. For at least ${after} it was paused, or cut off from this node. Check ` +
       'whether it blocks its event loop, then its machine and its network to the accusers.',
     noListener: (address: string) =>
       `No process listens on ${address}: its process has ended, or its TCP port is closed.`,

@@ -90,7 +90,7 @@ test('a refuted suspicion without a reply from any helper points at this node', 
 test('a refuted suspicion: the member was paused or short of CPU for that time', () => {
   const text = explain(suspected(), refuted(4200)).join('\n');
   expect(text).toContain('4.2 s later it refuted the suspicion.');
-  expect(text).toContain('For 4.2 s it was paused or short of CPU, or packets to it were lost');
+  expect(text).toContain('For at least 4.2 s it was paused or short of CPU, or packets');
   expect(text).not.toContain('hangs');
 });
 
@@ -123,7 +123,9 @@ test('a member that rejoins was restarted (new instance) or cut off (same instan
   expect(left.join('\n')).not.toContain('Find out why it ended');
   const returned = explain(suspected(), failed(false), { ...back, life: '1', why: 'returned' });
   expect(returned.join('\n')).toContain('another member declared it dead');
-  expect(returned.join('\n')).toContain('For 7.0 s it was paused, or cut off from this node');
+  expect(returned.join('\n')).toContain(
+    'For at least 7.0 s it was paused, or cut off from this node',
+  );
 });
 
 test('names many suspects at once, a single accuser, and repeated suspicions', () => {
