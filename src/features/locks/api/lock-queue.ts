@@ -1,5 +1,5 @@
 /** The calls of this node that wait for a lock or hold it. */
-import { HearsayError, ReportLimit } from '../../../core/index.ts';
+import { HearsayError, RateLimit, ReportLimit } from '../../../core/index.ts';
 import { createAbortController, type Signal } from '../../../membership/api/node-handle.ts';
 import type { LockRequest } from '../caller/calls.ts';
 import { LEASE_MS, LOCKS_MAX, LONG_LEASE_MS, LONG_LOCKS_MAX } from '../limits.ts';
@@ -95,6 +95,16 @@ class GrantedLease implements Lease {
     Object.defineProperty(this, 'remainingMs', GrantedLease.#REMAINING);
   }
 
+  /** Redlock passes a signal in place of the lease, and code from there must stop too. */
+  get aborted(): boolean {
+    return this.#call.aborted !== undefined;
+  }
+
+  /** Such code then throws this. */
+  get error(): unknown {
+    return this.#call.aborted?.reason;
+  }
+
   static readonly #SIGNAL = {
     enumerable: true,
     get(this: GrantedLease): Signal {
@@ -118,8 +128,9 @@ export class LockQueue {
   /** Number of names in all calls. */
   #count = 0;
   /** Thousands of leases can end at once. */
-  readonly #losses = new ReportLimit(WARNING_MS);
-  readonly #overruns = new ReportLimit(WARNING_MS);
+  readonly #losses = new RateLimit(NAMED_LOCKS_MAX, WARNING_MS);
+  readonly #overruns = new RateLimit(NAMED_LOCKS_MAX, WARNING_MS);
+  readonly #unnamed = new ReportLimit(WARNING_MS);
   readonly #reservations = new ReportLimit(WARNING_MS);
   #isWatching = false;
 
@@ -140,9 +151,7 @@ export class LockQueue {
       if (call === undefined) return;
       node.handle.node.calls.leases.lost++;
       const text = `the lease of the lock ${call.label} could not be renewed`;
-      if (this.#losses.add(node.platform.now()) > 0) {
-        node.handle.node.warn(`${text}, so its function is told to stop`);
-      }
+      this.#warn(this.#losses, `${text}, so its function is told to stop`);
       call.abort(new HearsayError('LOCK_LOST', `${text}: stop its work, and take the lock again`));
     });
     events.on('lock-reserved', ({ id, ms }) => {
@@ -194,9 +203,7 @@ export class LockQueue {
       locks.release(env, id);
     });
     if (overMs > 0) this.#node.handle.node.calls.leases.overrun++;
-    if (overMs > 0 && leaseMs === undefined && this.#overruns.add(this.#node.platform.now()) > 0) {
-      this.#node.handle.node.warn(overrunText(call, overMs));
-    }
+    if (overMs > 0 && leaseMs === undefined) this.#warn(this.#overruns, overrunText(call, overMs));
     return overMs;
   }
 
@@ -207,6 +214,12 @@ export class LockQueue {
       const advice = call.isGranted ? 'end the work' : 'catch this error, which ends each wait';
       call.abort(new HearsayError('NOT_RUNNING', `${what}: ${advice}`));
     }
+  }
+
+  #warn(limit: RateLimit, text: string): void {
+    const now = this.#node.platform.now();
+    if (limit.allow(now)) this.#node.handle.node.warn(text);
+    else if (this.#unnamed.add(now) > 0) this.#node.handle.node.warn(UNNAMED);
   }
 
   #countNames(names: readonly string[], by: 1 | -1): void {
@@ -257,6 +270,7 @@ function tooManyError(label: string, leaseMs = LEASE_MS): HearsayError {
   return new HearsayError('TOO_MANY_LOCKS', `lock: ${label} is refused: ${limit} release others`);
 }
 
+const UNNAMED = 'further locks have lost their leases, too many to name each';
 const RESERVED =
   'its holder has crashed or blocks its event loop: wait, and choose `leaseMs` ' +
   'no longer than needed';
@@ -269,3 +283,5 @@ const WATCH_MS = 100;
 /** Each waiter keeps its function and what that refers to. */
 const WAITERS_MAX = 10_000;
 const WARNING_MS = 1000;
+/** So many warnings fill a screen. */
+const NAMED_LOCKS_MAX = 10;

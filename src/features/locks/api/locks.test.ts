@@ -146,6 +146,20 @@ describe.each(['voters', 'referee'] as const)('with %s', (decider) => {
     ]);
   });
 
+  test('locks that are lost together are each named, up to a limit', async () => {
+    const { nodes, settle, sleep, warnings, world } = await lockCluster(decider);
+    const calls = Array.from({ length: 30 }, (_, i) =>
+      nodes.a.lock(`${i}`, () => sleep('a', 1000)),
+    );
+    await world.run(500);
+    world.pause('a');
+    await world.run(25_000);
+    world.resume('a');
+    await settle(...calls);
+    expect(new Set(warnings.filter((text) => text.includes('set `leaseMs`'))).size).toBe(10);
+    expect(warnings.filter((text) => text.includes('further locks'))).toHaveLength(1);
+  });
+
   test('a function that runs past its `leaseMs` rejects with its result', async () => {
     const { nodes, sleep, world } = await lockCluster(decider);
     const work = () => sleep('a', 1000).then(() => 42);
