@@ -14,3 +14,14 @@ test('a task runs late if no leader can decide for some seconds', async () => {
   world.heal();
   expect(await world.until(decision)).toBe(true);
 });
+
+test('a node that finishes a lock before it leaves declines a task without an error', async () => {
+  const { world, nodes } = await worldCluster(['a', 'b', 'c']);
+  const coordinator = createRunCoordinator(nodes.a);
+  await world.until(nodes.a.lock('first', () => {}));
+  void nodes.a.lock('slow', () => new Promise(() => {}));
+  await world.run(1000);
+  void nodes.a.leave();
+  const decision = coordinator.shouldRun(`report:${new Date(nodes.a.wallMs).toISOString()}`, 0);
+  expect(await world.until(Promise.resolve(decision))).toBe(false);
+});

@@ -35,10 +35,9 @@ export function createRunCoordinator(
       if (Number.isNaN(due))
         throw badArgument(`node-cron: key "${key}"`, 'it must end with a time');
       const result = await cluster.runOnce(key, { due, voters, timeoutMs }, () => {});
-      if (result !== 'no-majority') return result === 'ran';
+      if (result !== 'no-majority' || cluster.isLeaving) return result === 'ran';
       if (voters === undefined) {
-        const reason =
-          cluster.lockStatus.why ?? 'it was due before the first leader, or this node left';
+        const reason = cluster.lockStatus.why ?? 'it was due before the first leader';
         throw skipError(`no leader decided on "${key}": ${reason}`);
       }
       const text = `no majority of the voters ${voters.join(', ')} decided on "${key}"`;

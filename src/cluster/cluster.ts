@@ -132,7 +132,7 @@ export class Cluster implements AsyncDisposable {
     this.#state = new FeatureHandle(node, stateFeature);
     const waits = new WriteWaits(this.#state);
     this.state = new OwnState(this.#state, waits);
-    this.map = new SharedMap(this.#state, waits);
+    this.map = new SharedMap(this.#state, waits, () => this.#locks.enclosing);
     this.everywhere = new Everywhere(this.#state, this.#live);
     this.#offers = new Offers(node, this.state, () => platform.now());
     this.services = new Services(node, this.#live, this.#offers, {
@@ -170,6 +170,11 @@ export class Cluster implements AsyncDisposable {
   /** Phase of this node. Most methods need `running`; `setTags` also works while `joining`. */
   get phase(): 'joining' | 'running' | 'leaving' | 'stopped' {
     return this.#node.phase;
+  }
+
+  /** @internal Unlike `phase`, true already while `leave()` waits for locks and jobs. */
+  get isLeaving(): boolean {
+    return this.#lockNode.isLeaving;
   }
 
   /**

@@ -134,3 +134,32 @@ test('a listener of a topic that throws fails a simulated world', async () => {
     cause: bug,
   });
 });
+
+test.each<[string, (cluster: Cluster) => unknown]>([
+  ['topic: * is not', (cluster) => cluster.topic('orders.*').on(() => {})],
+  ['cache.delete: * is not', (cluster) => cluster.cache('c').delete('user:*:name')],
+  ['map: * is not', ({ map }) => [...map.keys('flags*')]],
+  ['state: * is not', ({ state }) => state.watch('*')],
+  ['everywhere: * is not', ({ everywhere }) => [...everywhere.entries('online/*')]],
+  ['map: no key is a number', ({ map }) => map.get(42 as never)],
+  ['map.delete: only the first', ({ map }) => map.delete('a', 'b' as never)],
+  ['state.delete: only the first', ({ state }) => state.delete('a', 'b' as never)],
+  ['map.watch: it takes no listener', ({ map }) => map.watch('a', (() => {}) as never)],
+])('a habit from Redis gives one warning: %s', async (start, call) => {
+  const { a, settle, warnings } = await pair();
+  const use = async () => void (await call(a));
+  expect(await settle(use(), use())).toEqual([undefined, undefined]);
+  expect(warnings).toEqual([expect.stringContaining(start)]);
+});
+
+test('calls that only resemble those habits give no warning', async () => {
+  const { a, settle, warnings } = await pair();
+  await settle(a.cache('c').delete('SELECT * FROM users'), a.map.delete('a', 'a' as never));
+  expect(warnings).toEqual([]);
+});
+
+test('a promise as a value is refused with the missing word', async () => {
+  const { a } = await pair();
+  const set = () => a.state.set('k', { user: Promise.resolve(1) });
+  expect(set).toThrow(withCode('VALUE_UNUSABLE', 'await'));
+});

@@ -29,6 +29,7 @@ import type { WrapPromise } from '../membership/api/node-handle.ts';
 import { keepProcessFor, leaveBeforeExit } from './guest-process.ts';
 import { CallCounts } from '../membership/api/diagnostics.ts';
 import { TRACING } from './tracing.ts';
+import { warnOfEarlyExit } from './early-exit.ts';
 import { outerLocks } from './outer-locks.ts';
 import { detach } from './net/async-context.ts';
 import { Counters } from './net/counters.ts';
@@ -134,6 +135,7 @@ export class LiveCluster implements Platform {
     this.builtInHandlers = { [ROTATION_MESSAGE]: (message) => participant.handleMessage(message) };
     this.cluster = new Cluster(this, options);
     this.history = new MemberHistory(this.cluster, Date.now, (name) => this.grantOf(name));
+    warnOfEarlyExit(this.cluster, this.calls, options.logger);
     if (options.guest) {
       this.wrapPromise = keepProcessFor;
       // A logger gets the event `closed`, which says the same.

@@ -65,3 +65,32 @@ test('two nodes hold more locks than a packet has room for', async () => {
   await Promise.all(names.map((name, i) => nodes[i % 2]!.lock(name, hold)));
   expect(held).toBe(200);
 });
+
+test('a key of the map that is read and then written under a lock gives one warning', async () => {
+  const logger = { ...SILENT, warn: vi.fn<() => void>() };
+  const node = await joinCluster({ cluster: randomUUID(), oneMachine: true, logger });
+  onTestFinished(async () => void (await node.leave()));
+  const count = async (): Promise<void> => {
+    const before = node.map.get<number>('n') ?? 0;
+    await setTimeout(1);
+    await node.map.set('n', before + 1);
+  };
+  const beside = setTimeout(20).then(count);
+  await node.lock('x', () => beside);
+  await node.lock('x', () => node.map.set('other', node.map.has('n')));
+  await node.lock('x', () => node.map.set('n', 5));
+  expect(logger.warn).not.toHaveBeenCalled();
+  for (const name of ['x', 'y']) await node.lock(name, count);
+  expect(logger.warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('the key "n"'));
+});
+
+test('code from Redlock, which takes the lease for a signal, notices an abort', async () => {
+  const node = await join();
+  const controller = new AbortController();
+  await node.lock('x', { signal: controller.signal }, (lease) => {
+    expect(lease).toHaveProperty('aborted', false);
+    controller.abort();
+    expect(lease).toHaveProperty('aborted', true);
+    expect(lease).toHaveProperty('error.code', 'ABORTED');
+  });
+});

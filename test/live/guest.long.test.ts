@@ -150,3 +150,17 @@ test('refuses a value that is neither on nor off', async () => {
   );
   await start('', {}, { HEARSAY_GUEST: 'perhaps' }).line(/HEARSAY_GUEST: .*perhaps/);
 });
+
+test.each([
+  ['cluster.map.set("exit", 1)', true],
+  ['cluster.topic("exit").publish(1)', true],
+  ['cluster.map.set("exit", 2, { replicas: 1 })', false],
+  ['cluster.map.set("exit", 3); await cluster.leave()', false],
+])('process.exit() after %s gives a warning: %s', async (call, warns) => {
+  // The clock stands still, so that a slow machine gives the same result.
+  const script = start(`const now = performance.now();
+    await ${call};
+    performance.now = () => now;
+    process.exit();`);
+  expect((await outputOf(script)).join().includes('may be lost')).toBe(warns);
+});

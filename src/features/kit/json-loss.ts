@@ -63,6 +63,8 @@ function unusableObject(value: object): string | undefined {
   if (value instanceof ArrayBuffer || ArrayBuffer.isView(value)) {
     return 'is binary, which needs a Uint8Array as the whole value';
   }
+  if (Object.prototype.toString.call(value) === '[object Promise]')
+    return 'is a Promise, which needs an `await`';
   const prototype = Object.getPrototypeOf(value) as object | null;
   const isPlain = prototype === null || Object.getPrototypeOf(prototype) === null;
   const isKept = isPlain || Array.isArray(value) || Object.keys(value).length > 0;

@@ -253,7 +253,8 @@ export class SendApi {
 function receiverOf(what: string, member: Receiver | undefined): string {
   const name = typeof member === 'string' ? member : member?.name;
   if (typeof name === 'string') return name;
-  throw new UsageError('NO_SUCH_MEMBER', `${what}: no receiver: give a member or its name`);
+  const advice = 'give a member or its name; `ownerOf` returns none while its ring is empty';
+  throw new UsageError('NO_SUCH_MEMBER', `${what}: no receiver: ${advice}`);
 }
 
 /** Checks the name and the options of a message. */

@@ -5,6 +5,7 @@ import { describeError } from '../../../core/logger.ts';
 import { createAbortController, type Signal } from '../../../membership/api/node-handle.ts';
 import type { FeatureHandle } from '../../kit/feature-handle.ts';
 import type { PendingCalls } from '../../kit/pending-calls.ts';
+import { warnOfWildcard } from '../../kit/redis-habits.ts';
 import type { CallEnded, Confirmations } from '../env.ts';
 import type { LocalCache } from '../local-cache.ts';
 import { TAG_BYTES_MAX, VALUE_BYTES_MAX, type Target, type Value } from '../messages.ts';
@@ -327,6 +328,7 @@ export class Cache<T = unknown> {
     if (extra > 0) throw badArgument(what, 'too many arguments: delete each key or tag by itself');
     if (scope === 'key') checkKey(what, name);
     if (scope === 'tag') checkName(`${what}: tag`, name, TAG_BYTES_MAX);
+    warnOfWildcard(this.#node, what, name, 'give the entries one tag, and use `deleteByTag`');
     return this.#write(what, scope, name);
   }
 

@@ -115,6 +115,12 @@ export class LocksApi {
     }
   }
 
+  /** The outermost call of `lock` inside whose function the present code runs. */
+  get enclosing(): object | undefined {
+    if (this.#holding.size === 0) return undefined;
+    return this.#context?.getStore()?.find((call) => this.#holding.has(call));
+  }
+
   /** See `Cluster.singleton`. */
   singleton(name: string, work: SingletonWork, extra?: unknown): Singleton {
     checkName('singleton: name', name, LOCK_NAME_BYTES_MAX);

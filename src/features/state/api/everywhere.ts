@@ -2,6 +2,7 @@ import { tagsBytes } from '../../../membership/wire/tags.ts';
 import { compareValues, isInline, lengthOf, type HeldValue } from '../value.ts';
 import { checkCount, checkFunction, checkOptionNames, checkText } from '../../../core/arguments.ts';
 import { type Content } from '../../kit/content.ts';
+import { warnOfPrefix } from '../../kit/redis-habits.ts';
 import { EventStream, streamOptions } from '../../kit/event-stream.ts';
 import {
   CHANGES_MAX,
@@ -141,6 +142,7 @@ export class Everywhere {
 
   /** Iterates over the entries with keys that start with `prefix`, in no particular order. */
   *entries<T = Content>(prefix = ''): Generator<MemberValue<T> & { readonly key: string }> {
+    warnOfPrefix(this.#handle.node, 'everywhere', prefix);
     for (const member of this.#live.list) {
       for (const { key, value } of this.#handle.feature?.entries(member.name) ?? []) {
         if (key.startsWith(prefix)) yield { member, key, value: fromHeld(value) as T };
@@ -161,6 +163,7 @@ export class Everywhere {
     checkCount('bufferMax', bufferMax, 1);
     const { events, isRunning, node } = this.#handle;
     if (!isRunning) throw notRunningError('everywhere.watch');
+    warnOfPrefix(node, 'everywhere', prefix);
     const entries = new ReportedEntries(node.last!, this.#handle.feature!, prefix);
     const existing = this.#live.list.flatMap(({ name }) => entries.updateMember(name));
     const push = (changes: readonly HeldChange[]): void => {

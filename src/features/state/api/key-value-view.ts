@@ -3,6 +3,7 @@ import { checkCount, checkText } from '../../../core/arguments.ts';
 import { type Content } from '../../kit/content.ts';
 import { EventStream, streamOptions } from '../../kit/event-stream.ts';
 import type { FeatureHandle } from '../../kit/feature-handle.ts';
+import { warnOfPrefix } from '../../kit/redis-habits.ts';
 import type { StateFeature } from '../protocol.ts';
 import { fromHeld, changeBytesOf, type MapChange, type StateChange } from './changes.ts';
 import { signalOf, type SubscribeOptions } from '../../../membership/api/subscription.ts';
@@ -69,13 +70,13 @@ export class KeyValueView<C extends KeyValueChange, E extends KeyValueEntry> {
    * @typeParam T type that the writers give to the value; not checked
    */
   get<T = Content>(key: string): T | undefined {
-    const value = this.#source.value(key);
+    const value = this.#value(key);
     return value && (fromHeld(value) as T);
   }
 
   /** True if the key has a value. */
   has(key: string): boolean {
-    return this.#source.value(key) !== undefined;
+    return this.#value(key) !== undefined;
   }
 
   /** Iterates over the keys that start with `prefix`, in no particular order. */
@@ -106,7 +107,10 @@ export class KeyValueView<C extends KeyValueChange, E extends KeyValueEntry> {
   watch<T = Content>(prefix = '', options: WatchOptions = {}): EventStream<ChangeTo<C, T>> {
     const { label, type, toChange, includesChange } = this.#source;
     const { bufferMax = CHANGES_MAX, present = false } = options;
-    this.#handle.node.warnOfOptions(`${label}.watch`, options, WATCH_OPTIONS);
+    const { node } = this.#handle;
+    if (typeof options !== 'function') node.warnOfOptions(`${label}.watch`, options, WATCH_OPTIONS);
+    else node.warnOfUse(`${label}.watch: it takes no listener: read its result with \`for await\``);
+    warnOfPrefix(node, label, prefix);
     const signal = signalOf(`${label}.watch`, options);
     checkText(`${label}.watch: prefix`, prefix);
     checkCount('bufferMax', bufferMax, 1);
@@ -119,10 +123,10 @@ export class KeyValueView<C extends KeyValueChange, E extends KeyValueEntry> {
       }
     };
     // Queued changes are older than the existing entries, or equal.
-    const onEnd = this.#handle.node.listenToAll('watch', listener, present);
+    const onEnd = node.listenToAll('watch', listener, present);
     const stream = new EventStream<C>({
       bufferMax: Math.max(bufferMax, existing.length),
-      ...streamOptions(`${label}.watch`, this.#handle.node),
+      ...streamOptions(`${label}.watch`, node),
       onEnd,
       signal,
     });
@@ -130,7 +134,14 @@ export class KeyValueView<C extends KeyValueChange, E extends KeyValueEntry> {
     return stream as EventStream<unknown> as EventStream<ChangeTo<C, T>>;
   }
 
+  #value(key: string): HeldValue | undefined {
+    if (typeof key === 'number')
+      this.#handle.node.warnOfUse(`${this.#source.label}: no key is a number: give a string`);
+    return this.#source.value(key);
+  }
+
   *#entries(prefix: string): Generator<E> {
+    warnOfPrefix(this.#handle.node, this.#source.label, prefix);
     for (const entry of this.#source.entries()) if (entry.key.startsWith(prefix)) yield entry;
   }
 }

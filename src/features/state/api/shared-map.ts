@@ -4,16 +4,18 @@ import { withCaller } from '../../../membership/api/node-handle.ts';
 import type { VisibleEntry } from '../large-values/available-values.ts';
 import { toValue, type Content } from '../../kit/content.ts';
 import { checkText } from '../../../core/arguments.ts';
+import { warnOfSecondKey } from '../../kit/redis-habits.ts';
+import { LockedReads, type EnclosingLock } from './locked-reads.ts';
 import { KeyValueView, type StateHandle } from './key-value-view.ts';
-import type { WriteOptions, WriteWaits } from './write-waits.ts';
+import type { WriteMethod, WriteOptions, WriteWaits } from './write-waits.ts';
 import { fromHeld, type MapChange } from './changes.ts';
 
 /**
  * Map that all members can read and write. The last write of a key wins.
  *
  * If two members write the same key at the same time, all members keep the same one of the two
- * values. There are no locks and no transactions. Members reject writes from a clock that is more
- * than five minutes ahead.
+ * values. There are no transactions, and a read can be stale even under a lock. Members reject
+ * writes from a clock that is more than five minutes ahead.
  *
  * @example
  * await cluster.map.set('leader', { name: 'api-1' });
@@ -22,13 +24,17 @@ import { fromHeld, type MapChange } from './changes.ts';
 export class SharedMap extends KeyValueView<MapChange, VisibleEntry<MapEntry>> {
   readonly #handle: StateHandle;
   readonly #waits: WriteWaits;
+  readonly #lockedReads: LockedReads;
 
   /** @internal */
-  constructor(handle: StateHandle, waits: WriteWaits) {
+  constructor(handle: StateHandle, waits: WriteWaits, enclosingLock: EnclosingLock) {
     super(handle, {
       label: 'map',
       type: 'map-changed',
-      value: (key) => handle.feature?.mapGet(key),
+      value: (key) => {
+        this.#lockedReads.add(key);
+        return handle.feature?.mapGet(key);
+      },
       entries: () => handle.feature?.mapEntries() ?? [],
       toChange: ({ key, value, stamp }) => ({
         type: 'map-changed',
@@ -42,6 +48,7 @@ export class SharedMap extends KeyValueView<MapChange, VisibleEntry<MapEntry>> {
     });
     this.#handle = handle;
     this.#waits = waits;
+    this.#lockedReads = new LockedReads(handle.node, enclosingLock);
   }
 
   /**
@@ -64,8 +71,7 @@ export class SharedMap extends KeyValueView<MapChange, VisibleEntry<MapEntry>> {
       );
       return isApplied ? undefined : this.#untilApplied('map.set', key);
     };
-    if (options === undefined) return this.#handle.node.wrapPromise(this.#writeAndYield(write));
-    return this.#waits.write('map.set', key, options, write);
+    return this.#write('map.set', key, options, write);
   }
 
   /** Deletes a key, even if this node does not know it yet. Resolves and rejects like `set`. */
@@ -77,9 +83,22 @@ export class SharedMap extends KeyValueView<MapChange, VisibleEntry<MapEntry>> {
       );
       return isApplied ? undefined : this.#untilApplied('map.delete', key);
     };
+    warnOfSecondKey(this.#handle.node, 'map.delete', key, options);
     // `keys.forEach` passes an index.
-    if (typeof options === 'object') return this.#waits.write('map.delete', key, options, write);
-    return this.#handle.node.wrapPromise(this.#writeAndYield(write));
+    return this.#write('map.delete', key, typeof options === 'object' ? options : undefined, write);
+  }
+
+  #write(
+    what: WriteMethod,
+    key: string,
+    options: WriteOptions | undefined,
+    write: () => Promise<void> | undefined,
+  ): Promise<void> {
+    const { node } = this.#handle;
+    this.#lockedReads.checkWrite(what, key);
+    if (options !== undefined) return this.#waits.write(what, key, options, write);
+    node.calls.lastWriteMs = node.platform.now();
+    return node.wrapPromise(this.#writeAndYield(write));
   }
 
   async #writeAndYield(write: () => Promise<void> | undefined): Promise<void> {

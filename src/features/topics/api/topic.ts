@@ -14,6 +14,7 @@ import {
   untilAborted,
   type SubscribeOptions,
 } from '../../../membership/api/subscription.ts';
+import { warnOfWildcard } from '../../kit/redis-habits.ts';
 import type { JsonLike } from '../../kit/sendable.ts';
 
 /** Options of `topic.on` and `topic.events`. */
@@ -50,6 +51,7 @@ export class Topic<T> implements AsyncIterable<TopicNotice<T> | { readonly type:
     queue: PublishQueue,
   ) {
     checkTopic(name);
+    warnOfWildcard(handle.node, 'topic', name, 'use one topic, and filter in the listener');
     this.name = name;
     this.#listeners = listeners;
     this.#queue = queue;
@@ -165,6 +167,7 @@ export class Topic<T> implements AsyncIterable<TopicNotice<T> | { readonly type:
     const { bytes: body, kind: format } = toValue('publish', value, key ? undefined : pool);
     const event = { topic: this.name, body, format, key, trace };
     const seq = wait ? this.#queue.publishOrWait(event) : this.#queue.publish(event);
+    if (isTraced(this.name)) node.calls.lastWriteMs = node.platform.now();
     if (typeof seq !== 'number') return { origin: node.name, seq: await withCaller(seq) };
     const pause = wait ? this.#queue.yieldIfBusy() : undefined;
     if (pause !== undefined) await pause;

@@ -49,7 +49,7 @@ export function splitText(own: KnownCluster, other: KnownCluster): string | unde
   const cause = causes.find((each) => each !== undefined) ?? packageCause(own, other, relation);
   if (cause === undefined) return undefined;
   return (
-    `this process (cluster ${clusterNameOf(own)}) shares no locks with one that runs in ` +
+    `this process (cluster ${clusterNameOf(own)}) shares no locks or data with one that runs in ` +
     `${b.root} (cluster ${clusterNameOf(other)}), because ${cause}`
   );
 }
