@@ -87,6 +87,9 @@ describe('the site', { timeout: TEST_MS_MAX }, () => {
     ['port', /^guide\/ports\./],
     ['consume a feed', /^guide\/leader-election\./],
     ['keeps failing and coming back', /^troubleshooting\./],
+    ['flapping', /^troubleshooting\./],
+    ['exactly one process failover', /^guide\/leader-election\./],
+    ['tryLock', /^guide\/locks\./],
     ['LockOptions', /^api\/hearsay\.html#lockoptions$/],
     ['集群', /\.zh-CN\./],
   ] as const)('the search finds %s', async ([words, wanted], context) => {
