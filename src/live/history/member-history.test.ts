@@ -146,12 +146,12 @@ test('a status can be moved back in time, but not forward', () => {
   expect(history.since('me')).toBe(510);
 });
 
-test('an age is known only for the present status, if this node saw it begin', () => {
+test('an age needs the present status, and an older member counts from its start', () => {
   const members = new Map([1, 3].map((start) => [`n${start}`, { ...member(`n${start}`), start }]));
   const { history, emit } = createHistory({ members, self: { name: 'me', start: 2 } });
   for (const each of members.values()) emit({ type: 'member-joined', member: each });
   emit({ type: 'joined' });
-  expect(history.ageOf('n1', 'alive', 'since')).toBe(0);
+  expect(history.ageOf('n1', 'alive', 'since')).toBe(1029);
   expect(history.ageOf('n3', 'alive', 'since')).toBe(10);
   expect(history.ageOf('n3', 'suspect', 'since')).toBe(0);
 });

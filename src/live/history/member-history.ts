@@ -84,14 +84,15 @@ export class MemberHistory {
     return this.#members.get(name)?.since ?? this.#departures.get(name);
   }
 
-  /** Returns 0 if the member has another status here, or had it before this node came. */
+  /** Returns 0 if that is unknown, or if the member has another status here. */
   ageOf(name: string, status: unknown, time: MemberTime): number {
     const member = this.#cluster.members.get(name);
     const at = this[time](name);
     if (at === undefined || member === undefined || member.status !== status) return 0;
     const isFirstSight = at === this.entriesOf(name)[0]?.at;
-    if (isFirstSight && member.start < this.#cluster.self.start) return 0;
-    return Math.max(1, this.#clock() - at);
+    const wasThereBefore = isFirstSight && member.start < this.#cluster.self.start;
+    if (wasThereBefore && (status !== 'alive' || time !== 'since')) return 0;
+    return Math.max(1, this.#clock() - (wasThereBefore ? Math.min(at, member.start) : at));
   }
 
   /** Moves a time back to the one that an older member has recorded. */

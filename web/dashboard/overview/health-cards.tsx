@@ -33,7 +33,7 @@ const TEXTS = {
     members: '成员',
     services: '服务',
     locks: '锁',
-    alive: (some: string, all: string) => `${all} 个中 ${some} 个在线`,
+    alive: (some: string, all: string) => `${all} 个中 ${some} 个正常`,
     healthy: (some: string, all: string) => `${all} 个实例中 ${some} 个健康`,
     noServices: '还没有服务',
     held: (held: string, waiting: string) => `${held} 把被持有，${waiting} 个请求在排队`,
@@ -76,8 +76,7 @@ function MembersCard(): JSX.Element {
       href: memberHref(member.name),
       text: texts.member(member.name, statusText(shownStatus(member))),
     }));
-  const alive = all.filter(({ status }) => status === 'alive');
-  const summary = texts.alive(numberText(alive.length), numberText(all.length));
+  const summary = texts.alive(numberText(all.length - findings.length), numberText(all.length));
   return <Card title={texts.members} summary={summary} findings={findings} />;
 }
 

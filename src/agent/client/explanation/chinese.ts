@@ -13,7 +13,7 @@ export const chinese: ExplanationTexts = {
   duration: (ms) =>
     ms < 60_000 ? `${(ms / 1000).toFixed(1)} 秒` : `${Math.round(ms / 60_000)} 分钟`,
   time: (at) => new Date(at).toISOString(),
-  recordedBy: (name) => `以下记录来自 ${name}，“本节点”指的就是它。`,
+  recordedBy: (name) => `以下记录来自 ${name}（即“本节点”），从它第一次见到该成员时开始。`,
   neverSuspected: (name, since) =>
     `${since === undefined ? '' : `自 ${since} 起，`}没有记录到对 ${name} 的怀疑。`,
   unsound: (name) =>

@@ -22,7 +22,8 @@ export const english = {
     ms < 60_000 ? `${(ms / 1000).toFixed(1)} s` : `${Math.round(ms / 60_000)} min`,
   /** Time of an event, in ms since 1970. */
   time: (at: number) => new Date(at).toISOString(),
-  recordedBy: (name: string) => `This is the record of ${name}, which is "this node" below.`,
+  recordedBy: (name: string) =>
+    `This is the record of ${name} ("this node"). It begins when that node first saw the member.`,
   neverSuspected: (name: string, since: string | undefined) =>
     `No suspicion of ${name} was recorded${since === undefined ? '' : ` since ${since}`}.`,
   unsound: (name: string) =>
