@@ -177,6 +177,11 @@ export class Cluster implements AsyncDisposable {
     return this.#lockNode.isLeaving;
   }
 
+  /** @internal An adapter has taken a message that an exit of the process would lose. */
+  noteWrite(): void {
+    this.#node.calls.lastWriteMs = this.#node.platform.now();
+  }
+
   /**
    * True if this node can take work, for a readiness probe. False unless it is `running`, and while
    * its certificate or identity is not valid or its process has too many open files.

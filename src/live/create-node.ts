@@ -15,6 +15,8 @@ import { warnOfReload } from './reload-warning.ts';
 
 /** Joins a node that `createNode` has made from these options. */
 export async function joinNode(node: LiveCluster, given: DiscoveryOptions): Promise<void> {
+  // The fake timers of vitest, jest and sinon have this field.
+  if ('clock' in setTimeout) node.warnOnce(FAKE_TIMERS);
   try {
     await node.cluster.join({ signal: given.signal });
   } catch (error) {
@@ -62,3 +64,7 @@ function discoverAsGuest(given: DiscoveryOptions): Discovery {
   const discovery = discover({ ...given, guest: given?.guest ?? true, dataDir: undefined });
   return discovery.source.sharesPort ? discovery : onAnyPort(discovery);
 }
+
+const FAKE_TIMERS =
+  'joinCluster: the timers are fake, so this call may never finish: join before you fake them, ' +
+  'or use the simulated time of hearsay/testing';

@@ -33,7 +33,7 @@ function checkAll(code: number): void {
 }
 
 const TEXT =
-  'the process exits, so its last events and writes to the map may be lost: ' +
+  'the process exits, so its last events, messages and writes may be lost: ' +
   'call `await cluster.leave()` before `process.exit()`';
 /** A round of gossip, by which a write has usually reached another member. */
 const SENDING_MS = 200;

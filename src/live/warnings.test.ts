@@ -64,3 +64,11 @@ test('an option of `tuning` at the top is pointed there', async () => {
     message: expect.stringContaining('tuning.probeIntervalMs'),
   });
 });
+
+test('a join with fake timers says why it may hang', async () => {
+  vi.useFakeTimers();
+  const joining = nodeWithoutLogger();
+  vi.useRealTimers();
+  const { emitWarning } = await joining;
+  expect(emitWarning.mock.calls).toEqual([[expect.stringContaining('fake'), 'HearsayWarning']]);
+});

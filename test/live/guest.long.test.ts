@@ -1,7 +1,9 @@
 /** Scripts with HEARSAY_GUEST=1, and builds, as real processes beside a server. */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { Server } from 'socket.io';
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import { createAdapter } from '../../src/adapters/socket.io/index.ts';
 import { joinCluster, type Cluster } from '../../src/entries/hearsay.ts';
 import { AppProcess } from '../support/app-process.ts';
 import { BUILD_MS_MAX, ensureBuilt } from '../support/ensure-built.ts';
@@ -151,9 +153,27 @@ test('refuses a value that is neither on nor off', async () => {
   await start('', {}, { HEARSAY_GUEST: 'perhaps' }).line(/HEARSAY_GUEST: .*perhaps/);
 });
 
+test('process.exit() after an emit of socket.io gives a warning', async () => {
+  const io = new Server({ adapter: createAdapter(server) });
+  onTestFinished(async () => io.sockets.adapter.close());
+  const script = start(`const { Server } = await import('socket.io');
+    const { createAdapter } = await import('hearsay/socket.io');
+    const now = performance.now();
+    new Server({ adapter: createAdapter(cluster) }).emit('news');
+    performance.now = () => now;
+    process.exit();`);
+  expect((await outputOf(script)).join()).toContain('may be lost');
+});
+
+test('a guest warns that it cannot be sure to reset a rate limit', async () => {
+  const script = start(`(await import('hearsay/rate-limit')).createStore(cluster).resetKey('a');`);
+  expect((await outputOf(script)).join()).toContain('`exact: true`');
+});
+
 test.each([
   ['cluster.map.set("exit", 1)', true],
   ['cluster.topic("exit").publish(1)', true],
+  ['cluster.notify(cluster.members, "note")', true],
   ['cluster.map.set("exit", 2, { replicas: 1 })', false],
   ['cluster.map.set("exit", 3); await cluster.leave()', false],
 ])('process.exit() after %s gives a warning: %s', async (call, warns) => {

@@ -147,6 +147,7 @@ function countHere(hits: SharedHits): Counting<false> {
       if (added > removed) hits.write({ key, resets, counters: [[storeId, added, removed + 1]] });
     },
     resetKey(key) {
+      hits.warnOfBlindReset();
       hits.write({ key, resets: readOwn(key).resets + 1, counters: [[storeId, 0, 0]] });
     },
     shutdown: () => hits.close(),

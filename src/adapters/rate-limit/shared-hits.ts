@@ -92,6 +92,15 @@ export class SharedHits {
     this.#fetches.add(fetch);
   }
 
+  /** A guest knows neither the window nor the earlier resets, which a new one must exceed. */
+  warnOfBlindReset(): void {
+    if (this.#cluster.phase !== 'running' || !isGuest(this.#cluster.self)) return;
+    if (!this.#warnings.isFirst('reset')) return;
+    const text =
+      'resetKey may have no effect in a guest: call it in a server, or use `exact: true`';
+    process.emitWarning(`hearsay/rate-limit: ${text}`, 'HearsayWarning');
+  }
+
   isPeer(member: string): boolean {
     return this.#group.has(member);
   }
@@ -183,7 +192,7 @@ export class SharedHits {
   #warnOfWindow(from: string, windowMs: number): void {
     if (this.#windowMs === undefined || !this.#warnings.isFirst()) return;
     const { exact, name } = this.#options;
-    const effect = exact ? 'mixes windows' : 'shares no counts';
+    const effect = exact ? 'mixes windows' : 'shares no counts with one member';
     const problem = `${printable(from)} has the windowMs ${windowMs}, not ${this.#windowMs}`;
     const advice = 'give both the same window, or different names';
     const text = `store "${name}" ${effect}, because ${problem}: ${advice}`;

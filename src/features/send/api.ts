@@ -151,6 +151,8 @@ export class SendApi {
     const names = (isList ? [...members] : [members]).map((each) => receiverOf('notify', each));
     const timeoutMs = checkedTimeout('notify', name, options);
     const payload = encodePayload('notify', content, LIMIT);
+    const { calls, platform } = this.#handle.node;
+    if (isTraced(name)) calls.lastWriteMs = platform.now();
     return this.#handle.command('notify', (feature, env) =>
       names.filter((to) => {
         try {

@@ -52,6 +52,6 @@ export class CallCounts {
   readonly singletons = { running: 0, failed: 0 };
   readonly jobs = { ran: 0, failed: 0, elsewhere: 0, skipped: 0 };
   runningJobs = 0;
-  /** Time of the last event or write to the map for which the program awaited no member. */
+  /** Time of the last event, message or write to the map that waits for no confirmation. */
   lastWriteMs = -Infinity;
 }
