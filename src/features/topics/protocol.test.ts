@@ -27,6 +27,24 @@ test('with 20 % packet loss every node receives all events, in order and once', 
   }
 });
 
+test('members of a mesh take turns in announcing, and still bridge a broken link', () => {
+  const world = new TopicCluster(1);
+  const nodes = world.addJoined(8);
+  const publishAll = (from: number, to: number): void => {
+    for (let i = from; i <= to; i++) {
+      for (const node of nodes) {
+        publish(node, `${i}`);
+        world.simulation.run(25);
+      }
+    }
+  };
+  publishAll(1, 50);
+  expect(nodes[1]!.protocol.topics.counters.announcements).toBeLessThan(200);
+  world.simulation.apply({ type: 'one-way-cut', from: ['n0'], to: ['n1'] });
+  publishAll(51, 55);
+  expect(world.receivedBy(nodes[1]!)).toContain('n0 52');
+});
+
 test('events published before links exist and while joining arrive', () => {
   const world = new TopicCluster(2);
   const nodes = world.addJoined(10);

@@ -51,11 +51,14 @@ export class LinkSender {
       this.#overlay.isMesh && roster.info(roster.slotOfPeer(from))?.nodeId === origin.nodeId;
     let isQueued = false;
     const haveDelayMs = HAVE_DELAY_MS * (0.5 + env.random.float());
+    // In a mesh all other members announce the same events, so they take turns.
+    const pauseMs = isDirect ? 2 * haveDelayMs * (this.#overlay.degree - 1) : 0;
     for (const link of this.#overlay.links()) {
       if (link.peer === from) continue;
+      const delayMs = Math.max(haveDelayMs, link.havesSentMs + pauseMs - env.now);
       const isEager = origin.tree.forwardsOn(link.index, isDirect);
       if (isEager) this.queueEvent(env, link, origin, event);
-      else this.queueHave(env, link, origin, haveDelayMs);
+      else this.queueHave(env, link, origin, delayMs);
       isQueued ||= isEager;
     }
     if (!this.#overlay.isIncomplete(env.now)) origin.offeredTo = event.last;
@@ -267,6 +270,7 @@ export class LinkSender {
   /** Sends the sequence numbers of events that this link does not carry. */
   #sendHaves(env: TopicEnv, link: OverlayLink): void {
     link.haveDueMs = Infinity;
+    link.havesSentMs = env.now;
     let notes: LinkNote[] = [];
     let room = this.#packetBytesMax - FLOW_BYTES;
     for (const origin of link.haves) {

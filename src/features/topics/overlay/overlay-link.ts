@@ -35,6 +35,7 @@ export class OverlayLink {
   sendDueMs = Infinity;
   ackDueMs = Infinity;
   haveDueMs = Infinity;
+  havesSentMs = -Infinity;
   /** Received packets that are not acknowledged yet. */
   unacked = 0;
   lastArrivalMs = 0;
