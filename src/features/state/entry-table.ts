@@ -186,7 +186,7 @@ export class EntryTable {
   /** Another member has all rows up to a change, except for `missing`. */
   markShared(changes = Infinity, missing: ReadonlySet<EntryRow> = NO_ROWS): void {
     const later = [...this.#missing].filter(({ change }) => change > changes);
-    const rows = [...later, ...missing].filter((row) => this.#isUnshared(row));
+    const rows = [...later, ...missing].filter((row) => this.isUnshared(row));
     this.#missing = rows.length === 0 ? NO_ROWS : new Set(rows);
     this.#sharedTo = Math.max(this.#sharedTo, Math.min(changes, this.#changes));
   }
@@ -199,7 +199,7 @@ export class EntryTable {
   /** Rows up to a change that no other member is known to have. */
   *unsharedRows(changes = Infinity): Generator<EntryRow> {
     for (const row of this.rows()) {
-      if (row.change <= changes && this.#isUnshared(row)) yield row;
+      if (this.isUnshared(row, changes)) yield row;
     }
   }
 
@@ -226,8 +226,9 @@ export class EntryTable {
     if (row.entry.value === undefined && writtenMs < row.writtenMs) row.writtenMs = writtenMs;
   }
 
-  #isUnshared(row: EntryRow): boolean {
-    return row.change > this.#sharedTo || (row.change > 0 && this.#missing.has(row));
+  isUnshared(row: EntryRow, changes = Infinity): boolean {
+    const { change } = row;
+    return change <= changes && (change > this.#sharedTo || (change > 0 && this.#missing.has(row)));
   }
 
   #keySpaceOf(entry: Entry): KeySpace | undefined {

@@ -1,6 +1,7 @@
 /** Hands entries and large values over when this node leaves. */
 import { contentKey } from './large-values/content.ts';
 import type { Entry } from './entry.ts';
+import type { EntryRow } from './entry-table.ts';
 import type { Peer } from '../../core/index.ts';
 import type { FeatureHandOver } from '../../membership/env.ts';
 import type { StateEnv } from './env.ts';
@@ -18,6 +19,9 @@ export class StateHandOver implements FeatureHandOver {
   readonly #pendingWrites: PendingMapWrites;
   /** Later changes come from other members. Undefined while writes of this node are delayed. */
   #lastChange: number | undefined;
+  // The last result of the search for an unshared row, because each message asks for it.
+  #unshared: EntryRow | undefined;
+  #isShared = false;
 
   constructor(replica: StateReplica, antiEntropy: AntiEntropy, pendingWrites: PendingMapWrites) {
     this.#replica = replica;
@@ -58,7 +62,13 @@ export class StateHandOver implements FeatureHandOver {
   }
 
   get #hasSharedEntries(): boolean {
-    return this.#replica.table.unsharedRows(this.#lastChange).next().done === true;
+    if (this.#isShared) return true;
+    const { table } = this.#replica;
+    const [row, lastChange] = [this.#unshared, this.#lastChange];
+    if (row !== undefined && table.isUnshared(row, lastChange)) return false;
+    [this.#unshared] = table.unsharedRows(lastChange);
+    this.#isShared = this.#unshared === undefined && lastChange !== undefined;
+    return this.#unshared === undefined;
   }
 
   #isOwn(entry: Entry): boolean {
