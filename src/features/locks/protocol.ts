@@ -73,6 +73,12 @@ export class LockFeature implements Feature {
     return this.voters.refereeSwitch?.isOn === true;
   }
 
+  /** True if the referee had a ledger before this millisecond. A term is the time of its start. */
+  isFoundedBefore({ wallMs }: LockEnv): boolean {
+    const record = this.keeper?.reading?.record;
+    return this.isRefereed && record?.ledger !== undefined && record.term < wallMs - 1;
+  }
+
   /** Starts the quiet time. The node sends nothing before a call, a message or `start`. */
   setUp(env: LockEnv, { list = this.node.list, hasReferee }: LockSetup): void {
     this.node.list = list;

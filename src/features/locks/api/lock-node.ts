@@ -179,6 +179,9 @@ export class LockNode {
     if (list?.settleMs !== 0 || !list.mayVote || !handle.isRunning) return;
     if (handle.feature!.state === 'idle') return;
     if (handle.feature!.state !== 'ready') await this.#next('lock-leader-found', FIRST_LEADER_MS);
+    // A busy process needs long for any timer.
+    if (!handle.isRunning || handle.command('join', (locks, env) => locks.isFoundedBefore(env)))
+      return;
     await new Promise<void>((resolve) => void handle.node.platform.after(2, resolve));
   }
 
