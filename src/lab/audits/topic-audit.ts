@@ -4,7 +4,7 @@
  * has its key. The same holds for the replay, which later events may overtake. After some time
  * without faults, all nodes have the same events of each origin, and no replay is incomplete.
  */
-import { isForgedOrigin } from '../scenario/forgeries.ts';
+import { hasExceededRole } from '../scenario/forgeries.ts';
 import type { NodeId } from '../../core/index.ts';
 import type { HearsayEvent } from '../../cluster/protocol/features.ts';
 import { membersFor } from '../../sim/checkers/checker.ts';
@@ -141,8 +141,8 @@ export class TopicAudit implements Checker {
   #handleMissed(source: TopicEventSource, { from, isUnsure, origin, replayed, to }: Missed): void {
     const name = `events ${from} to ${to} of ${origin.name}`;
     const publisher = this.#publishers.get(origin.nodeId);
-    // A forger has really sent this event, and members that refuse it may still hold its number.
-    if (to === 1 && isForgedOrigin(origin.nodeId)) return;
+    // Its publisher has signed this event, and members that refuse it may still hold its number.
+    if (to === 1 && hasExceededRole(origin.nodeId)) return;
     if (publisher === undefined || to > publisher.events.length)
       return this.#violations.add(source, `${name} were never published`);
     if (!replayed) this.#gaps.push({ source, publisher, text: `it misses ${name}` });

@@ -15,6 +15,7 @@ import { pureCrypto } from '../../sim/sha256.ts';
 
 export const FORGED = 'forged by a member';
 const FORGED_ID = '1'.repeat(16);
+const EXCESS_ID = '2'.repeat(16);
 const NO_ROLE: Role = { publish: [], write: [], evict: false };
 const CONTENT = {
   key: FORGED,
@@ -36,13 +37,7 @@ const IMPERSONATIONS = {
     type: 'data-gossip',
     entries: [{ type: 'map', stamp: { wallMs, count: 0, by }, ...CONTENT }],
   }),
-  event: ({ name }) => {
-    // The first event of an earlier instance, because the next number of this one is unknown.
-    const origin = { name, nodeId: bindNodeId(name, FORGED_ID) };
-    const content = { topic: FORGED, key: FORGED, body: CONTENT.value.bytes, trace: undefined };
-    const event = makePublishedEvent({ seq: 1, form: 'whole', format: 'bytes', ...content });
-    return { type: 'topic-page', ranges: [], runs: [{ origin, events: [event] }] };
-  },
+  event: ({ name }) => firstEvent(name, FORGED_ID),
   query: ({ name: asker, nodeId: id }) => {
     const question = { id, asker, name: FORGED, payload: CONTENT.value.bytes, where: {} };
     const timing = { remainingMs: 1000, spreadMs: 0, acknowledge: false };
@@ -53,7 +48,7 @@ const IMPERSONATIONS = {
 /** Data with a correct signature, but beyond the role in the certificate. */
 const EXCESSES: Readonly<Record<string, Forgery>> = {
   write: IMPERSONATIONS.map,
-  publish: IMPERSONATIONS.event,
+  publish: ({ name }) => firstEvent(name, EXCESS_ID),
   evict: (member) => update(member, 'evicted'),
 };
 
@@ -86,9 +81,17 @@ export function forge(protocol: HearsayProtocol, env: HearsayEnv, argument = '')
   }
 }
 
-/** True for the instance that a forged event names. Its id ends with the hash of a name. */
-export function isForgedOrigin(nodeId: string): boolean {
-  return nodeId.startsWith(FORGED_ID.slice(0, 8));
+/** True if the instance has really signed an event beyond its role. An id ends with a hash. */
+export function hasExceededRole(nodeId: string): boolean {
+  return nodeId.startsWith(EXCESS_ID.slice(0, 8));
+}
+
+/** The first event of an earlier instance, because the next number of this one is unknown. */
+function firstEvent(name: string, id: string): HearsayMessage {
+  const origin = { name, nodeId: bindNodeId(name, id) };
+  const content = { topic: FORGED, key: FORGED, body: CONTENT.value.bytes, trace: undefined };
+  const event = makePublishedEvent({ seq: 1, form: 'whole', format: 'bytes', ...content });
+  return { type: 'topic-page', ranges: [], runs: [{ origin, events: [event] }] };
 }
 
 function update(member: Member, status: Status): HearsayMessage {
