@@ -34,6 +34,8 @@ export class KnownProcess {
   isForeign = false;
   /** True if it has ever been missing for a whole tick. */
   wasMissing = false;
+  /** True if it has ever been a live member here. */
+  isMet = false;
   // The other fields count from the time at which it was listed, or was last a live member.
   port: 'unchecked' | 'open' | 'closed' = 'unchecked';
   #accepts = false;
@@ -96,6 +98,7 @@ export class KnownProcess {
   setMember(member: Member | undefined, hasCrashed = false): void {
     const wasMember = this.isMember;
     this.member = member;
+    this.isMet ||= this.isMember;
     if (this.isMember) this.answeredBy = undefined;
     if (!wasMember || this.isMember) return;
     this.isForeign = this.#accepts = this.#hasRenewed = false;

@@ -22,6 +22,7 @@ export class MissingFeature implements Feature, MissingList {
   /** Addresses whose ports must be watched. */
   watched: ReadonlySet<Address> = new Set();
   listedMs = -Infinity;
+  metAllMs = -Infinity;
   /** The join waits for missing processes until this time. */
   awaitedUntilMs = Infinity;
   readonly #view: MembershipView;
@@ -37,10 +38,12 @@ export class MissingFeature implements Feature, MissingList {
     this.#view = view;
   }
 
-  get returned(): Peer[] {
-    const { book } = this.#view;
+  get earlierMembers(): Peer[] {
+    const { book, self } = this.#view;
     return this.#known
-      .filter(({ isEarlier, isMember, wasMissing }) => isEarlier && isMember && wasMissing)
+      .filter(
+        ({ isEarlier, isMember, member }) => isEarlier && isMember && member!.name !== self.name,
+      )
       .map(({ member }) => book.peer(member!.address, member!.nodeId));
   }
 
@@ -54,8 +57,13 @@ export class MissingFeature implements Feature, MissingList {
     const known = this.#sources[source];
     const byId = new Map(processes.map((one) => [one.id ?? one.nodeId ?? one.address, one]));
     const added = [...byId].filter(([id]) => !known.has(id));
+    // A deploy beyond a partition passes the data on, so the successors count as earlier, too.
+    const mayInherit =
+      this.#view.seedReplies !== undefined &&
+      this.all.some(({ forMs, isEarlier }) => isEarlier && forMs > 0);
     for (const [id, listed] of added) {
       const process = new KnownProcess(listed);
+      process.isEarlier = mayInherit;
       process.isForeign = env.now - (this.#foreignMs.get(process.place) ?? -Infinity) < FOREIGN_MS;
       known.set(id, process);
     }
@@ -146,12 +154,14 @@ export class MissingFeature implements Feature, MissingList {
     const own = withoutStream(book.addressOf(env.self));
     const all = new Map<Address, MissingProcess>();
     const watched = new Set<Address>();
+    this.metAllMs = Math.min(this.metAllMs, env.now);
     for (const known of Object.values(this.#sources)) {
       for (const [id, process] of known) {
         const isOwn = process.place === own || process.nodeId === self.info.nodeId;
         const missing = isOwn ? undefined : process.missing;
         if (!process.isListed && !process.isMember && missing === undefined) known.delete(id);
         if (missing === undefined) continue;
+        if (process.wasMissing && !process.isMet) this.metAllMs = Infinity;
         // A large list of dead addresses must not take all descriptors. Others wait their turn.
         if (process.port !== 'closed' && watched.size < WATCHED_MAX) watched.add(missing.address);
         const twin = all.get(process.place);

@@ -101,7 +101,8 @@ test('a process that has started alone later gets the events since its start', a
   await shop.world.run(60_000);
   await shop.world.until(shop.nodes.c!.join({ seeds: ['a'] }));
   await shop.world.run(40_000);
-  expect(shop.got.c!.toSorted()).toEqual([...events('a', 4, 5), ...events('b', 4, 5)]);
+  // Only b could have said that its last events are younger than c.
+  expect(shop.got.c!.toSorted()).toEqual([...events('a', 4, 5), 'b gap 4-5']);
 });
 
 test('events that only a younger member has are a gap: nobody knows their time', async () => {

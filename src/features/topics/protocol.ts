@@ -303,9 +303,7 @@ export class TopicFeature implements Feature {
     }
     if (isLiveNow && after.nodeId !== before?.nodeId && after.peer !== env.self)
       this.#linkMonitor.handleMemberJoined(env, after.peer);
-    const { roster, selfSlot } = this.#topics.view;
-    const wasAlone = selfSlot >= 0 && roster.live === 2;
-    if (isLiveNow && before === undefined && wasAlone) this.#starts.metMs = env.now;
+    if (after !== undefined) this.#starts.handleMemberChange(env, before, after);
     this.#flush(env);
   }
 

@@ -6,7 +6,7 @@ export interface MissingProcess {
   /** Undefined if it has never been a member here. */
   readonly name: string | undefined;
   readonly nodeId: NodeId | undefined;
-  /** True if it started before this node, and so may have data that this node lacks. */
+  /** True if it started before this node, or while such a process was missing. It may have data. */
   readonly isEarlier: boolean;
   /**
    * Shows that it runs: its socket accepts, or it renews its entry. Undefined until the first check
@@ -19,10 +19,12 @@ export interface MissingProcess {
 
 export interface MissingList {
   readonly all: readonly MissingProcess[];
-  /** Earlier processes that were missing, and are live members now. */
-  readonly returned: readonly Peer[];
+  /** Processes that started before this node, and are live members. */
+  readonly earlierMembers: readonly Peer[];
   /** Time at which discovery has last shown its processes. */
   readonly listedMs: number;
+  /** Infinity while a process is missing that was never a member here; then the end of that. */
+  readonly metAllMs: number;
   /** True if the join must wait for the data of a missing process. */
   isAwaited(now: number): boolean;
 }
@@ -44,4 +46,4 @@ export function labelOf({ name, address }: MissingProcess): string {
 /** Within this time a process that starts alone can fill its cache. */
 const LIST_MS = 1000;
 /** Longer than a start takes on a fraction of a core. */
-const LASTING_MS = 10_000;
+export const LASTING_MS = 10_000;

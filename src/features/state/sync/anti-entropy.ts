@@ -226,7 +226,8 @@ export class AntiEntropy {
       return;
     }
     this.#receivedRows.delete(from);
-    if (!this.#responder.replyLimit.allow(env.now)) return;
+    const isCounted = this.#responder.sessions.delete(from); // Its comparison has passed the limit.
+    if (!isCounted && !this.#responder.replyLimit.allow(env.now)) return;
     const missingRows = [...table.rows()].filter((row) => !receivedRows.has(row));
     this.#responder.sendEntries(env, from, missingRows);
   }

@@ -58,3 +58,17 @@ test.for<Seeds>([
   await start(nodes);
   expect(world.elapsedMs).toBeLessThan(5500);
 });
+
+test('a newcomer gets the entries once, however many seeds it has', async (context) => {
+  const bytesWith = async (letters: string): Promise<number> => {
+    const { world, start } = setUp(context);
+    await start({ a: '' }, 2000);
+    await start({ b: 'a', c: 'a', d: 'a' });
+    await world.run(30_000);
+    const before = world.counts.counters.bytes;
+    expect(await start({ z: letters })).toEqual([2000]);
+    await world.run(1000);
+    return world.counts.counters.bytes - before;
+  };
+  expect(await bytesWith('abcd')).toBeLessThan(1.3 * (await bytesWith('a')));
+});

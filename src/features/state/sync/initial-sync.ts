@@ -6,8 +6,9 @@
  * are newcomers or absent, the cluster is new, and its nodes compare with each other. But while a
  * process that started earlier is missing, the cluster is not new, and this node waits for it.
  *
- * A seed sends its entries by itself. So this node compares until they are equal, over the same
- * stream as its own announcement. Then it waits for large values that are in transfer.
+ * Each seed also starts a comparison, which would bring all entries once more. So this node answers
+ * the seeds only if its own first comparison fails. It compares over the same stream as its own
+ * announcement. Then it waits for large values that are in transfer.
  */
 import type { Address, NodeId, Peer } from '../../../core/index.ts';
 import { type StateEnv, Timer } from '../env.ts';
@@ -30,7 +31,8 @@ export class InitialSync {
   /** The member with which this node compares. */
   #partner: Peer | undefined;
   #rounds = 0;
-  #nextRoundMs = 0;
+  /** Counts down with the checks, not with the time, so that a lack of CPU adds no comparisons. */
+  #roundLeftMs = 0;
   #partialSyncs = 0;
   /** Last time with a sign that the entries will come. */
   #progressMs = -Infinity;
@@ -79,7 +81,7 @@ export class InitialSync {
     if (this.#step !== 'entries' || from !== this.#partner) return;
     if (message.type === 'data-symbols' || message.type === 'data-ask') {
       // The next round would start this comparison again.
-      this.#nextRoundMs = env.now + this.#view.config.probeTimeoutMs / 2;
+      this.#roundLeftMs = Math.max(this.#roundLeftMs, this.#view.config.probeTimeoutMs / 2);
     } else if (message.type === 'data-page') {
       if (message.entries.length > 0 && this.#isWaiting(env)) this.#progressMs = env.now;
       if (message.last) this.#antiEntropy.syncWith(env, from, true);
@@ -98,12 +100,14 @@ export class InitialSync {
     if (this.#replies.isNewcomer(peer) && (!isSource || this.#isWaiting(env))) return;
     if (isPartial && this.#partialSyncs++ < PARTIAL_SYNCS_MAX) return;
     this.#step = 'values';
+    for (const senior of this.#seniors) this.#delayed?.delete(this.#view.book.nodeIdOf(senior));
     this.#missingValues = this.#replica.visible.largeValues.fetcher.missingKeys;
     this.#advance(env);
   }
 
   handleTimer(env: StateEnv): void {
     if (this.#step === 'joining') this.#step = 'entries';
+    this.#roundLeftMs -= CHECK_MS;
     this.#advance(env);
     if (this.#step !== 'idle') env.after(CHECK_MS, Timer.InitialSync);
   }
@@ -112,11 +116,11 @@ export class InitialSync {
     return this.#view.seedReplies!;
   }
 
-  /** A process that was missing may have lost the join request, so it counts without a reply. */
+  /** An earlier process counts without a reply. It may be blocked, or have lost the request. */
   get #seniors(): Peer[] {
-    const returned = this.#view.missing?.returned ?? [];
+    const earlier = this.#view.missing?.earlierMembers ?? [];
     const replies = this.#replies;
-    return [...replies.seniors, ...returned.filter((peer) => !replies.isNewcomer(peer))];
+    return [...replies.seniors, ...earlier.filter((peer) => !replies.isNewcomer(peer))];
   }
 
   #awaitsMissing({ now }: StateEnv): boolean {
@@ -139,6 +143,7 @@ export class InitialSync {
       if (!this.#mayAnswer(env, peer)) continue;
       this.#delayed?.delete(nodeId);
       this.#antiEntropy.handleMessage(env, peer, message);
+      this.handleMessage(env, peer, message);
     }
   }
 
@@ -157,11 +162,11 @@ export class InitialSync {
     if (roster.live <= 1) return awaitsMissing ? undefined : this.#finish(env);
     const chosen = senior ?? (isWaiting ? undefined : server);
     if (chosen !== undefined && chosen !== this.#partner) this.#rounds = 0;
-    else if (env.now < this.#nextRoundMs) return;
+    else if (this.#roundLeftMs > 0) return;
     this.#partner = chosen ?? roster.info(this.#view.pickReachable(env.random))?.peer;
     if (this.#partner !== undefined) this.#antiEntropy.syncWith(env, this.#partner, true);
     const doublings = chosen === undefined && isWaiting ? 0 : Math.min(this.#rounds++, 3);
-    this.#nextRoundMs = env.now + RETRY_MS * (1 << doublings);
+    this.#roundLeftMs = RETRY_MS * (1 << doublings);
   }
 
   /** Waits for earlier members cannot form a circle, and so need no limit. */
@@ -189,8 +194,9 @@ export class InitialSync {
   #mayAnswer(env: StateEnv, to: Peer): boolean {
     if (this.#step === 'idle') return true;
     if (this.#step === 'values') return !this.#replies.isNewcomer(to);
+    if (!this.#hasPatience(env)) return true;
     // A senior seed knows that this node is new.
-    if (this.#replies.isSenior(to) || !this.#hasPatience(env)) return true;
+    if (this.#replies.isSenior(to)) return this.#rounds > 1 || !this.#replies.wasMember(to);
     if (this.#isWaiting(env)) return false;
     // The server is a newcomer. If it asked first, it may be waiting for this node, and otherwise
     // for a seed that this node does not know.

@@ -13,15 +13,14 @@
  * | open           | neither; or a member that was not asked has later events, and none has come  |
  *
  * Events that nobody can place before or after the join become a gap for listeners without replay.
- * Other members know only when an event has reached them, which is late if its publisher was slow
- * or cut off. So a node with listeners asks its members at once, and assumes nothing about a
- * publisher that has been silent ever since.
+ * So do the events of `SilentPublishers`, which is why a node with listeners asks them at once.
  *
  * The question is the nonce of a `topic-doubt`. Release 0.3 echoes it in a `topic-word`, and so
  * shows that it cannot answer. Only its greetings tell the past from the present.
  */
 import { Alarm, BoundedMap, coverageMark, ROUNDING_MS } from '../../../core/index.ts';
 import type { NodeId, Peer } from '../../../core/index.ts';
+import type { Member } from '../../../membership/events.ts';
 import { ListPages } from '../../../membership/wire/pages.ts';
 import { LIST_BYTES, LOG_START_BYTES, PAGE_BYTES_MAX } from '../codec.ts';
 import { type TopicEnv, Timer } from '../env.ts';
@@ -29,6 +28,7 @@ import { AGE_MS_MAX, questionOf, startNonce } from '../messages.ts';
 import type { EventRange, LogStart, TopicStarts } from '../messages.ts';
 import type { OriginLog } from '../origin-log.ts';
 import type { TopicContext } from '../topic-context.ts';
+import { ASKED_MAX, MEETING_MS, MEMBERS_MAX, SilentPublishers } from './silent-publishers.ts';
 
 /** The search for one start. */
 interface Search {
@@ -62,15 +62,12 @@ export class StartFinder {
   #rounds = 0;
   /** Members that were asked about all logs, and those of release 0.3. */
   readonly #members = new BoundedMap<NodeId, 'asked' | 'older'>(MEMBERS_MAX);
-  /** Members from the time of the join, or of the first listener, that have not replied. */
-  readonly #silent = new BoundedMap<NodeId, true>(MEMBERS_MAX);
-  #hasAskedMembers = false;
-  /** Time at which this node, being alone, last met another member. */
-  metMs = -Infinity;
+  readonly #silent: SilentPublishers;
 
   constructor(topics: TopicContext, onFound: (env: TopicEnv, origin: OriginLog) => void) {
     this.#topics = topics;
     this.#onFound = onFound;
+    this.#silent = new SilentPublishers(topics.view);
   }
 
   /** Handles a range in a greeting, which has been put together before it was sent. */
@@ -89,7 +86,7 @@ export class StartFinder {
   handleClaim(env: TopicEnv, from: Peer, origin: OriginLog, range: EventRange): void {
     if (origin.start !== 'open') return;
     this.#searchFor(env, origin);
-    if (this.#isNew(env.now, MEETING_MS)) this.#noteDoubt(env, from, origin, range);
+    if (this.#silent.isNew(env.now)) this.#noteDoubt(env, from, origin, range);
   }
 
   /** Call it before events are stored that a link or a fan-out tree has brought. */
@@ -101,7 +98,10 @@ export class StartFinder {
 
   /** Starts the search, if the start is open. */
   find(env: TopicEnv, origin: OriginLog): void {
-    if (origin.start === 'open') this.#searchFor(env, origin);
+    if (origin.start !== 'open') return;
+    const search = this.#searchFor(env, origin);
+    // Events wait for the answer, and the timers of a busy process wait for its input.
+    if (search.attempts === 0 && this.#mayAsk(env)) this.#awaitsPublisher(env, origin, search);
   }
 
   /** Returns false, and searches again, if a source may know that the next events are old. */
@@ -152,6 +152,10 @@ export class StartFinder {
     this.wake(env);
   }
 
+  handleMemberChange(env: TopicEnv, before: Member | undefined, after: Member): void {
+    if (this.#silent.handleMemberChange(env.now, before, after)) this.#ask(env, after.peer, false);
+  }
+
   /** Call it when the node has joined or has got a listener, or a member is gone. */
   wake(env: TopicEnv): void {
     if (this.#searches.size > 0 || this.#mustAskMembers) this.#alarm.set(env, 0);
@@ -161,14 +165,15 @@ export class StartFinder {
     const { origins, view } = this.#topics;
     this.#alarm.handleTimer(env.now);
     if (view.self.firstJoinedMs === undefined) return;
-    if (this.#mustAskMembers) this.#askMembers(env);
+    if (this.#mustAskMembers)
+      for (const peer of this.#silent.start(env.random)) this.#ask(env, peer, false);
     for (const peer of this.#awaited) if (!view.roster.isLivePeer(peer)) this.#awaited.delete(peer);
     const isRoundOver = this.#awaited.size === 0 || env.now >= this.#roundEndMs - ROUNDING_MS;
     const isRoundLate = env.now >= this.#roundEndMs - ROUND_MS + BRIEF_MS;
     const unasked: OriginLog[] = [];
     for (const [origin, search] of this.#searches) {
       if (origins.get(origin.nodeId) !== origin) this.#searches.delete(origin);
-      else if (this.#ageMs(env) > AGE_MS_MAX) this.#finish(env, origin, 'known');
+      else if (!this.#mayAsk(env)) this.#finish(env, origin, 'known');
       else if (this.#awaitsPublisher(env, origin, search)) continue;
       else if (!isRoundOver && !(isRoundLate && search.isBrief && search.isVouched)) continue;
       else if (search.isInRound && this.#mayAssume(env, origin, search))
@@ -179,26 +184,12 @@ export class StartFinder {
     if (this.#searches.size > 0) this.#alarm.set(env, CHECK_MS);
   }
 
-  get #mustAskMembers(): boolean {
-    return !this.#hasAskedMembers && this.#topics.origins.emitsPacks;
+  #mayAsk(env: TopicEnv): boolean {
+    return this.#topics.view.self.firstJoinedMs !== undefined && this.#ageMs(env) <= AGE_MS_MAX;
   }
 
-  /** Asks once, and only some members of a large cluster. Dead and missing ones may have events. */
-  #askMembers(env: TopicEnv): void {
-    const { view } = this.#topics;
-    const { roster } = view;
-    this.#hasAskedMembers = true;
-    for (const slot of roster.slots()) {
-      if (!roster.isLive(slot)) this.#silent.setNewest(roster.info(slot)!.nodeId, true);
-    }
-    for (const { nodeId } of view.missing?.all ?? []) {
-      if (nodeId !== undefined) this.#silent.setNewest(nodeId, true);
-    }
-    for (const slot of view.pickNear(ASKED_MAX, env.random)) {
-      const { nodeId, peer } = roster.info(slot)!;
-      this.#silent.setNewest(nodeId, true);
-      this.#ask(env, peer, startNonce(this.#ageMs(env), false), 0);
-    }
+  get #mustAskMembers(): boolean {
+    return !this.#silent.isStarted && this.#topics.origins.emitsPacks;
   }
 
   #searchFor(env: TopicEnv, origin: OriginLog): Search {
@@ -218,7 +209,7 @@ export class StartFinder {
     this.#searches.set(origin, search);
     // The listeners come when the first sync is over.
     if (this.#topics.view.seedReplies !== undefined && this.#members.get(origin.nodeId) !== 'older')
-      this.#silent.setNewest(origin.nodeId, true);
+      this.#silent.add(origin.nodeId);
     this.#alarm.set(env, 0);
     return search;
   }
@@ -271,7 +262,7 @@ export class StartFinder {
     const peer = origins.peerOf(origin);
     if (peer === undefined || this.#isOlder(peer)) return false;
     if (env.now >= search.nextMs - ROUNDING_MS) {
-      this.#ask(env, peer, startNonce(this.#ageMs(env), false), search.attempts);
+      this.#ask(env, peer, false, search.attempts);
       search.nextMs = env.now + RETRY_MS * Math.min(++search.attempts, RETRY_STEPS_MAX);
     }
     return env.now - search.sinceMs < (search.isBrief ? BRIEF_MS : SEARCH_MS_MAX);
@@ -299,7 +290,7 @@ export class StartFinder {
     for (const peer of able.slice(0, ASKED_MAX)) {
       this.#awaited.add(peer);
       this.#members.setNewest(book.nodeIdOf(peer), 'asked');
-      this.#ask(env, peer, startNonce(this.#ageMs(env), true), this.#rounds);
+      this.#ask(env, peer, true, this.#rounds);
     }
     this.#rounds++;
     this.#roundEndMs = env.now + ROUND_MS;
@@ -307,7 +298,8 @@ export class StartFinder {
     if (able.length === 0) this.wake(env);
   }
 
-  #ask(env: TopicEnv, to: Peer, nonce: number, failures: number): void {
+  #ask(env: TopicEnv, to: Peer, isForAll: boolean, failures = 0): void {
+    const nonce = startNonce(this.#ageMs(env), isForAll);
     this.#topics.channels.request(env, to, { type: 'topic-doubt', nonce }, failures);
   }
 
@@ -345,12 +337,7 @@ export class StartFinder {
 
   /** True if events from before the join can no longer be on their way from a publisher. */
   #isSettled({ now }: TopicEnv, { nodeId }: OriginLog): boolean {
-    return !this.#isNew(now, PUSHED_MS_MAX) && !this.#silent.has(nodeId);
-  }
-
-  /** True if this node has joined, or met a cluster, within this time. */
-  #isNew(now: number, withinMs: number): boolean {
-    return now < Math.max(this.#topics.view.self.firstJoinedMs ?? now, this.metMs) + withinMs;
+    return !this.#silent.isNew(now, PUSHED_MS_MAX) && !this.#silent.has(nodeId);
   }
 
   #isOlder(peer: Peer): boolean {
@@ -368,8 +355,6 @@ function startOf(origin: OriginLog, timeMs: number, now: number): LogStart {
 
 /** The greeting follows the member list. Later ones answer a push-pull, the first after 1 s. */
 const GREETING_MS = 1000;
-/** Time in which a node that has met a cluster opens its first links. */
-const MEETING_MS = 5000;
 /** A link pushes no event that has waited for 5 s, and is closed after 3 s of silence. */
 const PUSHED_MS_MAX = 10_000;
 /** A longer round trip may need a second question. */
@@ -386,7 +371,3 @@ const SEARCH_MS_MAX = 10_000;
 const RETRY_MS = 100;
 const RETRY_STEPS_MAX = 20;
 const CHECK_MS = 100;
-/** All other members of a mesh. */
-const ASKED_MAX = 8;
-/** A member that is forgotten is asked again. */
-const MEMBERS_MAX = 1024;

@@ -1,0 +1,79 @@
+/**
+ * The members that may have published before this node started, and have not said what.
+ *
+ * Other members know only when an event has reached them, which is late if they or its publisher
+ * were slow or cut off. So nobody can vouch that an event of a silent publisher is new.
+ *
+ * A member that appears in a whole cluster has just started. One that appears while this node
+ * meets a cluster may be of any age, and may have ended long ago.
+ */
+import { BoundedMap, type NodeId, type Peer, type Random } from '../../../core/index.ts';
+import type { Member } from '../../../membership/events.ts';
+import { isLive } from '../../../membership/members/member-events.ts';
+import type { MembershipView } from '../../../membership/members/membership-view.ts';
+
+export class SilentPublishers {
+  readonly #view: MembershipView;
+  readonly #nodeIds = new BoundedMap<NodeId, true>(MEMBERS_MAX);
+  /** Time at which this node last met a member after being alone, or a silent one returned. */
+  #metMs = -Infinity;
+  /** True from `start`. */
+  isStarted = false;
+
+  constructor(view: MembershipView) {
+    this.#view = view;
+  }
+
+  has(nodeId: NodeId): boolean {
+    return this.#nodeIds.has(nodeId);
+  }
+
+  add(nodeId: NodeId): void {
+    this.#nodeIds.setNewest(nodeId, true);
+  }
+
+  delete(nodeId: NodeId): void {
+    this.#nodeIds.delete(nodeId);
+  }
+
+  /** True if this node has joined, or met a cluster, within this time. */
+  isNew(now: number, withinMs = MEETING_MS): boolean {
+    const { missing, self } = this.#view;
+    const metMs = Math.max(self.firstJoinedMs ?? now, this.#metMs, missing?.metAllMs ?? -Infinity);
+    return now < metMs + withinMs;
+  }
+
+  /** Adds the dead and missing members, and some live ones. Returns the live ones, to be asked. */
+  start(random: Random): Peer[] {
+    const { missing, roster } = this.#view;
+    this.isStarted = true;
+    const departed = [...roster.slots()].filter((slot) => !roster.isLive(slot));
+    const asked = this.#view.pickNear(ASKED_MAX, random);
+    for (const slot of [...departed, ...asked]) this.add(roster.info(slot)!.nodeId);
+    for (const { nodeId } of missing?.all ?? []) if (nodeId !== undefined) this.add(nodeId);
+    return asked.map((slot) => roster.info(slot)!.peer);
+  }
+
+  /** Returns true if the member must be asked. */
+  handleMemberChange(now: number, before: Member | undefined, after: Member): boolean {
+    const { roster, self, selfSlot } = this.#view;
+    const { nodeId } = after;
+    if (selfSlot < 0 || nodeId === self.info.nodeId) return false;
+    const isUnknown = nodeId !== before?.nodeId;
+    const hasCome = isLive(after.status) && (isUnknown || !isLive(before.status));
+    const wasAlone = before === undefined && roster.live === 2;
+    const isMeeting = hasCome && (wasAlone || this.has(nodeId));
+    if (this.isStarted && isUnknown && this.isNew(now)) this.add(nodeId);
+    if (isMeeting) this.#metMs = now;
+    return hasCome && this.has(nodeId) && roster.live <= ASKING_MEMBERS_MAX;
+  }
+}
+
+/** Time in which a node that has met a cluster gets its member list, and opens its first links. */
+export const MEETING_MS = 5000;
+/** All other members of a mesh. */
+export const ASKED_MAX = 8;
+/** A member that is forgotten is asked again. */
+export const MEMBERS_MAX = 1024;
+/** A larger cluster asks a publisher only at its first event, because all would ask all. */
+const ASKING_MEMBERS_MAX = 32;
