@@ -28,6 +28,8 @@ export class Contact {
   state: State = 'responsive';
   /** True if it counts as gone only because it stayed lost, so it may still run. */
   isGivenUp = false;
+  /** Time at which it joined, if this node had a cache open by then. */
+  joinedMs = -Infinity;
   /** Since then it owes a reply, or is lost. */
   awaitedMs = Infinity;
   /** Ring names of its open caches, each with the time until which it has moved entries. */

@@ -24,7 +24,7 @@ export type CallEnded =
   | { readonly type: 'cache-load-due'; readonly id: number }
   /** The load of another call has failed. */
   | { readonly type: 'cache-load-failed'; readonly id: number; readonly error: unknown }
-  /** `silent`: the members among `unconfirmed`. Missing processes have a warning of their own. */
+  /** `silent`: those of `unconfirmed` that are neither missing nor new, and need a warning. */
   | ({
       readonly type: 'cache-written';
       readonly id: number;

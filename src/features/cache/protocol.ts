@@ -447,6 +447,7 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
     const contact = known ?? this.#contacts.add(new Contact(member));
     this.#contacts.setState(contact, 'responsive');
     contact.awaitedMs = Infinity;
+    if (isNewName) contact.joinedMs = env.now;
     if (this.#caches.size > 0) this.sendSync(env, contact);
   }
 

@@ -1,7 +1,11 @@
 /** The invalidations of this node that wait for confirmations, in the order of their numbers. */
 import type { NodeId } from '../../core/index.ts';
 import { Fifo } from '../../core/limits/fifo.ts';
-import { labelOf, type MissingProcess } from '../../membership/members/missing-process.ts';
+import {
+  labelOf,
+  LASTING_MS,
+  type MissingProcess,
+} from '../../membership/members/missing-process.ts';
 import type { Contact } from './contacts.ts';
 import type { CacheEnv } from './env.ts';
 import { ANSWER_MS_MAX } from './misses.ts';
@@ -44,9 +48,11 @@ export class Writes {
       const confirmed: string[] = [];
       const silent: string[] = [];
       const absent = new Set(missing.map(labelOf));
-      for (const { isGivenUp, name, nodeId, state, vector } of contacts) {
+      for (const { isGivenUp, joinedMs, name, nodeId, state, vector } of contacts) {
         if (vector.seqOf(origin) >= seq) confirmed.push(name);
         else if (state === 'responsive' && env.now < sentMs + ANSWER_MS_MAX) return;
+        // A process is busy while it starts, which is no reason for a warning.
+        else if (state === 'silent' && sentMs < joinedMs + LASTING_MS) absent.add(name);
         else if (state !== 'gone' || isGivenUp) silent.push(name);
         else if (runs(nodeId)) absent.add(name);
       }

@@ -97,6 +97,18 @@ test('a member that is cut off is named, avoids old entries, and later drops the
   expect([b.stats, c.stats]).toMatchObject([{ resets: 0 }, { resets: 1, isCutOff: false }]);
 });
 
+test.for([
+  { ageMs: 1000, count: 0 },
+  { ageMs: 11_000, count: 1 },
+])('a busy member of $ageMs ms is unconfirmed, with $count warnings', async ({ ageMs, count }) => {
+  const { a, settle, world, warnings } = await caches();
+  world.start('e', ({ joinCluster }) => joinCluster({ name: 'e', seeds: ['a'] }));
+  await world.run(ageMs);
+  world.apply({ type: 'pause', node: 'e' });
+  expect(await settle(a.delete('k'))).toMatchObject([{ unconfirmed: ['e'] }]);
+  expect(warnings.filter((text) => text.includes('did not confirm'))).toHaveLength(count);
+});
+
 test('a member whose wall clock jumps, as after a suspension, counts that time', async () => {
   const { a, b, c, fill, settle, world } = await caches({ ttlMs: 60_000 });
   await fill('old');
