@@ -86,6 +86,12 @@ class Plan extends Choices {
     return name;
   }
 
+  configure(name: string, options: ScenarioNode['config']): void {
+    const index = this.nodes.findIndex((node) => node.name === name);
+    const node = this.nodes[index]!;
+    this.nodes[index] = { ...node, config: { ...node.config, ...options } };
+  }
+
   command(atMs: number, node: string, command: string, argument?: string): void {
     this.faults.push({ atMs, type: 'command', node, command, ...(argument && { argument }) });
   }
@@ -189,6 +195,7 @@ function disturb(plan: Plan): void {
   const [begin, end] = plan.pick(DISTURBANCES)(plan, node);
   if (plan.disturbed.has(`${begin.type} ${node}`)) return;
   plan.disturbed.add(`${begin.type} ${node}`);
+  if (begin.type === 'loss' && begin.loss >= TCP_LOSS_MAX) plan.configure(node, { retry: true });
   // A process on a fraction of a core is blocked again and again.
   const times = begin.type === 'pause' && plan.chance(0.3) ? plan.between(3, 10) : 1;
   let atMs = fromMs;
@@ -245,6 +252,8 @@ function call(plan: Plan): void {
   plan.command(atMs, plan.pick(running).name, command, key);
 }
 
+/** With more loss, TCP can stand still for a whole join, which then needs `retry`. */
+const TCP_LOSS_MAX = 0.3;
 /** Few keys, so that calls meet. */
 const KEYS = ['a', 'b', 'c'];
 /** Gives each start and end a few calls. More would only cost time. */
