@@ -57,13 +57,8 @@ export class MissingFeature implements Feature, MissingList {
     const known = this.#sources[source];
     const byId = new Map(processes.map((one) => [one.id ?? one.nodeId ?? one.address, one]));
     const added = [...byId].filter(([id]) => !known.has(id));
-    // A deploy beyond a partition passes the data on, so the successors count as earlier, too.
-    const mayInherit =
-      this.#view.seedReplies !== undefined &&
-      this.all.some(({ forMs, isEarlier }) => isEarlier && forMs > 0);
     for (const [id, listed] of added) {
       const process = new KnownProcess(listed);
-      process.isEarlier = mayInherit;
       process.isForeign = env.now - (this.#foreignMs.get(process.place) ?? -Infinity) < FOREIGN_MS;
       known.set(id, process);
     }
@@ -150,14 +145,18 @@ export class MissingFeature implements Feature, MissingList {
   }
 
   #update(env: MissingEnv): void {
-    const { book, self } = this.#view;
+    const { book, seedReplies, self } = this.#view;
     const own = withoutStream(book.addressOf(env.self));
     const all = new Map<Address, MissingProcess>();
     const watched = new Set<Address>();
+    // A deploy beyond a partition passes the data on, so the successors count as earlier, too.
+    const mayInherit =
+      seedReplies !== undefined && this.all.some(({ forMs, isEarlier }) => isEarlier && forMs > 0);
     this.metAllMs = Math.min(this.metAllMs, env.now);
     for (const known of Object.values(this.#sources)) {
       for (const [id, process] of known) {
         const isOwn = process.place === own || process.nodeId === self.info.nodeId;
+        process.isEarlier ||= mayInherit && !process.isMember;
         const missing = isOwn ? undefined : process.missing;
         if (!process.isListed && !process.isMember && missing === undefined) known.delete(id);
         if (missing === undefined) continue;

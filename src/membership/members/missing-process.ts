@@ -6,7 +6,7 @@ export interface MissingProcess {
   /** Undefined if it has never been a member here. */
   readonly name: string | undefined;
   readonly nodeId: NodeId | undefined;
-  /** True if it started before this node, or while such a process was missing. It may have data. */
+  /** True if it started before this node, or may have got the data of a process that did. */
   readonly isEarlier: boolean;
   /**
    * Shows that it runs: its socket accepts, or it renews its entry. Undefined until the first check

@@ -36,7 +36,7 @@ export class InitialSync {
   #partialSyncs = 0;
   /** Last time with a sign that the entries will come. */
   #progressMs = -Infinity;
-  /** Last time at which an earlier process, which may have a missing value, did not answer. */
+  /** Last time at which an earlier process, which may have the data, did not answer. */
   #silenceMs = -Infinity;
   /** Comparisons of other nodes that wait for an answer. */
   #delayed: Map<NodeId, readonly [Address, StateChecksum]> | undefined;
@@ -188,7 +188,9 @@ export class InitialSync {
     const hasSenior = this.#seniors.some((peer) => this.#view.roster.isLivePeer(peer));
     // Until it has joined, this node is the senior seed for which others wait.
     const waitMs = hasSenior || this.#step === 'joining' ? SENIOR_MS_MAX : SILENCE_MS_MAX;
-    return env.now - Math.max(this.#progressMs, this.#replies.askedMs) < waitMs;
+    // A process that has just returned has had no time to answer.
+    const sinceMs = Math.max(this.#progressMs, hasSenior ? this.#silenceMs : -Infinity);
+    return env.now - Math.max(sinceMs, this.#replies.askedMs) < waitMs;
   }
 
   #mayAnswer(env: StateEnv, to: Peer): boolean {
