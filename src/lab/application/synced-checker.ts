@@ -2,16 +2,16 @@
  * Checks that `synced` means complete: a default that a program writes afterwards for a missing key
  * replaces no real value.
  *
- * `synced` promises the data of one synced member. So a key counts once all members have had it,
- * and only while a process with the key runs that started before the newcomer.
+ * `synced` promises the data of one synced member. So a key counts if all members had it when the
+ * newcomer started, and only while a process with the key runs that started before it.
  */
 import type { AppProcess, Observed } from './app-process.ts';
 
 export class SyncedChecker {
   readonly #observed: Observed;
   readonly #written = new Set<string>();
-  /** Keys that each synced member must have. */
-  readonly #spread = new Set<string>();
+  /** Keys that each synced member must have, and the time since when. */
+  readonly #spread = new Map<string, number>();
 
   constructor(observed: Observed) {
     this.#observed = observed;
@@ -25,7 +25,8 @@ export class SyncedChecker {
   noteStart(): void {
     const members = this.#observed.processes.filter(({ runs, isGuest }) => runs && !isGuest);
     for (const key of this.#written) {
-      if (members.every((member) => has(member, key))) this.#spread.add(key);
+      if (!this.#spread.has(key) && members.every((member) => has(member, key)))
+        this.#spread.set(key, this.#observed.now());
     }
   }
 
@@ -33,13 +34,13 @@ export class SyncedChecker {
     const older = this.#observed.processes.filter(
       (one) => one.startMs < at.startMs && one.runs && !one.isLeaving && !one.isGuest,
     );
-    for (const key of this.#spread) {
+    for (const [key, sinceMs] of this.#spread) {
       if (has(at, key)) {
         this.#observed.mark('synced with the map');
         continue;
       }
       const holder = older.find((one) => one.isSynced && has(one, key));
-      if (holder !== undefined) {
+      if (holder !== undefined && sinceMs <= at.startMs) {
         const text = `synced resolved without the key "${key}", which ${holder.name} has`;
         this.#observed.report('synced', at, text);
       } else if (!at.isGuest) {
