@@ -3,6 +3,7 @@ import { BoundedMap, NOBODY } from '../../core/index.ts';
 import type { Book, NodeId, Peer, Random, Status } from '../../core/index.ts';
 import { MemberTable } from './member-table.ts';
 import { NO_ACCUSERS, type MemberInfo, type MemberUpdate, type Tags } from './member-info.ts';
+import type { MissingList } from './missing-process.ts';
 import { isGuest } from './guest.ts';
 import type { MemberInterner } from './member-interner.ts';
 import { MESSAGE_BYTES } from '../codec.ts';
@@ -29,6 +30,8 @@ type PacketType = Extract<PacketMessage, { readonly updates: readonly MemberUpda
 
 /** Members that one node knows, itself included, and what it sends about them. */
 export class MemberList {
+  /** Set if discovery tells which processes run. */
+  missing: MissingList | undefined;
   // The fields that most messages need come first, so that they share a cache line.
   readonly config: SharedConfig;
   readonly roster: MemberTable;
@@ -184,11 +187,12 @@ export class MemberList {
     return slot !== this.selfSlot && this.roster.isLive(slot);
   }
 
-  /** False for a guest or a leaving member, which end soon, unless no other member lasts longer. */
+  /** False for a guest or a leaving member, which end soon, unless no process lasts longer. */
   keepsCopies(peer: Peer): boolean {
     const info = this.roster.info(this.roster.slotOfPeer(peer));
     const rank = info === undefined ? STAYING : this.#rankOf(info);
     if (rank === STAYING) return true;
+    if (this.missing !== undefined && this.missing.all.length > 0) return false;
     for (const other of this.liveMembers()) {
       if (this.#rankOf(other) > rank && this.isOtherMember(other.peer)) return false;
     }

@@ -19,15 +19,12 @@ import { eventsForChange, isCrash, isLive } from './member-events.ts';
 import { isGuest } from './guest.ts';
 import { LocalQuality } from './local-quality.ts';
 import { MemberList } from './member-list.ts';
-import type { MissingList } from './missing-process.ts';
 import { handleUpdateAboutSelf } from './refutation.ts';
 import { encodeAddress, SAVED_ADDRESSES_MAX } from '../saved-records.ts';
 
 export class MembershipView extends MemberList {
   /** Set until the first sync of a joining node is complete. */
   seedReplies: SeedReplies | undefined;
-  /** Set if discovery tells which processes run. */
-  missing: MissingList | undefined;
   readonly #recentUpdates: (MemberUpdate | undefined)[] = Array.from({ length: RECENT_MASK + 1 });
   #quality: LocalQuality | undefined;
   /** Number of the other live members that are guests. */

@@ -84,9 +84,13 @@ export class ValueFetcher {
     return this.#missing.get(reference)?.isRefused === false && !this.fetchOf(reference);
   }
 
-  /** True if a chunk has arrived within the last 3 s. */
-  get isReceiving(): boolean {
-    return this.#fetches.size > 0 && this.#idleTicks <= RECENT_TICKS;
+  /** True if a chunk has arrived within the last 3 s, or a reply is owed and not overdue. */
+  get isExpecting(): boolean {
+    const isAwaited = ({ reference }: ContentFetch): boolean =>
+      this.#idleTicks <= RECENT_TICKS ||
+      (this.#overdueAtMs !== Infinity &&
+        !this.#isNowhere(this.#missing.get(reference)!, HOLDERS_MAX));
+    return [...this.#fetches.values()].some(isAwaited);
   }
 
   /** Time until the next call of `retry`. */
@@ -252,8 +256,8 @@ export class ValueFetcher {
   }
 
   /** True if the other members have reported to have no part of a value. */
-  #isNowhere({ lackedBy }: MissingValue): boolean {
-    return lackedBy.size >= Math.min(this.#view.roster.live - 1, LACKED_BY_MIN);
+  #isNowhere({ lackedBy }: MissingValue, reportsMax = LACKED_BY_MIN): boolean {
+    return lackedBy.size >= Math.min(this.#view.roster.live - 1, reportsMax);
   }
 
   /** Values that a failed member has taken with it must not delay new ones. */

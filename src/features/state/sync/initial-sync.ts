@@ -214,7 +214,7 @@ export class InitialSync {
     while (keys.length > 0 && !fetcher.isMissing(keys.at(-1)!)) keys.pop();
     if (keys.length === 0) return this.#finish(env);
     const isAsked = env.now - this.#silenceMs >= fetcher.retryMs + SILENCE_MS_MAX;
-    if (isAsked && !fetcher.isReceiving) this.#finish(env);
+    if (isAsked && !fetcher.isExpecting) this.#finish(env);
   }
 
   /** Such a member is about to answer again, or to become missing. */
