@@ -239,6 +239,7 @@ export class EventFetcher {
       const delayMs = Math.min(RETRY_MS_MAX, RETRY_MS + waitedMs / 4);
       return this.scheduleFetch(env, origin, delayMs);
     }
+    if (!this.#starts.trusts(env, origin, undefined)) return;
     counters.gaps++;
     if (isConfirmed && log.next > origin.replayedTo) this.#reportGap(env, origin);
     origins.skipGap(env, origin, resumeAt);

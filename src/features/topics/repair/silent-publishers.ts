@@ -43,12 +43,15 @@ export class SilentPublishers {
     return now < metMs + withinMs;
   }
 
-  /** Adds the dead and missing members, and some live ones. Returns the live ones, to be asked. */
+  /** Adds the dead and missing members, and the live ones that must be asked. Returns those. */
   start(random: Random): Peer[] {
     const { missing, roster } = this.#view;
     this.isStarted = true;
     const departed = [...roster.slots()].filter((slot) => !roster.isLive(slot));
-    const asked = this.#view.pickNear(ASKED_MAX, random);
+    const asked = this.#view.pickNear(
+      roster.live <= ASKING_MEMBERS_MAX ? roster.live : ASKED_MAX,
+      random,
+    );
     for (const slot of [...departed, ...asked]) this.add(roster.info(slot)!.nodeId);
     for (const { nodeId } of missing?.all ?? []) if (nodeId !== undefined) this.add(nodeId);
     return asked.map((slot) => roster.info(slot)!.peer);
@@ -75,5 +78,5 @@ export const MEETING_MS = 5000;
 export const ASKED_MAX = 8;
 /** A member that is forgotten is asked again. */
 export const MEMBERS_MAX = 1024;
-/** A larger cluster asks a publisher only at its first event, because all would ask all. */
+/** In a larger cluster a node asks only some members, because all may start at once. */
 const ASKING_MEMBERS_MAX = 32;

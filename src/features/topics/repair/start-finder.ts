@@ -104,10 +104,16 @@ export class StartFinder {
     if (search.attempts === 0 && this.#mayAsk(env)) this.#awaitsPublisher(env, origin, search);
   }
 
-  /** Returns false, and searches again, if a source may know that the next events are old. */
-  trusts(env: TopicEnv, origin: OriginLog, source: Peer): boolean {
-    const isAsked = origin.witnesses?.has(source) === true || this.#isOlder(source);
-    if (!origin.mayStartLater || (isAsked && !this.#silent.has(origin.nodeId))) return true;
+  /**
+   * Returns false, and searches again, if the next events may be old.
+   *
+   * @param source the member that has them; undefined if they are about to become a gap
+   */
+  trusts(env: TopicEnv, origin: OriginLog, source: Peer | undefined): boolean {
+    if (!origin.mayStartLater || origin.claimedLast <= origin.replayedTo) return true;
+    const isAsked =
+      source === undefined || origin.witnesses?.has(source) === true || this.#isOlder(source);
+    if (isAsked && !this.#silent.has(origin.nodeId)) return true;
     origin.start = 'open';
     this.#searchFor(env, origin);
     return false;
