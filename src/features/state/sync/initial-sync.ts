@@ -83,7 +83,9 @@ export class InitialSync {
       // The next round would start this comparison again.
       this.#roundLeftMs = Math.max(this.#roundLeftMs, this.#view.config.probeTimeoutMs / 2);
     } else if (message.type === 'data-page') {
-      if (message.entries.length > 0 && this.#isWaiting(env)) this.#progressMs = env.now;
+      // An empty page shows that comparisons overlap, and a further one would keep that up.
+      if (message.entries.length === 0) return;
+      if (this.#isWaiting(env)) this.#progressMs = env.now;
       if (message.last) this.#antiEntropy.syncWith(env, from, true);
     } else if (message.type === 'data-compare' && !this.#replies.isNewcomer(from)) {
       // It compares, too, so its entries are coming. Two syncs would bring each entry twice.
