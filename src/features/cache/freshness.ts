@@ -162,7 +162,9 @@ export class Freshness {
   }
 
   #awaitsList(now: number): boolean {
-    const isLate = (this.#node.listedMs ?? Infinity) < this.#listAwaitedMs;
+    const { listedMs = Infinity, missing } = this.#node;
+    // A process that started in the pause knows its invalidations, and is about to become a member.
+    const isLate = listedMs < this.#listAwaitedMs || missing.some((one) => !isLasting(one));
     return now < this.#heldUntilMs || (isLate && now - this.#listAwaitedMs < LIST_WAIT_MS_MAX);
   }
 

@@ -132,8 +132,10 @@ export function missingText(processes: readonly (MissingProcess | ShownProcess)[
     ? ['process', 'runs', 'does', 'it']
     : ['processes', 'run', 'do', 'them'];
   const start = `the ${noun} ${listedNames(names)} ${runs}, but`;
+  const pids = processes.flatMap((one) => ('pid' in one && one.pid ? `${one.pid}` : []));
+  const end = pids.length > 0 ? `end ${it} (pid ${listedNames(pids)})` : `end ${it}`;
   return sign === 'accepts'
-    ? `${start} ${does} not answer: look for a blocked event loop or a debugger, or end ${it}`
+    ? `${start} ${does} not answer: look for a blocked event loop or a debugger, or ${end}`
     : `${start} this node cannot reach ${it}: open port ${portOf(address)} for UDP and TCP, ` +
         'or set `advertise` to an address that all processes reach';
 }

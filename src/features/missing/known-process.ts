@@ -11,6 +11,7 @@ export interface ListedProcess {
   /** Names the process in its source. Default: its `nodeId`, or else its address. */
   readonly id?: string | undefined;
   readonly nodeId?: NodeId | undefined;
+  readonly pid?: number | undefined;
   /** True if it started before this node. Once is enough. */
   readonly isEarlier: boolean;
   /** True if its socket on this machine has just accepted. */
@@ -76,7 +77,15 @@ export class KnownProcess {
     const mayRenew = listed.renewsOften === true && reads < READS_UNTIL_RENEWAL;
     if (sign === undefined && port === 'closed' && !mayRenew) return undefined;
     const forMs = sign === undefined ? 0 : this.#missingMs;
-    return { address: listed.address, name: member?.name, nodeId, isEarlier, sign, forMs };
+    return {
+      address: listed.address,
+      pid: listed.pid,
+      name: member?.name,
+      nodeId,
+      isEarlier,
+      sign,
+      forMs,
+    };
   }
 
   /** @param listed undefined if the source no longer shows it */

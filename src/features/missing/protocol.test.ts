@@ -147,6 +147,48 @@ test('an invalidation after a long pause lists a process that has started', asyn
   expect(unconfirmed).toEqual(['10.0.0.2:7946']);
 });
 
+test('a read after a long pause waits for a process that has started', async (context) => {
+  const { world, started } = setUp(context);
+  const cache = (await started('a')).cache('rows');
+  await world.until(cache.set('key', 'old'));
+  world.apply({ type: 'pause', node: 'a' });
+  const b = await started('b', { startAloneAfterMs: 500 });
+  await world.until(b.cache('rows').delete('key'));
+  await world.run(2000);
+  world.apply({ type: 'slow', node: 'b', byMs: 100 });
+  world.apply({ type: 'resume', node: 'a' });
+  const read = cache.get('key');
+  await world.run(3000);
+  expect(await read).toBeUndefined();
+});
+
+test('a script warns if its invalidation has reached no process that runs', async (context) => {
+  const { world, started, warnings } = setUp(context);
+  await started('a');
+  world.apply({ type: 'pause', node: 'a' });
+  const script = await started('script', { guest: true, startAloneAfterMs: 500 });
+  await world.until(script.cache('rows').delete('key'));
+  expect(warnings('script').join()).toContain('10.0.0.1:7946 may keep the old value');
+});
+
+test('an old member that was cut off gets the events of a script in that time', async (context) => {
+  const { world, start, started, clusters, owners } = setUp(context);
+  const got: string[] = [];
+  (await started('a')).topic('t').on(({ type }) => got.push(type));
+  await started('b');
+  await world.run(20_000);
+  start('c');
+  start('script', { guest: true });
+  world.apply({ type: 'partition', groups: [['a'], ['b', 'c', 'script']] });
+  await world.until(() => owners.size === 4);
+  await world.until(clusters.get('script')!.topic('t').publish(1));
+  await world.until(clusters.get('script')!.leave());
+  await world.run(20_000);
+  world.apply({ type: 'heal' });
+  await world.run(60_000);
+  expect(got).toEqual(['event']);
+});
+
 test('a pause of this node does not count as time in which another is missing', async (context) => {
   const { world, start, started, warnings } = setUp(context);
   await started('a');

@@ -152,6 +152,7 @@ export class MissingFeature implements Feature, MissingList {
     // A deploy beyond a partition passes the data on, so the successors count as earlier, too.
     const mayInherit =
       seedReplies !== undefined && this.all.some(({ forMs, isEarlier }) => isEarlier && forMs > 0);
+    const hadUnmet = this.metAllMs === Infinity;
     this.metAllMs = Math.min(this.metAllMs, env.now);
     for (const known of Object.values(this.#sources)) {
       for (const [id, process] of known) {
@@ -160,7 +161,7 @@ export class MissingFeature implements Feature, MissingList {
         const missing = isOwn ? undefined : process.missing;
         if (!process.isListed && !process.isMember && missing === undefined) known.delete(id);
         if (missing === undefined) continue;
-        if (process.wasMissing && !process.isMet) this.metAllMs = Infinity;
+        if (!process.isMet && (process.isEarlier || hadUnmet)) this.metAllMs = Infinity;
         // A large list of dead addresses must not take all descriptors. Others wait their turn.
         if (process.port !== 'closed' && watched.size < WATCHED_MAX) watched.add(missing.address);
         const twin = all.get(process.place);

@@ -3,6 +3,8 @@ import type { Address, NodeId, Peer } from '../../core/index.ts';
 
 export interface MissingProcess {
   readonly address: Address;
+  /** Known only on this machine. */
+  readonly pid?: number | undefined;
   /** Undefined if it has never been a member here. */
   readonly name: string | undefined;
   readonly nodeId: NodeId | undefined;
@@ -23,7 +25,7 @@ export interface MissingList {
   readonly earlierMembers: readonly Peer[];
   /** Time at which discovery has last shown its processes. */
   readonly listedMs: number;
-  /** Infinity while a process is missing that was never a member here; then the end of that. */
+  /** Time since when no earlier process, or successor of one, is missing that was never met. */
   readonly metAllMs: number;
   /** True if the join must wait for the data of a missing process. */
   isAwaited(now: number): boolean;

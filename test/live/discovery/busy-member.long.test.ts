@@ -65,7 +65,7 @@ describe.concurrent('beside a member that does not answer', () => {
   test('the wait ends with that process', async (context) => {
     const { first, start } = await pausedMember(context);
     const app = start({ joinTimeoutMs: 3000 });
-    await app.line(/still arriving/);
+    await app.line(new RegExp(`still arriving.*pid ${first.pid}`));
     first.kill('SIGKILL');
     expect(await ownerAt(app)).toBe(app.child.pid);
   });

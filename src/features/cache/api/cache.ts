@@ -357,8 +357,11 @@ export class Cache<T = unknown> {
       const causes = 'may be paused, cut off or switched off';
       this.#context.warn('unconfirmed', `cache "${this.name}": ${text}, and ${causes}`);
     }
-    if (this.#node.isGuest && confirmed.length + unconfirmed.length === 0) {
-      const advice = 'check that the application runs in the same cluster';
+    if (this.#node.isGuest && confirmed.length + silent.length === 0) {
+      const advice =
+        unconfirmed.length > 0
+          ? `repeat the call, because ${listedNames(unconfirmed)} may keep the old value`
+          : 'check that the application runs in the same cluster';
       this.#context.warn('alone', `${what}: this guest has reached no member: ${advice}`);
     }
     if (confirmed.length === 0) await this.#node.platform.yieldIfBusy?.();

@@ -15,8 +15,10 @@ import type { MembershipView } from '../../../membership/members/membership-view
 export class SilentPublishers {
   readonly #view: MembershipView;
   readonly #nodeIds = new BoundedMap<NodeId, true>(MEMBERS_MAX);
-  /** Time at which this node last met a member after being alone, or a silent one returned. */
+  /** Time at which this node last met a member after being alone. */
   #metMs = -Infinity;
+  /** Time at which it met its first member, or a silent one returned. */
+  #metElderMs = -Infinity;
   /** True from `start`. */
   isStarted = false;
 
@@ -38,9 +40,7 @@ export class SilentPublishers {
 
   /** True if this node has joined, or met a cluster, within this time. */
   isNew(now: number, withinMs = MEETING_MS): boolean {
-    const { missing, self } = this.#view;
-    const metMs = Math.max(self.firstJoinedMs ?? now, this.#metMs, missing?.metAllMs ?? -Infinity);
-    return now < metMs + withinMs;
+    return now < Math.max(this.#metMs, this.#pastMs(now)) + withinMs;
   }
 
   /** Adds the dead and missing members, and the live ones that must be asked. Returns those. */
@@ -65,10 +65,18 @@ export class SilentPublishers {
     const isUnknown = nodeId !== before?.nodeId;
     const hasCome = isLive(after.status) && (isUnknown || !isLive(before.status));
     const wasAlone = before === undefined && roster.live === 2;
-    const isMeeting = hasCome && (wasAlone || this.has(nodeId));
-    if (this.isStarted && isUnknown && this.isNew(now)) this.add(nodeId);
-    if (isMeeting) this.#metMs = now;
+    const isFirst = wasAlone && this.#metMs === -Infinity && self.greeter === undefined;
+    const isElder = hasCome && (isFirst || this.has(nodeId));
+    if (this.isStarted && isUnknown && now < this.#pastMs(now) + MEETING_MS) this.add(nodeId);
+    if (isElder) this.#metElderMs = now;
+    if (hasCome && wasAlone) this.#metMs = now;
     return hasCome && this.has(nodeId) && roster.live <= ASKING_MEMBERS_MAX;
+  }
+
+  /** The last time at which this node has learned of members from before its start. */
+  #pastMs(now: number): number {
+    const { missing, self } = this.#view;
+    return Math.max(self.firstJoinedMs ?? now, this.#metElderMs, missing?.metAllMs ?? -Infinity);
   }
 }
 

@@ -159,9 +159,11 @@ export class MachineSource implements Source {
     if (strangers.length > 0 && this.#usesOwnSecret) keys.readFileAgain();
     const listed = alike
       .filter((entry) => !files.isOfOtherBoot(entry) && entry.isGuest === undefined)
-      .map(({ id, address, nodeId }) => {
+      .map((entry) => {
+        const { id, address, nodeId } = entry;
+        const pid = files.isInThisContainer(entry) ? entry.pid : undefined;
         const accepts = unknown.some((checked) => checked.id === id);
-        return { id, address, nodeId, accepts, isEarlier: this.#earlier.has(id) };
+        return { id, address, nodeId, pid, accepts, isEarlier: this.#earlier.has(id) };
       });
     host.call((protocol, env) => {
       protocol.listProcesses(env, 'entries', listed);

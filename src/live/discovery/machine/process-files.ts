@@ -108,9 +108,13 @@ export class ProcessFiles {
     return undefined;
   }
 
+  isInThisContainer({ network }: ProcessEntry): boolean {
+    return network === this.#network;
+  }
+
   /** False for a loopback address in another container. */
-  isReachable({ address, network }: ProcessEntry): boolean {
-    return network === this.#network || !isLoopback(ipOf(address));
+  isReachable(entry: ProcessEntry): boolean {
+    return this.isInThisContainer(entry) || !isLoopback(ipOf(entry.address));
   }
 
   /** Deletes the files of those of these processes that have ended. */
