@@ -8,7 +8,7 @@
  * leaves gives its entries to the others (`hand-over.ts`).
  */
 import { Alarm, coverageMark } from '../../core/index.ts';
-import type { NodeId, Peer, ResourceUsage } from '../../core/index.ts';
+import type { Peer, ResourceUsage } from '../../core/index.ts';
 import type { FeatureHandOver } from '../../membership/env.ts';
 import type { Member } from '../../membership/events.ts';
 import { acceptsSender, isPermitted } from '../../membership/identity/node-identity.ts';
@@ -113,6 +113,10 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
 
   get listedMs(): number | undefined {
     return this.#view.missing?.listedMs;
+  }
+
+  get contacts(): readonly Contact[] {
+    return this.#contacts.list;
   }
 
   get missing(): readonly MissingProcess[] {
@@ -352,7 +356,7 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
     const entry =
       replacement && new Entry(replacement.value, replacement.tags, now, now + replacement.ttlMs);
     const owner = entry && cache.ring.first(name);
-    const contacts = this.#contacts.list;
+    const { contacts } = this;
     const bodyFor = (to: Contact): Invalidate => {
       const copy = to === owner ? entry?.copy(now) : undefined;
       return { kind: 'invalidate', origin, seq, cache: cache.name, scope, name, copy };
@@ -421,11 +425,8 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
       this.#turns.check(env);
       this.misses.check(env);
     }
-    this.#writes.check(env, this.#runs);
+    this.#writes.check(env, this);
   }
-
-  readonly #runs = (nodeId: NodeId): boolean =>
-    this.#contacts.find(nodeId) !== undefined || this.missing.some((one) => one.nodeId === nodeId);
 
   #ownersOf({ name, ringName }: LocalCache): Contact[] {
     const others = this.#contacts.list.filter(

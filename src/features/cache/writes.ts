@@ -1,5 +1,4 @@
 /** The invalidations of this node that wait for confirmations, in the order of their numbers. */
-import type { NodeId } from '../../core/index.ts';
 import { Fifo } from '../../core/limits/fifo.ts';
 import {
   labelOf,
@@ -40,22 +39,25 @@ export class Writes {
   /**
    * Ends those for which no further confirmation can be expected.
    *
-   * @param runs true for a member that seemed to have ended, but is missing or has returned
+   * @param present the contacts and missing processes of this moment
    */
-  check(env: CacheEnv, runs: (nodeId: NodeId) => boolean): void {
+  check(env: CacheEnv, present: Pick<Pending, 'contacts' | 'missing'>): void {
     while (this.#pending.length > 0) {
       const { id, origin, seq, contacts, missing, sentMs, found } = this.#pending.head!;
       const confirmed: string[] = [];
       const silent: string[] = [];
       const absent = new Set(missing.map(labelOf));
-      for (const { isGivenUp, joinedMs, name, nodeId, state, vector } of contacts) {
+      for (const { isGivenUp, joinedMs, name, state, vector } of contacts) {
         if (vector.seqOf(origin) >= seq) confirmed.push(name);
         else if (state === 'responsive' && env.now < sentMs + ANSWER_MS_MAX) return;
         // A process is busy while it starts, which is no reason for a warning.
         else if (state === 'silent' && sentMs < joinedMs + LASTING_MS) absent.add(name);
         else if (state !== 'gone' || isGivenUp) silent.push(name);
-        else if (runs(nodeId)) absent.add(name);
       }
+      // A process that has come since may have copied the old value from a member.
+      for (const one of present.missing) absent.add(labelOf(one));
+      for (const { name, vector } of present.contacts)
+        if (vector.seqOf(origin) < seq) absent.add(name);
       this.#pending.shift();
       for (const name of confirmed) absent.delete(name);
       const unconfirmed = [...new Set([...silent, ...absent])];
