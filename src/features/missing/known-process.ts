@@ -33,8 +33,6 @@ export class KnownProcess {
   answeredBy: NodeId | undefined;
   /** True if a node with another secret or cluster name has its address. */
   isForeign = false;
-  /** True if it has ever been missing for a whole tick. */
-  wasMissing = false;
   /** True if it has ever been a live member here. */
   isMet = false;
   // The other fields count from the time at which it was listed, or was last a live member.
@@ -77,15 +75,8 @@ export class KnownProcess {
     const mayRenew = listed.renewsOften === true && reads < READS_UNTIL_RENEWAL;
     if (sign === undefined && port === 'closed' && !mayRenew) return undefined;
     const forMs = sign === undefined ? 0 : this.#missingMs;
-    return {
-      address: listed.address,
-      pid: listed.pid,
-      name: member?.name,
-      nodeId,
-      isEarlier,
-      sign,
-      forMs,
-    };
+    const { address, pid } = listed;
+    return { address, pid, name: member?.name, nodeId, isEarlier, sign, forMs };
   }
 
   /** @param listed undefined if the source no longer shows it */
@@ -117,9 +108,7 @@ export class KnownProcess {
   }
 
   handleTick(tickMs: number): void {
-    const isMissing = this.missing !== undefined;
-    this.wasMissing ||= isMissing;
-    this.#missingMs = isMissing ? this.#missingMs + tickMs : 0;
+    this.#missingMs = this.missing === undefined ? 0 : this.#missingMs + tickMs;
   }
 }
 
