@@ -27,7 +27,7 @@ async function startAgent(context: TestContext, host: Namespace, name: string, s
 /** Starts the member `js`, which answers the query `ping`. Resolves with address or error. */
 async function join(context: TestContext, host: Namespace, more: Partial<JoinSerfOptions> = {}) {
   const options = { name: 'js', seeds: ipOf(1), bind: `0.0.0.0:${PORT}`, joinTimeoutMs: 60_000 };
-  const entry = new URL('../../dist/entries/hearsay.js', import.meta.url).href;
+  const entry = new URL('../../dist/bundle/entries/hearsay.js', import.meta.url).href;
   const script = `const { joinSerf } = await import('${entry}');
     const node = await joinSerf(${JSON.stringify({ ...options, ...more })}).catch((e) => e);
     node.answer?.('ping', () => 'pong');

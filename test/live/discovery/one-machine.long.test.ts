@@ -10,7 +10,7 @@ import { firstLine, Program } from '../../support/program.ts';
 import { skipWithout } from '../../support/required-tool.ts';
 
 const SCRIPT = `
-import { joinCluster } from '${root}dist/entries/hearsay.js';
+import { joinCluster } from '${root}dist/bundle/entries/hearsay.js';
 const cluster = await joinCluster();
 console.log('joined', cluster.name, cluster.self.address);
 const report = () => console.log('members', cluster.members.size);

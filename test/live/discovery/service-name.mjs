@@ -4,7 +4,7 @@ import { execFileSync, spawn } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { joinCluster } from '../../../dist/entries/hearsay.js';
+import { joinCluster } from '../../../dist/bundle/entries/hearsay.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'hearsay-test-'));
 const [hosts, resolver] = ['hosts', 'resolv.conf'].map((name) => join(folder, name));

@@ -13,7 +13,7 @@ beforeAll(ensureBuilt, BUILD_MS_MAX);
 const top = fs.realpathSync(temporaryFolder());
 /** Its argument has the options of each node. It leaves when its input ends. */
 const SCRIPT = `
-import { joinCluster } from '${root}dist/entries/hearsay.js';
+import { joinCluster } from '${root}dist/bundle/entries/hearsay.js';
 const all = JSON.parse(process.argv[2]);
 const nodes = [];
 for (const { seeds, ...options } of all) {
