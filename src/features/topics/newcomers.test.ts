@@ -62,6 +62,19 @@ function events(name: string, from: number, to: number): string[] {
   return Array.from({ length: to - from + 1 }, (_, i) => `${name} ${from + i}`);
 }
 
+test('events of an ended publisher expire, although no process lives for a minute', async () => {
+  const shop = new Shop();
+  await shop.join('n0', []);
+  await shop.publish('n0', 1);
+  for (let i = 1; i <= 35; i++) {
+    await shop.join(`n${i}`, [`n${i - 1}`]);
+    await shop.world.run(20_000);
+    await shop.world.until(shop.nodes[`n${i - 1}`]!.leave());
+    if (i === 25) shop.got.early = await shop.stored('n25');
+  }
+  expect([shop.got.early, await shop.stored('n35')]).toEqual([['n0 1'], []]);
+});
+
 test.for([1, 2, 3, 4])('newcomers with new seeds get no old events, seed %i', async (seed) => {
   const shop = new Shop(seed);
   await shop.join('a', []);

@@ -57,6 +57,8 @@ export class OriginLog {
   readonly hash: number;
   /** The name is empty until an event has arrived. */
   publisher: Origin;
+  /** Where the member list last had the publisher. The list grows with each deploy. */
+  slot = -1;
   readonly log: PublisherEventLog<PublishedEvent>;
   readonly tree = new BroadcastTree();
   readonly timeline = new EventTimeline();

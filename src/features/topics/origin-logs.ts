@@ -220,9 +220,10 @@ export class OriginLogs {
   }
 
   /** True if a publisher has left, crashed or been replaced, so that it cannot come back. */
-  hasEnded({ nodeId, publisher }: OriginLog): boolean {
+  hasEnded(origin: OriginLog): boolean {
+    const { nodeId, publisher } = origin;
     const { roster } = this.#view;
-    const slot = this.#slotOf(nodeId);
+    const slot = this.#slotOf(origin);
     if (slot < 0) return roster.slot(publisher.name) >= 0;
     const status = roster.status(slot);
     return status === 'dead' ? this.crashed.has(nodeId) : !isLive(status);
@@ -288,15 +289,15 @@ export class OriginLogs {
   }
 
   /** The route to a publisher. Undefined if it is this node or not a live member. */
-  peerOf({ nodeId }: OriginLog): Peer | undefined {
+  peerOf(origin: OriginLog): Peer | undefined {
     const { roster, selfSlot } = this.#view;
-    const slot = this.#slotOf(nodeId);
+    const slot = this.#slotOf(origin);
     return slot !== selfSlot && roster.isLive(slot) ? roster.info(slot)?.peer : undefined;
   }
 
   /** True if the member list has the publisher, also as dead or left. */
-  isListed({ nodeId }: OriginLog): boolean {
-    return this.#slotOf(nodeId) >= 0;
+  isListed(origin: OriginLog): boolean {
+    return this.#slotOf(origin) >= 0;
   }
 
   /** True if this is the current instance of a live member. */
@@ -359,16 +360,18 @@ export class OriginLogs {
 
   #missed(origin: OriginLog, from: number, to: number): TopicEvent & { type: 'events-missed' } {
     const { nodeId, name } = origin.publisher;
-    const listedName = () => this.#view.roster.info(this.#slotOf(nodeId))?.name ?? '';
+    const listedName = () => this.#view.roster.info(this.#slotOf(origin))?.name ?? '';
     const publisher: Origin = { nodeId, name: name || listedName() };
     const replayed = to <= origin.replayedTo;
     return { type: 'events-missed', origin: publisher, from, to, replayed };
   }
 
-  /** Slot of an instance in the member list, or −1. */
-  #slotOf(nodeId: NodeId): number {
+  /** Slot of a publisher in the member list, or −1. */
+  #slotOf(origin: OriginLog): number {
     const { roster } = this.#view;
-    for (const slot of roster.slots()) if (roster.info(slot)?.nodeId === nodeId) return slot;
+    const isOwn = (slot: number): boolean => roster.info(slot)?.nodeId === origin.nodeId;
+    if (isOwn(origin.slot)) return origin.slot;
+    for (const slot of roster.slots()) if (isOwn(slot)) return (origin.slot = slot);
     return -1;
   }
 

@@ -47,6 +47,8 @@ export class EventAntiEntropy {
 
   /** Sends a joining node the ranges of all stored events. */
   sendGreeting(env: TopicEnv, to: Peer): void {
+    // Processes that are replaced before their first clean-up would pass a log on for ever.
+    this.#origins.removeIdle(env);
     const ranges = [...this.#origins.all()].map((origin) => origin.replayRange).filter(hasNumbers);
     const { checksum, own } = this.#origins;
     const pages = new ListPages(ranges, {
