@@ -30,6 +30,7 @@ export async function runLeavingScript(options: LeavingScript) {
     });
   }
   await world.run(10_000);
+  await world.until(() => clusters.length === members); // With loss, a join can take longer.
   let leftAfterMs: number | undefined;
   let undelivered: unknown;
   world.start('script', async ({ joinCluster, now }) => {
