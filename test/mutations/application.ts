@@ -30,8 +30,8 @@ export const APPLICATION_MUTATIONS: readonly Mutation[] = [
     id: 'missing-not-unconfirmed',
     what: 'an invalidation passes as complete although a running process is missing',
     checker: 'stale-value',
-    file: 'features/cache/writes.ts',
-    text: 'new Set(missing.map(labelOf))',
-    instead: 'new Set()',
+    file: 'features/cache/protocol.ts',
+    text: 'return this.#view.missing?.all ?? [];',
+    instead: 'return [];',
   },
 ];

@@ -95,8 +95,8 @@ export const CACHE_MUTATIONS: readonly Mutation[] = [
     what: 'a result does not name a silent member',
     command: 'cache',
     file: 'features/cache/writes.ts',
-    text: 'silent.push(name);',
-    instead: 'continue;',
+    text: '[...silent, ...absent]',
+    instead: '[...absent].filter((name) => !silent.includes(name))',
   },
   {
     id: 'cache-copy-renewed',
