@@ -271,14 +271,19 @@ export class OriginLogs {
     return sum >>> 0;
   }
 
-  /** Removes the logs of instances that ended ten minutes ago, and had no event since. */
-  removeIdle(env: TopicEnv): void {
+  /**
+   * Removes the logs of instances that ended ten minutes ago, and had no event since.
+   *
+   * @param isListComplete false during a join, when a publisher may not be listed yet
+   */
+  removeIdle(env: TopicEnv, isListComplete = true): void {
     const { roster, self } = this.#view;
     const slots = new Map([...roster.slots()].map((slot) => [roster.info(slot)!.nodeId, slot]));
     this.#quiet.clear();
     for (const origin of this.#origins.values()) {
       const slot = slots.get(origin.nodeId) ?? -1;
       if (origin === this.own || roster.isLive(slot)) continue;
+      if (slot < 0 && !isListComplete) continue;
       const endedMs = this.#endedMs(env, origin, slot);
       // A replay must not count as activity, or each new member would keep the log for the next.
       const isReplay = endedMs !== undefined && endedMs < (self.joined?.now ?? -Infinity);

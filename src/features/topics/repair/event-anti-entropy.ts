@@ -48,7 +48,7 @@ export class EventAntiEntropy {
   /** Sends a joining node the ranges of all stored events. */
   sendGreeting(env: TopicEnv, to: Peer): void {
     // Processes that are replaced before their first clean-up would pass a log on for ever.
-    this.#origins.removeIdle(env);
+    this.#origins.removeIdle(env, false);
     const ranges = [...this.#origins.all()].map((origin) => origin.replayRange).filter(hasNumbers);
     const { checksum, own } = this.#origins;
     const pages = new ListPages(ranges, {
