@@ -10,7 +10,7 @@ const APPS = ['dashboard', 'playground'];
 const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
 const { positionals, values } = parseArgs({
   allowPositionals: true,
-  options: { agent: { type: 'string', default: 'http://127.0.0.1:7980' } },
+  options: { agent: { type: 'string', default: 'http://127.0.0.1:7981' } },
 });
 
 const [app] = positionals;

@@ -24,7 +24,7 @@ export function registerDemo(program: Command): void {
     .option('--loss <p>', 'fraction of packets to drop', parseFraction, 0)
     .option(
       '--port <port>',
-      'port of the dashboard; 0: any (default: 7980 if free)',
+      'port of the dashboard; 0: any (default: 7981 if free)',
       integerBetween(0, 65_535),
     )
     .option('--once', 'run one round and print a summary; exit code 1 if a step fails')

@@ -96,4 +96,5 @@ async function* untilBroken(response: IncomingMessage): AsyncGenerator<Uint8Arra
   }
 }
 
-const PORT = 7980;
+/** Leaves 7980 to the playground, because the links to its lessons contain that port. */
+const PORT = 7981;
