@@ -97,7 +97,8 @@ export class EventTranslator {
     const knownAccusers = event.again ? this.#accusers.get(member.name) : undefined;
     const names = accusers.map(({ by }) => by);
     this.#accusers.set(member.name, new Set(names));
-    const newAccuser = names.find((name) => knownAccusers?.has(name) !== true) ?? names[0] ?? '';
+    const newAccuser =
+      names.find((name) => knownAccusers?.has(name) !== true) ?? names[0] ?? this.#self;
     const accuser = event.path === undefined ? newAccuser : this.#self;
     return { ...event, member: publicMember(member), accuser };
   }

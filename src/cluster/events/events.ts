@@ -24,7 +24,7 @@ export type ClusterEvent =
       readonly member: Member;
       /** Name of the member that suspects it now. `accusers` lists all, with their reasons. */
       readonly accuser: string;
-      /** The members whose probes have failed, and how. */
+      /** The members whose probes have failed, and how. Empty if a reported death is checked. */
       readonly accusers: readonly Accusation[];
       /** Failed probe of this node; undefined if another member reported the suspicion. */
       readonly path: ProbePath | undefined;

@@ -149,7 +149,7 @@ export function accusersText(accusers: readonly Accusation[]): string {
     const names = accusers.filter((accuser) => accuser.met === met).map(({ by }) => by);
     return names.length === 0 ? [] : [`${text} ${names.join(', ')}`];
   });
-  return parts.join('; ');
+  return parts.join('; ') || 'a member had listed it as dead';
 }
 
 export function probeText({ tookMs, stream, helpers }: ProbePath): string {

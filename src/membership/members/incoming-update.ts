@@ -40,7 +40,7 @@ export function verifyDeath(
   source: UpdateSource,
   list: MemberList,
 ): MemberUpdate {
-  const { roster, self, suspicions } = list;
+  const { roster, suspicions } = list;
   const { from, verifyDeaths = false } = source;
   if (!roster.isLive(slot)) return update;
   const isReporterSuspected = isSuspected(from, list);
@@ -58,9 +58,9 @@ export function verifyDeath(
   // A suspicion would bring back another instance of this name, in conflict with the live one.
   if (roster.info(slot)?.nodeId !== update.info.nodeId) return update;
   coverageMark('doubted-death');
-  const reporter = roster.info(reporterSlot) ?? self.info;
-  const accusers = [{ by: reporter.name, met: 'silence' }] as const;
-  return list.interner.internUpdate({ info: update.info, status: 'suspect', accusers, ageMs: 0 });
+  // The doubted accusers must not shorten the suspicion, and the reporter may never have probed.
+  const { info } = update;
+  return list.interner.internUpdate({ info, status: 'suspect', accusers: NO_ACCUSERS, ageMs: 0 });
 }
 
 function isSuspected(peer: Peer, list: MemberList): boolean {

@@ -183,7 +183,7 @@ export class LocalQuality {
     return canCompare && isByMany && updates.length >= REFUTATIONS_MIN;
   }
 
-  /** False if all accusers are unsound. A tombstone names none. */
+  /** False if all accusers are unsound. A tombstone or a doubted death names none. */
   #isCredible(update: MemberUpdate): boolean {
     return update.accusers.length === 0 || this.#soundAccusers(update).length > 0;
   }

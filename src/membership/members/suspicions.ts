@@ -105,7 +105,8 @@ export class Suspicions extends Map<number, Suspicion> {
 
   /** Does not wait for suspected members, because their accusations may not arrive. */
   lacksAccusers({ update }: Suspicion): boolean {
-    return update.accusers.length < Math.min(this.#config.accusers, this.#roster.live - this.size);
+    const count = Math.max(1, update.accusers.length); // A reported death had at least one.
+    return count < Math.min(this.#config.accusers, this.#roster.live - this.size);
   }
 
   hasJustRefuted(slot: number, now: number): boolean {

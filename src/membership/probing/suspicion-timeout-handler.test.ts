@@ -395,6 +395,17 @@ test('a reported death needs an earlier suspicion, unless connections were refus
   expect(world.status('d')).toBe('dead');
 });
 
+test('a reported death is checked without an accuser, and still ends in a death', () => {
+  const world = suspected(SELDOM);
+  world.responsive.delete('c');
+  world.gossip('b', { ...world.suspicion('c', ['d']), status: 'dead' });
+  world.run(61_000);
+  for (const type of ['member-suspected', 'member-failed'] as const) {
+    const aboutC = world.eventsOf(type).filter(({ member }) => member.name === 'c');
+    expect(aboutC).toMatchObject([{ accusers: [] }]);
+  }
+});
+
 test('the option accusers does not affect deaths declared by others', () => {
   const world = suspected({ ...SELDOM, accusers: 3 });
   world.run(5000);

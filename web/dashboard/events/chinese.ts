@@ -8,7 +8,7 @@ const RESULTS: ProbeResultTexts = {
   silence: (names) => `${names} 没有收到回应`,
 };
 const reasons = (accusers: Parameters<typeof accusersText>[0]): string =>
-  accusersText(accusers, RESULTS, '；');
+  accusersText(accusers, RESULTS, '；') || '有成员曾将它列为死亡';
 
 export const chinese: EventTexts = {
   'member-joined': ({ address }) => `在 ${address} 加入`,

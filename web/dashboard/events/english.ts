@@ -8,7 +8,7 @@ const RESULTS: ProbeResultTexts = {
   silence: (names) => `no reply to ${names}`,
 };
 const reasons = (accusers: Parameters<typeof accusersText>[0]): string =>
-  accusersText(accusers, RESULTS, '; ');
+  accusersText(accusers, RESULTS, '; ') || 'a member had listed it as dead';
 
 export const english: EventTexts = {
   'member-joined': ({ address }) => `joined at ${address}`,
