@@ -1,6 +1,8 @@
 /** The dashboard of the demo, in which every page has something to show. */
+import { once } from 'node:events';
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
+import { english } from '../../src/agent/client/explanation/english.ts';
 import { firstLine, Program } from '../support/program.ts';
 import { accessibilityProblems, TestBrowser } from './browser.ts';
 
@@ -55,6 +57,22 @@ test('after a kill, each Chinese page has content, no error and no English', asy
     await page.locator(content).first().waitFor();
     expect.soft(await page.locator('.problem').allTextContents(), `page ${name}`).toEqual([]);
     expect.soft(await englishIn(page), `page ${name}`).toEqual([]);
+  }
+  await page.close();
+});
+
+test('after a partition, the page of each member names it as the only cause', async (context) => {
+  const demo = program.spawn(['demo', '--port', '0', '--lang', 'en']);
+  let output = '';
+  demo.stdout.on('data', (text) => (output += text));
+  while (!output.includes('know each other again')) await once(demo.stdout, 'data');
+  const [url] = /http:\S+/.exec(output)!;
+  const page = await browser.open(context, url);
+  for (const name of ['ash', 'elm', 'fir', 'oak', 'yew']) {
+    await page.goto(`${url}/#/members/${name}`);
+    await page.getByText(`listed ${name} as dead`).waitFor();
+    expect((await page.locator('.why li').allTextContents()).at(-1)).toBe(english.partition.cause);
+    expect(await page.locator('.history').textContent()).not.toContain('()');
   }
   await page.close();
 });

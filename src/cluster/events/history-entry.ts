@@ -86,3 +86,13 @@ export const STATUS_AFTER: Readonly<Partial<Record<HistoryEntry['type'], Status>
   left: 'left',
   evicted: 'evicted',
 };
+
+/** Returns the changes of status in a history, oldest first. */
+export function statusChanges(history: readonly HistoryEntry[]): RecordedStatus[] {
+  const changes: RecordedStatus[] = [];
+  for (const { at, type } of history) {
+    const status = STATUS_AFTER[type];
+    if (status !== undefined && status !== changes.at(-1)?.status) changes.push({ at, status });
+  }
+  return changes;
+}

@@ -1,5 +1,5 @@
 /** Queries by which commands and dashboards read the history that a node has recorded. */
-import { STATUS_AFTER, type HistoryEntry } from '../../cluster/events/history-entry.ts';
+import { statusChanges, type HistoryEntry } from '../../cluster/events/history-entry.ts';
 import type { Status } from '../../core/index.ts';
 import type { BuiltInAnswers } from '../../features/queries/api/queries.ts';
 import { MEMBER_TIMES, type MemberHistory } from './member-history.ts';
@@ -28,12 +28,9 @@ export function historyAnswers(history: () => MemberHistory): BuiltInAnswers {
 
 /** Returns the latest changes as `[time, status]`, so that they fit an answer. */
 export function answerView(history: readonly HistoryEntry[]): [number, Status][] {
-  const changes: [number, Status][] = [];
-  for (const { at, type } of history) {
-    const status = STATUS_AFTER[type];
-    if (status !== undefined && status !== changes.at(-1)?.[1]) changes.push([at, status]);
-  }
-  return changes.slice(-CHANGES_MAX);
+  return statusChanges(history)
+    .slice(-CHANGES_MAX)
+    .map(({ at, status }) => [at, status]);
 }
 
 /** An answer that all releases read has at most 1,023 bytes. */

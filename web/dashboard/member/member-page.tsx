@@ -8,7 +8,7 @@ import { SERVICE_PREFIX } from '../../../src/features/services/instance.ts';
 import { durationText, timeText } from '../../shared/format.ts';
 import { textsOf } from '../../shared/language.ts';
 import { access, client, info, members, ownName } from '../agent/live-cluster.ts';
-import { useAnswer } from '../agent/use-answer.ts';
+import { useAnswer, usePolledAnswer } from '../agent/use-answer.ts';
 import { ConfirmedAction } from '../confirmed-action.tsx';
 import { historyText } from '../events/event-texts.ts';
 import { Problem } from '../problem.tsx';
@@ -39,8 +39,7 @@ function KnownMember({ name }: { name: string }): JSX.Element {
     async () => readMember(name),
     [members.value.get(name), info.value],
   );
-  const status = members.value.get(name)?.status;
-  const { value: views = [] } = useAnswer(async () => client.views(name), [status]);
+  const { value: views = [] } = usePolledAnswer(async () => client.views(name), VIEWS_REFRESH_MS);
   if (value === undefined)
     return (
       <main tabIndex={-1}>
@@ -49,7 +48,7 @@ function KnownMember({ name }: { name: string }): JSX.Element {
     );
   const { member, history, recordedBy, entries, instances } = value;
   const explanation = { ...textsOf(EXPLANATIONS), time: timeText };
-  const why = explainSuspicion(value, Date.now(), explanation);
+  const why = explainSuspicion({ ...value, views }, Date.now(), explanation);
   return (
     <main tabIndex={-1} class="member">
       <Title member={member} />
@@ -135,6 +134,8 @@ function canBeEvicted({ name, status }: MemberDetails['member']): boolean {
   return status !== 'evicted' && status !== 'left' && name !== info.value?.name;
 }
 
+/** Other views change without an event here. Each refresh asks up to 20 members. */
+const VIEWS_REFRESH_MS = 3000;
 const EXPLANATIONS = { en: english, zh: chinese };
 
 async function readMember(name: string) {

@@ -1,5 +1,5 @@
 /** Turns the recorded events of a member into periods, for a drawing. */
-import { STATUS_AFTER } from '../../../src/cluster/events/history-entry.ts';
+import { STATUS_AFTER, statusChanges } from '../../../src/cluster/events/history-entry.ts';
 import type { HistoryEntry, RecordedStatus } from '../../../src/cluster/events/history-entry.ts';
 import type { Status } from '../status.ts';
 
@@ -18,11 +18,7 @@ export interface AccuserSpans {
 
 /** Status of the member on this agent. Empty without entries that change it. */
 export function statusSpans(history: readonly HistoryEntry[], now: number): StatusSpan[] {
-  const changes = history.flatMap(({ at, type }) => {
-    const status = STATUS_AFTER[type];
-    return status === undefined ? [] : [{ at, status }];
-  });
-  return spansOf(changes, now);
+  return spansOf(statusChanges(history), now);
 }
 
 export function spansOf(changes: readonly RecordedStatus[], now: number): StatusSpan[] {

@@ -1,6 +1,7 @@
 import type { ExplanationTexts, SuspicionStart } from './english.ts';
 
-const start = ({ time, name, by }: SuspicionStart): string => `${time}，${name} 被 ${by} 怀疑`;
+const start = ({ time, name, by }: SuspicionStart): string =>
+  `${time}，${name} ${by === undefined ? '因有成员报告它死亡而被' : `被 ${by} `}怀疑`;
 const troubles = {
   tls: '它的 TLS 证书或签发机构不在有效期内，请续期或校正时钟',
   identity: '它的身份证书不在有效期内，请续期或校正时钟',
@@ -9,7 +10,7 @@ const troubles = {
 const departure = { left: '离开了集群', evicted: '被管理员移除' };
 
 export const chinese: ExplanationTexts = {
-  nameList: (names) => (names.length === 0 ? '某个未知成员' : names.join('、')),
+  nameList: (names) => (names.length === 0 ? '另一个成员' : names.join('、')),
   duration: (ms) =>
     ms < 60_000 ? `${(ms / 1000).toFixed(1)} 秒` : `${Math.round(ms / 60_000)} 分钟`,
   time: (at) => new Date(at).toISOString(),
@@ -23,6 +24,13 @@ export const chinese: ExplanationTexts = {
   unrecorded: (name) =>
     `本代理没有记录 ${name} 被怀疑的原因，可能是因为本代理加入较晚。请查看运行更久的代理。`,
   departed: (time, name, how) => `${time}，${name} ${departure[how]}。在此之前的最近一次怀疑：`,
+  partition: {
+    self: '本节点',
+    views: (time, name, deadFor, length, aliveFor) =>
+      `从 ${time} 起，${deadFor} 将 ${name} 列为死亡，最长持续 ${length}；` +
+      `同一时间，${aliveFor} 认为它存活。`,
+    cause: '它一直在运行，但这两边互相连不上，很可能是网络分区。请检查两边之间的连接。',
+  },
   own: {
     reported: (time, by, status, health) =>
       `${time}，${by} 报告本节点${status === 'dead' ? '已死亡' : '可疑'}；本节点作了反驳。` +
@@ -76,6 +84,10 @@ export const chinese: ExplanationTexts = {
     restarted: '它的进程结束后又重新启动了。请查明它为什么结束。',
     portClosed: (address) =>
       `它还活着，但到 ${address} 的 TCP 连接被拒绝。请向所有成员开放或发布该端口。`,
+    rejected: (address) =>
+      `它一直在运行，但到 ${address} 的连接曾被拒绝：防火墙或网络分区隔离了它。` +
+      '请检查它与怀疑者之间的网络。',
+    reportedDead: '它还活着，但有成员曾与它失联，并将它列为死亡。网络分区结束时会收到这类报告。',
     aliveButCutOff:
       '它还活着，而且代为 ping 的成员也没有回应本节点。很可能是本节点被隔离或缺少 CPU。' +
       '请先检查本节点。',
@@ -110,8 +122,7 @@ export const chinese: ExplanationTexts = {
     manySuspects: (suspects, members) =>
       `${members} 个成员中有 ${suspects} 个同时被怀疑。与 ${suspects} 个节点同时故障相比，` +
       '更可能是网络分区或本节点的问题。',
-    slowHere: (health) => `本节点的健康分数是 ${health}（0 为健康，8 为最差）：它自己可能也很慢。`,
-    oneAccuser: (by) => `只有 ${by} 怀疑它。也请检查这两者之间的网络。`,
+    oneAccuser: (by) => `只有 ${by} 怀疑它。请检查这两者之间的网络。`,
     repeated: (name, count, by) =>
       `最近一小时内 ${name} 被怀疑了 ${count} 次` +
       `${by === undefined ? '' : `，每次都是 ${by} 最先怀疑`}。`,

@@ -5,17 +5,18 @@ import { TROUBLES } from '../../../cluster/trouble-causes.ts';
 export interface SuspicionStart {
   readonly time: string;
   readonly name: string;
-  /** Names of the accusers. */
-  readonly by: string;
+  /** Names of the accusers. Undefined if there are none. */
+  readonly by: string | undefined;
 }
 
 const start = ({ time, name, by }: SuspicionStart): string =>
-  `At ${time} ${name} was suspected by ${by}`;
+  `At ${time} ${name} was suspected ` +
+  (by === undefined ? 'after a report of its death' : `by ${by}`);
 const departure = { left: 'left', evicted: 'was evicted' };
 
 export const english = {
   nameList: (names: readonly string[]) => {
-    if (names.length < 2) return names[0] ?? 'an unknown member';
+    if (names.length < 2) return names[0] ?? 'another member';
     return `${names.slice(0, -1).join(', ')} and ${names[names.length - 1]}`;
   },
   duration: (ms: number) =>
@@ -37,6 +38,16 @@ export const english = {
   departed: (time: string, name: string, how: 'left' | 'evicted') =>
     `At ${time} ${name} ${how === 'left' ? 'left' : 'was evicted by an operator'}. Its last ` +
     'suspicion was before:',
+  /** Sentences for views that have disagreed. */
+  partition: {
+    self: 'this node',
+    views: (time: string, name: string, deadFor: string, length: string, aliveFor: string) =>
+      `From ${time}, ${deadFor} listed ${name} as dead for up to ${length}, while ${aliveFor} ` +
+      'listed it as alive.',
+    cause:
+      'It kept running, but these two sides could not reach each other, as in a network ' +
+      'partition. Check the connection between them.',
+  },
   /** Sentences for the agent's own node. */
   own: {
     reported: (time: string, by: string, status: string, health: number) =>
@@ -104,6 +115,12 @@ export const english = {
     portClosed: (address: string) =>
       `It is alive, but TCP connections to ${address} are refused. Open or publish that port ` +
       'to all members.',
+    rejected: (address: string) =>
+      `It kept running while connections to ${address} were refused. A firewall or a network ` +
+      'partition had cut it off. Check the network between it and the accusers.',
+    reportedDead:
+      'It is alive, but another member had lost contact and listed it as dead. Such reports ' +
+      'arrive when a network partition ends.',
     aliveButCutOff:
       'It is alive, and no helper replied to this node either. This node was probably cut off ' +
       'or short of CPU. Check this node first.',
@@ -140,10 +157,7 @@ export const english = {
     manySuspects: (suspects: number, members: number) =>
       `${suspects} of ${members} members were suspected at the same time. A network ` +
       `partition or a problem of this node is more likely than ${suspects} failures.`,
-    slowHere: (health: number) =>
-      `This node's health score was ${health} of 8 (0 is healthy): it may have been slow itself.`,
-    oneAccuser: (by: string) =>
-      `Only ${by} suspected it. Check the network between these two as well.`,
+    oneAccuser: (by: string) => `Only ${by} suspected it. Check the network between these two.`,
     repeated: (name: string, count: number, by: string | undefined) =>
       `${name} was suspected ${count} times in the last hour` +
       `${by === undefined ? '' : `, first by ${by} each time`}.`,

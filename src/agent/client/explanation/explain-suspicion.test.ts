@@ -1,8 +1,9 @@
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import type { Member } from '../../../membership/api/member.ts';
 import type { ProbeFailure, ProbePath } from '../../../entries/designs/hearsay.ts';
-import type { HistoryEntry } from '../../../cluster/events/history-entry.ts';
+import type { HistoryEntry, RecordedView } from '../../../cluster/events/history-entry.ts';
 import { chinese } from './chinese.ts';
+import { english } from './english.ts';
 import { explainSuspicion } from './explain-suspicion.ts';
 
 const member = { name: 'x', address: '10.0.0.9:1' } as Member;
@@ -73,7 +74,6 @@ test('if no helper replies either, the advice is to check this node first', () =
   const text = explain(suspected({ path: { ...path, helpers, health: 5 }, health: 5 }));
   expect(text[0]).toMatch(/, and still is\.$/);
   expect(text.join('\n')).toContain('No helper replied either. This node may be cut off');
-  expect(text.join('\n')).toContain("This node's health score was 5 of 8");
 });
 
 test('a refuted suspicion without a reply from any helper points at this node', () => {
@@ -140,7 +140,9 @@ test('names many suspects at once, a single accuser, and repeated suspicions', (
     { ...refuted(100), at: 3100 },
     suspected({ at: 6000, accusers, again: true }),
   ).join('\n');
-  expect(often).toContain('Only me suspected it');
+  expect(explain(suspected({ accusers, path: undefined }))).toContain(
+    english.sign.oneAccuser('me'),
+  );
   expect(often).toContain('x was suspected 2 times in the last hour, first by me each time.');
 });
 
@@ -172,4 +174,71 @@ test('refused connections are no sign of a partition', () => {
       'partition',
     );
   }
+});
+
+test('names only the cause with the strongest evidence', () => {
+  const signs = { accusers: all('silence', 'b'), path: undefined, suspects: 4, health: 2 };
+  const [, , ...causes] = explain(suspected(signs), refuted(200));
+  expect(causes).toEqual([english.sign.manySuspects(4, 10)]);
+});
+
+describe('after a partition', () => {
+  const { conclusion, partition, time } = english;
+  const report = [suspected({ at: 8800, accusers: [], path: undefined }), refuted(8000)];
+  const accused: HistoryEntry = {
+    at: 8800,
+    life: '1',
+    type: 'accused',
+    status: 'dead',
+    accusers: [],
+    health: 1,
+  };
+  const before = { status: 'dead', life: '1' };
+  const back = { ...joined, at: 9000, type: 'rejoined', why: 'returned', before } as const;
+  const refused = [suspected({ accusers: all('refused', 'me', 'b', 'c') }), failed(), back];
+  /** The status is `alive` at first, and alternates with `dead` at the given times. */
+  const view = (from: string, ...times: number[]): RecordedView => ({
+    from,
+    changes: [0, ...times].map((at, i) => ({ at, status: i % 2 === 0 ? 'alive' : 'dead' })),
+  });
+  const sides = [view('b', 3000, 9000), view('c', 4000, 8900), view('d')];
+  const withViews = (views: RecordedView[], history: HistoryEntry[]) =>
+    explainSuspicion(
+      { member: { ...member, status: 'alive' }, history: [joined, ...history], views },
+      30_000,
+    );
+
+  test('a single record blames neither a probe nor the CPU', () => {
+    expect(explain(...report).slice(1)).toEqual([conclusion.reportedDead]);
+    expect(explain(accused).slice(1)).toEqual([conclusion.reportedDead]);
+    expect(explain(...refused).at(-1)).toBe(conclusion.rejected(joined.address));
+  });
+
+  test.for<[string, HistoryEntry[], string, string]>([
+    ['saw nothing', [], 'b and c', 'this node and d'],
+    ['got the report', report, 'b and c', 'this node and d'],
+    [
+      'got a late accusation',
+      [suspected({ at: 8800 }), refuted(8000)],
+      'b and c',
+      'this node and d',
+    ],
+    ['is the member', [accused], 'b and c', 'this node and d'],
+    ['was on the other side', refused, 'this node, b and c', 'd'],
+  ])('the views name both sides if this node %s', ([, history, dead, alive]) => {
+    expect(withViews(sides, history)).toEqual([
+      partition.views(time(3000), 'x', dead, '6.0 s', alive),
+      partition.cause,
+    ]);
+  });
+
+  test.for<[string, RecordedView[], HistoryEntry[]]>([
+    ['all agree', sides.slice(0, 2), refused],
+    ['the death was short', [view('b', 3000, 3500)], []],
+    ['the death lasts', [view('b', 3000)], []],
+    ['the member has restarted', sides, [suspected(), failed(), { ...back, why: 'restarted' }]],
+    ['a suspicion came later', sides, [suspected({ at: 20_000 }), refuted(20_000)]],
+  ])('the views change nothing if %s', ([, views, history]) => {
+    expect(withViews(views, history)).toEqual(withViews([], history));
+  });
 });

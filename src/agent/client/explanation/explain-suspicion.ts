@@ -1,25 +1,32 @@
 /**
  * Explains in sentences why a member was suspected: how the probes failed, what happened next, and
- * what to check. Uses only the events that one node has recorded.
+ * one probable cause. Uses the events that one node has recorded, and the views of others if given.
  */
 import type { Member } from '../../../membership/api/member.ts';
 import type { Accusation } from '../../../membership/members/accusation.ts';
 import type { ProbePath } from '../../../membership/events.ts';
-import type { Expiry, HistoryEntry } from '../../../cluster/events/history-entry.ts';
+import { statusChanges } from '../../../cluster/events/history-entry.ts';
+import type { Expiry, HistoryEntry, RecordedView } from '../../../cluster/events/history-entry.ts';
 import type { MemberDetails } from '../messages.ts';
 import { shownStatus } from '../shown-status.ts';
 import { english, type ExplanationTexts, type SuspicionStart } from './english.ts';
+import { lastPartition } from './last-partition.ts';
 
 type HistoryEntryOf<T extends HistoryEntry['type']> = Extract<HistoryEntry, { readonly type: T }>;
 
 type NamedMember = Pick<Member, 'name' | 'address' | 'status' | 'quality' | 'trouble'>;
+
+interface MemberRecord extends Pick<MemberDetails, 'history' | 'recordedBy'> {
+  readonly member: NamedMember;
+  readonly views?: readonly RecordedView[];
+}
 
 /** A suspicion from its first accuser to its end. */
 interface Episode {
   readonly name: string;
   readonly address: string;
   readonly first: HistoryEntryOf<'suspected'>;
-  /** The latest list. */
+  /** The latest list. Empty if the suspicion only checks a reported death. */
   readonly accusers: readonly Accusation[];
   readonly hasOtherKey: boolean;
   readonly expired: Expiry | undefined;
@@ -32,7 +39,7 @@ interface Episode {
 
 /** Sentences, the most important first. */
 export function explainSuspicion(
-  record: Pick<MemberDetails, 'history' | 'recordedBy'> & { readonly member: NamedMember },
+  record: MemberRecord,
   now: number,
   texts: ExplanationTexts = english,
 ): string[] {
@@ -41,7 +48,29 @@ export function explainSuspicion(
   const witness = recordedBy === undefined ? [] : [texts.recordedBy(recordedBy)];
   const why = trouble === undefined ? texts.unsound(name) : texts.disabled(name, trouble);
   const quality = shownStatus(member) === 'unsound' ? [why] : [];
-  return [...witness, ...quality, ...explainHistory(member, history, now, texts)];
+  const story = explainPartition(record, texts) ?? explainHistory(member, history, now, texts);
+  return [...witness, ...quality, ...story];
+}
+
+/** Returns undefined unless a partition is the last thing that has happened to the member. */
+function explainPartition(
+  { member, history, recordedBy, views = [] }: MemberRecord,
+  { duration, nameList, partition: texts, time }: ExplanationTexts,
+): string[] | undefined {
+  const partition = lastPartition([
+    { from: texts.self, changes: statusChanges(history) },
+    ...views.filter((view) => view.from !== recordedBy),
+  ]);
+  if (partition === undefined || member.status !== 'alive') return undefined;
+  const { from, to, deadFor, aliveFor } = partition;
+  const isOutdated = history.some((entry) =>
+    entry.type === 'rejoined'
+      ? entry.why === 'restarted' && entry.at > from
+      : 'accusers' in entry && entry.accusers.length > 0 && entry.at > to + HEALING_MS,
+  );
+  if (isOutdated) return undefined;
+  const [dead, alive] = [nameList(deadFor), nameList(aliveFor)];
+  return [texts.views(time(from), member.name, dead, duration(to - from), alive), texts.cause];
 }
 
 function explainHistory(
@@ -64,12 +93,11 @@ function explainHistory(
     const departure = texts.departed(texts.time(last.at), name, last.type);
     return [departure, outcome(episode, texts), ...probeResults(episode, texts)];
   }
+  const cause = conclusion(episode, texts) ?? singleAccuser(member, episode, texts);
   return [
     outcome(episode, texts),
     ...probeResults(episode, texts),
-    ...conclusion(episode, texts),
-    ...localCauses(episode, texts),
-    ...(shownStatus(member) === 'unsound' ? [] : singleAccuser(episode, texts)),
+    ...(cause === undefined ? [] : [cause]),
     ...recentSuspicions(name, history, now, texts),
   ];
 }
@@ -78,14 +106,14 @@ function explainHistory(
 function explainOwnSuspicion(
   accused: readonly HistoryEntryOf<'accused'>[],
   now: number,
-  { nameList, own, time }: ExplanationTexts,
+  { conclusion: causes, nameList, own, time }: ExplanationTexts,
 ): string[] {
   const { accusers, at, health, status } = accused[accused.length - 1] as HistoryEntryOf<'accused'>;
   const lately = accused.filter((entry) => now - entry.at < HOUR_MS).length;
-  const refused = accusers.some(({ met }) => met === 'refused');
+  const cause = accusers.some(({ met }) => met === 'refused') ? own.portClosed : own.slow;
   return [
     own.reported(time(at), nameList(accusers.map(({ by }) => by)), status, health),
-    refused ? own.portClosed : own.slow,
+    accusers.length === 0 ? causes.reportedDead : cause,
     ...(lately > 1 ? [own.repeated(lately)] : []),
   ];
 }
@@ -125,7 +153,7 @@ function isEnd(entry: HistoryEntry | undefined): entry is NonNullable<Episode['e
 /** Names the accusers and the end of the suspicion. */
 function outcome(episode: Episode, texts: ExplanationTexts): string {
   const { name, first, accusers, end, rejoined: back } = episode;
-  const by = texts.nameList(accusers.map((accusation) => accusation.by));
+  const by = accusers.length === 0 ? undefined : texts.nameList(accusers.map((one) => one.by));
   const start: SuspicionStart = { time: texts.time(first.at), name, by };
   if (end === undefined) return texts.outcome.open(start);
   const after = texts.duration(end.at - first.at);
@@ -153,6 +181,7 @@ function probeResults(
   { accusers, path }: Episode,
   { nameList, probe }: ExplanationTexts,
 ): string[] {
+  if (accusers.length === 0) return [];
   const results = (['refused', 'gone', 'silence'] as const).flatMap((result) => {
     const names = accusers.filter(({ met }) => met === result).map(({ by }) => by);
     return names.length === 0 ? [] : [probe.accusers[result](nameList(names))];
@@ -171,28 +200,20 @@ function probeResults(
   ];
 }
 
-/** Names the probable cause, and what to check. */
-function conclusion(episode: Episode, texts: ExplanationTexts): string[] {
-  const { accusers, address, end, rejoined: back, first } = episode;
-  const { conclusion: causes, duration } = texts;
-  const { expired } = episode;
-  if (expired !== undefined) return [causes.expired[expired.by](texts.time(expired.at))];
+/** Names the cause with the strongest evidence, and what to check. */
+function conclusion(episode: Episode, texts: ExplanationTexts): string | undefined {
+  const { accusers, address, end, expired, rejoined: back } = episode;
+  const { conclusion: causes } = texts;
+  if (expired !== undefined) return causes.expired[expired.by](texts.time(expired.at));
   const gone = accusers.some(({ met }) => met === 'gone') || end?.type === 'rejoined';
-  const refused = accusers.some(({ met }) => met === 'refused');
-  if (gone || back?.why === 'restarted') return [causes.restarted];
-  if (end?.type === 'refuted') {
-    if (refused) return [causes.portClosed(address)];
-    if (isProbablyCutOff(episode)) return [causes.aliveButCutOff];
-    return [causes.aliveButSlow(duration(end.at - first.at))];
-  }
-  if (back !== undefined) {
-    const after = duration(back.at - first.at);
-    return [isProbablyCutOff(episode) ? causes.returnedAfterCut(after) : causes.returned(after)];
-  }
-  if (end?.type === 'left' || end?.type === 'evicted') return [];
-  if (episode.hasOtherKey) return [causes.otherKey(address)];
-  if (refused) return [causes.noListener(address)];
-  return timeoutConclusion(episode, texts);
+  if (gone || back?.why === 'restarted') return causes.restarted;
+  if (end?.type === 'left' || end?.type === 'evicted') return undefined;
+  const isAlive = end?.type === 'refuted' || back !== undefined;
+  if (episode.hasOtherKey && !isAlive) return causes.otherKey(address);
+  if (accusers.length === 0) return isAlive ? causes.reportedDead : undefined;
+  if (accusers.every(({ met }) => met === 'silence')) return timeoutConclusion(episode, texts);
+  if (back !== undefined) return causes.rejected(address);
+  return isAlive ? causes.portClosed(address) : causes.noListener(address);
 }
 
 /** True if this node's own probe failed and no helper replied to it either. */
@@ -202,35 +223,34 @@ function isProbablyCutOff({ first, path }: Episode): boolean {
   return isUnanswered && (path.helpers.length > 0 || first.health >= HEALTH_BAD);
 }
 
-function timeoutConclusion(episode: Episode, texts: ExplanationTexts): string[] {
-  const { conclusion: causes, nameList } = texts;
-  const answered = episode.path?.helpers
-    .filter(({ met }) => met !== undefined)
-    .map((helper) => helper.name);
-  if (answered === undefined) return [];
-  if (answered.length > 0) return [causes.hangs(episode.name, nameList(answered))];
-  return [causes.noHelperReplied];
-}
-
-/** Lists signs that this node, not the member, had a problem. */
-function localCauses({ first, accusers }: Episode, { sign }: ExplanationTexts): string[] {
-  const { health, members, refusing = 0, suspects } = first;
+function timeoutConclusion(episode: Episode, texts: ExplanationTexts): string | undefined {
+  const { end, first, path, rejoined: back } = episode;
+  const { conclusion: causes, duration, nameList, sign } = texts;
   // A machine that refuses connections is reachable, so it is no sign of a partition.
-  const silent = suspects - refusing;
-  const isSilent = accusers.every(({ met }) => met === 'silence');
-  const isCommon = isSilent && silent > 1 && silent * 3 >= members;
-  return [
-    ...(isCommon ? [sign.manySuspects(silent, members)] : []),
-    ...(health > 0 ? [sign.slowHere(health)] : []),
-  ];
+  const silent = first.suspects - (first.refusing ?? 0);
+  if (silent > 1 && silent * 3 >= first.members) return sign.manySuspects(silent, first.members);
+  const isCutOff = isProbablyCutOff(episode);
+  if (end?.type === 'refuted') {
+    return isCutOff ? causes.aliveButCutOff : causes.aliveButSlow(duration(end.at - first.at));
+  }
+  if (back !== undefined) {
+    const after = duration(back.at - first.at);
+    return isCutOff ? causes.returnedAfterCut(after) : causes.returned(after);
+  }
+  if (path === undefined) return undefined;
+  const answered = path.helpers.filter(({ met }) => met !== undefined).map(({ name }) => name);
+  if (answered.length === 0) return causes.noHelperReplied;
+  return causes.hangs(episode.name, nameList(answered));
 }
 
 /** Points to one path. That would mislead for an unsound member, which many others suspect. */
-function singleAccuser({ first, accusers }: Episode, { sign }: ExplanationTexts): string[] {
-  const [only, ...more] = accusers;
-  return only !== undefined && more.length === 0 && first.members > 3
-    ? [sign.oneAccuser(only.by)]
-    : [];
+function singleAccuser(
+  member: NamedMember,
+  { first, accusers }: Episode,
+  { sign }: ExplanationTexts,
+): string | undefined {
+  const isSingle = accusers.length === 1 && first.members > 3 && shownStatus(member) !== 'unsound';
+  return isSingle ? sign.oneAccuser(accusers[0]!.by) : undefined;
 }
 
 function recentSuspicions(
@@ -239,10 +259,9 @@ function recentSuspicions(
   now: number,
   { sign }: ExplanationTexts,
 ): string[] {
-  const suspicions = history.filter(
-    (entry): entry is HistoryEntryOf<'suspected'> =>
-      entry.type === 'suspected' && !entry.again && now - entry.at < HOUR_MS,
-  );
+  const suspicions = history
+    .filter((entry) => entry.type === 'suspected')
+    .filter(({ accusers, again, at }) => accusers.length > 0 && !again && now - at < HOUR_MS);
   if (suspicions.length < 2) return [];
   const accusers = new Set(suspicions.map(({ accuser }) => accuser));
   const [only] = accusers;
@@ -258,4 +277,6 @@ const END_TYPES: ReadonlySet<string> = new Set([
 ]);
 /** A node that gets no replies at all reaches this score in two or three probe periods. */
 const HEALTH_BAD = 3;
+/** Probes that began in a partition can still fail for so long after it. */
+const HEALING_MS = 3000;
 const HOUR_MS = 3_600_000;
