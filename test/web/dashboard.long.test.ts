@@ -147,11 +147,11 @@ test('the page says that its agent is gone, and connects again', async (context)
   await member(page, /^a alive/).waitFor();
   page.removeAllListeners('console'); // Chromium reports each lost connection.
   a!.kill();
-  await page.getByText('The agent does not answer.').waitFor();
+  await page.getByText('The agent is not responding.').waitFor();
   await member(page, /^a alive/).waitFor(); // The last report stays.
   await program.agent('b', ['--http', new URL(a!.http).port]);
   await member(page, /^b alive/).waitFor();
-  expect(await page.getByText('The agent does not answer.').count()).toBe(0);
+  expect(await page.getByText('The agent is not responding.').count()).toBe(0);
 });
 
 test('a resumed stream without events counts as a connection', async (context) => {
@@ -161,7 +161,7 @@ test('a resumed stream without events counts as a connection', async (context) =
   const page = await browser.open(context, await cluster.url());
   await page.getByRole('button', { name: '3 alive' }).waitFor();
   cluster.disconnect();
-  const notice = page.getByText('The agent does not answer.');
+  const notice = page.getByText('The agent is not responding.');
   await notice.waitFor();
   await notice.waitFor({ state: 'detached' });
 });
@@ -195,8 +195,8 @@ test('the settings show active faults, and refuse wrong values', async (context)
     expect(await dialog.count()).toBe(0);
     return input.evaluate((field: { validationMessage?: string }) => field.validationMessage);
   };
-  expect(await refuse('One for each line', 'x', 'Save')).toBe('Give tags as key=value, not x');
-  expect(await refuse('Lost packets', '150', 'Apply')).toBe('Give 0 to 100.');
+  expect(await refuse('One per line', 'x', 'Save')).toBe('Enter tags as key=value, not x');
+  expect(await refuse('Lost packets', '150', 'Apply')).toBe('Enter 0 to 100.');
   await page.getByLabel('Lost packets').fill('20');
   await page.keyboard.press('Enter');
   await dialog.getByRole('button', { name: 'Apply' }).click();

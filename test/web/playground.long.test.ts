@@ -25,10 +25,10 @@ test('the free experiment opens with the question and its answer', async (contex
   await page.getByLabel('Number of agents').fill('50');
   await page.getByText(/^All 50 know after/).waitFor();
   await page.getByLabel('Number of agents').fill('0');
-  expect(await page.getByRole('alert').allTextContents()).toContain('Give 2 to 50,000.');
+  expect(await page.getByRole('alert').allTextContents()).toContain('Enter 2 to 50,000.');
   expect(await accessibilityProblems(page)).toEqual([]);
   await page.getByRole('application').focus();
-  await page.getByText('Give 2 to 50,000.').waitFor({ state: 'detached' });
+  await page.getByText('Enter 2 to 50,000.').waitFor({ state: 'detached' });
 });
 
 test('a number counts when people have typed it', async (context) => {

@@ -33,9 +33,9 @@ const TEXTS = {
     settings: 'Settings',
     playground: 'Playground',
     connecting: 'Connecting to the agent …',
-    joining: 'This agent is not in a cluster yet. Settings can join one.',
+    joining: 'This agent is not in a cluster yet. Join one under Settings.',
     ended: (what: string) => `This agent ${what}. The page shows its last report.`,
-    lost: 'The agent does not answer. The page tries again. Until then it shows the last report.',
+    lost: 'The agent is not responding. This page shows its last report and keeps trying.',
   },
   zh: {
     overview: '概览',

@@ -5,8 +5,8 @@ import { setTheme, theme, THEMES, type Theme } from './theme.ts';
 const TEXTS = {
   en: {
     language: 'Language',
-    theme: 'Colours',
-    system: 'Like system',
+    theme: 'Theme',
+    system: 'System theme',
     light: 'Light',
     dark: 'Dark',
   },

@@ -32,7 +32,7 @@ export interface AgentInfo {
   readonly troubles?: readonly Trouble[];
   /** Tag `zone` of this node, or null. Agents of 0.1.0 omit it and the next two fields. */
   readonly zone?: string | null;
-  /** At most 64 zones: the own one, lost ones with 0 members, others. Null if zones are off. */
+  /** At most 64 zones: its own, lost ones with 0 members, others. Null if zones are off. */
   readonly zones?: readonly ZoneSummary[] | null;
   /** Number of zones beyond that limit. */
   readonly zonesOmitted?: number;

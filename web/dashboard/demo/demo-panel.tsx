@@ -10,7 +10,7 @@ import { Problem } from '../problem.tsx';
 const TEXTS = {
   en: {
     title: 'Demo',
-    about: 'These processes run on this machine. Try what happens to the cluster.',
+    about: 'These processes run on this machine. Break something and see how the cluster reacts.',
     kill: (name: string) => `Kill ${name}`,
     restart: (name: string) => `Restart ${name}`,
     partition: 'Cut the network in two',

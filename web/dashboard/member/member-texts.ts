@@ -31,7 +31,7 @@ interface MemberTexts {
 }
 
 const en: MemberTexts = {
-  unknown: (name) => `This agent knows no member ${name}.`,
+  unknown: (name) => `This agent knows no member named ${name}.`,
   list: 'All members',
   since: (time) => `for ${time}`,
   evict: 'Evict',
@@ -40,7 +40,7 @@ const en: MemberTexts = {
   services: 'Services',
   details: 'Details',
   events: 'Events',
-  noEvents: 'This agent has recorded no event of this member.',
+  noEvents: 'This agent has recorded no events for this member.',
   state: 'State',
   noState: 'This member has written no state.',
   address: 'Address',

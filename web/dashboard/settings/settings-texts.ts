@@ -1,9 +1,10 @@
 const en = {
   tags: 'Tags of this agent',
-  tagsHint: 'One for each line, such as zone=eu',
-  wrongTag: (line: string) => `Give tags as key=value, not ${line}`,
+  tagsHint: 'One per line, such as zone=eu',
+  wrongTag: (line: string) => `Enter tags as key=value, not ${line}`,
   save: 'Save tags',
-  saveAsk: (name: string) => `All members will see these tags of ${name}. Old ones are removed.`,
+  saveAsk: (name: string) =>
+    `All members will see these tags on ${name}. They replace the old ones.`,
   cluster: 'Cluster',
   seeds: 'Address of a member',
   join: 'Join',
@@ -12,8 +13,9 @@ const en = {
   leaveAsk: (name: string) =>
     `${name} will leave the cluster and its process will end. This page will stop working.`,
   keys: 'Encryption keys',
-  keysAbout: 'To change the key: add the new one at all agents, use it at all, remove the old one.',
-  noKeys: 'Traffic is not encrypted. To begin, add a key at all agents, then use it at all.',
+  keysAbout:
+    'To change the key: add the new one on every agent, use it on each, then remove the old one.',
+  noKeys: 'Traffic is not encrypted. To begin, add a key on every agent, then use it on each.',
   used: 'encrypts',
   secret: 'New secret',
   add: 'Add key',

@@ -11,7 +11,7 @@ import { TraceTree } from './trace-tree.tsx';
 const TEXTS = {
   en: {
     title: 'Traced events',
-    about: 'A traced event shows on which path it reached each member.',
+    about: 'A traced event shows the path that it took to each member.',
     none: 'None yet. To publish one: hearsay event TOPIC VALUE --trace',
     forgotten: 'This agent no longer knows this event. Choose or publish another one.',
     publish: 'Publish a test event',
