@@ -11,7 +11,10 @@ export const search = {
         // Chinese has no spaces, so each two neighbouring characters count as a word.
         tokenize: (text) =>
           (
-            text.replace(/pubsub/gi, 'pub sub').match(/\p{sc=Han}+|[\p{sc=Latin}\d_]+/gu) ?? []
+            text
+              .replace(/pubsub/gi, 'pub sub')
+              .replace(/fan-out/gi, 'fanout')
+              .match(/\p{sc=Han}+|[\p{sc=Latin}\d_]+/gu) ?? []
           ).flatMap((word) =>
             /^\p{sc=Han}{2}/u.test(word)
               ? Array.from(word.slice(1), (_, i) => word.slice(i, i + 2))
@@ -22,13 +25,19 @@ export const search = {
           word
             .toLowerCase()
             .replace(/(?<=..[^s])s$/, '')
-            .replace(/(?<=.{4})(ing|ion|ed|e)$/, ''),
+            .replace(/(?<=.{4})(ence|ing|ion|ed|e)$/, ''),
       },
       searchOptions: {
         fuzzy: (word) => (word.length > 5 ? 0.2 : false),
         boostDocument: (id, _word, { titles }) => {
-          const isGuide = /\/(guide|recipes)\/[^/]+$|\/(getting-started|concepts)\.html/.test(id);
-          const weight = isGuide ? 3 : id.includes('/api/') ? 0.7 : 1;
+          // Pages that explain come before pages that list options or names.
+          const weights = [
+            [/\/concepts\.html/, 5],
+            [/\/(guide|recipes)\/[^/]+$|\/getting-started\.html/, 3],
+            [/\/lab\/(?!designs)[^/]+$/, 2.5],
+            [/\/api\//, 0.5],
+          ];
+          const weight = weights.find(([pages]) => pages.test(id))?.[1] ?? 1;
           return titles.length === 0 ? weight * 1.5 : weight;
         },
       },
