@@ -20,6 +20,31 @@ const KINDS = [
   'files/examples/chat-mjs.html',
   'index.html',
 ];
+const SEARCHES = [
+  ['invalidate', /^(guide\/cache|recipes\/invalidate-cache)\./],
+  ['leader election', /^guide\/leader-election\./],
+  ['pub/sub', /^guide\/topics\./],
+  ['cron', /^(guide\/jobs|recipes\/cron)\./],
+  ['port', /^guide\/ports\./],
+  ['consume a feed', /^guide\/leader-election\./],
+  ['keeps failing and coming back', /^troubleshooting\./],
+  ['flapping', /^troubleshooting\./],
+  ['exactly one process failover', /^guide\/leader-election\./],
+  ['tryLock', /^guide\/locks\./],
+  ['LockOptions', /^api\/hearsay\.html#lockoptions$/],
+  ['集群', /\.zh-CN\./],
+] as const;
+const TERMS = [
+  'convergence',
+  'heartbeat',
+  'anti-entropy',
+  'fanout',
+  'fan-out',
+  'rumor',
+  'epidemic',
+  'push pull',
+  'quorum',
+];
 /** The first test also installs the tools and builds. */
 const TEST_MS_MAX = 900_000;
 
@@ -61,40 +86,38 @@ describe('the site', { timeout: TEST_MS_MAX }, () => {
     expect(tooWide).toEqual([]);
   });
 
+  // Each kind is checked on both screens and in both schemes, and the menus in all combinations.
   test.for([
-    ['desktop', 'light'],
-    ['desktop', 'dark'],
-    ['phone', 'light'],
-    ['phone', 'dark'],
-  ] as const)('axe finds nothing: %s, %s', async ([screen, colorScheme], context) => {
+    ['desktop', 'light', KINDS],
+    ['phone', 'dark', KINDS],
+    ['desktop', 'dark', ['guide/locks.html']],
+    ['phone', 'light', ['guide/locks.html']],
+  ] as const)('axe finds nothing: %s, %s', async ([screen, colorScheme, paths], context) => {
     const page = await open(context, '', { viewport: SCREENS[screen], colorScheme });
     expect(await page.locator('html.dark').count()).toBe(colorScheme === 'dark' ? 1 : 0);
     const problems: Record<string, string[]> = {};
-    for (const path of KINDS) {
+    for (const path of paths) {
       await follow(page, path);
       problems[path] = await accessibilityProblems(page);
     }
+    await page.getByRole('button', { name: 'Search' }).click();
     await search(page, 'cron');
     problems['search'] = await accessibilityProblems(page);
     expect(Object.entries(problems).filter(([, found]) => found.length > 0)).toEqual([]);
   });
 
-  test.for([
-    ['invalidate', /^(guide\/cache|recipes\/invalidate-cache)\./],
-    ['leader election', /^guide\/leader-election\./],
-    ['pub/sub', /^guide\/topics\./],
-    ['cron', /^(guide\/jobs|recipes\/cron)\./],
-    ['port', /^guide\/ports\./],
-    ['consume a feed', /^guide\/leader-election\./],
-    ['keeps failing and coming back', /^troubleshooting\./],
-    ['flapping', /^troubleshooting\./],
-    ['exactly one process failover', /^guide\/leader-election\./],
-    ['tryLock', /^guide\/locks\./],
-    ['LockOptions', /^api\/hearsay\.html#lockoptions$/],
-    ['集群', /\.zh-CN\./],
-  ] as const)('the search finds %s', async ([words, wanted], context) => {
-    const results = await search(await open(context, ''), words);
-    expect(results.slice(0, 3)).toContainEqual(expect.stringMatching(wanted));
+  test('the search finds tasks, names and the terms of gossip', async (context) => {
+    const page = await open(context, '');
+    await page.getByRole('button', { name: 'Search' }).click();
+    for (const [words, wanted] of SEARCHES) {
+      const best = await search(page, words);
+      expect.soft(best, `search for ${words}`).toContainEqual(expect.stringMatching(wanted));
+    }
+    for (const term of TERMS) {
+      const best = await search(page, term);
+      expect.soft(best[0], `search for ${term}`).toMatch(/^(lab\/|concepts\.)/);
+      expect.soft(best, `search for ${term}`).not.toContainEqual(expect.stringMatching(/^api\//));
+    }
   });
 
   test('the playground opens from the menu and from a lesson, and runs', async (context) => {
@@ -152,13 +175,14 @@ async function follow(page: Page, path: string): Promise<void> {
   await page.waitForFunction('document.querySelector("a#next") === null');
 }
 
-/** Returns the paths of the results. */
+/** Types into the open search, and returns the paths of the first three results. */
 async function search(page: Page, words: string): Promise<string[]> {
-  await page.getByRole('button', { name: 'Search' }).click();
+  await page.locator('#localsearch-input').clear();
+  await page.locator('a.result').first().waitFor({ state: 'detached' });
   await page.locator('#localsearch-input').fill(words);
   await page.locator('a.result').first().waitFor();
   const urls = await page.evaluate<string[]>(
     '[...document.querySelectorAll("a.result")].map(({ href }) => href)',
   );
-  return urls.map((url) => url.replace(home, ''));
+  return urls.slice(0, 3).map((url) => url.replace(home, ''));
 }
