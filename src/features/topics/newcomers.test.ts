@@ -216,7 +216,7 @@ test.for([1, 2, 3, 4])('a busy newcomer gets the last events of two, seed %i', a
   expect(shop.got.c!.toSorted()).toEqual([...events('a', 201, 210), ...events('b', 201, 210)]);
 });
 
-test('announced events that have left with their publisher become a gap', () => {
+test.for(['stays', 'leaves'])('events that left with their publisher are a gap: %s', (does) => {
   const node = new IsolatedNode().startAmong('b');
   const { nodeId } = node.info('b');
   const range = { nodeId, first: 1, last: 3 };
@@ -225,7 +225,8 @@ test('announced events that have left with their publisher become a gap', () => 
   node.receive('b', { type: 'topic-starts', isForAll: false, starts });
   const left = { info: node.info('b'), status: 'left', accusers: [], ageMs: 0 } as const;
   node.receive('b', { type: 'gossip', updates: [left] });
-  node.run(15_000);
+  node.run(does === 'stays' ? 15_000 : 2000);
+  if (does === 'leaves') node.command((protocol, env) => protocol.leave(env));
   expect(node.eventsOf('events-missed')).toMatchObject([{ from: 1, to: 3, replayed: false }]);
 });
 

@@ -308,6 +308,7 @@ export class TopicFeature implements Feature {
   }
 
   startHandOver(env: TopicEnv): FeatureHandOver {
+    this.#fetcher.handleLeave(env);
     this.#publisher.queueUnsent(env);
     this.#flush(env);
     this.#isLeaving = true;

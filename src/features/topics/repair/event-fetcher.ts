@@ -28,6 +28,7 @@ export class EventFetcher {
   readonly #alarm = new Alarm(Timer.EventFetch);
   /** For publishers that are not live members. A joining node can miss events of thousands. */
   readonly #nonMemberLimit = new RateLimit(NON_MEMBER_FETCHES_PER_SECOND_MAX);
+  #endedGapMs = ENDED_GAP_MS;
 
   constructor(
     topics: TopicContext,
@@ -64,6 +65,13 @@ export class EventFetcher {
     if (origin.nextFetchMs <= atMs) return;
     origin.nextFetchMs = atMs;
     this.#setTimer(env, atMs);
+  }
+
+  /** A node that leaves cannot wait for lost events, and must still tell its listeners of them. */
+  handleLeave(env: TopicEnv): void {
+    this.#endedGapMs = GAP_MS_MIN;
+    for (const origin of this.#incomplete)
+      if (this.#chooseSource(origin) === undefined) this.#fetch(env, origin);
   }
 
   handleFetchTimer(env: TopicEnv): void {
@@ -273,7 +281,7 @@ export class EventFetcher {
     const isPublisherLive = this.#rangeRequests.requestRange(env, origin);
     if (waitedMs >= GAP_MS) return witnesses > 0 || !isPublisherLive;
     const { origins, view } = this.#topics;
-    if (waitedMs >= ENDED_GAP_MS && origins.hasEnded(origin) && !origins.hasAbsentMember)
+    if (waitedMs >= this.#endedGapMs && origins.hasEnded(origin) && !origins.hasAbsentMember)
       return true;
     const others = view.roster.live - 1;
     const hasEnoughWitnesses = witnesses > 0 && witnesses >= Math.min(WITNESSES_MIN, others);
