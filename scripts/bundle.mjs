@@ -20,6 +20,8 @@ import { licences } from './licences.mjs';
 const STARTED = [
   'entries/program',
   'lab/cli/live/agent-program',
+  'lab/cli/own/demo-process',
+  'lab/cli/own/worker',
   'lab/membership/detect',
   'lab/scenario/measure-scenario',
 ];

@@ -30,7 +30,8 @@ export type { SweepHead, SweepResults, SweepRow } from '../lab/sweep/sweep-resul
 export { type SettingSummary, summarize, mainMeasure } from '../lab/sweep/sweep-summary.ts';
 export { combinations } from '../lab/combinations.ts';
 export { groupBy } from '../core/group-by.ts';
-export { planSweep, parseSweepValue } from '../lab/sweep/sweep-plan.ts';
+export { planSweep } from '../lab/sweep/sweep-plan.ts';
+export { parseSweepValue } from '../lab/sweep/sweep-value.ts';
 export type {
   SweepValue,
   SweepParameter,
@@ -121,3 +122,9 @@ export const storm = joinStorm;
 export { SearchCoverage as Coverage } from '../lab/search/search-coverage.ts';
 /** @deprecated Use `SimulatorBenchmark`. */
 export { SimulatorBenchmark as SpeedRun } from '../lab/membership/speed.ts';
+export type {
+  GossipAgent,
+  GossipNode,
+  GossipProgram,
+  GossipStatus,
+} from '../lab/own/gossip-program.ts';

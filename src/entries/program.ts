@@ -1,4 +1,5 @@
 /** The program `hearsay`. */
+import { isMainThread } from 'node:worker_threads';
 import { Command } from 'commander';
 import { version } from '../live/version.ts';
 import { cleanVariables } from '../cli/environment.ts';
@@ -7,6 +8,7 @@ import { writeError } from '../cli/output.ts';
 import { loadCommands, underHeadings, type CommandModules } from '../cli/load-commands.ts';
 import { reportError, usageText } from '../cli/report-error.ts';
 import { wantsChinese } from '../cli/text/language.ts';
+import { designPathIn } from '../lab/cli/own/design-path.ts';
 
 const EXAMPLES = `Try:
   hearsay demo                         five processes, a crash and a partition
@@ -15,7 +17,10 @@ const EXAMPLES = `Try:
 `;
 
 const program = new Command('hearsay')
-  .description('Cluster membership, shared state, events and queries without a central server.')
+  .description(
+    'Gossip for Node.js: learn it in a simulator, run it for pub/sub, a cache, ' +
+      'locks and cron jobs without Redis, and compare it with Serf and Cassandra.',
+  )
   .version(version)
   .exitOverride()
   .configureOutput({
@@ -48,7 +53,7 @@ const GROUPS: Readonly<Record<string, CommandModules>> = {
     downgrade: async () => (await import('../cli/commands/downgrade.ts')).registerDowngrade,
   },
   'Learn, test and compare:': {
-    demo: async () => (await import('../cli/commands/demo.ts')).registerDemo,
+    demo: async () => (await import('../lab/cli/own/demo-command.ts')).registerDemoWithDesign,
     playground: async () => (await import('../lab/cli/commands/playground.ts')).registerPlayground,
     sim: async () => (await import('../lab/cli/commands/sim.ts')).loadSim(subcommand),
     impair: async () => (await import('../cli/commands/impair.ts')).registerImpair,
@@ -89,9 +94,16 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
 process.stderr.on('error', () => {}); // The exit code still reports the failure.
 
 try {
-  for (const register of await loadCommands(underHeadings(GROUPS), wanted)) register(program);
-  program.helpCommand('help [command]');
-  await program.parseAsync();
+  const design = wanted === 'sim' || wanted === 'demo' ? designPathIn(process.argv) : undefined;
+  if (design !== undefined && isMainThread) {
+    // This program starts again in a worker, which can be ended if the user's file hangs.
+    const { supervise } = await import('../lab/cli/own/supervise.ts');
+    process.exitCode = (await supervise(design, { programUrl: import.meta.url })).exitCode;
+  } else {
+    for (const register of await loadCommands(underHeadings(GROUPS), wanted)) register(program);
+    program.helpCommand('help [command]');
+    await program.parseAsync();
+  }
 } catch (error) {
   reportError(error, knownFlags(), (text) => process.stderr.write(`hearsay: ${translate(text)}\n`));
 }

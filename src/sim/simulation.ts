@@ -130,7 +130,7 @@ export class Simulation<C, M, E, S, P extends Protocol<M, E> & Membership> {
         freeze: options.freeze ?? false,
         security: options.security ?? false,
         dispose: options.bury === true ? (protocol) => design.bury?.(protocol) : undefined,
-        packetBytesMax: options.packetBytesMax ?? PACKET_BYTES_MAX,
+        packetBytesMax: options.packetBytesMax ?? design.packetBytesMax ?? PACKET_BYTES_MAX,
         streamBytesMax: design.streamBytesMax ?? STREAM_BYTES_MAX,
       },
     );

@@ -72,7 +72,7 @@ function servePages(app: Hono<HttpEnv>): void {
  *
  * @param names further host names of this agent, for example of a proxy
  */
-function foreignHost({ headers }: Request, names: readonly string[]): string | undefined {
+export function foreignHost({ headers }: Request, names: readonly string[]): string | undefined {
   const host = headers.get('host') ?? '';
   const name = hostName(host);
   if (name === 'localhost' || isIP(name) !== 0 || names.includes(name)) return undefined;
@@ -80,7 +80,7 @@ function foreignHost({ headers }: Request, names: readonly string[]): string | u
 }
 
 /** The same for the website that has sent a request through a browser. */
-function foreignOrigin({ headers }: Request, names: readonly string[]): string | undefined {
+export function foreignOrigin({ headers }: Request, names: readonly string[]): string | undefined {
   const host = headers.get('host') ?? '';
   const origin = headers.get('origin');
   const from = origin?.replace(/^https?:\/\//, '') ?? '';

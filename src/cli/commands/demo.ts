@@ -16,9 +16,13 @@ interface DemoFlags {
 /** Each node is a process of about 50 MB. */
 const NODES_MAX = 40;
 
-export function registerDemo(program: Command): void {
+/** @param runDesign runs instead if the caller has added `--design`, and it is given */
+export function registerDemo(
+  program: Command,
+  runDesign?: (command: Command) => Promise<void>,
+): Command {
   const command = program.command('demo');
-  command
+  return command
     .description('watch a local cluster share data and a lock, and survive a crash and a partition')
     .option('--nodes <n>', 'number of processes', integerBetween(3, NODES_MAX), 5)
     .option('--loss <p>', 'fraction of packets to drop', parseFraction, 0)
@@ -55,7 +59,8 @@ Examples:
   hearsay demo
   hearsay demo --nodes 20
   hearsay demo --loss 0.1
-  hearsay demo --once --json`,
+  hearsay demo --once --json
+  hearsay demo --design ./agent.mjs`,
     )
     .action(async (flags: DemoFlags) => {
       if (flags.asNode !== undefined) {
@@ -63,6 +68,7 @@ Examples:
         return runApplication(JSON.parse(flags.asNode) as ApplicationOptions);
       }
       const { nodes, loss, once = false, json = false, lang: language } = flags;
+      if ('design' in flags) return runDesign?.(command);
       if (json && !once) exitWithUsageError(command, '--json', 'use it together with --once');
       if (once && flags.port !== undefined)
         exitWithUsageError(command, '--port', '--once has no dashboard');

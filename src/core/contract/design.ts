@@ -56,6 +56,8 @@ export interface Design<C, M, E, S, P extends Protocol<M, E> & Membership> {
    * live hosts do. Default {@link STREAM_BYTES_MAX}.
    */
   readonly streamBytesMax?: number;
+  /** The same for a packet. Default {@link PACKET_BYTES_MAX}. */
+  readonly packetBytesMax?: number;
   /** Creates what all nodes of a simulation or a live process share, such as interned data. */
   share(book: Book, crypto: Crypto): S;
   codec(shared: S): Codec<M>;

@@ -3,6 +3,7 @@ import type { Command } from 'commander';
 import { exitWithUsageError, parseMilliseconds } from '../../cli/flags.ts';
 import { HEARTBEAT_DEFAULTS, type HeartbeatConfig } from '../../systems/heartbeat/config.ts';
 import type { CommonFlags } from './design-flags.ts';
+import { ownDesign } from './own/loaded-design.ts';
 
 export interface TimeFlags extends Pick<CommonFlags, 'design'> {
   readonly interval?: number;
@@ -38,6 +39,14 @@ export function hasTimes(flags: TimeFlags): boolean {
 }
 
 export function timesOf(command: Command, flags: TimeFlags): Partial<HeartbeatConfig> {
+  if (ownDesign() !== undefined) {
+    if ((flags.heartbeatInterval ?? flags.suspectAfter ?? flags.deadAfter) === undefined) return {};
+    exitWithUsageError(
+      command,
+      '--design',
+      'a file names its own times: use --set, such as --set deadMs=5s',
+    );
+  }
   if (flags.design !== 'heartbeat' && hasTimes(flags)) {
     exitWithUsageError(command, '--design', 'only heartbeat takes times here: use `sim sweep`');
   }

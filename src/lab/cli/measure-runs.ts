@@ -9,6 +9,7 @@ import type { Language } from '../../cli/text/language.ts';
 import { announceTime, fittingWorkers } from './check-cost.ts';
 import { Progress } from './progress.ts';
 import type { Remedy } from './text/progress-texts.ts';
+import { knownDesigns } from './own/loaded-design.ts';
 
 export function workersOption(): Option {
   return new Option('--workers <n>', 'number of cores to use')
@@ -51,7 +52,7 @@ async function* measureWithProgress(
     progress.clear();
     announceTime(lang, ms, cores, remedy);
   };
-  const results = measureAll(scenarios, { workers, onEstimate, signal });
+  const results = measureAll(scenarios, { workers, onEstimate, signal, designs: knownDesigns() });
   let done = 0;
   try {
     for await (const result of results) {

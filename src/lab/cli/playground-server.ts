@@ -8,12 +8,18 @@ import { PAGES_FOLDER, WebPages } from '../../agent/http/web-pages.ts';
 import { HearsayError, UsageError } from '../../core/index.ts';
 
 /** Serves the page until the process is stopped, and prints its address. */
-export async function servePlayground(port: number, isOpened: boolean): Promise<void> {
+export async function servePlayground(
+  port: number,
+  isOpened: boolean,
+  own?: (request: Request) => Promise<Response>,
+): Promise<void> {
   const pages = new WebPages('playground');
   const settings = httpSettings({ http: `127.0.0.1:${port}` })!;
-  const server = await HttpServer.open(settings, async (request) =>
-    pages.respond(request, new URL(request.url).pathname.slice(1)),
-  );
+  const server = await HttpServer.open(settings, async (request) => {
+    const path = new URL(request.url).pathname.slice(1);
+    if (own && path.startsWith('own/')) return own(request);
+    return pages.respond(request, own && path === '' ? 'own.html' : path);
+  });
   const url = `${server.url}/`;
   process.stdout.write(`The playground is at ${url} until you press Ctrl-C.\n`);
   if (isOpened) openBrowser(url);

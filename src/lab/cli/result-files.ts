@@ -8,6 +8,7 @@ import { languageOption, type Language } from '../../cli/text/language.ts';
 import { SIM_TEXTS } from './text/texts.ts';
 import { htmlReport, type ResultReport } from './html-report.ts';
 import { pngProblem, chartPng, chartSvg } from './charts/render-chart.ts';
+import { ownPathOf } from './own/own-flags.ts';
 
 export interface OutputFlags {
   readonly csv?: string;
@@ -33,7 +34,7 @@ export function checkOutputFlags(
   command: Command,
   { csv, chart, lang, out, report }: OutputFlags & { readonly out?: string },
 ): void {
-  const used = new Set(command.args.map(fullPath));
+  const used = new Set([...command.args, ownPathOf(command) ?? []].flat().map(fullPath));
   for (const [flag, file] of Object.entries({ csv, chart, out, report })) {
     if (file === undefined) continue;
     if (!existsSync(dirname(file)))

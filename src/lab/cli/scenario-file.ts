@@ -4,20 +4,31 @@ import { fileURLToPath } from 'node:url';
 import type { Command } from 'commander';
 import { YamlFile } from '../../live/files/yaml-file.ts';
 import { UsageError } from '../../core/index.ts';
-import { SCENARIO_DESIGNS } from '../scenario/scenario-designs.ts';
 import { FieldError } from '../../sim/scenario/field-error.ts';
 import { parseScenario } from '../../sim/scenario/parse-scenario.ts';
 import type { Scenario } from '../../sim/scenario/scenario.ts';
 import { exitWithUsageError } from '../../cli/flags.ts';
+import { usualScenario } from '../own/own-scenarios.ts';
+import { knownDesigns, ownDesign } from './own/loaded-design.ts';
 
 /** Enough for 10,000 nodes with names and addresses. */
 const FILE_BYTES_MAX = 4 * 2 ** 20;
 
 /**
  * Reads a scenario or a replay in YAML or JSON. If `parse` refuses the data, the program ends with
- * file, line, column and reason.
+ * file, line, column and reason. A user's file needs no scenario.
  */
-export function readScenarioFile<T>(command: Command, path: string, parse: (data: object) => T): T {
+export function readScenarioFile<T>(
+  command: Command,
+  path: string | undefined,
+  parse: (data: object) => T,
+): T {
+  if (path === undefined) {
+    const own = ownDesign() ?? command.error("error: missing required argument 'file'");
+    return parse(usualScenario(own));
+  }
+  if (/\.[cm]?[jt]s$/.test(path))
+    exitWithUsageError(command, 'file', `${path} is a program: write --design ${path}`);
   const example = installedExample(path);
   if (example !== undefined)
     exitWithUsageError(command, 'file', `there is no ${path}: use ${example}`);
@@ -43,13 +54,20 @@ function installedExample(path: string): string | undefined {
 }
 
 /** Parses a scenario, or the one in a recorded run, with some fields changed. */
-export function scenarioIn(data: object, changes: object = {}): Scenario {
-  if (!('scenario' in data)) return parseScenario({ ...data, ...changes }, SCENARIO_DESIGNS);
+export function scenarioIn(data: object, given: object = {}): Scenario {
+  const changes = withOwnDesign(given);
+  if (!('scenario' in data)) return parseScenario({ ...data, ...changes }, knownDesigns());
   try {
-    return parseScenario({ ...(data.scenario as object), ...changes }, SCENARIO_DESIGNS);
+    return parseScenario({ ...(data.scenario as object), ...changes }, knownDesigns());
   } catch (error) {
     throw error instanceof FieldError ? error.within('scenario') : error;
   }
+}
+
+/** Lets the file of `--design` replace the design of a scenario. */
+export function withOwnDesign<T extends object>(scenario: T): T {
+  const own = ownDesign();
+  return own ? { ...scenario, design: own.name } : scenario;
 }
 
 function withPosition(file: YamlFile, error: FieldError): UsageError {

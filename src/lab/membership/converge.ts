@@ -22,6 +22,8 @@ export interface ConvergeOptions {
   readonly peers?: number | undefined;
   /** Intervals and timeouts of the heartbeat design. */
   readonly heartbeat?: Partial<HeartbeatConfig>;
+  /** Creates the cluster. Default: `openTrial`. */
+  readonly open?: typeof openTrial;
 }
 
 /** A field is null if it did not happen. */
@@ -48,7 +50,7 @@ const MESSAGE_BYTES = 28;
 const ENTRY_BYTES = 38;
 
 export function converge(options: ConvergeOptions): ConvergeResult {
-  const { design, nodes, fanout, loss, seed, peers, heartbeat = {} } = options;
+  const { design, nodes, fanout, loss, seed, peers, heartbeat = {}, open = openTrial } = options;
   if (design !== 'heartbeat' && options.mode !== undefined) {
     throw new UsageError('BAD_OPTION', 'mode: only the heartbeat design has modes');
   }
@@ -57,7 +59,7 @@ export function converge(options: ConvergeOptions): ConvergeResult {
   // The first handshake with an address could take longer than the gossip, because it waits twice
   // as long after each loss. The flagship joins by TCP instead.
   const start = design === 'heartbeat' ? 'introduced' : 'seeded';
-  const trial = openTrial({ design, nodes, loss, seed, start, tuning, peers });
+  const trial = open({ design, nodes, loss, seed, start, tuning, peers });
   const intervalMs = heartbeat.gossipIntervalMs ?? HEARTBEAT_DEFAULTS.gossipIntervalMs;
   const converged = untilComplete(trial, ROUNDS_MAX * intervalMs);
   const { counters } = trial;

@@ -26,6 +26,8 @@ export interface DetectOptions {
   readonly beforeMs?: number;
   /** Time to go on after all know of it. Default: 30 s. */
   readonly afterMs?: number;
+  /** Creates the cluster. Default: `openTrial`. */
+  readonly open?: typeof openTrial;
 }
 
 /**
@@ -58,14 +60,14 @@ export const WAIT_MS = 120_000;
 
 export function detect(options: DetectOptions): DetectResult {
   const { design, nodes, crash, latency, loss, seed, tuning = {} } = options;
-  const { beforeMs = CRASH_MS, afterMs = AFTER_MS } = options;
+  const { beforeMs = CRASH_MS, afterMs = AFTER_MS, open = openTrial } = options;
   if (!(crash >= 0 && crash < nodes)) {
     throw new UsageError(
       'BAD_OPTION',
       `crash: give 0 to ${nodes - 1} of ${nodes} nodes, not ${crash}`,
     );
   }
-  const trial = openTrial({ design, nodes, loss, latency, seed, start: 'converged', tuning });
+  const trial = open({ design, nodes, loss, latency, seed, start: 'converged', tuning });
   const alarms = new FalseAlarms(trial);
   const crashes = planCrashes(trial, alarms, options);
   trial.runUntil(beforeMs);

@@ -6,7 +6,7 @@ import type { Counters } from '../../sim/counters.ts';
 import type { Fault } from '../../sim/faults/fault.ts';
 import type { LatencyModel } from '../../core/network/latency.ts';
 import type { SimHost } from '../../sim/sim-host.ts';
-import type { DesignAdapter, MemberProtocol, Tuning } from '../systems/adapter.ts';
+import type { DesignAdapter, ListingProtocol, Tuning } from '../systems/adapter.ts';
 import { akkaAdapter } from '../systems/akka.ts';
 import { cassandraAdapter } from '../systems/cassandra.ts';
 import { dynamoAdapter } from '../systems/dynamo.ts';
@@ -108,12 +108,12 @@ export function openTrial(options: TrialOptions): Trial {
   }
 }
 
-class ProtocolTrial<
+export class ProtocolTrial<
   C,
   M,
   E extends DesignEvent,
   S,
-  P extends MemberProtocol<M, E>,
+  P extends ListingProtocol<M, E>,
 > implements Trial {
   readonly size: number;
   readonly #adapter: DesignAdapter<C, M, E, S, P>;
@@ -169,7 +169,7 @@ class ProtocolTrial<
   }
 
   nameOf(node: number): string {
-    return `node-${node}`;
+    return `${this.#adapter.prefix ?? 'node-'}${node}`;
   }
 
   nodeOf(name: string): number {

@@ -22,6 +22,10 @@ import { missingMajority } from './lasting-faults.ts';
 import { Separation } from './separation.ts';
 import { hasMemberLists, SpreadTracker, type ChangeTimes } from './spread-tracker.ts';
 import { TrafficMeasures, type MessageTotal } from './traffic-measures.ts';
+import { designKey } from '../../sim/scenario/find-design.ts';
+import type { ScenarioDesign } from '../../sim/scenario/scenario-design.ts';
+import { watchMeasurable } from './measurable.ts';
+import { ValueSpread } from './value-spread.ts';
 
 /**
  * Measured values by name. Null: it did not happen within the run. A value is missing if the
@@ -50,10 +54,15 @@ export function measureScenario(
   designs: ScenarioDesigns = SCENARIO_DESIGNS,
 ): MeasuredRun {
   let measurements = (): Measurements => ({ measures: {}, spread: {}, messages: {} });
+  const key = designKey(scenario.design, designs);
+  let checkMeasurable: (() => void) | undefined;
   const outcome = runScenario(scenario, designs, (run, onCommand) => {
-    measurements = startMeasures(run, scenario, onCommand);
+    measurements = startMeasures(run, scenario, onCommand, designs[key]);
+    if (!(key in SCENARIO_DESIGNS) && designs[key]!.hasMembers === undefined)
+      checkMeasurable = watchMeasurable(run, scenario);
   });
   const { traceHash, violations, failure } = outcome;
+  if (failure === undefined) checkMeasurable?.();
   return {
     seed: scenario.seed,
     traceHash,
@@ -68,13 +77,20 @@ export function startMeasures(
   run: ObservedRun,
   scenario: Scenario,
   onCommand?: (listener: CommandListener) => void,
+  { hasMembers = hasMemberLists(scenario), hasValues = false }: Partial<ScenarioDesign> = {},
 ): () => Measurements {
   const { hosts } = run;
   const nodes = new Map(hosts.map(({ name, index }) => [name, index]));
   const changes: ((viewer: number, change: StatusChange) => void)[] = [];
-  const spread = new SpreadTracker(run, scenario);
+  const spread = new SpreadTracker(run, scenario, hasMembers);
+  const writes = new (hasValues ? ValueSpread : WriteSpread)(run, spread);
   const traffic = new TrafficMeasures(run, scenario);
-  const { claims, commands } = followCommands(run, scenario, { spread, traffic }, onCommand);
+  const { claims, commands } = followCommands(
+    run,
+    scenario,
+    { spread, traffic, writes },
+    onCommand,
+  );
   const unsound = new Set<string>();
   run.on(({ index }, event) => {
     const { type, member } = event as DesignEvent;
@@ -115,8 +131,9 @@ export function startMeasures(
     const measures = {
       ...(detectedMs !== undefined && { crashDetectedMs: detectedMs }),
       ...spreadMeasures(times),
+      ...missedMeasures(spread),
       ...(claims.failovers !== undefined && { failovers: claims.failovers }),
-      ...(hasMemberLists(scenario) && memberMeasures),
+      ...(hasMembers && memberMeasures),
       ...missingMajority(run, scenario),
       ...traffic.measures,
       ...commands.measures,
@@ -125,16 +142,21 @@ export function startMeasures(
   };
 }
 
+interface Followers {
+  readonly spread: SpreadTracker;
+  readonly traffic: TrafficMeasures;
+  readonly writes: ValueSpread | WriteSpread;
+}
+
 /** Subscribes to the commands of a run, and to the events and messages that show their effects. */
 function followCommands(
   run: ObservedRun,
   scenario: Scenario,
-  { spread, traffic }: { readonly spread: SpreadTracker; readonly traffic: TrafficMeasures },
+  { spread, traffic, writes }: Followers,
   onCommand: ((listener: CommandListener) => void) | undefined,
 ): { readonly claims: ClaimSpread; readonly commands: CommandResults } {
   const commands = new CommandResults(run);
   const claims = new ClaimSpread(run, scenario, spread);
-  const writes = new WriteSpread(run, spread);
   onCommand?.((host, command, refusal) => {
     commands.handleCommand(host, command, refusal);
     if (refusal !== undefined) return;
@@ -169,6 +191,14 @@ function spreadMeasures(times: ChangeTimes): Measures {
         [`${kind}Known${percent}Ms`, slowestMs[SPREAD_PERCENTS.indexOf(percent)]!] as const,
     ),
   );
+  return Object.fromEntries(entries);
+}
+
+function missedMeasures(spread: SpreadTracker): Measures {
+  const entries = (['event', 'map', 'value'] as const).flatMap((kind) => {
+    const percent = spread.missedPercent(kind);
+    return percent === undefined ? [] : [[`${kind}MissedPercent`, percent] as const];
+  });
   return Object.fromEntries(entries);
 }
 

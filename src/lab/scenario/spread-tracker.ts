@@ -3,6 +3,7 @@ import type { ObservedHost, ObservedRun } from '../../sim/scenario/scenario-desi
 import type { Scenario, ScenarioFault } from '../../sim/scenario/scenario.ts';
 import type { StatusChange } from '../membership/status-change.ts';
 import { ChangeSpread, SPREAD_PERCENTS, spreadTimes, type SpreadTimes } from './change-spread.ts';
+import { mean } from '../statistics.ts';
 
 /** `start`: nodes at the start of the run. `join`: later ones, and restarts. */
 export const CHANGE_KINDS = [
@@ -18,6 +19,7 @@ export const CHANGE_KINDS = [
   'query',
   'slots',
   'failover',
+  'value',
 ] as const;
 export type ChangeKind = (typeof CHANGE_KINDS)[number];
 export type ChangeTimes = Readonly<Partial<Record<ChangeKind, SpreadTimes>>>;
@@ -38,11 +40,13 @@ export class SpreadTracker {
   readonly #hasMembers: boolean;
   /** Nodes that run and do not leave. */
   readonly #live = new Set<number>();
+  /** Nodes that another node has reported on. */
+  readonly #known = new Set<number>();
 
-  constructor(run: ObservedRun, scenario: Scenario) {
+  constructor(run: ObservedRun, scenario: Scenario, hasMembers = hasMemberLists(scenario)) {
     const { nodes, faults, start } = scenario;
     this.#run = run;
-    this.#hasMembers = hasMemberLists(scenario);
+    this.#hasMembers = hasMembers;
     const startsMs = typeof nodes === 'number' ? [] : nodes.map(({ atMs = 0 }) => atMs);
     const initial = run.hosts.filter(({ index }) => (startsMs[index] ?? 0) === 0);
     for (const { index } of initial) this.#live.add(index);
@@ -62,6 +66,7 @@ export class SpreadTracker {
 
   /** Handles a new status of `node` in the list of `viewer`. */
   handleStatus(viewer: number, { peer, verdict }: StatusChange, node: number): void {
+    if (viewer !== node) this.#known.add(node);
     const member = this.#members.get(node);
     if (member?.instance !== peer || member.spread.isComplete) return;
     const isEnded = verdict === 'dead' || verdict === 'left';
@@ -91,6 +96,17 @@ export class SpreadTracker {
       return times === undefined ? [] : [[kind, times] as const];
     });
     return Object.fromEntries(entries);
+  }
+
+  /** Mean percentage of the nodes that a change never reached. Its author is one of the nodes. */
+  missedPercent(kind: ChangeKind): number | undefined {
+    const percents = (this.#spreads.get(kind) ?? [])
+      .filter(({ isOver }) => !isOver)
+      .map(
+        ({ nodeTimesMs: ms }) =>
+          (100 * ms.filter((one) => one === Infinity).length) / (ms.length + 1),
+      );
+    return percents.length === 0 ? undefined : mean(percents);
   }
 
   /** Time until this percentage of the nodes knew of each change; infinite if they did not. */
@@ -148,8 +164,16 @@ export class SpreadTracker {
     const before = this.#members.get(host.index);
     if (before !== undefined) before.spread.isOver = true;
     const isEnd = kind === 'crash' || kind === 'leave';
+    // Nobody can learn of the end of a node that nobody knew.
+    if (isEnd && !this.#wasKnown(host)) return;
     const spread = this.follow(kind, host.index, (viewer) => isEnd !== isListed(viewer, host));
     this.#members.set(host.index, { spread, instance: host.self, isEnd });
+  }
+
+  #wasKnown(host: ObservedHost): boolean {
+    const lists = (viewer: ObservedHost): boolean =>
+      viewer !== host && viewer.isUp && isListed(viewer, host);
+    return this.#known.has(host.index) || this.#run.hosts.some(lists);
   }
 
   /** Starts to measure a change at `node`, of which the other live nodes must learn. */

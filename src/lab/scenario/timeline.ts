@@ -7,6 +7,7 @@ import { statusChangeOf, type DesignEvent, type Verdict } from '../membership/st
 import { SCENARIO_DESIGNS } from './scenario-designs.ts';
 import { milliseconds } from '../statistics.ts';
 import { hasMemberLists } from './spread-tracker.ts';
+import type { ScenarioDesigns } from '../../sim/scenario/scenario-design.ts';
 
 /**
  * `unsound`: alive with that quality. `unknown`: not in the list yet. `down`: the viewer itself
@@ -49,7 +50,11 @@ interface Change {
 }
 
 /** @param member default: the member that the others doubted for the longest time */
-export function recordTimeline(scenario: Scenario, member?: string): Timeline {
+export function recordTimeline(
+  scenario: Scenario,
+  member?: string,
+  designs: ScenarioDesigns = SCENARIO_DESIGNS,
+): Timeline {
   if (!hasMemberLists(scenario)) {
     throw new UsageError('BAD_OPTION', `design: nodes of ${scenario.design} list no members`);
   }
@@ -57,7 +62,7 @@ export function recordTimeline(scenario: Scenario, member?: string): Timeline {
   let names: readonly string[] = [];
   /** Nodes that know each other from the start. */
   let introduced: readonly string[] = [];
-  runScenario(scenario, SCENARIO_DESIGNS, (run) => {
+  runScenario(scenario, designs, (run) => {
     names = run.hosts.map(({ name }) => name);
     if (scenario.start === 'converged') {
       introduced = run.hosts.filter(({ isUp }) => isUp).map(({ name }) => name);

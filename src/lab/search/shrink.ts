@@ -29,6 +29,8 @@ export interface ShrinkOptions {
   readonly runsMax?: number;
   /** Called before each run. */
   readonly onRun?: (runs: number) => void;
+  /** Returns undefined for a scenario that is of no use. Default: runs a design of the lab. */
+  readonly run?: (scenario: Scenario) => Outcome | undefined;
 }
 
 /** Yields each scenario to run, and takes its outcome: undefined if it cannot run. */
@@ -37,8 +39,9 @@ type Steps<Result = void> = Generator<Scenario, Result, Outcome | undefined>;
 /** Shrinks a scenario. Its first violation must be that of `checker`. */
 export function shrink(scenario: Scenario, checker: string, options: ShrinkOptions = {}): Shrunk {
   const steps = shrinkSteps(scenario, checker, options);
+  const { run = outcomeOf } = options;
   let step = steps.next();
-  while (step.done !== true) step = steps.next(outcomeOf(step.value));
+  while (step.done !== true) step = steps.next(run(step.value));
   return step.value;
 }
 

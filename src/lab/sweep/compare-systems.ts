@@ -2,6 +2,7 @@
 import { UsageError } from '../../core/index.ts';
 import { DESIGN_NAMES, type DesignName } from '../membership/trial.ts';
 import { planSweep, withDesignKeys, type SweepPlan, type SweepValue } from './sweep-plan.ts';
+import type { SweepOptions } from './sweep-plan.ts';
 
 /** In the order of tables: this library first, the textbook last. */
 export const COMPARED_DESIGNS: readonly DesignName[] = [
@@ -14,7 +15,7 @@ export const SITUATION = 'situation';
 const SITUATIONS = ['join', 'crash', 'power-off', 'overload', 'partition'] as const;
 export type Situation = (typeof SITUATIONS)[number];
 
-export interface ComparisonOptions {
+export interface ComparisonOptions extends Pick<SweepOptions, 'own'> {
   readonly designs: readonly SweepValue[];
   /** Numbers of nodes. Traffic is measured with each, the rest only with the middle one. */
   readonly sizes: readonly SweepValue[];
@@ -22,7 +23,12 @@ export interface ComparisonOptions {
 }
 
 /** @throws UsageError if a cluster is too small */
-export function planComparison({ designs, seeds, sizes: given }: ComparisonOptions): SweepPlan {
+export function planComparison({
+  designs,
+  own,
+  seeds,
+  sizes: given,
+}: ComparisonOptions): SweepPlan {
   const sizes = [...new Set(given)].map(checkedSize).toSorted((a, b) => a - b);
   const compared = withDesignKeys({ name: 'design', values: designs });
   const plans = SITUATIONS.flatMap((situation) =>
@@ -30,6 +36,7 @@ export function planComparison({ designs, seeds, sizes: given }: ComparisonOptio
       const { id, runs } = planSweep({
         data: scenarioOf(situation, nodes),
         parameters: [compared],
+        own,
         // Traffic hardly depends on the seed.
         seeds: nodes === middleOf(sizes) ? seeds : seeds.slice(0, 1),
       });

@@ -1,11 +1,13 @@
 /** The runs of a sweep: a scenario with every combination of the varied parameters and seeds. */
 import { hashText, UsageError } from '../../core/index.ts';
-import { parseDuration, parseShare } from '../../core/setting-text.ts';
 import { combinations } from '../combinations.ts';
 import { parseScenario } from '../../sim/scenario/parse-scenario.ts';
 import type { Scenario } from '../../sim/scenario/scenario.ts';
 import { SCENARIO_DESIGNS } from '../scenario/scenario-designs.ts';
 import { systemKey } from '../systems/system-names.ts';
+import type { ScenarioDesigns } from '../../sim/scenario/scenario-design.ts';
+import type { OwnDesign } from '../own/own-design.ts';
+import { parseSweepValue } from './sweep-value.ts';
 
 export type SweepValue = number | string | boolean;
 
@@ -39,13 +41,21 @@ export interface SweepOptions {
   readonly data: object;
   readonly parameters: readonly SweepParameter[];
   readonly seeds: readonly number[];
+  /** A user's file, which the scenario or a parameter may name. */
+  readonly own?: OwnDesign | undefined;
 }
 
 /** @throws UsageError if a value does not fit the scenario */
-export function planSweep({ data: given, parameters: written, seeds }: SweepOptions): SweepPlan {
+export function planSweep({
+  data: given,
+  parameters: written,
+  seeds,
+  own,
+}: SweepOptions): SweepPlan {
+  const known = { ...SCENARIO_DESIGNS, ...(own && { [own.name]: own }) };
   const parameters = written.map(withDesignKeys);
   const designs = parameters.find(({ name }) => name === 'design')?.values ?? [];
-  const { data, missing } = withCommonCommands(given, designs);
+  const { data, missing } = withCommonCommands(given, designs, known);
   const valuesByName = Object.fromEntries(parameters.map(({ name, values }) => [name, values]));
   const allSettings = combinations<Record<string, SweepValue>>(valuesByName);
   if (allSettings.length * seeds.length > RUNS_MAX) {
@@ -53,10 +63,11 @@ export function planSweep({ data: given, parameters: written, seeds }: SweepOpti
     throw new UsageError('BAD_OPTION', `sweep: ${text} are over ${RUNS_MAX} runs`);
   }
   const runs = allSettings.flatMap((settings) => {
-    const scenario = scenarioWith(data, settings);
+    const scenario = scenarioWith(data, settings, known);
     return seeds.map((seed) => ({ settings, scenario: { ...scenario, seed } }));
   });
-  const id = hashText(JSON.stringify([data, parameters, seeds]), 0) >>> 0;
+  const id =
+    hashText(JSON.stringify([data, parameters, seeds]) + (own?.fingerprint ?? ''), 0) >>> 0;
   return {
     parameters,
     runs: runs.map((run, index) => ({ index, ...run })),
@@ -72,12 +83,16 @@ export function withDesignKeys(parameter: SweepParameter): SweepParameter {
   return { ...parameter, values: [...new Set(keys)] };
 }
 
-function scenarioWith(data: object, settings: Readonly<Record<string, SweepValue>>): Scenario {
+function scenarioWith(
+  data: object,
+  settings: Readonly<Record<string, SweepValue>>,
+  known: ScenarioDesigns,
+): Scenario {
   let changed = data as Record<string, unknown>;
   for (const [name, value] of Object.entries(settings).flatMap(separate))
     changed = withSetting(changed, name, value);
   try {
-    return parseScenario(changed, SCENARIO_DESIGNS);
+    return parseScenario(changed, known);
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
     const text = Object.entries(settings).map(([name, value]) => `${name}=${value}`);
@@ -96,12 +111,6 @@ function separate([joined, value]: [string, SweepValue]): [string, SweepValue][]
   throw new UsageError('BAD_OPTION', `${joined}=${value}: give values such as ${example}`);
 }
 
-export function parseSweepValue(text: string): SweepValue {
-  if (text === 'true' || text === 'false') return text === 'true';
-  const number = Number(text);
-  return Number.isFinite(number) ? number : (parseDuration(text) ?? parseShare(text) ?? text);
-}
-
 /** Sets a field of the scenario or of its network, or an option of the design. */
 function withSetting(
   data: Record<string, unknown>,
@@ -118,7 +127,10 @@ function withSetting(
     case 'latency':
       return { ...data, network: { ...network, latency: { type: 'constant', ms: value } } };
     default:
-      return { ...data, config: { ...(data['config'] as object | undefined), [name]: value } };
+      return {
+        ...data,
+        config: { ...(data['config'] as object | undefined), [name.replace(/^set\./, '')]: value },
+      };
   }
 }
 
@@ -131,8 +143,12 @@ interface CommonScenario {
 }
 
 /** Leaves out the commands that a protocol lacks, so that all of them run the same scenario. */
-function withCommonCommands(data: object, designs: readonly unknown[]): CommonScenario {
-  const known = designs.map((design) => SCENARIO_DESIGNS[String(design)]?.commands ?? []);
+function withCommonCommands(
+  data: object,
+  designs: readonly unknown[],
+  all: ScenarioDesigns,
+): CommonScenario {
+  const known = designs.map((design) => all[String(design)]?.commands ?? []);
   const missing = new Set<string>();
   const isCommon = (entry: unknown): boolean => {
     const command = (entry as { readonly command?: unknown } | null)?.command;

@@ -52,6 +52,7 @@ const MAIN = [
   'leaveKnown100Ms',
   'joinKnown100Ms',
   'eventKnown100Ms',
+  'valueKnown100Ms',
   'slotsKnown100Ms',
   'mapKnown100Ms',
   'stateKnown100Ms',
@@ -78,4 +79,5 @@ const TROUBLES = [
   'unsoundMembers',
   'resurrections',
   'refusedCalls',
+  'valueMissedPercent',
 ];

@@ -14,8 +14,10 @@ import type { ScenarioCommand, SteerableDesign } from '../../sim/scenario/scenar
 import type { SimHost } from '../../sim/sim-host.ts';
 
 /** The parts of a design that experiments need, in addition to the contract. */
-export interface DesignAdapter<C, M, E, S, P extends MemberProtocol<M, E>> {
+export interface DesignAdapter<C, M, E, S, P extends ListingProtocol<M, E>> {
   readonly design: Design<C, M, E, S, P>;
+  /** Start of the name of each node. Default: `node-`. */
+  readonly prefix?: string;
   config(name: string, seeds: readonly Address[], tuning: Tuning): C;
   /**
    * Adds the nodes `known` to the member lists of `hosts`. All of them have started.
@@ -28,9 +30,13 @@ export interface DesignAdapter<C, M, E, S, P extends MemberProtocol<M, E>> {
 }
 
 /** What the protocols with a member list have in common. */
-export interface MemberProtocol<M, E> extends Protocol<M, E>, Membership {
+export interface ListingProtocol<M, E> extends Protocol<M, E>, Membership {
   /** Number of alive and suspect members in the list, including this node. */
   readonly live: number;
+}
+
+/** What those of the lab have in addition. */
+export interface MemberProtocol<M, E> extends ListingProtocol<M, E> {
   leave(env: Env<M, E>): void;
   loadMembers(env: Env<M, E>, entries: Iterable<unknown>): void;
 }

@@ -86,6 +86,10 @@ export interface ScenarioDesign {
   readonly argumentAdvice?: (command: string, argument: string | undefined) => string | undefined;
   /** Largest cluster; default 10,000. */
   readonly nodesMax?: number;
+  /** True if events report each change of a member list. False measures no member lists. */
+  readonly hasMembers?: boolean;
+  /** True for a user's file with `values()`. */
+  readonly hasValues?: boolean;
   /** Throws a UsageError if the design refuses the configuration of a node. */
   checkConfig?(given: GivenConfig): void;
 }

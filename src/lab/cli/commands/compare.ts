@@ -2,8 +2,16 @@ import type { Command } from 'commander';
 import { COMPARED_DESIGNS, planComparison } from '../../sweep/compare-systems.ts';
 import type { SweepParameter, SweepPlan, SweepValue } from '../../sweep/sweep-plan.ts';
 import { exitWithUsageError } from '../../../cli/flags.ts';
-import { addSweepFlags, planSweepOf, SCENARIO_FILE, varyOption, type SweepFlags } from './sweep.ts';
+import {
+  addSweepFlags,
+  planSweepOf,
+  SCENARIO_FILE,
+  varyOption,
+  withOwnValue,
+  type SweepFlags,
+} from './sweep.ts';
 import { seedsOf } from '../flags.ts';
+import { ownDesign } from '../own/loaded-design.ts';
 
 /** Enough for medians, in one or two minutes. */
 const RUNS_DEFAULT = 3;
@@ -22,6 +30,7 @@ Violated checks are a result of the comparison: the exit code stays 0.
 Examples:
   hearsay sim compare
   hearsay sim compare --vary design=hearsay,serf --vary nodes=50
+  hearsay sim compare --design ./agent.mjs
   hearsay sim compare --chart designs.png --report designs.html
   hearsay sim compare crash.yaml
   hearsay sim compare crash.yaml --vary design=hearsay,cassandra
@@ -53,8 +62,12 @@ function planStandard(command: Command, { runs, seed, vary }: SweepFlags): Sweep
   const valuesOf = (wanted: string): readonly SweepValue[] | undefined =>
     vary.findLast(({ name }) => name === wanted)?.values;
   const isDefault = command.getOptionValueSource('runs') === 'default';
+  const own = ownDesign();
+  own?.requireMembers();
   return planComparison({
-    designs: valuesOf('design') ?? COMPARED_DESIGNS,
+    own,
+    designs: withOwnValue({ name: 'design', values: valuesOf('design') ?? COMPARED_DESIGNS })
+      .values,
     sizes: valuesOf('nodes') ?? SIZES_DEFAULT,
     seeds: seedsOf(seed, isDefault ? RUNS_DEFAULT : runs),
   });

@@ -24,6 +24,9 @@ import { checkRuns } from '../check-cost.ts';
 import { convergeCost } from '../../pool/run-cost.ts';
 import { DESIGN_OPTIONS } from '../../systems/design-options.ts';
 import { PROGRESS_TEXTS } from '../text/progress-texts.ts';
+import { ownDesign } from '../own/loaded-design.ts';
+import { addOwnDesign } from '../own/own-flags.ts';
+import { OWN_TEXTS } from '../own/own-texts.ts';
 
 interface ConvergeFlags extends Omit<CommonFlags, 'nodes' | 'loss'>, OutputFlags, TimeFlags {
   readonly loss: readonly number[];
@@ -44,7 +47,7 @@ const TABLE = {
 /** The same for a simulated protocol, which takes longer. */
 const SIMULATED_TABLE = { nodes: [5, 10, 20, 50, 100], fanout: [2, 3, 5], runs: 5 };
 /** The experiment with which introductions to gossip begin. */
-const CLASSIC = { ...SIMULATED_TABLE, peers: 2, mode: ['push'] } as const;
+const CLASSIC = { ...SIMULATED_TABLE, peers: 2 };
 
 /** Time of a run of the model. */
 const MODEL_MS_PER_NODE = 0.005;
@@ -64,6 +67,7 @@ each size and fanout; --json has every run.
 
 Examples:
   hearsay sim converge --classic --csv table.csv
+  hearsay sim converge --classic --design ./agent.mjs
   hearsay sim converge --nodes 10,100 --mode push,pull,push-pull --peers 2
   hearsay sim converge --nodes 100 --fanout 3 --mode push --runs 20
   hearsay sim converge --design hearsay --nodes 200 --loss 5% --json`;
@@ -81,19 +85,33 @@ export function registerConverge(sim: Command): void {
   addTimeFlags(command)
     .option('--mode <mode,…>', HEARTBEAT_MODES.join(', '), listOf(parseMode))
     .addHelpText('after', EXAMPLES)
-    .action((flags: ConvergeFlags) =>
-      measure(command, flags.classic === true ? { ...CLASSIC, ...flags } : flags),
-    );
+    .action((flags: ConvergeFlags) => measure(command, withDefaults(command, flags)));
+  addOwnDesign(command);
+}
+
+/** A file keeps its own default for the mode. */
+function withDefaults(command: Command, flags: ConvergeFlags): ConvergeFlags {
+  const own = ownDesign();
+  if (own === undefined)
+    return flags.classic === true ? { ...CLASSIC, mode: ['push'], ...flags } : flags;
+  const column = ['fanout', 'mode'].find((name) => name in own.options);
+  if (column !== undefined) exitWithUsageError(command, '--set', `use --${column} here`);
+  return {
+    ...(flags.classic === true && CLASSIC),
+    ...flags,
+    design: own.name as ConvergeFlags['design'],
+  };
 }
 
 async function measure(command: Command, flags: ConvergeFlags): Promise<void> {
   const { classic = false, design, peers } = flags;
+  const own = ownDesign();
   checkOutputFlags(command, flags);
-  if (classic && design !== 'heartbeat')
+  if (classic && design !== 'heartbeat' && own === undefined)
     exitWithUsageError(command, '--classic', 'it runs the design heartbeat: leave out --design');
   const hasLoss = command.getOptionValueSource('loss') !== 'default';
   const times = timesOf(command, flags);
-  const intervalMs = roundMs(design, times);
+  const intervalMs = own?.roundMs ?? roundMs(design, times);
   const plan = isModelled(flags) ? [] : plannedRuns(flags, times);
   checkRuns(command, plan.map(convergeCost));
   const results = isModelled(flags)
@@ -103,7 +121,7 @@ async function measure(command: Command, flags: ConvergeFlags): Promise<void> {
         estimateConverge,
         ({ nodes }) => nodes * MODEL_MS_PER_NODE,
       )
-    : runAll(flags.lang, plan, converge, (run) => convergeCost(run).ms);
+    : runAll(flags.lang, plan, own?.converge.bind(own) ?? converge, (run) => convergeCost(run).ms);
   const text = textOf(results, flags, intervalMs);
   if (flags.json === true)
     writeJson(flags.runs === undefined && results.length === 1 ? results[0] : results, 2);
@@ -128,10 +146,15 @@ function textOf(
 ): string {
   const texts = SIM_TEXTS[flags.lang];
   if (isModelled(flags)) return convergeTableText(results, texts);
-  if (flags.classic === true) return classicText(results, texts, flags.peers, intervalMs);
+  const own = ownDesign() && OWN_TEXTS[flags.lang];
+  const headOf =
+    own &&
+    (({ design, loss }: ConvergeResult) => own.classic(design, intervalMs, texts.percent(loss)));
+  if (flags.classic === true) return classicText(results, texts, flags.peers, intervalMs, headOf);
+  const start = own && flags.peers === undefined ? own.allPeers : texts.converge.start(flags.peers);
   const { mode } = results[0]!;
   const why = flags.mode === undefined && mode !== null ? texts.converge.defaultMode(mode) : '';
-  return convergeText(results, texts, flags.peers) + wrapped(why);
+  return convergeText(results, texts, start) + wrapped(why);
 }
 
 /** The length of a round. Redis has no option for it, and counts seconds. */
@@ -172,7 +195,7 @@ function plannedEstimates(flags: ConvergeFlags, hasLoss: boolean): ConvergeRound
 
 function plannedRuns(flags: ConvergeFlags, heartbeat: Partial<HeartbeatConfig>): ConvergeOptions[] {
   const { design, loss, peers } = flags;
-  const hasModes = design === 'heartbeat';
+  const hasModes = ownDesign() ? flags.mode !== undefined : design === 'heartbeat';
   if (flags.mode && !hasModes) writeError(PROGRESS_TEXTS[flags.lang].noModes(design));
   const { nodes = [NODES_DEFAULT], fanout = [FANOUT_DEFAULT] } =
     (flags.nodes ?? flags.fanout) ? flags : SIMULATED_TABLE;

@@ -19,6 +19,8 @@ import type { SimTexts } from '../text/english.ts';
 import { measureTable } from '../text/measure-table.ts';
 import { numberText, protocolHint, runLabel, wrapped } from '../text/results.ts';
 import { detectReasons } from '../text/reasons.ts';
+import { ownDesign } from '../own/loaded-design.ts';
+import { addOwnDesign } from '../own/own-flags.ts';
 
 interface DetectFlags extends CommonFlags, OutputFlags, TimeFlags {
   readonly crash: number;
@@ -50,7 +52,7 @@ export function registerDetect(sim: Command): void {
     .description('measure how fast all members know of a crash, and false suspicions')
     .option('--crash <c>', 'number of nodes that crash', integerBetween(0, CRASHES_MAX), 1)
     .option('--power-off', 'the machines fail too, so they refuse no connections');
-  addTimeFlags(command)
+  addOwnDesign(addTimeFlags(command))
     .addHelpText('after', EXAMPLES)
     .action((files: OutputFlags) => {
       checkOutputFlags(command, files);
@@ -66,7 +68,13 @@ function answer(command: Command, plan: readonly DetectOptions[], flags: DetectF
     command,
     plan.map((run) => detectCost(run)),
   );
-  const results = runAll(flags.lang, plan, detect, (run) => detectCost(run).ms);
+  const own = ownDesign();
+  const results = runAll(
+    flags.lang,
+    plan,
+    own?.detect.bind(own) ?? detect,
+    (run) => detectCost(run).ms,
+  );
   const texts = SIM_TEXTS[flags.lang];
   const text = detectText(results, flags.powerOff === true, texts);
   const figures = (['allDeadMs', 'falseDeaths', 'bytesPerNodePerSecond'] as const).map(

@@ -1,17 +1,20 @@
-import type { Command } from 'commander';
-import { integerBetween } from '../../../cli/flags.ts';
+import { Option, type Command } from 'commander';
+import { exitWithUsageError, integerBetween } from '../../../cli/flags.ts';
+import { addOwnFlags, ownOptionsOf } from '../own/own-flags.ts';
 
 interface PlaygroundFlags {
   readonly port: number;
   readonly open?: boolean;
   readonly out?: string;
+  readonly design?: string;
+  readonly run?: string;
 }
 
 /** Links that people keep need the same port again. */
 const PORT = 7980;
 
 export function registerPlayground(program: Command): void {
-  program
+  const command: Command = program
     .command('playground')
     .description('watch gossip in the browser: eight lessons, and a simulator with faults')
     .option('--port <port>', 'port on this machine; 0: any', integerBetween(0, 65_535), PORT)
@@ -24,11 +27,25 @@ The page simulates in the browser and sends nothing.
 
 Examples:
   hearsay playground --open
+  hearsay playground --open --design ./agent.mjs
   hearsay playground --out public/gossip`,
     )
-    .action(async ({ open = false, out, port }: PlaygroundFlags) => {
+    .action(async ({ design, open = false, out, port, run }: PlaygroundFlags) => {
       const { servePlayground, writePlayground } = await import('../playground-server.ts');
-      if (out === undefined) await servePlayground(port, open);
+      if (design !== undefined && out !== undefined)
+        exitWithUsageError(command, '--out', 'a file of --design needs this program as its server');
+      const own = design === undefined ? undefined : await routesFor(command, design, run);
+      if (out === undefined) await servePlayground(port, open, own);
       else writePlayground(out);
     });
+  addOwnFlags(command, new Option('--run <file>', 'show this scenario or recorded run'));
+}
+
+async function routesFor(command: Command, path: string, run: string | undefined) {
+  const { readScenarioFile } = await import('../scenario-file.ts');
+  const { ownRoutes } = await import('../own/playground-routes.ts');
+  const scenarioOf = (data: object): object =>
+    'scenario' in data ? (data.scenario as object) : data;
+  const scenario = run === undefined ? undefined : readScenarioFile(command, run, scenarioOf);
+  return ownRoutes({ path, options: ownOptionsOf(command), scenario });
 }

@@ -1,7 +1,6 @@
 import type { Command } from 'commander';
 import { APPLICATION } from '../../application/application-scenario.ts';
 import { runApplication } from '../../application/run-application.ts';
-import { SCENARIO_DESIGNS } from '../../scenario/scenario-designs.ts';
 import { FieldError } from '../../../sim/scenario/field-error.ts';
 import {
   compareReplay,
@@ -13,12 +12,16 @@ import { ExitCode } from '../../../cli/exit-codes.ts';
 import { writeJson, writeText } from '../../../cli/output.ts';
 import { replayReport } from '../text/replay-text.ts';
 import { BUILD } from '../../../live/version.ts';
-import { readScenarioFile } from '../scenario-file.ts';
+import { readScenarioFile, scenarioIn } from '../scenario-file.ts';
 import { addTableFlags, checkOutputFlags, writeResultFiles } from '../result-files.ts';
 import type { OutputFlags } from '../result-files.ts';
 import { checkCost } from '../check-cost.ts';
 import { scenarioCost } from '../../pool/run-cost.ts';
 import { designKey } from '../../../sim/scenario/find-design.ts';
+import { knownDesigns, ownDesign } from '../own/loaded-design.ts';
+import { addOwnDesign } from '../own/own-flags.ts';
+import { recordOwn } from '../../own/own-recording.ts';
+import { ownReplayText } from '../own/story-text.ts';
 
 const HELP = `
 FILE is the JSON that \`hearsay sim search\` writes: a scenario, the version that
@@ -39,16 +42,20 @@ export function registerReplay(sim: Command): void {
       checkOutputFlags(command, flags);
       const replay = readScenarioFile(command, file, replayIn);
       const isApplication = replay.scenario.design === APPLICATION;
-      const design = isApplication
-        ? 'hearsay'
-        : designKey(replay.scenario.design, SCENARIO_DESIGNS);
+      const design = isApplication ? 'hearsay' : designKey(replay.scenario.design, knownDesigns());
       checkCost(command, scenarioCost({ ...replay.scenario, design }));
+      const own = ownDesign();
       const result = isApplication
         ? compareReplay(replay, await runApplication(replay.scenario), BUILD)
-        : runReplay(replay, SCENARIO_DESIGNS, BUILD);
+        : own
+          ? compareReplay(replay, own.open(replay.scenario).runUntil().outcome, BUILD)
+          : runReplay(replay, knownDesigns(), BUILD);
       const report = replayReport(replay, result, flags.lang);
       if (flags.json === true) writeJson(result, 2);
-      else writeText(report.table);
+      else
+        writeText(
+          (own ? ownReplayText(recordOwn(own, replay.scenario), flags.lang) : '') + report.table,
+        );
       if (!result.isSame) process.exitCode = ExitCode.Failed;
       const { traceHash, violations } = result.outcome;
       const row = {
@@ -59,10 +66,15 @@ export function registerReplay(sim: Command): void {
       };
       await writeResultFiles(command, flags, [row], () => report);
     });
+  addOwnDesign(command);
 }
 
 function replayIn(data: object): Replay {
-  if (!('nodes' in data)) return parseReplay(data);
+  if (!('nodes' in data)) {
+    const replay = parseReplay(data);
+    if (!ownDesign()) return replay;
+    return { ...replay, scenario: scenarioIn(data) };
+  }
   const advice = 'this is a scenario without a recorded run: use `hearsay sim run`';
   throw new FieldError(['nodes'], advice, true);
 }

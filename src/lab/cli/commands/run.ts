@@ -27,6 +27,10 @@ import { Progress } from '../progress.ts';
 import { readScenarioFile, scenarioIn } from '../scenario-file.ts';
 import { nodesOption, runsOption, SEED_MAX, seedsOf } from '../flags.ts';
 import type { Language } from '../../../cli/text/language.ts';
+import { knownDesigns, ownDesign } from '../own/loaded-design.ts';
+import { addOwnDesign } from '../own/own-flags.ts';
+import { OWN_TEXTS } from '../own/own-texts.ts';
+import { wrapped } from '../text/results.ts';
 
 interface RunFlags extends OutputFlags {
   readonly runs: number;
@@ -46,11 +50,12 @@ Exit code 1: a run violated a check of the file.
 
 Examples:
   hearsay sim run examples/scenarios/crash-under-loss.yaml
-  hearsay sim run crash.yaml --runs 20 --nodes 50 --csv crash.csv`;
+  hearsay sim run crash.yaml --runs 20 --nodes 50 --csv crash.csv
+  hearsay sim run --design ./agent.mjs`;
 
 export function registerRun(sim: Command): void {
   const command = addOutputFlags(sim.command('run'))
-    .argument('<file>', 'a scenario in YAML or JSON')
+    .argument('[file]', 'a scenario in YAML or JSON')
     .description('run a scenario file with several seeds and measure the cluster')
     .addOption(runsOption().default(RUNS_DEFAULT))
     .option(
@@ -67,13 +72,14 @@ export function registerRun(sim: Command): void {
     )
     .option('--json', 'print JSON: an array with one object for each run')
     .addHelpText('after', HELP)
-    .action((file: string, files: OutputFlags) => {
+    .action((file: string | undefined, files: OutputFlags) => {
       checkOutputFlags(command, files);
       return answerEach(command, ['nodes'], (flags: RunFlags) => {
         const scenario = readScenario(command, file, flags);
         return () => answer(command, scenario, flags);
       });
     });
+  addOwnDesign(command);
 }
 
 /** Prints the prediction itself, because real agents take minutes after it. */
@@ -87,6 +93,7 @@ async function answer(command: Command, scenario: Scenario, flags: RunFlags): Pr
   const texts = SIM_TEXTS[flags.lang];
   const print = (text: string): void => void (flags.json !== true && writeText(text));
   let text = scenarioRunText(scenario, runs, texts);
+  if (ownDesign()?.hasMembers === false) text += wrapped(OWN_TEXTS[flags.lang].noMembers);
   print(text);
   const live = await measureLive(scenario, flags.live ?? 0, flags.lang);
   if (live.measures.length > 0) {
@@ -116,7 +123,11 @@ async function answer(command: Command, scenario: Scenario, flags: RunFlags): Pr
   };
 }
 
-function readScenario(command: Command, file: string, { live, nodes }: RunFlags): Scenario {
+function readScenario(
+  command: Command,
+  file: string | undefined,
+  { live, nodes }: RunFlags,
+): Scenario {
   return readScenarioFile(command, file, (data) => {
     if (nodes !== undefined && 'nodes' in data && Array.isArray(data.nodes)) {
       const text = 'the file lists its nodes by name: change it there';
@@ -130,8 +141,15 @@ function readScenario(command: Command, file: string, { live, nodes }: RunFlags)
 
 /** How the nodes saw one member in the first run, if anything happened in it. */
 function timelinesOf(scenario: Scenario, texts: SimTexts): Chart[] {
-  if (scenario.faults.length === 0 || !hasMemberLists(scenario)) return [];
-  return [timelineChart(recordTimeline(scenario), faultMarks(scenario, texts), texts)];
+  if (scenario.faults.length === 0 || !(ownDesign()?.hasMembers ?? hasMemberLists(scenario)))
+    return [];
+  return [
+    timelineChart(
+      recordTimeline(scenario, undefined, knownDesigns()),
+      faultMarks(scenario, texts),
+      texts,
+    ),
+  ];
 }
 
 /** Runs the scenario with real agents, one run after the other. */

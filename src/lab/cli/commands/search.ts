@@ -1,5 +1,5 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, parse } from 'node:path';
 import { Option, type Command } from 'commander';
 import { APPLICATION, applicationScenario } from '../../application/application-scenario.ts';
 import { runApplication, shrinkApplication } from '../../application/run-application.ts';
@@ -11,7 +11,7 @@ import { SUBJECT_NAMES } from '../../search/search-targets.ts';
 import { recordReplay } from '../../../sim/scenario/replay.ts';
 import type { Violation } from '../../../sim/checkers/checker.ts';
 import { ExitCode } from '../../../cli/exit-codes.ts';
-import { exitWithUsageError, integerBetween } from '../../../cli/flags.ts';
+import { exitWithUsageError, integerBetween, parseSeconds } from '../../../cli/flags.ts';
 import { searchReport, violationText } from '../text/search-text.ts';
 import { BUILD } from '../../../live/version.ts';
 import { writeText } from '../../../cli/output.ts';
@@ -22,6 +22,12 @@ import { addOutputFlags, checkOutputFlags } from '../result-files.ts';
 import { answerEach, type Answer } from '../answer-each.ts';
 import type { OutputFlags } from '../result-files.ts';
 import { systemTitle } from '../../systems/system-names.ts';
+import { ownDesign } from '../own/loaded-design.ts';
+import { addOwnDesign } from '../own/own-flags.ts';
+import { recordOwn } from '../../own/own-recording.ts';
+import { searchOwnSeed, shrinkOwn } from '../../own/own-search.ts';
+import { storyOf } from '../../own/story.ts';
+import { ownFindingText } from '../own/story-text.ts';
 
 interface SearchFlags extends OutputFlags {
   readonly seeds: number;
@@ -32,6 +38,8 @@ interface SearchFlags extends OutputFlags {
   readonly out: string;
   readonly shrinkRuns: number;
   readonly first?: boolean;
+  /** In seconds. */
+  readonly settle: number;
   readonly json?: boolean;
 }
 
@@ -43,6 +51,8 @@ interface FoundViolation {
   /** Number of scenarios tried to find the smallest one. */
   readonly shrinkRuns: number;
   readonly file: string;
+  /** For a user's file: what has happened, in sentences. */
+  readonly story?: readonly string[];
 }
 
 const SEEDS_DEFAULT = 200;
@@ -62,7 +72,8 @@ Examples:
   hearsay sim search --from 194 --seeds 1 --json
   hearsay sim search --faults half-broken --seeds 1000
   hearsay sim search --faults application --seeds 2000
-  hearsay sim search --design heartbeat --nodes 5`;
+  hearsay sim search --design heartbeat --nodes 5
+  hearsay sim search --design ./agent.mjs`;
 
 export function registerSearch(sim: Command): void {
   const command = addOutputFlags(sim.command('search'))
@@ -80,7 +91,7 @@ export function registerSearch(sim: Command): void {
       1,
     )
     .addOption(nodesOption('cluster sizes (default: random, 2 to 40)', 2, NODES_MAX))
-    .addOption(designOption('protocol to test', SUBJECT_NAMES).default('hearsay'))
+    .addOption(designOption('protocol to test', SUBJECT_NAMES, true).default('hearsay'))
     .addOption(
       new Option(
         '--faults <set>',
@@ -96,22 +107,31 @@ export function registerSearch(sim: Command): void {
       integerBetween(0, 1_000_000),
       400,
     )
-    .option('--first', 'stop after the first violation')
+    .option('--first', 'stop after the first violation, as with --design FILE')
     .option('--out <dir>', 'directory for recorded scenarios', '.')
     .option('--json', 'print JSON')
     .addHelpText('after', HELP)
-    .action(({ out: _folder, ...files }: SearchFlags) => {
-      checkOutputFlags(command, files);
-      if (files.faults === APPLICATION && files.design !== 'hearsay') {
-        exitWithUsageError(command, '--design', 'only hearsay runs an application');
-      }
-      const hasSizes = (command.opts<{ nodes?: number[] }>().nodes?.length ?? 0) > 1;
-      return answerEach(command, ['nodes'], (flags: SearchFlags) => {
-        // A recording is named by its seed, and each size uses the same seeds.
-        const out = hasSizes ? join(flags.out, `nodes-${flags.nodes}`) : flags.out;
-        return () => answer(command, { ...flags, out });
-      });
-    });
+    .action((flags: SearchFlags) => searchEach(command, flags));
+  const settle = new Option('--settle <time>', 'time from the last fault to the judgement');
+  addOwnDesign(command, settle.argParser(parseSeconds).default(120, '120s'));
+}
+
+async function searchEach(
+  command: Command,
+  { out: _folder, ...files }: SearchFlags,
+): Promise<void> {
+  checkOutputFlags(command, files);
+  if (files.faults === APPLICATION && files.design !== 'hearsay') {
+    exitWithUsageError(command, '--design', 'only hearsay runs an application');
+  }
+  if (files.faults !== 'all' && ownDesign())
+    exitWithUsageError(command, '--faults', 'a file gets all faults');
+  const hasSizes = (command.opts<{ nodes?: number[] }>().nodes?.length ?? 0) > 1;
+  return answerEach(command, ['nodes'], (flags: SearchFlags) => {
+    // A recording is named by its seed, and each size uses the same seeds.
+    const out = hasSizes ? join(flags.out, `nodes-${flags.nodes}`) : flags.out;
+    return () => answer(command, { ...flags, out, ...(ownDesign() && { first: true }) });
+  });
 }
 
 async function answer(command: Command, flags: SearchFlags): Promise<Answer> {
@@ -125,7 +145,12 @@ async function answer(command: Command, flags: SearchFlags): Promise<Answer> {
   const report = searchReport({ ...run, rows, bars }, flags.lang);
   if (found.length > 0) process.exitCode = ExitCode.Failed;
   const json = { design, from, seeds, seconds, found, coverage };
-  return { json, text: report.table, rows, report: () => report };
+  return {
+    json,
+    text: ownDesign() && found.length > 0 ? report.summary : report.table,
+    rows,
+    report: () => report,
+  };
 }
 
 async function search(command: Command, flags: SearchFlags) {
@@ -148,8 +173,13 @@ async function search(command: Command, flags: SearchFlags) {
   return { found, coverage: coverage.list(), seeds: end - from, seconds };
 }
 
-async function runSeed(seed: number, { design, faults, nodes }: SearchFlags): Promise<SeedResult> {
+async function runSeed(
+  seed: number,
+  { design, faults, nodes, settle }: SearchFlags,
+): Promise<SeedResult> {
   const options = { seed, build: BUILD, ...(nodes !== undefined && { nodes }) };
+  const own = ownDesign();
+  if (own) return searchOwnSeed(own, { ...options, settleMs: Math.round(1000 * settle) });
   if (faults !== APPLICATION) return searchSeed({ ...options, design, faults });
   const scenario = applicationScenario(options);
   const outcome = await runApplication(scenario);
@@ -168,8 +198,11 @@ async function saveViolation(
   const onRun = (runs: number): void =>
     progress.update(() => progress.texts.reducing(seed, runs, runsMax));
   const reduce = scenario.design === APPLICATION ? shrinkApplication : shrink;
-  const shrunk = await reduce(scenario, violation!.checker, { runsMax, onRun });
-  const file = join(flags.out, `${scenario.design}-${seed}.json`);
+  const own = ownDesign();
+  const shrunk = own
+    ? shrinkOwn(own, result, { runsMax, onRun })
+    : await reduce(scenario, violation!.checker, { runsMax, onRun });
+  const file = join(flags.out, `${parse(scenario.design).name}-${seed}.json`);
   const replay = recordReplay(shrunk.scenario, shrunk.outcome);
   try {
     mkdirSync(flags.out, { recursive: true });
@@ -178,7 +211,11 @@ async function saveViolation(
     exitWithUsageError(command, '--out', (error as Error).message);
   }
   progress.clear();
-  if (flags.json !== true) writeText(violationText(seed, shrunk, file, flags.lang));
+  const run = own && recordOwn(own, shrunk.scenario);
+  const text = run
+    ? ownFindingText(shrunk.scenario, run, { design: flags.design, recorded: file }, flags.lang)
+    : violationText(seed, shrunk, file, flags.lang);
+  if (flags.json !== true) writeText(text);
   const { nodes, faults, untilMs } = shrunk.scenario;
   const size = typeof nodes === 'number' ? nodes : nodes.length;
   return {
@@ -187,5 +224,6 @@ async function saveViolation(
     scenario: { nodes: size, faults: faults.length, untilMs },
     shrinkRuns: shrunk.runs,
     file,
+    ...(run && { story: storyOf(run, flags.lang).map((sentence) => sentence.text) }),
   };
 }

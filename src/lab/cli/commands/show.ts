@@ -19,6 +19,8 @@ import { readScenarioFile, scenarioIn } from '../scenario-file.ts';
 import { alignedTable, wrapped } from '../text/results.ts';
 import { checkCost } from '../check-cost.ts';
 import { scenarioCost } from '../../pool/run-cost.ts';
+import { knownDesigns, ownDesign } from '../own/loaded-design.ts';
+import { addOwnDesign } from '../own/own-flags.ts';
 
 interface ShowFlags extends OutputFlags {
   readonly member?: string;
@@ -40,19 +42,20 @@ Examples:
 
 export function registerShow(sim: Command): void {
   const command = addOutputFlags(sim.command('show'))
-    .argument('<file>', 'a scenario or a recorded run')
+    .argument('[file]', 'a scenario or a recorded run')
     .description('draw what each node thought of a member over time')
     .option('--member <name>', 'the member to show')
     .addOption(
       new Option('--event <n>', 'show the n-th published event instead')
         .argParser(integerBetween(1, 1_000_000))
-        .conflicts('member'),
+        .conflicts(['member', 'design']),
     )
     .option('--seed <s>', 'random seed, instead of that of the file', integerBetween(0, SEED_MAX))
     .option('--json', 'print JSON')
     .addHelpText('after', HELP)
-    .action(async (file: string, flags: ShowFlags) => {
+    .action(async (file: string | undefined, flags: ShowFlags) => {
       checkOutputFlags(command, flags);
+      ownDesign()?.requireMembers();
       const scenario = readScenarioFile(command, file, (data) =>
         scenarioIn(data, flags.seed === undefined ? {} : { seed: flags.seed }),
       );
@@ -73,6 +76,7 @@ export function registerShow(sim: Command): void {
         table: `${source}\n\n${shown.table}`,
       }));
     });
+  addOwnDesign(command);
 }
 
 interface Shown extends ResultReport {
@@ -83,7 +87,7 @@ interface Shown extends ResultReport {
 }
 
 function showMember(scenario: Scenario, member: string | undefined, texts: SimTexts): Shown {
-  const timeline = recordTimeline(scenario, member);
+  const timeline = recordTimeline(scenario, member, knownDesigns());
   const faults = faultMarks(scenario, texts);
   const viewers = (opinion?: Opinion): number => {
     const spans = timeline.spans.filter(

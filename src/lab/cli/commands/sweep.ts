@@ -11,7 +11,7 @@ import {
 } from '../../sweep/sweep-results.ts';
 import { isComparison } from '../../sweep/system-results.ts';
 import { mainMeasure, summarize } from '../../sweep/sweep-summary.ts';
-import { parseSweepValue, planSweep } from '../../sweep/sweep-plan.ts';
+import { planSweep } from '../../sweep/sweep-plan.ts';
 import type { SweepParameter, SweepPlan } from '../../sweep/sweep-plan.ts';
 import { comparisonCharts, overviewChart } from '../charts/system-charts.ts';
 import { sweepCharts } from '../charts/sweep-chart.ts';
@@ -28,9 +28,12 @@ import { shownMeasure, shownMeasures, type ShownMeasure } from '../text/measures
 import { sweepSummary, sweepText } from '../text/sweep-text.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
 import { measureRuns, workersOption } from '../measure-runs.ts';
-import { readScenarioFile } from '../scenario-file.ts';
+import { readScenarioFile, withOwnDesign } from '../scenario-file.ts';
 import { runsOption, SEED_MAX, seedsOf } from '../flags.ts';
 import { PROGRESS_TEXTS } from '../text/progress-texts.ts';
+import { ownDesign } from '../own/loaded-design.ts';
+import { addOwnDesign } from '../own/own-flags.ts';
+import { parseSweepValue } from '../../sweep/sweep-value.ts';
 
 export interface SweepOutputFlags extends OutputFlags {
   /** Name in JSON of the measure to show. */
@@ -80,8 +83,9 @@ export function registerSweep(sim: Command): void {
     .command('sweep')
     .description('run a scenario with many settings, on all cores')
     .addOption(varyOption().makeOptionMandatory());
-  addSweepFlags(command.argument('<file>', SCENARIO_FILE), (file: string, { vary, ...flags }) =>
-    planSweepOf(command, file, vary, flags),
+  addSweepFlags(
+    command.argument('[file]', SCENARIO_FILE),
+    (file: string | undefined, { vary, ...flags }) => planSweepOf(command, file, vary, flags),
   ).addHelpText('after', HELP);
 }
 
@@ -95,7 +99,7 @@ export function addSweepFlags<F extends string | undefined>(
   command: Command,
   planOf: (file: F, flags: SweepFlags) => SweepPlan,
 ): Command {
-  return addOutputFlags(command)
+  addOutputFlags(command)
     .addOption(runsOption('number of runs for each setting, with seeds s, s+1, …').default(5))
     .option('--seed <s>', 'first seed', integerBetween(0, SEED_MAX), 1)
     .addOption(workersOption())
@@ -116,17 +120,31 @@ export function addSweepFlags<F extends string | undefined>(
       const results = await runSweep(command, plan, flags);
       await printSweep(command, results, flags);
     });
+  return addOwnDesign(command);
 }
 
 /** Plans the runs of a scenario file. */
 export function planSweepOf(
   command: Command,
-  file: string,
+  file: string | undefined,
   parameters: readonly SweepParameter[],
   flags: Pick<SweepFlags, 'runs' | 'seed'>,
 ): SweepPlan {
   const seeds = seedsOf(flags.seed, flags.runs);
-  return readScenarioFile(command, file, (data) => planSweep({ data, parameters, seeds }));
+  const own = ownDesign();
+  const names = parameters.flatMap(({ name }) => name.replaceAll('set.', '').split('+'));
+  const fixed = names.find((name) => Object.hasOwn(own?.options ?? {}, name));
+  if (fixed !== undefined)
+    exitWithUsageError(command, '--vary', `another flag sets ${fixed} already`);
+  return readScenarioFile(command, file, (data) =>
+    planSweep({ data: withOwnDesign(data), parameters: parameters.map(withOwnValue), seeds, own }),
+  );
+}
+
+/** Adds the file of `--design` to the designs that are compared. */
+export function withOwnValue({ name, values }: SweepParameter): SweepParameter {
+  const own = name === 'design' ? ownDesign() : undefined;
+  return { name, values: own ? [own.name, ...values] : values };
 }
 
 /** Runs what is missing. Ctrl-C ends it early. */

@@ -33,10 +33,12 @@ export function classicText(
   texts: SimTexts,
   peers: number | undefined,
   roundMs: number,
+  headOf = ({ mode, loss }: ConvergeResult): string =>
+    texts.converge.classic.head(mode!, roundMs, texts.percent(loss)),
 ): string {
   const { classic, start } = texts.converge;
   const tables = Array.from(
-    groupBy(results, ({ mode, loss }) => classic.head(mode!, roundMs, texts.percent(loss))),
+    groupBy(results, headOf),
     ([head, runs]) => `${wrapped(head)}\n${alignedTable(classicRows(runs))}`,
   );
   const notes = [start(peers), classic.columns, convergeSummary(results, texts)];

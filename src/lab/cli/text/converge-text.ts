@@ -11,7 +11,7 @@ import { sparkline } from './sparkline.ts';
 export function convergeText(
   results: readonly ConvergeResult[],
   texts: SimTexts,
-  peers?: number,
+  start = texts.converge.start(undefined),
 ): string {
   const { design } = results[0]!;
   const tables = Array.from(
@@ -27,11 +27,7 @@ export function convergeText(
       return `${wrapped(head)}\n${alignedTable(rows)}`;
     },
   );
-  const summary = [
-    texts.converge.start(peers),
-    texts.converge.columns,
-    convergeSummary(results, texts),
-  ]
+  const summary = [start, texts.converge.columns, convergeSummary(results, texts)]
     .map(wrapped)
     .join('');
   return protocolHint(design, texts) + tables.join('\n') + runLabel(results, texts) + summary;

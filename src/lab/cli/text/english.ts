@@ -22,6 +22,7 @@ const changes: Readonly<Record<ChangeKind, string>> = {
   query: 'query',
   slots: 'slots',
   failover: 'failover',
+  value: 'value',
 };
 
 const opinions: Readonly<Record<Opinion, string>> = {
@@ -83,6 +84,9 @@ export const english = {
     eventCopiesMax: 'event copies, most',
     eventHopsPerNode: 'event hops, mean node',
     eventHopsMax: 'event hops, most',
+    eventMissedPercent: 'nodes missed by an event, %',
+    mapMissedPercent: 'nodes missed by the map, %',
+    valueMissedPercent: 'nodes missed by a value, %',
     failovers: 'failovers',
     writeStoredMs: 'write stored, ms',
     sendAnsweredMs: 'send answered, ms',
@@ -185,7 +189,7 @@ export const english = {
       'A lock or job was not granted. It needs a majority of the voters, and no other holder.',
     noWrite: 'A write was not stored, because too few replicas confirmed it.',
     noReply: 'A message got no answer. Its receiver must run and be reachable.',
-    missed: 'An event misses a node for good if all others have stopped passing it on. ',
+    missed: 'News misses a node for good if all others have stopped passing it on. ',
     ended: (time: string) =>
       `The run ended ${time} after its last change. ` +
       'A greater untilMs shows whether the rest only needs more time.',
@@ -297,6 +301,7 @@ export const english = {
       start: 'All nodes knew each other',
       state: 'All nodes had a write to the state',
       map: 'All nodes had a write to the map',
+      value: 'All nodes had a written value',
       tags: 'All nodes had the new tags',
       evict: 'All nodes knew of an eviction',
       query: 'All nodes had a query',

@@ -7,6 +7,9 @@ const DIGITS: Readonly<Record<keyof SimTexts['measures'], number>> = {
   eventCopiesMax: 0,
   eventHopsPerNode: 2,
   eventHopsMax: 0,
+  eventMissedPercent: 2,
+  mapMissedPercent: 2,
+  valueMissedPercent: 2,
   failovers: 1,
   writeStoredMs: 0,
   sendAnsweredMs: 0,
@@ -61,7 +64,7 @@ export function shownMeasures({ changes, known, measures }: SimTexts): ShownMeas
 
 /** True if a value gives its measure a row in a table. Refusals have a table of their own. */
 export function needsRow(key: string, value: number | null | undefined): boolean {
-  const isRare = key === 'unsoundMembers' || key === 'stoppedNodes';
+  const isRare = /^(unsoundMembers|stoppedNodes|(event|map)MissedPercent)$/.test(key);
   return value !== undefined && key !== 'refusedCalls' && !(isRare && value === 0);
 }
 

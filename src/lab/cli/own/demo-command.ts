@@ -1,0 +1,10 @@
+import type { Command } from 'commander';
+import { registerDemo } from '../../../cli/commands/demo.ts';
+import { addOwnDesign } from './own-flags.ts';
+
+/** Registers `demo` with `--design`, which needs the simulator. */
+export function registerDemoWithDesign(program: Command): void {
+  addOwnDesign(
+    registerDemo(program, async (command) => (await import('./demo.ts')).runOwnDemo(command)),
+  );
+}

@@ -1,0 +1,119 @@
+/** Loads a user's file into this thread, and turns its faults into errors with a line. */
+import { spawnSync } from 'node:child_process';
+import { realpathSync } from 'node:fs';
+import { basename } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { format } from 'node:util';
+import { printable } from '../../../core/printable.ts';
+import { readBytes } from '../../../live/files/text-file.ts';
+import type { GossipProgram } from '../../own/gossip-program.ts';
+import { FileError, secondsOf, type OwnFile } from '../../own/own-file.ts';
+import { Activity } from './activity.ts';
+import { watchPromises, watchRealWorld } from './real-world.ts';
+
+const FILE_BYTES_MAX = 2 ** 20;
+/** A search calls the file millions of times. */
+const CONSOLE_LINES_MAX = 1000;
+
+/** @throws UsageError if the file cannot be read or is no program */
+export async function loadFile(path: string, activity = new Activity()): Promise<OwnFile> {
+  const url = checkedUrl(path);
+  const errorOf = (thrown: unknown, line = lineIn(thrown, url)): FileError =>
+    new FileError(line ? `${path}:${line}` : path, textOf(thrown), activity.moment);
+  /** Kept, because the file may catch it. */
+  let misuse: Error | undefined;
+  const noteUse = (advice: string): Error | undefined => {
+    if (activity.call === 0) return undefined;
+    const error = new Error(advice);
+    // Node.js itself uses promises and timers, to load a module or to print a line.
+    const callers = error.stack!.split(url);
+    return callers.length > 1 && !callers[0]!.includes('node:internal/streams')
+      ? (misuse ??= error)
+      : undefined;
+  };
+  watchRealWorld((advice) => {
+    const error = noteUse(advice);
+    if (error !== undefined) throw error;
+  });
+  redirectConsole(activity);
+
+  activity.enter();
+  const { default: program } = (await import(url)
+    .catch((error: unknown) => {
+      throw errorOf(error, lineIn(error, url) ?? syntaxErrorLine(path));
+    })
+    .finally(() => activity.leave())) as { default?: GossipProgram };
+  if (typeof program !== 'function') {
+    const example = 'export default function agent(node, options) { … }';
+    throw new FileError(path, `it has no function as its default export: write \`${example}\``);
+  }
+
+  watchPromises((advice) => {
+    // The rest of an async function runs after its call was refused, and fails then.
+    if (misuse === undefined && noteUse(advice))
+      process.off('unhandledRejection', ignore).on('unhandledRejection', ignore);
+  });
+  const guard: OwnFile['guard'] = (moment, run) => {
+    activity.enter(moment);
+    try {
+      run();
+      if (misuse !== undefined) throw misuse;
+    } catch (error) {
+      throw errorOf(misuse ?? error);
+    } finally {
+      misuse = undefined;
+      activity.leave();
+    }
+  };
+  return { name: basename(path), program, guard };
+}
+
+function ignore(): void {}
+
+/** @throws UsageError if Node.js could not load the file */
+export function checkedUrl(path: string): string {
+  if (readBytes(path, FILE_BYTES_MAX).includes(0))
+    throw new FileError(path, 'save it as UTF-8 text');
+  if (!/\.[cm]?[jt]s$/.test(path))
+    throw new FileError(path, '--design needs a JavaScript file, with a name such as agent.mjs');
+  if (path.endsWith('ts') && !(process.features as { typescript?: unknown }).typescript)
+    throw new FileError(path, 'this Node.js cannot run TypeScript: use 22.18 or newer, or .mjs');
+  return pathToFileURL(realpathSync(path)).href;
+}
+
+function textOf(thrown: unknown): string {
+  if (!(thrown instanceof Error)) return format('it threw %o', thrown);
+  const text = thrown.name === 'Error' ? thrown.message : String(thrown);
+  const mayBeCommonJs = thrown.stack?.includes('wrapSafe') && text.includes("token 'export'");
+  return mayBeCommonJs ? `${text}: let the name of the file end in .mjs` : text;
+}
+
+/** The innermost line of the file in the stack of an error. */
+function lineIn(thrown: unknown, url: string): number | undefined {
+  const [, after = ''] = (thrown instanceof Error && thrown.stack?.split(`${url}:`)) || [];
+  return Number.parseInt(after, 10) || undefined;
+}
+
+/** An import does not say where a syntax error is, but `node --check` does. */
+function syntaxErrorLine(path: string): number | undefined {
+  const { stderr } = spawnSync(process.execPath, ['--check', '--input-type=module'], {
+    input: readBytes(path, FILE_BYTES_MAX),
+    encoding: 'utf8',
+  });
+  return path.endsWith('ts')
+    ? undefined
+    : Number(/^\[stdin\]:(\d+)$/m.exec(stderr)?.[1]) || undefined;
+}
+
+/** Keeps `console.log` out of the results, and adds the node and the time. */
+function redirectConsole(activity: Activity): void {
+  let lines = 0;
+  const print = (...parts: unknown[]): void => {
+    if (++lines > CONSOLE_LINES_MAX) return;
+    const { moment } = activity;
+    const start = moment ? `${moment.name} at ${secondsOf(moment.now)} s: ` : '';
+    const text = lines < CONSOLE_LINES_MAX ? format(...parts) : '(further lines are left out)';
+    for (const line of text.split('\n')) process.stderr.write(`${printable(start + line)}\n`);
+  };
+  Object.assign(console, { log: print, info: print, debug: print, warn: print, error: print });
+}

@@ -1,0 +1,86 @@
+/** `--design FILE`, and the flags that become options of the file. */
+import { InvalidArgumentError, Option, type Command } from 'commander';
+import { exitWithUsageError, integerBetween, parseMilliseconds } from '../../../cli/flags.ts';
+import { writeError } from '../../../cli/output.ts';
+import type { Language } from '../../../cli/text/language.ts';
+import { definedOnly } from '../../../core/defined-only.ts';
+import type { OwnDesign } from '../../own/own-design.ts';
+import type { OwnOptions } from '../../own/own-node.ts';
+import { parseSweepValue } from '../../sweep/sweep-value.ts';
+import { isDesignPath } from './design-path.ts';
+import { OWN_TEXTS } from './own-texts.ts';
+
+export interface OwnFlags {
+  readonly design?: string;
+  readonly set?: OwnOptions;
+  readonly fanout?: unknown;
+  readonly mode?: unknown;
+  readonly peers?: number;
+  readonly interval?: number;
+}
+
+/** Adds those of the flags that the command lacks, and refuses them without a file. */
+export function addOwnFlags(command: Command, ...more: readonly Option[]): Command {
+  const added = [
+    new Option('--design <file>', 'your own protocol, such as ./agent.mjs').argParser(parsePath),
+    new Option('--set <name=value>', 'an option of the file; repeat it for more').argParser(
+      addOption,
+    ),
+    new Option('--fanout <k>', 'its option fanout').argParser(integerBetween(1, 64)),
+    new Option('--mode <mode>', 'its option mode'),
+    new Option('--interval <time>', 'its option intervalMs').argParser(parseMilliseconds),
+    new Option('--peers <k>', 'each node knows only k others at first').argParser(
+      integerBetween(1, 64),
+    ),
+    ...more,
+  ].filter(({ long }) => !command.options.some((option) => option.long === long));
+  for (const option of added)
+    command.addOption(option.helpGroup('Your own protocol (docs/lab/own-gossip.md):'));
+  return command.hook('preAction', () => {
+    const given = added.find((one) => command.getOptionValueSource(one.attributeName()) === 'cli');
+    if (given !== undefined && ownPathOf(command) === undefined)
+      exitWithUsageError(command, given.long!, 'it needs a file: add --design ./agent.mjs');
+  });
+}
+
+/** Adds the flags, and loads the file before the command runs. Afterwards, says what was unused. */
+export function addOwnDesign(command: Command, ...more: readonly Option[]): Command {
+  let design: OwnDesign | undefined;
+  return addOwnFlags(command, ...more)
+    .hook('preAction', async () => {
+      const path = ownPathOf(command);
+      if (path === undefined) return;
+      const { loadDesign } = await import('./loaded-design.ts');
+      design = await loadDesign(path, ownOptionsOf(command));
+    })
+    .hook('postAction', () => {
+      if (design === undefined) return;
+      const texts = OWN_TEXTS[command.opts<{ lang: Language }>().lang];
+      for (const option of design.unreadOptions) writeError(texts.unread(design.name, option));
+      for (const check of design.skippedChecks) writeError(texts.skipped(check));
+    });
+}
+
+export function ownPathOf(command: Command): string | undefined {
+  const { design = '' } = command.opts<OwnFlags>();
+  return isDesignPath(design) ? design : undefined;
+}
+
+/** Leaves out the lists of `converge`, which gives each run one of their values. */
+export function ownOptionsOf(command: Command): OwnOptions {
+  const { fanout, interval: intervalMs, mode, peers, set } = command.opts<OwnFlags>();
+  const flags = Object.entries(definedOnly({ fanout, intervalMs, mode, peers }));
+  return { ...Object.fromEntries(flags.filter(([, value]) => !Array.isArray(value))), ...set };
+}
+
+function parsePath(text: string): string {
+  if (isDesignPath(text)) return text;
+  throw new InvalidArgumentError('Give a file such as ./agent.mjs.');
+}
+
+function addOption(text: string, earlier: OwnOptions | undefined): OwnOptions {
+  const [, name, value] = /^\s*([\p{L}\w$]+)\s*=\s*(\S.*?)\s*$/su.exec(text) ?? [];
+  if (name === undefined) throw new InvalidArgumentError('Give a name and a value: deadMs=5000.');
+  if (name === 'peers') throw new InvalidArgumentError('Use --peers.');
+  return { ...earlier, [name]: parseSweepValue(value!) };
+}

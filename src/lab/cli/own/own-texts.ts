@@ -1,0 +1,64 @@
+import type { StepName } from '../../own/demo-steps.ts';
+
+const en = {
+  unread: (file: string, option: string): string =>
+    `${file} never reads the option ${option}, so it had no effect`,
+  skipped: (check: string): string => `the check ${check} could not be made with this file and run`,
+  classic: (file: string, roundMs: number, percent: string): string =>
+    `${file}, in rounds of ${roundMs} ms (${percent} lost).`,
+  allPeers: 'At first, node.peers has all other nodes. --peers gives it fewer.',
+  noMembers: 'The file has no members(), so joins and failures are not measured.',
+  found: (seed: number, size: string): string =>
+    `Seed ${seed} fails. The smallest run has ${size}.`,
+  replay: 'Run it again, or watch it:',
+  demo: {
+    head: (file: string, nodes: number, runs: number): string =>
+      `${file} runs as ${nodes} processes, over UDP on 127.0.0.1. Beside each time are the ` +
+      `median and the range of ${runs} simulated runs.`,
+    columns: ['step', 'real, s', 'predicted, s'],
+    steps: {
+      converged: 'start: all list each other',
+      spread: 'write: all have the value',
+      detected: 'kill: all know of the death',
+      rejoined: 'restart: all agree again',
+      halves: 'partition: both sides notice it',
+      healed: 'healing: all agree again',
+    } satisfies Record<StepName, string>,
+    never: 'never',
+    unmeasured: 'needs members()',
+    inside: 'Each real time is within the simulated range, widened by one round.',
+    outside: '"!" marks a time outside the simulated range, widened by one round.',
+    unfinished: 'A step did not end. `hearsay sim search --design FILE` can say why.',
+  },
+};
+
+const zh: typeof en = {
+  unread: (file, option) => `${file} 从未读取选项 ${option}，所以它没有生效`,
+  skipped: (check) => `对这个文件和这次运行，无法进行 ${check} 检查`,
+  classic: (file, roundMs, percent) => `${file}，每轮 ${roundMs} 毫秒（丢失 ${percent}）。`,
+  allPeers: '开始时，node.peers 包含其他所有节点。用 --peers 可以减少。',
+  noMembers: '文件没有 members()，所以不测量加入和故障。',
+  found: (seed, size) => `随机种子 ${seed} 出错。最小的运行：${size}。`,
+  replay: '重放这次运行，或观看动画：',
+  demo: {
+    head: (file, nodes, runs) =>
+      `${file} 以 ${nodes} 个进程运行，通过 127.0.0.1 上的 UDP 通信。` +
+      `每个实测时间旁边是 ${runs} 次模拟的中位数和范围。`,
+    columns: ['步骤', '实测，秒', '预测，秒'],
+    steps: {
+      converged: '启动：所有节点互相认识',
+      spread: '写入：所有节点拿到新值',
+      detected: '杀死进程：所有节点得知故障',
+      rejoined: '重启：重新达成一致',
+      halves: '分区：两侧都已察觉',
+      healed: '恢复：重新达成一致',
+    },
+    never: '未完成',
+    unmeasured: '需要 members()',
+    inside: '所有实测时间都在模拟范围之内（两端各放宽一轮）。',
+    outside: '“!”表示实测时间超出模拟范围（两端各放宽一轮）。',
+    unfinished: '有步骤没有完成。`hearsay sim search --design FILE` 可以找出原因。',
+  },
+};
+
+export const OWN_TEXTS = { en, zh };

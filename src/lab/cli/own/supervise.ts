@@ -1,0 +1,67 @@
+/** Runs a task with a user's file in a worker, and ends it at the limits of time and memory. */
+import { Worker } from 'node:worker_threads';
+import { FileError } from '../../own/own-file.ts';
+import { Activity } from './activity.ts';
+import { checkedUrl } from './load-file.ts';
+import type { WorkerData, WorkerMessage, WorkerTask } from './worker.ts';
+import { runningLine } from './running-line.ts';
+
+export const HEAP_MB_MAX = 1024;
+/** A handler takes microseconds. Checks are counted, so a suspended process is not blamed. */
+const CALL_MS_MAX = 5000;
+const CHECK_MS = 250;
+
+/** @throws FileError at a limit */
+export async function supervise(
+  path: string,
+  task: WorkerTask,
+): Promise<{ readonly exitCode: number; readonly result: string | undefined }> {
+  const url = checkedUrl(path);
+  const activity = new Activity();
+  const workerData: WorkerData = {
+    task,
+    activity: activity.buffer,
+    hasTerminal: process.stderr.isTTY,
+  };
+  const worker = new Worker(new URL('./worker.js', import.meta.url), {
+    argv: process.argv.slice(2),
+    workerData,
+    resourceLimits: { maxOldGenerationSizeMb: HEAP_MB_MAX },
+  });
+  let result: string | undefined;
+  worker.on('message', ([to, text]: WorkerMessage) => {
+    if (to === 'result') result = text;
+    else process[to].write(text);
+  });
+  let watchdog: NodeJS.Timeout | undefined;
+  try {
+    return await new Promise((resolve, reject) => {
+      const fail = (what: string, line?: number): void =>
+        reject(new FileError(line ? `${path}:${line}` : path, what, activity.moment));
+      let [call, stuckMs] = [0, 0];
+      watchdog = setInterval(() => {
+        stuckMs = call !== 0 && call === activity.call ? stuckMs + CHECK_MS : 0;
+        call = activity.call;
+        if (stuckMs === CALL_MS_MAX) void runningLine(url).then((line) => fail(ENDLESS, line));
+      }, CHECK_MS);
+      worker.on('exit', (exitCode) => {
+        if (activity.call === 0) resolve({ exitCode, result });
+        else fail('it waits for ever while it loads: remove `await`');
+      });
+      worker.on('error', (error: NodeJS.ErrnoException) => {
+        if (error.code === 'ERR_WORKER_OUT_OF_MEMORY') fail(TOO_LARGE);
+        else reject(error);
+      });
+    });
+  } finally {
+    clearInterval(watchdog);
+    await worker.terminate();
+  }
+}
+
+const ENDLESS =
+  `it has not returned for ${CALL_MS_MAX / 1000} s: look for an endless loop. ` +
+  'node.now stands still inside a function, so wait with node.after(ms, run)';
+const TOO_LARGE =
+  `the run needs over ${HEAP_MB_MAX} MB of memory: ` +
+  'look for a list that only grows, or give fewer nodes';

@@ -1,0 +1,47 @@
+/** The thread in which a user's file runs: for a whole command, or for one run of the page. */
+import { parentPort, workerData } from 'node:worker_threads';
+import { UsageError } from '../../../core/index.ts';
+import type { OwnOptions } from '../../own/own-node.ts';
+import { recordOwn } from '../../own/own-recording.ts';
+import { shownScenario, type PageChoice } from '../../own/shown-scenario.ts';
+import { loadDesign } from './loaded-design.ts';
+
+export type WorkerTask = { readonly programUrl: string } | PageTask;
+
+export interface PageTask {
+  readonly path: string;
+  readonly options: OwnOptions;
+  /** The scenario of `--run`, as written. */
+  readonly scenario: object | undefined;
+  readonly choice: PageChoice;
+}
+
+export interface WorkerData {
+  readonly task: WorkerTask;
+  readonly activity: SharedArrayBuffer;
+  readonly hasTerminal: boolean;
+}
+
+export type WorkerMessage = readonly [to: 'stdout' | 'stderr' | 'result', text: string];
+
+const { task, hasTerminal } = workerData as WorkerData;
+const post = (...message: WorkerMessage): true => (parentPort!.postMessage(message, []), true);
+
+// The streams of a worker stand still while it computes, so they could show no progress.
+process.stdout.write = (text) => post('stdout', String(text));
+process.stderr.write = (text) => post('stderr', String(text));
+process.stderr.isTTY = hasTerminal;
+// Node.js warns of stripped types and of a missing "type" in package.json. Both are fine here.
+process.removeAllListeners('warning');
+
+if ('programUrl' in task) await import(task.programUrl);
+else {
+  try {
+    const design = await loadDesign(task.path, task.options);
+    const run = recordOwn(design, shownScenario(design, task.choice, task.scenario));
+    post('result', JSON.stringify({ run }));
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    post('result', JSON.stringify({ error: error.message }));
+  }
+}

@@ -1,0 +1,37 @@
+/**
+ * Returns the JSON of a value. `JSON.stringify` alone would turn a Map into `{}` without a word.
+ *
+ * @param what the subject of the error's sentence
+ */
+export function jsonText(value: unknown, what: string): string {
+  const problem = problemIn(value, 0);
+  if (problem !== undefined) throw new Error(`${what} is not JSON, because it has ${problem}`);
+  return JSON.stringify(value);
+}
+
+/** Deeper data almost always contains itself. */
+const DEPTH_MAX = 100;
+
+function problemIn(value: unknown, depth: number): string | undefined {
+  if (typeof value === 'string' || typeof value === 'boolean' || value === null) return undefined;
+  if (typeof value === 'number') return Number.isFinite(value) ? undefined : `the number ${value}`;
+  if (value === undefined) return 'the value undefined: use null';
+  if (typeof value !== 'object') return `a ${typeof value}`;
+  if (depth > DEPTH_MAX) return 'an object that contains itself';
+  const isList = Array.isArray(value);
+  if (!isList && kindOf(value) !== 'Object') {
+    const remedy = value instanceof Map ? 'Object.fromEntries(map)' : 'an array or a plain object';
+    return `a ${kindOf(value)}: use ${remedy}`;
+  }
+  for (const part of isList ? value : Object.values(value)) {
+    // A field that is left out reads as undefined again.
+    const problem = part === undefined && !isList ? undefined : problemIn(part, depth + 1);
+    if (problem !== undefined) return problem;
+  }
+  return undefined;
+}
+
+/** Returns `Object`, `Array`, `Map`, `Undefined` and so on. */
+export function kindOf(value: unknown): string {
+  return Object.prototype.toString.call(value).slice('[object '.length, -1);
+}
