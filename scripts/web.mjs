@@ -6,7 +6,7 @@ import { parseArgs } from 'node:util';
 import { build, createServer } from 'vite';
 import { root } from './checkout.mjs';
 
-const APPS = ['dashboard', 'playground'];
+const PAGES = { dashboard: ['index.html'], playground: ['index.html', 'own.html'] };
 const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
 const { positionals, values } = parseArgs({
   allowPositionals: true,
@@ -14,7 +14,7 @@ const { positionals, values } = parseArgs({
 });
 
 const [app] = positionals;
-if (app === undefined) for (const name of APPS) await build(configOf(name));
+if (app === undefined) for (const name of Object.keys(PAGES)) await build(configOf(name));
 else {
   // Written as an object, it keeps the `Host` header, which the agent compares with `Origin`.
   const agent = { target: values.agent };
@@ -38,6 +38,7 @@ function configOf(name) {
       emptyOutDir: true,
       target: 'es2023',
       license: { fileName: 'LICENSES.md' },
+      rolldownOptions: { input: PAGES[name].map((page) => join(root, 'web', name, page)) },
     },
   };
 }

@@ -8,7 +8,7 @@ import { LessonList, Navigation } from './lessons/lesson-list.tsx';
 import { Lesson } from './lessons/lesson.tsx';
 import { NodeActions } from './node-actions.tsx';
 import { Notices } from './notices.tsx';
-import { PlayBar } from './play-bar.tsx';
+import { RunBar } from './run-bar.tsx';
 import './playground.css';
 import './lessons/lessons.css';
 import { Question } from './question.tsx';
@@ -44,7 +44,7 @@ function FreeExperiment(): JSX.Element {
         <Choices />
         <Stage />
         <div class="panel controls">
-          <PlayBar />
+          <RunBar />
           <NodeActions />
         </div>
       </div>

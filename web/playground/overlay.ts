@@ -17,6 +17,8 @@ export interface Scene {
   readonly ms: number;
   /** Number of nodes that show their name: all or none. */
   readonly named: number;
+  /** Default: n0, n1 and so on. */
+  readonly names?: readonly string[];
   /** What each node has, shown beside it. */
   readonly badges: readonly (readonly Tag[])[];
   readonly crash: { readonly node: number; readonly text: string } | undefined;
@@ -83,6 +85,7 @@ export function drawScene(surface: Surface, scene: Scene): readonly PacketTarget
     surface,
     places,
     nodes.filter((node) => node !== scene.crash?.node),
+    scene.names,
   );
   setFont(context, '12px');
   if (scene.crash !== undefined) drawCrash(surface, places, scene.crash.node, scene.crash.text);
@@ -125,14 +128,20 @@ export function packetAt(targets: readonly PacketTarget[], point: Point): Packet
     ?.packet;
 }
 
-function drawNames(surface: Surface, places: LabelPlaces, nodes: readonly number[]): void {
+function drawNames(
+  surface: Surface,
+  places: LabelPlaces,
+  nodes: readonly number[],
+  names: readonly string[] = [],
+): void {
   const { context } = surface;
   setFont(context, 'bold 14px');
   context.fillStyle = colour('text');
   for (const node of nodes) {
-    const { width } = context.measureText(`n${node}`);
+    const name = names[node] ?? `n${node}`;
+    const { width } = context.measureText(name);
     const box = places.take(width, beside(surface, node, width));
-    if (box !== undefined) context.fillText(`n${node}`, box.x, box.y);
+    if (box !== undefined) context.fillText(name, box.x, box.y);
   }
 }
 

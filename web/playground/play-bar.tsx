@@ -1,7 +1,5 @@
 import type { JSX } from 'preact';
-import { isCloseUp } from '../../src/lab/playground/settings.ts';
 import { textsOf } from '../shared/language.ts';
-import { player as runPlayer, settings } from './playground.ts';
 import { SPEEDS, type Player } from './player.ts';
 
 const TEXTS = {
@@ -25,12 +23,14 @@ const TEXTS = {
   },
 };
 
-/** Controls the shown run, or another player with its length of a round. */
 export function PlayBar(props: {
-  readonly player?: Player;
-  readonly intervalMs?: number;
+  readonly player: Player;
+  /** Length of a round. */
+  readonly intervalMs: number;
+  /** True offers slow motion for packets. */
+  readonly hasPackets?: boolean;
 }): JSX.Element {
-  const { player = runPlayer, intervalMs = settings.value.intervalMs } = props;
+  const { hasPackets = false, intervalMs, player } = props;
   const texts = textsOf(TEXTS);
   const { ms, endMs, isPlaying } = player;
   return (
@@ -75,9 +75,7 @@ export function PlayBar(props: {
           player.setSpeed(value === 'packets' ? value : Number(value))
         }
       >
-        {player === runPlayer && isCloseUp(settings.value) && (
-          <option value="packets">{texts.packets}</option>
-        )}
+        {hasPackets && <option value="packets">{texts.packets}</option>}
         {SPEEDS.map((factor) => (
           <option key={factor} value={factor}>
             {factor}×

@@ -6,7 +6,7 @@ import type { LessonChoice } from '../../../src/lab/playground/lessons/lessons.t
 import { WRITE_DEFAULT } from '../../../src/lab/playground/lessons/scenes.ts';
 import { textsOf } from '../../shared/language.ts';
 import { freeLink } from '../address.ts';
-import { PlayBar } from '../play-bar.tsx';
+import { RunBar } from '../run-bar.tsx';
 import { hasLog } from '../playground.ts';
 import { Stage } from '../stage.tsx';
 import { zh } from './chinese.ts';
@@ -50,7 +50,7 @@ function Run(): JSX.Element {
     <>
       <Stage isLesson>{hasLog.value && <Narration />}</Stage>
       <div class="panel controls">
-        <PlayBar />
+        <RunBar />
       </div>
     </>
   );

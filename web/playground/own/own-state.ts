@@ -1,0 +1,78 @@
+/** State of the page of a user's file. The server runs the file, and sends a recording. */
+import { batch, computed, signal } from '@preact/signals';
+import type { OwnRecording } from '../../../src/lab/own/own-recording.ts';
+import type { PageChoice } from '../../../src/lab/own/shown-scenario.ts';
+import { Views } from '../../../src/lab/own/views.ts';
+import { Player } from '../player.ts';
+
+const POLL_MS = 500;
+
+export const file = signal({ name: '', savedMs: -1, hasScenario: false });
+export const isConnected = signal(true);
+/** Undefined before the first run, and after an `error`. */
+export const recording = signal<OwnRecording | undefined>(undefined);
+export const error = signal<string | undefined>(undefined);
+export const isRunning = signal(true);
+export const player = new Player(signal(0));
+/** Index of the node that is looked at, and of the opened packet. */
+export const selected = signal(0);
+export const opened = signal<number | undefined>(undefined);
+
+const entryCount = computed(
+  () => (recording.value?.entries ?? []).findLastIndex(({ atMs }) => atMs <= player.ms.value) + 1,
+);
+/** What has happened until the shown moment. */
+export const pastEntries = computed(
+  () => recording.value?.entries.slice(0, entryCount.value) ?? [],
+);
+export const views = computed(() => {
+  const shown = new Views();
+  for (const entry of pastEntries.value) shown.apply(entry.node, entry);
+  return shown;
+});
+
+let choice: PageChoice = {};
+let request: AbortController | undefined;
+
+/** Runs the file now, and each time that it is saved. */
+export async function watchFile(): Promise<void> {
+  const now = await get<typeof file.value>('own/file');
+  if (now !== undefined && (now.savedMs !== file.value.savedMs || !isConnected.value)) {
+    if (!isConnected.value) choice = {}; // Another command may serve the page now.
+    file.value = now;
+    void runWith({});
+  }
+  isConnected.value = now !== undefined;
+  setTimeout(() => void watchFile(), POLL_MS);
+}
+
+/** Runs the file with a changed choice, and plays the run from a moment. */
+export async function runWith(changes: PageChoice, fromMs = 0): Promise<void> {
+  choice = { ...choice, ...changes };
+  request?.abort();
+  request = new AbortController();
+  isRunning.value = true;
+  player.pause();
+  const path = `own/run?choice=${encodeURIComponent(JSON.stringify(choice))}`;
+  const answer = await get<{ run?: OwnRecording; error?: string }>(path, request.signal);
+  if (answer === undefined) return;
+  // Without a run there are no controls, so a choice that fails could not be taken back.
+  if (answer.run === undefined) choice = {};
+  batch(() => {
+    isRunning.value = false;
+    recording.value = answer.run;
+    error.value = answer.error;
+    opened.value = undefined;
+    if (selected.value >= (answer.run?.names.length ?? 0)) selected.value = 0;
+    player.open();
+    player.endMs.value = answer.run?.endMs ?? 0;
+    player.hasEnded.value = true;
+    player.seek(fromMs);
+  });
+}
+
+async function get<T>(path: string, abort: AbortSignal | null = null): Promise<T | undefined> {
+  return fetch(path, { signal: abort })
+    .then(async (response) => (response.ok ? ((await response.json()) as T) : undefined))
+    .catch(() => undefined);
+}

@@ -1,0 +1,98 @@
+import type { JSX } from 'preact';
+import { textBytes } from '../../../src/core/index.ts';
+import { printable } from '../../../src/core/printable.ts';
+import { secondsOf } from '../../../src/lab/own/own-file.ts';
+import type { OwnPacket, OwnRecording } from '../../../src/lab/own/own-recording.ts';
+import type { Table } from '../../../src/lab/own/views.ts';
+import { textsOf } from '../../shared/language.ts';
+import { opened, selected, views } from './own-state.ts';
+import { OWN_TEXTS } from './own-texts.ts';
+
+const COLUMNS_MAX = 30;
+
+/** The opened packet, and the tables of all nodes: one row for each. */
+export function OwnTables({ run }: { readonly run: OwnRecording }): JSX.Element {
+  const { tables = [] } = run.entries.find((entry) => entry.type === 'started') ?? {};
+  const packet = run.packets[opened.value ?? -1];
+  return (
+    <section class="panel tables" tabIndex={0}>
+      {packet && <PacketCard packet={packet} />}
+      {tables.map((table) => (
+        <AllRows key={table} names={run.names} table={table} />
+      ))}
+      {tables.length === 0 && <p class="quiet">{textsOf(OWN_TEXTS).noTables}</p>}
+    </section>
+  );
+}
+
+function AllRows({
+  names,
+  table,
+}: {
+  readonly names: readonly string[];
+  readonly table: Table;
+}): JSX.Element {
+  const texts = textsOf(OWN_TEXTS);
+  const rows = names.map((name) => views.value.running.get(name)?.[table]);
+  const all =
+    table === 'members'
+      ? names
+      : [...new Set(rows.flatMap((row) => [...(row?.keys() ?? [])]))].sort();
+  const keys = all.slice(0, COLUMNS_MAX);
+  const cell = (value = '–'): JSX.Element => (
+    <td class={table === 'members' ? `is-${value}` : ''} title={printable(value)}>
+      {printable(value)}
+    </td>
+  );
+  return (
+    <>
+      <h2>{texts.tables[table]}</h2>
+      <table>
+        <thead>
+          <tr>
+            {[texts.node, ...keys].map((key, i) => (
+              <th key={i} scope="col">
+                {printable(key)}
+              </th>
+            ))}
+          </tr>
+        </thead>
+        <tbody>
+          {rows.map((row, i) => (
+            <tr key={i} class={i === selected.value ? 'changed' : ''}>
+              <th scope="row">{printable(names[i]!)}</th>
+              {row ? (
+                keys.map((key) => cell(row.get(key)))
+              ) : (
+                <td class="quiet" colSpan={keys.length}>
+                  {texts.looks.down}
+                </td>
+              )}
+            </tr>
+          ))}
+        </tbody>
+      </table>
+      {all.length > keys.length && <p class="quiet">{texts.moreKeys(all.length - keys.length)}</p>}
+    </>
+  );
+}
+
+function PacketCard({ packet }: { readonly packet: OwnPacket }): JSX.Element {
+  const texts = textsOf(OWN_TEXTS);
+  const { from, json, latencyMs, sentMs, to } = packet;
+  return (
+    <div class="packet-card">
+      <button aria-label={texts.close} onClick={() => (opened.value = undefined)}>
+        ✕
+      </button>
+      <h2>
+        {printable(`${from} → ${to}`)}
+        <span>
+          {secondsOf(sentMs)} s, {texts.bytes(textBytes(json))}
+          {latencyMs < 0 && `, ${texts.lostPacket}`}
+        </span>
+      </h2>
+      <code>{printable(json)}</code>
+    </div>
+  );
+}
