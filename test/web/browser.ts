@@ -3,6 +3,7 @@ import { AxeBuilder } from '@axe-core/playwright';
 import { chromium, type Browser, type Page } from 'playwright-core';
 import { afterAll, afterEach, type TestContext } from 'vitest';
 import { skipWithout } from '../support/required-tool.ts';
+import { existsSync } from 'node:fs';
 
 /** Call it at the top of a test file, because it registers hooks of vitest. */
 export class TestBrowser {
@@ -22,7 +23,8 @@ export class TestBrowser {
   async open(test: TestContext, url: string, options: PageOptions = {}): Promise<Page> {
     skipWithout(test, 'chromium');
     this.#browser ??= await chromium.launch({
-      executablePath: '/usr/bin/chromium',
+      // Debian's build without a window needs less CPU time.
+      executablePath: ['/usr/bin/chromium-headless-shell', '/usr/bin/chromium'].find(existsSync)!,
       args: ['--no-sandbox'],
     });
     const context = await this.#browser.newContext({ locale: 'en-US', ...options });
