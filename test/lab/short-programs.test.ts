@@ -94,6 +94,26 @@ test('replicas that drop every write do not count as right', async () => {
   expect(search(design)?.violation?.text).toContain('no node has');
 });
 
+test('replicas at which the older version wins do not count as right', async () => {
+  const design = await load('exercises/6-table', {}, (code) =>
+    code.replace('> b.version', '< b.version'),
+  );
+  expect(search(design)?.violation?.text).toContain('had overwritten');
+});
+
+test('a short timeout is told as such', async () => {
+  const design = await load('heartbeat', { fanout: 1, suspectMs: 1000 });
+  const story = storyOf(recordOwn(design, search(design)!.scenario), 'en');
+  expect(story.at(-2)!.text).toContain('false alarms on a calm network');
+});
+
+test('a table in the module is refused, although each run overwrites it', async () => {
+  const table = 'const table = new Map();';
+  await expect(
+    load('exercises/2-count', {}, (code) => table + code.replace(table, '')),
+  ).rejects.toThrow('state in the module');
+});
+
 test('the short agent converges as the built-in one does', async () => {
   const design = await load('heartbeat');
   const options = {

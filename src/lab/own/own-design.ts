@@ -33,7 +33,8 @@ export class OwnDesign implements ScenarioDesign {
     this.name = file.name;
     this.options = options;
     this.#file = file;
-    const first = this.open(parseScenario({ nodes: 5 })).runUntil(0);
+    const opening = parseScenario({ nodes: 5, untilMs: 1000 });
+    const first = this.open(opening).runUntil();
     const view = first.views.running.get('n0');
     if (view === undefined) throw first.error!;
     this.hasMembers = view.members !== undefined;
@@ -46,11 +47,13 @@ export class OwnDesign implements ScenarioDesign {
     const scenario = parseScenario({ nodes: 5, timeline, untilMs: 40_000 });
     const run = this.open(scenario).runUntil();
     this.checkRepeats(scenario, run);
+    // State that each run overwrites shows only against the very first one.
+    this.checkRepeats(opening, first);
     this.fingerprint = run.outcome.traceHash + JSON.stringify(options);
   }
 
   get commands(): readonly string[] {
-    return this.hasValues ? Object.keys(WRITE_COMMANDS) : [];
+    return this.hasValues ? WRITE_COMMANDS : [];
   }
 
   get roundMs(): number {
@@ -108,8 +111,10 @@ export class OwnDesign implements ScenarioDesign {
     throw new FileError(this.name, 'this needs members() or values(), to see what a node knows');
   }
 
-  converge(options: ConvergeOptions): ConvergeResult {
-    const { design, fanout, mode, nodes } = options;
+  /** @param hasFanout false leaves the fanout to the file. The result then has null for it. */
+  converge(options: ConvergeOptions, hasFanout = true): ConvergeResult {
+    const { design, mode, nodes } = options;
+    const fanout = hasFanout ? options.fanout : undefined;
     const heartbeat = { gossipIntervalMs: this.roundMs };
     const result = this.#measure(definedOnly({ fanout, mode }), (open) =>
       converge({ ...options, design: 'heartbeat', heartbeat, open }),
@@ -118,7 +123,7 @@ export class OwnDesign implements ScenarioDesign {
       const what = 'each node lists all its peers from the start, so nothing is left to converge';
       throw new FileError(this.name, `${what}: add --peers 2`);
     }
-    return { ...result, design, mode: mode ?? null };
+    return { ...result, design, mode: mode ?? null, fanout: (fanout ?? null) as number };
   }
 
   detect(options: DetectOptions): DetectResult {

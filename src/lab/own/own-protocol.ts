@@ -39,7 +39,7 @@ function noWire(): never {
 
 export class OwnProtocol extends ListedMembers implements Protocol<OwnMessage, OwnEvent> {
   readonly node: OwnNode;
-  readonly #name: string;
+  readonly name: string;
   readonly #directory: Directory;
   readonly #timers = new Map<number, () => void>();
   /** Members that this node has suspected or given up. */
@@ -54,7 +54,7 @@ export class OwnProtocol extends ListedMembers implements Protocol<OwnMessage, O
 
   constructor(file: OwnFile, config: OwnConfig, directory: Directory) {
     super();
-    this.#name = config.name;
+    this.name = config.name;
     this.#directory = directory;
     const env = (): OwnEnv => {
       if (this.#env !== undefined) return this.#env;
@@ -102,9 +102,9 @@ export class OwnProtocol extends ListedMembers implements Protocol<OwnMessage, O
   }
 
   *members(): Iterable<MemberView> {
-    yield this.#viewOf(this.#name, 'alive');
+    yield this.#viewOf(this.name, 'alive');
     for (const [name, status] of this.node.tables.members)
-      if (name !== this.#name) yield this.#viewOf(name, status);
+      if (name !== this.name) yield this.#viewOf(name, status);
   }
 
   /** Counted as the list changes, because `converge` asks after each change. */
@@ -120,7 +120,7 @@ export class OwnProtocol extends ListedMembers implements Protocol<OwnMessage, O
 
   /** A removed member counts as dead. */
   #emitStatus(env: OwnEnv, { key, before = 'dead', value = 'dead' }: RowChange): void {
-    if (key === this.#name || value === before) return;
+    if (key === this.name || value === before) return;
     this.#live += Number(value !== 'dead') - Number(before !== 'dead');
     const { doubts } = this.#directory;
     if (before === 'alive' && !this.#isDoubtedElsewhere(key))

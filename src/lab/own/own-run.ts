@@ -13,17 +13,15 @@ import type { OwnConfig, OwnMessage, OwnOptions } from './own-node.ts';
 import { ownProtocolDesign, type OwnEvent, type OwnProtocol } from './own-protocol.ts';
 import { STORY_TEXTS } from './story-texts.ts';
 import { Views, type Change, type Entry, type Flaw } from './views.ts';
+import { OwnWrites } from './own-writes.ts';
 
 /** Checks that the simulator makes during a run. They need only names and statuses. */
 export const RUNNING_CHECKS: readonly string[] = ['completeness', 'accuracy'];
 /** Checks that ask for a right end. A correct program may be wrong for a moment before it. */
 export const FINAL_CHECKS: readonly string[] = ['convergence', 'data'];
 
-const write: ScenarioCommand<OwnProtocol, OwnMessage, OwnEvent> = (protocol, env, argument) =>
-  protocol.write(env, ...keyAndValue(argument));
-
 /** With `map-set`, a file can run the same scenario as hearsay. */
-export const WRITE_COMMANDS = { write, 'map-set': write };
+export const WRITE_COMMANDS = ['write', 'map-set'];
 
 export function keyAndValue(argument = ''): [key: string, value: string] {
   const at = argument.indexOf('=');
@@ -39,8 +37,7 @@ export class OwnRun {
   error: FileError | undefined;
   readonly #scenario: Scenario;
   readonly #run: SteeredRun;
-  /** Writes of instances that still run. */
-  #writes: { readonly node: string; readonly key: string }[] = [];
+  readonly #writes = new OwnWrites();
 
   /** @param complete returns the options of a node, given those of the scenario */
   constructor(
@@ -62,16 +59,20 @@ export class OwnRun {
     };
     const design = ownProtocolDesign({ ...file, guard }, hosts);
     const checks = scenario.checks.filter(({ type }) => RUNNING_CHECKS.includes(type));
-    const runs = scenarioDesign(design, configsOf(scenario, complete), WRITE_COMMANDS);
+    const write: ScenarioCommand<OwnProtocol, OwnMessage, OwnEvent> = (protocol, env, argument) => {
+      const [key, value] = keyAndValue(argument);
+      this.#writes.add(this.views, { node: protocol.name, key, value, atMs: this.elapsedMs });
+      protocol.write(env, key, value);
+    };
+    const commands = Object.fromEntries(WRITE_COMMANDS.map((name) => [name, write]));
+    const runs = scenarioDesign(design, configsOf(scenario, complete), commands);
     this.#run = runs.open({ ...scenario, checks, wire: false }, (run, onCommand) => {
       for (const host of run.hosts) hosts.set(host.name, host);
       run.on(({ name }, event) => {
         if ('change' in (event as OwnEvent))
           this.#apply(name, (event as { change: Change }).change);
       });
-      onCommand(({ name }, { argument }, refusal) => {
-        if (refusal === undefined) this.#writes.push({ node: name, key: keyAndValue(argument)[0] });
-      });
+
       observe?.(run, onCommand);
     });
     for (const fault of scenario.faults) this.#watch(fault);
@@ -91,11 +92,9 @@ export class OwnRun {
     this.#watch(fault);
   }
 
-  /** What is wrong now. Replicas that have all dropped a write agree, but are wrong, too. */
+  /** What is wrong now. */
   get flaw(): Flaw | undefined {
-    const { flaw, running } = this.views;
-    const lost = this.#writes.find(({ key, node }) => !running.get(node)?.values?.has(key));
-    return flaw ?? (lost && { type: 'lost', ...lost, value: undefined });
+    return this.views.flaw ?? this.#writes.flawIn(this.views);
   }
 
   /** The result at the end of the run. */
@@ -122,14 +121,19 @@ export class OwnRun {
   }
 
   #apply(node: string, change: Change): void {
-    if (change.type === 'started' || change.type === 'ended')
-      this.#writes = this.#writes.filter((one) => one.node !== node);
+    if (change.type === 'started' || change.type === 'ended') this.#writes.excuse(node);
     this.views.apply(node, change);
     this.onEntry?.({ ...change, atMs: this.elapsedMs, node });
   }
 }
 
-const CHECKERS = { ghost: 'completeness', missing: 'convergence', different: 'data', lost: 'data' };
+const CHECKERS = {
+  ghost: 'completeness',
+  missing: 'convergence',
+  different: 'data',
+  lost: 'data',
+  stale: 'data',
+};
 
 /** True if the scenario asks for a right end, and leaves the time for it. */
 export function isJudged(scenario: Scenario): boolean {

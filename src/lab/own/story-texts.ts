@@ -30,6 +30,9 @@ const en = {
     count === 0
       ? `${member} has sent nothing since.`
       : `So ${member} came back ${count === 1 ? 'once' : `${count} times`} without running again.`,
+  falseAlarms: (count: number): string =>
+    `That was ${count === 1 ? 'a false alarm' : `one of ${count} false alarms`} on a calm ` +
+    'network: news of a member can take longer than the timeout.',
   messages: (from: string, to: string, count: number): string =>
     count === 0
       ? `After that, ${to} got no message from ${from}.`
@@ -44,6 +47,8 @@ const en = {
     different: ({ key, node, other, otherValue, value }: Flaw): string =>
       `${key} is ${short(otherValue!)} at ${other}, but ${short(value ?? 'missing')} at ${node}`,
     lost: ({ key, node }: Flaw): string => `no node has ${key}, which ${node} wrote`,
+    stale: ({ key, node, value }: Flaw): string =>
+      `all nodes have the old ${short(value!)} for ${key}, which ${node} had overwritten`,
   },
 };
 
@@ -75,6 +80,7 @@ const zh: StoryTexts = {
     count === 0
       ? `此后 ${member} 没有再发出消息。`
       : `${member} 再也没有运行，却这样“复活”了 ${count} 次。`,
+  falseAlarms: (count) => `网络平静时共出现 ${count} 次这样的误报：成员的消息可能比超时来得更晚。`,
   messages: (from, to, count) =>
     count === 0
       ? `此后 ${to} 没有收到 ${from} 的任何消息。`
@@ -89,6 +95,7 @@ const zh: StoryTexts = {
       `${key} 在 ${other} 上是 ${short(otherValue!)}，` +
       `在 ${node} 上却${value === undefined ? '不存在' : `是 ${short(value)}`}`,
     lost: ({ key, node }) => `${node} 写入过 ${key}，却没有任何节点保存它`,
+    stale: ({ key, node, value }) => `${node} 覆盖过 ${key}，所有节点却仍是旧值 ${short(value!)}`,
   },
 };
 

@@ -2,7 +2,7 @@
 import { secondsOf } from './own-file.ts';
 import type { OwnRecording } from './own-recording.ts';
 import { STORY_TEXTS, type StoryTexts } from './story-texts.ts';
-import type { Entry, Flaw, RowChange } from './views.ts';
+import { Views, type Entry, type Flaw, type RowChange } from './views.ts';
 
 export interface Sentence {
   readonly atMs: number;
@@ -66,10 +66,24 @@ function returnsOf(run: OwnRecording, flaw: Flaw): Entry<RowChange>[][] {
   });
 }
 
+/** Counts the doubts of running members in the later half of the calm, if the flaw is one. */
+function falseAlarms(run: OwnRecording, flaw: Flaw): number {
+  const calmMs = ((run.faults.at(-1)?.atMs ?? 0) + run.endMs) / 2;
+  const views = new Views();
+  const alarms = run.entries.filter((entry): entry is Entry<RowChange> => {
+    views.apply(entry.node, entry);
+    const isDoubt = entry.type === 'members' && entry.before === 'alive';
+    return isDoubt && entry.atMs > calmMs && views.running.has(entry.key);
+  });
+  return alarms.some(({ key, node }) => key === flaw.key && node === flaw.node) ? alarms.length : 0;
+}
+
 /** Says if the wrong node has not heard the truth, or has not believed it. */
 function aftermath(run: OwnRecording, flaw: Flaw, texts: StoryTexts): string[] {
   const { key, node, other, type } = flaw;
   if (type === 'ghost') return [texts.returns(key, returnsOf(run, flaw).length)];
+  const alarms = type === 'missing' ? falseAlarms(run, flaw) : 0;
+  if (alarms > 0) return [texts.falseAlarms(alarms)];
   if (other === undefined || run.fullMs !== undefined) return [];
   const sinceMs = Math.max(
     0,

@@ -28,9 +28,10 @@ export type View = Partial<Record<Table, Map<string, string>>>;
  * - `missing`: `node` does not list the running member `key` as alive.
  * - `different`: `node` and `other` do not have the same value for `key`.
  * - `lost`: no node has the `key` that `node` wrote.
+ * - `stale`: all nodes have the `value` that `node` has overwritten.
  */
 export interface Flaw {
-  readonly type: 'ghost' | 'missing' | 'different' | 'lost';
+  readonly type: 'ghost' | 'missing' | 'different' | 'lost' | 'stale';
   readonly node: string;
   readonly key: string;
   readonly value: string | undefined;

@@ -28,7 +28,8 @@ test('the printed command replays a finding, and the recording alone loads no co
   const { code, out } = run('sim search --design exercises/4-once.mjs');
   expect(code).toBe(1);
   const [replay, withoutFile] = /(sim replay \S+) .*/.exec(out)!;
-  expect(run(replay)).toMatchObject({ code: 0, out: expect.stringContaining('but missing at') });
+  expect(run(replay)).toMatchObject({ code: 1, out: expect.stringContaining('but missing at') });
+  expect(run(`${withoutFile} --design replicas.mjs`).code).toBe(0);
   expect(run(withoutFile!).error).toContain('never loads code');
 });
 
@@ -55,6 +56,7 @@ test('a value of the scenario in the manual waits for the end of the partition',
 
 test.for([
   ['sim detect --nodes 5 --set deadMs=7s', /first declared dead, ms +[67]\d{3}\n/],
+  ['sim converge --nodes 5', /^5 nodes need/m],
   ['sim show', /declared n1 dead/],
   ['sim sweep --runs 1 --vary nodes=4 --vary set.deadMs=6000,9000', /6000[^]+9000/],
   ['sim compare --runs 1 --vary nodes=10 --vary design=serf', /heartbeat\.mjs[^]+Consul/],
@@ -119,6 +121,7 @@ describe('bad input', () => {
 
   test.for([
     ['sim run --design absent.mjs', 'absent.mjs'],
+    ['sim converge rumor.mjs', 'write --design rumor.mjs'],
     ['sim detect --design rumor.mjs', 'needs members()'],
     ['sim run --runs 1 --design rumor.mjs --set round=5', 'never reads the option round'],
   ] as const)('%s', ([line, advice]) => {

@@ -4,8 +4,10 @@ import type { OwnRecording } from '../../../src/lab/own/own-recording.ts';
 import type { PageChoice } from '../../../src/lab/own/shown-scenario.ts';
 import { Views } from '../../../src/lab/own/views.ts';
 import { Player } from '../player.ts';
+import { storyOf } from '../../../src/lab/own/story.ts';
 
 const POLL_MS = 500;
+const LEAD_MS = 1000;
 
 export const file = signal({ name: '', savedMs: -1, hasScenario: false });
 export const isConnected = signal(true);
@@ -47,7 +49,7 @@ export async function watchFile(): Promise<void> {
 }
 
 /** Runs the file with a changed choice, and plays the run from a moment. */
-export async function runWith(changes: PageChoice, fromMs = 0): Promise<void> {
+export async function runWith(changes: PageChoice, fromMs?: number): Promise<void> {
   choice = { ...choice, ...changes };
   request?.abort();
   request = new AbortController();
@@ -67,8 +69,18 @@ export async function runWith(changes: PageChoice, fromMs = 0): Promise<void> {
     player.open();
     player.endMs.value = answer.run?.endMs ?? 0;
     player.hasEnded.value = true;
-    player.seek(fromMs);
+    if (fromMs !== undefined) player.seek(fromMs);
+    else if (answer.run && (answer.run.flaw ?? answer.run.error)) showFinding(answer.run);
   });
+}
+
+/** Begins shortly before the first decisive change, or else before the last write. */
+function showFinding(run: OwnRecording): void {
+  const story = storyOf(run, 'en');
+  const change = story.find(({ atMs, node }) => node !== undefined && atMs < run.endMs);
+  const lastWrite = run.faults.findLast(({ type }) => type === 'command');
+  selected.value = Math.max(0, run.names.indexOf((change ?? run.flaw)?.node ?? ''));
+  player.seek(((change ?? lastWrite)?.atMs ?? run.endMs) - LEAD_MS);
 }
 
 async function get<T>(path: string, abort: AbortSignal | null = null): Promise<T | undefined> {

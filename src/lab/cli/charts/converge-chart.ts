@@ -13,7 +13,7 @@ export function convergeChart(results: readonly ConvergeResult[], texts: SimText
     .map(({ nodes, fanout, loss, mode, design, rounds }) => ({
       nodes,
       rounds,
-      fanout: `${fanout}`,
+      fanout: `${fanout || '–'}`,
       panel: `${mode ?? systemTitle(design)}, ${labels.lost(texts.percent(loss))}`,
     }));
   const x = {

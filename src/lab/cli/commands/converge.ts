@@ -89,7 +89,7 @@ export function registerConverge(sim: Command): void {
   addOwnDesign(command);
 }
 
-/** A file keeps its own default for the mode. */
+/** A file keeps its own defaults for the mode and the fanout. */
 function withDefaults(command: Command, flags: ConvergeFlags): ConvergeFlags {
   const own = ownDesign();
   if (own === undefined)
@@ -97,6 +97,8 @@ function withDefaults(command: Command, flags: ConvergeFlags): ConvergeFlags {
   const column = ['fanout', 'mode'].find((name) => name in own.options);
   if (column !== undefined) exitWithUsageError(command, '--set', `use --${column} here`);
   return {
+    nodes: SIMULATED_TABLE.nodes,
+    runs: SIMULATED_TABLE.runs,
     ...(flags.classic === true && CLASSIC),
     ...flags,
     design: own.name as ConvergeFlags['design'],
@@ -121,7 +123,12 @@ async function measure(command: Command, flags: ConvergeFlags): Promise<void> {
         estimateConverge,
         ({ nodes }) => nodes * MODEL_MS_PER_NODE,
       )
-    : runAll(flags.lang, plan, own?.converge.bind(own) ?? converge, (run) => convergeCost(run).ms);
+    : runAll(
+        flags.lang,
+        plan,
+        (run) => own?.converge(run, flags.fanout !== undefined) ?? converge(run),
+        (run) => convergeCost(run).ms,
+      );
   const text = textOf(results, flags, intervalMs);
   if (flags.json === true)
     writeJson(flags.runs === undefined && results.length === 1 ? results[0] : results, 2);

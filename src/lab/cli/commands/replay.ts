@@ -26,7 +26,7 @@ import { ownReplayText } from '../own/story-text.ts';
 const HELP = `
 FILE is the JSON that \`hearsay sim search\` writes: a scenario, the version that
 ran it, and the hash of its trace. Exit code 1: the trace differs from the
-recorded one.
+recorded one; with --design FILE, the file still fails in this run.
 
 Examples:
   hearsay sim replay violation.json
@@ -51,12 +51,11 @@ export function registerReplay(sim: Command): void {
           ? compareReplay(replay, own.open(replay.scenario).runUntil().outcome, BUILD)
           : runReplay(replay, knownDesigns(), BUILD);
       const report = replayReport(replay, result, flags.lang);
+      const run = own && recordOwn(own, replay.scenario);
       if (flags.json === true) writeJson(result, 2);
-      else
-        writeText(
-          (own ? ownReplayText(recordOwn(own, replay.scenario), flags.lang) : '') + report.table,
-        );
-      if (!result.isSame) process.exitCode = ExitCode.Failed;
+      else writeText(run ? ownReplayText(run, result.isSame, flags.lang) : report.table);
+      // People replay a file to see if they have mended it.
+      if (run ? (run.flaw ?? run.error) : !result.isSame) process.exitCode = ExitCode.Failed;
       const { traceHash, violations } = result.outcome;
       const row = {
         seed: replay.scenario.seed,

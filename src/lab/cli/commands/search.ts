@@ -28,6 +28,7 @@ import { recordOwn } from '../../own/own-recording.ts';
 import { searchOwnSeed, shrinkOwn } from '../../own/own-search.ts';
 import { storyOf } from '../../own/story.ts';
 import { ownFindingText } from '../own/story-text.ts';
+import { OWN_TEXTS } from '../own/own-texts.ts';
 
 interface SearchFlags extends OutputFlags {
   readonly seeds: number;
@@ -145,12 +146,9 @@ async function answer(command: Command, flags: SearchFlags): Promise<Answer> {
   const report = searchReport({ ...run, rows, bars }, flags.lang);
   if (found.length > 0) process.exitCode = ExitCode.Failed;
   const json = { design, from, seeds, seconds, found, coverage };
-  return {
-    json,
-    text: ownDesign() && found.length > 0 ? report.summary : report.table,
-    rows,
-    report: () => report,
-  };
+  const verdict = found.length > 0 ? '' : `\n${OWN_TEXTS[flags.lang].passed}`;
+  const text = ownDesign() ? report.summary + verdict : report.table;
+  return { json, text, rows, report: () => report };
 }
 
 async function search(command: Command, flags: SearchFlags) {

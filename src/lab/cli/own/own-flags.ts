@@ -36,7 +36,13 @@ export function addOwnFlags(command: Command, ...more: readonly Option[]): Comma
   ].filter(({ long }) => !command.options.some((option) => option.long === long));
   for (const option of added)
     command.addOption(option.helpGroup('Your own protocol (docs/lab/own-gossip.md):'));
-  return command.hook('preAction', () => {
+  const { length: argumentCount } = command.registeredArguments;
+  return command.allowExcessArguments().hook('preAction', () => {
+    const extra = command.args[argumentCount];
+    if (extra !== undefined) {
+      const advice = /\.[cm]?[jt]s$/.test(extra) ? `write --design ${extra}` : `leave out ${extra}`;
+      exitWithUsageError(command, 'too many arguments', advice);
+    }
     const given = added.find((one) => command.getOptionValueSource(one.attributeName()) === 'cli');
     if (given !== undefined && ownPathOf(command) === undefined)
       exitWithUsageError(command, given.long!, 'it needs a file: add --design ./agent.mjs');

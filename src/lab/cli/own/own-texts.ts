@@ -11,6 +11,10 @@ const en = {
   found: (seed: number, size: string): string =>
     `Seed ${seed} fails. The smallest run has ${size}.`,
   replay: 'Run it again, or watch it:',
+  right: 'In the end, all tables are right.',
+  same: 'This is the run that was recorded.',
+  other: 'The file or its options have changed since the recording. Search again, too.',
+  passed: 'In each run, all tables were right in the end. --seeds 2000 searches longer.',
   demo: {
     head: (file: string, nodes: number, runs: number): string =>
       `${file} runs as ${nodes} processes, over UDP on 127.0.0.1. Beside each time are the ` +
@@ -40,6 +44,10 @@ const zh: typeof en = {
   noMembers: '文件没有 members()，所以不测量加入和故障。',
   found: (seed, size) => `随机种子 ${seed} 出错。最小的运行：${size}。`,
   replay: '重放这次运行，或观看动画：',
+  right: '最终，所有表都是正确的。',
+  same: '这次运行与记录一致。',
+  other: '记录之后，文件或选项有过改动。建议再搜索一次。',
+  passed: '每次运行结束时，所有表都是正确的。用 --seeds 2000 可以搜索更久。',
   demo: {
     head: (file, nodes, runs) =>
       `${file} 以 ${nodes} 个进程运行，通过 127.0.0.1 上的 UDP 通信。` +

@@ -28,14 +28,16 @@ ${texts.replay}
 `;
 }
 
-/** The lines of `node.log`, and then the story if the run has failed. */
-export function ownReplayText(run: OwnRecording, lang: Language): string {
+/** The lines of `node.log`, the story, and the verdict. */
+export function ownReplayText(run: OwnRecording, isSame: boolean, lang: Language): string {
   const lines = run.entries.flatMap((entry) =>
     entry.type === 'log'
       ? `${printable(`${secondsOf(entry.atMs)} s, ${entry.node}: ${entry.text}`)}\n`
       : [],
   );
-  return lines.join('') + ((run.flaw ?? run.error) ? `${storyText(run, lang)}\n` : '');
+  const texts = OWN_TEXTS[lang];
+  const verdict = run.isJudged && run.flaw === undefined ? `  ${texts.right}\n` : '';
+  return `${lines.join('')}${storyText(run, lang)}${verdict}\n${isSame ? texts.same : texts.other}`;
 }
 
 function storyText(run: OwnRecording, lang: Language): string {

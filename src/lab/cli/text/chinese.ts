@@ -221,16 +221,20 @@ export const chinese: SimTexts = {
         '若某次运行 240 轮后仍未收敛，max_rounds_reached 为 true。',
     },
     spread: (runs) => `数值为 ${runs} 次运行的平均值 ± 标准差。`,
-    summary: ({ fanout, small, large, lossy, pushPull, failed }) =>
+    summary: ({ fanout, small, large, lossy, pushPull, failed, isFile }) =>
       [
-        `扇出为 ${fanout} 时，${nodesText(small.nodes)}需要 ${small.rounds} 轮`,
+        fanout && `扇出为 ${fanout} 时，`,
+        `${nodesText(small.nodes)}需要 ${small.rounds} 轮`,
         large === undefined ? '。' : `，${nodesText(large.nodes)}需要 ${large.rounds} 轮。`,
         pushPull && `如果接收方也回复自己的列表（--mode push-pull），只需 ${pushPull} 轮。`,
         lossy &&
           `丢失 ${lossy.percent} 的消息时，${(large ?? small).rounds} 轮变为 ${lossy.rounds} 轮。`,
         failed &&
-          `${failed} 次运行未收敛，只计入开销。互不认识的几组节点永远不会相遇，` +
-            '久无消息的成员会被移除：可增大 --peers 或 --suspect-after。',
+          `${failed} 次运行未收敛，只计入开销。` +
+            (isFile
+              ? '所有节点必须同时把彼此记为 alive 或 suspect。`hearsay sim search` 可以找出原因。'
+              : '互不认识的几组节点永远不会相遇，' +
+                '久无消息的成员会被移除：可增大 --peers 或 --suspect-after。'),
       ].join(''),
     chart: {
       title: '所有节点互相认识需要多少轮',

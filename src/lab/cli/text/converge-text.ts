@@ -6,6 +6,7 @@ import type { Row } from '../../../core/table.ts';
 import type { SimTexts } from './english.ts';
 import { alignedTable, numberText, protocolHint, runLabel, wrapped } from './results.ts';
 import { sparkline } from './sparkline.ts';
+import { isDesignPath } from '../own/design-path.ts';
 
 /** A table for each mode and loss, with one row for each setting, averaged over its seeds. */
 export function convergeText(
@@ -129,6 +130,7 @@ export function convergeSummary(results: readonly ConvergeResult[], texts: SimTe
   const hasModes = results.some((result) => result.mode !== mode && result.mode === 'push-pull');
   const failed = results.filter(({ converged }) => !converged).length;
   return texts.converge.summary({
+    isFile: isDesignPath(results[0]!.design),
     failed: failed > 0 ? texts.partOf(failed, results.length) : undefined,
     fanout,
     small: { nodes: fewer, rounds: roundsWith({ nodes: fewer }) },

@@ -55,6 +55,7 @@ const formulas: Readonly<Record<Formula, string>> = {
 
 /** The first sizes and settings for which `sim converge` says the number of rounds. */
 export interface ConvergeFacts {
+  readonly isFile: boolean;
   readonly fanout: number;
   readonly small: { readonly nodes: number; readonly rounds: string };
   readonly large?: { readonly nodes: number; readonly rounds: string } | undefined;
@@ -247,9 +248,10 @@ export const english = {
         'max_rounds_reached is true if a run had not converged after 240 rounds.',
     },
     spread: (runs: number) => `Mean ± deviation of ${runs} runs.`,
-    summary: ({ fanout, small, large, lossy, pushPull, failed }: ConvergeFacts) =>
+    summary: ({ fanout, small, large, lossy, pushPull, failed, isFile }: ConvergeFacts) =>
       [
-        `With fanout ${fanout}, ${small.nodes} nodes need ${small.rounds} rounds`,
+        fanout && `With fanout ${fanout}, `,
+        `${small.nodes} nodes need ${small.rounds} rounds`,
         large && ` and ${large.nodes} nodes ${large.rounds}`,
         pushPull && `, or ${pushPull} if lists travel both ways (--mode push-pull)`,
         '.',
@@ -257,8 +259,11 @@ export const english = {
           ` A loss of ${lossy.percent} turns ${(large ?? small).rounds} into ${lossy.rounds}.`,
         failed &&
           ` ${failed} runs did not converge, and count only for the costs. ` +
-            'Groups that know nobody outside never meet, and silent members are dropped: ' +
-            'try more --peers or a longer --suspect-after.',
+            (isFile
+              ? 'All nodes must list each other as alive or suspect at one moment. ' +
+                '`hearsay sim search` with this file can tell why they do not.'
+              : 'Groups that know nobody outside never meet, and silent members are dropped: ' +
+                'try more --peers or a longer --suspect-after.'),
       ].join(''),
     chart: {
       title: 'Rounds until every node knows every node',
