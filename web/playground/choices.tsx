@@ -9,7 +9,7 @@ import { titleOf } from './titles.ts';
 
 const TEXTS = {
   en: {
-    preset: 'Gossip like',
+    preset: 'System',
     mode: 'Direction',
     spread: 'Style',
     rival: 'Compare with',

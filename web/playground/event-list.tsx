@@ -22,7 +22,7 @@ const TEXTS = {
     merged: ({ about, node }: LogEntry) => `${node} has ${about}`,
     decided: ({ about, node }: LogEntry) =>
       about === 'waits' ? `${node} asks for a lock` : `${node} gets its lock`,
-    slotOwner: ({ about, node }: LogEntry) => `${node} finds the slot at ${about}`,
+    slotOwner: ({ about, node }: LogEntry) => `${node} learns that the slot belongs to ${about}`,
     health: ({ about, node }: LogEntry) =>
       `${node} knows that the service ${about === 'fails' ? 'fails' : 'works'}`,
     marks: ({ about, node }: LogEntry, term: string) => `${node} marks ${about} as ${term}`,

@@ -18,7 +18,7 @@ const TEXTS = {
     resume: 'Resume',
     restart: 'Restart',
     isolate: 'Cut off',
-    halve: 'Cut in halves',
+    halve: 'Split in half',
     heal: 'Heal',
   },
   zh: {

@@ -11,9 +11,9 @@ import { fieldsOf, RowTable, wordingOf } from './row-table.tsx';
 
 const TEXTS = {
   en: {
-    open: 'Look into a packet',
+    open: 'Inspect a packet',
     next: 'Next packet',
-    title: 'Content of the packet',
+    title: 'Packet contents',
     close: 'Close the packet',
     arrives: (sent: string, ms: string) => `Sent at ${sent} s, arrives ${ms} ms later.`,
     streamed: (end: string) => `Arrives by TCP at ${end} s.`,
@@ -21,7 +21,7 @@ const TEXTS = {
     down: (sent: string, to: number) => `Sent at ${sent} s, but n${to} is down and never gets it.`,
     paused: (sent: string, to: number) =>
       `Sent at ${sent} s, but n${to} is paused when it arrives.`,
-    rows: 'It tells',
+    rows: 'It carries',
     requests: 'It asks for',
     empty: 'It carries no update.',
   },

@@ -10,7 +10,7 @@ import { change, rival, settings } from './playground.ts';
 
 const TEXTS = {
   en: {
-    title: 'Settings: size, pace, network, chance',
+    title: 'Settings: size, timing, network, seed',
     seed: 'Seed',
     redraw: 'Next seed',
     nodes: 'Nodes',

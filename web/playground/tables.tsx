@@ -12,11 +12,11 @@ import { runTitle } from './titles.ts';
 const TEXTS = {
   en: {
     title: (name: string) => `Member table of ${name}`,
-    hint: 'Click another node to see its table, or a packet to see its content.',
+    hint: 'Click another node to see its table, or a packet to see its contents.',
     down: 'It is down, so it has no table.',
     each: 'What each node has',
     first: 'The first nodes',
-    packet: 'Click a packet to see its content.',
+    packet: 'Click a packet to see its contents.',
     isDown: 'down',
   },
   zh: {

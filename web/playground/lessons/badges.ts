@@ -6,8 +6,8 @@ import type { Tag } from '../overlay.ts';
 const TEXTS = {
   en: {
     keys: 'keys',
-    slot: 'slot at',
-    waits: 'waits for lock',
+    slot: 'slot on',
+    waits: 'waiting for lock',
     granted: 'got lock',
     uses: 'uses n0',
     avoids: 'avoids n0',

@@ -141,7 +141,7 @@ const steps: Record<StepName, StepTexts> = {
     watch:
       'The left half is one zone, and the right another. If nodes prefer their own zone, ' +
       'a few relays carry most of what crosses.',
-    knob: 'Prefer the own zone',
+    knob: 'Prefer the local zone',
   },
   interval: {
     title: 'Interval',
