@@ -1,12 +1,12 @@
-import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { lessonAnswer } from '../../src/lab/playground/lessons/answers.ts';
+import { EXPERIMENTS, measuredUntilMs } from '../../src/lab/playground/lessons/experiments.ts';
 import { parseLessonLink } from '../../src/lab/playground/lessons/lesson-link.ts';
 import {
   LESSON_NAMES,
   lessonRun,
-  LESSONS,
+  COURSE,
   STEPS,
 } from '../../src/lab/playground/lessons/lessons.ts';
 import { PlaygroundRun } from '../../src/lab/playground/run.ts';
@@ -14,31 +14,35 @@ import { Program } from '../support/program.ts';
 
 const program = new Program();
 // Neither value nor seed is the default, so a command that forgets one of them fails.
-const choices = LESSON_NAMES.flatMap((lesson) =>
-  LESSONS[lesson].map((step) => ({ lesson, step, value: STEPS[step].values[1]!, seed: 7 })),
-);
+const choices = COURSE.map((each) => ({ ...each, value: STEPS[each.step].values[1]!, seed: 7 }));
 
-test.for(choices)('answer and run of $lesson, $step are those of its command', (choice) => {
-  const answer = lessonAnswer(choice);
-  if (answer.file) writeFileSync(join(program.folder, answer.file.name), answer.file.text);
-  const { out } = program.run([...answer.command.split(' ').slice(2), '--json'], {
-    cwd: program.folder,
-  });
-  expect(lessonAnswer(choice, JSON.parse(out))).toEqual(answer);
-  expect(answer.en + answer.zh).not.toMatch(/undefined|NaN|null|Infinity/);
+test.for(choices)('the answer of $lesson, $step measures the shown run', (choice) => {
+  const results: unknown = EXPERIMENTS[choice.step](choice);
+  const { en, zh } = lessonAnswer(choice, results);
+  expect(en + zh).not.toMatch(/undefined|NaN|null|Infinity/);
 
   const shown = lessonRun(choice);
   if (shown === undefined) return;
-  const rows = JSON.parse(out) as { traceHash: string; nodes?: number; timeMs: number }[];
+  const rows = results as { traceHash: string; nodes?: number; timeMs: number }[];
   const run = new PlaygroundRun(shown.settings, shown.clicks);
   run.record();
-  // `sim converge` stops at its result, whose time it rounds to microseconds.
+  // `converge` stops at its result, whose time it rounds to microseconds.
   run.advanceTo(
-    answer.file
-      ? (JSON.parse(answer.file.text) as { untilMs: number }).untilMs
-      : rows.find(({ nodes }) => nodes === shown.settings.nodes)!.timeMs + 0.001,
+    choice.step === 'tables'
+      ? rows.find(({ nodes }) => nodes === shown.settings.nodes)!.timeMs + 0.001
+      : measuredUntilMs(shown),
   );
   expect(rows.map(({ traceHash }) => traceHash)).toContain(run.traceHash);
+});
+
+test.for([['rumor', 'en'], ['failover', 'zh']] as const)('the command of %s prints the sentence of the page in %s', ([step, lang]) => {
+  const answer = lessonAnswer(choices.find((choice) => choice.step === step)!);
+  const { out } = program.run([...answer.command.split(' ').slice(2), '--lang', lang]);
+  expect(out.split('\n')[0]).toBe(answer[lang]);
+});
+
+test.for(['--value 9', '--nodes 9', 'file.yaml'])('a lesson refuses %s', (words) => {
+  expect(program.run(`sim run --lesson rumor ${words}`.split(' ')).code).toBe(2);
 });
 
 const numbersIn = (text: string) => [...(text.match(/\d+([.,]\d+)*/g) ?? [])].sort();

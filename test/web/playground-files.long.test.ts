@@ -1,8 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { lessonAnswer } from '../../src/lab/playground/lessons/answers.ts';
-import { parseLessonLink } from '../../src/lab/playground/lessons/lesson-link.ts';
 import { TestBrowser } from './browser.ts';
 import { Program } from '../support/program.ts';
 import { hashInNode, playgroundOpener, traceHash } from './playground-page.ts';
@@ -26,20 +24,13 @@ test('a link and its scenario file give the trace hash of Node.js', async (conte
   expect(program.run(['sim', 'run', file, '--runs', '1']).out).toContain(`trace ${hash}`);
 });
 
-test('the page opens with lessons, whose file and command give their answer', async (context) => {
+test('the page opens with lessons, whose command prints their answer', async (context) => {
   const page = await open(context, '');
   await page.getByRole('link', { name: 'How is a failure detected?' }).click();
   await page.getByRole('link', { name: 'crash', exact: true }).click();
-  await page.getByText('timeout-crash.json').waitFor();
-  const download = page.waitForEvent('download');
-  await page.getByRole('link', { name: 'First save the scenario file' }).click();
-  await (await download).saveAs(join(program.folder, (await download).suggestedFilename()));
-  const words = (await page.locator('.finding code').innerText()).split(' ').slice(2);
-  const { en } = lessonAnswer(
-    parseLessonLink(page.url()),
-    JSON.parse(program.run([...words, '--json'], { cwd: program.folder }).out),
-  );
-  expect(await page.locator('.finding > [role=status]').textContent()).toBe(en);
+  const command = page.locator('.finding code', { hasText: 'crash' });
+  const { out } = program.run((await command.innerText()).split(' ').slice(2));
+  expect(await page.locator('.finding > [role=status]').textContent()).toBe(out.trim());
 });
 
 test('the keyboard plays, steps and selects', async (context) => {

@@ -164,8 +164,6 @@ export const zh: typeof en = {
   failed: '测量失败。请换一个随机种子，或重新加载页面。',
   repeat: '在终端中复现',
   copy: '复制',
-  save: '先保存场景文件',
-  afterSaving: '，把它移到装有 hearsay 的目录，再在那里运行：',
   write: '要写入的键=值',
   writeForm: '格式为“键=值”，各 1 至 12 个字符。',
   seedMeans: '随机种子决定所有随机选择，种子相同，结果就相同。',

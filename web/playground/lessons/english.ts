@@ -230,8 +230,6 @@ export const en = {
   failed: 'The measurement failed. Try another seed, or reload the page.',
   repeat: 'Repeat it in a terminal',
   copy: 'Copy',
-  save: 'First save the scenario file',
-  afterSaving: ', move it to the folder where hearsay is installed, and run this there:',
   write: 'Key=value to write',
   writeForm: 'Give key=value, each with 1 to 12 characters.',
   seedMeans: 'The same seed gives the same random choices.',

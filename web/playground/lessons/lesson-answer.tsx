@@ -54,7 +54,8 @@ export function Answer({ choice }: { readonly choice: LessonChoice }): JSX.Eleme
   );
 }
 
-function Command({ command, file }: LessonAnswer): JSX.Element {
+function Command(answer: LessonAnswer): JSX.Element {
+  const command = `${answer.command} --lang ${language.value}`;
   const texts = textsOf({ en, zh });
   return (
     <>
@@ -62,14 +63,6 @@ function Command({ command, file }: LessonAnswer): JSX.Element {
         <h3>{texts.repeat}</h3>
         <CopyButton text={() => command}>{texts.copy}</CopyButton>
       </div>
-      {file && (
-        <p>
-          <a download={file.name} href={`data:application/json,${encodeURIComponent(file.text)}`}>
-            {texts.save}
-          </a>
-          {texts.afterSaving}
-        </p>
-      )}
       <code>
         {command.split(/( )/).map((word, i) => (word === ' ' ? word : <span key={i}>{word}</span>))}
       </code>

@@ -23,6 +23,7 @@ import type { SimTexts } from '../text/english.ts';
 import { runSummary } from '../text/run-summary.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
 import { measureRuns, workersOption } from '../measure-runs.ts';
+import { addLessonFlags, answerLesson } from '../lesson-flags.ts';
 import { Progress } from '../progress.ts';
 import { readScenarioFile, scenarioIn } from '../scenario-file.ts';
 import { nodesOption, runsOption, SEED_MAX, seedsOf } from '../flags.ts';
@@ -73,6 +74,7 @@ export function registerRun(sim: Command): void {
     .option('--json', 'print JSON: an array with one object for each run')
     .addHelpText('after', HELP)
     .action((file: string | undefined, files: OutputFlags) => {
+      if (answerLesson(command)) return undefined;
       checkOutputFlags(command, files);
       return answerEach(command, ['nodes'], (flags: RunFlags) => {
         const scenario = readScenario(command, file, flags);
@@ -80,6 +82,7 @@ export function registerRun(sim: Command): void {
       });
     });
   addOwnDesign(command);
+  addLessonFlags(command);
 }
 
 /** Prints the prediction itself, because real agents take minutes after it. */

@@ -1,12 +1,12 @@
 /** The answer of each step in words and as a chart, from the results of its experiment. */
-import { log2 } from '../../../core/index.ts';
+import { log2, UsageError } from '../../../core/index.ts';
 import { sizeFactor } from '../../../membership/members/sync-interval.ts';
 import { PRESETS } from '../../../membership/config.ts';
 import { RUMOR_MODES } from '../../../systems/rumor/config.ts';
 import { mean } from '../../statistics.ts';
 import { count } from '../answer-text.ts';
 import { RUMOR_ROUNDS } from '../settings.ts';
-import { EXPERIMENTS, RUNS, SIZES, type Experiment } from './experiments.ts';
+import { EXPERIMENTS, RUNS, SIZES } from './experiments.ts';
 import { CALM_MS, type LessonChoice, type StepName } from './lessons.ts';
 import { LAST_WRITE_MS, LOCK_MS, REPAIR, SPLIT_MS } from './scenes.ts';
 
@@ -26,20 +26,21 @@ interface Finding extends Words {
   readonly chart?: LessonChart;
 }
 
-export interface LessonAnswer extends Finding, Omit<Experiment<unknown>, 'measure'> {}
+export interface LessonAnswer extends Finding {
+  /** Prints the same answer in a terminal. */
+  readonly command: string;
+}
 
-/** @param results of the command with `--json`; default: measures them */
-export function lessonAnswer(choice: LessonChoice, results?: unknown): LessonAnswer {
-  const experiment: Experiment<unknown> = EXPERIMENTS[choice.step](choice);
-  const { command, file } = experiment;
+/** @param results of the step's experiment; default: measures them */
+export function lessonAnswer(choice: LessonChoice, results: unknown = EXPERIMENTS[choice.step](choice)): LessonAnswer {
+  const { seed, step, value } = choice;
   return {
-    ...FINDINGS[choice.step]((results ?? experiment.measure()) as never, choice.value),
-    command: `npx hearsay sim ${command} --seed ${choice.seed}`,
-    ...(file && { file }),
+    ...FINDINGS[step](results as never, value),
+    command: `npx hearsay sim run --lesson ${step} --value ${value} --seed ${seed}`,
   };
 }
 
-type Results<S extends StepName> = ReturnType<ReturnType<(typeof EXPERIMENTS)[S]>['measure']>;
+type Results<S extends StepName> = ReturnType<(typeof EXPERIMENTS)[S]>;
 
 const ROUNDS = { en: 'rounds', zh: '轮数' };
 const SECONDS = { en: 'seconds', zh: '秒' };
@@ -292,7 +293,7 @@ function moment(fromMs: number, ms: number | null | undefined): number {
 
 /** No sentence here is true if the awaited thing did not happen. */
 function unfinished(): never {
-  throw new Error('the run ended too early with this seed');
+  throw new UsageError('BAD_OPTION', 'seed: this run ends before it has an answer; give another');
 }
 
 function fixed(value: number, digits = 1): number {

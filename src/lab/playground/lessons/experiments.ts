@@ -1,22 +1,14 @@
-/** The command of each step, and the same measurement for a browser. Each has the shown run. */
+/** The measurement behind the answer of each step. The shown run is one of its runs. */
 import { RUMOR_MODES } from '../../../systems/rumor/config.ts';
 import { converge } from '../../membership/converge.ts';
 import { measureScenario } from '../../scenario/measure-scenario.ts';
 import { pushSum } from '../../subjects/push-sum.ts';
 import { PLAYGROUND_DESIGNS } from '../designs.ts';
+import type { LinkedRun } from '../link.ts';
 import { plannedEndMs } from '../run-end.ts';
-import { scenarioFileOf, scenarioOf } from '../scenario.ts';
+import { scenarioOf } from '../scenario.ts';
 import type { PlaygroundSettings } from '../settings.ts';
 import { lessonRun, pushSumOf, type LessonChoice } from './lessons.ts';
-
-export interface Experiment<R> {
-  /** The words after `hearsay sim`. */
-  readonly command: string;
-  /** The scenario that the command reads. */
-  readonly file?: { readonly name: string; readonly text: string };
-  /** Returns what the command prints with `--json`, as far as the answer needs it. */
-  measure(): R;
-}
 
 export const SIZES = [5, 10, 20, 50, 100];
 /** Seeds for a mean. More would delay the answer. */
@@ -25,33 +17,17 @@ export const RUNS = 10;
 const NEWS_ROUNDS = 40;
 
 export const EXPERIMENTS = {
-  tables: ({ seed, value }: LessonChoice) => ({
-    command: `converge --nodes ${SIZES.join()} --fanout ${value} --peers 2 --mode push --runs 5`,
-    measure() {
-      const common = { design: 'heartbeat', mode: 'push', peers: 2, loss: 0 } as const;
-      return SIZES.flatMap((nodes) =>
-        seedsFrom(seed, 5).map((seed) =>
-          converge({ ...common, nodes, fanout: Number(value), seed }),
-        ),
-      );
-    },
-  }),
+  tables({ seed, value }: LessonChoice) {
+    const common = { design: 'heartbeat', mode: 'push', peers: 2, loss: 0 } as const;
+    return SIZES.flatMap((nodes) =>
+      seedsFrom(seed, 5).map((seed) => converge({ ...common, nodes, fanout: Number(value), seed })),
+    );
+  },
   exchange(choice: LessonChoice) {
-    const { file, measureWith } = scenarioIn(choice);
     const varied = [6, 100].flatMap((nodes) => RUMOR_MODES.map((mode) => ({ nodes, mode })));
-    return {
-      command:
-        `sweep ${file.name} --vary nodes=6,100 ` +
-        `--vary mode=${RUMOR_MODES.join()} --runs ${RUNS}`,
-      file,
-      measure: () =>
-        varied.flatMap((settings) =>
-          seedsFrom(choice.seed, RUNS).map((seed) => ({
-            settings,
-            ...measureWith({ ...settings, seed }),
-          })),
-        ),
-    };
+    return varied.flatMap((settings) =>
+      seedsFrom(choice.seed, RUNS).map((seed) => ({ settings, ...measure(choice, { ...settings, seed }) })),
+    );
   },
   rumor: (choice: LessonChoice) => shownRun(choice, RUNS),
   repair: shownRun,
@@ -65,35 +41,23 @@ export const EXPERIMENTS = {
   copies: shownRun,
   zones: shownRun,
   interval: shownRun,
-  'push-sum'(choice: LessonChoice) {
-    const options = pushSumOf(choice);
-    const { nodes, rounds } = options;
-    return {
-      command: `aggregate --nodes ${nodes} --rounds ${rounds} --loss ${choice.value}% --runs 1`,
-      measure: () => pushSum(options),
-    };
-  },
+  'push-sum': (choice: LessonChoice) => pushSum(pushSumOf(choice)),
   service: shownRun,
 };
 
-function shownRun(choice: LessonChoice, runs = 1) {
-  const { file, measureWith } = scenarioIn(choice);
-  return {
-    command: `run ${file.name} --runs ${runs}`,
-    file,
-    measure: () => seedsFrom(choice.seed, runs).map((seed) => measureWith({ seed })),
-  };
+/** Time at which the measurement of a run ends. */
+export function measuredUntilMs(run: LinkedRun): number {
+  return plannedEndMs(run) ?? NEWS_ROUNDS * run.settings.intervalMs;
 }
 
-function scenarioIn(choice: LessonChoice) {
-  const { clicks, settings } = lessonRun(choice)!;
-  const endMs = plannedEndMs({ clicks, settings }) ?? NEWS_ROUNDS * settings.intervalMs;
-  const text = `${JSON.stringify(scenarioFileOf(settings, clicks, endMs, ''), undefined, 2)}\n`;
-  return {
-    file: { name: `${choice.step}-${choice.value}.json`, text },
-    measureWith: (changes: Partial<PlaygroundSettings>) =>
-      measureScenario(scenarioOf({ ...settings, ...changes }, clicks, endMs), PLAYGROUND_DESIGNS),
-  };
+function shownRun(choice: LessonChoice, runs = 1) {
+  return seedsFrom(choice.seed, runs).map((seed) => measure(choice, { seed }));
+}
+
+function measure(choice: LessonChoice, changes: Partial<PlaygroundSettings>) {
+  const run = lessonRun(choice)!;
+  const scenario = scenarioOf({ ...run.settings, ...changes }, run.clicks, measuredUntilMs(run));
+  return measureScenario(scenario, PLAYGROUND_DESIGNS);
 }
 
 function seedsFrom(first: number, runs: number): number[] {

@@ -88,8 +88,8 @@ test('the short pause is suspected and refuted', () => {
 
 test('helpers bridge the broken link', () => {
   const link = 'failures&step=link';
-  const [helped] = EXPERIMENTS.link(choiceOf(link)).measure();
-  const [alone] = EXPERIMENTS.link(choiceOf(`${link}&value=0`)).measure();
+  const [helped] = EXPERIMENTS.link(choiceOf(link));
+  const [alone] = EXPERIMENTS.link(choiceOf(`${link}&value=0`));
   expect(helped!.messages['ping-request']!.count).toBeGreaterThan(0);
   expect(helped!.measures['falseSuspicions']).toBeLessThan(alone!.measures['falseSuspicions']!);
 });

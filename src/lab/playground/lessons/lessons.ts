@@ -18,6 +18,8 @@ export const LESSONS = {
 export type LessonName = keyof typeof LESSONS;
 export type StepName = (typeof LESSONS)[LessonName][number];
 export const LESSON_NAMES = Object.keys(LESSONS) as LessonName[];
+/** All steps in the order of the course. */
+export const COURSE = LESSON_NAMES.flatMap((lesson) => LESSONS[lesson].map((step) => ({ lesson, step })));
 
 /** What a link to a lesson says. */
 export interface LessonChoice {
