@@ -1,11 +1,21 @@
 /** The member list of each node of a small cluster over time, as its protocol has it. */
-import type { MemberView } from '../../core/index.ts';
+import { HearsayProtocol } from '../../cluster/protocol/protocol.ts';
+import type { Membership, MemberView } from '../../core/index.ts';
 import type { ObservedRun } from '../../sim/scenario/scenario-design.ts';
+import type { MemberTimeout } from '../../systems/member-timeout.ts';
 import { countUntil } from './time-series.ts';
 
 export interface MemberRow extends Pick<MemberView, 'name' | 'status' | 'counter'> {
   /** Time of the last change of status or counter. */
   readonly changedMs: number;
+  readonly timeout?: MemberTimeout | undefined;
+}
+
+/** A timeout that runs at a node, at one moment. */
+export interface Countdown extends Pick<MemberTimeout, 'outcome'> {
+  readonly node: number;
+  /** Part of the timeout that is left, 0 … 1. */
+  readonly left: number;
 }
 
 /** Bounds the memory of long runs to about 100 MB, if all rows change each time. */
@@ -16,8 +26,11 @@ export class MemberTables {
   readonly #histories: readonly { times: number[]; tables: (readonly MemberRow[])[] }[];
   /** Nodes whose list will be read at the next millisecond. */
   readonly #due = new Set<number>();
+  /** Time on the clocks of the nodes at the start. No clock of the playground drifts. */
+  readonly #startMs: number;
 
   constructor(run: ObservedRun) {
+    this.#startMs = (run as ObservedRun & { readonly now: number }).now - run.elapsedMs;
     this.#run = run;
     this.#histories = run.hosts.map(() => ({ times: [], tables: [] }));
     for (const { index } of run.hosts) this.#read(index);
@@ -27,6 +40,17 @@ export class MemberTables {
   at(atMs: number, node: number): readonly MemberRow[] {
     const history = this.#histories[node];
     return history?.tables[countUntil(history.times, atMs) - 1] ?? [];
+  }
+
+  /** Returns the timeouts that the other nodes have running for a member. */
+  countdownsAt(atMs: number, member: number): readonly Countdown[] {
+    return this.#histories.flatMap((_, node) => {
+      const timeout = this.at(atMs, node).find(({ name }) => name === `n${member}`)?.timeout;
+      if (timeout === undefined) return [];
+      const { deadlineMs, outcome, sinceMs } = timeout;
+      const left = (deadlineMs - this.#startMs - atMs) / (deadlineMs - sinceMs);
+      return { node, outcome, left: Math.max(0, Math.min(1, left)) };
+    });
   }
 
   /** Reads the list of a node soon, when its handler has returned. */
@@ -48,10 +72,25 @@ export class MemberTables {
       const same = before.find(
         (row) => row.name === name && row.status === status && row.counter === counter,
       );
-      return same ?? { name, status, counter, changedMs: elapsedMs };
+      const timeout = timeoutOf(hosts[node]!.protocol, name);
+      if (same !== undefined && same.timeout?.deadlineMs === timeout?.deadlineMs) return same;
+      return { name, status, counter, changedMs: same?.changedMs ?? elapsedMs, timeout };
     });
     if (rows.length === before.length && rows.every((row) => before.includes(row))) return;
     times.push(elapsedMs);
     tables.push(rows);
   }
+}
+
+function timeoutOf(
+  protocol: Membership & { timeoutOf?(name: string): MemberTimeout | undefined },
+  name: string,
+): MemberTimeout | undefined {
+  if (!(protocol instanceof HearsayProtocol)) return protocol.timeoutOf?.(name);
+  // The view is protected, because only this picture needs a deadline from outside.
+  const { roster, suspicions } = protocol['view'];
+  const suspicion = suspicions.get(roster.slot(name));
+  return (
+    suspicion && { sinceMs: suspicion.sinceMs, deadlineMs: suspicion.deadlineMs, outcome: 'dead' }
+  );
 }

@@ -40,6 +40,10 @@ export class HeartbeatTable {
     return this.#rows.values();
   }
 
+  row(name: string): HeartbeatRow | undefined {
+    return this.#rows.get(name);
+  }
+
   entry(name: string): MemberEntry | undefined {
     return this.#rows.get(name)?.entry;
   }

@@ -20,6 +20,7 @@ import type {
 } from '../../core/index.ts';
 import { randomSample } from '../random-sample.ts';
 import { stopAfterLeaving } from '../member-event.ts';
+import type { MemberTimeout } from '../member-timeout.ts';
 import { splitIntoMessages, heartbeatCodec } from './codec.ts';
 import type { HeartbeatConfig } from './config.ts';
 import { outranks, HEARTBEAT_MAX, INCARNATION_MAX, viewOf } from './messages.ts';
@@ -151,6 +152,20 @@ export class HeartbeatProtocol implements Protocol<HeartbeatMessage, HeartbeatEv
   *members(): Iterable<MemberView> {
     yield viewOf(this.#ownEntry);
     for (const { entry } of this.#table.rows()) yield viewOf(entry);
+  }
+
+  /** The timeout that ends the present status of another member. */
+  timeoutOf(name: string): MemberTimeout | undefined {
+    const row = this.#table.row(name);
+    if (row === undefined) return undefined;
+    const { failureTimeoutMs, cleanupTimeoutMs } = this.#config;
+    const { entry, updatedMs } = row;
+    const [suspectMs, deadMs] = [updatedMs + failureTimeoutMs, updatedMs + cleanupTimeoutMs];
+    if (entry.status === 'alive')
+      return { sinceMs: updatedMs, deadlineMs: suspectMs, outcome: 'suspect' };
+    if (entry.status === 'suspect')
+      return { sinceMs: suspectMs, deadlineMs: deadMs, outcome: 'dead' };
+    return { sinceMs: deadMs, deadlineMs: deadMs + failureTimeoutMs, outcome: 'removed' };
   }
 
   checksum(): number {

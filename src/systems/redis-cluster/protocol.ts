@@ -14,6 +14,7 @@ import { ListedMembers } from '../listed-members.ts';
 import { encodeNumbers, loadSavedNode, nextStart, saveAddress } from '../saved-node.ts';
 import type { SavedNode } from '../saved-node.ts';
 import { TCP_MESSAGE_BYTES_MAX } from '../fields.ts';
+import type { MemberTimeout } from '../member-timeout.ts';
 import { newNode, viewOf, type ClusterNode } from './cluster-node.ts';
 import type { RedisClusterConfig } from './config.ts';
 import type {
@@ -186,6 +187,14 @@ export class RedisClusterProtocol
     const status = this.#hasLeft ? 'left' : 'alive';
     yield { name, peer: this.#self, start: this.#start, counter: this.#role.configEpoch, status };
     for (const node of this.#nodes.values()) yield viewOf(node);
+  }
+
+  /** The node timeout of another node, while a ping to it is unanswered. */
+  timeoutOf(name: string): MemberTimeout | undefined {
+    const node = this.#nodes.get(name);
+    if (node?.pingedMs === undefined || node.status !== 'alive') return undefined;
+    const sinceMs = Math.max(node.pingedMs, node.heardMs);
+    return { sinceMs, deadlineMs: sinceMs + this.#config.nodeTimeoutMs, outcome: 'suspect' };
   }
 
   get #header(): ClusterHeader {
