@@ -9,6 +9,8 @@ const AHEAD_MS = 100;
 const MESSAGE_MS = 150;
 /** Real time for which the slowest packet travels in slow motion. */
 const FLIGHT_MS = 1000;
+/** Longest real time for which people wait for the next stop. */
+const LEG_MS = 5000;
 
 /** Moves through the time of a run: plays, pauses, steps and jumps. */
 export class Player {
@@ -28,6 +30,8 @@ export class Player {
   /** Moment from which the run is played. */
   readonly startMs: ReadonlySignal<number>;
   #lastFrameAt: number | undefined;
+  /** Where playing pauses, and the speed that gets there in time. */
+  #stop: { readonly ms: number; readonly speedMin: number } | undefined;
 
   constructor(startMs: ReadonlySignal<number>) {
     this.startMs = startMs;
@@ -35,7 +39,7 @@ export class Player {
 
   /** Simulated time that is computed beyond the shown moment. */
   get aheadMs(): number {
-    return AHEAD_MS * this.speed.value;
+    return AHEAD_MS * Math.max(this.speed.value, this.#stop?.speedMin ?? 0);
   }
 
   /** Simulated time for which a message is visible. */
@@ -50,11 +54,25 @@ export class Player {
 
   /** Plays from here, or again from the start. */
   play(): void {
+    this.#stop = undefined;
     if (this.isAtEnd) this.ms.value = this.startMs.value;
     if (this.isPlaying.value) return;
     this.isPlaying.value = true;
     this.#lastFrameAt = undefined;
     requestAnimationFrame(this.#advance);
+  }
+
+  /** Plays up to a later moment. Jumps there if it is playing already, or people dislike motion. */
+  playTo(ms: number): void {
+    if (this.isPlaying.value || dislikesMotion()) return this.pauseAt(ms);
+    this.play();
+    this.#stop = { ms, speedMin: (ms - this.ms.value) / LEG_MS };
+  }
+
+  /** Pauses at a moment of the run, which need not be computed yet. */
+  pauseAt(ms: number): void {
+    this.pause();
+    this.ms.value = ms;
   }
 
   restart(): void {
@@ -66,10 +84,11 @@ export class Player {
   /** Shows the start of another run, and plays it unless people dislike motion. */
   open(): void {
     this.restart();
-    if (matchMedia('(prefers-reduced-motion: reduce)').matches) this.pause();
+    if (dislikesMotion()) this.pause();
   }
 
   pause(): void {
+    this.#stop = undefined;
     this.isPlaying.value = false;
   }
 
@@ -108,9 +127,15 @@ export class Player {
     const passedMs = now - (this.#lastFrameAt ?? now);
     this.#lastFrameAt = now;
     const limitMs = this.hasEnded.value ? this.endMs.value : this.computedMs.value;
-    const ms = Math.min(this.#momentAfter(passedMs), limitMs);
+    const { ms: stopMs = Infinity, speedMin = 0 } = this.#stop ?? {};
+    const wantedMs = Math.max(this.#momentAfter(passedMs), this.ms.value + passedMs * speedMin);
+    const ms = Math.min(wantedMs, limitMs, stopMs);
     if (ms > this.ms.value) this.ms.value = ms;
-    if (this.isAtEnd) this.pause();
+    if (this.isAtEnd || ms === stopMs) this.pause();
     else requestAnimationFrame(this.#advance);
   };
+}
+
+function dislikesMotion(): boolean {
+  return matchMedia('(prefers-reduced-motion: reduce)').matches;
 }
