@@ -27,6 +27,8 @@ export interface LineChartProps {
   readonly yTitle?: string;
   /** True: x values are seconds since 1970. Default: they are numbers. */
   readonly isTime?: boolean;
+  /** True: each factor of ten has the same width on the x axis. */
+  readonly isLogarithmic?: boolean | undefined;
   /** Range of a count, so the axis has only whole numbers. Default: from 0 to the largest value. */
   readonly yRange?: readonly [min: number, max: number];
   /** Vertical lines at these x values. */
@@ -40,6 +42,7 @@ export function LineChart(props: LineChartProps): JSX.Element {
   const looks = JSON.stringify([
     props.lines,
     props.isTime,
+    props.isLogarithmic,
     props.yRange,
     props.xLabel,
     props.xTitle,
@@ -100,7 +103,12 @@ function optionsOf(props: LineChartProps, width: number): UPlot.Options {
     cursor: { drag: { x: false, y: false } },
     hooks: { drawAxes: [(chart) => drawMarks(chart, marks)] },
     scales: {
-      x: { time: isTime, ...(isTime && { range: lastMinutes }) },
+      x: {
+        time: isTime,
+        ...(isTime && { range: lastMinutes }),
+        // oxlint-disable-next-line typescript/no-unsafe-enum-assignment -- uPlot's enum is a type.
+        ...(props.isLogarithmic && { distr: 3 }),
+      },
       y: { range: yRange === undefined ? fromZero : [...yRange] },
     },
     axes: [
@@ -108,6 +116,7 @@ function optionsOf(props: LineChartProps, width: number): UPlot.Options {
         ...axis,
         ...titled(props.xTitle),
         ...(props.xTitle !== undefined && { size: 30 }),
+        ...(props.isLogarithmic && { splits: Array.from(props.data[0]), filter: (_, all) => all }),
         ...(isTime && { values: times, space: 90, incrs: STEPS }),
       },
       {
