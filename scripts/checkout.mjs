@@ -109,7 +109,7 @@ function fingerprint() {
   // `npm pack` rewrites package.json, so its content counts instead.
   const hash = createHash('sha256').update(readFileSync(at('package.json')));
   const files = ['package-lock.json', 'tsconfig.base.json'].map((name) => at(name));
-  for (const folder of ['scripts', 'src', 'web']) {
+  for (const folder of ['examples/gossip', 'scripts', 'src', 'web']) {
     const entries = readdirSync(at(folder), { recursive: true }).toSorted((a, b) =>
       a < b ? -1 : 1,
     );

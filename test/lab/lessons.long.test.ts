@@ -20,6 +20,7 @@ test.for(choices)('the answer of $lesson, $step measures the shown run', (choice
   const results: unknown = EXPERIMENTS[choice.step](choice);
   const { en, zh } = lessonAnswer(choice, results);
   expect(en + zh).not.toMatch(/undefined|NaN|null|Infinity/);
+  expect(zh.replaceAll(/hearsay|log/g, '')).not.toMatch(/[a-z]{3}/);
 
   const shown = lessonRun(choice);
   if (shown === undefined) return;
@@ -35,7 +36,10 @@ test.for(choices)('the answer of $lesson, $step measures the shown run', (choice
   expect(rows.map(({ traceHash }) => traceHash)).toContain(run.traceHash);
 });
 
-test.for([['rumor', 'en'], ['failover', 'zh']] as const)('the command of %s prints the sentence of the page in %s', ([step, lang]) => {
+test.for([
+  ['rumor', 'en'],
+  ['failover', 'zh'],
+] as const)('the command of %s prints the sentence of the page in %s', ([step, lang]) => {
   const answer = lessonAnswer(choices.find((choice) => choice.step === step)!);
   const { out } = program.run([...answer.command.split(' ').slice(2), '--lang', lang]);
   expect(out.split('\n')[0]).toBe(answer[lang]);

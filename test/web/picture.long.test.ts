@@ -103,7 +103,8 @@ test('the estimates of push-sum come together', async (context) => {
     );
     return Math.max(...heights) - Math.min(...heights);
   };
-  await page.locator('.narration', { hasText: /Round [1-9]/ }).waitFor();
+  await page.getByRole('button', { name: 'Play' }).click();
+  await page.locator('.range', { hasText: /Round [1-9]/ }).waitFor();
   await page.locator('.time').fill('0');
   await expect.poll(spread, PATIENT).toBeGreaterThan(200);
   await page.locator('.time').press('End');
@@ -190,9 +191,11 @@ test('a lesson shows its broken link, its writes, and the words of Redis', async
   await watchTexts(page);
   expect((await textsOn(page)).map(({ text }) => text)).toContain('✕ broken link');
   await page.evaluate(`location.hash = '#v1&lesson=partition'`);
+  await page.getByText('Event log').click();
   await page.getByText('33.00 s: n0 writes C').waitFor();
   const redis = await open(context, '#v1&lesson=redis', PAUSED);
   await watchTexts(redis);
+  await redis.getByText('Event log').click();
   await redis.locator('.play-bar .time').fill('15000');
   for (const text of ['marks n0 as PFAIL', 'n3 is elected master', 'the failure (FAIL)'])
     await redis.getByText(text).first().waitFor();

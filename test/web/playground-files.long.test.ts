@@ -27,7 +27,15 @@ test('a link and its scenario file give the trace hash of Node.js', async (conte
 test('the page opens with lessons, whose command prints their answer', async (context) => {
   const page = await open(context, '');
   await page.getByRole('link', { name: 'How is a failure detected?' }).click();
+  await page.getByRole('link', { name: 'SWIM' }).click();
   await page.getByRole('link', { name: 'crash', exact: true }).click();
+  await page.locator('.knob [aria-current=true]', { hasText: 'crash' }).waitFor();
+  await page.getByRole('button', { name: 'Start' }).click();
+  await page.locator('.story p:not(.quiet)').waitFor();
+  expect(await page.locator('.time').inputValue()).toBe('8000');
+  await page.locator('.moments button').last().click();
+  expect(await page.locator('.finding').count()).toBe(0);
+  await page.getByRole('button', { name: 'Show the answer' }).click();
   const command = page.locator('.finding code', { hasText: 'crash' });
   const { out } = program.run((await command.innerText()).split(' ').slice(2));
   expect(await page.locator('.finding > [role=status]').textContent()).toBe(out.trim());

@@ -56,8 +56,8 @@ function openLink(): void {
 function openLesson(choice: LessonChoice): void {
   view.value = choice;
   const run = lessonRun(choice);
-  if (run === undefined) return player.pause();
-  openRun(run);
+  if (run !== undefined) openRun(run);
+  player.pause();
   player.setSpeed(STEPS[choice.step].speed ?? 1);
 }
 

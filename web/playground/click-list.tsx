@@ -38,7 +38,7 @@ const TEXTS = {
 };
 
 /** What people or a lesson do to the cluster, in words and in the order of time. */
-export const actions = computed((): readonly { atMs: number; text: string; click?: Click }[] => {
+const actions = computed((): readonly { atMs: number; text: string; click?: Click }[] => {
   const texts = textsOf(TEXTS);
   const textOf = (click: Click): string => {
     const nodes = 'nodes' in click ? click.nodes : [];

@@ -49,7 +49,7 @@ const TEXTS = {
   },
 };
 
-export function entryText(entry: LogEntry, run: ShownRun): string {
+function entryText(entry: LogEntry, run: ShownRun): string {
   const texts = textsOf(TEXTS);
   const term = ownTermOf(entry.type, wordingOf(run));
   return term === undefined ? texts[entry.type](entry) : texts.marks(entry, term);

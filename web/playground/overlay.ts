@@ -1,4 +1,5 @@
-/** Drawings over the nodes: names, packets, broken links, and the mark of a crash. */
+/** Drawings over the nodes: names, packets, timeouts, broken links, and the mark of a crash. */
+import type { Countdown } from '../../src/lab/playground/member-tables.ts';
 import { packetLabel } from '../../src/lab/playground/packet-label.ts';
 import type { Packet } from '../../src/lab/playground/packet-log.ts';
 import type { Wording } from '../../src/lab/playground/packet-words.ts';
@@ -26,6 +27,7 @@ export interface Scene {
     readonly links: readonly (readonly [number, number])[];
     readonly text: string;
   };
+  readonly countdowns?: readonly Countdown[] | undefined;
   readonly packets: readonly Packet[];
   /** True fades the packets without data or calls for locks, and omits their labels. */
   readonly isAboutData: boolean;
@@ -75,6 +77,7 @@ export function drawScene(surface: Surface, scene: Scene): readonly PacketTarget
     .toSorted((a, b) => rank(a) - rank(b));
   for (const flight of flights) drawFlight(context, flight, isOpened(flight));
   context.globalAlpha = 1;
+  for (const countdown of scene.countdowns ?? []) drawCountdown(surface, countdown);
 
   const nodes = Array.from({ length: scene.named }, (_, node) => node);
   const places = new LabelPlaces(
@@ -167,6 +170,20 @@ function drawBadges(
     ];
     drawTag(context, places, badge, centres, LABEL_HEIGHT / 2);
   }
+}
+
+/** Draws what is left of a timeout as a ring, in the colour of its outcome. */
+function drawCountdown(surface: Surface, { left, node, outcome }: Countdown): void {
+  const { centreOf, context, nodeRadius } = surface;
+  const arc = (part: number, colourName: string): void => {
+    context.beginPath();
+    context.arc(...centreOf(node), nodeRadius + 4, -Math.PI / 2, (2 * part - 0.5) * Math.PI);
+    context.strokeStyle = colour(colourName);
+    context.stroke();
+  };
+  context.lineWidth = 4;
+  arc(1, 'line');
+  arc(left, outcome === 'removed' ? 'quiet' : outcome);
 }
 
 /** Draws a halo that is large even around a tiny node, and a text in the place of its name. */

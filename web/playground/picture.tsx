@@ -6,6 +6,7 @@ import { isCloseUp } from '../../src/lab/playground/settings.ts';
 import { language, textsOf } from '../shared/language.ts';
 import { NodeField, type NodeFieldProps } from '../shared/node-field.tsx';
 import { NodeLegend } from '../shared/node-legend.tsx';
+import { view } from './address.ts';
 import { badgesOf } from './lessons/badges.ts';
 import { describeNode, legendCounts, looksOf, statesOf } from './node-looks.ts';
 import { closeOnEscape, closePacket, NextPacket, openedIn, openPacket } from './opened-packet.tsx';
@@ -116,6 +117,8 @@ function useOverlay(run: ShownRun, nodes: number): Pick<NodeFieldProps, 'overlay
       badges: run.settings.scene ? readings.map((row) => badgesOf(row, nodes)) : [],
       crash: isMarked ? { node, text: `n${node} ${isDown ? texts.down : texts.soon}` } : undefined,
       packets: closeUp?.packets ?? [],
+      // Only a lesson explains the rings.
+      countdowns: view.value === 'free' ? [] : closeUp?.countdowns,
       opened,
       isAboutData: isAboutData(run.settings),
       wording: wordingOf(run),

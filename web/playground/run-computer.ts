@@ -1,3 +1,4 @@
+import { watchedNodes } from '../../src/lab/playground/lessons/scenes.ts';
 import { flightMsMax } from '../../src/lab/playground/packet-log.ts';
 import type { Recording } from '../../src/lab/playground/recording.ts';
 import { advanceToEnd, plannedEndMs, wholeScenarioFile } from '../../src/lab/playground/run-end.ts';
@@ -87,6 +88,9 @@ export class RunComputer {
         packets: isOver ? [] : packets.at(atMs),
         quietUntilMs: isOver ? Infinity : packets.quietUntil(atMs),
         table: tables?.at(atMs, node) ?? [],
+        countdowns: watchedNodes(run.settings, run.clicks).flatMap(
+          (member) => tables?.countdownsAt(atMs, member) ?? [],
+        ),
       },
     });
     this.#continue();

@@ -16,6 +16,8 @@ addEventListener('message', ({ data }: MessageEvent<WorkerRequest>) => {
 
 /** Loads the experiments only now, so that they delay no picture. */
 async function answerLesson(choice: LessonChoice): Promise<void> {
+  const { lessonMoments } = await import('../../src/lab/playground/lessons/stories.ts');
+  notify({ type: 'moments', moments: lessonMoments(choice) });
   const { lessonAnswer } = await import('../../src/lab/playground/lessons/answers.ts');
   notify({ type: 'lesson', answer: lessonAnswer(choice) });
 }

@@ -17,7 +17,6 @@ export function Stage(props: {
   readonly children?: ComponentChildren;
 }): JSX.Element {
   const { children, isLesson = false } = props;
-  const hasCurve = !isLesson || !hasLog.value;
   return (
     <div class="stage">
       <section class="panel nodes">
@@ -26,10 +25,12 @@ export function Stage(props: {
         {children}
       </section>
       <Tables />
-      <section class="panel side">
-        {hasCurve && <Curve height={hasLog.value ? 150 : 240} />}
-        <ClickList isFixed={isLesson} />
-      </section>
+      {!(isLesson && hasLog.value) && (
+        <section class="panel side">
+          <Curve height={hasLog.value ? 150 : 240} />
+          <ClickList isFixed={isLesson} />
+        </section>
+      )}
     </div>
   );
 }

@@ -15,6 +15,7 @@ const TEXTS = {
     hint: 'Click another node to see its table, or a packet to see its contents.',
     down: 'It is down, so it has no table.',
     each: 'What each node has',
+    about: 'What each node lists for n5',
     first: 'The first nodes',
     packet: 'Click a packet to see its contents.',
     isDown: 'down',
@@ -24,6 +25,7 @@ const TEXTS = {
     hint: '点击其他节点可查看它的成员表，点击数据包可查看其内容。',
     down: '它已停机，没有成员表。',
     each: '各节点的现状',
+    about: '各节点表中的 n5',
     first: '前几个节点',
     packet: '点击数据包可查看其内容。',
     isDown: '已停机',
@@ -48,7 +50,8 @@ export function Tables(): JSX.Element | null {
   const hasMembers = scene === undefined || scene === 'strangers' || scene === 'broken-link';
   if (hasMembers && !isClose) return null;
   const Table = hasMembers ? MemberTable : ReadingTable;
-  const title = hasMembers ? texts.title(`n${viewer.value}`) : isClose ? texts.each : texts.first;
+  const each = scene === 'heartbeats' ? texts.about : texts.each;
+  const title = hasMembers ? texts.title(`n${viewer.value}`) : isClose ? each : texts.first;
   return (
     <section class="panel tables" aria-label={title} tabIndex={0} onKeyDown={closeOnEscape}>
       <OpenedPacket />

@@ -1,7 +1,8 @@
 import type { LogEntry } from '../../src/lab/playground/event-log.ts';
 import type { LessonAnswer } from '../../src/lab/playground/lessons/answers.ts';
 import type { LessonChoice } from '../../src/lab/playground/lessons/lessons.ts';
-import type { MemberRow } from '../../src/lab/playground/member-tables.ts';
+import type { Moment } from '../../src/lab/playground/lessons/moment.ts';
+import type { Countdown, MemberRow } from '../../src/lab/playground/member-tables.ts';
 import type { Packet } from '../../src/lab/playground/packet-log.ts';
 import type { Row } from '../../src/lab/playground/packet-words.ts';
 import type { Click } from '../../src/lab/playground/clicks.ts';
@@ -56,6 +57,7 @@ export type WorkerNotice =
       readonly answer: SurveyResult;
       readonly isComplete: boolean;
     }
+  | { readonly type: 'moments'; readonly moments: readonly Moment[] }
   | { readonly type: 'lesson'; readonly answer: LessonAnswer }
   | { readonly type: 'scenario'; readonly scenario: object };
 
@@ -81,6 +83,7 @@ export interface CloseUp {
   /** No packet is on its way before this time. */
   readonly quietUntilMs: number;
   readonly table: readonly MemberRow[];
+  readonly countdowns?: readonly Countdown[];
 }
 
 export interface RunProgress {

@@ -37,8 +37,10 @@ export function answerLesson(command: Command): boolean {
   if (other !== undefined) exitWithUsageError(command, '--lesson', `give it without ${other}`);
   const { values } = STEPS[step];
   const value = given ?? values[0]!;
-  if (!values.includes(value)) exitWithUsageError(command, '--value', `give one of ${values.join(', ')}`);
-  if (seed > LESSON_SEED_MAX) exitWithUsageError(command, '--seed', `give at most ${LESSON_SEED_MAX} with --lesson`);
+  if (!values.includes(value))
+    exitWithUsageError(command, '--value', `give one of ${values.join(', ')}`);
+  if (seed > LESSON_SEED_MAX)
+    exitWithUsageError(command, '--seed', `give at most ${LESSON_SEED_MAX} with --lesson`);
   const choice = { ...COURSE.find((each) => each.step === step)!, value, seed };
   const answer = lessonAnswer(choice);
   if (json === true) writeJson([{ ...choice, ...answer }], 2);
@@ -57,6 +59,9 @@ function otherFlag(command: Command): string | undefined {
 function figuresOf({ bars, chart, unit }: LessonAnswer, lang: Language): string[] {
   const rows =
     bars?.map(([en, zh, value]) => ({ '': { en, zh }[lang], [unit![lang]]: value })) ??
-    chart?.x.map((x, i) => ({ [chart.xTitle[lang]]: x, [chart.yTitle[lang]]: chart.lines[0]!.y[i]! }));
+    chart?.x.map((x, i) => ({
+      [chart.xTitle[lang]]: x,
+      [chart.yTitle[lang]]: chart.lines[0]!.y[i]!,
+    }));
   return rows === undefined ? [] : [alignedTable(rows)];
 }

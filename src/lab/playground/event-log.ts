@@ -52,6 +52,11 @@ export class EventLog {
     if (!isAboutData) run.on(({ index }, event) => this.#handleEvent(index, event as DesignEvent));
   }
 
+  /** All entries so far, the oldest first. */
+  get entries(): readonly LogEntry[] {
+    return this.#entries;
+  }
+
   /** Returns the last entries up to a time, the oldest first. */
   until(atMs: number): readonly LogEntry[] {
     const count = countUntil(this.#times, atMs);

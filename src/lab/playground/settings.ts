@@ -48,6 +48,7 @@ interface Latency {
 
 export type SceneName =
   | 'strangers'
+  | 'heartbeats'
   | 'record'
   | 'repair'
   | 'broken-link'

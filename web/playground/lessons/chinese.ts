@@ -16,7 +16,7 @@ export const zh: typeof en = {
     ],
     failures: [
       '如何发现故障？',
-      '不回应探测的节点会受到怀疑，怀疑随即传开。如果它没有及时反驳，就会被判定死亡。',
+      '没了音讯的节点先受到怀疑，超时后才被判定死亡。经典做法是等心跳，SWIM 则主动探测。',
     ],
     partition: [
       '网络分区时会怎样？',
@@ -43,8 +43,13 @@ export const zh: typeof en = {
     },
     exchange: {
       title: '推与拉',
+      watch: '只有 6 个节点时，推和拉谁快要看运气。答案里还会比较 100 个节点的情况。',
+      knob: '方向',
+    },
+    keys: {
+      title: '双方各有更新',
       watch:
-        'n0 写入版本 2。只有 6 个节点时，推和拉谁快要看运气；有 100 个时，只靠推，最后几个迟迟轮不到，见条形图。',
+        '两个副本都有五个键，各有几个键的版本比对方新。n0 发起一次交换，之后谁的数据是最新的？',
       knob: '方向',
     },
     rumor: {
@@ -54,12 +59,20 @@ export const zh: typeof en = {
     },
     repair: {
       title: '反熵修复',
-      watch: 'n0 写入时，n4 正处于隔离中。它在第 18 秒回来时谣言已经停止，缺的键要靠比对补齐。',
+      watch: 'n0 写入时，n4 正处于隔离中；等它回来，谣言已经停止。它怎样补齐数据？',
       knob: '漏掉的键数',
     },
+    heartbeat: {
+      title: '心跳',
+      watch:
+        '第 1 课的心跳表也能发现故障。节点的外圈是它为 n5 设的倒计时：圆环不断缩短，每见到 n5 更大的心跳值就重新补满。',
+      knob: '超时（秒）',
+    },
     timeout: {
-      title: '超时',
-      watch: 'n5 在第 8 秒发生故障。留意没有回应的探测，再从日志里看看是谁最先发现的。',
+      title: 'SWIM',
+      watch:
+        'SWIM 增加了探测、代为探测和反驳，而且只传播变化，不发整张表，所以集群再大，单个节点的流量也差不多。' +
+        '外圈是怀疑的倒计时，得到其他节点证实后会缩短。',
       knob: '故障类型',
     },
     refutation: {
@@ -86,8 +99,7 @@ export const zh: typeof en = {
     },
     failover: {
       title: '故障转移',
-      watch:
-        '主节点 n0 在第 6 秒断电。主节点 n1 和 n2 先确认 FAIL，再投票让它的从节点 n3 接任。在此之前，这个槽无法访问。',
+      watch: 'n0、n1、n2 是主节点，n3 是 n0 的从节点。节点的外圈是它等待 n0 回应心跳的倒计时。',
       knob: '节点超时（秒）',
     },
     slot: {
@@ -108,7 +120,7 @@ export const zh: typeof en = {
     interval: {
       title: '自适应间隔',
       watch:
-        '每次比对没有差异，间隔就加倍，其上限随集群规模增大。教科书则把固定间隔乘以 1 + ln N，让大集群少比对几次，以节省流量。',
+        '教科书让大集群整体放慢，每轮间隔 min(10, 1 + ln N) 秒。hearsay 不放慢传播，只放慢比对：每次没发现差异，间隔就加倍。',
       knob: '节点数',
     },
     'push-sum': {
@@ -119,8 +131,7 @@ export const zh: typeof en = {
     },
     service: {
       title: '健康检查失败',
-      watch:
-        'n0 提供的服务在第 4 秒出了故障。健康检查每 5 秒一次，约在第 6 秒发现故障。此后各节点不再使用该服务，而 n0 本身仍然在线。',
+      watch: 'n0 提供一项服务，每 5 秒检查一次。服务出故障后，其他节点还会用它多久？',
       knob: '节点数',
     },
   },
@@ -128,6 +139,7 @@ export const zh: typeof en = {
     heartbeat: '心跳是节点不断增大的计数，表示自己还活着。',
     round: '一轮是每个节点各传播一次所用的时间。',
     replica: '副本是存有一份数据的节点。',
+    digest: '摘要只列出键和版本号，不含值。',
     checksum: '校验和是由数据算出的一个短数字，数据相同，它就相同。',
     ping: '探测就是发消息请对方回应。',
     incarnation: '版本号由节点自己提高，用来证明它还活着。',
@@ -143,6 +155,20 @@ export const zh: typeof en = {
     size: 'N 是节点数。',
     weight: '权重表示这个和相当于几份数值；起初，和就是节点自己的数值，权重为 1。',
     check: '健康检查会定期测试服务是否正常。',
+  },
+  protocols: {
+    heartbeat: (round) => `协议：经典心跳 Gossip。每轮 ${round} 秒。`,
+    antiEntropy: (round) => `协议：反熵。每轮 ${round} 秒。`,
+    exchange: () => '协议：反熵。这里只演示一轮，每条消息放慢到 1 秒。',
+    rumor: (round) => `协议：谣言传播。每轮 ${round} 秒。`,
+    swim: (round) => `协议：hearsay 的 SWIM。每轮 ${round} 秒，每秒探测一次。`,
+    repair: (round) => `协议：hearsay 的谣言传播与反熵。每轮 ${round} 秒。`,
+    state: (round) =>
+      `协议：hearsay 的共享状态。每轮 ${round} 秒；不超过 32 个节点时，写入会直接发给各节点。`,
+    locks: (round) =>
+      `协议：hearsay 的共享映射与多数派锁。每轮 ${round} 秒；节点很少时，写入会直接发给各节点。`,
+    redis: (round) => `协议：Redis 集群总线。每轮 ${round} 秒。`,
+    pushSum: (round) => `协议：Push-Sum。每轮 ${round} 秒。`,
   },
   values: {
     push: '推',
@@ -169,4 +195,15 @@ export const zh: typeof en = {
   seedMeans: '随机种子决定所有随机选择，种子相同，结果就相同。',
   seed: '换个随机种子',
   next: '下一步',
+  opening: '演示会在每个关键时刻停下来。',
+  moment: (number) => `第 ${number} 个关键时刻`,
+  start: '开始',
+  proceed: '继续',
+  reveal: '查看答案',
+  skip: '直接看答案',
+  terms: '名词解释',
+  log: '事件日志',
+  program: '阅读简短的示例程序：',
+  save: '保存文件',
+  animate: '然后动手修改，看它如何运行',
 };

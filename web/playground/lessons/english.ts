@@ -26,8 +26,8 @@ const lessons: Record<LessonName, readonly [question: string, text: string]> = {
   ],
   failures: [
     'How is a failure detected?',
-    'A node that answers no ping is suspected, and the suspicion spreads by gossip. ' +
-      'It is declared dead unless it refutes the suspicion in time.',
+    'A node that falls silent is first suspected, and declared dead after a timeout. ' +
+      'The classic detector waits for heartbeats, while SWIM asks with pings.',
   ],
   partition: [
     'What happens in a partition?',
@@ -62,29 +62,43 @@ const steps: Record<StepName, StepTexts> = {
   exchange: {
     title: 'Push and pull',
     watch:
-      'n0 writes version 2. Among 6 nodes, chance decides whether push or pull wins. ' +
-      'Among 100, push is slow to find the last ones: see the bars.',
+      'Among 6 nodes, chance decides whether push or pull is faster. ' +
+      'The answer also compares them among 100.',
+    knob: 'Direction',
+  },
+  keys: {
+    title: 'Both have news',
+    watch:
+      'Two replicas have five keys, and each has some newer versions. n0 starts one exchange. ' +
+      'Who is up to date afterwards?',
     knob: 'Direction',
   },
   rumor: {
     title: 'A rumor ends',
     watch:
       'A node repeats a rumor for three rounds. With anti-entropy, it never stops. ' +
-      'Look for the rings that stay empty.',
+      'Look for the nodes that stay empty.',
     knob: 'Fanout: peers in each round',
   },
   repair: {
     title: 'Repair',
     watch:
-      'n4 is cut off while n0 writes. When it returns at 18 s, the rumor has ended, and a ' +
-      'comparison (data-compare) brings the keys.',
+      'n4 is cut off while n0 writes, and returns after the rumor has ended. How does it catch up?',
     knob: 'Missed keys',
   },
-  timeout: {
-    title: 'Timeout',
+  heartbeat: {
+    title: 'Heartbeats',
     watch:
-      'n5 fails at 8 s. Follow the ping without an answer, ' +
-      'and read in the log who finds out first.',
+      'The tables of lesson 1 also detect failures. The outer ring of each node is its timeout ' +
+      'for n5: it shrinks, and each higher heartbeat of n5 refills it.',
+    knob: 'Timeout in seconds',
+  },
+  timeout: {
+    title: 'SWIM',
+    watch:
+      'SWIM adds pings, helpers and refutation, and gossips only changes instead of tables. ' +
+      'So a node sends about as much in a large cluster as in a small one. The outer ring is the ' +
+      'timeout of a suspicion, which gets shorter when others confirm it.',
     knob: 'Kind of failure',
   },
   refutation: {
@@ -118,8 +132,8 @@ const steps: Record<StepName, StepTexts> = {
   failover: {
     title: 'Failover',
     watch:
-      'The master n0 loses power at 6 s. The masters n1 and n2 agree on FAIL, and then vote for' +
-      ' its replica n3. Until it wins, nobody serves the slot.',
+      'n0, n1 and n2 are masters, and n3 is the replica of n0. The outer ring of a node is its ' +
+      'timeout for an unanswered ping to n0.',
     knob: 'Node timeout in seconds',
   },
   slot: {
@@ -146,9 +160,9 @@ const steps: Record<StepName, StepTexts> = {
   interval: {
     title: 'Interval',
     watch:
-      'A node doubles its wait after each comparison without differences, ' +
-      'up to a limit that grows with the cluster. The textbook instead multiplies a fixed ' +
-      'wait by 1 + ln N, so that a larger cluster compares less often and saves traffic.',
+      'The textbook slows all gossip in a larger cluster, to min(10, 1 + ln N) seconds between ' +
+      'rounds. hearsay keeps its rounds short, and slows only its comparisons: the wait doubles ' +
+      'after each one that finds no difference.',
     knob: 'Nodes',
   },
   'push-sum': {
@@ -161,8 +175,7 @@ const steps: Record<StepName, StepTexts> = {
   service: {
     title: 'A failing check',
     watch:
-      'n0 offers a service, which breaks at 4 s. It checks the service every 5 s, and notices ' +
-      'at about 6 s. Then all stop using the service, although n0 stays alive.',
+      'n0 offers a service, and checks it every 5 s. How long do the others use a broken service?',
     knob: 'Nodes',
   },
 };
@@ -171,6 +184,7 @@ const words = {
   heartbeat: 'A heartbeat is a counter that a node keeps raising to show that it is alive.',
   round: 'A round is the time in which each node gossips once.',
   replica: 'A replica is a node with a copy of the data.',
+  digest: 'A digest lists keys and their versions, without the values.',
   checksum: 'A checksum is a short number that is the same for the same data.',
   ping: 'A ping asks a node to answer.',
   incarnation: 'An incarnation is a version number that a node raises to prove that it is alive.',
@@ -196,6 +210,8 @@ const words = {
 export const WORDS: Record<StepName, readonly (keyof typeof words)[]> = {
   tables: ['heartbeat', 'round', 'size'],
   exchange: ['replica', 'round'],
+  keys: ['replica', 'digest'],
+  heartbeat: ['heartbeat', 'round'],
   rumor: ['round', 'checksum'],
   repair: ['checksum', 'comparison'],
   timeout: ['ping', 'round', 'incarnation'],
@@ -212,11 +228,53 @@ export const WORDS: Record<StepName, readonly (keyof typeof words)[]> = {
   'push-sum': ['weight', 'round'],
 };
 
+/** Each takes the length of a round in seconds. The page keeps the line breaks. */
+const protocols = {
+  heartbeat: (round: number) => `Protocol: classic heartbeat gossip.\nA round takes ${round} s.`,
+  antiEntropy: (round: number) => `Protocol: anti-entropy.\nA round takes ${round} s.`,
+  exchange: (_: number) => 'Protocol: anti-entropy.\nOne round, slowed to 1 s per message.',
+  rumor: (round: number) => `Protocol: rumor mongering.\nA round takes ${round} s.`,
+  swim: (round: number) =>
+    `Protocol: hearsay's SWIM.\nA round takes ${round} s, and a node pings once a second.`,
+  repair: (round: number) =>
+    `Protocol: hearsay's rumors and anti-entropy.\nA round takes ${round} s.`,
+  state: (round: number) =>
+    `Protocol: hearsay's shared state.\nA round takes ${round} s, ` +
+    'but with up to 32 nodes, writes go directly to every node.',
+  locks: (round: number) =>
+    `Protocols: hearsay's shared map and quorum locks.\nA round takes ${round} s, ` +
+    'but in a cluster this small, writes go directly to every node.',
+  redis: (round: number) => `Protocol: the Redis Cluster bus.\nA round takes ${round} s.`,
+  pushSum: (round: number) => `Protocol: push-sum.\nA round takes ${round} s.`,
+};
+
+export const PROTOCOLS: Record<StepName, keyof typeof protocols> = {
+  tables: 'heartbeat',
+  exchange: 'antiEntropy',
+  keys: 'exchange',
+  rumor: 'rumor',
+  repair: 'repair',
+  heartbeat: 'heartbeat',
+  timeout: 'swim',
+  refutation: 'swim',
+  link: 'swim',
+  merge: 'locks',
+  quorum: 'locks',
+  failover: 'redis',
+  slot: 'redis',
+  copies: 'rumor',
+  zones: 'swim',
+  interval: 'repair',
+  'push-sum': 'pushSum',
+  service: 'state',
+};
+
 export const en = {
+  protocols,
   words,
   lessons,
   steps,
-  values: { 'power-off': 'no power' } as Record<string, string>,
+  values: { 'power-off': 'power loss' } as Record<string, string>,
   headline: 'Learn gossip in eight lessons',
   lead:
     'Watch a cluster, change one thing, and measure the answer. ' +
@@ -234,5 +292,16 @@ export const en = {
   writeForm: 'Give key=value, each with 1 to 12 characters.',
   seedMeans: 'The same seed gives the same random choices.',
   seed: 'Another seed',
-  next: 'Next',
+  next: 'Next step',
+  opening: 'The run will stop at each moment that matters.',
+  moment: (number: number) => `Moment ${number}`,
+  start: 'Start',
+  proceed: 'Continue',
+  reveal: 'Show the answer',
+  skip: 'Skip to the answer',
+  terms: 'Terms in this step',
+  log: 'Event log',
+  program: 'Read it as a short program:',
+  save: 'Save the file',
+  animate: 'Then change it, and watch it run',
 };

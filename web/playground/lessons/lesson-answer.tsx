@@ -1,8 +1,8 @@
 import type { JSX } from 'preact';
-import { useEffect, useState } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import type { LessonAnswer, LessonChart } from '../../../src/lab/playground/lessons/answers.ts';
-import { LESSON_SEED_MAX, lessonLink } from '../../../src/lab/playground/lessons/lesson-link.ts';
 import type { LessonChoice } from '../../../src/lab/playground/lessons/lessons.ts';
+import type { Moment } from '../../../src/lab/playground/lessons/moment.ts';
 import { CopyButton } from '../../shared/copy-button.tsx';
 import { language, textsOf } from '../../shared/language.ts';
 import { LineChart } from '../../shared/line-chart.tsx';
@@ -13,60 +13,61 @@ import { en } from './english.ts';
 
 type AnswerState = LessonAnswer | 'measuring' | 'failed';
 
-/** Measures in a worker of its own, which the next choice ends. */
-function useAnswer(choice: LessonChoice): AnswerState {
-  const [done, setDone] = useState<{ choice: LessonChoice; answer: AnswerState }>();
+interface Findings {
+  readonly choice: LessonChoice;
+  readonly moments?: readonly Moment[];
+  readonly answer: AnswerState;
+}
+
+/** Finds the moments and then the answer in a worker of its own, which the next choice ends. */
+export function useFindings(choice: LessonChoice): Findings {
+  const [found, setFound] = useState<Findings>();
   useEffect(() => {
     const worker = startWorker();
+    let moments: readonly Moment[] = [];
     worker.addEventListener('message', ({ data }: MessageEvent<WorkerNotice>) => {
-      if (data.type === 'lesson') setDone({ choice, answer: data.answer });
+      if (data.type === 'moments') moments = data.moments;
+      setFound({ choice, moments, answer: data.type === 'lesson' ? data.answer : 'measuring' });
     });
-    worker.addEventListener('error', () => setDone({ choice, answer: 'failed' }));
+    worker.addEventListener('error', () => setFound({ choice, moments, answer: 'failed' }));
     worker.postMessage({ type: 'lesson', choice } satisfies WorkerRequest, []);
     return () => worker.terminate();
   }, [choice]);
-  return done?.choice === choice ? done.answer : 'measuring';
+  return found?.choice === choice ? found : { choice, answer: 'measuring' };
 }
 
-export function Answer({ choice }: { readonly choice: LessonChoice }): JSX.Element {
-  const answer = useAnswer(choice);
+/** Takes the focus when it appears, which also scrolls to it on a phone. */
+export function Answer({ answer }: { readonly answer: AnswerState }): JSX.Element {
   const texts = textsOf({ en, zh });
-  const seed = (choice.seed % LESSON_SEED_MAX) + 1;
+  const panel = useRef<HTMLElement>(null);
+  useEffect(() => panel.current?.focus(), []);
   return (
-    <>
-      <section class="finding panel">
-        <div class="row">
-          <h3>{texts.answer}</h3>
-          <a href={lessonLink({ ...choice, seed })} title={texts.seedMeans}>
-            {texts.seed}
-          </a>
-        </div>
-        <p role="status">{typeof answer === 'string' ? texts[answer] : textsOf(answer)}</p>
-      </section>
+    <section class="finding panel" ref={panel} tabIndex={-1}>
+      <h3>{texts.answer}</h3>
+      <p role="status">{typeof answer === 'string' ? texts[answer] : textsOf(answer)}</p>
       {typeof answer === 'object' && (
-        <section class="finding evidence panel">
-          {answer.chart && <Chart {...answer.chart} height={125} />}
+        <>
+          {answer.chart && <Chart {...answer.chart} height={170} />}
           <Bars {...answer} />
-          <Command {...answer} />
-        </section>
+          <Command title={texts.repeat} command={`${answer.command} --lang ${language.value}`} />
+        </>
       )}
-    </>
+    </section>
   );
 }
 
-function Command(answer: LessonAnswer): JSX.Element {
-  const command = `${answer.command} --lang ${language.value}`;
-  const texts = textsOf({ en, zh });
+export function Command(props: { readonly title: string; readonly command: string }): JSX.Element {
+  const { command, title } = props;
   return (
-    <>
+    <div class="command">
       <div class="row">
-        <h3>{texts.repeat}</h3>
-        <CopyButton text={() => command}>{texts.copy}</CopyButton>
+        <h3>{title}</h3>
+        <CopyButton text={() => command}>{textsOf({ en, zh }).copy}</CopyButton>
       </div>
       <code>
         {command.split(/( )/).map((word, i) => (word === ' ' ? word : <span key={i}>{word}</span>))}
       </code>
-    </>
+    </div>
   );
 }
 
@@ -95,6 +96,7 @@ export function Chart(props: LessonChart & { readonly height: number }): JSX.Ele
     <LineChart
       label={textsOf(yTitle)}
       height={props.height}
+      isLogarithmic={props.isLogarithmic}
       xLabel={textsOf(xTitle)}
       xTitle={textsOf(xTitle)}
       yTitle={textsOf(yTitle)}

@@ -1,19 +1,34 @@
 import type { JSX } from 'preact';
-import { useEffect, useRef } from 'preact/hooks';
-import { lessonLink, WRITE_PATTERN } from '../../../src/lab/playground/lessons/lesson-link.ts';
-import { LESSON_NAMES, LESSONS, STEPS } from '../../../src/lab/playground/lessons/lessons.ts';
+import { useEffect, useRef, useState } from 'preact/hooks';
+import {
+  LESSON_SEED_MAX,
+  lessonLink,
+  WRITE_PATTERN,
+} from '../../../src/lab/playground/lessons/lesson-link.ts';
+import {
+  COURSE,
+  LESSON_NAMES,
+  LESSONS,
+  MODEL_STEP_MS,
+  STEPS,
+} from '../../../src/lab/playground/lessons/lessons.ts';
 import type { LessonChoice } from '../../../src/lab/playground/lessons/lessons.ts';
 import { WRITE_DEFAULT } from '../../../src/lab/playground/lessons/scenes.ts';
 import { textsOf } from '../../shared/language.ts';
 import { freeLink } from '../address.ts';
+import { ClickList } from '../click-list.tsx';
+import { PlayBar } from '../play-bar.tsx';
 import { RunBar } from '../run-bar.tsx';
-import { hasLog } from '../playground.ts';
+import { hasLog, player, settings } from '../playground.ts';
 import { Stage } from '../stage.tsx';
 import { zh } from './chinese.ts';
-import { en, WORDS } from './english.ts';
-import { Answer } from './lesson-answer.tsx';
-import { Narration } from './narration.tsx';
+import { en, PROTOCOLS, WORDS } from './english.ts';
+import { Answer, useFindings } from './lesson-answer.tsx';
+import { modelPlayer, type ModelProps } from './model-player.ts';
 import { PushSum } from './push-sum.tsx';
+import { ShortProgram } from './short-program.tsx';
+import { Story } from './story.tsx';
+import { TwoReplicas } from './two-replicas.tsx';
 
 interface Props {
   readonly choice: LessonChoice;
@@ -24,6 +39,10 @@ export function Lesson({ choice }: Props): JSX.Element {
   const [question, text] = texts.lessons[choice.lesson];
   const heading = useRef<HTMLHeadingElement>(null);
   useEffect(() => heading.current?.focus(), [choice.lesson]);
+  const { answer, moments } = useFindings(choice);
+  const [revealed, setRevealed] = useState<LessonChoice>();
+  const reveal = (): void => setRevealed(choice);
+  const isModel = STEPS[choice.step].run === undefined;
   return (
     <article class="lesson" data-step={choice.step}>
       <header>
@@ -37,23 +56,43 @@ export function Lesson({ choice }: Props): JSX.Element {
       </header>
       <Task choice={choice} />
       <div class="lesson-run">
-        {choice.step === 'push-sum' ? <PushSum choice={choice} /> : <Run />}
+        <Picture choice={choice}>
+          <Story moments={moments} player={isModel ? modelPlayer : player} onEnd={reveal} />
+        </Picture>
+        <div class="panel controls">
+          {isModel ? <PlayBar player={modelPlayer} intervalMs={MODEL_STEP_MS} /> : <RunBar />}
+        </div>
       </div>
-      <Answer choice={choice} />
-      <p class="words quiet">{WORDS[choice.step].map((word) => texts.words[word]).join(' ')}</p>
+      {revealed === choice ? (
+        <Answer answer={answer} />
+      ) : (
+        <button class="skip" onClick={reveal}>
+          {texts.skip}
+        </button>
+      )}
+      <footer>
+        <ShortProgram step={choice.step} />
+        <details>
+          <summary>{texts.terms}</summary>
+          {WORDS[choice.step].map((word) => (
+            <p key={word}>{texts.words[word]}</p>
+          ))}
+        </details>
+        {!isModel && hasLog.value && (
+          <details>
+            <summary>{texts.log}</summary>
+            <ClickList isFixed />
+          </details>
+        )}
+      </footer>
     </article>
   );
 }
 
-function Run(): JSX.Element {
-  return (
-    <>
-      <Stage isLesson>{hasLog.value && <Narration />}</Stage>
-      <div class="panel controls">
-        <RunBar />
-      </div>
-    </>
-  );
+function Picture(props: ModelProps): JSX.Element {
+  if (props.choice.step === 'push-sum') return <PushSum {...props} />;
+  if (props.choice.step === 'keys') return <TwoReplicas {...props} />;
+  return <Stage isLesson>{props.children}</Stage>;
 }
 
 /** The steps, what to watch, and the thing to change. */
@@ -61,6 +100,7 @@ function Task({ choice }: Props): JSX.Element {
   const texts = textsOf({ en, zh });
   const { lesson, seed } = choice;
   const { knob, watch } = texts.steps[choice.step];
+  const roundMs = STEPS[choice.step].run ? settings.value.intervalMs : MODEL_STEP_MS;
   return (
     <section class="task">
       <nav class="tabs" aria-label={texts.parts}>
@@ -74,6 +114,7 @@ function Task({ choice }: Props): JSX.Element {
           </a>
         ))}
       </nav>
+      <p class="protocol quiet">{texts.protocols[PROTOCOLS[choice.step]](roundMs / 1000)}</p>
       <p>{watch}</p>
       {choice.step === 'exchange' && <Write choice={choice} />}
       <div class="knob" role="group" aria-label={knob}>
@@ -88,6 +129,13 @@ function Task({ choice }: Props): JSX.Element {
           </a>
         ))}
       </div>
+      <a
+        class="seed"
+        href={lessonLink({ ...choice, seed: (seed % LESSON_SEED_MAX) + 1 })}
+        title={texts.seedMeans}
+      >
+        {texts.seed}
+      </a>
     </section>
   );
 }
@@ -112,7 +160,6 @@ function Write({ choice }: Props): JSX.Element {
 }
 
 function nextLink({ step: current }: LessonChoice): string {
-  const all = LESSON_NAMES.flatMap((lesson) => LESSONS[lesson].map((step) => ({ lesson, step })));
-  const next = all[all.findIndex(({ step }) => step === current) + 1];
+  const next = COURSE[COURSE.findIndex(({ step }) => step === current) + 1];
   return next === undefined ? freeLink.value : lessonLink(next);
 }

@@ -1,14 +1,12 @@
 /** Plays the run of push-sum that the lesson measures: a bar for the estimate of each node. */
-import { computed, signal } from '@preact/signals';
 import type { JSX } from 'preact';
-import { useEffect, useMemo } from 'preact/hooks';
+import { useMemo } from 'preact/hooks';
 import type { LessonChart } from '../../../src/lab/playground/lessons/answers.ts';
-import { pushSumOf, type LessonChoice } from '../../../src/lab/playground/lessons/lessons.ts';
+import { pushSumOf } from '../../../src/lab/playground/lessons/lessons.ts';
 import { pushSumRounds } from '../../../src/lab/subjects/push-sum.ts';
 import { textsOf } from '../../shared/language.ts';
-import { PlayBar } from '../play-bar.tsx';
-import { Player } from '../player.ts';
 import { Chart } from './lesson-answer.tsx';
+import { useModelTime, type ModelProps } from './model-player.ts';
 
 const TEXTS = {
   en: {
@@ -27,62 +25,45 @@ const TEXTS = {
   },
 };
 
-/** The model has only rounds. People can follow one in this time. */
-const ROUND_MS = 1000;
-const player = new Player(signal(0));
-player.setSpeed(1);
-const shownRound = computed(() => Math.floor(player.ms.value / ROUND_MS));
-
-export function PushSum({ choice }: { readonly choice: LessonChoice }): JSX.Element {
+export function PushSum({ children, choice }: ModelProps): JSX.Element {
   const texts = textsOf(TEXTS);
   const rounds = useMemo(() => [...pushSumRounds(pushSumOf(choice))], [choice]);
-  useEffect(() => {
-    player.open();
-    player.endMs.value = (rounds.length - 1) * ROUND_MS;
-    player.hasEnded.value = true;
-    return () => player.pause();
-  }, [rounds]);
-  const { estimates, summary } = rounds[shownRound.value]!;
+  const { estimates, summary } = rounds[Math.floor(useModelTime(choice, rounds.length - 1))]!;
   const { exact, greatest, least, round } = summary;
   return (
-    <>
-      <div class="stage">
-        <section class="panel nodes">
-          <h2>{texts.title}</h2>
-          <div class="estimates" role="img" aria-label={texts.title}>
-            {Array.from(estimates, (estimate, node) => (
-              <div
-                key={node}
-                title={`n${node}: ${estimate.toFixed(3)}`}
-                style={{ height: `${estimate}%` }}
-              />
-            ))}
-            <p style={{ bottom: `${exact}%` }}>
-              <span>
-                {texts.mean} {exact.toFixed(3)}
-              </span>
-            </p>
-          </div>
-          <p class="narration">
-            <small class="quiet">{texts.round(round)}</small>{' '}
-            {texts.range(least.toFixed(3), greatest.toFixed(3))}
+    <div class="stage">
+      <section class="panel nodes">
+        <h2>{texts.title}</h2>
+        <div class="estimates" role="img" aria-label={texts.title}>
+          {Array.from(estimates, (estimate, node) => (
+            <div
+              key={node}
+              title={`n${node}: ${estimate.toFixed(3)}`}
+              style={{ height: `${estimate}%` }}
+            />
+          ))}
+          <p style={{ bottom: `${exact}%` }}>
+            <span>
+              {texts.mean} {exact.toFixed(3)}
+            </span>
           </p>
-        </section>
-        <section class="panel side">
-          <h2>{texts.worst}</h2>
-          <Chart
-            {...digitsChart(
-              rounds.map((each) => each.summary.error),
-              round,
-            )}
-            height={300}
-          />
-        </section>
-      </div>
-      <div class="panel controls">
-        <PlayBar player={player} intervalMs={ROUND_MS} />
-      </div>
-    </>
+        </div>
+        <p class="range quiet">
+          {texts.round(round)} · {texts.range(least.toFixed(3), greatest.toFixed(3))}
+        </p>
+        {children}
+      </section>
+      <section class="panel side">
+        <h2>{texts.worst}</h2>
+        <Chart
+          {...digitsChart(
+            rounds.map((each) => each.summary.error),
+            round,
+          )}
+          height={300}
+        />
+      </section>
+    </div>
   );
 }
 

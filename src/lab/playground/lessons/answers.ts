@@ -6,7 +6,8 @@ import { RUMOR_MODES } from '../../../systems/rumor/config.ts';
 import { mean } from '../../statistics.ts';
 import { count } from '../answer-text.ts';
 import { RUMOR_ROUNDS } from '../settings.ts';
-import { EXPERIMENTS, RUNS, SIZES } from './experiments.ts';
+import { COST_SIZES, EXPERIMENTS, RUNS, SIZES } from './experiments.ts';
+import { newerAt } from './key-exchange.ts';
 import { CALM_MS, type LessonChoice, type StepName } from './lessons.ts';
 import { LAST_WRITE_MS, LOCK_MS, REPAIR, SPLIT_MS } from './scenes.ts';
 
@@ -16,6 +17,7 @@ export interface LessonChart {
   readonly xTitle: Words;
   readonly yTitle: Words;
   readonly x: readonly number[];
+  readonly isLogarithmic?: boolean;
   readonly lines: readonly { label: Words; y: readonly (number | null)[]; isTheory?: boolean }[];
 }
 
@@ -32,7 +34,10 @@ export interface LessonAnswer extends Finding {
 }
 
 /** @param results of the step's experiment; default: measures them */
-export function lessonAnswer(choice: LessonChoice, results: unknown = EXPERIMENTS[choice.step](choice)): LessonAnswer {
+export function lessonAnswer(
+  choice: LessonChoice,
+  results: unknown = EXPERIMENTS[choice.step](choice),
+): LessonAnswer {
   const { seed, step, value } = choice;
   return {
     ...FINDINGS[step](results as never, value),
@@ -43,6 +48,7 @@ export function lessonAnswer(choice: LessonChoice, results: unknown = EXPERIMENT
 type Results<S extends StepName> = ReturnType<(typeof EXPERIMENTS)[S]>;
 
 const ROUNDS = { en: 'rounds', zh: '轮数' };
+const NODES = { en: 'nodes', zh: '节点数' };
 const SECONDS = { en: 'seconds', zh: '秒' };
 const MEASURED = { en: 'measured', zh: '实测' };
 const MODES = { push: '推', pull: '拉', 'push-pull': '推拉' };
@@ -60,7 +66,7 @@ const FINDINGS: { [S in StepName]: (results: Results<S>, value: string) => Findi
         `These 10 nodes know each other in round ${shown}. On average, 10 need ${y[1]} rounds ` +
         `and 100 need ${y[4]}: the rounds grow like log N.`,
       zh: `图中的 10 个节点在第 ${shown} 轮互相认识。平均而言，10 个节点需要 ${y[1]} 轮，100 个也只需 ${y[4]} 轮：轮数按 log N 增长。`,
-      chart: { xTitle: { en: 'nodes', zh: '节点数' }, yTitle: ROUNDS, x: SIZES, lines },
+      chart: { xTitle: NODES, yTitle: ROUNDS, x: SIZES, lines },
     };
   },
   exchange(runs, value) {
@@ -77,6 +83,18 @@ const FINDINGS: { [S in StepName]: (results: Results<S>, value: string) => Findi
       zh: `图中的 6 个副本在 ${shown} 秒后达成一致。换成 100 个副本，平均 ${half} 秒后半数拿到版本 2，${all} 秒后全部拿到。`,
       unit: { en: 'seconds until 100 replicas agree', zh: '100 个副本达成一致所需的秒数' },
       bars: RUMOR_MODES.map((mode) => [mode, MODES[mode], fixed(mean(times(100, mode)))]),
+    };
+  },
+  keys({ messages, states }) {
+    const [n0, n1] = [1, 0].map((other) => newerAt(states.at(-1)!, other).length);
+    const sent = messages.length;
+    const values = messages.flatMap(({ entries = [] }) => entries).length;
+    return {
+      en:
+        `After ${sent} ${sent === 1 ? 'message' : 'messages'} with ${values} values, ` +
+        `n0 has ${n0} outdated keys and n1 has ${n1}. ` +
+        'Only push-pull updates both sides in one exchange.',
+      zh: `${sent} 条消息共传了 ${values} 个值，此后 n0 有 ${n0} 个键过时，n1 有 ${n1} 个。只有推拉结合，才能一次交换就更新双方。`,
     };
   },
   rumor(runs, fanout) {
@@ -113,6 +131,17 @@ const FINDINGS: { [S in StepName]: (results: Results<S>, value: string) => Findi
         ['find the difference', '找出差异', finding],
         ['send the difference', '发送差异', bytes('page')],
       ],
+    };
+  },
+  heartbeat([run]) {
+    const first = seconds(run!.measures['crashDetectedMs']);
+    const all = seconds(run!.measures['crashKnown100Ms']);
+    return {
+      en:
+        `n5 is suspected ${first} s after it fails, and all list it as dead after ${all} s. ` +
+        'The timeout counts from the last new heartbeat. It must be long, because a heartbeat ' +
+        'takes several rounds to reach every node.',
+      zh: `n5 在故障 ${first} 秒后受到怀疑，${all} 秒后被所有节点记为死亡。超时从最后一次见到新心跳算起；它不能太短，因为心跳要好几轮才能传遍集群。`,
     };
   },
   timeout([run], value) {
@@ -214,9 +243,11 @@ const FINDINGS: { [S in StepName]: (results: Results<S>, value: string) => Findi
       zh: `${known} 秒后，${value} 个节点都知道了槽的新归属，因为 n0 会直接通知每个节点。`,
     };
   },
-  copies([run], value) {
+  copies(runs, value) {
     const nodes = Number(value);
-    const sent = fixed(run!.messages['rumor']!.count / nodes);
+    const y = runs.map(({ messages }, i) => fixed(messages['rumor']!.count / COST_SIZES[i]!));
+    const shown = COST_SIZES.indexOf(nodes);
+    const [run, sent] = [runs[shown], y[shown]!];
     const [known, spare] = [seconds(run!.measures['eventKnown100Ms']), fixed(100 - 100 / sent, 0)];
     return {
       en:
@@ -225,6 +256,13 @@ const FINDINGS: { [S in StepName]: (results: Results<S>, value: string) => Findi
       zh:
         `${known} 秒后 ${count(nodes)} 个节点全部得知，每个节点发满 ${sent} 条消息才停止。` +
         `其实每个节点收到一份就够，所以 ${spare} % 是冗余的。`,
+      chart: {
+        xTitle: NODES,
+        yTitle: { en: 'messages per node', zh: '每节点消息数' },
+        x: COST_SIZES,
+        isLogarithmic: true,
+        lines: [{ label: MEASURED, y }],
+      },
     };
   },
   zones([run]) {
@@ -241,7 +279,7 @@ const FINDINGS: { [S in StepName]: (results: Results<S>, value: string) => Findi
     const [nodes, base] = [Number(value), PRESETS.lan.compareIntervalMs / 1000];
     const { count: compared } = run!.messages['data-compare']!;
     const [minutes, interval] = [CALM_MS / 60_000, fixed((nodes * CALM_MS) / compared / 1000, 0)];
-    const formula = `${base} × (1 + ln N)`;
+    const textbook = fixed(Math.min(10, 1 + Math.LN2 * log2(nodes)));
     const limit = base * sizeFactor(nodes);
     return {
       en:
@@ -253,9 +291,9 @@ const FINDINGS: { [S in StepName]: (results: Results<S>, value: string) => Findi
         `间隔起初很短，以便尽快修复；在这个规模下，上限约为 ${limit} 秒。`,
       unit: SECONDS,
       bars: [
-        ['fixed interval', '固定间隔', base],
-        ['hearsay, measured', 'hearsay 实测', interval],
-        [formula, formula, fixed(base * (1 + Math.LN2 * log2(nodes)), 0)],
+        ['textbook: gossip round', '教科书：传播间隔', textbook],
+        ['hearsay: gossip round', 'hearsay：传播间隔', PRESETS.lan.gossipIntervalMs / 1000],
+        ['hearsay: comparison', 'hearsay：比对间隔', interval],
       ],
     };
   },

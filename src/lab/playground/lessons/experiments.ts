@@ -8,9 +8,11 @@ import type { LinkedRun } from '../link.ts';
 import { plannedEndMs } from '../run-end.ts';
 import { scenarioOf } from '../scenario.ts';
 import type { PlaygroundSettings } from '../settings.ts';
+import { keyExchange } from './key-exchange.ts';
 import { lessonRun, pushSumOf, type LessonChoice } from './lessons.ts';
 
 export const SIZES = [5, 10, 20, 50, 100];
+export const COST_SIZES = [10, 100, 1000, 10_000];
 /** Seeds for a mean. More would delay the answer. */
 export const RUNS = 10;
 /** After so many rounds, the news of a lesson reaches no further node. */
@@ -26,11 +28,16 @@ export const EXPERIMENTS = {
   exchange(choice: LessonChoice) {
     const varied = [6, 100].flatMap((nodes) => RUMOR_MODES.map((mode) => ({ nodes, mode })));
     return varied.flatMap((settings) =>
-      seedsFrom(choice.seed, RUNS).map((seed) => ({ settings, ...measure(choice, { ...settings, seed }) })),
+      seedsFrom(choice.seed, RUNS).map((seed) => ({
+        settings,
+        ...measure(choice, { ...settings, seed }),
+      })),
     );
   },
+  keys: keyExchange,
   rumor: (choice: LessonChoice) => shownRun(choice, RUNS),
   repair: shownRun,
+  heartbeat: shownRun,
   timeout: shownRun,
   refutation: shownRun,
   link: shownRun,
@@ -38,7 +45,7 @@ export const EXPERIMENTS = {
   quorum: shownRun,
   failover: shownRun,
   slot: shownRun,
-  copies: shownRun,
+  copies: (choice: LessonChoice) => COST_SIZES.map((nodes) => measure(choice, { nodes })),
   zones: shownRun,
   interval: shownRun,
   'push-sum': (choice: LessonChoice) => pushSum(pushSumOf(choice)),

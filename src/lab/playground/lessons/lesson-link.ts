@@ -1,7 +1,7 @@
 /** A lesson as the end of an address: `#v1&lesson=failures&step=link&value=0&seed=7`. */
 import { UsageError } from '../../../core/index.ts';
 import { choiceIn, fieldsIn, numberIn } from '../link.ts';
-import { LESSON_NAMES, LESSONS, STEPS, type LessonChoice } from './lessons.ts';
+import { LESSON_NAMES, LESSONS, STEPS, type LessonChoice, type StepName } from './lessons.ts';
 
 const KEYS = ['lesson', 'step', 'value', 'seed', 'write'] as const;
 /** A key and a value that fit into the picture. */
@@ -24,12 +24,14 @@ export function parseLessonLink(link: string): LessonChoice {
   const chosen = <T extends string>(key: string, choices: readonly T[]): T =>
     choiceIn(fields, key, choices) ?? choices[0]!;
   const lesson = chosen('lesson', LESSON_NAMES);
-  const step = chosen('step', LESSONS[lesson]);
+  const steps: readonly StepName[] = LESSONS[lesson];
+  const withValue = steps.find((each) => STEPS[each].values.includes(fields.get('value') ?? ''));
+  const step = choiceIn(fields, 'step', steps) ?? withValue ?? steps[0]!;
   const value = chosen('value', STEPS[step].values);
   const seed = numberIn(fields, 'seed', [0, LESSON_SEED_MAX]) ?? 1;
   const write = fields.get('write');
   if (write === undefined) return { lesson, step, value, seed };
-  if (step !== 'exchange') throw new UsageError('BAD_OPTION', 'write: only lesson=replicas has it');
+  if (step !== 'exchange') throw new UsageError('BAD_OPTION', 'write: only step=exchange has it');
   if (!new RegExp(`^${WRITE_PATTERN}$`, 'u').test(write))
     throw new UsageError('BAD_OPTION', 'write: give key=value, each with 1 to 12 characters');
   return { lesson, step, value, seed, write };

@@ -5,7 +5,9 @@ import { PlaygroundRun } from '../run.ts';
 import { lessonAnswer } from './answers.ts';
 import { EXPERIMENTS } from './experiments.ts';
 import { lessonLink, parseLessonLink } from './lesson-link.ts';
-import { lessonRun } from './lessons.ts';
+import { keyExchange, newerAt } from './key-exchange.ts';
+import { COURSE, lessonRun } from './lessons.ts';
+import { lessonMoments } from './stories.ts';
 
 const choiceOf = (link: string) => parseLessonLink(`#v1&lesson=${link}`);
 
@@ -92,6 +94,59 @@ test('helpers bridge the broken link', () => {
   const [alone] = EXPERIMENTS.link(choiceOf(`${link}&value=0`));
   expect(helped!.messages['ping-request']!.count).toBeGreaterThan(0);
   expect(helped!.measures['falseSuspicions']).toBeLessThan(alone!.measures['falseSuspicions']!);
+});
+
+test.for(COURSE)('the run of $step stops three or four times', ({ lesson, step }) => {
+  const moments = lessonMoments(choiceOf(`${lesson}&step=${step}`));
+  expect([3, 4]).toContain(moments.length);
+  expect(JSON.stringify(moments)).not.toMatch(/undefined|NaN|null|Infinity/);
+  for (const { zh } of moments) expect(zh).not.toMatch(/[a-z]{3}/);
+});
+
+test.for([
+  ['failures&seed=2', 1, 5, 'suspect'],
+  ['failures&value=8', 2, 5, 'dead'],
+  ['failures&value=12', 3, 5, 'removed'],
+  ['failures&step=timeout', 3, 5, 'dead'],
+  ['redis&seed=3', 1, 0, 'suspect'],
+] as const)('in %s, the ring runs out at moment %i', ([link, index, member, outcome]) => {
+  const { atMs, node } = lessonMoments(choiceOf(link))[index]!;
+  const { tables } = played(link, atMs + 1);
+  const ring = (ms: number) => tables!.countdownsAt(ms, member).find((one) => one.node === node)!;
+  const status = (ms: number) =>
+    tables!.at(ms, node!).find(({ name }) => name === `n${member}`)?.status ?? 'removed';
+  expect(ring(atMs - 600).left).toBeGreaterThan(0.01);
+  // The story learns of a removal from a reading, up to 25 ms late.
+  const beforeMs = atMs - (outcome === 'removed' ? 25 : 1);
+  expect(ring(beforeMs)).toMatchObject({ outcome, left: expect.closeTo(0, 2) as number });
+  expect(status(beforeMs)).not.toBe(outcome);
+  expect(status(atMs)).toBe(outcome);
+});
+
+test('the default run of SWIM stops at a second hop of the suspicion', () => {
+  const link = 'failures&step=timeout';
+  const { atMs, node } = lessonMoments(choiceOf(link))[2]!;
+  const { events } = played(link, atMs);
+  const tellerOf = (name?: string) => events.find((entry) => entry.node === name)?.from;
+  expect(events.at(-1)!.type).toBe('suspect');
+  expect(tellerOf(tellerOf(`n${node}`))).toBeDefined();
+});
+
+test.for([
+  ['push', [0, 2]],
+  ['pull', [2, 0]],
+  ['push-pull', [0, 0]],
+] as const)('after %s, the replicas still lead in %j keys', ([mode, leads]) => {
+  const { states } = keyExchange(choiceOf(`replicas&step=keys&value=${mode}`));
+  expect([0, 1].map((node) => newerAt(states.at(-1)!, node).length)).toEqual(leads);
+});
+
+test("the textbook's round among 8 nodes takes 1 + ln 8 seconds", () => {
+  expect(lessonAnswer(choiceOf('cost&step=interval&value=8')).bars![0]![2]).toBe(3.1);
+});
+
+test('a link without a step opens the step that has its value', () => {
+  expect(choiceOf('failures&value=crash').step).toBe('timeout');
 });
 
 test('a choice survives the address bar', () => {

@@ -6,9 +6,9 @@ import { REPAIR, SLOT_MOVES_MS, SPLIT_MS } from './scenes.ts';
 
 export const LESSONS = {
   discovery: ['tables'],
-  replicas: ['exchange'],
+  replicas: ['exchange', 'keys'],
   rumors: ['rumor', 'repair'],
-  failures: ['timeout', 'refutation', 'link'],
+  failures: ['heartbeat', 'timeout', 'refutation', 'link'],
   partition: ['merge', 'quorum'],
   redis: ['failover', 'slot'],
   cost: ['copies', 'zones', 'interval'],
@@ -19,7 +19,9 @@ export type LessonName = keyof typeof LESSONS;
 export type StepName = (typeof LESSONS)[LessonName][number];
 export const LESSON_NAMES = Object.keys(LESSONS) as LessonName[];
 /** All steps in the order of the course. */
-export const COURSE = LESSON_NAMES.flatMap((lesson) => LESSONS[lesson].map((step) => ({ lesson, step })));
+export const COURSE = LESSON_NAMES.flatMap((lesson) =>
+  LESSONS[lesson].map((step) => ({ lesson, step })),
+);
 
 /** What a link to a lesson says. */
 export interface LessonChoice {
@@ -35,7 +37,7 @@ export interface LessonChoice {
 interface Step {
   /** Choices for the thing to change. The step opens with the first. */
   readonly values: readonly string[];
-  /** Settings and faults, as in a link. Push-sum has no protocol, and a picture of its own. */
+  /** Settings and faults, as in a link. A step without them is a model with its own picture. */
   readonly run?: (value: string) => string;
   readonly scene?: (value: string) => Scene;
   readonly speed?: number | 'packets';
@@ -45,6 +47,8 @@ interface Step {
 const MEMBERS = 'question=members&latency=100';
 const REDIS = `${MEMBERS}&preset=redis-cluster`;
 
+/** A model has only rounds or messages. People can follow one in this time. */
+export const MODEL_STEP_MS = 1000;
 /** Long enough that the short intervals at the start weigh little. */
 export const CALM_MS = 900_000;
 /** Long enough that a majority without a leader elects one. */
@@ -67,6 +71,7 @@ export const STEPS: Readonly<Record<StepName, Step>> = {
     scene: () => ({ name: 'record' }),
     speed: 'packets',
   },
+  keys: { values: ['push-pull', 'push', 'pull'] },
   rumor: {
     values: ['1', '2', '3'],
     run: (fanout) => `preset=textbook&nodes=200&spread=rumor&rival=anti-entropy&fanout=${fanout}`,
@@ -77,9 +82,20 @@ export const STEPS: Readonly<Record<StepName, Step>> = {
     run: () => `${MEMBERS}&nodes=5&do=partition:4@${REPAIR.cutMs},heal@${REPAIR.healMs}`,
     scene: (keys) => ({ name: 'repair', value: Number(keys), untilMs: 40_000 }),
   },
+  heartbeat: {
+    values: ['5', '8', '12'],
+    run: () => `${MEMBERS}&preset=textbook&mode=push&nodes=6&fanout=2&do=power-off:5@8000`,
+    scene: (seconds) => ({
+      name: 'heartbeats',
+      value: msOf(seconds),
+      fromMs: 5000,
+      untilMs: 12_000 + 3 * msOf(seconds),
+    }),
+  },
   timeout: {
     values: ['power-off', 'crash'],
-    run: (fault) => `${MEMBERS}&nodes=6&do=${fault}:5@8000`,
+    // Among six nodes, the first accuser tells all others itself, so gossip takes no second hop.
+    run: (fault) => `${MEMBERS}&nodes=8&do=${fault}:5@8000`,
     speed: 0.25,
   },
   refutation: {

@@ -95,6 +95,10 @@ export class Readings {
         return {
           members: [...protocol.members()].filter(({ status }) => status === 'alive').length,
         };
+      case 'heartbeats': {
+        const failing = [...protocol.members()].find(({ name }) => name === 'n5');
+        return { status: failing?.status ?? 'removed', heartbeat: failing?.counter };
+      }
       case 'record':
         return (protocol as RumorProtocol).record!;
       case 'repair':

@@ -5,6 +5,7 @@ import { addressOf } from '../../../sim/simulation.ts';
 import { keySlot, SLOTS } from '../../../systems/redis-cluster/slots.ts';
 import { drawPeers } from '../../membership/draw-peers.ts';
 import type { heartbeatAdapter } from '../../systems/heartbeat.ts';
+import { isCrash, type Click } from '../clicks.ts';
 import { sceneIn, type PlaygroundSettings, type SceneName } from '../settings.ts';
 
 interface Additions extends Partial<Pick<Scenario, 'nodes' | 'start' | 'config' | 'faults'>> {
@@ -16,6 +17,7 @@ interface Additions extends Partial<Pick<Scenario, 'nodes' | 'start' | 'config' 
 export const SCENE_KEY = 'foo';
 export const SCENE_SERVICE = 'web';
 export const WRITE_DEFAULT = 'x=42';
+export const SERVICE_BREAKS_MS = 4000;
 export const SLOT_MOVES_MS = 3000;
 /** Leaves the time to choose the voters for locks. */
 export const SPLIT_MS = 30_000;
@@ -39,6 +41,14 @@ export function brokenLinks({ scene }: PlaygroundSettings): (readonly [number, n
   return scene?.name === 'broken-link' ? [[0, 1]] : [];
 }
 
+/** The nodes for which the picture shows the timeouts of the others. */
+export function watchedNodes(settings: PlaygroundSettings, clicks: readonly Click[]): number[] {
+  const stopped = clicks.flatMap((click) =>
+    'nodes' in click && (isCrash(click) || click.type === 'pause') ? click.nodes : [],
+  );
+  return [...stopped, ...brokenLinks(settings).flat()];
+}
+
 const SCENES: Record<SceneName, (settings: PlaygroundSettings, value: number) => Additions> = {
   /** A run of `sim converge --peers 2`. The name of a host decides its random numbers. */
   strangers({ nodes, seed }) {
@@ -59,6 +69,9 @@ const SCENES: Record<SceneName, (settings: PlaygroundSettings, value: number) =>
       },
     };
   },
+  heartbeats: (_, failureTimeoutMs) => ({
+    config: { failureTimeoutMs, cleanupTimeoutMs: 2 * failureTimeoutMs },
+  }),
   record({ scene }) {
     const [key, newValue] = (scene?.write ?? WRITE_DEFAULT).split('=');
     return { config: { key, value: '17', newValue } };
@@ -120,7 +133,7 @@ const SCENES: Record<SceneName, (settings: PlaygroundSettings, value: number) =>
     faults: [
       ...syncing(nodes),
       command(100, 0, 'offer', `${SCENE_SERVICE}:80=passes`),
-      command(4000, 0, 'offer', `${SCENE_SERVICE}:80=fails`),
+      command(SERVICE_BREAKS_MS, 0, 'offer', `${SCENE_SERVICE}:80=fails`),
     ],
   }),
 };
