@@ -1,6 +1,7 @@
 // `npm run screenshots`: takes the pictures of the web pages for the docs. Needs Chromium,
-// pngquant and zopflipng.
+// pngquant, zopflipng and a Chinese font.
 import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -29,24 +30,31 @@ const PICTURES = {
   },
   'playground-lesson': {
     command: ['playground', '--port', '0'],
-    link: '#v1&lesson=partition',
+    link: '#v1&lesson=failures&step=heartbeat',
     height: 700,
+    hasChinese: true,
     async prepare(page) {
-      await page.locator('.finding code').waitFor();
-      await page.getByLabel('Time', { exact: true }).fill('35300');
-      await page.getByRole('cell', { name: 'granted' }).waitFor();
+      await page.locator('.moments button').nth(1).click();
+      await page.locator('.tables .is-suspect').first().waitFor();
     },
   },
   dashboard: {
     command: ['demo'],
     link: '',
     height: 770,
+    hasChinese: true,
     async prepare(page) {
       for (const name of ['fir', 'oak', 'yew']) {
-        await page.getByRole('row', { name }).getByText('alive').waitFor();
+        await page
+          .getByRole('row', { name })
+          .getByText(/alive|在线/)
+          .waitFor();
       }
-      await page.getByRole('button', { name: 'Kill elm' }).click();
-      await page.getByRole('row', { name: 'elm' }).getByText('dead').waitFor();
+      await page.getByRole('button', { name: /(Kill|杀死) elm/ }).click();
+      await page
+        .getByRole('row', { name: 'elm' })
+        .getByText(/dead|已死亡/)
+        .waitFor();
       await page.waitForTimeout(10_000); // Each living member gets a round-trip time.
     },
   },
@@ -61,14 +69,16 @@ const browser = await chromium.launch({
   args: ['--no-sandbox'],
 });
 for (const [name, picture] of Object.entries(PICTURES)) {
-  if (wanted.length === 0 || wanted.includes(name)) await take(name, picture);
+  if (wanted.length > 0 && !wanted.includes(name)) continue;
+  await take(name, 'en-US', picture);
+  if (picture.hasChinese) await take(`${name}.zh-CN`, 'zh-CN', picture);
 }
 await browser.close();
 
-async function take(name, { command, height, link, prepare }) {
+async function take(name, locale, { command, height, link, prepare }) {
   const server = spawn(process.execPath, [join(root, 'dist', 'cli', 'main.js'), ...command]);
   process.on('exit', () => server.kill('SIGINT')); // Also after an error.
-  const page = await browser.newPage({ viewport: { width: 1200, height }, locale: 'en-US' });
+  const page = await browser.newPage({ viewport: { width: 1200, height }, locale });
   await page.goto(`${await addressIn(server.stdout)}${link}`);
   await prepare(page);
   await page.evaluate('document.activeElement.blur()');
@@ -78,6 +88,7 @@ async function take(name, { command, height, link, prepare }) {
   await page.screenshot({ path });
   await page.close();
   server.kill('SIGINT');
+  await once(server, 'exit'); // The next demo needs the same ports.
   // Reduces the colours, because the pictures are part of the package.
   execFileSync('pngquant', ['--force', '--nofs', '--speed=1', '--output', path, '64', path]);
   execFileSync('zopflipng', ['-y', '-m', path, path]);
