@@ -35,7 +35,9 @@ Examples:
       if (design !== undefined && out !== undefined)
         exitWithUsageError(command, '--out', 'a file of --design needs this program as its server');
       const own = design === undefined ? undefined : await routesFor(command, design, run);
-      if (out === undefined) await servePlayground(port, open, own);
+      // A lesson prints this command while its own playground has the default port.
+      const isAnyPort = own !== undefined && command.getOptionValueSource('port') === 'default';
+      if (out === undefined) await servePlayground(isAnyPort ? 0 : port, open, own);
       else writePlayground(out);
     });
   addOwnFlags(command, new Option('--run <file>', 'show this scenario or recorded run'));

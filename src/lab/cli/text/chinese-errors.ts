@@ -17,6 +17,8 @@ const ENTRIES: Readonly<Record<string, string>> = {
   "missing required argument '{0}'": '缺少参数 <{0}>',
   "too many arguments for '{0}'. Expected {1} {2} but got {3}.":
     '{0} 需要 {1} 个参数，实际为 {3}。',
+  'too many arguments: write {0}': '参数过多：请写成 {0}',
+  'too many arguments: leave out {0}': '参数过多：请去掉 {0}',
   'Allowed choices are {0}.': '可选值：{0}。',
 
   // Values of flags:
