@@ -10,15 +10,6 @@ import { ensureBuilt, root } from './checkout.mjs';
 
 /** Pages with their command, what happens on them, and the height of the picture. */
 const PICTURES = {
-  playground: {
-    command: ['playground', '--port', '0'],
-    link: '#v1&nodes=1000&loss=0.05',
-    height: 760,
-    async prepare(page) {
-      await page.getByText('100 runs').waitFor();
-      await page.getByLabel('Time', { exact: true }).fill('680');
-    },
-  },
   'playground-packets': {
     command: ['playground', '--port', '0'],
     link: '#v1&question=members&preset=consul&nodes=8&loss=0.1&latency=100&do=crash:7@5000',

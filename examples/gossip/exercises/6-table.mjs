@@ -17,12 +17,14 @@ export default function replica(node, { fanout = 1, intervalMs = 500 }) {
   return {
     receive: (list) => list.forEach(merge),
     write(key, value) {
-      merge({ key, value, version: (records.get(key)?.version ?? 0) + 1 });
+      // The random fraction keeps two writes from having the same version.
+      const version = Math.floor(records.get(key)?.version ?? 0) + 1 + node.random();
+      merge({ key, value, version });
     },
     values: () => Object.fromEntries([...records].map(([key, { value }]) => [key, value])),
   };
 }
 
 function isNewer(a, b) {
-  return a.version === b.version ? a.value > b.value : a.version > b.version;
+  return a.version > b.version;
 }

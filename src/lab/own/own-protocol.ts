@@ -15,7 +15,7 @@ type OwnEnv = Env<OwnMessage, OwnEvent>;
 /** What the nodes of one run share. A program sends to names, so the lab resolves them. */
 export interface Directory {
   readonly hosts: Map<string, ObservedHost>;
-  /** Number of times that a member came into doubt. It stands for an incarnation. */
+  /** Number of verdicts against each member. As its incarnation, it lets each of them count. */
   readonly doubts: Map<string, number>;
 }
 
@@ -42,8 +42,7 @@ export class OwnProtocol extends ListedMembers implements Protocol<OwnMessage, O
   readonly name: string;
   readonly #directory: Directory;
   readonly #timers = new Map<number, () => void>();
-  /** Members that this node has suspected or given up. */
-  readonly #doubted = new Set<string>();
+
   #live = 1;
   #timerCount = 0;
   /** Covers what the node has sent and shown. Each timer carries it into the trace hash. */
@@ -123,17 +122,8 @@ export class OwnProtocol extends ListedMembers implements Protocol<OwnMessage, O
     if (key === this.name || value === before) return;
     this.#live += Number(value !== 'dead') - Number(before !== 'dead');
     const { doubts } = this.#directory;
-    if (before === 'alive' && !this.#isDoubtedElsewhere(key))
-      doubts.set(key, (doubts.get(key) ?? 0) + 1);
-    if (value === 'alive') this.#doubted.delete(key);
-    else this.#doubted.add(key);
+    if (value !== 'alive') doubts.set(key, (doubts.get(key) ?? 0) + 1);
     env.emit({ type: EVENTS[value]!, member: this.#viewOf(key, value) });
-  }
-
-  #isDoubtedElsewhere(name: string): boolean {
-    return [...this.#directory.hosts.values()].some(
-      (host) => host.isUp && (host.protocol as OwnProtocol).#doubted.has(name),
-    );
   }
 
   #viewOf(name: string, status: string): MemberView {

@@ -40,8 +40,6 @@ export class SpreadTracker {
   readonly #hasMembers: boolean;
   /** Nodes that run and do not leave. */
   readonly #live = new Set<number>();
-  /** Nodes that another node has reported on. */
-  readonly #known = new Set<number>();
 
   constructor(run: ObservedRun, scenario: Scenario, hasMembers = hasMemberLists(scenario)) {
     const { nodes, faults, start } = scenario;
@@ -66,7 +64,6 @@ export class SpreadTracker {
 
   /** Handles a new status of `node` in the list of `viewer`. */
   handleStatus(viewer: number, { peer, verdict }: StatusChange, node: number): void {
-    if (viewer !== node) this.#known.add(node);
     const member = this.#members.get(node);
     if (member?.instance !== peer || member.spread.isComplete) return;
     const isEnded = verdict === 'dead' || verdict === 'left';
@@ -164,16 +161,16 @@ export class SpreadTracker {
     const before = this.#members.get(host.index);
     if (before !== undefined) before.spread.isOver = true;
     const isEnd = kind === 'crash' || kind === 'leave';
-    // Nobody can learn of the end of a node that nobody knew.
-    if (isEnd && !this.#wasKnown(host)) return;
+    // Nobody can learn of the end of a node that nobody lists.
+    if (isEnd && !this.#isKnown(host)) return;
     const spread = this.follow(kind, host.index, (viewer) => isEnd !== isListed(viewer, host));
     this.#members.set(host.index, { spread, instance: host.self, isEnd });
   }
 
-  #wasKnown(host: ObservedHost): boolean {
+  #isKnown(host: ObservedHost): boolean {
     const lists = (viewer: ObservedHost): boolean =>
       viewer !== host && viewer.isUp && isListed(viewer, host);
-    return this.#known.has(host.index) || this.#run.hosts.some(lists);
+    return this.#run.hosts.some(lists);
   }
 
   /** Starts to measure a change at `node`, of which the other live nodes must learn. */

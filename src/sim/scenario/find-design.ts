@@ -21,7 +21,7 @@ export function designKey(name: string, designs: NamedDesigns): string {
   const key = findDesign(name, designs);
   if (key !== undefined) return key;
   if (/\.[cm]?[jt]s$/.test(name))
-    throw new FieldError(['design'], `a scenario never loads code: add --design ${name}`);
+    throw new FieldError(['design'], `a scenario never loads code: add --design "${name}"`);
   const keys = Object.keys(designs);
   const nearest = nearestName(name, [
     ...keys,

@@ -110,6 +110,7 @@ describe('bad input', () => {
 
   test.for([
     ['', 'export default function'],
+    ['pick(peers，3)', 'type ， as a plain ASCII mark'],
     ['\n\nlet = = 1', 'bad.mjs:3: SyntaxError'],
     [
       'let n = 0; export default (node) => (node.send("n0", n++), { receive() {} })',

@@ -161,7 +161,7 @@ function textOf(
   const start = own && flags.peers === undefined ? own.allPeers : texts.converge.start(flags.peers);
   const { mode } = results[0]!;
   const why = flags.mode === undefined && mode !== null ? texts.converge.defaultMode(mode) : '';
-  return convergeText(results, texts, start) + wrapped(why);
+  return convergeText(results, texts, start) + wrapped(own?.rounds(intervalMs) ?? why);
 }
 
 /** The length of a round. Redis has no option for it, and counts seconds. */

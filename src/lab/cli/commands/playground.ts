@@ -17,7 +17,12 @@ export function registerPlayground(program: Command): void {
   const command: Command = program
     .command('playground')
     .description('watch gossip in the browser: eight lessons, and a simulator with faults')
-    .option('--port <port>', 'port on this machine; 0: any', integerBetween(0, 65_535), PORT)
+    .option(
+      '--port <port>',
+      'port on this machine; 0: any, as with --design',
+      integerBetween(0, 65_535),
+      PORT,
+    )
     .option('--open', 'also open the page in the browser')
     .option('--out <folder>', 'write the page to a folder for any web server, and end')
     .addHelpText(

@@ -40,7 +40,9 @@ export async function loadFile(path: string, activity = new Activity()): Promise
   activity.enter();
   const { default: program } = (await import(url)
     .catch((error: unknown) => {
-      throw errorOf(error, lineIn(error, url) ?? syntaxErrorLine(path));
+      const line = lineIn(error, url) ?? syntaxErrorLine(path);
+      if (error instanceof SyntaxError && line) error.message += typingAdvice(path, line);
+      throw errorOf(error, line);
     })
     .finally(() => activity.leave())) as { default?: GossipProgram };
   if (typeof program !== 'function') {
@@ -85,6 +87,7 @@ function textOf(thrown: unknown): string {
   if (!(thrown instanceof Error)) return format('it threw %o', thrown);
   const text = thrown.name === 'Error' ? thrown.message : String(thrown);
   const mayBeCommonJs = thrown.stack?.includes('wrapSafe') && text.includes("token 'export'");
+  if (text.includes('module is not defined')) return 'write `export default`, not `module.exports`';
   return mayBeCommonJs ? `${text}: let the name of the file end in .mjs` : text;
 }
 
@@ -103,6 +106,16 @@ function syntaxErrorLine(path: string): number | undefined {
   return path.endsWith('ts')
     ? undefined
     : Number(/^\[stdin\]:(\d+)$/m.exec(stderr)?.[1]) || undefined;
+}
+
+/** Names causes of a syntax error that are hard to see. */
+function typingAdvice(path: string, line: number): string {
+  const text =
+    new TextDecoder().decode(readBytes(path, FILE_BYTES_MAX)).split('\n')[line - 1] ?? '';
+  const [mark] =
+    /[\uFFFD，；：（）“”‘’。]/.exec(text.replace(/\/\/.*|'.*?'|".*?"|`.*?`/g, '')) ?? [];
+  if (mark === undefined) return '';
+  return mark === '\uFFFD' ? ': save it as UTF-8 text' : `: type ${mark} as a plain ASCII mark`;
 }
 
 /** Keeps `console.log` out of the results, and adds the node and the time. */

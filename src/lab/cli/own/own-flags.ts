@@ -62,7 +62,10 @@ export function addOwnDesign(command: Command, ...more: readonly Option[]): Comm
     .hook('postAction', () => {
       if (design === undefined) return;
       const texts = OWN_TEXTS[command.opts<{ lang: Language }>().lang];
-      for (const option of design.unreadOptions) writeError(texts.unread(design.name, option));
+      for (const option of design.unreadOptions)
+        writeError(
+          (option === 'intervalMs' ? texts.onlyRounds : texts.unread)(design.name, option),
+        );
       for (const check of design.skippedChecks) writeError(texts.skipped(check));
     });
 }

@@ -3,6 +3,10 @@ import type { StepName } from '../../own/demo-steps.ts';
 const en = {
   unread: (file: string, option: string): string =>
     `${file} never reads the option ${option}, so it had no effect`,
+  rounds: (ms: number): string =>
+    `Rounds of ${ms} ms are counted. If yours differ, give --interval.`,
+  onlyRounds: (file: string): string =>
+    `${file} never reads intervalMs, so --interval only sets how rounds are counted`,
   skipped: (check: string): string => `the check ${check} could not be made with this file and run`,
   classic: (file: string, roundMs: number, percent: string): string =>
     `${file}, in rounds of ${roundMs} ms (${percent} lost).`,
@@ -38,6 +42,8 @@ const en = {
 
 const zh: typeof en = {
   unread: (file, option) => `${file} 从未读取选项 ${option}，所以它没有生效`,
+  rounds: (ms) => `按每轮 ${ms} 毫秒计算轮数。如果你的间隔不同，请指定 --interval。`,
+  onlyRounds: (file) => `${file} 从未读取 intervalMs，所以 --interval 只影响轮数的计算`,
   skipped: (check) => `对这个文件和这次运行，无法进行 ${check} 检查`,
   classic: (file, roundMs, percent) => `${file}，每轮 ${roundMs} 毫秒（丢失 ${percent}）。`,
   allPeers: '开始时，node.peers 包含其他所有节点。用 --peers 可以减少。',

@@ -21,6 +21,14 @@ const ENTRIES: Readonly<Record<string, string>> = {
   'too many arguments: leave out {0}': '参数过多：请去掉 {0}',
   'Allowed choices are {0}.': '可选值：{0}。',
 
+  // A user's file:
+  'let the name of the file end in .mjs': '请把扩展名改为 .mjs',
+  'save it as UTF-8 text': '请保存为 UTF-8 编码',
+  'type {0} as a plain ASCII mark': '请把 {0} 改成英文半角符号',
+  'write `export default`, not `module.exports`': '请用 `export default`，而不是 `module.exports`',
+  '{0} would falsify the run: use {1}': '{0} 会让模拟失真：请改用 {1}',
+  'declare all variables inside the exported function': '请把所有变量都声明在导出的函数里',
+
   // Values of flags:
   'Choose from {0}.': '可选值：{0}。',
   'Give one of {0}.': '可选值：{0}。',

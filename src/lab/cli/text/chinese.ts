@@ -170,7 +170,8 @@ export const chinese: SimTexts = {
     noWrite: '有写入未能完成，因为确认它的副本太少。',
     noReply: '有消息未得到回复：接收方必须在运行且可达。',
     missed: '如果其他节点都已停止转发，漏掉事件的节点就再也收不到它。',
-    ended: (time) => `运行在最后一次变化的 ${time}后结束。增大 untilMs 可以看出是否只是时间不够。`,
+    ended: (time) =>
+      `运行在最后一次变化的 ${time}后结束。增大场景的 untilMs 可以看出是否只是时间不够。`,
     unfinished: '有运行在此之前就结束了。用这些设置运行 `hearsay sim run` 可查看原因。',
     noCrash: '没有节点崩溃，所以没有时间可测。要测量请加 --crash 1。',
     noSuspicion: '节点未经怀疑就被判定失效时，没有“首次被怀疑”的时间。',
@@ -292,7 +293,7 @@ export const chinese: SimTexts = {
     unanswered: (what, missing, all) => `${what}：${all} 次运行中有 ${missing} 次没有做到。`,
     early: (first, formed) =>
       `时间线在 ${first}就有事件，而节点${formed === undefined ? '始终没有互相认识' : `在 ${formed}后才互相认识`}。` +
-      '因此测得的结果不准确：请把它推迟，例如 10s。',
+      '因此测得的结果不准确：请把它推迟，或检查是否有误报。',
     explanation:
       '“90% 节点得知”是指从变化发生到 90% 的在线节点得知它所用的时间；' +
       '每次运行取最慢的一次变化。“违反检查项”是指协议没有兑现承诺，例如故障始终未被发现。',

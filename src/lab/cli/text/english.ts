@@ -193,7 +193,7 @@ export const english = {
     missed: 'News misses a node for good if all others have stopped passing it on. ',
     ended: (time: string) =>
       `The run ended ${time} after its last change. ` +
-      'A greater untilMs shows whether the rest only needs more time.',
+      'A greater untilMs in a scenario shows whether the rest only needs more time.',
     unfinished: 'A run ended before it happened. `hearsay sim run` with these settings says why.',
     noCrash: 'No node crashed, so there are no times. Give --crash 1 to measure them.',
     noSuspicion: 'There is no time of suspicion if a node is declared dead without that step.',
@@ -327,7 +327,7 @@ export const english = {
       (formed === undefined
         ? 'never knew each other. '
         : `knew each other only after ${formed}. `) +
-      'So its effect is measured wrongly: let it happen later, such as at 10s.',
+      'So its effect is measured wrongly: let it happen later, or look for false alarms.',
     explanation:
       '"known to 90 %" is the time until 90 % of the live nodes knew of a change, for the ' +
       'slowest such change in each run. A violation is a broken promise of the protocol, such ' +
