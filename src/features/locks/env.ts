@@ -48,6 +48,8 @@ export type LockEvent =
   | { readonly type: 'lock-granted'; readonly id: number; readonly token: number }
   /** The lease is about to end. The call stays open until `release`. */
   | { readonly type: 'lock-lost'; readonly id: number }
+  /** Another call waits for this lock, or was refused. It repeats while that goes on. */
+  | { readonly type: 'lock-contested'; readonly id: number }
   /** The call is over. `busy`: it had `ifAvailable`. `full`: the cluster is at a limit. */
   | { readonly type: 'lock-refused'; readonly id: number; readonly why: 'busy' | 'full' }
   /** A call has a shorter lease than it has asked for. */

@@ -17,6 +17,7 @@ export class Exchange<Out, In> {
   #sent = 0;
   #isAwaitingAck = false;
   #expected = 0;
+  #urgentEnd = 0;
 
   /** @param bytesOf returns at least the encoded size of an item */
   constructor(bytesOf: (item: Out) => number) {
@@ -37,6 +38,13 @@ export class Exchange<Out, In> {
     this.#unacked.push(item);
   }
 
+  /** Pushes an item that asks for a prompt acknowledgement. The result says if that has come. */
+  pushUrgent(item: Out): () => boolean {
+    this.push(item);
+    const end = (this.#urgentEnd = this.#first + this.length);
+    return () => this.#first >= end;
+  }
+
   /** After a large parcel, further items wait for its acknowledgement, so that none is repeated. */
   pack(wantsAck = false): Parcel<Out> {
     const items: Out[] = [];
@@ -49,7 +57,7 @@ export class Exchange<Out, In> {
     this.#sent = this.#first + items.length;
     this.#isAwaitingAck = items.length >= REPEATED_ITEMS_MAX || items.length < this.length;
     this.isAckDue = false;
-    wantsAck ||= this.#isAwaitingAck;
+    wantsAck ||= this.#isAwaitingAck || this.#first < this.#urgentEnd;
     return { first: this.#first, ack: this.#expected, wantsAck, items };
   }
 

@@ -14,6 +14,14 @@ export interface Ledger {
   readonly jobs: readonly GrantedJob[];
   /** Latest due time of a job that may have run, but is not in `jobs`. */
   readonly mark: number;
+  /** Lets a long batch of jobs go on. It can be ignored, as voters and release 0.3 do. */
+  readonly older?: OlderJobs | undefined;
+}
+
+/** More jobs than `jobs` has room for, and the lower mark that applies together with them. */
+export interface OlderJobs {
+  readonly jobs: readonly (readonly [hash: string, dueMs: number])[];
+  readonly mark: number;
 }
 
 export interface Claim {
@@ -40,6 +48,8 @@ export const NO_LEDGER: Ledger = { token: 0, claims: [], jobs: [], mark: 0 };
 /** With the jobs, they fit into one message of 64 kB. */
 export const CLAIMS_MAX = 255;
 export const RECENT_JOBS_MAX = 128;
+/** They take 140 kB of the referee's record. */
+export const OLDER_JOBS_MAX = 4000;
 
 /** A claim that only time can end. */
 export function claimOnAll(ms: number): Claim {
@@ -58,6 +68,7 @@ export function merged(a: Ledger, b: Ledger): Ledger {
     claims: [...a.claims, ...b.claims],
     jobs: [...a.jobs, ...b.jobs],
     mark: Math.max(a.mark, b.mark),
+    older: a.older && { ...a.older, mark: Math.max(a.older.mark, b.mark) },
   };
 }
 

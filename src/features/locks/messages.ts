@@ -52,7 +52,7 @@ export interface Acquire {
   readonly ifAvailable: boolean;
   /** Age of the call, so that the order of waiters outlasts a leader. */
   readonly waitedMs: number;
-  /** 0, unless an earlier leader has granted the call. */
+  /** 0, unless an earlier leader has granted the call. See also {@link LAPSED_TOKEN}. */
   readonly token: number;
 }
 
@@ -89,7 +89,10 @@ export type Result =
   | { readonly type: 'listed'; readonly lock: ReportedLock }
   | { readonly type: 'list-ended' };
 
-/** `again`: the caller was silent for too long, and must ask again. `full`: a limit is reached. */
+/**
+ * `again`: the caller was silent for too long, and must ask again. To a holder it only says that
+ * another call wants the lock, which release 0.3 ignores. `full`: a limit is reached.
+ */
 export type Refusal = 'busy' | 'full' | 'again';
 /** `elsewhere`: another call has the job. `unknown`: it may have run. `left`: the caller leaves. */
 export type JobResult = 'ran' | 'elsewhere' | 'unknown' | 'left';
@@ -113,3 +116,6 @@ export interface Notice {
 
 /** Callers in a handover, and waiters of a listed lock. Both then fit into one message. */
 export const NODES_NAMED_MAX = 1024;
+
+/** Reports a function that still runs after its lease. No grant has so low a token. */
+export const LAPSED_TOKEN = 1;

@@ -367,6 +367,7 @@ export class LockFeature implements Feature {
     const awaitsRecord =
       !client.mayHaveClaims(now) && (keeper?.isVacant || now - client.inquiredMs < TICK_MS);
     this.#tickMs = now + this.calls.tickMs * (0.8 + 0.4 * env.random.float());
+    if (keeper?.isAwaited === true) client.keepClaims(now);
     if (isVoting) this.voters.handleTick(env);
     else if (!this.mayLead && !client.isServed(now) && !awaitsRecord) this.#wakeMember(env);
     const isLong =

@@ -34,6 +34,7 @@ interface OpenCall extends Wish {
   /** Called after a release, a loss or a refusal. */
   readonly onEnd: () => void;
   holdings?: readonly Holding[];
+  ignoresLoss?: true;
 }
 
 export class LockProgram {
@@ -75,6 +76,11 @@ export class LockProgram {
     this.#acquire({ names: [name], leaseMs }, () => {});
   }
 
+  /** The same for a function that does not look at its signal. */
+  holdBlindly(name: string): void {
+    this.#calls.get(this.#acquire({ names: [name] }, () => {}))!.ignoresLoss = true;
+  }
+
   /** Ends the call of this name. The singleton then waits for its next turn. */
   release(name: string): void {
     const id = [...this.#calls].find(([, call]) => call.names.includes(name))?.[0];
@@ -107,8 +113,9 @@ export class LockProgram {
       call.holdings = call.names.map((name) => history.addGrant(process, name, event.token));
       call.onGrant(() => this.#end(event.id));
     } else if (event.type === 'lock-lost') {
-      const { names = [], leaseMs = LEASE_MS } = this.#calls.get(event.id) ?? {};
+      const { names = [], leaseMs = LEASE_MS, ignoresLoss } = this.#calls.get(event.id) ?? {};
       log?.(`${process.name} is told that its lease of "${names.join()}" ends`);
+      if (ignoresLoss) return;
       if (process.isCatchingUp) this.#end(event.id);
       else process.after(Math.min(stopMs, abortMarginOf(leaseMs)), () => this.#end(event.id));
     } else if (event.type === 'lock-refused') {

@@ -12,6 +12,8 @@ export const REFEREE_SEQUENCES = {
   'late-renewal': { source: 'none', release: 'referee', run: lateRenewal },
   'expired-grant': { source: 'none', release: 'referee', run: expiredGrant },
   'deleted-record': { source: 'none', release: 'referee', run: deletedRecord },
+  'long-outage': { source: 'none', release: 'referee', run: longOutage },
+  'job-batch': { source: 'none', release: 'referee', run: jobBatch },
   'many-tokens': { source: 'one-machine', release: 'referee', run: manyTokens },
 } as const satisfies Record<string, Sequence>;
 
@@ -133,6 +135,37 @@ function manyTokens(world: LockWorld): void {
   world.runFor(1000);
   for (const process of world.live) world.programOf(process).touch('report', () => {});
   world.runFor(5000);
+}
+
+/** All processes are healthy, and a function goes on while the referee is down for long. */
+function longOutage(world: LockWorld): void {
+  world.hasMembers = true;
+  const processes = startThree(world);
+  const holder = world.programOf(world.choices.pick(processes));
+  holder.holdBlindly('import');
+  world.runFor(1000);
+  const endMs = world.elapsedMs + world.choices.between(10_000, 120_000);
+  for (const process of processes) {
+    world.programOf(process).touch('import', () => {});
+    loseReferee(world, process, endMs - world.elapsedMs + world.choices.below(3000));
+    // The others may still read the leader's last write, whose claims then age for them.
+    world.runFor(world.choices.below(4000));
+  }
+  world.runUntil(endMs + 25_000);
+  holder.release('import');
+}
+
+/** More jobs share a due time than a ledger names, and each leader leaves after some of them. */
+function jobBatch(world: LockWorld): void {
+  const dueMs = Math.floor(startThree(world)[0].wallMs);
+  for (let round = 0; round < 3; round++) {
+    const program = world.programOf(world.start());
+    for (let i = world.choices.between(130, 400); i > 0; i--)
+      program.applyForJob(`invoice/${i}`, dueMs);
+    world.runFor(world.choices.between(2000, 8000));
+    if (world.leader) world.terminate(world.leader, 'vanishes');
+    world.runFor(3000);
+  }
 }
 
 /** The first of them leads, and the wait for the missing record is over. */

@@ -74,8 +74,8 @@ export const GRANT_MUTATIONS: readonly Mutation[] = [
     what: 'a process does not report its locks to a new leader',
     kind: 'kubernetes',
     file: 'features/locks/caller/session.ts',
-    text: 'lock.lease === undefined || lock.lease.untilMs > now',
-    instead: 'lock.lease === undefined',
+    text: 'calls.locks.values()) this.ask',
+    instead: 'calls.locks.values()) if (!lock.lease) this.ask',
   },
   {
     id: 'old-term',
@@ -118,8 +118,8 @@ export const GRANT_MUTATIONS: readonly Mutation[] = [
     what: 'a call with `ifAvailable` gets all its names if the first one is free',
     kind: 'kubernetes',
     file: 'features/locks/leader/leader.ts',
-    text: 'call.names.some(isTaken)',
-    instead: 'isTaken(call.names[0])',
+    text: 'call.names.flatMap(',
+    instead: 'call.names.slice(0, 1).flatMap(',
   },
   {
     id: 'one-name-free',
@@ -158,7 +158,7 @@ export const GRANT_MUTATIONS: readonly Mutation[] = [
     what: 'a leader grants jobs up to the mark in the record of the referee',
     kind: 'postgres',
     file: 'features/locks/leader/job-table.ts',
-    text: 'this.#floorMs = mark;',
+    text: 'this.#floorMs = older?.mark ?? mark;',
     instead: 'this.#floorMs = 0;',
   },
   {
@@ -166,7 +166,7 @@ export const GRANT_MUTATIONS: readonly Mutation[] = [
     what: 'a leader grants jobs up to the mark that it inherited',
     kind: 'links',
     file: 'features/locks/leader/job-table.ts',
-    text: 'this.#floorMs = mark;',
+    text: 'this.#floorMs = older?.mark ?? mark;',
     instead: 'this.#floorMs = 0;',
   },
   {
@@ -174,8 +174,8 @@ export const GRANT_MUTATIONS: readonly Mutation[] = [
     what: 'a leader grants the jobs in the record that it inherited',
     kind: 'links',
     file: 'features/locks/leader/job-table.ts',
-    text: 'for (const job of jobs)',
-    instead: 'for (const job of [])',
+    text: ', ...jobs])',
+    instead: '])',
   },
   {
     id: 'mark-not-raised',

@@ -113,6 +113,12 @@ export class Client {
     this.turnEnd.set(env, 0);
   }
 
+  /** Only a write ends a claim. After an outage, the next leader waits for this node's report. */
+  keepClaims(now: number): void {
+    if (now < this.#claimedUntilMs && !this.isServed(now))
+      this.#claimedUntilMs = Math.max(this.#claimedUntilMs, now + 2 * STARVED_MS);
+  }
+
   /** Sends the request that is due. @param leaseMsMax the longest lease that is safe here */
   advance(env: LockEnv, isTick: boolean, leaseMsMax: number): void {
     const { now } = env;

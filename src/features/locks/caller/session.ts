@@ -9,6 +9,7 @@ import { Exchange } from '../exchange.ts';
 import { wholeMs } from '../limits.ts';
 import type { Change, Reply, ReportedLock, Request, Result, Route } from '../messages.ts';
 import type { Calls, OpenLock } from './calls.ts';
+import { LAPSED_TOKEN } from '../messages.ts';
 
 export interface SessionTerms {
   readonly number: number;
@@ -37,15 +38,14 @@ export class Session {
     this.terms = terms;
     this.#calls = calls;
     this.coveredMs = now;
-    for (const lock of calls.locks.values()) {
-      if (lock.lease === undefined || lock.lease.untilMs > now) this.ask(lock, now);
-    }
+    for (const lock of calls.locks.values()) this.ask(lock, now);
     for (const job of calls.jobs.values()) this.exchange.push(job);
     this.exchange.push({ type: 'reported' });
   }
 
   ask(lock: OpenLock, now: number): void {
-    const { id: call, names, ifAvailable, token } = lock;
+    const { id: call, names, ifAvailable, lease } = lock;
+    const token = lease !== undefined && lease.untilMs <= now ? LAPSED_TOKEN : lock.token;
     if (token === 0 && !this.#calls.mayHold(now)) return void this.#postponed.add(lock);
     if (token === 0) lock.leaseMs = Math.min(lock.wishedMs, this.terms.leaseMsMax);
     const leaseMs = lock.leaseMs;
@@ -94,6 +94,7 @@ export class Session {
     const calls = this.#calls;
     if ('dueMs' in result) return calls.decideJob(env, result.call, result.type, result.dueMs);
     const lock = calls.locks.get(result.call);
+    if (lock?.lease && result.type === 'again') env.emit({ type: 'lock-contested', id: lock.id });
     if (lock?.token !== 0) return;
     switch (result.type) {
       case 'granted':

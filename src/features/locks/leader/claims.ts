@@ -46,7 +46,12 @@ export class Claims {
   /** Claims that are too long to be for all names, by whether they are in use. */
   readonly #long = new Set<OwnClaim>();
 
-  constructor(inherited: readonly Claim[], now: number) {
+  readonly #sinceMs: number;
+  readonly #isLive: (owner: NodeId) => boolean;
+
+  constructor(inherited: readonly Claim[], now: number, isLive: (owner: NodeId) => boolean) {
+    this.#sinceMs = now;
+    this.#isLive = isLive;
     this.#inherit(inherited.map((claim) => ({ claim, untilMs: now + claim.ms, isOver: false })));
   }
 
@@ -73,7 +78,7 @@ export class Claims {
 
   /** True if a write would end an inherited claim. */
   hasExpired(now: number): boolean {
-    return this.#inherited.some(({ untilMs, isOver }) => untilMs <= now && !isOver);
+    return this.#inherited.some((each) => !each.isOver && this.#isExpired(each, now));
   }
 
   /** Drops the inherited claims of a process that has reported or ended. True if it had one. */
@@ -109,8 +114,9 @@ export class Claims {
     const claims: Claim[] = [];
     this.begun++;
     for (const each of this.#inherited) {
-      each.isOver ||= each.untilMs <= now;
-      if (!each.isOver) claims.push({ ...each.claim, ms: Math.ceil(each.untilMs - now) });
+      each.isOver ||= this.#isExpired(each, now);
+      if (!each.isOver)
+        claims.push({ ...each.claim, ms: Math.max(1, Math.ceil(each.untilMs - now)) });
     }
     for (const [owner, byDuration] of this.#own) {
       for (const [claimMs, byName] of byDuration) {
@@ -141,6 +147,11 @@ export class Claims {
   confirmWrite(): boolean {
     this.confirmed = this.begun;
     return this.#inherit(this.#inherited.filter(({ isOver }) => !isOver));
+  }
+
+  /** A live member gets one lease to report, because its functions can outlast an outage. */
+  #isExpired({ claim, untilMs }: Inherited, now: number): boolean {
+    return untilMs <= now && (now >= this.#sinceMs + LEASE_MS || !this.#isLive(claim.owner));
   }
 
   #inherit(claims: readonly Inherited[]): boolean {

@@ -1,9 +1,9 @@
 /** The jobs that a leader knows to be granted. It grants none that may have run before its time. */
-import { hashText, nodeId, type NodeId } from '../../../core/index.ts';
-import { RECENT_JOBS_MAX, type GrantedJob, type Ledger } from '../ledger.ts';
+import { ANYONE, hashText, nodeId, type NodeId } from '../../../core/index.ts';
+import { OLDER_JOBS_MAX, RECENT_JOBS_MAX, type GrantedJob, type Ledger } from '../ledger.ts';
 import type { JobCall, Result } from '../messages.ts';
 
-type LedgerJobs = Pick<Ledger, 'jobs' | 'mark'>;
+type LedgerJobs = Pick<Ledger, 'jobs' | 'mark' | 'older'>;
 
 interface Winner {
   readonly job: GrantedJob;
@@ -18,11 +18,12 @@ export class JobTable {
   readonly #recent: GrantedJob[];
   #mark: number;
 
-  constructor({ jobs, mark }: LedgerJobs) {
-    this.#floorMs = mark;
+  constructor({ jobs, mark, older }: LedgerJobs) {
+    this.#floorMs = older?.mark ?? mark;
     this.#mark = mark;
     this.#recent = [...jobs];
-    for (const job of jobs) this.#winners.set(job.hash, { job, write: 1 });
+    const unnamed = older?.jobs.map(([hash, dueMs]) => ({ holder: ANYONE, call: 0, hash, dueMs }));
+    for (const job of [...(unnamed ?? []), ...jobs]) this.#winners.set(job.hash, { job, write: 1 });
   }
 
   /**
@@ -66,7 +67,16 @@ export class JobTable {
   forLastLedger(): LedgerJobs {
     const jobs = Array.from(this.#winners.values(), ({ job }) => job);
     const omitted = jobs.splice(0, Math.max(0, jobs.length - RECENT_JOBS_MAX));
-    return { jobs, mark: omitted.reduce((mark, job) => Math.max(mark, job.dueMs), this.#floorMs) };
+    const markOf = (some: readonly GrantedJob[]): number =>
+      some.reduce((mark, job) => Math.max(mark, job.dueMs), this.#floorMs);
+    // A job for each customer shares its due time with others that are still to come.
+    const openMs = Math.min(...jobs.map(({ dueMs }) => dueMs));
+    const kept = new Set(omitted.filter(({ dueMs }) => dueMs >= openMs).slice(-OLDER_JOBS_MAX));
+    const older = {
+      jobs: Array.from(kept, ({ dueMs, hash }) => [hash, dueMs] as const),
+      mark: markOf(omitted.filter((job) => !kept.has(job))),
+    };
+    return { jobs, mark: markOf(omitted), ...(kept.size > 0 && { older }) };
   }
 
   /** Forgets the oldest keys. Call it when the callers have their results. */

@@ -16,6 +16,8 @@ import { Caller, type Call } from './caller.ts';
 import { Claims } from './claims.ts';
 import { JobTable } from './job-table.ts';
 import { LockTable } from './lock-table.ts';
+import { LAPSED_TOKEN } from '../messages.ts';
+import { HolderCheck } from './holder-check.ts';
 
 export interface Office {
   readonly term: number;
@@ -24,6 +26,8 @@ export interface Office {
   readonly ledger: Ledger;
   /** See `ProcessList.isRunning`. */
   readonly isRunning: (nodeId: NodeId) => boolean | undefined;
+  /** True for a live member. */
+  readonly isLive: (nodeId: NodeId) => boolean;
   /** Returns the time that decides whether a job is due. */
   readonly timeMs: (env: LockEnv) => number;
 }
@@ -47,8 +51,8 @@ export class Leader {
   });
   /** Calls that hold their names, and wait for a write. */
   readonly #unwritten = new Set<Call>();
-  /** Calls with `ifAvailable` whose names an inherited claim blocks. */
-  readonly #undecided = new Set<Call>();
+  /** Calls with `ifAvailable` whose names an inherited claim blocks, or that may be free. */
+  readonly #undecided = new Map<Call, HolderCheck | undefined>();
   /** Calls that a write has found expired. They end when one is confirmed. */
   readonly #expired = new Set<Call>();
   /** Callers with undecided jobs. */
@@ -62,12 +66,13 @@ export class Leader {
   #reserving = 0;
   #reserved = 0;
   #calls = 0;
+  #toldMs: number;
 
   constructor(office: Office, now: number) {
     const { ledger, term } = office;
     this.office = office;
-    this.#sinceMs = this.neededMs = now;
-    this.#claims = new Claims(ledger.claims, now);
+    this.#sinceMs = this.#toldMs = this.neededMs = now;
+    this.#claims = new Claims(ledger.claims, now, office.isLive);
     this.#jobs = new JobTable(ledger);
     this.#token = this.#writtenToken = Math.max(ledger.token, term * TOKENS_PER_TERM);
   }
@@ -123,7 +128,7 @@ export class Leader {
     const { now } = env;
     if (now >= this.nextMs) this.#tick(env);
     this.#table.serve(now);
-    for (const call of this.#undecided) this.#try(call, now);
+    for (const call of this.#undecided.keys()) this.#try(call, now);
     const replies: [Route, Reply][] = [];
     for (const caller of this.#touched) {
       this.#touched.delete(caller);
@@ -180,7 +185,10 @@ export class Leader {
     };
     for (const { nodeId, calls } of this.callers.values()) {
       for (const { names, token } of calls.values()) {
-        for (const name of token > 0 ? names : []) yield lockOf(name, nodeId, token);
+        for (const name of token > 0 ? names : []) {
+          if (token > LAPSED_TOKEN) yield lockOf(name, nodeId, token);
+          else if (this.#table.holdersOf(name).length === 1) yield lockOf(name, nodeId, 0);
+        }
       }
     }
     for (const [name, { claim }] of this.#claims.reservations) {
@@ -200,6 +208,15 @@ export class Leader {
     }
   }
 
+  /** Only a holder knows if its long hold is meant. The note goes with its next renewal. */
+  #tellHolders(now: number): void {
+    if (now < this.#toldMs + WANTED_EVERY_MS) return;
+    for (const { caller, id, token } of new Set(this.#table.takeWanted(this.#toldMs, now))) {
+      if (token > 0 && !caller.isSilent(now)) caller.exchange.push({ type: 'again', call: id });
+    }
+    this.#toldMs = now;
+  }
+
   /** A founding may know only the clock, so the voters' tokens must not run ahead of it. */
   #leastReserve(env: LockEnv): number {
     if (this.office.mandate === 'referee') return TOKENS_RESERVED;
@@ -209,7 +226,7 @@ export class Leader {
 
   /** A holder that reports to a leader without claims shows that the referee has lost a write. */
   #isUnclaimed(change: Change, now: number): boolean {
-    if (change.type !== 'acquire' || change.token === 0) return false;
+    if (change.type !== 'acquire' || change.token <= LAPSED_TOKEN) return false;
     const isEarly = this.office.mandate === 'referee' && now - this.#sinceMs < SILENCE_MS;
     return isEarly && this.office.ledger.claims.length === 0;
   }
@@ -291,17 +308,26 @@ export class Leader {
     if (token > 0 && this.#table.size < 2 * NAMES_IN_TABLE_MAX) this.#hold(call, now);
     else if (this.#table.size >= NAMES_IN_TABLE_MAX) this.#refuse(call, 'full', now);
     else if (names.every((name) => this.#table.isUnused(name))) this.#take(call, now);
-    else if (acquire.ifAvailable) this.#undecided.add(call);
+    else if (acquire.ifAvailable) this.#undecided.set(call, undefined);
     else this.#table.enqueue(call);
   }
 
   /** A claim by name whose owner stays silent looks like a holder that has crashed. */
   #try(call: Call, now: number): void {
     const hasWaited = now - this.#sinceMs >= SILENCE_MS;
-    const isTaken = (name: string): boolean =>
-      this.#table.isHeld(name) || (hasWaited && this.#claims.reservations.has(name));
-    if (call.names.some(isTaken)) this.#refuse(call, 'busy', now);
+    const isReserved = hasWaited && call.names.some((name) => this.#claims.reservations.has(name));
+    const holders = call.names.flatMap((name) => this.#table.holdersOf(name));
+    if (isReserved) this.#refuse(call, 'busy', now);
+    else if (holders.length > 0) this.#checkHolders(call, holders, now);
     else if (!call.names.some((name) => this.#claims.blocks(name))) this.#take(call, now);
+  }
+
+  #checkHolders(call: Call, holders: readonly Call[], now: number): void {
+    const check = this.#undecided.get(call) ?? new HolderCheck(holders, now);
+    for (const { caller } of check.asked.keys()) this.#touched.add(caller);
+    if (check.isConfirmed(holders, now)) return this.#refuse(call, 'busy', now);
+    this.#undecided.set(call, check);
+    this.nextMs = Math.min(this.nextMs, check.untilMs);
   }
 
   #take(call: Call, now: number): void {
@@ -387,6 +413,7 @@ export class Leader {
     }
     this.needsWrite ||= this.#claims.hasExpired(now);
     this.#warnWaiters(now);
+    this.#tellHolders(now);
     for (const caller of this.callers.values()) {
       const isForgotten = now - caller.heardMs > FORGET_MS && !caller.holds;
       if (isForgotten || (caller.isWatched && hasEnded(caller.nodeId))) {
@@ -434,3 +461,5 @@ const FORGET_MS = 60_000;
 const NAMES_IN_TABLE_MAX = 10 * LOCKS_MAX;
 /** A caller with more results that it has not acknowledged must wait. */
 const RESULTS_MAX = 2 * LOCKS_MAX;
+/** Often enough for a warning after about a minute. */
+const WANTED_EVERY_MS = 10_000;

@@ -25,7 +25,7 @@ export interface Judge<E> {
 
 interface Line<E> {
   /** More than one only if a process reports a lock that it has lost. */
-  holders: number;
+  holders: readonly E[];
   takenMs: number;
   readonly waiters: E[];
 }
@@ -41,13 +41,29 @@ export class LockTable<E extends Entry> {
   readonly #changed = new Set<string>();
   /** Free names that are kept for a call with several. */
   readonly #kept = new Set<string>();
+  /** Names that have or had waiters. */
+  readonly #wanted = new Set<string>();
 
   constructor(judge: Judge<E>) {
     this.#judge = judge;
   }
 
   isHeld(name: string): boolean {
-    return (this.#lines.get(name)?.holders ?? 0) > 0;
+    return this.holdersOf(name).length > 0;
+  }
+
+  holdersOf(name: string): readonly E[] {
+    return this.#lines.get(name)?.holders ?? [];
+  }
+
+  /** Returns the holders from before a time for which a call has waited since the last look. */
+  takeWanted(beforeMs: number, now: number): E[] {
+    return [...this.#wanted].flatMap((name) => {
+      const { holders, takenMs, waiters } = this.#lines.get(name)!;
+      if (waiters.length === 0) this.#wanted.delete(name);
+      const isSilent = waiters.length > 0 && waiters.every((one) => this.#judge.isSilent(one, now));
+      return takenMs < beforeMs && !isSilent ? holders : [];
+    });
   }
 
   /** True if no call holds this name, waits for it or may hold it. */
@@ -65,6 +81,7 @@ export class LockTable<E extends Entry> {
     for (const name of entry.names) {
       const { waiters } = this.#lineOf(name);
       waiters.splice(waiters.findLastIndex((other) => isBefore(other, entry)) + 1, 0, entry);
+      this.#wanted.add(name);
       this.#changed.add(name);
     }
   }
@@ -74,7 +91,8 @@ export class LockTable<E extends Entry> {
     for (const name of entry.names) {
       const line = this.#lineOf(name);
       if (entry.state === 'waits') line.waiters.splice(line.waiters.indexOf(entry), 1);
-      if (line.holders++ === 0) this.held++;
+      if (line.holders.length === 0) this.held++;
+      line.holders = [...line.holders, entry];
       line.takenMs = now;
     }
     entry.state = 'holds';
@@ -88,9 +106,15 @@ export class LockTable<E extends Entry> {
     for (const name of entry.names) {
       const line = this.#lines.get(name)!;
       if (state === 'waits') line.waiters.splice(line.waiters.indexOf(entry), 1);
-      else if (--line.holders === 0) this.held--;
+      else {
+        line.holders = line.holders.filter((holder) => holder !== entry);
+        if (line.holders.length === 0) this.held--;
+      }
       if (line.waiters.length > 0) this.#changed.add(name);
-      else if (line.holders === 0) this.#lines.delete(name);
+      else if (line.holders.length === 0) {
+        this.#lines.delete(name);
+        this.#wanted.delete(name);
+      }
     }
   }
 
@@ -126,7 +150,7 @@ export class LockTable<E extends Entry> {
   #firstOf(name: string, now: number): E | undefined {
     const isStuck = (other: string): boolean => {
       const { holders, takenMs } = this.#lines.get(other)!;
-      return this.#judge.isBlocked(other) || (holders > 0 && now - takenMs >= KEEP_MS);
+      return this.#judge.isBlocked(other) || (holders.length > 0 && now - takenMs >= KEEP_MS);
     };
     return this.waitersOf(name).find(
       (entry) => !this.#judge.isSilent(entry, now) && !entry.names.some(isStuck),
@@ -135,7 +159,8 @@ export class LockTable<E extends Entry> {
 
   #lineOf(name: string): Line<E> {
     let line = this.#lines.get(name);
-    if (line === undefined) this.#lines.set(name, (line = { holders: 0, takenMs: 0, waiters: [] }));
+    if (line === undefined)
+      this.#lines.set(name, (line = { holders: [], takenMs: 0, waiters: [] }));
     return line;
   }
 }

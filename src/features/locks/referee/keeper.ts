@@ -84,6 +84,11 @@ export class Keeper {
     return this.#request?.record !== undefined;
   }
 
+  /** True while the referee fails, or owes an answer. */
+  get isAwaited(): boolean {
+    return this.failure !== undefined || this.#request !== undefined;
+  }
+
   /** True if nobody leads or holds a lock, as of the last answer. */
   get isVacant(): boolean {
     const { leader, ledger } = this.reading?.record ?? MISSING;
@@ -207,8 +212,7 @@ export class Keeper {
   /** True if this node is a better leader than one that reaches only a minority. */
   #outnumbers(env: LockEnv, { nodeId }: Route): boolean {
     const node = this.#node;
-    const isReached =
-      node.hasLeader(env.now) || node.liveRoutes().some((one) => one.nodeId === nodeId);
+    const isReached = node.hasLeader(env.now) || node.isLive(nodeId);
     return !isReached && node.members.isOutnumbered?.() !== true;
   }
 
@@ -257,6 +261,7 @@ export class Keeper {
         mandate: 'referee',
         ledger,
         isRunning: (nodeId) => node.list.isRunning?.(nodeId),
+        isLive: (nodeId) => node.isLive(nodeId),
         timeMs: (current) => this.#clock.timeMs(current),
       },
       now,
@@ -337,7 +342,7 @@ const QUICK_READ_MS = 50;
 /** Pauses after a failure. */
 const RETRY_MS = 500;
 const IDLE_RETRY_MS = 5000;
-/** A leader writes at most ten times a second, apart from a first twenty. */
+/** A leader writes at most ten times a second, after a first thousand for a batch of jobs. */
 const SPACING_MS = 100;
-const BURST_MS = 2000;
+const BURST_MS = 1000 * SPACING_MS;
 const LATER_FORMAT = 'a later release has written the record of the referee: upgrade this process';

@@ -1,7 +1,7 @@
 /** The record that a referee keeps, and its text. */
 import { z } from 'zod';
 import { formatAddress, parseHostPort, withoutStream } from '../../../core/index.ts';
-import { CLAIMS_MAX, RECENT_JOBS_MAX, type Ledger } from '../ledger.ts';
+import { CLAIMS_MAX, OLDER_JOBS_MAX, RECENT_JOBS_MAX, type Ledger } from '../ledger.ts';
 import { LEASE_MS_MAX, TERM_MAX } from '../limits.ts';
 import type { Route } from '../messages.ts';
 
@@ -71,6 +71,9 @@ const ledgerSchema = z.object({
     .max(CLAIMS_MAX),
   jobs: z.array(z.object({ holder: id, call: whole, hash: id, dueMs: whole })).max(RECENT_JOBS_MAX),
   mark: whole,
+  older: z
+    .object({ jobs: z.array(z.tuple([id, whole])).max(OLDER_JOBS_MAX), mark: whole })
+    .optional(),
 });
 const recordSchema = z.object({
   format: z.literal(FORMAT),

@@ -211,7 +211,8 @@ export class Voters {
     const node = this.#node;
     const timeMs = ({ now }: LockEnv): number => council.timeMs(now);
     const office = { term: node.term, mandate: 'voters', ledger, timeMs } as const;
-    node.office = new Leader({ ...office, isRunning: () => undefined }, env.now);
+    const isLive = (nodeId: string): boolean => node.isLive(nodeId);
+    node.office = new Leader({ ...office, isLive, isRunning: () => undefined }, env.now);
     this.isSyncDue = true;
     council.announce(env, this.#inherited);
     this.#inherited = [];
