@@ -28,7 +28,7 @@ cluster.singleton('importer', async ({ signal, token }) => {
   console.log('frees importer');
 });
 
-cron.setRunCoordinator(createRunCoordinator(cluster));
+cron.setRunCoordinator(createRunCoordinator(cluster, { timeoutMs: 180_000 }));
 cron.schedule('* * * * * *', tick, { name: 'tick', distributed: true });
 
 await once(server.listen(process.env.PORT ?? 3000, process.env.HOST), 'listening');

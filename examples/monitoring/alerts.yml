@@ -174,6 +174,14 @@ groups:
             The log or the error LOCK_LOST names the lock: check the data that it protects. Stop work
             when `signal` is aborted, and raise `leaseMs` for work that blocks the event loop.
 
+      - alert: HearsayLockHeldLong
+        expr: hearsay_locks_overdue > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: Work at {{ $labels.instance }} has kept others out of its lock for minutes.
+          action: The log names the lock. Look for work that hangs, and limit it with `holdMsMax`.
+
       - alert: HearsaySingletonFailing
         expr: sum by (job) (increase(hearsay_singleton_failures_total[10m])) > 3
         labels: { severity: warning }

@@ -70,6 +70,7 @@ const EXIT_CODE_BY_ERROR: Readonly<Record<ErrorCode, number>> = {
   JOB_TOO_OLD: ExitCode.Usage,
   LOCKS_UNAVAILABLE: ExitCode.Usage,
   LOCK_NESTED: ExitCode.Usage,
+  LOCK_RELEASED: ExitCode.Usage,
   LOAD_NESTED: ExitCode.Usage,
   NO_AGENT: ExitCode.NoAgent,
   EVICTED: ExitCode.Evicted,

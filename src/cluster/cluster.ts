@@ -7,7 +7,6 @@ import type { Tags } from '../membership/members/member-info.ts';
 import type { Traced } from '../features/topics/trace/traced-events.ts';
 import type { ZoneSummary } from '../membership/zones/zones.ts';
 import type { Answers } from '../features/queries/api/answers.ts';
-import { OPTION_DEFAULTS } from './options/join-cluster-options.ts';
 import type { ClusterOptions, JoinRequest } from './options/join-cluster-options.ts';
 import type { Content } from '../features/kit/content.ts';
 import { SendApi } from '../features/send/api.ts';
@@ -48,19 +47,25 @@ import type { TopicFeature } from '../features/topics/protocol.ts';
 import { LeaderJobs } from '../features/locks/api/jobs.ts';
 import { LockNode, type LockInfo, type LockStatus } from '../features/locks/api/lock-node.ts';
 import type { Lease } from '../features/locks/api/lock-queue.ts';
-import { LocksApi, type LockOptions, type Singleton } from '../features/locks/api/locks.ts';
-import type { SingletonArgument, SingletonWork } from '../features/locks/api/singleton-loop.ts';
+import { LocksApi, type Singleton } from '../features/locks/api/locks.ts';
+import type {
+  SingletonArgument,
+  SingletonOptions,
+  SingletonWork,
+} from '../features/locks/api/singleton-loop.ts';
 import type { Cache } from '../features/cache/api/cache.ts';
 import { Caches } from '../features/cache/api/caches.ts';
 import type { CacheOptions } from '../features/cache/api/options.ts';
 import { cacheFeature } from '../features/cache/index.ts';
-import { RefereeCalls } from './referee-calls.ts';
+import { Arrival } from './arrival.ts';
 import { locksFeature } from '../features/locks/index.ts';
 import { Offers } from '../features/services/api/offers.ts';
 import { Services } from '../features/services/api/services.ts';
 import type { Trouble } from './trouble-causes.ts';
 import { checkRole } from '../membership/identity/rights.ts';
 import type { SubscribeOptions } from '../membership/api/subscription.ts';
+import type { LockHandle } from '../features/locks/api/lock-handle.ts';
+import type { LockOptions } from '../features/locks/api/lock-options.ts';
 
 /**
  * The connection of this process to the others, as `joinCluster` returns it. "This node" means the
@@ -91,8 +96,7 @@ export class Cluster implements AsyncDisposable {
   readonly #lockNode: LockNode;
   readonly #locks: LocksApi;
   readonly #departure: Departure;
-  readonly #referee: RefereeCalls | undefined;
-  readonly #options: ClusterOptions;
+  readonly #arrival: Arrival;
   readonly #queries: QueriesApi;
   readonly #state: StateHandle;
   readonly #topics: FeatureHandle<TopicFeature>;
@@ -116,11 +120,10 @@ export class Cluster implements AsyncDisposable {
     this.#caches = new Caches(this, new FeatureHandle(node, cacheFeature));
     this.#lockNode = new LockNode(new FeatureHandle(node, locksFeature), platform, node);
     this.#locks = new LocksApi(this.#lockNode);
-    const { referee, cluster = OPTION_DEFAULTS.cluster, leaveTimeoutMs: timeoutMs } = options;
+    const timeoutMs = options.leaveTimeoutMs;
     const parts = { node, locks: this.#locks, lockNode: this.#lockNode, timeoutMs };
     this.#departure = new Departure(this, parts);
-    this.#referee = referee && new RefereeCalls(this.#lockNode.handle, referee, cluster);
-    this.#options = options;
+
     const jobs = new LeaderJobs(this.#lockNode);
     this.#runOnce = new RunOnceApi(new FeatureHandle(node, runOnceFeature), jobs, () =>
       platform.now(),
@@ -138,6 +141,7 @@ export class Cluster implements AsyncDisposable {
     this.map = new SharedMap(this.#state, waits, () => this.#locks.enclosing);
     this.everywhere = new Everywhere(this.#state, this.#live);
     this.#offers = new Offers(node, this.state, () => platform.now());
+    this.#arrival = new Arrival(node, this.#lockNode, this.#offers, options);
     this.services = new Services(node, this.#live, this.#offers, {
       get: (key) => this.everywhere.get(key),
       entries: (prefix) => this.everywhere.entries(prefix),
@@ -302,25 +306,7 @@ export class Cluster implements AsyncDisposable {
    */
   join(request: JoinRequest = {}): Promise<void> {
     this.#node.warnOfOptions('join', request, JOIN_OPTIONS);
-    return this.#node.wrapPromise(withCaller(this.#join(request)));
-  }
-
-  async #join(request: JoinRequest): Promise<void> {
-    const {
-      retry = this.#options.retry,
-      timeoutMs = this.#options.joinTimeoutMs,
-      signal,
-    } = request;
-    await this.#node.join(request);
-    this.#offers.start();
-    this.#lockNode.start();
-    try {
-      await this.#referee?.firstAnswer({ timeoutMs: retry ? Infinity : timeoutMs, signal });
-    } catch (error) {
-      await this.#node.leave();
-      throw error;
-    }
-    await this.#lockNode.founded();
+    return this.#node.wrapPromise(withCaller(this.#arrival.join(request)));
   }
 
   /**
@@ -503,6 +489,20 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
+   * Takes a distributed lock, and holds it until `release()` or the end of `await using`. It has
+   * the options and errors of `lock`, but cannot notice a call that waits for its own handle.
+   */
+  acquire(
+    name: string | readonly string[],
+    options?: LockOptions & { readonly ifAvailable?: false | undefined },
+  ): Promise<LockHandle>;
+  /** Takes a distributed lock. With `ifAvailable`, resolves to undefined if the lock is taken. */
+  acquire(name: string | readonly string[], options: LockOptions): Promise<LockHandle | undefined>;
+  acquire(name: string | readonly string[], options: LockOptions = {}): Promise<unknown> {
+    return this.#node.wrapPromise(this.#locks.acquire(name, options));
+  }
+
+  /**
    * Runs `run` in one process at a time (leader election), under the lock of this name. It should
    * work until its `signal` is aborted. If it ends or throws, it runs again here or elsewhere,
    * until `stop()` or `leave()`. For a timer or a consumer, give `{ start, stop }` instead.
@@ -514,6 +514,7 @@ export class Cluster implements AsyncDisposable {
   singleton<T, Use = AsyncDisposable, By extends 'fake' = any>(
     name: string,
     run: SingletonArgument<T, By>,
+    options?: SingletonOptions,
   ): Singleton & NoInfer<Use>;
   // Mocks and `Parameters` take their types from the last form, so that stays as it was released.
   // A fake gets the types of its parameters only if both forms have the same type parameters.
@@ -523,8 +524,8 @@ export class Cluster implements AsyncDisposable {
     name: string,
     run: (lease: Lease) => unknown,
   ): Singleton;
-  singleton(name: string, run: SingletonWork, extra?: unknown): Singleton {
-    return this.#locks.singleton(name, run, extra);
+  singleton(name: string, run: SingletonWork, options?: SingletonOptions): Singleton {
+    return this.#locks.singleton(name, run, options);
   }
 
   /**

@@ -76,8 +76,9 @@ export const ERROR_CODES = {
   LOCKS_UNAVAILABLE:
     'Locks, and jobs without `voters`, need a referee or a complete list of processes.',
   LOCK_TIMEOUT: 'A lock was not granted in time, or there was no leader to ask.',
-  LOCK_LOST: 'The lease of a lock could not be renewed, or its function ran past `leaseMs`.',
+  LOCK_LOST: 'The lease of a lock was not renewed, or work ran past `leaseMs` or `holdMsMax`.',
   LOCK_NESTED: 'A lock was taken inside itself, where it would wait for ever.',
+  LOCK_RELEASED: 'The handle of a lock was released twice.',
   TOO_MANY_LOCKS: 'The cluster holds 100,000 locks, or 128 with a lease of over a minute.',
   REFEREE_FAILED: 'The referee of the locks is down, slow or read-only, or refuses this process.',
   LOAD_TIMEOUT: 'The loader of a cache has not ended within `timeoutMs`.',

@@ -79,6 +79,7 @@ const CAUSES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'hearsay_locks_state{state="blocked"}': '0x20 1x20',
     'hearsay_locks_state{state="idle"}': '1x20 0x20',
   },
+  HearsayLockHeldLong: { hearsay_locks_overdue: '1x47' },
   HearsayLockLost: { hearsay_lock_losses_total: '0x27 1x20' },
   HearsayLockOverrun: { hearsay_lock_overruns_total: '0x27 1x20' },
   HearsaySingletonFailing: { hearsay_singleton_failures_total: '0+1x40' },

@@ -18,6 +18,19 @@ describePage('docs/guide/locks.md', {
     expect(apps.flatMap(({ lines }) => lines)).toEqual(['migrated', 'migrated']);
   },
 
+  holdMsMax: async (sample) => {
+    const before = `const sync = () => new Promise(() => {});
+      process.on('uncaughtException', ({ code }) => console.log('ends:', code));`;
+    expect((await sample.start({ before }).line(/^ends: (.*)/))[1]).toBe('LOCK_LOST');
+  },
+
+  'cluster.acquire': async (sample) => {
+    const before = `const store = async () => console.log('held:', cluster.lockStatus.held);`;
+    const app = sample.start({ before, after: 'await store();' });
+    await app.line(/^held: 0/);
+    expect(app.lines).toEqual(['held: 1', 'held: 0']);
+  },
+
   ifAvailable: async (sample) => {
     const code = `await cluster.lock('backup', () => new Promise(() => console.log('holds')));`;
     await sample.start({ code }).line(/^holds$/);

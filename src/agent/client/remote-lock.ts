@@ -6,13 +6,13 @@
  */
 import { HearsayError } from '../../core/index.ts';
 import type { Lease } from '../../features/locks/api/lock-queue.ts';
-import type { LockOptions as NodeLockOptions } from '../../features/locks/api/locks.ts';
+import type { LockOptions as NodeLockOptions } from '../../features/locks/api/lock-options.ts';
 import { onAbort } from '../../membership/api/subscription.ts';
 import { SILENCE_MS_MAX, type AgentConnection } from './agent-connection.ts';
 import type { LockNotice } from './messages.ts';
 
 /** The agent renews the lease for as long as its client does, so there is no `leaseMs`. */
-export type LockOptions = Omit<NodeLockOptions, 'leaseMs'>;
+export type LockOptions = Omit<NodeLockOptions, 'holdMsMax' | 'leaseMs'>;
 
 /** One call of `HearsayClient.lock`. */
 export class RemoteLock {

@@ -78,7 +78,8 @@ export class ClientLock {
   constructor(cluster: Pick<Cluster, 'lock'>, name: string, request: LockRequest) {
     const { ifAvailable = false, renews = false, timeoutMs } = request;
     this.#renews = renews;
-    const options = { ifAvailable, timeoutMs, signal: this.#closed.signal };
+    // A client has no other way to run a singleton, so a long hold is no sign of a fault.
+    const options = { ifAvailable, timeoutMs, holdMsMax: Infinity, signal: this.#closed.signal };
     this.ended = cluster.lock(name, options, async (lease) => this.#hold(lease));
   }
 

@@ -45,6 +45,10 @@ export const CALL_METRICS = metrics<CallCounts>({
     help: 'Functions that ran past the end of their lease.',
     read: ({ leases }) => leases.overrun,
   },
+  hearsay_locks_overdue: {
+    help: 'Locks of this node that have long kept other calls out, and have no holdMsMax.',
+    read: ({ leases }) => leases.overdue,
+  },
   hearsay_singletons_running: {
     help: 'Singletons that run on this node.',
     read: ({ singletons }) => singletons.running,

@@ -48,7 +48,7 @@ export function isTraced(name: unknown): boolean {
 export class CallCounts {
   readonly locks = { granted: 0, busy: 0, timeout: 0 };
   readonly lockWaits: DurationCounts = newDurationCounts();
-  readonly leases = { lost: 0, overrun: 0 };
+  readonly leases = { lost: 0, overrun: 0, overdue: 0 };
   readonly singletons = { running: 0, failed: 0 };
   readonly jobs = { ran: 0, failed: 0, elsewhere: 0, skipped: 0 };
   runningJobs = 0;

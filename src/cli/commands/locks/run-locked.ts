@@ -3,7 +3,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import type { HearsayClient } from '../../../agent/client/hearsay-client.ts';
 import { HearsayError } from '../../../core/index.ts';
 import type { Lease } from '../../../features/locks/api/lock-queue.ts';
-import type { LockOptions } from '../../../features/locks/api/locks.ts';
+import type { LockOptions } from '../../../features/locks/api/lock-options.ts';
 import { outerLocks } from '../../../live/outer-locks.ts';
 import { ExitCode } from '../../exit-codes.ts';
 import { writeError } from '../../output.ts';

@@ -34,7 +34,10 @@ export class LeaderJobs implements JobDecider {
   }
 
   #undecidedText(): string {
-    return this.#node.handle.feature?.state === 'ready' ? NOT_DUE : this.#node.why();
+    const { isRefereed, state } = this.#node.handle.feature ?? {};
+    // With a referee, a wrong clock has a warning of its own.
+    const why = state === 'ready' ? (isRefereed ? TOO_LATE : NOT_DUE) : this.#node.why();
+    return `${why}; with a longer \`timeoutMs\`, such a job runs late`;
   }
 
   /** @param untilMs jobs that are due up to this time may have run */
@@ -91,6 +94,7 @@ const MAY_HAVE_RUN =
   'it was due before this leader began, so it may have run: for work at start-up use `lock`';
 const IN_SECONDS = 'it was due in 1970: give `due` as a Date or in milliseconds, not in seconds';
 const NOT_DUE = 'the leader has not found it due: compare the clocks of the machines';
+const TOO_LATE = 'the lock leader or the referee has not answered in time';
 const LEFT: Decision = { result: 'left' };
 /** More than a first leader allows for clocks that differ. */
 const AHEAD_MS_MIN = 5000;

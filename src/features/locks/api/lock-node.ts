@@ -73,8 +73,8 @@ export interface LockInfo {
   /** Name of the member that holds it. */
   readonly holder: string;
   /**
-   * Fencing token of the holder. 0 if the lock is only reserved, for a holder that has crashed or
-   * blocks its event loop.
+   * Fencing token of the holder. 0 if the lock is only reserved, for a holder that has crashed,
+   * blocks its event loop, or still works after the end of its lease.
    */
   readonly token: number;
   /** Names of the members that wait for it, first in line first. At most 1,024 are shown. */
@@ -200,8 +200,8 @@ export class LockNode {
     return new Promise((resolve) => {
       const cancel = node.platform.after(Math.max(0, deadlineMs - this.platform.now()), () => {
         const advice =
-          'end it when its signal is aborted, do not await leave() inside it, ' +
-          'or raise `leaveTimeoutMs`';
+          'end it or release its handle when its signal is aborted, ' +
+          'do not await leave() inside it, or raise `leaveTimeoutMs`';
         node.warnOfUse(`leave: the function of a lock or job still runs, ${PASSES_ON}: ${advice}`);
         resolve();
       });
@@ -328,8 +328,9 @@ const NO_LIST =
   'this node has no complete list of processes: call `joinCluster` without `name`, give it a ' +
   '`referee`, or give all members the same addresses as `seeds`';
 const RESET =
-  'the record of the referee was deleted, damaged or restored from a backup, which can give a ' +
-  'lock two holders: stop all processes before such a change (REFEREE_FAILED)';
+  'the referee has lost a write, which can give a lock two holders: a failover needs a ' +
+  'synchronous standby, and all processes must stop before its record is deleted or ' +
+  'restored from a backup (REFEREE_FAILED)';
 const PASSES_ON = 'and its lock passes on when the lease ends';
 const CLOCK_ADVICE = 'correct the wrong one, because jobs are due by that of the referee';
 const CLOCK_WARNING_MS = 600_000;

@@ -115,9 +115,9 @@ describe.each(['voters', 'referee'] as const)('with %s', (decider) => {
     await world.run(2000);
     await settle(failing.stop(), aborted.stop());
     expect(warnings).toEqual([expect.stringMatching(/"x" threw while it stopped.*: full/)]);
-    expect(() =>
-      nodes.a.singleton('z', { start() {}, stop() {}, leaseMs: 30_000 } as never),
-    ).toThrow(withCode('BAD_OPTION'));
+    expect(() => nodes.a.singleton('z', { start() {}, stop() {}, leaseMs: 5 } as never)).toThrow(
+      withCode('BAD_OPTION'),
+    );
   });
 
   test('calls with several names in any order exclude each other, and all finish', async () => {

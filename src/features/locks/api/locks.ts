@@ -1,40 +1,22 @@
 /** Runs functions under locks, once or as a singleton. */
 import { badArgument, checkFunction, checkName } from '../../../core/arguments.ts';
-import { checkOptionNames, isObject } from '../../../core/arguments.ts';
 import { countDuration, HearsayError, RateLimit, UsageError } from '../../../core/index.ts';
 import { withCaller, withContext } from '../../../membership/api/node-handle.ts';
 import type { AbortSignalLike } from '../../../membership/api/node-handle.ts';
 import { onAbort, runningSetup } from '../../../membership/api/subscription.ts';
-import { LEASE_MS_MAX, LEASE_MS_MIN, LOCK_NAME_BYTES_MAX, NAMES_MAX } from '../limits.ts';
+import { LOCK_NAME_BYTES_MAX } from '../limits.ts';
 import type { AsyncContext, LockNode } from './lock-node.ts';
 import { LockQueue, overrunText, type Lease, type QueuedCall } from './lock-queue.ts';
-import { functionOf, SingletonLoop, type SingletonWork } from './singleton-loop.ts';
-
-/** Options of `cluster.lock`. */
-export interface LockOptions {
-  /**
-   * If true and the lock is taken, resolves to undefined without calling the function. The call
-   * still waits while the cluster has no lock leader. Default: false.
-   */
-  readonly ifAvailable?: boolean | undefined;
-  /**
-   * Time for which the lock is kept without a renewal, in ms: 1,000 to a day. Default: 10,000.
-   *
-   * Raise it only for work that blocks the event loop for more than 7 s. Asynchronous work of any
-   * length renews the lease. The lock of a crashed holder can stay taken for this long.
-   *
-   * If you set it and the function outlasts the lease, the call rejects with LOCK_LOST. If you do
-   * not set it, that gives only a warning.
-   */
-  readonly leaseMs?: number | undefined;
-  /** Ends the wait with ABORTED. Once the function runs, it aborts the signal of the lease. */
-  readonly signal?: AbortSignalLike | undefined;
-  /**
-   * Longest wait for the lock, in ms. Then the call rejects with LOCK_TIMEOUT. Default: no limit.
-   * With `ifAvailable` it is 30,000, plus the time that a new cluster needs before its first lock.
-   */
-  readonly timeoutMs?: number | undefined;
-}
+import {
+  functionOf,
+  leaseOf,
+  type SingletonOptions,
+  SingletonLoop,
+  type SingletonWork,
+} from './singleton-loop.ts';
+import { HoldWatch } from './hold-watch.ts';
+import { acquireHandle, type LockHandle } from './lock-handle.ts';
+import { checkOptions, sortedNames, type LockOptions, type Names } from './lock-options.ts';
 
 /** Handle of a task that runs in one process at a time, from `cluster.singleton`. */
 export interface Singleton {
@@ -47,15 +29,14 @@ export interface Singleton {
   stop(): Promise<void>;
 }
 
-export type Names = string | readonly string[];
 export type Locked<T> = (lease: Lease) => T;
 
 /**
- * The function of a lock with `leaseMs` has run past the end of its lease. Another process may have
- * held the lock meanwhile. The `code` is LOCK_LOST.
+ * The function of a lock has run past the lease of `leaseMs`, or past `holdMsMax`. Another process
+ * may have held the lock meanwhile. The `code` is LOCK_LOST.
  */
 export class LockLostError extends HearsayError {
-  /** What the function has returned. */
+  /** What the function has returned. Undefined at `holdMsMax`. */
   readonly result: unknown;
 
   constructor(message: string, result: unknown) {
@@ -66,6 +47,7 @@ export class LockLostError extends HearsayError {
 
 export class LocksApi {
   readonly #queue: LockQueue;
+  readonly #holds: HoldWatch;
   readonly #stacks = new RateLimit(STACKS_PER_SECOND_MAX);
   readonly #node: LockNode;
   /** The calls inside whose functions the present code runs. */
@@ -77,6 +59,7 @@ export class LocksApi {
   constructor(node: LockNode) {
     this.#node = node;
     this.#queue = new LockQueue(node);
+    this.#holds = new HoldWatch(node);
   }
 
   /** See `Cluster.lock`. */
@@ -88,6 +71,13 @@ export class LocksApi {
     return tracer.trace(context, () => this.#lock(given, options, run));
   }
 
+  /** See `Cluster.acquire`. A build cannot go on without the handle, so it is refused. */
+  async acquire(names: Names, options: LockOptions): Promise<LockHandle | undefined> {
+    this.#node.check('acquire');
+    if (typeof options === 'function') throw badArgument('acquire', 'give a function to `lock`');
+    return acquireHandle((run) => this.lock(names, options, run));
+  }
+
   async #lock<T>(given: Names, options: LockOptions, run: Locked<T>): Promise<T | undefined> {
     const names = sortedNames(given);
     checkOptions(options);
@@ -95,12 +85,13 @@ export class LocksApi {
     if (this.#node.skips(() => `the function of the lock ${JSON.stringify(given)}`))
       return undefined;
     const settleMs = this.#node.check('lock');
-    const { ifAvailable = false, signal, leaseMs } = options;
+    const { ifAvailable = false, signal, leaseMs, holdMsMax } = options;
     const { timeoutMs = ifAvailable ? settleMs + DECISION_MS : Infinity } = options;
     if (signal?.aborted === true) throw abortedError(signal);
     const { calls } = this.#node.handle.node;
     if (ifAvailable && names.some((name) => this.#queue.has(name))) {
       calls.locks.busy++;
+      for (const name of names) this.#holds.handleWanted(name);
       return undefined;
     }
     for (const name of names) this.#checkNesting(name);
@@ -111,7 +102,7 @@ export class LocksApi {
       const lease = await this.#wait(call, startMs, timeoutMs);
       calls.locks[lease ? 'granted' : 'busy']++;
       if (lease) countDuration(calls.lockWaits, this.#node.platform.now() - startMs);
-      return lease && (await this.#node.track(this.#runInside(call, lease, run)));
+      return lease && (await this.#node.track(this.#runInside(call, lease, run, holdMsMax)));
     } finally {
       leaveSignal();
       this.#queue.release(call);
@@ -125,9 +116,10 @@ export class LocksApi {
   }
 
   /** See `Cluster.singleton`. */
-  singleton(name: string, work: SingletonWork, extra?: unknown): Singleton {
+  singleton(name: string, work: SingletonWork, options?: SingletonOptions): Singleton {
     checkName('singleton: name', name, LOCK_NAME_BYTES_MAX);
-    const run = withContext(this.#node.handle.node, functionOf(work, extra));
+    const run = withContext(this.#node.handle.node, functionOf(work));
+    const leaseMs = leaseOf(work, options);
     if (this.#node.handle.node.isGuest) return NEVER_RUNNING;
     this.#node.check('singleton');
     // A stopped one keeps its lock until its function has finished, so the new one waits.
@@ -135,7 +127,7 @@ export class LocksApi {
       const text = `singleton: this node has one named ${JSON.stringify(name)} already`;
       throw new UsageError('HANDLER_TAKEN', `${text}: stop it first, or choose another name`);
     }
-    const loop = new SingletonLoop(this.#node, this.#queue, name, run);
+    const loop = new SingletonLoop(this.#node, this.#queue, name, run, leaseMs);
     this.#singletons.set(name, loop);
     const ended = this.#node.handle.node
       .detach(() => loop.run())
@@ -191,21 +183,47 @@ export class LocksApi {
   }
 
   /** The context is off while no lock is held, because it slows every promise of the process. */
-  async #runInside<T>(call: QueuedCall, lease: Lease, run: Locked<T>): Promise<T> {
+  async #runInside<T>(
+    call: QueuedCall,
+    lease: Lease,
+    run: Locked<T>,
+    holdMsMax?: number,
+  ): Promise<T> {
     const context = (this.#context ??= this.#node.platform.createContext?.());
     this.#holding.add(call);
+    const unwatch = holdMsMax === undefined ? this.#holds.watch(call) : undefined;
     try {
       if (call.aborted !== undefined) throw call.aborted.reason;
       const outer = (context?.getStore() ?? []).filter((each) => this.#holding.has(each));
-      const result = await (context ? context.run([...outer, call], run, lease) : run(lease));
+      const start = (): T => (context ? context.run([...outer, call], run, lease) : run(lease));
+      const result = await (Number.isFinite(holdMsMax)
+        ? this.#bounded(call, holdMsMax!, start)
+        : start());
       const overMs = this.#queue.release(call);
       if (overMs === 0 || call.request.leaseMs === undefined) return result;
       throw new LockLostError(overrunText(call, overMs), result);
     } finally {
+      unwatch?.();
       this.#holding.delete(call);
       this.#disableContextSoon();
       this.#queue.release(call);
     }
+  }
+
+  /** Settles as the function does, or rejects at the bound and tells the function to stop. */
+  async #bounded<T>(call: QueuedCall, ms: number, start: () => T): Promise<T> {
+    const { node } = this.#node.handle;
+    let cancel = (): void => {};
+    return new Promise<T>((resolve, reject) => {
+      cancel = node.platform.after(ms, () => {
+        const text = `the lock ${call.label} has passed on after the ${ms} ms of \`holdMsMax\``;
+        const error = new LockLostError(`${text}: find out why its work took so long`, undefined);
+        node.calls.leases.overrun++;
+        reject(error);
+        call.abort(error);
+      });
+      Promise.resolve(start()).then(resolve, reject);
+    }).finally(() => cancel());
   }
 
   /** Not at once, because turning the context off and on costs as much as a lock. */
@@ -238,33 +256,6 @@ export class LocksApi {
   }
 }
 
-function sortedNames(given: Names): readonly string[] {
-  const names: readonly string[] = Array.isArray(given) ? given : [given];
-  for (const name of names) checkName('lock: name', name, LOCK_NAME_BYTES_MAX);
-  const sorted = names.length === 1 ? [names[0]!] : [...new Set(names)].sort();
-  if (sorted.length > 0 && sorted.length <= NAMES_MAX) return sorted;
-  throw badArgument('lock: names', `give 1 to ${NAMES_MAX}`);
-}
-
-function checkOptions(options: LockOptions): void {
-  if (typeof options === 'function')
-    throw badArgument('lock', 'give the options before the function');
-  checkOptionNames('lock', options, ['ifAvailable', 'leaseMs', 'signal', 'timeoutMs']);
-  const { ifAvailable = false, signal, timeoutMs = Infinity, leaseMs = LEASE_MS_MIN } = options;
-  if (!(typeof leaseMs === 'number' && leaseMs >= LEASE_MS_MIN && leaseMs <= LEASE_MS_MAX)) {
-    throw badArgument('lock: leaseMs', `give ${LEASE_MS_MIN} to ${LEASE_MS_MAX} ms, as a number`);
-  }
-  if (typeof ifAvailable !== 'boolean')
-    throw badArgument('lock: ifAvailable', 'give true or false');
-  if (signal !== undefined && !(isObject(signal) && 'addEventListener' in signal)) {
-    throw badArgument('lock: signal', 'give an AbortSignal');
-  }
-  const isInRange = typeof timeoutMs === 'number' && timeoutMs >= 1 && timeoutMs <= TIMER_MS_MAX;
-  if (!isInRange && timeoutMs !== Infinity) {
-    throw badArgument('lock: timeoutMs', `give 1 to ${TIMER_MS_MAX}, or use \`ifAvailable\``);
-  }
-}
-
 function abortedError({ reason }: AbortSignalLike): HearsayError {
   return new HearsayError('ABORTED', 'lock: the call was cancelled by its signal', {
     cause: reason,
@@ -287,5 +278,3 @@ const CONTEXT_MS = 10;
 const STOP_MS = 5000;
 /** Outlasts most pauses and short partitions. */
 export const DECISION_MS = 30_000;
-/** The longest delay of a timer in JavaScript: 24 days. */
-const TIMER_MS_MAX = 2 ** 31 - 1;

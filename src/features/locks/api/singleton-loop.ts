@@ -4,9 +4,19 @@ import { HearsayError, stoppedError } from '../../../core/index.ts';
 import { describeError } from '../../../core/logger.ts';
 import type { LockNode } from './lock-node.ts';
 import type { Lease, LockQueue, QueuedCall } from './lock-queue.ts';
+import { checkLease } from './lock-options.ts';
+
+/** Options of `cluster.singleton`. */
+export interface SingletonOptions {
+  /**
+   * Time for which the work goes on without a renewal, as in an outage of the referee, in ms: 1,000
+   * to a day. After a crash, the next process can wait this long. Default: 10,000.
+   */
+  readonly leaseMs?: number | undefined;
+}
 
 /** Work that goes on by itself after `start`, such as a timer or a consumer of a queue. */
-export interface SingletonSteps<T = unknown> {
+export interface SingletonSteps<T = unknown> extends SingletonOptions {
   /** Starts the work when this process takes over. Its result is passed to `stop`. */
   start(lease: Lease): T | PromiseLike<T>;
   /** Gets the result of `start` when the lease ends. The lock passes on after it has finished. */
@@ -26,13 +36,20 @@ export type SingletonArgument<T, By> =
 type Run = (lease: Lease) => unknown;
 
 /** @throws UsageError BAD_OPTION */
-export function functionOf(work: SingletonWork, extra: unknown): Run {
-  if ([work, extra].some((each) => isObject(each) && 'leaseMs' in each)) {
-    throw badArgument('singleton', NO_LEASE);
-  }
+export function leaseOf(work: SingletonWork, options?: SingletonOptions): number | undefined {
+  const leaseMs = options?.leaseMs ?? (work as SingletonOptions).leaseMs;
+  checkLease('singleton', leaseMs);
+  return leaseMs && Math.ceil(leaseMs);
+}
+
+/** @throws UsageError BAD_OPTION */
+export function functionOf(work: SingletonWork): Run {
   if (typeof work === 'function') return work;
   if (!isObject(work) || typeof work.start !== 'function' || typeof work.stop !== 'function') {
-    throw badArgument('singleton: run', 'give a function, or an object with `start` and `stop`');
+    throw badArgument(
+      'singleton: run',
+      'give a function, or an object with `start` and `stop`; options come last',
+    );
   }
   return async (lease) => {
     const { signal } = lease;
@@ -54,21 +71,22 @@ export class SingletonLoop {
   #wake = (): void => {};
 
   /** @throws HearsayError NOT_PERMITTED, QUEUE_FULL or TOO_MANY_LOCKS */
-  constructor(node: LockNode, queue: LockQueue, name: string, run: Run) {
+  constructor(node: LockNode, queue: LockQueue, name: string, run: Run, leaseMs?: number) {
     this.#node = node;
     this.#queue = queue;
     this.#function = run;
-    this.#call = queue.add([name]);
+    this.#call = queue.add([name], false, leaseMs);
   }
 
   /** Never rejects. */
   async run(): Promise<void> {
     const { handle } = this.#node;
+    const { leaseMs, names } = this.#call.request;
     const unlisten = handle.events.on('instance-ended', () => this.stop(stoppedError('singleton')));
     for (let isFirst = true; !this.#isOver; isFirst = false) {
       let lease: Lease | undefined;
       try {
-        if (!isFirst) this.#call = this.#queue.add(this.#call.request.names);
+        if (!isFirst) this.#call = this.#queue.add(names, false, leaseMs);
         lease = await this.#call.granted;
         if (lease?.signal.aborted === false) await this.#node.track(this.#runOnce(lease));
       } catch (error) {
@@ -137,7 +155,6 @@ function isAbort(error: unknown, { signal }: Lease): boolean {
   return isReason || name === 'AbortError' || code === 'NOT_RUNNING' || code === 'ABORTED';
 }
 
-const NO_LEASE = 'there is no `leaseMs`: move work that blocks for seconds into a worker thread';
 const RETURNED =
   'so it starts again and again: let it wait until `signal` is aborted, or give `{ start, stop }`';
 /** Pause before a singleton runs again on the same node, so that a failing one does not spin. */

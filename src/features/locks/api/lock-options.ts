@@ -1,0 +1,77 @@
+import { badArgument, checkName } from '../../../core/arguments.ts';
+import { checkOptionNames, isObject } from '../../../core/arguments.ts';
+import type { AbortSignalLike } from '../../../membership/api/node-handle.ts';
+import { LEASE_MS_MAX, LEASE_MS_MIN, LOCK_NAME_BYTES_MAX, NAMES_MAX } from '../limits.ts';
+
+/** Options of `cluster.lock` and `cluster.acquire`. */
+export interface LockOptions {
+  /**
+   * If true and the lock is taken, resolves to undefined without calling the function. The call
+   * still waits while the cluster has no lock leader. Default: false.
+   */
+  readonly ifAvailable?: boolean | undefined;
+  /**
+   * Time for which the lock is kept without a renewal, in ms: 1,000 to a day. Default: 10,000.
+   *
+   * Raise it only for work that blocks the event loop for more than 7 s, or that must outlast an
+   * outage of the referee. The lock of a crashed holder can stay taken for this long.
+   *
+   * If you set it and the function outlasts the lease, the call rejects with LOCK_LOST. If you do
+   * not set it, that gives only a warning.
+   */
+  readonly leaseMs?: number | undefined;
+  /**
+   * Longest time for which the function may hold the lock, in ms. Then its signal aborts, the call
+   * rejects with LOCK_LOST, and the lock passes on even if the function still runs. Default: no
+   * limit, and a warning after others were kept out for five leases. Infinity gives no warning.
+   */
+  readonly holdMsMax?: number | undefined;
+  /** Ends the wait with ABORTED. Once the function runs, it aborts the signal of the lease. */
+  readonly signal?: AbortSignalLike | undefined;
+  /**
+   * Longest wait for the lock, in ms. Then the call rejects with LOCK_TIMEOUT. Default: no limit.
+   * With `ifAvailable` it is 30,000, plus the time that a new cluster needs before its first lock.
+   */
+  readonly timeoutMs?: number | undefined;
+}
+
+export type Names = string | readonly string[];
+
+export function sortedNames(given: Names): readonly string[] {
+  const names: readonly string[] = Array.isArray(given) ? given : [given];
+  for (const name of names) checkName('lock: name', name, LOCK_NAME_BYTES_MAX);
+  const sorted = names.length === 1 ? [names[0]!] : [...new Set(names)].sort();
+  if (sorted.length > 0 && sorted.length <= NAMES_MAX) return sorted;
+  throw badArgument('lock: names', `give 1 to ${NAMES_MAX}`);
+}
+
+export function checkOptions(options: LockOptions): void {
+  if (typeof options === 'function')
+    throw badArgument('lock', 'give the options before the function');
+  checkOptionNames('lock', options, ['holdMsMax', 'ifAvailable', 'leaseMs', 'signal', 'timeoutMs']);
+  const { ifAvailable = false, signal, timeoutMs, leaseMs, holdMsMax } = options;
+  checkLease('lock', leaseMs);
+  if (typeof ifAvailable !== 'boolean')
+    throw badArgument('lock: ifAvailable', 'give true or false');
+  if (signal !== undefined && !(isObject(signal) && 'addEventListener' in signal)) {
+    throw badArgument('lock: signal', 'give an AbortSignal');
+  }
+  if (!isDelay(timeoutMs))
+    throw badArgument('lock: timeoutMs', `give 1 to ${TIMER_MS_MAX}, or use \`ifAvailable\``);
+  if (!isDelay(holdMsMax)) throw badArgument('lock: holdMsMax', `give 1 to ${TIMER_MS_MAX}`);
+}
+
+export function checkLease(caller: string, ms: unknown = LEASE_MS_MIN): void {
+  if (typeof ms === 'number' && ms >= LEASE_MS_MIN && ms <= LEASE_MS_MAX) return;
+  throw badArgument(
+    `${caller}: leaseMs`,
+    `give ${LEASE_MS_MIN} to ${LEASE_MS_MAX} ms, as a number`,
+  );
+}
+
+function isDelay(ms: unknown = Infinity): boolean {
+  return ms === Infinity || (typeof ms === 'number' && ms >= 1 && ms <= TIMER_MS_MAX);
+}
+
+/** The longest delay of a timer in JavaScript: 24 days. */
+const TIMER_MS_MAX = 2 ** 31 - 1;
