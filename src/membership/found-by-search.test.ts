@@ -26,7 +26,7 @@ test.each(['suspect', 'dead'] as const)(
     expect(world.status('d')).toBe('suspect');
     expect(world.eventsOf('member-suspected').at(-1)).toMatchObject({
       member: { name: 'd' },
-      accusers: [{ by: 'b', met: 'silence' }],
+      accusers: [],
     });
     world.gossip('c', world.update('d', 'dead')); // From a reporter that is not suspected.
     expect(world.status('d')).toBe('dead');
