@@ -3,5 +3,5 @@ export {
   postgresSeeds,
   type PostgresRefereeOptions,
   type PostgresSeedsOptions,
-} from '../adapters/postgres/index.ts';
-export type { PostgresQuery } from '../adapters/postgres/statement.ts';
+} from '../live/postgres/index.ts';
+export type { PostgresQuery } from '../live/postgres/statement.ts';
