@@ -145,7 +145,7 @@ function toRefereeError(cause: unknown): HearsayError {
 class SlowRefereeError extends HearsayError {}
 
 export function slowRefereeError(ms: number): HearsayError {
-  const advice = 'check that it runs, and give it a connection that nothing else uses';
+  const advice = 'check that it runs and is reachable';
   return new SlowRefereeError(
     'REFEREE_FAILED',
     `referee: no answer within ${ms / 1000} s: ${advice}`,

@@ -1,6 +1,7 @@
 export {
   postgresReferee,
   postgresSeeds,
+  type PostgresConnectionOptions,
   type PostgresRefereeOptions,
   type PostgresSeedsOptions,
 } from '../live/postgres/index.ts';

@@ -310,7 +310,7 @@ describe.concurrent('a failure names its cause', () => {
     const pool = server.pool({ max: 1, connectionTimeoutMillis: 2000 });
     const query: PostgresQuery = async (text, values) => pool.query(text, values);
     const taken = await pool.connect();
-    await expectFailures(t, query, 'pool has no free connection');
+    await expectFailures(t, query, 'check that Postgres answers, and if it does');
     taken.release();
     await pool.end();
     await expectFailures(t, query, 'ended the pool');

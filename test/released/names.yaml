@@ -172,7 +172,7 @@ hearsay/node-cron:
   values: createRunCoordinator
 hearsay/postgres:
   values: postgresReferee postgresSeeds
-  types: PostgresQuery PostgresRefereeOptions PostgresSeedsOptions
+  types: PostgresConnectionOptions PostgresQuery PostgresRefereeOptions PostgresSeedsOptions
 hearsay/rate-limit:
   values: createStore
   types: ExactStoreOptions RateLimitStore RateLimitStoreOptions

@@ -119,7 +119,8 @@ function networkText({ root }: Application): string {
   return (
     `${root} found its processes through seeds or a referee at its last start: ` +
     'set HEARSAY_JOIN, HEARSAY_SECRET and HEARSAY_CLUSTER as for the application; ' +
-    'with Postgres or a function as seeds, join the address of a process, such as one from the ' +
-    'table, with HEARSAY_CLUSTER=default; if it is back on one machine, start it once that way'
+    'with a referee, set HEARSAY_REFEREE instead of HEARSAY_JOIN; with a function as seeds, ' +
+    'join the address of a process, with HEARSAY_CLUSTER=default; ' +
+    'if it is back on one machine, start it once that way'
   );
 }

@@ -148,7 +148,7 @@ export interface DiscoveryOptions extends Omit<JoinClusterOptions, 'name' | 'see
    */
   readonly seeds?: readonly string[] | SeedsFunction | undefined;
   /**
-   * Store that decides which process grants locks, such as `postgresReferee(query)`. All processes
+   * Store that decides which process grants locks, such as `postgresReferee(…)`. All processes
    * need the same. Default: without `name`, HEARSAY_REFEREE, or on one machine a file. Without a
    * referee, the processes vote.
    */

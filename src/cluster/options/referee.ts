@@ -72,7 +72,10 @@ export function splitReferee<T extends { readonly referee?: unknown }>(
   if (!isObject(options) || !('referee' in options)) return [options, undefined];
   const { referee, ...rest } = options;
   if (referee === undefined || isReferee(referee)) return [rest, referee];
-  throw badArgument('referee', 'give postgresReferee(query), or an object with read and replace');
+  throw badArgument(
+    'referee',
+    'give postgresReferee({ connectionString }), or an object with read and replace',
+  );
 }
 
 function isReferee(value: unknown): value is Referee {

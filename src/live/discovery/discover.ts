@@ -3,12 +3,15 @@ import { randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
 import type { DiscoveryOptions, NamedOptions } from '../../cluster/options/join-cluster-options.ts';
 import { discoverySchema, parseOptions } from '../../cluster/options/options-schema.ts';
-import { splitReferee } from '../../cluster/options/referee.ts';
+import { splitReferee, type Referee } from '../../cluster/options/referee.ts';
 import { splitSeedsFunction } from '../../cluster/options/seeds-function.ts';
+import { badArgument } from '../../core/arguments.ts';
 import { definedOnly } from '../../core/defined-only.ts';
 import { savedName } from '../disk/data-dir-owner.ts';
 import { withLeases } from '../kubernetes/lease-source.ts';
-import { isLeaseReferee, refereeOfVariables } from '../kubernetes/referee.ts';
+import { isLeaseReferee, leaseRefereeOfVariable } from '../kubernetes/referee.ts';
+import { isPostgresUrl, ownConnection, URL_FORM } from '../postgres/connection.ts';
+import { tableReferee } from '../postgres/index.ts';
 import { runningApplication } from './application.ts';
 import { isContainer } from './container.ts';
 import { MachineSource } from './machine/machine-source.ts';
@@ -66,8 +69,9 @@ function sourceOf(plan: Plan, context: SourceContext): Source {
 
 function networkSource(plan: NetworkPlan, context: SourceContext): Source {
   const { given, variables, isObserver } = context;
-  const referee = given.referee ?? refereeOfVariables(variables, isObserver);
-  const place = plan.seeds.length > 0 ? `at ${plan.seeds.join(', ')}` : 'through a function';
+  const referee = given.referee ?? refereeOfVariables(context);
+  const finder = typeof given.seeds === 'function' ? 'a function' : 'the referee';
+  const place = plan.seeds.length > 0 ? `at ${plan.seeds.join(', ')}` : `through ${finder}`;
   const call = { ...given, ...definedOnly({ referee }) };
   const source = { ...networkOptions(plan, call, variables), place };
   if (plan.seeds.length > 0 || typeof given.seeds === 'function') {
@@ -75,6 +79,16 @@ function networkSource(plan: NetworkPlan, context: SourceContext): Source {
     return seeds === undefined ? source : { ...source, follow: stayListed(seeds) };
   }
   return isLeaseReferee(referee) ? withLeases(source, referee, given) : source;
+}
+
+/** No error shows the value, because it can contain a password. */
+function refereeOfVariables({ variables, isObserver }: SourceContext): Referee | undefined {
+  const text = variables['HEARSAY_REFEREE']?.trim();
+  if (!text) return undefined;
+  if (isPostgresUrl(text)) return tableReferee(ownConnection('HEARSAY_REFEREE', text));
+  const lease = /^kubernetes:(.*)/s.exec(text)?.[1];
+  if (lease !== undefined) return leaseRefereeOfVariable(lease, variables, isObserver);
+  throw badArgument('HEARSAY_REFEREE', `give kubernetes:NAME, or ${URL_FORM}`);
 }
 
 /** The random part tells apart threads, and containers with the host name of their machine. */

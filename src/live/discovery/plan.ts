@@ -169,7 +169,7 @@ const PLATFORMS: readonly HostingPlatform[] = [
   {
     name: 'Amazon ECS',
     isHere: anyOf('ECS_CONTAINER_METADATA_URI_V4', 'ECS_CONTAINER_METADATA_URI'),
-    advice: 'the option `referee` to `postgresReferee(query)`, or, without locks, HEARSAY_JOIN',
+    advice: 'HEARSAY_REFEREE to the URL of your Postgres, or, without locks, HEARSAY_JOIN',
   },
   { name: 'Nomad', isHere: anyOf('NOMAD_ALLOC_ID') },
   { name: 'Cloud Foundry', isHere: anyOf('CF_INSTANCE_GUID') },

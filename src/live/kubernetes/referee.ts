@@ -31,15 +31,13 @@ export function kubernetesReferee(options: KubernetesRefereeOptions): Referee {
 }
 
 /** @throws UsageError like `kubernetesReferee` */
-export function refereeOfVariables(
+export function leaseRefereeOfVariable(
+  lease: string,
   variables: Variables,
   isObserver: boolean,
-): LeaseReferee | undefined {
-  const text = variables['HEARSAY_REFEREE']?.trim();
-  if (!text) return undefined;
-  const lease = /^kubernetes:(.*)/s.exec(text)?.[1];
+): LeaseReferee {
   if (isLeaseName(lease)) return leaseReferee(new ApiServer(variables), lease, isObserver);
-  throw badArgument('HEARSAY_REFEREE', `give kubernetes: and ${NAME}, not ${text}`);
+  throw badArgument('HEARSAY_REFEREE', `give kubernetes: and ${NAME}`);
 }
 
 export interface LeaseReferee extends Referee {

@@ -1,6 +1,8 @@
 /** What needs no server. `test/adapters/postgres*.test.ts` have the rest. */
+import { inspect } from 'node:util';
 import { expect, test } from 'vitest';
 import { withCode } from '../../../test/support/with-code.ts';
+import { discover } from '../discovery/discover.ts';
 import { postgresReferee, postgresSeeds } from './index.ts';
 
 const query = async (): Promise<undefined> => undefined;
@@ -31,14 +33,61 @@ test('the referee checks the same options', () => {
   expect(() => postgresReferee(query, { expiryMs: NaN })).toThrow(withCode('BAD_OPTION', 'expiry'));
 });
 
+test.each([
+  'sesame',
+  'host=db password=sesame',
+  'mysql://app:sesame@db/shop',
+  'kubernetes:app:sesame',
+  'postgres://app:sesame',
+  'postgres://app:12/sesame@db/shop',
+  'postgres://app:a@sesame#b@db/shop',
+  'postgres://app:a@sesame?b@db/shop',
+  'postgres://db/shop&password=sesame',
+  'postgres://db/shop?user=app;password=sesame',
+])('refuses %s without showing it', async (text) => {
+  for (const [name, use] of Object.entries({
+    connectionString: async () => postgresReferee({ connectionString: text }),
+    postgresReferee: async () => postgresReferee(text as never),
+    HEARSAY_REFEREE: async () => discover({}, { variables: { HEARSAY_REFEREE: text } }),
+  })) {
+    const call = use();
+    await expect(call).rejects.toThrow(withCode('BAD_OPTION', name));
+    expect(inspect(call, { depth: null })).not.toContain('sesame');
+  }
+});
+
+test.each([
+  'postgresql://app:a%2Fb@[::1]:5432/shop?sslmode=verify-full\n',
+  'postgres://app@server:a@b@db/shop',
+  'postgres://app:a@/shop?host=/run/postgresql',
+  'postgres://db/shop?user=app&password=a',
+])('accepts %j', (connectionString) => {
+  expect(postgresReferee({ connectionString, expiryMs: 60_000 }).seeds?.expiryMs).toBe(60_000);
+});
+
+test('refuses a missing connection string, instead of using the defaults of pg', () => {
+  expect(() => postgresReferee({ connectionString: undefined })).toThrow(withCode('BAD_OPTION'));
+});
+
 const denied = Object.assign(new Error('Passwort falsch'), { code: '28P01' });
 
 test.each([
   ['a driver in another language', denied],
   ['a query builder', new Error('Failed query', { cause: denied })],
+  ['Sequelize', Object.assign(new Error('Failed'), { parent: denied })],
+  ['Knex', Object.assign(new Error('SELECT (1)::text - Passwort falsch'), { code: '28P01' })],
   ['Prisma', Object.assign(new Error('Raw query failed'), { code: 'P2010', meta: denied })],
 ])('finds the cause in an error of %s', async (_, error) => {
   const { signal } = new AbortController();
   const call = postgresReferee(async () => Promise.reject(error)).read({ cluster: 'a', signal });
   await expect(call).rejects.toThrow(withCode('REFEREE_FAILED', /password \(Passwort falsch\)/));
+});
+
+test.each([
+  ['Raw query failed. Code: `25006`. Message: `nur lesen`', 'is read-only'],
+  ['query_wait_timeout', 'that it reaches Postgres'],
+])('explains "%s"', async (message, words) => {
+  const { signal } = new AbortController();
+  const referee = postgresReferee(async () => Promise.reject(new Error(message)));
+  await expect(referee.read({ cluster: 'a', signal })).rejects.toThrow(words);
 });

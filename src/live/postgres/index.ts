@@ -1,7 +1,8 @@
 /** Lets processes find each other and decide about locks through the application's own Postgres. */
 import type { OwnAnswer, Referee } from '../../cluster/options/referee.ts';
 import { checkExpiry, type SeedsFunction } from '../../cluster/options/seeds-function.ts';
-import { checkFunction, checkOptionNames } from '../../core/arguments.ts';
+import { badArgument, checkFunction, checkOptionNames, isObject } from '../../core/arguments.ts';
+import { borrowedConnection, ownConnection, type Connection } from './connection.ts';
 import { readRecord, replaceRecord } from './record-row.ts';
 import type { PostgresQuery } from './statement.ts';
 import { tableSeeds } from './table-seeds.ts';
@@ -16,6 +17,12 @@ export interface PostgresRefereeOptions {
    * some processes use `postgresSeeds`. Default: 30,000.
    */
   readonly expiryMs?: number | undefined;
+}
+
+/** Options of {@link postgresReferee} with a connection of its own. */
+export interface PostgresConnectionOptions extends PostgresRefereeOptions {
+  /** URL of the primary, such as `postgres://app:password@db/shop`. Undefined is refused. */
+  readonly connectionString: string | undefined;
 }
 
 /** Options of {@link postgresSeeds}. */
@@ -34,7 +41,19 @@ export interface PostgresSeedsOptions {
  * Returns a value for the option `referee`. Through a table in Postgres, the processes then find
  * each other and decide which of them grants locks.
  *
- * Give it a connection of its own. In a shared pool, your own queries can take all connections.
+ * It opens one connection with the package `pg`, and replaces it if it is silent or leads to a
+ * standby. The variable `HEARSAY_REFEREE=postgres://…` does the same, also for commands.
+ *
+ * @example
+ * const referee = postgresReferee({ connectionString: process.env.DATABASE_URL });
+ * const cluster = await joinCluster({ referee });
+ *
+ * @throws UsageError BAD_OPTION
+ */
+export function postgresReferee(options: PostgresConnectionOptions): Referee;
+/**
+ * Returns a referee that uses your own client. Give it a pool of its own, with timeouts. In a
+ * shared pool, your own queries can take all connections.
  *
  * @example
  * const referee = postgresReferee((text, values) => pool.query(text, values));
@@ -42,11 +61,28 @@ export interface PostgresSeedsOptions {
  *
  * @throws UsageError BAD_OPTION
  */
+export function postgresReferee(query: PostgresQuery, options?: PostgresRefereeOptions): Referee;
 export function postgresReferee(
-  query: PostgresQuery,
+  first: PostgresConnectionOptions | PostgresQuery,
   options: PostgresRefereeOptions = {},
 ): Referee {
-  const { table, expiryMs } = open('referee', query, options);
+  if (typeof first === 'function') return tableReferee(borrowedConnection(first), options);
+  if (!isObject(first) || !('connectionString' in first)) {
+    throw badArgument(
+      'postgresReferee',
+      'give { connectionString }, or a function that runs a query',
+    );
+  }
+  const { connectionString, ...rest } = first;
+  const connection = ownConnection('postgresReferee: connectionString', connectionString);
+  return tableReferee(connection, { ...rest, ...options });
+}
+
+export function tableReferee(
+  connection: Connection,
+  options: PostgresRefereeOptions = {},
+): Referee {
+  const { table, expiryMs } = open('referee', connection, options);
   const referee: Referee = {
     async read({ cluster, signal }): Promise<OwnAnswer> {
       const answer = await table.use(signal, async (run) => readRecord(run, cluster));
@@ -72,21 +108,21 @@ export function postgresSeeds(
   query: PostgresQuery,
   options: PostgresSeedsOptions = {},
 ): SeedsFunction {
-  const { table, expiryMs } = open('seeds', query, options);
+  checkFunction('postgresSeeds', query);
+  const { table, expiryMs } = open('seeds', borrowedConnection(query), options);
   return tableSeeds(table, expiryMs);
 }
 
 function open(
   use: Use,
-  query: PostgresQuery,
+  connection: Connection,
   options: PostgresSeedsOptions,
 ): { table: Table; expiryMs: number } {
   const { caller } = USES[use];
-  checkFunction(caller, query);
   checkOptionNames(caller, options, ['table', 'expiryMs']);
   const { table = TABLE, expiryMs = EXPIRY_MS } = options;
   checkExpiry(caller, expiryMs);
-  return { table: new Table(query, use, table), expiryMs };
+  return { table: new Table(connection, use, table), expiryMs };
 }
 
 const TABLE = 'hearsay_processes';

@@ -13,9 +13,15 @@ export class Problem extends Error {
   }
 }
 
-export const PRIMARY_ADVICE = 'let `query` use the primary of Postgres, also for reads';
+/** The query has succeeded, so the client sees no reason to replace its connection. */
+export class ReadOnlyProblem extends Problem {}
+
+/** A pool says this if it is busy, but also if its connections wait for a silent server. */
+export const POOL_TIMEOUT =
+  /timeout exceeded when trying to connect|Timeout acquiring a connection|Operation timeout|^(P2024|QUEUE_TIMEOUT)/;
+export const PRIMARY_ADVICE = 'connect to the primary of Postgres, also for reads';
 export const READ_ONLY_ADVICE =
-  'let `query` use the primary of Postgres, without `default_transaction_read_only`';
+  'connect to the primary of Postgres, without `default_transaction_read_only`';
 
 /** Explains an error of the client. A join tries again, since an operator may be about to help. */
 export function toProblem(error: unknown, table: string): Problem {
@@ -28,17 +34,26 @@ export function toProblem(error: unknown, table: string): Problem {
 
 /** Returns the SQLSTATE of an error, if it comes from Postgres or a pooler. */
 export function stateOf(error: unknown): string | undefined {
-  return /^(?:\d[\dA-Z]|XX)[\dA-Z]{3}$/.exec(codeOf(innermost(error)))?.[0];
+  // Prisma 7 has the same code for all failures of a raw query.
+  const code = /Raw query failed\. Code: `(\w{5})`/.exec(errorText(error))?.[1];
+  return /^(?:\d[\dA-Z]|XX)[\dA-Z]{3}$/.exec(code ?? codeOf(innermost(error)))?.[0];
 }
 
 export function errorText(error: unknown): string {
-  return causeText(innermost(error));
+  const inner = innermost(error);
+  // Knex puts the whole statement before the cause.
+  const afterStatement = inner instanceof Error ? inner.message.split(')::text - ')[1] : undefined;
+  return causeText(afterStatement ?? inner);
 }
 
-/** Query builders wrap the error of the driver: most as `cause`, Prisma as `meta`. */
+/** Query builders wrap the error of the driver: as `cause`, `meta` (Prisma) or `parent` (Sequelize). */
 function innermost(error: unknown, depth = 0): unknown {
-  const { cause, meta }: { cause?: unknown; meta?: unknown } = isObject(error) ? error : {};
-  const inner = [meta, cause].find((each) => codeOf(each) !== '');
+  const { cause, meta, parent }: Partial<Record<'cause' | 'meta' | 'parent', unknown>> = isObject(
+    error,
+  )
+    ? error
+    : {};
+  const inner = [meta, cause, parent].find((each) => codeOf(each) !== '');
   return inner === undefined || depth === WRAPPERS_MAX ? error : innermost(inner, depth + 1);
 }
 
@@ -72,9 +87,9 @@ const CAUSES: readonly Cause[] = [
     'make the pools smaller, or raise the limit that the message names',
   ],
   [
-    /timeout exceeded when trying to connect|query_wait_timeout|^P2024/,
-    'the pool has no free connection',
-    'give `query` a pool of its own, and check that Postgres answers',
+    POOL_TIMEOUT,
+    'no connection to Postgres was ready in time',
+    'check that Postgres answers, and if it does, that other queries do not fill the pool',
   ],
   [
     /after calling end on the pool|^CONNECTION_ENDED|Client was closed/,
@@ -88,7 +103,12 @@ const CAUSES: readonly Cause[] = [
     'give it a pool, not a connection that the application uses too',
   ],
   [
-    /^(57014|55P03|40001|40P01)|Query read timeout/,
+    /Query read timeout|^(QUERY_TIMEOUT|CANCEL_UNANSWERED)/,
+    'Postgres took too long to answer',
+    'check that it and its synchronous standby run, the network, and what locks the table',
+  ],
+  [
+    /^(57014|55P03|40001|40P01)/,
     'a query of TABLE took too long',
     'check the load of Postgres, the network, and what locks the table',
   ],
@@ -111,13 +131,17 @@ const CAUSES: readonly Cause[] = [
     'the TLS connection to Postgres failed',
     'check the TLS settings of the client',
   ],
-  [/^08P01/, 'a pooler has refused the query', 'check its log, and that it reaches Postgres'],
+  [
+    /^08P01|query_wait_timeout/,
+    'a pooler has refused the query',
+    'check its log, and that it reaches Postgres',
+  ],
   [
     /^(08|57P|E[A-Z_]+ |CONNECT|P1001)|Connection terminated|timeout expired|not queryable/,
     'Postgres is down or out of reach',
     'check that it runs, and the host and port of the connection',
   ],
 ];
-const UNKNOWN: Cause = [/^/, 'a query of TABLE failed', 'check `query` and the log of Postgres'];
+const UNKNOWN: Cause = [/^/, 'a query of TABLE failed', 'check the client and the log of Postgres'];
 /** Ends a cycle of causes. */
 const WRAPPERS_MAX = 4;

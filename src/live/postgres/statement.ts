@@ -1,11 +1,11 @@
 /**
- * Runs one statement through the client of the application.
+ * Runs one statement.
  *
  * Each statement stands alone, so that pooling by transaction works. Parameters are text, and the
  * result is one text with JSON, because clients convert other types and rename columns.
  */
 import { isObject } from '../../core/arguments.ts';
-import { PRIMARY_ADVICE, Problem, stateOf } from './problem.ts';
+import { PRIMARY_ADVICE, Problem, ReadOnlyProblem, stateOf } from './problem.ts';
 
 /** Runs one statement with the parameters `$1`, `$2`, …. Resolves to the rows, or to `{ rows }`. */
 export type PostgresQuery = (text: string, values: string[]) => PromiseLike<unknown>;
@@ -34,12 +34,12 @@ export async function runStatement<Result>(
   query: PostgresQuery,
   { writes, select, values }: Statement<Result>,
 ): Promise<Result & Clock> {
-  const fields = Object.entries<string>({ ...SESSION, ...select, ...(writes && DURABLE) });
+  const fields = Object.entries<string>({ ...SESSION, ...(writes && WRITE_SETTINGS), ...select });
   const pairs = fields.map(([name, expression]) => `'${name}', ${expression}`).join(',\n');
   const text = `${writes ? `WITH ${writes}\n` : ''}SELECT json_build_object(${pairs})::text`;
   const sentMs = performance.now();
   const result = parse(await queryUntilSerialized(query, text, values)) as Result & Session;
-  if (result.isReplica) throw new Problem('a replica has answered', PRIMARY_ADVICE);
+  if (result.isReplica) throw new ReadOnlyProblem('a standby has answered', PRIMARY_ADVICE);
   // A transaction that is older than the call belongs to the application, which may roll it back.
   if (result.transactionMs > performance.now() - sentMs + 1) throw insideTransaction();
   return result;
@@ -84,8 +84,13 @@ const SESSION: Statement<Session>['select'] = {
   isReplica: 'pg_is_in_recovery()',
   transactionMs: 'extract(epoch FROM statement_timestamp() - transaction_timestamp()) * 1000',
 };
-/** Makes this commit wait for the disk and for synchronous standbys, whatever the default is. */
-const DURABLE = {
+/** They hold for one transaction, and come before the fields that make Postgres run the write. */
+const WRITE_SETTINGS = {
+  // A commit that waits for a lost standby keeps its row locked. Each later write would take one
+  // more connection of the server, long after its client has given up.
+  wait: `CASE WHEN current_setting('lock_timeout') = '0'
+    THEN set_config('lock_timeout', '10s', true) END`,
+  // Waits for the disk and for synchronous standbys, whatever the default is.
   commit: `CASE WHEN current_setting('synchronous_commit') IN ('off', 'local')
     THEN set_config('synchronous_commit', 'on', true) END`,
 };

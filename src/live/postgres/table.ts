@@ -7,7 +7,15 @@
 import { badArgument } from '../../core/arguments.ts';
 import { HearsayError, UsageError } from '../../core/index.ts';
 import { printable } from '../../core/printable.ts';
-import { errorText, Problem, READ_ONLY_ADVICE, stateOf, toProblem } from './problem.ts';
+import type { Connection } from './connection.ts';
+import {
+  errorText,
+  Problem,
+  READ_ONLY_ADVICE,
+  ReadOnlyProblem,
+  stateOf,
+  toProblem,
+} from './problem.ts';
 import { runStatement, type Clock, type PostgresQuery, type Statement } from './statement.ts';
 
 /** The option for which the table is used. */
@@ -36,6 +44,7 @@ interface Schema {
 
 export class Table {
   readonly #query: PostgresQuery;
+  readonly #dropIfReadOnly: string;
   readonly #use: Use;
   /** Undefined if the `search_path` decides. */
   readonly #givenSchema: string | undefined;
@@ -46,13 +55,14 @@ export class Table {
   #warning: string | undefined;
 
   /** @throws UsageError BAD_OPTION */
-  constructor(query: PostgresQuery, use: Use, name: string) {
+  constructor({ query, dropIfReadOnly }: Connection, use: Use, name: string) {
     const [, plain, quoted, table] = (typeof name === 'string' && TABLE_NAME.exec(name)) || [];
     if (table === undefined) {
       const advice = 'give table or schema.table, each of up to 63 characters a-z, 0-9 and _';
       throw badArgument(`${USES[use].caller}: table`, advice);
     }
     this.#query = query;
+    this.#dropIfReadOnly = dropIfReadOnly;
     this.#use = use;
     this.#givenSchema = plain ?? quoted;
     this.#name = table;
@@ -84,15 +94,26 @@ export class Table {
     } catch (cause) {
       if (signal.aborted && cause === signal.reason) throw cause;
       this.#isPrepared = false;
+      if (cause instanceof ReadOnlyProblem) await this.#dropConnection();
       const { message, isMisuse } = toProblem(cause, this.#name);
       const Kind = isMisuse ? UsageError : HearsayError;
       throw new Kind(USES[this.#use].code, `${this.#use}: ${printable(message)}`, { cause });
     }
   }
 
+  /** The name of the database may lead to a new primary, but an open connection stays. */
+  async #dropConnection(): Promise<void> {
+    try {
+      await this.#query(this.#dropIfReadOnly, []);
+    } catch {
+      // The statement works by failing.
+    }
+  }
+
   async #prepare(): Promise<void> {
     let facts = await this.#readFacts();
-    if (facts.isReadOnly) throw new Problem('the connection is read-only', READ_ONLY_ADVICE);
+    if (facts.isReadOnly)
+      throw new ReadOnlyProblem('the connection is read-only', READ_ONLY_ADVICE);
     if (!this.#choose(facts).hasTable) facts = await this.#create(facts);
     const schema = this.#choose(facts);
     const table = this.#sqlName(schema);
