@@ -90,6 +90,12 @@ export class PostgresServer {
     await untilPrinted(program, 'is ready to accept');
   }
 
+  /** Starts a primary that has stopped as a standby of its successor. */
+  async follow({ port }: PostgresServer): Promise<void> {
+    writeFileSync(join(this.#folder, 'standby.signal'), '');
+    await this.start(`primary_conninfo=host=127.0.0.1 port=${port} user=postgres`);
+  }
+
   /** Starts a PgBouncer that gives each transaction the next of its connections. */
   async startPooler(
     ...more: string[]
@@ -165,16 +171,31 @@ function serverUser(): { uid: number; gid: number } | undefined {
 export class Relay {
   readonly #sockets = new Set<Socket>();
   readonly #server = createServer();
+  readonly #lost = new WeakSet<Socket>();
   #isCut = false;
+  #port: number | undefined;
 
   async listen(port: number): Promise<number> {
+    this.pointTo(port);
     this.#server.on('connection', (client) => {
-      const server = connect(port, '127.0.0.1');
+      if (this.#port === undefined) return void this.#sockets.add(client.on('error', () => {}));
+      const server = connect(this.#port, '127.0.0.1');
       this.#pass(client, server);
       this.#pass(server, client);
     });
     await once(this.#server.listen(0, '127.0.0.1'), 'listening');
     return (this.#server.address() as AddressInfo).port;
+  }
+
+  /** Open connections stay where they are, as after a change of DNS. */
+  pointTo(port: number): void {
+    this.#port = port;
+  }
+
+  /** Silences the open connections for ever, and all that begin before the next `pointTo`. */
+  loseHost(): void {
+    this.#port = undefined;
+    for (const socket of this.#sockets) this.#lost.add(socket.pause());
   }
 
   setCut(isCut: boolean): void {
@@ -190,10 +211,10 @@ export class Relay {
   #pass(from: Socket, to: Socket): void {
     this.#sockets.add(from);
     from.on('data', (bytes) => to.write(bytes));
-    from.on('error', () => to.destroy());
+    from.on('error', () => this.#lost.has(to) || to.destroy());
     from.on('close', () => {
       this.#sockets.delete(from);
-      to.end();
+      if (!this.#lost.has(to)) to.end();
     });
     if (this.#isCut) from.pause();
   }

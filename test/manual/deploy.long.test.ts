@@ -59,20 +59,21 @@ describePage('docs/guide/ports.md', {
 });
 
 describePage('docs/recipes/ecs.md', {
-  postgresReferee: async (sample, context) => {
+  '// app.mjs': async (sample, context) => {
     skipWithout(context, 'postgresql', hasPostgres);
     const { network, a, b } = await twoHosts(sample, context, '7946');
     const postgres = await PostgresServer.create({ namespace: network.host });
     context.onTestFinished(async () => postgres.remove());
     const env = {
-      DATABASE_URL: `postgres://postgres@${BRIDGE_IP}:${postgres.port}/postgres`,
+      HEARSAY_CLUSTER: 'shop',
+      HEARSAY_REFEREE: `postgres://postgres@${BRIDGE_IP}:${postgres.port}/postgres`,
       ECS_CONTAINER_METADATA_URI_V4: 'set',
     };
     const first = a.start(env);
     await first.line(/^this task imports$/);
     const second = b.start(env);
     await second.line(new RegExp(`^${b.ip}:7946 is one of 2$`));
-    const command = a.start({ ...env, HEARSAY_CLUSTER: 'shop', HEARSAY_JOIN: a.ip }, MEMBERS);
+    const command = a.start(env, MEMBERS);
     await command.line(new RegExp(`alive +${b.ip}:7946`));
     const probe =
       "fetch('http://127.0.0.1:3000/v1/health/ready').then((r) => console.log(r.status))";
