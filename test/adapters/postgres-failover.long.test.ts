@@ -109,7 +109,8 @@ function start(t: TestContext, name: string, url: string, client?: string) {
       const [from, , to] = [now(), await sleep(50), now()];
       if (lease.remainingMs > 0) console.log(['held', lease.token, from, to].join(' '));
     }
-    for (;; await sleep(200)) await cluster.lock('a', hold).catch((error) => console.log(error.message));`;
+    for (;; await sleep(200))
+      await cluster.lock('a', hold).catch((error) => console.log(error.message));`;
   const env = { HEARSAY_CLUSTER: name, [client ? 'DATABASE_URL' : 'HEARSAY_REFEREE']: url };
   const app = new AppProcess(['--input-type=module', '-e', code], { cwd: FOLDER, env });
   t.onTestFinished(async () => app.kill());

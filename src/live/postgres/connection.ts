@@ -16,8 +16,8 @@ export interface Connection {
  * clients, but it crashes an application that takes the connection next without an error listener.
  */
 export function borrowedConnection(query: PostgresQuery): Connection {
-  const dropIfReadOnly = `SELECT (CASE WHEN ${IS_READ_ONLY} THEN 'hearsay needs the primary' END)::int`;
-  return { query, dropIfReadOnly };
+  const fail = `SELECT (CASE WHEN ${IS_READ_ONLY} THEN 'hearsay needs the primary' END)::int`;
+  return { query, dropIfReadOnly: fail };
 }
 
 /**

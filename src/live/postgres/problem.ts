@@ -18,7 +18,7 @@ export class ReadOnlyProblem extends Problem {}
 
 /** A pool says this if it is busy, but also if its connections wait for a silent server. */
 export const POOL_TIMEOUT =
-  /timeout exceeded when trying to connect|Timeout acquiring a connection|Operation timeout|^(P2024|QUEUE_TIMEOUT)/;
+  /timeout exceeded when trying to connect|Timeout acquiring|Operation timeout|^P2024/;
 export const PRIMARY_ADVICE = 'connect to the primary of Postgres, also for reads';
 export const READ_ONLY_ADVICE =
   'connect to the primary of Postgres, without `default_transaction_read_only`';
@@ -46,7 +46,7 @@ export function errorText(error: unknown): string {
   return causeText(afterStatement ?? inner);
 }
 
-/** Query builders wrap the error of the driver: as `cause`, `meta` (Prisma) or `parent` (Sequelize). */
+/** Query builders wrap the driver's error as `cause`, `meta` (Prisma) or `parent` (Sequelize). */
 function innermost(error: unknown, depth = 0): unknown {
   const { cause, meta, parent }: Partial<Record<'cause' | 'meta' | 'parent', unknown>> = isObject(
     error,
