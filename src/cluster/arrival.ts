@@ -5,6 +5,8 @@ import type { ClusterOptions, JoinRequest } from './options/join-cluster-options
 import { OPTION_DEFAULTS } from './options/join-cluster-options.ts';
 import { RefereeCalls } from './referee-calls.ts';
 
+const JOIN_OPTIONS = ['seeds', 'timeoutMs', 'retry', 'keepSeeds', 'signal'];
+
 /** The steps of `join()`: the node meets the members, and then the referee. */
 export class Arrival {
   readonly #node: Instances;
@@ -23,6 +25,7 @@ export class Arrival {
   }
 
   async join(request: JoinRequest): Promise<void> {
+    this.#node.warnOfOptions('join', request, JOIN_OPTIONS);
     const {
       retry = this.#options.retry,
       timeoutMs = this.#options.joinTimeoutMs,

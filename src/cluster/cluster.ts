@@ -305,7 +305,6 @@ export class Cluster implements AsyncDisposable {
    * IDENTITY_REFUSED, REFEREE_FAILED, ABORTED, PORT_IN_USE or ADDRESS_UNAVAILABLE
    */
   join(request: JoinRequest = {}): Promise<void> {
-    this.#node.warnOfOptions('join', request, JOIN_OPTIONS);
     return this.#node.wrapPromise(withCaller(this.#arrival.join(request)));
   }
 
@@ -598,4 +597,3 @@ export class Cluster implements AsyncDisposable {
 const STACKS_MAX = 4;
 /** They take less than 1 % of a core. */
 const STACKS_PER_SECOND_MAX = 250;
-const JOIN_OPTIONS = ['seeds', 'timeoutMs', 'retry', 'keepSeeds', 'signal'];

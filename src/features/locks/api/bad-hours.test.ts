@@ -122,11 +122,9 @@ test('a handle is released once, and says if it has lost its lock', async () => 
   const { b, c, settle, world } = await start();
   const first = await world.until(b.acquire('x'));
   const next = c.acquire('x', { holdMsMax: 1000 });
-  expect(await settle(first.release(), first[Symbol.asyncDispose](), first.release())).toEqual([
-    undefined,
-    undefined,
-    'LOCK_RELEASED',
-  ]);
+  expect(
+    await settle(first.release(), Promise.resolve(first[Symbol.asyncDispose]()), first.release()),
+  ).toEqual([undefined, undefined, 'LOCK_RELEASED']);
   const second = await world.until(next);
   expect(second.token).toBeGreaterThan(first.token);
   await world.run(2000);

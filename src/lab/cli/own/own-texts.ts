@@ -18,7 +18,7 @@ const en = {
   right: 'In the end, all tables are right.',
   same: 'This is the run that was recorded.',
   other: 'The file or its options have changed since the recording. Search again, too.',
-  passed: 'In each run, all tables were right in the end. --seeds 2000 searches longer.',
+  passed: 'In each run, all tables were right in the end. More --seeds search longer.',
   demo: {
     head: (file: string, nodes: number, runs: number): string =>
       `${file} runs as ${nodes} processes, over UDP on 127.0.0.1. Beside each time are the ` +
@@ -53,7 +53,7 @@ const zh: typeof en = {
   right: '最终，所有表都是正确的。',
   same: '这次运行与记录一致。',
   other: '记录之后，文件或选项有过改动。建议再搜索一次。',
-  passed: '每次运行结束时，所有表都是正确的。用 --seeds 2000 可以搜索更久。',
+  passed: '每次运行结束时，所有表都是正确的。增大 --seeds 可以搜索更久。',
   demo: {
     head: (file, nodes, runs) =>
       `${file} 以 ${nodes} 个进程运行，通过 127.0.0.1 上的 UDP 通信。` +
