@@ -97,10 +97,6 @@ export class LocalNode {
     else this.members.post(env, this.peerOf(to), message, use);
   }
 
-  isLive(nodeId: string): boolean {
-    return this.liveRoutes().some((route) => route.nodeId === nodeId);
-  }
-
   liveRoutes(): Route[] {
     return Array.from(this.members.live(), (peer) => this.routeOf(peer));
   }

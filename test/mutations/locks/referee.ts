@@ -45,6 +45,14 @@ export const REFEREE_MUTATIONS: readonly Mutation[] = [
     instead: 'true',
   },
   {
+    id: 'no-reminder',
+    what: 'a new leader does not ask a member that cannot read the referee',
+    kind: 'long-outage',
+    file: 'features/locks/leader/leader.ts',
+    text: 'this.#claims.awaits(nodeId)',
+    instead: 'false',
+  },
+  {
     id: 'older-jobs-forgotten',
     what: 'a new leader takes the lower mark of a batch without its keys',
     kind: 'job-batch',

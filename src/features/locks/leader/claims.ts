@@ -64,6 +64,11 @@ export class Claims {
     return this.#inherited.flatMap(({ claim }) => (claim.isWatched ? claim.owner : []));
   }
 
+  /** True if a process has an inherited claim, and has not reported. */
+  awaits(owner: NodeId): boolean {
+    return this.#inherited.some(({ claim }) => claim.owner === owner);
+  }
+
   blocks(name: string): boolean {
     return this.allBlockedUntilMs > -Infinity || this.reservations.has(name);
   }

@@ -26,8 +26,7 @@ export interface Office {
   readonly ledger: Ledger;
   /** See `ProcessList.isRunning`. */
   readonly isRunning: (nodeId: NodeId) => boolean | undefined;
-  /** True for a live member. */
-  readonly isLive: (nodeId: NodeId) => boolean;
+  readonly liveRoutes: () => readonly Route[];
   /** Returns the time that decides whether a job is due. */
   readonly timeMs: (env: LockEnv) => number;
 }
@@ -72,7 +71,9 @@ export class Leader {
     const { ledger, term } = office;
     this.office = office;
     this.#sinceMs = this.#toldMs = this.neededMs = now;
-    this.#claims = new Claims(ledger.claims, now, office.isLive);
+    const isLive = (owner: NodeId): boolean =>
+      office.liveRoutes().some(({ nodeId }) => nodeId === owner);
+    this.#claims = new Claims(ledger.claims, now, isLive);
     this.#jobs = new JobTable(ledger);
     this.#token = this.#writtenToken = Math.max(ledger.token, term * TOKENS_PER_TERM);
   }
@@ -123,18 +124,19 @@ export class Leader {
       this.#claims.blockAll(2 * SILENCE_MS, now);
   }
 
-  /** Grants what can be granted, and returns the replies that are due. */
-  advance(env: LockEnv): [Route, Reply][] {
+  /** Grants what can be granted, and returns the messages that are due. */
+  advance(env: LockEnv): [Route, Reply | Notice][] {
     const { now } = env;
+    const messages: [Route, Reply | Notice][] = now >= this.nextMs ? this.#reminders(now) : [];
     if (now >= this.nextMs) this.#tick(env);
     this.#table.serve(now);
     for (const call of this.#undecided.keys()) this.#try(call, now);
-    const replies: [Route, Reply][] = [];
+
     for (const caller of this.#touched) {
       this.#touched.delete(caller);
-      if (caller.exchange.isDue) replies.push([caller.route, this.#replyTo(caller, now)]);
+      if (caller.exchange.isDue) messages.push([caller.route, this.#replyTo(caller, now)]);
     }
-    return replies;
+    return messages;
   }
 
   /** Returns the ledger to write. After the last one, this leader must not be used again. */
@@ -194,6 +196,14 @@ export class Leader {
     for (const [name, { claim }] of this.#claims.reservations) {
       if (!this.#table.isHeld(name)) yield lockOf(name, claim.owner, 0);
     }
+  }
+
+  /** A member that cannot read the referee learns only in this way to whom it must report. */
+  #reminders(now: number): [Route, Notice][] {
+    const ageMs = now - this.#sinceMs;
+    if (this.office.mandate !== 'referee' || ageMs < SILENCE_MS || ageMs > LEASE_MS) return [];
+    const awaited = this.office.liveRoutes().filter(({ nodeId }) => this.#claims.awaits(nodeId));
+    return awaited.map((route) => [route, this.notice()]);
   }
 
   /** Owners that run report within moments. The others have crashed, or block their event loop. */

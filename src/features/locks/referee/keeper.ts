@@ -212,7 +212,8 @@ export class Keeper {
   /** True if this node is a better leader than one that reaches only a minority. */
   #outnumbers(env: LockEnv, { nodeId }: Route): boolean {
     const node = this.#node;
-    const isReached = node.hasLeader(env.now) || node.isLive(nodeId);
+    const isReached =
+      node.hasLeader(env.now) || node.liveRoutes().some((one) => one.nodeId === nodeId);
     return !isReached && node.members.isOutnumbered?.() !== true;
   }
 
@@ -261,7 +262,7 @@ export class Keeper {
         mandate: 'referee',
         ledger,
         isRunning: (nodeId) => node.list.isRunning?.(nodeId),
-        isLive: (nodeId) => node.isLive(nodeId),
+        liveRoutes: () => node.liveRoutes(),
         timeMs: (current) => this.#clock.timeMs(current),
       },
       now,

@@ -211,8 +211,11 @@ export class Voters {
     const node = this.#node;
     const timeMs = ({ now }: LockEnv): number => council.timeMs(now);
     const office = { term: node.term, mandate: 'voters', ledger, timeMs } as const;
-    const isLive = (nodeId: string): boolean => node.isLive(nodeId);
-    node.office = new Leader({ ...office, isLive, isRunning: () => undefined }, env.now);
+
+    node.office = new Leader(
+      { ...office, liveRoutes: () => node.liveRoutes(), isRunning: () => undefined },
+      env.now,
+    );
     this.isSyncDue = true;
     council.announce(env, this.#inherited);
     this.#inherited = [];
