@@ -2,7 +2,7 @@
 import { openSync, readSync, writeSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
-import { Redis } from 'ioredis';
+
 import { Xoshiro128 } from '../../src/core/index.ts';
 import type { Cluster } from '../../src/entries/hearsay.ts';
 import { median, sorted } from '../../src/lab/statistics.ts';
@@ -40,35 +40,12 @@ const WORKS = {
     return { loads };
   },
 
-  /** All caches get the same calls. Key number k has a share of about 1 / k. */
-  async mix(client: Client, round: number, { name }: Cluster): Promise<Counts> {
-    const random = new Xoshiro128(round, name);
-    const counts = { calls: 0, loads: 0, stale: 0 };
-    await inParallel(CALLERS, async () => {
-      const time = new Float64Array(1);
-      while (counts.calls < 10_000) {
-        counts.calls++;
-        const index = Math.floor(KEYS ** random.float());
-        if (random.float() < 0.05) {
-          time[0] = now();
-          await client.delete(`mix:${index}`);
-          writeSync(deletions, time, 0, 8, 8 * index);
-        } else {
-          readSync(deletions, time, 0, 8, 8 * index);
-          const row = await client.getOrLoad(`mix:${index}`, () => (counts.loads++, loadRow(1)));
-          if (row.atMs < time[0]!) counts.stale++;
-        }
-      }
-    });
-    return counts;
-  },
+  mix: mixOf(5, 1),
+  'mix-slow': mixOf(5, 10),
+  'mix-calm': mixOf(0.5, 1),
+  'mix-calm-slow': mixOf(0.5, 10),
 
   delete: (client: Client): Promise<Counts> => delayOf((key) => client.delete(key)),
-
-  async del(): Promise<Counts> {
-    const redis = new Redis(redisUrl);
-    return delayOf((key) => redis.del(key)).finally(() => redis.disconnect());
-  },
 
   async flood(_: Client, keys: number, cluster: Cluster): Promise<Counts> {
     const before = heldBytes();
@@ -95,6 +72,34 @@ await runServer((cluster) => {
       .then((counts) => response.end(JSON.stringify(counts)));
   });
 });
+
+/** All caches get the same calls. Key number k has a share of about 1 / k. */
+function mixOf(deletesPercent: number, loadMs: number) {
+  return async (client: Client, round: number, { name }: Cluster): Promise<Counts> => {
+    const random = new Xoshiro128(round, name);
+    const counts = { calls: 0, loads: 0, stale: 0 };
+    await inParallel(CALLERS, async () => {
+      const time = new Float64Array(1);
+      while (counts.calls < 10_000) {
+        counts.calls++;
+        const index = Math.floor(KEYS ** random.float());
+        if (random.float() < deletesPercent / 100) {
+          time[0] = now();
+          await client.delete(`mix:${index}`);
+          writeSync(deletions, time, 0, 8, 8 * index);
+        } else {
+          readSync(deletions, time, 0, 8, 8 * index);
+          const row = await client.getOrLoad(
+            `mix:${index}`,
+            () => (counts.loads++, loadRow(loadMs)),
+          );
+          if (row.atMs < time[0]!) counts.stale++;
+        }
+      }
+    });
+    return counts;
+  };
+}
 
 async function delayOf(remove: (key: string) => Promise<unknown>): Promise<Counts> {
   const delays: number[] = [];

@@ -55,12 +55,11 @@ async function* compare(groups: readonly Group[], rounds: number): AsyncIterable
       groups.map((group) => [group, work]),
       rounds,
     );
-  const row = (what: string, on: string, figures: number[], target: string, met: boolean) => ({
+  const row = (what: string, on: string, figures: number[], target?: string, met?: boolean) => ({
     what: `${what}: ${Object.keys(CLIENTS).join('; ')}`,
     on: `${on}, median of ${rounds} rounds`,
     measured: figures.map(rounded).join('; '),
-    target,
-    met,
+    ...(target !== undefined && { target, met: met === true }),
   });
   const hits = (await each('hits'))('rate');
   yield row(
@@ -78,17 +77,17 @@ async function* compare(groups: readonly Group[], rounds: number): AsyncIterable
     '1',
     rush[0] === 1,
   );
-  const mix = await each('mix');
-  const [rates, loads, stale] = [mix('rate'), mix('loads'), mix('stale')];
-  const on = '40,000 calls on 1,000 skewed keys, 5 % of them deletes, loads of 1 ms';
-  yield row('calls a second', on, rates, 'the most', rates[0] === Math.max(...rates));
-  yield row('loads', 'the same calls', loads, 'the fewest', loads[0] === Math.min(...loads));
-  yield row('stale reads', 'the same calls', stale, '0', stale[0] === 0);
+  for (const [work, conditions] of MIXES) {
+    const mix = await each(work);
+    const [rates, loads, stale] = [mix('rate'), mix('loads'), mix('stale')];
+    const on = `40,000 calls on 1,000 skewed keys, ${conditions}`;
+    yield row('calls a second', on, rates, 'the most', rates[0] === Math.max(...rates));
+    yield row('loads', conditions, loads, 'the fewest', loads[0] === Math.min(...loads));
+    yield row('stale reads', conditions, stale, '0', stale[0] === 0);
+  }
   const single = groups.map((group) => [group.slice(0, 1), 'delete'] as const);
-  const delays = (await inTurn([...single, [single[1]![0], 'del']], rounds))('delayMs');
-  const delMs = delays.pop()!;
-  const target = `2 × the ${rounded(delMs)} of a plain DEL`;
-  yield row('ms for a delete', '2,000 in a row', delays, target, delays[0]! <= 2 * delMs);
+  const delays = (await inTurn(single, rounds))('delayMs');
+  yield row('ms for a delete', '2,000 in a row', delays);
 }
 
 /** Runs the works in turn, after a warm-up. Returns a function that gives their medians. */
@@ -113,4 +112,10 @@ async function run(group: Group, work: WorkName, number: number): Promise<Totals
   return { ...sums, rate: (1000 * sums.calls) / (performance.now() - startMs) };
 }
 
+const MIXES = [
+  ['mix', '5 % deletes, loads of 1 ms'],
+  ['mix-slow', '5 % deletes, loads of 10 ms'],
+  ['mix-calm', '0.5 % deletes, loads of 1 ms'],
+  ['mix-calm-slow', '0.5 % deletes, loads of 10 ms'],
+] as const;
 const WARM_UPS = 3;

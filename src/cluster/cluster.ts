@@ -545,7 +545,7 @@ export class Cluster implements AsyncDisposable {
    *
    * @throws UsageError NOT_PERMITTED, or BAD_OPTION, also if it is open with other options
    */
-  cache<T = unknown>(name: string, options?: CacheOptions): Cache<T> {
+  cache<T = unknown>(name: string, options?: CacheOptions<T>): Cache<T> {
     return this.#caches.open(name, options) as Cache<T>;
   }
 

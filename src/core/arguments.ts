@@ -53,6 +53,7 @@ export function isObject(value: unknown): value is object {
   return typeof value === 'object' && value !== null;
 }
 
-function shown(value: unknown): string {
+/** Describes a wrong argument without its content, which may be secret. */
+export function shown(value: unknown): string {
   return typeof value === 'number' || value === null ? String(value) : typeof value;
 }

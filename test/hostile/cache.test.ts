@@ -17,7 +17,21 @@ const copy = fc.record({
   leftMs: fc.nat(1e7),
 });
 const body = fc.record({
-  kind: fc.constantFrom('sync', 'synced', 'invalidate', 'ack', 'ask', 'answer', 'done'),
+  kind: fc.constantFrom(
+    'sync',
+    'synced',
+    'invalidate',
+    'ack',
+    'ask',
+    'answer',
+    'done',
+    'failed',
+    'unshared',
+    'stale',
+  ),
+  expiredMs: fc.nat(1000),
+  patienceMs: fc.nat(1000),
+  backOffMs: fc.nat(1000),
   id: number,
   seq: number,
   known: number,
@@ -53,7 +67,7 @@ test('calls end, and memory stays bounded', () => {
   simulation.run(10_000);
   const call = <R>(host: typeof a, run: Command<CacheFeature, R>) =>
     host.call((protocol, env) => run(protocol.feature(cacheFeature), env));
-  const limits = { bytesMax: 65_536, staleMs: 0 };
+  const limits = { bytesMax: 65_536, staleMs: 5000 };
   const [cache] = [a, b].map((host) =>
     call(host, (feature, env) => feature.open(env, 'c', limits)),
   );

@@ -40,6 +40,21 @@ describePage(GUIDE, {
     const read = "Promise.all(['/shoes', '/hats', '/about'].map((key) => pages.get(key)))";
     expect(await evaluate(one, read)).toEqual([null, null, 'page']);
   },
+  setOptions: async (sample) => {
+    const before =
+      "const database = { findOffer: (ms) => ({ endsAt: Date.now() + ms, shop: 's' }) };";
+    const one = await runSample(sample, { before });
+    const isKept = (id: number) => evaluate(one, `offers.get(${id}).then(Boolean)`);
+    await evaluate(one, 'Promise.all([getOffer(0), getOffer(60_000)])');
+    expect([await isKept(0), await isKept(60_000)]).toEqual([false, true]);
+    await evaluate(one, "offers.deleteByTag('s')");
+    expect(await isKept(60_000)).toBe(false);
+  },
+  serializer: async (sample) => {
+    const one = await runSample(sample, { before: 'class Order { total() { return 5; } }' });
+    await evaluate(one, 'orders.set(1, new Order())');
+    expect(await evaluate(one, 'orders.get(1).then((order) => order.total())')).toBe(5);
+  },
   'version: 2': async (sample) => {
     const old = await runSample(sample, { code: sample.code.replace('version: 2', 'version: 1') });
     const next = await runSample(sample);

@@ -1,4 +1,4 @@
-/** The hand-over and the versions of a cache, beside a member of the last release. */
+/** A cache beside a member of the last release. */
 import { expect, test } from 'vitest';
 import type { Cache } from '../../src/entries/hearsay.ts';
 import { drawSecret } from '../../src/entries/net.ts';
@@ -34,6 +34,40 @@ test(
     await b.leave();
     await a.leave();
     expect(await fill(older, 'loaded')).toEqual(['loaded', 'first']);
+    expect(old.counters().host?.rejected['message']).toBeUndefined();
+  },
+);
+
+test(
+  'the last release gets no value and no message that it would misread',
+  { timeout: BUILD_MS_MAX },
+  async (context) => {
+    skipWithout(context, `the commit ${LAST_RELEASE.commit}`, () => LAST_RELEASE.isIn());
+    LAST_RELEASE.build();
+    const options = { secret: drawSecret() };
+    const [a, b] = [await nodes.join('a', options), await nodes.join('b', options)];
+    const old = await nodes.join('old', options, LAST_RELEASE.library().joinCluster);
+    await eventually(() =>
+      expect([a, b, old].map(({ members }) => members.size)).toEqual([3, 3, 3]),
+    );
+    const [first, second, older] = [a, b, old].map((one) =>
+      one.cache('x', { staleOnErrorMs: 60_000 }),
+    ) as [Cache, Cache, Cache];
+    const each = async (call: (key: string) => Promise<unknown>) => [
+      ...new Set(await Promise.all(KEYS.map(call))),
+    ];
+    await older.get('key0');
+    await each((key) => first.set(key, 1n));
+    expect(await each((key) => second.get(key))).toEqual([1n]);
+    expect(await each((key) => older.get(key))).toEqual([undefined]);
+    await each((key) => first.set(key, 'expired', { ttlMs: 200 }));
+    await eventually(async () => expect(await each((key) => first.get(key))).toEqual([undefined]));
+    expect(
+      await each((key) => first.getOrLoad(key, () => Promise.reject(new Error('down')))),
+    ).toEqual(['expired']);
+    expect(await fill(older, 'loaded')).toEqual(['loaded']);
+    await each((key) => first.delete(key));
+    expect(await each((key) => older.get(key))).toEqual([undefined]);
     expect(old.counters().host?.rejected['message']).toBeUndefined();
   },
 );

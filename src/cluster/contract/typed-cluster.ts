@@ -35,7 +35,10 @@ export interface TypedCluster<C extends Contract<C>> extends Cluster {
 
   /** @internal */
   cache(this: never): never;
-  cache<N extends NameIn<Caches<C>>>(name: N, options?: CacheOptions): Cache<Caches<C>[N]>;
+  cache<N extends NameIn<Caches<C>>>(
+    name: N,
+    options?: CacheOptions<Caches<C>[N]>,
+  ): Cache<Caches<C>[N]>;
 
   /** @internal */
   send(this: never): never;

@@ -30,6 +30,19 @@ test.each([
     '0200000000000703016301017400',
     { kind: 'invalidate', origin: 7, seq: 3, cache: 'c', scope: 'tag', name: 't' },
   ],
+  [
+    '0100000000000000008580808080801000',
+    { kind: 'synced', askedMs: 0, known: 5, caches: [], listing: 'complete' },
+  ],
+  [
+    '0200000000000703016303016b00',
+    { kind: 'invalidate', origin: 7, seq: 3, cache: 'c', scope: 'key', name: 'k', isDelete: true },
+  ],
+  ['07090163016b00', { kind: 'failed', id: 9, cache: 'c', key: 'k' }],
+  [
+    '090163016b01020300',
+    { kind: 'stale', cache: 'c', key: 'k', expiredMs: 1, patienceMs: 2, backOffMs: 3 },
+  ],
   ['0303', { kind: 'ack', foundSeq: 3 }],
   ['04090163016b05', { kind: 'ask', id: 9, cache: 'c', key: 'k', loadMs: 5 }],
   ['05090101020101740422c3a922', { kind: 'answer', id: 9, copy }],
@@ -73,7 +86,7 @@ test('a message at all limits fits a channel', () => {
 
 test('any bytes are refused, or give a message that can be sent on', () => {
   fc.assert(
-    fc.property(fc.uint8Array({ max: 6, minLength: 30 }), (bytes) => {
+    fc.property(fc.uint8Array({ max: 9, minLength: 30 }), (bytes) => {
       const reader = new ByteReader(bytes);
       const message = cacheCodec.read('cache-message', reader)!;
       if (reader.ok) expect(encoded(message).length).toBe(bytes.length - reader.left);

@@ -10,7 +10,11 @@
  * | ask          | id, cache, key, loadMs                                                |
  * | answer       | id, copy                                                              |
  * | done         | id, cache, key, copy                                                  |
+ * | stale        | cache, key, expiredMs, patienceMs, backOffMs, copy                    |
  * | copy         | form 1 (none, text, bytes), ageMs, leftMs, list of tags, value        |
+ *
+ * `failed` and `unshared` look like `done`. `listing` adds a multiple of 2^46 to `known`, which
+ * release 0.3 ignores in a reply.
  */
 import { TIMEOUT_MS_MAX } from '../../core/arguments.ts';
 import { decodeChoice, textBytes, type Reader, type Writer } from '../../core/index.ts';
@@ -64,6 +68,9 @@ function bodyBytes(body: Body): number {
     case 'answer':
       return copyBytes(body.copy);
     case 'done':
+    case 'failed':
+    case 'unshared':
+    case 'stale':
       return textBytes(body.cache) + textBytes(body.key) + copyBytes(body.copy);
     case 'ack':
       return 0;
@@ -75,7 +82,10 @@ function writeBody(body: Body, to: Writer): void {
     case 'sync':
     case 'synced':
       to.f64(body.askedMs);
-      to.varint(body.known);
+      to.varint(
+        (body.listing ? body.known % LISTING_UNIT : body.known) +
+          LISTINGS.indexOf(body.listing) * LISTING_UNIT,
+      );
       to.varint(body.caches.length);
       for (const { name, movedMs } of body.caches) {
         to.text(name);
@@ -86,17 +96,26 @@ function writeBody(body: Body, to: Writer): void {
       to.u48(body.origin);
       to.varint(body.seq);
       to.text(body.cache);
-      to.u8(SCOPES.indexOf(body.scope));
+      to.u8(SCOPES.indexOf(body.isDelete ? 'deleted-key' : body.scope));
       to.text(body.name);
       return writeCopy(body.copy, to);
     case 'ask':
     case 'done':
+    case 'failed':
+    case 'unshared':
       to.varint(body.id);
       to.text(body.cache);
       to.text(body.key);
       return body.kind === 'ask' ? to.varint(body.loadMs) : writeCopy(body.copy, to);
     case 'answer':
       to.varint(body.id);
+      return writeCopy(body.copy, to);
+    case 'stale':
+      to.text(body.cache);
+      to.text(body.key);
+      to.varint(body.expiredMs);
+      to.varint(body.patienceMs);
+      to.varint(body.backOffMs);
       return writeCopy(body.copy, to);
     case 'ack':
       return to.varint(body.foundSeq);
@@ -110,25 +129,37 @@ function readBody(from: Reader): Body {
     case 'synced': {
       const askedMs = from.f64();
       if (!Number.isFinite(askedMs)) from.fail();
-      const known = from.varint();
+      const marked = from.varint();
+      const listing = LISTINGS[Math.floor(marked / LISTING_UNIT)];
+      const known = listing ? marked % LISTING_UNIT : marked;
       const caches = readList(CACHES_MAX, from, () => ({
         name: from.text(CACHE_NAME_BYTES_MAX),
         movedMs: readUpTo(TTL_MS_MAX, from),
       }));
-      return { kind, askedMs, known, caches };
+      return { kind, askedMs, known, caches, listing };
     }
-    case 'invalidate':
+    case 'invalidate': {
+      const [origin, seq, cache] = [from.u48(), from.varint(), from.text(CACHE_NAME_BYTES_MAX)];
+      const given = decodeChoice(SCOPES, from.u8(), from);
+      const [name, copy] = [from.text(KEY_BYTES_MAX), readCopy(from)];
+      const isDelete = given === 'deleted-key';
+      const scope = isDelete ? 'key' : given;
+      return { kind, origin, seq, cache, scope, name, copy, isDelete: isDelete || undefined };
+    }
+    case 'stale':
       return {
         kind,
-        origin: from.u48(),
-        seq: from.varint(),
         cache: from.text(CACHE_NAME_BYTES_MAX),
-        scope: decodeChoice(SCOPES, from.u8(), from),
-        name: from.text(KEY_BYTES_MAX),
+        key: from.text(KEY_BYTES_MAX),
+        expiredMs: readUpTo(TTL_MS_MAX, from),
+        patienceMs: readUpTo(TIMEOUT_MS_MAX, from),
+        backOffMs: readUpTo(MESSAGE_MS, from),
         copy: readCopy(from),
       };
     case 'ask':
-    case 'done': {
+    case 'done':
+    case 'failed':
+    case 'unshared': {
       const id = from.varint();
       const cache = from.text(CACHE_NAME_BYTES_MAX);
       const key = from.text(KEY_BYTES_MAX);
@@ -195,7 +226,20 @@ function readList<T>(countMax: number, from: Reader, readItem: () => T): T[] {
 const HEAD_BYTES = 44;
 const ORIGIN_BYTES = 22;
 const COPY_BYTES = 12;
+const LISTING_UNIT = 2 ** 46;
 // Never reordered: the index is the number on the wire.
-const KINDS = ['sync', 'synced', 'invalidate', 'ack', 'ask', 'answer', 'done'] as const;
-const SCOPES = ['key', 'tag', 'all'] as const;
+const KINDS = [
+  'sync',
+  'synced',
+  'invalidate',
+  'ack',
+  'ask',
+  'answer',
+  'done',
+  'failed',
+  'unshared',
+  'stale',
+] as const;
+const SCOPES = ['key', 'tag', 'all', 'deleted-key'] as const;
+const LISTINGS = [undefined, 'complete', 'closed'] as const;
 const FORMS = ['none', 'text', 'bytes'] as const;

@@ -8,7 +8,7 @@ import type { Channels } from '../channel/protocol.ts';
 import { cacheCodec } from './codec.ts';
 import type { CacheEnv } from './env.ts';
 import { RemoteVector, type History, type Origin } from './history.ts';
-import { MESSAGE_MS, type Body, type CacheMessage } from './messages.ts';
+import { forRelease03, MESSAGE_MS, type Body, type CacheMessage, type Sync } from './messages.ts';
 
 /**
  * | state        | means                                       | gets messages | is waited for |
@@ -34,6 +34,12 @@ export class Contact {
   awaitedMs = Infinity;
   /** Ring names of its open caches, each with the time until which it has moved entries. */
   caches: ReadonlyMap<string, number> = new Map();
+  /** As in its last reply to a sync. Undefined until then, and for release 0.3. */
+  listing: Sync['listing'];
+  /** Stems of the names of all caches that it has listed. */
+  opened: ReadonlySet<string> = new Set();
+  /** Until then it may rely on a list of this node's caches, see `opening.ts`. */
+  reliesUntilMs = -Infinity;
   readonly vector = new RemoteVector();
   /** Version of the local vector that was last sent to it. */
   sentVersion = 0;
@@ -61,6 +67,8 @@ export class Contacts {
   outboxBytes = 0;
   /** Messages for which there was no room. */
   dropped = 0;
+  /** The latest `reliesUntilMs` of those that are gone. */
+  goneReliesUntilMs = -Infinity;
   readonly #byNodeId = new Map<NodeId, Contact>();
   readonly #view: MembershipView;
   readonly #channels: Channels;
@@ -88,6 +96,7 @@ export class Contacts {
     contact.state = state;
     this.hasChanged = true;
     if (state !== 'gone') return;
+    this.goneReliesUntilMs = Math.max(this.goneReliesUntilMs, contact.reliesUntilMs);
     while (contact.outbox.length > 0) this.#shift(contact);
     this.#byNodeId.delete(contact.nodeId);
     this.list = this.list.filter((other) => other !== contact);
@@ -98,8 +107,9 @@ export class Contacts {
     this.setState(contact, 'gone');
   }
 
-  send(env: CacheEnv, to: Contact, body: Body): void {
-    if (to.state === 'lost' || to.state === 'gone') return;
+  send(env: CacheEnv, to: Contact, given: Body): void {
+    const body = to.listing === undefined ? forRelease03(given) : given;
+    if (body === undefined || to.state === 'lost' || to.state === 'gone') return;
     const progress = this.#history.progressSince(to.sentVersion, env.now);
     const message: CacheMessage = {
       type: 'cache-message',

@@ -19,10 +19,19 @@ export type CacheEvent =
   | { readonly type: 'cache-cut-off'; readonly isCutOff: boolean; readonly silent: string[] };
 
 export type CallEnded =
-  | { readonly type: 'cache-read'; readonly id: number; readonly value: Value | undefined }
-  /** The caller must load the value, and then call `finishLoad` or `failLoad`. */
-  | { readonly type: 'cache-load-due'; readonly id: number }
-  /** The load of another call has failed. */
+  | {
+      readonly type: 'cache-read';
+      readonly id: number;
+      readonly value: Value | undefined;
+      /** True if the value has expired. */
+      readonly isStale?: boolean;
+    }
+  /**
+   * The caller must load the value, and then call `finishLoad`, `failLoad` or `cancelLoad`. After
+   * `overdueMs`, `readStale` may give it a value meanwhile.
+   */
+  | { readonly type: 'cache-load-due'; readonly id: number; readonly overdueMs: number | undefined }
+  /** The load of another call has failed, or the signal of this call has aborted. */
   | { readonly type: 'cache-load-failed'; readonly id: number; readonly error: unknown }
   /** `silent`: those of `unconfirmed` that are neither missing nor new, and need a warning. */
   | ({
@@ -36,7 +45,7 @@ export type CallEnded =
  * the process also warns.
  */
 export interface Confirmations {
-  /** Names of the other members that no longer return the old value. */
+  /** Names of the other members that no longer return the old value, or have no such cache. */
   readonly confirmed: string[];
   /**
    * Names of the processes that may still return it: they are starting, paused, cut off or switched

@@ -43,6 +43,7 @@ export class Freshness {
   /** This node has applied all that a majority had applied at this time. */
   #majorityMs = -Infinity;
   #askedMs = -Infinity;
+  #heldMs = -Infinity;
   /** The last time at which this node was known to run. */
   #awakeMs = -Infinity;
   /** The wall clock minus the steady clock, as last seen. */
@@ -97,9 +98,15 @@ export class Freshness {
     else this.#holds.at(this.#holds.length - 1)!.calls.push(call);
   }
 
+  /** The time for a sync. Each hold advances it, so that no reply to an earlier sync ends it. */
+  syncTime(now: number): number {
+    return Math.max(now, this.#heldMs);
+  }
+
   /** Holds further calls until all responsive members have replied. */
   hold(env: CacheEnv): void {
-    this.#holds.push({ askedMs: env.now, calls: [] });
+    this.#heldMs = this.syncTime(env.now) + HOLD_STEP_MS;
+    this.#holds.push({ askedMs: this.#heldMs, calls: [] });
     this.#contacts.hasChanged = true;
     if (!this.#noticePause(env)) this.#askAll(env);
   }
@@ -214,6 +221,8 @@ export class Freshness {
 export const CUT_OFF_MS = 5000;
 /** Several syncs in a row may be late before entries stop counting. */
 const SYNC_MS = 1000;
+/** Tells apart the holds of one moment. */
+const HOLD_STEP_MS = 0.001;
 /** Precision of the timeouts. */
 export const TICK_MS = 250;
 /** Shorter than the time for which others wait for a confirmation. */

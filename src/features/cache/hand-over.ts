@@ -12,6 +12,7 @@ import { Fifo } from '../../core/limits/fifo.ts';
 import type { FeatureHandOver } from '../../membership/env.ts';
 import type { Contact, Contacts } from './contacts.ts';
 import { Timer, type CacheEnv } from './env.ts';
+import { staleOf } from './fallbacks.ts';
 import type { CacheNode, LocalCache } from './local-cache.ts';
 import { UNASKED_ID } from './messages.ts';
 import { memoryOf } from './store.ts';
@@ -138,12 +139,14 @@ export class CacheHandOver implements FeatureHandOver {
     while (bytes < receiver.portionBytes && this.#fill(env, receiver)) {
       const item = receiver.queue.shift()!;
       const { cache, key } = item;
-      const entry = this.#node.valid(cache, key, env.now);
+      const entry = this.#node.valid(cache, key, env.now, cache.limits.staleMs);
       const copy = entry?.copy(env.now);
       if (copy === undefined) continue;
       item.sentTo = [...item.sentTo, to];
       bytes += memoryOf(key, entry!);
-      this.#node.send(env, to, { kind: 'done', id: UNASKED_ID, cache: cache.name, key, copy });
+      if (entry!.expiresMs <= env.now)
+        this.#node.send(env, to, staleOf(cache, key, entry!, env.now));
+      else this.#node.send(env, to, { kind: 'done', id: UNASKED_ID, cache: cache.name, key, copy });
     }
     if (bytes === 0) return;
     coverageMark('cache-handed-over');

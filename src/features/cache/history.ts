@@ -43,6 +43,8 @@ export class RemoteVector {
 export class History {
   /** Counts the changes of the vector, so that a message carries only the new ones. */
   version = 0;
+  /** Number of invalidations that have arrived. */
+  count = 0;
   readonly #byId = new Map<number, Origin & { readonly version: number }>();
   /** The same, in the order of their last change. */
   readonly #origins: (Origin & { readonly version: number })[] = [];
@@ -61,6 +63,7 @@ export class History {
   add(applied: Applied, now: number): void {
     if (applied.seq <= this.seqOf(applied.origin)) return;
     this.advance({ id: applied.origin, seq: applied.seq, atMs: now });
+    this.count++;
     this.#recent.push(applied);
     if (this.#recent.length > RECENT_MAX) this.#recent.shift();
   }
@@ -110,6 +113,14 @@ export class History {
       coverageMark('cache-copy-refused');
       return true;
     }
+    return false;
+  }
+
+  /** True if an invalidation that has arrived since this `count` may be one of those that hit. */
+  hasSince(count: number, hits: (applied: Applied) => boolean): boolean {
+    const { length } = this.#recent;
+    for (let i = length - (this.count - count); i < length; i++)
+      if (i < 0 || hits(this.#recent.at(i)!)) return true;
     return false;
   }
 

@@ -21,7 +21,7 @@ export interface Progress {
   }[];
 }
 
-export type Body = Sync | Invalidate | Ask | Answer | Done | Ack;
+export type Body = Sync | Invalidate | Ask | Answer | Done | Ack | Stale;
 
 /** Asks a member for its version vector and its caches. `synced` is the reply. */
 export interface Sync {
@@ -35,6 +35,8 @@ export interface Sync {
    * for which the sender has entries from before the last change of owners.
    */
   readonly caches: readonly { readonly name: string; readonly movedMs: number }[];
+  /** In a reply: whether `caches` names all caches in use. Release 0.3 says neither. */
+  readonly listing?: 'complete' | 'closed' | undefined;
 }
 
 /** Says which entries are no longer valid. */
@@ -52,6 +54,8 @@ export interface Invalidate extends Target {
   readonly seq: number;
   /** The new value of a `set`. Only the owner of the key gets it. */
   readonly copy: Copy | undefined;
+  /** True for the `delete` of a key. Release 0.3 does not tell that from a `set`. */
+  readonly isDelete?: true | undefined;
 }
 
 /** Replies to `invalidate`, or to an `ask` that must wait. */
@@ -79,11 +83,26 @@ export interface Answer {
 
 /** Ends an `ask`, with the value if the sender has got one. Or see {@link UNASKED_ID}. */
 export interface Done {
-  readonly kind: 'done';
+  /** `unshared`: the value is too large for a message. */
+  readonly kind: 'done' | 'failed' | 'unshared';
   readonly id: number;
   readonly cache: string;
   readonly key: string;
   readonly copy: Copy | undefined;
+}
+
+/** An expired entry, for the case that its load fails or is overdue. It gets no reply. */
+export interface Stale {
+  readonly kind: 'stale';
+  readonly cache: string;
+  readonly key: string;
+  readonly copy: Copy | undefined;
+  /** Time since it has expired. */
+  readonly expiredMs: number;
+  /** Time after which the sender counts a load as overdue. */
+  readonly patienceMs: number;
+  /** Time for which the receiver is to serve the entry instead of loading. */
+  readonly backOffMs: number;
 }
 
 /** An entry on its way. It has durations instead of times, so clocks need not agree. */
@@ -101,6 +120,16 @@ export interface Copy {
 /** Text, whose form `api/value.ts` defines, or bytes. */
 export type Value = string | Uint8Array;
 
+/** Returns what a member of release 0.3 gets in place of a message, if anything. */
+export function forRelease03(body: Body): Body | undefined {
+  if (body.kind === 'stale') return undefined;
+  if (!('copy' in body)) return body;
+  const value = body.copy?.value;
+  const copy = typeof value === 'string' && value.startsWith(RICH_MARK) ? undefined : body.copy;
+  if (body.kind === 'invalidate') return { ...body, copy, isDelete: undefined };
+  return body.kind === 'answer' ? { ...body, copy } : { ...body, copy, kind: 'done' };
+}
+
 /** With identities, the right `adapters` must allow this name. */
 export function rightOf(cache: string): string {
   return `${ADAPTER_PREFIX}cache/${cache}`;
@@ -114,6 +143,14 @@ export function ringNameOf(cache: string, version: string | undefined): string {
   return version === undefined ? cache : `${cache}\0${version}`;
 }
 
+/** Returns what the name of a cache and all its ring names have in common. */
+export function stemOf(name: string): string {
+  const end = name.indexOf('\0');
+  return end < 0 ? name : name.slice(0, end);
+}
+
+/** Starts a value that JSON cannot hold. */
+export const RICH_MARK = 'R';
 /** A `done` with this id has an entry of a leaving member. Release 0.3 stores it like any other. */
 export const UNASKED_ID = 0;
 /** After this time a message is dropped. The next sync shows what was lost. */

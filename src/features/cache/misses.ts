@@ -11,8 +11,10 @@
 import { coverageMark } from '../../core/index.ts';
 import type { Contact } from './contacts.ts';
 import type { CacheEnv } from './env.ts';
+import type { Fallbacks } from './fallbacks.ts';
+import type { History } from './history.ts';
 import { fullKey, type CacheNode, type LocalCache } from './local-cache.ts';
-import type { Target, Value } from './messages.ts';
+import type { Done, Target, Value } from './messages.ts';
 import { Entry, isHit } from './store.ts';
 
 /** A call of `getOrLoad` or `get`. */
@@ -25,6 +27,8 @@ export interface Read {
   readonly loadMs: number;
   /** True if it has waited for a load that failed. */
   readonly isRepeated?: boolean;
+  /** Once it has aborted, the call starts no load. */
+  readonly signal?: { readonly aborted: boolean; readonly reason?: unknown } | undefined;
 }
 
 interface Miss {
@@ -32,7 +36,11 @@ interface Miss {
   readonly read: Read;
   readonly followers: { readonly read: Read; readonly sinceMs: number }[];
   phase: 'asking' | 'searching' | 'loading' | 'outdated';
+  readonly startMs: number;
+  /** Start of its phase. */
   sinceMs: number;
+  /** Number of invalidations that had arrived when its load began. */
+  invalidations: number;
   /** Members whose answer is due. */
   awaited: readonly Contact[];
   /** Owners that must hear the result. */
@@ -42,29 +50,38 @@ interface Miss {
 
 export class Misses {
   readonly #node: CacheNode;
+  readonly #fallbacks: Fallbacks;
+  readonly #history: History;
   readonly #byId = new Map<number, Miss>();
   /** Misses that further calls may join, by full key. */
   readonly #joinable = new Map<string, Miss>();
 
-  constructor(node: CacheNode) {
+  constructor(node: CacheNode, fallbacks: Fallbacks, history: History) {
     this.#node = node;
+    this.#fallbacks = fallbacks;
+    this.#history = history;
   }
 
   /** Returns the call to which an answer belongs, if that is due from this member. */
   awaiting(from: Contact, id: number): Read | undefined {
     const miss = this.#byId.get(id);
-    return miss?.awaited.includes(from) === true ? miss.read : undefined;
+    const senders = miss?.phase === 'loading' ? miss.owners : miss?.awaited;
+    return senders?.includes(from) === true ? miss!.read : undefined;
   }
 
-  start(env: CacheEnv, read: Read): void {
-    const { id, cache, key, loadMs } = read;
+  /** @param sinceMs start of the call, if it has waited for another one */
+  start(env: CacheEnv, read: Read, sinceMs = env.now): void {
+    const { id, cache, key, loadMs, signal } = read;
+    if (signal?.aborted) return env.emit({ type: 'cache-load-failed', id, error: signal.reason });
     const entry = this.#node.valid(cache, key, env.now);
     if (entry !== undefined) return env.emit({ type: 'cache-read', id, value: entry.value });
     const miss: Miss = {
       read,
       followers: [],
       phase: 'asking',
+      startMs: env.now,
       sinceMs: env.now,
+      invalidations: 0,
       awaited: [],
       owners: [],
       attempts: 0,
@@ -73,8 +90,13 @@ export class Misses {
     if (loadMs > 0) {
       const name = fullKey(cache, key);
       const running = this.#joinable.get(name);
-      if (running !== undefined)
-        return void running.followers.push({ read, sinceMs: Math.floor(env.now) });
+      const stale = this.#fallbacks.find(cache, key, env.now);
+      if (stale?.servedUntilMs !== undefined && (env.now < stale.servedUntilMs || running))
+        return serveStale(env, id, stale.entry);
+      if (running !== undefined) {
+        running.followers.push({ read, sinceMs });
+        return;
+      }
       this.#joinable.set(name, miss);
     }
     this.#byId.set(id, miss);
@@ -88,10 +110,12 @@ export class Misses {
     answer: Entry | 'none' | 'outdated',
   ): void {
     const miss = this.#byId.get(id)!;
+    if (miss.phase === 'loading' && !(answer instanceof Entry)) return;
     miss.awaited = miss.awaited.filter((other) => other !== from);
     if (answer !== 'none') miss.owners = miss.owners.filter((other) => other !== from);
     if (answer instanceof Entry) {
-      env.emit({ type: 'cache-read', id, value: answer.value });
+      // If another member was faster, only the call that runs the loader goes on waiting for that.
+      if (miss.phase !== 'loading') env.emit({ type: 'cache-read', id, value: answer.value });
       this.#finish(env, miss, answer);
     } else if (miss.phase === 'asking') {
       if (answer === 'none') this.#search(env, miss, from);
@@ -101,10 +125,56 @@ export class Misses {
     }
   }
 
-  finishLoad(env: CacheEnv, id: number, value: Value, ttlMs: number): void {
+  /** The owner has decided that this node serves the expired entry for now. */
+  handleBackOff(env: CacheEnv, cache: LocalCache, key: string): void {
+    const miss = this.#joinable.get(fullKey(cache, key));
+    const entry = this.#fallbacks.find(cache, key, env.now)?.entry;
+    if (miss !== undefined && entry !== undefined) this.#fallBack(env, miss, entry);
+  }
+
+  /** @param finalTags all tags of the value, if the loader has added some */
+  finishLoad(
+    env: CacheEnv,
+    id: number,
+    value: Value,
+    ttlMs: number,
+    finalTags?: readonly string[],
+  ): void {
     const miss = this.#byId.get(id);
     if (miss === undefined) return;
-    this.#finish(env, miss, new Entry(value, miss.read.tags, miss.sinceMs, env.now + ttlMs));
+    const { cache, key, tags } = miss.read;
+    cache.noteLoad(env.now - miss.sinceMs);
+    const isHitLate =
+      finalTags !== undefined &&
+      this.#history.hasSince(
+        miss.invalidations,
+        (one) => one.cache === cache.name && one.scope === 'tag' && isHit(one, key, finalTags),
+      );
+    if (isHitLate) this.#outdate(env, miss);
+    // Calls may have joined after an invalidation that did not stop them.
+    const sharedUntilMs = isHitLate || miss.sinceMs < cache.trustedFromMs ? miss.sinceMs : Infinity;
+    this.#finish(
+      env,
+      miss,
+      new Entry(value, finalTags ?? tags, miss.sinceMs, env.now + ttlMs),
+      sharedUntilMs,
+    );
+  }
+
+  /** Lets the next call load, because the first one has given up. */
+  cancelLoad(env: CacheEnv, id: number): void {
+    const miss = this.#byId.get(id);
+    if (miss === undefined) return;
+    this.#byId.delete(id);
+    this.#release(env, miss, undefined);
+    for (const { read, sinceMs } of miss.followers) this.start(env, read, sinceMs);
+  }
+
+  /** Ends a call whose own load has failed or is overdue, with an entry if there is one. */
+  readStale(env: CacheEnv, id: number, cache: LocalCache, key: string): void {
+    const stale = this.#fallbacks.start(env, cache, key);
+    if (stale !== undefined) serveStale(env, id, stale);
+    else env.emit({ type: 'cache-read', id, value: this.#node.valid(cache, key, env.now)?.value });
   }
 
   /**
@@ -117,9 +187,12 @@ export class Misses {
     const miss = this.#byId.get(id);
     if (miss === undefined) return;
     this.#byId.delete(id);
-    this.#release(env, miss, undefined);
+    const stale = this.#fallbacks.start(env, miss.read.cache, miss.read.key);
+    this.#release(env, miss, undefined, 'failed');
     for (const { read } of miss.followers) {
-      if (isFinal || read.isRepeated) env.emit({ type: 'cache-load-failed', id: read.id, error });
+      if (stale !== undefined) serveStale(env, read.id, stale);
+      else if (isFinal || read.isRepeated)
+        env.emit({ type: 'cache-load-failed', id: read.id, error });
       else this.start(env, { ...read, isRepeated: true });
     }
   }
@@ -136,11 +209,7 @@ export class Misses {
         miss.read.cache === cache &&
         isHit(target, miss.read.key, miss.read.tags),
     );
-    for (const miss of outdated) {
-      coverageMark('cache-load-outdated');
-      miss.phase = 'outdated';
-      this.#release(env, miss, undefined);
-    }
+    for (const miss of outdated) this.#outdate(env, miss);
   }
 
   age(ms: number): void {
@@ -163,6 +232,34 @@ export class Misses {
         else this.#load(env, miss);
       }
     }
+  }
+
+  /** Gives the expired entry to the calls that wait for an overdue load. */
+  serveOverdue(env: CacheEnv): void {
+    for (const miss of this.#joinable.values()) {
+      const isAwaited = miss.phase !== 'loading' || miss.followers.length > 0;
+      if (isAwaited && this.#overdueMs(miss, env.now) === 0)
+        this.#fallBack(env, miss, this.#fallbacks.start(env, miss.read.cache, miss.read.key)!);
+    }
+  }
+
+  /** Time until an expired entry stands in. Undefined if there is none. */
+  #overdueMs({ read: { cache, key }, startMs }: Miss, now: number): number | undefined {
+    const stale = this.#fallbacks.find(cache, key, now);
+    return stale && Math.max(0, startMs + Math.max(stale.patienceMs, cache.patienceMs) - now);
+  }
+
+  #fallBack(env: CacheEnv, miss: Miss, stale: Entry): void {
+    for (const { read } of miss.followers.splice(0)) serveStale(env, read.id, stale);
+    if (miss.phase === 'loading') return;
+    serveStale(env, miss.read.id, stale);
+    this.cancelLoad(env, miss.read.id);
+  }
+
+  #outdate(env: CacheEnv, miss: Miss): void {
+    coverageMark('cache-load-outdated');
+    miss.phase = 'outdated';
+    this.#release(env, miss, undefined);
   }
 
   #askOwner(env: CacheEnv, miss: Miss): void {
@@ -195,26 +292,30 @@ export class Misses {
     const { id, loadMs } = miss.read;
     miss.phase = 'loading';
     miss.sinceMs = env.now;
+    miss.invalidations = this.#history.count;
     miss.awaited = [];
-    if (loadMs > 0) return env.emit({ type: 'cache-load-due', id });
+    if (loadMs > 0)
+      return env.emit({ type: 'cache-load-due', id, overdueMs: this.#overdueMs(miss, env.now) });
     this.#byId.delete(id);
     env.emit({ type: 'cache-read', id, value: undefined });
   }
 
-  #finish(env: CacheEnv, miss: Miss, entry: Entry): void {
+  /** @param sharedUntilMs calls that have started since then do not get the value */
+  #finish(env: CacheEnv, miss: Miss, entry: Entry, sharedUntilMs = Infinity): void {
     const { cache, key } = miss.read;
     this.#byId.delete(miss.read.id);
     if (miss.phase !== 'outdated') cache.store.set(key, entry, env.now);
     this.#release(env, miss, entry);
     for (const { read, sinceMs } of miss.followers) {
       // A copy can expire on its way, before a call joins the wait for it.
-      if (sinceMs > entry.expiresMs) this.start(env, read);
+      if (Math.floor(sinceMs) > entry.expiresMs || sinceMs >= sharedUntilMs)
+        this.start(env, read, sinceMs);
       else env.emit({ type: 'cache-read', id: read.id, value: entry.value });
     }
   }
 
   /** From now on nobody else waits for this miss. */
-  #release(env: CacheEnv, miss: Miss, entry: Entry | undefined): void {
+  #release(env: CacheEnv, miss: Miss, entry: Entry | undefined, end: Done['kind'] = 'done'): void {
     const { owners, read } = miss;
     const { id, cache, key } = read;
     const name = fullKey(cache, key);
@@ -222,13 +323,19 @@ export class Misses {
     miss.owners = [];
     for (const owner of owners) {
       const copy = entry?.copy(env.now);
-      this.#node.send(env, owner, { kind: 'done', id, cache: cache.name, key, copy });
+      const kind = entry !== undefined && copy === undefined ? 'unshared' : end;
+      this.#node.send(env, owner, { kind, id, cache: cache.name, key, copy });
     }
   }
 
   #ownerOf({ cache, key }: Read): Contact {
     return cache.ring.first(key) ?? this.#node.self;
   }
+}
+
+function serveStale(env: CacheEnv, id: number, { value }: Entry): void {
+  coverageMark('cache-stale-served');
+  env.emit({ type: 'cache-read', id, value, isStale: true });
 }
 
 /** Ends the wait for a reply that was lost, although its member answers other messages. */

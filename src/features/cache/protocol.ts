@@ -5,7 +5,8 @@
  * invalidation goes to all members, and waits for confirmations (`writes.ts`). Version vectors
  * (`history.ts`) keep an old value from coming back as a copy, and show a member what it has missed
  * (`freshness.ts`). A member without a cache only counts invalidations, and replies. A member that
- * leaves gives its entries to the others (`hand-over.ts`).
+ * leaves gives its entries to the others (`hand-over.ts`). Expired entries stand in for loads that
+ * fail (`fallbacks.ts`).
  */
 import { Alarm, coverageMark } from '../../core/index.ts';
 import type { Peer, ResourceUsage } from '../../core/index.ts';
@@ -21,14 +22,16 @@ import { ANSWER_MS, type Channels } from '../channel/protocol.ts';
 import type { Feature } from '../kit/feature.ts';
 import { Contact, Contacts, OUTBOX_BYTES_MAX } from './contacts.ts';
 import { Timer, type CacheEnv, type Clocks } from './env.ts';
+import { Fallbacks } from './fallbacks.ts';
 import { Freshness, TICK_MS, type FreshnessNode } from './freshness.ts';
 import { CacheHandOver, type LeavingNode } from './hand-over.ts';
 import { History } from './history.ts';
 import { LocalCache, type CacheLimits } from './local-cache.ts';
 import { MESSAGE_MS, ORIGINS_MAX, rightOf, TTL_MS_MAX, UNASKED_ID } from './messages.ts';
 import type { Body, CacheMessage, Copy, Done, Invalidate } from './messages.ts';
-import type { Sync, Target, Value } from './messages.ts';
+import type { Stale, Sync, Target, Value } from './messages.ts';
 import { Misses, type Read } from './misses.ts';
+import { noteListing, Opening } from './opening.ts';
 import { Entry, isHit } from './store.ts';
 import { ASKERS_MAX, Turns } from './turns.ts';
 import { Writes } from './writes.ts';
@@ -38,17 +41,20 @@ export interface Replacement {
   readonly value: Value;
   readonly tags: readonly string[];
   readonly ttlMs: number;
+  /** True if it may be the result of a load after a `get`, see `fills.ts`. */
+  readonly isFill?: boolean;
 }
 
 export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
   readonly self: Contact;
-  readonly misses = new Misses(this);
+  readonly misses: Misses;
   readonly #view: MembershipView;
   readonly #caches = new Map<string, LocalCache>();
   readonly #history = new History();
   readonly #contacts: Contacts;
   readonly #freshness: Freshness;
-  readonly #turns = new Turns(this);
+  readonly #fallbacks = new Fallbacks(this);
+  readonly #turns = new Turns(this, this.#fallbacks);
   readonly #writes = new Writes();
   readonly #tick = new Alarm(Timer.CacheTick);
   /** The last invalidation of this node. */
@@ -60,6 +66,7 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
   constructor(view: MembershipView, channels: Channels) {
     this.#view = view;
     this.self = new Contact(view.self.info);
+    this.misses = new Misses(this, this.#fallbacks, this.#history);
     this.#contacts = new Contacts(view, channels, this.#history);
     this.#freshness = new Freshness(this, this.#contacts, this.#history);
   }
@@ -84,28 +91,38 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
     }
     this.#tick.set(env, TICK_MS);
     this.#freshness.hold(env);
+    cache.opening = new Opening(this.#contacts, this.#freshness.syncTime(env.now));
     this.#react(env);
     return cache;
   }
 
-  /**
-   * Returns an entry that a call may use at once. It has no effects, so it needs no command.
-   *
-   * @param staleMs time for which the entry may have been expired
-   */
-  hit(env: Clocks, cache: LocalCache, key: string, staleMs = 0): Entry | undefined {
-    return this.#freshness.isCurrent(env) ? this.valid(cache, key, env.now, staleMs) : undefined;
+  /** Returns an entry that a call may use at once. It has no effects, so it needs no command. */
+  hit(env: Clocks, cache: LocalCache, key: string): Entry | undefined {
+    return this.#freshness.isCurrent(env) ? this.valid(cache, key, env.now) : undefined;
   }
 
   /** `cache-read`, `cache-load-due` or `cache-load-failed` follows. */
   read(env: CacheEnv, read: Read): void {
-    this.#freshness.whenCurrent(env, (later) => this.misses.start(later, read));
-    this.#react(env);
+    this.#whenCurrent(env, (later) => this.misses.start(later, read));
+  }
+
+  /** See {@link Misses.failLoad}. */
+  failLoad(env: CacheEnv, id: number, error: unknown, isFinal: boolean): void {
+    this.#whenCurrent(env, (later) => this.misses.failLoad(later, id, error, isFinal));
+  }
+
+  /** For a call whose own load has failed or is overdue. `cache-read` follows. */
+  readStale(env: CacheEnv, id: number, cache: LocalCache, key: string): void {
+    this.#whenCurrent(env, (later) => this.misses.readStale(later, id, cache, key));
   }
 
   /** Invalidates entries on all members. `cache-written` follows. */
   write(env: CacheEnv, id: number, target: Target, replacement?: Replacement): void {
-    this.#freshness.whenCurrent(env, (later) => this.#sendWrite(later, id, target, replacement));
+    this.#whenCurrent(env, (later) => this.#sendWrite(later, id, target, replacement));
+  }
+
+  #whenCurrent(env: CacheEnv, call: (env: CacheEnv) => void): void {
+    this.#freshness.whenCurrent(env, call);
     this.#react(env);
   }
 
@@ -126,7 +143,11 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
   valid(cache: LocalCache, key: string, now: number, staleMs = 0): Entry | undefined {
     const entry = cache.store.get(key);
     if (entry === undefined || now >= entry.expiresMs + staleMs) return undefined;
-    return this.#freshness.trusts(entry, now) ? entry : undefined;
+    return this.#trusts(cache, entry, now) ? entry : undefined;
+  }
+
+  #trusts(cache: LocalCache, entry: Entry, now: number): boolean {
+    return entry.beganMs >= cache.trustedFromMs && this.#freshness.trusts(entry, now);
   }
 
   send(env: CacheEnv, to: Contact, body: Body): void {
@@ -138,12 +159,13 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
     const open = this.#isClosed ? [] : this.#caches.values();
     const caches = Array.from(open, ({ ringName, movedUntilMs }) => ({
       name: ringName,
-      movedMs: Math.max(0, Math.floor(movedUntilMs - env.now)),
+      movedMs: Math.min(TTL_MS_MAX, Math.max(0, Math.floor(movedUntilMs - env.now))),
     }));
     const [kind, askedMs] = request
       ? (['synced', request.askedMs] as const)
-      : (['sync', env.now] as const);
-    this.send(env, to, { kind, askedMs, known: to.vector.version, caches });
+      : (['sync', this.#freshness.syncTime(env.now)] as const);
+    const listing = request && (this.#isClosed ? 'closed' : 'complete');
+    this.send(env, to, { kind, askedMs, known: to.vector.version, caches, listing });
   }
 
   dropAll(env: CacheEnv): void {
@@ -190,7 +212,11 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
     if (isReply && from.state === 'responsive') from.awaitedMs = Infinity;
     this.#handleBody(env, from, body, env.now - waitedMs - (MESSAGE_MS - remainingMs));
     if (body.kind === 'synced' && from.vector.version === progress.version)
-      this.#freshness.handleSynced(env, from, Math.min(env.now, body.askedMs));
+      this.#freshness.handleSynced(
+        env,
+        from,
+        Math.min(this.#freshness.syncTime(env.now), body.askedMs),
+      );
     this.#react(env);
     this.#handOver?.advance(env);
   }
@@ -207,6 +233,7 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
     this.#checkContacts(env);
     this.#contacts.hasChanged = true;
     this.#react(env);
+    if (this.#freshness.isCurrent(env)) this.misses.serveOverdue(env);
   }
 
   handleChannelChange(env: CacheEnv, peer: Peer): void {
@@ -228,6 +255,8 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
     if (known !== undefined && !(isSame && isLive(after!.status))) {
       const mayRun = isSame && after!.status === 'dead' && !hasCrashed && !known.isGuest;
       known.awaitedMs = Math.min(known.awaitedMs, env.now);
+      if (isSame && after!.status === 'left')
+        known.reliesUntilMs = Math.min(known.reliesUntilMs, env.now);
       this.#contacts.setState(known, mayRun ? 'lost' : 'gone');
     }
     if (after !== undefined && isLive(after.status) && !(isSame && isLive(before!.status)))
@@ -244,13 +273,15 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
   removeExpired(env: CacheEnv): void {
     this.#history.removeExpired(env.now);
     this.#checkContacts(env);
-    for (const { limits, store } of this.#caches.values())
+    for (const { fills, limits, store } of this.#caches.values()) {
       store.removeExpired(env.now - limits.staleMs);
+      fills.removeExpired(env.now);
+    }
   }
 
   /** Waits for the confirmations of all invalidations. */
   startHandOver(): FeatureHandOver {
-    const isDone = (): boolean => this.#writes.size === 0 && !this.#freshness.hasHeldCalls;
+    const isDone = (): boolean => this.#writes.isEmpty && !this.#freshness.hasHeldCalls;
     return { isDone, sendTo: () => {}, undelivered: () => ({}) };
   }
 
@@ -297,11 +328,15 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
         if (read === undefined) return;
         const entry = body.copy && this.#accept(from, read.cache, read.key, body.copy, sentMs);
         // Its sender may be cut off, too, without knowing it.
-        const isTrusted = entry !== undefined && this.#freshness.trusts(entry, env.now);
+        const isTrusted = entry !== undefined && this.#trusts(read.cache, entry, env.now);
         const answer = isTrusted ? entry : body.copy ? 'outdated' : 'none';
         return this.misses.handleAnswer(env, from, body.id, answer);
       }
-      case 'done': {
+      case 'stale':
+        return this.#handleStale(env, from, body, sentMs);
+      case 'done':
+      case 'failed':
+      case 'unshared': {
         const cache = this.#caches.get(body.cache);
         if (cache === undefined) return;
         if (body.id === UNASKED_ID) return this.#handleHanded(env, from, cache, body, sentMs);
@@ -310,9 +345,18 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
         if (entry === undefined || entry.expiresMs < env.now - TICK_MS)
           return this.#turns.handleRetreat(env, from, cache, body);
         if (!this.valid(cache, body.key, env.now)) cache.store.set(body.key, entry, env.now);
-        return this.#turns.handleValue(env, cache, body.key, entry);
+        return this.#turns.handleValue(env, cache, body.key, entry, { from, id: body.id });
       }
     }
+  }
+
+  #handleStale(env: CacheEnv, from: Contact, stale: Stale, sentMs: number): void {
+    const { backOffMs, copy, key } = stale;
+    const cache = this.#caches.get(stale.cache);
+    if (cache === undefined) return;
+    const expired = copy && this.#accept(from, cache, key, copy, sentMs);
+    this.#fallbacks.handleStale(cache, stale, expired, env.now);
+    if (backOffMs > 0 && this.#freshness.isCurrent(env)) this.misses.handleBackOff(env, cache, key);
   }
 
   #handleHanded(env: CacheEnv, from: Contact, cache: LocalCache, done: Done, sentMs: number): void {
@@ -326,6 +370,9 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
     // A member closes only all caches at once and for good, so their number shows a change.
     if (sync.caches.length !== from.caches.size) this.#contacts.hasChanged = true;
     from.caches = new Map(sync.caches.map(({ name, movedMs }) => [name, env.now + movedMs]));
+    const hasAll = (): boolean =>
+      this.#history.missing(from.vector.origins.values(), env.now).length === 0;
+    noteListing(from, sync, env.now, hasAll);
     if (sync.kind === 'synced') {
       from.roundTripMs = Math.min(from.roundTripMs, Math.max(0, env.now - sync.askedMs));
       return this.#handOver?.handleSynced(from, sync.askedMs);
@@ -353,18 +400,30 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
     this.#own.atMs = now;
     const { scope, name } = target;
     const cache = this.#caches.get(target.cache)!;
-    const entry =
-      replacement && new Entry(replacement.value, replacement.tags, now, now + replacement.ttlMs);
+    const isKept = replacement !== undefined && (!replacement.isFill || cache.fills.end(name, now));
+    const entry = isKept
+      ? new Entry(replacement.value, replacement.tags, now, now + replacement.ttlMs)
+      : undefined;
+    const isDelete = (scope === 'key' && replacement === undefined) || undefined;
     const owner = entry && cache.ring.first(name);
     const { contacts } = this;
     const bodyFor = (to: Contact): Invalidate => {
       const copy = to === owner ? entry?.copy(now) : undefined;
-      return { kind: 'invalidate', origin, seq, cache: cache.name, scope, name, copy };
+      return { kind: 'invalidate', origin, seq, cache: cache.name, scope, name, copy, isDelete };
     };
     const found = this.#applyWrite(env, this.self, bodyFor(this.self), now);
     if (entry !== undefined) cache.store.set(name, entry, now);
     for (const contact of contacts) this.send(env, contact, bodyFor(contact));
-    this.#writes.add({ id, origin, seq, contacts, missing: this.missing, sentMs: now, found });
+    this.#writes.add({
+      id,
+      cache: cache.name,
+      origin,
+      seq,
+      contacts,
+      missing: this.missing,
+      sentMs: now,
+      found,
+    });
   }
 
   /** Returns true if an entry was removed. */
@@ -384,7 +443,12 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
     return found;
   }
 
-  #invalidate(env: CacheEnv, cache: LocalCache, target: Target): boolean {
+  #invalidate(
+    env: CacheEnv,
+    cache: LocalCache,
+    target: Target & Pick<Invalidate, 'isDelete'>,
+  ): boolean {
+    if (target.scope !== 'key' || target.isDelete) cache.fills.outdate(target);
     const found = cache.store.remove(target, env.now);
     this.misses.outdate(env, cache, target);
     return found;
@@ -420,12 +484,16 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
     if (this.#caches.size > 0) this.#freshness.readClock(env);
     while (this.#contacts.hasChanged && this.#caches.size > 0) {
       this.#contacts.hasChanged = false;
-      for (const cache of this.#caches.values()) cache.setOwners(this.#ownersOf(cache));
+      for (const cache of this.#caches.values()) {
+        cache.setOwners(this.#ownersOf(cache));
+        cache.opening?.check();
+      }
       this.#freshness.check(env);
       this.#turns.check(env);
       this.misses.check(env);
     }
-    this.#writes.check(env, this);
+    // A guest often ends without a word, so members would have to distrust their next cache.
+    this.#writes.check(env, this, !this.#isClosed && !this.self.isGuest);
   }
 
   #ownersOf({ name, ringName }: LocalCache): Contact[] {

@@ -1,4 +1,4 @@
-/** The invalidations of this node that wait for confirmations, in the order of their numbers. */
+/** The invalidations of this node that wait for confirmations. */
 import { Fifo } from '../../core/limits/fifo.ts';
 import {
   labelOf,
@@ -6,11 +6,13 @@ import {
   type MissingProcess,
 } from '../../membership/members/missing-process.ts';
 import type { Contact } from './contacts.ts';
-import type { CacheEnv } from './env.ts';
+import type { CacheEnv, CallEnded } from './env.ts';
 import { ANSWER_MS_MAX } from './misses.ts';
+import { lacksCache } from './opening.ts';
 
 interface Pending {
   readonly id: number;
+  readonly cache: string;
   readonly origin: number;
   readonly seq: number;
   readonly contacts: readonly Contact[];
@@ -20,48 +22,72 @@ interface Pending {
   found: boolean;
 }
 
-export class Writes {
-  readonly #pending = new Fifo<Pending>();
+/** The contacts and missing processes of this moment. */
+type Present = Pick<Pending, 'contacts' | 'missing'>;
 
-  get size(): number {
-    return this.#pending.length;
+export class Writes {
+  /** In the order of their numbers. Each cache has a queue, because its members differ. */
+  readonly #byCache = new Map<string, Fifo<Pending>>();
+  readonly #bySeq = new Map<number, Pending>();
+
+  get isEmpty(): boolean {
+    return this.#byCache.size === 0;
   }
 
   add(pending: Pending): void {
-    this.#pending.push(pending);
+    const queue = this.#byCache.get(pending.cache) ?? new Fifo<Pending>();
+    queue.push(pending);
+    this.#byCache.set(pending.cache, queue);
+    this.#bySeq.set(pending.seq, pending);
   }
 
   noteFound(seq: number): void {
-    const pending = this.#pending.at(seq - (this.#pending.head?.seq ?? 0));
-    if (pending?.seq === seq) pending.found = true;
+    const pending = this.#bySeq.get(seq);
+    if (pending !== undefined) pending.found = true;
   }
 
   /**
    * Ends those for which no further confirmation can be expected.
    *
-   * @param present the contacts and missing processes of this moment
+   * @param reliesOnLists true if members without the cache need not confirm
    */
-  check(env: CacheEnv, present: Pick<Pending, 'contacts' | 'missing'>): void {
-    while (this.#pending.length > 0) {
-      const { id, origin, seq, contacts, missing, sentMs, found } = this.#pending.head!;
-      const confirmed: string[] = [];
-      const silent: string[] = [];
-      const absent = new Set(missing.map(labelOf));
-      for (const { isGivenUp, joinedMs, name, state, vector } of contacts) {
-        if (vector.seqOf(origin) >= seq) confirmed.push(name);
-        else if (state === 'responsive' && env.now < sentMs + ANSWER_MS_MAX) return;
-        // A process is busy while it starts, which is no reason for a warning.
-        else if (state === 'silent' && sentMs < joinedMs + LASTING_MS) absent.add(name);
-        else if (state !== 'gone' || isGivenUp) silent.push(name);
+  check(env: CacheEnv, present: Present, reliesOnLists: boolean): void {
+    for (const [cache, queue] of this.#byCache) {
+      while (queue.length > 0) {
+        const result = resultOf(queue.head!, present, reliesOnLists, env.now);
+        if (result === undefined) break;
+        this.#bySeq.delete(queue.shift()!.seq);
+        env.emit(result);
       }
-      // A process that has come since may have copied the old value from a member.
-      for (const one of present.missing) absent.add(labelOf(one));
-      for (const { name, vector } of present.contacts)
-        if (vector.seqOf(origin) < seq) absent.add(name);
-      this.#pending.shift();
-      for (const name of confirmed) absent.delete(name);
-      const unconfirmed = [...new Set([...silent, ...absent])];
-      env.emit({ type: 'cache-written', id, confirmed, unconfirmed, found, silent });
+      if (queue.length === 0) this.#byCache.delete(cache);
     }
   }
+}
+
+/** Undefined while a confirmation can be expected. */
+function resultOf(
+  pending: Pending,
+  present: Present,
+  reliesOnLists: boolean,
+  now: number,
+): CallEnded | undefined {
+  const { id, cache, origin, seq, contacts, missing, sentMs, found } = pending;
+  const confirmed: string[] = [];
+  const silent: string[] = [];
+  const absent = new Set(missing.map(labelOf));
+  for (const contact of contacts) {
+    const { isGivenUp, joinedMs, name, state, vector } = contact;
+    const isSpared = reliesOnLists && state !== 'gone' && lacksCache(contact, cache, now);
+    if (vector.seqOf(origin) >= seq || isSpared) confirmed.push(name);
+    else if (state === 'responsive' && now < sentMs + ANSWER_MS_MAX) return undefined;
+    // A process is busy while it starts, which is no reason for a warning.
+    else if (state === 'silent' && sentMs < joinedMs + LASTING_MS) absent.add(name);
+    else if (state !== 'gone' || isGivenUp) silent.push(name);
+  }
+  // A process that has come since may have copied the old value from a member.
+  for (const one of present.missing) absent.add(labelOf(one));
+  for (const { name, vector } of present.contacts) if (vector.seqOf(origin) < seq) absent.add(name);
+  for (const name of confirmed) absent.delete(name);
+  const unconfirmed = [...new Set([...silent, ...absent])];
+  return { type: 'cache-written', id, confirmed, unconfirmed, found, silent };
 }

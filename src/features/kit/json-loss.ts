@@ -50,7 +50,8 @@ function lossInside(value: object, parents: object[]): Loss | undefined {
   return undefined;
 }
 
-const LEFT_OUT: ReadonlySet<string> = new Set(['undefined', 'function', 'symbol']);
+/** Types of the fields that JSON leaves out. */
+export const LEFT_OUT: ReadonlySet<string> = new Set(['undefined', 'function', 'symbol']);
 
 function replaced(value: unknown): unknown {
   if (typeof value !== 'object' && typeof value !== 'bigint') return value;
@@ -59,7 +60,7 @@ function replaced(value: unknown): unknown {
 }
 
 /** Returns the reason for bytes, errors and instances without fields, such as a Map. */
-function unusableObject(value: object): string | undefined {
+export function unusableObject(value: object): string | undefined {
   if (value instanceof ArrayBuffer || ArrayBuffer.isView(value)) {
     return 'is binary, which needs a Uint8Array as the whole value';
   }

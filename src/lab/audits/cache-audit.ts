@@ -15,7 +15,14 @@ import type { CallEnded } from '../../features/cache/env.ts';
 import { isHit } from '../../features/cache/store.ts';
 import type { Checker, Observed, Report } from '../../sim/checkers/checker.ts';
 import type { HearsaySimulation, HearsaySimulationHost } from '../systems/hearsay-simulation.ts';
-import { CacheUser, tagsOf, type CacheCall, type CacheRecord, type Moment } from './cache-user.ts';
+import {
+  CacheUser,
+  tagsOf,
+  type CacheCall,
+  type CacheHabits,
+  type CacheRecord,
+  type Moment,
+} from './cache-user.ts';
 import type { AuditedEvent } from './call-commands.ts';
 import { contactOf } from './call-log.ts';
 import { Program } from './programs.ts';
@@ -92,7 +99,7 @@ class CacheAudit implements Checker, CacheRecord {
     this.#values[Number(value)]!.loaded = this.now();
   }
 
-  handleRead(call: CacheCall, text: unknown): void {
+  handleRead(call: CacheCall, text: unknown, staleMs = 0): void {
     if (text === undefined && call.kind === 'get') return;
     const { start, target, user } = call;
     const value = this.#values[Number(text)];
@@ -104,7 +111,7 @@ class CacheAudit implements Checker, CacheRecord {
     const set = this.#sets.get(value.call);
     const made = value.loaded ?? set?.end;
     if (made === undefined) return;
-    if (start.atMs - made.atMs > value.ttlMs / RATE_MIN + DELAY_MS_MAX)
+    if (start.atMs - made.atMs > (value.ttlMs + staleMs) / RATE_MIN + DELAY_MS_MAX)
       this.#add(user, `a read of ${target.name} returned an expired value`);
     const { step } = set?.end ?? value.start;
     for (let i = this.#invalidations.length - 1; i >= 0; i--) {
@@ -211,19 +218,19 @@ class CacheAudit implements Checker, CacheRecord {
 
   /** The calls go on after a restart, as soon as the node has joined. */
   #startCalls(host: HearsaySimulationHost, wanted: AuditedEvent & { type: 'cache-wanted' }): void {
-    const { calls, spanMs, version, writesPercent } = wanted;
+    const { calls, spanMs, writesPercent } = wanted;
     const random = new Xoshiro128(Math.floor(this.#simulation.elapsedMs), host.name);
     const act = (left: number): void => {
       if (left > 1)
         this.#simulation.after((random.float() * 2 * spanMs) / calls, () => act(left - 1));
       if (!host.isRunning || !host.protocol.hasChannels || host.protocol.isLeaving) return;
       if (host.protocol.member(host.protocol.info.name)?.nodeId !== host.nodeId) return;
-      (this.#users.get(host.nodeId) ?? this.#addUser(host, version)).act(writesPercent);
+      (this.#users.get(host.nodeId) ?? this.#addUser(host, wanted)).act(writesPercent);
     };
     if (calls > 0) act(calls);
   }
 
-  #addUser(host: HearsaySimulationHost, version: string | undefined): CacheUser {
+  #addUser(host: HearsaySimulationHost, habits: CacheHabits): CacheUser {
     const { elapsedMs } = this.#simulation;
     const members = [...host.protocol.allMembers(true)];
     const knownMs = new Map(members.map(({ nodeId }) => [nodeId, elapsedMs]));
@@ -237,7 +244,7 @@ class CacheAudit implements Checker, CacheRecord {
       new Program(this.#simulation, host),
       new Xoshiro128(1, host.nodeId),
       this,
-      version,
+      habits,
     );
     this.#users.set(host.nodeId, user);
     return user;

@@ -27,8 +27,13 @@ export interface CacheRecord {
   /** A load or a `set` begins. */
   newValue(call: CacheCall, ttlMs: number): string;
   handleLoaded(value: string): void;
-  handleRead(call: CacheCall, value: unknown): void;
+  handleRead(call: CacheCall, value: unknown, staleMs?: number): void;
   handleWriting(call: CacheCall): (event: CallEnded & { type: 'cache-written' }) => void;
+}
+
+export interface CacheHabits {
+  readonly isSickly: boolean;
+  readonly version: string | undefined;
 }
 
 export class CacheUser {
@@ -38,13 +43,21 @@ export class CacheUser {
   /** Calls that wait for the protocol, by id. */
   readonly open = new Map<number, { readonly call: CacheCall; end(event: CallEnded): void }>();
   readonly #program: Program;
+  /** True if loads fail or hang for long, set their own tags, and expired values stand in. */
+  readonly #isSickly: boolean;
   readonly #random: Random;
   readonly #record: CacheRecord;
   readonly #feature: CacheFeature;
   readonly #cache: LocalCache;
   #lastId = 0;
 
-  constructor(program: Program, random: Random, record: CacheRecord, version?: string) {
+  constructor(
+    program: Program,
+    random: Random,
+    record: CacheRecord,
+    { isSickly, version }: CacheHabits,
+  ) {
+    this.#isSickly = isSickly;
     this.version = version;
     this.host = program.host;
     this.instance = program.instance;
@@ -53,7 +66,10 @@ export class CacheUser {
     this.#record = record;
     this.#feature = this.host.protocol.feature(cacheFeature);
     // A small cache has room for three entries.
-    const limits = { bytesMax: random.below(4) === 0 ? 2000 : 2 ** 20, staleMs: 0 };
+    const limits = {
+      bytesMax: random.below(4) === 0 ? 2000 : 2 ** 20,
+      staleMs: isSickly ? STALE_MS : 0,
+    };
     this.#cache = this.host.call((_, env) => this.#feature.open(env, 'cache', limits, version));
   }
 
@@ -79,27 +95,52 @@ export class CacheUser {
     const [cache, key] = [this.#cache, call.target.name];
     const hit = this.host.call((_, env) => this.#feature.hit(env, cache, key));
     if (hit !== undefined) return this.#record.handleRead(call, hit.value);
+    const tags = this.#isSickly && this.#random.below(2) === 0 ? [] : tagsOf(key);
     const end = (event: CallEnded): void => {
-      if (event.type === 'cache-read') this.#record.handleRead(call, event.value);
-      if (event.type === 'cache-load-due') this.#load(id, call);
+      if (event.type === 'cache-read')
+        this.#record.handleRead(call, event.value, event.isStale ? STALE_MS : 0);
+      if (event.type === 'cache-load-due')
+        this.#load(event, call, tags.length === 0 ? tagsOf(key) : undefined);
     };
     this.open.set(id, { call, end });
     const loadMs = call.kind === 'get' ? 0 : LOAD_TIMEOUT_MS;
-    this.host.call((_, env) =>
-      this.#feature.read(env, { id, cache, key, tags: tagsOf(key), loadMs }),
-    );
+    this.host.call((_, env) => this.#feature.read(env, { id, cache, key, tags, loadMs }));
   }
 
-  #load(id: number, call: CacheCall): void {
-    const { misses } = this.#feature;
+  #load(
+    { id, overdueMs = Infinity }: CallEnded & { type: 'cache-load-due' },
+    call: CacheCall,
+    finalTags: string[] | undefined,
+  ): void {
+    const [feature, random] = [this.#feature, this.#random];
     const ttlMs = this.#drawTtl();
     const value = this.#record.newValue(call, ttlMs);
-    const fails = this.#random.below(10) === 0;
-    this.#program.after(this.#random.below(LOADS_MS[this.#random.below(LOADS_MS.length)]!), () => {
-      if (fails) return this.host.call((_, env) => misses.failLoad(env, id, 'failed', false));
-      this.#record.handleLoaded(value);
-      this.host.call((_, env) => misses.finishLoad(env, id, value, ttlMs));
+    const isDown = this.#isSickly && call.start.atMs % (3 * OUTAGE_MS) < OUTAGE_MS;
+    const fails = random.below(10) === 0 || isDown;
+    const hangs = this.#isSickly && random.below(10) === 0;
+    const loadMs = hangs ? LOAD_TIMEOUT_MS : random.below(LOADS_MS[random.below(LOADS_MS.length)]!);
+    if (overdueMs < loadMs) this.#program.after(overdueMs, () => this.#readStale(call));
+    this.#program.after(loadMs, () => {
+      if (fails || hangs) {
+        this.host.call((_, env) => feature.failLoad(env, id, 'failed', hangs));
+        if (this.#isSickly) this.#readStale(call);
+      } else if (this.#isSickly && random.below(20) === 0) {
+        this.host.call((_, env) => feature.misses.cancelLoad(env, id));
+      } else {
+        this.#record.handleLoaded(value);
+        this.host.call((_, env) => feature.misses.finishLoad(env, id, value, ttlMs, finalTags));
+      }
     });
+  }
+
+  /** Counts as a new call, so it must respect the invalidations that have ended during the load. */
+  #readStale(first: CacheCall): void {
+    const id = ++this.#lastId;
+    const call = { ...first, kind: 'get' as const, start: this.#record.now() };
+    const end = (event: CallEnded & { type: 'cache-read' }): void =>
+      this.#record.handleRead(call, event.value, event.isStale ? STALE_MS : 0);
+    this.open.set(id, { call, end });
+    this.host.call((_, env) => this.#feature.readStale(env, id, this.#cache, call.target.name));
   }
 
   #write(id: number, call: CacheCall): void {
@@ -114,7 +155,7 @@ export class CacheUser {
   }
 
   #drawTtl(): number {
-    return this.#random.below(8) === 0 ? 2000 : 3_600_000;
+    return this.#random.below(this.#isSickly ? 2 : 8) === 0 ? 2000 : 3_600_000;
   }
 }
 
@@ -124,6 +165,9 @@ export function tagsOf(key: string): string[] {
 
 export const LOAD_TIMEOUT_MS = 4000;
 const KEYS = 8;
+const STALE_MS = 10_000;
+/** The source of sickly users is down this long, and then works for twice as long. */
+const OUTAGE_MS = 6000;
 /** Longest times of loads: shorter than a round trip, and longer than a sync. */
 const LOADS_MS = [2, 50, 300, 3000];
 /** Mostly single keys, because a wide invalidation hides one that was missed. */

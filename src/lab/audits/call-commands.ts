@@ -42,6 +42,7 @@ type CallEvent =
       readonly type: 'cache-wanted';
       readonly calls: number;
       readonly writesPercent: number;
+      readonly isSickly: boolean;
       readonly version: string | undefined;
       readonly spanMs: number;
     }
@@ -97,11 +98,18 @@ export const CALL_COMMANDS = {
     else data.set(env, key, toValue('gauge', Number.isFinite(number) ? number : text));
     emit(env, { type: 'gauge-set', key });
   },
-  /** Argument: `calls,writes%@spanMs`, and perhaps `v` and a version. The first call sets that. */
+  /** Argument: `calls,writes%@spanMs`, perhaps with `!` and `v2`. The first call sets those two. */
   cache(_protocol: HearsayProtocol, env: HearsayEnv, argument = ''): void {
     const [calls = 0, writesPercent = 0, spanMs = 0] = argument.split(/\D+/).map(Number);
     const [, version] = argument.split('v');
-    emit(env, { type: 'cache-wanted', calls, writesPercent, spanMs, version });
+    emit(env, {
+      type: 'cache-wanted',
+      calls,
+      writesPercent,
+      spanMs,
+      version,
+      isSickly: argument.includes('!'),
+    });
   },
   /** Argument: `name@holdMs`. */
   lock(_protocol: HearsayProtocol, env: HearsayEnv, argument = ''): void {

@@ -37,7 +37,7 @@ const ARGUMENTS: Readonly<Record<string, readonly [pattern: RegExp, example: str
   ],
   gauge: [/^[\w/-]{1,128}=[\w.+-]{0,128}$/, 'name=number, such as users=12'],
   cache: [
-    /^\d{1,5},(\d\d?|100)%@\d{1,9}(v\d{1,9})?$/,
+    /^\d{1,5},(\d\d?|100)%@\d{1,9}!?(v\d{1,9})?$/,
     'calls,writes%@spanMs, such as 100,5%@10000, or with a version 100,5%@10000v2',
   ],
   lock: [/^[\w/-]{1,128}@\d{1,9}$/, 'name@holdMs, such as import@5000'],

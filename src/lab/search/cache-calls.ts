@@ -9,7 +9,9 @@ type Call = Extract<ScenarioFault, { type: 'command' }>;
 export function cacheCalls(choices: Choices, options: ProgramOptions): ScenarioFault[] {
   const { faults, fromMs, names, untilMs } = options;
   const nodes = choices.pickSome(names, choices.between(2, USERS_MAX));
-  const call = (node: string, atMs: number, argument: string): Call => {
+  const habit = choices.chance(SICKLY_SHARE) ? '!' : '';
+  const call = (node: string, atMs: number, calls: string): Call => {
+    const argument = calls + habit;
     return { atMs: Math.max(fromMs, atMs), type: 'command', node, command: 'cache', argument };
   };
   const streams = nodes.flatMap((node) => {
@@ -54,6 +56,8 @@ const USERS_MAX = 5;
 const BURSTS = 2;
 /** Fraction of scenarios in which some nodes have another version of the cache. */
 const VERSIONS_SHARE = 0.25;
+/** Fraction of scenarios in which loads fail or hang for long. */
+const SICKLY_SHARE = 0.5;
 const DEPLOYS_MAX = 2;
 /** Most leaves have ended by then. The others end like a crash. */
 const RESTART_MS = 4000;

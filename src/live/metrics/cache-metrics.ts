@@ -8,14 +8,14 @@ export const CACHE_METRICS = metrics<readonly Cache[]>({
     'misses',
     'Other reads. Those that another member answered cause no load.',
   ),
-  hearsay_cache_loads_total: perCache('loads', 'Calls of loaders.'),
+  hearsay_cache_loads_total: perCache('loads', 'Calls of loaders. For Keyv, sets after a miss.'),
   hearsay_cache_load_failures_total: perCache(
     'failedLoads',
     'Loaders that threw, took too long or gave an unusable value.',
   ),
   hearsay_cache_stale_reads_total: perCache(
     'staleReads',
-    'Reads that got an expired value after a failed load.',
+    'Reads that got an expired value after a failed or overdue load.',
   ),
   hearsay_cache_invalidations_total: perCache(
     'invalidations',

@@ -25,10 +25,16 @@ export const runningSetup: {
  * @throws UsageError BAD_OPTION
  */
 export function signalOf(what: string, options: SubscribeOptions): AbortSignalLike | undefined {
+  return (
+    firstOf(givenSignal(what, options), runningSetup.signal?.()) ?? runningSetup.outside?.(what)
+  );
+}
+
+/** Like `signalOf`, for a call that subscribes to nothing. */
+export function givenSignal(what: string, options: SubscribeOptions): AbortSignalLike | undefined {
   if (isSignal(options)) throw badArgument(what, 'give the signal as an option: { signal }');
   const signal = options.signal ?? undefined;
-  if (signal === undefined || isSignal(signal))
-    return firstOf(signal, runningSetup.signal?.()) ?? runningSetup.outside?.(what);
+  if (signal === undefined || isSignal(signal)) return signal;
   throw badArgument(`${what}: signal`, 'give an AbortSignal, such as `controller.signal`');
 }
 

@@ -1,26 +1,7 @@
 import { expect, test, vi } from 'vitest';
+import { caches, KEYS } from '../../../../test/support/world-caches.ts';
 import { withCode } from '../../../../test/support/with-code.ts';
-import { worldCluster } from '../../../../test/support/world-cluster.ts';
-import { SILENT } from '../../../core/logger.ts';
 import type { Confirmations } from '../env.ts';
-import type { CacheOptions } from './options.ts';
-
-const KEYS = Array.from({ length: 20 }, (_, i) => `key${i}`);
-
-/** Three members with a cache, and `d`, which has not opened it. */
-async function caches(options?: CacheOptions) {
-  const warnings: string[] = [];
-  const logger = { ...SILENT, warn: (text: string) => void warnings.push(text) };
-  const all = await worldCluster(['a', 'b', 'c', 'd'], { logger });
-  const open = (name: 'a' | 'b' | 'c') => all.nodes[name].cache('x', options);
-  const [a, b, c] = [open('a'), open('b'), open('c')];
-  await all.world.run(1000);
-  const slowly = (name: string, value: unknown, ms = 500) =>
-    vi.fn<() => unknown>(async () => (await all.sleep(name, ms), value));
-  const fill = (value: unknown) =>
-    all.settle(...[a, b, c].flatMap((one) => KEYS.map((key) => one.getOrLoad(key, () => value))));
-  return { ...all, a, b, c, slowly, fill, warnings };
-}
 
 test('simultaneous misses on all members cause one load, and then hits', async () => {
   const { a, b, c, settle, slowly } = await caches();
@@ -102,7 +83,9 @@ test.for([
   { ageMs: 11_000, count: 1 },
 ])('a busy member of $ageMs ms is unconfirmed, with $count warnings', async ({ ageMs, count }) => {
   const { a, settle, world, warnings } = await caches();
-  world.start('e', ({ joinCluster }) => joinCluster({ name: 'e', seeds: ['a'] }));
+  world.start('e', ({ joinCluster }) =>
+    joinCluster({ name: 'e', seeds: ['a'] }).then((e) => e.cache('x')),
+  );
   await world.run(ageMs);
   world.apply({ type: 'pause', node: 'e' });
   expect(await settle(a.delete('k'))).toMatchObject([{ unconfirmed: ['e'] }]);
@@ -257,7 +240,7 @@ test('entries and their tags stay within bytesMax', async () => {
 test('wrong use has a code', async () => {
   const { a, nodes, settle } = await caches();
   const tags = Array.from({ length: 100_000 }, (_, i) => `t${i}`);
-  for (const key of ['k'.repeat(10_000), '', 7 as never, '\ud800'])
+  for (const key of ['k'.repeat(10_000), '', NaN, '\ud800'])
     expect(
       new Set(
         await settle(
@@ -270,7 +253,7 @@ test('wrong use has a code', async () => {
     ).toEqual(new Set(['KEY_UNUSABLE']));
   for (const options of [{ tags }, { tags: 't' }, { ttl: 1 }, { ttlMs: 0 }, 60] as never[])
     expect(await settle(a.getOrLoad('k', () => 1, options))).toEqual(['BAD_OPTION']);
-  expect(await settle(a.getOrLoad('k', () => new Map()))).toEqual(['VALUE_UNUSABLE']);
+  expect(await settle(a.getOrLoad('k', () => new WeakMap()))).toEqual(['VALUE_UNUSABLE']);
   // @ts-expect-error JavaScript allows it.
   expect(await settle(a.delete('1', '2'), a.clear('a:'))).toEqual(['BAD_OPTION', 'BAD_OPTION']);
   expect(nodes.a.cache('x')).toBe(a);

@@ -1,24 +1,15 @@
-import { badArgument, checkFunction, checkName } from '../../../core/arguments.ts';
-import { HearsayError, notRunningError, UsageError } from '../../../core/index.ts';
+import { badArgument, checkName, checkOptionNames } from '../../../core/arguments.ts';
+import { notRunningError, UsageError } from '../../../core/index.ts';
 import { listedNames } from '../../../core/listed-names.ts';
-import { describeError } from '../../../core/logger.ts';
-import { createAbortController, type Signal } from '../../../membership/api/node-handle.ts';
-import type { FeatureHandle } from '../../kit/feature-handle.ts';
-import type { PendingCalls } from '../../kit/pending-calls.ts';
 import { warnOfWildcard } from '../../kit/redis-habits.ts';
-import type { CallEnded, Clocks, Confirmations } from '../env.ts';
-import type { LocalCache } from '../local-cache.ts';
-import { TAG_BYTES_MAX, VALUE_BYTES_MAX, type Target, type Value } from '../messages.ts';
-import type { CacheFeature, Replacement } from '../protocol.ts';
-import { Entry, memoryOf } from '../store.ts';
-import { checkKey, entrySettingsOf, type CacheSettings, type EntryOptions } from './options.ts';
-import { decode, encode, HotValues } from './value.ts';
-
-/** Reads a value from its source. `signal` is aborted after `timeoutMs`. */
-export type Loader<T> = (load: {
-  readonly key: string;
-  readonly signal: Signal;
-}) => T | PromiseLike<T>;
+import type { CallEnded, Confirmations } from '../env.ts';
+import { TAG_BYTES_MAX, type Target, type Value } from '../messages.ts';
+import type { Replacement } from '../protocol.ts';
+import { CacheHandle, type CacheContext } from './cache-handle.ts';
+import { checkKey, entrySettingsOf, textOf } from './options.ts';
+import type { CacheKey, CacheSettings, EntryOptions, LoadOptions } from './options.ts';
+import { Reads, type Loader } from './reads.ts';
+import { HotValues } from './value.ts';
 
 /** Counts of one cache in this process. */
 export interface CacheStats {
@@ -26,11 +17,11 @@ export interface CacheStats {
   readonly hits: number;
   /** All other reads. Those that another member or call has answered cause no load. */
   readonly misses: number;
-  /** Calls of a loader in this process. */
+  /** Calls of a loader in this process. For Keyv, calls of `set` after a miss. */
   readonly loads: number;
   /** Loads that have failed. */
   readonly failedLoads: number;
-  /** Reads that got an expired value, because their load had failed. */
+  /** Reads that got an expired value, because the load had failed or was overdue. */
   readonly staleReads: number;
   /** Calls of `set`, `delete`, `deleteByTag` and `clear`. */
   readonly invalidations: number;
@@ -48,29 +39,12 @@ export interface CacheStats {
   readonly isCutOff: boolean;
 }
 
-/** What the caches of a node share. */
-export interface CacheContext {
-  readonly handle: FeatureHandle<CacheFeature>;
-  readonly calls: PendingCalls<CacheFeature, CallEnded>;
-  /** Warns at intervals for each cause. */
-  warn(cause: string, text: string): void;
-}
-
-/** The cache on the current instance of the node. */
-interface Opened {
-  readonly feature: CacheFeature;
-  readonly local: LocalCache;
-  /** The clocks of the protocol minus those of the platform. */
-  readonly offsets: Clocks;
-}
-
 /**
  * Cache in the memory of each process, from `cluster.cache`. Simultaneous misses in all processes
  * cause one load, so there is no stampede. An invalidation reaches all processes.
  *
- * Values are JSON, which may contain dates, or a Uint8Array. Each caller gets its own copy. An
- * instance of a class comes back as its JSON, and a Buffer as a Uint8Array. A Map, a bigint or NaN
- * is refused with VALUE_UNUSABLE.
+ * Values are JSON, which may contain a Date, a bigint, a Map, a Set or a Uint8Array. Each caller
+ * gets its own copy. An instance of another class loses that class, unless you give a `serializer`.
  *
  * @example
  * const users = cluster.cache('users', { ttlMs: 60_000 });
@@ -86,18 +60,8 @@ export class Cache<T = unknown> {
   readonly #context: CacheContext;
   readonly #node: CacheContext['handle']['node'];
   readonly #hot: HotValues;
-  readonly #counts = {
-    hits: 0,
-    misses: 0,
-    loads: 0,
-    failedLoads: 0,
-    staleReads: 0,
-    invalidations: 0,
-    unconfirmed: 0,
-  };
-  #opened: Opened | undefined;
-  /** The key whose loader is on the stack. */
-  #loadingKey: string | undefined;
+  readonly #handle: CacheHandle;
+  readonly #reads: Reads;
 
   /** @internal */
   constructor(name: string, options: CacheSettings, context: CacheContext) {
@@ -106,16 +70,25 @@ export class Cache<T = unknown> {
     this.#context = context;
     this.#node = context.handle.node;
     this.#hot = new HotValues(options.bytesMax);
-    this.#open();
-    this.#node.events.on('instance-ended', () => (this.#opened = undefined));
+    this.#handle = new CacheHandle(name, options, context);
+    this.#reads = new Reads(this.#handle);
   }
 
   /** Hits, misses and size of this cache in this process. */
   get stats(): CacheStats {
-    const { feature, local } = this.#opened ?? {};
+    const { feature, local } = this.#handle.opened ?? {};
     const { evictions = 0, size: entries = 0, bytes = 0 } = local?.store ?? {};
     const isCutOff = feature?.isCutOff ?? false;
-    return { ...this.#counts, evictions, resets: local?.resets ?? 0, entries, bytes, isCutOff };
+    const loads = this.#handle.counts.loads + (local?.fills.count ?? 0);
+    return {
+      ...this.#handle.counts,
+      loads,
+      evictions,
+      resets: local?.resets ?? 0,
+      entries,
+      bytes,
+      isCutOff,
+    };
   }
 
   /**
@@ -126,28 +99,34 @@ export class Cache<T = unknown> {
    * Rejects with the error of `load`, LOAD_TIMEOUT, LOAD_NESTED, KEY_UNUSABLE, VALUE_UNUSABLE or
    * BAD_OPTION.
    *
-   * @param key text of 1 to 1,024 bytes
+   * @param key a number, or text of 1 to 1,024 bytes
    */
   getOrLoad<V extends T | undefined>(
-    key: string,
+    key: CacheKey,
     load: Loader<V>,
-    options?: EntryOptions,
+    options?: LoadOptions,
   ): Promise<unknown extends T ? V : T | (V & undefined)> {
-    const result = this.#hit(key) ?? this.#node.wrapPromise(this.#getOrLoad(key, load, options));
+    const text = textOf(key);
+    const result =
+      this.#hit(text, options) ??
+      this.#node.wrapPromise(this.#reads.getOrLoad(text, load, options));
     return result as Promise<never>;
   }
 
   /** Returns the value of a key from this or another member, or undefined. */
-  get(key: string): Promise<T | undefined> {
-    return (this.#hit(key) ?? this.#node.wrapPromise(this.#get(key))) as Promise<T | undefined>;
+  get(key: CacheKey): Promise<T | undefined> {
+    const text = textOf(key);
+    return (this.#hit(text) ?? this.#node.wrapPromise(this.#reads.get(text))) as Promise<
+      T | undefined
+    >;
   }
 
   /**
    * Replaces the value of a key, and resolves like {@link delete}. If it rejects with
    * VALUE_UNUSABLE or VALUE_TOO_LARGE, the old value is deleted.
    */
-  set(key: string, value: T, options: EntryOptions = {}): Promise<Confirmations> {
-    return this.#node.wrapPromise(this.#set(key, value, options));
+  set(key: CacheKey, value: T, options: EntryOptions = {}): Promise<Confirmations> {
+    return this.#node.wrapPromise(this.#set(textOf(key), value, options, false));
   }
 
   /**
@@ -155,8 +134,10 @@ export class Cache<T = unknown> {
    * it resolves, no member that has confirmed returns the old value, not even from a load that
    * began earlier. Rejects with KEY_UNUSABLE or NOT_RUNNING.
    */
-  delete(key: string): Promise<Confirmations> {
-    return this.#node.wrapPromise(this.#delete('cache.delete', 'key', key, arguments.length - 1));
+  delete(key: CacheKey): Promise<Confirmations> {
+    return this.#node.wrapPromise(
+      this.#delete('cache.delete', 'key', textOf(key), arguments.length - 1),
+    );
   }
 
   /** Invalidates all entries with this tag in all processes. Resolves like {@link delete}. */
@@ -171,159 +152,71 @@ export class Cache<T = unknown> {
     return this.#node.wrapPromise(this.#delete('cache.clear', 'all', '', arguments.length));
   }
 
-  /** Returns undefined unless the node has joined and runs. */
-  #open(): Opened | undefined {
-    if (this.#node.phase !== 'running') return undefined;
-    const { bytesMax, staleOnErrorMs: staleMs, version } = this.options;
-    return (this.#opened ??= this.#context.handle.command('cache', (feature, env) => {
-      const { now, wallMs } = this.#clocks(NO_OFFSETS);
-      const offsets = { now: env.now - now, wallMs: env.wallMs - wallMs };
-      const local = feature.open(env, this.name, { bytesMax, staleMs }, version);
-      return { feature, local, offsets };
-    }));
+  /** @internal Like `get`, for a caller that loads a missing value and then calls `fill`. */
+  async getToFill(key: string, tags: readonly string[]): Promise<T | undefined> {
+    const value = await this.get(key);
+    const { opened } = this.#handle;
+    if (value !== undefined || opened === undefined) return value;
+    const { fills } = opened.local;
+    const now = (): number => this.#handle.clocks(opened.offsets).now;
+    while (fills.isDraining(key, now()))
+      await new Promise<void>((resolve) => void this.#node.platform.after(DRAIN_POLL_MS, resolve));
+    fills.begin(key, tags, now(), this.options.timeoutMs);
+    return undefined;
   }
 
-  #entry(key: string, staleMs: number): Entry | undefined {
-    // Other members send no invalidations to a node that has announced its leave.
-    if (this.#opened === undefined || !this.#context.handle.isRunning) return undefined;
-    const { feature, local, offsets } = this.#opened;
-    return feature.hit(this.#clocks(offsets), local, key, staleMs);
+  /** @internal Like `set`, but it only invalidates if the key was deleted since `getToFill`. */
+  fill(key: string, value: T, options: EntryOptions): Promise<Confirmations> {
+    return this.#node.wrapPromise(this.#set(key, value, options, true));
   }
 
-  #clocks(offsets: Clocks): Clocks {
-    const { platform } = this.#node;
-    const now = platform.now();
-    return { now: now + offsets.now, wallMs: (platform.wallMs?.() ?? now) + offsets.wallMs };
-  }
-
-  #hit(key: string): Promise<unknown> | undefined {
-    const entry = this.#entry(key, 0);
-    if (entry === undefined) return undefined;
-    const value = this.#hot.read(entry);
+  #hit(key: string, options?: LoadOptions): Promise<unknown> | undefined {
+    const entry = this.#handle.entry(key);
+    if (entry === undefined || options?.signal?.aborted) return undefined;
+    if (
+      Array.isArray(options?.tags) &&
+      options.tags.some((tag: string) => !entry.tags.includes(tag))
+    ) {
+      const text = `cache "${this.name}": an entry lacks a tag of the call that reads it`;
+      const advice = 'give a key the same tags in all calls, and a new version when they change';
+      this.#node.warnOfUse(`${text}, so deleteByTag would miss it: ${advice}`);
+    }
+    const data = this.#hot.read(entry);
     const turnEnd =
-      ++this.#counts.hits % HITS_IN_A_ROW === 0 && this.#node.platform.yieldIfBusy?.();
-    return turnEnd ? turnEnd.then(() => value) : Promise.resolve(value);
+      ++this.#handle.counts.hits % HITS_IN_A_ROW === 0 && this.#node.platform.yieldIfBusy?.();
+    const result = turnEnd ? turnEnd.then(() => data) : Promise.resolve(data);
+    return this.options.serializer ? result.then((one) => this.#handle.revive(one)) : result;
   }
 
-  async #get(key: string): Promise<unknown> {
-    checkKey('cache.get', key);
-    const end = await this.#ask(key, [], 0);
-    return end?.type === 'cache-read' ? decode(end.value ?? '') : undefined;
-  }
-
-  async #getOrLoad(
+  async #set(
     key: string,
-    load: Loader<unknown>,
-    options: EntryOptions = {},
-  ): Promise<unknown> {
-    checkKey('cache.getOrLoad', key);
-    checkFunction('cache.getOrLoad: load', load);
-    const { tags, ttlMs } = entrySettingsOf('cache.getOrLoad', options, this.options);
-    if (key === this.#loadingKey) {
-      const text = `${this.#describe(key)}: its loader calls getOrLoad with the same key`;
-      throw new UsageError('LOAD_NESTED', `${text}: read the source there, or use another key`);
-    }
-    const complete = this.#context.handle.later({ whileLeaving: true });
-    const end = await this.#ask(key, tags, this.options.timeoutMs);
-    if (end?.type === 'cache-read') return decode(end.value!);
-    if (end?.type === 'cache-load-failed') return this.#staleOr(end.error, key);
-    let value: Value;
-    try {
-      value = this.#encode(key, await this.#traceLoad(key, load));
-    } catch (error) {
-      this.#counts.failedLoads++;
-      const isFinal = error instanceof HearsayError && error.code === 'LOAD_TIMEOUT';
-      if (end) complete(({ misses }, env) => misses.failLoad(env, end.id, error, isFinal));
-      return this.#staleOr(error, key);
-    }
-    if (end)
-      complete(({ misses }, env) =>
-        misses.finishLoad(env, end.id, value, value === '' ? 0 : ttlMs),
-      );
-    const excess = this.#excessOf(key, value, tags);
-    if (excess !== undefined) this.#context.warn('large', `${excess}, so it is loaded more often`);
-    return decode(value); // The first caller gets what later ones will get.
-  }
-
-  /** Returns undefined if the node does not run, or stops. */
-  async #ask(key: string, tags: readonly string[], loadMs: number): Promise<CallEnded | undefined> {
-    this.#counts.misses++;
-    const cache = this.#open()?.local;
-    if (this.#node.phase === 'stopped')
-      this.#node.warnOfUse(`cache "${this.name}": this node does not run, so nothing is cached`);
-    const end =
-      cache &&
-      (await this.#context.calls
-        .start((feature, env, id) => feature.read(env, { id, cache, key, tags, loadMs }))
-        .catch(ignoreStop));
-    // A node that owns the key has not waited for anything.
-    await this.#node.platform.yieldIfBusy?.();
-    return end;
-  }
-
-  #traceLoad(key: string, load: Loader<unknown>): Promise<unknown> {
-    const tracer = this.#node.platform.tracing?.load;
-    if (!tracer?.hasSubscribers) return this.#load(key, load);
-    const context = { node: this.#node.name, cache: this.name, key };
-    return tracer.trace(context, () => this.#load(key, load));
-  }
-
-  async #load(key: string, load: Loader<unknown>): Promise<unknown> {
-    const { timeoutMs } = this.options;
-    const controller = createAbortController();
-    let cancel: (() => void) | undefined;
-    this.#counts.loads++;
-    try {
-      return await new Promise((resolve, reject) => {
-        cancel = this.#node.platform.after(timeoutMs, () => {
-          const text = `${this.#describe(key)}: its loader has not ended within ${timeoutMs} ms`;
-          const advice = 'raise timeoutMs, or check that it does not await getOrLoad of this key';
-          const error = new HearsayError('LOAD_TIMEOUT', `${text}: ${advice}`);
-          reject(error);
-          controller.abort(error);
-        });
-        this.#loadingKey = key;
-        try {
-          // Node.js creates the signal at its first use, which takes longer than all the rest.
-          const result = load({
-            key,
-            get signal() {
-              return controller.signal;
-            },
-          });
-          Promise.resolve(result).then(resolve, reject);
-        } finally {
-          this.#loadingKey = undefined;
-        }
-      });
-    } finally {
-      cancel?.();
-    }
-  }
-
-  #staleOr(error: unknown, key: string): unknown {
-    const { staleOnErrorMs } = this.options;
-    const entry = staleOnErrorMs > 0 ? this.#entry(key, staleOnErrorMs) : undefined;
-    if (entry === undefined) throw error;
-    this.#counts.staleReads++;
-    const text = `${this.#describe(key)}: an expired value is used, because its load has failed`;
-    this.#context.warn('stale', `${text}: ${describeError(error)}`);
-    return decode(entry.value);
-  }
-
-  async #set(key: string, content: unknown, options: EntryOptions): Promise<Confirmations> {
+    content: unknown,
+    options: EntryOptions,
+    isFill: boolean,
+  ): Promise<Confirmations> {
     checkKey('cache.set', key);
-    const { tags, ttlMs } = entrySettingsOf('cache.set', options, this.options);
+    checkOptionNames('cache.set', options, ['ttlMs', 'tags']);
+    const { tags, ttlMs } = entrySettingsOf(
+      'cache.set',
+      options,
+      this.options,
+      this.#context.warnOfUse,
+    );
     let value: Value;
     try {
-      value = this.#encode(key, content);
-      const excess = this.#excessOf(key, value, tags);
+      value = this.#handle.encode(key, content);
+      const excess = this.#handle.excessOf(key, value, tags);
       if (excess !== undefined) throw new UsageError('VALUE_TOO_LARGE', `${excess}: split it`);
     } catch (error) {
       await this.#write('cache.set', 'key', key); // The caller knows that the old value is wrong.
       throw error;
     }
-    return this.#write('cache.set', 'key', key, value === '' ? undefined : { value, tags, ttlMs });
+    return this.#write(
+      'cache.set',
+      'key',
+      key,
+      value === '' ? undefined : { value, tags, ttlMs, isFill },
+    );
   }
 
   /** @param extra number of further arguments, which may be meant as keys or patterns */
@@ -346,12 +239,12 @@ export class Cache<T = unknown> {
     name: string,
     replacement?: Replacement,
   ): Promise<Confirmations> {
-    if (this.#open() === undefined) throw notRunningError(what);
-    this.#counts.invalidations++;
+    if (this.#handle.open() === undefined) throw notRunningError(what);
+    this.#handle.counts.invalidations++;
     const { confirmed, unconfirmed, found, silent } = (await this.#context.calls.start(
       (feature, env, id) => feature.write(env, id, { cache: this.name, scope, name }, replacement),
     )) as Extract<CallEnded, { type: 'cache-written' }>;
-    if (unconfirmed.length > 0) this.#counts.unconfirmed++;
+    if (unconfirmed.length > 0) this.#handle.counts.unconfirmed++;
     if (silent.length > 0) {
       const text = `${listedNames(silent)} did not confirm an invalidation`;
       const causes = 'may be paused, cut off or switched off';
@@ -364,35 +257,13 @@ export class Cache<T = unknown> {
           : 'check that the application runs in the same cluster';
       this.#context.warn('alone', `${what}: this guest has reached no member: ${advice}`);
     }
-    if (confirmed.length === 0) await this.#node.platform.yieldIfBusy?.();
+    // If no other member has the cache, this call has not waited for anything.
+    await this.#node.platform.yieldIfBusy?.();
     return { confirmed, unconfirmed, found };
   }
-
-  #encode(key: string, content: unknown): Value {
-    return encode(this.#describe(key), content, (name) => {
-      const text = `cache "${this.name}": an instance of ${name} comes back without its class`;
-      this.#node.warnOfUse(`${text}: give plain objects, dates or a Uint8Array`);
-    });
-  }
-
-  /** Says which limit a value exceeds, if any. */
-  #excessOf(key: string, value: Value, tags: readonly string[]): string | undefined {
-    const entry = new Entry(value, tags, 0, 0);
-    const fits = memoryOf(key, entry) <= this.options.bytesMax;
-    if (fits && entry.bytes <= VALUE_BYTES_MAX) return undefined;
-    const limit = fits ? 'the 1 MiB that members share' : 'bytesMax';
-    return `${this.#describe(key)}: its value of ${entry.bytes} bytes exceeds ${limit}`;
-  }
-
-  #describe(key: string): string {
-    return `cache "${this.name}", key "${key.length > 80 ? `${key.slice(0, 79)}…` : key}"`;
-  }
 }
 
-function ignoreStop(error: unknown): undefined {
-  if (!(error instanceof HearsayError && error.code === 'NOT_RUNNING')) throw error;
-}
-
-const NO_OFFSETS: Clocks = { now: 0, wallMs: 0 };
+/** Short against the load that follows. */
+const DRAIN_POLL_MS = 10;
 /** A loop of hits lets input through. Asking after each one would read the clock twice. */
 const HITS_IN_A_ROW = 64;

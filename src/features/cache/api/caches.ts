@@ -8,7 +8,8 @@ import type { CallEnded } from '../env.ts';
 import { CUT_OFF_MS } from '../freshness.ts';
 import { CACHE_NAME_BYTES_MAX, CACHES_MAX } from '../messages.ts';
 import type { CacheFeature } from '../protocol.ts';
-import { Cache, type CacheContext } from './cache.ts';
+import { Cache } from './cache.ts';
+import type { CacheContext } from './cache-handle.ts';
 import { DEFAULTS, settingsOf, type CacheOptions } from './options.ts';
 
 export class Caches implements CacheContext {
@@ -34,10 +35,15 @@ export class Caches implements CacheContext {
     const known = this.#byName.get(name);
     if (known === undefined) return this.#create(name, options ?? {});
     if (options === undefined) return known;
-    const settings = settingsOf(name, options, known.options);
+    const settings = settingsOf(name, options, known.options, this.warnOfUse);
     for (const option of Object.keys(settings) as (keyof CacheOptions)[]) {
       if (settings[option] === known.options[option]) continue;
-      const text = `it is open with ${option}: ${known.options[option]}`;
+      // A module that is loaded again makes a new object.
+      if (option === 'serializer' && known.options.serializer !== undefined) continue;
+      const text =
+        option === 'serializer'
+          ? 'it is open without a serializer'
+          : `it is open with ${option}: ${known.options[option]}`;
       throw badArgument(
         `cache "${name}"`,
         `${text}: give the same options, or restart the process`,
@@ -45,6 +51,8 @@ export class Caches implements CacheContext {
     }
     return known;
   }
+
+  readonly warnOfUse = (text: string): void => this.handle.node.warnOfUse(text);
 
   warn(cause: string, text: string): void {
     const { node } = this.handle;
@@ -62,7 +70,7 @@ export class Caches implements CacheContext {
         'cache',
         `${CACHES_MAX} caches are open: use fewer, with longer keys or tags`,
       );
-    const cache = new Cache(name, settingsOf(name, options, DEFAULTS), this);
+    const cache = new Cache(name, settingsOf(name, options, DEFAULTS, this.warnOfUse), this);
     this.#byName.set(name, cache);
     return cache;
   }

@@ -1,12 +1,13 @@
 /** The options of caches and of their calls. */
 import { badArgument, checkCount, checkName, checkOptionNames } from '../../../core/arguments.ts';
-import { checkText, checkTimeout } from '../../../core/arguments.ts';
+import { checkFunction, checkTimeout, shown } from '../../../core/arguments.ts';
 import { textBytes, UsageError } from '../../../core/index.ts';
+import type { AbortSignalLike } from '../../../membership/api/node-handle.ts';
 import { CACHE_NAME_BYTES_MAX, KEY_BYTES_MAX, ringNameOf } from '../messages.ts';
 import { TAG_BYTES_MAX, TAGS_MAX, TTL_MS_MAX } from '../messages.ts';
 
 /** Options of `cluster.cache`. */
-export interface CacheOptions {
+export interface CacheOptions<T = any> {
   /**
    * Time to live (TTL) of an entry, in ms. No entry is kept for more than a day. Default: 600,000
    * (10 minutes).
@@ -18,8 +19,8 @@ export interface CacheOptions {
    */
   readonly bytesMax?: number | undefined;
   /**
-   * If a load fails, returns an entry of this process that expired at most this many ms ago. A
-   * deleted entry is never returned. Default: 0.
+   * While a load fails or takes far longer than usual, returns a value that expired at most this
+   * many ms ago, and retries with a back-off. A deleted value is never returned. Default: 0.
    */
   readonly staleOnErrorMs?: number | undefined;
   /**
@@ -33,6 +34,19 @@ export interface CacheOptions {
    * 127 bytes together with the name of the cache. Default: none, which is a version of its own.
    */
   readonly version?: string | number | undefined;
+  /**
+   * Converts the values, for example to keep their class. The module `node:v8` is one that keeps
+   * Buffers. Processes with a serializer share no values with those without one. Default: none.
+   */
+  readonly serializer?: Serializer<T> | undefined;
+}
+
+/** Converts the values of a cache, except `null` and `undefined`. */
+export interface Serializer<T = any> {
+  /** Returns data that a cache without a serializer can keep. */
+  serialize(value: NonNullable<T>): unknown;
+  /** Gets its own copy of that data for each read. */
+  deserialize(data: any): T;
 }
 
 /** Options of `cache.getOrLoad` and `cache.set`. */
@@ -43,9 +57,15 @@ export interface EntryOptions {
   readonly tags?: readonly string[] | undefined;
 }
 
+/** Options of `cache.getOrLoad`. */
+export interface LoadOptions extends EntryOptions {
+  /** Rejects this call with the reason of the signal. A load that has begun goes on for others. */
+  readonly signal?: AbortSignalLike | undefined;
+}
+
 export type CacheSettings = {
-  readonly [Name in Exclude<keyof CacheOptions, 'version'>]: number;
-} & { readonly version?: string };
+  readonly [Name in Exclude<keyof CacheOptions, 'version' | 'serializer'>]: number;
+} & { readonly version?: string; readonly serializer?: Serializer };
 
 export const DEFAULTS: CacheSettings = {
   ttlMs: 600_000,
@@ -59,35 +79,59 @@ export function settingsOf(
   name: string,
   options: CacheOptions,
   defaults: CacheSettings,
+  warn: (text: string) => void,
 ): CacheSettings {
-  checkOptionNames('cache', options, [...Object.keys(DEFAULTS), 'version']);
-  const { version = defaults.version } = options;
+  checkOptionNames('cache', options, [...Object.keys(DEFAULTS), 'version', 'serializer']);
+  const { version = defaults.version, serializer = defaults.serializer } = options;
+  for (const method of serializer === undefined ? [] : (['serialize', 'deserialize'] as const))
+    checkFunction(`cache: serializer.${method}`, serializer?.[method]);
   const { ttlMs = defaults.ttlMs, bytesMax = defaults.bytesMax } = options;
   const { staleOnErrorMs = defaults.staleOnErrorMs, timeoutMs = defaults.timeoutMs } = options;
   checkCount('cache: bytesMax', bytesMax, BYTES_MIN);
   checkTimeout('cache', timeoutMs);
-  return {
-    ttlMs: durationOf('cache: ttlMs', ttlMs, 1),
+  const settings = {
+    ttlMs: durationOf('cache: ttlMs', ttlMs, 1, warn),
     bytesMax,
-    staleOnErrorMs: durationOf('cache: staleOnErrorMs', staleOnErrorMs, 0),
+    staleOnErrorMs: durationOf('cache: staleOnErrorMs', staleOnErrorMs, 0, warn),
     timeoutMs: Math.ceil(timeoutMs),
-    ...(version !== undefined && { version: versionOf(name, version) }),
+    ...(version !== undefined && { version: versionOf(version) }),
+    ...(serializer && { serializer }),
   };
+  const excess = textBytes(ringNameOf(name, formOf(settings))) - CACHE_NAME_BYTES_MAX;
+  if (excess > 0) throw badArgument('cache', `shorten its name or its version by ${excess} bytes`);
+  return settings;
+}
+
+/** Members share values only if this is the same for their caches. */
+export function formOf({ serializer, version }: CacheSettings): string | undefined {
+  return serializer === undefined ? version : `${version ?? ''}\0`;
+}
+
+export interface EntrySettings {
+  readonly ttlMs: number;
+  readonly tags: readonly string[];
 }
 
 /** @throws UsageError BAD_OPTION */
 export function entrySettingsOf(
   what: string,
   options: EntryOptions,
-  cache: CacheSettings,
-): { readonly ttlMs: number; readonly tags: readonly string[] } {
-  checkOptionNames(what, options, ['ttlMs', 'tags']);
+  cache: { readonly ttlMs: number },
+  warn: (text: string) => void,
+): EntrySettings {
   const { ttlMs = cache.ttlMs } = options;
-  const tags = options.tags ?? [];
-  if (!Array.isArray(options.tags ?? []) || tags.length > TAGS_MAX)
+  return {
+    tags: tagsOf(what, options.tags ?? []),
+    ttlMs: durationOf(`${what}: ttlMs`, ttlMs, 1, warn),
+  };
+}
+
+/** @throws UsageError BAD_OPTION */
+export function tagsOf(what: string, tags: unknown): string[] {
+  if (!Array.isArray(tags) || tags.length > TAGS_MAX)
     throw badArgument(`${what}: tags`, `give an array of at most ${TAGS_MAX} texts`);
   for (const tag of tags) checkName(`${what}: tag`, tag, TAG_BYTES_MAX);
-  return { ttlMs: durationOf(`${what}: ttlMs`, ttlMs, 1), tags: [...tags] };
+  return [...(tags as string[])];
 }
 
 /** Half of a surrogate pair would arrive as another key. */
@@ -95,25 +139,40 @@ export function isUsableKey(key: string): boolean {
   return key !== '' && textBytes(key) <= KEY_BYTES_MAX && !/\p{Surrogate}/u.test(key);
 }
 
+/** Key of an entry. A number stands for its text, so the key 7 is the key `'7'`. */
+export type CacheKey = string | number | bigint;
+
+/** Returns anything else than a number as it is, for {@link checkKey}. */
+export function textOf(key: CacheKey): string {
+  return typeof key === 'bigint' || Number.isFinite(key) ? String(key) : (key as string);
+}
+
 /** @throws UsageError KEY_UNUSABLE */
 export function checkKey(what: string, key: string): void {
-  checkText(`${what}: key`, key);
-  if (isUsableKey(key)) return;
-  const advice = `give well-formed text of 1 to ${KEY_BYTES_MAX} bytes, or a hash of a longer key`;
-  throw new UsageError('KEY_UNUSABLE', `${what}: this key has ${textBytes(key)} bytes: ${advice}`);
+  if (typeof key !== 'string' || !isUsableKey(key))
+    throw new UsageError('KEY_UNUSABLE', `${what}: ${problemOf(key)}`);
 }
 
-function versionOf(name: string, version: string | number): string {
+function problemOf(key: unknown): string {
+  if (typeof key !== 'string') return `key: give a string or a number, not ${shown(key)}`;
+  if (key === '') return 'the key is empty: give at least one character';
+  return textBytes(key) > KEY_BYTES_MAX
+    ? `this key has ${textBytes(key)} bytes: give at most ${KEY_BYTES_MAX}, or a hash of the key`
+    : 'this key contains half a character, as when an emoji is cut: give key.toWellFormed()';
+}
+
+function versionOf(version: string | number): string {
   const text = Number.isFinite(version) ? String(version) : version;
   checkName('cache: version', text, CACHE_NAME_BYTES_MAX);
-  if (textBytes(ringNameOf(name, String(text))) <= CACHE_NAME_BYTES_MAX) return String(text);
-  const limit = `at most ${CACHE_NAME_BYTES_MAX - 1} bytes together`;
-  throw badArgument('cache: version', `give a name and a version of ${limit}`);
+  return String(text);
 }
 
-function durationOf(what: string, ms: unknown, min: number): number {
-  if (typeof ms === 'number' && ms >= min) return Math.min(ms, TTL_MS_MAX);
-  throw badArgument(what, `give a number of milliseconds from ${min}`);
+function durationOf(what: string, ms: unknown, min: number, warn: (text: string) => void): number {
+  if (typeof ms !== 'number' || !(ms >= min))
+    throw badArgument(what, `give a number of milliseconds from ${min}, not ${shown(ms)}`);
+  if (ms > TTL_MS_MAX)
+    warn(`${what}: a day is used, because that is the limit: give at most ${TTL_MS_MAX}`);
+  return Math.min(ms, TTL_MS_MAX);
 }
 
 /** A smaller number was probably meant as megabytes, or as a number of entries. */

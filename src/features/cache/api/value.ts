@@ -1,6 +1,5 @@
 /**
- * Converts between the values of a program and those of a cache. Besides JSON and bytes, a cache
- * keeps dates, because most rows of a database have one.
+ * Converts between the values of a program and those of a cache.
  *
  * | value           | form in the cache                                               |
  * | --------------- | --------------------------------------------------------------- |
@@ -9,13 +8,17 @@
  * | JSON            | its text                                                        |
  * | JSON with dates | `D`, then the JSON of `[value, indexes]`: the strings with these |
  * |                 | indexes, counted in the order of the text, are dates            |
+ * | all others      | `R`, then the text of `rich-json.ts`                            |
  */
 import { Fifo } from '../../../core/limits/fifo.ts';
 import { isObject } from '../../../core/arguments.ts';
-import { toJsonText } from '../../kit/content.ts';
+import { UsageError } from '../../../core/index.ts';
+import { describeError } from '../../../core/logger.ts';
+import { findJsonLoss } from '../../kit/json-loss.ts';
 import { plainCopy } from '../../kit/plain-copy.ts';
-import type { Value } from '../messages.ts';
+import { RICH_MARK, type Value } from '../messages.ts';
 import { memoryOf, type Entry } from '../store.ts';
+import { classOf, fromRichJson, toRichJson } from './rich-json.ts';
 
 /**
  * @param onInstance gets the name of each class whose instance will come back as something else
@@ -27,9 +30,22 @@ export function encode(what: string, content: unknown, onInstance: (name: string
     if (content.constructor.name !== 'Uint8Array') onInstance(content.constructor.name);
     return new Uint8Array(content);
   }
-  const plain = plainCopy(content);
-  if (plain !== undefined) return JSON.stringify(plain);
-  toJsonText(what, content);
+  try {
+    const plain = plainCopy(content);
+    if (plain !== undefined) return JSON.stringify(plain);
+    if (findJsonLoss(content) === undefined) return encodeWithDates(content, onInstance);
+    return RICH_MARK + JSON.stringify(toRichJson(content, onInstance));
+  } catch (error) {
+    // V8 reports a full stack as a RangeError.
+    const why = error instanceof RangeError ? 'value is nested too deeply' : describeError(error);
+    throw new UsageError(
+      'VALUE_UNUSABLE',
+      `${what}: ${why}: give plain data, or give the cache a serializer`,
+    );
+  }
+}
+
+function encodeWithDates(content: unknown, onInstance: (name: string) => void): string {
   const indexes: number[] = [];
   let strings = 0;
   function inspect(this: Record<string, unknown>, key: string, item: unknown): unknown {
@@ -44,17 +60,12 @@ export function encode(what: string, content: unknown, onInstance: (name: string
   return indexes.length === 0 ? json : `D[${json},[${indexes.join()}]]`;
 }
 
-/** Goes by name, because jest gives a test other classes than those of Node.js. */
-function classOf(value: object): string {
-  if (Object.prototype.toString.call(value) === '[object Date]') return 'Date';
-  return (Object.getPrototypeOf(value) as object | null)?.constructor?.name ?? 'Object';
-}
-
 /** Returns a new object. Invalid text from another program is returned as it is. */
 export function decode(value: Value): unknown {
   if (typeof value !== 'string') return new Uint8Array(value);
   if (value === '') return undefined;
   try {
+    if (value.startsWith(RICH_MARK)) return fromRichJson(JSON.parse(value.slice(1)));
     if (!value.startsWith('D')) return JSON.parse(value);
     const [content, indexes] = JSON.parse(value.slice(1)) as [unknown, number[]];
     let [strings, dates] = [0, 0];
@@ -107,7 +118,12 @@ export class HotValues {
 function copyOf(value: unknown): unknown {
   if (!isObject(value)) return value;
   if (Array.isArray(value)) return value.map(copyOf);
-  if (value instanceof Date) return new Date(value.getTime());
+  if (value.constructor !== Object) {
+    if (value instanceof Date) return new Date(value.getTime());
+    if (value instanceof Uint8Array) return value.slice();
+    if (value instanceof Set) return new Set(Array.from(value, copyOf));
+    if (value instanceof Map) return new Map(copyOf([...value]) as [unknown, unknown][]);
+  }
   const copy: Record<string, unknown> = { ...value };
   for (const key in copy) {
     const field = copy[key];

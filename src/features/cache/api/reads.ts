@@ -1,0 +1,239 @@
+/** The reads of a cache that its memory cannot answer at once, and their loads. */
+import { checkFunction, checkOptionNames } from '../../../core/arguments.ts';
+import { HearsayError, UsageError } from '../../../core/index.ts';
+import { describeError } from '../../../core/logger.ts';
+import { createAbortController, type Signal } from '../../../membership/api/node-handle.ts';
+import { givenSignal, onAbort } from '../../../membership/api/subscription.ts';
+import type { CallEnded } from '../env.ts';
+import type { Value } from '../messages.ts';
+import type { Read } from '../misses.ts';
+import type { CacheHandle } from './cache-handle.ts';
+import {
+  checkKey,
+  entrySettingsOf,
+  tagsOf,
+  type EntryOptions,
+  type LoadOptions,
+} from './options.ts';
+import { decode } from './value.ts';
+
+/**
+ * Reads a value from its source. `signal` is aborted after `timeoutMs`. `setOptions` sets the TTL
+ * of the result, and adds tags to those of the call. A TTL of 0 or less keeps nothing.
+ */
+export type Loader<T> = (load: {
+  readonly key: string;
+  readonly signal: Signal;
+  readonly setOptions: (options: EntryOptions) => void;
+}) => T | PromiseLike<T>;
+
+/** A call of `getOrLoad`. Its loader may change the TTL and the tags. */
+interface Call {
+  readonly key: string;
+  readonly load: Loader<unknown>;
+  readonly signal: LoadOptions['signal'];
+  ttlMs: number;
+  tags: readonly string[];
+}
+
+type Complete = ReturnType<CacheHandle['context']['handle']['later']>;
+
+export class Reads {
+  readonly #cache: CacheHandle;
+  /** The key whose loader is on the stack. */
+  #loadingKey: string | undefined;
+
+  constructor(cache: CacheHandle) {
+    this.#cache = cache;
+  }
+
+  async get(key: string): Promise<unknown> {
+    checkKey('cache.get', key);
+    const end = await this.#ask({ key, tags: [] }, 0);
+    return end?.type === 'cache-read' ? this.#cache.revive(decode(end.value ?? '')) : undefined;
+  }
+
+  async getOrLoad(key: string, load: Loader<unknown>, options: LoadOptions = {}): Promise<unknown> {
+    const cache = this.#cache;
+    const what = 'cache.getOrLoad';
+    checkKey(what, key);
+    checkFunction(`${what}: load`, load);
+    checkOptionNames(what, options, ['ttlMs', 'tags', 'signal']);
+    const { tags, ttlMs } = entrySettingsOf(what, options, cache.options, cache.context.warnOfUse);
+    const signal = givenSignal(what, options);
+    if (signal?.aborted) throw signal.reason;
+    if (key === this.#loadingKey) {
+      const text = `${cache.describe(key)}: its loader calls getOrLoad with the same key`;
+      throw new UsageError('LOAD_NESTED', `${text}: read the source there, or use another key`);
+    }
+    const found = this.#find({ key, load, signal, ttlMs, tags });
+    const value = await (signal === undefined
+      ? found
+      : new Promise<Value>((resolve, reject) => {
+          found.finally(onAbort(signal, () => reject(signal.reason))).then(resolve, reject);
+        }));
+    return cache.revive(decode(value)); // The first caller gets what later ones will get.
+  }
+
+  async #find(call: Call): Promise<Value> {
+    const { context, node, options } = this.#cache;
+    const complete = context.handle.later({ whileLeaving: true });
+    const end = await this.#ask(call, options.timeoutMs);
+    if (end?.type === 'cache-read') return this.#valueOf(end)!;
+    if (end?.type === 'cache-load-failed') throw end.error;
+    if (end?.type !== 'cache-load-due') return this.#load(call, 0, () => {});
+    const loaded = this.#load(call, end.id, complete);
+    const { overdueMs } = end;
+    if (overdueMs === undefined)
+      return loaded.catch((error: unknown) => this.#staleOr(error, call));
+    let cancel!: () => void;
+    const overdue = new Promise<undefined>((resolve) => {
+      cancel = node.platform.after(overdueMs, () => resolve(undefined));
+    });
+    try {
+      const prompt = await Promise.race([loaded, overdue]).finally(cancel);
+      return (
+        prompt ?? (await this.#readStale(call.key, 'takes far longer than usual')) ?? (await loaded)
+      );
+    } catch (error) {
+      return this.#staleOr(error, call);
+    }
+  }
+
+  /** Returns undefined if the node does not run, or stops. */
+  async #ask(
+    { key, signal, tags }: Pick<Read, 'key' | 'signal' | 'tags'>,
+    loadMs: number,
+  ): Promise<CallEnded | undefined> {
+    const { context, counts, name, node } = this.#cache;
+    counts.misses++;
+    const cache = this.#cache.open()?.local;
+    if (node.phase === 'stopped')
+      node.warnOfUse(`cache "${name}": this node does not run, so nothing is cached`);
+    const end =
+      cache &&
+      (await context.calls
+        .start((feature, env, id) => feature.read(env, { id, cache, key, tags, loadMs, signal }))
+        .catch(ignoreStop));
+    // A node that owns the key has not waited for anything.
+    await node.platform.yieldIfBusy?.();
+    return end;
+  }
+
+  /** Runs the loader, and tells the protocol its result. */
+  async #load(call: Call, id: number, complete: Complete): Promise<Value> {
+    const { context, counts, name, node } = this.#cache;
+    const { key, signal, tags } = call;
+    const tracer = node.platform.tracing?.load;
+    let value: Value;
+    try {
+      if (signal?.aborted) throw signal.reason;
+      const result = tracer?.hasSubscribers
+        ? tracer.trace({ node: node.name, cache: name, key }, () => this.#runLoader(call))
+        : this.#runLoader(call);
+      value = this.#cache.encode(key, await result);
+    } catch (error) {
+      const isFinal = error instanceof HearsayError && error.code === 'LOAD_TIMEOUT';
+      // The loader may have used the signal of its caller, which says nothing about the source.
+      if (signal?.aborted && !isFinal) {
+        complete(({ misses }, env) => misses.cancelLoad(env, id));
+      } else {
+        counts.failedLoads++;
+        complete((feature, env) => feature.failLoad(env, id, error, isFinal));
+      }
+      throw error;
+    }
+    const finalTags = call.tags.length > tags.length ? call.tags : undefined;
+    complete(({ misses }, env) =>
+      misses.finishLoad(env, id, value, value === '' ? 0 : call.ttlMs, finalTags),
+    );
+    const excess = this.#cache.excessOf(key, value, call.tags);
+    if (excess !== undefined) context.warn('large', `${excess}, so it is loaded more often`);
+    return value;
+  }
+
+  async #runLoader(call: Call): Promise<unknown> {
+    const { key, load } = call;
+    const { timeoutMs } = this.#cache.options;
+    const controller = createAbortController();
+    let cancel: (() => void) | undefined;
+    this.#cache.counts.loads++;
+    try {
+      return await new Promise((resolve, reject) => {
+        cancel = this.#cache.node.platform.after(timeoutMs, () => {
+          const what = this.#cache.describe(key);
+          const text = `${what}: its loader has not ended within ${timeoutMs} ms`;
+          const advice = 'raise timeoutMs, or check that it does not await getOrLoad of this key';
+          const error = new HearsayError('LOAD_TIMEOUT', `${text}: ${advice}`);
+          reject(error);
+          controller.abort(error);
+        });
+        this.#loadingKey = key;
+        try {
+          // Node.js creates the signal at its first use, which takes longer than all the rest.
+          const result = load({
+            key,
+            setOptions: (options) => this.#setOptions(call, options),
+            get signal() {
+              return controller.signal;
+            },
+          });
+          Promise.resolve(result).then(resolve, reject);
+        } finally {
+          this.#loadingKey = undefined;
+        }
+      });
+    } finally {
+      cancel?.();
+    }
+  }
+
+  #setOptions(call: Call, options: EntryOptions): void {
+    const what = `cache "${this.#cache.name}": setOptions`;
+    const { context, options: defaults } = this.#cache;
+    checkOptionNames(what, options, ['ttlMs', 'tags']);
+    // A TTL often comes from a time of expiry, which may have passed.
+    const isOver = typeof options.ttlMs === 'number' && options.ttlMs < 1;
+    const { tags, ttlMs } = entrySettingsOf(
+      what,
+      isOver ? { tags: options.tags } : options,
+      defaults,
+      context.warnOfUse,
+    );
+    call.tags = tagsOf(what, [...call.tags, ...tags.filter((tag) => !call.tags.includes(tag))]);
+    if (options.ttlMs !== undefined) call.ttlMs = isOver ? 0 : ttlMs;
+  }
+
+  async #staleOr(error: unknown, { key, signal }: Call): Promise<Value> {
+    const mayBeStale = this.#cache.options.staleOnErrorMs > 0 && !signal?.aborted;
+    const value = mayBeStale
+      ? await this.#readStale(key, `has failed: ${describeError(error)}`)
+      : undefined;
+    if (value === undefined) throw error;
+    return value;
+  }
+
+  async #readStale(key: string, cause: string): Promise<Value | undefined> {
+    const cache = this.#cache.open()?.local;
+    const end =
+      cache &&
+      (await this.#cache.context.calls
+        .start((feature, env, id) => feature.readStale(env, id, cache, key))
+        .catch(ignoreStop));
+    if (end?.type !== 'cache-read') return undefined;
+    if (end.isStale) {
+      const text = `${this.#cache.describe(key)}: an expired value is used, because its load`;
+      this.#cache.context.warn('stale', `${text} ${cause}`);
+    }
+    return this.#valueOf(end);
+  }
+
+  #valueOf({ isStale, value }: CallEnded & { type: 'cache-read' }): Value | undefined {
+    if (isStale) this.#cache.counts.staleReads++;
+    return value;
+  }
+}
+
+function ignoreStop(error: unknown): undefined {
+  if (!(error instanceof HearsayError && error.code === 'NOT_RUNNING')) throw error;
+}

@@ -1,0 +1,81 @@
+import * as v8 from 'node:v8';
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { caches } from '../../../../test/support/world-caches.ts';
+import { Entry } from '../store.ts';
+import { decode, encode, HotValues } from './value.ts';
+
+const encoded = (value: unknown) => encode('x', value, () => {});
+
+test('values beyond JSON come back as they were, also from a hit', () => {
+  const values = [
+    fc.string(),
+    fc.integer(),
+    fc.constantFrom(null, NaN, Infinity, -Infinity),
+    fc.uint8Array(),
+  ];
+  fc.assert(
+    fc.property(
+      fc.anything({ values, withBigInt: true, withDate: true, withMap: true, withSet: true }),
+      (value) => {
+        const row = { id: 1n, value };
+        const [hot, entry] = [new HotValues(2 ** 30), new Entry(encoded(row), [], 0, 0)];
+        expect([hot.read(entry), hot.read(entry)]).toEqual([row, row]);
+      },
+    ),
+  );
+});
+
+test('a caller cannot change what a Map, a Set or bytes hold for the next one', () => {
+  const row = () => ({ map: new Map([[1, [1]]]), set: new Set([1]), bytes: Uint8Array.of(1) });
+  const [hot, entry] = [new HotValues(2 ** 30), new Entry(encoded(row()), [], 0, 0)];
+  const { bytes, map, set } = hot.read(entry) as ReturnType<typeof row>;
+  map.get(1)!.pop();
+  set.clear();
+  bytes.fill(0);
+  expect(hot.read(entry)).toEqual(row());
+});
+
+test('what release 0.3 accepts keeps its form', () => {
+  expect(encoded({ at: new Date(0), bytes: Buffer.of(1) })).toBe(
+    'D[{"at":"1970-01-01T00:00:00.000Z","bytes":{"type":"Buffer","data":[1]}},[0]]',
+  );
+});
+
+test('a refusal names the part', () => {
+  const cyclic = { id: 1n, friends: new Set<unknown>() };
+  cyclic.friends.add(cyclic);
+  expect(() => encoded(cyclic)).toThrow('value.friends[0] contains itself');
+  expect(() => encoded({ v: new Float32Array(1) })).toThrow(
+    'value.v is an instance of Float32Array',
+  );
+});
+
+test.for(['R', 'R["I","x"]', 'R["M",1]', 'R["B","*"]'])('the malformed %s stays text', (text) => {
+  expect(decode(text)).toBe(text);
+});
+
+test('a serializer keeps a class, and shares nothing with a cache that has none', async () => {
+  const { a, b, nodes, settle, warnings } = await caches({
+    serializer: { serialize: String, deserialize: (text: string) => new URL(text) },
+  });
+  const url = new URL('https://example.com/');
+  await settle(a.set('k', url), a.set('none', null), a.set('bad', '?'));
+  expect(
+    await settle(
+      a.get('k'),
+      b.getOrLoad('k', () => 1),
+      b.get('none'),
+    ),
+  ).toStrictEqual([url, url, null]);
+  await expect(a.get('bad')).rejects.toThrow('Invalid URL');
+  expect(await settle(nodes.d.cache('x').get('k'))).toEqual([undefined]);
+  expect(warnings).toEqual([]);
+});
+
+test('node:v8 is a serializer that keeps Buffers', async () => {
+  const { a, b, settle, warnings } = await caches({ serializer: v8 });
+  await settle(a.set('k', { avatar: Buffer.of(1) }));
+  expect(await settle(b.get('k'))).toStrictEqual([{ avatar: Buffer.of(1) }]);
+  expect(warnings).toEqual([]);
+});

@@ -1,0 +1,47 @@
+import { expect, test } from 'vitest';
+import { caches } from '../../../test/support/world-caches.ts';
+
+const tags = ['t'];
+
+test.for([
+  ['delete', undefined],
+  ['deleteByTag', undefined],
+  ['set', 'loaded'],
+] as const)('after a %s between the miss and its fill, the value is %s', async ([call, value]) => {
+  const { a, b, settle } = await caches();
+  await settle(a.getToFill('t', tags));
+  await settle(call === 'set' ? b.set('t', 'other') : b[call]('t'));
+  await settle(a.fill('t', 'loaded', { tags }));
+  expect(await settle(b.get('t'), a.getToFill('t', tags))).toEqual([value, value]);
+  expect(a.stats.loads).toBe(1);
+  await settle(a.fill('t', 'next', { tags }));
+  expect(await settle(b.get('t'))).toEqual(['next']);
+});
+
+test('a miss is forgotten after timeoutMs', async () => {
+  const { a, settle, world } = await caches();
+  await settle(a.getToFill('k', tags));
+  await settle(a.delete('k'));
+  await world.run(a.options.timeoutMs);
+  await settle(a.fill('k', 1, { tags }));
+  expect(await a.get('k')).toBe(1);
+});
+
+test('overlapping fills of a busy key keep no old value, and soon keep the new one', async () => {
+  const { a, b, settle, sleep, world } = await caches();
+  let row = 'old';
+  const wrap = async (loadMs: number) => {
+    const cached = await a.getToFill('k', tags);
+    const value = cached ?? row;
+    if (cached === undefined) await sleep('a', loadMs).then(() => a.fill('k', value, { tags }));
+    return value;
+  };
+  void wrap(600);
+  await world.run(50);
+  row = 'new';
+  await settle(b.delete('k'));
+  const calls: Promise<unknown>[] = [];
+  for (let i = 0; i < 100; i++, await world.run(10)) calls.push(wrap(100));
+  expect(a.stats.hits).toBeGreaterThan(0);
+  expect(new Set(await settle(...calls))).toEqual(new Set(['new']));
+});

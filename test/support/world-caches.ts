@@ -1,0 +1,21 @@
+import { vi } from 'vitest';
+import { SILENT } from '../../src/core/logger.ts';
+import type { CacheOptions } from '../../src/entries/hearsay.ts';
+import { worldCluster } from './world-cluster.ts';
+
+export const KEYS = Array.from({ length: 20 }, (_, i) => `key${i}`);
+
+/** Three members with a cache, and `d`, which has not opened it. */
+export async function caches(options?: CacheOptions) {
+  const warnings: string[] = [];
+  const logger = { ...SILENT, warn: (text: string) => void warnings.push(text) };
+  const all = await worldCluster(['a', 'b', 'c', 'd'], { logger });
+  const open = (name: 'a' | 'b' | 'c') => all.nodes[name].cache('x', options);
+  const [a, b, c] = [open('a'), open('b'), open('c')];
+  await all.world.run(1000);
+  const slowly = (name: string, value: unknown, ms = 500) =>
+    vi.fn<() => unknown>(async () => (await all.sleep(name, ms), value));
+  const fill = (value: unknown) =>
+    all.settle(...[a, b, c].flatMap((one) => KEYS.map((key) => one.getOrLoad(key, () => value))));
+  return { ...all, a, b, c, slowly, fill, warnings };
+}
