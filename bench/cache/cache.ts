@@ -55,11 +55,12 @@ async function* compare(groups: readonly Group[], rounds: number): AsyncIterable
       groups.map((group) => [group, work]),
       rounds,
     );
-  const row = (what: string, on: string, figures: number[], target?: string, met?: boolean) => ({
+  const row = (what: string, on: string, figures: number[], target = '–', met?: boolean) => ({
     what: `${what}: ${Object.keys(CLIENTS).join('; ')}`,
     on: `${on}, median of ${rounds} rounds`,
     measured: figures.map(rounded).join('; '),
-    ...(target !== undefined && { target, met: met === true }),
+    target,
+    ...(met !== undefined && { met }),
   });
   const hits = (await each('hits'))('rate');
   yield row(

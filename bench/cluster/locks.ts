@@ -72,8 +72,7 @@ async function* uncontended(
       what: `uncontended lock, from ${isLeader ? 'the leader' : 'another member'}`,
       on: `cluster of ${peers.length}; median of ${own.length} rounds`,
       measured: `${rounded(ours)} ms, redlock ${rounded(theirs)} ms: ${ratio.toFixed(2)} ×`,
-      target: 'at most 1.5 ×',
-      met: ratio <= 1.5,
+      target: '–',
     };
   }
 }

@@ -178,4 +178,12 @@ export const CACHE_MUTATIONS: readonly Mutation[] = [
     text: 'entry.expiresMs -= expiredMs;',
     instead: '',
   },
+  {
+    id: 'cache-spared-as-witness',
+    what: 'a member without the cache counts as confirmed although another one is cut off',
+    command: 'cache',
+    file: 'features/cache/writes.ts',
+    text: 'reliesOnLists && unconfirmed.length > 0',
+    instead: 'false',
+  },
 ];

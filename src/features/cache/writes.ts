@@ -89,5 +89,7 @@ function resultOf(
   for (const { name, vector } of present.contacts) if (vector.seqOf(origin) < seq) absent.add(name);
   for (const name of confirmed) absent.delete(name);
   const unconfirmed = [...new Set([...silent, ...absent])];
+  // One that has not confirmed learns of the invalidation only from those that have applied it.
+  if (reliesOnLists && unconfirmed.length > 0) return resultOf(pending, present, false, now);
   return { type: 'cache-written', id, confirmed, unconfirmed, found, silent };
 }

@@ -6,8 +6,12 @@ import type { AbortSignalLike } from '../../../membership/api/node-handle.ts';
 import { CACHE_NAME_BYTES_MAX, KEY_BYTES_MAX, ringNameOf } from '../messages.ts';
 import { TAG_BYTES_MAX, TAGS_MAX, TTL_MS_MAX } from '../messages.ts';
 
+/** Unlike `unknown`, it lets options without a type fit a cache of any type. */
+// oxlint-disable-next-line typescript/no-explicit-any
+type Untyped = any;
+
 /** Options of `cluster.cache`. */
-export interface CacheOptions<T = any> {
+export interface CacheOptions<T = Untyped> {
   /**
    * Time to live (TTL) of an entry, in ms. No entry is kept for more than a day. Default: 600,000
    * (10 minutes).
@@ -42,11 +46,11 @@ export interface CacheOptions<T = any> {
 }
 
 /** Converts the values of a cache, except `null` and `undefined`. */
-export interface Serializer<T = any> {
+export interface Serializer<T = Untyped> {
   /** Returns data that a cache without a serializer can keep. */
   serialize(value: NonNullable<T>): unknown;
   /** Gets its own copy of that data for each read. */
-  deserialize(data: any): T;
+  deserialize(data: Untyped): T;
 }
 
 /** Options of `cache.getOrLoad` and `cache.set`. */
