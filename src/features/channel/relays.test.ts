@@ -1,52 +1,7 @@
 import { expect, test } from 'vitest';
-import type { Peer } from '../../core/index.ts';
-import { hearsay, hearsayConfig } from '../../entries/designs/hearsay.ts';
-import { Simulation, type Fault } from '../../entries/sim.ts';
-import type { MembershipEnv } from '../../membership/env.ts';
+import { callers } from '../../../test/support/channel-callers.ts';
+import type { Fault } from '../../entries/sim.ts';
 import type { Message } from '../../membership/messages.ts';
-import type { QueryAck } from '../queries/messages.ts';
-
-/** `n1` carries a message to `n2` every 500 ms, and `n2` carries a reply to each. */
-function callers({ count = 3, latencyMs = 1, hasChannels = true } = {}) {
-  const network = { latency: { type: 'constant', ms: latencyMs } } as const;
-  const simulation = new Simulation({ design: hearsay, seed: 1, network, wire: true });
-  for (let i = 0; i < count; i++) {
-    const [name, channels] = [`n${i}`, i !== 2 || hasChannels];
-    simulation.add(name, hearsayConfig({ name, seeds: ['10.0.0.1:7946'], channels }));
-  }
-  simulation.run(10_000);
-  const endOf = (name: string, other: string) =>
-    simulation.host(name).call((node) =>
-      node.feature({
-        codecs: [],
-        create: ({ roster }, _shared, channels) => {
-          const { peer } = roster.info(roster.slot(other))!;
-          return { channels, peer, queries: node.queries, handleMessage() {} };
-        },
-      }),
-    );
-  const [caller, callee] = [endOf('n1', 'n2'), endOf('n2', 'n1')];
-  const message: QueryAck = { type: 'query-receipt', id: 'a'.repeat(16), of: 'query' };
-  let replies = 0;
-  callee.queries.handleMessage = (env: MembershipEnv, from: Peer) =>
-    callee.channels.post<QueryAck>(env, from, message, 'frequent');
-  caller.queries.handleMessage = () => void replies++;
-  /** Returns the number of calls that the channel took, and of replies. */
-  const call = (times: number) => {
-    const before = replies;
-    let taken = 0;
-    for (let i = 0; i < times; i++) {
-      const host = simulation.host('n1');
-      const queuedBytes = caller.channels.queuedBytes(caller.peer);
-      host.call((_node, env) => caller.channels.post(env, caller.peer, message, 'frequent'));
-      if (caller.channels.queuedBytes(caller.peer) > queuedBytes) taken++;
-      simulation.run(500);
-    }
-    return { taken, replies: replies - before };
-  };
-  const isRelayed = () => [caller, callee].map(({ channels, peer }) => channels.isRelayed(peer));
-  return { simulation, call, isRelayed };
-}
 
 const CUTS: Record<string, Fault> = {
   drops: { type: 'pair-cut', pairs: [['n1', 'n2']] },
