@@ -42,6 +42,7 @@ export function callers({ count = 3, latencyMs = 1, hasChannels = true } = {}) {
     }
     return { taken, replies: replies - before };
   };
-  const isRelayed = () => [caller, callee].map(({ channels, peer }) => channels.isRelayed(peer));
+  const isRelayed = () =>
+    [caller, callee].map(({ channels, peer }) => channels.statusOf(peer).isRelayed);
   return { simulation, call, isRelayed, caller, message };
 }

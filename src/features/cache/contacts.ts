@@ -1,11 +1,9 @@
-/** The other members that could have a cache, and the messages that wait for a channel to them. */
-import type { NodeId } from '../../core/index.ts';
-import { Fifo } from '../../core/limits/fifo.ts';
+/** The other members that could have a cache. */
+import type { NodeId, Peer } from '../../core/index.ts';
 import type { MemberInfo } from '../../membership/members/member-info.ts';
 import type { MembershipView } from '../../membership/members/membership-view.ts';
 import { isGuest } from '../../membership/members/guest.ts';
 import type { Channels } from '../channel/protocol.ts';
-import { cacheCodec } from './codec.ts';
 import type { CacheEnv } from './env.ts';
 import { RemoteVector, type History, type Origin } from './history.ts';
 import { forRelease03, MESSAGE_MS, type Body, type CacheMessage, type Sync } from './messages.ts';
@@ -49,8 +47,6 @@ export class Contact {
   roundTripMs = Infinity;
   /** A later sync, which counts once these invalidations have arrived. */
   ahead: { readonly askedMs: number; readonly origins: readonly Origin[] } | undefined;
-  readonly outbox = new Fifo<{ message: CacheMessage; bytes: number; deadlineMs: number }>();
-  outboxBytes = 0;
 
   constructor(member: Pick<MemberInfo, 'name' | 'nodeId' | 'tags'>) {
     this.name = member.name;
@@ -64,7 +60,6 @@ export class Contacts {
   list: readonly Contact[] = [];
   /** True after a change of the list or of a state, until the protocol has reacted. */
   hasChanged = false;
-  outboxBytes = 0;
   /** Messages for which there was no room. */
   dropped = 0;
   /** The latest `reliesUntilMs` of those that are gone. */
@@ -97,7 +92,6 @@ export class Contacts {
     this.hasChanged = true;
     if (state !== 'gone') return;
     this.goneReliesUntilMs = Math.max(this.goneReliesUntilMs, contact.reliesUntilMs);
-    while (contact.outbox.length > 0) this.#shift(contact);
     this.#byNodeId.delete(contact.nodeId);
     this.list = this.list.filter((other) => other !== contact);
   }
@@ -110,6 +104,8 @@ export class Contacts {
   send(env: CacheEnv, to: Contact, given: Body): void {
     const body = to.listing === undefined ? forRelease03(given) : given;
     if (body === undefined || to.state === 'lost' || to.state === 'gone') return;
+    const peer = this.check(to);
+    if (peer === undefined) return;
     const progress = this.#history.progressSince(to.sentVersion, env.now);
     const message: CacheMessage = {
       type: 'cache-message',
@@ -117,43 +113,19 @@ export class Contacts {
       progress,
       body,
     };
-    const bytes = cacheCodec.sizeOf(message) + MESSAGE_BYTES;
     const isRequest = body.kind === 'sync' || body.kind === 'invalidate' || body.kind === 'ask';
     if (isRequest) to.awaitedMs = Math.min(to.awaitedMs, env.now);
-    // Each member may take half of what is free, so that a silent one leaves room for the others.
-    if (to.outboxBytes + bytes > OUTBOX_BYTES_MAX - this.outboxBytes) return void this.dropped++;
-    to.sentVersion = progress.version;
-    to.outbox.push({ message, bytes, deadlineMs: env.now + MESSAGE_MS });
-    to.outboxBytes += bytes;
-    this.outboxBytes += bytes;
-    this.flush(env, to);
+    if (this.#channels.send(env, peer, message).state === 'dropped') this.dropped++;
+    else to.sentVersion = progress.version;
   }
 
-  /** Passes messages to the channel, once the member is known to read them. */
-  flush(env: CacheEnv, to: Contact): void {
+  /** Returns the peer of a contact. One that was replaced, or has no channels, is gone instead. */
+  check(contact: Contact): Peer | undefined {
     const { roster } = this.#view;
-    const info = roster.info(roster.slot(to.name));
-    if (info?.nodeId !== to.nodeId) return this.setState(to, 'gone');
-    while (to.outbox.length > 0) {
-      const { message, deadlineMs } = to.outbox.head!;
-      if (deadlineMs > env.now && to.state !== 'lost') {
-        const way = this.#channels.wayForLarge(env, info.peer);
-        if (way === 'no-channel') this.setState(to, 'gone');
-        if (way !== 'open') return;
-        this.#channels.send(env, info.peer, message, deadlineMs);
-      }
-      this.#shift(to);
-    }
-  }
-
-  #shift(contact: Contact): void {
-    const { bytes } = contact.outbox.shift()!;
-    contact.outboxBytes -= bytes;
-    this.outboxBytes -= bytes;
+    const info = roster.info(roster.slot(contact.name));
+    const isSame = info?.nodeId === contact.nodeId;
+    if (isSame && this.#channels.statusOf(info.peer).hasChannels !== false) return info.peer;
+    this.setState(contact, 'gone');
+    return undefined;
   }
 }
-
-/** Room for 100,000 invalidations at once to each of several members. */
-export const OUTBOX_BYTES_MAX = 256 * 2 ** 20;
-/** Memory of a waiting message besides its encoded size. */
-const MESSAGE_BYTES = 256;

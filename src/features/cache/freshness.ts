@@ -13,7 +13,7 @@ import { coverageMark } from '../../core/index.ts';
 import { Fifo } from '../../core/limits/fifo.ts';
 import { isLasting, isStale, labelOf } from '../../membership/members/missing-process.ts';
 import type { MissingProcess } from '../../membership/members/missing-process.ts';
-import { ANSWER_MS } from '../channel/protocol.ts';
+import { ANSWER_MS } from '../channel/way.ts';
 import type { Contact, Contacts } from './contacts.ts';
 import type { CacheEnv, Clocks } from './env.ts';
 import type { History } from './history.ts';

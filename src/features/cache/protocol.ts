@@ -18,9 +18,10 @@ import { isLive } from '../../membership/members/member-events.ts';
 import type { MembershipView } from '../../membership/members/membership-view.ts';
 import type { MissingProcess } from '../../membership/members/missing-process.ts';
 import { badArgument } from '../../core/arguments.ts';
-import { ANSWER_MS, type Channels } from '../channel/protocol.ts';
+import type { Channels } from '../channel/protocol.ts';
+import { ANSWER_MS } from '../channel/way.ts';
 import type { Feature } from '../kit/feature.ts';
-import { Contact, Contacts, OUTBOX_BYTES_MAX } from './contacts.ts';
+import { Contact, Contacts } from './contacts.ts';
 import { Timer, type CacheEnv, type Clocks } from './env.ts';
 import { Fallbacks } from './fallbacks.ts';
 import { Freshness, TICK_MS, type FreshnessNode } from './freshness.ts';
@@ -239,9 +240,7 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
   handleChannelChange(env: CacheEnv, peer: Peer): void {
     const { roster } = this.#view;
     const contact = this.#contacts.find(roster.info(roster.slotOfPeer(peer))?.nodeId);
-    if (contact === undefined || contact.outbox.length === 0) return;
-    this.#contacts.flush(env, contact);
-    this.#react(env);
+    if (contact !== undefined && this.#contacts.check(contact) === undefined) this.#react(env);
   }
 
   handleMemberChange(
@@ -297,7 +296,6 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
     const rows = [
       ['waits for loads', this.#turns.size, ASKERS_MAX],
       ['origins of invalidations', this.#history.size, ORIGINS_MAX],
-      ['bytes of cache messages', this.#contacts.outboxBytes, OUTBOX_BYTES_MAX],
     ] as const;
     return rows.map(([what, count, countMax]) => ({ what, count, countMax }));
   }
@@ -524,7 +522,7 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
     for (const contact of this.#contacts.list) {
       const isForgotten = contact.state === 'lost' && env.now - contact.awaitedMs > LOST_MS;
       if (isForgotten) this.#contacts.giveUp(contact);
-      else this.#contacts.flush(env, contact);
+      else this.#contacts.check(contact);
     }
   }
 }

@@ -20,6 +20,7 @@ export interface ChannelTotals {
   /** A new channel counts on from here, because its receiver may remember an earlier one. */
   messages: number;
   queuedBytes: number;
+  waitingBytes: number;
 }
 
 interface Queued {
@@ -84,10 +85,14 @@ export class Channel {
     return now - ((this.#unacked.head ?? this.#unsent.head)?.queuedMs ?? now);
   }
 
-  /** Returns a test: are all messages queued so far acknowledged or dropped? */
-  mark(): () => boolean {
-    const end = this.#oldest + this.#unacked.length + this.#unsent.length;
-    return () => this.#oldest >= end;
+  /** Number of the next message to be queued. */
+  get end(): number {
+    return this.#oldest + this.#unacked.length + this.#unsent.length;
+  }
+
+  /** True if all messages before this number are acknowledged or dropped. */
+  isPast(end: number): boolean {
+    return this.#oldest >= end;
   }
 
   enqueue(message: CarriedMessage, size: number, now: number, deadlineMs: number): void {
@@ -218,7 +223,10 @@ export class Channel {
   }
 }
 
-function withRemainingTime({ deadlineMs, message }: Queued, now: number): CarriedMessage {
+export function withRemainingTime(
+  { deadlineMs, message }: Pick<Queued, 'deadlineMs' | 'message'>,
+  now: number,
+): CarriedMessage {
   const remainingMs = Math.max(0, Math.floor(deadlineMs - now));
   const isCurrent = (message.remainingMs ?? 0) <= remainingMs + CLOCK_STEP_MS && remainingMs > 0;
   return isCurrent || message.remainingMs === undefined ? message : { ...message, remainingMs };

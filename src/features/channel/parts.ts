@@ -58,7 +58,10 @@ export class PartJoiner<Sender> {
 
   #begin(sender: Sender, length: number, nextSeq: number): void {
     this.#remove(sender);
-    if (this.bytes + length > INCOMPLETE_BYTES_MAX) return void this.dropped++;
+    if (this.bytes + length > INCOMPLETE_BYTES_MAX) {
+      this.dropped++;
+      return;
+    }
     this.bytes += length;
     const body = new Uint8Array(length);
     this.#incomplete.set(sender, { body, filled: 0, nextSeq, expiresMs: 0 });

@@ -2,7 +2,7 @@
  * Batches by way of a third member, for two that do not reach each other. They travel in the
  * channels of that member, which may drop them: their own channel retransmits them.
  */
-import { coverageMark, type Peer } from '../../core/index.ts';
+import { coverageMark } from '../../core/index.ts';
 import type { MembershipView } from '../../membership/members/membership-view.ts';
 import { WINDOW_BYTES } from './channel.ts';
 import type { ChannelEnv, ChannelNode } from './env.ts';
@@ -11,10 +11,9 @@ import { decodeNested, encodeNested } from './nested.ts';
 import type { Remote } from './remote.ts';
 import type { Remotes } from './remotes.ts';
 
-interface RelayedChannels {
-  open(env: ChannelEnv, peer: Peer): void;
-  send(env: ChannelEnv, peer: Peer, message: ChannelRelay): void;
-  handleBatch(env: ChannelEnv, from: Remote, batch: Batch, relay: Remote): void;
+interface RelaySender {
+  open(env: ChannelEnv, remote: Remote | undefined): void;
+  enqueue(env: ChannelEnv, remote: Remote, message: ChannelRelay): void;
 }
 
 export class Relays {
@@ -23,13 +22,13 @@ export class Relays {
   readonly #node: ChannelNode;
   readonly #view: MembershipView;
   readonly #remotes: Remotes;
-  readonly #channels: RelayedChannels;
+  readonly #sender: RelaySender;
 
-  constructor(node: ChannelNode, remotes: Remotes, channels: RelayedChannels) {
+  constructor(node: ChannelNode, remotes: Remotes, sender: RelaySender) {
     this.#node = node;
     this.#view = node.view;
     this.#remotes = remotes;
-    this.#channels = channels;
+    this.#sender = sender;
   }
 
   /** Asks for an acknowledgement through a third member. The reply makes it the relay. */
@@ -39,12 +38,12 @@ export class Relays {
     const peers = slots.map((slot) => roster.info(slot)!.peer);
     const near = peers.map((peer) => this.#remotes.find(peer));
     // In a large cluster, a random choice rarely meets one of the few open channels.
-    const choices = [remote.relayAskedOnce, ...near, ...this.#remotes.byNodeId.values()];
+    const choices = [remote.relaying.askedOnce, ...near, ...this.#remotes.byNodeId.values()];
     const relay = choices.find((other) => other?.isOpen === true && other !== remote);
-    if (peers[0] !== undefined) this.#channels.open(env, peers[0]);
+    if (peers[0] !== undefined) this.#sender.open(env, this.#remotes.use(env, peers[0]));
     if (relay === undefined) return;
     // A relay drops the first question if it must first open its own channel to the member.
-    remote.relayAskedOnce = relay === remote.relayAskedOnce ? undefined : relay;
+    remote.relaying.askedOnce = relay === remote.relaying.askedOnce ? undefined : relay;
     this.sendVia(env, relay, remote, remote.channel.question(env.now));
   }
 
@@ -68,21 +67,26 @@ export class Relays {
     const hasRoom =
       to.channel.queuedBytes < 2 * WINDOW_BYTES &&
       this.#remotes.totals.queuedBytes < RELAYING_BYTES_MAX;
-    if (peer !== undefined && to.isOpen && hasRoom) return this.#channels.send(env, peer, message);
+    if (peer !== undefined && to.isOpen && hasRoom) return this.#sender.enqueue(env, to, message);
     this.dropped++;
-    if (peer !== undefined) this.#channels.open(env, peer);
+    if (peer !== undefined) this.#sender.open(env, to);
   }
 
-  handleRelayed(env: ChannelEnv, relay: Remote, message: ChannelRelay): void {
+  /** Returns the batch that a relay has passed on, and its sender. */
+  unpack(
+    env: ChannelEnv,
+    relay: Remote,
+    message: ChannelRelay,
+  ): { readonly from: Remote; readonly batch: Batch } | undefined {
     const from = this.#remotes.infoOf(message)?.peer;
     const remote = from === undefined ? undefined : this.#remotes.use(env, from);
     const batch = remote && decodeNested(env, this.#node, from!, message.body);
     if (remote === undefined || remote === relay || batch?.type !== 'channel-batch') {
       this.dropped++;
-      return;
+      return undefined;
     }
     coverageMark('batch-relayed');
-    this.#channels.handleBatch(env, remote, batch as Batch, relay);
+    return { from: remote, batch: batch as Batch };
   }
 }
 

@@ -1,78 +1,96 @@
 import type { NodeId } from '../../core/index.ts';
-import type { CarriedMessage, Channel } from './channel.ts';
+import { WINDOW_BYTES, type Channel } from './channel.ts';
+import type { Batch } from './messages.ts';
 import type { Turn } from './turn.ts';
+import type { WaitingMessages } from './waiting.ts';
+import { ANSWER_MS, BLOCKED_MS, RELAY_MS, Way } from './way.ts';
 
-interface KeptMessage {
-  readonly message: CarriedMessage;
-  readonly deadlineMs: number;
+/** What a member is known to read, and the batches that it gets. */
+const FORMATS = {
+  /** It has not answered yet. It gets batches without messages, which ask for an answer. */
+  unknown: { batch: 'direct-fragments', hasChannels: undefined },
+  /** It has sent fragments, as all members do until they know more about this node. */
+  fragments: { batch: 'direct-fragments', hasChannels: undefined },
+  /** It has sent a hello, which release 0.2 also does. */
+  greeted: { batch: 'channel-batch', hasChannels: undefined },
+  channels: { batch: 'channel-batch', hasChannels: true },
+  /** It has turned channels off, or runs release 0.2. */
+  'no-channels': { batch: 'direct-fragments', hasChannels: false },
+} as const;
+
+/** What features may know about the channel to a member. */
+export interface ChannelStatus {
+  /** False if the member or this node has turned channels off. Undefined until that is known. */
+  readonly hasChannels: boolean | undefined;
+  /** True if the member reads all messages in a channel, and a direct connection works. */
+  readonly isOpen: boolean;
+  /** True if the channel goes through a third member. */
+  readonly isRelayed: boolean;
+  /** True if the channel is open, and a message would not wait for acknowledgements. */
+  readonly hasRoom: boolean;
+  /** True if the member answers, but only by packet. */
+  readonly isBlocked: boolean;
+  /** True if that has lasted for longer than a short outage of TCP. */
+  staysBlocked(now: number): boolean;
+  /** True in the first second of a search for a way. */
+  isOpening(now: number): boolean;
+  /** True if an open channel has waited too long for an acknowledgement. */
+  isLate(now: number): boolean;
 }
 
-/** An instance that this node has a channel with, and what is known about the way there. */
-export class Remote {
+/** An instance that this node has a channel with. */
+export class Remote implements ChannelStatus {
   name: string;
   readonly nodeId: NodeId;
   /** Names its sends in failures and timers. */
   readonly token: number;
   readonly channel: Channel;
+  readonly waiting: WaitingMessages;
   readonly turn: Turn;
-  /** The batches that it gets: none before its first reply, `direct-fragments`, or all. */
-  format: 'unknown' | 'fragments' | 'full' = 'unknown';
-  /** True from its first `channel-batch`. False if it has answered the hello with an `ack`. */
-  hasChannels: boolean | undefined;
-  /** True if it runs release 0.2, which counts as having no channels. */
+  readonly way = new Way<Remote>();
+  format: keyof typeof FORMATS = 'unknown';
+  /** True if it runs release 0.2. */
   isOutdated = false;
-  /** True from a batch over a direct connection until the channel stalls. */
-  isOpen = false;
-  /** True if nothing was acknowledged for seconds, at the last check. */
-  isStalled = false;
-  /** The member that passes batches on, while no direct one arrives. */
-  relay: Remote | undefined;
-  /** True once the application knows about the relay. */
-  isRelayReported = false;
   usedMs = 0;
-  /** Time of the last batch over a direct connection. */
-  batchMs = -Infinity;
-  /** Time of the last sign of life over a direct way, by packet or by stream. */
-  heardMs = -Infinity;
-  /** Replies by packet since the last batch. Those that arrive together count once. */
-  hellos = 0;
-  /** Time at which these replies became so many that TCP counts as blocked. */
-  blockedMs = Infinity;
-  /** True if a send has failed since the last batch arrived. */
-  hasFailed = false;
-  /** Start of the attempt to open the channel, and the time when it is given up. */
-  openingSinceMs = Infinity;
-  openingUntilMs = -Infinity;
-  /** True if that attempt also looks for a relay. */
-  wantsRelay = false;
-  /** The member that was last asked to relay, if it was asked only once. */
-  relayAskedOnce: Remote | undefined;
-  /** Messages that are queued if the attempt succeeds. Until then the format may be unknown. */
-  #kept: KeptMessage[] | undefined;
+  /** Time at which it was last asked for a sign of life. */
   askedMs = -Infinity;
-  /** Time at which the direct way was last tried beside the relay. */
-  triedMs = -Infinity;
   /** Bytes of batches that may still be in the queue of the host. */
   hostBytes = 0;
   /** The part of them for which `afterSent` was called. */
   awaitedBytes = 0;
   /** Bytes received since the last acknowledgement. */
   receivedBytes = 0;
+  readonly relaying: Relaying = { askedOnce: undefined, isReported: false, triedMs: -Infinity };
 
-  constructor(name: string, nodeId: NodeId, token: number, channel: Channel, turn: Turn) {
+  constructor(
+    { name, nodeId }: Pick<Remote, 'name' | 'nodeId'>,
+    token: number,
+    channel: Channel,
+    waiting: WaitingMessages,
+    turn: Turn,
+  ) {
     this.name = name;
     this.nodeId = nodeId;
     this.token = token;
     this.channel = channel;
+    this.waiting = waiting;
     this.turn = turn;
   }
 
-  get lacksChannels(): boolean {
-    return this.hasChannels === false;
+  get batchType(): Batch['type'] {
+    return FORMATS[this.format].batch;
+  }
+
+  get hasChannels(): boolean | undefined {
+    return FORMATS[this.format].hasChannels;
+  }
+
+  get isOpen(): boolean {
+    return this.way.isDirect;
   }
 
   get isRelayed(): boolean {
-    return this.relay !== undefined && this.format === 'full';
+    return this.way.relay !== undefined && this.batchType === 'channel-batch';
   }
 
   /** True if batches with all types of messages get there, directly or through a relay. */
@@ -80,43 +98,67 @@ export class Remote {
     return this.isOpen || this.isRelayed;
   }
 
-  /** Keeps a message for the end of the current attempt to open the channel. */
-  keep(message: CarriedMessage, deadlineMs: number, now: number): void {
-    if (this.hasWay || now >= this.openingUntilMs) return;
-    if ((this.#kept ??= []).push({ message, deadlineMs }) > KEPT_MAX) this.#kept.shift();
+  get hasRoom(): boolean {
+    return this.isOpen && this.channel.queuedBytes < WINDOW_BYTES && this.waiting.isEmpty;
   }
 
-  /** Removes the kept messages, and returns those whose deadline has not passed. */
-  takeKept(now: number): readonly KeptMessage[] {
-    const kept = this.#kept ?? [];
-    this.dropKept();
-    return kept.filter(({ deadlineMs }) => deadlineMs > now);
+  get isBlocked(): boolean {
+    return !this.hasWay && this.way.blockedMs < Infinity;
   }
 
-  dropKept(): void {
-    this.#kept = undefined;
+  staysBlocked(now: number): boolean {
+    return now >= this.way.blockedMs - BLOCKED_MS + OUTAGE_MS;
   }
 
-  /** Drops what is queued, and closes the channel. */
-  close(): void {
-    this.channel.clear();
-    this.isOpen = false;
-    this.relay = undefined;
+  isOpening(now: number): boolean {
+    return this.way.searchedMs(now) !== undefined && this.silentMs(now) < RELAY_MS;
   }
 
-  /** Like `close`, and ends the attempt to open it. */
-  reset(): void {
-    this.close();
-    this.dropKept();
-    this.openingUntilMs = -Infinity;
+  isLate(now: number): boolean {
+    return this.isOpen && this.channel.silentMs(now) > ANSWER_MS;
   }
 
   /** Time for which this node has waited for the other side. */
   silentMs(now: number): number {
-    const openingMs = now < this.openingUntilMs ? now - this.openingSinceMs : 0;
-    return Math.max(this.channel.silentMs(now), openingMs);
+    return Math.max(this.channel.silentMs(now), this.way.searchedMs(now) ?? 0);
+  }
+
+  /** Drops what is queued, and closes the way. */
+  close(): void {
+    this.channel.clear();
+    this.way.close();
+  }
+
+  /** Like `close`, and also gives up the search for a way, and the messages that wait for it. */
+  reset(): void {
+    this.close();
+    this.waiting.clear();
+    this.way.endSearch();
   }
 }
 
-/** One for each query that a member can have open. */
-const KEPT_MAX = 64;
+/** What `relays.ts` notes about a member. */
+interface Relaying {
+  /** The member that was last asked to relay, if it was asked only once. */
+  askedOnce: Remote | undefined;
+  /** True once the application knows about the relay. */
+  isReported: boolean;
+  /** Time at which the direct way was last tried beside the relay. */
+  triedMs: number;
+}
+
+/** The status of a member that this node has not talked to. */
+export const UNUSED: ChannelStatus = {
+  hasChannels: undefined,
+  isOpen: false,
+  isRelayed: false,
+  hasRoom: false,
+  isBlocked: false,
+  staysBlocked: () => false,
+  isOpening: () => false,
+  isLate: () => false,
+};
+/** The status of all members, if this node has no channels. */
+export const TURNED_OFF: ChannelStatus = { ...UNUSED, hasChannels: false };
+/** A pause of a member or an outage of TCP counts as short up to this time, and is waited out. */
+export const OUTAGE_MS = 10_000;

@@ -8,11 +8,12 @@ import { Channel, type ChannelTotals } from './channel.ts';
 import { Timer } from './env.ts';
 import { Remote } from './remote.ts';
 import { Turn } from './turn.ts';
+import { WaitingMessages } from './waiting.ts';
 
 export class Remotes {
   readonly byNodeId = new Map<NodeId, Remote>();
   readonly byToken = new Map<number, Remote>();
-  readonly totals: ChannelTotals = { messages: 0, queuedBytes: 0 };
+  readonly totals: ChannelTotals = { messages: 0, queuedBytes: 0, waitingBytes: 0 };
   readonly #view: MembershipView;
   readonly #turnEnd = new Alarm(Timer.ChannelTurn);
 
@@ -36,7 +37,8 @@ export class Remotes {
       if (this.byNodeId.size >= REMOTES_MAX) return undefined;
       const channel = new Channel(this.totals);
       const turn = new Turn(this.#turnEnd, BURST_MESSAGES);
-      remote = new Remote(info.name, info.nodeId, this.#view.nextSeq(), channel, turn);
+      const waiting = new WaitingMessages(this.totals);
+      remote = new Remote(info, this.#view.nextSeq(), channel, waiting, turn);
       this.byNodeId.set(info.nodeId, remote);
       this.byToken.set(remote.token, remote);
     }
@@ -62,7 +64,7 @@ export class Remotes {
   }
 }
 
-/** So many messages cost four times as much as their frame. The receiver starts on them early. */
+/** A first batch leaves with this many messages, so that the receiver can start on a burst. */
 const BURST_MESSAGES = 32;
 /** More instances than a cluster has. */
 export const REMOTES_MAX = 65_536;

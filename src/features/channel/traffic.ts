@@ -1,3 +1,7 @@
+import type { Peer } from '../../core/index.ts';
+import type { MembershipEnv } from '../../membership/env.ts';
+import type { Channels } from './protocol.ts';
+
 /** Measures whether the items that a feature sends to one member are worth a connection. */
 export class Traffic {
   #lastMs = -Infinity;
@@ -18,9 +22,16 @@ export class Traffic {
     if (isFrequent || !fitsPacket) this.#channelUntilMs = now + CHANNEL_MS;
   }
 
-  /** A connection that is open stays in use while items come. */
-  noteCarried(now: number): void {
-    this.#channelUntilMs = Math.max(this.#channelUntilMs, now + CHANNEL_MS / 2);
+  /** For a feature that cuts its items to size. Opens the channel, if that is worth it. */
+  chooseCarrier(env: MembershipEnv, channels: Channels, peer: Peer): 'channel' | 'packet' {
+    if (!this.wantsChannel(env.now)) return 'packet';
+    if (!channels.statusOf(peer).isOpen) {
+      channels.open(env, peer);
+      return 'packet';
+    }
+    // A connection that is open stays in use while items come.
+    this.#channelUntilMs = Math.max(this.#channelUntilMs, env.now + CHANNEL_MS / 2);
+    return 'channel';
   }
 }
 
@@ -28,5 +39,5 @@ export class Traffic {
 const CHANNEL_MS = 10_000;
 /** An item that follows another within this time would wait for its acknowledgement. */
 const FREQUENT_MS = 10;
-/** Fewer come together after a loss, and with loss packets are faster than TCP. */
+/** A shorter run of items also follows a lost packet, and on a lossy link TCP is slower. */
 const FOLLOWERS_MIN = 8;

@@ -1,6 +1,7 @@
 /** Payloads and answers above 1 kB. They take the channel. */
 import type { Peer } from '../../core/index.ts';
-import type { Channels, LargeWay } from '../channel/protocol.ts';
+import type { Channels } from '../channel/protocol.ts';
+import type { Delivery } from '../channel/waiting.ts';
 import { encodeError } from '../kit/handlers.ts';
 import type { QueryEnv } from './env.ts';
 import { QUERY_BYTES_MAX, type QueryAnswer, type QueryId, type QueryMessage } from './messages.ts';
@@ -8,8 +9,7 @@ import { QUERY_BYTES_MAX, type QueryAnswer, type QueryId, type QueryMessage } fr
 /** Repeats the message of a task only after the channel has delivered or dropped the last one. */
 export class LargeSends<Task extends { readonly expiresMs: number }> {
   readonly #channels: Channels;
-  readonly #hasLeft = new Map<Task, () => boolean>();
-  readonly #waiting = new Map<Task, { readonly to: Peer; readonly sinceMs: number }>();
+  readonly #last = new Map<Task, { readonly delivery: Delivery; readonly sinceMs: number }>();
 
   constructor(channels: Channels) {
     this.#channels = channels;
@@ -20,31 +20,25 @@ export class LargeSends<Task extends { readonly expiresMs: number }> {
     task: Task,
     to: Peer,
     message: QueryMessage,
-  ): Exclude<LargeWay, 'open'> | 'sent' {
-    if (this.#hasLeft.get(task)?.() === false) return 'sent';
-    const way = this.#channels.wayForLarge(env, to);
-    const sinceMs = this.#waiting.get(task)?.sinceMs ?? env.now;
+  ): keyof typeof CAUSES | 'sent' | 'wait' {
+    const { hasChannels, isBlocked } = this.#channels.statusOf(to);
+    if (hasChannels === false) return 'no-channel';
+    if (this.#last.get(task)?.delivery.isPast !== false) {
+      const delivery = this.#channels.send(env, to, message, task.expiresMs);
+      this.#last.set(task, { delivery, sinceMs: env.now });
+    }
+    const { delivery, sinceMs } = this.#last.get(task)!;
+    if (delivery.state === 'queued') return 'sent';
     // TCP also looks blocked after two lost handshakes, and just after a firewall has opened.
     const waitMs = Math.min(TCP_WAIT_MS_MAX, TCP_WAIT_SHARE * (task.expiresMs - sinceMs));
-    if (way === 'wait' || (way === 'no-tcp' && env.now < sinceMs + waitMs)) {
-      this.#waiting.set(task, { to, sinceMs });
-      return 'wait';
-    }
-    this.#waiting.delete(task);
-    if (way !== 'open') return way;
-    this.#channels.send(env, to, message, task.expiresMs);
-    this.#hasLeft.set(task, this.#channels.markOf(to));
-    return 'sent';
-  }
-
-  /** The tasks that wait until the channel to a member opens, or has room. */
-  *waitingFor(peer: Peer): Generator<Task> {
-    for (const [task, { to }] of this.#waiting) if (to === peer) yield task;
+    if (!isBlocked || env.now < sinceMs + waitMs) return 'wait';
+    this.forget(task);
+    return 'no-tcp';
   }
 
   forget(task: Task): void {
-    this.#hasLeft.delete(task);
-    this.#waiting.delete(task);
+    this.#last.get(task)?.delivery.cancel();
+    this.#last.delete(task);
   }
 }
 

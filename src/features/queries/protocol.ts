@@ -178,11 +178,6 @@ export class QueryFeature implements Feature {
     }
   }
 
-  handleChannelChange(env: QueryEnv, peer: Peer): void {
-    this.#forwarder.sendWaiting(env, peer);
-    this.#receivedQueries.sendWaiting(env, peer);
-  }
-
   /** Only for copies of queries. Replies are sent again by their timer. */
   handleSendFailure(env: QueryEnv, peer: Peer, token: number): void {
     this.#forwarder.handleSendFailure(env, peer, token);

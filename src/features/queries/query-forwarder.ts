@@ -103,11 +103,6 @@ export class QueryForwarder {
     for (const copy of this.#copies.values()) if (copy.query.id === id) this.#removeCopy(copy);
   }
 
-  /** Sends the large copies that have waited for the channel to a member. */
-  sendWaiting(env: QueryEnv, peer: Peer): void {
-    for (const copy of this.#large.waitingFor(peer)) this.#sendLarge(env, copy);
-  }
-
   /** A copy was not acknowledged in time. */
   handleRetransmit(env: QueryEnv, timerNumber: number): void {
     const copy = this.#byTimer.get(timerNumber);

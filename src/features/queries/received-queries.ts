@@ -123,11 +123,6 @@ export class ReceivedQueries {
     if (inbound !== undefined) this.#sendReply(env, inbound);
   }
 
-  /** Sends the large answers that have waited for the channel to a member. */
-  sendWaiting(env: QueryEnv, peer: Peer): void {
-    for (const inbound of this.#large.waitingFor(peer)) this.#sendLarge(env, inbound, peer);
-  }
-
   expireQueries(env: QueryEnv): void {
     for (const inbound of this.#queries.values()) {
       if (env.now >= inbound.expiresMs) this.#finish(inbound);

@@ -122,7 +122,7 @@ export class SendFeature implements Feature {
     if (info === undefined) return;
     // Beside a relay, the refusal comes from the firewall that made the relay necessary.
     const isRefused =
-      why === 'refused' && info.streams === 'yes' && !this.#channels.isRelayed(peer);
+      why === 'refused' && info.streams === 'yes' && !this.#channels.statusOf(peer).isRelayed;
     if (why !== 'gone' && !isRefused) return;
     coverageMark('receiver-ended');
     this.#channels.clear(peer);

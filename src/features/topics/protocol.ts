@@ -369,7 +369,7 @@ export class TopicFeature implements Feature {
   #checkAllReadLarge(bytes: number, bytesMax: number): void {
     const { channels, view } = this.#topics;
     for (const { name, peer } of view.liveMembers()) {
-      if (channels.hasChannels(peer) !== false) continue;
+      if (channels.statusOf(peer).hasChannels !== false) continue;
       throw new UsageError(
         'EVENT_TOO_LARGE',
         `an event of ${bytes} bytes exceeds the ${bytesMax} that member ${name} can take: ` +

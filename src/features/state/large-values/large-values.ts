@@ -18,6 +18,7 @@ import type {
 import { type StateEnv, Timer } from '../env.ts';
 import type { MembershipView } from '../../../membership/members/membership-view.ts';
 import type { Channels } from '../../channel/protocol.ts';
+import { ANSWER_MS } from '../../channel/way.ts';
 import { MAILED_BYTES_MAX } from '../value.ts';
 import { BATCH_BYTES_MAX, BATCH_VALUES_MAX } from './messages.ts';
 import type { BatchMessage, ChunkMessage, ChunkRequest } from './messages.ts';
@@ -241,9 +242,9 @@ export class LargeValues {
     return true;
   }
 
-  /** Drops the message if the channel has no way or room. Single requests do the same work. */
+  /** Drops the message if the channel has no way or room soon. Single requests do the same. */
   #sendBatch(env: StateEnv, to: Peer, message: BatchMessage): void {
-    if (this.#channels.wayForLarge(env, to) === 'open') this.#channels.send(env, to, message);
+    this.#channels.send(env, to, message, undefined, ANSWER_MS);
   }
 
   #handleChunkRequest(env: StateEnv, from: Peer, { indices, of }: ChunkRequest): void {

@@ -2,7 +2,7 @@
  * Requests many values of up to 64 kB in one message, if their entries have come without them: by
  * gossip or by a sync. It asks each probable holder once. `ValueFetcher` repairs what remains.
  */
-import { Alarm, type ContentReference, type Peer } from '../../../core/index.ts';
+import { Alarm, ROUNDING_MS, type ContentReference, type Peer } from '../../../core/index.ts';
 import { Fifo } from '../../../core/limits/fifo.ts';
 import type { Channels } from '../../channel/protocol.ts';
 import { type StateEnv, Timer } from '../env.ts';
@@ -15,7 +15,7 @@ export class ValueBatches {
   /** The values to request from each member. Only the first member is asked. */
   readonly #wanted = new Map<Peer, Fifo<ContentReference>>();
   readonly #checks = new Alarm(Timer.ValueBatch);
-  #current: { readonly peer: Peer; readonly untilMs: number; isAsked: boolean } | undefined;
+  #current: { readonly peer: Peer; readonly untilMs: number } | undefined;
   #count = 0;
 
   constructor(channels: Channels, fetcher: ValueFetcher) {
@@ -56,20 +56,17 @@ export class ValueBatches {
 
   #askNext(env: StateEnv): void {
     for (const [peer, wanted] of this.#wanted) {
-      if (this.#ask(env, peer, wanted)) return this.#checks.set(env, CHECK_MS);
+      if (this.#ask(env, peer, wanted))
+        return this.#checks.set(env, this.#current!.untilMs - env.now);
       this.removePeer(peer);
     }
   }
 
   /** Returns false if nothing more is expected from this member. */
   #ask(env: StateEnv, peer: Peer, wanted: Fifo<ContentReference>): boolean {
-    this.#current ??= { peer, untilMs: env.now + REPLY_MS, isAsked: false };
-    if (env.now >= this.#current.untilMs) return false;
-    if (this.#current.isAsked) return true;
+    if (this.#current !== undefined) return env.now < this.#current.untilMs - ROUNDING_MS;
     const count = Math.min(wanted.length, this.#fetcher.queuedCount);
-    if (count < OPENING_VALUES_MIN && !this.#channels.isOpen(peer)) return false;
-    const way = this.#channels.wayForLarge(env, peer);
-    if (way !== 'open') return way === 'wait';
+    if (count < OPENING_VALUES_MIN && !this.#channels.statusOf(peer).isOpen) return false;
     const references: ContentReference[] = [];
     for (let room = BATCH_BYTES_MAX; wanted.head !== undefined && wanted.head.length <= room;) {
       const reference = wanted.shift()!;
@@ -80,9 +77,8 @@ export class ValueBatches {
     }
     if (references.length === 0) return false;
     const request = { type: 'values-request', references };
-    this.#channels.send(env, peer, request);
-    this.#current.isAsked = true;
-    return true;
+    this.#current = { peer, untilMs: env.now + REPLY_MS };
+    return this.#channels.send(env, peer, request, undefined, REPLY_MS).state !== 'dropped';
   }
 }
 
@@ -92,5 +88,3 @@ const OPENING_VALUES_MIN = 16;
 const WANTED_MAX = 131_072;
 /** Enough to open a channel, and for a batch on a link of 1 Mbit/s. */
 const REPLY_MS = 3000;
-/** Interval at which a channel is checked that is being opened. */
-const CHECK_MS = 20;

@@ -160,7 +160,7 @@ export class EntryMail {
   handleChannelChange(env: StateEnv, peer: Peer): void {
     const receiver = this.#receivers.get(peer);
     if (receiver === undefined) return;
-    const isOpen = this.#channels.isOpen(peer);
+    const isOpen = this.#channels.statusOf(peer).isOpen;
     if (this.#isBehind(receiver) || isOpen !== (receiver.trust === 'open')) this.flush(env);
   }
 
@@ -255,13 +255,13 @@ export class EntryMail {
   /** Opens the channel if there is mail for it. Returns true if it is open. */
   #checkChannel(env: StateEnv, receiver: Receiver): boolean {
     const { peer, isNear } = receiver;
-    if (isNear && this.#channels.isOpen(peer)) {
+    if (isNear && this.#channels.statusOf(peer).isOpen) {
       receiver.trust = 'open';
       return true;
     }
     if (isNear && this.#isBehind(receiver)) this.#channels.open(env, peer);
     if (receiver.trust === 'none') return false;
-    if (receiver.trust === 'new' && isNear && this.#channels.isOpening(peer, env.now)) {
+    if (receiver.trust === 'new' && isNear && this.#channels.statusOf(peer).isOpening(env.now)) {
       this.#checks.set(env, CHECK_MS);
     } else {
       receiver.trust = 'none';
@@ -275,7 +275,7 @@ export class EntryMail {
     const shared = new Map<number, Page>();
     for (const { peer, isNear, positions } of this.#receivers.values()) {
       if (!isNear) continue;
-      while (positions[index]! < outbox.end && this.#channels.hasRoom(peer)) {
+      while (positions[index]! < outbox.end && this.#channels.statusOf(peer).hasRoom) {
         const position = positions[index]!;
         if (position < outbox.lostEnd) this.#antiEntropy.syncWith(env, peer, false);
         let page = shared.get(position);
@@ -316,7 +316,7 @@ export class EntryMail {
 
   #reportIfDropped(env: StateEnv, receiver: Receiver): void {
     const { peer, positions, isNear, isReported } = receiver;
-    if (isReported || !isNear || this.#channels.hasChannels(peer) !== true) return;
+    if (isReported || !isNear || this.#channels.statusOf(peer).hasChannels !== true) return;
     if (this.#outboxes.every(({ lostEnd }, index) => positions[index]! >= lostEnd)) return;
     const { roster } = this.#view;
     const slot = roster.slotOfPeer(peer);
@@ -332,7 +332,8 @@ export class EntryMail {
     if (!this.#hasSentForAll) return;
     this.#hasSentForAll = false;
     for (const { peer } of this.#receivers.values()) {
-      if (this.#channels.isOpen(peer)) this.#channels.send(env, peer, { type: 'data-missed' });
+      if (this.#channels.statusOf(peer).isOpen)
+        this.#channels.send(env, peer, { type: 'data-missed' });
     }
   }
 

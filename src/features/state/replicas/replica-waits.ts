@@ -168,7 +168,7 @@ export class ReplicaWaits {
   #post(env: StateEnv, wait: ReplicaWait, peers: readonly Peer[]): void {
     if (peers.length === 0) return;
     this.#mail.flush(env); // A request that overtakes its mail would start gossip.
-    const packets = peers.filter((peer) => !this.#channels.hasRoom(peer)).length;
+    const packets = peers.filter((peer) => !this.#channels.statusOf(peer).hasRoom).length;
     wait.load = Math.max(1 / (packets > 0 ? PACKET_WAITS_MAX : WAITS_MAX), packets / PACKETS_MAX);
     this.#load += wait.load;
     const { entry } = this.#rowOf(wait)!;
@@ -180,7 +180,7 @@ export class ReplicaWaits {
 
   /** Requests go to random members, so they do not repay a new connection. */
   #useOf(peer: Peer, waitedMs: number): Use {
-    if (this.#channels.isOpen(peer)) return 'frequent';
+    if (this.#channels.statusOf(peer).isOpen) return 'frequent';
     return waitedMs < OVERDUE_MS ? 'rare' : 'overdue';
   }
 

@@ -4,7 +4,8 @@
  */
 import { ACK_DELAY_MS } from './send-window.ts';
 import { coverageMark, type Peer } from '../../../core/index.ts';
-import { ANSWER_MS, type Channels } from '../../channel/protocol.ts';
+import type { Channels } from '../../channel/protocol.ts';
+import { ANSWER_MS } from '../../channel/way.ts';
 import type { TopicEnv } from '../env.ts';
 import type { TopicFlow } from '../messages.ts';
 import { remoteFullness } from '../backpressure.ts';
@@ -49,8 +50,8 @@ export class LinkMonitor implements OverlayListener {
   }
 
   handleChannelChange({ inChannel, peer, progress }: OverlayLink): void {
-    while (inChannel.head?.isPast() === true) inChannel.shift();
-    if (this.#channels.isOpen(peer)) progress.handleChannelProgress();
+    while (inChannel.head?.delivery.isPast === true) inChannel.shift();
+    if (this.#channels.statusOf(peer).isOpen) progress.handleChannelProgress();
   }
 
   handleSendTimer(env: TopicEnv, link: OverlayLink): void {
@@ -124,10 +125,13 @@ export class LinkMonitor implements OverlayListener {
   /** The carrier that the link should use, if the member does not answer. */
   #silentCarrier({ now }: TopicEnv, link: OverlayLink): 'channel' | 'packet' | undefined {
     const { lastReceivedMs, peer, progress, sendWindow, traffic } = link;
-    const isSilent = sendWindow.silentMs(now) > ANSWER_MS || this.#channels.isStalled(peer, now);
+    const isSilent =
+      sendWindow.silentMs(now) > ANSWER_MS || this.#channels.statusOf(peer).isLate(now);
     // Nothing is in flight while events wait for a channel that does not open.
     const isUnanswered =
-      progress.staysFull && now - lastReceivedMs > ANSWER_MS && !this.#channels.isOpen(peer);
+      progress.staysFull &&
+      now - lastReceivedMs > ANSWER_MS &&
+      !this.#channels.statusOf(peer).isOpen;
     if (!isSilent && !isUnanswered) return undefined;
     return this.#topics.view.config.channels && traffic.wantsChannel(now) ? 'channel' : 'packet';
   }

@@ -109,9 +109,9 @@ export class LinkSender {
     const { backlog, inChannel, peer } = link;
     const { sendsPackets } = link.progress.rules;
     // Packets repeat what a closed channel holds, because fetching many events needs TCP, too.
-    if (sendsPackets && inChannel.length > 0 && !channels.isOpen(peer))
+    if (sendsPackets && inChannel.length > 0 && !channels.statusOf(peer).isOpen)
       this.requeueLost(link, inChannel.clear());
-    const carrier = backlog.isEmpty ? undefined : channels.carrierFor(env, peer, link.traffic);
+    const carrier = backlog.isEmpty ? undefined : link.traffic.chooseCarrier(env, channels, peer);
     if (carrier === 'channel') this.#sendBatches(env, link);
     const hasEvents = carrier === 'packet' && sendsPackets;
     while (link.sendWindow.hasRoom && this.#isPacketDue(env, link, hasEvents))
@@ -139,7 +139,7 @@ export class LinkSender {
 
   #sendBatches(env: TopicEnv, link: OverlayLink): void {
     const { channels } = this.#topics;
-    while (!link.backlog.isEmpty && channels.hasRoom(link.peer)) {
+    while (!link.backlog.isEmpty && channels.statusOf(link.peer).hasRoom) {
       const list = this.#takeEvents(env, link, PACK_BYTES_MAX, 'channel');
       const runs = list.packed();
       if (runs.length === 0) continue;
@@ -152,8 +152,8 @@ export class LinkSender {
         notes: [],
         runs,
       };
-      channels.send(env, link.peer, flow, list.hasLarge ? env.now + LARGE_LIFETIME_MS : undefined);
-      link.inChannel.push({ runs, isPast: channels.markOf(link.peer) });
+      const deadlineMs = list.hasLarge ? env.now + LARGE_LIFETIME_MS : undefined;
+      link.inChannel.push({ runs, delivery: channels.send(env, link.peer, flow, deadlineMs) });
     }
   }
 
@@ -164,9 +164,13 @@ export class LinkSender {
     const item = origin.log.get(ranges[0]!.from);
     if (item === undefined || item.bytes <= this.#packetBytesMax * (item.last - item.seq + 1))
       return false;
-    if (isLarge(item) && channels.wayForLarge(env, peer) === 'wait') return true;
-    if (channels.staysBlocked(peer, env.now)) return false;
-    return fetchedMs > env.now + FETCH_LEAD_MS || channels.isOpening(peer, env.now);
+    if (isLarge(item)) channels.open(env, peer, 'any');
+    const status = channels.statusOf(peer);
+    const isDecided =
+      status.isOpen || status.isRelayed || status.isBlocked || status.hasChannels === false;
+    if (isLarge(item) && !isDecided) return true;
+    if (status.staysBlocked(env.now)) return false;
+    return fetchedMs > env.now + FETCH_LEAD_MS || status.isOpening(env.now);
   }
 
   #isPacketDue(env: TopicEnv, link: OverlayLink, carriesEvents: boolean): boolean {
@@ -255,7 +259,7 @@ export class LinkSender {
       this.#counters.payloads[path] += eventCount(event);
       // Publishers do not wait for a member that has no way to fetch the event.
       const isFetched = event.form === 'named' && this.#canCarry(link, origin, part, 'channel');
-      if (isFetched && !this.#topics.channels.staysBlocked(link.peer, env.now))
+      if (isFetched && !this.#topics.channels.statusOf(link.peer).staysBlocked(env.now))
         link.fetchedMs = Math.max(link.fetchedMs, env.now) + part.bytes / FETCH_BYTES_PER_MS;
     }
     return true;
@@ -264,7 +268,7 @@ export class LinkSender {
   #canCarry(link: OverlayLink, origin: OriginLog, event: PublishedEvent, by: Carrier): boolean {
     if (by === 'packet')
       return FLOW_BYTES + runBytes(origin.publisher) + event.bytes <= this.#packetBytesMax;
-    return !isLarge(event) || this.#topics.channels.hasChannels(link.peer) === true;
+    return !isLarge(event) || this.#topics.channels.statusOf(link.peer).hasChannels === true;
   }
 
   /** Sends the sequence numbers of events that this link does not carry. */

@@ -2,6 +2,7 @@ import { ReceiveWindow, SendWindow } from './send-window.ts';
 import { Fifo } from '../../../core/limits/fifo.ts';
 import { Alarm, type Peer } from '../../../core/index.ts';
 import { Traffic } from '../../channel/traffic.ts';
+import type { Delivery } from '../../channel/waiting.ts';
 import { Timer } from '../env.ts';
 import type { EventRun } from '../messages.ts';
 import type { OriginLog } from '../origin-log.ts';
@@ -25,7 +26,7 @@ export class OverlayLink {
   readonly sendWindow: SendWindow<SentContent>;
   readonly receiveWindow = new ReceiveWindow();
   /** The messages that the channel may not have delivered yet. */
-  readonly inChannel = new Fifo<SentContent & { readonly isPast: () => boolean }>();
+  readonly inChannel = new Fifo<SentContent & { readonly delivery: Delivery }>();
   /** Publishers for which a prune or graft must be sent. */
   readonly treeUpdates = new Set<OriginLog>();
   /** Publishers for which a `have` must be sent. */

@@ -6,6 +6,8 @@
  */
 import { BoundedMap, RateLimit } from '../../../core/index.ts';
 import type { Peer } from '../../../core/index.ts';
+import type { Delivery } from '../../channel/waiting.ts';
+import { STALL_MS } from '../../channel/way.ts';
 import type { TopicEnv } from '../env.ts';
 import { isLarge, LARGE_LIFETIME_MS, type PublishedEvent } from '../published-event.ts';
 import { unpack } from '../event-pack.ts';
@@ -28,8 +30,8 @@ export class FetchResponder {
   readonly #topics: TopicContext;
   readonly #rangeRequests: PublisherRangeRequests;
   readonly #byteLimit = new RateLimit(REPLY_BYTES_PER_SECOND_MAX);
-  /** Tests whether a reply in a channel has arrived, by member and first event. */
-  readonly #largeReplies = new BoundedMap<string, () => boolean>(LARGE_REPLIES_MAX);
+  /** The replies that took a channel, by member and first event. */
+  readonly #largeReplies = new BoundedMap<string, Delivery>(LARGE_REPLIES_MAX);
   /** The event that each member asks for, by member and publisher. */
   readonly #requests = new BoundedMap<string, RepeatedRequest>(REQUESTS_MAX);
 
@@ -65,19 +67,19 @@ export class FetchResponder {
 
   #sendLarge(env: TopicEnv, to: Peer, origin: OriginLog, item: PublishedEvent): void {
     const { channels, counters, traces } = this.#topics;
-    const way = channels.wayForLarge(env, to);
-    if (way === 'no-channel' || way === 'no-tcp') this.#topics.warnOf(env, to, way);
-    if (way === 'no-channel') return this.#sendGap(env, to, origin, item.seq);
+    const { hasChannels = true, isBlocked } = channels.statusOf(to);
+    if (!hasChannels || isBlocked)
+      this.#topics.warnOf(env, to, hasChannels ? 'no-tcp' : 'no-channel');
+    if (!hasChannels) return this.#sendGap(env, to, origin, item.seq);
     const id = `${to} ${origin.nodeId} ${item.seq}`;
     // The member repeats its request.
-    if (way !== 'open' || this.#largeReplies.get(id)?.() === false) return;
+    if (this.#largeReplies.get(id)?.isPast === false) return;
     if (!this.#allows(env, item)) return;
     counters.payloads.fetch++;
     const events = [traces.addHop(env, origin.nodeId, origin.log.lasting(item), 'fetch')];
     const runs = [{ origin: origin.publisher, events }];
     const page: TopicFetchReply = { type: 'topic-page', ranges: [origin.range], runs };
-    channels.send(env, to, page, env.now + LARGE_LIFETIME_MS);
-    this.#largeReplies.set(id, channels.markOf(to));
+    this.#largeReplies.set(id, channels.send(env, to, page, env.now + LARGE_LIFETIME_MS, STALL_MS));
   }
 
   #sendGap(env: TopicEnv, to: Peer, origin: OriginLog, seq: number): void {
