@@ -58,12 +58,13 @@ export class Fallbacks {
   }
 
   /** At the owner: gives the entry to a member that wants to load, and decides whether it may. */
-  offer(env: CacheEnv, to: Contact, cache: LocalCache, key: string): void {
+  offer(env: CacheEnv, to: Contact, cache: LocalCache, key: string, hasTurn: boolean): void {
     const fallback = this.find(cache, key, env.now);
     if (fallback?.attempt === undefined) return this.send(env, to, cache, key);
     const { atMs, backOffMs, by } = fallback.attempt;
     // Another member comes first, because the fault may be that of one process.
-    const leftMs = Math.ceil(atMs + backOffMs * (by === to ? 2 : 1) - env.now);
+    const dueMs = hasTurn ? atMs + backOffMs * (by === to ? 2 : 1) : Infinity;
+    const leftMs = Math.ceil(dueMs - env.now);
     if (leftMs > 0) return this.send(env, to, cache, key, Math.min(leftMs, SERVED_MS_MAX));
     coverageMark('cache-load-retried');
     fallback.attempt = {

@@ -27,16 +27,16 @@ test('a miss is forgotten after timeoutMs', async () => {
   expect(await a.get('k')).toBe(1);
 });
 
-test('overlapping fills of a busy key keep no old value, and soon keep the new one', async () => {
+test.for([100, 600])('overlapping fills of a busy key end with the new value', async (loadMs) => {
   const { a, b, settle, sleep, world } = await caches();
   let row = 'old';
-  const wrap = async (loadMs: number) => {
+  const wrap = async (ms: number) => {
     const cached = await a.getToFill('k', tags);
     const value = cached ?? row;
-    if (cached === undefined) await sleep('a', loadMs).then(() => a.fill('k', value, { tags }));
+    if (cached === undefined) await sleep('a', ms).then(() => a.fill('k', value, { tags }));
     return value;
   };
-  void wrap(600);
+  void wrap(loadMs);
   await world.run(50);
   row = 'new';
   await settle(b.delete('k'));
@@ -44,4 +44,14 @@ test('overlapping fills of a busy key keep no old value, and soon keep the new o
   for (let i = 0; i < 100; i++, await world.run(10)) calls.push(wrap(100));
   expect(a.stats.hits).toBeGreaterThan(0);
   expect(new Set(await settle(...calls))).toEqual(new Set(['new']));
+});
+
+test('a miss that never gets its fill costs one further load after a delete', async () => {
+  const { a, settle } = await caches();
+  await settle(a.getToFill('k', tags));
+  await settle(a.delete('k'));
+  for (const value of [undefined, 1]) {
+    await settle(a.getToFill('k', tags).then(() => a.fill('k', 1, { tags })));
+    expect(await settle(a.get('k'))).toEqual([value]);
+  }
 });

@@ -2,8 +2,9 @@
  * Follows the loads of a program that calls `get`, loads by itself, and then calls `set`. Such a
  * *fill* must not undo a delete that came in between.
  *
- * Nothing says to which miss a `set` belongs. So after a delete no value of the key is kept until
- * each miss has had its `set`, or those before the delete have timed out.
+ * Nothing says to which miss a `set` belongs. So each miss before a delete costs two values: that
+ * of the next `set`, in case the loads end in order, and that of a `set` that no later miss
+ * explains. Waiting for all misses instead would leave a key uncached after each failed load.
  */
 import { BoundedMap } from '../../core/index.ts';
 import type { Target } from './messages.ts';
@@ -11,14 +12,15 @@ import { isHit } from './store.ts';
 
 interface Fill {
   readonly tags: readonly string[];
-  /** Misses that have had no `set` yet. */
-  open: number;
-  /** Timeout of the last miss. */
+  /** Misses since the last delete that have had no `set` yet. */
+  fresh: number;
+  /** Timeout of the last of them. */
   untilMs: number;
-  /** Timeout of the last miss before a delete. */
+  /** Such misses before that delete. */
+  outdated: number;
   outdatedUntilMs: number;
-  /** Until then further misses wait, because overlapping fills of a busy key never all end. */
-  drainUntilMs?: number;
+  /** Number of next values that are not kept. */
+  doubted: number;
 }
 
 export class Fills {
@@ -28,8 +30,15 @@ export class Fills {
   readonly #byKey = new BoundedMap<string, Fill>(KEYS_MAX);
 
   begin(key: string, tags: readonly string[], now: number, timeoutMs: number): void {
-    const fill = this.#find(key, now) ?? { tags, open: 0, untilMs: 0, outdatedUntilMs: -Infinity };
-    fill.open++;
+    const fill = this.#find(key, now) ?? {
+      tags,
+      fresh: 0,
+      untilMs: 0,
+      outdated: 0,
+      outdatedUntilMs: 0,
+      doubted: 0,
+    };
+    fill.fresh++;
     fill.untilMs = now + timeoutMs;
     this.#byKey.setNewest(key, fill);
   }
@@ -39,20 +48,22 @@ export class Fills {
     const fill = this.#find(key, now);
     if (fill === undefined) return true;
     this.count++;
-    if (--fill.open === 0) this.#byKey.delete(key);
-    if (now >= fill.outdatedUntilMs) return true;
-    if (fill.open > 1) fill.drainUntilMs ??= now + DRAIN_MS;
-    return false;
-  }
-
-  isDraining(key: string, now: number): boolean {
-    return now < (this.#byKey.get(key)?.drainUntilMs ?? now);
+    if (now >= fill.outdatedUntilMs) fill.outdated = fill.doubted = 0;
+    const isKept = fill.outdated === 0 || (fill.fresh > 0 && fill.doubted <= 0);
+    fill.doubted--;
+    if (fill.fresh > 0) fill.fresh--;
+    else fill.outdated--;
+    if (fill.fresh + fill.outdated <= 0) this.#byKey.delete(key);
+    return isKept;
   }
 
   outdate(target: Target): void {
     for (const key of target.scope === 'key' ? [target.name] : this.#byKey.keys()) {
       const fill = this.#byKey.get(key);
-      if (fill && isHit(target, key, fill.tags)) fill.outdatedUntilMs = fill.untilMs;
+      if (fill === undefined || fill.fresh === 0 || !isHit(target, key, fill.tags)) continue;
+      fill.doubted = fill.outdated += fill.fresh;
+      fill.fresh = 0;
+      fill.outdatedUntilMs = fill.untilMs;
     }
   }
 
@@ -71,5 +82,3 @@ export class Fills {
 
 /** Far more loads than a database runs at once. */
 const KEYS_MAX = 16_384;
-/** Longer than most loads. A miss whose load has failed never gets its `set`. */
-const DRAIN_MS = 1000;

@@ -92,7 +92,10 @@ export class Store {
 
   /** Replaces the entry of a key. One that is expired or exceeds the whole store is not kept. */
   set(key: string, entry: Entry, now: number): void {
-    if (entry.expiresMs <= now) return void this.#entries.delete(key);
+    if (entry.expiresMs <= now) {
+      this.#entries.delete(key);
+      return;
+    }
     if (!this.#entries.set(key, entry).has(key)) return;
     this.lastExpiryMs = Math.max(this.lastExpiryMs, entry.expiresMs);
     for (const tag of entry.tags)

@@ -61,7 +61,7 @@ export class Turns {
     this.#queues.set(name, queue);
     this.size++;
     queue.waiting.push(asker);
-    this.#fallbacks.offer(env, from, cache, key);
+    this.#fallbacks.offer(env, from, cache, key, queue.loading.length < LOADS_MAX);
     this.#advance(env, queue);
     if (queue.waiting.at(-1) === asker) this.#node.send(env, from, { kind: 'ack', foundSeq: 0 });
   }
@@ -97,7 +97,7 @@ export class Turns {
     if (queue.waiting.length > 0) coverageMark('cache-turn-passed');
     if (kind === 'done') return this.#advance(env, queue);
     for (const asker of this.#grant(queue, queue.waiting.length, env.now)) {
-      this.#fallbacks.offer(env, asker.from, cache, key);
+      this.#fallbacks.offer(env, asker.from, cache, key, true);
       this.#answer(env, asker, undefined);
     }
   }

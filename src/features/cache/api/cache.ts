@@ -141,9 +141,9 @@ export class Cache<T = unknown> {
   }
 
   /** Invalidates all entries with this tag in all processes. Resolves like {@link delete}. */
-  deleteByTag(tag: string): Promise<Confirmations> {
+  deleteByTag(tag: CacheKey): Promise<Confirmations> {
     return this.#node.wrapPromise(
-      this.#delete('cache.deleteByTag', 'tag', tag, arguments.length - 1),
+      this.#delete('cache.deleteByTag', 'tag', textOf(tag), arguments.length - 1),
     );
   }
 
@@ -157,11 +157,8 @@ export class Cache<T = unknown> {
     const value = await this.get(key);
     const { opened } = this.#handle;
     if (value !== undefined || opened === undefined) return value;
-    const { fills } = opened.local;
-    const now = (): number => this.#handle.clocks(opened.offsets).now;
-    while (fills.isDraining(key, now()))
-      await new Promise<void>((resolve) => void this.#node.platform.after(DRAIN_POLL_MS, resolve));
-    fills.begin(key, tags, now(), this.options.timeoutMs);
+    const { now } = this.#handle.clocks(opened.offsets);
+    opened.local.fills.begin(key, tags, now, this.options.timeoutMs);
     return undefined;
   }
 
@@ -175,7 +172,7 @@ export class Cache<T = unknown> {
     if (entry === undefined || options?.signal?.aborted) return undefined;
     if (
       Array.isArray(options?.tags) &&
-      options.tags.some((tag: string) => !entry.tags.includes(tag))
+      options.tags.some((tag: CacheKey) => !entry.tags.includes(textOf(tag)))
     ) {
       const text = `cache "${this.name}": an entry lacks a tag of the call that reads it`;
       const advice = 'give a key the same tags in all calls, and a new version when they change';
@@ -263,7 +260,5 @@ export class Cache<T = unknown> {
   }
 }
 
-/** Short against the load that follows. */
-const DRAIN_POLL_MS = 10;
 /** A loop of hits lets input through. Asking after each one would read the clock twice. */
 const HITS_IN_A_ROW = 64;

@@ -134,8 +134,9 @@ export function entrySettingsOf(
 export function tagsOf(what: string, tags: unknown): string[] {
   if (!Array.isArray(tags) || tags.length > TAGS_MAX)
     throw badArgument(`${what}: tags`, `give an array of at most ${TAGS_MAX} texts`);
-  for (const tag of tags) checkName(`${what}: tag`, tag, TAG_BYTES_MAX);
-  return [...(tags as string[])];
+  const texts = Array.from(tags, textOf);
+  for (const tag of texts) checkName(`${what}: tag`, tag, TAG_BYTES_MAX);
+  return texts;
 }
 
 /** Half of a surrogate pair would arrive as another key. */
@@ -143,7 +144,7 @@ export function isUsableKey(key: string): boolean {
   return key !== '' && textBytes(key) <= KEY_BYTES_MAX && !/\p{Surrogate}/u.test(key);
 }
 
-/** Key of an entry. A number stands for its text, so the key 7 is the key `'7'`. */
+/** Key or tag of an entry. A number stands for its text, so the key 7 is the key `'7'`. */
 export type CacheKey = string | number | bigint;
 
 /** Returns anything else than a number as it is, for {@link checkKey}. */

@@ -152,14 +152,14 @@ test('a loader sets the TTL and adds tags', async () => {
     await settle(
       read('past', { ttlMs: -5 }),
       read('short', { ttlMs: 1000 }),
-      read('tagged', { tags: ['t'] }),
+      read('tagged', { tags: [7] }),
       read('other', { tags: ['u'] }),
       read('bad', { ttlMs: NaN }),
     ),
   ).toEqual([1, 1, 1, 1, 'BAD_OPTION']);
   expect(await kept()).toEqual([undefined, 1, 1, 1]);
   await world.run(1000);
-  await settle(b.deleteByTag('t'));
+  await settle(b.deleteByTag(7));
   expect(await kept()).toEqual([undefined, undefined, undefined, 1]);
   await settle(b.deleteByTag('call'));
   expect(await settle(a.get('other'))).toEqual([undefined]);

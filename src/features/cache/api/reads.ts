@@ -1,7 +1,6 @@
 /** The reads of a cache that its memory cannot answer at once, and their loads. */
 import { checkFunction, checkOptionNames } from '../../../core/arguments.ts';
 import { HearsayError, UsageError } from '../../../core/index.ts';
-import { describeError } from '../../../core/logger.ts';
 import { createAbortController, type Signal } from '../../../membership/api/node-handle.ts';
 import { givenSignal, onAbort } from '../../../membership/api/subscription.ts';
 import type { CallEnded } from '../env.ts';
@@ -207,7 +206,7 @@ export class Reads {
   async #staleOr(error: unknown, { key, signal }: Call): Promise<Value> {
     const mayBeStale = this.#cache.options.staleOnErrorMs > 0 && !signal?.aborted;
     const value = mayBeStale
-      ? await this.#readStale(key, `has failed: ${describeError(error)}`)
+      ? await this.#readStale(key, `has failed: ${String(error)}`)
       : undefined;
     if (value === undefined) throw error;
     return value;

@@ -13,7 +13,6 @@
 import { Fifo } from '../../../core/limits/fifo.ts';
 import { isObject } from '../../../core/arguments.ts';
 import { UsageError } from '../../../core/index.ts';
-import { describeError } from '../../../core/logger.ts';
 import { findJsonLoss } from '../../kit/json-loss.ts';
 import { plainCopy } from '../../kit/plain-copy.ts';
 import { RICH_MARK, type Value } from '../messages.ts';
@@ -37,7 +36,8 @@ export function encode(what: string, content: unknown, onInstance: (name: string
     return RICH_MARK + JSON.stringify(toRichJson(content, onInstance));
   } catch (error) {
     // V8 reports a full stack as a RangeError.
-    const why = error instanceof RangeError ? 'value is nested too deeply' : describeError(error);
+    const message = error instanceof Error ? error.message : 'toJSON threw';
+    const why = error instanceof RangeError ? 'value is nested too deeply' : message;
     throw new UsageError(
       'VALUE_UNUSABLE',
       `${what}: ${why}: give plain data, or give the cache a serializer`,

@@ -89,6 +89,7 @@ describe('a holder that hangs', () => {
     const hung = b.lock('x', { holdMsMax: 3000 }, (given) => ((lease = given), forever()));
     await world.run(2900);
     expect(lease.signal.aborted).toBe(false);
+    expect(lease.remainingMs).toBeLessThan(3000);
     expect(
       await settle(
         hung,

@@ -32,6 +32,8 @@ export class QueuedCall {
   /** Resolves to undefined if a call with `ifAvailable` does not get the lock. */
   readonly granted: Promise<Lease | undefined>;
   isGranted = false;
+  /** End of `holdMsMax`, by the clock of the platform. */
+  boundMs = Infinity;
   #resolve!: (lease: Lease | undefined) => void;
   #reject!: (reason: unknown) => void;
   /** Made at its first use, because it costs as much as the rest of a lock. */
@@ -232,11 +234,14 @@ export class LockQueue {
     }
   }
 
-  readonly #remainingMs = ({ request: { id } }: QueuedCall): number =>
+  readonly #remainingMs = ({ boundMs, request: { id } }: QueuedCall): number =>
     this.#calls.has(id)
       ? this.#node.handle.command('lock', ({ calls }, env) => {
           calls.readClock(env);
-          return Math.max(0, calls.abortMsOf(id) - env.now);
+          return Math.max(
+            0,
+            Math.min(calls.abortMsOf(id) - env.now, boundMs - this.#node.platform.now()),
+          );
         })
       : 0;
 

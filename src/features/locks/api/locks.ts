@@ -191,6 +191,7 @@ export class LocksApi {
   ): Promise<T> {
     const context = (this.#context ??= this.#node.platform.createContext?.());
     this.#holding.add(call);
+    if (holdMsMax !== undefined) call.boundMs = this.#node.platform.now() + holdMsMax;
     const unwatch = holdMsMax === undefined ? this.#holds.watch(call) : undefined;
     try {
       if (call.aborted !== undefined) throw call.aborted.reason;
