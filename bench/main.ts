@@ -1,138 +1,67 @@
 /** `npm run bench`: measures what the documentation claims, beside its targets. */
 import { cpus, loadavg } from 'node:os';
 import { parseArgs } from 'node:util';
-import { chaos } from './agent/chaos.ts';
 import { stateHealing } from './state/state.ts';
 import { detection } from './membership/detect.ts';
 import { determinism } from './sim/determinism.ts';
-import { events } from './topics/events.ts';
 import { eventHealing } from './topics/events-healing.ts';
 import { brokers } from './load/brokers.ts';
-import { eventScale } from './load/event-scale.ts';
 import { LOAD_FLAGS, LOAD_USAGE, loadOptions } from './load/options.ts';
 import { soak } from './load/soak.ts';
-import { flaps, restarts } from './membership/restarts-and-flaps.ts';
+import { restarts } from './membership/mass-restart.ts';
 import type { Bench, BenchOptions, Measurement } from './support/measurement.ts';
-import { mutationSearch } from './lab/mutations.ts';
 import { closedPorts } from './membership/closed-ports.ts';
-import { coordination } from './cluster/coordination.ts';
 import { locks } from './cluster/locks.ts';
-import { nestjs, pm2 } from './cluster/recipes.ts';
 import { lockFaults } from './cluster/lock-faults.ts';
 import { lockRecovery } from './cluster/lock-recovery.ts';
-import { lockIdle } from './cluster/lock-idle.ts';
-import { lockGaps } from './cluster/lock-gaps.ts';
-import { aggregates, ringWeights } from './cluster/local-reads.ts';
-import { services } from './cluster/services.ts';
-import { compression } from './live/compression.ts';
-import { advice } from './lab/advice.ts';
-import { adviceRefusals } from './lab/advice-refusals.ts';
 import { growth } from './membership/growth.ts';
-import { month } from './membership/month.ts';
-import { http } from './agent/http.ts';
 import { identities } from './membership/identities.ts';
-import { nextCache } from './adapters/next-cache.ts';
 import { caches } from './cache/cache.ts';
 import { exactLimits } from './adapters/exact-limit.ts';
-import { rateLimits } from './adapters/rate-limit.ts';
-import { socketIo } from './adapters/socket-io.ts';
-import { pages } from './web/pages.ts';
 import { queries } from './queries/queries.ts';
 import { released } from './released/released.ts';
 import { BenchResults } from './results.ts';
 import { falseAlarms } from './membership/false-alarms.ts';
 import { flagship } from './lab/flagship.ts';
 import { reality } from './lab/reality.ts';
-import { rumor } from './lab/rumor.ts';
-import { scenarioRuns } from './lab/runs.ts';
 import { speed } from './sim/speed.ts';
 import { starvation } from './membership/starvation.ts';
 import { crashes } from './live/crash.ts';
 import { importCost } from './live/import-cost.ts';
-import { starts } from './live/start.ts';
 import { live } from './live/live.ts';
-import { liveScale } from './live/live-scale.ts';
-import { massCrash } from './membership/mass-crash.ts';
 import { scale } from './membership/scale.ts';
-import { adaptive } from './membership/adaptive.ts';
-import { zones } from './membership/zones.ts';
-import { security } from './live/security.ts';
-import { joinStorms } from './membership/join-storm.ts';
 import { STORMS } from './cluster/storms.ts';
-import { sync } from './state/sync.ts';
 import { systems } from './systems/systems.ts';
-import { testing } from './sim/testing.ts';
-import { textbook } from './membership/textbook.ts';
-import { tls } from './live/tls.ts';
-import { interop } from './systems/interop.ts';
-import { values as largeValues } from './state/large-values.ts';
 
 const GROUPS: Readonly<Record<string, Bench>> = {
-  textbook,
   detect: detection,
-  'mass-crash': massCrash,
   quiet: falseAlarms,
   ports: closedPorts,
   starve: starvation,
-  storm: joinStorms,
   scale,
   growth,
-  month,
-  zones,
-  adaptive,
-  flapping: flaps,
   'mass-restart': restarts,
-  sync,
-  values: largeValues,
   queries,
   ...STORMS,
-  'lock-gaps': lockGaps,
   data: stateHealing,
   determinism,
-  events,
   'events-healing': eventHealing,
   brokers,
-  'event-scale': eventScale,
   soak,
-  planted: mutationSearch,
   speed,
   released,
-  rumor,
   flagship,
-  scenarios: scenarioRuns,
   reality,
-  advice,
-  'advice-refusals': adviceRefusals,
   systems,
-  testing,
   live,
   crash: crashes,
-  start: starts,
   import: importCost,
-  'live-scale': liveScale,
-  coordination,
   locks,
   cache: caches,
-  services,
-  aggregates,
-  'ring-weights': ringWeights,
-  pm2,
-  nestjs,
   'lock-faults': lockFaults,
   'lock-recovery': lockRecovery,
-  'lock-idle': lockIdle,
-  'socket-io': socketIo,
-  'next-cache': nextCache,
-  'rate-limit': rateLimits,
   'exact-limit': exactLimits,
-  interop,
-  security,
   identities,
-  tls,
-  compression,
-  http,
-  pages,
-  chaos,
 };
 
 /** A measurement and its duration. */

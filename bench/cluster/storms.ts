@@ -22,16 +22,6 @@ export const STORMS: Readonly<Record<string, Bench>> = {
     'time with several owners': share(sums.several, sums.samples),
     'wrong at the end': count(sums.wrongAtEnd),
   })),
-  'storms-everywhere': storms(measures.measureEverywhere, 20, 'wrong at the end', (sums) => ({
-    'time missing though running': share(sums.missing, sums.samples),
-    'time listed though down': share(sums.stale, sums.samples),
-    'wrong at the end': count(sums.wrongAtEnd),
-  })),
-  'storms-change': storms(measures.measureChanges, 20, 'wrong at the end', (sums) => ({
-    'joins and failures': count(sums.events),
-    changes: count(sums.changes),
-    'wrong at the end': count(sums.wrongAtEnd),
-  })),
   'storms-writes': storms(measures.measureWrites, 20, 'confirmed but lost', (sums) => ({
     writes: count(sums.writes),
     rejected: share(sums.rejected, sums.writes),

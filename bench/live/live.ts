@@ -60,16 +60,9 @@ async function closings({ quick }: BenchOptions): Promise<Measurement> {
   };
 }
 
-/** Bytes per second of an encrypted, idle node. memberlist sends 151, Serf 283. */
-const TRAFFIC_MAX = 120;
-
-/** Time until the traffic of joining has ended. */
-export async function traffic(
-  agents: number,
-  { quick }: BenchOptions,
-  secret?: string,
-): Promise<Measurement> {
-  const cluster = new LiveAgents(secret);
+/** Measures after the traffic of joining has ended. */
+async function traffic(agents: number, { quick }: BenchOptions): Promise<Measurement> {
+  const cluster = new LiveAgents();
   await cluster.joinAll(agents);
   await pause(quick ? 5000 : 15_000);
   const before = cluster.packetBytes;
@@ -79,12 +72,10 @@ export async function traffic(
   const bytes = cluster.packetBytes - before;
   const perSecond = bytes / agents / ((performance.now() - begun) / 1000);
   await cluster.close();
-  const kind = secret === undefined ? '' : 'encrypted ';
   return {
-    what: `UDP payload sent by each of ${agents} idle ${kind}agents`,
+    what: `UDP payload sent by each of ${agents} idle agents`,
     on: `one process, ${quick ? 5 : 30} s, ${busy.text}`,
     measured: `${count(perSecond)} B/s`,
-    target: secret === undefined ? '–' : `≤ ${TRAFFIC_MAX} B/s`,
-    met: secret === undefined ? undefined : perSecond <= TRAFFIC_MAX,
+    target: '–',
   };
 }

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { median, quantile, sorted } from '../../src/lab/statistics.ts';
 import type { BenchOptions, Measurement } from '../support/measurement.ts';
 import { LoadCluster, type Round } from './load-cluster.ts';
-import { medianOf, rounded, scheduleOf, usableSystems } from './rounds.ts';
+import { medianOf, rounded, usableSystems } from './rounds.ts';
 import type { SystemName } from './systems/client.ts';
 import { fullTitleOf, SYSTEMS } from './systems/systems.ts';
 import { WORKS, type Pause, type Work } from './works.ts';
@@ -13,6 +13,7 @@ type WorkName = keyof typeof WORKS;
 export async function* brokers(given: BenchOptions): AsyncIterable<Measurement> {
   const { quick, rounds = quick ? 1 : 15, seconds = 0.5 } = given;
   const options = { ...given, rounds, seconds };
+  const schedule = `${rounds} ${rounds === 1 ? 'round' : 'rounds'} of ${seconds} s`;
   const systems = yield* usableSystems(options, ['hearsay', 'redis', 'nats', 'bare']);
   for (const name of (options.works ?? Object.keys(WORKS)) as readonly WorkName[]) {
     const work: Work = WORKS[name];
@@ -21,7 +22,7 @@ export async function* brokers(given: BenchOptions): AsyncIterable<Measurement> 
     const roundsEach = work.burst === undefined ? rounds : YOUNG_ROUNDS;
     for (let left = rounds; left > 0; left -= roundsEach)
       await measure(name, results, { ...options, rounds: Math.min(left, roundsEach) });
-    for (const system of able) yield lineOf(work, system, results, scheduleOf(options).text);
+    for (const system of able) yield lineOf(work, system, results, schedule);
   }
 }
 
@@ -29,10 +30,10 @@ export async function* brokers(given: BenchOptions): AsyncIterable<Measurement> 
 async function measure(
   name: WorkName,
   results: ReadonlyMap<SystemName, Round[]>,
-  options: BenchOptions,
+  options: BenchOptions & { readonly rounds: number; readonly seconds: number },
 ): Promise<void> {
   const work: Work = WORKS[name];
-  const { rounds, seconds } = scheduleOf(options);
+  const { rounds, seconds } = options;
   const warmUpSeconds = options.quick ? seconds : WARM_UP_SECONDS;
   const clusters = [...results.keys()].map((system) => new LoadCluster(system, work));
   try {
@@ -101,8 +102,7 @@ function lineOf(
       system: fullTitleOf(system),
       isDelay,
       value,
-      cpuMicros,
-      ...(isJudged && { ratio, notes }),
+      ...(isJudged && { ratio }),
     },
   };
 }

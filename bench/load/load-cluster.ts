@@ -1,12 +1,11 @@
 /** Application processes on loopback that do one work with one system, and their broker. */
 import { randomBytes } from 'node:crypto';
-import { mkdirSync } from 'node:fs';
+import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { median, quantile, sorted } from '../../src/lab/statistics.ts';
 import { StepProcess } from '../../test/support/step-process.ts';
 import type { RealProgram } from '../../test/systems/live/program-process.ts';
 import type { PeerOptions, PeerSteps } from './load-peer.ts';
-import { connectionsOf, cpuMsOf } from './proc.ts';
 import type { SystemName } from './systems/client.ts';
 import { packageFolderOf, startServer, SYSTEMS } from './systems/systems.ts';
 import { CALLED, USERS, WINDOWS, type Pause, type Work } from './works.ts';
@@ -15,8 +14,6 @@ import { CALLED, USERS, WINDOWS, type Pause, type Work } from './works.ts';
 export type Counts = ReturnType<PeerSteps['counts']>;
 
 export interface Round {
-  /** Events, calls, writes or emits. */
-  readonly operations: number;
   /** Operations, divided by the time until the last receiver had the last one. */
   readonly perSecond: number;
   /** CPU time of all processes and the broker for one operation. */
@@ -24,8 +21,6 @@ export interface Round {
   /** Median time until a listener of another process runs. NaN at the full rate. */
   readonly delayMs: number;
   readonly delayP99Ms: number;
-  /** Growth in this round. */
-  readonly counts: Counts;
 }
 
 export class LoadCluster {
@@ -53,11 +48,7 @@ export class LoadCluster {
     };
     startPeer(server?.address);
     const address = await this.#peers[0]!.ask('address');
-    while (this.#peers.length < processes) {
-      startPeer(address);
-      // Dozens of starting processes would starve the seed.
-      if (this.#peers.length % 8 === 0) await this.#peers.at(-1)!.ask('address');
-    }
+    while (this.#peers.length < processes) startPeer(address);
     await Promise.all(this.#peers.map((peer) => peer.ask('open')));
     const window = WINDOWS[work.kind];
     // It ends with the processes. If one of them fails, the round reports it.
@@ -73,12 +64,10 @@ export class LoadCluster {
     const counts = combined([await this.counts(), before], (now, earlier) => now - earlier);
     const operations = counts.sent * (this.#work.kind === 'emits' ? USERS : 1);
     return {
-      operations,
       perSecond: (1000 * operations) / tookMs,
       cpuMicros: (1000 * counts.cpuMs) / operations,
       delayMs: median(sorted(delaysMs)),
       delayP99Ms: quantile(sorted(delaysMs), 0.99),
-      counts,
     };
   }
 
@@ -92,11 +81,6 @@ export class LoadCluster {
   /** Memory of the largest process. It collects garbage in all. */
   async memory(): Promise<ReturnType<PeerSteps['memory']>> {
     return combined(await Promise.all(this.#peers.map((peer) => peer.ask('memory'))), Math.max);
-  }
-
-  /** Open TCP connections of each process. */
-  connections(): number[] {
-    return this.#peers.map(({ child }) => connectionsOf(child.pid!));
   }
 
   /** Starts to profile all processes, if there is a folder. Returns the function that saves. */
@@ -156,5 +140,14 @@ function combined<T extends Record<keyof T, number>>(
   return Object.fromEntries(keys.map((key) => [key, valueOf(key)])) as T;
 }
 
+/** CPU time of another process, from `/proc` of Linux. */
+function cpuMsOf(pid: number): number {
+  const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]!.split(' ');
+  const [userTicks, systemTicks] = fields.slice(11, 13).map(Number);
+  return (userTicks! + systemTicks!) * TICK_MS;
+}
+
+/** Unit of the times in `/proc`. */
+const TICK_MS = 10;
 /** A message that has not arrived this long after a round counts as lost. */
 const DRAIN_SECONDS_MAX = 60;

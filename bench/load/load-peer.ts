@@ -89,7 +89,7 @@ const steps = {
       inGaps: sum('inGaps'),
       skipped: sum('skipped'),
       repeated: sum('repeated'),
-      ...(client.counts?.() ?? { eventsSent: 0, bytesSent: 0, suspicions: 0 }),
+      suspicions: client.suspicions?.() ?? 0,
     };
   },
 

@@ -11,27 +11,24 @@ export const LOAD_FLAGS = {
   members: { type: 'string' },
   rounds: { type: 'string' },
   seconds: { type: 'string' },
-  seed: { type: 'string' },
   profile: { type: 'string' },
 } as const;
 
 export const LOAD_USAGE = `With one of these options, only --save writes the results:
   --works NAME,…    brokers: ${Object.keys(WORKS).join(', ')}
-  --systems NAME,…  brokers, event-scale: ${Object.keys(SYSTEMS).join(', ')}
+  --systems NAME,…  brokers: ${Object.keys(SYSTEMS).join(', ')}
   --sites NAME,…    lock-faults, lock-recovery: ${Object.keys(SITES).join(', ')}
-  --members N,…     event-scale, locks: numbers of processes
-  --rounds N        brokers, event-scale, locks: rounds after the warm-up (15, 5, 7);
-                    pm2: rounds (5); lock-recovery: trials (3); released: pairs
-  --seconds N       length of a round (2; brokers 0.5), or of soak and lock-faults (600),
-                    or of lock-idle (60)
-  --seed N          advice-refusals: draws other questions (1)
-  --profile FOLDER  brokers, event-scale, locks, soak: writes a CPU profile of each process`;
+  --members N,…     locks: numbers of processes
+  --rounds N        brokers, locks, cache: rounds after the warm-up (15, 7, 9);
+                    lock-recovery: trials (3); released: pairs
+  --seconds N       length of a round (brokers 0.5, locks 0.25), or of soak and lock-faults (600)
+  --profile FOLDER  brokers, locks, soak: writes a CPU profile of each process`;
 
 type Flags = { readonly [Flag in keyof typeof LOAD_FLAGS]?: string | undefined };
 
 /** @throws Error with a line for the user */
 export function loadOptions(flags: Flags): Omit<BenchOptions, 'quick'> {
-  const { works, systems, sites, members, rounds, seconds, seed, profile } = flags;
+  const { works, systems, sites, members, rounds, seconds, profile } = flags;
   return {
     works: works?.split(',').map((name) => known('works', name, WORKS)),
     systems: systems?.split(',').map((name) => known('systems', name, SYSTEMS)),
@@ -39,7 +36,6 @@ export function loadOptions(flags: Flags): Omit<BenchOptions, 'quick'> {
     members: members?.split(',').map((text) => wholeNumber('members', text, 2)),
     rounds: rounds === undefined ? undefined : wholeNumber('rounds', rounds, 1),
     seconds: seconds === undefined ? undefined : duration(seconds),
-    seed: seed === undefined ? undefined : wholeNumber('seed', seed, 0),
     profile,
   };
 }

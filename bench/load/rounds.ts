@@ -1,22 +1,9 @@
-/** Settings and medians that the load tests share. */
+/** Choice of systems, and medians that the load tests share. */
 import { median, sorted } from '../../src/lab/statistics.ts';
 import type { BenchOptions, Measurement } from '../support/measurement.ts';
 import type { Round } from './load-cluster.ts';
 import type { SystemName } from './systems/client.ts';
 import { obstacleOf, SYSTEMS } from './systems/systems.ts';
-
-export interface Schedule {
-  readonly rounds: number;
-  readonly seconds: number;
-  readonly warmUpSeconds: number;
-  readonly text: string;
-}
-
-export function scheduleOf(options: BenchOptions): Schedule {
-  const { quick, rounds = quick ? 1 : 5, seconds = quick ? 0.5 : 2 } = options;
-  const text = `${rounds} ${rounds === 1 ? 'round' : 'rounds'} of ${seconds} s`;
-  return { rounds, seconds, warmUpSeconds: Math.min(6, 3 * seconds), text };
-}
 
 /** Yields a line for each chosen system that cannot run here. Returns the others. */
 export function* usableSystems(

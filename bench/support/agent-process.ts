@@ -8,31 +8,26 @@ import { ControlClient } from '../../src/agent/control/control-client.ts';
 /** Process of `hearsay agent` in the cluster `bench`. */
 export class AgentProcess {
   readonly client: ControlClient;
-  /** URL of the HTTP API; null without the flag `--http`. */
-  readonly http: string | null;
   readonly #process: ChildProcess;
   readonly #folder: string;
 
   /** Resolves when the agent has joined. */
-  static async start(flags: readonly string[], env: NodeJS.ProcessEnv = {}): Promise<AgentProcess> {
+  static async start(flags: readonly string[]): Promise<AgentProcess> {
     const folder = mkdtempSync(join(tmpdir(), 'hearsay-'));
     const socket = join(folder, 'agent.sock');
     const main = join(process.cwd(), 'dist', 'cli', 'main.js');
     const common = ['--cluster', 'bench', '--bind', '127.0.0.1:0', '--socket', socket, '--json'];
     const agent = spawn(process.execPath, [main, 'agent', ...common, ...flags], {
-      env: { ...process.env, ...env },
       stdio: ['ignore', 'pipe', 'inherit'],
     });
-    const { value } = await createInterface(agent.stdout)[Symbol.asyncIterator]().next();
-    const { http } = JSON.parse(String(value)) as { http: string | null };
-    return new AgentProcess(agent, folder, socket, http);
+    await createInterface(agent.stdout)[Symbol.asyncIterator]().next();
+    return new AgentProcess(agent, folder, socket);
   }
 
-  private constructor(agent: ChildProcess, folder: string, socket: string, http: string | null) {
+  private constructor(agent: ChildProcess, folder: string, socket: string) {
     this.#process = agent;
     this.#folder = folder;
     this.client = new ControlClient(socket);
-    this.http = http;
   }
 
   /** CPU time of all threads in milliseconds; NaN if the system does not tell it. */

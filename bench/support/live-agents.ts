@@ -15,13 +15,7 @@ const POLL_MS = 5;
 /** Nodes of the hearsay protocol in this process, with default options, on loopback. */
 export class LiveAgents {
   readonly hosts: Host[] = [];
-  readonly #secret: string | undefined;
   #opened = 0;
-
-  /** @param secret turns on encryption */
-  constructor(secret?: string) {
-    this.#secret = secret;
-  }
 
   async open(seeds: readonly Address[]): Promise<Host> {
     const name = `agent-${this.#opened++}`;
@@ -30,7 +24,6 @@ export class LiveAgents {
       config: () => hearsayConfig({ name, seeds }),
       cluster: 'bench',
       bind: { ip: '127.0.0.1', port: 0 },
-      ...(this.#secret === undefined ? {} : { secret: this.#secret }),
     });
     this.hosts.push(host);
     return host;

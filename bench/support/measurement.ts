@@ -23,7 +23,6 @@ export interface BenchOptions {
   readonly members?: readonly number[] | undefined;
   readonly rounds?: number | undefined;
   readonly seconds?: number | undefined;
-  readonly seed?: number | undefined;
   readonly profile?: string | undefined;
 }
 

@@ -1,204 +1,236 @@
-// Tables of the pages on performance and guarantees, from bench/results.json, which `npm run bench`
-// writes.
-import { read } from './files.mjs';
+// Tables of benchmark results. Each cell has one figure, and each row can be read alone.
+import {
+  benchResults,
+  figures,
+  figureTable,
+  linesOf,
+  namedFigures,
+  split,
+} from './bench-results.mjs';
 import { table } from './table.mjs';
 
-/** Results by group, in the order of the file. */
-export function benchResults() {
-  return JSON.parse(read('bench/results.json'));
-}
-
-/** The groups of each table. */
+/** The sections `bench-NAME` of the page on performance. */
 export const BENCH_TABLES = {
-  detection: [
-    'crash',
-    'detect',
-    'mass-crash',
-    'quiet',
-    'ports',
-    'starve',
-    'mass-restart',
-    'flapping',
-  ],
-  node: ['import', 'live', 'chaos', 'http', 'pages'],
-  large: ['storm', 'scale', 'zones', 'adaptive', 'live-scale'],
-  state: ['data', 'values', 'month', 'aggregates'],
-  queries: ['queries'],
-  calls: ['coordination', 'ring-weights'],
-  locks: ['start', 'locks', 'lock-idle', 'pm2'],
-  cache: ['cache'],
-  services: ['services'],
-  compression: ['compression'],
-  adapters: ['socket-io', 'next-cache', 'rate-limit', 'exact-limit', 'nestjs'],
-  security: ['security', 'identities', 'tls'],
-  simulator: ['speed', 'testing', 'rumor', 'flagship', 'scenarios', 'reality', 'advice'],
+  machines,
+  cache,
+  locks,
+  'lock-recovery': lockRecovery,
+  'lock-faults': () =>
+    columnTable('measure', linesOf('lock-faults', /^(grants|jobs|processes|faults|longest)/)),
+  'exact-limit': exactLimit,
+  detection,
+  'false-failures': falseFailures,
+  node,
+  scale,
+  growth: () => columnTable('members', linesOf('growth')),
+  healing,
+  queries,
+  identities,
+  simulator,
+  reality,
+  libraries,
 };
 
-/**
- * Results that add little, or whose figure stands elsewhere. A pattern matches `what; conditions`
- * of a line.
- */
-const omitted = {
-  crash: /blocked process/,
-  live: /^50 agents|agents crashes|UDP payload/,
-  nestjs: /^lines/,
-  'mass-crash': /18 of 20/,
-  starve: /^Lifeguard without|relative to/,
-  'mass-restart': /3 seeds/,
-  flapping: /for 15 s/,
-  chaos: /descriptors/,
-  pages: /with 1,000 nodes/,
-  storm: /^200/,
-  zones: /between zones: (5 power|11 events)|whole zone/,
-  adaptive: /; 100 nodes|slowest/,
-  'live-scale': /250/,
-  data: /^adaptive|^comparison every/,
-  queries: /N = 10,/,
-  coordination: /keys that move/,
-  locks: /hand-overs/,
-  'next-cache': /^(fetch|unstable)/,
-  security: /invalid packets per second|each of 10 |packet of 100 B/,
-  identities: /allow list/,
-  tls: /; 10 nodes/,
-  speed: /events per node|N = 5,000/,
-  reality: /crash is known to 50 %/,
-};
-
-/** Measurements of several groups. A cell that repeats the one above it is shortened. */
-export function benchTable(groups) {
-  const results = benchResults();
-  const rows = groups.flatMap((group) =>
-    results[group].lines
-      .filter(({ what, on }) => !omitted[group]?.test(`${what}; ${on}`))
-      .map(withSystemNames)
-      .map(({ what, on, measured }) => [
-        withoutNotes(what),
-        withoutNotes(on),
-        roundRatios(withoutNotes(measured)),
-      ])
-      .map((row, i, all) => [
-        i === 0 ? `\`${group}\`` : '',
-        ...row.map((cell, at) => (at < 2 && cell === all[i - 1]?.[at] ? 'the same' : cell)),
-      ]),
-  );
-  return table(['group', 'what', 'conditions', 'result'], rows);
-}
-
-/** Moves the names of compared systems from the end of `what` to their values. */
-function withSystemNames(line) {
-  const [what, systems] = line.what.split(/: (?=hearsay; )/);
-  if (systems === undefined) return line;
-  const values = line.measured.split('; ');
-  const named = systems.split('; ').map((system, i) => `${system} ${values[i]}`);
-  return { ...line, what, measured: named.join('; ') };
-}
-
-/** Keeps two digits, because the third differs from run to run. */
-function roundRatios(text) {
-  return text.replaceAll(/\b[1-9]\.\d\d(?= ×)/g, (ratio) => Number(ratio).toFixed(1));
-}
-
-/** Removes what concerns one run only: its load, controls and samples, and an earlier release. */
-function withoutNotes(text) {
-  return text
-    .replace(/ and two with a leak| other(?= agents in ten)/, '')
-    .replaceAll(/, without the first third.*$| \(([\d.]+, )+[\d.]+\)$/g, '')
-    .replace(/[,;] (load [\d.]+|process \d+ % busy).*$/, '')
-    .replace(/; \d+ % of the released.*$/, '');
-}
-
-/** The machines, each with the groups that were measured on it. */
-export function benchMachines() {
-  const inColumns = ['event-scale', 'soak', 'lock-recovery', 'lock-faults'];
-  const groups = ['brokers', ...inColumns, ...Object.values(BENCH_TABLES).flat()];
-  const machineOf = (group) => benchResults()[group].machine.replace(/, load .*$/, '');
-  const rows = [...new Set(groups.map(machineOf))].map((machine) => [
-    machine,
-    groups
-      .filter((group) => machineOf(group) === machine)
-      .map((group) => `\`${group}\``)
-      .join(', '),
-  ]);
+function machines() {
+  const groups = {};
+  for (const [group, { machine }] of Object.entries(benchResults()))
+    (groups[machine.replace(/, load .*$/, '')] ??= []).push(`\`${group}\``);
+  const rows = Object.entries(groups).map(([machine, names]) => [machine, names.join(', ')]);
   return table(['machine', 'groups'], rows);
 }
 
-/** A row for each line of a group, and a column for each of its values. */
-export function columnTable(group, firstHead) {
-  const { lines } = benchResults()[group];
-  const head = [firstHead, ...columnsOf(lines[0]).map(([name]) => name)];
-  const rows = lines.map((line) => [line.what, ...columnsOf(line).map(([, value]) => value)]);
-  return table(head, rows, { right: head.map((_, i) => i > 0) });
+function cache() {
+  const lines = linesOf('cache', /: hearsay; /);
+  const systems = lines[0].what.split(': ')[1].split('; ');
+  const rows = lines.map(({ what, on, measured }) => [
+    what.split(': ')[0],
+    on.replaceAll(/^.* skewed keys, |, median of .*$/g, ''),
+    ...split(measured),
+  ]);
+  return figureTable(['measure', 'work', ...systems], rows, 2);
 }
 
-const storms = {
+function locks() {
+  const rows = linesOf('locks', /lock.*; cluster of 3;/).map(({ what, measured }) => {
+    const [own, redlock] = split(measured.replace('redlock ', ''));
+    return [what, own, redlock];
+  });
+  return figureTable(['work', 'hearsay', 'redlock'], rows);
+}
+
+function lockRecovery() {
+  return columnTable('event', linesOf('lock-recovery'), (cell) => {
+    const [_median, worst] = split(cell);
+    return `${Number(worst).toFixed(1)} s`;
+  });
+}
+
+function exactLimit() {
+  const rows = ['exact store', 'rate-limit-redis'].map((store) => {
+    const allowed = figures('exact-limit', new RegExp(`^requests allowed.*${store}`));
+    const [median, p99] = figures('exact-limit', new RegExp(`^wait.*${store}`));
+    return [store, Math.max(...allowed.map(Number)), median, p99];
+  });
+  return figureTable(['store', 'most requests allowed', 'median wait', 'p99 of the wait'], rows);
+}
+
+function detection() {
+  return resultTable(
+    [
+      ['a real process is killed, until all of 4 members know', 'crash', /a process: .* of 4 /],
+      ['a real process is killed, until all of 100 members know', 'crash', /a process: .* of 100 /],
+      ['a process crashes at 5 % loss, until all know', 'detect', /^process crash.*5 % loss/],
+      ['a machine loses power, until the first suspicion', 'detect', /: first suspicion/, 1],
+      ['a machine loses power, from the first suspicion until all know', 'detect', /from the/, 1],
+      ['all machines restart without data, until all agree', 'mass-restart', /one seed/, 1],
+    ],
+    'median',
+  );
+}
+
+function falseFailures() {
+  return resultTable(
+    [
+      ['hearsay, an hour at 5 % loss', 'quiet', /^false failures in an hour \(/],
+      ['hearsay, an hour at 5 % loss, 5 members refuse TCP', 'ports', /^5 members/],
+      ['hearsay, five minutes with 10 starved members', 'starve', /^hearsay:/],
+      ['Lifeguard, five minutes with 10 starved members', 'starve', /^Lifeguard:/],
+      ['SWIM, five minutes with 10 starved members', 'starve', /^SWIM:/],
+    ],
+    'false failures',
+  );
+}
+
+function node() {
+  const [own, ioredis] = figures('import');
+  return figureTable(
+    ['measure', 'result'],
+    [
+      ['CPU time to start Node.js, import hearsay and join', own],
+      ['CPU time to start Node.js, import ioredis and connect', ioredis.replace('ioredis ', '')],
+      ['memory (RSS) of an idle agent', ...figures('live', /^memory/)],
+      ['CPU time of an idle agent', ...figures('live', /^CPU/)],
+      ['UDP payload that an idle agent sends', ...figures('live', /each of 10 /)],
+      ['memory (RSS) after publishing at the full rate', namedFigures(linesOf('soak').at(-1)).RSS],
+    ],
+  );
+}
+
+function scale() {
+  return resultTable([
+    ['2,000 members join through one seed, until all agree', 'scale', /^all join/],
+    ['499 of 2,000 members crash, until all know', 'scale', /^499 crash/],
+    ['member lists when 10 of 1,000 members have 80 % loss', 'scale', /80 % loss/],
+    ['member lists when 10 of 1,000 members are deaf half of the time', 'scale', /no input/],
+  ]);
+}
+
+function healing() {
+  const rows = linesOf('events-healing', /all earlier events/).map(({ what, measured }) => {
+    const [fault] = what.split(': ');
+    const [lost] = figures('events-healing', new RegExp(`^${fault}: events of live`));
+    const [gossip] = figures('events-healing', new RegExp(`^${fault}: transmit-limited`));
+    const [gossipLost, due] = gossip.split(' of ');
+    return [fault, measured, due, lost, gossipLost];
+  });
+  const head = ['fault', 'until all have caught up', 'deliveries', 'hearsay loses', 'gossip loses'];
+  return figureTable(head, rows);
+}
+
+function queries() {
+  const rows = linesOf('queries', /N = (100|1,000),/).map(({ on, measured }) => {
+    const [members, loss] = split(on.replace('N = ', ''));
+    const [lastReply, share, bytes] = split(measured);
+    return [`${members} members, ${loss}`, lastReply, share, bytes];
+  });
+  return figureTable(['cluster', 'last reply', 'replies at worst', 'sent by each member'], rows);
+}
+
+function identities() {
+  return resultTable([
+    ['time to sign an entry of 100 B', 'identities', /^Ed25519/],
+    ['time to verify an entry of 100 B', 'identities', /^Ed25519/, 1],
+    ['signature and certificate of an entry or event', 'identities', /certificate/, 1],
+    ['idle traffic without identities', 'identities', /without identities/, 1],
+    ['idle traffic with identities', 'identities', /with identities/, 1],
+  ]);
+}
+
+function simulator() {
+  return resultTable([
+    ['million events a second, 2,000 nodes', 'speed', /^million.*N = 2,000/],
+    ['million events a second, 10,000 nodes', 'speed', /^million.*N = 10,000/],
+    ['memory for each entry of a member list', 'speed', /^memory/],
+    ['simulated time in one second, 2,000 nodes', 'flagship', /^simulated/],
+    ['speed of a run with 2,000 nodes', 'flagship', /^simulated/, 1],
+  ]);
+}
+
+function reality() {
+  const rows = linesOf('reality', /100 %|healed|^bytes/).map(({ what, measured }) => [
+    what.split(': ')[0],
+    ...split(measured),
+  ]);
+  return figureTable(['measure', 'median of real agents', 'real ÷ simulated'], rows);
+}
+
+/** Measured once, with LAN defaults on two cores and loopback, all agents in one process. */
+const OTHER_LIBRARIES = [
+  ['memberlist 0.7.0', '1.04 s', '11.4 s', '93 B/s', '93 B/s', '8 MB'],
+  ['Serf 0.11.0', '1.0 s', '10.0 s', '–', '–', '13 MB'],
+  ['chitchat 0.13.0', '5 to 6 s', '10.0 s', '3,100 B/s', '30,200 B/s', '3 MB'],
+  ['foca 2.0.0', '1 to 30 s', '10.0 s', '50 B/s', '83 B/s', '3 MB'],
+];
+
+function libraries() {
+  const columns = {
+    '50 members join': /^50 agents join/,
+    'a crash is known to 100': /agents crashes/,
+    'idle UDP, 10 members': /each of 10 idle/,
+    'idle UDP, 100 members': /each of 100 idle/,
+    'idle process': /^memory/,
+  };
+  const own = Object.values(columns).map((pattern) => figures('live', pattern)[0]);
+  return figureTable(
+    ['library', ...Object.keys(columns)],
+    [['hearsay', ...own], ...OTHER_LIBRARIES],
+  );
+}
+
+const STORMS = {
   'storms-run-once': '`runOnce`',
   'storms-send': '`send`',
   'storms-writes': 'writes',
   'storms-ring': '`ring`',
-  'storms-everywhere': '`everywhere`',
-  'storms-change': '`change`',
 };
 
 /** A row for each measure of each feature, a column for each kind of fault. The total is first. */
 export function stormTable() {
-  const linesOf = (group) => {
-    const { lines } = benchResults()[group];
-    return [lines.at(-1), ...lines.slice(0, -1)];
-  };
-  const rows = Object.entries(storms).flatMap(([group, feature]) => {
-    const columns = linesOf(group).map(columnsOf);
-    return columns[0].map(([measure], i) => [
-      i === 0 ? feature : '',
+  const kindsOf = (group) => [linesOf(group).at(-1), ...linesOf(group).slice(0, -1)];
+  const rows = Object.entries(STORMS).flatMap(([group, feature]) => {
+    const columns = kindsOf(group).map(namedFigures);
+    return Object.keys(columns[0]).map((measure) => [
+      feature,
       measure,
-      ...columns.map((column) => column[i][1]),
+      ...columns.map((column) => column[measure]),
     ]);
   });
-  const head = ['', '', ...linesOf('storms-send').map(({ what }) => what)];
-  return table(head, rows, { right: head.map((_, i) => i > 1) });
+  const kinds = kindsOf('storms-send').map(({ what }) => what);
+  return figureTable(['feature', 'measure', ...kinds], rows, 2);
 }
 
-/** Names and values of a result of the form `jobs: 120; skipped: 0`. */
-function columnsOf({ measured }) {
-  return measured.split('; ').map((column) => column.split(': '));
+/** Each row has a title, a group, a pattern for its line, and the position of its figure. */
+function resultTable(rows, resultHead = 'result') {
+  const cells = rows.map(([title, group, pattern, position = 0]) => [
+    title,
+    `\`${group}\``,
+    figures(group, pattern)[position],
+  ]);
+  return figureTable(['measure', 'group', resultHead], cells, 2);
 }
 
-/** Measured with LAN defaults on two cores, loopback, all agents in one process. */
-const others = [
-  ['memberlist 0.7.0', '1.04 s; 60 … 66 s in 2 of 10 runs', '11.4 s (9.8 … 13.0)', '93 → 93'],
-  ['Serf 0.11.0', '1.0 s; 60 s in 1 of 3 runs', '10.0 s (9.5 … 12.3)', '225'],
-  ['chitchat 0.13.0', '5 … 6 s', '10.0 s (9.0 … 12.0)', '3,100 → 30,200'],
-  ['foca 2.0.0', '1 … 30 s', '10.0 s (9.4 … 12.3)', '50 → 83'],
-];
-
-/** Live agents of hearsay and of other systems: time until all agree, and traffic. */
-export function liveComparison() {
-  const head = [
-    '',
-    '50 nodes join',
-    'a process crashes, N = 100',
-    'UDP bytes/s at rest, N = 10 → 100',
-  ];
-  return table(head, [hearsayRow(), ...others]);
-}
-
-/** The result of the first line of a group whose `what` matches. */
-export function resultOf(group, pattern) {
-  const line = benchResults()[group].lines.find(({ what }) => pattern.test(what));
-  if (line === undefined) throw new Error(`bench/results.json: no ${group} result for ${pattern}`);
-  return line.measured;
-}
-
-function hearsayRow() {
-  const medianAndWorst = (pattern) => {
-    const [median, worst] = resultOf('live', pattern).split(', ');
-    return `${median} (worst ${worst})`;
-  };
-  const bytes = (agents) =>
-    resultOf('live', new RegExp(`each of ${agents} idle`)).replace(/ B\/s$/, '');
-  return [
-    '**hearsay**',
-    medianAndWorst(/^50 agents join/),
-    medianAndWorst(/agents crashes/),
-    `${bytes(10)} → ${bytes(100)}`,
-  ];
+/** A row for each line, and a column for each of its named figures. */
+function columnTable(firstHead, lines, textOf = (cell) => cell) {
+  const rows = lines.map((line) => [line.what, ...Object.values(namedFigures(line)).map(textOf)]);
+  return figureTable([firstHead, ...Object.keys(namedFigures(lines[0]))], rows);
 }

@@ -1,6 +1,5 @@
 // Table and chart of the benchmark group `brokers`: each work with hearsay, Redis and NATS.
-import { benchResults, resultOf } from './benchmarks.mjs';
-import { table } from './table.mjs';
+import { benchResults, figures, figureTable } from './bench-results.mjs';
 
 /** Sizes in pixels. The chart fits a phone without scaling. */
 const WIDTH = 360;
@@ -23,17 +22,13 @@ export function brokersTable() {
     work.title,
     ...systems.map((system) => {
       const result = work.results.find((one) => one.system === system);
-      return result === undefined ? '–' : `${valueText(result)} (${rounded(result.cpuMicros)} µs)`;
+      return result === undefined ? '–' : valueText(result);
     }),
-    `${ratioText(work)} ${ownResult(work).notes.replaceAll(/\d+\.\d+/g, tenths)}`,
+    ratioText(work),
   ]);
   const head = ['work', ...systems, 'hearsay ÷ Redis'];
   const schedule = benchResults().brokers.lines.at(-1).on.split(':')[0];
-  const cpu = 'In brackets is the CPU time of all processes for one operation.';
-  const spread =
-    'The last column has the median ratio, and the range of the middle half of the rounds.';
-  const lead = `Medians of ${schedule}. ${cpu}\n${spread}`;
-  return `${lead}\n\n${table(head, rows, { right: head.map((_, i) => i > 0) })}`;
+  return `Each figure is the median of ${schedule}.\n\n${figureTable(head, rows)}`;
 }
 
 /** The three results of a README. */
@@ -74,11 +69,10 @@ function headlineFigures(language) {
     (end) => ownResult(measuredWorks().find(({ title }) => title.endsWith(end))).ratio,
   );
   if (small <= 1 || large >= 1) throw new Error('the winners have changed: rewrite the headline');
-  const [hits, redisHits] = resultOf('cache', /^hits/)
-    .replaceAll(',', '')
-    .split('; ')
-    .map((rate) => inWords(Number(rate), language));
-  const crashMs = Number.parseFloat(resultOf('crash', /of a process: until all of 100/));
+  const [hits, redisHits] = figures('cache', /^hits/).map((rate) =>
+    inWords(Number(rate.replaceAll(',', '')), language),
+  );
+  const crashMs = Number.parseFloat(figures('crash', /of a process: until all of 100/)[0]);
   return {
     small: halves(small),
     large: halves(1 / large),
@@ -126,10 +120,10 @@ function panelOf(work) {
 }
 
 function measuredWorks() {
-  const figures = benchResults().brokers.lines.flatMap((line) => line.figures ?? []);
-  return [...new Set(figures.map(({ work }) => work))].map((title) => ({
+  const all = benchResults().brokers.lines.flatMap((line) => line.figures ?? []);
+  return [...new Set(all.map(({ work }) => work))].map((title) => ({
     title,
-    results: figures.filter(({ work }) => work === title),
+    results: all.filter(({ work }) => work === title),
   }));
 }
 

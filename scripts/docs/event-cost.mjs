@@ -1,9 +1,11 @@
 // Cost of one event, compared with flooding and transmit-limited gossip.
+import { figureTable } from './bench-results.mjs';
 import { compiled } from './files.mjs';
-import { count, table } from './table.mjs';
+import { count } from './table.mjs';
 
 const PAYLOAD_BYTES = 200;
-const cases = [0, 0.1].flatMap((loss) => [10, 100, 1000].map((nodes) => ({ loss, nodes })));
+const NODES = 1000;
+const LOSSES = [0, 0.1];
 
 /** Purposes of the sent bytes. */
 const kinds = ['bodies', 'headers', 'envelopes', 'announcements', 'acknowledgements', 'fetches'];
@@ -18,7 +20,6 @@ function costOf(result) {
   const perPacket = Math.floor(PACKET_BYTES / eventBytes);
   return {
     ...result,
-    parts,
     bytes: parts.reduce((sum, bytes) => sum + bytes, result.bytes.upkeep),
     floodingBytes: result.floodingCopiesPerNode * (eventBytes + ENVELOPE_BYTES),
     gossipBytes: result.gossipCopiesPerNode * (eventBytes + ENVELOPE_BYTES / perPacket),
@@ -28,34 +29,21 @@ function costOf(result) {
 /** Copies, bytes and time, compared with the other two methods. */
 export async function eventWays() {
   const { spreadEvents } = await compiled('entries/lab.js');
-  const costs = cases.map((what) => costOf(spreadEvents({ ...what, seed: 1 })));
-  const rows = costs.map((cost) => [
-    count(cost.nodes),
-    percent(cost.loss),
-    ...[
-      [cost.copiesPerNode, cost.bytes, cost.lastMs],
-      [cost.floodingCopiesPerNode, cost.floodingBytes, cost.floodingMs],
-      [cost.gossipCopiesPerNode, cost.gossipBytes, cost.gossipMs],
-    ].map(([copies, bytes, ms]) => `${copies.toFixed(2)}, ${whole(bytes)} B, ${whole(ms)} ms`),
-  ]);
-  return table(['nodes', 'loss', 'hearsay', 'flooding', 'transmit-limited'], rows, {
-    right: [true, true],
+  const rows = LOSSES.flatMap((loss) => {
+    const cost = costOf(spreadEvents({ nodes: NODES, loss, seed: 1 }));
+    return [
+      ['hearsay', cost.copiesPerNode, cost.bytes, cost.lastMs],
+      ['flooding', cost.floodingCopiesPerNode, cost.floodingBytes, cost.floodingMs],
+      ['transmit-limited gossip', cost.gossipCopiesPerNode, cost.gossipBytes, cost.gossipMs],
+    ].map(([method, copies, bytes, ms]) => [
+      method,
+      percent(loss),
+      copies.toFixed(2),
+      `${whole(bytes)} B`,
+      `${whole(ms)} ms`,
+    ]);
   });
-}
-
-/** Cost of an event at higher rates, when several share a packet. */
-export async function eventRates() {
-  const { spreadEvents } = await compiled('entries/lab.js');
-  const rows = [1000, 100, 10, 1].map((intervalMs) => {
-    const events = Math.max(400, 4000 / intervalMs);
-    const cost = costOf(spreadEvents({ nodes: 100, intervalMs, events, seed: 1 }));
-    const { bytes, copiesPerNode, lastMs, parts } = cost;
-    const shares = [...parts.slice(0, 5), bytes].map(whole);
-    return [count(1000 / intervalMs), copiesPerNode.toFixed(2), ...shares, `${whole(lastMs)} ms`];
-  });
-  const names = kinds.slice(0, 5);
-  const heads = ['events/s', 'copies', ...names, 'total', 'last node'];
-  return table(heads, rows, { right: heads.map(() => true) });
+  return figureTable(['method', 'loss', 'copies', 'traffic', 'until all have it'], rows);
 }
 
 function whole(value) {

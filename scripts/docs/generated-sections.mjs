@@ -1,15 +1,13 @@
 // All generated sections and charts of the documentation, by name. Slow ones take minutes or show
 // times of real processes. Only `npm run docs -- --all` updates them.
 import { agentOptions, httpRoutes } from './agent.mjs';
-import { BENCH_TABLES, benchMachines, benchTable, columnTable } from './benchmarks.mjs';
-import { liveComparison, stormTable } from './benchmarks.mjs';
+import { BENCH_TABLES, stormTable } from './benchmarks.mjs';
 import { brokersPicture, brokersTable, headline } from './brokers.mjs';
 import { command, demo, firstApp, guideOutput } from './command-output.mjs';
 import { complaintTable } from './complaints.mjs';
 import { assumptionsTable, CLASSIC, convergePicture } from './converge.mjs';
 import { errorCodes, exitCodes } from './errors.mjs';
-import { eventRates, eventWays } from './event-cost.mjs';
-import { eventHealing } from './event-healing.mjs';
+import { eventWays } from './event-cost.mjs';
 import { featureMessages, hearsayMessages, hearsayOptions } from './hearsay.mjs';
 import { grafanaDashboard } from './grafana-dashboard.mjs';
 import { memberStates } from './member-states.mjs';
@@ -81,8 +79,6 @@ export const sections = {
   systems: { make: systemsTable, slow: true },
   'systems-reality': { make: realityTable },
   'event-ways': { make: eventWays, slow: true },
-  'event-rates': { make: eventRates, slow: true },
-  'event-healing': { make: eventHealing, slow: true },
   'predict-hundred': {
     make: () => command('sim detect --design hearsay --nodes 100 --loss 0.05 --runs 20'),
   },
@@ -98,21 +94,11 @@ export const sections = {
   },
   demo: { make: demo, slow: true },
   complaints: { make: complaintTable },
-  'live-comparison': { make: liveComparison },
   storms: { make: stormTable },
-  'bench-machines': { make: benchMachines },
   'headline-en': { make: () => headline('en') },
   'headline-zh': { make: () => headline('zh') },
   'bench-brokers': { make: brokersTable },
-  'bench-event-scale': { make: () => columnTable('event-scale', 'members') },
-  'bench-lock-recovery': { make: () => columnTable('lock-recovery', 'event') },
-  'bench-lock-faults': { make: () => columnTable('lock-faults', '') },
-  'bench-lock-gaps': { make: () => columnTable('lock-gaps', 'operation') },
-  'bench-soak': { make: () => columnTable('soak', 'after') },
-  'bench-growth': { make: () => columnTable('growth', 'members') },
-  ...named(Object.keys(BENCH_TABLES), 'bench-*', (name) => ({
-    make: () => benchTable(BENCH_TABLES[name]),
-  })),
+  ...named(Object.keys(BENCH_TABLES), 'bench-*', (name) => ({ make: BENCH_TABLES[name] })),
   ...named(guideParts, 'first-cluster-*', (name) => ({
     make: () => guideOutput(name),
     slow: true,

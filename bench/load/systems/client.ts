@@ -33,13 +33,6 @@ export interface ClientOptions {
   readonly folder: string;
 }
 
-/** Counts of a member since its start. */
-export interface MemberCounts {
-  readonly eventsSent: number;
-  readonly bytesSent: number;
-  readonly suspicions: number;
-}
-
 /** The method for a kind of work starts to receive, and returns the function that sends. */
 export interface Client extends Partial<
   Record<Exclude<Work['kind'], 'emits'>, (receiver: Receiver) => Promise<Send>>
@@ -47,7 +40,8 @@ export interface Client extends Partial<
   /** Address for the next process. */
   readonly address: string;
   socketAdapter?(): Promise<ServerOptions['adapter']>;
-  counts?(): MemberCounts;
+  /** Suspicions that a member has raised since its start. */
+  suspicions?(): number;
 }
 
 /** Messages that a publisher sends to a broker before it waits for the broker. */

@@ -5,7 +5,7 @@ import type * as Library from '../../../src/entries/hearsay.ts';
 import type * as SocketIo from '../../../src/entries/socket.io.ts';
 import { until } from '../../../test/systems/live/program-process.ts';
 import { CALLED, KEYS } from '../works.ts';
-import type { Client, ClientOptions, MemberCounts, Message } from './client.ts';
+import type { Client, ClientOptions, Message } from './client.ts';
 
 export async function connect(options: ClientOptions): Promise<Client> {
   const { index, processes, address, secret, folder } = options;
@@ -44,14 +44,6 @@ export async function connect(options: ClientOptions): Promise<Client> {
     async socketAdapter() {
       return (load('hearsay/socket.io') as typeof SocketIo).createAdapter(cluster);
     },
-    counts: () => countsOf(cluster.counters()),
-  };
-}
-
-function countsOf({ protocol, host }: Library.ClusterCounters): MemberCounts {
-  return {
-    eventsSent: protocol.events?.sent ?? 0,
-    bytesSent: host!.packetBytesOut + host!.streamBytesOut,
-    suspicions: protocol.suspicions.raised,
+    suspicions: () => cluster.counters().protocol.suspicions.raised,
   };
 }

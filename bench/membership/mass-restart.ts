@@ -1,29 +1,6 @@
-import { flapping, massRestart, median, sorted } from '../../src/entries/lab.ts';
+import { massRestart, median, sorted } from '../../src/entries/lab.ts';
 import { seconds, seeds, type BenchOptions, type Measurement } from '../support/measurement.ts';
 import { total } from './false-alarms.ts';
-
-/** After a flapping partition. */
-export function* flaps(options: BenchOptions): Iterable<Measurement> {
-  yield flap('15 s of every 30 s', 30_000, options);
-  yield flap('30 s of every 60 s', 60_000, options);
-}
-
-function flap(how: string, everyMs: number, options: BenchOptions): Measurement {
-  const forMs = options.quick ? HOUR_MS / 10 : HOUR_MS;
-  const results = seeds(10, options).map((seed) =>
-    flapping({ design: 'hearsay', nodes: 50, seed, everyMs, forMs }),
-  );
-  const worst = Math.max(...results.map(({ agreedMs }) => agreedMs ?? Infinity));
-  const resurrections = total(results, 'resurrections');
-  const stuck = total(results, 'stuck');
-  return {
-    what: 'after the last partition, until all agree, worst; resurrected members, wrong states',
-    on: `N = 50, another half cut off for ${how}, 1 h simulated, ${results.length} seeds`,
-    measured: `${seconds(worst)}, ${resurrections}, ${stuck}`,
-    target: '≤ 30 s, 0, 0',
-    met: worst <= 30_000 && resurrections === 0 && stuck === 0,
-  };
-}
 
 /** After all machines have restarted. */
 export function* restarts(options: BenchOptions): Iterable<Measurement> {
@@ -48,5 +25,3 @@ function massRestarts(seedNodes: number, options: BenchOptions): Measurement {
     met: worst <= 30_000 && resurrections === 0,
   };
 }
-
-const HOUR_MS = 3_600_000;
