@@ -1,5 +1,5 @@
 /**
- * Passes millions of invalid packets and frames to an encrypted node, by events of its sockets and
+ * Passes invalid packets and frames to an encrypted node, by events of its sockets and
  * not over the network. They are changed copies of real packets, made without the key. Meanwhile
  * the node exchanges messages with a real member.
  */
@@ -28,13 +28,9 @@ export interface FloodOptions {
   /** Number of frames, each on a new connection. */
   readonly frames: number;
   readonly seed: number;
-  /** Called with the number of sent packets and frames. */
-  readonly onProgress?: (done: number) => void;
 }
 
 export interface FloodResult {
-  readonly packetsPerSecond: number;
-  readonly framesPerSecond: number;
   /** Rejected inputs by reason. */
   readonly rejected: Readonly<Record<string, number>>;
   /** Messages that the node accepted; at most as many as its peer sent. */
@@ -64,16 +60,9 @@ export async function flood(options: FloodOptions): Promise<FloodResult> {
   const before = node.state;
   const { routes } = node.host.book.stats;
   const heap = heapMegabytes();
-  const begun = performance.now();
-  await node.flood(options.packets, (i) => mutate(seen, i, random), options.onProgress);
-  const packetsMs = performance.now() - begun;
-  await node.dialBroken(options.frames, random, (done) => {
-    options.onProgress?.(options.packets + done);
-  });
-  const framesMs = performance.now() - begun - packetsMs;
+  await node.flood(options.packets, (i) => mutate(seen, i, random));
+  await node.dialBroken(options.frames, random);
   const result = {
-    packetsPerSecond: options.packets / (packetsMs / 1000),
-    framesPerSecond: options.frames / (framesMs / 1000),
     rejected: { ...node.host.counters.rejected },
     taken: node.host.counters.packetsIn.message,
     sentByPeer: node.peer.counters.packetsOut.message,
@@ -159,29 +148,18 @@ class FloodTarget {
     return seen;
   }
 
-  async flood(
-    count: number,
-    make: (i: number) => Uint8Array,
-    onProgress?: (done: number) => void,
-  ): Promise<void> {
+  async flood(count: number, make: (i: number) => Uint8Array): Promise<void> {
     const from = { address: '127.0.0.1', port: portOf(this.peer.address), family: 'IPv4', size: 0 };
     for (let i = 0; i < count; i++) {
       this.udp.emit('message', make(i), from);
-      if (i % PER_TURN !== 0) continue;
-      await turn();
-      onProgress?.(i);
+      if (i % PER_TURN === 0) await turn();
     }
   }
 
-  async dialBroken(
-    count: number,
-    random: Xoshiro128,
-    onProgress: (done: number) => void,
-  ): Promise<void> {
+  async dialBroken(count: number, random: Xoshiro128): Promise<void> {
     for (let done = 0; done < count; done += CONNECTIONS) {
       const few = Math.min(CONNECTIONS, count - done);
       await Promise.all(Array.from({ length: few }, async () => this.#dialBroken(random)));
-      onProgress(done);
     }
   }
 

@@ -1,4 +1,4 @@
-/** New member names with each deploy. `npm run bench -- --only month` runs that for a month. */
+/** New member names with each deploy. */
 import { expect, test } from 'vitest';
 import { Deploys, PODS, SLOW_PROBES } from '../support/deploys.ts';
 import { worldCluster } from '../support/world-cluster.ts';

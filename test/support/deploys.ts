@@ -7,7 +7,7 @@ import {
 } from '../../src/entries/testing.ts';
 
 export const PODS = ['m0', 'm1', 'm2'];
-export const USERS_PER_POD = 100;
+const USERS_PER_POD = 100;
 /** Saves most of the time of a long run. */
 export const SLOW_PROBES = { probeIntervalMs: 10_000, reconnectIntervalMs: 60_000 };
 

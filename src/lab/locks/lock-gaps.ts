@@ -12,8 +12,6 @@ export interface Operation {
   readonly release?: Release;
   /** Number of processes before it. */
   readonly processes: number;
-  /** True if each lock has a new name, so that all processes claim all names. */
-  readonly hasManyNames?: boolean;
   /** Whether the leader holds the singleton before it. Default: as it happens. */
   readonly isHeldByLeader?: boolean;
   readonly run: (world: LockWorld) => void;
@@ -40,7 +38,7 @@ export function measureLockGaps(
   const world = new LockWorld({ seed, source, release, createOldLocks });
   world.hasMembers = true;
   for (let i = 0; i < processes; i++) world.after(world.choices.below(1000), () => world.start());
-  const restartProbes = probeLocks(world, operation.hasManyNames === true);
+  const restartProbes = probeLocks(world);
   world.runUntil(START_MS - 5000);
   if (isHeldByLeader !== undefined) world.placeHolder(isHeldByLeader);
   world.runUntil(START_MS + world.choices.below(1000));
@@ -65,8 +63,8 @@ export function measureLockGaps(
 }
 
 /** Lets random processes take locks at intervals. Returns a function that starts a measurement. */
-function probeLocks(world: LockWorld, hasManyNames: boolean): () => () => number {
-  let [count, longestMs, lastMs] = [0, 0, world.elapsedMs];
+function probeLocks(world: LockWorld): () => () => number {
+  let [longestMs, lastMs] = [0, world.elapsedMs];
   const pauseMs = (): number => Math.max(longestMs, world.elapsedMs - lastMs);
   const handleGrant = (): void => {
     longestMs = pauseMs();
@@ -77,7 +75,7 @@ function probeLocks(world: LockWorld, hasManyNames: boolean): () => () => number
       .filter(({ isRunning, leavesAs }) => isRunning && leavesAs === undefined)
       .filter((process) => world.programOf(process).openCalls < OPEN_CALLS_MAX);
     const process = able.length > 0 ? world.choices.pick(able) : undefined;
-    const name = `probe ${hasManyNames ? ++count : process?.name}`;
+    const name = `probe ${process?.name}`;
     if (process !== undefined) world.programOf(process).touch(name, handleGrant);
     world.after(PROBE_MS, probe);
   };
@@ -93,5 +91,5 @@ const START_MS = 60_000;
 /** Longer than the longest interruption. */
 const SPAN_MS = 130_000;
 /** The shortest pause that can be measured. */
-export const PROBE_MS = 100;
+const PROBE_MS = 100;
 const OPEN_CALLS_MAX = 4;

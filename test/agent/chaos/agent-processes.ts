@@ -2,7 +2,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -98,19 +98,6 @@ export class AgentProcesses {
     const pid = this.#running[agent]?.pid;
     try {
       return readdirSync(`/proc/${pid}/fd`).length;
-    } catch {
-      return undefined;
-    }
-  }
-
-  /** Resident memory in bytes; undefined if the system does not show it. */
-  rssBytes(agent: number): number | undefined {
-    const pid = this.#running[agent]?.pid;
-    try {
-      const [, kilobytes] = /^VmRSS:\s+(\d+) kB$/m.exec(
-        readFileSync(`/proc/${pid}/status`, 'utf8'),
-      ) ?? [undefined, undefined];
-      return kilobytes === undefined ? undefined : Number(kilobytes) * 1024;
     } catch {
       return undefined;
     }

@@ -1,4 +1,4 @@
-/** Agents are killed and paused at random. Runs are longer in CI and in `npm run bench`. */
+/** Agents are killed and paused at random. Runs are longer in CI. */
 import { beforeAll, expect, test } from 'vitest';
 import { BUILD_MS_MAX, ensureBuilt } from '../../support/ensure-built.ts';
 import { chaos, QUIET_MS_MAX } from './chaos.ts';

@@ -1,4 +1,3 @@
-/** A short run of the flood in `npm run bench -- --only security`. */
 import { expect, test } from 'vitest';
 import { flood } from '../flood.ts';
 
