@@ -28,16 +28,9 @@ export function demo() {
 }
 
 /**
- * Runs a program of a page and returns its output. Selects the code block that begins with the file
- * name, or else the first one.
+ * Writes a program of a page to a file and returns its path. Selects the code block that begins
+ * with the file name, or else the first one.
  */
-export function runPage(page, name) {
-  const { stdout, stderr, status } = run([programOf(page, name)], process.env);
-  if (status !== 0) throw new Error(`${page}: ${stderr}`);
-  return `$ node ${name}\n${stdout}`;
-}
-
-/** Writes such a program to a file and returns its path. */
 function programOf(page, name) {
   const programs = [...read(page).matchAll(/```[jt]s\n([\s\S]*?)```/g)].map(([, code]) => code);
   return placeBeside(name, programs.find((code) => code.startsWith(`// ${name}\n`)) ?? programs[0]);

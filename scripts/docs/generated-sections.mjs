@@ -18,10 +18,8 @@ import { recipe, RECIPES } from './recipes.mjs';
 import { scenarioFields, scenarioNetworkFields, scenarioNodeFields } from './scenario-format.mjs';
 import { designOptions, scenarioSchemaFile } from './scenario-format.mjs';
 import { roleTable, troubleTable } from './security.mjs';
-import { checkers, faults } from './simulation.mjs';
 import { suspicionOutput } from './suspicion.mjs';
 import { syncTable } from './sync.mjs';
-import { exploredLeader } from './testing.mjs';
 import {
   blocksPicture,
   failoverPicture,
@@ -66,13 +64,10 @@ export const sections = {
   'log-bytes': { make: logBytes },
   'packet-kinds': { make: packetKinds },
   'wire-limits': { make: wireLimits },
-  faults: { make: faults },
-  checkers: { make: checkers },
   'design-options': { make: designOptions },
   'scenario-fields': { make: scenarioFields },
   'scenario-network-fields': { make: scenarioNetworkFields },
   'scenario-node-fields': { make: scenarioNodeFields },
-  'explored-leader': { make: exploredLeader },
   ...named(Object.keys(RECIPES), 'recipe-*', (name) => ({ make: () => recipe(name) })),
 
   'sync-table': { make: syncTable },

@@ -60,13 +60,12 @@ export async function featureMessages() {
       const names = (kind?.types ?? [kind]).map((each) => each?.literal?.value);
       const fields = members.map(({ key }) => key?.name).join(', ');
       for (const name of names.filter((each) => each && FEATURE_TYPES.includes(each))) {
-        const meaning = source.docOf(statement) || '–';
-        rows.push([FEATURE_TYPES.indexOf(name), `\`${name}\``, fields || '–', meaning]);
+        rows.push([FEATURE_TYPES.indexOf(name), `\`${name}\``, fields || '–']);
       }
     }
   }
   const inOrder = rows.toSorted(([a], [b]) => a - b);
-  return table(['no.', 'message', 'fields', 'meaning'], inOrder, { right: [true] });
+  return table(['no.', 'message', 'fields'], inOrder, { right: [true] });
 }
 
 /** A declaration's doc stands before its `export`. */

@@ -1,4 +1,4 @@
-// The format of scenario files: its JSON schema, and the tables of docs/lab/predict.md.
+// The format of scenario files: its JSON schema, and the tables of docs/reference/scenarios.md.
 import { compiled } from './files.mjs';
 import { table } from './table.mjs';
 

@@ -46,7 +46,7 @@ const RUNS_DEFAULT = 5;
 
 const HELP = `
 FILE describes a cluster, its network, and faults and commands on a timeline, in
-YAML or JSON. docs/lab/predict.md has the format, examples/scenarios/ has examples.
+YAML or JSON. See docs/reference/scenarios.md, and examples/scenarios/.
 Exit code 1: a run violated a check of the file.
 
 Examples:
