@@ -14,12 +14,19 @@ import type { AsJson, DateLike, Refused, Sendable } from '../../features/kit/sen
  */
 export type Contract<C> = {
   [S in keyof C]: S extends ValueSection
-    ? Values<C[S], S extends 'caches' ? DateLike : never>
+    ? Values<C[S], S extends 'caches' ? Cacheable : never>
     : S extends CallSection
       ? Calls<C[S]>
       : Refused<'a contract has topics, messages, queries, state, map and caches'>;
 };
 
+/** What a cache keeps besides JSON. A Buffer has `toJSON`, and comes back as that. */
+type Cacheable =
+  | DateLike
+  | bigint
+  | ReadonlyMap<unknown, unknown>
+  | ReadonlySet<unknown>
+  | (Uint8Array & { readonly toJSON?: undefined });
 type Values<S, Kept> = { [N in keyof S]: Sendable<S[N], Kept> };
 type Calls<S> = { [N in keyof S]: Call<S[N]> };
 
