@@ -76,6 +76,7 @@ const EDITS: Record<string, (text: string) => string> = {
         return knock(new FeatureHandle(this.#node, knockFeature), name);
       }\n$&`,
     )}
+    import { FeatureHandle } from '../features/kit/feature-handle.ts';
     import { knock } from '../features/knock/api.ts';
     import { knockFeature } from '../features/knock/index.ts';`,
   'entries/hearsay.ts': (text) => `${text}export type { Knocks } from '../features/knock/api.ts';`,

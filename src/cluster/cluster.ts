@@ -9,63 +9,43 @@ import type { ZoneSummary } from '../membership/zones/zones.ts';
 import type { Answers } from '../features/queries/api/answers.ts';
 import type { ClusterOptions, JoinRequest } from './options/join-cluster-options.ts';
 import type { Content } from '../features/kit/content.ts';
-import { SendApi } from '../features/send/api.ts';
 import type { MessageHandler, Receiver, SendOptions } from '../features/send/api.ts';
-import { Everywhere } from '../features/state/api/everywhere.ts';
+import type { Everywhere } from '../features/state/api/everywhere.ts';
 import type { EventStream } from '../features/kit/event-stream.ts';
 import { streamEvents } from './events/stream-events.ts';
 import type { Closed, ClusterEvent, ClusterEventType } from './events/events.ts';
 import type { ClusterCounters } from './node-instance.ts';
 import type { Listener } from './events/event-listeners.ts';
-import { Departure } from './departure.ts';
 import { Instances } from './instances.ts';
-import { LiveMembers } from '../membership/api/live-members.ts';
 import type { Member } from '../membership/api/member.ts';
-import { Members } from '../membership/api/members.ts';
+import type { Members } from '../membership/api/members.ts';
 import type { Platform } from './platform.ts';
-import { QueriesApi } from '../features/queries/api/queries.ts';
 import type { QueryHandler, QueryOptions } from '../features/queries/api/queries.ts';
 import { Ring, type RingOptions } from '../features/ring/api.ts';
-import { RunOnceApi, type JobArgument } from '../features/run-once/api.ts';
-import { SharedMap } from '../features/state/api/shared-map.ts';
-import { MemberState, OwnState } from '../features/state/api/state.ts';
-import { PublishQueue } from '../features/topics/api/publish-queue.ts';
+import type { JobArgument } from '../features/run-once/api.ts';
+import type { SharedMap } from '../features/state/api/shared-map.ts';
+import { MemberState, type OwnState } from '../features/state/api/state.ts';
 import { Topic } from '../features/topics/api/topic.ts';
 import { collectTrace, type Trace } from '../features/topics/api/trace.ts';
-import { TopicListeners } from '../features/topics/api/topic-listeners.ts';
-import { WriteWaits } from '../features/state/api/write-waits.ts';
 import { RateLimit } from '../core/limits/rate-limit.ts';
 import { withCaller } from '../membership/api/node-handle.ts';
-import { FeatureHandle } from '../features/kit/feature-handle.ts';
-import { queriesFeature } from '../features/queries/index.ts';
-import { runOnceFeature } from '../features/run-once/index.ts';
-import { sendFeature } from '../features/send/index.ts';
-import type { StateHandle } from '../features/state/api/key-value-view.ts';
-import { stateFeature } from '../features/state/index.ts';
-import { topicsFeature } from '../features/topics/index.ts';
-import type { TopicFeature } from '../features/topics/protocol.ts';
-import { LeaderJobs } from '../features/locks/api/jobs.ts';
-import { LockNode, type LockInfo, type LockStatus } from '../features/locks/api/lock-node.ts';
+import type { LockInfo, LockStatus } from '../features/locks/api/lock-node.ts';
 import type { Lease } from '../features/locks/api/lock-queue.ts';
-import { LocksApi, type Singleton } from '../features/locks/api/locks.ts';
+import type { Singleton } from '../features/locks/api/locks.ts';
 import type {
   SingletonArgument,
   SingletonOptions,
   SingletonWork,
 } from '../features/locks/api/singleton-loop.ts';
 import type { Cache } from '../features/cache/api/cache.ts';
-import { Caches } from '../features/cache/api/caches.ts';
 import type { CacheOptions } from '../features/cache/api/options.ts';
-import { cacheFeature } from '../features/cache/index.ts';
-import { Arrival } from './arrival.ts';
-import { locksFeature } from '../features/locks/index.ts';
-import { Offers } from '../features/services/api/offers.ts';
-import { Services } from '../features/services/api/services.ts';
+import type { Services } from '../features/services/api/services.ts';
 import type { Trouble } from './trouble-causes.ts';
 import { checkRole } from '../membership/identity/rights.ts';
 import type { SubscribeOptions } from '../membership/api/subscription.ts';
 import type { LockHandle } from '../features/locks/api/lock-handle.ts';
 import type { LockOptions } from '../features/locks/api/lock-options.ts';
+import { FeatureApis } from './feature-apis.ts';
 
 /**
  * The connection of this process to the others, as `joinCluster` returns it. "This node" means the
@@ -86,68 +66,21 @@ export class Cluster implements AsyncDisposable {
   readonly everywhere: Everywhere;
   /** Services that members offer, with their health. */
   readonly services: Services;
-  readonly #offers: Offers;
   readonly #node: Instances;
-  readonly #live: LiveMembers;
+  readonly #apis: FeatureApis;
   readonly #stacks = new RateLimit(STACKS_PER_SECOND_MAX);
-  readonly #send: SendApi;
-  readonly #caches: Caches;
-  readonly #runOnce: RunOnceApi;
-  readonly #lockNode: LockNode;
-  readonly #locks: LocksApi;
-  readonly #departure: Departure;
-  readonly #arrival: Arrival;
-  readonly #queries: QueriesApi;
-  readonly #state: StateHandle;
-  readonly #topics: FeatureHandle<TopicFeature>;
-  readonly #topicListeners: TopicListeners;
-  readonly #publishQueue: PublishQueue;
 
   /** @internal Does not open sockets yet; `join()` does. */
   constructor(platform: Platform, options: ClusterOptions) {
     checkTags(options.tags);
-    const node = new Instances(platform, options);
-    this.name = node.name;
-    this.#node = node;
-    this.#queries = new QueriesApi(
-      new FeatureHandle(node, queriesFeature),
-      platform.builtInAnswers,
-    );
-    this.#topics = new FeatureHandle(node, topicsFeature);
-    this.#topicListeners = new TopicListeners(this.#topics);
-    this.#publishQueue = new PublishQueue(this.#topics);
-    this.#send = new SendApi(new FeatureHandle(node, sendFeature), platform.builtInHandlers);
-    this.#caches = new Caches(this, new FeatureHandle(node, cacheFeature));
-    this.#lockNode = new LockNode(new FeatureHandle(node, locksFeature), platform, node);
-    this.#locks = new LocksApi(this.#lockNode);
-    const timeoutMs = options.leaveTimeoutMs;
-    const parts = { node, locks: this.#locks, lockNode: this.#lockNode, timeoutMs };
-    this.#departure = new Departure(this, parts);
-
-    const jobs = new LeaderJobs(this.#lockNode);
-    this.#runOnce = new RunOnceApi(new FeatureHandle(node, runOnceFeature), jobs, () =>
-      platform.now(),
-    );
-    this.#live = new LiveMembers(node);
-    this.members = new Members(
-      (onlyLive) => node.last?.allMembers(onlyLive) ?? [],
-      (member) => node.last?.member(member),
-      () => node.last?.live ?? 0,
-      this.#live,
-    );
-    this.#state = new FeatureHandle(node, stateFeature);
-    const waits = new WriteWaits(this.#state);
-    this.state = new OwnState(this.#state, waits);
-    this.map = new SharedMap(this.#state, waits, () => this.#locks.enclosing);
-    this.everywhere = new Everywhere(this.#state, this.#live);
-    this.#offers = new Offers(node, this.state, () => platform.now());
-    this.#arrival = new Arrival(node, this.#lockNode, this.#offers, options);
-    this.services = new Services(node, this.#live, this.#offers, {
-      get: (key) => this.everywhere.get(key),
-      entries: (prefix) => this.everywhere.entries(prefix),
-      has: (member, key) => this.#state.feature?.get(member, key) !== undefined,
-      onChange: (listener) => node.events.on('state-changed', listener),
-    });
+    this.#node = new Instances(platform, options);
+    this.name = this.#node.name;
+    this.#apis = new FeatureApis(this, this.#node, options);
+    this.members = this.#apis.members;
+    this.state = this.#apis.ownState;
+    this.map = this.#apis.map;
+    this.everywhere = this.#apis.everywhere;
+    this.services = this.#apis.services;
   }
 
   /**
@@ -171,7 +104,7 @@ export class Cluster implements AsyncDisposable {
 
   /** Returns the state of a member, read-only. It is empty if the member is unknown. */
   stateOf(member: string | Pick<Member, 'name'>): MemberState {
-    return new MemberState(this.#state, typeof member === 'string' ? member : member.name);
+    return new MemberState(this.#apis.state, typeof member === 'string' ? member : member.name);
   }
 
   /** Phase of this node. Most methods need `running`; `setTags` also works while `joining`. */
@@ -181,7 +114,7 @@ export class Cluster implements AsyncDisposable {
 
   /** @internal Unlike `phase`, true already while `leave()` waits for locks and jobs. */
   get isLeaving(): boolean {
-    return this.#lockNode.isLeaving;
+    return this.#apis.lockNode.isLeaving;
   }
 
   /** @internal An adapter has taken a message that an exit of the process would lose. */
@@ -305,7 +238,7 @@ export class Cluster implements AsyncDisposable {
    * IDENTITY_REFUSED, REFEREE_FAILED, ABORTED, PORT_IN_USE or ADDRESS_UNAVAILABLE
    */
   join(request: JoinRequest = {}): Promise<void> {
-    return this.#node.wrapPromise(withCaller(this.#arrival.join(request)));
+    return this.#node.wrapPromise(withCaller(this.#apis.arrival.join(request)));
   }
 
   /**
@@ -320,7 +253,7 @@ export class Cluster implements AsyncDisposable {
    */
   leave(): Promise<void & Closed> {
     // `void` keeps programs valid that return this promise as `Promise<void>`.
-    return this.#departure.leave() as Promise<void & Closed>;
+    return this.#apis.departure.leave() as Promise<void & Closed>;
   }
 
   /** Calls `leave()` at the end of a block with `await using`. */
@@ -335,7 +268,7 @@ export class Cluster implements AsyncDisposable {
    */
   setTags(tags: Tags): void {
     this.#node.setTags(tags);
-    this.#live.handleEvent('member-updated');
+    this.#apis.live.handleEvent('member-updated');
   }
 
   /**
@@ -358,7 +291,7 @@ export class Cluster implements AsyncDisposable {
    * BAD_OPTION, TAGS_TOO_LARGE or NOT_PERMITTED
    */
   query<T = Content>(name: string, payload?: unknown, options: QueryOptions = {}): Answers<T> {
-    return this.#queries.sendQuery(name, payload, options) as Answers<unknown> as Answers<T>;
+    return this.#apis.queries.sendQuery(name, payload, options) as Answers<unknown> as Answers<T>;
   }
 
   /**
@@ -371,7 +304,7 @@ export class Cluster implements AsyncDisposable {
     handler: QueryHandler<T>,
     options?: SubscribeOptions,
   ): () => void {
-    return this.#queries.addHandler(name, handler as QueryHandler<unknown>, options);
+    return this.#apis.queries.addHandler(name, handler as QueryHandler<unknown>, options);
   }
 
   /**
@@ -391,10 +324,10 @@ export class Cluster implements AsyncDisposable {
     payload?: unknown,
     options: SendOptions = {},
   ): Promise<R> {
-    // A stack costs as much as a call. Among many calls, only one that is awaited shows its caller.
+    // A stack trace costs as much as the call. Without one, only an awaited call shows its caller.
     const isRare =
-      this.#send.openCalls < STACKS_MAX && this.#stacks.allow(this.#node.platform.now());
-    const result = this.#send.send(member, name, payload, options) as Promise<R>;
+      this.#apis.send.openCalls < STACKS_MAX && this.#stacks.allow(this.#node.platform.now());
+    const result = this.#apis.send.send(member, name, payload, options) as Promise<R>;
     return this.#node.wrapPromise(isRare ? withCaller(result) : result);
   }
 
@@ -414,7 +347,7 @@ export class Cluster implements AsyncDisposable {
     payload?: unknown,
     options: SendOptions = {},
   ): string[] {
-    return this.#send.notify(members, name, payload, options);
+    return this.#apis.send.notify(members, name, payload, options);
   }
 
   /**
@@ -429,7 +362,7 @@ export class Cluster implements AsyncDisposable {
   ): () => void {
     const role = this.identity?.role;
     if (role !== undefined && typeof name === 'string') checkRole(role, 'adapters', name);
-    return this.#send.addHandler(name, handler as MessageHandler<unknown>, options);
+    return this.#apis.send.addHandler(name, handler as MessageHandler<unknown>, options);
   }
 
   /**
@@ -446,7 +379,7 @@ export class Cluster implements AsyncDisposable {
     options: JobArgument<Use>,
     run: () => unknown,
   ): Promise<RunOnceResult> {
-    return this.#node.wrapPromise(this.#runOnce.runOnce(key, options, run));
+    return this.#node.wrapPromise(this.#apis.runOnce.runOnce(key, options, run));
   }
 
   /**
@@ -483,7 +416,7 @@ export class Cluster implements AsyncDisposable {
   lock(name: string | readonly string[], ...rest: readonly unknown[]): Promise<unknown> {
     const [options = {}, run] = rest.length > 1 ? rest : [{}, ...rest];
     return this.#node.wrapPromise(
-      this.#locks.lock(name, options as LockOptions, run as () => void),
+      this.#apis.locks.lock(name, options as LockOptions, run as () => void),
     );
   }
 
@@ -498,7 +431,7 @@ export class Cluster implements AsyncDisposable {
   /** Takes a distributed lock. With `ifAvailable`, resolves to undefined if the lock is taken. */
   acquire(name: string | readonly string[], options: LockOptions): Promise<LockHandle | undefined>;
   acquire(name: string | readonly string[], options: LockOptions = {}): Promise<unknown> {
-    return this.#node.wrapPromise(this.#locks.acquire(name, options));
+    return this.#node.wrapPromise(this.#apis.locks.acquire(name, options));
   }
 
   /**
@@ -524,7 +457,7 @@ export class Cluster implements AsyncDisposable {
     run: (lease: Lease) => unknown,
   ): Singleton;
   singleton(name: string, run: SingletonWork, options?: SingletonOptions): Singleton {
-    return this.#locks.singleton(name, run, options);
+    return this.#apis.locks.singleton(name, run, options);
   }
 
   /**
@@ -532,12 +465,12 @@ export class Cluster implements AsyncDisposable {
    * LOCKS_UNAVAILABLE, NOT_RUNNING, or LOCK_TIMEOUT if there is no lock leader for 3 s.
    */
   locks(): Promise<LockInfo[]> {
-    return this.#node.wrapPromise(this.#lockNode.report());
+    return this.#node.wrapPromise(this.#apis.lockNode.report());
   }
 
   /** Says whether locks can be granted, and if not, why. Needs no network request. */
   get lockStatus(): LockStatus {
-    return this.#lockNode.status();
+    return this.#apis.lockNode.status();
   }
 
   /**
@@ -546,7 +479,7 @@ export class Cluster implements AsyncDisposable {
    * @throws UsageError NOT_PERMITTED, or BAD_OPTION, also if it is open with other options
    */
   cache<T = unknown>(name: string, options?: CacheOptions<T>): Cache<T> {
-    return this.#caches.open(name, options) as Cache<T>;
+    return this.#apis.caches.open(name, options) as Cache<T>;
   }
 
   /**
@@ -557,7 +490,7 @@ export class Cluster implements AsyncDisposable {
   ring(name: string, options: RingOptions = {}): Ring {
     const mayOwn = (member: Member): boolean =>
       this.#node.last?.protocol.permits(member.name, 'rings', name) === true;
-    return new Ring(name, options, this.name, this.#live, mayOwn, (text) =>
+    return new Ring(name, options, this.name, this.#apis.live, mayOwn, (text) =>
       this.#node.warnOfUse(text),
     );
   }
@@ -569,7 +502,8 @@ export class Cluster implements AsyncDisposable {
    * @throws UsageError BAD_TOPIC
    */
   topic<T = Content>(name: string): Topic<T> {
-    return new Topic<T>(name, this.#topics, this.#topicListeners, this.#publishQueue);
+    const { topics, topicListeners, publishQueue } = this.#apis;
+    return new Topic<T>(name, topics, topicListeners, publishQueue);
   }
 
   /**
@@ -578,7 +512,7 @@ export class Cluster implements AsyncDisposable {
    * @throws HearsayError NOT_RUNNING
    */
   traced(): Traced[] {
-    return this.#topics.command('traced', (topics) => topics.tracedEvents());
+    return this.#apis.topics.command('traced', (topics) => topics.tracedEvents());
   }
 
   /**
@@ -593,7 +527,7 @@ export class Cluster implements AsyncDisposable {
   }
 }
 
-/** Open calls of `send` from which a further one takes no stack. */
+/** `send` captures no stack trace while this many calls are open. */
 const STACKS_MAX = 4;
-/** They take less than 1 % of a core. */
+/** Capturing this many stack traces takes less than 1 % of a core. */
 const STACKS_PER_SECOND_MAX = 250;

@@ -1,8 +1,8 @@
 /**
- * Membership of one node: passes each message, timer and failed send to the part that
- * handles it. `README.md` shows the messages and the reading order.
+ * Membership of one node, as its host and the application call it. `README.md` shows the messages
+ * and the reading order.
  */
-import type { MemberInfo, MemberUpdate, Tags } from './members/member-info.ts';
+import type { MemberInfo, Tags } from './members/member-info.ts';
 import { NOBODY, UsageError, type LogRecord, type MemberView } from '../core/index.ts';
 import type { Address, Disconnection, ResourceUsage, Peer, SendFailure } from '../core/index.ts';
 import { checkTags, checkZone, LEAVE_TIMEOUT_MS, type HearsayConfig } from './config.ts';
@@ -15,36 +15,21 @@ import {
   replaceSigner,
   removeUntrustedMembers,
 } from './identity/node-identity.ts';
-import { AbsenceDetector } from './clock/absence-detector.ts';
-import { JoinClient } from './joining/join-client.ts';
-import { JoinServer } from './joining/join-server.ts';
-import { Lifecycle, EXPIRY_INTERVAL_MS } from './joining/lifecycle.ts';
-import { PeerSnapshot } from './joining/peer-snapshot.ts';
-import { PushPull } from './joining/push-pull.ts';
-import { Reconnector } from './joining/reconnector.ts';
 import type { ProtocolCounters } from './counters.ts';
 import { LocalMember } from './members/local-member.ts';
 import { MembershipView } from './members/membership-view.ts';
 import { isFeatureRecord, loadSaved, type SavedMembership } from './saved-records.ts';
 import type { ZoneSummary } from './zones/zones.ts';
-import type { BaseMessage, Message, JoinReply, PushPullState } from './messages.ts';
-import { PingRequestHandler } from './probing/ping-request-handler.ts';
-import { PingSender } from './probing/ping-sender.ts';
+import type { BaseMessage, Message } from './messages.ts';
 import { ProbeRecords, type ProbeRecord } from './probing/probe-records.ts';
-import { Prober } from './probing/prober.ts';
-import { ROLL_CALL_SEQ } from './probing/roll-call.ts';
-import { SuspicionTimeoutHandler } from './probing/suspicion-timeout-handler.ts';
-import { WatchedMembers } from './probing/watched-members.ts';
 import type { ProcessSharedData } from './process-shared-data.ts';
-import { isHello } from './messages.ts';
-import { StreamCheck } from './stream-check.ts';
-import { Timer } from './timers.ts';
-import { UDP_CHECK_SEQ, UdpFallback } from './udp-fallback.ts';
 import type { Identity, TrustChange } from './identity/trust.ts';
-import { resourceUsage, resourceCounts, type CountedParts, type ResourceCounts } from './usage.ts';
+import { resourceUsage, resourceCounts, type ResourceCounts } from './usage.ts';
 import type { Grant } from './identity/certificate.ts';
 import type { Right } from './identity/rights.ts';
 import type { DisablingTrouble } from './members/quality.ts';
+import { handleMessage, handleSendFailure, handleTimer } from './dispatch.ts';
+import { Parts } from './parts.ts';
 
 /** A subclass adds the features, whose messages are `M`. */
 export abstract class MembershipProtocol<M extends Message> {
@@ -52,22 +37,9 @@ export abstract class MembershipProtocol<M extends Message> {
   protected readonly view: MembershipView;
   /** Undefined without identities. */
   protected readonly gate: Gate | undefined;
-  readonly #prober: Prober;
-  readonly #watchedMembers: WatchedMembers;
-  readonly #streamCheck: StreamCheck;
-  readonly #absenceDetector: AbsenceDetector;
-  readonly #lifecycle: Lifecycle;
-  readonly #pingSender: PingSender;
-  readonly #udpFallback: UdpFallback;
-  readonly #pingRequests: PingRequestHandler;
+  readonly #parts: Parts;
   readonly #config: HearsayConfig;
   readonly #saved: SavedMembership;
-  readonly #suspicionTimeouts: SuspicionTimeoutHandler;
-  readonly #pushPull: PushPull;
-  readonly #joinClient: JoinClient;
-  readonly #joinServer: JoinServer;
-  readonly #reconnector: Reconnector;
-  readonly #peerSnapshot: PeerSnapshot;
   protected readonly shared: ProcessSharedData;
   /** Records saved by the features of the previous instance, until `start`. */
   #featureRecords: readonly LogRecord[] | undefined;
@@ -86,28 +58,7 @@ export abstract class MembershipProtocol<M extends Message> {
     if (featureRecords.length > 0) this.#featureRecords = featureRecords;
     this.view = new MembershipView(config, shared, new LocalMember(config, shared));
     this.gate = config.identity && new Gate(this.view, format());
-    this.#pingSender = new PingSender(this.view);
-    this.#udpFallback = this.view.packetChecks = new UdpFallback(this.view, this.#pingSender);
-    this.#pingRequests = new PingRequestHandler(this.view, this.#pingSender);
-    this.#prober = new Prober(this.view, this.#pingSender, this.#pingRequests);
-    this.#watchedMembers = new WatchedMembers(this.view);
-    this.#streamCheck = new StreamCheck(this.view);
-    this.#absenceDetector = new AbsenceDetector(this.view);
-    this.#suspicionTimeouts = new SuspicionTimeoutHandler(this.view, this.#pingSender);
-    this.#pushPull = new PushPull(this.view);
-    this.#joinClient = new JoinClient(this.view);
-    this.#joinServer = new JoinServer(this.view, this.#pingSender, this.#pushPull);
-    this.#reconnector = new Reconnector(this.view, this.#joinClient, this.#pushPull);
-    this.#peerSnapshot = new PeerSnapshot(this.view, this.#joinClient, this.#saved);
-    this.#lifecycle = new Lifecycle({
-      view: this.view,
-      absenceDetector: this.#absenceDetector,
-      prober: this.#prober,
-      pushPull: this.#pushPull,
-      joinClient: this.#joinClient,
-      reconnector: this.#reconnector,
-      peerSnapshot: this.#peerSnapshot,
-    });
+    this.#parts = new Parts(this.view, this.#saved, () => this.useFeatures());
   }
 
   // Inputs.
@@ -118,173 +69,40 @@ export abstract class MembershipProtocol<M extends Message> {
 
   start(hostEnv: MembershipEnv): void {
     const env = this.wrapEnv(hostEnv);
-    this.#absenceDetector.start(env);
+    this.#parts.absenceDetector.start(env);
     this.view.self.start(env, this.#saved.generation);
-    this.#joinClient.addSeeds(env, this.#config.seeds);
-    this.#peerSnapshot.start(env);
+    this.#parts.joinClient.addSeeds(env, this.#config.seeds);
+    this.#parts.peerSnapshot.start(env);
     this.#startFeatures(env);
     this.publishLargeTags(env, this.#config.tags);
-    this.#lifecycle.tryJoin(env, 0);
+    this.#parts.lifecycle.tryJoin(env, 0);
   }
 
   receive(hostEnv: MembershipEnv, from: Peer, received: BaseMessage | M): void {
-    // The messages of the features end in the default case.
+    // The messages of the features end in the default case of `handleMessage`.
     let message: BaseMessage | undefined = received as BaseMessage;
     if (this.gate !== undefined)
       message = this.gate.open(hostEnv, from, message) as BaseMessage | undefined;
     if (message === undefined) return;
-    const env = this.wrapEnv(hostEnv);
-    // After a long absence, messages from the kernel's queue are as old as the member list.
-    if (this.#absenceDetector.checkGap(env) > 0) return;
-    this.view.messagesReceived++;
-    this.view.lastSender = from;
-    if (isHello(message) && (message.type === 'ack' || this.#config.channels)) {
-      this.#applyAndRefute(env, from, message.updates);
-      return this.useFeatures().handleHello(env, from, message.type);
-    }
-    switch (message.type) {
-      case 'ping':
-      case 'probe': {
-        if (message.seq === UDP_CHECK_SEQ) return this.#udpFallback.handlePing(env, from);
-        if (message.seq === ROLL_CALL_SEQ) return this.#pingSender.sendBareAck(env, from, message);
-        const needsRefutation = this.#applyUpdates(env, from, message.updates);
-        this.#pushPull.handlePing(env, from);
-        // Its sender may have missed the ack of a ping.
-        if (message.type === 'probe') this.#udpFallback.handleLostPing(env, from);
-        return this.#pingSender.sendAck(env, from, message, needsRefutation);
-      }
-      case 'ack':
-        this.#applyAndRefute(env, from, message.updates);
-        return this.#handleAck(env, from, message.seq);
-      case 'ping-request':
-        this.#applyAndRefute(env, from, message.updates);
-        return this.#pingRequests.handlePingRequest(env, from, message);
-      case 'nack':
-        this.#applyAndRefute(env, from, message.updates);
-        return this.#prober.handleNack(env, from, message);
-      case 'gossip':
-        return this.#applyAndRefute(env, from, message.updates);
-      case 'join':
-        return this.#joinServer.handleJoin(env, from, message);
-      case 'admit':
-        return this.#handleJoinReply(env, from, message);
-      case 'sync':
-        this.#joinClient.handleContact(env, from);
-        return this.#pushPull.handleRequest(env, from, message);
-      case 'page':
-        return this.#handlePushPullState(env, from, message);
-      case 'digest-offer':
-        return this.#pushPull.handleDigestOffer(from);
-      case 'digest':
-        return this.#pushPull.handleDigest(env, from, message);
-      case 'digest-want':
-        return this.#pushPull.handleMemberRequest(env, from, message);
-      case 'signed':
-        return this.view.refusals.rejectSender(env, from, 'unexpected');
-      case 'identity-refusal':
-        return this.view.refusals.handleRefusal(env, from, message.fault);
-      default:
-        this.useFeatures().handleMessage(env, from, message);
-        return this.#lifecycle.checkHandOver(env);
-    }
+    handleMessage(this.#parts, this.wrapEnv(hostEnv), from, message);
   }
 
   wake(hostEnv: MembershipEnv, timer: number, arg: number): void {
-    const env = this.wrapEnv(hostEnv);
-    const absentMs = this.#absenceDetector.checkGap(env);
-    if (absentMs > 0) this.#lifecycle.rejoinAfterAbsence(env, absentMs);
-    switch (timer) {
-      case Timer.ProbePeriod:
-        this.#checkSilence(env);
-        this.#lifecycle.changeAddress(env);
-        this.view.handlePeriod(env);
-        this.#udpFallback.handlePeriod(env);
-        this.#streamCheck.handlePeriod(env);
-        this.#watchedMembers.handlePeriod(env);
-        return this.#prober.startPeriod(env);
-      case Timer.PingTimeout:
-        return this.#prober.startIndirectProbe(env, arg);
-      case Timer.RefusalTimeout:
-        return this.#prober.handleRefusalTimeout(env, arg);
-      case Timer.StreamPing:
-        return this.#prober.sendStreamPing(env, arg);
-      case Timer.Nack:
-        return this.#pingRequests.sendNack(env, arg);
-      case Timer.IndirectPingExpiry:
-        return this.#pingRequests.remove(env, arg);
-      case Timer.UdpCheck:
-        return this.#udpFallback.handleTimer(env);
-      case Timer.RollCall:
-        return this.view.quality.handleRollCallTimer(env);
-      case Timer.Gossip:
-        return this.#handleGossipTimer(env, arg);
-      case Timer.FinalProbe:
-        return this.#suspicionTimeouts.handleFinalProbe(env, arg);
-      case Timer.SuspicionTimeout:
-        return this.#suspicionTimeouts.handleSuspicionTimeout(env, arg);
-      case Timer.PushPull:
-        return this.#pushPull.handleTimer(env);
-      case Timer.CatchUp:
-        this.view.catchUp.handleTimer(env, this.live, this.view.broadcasts.lagFactor);
-        return void this.#pushPull.sendRequestToRandomMember(env);
-      case Timer.JoinPushPull:
-        return this.#lifecycle.repeatPushPull(env, arg);
-      case Timer.Reconnect:
-        return this.#reconnector.handleTimer(env);
-      case Timer.JoinRetry:
-        if (this.#joinClient.isDue(env.now)) this.#lifecycle.tryJoin(env, arg);
-        return;
-      case Timer.JoinReplyTimeout:
-        return this.#joinServer.handleReplyTimeout(env, arg);
-      case Timer.JoinBurst:
-        return this.#joinServer.handleBurstTimer(env);
-      case Timer.JoinBurstTimeout:
-        return this.#lifecycle.endBurst(env);
-      case Timer.ExpireTombstones:
-        this.view.expireTombstones(env);
-        this.view.features?.removeExpired(env);
-        this.#peerSnapshot.saveTime(env);
-        return env.after(EXPIRY_INTERVAL_MS, Timer.ExpireTombstones);
-      case Timer.SaveTime:
-        return this.#peerSnapshot.handleTimer(env);
-      case Timer.PageSent:
-        return this.view.streamSender.handlePageSent(env, arg);
-      case Timer.LeaveTimeout:
-        return this.#lifecycle.stop(env);
-      case Timer.HandOver:
-        return this.#lifecycle.sendHandOver(env);
-      default:
-        this.view.features?.handleTimer(env, timer, arg);
-        return this.#lifecycle.checkHandOver(env);
-    }
+    handleTimer(this.#parts, this.wrapEnv(hostEnv), timer, arg);
   }
 
   unreachable(hostEnv: MembershipEnv, peer: Peer, token: number, why: SendFailure): void {
-    const env = this.wrapEnv(hostEnv);
-    if (why === 'refused' || why === 'gone') this.view.refusalsReceived++;
-    this.view.features?.handleSendFailure(env, peer, token, why);
-    this.view.streamSender.handleSendFailure(env, peer, token);
-    if (token === 0) {
-      this.#prober.handleSendFailure(env, peer, token, why);
-      this.#joinServer.handleSendFailure(env, peer, token, why);
-      if (why === 'gone' && this.#joinClient.hasJoined)
-        this.#reconnector.handleReplacedInstance(env, peer);
-      return;
-    }
-    this.view.seedReplies?.handleAbsence(env, this.view.book.addressOf(peer));
-    if (this.#prober.handleSendFailure(env, peer, token, why)) return;
-    if (this.#joinServer.handleSendFailure(env, peer, token, why)) return;
-    this.#joinClient.handleSendFailure(env, token, why);
+    handleSendFailure(this.#parts, this.wrapEnv(hostEnv), peer, token, why);
   }
 
   needsStream(to: Peer, bytes: number): boolean {
-    return this.#udpFallback.needsStream(to, bytes);
+    return this.#parts.udpFallback.needsStream(to, bytes);
   }
 
   disconnected(env: MembershipEnv, peer: Peer, how: Disconnection): void {
-    const wasWatched = this.#watchedMembers.handleDisconnection(env.now, peer);
-    if (!wasWatched || how === 'failed' || this.#lifecycle.isLeaving) return;
-    this.#prober.probeDisconnected(this.wrapEnv(env), peer, how === 'closed');
+    const wasWatched = this.#parts.watchedMembers.handleDisconnection(env.now, peer);
+    if (!wasWatched || how === 'failed' || this.#parts.lifecycle.isLeaving) return;
+    this.#parts.prober.probeDisconnected(this.wrapEnv(env), peer, how === 'closed');
   }
 
   get awaitsConnection(): boolean {
@@ -292,11 +110,11 @@ export abstract class MembershipProtocol<M extends Message> {
   }
 
   accepted(env: MembershipEnv): void {
-    this.#pingSender.noteInboundStream(this.wrapEnv(env), NOBODY);
+    this.#parts.pingSender.noteInboundStream(this.wrapEnv(env), NOBODY);
   }
 
   *snapshot(): Generator<LogRecord> {
-    yield* this.#peerSnapshot.records();
+    yield* this.#parts.peerSnapshot.records();
     yield* this.#featureRecords ?? [];
     if (this.view.features !== undefined) yield* this.view.features.snapshot();
   }
@@ -309,14 +127,14 @@ export abstract class MembershipProtocol<M extends Message> {
    * @param timeoutMs maximum duration of the first step
    */
   leave(env: MembershipEnv, timeoutMs = LEAVE_TIMEOUT_MS): void {
-    this.#lifecycle.leave(env, timeoutMs);
+    this.#parts.lifecycle.leave(env, timeoutMs);
   }
 
   /** @throws UsageError TAGS_TOO_LARGE, BAD_OPTION or BAD_IDENTITY */
   setTags(env: MembershipEnv, tags: Tags): void {
     checkTags(tags);
     checkZone(this.#config, tags);
-    if (this.#lifecycle.isLeaving)
+    if (this.#parts.lifecycle.isLeaving)
       throw new UsageError('NOT_RUNNING', 'setTags: this node is leaving');
     this.view.self.signer?.checkPeriod(env.wallMs);
     this.publishLargeTags(env, tags);
@@ -344,17 +162,17 @@ export abstract class MembershipProtocol<M extends Message> {
 
   /** Adds seeds and contacts them at once. Returns the new ones. */
   join(env: MembershipEnv, seeds: readonly Address[]): Address[] {
-    return this.#lifecycle.addSeeds(env, seeds);
+    return this.#parts.lifecycle.addSeeds(env, seeds);
   }
 
   /** Sends a join request to a member that is no seed, unless a seed has accepted this node. */
   joinThrough(env: MembershipEnv, member: Peer): void {
-    this.#joinClient.joinThrough(env, member);
+    this.#parts.joinClient.joinThrough(env, member);
   }
 
   /** Stops contacting these seeds. */
   forgetSeeds(seeds: readonly Address[]): void {
-    this.#joinClient.forgetSeeds(seeds);
+    this.#parts.joinClient.forgetSeeds(seeds);
   }
 
   /**
@@ -362,17 +180,17 @@ export abstract class MembershipProtocol<M extends Message> {
    * will follow.
    */
   replaceSeeds(env: MembershipEnv, seeds: readonly Address[], awaitsSeeds = false): void {
-    this.#lifecycle.replaceSeeds(env, seeds, awaitsSeeds);
+    this.#parts.lifecycle.replaceSeeds(env, seeds, awaitsSeeds);
   }
 
   /** Starts a cluster if no seed has accepted this node. It goes on trying the seeds. */
   startAlone(env: MembershipEnv): void {
-    this.#lifecycle.startAlone(env);
+    this.#parts.lifecycle.startAlone(env);
   }
 
   /** Broadcasts the address in `env.self`, if it is new. */
   changeAddress(env: MembershipEnv): void {
-    this.#lifecycle.changeAddress(env);
+    this.#parts.lifecycle.changeAddress(env);
   }
 
   /** Removes another member permanently; its process stops. Returns false for an unknown name. */
@@ -384,7 +202,7 @@ export abstract class MembershipProtocol<M extends Message> {
     this.view.evict(env, slot);
     env.send(info.peer, {
       type: 'gossip',
-      updates: this.#pingSender.urgentUpdatesFor(env, info.peer),
+      updates: this.#parts.pingSender.urgentUpdatesFor(env, info.peer),
     });
     return true;
   }
@@ -417,7 +235,7 @@ export abstract class MembershipProtocol<M extends Message> {
     return this.view.self.signer?.grant;
   }
 
-  /** The same of a member, which may be this node. Undefined after its eviction. */
+  /** Role and period of validity of any member. Undefined after its eviction. */
   grantOf(name: string): Grant | undefined {
     return memberGrant(this.view, name);
   }
@@ -428,7 +246,7 @@ export abstract class MembershipProtocol<M extends Message> {
   }
 
   get isLeaving(): boolean {
-    return this.#lifecycle.isLeaving;
+    return this.#parts.lifecycle.isLeaving;
   }
 
   get self(): Member {
@@ -464,7 +282,7 @@ export abstract class MembershipProtocol<M extends Message> {
 
   /** Number of expired tombstones and cleared member lists. Checkers use it. */
   get forgettings(): number {
-    return this.#lifecycle.rejoins + this.view.expiredTombstones;
+    return this.#parts.lifecycle.rejoins + this.view.expiredTombstones;
   }
 
   /** Number of alive and suspect members, including this node. */
@@ -487,9 +305,9 @@ export abstract class MembershipProtocol<M extends Message> {
     const { deaths, held, refutations, suspicions, updatesApplied: applied } = counters;
     const { queuedTotal: queued, sentTotal: sent } = broadcasts;
     return {
-      probes: this.#prober.counts,
-      relays: this.#pingRequests.counts,
-      exchanges: this.#pushPull.counts,
+      probes: this.#parts.prober.counts,
+      relays: this.#parts.pingRequests.counts,
+      exchanges: this.#parts.pushPull.counts,
       suspicions: { ...suspicions },
       deaths: { ...deaths },
       held: { ...held },
@@ -501,31 +319,21 @@ export abstract class MembershipProtocol<M extends Message> {
 
   /** Lets `lastProbeOf` return records. Large simulations run without. */
   enableProbeRecords(): void {
-    this.#prober.enableRecords(new ProbeRecords());
+    this.#parts.prober.enableRecords(new ProbeRecords());
   }
 
   lastProbeOf(name: string): ProbeRecord | undefined {
     const slot = this.view.roster.slot(name);
     const info = this.view.roster.info(slot);
-    return info && this.#prober.recordFor(slot, info.peer);
+    return info && this.#parts.prober.recordFor(slot, info.peer);
   }
 
   get load(): ResourceCounts {
-    return resourceCounts(this.#countedParts);
-  }
-
-  get #countedParts(): CountedParts {
-    return {
-      pingRequests: this.#pingRequests,
-      joinServer: this.#joinServer,
-      pingSender: this.#pingSender,
-      pushPull: this.#pushPull,
-      view: this.view,
-    };
+    return resourceCounts(this.#parts);
   }
 
   holdings(): ResourceUsage[] {
-    return resourceUsage(this.#countedParts);
+    return resourceUsage(this.#parts);
   }
 
   get gossipRounds(): number {
@@ -533,7 +341,7 @@ export abstract class MembershipProtocol<M extends Message> {
   }
 
   protected get askedSeeds(): Iterable<Address> {
-    return this.#joinClient.asked;
+    return this.#parts.joinClient.asked;
   }
 
   /** Sets `view.features` on first use. */
@@ -541,54 +349,6 @@ export abstract class MembershipProtocol<M extends Message> {
 
   /** Spreads the tags that do not fit into a member update. */
   protected abstract publishLargeTags(env: MembershipEnv, tags: Tags): void;
-
-  #applyUpdates(env: MembershipEnv, from: Peer, updates: readonly MemberUpdate[]): boolean {
-    if (updates.length === 0 || this.#joinClient.ignoresUpdates) return false;
-    return this.view.applyUpdates(env, updates, { from, broadcast: this.#joinClient.hasJoined });
-  }
-
-  #applyAndRefute(env: MembershipEnv, from: Peer, updates: readonly MemberUpdate[]): void {
-    if (this.#applyUpdates(env, from, updates)) this.#pingSender.sendRefutation(env, from);
-  }
-
-  #handleGossipTimer(env: MembershipEnv, number: number): void {
-    if (number !== this.view.broadcasts.timerNumber) return;
-    this.view.suspicions.updateDeadlines(env);
-    this.#prober.sweep(env);
-    if (this.view.sendGossip(env)) return;
-    this.#pushPull.handleEmptyQueue(env);
-    this.#lifecycle.handleEmptyQueue(env);
-  }
-
-  #handleAck(env: MembershipEnv, from: Peer, seq: number): void {
-    if (this.#prober.handleAck(env, from, seq)) return;
-    if (seq === ROLL_CALL_SEQ) return this.view.quality.handleRollCallAck(from);
-    if (this.#udpFallback.handleAck(env, from, seq)) return;
-    if (this.#joinServer.handleAck(env, seq)) return;
-    this.#joinClient.handleAck(env, from, seq);
-  }
-
-  #handleJoinReply(env: MembershipEnv, from: Peer, reply: JoinReply): void {
-    this.#lifecycle.handleReportedTime(env, from, reply.wallMs);
-    this.#joinClient.handleJoinReply(env, from, reply);
-    if (this.#joinClient.hasJoined) this.#joinServer.sendTimeIfBehind(env, from, reply.wallMs);
-  }
-
-  #handlePushPullState(env: MembershipEnv, from: Peer, page: PushPullState): void {
-    if (this.#joinClient.ignoresUpdates) return;
-    const needsRefutation = this.#pushPull.handleState(env, from, page, this.#joinClient.hasJoined);
-    if (needsRefutation) this.#pingSender.sendRefutation(env, from);
-    if (page.last) this.#lifecycle.handleLastPage(env, from);
-    if (this.#joinClient.handlePage(from, page)) this.#lifecycle.completeJoin(env, from);
-    else if (page.last && from === this.#joinClient.server) this.#lifecycle.endBurst(env);
-    this.#joinServer.sendTimeIfAhead(env, from);
-  }
-
-  /** Checks once a period for a suspended machine and a long silence. */
-  #checkSilence(env: MembershipEnv): void {
-    const absentMs = this.#absenceDetector.checkSilence(env);
-    if (absentMs > 0) this.#lifecycle.rejoinAfterAbsence(env, absentMs);
-  }
 
   #startFeatures(env: MembershipEnv): void {
     if (this.#featureRecords === undefined) return;

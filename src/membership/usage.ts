@@ -1,9 +1,9 @@
 import type { ResourceUsage } from '../core/index.ts';
-import { PENDING_JOINS_MAX, type JoinServer } from './joining/join-server.ts';
-import { RECENT_DIALS_MAX, type PingSender } from './probing/ping-sender.ts';
-import { BUFFERED_UPDATES_MAX, type PushPull } from './joining/push-pull.ts';
-import { INDIRECT_PINGS_MAX, type PingRequestHandler } from './probing/ping-request-handler.ts';
-import type { MembershipView } from './members/membership-view.ts';
+import { PENDING_JOINS_MAX } from './joining/join-server.ts';
+import { RECENT_DIALS_MAX } from './probing/ping-sender.ts';
+import { BUFFERED_UPDATES_MAX } from './joining/push-pull.ts';
+import { INDIRECT_PINGS_MAX } from './probing/ping-request-handler.ts';
+import type { Parts } from './parts.ts';
 
 /** Number of items in memory, and of those rejected because of a limit. */
 export interface ResourceCounts {
@@ -42,15 +42,7 @@ export interface ResourceCounts {
   };
 }
 
-export interface CountedParts {
-  readonly pingRequests: PingRequestHandler;
-  readonly joinServer: JoinServer;
-  readonly pingSender: PingSender;
-  readonly pushPull: PushPull;
-  readonly view: MembershipView;
-}
-
-export function resourceCounts(parts: CountedParts): ResourceCounts {
+export function resourceCounts(parts: Parts): ResourceCounts {
   const { pingRequests, joinServer, pushPull, view } = parts;
   const featureUsage = view.features?.resourceUsage() ?? [];
   return {
@@ -70,7 +62,7 @@ export function resourceCounts(parts: CountedParts): ResourceCounts {
 }
 
 /** The same numbers with their limits. */
-export function resourceUsage(parts: CountedParts): ResourceUsage[] {
+export function resourceUsage(parts: Parts): ResourceUsage[] {
   const { features, self } = parts.view;
   const counts = itemCounts(parts);
   return [
@@ -86,7 +78,7 @@ export function resourceUsage(parts: CountedParts): ResourceUsage[] {
   ];
 }
 
-function itemCounts(parts: CountedParts): Omit<ResourceCounts, 'parts' | 'turnedAway'> {
+function itemCounts(parts: Parts): Omit<ResourceCounts, 'parts' | 'turnedAway'> {
   const { pingRequests, joinServer, pingSender, pushPull, view } = parts;
   return {
     members: view.roster.size,

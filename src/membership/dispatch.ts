@@ -1,0 +1,228 @@
+/** Passes each message, timer and failed send to the part that handles it. */
+import type { MemberUpdate } from './members/member-info.ts';
+import type { Peer, SendFailure } from '../core/index.ts';
+import type { MembershipEnv } from './env.ts';
+import { EXPIRY_INTERVAL_MS } from './joining/lifecycle.ts';
+import type { BaseMessage, JoinReply, PushPullState } from './messages.ts';
+import { ROLL_CALL_SEQ } from './probing/roll-call.ts';
+import type { Parts } from './parts.ts';
+import { isHello } from './messages.ts';
+import { Timer } from './timers.ts';
+import { UDP_CHECK_SEQ } from './udp-fallback.ts';
+
+export function handleMessage(
+  parts: Parts,
+  env: MembershipEnv,
+  from: Peer,
+  message: BaseMessage,
+): void {
+  // After a long absence, messages from the kernel's queue are as old as the member list.
+  if (parts.absenceDetector.checkGap(env) > 0) return;
+  parts.view.messagesReceived++;
+  parts.view.lastSender = from;
+  if (isHello(message) && (message.type === 'ack' || parts.view.config.channels)) {
+    applyAndRefute(parts, env, from, message.updates);
+    return parts.useFeatures().handleHello(env, from, message.type);
+  }
+  switch (message.type) {
+    case 'ping':
+    case 'probe': {
+      if (message.seq === UDP_CHECK_SEQ) return parts.udpFallback.handlePing(env, from);
+      if (message.seq === ROLL_CALL_SEQ) return parts.pingSender.sendBareAck(env, from, message);
+      const needsRefutation = applyUpdates(parts, env, from, message.updates);
+      parts.pushPull.handlePing(env, from);
+      // The sender of a probe may have missed the ack of a ping.
+      if (message.type === 'probe') parts.udpFallback.handleLostPing(env, from);
+      return parts.pingSender.sendAck(env, from, message, needsRefutation);
+    }
+    case 'ack':
+      applyAndRefute(parts, env, from, message.updates);
+      return handleAck(parts, env, from, message.seq);
+    case 'ping-request':
+      applyAndRefute(parts, env, from, message.updates);
+      return parts.pingRequests.handlePingRequest(env, from, message);
+    case 'nack':
+      applyAndRefute(parts, env, from, message.updates);
+      return parts.prober.handleNack(env, from, message);
+    case 'gossip':
+      return applyAndRefute(parts, env, from, message.updates);
+    case 'join':
+      return parts.joinServer.handleJoin(env, from, message);
+    case 'admit':
+      return handleJoinReply(parts, env, from, message);
+    case 'sync':
+      parts.joinClient.handleContact(env, from);
+      return parts.pushPull.handleRequest(env, from, message);
+    case 'page':
+      return handlePushPullState(parts, env, from, message);
+    case 'digest-offer':
+      return parts.pushPull.handleDigestOffer(from);
+    case 'digest':
+      return parts.pushPull.handleDigest(env, from, message);
+    case 'digest-want':
+      return parts.pushPull.handleMemberRequest(env, from, message);
+    case 'signed':
+      return parts.view.refusals.rejectSender(env, from, 'unexpected');
+    case 'identity-refusal':
+      return parts.view.refusals.handleRefusal(env, from, message.fault);
+    default:
+      parts.useFeatures().handleMessage(env, from, message);
+      return parts.lifecycle.checkHandOver(env);
+  }
+}
+
+export function handleTimer(parts: Parts, env: MembershipEnv, timer: number, arg: number): void {
+  const absentMs = parts.absenceDetector.checkGap(env);
+  if (absentMs > 0) parts.lifecycle.rejoinAfterAbsence(env, absentMs);
+  switch (timer) {
+    case Timer.ProbePeriod:
+      checkSilence(parts, env);
+      parts.lifecycle.changeAddress(env);
+      parts.view.handlePeriod(env);
+      parts.udpFallback.handlePeriod(env);
+      parts.streamCheck.handlePeriod(env);
+      parts.watchedMembers.handlePeriod(env);
+      return parts.prober.startPeriod(env);
+    case Timer.PingTimeout:
+      return parts.prober.startIndirectProbe(env, arg);
+    case Timer.RefusalTimeout:
+      return parts.prober.handleRefusalTimeout(env, arg);
+    case Timer.StreamPing:
+      return parts.prober.sendStreamPing(env, arg);
+    case Timer.Nack:
+      return parts.pingRequests.sendNack(env, arg);
+    case Timer.IndirectPingExpiry:
+      return parts.pingRequests.remove(env, arg);
+    case Timer.UdpCheck:
+      return parts.udpFallback.handleTimer(env);
+    case Timer.RollCall:
+      return parts.view.quality.handleRollCallTimer(env);
+    case Timer.Gossip:
+      return handleGossipTimer(parts, env, arg);
+    case Timer.FinalProbe:
+      return parts.suspicionTimeouts.handleFinalProbe(env, arg);
+    case Timer.SuspicionTimeout:
+      return parts.suspicionTimeouts.handleSuspicionTimeout(env, arg);
+    case Timer.PushPull:
+      return parts.pushPull.handleTimer(env);
+    case Timer.CatchUp:
+      parts.view.catchUp.handleTimer(env, parts.view.roster.live, parts.view.broadcasts.lagFactor);
+      parts.pushPull.sendRequestToRandomMember(env);
+      return;
+    case Timer.JoinPushPull:
+      return parts.lifecycle.repeatPushPull(env, arg);
+    case Timer.Reconnect:
+      return parts.reconnector.handleTimer(env);
+    case Timer.JoinRetry:
+      if (parts.joinClient.isDue(env.now)) parts.lifecycle.tryJoin(env, arg);
+      return;
+    case Timer.JoinReplyTimeout:
+      return parts.joinServer.handleReplyTimeout(env, arg);
+    case Timer.JoinBurst:
+      return parts.joinServer.handleBurstTimer(env);
+    case Timer.JoinBurstTimeout:
+      return parts.lifecycle.endBurst(env);
+    case Timer.ExpireTombstones:
+      parts.view.expireTombstones(env);
+      parts.view.features?.removeExpired(env);
+      parts.peerSnapshot.saveTime(env);
+      return env.after(EXPIRY_INTERVAL_MS, Timer.ExpireTombstones);
+    case Timer.SaveTime:
+      return parts.peerSnapshot.handleTimer(env);
+    case Timer.PageSent:
+      return parts.view.streamSender.handlePageSent(env, arg);
+    case Timer.LeaveTimeout:
+      return parts.lifecycle.stop(env);
+    case Timer.HandOver:
+      return parts.lifecycle.sendHandOver(env);
+    default:
+      parts.view.features?.handleTimer(env, timer, arg);
+      return parts.lifecycle.checkHandOver(env);
+  }
+}
+
+export function handleSendFailure(
+  parts: Parts,
+  env: MembershipEnv,
+  peer: Peer,
+  token: number,
+  why: SendFailure,
+): void {
+  if (why === 'refused' || why === 'gone') parts.view.refusalsReceived++;
+  parts.view.features?.handleSendFailure(env, peer, token, why);
+  parts.view.streamSender.handleSendFailure(env, peer, token);
+  if (token === 0) {
+    parts.prober.handleSendFailure(env, peer, token, why);
+    parts.joinServer.handleSendFailure(env, peer, token, why);
+    if (why === 'gone' && parts.joinClient.hasJoined)
+      parts.reconnector.handleReplacedInstance(env, peer);
+    return;
+  }
+  parts.view.seedReplies?.handleAbsence(env, parts.view.book.addressOf(peer));
+  if (parts.prober.handleSendFailure(env, peer, token, why)) return;
+  if (parts.joinServer.handleSendFailure(env, peer, token, why)) return;
+  parts.joinClient.handleSendFailure(env, token, why);
+}
+
+function applyUpdates(
+  parts: Parts,
+  env: MembershipEnv,
+  from: Peer,
+  updates: readonly MemberUpdate[],
+): boolean {
+  if (updates.length === 0 || parts.joinClient.ignoresUpdates) return false;
+  return parts.view.applyUpdates(env, updates, { from, broadcast: parts.joinClient.hasJoined });
+}
+
+function applyAndRefute(
+  parts: Parts,
+  env: MembershipEnv,
+  from: Peer,
+  updates: readonly MemberUpdate[],
+): void {
+  if (applyUpdates(parts, env, from, updates)) parts.pingSender.sendRefutation(env, from);
+}
+
+function handleGossipTimer(parts: Parts, env: MembershipEnv, number: number): void {
+  if (number !== parts.view.broadcasts.timerNumber) return;
+  parts.view.suspicions.updateDeadlines(env);
+  parts.prober.sweep(env);
+  if (parts.view.sendGossip(env)) return;
+  parts.pushPull.handleEmptyQueue(env);
+  parts.lifecycle.handleEmptyQueue(env);
+}
+
+function handleAck(parts: Parts, env: MembershipEnv, from: Peer, seq: number): void {
+  if (parts.prober.handleAck(env, from, seq)) return;
+  if (seq === ROLL_CALL_SEQ) return parts.view.quality.handleRollCallAck(from);
+  if (parts.udpFallback.handleAck(env, from, seq)) return;
+  if (parts.joinServer.handleAck(env, seq)) return;
+  parts.joinClient.handleAck(env, from, seq);
+}
+
+function handleJoinReply(parts: Parts, env: MembershipEnv, from: Peer, reply: JoinReply): void {
+  parts.lifecycle.handleReportedTime(env, from, reply.wallMs);
+  parts.joinClient.handleJoinReply(env, from, reply);
+  if (parts.joinClient.hasJoined) parts.joinServer.sendTimeIfBehind(env, from, reply.wallMs);
+}
+
+function handlePushPullState(
+  parts: Parts,
+  env: MembershipEnv,
+  from: Peer,
+  page: PushPullState,
+): void {
+  if (parts.joinClient.ignoresUpdates) return;
+  const needsRefutation = parts.pushPull.handleState(env, from, page, parts.joinClient.hasJoined);
+  if (needsRefutation) parts.pingSender.sendRefutation(env, from);
+  if (page.last) parts.lifecycle.handleLastPage(env, from);
+  if (parts.joinClient.handlePage(from, page)) parts.lifecycle.completeJoin(env, from);
+  else if (page.last && from === parts.joinClient.server) parts.lifecycle.endBurst(env);
+  parts.joinServer.sendTimeIfAhead(env, from);
+}
+
+/** Checks once a period for a suspended machine and a long silence. */
+function checkSilence(parts: Parts, env: MembershipEnv): void {
+  const absentMs = parts.absenceDetector.checkSilence(env);
+  if (absentMs > 0) parts.lifecycle.rejoinAfterAbsence(env, absentMs);
+}

@@ -1,0 +1,59 @@
+import type { FeatureHooks } from './env.ts';
+import { AbsenceDetector } from './clock/absence-detector.ts';
+import { JoinClient } from './joining/join-client.ts';
+import { JoinServer } from './joining/join-server.ts';
+import { Lifecycle } from './joining/lifecycle.ts';
+import { PeerSnapshot } from './joining/peer-snapshot.ts';
+import { PushPull } from './joining/push-pull.ts';
+import { Reconnector } from './joining/reconnector.ts';
+import type { MembershipView } from './members/membership-view.ts';
+import type { SavedMembership } from './saved-records.ts';
+import { PingRequestHandler } from './probing/ping-request-handler.ts';
+import { PingSender } from './probing/ping-sender.ts';
+import { Prober } from './probing/prober.ts';
+import { SuspicionTimeoutHandler } from './probing/suspicion-timeout-handler.ts';
+import { WatchedMembers } from './probing/watched-members.ts';
+import { StreamCheck } from './stream-check.ts';
+import { UdpFallback } from './udp-fallback.ts';
+
+/** Creates the parts of the membership protocol, and connects them with each other. */
+export class Parts {
+  // The fields that every event reads come first, so that they share a cache line.
+  readonly view: MembershipView;
+  readonly prober: Prober;
+  readonly watchedMembers: WatchedMembers;
+  readonly streamCheck: StreamCheck;
+  readonly absenceDetector: AbsenceDetector;
+  readonly lifecycle: Lifecycle;
+  readonly pingSender: PingSender;
+  readonly udpFallback: UdpFallback;
+  readonly pingRequests: PingRequestHandler;
+  readonly suspicionTimeouts: SuspicionTimeoutHandler;
+  readonly pushPull: PushPull;
+  readonly joinClient: JoinClient;
+  readonly joinServer: JoinServer;
+  readonly reconnector: Reconnector;
+  readonly peerSnapshot: PeerSnapshot;
+  /** Returns the features, and creates them on first use. */
+  readonly useFeatures: () => FeatureHooks;
+
+  constructor(view: MembershipView, saved: SavedMembership, useFeatures: () => FeatureHooks) {
+    this.view = view;
+    this.useFeatures = useFeatures;
+    this.pingSender = new PingSender(view);
+    this.udpFallback = new UdpFallback(view, this.pingSender);
+    view.packetChecks = this.udpFallback;
+    this.pingRequests = new PingRequestHandler(view, this.pingSender);
+    this.prober = new Prober(view, this.pingSender, this.pingRequests);
+    this.watchedMembers = new WatchedMembers(view);
+    this.streamCheck = new StreamCheck(view);
+    this.absenceDetector = new AbsenceDetector(view);
+    this.suspicionTimeouts = new SuspicionTimeoutHandler(view, this.pingSender);
+    this.pushPull = new PushPull(view);
+    this.joinClient = new JoinClient(view);
+    this.joinServer = new JoinServer(view, this.pingSender, this.pushPull);
+    this.reconnector = new Reconnector(view, this.joinClient, this.pushPull);
+    this.peerSnapshot = new PeerSnapshot(view, this.joinClient, saved);
+    this.lifecycle = new Lifecycle(this);
+  }
+}
