@@ -35,7 +35,7 @@ export function createRunCoordinator(
       if (Number.isNaN(due))
         throw badArgument(`node-cron: key "${key}"`, 'it must end with a time');
       const result = await cluster.runOnce(key, { due, voters, timeoutMs }, () => {});
-      if (result !== 'no-majority' || cluster.isLeaving) return result === 'ran';
+      if (result !== 'no-majority' || cluster['isLeaving']) return result === 'ran';
       if (voters === undefined) {
         const reason = cluster.lockStatus.why ?? 'it was due before the first leader';
         throw skipError(`no leader decided on "${key}": ${reason}`);

@@ -112,13 +112,16 @@ export class Cluster implements AsyncDisposable {
     return this.#node.phase;
   }
 
+  // Adapters call the two `private` members with brackets. A `#` name or a WeakMap would not do,
+  // because an adapter can come from another bundle than its cluster.
+
   /** @internal Unlike `phase`, true already while `leave()` waits for locks and jobs. */
-  get isLeaving(): boolean {
+  private get isLeaving(): boolean {
     return this.#apis.lockNode.isLeaving;
   }
 
   /** @internal An adapter has taken a message that an exit of the process would lose. */
-  noteWrite(): void {
+  private noteWrite(): void {
     this.#node.calls.lastWriteMs = this.#node.platform.now();
   }
 

@@ -88,7 +88,7 @@ export class ServerTransport {
       this.#lastForAll = ++this.#lastNumber; // A server that returns late must see the gap.
       return false;
     }
-    if (message.type === MessageType.BROADCAST) this.#cluster.noteWrite();
+    if (message.type === MessageType.BROADCAST) this.#cluster['noteWrite']();
     try {
       const value = toBinaryJson(withExactValues(message));
       const frame = { count: 1, isCall: isCall(message) };
