@@ -28,7 +28,7 @@ import { MemberState, type OwnState } from '../features/state/api/state.ts';
 import { Topic } from '../features/topics/api/topic.ts';
 import { collectTrace, type Trace } from '../features/topics/api/trace.ts';
 import { RateLimit } from '../core/limits/rate-limit.ts';
-import { withCaller } from '../membership/api/node-handle.ts';
+import { noteUnconfirmedWrite, withCaller } from '../membership/api/node-handle.ts';
 import type { LockInfo, LockStatus } from '../features/locks/api/lock-node.ts';
 import type { Lease } from '../features/locks/api/lock-queue.ts';
 import type { Singleton } from '../features/locks/api/locks.ts';
@@ -122,7 +122,7 @@ export class Cluster implements AsyncDisposable {
 
   /** @internal An adapter has taken a message that an exit of the process would lose. */
   private noteWrite(): void {
-    this.#node.calls.lastWriteMs = this.#node.platform.now();
+    noteUnconfirmedWrite(this.#node);
   }
 
   /**

@@ -116,7 +116,7 @@ export class NodeInstance {
   get live(): number {
     if (this.#finalSnapshot !== undefined) return this.#finalSnapshot.live;
     this.#isGuest ??= isGuest(this.protocol.self);
-    if (!this.#guests.hasGuests && !this.#isGuest) return this.protocol.live;
+    if (!this.#isGuest) return this.protocol.liveWithoutGuests;
     return [...this.#currentMembers(true)].length;
   }
 

@@ -4,11 +4,11 @@
  */
 import type { Cluster } from '../cluster/cluster.ts';
 import { undeliveredText } from '../cluster/events/log-event.ts';
+import { ExitListeners } from './exit-listeners.ts';
 
 let openCalls = 0;
 let anchor: NodeJS.Timeout | undefined;
-/** All guests share one listener, because Node.js warns of more than ten. */
-const leaves = new Set<() => Promise<void>>();
+const beforeExit = new ExitListeners('beforeExit');
 
 /** Keeps the process alive until the promise has settled. */
 export function keepProcessFor<T>(promise: Promise<T>): Promise<T> {
@@ -21,21 +21,12 @@ export function keepProcessFor<T>(promise: Promise<T>): Promise<T> {
 /** Leaving hands the events and writes of the guest over. `warn` gets those that nobody took. */
 export function leaveBeforeExit(cluster: Cluster, warn: (text: string) => void): void {
   const leave = async (): Promise<void> => {
-    leaves.delete(leave);
     const { undelivered } = await cluster.leave();
     if (undelivered === undefined || undelivered.events + undelivered.map.length === 0) return;
     const lost = undeliveredText({ ...undelivered, state: [], tags: false });
     warn(`this guest has ended, but ${lost}: check that the application runs in the same cluster`);
   };
-  cluster.on('joined', () => {
-    leaves.add(leave);
-    process.off('beforeExit', leaveAll).on('beforeExit', leaveAll);
-  });
-  cluster.on('closed', () => leaves.delete(leave));
-}
-
-function leaveAll(): void {
-  for (const leave of leaves) void leave();
+  beforeExit.add(cluster, () => void leave());
 }
 
 /** The timer only has to exist, so any long interval serves. */

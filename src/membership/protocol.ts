@@ -290,6 +290,11 @@ export abstract class MembershipProtocol<M extends Message> {
     return this.view.roster.live;
   }
 
+  /** Like `live`, without the other members that are guests. */
+  get liveWithoutGuests(): number {
+    return this.view.liveWithoutGuests;
+  }
+
   /** Undefined without the option `zones`. */
   get zones(): ZoneSummary[] | undefined {
     return this.view.zones?.summaries();

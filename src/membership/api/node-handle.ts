@@ -143,6 +143,11 @@ export function withContext<A>(
   return inContext === undefined ? run : (argument) => inContext(() => run(argument));
 }
 
+/** Records a write that waits for no confirmation, so that an exit right after it can warn. */
+export function noteUnconfirmedWrite({ calls, platform }: NodeHandle): void {
+  calls.lastWriteMs = platform.now();
+}
+
 /** Rejects like `promise`, with the stack of this call. */
 export function withCaller<T>(promise: Promise<T>): Promise<T> {
   const site = new Error();

@@ -1,6 +1,6 @@
 import type { MapEntry } from '../entry.ts';
 import { HearsayError, stoppedError, UsageError } from '../../../core/index.ts';
-import { withCaller } from '../../../membership/api/node-handle.ts';
+import { noteUnconfirmedWrite, withCaller } from '../../../membership/api/node-handle.ts';
 import type { VisibleEntry } from '../large-values/available-values.ts';
 import { toValue, type Content } from '../../kit/content.ts';
 import { checkText } from '../../../core/arguments.ts';
@@ -97,7 +97,7 @@ export class SharedMap extends KeyValueView<MapChange, VisibleEntry<MapEntry>> {
     const { node } = this.#handle;
     this.#lockedReads.checkWrite(what, key);
     if (options !== undefined) return this.#waits.write(what, key, options, write);
-    node.calls.lastWriteMs = node.platform.now();
+    noteUnconfirmedWrite(node);
     return node.wrapPromise(this.#writeAndYield(write));
   }
 

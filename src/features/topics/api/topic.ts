@@ -3,7 +3,7 @@ import type { PublishQueue } from './publish-queue.ts';
 import { EventStream, streamOptions } from '../../kit/event-stream.ts';
 import type { PublishResult, PublishOptions, TopicListener, TopicNotice } from './topic-notice.ts';
 import type { SizedListener, TopicListeners } from './topic-listeners.ts';
-import { withCaller } from '../../../membership/api/node-handle.ts';
+import { noteUnconfirmedWrite, withCaller } from '../../../membership/api/node-handle.ts';
 import { isTraced } from '../../../membership/api/diagnostics.ts';
 import { toValue, type Json } from '../../kit/content.ts';
 import type { FeatureHandle } from '../../kit/feature-handle.ts';
@@ -167,7 +167,7 @@ export class Topic<T> implements AsyncIterable<TopicNotice<T> | { readonly type:
     const { bytes: body, kind: format } = toValue('publish', value, key ? undefined : pool);
     const event = { topic: this.name, body, format, key, trace };
     const seq = wait ? this.#queue.publishOrWait(event) : this.#queue.publish(event);
-    if (isTraced(this.name)) node.calls.lastWriteMs = node.platform.now();
+    if (isTraced(this.name)) noteUnconfirmedWrite(node);
     if (typeof seq !== 'number') return { origin: node.name, seq: await withCaller(seq) };
     const pause = wait ? this.#queue.yieldIfBusy() : undefined;
     if (pause !== undefined) await pause;
