@@ -195,7 +195,8 @@ export class AdvertisedAddress {
     if (this.#searchChecks === Infinity || missing.length === 0) return;
     if (!missing.some(({ isEarlier }) => isEarlier)) {
       this.#routeIp = undefined;
-      return void this.#findRoute(missing.map(({ address }) => address));
+      void this.#findRoute(missing.map(({ address }) => address));
+      return;
     }
     if (!missing.some(({ isEarlier, sign }) => isEarlier && sign === 'renews')) return;
     const ips = externalIps(wildcard);

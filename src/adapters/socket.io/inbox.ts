@@ -55,7 +55,10 @@ export class Inbox {
     const [id, start]: unknown[] = Array.isArray(check) ? check : [];
     if (typeof id !== 'string' || id.length > ID_LENGTH_MAX || typeof start !== 'number') return;
     const position = this.#positions.get(server);
-    if (position?.id !== id) return void this.#positions.set(server, { id, last: start });
+    if (position?.id !== id) {
+      this.#positions.set(server, { id, last: start });
+      return;
+    }
     if (start <= position.last) return;
     position.last = start;
     this.#listener.missed(server);

@@ -107,7 +107,10 @@ export class NamespaceAdapter extends Adapter {
   override serverSideEmit(packet: unknown[]): void {
     const type = MessageType.SERVER_SIDE_EMIT;
     const ack = packet.at(-1);
-    if (typeof ack !== 'function') return void this.#send(type, { packet });
+    if (typeof ack !== 'function') {
+      this.#send(type, { packet });
+      return;
+    }
     void this.#ask(type, { packet: packet.slice(0, -1) }).then(({ error, responses }) => {
       const values = responses.flatMap((response) =>
         response.type === MessageType.SERVER_SIDE_EMIT_RESPONSE ? [response.data.packet] : [],

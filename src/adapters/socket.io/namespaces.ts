@@ -128,7 +128,9 @@ export class Namespaces implements TransportListener {
         const found = this.recovery?.take(nsp, data.pid, data.offset);
         const answer = (fields: object): boolean =>
           this.#send(server, nsp, 'session', { requestId: data.requestId, ...fields });
-        return void (answer({ found }) || answer({}));
+        const isSent = answer({ found });
+        if (!isSent) answer({});
+        return;
       }
       case 'hand-over':
         if (this.recovery !== undefined) return this.recovery.adopt(data);

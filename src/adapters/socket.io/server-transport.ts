@@ -125,7 +125,10 @@ export class ServerTransport {
     const frame = { number, chunks, bytes: size, count, isCall: wantsReply };
     this.#lastNumber = number;
     if (server === undefined) this.#lastForAll = number;
-    if (links.length === 0) return void this.#notify(this.#group.announced(), frame);
+    if (links.length === 0) {
+      this.#notify(this.#group.announced(), frame);
+      return;
+    }
     if (frame.isCall) {
       for (const link of links) link.add(frame, link.isFlowing && link.transmit(frame));
       return;

@@ -10,7 +10,10 @@ export function throttledWarning(): (error: HearsayError) => void {
   const byCode = new Map<string, { count: number; message: string }>();
   const warn = (code: string): void => {
     const { count, message } = byCode.get(code)!;
-    if (count === 0) return void byCode.delete(code);
+    if (count === 0) {
+      byCode.delete(code);
+      return;
+    }
     byCode.set(code, { count: 0, message });
     const text = count === 1 ? message : `${count} messages are affected, last: ${message}`;
     process.emitWarning(`hearsay/socket.io: ${printable(text)}`, { code });

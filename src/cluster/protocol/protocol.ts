@@ -117,8 +117,11 @@ export class HearsayProtocol
   }
 
   protected override useFeatures(): FeatureSet {
-    return (this.#features ??= this.view.features =
-      new FeatureSet(this.view, this.shared, this.gate));
+    if (this.#features === undefined) {
+      this.#features = new FeatureSet(this.view, this.shared, this.gate);
+      this.view.features = this.#features;
+    }
+    return this.#features;
   }
 
   protected override publishLargeTags(env: HearsayEnv, tags: Tags): void {

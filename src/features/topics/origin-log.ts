@@ -198,7 +198,10 @@ export class OriginLog {
   endReplay(): void {
     const { log: earlier } = this.replay!;
     this.replay = undefined;
-    if (earlier.next !== this.log.first) return void earlier.skipTo(Infinity);
+    if (earlier.next !== this.log.first) {
+      earlier.skipTo(Infinity);
+      return;
+    }
     const keyed = [...earlier.newest()].filter(({ key }) => key !== '');
     this.log.prepend(earlier);
     for (const { topic, key, seq } of keyed) {

@@ -83,7 +83,8 @@ function applyOffer(service: AuditedService, program: Program, spec: OfferSpec):
   const offers = service.offers.get(program)!;
   if (spec.state === 'withdrawn') {
     offers.get(port)?.offer.withdraw();
-    return void offers.delete(port);
+    offers.delete(port);
+    return;
   }
   const check = (): unknown => {
     const state = offers.get(port)?.spec.state;

@@ -90,7 +90,10 @@ export class ClaimSpread {
     const host = this.#run.hosts[node]!;
     const unseen = this.#unseen.get(node);
     if (unseen === undefined) return;
-    if (!host.isUp) return void this.#unseen.delete(node);
+    if (!host.isUp) {
+      this.#unseen.delete(node);
+      return;
+    }
     const counters = new Map(
       Array.from(host.protocol.members(), ({ peer, counter }) => [peer, counter]),
     );

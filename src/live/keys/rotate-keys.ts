@@ -148,7 +148,10 @@ class Rotation {
     try {
       for (const step of this.#missingSteps(member, last)) {
         const reply = replySchema.parse(await this.#send(name, this.#request(step, nodeId)));
-        if ('refused' in reply) return void this.#failures.set(name, reply.refused);
+        if ('refused' in reply) {
+          this.#failures.set(name, reply.refused);
+          return;
+        }
         this.#confirmed.set(nodeId, { ...reply, name, step });
         this.#inUse.add(reply.keys[0]!.fingerprint);
       }

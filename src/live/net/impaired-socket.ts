@@ -46,7 +46,10 @@ export class ImpairedSocket {
     const parts = this.#parts;
     this.#parts = [];
     this.#outbound.run(this.#delayMs('out'), () => {
-      if (parts.length === 1) return void this.#socket.write(bytes, onWritten);
+      if (parts.length === 1) {
+        this.#socket.write(bytes, onWritten);
+        return;
+      }
       this.#socket.cork();
       for (const part of parts.slice(0, -1)) this.#socket.write(part);
       this.#socket.write(bytes, (error) => {

@@ -160,7 +160,10 @@ export class StreamFrames {
 
   /** Stops at the size of the largest message, because a frame could expand a thousandfold. */
   #inflate(body: Uint8Array): Frame | undefined {
-    if (!this.#compresses) return void (this.#flaw = 'kind');
+    if (!this.#compresses) {
+      this.#flaw = 'kind';
+      return undefined;
+    }
     try {
       const maxOutputLength = this.#decoder.bodyMax;
       // The copy keeps a stored message from holding a whole buffer of zlib.
@@ -169,7 +172,8 @@ export class StreamFrames {
         body: new Uint8Array(inflateRawSync(body, { maxOutputLength })),
       };
     } catch {
-      return void (this.#flaw = 'inflate');
+      this.#flaw = 'inflate';
+      return undefined;
     }
   }
 

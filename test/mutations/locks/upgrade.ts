@@ -23,7 +23,7 @@ export const UPGRADE_MUTATIONS: readonly Mutation[] = [
     what: 'a node that follows voters leaves the outdated ledger in the record',
     kind: 'outdated-record',
     file: 'features/locks/referee/keeper.ts',
-    text: 'if (record.ledger === undefined) return void (this.doubtedTerm = term);',
+    text: 'if (record.ledger === undefined) { this.doubtedTerm = term; return; }',
     instead: 'return void (this.doubtedTerm = term);',
   },
   {

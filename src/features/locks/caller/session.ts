@@ -46,7 +46,10 @@ export class Session {
   ask(lock: OpenLock, now: number): void {
     const { id: call, names, ifAvailable, lease } = lock;
     const token = lease !== undefined && lease.untilMs <= now ? LAPSED_TOKEN : lock.token;
-    if (token === 0 && !this.#calls.mayHold(now)) return void this.#postponed.add(lock);
+    if (token === 0 && !this.#calls.mayHold(now)) {
+      this.#postponed.add(lock);
+      return;
+    }
     if (token === 0) lock.leaseMs = Math.min(lock.wishedMs, this.terms.leaseMsMax);
     const leaseMs = lock.leaseMs;
     const waitedMs = wholeMs(now - lock.startMs);
@@ -100,9 +103,11 @@ export class Session {
       case 'granted':
         if (calls.grant(env, lock, result.token, { sentMs: result.sentMs, coveredMs })) return;
         this.exchange.push({ type: 'release', call: lock.id });
-        return void this.#postponed.add(lock);
+        this.#postponed.add(lock);
+        return;
       case 'again':
-        return void this.#postponed.add(lock);
+        this.#postponed.add(lock);
+        return;
       case 'reserved':
         return env.emit({ type: 'lock-reserved', id: lock.id, ms: result.ms });
       case 'busy':

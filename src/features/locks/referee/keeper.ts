@@ -185,7 +185,10 @@ export class Keeper {
     });
     const isOwn = leader !== undefined && node.isSelf(env, leader);
     if (this.#office !== undefined) {
-      if (isOwn && record.term === node.term) return void (this.#sentMs = -Infinity);
+      if (isOwn && record.term === node.term) {
+        this.#sentMs = -Infinity;
+        return;
+      }
       node.resign();
     }
     if (this.#switch.followsVoters(env.now) && record.term <= node.term)
@@ -220,7 +223,10 @@ export class Keeper {
   /** Returns undefined if the text must be left alone. */
   #recordOf(env: LockEnv, text: string | undefined): RefereeRecord | undefined {
     const parsed = text === undefined ? MISSING : parseRecord(text);
-    if (parsed === 'later') return void (this.failure = LATER_FORMAT);
+    if (parsed === 'later') {
+      this.failure = LATER_FORMAT;
+      return undefined;
+    }
     const record = parsed ?? MISSING;
     const isReset = parsed === undefined || isOlder(record, this.#newest);
     this.#newest = record;
@@ -235,7 +241,10 @@ export class Keeper {
 
   #doubt(env: LockEnv, record: RefereeRecord): void {
     const { term } = this.#node;
-    if (record.ledger === undefined) return void (this.doubtedTerm = term);
+    if (record.ledger === undefined) {
+      this.doubtedTerm = term;
+      return;
+    }
     coverageMark('lock-referee-doubted');
     this.#mustRead = true;
     this.#ask(env, { sentMs: env.now, record: { ...doubted(record), write: record.write + 1 } });

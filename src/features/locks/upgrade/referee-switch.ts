@@ -46,7 +46,8 @@ export class RefereeSwitch {
     this.#rollbacks.checkList(env, list);
     if (listedUntilMs <= now || followsVoters) {
       this.turn(env, false);
-      return void (this.#hasSeenMixed ||= followsVoters);
+      this.#hasSeenMixed ||= followsVoters;
+      return;
     }
     if (this.isOn) return;
     this.#hasSeenMixed ||= list.isRefereed === false && list.wasRefereed !== true;

@@ -66,8 +66,10 @@ export class LargeValues {
   receive(env: StateEnv, reference: ContentReference, bytes: Uint8Array, from: Peer): void {
     if (this.#store.has(reference)) return;
     const content = contentOf(bytes, this.#crypto);
-    if (content.reference.hash !== reference.hash)
-      return void this.fetcher.rejected['chunks-false']++;
+    if (content.reference.hash !== reference.hash) {
+      this.fetcher.rejected['chunks-false']++;
+      return;
+    }
     if (!this.#store.put(content, env.now, -this.fetcher.bytes)) return;
     coverageMark('value-carried');
     this.#addHolder(reference, from);
@@ -145,7 +147,10 @@ export class LargeValues {
   }
 
   handleBatchMessage(env: StateEnv, from: Peer, message: BatchMessage): void {
-    if (!this.#view.isOtherMember(from)) return void this.#strangers++;
+    if (!this.#view.isOtherMember(from)) {
+      this.#strangers++;
+      return;
+    }
     if (message.type === 'values-reply') {
       for (const { of, bytes } of message.values) {
         if (this.#store.isReferenced(of)) this.receive(env, of, bytes, from);

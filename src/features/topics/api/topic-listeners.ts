@@ -90,7 +90,10 @@ export class TopicListeners {
   #handleReplay({ replays }: TopicSubscription, event: Exclude<TopicEvent, EventOrGap>): void {
     const { nodeId } = event;
     const held = replays?.get(nodeId)?.held ?? [];
-    if (event.type === 'events-replaying') return void replays?.set(nodeId, { to: event.to, held });
+    if (event.type === 'events-replaying') {
+      replays?.set(nodeId, { to: event.to, held });
+      return;
+    }
     replays?.delete(nodeId);
     for (const queued of held) this.#enqueue(queued);
   }

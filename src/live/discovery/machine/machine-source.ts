@@ -129,7 +129,10 @@ export class MachineSource implements Source {
     if (this.#isAmongAlike) return;
     const isListed = this.#list.mayVote;
     const other = await this.#files.findRunningUnlike();
-    if (other === undefined) return void (this.#isAmongAlike ||= isListed);
+    if (other === undefined) {
+      this.#isAmongAlike ||= isListed;
+      return;
+    }
     const flags = KERNEL_FILES.map((path) => `--allow-fs-read=${path}`).join(' ');
     throw new HearsayError(
       'FOLDER_UNUSABLE',
