@@ -23,7 +23,7 @@ import type { EntryRow, EntryTable } from './entry-table.ts';
 import type { StateEnv } from './env.ts';
 
 interface Mark {
-  /** Its first tombstone. The mark ends with it, so all nodes have the same marks. */
+  /** The first tombstone of the mark. Both end together, so all nodes have the same marks. */
   readonly row: EntryRow;
   readonly version: number;
   /** Last version of each run. The runs with an even index are obsolete. */

@@ -5,6 +5,7 @@
  */
 import { coverageMark } from '../../core/index.ts';
 import type { OriginLog } from './origin-log.ts';
+import { TIMEOUT_MS_MAX } from './overlay/send-window.ts';
 
 /** What the budget needs to know about the logs. */
 export interface BudgetedLogs {
@@ -65,6 +66,6 @@ export class EventBudget {
 const TARGET_SHARE = 15 / 16;
 const STEP_BYTES = 64 * 1024;
 /** Even with a budget of 0, an event stays until a lost packet with it can be sent again. */
-const RECENT_MS = 2000;
-/** More than the window of a channel. */
+const RECENT_MS = TIMEOUT_MS_MAX;
+/** Recent events may take this much despite the budget. It exceeds the window of a channel. */
 const RECENT_BYTES_MAX = 4 * 2 ** 20;

@@ -12,6 +12,7 @@ import { LEAVING_NONCE } from './messages.ts';
 import { RANGES_MAX, type FetchResponder } from './repair/fetch-responder.ts';
 import type { OriginLog } from './origin-log.ts';
 import type { TopicContext } from './topic-context.ts';
+import { LEAVE_TIMEOUT_MS } from '../../membership/config.ts';
 
 export class EventHandOver implements FeatureHandOver {
   readonly #topics: TopicContext;
@@ -96,13 +97,13 @@ export class EventHandOver implements FeatureHandOver {
 }
 
 const LEAVING = { type: 'topic-doubt', nonce: LEAVING_NONCE } as const;
-/** Longer than the pause between two requests for a replay. */
+/** A leaving node stays this long after a fetch, because a replay pauses between its requests. */
 const ASKED_MS = 600;
-/** Half of the default timeout, and enough for 20 MB. */
-const SERVING_MS_MAX = 2500;
+/** A leaving node serves fetches for at most this time, which is enough for 20 MB. */
+const SERVING_MS_MAX = LEAVE_TIMEOUT_MS / 2;
 /** A member that has not confirmed the events by then is probably busy. */
 const PUSH_MS = 500;
-/** As many as one reply holds, if they are small. */
+/** A leaving node pushes as many events as one reply holds, if they are small. */
 const PUSHED_EVENTS_MAX = 1024;
-/** Longer than a publisher takes to hand over its last events. */
-const RECENT_MS = 10_000;
+/** Logs with events this recent are handed over. It outlasts the hand-over of their publisher. */
+const RECENT_MS = 2 * LEAVE_TIMEOUT_MS;

@@ -207,9 +207,9 @@ function mayBeBacklog(events: readonly PublishedEvent[]): boolean {
 const FORWARDED_MAX = 4;
 /** An announced event is probably on its way along the tree. */
 const HAVE_FETCH_DELAY_MS = 120;
-/** Longer than a slow round trip, and than the pauses of an overloaded machine. */
+/** Wait for a busy parent before a fetch. It outlasts a slow round trip, and pauses under load. */
 const BUSY_PATIENCE_MS = 1000;
-/** Longer than the first retransmission of TCP. */
+/** Wait for a parent on a channel before a fetch. It outlasts the first retransmission of TCP. */
 const TCP_PATIENCE_MS = 300;
 /** Time after a forwarded event in which its sender learns how full the queues here are. */
 const REPORT_MS = 1000;

@@ -15,6 +15,7 @@ import { BroadcastTree } from './overlay/broadcast-tree.ts';
 import { eventCount, sliceOf } from './event-pack.ts';
 import type { EventRange } from './messages.ts';
 import { supersededRange, type Origin, type PublishedEvent } from './published-event.ts';
+import { CLOSED_MS } from './times.ts';
 
 /** The events that a member claims to have. */
 interface PeerClaim {
@@ -278,7 +279,7 @@ const PLACEHOLDERS: PlaceholderFactory<PublishedEvent> = {
 
 /** Leaves room in the log for the events that are on their way when publishers start to wait. */
 const FAR_BEHIND_BYTES = LOG_LIMITS.bytesMax / 4;
-/** Longer than it takes to notice that a parent is silent. */
-const BUSY_MS = 5000;
+/** A publisher counts as busy until the link to a silent parent would have been closed. */
+const BUSY_MS = CLOSED_MS;
 /** All links, and a few members from anti-entropy. */
 const CLAIMS_MAX = 16;

@@ -22,6 +22,7 @@ import { OriginLog } from './origin-log.ts';
 import type { Overlay } from './overlay/overlay.ts';
 import type { OverlayLink } from './overlay/overlay-link.ts';
 import { NEEDED_BYTES_MAX } from './publisher-event-log.ts';
+import { ANTI_ENTROPY_MS } from './times.ts';
 
 export class OriginLogs {
   readonly #view: MembershipView;
@@ -423,7 +424,7 @@ export const ORIGINS_MAX = 4096;
 const BYTES_MAX = 64 * 1024 * 1024;
 /** Minimum time that the events of a departed publisher can be fetched. */
 const IDLE_MS_MAX = 600_000;
-/** Twelve rounds of anti-entropy. */
-const QUIET_MS = 60_000;
-/** As many as tombstones by default. About 100 bytes each. */
+/** Time without events after which all members have had enough rounds to fetch a log. */
+const QUIET_MS = 12 * ANTI_ENTROPY_MS;
+/** A node remembers as many removed logs as tombstones by default. Each takes about 100 bytes. */
 const REMOVED_MAX = 16_384;

@@ -8,6 +8,7 @@ import { OriginLogs } from './origin-logs.ts';
 import { Overlay } from './overlay/overlay.ts';
 import { TopicCounters } from './topic-counters.ts';
 import { TracedEvents } from './trace/traced-events.ts';
+import { REPLY_MS_MAX } from './times.ts';
 
 /** Shared by all parts of the topic feature: stored events, links, traces and counters. */
 export class TopicContext {
@@ -66,7 +67,7 @@ export class TopicContext {
   }
 }
 
-/** Two timeouts of a fetch. Events that no member sends by then may not exist. */
-const CATCH_UP_MS = 2000;
-/** For each member and cause. */
+/** Catching up ends after two failed fetches, because the missing events may not exist. */
+const CATCH_UP_MS = 2 * REPLY_MS_MAX;
+/** Minimum time between two warnings about the same member and cause. */
 const WARNING_INTERVAL_MS = 60_000;

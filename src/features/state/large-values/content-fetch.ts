@@ -14,6 +14,7 @@ import type { Crypto, Peer, Random } from '../../../core/index.ts';
 import { ChunkSet } from './chunk-set.ts';
 import { chunkCount, chunkLength, HASH_BYTES, contentHash, matchesHashList } from './content.ts';
 import type { Content, ContentReference } from './content.ts';
+import { DIAL_TIMEOUT_MS } from '../../../core/transport/connection-rules.ts';
 
 /** Index that stands for the list of chunk hashes. */
 export const HASH_LIST = -1;
@@ -309,16 +310,16 @@ function backOff(partner: FetchPartner, now: number): void {
 }
 
 const REQUESTS_PER_PARTNER_MAX = 4;
-/** In a random graph, 8 partners are enough to connect all members. */
+/** Twice the 8 partners that are enough to connect all members in a random graph. */
 const PARTNERS_MAX = 16;
 /** A chunk is slow if it takes this many times the average. */
 const SLOW_FACTOR = 4;
 const SLOW_MS = 1_000;
-/** Maximum duration of a dial. */
-const NO_REPLY_MS = 5_000;
-/** Twice {@link NO_REPLY_MS}: two partners have not replied. */
-const STALLED_MS = 10_000;
-/** Requests are sent by packet, which may be lost. */
+/** Timeout of a partner, which may first have to open a connection. */
+export const NO_REPLY_MS = DIAL_TIMEOUT_MS;
+/** A fetch is stalled if two partners in a row have not replied. */
+const STALLED_MS = 2 * NO_REPLY_MS;
+/** A request is repeated after this time, because its packet may be lost. */
 const REPEAT_MS = 1_000;
 const REPORT_VALID_MS = 10_000;
 const BACKOFF_MS = 500;

@@ -162,7 +162,7 @@ interface StoredContent {
 
 /** From this size on, a `Map` is slow to find its first key behind the deleted ones. */
 const MANY_VALUES = 8192;
-/** So many unreferenced values then share the cost of that search. */
+/** Above `MANY_VALUES`, this many values are deleted together, and share one slow search. */
 const DELETED_AT_ONCE = 256;
-/** One is enough. The others count if it leaves. */
+/** Members remembered as holders of a value. One is enough, but it may leave. */
 const HOLDERS_MAX = 4;

@@ -296,12 +296,13 @@ export class LargeValues {
   }
 }
 
-const UNREFERENCED_MS = 60_000;
+/** Time for which a member keeps a value that no entry refers to. */
+export const UNREFERENCED_MS = 60_000;
 /** Additional room for own state, as a share of `valuesBytesMax`. */
 const OWN_SHARE = 0.25;
 /** Small packets, sent several times a second. */
 const HOLDER_REQUESTS_MAX = 128;
 /** A member requests four chunks of a value at once. */
 const CHUNKS_WAITING_MAX = 4;
-/** More than may be in flight. */
+/** Only bounds the loop that sends chunks: the limit of chunks in flight is reached first. */
 const CHUNKS_SENT_AT_ONCE_MAX = 64;

@@ -9,6 +9,7 @@ import { coverageMark } from '../../../core/index.ts';
 import type { StateEnv } from '../env.ts';
 import { referenceOf } from './available-values.ts';
 import type { StateReplica } from '../state-replica.ts';
+import { UNREFERENCED_MS } from './large-values.ts';
 
 export function replaceLostValues(env: StateEnv, replica: StateReplica): void {
   const { fetcher } = replica.visible.largeValues;
@@ -28,5 +29,5 @@ export function replaceLostValues(env: StateEnv, replica: StateReplica): void {
   }
 }
 
-/** Other members keep a value without a reference for 60 s. After that, none of them has it. */
-const OWN_LOST_MS = 60_000;
+/** An own value is lost when the other members have dropped their unreferenced copies. */
+const OWN_LOST_MS = UNREFERENCED_MS;

@@ -86,5 +86,5 @@ export class ValueBatches {
 const OPENING_VALUES_MIN = 16;
 /** Two holders for each key of a full map: 1 MB. */
 const WANTED_MAX = 131_072;
-/** Enough to open a channel, and for a batch on a link of 1 Mbit/s. */
+/** Timeout of a batch. It allows for opening a channel, and for a link of 1 Mbit/s. */
 const REPLY_MS = 3000;

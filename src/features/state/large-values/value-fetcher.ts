@@ -4,7 +4,7 @@
  * It fetches a few values at a time, the smallest first. A value for which there is no room, or
  * that no member has, stays missing and is tried again.
  */
-import { ContentFetch } from './content-fetch.ts';
+import { NO_REPLY_MS, ContentFetch } from './content-fetch.ts';
 import { contentKey } from './content.ts';
 import type { ChunkSet } from './chunk-set.ts';
 import { coverageMark } from '../../../core/index.ts';
@@ -328,11 +328,11 @@ const HOLDERS_MAX = 8;
 const LOST_MS = 5 * 60_000;
 /** If a tenth of the members had the value, one of so many would have it with 97 %. */
 const LACKED_BY_MIN = 32;
-/** Several members have been asked by then. */
+/** Fetches are overdue after this time, in which several members have been asked. */
 const OVERDUE_MS = 30_000;
 const TICK_MS = 200;
 /** Lost packets delay a chunk by up to 3 s. */
 const RECENT_TICKS = 15;
-/** After 5 s without a chunk, which is the timeout of a partner, the ticks get slower. */
-const IDLE_TICKS = 25;
+/** The ticks get slower if no chunk has arrived within the timeout of a partner. */
+const IDLE_TICKS = NO_REPLY_MS / TICK_MS;
 const TICK_MS_MAX = 10_000;

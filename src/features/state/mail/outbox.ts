@@ -86,5 +86,5 @@ function isCurrent({ row, change, request }: OutboxItem): boolean {
 export const PAGE_BYTES_MAX = 59_000;
 /** The id of a wait and the length of a value, as varints. */
 const ITEM_BYTES_MAX = 10;
-/** As many as the map has keys by default: 3 MB. */
+/** An outbox holds as many writes as the map has keys by default. They take 3 MB. */
 export const OUTBOX_ITEMS_MAX = 65_536;

@@ -30,11 +30,11 @@ interface Mailed {
   atMs: number;
 }
 
-/** As many as gossip carries in a second. Anti-entropy brings earlier ones. */
+/** Gossip carries this many rows in a second. Anti-entropy brings the earlier ones. */
 export const RECENT_ROWS_MAX = 256;
 /** Twice the members of a cluster with mail. */
 const WRITERS_MAX = 64;
-/** Longer than any preset needs to suspect a crashed member. */
+/** The last mail of a writer counts this long. Each preset suspects a crashed writer sooner. */
 const DETECTION_MS = 30_000;
-/** Longer than a channel needs to notice that its receiver is silent. */
+/** Writes this long before the last mail count too. A channel notices a silent receiver sooner. */
 const LAG_MS = 5000;

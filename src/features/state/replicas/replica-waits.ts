@@ -192,11 +192,11 @@ export class ReplicaWaits {
 
 /** Asked in addition, so that a crashed member or a lost packet costs no further round. */
 const SPARE_MEMBERS = 2;
-/** Five rounds with the preset `lan`: loss rarely explains that. */
+/** A confirmation is overdue after five rounds of the preset `lan`, which loss rarely explains. */
 const OVERDUE_MS = 500;
 /** Waits with unanswered requests. A slow channel sends all of them by packet, too. */
 const WAITS_MAX = 256;
-/** The same without a channel: their packets fit the smallest usual receive buffer, 208 kB. */
+/** `WAITS_MAX` without a channel. The packets fit the smallest usual receive buffer, 208 kB. */
 const PACKET_WAITS_MAX = 64;
 /** Packets to all members together, so that pings find room in the send queue of the host. */
 const PACKETS_MAX = 256;

@@ -226,7 +226,8 @@ export class AntiEntropy {
       return;
     }
     this.#receivedRows.delete(from);
-    const isCounted = this.#responder.sessions.delete(from); // Its comparison has passed the limit.
+    // A member with a session was already counted against the limit of replies.
+    const isCounted = this.#responder.sessions.delete(from);
     if (!isCounted && !this.#responder.replyLimit.allow(env.now)) return;
     const missingRows = [...table.rows()].filter((row) => !receivedRows.has(row));
     this.#responder.sendEntries(env, from, missingRows);
@@ -275,7 +276,7 @@ export class AntiEntropy {
 
 /** Twice the number of entries that the map of one node may have. */
 const RECEIVED_ROWS_MAX = 131_072;
-/** Entries per ms from which some are on their way during nearly each sync. */
+/** Mail at this rate is a flood: nearly each sync would find entries that are on their way. */
 const FLOOD_PER_MS = 1;
 /** A flood that never ends must not stop the repair. */
 const POSTPONED_MS_MAX = 10_000;

@@ -240,7 +240,7 @@ export class InitialSync {
   }
 }
 
-/** Longer than most round trips. */
+/** Duration of the first round of requests. Most round trips are shorter. */
 const RETRY_MS = 250;
 const CHECK_MS = 20;
 /** Wait for a silent seed. A single node without `name` waits as long before it starts alone. */

@@ -43,7 +43,7 @@ export class SymbolPreparation<R> {
   }
 }
 
-/** They take about 4 ms. */
+/** Preparing this many entries blocks the process for about 4 ms. */
 const ENTRIES_PER_HANDLER = 8192;
 /** The replying side has at most 16 sessions. */
 const WAITING_MAX = 16;

@@ -205,5 +205,5 @@ interface InitiatorSession {
 
 /** A node syncs with one member at a time, and with each joining node that it serves. */
 export const INITIATOR_SESSIONS_MAX = 64;
-/** With four bytes for each id. */
+/** An id has four bytes, so this many fit into a packet. */
 const IDS_PER_PACKET = 256;

@@ -138,7 +138,10 @@ function largeBytes({ body }: EventToPublish): number {
 const LARGE_BYTES_MAX = 64 * 2 ** 20;
 const TOO_MANY_TEXT =
   'publish: 64 MiB of large events wait already: await each call before the next one';
-/** Enough for several packs. Small packs in each turn cost 32 members a third of their rate. */
+/**
+ * Time for which a loop publishes before it yields. It fills several packs, because small packs
+ * cost a cluster of 32 members a third of its rate.
+ */
 const TURN_MS = 20;
 /** 512 events or 3 MB. With it, a full queue still holds less than a log keeps. */
 const RESERVE = 1 / 2;

@@ -14,6 +14,7 @@ import type { OriginLogs } from '../origin-logs.ts';
 import type { Overlay, OverlayListener } from './overlay.ts';
 import type { OverlayLink } from './overlay-link.ts';
 import type { TopicContext } from '../topic-context.ts';
+import { BROKEN_MS, WAITED_MS_MAX } from '../times.ts';
 
 export class LinkMonitor implements OverlayListener {
   readonly #topics: TopicContext;
@@ -71,7 +72,8 @@ export class LinkMonitor implements OverlayListener {
     const silentCarrier = this.#silentCarrier(env, link);
     progress.noteFullness(remoteFullness(link, env.now));
     if (progress.checkPace()) this.#topics.warnOf(env, link.peer, 'slow');
-    if (progress.state === 'held') this.#topics.grace = 1; // For a second by now.
+    // A link that is still held since the last check will have to catch up, so renew the grace.
+    if (progress.state === 'held') this.#topics.grace = 1;
     progress.checkSilence(silentCarrier);
     const isHeld = progress.state === 'held';
     if (isHeld ? progress.isHeldTooLong : sendWindow.silentMs(env.now) > BROKEN_MS) {
@@ -150,12 +152,8 @@ export class LinkMonitor implements OverlayListener {
 
 /** Bits of the three packets before the last: after three later packets one counts as lost. */
 const RECENT_PACKETS = 0b111;
-/** Longer than membership needs to detect most failures. */
-const BROKEN_MS = 3000;
 /** A link without traffic is tested after this time. */
 const IDLE_MS = 30_000;
-/** Older events are announced, because the member may have started after them. */
-const WAITED_MS_MAX = 5000;
 const LATE_MS = 500;
 /** Trees of publishers that were silent for longer are repaired by their next event. */
 const ACTIVE_MS = 30_000;

@@ -24,6 +24,7 @@ import type { OverlayLink, SentContent } from './overlay-link.ts';
 import type { TopicContext } from '../topic-context.ts';
 import type { TopicCounters } from '../topic-counters.ts';
 import type { TracedEvents } from '../trace/traced-events.ts';
+import { LINK_CHECK_MS } from '../times.ts';
 
 export class LinkSender {
   readonly #topics: TopicContext;
@@ -328,11 +329,11 @@ function nextDueMs({ ackDueMs, haveDueMs, progress, sendWindow, sendDueMs }: Ove
 const BATCHING_MS = 4;
 /** RFC 9000, 13.2.2. */
 const PACKETS_PER_ACK = 2;
-/** Longer than most retransmissions take, so that a lost event is not fetched as well. */
+/** An announcement waits for most retransmissions, so that a lost event is not fetched as well. */
 export const HAVE_DELAY_MS = 100;
 /** About the events of a packet, so that few are taken out of their pack in vain. */
 const UNPACKED_MAX = 16;
 /** Pace of large events without a channel. A member answers fetches with 8 MiB/s for all links. */
 const FETCH_BYTES_PER_MS = 1000;
-/** The links are checked once a second. With a full queue, more would not be in the log. */
-const FETCH_LEAD_MS = 1000;
+/** Large events are announced one check ahead. With a full queue, the log would not hold more. */
+const FETCH_LEAD_MS = LINK_CHECK_MS;

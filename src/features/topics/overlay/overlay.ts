@@ -17,6 +17,7 @@ import { type TopicEnv, Timer } from '../env.ts';
 import type { MembershipView } from '../../../membership/members/membership-view.ts';
 import { OverlayLink } from './overlay-link.ts';
 import type { LinkStep, TopicLink } from '../messages.ts';
+import { LINK_CHECK_MS } from '../times.ts';
 
 export interface OverlayListener {
   handleLinkOpened(env: TopicEnv, link: OverlayLink): void;
@@ -106,7 +107,7 @@ export class Overlay {
       for (const peer of peers.slice(0, missing)) this.#requestLink(env, peer, priority);
     }
     const isSearching = this.degree < target || this.#requested.size > 0;
-    env.after(isSearching ? SEARCH_INTERVAL_MS : CHECK_INTERVAL_MS, Timer.OverlayCheck);
+    env.after(isSearching ? SEARCH_INTERVAL_MS : LINK_CHECK_MS, Timer.OverlayCheck);
   }
 
   handleLinkMessage(env: TopicEnv, from: Peer, { step }: TopicLink): void {
@@ -274,9 +275,8 @@ export const LINKS_MAX = 16;
 const REQUEST_TIMEOUT_MS = 400;
 /** Time between checks while links or replies are missing. */
 const SEARCH_INTERVAL_MS = 200;
-const CHECK_INTERVAL_MS = 1000;
-/** As long as publishers wait for a paused member. */
-const LINKING_MS = 2000;
+/** Publishers wait this long for a new link. Two checks also end the wait for a paused member. */
+const LINKING_MS = 2 * LINK_CHECK_MS;
 /** When a partition heals, many members return at once. A sample of them is enough. */
 const RETURNED_MAX = 256;
 const ENDS_PER_SECOND_MAX = 32;

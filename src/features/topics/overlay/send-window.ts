@@ -228,7 +228,7 @@ export const HELD_MS_MAX = 255;
 const RECENTLY_LOST_MAX = 2 * WINDOW_MAX;
 /** The first timeouts are equal, because random loss does not call for longer waits. */
 const TIMEOUTS_BEFORE_BACKOFF = 3;
-const TIMEOUT_MS_MAX = 2000;
+export const TIMEOUT_MS_MAX = 2000;
 
 /**
  * Estimates the round trip time and the retransmission timeout of a link (RFC 6298). The minimum

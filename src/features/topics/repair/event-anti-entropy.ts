@@ -13,6 +13,7 @@ import type { EventRange, TopicDigest } from '../messages.ts';
 import type { OriginLogs } from '../origin-logs.ts';
 import type { StartFinder } from './start-finder.ts';
 import type { TopicContext } from '../topic-context.ts';
+import { ANTI_ENTROPY_MS } from '../times.ts';
 
 export class EventAntiEntropy {
   readonly #topics: TopicContext;
@@ -35,14 +36,14 @@ export class EventAntiEntropy {
   start(env: TopicEnv): void {
     if (this.#isStarted) return;
     this.#isStarted = true;
-    env.after(ACTIVE_MS * env.random.float(), Timer.EventAntiEntropy);
+    env.after(ANTI_ENTROPY_MS * env.random.float(), Timer.EventAntiEntropy);
   }
 
   handleDigestTimer(env: TopicEnv): void {
     this.#origins.checkBudget(env);
     const peer = this.#view.pickPeer(env.random);
     if (peer !== undefined && this.#origins.size > 0) this.requestDigest(env, peer);
-    env.after(this.#isActive(env) ? ACTIVE_MS : IDLE_MS, Timer.EventAntiEntropy);
+    env.after(this.#isActive(env) ? ANTI_ENTROPY_MS : IDLE_MS, Timer.EventAntiEntropy);
   }
 
   /** Sends a joining node the ranges of all stored events. */
@@ -131,9 +132,8 @@ function hasNumbers({ last }: EventRange): boolean {
   return last > 0;
 }
 
-/** Time between comparisons if an event arrived within the last minute, or not. */
-const ACTIVE_MS = 5000;
+/** Interval of anti-entropy if no event has arrived within `RECENT_MS`. */
 const IDLE_MS = 30_000;
 const RECENT_MS = 60_000;
-/** The event may be on its way along the tree. */
+/** A fetch waits this long, because the event may be on its way along the tree. */
 const FETCH_DELAY_MS = 500;

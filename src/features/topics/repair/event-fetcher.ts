@@ -17,6 +17,7 @@ import type { OriginLog } from '../origin-log.ts';
 import type { PublisherRangeRequests } from './publisher-range-requests.ts';
 import type { StartFinder } from './start-finder.ts';
 import type { TopicContext } from '../topic-context.ts';
+import { ANTI_ENTROPY_MS, GAP_MS, REPLY_MS_MAX } from '../times.ts';
 
 export class EventFetcher {
   readonly #topics: TopicContext;
@@ -137,7 +138,7 @@ export class EventFetcher {
     if (source === undefined) this.#skipGapOrRetry(env, origin);
     else if (this.#starts.trusts(env, origin, source))
       this.#sendFetch(env, origin, source, missing);
-    else origin.claims.get(source)!.failures++; // It may never say where it would start.
+    else origin.claims.get(source)!.failures++; // The source may never report a start.
   }
 
   /** True while a large message arrives that is probably the next event. */
@@ -318,8 +319,6 @@ function lowestStored({ log }: OriginLog): number {
   return Infinity;
 }
 
-/** A round trip around the world, with a stream that must be opened first. */
-const REPLY_MS_MAX = 1000;
 /** Times the acknowledgement timeout of the link, because the other side may be busy. */
 const LINK_TIMEOUT_FACTOR = 1.5;
 /** The pages of six replies. A member that repeats old ones for ever must not block a fetch. */
@@ -334,16 +333,14 @@ const NON_MEMBER_FETCHES_PER_SECOND_MAX = 256;
 const ORIGINS_PER_MS = 16;
 /** Most events are small enough that five fit a packet. */
 const EVENTS_PER_PACKET = 5;
-/** Reached after about ten minutes. */
+/** Failed fetches after which a member is no longer asked. They take about ten minutes. */
 const FAILURES_MAX = 150;
-/** For events that the publisher itself no longer has. */
+/** Replaces `FAILURES_MAX` for events that the publisher itself no longer has. */
 const FAILURES_MAX_EXPIRED = 8;
 const FAILURES_BEFORE_CHECK = 2;
 const FETCHES_BEFORE_GRAFT = 2;
 const BACKOFF_STEPS_MAX = 3;
 const WITNESSES_MIN = 2;
 const GAP_MS_MIN = 500;
-/** Two rounds of anti-entropy. */
-const ENDED_GAP_MS = 10_000;
-/** Longer than the partitions during which no event may be lost. */
-const GAP_MS = 120_000;
+/** Wait for a missing event whose publisher has ended. Anti-entropy may still find a holder. */
+const ENDED_GAP_MS = 2 * ANTI_ENTROPY_MS;

@@ -157,7 +157,7 @@ export class FetchResponder {
 /** Limits for one fetch: ranges, and events in each. */
 export const RANGES_MAX = 16;
 export const RANGE_EVENTS_MAX = 1024;
-/** More would take longer than the fetching node waits for the next page. */
+/** Pages of one reply. More would take longer than the fetching node waits for the next page. */
 const PAGES_MAX = 4;
 /** A member counts as stuck after this many requests for one event, and this time. */
 const STUCK_REQUESTS = 5;
@@ -168,5 +168,5 @@ const REQUEST_MS_MIN = 400;
 const REQUESTS_MAX = 1024;
 /** The replies of two seconds. */
 const LARGE_REPLIES_MAX = 256;
-/** For all members together. */
+/** Limit of the replies to all members together. */
 const REPLY_BYTES_PER_SECOND_MAX = 8 * 1024 * 1024;

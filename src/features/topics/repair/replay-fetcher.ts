@@ -14,6 +14,7 @@ import type { OriginLog, Replay } from '../origin-log.ts';
 import { isLarge } from '../published-event.ts';
 import type { TopicContext } from '../topic-context.ts';
 import { RANGE_EVENTS_MAX, RANGES_MAX } from './fetch-responder.ts';
+import { GAP_MS, REPLY_MS_MAX } from '../times.ts';
 
 interface Request {
   readonly peer: Peer;
@@ -73,7 +74,7 @@ export class ReplayFetcher {
     const request = this.#request;
     if (request !== undefined) {
       const isArriving = channels.isReceivingLarge(request.peer, env.now);
-      if (isArriving && env.now < request.sentMs + STALL_MS_MAX) request.deadlineMs = env.now + 100;
+      if (isArriving && env.now < request.sentMs + GAP_MS) request.deadlineMs = env.now + 100;
       if (env.now < request.deadlineMs - ROUNDING_MS)
         return this.#alarm.set(env, request.deadlineMs - env.now);
       this.#endRequest(env, request);
@@ -143,7 +144,7 @@ export class ReplayFetcher {
     let first = log.peek(log.next, last).next().value?.seq ?? last + 1;
     for (const [peer, claim] of origin.claims)
       if (view.roster.isLivePeer(peer)) first = Math.min(first, claim.first);
-    const waitMs = first > log.next ? SEARCH_MS_MAX : STALL_MS_MAX;
+    const waitMs = first > log.next ? SEARCH_MS_MAX : GAP_MS;
     const isLost = replay.failures > 0 && env.now - stalledMs >= waitMs;
     const hasLater = first <= last && first > log.next;
     if (!isLost && !hasLater && view.roster.live > 1) return;
@@ -202,20 +203,16 @@ export class ReplayFetcher {
 const REQUEST_BYTES = 60_000;
 /** While the size of the events is unknown. */
 const FIRST_COUNT = 64;
-/** The largest replay takes about a minute. */
+/** Pace of a replay in the background. The largest replay then takes about a minute. */
 const BYTES_PER_MS = 1000;
-/** A round trip around the world, with a stream that must be opened first. */
-const REPLY_MS_MAX = 1000;
 const BACKOFF_STEPS_MAX = 4;
 /** The pause after a failure doubles from this, up to 6 s. */
 const RETRY_MS = 25;
 const RETRY_STEPS_MAX = 8;
 const CHECK_MS = 100;
-/** A sync that takes longer waits for something other than the network. */
+/** A replay waits this long for the first sync. A slower sync is not limited by the network. */
 const JOIN_MS_MAX = 5000;
-/** Enough to fetch an event a second time. */
-const ORDER_MS_MAX = 2000;
-/** Enough to ask seven random members for events that none has claimed. */
+/** A stalled replay holds up the later ones until its event could be fetched a second time. */
+const ORDER_MS_MAX = 2 * REPLY_MS_MAX;
+/** Wait for events that no member has claimed. Seven random members can be asked in this time. */
 const SEARCH_MS_MAX = 3000;
-/** As long as live events are waited for. */
-const STALL_MS_MAX = 120_000;

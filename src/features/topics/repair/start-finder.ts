@@ -29,10 +29,11 @@ import type { EventRange, LogStart, TopicStarts } from '../messages.ts';
 import type { OriginLog } from '../origin-log.ts';
 import type { TopicContext } from '../topic-context.ts';
 import { ASKED_MAX, MEETING_MS, MEMBERS_MAX, SilentPublishers } from './silent-publishers.ts';
+import { CLOSED_MS, WAITED_MS_MAX } from '../times.ts';
 
 /** The search for one start. */
 interface Search {
-  /** Its start, or the last reply of the publisher. */
+  /** Time at which the search began, or at which the publisher last replied. */
   sinceMs: number;
   /** True if this node is not new, and has probably just missed a publisher's first event. */
   readonly isBrief: boolean;
@@ -361,17 +362,17 @@ function startOf(origin: OriginLog, timeMs: number, now: number): LogStart {
 
 /** The greeting follows the member list. Later ones answer a push-pull, the first after 1 s. */
 const GREETING_MS = 1000;
-/** A link pushes no event that has waited for 5 s, and is closed after 3 s of silence. */
-const PUSHED_MS_MAX = 10_000;
+/** Greatest age of a pushed event: it waits for a link, and then on that link until it closes. */
+const PUSHED_MS_MAX = WAITED_MS_MAX + CLOSED_MS;
 /** A longer round trip may need a second question. */
 const ROUND_TRIP_MS_MAX = 1000;
 /** Time for the reply of the publisher in a brief search, and then for those of other members. */
 const BRIEF_MS = 150;
-/** A round trip to a busy member. */
+/** Duration of a round of questions, which allows for a round trip to a busy member. */
 const ROUND_MS = 1000;
-/** Then the round trip is always long, and a gap is the only true answer. */
+/** After this many unsure replies the round trip is always long, so the search ends with a gap. */
 const UNSURE_REPLIES_MAX = 3;
-/** By then a member that does not answer is usually declared dead. */
+/** A search ends after this time, in which a silent member is usually declared dead. */
 const SEARCH_MS_MAX = 10_000;
 /** The pause between questions to a publisher grows by this, up to 2 s. */
 const RETRY_MS = 100;
