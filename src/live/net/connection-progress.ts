@@ -41,7 +41,7 @@ export class ConnectionProgress {
     return this.#partialFrameSince < Infinity;
   }
 
-  /** All releases answer an `open` frame, but not all send receipts. */
+  /** An `open` frame is always answered, but a connection without encryption has no receipts. */
   get isAnswerCertain(): boolean {
     return !this.#hasOpened || this.#wire.frames.hasReceipts;
   }

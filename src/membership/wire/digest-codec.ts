@@ -7,7 +7,7 @@ import type { FeatureCodec } from './feature-codec.ts';
 /** Messages that compare long member lists by hashes, so that only differences are sent. */
 export type MemberDigestMessage = DigestOffer | MemberDigest | MemberRequest;
 
-/** The sender of the next `sync` reads digests. Earlier releases drop this message. */
+/** The sender of the next `sync` wants a digest in place of the whole member list. */
 export interface DigestOffer {
   readonly type: 'digest-offer';
 }
