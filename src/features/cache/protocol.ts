@@ -8,13 +8,12 @@
  * leaves gives its entries to the others (`hand-over.ts`). Expired entries stand in for loads that
  * fail (`fallbacks.ts`).
  */
-import { Alarm, coverageMark } from '../../core/index.ts';
+import { isLive, Alarm, coverageMark } from '../../core/index.ts';
 import type { Peer, ResourceUsage } from '../../core/index.ts';
 import type { FeatureHandOver } from '../../membership/env.ts';
 import type { Member } from '../../membership/events.ts';
 import { acceptsSender, isPermitted } from '../../membership/identity/node-identity.ts';
 import { isGuest } from '../../membership/members/guest.ts';
-import { isLive } from '../../membership/members/member-events.ts';
 import type { MembershipView } from '../../membership/members/membership-view.ts';
 import type { MissingProcess } from '../../membership/members/missing-process.ts';
 import { badArgument } from '../../core/arguments.ts';

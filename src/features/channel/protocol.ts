@@ -8,10 +8,9 @@
  *
  * If two members do not reach each other, a third one relays their batches (`way.ts`).
  */
-import type { NodeId, Peer, ResourceUsage } from '../../core/index.ts';
+import { isLive, type NodeId, type Peer, type ResourceUsage } from '../../core/index.ts';
 import type { FeatureHandOver, MembershipEnv } from '../../membership/env.ts';
 import type { Member } from '../../membership/events.ts';
-import { isLive } from '../../membership/members/member-events.ts';
 import type { MembershipView } from '../../membership/members/membership-view.ts';
 import type { Message } from '../../membership/messages.ts';
 import { WINDOW_BYTES, type CarriedMessage } from './channel.ts';

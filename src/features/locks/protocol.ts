@@ -5,10 +5,15 @@
  * This class routes messages, and after each input lets all parts do what is due. `Client` has the
  * calls of this node, `Leader` grants, `Keeper` talks to the referee, and `Voters` replace one.
  */
-import { HearsayError, type Peer, type ResourceUsage, type SendFailure } from '../../core/index.ts';
+import {
+  isLive,
+  HearsayError,
+  type Peer,
+  type ResourceUsage,
+  type SendFailure,
+} from '../../core/index.ts';
 import type { FeatureHandOver } from '../../membership/env.ts';
 import type { Member } from '../../membership/events.ts';
-import { isLive } from '../../membership/members/member-events.ts';
 import type { Feature } from '../kit/feature.ts';
 import type { Calls, JobRequest, LockRequest } from './caller/calls.ts';
 import { Client } from './caller/client.ts';

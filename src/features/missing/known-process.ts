@@ -1,8 +1,7 @@
 /** What this node knows of one process that discovery has listed. */
-import { withoutStream, type Address, type NodeId } from '../../core/index.ts';
+import { isLive, withoutStream, type Address, type NodeId } from '../../core/index.ts';
 import type { Member } from '../../membership/events.ts';
 import { isGuest } from '../../membership/members/guest.ts';
-import { isLive } from '../../membership/members/member-events.ts';
 import type { MissingProcess } from '../../membership/members/missing-process.ts';
 
 /** What a source of discovery says of a process. Guests are left out. */

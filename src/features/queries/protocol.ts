@@ -7,10 +7,9 @@
  * Small messages go by packet. One that stays without a receipt also takes the channel, which finds
  * a relay around a broken link. Large ones take only the channel.
  */
-import { UsageError, type Peer, type ResourceUsage } from '../../core/index.ts';
+import { isLive, UsageError, type Peer, type ResourceUsage } from '../../core/index.ts';
 import { type QueryEnv, type QueryCounts, Timer } from './env.ts';
 import type { Member } from '../../membership/events.ts';
-import { isLive } from '../../membership/members/member-events.ts';
 import type { MembershipView } from '../../membership/members/membership-view.ts';
 import type { Channels } from '../channel/protocol.ts';
 import { NO_VALUE, OWN_PREFIX } from '../kit/payload.ts';

@@ -1,4 +1,5 @@
 /** Sends messages to one member and runs the handlers for received ones. */
+import { noteUnconfirmedWrite } from '../../membership/api/node-handle.ts';
 import { equalBytes, HearsayError, UsageError } from '../../core/index.ts';
 import {
   FORBIDDEN,
@@ -151,8 +152,7 @@ export class SendApi {
     const names = (isList ? [...members] : [members]).map((each) => receiverOf('notify', each));
     const timeoutMs = checkedTimeout('notify', name, options);
     const payload = encodePayload('notify', content, LIMIT);
-    const { calls, platform } = this.#handle.node;
-    if (isTraced(name)) calls.lastWriteMs = platform.now();
+    if (isTraced(name)) noteUnconfirmedWrite(this.#handle.node);
     return this.#handle.command('notify', (feature, env) =>
       names.filter((to) => {
         try {

@@ -3,11 +3,10 @@
  *
  * The channel to the member carries the fragments of both, and `Reassembly` joins them.
  */
-import { Alarm, coverageMark, HearsayError } from '../../core/index.ts';
+import { isLive, Alarm, coverageMark, HearsayError } from '../../core/index.ts';
 import type { NodeId, Peer, ResourceUsage, SendFailure } from '../../core/index.ts';
 import type { FeatureHandOver } from '../../membership/env.ts';
 import type { Member } from '../../membership/events.ts';
-import { isLive } from '../../membership/members/member-events.ts';
 import type { MemberInfo } from '../../membership/members/member-info.ts';
 import type { MembershipView } from '../../membership/members/membership-view.ts';
 import { FRAGMENT_TYPE } from '../channel/messages.ts';

@@ -6,9 +6,8 @@
  * the other is dropped. Order and sizes are the same on all nodes, so they drop the same entries
  * and do not send them to each other again.
  */
-import type { NodeId } from '../../core/index.ts';
+import { isLive, type NodeId } from '../../core/index.ts';
 import { isGuest } from '../../membership/members/guest.ts';
-import { isLive } from '../../membership/members/member-events.ts';
 import type { MembershipView } from '../../membership/members/membership-view.ts';
 import type { Member } from '../../membership/events.ts';
 import type { Entry } from './entry.ts';

@@ -4,9 +4,8 @@ import { INLINE_BYTES_MAX, type HeldValue, type InlineValue, type Value } from '
 import { KEY_BYTES_MAX, type Entry, type MapEntry, type StateEntry } from './entry.ts';
 import type { Tags } from '../../membership/members/member-info.ts';
 import type { SetChecksum } from './reconcile/reconciliation-set.ts';
-import { UsageError, textBytes } from '../../core/index.ts';
+import { isLive, UsageError, textBytes } from '../../core/index.ts';
 import type { Address, HeldEntry, ResourceUsage, LogRecord, Peer } from '../../core/index.ts';
-import { isLive } from '../../membership/members/member-events.ts';
 import type { Member } from '../../membership/events.ts';
 import type { Feature } from '../kit/feature.ts';
 import type { FeatureHandOver } from '../../membership/env.ts';

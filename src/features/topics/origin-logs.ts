@@ -9,12 +9,11 @@
  * because one that was away has no link, and asks the publisher before it reports a gap.
  */
 import { BoundedMap } from '../../core/limits/bounded-map.ts';
-import { coverageMark, mix32, type NodeId, type Peer } from '../../core/index.ts';
+import { isLive, coverageMark, mix32, type NodeId, type Peer } from '../../core/index.ts';
 import { BodyStore } from './body-store.ts';
 import { EventBudget } from './event-budget.ts';
 import type { TopicEnv, TopicEvent } from './env.ts';
 import type { MembershipView } from '../../membership/members/membership-view.ts';
-import { isLive } from '../../membership/members/member-events.ts';
 import type { EventRange } from './messages.ts';
 import type { Origin, PublishedEvent } from './published-event.ts';
 import { unpack } from './event-pack.ts';

@@ -18,11 +18,16 @@
  *
  * All members store and forward all events, whether or not they listen to the topic.
  */
-import { UsageError, type ResourceUsage, type Peer, type SendFailure } from '../../core/index.ts';
+import {
+  isLive,
+  UsageError,
+  type ResourceUsage,
+  type Peer,
+  type SendFailure,
+} from '../../core/index.ts';
 import type { FeatureHandOver } from '../../membership/env.ts';
 import { type TopicEnv, type TopicEvent, Timer } from './env.ts';
 import type { Member } from '../../membership/events.ts';
-import { isLive } from '../../membership/members/member-events.ts';
 import type { MembershipView } from '../../membership/members/membership-view.ts';
 import { checkBody, checkKey, checkTopic, streamedBytesMax } from './published-event.ts';
 import { LEAVING_NONCE, type TopicFlow, type TopicMessage } from './messages.ts';

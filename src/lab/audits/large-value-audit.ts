@@ -10,9 +10,8 @@
  */
 import { HASH_BYTES, contentHash, contentKey } from '../../features/state/large-values/content.ts';
 import { isInline, type HeldValue, type Value } from '../../features/state/value.ts';
-import type { Content, NodeId } from '../../core/index.ts';
+import { isLive, type Content, type NodeId } from '../../core/index.ts';
 import type { Entry } from '../../features/state/entry.ts';
-import { isLive } from '../../membership/members/member-events.ts';
 import { membersFor } from '../../sim/checkers/checker.ts';
 import type { Checker, Observed, ObservedNode, Report } from '../../sim/checkers/checker.ts';
 import { pureCrypto } from '../../sim/sha256.ts';

@@ -2,7 +2,7 @@
 import { equalTags, type MemberInfo, type MemberUpdate } from './member-info.ts';
 import { troubleOf, UNSOUND_TAG, withoutQuality } from './quality.ts';
 import type { Accusation } from './accusation.ts';
-import type { Book, Status } from '../../core/index.ts';
+import { isLive, type Book, type Status } from '../../core/index.ts';
 import type { MembershipEvent, Member, ProbePath } from '../events.ts';
 
 interface MemberChange {
@@ -96,6 +96,3 @@ export function isCrash({ accusers, status }: Pick<MemberUpdate, 'accusers' | 's
 }
 
 /** True for `alive` and `suspect`. */
-export function isLive(status: Status): boolean {
-  return status === 'alive' || status === 'suspect';
-}

@@ -4,7 +4,7 @@
  * All updates about other members enter through `applyUpdate`. A change becomes events, a
  * broadcast, and a route kept or released. `refutation.ts` handles updates about the local node.
  */
-import { BoundedMap, coverageMark, invariantBroken } from '../../core/index.ts';
+import { isLive, BoundedMap, coverageMark, invariantBroken } from '../../core/index.ts';
 import type { Address, NodeId } from '../../core/index.ts';
 import type { SeedReplies } from '../joining/seed-replies.ts';
 import { isRenewal, changedUpdate, equalTags, NO_ACCUSERS } from './member-info.ts';
@@ -15,7 +15,7 @@ import type { MembershipEnv } from '../env.ts';
 import type { ProbePath } from '../events.ts';
 import { countEvent } from '../counters.ts';
 import { verifyDeath, reconcileWithKnown, type UpdateSource } from './incoming-update.ts';
-import { eventsForChange, isCrash, isLive } from './member-events.ts';
+import { eventsForChange, isCrash } from './member-events.ts';
 import { isGuest } from './guest.ts';
 import { LocalQuality } from './local-quality.ts';
 import { MemberList } from './member-list.ts';

@@ -10,6 +10,7 @@
  * that mail after all, and sync.
  */
 import {
+  isLive,
   Alarm,
   coverageMark,
   type NodeId,
@@ -17,7 +18,6 @@ import {
   type ResourceUsage,
 } from '../../../core/index.ts';
 import type { Member } from '../../../membership/events.ts';
-import { isLive } from '../../../membership/members/member-events.ts';
 import type { MembershipView } from '../../../membership/members/membership-view.ts';
 import type { Channels } from '../../channel/protocol.ts';
 import { Turn } from '../../channel/turn.ts';

@@ -1,4 +1,5 @@
 /** The last entries of each writer that nobody has gossiped, because all members got mail. */
+import { STALL_MS } from '../../channel/way.ts';
 import { BoundedMap, type NodeId } from '../../../core/index.ts';
 import { Fifo } from '../../../core/limits/fifo.ts';
 import type { EntryRow } from '../entry-table.ts';
@@ -37,4 +38,4 @@ const WRITERS_MAX = 64;
 /** The last mail of a writer counts this long. Each preset suspects a crashed writer sooner. */
 const DETECTION_MS = 30_000;
 /** Writes this long before the last mail count too. A channel notices a silent receiver sooner. */
-const LAG_MS = 5000;
+const LAG_MS = 2.5 * STALL_MS;

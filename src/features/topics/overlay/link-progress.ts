@@ -16,6 +16,7 @@
  * A link that was lagging returns to that state instead. `transcripts/` shows each case.
  */
 import { ROUNDING_MS } from '../../../core/index.ts';
+import { OUTAGE_MS } from '../../channel/remote.ts';
 import { LINK_CHECK_MS } from '../times.ts';
 
 /** In each state, an open channel takes as many events as it has room for. */
@@ -130,8 +131,8 @@ export class LinkProgress {
 /** Publishers that wait go on below this share of the limit. */
 const FULL_SHARE = 1 / 2;
 /** Publishers wait for a slow member for this many checks, which outlasts a short overload. */
-const SLOW_CHECKS = 10_000 / LINK_CHECK_MS;
+const SLOW_CHECKS = OUTAGE_MS / LINK_CHECK_MS;
 /** A held link is closed after this many checks, because its channel has dropped the events. */
-const HELD_CHECKS_MAX = 10_000 / LINK_CHECK_MS;
+const HELD_CHECKS_MAX = OUTAGE_MS / LINK_CHECK_MS;
 /** Time that a resuming link gives its channel to open a new connection. */
 const CHANNEL_RETURN_MS = 500;

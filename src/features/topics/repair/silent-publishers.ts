@@ -7,9 +7,8 @@
  * A member that appears in a whole cluster has just started. One that appears while this node
  * meets a cluster may be of any age, and may have ended long ago.
  */
-import { BoundedMap, type NodeId, type Peer, type Random } from '../../../core/index.ts';
+import { isLive, BoundedMap, type NodeId, type Peer, type Random } from '../../../core/index.ts';
 import type { Member } from '../../../membership/events.ts';
-import { isLive } from '../../../membership/members/member-events.ts';
 import type { MembershipView } from '../../../membership/members/membership-view.ts';
 
 export class SilentPublishers {
