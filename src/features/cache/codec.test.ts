@@ -36,7 +36,7 @@ test.each([
   ],
   [
     '0200000000000703016303016b00',
-    { kind: 'invalidate', origin: 7, seq: 3, cache: 'c', scope: 'key', name: 'k', isDelete: true },
+    { kind: 'invalidate', origin: 7, seq: 3, cache: 'c', scope: 'key', name: 'k', isSet: true },
   ],
   ['07090163016b00', { kind: 'failed', id: 9, cache: 'c', key: 'k' }],
   [

@@ -96,7 +96,7 @@ function writeBody(body: Body, to: Writer): void {
       to.u48(body.origin);
       to.varint(body.seq);
       to.text(body.cache);
-      to.u8(SCOPES.indexOf(body.isDelete ? 'deleted-key' : body.scope));
+      to.u8(SCOPES.indexOf(body.isSet ? 'set-key' : body.scope));
       to.text(body.name);
       return writeCopy(body.copy, to);
     case 'ask':
@@ -142,9 +142,9 @@ function readBody(from: Reader): Body {
       const [origin, seq, cache] = [from.u48(), from.varint(), from.text(CACHE_NAME_BYTES_MAX)];
       const given = decodeChoice(SCOPES, from.u8(), from);
       const [name, copy] = [from.text(KEY_BYTES_MAX), readCopy(from)];
-      const isDelete = given === 'deleted-key';
-      const scope = isDelete ? 'key' : given;
-      return { kind, origin, seq, cache, scope, name, copy, isDelete: isDelete || undefined };
+      const isSet = given === 'set-key';
+      const scope = isSet ? 'key' : given;
+      return { kind, origin, seq, cache, scope, name, copy, isSet: isSet || undefined };
     }
     case 'stale':
       return {
@@ -240,6 +240,6 @@ const KINDS = [
   'unshared',
   'stale',
 ] as const;
-const SCOPES = ['key', 'tag', 'all', 'deleted-key'] as const;
+const SCOPES = ['key', 'tag', 'all', 'set-key'] as const;
 const LISTINGS = [undefined, 'complete', 'closed'] as const;
 const FORMS = ['none', 'text', 'bytes'] as const;

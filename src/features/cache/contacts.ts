@@ -104,7 +104,7 @@ export class Contacts {
   send(env: CacheEnv, to: Contact, given: Body): void {
     const body = to.listing === undefined ? forRelease03(given) : given;
     if (body === undefined || to.state === 'lost' || to.state === 'gone') return;
-    const peer = this.check(to);
+    const peer = this.peerOrRemove(to);
     if (peer === undefined) return;
     const progress = this.#history.progressSince(to.sentVersion, env.now);
     const message: CacheMessage = {
@@ -120,7 +120,7 @@ export class Contacts {
   }
 
   /** Returns the peer of a contact. One that was replaced, or has no channels, is gone instead. */
-  check(contact: Contact): Peer | undefined {
+  peerOrRemove(contact: Contact): Peer | undefined {
     const { roster } = this.#view;
     const info = roster.info(roster.slot(contact.name));
     const isSame = info?.nodeId === contact.nodeId;

@@ -46,7 +46,7 @@ test.for([100, 600])('overlapping fills of a busy key end with the new value', a
   expect(new Set(await settle(...calls))).toEqual(new Set(['new']));
 });
 
-test('a miss that never gets its fill costs one further load after a delete', async () => {
+test('a miss that never gets its fill does not keep a deleted key uncached', async () => {
   const { a, settle } = await caches();
   await settle(a.getToFill('k', tags));
   await settle(a.delete('k'));
@@ -54,4 +54,23 @@ test('a miss that never gets its fill costs one further load after a delete', as
     await settle(a.getToFill('k', tags).then(() => a.fill('k', 1, { tags })));
     expect(await settle(a.get('k'))).toEqual([value]);
   }
+});
+
+test('a delete and a set during a load do not let its value in', async () => {
+  const { a, settle } = await caches();
+  await settle(a.getToFill('k', tags));
+  await settle(a.delete('k'), a.fill('k', 'new', { tags }));
+  await settle(a.fill('k', 'old', { tags }));
+  expect(await settle(a.get('k'))).toEqual([undefined]);
+});
+
+test('a delete counts even if its sender has had no reply from this member yet', async () => {
+  const { a, nodes, settle, world } = await caches();
+  await settle(a.getToFill('k', tags));
+  world.pause('a');
+  await settle(nodes.d.cache('x').delete('k'));
+  world.resume('a');
+  await world.run(100);
+  await settle(a.fill('k', 'old', { tags }));
+  expect(await settle(a.get('k'))).toEqual([undefined]);
 });

@@ -2,9 +2,9 @@
  * Follows the loads of a program that calls `get`, loads by itself, and then calls `set`. Such a
  * *fill* must not undo a delete that came in between.
  *
- * Nothing says to which miss a `set` belongs. So each miss before a delete costs two values: that
- * of the next `set`, in case the loads end in order, and that of a `set` that no later miss
- * explains. Waiting for all misses instead would leave a key uncached after each failed load.
+ * Nothing says to which miss a `set` belongs. So until the misses before a delete have timed out,
+ * a value is dropped if it is theirs by the order of the calls, or if no later miss explains it.
+ * Other values are kept only briefly. Dropping them too would leave a busy key uncached for long.
  */
 import { BoundedMap } from '../../core/index.ts';
 import type { Target } from './messages.ts';
@@ -16,11 +16,9 @@ interface Fill {
   fresh: number;
   /** Timeout of the last of them. */
   untilMs: number;
-  /** Such misses before that delete. */
+  /** Such misses before that delete, and the timeout of the last one. */
   outdated: number;
   outdatedUntilMs: number;
-  /** Number of next values that are not kept. */
-  doubted: number;
 }
 
 export class Fills {
@@ -35,33 +33,31 @@ export class Fills {
       fresh: 0,
       untilMs: 0,
       outdated: 0,
-      outdatedUntilMs: 0,
-      doubted: 0,
+      outdatedUntilMs: -Infinity,
     };
     fill.fresh++;
     fill.untilMs = now + timeoutMs;
     this.#byKey.setNewest(key, fill);
   }
 
-  /** Returns false if the value of this `set` may be older than a delete. */
-  end(key: string, now: number): boolean {
+  /** Returns the longest time for which the value of this `set` may be kept. */
+  end(key: string, now: number): number {
     const fill = this.#find(key, now);
-    if (fill === undefined) return true;
-    this.count++;
-    if (now >= fill.outdatedUntilMs) fill.outdated = fill.doubted = 0;
-    const isKept = fill.outdated === 0 || (fill.fresh > 0 && fill.doubted <= 0);
-    fill.doubted--;
-    if (fill.fresh > 0) fill.fresh--;
-    else fill.outdated--;
-    if (fill.fresh + fill.outdated <= 0) this.#byKey.delete(key);
-    return isKept;
+    if (fill === undefined) return Infinity;
+    const { fresh, outdated } = fill;
+    if (fresh + outdated > 0) this.count++;
+    fill.fresh = Math.max(0, fresh - 1);
+    fill.outdated = Math.max(0, outdated - 1);
+    if (now < fill.outdatedUntilMs) return fresh === 0 || outdated > 0 ? 0 : DOUBTED_TTL_MS;
+    if (fill.fresh === 0) this.#byKey.delete(key);
+    return Infinity;
   }
 
   outdate(target: Target): void {
     for (const key of target.scope === 'key' ? [target.name] : this.#byKey.keys()) {
       const fill = this.#byKey.get(key);
       if (fill === undefined || fill.fresh === 0 || !isHit(target, key, fill.tags)) continue;
-      fill.doubted = fill.outdated += fill.fresh;
+      fill.outdated += fill.fresh;
       fill.fresh = 0;
       fill.outdatedUntilMs = fill.untilMs;
     }
@@ -82,3 +78,5 @@ export class Fills {
 
 /** Far more loads than a database runs at once. */
 const KEYS_MAX = 16_384;
+/** Bounds both the loads of a key, and the time for which an old value can show. */
+const DOUBTED_TTL_MS = 1000;

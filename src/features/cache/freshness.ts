@@ -5,7 +5,7 @@
  * - If one has applied an invalidation that does not arrive here, all entries are dropped.
  * - Without a recent sync with a majority, only recent entries count. That majority has a member in
  *   common with each half that has confirmed an invalidation.
- * - After a pause, and after a cache is opened, calls wait for the next sync.
+ * - After a pause, and after a cache is opened, calls wait for a sync that starts at once.
  * - The steady clock stands still while a machine is suspended. So a forward jump of the wall clock
  *   counts as a pause: all that happened before it moves into the past.
  */
@@ -17,7 +17,7 @@ import { ANSWER_MS } from '../channel/way.ts';
 import type { Contact, Contacts } from './contacts.ts';
 import type { CacheEnv, Clocks } from './env.ts';
 import type { History } from './history.ts';
-import { ANSWER_MS_MAX } from './misses.ts';
+import { LOST_REPLY_MS } from './misses.ts';
 import type { Entry } from './store.ts';
 
 export interface FreshnessNode {
@@ -153,7 +153,7 @@ export class Freshness {
     while (this.#holds.length > 0 && !this.#awaitsList(env.now)) {
       const { askedMs, calls } = this.#holds.head!;
       const isAwaited = list.some((one) => one.state === 'responsive' && one.syncedMs < askedMs);
-      if (isAwaited && this.#awakeMs - askedMs < ANSWER_MS_MAX) return;
+      if (isAwaited && this.#awakeMs - askedMs < LOST_REPLY_MS) return;
       this.#holds.shift();
       for (const call of calls) call(env);
     }

@@ -54,8 +54,8 @@ export interface Invalidate extends Target {
   readonly seq: number;
   /** The new value of a `set`. Only the owner of the key gets it. */
   readonly copy: Copy | undefined;
-  /** True for the `delete` of a key. Release 0.3 does not tell that from a `set`. */
-  readonly isDelete?: true | undefined;
+  /** True for a `set`. Release 0.3 does not tell that from a `delete`. */
+  readonly isSet?: true | undefined;
 }
 
 /** Replies to `invalidate`, or to an `ask` that must wait. */
@@ -126,7 +126,7 @@ export function forRelease03(body: Body): Body | undefined {
   if (!('copy' in body)) return body;
   const value = body.copy?.value;
   const copy = typeof value === 'string' && value.startsWith(RICH_MARK) ? undefined : body.copy;
-  if (body.kind === 'invalidate') return { ...body, copy, isDelete: undefined };
+  if (body.kind === 'invalidate') return { ...body, copy, isSet: undefined };
   return body.kind === 'answer' ? { ...body, copy } : { ...body, copy, kind: 'done' };
 }
 

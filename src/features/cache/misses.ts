@@ -224,7 +224,7 @@ export class Misses {
       if (phase === 'loading') {
         const owner = this.#ownerOf(read);
         if (!miss.owners.includes(owner)) this.#register(env, miss, owner);
-      } else if (env.now - sinceMs > ((phase === 'asking' && read.loadMs) || ANSWER_MS_MAX)) {
+      } else if (env.now - sinceMs > ((phase === 'asking' && read.loadMs) || LOST_REPLY_MS)) {
         this.#load(env, miss);
       } else if (awaited.every(({ state }) => state !== 'responsive')) {
         coverageMark('cache-owner-silent');
@@ -339,7 +339,7 @@ function serveStale(env: CacheEnv, id: number, { value }: Entry): void {
 }
 
 /** Ends the wait for a reply that was lost, although its member answers other messages. */
-export const ANSWER_MS_MAX = 5000;
+export const LOST_REPLY_MS = 5000;
 /** An owner that lags behind an invalidation usually has it one round trip later. */
 const ATTEMPTS_MAX = 4;
 /** The former owner of a key is among the next ones, unless many members have joined at once. */

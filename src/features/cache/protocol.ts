@@ -239,7 +239,8 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
   handleChannelChange(env: CacheEnv, peer: Peer): void {
     const { roster } = this.#view;
     const contact = this.#contacts.find(roster.info(roster.slotOfPeer(peer))?.nodeId);
-    if (contact !== undefined && this.#contacts.check(contact) === undefined) this.#react(env);
+    if (contact !== undefined && this.#contacts.peerOrRemove(contact) === undefined)
+      this.#react(env);
   }
 
   handleMemberChange(
@@ -397,16 +398,18 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
     this.#own.atMs = now;
     const { scope, name } = target;
     const cache = this.#caches.get(target.cache)!;
-    const isKept = replacement !== undefined && (!replacement.isFill || cache.fills.end(name, now));
-    const entry = isKept
-      ? new Entry(replacement.value, replacement.tags, now, now + replacement.ttlMs)
-      : undefined;
-    const isDelete = (scope === 'key' && replacement === undefined) || undefined;
+    const ttlMsMax = replacement?.isFill ? cache.fills.end(name, now) : Infinity;
+    const ttlMs = Math.min(replacement?.ttlMs ?? 0, ttlMsMax);
+    const entry =
+      replacement && ttlMs > 0
+        ? new Entry(replacement.value, replacement.tags, now, now + ttlMs)
+        : undefined;
+    const isSet = replacement && true;
     const owner = entry && cache.ring.first(name);
     const { contacts } = this;
     const bodyFor = (to: Contact): Invalidate => {
       const copy = to === owner ? entry?.copy(now) : undefined;
-      return { kind: 'invalidate', origin, seq, cache: cache.name, scope, name, copy, isDelete };
+      return { kind: 'invalidate', origin, seq, cache: cache.name, scope, name, copy, isSet };
     };
     const found = this.#applyWrite(env, this.self, bodyFor(this.self), now);
     if (entry !== undefined) cache.store.set(name, entry, now);
@@ -428,7 +431,10 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
     const { origin, seq, scope, name, copy } = write;
     if (seq > this.#history.seqOf(origin) + 1) this.dropAll(env);
     const cache = this.#caches.get(write.cache);
-    const found = cache !== undefined && this.#invalidate(env, cache, write);
+    // Release 0.3 does not mark its sets, and its programs rely on a `set` being kept.
+    const isRelease03 = from.listing === undefined && from.roundTripMs < Infinity;
+    const isSet = write.isSet ?? (isRelease03 && scope === 'key');
+    const found = cache !== undefined && this.#invalidate(env, cache, write, isSet);
     const isOwnedSet = copy !== undefined;
     this.#history.add({ origin, seq, cache: write.cache, scope, name, isOwnedSet }, env.now);
     if (cache === undefined || copy === undefined) return found;
@@ -440,12 +446,8 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
     return found;
   }
 
-  #invalidate(
-    env: CacheEnv,
-    cache: LocalCache,
-    target: Target & Pick<Invalidate, 'isDelete'>,
-  ): boolean {
-    if (target.scope !== 'key' || target.isDelete) cache.fills.outdate(target);
+  #invalidate(env: CacheEnv, cache: LocalCache, target: Target, isSet = false): boolean {
+    if (!isSet) cache.fills.outdate(target);
     const found = cache.store.remove(target, env.now);
     this.misses.outdate(env, cache, target);
     return found;
@@ -521,7 +523,7 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
     for (const contact of this.#contacts.list) {
       const isForgotten = contact.state === 'lost' && env.now - contact.awaitedMs > LOST_MS;
       if (isForgotten) this.#contacts.giveUp(contact);
-      else this.#contacts.check(contact);
+      else this.#contacts.peerOrRemove(contact);
     }
   }
 }

@@ -7,7 +7,7 @@ import {
 } from '../../membership/members/missing-process.ts';
 import type { Contact } from './contacts.ts';
 import type { CacheEnv, CallEnded } from './env.ts';
-import { ANSWER_MS_MAX } from './misses.ts';
+import { LOST_REPLY_MS } from './misses.ts';
 import { lacksCache } from './opening.ts';
 
 interface Pending {
@@ -79,7 +79,7 @@ function resultOf(
     const { isGivenUp, joinedMs, name, state, vector } = contact;
     const isSpared = reliesOnLists && state !== 'gone' && lacksCache(contact, cache, now);
     if (vector.seqOf(origin) >= seq || isSpared) confirmed.push(name);
-    else if (state === 'responsive' && now < sentMs + ANSWER_MS_MAX) return undefined;
+    else if (state === 'responsive' && now < sentMs + LOST_REPLY_MS) return undefined;
     // A process is busy while it starts, which is no reason for a warning.
     else if (state === 'silent' && sentMs < joinedMs + LASTING_MS) absent.add(name);
     else if (state !== 'gone' || isGivenUp) silent.push(name);

@@ -1,10 +1,12 @@
 /**
- * One channel to each member that features talk to: reliable, ordered and batched, over TCP. This
- * file has the calls of features. `sender.ts` and `receiver.ts` do the work.
+ * One channel to each member that features talk to: it retransmits messages over TCP until their
+ * deadline. Those of one feature keep their order, but fragments and posts overtake waiting ones.
+ * This file has the calls of features. `sender.ts` and `receiver.ts` do the work.
  *
  * A channel starts with a `ping` of the number 0. A member with `tuning.channels: false` replies
  * with an `ack`, and gets only the fragments of `send`. Any other replies with `channel-hello`.
- * The channel is open once a batch has arrived over TCP. While it is not, features use packets.
+ * The channel is open once a batch has arrived over TCP. Until then `post` uses packets, and the
+ * messages of `send` wait.
  *
  * If two members do not reach each other, a third one relays their batches (`way.ts`).
  */
@@ -143,16 +145,16 @@ export class Channels {
   }
 
   /**
-   * Drops all that is queued for a member whose port refuses. The search for a relay goes on,
+   * Drops the queue to a member whose port refuses. Waiting messages and a relay search stay,
    * because a firewall refuses like a process that has ended.
    */
   clear(peer: Peer): void {
     const remote = this.#remotes.find(peer);
-    remote?.close();
+    remote?.dropQueue();
     if (remote?.way.acceptsRelay === false) remote.way.endSearch();
   }
 
-  /** Returns a test: has all that is queued now arrived, where a member still answers? */
+  /** Returns a test: have the admitted messages arrived, where a member still answers? */
   mark(): () => boolean {
     return this.#sender.mark();
   }
@@ -204,7 +206,8 @@ export class Channels {
     const rows = [
       ['message channels', this.#remotes.byNodeId.size, REMOTES_MAX],
       ['bytes of message parts', this.#receiver.parts.bytes, INCOMPLETE_BYTES_MAX],
-      ['bytes of waiting messages', this.#remotes.totals.waitingBytes, WAITING_BYTES_MAX],
+      // All waiting messages, of which most belong to caches. Programs may read this name.
+      ['bytes of cache messages', this.#remotes.totals.waitingBytes, WAITING_BYTES_MAX],
     ] as const;
     return rows.map(([what, count, countMax]) => ({ what, count, countMax }));
   }

@@ -103,11 +103,11 @@ export class Remote implements ChannelStatus {
   }
 
   get isBlocked(): boolean {
-    return !this.hasWay && this.way.blockedMs < Infinity;
+    return !this.hasWay && this.way.blockedSinceMs < Infinity;
   }
 
   staysBlocked(now: number): boolean {
-    return now >= this.way.blockedMs - BLOCKED_MS + OUTAGE_MS;
+    return now >= this.way.blockedSinceMs - BLOCKED_MS + OUTAGE_MS;
   }
 
   isOpening(now: number): boolean {
@@ -124,14 +124,14 @@ export class Remote implements ChannelStatus {
   }
 
   /** Drops what is queued, and closes the way. */
-  close(): void {
+  dropQueue(): void {
     this.channel.clear();
     this.way.close();
   }
 
-  /** Like `close`, and also gives up the search for a way, and the messages that wait for it. */
+  /** Like `dropQueue`, and also gives up the search and the waiting messages. */
   reset(): void {
-    this.close();
+    this.dropQueue();
     this.waiting.clear();
     this.way.endSearch();
   }

@@ -192,7 +192,10 @@ export class Sender {
 
   /** A second window is queued, so that an acknowledgement finds messages to send. */
   #takes({ channel, hasWay }: Remote, bytes: number): boolean {
-    const isTooLarge = isLarge(bytes) && this.#remotes.totals.queuedBytes >= LARGE_BYTES_MAX;
+    // Few channels are bounded by their windows, and a stalled one must not hold up the others.
+    const areMany = this.#active.size * 2 * WINDOW_BYTES > LARGE_BYTES_MAX;
+    const isTooLarge =
+      isLarge(bytes) && areMany && this.#remotes.totals.queuedBytes >= LARGE_BYTES_MAX;
     return hasWay && channel.queuedBytes < 2 * WINDOW_BYTES && !isTooLarge;
   }
 

@@ -4,7 +4,7 @@ import type { CarriedMessage, Channel, ChannelTotals } from './channel.ts';
 
 /** What has become of a message that a feature has sent. */
 export class Delivery {
-  state: 'waiting' | 'queued' | 'dropped' = 'waiting';
+  state: 'waiting' | 'admitted' | 'dropped' = 'waiting';
   #channel: Channel | undefined;
   #end = 0;
 
@@ -20,7 +20,7 @@ export class Delivery {
 
   /** The message is the last one in this channel now. */
   handleQueued(channel: Channel): void {
-    this.state = 'queued';
+    this.state = 'admitted';
     this.#channel = channel;
     this.#end = channel.end;
   }

@@ -32,7 +32,7 @@ export class Way<Relay> {
   /** Replies by packet since the last batch. Those that arrive together count once. */
   #hellos = 0;
   /** Time at which these replies became so many that TCP counts as blocked. */
-  #blockedMs = Infinity;
+  #blockedSinceMs = Infinity;
 
   get isDirect(): boolean {
     return this.#state.type === 'direct';
@@ -48,8 +48,8 @@ export class Way<Relay> {
   }
 
   /** Since then the member is known to answer only by packet. Otherwise Infinity. */
-  get blockedMs(): number {
-    return this.#blockedMs;
+  get blockedSinceMs(): number {
+    return this.#blockedSinceMs;
   }
 
   /** Time since the running search began, or undefined. */
@@ -82,7 +82,7 @@ export class Way<Relay> {
   /** @param isReply true if the packet answers a hello of this node */
   handlePacket(now: number, isReply: boolean): void {
     const counts = isReply && now - this.#heardMs >= ASK_MS / 2;
-    if (counts && ++this.#hellos === HELLOS_MAX) this.#blockedMs = now;
+    if (counts && ++this.#hellos === HELLOS_MAX) this.#blockedSinceMs = now;
     this.#heardMs = now;
   }
 
@@ -108,7 +108,7 @@ export class Way<Relay> {
 
   #unblock(): void {
     this.#hellos = 0;
-    this.#blockedMs = Infinity;
+    this.#blockedSinceMs = Infinity;
   }
 }
 

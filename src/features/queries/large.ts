@@ -28,7 +28,7 @@ export class LargeSends<Task extends { readonly expiresMs: number }> {
       this.#last.set(task, { delivery, sinceMs: env.now });
     }
     const { delivery, sinceMs } = this.#last.get(task)!;
-    if (delivery.state === 'queued') return 'sent';
+    if (delivery.state === 'admitted') return 'sent';
     // TCP also looks blocked after two lost handshakes, and just after a firewall has opened.
     const waitMs = Math.min(TCP_WAIT_MS_MAX, TCP_WAIT_SHARE * (task.expiresMs - sinceMs));
     if (!isBlocked || env.now < sinceMs + waitMs) return 'wait';

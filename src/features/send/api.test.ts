@@ -56,7 +56,7 @@ test('each failure has its code', async () => {
   const open = [a, b]
     .flatMap((node) => node.counters().resources)
     .filter(({ what }) => what.endsWith(' messages'));
-  expect(open.map(({ count }) => count)).toEqual(Array(10).fill(0));
+  expect(open.map(({ count }) => count)).toEqual(Array(12).fill(0));
 });
 
 test('a crashed member is unreachable before it is declared dead', async () => {

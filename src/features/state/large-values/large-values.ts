@@ -247,7 +247,7 @@ export class LargeValues {
     return true;
   }
 
-  /** Drops the message if the channel has no way or room soon. Single requests do the same. */
+  /** Drops the message if the channel has no way or room soon. Single requests repair that. */
   #sendBatch(env: StateEnv, to: Peer, message: BatchMessage): void {
     this.#channels.send(env, to, message, undefined, ANSWER_MS);
   }

@@ -2,7 +2,7 @@
  * Requests many values of up to 64 kB in one message, if their entries have come without them: by
  * gossip or by a sync. It asks each probable holder once. `ValueFetcher` repairs what remains.
  */
-import { Alarm, ROUNDING_MS, type ContentReference, type Peer } from '../../../core/index.ts';
+import { Alarm, type ContentReference, type Peer } from '../../../core/index.ts';
 import { Fifo } from '../../../core/limits/fifo.ts';
 import type { Channels } from '../../channel/protocol.ts';
 import { type StateEnv, Timer } from '../env.ts';
@@ -56,15 +56,14 @@ export class ValueBatches {
 
   #askNext(env: StateEnv): void {
     for (const [peer, wanted] of this.#wanted) {
-      if (this.#ask(env, peer, wanted))
-        return this.#checks.set(env, this.#current!.untilMs - env.now);
+      if (this.#ask(env, peer, wanted)) return this.#checks.set(env, CHECK_MS);
       this.removePeer(peer);
     }
   }
 
   /** Returns false if nothing more is expected from this member. */
   #ask(env: StateEnv, peer: Peer, wanted: Fifo<ContentReference>): boolean {
-    if (this.#current !== undefined) return env.now < this.#current.untilMs - ROUNDING_MS;
+    if (this.#current !== undefined) return env.now < this.#current.untilMs;
     const count = Math.min(wanted.length, this.#fetcher.queuedCount);
     if (count < OPENING_VALUES_MIN && !this.#channels.statusOf(peer).isOpen) return false;
     const references: ContentReference[] = [];
@@ -88,3 +87,5 @@ const OPENING_VALUES_MIN = 16;
 const WANTED_MAX = 131_072;
 /** Timeout of a batch. It allows for opening a channel, and for a link of 1 Mbit/s. */
 const REPLY_MS = 3000;
+/** Time within which the next member is asked, if the asked one has ended. */
+const CHECK_MS = 20;

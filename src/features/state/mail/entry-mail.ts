@@ -230,7 +230,7 @@ export class EntryMail {
     const { roster, selfSlot, zones } = this.#view;
     this.#hasMembersChanged = false;
     if (roster.live > MAIL_MEMBERS_MAX) {
-      this.#reportMissed(env);
+      this.#requestGossip(env);
       return this.#clear();
     }
     this.removeExpired(env);
@@ -265,7 +265,7 @@ export class EntryMail {
       this.#checks.set(env, CHECK_MS);
     } else {
       receiver.trust = 'none';
-      this.#reportMissed(env);
+      this.#requestGossip(env);
     }
     return false;
   }
@@ -327,13 +327,13 @@ export class EntryMail {
   }
 
   /** Asks for gossip, because a member may lack mail of this node. */
-  #reportMissed(env: StateEnv): void {
+  #requestGossip(env: StateEnv): void {
     this.#gossipRecent(env, this.#replica.ownNodeId);
     if (!this.#hasSentForAll) return;
     this.#hasSentForAll = false;
     for (const { peer } of this.#receivers.values()) {
       if (this.#channels.statusOf(peer).isOpen)
-        this.#channels.send(env, peer, { type: 'data-missed' });
+        this.#channels.post(env, peer, { type: 'data-missed' }, 'frequent');
     }
   }
 

@@ -132,7 +132,7 @@ export class LinkProgress {
 const FULL_SHARE = 1 / 2;
 /** Publishers wait for a slow member for this many checks, which outlasts a short overload. */
 const SLOW_CHECKS = OUTAGE_MS / LINK_CHECK_MS;
-/** A held link is closed after this many checks, because its channel has dropped the events. */
+/** A held link is closed after this many checks, because its channel has dropped small events. */
 const HELD_CHECKS_MAX = OUTAGE_MS / LINK_CHECK_MS;
 /** Time that a resuming link gives its channel to open a new connection. */
 const CHANNEL_RETURN_MS = 500;

@@ -71,6 +71,7 @@ export class FetchResponder {
     if (!hasChannels || isBlocked)
       this.#topics.warnOf(env, to, hasChannels ? 'no-tcp' : 'no-channel');
     if (!hasChannels) return this.#sendGap(env, to, origin, item.seq);
+    if (isBlocked) return channels.open(env, to, 'any');
     const id = `${to} ${origin.nodeId} ${item.seq}`;
     // The member repeats its request.
     if (this.#largeReplies.get(id)?.isPast === false) return;
