@@ -77,7 +77,9 @@ export class KeyvStore {
   async get<Value>(key: string): Promise<Value | undefined> {
     // Only a caller that takes this store for a Keyv gives options.
     if (arguments.length > 1) this.#warn('bare', 'give cache-manager `new Keyv({ store })`');
-    return this.#cache.getToFill(this.#keyOf(key), [this.#prefix]) as Promise<Value | undefined>;
+    return this.#cache.getToFill(this, this.#keyOf(key), [this.#prefix]) as Promise<
+      Value | undefined
+    >;
   }
 
   /** Resolves to true if the key has a value. */
@@ -87,7 +89,7 @@ export class KeyvStore {
 
   /**
    * Replaces the value of a key for all processes. It expires after `ttlMs`, and after a day at the
-   * latest. If the key was deleted since a recent `get` of this process has missed it, the value
+   * latest. If the key was deleted since a recent `get` of this store has missed it, the value
    * may be older than that delete, and is not kept. Rejects with VALUE_UNUSABLE or VALUE_TOO_LARGE.
    */
   async set(key: string, value: unknown, ttlMs?: number): Promise<boolean> {
@@ -95,7 +97,7 @@ export class KeyvStore {
     const options = { ttlMs: keptMs, tags: [this.#prefix] };
     if (ttlMs !== undefined && ttlMs > TTL_MS_MAX)
       this.#warn('ttl', 'an entry is kept for a day at most: put lasting data into a database');
-    await this.#write(this.#cache.fill(this.#keyOf(key), value, options));
+    await this.#write(this.#cache.fill(this, this.#keyOf(key), value, options));
     return true;
   }
 

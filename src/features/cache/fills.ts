@@ -24,11 +24,11 @@ interface Fill {
 export class Fills {
   /** Number of fills that have ended. */
   count = 0;
-  /** In the order of their last miss. */
-  readonly #byKey = new BoundedMap<string, Fill>(KEYS_MAX);
+  /** By the store that makes the calls, and then by key in the order of the last miss. */
+  readonly #byStore = new Map<object, BoundedMap<string, Fill>>();
 
-  begin(key: string, tags: readonly string[], now: number, timeoutMs: number): void {
-    const fill = this.#find(key, now) ?? {
+  begin(store: object, key: string, tags: readonly string[], now: number, timeoutMs: number): void {
+    const fill = this.#find(store, key, now) ?? {
       tags,
       fresh: 0,
       untilMs: 0,
@@ -37,41 +37,47 @@ export class Fills {
     };
     fill.fresh++;
     fill.untilMs = now + timeoutMs;
-    this.#byKey.setNewest(key, fill);
+    const byKey = this.#byStore.get(store) ?? new BoundedMap<string, Fill>(KEYS_MAX);
+    this.#byStore.set(store, byKey.setNewest(key, fill));
   }
 
   /** Returns the longest time for which the value of this `set` may be kept. */
-  end(key: string, now: number): number {
-    const fill = this.#find(key, now);
+  end(store: object, key: string, now: number): number {
+    const fill = this.#find(store, key, now);
     if (fill === undefined) return Infinity;
     const { fresh, outdated } = fill;
     if (fresh + outdated > 0) this.count++;
     fill.fresh = Math.max(0, fresh - 1);
     fill.outdated = Math.max(0, outdated - 1);
     if (now < fill.outdatedUntilMs) return fresh === 0 || outdated > 0 ? 0 : DOUBTED_TTL_MS;
-    if (fill.fresh === 0) this.#byKey.delete(key);
+    if (fill.fresh === 0) this.#byStore.get(store)!.delete(key);
     return Infinity;
   }
 
   outdate(target: Target): void {
-    for (const key of target.scope === 'key' ? [target.name] : this.#byKey.keys()) {
-      const fill = this.#byKey.get(key);
-      if (fill === undefined || fill.fresh === 0 || !isHit(target, key, fill.tags)) continue;
-      fill.outdated += fill.fresh;
-      fill.fresh = 0;
-      fill.outdatedUntilMs = fill.untilMs;
+    for (const byKey of this.#byStore.values()) {
+      for (const key of target.scope === 'key' ? [target.name] : byKey.keys()) {
+        const fill = byKey.get(key);
+        if (fill === undefined || fill.fresh === 0 || !isHit(target, key, fill.tags)) continue;
+        fill.outdated += fill.fresh;
+        fill.fresh = 0;
+        fill.outdatedUntilMs = fill.untilMs;
+      }
     }
   }
 
   removeExpired(now: number): void {
-    for (const [key, { untilMs }] of this.#byKey) {
-      if (untilMs > now) return;
-      this.#byKey.delete(key);
+    for (const [store, byKey] of this.#byStore) {
+      for (const [key, { untilMs }] of byKey) {
+        if (untilMs > now) break;
+        byKey.delete(key);
+      }
+      if (byKey.size === 0) this.#byStore.delete(store);
     }
   }
 
-  #find(key: string, now: number): Fill | undefined {
-    const fill = this.#byKey.get(key);
+  #find(store: object, key: string, now: number): Fill | undefined {
+    const fill = this.#byStore.get(store)?.get(key);
     return fill !== undefined && now < fill.untilMs ? fill : undefined;
   }
 }

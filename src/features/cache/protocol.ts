@@ -41,8 +41,8 @@ export interface Replacement {
   readonly value: Value;
   readonly tags: readonly string[];
   readonly ttlMs: number;
-  /** True if it may be the result of a load after a `get`, see `fills.ts`. */
-  readonly isFill?: boolean;
+  /** The store whose `get` may have led to this value, see `fills.ts`. */
+  readonly store?: object | undefined;
 }
 
 export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
@@ -398,7 +398,7 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
     this.#own.atMs = now;
     const { scope, name } = target;
     const cache = this.#caches.get(target.cache)!;
-    const ttlMsMax = replacement?.isFill ? cache.fills.end(name, now) : Infinity;
+    const ttlMsMax = replacement?.store ? cache.fills.end(replacement.store, name, now) : Infinity;
     const ttlMs = Math.min(replacement?.ttlMs ?? 0, ttlMsMax);
     const entry =
       replacement && ttlMs > 0

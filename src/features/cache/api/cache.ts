@@ -126,7 +126,7 @@ export class Cache<T = unknown> {
    * VALUE_UNUSABLE or VALUE_TOO_LARGE, the old value is deleted.
    */
   set(key: CacheKey, value: T, options: EntryOptions = {}): Promise<Confirmations> {
-    return this.#node.wrapPromise(this.#set(textOf(key), value, options, false));
+    return this.#node.wrapPromise(this.#set(textOf(key), value, options));
   }
 
   /**
@@ -153,18 +153,18 @@ export class Cache<T = unknown> {
   }
 
   /** @internal Like `get`, for a caller that loads a missing value and then calls `fill`. */
-  async getToFill(key: string, tags: readonly string[]): Promise<T | undefined> {
+  async getToFill(store: object, key: string, tags: readonly string[]): Promise<T | undefined> {
     const value = await this.get(key);
     const { opened } = this.#handle;
     if (value !== undefined || opened === undefined) return value;
     const { now } = this.#handle.clocks(opened.offsets);
-    opened.local.fills.begin(key, tags, now, this.options.timeoutMs);
+    opened.local.fills.begin(store, key, tags, now, this.options.timeoutMs);
     return undefined;
   }
 
   /** @internal Like `set`, but it only invalidates if the key was deleted since `getToFill`. */
-  fill(key: string, value: T, options: EntryOptions): Promise<Confirmations> {
-    return this.#node.wrapPromise(this.#set(key, value, options, true));
+  fill(store: object, key: string, value: T, options: EntryOptions): Promise<Confirmations> {
+    return this.#node.wrapPromise(this.#set(key, value, options, store));
   }
 
   #hit(key: string, options?: LoadOptions): Promise<unknown> | undefined {
@@ -189,7 +189,7 @@ export class Cache<T = unknown> {
     key: string,
     content: unknown,
     options: EntryOptions,
-    isFill: boolean,
+    store?: object,
   ): Promise<Confirmations> {
     checkKey('cache.set', key);
     checkOptionNames('cache.set', options, ['ttlMs', 'tags']);
@@ -212,7 +212,7 @@ export class Cache<T = unknown> {
       'cache.set',
       'key',
       key,
-      value === '' ? undefined : { value, tags, ttlMs, isFill },
+      value === '' ? undefined : { value, tags, ttlMs, store },
     );
   }
 
