@@ -1,7 +1,8 @@
 /** Bugs that the search over random faults has found, each reduced to one node. */
 import { expect, test } from 'vitest';
-import { IsolatedNode } from '../../test/support/isolated-node.ts';
-import { encodeGeneration } from './saved-records.ts';
+import { admit, lastPage, newcomer, SEEDS } from '../../test/membership/joining-node.ts';
+import { IsolatedNode, timersSet } from '../../test/support/isolated-node.ts';
+import { encodeAddress, encodeGeneration } from './saved-records.ts';
 
 const DAY_MS = 86_400_000;
 const YEAR_MS = 365 * DAY_MS;
@@ -156,4 +157,68 @@ test('a confirmed member answers an old time with its own', () => {
   world.clearEffects();
   world.receive('c', { ...admit, wallMs: wallMs + 2 * YEAR_MS }); // It keeps its generation.
   expect(world.sentOf('admit')).toEqual([]);
+});
+
+test('a node that joins with a full address book goes on trying its saved addresses', () => {
+  const world = newcomer({ seeds: [] }, { saved: SEEDS.map(encodeAddress) });
+  world.env.keeps = false;
+  admit(world);
+  lastPage(world);
+  world.env.keeps = true;
+  world.run(60_000);
+  expect(world.sentOf('sync').map(({ to }) => to)).toContain(world.anyoneAt('s1'));
+});
+
+test('a newcomer announces itself to a seed that replies after the join', () => {
+  const world = newcomer();
+  world.command(({ data }, env) => data.startInitialSync(env, SEEDS));
+  for (const seed of ['s1', 's2']) {
+    admit(world, seed);
+    lastPage(world, seed);
+  }
+  expect(world.sentOf('page', 's2')).toMatchObject([
+    { message: { updates: [{ info: { name: 'self' } }] } },
+  ]);
+});
+
+test('a leave is also announced by stream, because UDP may be blocked', () => {
+  const world = new IsolatedNode().startAmong('b');
+  world.command(({ data }, env) => data.set(env, 'k', { kind: 'bytes', bytes: Uint8Array.of(1) }));
+  world.command((node, env) => node.leave(env, 100));
+  world.run(3000);
+  expect(world.sentOf('page', 'b')).toMatchObject([{ message: { updates: [{ status: 'left' }] } }]);
+});
+
+test('an unknown member that goes on probing gets a push-pull request', () => {
+  const world = new IsolatedNode().startAmong('b');
+  world.receive('x', { type: 'ping', seq: 1, updates: [] });
+  world.run(6000);
+  expect(world.sentOf('sync', 'x')).toEqual([]);
+  world.receive('x', { type: 'ping', seq: 2, updates: [] });
+  expect(world.sentOf('sync', 'x')).toHaveLength(1);
+});
+
+test('helpers are asked once, however many packets show that a probed member is gone', () => {
+  const world = new IsolatedNode({ quality: false }).startAmong('b', 'c', 'd', 'e', 'f', 'g');
+  world.silenceOthers();
+  while (world.eventsOf('member-suspected').length === 0) world.run(1);
+  world.gossip('b');
+  const probed = new Set(world.sentOf('ping').map(({ to }) => to));
+  const requestsAfterFailures = (): number => {
+    world.clearEffects();
+    for (const peer of probed) world.failSend(peer, 0, 'gone');
+    return world.sentOf('ping-request').length;
+  };
+  expect(requestsAfterFailures()).toBeGreaterThan(0);
+  expect(requestsAfterFailures()).toBe(0);
+});
+
+test('each of many suspicions in a row takes only a few timers', () => {
+  const names = Array.from({ length: 40 }, (_, i) => `m${i}`);
+  const world = new IsolatedNode().startAmong('b', ...names);
+  for (const name of names) {
+    world.gossip('b', world.suspicion(name, ['b']));
+    world.run(200);
+  }
+  expect(timersSet(world, 'SuspicionTimeout').length).toBeLessThan(5 * names.length);
 });

@@ -1,0 +1,113 @@
+/** Bugs of state and map that the search has found, each reduced to one node. */
+import { expect, test } from 'vitest';
+import { admit, lastPage, newcomer, SEEDS } from '../../../test/membership/joining-node.ts';
+import { IsolatedNode } from '../../../test/support/isolated-node.ts';
+import { withGuestTag } from '../../membership/members/guest.ts';
+import { missingFeature } from '../missing/index.ts';
+import type { MapEntry } from './entry.ts';
+import type { EntryRow } from './entry-table.ts';
+import { MapCompleteness } from './map/map-completeness.ts';
+import { COUNT_WORD, SYMBOL_WORDS } from './reconcile/symbol-positions.ts';
+import type { InlineValue, Value } from './value.ts';
+
+function zeros(length: number): InlineValue {
+  return { kind: 'bytes', bytes: new Uint8Array(length) };
+}
+
+function mapEntry(key: string, value: Value = zeros(1)): MapEntry {
+  const stamp = { wallMs: 1, count: 0, by: '0000000000000001' };
+  return { type: 'map', key, stamp, value, ageMs: 0 };
+}
+
+/** A newcomer without entries, whose first comparison has shown that its seed has this many. */
+function comparing(entryCount: number): IsolatedNode {
+  const world = newcomer();
+  world.command(({ data }, env) => data.startInitialSync(env, SEEDS));
+  admit(world);
+  lastPage(world);
+  world.run(1);
+  const symbols = { from: 0, words: new Int32Array(SYMBOL_WORDS) };
+  symbols.words[COUNT_WORD] = entryCount; // The first symbol counts all entries.
+  const salt = [1, 2, 3, 4] as const;
+  world.receive('s1', { type: 'data-symbols', mapStatus: 'fresh', salt, entryCount, symbols });
+  world.clearEffects();
+  return world;
+}
+
+function receivePage(world: IsolatedNode, entries: MapEntry[], last: boolean): void {
+  world.receive('s1', { type: 'data-page', entries, last, wantsReply: false, mapStatus: 'fresh' });
+}
+
+test.for([
+  { second: 'the other half', prefix: 'b', synced: 1 },
+  { second: 'a copy of the first', prefix: 'a', synced: 0 },
+])('a first sync counts each entry once, if its second page is $second', ({ prefix, synced }) => {
+  const world = comparing(200);
+  const half = (start: string) => Array.from({ length: 100 }, (_, i) => mapEntry(start + i));
+  receivePage(world, half('a'), false);
+  receivePage(world, half(prefix), true);
+  expect(world.eventsOf('synced')).toHaveLength(synced);
+});
+
+test('an empty page of an earlier comparison starts no further one', () => {
+  const world = comparing(200);
+  receivePage(world, [], true);
+  expect(world.sentOf('data-compare')).toEqual([]);
+});
+
+test.for([
+  { seed: 'a member', tags: {}, synced: 1 },
+  { seed: 'a guest', tags: withGuestTag({}), synced: 0 },
+])('only a member stands in for a missing process, and the seed is $seed', ({ tags, synced }) => {
+  const world = newcomer();
+  world.command((node, env) => {
+    node
+      .feature(missingFeature)
+      .list(env, 'entries', [{ address: SEEDS[1]!, isEarlier: true, accepts: true }]);
+    node.data.startInitialSync(env, SEEDS);
+  });
+  admit(world);
+  const updates = [world.update('s1', 'alive', { tags })];
+  world.receive('s1', { type: 'page', updates, last: true, wantsReply: false });
+  world.run(1);
+  const { checksum } = world.node.data;
+  world.receive('s1', { type: 'data-agree', checksum, mapStatus: 'fresh' });
+  expect(world.eventsOf('synced')).toHaveLength(synced);
+});
+
+test('a node syncs with an unknown member that asks for a push-pull', () => {
+  const world = new IsolatedNode().startAmong('b');
+  world.command(({ data }, env) => data.set(env, 'k', zeros(1)));
+  world.receive('x', { type: 'sync', checksum: 1 });
+  expect(world.sentOf('data-compare', 'x')).toHaveLength(1);
+});
+
+test('a node syncs soon after the restart of a member, which may have lost its entries', () => {
+  const world = new IsolatedNode({ channels: false }).startAmong('b');
+  world.command(({ data }, env) => data.set(env, 'k', zeros(1)));
+  // Syncs without a difference lengthen the interval.
+  for (let i = 0; i < 6; i++) {
+    while (world.sentOf('data-compare').length === 0) world.run(100);
+    world.receive('b', { ...world.sentOf('data-compare')[0]!.message, type: 'data-agree' });
+    world.clearEffects();
+  }
+  const peer = world.book.peer(world.address('b'), '00000000000000bb');
+  world.gossip('b', world.update('b', 'alive', { peer, generation: world.node.info.generation }));
+  world.run(2000);
+  expect(world.sentOf('data-compare').map(({ to }) => to)).toContain(peer);
+});
+
+test('a stale map stays stale after a short restart', () => {
+  const completeness = new MapCompleteness();
+  completeness.restore('doubtful', false, [{ entry: mapEntry('k') } as EntryRow]);
+  expect(completeness.status).toBe('doubtful');
+});
+
+test('a fetch gives its room to a large write, so that both stay within the limit', () => {
+  const world = new IsolatedNode({ valuesBytesMax: 400_000 }).startAmong('b');
+  const entry = mapEntry('theirs', { kind: 'bytes', length: 300_000, hash: 'ab'.repeat(32) });
+  world.receive('b', { type: 'data-gossip', entries: [entry] });
+  expect(world.node.load.parts['bytes of large values']).toBe(300_000);
+  world.command(({ data }, env) => data.set(env, 'own', zeros(350_000)));
+  expect(world.node.load.parts['bytes of large values']).toBe(350_000);
+});

@@ -1,0 +1,31 @@
+import { expect, test } from 'vitest';
+import { IsolatedNode } from '../../../../test/support/isolated-node.ts';
+import type { MembershipView } from '../../../membership/members/membership-view.ts';
+import type { MissingList } from '../../../membership/members/missing-process.ts';
+import { MEETING_MS, SilentPublishers } from './silent-publishers.ts';
+
+function setUp() {
+  const world = new IsolatedNode().startAmong('b');
+  const { view } = world.node as unknown as { view: MembershipView };
+  return { world, view, silent: new SilentPublishers(view) };
+}
+
+test('a process that is missing at the join may have old events', () => {
+  const { world, view, silent } = setUp();
+  const { nodeId } = world.info('x');
+  view.missing = { all: [{ nodeId }] } as unknown as MissingList;
+  silent.start(world.env.random);
+  expect(silent.has(nodeId)).toBe(true);
+});
+
+test.for([
+  { afterMs: 0, isSilent: true },
+  { afterMs: MEETING_MS, isSilent: false },
+])('a member that appears $afterMs ms after the join may have old events: $isSilent', (row) => {
+  const { world, silent } = setUp();
+  silent.start(world.env.random);
+  world.gossip('b', world.update('x', 'left'));
+  const member = world.node.member('x')!;
+  silent.handleMemberChange(world.env.now + row.afterMs, undefined, member);
+  expect(silent.has(member.nodeId)).toBe(row.isSilent);
+});
