@@ -14,4 +14,5 @@ const node = (...args) => run(process.execPath, args);
 const status =
   (await node(tool('typescript/bin/tsc'), '-b', 'src')) ||
   (await node(main, ...process.argv.slice(2)));
-process.exitCode = (await node(tool('oxfmt/bin/oxfmt'), 'test/mutations/found')) || status;
+const recordings = ['test/mutations/found', 'test/lab/found'];
+process.exitCode = (await node(tool('oxfmt/bin/oxfmt'), ...recordings)) || status;

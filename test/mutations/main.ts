@@ -2,20 +2,24 @@
 import { Command } from 'commander';
 import { root } from '../support/ensure-built.ts';
 import type { Mutation } from './mutate.ts';
-import { MUTATIONS } from './mutations.ts';
+import { MUTATIONS, REGRESSIONS } from './mutations.ts';
 import { searchFor, whyStale, type Search } from './searches.ts';
 
 const PROGRESS_MS = 5000;
+const BUGS = [...MUTATIONS, ...REGRESSIONS];
 
 const command: Command = new Command('npm run mutations --')
-  .argument('[ids...]', 'ids of bugs, or folders such as features/topics/ (default: all)')
+  .argument(
+    '[ids...]',
+    'ids of bugs, folders such as features/topics/, or "regressions" (default: all)',
+  )
   .option('--check', 'only name the stale recordings')
   .option('--seconds <n>', 'time after which no further run is tried for a bug', Number, 300)
   .parse();
 const { check, seconds } = command.opts<{ check?: true; seconds: number }>();
 if (!(seconds > 0)) command.error('--seconds: give a number above 0');
 
-const chosen = new Set(command.args.length === 0 ? MUTATIONS : command.args.flatMap(named));
+const chosen = new Set(command.args.length === 0 ? BUGS : command.args.flatMap(named));
 const unsettled = new Set(chosen);
 const stale = new Map<Mutation, Search>();
 await forEach([...chosen], async (mutation) => {
@@ -37,7 +41,8 @@ if (unsettled.size > 0) {
 }
 
 function named(word: string): Mutation[] {
-  const found = MUTATIONS.filter(
+  if (word === 'regressions') return [...REGRESSIONS];
+  const found = BUGS.filter(
     ({ file, id }) => id === word || (word.includes('/') && file.startsWith(word)),
   );
   return found.length > 0 ? found : command.error(`no planted bug has the id or folder ${word}`);

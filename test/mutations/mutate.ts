@@ -16,8 +16,10 @@ export interface Mutation {
   readonly instead: string;
   /** A command of scenarios that the bug needs. It speeds up the search for a first recording. */
   readonly command?: string;
-  /** For a bug that `sim search --faults application` finds: the checker that must report it. */
+  /** The checker that must report a regression, or a bug of `sim search --faults application`. */
   readonly checker?: string;
+  /** True if it undoes a fix. Its scenario is in `test/lab/found/`, and the search may miss it. */
+  readonly isRegression?: boolean;
   /** For a bug that `sim locks` finds instead of `sim search`: the kind that finds it soonest. */
   readonly kind?: LockRunKind;
 }

@@ -3,7 +3,7 @@ import { basename, join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
 import { BUILD_MS_MAX, ensureBuilt, root } from '../support/ensure-built.ts';
 import { occurrences } from './mutate.ts';
-import { MUTATIONS } from './mutations.ts';
+import { MUTATIONS, REGRESSIONS } from './mutations.ts';
 import { searchFor, whyStale } from './searches.ts';
 
 beforeAll(ensureBuilt, BUILD_MS_MAX);
@@ -17,7 +17,13 @@ test('each bug has one recording, and each recording one bug', () => {
   expect([...recorded].sort()).toEqual(MUTATIONS.map(({ id }) => id).sort());
 });
 
-test.for(MUTATIONS)(
+test('each regression has one scenario, and each scenario one regression', () => {
+  const files = readdirSync(join(root, 'test', 'lab', 'found'));
+  const expected = ['README.md', ...REGRESSIONS.map(({ id }) => `${id}.json`)];
+  expect(files.sort()).toEqual(expected.sort());
+});
+
+test.for([...MUTATIONS, ...REGRESSIONS])(
   '$id causes a violation, and the unchanged build does not',
   async (mutation) => {
     const { file, id, text } = mutation;

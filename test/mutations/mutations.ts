@@ -1,6 +1,6 @@
 /**
- * Planted bugs. The search must find each of them. Each has a recorded run that causes a violation
- * only with the bug. `npm run mutations` checks the recordings, and finds stale ones again.
+ * Planted bugs. Each has a recorded run that causes a violation only with the bug.
+ * `npm run mutations` checks the recordings, and finds stale ones again.
  */
 import { APPLICATION_MUTATIONS } from './application.ts';
 import { CACHE_MUTATIONS } from './cache.ts';
@@ -10,7 +10,18 @@ import { GRANT_MUTATIONS } from './locks/grant.ts';
 import { REFEREE_MUTATIONS } from './locks/referee.ts';
 import { UPGRADE_MUTATIONS } from './locks/upgrade.ts';
 import type { Mutation } from './mutate.ts';
+import { FEATURE_REGRESSIONS } from './regressions/features.ts';
+import { LAB_REGRESSIONS } from './regressions/lab.ts';
+import { MEMBERSHIP_REGRESSIONS } from './regressions/membership.ts';
 
+/** Bugs that undo a fix. Their scenarios are in `test/lab/found/`. */
+export const REGRESSIONS: readonly Mutation[] = [
+  ...MEMBERSHIP_REGRESSIONS,
+  ...FEATURE_REGRESSIONS,
+  ...LAB_REGRESSIONS,
+].map((mutation) => ({ ...mutation, isRegression: true }));
+
+/** Bugs that the search must find among its first seeds. */
 export const MUTATIONS: readonly Mutation[] = [
   {
     id: 'suspicion-not-refuted',

@@ -49,36 +49,44 @@ export async function whyStale(search: Search): Promise<string | undefined> {
 }
 
 function scenarioSearch(root: string, mutation: Mutation): Search<Scenario> {
-  const file = join(root, 'test', 'mutations', 'found', `${mutation.id}.json`);
-  const isApplication = mutation.checker !== undefined;
+  const { id, isRegression = false } = mutation;
+  const file = join(root, 'test', isRegression ? 'lab' : 'mutations', 'found', `${id}.json`);
+  const { parseReplay: parse } = load(root, SCENARIO_MODULES) as ScenarioLab;
+  const recorded = existsSync(file) ? parse(readJson(file)).scenario : undefined;
+  const isApplication = isRegression
+    ? recorded?.design === 'application'
+    : mutation.checker !== undefined;
   const modules = isApplication ? APPLICATION_MODULES : SCENARIO_MODULES;
   const clean = load(root, modules) as ScenarioLab;
   const planted = load(root, modules, mutation) as ScenarioLab;
-  const recorded = existsSync(file) ? clean.parseReplay(readJson(file)).scenario : undefined;
   const outcomeOf = async (lab: ScenarioLab, run: Scenario) =>
     isApplication ? lab.runApplication(run) : lab.runScenario(run, lab.SCENARIO_DESIGNS);
   const set = mutation.command === 'cache' ? 'cache' : 'all';
-  const build = `planted ${mutation.id}`;
+  const build = `planted ${id}`;
   const draw = (seed: number): Scenario =>
     isApplication
       ? clean.applicationScenario({ seed, build })
       : clean.randomScenario({ seed, design: 'hearsay', faults: set, build });
-  const isReduced = ({ faults }: Scenario): boolean => faults.length <= FAULTS_MAX;
+  // Some fixed bugs need many faults, such as a long series of restarts.
+  const isReduced = ({ faults }: Scenario): boolean => isRegression || faults.length <= FAULTS_MAX;
   return {
     seedsMax: SEEDS_MAX,
     recorded,
     draw,
     async withBug(run) {
       const violation = clean.firstViolation(await outcomeOf(planted, run));
-      return isApplication && violation?.checker !== mutation.checker ? undefined : violation;
+      const isExpected = mutation.checker === undefined || violation?.checker === mutation.checker;
+      return isExpected ? violation : undefined;
     },
     withoutBug: async (run) => clean.firstViolation(await outcomeOf(clean, run)),
     *candidates() {
       const needs = new Set(mutation.command === undefined ? [] : [mutation.command]);
       if (recorded !== undefined && isReduced(recorded)) {
-        for (const seed of seedsTo(VARIANTS)) yield variantOf(recorded, seed);
+        const count = isRegression ? REGRESSION_VARIANTS : VARIANTS;
+        for (const seed of seedsTo(count)) yield variantOf(recorded, seed);
         for (const kind of kindsIn(recorded)) needs.add(kind);
       }
+      if (isRegression) return;
       const drawn = seedsTo(SEEDS_MAX).map(draw);
       if (needs.size > 0)
         yield* cheapestFirst(
@@ -123,7 +131,9 @@ function variantOf(scenario: Scenario, seed: number): Scenario {
   const random = new Xoshiro128(seed, 'variant');
   const spanMs = SHIFTS_MS[(seed - 1) % SHIFTS_MS.length]!;
   const faults = scenario.faults.map((fault) => {
-    const shiftMs = fault.type === 'command' ? random.below(2 * spanMs + 1) - spanMs : 0;
+    // `first-sync` stands for `joinCluster`, so it must stay at the start of its node.
+    const mayShift = fault.type === 'command' && fault.command !== 'first-sync';
+    const shiftMs = mayShift ? random.below(2 * spanMs + 1) - spanMs : 0;
     return { ...fault, atMs: Math.max(0, fault.atMs + shiftMs) };
   });
   faults.sort((a, b) => a.atMs - b.atMs);
@@ -209,6 +219,8 @@ const LOCK_SEEDS_MAX = 2000;
 const FAULTS_MAX = 25;
 /** Variants of a reduced scenario. Together they cost about as much as a few drawn ones. */
 const VARIANTS = 60;
+/** A regression is too rare for drawn scenarios, so its variants get all the time. */
+const REGRESSION_VARIANTS = 5000;
 /** Scenarios that are first tried without other commands. Few more have all that a bug needs. */
 const FOCUSED = 100;
 /** No shift, and shifts within a round trip, a transfer, and the detection of a fault. */

@@ -49,7 +49,7 @@ test('a replay file may have a byte-order mark; too many nodes are refused', asy
   const folder = mkdtempSync(join(tmpdir(), 'hearsay-replay-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const file = join(folder, 'replay.json');
-  const found = readFileSync('test/lab/found/restarted-seed-not-synced.json', 'utf8');
+  const found = readFileSync('test/lab/found/seed-ignores-contacting-member.json', 'utf8');
   writeFileSync(file, `\uFEFF${found}`);
   expect(await hearsay('sim', 'replay', file)).toMatchObject({ code: 0, error: '' });
   const replay = JSON.parse(found) as { readonly scenario: object };
