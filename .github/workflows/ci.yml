@@ -1,5 +1,5 @@
 # This workflow has not run on GitHub yet. `.ci/run` checks it with actionlint, and also runs the
-# long tests, which need root and many other programs.
+# other long tests, many of which need root and other programs.
 name: CI
 
 on:
@@ -47,3 +47,42 @@ jobs:
       - name: Static checks
         if: runner.os == 'Linux' && matrix.node == 20
         run: npm run check -- --static
+
+  guarantees:
+    name: ${{ matrix.name }}
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          # The seeds are fixed, so that the author of a change can repeat a failure.
+          - name: Short search
+            run: |
+              for faults in all half-broken cache application; do
+                node dist/cli/main.js sim search --faults "$faults" --seeds 50 --out violations
+              done
+          - name: Planted bugs
+            run: npm run test:long -- test/mutations
+          - name: Mixed cluster with the last release
+            run: npm run test:long -- test/released/released test/released/features
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # Tests build earlier releases from their commits.
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+          cache: npm
+      - name: Install and build
+        run: npm run build
+      - name: ${{ matrix.name }}
+        run: ${{ matrix.run }}
+      - name: Keep the scenarios for `hearsay sim replay`
+        if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: violations
+          path: violations
+          if-no-files-found: ignore
