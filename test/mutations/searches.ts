@@ -16,10 +16,8 @@ import { load, type Mutation } from './mutate.ts';
 
 /** The search for one bug. A `Run` is what repeats a run: a scenario, or a seed. */
 export interface Search<Run = unknown> {
-  /** The search must find the bug within so many seeds. */
-  readonly seedsMax: number;
   readonly recorded: Run | undefined;
-  draw(seed: number): Run;
+
   withBug(run: Run): Promise<Violation | undefined>;
   withoutBug(run: Run): Promise<Violation | undefined>;
   /** Runs that may show the bug, the cheap and likely ones first. */
@@ -70,9 +68,7 @@ function scenarioSearch(root: string, mutation: Mutation): Search<Scenario> {
   // Some fixed bugs need many faults, such as a long series of restarts.
   const isReduced = ({ faults }: Scenario): boolean => isRegression || faults.length <= FAULTS_MAX;
   return {
-    seedsMax: SEEDS_MAX,
     recorded,
-    draw,
     async withBug(run) {
       const violation = clean.firstViolation(await outcomeOf(planted, run));
       const isExpected = mutation.checker === undefined || violation?.checker === mutation.checker;
@@ -111,9 +107,8 @@ function lockSearch(root: string, mutation: Mutation): Search<number> {
   const clean = load(root, LOCK_MODULES) as LockLab;
   const planted = load(root, LOCK_MODULES, mutation) as LockLab;
   return {
-    seedsMax: LOCK_SEEDS_MAX,
     recorded: readJson(file)[id] as number | undefined,
-    draw: (seed) => seed,
+
     async withBug(seed) {
       const { violation } = planted.runLockSeed({ seed, kind });
       return violation && UNSAFE.has(violation.checker) ? violation : undefined;

@@ -491,8 +491,15 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
       this.#turns.check(env);
       this.misses.check(env);
     }
+    this.#writes.check(env, this, this.#reliesOnLists(env.now));
+  }
+
+  /** True if an invalidation need not wait for the members that lack its cache. */
+  #reliesOnLists(now: number): boolean {
     // A guest often ends without a word, so members would have to distrust their next cache.
-    this.#writes.check(env, this, !this.#isClosed && !this.self.isGuest);
+    if (this.#isClosed || this.self.isGuest) return false;
+    // A member with a cache that seems to have ended may only be cut off, along with others.
+    return now >= this.#contacts.goneReliesUntilMs;
   }
 
   #ownersOf({ name, ringName }: LocalCache): Contact[] {

@@ -19,6 +19,14 @@ export const FEATURE_REGRESSIONS: readonly Mutation[] = [
     instead: 'true',
   },
   {
+    id: 'cache-spared-beside-replaced-member',
+    what: 'a member without the cache counts as confirmed beside a replaced one that runs on',
+    checker: 'cache',
+    file: 'features/cache/protocol.ts',
+    text: 'now >= this.#contacts.goneReliesUntilMs',
+    instead: 'true',
+  },
+  {
     id: 'cache-link-slow-from-its-start',
     what: 'the age of a copy leaves out the delay of a link that was always slow',
     checker: 'cache',
@@ -54,9 +62,9 @@ export const FEATURE_REGRESSIONS: readonly Mutation[] = [
     id: 'large-query-before-release-known',
     what: 'a channel counts as open too early, so a large query is not cut into parts',
     checker: 'invariants',
-    file: 'features/channel/protocol.ts',
-    text: 'isOpen = remote.hasChannels === true',
-    instead: 'isOpen = true',
+    file: 'features/channel/receiver.ts',
+    text: 'remote.hasChannels === true',
+    instead: 'true',
   },
   {
     id: 'application-deploy-beyond-partition',
