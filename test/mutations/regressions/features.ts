@@ -179,6 +179,14 @@ export const FEATURE_REGRESSIONS: readonly Mutation[] = [
     instead: '!fetcher.isExpecting',
   },
   {
+    id: 'application-witness-missing-in-join',
+    what: 'old events count as new if their only witness returns from a pause during the join',
+    checker: 'old-event',
+    file: 'features/topics/repair/start-finder.ts',
+    text: 'hasJustMet &&',
+    instead: 'false &&',
+  },
+  {
     id: 'application-ninth-member-not-asked',
     what: 'a newcomer asks only eight members about their old events',
     checker: 'old-event',

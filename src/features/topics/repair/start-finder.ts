@@ -214,8 +214,11 @@ export class StartFinder {
       doubt: undefined,
     };
     this.#searches.set(origin, search);
-    // The listeners come when the first sync is over.
-    if (this.#topics.view.seedReplies !== undefined && this.#members.get(origin.nodeId) !== 'older')
+    // The listeners come when the first sync is over, which also waits for missing processes.
+    const { missing, seedReplies } = this.#topics.view;
+    const hasJustMet = env.now < (missing?.metAllMs ?? -Infinity) + MEETING_MS;
+    const awaitsListeners = seedReplies !== undefined || (hasJustMet && !this.#silent.isStarted);
+    if (awaitsListeners && this.#members.get(origin.nodeId) !== 'older')
       this.#silent.add(origin.nodeId);
     this.#alarm.set(env, 0);
     return search;
