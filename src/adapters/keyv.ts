@@ -97,7 +97,7 @@ export class KeyvStore {
     const options = { ttlMs: keptMs, tags: [this.#prefix] };
     if (ttlMs !== undefined && ttlMs > TTL_MS_MAX)
       this.#warn('ttl', 'an entry is kept for a day at most: put lasting data into a database');
-    await this.#write(this.#cache.fill(this, this.#keyOf(key), value, options));
+    await this.#write(this.#cache.setToFill(this, this.#keyOf(key), value, options));
     return true;
   }
 

@@ -12,10 +12,10 @@ test.for([
   const { a, b, settle } = await caches();
   await settle(a.getToFill(store, 't', tags));
   await settle(call === 'set' ? b.set('t', 'other') : b[call]('t'));
-  await settle(a.fill(store, 't', 'loaded', { tags }));
+  await settle(a.setToFill(store, 't', 'loaded', { tags }));
   expect(await settle(b.get('t'), a.getToFill(store, 't', tags))).toEqual([value, value]);
   expect(a.stats.loads).toBe(1);
-  await settle(a.fill(store, 't', 'next', { tags }));
+  await settle(a.setToFill(store, 't', 'next', { tags }));
   expect(await settle(b.get('t'))).toEqual(['next']);
 });
 
@@ -24,7 +24,7 @@ test('a miss is forgotten after timeoutMs', async () => {
   await settle(a.getToFill(store, 'k', tags));
   await settle(a.delete('k'));
   await world.run(a.options.timeoutMs);
-  await settle(a.fill(store, 'k', 1, { tags }));
+  await settle(a.setToFill(store, 'k', 1, { tags }));
   expect(await a.get('k')).toBe(1);
 });
 
@@ -34,7 +34,8 @@ test.for([100, 600])('overlapping fills of a busy key end with the new value', a
   const wrap = async (ms: number) => {
     const cached = await a.getToFill(store, 'k', tags);
     const value = cached ?? row;
-    if (cached === undefined) await sleep('a', ms).then(() => a.fill(store, 'k', value, { tags }));
+    if (cached === undefined)
+      await sleep('a', ms).then(() => a.setToFill(store, 'k', value, { tags }));
     return value;
   };
   void wrap(loadMs);
@@ -52,7 +53,7 @@ test('a miss that never gets its fill does not keep a deleted key uncached', asy
   await settle(a.getToFill(store, 'k', tags));
   await settle(a.delete('k'));
   for (const value of [undefined, 1]) {
-    await settle(a.getToFill(store, 'k', tags).then(() => a.fill(store, 'k', 1, { tags })));
+    await settle(a.getToFill(store, 'k', tags).then(() => a.setToFill(store, 'k', 1, { tags })));
     expect(await settle(a.get('k'))).toEqual([value]);
   }
 });
@@ -60,8 +61,8 @@ test('a miss that never gets its fill does not keep a deleted key uncached', asy
 test('a delete and a set during a load do not let its value in', async () => {
   const { a, settle } = await caches();
   await settle(a.getToFill(store, 'k', tags));
-  await settle(a.delete('k'), a.fill(store, 'k', 'new', { tags }));
-  await settle(a.fill(store, 'k', 'old', { tags }));
+  await settle(a.delete('k'), a.setToFill(store, 'k', 'new', { tags }));
+  await settle(a.setToFill(store, 'k', 'old', { tags }));
   expect(await settle(a.get('k'))).toEqual([undefined]);
 });
 
@@ -72,6 +73,6 @@ test('a delete counts even if its sender has had no reply from this member yet',
   await settle(nodes.d.cache('x').delete('k'));
   world.resume('a');
   await world.run(100);
-  await settle(a.fill(store, 'k', 'old', { tags }));
+  await settle(a.setToFill(store, 'k', 'old', { tags }));
   expect(await settle(a.get('k'))).toEqual([undefined]);
 });

@@ -4,7 +4,7 @@ import { Channel, WINDOW_BYTES } from './channel.ts';
 import type { Batch } from './messages.ts';
 
 const TYPE = 'channel-batch';
-const newChannel = () => new Channel({ messages: 7, queuedBytes: 0 });
+const newChannel = () => new Channel({ messages: 7, queuedBytes: 0, waitingBytes: 0 });
 const steps = fc.array(
   fc.tuple(
     fc.constantFrom('enqueue', 'send', 'deliver', 'duplicate', 'drop', 'wait'),

@@ -119,11 +119,11 @@ export const ANSWER_MS = 1000;
 /** Silence after which this node asks for a sign of life. */
 export const ASK_MS = ANSWER_MS / 5;
 /** Silence after which a relay is looked for. TCP retransmits twice within this time. */
-export const RELAY_MS = ANSWER_MS;
+export const RELAY_MS = 1000;
 /** Silence after which features use packets. A relay has had its time to answer by then. */
 export const STALL_MS = RELAY_MS + ANSWER_MS;
-/** Pause between two searches, so that a closed way is searched for half of the time at most. */
-export const REOPEN_MS = STALL_MS;
+/** Pause between two searches, which limits the packets to a member that cannot be reached. */
+export const REOPEN_MS = 2000;
 /** Interval of the checks, which also send acknowledgements. Each costs as much as a message. */
 export const CHECK_MS = 50;
 /** TCP counts as blocked if only packets are answered for this long, and no relay was found. */

@@ -152,7 +152,7 @@ export class Cache<T = unknown> {
     return this.#node.wrapPromise(this.#delete('cache.clear', 'all', '', arguments.length));
   }
 
-  /** @internal Like `get`, for a caller that loads a missing value and then calls `fill`. */
+  /** @internal Like `get`, for a caller that loads a missing value and then calls `setToFill`. */
   async getToFill(store: object, key: string, tags: readonly string[]): Promise<T | undefined> {
     const value = await this.get(key);
     const { opened } = this.#handle;
@@ -163,7 +163,7 @@ export class Cache<T = unknown> {
   }
 
   /** @internal Like `set`, but it only invalidates if the key was deleted since `getToFill`. */
-  fill(store: object, key: string, value: T, options: EntryOptions): Promise<Confirmations> {
+  setToFill(store: object, key: string, value: T, options: EntryOptions): Promise<Confirmations> {
     return this.#node.wrapPromise(this.#set(key, value, options, store));
   }
 
