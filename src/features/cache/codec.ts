@@ -19,12 +19,15 @@
 import { TIMEOUT_MS_MAX } from '../../core/arguments.ts';
 import { decodeChoice, textBytes, type Reader, type Writer } from '../../core/index.ts';
 import type { FeatureCodec } from '../../membership/wire/feature-codec.ts';
+import { isReply } from './messages.ts';
 import { CACHE_NAME_BYTES_MAX, CACHES_MAX, KEY_BYTES_MAX, MESSAGE_MS } from './messages.ts';
 import { ORIGINS_MAX, TAG_BYTES_MAX, TAGS_MAX, TTL_MS_MAX, VALUE_BYTES_MAX } from './messages.ts';
 import type { Body, CacheMessage, Copy } from './messages.ts';
 
 export const cacheCodec: FeatureCodec<CacheMessage> = {
   numbers: { 'cache-message': 80 },
+
+  isReply: ({ body }) => isReply(body),
 
   sizeOf: ({ body, progress }) =>
     HEAD_BYTES + progress.origins.length * ORIGIN_BYTES + bodyBytes(body),

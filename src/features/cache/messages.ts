@@ -120,6 +120,10 @@ export interface Copy {
 /** Text, whose form `api/value.ts` defines, or bytes. */
 export type Value = string | Uint8Array;
 
+export function isReply({ kind }: Body): boolean {
+  return kind === 'ack' || kind === 'answer' || kind === 'synced';
+}
+
 /** Returns what a member of release 0.3 gets in place of a message, if anything. */
 export function forRelease03(body: Body): Body | undefined {
   if (body.kind === 'stale') return undefined;

@@ -4,7 +4,8 @@ import { Channel, WINDOW_BYTES } from './channel.ts';
 import type { Batch } from './messages.ts';
 
 const TYPE = 'channel-batch';
-const newChannel = () => new Channel({ messages: 7, queuedBytes: 0, waitingBytes: 0 });
+const newChannel = () =>
+  new Channel({ messages: 7, queuedBytes: 0, waitingBytes: 0 }, (one) => one?.type === 'reply');
 const steps = fc.array(
   fc.tuple(
     fc.constantFrom('enqueue', 'send', 'deliver', 'duplicate', 'drop', 'wait'),
@@ -81,4 +82,32 @@ test('the wait of a batch is known without equal clocks, also after one has jump
   pass(b, 113_300, a, 3305);
   pass(a, 3310, b, 113_315);
   expect(pass(a, 3400, b, 113_405)).toBeLessThan(15);
+});
+
+/** `a` has sent a request, and `b` has replied. */
+function replied() {
+  const [a, b] = [newChannel(), newChannel()];
+  a.enqueue({ type: 'request' }, 10, 0, 9000);
+  b.receive(a.next(TYPE, 0, 60_000), 0);
+  b.enqueue({ type: 'reply' }, 10, 0, 9000);
+  return { a, b, reply: b.next(TYPE, 0, 60_000) };
+}
+
+test('a request and its reply take two batches, and the pause after them is no silence', () => {
+  const { a, b, reply } = replied();
+  a.receive(reply, 1);
+  expect([a.isIdle, b.isIdle]).toEqual([true, true]);
+  b.enqueue({ type: 'request' }, 10, 5000, 9000);
+  b.next(TYPE, 5000, 60_000);
+  expect([b.silentMs(5010), b.delayMs(5010)]).toEqual([10, 10]);
+});
+
+test('a lost reply is sent again when its request is not acknowledged', () => {
+  const { a, b } = replied();
+  expect(a.silentMs(200)).toBe(200);
+  a.requestAck();
+  const received = [];
+  for (let [from, to] = [a, b]; from.isAckDue || from.hasMessages; [from, to] = [to, from])
+    received.push(...to.receive(from.next(TYPE, 200, 60_000), 200));
+  expect(received).toEqual([{ type: 'reply' }]);
 });

@@ -4,6 +4,10 @@
  *
  * A sender without acknowledgements asks for one, and retransmits only if the receiver reports a
  * gap. So a slow link carries no duplicates.
+ *
+ * A batch of replies needs no acknowledgement of its own, if it is the only one that acknowledges
+ * their requests: after its loss, the other side asks. Such replies are *parked* until a later batch
+ * acknowledges them. They count as awaited again when this side sends anything else.
  */
 import { coverageMark } from '../../core/index.ts';
 import { Fifo } from '../../core/limits/fifo.ts';
@@ -37,12 +41,17 @@ export class Channel {
   /** Size of the messages that the last batch carried. */
   batchBytes = 0;
   readonly #totals: ChannelTotals;
+  readonly #isReply: (message: Message | undefined) => boolean;
   readonly #unsent = new Fifo<Queued>();
   readonly #unacked = new Fifo<Queued>();
   #unackedBytes = 0;
   /** Number of the first queued message. */
   #oldest: number;
   #progressMs = 0;
+  /** True if all messages that were sent and are not acknowledged are parked. */
+  #areParked = false;
+  /** Since then the channel has awaited acknowledgements without a break. */
+  #awaitingMs = 0;
   #mayRetransmit = true;
   #wantsAck = false;
   /** Number of the next message to receive. */
@@ -51,7 +60,8 @@ export class Channel {
   /** The local clock minus that of the other side, plus the shortest delay. */
   #clockOffsetMs = Infinity;
 
-  constructor(totals: ChannelTotals) {
+  constructor(totals: ChannelTotals, isReply: (message: Message | undefined) => boolean) {
+    this.#isReply = isReply;
     this.#totals = totals;
     this.#oldest = totals.messages;
   }
@@ -70,19 +80,28 @@ export class Channel {
     return this.#wantsAck || this.#ack === 'due' || this.#ack === 'gap';
   }
 
-  /** True if all messages in both directions are acknowledged. */
+  /** True if neither side waits for an acknowledgement. */
   get isIdle(): boolean {
-    return this.queuedBytes === 0 && this.#ack === 'sent';
+    return !this.#awaitsAck && !this.owesAck;
+  }
+
+  get owesAck(): boolean {
+    return this.#ack !== 'sent';
+  }
+
+  get #awaitsAck(): boolean {
+    return (this.#areParked ? this.unsentBytes : this.queuedBytes) > 0;
   }
 
   /** Time without an acknowledgement while messages wait for one. */
   silentMs(now: number): number {
-    return this.queuedBytes === 0 ? 0 : now - this.#progressMs;
+    return this.#awaitsAck ? now - Math.max(this.#awaitingMs, this.#progressMs) : 0;
   }
 
   /** Time for which the oldest message has waited for its acknowledgement. */
   delayMs(now: number): number {
-    return now - ((this.#unacked.head ?? this.#unsent.head)?.queuedMs ?? now);
+    const oldest = this.#unacked.head ?? this.#unsent.head;
+    return this.#awaitsAck ? now - Math.max(this.#awaitingMs, oldest!.queuedMs) : 0;
   }
 
   /** Number of the next message to be queued. */
@@ -90,13 +109,13 @@ export class Channel {
     return this.#oldest + this.#unacked.length + this.#unsent.length;
   }
 
-  /** True if all messages before this number are acknowledged or dropped. */
+  /** True if all messages before this number are acknowledged, parked or dropped. */
   isPast(end: number): boolean {
-    return this.#oldest >= end;
+    return this.#oldest + (this.#areParked ? this.#unacked.length : 0) >= end;
   }
 
   enqueue(message: CarriedMessage, size: number, now: number, deadlineMs: number): void {
-    if (this.queuedBytes === 0) this.#progressMs = now;
+    if (!this.#awaitsAck) this.#awaitingMs = now;
     const bytes = size + OVERHEAD_BYTES;
     this.#unsent.push({ message, bytes, queuedMs: now, deadlineMs });
     this.#totals.messages++;
@@ -109,22 +128,32 @@ export class Channel {
    * @param bytesMax a larger message is dropped
    */
   next(type: Batch['type'], now: number, room: number, bytesMax = Infinity): Batch {
-    const messages: (Message | undefined)[] = [];
+    const seq = this.#oldest + this.#unacked.length;
+    const hasParked = this.#areParked && this.#unacked.length > 0;
+    const mayPark = this.#ack === 'delayed' && (hasParked || this.#unacked.length === 0);
+    this.#unpark(now);
+    const messages = this.#take(now, room, bytesMax);
+    this.#areParked = mayPark && messages.length > 0 && messages.every(this.#isReply);
     const batch: Batch = {
       type,
       ack: this.#expected,
       hasGap: this.#ack === 'gap',
-      wantsAck: this.#wantsAck,
+      wantsAck: this.#wantsAck || (hasParked && messages.length === 0),
       oldest: this.#oldest,
-      seq: this.#oldest + this.#unacked.length,
+      seq,
       sentMs: type === 'channel-batch' ? Math.floor(now) : 0,
       readsLarge: type === 'channel-batch',
       messages,
     };
     this.#ack = 'sent';
     this.#wantsAck = false;
+    return batch;
+  }
+
+  #take(now: number, room: number, bytesMax: number): Batch['messages'] {
+    const messages: (Message | undefined)[] = [];
     this.batchBytes = 0;
-    if (room === 0) return batch;
+    if (room === 0) return messages;
     while (this.hasMessages) {
       const queued = this.#unsent.head!;
       if (messages.length > 0 && this.batchBytes + queued.bytes > room) break;
@@ -133,11 +162,17 @@ export class Channel {
       this.batchBytes += queued.bytes;
       messages.push(queued.bytes > bytesMax ? undefined : withRemainingTime(queued, now));
     }
-    return batch;
+    return messages;
+  }
+
+  #unpark(now: number): void {
+    if (!this.#awaitsAck) this.#awaitingMs = now;
+    this.#areParked = false;
   }
 
   /** Returns a batch that only asks for an acknowledgement, for another way than the usual one. */
   question(now: number): Batch {
+    this.#unpark(now);
     const [ack, seq, sentMs] = [this.#expected, this.#oldest, Math.floor(now)];
     const flags = { hasGap: false, wantsAck: true, readsLarge: true };
     return { type: 'channel-batch', ...flags, ack, oldest: seq, seq, sentMs, messages: [] };
@@ -146,6 +181,7 @@ export class Channel {
   /** Returns the new messages, if none before them is missing. */
   receive(batch: Batch, now: number): Batch['messages'] {
     const { oldest, seq, messages, wantsAck } = batch;
+    const areParked = batch.ack > this.#oldest && messages.every(this.#isReply);
     this.#applyAck(batch, now);
     this.#expected = Math.max(this.#expected, oldest);
     if (messages.length === 0 && !wantsAck) return [];
@@ -154,7 +190,7 @@ export class Channel {
       return [];
     }
     if (wantsAck) this.forceAck();
-    else if (this.#ack === 'sent') this.#ack = 'delayed';
+    else if (this.#ack === 'sent' && !areParked) this.#ack = 'delayed';
     if (seq < this.#expected) coverageMark('fragment-repeated');
     const added = messages.slice(this.#expected - seq);
     this.#expected += added.length;
@@ -198,6 +234,7 @@ export class Channel {
       this.#mayRetransmit = true;
       this.#dropWhile(() => this.#oldest < ack);
     }
+    if (hasGap) this.#unpark(now);
     if (!hasGap || !this.#mayRetransmit) return;
     this.#mayRetransmit = false; // Each later batch reports the same gap.
     coverageMark('fragments-retransmitted');

@@ -62,6 +62,10 @@ export class ChannelCodec implements FeatureCodec<ChannelMessage> {
     return this.#byType.has(type) && !(type in this.numbers);
   }
 
+  /** See `FeatureCodec.isReply`. */
+  readonly isCarriedReply = (message: Message | undefined): boolean =>
+    message !== undefined && this.#byType.get(message.type)!.codec.isReply?.(message) === true;
+
   /** Maximum size of a message in a batch. */
   carriedBytes(message: Message): number {
     return this.#byType.get(message.type)!.codec.sizeOf(message);

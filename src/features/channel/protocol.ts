@@ -47,7 +47,7 @@ export class Channels {
   constructor(node: ChannelNode) {
     this.#node = node;
     this.#view = node.view;
-    this.#remotes = new Remotes(node.view);
+    this.#remotes = new Remotes(node);
     this.#sender = new Sender(node, this.#remotes);
     this.#receiver = new Receiver(node, this.#remotes, this.#sender);
   }

@@ -5,7 +5,8 @@ import type { MembershipEnv } from '../../membership/env.ts';
 import type { MemberInfo } from '../../membership/members/member-info.ts';
 import type { MembershipView } from '../../membership/members/membership-view.ts';
 import { Channel, type ChannelTotals } from './channel.ts';
-import { Timer } from './env.ts';
+import type { ChannelCodec } from './codec.ts';
+import { Timer, type ChannelNode } from './env.ts';
 import { Remote } from './remote.ts';
 import { Turn } from './turn.ts';
 import { WaitingMessages } from './waiting.ts';
@@ -15,9 +16,11 @@ export class Remotes {
   readonly byToken = new Map<number, Remote>();
   readonly totals: ChannelTotals = { messages: 0, queuedBytes: 0, waitingBytes: 0 };
   readonly #view: MembershipView;
+  readonly #codec: ChannelCodec;
   readonly #turnEnd = new Alarm(Timer.ChannelTurn);
 
-  constructor(view: MembershipView) {
+  constructor({ batchCodec, view }: ChannelNode) {
+    this.#codec = batchCodec;
     this.#view = view;
   }
 
@@ -35,7 +38,7 @@ export class Remotes {
     let remote = this.byNodeId.get(info.nodeId);
     if (remote === undefined) {
       if (this.byNodeId.size >= REMOTES_MAX) return undefined;
-      const channel = new Channel(this.totals);
+      const channel = new Channel(this.totals, this.#codec.isCarriedReply);
       const turn = new Turn(this.#turnEnd, BURST_MESSAGES);
       const waiting = new WaitingMessages(this.totals);
       remote = new Remote(info, this.#view.nextSeq(), channel, waiting, turn);

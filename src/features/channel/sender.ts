@@ -3,7 +3,7 @@
  * numbered and queued (`channel.ts`), and leaves in a batch. A single message leaves at once. The
  * others of a turn of the event loop leave together.
  */
-import { Alarm, coverageMark } from '../../core/index.ts';
+import { Alarm, coverageMark, ROUNDING_MS } from '../../core/index.ts';
 import { HELLO_SEQ } from '../../membership/messages.ts';
 import { OVERHEAD_BYTES, WINDOW_BYTES, withRemainingTime, type CarriedMessage } from './channel.ts';
 import { Timer, type ChannelEnv, type ChannelNode } from './env.ts';
@@ -14,7 +14,7 @@ import { Relays } from './relays.ts';
 import { OUTAGE_MS, type Remote } from './remote.ts';
 import type { Remotes } from './remotes.ts';
 import { Delivery } from './waiting.ts';
-import { ANSWER_MS, ASK_MS, CHECK_MS, RELAY_MS, REOPEN_MS, STALL_MS } from './way.ts';
+import { ACK_MS, ANSWER_MS, ASK_MS, CHECK_MS, RELAY_MS, REOPEN_MS, STALL_MS } from './way.ts';
 
 export class Sender {
   readonly relays: Relays;
@@ -146,15 +146,18 @@ export class Sender {
     this.schedule(env, remote);
   }
 
-  /** Checks a channel at intervals, unless it is idle. */
+  /** Sets the time of the next check of a channel, unless it is idle. */
   schedule(env: ChannelEnv, remote: Remote): void {
     const { channel, waiting, way } = remote;
-    if (channel.isIdle && waiting.isEmpty && way.searchedMs(env.now) === undefined) {
+    const isUsual = waiting.isEmpty && way.searchedMs(env.now) === undefined;
+    if (isUsual && channel.isIdle) {
       this.#active.delete(remote);
-    } else {
-      this.#active.add(remote);
-      this.#checks.set(env, CHECK_MS);
+      return;
     }
+    this.#active.add(remote);
+    const untilAskMs = isUsual ? ASK_MS + ROUNDING_MS - channel.silentMs(env.now) : 0;
+    const untilAckMs = channel.owesAck ? ACK_MS : Infinity;
+    this.#checks.set(env, Math.max(CHECK_MS, Math.min(untilAskMs, untilAckMs)));
   }
 
   /** See `Channels.mark`. */
@@ -176,6 +179,7 @@ export class Sender {
       }
     } else if (timer === Timer.ChannelCheck) {
       this.#checks.handleTimer(env.now);
+      if (this.#checks.isSet) return; // An earlier check has replaced this one.
       for (const remote of this.#active) this.#check(env, remote);
     } else {
       const remote = this.#remotes.byToken.get(token);

@@ -124,7 +124,9 @@ export const RELAY_MS = 1000;
 export const STALL_MS = RELAY_MS + ANSWER_MS;
 /** Pause between two searches, which limits the packets to a member that cannot be reached. */
 export const REOPEN_MS = 2000;
-/** Interval of the checks, which also send acknowledgements. Each costs as much as a message. */
+/** An acknowledgement waits for a message to travel with. The other half is for the round trip. */
+export const ACK_MS = ASK_MS / 2;
+/** Interval of the checks of a channel that is silent, full or being opened. */
 export const CHECK_MS = 50;
 /** TCP counts as blocked if only packets are answered for this long, and no relay was found. */
 export const BLOCKED_MS = STALL_MS + ANSWER_MS;

@@ -24,6 +24,8 @@ import type { CallMessage, Change, Parcel, Result } from './messages.ts';
 
 export const callCodec = extendedCodec<CallMessage>({
   numbers: { 'lock-request': 73, 'lock-reply': 74, 'lock-notice': 75 },
+
+  isReply: ({ type }) => type === 'lock-reply',
   write(message, to) {
     to.u48(message.term);
     if (message.type !== 'lock-request') to.u8(ANY_MANDATE.indexOf(message.mandate));

@@ -10,6 +10,11 @@ export interface FeatureCodec<M extends { readonly type: string }> {
   write(message: M, to: Writer): void;
   /** For malformed input, returns undefined or lets the reader fail. */
   read(type: M['type'], from: Reader): M | undefined;
+  /**
+   * True for a frequent reply whose sender never waits for its arrival. A channel then sends no
+   * acknowledgement just for it.
+   */
+  isReply?(message: M): boolean;
 }
 
 /** Completes a codec with numbers from 32 to 159. `sizeOf` counts the bytes that it writes. */
