@@ -22,6 +22,7 @@ import type { MissingProcess } from '../../membership/members/missing-process.ts
 import type { ProcessSharedData } from '../../membership/process-shared-data.ts';
 import { MembershipProtocol } from '../../membership/protocol.ts';
 import { fitInline } from '../../membership/wire/tags.ts';
+import { BEAT_MS, untilBeat } from '../../membership/probing/beat.ts';
 import { hearsayCodec } from './codec.ts';
 import { FeatureSet, withProofs } from './feature-set.ts';
 import type { FeatureMessage, HearsayEnv, HearsayEvent, HearsayMessage } from './features.ts';
@@ -81,6 +82,17 @@ export class HearsayProtocol
   /** Takes all that a source of discovery shows. No effect if the platform cannot check it. */
   listProcesses(env: HearsayEnv, source: ProcessSource, listed: readonly ListedProcess[]): void {
     this.#features?.find(missingFeature)?.list(env, source, listed);
+  }
+
+  /** Notes that discovery shows the same processes as before. */
+  confirmProcesses(now: number): void {
+    const missing = this.#features?.find(missingFeature);
+    if (missing !== undefined) missing.listedMs = now;
+  }
+
+  /** Delay for periodic work around the protocol, so that it shares a wake-up with the probes. */
+  untilBeat(now: number): number {
+    return untilBeat(this.view.beatMs, now, BEAT_MS);
   }
 
   /** @param mayWait true if the node first waits for the missing processes that started earlier */

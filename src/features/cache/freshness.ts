@@ -14,6 +14,7 @@ import { Fifo } from '../../core/limits/fifo.ts';
 import { isLasting, isStale, labelOf } from '../../membership/members/missing-process.ts';
 import type { MissingProcess } from '../../membership/members/missing-process.ts';
 import { ANSWER_MS } from '../channel/way.ts';
+import { BEAT_MS } from '../../membership/probing/beat.ts';
 import type { Contact, Contacts } from './contacts.ts';
 import type { CacheEnv, Clocks } from './env.ts';
 import type { History } from './history.ts';
@@ -63,6 +64,13 @@ export class Freshness {
 
   get hasHeldCalls(): boolean {
     return this.#holds.length > 0;
+  }
+
+  /** True while a reply or an invalidation is due. */
+  get isWaiting(): boolean {
+    return this.#contacts.list.some(
+      ({ ahead, awaitedMs }) => ahead !== undefined || awaitedMs < Infinity,
+    );
   }
 
   /** False if invalidations may wait unread in the sockets. */
@@ -119,7 +127,7 @@ export class Freshness {
         this.#contacts.setState(contact, 'silent');
       this.#compare(env, contact);
     }
-    if (env.now - this.#askedMs >= SYNC_MS) this.#askAll(env);
+    if (env.now - this.#askedMs >= SYNC_MS - TICK_MS / 2) this.#askAll(env);
   }
 
   handleSynced(env: CacheEnv, from: Contact, askedMs: number): void {
@@ -223,8 +231,8 @@ export const CUT_OFF_MS = 5000;
 const SYNC_MS = 1000;
 /** Tells apart the holds of one moment. */
 const HOLD_STEP_MS = 0.001;
-/** Precision of the timeouts. */
-export const TICK_MS = 250;
+/** Precision of the timeouts. While nothing waits, every second tick is left out. */
+export const TICK_MS = BEAT_MS / 2;
 /** Shorter than the time for which others wait for a confirmation. */
 const PAUSE_MS = 900;
 /** Lists in a database are read this often. Others, such as DNS, are too rare to wait for. */
@@ -232,4 +240,4 @@ const LIST_PERIOD_MS = 2000;
 /** A busy process needs long for a query, but reads must go on while the database is down. */
 const LIST_WAIT_MS_MAX = 2000;
 /** With a tick, a shorter jump stays below `PAUSE_MS`. */
-const JUMP_MS_MIN = 500;
+const JUMP_MS_MIN = PAUSE_MS - BEAT_MS;

@@ -62,22 +62,24 @@ export class LocalCache {
   }
 
   setOwners(owners: readonly Contact[]): void {
-    const ring = new Rendezvous(this.name, owners);
     const before = this.ring.members;
-    if (owners.length === before.length && before.every((one, i) => one === ring.members[i]))
-      return;
-    this.ring = ring;
+    if (owners.length === before.length && owners.every((one) => before.includes(one))) return;
+    this.ring = new Rendezvous(this.name, owners);
     this.movedUntilMs = this.store.lastExpiryMs + this.limits.staleMs;
   }
 
-  /** Stores an entry of a leaving member, unless others would have to make room for it. */
+  /** True if an entry of a leaving member fits without an eviction. */
+  hasRoomFor(key: string, entry: Entry, self: Contact): boolean {
+    const share = this.ring.first(key) === self ? 1 : SPARE_SHARE;
+    return this.store.bytes + memoryOf(key, entry) <= this.limits.bytesMax * share;
+  }
+
+  /** Stores an entry of a leaving member, if there is room. */
   adopt(key: string, entry: Entry, self: Contact, now: number): void {
-    const isOwner = this.ring.first(key) === self;
-    const bytesMax = this.limits.bytesMax * (isOwner ? 1 : SPARE_SHARE);
-    if (this.store.bytes + memoryOf(key, entry) > bytesMax) return;
+    if (!this.hasRoomFor(key, entry, self)) return;
     this.store.set(key, entry, now);
     // The leaving member may not have known the owner.
-    if (!isOwner)
+    if (this.ring.first(key) !== self)
       this.movedUntilMs = Math.max(this.movedUntilMs, entry.expiresMs + this.limits.staleMs);
   }
 

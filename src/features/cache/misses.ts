@@ -62,6 +62,10 @@ export class Misses {
     this.#history = history;
   }
 
+  get size(): number {
+    return this.#byId.size;
+  }
+
   /** Returns the call to which an answer belongs, if that is due from this member. */
   awaiting(from: Contact, id: number): Read | undefined {
     const miss = this.#byId.get(id);

@@ -20,6 +20,7 @@ import { badArgument } from '../../core/arguments.ts';
 import type { Channels } from '../channel/protocol.ts';
 import { ANSWER_MS } from '../channel/way.ts';
 import type { Feature } from '../kit/feature.ts';
+import { BEAT_MS, untilBeat } from '../../membership/probing/beat.ts';
 import { Contact, Contacts } from './contacts.ts';
 import { Timer, type CacheEnv, type Clocks } from './env.ts';
 import { Fallbacks } from './fallbacks.ts';
@@ -27,7 +28,7 @@ import { Freshness, TICK_MS, type FreshnessNode } from './freshness.ts';
 import { CacheHandOver, type LeavingNode } from './hand-over.ts';
 import { History } from './history.ts';
 import { LocalCache, type CacheLimits } from './local-cache.ts';
-import { MESSAGE_MS, ORIGINS_MAX, rightOf, TTL_MS_MAX, UNASKED_ID } from './messages.ts';
+import { isReply, MESSAGE_MS, ORIGINS_MAX, rightOf, TTL_MS_MAX, UNASKED_ID } from './messages.ts';
 import type { Body, CacheMessage, Copy, Done, Invalidate } from './messages.ts';
 import type { Stale, Sync, Target, Value } from './messages.ts';
 import { Misses, type Read } from './misses.ts';
@@ -207,9 +208,8 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
     from.vector.apply(progress, env.now);
     if (this.#caches.size > 0) this.#freshness.readClock(env);
     if (body.kind === 'synced' && body.askedMs < this.#freshness.jumpedMs) return this.#react(env);
-    const isReply = body.kind === 'ack' || body.kind === 'answer' || body.kind === 'synced';
-    if (isReply && from.state === 'silent') this.#contacts.setState(from, 'responsive');
-    if (isReply && from.state === 'responsive') from.awaitedMs = Infinity;
+    if (isReply(body) && from.state === 'silent') this.#contacts.setState(from, 'responsive');
+    if (isReply(body) && from.state === 'responsive') from.awaitedMs = Infinity;
     this.#handleBody(env, from, body, env.now - waitedMs - (MESSAGE_MS - remainingMs));
     if (body.kind === 'synced' && from.vector.version === progress.version)
       this.#freshness.handleSynced(
@@ -228,7 +228,10 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
 
   #handleTick(env: CacheEnv): void {
     this.#tick.handleTimer(env.now);
-    this.#tick.set(env, TICK_MS);
+    if (this.#tick.isSet) return; // An earlier tick has replaced this one.
+    // Timeouts last a second or more, so what begins between two slow ticks is not noticed late.
+    const isBusy = this.misses.size + this.#turns.size > 0 || this.#freshness.isWaiting;
+    this.#tick.set(env, untilBeat(this.#view.beatMs, env.now, isBusy ? TICK_MS : BEAT_MS));
     this.#freshness.handleTick(env);
     this.#checkContacts(env);
     this.#contacts.hasChanged = true;
@@ -353,7 +356,9 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
     const cache = this.#caches.get(stale.cache);
     if (cache === undefined) return;
     const expired = copy && this.#accept(from, cache, key, copy, sentMs);
-    this.#fallbacks.handleStale(cache, stale, expired, env.now);
+    // A member without caches leaves, and what it hands over evicts nothing.
+    const fits = expired && (from.caches.size > 0 || cache.hasRoomFor(key, expired, this.self));
+    this.#fallbacks.handleStale(cache, stale, fits ? expired : undefined, env.now);
     if (backOffMs > 0 && this.#freshness.isCurrent(env)) this.misses.handleBackOff(env, cache, key);
   }
 
@@ -492,6 +497,7 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
       this.misses.check(env);
     }
     this.#writes.check(env, this, this.#reliesOnLists(env.now));
+    if (this.#freshness.hasHeldCalls) this.#tick.set(env, TICK_MS);
   }
 
   /** True if an invalidation need not wait for the members that lack its cache. */

@@ -82,7 +82,9 @@ export class Turns {
     if (queue === undefined) return;
     const isSource = ({ from, id }: Asker): boolean => from === source?.from && id === source.id;
     const loader = queue.loading.find(isSource);
-    if (loader !== undefined) cache.noteLoad(env.now - loader.sinceMs);
+    // `Misses` has noted a load of this node.
+    if (loader !== undefined && loader.from !== this.#node.self)
+      cache.noteLoad(env.now - loader.sinceMs);
     const askers = [...queue.loading, ...queue.waiting];
     this.#remove(queue, () => true);
     for (const asker of askers) if (!isSource(asker)) this.#answer(env, asker, entry.copy(env.now));

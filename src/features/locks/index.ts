@@ -41,6 +41,7 @@ function membersOf(view: MembershipView, channels: Channels): LockMembers {
     },
     checkRole: (name) => self.signer?.checkRole('jobs', name),
     reject: (env, peer) => view.refusals.reject(env, peer, 'role'),
+    beatMs: () => view.beatMs,
     nextToken: () => view.nextSeq(),
     post: (env, peer, message, use) => channels.post(env, peer, message, use),
   };

@@ -1,6 +1,7 @@
 /** What one node knows of the leader. Its roles as caller, leader and voter share this. */
 import { ROUNDING_MS, type Peer } from '../../core/index.ts';
 import type { Use } from '../channel/protocol.ts';
+import { untilBeat } from '../../membership/probing/beat.ts';
 import { callCodec } from './codec.ts';
 import { type LockEnv, type LockMembers, type LockMessage, Timer } from './env.ts';
 import type { Leader } from './leader/leader.ts';
@@ -27,7 +28,8 @@ export class LocalNode {
   readonly inbox: LockMessage[] = [];
   readonly #onResign: () => void;
   #leaderTerm = 0;
-  #wakeMs = Infinity;
+  /** Times of the timers that have not fired, earliest first. */
+  readonly #wakesMs: number[] = [];
 
   /** @param onResign ends all that this node does as a leader or a candidate */
   constructor(members: LockMembers, onResign: () => void) {
@@ -59,15 +61,20 @@ export class LocalNode {
     this.#leaderTerm = this.term;
   }
 
+  /** Returns the time of periodic work that last ran at `sinceMs`. */
+  nextBeat(sinceMs: number, intervalMs: number): number {
+    return sinceMs + untilBeat(this.members.beatMs?.() ?? sinceMs, sinceMs, intervalMs);
+  }
+
   /** Asks for a `LockWake` at this time at the latest. Ask again after each one. */
   wakeAt(env: LockEnv, atMs: number): void {
-    if (atMs >= this.#wakeMs) return;
-    this.#wakeMs = atMs;
+    if (atMs >= (this.#wakesMs[0] ?? Infinity)) return;
+    this.#wakesMs.unshift(atMs);
     env.after(Math.max(0, atMs - env.now) + ROUNDING_MS, Timer.LockWake);
   }
 
   handleWake(now: number): void {
-    if (now >= this.#wakeMs) this.#wakeMs = Infinity;
+    while (now >= (this.#wakesMs[0] ?? Infinity)) this.#wakesMs.shift();
   }
 
   isSelf(env: LockEnv, { nodeId }: Route): boolean {

@@ -15,6 +15,7 @@ import {
 import type { FeatureHandOver } from '../../membership/env.ts';
 import type { Member } from '../../membership/events.ts';
 import type { Feature } from '../kit/feature.ts';
+import { ASK_MS } from '../channel/way.ts';
 import type { Calls, JobRequest, LockRequest } from './caller/calls.ts';
 import { Client } from './caller/client.ts';
 import { Departure } from './departure.ts';
@@ -51,6 +52,8 @@ export class LockFeature implements Feature {
   /** False for an observer, and for a role that does not cover all locks. */
   mayLead = false;
   #isStarted = false;
+  /** Times of the last tick, and of the next. */
+  #tickedMs = -Infinity;
   #tickMs = -Infinity;
   /** Until then, another node needs a leader. */
   #wantedUntilMs = -Infinity;
@@ -342,7 +345,8 @@ export class LockFeature implements Feature {
       const isVoting = this.#isVoting(env.now);
       const isTick = env.now >= this.#tickMs && (isVoting || client.isActive(env.now));
       if (isTick) this.#tick(env, isVoting);
-      for (const [to, reply] of node.office?.advance(env) ?? []) node.send(env, to, reply);
+      const checkMs = node.nextBeat(env.now, TICK_MS / 2);
+      for (const [to, reply] of node.office?.advance(env, checkMs) ?? []) node.send(env, to, reply);
       voters.advance(env);
       if (isVoting && (isTick || voters.isSyncDue)) voters.sendSync(env);
       if (node.mandate !== undefined && this.#mayCall)
@@ -353,8 +357,10 @@ export class LockFeature implements Feature {
     this.#departure?.check(env);
     const ticks = this.#isVoting(env.now) || client.isActive(env.now);
     const ownMs = Math.min(ticks ? this.#tickMs : Infinity, node.office?.nextMs ?? Infinity);
-    if (this.keeper && client.isServed(env.now)) node.wakeAt(env, client.servedUntilMs);
     node.wakeAt(env, Math.min(ownMs, this.calls.checkLeases(env)));
+    // The channel checks for a missing reply then, too, so both share a wake-up.
+    if (this.keeper && client.isServed(env.now))
+      node.wakeAt(env, Math.max(client.servedUntilMs, this.#tickedMs + ASK_MS));
   }
 
   /** A sibling or an entry that has expired can become a voter at any time, an observer never. */
@@ -371,7 +377,12 @@ export class LockFeature implements Feature {
     // The next reading may show that nothing is held, which answers an inquiry.
     const awaitsRecord =
       !client.mayHaveClaims(now) && (keeper?.isVacant || now - client.inquiredMs < TICK_MS);
-    this.#tickMs = now + this.calls.tickMs * (0.8 + 0.4 * env.random.float());
+    const { tickMs } = this.calls;
+    this.#tickedMs = now;
+    // Voters that tick in step would split their votes again and again.
+    this.#tickMs = isVoting
+      ? now + tickMs * (0.8 + 0.4 * env.random.float())
+      : this.node.nextBeat(now, tickMs);
     if (keeper?.isAwaited === true) client.keepClaims(now);
     if (isVoting) this.voters.handleTick(env);
     else if (!this.mayLead && !client.isServed(now) && !awaitsRecord) this.#wakeMember(env);

@@ -275,7 +275,7 @@ class LiveEnv<M, E> implements Env<M, E> {
   after(delayMs: number, timer: number, arg = 0): void {
     assert(this.#isInHandler, KEPT_ENV);
     assert(!Number.isNaN(delayMs), 'after: the delay is not a number');
-    this.#context.timers.after(delayMs, () => this.#onWake(timer, arg));
+    this.#context.timers.after(delayMs, () => this.#onWake(timer, arg), this.now);
   }
 
   afterSent(to: Peer, lane: Lane, timer: number, arg = 0): void {

@@ -19,6 +19,9 @@ const TURNS_MAX = 128;
 /** Node.js counts whole milliseconds. Without this, one timeout in six is early and repeated. */
 const SLACK_MS = 0.5;
 
+/** A handler that takes longer must not shorten the timeouts of the messages that it sends. */
+const HANDLER_MS_MAX = 3;
+
 /** Maximum of `setTimeout`. */
 const DELAY_MS_MAX = 2 ** 31 - 1;
 
@@ -67,14 +70,20 @@ export class Timers {
     return this.#heap.length + this.#atTurnEnd.length;
   }
 
-  /** Calls `run` once after `delayMs`, at most 2^31 − 1 ms. 0: at the end of this turn. */
-  after(delayMs: number, run: () => void): void {
+  /**
+   * Calls `run` once after `delayMs`, at most 2^31 − 1 ms. 0: at the end of this turn.
+   *
+   * @param sinceMs start of the running handler. Timers that aim at one time then share a wake-up.
+   */
+  after(delayMs: number, run: () => void, sinceMs?: number): void {
     if (delayMs <= 0) {
       if (this.#atTurnEnd.push(run) === 1) setImmediate(this.#handleTurnEnd);
       return;
     }
     const delay = Math.min(delayMs, DELAY_MS_MAX);
-    this.#push({ at: this.#options.now() + delay, order: this.#order++, run });
+    const now = this.#options.now();
+    const startMs = Math.max(sinceMs ?? now, now - HANDLER_MS_MAX);
+    this.#push({ at: startMs + delay, order: this.#order++, run });
     this.#arm();
   }
 

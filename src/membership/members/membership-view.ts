@@ -25,6 +25,8 @@ import { encodeAddress, SAVED_ADDRESSES_MAX } from '../saved-records.ts';
 export class MembershipView extends MemberList {
   /** Set until the first sync of a joining node is complete. */
   seedReplies: SeedReplies | undefined;
+  /** Start of the next probe period. Other timers align with it, see `probing/beat.ts`. */
+  beatMs = 0;
   readonly #recentUpdates: (MemberUpdate | undefined)[] = Array.from({ length: RECENT_MASK + 1 });
   #quality: LocalQuality | undefined;
   /** Number of the other live members that are guests. */

@@ -36,7 +36,6 @@ export class Prober {
   readonly #pingSender: PingSender;
   readonly #pingRequests: PingRequestHandler;
   readonly #probes: OpenProbes;
-  #periodDueMs = 0;
   #pingsSent = 0;
   #pingsAnswered = 0;
   /** Created on the first failed ping. */
@@ -82,7 +81,7 @@ export class Prober {
   /** Ends one period and begins the next. */
   startPeriod(env: MembershipEnv): void {
     const { config, health } = this.#view;
-    const lateMs = env.now - this.#periodDueMs;
+    const lateMs = env.now - this.#view.beatMs;
     const paused = config.pauseGuard && lateMs > config.probeTimeoutMs;
     if (paused) {
       coverageMark('pause-guard');
@@ -258,7 +257,7 @@ export class Prober {
   }
 
   #schedulePeriod(env: MembershipEnv, delayMs: number): void {
-    this.#periodDueMs = env.now + delayMs;
+    this.#view.beatMs = env.now + delayMs;
     env.after(delayMs, Timer.ProbePeriod);
   }
 

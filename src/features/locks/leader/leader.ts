@@ -124,11 +124,15 @@ export class Leader {
       this.#claims.blockAll(2 * SILENCE_MS, now);
   }
 
-  /** Grants what can be granted, and returns the messages that are due. */
-  advance(env: LockEnv): [Route, Reply | Notice][] {
+  /**
+   * Grants what can be granted, and returns the messages that are due.
+   *
+   * @param checkMs time of the next check of the leases, if one is due now
+   */
+  advance(env: LockEnv, checkMs: number): [Route, Reply | Notice][] {
     const { now } = env;
     const messages: [Route, Reply | Notice][] = now >= this.nextMs ? this.#reminders(now) : [];
-    if (now >= this.nextMs) this.#tick(env);
+    if (now >= this.nextMs) this.#tick(env, checkMs);
     this.#table.serve(now);
     for (const call of this.#undecided.keys()) this.#try(call, now);
 
@@ -414,10 +418,10 @@ export class Leader {
     else this.#applicants.delete(caller);
   }
 
-  #tick(env: LockEnv): void {
+  #tick(env: LockEnv, nextMs: number): void {
     const { now } = env;
     const hasEnded = (nodeId: NodeId): boolean => this.office.isRunning(nodeId) === false;
-    this.nextMs = now + TICK_MS / 2;
+    this.nextMs = nextMs;
     for (const owner of this.#claims.watchedOwners) {
       if (hasEnded(owner) && this.#claims.resolve(owner)) this.#table.recheck();
     }

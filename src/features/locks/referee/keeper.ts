@@ -66,6 +66,8 @@ export class Keeper {
   readonly #waiting = new Map<NodeId, Route>();
   #request: Request | undefined;
   #sentMs = -Infinity;
+  /** Time of the next regular write of a leader. */
+  #writeMs = -Infinity;
   /** True if the next request is a read, and need not wait. */
   #mustRead = true;
   /** Time at which the writes so far would have ended, at their lasting rate. */
@@ -124,7 +126,7 @@ export class Keeper {
     else if (this.#mustRead) atMs = now;
     else if (office !== undefined) {
       if (hasLeft || office.isIdle(now)) return this.#free(env, office);
-      atMs = this.#sentMs + WRITE_MS;
+      atMs = this.#writeMs;
       if (office.needsWrite) atMs = Math.min(atMs, this.#spentMs - BURST_MS);
     } else if (wantsLeader || this.#mustDoubt(now) || this.#switch.isHeir(now)) {
       atMs = this.#sentMs + (this.#node.isLeaving || !wantsLeader ? QUICK_READ_MS : READ_MS);
@@ -186,7 +188,7 @@ export class Keeper {
     const isOwn = leader !== undefined && node.isSelf(env, leader);
     if (this.#office !== undefined) {
       if (isOwn && record.term === node.term) {
-        this.#sentMs = -Infinity;
+        this.#writeMs = -Infinity;
         return;
       }
       node.resign();
@@ -336,6 +338,7 @@ export class Keeper {
     const version = this.reading?.version;
     this.#request = request;
     this.#sentMs = sentMs;
+    this.#writeMs = this.#node.nextBeat(sentMs, WRITE_MS);
     if (record === undefined) return env.emit({ type: 'lock-referee-asked' });
     const text = textOf(record, `${this.#node.routeOf(env.self).nodeId}/${wholeMs(sentMs)}`);
     env.emit({ type: 'lock-referee-asked', text, ...(version !== undefined && { version }) });

@@ -28,6 +28,8 @@ export class MachineSource implements Source {
   #isAmongAlike = false;
   /** Listed addresses without a member at the last check, and the checks since they changed. */
   #strangers = { key: '', checks: 0 };
+  /** What the last check has seen, and the checks since that changed. */
+  #same = { key: '', checks: 0 };
   /** Ids of the processes that were listed when this instance started. */
   #earlier: ReadonlySet<string> = new Set();
 
@@ -69,22 +71,26 @@ export class MachineSource implements Source {
     const waitMs = Math.min(this.#list.newForMs(), node.options.joinTimeoutMs / 2);
     const startMs = performance.now() + waitMs;
     let timer: NodeJS.Timeout | undefined;
+    let hasJoined = false;
     const check = async (): Promise<void> => {
       if (host.isStopped) return;
       try {
-        this.#enter(host, node);
-        await this.#contactOthers(host, node);
-        await this.#checkAlike();
+        if (this.#isCalm(host)) host.protocol.confirmProcesses(host.now);
+        else await this.#checkFolder(host, node);
       } catch (error) {
+        this.#same.checks = 0;
         node.warn(unusableError(this.#folder.path, error).message);
       }
       if (host.isStopped) return;
       const waitedMs = performance.now() - startMs;
-      if (waitedMs > ANSWER_MS_MAX)
+      if (waitedMs > ANSWER_MS_MAX && !hasJoined)
         startAlone(host, waitedMs < node.options.joinTimeoutMs - waitMs);
-      timer = setTimeout(() => void check(), CHECK_INTERVAL_MS).unref();
+      const delayMs =
+        this.#same.checks < EAGER_CHECKS ? CHECK_INTERVAL_MS : host.protocol.untilBeat(host.now);
+      timer = setTimeout(() => void check(), Math.ceil(delayMs) + 1).unref();
     };
     host.on(({ type }) => {
+      if (type === 'joined' || type === 'slept') hasJoined = type === 'joined';
       if (type === 'joined') this.#greetOthers(host);
       // The locks of a process pass on when its files are gone. The next check reports an error.
       if (type === 'member-suspected' || type === 'member-failed')
@@ -98,6 +104,21 @@ export class MachineSource implements Source {
       // A function that outlasts its node keeps its lock for the rest of a lease.
       this.#list.exit(host.protocol.feature(locksFeature).calls.held > 0 ? LEASE_MS : 0);
     };
+  }
+
+  /** True if all listed processes are members, and neither they nor the folder have changed. */
+  #isCalm({ address, protocol }: LiveHost): boolean {
+    const key = `${address} ${protocol.live} ${this.#files.names().join()}`;
+    const isWhole = this.#strangers.key === '' && protocol.missing.length === 0;
+    if (key !== this.#same.key || !isWhole) this.#same = { key, checks: 0 };
+    const checks = ++this.#same.checks;
+    return checks > EAGER_CHECKS && checks % CALM_CHECKS !== 0;
+  }
+
+  async #checkFolder(host: LiveHost, node: SourceNode): Promise<void> {
+    this.#enter(host, node);
+    await this.#contactOthers(host, node);
+    await this.#checkAlike();
   }
 
   /**
@@ -213,5 +234,7 @@ function startAlone(host: LiveHost, mayWait = false): void {
 const CHECK_INTERVAL_MS = 250;
 /** A process that stays a stranger for this many checks is contacted only at every such check. */
 const EAGER_CHECKS = 8;
+/** A calm folder is checked in full this rarely, because its names do not show a changed mode. */
+const CALM_CHECKS = 20;
 /** If no process answers for so long, and no earlier one is missing, this node starts alone. */
 const ANSWER_MS_MAX = 2000;

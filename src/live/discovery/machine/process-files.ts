@@ -85,9 +85,20 @@ export class ProcessFiles {
     return { address, exist: () => [file, socket].every((path) => fs.existsSync(path)), remove };
   }
 
+  /** The names in the folder. Each start and each orderly end of a process changes them. */
+  names(): string[] {
+    try {
+      return fs.readdirSync(this.#folder);
+    } catch (error) {
+      if (fs.existsSync(this.#folder) && (error as NodeJS.ErrnoException).code !== 'ENOENT')
+        throw error;
+      return [];
+    }
+  }
+
   /** Reads the folder. Ended processes are listed until {@link removeEnded} finds them. */
   list(): ProcessEntry[] {
-    const ids = this.#names().flatMap((name) => ENTRY_NAME.exec(name)?.[1] ?? []);
+    const ids = this.names().flatMap((name) => ENTRY_NAME.exec(name)?.[1] ?? []);
     this.#entries = new Map(ids.map((id) => [id, this.#entries.get(id) ?? this.#read(id)]));
     return [...this.#entries.values()].filter((entry) => entry !== undefined);
   }
@@ -136,10 +147,10 @@ export class ProcessFiles {
   hasLostProcess(): boolean {
     if (!this.seesLostProcesses) return false;
     // The table can be long. A process that loses its file changes the names.
-    const before = this.#names().join();
+    const before = this.names().join();
     if (before === this.#completeNames) return false;
     const running = this.#listeningIds();
-    const names = new Set(this.#names());
+    const names = new Set(this.names());
     const missing = running.filter((id) => !names.has(`${id}.json`) && !names.has(`${id}.new`));
     // A process can end between the two readings.
     if (missing.length > 0 && this.#listeningIds().some((id) => missing.includes(id))) return true;
@@ -158,10 +169,6 @@ export class ProcessFiles {
     } catch {
       return '';
     }
-  }
-
-  #names(): string[] {
-    return fs.existsSync(this.#folder) ? fs.readdirSync(this.#folder) : [];
   }
 
   /** Deletes a damaged file, as a power failure leaves it. A running owner writes a new one. */
