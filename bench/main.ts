@@ -1,6 +1,8 @@
 /** `npm run bench`: measures what the documentation claims, beside its targets. */
 import { cpus, loadavg } from 'node:os';
 import { parseArgs } from 'node:util';
+import { application } from './application/application.ts';
+import { rest } from './application/rest.ts';
 import { stateHealing } from './state/state.ts';
 import { detection } from './membership/detect.ts';
 import { determinism } from './sim/determinism.ts';
@@ -34,6 +36,8 @@ import { STORMS } from './cluster/storms.ts';
 import { systems } from './systems/systems.ts';
 
 const GROUPS: Readonly<Record<string, Bench>> = {
+  application,
+  rest,
   detect: detection,
   quiet: falseAlarms,
   ports: closedPorts,

@@ -16,7 +16,7 @@ export const CLIENTS = {
   hearsay: async (cluster: Cluster): Promise<Client> =>
     cluster.cache<Row>('rows', { ttlMs: TTL_MS }),
 
-  async 'Keyv on Redis'(_: Cluster, url: string): Promise<Client> {
+  async 'Keyv on Redis'(_: unknown, url: string): Promise<Client> {
     const keyv = (await importOtherCache<KeyvRedis>('@keyv/redis')).createKeyv(url);
     return {
       async getOrLoad(key, load) {

@@ -1,9 +1,9 @@
 /** A process for `locks.ts`. It takes locks of hearsay or of redlock, as its parent says. */
-import { createRequire } from 'node:module';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Redis } from 'ioredis';
 import { joinCluster } from '../../src/entries/hearsay.ts';
+import { Redlock } from '../support/redlock.ts';
 
 export interface LockRun {
   readonly system: 'hearsay' | 'redlock';
@@ -18,12 +18,6 @@ export interface LockRunResult {
   /** By the steady clock of the machine, which all processes share. */
   readonly grantsNs: number[];
 }
-
-/** The package has no types. */
-const Redlock = createRequire(import.meta.url)('redlock') as new (
-  clients: Redis[],
-  options: object,
-) => { lock(name: string, ttlMs: number): Promise<{ unlock(): Promise<void> }> };
 
 const [size = '', redisUrl = ''] = process.argv.slice(2);
 const cluster = await joinCluster({ cluster: `locks-${size}`, oneMachine: true });

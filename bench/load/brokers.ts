@@ -14,7 +14,7 @@ export async function* brokers(given: BenchOptions): AsyncIterable<Measurement> 
   const { quick, rounds = quick ? 1 : 15, seconds = 0.5 } = given;
   const options = { ...given, rounds, seconds };
   const schedule = `${rounds} ${rounds === 1 ? 'round' : 'rounds'} of ${seconds} s`;
-  const systems = yield* usableSystems(options, ['hearsay', 'redis', 'nats', 'bare']);
+  const systems = yield* usableSystems(options, ['hearsay', 'released', 'redis', 'nats', 'bare']);
   for (const name of (options.works ?? Object.keys(WORKS)) as readonly WorkName[]) {
     const work: Work = WORKS[name];
     const able = systems.filter((system) => !SYSTEMS[system].lacks?.includes(work.kind));

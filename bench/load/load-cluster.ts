@@ -1,10 +1,11 @@
 /** Application processes on loopback that do one work with one system, and their broker. */
 import { randomBytes } from 'node:crypto';
-import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { median, quantile, sorted } from '../../src/lab/statistics.ts';
 import { StepProcess } from '../../test/support/step-process.ts';
 import type { RealProgram } from '../../test/systems/live/program-process.ts';
+import { cpuMsOf } from '../support/process-costs.ts';
+import { profile } from '../support/steps.ts';
 import type { PeerOptions, PeerSteps } from './load-peer.ts';
 import type { SystemName } from './systems/client.ts';
 import { packageFolderOf, startServer, SYSTEMS } from './systems/systems.ts';
@@ -75,7 +76,7 @@ export class LoadCluster {
   async counts(): Promise<Counts> {
     const all = await Promise.all(this.#peers.map((peer) => peer.ask('counts')));
     const sums = combined(all, (sum, value) => sum + value);
-    return { ...sums, cpuMs: sums.cpuMs + (this.#server ? cpuMsOf(this.#server.child.pid!) : 0) };
+    return { ...sums, cpuMs: sums.cpuMs + (this.#server ? cpuMsOf(this.#server.child) : 0) };
   }
 
   /** Memory of the largest process. It collects garbage in all. */
@@ -84,12 +85,8 @@ export class LoadCluster {
   }
 
   /** Starts to profile all processes, if there is a folder. Returns the function that saves. */
-  async profile(folder: string | undefined, name: string): Promise<() => Promise<unknown>> {
-    if (folder === undefined) return async () => {};
-    mkdirSync(folder, { recursive: true });
-    await Promise.all(this.#peers.map((peer) => peer.ask('startProfile')));
-    const fileOf = (index: number) => join(folder, `${name}-${this.system}-${index}.cpuprofile`);
-    return () => Promise.all(this.#peers.map((peer, i) => peer.ask('saveProfile', fileOf(i))));
+  profile(folder: string | undefined, name: string): Promise<() => Promise<unknown>> {
+    return profile(this.#peers, folder, `${name}-${this.system}`);
   }
 
   /** Prints the warnings of the processes. */
@@ -140,14 +137,5 @@ function combined<T extends Record<keyof T, number>>(
   return Object.fromEntries(keys.map((key) => [key, valueOf(key)])) as T;
 }
 
-/** CPU time of another process, from `/proc` of Linux. */
-function cpuMsOf(pid: number): number {
-  const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]!.split(' ');
-  const [userTicks, systemTicks] = fields.slice(11, 13).map(Number);
-  return (userTicks! + systemTicks!) * TICK_MS;
-}
-
-/** Unit of the times in `/proc`. */
-const TICK_MS = 10;
 /** A message that has not arrived this long after a round counts as lost. */
 const DRAIN_SECONDS_MAX = 60;

@@ -1,10 +1,8 @@
 /** An application process of `LoadCluster`, which calls its steps. */
-import { writeFileSync } from 'node:fs';
-import { Session } from 'node:inspector/promises';
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
-import type { StepCall, StepReply } from '../../test/support/step-process.ts';
 import { cpuMs } from '../support/cpu-load.ts';
 import { heldBytes } from '../support/held-bytes.ts';
+import { nowMs, PROFILE_STEPS, serve } from '../support/steps.ts';
 import { Deliveries, type Faults } from './deliveries.ts';
 import { Progress } from './progress.ts';
 import type { Client, ClientOptions, Message, Receiver, Send } from './systems/client.ts';
@@ -39,7 +37,6 @@ const bySender = Array.from({ length: processes }, () => new Deliveries(keys));
 const delaysMs: number[] = [];
 /** Messages of this process that all receivers have. Known only if the work has a window. */
 const confirmed = new Progress();
-const profiler = new Session();
 let send: Send;
 let sent = 0;
 
@@ -52,6 +49,7 @@ const receiver: Receiver = {
 };
 
 const steps = {
+  ...PROFILE_STEPS,
   address: (): string => client.address,
 
   /** Resolves when this process receives, and knows the others. */
@@ -94,24 +92,9 @@ const steps = {
   },
 
   memory: () => ({ rssBytes: process.memoryUsage.rss(), heldBytes: heldBytes() }),
-
-  async startProfile(): Promise<void> {
-    profiler.connect();
-    await profiler.post('Profiler.enable');
-    await profiler.post('Profiler.start');
-  },
-
-  async saveProfile(file: string): Promise<void> {
-    writeFileSync(file, JSON.stringify((await profiler.post('Profiler.stop')).profile));
-  },
 };
 
-process.on('message', (call: StepCall) => void answer(call));
-
-async function answer({ id, step, args }: StepCall): Promise<void> {
-  const run = steps[step as keyof PeerSteps] as (...args: readonly unknown[]) => unknown;
-  process.send!({ id, result: await run(...args) } satisfies StepReply);
-}
+serve(steps);
 
 async function sendUntil(endMs: number, pause: Pause): Promise<void> {
   const window = WINDOWS[work.kind];
@@ -128,9 +111,4 @@ async function sendUntil(endMs: number, pause: Pause): Promise<void> {
       throw new Error(`call ${number} got the reply to call ${(reply as Message).number}`);
     if (pause !== 0) await (pause === 'turn' ? nextTurn() : sleep(pause));
   }
-}
-
-/** All processes of a machine share this clock. */
-function nowMs(): number {
-  return Number(process.hrtime.bigint()) / 1e6;
 }

@@ -10,7 +10,7 @@ import { heldBytes } from '../support/held-bytes.ts';
 export type Costs = Readonly<Record<string, number>>;
 export type LoadName = keyof typeof LOADS;
 
-const LOADS = { simulator, detection, live, joins, idle };
+const LOADS = { simulator, detection, live, joins };
 const [url = '', load, size, pair] = process.argv.slice(2);
 const costs = await LOADS[load as LoadName](Number(size));
 process.stdout.write(JSON.stringify(costs), () => process.exit());
@@ -84,21 +84,6 @@ async function joins(nodes: number): Promise<Costs> {
   const others = await Promise.all(Array.from({ length: nodes - 1 }, (_, node) => join(node)));
   while (others.some(({ members }) => members.size < nodes)) await pause(5);
   return { 'all join at once: until all agree, ms': performance.now() - startMs };
-}
-
-/** At first, nodes still meet each other, and the connections of the joins are open. */
-async function idle(nodes: number): Promise<Costs> {
-  const cpuMsAfter = async (pauseMs: number): Promise<number> => {
-    await pause(pauseMs);
-    const begunMs = cpuMs();
-    await pause(10_000);
-    return cpuMs() - begunMs;
-  };
-  await joins(nodes);
-  return {
-    'CPU time of ten idle seconds, 5 s after the joins, ms': await cpuMsAfter(5000),
-    'CPU time of ten idle seconds, 25 s after the joins, ms': await cpuMsAfter(10_000),
-  };
 }
 
 /** Waits for the delivery of each batch, so that no queue overflows. */

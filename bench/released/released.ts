@@ -19,14 +19,13 @@ export function* released({ quick, rounds }: BenchOptions): Iterable<Measurement
   const old = join(LAST_RELEASE.build(process.cwd()), 'dist', 'bundle', 'entries');
   const library = { now: join(now, 'hearsay.js'), old: join(old, 'hearsay.js') };
   const lab = { now: join(now, 'lab.js'), old: join(old, 'lab.js') };
-  // Single pairs differ by a quarter on a shared machine. All loads together take 14 minutes.
+  // Single pairs differ by a quarter on a shared machine.
   const pairs = (count: number): number => rounds ?? (quick ? 2 : count);
   yield* compare('a new process', pairs(61), library, 'import-peer');
   yield* compare('1,000 simulated nodes', pairs(31), lab, 'released-peer', 'simulator', 1000);
   yield* compare('100 simulated nodes', 1, lab, 'released-peer', 'detection', 100);
   yield* compare('10 encrypted live nodes', pairs(9), library, 'released-peer', 'live', 10);
   yield* compare('50 encrypted live nodes', pairs(41), library, 'released-peer', 'joins', 50);
-  yield* compare('50 encrypted live nodes', pairs(7), library, 'released-peer', 'idle', 50);
 }
 
 /** Runs a script of this folder with the file of each build, `times` times with a new seed. */

@@ -1,9 +1,10 @@
 import { spawn, type ChildProcess } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { ControlClient } from '../../src/agent/control/control-client.ts';
+import { cpuMsOf } from './process-costs.ts';
 
 /** Process of `hearsay agent` in the cluster `bench`. */
 export class AgentProcess {
@@ -32,12 +33,8 @@ export class AgentProcess {
 
   /** CPU time of all threads in milliseconds; NaN if the system does not tell it. */
   get cpuMs(): number {
-    const tasks = `/proc/${this.#process.pid}/task`;
     try {
-      const times = readdirSync(tasks).map((id) =>
-        readFileSync(`${tasks}/${id}/schedstat`, 'utf8'),
-      );
-      return times.reduce((sum, text) => sum + Number(text.split(' ')[0]), 0) / 1e6;
+      return cpuMsOf(this.#process);
     } catch {
       return Number.NaN;
     }

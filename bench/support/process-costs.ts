@@ -1,0 +1,14 @@
+/** Costs of another process, from `/proc` of Linux. Reading them does not wake the process. */
+import type { ChildProcess } from 'node:child_process';
+import { readdirSync, readFileSync } from 'node:fs';
+
+/** CPU time of its running threads. The sum in `stat` has steps of 10 ms, which is too coarse. */
+export function cpuMsOf({ pid }: ChildProcess): number {
+  const tasks = `/proc/${pid}/task`;
+  const times = readdirSync(tasks).map((id) => readFileSync(`${tasks}/${id}/schedstat`, 'utf8'));
+  return times.reduce((sum, text) => sum + Number(text.split(' ')[0]), 0) / 1e6;
+}
+
+export function rssBytesOf({ pid }: ChildProcess): number {
+  return 1024 * Number(/VmRSS:\s*(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))![1]);
+}
