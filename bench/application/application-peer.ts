@@ -41,6 +41,8 @@ const report = {
 };
 /** Number of the next message of each process. */
 const received = { event: new Uint32Array(PROCESSES), write: new Uint32Array(PROCESSES) };
+/** Messages that arrived out of turn. A listener cannot throw, because hearsay would catch it. */
+const faults: string[] = [];
 let calls: Record<Kind, (number: number, draw: number, due: number) => Promise<unknown>>;
 let isSingleton = false;
 
@@ -82,16 +84,20 @@ const steps = {
     const repeat = async (kind: Kind): Promise<void> => {
       const random = new Xoshiro128(seed, `${kind}/${index}`);
       const intervalMs = 1000 / PER_SECOND[kind];
+      const begun: Promise<unknown>[] = [];
       for (let number = 0; number < countOf(kind); number++) {
         // A job has the same date in all processes, and waits for that date itself.
         const due = start + intervalMs * (number + (kind === 'job' ? 0.5 : random.float()));
-        if (kind !== 'job') await sleep(Math.max(0, due - Date.now()));
-        await calls[kind](number, random.float(), due);
+        // Other calls do not wait for earlier ones, just as the requests of users do not.
+        await (kind === 'job' ? begun.at(-1) : sleep(Math.max(0, due - Date.now())));
+        begun.push(calls[kind](number, random.float(), due));
       }
+      await Promise.all(begun);
     };
     await Promise.all((Object.keys(PER_SECOND) as Kind[]).map(repeat));
     for (const kind of ['event', 'write'] as const)
-      await until(`each ${kind} arrives`, () => received[kind].every((n) => n === countOf(kind)));
+      await until(`each ${kind} arrives`, () => received[kind].every((n) => n >= countOf(kind)));
+    assert.deepEqual(faults, []);
   },
 
   report: (): Report => report,
@@ -111,8 +117,7 @@ serve(steps);
 
 function listener(kind: 'event' | 'write') {
   return ({ from, number, sentMs }: Message): void => {
-    // After a repeated or late message the count is never reached, which fails the run.
-    received[kind][from] = number === received[kind][from] ? number + 1 : 2 ** 31;
+    if (number !== received[kind][from]!++) faults.push(`${kind} ${number} of process ${from}`);
     if (from !== index) record(kind, nowMs() - sentMs!);
   };
 }

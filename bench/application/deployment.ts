@@ -28,7 +28,6 @@ export class Deployment {
     const all = systems.map((system) => new Deployment(system));
     try {
       for (const one of all) await one.#start();
-      await Promise.all(all.map((one) => one.ask('ready')));
       return await use(all);
     } finally {
       await Promise.all(all.map((one) => one.#stop()));
@@ -58,9 +57,10 @@ export class Deployment {
       const options: PeerOptions = { index, folder, home: this.#home, redisAddress };
       this.peers.push(new StepProcess(join(import.meta.dirname, 'application-peer.js'), options));
     }
+    await this.ask('ready');
   }
 
-  /** Prints the warnings of the processes. They exit by themselves, as profilers need it. */
+  /** Prints the warnings of the processes. They exit when they lose their parent. */
   async #stop(): Promise<void> {
     for (const { errorOutput } of this.peers) process.stderr.write(errorOutput);
     const running = this.peers.filter(({ child }) => child.connected);
