@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { median, quantile, sorted } from '../../src/lab/statistics.ts';
 import type { BenchOptions, Measurement } from '../support/measurement.ts';
 import { LoadCluster, type Round } from './load-cluster.ts';
-import { medianOf, rounded, usableSystems } from './rounds.ts';
+import { inTurn, medianOf, rounded, usableSystems } from './rounds.ts';
 import type { SystemName } from './systems/client.ts';
 import { fullTitleOf, SYSTEMS } from './systems/systems.ts';
 import { WORKS, type Pause, type Work } from './works.ts';
@@ -36,21 +36,22 @@ async function measure(
   const { rounds, seconds } = options;
   const warmUpSeconds = options.quick ? seconds : WARM_UP_SECONDS;
   const clusters = [...results.keys()].map((system) => new LoadCluster(system, work));
+  const starts = clusters.map((cluster) => cluster.start(PROCESSES));
   try {
-    for (const cluster of clusters) await cluster.start(PROCESSES);
+    await Promise.all(starts);
     if (work.burst !== undefined) await sleep(YOUNG_WAIT_MS);
     // Single messages take other paths than a flood, and those are to be compiled.
     const pause = work.pauseMs === undefined ? 0 : 'turn';
     for (const cluster of clusters) await checkedRound(cluster, work, warmUpSeconds, pause);
     const saves = await Promise.all(clusters.map((one) => one.profile(options.profile, name)));
-    for (let turn = 0; turn < rounds * clusters.length; turn++) {
-      // Each round starts with another system.
-      const cluster = clusters[(turn + Math.floor(turn / clusters.length)) % clusters.length]!;
-      results.get(cluster.system)!.push(await checkedRound(cluster, work, seconds, work.pauseMs));
+    for (let round = 0; round < rounds; round++) {
+      for (const one of inTurn(clusters, round))
+        results.get(one.system)!.push(await checkedRound(one, work, seconds, work.pauseMs));
     }
     for (const save of saves) await save();
   } finally {
-    for (const cluster of clusters) await cluster.stop();
+    await Promise.allSettled(starts);
+    await Promise.all(clusters.map((cluster) => cluster.stop()));
   }
 }
 
@@ -83,18 +84,21 @@ function lineOf(
   const redis = results.get('redis');
   const ratios = redis && ratiosOf(rounds, redis, figureOf);
   const ratio = ratios && median(ratios);
-  const spread =
-    ratios && [0.25, 0.75].map((share) => quantile(ratios, share).toFixed(2)).join(' to ');
+  const released = system === 'hearsay' && results.get('released');
   const p99 =
     redis && isDelay && !work.isCpu && median(ratiosOf(rounds, redis, (round) => round.delayP99Ms));
-  const notes = `(${spread})${p99 ? `, p99 ${p99.toFixed(2)} ×` : ''}`;
-  const unit = isDelay ? ' ms' : '/s';
-  const ratioText = ratio === undefined ? '' : `, ${ratio.toFixed(2)} × ${notes}`;
+  const cells = [
+    `${rounded(value)}${isDelay ? ' ms' : '/s'}`,
+    ratios && ratioText(ratios),
+    p99 && `p99 ${p99.toFixed(2)} ×`,
+    `${rounded(cpuMicros)} µs CPU`,
+    released && `${ratioText(ratiosOf(rounds, released, figureOf))} ${SYSTEMS.released.title}`,
+  ];
   const isJudged = system === 'hearsay' && ratio !== undefined;
   return {
     what: `${work.title}: ${SYSTEMS[system].title}`,
     on: `${schedule}: ${rounds.map((round) => rounded(figureOf(round))).join('; ')}`,
-    measured: `${rounded(value)}${unit}${ratioText}, ${rounded(cpuMicros)} µs CPU`,
+    measured: cells.filter(Boolean).join(', '),
     target: isJudged ? `${isDelay ? '≤' : '≥'} ${work.goal} × Redis` : '–',
     met: isJudged ? (isDelay ? ratio <= work.goal : ratio >= work.goal) : undefined,
     figures: {
@@ -107,18 +111,24 @@ function lineOf(
   };
 }
 
+/** The median and the quartiles. */
+function ratioText(ratios: Float64Array): string {
+  const spread = [0.25, 0.75].map((share) => quantile(ratios, share).toFixed(2)).join(' to ');
+  return `${median(ratios).toFixed(2)} × (${spread})`;
+}
+
 /** The ratios of the rounds that ran side by side, sorted. */
 function ratiosOf(
   own: readonly Round[],
-  redis: readonly Round[],
+  other: readonly Round[],
   figureOf: (round: Round) => number,
 ): Float64Array {
-  return sorted(own.map((round, i) => figureOf(round) / figureOf(redis[i]!)));
+  return sorted(own.map((round, i) => figureOf(round) / figureOf(other[i]!)));
 }
 
 const PROCESSES = 4;
 const WARM_UP_SECONDS = 6;
-/** With their start, young processes have then run for about two seconds. */
+/** Lets young processes finish their joins. */
 const YOUNG_WAIT_MS = 1000;
 /** Measured bursts of the same processes. One burst before them opens the connections. */
 const YOUNG_ROUNDS = 3;

@@ -38,12 +38,13 @@ const delaysMs: number[] = [];
 /** Messages of this process that all receivers have. Known only if the work has a window. */
 const confirmed = new Progress();
 let send: Send;
+/** It counts on through all rounds, so that no value repeats one that a store already knows. */
 let sent = 0;
 
 const receiver: Receiver = {
   receive({ from, number, sentMs }) {
     if (sentMs !== undefined) delaysMs.push(nowMs() - sentMs);
-    bySender[from]!.add(number);
+    bySender[from]!.add(heardOf(number));
   },
   receiveGap: (from, first, last) => bySender[from]!.addGap(first, last),
 };
@@ -69,7 +70,8 @@ const steps = {
 
   /** Waits for a number of messages of each sender. Resolves with the new delays. */
   async receive(counts: readonly number[]): Promise<number[]> {
-    for (const [from, count] of counts.entries()) await bySender[from]!.progress.reach(count);
+    for (const [from, count] of counts.entries())
+      await bySender[from]!.progress.reach(heardOf(count));
     return delaysMs.splice(0);
   },
 
@@ -95,6 +97,11 @@ const steps = {
 };
 
 serve(steps);
+
+/** Number of the first `count` messages of a sender that this process listens to. */
+function heardOf(count: number): number {
+  return work.kind === 'topics' ? Math.ceil((count - (index % 2)) / 2) : count;
+}
 
 async function sendUntil(endMs: number, pause: Pause): Promise<void> {
   const window = WINDOWS[work.kind];

@@ -2,7 +2,7 @@
 
 export interface Work {
   readonly title: string;
-  readonly kind: 'events' | 'calls' | 'writes' | 'emits';
+  readonly kind: 'events' | 'topics' | 'calls' | 'writes' | 'emits';
   /** Size of a message as JSON. */
   readonly bytes: number;
   /** Default: only the first process sends. */
@@ -28,6 +28,7 @@ export const WORKS = {
     doAllSend: true,
     goal: 2,
   },
+  'many-topics': { title: 'events on 1,000 topics', kind: 'topics', bytes: 200, goal: 1 },
   'large-events': { title: 'events of 16 kB', kind: 'events', bytes: 16_000, goal: 0.9 },
   'calls-in-turn': { title: 'calls in turn', kind: 'calls', bytes: 200, goal: 2 },
   'calls-at-once': { title: 'calls, 64 at once', kind: 'calls', bytes: 200, parallel: 64, goal: 2 },
@@ -77,6 +78,14 @@ export const WORKS = {
 
 /** Pause after each message: none at 0, and one turn of the event loop with `turn`. */
 export type Pause = number | 'turn';
+
+/** A publisher of `topics` uses them in turn. */
+export const TOPICS = Array.from({ length: 1000 }, (_, i) => `room-${i}`);
+
+/** A process hears every second topic, so each topic has two listeners among four processes. */
+export function heardBy<Topic>(index: number, topics: readonly Topic[]): Topic[] {
+  return topics.filter((_, i) => i % 2 === index % 2);
+}
 
 /** Index of the process that replies to calls. */
 export const CALLED = 1;

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type * as Library from '../../../src/entries/hearsay.ts';
 import type * as SocketIo from '../../../src/entries/socket.io.ts';
 import { until } from '../../../test/systems/live/program-process.ts';
-import { CALLED, KEYS } from '../works.ts';
+import { CALLED, heardBy, KEYS, TOPICS } from '../works.ts';
 import type { Client, ClientOptions, Message } from './client.ts';
 
 export async function connect(options: ClientOptions): Promise<Client> {
@@ -27,6 +27,13 @@ export async function connect(options: ClientOptions): Promise<Client> {
       });
       await allJoined();
       return (message) => topic.publish(message, { wait: true });
+    },
+    async topics({ receive }) {
+      const topics = TOPICS.map((name) => cluster.topic<Message>(name));
+      for (const topic of heardBy(index, topics))
+        topic.on((notice) => notice.type === 'event' && receive(notice.value));
+      await allJoined();
+      return (message) => topics[message.number % topics.length]!.publish(message, { wait: true });
     },
     async calls({ receive }) {
       cluster.receive<Message>('echo', ({ payload }) => {

@@ -1,6 +1,6 @@
 /** NATS without JetStream through nats.js, with callbacks, which are its fastest form. */
 import { connect as connectNats, type Msg } from '@nats-io/transport-node';
-import { CALLED } from '../works.ts';
+import { CALLED, heardBy, TOPICS } from '../works.ts';
 import { PIPELINE_MESSAGES, type Client, type ClientOptions, type Message } from './client.ts';
 
 export async function connect({ address, index }: ClientOptions): Promise<Client> {
@@ -16,14 +16,21 @@ export async function connect({ address, index }: ClientOptions): Promise<Client
     await connection.flush();
   }
 
+  function publish(subject: string, message: Message): Promise<void> | undefined {
+    connection.publish(subject, JSON.stringify(message));
+    return (message.number + 1) % PIPELINE_MESSAGES === 0 ? connection.flush() : undefined;
+  }
+
   return {
     address: address!,
     async events({ receive }) {
       await subscribe('load', (received) => receive(received.json()));
-      return (message) => {
-        connection.publish('load', JSON.stringify(message));
-        return (message.number + 1) % PIPELINE_MESSAGES === 0 ? connection.flush() : undefined;
-      };
+      return (message) => publish('load', message);
+    },
+    async topics({ receive }) {
+      const listener = (received: Msg): void => receive(received.json());
+      await Promise.all(heardBy(index, TOPICS).map((topic) => subscribe(topic, listener)));
+      return (message) => publish(TOPICS[message.number % TOPICS.length]!, message);
     },
     async calls({ receive }) {
       await subscribe(`echo.${index}`, (received) => {

@@ -30,7 +30,7 @@ interface Server {
 export const SYSTEMS: Readonly<Record<SystemName, System>> = {
   hearsay: { title: 'hearsay' },
   released: { title: LAST_RELEASE.commit },
-  bare: { title: 'bare TCP', lacks: ['writes', 'emits'] },
+  bare: { title: 'bare TCP', lacks: ['topics', 'writes', 'emits'] },
   redis: {
     title: 'Redis',
     server: {
