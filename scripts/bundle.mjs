@@ -5,7 +5,7 @@
 import {
   appendFileSync,
   copyFileSync,
-  readdirSync,
+  readFileSync,
   rmSync,
   statSync,
   writeFileSync,
@@ -43,16 +43,21 @@ const bundle = join(dist, 'bundle');
 const pathOf = (file) => between(dist, file).replace(/\.js$/, '');
 
 /**
- * Folders that are one chunk each, lowest first. Other modules share a chunk if the same programs
- * load them. The errors are apart, because the client needs nothing else of the core.
+ * The chunks that `import 'hearsay'` loads, lowest first, with their folders. They are few, because
+ * each file costs Node.js as much as 30 kB of code. Other modules share a chunk if the same
+ * programs load them. The errors are apart, because the client needs nothing else of the core.
  */
-const CHUNKS = [
-  'core/errors',
-  'core',
-  'membership',
-  ...new Set(['kit', ...foldersIn('features')].map((name) => `features/${name}`)),
-  'live/net',
-];
+const CHUNKS = {
+  'core/errors': ['core/errors'],
+  core: ['core'],
+  // The program needs only these to show its help.
+  'live/version': ['live/version', 'live/discovery/variables'],
+  membership: ['membership'],
+  cluster: ['features', 'cluster'],
+  'live/net': ['live/net'],
+  live: ['live', 'systems'],
+};
+const MAIN_MODULES = modulesOf(join(dist, 'entries', 'hearsay.js'));
 
 rmSync(bundle, { recursive: true, force: true });
 await writeBundle([...entryPoints, ...STARTED, ...LATER], 'js', { format: 'esm' }, laterImports());
@@ -83,7 +88,10 @@ function writeBundle(paths, extension, output, ...plugins) {
       entryFileNames: `[name].${extension}`,
       chunkFileNames: (chunk) => `${chunkName(chunk)}.${extension}`,
       codeSplitting: {
-        groups: [{ name: 'zod', test: /node_modules.zod/ }, ...CHUNKS.map(chunkGroup)],
+        groups: [
+          { name: 'zod', test: /node_modules.zod/ },
+          ...Object.entries(CHUNKS).map(chunkGroup),
+        ],
       },
       keepNames: true,
       minifyInternalExports: false,
@@ -94,19 +102,25 @@ function writeBundle(paths, extension, output, ...plugins) {
   });
 }
 
-function foldersIn(folder) {
-  const entries = readdirSync(join(root, 'src', folder), { withFileTypes: true });
-  return entries.filter((entry) => entry.isDirectory()).map(({ name }) => name);
+/** A compiled file, and all that it imports statically. */
+function modulesOf(entry) {
+  const files = new Set([entry]);
+  for (const file of files) {
+    const imports = readFileSync(file, 'utf8').matchAll(/^(?:im|ex)port .* from ['"](\..*)['"]/gm);
+    for (const [, path] of imports) files.add(join(dirname(file), path));
+  }
+  return files;
 }
 
-function chunkGroup(name) {
-  return { name, test: (file) => `${pathOf(file)}/`.startsWith(`${name}/`) };
+function chunkGroup([name, folders]) {
+  const isIn = (file) => folders.some((folder) => `${pathOf(file)}/`.startsWith(`${folder}/`));
+  return { name, test: (file) => MAIN_MODULES.has(file) && isIn(file) };
 }
 
 /** Names another chunk after the module that is imported by its path, or after its main folder. */
 function chunkName({ facadeModuleId, moduleIds, name }) {
   const own = moduleIds.filter((file) => file.startsWith(dist));
-  if (own.length === 0 || CHUNKS.includes(name)) return name;
+  if (own.length === 0 || name in CHUNKS) return name;
   return facadeModuleId ? pathOf(facadeModuleId) : mainPath(own);
 }
 
