@@ -1,6 +1,6 @@
 /** Simulated deploys from the last release, with its real locks, and from voters to a referee. */
 import { beforeAll, expect, test } from 'vitest';
-import { measureLockGaps } from '../../src/lab/locks/lock-gaps.ts';
+import { measureLockGaps } from './lock-gaps.ts';
 import type { Release } from '../../src/lab/locks/lock-process.ts';
 import { runLockSeed, type LockRunKind } from '../../src/lab/locks/lock-search.ts';
 import type { LockWorld, SourceName } from '../../src/lab/locks/lock-world.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { CRASH_LOOP } from '../../features/locks/voters/election.ts';
 import type { DnsSource } from './list-sources.ts';
-import { measureLockGaps } from './lock-gaps.ts';
+import { measureLockGaps } from '../../../test/lab/lock-gaps.ts';
 import { LOCK_RUN_KINDS, runLockSeed } from './lock-search.ts';
 import { LockWorld } from './lock-world.ts';
 import { crashAtNewAddresses } from './sequences.ts';
