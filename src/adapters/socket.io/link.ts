@@ -4,6 +4,10 @@
  * The cluster drops the messages for a member that it declares dead, but a blocked server returns
  * with all its clients. So a link keeps each frame, asks which ones have arrived (a check), and
  * sends the others again. A link without frames has no timer and sends nothing.
+ *
+ * The channel cannot keep the frames instead. It confirms that a member has a message, not that
+ * its server has taken it. And when it is full it refuses the newest message, while a link gives
+ * up the oldest frames and tells the server.
  */
 import { HearsayError } from '../../core/index.ts';
 import { Fifo } from '../../core/limits/fifo.ts';
