@@ -17,8 +17,8 @@ export function socketFolders(environment: NodeJS.ProcessEnv = process.env): str
 }
 
 /** Returns the folders where a command looks for agents of this user. */
-export function searchedFolders(environment: NodeJS.ProcessEnv = process.env): string[] {
-  const folders = socketFolders(environment);
+export function searchedFolders(): string[] {
+  const folders = socketFolders();
   // `sudo`, cron and services remove the variable.
   return folders.length > 1 ? folders : [...folders, `/run/user/${userId()}/hearsay`];
 }

@@ -24,12 +24,9 @@ export interface FoundApplication {
  *
  * @throws HearsayError BAD_OPTION if several clusters run, NO_AGENT, or like `joinCluster`
  */
-export async function findApplication(
-  role: GuestRole,
-  folder = process.cwd(),
-  variables: Variables = process.env,
-): Promise<FoundApplication | undefined> {
-  const here = applicationAt(folder, variables);
+export async function findApplication(role: GuestRole): Promise<FoundApplication | undefined> {
+  const variables = process.env;
+  const here = applicationAt(process.cwd(), variables);
   const context = { variables, application: here, isObserver: role === 'observer' };
   const found = (discovery: Discovery, isStopped: boolean): FoundApplication => ({
     discovery: asGuest(discovery, role),

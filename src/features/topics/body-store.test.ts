@@ -32,10 +32,10 @@ test('events that were read from a log stay whole when their memory is used agai
   const sizeOf = (seq: number): number => 4000 + ((seq * 7919) % 60_000);
   const { log, publish } = filledLog(sizeOf);
   publish(400);
-  const early = [...log.between(1, Infinity)];
+  const early = [...log.peek(1, Infinity)].map((item) => log.lasting(item));
   publish(400);
   expect(log.first).toBeGreaterThan(400);
-  const wrong = [...early, ...log.between(1, Infinity)].filter(
+  const wrong = [...early, ...log.peek(1, Infinity)].filter(
     ({ body, seq }) => !Buffer.alloc(sizeOf(seq), seq).equals(body),
   );
   expect([early.length > 100, wrong.length]).toEqual([true, 0]);

@@ -110,7 +110,7 @@ test('one placeholder covers all consecutive replaced events, and pushes out no 
   }
   expect([log.first, log.next, log.size, log.bytes]).toEqual([1, 5001, 5, 41]);
   expect(log.get(77)).toEqual(none(4, 4999));
-  expect([...log.between(2, 4)].map(({ seq }) => seq)).toEqual([2, 3, 4]);
+  expect([...log.peek(2, 4)].map(({ seq }) => seq)).toEqual([2, 3, 4]);
 });
 
 test('placeholders fill gaps, but replace no stored or delivered event', () => {
@@ -119,7 +119,7 @@ test('placeholders fill gaps, but replace no stored or delivered event', () => {
   expect(log.add(none(1, 1))).toBe('known');
   expect(log.add(none(1, 7))).toBe('new');
   expect(log.add(none(2, 7))).toBe('known');
-  expect([...log.between(1, 99)].map(({ last, seq }) => [seq, last])).toEqual([
+  expect([...log.peek(1, 99)].map(({ last, seq }) => [seq, last])).toEqual([
     [1, 1],
     [2, 4],
     [5, 5],
@@ -167,7 +167,7 @@ test('after any steps the log equals a simple model', () => {
         }
         delivered(log);
         while (held.has(next)) next++;
-        const all = [...log.between(1, 99)];
+        const all = [...log.peek(1, 99)];
         const spelt = all.flatMap((one) => range(one.seq, one.last).map((of) => [of, one.isVoid]));
         expect(new Map(spelt as [number, boolean][])).toEqual(
           new Map([...held].toSorted(([x], [y]) => x - y)),

@@ -101,11 +101,6 @@ export class PublisherEventLog<E extends LogItem> {
     }
   }
 
-  /** Like `peek`, with bodies that stay valid. */
-  *between(from: number, to: number): Generator<E> {
-    for (const item of this.peek(from, to)) yield this.lasting(item);
-  }
-
   /** Returns a stored item with a body that stays valid. */
   lasting(item: E): E {
     return this.#store?.read(item) ?? item;

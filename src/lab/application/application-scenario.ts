@@ -102,7 +102,8 @@ class Plan extends Choices {
   }
 
   /** Draws a time shortly before or after a moment. */
-  near(momentMs = this.pick(this.moments)): number {
+  near(): number {
+    const momentMs = this.pick(this.moments);
     return Math.max(0, momentMs + this.pick([-1, 1]) * this.delay(NEAR_MS));
   }
 

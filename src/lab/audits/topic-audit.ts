@@ -11,6 +11,7 @@ import { membersFor } from '../../sim/checkers/checker.ts';
 import type { Checker, Observed, ObservedNode, Report } from '../../sim/checkers/checker.ts';
 import type { HearsaySimulation } from '../systems/hearsay-simulation.ts';
 import { ViolationBuffer } from './violation-buffer.ts';
+import { equalBytes } from '../../core/bytes/bytes.ts';
 
 /** Node and instance that emitted an event. A changed address does not change the instance. */
 export interface TopicEventSource {
@@ -221,11 +222,7 @@ export function auditTopics(simulation: HearsaySimulation): TopicAudit {
 
 function isSame(a: Published, b: Published): boolean {
   return (
-    a.topic === b.topic &&
-    a.key === b.key &&
-    a.format === b.format &&
-    a.body.length === b.body.length &&
-    a.body.every((byte, i) => byte === b.body[i])
+    a.topic === b.topic && a.key === b.key && a.format === b.format && equalBytes(a.body, b.body)
   );
 }
 

@@ -41,7 +41,7 @@ export function newMember(record: MemberRecord, now: number): SerfMember {
   };
 }
 
-export function isLive({ state }: SerfMember): boolean {
+export function isLive({ state }: Pick<SerfMember, 'state'>): boolean {
   return state === 'alive' || state === 'suspect';
 }
 

@@ -11,6 +11,7 @@ import type {
   SendFailure,
   Design,
 } from '../../core/index.ts';
+import { equalBytes } from '../../core/bytes/bytes.ts';
 import { randomSample } from '../random-sample.ts';
 import { ListedMembers } from '../listed-members.ts';
 import { loadSavedNode, saveAddress, saveStart, type SavedNode } from '../saved-node.ts';
@@ -346,7 +347,7 @@ export class SerfProtocol
       }
     }
     const isNewInstance = start > member.start;
-    const hasOtherMeta = before !== undefined && !isEqual(meta, member.meta);
+    const hasOtherMeta = before !== undefined && !equalBytes(meta, member.meta);
     Object.assign(member, { peer, start, incarnation, meta, isErased: false });
     this.#setState(env, member, 'alive');
     this.#broadcast(update);
@@ -363,7 +364,7 @@ export class SerfProtocol
       env.emit({ type: 'name-conflict', address });
     } else if (incarnation >= own.incarnation) {
       const isOwn = peer === env.self && incarnation === own.incarnation;
-      if (!isOwn || !isEqual(meta, own.meta)) this.#refute(env, incarnation);
+      if (!isOwn || !equalBytes(meta, own.meta)) this.#refute(env, incarnation);
     }
   }
 
@@ -481,10 +482,6 @@ function joinEventFor(
   if (before === undefined) return 'member-joined';
   if (isNewInstance || before === 'dead' || before === 'left') return 'member-rejoined';
   return before === 'suspect' ? 'member-refuted' : undefined;
-}
-
-function isEqual(a: Uint8Array, b: Uint8Array): boolean {
-  return a.length === b.length && a.every((byte, i) => byte === b[i]);
 }
 
 /** ⌈log10(size + 1)⌉ */

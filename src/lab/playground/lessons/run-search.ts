@@ -56,8 +56,8 @@ export class RunSearch {
   }
 
   /** Returns the first time at which all of the first nodes have a reading. */
-  whenAll(field: Field, value: Row[Field], fromMs = 0): number {
-    return this.when((ms) => this.column(field, ms).every((one) => one === value), fromMs);
+  whenAll(field: Field, value: Row[Field]): number {
+    return this.when((ms) => this.column(field, ms).every((one) => one === value));
   }
 
   /** Returns what a node lists about a member. */

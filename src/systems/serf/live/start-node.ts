@@ -27,6 +27,7 @@ import { SerfType, traitsOf } from './serf-messages.ts';
 import { metaOf, SerfNode } from './serf-node.ts';
 import type { ClusterSecrets, MemberlistMessage, WireMember } from './stream-decoder.ts';
 import { decodeTags } from './tags.ts';
+import { isLive } from '../member-list.ts';
 
 export interface CheckedSerfOptions {
   readonly name: string;
@@ -145,10 +146,6 @@ function checkName(members: readonly WireMember[], name: string, address: Addres
   if (owner === undefined || owner.address === address) return;
   const where = `${owner.address} already has the name ${name}`;
   throw new HearsayError('NAME_TAKEN', `${where}: choose another one, or wait until it is dead`);
-}
-
-function isLive({ state }: WireMember): boolean {
-  return state === 'alive' || state === 'suspect';
 }
 
 /** Consul and Nomad route requests to members by their tags. Both announce their version, too. */
