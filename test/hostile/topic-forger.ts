@@ -65,7 +65,7 @@ export function forgeTopic(
         const span = forgedSpan(start, random, known);
         const ageMs = random.below(2 ** random.below(30));
         const [oldTo, unsureTo] = [number(start.oldTo, random), number(start.unsureTo, random)];
-        return { ...span, oldTo, ageMs, unsureTo };
+        return { ...span, oldTo, ageMs, unsureTo, isCut: true };
       });
       return { ...message, starts };
     }

@@ -95,10 +95,10 @@ test.each<[TopicMessage, number, string]>([
     {
       type: 'topic-starts',
       isForAll: true,
-      starts: [{ nodeId: ID, first: 2, last: 9, oldTo: 5, ageMs: 300, unsureTo: 7 }],
+      starts: [{ nodeId: ID, first: 2, last: 9, oldTo: 5, ageMs: 300, unsureTo: 7, isCut: true }],
     },
     96,
-    `01 01 ${ID}0208 05 ac02 07`,
+    `01 01 ${ID}0208 05 ac02 07 01`,
   ],
   [{ type: 'topic-word', nonce: 0, first: 2, last: 301 }, 23, '00000000 02 ac02'],
   [{ type: 'topic-word', nonce: 0, first: 1, last: 0 }, 23, '00000000 01 00'],

@@ -119,8 +119,8 @@ const message: fc.Arbitrary<TopicMessage> = fc.oneof(
     isForAll: fc.boolean(),
     starts: fc.array(
       fc
-        .tuple(span, seq, fc.nat(), seq)
-        .map(([of, oldTo, ageMs, unsureTo]) => ({ ...of, oldTo, ageMs, unsureTo })),
+        .tuple(span, seq, fc.nat(), seq, fc.boolean())
+        .map(([of, oldTo, ageMs, unsureTo, isCut]) => ({ ...of, oldTo, ageMs, unsureTo, isCut })),
     ),
   }),
   fc.record(numbers).map(({ first, count }) => ({

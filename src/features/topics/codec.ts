@@ -8,7 +8,7 @@
  * | run   | see `event-codec.ts`                                                              |
  * | note  | kind 1, nodeId; for `have` also first and last − first + 1                        |
  * | range | nodeId, first, last − first + 1                                                   |
- * | start | range, oldTo, ageMs, unsureTo                                                     |
+ * | start | range, oldTo, ageMs, unsureTo, isCut 1                                            |
  */
 import type { PacketAck } from './overlay/send-window.ts';
 import {
@@ -57,7 +57,7 @@ export const FLOW_BYTES = 1 + 8 + (8 + 5 + 1) + 1 + 2 + 2;
 export const LIST_BYTES = 1 + 1 + 4 + 2 + 2;
 export const NOTE_BYTES = 1 + NODE_ID_BYTES + 8 + 8;
 export const EVENT_RANGE_BYTES = NODE_ID_BYTES + 8 + 8;
-export const LOG_START_BYTES = EVENT_RANGE_BYTES + 8 + 8 + 8;
+export const LOG_START_BYTES = EVENT_RANGE_BYTES + 8 + 8 + 8 + 1;
 /** Leaves 2 kB of a stream message for ranges, a signature and a certificate. */
 export const PAGE_BYTES_MAX = STREAM_BYTES_MAX - ENVELOPE_BYTES - 2048;
 
@@ -145,6 +145,7 @@ function write(message: TopicMessage, to: Writer): void {
       for (const start of message.starts) {
         writeRange(start, to);
         for (const number of [start.oldTo, start.ageMs, start.unsureTo]) to.varint(number);
+        to.u8(Number(start.isCut));
       }
   }
 }
@@ -218,7 +219,7 @@ function readStart(from: Reader): LogStart {
   const range = readRange(from);
   const [oldTo, ageMs, unsureTo] = [from.varint(), from.varint(), from.varint()];
   if (Math.max(oldTo, unsureTo) > SEQ_MAX) from.fail();
-  return { ...range, oldTo, ageMs, unsureTo };
+  return { ...range, oldTo, ageMs, unsureTo, isCut: decodeChoice([false, true], from.u8(), from) };
 }
 
 function readAck(from: Reader): PacketAck | undefined {

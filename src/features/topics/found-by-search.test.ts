@@ -12,7 +12,7 @@ function subscriber() {
     const ranges = [{ nodeId, first, last }];
     world.receive(by, { type: 'topic-digest', purpose: 'answer', checksum: 1, ranges });
   };
-  const starts = [{ nodeId, first: 1, last: 1, oldTo: 0, ageMs: 0, unsureTo: 0 }];
+  const starts = [{ nodeId, first: 1, last: 1, oldTo: 0, ageMs: 0, unsureTo: 0, isCut: false }];
   world.receive('b', { type: 'topic-starts', isForAll: false, starts });
   const content = { topic: 't', key: '', format: 'bytes', body: Uint8Array.of(1) } as const;
   const event = makePublishedEvent({ seq: 1, form: 'whole', ...content, trace: undefined });

@@ -132,6 +132,8 @@ export interface LogStart extends EventRange {
   readonly ageMs: number;
   /** Later events up to this one may have existed, too. 0 if there is no such doubt. */
   readonly unsureTo: number;
+  /** True if the sender has events before `first`, which exceed the limits of a replay. */
+  readonly isCut: boolean;
 }
 
 /** Reply of a publisher: its first event that is still stored, and its last one. */

@@ -221,7 +221,7 @@ test.for(['stays', 'leaves'])('events that left with their publisher are a gap: 
   const { nodeId } = node.info('b');
   const range = { nodeId, first: 1, last: 3 };
   node.receive('b', { type: 'topic-digest', purpose: 'answer', checksum: 1, ranges: [range] });
-  const starts = [{ ...range, oldTo: 0, ageMs: 0, unsureTo: 0 }];
+  const starts = [{ ...range, oldTo: 0, ageMs: 0, unsureTo: 0, isCut: false }];
   node.receive('b', { type: 'topic-starts', isForAll: false, starts });
   const left = { info: node.info('b'), status: 'left', accusers: [], ageMs: 0 } as const;
   node.receive('b', { type: 'gossip', updates: [left] });
@@ -263,6 +263,29 @@ test('with a budget of 0, events arrive, and a member that was away gets a gap',
   await shop.world.run(10_000);
   expect(shop.got.d).toEqual(['a gap 1-505']);
   expect(await shop.world.until(shop.nodes.a!.leave())).toEqual({ reason: 'left' });
+});
+
+test('a replay over a long, slow link takes under a minute, and live events pass it', async () => {
+  const shop = new Shop();
+  const { world } = shop;
+  await shop.join('a', []);
+  await shop.publish('a', 400, 20_000);
+  await world.run(10_000);
+  world.latency({ type: 'uniform', minMs: 0, maxMs: 99 });
+  world.bandwidth(5_000_000);
+  await shop.join('b', ['a']);
+  const delaysMs: number[] = [];
+  shop.nodes.b!.topic<{ sentMs: number }>('live').on((notice) => {
+    if (notice.type !== 'gap') delaysMs.push(world.elapsedMs - notice.value.sentMs);
+  });
+  for (let second = 0; second < 50; second++) {
+    void shop.nodes.a!.topic('live').publish({ sentMs: world.elapsedMs, text: 'x'.repeat(2000) });
+    await world.run(1000);
+  }
+  expect(shop.keptBytes('b')).toBe(shop.keptBytes('a'));
+  expect(delaysMs).toHaveLength(50);
+  // The first event is published at the moment of the join, when connections are still new.
+  expect(Math.max(...delaysMs.slice(1))).toBeLessThan(300);
 });
 
 test('the replay gives way before the backlog of an absent member', async () => {

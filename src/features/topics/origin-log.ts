@@ -188,6 +188,11 @@ export class OriginLog {
     for (const item of this.log.skipTo(last + 1)) this.addToReplay(item);
   }
 
+  /** Gives up the events of an incomplete replay before this number, whoever offers them. */
+  skipReplayTo(first: number): void {
+    this.replay?.log.skipTo(Math.min(first, this.replay.last + 1));
+  }
+
   /** Stores the part of an item that belongs to the incomplete replay. */
   addToReplay(item: PublishedEvent): void {
     const { replay } = this;

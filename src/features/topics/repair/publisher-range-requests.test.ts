@@ -19,7 +19,7 @@ test('a gap is reported as soon as the publisher reports that it has deleted the
   const { nodeId } = node.info('b');
   const ranges = [{ nodeId, first: 5, last: 9 }];
   node.receive('b', { type: 'topic-digest', purpose: 'answer', checksum: 1, ranges });
-  const starts = [{ ...ranges[0]!, oldTo: 0, ageMs: 0, unsureTo: 0 }];
+  const starts = [{ ...ranges[0]!, oldTo: 0, ageMs: 0, unsureTo: 0, isCut: false }];
   node.receive('b', { type: 'topic-starts', isForAll: false, starts });
   node.run(1000);
   expect(node.sentOf('topic-doubt', 'b')).not.toEqual([]);

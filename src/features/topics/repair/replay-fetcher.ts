@@ -35,6 +35,8 @@ export class ReplayFetcher {
   #source: Peer | undefined;
   /** End of the pause after the last reply. */
   #nextMs = -Infinity;
+  /** Duration of the fastest request. */
+  #distanceMs = DISTANCE_MS_MAX;
   /** Number of events that probably make `REQUEST_BYTES`. */
   #count = FIRST_COUNT;
   /** True once a listener has asked for a replay. */
@@ -159,7 +161,10 @@ export class ReplayFetcher {
     const { failures } = origin.replay!;
     const all = this.#holdersOf(origin);
     const staying = all.filter((peer) => view.keepsCopies(peer));
-    const peers = staying.length > 0 && failures === 0 ? staying : all;
+    // The publisher needs its bandwidth for live events, which no other member has yet.
+    const others = staying.filter((peer) => view.book.nodeIdOf(peer) !== origin.nodeId);
+    const best = others.length > 0 ? others : staying;
+    const peers = best.length > 0 && failures === 0 ? best : all;
     // Each is asked twice, because it may have to open a channel first.
     const same = preferred ?? (failures === 0 || failures % 2 === 1 ? this.#source : undefined);
     if (same !== undefined && peers.includes(same)) return same;
@@ -194,8 +199,11 @@ export class ReplayFetcher {
     if (bytes === 0) return;
     const fitting = Math.ceil((REQUEST_BYTES * events) / bytes);
     this.#count = Math.max(1, Math.min(RANGE_EVENTS_MAX, fitting));
-    // A slow link or a busy process gets at least half of its time for other work.
-    this.#nextMs = now + Math.max(bytes / BYTES_PER_MS, Math.min(now - sentMs, REPLY_MS_MAX));
+    // A slow link or a busy process gets as much time for other work as the reply has cost it.
+    // The time that even the fastest reply takes is distance, which keeps nothing busy.
+    this.#distanceMs = Math.min(this.#distanceMs, now - sentMs);
+    const busyMs = Math.min(now - sentMs - this.#distanceMs, REPLY_MS_MAX);
+    this.#nextMs = now + Math.max(bytes / BYTES_PER_MS, busyMs);
   }
 }
 
@@ -205,6 +213,8 @@ const REQUEST_BYTES = 60_000;
 const FIRST_COUNT = 64;
 /** Pace of a replay in the background. The largest replay then takes about a minute. */
 const BYTES_PER_MS = 1000;
+/** A round trip between continents. If every reply takes longer, the link is slow. */
+const DISTANCE_MS_MAX = 250;
 const BACKOFF_STEPS_MAX = 4;
 /** The pause after a failure doubles from this, up to 6 s. */
 const RETRY_MS = 25;

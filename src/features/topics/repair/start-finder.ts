@@ -230,6 +230,8 @@ export class StartFinder {
     const isPublisher = origin.nodeId === view.book.nodeIdOf(from);
     const isOld = oldTo <= origin.replayedTo || env.now - ageMs <= (view.self.firstJoinedMs ?? 0);
     if (isOld) origins.markOld(env, origin, { ...start, last: oldTo }, env.now - ageMs);
+    // A member that lags offers older events, which this node would fetch only to drop them.
+    if (isPublisher && start.isCut) origin.skipReplayTo(start.first);
     if (!isPublisher || isOld) (origin.witnesses ??= new BoundedMap(ASKED_MAX)).set(from, true);
     const doubt = { ...start, last: isOld ? unsureTo : oldTo, isFinal: true };
     if (isPublisher && isOld) return this.#finish(env, origin, 'known', doubt);
@@ -360,7 +362,8 @@ function startOf(origin: OriginLog, timeMs: number, now: number): LogStart {
   const { replayedTo, replayRange, timeline } = origin;
   const oldTo = Math.max(timeline.lastAt(timeMs), replayedTo);
   const ageMs = Math.floor(Math.min(Math.max(0, now - timeline.timeOf(oldTo)), 2 ** 40));
-  return { ...replayRange, oldTo, ageMs, unsureTo: timeline.unsureAt(timeMs) };
+  const isCut = replayRange.first > origin.log.first;
+  return { ...replayRange, oldTo, ageMs, unsureTo: timeline.unsureAt(timeMs), isCut };
 }
 
 /** The greeting follows the member list. Later ones answer a push-pull, the first after 1 s. */
