@@ -86,8 +86,8 @@ export class LockNode {
   readonly platform: LockPlatform;
   /** True from `leave()` until the next instance. */
   isLeaving = false;
-  /** Functions of locks and jobs. */
-  readonly #running = new Set<Promise<unknown>>();
+  /** Functions of locks and jobs, with the label of their lock. */
+  readonly #running = new Map<Promise<unknown>, string | undefined>();
   /** Limits for the warnings of one block: with any cause, and with the same. */
   #warned:
     | { readonly any: ReportLimit; readonly same: ReportLimit; readonly sinceMs: number }
@@ -186,9 +186,9 @@ export class LockNode {
   }
 
   /** Counts a function as running until it has finished. */
-  track<T>(result: Promise<T>): Promise<T> {
+  track<T>(result: Promise<T>, label?: string): Promise<T> {
     const remove = (): boolean => this.#running.delete(result);
-    this.#running.add(result);
+    this.#running.set(result, label);
     result.then(remove, remove);
     return result;
   }
@@ -202,10 +202,12 @@ export class LockNode {
         const advice =
           'end it or release its handle when its signal is aborted, ' +
           'do not await leave() inside it, or raise `leaveTimeoutMs`';
-        node.warnOfUse(`leave: the function of a lock or job still runs, ${PASSES_ON}: ${advice}`);
+        const [label] = this.#running.values();
+        const what = label === undefined ? 'a job' : `the lock ${label}`;
+        node.warnOfUse(`leave: the function of ${what} still runs, ${PASSES_ON}: ${advice}`);
         resolve();
       });
-      void Promise.allSettled(this.#running).then(() => resolve(cancel()));
+      void Promise.allSettled(this.#running.keys()).then(() => resolve(cancel()));
     });
   }
 

@@ -102,7 +102,9 @@ export class LocksApi {
       const lease = await this.#wait(call, startMs, timeoutMs);
       calls.locks[lease ? 'granted' : 'busy']++;
       if (lease) countDuration(calls.lockWaits, this.#node.platform.now() - startMs);
-      return lease && (await this.#node.track(this.#runInside(call, lease, run, holdMsMax)));
+      return (
+        lease && (await this.#node.track(this.#runInside(call, lease, run, holdMsMax), call.label))
+      );
     } finally {
       leaveSignal();
       this.#queue.release(call);

@@ -88,7 +88,8 @@ export class SingletonLoop {
       try {
         if (!isFirst) this.#call = this.#queue.add(names, false, leaseMs);
         lease = await this.#call.granted;
-        if (lease?.signal.aborted === false) await this.#node.track(this.#runOnce(lease));
+        if (lease?.signal.aborted === false)
+          await this.#node.track(this.#runOnce(lease), this.#call.label);
       } catch (error) {
         this.#report(error, lease);
       }
