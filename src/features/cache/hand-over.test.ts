@@ -85,6 +85,16 @@ test('a small cache gets the most used entries, and keeps its own', async () => 
   expect(new Set(await fill(b, 'new', ['own', ...favourites]))).toEqual(new Set(['old']));
 });
 
+test('expired entries that are handed over evict nothing', async () => {
+  const { fill, leave, nodes, world } = await members();
+  const options = { ttlMs: 1000, staleOnErrorMs: 60_000 };
+  await fill(nodes.a.cache('x', options));
+  const b = nodes.b.cache('x', { ...options, bytesMax: 65_536 });
+  await world.run(2000);
+  await leave('a');
+  expect([b.stats.entries > 0, b.stats.evictions]).toEqual([true, 0]);
+});
+
 test('64 MB on a slow link delay a leave by a second, and the most used arrive', async () => {
   const network = { latency: { type: 'constant', ms: 50 } } as const;
   const [empty, full] = [await members({ network }), await members({ network })];

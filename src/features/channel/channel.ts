@@ -13,6 +13,7 @@ import { coverageMark } from '../../core/index.ts';
 import { Fifo } from '../../core/limits/fifo.ts';
 import type { Message } from '../../membership/messages.ts';
 import type { Batch } from './messages.ts';
+import { ACK_MS, CHECK_MS } from './way.ts';
 
 /** A message with `remainingMs` leaves with the time that remains until its deadline. */
 export interface CarriedMessage extends Message {
@@ -57,6 +58,8 @@ export class Channel {
   /** Number of the next message to receive. */
   #expected = 0;
   #ack: 'sent' | 'delayed' | 'due' | 'gap' = 'sent';
+  /** Since then this side owes an acknowledgement. */
+  #owedMs = 0;
   /** The local clock minus that of the other side, plus the shortest delay. */
   #clockOffsetMs = Infinity;
 
@@ -82,11 +85,12 @@ export class Channel {
 
   /** True if neither side waits for an acknowledgement. */
   get isIdle(): boolean {
-    return !this.#awaitsAck && !this.owesAck;
+    return !this.#awaitsAck && this.#ack === 'sent';
   }
 
-  get owesAck(): boolean {
-    return this.#ack !== 'sent';
+  /** Time at which a delayed acknowledgement must leave. */
+  get ackDueMs(): number {
+    return this.#ack === 'sent' ? Infinity : this.#owedMs + ACK_MS;
   }
 
   get #awaitsAck(): boolean {
@@ -189,6 +193,7 @@ export class Channel {
       this.#ack = 'gap';
       return [];
     }
+    if (this.#ack === 'sent') this.#owedMs = now;
     if (wantsAck) this.forceAck();
     else if (this.#ack === 'sent' && !areParked) this.#ack = 'delayed';
     if (seq < this.#expected) coverageMark('fragment-repeated');
@@ -209,15 +214,19 @@ export class Channel {
     if (this.#ack !== 'gap') this.#ack = 'due';
   }
 
-  /** Lets the next batch ask for an acknowledgement, which shows if messages were lost. */
-  requestAck(): void {
+  /**
+   * Lets the next batch ask for an acknowledgement, which shows if messages were lost.
+   *
+   * @param mayRepeat true if a gap that was already reported may cause another retransmission
+   */
+  requestAck(mayRepeat = true): void {
     this.#wantsAck = true;
-    this.#mayRetransmit = true;
+    this.#mayRetransmit ||= mayRepeat;
   }
 
-  /** Drops expired messages, and ends the delay of an acknowledgement. */
+  /** Drops expired messages, and ends a delay of an acknowledgement that is nearly over. */
   handleCheck(now: number): void {
-    if (this.#ack === 'delayed') this.#ack = 'due';
+    if (now > this.ackDueMs - CHECK_MS) this.forceAck();
     this.#dropWhile(({ deadlineMs }) => deadlineMs <= now);
   }
 

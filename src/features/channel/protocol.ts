@@ -154,7 +154,7 @@ export class Channels {
     if (remote?.way.acceptsRelay === false) remote.way.endSearch();
   }
 
-  /** Returns a test: have the admitted messages arrived, where a member still answers? */
+  /** Returns a test: have the messages so far arrived, where a member still answers? */
   mark(): () => boolean {
     return this.#sender.mark();
   }
@@ -174,9 +174,11 @@ export class Channels {
     this.#sender.handleTimer(env, timer, token);
   }
 
-  handleSendFailure(_env: ChannelEnv, _peer: Peer, token: number): void {
+  handleSendFailure(env: ChannelEnv, _peer: Peer, token: number): void {
     const remote = this.#remotes.byToken.get(token);
-    if (remote !== undefined) remote.way.hasFailed = true;
+    if (remote === undefined) return;
+    remote.way.hasFailed = true;
+    this.#sender.schedule(env, remote);
   }
 
   handleMemberChange(
@@ -193,7 +195,8 @@ export class Channels {
     for (const remote of this.#remotes.byNodeId.values()) remote.reset();
   }
 
-  startHandOver(): FeatureHandOver {
+  startHandOver(env: ChannelEnv): FeatureHandOver {
+    this.#sender.hurry(env);
     return { isDone: this.mark(), sendTo: () => {}, undelivered: () => ({}) };
   }
 

@@ -87,6 +87,8 @@ export class Receiver {
       env.emit({ type: 'relay-used', name: remote.name, relay: way.relay.name });
     }
     let seq = batch.seq + batch.messages.length - messages.length;
+    const outer = this.#sender.answering; // That of a relay.
+    this.#sender.answering = remote;
     for (let message of messages) {
       seq++;
       if (message === undefined) continue;
@@ -96,6 +98,7 @@ export class Receiver {
       if (message !== undefined) this.#node.deliver(env, from, message, waitedMs);
     }
     this.#sender.release(env, remote);
+    this.#sender.answering = outer;
     if (remote.receivedBytes >= ACK_BYTES) channel.forceAck();
     if (channel.hasMessages || channel.isAckDue) this.#sender.flush(env, remote);
     this.#sender.schedule(env, remote);

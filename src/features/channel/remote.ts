@@ -3,7 +3,7 @@ import { WINDOW_BYTES, type Channel } from './channel.ts';
 import type { Batch } from './messages.ts';
 import type { Turn } from './turn.ts';
 import type { WaitingMessages } from './waiting.ts';
-import { ANSWER_MS, BLOCKED_MS, RELAY_MS, Way } from './way.ts';
+import { ANSWER_MS, ASK_MS, BLOCKED_MS, QUIET_MS, RELAY_MS, Way } from './way.ts';
 
 /** What a member is known to read, and the batches that it gets. */
 const FORMATS = {
@@ -112,6 +112,11 @@ export class Remote implements ChannelStatus {
 
   isOpening(now: number): boolean {
     return this.way.searchedMs(now) !== undefined && this.silentMs(now) < RELAY_MS;
+  }
+
+  /** Silence after which this node asks for a sign of life. */
+  get patienceMs(): number {
+    return this.hasWay && !this.way.hasFailed ? QUIET_MS : ASK_MS;
   }
 
   isLate(now: number): boolean {

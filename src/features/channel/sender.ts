@@ -18,6 +18,8 @@ import { ACK_MS, ANSWER_MS, ASK_MS, CHECK_MS, RELAY_MS, REOPEN_MS, STALL_MS } fr
 
 export class Sender {
   readonly relays: Relays;
+  /** The member whose batch is being handled. All that it causes leaves together at its end. */
+  answering: Remote | undefined;
   readonly #node: ChannelNode;
   readonly #remotes: Remotes;
   /** Remotes that wait for an acknowledgement, owe one, or are being opened. */
@@ -25,6 +27,7 @@ export class Sender {
   /** Remotes with something to send at the end of this turn. */
   readonly #due = new Set<Remote>();
   readonly #checks = new Alarm(Timer.ChannelCheck);
+  #isHurried = false;
 
   constructor(node: ChannelNode, remotes: Remotes) {
     this.#node = node;
@@ -101,6 +104,7 @@ export class Sender {
     }
     remote.channel.enqueue(message, bytes, env.now, deadlineMs);
     if (remote.format === 'unknown' && env.now >= remote.askedMs + ASK_MS) this.#ask(env, remote);
+    if (remote === this.answering) return;
     if (remote.turn.add(env) || remote.channel.unsentBytes >= BATCH_BYTES_MAX) {
       this.flush(env, remote);
     }
@@ -125,6 +129,7 @@ export class Sender {
       const hasRoom = remote.format !== 'unknown' && waitingBytes < HOST_BYTES_MAX;
       if (!(hasRoom && channel.hasMessages) && !channel.isAckDue) break;
       remote.receivedBytes = 0;
+      if (this.#isHurried && channel.hasMessages) channel.requestAck(false);
       if (relay !== undefined) {
         const room = hasRoom ? RELAYED_BYTES_MAX : 0;
         const batch = channel.next('channel-batch', env.now, room, RELAYED_BYTES_MAX);
@@ -155,19 +160,31 @@ export class Sender {
       return;
     }
     this.#active.add(remote);
-    const untilAskMs = isUsual ? ASK_MS + ROUNDING_MS - channel.silentMs(env.now) : 0;
-    const untilAckMs = channel.owesAck ? ACK_MS : Infinity;
+    const untilAskMs = isUsual ? remote.patienceMs + ROUNDING_MS - channel.silentMs(env.now) : 0;
+    // An acknowledgement that becomes due later then needs no second timer.
+    const untilAckMs = Math.min(ACK_MS, channel.ackDueMs - env.now);
     this.#checks.set(env, Math.max(CHECK_MS, Math.min(untilAskMs, untilAckMs)));
+  }
+
+  /** Asks for prompt acknowledgements from now on, because this node waits for them to leave. */
+  hurry(env: ChannelEnv): void {
+    this.#isHurried = true;
+    for (const remote of this.#active) {
+      if (remote.channel.queuedBytes > 0) remote.channel.requestAck();
+      this.flush(env, remote);
+    }
   }
 
   /** See `Channels.mark`. */
   mark(): () => boolean {
-    const marks = Array.from(this.#active, ({ channel, way }) => ({
-      channel,
-      way,
-      end: channel.end,
-    }));
-    return () => marks.every(({ channel, end, way }) => channel.isPast(end) || way.isStalled);
+    const marks = Array.from(this.#active, (remote) => {
+      const { channel, way } = remote;
+      const [end, waiting] = [channel.end, remote.waiting.last];
+      // Without a way, a waiting message would hold up the leave for a member that may be gone.
+      return () =>
+        (channel.isPast(end) && (waiting?.isPast !== false || !remote.hasWay)) || way.isStalled;
+    });
+    return () => marks.every((hasArrived) => hasArrived());
   }
 
   handleTimer(env: ChannelEnv, timer: number, token: number): void {
@@ -213,7 +230,7 @@ export class Sender {
     this.release(env, remote);
     if (!waiting.isEmpty) this.reach(env, remote, ASK_MS);
     const askMs = Math.min(ANSWER_MS, Math.max(ASK_MS, silentMs / 8));
-    if (silentMs >= ASK_MS && env.now >= remote.askedMs + askMs) this.#ask(env, remote);
+    if (silentMs >= remote.patienceMs && env.now >= remote.askedMs + askMs) this.#ask(env, remote);
     else this.flush(env, remote);
     way.isStalled = silentMs >= STALL_MS;
     const closes = way.isDirect && way.isStalled;

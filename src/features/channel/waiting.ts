@@ -48,6 +48,10 @@ export class WaitingMessages {
     return this.#queue.length === 0;
   }
 
+  get last(): Delivery | undefined {
+    return this.#queue.at(this.#queue.length - 1)?.delivery;
+  }
+
   /** Each member may take half of what is free, so that a silent one leaves room for the others. */
   add(waiting: Waiting): void {
     const bytes = waiting.bytes + MESSAGE_BYTES;

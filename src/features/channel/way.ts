@@ -116,7 +116,7 @@ const CLOSED = { type: 'closed' } as const;
 const DIRECT = { type: 'direct' } as const;
 /** A healthy node answers within this time, even on a busy machine. */
 export const ANSWER_MS = 1000;
-/** Silence after which this node asks for a sign of life. */
+/** Interval at which this node asks a silent member for a sign of life. */
 export const ASK_MS = ANSWER_MS / 5;
 /** Silence after which a relay is looked for. TCP retransmits twice within this time. */
 export const RELAY_MS = 1000;
@@ -124,8 +124,10 @@ export const RELAY_MS = 1000;
 export const STALL_MS = RELAY_MS + ANSWER_MS;
 /** Pause between two searches, which limits the packets to a member that cannot be reached. */
 export const REOPEN_MS = 2000;
-/** An acknowledgement waits for a message to travel with. The other half is for the round trip. */
-export const ACK_MS = ASK_MS / 2;
+/** An acknowledgement waits this long for a message to travel with, because it costs as much. */
+export const ACK_MS = 250;
+/** Silence on a working way until the first question. It allows for a round trip across an ocean. */
+export const QUIET_MS = ACK_MS + 150;
 /** Interval of the checks of a channel that is silent, full or being opened. */
 export const CHECK_MS = 50;
 /** TCP counts as blocked if only packets are answered for this long, and no relay was found. */

@@ -15,7 +15,6 @@ import {
 import type { FeatureHandOver } from '../../membership/env.ts';
 import type { Member } from '../../membership/events.ts';
 import type { Feature } from '../kit/feature.ts';
-import { ASK_MS } from '../channel/way.ts';
 import type { Calls, JobRequest, LockRequest } from './caller/calls.ts';
 import { Client } from './caller/client.ts';
 import { Departure } from './departure.ts';
@@ -52,8 +51,6 @@ export class LockFeature implements Feature {
   /** False for an observer, and for a role that does not cover all locks. */
   mayLead = false;
   #isStarted = false;
-  /** Times of the last tick, and of the next. */
-  #tickedMs = -Infinity;
   #tickMs = -Infinity;
   /** Until then, another node needs a leader. */
   #wantedUntilMs = -Infinity;
@@ -358,9 +355,7 @@ export class LockFeature implements Feature {
     const ticks = this.#isVoting(env.now) || client.isActive(env.now);
     const ownMs = Math.min(ticks ? this.#tickMs : Infinity, node.office?.nextMs ?? Infinity);
     node.wakeAt(env, Math.min(ownMs, this.calls.checkLeases(env)));
-    // The channel checks for a missing reply then, too, so both share a wake-up.
-    if (this.keeper && client.isServed(env.now))
-      node.wakeAt(env, Math.max(client.servedUntilMs, this.#tickedMs + ASK_MS));
+    if (this.keeper && client.isServed(env.now)) node.wakeAt(env, client.servedUntilMs);
   }
 
   /** A sibling or an entry that has expired can become a voter at any time, an observer never. */
@@ -378,7 +373,6 @@ export class LockFeature implements Feature {
     const awaitsRecord =
       !client.mayHaveClaims(now) && (keeper?.isVacant || now - client.inquiredMs < TICK_MS);
     const { tickMs } = this.calls;
-    this.#tickedMs = now;
     // Voters that tick in step would split their votes again and again.
     this.#tickMs = isVoting
       ? now + tickMs * (0.8 + 0.4 * env.random.float())

@@ -52,7 +52,7 @@ test('each failure has its code', async () => {
     withCode('HANDLER_FAILED', 'out of ink'),
   );
   expect(() => b.receive('echo', vi.fn())).toThrow(withCode('HANDLER_TAKEN', '"echo"'));
-  await world.run(100);
+  await world.run(300); // Acknowledgements are delayed.
   const open = [a, b]
     .flatMap((node) => node.counters().resources)
     .filter(({ what }) => what.endsWith(' messages'));
