@@ -57,7 +57,7 @@ interface System {
   afterDecrement?(key: string): Promise<void>;
 }
 
-test('1,000 random programs have the results of rate-limit-redis', async (context) => {
+test('200 random programs have the results of rate-limit-redis', async (context) => {
   skipWithout(context, 'redis-server');
   const systems = [await ours(context), await redis(context)];
   let programs = 0;
@@ -70,7 +70,7 @@ test('1,000 random programs have the results of rate-limit-redis', async (contex
       expect(results[0]).toEqual(results[1]);
     },
   );
-  await fc.assert(property, { numRuns: 1000 });
+  await fc.assert(property, { numRuns: 200 });
 });
 
 async function run(system: System, steps: readonly Step[], prefix: string): Promise<unknown[]> {

@@ -88,7 +88,8 @@ function isLive({ status }: MemberView): boolean {
   return status === 'alive' || status === 'suspect';
 }
 
-test.each(Array.from({ length: 24 }, (_, i) => i + 1))(
+// These seeds have each size of the cluster, and each share of changed messages.
+test.each(Array.from({ length: 8 }, (_, i) => i + 1))(
   'nodes agree a minute after messages were changed, seed %i',
   (seed) => {
     const attack = { seed, nodes: 5 + (seed % 8), share: [0.02, 0.1, 0.3][seed % 3]! };

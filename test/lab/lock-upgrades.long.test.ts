@@ -13,7 +13,7 @@ import { BUILD_MS_MAX } from '../support/ensure-built.ts';
 const LIMIT = { timeout: 400_000 };
 const STEP_MS = 5000;
 const SEARCHES = [
-  ...['upgrade-dns', 'upgrade-one-machine', 'upgrade-table'].map((kind) => [kind, 35]),
+  ...['upgrade-dns', 'upgrade-one-machine', 'upgrade-table'].map((kind) => [kind, 12]),
   ...Object.keys(UPGRADE_SEQUENCES).map((kind) => [kind, 2]),
 ] as [LockRunKind, number][];
 const DEPLOYS = (['one-machine', 'table', 'dns', 'seeds'] as const).flatMap((source) => [

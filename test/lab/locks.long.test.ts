@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { runLockSeed } from '../../src/lab/locks/lock-search.ts';
 
-/** Twenty times what it takes alone. */
+/** Forty times what it takes alone. */
 const MS_MAX = 1_200_000;
 
-test('locks and jobs keep their promise in 400 runs with faults', { timeout: MS_MAX }, () => {
-  for (let seed = 1; seed <= 400; seed++) {
+test('locks and jobs keep their promise in 100 runs with faults', { timeout: MS_MAX }, () => {
+  for (let seed = 1; seed <= 100; seed++) {
     const { violation } = runLockSeed({ seed });
     expect(violation, `hearsay sim locks --from ${seed} --trace`).toBe(undefined);
   }

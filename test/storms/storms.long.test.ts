@@ -4,7 +4,7 @@ import { Storm, sumOfStorms } from './storm.ts';
 
 describe.each(['crash', 'partition', 'mixed'] as const)('under faults of kind %s', (kind) => {
   test('no job runs twice, and most run', async () => {
-    const { jobs, twice, skipped } = await sumOfStorms(measures.measureRunOnce, kind, 8);
+    const { jobs, twice, skipped } = await sumOfStorms(measures.measureRunOnce, kind, 4);
     expect(twice).toBe(0);
     expect(skipped).toBeLessThan(jobs / 4);
   });

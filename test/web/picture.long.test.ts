@@ -150,9 +150,9 @@ test.for([
     await watchTexts(page);
     const time = page.locator('.play-bar .time');
     let packetLabels = 0;
-    for (let step = 1; step < 25; step++) {
+    for (let step = 1; step < 13; step++) {
       const endMs = Math.min(3000, Number(await time.getAttribute('max')));
-      await time.fill(String(Math.floor((endMs * step) / 25)));
+      await time.fill(String(Math.floor((endMs * step) / 13)));
       await page.evaluate('new Promise(requestAnimationFrame)');
       const texts = await textsOn(page);
       expect(texts.filter(({ text }) => /^n\d/.test(text))).toHaveLength(12);

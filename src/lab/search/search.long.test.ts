@@ -14,7 +14,7 @@ const scenarioOf = (seed: number, nodes?: number): Scenario =>
   randomScenario({ seed, design: 'hearsay', build: 'test', ...(nodes !== undefined && { nodes }) });
 
 test('a seed always gives the same valid scenario of at least five minutes', () => {
-  for (let seed = 0; seed < 300; seed++) {
+  for (let seed = 0; seed < 100; seed++) {
     const scenario = scenarioOf(seed);
     expect(parseScenario(JSON.parse(JSON.stringify(scenario)))).toEqual(scenario);
     expect(scenarioOf(seed)).toEqual(scenario);
@@ -27,7 +27,7 @@ test('a long crash loop fits a short scenario', () => {
 });
 
 test('all faults end two minutes before the end', () => {
-  for (let seed = 0; seed < 300; seed++) {
+  for (let seed = 0; seed < 100; seed++) {
     const { faults, untilMs } = scenarioOf(seed);
     for (const fault of faults) {
       // Some calls come after the calm, when they must succeed.

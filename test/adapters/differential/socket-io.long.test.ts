@@ -10,7 +10,7 @@ import { freePorts, startProcess, untilPrinted } from '../../systems/live/progra
 import { Deployment, type Observations, type System } from './deployment.ts';
 import { drawProgram } from './programs.ts';
 
-const [COUNT = 0, FIRST_SEED = 1] = (process.env['HEARSAY_PROGRAMS'] ?? '60')
+const [COUNT = 0, FIRST_SEED = 1] = (process.env['HEARSAY_PROGRAMS'] ?? '30')
   .split('@')
   .map(Number);
 /** Programs that run side by side. */

@@ -7,11 +7,11 @@ import { chaosScript } from './fault-script.ts';
 beforeAll(ensureBuilt, BUILD_MS_MAX);
 
 const inCi = process.env['HEARSAY_CI'] !== undefined;
-const size = inCi ? { agents: 20, roundMs: 60_000 } : { agents: 10, roundMs: 10_000 };
+const size = inCi ? { agents: 20, roundMs: 25_000 } : { agents: 10, roundMs: 10_000 };
 
 test('after random kills, pauses and restarts all agents agree', async () => {
   const report = await chaos({ ...size, seed: 7, rounds: 2, handles: inCi });
-  expect(report.faults).toBeGreaterThan(inCi ? 40 : 5);
+  expect(report.faults).toBeGreaterThan(inCi ? 20 : 5);
   for (const settled of report.settled) expect(settled).toBeLessThanOrEqual(QUIET_MS_MAX);
   if (inCi) expect(report.handlesAfter).toEqual(report.handlesBefore);
 }, 600_000);

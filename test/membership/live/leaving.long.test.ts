@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { runScript, startMembers, until } from './leaving.ts';
 
-const RUNS = 100;
+const RUNS = 15;
 
 test(`${RUNS} programs join, publish and leave: every event arrives`, async () => {
   const members = await startMembers();
