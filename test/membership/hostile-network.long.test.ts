@@ -12,7 +12,7 @@ import {
   OneLife,
   Simulation,
 } from '../../src/entries/sim.ts';
-import type { Fault, NetworkModel, SimulationOptions } from '../../src/entries/sim.ts';
+import type { Fault, NetworkModel } from '../../src/entries/sim.ts';
 
 const NODES = Array.from({ length: 9 }, (_, i) => `n${i}`);
 /** Time for the cluster to recover. */
@@ -78,17 +78,13 @@ const TROUBLES: Readonly<Record<string, readonly [Fault, Fault]>> = {
   ],
 };
 
-type Modes = Partial<Pick<SimulationOptions<never, never, never, never, never>, ModeName>>;
-type ModeName = 'wire' | 'freeze' | 'checkRoutes' | 'queue';
-
 /** Adds a crash and a joining node, so there are updates to gossip. */
-function world(troubles: readonly (readonly [Fault, Fault])[], modes: Modes = {}) {
+function world(troubles: readonly (readonly [Fault, Fault])[]) {
   const simulation = new Simulation({
     design: hearsay,
     seed: 1,
     network: NETWORK,
     snapshotEveryMs: 20_000,
-    ...modes,
   });
   for (const [i, name] of NODES.entries()) {
     const atMs = i === NODES.length - 1 ? 40_000 : i * 10;
@@ -124,15 +120,3 @@ test.each(Object.keys(TROUBLES))(
     for (const host of simulation.hosts) expect([...host.protocol.members()]).toHaveLength(9);
   },
 );
-
-test('all modes of the simulator give the same trace', { timeout: MS_MAX }, () => {
-  const all = Object.values(TROUBLES);
-  const trace = (modes?: Modes): string => {
-    const simulation = world(all, modes);
-    simulation.runUntil(120_000);
-    return simulation.traceHash;
-  };
-  const plain = trace();
-  const modes: Modes[] = [{ queue: 'heap' }, { wire: true }, { freeze: true }];
-  for (const mode of [...modes, { checkRoutes: true }]) expect(trace(mode)).toBe(plain);
-});

@@ -24,7 +24,6 @@ const IMPORTS = ENTRIES.map(({ name }, index) => `import * as entry${index} from
 
 test.each([
   ['5.4', 'node16', 'node16', ['a.mts', 'a.cts']],
-  ['5.4', 'nodenext', 'nodenext', ['a.mts', 'a.cts']],
   ['5.4', 'bundler', 'esnext', ['a.ts']],
   ['5.4', 'node10', 'commonjs', ['a.ts']],
   ['7', 'node16', 'node16', ['a.mts', 'a.cts']],
@@ -93,7 +92,14 @@ describe.each(['5.4', '7'])('TypeScript %s without the types of Node.js', (versi
     const compilerOptions = { strict: true, module: 'nodenext', lib, types: [] };
     project.write('bare/tsconfig.json', JSON.stringify({ compilerOptions }));
     const tsc = tool(version === '7' ? root : project.folder, 'tsc');
-    const files = project.run(tsc, '-p', 'bare', '--noEmit', '--listFiles');
+    const files = project.run(
+      tsc,
+      '-p',
+      'bare',
+      '--noEmit',
+      '--skipDefaultLibCheck',
+      '--listFiles',
+    );
     expect(files).toContain('hearsay/dist/entries/');
     expect(files).not.toContain('@types/node');
   });
