@@ -99,7 +99,9 @@ const PROGRAM = `
 const copy = temporaryFolder();
 const node = (...args: string[]) =>
   spawnSync(process.execPath, args, { cwd: copy, encoding: 'utf8', timeout: 150_000 });
-const compile = () => node('node_modules/typescript/bin/tsc', '-b', 'src').stdout;
+// Each further thread would check the shared types again.
+const compile = () =>
+  node('node_modules/typescript/bin/tsc', '-b', 'src', '--singleThreaded').stdout;
 const run = () => node('--input-type=module', '-e', PROGRAM);
 
 test('a feature with messages, a timer and a record needs one folder and three edits', () => {

@@ -42,23 +42,25 @@ test('a global installation that npm would break is refused with the remedy', ()
 });
 
 test('npm pack builds a clone, and its file installs without a warning', () => {
-  run('git', 'clone', '--quiet', root, 'clone');
-  const out = execFileSync('npm', ['pack', '--json'], {
-    cwd: join(folder, 'clone'),
-    encoding: 'utf8',
-    stdio: 'pipe',
-  });
-  expect(out).toContain('"dist/cli/main.js"');
-  expect(run('git', '-C', 'clone', 'diff')).toBe('');
-  const [, file] = /"filename": "(.+)"/.exec(out)!;
+  // CI begins with `npm pack` in a fresh clone, and fails if that changes a file.
+  const file = process.env['PACKED_HEARSAY'] ?? packClone();
+  expect(run('tar', '-tzf', file)).toContain('package/dist/cli/main.js');
   const cwd = join(folder, 'project');
   mkdirSync(cwd);
   writeFileSync(join(cwd, 'package.json'), '{}');
-  const install = ['install', '--prefer-offline', '--loglevel=warn', `../clone/${file}`];
+  const install = ['install', '--prefer-offline', '--loglevel=warn', file];
   const { status, stderr } = spawnSync('npm', install, { cwd, encoding: 'utf8' });
   // Warnings about the configuration of npm belong to the machine.
   expect([status, stderr.match(/^npm warn (?!.*config).*/gm)]).toEqual([0, null]);
 });
+
+function packClone(): string {
+  run('git', 'clone', '--quiet', root, 'clone');
+  const cwd = join(folder, 'clone');
+  const out = execFileSync('npm', ['pack', '--json'], { cwd, encoding: 'utf8', stdio: 'pipe' });
+  expect(run('git', '-C', 'clone', 'diff')).toBe('');
+  return join(cwd, /"filename": "(.+)"/.exec(out)![1]!);
+}
 
 function run(command: string, ...args: string[]): string {
   return execFileSync(command, args, { cwd: folder, encoding: 'utf8', stdio: 'pipe' });

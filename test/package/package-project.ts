@@ -4,10 +4,10 @@ import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { root } from '../support/ensure-built.ts';
+import { packedPackage } from '../support/packed-package.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 
 const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
-  version: string;
   peerDependencies: Record<string, string>;
 };
 export const PEERS = Object.keys(manifest.peerDependencies);
@@ -27,12 +27,15 @@ export const ENTRIES = readdirSync(join(root, 'src', 'entries'), {
 /** Create it at the top of a test file. */
 export class PackageProject {
   readonly folder = temporaryFolder();
-  readonly tarball = join(this.folder, `hearsay-${manifest.version}.tgz`);
   readonly main = join(this.folder, 'node_modules', '.bin', 'hearsay');
+  #tarball: string | undefined;
+
+  get tarball(): string {
+    return (this.#tarball ??= packedPackage(this.folder));
+  }
 
   install(...others: string[]): void {
     this.write('package.json', '{}');
-    this.run('npm', 'pack', '--ignore-scripts', root);
     this.run('npm', 'install', '--prefer-offline', '--ignore-scripts', this.tarball, ...others);
   }
 

@@ -5,11 +5,12 @@ import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { AppProcess } from '../support/app-process.ts';
 import { installProject } from '../support/installed-project.ts';
+import { packedPackage } from '../support/packed-package.ts';
 
 export const NEST_VERSIONS = [11, 12] as const;
 
 const run = promisify(execFile);
-let packing: Promise<{ stdout: string }> | undefined;
+let tarball: string | undefined;
 
 /**
  * Returns the folder of the compiled application.
@@ -31,13 +32,7 @@ export async function buildNestProject(
 }
 
 export async function unpackHearsay(folder: string): Promise<void> {
-  packing ??= run('npm', [
-    'pack',
-    '--ignore-scripts',
-    '--silent',
-    '--pack-destination=.cache/recipes',
-  ]);
-  const tarball = join('.cache/recipes', (await packing).stdout.trim().split('\n').at(-1)!);
+  tarball ??= packedPackage('.cache/recipes');
   const target = join(folder, 'node_modules/hearsay');
   rmSync(target, { recursive: true, force: true });
   mkdirSync(target, { recursive: true });

@@ -1,10 +1,11 @@
 /** The agent under the conditions of its container image: `examples/deploy/Dockerfile`. */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { chmodSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, readFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
 import { drawSecret } from '../../../src/entries/net.ts';
 import { BUILD_MS_MAX, ensureBuilt, root } from '../../support/ensure-built.ts';
+import { packedPackage } from '../../support/packed-package.ts';
 import { skipWithout } from '../../support/required-tool.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
@@ -45,13 +46,8 @@ function install(): void {
   chmodSync(folder, 0o755);
   mkdirSync(data);
   chmodSync(data, 0o770);
-  execFileSync('npm', ['pack', '--ignore-scripts', '--pack-destination', folder], {
-    cwd: root,
-    stdio: 'pipe',
-  });
-  const file = readdirSync(folder).find((name) => name.endsWith('.tgz')) ?? '';
   const flags = ['--global', '--prefer-offline', '--prefix', folder];
-  execFileSync('npm', ['install', ...flags, join(folder, file)], { stdio: 'pipe' });
+  execFileSync('npm', ['install', ...flags, packedPackage(folder)], { stdio: 'pipe' });
 }
 
 const NAMESPACES = ['--mount', '--net', '--pid', '--fork', '--kill-child'];
