@@ -34,6 +34,8 @@ const common = {
   hookTimeout: 60_000,
   // Test files share a worker and its loaded modules, which saves half of the time.
   isolate: false,
+  // CI starts vitest nine times. Each of them would transform the same sources again.
+  experimental: { fsModuleCache: 'HEARSAY_CI' in process.env, fsModuleCachePath: '.cache/vitest' },
 };
 const first = {
   ...common,
@@ -53,9 +55,10 @@ const second = {
   // A test can lose the port of a stopped node to another test.
   retry: { count: 2, condition: /EADDRINUSE|another process uses/ },
 };
+const built = { ...second, globalSetup: 'test/support/build-first.ts' };
 /** Slow live tests start more processes, such as Chromium. */
-const third = { ...second, maxWorkers: 3, sequence: { groupOrder: 2 } };
-const last = { ...second, maxWorkers: 1, sequence: { groupOrder: 3 } };
+const third = { ...built, maxWorkers: 3, sequence: { groupOrder: 2 } };
+const last = { ...built, maxWorkers: 1, sequence: { groupOrder: 3 } };
 
 const projects = [
   { name: 'pure', include: ['{src,test,bench}/**/*.test.ts'], exclude: [...live, long], ...first },

@@ -1,11 +1,8 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { AppProcess } from './support/app-process.ts';
-import { BUILD_MS_MAX, ensureBuilt } from './support/ensure-built.ts';
 import { oneMachineEnv } from './support/own-home.ts';
 import { temporaryFolder } from './support/temporary-folder.ts';
-
-beforeAll(ensureBuilt, BUILD_MS_MAX);
 
 const env = oneMachineEnv(temporaryFolder());
 

@@ -1,10 +1,9 @@
-import { beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { AppProcess } from '../support/app-process.ts';
 import { accessibilityProblems, TestBrowser } from '../web/browser.ts';
-import { BUILD_MS_MAX, ensureBuilt, root } from '../support/ensure-built.ts';
+import { root } from '../support/ensure-built.ts';
 
 const browser = new TestBrowser();
-beforeAll(ensureBuilt, BUILD_MS_MAX);
 
 test('chat.mjs: two pages chat after a SIGKILL of the first server', async (context) => {
   const app = new AppProcess(['examples/chat.mjs'], { cwd: root });

@@ -1,11 +1,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { beforeAll, test, vi } from 'vitest';
+import { test, vi } from 'vitest';
 import { AppProcess } from '../support/app-process.ts';
-import { BUILD_MS_MAX, ensureBuilt } from '../support/ensure-built.ts';
-
-beforeAll(ensureBuilt, BUILD_MS_MAX);
 
 const TASK = `({ date }) => console.log('ran', new Date(date).getTime())`;
 const APP = `

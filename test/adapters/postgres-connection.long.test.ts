@@ -6,7 +6,7 @@ import { beforeAll, beforeEach, describe, test, type TestContext } from 'vitest'
 import { postgresReferee } from '../../src/entries/postgres.ts';
 import { refereeTests } from '../../src/entries/testing.ts';
 import { AppProcess } from '../support/app-process.ts';
-import { BUILD_MS_MAX, ensureBuilt } from '../support/ensure-built.ts';
+import { BUILD_MS_MAX } from '../support/ensure-built.ts';
 import { skipWithout } from '../support/required-tool.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 import { withCode } from '../support/with-code.ts';
@@ -20,7 +20,6 @@ const urlOf = ({ port }: PostgresServer): string =>
 
 beforeAll(async () => {
   if (!hasPostgres()) return undefined;
-  ensureBuilt();
   server = await PostgresServer.create();
   await server.run('psql', '-c', `CREATE ROLE guarded SUPERUSER LOGIN PASSWORD 'sesame/1'`);
   return async () => server.remove();

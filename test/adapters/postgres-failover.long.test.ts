@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeAll, expect, test, type TestContext } from 'vitest';
 import { sampleWith } from '../manual/samples.ts';
 import { AppProcess } from '../support/app-process.ts';
-import { BUILD_MS_MAX, ensureBuilt } from '../support/ensure-built.ts';
+import { BUILD_MS_MAX } from '../support/ensure-built.ts';
 import { addHearsay, installProject } from '../support/installed-project.ts';
 import { skipWithout } from '../support/required-tool.ts';
 import { hasPostgres, PostgresServer, Relay } from './postgres-server.ts';
@@ -28,7 +28,6 @@ const CLIENTS = {
 
 beforeAll(async () => {
   if (!hasPostgres()) return;
-  ensureBuilt();
   await installProject('test/adapters/postgres-clients', FOLDER);
   addHearsay(FOLDER);
 }, BUILD_MS_MAX);

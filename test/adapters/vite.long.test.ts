@@ -1,14 +1,13 @@
 /** Modules that the development server of Vite, or a plain program, evaluates again. */
 import { mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { AppProcess } from '../support/app-process.ts';
-import { BUILD_MS_MAX, ensureBuilt, root } from '../support/ensure-built.ts';
+import { root } from '../support/ensure-built.ts';
 import { oneMachineEnv } from '../support/own-home.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 
 const home = temporaryFolder();
-beforeAll(ensureBuilt, BUILD_MS_MAX);
 
 /** Returns the output of `main`, which can load `module` as app.mjs. */
 async function run(module: string, main: string, variables = {}): Promise<string> {

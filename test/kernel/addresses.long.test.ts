@@ -1,10 +1,7 @@
 /** Hosts with several addresses, with the wrong one, and with only one IP family. */
-import { beforeAll, test, type TestContext } from 'vitest';
-import { BUILD_MS_MAX, ensureBuilt } from '../support/ensure-built.ts';
+import { test, type TestContext } from 'vitest';
 import { eventually, ipOf, KernelLab, PORT } from './kernel-lab.ts';
 import type { MemberProcess } from './member-process.ts';
-
-beforeAll(ensureBuilt, BUILD_MS_MAX);
 
 const ALL_INTERFACES = { bind: `0.0.0.0:${PORT}` };
 /** The router has no route to it. */

@@ -1,10 +1,7 @@
-import { beforeAll, test } from 'vitest';
-import { BUILD_MS_MAX, ensureBuilt } from '../support/ensure-built.ts';
+import { test } from 'vitest';
 import { eventually, ipOf, KernelLab } from './kernel-lab.ts';
 import type { MemberProcess } from './member-process.ts';
 import { prepareRounds } from './rounds.ts';
-
-beforeAll(ensureBuilt, BUILD_MS_MAX);
 
 const SIZES = [20, 1020, 5000];
 

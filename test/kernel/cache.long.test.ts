@@ -1,10 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { beforeAll, expect, test } from 'vitest';
-import { BUILD_MS_MAX, ensureBuilt } from '../support/ensure-built.ts';
+import { expect, test } from 'vitest';
 import { ipOf, KernelLab } from './kernel-lab.ts';
 import type { MemberProcess } from './member-process.ts';
-
-beforeAll(ensureBuilt, BUILD_MS_MAX);
 
 const read = (member: MemberProcess, source: number) =>
   member.run(({ cluster }, value) => cluster.cache('x').getOrLoad('k', () => value), source);

@@ -1,10 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { beforeAll, test } from 'vitest';
-import { BUILD_MS_MAX, ensureBuilt } from '../support/ensure-built.ts';
+import { test } from 'vitest';
 import { eventually, KernelLab } from './kernel-lab.ts';
 import type { MemberProcess } from './member-process.ts';
-
-beforeAll(ensureBuilt, BUILD_MS_MAX);
 
 /** Far shorter than the kernel's next retransmission, and longer than a replacement needs. */
 const SEND_TIMEOUT_MS = 10_000;

@@ -1,9 +1,6 @@
-import { beforeAll, test } from 'vitest';
-import { BUILD_MS_MAX, ensureBuilt } from '../support/ensure-built.ts';
+import { test } from 'vitest';
 import { ipOf, KernelLab } from './kernel-lab.ts';
 import type { MemberProcess } from './member-process.ts';
-
-beforeAll(ensureBuilt, BUILD_MS_MAX);
 
 /** Sends messages at once. Resolves with the lengths of the replies. */
 async function echo(from: MemberProcess, to: MemberProcess): Promise<number[]> {

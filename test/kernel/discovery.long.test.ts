@@ -1,11 +1,8 @@
 /** Processes without options that find each other by a DNS name. */
-import { beforeAll, test, type ExpectStatic } from 'vitest';
-import { BUILD_MS_MAX, ensureBuilt } from '../support/ensure-built.ts';
+import { test, type ExpectStatic } from 'vitest';
 import { eventually, ipOf, KernelLab, PORT } from './kernel-lab.ts';
 import type { MemberProcess } from './member-process.ts';
 import { ServiceLab } from './service-lab.ts';
-
-beforeAll(ensureBuilt, BUILD_MS_MAX);
 
 const PEERS = { HEARSAY_JOIN: 'peers' };
 /** Gives the shortest wait for a first leader. */

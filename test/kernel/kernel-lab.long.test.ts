@@ -1,8 +1,5 @@
-import { beforeAll, test } from 'vitest';
-import { BUILD_MS_MAX, ensureBuilt } from '../support/ensure-built.ts';
+import { test } from 'vitest';
 import { KernelLab } from './kernel-lab.ts';
-
-beforeAll(ensureBuilt, BUILD_MS_MAX);
 
 test.concurrent('the router has no route out of the lab', async (context) => {
   const lab = await KernelLab.open(context, 1);

@@ -1,14 +1,11 @@
 /** Locks under real faults. `npm run bench -- --only lock-faults` runs all of them, for longer. */
-import { beforeAll, test, type TestContext } from 'vitest';
+import { test, type TestContext } from 'vitest';
 import { hasPostgres } from '../adapters/postgres-server.ts';
 import { holdsOf, NO_VIOLATIONS, violationsOf } from '../recipes/check-history.ts';
-import { BUILD_MS_MAX, ensureBuilt } from '../support/ensure-built.ts';
 import { skipWithout } from '../support/required-tool.ts';
 import { skipWithoutNamespaces } from './kernel-lab.ts';
 import { FOUNDING, LockFaults, type Fault } from './lock-faults.ts';
 import { createSite, type SiteName } from './lock-sites.ts';
-
-beforeAll(ensureBuilt, BUILD_MS_MAX);
 
 /** The faults and foundings alone take about a minute. */
 const timeout = 500_000;

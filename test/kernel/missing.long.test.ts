@@ -1,13 +1,10 @@
 /** Two processes that reach Postgres as their referee, but not each other. */
 import { randomBytes } from 'node:crypto';
-import { beforeAll, test, type TestContext } from 'vitest';
+import { test, type TestContext } from 'vitest';
 import { hasPostgres, PostgresServer } from '../adapters/postgres-server.ts';
-import { BUILD_MS_MAX, ensureBuilt } from '../support/ensure-built.ts';
 import { skipWithout } from '../support/required-tool.ts';
 import { eventually, ipOf, KernelLab, PORT, skipWithoutNamespaces } from './kernel-lab.ts';
 import { MemberProcess } from './member-process.ts';
-
-beforeAll(ensureBuilt, BUILD_MS_MAX);
 
 async function open(context: TestContext) {
   skipWithoutNamespaces(context, 'setpriv');

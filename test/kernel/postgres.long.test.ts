@@ -5,14 +5,13 @@ import { hasPostgres } from '../adapters/postgres-server.ts';
 import { NO_VIOLATIONS, violationsOf } from '../recipes/check-history.ts';
 import { monotonicMs } from '../recipes/history.ts';
 import { LAST_RELEASE } from '../released/build.ts';
-import { BUILD_MS_MAX, ensureBuilt } from '../support/ensure-built.ts';
+import { BUILD_MS_MAX } from '../support/ensure-built.ts';
 import { skipWithout } from '../support/required-tool.ts';
 import { skipWithoutNamespaces } from './kernel-lab.ts';
 import { FOUNDING, LockFaults } from './lock-faults.ts';
 import { Postgres } from './lock-sites.ts';
 
 beforeAll(() => {
-  ensureBuilt();
   if (LAST_RELEASE.isIn()) LAST_RELEASE.build();
 }, 2 * BUILD_MS_MAX);
 

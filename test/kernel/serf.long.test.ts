@@ -1,13 +1,10 @@
 /** `joinSerf` beside real agents on other hosts. */
-import { beforeAll, test, type TestContext } from 'vitest';
+import { test, type TestContext } from 'vitest';
 import type { JoinSerfOptions } from '../../src/entries/hearsay.ts';
 import { AppProcess } from '../support/app-process.ts';
-import { BUILD_MS_MAX, ensureBuilt } from '../support/ensure-built.ts';
 import { skipWithout } from '../support/required-tool.ts';
 import { eventually, ipOf, KernelLab, PORT } from './kernel-lab.ts';
 import type { Namespace } from './namespace.ts';
-
-beforeAll(ensureBuilt, BUILD_MS_MAX);
 
 function start(context: TestContext, host: Namespace, ...command: string[]): AppProcess {
   const program = new AppProcess(host.enter(...command), { command: 'nsenter' });

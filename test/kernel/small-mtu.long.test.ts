@@ -1,11 +1,8 @@
-import { beforeAll, test } from 'vitest';
+import { test } from 'vitest';
 import type { JoinClusterOptions } from '../../src/entries/hearsay.ts';
 import { certifier } from '../live/security/certifier.ts';
-import { BUILD_MS_MAX, ensureBuilt } from '../support/ensure-built.ts';
 import { ipOf, KernelLab, PORT } from './kernel-lab.ts';
 import { prepareRounds } from './rounds.ts';
-
-beforeAll(ensureBuilt, BUILD_MS_MAX);
 
 /** Identities may be texts instead of files. */
 const certified = certifier({ file: String });

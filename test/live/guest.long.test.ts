@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { createAdapter } from '../../src/adapters/socket.io/index.ts';
 import { joinCluster, type Cluster } from '../../src/entries/hearsay.ts';
 import { AppProcess } from '../support/app-process.ts';
-import { BUILD_MS_MAX, ensureBuilt } from '../support/ensure-built.ts';
+import { BUILD_MS_MAX } from '../support/ensure-built.ts';
 import { oneMachineEnv } from '../support/own-home.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 import { withCode } from '../support/with-code.ts';
@@ -16,7 +16,6 @@ const OPTIONS = { cluster: 'shop', oneMachine: true };
 let server: Cluster;
 
 beforeAll(async () => {
-  ensureBuilt();
   vi.stubEnv('HEARSAY_HOME', home);
   server = await joinCluster({ ...OPTIONS, dataDir });
 }, BUILD_MS_MAX);

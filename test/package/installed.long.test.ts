@@ -5,16 +5,13 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { BUILD_MS_MAX, ensureBuilt, root } from '../support/ensure-built.ts';
+import { BUILD_MS_MAX, root } from '../support/ensure-built.ts';
 import { ownHomeEnv } from '../support/own-home.ts';
 import { ENTRIES, LATER_OUTPUT, PackageProject } from './package-project.ts';
 
 const project = new PackageProject();
 
-beforeAll(() => {
-  ensureBuilt();
-  project.install();
-}, BUILD_MS_MAX);
+beforeAll(() => project.install(), BUILD_MS_MAX);
 
 test('the program of the README runs in another project and leaves on SIGTERM', async () => {
   project.writeReadmeProgram();

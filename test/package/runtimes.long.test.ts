@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test, type TestContext } from 'vitest';
 import { AppProcess } from '../support/app-process.ts';
-import { BUILD_MS_MAX, ensureBuilt, root } from '../support/ensure-built.ts';
+import { BUILD_MS_MAX, root } from '../support/ensure-built.ts';
 import { ownHomeEnv } from '../support/own-home.ts';
 import { skipWithout } from '../support/required-tool.ts';
 import { ENTRIES, PackageProject } from './package-project.ts';
@@ -11,10 +11,7 @@ import { ENTRIES, PackageProject } from './package-project.ts';
 const project = new PackageProject();
 const tool = (name: string) => join(project.folder, 'node_modules', '.bin', name);
 
-beforeAll(() => {
-  ensureBuilt();
-  project.install();
-}, BUILD_MS_MAX);
+beforeAll(() => project.install(), BUILD_MS_MAX);
 
 /** Takes a lock for each line of its input. */
 const LOCKING = `

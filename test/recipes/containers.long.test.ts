@@ -1,16 +1,13 @@
 /** The recipe for Compose, with namespaces and dnsmasq in place of the platform. */
 import { randomBytes } from 'node:crypto';
-import { beforeAll, test, type TestContext } from 'vitest';
+import { test, type TestContext } from 'vitest';
 import { ContainerNetwork } from '../kernel/container-network.ts';
 import { skipWithoutNamespaces } from '../kernel/kernel-lab.ts';
 import { Replicas, type Slot } from '../kernel/replicas.ts';
-import { BUILD_MS_MAX, ensureBuilt } from '../support/ensure-built.ts';
 import { NO_VIOLATIONS, violationsOf } from './check-history.ts';
 import { Machine } from './machine.ts';
 import { composeWorkload, imageArgs, type Workload } from './manifests.ts';
 import { Visitor } from './visitor.ts';
-
-beforeAll(ensureBuilt, BUILD_MS_MAX);
 
 const SECRET = randomBytes(32).toString('base64');
 /** The first start alone takes 32 s. */

@@ -2,10 +2,9 @@
 import { mkdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { beforeAll, test, type TestContext } from 'vitest';
+import { test, type TestContext } from 'vitest';
 import { hasPostgres } from '../adapters/postgres-server.ts';
 import { skipWithoutNamespaces } from '../kernel/kernel-lab.ts';
-import { BUILD_MS_MAX, ensureBuilt } from '../support/ensure-built.ts';
 import { skipWithout } from '../support/required-tool.ts';
 import { awaitedEventsOf, falseSuccessesOf, NO_FALSE_SUCCESS } from './check-shop.ts';
 import { monotonicMs } from './history.ts';
@@ -19,8 +18,6 @@ const timeout = 500_000;
 const JOIN_TIMEOUT_MS = 3000;
 /** Time after that join in which a process would set its default, if `synced` resolved early. */
 const BLOCKED_MS = 3000;
-
-beforeAll(ensureBuilt, BUILD_MS_MAX);
 
 test.concurrent('on one machine', { timeout }, async (context) => {
   await new Shop(context, new Site(context), {}).runDeploys();

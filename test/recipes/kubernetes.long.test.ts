@@ -8,7 +8,7 @@ import type { Images } from '../kubernetes/kubelet.ts';
 import { KubernetesLab } from '../kubernetes/kubernetes-lab.ts';
 import type { Pod } from '../kubernetes/pod.ts';
 import { LAST_RELEASE, RELEASE_WITH_LOCKS } from '../released/build.ts';
-import { BUILD_MS_MAX, ensureBuilt } from '../support/ensure-built.ts';
+import { BUILD_MS_MAX } from '../support/ensure-built.ts';
 import { skipWithout } from '../support/required-tool.ts';
 import { holdsOf, NO_VIOLATIONS, violationsOf } from './check-history.ts';
 import { monotonicMs } from './history.ts';
@@ -16,7 +16,6 @@ import { Machine } from './machine.ts';
 import { imageArgs } from './manifests.ts';
 import { Visitor } from './visitor.ts';
 
-beforeAll(ensureBuilt, BUILD_MS_MAX);
 // A build blocks this process, which is the kubelet of the tests.
 beforeAll(() => void (LAST_RELEASE.isIn() && LAST_RELEASE.build()), BUILD_MS_MAX);
 

@@ -9,7 +9,7 @@ import { json } from 'node:stream/consumers';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { expectSoon } from '../adapters/web-servers.ts';
 import { AppProcess } from '../support/app-process.ts';
-import { BUILD_MS_MAX, ensureBuilt } from '../support/ensure-built.ts';
+import { BUILD_MS_MAX } from '../support/ensure-built.ts';
 import { addHearsay, installProject } from '../support/installed-project.ts';
 import { oneMachineEnv } from '../support/own-home.ts';
 import { startPrometheus } from '../support/prometheus.ts';
@@ -20,7 +20,6 @@ const cwd = resolve('.cache/recipes/monitoring');
 const home = temporaryFolder();
 
 beforeAll(async () => {
-  ensureBuilt();
   await installProject('test/recipes/monitoring', cwd);
   addHearsay(cwd);
   cpSync('examples/monitoring/tracing.mjs', join(cwd, 'tracing.mjs'));

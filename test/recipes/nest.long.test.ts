@@ -4,7 +4,7 @@ import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { expectSoon } from '../adapters/web-servers.ts';
 import { writeSamples } from '../manual/sample-files.ts';
 import { admitted, ON_LOOPBACK, textOf, urlOf } from '../manual/web-sample.ts';
-import { BUILD_MS_MAX, ensureBuilt } from '../support/ensure-built.ts';
+import { BUILD_MS_MAX } from '../support/ensure-built.ts';
 import { NO_VIOLATIONS, violationsOf } from './check-history.ts';
 import { Machine } from './machine.ts';
 import { extraLogins, nestDeploys } from './nest-deploys.ts';
@@ -55,7 +55,6 @@ test('at most 12 lines of the example name hearsay', () => {
 describe.each(NEST_VERSIONS)('NestJS %i', (version) => {
   let folder: string;
   beforeAll(async () => {
-    ensureBuilt();
     folder = await buildNestProject(version, addGuide);
   }, BUILD_MS_MAX);
 

@@ -1,15 +1,12 @@
 /** The recipes that need only Node.js. */
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeAll, expect, onTestFinished, test } from 'vitest';
-import { BUILD_MS_MAX, ensureBuilt } from '../support/ensure-built.ts';
+import { expect, onTestFinished, test } from 'vitest';
 import { freePorts } from '../systems/live/program-process.ts';
 import { NO_VIOLATIONS, violationsOf } from './check-history.ts';
 import { monotonicMs } from './history.ts';
 import { Machine } from './machine.ts';
 import { Visitor } from './visitor.ts';
-
-beforeAll(ensureBuilt, BUILD_MS_MAX);
 
 async function start(...args: string[]) {
   const machine = new Machine();

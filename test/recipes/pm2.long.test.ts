@@ -1,10 +1,7 @@
 /** Runs the files of docs/recipes/pm2.md under pm2. */
-import { beforeAll, expect, test } from 'vitest';
-import { BUILD_MS_MAX, ensureBuilt } from '../support/ensure-built.ts';
+import { expect, test } from 'vitest';
 import { holdsOf, NO_VIOLATIONS, skippedTicksOf, violationsOf } from './check-history.ts';
 import { pm2Deploys, STARTS_PER_ROUND } from './pm2-deploys.ts';
-
-beforeAll(ensureBuilt, BUILD_MS_MAX);
 
 test('pm2 reloads and scales without a failed request, a lost job or a second holder', async () => {
   const { requests, entries } = await pm2Deploys(1);

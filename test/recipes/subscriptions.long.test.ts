@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
-import { BUILD_MS_MAX, ensureBuilt } from '../support/ensure-built.ts';
+import { BUILD_MS_MAX } from '../support/ensure-built.ts';
 import { addHearsay, installProject } from '../support/installed-project.ts';
 import { Machine } from './machine.ts';
 
@@ -11,7 +11,6 @@ const folder = resolve('.cache/recipes/subscriptions');
 const RECIPES = ['tRPC', 'GraphQL'];
 
 beforeAll(async () => {
-  ensureBuilt();
   await installProject('test/recipes/subscriptions', folder);
   addHearsay(folder);
   const page = readFileSync('docs/reference/topics.md', 'utf8');

@@ -1,14 +1,13 @@
 /** Each feature between this build and the last release, with and without identities. */
-import { beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import * as library from '../../src/entries/hearsay.ts';
 import type { Cluster, JoinClusterOptions } from '../../src/entries/hearsay.ts';
 import { drawSecret } from '../../src/entries/net.ts';
 import { createMetrics } from '../../src/entries/metrics.ts';
 import { certifier } from '../live/security/certifier.ts';
 import { eventually, Nodes } from '../live/security/nodes.ts';
-import { BUILD_MS_MAX } from '../support/ensure-built.ts';
-import { skipWithout } from '../support/required-tool.ts';
 import { LAST_RELEASE } from './build.ts';
+import { requireRelease } from './required-release.ts';
 
 const nodes = new Nodes();
 const certified = certifier(nodes);
@@ -16,10 +15,7 @@ const LARGE = 'x'.repeat(100_000);
 const VERSIONS = { old: () => LAST_RELEASE.library(), new: () => library };
 type Version = keyof typeof VERSIONS;
 
-beforeAll(() => void (LAST_RELEASE.isIn() && LAST_RELEASE.build()), BUILD_MS_MAX);
-beforeEach((context) => {
-  skipWithout(context, `the commit ${LAST_RELEASE.commit}`, () => LAST_RELEASE.isIn());
-});
+requireRelease(LAST_RELEASE);
 
 describe.for([
   { from: 'old', to: 'new', hasIdentities: false },

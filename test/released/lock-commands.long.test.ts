@@ -1,14 +1,14 @@
 /** `hearsay lock` and `hearsay locks` of the last release with this build, and vice versa. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { beforeAll, beforeEach, test, type TestContext } from 'vitest';
+import { test, type TestContext } from 'vitest';
 import type { LockReport } from '../../src/agent/client/messages.ts';
 import { ControlClient } from '../../src/agent/control/control-client.ts';
 import type { AppProcess } from '../support/app-process.ts';
-import { BUILD_MS_MAX, ensureBuilt, root } from '../support/ensure-built.ts';
-import { skipWithout } from '../support/required-tool.ts';
+import { root } from '../support/ensure-built.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 import { freePorts } from '../systems/live/program-process.ts';
 import { LAST_RELEASE } from './build.ts';
+import { requireRelease } from './required-release.ts';
 import { Shell } from './shell.ts';
 
 const PACKAGES = { old: () => LAST_RELEASE.build(), new: () => root };
@@ -26,13 +26,7 @@ await cluster.lock('work', async ({ token }) => {
 const PATIENT = { timeout: 90_000, interval: 500 };
 const folder = temporaryFolder();
 
-beforeAll(() => {
-  ensureBuilt();
-  if (LAST_RELEASE.isIn()) LAST_RELEASE.build();
-}, BUILD_MS_MAX);
-beforeEach((context) => {
-  skipWithout(context, `the commit ${LAST_RELEASE.commit}`, () => LAST_RELEASE.isIn());
-});
+requireRelease(LAST_RELEASE);
 
 function openShell(context: TestContext) {
   const shell = new Shell(context, folder, APP);

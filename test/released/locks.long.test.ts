@@ -1,24 +1,18 @@
 /** Locks and jobs of real processes in rolling deploys from the last release, and back to it. */
-import { beforeAll, beforeEach, test, type TestContext } from 'vitest';
+import { test, type TestContext } from 'vitest';
 import { hasPostgres } from '../adapters/postgres-server.ts';
 import { skipWithoutNamespaces } from '../kernel/kernel-lab.ts';
-import { BUILD_MS_MAX, ensureBuilt } from '../support/ensure-built.ts';
 import { skipWithout } from '../support/required-tool.ts';
 import { LAST_RELEASE } from './build.ts';
 import { Deployment, type Version } from './deployment.ts';
+import { requireRelease } from './required-release.ts';
 
 const DNS = { HEARSAY_JOIN: 'web', HEARSAY_JOIN_STALE: '3s' };
 const VOTERS: Version = { name: 'voters', env: DNS, by: 'voters' };
 /** A deploy waits for three starts, and a busy machine is slow at them. */
 const timeout = 500_000;
 
-beforeAll(() => {
-  ensureBuilt();
-  if (LAST_RELEASE.isIn()) LAST_RELEASE.build();
-}, BUILD_MS_MAX);
-beforeEach((context) => {
-  skipWithout(context, `the commit ${LAST_RELEASE.commit}`, () => LAST_RELEASE.isIn());
-});
+requireRelease(LAST_RELEASE);
 
 function released({ name, env, by }: Version): Version {
   return { name: `${name}, released`, env: { ...env, RELEASE: LAST_RELEASE.build() }, by };

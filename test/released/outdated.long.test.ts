@@ -1,12 +1,12 @@
 /** Members of release 0.2 are recognised and named, and never share a lock with this build. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { beforeAll, beforeEach, test, type TestContext } from 'vitest';
+import { test, type TestContext } from 'vitest';
 import type { AppProcess } from '../support/app-process.ts';
-import { BUILD_MS_MAX, ensureBuilt, root } from '../support/ensure-built.ts';
-import { skipWithout } from '../support/required-tool.ts';
+import { root } from '../support/ensure-built.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 import { freePorts } from '../systems/live/program-process.ts';
 import { RELEASE_WITH_LOCKS } from './build.ts';
+import { requireRelease } from './required-release.ts';
 import { Shell } from './shell.ts';
 
 const PACKAGES = { old: () => RELEASE_WITH_LOCKS.build(), new: () => root };
@@ -29,13 +29,7 @@ const NO_LOCKS = /runs release 0\.2, with which this release shares no locks: .*
 const GRANT_MS = 6000;
 const folder = temporaryFolder();
 
-beforeAll(() => {
-  ensureBuilt();
-  if (RELEASE_WITH_LOCKS.isIn()) RELEASE_WITH_LOCKS.build();
-}, BUILD_MS_MAX);
-beforeEach((context) => {
-  skipWithout(context, `the commit ${RELEASE_WITH_LOCKS.commit}`, () => RELEASE_WITH_LOCKS.isIn());
-});
+requireRelease(RELEASE_WITH_LOCKS);
 
 function openShell(context: TestContext) {
   const shell = new Shell(context, folder, APP);

@@ -1,13 +1,13 @@
 /** Clusters with the program of the last release. Data directories and JSON of each release. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeEach, describe, expect, test, vi } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { joinCluster } from '../../src/entries/hearsay.ts';
 import { certifier } from '../live/security/certifier.ts';
 import { Nodes } from '../live/security/nodes.ts';
 import { Program } from '../support/program.ts';
-import { skipWithout } from '../support/required-tool.ts';
 import { LAST_RELEASE, RELEASE_WITH_LOCKS, RELEASES, type Release } from './build.ts';
+import { requireRelease } from './required-release.ts';
 
 const now = new Program();
 const libraryNodes = new Nodes();
@@ -30,9 +30,7 @@ async function eventually(program: Program, agent: Started, args: string[], want
 
 /** Returns its program. The tests of the current suite are skipped without its commit. */
 function programOf(release: Release): Program {
-  beforeEach(
-    (context) => void skipWithout(context, `the commit ${release.commit}`, () => release.isIn()),
-  );
+  requireRelease(release);
   return new Program(() => (release.isIn() ? release.program() : ''));
 }
 
@@ -130,6 +128,8 @@ describe('a cluster with the last release', () => {
   });
 });
 
+let presentKeys: Set<string> | undefined;
+
 describe.for(RELEASES)('$commit', (release) => {
   const released = programOf(release);
   const hasLocks = RELEASES.indexOf(release) >= RELEASES.indexOf(RELEASE_WITH_LOCKS);
@@ -182,36 +182,34 @@ describe.for(RELEASES)('$commit', (release) => {
   });
 
   test('JSON answers have all keys of the released program', async () => {
-    const answers = async (program: Program): Promise<Set<string>> => {
-      const agent = await program.agent('a', ['--tag', 'role=x']);
-      ask(program, agent, 'set', 'load', '0.5');
-      ask(program, agent, 'map', 'set', 'k', '1');
-      const commands = ['members', 'members a', 'info', 'get', 'map get', 'tags', 'trace --list'];
-      if (hasLocks) commands.push('locks');
-      const live = commands.map((command) => [
-        command,
-        ask(program, agent, ...command.split(' '), '--json'),
-      ]);
-      const simulated = [
-        'detect --nodes 5',
-        'converge --nodes 5',
-        'rumor --nodes 9 --runs 2',
-        'sync',
-      ];
-      const predicted = simulated.map((command) => [
-        command,
-        program.run(['sim', ...command.split(' '), '--json']).out,
-      ]);
-      return new Set(
-        [...live, ...predicted].flatMap(([command, text]) =>
-          keysOf(JSON.parse(text!)).map((key) => `${command}: ${key}`),
-        ),
-      );
-    };
-    const present = await answers(now);
-    expect([...(await answers(released))].filter((key) => !present.has(key))).toEqual([]);
+    const present = (presentKeys ??= await answerKeys(now, true));
+    expect([...(await answerKeys(released, hasLocks))].filter((key) => !present.has(key))).toEqual(
+      [],
+    );
   });
 });
+
+async function answerKeys(program: Program, hasLocks: boolean): Promise<Set<string>> {
+  const agent = await program.agent('a', ['--tag', 'role=x']);
+  ask(program, agent, 'set', 'load', '0.5');
+  ask(program, agent, 'map', 'set', 'k', '1');
+  const commands = ['members', 'members a', 'info', 'get', 'map get', 'tags', 'trace --list'];
+  if (hasLocks) commands.push('locks');
+  const live = commands.map((command) => [
+    command,
+    ask(program, agent, ...command.split(' '), '--json'),
+  ]);
+  const simulated = ['detect --nodes 5', 'converge --nodes 5', 'rumor --nodes 9 --runs 2', 'sync'];
+  const predicted = simulated.map((command) => [
+    command,
+    program.run(['sim', ...command.split(' '), '--json']).out,
+  ]);
+  return new Set(
+    [...live, ...predicted].flatMap(([command, text]) =>
+      keysOf(JSON.parse(text!)).map((key) => `${command}: ${key}`),
+    ),
+  );
+}
 
 /** Paths of all keys. Elements of an array share one path. */
 function keysOf(value: unknown, path = ''): string[] {

@@ -4,16 +4,15 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { Server } from 'socket.io';
 import { io as connect } from 'socket.io-client';
-import { beforeAll, expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import * as adapter from '../../src/entries/socket.io.ts';
 import { eventually, Nodes } from '../live/security/nodes.ts';
-import { BUILD_MS_MAX } from '../support/ensure-built.ts';
-import { skipWithout } from '../support/required-tool.ts';
 import { LAST_RELEASE } from './build.ts';
+import { requireRelease } from './required-release.ts';
 
 const nodes = new Nodes();
 
-beforeAll(() => void (LAST_RELEASE.isIn() && LAST_RELEASE.build()), BUILD_MS_MAX);
+requireRelease(LAST_RELEASE);
 
 /** Starts a server with one client. */
 async function start(name: string) {
@@ -48,7 +47,6 @@ async function start(name: string) {
 test.for(['old', 'new-1'])(
   'both versions get the messages of %s in order',
   async (name, context) => {
-    skipWithout(context, `the commit ${LAST_RELEASE.commit}`, () => LAST_RELEASE.isIn());
     const servers = [await start('new-1'), await start('new-2'), await start('old')];
     for (const { io } of servers) {
       await eventually(async () => expect(await io.sockets.adapter.serverCount()).toBe(3));
@@ -75,7 +73,6 @@ test.for(['old', 'new-1'])(
 test.for(['old', 'new-1'])(
   'requests of %s follow namespaces of both versions',
   async (name, context) => {
-    skipWithout(context, `the commit ${LAST_RELEASE.commit}`, () => LAST_RELEASE.isIn());
     const servers = [await start('new-1'), await start('old')];
     for (const { io } of servers) {
       await eventually(async () => expect(await io.sockets.adapter.serverCount()).toBe(2));

@@ -6,7 +6,7 @@ import { drawSecret } from '../../src/entries/net.ts';
 import { hasPostgres, PostgresServer } from '../adapters/postgres-server.ts';
 import { certifier } from '../live/security/certifier.ts';
 import { eventually, Nodes } from '../live/security/nodes.ts';
-import { BUILD_MS_MAX, ensureBuilt, root } from '../support/ensure-built.ts';
+import { BUILD_MS_MAX, root } from '../support/ensure-built.ts';
 import { Program } from '../support/program.ts';
 import { skipWithout } from '../support/required-tool.ts';
 import { LAST_RELEASE, RELEASE_WITH_LOCKS, SECOND_RELEASE, type Release } from './build.ts';
@@ -39,7 +39,6 @@ process.exit();
 `;
 
 beforeAll(() => {
-  ensureBuilt();
   for (const release of WITH_JOBS) if (release.isIn()) release.build();
 }, 2 * BUILD_MS_MAX);
 

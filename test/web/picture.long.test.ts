@@ -1,12 +1,10 @@
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
-import { Program } from '../support/program.ts';
 import { accessibilityProblems, TestBrowser } from './browser.ts';
 import { playgroundOpener } from './playground-page.ts';
 
 const browser = new TestBrowser();
-const program = new Program(); // Its processes end first.
-const open = playgroundOpener(browser, program);
+const open = playgroundOpener(browser);
 
 const PAUSED = { reducedMotion: 'reduce' } as const;
 const PATIENT = { timeout: 60_000 };

@@ -6,8 +6,8 @@ import { Program } from '../support/program.ts';
 import { hashInNode, playgroundOpener, traceHash } from './playground-page.ts';
 
 const browser = new TestBrowser();
-const program = new Program(); // Its processes end first.
-const open = playgroundOpener(browser, program);
+const program = new Program();
+const open = playgroundOpener(browser);
 
 test('a link and its scenario file give the trace hash of Node.js', async (context) => {
   const link =

@@ -1,20 +1,22 @@
 /** Opens the playground, and compares its runs with those of Node.js. */
 import type { Page } from 'playwright-core';
-import type { TestContext } from 'vitest';
+import { afterAll, type TestContext } from 'vitest';
 import { advanceToEnd } from '../../src/lab/playground/run-end.ts';
 import { parseLink } from '../../src/lab/playground/link.ts';
 import { PlaygroundRun } from '../../src/lab/playground/run.ts';
-import { firstLine, type Program } from '../support/program.ts';
+import { AppProcess } from '../support/app-process.ts';
 import type { PageOptions, TestBrowser } from './browser.ts';
 
-/** Returns a function that starts a server and opens its page. */
+/** Returns a function that opens the page. The tests of a file share one server. */
 export function playgroundOpener(
   browser: TestBrowser,
-  program: Program,
 ): (context: TestContext, link?: string, options?: PageOptions) => Promise<Page> {
+  let server: AppProcess | undefined;
+  afterAll(async () => server?.kill());
   return async (context, link = '#v1', options) => {
-    const line = await firstLine(program.spawn(['playground', '--port', '0']));
-    return browser.open(context, `${/http:\S+/.exec(line)![0]}${link}`, options);
+    server ??= new AppProcess(['dist/cli/main.js', 'playground', '--port', '0']);
+    const [url] = await server.line(/http:\S+/);
+    return browser.open(context, url + link, options);
   };
 }
 

@@ -2,12 +2,10 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { LESSONS } from '../../src/lab/playground/lessons/lessons.ts';
 import { accessibilityProblems, TestBrowser } from './browser.ts';
-import { Program } from '../support/program.ts';
 import { hashInNode, playgroundOpener, traceHash } from './playground-page.ts';
 
 const browser = new TestBrowser();
-const program = new Program(); // Its processes end first.
-const open = playgroundOpener(browser, program);
+const open = playgroundOpener(browser);
 
 test('the free experiment opens with the question and its answer', async (context) => {
   const page = await open(context);

@@ -3,10 +3,9 @@
  *
  * `HEARSAY_PROGRAMS=1000` sets their number, and `HEARSAY_PROGRAMS=1@37` runs only seed 37.
  */
-import { beforeAll, expect, onTestFinished, test } from 'vitest';
-import { BUILD_MS_MAX, ensureBuilt } from '../../support/ensure-built.ts';
+import { expect, onTestFinished, test } from 'vitest';
 import { skipWithout } from '../../support/required-tool.ts';
-import { freePorts, startProcess, untilPrinted } from '../../systems/live/program-process.ts';
+import { startRedis } from '../redis-server.ts';
 import { Deployment, type Observations, type System } from './deployment.ts';
 import { drawProgram } from './programs.ts';
 
@@ -16,8 +15,6 @@ const [COUNT = 0, FIRST_SEED = 1] = (process.env['HEARSAY_PROGRAMS'] ?? '30')
 /** Programs that run side by side. */
 const ROUND = 200;
 const ROUND_MS_MAX = 180_000;
-
-beforeAll(ensureBuilt, BUILD_MS_MAX);
 
 test(
   'clients and servers see the same as with the Redis adapter',
@@ -39,9 +36,11 @@ test('the comparison finds a planted bug', async (context) => {
 });
 
 async function compare(system: System, firstSeed: number, count: number) {
+  const redis = await startRedis();
+  onTestFinished(async () => redis.stop());
   const [theirs, ours] = [new Deployment(), new Deployment()];
   onTestFinished(() => [theirs, ours].forEach((deployment) => deployment.stop()));
-  await Promise.all([theirs.start('redis', await startRedis()), ours.start(system)]);
+  await Promise.all([theirs.start('redis', redis.url), ours.start(system)]);
   const differences = [];
   let observed = 0;
   for (let done = 0; done < count; done += ROUND) {
@@ -62,13 +61,4 @@ function differencesOf(expected: Observations, actual: Observations) {
     const at = longer.findIndex((_, index) => redis[index] !== hearsay[index]);
     return at < 0 ? [] : [{ observer, at, redis: redis[at], hearsay: hearsay[at] }];
   });
-}
-
-async function startRedis(): Promise<string> {
-  const [port] = await freePorts(1);
-  const args = ['--bind', '127.0.0.1', '--port', `${port}`, '--save', ''];
-  const redis = startProcess('redis-server', args);
-  onTestFinished(() => redis.kill());
-  await untilPrinted(redis, 'Ready to accept connections');
-  return `redis://127.0.0.1:${port}`;
 }

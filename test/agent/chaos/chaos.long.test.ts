@@ -1,10 +1,7 @@
 /** Agents are killed and paused at random. Runs are longer in CI. */
-import { beforeAll, expect, test } from 'vitest';
-import { BUILD_MS_MAX, ensureBuilt } from '../../support/ensure-built.ts';
+import { expect, test } from 'vitest';
 import { chaos, QUIET_MS_MAX } from './chaos.ts';
 import { chaosScript } from './fault-script.ts';
-
-beforeAll(ensureBuilt, BUILD_MS_MAX);
 
 const inCi = process.env['HEARSAY_CI'] !== undefined;
 const size = inCi ? { agents: 20, roundMs: 25_000 } : { agents: 10, roundMs: 10_000 };

@@ -2,9 +2,9 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { chmodSync, mkdirSync, readFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
-import { beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { drawSecret } from '../../../src/entries/net.ts';
-import { BUILD_MS_MAX, ensureBuilt, root } from '../../support/ensure-built.ts';
+import { root } from '../../support/ensure-built.ts';
 import { packedPackage } from '../../support/packed-package.ts';
 import { skipWithout } from '../../support/required-tool.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
@@ -12,8 +12,6 @@ import { temporaryFolder } from '../../support/temporary-folder.ts';
 const folder = temporaryFolder();
 const data = join(folder, 'data');
 const dockerfile = readFileSync(join(root, 'examples/deploy/Dockerfile'), 'utf8');
-
-beforeAll(ensureBuilt, BUILD_MS_MAX);
 
 test('the agent runs as process 1, with any user id and a read-only disk', (context) => {
   skipWithout(context, 'root', () => process.getuid?.() === 0);

@@ -4,14 +4,13 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
-import { afterAll, beforeAll, expect, test } from 'vitest';
-import { BUILD_MS_MAX, ensureBuilt, root } from '../../support/ensure-built.ts';
+import { afterAll, expect, test } from 'vitest';
+import { root } from '../../support/ensure-built.ts';
 
 const main = join(root, 'dist', 'cli', 'main.js');
 const folder = mkdtempSync(join(tmpdir(), 'hearsay-test-'));
 const file = join(folder, 'file');
 
-beforeAll(ensureBuilt, BUILD_MS_MAX);
 afterAll(() => {
   rmSync(folder, { recursive: true, force: true });
 });

@@ -1,10 +1,7 @@
 import { readFileSync } from 'node:fs';
-import { beforeAll, expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { parseLink } from '../../../src/lab/playground/link.ts';
 import { AppProcess } from '../../support/app-process.ts';
-import { BUILD_MS_MAX, ensureBuilt } from '../../support/ensure-built.ts';
-
-beforeAll(ensureBuilt, BUILD_MS_MAX);
 
 const numbersIn = (text: string) => [...(text.match(/\d+(\.\d+)?/g) ?? [])].sort();
 const rowsOf = (page: string) =>

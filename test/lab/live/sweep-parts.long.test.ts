@@ -5,14 +5,13 @@ import { chmodSync, existsSync, mkdirSync, readFileSync, watch, writeFileSync } 
 import { delimiter, join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { BUILD_MS_MAX, ensureBuilt, root } from '../../support/ensure-built.ts';
+import { BUILD_MS_MAX, root } from '../../support/ensure-built.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const folder = temporaryFolder();
 const PARTS = 8;
 
 beforeAll(() => {
-  ensureBuilt();
   const hearsay = join(folder, 'bin', 'hearsay');
   mkdirSync(join(folder, 'bin'));
   writeFileSync(hearsay, `#!/bin/sh\nexec "${process.execPath}" "${root}/dist/cli/main.js" "$@"\n`);

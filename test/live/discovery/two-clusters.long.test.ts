@@ -1,14 +1,12 @@
 /** Two real processes of one project that land in different clusters. */
 import fs from 'node:fs';
 import { join } from 'node:path';
-import { beforeAll, test, type TestContext } from 'vitest';
+import { test, type TestContext } from 'vitest';
 import { AppProcess } from '../../support/app-process.ts';
-import { BUILD_MS_MAX, ensureBuilt, root } from '../../support/ensure-built.ts';
+import { root } from '../../support/ensure-built.ts';
 import { oneMachineEnv } from '../../support/own-home.ts';
 import { skipWithout } from '../../support/required-tool.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
-
-beforeAll(ensureBuilt, BUILD_MS_MAX);
 
 const top = fs.realpathSync(temporaryFolder());
 /** Its argument has the options of each node. It leaves when its input ends. */

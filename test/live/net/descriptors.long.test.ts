@@ -1,10 +1,7 @@
-import { beforeAll, expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { AppProcess } from '../../support/app-process.ts';
-import { BUILD_MS_MAX, ensureBuilt } from '../../support/ensure-built.ts';
 import { skipWithout } from '../../support/required-tool.ts';
 import { eventually, Nodes } from '../security/nodes.ts';
-
-beforeAll(ensureBuilt, BUILD_MS_MAX);
 
 const nodes = new Nodes();
 const PROGRAM = [process.execPath, `${import.meta.dirname}/exhausted-member.mjs`];
