@@ -79,7 +79,7 @@ const TROUBLES: Readonly<Record<string, readonly [Fault, Fault]>> = {
 };
 
 /** Adds a crash and a joining node, so there are updates to gossip. */
-function world(troubles: readonly (readonly [Fault, Fault])[]) {
+function world([begin, end]: readonly [Fault, Fault]) {
   const simulation = new Simulation({
     design: hearsay,
     seed: 1,
@@ -90,10 +90,8 @@ function world(troubles: readonly (readonly [Fault, Fault])[]) {
     const atMs = i === NODES.length - 1 ? 40_000 : i * 10;
     simulation.add(name, hearsayConfig({ name, seeds: ['10.0.0.1:7946'] }), { atMs });
   }
-  for (const [begin, end] of troubles) {
-    simulation.schedule(20_000, begin);
-    simulation.schedule(80_000, end);
-  }
+  simulation.schedule(20_000, begin);
+  simulation.schedule(80_000, end);
   simulation.schedule(30_000, { type: 'crash', node: 'n6' });
   simulation.schedule(60_000, { type: 'restart', node: 'n6' });
   return simulation;
@@ -103,7 +101,7 @@ test.each(Object.keys(TROUBLES))(
   'no violations with the fault: %s',
   { timeout: MS_MAX },
   (name) => {
-    const simulation = world([TROUBLES[name]!]);
+    const simulation = world(TROUBLES[name]!);
     const promises = [
       new Completeness({ boundMs: GRACE_MS }),
       new Accuracy({ graceMs: GRACE_MS }),

@@ -17,7 +17,7 @@ requireRelease(LAST_RELEASE);
 
 test.for(['old-1', 'new-1'] as const)(
   'members of both versions get all events of %s in order',
-  async (publisher, context) => {
+  async (publisher) => {
     const releases = { 'old-1': LAST_RELEASE, 'old-2': LAST_RELEASE };
     const members = await processes.start(['old-1', 'new-1', 'old-2', 'new-2'], releases);
     await expectAllEvents(Object.values(members), await members[publisher].ask('publish', LOAD));

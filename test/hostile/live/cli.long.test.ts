@@ -1,19 +1,15 @@
 /** Invalid options with random values: one line that names the option, and exit code 2. */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { root } from '../../support/ensure-built.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const main = join(root, 'dist', 'cli', 'main.js');
-const folder = mkdtempSync(join(tmpdir(), 'hearsay-test-'));
+const folder = temporaryFolder();
 const file = join(folder, 'file');
-
-afterAll(() => {
-  rmSync(folder, { recursive: true, force: true });
-});
 
 function run(args: readonly string[]) {
   const done = spawnSync(process.execPath, [main, ...args], {
