@@ -18,6 +18,12 @@ const longAlone = [
   'test/{agent/chaos,topics/live}/**/*.long.test.ts',
   'test/{adapters/next,membership/live/leaving,released/{full-rate,locks}}.long.test.ts',
 ];
+/** Slow tests whose processes build or compute, so that they can wait for the CPU. */
+const batch = [
+  'test/{package/install,web/site,adapters/rate-limit-redis}.long.test.ts',
+  'test/lab/live/{application,subjects,sweep-parts}.long.test.ts',
+  'src/lab/cli/commands/{converge,search}.long.test.ts',
+];
 /** Slow tests in network namespaces, and recipes. They mostly wait, so many of them run at once. */
 const kernel = 'test/{kernel,recipes}/*.long.test.ts';
 /** Real programs that start slowly or are hard to install: `npm run test:peers`. */
@@ -34,7 +40,7 @@ const common = {
   hookTimeout: 60_000,
   // Test files share a worker and its loaded modules, which saves half of the time.
   isolate: false,
-  // CI starts vitest nine times. Each of them would transform the same sources again.
+  // CI starts vitest many times, and each run would transform the same sources again.
   experimental: { fsModuleCache: 'HEARSAY_CI' in process.env, fsModuleCachePath: '.cache/vitest' },
 };
 const first = {
@@ -64,12 +70,17 @@ const projects = [
   { name: 'pure', include: ['{src,test,bench}/**/*.test.ts'], exclude: [...live, long], ...first },
   { name: 'live', include: live, exclude: [long, peers], ...second },
   { name: 'long', include: [long], exclude: [...longLive, kernel], ...patient },
-  { name: 'long-live', include: longLive, exclude: longAlone, ...third },
+  { name: 'long-live', include: longLive, exclude: [...longAlone, ...batch], ...third },
+  { name: 'long-batch', include: batch, ...last, testTimeout: patient.testTimeout },
   { name: 'long-alone', include: longAlone, ...last },
   { name: 'long-kernel', include: [kernel], ...third, sequence: { groupOrder: 4 } },
   { name: 'peers', include: [peers], ...last },
 ];
 
 export default defineConfig({
-  test: { reporters: [new QuietReporter()], projects: projects.map((test) => ({ test })) },
+  test: {
+    experimental: common.experimental,
+    reporters: [new QuietReporter()],
+    projects: projects.map((test) => ({ test })),
+  },
 });

@@ -11,7 +11,7 @@ const isWindows = process.platform === 'win32';
 // Tests compare paths. This folder is behind a link on macOS, and can be abbreviated on Windows.
 process.env[isWindows ? 'TEMP' : 'TMPDIR'] = realpathSync.native(tmpdir());
 const GROUPS = {
-  '--long': ['long', 'long-live', 'long-alone', 'long-kernel'],
+  '--long': ['long', 'long-live', 'long-batch', 'long-alone', 'long-kernel'],
   '--peers': ['peers'],
 };
 const group = GROUPS[process.argv[2]];
