@@ -15,7 +15,7 @@ test('search reports the number of violations and the coverage', async () => {
   expect(process.exitCode).toBe(undefined);
 });
 
-test('search writes the smallest scenario to a file for replay', { timeout: 60_000 }, async () => {
+test('search writes the smallest scenario to a file for replay', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'hearsay-search-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   // About one seed in ten gives a violation.
