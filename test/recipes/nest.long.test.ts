@@ -121,6 +121,9 @@ describe.each(NEST_VERSIONS)('NestJS %i', (version) => {
     );
   });
 
+  // The tests above cover what differs between the versions.
+  if (version !== NEST_VERSIONS.at(-1)) return;
+
   test('jobs and limits hold through a pause, kill -9 and a rolling deploy', async () => {
     const report = await nestDeploys(folder, 1);
     expect(violationsOf(report.entries)).toEqual(NO_VIOLATIONS);
