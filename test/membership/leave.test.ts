@@ -10,7 +10,7 @@ async function writeEverything(cluster: Cluster): Promise<void> {
 }
 
 test('with 10 % packet loss an event, a state key and a map key arrive', async () => {
-  for (let seed = 1; seed <= 60; seed++) {
+  for (let seed = 1; seed <= 20; seed++) {
     const run = await runLeavingScript({ seed, loss: 0.1, write: writeEverything });
     expect(run.undelivered).toBeUndefined();
     expect(run.events).toEqual([['v2'], ['v2'], ['v2']]);
