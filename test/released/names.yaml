@@ -5,23 +5,24 @@ hearsay:
     Members OwnState Ring SerfNode SharedMap Topic UsageError
   values: ERROR_CODES OBSERVED_SYSTEMS joinCluster joinSerf liveIo metaOf observeCluster
     reloadCertificates rotateKeys shareCluster
-  types: Accusation Address Aggregate Answer AnswerError AskedHelper CacheOptions CacheStats Closed
-    ClusterCounters ClusterEvent ClusterEventOf ClusterEventType ClusterOf ClusterSetup
-    Confirmations Content Contract DiscoveryOptions EntryOptions ErrorCode EventStream
+  types: Accusation Address Aggregate Answer AnswerError AskedHelper CacheKey CacheOptions
+    CacheStats Closed ClusterCounters ClusterEvent ClusterEventOf ClusterEventType ClusterOf
+    ClusterSetup Confirmations Content Contract DiscoveryOptions EntryOptions ErrorCode EventStream
     EverywhereChange HearsayCounts HostCounters IdentityOptions Io JobOptions JoinClusterOptions
-    JoinRequest JoinSerfOptions Json JsonLike Lease ListenOptions Listener Loader LockBlocker
-    LockInfo LockOptions LockStatus Logger MapChange Member MemberValue MembersChange MessageCounts
-    MessageHandler Met NodeId ObserveOptions ObserveTls ObservedEvent ObservedEventOf
-    ObservedEventType ObservedMember ObservedSystem Offer OfferOptions Overflow Preset ProbeFailure
-    ProbePath ProbeRecord Program ProtocolCounters PublishOptions QueryHandler QueryOptions
-    QuerySummary ReceivedMessage ReceivedQuery Referee RefereeAnswer RefereeChange RefereeRecord
-    RefereeRequest RingMove RingOptions RotateKeysOptions RotatedKeys RotationProgress
+    JoinRequest JoinSerfOptions Json JsonLike Lease ListenOptions Listener LoadOptions Loader
+    LockBlocker LockHandle LockInfo LockOptions LockStatus Logger MapChange Member MemberValue
+    MembersChange MessageCounts MessageHandler Met NodeId ObserveOptions ObserveTls ObservedEvent
+    ObservedEventOf ObservedEventType ObservedMember ObservedSystem Offer OfferOptions Overflow
+    Preset ProbeFailure ProbePath ProbeRecord Program ProtocolCounters PublishOptions QueryHandler
+    QueryOptions QuerySummary ReceivedMessage ReceivedQuery Referee RefereeAnswer RefereeChange
+    RefereeRecord RefereeRequest RingMove RingOptions RotateKeysOptions RotatedKeys RotationProgress
     RunOnceOptions RunOnceResult SeedsFunction SeedsRequest SendOptions SerfAnswer SerfNodeEvents
-    SerfNodeHost SerfPublishOptions SerfQueryHandler SerfUserEvent ServiceEvent ServiceFilter
-    ServiceInstance Services ShareOptions Singleton SingletonSteps StateChange Status Streams
-    SubscribeOptions Tags TlsOptions TopicListener TopicNotice Trace TraceNode Traced Trouble
-    TroubleCause Tuning TypedCluster TypedEverywhere TypedMap TypedMemberState TypedOwnState
-    TypedTopic Undelivered Unsubscribe WatchOptions WriteOptions ZoneSummary
+    SerfNodeHost SerfPublishOptions SerfQueryHandler SerfUserEvent Serializer ServiceEvent
+    ServiceFilter ServiceInstance Services ShareOptions Singleton SingletonOptions SingletonSteps
+    StateChange Status Streams SubscribeOptions Tags TlsOptions TopicListener TopicNotice Trace
+    TraceNode Traced Trouble TroubleCause Tuning TypedCluster TypedEverywhere TypedMap
+    TypedMemberState TypedOwnState TypedTopic Undelivered Unsubscribe WatchOptions WriteOptions
+    ZoneSummary
 hearsay/client:
   classes: HearsayClient HearsayError UsageError
   values: BYTES_TYPE
@@ -29,9 +30,9 @@ hearsay/client:
     DataScope Disconnected ErrorCode Expiry FetchLike FetchOptions FetchReader FetchResponse
     FollowNotice HearsayClientOptions HistoryEntry HistoryEvent IdentityInfo JsonContent JsonLike
     KeyChanged Lease ListedEntry ListedMember LockInfo LockOptions LockReport LockStatus
-    MemberDetails NamedHistoryEntry PublishRequest QueryNotice QueryRequest RecordedStatus
-    RecordedView RotationNotice ServiceInstance TagsChanged Trace TraceNode TraceRequest Traced
-    WatchNotice
+    MemberDetails MissingProcess NamedHistoryEntry PublishRequest QueryNotice QueryRequest
+    RecordedStatus RecordedView RotationNotice ServiceInstance TagsChanged Trace TraceNode
+    TraceRequest Traced WatchNotice
 hearsay/core:
   classes: HearsayError InvariantError RecordingEnv UsageError Xoshiro128
   values: ADDRESS_BYTES ANYONE BROKEN ENVELOPE_BYTES ERROR_CODES NOBODY NODE_ID_BYTES
@@ -142,11 +143,12 @@ hearsay/lab:
     ConvergeRoundsOptions DataHealingOptions DataHealingResult DesignName DetectOptions DetectResult
     EventBytes EventReceipt EventRoute EventsHealingOptions EventsHealingResult EventsOptions
     EventsResult Expectation Expectations FalseAlarmCounts FlappingOptions FlappingResult Formula
-    LargeValueOptions LargeValueResult LatencyRange MassRestartOptions MassRestartResult MeasuredRun
-    MeasuredSettings Measurements Measures MessageTotal Opinion OpinionSpan Prediction QuietOptions
-    QuietResult RandomScenarioOptions Reached Reference ReferenceValue Row RumorMeasure RumorMode
-    RumorOptions RumorResult RumorRun RumorSample SeedResult SettingSummary ShrinkOptions Shrunk
-    ShutPorts Situation SpeedOptions SpeedPhase SpreadTimes StarveOptions StarveResult StatusChange
+    GossipAgent GossipNode GossipProgram GossipStatus LargeValueOptions LargeValueResult
+    LatencyRange MassRestartOptions MassRestartResult MeasuredRun MeasuredSettings Measurements
+    Measures MessageTotal Opinion OpinionSpan Prediction QuietOptions QuietResult
+    RandomScenarioOptions Reached Reference ReferenceValue Row RumorMeasure RumorMode RumorOptions
+    RumorResult RumorRun RumorSample SeedResult SettingSummary ShrinkOptions Shrunk ShutPorts
+    Situation SpeedOptions SpeedPhase SpreadTimes StarveOptions StarveResult StatusChange
     StopRuleName StormOptions StormResult SweepHead SweepOptions SweepParameter SweepPlan
     SweepResults SweepRow SweepRun SweepValue SyncLoad SyncMode SyncResult SyncStrategy SyncWay
     SystemResult SystemValue Timeline Trial TrialOptions Tuning Verdict
