@@ -30,7 +30,8 @@ function word(value: number): string {
   );
 }
 
-function parseWord(id: NodeId, start: number): number {
+/** Reads eight hexadecimal digits. */
+export function parseWord(id: string, start: number): number {
   let value = 0;
   for (let i = start; i < start + 8; i++) {
     const digit = digitOf(id.charCodeAt(i));

@@ -6,6 +6,7 @@
  * the chunks that it already has. The list takes 32 bytes for each chunk and is fetched first,
  * except for a value with only one chunk.
  */
+import { parseWord } from '../../../core/bytes/node-id.ts';
 import type { Content, ContentReference, Crypto, Reader, Writer } from '../../../core/index.ts';
 
 export type { Content, ContentReference };
@@ -27,24 +28,42 @@ export function chunkLength(length: number, index: number): number {
   return Math.min(CHUNK_BYTES, length - index * CHUNK_BYTES);
 }
 
-/** Splits a value into chunks. The bytes are not copied, so they must not change. */
-export function contentOf(bytes: Uint8Array, crypto: Crypto): Content {
-  const { length } = bytes;
-  if (chunkCount(length) === 1) {
-    const list = new Uint8Array(crypto.sha256(bytes)); // The result may be a part of a pool.
-    return {
-      reference: { length, hash: contentHash(length, list, crypto) },
-      list,
-      chunks: [bytes],
-    };
+/**
+ * Splits a value into chunks. The bytes are not copied, so they must not change.
+ *
+ * @param trusted its reference, if that is known. Then the value is not hashed.
+ */
+export function contentOf(bytes: Uint8Array, crypto: Crypto, trusted?: ContentReference): Content {
+  return new SplitValue(bytes, crypto, trusted);
+}
+
+class SplitValue implements Content {
+  readonly reference: ContentReference;
+  readonly chunks: readonly Uint8Array[];
+  readonly #crypto: Crypto;
+  #list: Uint8Array | undefined;
+
+  constructor(bytes: Uint8Array, crypto: Crypto, trusted: ContentReference | undefined) {
+    const { length } = bytes;
+    this.#crypto = crypto;
+    this.chunks = chunkCount(length) === 1 ? [bytes] : chunksOf(bytes);
+    this.reference = trusted ?? { length, hash: contentHash(length, this.list, crypto) };
   }
-  const chunks: Uint8Array[] = [];
-  for (let start = 0; start < bytes.length; start += CHUNK_BYTES) {
-    chunks.push(bytes.subarray(start, start + CHUNK_BYTES));
+
+  /** The hash of a single chunk is not kept, because members seldom ask for it. */
+  get list(): Uint8Array {
+    const { chunks } = this;
+    if (chunks.length === 1) return this.#crypto.sha256(chunks[0]!);
+    return (this.#list ??= Uint8Array.from(
+      chunks.flatMap((each) => [...this.#crypto.sha256(each)]),
+    ));
   }
-  const list = new Uint8Array(chunks.length * HASH_BYTES);
-  for (const [i, chunk] of chunks.entries()) list.set(crypto.sha256(chunk), i * HASH_BYTES);
-  return { reference: { length, hash: contentHash(length, list, crypto) }, list, chunks };
+}
+
+function chunksOf(bytes: Uint8Array): Uint8Array[] {
+  return Array.from({ length: chunkCount(bytes.length) }, (_, i) =>
+    bytes.subarray(i * CHUNK_BYTES, (i + 1) * CHUNK_BYTES),
+  );
 }
 
 /** Hash of a value: SHA-256 over its length, in 6 bytes, and its list of chunk hashes. */
@@ -99,7 +118,7 @@ const shortInput = new Uint8Array(LENGTH_BYTES + HASH_BYTES);
 
 /** SHA-256 hashes: 32 bytes on the wire, 64 hexadecimal digits in memory. */
 export function writeHash(hash: string, to: Writer): void {
-  for (let i = 0; i < 64; i += 8) to.u32(parseInt(hash.slice(i, i + 8), 16));
+  for (let i = 0; i < 64; i += 8) to.u32(parseWord(hash, i));
 }
 
 export function readHash(from: Reader): string {

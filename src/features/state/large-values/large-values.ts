@@ -62,10 +62,21 @@ export class LargeValues {
     return this.#put(env, content, isOwnState ? this.#ownBytesMax : 0);
   }
 
-  /** Stores the value of an accepted entry. If it is false or finds no room, it stays missing. */
-  receive(env: StateEnv, reference: ContentReference, bytes: Uint8Array, from: Peer): void {
+  /**
+   * Stores the value of an accepted entry. If it is false or finds no room, it stays missing.
+   *
+   * @param isTrusted skips the hash. Without identities, the sender of an entry may write any value
+   * anyway. With them, false bytes could stand in for the value of another member.
+   */
+  receive(
+    env: StateEnv,
+    reference: ContentReference,
+    bytes: Uint8Array,
+    from: Peer,
+    isTrusted = this.#view.self.signer === undefined,
+  ): void {
     if (this.#store.has(reference)) return;
-    const content = contentOf(bytes, this.#crypto);
+    const content = contentOf(bytes, this.#crypto, isTrusted ? reference : undefined);
     if (content.reference.hash !== reference.hash) {
       this.fetcher.rejected['chunks-false']++;
       return;
@@ -153,7 +164,7 @@ export class LargeValues {
     }
     if (message.type === 'values-reply') {
       for (const { of, bytes } of message.values) {
-        if (this.#store.isReferenced(of)) this.receive(env, of, bytes, from);
+        if (this.#store.isReferenced(of)) this.receive(env, of, bytes, from, false);
       }
       return this.batches.handleReply(env, from);
     }

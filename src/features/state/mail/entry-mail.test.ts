@@ -1,5 +1,6 @@
 /** Mail and confirmations in whole clusters. */
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { identityOf } from '../../../../test/hostile/signed-cluster.ts';
 import { nodeAt, startStateCluster } from '../../../../test/state/state-cluster.ts';
 import type { Node, StateCluster } from '../../../../test/state/state-cluster.ts';
 import { hearsayConfig, type HearsayConfig } from '../../../membership/config.ts';
@@ -158,9 +159,26 @@ test('writes that nobody confirms do not delay a new one', () => {
   expect(confirmed()).toBe(1);
 });
 
-test('bytes that do not match their entry are counted, and neither shown nor confirmed', () => {
-  const { world, writer } = warmCluster(2, 9);
-  const [reader, counts] = [nodeAt(world, 1), countMessages(world)];
+test('only the writer hashes a value that travels with its write', () => {
+  const { world, writer } = warmCluster(4, 9, { compareIntervalMs: 1000 });
+  const sha256 = vi.spyOn(pureCrypto, 'sha256');
+  onTestFinished(() => sha256.mockRestore());
+  write(writer, 'k', 2000);
+  world.run(5000);
+  expect(holders(world, 'k')).toBe(4);
+  expect(sha256.mock.calls.filter(([bytes]) => bytes.length === 2000)).toHaveLength(1);
+});
+
+test('with identities, false bytes are counted, and neither shown nor confirmed', () => {
+  const world = startStateCluster(0, 9);
+  for (const name of ['n0', 'n1'])
+    world.add(name, hearsayConfig({ name, seeds: [addressOf(0)], identity: identityOf(name) }));
+  world.run(5000);
+  const writer = nodeAt(world, 0);
+  write(writer, 'first');
+  world.run(5000);
+  const reader = nodeAt(world, 1);
+  const receipts = vi.spyOn(writer.protocol.data.replicaWaits, 'handleAcks').mock.calls;
   const { reference } = contentOf(new Uint8Array(600).fill(1), pureCrypto);
   const value = { kind: 'bytes', ...reference } as const;
   const entry = {
@@ -176,7 +194,7 @@ test('bytes that do not match their entry are counted, and neither shown nor con
     const parcel = { type: 'data-parcel', isForAll: true, items } as const;
     reader.call((node, env) => node.data.handleMessage(env, node.member('n0')!.peer, parcel));
     world.run(100);
-    return [reader.protocol.data.get('n0', 'k') !== undefined, counts.has('replica-receipt')];
+    return [reader.protocol.data.get('n0', 'k') !== undefined, receipts.length > 0];
   };
   expect(deliver(0)).toEqual([false, false]);
   expect(reader.protocol.load.turnedAway['chunks-false']).toBe(1);
