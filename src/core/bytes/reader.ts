@@ -133,7 +133,7 @@ export class ByteReader implements Reader {
 }
 
 /** Converts a Buffer of Node.js, because its `slice()` does not copy. */
-export function toUint8Array(data: Uint8Array): Uint8Array {
+function toUint8Array(data: Uint8Array): Uint8Array {
   if (data.constructor === Uint8Array) return data;
   return new Uint8Array(data.buffer, data.byteOffset, data.length);
 }

@@ -30,7 +30,7 @@ import { readAddress, writeAddress } from '../bytes/address.ts';
 import { crc32 } from '../bytes/crc32.ts';
 import { TAG_BYTES, WIRE_VERSION, type Checksum } from './envelope.ts';
 import { readNodeId, writeNodeId } from '../bytes/node-id.ts';
-import { ByteReader, toUint8Array } from '../bytes/reader.ts';
+import { ByteReader } from '../bytes/reader.ts';
 import { ByteWriter } from '../bytes/writer.ts';
 
 /** Size of a frame without its body. */
@@ -162,11 +162,10 @@ export class FrameDecoder {
   /** Set when the keys are known. */
   unseal: UnsealFrame | undefined;
   #flaw: FrameFlaw | undefined;
+  /** Used for one frame after another, so a returned body never refers to it. */
   #data: Uint8Array = new Uint8Array(0);
   #start = 0;
   #end = 0;
-  /** False if `#data` is a received chunk, or a returned body refers to it. */
-  #owned = false;
   readonly #checksum: Checksum;
 
   constructor(checksum: Checksum = crc32) {
@@ -182,17 +181,10 @@ export class FrameDecoder {
     return this.#end - this.#start;
   }
 
-  /** Adds received bytes. They must not change afterwards. */
+  /** Adds a copy of received bytes. */
   push(chunk: Uint8Array): void {
-    if (this.#flaw !== undefined || chunk.length === 0) return;
-    if (this.held === 0) {
-      this.#data = toUint8Array(chunk); // `subarray` of a Buffer is several times slower.
-      this.#start = 0;
-      this.#end = chunk.length;
-      this.#owned = false;
-      return;
-    }
-    this.#makeRoom(chunk.length);
+    if (this.#flaw !== undefined) return;
+    if (this.#end + chunk.length > this.#data.length) this.#makeRoom(chunk.length);
     this.#data.set(chunk, this.#end);
     this.#end += chunk.length;
   }
@@ -211,7 +203,7 @@ export class FrameDecoder {
     const end = start + HEAD_BYTES + length;
     let body: Uint8Array | undefined;
     if (this.unseal === undefined) {
-      body = head.bytes(length);
+      body = head.bytes(length).slice();
       const isWhole = head.u32() === this.#checksum(this.#data.subarray(start, end));
       if (!isWhole) return this.#fail('checksum');
     } else {
@@ -220,8 +212,6 @@ export class FrameDecoder {
       if (body === undefined) return this.#fail('auth');
     }
     this.#start = end + tail;
-    // An unencrypted body refers to `#data`, so that must not be changed.
-    if (this.unseal === undefined) this.#owned = false;
     return { kind, body };
   }
 
@@ -234,14 +224,11 @@ export class FrameDecoder {
 
   #makeRoom(count: number): void {
     const needed = this.held + count;
-    if (this.#owned && this.#start + needed <= this.#data.length) return;
-    const hasRoom = this.#owned && needed <= this.#data.length;
-    const grown = hasRoom ? this.#data : new Uint8Array(this.#owned ? 2 * needed : needed);
+    const grown = needed <= this.#data.length ? this.#data : new Uint8Array(needed + this.held);
     grown.set(this.#data.subarray(this.#start, this.#end));
     this.#end = this.held;
     this.#start = 0;
     this.#data = grown;
-    this.#owned = true;
   }
 }
 

@@ -161,7 +161,7 @@ test('received chunks are freed, however frames are cut, and bodies stay whole',
   const chunks = ends.map((end, i) => new Uint8Array(stream.subarray(ends[i - 1] ?? 0, end)));
   const frames = chunks.flatMap((chunk) => acceptor.read(chunk));
   expect(frames.map(({ body }, i) => bodies[i]!.equals(body))).toEqual(bodies.map(() => true));
-  expect(chunks.map(({ length }) => length === 0)).toEqual([true, true, true, false]);
+  expect(chunks.map(({ length }) => length === 0)).toEqual([true, true, true, true]);
 });
 
 test.each([

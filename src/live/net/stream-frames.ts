@@ -61,7 +61,6 @@ export class StreamFrames {
   #waiting: { readonly kind: FrameKind; readonly body: Uint8Array }[] = [];
   #waitingBytes = 0;
   #flaw: StreamFlaw | undefined;
-  #lastChunk: Uint8Array | undefined;
 
   /** @param emit sends bytes; after a part, more follow at once.
    * A dialler that encrypts sends its greeting at once. */
@@ -140,12 +139,10 @@ export class StreamFrames {
     this.#cipher?.prepare();
   }
 
-  /** Adds received bytes, at least one. The caller must not use them afterwards. */
+  /** Adds received bytes. The caller must not use them afterwards. */
   push(chunk: Uint8Array): void {
     this.#decoder.push(chunk);
-    // Decrypted bodies are copies, and the decoder has copied the rest of the previous chunk.
-    if (this.#lastChunk !== undefined) freeBytes(this.#lastChunk);
-    if (this.#cipher !== undefined) this.#lastChunk = chunk;
+    freeBytes(chunk);
   }
 
   /** Returns undefined if the next frame is incomplete, or after a flaw. */
