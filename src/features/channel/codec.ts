@@ -153,7 +153,7 @@ function partBytes({ length, offset, bytes }: ChannelPart): number {
 function readPart(from: Reader): ChannelPart {
   const [length, offset, bytes] = [from.varint(), from.varint(), from.bytes(from.varint())];
   if (length > MESSAGE_BYTES_MAX || offset + bytes.length > length) from.fail();
-  return { type: 'channel-part', length, offset, bytes: bytes.slice() };
+  return { type: 'channel-part', length, offset, bytes }; // `PartJoiner` copies the bytes.
 }
 
 const TYPE_BYTES = 2;

@@ -14,7 +14,7 @@ export const mailCodec: FeatureCodec<MailMessage> = {
     message.type === 'data-missed' ? TYPE_BYTES : (ENCODINGS.get(message) ?? encode(message)).size,
   write(message, to) {
     if (message.type === 'data-missed') return;
-    to.bytes(ENCODINGS.get(message)?.bytes ?? encode(message).bytes);
+    for (const part of ENCODINGS.get(message)?.parts ?? encode(message).parts) to.bytes(part);
   },
   read(type, from) {
     if (type === 'data-missed') return { type };
@@ -30,10 +30,12 @@ export const mailCodec: FeatureCodec<MailMessage> = {
 interface Encoding {
   /** With the proofs of the entries, for which a batch needs room. */
   readonly size: number;
-  readonly bytes?: Uint8Array;
+  /** The large values, which are not copied, and the bytes between them. */
+  readonly parts?: readonly Uint8Array[];
 }
 
 function encode(mail: StateParcel): Required<Encoding> {
+  const parts: Uint8Array[] = [];
   let size = TYPE_BYTES;
   scratch.clear();
   scratch.u8(mail.isForAll ? 1 : 0);
@@ -42,10 +44,13 @@ function encode(mail: StateParcel): Required<Encoding> {
     writeEntry(entry, scratch);
     scratch.varint(waitId);
     scratch.varint(bytes?.length ?? 0);
-    if (bytes !== undefined) scratch.bytes(bytes);
     size += proofBytes(entry.proof);
+    if (bytes === undefined) continue;
+    parts.push(scratch.copy(), bytes);
+    scratch.clear();
   }
-  const encoding = { size: size + scratch.length, bytes: scratch.copy() };
+  parts.push(scratch.copy());
+  const encoding = { size: parts.reduce((sum, { length }) => sum + length, size), parts };
   ENCODINGS.set(mail, encoding);
   return encoding;
 }
