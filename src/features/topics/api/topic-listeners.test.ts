@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { SimulatedWorld } from '../../../../test/support/simulated-world.ts';
 import { worldCluster } from '../../../../test/support/world-cluster.ts';
 import { withCode } from '../../../../test/support/with-code.ts';
@@ -41,6 +41,24 @@ test('all listeners of a topic get an event, also on the publisher', async () =>
   expect(ofA.received).toEqual(['a 1', 'b 2']);
   expect(ofB.received).toEqual(['a 1']);
   expect(other.received).toEqual([]);
+});
+
+test.each([
+  { topics: [], parsed: 0 },
+  { topics: ['other'], parsed: 0 },
+  { topics: ['deploy', 'deploy'], parsed: 20 },
+])('a member that listens to $topics parses $parsed of 20 events', async ({ topics, parsed }) => {
+  const world = new SimulatedWorld();
+  const { a, b } = await pair(world);
+  for (const topic of topics) b.topic(topic).on(() => {});
+  await world.until(a.topic('deploy').publish('opens the channel'));
+  await world.run(1000);
+  const parse = vi.spyOn(JSON, 'parse');
+  onTestFinished(() => parse.mockRestore());
+  // The first event travels alone, and the others as a pack.
+  for (let i = 0; i < 20; i++) void a.topic('deploy').publish('marked');
+  await world.run(1000);
+  expect(parse.mock.calls.flatMap(([text]) => text.match(/marked/g) ?? [])).toHaveLength(parsed);
 });
 
 test('bytes stay bytes, and an event names its publisher', async () => {
