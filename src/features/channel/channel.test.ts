@@ -111,3 +111,24 @@ test('a lost reply is sent again when its request is not acknowledged', () => {
     received.push(...to.receive(from.next(TYPE, 200, 60_000), 200));
   expect(received).toEqual([{ type: 'reply' }]);
 });
+
+test('a later reply does not hide the loss of an earlier one', () => {
+  const { a, b } = replied();
+  a.enqueue({ type: 'request' }, 10, 0, 9000);
+  b.receive(a.next(TYPE, 0, 60_000), 0);
+  b.enqueue({ type: 'reply' }, 10, 0, 9000);
+  a.receive(b.next(TYPE, 0, 60_000), 0);
+  expect(a.next(TYPE, 0, 60_000).hasGap).toBe(true); // This report is lost, too.
+  expect(a.silentMs(400)).toBe(400);
+});
+
+test('requests that cross leave both sides idle', () => {
+  const [a, b] = [newChannel(), newChannel()];
+  for (const type of ['request', 'reply']) {
+    for (const side of [a, b]) side.enqueue({ type }, 10, 0, 9000);
+    const [toB, toA] = [a.next(TYPE, 0, 60_000), b.next(TYPE, 0, 60_000)];
+    a.receive(toA, 0);
+    b.receive(toB, 0);
+  }
+  expect([a.isIdle, b.isIdle]).toEqual([true, true]);
+});

@@ -6,8 +6,8 @@
  * gap. So a slow link carries no duplicates.
  *
  * A batch of replies needs no acknowledgement of its own, if it is the only one that acknowledges
- * their requests: after its loss, the other side asks. Such replies are *parked* until a later batch
- * acknowledges them. They count as awaited again when this side sends anything else.
+ * their requests: after its loss, the other side asks. Such replies are *parked* until a later
+ * batch acknowledges them. They count as awaited again when this side sends anything else.
  */
 import { coverageMark } from '../../core/index.ts';
 import { Fifo } from '../../core/limits/fifo.ts';
@@ -49,8 +49,8 @@ export class Channel {
   /** Number of the first queued message. */
   #oldest: number;
   #progressMs = 0;
-  /** True if all messages that were sent and are not acknowledged are parked. */
-  #areParked = false;
+  /** Messages that were sent with this number or a later one are parked. */
+  #parkedFrom = 0;
   /** Since then the channel has awaited acknowledgements without a break. */
   #awaitingMs = 0;
   #mayRetransmit = true;
@@ -94,7 +94,12 @@ export class Channel {
   }
 
   get #awaitsAck(): boolean {
-    return (this.#areParked ? this.unsentBytes : this.queuedBytes) > 0;
+    return this.#oldest < this.#parkedFrom || this.#unsent.length > 0;
+  }
+
+  /** Number of the next message to be sent. */
+  get #sentEnd(): number {
+    return this.#oldest + this.#unacked.length;
   }
 
   /** Time without an acknowledgement while messages wait for one. */
@@ -110,12 +115,12 @@ export class Channel {
 
   /** Number of the next message to be queued. */
   get end(): number {
-    return this.#oldest + this.#unacked.length + this.#unsent.length;
+    return this.#sentEnd + this.#unsent.length;
   }
 
   /** True if all messages before this number are acknowledged, parked or dropped. */
   isPast(end: number): boolean {
-    return this.#oldest + (this.#areParked ? this.#unacked.length : 0) >= end;
+    return end <= (this.#oldest < this.#parkedFrom ? this.#oldest : this.#sentEnd);
   }
 
   enqueue(message: CarriedMessage, size: number, now: number, deadlineMs: number): void {
@@ -132,12 +137,11 @@ export class Channel {
    * @param bytesMax a larger message is dropped
    */
   next(type: Batch['type'], now: number, room: number, bytesMax = Infinity): Batch {
-    const seq = this.#oldest + this.#unacked.length;
-    const hasParked = this.#areParked && this.#unacked.length > 0;
-    const mayPark = this.#ack === 'delayed' && (hasParked || this.#unacked.length === 0);
-    this.#unpark(now);
+    const seq = this.#sentEnd;
+    const hasParked = seq > Math.max(this.#oldest, this.#parkedFrom);
+    if (!this.#awaitsAck) this.#awaitingMs = now;
     const messages = this.#take(now, room, bytesMax);
-    this.#areParked = mayPark && messages.length > 0 && messages.every(this.#isReply);
+    if (this.#ack !== 'delayed' || !this.#areReplies(messages)) this.#parkedFrom = this.#sentEnd;
     const batch: Batch = {
       type,
       ack: this.#expected,
@@ -171,7 +175,11 @@ export class Channel {
 
   #unpark(now: number): void {
     if (!this.#awaitsAck) this.#awaitingMs = now;
-    this.#areParked = false;
+    this.#parkedFrom = this.#sentEnd;
+  }
+
+  #areReplies(messages: Batch['messages']): boolean {
+    return messages.length > 0 && messages.every(this.#isReply);
   }
 
   /** Returns a batch that only asks for an acknowledgement, for another way than the usual one. */
@@ -185,9 +193,10 @@ export class Channel {
   /** Returns the new messages, if none before them is missing. */
   receive(batch: Batch, now: number): Batch['messages'] {
     const { oldest, seq, messages, wantsAck } = batch;
-    const areParked = batch.ack > this.#oldest && messages.every(this.#isReply);
-    this.#applyAck(batch, now);
+    const areParked = batch.ack > this.#oldest && this.#areReplies(messages);
     this.#expected = Math.max(this.#expected, oldest);
+    // While a reply is missing, its request stays unacknowledged, so that this side goes on asking.
+    if (!areParked || seq <= this.#expected || batch.hasGap) this.#applyAck(batch, now);
     if (messages.length === 0 && !wantsAck) return [];
     if (seq > this.#expected) {
       this.#ack = 'gap';

@@ -19,7 +19,7 @@ type State<Relay> =
   | { readonly type: 'relayed'; readonly relay: Relay };
 
 export class Way<Relay> {
-  /** True if nothing was acknowledged for `STALL_MS`, at the last check. */
+  /** True if nothing was acknowledged for `STALL_MS`. */
   isStalled = false;
   /** True if a send has failed since the last direct batch. */
   hasFailed = false;
@@ -126,7 +126,7 @@ export const STALL_MS = RELAY_MS + ANSWER_MS;
 export const REOPEN_MS = 2000;
 /** An acknowledgement waits this long for a message to travel with, because it costs as much. */
 export const ACK_MS = 250;
-/** Silence on a working way until the first question. It allows for a round trip across an ocean. */
+/** Silence on a working way until the first question. It allows for a long round trip. */
 export const QUIET_MS = ACK_MS + 150;
 /** Interval of the checks of a channel that is silent, full or being opened. */
 export const CHECK_MS = 50;

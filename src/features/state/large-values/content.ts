@@ -54,9 +54,10 @@ class SplitValue implements Content {
   get list(): Uint8Array {
     const { chunks } = this;
     if (chunks.length === 1) return this.#crypto.sha256(chunks[0]!);
-    return (this.#list ??= Uint8Array.from(
-      chunks.flatMap((each) => [...this.#crypto.sha256(each)]),
-    ));
+    if (this.#list !== undefined) return this.#list;
+    const list = new Uint8Array(chunks.length * HASH_BYTES);
+    for (const [i, chunk] of chunks.entries()) list.set(this.#crypto.sha256(chunk), i * HASH_BYTES);
+    return (this.#list = list);
   }
 }
 

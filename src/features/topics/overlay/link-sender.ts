@@ -52,8 +52,8 @@ export class LinkSender {
       this.#overlay.isMesh && roster.info(roster.slotOfPeer(from))?.nodeId === origin.nodeId;
     let isQueued = false;
     const jitter = 0.5 + env.random.float();
-    // In a mesh all other members announce the same events, so they take turns.
-    const pauseMs = isDirect ? MESH_HAVE_MS * jitter * (this.#overlay.degree - 1) : 0;
+    // In a mesh the publisher sends to all, so announcements matter only after a broken link.
+    const pauseMs = isDirect ? MESH_HAVE_MS * jitter : 0;
     for (const link of this.#overlay.links()) {
       if (link.peer === from) continue;
       const delayMs = Math.max(HAVE_DELAY_MS * jitter, link.havesSentMs + pauseMs - env.now);
@@ -332,8 +332,8 @@ const BATCHING_MS = 4;
 const PACKETS_PER_ACK = 2;
 /** An announcement waits for most retransmissions, so that a lost event is not fetched as well. */
 export const HAVE_DELAY_MS = 100;
-/** Mean time between the announcements that a member of a mesh gets while events keep coming. */
-const MESH_HAVE_MS = 1000;
+/** Mean pause between announcements in a mesh. At most, it is about as long as a stall. */
+const MESH_HAVE_MS = 1400;
 /** About the events of a packet, so that few are taken out of their pack in vain. */
 const UNPACKED_MAX = 16;
 /** Pace of large events without a channel. A member answers fetches with 8 MiB/s for all links. */
