@@ -186,7 +186,8 @@ export class Keeper {
       sinceMs,
     });
     const isOwn = leader !== undefined && node.isSelf(env, leader);
-    if (this.#office !== undefined) {
+    const hasLed = this.#office !== undefined;
+    if (hasLed) {
       if (isOwn && record.term === node.term) {
         this.#writeMs = -Infinity;
         return;
@@ -210,7 +211,8 @@ export class Keeper {
       (record.isOutnumbered === true && this.#outnumbers(env, leader));
     const isNeeded = needs.wantsLeader && !(needs.onlyLooks && this.isVacant);
     // Its first leader ends the wait that a missing record needs, so that no later call pays it.
-    const isWanted = isNeeded || (before === undefined && record.ledger === undefined);
+    // A leader whose record was reset must act first, because others may take an old one as true.
+    const isWanted = isNeeded || ((before === undefined || hasLed) && record.ledger === undefined);
     if (this.#switch.isHeir(env.now) || (isWanted && isAbandoned)) this.#take(env, reading);
   }
 
