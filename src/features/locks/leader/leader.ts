@@ -8,7 +8,7 @@ import { coverageMark, unreachable, type NodeId } from '../../../core/index.ts';
 import type { LockEnv } from '../env.ts';
 import type { Ledger } from '../ledger.ts';
 import { CALLERS_MAX, CLOCK_MARGIN, JOBS_MAX, LEASE_MS, LEASE_MS_MIN } from '../limits.ts';
-import { LOCKS_MAX, SILENCE_MS, TICK_MS, wholeMs } from '../limits.ts';
+import { LOCKS_MAX, SILENCE_MS, wholeMs } from '../limits.ts';
 import { NODES_NAMED_MAX } from '../messages.ts';
 import type { Acquire, Change, Mandate, Notice, Refusal, Reply } from '../messages.ts';
 import type { ReportedLock, Request, Result, Route } from '../messages.ts';

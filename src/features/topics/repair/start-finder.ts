@@ -172,8 +172,7 @@ export class StartFinder {
     const { origins, view } = this.#topics;
     this.#alarm.handleTimer(env.now);
     if (view.self.firstJoinedMs === undefined) return;
-    if (this.#mustAskMembers)
-      for (const peer of this.#silent.start(env.random)) this.#ask(env, peer, false);
+    if (this.#mustAskMembers) this.#askMembers(env);
     for (const peer of this.#awaited) if (!view.roster.isLivePeer(peer)) this.#awaited.delete(peer);
     const isRoundOver = this.#awaited.size === 0 || env.now >= this.#roundEndMs - ROUNDING_MS;
     const isRoundLate = env.now >= this.#roundEndMs - ROUND_MS + BRIEF_MS;
@@ -189,6 +188,14 @@ export class StartFinder {
     }
     if (unasked.length > 0) this.#startRound(env, unasked);
     if (this.#searches.size > 0) this.#alarm.set(env, CHECK_MS);
+  }
+
+  #askMembers(env: TopicEnv): void {
+    for (const peer of this.#silent.start(env.random)) {
+      // No search waits for a second answer of release 0.3, so its new events would become a gap.
+      if (this.#isOlder(peer)) this.handleOlderMember(env, peer);
+      else this.#ask(env, peer, false);
+    }
   }
 
   #mayAsk(env: TopicEnv): boolean {
