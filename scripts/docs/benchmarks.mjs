@@ -12,6 +12,9 @@ import { table } from './table.mjs';
 /** The sections `bench-NAME` of the page on performance. */
 export const BENCH_TABLES = {
   machines,
+  application: () => comparison('application'),
+  rest: () => comparison('rest'),
+  import: () => comparison('import'),
   cache,
   locks,
   'lock-recovery': lockRecovery,
@@ -37,6 +40,16 @@ function machines() {
     (groups[machine.replace(/, load .*$/, '')] ??= []).push(`\`${group}\``);
   const rows = Object.entries(groups).map(([machine, names]) => [machine, names.join(', ')]);
   return table(['machine', 'groups'], rows);
+}
+
+/** A column for each system. The ratios are left out, because only some rows have them. */
+function comparison(group) {
+  const lines = linesOf(group).map((line) => ({
+    ...line,
+    measured: line.measured.split('; ÷')[0],
+  }));
+  const [schedule] = lines[0].on.split(':');
+  return `Each figure is the median of ${schedule}.\n\n${columnTable('measure', lines)}`;
 }
 
 function cache() {
@@ -102,12 +115,9 @@ function falseFailures() {
 }
 
 function node() {
-  const [own, ioredis] = figures('import');
   return figureTable(
     ['measure', 'result'],
     [
-      ['CPU time to start Node.js, import hearsay and join', own],
-      ['CPU time to start Node.js, import ioredis and connect', ioredis.replace('ioredis ', '')],
       ['memory (RSS) of an idle agent', ...figures('live', /^memory/)],
       ['CPU time of an idle agent', ...figures('live', /^CPU/)],
       ['UDP payload that an idle agent sends', ...figures('live', /each of 10 /)],

@@ -1,5 +1,5 @@
 // Table and chart of the benchmark group `brokers`: each work with hearsay, Redis and NATS.
-import { benchResults, figures, figureTable } from './bench-results.mjs';
+import { benchResults, figures, figureTable, linesOf } from './bench-results.mjs';
 
 /** Sizes in pixels. The chart fits a phone without scaling. */
 const WIDTH = 360;
@@ -31,18 +31,21 @@ export function brokersTable() {
   return `Each figure is the median of ${schedule}.\n\n${figureTable(head, rows)}`;
 }
 
-/** The three results of a README. */
+/** The main results of a README. */
 export function headline(language) {
-  const { small, large, hits, redisHits, crash } = headlineFigures(language);
-  const [messages, cache, failures] = ['redis-and-nats', 'cache', 'failure-detection'].map(
+  const { cpu, small, large, hits, redisHits, crash } = headlineFigures(language);
+  const anchors = ['an-ordinary-application', 'redis-and-nats', 'cache', 'failure-detection'];
+  const [application, messages, cache, failures] = anchors.map(
     (anchor) => `docs/reference/performance.md#${anchor}`,
   );
   return {
     en: [
+      `- **[CPU](${application}):** An ordinary application of four processes needs`,
+      `  about ${times(cpu)} the CPU time that it needs with Redis, including the server.`,
       `- **[Messages](${messages}):** With four processes on one machine, a publisher`,
       `  delivers about ${times(small)} as many small messages a second as through Redis.`,
       `  Redis is about ${times(large)} as fast with messages of 16 kB. It also has lower latency,`,
-      '  and is faster in the first seconds of a process.',
+      '  and is faster with many topics and in the first seconds of a process.',
       `- **[Cache](${cache}):** A hit needs no network, so four processes read about`,
       `  ${hits} entries a second, against ${redisHits} from Redis.`,
       '  Invalidating an entry takes longer than with Redis.',
@@ -52,10 +55,12 @@ export function headline(language) {
     ],
     // A line break would show as a space between Chinese characters.
     zh: [
+      `- **[CPU](${application})**：四个进程的普通应用，` +
+        `CPU 时间约为使用 Redis 时（含服务器）的 ${cpu} 倍。`,
       `- **[消息](${messages})**：单机四个进程、一个发布者时，` +
         `小消息的吞吐量约为 Redis 的 ${small} 倍。` +
         `换成 16 kB 的消息，Redis 的吞吐量约为 hearsay 的 ${large} 倍；` +
-        'Redis 的延迟也更低；进程刚启动的几秒内，也是 Redis 更快。',
+        'Redis 的延迟也更低；主题很多时，以及进程刚启动的几秒内，也是 Redis 更快。',
       `- **[缓存](${cache})**：命中时不走网络，四个进程每秒可读取约 ${hits}次，` +
         `从 Redis 读取则约为 ${redisHits}次。不过，缓存失效操作比 Redis 慢。`,
       `- **[故障检测](${failures})**：在 100 个成员的集群中，一个进程崩溃后约 ${crash} 秒，` +
@@ -68,12 +73,16 @@ function headlineFigures(language) {
   const [small, large] = ['one publisher', '16 kB'].map(
     (end) => ownResult(measuredWorks().find(({ title }) => title.endsWith(end))).ratio,
   );
-  if (small <= 1 || large >= 1) throw new Error('the winners have changed: rewrite the headline');
+  const [whole] = linesOf('application', /^CPU time of the whole/);
+  const cpu = Number(/÷ Redis: ([\d.]+)/.exec(whole.measured)[1]);
+  if (small <= 1 || large >= 1 || !(cpu > 1))
+    throw new Error('the winners have changed: rewrite the headline');
   const [hits, redisHits] = figures('cache', /^hits/).map((rate) =>
     inWords(Number(rate.replaceAll(',', '')), language),
   );
   const crashMs = Number.parseFloat(figures('crash', /of a process: until all of 100/)[0]);
   return {
+    cpu: halves(cpu),
     small: halves(small),
     large: halves(1 / large),
     hits,
