@@ -44,7 +44,7 @@ const pathOf = (file) => between(dist, file).replace(/\.js$/, '');
 
 /**
  * The chunks that `import 'hearsay'` loads, lowest first, with their folders. They are few, because
- * each file costs Node.js as much as 30 kB of code. Other modules share a chunk if the same
+ * Node.js takes time for each file, however small. Other modules share a chunk if the same
  * programs load them. The errors are apart, because the client needs nothing else of the core.
  */
 const CHUNKS = {

@@ -24,9 +24,12 @@ export class Alarm {
     env.after(delayMs, this.#timer, this.#arg);
   }
 
-  /** Call it first in the handler of the timer, which must then set it for all that remains. */
-  handleTimer(now: number): void {
-    // A timer that an earlier one has overtaken still fires.
+  /**
+   * Call it first in the handler of the timer, which must then set it for all that remains.
+   * Returns false if the alarm is set for later, because an earlier timer has overtaken this one.
+   */
+  handleTimer(now: number): boolean {
     if (now >= this.#atMs - ROUNDING_MS) this.#atMs = Infinity;
+    return !this.isSet;
   }
 }

@@ -6,8 +6,15 @@
  * gap. So a slow link carries no duplicates.
  *
  * A batch of replies needs no acknowledgement of its own, if it is the only one that acknowledges
- * their requests: after its loss, the other side asks. Such replies are *parked* until a later
- * batch acknowledges them. They count as awaited again when this side sends anything else.
+ * their requests: after its loss, the other side asks. Such replies are *parked*.
+ *
+ * | a message is … | until                                            | and is then … |
+ * | -------------- | ------------------------------------------------ | ------------- |
+ * | unsent         | it leaves in such a batch of replies             | parked        |
+ * | unsent         | it leaves in another batch                       | awaited       |
+ * | parked         | another kind of batch leaves, or a gap is known  | awaited       |
+ * | awaited        | the other side reports a gap                     | unsent        |
+ * | any            | it is acknowledged, or its deadline has passed   | dropped       |
  */
 import { coverageMark } from '../../core/index.ts';
 import { Fifo } from '../../core/limits/fifo.ts';

@@ -195,8 +195,7 @@ export class Sender {
         remote.turn.end(env.now);
       }
     } else if (timer === Timer.ChannelCheck) {
-      this.#checks.handleTimer(env.now);
-      if (this.#checks.isSet) return; // An earlier check has replaced this one.
+      if (!this.#checks.handleTimer(env.now)) return;
       for (const remote of this.#active) this.#check(env, remote);
     } else {
       const remote = this.#remotes.byToken.get(token);

@@ -1,7 +1,7 @@
 /**
- * Lets the periodic timers of a node fire together, because at rest a wake-up of the process costs
- * more than its work. The start of a probe period is the *beat*. It has a random phase, so the
- * nodes of a cluster do not act at the same time.
+ * Lets the periodic timers of a node fire together, so that an idle process wakes up less often.
+ * The start of a probe period is the *beat*. It has a random phase, so the nodes of a cluster do
+ * not act at the same time.
  */
 
 /**

@@ -184,8 +184,7 @@ export class LargeValues {
 
   /** Repeats requests and chunks, as long as chunks are in transfer. */
   handleChunkRetry(env: StateEnv): void {
-    this.#retries.handleTimer(env.now);
-    if (this.#retries.isSet) return; // An earlier timer has overtaken this one.
+    if (!this.#retries.handleTimer(env.now)) return;
     this.#chunkService.expire(env.now);
     this.#sendChunks(env);
     this.fetcher.retry(env);

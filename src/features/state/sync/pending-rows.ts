@@ -25,11 +25,6 @@ export class PendingRows {
     return this.#references.delete(row);
   }
 
-  /** The missing value of a row. */
-  referenceOf(row: EntryRow): ContentReference | undefined {
-    return this.#references.get(row);
-  }
-
   waitingFor(reference: ContentReference): readonly EntryRow[] {
     return [...(this.#rowsByContent.get(contentKey(reference)) ?? [])];
   }
