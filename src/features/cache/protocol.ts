@@ -2,13 +2,13 @@
  * Caches: each member keeps the entries that it uses, and those of the keys that it owns.
  *
  * A miss asks the owner of the key (`misses.ts`), which lets one member load (`turns.ts`). An
- * invalidation goes to all members, and waits for confirmations (`writes.ts`). Version vectors
- * (`history.ts`) keep an old value from coming back as a copy, and show a member what it has missed
- * (`freshness.ts`). A member without a cache only counts invalidations, and replies. A member that
- * leaves gives its entries to the others (`hand-over.ts`). Expired entries stand in for loads that
- * fail (`fallbacks.ts`).
+ * invalidation goes to all members (`invalidations.ts`), and waits for confirmations (`writes.ts`).
+ * Version vectors (`history.ts`) keep an old value from coming back as a copy, and show a member
+ * what it has missed (`freshness.ts`). A member without a cache only counts invalidations, and
+ * replies. A member that leaves gives its entries to the others (`hand-over.ts`). Expired entries
+ * stand in for loads that fail (`fallbacks.ts`).
  */
-import { isLive, Alarm, coverageMark } from '../../core/index.ts';
+import { isLive, Alarm } from '../../core/index.ts';
 import type { Peer, ResourceUsage } from '../../core/index.ts';
 import type { FeatureHandOver } from '../../membership/env.ts';
 import type { Member } from '../../membership/events.ts';
@@ -18,7 +18,6 @@ import type { MembershipView } from '../../membership/members/membership-view.ts
 import type { MissingProcess } from '../../membership/members/missing-process.ts';
 import { badArgument } from '../../core/arguments.ts';
 import type { Channels } from '../channel/protocol.ts';
-import { ANSWER_MS } from '../channel/way.ts';
 import type { Feature } from '../kit/feature.ts';
 import { BEAT_MS, untilBeat } from '../../membership/probing/beat.ts';
 import { Contact, Contacts } from './contacts.ts';
@@ -27,24 +26,15 @@ import { Fallbacks } from './fallbacks.ts';
 import { Freshness, TICK_MS, type FreshnessNode } from './freshness.ts';
 import { CacheHandOver, type LeavingNode } from './hand-over.ts';
 import { History } from './history.ts';
+import { Invalidations, type Replacement } from './invalidations.ts';
 import { LocalCache, type CacheLimits } from './local-cache.ts';
 import { isReply, MESSAGE_MS, ORIGINS_MAX, rightOf, TTL_MS_MAX, UNASKED_ID } from './messages.ts';
-import type { Body, CacheMessage, Copy, Done, Invalidate } from './messages.ts';
-import type { Stale, Sync, Target, Value } from './messages.ts';
+import type { Body, CacheMessage, Done, Stale, Sync, Target } from './messages.ts';
 import { Misses, type Read } from './misses.ts';
 import { noteListing, Opening } from './opening.ts';
-import { Entry, isHit } from './store.ts';
+import type { Entry } from './store.ts';
 import { ASKERS_MAX, Turns } from './turns.ts';
 import { Writes } from './writes.ts';
-
-/** The value of a `set`. */
-export interface Replacement {
-  readonly value: Value;
-  readonly tags: readonly string[];
-  readonly ttlMs: number;
-  /** The store whose `get` may have led to this value, see `fills.ts`. */
-  readonly store?: object | undefined;
-}
 
 export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
   readonly self: Contact;
@@ -56,10 +46,9 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
   readonly #freshness: Freshness;
   readonly #fallbacks = new Fallbacks(this);
   readonly #turns = new Turns(this, this.#fallbacks);
+  readonly #invalidations = new Invalidations(this, this.#caches, this.#history, this.#turns);
   readonly #writes = new Writes();
   readonly #tick = new Alarm(Timer.CacheTick);
-  /** The last invalidation of this node. */
-  #own = { origin: 0, seq: 0, atMs: -Infinity };
   #handOver: CacheHandOver | undefined;
   /** True once this node hands its entries over, and owns no keys any more. */
   #isClosed = false;
@@ -119,7 +108,9 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
 
   /** Invalidates entries on all members. `cache-written` follows. */
   write(env: CacheEnv, id: number, target: Target, replacement?: Replacement): void {
-    this.#whenCurrent(env, (later) => this.#sendWrite(later, id, target, replacement));
+    this.#whenCurrent(env, (later) =>
+      this.#writes.add(this.#invalidations.send(later, id, target, replacement)),
+    );
   }
 
   #whenCurrent(env: CacheEnv, call: (env: CacheEnv) => void): void {
@@ -170,11 +161,7 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
   }
 
   dropAll(env: CacheEnv): void {
-    for (const cache of this.#caches.values()) {
-      if (!this.#invalidate(env, cache, { cache: cache.name, scope: 'all', name: '' })) continue;
-      coverageMark('cache-dropped');
-      cache.resets++;
-    }
+    this.#invalidations.dropAll(env);
   }
 
   age(ms: number): void {
@@ -222,13 +209,11 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
   }
 
   handleTimer(env: CacheEnv, timer: number): void {
-    if (timer === Timer.CacheTick) this.#handleTick(env);
+    if (timer === Timer.CacheTick && this.#tick.handleTimer(env.now)) this.#handleTick(env);
     this.#handOver?.advance(env);
   }
 
   #handleTick(env: CacheEnv): void {
-    this.#tick.handleTimer(env.now);
-    if (this.#tick.isSet) return; // An earlier tick has replaced this one.
     // Timeouts last a second or more, so what begins between two slow ticks is not noticed late.
     const isBusy = this.misses.size + this.#turns.size > 0 || this.#freshness.isWaiting;
     this.#tick.set(env, untilBeat(this.#view.beatMs, env.now, isBusy ? TICK_MS : BEAT_MS));
@@ -316,7 +301,7 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
       case 'synced':
         return this.#handleSync(env, from, body);
       case 'invalidate': {
-        const found = this.#applyWrite(env, from, body, sentMs);
+        const found = this.#invalidations.apply(env, from, body, sentMs);
         this.send(env, from, { kind: 'ack', foundSeq: found ? body.seq : 0 });
         return this.#freshness.handleProgress(env);
       }
@@ -327,7 +312,8 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
       case 'answer': {
         const read = this.misses.awaiting(from, body.id);
         if (read === undefined) return;
-        const entry = body.copy && this.#accept(from, read.cache, read.key, body.copy, sentMs);
+        const entry =
+          body.copy && this.#invalidations.accept(from, read.cache, read.key, body.copy, sentMs);
         // Its sender may be cut off, too, without knowing it.
         const isTrusted = entry !== undefined && this.#trusts(read.cache, entry, env.now);
         const answer = isTrusted ? entry : body.copy ? 'outdated' : 'none';
@@ -341,7 +327,8 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
         const cache = this.#caches.get(body.cache);
         if (cache === undefined) return;
         if (body.id === UNASKED_ID) return this.#handleHanded(env, from, cache, body, sentMs);
-        const entry = body.copy && this.#accept(from, cache, body.key, body.copy, sentMs);
+        const entry =
+          body.copy && this.#invalidations.accept(from, cache, body.key, body.copy, sentMs);
         // A value that is not to be kept expires at once, but still serves those that have waited.
         if (entry === undefined || entry.expiresMs < env.now - TICK_MS)
           return this.#turns.handleRetreat(env, from, cache, body);
@@ -355,7 +342,7 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
     const { backOffMs, copy, key } = stale;
     const cache = this.#caches.get(stale.cache);
     if (cache === undefined) return;
-    const expired = copy && this.#accept(from, cache, key, copy, sentMs);
+    const expired = copy && this.#invalidations.accept(from, cache, key, copy, sentMs);
     // A member without caches leaves, and what it hands over evicts nothing.
     const fits = expired && (from.caches.size > 0 || cache.hasRoomFor(key, expired, this.self));
     this.#fallbacks.handleStale(cache, stale, fits ? expired : undefined, env.now);
@@ -364,7 +351,7 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
 
   #handleHanded(env: CacheEnv, from: Contact, cache: LocalCache, done: Done, sentMs: number): void {
     const { copy, key } = done;
-    const handed = copy && this.#accept(from, cache, key, copy, sentMs);
+    const handed = copy && this.#invalidations.accept(from, cache, key, copy, sentMs);
     if (handed === undefined || this.valid(cache, key, env.now)) return;
     cache.adopt(key, handed, this.self, env.now);
   }
@@ -383,102 +370,6 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
     this.#react(env); // A new owner hears of running loads before it starts its own.
     from.sentVersion = Math.min(from.sentVersion, sync.known);
     this.sendSync(env, from, sync);
-  }
-
-  #sendWrite(
-    env: CacheEnv,
-    id: number,
-    target: Target,
-    replacement: Replacement | undefined,
-  ): void {
-    const { now, random } = env;
-    // Other members forget an origin that rests, and would take its next number for a gap.
-    if (
-      now - this.#own.atMs > TTL_MS_MAX ||
-      this.#history.seqOf(this.#own.origin) !== this.#own.seq
-    )
-      this.#own = { origin: random.u32() * 2 ** 16 + random.below(2 ** 16), seq: 0, atMs: now };
-    const { origin } = this.#own;
-    const seq = ++this.#own.seq;
-    this.#own.atMs = now;
-    const { scope, name } = target;
-    const cache = this.#caches.get(target.cache)!;
-    const ttlMsMax = replacement?.store ? cache.fills.end(replacement.store, name, now) : Infinity;
-    const ttlMs = Math.min(replacement?.ttlMs ?? 0, ttlMsMax);
-    const entry =
-      replacement && ttlMs > 0
-        ? new Entry(replacement.value, replacement.tags, now, now + ttlMs)
-        : undefined;
-    const isSet = replacement && true;
-    const owner = entry && cache.ring.first(name);
-    const { contacts } = this;
-    const bodyFor = (to: Contact): Invalidate => {
-      const copy = to === owner ? entry?.copy(now) : undefined;
-      return { kind: 'invalidate', origin, seq, cache: cache.name, scope, name, copy, isSet };
-    };
-    const found = this.#applyWrite(env, this.self, bodyFor(this.self), now);
-    if (entry !== undefined) cache.store.set(name, entry, now);
-    for (const contact of contacts) this.send(env, contact, bodyFor(contact));
-    this.#writes.add({
-      id,
-      cache: cache.name,
-      origin,
-      seq,
-      contacts,
-      missing: this.missing,
-      sentMs: now,
-      found,
-    });
-  }
-
-  /** Returns true if an entry was removed. */
-  #applyWrite(env: CacheEnv, from: Contact, write: Invalidate, sentMs: number): boolean {
-    const { origin, seq, scope, name, copy } = write;
-    if (seq > this.#history.seqOf(origin) + 1) this.dropAll(env);
-    const cache = this.#caches.get(write.cache);
-    // Release 0.3 does not mark its sets, and its programs rely on a `set` being kept.
-    const isRelease03 = from.listing === undefined && from.roundTripMs < Infinity;
-    const isSet = write.isSet ?? (isRelease03 && scope === 'key');
-    const found = cache !== undefined && this.#invalidate(env, cache, write, isSet);
-    const isOwnedSet = copy !== undefined;
-    this.#history.add({ origin, seq, cache: write.cache, scope, name, isOwnedSet }, env.now);
-    if (cache === undefined || copy === undefined) return found;
-    // Of simultaneous calls of `set`, the last to arrive wins, while its caller surely still waits.
-    const entry = this.#accept(from, cache, name, copy, sentMs, env.now - sentMs < ANSWER_MS / 2);
-    if (entry === undefined) return found;
-    cache.store.set(name, entry, env.now);
-    this.#turns.handleValue(env, cache, name, entry);
-    return found;
-  }
-
-  #invalidate(env: CacheEnv, cache: LocalCache, target: Target, isSet = false): boolean {
-    if (!isSet) cache.fills.outdate(target);
-    const found = cache.store.remove(target, env.now);
-    this.misses.outdate(env, cache, target);
-    return found;
-  }
-
-  /** Returns a copy as an entry, unless its age is unknown or its sender lacked an invalidation. */
-  #accept(
-    from: Contact,
-    cache: LocalCache,
-    key: string,
-    copy: Copy,
-    sentMs: number,
-    replacesSets = false,
-  ): Entry | undefined {
-    if (from === this.self) return Entry.of(copy, sentMs);
-    if (from.roundTripMs === Infinity) return undefined;
-    const entry = Entry.of(copy, sentMs - Math.floor(from.roundTripMs));
-    const isOutdated = this.#history.outdates(
-      from.vector,
-      entry.beganMs,
-      (one) =>
-        one.cache === cache.name &&
-        isHit(one, key, entry.tags) &&
-        !(replacesSets && one.isOwnedSet),
-    );
-    return isOutdated ? undefined : entry;
   }
 
   // Members.

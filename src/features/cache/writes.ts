@@ -10,7 +10,7 @@ import type { CacheEnv, CallEnded } from './env.ts';
 import { LOST_REPLY_MS } from './misses.ts';
 import { lacksCache } from './opening.ts';
 
-interface Pending {
+export interface Pending {
   readonly id: number;
   readonly cache: string;
   readonly origin: number;
@@ -23,7 +23,7 @@ interface Pending {
 }
 
 /** The contacts and missing processes of this moment. */
-type Present = Pick<Pending, 'contacts' | 'missing'>;
+export type Present = Pick<Pending, 'contacts' | 'missing'>;
 
 export class Writes {
   /** In the order of their numbers. Each cache has a queue, because its members differ. */

@@ -30,7 +30,7 @@ export const FEATURE_REGRESSIONS: readonly Mutation[] = [
     id: 'cache-link-slow-from-its-start',
     what: 'the age of a copy leaves out the delay of a link that was always slow',
     checker: 'cache',
-    file: 'features/cache/protocol.ts',
+    file: 'features/cache/invalidations.ts',
     text: 'Math.floor(from.roundTripMs)',
     instead: '0',
   },

@@ -4,7 +4,7 @@ import { listedNames } from '../../../core/listed-names.ts';
 import { warnOfWildcard } from '../../kit/redis-habits.ts';
 import type { CallEnded, Confirmations } from '../env.ts';
 import { TAG_BYTES_MAX, type Target, type Value } from '../messages.ts';
-import type { Replacement } from '../protocol.ts';
+import type { Replacement } from '../invalidations.ts';
 import { CacheHandle, type CacheContext } from './cache-handle.ts';
 import { checkKey, entrySettingsOf, textOf } from './options.ts';
 import type { CacheKey, CacheSettings, EntryOptions, LoadOptions } from './options.ts';
