@@ -191,6 +191,7 @@ export class StateFeature implements Feature {
 
   startHandOver(env: StateEnv): FeatureHandOver {
     this.#replica.marks.write(env);
+    this.#mail.handleLeave(env);
     return new StateHandOver(this.#replica, this.#antiEntropy, this.#pendingWrites);
   }
 

@@ -3,6 +3,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { identityOf } from '../../../../test/hostile/signed-cluster.ts';
 import { nodeAt, startStateCluster } from '../../../../test/state/state-cluster.ts';
 import type { Node, StateCluster } from '../../../../test/state/state-cluster.ts';
+import { worldCluster } from '../../../../test/support/world-cluster.ts';
 import { hearsayConfig, type HearsayConfig } from '../../../membership/config.ts';
 import type { Message } from '../../../membership/messages.ts';
 import { addressOf } from '../../../sim/simulation.ts';
@@ -239,4 +240,26 @@ test('without TCP small values arrive, and the lack of the others is reported on
   for (const node of ['n0', 'n1']) world.apply({ type: 'tcp-port', node, is: 'sound' });
   world.run(60_000);
   expect(sizeAt(reader)).toBe(102);
+});
+
+test.for([false, true])('a first burst is gossiped only if no channel opens: %s', (isCut) => {
+  const world = startStateCluster(4, 1, { compareIntervalMs: 600_000 });
+  world.run(5000);
+  if (isCut) world.apply({ type: 'pair-cut', pairs: [['n0', 'n3']] });
+  const counts = countMessages(world);
+  for (let i = 0; i < 200; i++) write(nodeAt(world, 0), `k${i}`, 50);
+  world.run(5000);
+  expect(world.hosts.map(sizeAt)).toEqual([200, 200, 200, 200]);
+  expect(counts.get('data-gossip')! > 50).toBe(isCut);
+});
+
+test.for([1, 2, 3])('a burst before a leave reaches a cut-off member, seed %i', async (seed) => {
+  const tuning = { compareIntervalMs: 600_000 };
+  const { nodes, settle, world } = await worldCluster(['a', 'b', 'c', 'd'], { tuning }, { seed });
+  world.pairCut([['a', 'd']]);
+  for (let i = 0; i < 200; i++) nodes.a.state.set(`k${i}`, i);
+  await world.run(50);
+  await settle(nodes.a.leave());
+  await world.run(2000);
+  expect([...nodes.d.stateOf('a').entries()]).toHaveLength(200);
 });

@@ -4,7 +4,8 @@
  *
  * If all members have an open channel, nobody gossips these entries. Otherwise gossip carries them,
  * too: to members without channels or in other zones, and around broken links. Large clusters only
- * gossip.
+ * gossip. A burst also does without gossip while a channel is being opened, because that member
+ * is probably starting, and must not read each entry ten times.
  *
  * If a writer fails or loses a channel, a member may lack its last mail. Then the receivers gossip
  * that mail after all, and sync.
@@ -21,6 +22,7 @@ import type { Member } from '../../../membership/events.ts';
 import type { MembershipView } from '../../../membership/members/membership-view.ts';
 import type { Channels } from '../../channel/protocol.ts';
 import { Turn } from '../../channel/turn.ts';
+import { RELAY_MS } from '../../channel/way.ts';
 import type { Entry } from '../entry.ts';
 import { entryWithAge, type EntryRow } from '../entry-table.ts';
 import { type StateEnv, Timer } from '../env.ts';
@@ -33,14 +35,18 @@ import { mailBytesOf, Outbox, OUTBOX_ITEMS_MAX, PAGE_BYTES_MAX } from './outbox.
 import type { OutboxItem, Request } from './outbox.ts';
 import { RECENT_ROWS_MAX, RecentMail } from './recent-mail.ts';
 
+/** `new`: the channel is expected to open. `none`: gossip is needed, until that happens. */
+type Trust = 'open' | 'new' | 'none';
+
 interface Receiver {
   readonly peer: Peer;
   /** False in another zone, because mail between zones would undo their savings. */
   readonly isNear: boolean;
   /** For each outbox, the position of the next write to send. */
   readonly positions: number[];
-  /** `new`: its channel is expected to open. `none`: it depends on gossip, until that happens. */
-  trust: 'new' | 'open' | 'none';
+  trust: Trust;
+  /** Checks for which it stays `new`. Time would also count the pauses of this node. */
+  checksLeft: number;
   /** True from the report that it has missed mail until it has caught up. */
   isReported: boolean;
 }
@@ -64,8 +70,8 @@ export class EntryMail {
   /** The other live members, from the first write on. */
   #receivers = new Map<Peer, Receiver>();
   #hasMembersChanged = true;
-  /** True if each other member had an open channel at the last flush. */
-  #isForAll = false;
+  /** The least trust in a receiver at the last flush. */
+  #trust: Trust = 'none';
   /** True if receivers have mail that they have not gossiped. */
   #hasSentForAll = false;
   #unsentBytes = 0;
@@ -100,8 +106,7 @@ export class EntryMail {
   send(env: StateEnv, row: EntryRow): boolean {
     if (!this.#isInUse) return false;
     this.#add(env, row, undefined);
-    this.#turnWrites++;
-    if (!this.#isForAll || this.#hasMembersChanged) return false;
+    if (!this.#isEnoughFor(++this.#turnWrites) || this.#hasMembersChanged) return false;
     this.#noteMailed(env, this.#replica.ownNodeId, row);
     return true;
   }
@@ -121,9 +126,10 @@ export class EntryMail {
     this.#flushedMs = env.now;
     if (this.#hasMembersChanged) this.#listReceivers(env);
     if (!this.#hasWrites) return;
-    this.#isForAll = true;
+    this.#trust = 'open';
     for (const receiver of this.#receivers.values()) {
-      if (!this.#checkChannel(env, receiver)) this.#isForAll = false;
+      this.#checkChannel(env, receiver);
+      if (this.#trust === 'open' || receiver.trust === 'none') this.#trust = receiver.trust;
     }
     this.#outboxes.forEach((outbox, index) => {
       if (outbox.size > 0 || outbox.lostEnd > 0) this.#sendPages(env, index, outbox);
@@ -151,7 +157,8 @@ export class EntryMail {
   handleTimer(env: StateEnv, timer: number): void {
     if (timer === Timer.MailTurn && this.#extendTurn(env)) return;
     if (timer === Timer.MailTurn) this.#turn.end(env.now);
-    else this.#checks.handleTimer(env.now);
+    else if (this.#checks.handleTimer(env.now))
+      for (const receiver of this.#receivers.values()) receiver.checksLeft--;
     if (timer === Timer.MailCheck || this.#unsentBytes > 0 || this.#hasMembersChanged) {
       this.flush(env);
     }
@@ -167,13 +174,21 @@ export class EntryMail {
   handleMemberChange(env: StateEnv, before: Member | undefined, after: Member | undefined): void {
     const isSame = before?.nodeId === after?.nodeId;
     if (before !== undefined && (!isSame || after?.status !== 'alive')) {
-      this.#gossipRecent(env, before.nodeId);
+      // A member that leaves has asked for gossip itself, if that was needed.
+      if (!isSame || after?.status !== 'left') this.#gossipRecent(env, before.nodeId);
+      else if (this.#recent.take(before.nodeId, env.now).length > 0) this.#antiEntropy.syncNow(env);
     }
     const hasEnded = !isSame || after?.peer !== before?.peer || !isLive(after!.status);
     if (before !== undefined && hasEnded) this.#receivers.delete(before.peer);
     this.#hasMembersChanged = true;
     // A new member may have synced before the last writes of this node reached its partner.
     if (this.#hasWrites) this.#turnEnd.set(env, 0);
+  }
+
+  /** A leave waits for the mail in channels, but not for that in the outboxes. */
+  handleLeave(env: StateEnv): void {
+    this.flush(env);
+    if ([...this.#receivers.values()].some((one) => this.#isBehind(one))) this.#requestGossip(env);
   }
 
   /** Drops the writes, too, because the clock of a suspended machine has not aged them. */
@@ -198,6 +213,11 @@ export class EntryMail {
   get #isInUse(): boolean {
     const { config, roster, selfSlot } = this.#view;
     return config.channels && selfSlot >= 0 && roster.live > 1 && roster.live <= MAIL_MEMBERS_MAX;
+  }
+
+  /** True if so many writes at once need no gossip. */
+  #isEnoughFor(writes: number): boolean {
+    return this.#trust === 'open' || (this.#trust === 'new' && writes > LOOP_WRITES_MIN);
   }
 
   #clear(): void {
@@ -245,6 +265,7 @@ export class EntryMail {
         peer,
         positions,
         trust: 'new',
+        checksLeft: RELAY_MS / CHECK_MS,
         isReported: false,
         ...before.get(peer),
         isNear,
@@ -252,22 +273,19 @@ export class EntryMail {
     }
   }
 
-  /** Opens the channel if there is mail for it. Returns true if it is open. */
-  #checkChannel(env: StateEnv, receiver: Receiver): boolean {
-    const { peer, isNear } = receiver;
-    if (isNear && this.#channels.statusOf(peer).isOpen) {
+  /** Opens the channel if there is mail for it, and updates the trust. */
+  #checkChannel(env: StateEnv, receiver: Receiver): void {
+    const { peer, isNear, checksLeft } = receiver;
+    const { isOpen, hasChannels } = this.#channels.statusOf(peer);
+    if (isNear && !isOpen && this.#isBehind(receiver)) this.#channels.open(env, peer);
+    if (isNear && isOpen) {
       receiver.trust = 'open';
-      return true;
-    }
-    if (isNear && this.#isBehind(receiver)) this.#channels.open(env, peer);
-    if (receiver.trust === 'none') return false;
-    if (receiver.trust === 'new' && isNear && this.#channels.statusOf(peer).isOpening(env.now)) {
+    } else if (receiver.trust === 'new' && isNear && hasChannels !== false && checksLeft > 0) {
       this.#checks.set(env, CHECK_MS);
-    } else {
+    } else if (receiver.trust !== 'none') {
       receiver.trust = 'none';
       this.#requestGossip(env);
     }
-    return false;
   }
 
   #sendPages(env: StateEnv, index: number, outbox: Outbox): void {
@@ -286,7 +304,7 @@ export class EntryMail {
           if (items.every(({ request }) => request === undefined)) shared.set(position, page);
         }
         positions[index] = page.end;
-        this.#hasSentForAll ||= this.#isForAll;
+        this.#hasSentForAll ||= page.mail?.isForAll === true;
         if (page.mail !== undefined) this.#channels.send(env, peer, page.mail);
       }
     }
@@ -294,7 +312,7 @@ export class EntryMail {
 
   #parcelOf({ now }: StateEnv, outgoing: OutboxItem[]): StateParcel {
     const items = outgoing.map((item) => this.#parcelItemOf(item, now));
-    return { type: 'data-parcel', isForAll: this.#isForAll, items };
+    return { type: 'data-parcel', isForAll: this.#isEnoughFor(items.length), items };
   }
 
   #parcelItemOf({ row, change, request }: OutboxItem, now: number): ParcelItem {
