@@ -349,3 +349,18 @@ test('a member that asks for one event again and again is named in a warning', (
   }
   expect(node.eventsOf('receiver-lags')).toMatchObject([{ name: 'b', why: 'no-tcp' }]);
 });
+
+test('events from after the meeting are new, however late the question comes', async () => {
+  const shop = new Shop();
+  await shop.join('a', []);
+  shop.world.start('b', async ({ joinCluster }) => {
+    shop.nodes.b = await joinCluster({ name: 'b', seeds: ['a'] });
+  });
+  while (shop.nodes.b === undefined) await shop.world.run(1);
+  shop.world.apply({ type: 'slow', node: 'b', byMs: 700 });
+  const got: string[] = [];
+  shop.nodes.b.topic('t').on((notice) => got.push(textOf(notice)));
+  await shop.publish('a', 3);
+  await shop.world.run(20_000);
+  expect(got).toEqual(events('a', 1, 3));
+});

@@ -86,4 +86,4 @@ export const ASKED_MAX = 8;
 /** A member that is forgotten is asked again. */
 export const MEMBERS_MAX = 1024;
 /** In a larger cluster a node asks only some members, because all may start at once. */
-const ASKING_MEMBERS_MAX = 32;
+export const ASKING_MEMBERS_MAX = 32;
