@@ -34,7 +34,7 @@ const REASONS: Readonly<Record<string, string>> = {
   greeting: INVALID_START,
   'gone-answer': INVALID_START,
   open: INVALID_START,
-  unopened: INVALID_START,
+  unopened: 'a connection without a greeting, from a process short of CPU or another program',
   gone: INVALID_START,
   inflate: 'compressed data that is damaged, or larger than a message',
   stalled: 'a frame that took longer than ten seconds',
