@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { firstLine, Program } from '../../test/support/program.ts';
 import { silentAddress } from '../../test/support/silent-address.ts';
 
@@ -37,9 +37,6 @@ test('without an agent, commands exit with 3 and name the socket', () => {
 });
 
 test('without --name, an error says which agent was assumed and lists the others', async () => {
-  // Other tests leave traces of an application in the shared home.
-  vi.stubEnv('HEARSAY_HOME', join(folder, 'home'));
-  onTestFinished(() => void vi.unstubAllEnvs());
   expect(run(['info']).error).toContain(`the host name is assumed: "${hostname()}"; start one`);
   await agent('m1');
   await agent('m 2');

@@ -1,5 +1,6 @@
 /** A machine of one user, with a copy of `examples/app`. It shares nothing with other tests. */
-import { cpSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { AppProcess } from '../support/app-process.ts';
@@ -33,6 +34,8 @@ export class Machine {
   /** Sends SIGTERM, because some of the processes must end their children. */
   async close(): Promise<void> {
     await Promise.all(this.#processes.map(async (each) => each.kill('SIGTERM')));
-    for (const folder of [this.home, this.app]) rmSync(folder, { recursive: true, force: true });
+    // The daemon of pm2 may still write after `pm2 kill` has ended.
+    for (const folder of [this.home, this.app])
+      await rm(folder, { recursive: true, force: true, maxRetries: 10 });
   }
 }

@@ -72,7 +72,10 @@ export class Program {
   }
 
   get #environment(): NodeJS.ProcessEnv {
-    return { ...process.env, XDG_RUNTIME_DIR: this.folder, TMPDIR: this.folder };
+    const { folder } = this;
+    // Other tests leave traces of an application in the shared home.
+    const home = join(folder, 'home');
+    return { ...process.env, HEARSAY_HOME: home, XDG_RUNTIME_DIR: folder, TMPDIR: folder };
   }
 }
 
