@@ -129,7 +129,6 @@ test('the nodes of the demo are controlled from the page', async (context) => {
 
 test('the dashboard of an application is titled with its cluster', async (context) => {
   const env = {
-    HEARSAY_HOME: join(program.folder, 'home'),
     HEARSAY_ONE_MACHINE: '1',
     HEARSAY_CLUSTER: 'shop',
   };

@@ -98,7 +98,7 @@ test('the command of a killed guest has ended when the next holder starts', asyn
   const cwd = join(program.folder, 'killed');
   mkdirSync(cwd);
   writeFileSync(join(cwd, 'package.json'), '{"name":"killed"}');
-  const env = { HEARSAY_HOME: join(program.folder, 'home'), HEARSAY_ONE_MACHINE: '1' };
+  const env = { HEARSAY_ONE_MACHINE: '1' };
   const run = (script: string) =>
     startCommand(program, ['lock', 'x', '--', 'sh', '-c', script], { cwd, env });
   const first = run(
@@ -125,7 +125,7 @@ test('without an agent, commands share the locks of the application in their fol
   const cwd = join(program.folder, 'shop');
   mkdirSync(cwd);
   writeFileSync(join(cwd, 'package.json'), '{"name":"shop"}');
-  const env = { HEARSAY_HOME: join(program.folder, 'home'), HEARSAY_ONE_MACHINE: '1' };
+  const env = { HEARSAY_ONE_MACHINE: '1' };
   const hearsay = (...args: string[]) => startCommand(program, args, { cwd, env });
   const first = hearsay('lock', 'x', '--', ...STUBBORN);
   const [, token] = await first.printed(/holds (\d+)/);

@@ -26,7 +26,9 @@ test('--agent with a token and the authority of the certificate', async (context
     error: expect.stringMatching(/HEARSAY_TOKEN.*--token-file/),
   });
   expect(members()).toMatchObject({ code: 3 });
-  expect(members().error).toMatch(/self-signed certificate.*: give .* with --ca\n$/);
+  expect(members().error).toMatch(
+    /self-signed certificate(; .* --use-system-ca)?: give .* with --ca\n$/,
+  );
   const plain = http.replace('https:', 'http:');
   expect(program.run(['info', '--agent', plain]).error).toMatch(/TLS.* https:/);
   const args = ['tags', 'x=1', '--agent', http, '--ca', certFile];
