@@ -9,10 +9,10 @@
  * because one that was away has no link, and asks the publisher before it reports a gap.
  */
 import { BoundedMap } from '../../core/limits/bounded-map.ts';
-import { isLive, coverageMark, mix32, type NodeId, type Peer } from '../../core/index.ts';
+import { Alarm, isLive, coverageMark, mix32, type NodeId, type Peer } from '../../core/index.ts';
 import { BodyStore } from './body-store.ts';
 import { EventBudget } from './event-budget.ts';
-import type { TopicEnv, TopicEvent } from './env.ts';
+import { Timer, type TopicEnv, type TopicEvent } from './env.ts';
 import type { MembershipView } from '../../membership/members/membership-view.ts';
 import type { EventRange } from './messages.ts';
 import type { Origin, PublishedEvent } from './published-event.ts';
@@ -43,6 +43,8 @@ export class OriginLogs {
   readonly crashed = new BoundedMap<NodeId, true>(REMOVED_MAX);
   /** Logs with an incomplete replay. Earlier instances come first, as in the greeting. */
   readonly replaying = new Set<OriginLog>();
+  /** Runs `ReplayFetcher`. */
+  readonly replayAlarm = new Alarm(Timer.ReplayFetch);
   emitsPacks = false;
 
   constructor(view: MembershipView, overlay: Overlay) {
@@ -109,6 +111,8 @@ export class OriginLogs {
     if (origin.log.first < origin.log.next || !(isLater || origin.replay)) return;
     origin.startAfter(range);
     this.replaying.add(origin);
+    // With an open start, the end of its search sets the alarm.
+    if (origin.start !== 'open') this.replayAlarm.set(env, 0);
     if (isLater) env.emit({ type: 'events-replaying', nodeId, to: last });
   }
 

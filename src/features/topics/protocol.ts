@@ -52,6 +52,7 @@ import { PublishBackpressure } from './publish-backpressure.ts';
 import { PublisherRangeRequests } from './repair/publisher-range-requests.ts';
 import { ReplayFetcher } from './repair/replay-fetcher.ts';
 import { StartFinder } from './repair/start-finder.ts';
+import { StartResponder } from './repair/start-responder.ts';
 import { TopicContext } from './topic-context.ts';
 import type { TopicCounters } from './topic-counters.ts';
 import type { Traced } from './trace/traced-events.ts';
@@ -71,6 +72,7 @@ export class TopicFeature implements Feature {
   readonly #fetchResponder: FetchResponder;
   readonly #antiEntropy: EventAntiEntropy;
   readonly #starts: StartFinder;
+  readonly #startResponder: StartResponder;
   readonly #replayFetcher: ReplayFetcher;
   /** Number of events for which the program waits for room. A leaving node waits for them. */
   waitingEvents = 0;
@@ -85,6 +87,7 @@ export class TopicFeature implements Feature {
     const starts = new StartFinder(topics, (env, origin) => this.#handleStart(env, origin));
     const fetcher = new EventFetcher(topics, sender, rangeRequests, starts);
     this.#starts = starts;
+    this.#startResponder = new StartResponder(topics);
     this.#replayFetcher = new ReplayFetcher(topics);
     this.#topics = topics;
     this.#origins = topics.origins;
@@ -210,7 +213,7 @@ export class TopicFeature implements Feature {
       case 'topic-doubt':
         if (message.nonce === 0) this.#rangeRequests.handleRangeRequest(env, from);
         else if (message.nonce === LEAVING_NONCE) this.#handleLeaving(env, from);
-        else this.#starts.handleQuestion(env, from, message.nonce);
+        else this.#startResponder.handleQuestion(env, from, message.nonce);
         break;
       case 'topic-starts':
         for (const range of this.#starts.handleStarts(env, from, message))
@@ -308,7 +311,10 @@ export class TopicFeature implements Feature {
     }
     if (isLiveNow && after.nodeId !== before?.nodeId && after.peer !== env.self)
       this.#linkMonitor.handleMemberJoined(env, after.peer);
-    if (after !== undefined) this.#starts.handleMemberChange(env, before, after);
+    if (after !== undefined) {
+      this.#startResponder.handleMemberChange(before, after);
+      this.#starts.handleMemberChange(env, before, after);
+    }
     this.#flush(env);
   }
 

@@ -40,3 +40,24 @@ test('a replay spares the publisher if another member has the events', () => {
   expect(firstRequest({ publisher: all, other: all }).source).toBe('other');
   expect(firstRequest({ other: all, publisher: all }).source).toBe('other');
 });
+
+test('old events are fetched if their start was assumed before a member named them', () => {
+  const node = new IsolatedNode().startAmong('other');
+  node.gossip('other', node.update('publisher', 'left'));
+  const { nodeId } = node.info('publisher');
+  const range = { nodeId, first: 1, last: 5 };
+  node.receive('other', {
+    type: 'topic-digest',
+    purpose: 'greeting',
+    checksum: 1,
+    ranges: [range],
+  });
+  node.run(200_000); // Nobody answers, so the node gives these events up.
+  node.clearEffects();
+  const starts = [
+    { nodeId, first: 6, last: 9, oldTo: 9, ageMs: 300_000, unsureTo: 0, isCut: false },
+  ];
+  node.receive('other', { type: 'topic-starts', isForAll: true, starts });
+  node.run(500);
+  expect(node.sentOf('topic-want')[0]?.message.ranges).toEqual([{ nodeId, from: 6, to: 9 }]);
+});

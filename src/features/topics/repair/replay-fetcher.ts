@@ -5,9 +5,9 @@
  * Logs take their turn in the order in which this node has heard of them, so the earlier instances
  * of a publisher come first. A log that cannot go on holds the others up for two seconds.
  */
-import { Alarm, ROUNDING_MS, type Peer } from '../../../core/index.ts';
+import { type Alarm, ROUNDING_MS, type Peer } from '../../../core/index.ts';
 import { isGuest } from '../../../membership/members/guest.ts';
-import { type TopicEnv, Timer } from '../env.ts';
+import type { TopicEnv } from '../env.ts';
 import { runsBytes } from '../event-codec.ts';
 import type { FetchRange, TopicFetch, TopicFetchReply } from '../messages.ts';
 import type { OriginLog, Replay } from '../origin-log.ts';
@@ -29,7 +29,7 @@ interface Request {
 
 export class ReplayFetcher {
   readonly #topics: TopicContext;
-  readonly #alarm = new Alarm(Timer.ReplayFetch);
+  readonly #alarm: Alarm;
   #request: Request | undefined;
   /** The member that was asked last. */
   #source: Peer | undefined;
@@ -44,6 +44,7 @@ export class ReplayFetcher {
 
   constructor(topics: TopicContext) {
     this.#topics = topics;
+    this.#alarm = topics.origins.replayAlarm;
   }
 
   wake(env: TopicEnv): void {

@@ -4,8 +4,7 @@
  *
  * This node asks "which events existed so many ms ago?", for a time between its own start and its
  * join. The reply names an event with its age. Measured from the arrival of the reply, the age can
- * only be too short, so an event that is then older than the join is certainly old. A publisher
- * also knows which events it published after it had met this node, however late the question comes.
+ * only be too short, so an event that is then older than the join is certainly old.
  *
  * | the start is … | after                                                                        |
  * | -------------- | ---------------------------------------------------------------------------- |
@@ -19,23 +18,15 @@
  * The question is the nonce of a `topic-doubt`. Release 0.3 echoes it in a `topic-word`, and so
  * shows that it cannot answer. Only its greetings tell the past from the present.
  */
-import { Alarm, BoundedMap, coverageMark, isLive, ROUNDING_MS } from '../../../core/index.ts';
+import { Alarm, BoundedMap, coverageMark, ROUNDING_MS } from '../../../core/index.ts';
 import type { NodeId, Peer } from '../../../core/index.ts';
 import type { Member } from '../../../membership/events.ts';
-import { ListPages } from '../../../membership/wire/pages.ts';
-import { LIST_BYTES, LOG_START_BYTES, PAGE_BYTES_MAX } from '../codec.ts';
 import { type TopicEnv, Timer } from '../env.ts';
-import { AGE_MS_MAX, questionOf, startNonce } from '../messages.ts';
+import { AGE_MS_MAX, startNonce } from '../messages.ts';
 import type { EventRange, LogStart, TopicStarts } from '../messages.ts';
 import type { OriginLog } from '../origin-log.ts';
 import type { TopicContext } from '../topic-context.ts';
-import {
-  ASKED_MAX,
-  ASKING_MEMBERS_MAX,
-  MEETING_MS,
-  MEMBERS_MAX,
-  SilentPublishers,
-} from './silent-publishers.ts';
+import { ASKED_MAX, MEETING_MS, MEMBERS_MAX, SilentPublishers } from './silent-publishers.ts';
 import { CLOSED_MS, WAITED_MS_MAX } from '../times.ts';
 
 /** The search for one start. */
@@ -71,15 +62,11 @@ export class StartFinder {
   /** Members that were asked about all logs, and those of release 0.3. */
   readonly #members = new BoundedMap<NodeId, 'asked' | 'older'>(MEMBERS_MAX);
   readonly #silent: SilentPublishers;
-  /** The last own event at the time when this node met a member, for the latest members. */
-  readonly #lastWhenMet = new BoundedMap<NodeId, number>(ASKING_MEMBERS_MAX);
 
   constructor(topics: TopicContext, onFound: (env: TopicEnv, origin: OriginLog) => void) {
     this.#topics = topics;
     this.#onFound = onFound;
     this.#silent = new SilentPublishers(topics.view);
-    if (topics.view.roster.live > ASKING_MEMBERS_MAX) return;
-    for (const { nodeId } of topics.view.liveMembers()) this.#lastWhenMet.set(nodeId, 0);
   }
 
   /** Handles a range in a greeting, which has been put together before it was sent. */
@@ -131,26 +118,6 @@ export class StartFinder {
     return false;
   }
 
-  handleQuestion(env: TopicEnv, from: Peer, nonce: number): void {
-    const { origins, view } = this.#topics;
-    const { ageMs, isForAll } = questionOf(nonce);
-    const logs = [...(isForAll ? origins.all() : origins.own ? [origins.own] : [])];
-    const timeMs = env.now - ageMs;
-    const ownMax = this.#lastWhenMet.get(view.book.nodeIdOf(from));
-    const pages = new ListPages(logs, {
-      bytesMax: PAGE_BYTES_MAX,
-      read: (origin, now) =>
-        origin.start === 'open'
-          ? undefined
-          : startOf(origin, timeMs, now, origin === origins.own ? ownMax : undefined),
-      bytesOf: () => LOG_START_BYTES,
-      toMessage: (starts): TopicStarts => ({ type: 'topic-starts', isForAll, starts }),
-    });
-    if (LIST_BYTES + logs.length * LOG_START_BYTES <= view.config.packetBytesMax)
-      env.send(from, pages.next(env.now));
-    else view.streamSender.send(env, from, 'topic-starts', Object.assign(pages, { subject: '' }));
-  }
-
   /** Returns the ranges of the sender that may be believed. */
   handleStarts(env: TopicEnv, from: Peer, { isForAll, starts }: TopicStarts): EventRange[] {
     const { origins, view } = this.#topics;
@@ -175,8 +142,6 @@ export class StartFinder {
   }
 
   handleMemberChange(env: TopicEnv, before: Member | undefined, after: Member): void {
-    if (after.nodeId !== before?.nodeId && isLive(after.status))
-      this.#lastWhenMet.setNewest(after.nodeId, this.#topics.origins.own?.last ?? 0);
     if (this.#silent.handleMemberChange(env.now, before, after)) this.#ask(env, after.peer, false);
   }
 
@@ -379,21 +344,6 @@ export class StartFinder {
   #isOlder(peer: Peer): boolean {
     return this.#members.get(this.#topics.view.book.nodeIdOf(peer)) === 'older';
   }
-}
-
-/** If this node has joined after that time, it can only name its own start. */
-function startOf(origin: OriginLog, timeMs: number, now: number, oldMax = Infinity): LogStart {
-  const { replayedTo, replayRange, timeline } = origin;
-  const oldTo = Math.max(Math.min(timeline.lastAt(timeMs), oldMax), replayedTo);
-  const ageMs = Math.floor(Math.min(Math.max(0, now - timeline.timeOf(oldTo)), 2 ** 40));
-  const isCut = replayRange.first > origin.log.first;
-  return {
-    ...replayRange,
-    oldTo,
-    ageMs,
-    unsureTo: Math.min(timeline.unsureAt(timeMs), oldMax),
-    isCut,
-  };
 }
 
 /** The greeting follows the member list. Later ones answer a push-pull, the first after 1 s. */
