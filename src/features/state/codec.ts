@@ -24,7 +24,6 @@ import {
   NODE_ID_BYTES,
   nodeId,
   proofBytes,
-  readNodeId,
   textBytes,
   varintBytes,
   writeNodeId,
@@ -234,7 +233,7 @@ export function readEntry(from: Reader): Entry {
     const stamp = readStamp(from);
     return { type: 'map', key, stamp, value: readValue(flags, from), ageMs: readAge(flags, from) };
   }
-  const owner = readNodeId(from);
+  const owner = readWriter(from);
   const version = from.varint();
   if (owner === ANYONE || version < 1 || version > VERSION_MAX) from.fail();
   const value = readValue(flags, from);

@@ -19,6 +19,18 @@ function mapEntry(key: string, value: Value = zeros(1)): MapEntry {
   return { type: 'map', key, stamp, value, ageMs: 0 };
 }
 
+function firstSymbol(entryCount: number) {
+  const symbols = { from: 0, words: new Int32Array(SYMBOL_WORDS) };
+  symbols.words[COUNT_WORD] = entryCount; // The first symbol counts all entries.
+  return {
+    type: 'data-symbols',
+    mapStatus: 'fresh',
+    salt: [1, 2, 3, 4],
+    entryCount,
+    symbols,
+  } as const;
+}
+
 /** A newcomer without entries, whose first comparison has shown that its seed has this many. */
 function comparing(entryCount: number): IsolatedNode {
   const world = newcomer();
@@ -26,10 +38,7 @@ function comparing(entryCount: number): IsolatedNode {
   admit(world);
   lastPage(world);
   world.run(1);
-  const symbols = { from: 0, words: new Int32Array(SYMBOL_WORDS) };
-  symbols.words[COUNT_WORD] = entryCount; // The first symbol counts all entries.
-  const salt = [1, 2, 3, 4] as const;
-  world.receive('s1', { type: 'data-symbols', mapStatus: 'fresh', salt, entryCount, symbols });
+  world.receive('s1', firstSymbol(entryCount));
   world.clearEffects();
   return world;
 }
@@ -110,4 +119,23 @@ test('a fetch gives its room to a large write, so that both stay within the limi
   expect(world.node.load.parts['bytes of large values']).toBe(300_000);
   world.command(({ data }, env) => data.set(env, 'own', zeros(350_000)));
   expect(world.node.load.parts['bytes of large values']).toBe(350_000);
+});
+
+test('a page of an earlier comparison does not confirm a stale map', () => {
+  const world = new IsolatedNode().startAmong('b');
+  const entries = Array.from({ length: 200 }, (_, i) => mapEntry(`k${i}`, zeros(100)));
+  world.receive('b', { type: 'data-gossip', entries });
+  world.command(({ data }, env) => data.forgetAll(env));
+  world.command(({ data }, env) => data.syncWith(env, world.route('b'), false));
+  world.receive('b', { ...firstSymbol(200), mapStatus: 'whole' });
+  world.receive('b', {
+    type: 'data-page',
+    entries: [],
+    last: true,
+    wantsReply: false,
+    mapStatus: 'whole',
+  });
+  world.clearEffects();
+  world.command(({ data }, env) => data.syncWith(env, world.route('b'), false));
+  expect(world.sentOf('data-compare')[0]!.message.mapStatus).toBe('doubtful');
 });

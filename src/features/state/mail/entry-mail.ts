@@ -5,7 +5,7 @@
  * If all members have an open channel, nobody gossips these entries. Otherwise gossip carries them,
  * too: to members without channels or in other zones, and around broken links. Large clusters only
  * gossip. A burst also does without gossip while a channel is being opened, because that member
- * is probably starting, and must not read each entry ten times.
+ * is probably starting, and must not read many copies of each entry.
  *
  * If a writer fails or loses a channel, a member may lack its last mail. Then the receivers gossip
  * that mail after all, and sync.

@@ -28,7 +28,8 @@ export interface SyncOutcome {
   readonly isPartial: boolean;
   /** Number of entries that were new to this node. */
   readonly added: number;
-  readonly theirStatus: MapStatus;
+  /** Undefined if the sync has ended before the differences were known. */
+  readonly theirStatus: MapStatus | undefined;
 }
 
 export class SyncInitiator {
@@ -144,8 +145,11 @@ export class SyncInitiator {
       this.sessions.set(from, session); // The oldest session stays the first one.
       return undefined;
     }
-    const isPartial = session.lacking > 0 || session.decoder.state === 'more';
-    return { peer: from, isPartial, added: session.added, theirStatus };
+    const outcome = { peer: from, added: session.added };
+    // A page of an earlier sync. Stale entries have not been checked yet.
+    if (session.decoder.state === 'more')
+      return { ...outcome, isPartial: true, theirStatus: undefined };
+    return { ...outcome, isPartial: session.lacking > 0, theirStatus };
   }
 
   #exchangeDifference(
