@@ -1,17 +1,11 @@
 import { expect, test } from 'vitest';
-import { Simulation } from '../../entries/sim.ts';
+import { seededCluster } from '../../../test/sim/seeded-cluster.ts';
 import { unreachableIn } from './cluster-state.ts';
 import { akka } from './protocol.ts';
 import { akkaConfig, type AkkaConfig } from './config.ts';
 
-const NETWORK = { latency: { type: 'uniform', minMs: 1, maxMs: 20 }, loss: 0 } as const;
-
 function cluster(nodes: number, config: Partial<AkkaConfig> = {}) {
-  const run = new Simulation({ design: akka, seed: 1, network: NETWORK });
-  for (let i = 0; i < nodes; i++) {
-    const seeds = i === 0 ? [] : [run.host(0).address];
-    run.add(`n${i}`, akkaConfig({ name: `n${i}`, seeds, ...config }));
-  }
+  const run = seededCluster(akka, nodes, (node) => akkaConfig({ ...node, ...config }));
   run.run(20_000);
   expect(run.hosts.every((host) => host.protocol.live === nodes)).toBe(true);
   return run;
@@ -43,10 +37,9 @@ test('without a resolver, an unreachable member holds up a node that wants to le
 });
 
 test('the first member of a cluster is up at once', () => {
-  const run = new Simulation({ design: akka, seed: 1, network: NETWORK });
-  const first = run.add('n0', akkaConfig({ name: 'n0' }));
+  const run = seededCluster(akka, 1, akkaConfig);
   run.run(1);
-  expect(first.protocol.ownMember.status).toBe('up');
+  expect(run.host('n0').protocol.ownMember.status).toBe('up');
 });
 
 test('a member is up once all have seen it, or weakly up if one is unreachable', () => {

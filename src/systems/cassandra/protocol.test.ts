@@ -1,17 +1,11 @@
 import { expect, test } from 'vitest';
+import { seededCluster } from '../../../test/sim/seeded-cluster.ts';
 import { statusChangeOf } from '../../lab/membership/status-change.ts';
-import { Simulation } from '../../entries/sim.ts';
 import { cassandra } from './protocol.ts';
 import { cassandraConfig, type CassandraConfig } from './config.ts';
 
-const NETWORK = { latency: { type: 'uniform', minMs: 1, maxMs: 20 }, loss: 0 } as const;
-
 function cluster(nodes: number, config: Partial<CassandraConfig> = {}) {
-  const run = new Simulation({ design: cassandra, seed: 1, network: NETWORK });
-  for (let i = 0; i < nodes; i++) {
-    const seeds = i === 0 ? [] : [run.host(0).address];
-    run.add(`n${i}`, cassandraConfig({ name: `n${i}`, seeds, ...config }));
-  }
+  const run = seededCluster(cassandra, nodes, (node) => cassandraConfig({ ...node, ...config }));
   run.run(60_000);
   return run;
 }

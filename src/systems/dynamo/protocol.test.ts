@@ -1,16 +1,10 @@
 import { expect, test } from 'vitest';
-import { Simulation } from '../../entries/sim.ts';
+import { seededCluster } from '../../../test/sim/seeded-cluster.ts';
 import { dynamo } from './protocol.ts';
 import { dynamoConfig, type DynamoConfig } from './config.ts';
 
-const NETWORK = { latency: { type: 'uniform', minMs: 1, maxMs: 20 }, loss: 0 } as const;
-
 function cluster(nodes: number, config: Partial<DynamoConfig> = {}) {
-  const run = new Simulation({ design: dynamo, seed: 1, network: NETWORK });
-  for (let i = 0; i < nodes; i++) {
-    const seeds = i === 0 ? [] : [run.host(0).address];
-    run.add(`n${i}`, dynamoConfig({ name: `n${i}`, seeds, ...config }));
-  }
+  const run = seededCluster(dynamo, nodes, (node) => dynamoConfig({ ...node, ...config }));
   run.run(20_000);
   const results: unknown[] = [];
   run.on((_host, event) => {

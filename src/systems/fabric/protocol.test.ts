@@ -1,16 +1,10 @@
 import { expect, test } from 'vitest';
-import { Simulation } from '../../entries/sim.ts';
+import { seededCluster } from '../../../test/sim/seeded-cluster.ts';
 import { fabric } from './protocol.ts';
 import { fabricConfig, type FabricConfig } from './config.ts';
 
-const NETWORK = { latency: { type: 'uniform', minMs: 1, maxMs: 20 }, loss: 0 } as const;
-
 function cluster(nodes: number, config: Partial<FabricConfig> = {}) {
-  const run = new Simulation({ design: fabric, seed: 1, network: NETWORK });
-  for (let i = 0; i < nodes; i++) {
-    const seeds = i === 0 ? [] : [run.host(0).address];
-    run.add(`n${i}`, fabricConfig({ name: `n${i}`, seeds, ...config }));
-  }
+  const run = seededCluster(fabric, nodes, (node) => fabricConfig({ ...node, ...config }));
   run.run(30_000);
   return run;
 }
@@ -23,7 +17,7 @@ test('a push misses some peers, which get the block by asking', () => {
     if (event.type === 'block-added') times.push(run.elapsedMs - beganMs);
   });
   run.host('n5').call((protocol, env) => protocol.publish(env, 'block'));
-  run.run(60_000);
+  run.run(20_000);
   expect(times).toHaveLength(100);
   const pushed = times.filter((ms) => ms < 500).length;
   expect(pushed).toBeGreaterThan(80);

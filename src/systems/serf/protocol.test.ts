@@ -1,17 +1,11 @@
 import { expect, test } from 'vitest';
-import { Simulation } from '../../entries/sim.ts';
+import { seededCluster } from '../../../test/sim/seeded-cluster.ts';
 import { serf } from './protocol.ts';
 import { SERF_PRESETS, serfConfig, type SerfConfig } from './config.ts';
 import { suspicionMs } from './member-list.ts';
 
-const NETWORK = { latency: { type: 'uniform', minMs: 1, maxMs: 20 }, loss: 0 } as const;
-
 function cluster(nodes: number, config: Partial<SerfConfig> = {}) {
-  const run = new Simulation({ design: serf, seed: 1, network: NETWORK });
-  for (let i = 0; i < nodes; i++) {
-    const seeds = i === 0 ? [] : [run.host(0).address];
-    run.add(`n${i}`, serfConfig({ name: `n${i}`, seeds, ...config }));
-  }
+  const run = seededCluster(serf, nodes, (node) => serfConfig({ ...node, ...config }));
   run.run(20_000);
   return run;
 }
