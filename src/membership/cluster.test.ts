@@ -4,36 +4,32 @@ import type { HostEvent } from '../core/index.ts';
 import { Simulation, type SimHost } from '../entries/sim.ts';
 import { addressOf } from '../sim/simulation.ts';
 import { hearsay } from '../cluster/protocol/index.ts';
-import { hearsayConfig, type HearsayConfig } from './config.ts';
+import { hearsayConfig } from './config.ts';
 import type { HearsayEvent, HearsayMessage } from '../cluster/protocol/features.ts';
 import type { HearsayProtocol } from '../cluster/protocol/protocol.ts';
 
 type Node = SimHost<HearsayProtocol, HearsayMessage, HearsayEvent>;
-type World = ReturnType<typeof worldOf>;
+type World = ReturnType<typeof allSeeds>;
 
-function worldOf(seed: number) {
-  return new Simulation({
+/** `count` nodes that start at once; the addresses of all are seeds, also the own one. */
+function allSeeds(count: number, seed: number) {
+  const world = new Simulation({
     design: hearsay,
     seed,
     network: { latency: { type: 'uniform', minMs: 1, maxMs: 20 }, loss: 0 },
     wire: true,
     freeze: true,
   });
-}
-
-/** `count` nodes that start at once; the addresses of all are seeds, also the own one. */
-function allSeeds(count: number, seed: number, given: Partial<HearsayConfig> = {}): World {
-  const world = worldOf(seed);
   const seeds = Array.from({ length: count }, (_, i) => addressOf(i));
   for (let i = 0; i < count; i++) {
-    world.add(`n${i}`, hearsayConfig({ name: `n${i}`, seeds, ...given }));
+    world.add(`n${i}`, hearsayConfig({ name: `n${i}`, seeds }));
   }
   return world;
 }
 
 /** A cluster in which all nodes have joined. */
-function grown(count: number, seed: number, given: Partial<HearsayConfig> = {}): World {
-  const world = allSeeds(count, seed, given);
+function grown(count: number, seed: number): World {
+  const world = allSeeds(count, seed);
   expect(world.runUntil(() => agree(world), 60_000)).toBe(true);
   world.run(10_000);
   return world;
@@ -122,33 +118,23 @@ test.each(['crash', 'power-off'] as const)(
   },
 );
 
-test.each([2, 18])('a partition that separates %i of 20 members heals soon', (count) => {
-  for (let seed = 1; seed <= 3; seed++) {
-    const world = grown(20, seed);
+test.each([
+  { count: 2, size: 20, runs: 3 },
+  { count: 18, size: 20, runs: 3 },
+  { count: 6, size: 12, runs: 5 },
+])('$count of $size members return soon from a partition, and stay', ({ count, size, runs }) => {
+  for (let seed = 1; seed <= runs; seed++) {
+    const world = grown(size, seed);
     const group = world.hosts.slice(0, count).map(({ name }) => name);
     world.apply({ type: 'partition', groups: [group] });
     world.run(60_000);
-    expect(world.hosts.map(({ protocol }) => protocol.live)).toContain(20 - count);
+    expect(world.hosts.map(({ protocol }) => protocol.live)).toContain(size - count);
     const told = stories(world);
     world.apply({ type: 'heal' });
     expect(world.runUntil(() => agree(world), 30_000)).toBe(true);
     world.run(60_000);
     expect(told.filter((one) => /failed|isolated/.test(one))).toEqual([]);
-  }
-});
-
-test('no member is declared dead again after a partition has healed', () => {
-  for (let seed = 1; seed <= 5; seed++) {
-    const world = grown(12, seed);
-    const half = world.hosts.slice(0, 6).map(({ name }) => name);
-    world.apply({ type: 'partition', groups: [half] });
-    world.run(60_000);
-    const told = stories(world);
-    world.apply({ type: 'heal' });
-    expect(world.runUntil(() => agree(world), 30_000)).toBe(true);
-    world.run(60_000);
-    expect(told.filter((one) => /failed|isolated/.test(one))).toEqual([]);
-    expect(told.filter((one) => one.includes('rejoined'))).toHaveLength(2 * 6 * 6);
+    expect(told.filter((one) => one.includes('rejoined'))).toHaveLength(2 * count * (size - count));
   }
 });
 

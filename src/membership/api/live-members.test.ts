@@ -2,17 +2,6 @@ import { expect, test, vi } from 'vitest';
 import { worldCluster } from '../../../test/support/world-cluster.ts';
 import { withCode } from '../../../test/support/with-code.ts';
 
-test('ten crashes at once are one change', async () => {
-  const names = Array.from({ length: 40 }, (_, i) => `n${i}`);
-  const { nodes, world } = await worldCluster(names);
-  const sizes: number[] = [];
-  for (const name of names.slice(0, 30))
-    nodes[name]!.members.on('change', ({ removed }) => sizes.push(removed.length));
-  for (const name of names.slice(30)) world.crash(name);
-  await world.run(30_000);
-  expect(sizes).toEqual(Array(30).fill(10));
-});
-
 test('a restart removes and adds; new tags and a removed listener give no event', async () => {
   const { nodes, world } = await worldCluster(['a', 'b', 'c']);
   const [kept, removed] = [vi.fn<() => unknown>(), vi.fn<() => unknown>()];

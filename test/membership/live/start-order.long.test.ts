@@ -57,12 +57,6 @@ class SameOptions {
   }
 }
 
-test('all at once', async () => {
-  const nodes = new SameOptions(24_810);
-  await Promise.all(['a', 'b', 'c'].map(async (name) => nodes.start(name)));
-  await nodes.untilComplete();
-});
-
 test('one by one, each after the one before is up', async () => {
   const nodes = new SameOptions(24_820);
   for (const name of ['b', 'c', 'a']) await nodes.start(name);
@@ -94,7 +88,7 @@ test('before the name server knows any of them', async () => {
   await nodes.untilComplete();
 });
 
-test('with an old volume, on a machine with another address and host name', async () => {
+test('all at once, then one with its old volume at another address and host name', async () => {
   const nodes = new SameOptions(24_850);
   await Promise.all(['a', 'b', 'c'].map(async (name) => nodes.start(name)));
   await nodes.untilComplete();
