@@ -88,7 +88,9 @@ test('an unknown design is refused', () => {
 
 test('each seed counts once for each fault and mark', () => {
   const coverage = new SearchCoverage();
-  const results = [1, 2].map((seed) => searchSeed({ seed, design: 'hearsay', build: 'test' }));
+  const results = [1, 2].map((seed) =>
+    searchSeed({ seed, design: 'hearsay', build: 'test', nodes: 3 }),
+  );
   for (const result of results) coverage.add(result);
   for (const { seeds } of coverage.list()) expect([1, 2]).toContain(seeds);
   const marks = new Set(results.flatMap(({ outcome }) => Object.keys(outcome.marks)));
