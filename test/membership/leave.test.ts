@@ -1,6 +1,7 @@
 /** What a node has published and written arrives, also if the node leaves at once. */
 import { expect, test } from 'vitest';
 import { World, type Cluster } from '../../src/entries/testing.ts';
+import { worldCluster } from '../support/world-cluster.ts';
 import { runLeavingScript } from './leaving-script.ts';
 
 async function writeEverything(cluster: Cluster): Promise<void> {
@@ -75,19 +76,11 @@ test('if nobody can be reached, it does not wait for the whole timeout', async (
 });
 
 async function startPair(): Promise<{ world: World; a: Cluster; b: Cluster }> {
-  const world = new World({ seed: 1 });
-  const clusters: Cluster[] = [];
-  for (const name of ['a', 'b']) {
-    world.start(name, async ({ joinCluster }) => {
-      clusters.push(await joinCluster({ name, seeds: ['a', 'b'], retry: true }));
-    });
-  }
-  await world.run(10_000);
-  const [a, b] = clusters.sort((one, two) => (one.self.name < two.self.name ? -1 : 1));
-  await writeEverything(a!);
+  const { world, nodes } = await worldCluster(['a', 'b']);
+  await writeEverything(nodes.a);
   await world.run(30_000);
-  expect(b!.map.get('version')).toBe('v2');
-  return { world, a: a!, b: b! };
+  expect(nodes.b.map.get('version')).toBe('v2');
+  return { world, ...nodes };
 }
 
 test.each([

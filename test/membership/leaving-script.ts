@@ -7,13 +7,11 @@ export interface LeavingScript {
   /** Members that stay. Default: 3. */
   readonly members?: number;
   readonly write: (cluster: Cluster, world: World) => unknown;
-  /** Time after the script has ended. Default: 30 s. */
-  readonly afterMs?: number;
 }
 
 /** Runs the script. Returns its result, and what the other members have received. */
 export async function runLeavingScript(options: LeavingScript) {
-  const { seed, loss = 0, members = 3, write, afterMs = 30_000 } = options;
+  const { seed, loss = 0, members = 3, write } = options;
   const world = new World({ seed, network: { loss } });
   const clusters: Cluster[] = [];
   const events: unknown[][] = [];
@@ -42,6 +40,6 @@ export async function runLeavingScript(options: LeavingScript) {
     leftAfterMs = now() - leavingMs;
   });
   await world.until(() => leftAfterMs !== undefined);
-  await world.run(afterMs);
+  await world.run(30_000);
   return { clusters, events, undelivered, leftAfterMs };
 }

@@ -335,25 +335,18 @@ test('a node that missed expired events receives a gap and the rest', () => {
 
 test('publish refuses invalid topics, keys and bodies', () => {
   const [node] = new TopicCluster(10).addJoined(1) as [Node];
-  const codeOf = (topic: string, key: string, bytes: number): string => {
-    try {
-      node.call((protocol, env) => {
-        const body = new Uint8Array(bytes);
-        return protocol.topics.publish(env, { topic, key, body, format: 'bytes' });
-      });
-      return 'taken';
-    } catch (error) {
-      return (error as { code: string }).code;
-    }
+  const publishing = (topic: string, key: string, bytes: number) => () => {
+    const body = new Uint8Array(bytes);
+    node.call(({ topics }, env) => topics.publish(env, { topic, key, body, format: 'bytes' }));
   };
-  expect(codeOf('', '', 0)).toBe('BAD_TOPIC');
-  expect(codeOf('x'.repeat(129), '', 0)).toBe('BAD_TOPIC');
-  expect(codeOf('\ud800', '', 0)).toBe('BAD_TOPIC');
-  expect(codeOf(undefined as never, '', 0)).toBe('BAD_TOPIC');
-  expect(codeOf('t', 'x'.repeat(129), 0)).toBe('BAD_OPTION');
-  expect(codeOf('t', 5 as never, 0)).toBe('BAD_OPTION');
-  expect(codeOf('t', '', 2 ** 20 + 1)).toBe('EVENT_TOO_LARGE');
-  expect(codeOf('t', '', 2 ** 20)).toBe('taken');
+  expect(publishing('', '', 0)).toThrow(withCode('BAD_TOPIC'));
+  expect(publishing('x'.repeat(129), '', 0)).toThrow(withCode('BAD_TOPIC'));
+  expect(publishing('\ud800', '', 0)).toThrow(withCode('BAD_TOPIC'));
+  expect(publishing(undefined as never, '', 0)).toThrow(withCode('BAD_TOPIC'));
+  expect(publishing('t', 'x'.repeat(129), 0)).toThrow(withCode('BAD_OPTION'));
+  expect(publishing('t', 5 as never, 0)).toThrow(withCode('BAD_OPTION'));
+  expect(publishing('t', '', 2 ** 20 + 1)).toThrow(withCode('EVENT_TOO_LARGE'));
+  expect(publishing('t', '', 2 ** 20)).not.toThrow();
   expect(node.protocol.topics.counters.published).toBe(1);
 });
 

@@ -29,9 +29,7 @@ async function asked(seed: number) {
     for await (const answer of query) answers.push(answer);
     return (await query.result).why;
   })();
-  let why: string | undefined;
-  void reading.then((one) => (why = one));
-  await world.until(() => why !== undefined, 10_000);
+  const why = await world.until(reading, 10_000);
   return { answers, why, tookMs: world.elapsedMs - begunMs };
 }
 

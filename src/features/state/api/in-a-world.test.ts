@@ -25,8 +25,7 @@ test('without room a write is refused, even if it waited, and changes nothing', 
   });
   await world.until(() => clusters.size === 1);
   world.start('b', async ({ joinCluster }) => {
-    const { map, state, ...rest } = await joinCluster({ name: 'b', seeds: ['a'], tuning });
-    void rest;
+    const { map, state } = await joinCluster({ name: 'b', seeds: ['a'], tuning });
     // The write waits, and then finds no room.
     codes.push(await codeOf(async () => map.set('4', 1)));
     codes.push(await codeOf(async () => map.set('5', 1)));

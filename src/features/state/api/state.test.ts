@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { SimulatedWorld } from '../../../../test/support/simulated-world.ts';
+import { withCode } from '../../../../test/support/with-code.ts';
 import type { MapChange, StateChange } from './changes.ts';
 import type { Overflow } from '../../kit/event-stream.ts';
 
@@ -76,51 +77,44 @@ test('objects with an interface type can be stored', async () => {
 test('values that are too large or not JSON, and invalid keys, are rejected', async () => {
   const world = new SimulatedWorld();
   const { a } = await pair(world);
-  const code = (run: () => void): string => {
-    try {
-      run();
-      return 'done';
-    } catch (error) {
-      return (error as { code: string }).code;
-    }
-  };
   const cycle: { self?: unknown } = {};
   cycle.self = cycle;
-  expect(code(() => a.state.set('x', undefined as never))).toBe('VALUE_UNUSABLE');
-  expect(code(() => a.state.set('x', cycle as never))).toBe('VALUE_UNUSABLE');
-  expect(code(() => a.state.set('x', 1n as never))).toBe('VALUE_UNUSABLE');
+  expect(() => a.state.set('x', undefined as never)).toThrow(withCode('VALUE_UNUSABLE'));
+  expect(() => a.state.set('x', cycle as never)).toThrow(withCode('VALUE_UNUSABLE'));
+  expect(() => a.state.set('x', 1n as never)).toThrow(withCode('VALUE_UNUSABLE'));
   const binary = [new ArrayBuffer(1), new Uint16Array(1), new DataView(new ArrayBuffer(1))];
   const others = [NaN, -Infinity, new Map(), new Set(), Promise.resolve(1), () => 1, Symbol('x')];
   for (const one of [...binary, ...others]) {
-    expect(code(() => a.state.set('x', one as never))).toBe('VALUE_UNUSABLE');
+    expect(() => a.state.set('x', one as never)).toThrow(withCode('VALUE_UNUSABLE'));
     await expect(world.until(a.map.set('x', one as never))).rejects.toMatchObject({
       code: 'VALUE_UNUSABLE',
     });
   }
   for (const key of [5, null, ['k'], { length: 3 }, Symbol('k'), '\ud800', '\0x']) {
-    expect(code(() => a.state.set(key as never, 1))).toBe('KEY_UNUSABLE');
-    expect(code(() => void a.state.delete(key as never))).toBe('KEY_UNUSABLE');
+    expect(() => a.state.set(key as never, 1)).toThrow(withCode('KEY_UNUSABLE'));
+    expect(() => a.state.delete(key as never)).toThrow(withCode('KEY_UNUSABLE'));
     const writes = [async () => a.map.set(key as never, 1), async () => a.map.delete(key as never)];
     for (const write of writes) {
       await expect(world.until(write())).rejects.toMatchObject({ code: 'KEY_UNUSABLE' });
     }
   }
   for (const prefix of [5, null, {}, Symbol('k')]) {
-    expect(code(() => void a.state.watch(prefix as never))).toBe('KEY_UNUSABLE');
-    expect(code(() => void a.map.watch(prefix as never))).toBe('KEY_UNUSABLE');
+    expect(() => a.state.watch(prefix as never)).toThrow(withCode('KEY_UNUSABLE'));
+    expect(() => a.map.watch(prefix as never)).toThrow(withCode('KEY_UNUSABLE'));
   }
   for (const bufferMax of [0, -1, NaN, 1.5, 'x' as never]) {
-    expect(code(() => void a.state.watch('', { bufferMax }))).toBe('BAD_OPTION');
+    expect(() => a.state.watch('', { bufferMax })).toThrow(withCode('BAD_OPTION'));
   }
-  expect(code(() => a.state.set('', 1))).toBe('KEY_UNUSABLE');
-  expect(code(() => a.state.set('x'.repeat(257), 1))).toBe('KEY_UNUSABLE');
-  expect(code(() => a.state.set(5 as never, 1))).toBe('KEY_UNUSABLE');
-  expect(code(() => a.state.set(undefined as never, 1))).toBe('KEY_UNUSABLE');
-  expect(code(() => a.state.set('x', new Uint8Array(16 * 2 ** 20 + 1)))).toBe('VALUE_TOO_LARGE');
+  expect(() => a.state.set('', 1)).toThrow(withCode('KEY_UNUSABLE'));
+  expect(() => a.state.set('x'.repeat(257), 1)).toThrow(withCode('KEY_UNUSABLE'));
+  expect(() => a.state.set(undefined as never, 1)).toThrow(withCode('KEY_UNUSABLE'));
+  expect(() => a.state.set('x', new Uint8Array(16 * 2 ** 20 + 1))).toThrow(
+    withCode('VALUE_TOO_LARGE'),
+  );
   expect([a.state.size, a.map.size]).toEqual([0, 0]);
   await world.until(a.leave());
-  expect(code(() => a.state.set('x', 1))).toBe('NOT_RUNNING');
-  expect(code(() => void a.state.delete('x'))).toBe('NOT_RUNNING');
+  expect(() => a.state.set('x', 1)).toThrow(withCode('NOT_RUNNING'));
+  expect(() => a.state.delete('x')).toThrow(withCode('NOT_RUNNING'));
   await expect(world.until(a.map.set('x', 1))).rejects.toMatchObject({ code: 'NOT_RUNNING' });
 });
 

@@ -1,9 +1,7 @@
 import { readFileSync, statSync } from 'node:fs';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { Command } from 'commander';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { scratch } from '../../../../test/support/sim-command.ts';
 import { estimateConverge } from '../../../entries/lab.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
 import { convergeChart } from './converge-chart.ts';
@@ -35,12 +33,11 @@ test('a report is one file that loads nothing, and texts stay texts', async () =
 });
 
 test('files are written in the format of their name', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'hearsay-charts-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const file = scratch();
   const flags: OutputFlags = {
-    csv: join(folder, 'a.csv'),
-    chart: join(folder, 'a.PNG'),
-    report: join(folder, 'a.html'),
+    csv: file('a.csv'),
+    chart: file('a.PNG'),
+    report: file('a.html'),
     lang: 'en',
   };
   await writeResultFiles(new Command(), flags, [{ x: 1 }], () => report);

@@ -1,21 +1,12 @@
-import { Command } from 'commander';
-import { expect, onTestFinished, test, vi } from 'vitest';
-import { scratch } from '../../../../test/support/sim-command.ts';
+import { expect, test } from 'vitest';
+import { hearsay, scratch } from '../../../../test/support/sim-command.ts';
 import { COMPARED_DESIGNS, SCENARIO_DESIGNS, type SweepRow } from '../../../entries/lab.ts';
 import { widthOf } from '../../../cli/text/width.ts';
-import { registerCompare } from './compare.ts';
 
-/** Runs `hearsay sim compare …` without a file and returns its output. */
+/** Runs `hearsay sim compare …` without a file. Returns its output, or rejects with its error. */
 async function compare(...words: string[]): Promise<string> {
-  let out = '';
-  const write = vi.spyOn(process.stdout, 'write').mockImplementation((text) => {
-    out += String(text);
-    return true;
-  });
-  onTestFinished(() => write.mockRestore());
-  const program = new Command().exitOverride().configureOutput({ writeErr: () => {} });
-  registerCompare(program);
-  await program.parseAsync(['compare', '--runs', '1', ...words], { from: 'user' });
+  const { code, error, out } = await hearsay('sim', 'compare', '--runs', '1', ...words);
+  if (code !== 0) throw new Error(error);
   return out;
 }
 

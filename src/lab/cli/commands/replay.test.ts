@@ -1,7 +1,5 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
 import { SCENARIO_DESIGNS } from '../../../entries/lab.ts';
 import { recordReplay, runScenario, type Scenario } from '../../../entries/sim.ts';
 import { hearsay, scratch } from '../../../../test/support/sim-command.ts';
@@ -46,9 +44,7 @@ test('replay refers to run for a scenario without a recorded run', async () => {
 });
 
 test('a replay file may have a byte-order mark; too many nodes are refused', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'hearsay-replay-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  const file = join(folder, 'replay.json');
+  const file = scratch()('replay.json');
   const found = readFileSync('test/lab/found/seed-ignores-contacting-member.json', 'utf8');
   writeFileSync(file, `\uFEFF${found}`);
   expect(await hearsay('sim', 'replay', file)).toMatchObject({ code: 0, error: '' });

@@ -1,8 +1,5 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
-import { hearsay } from '../../../../test/support/sim-command.ts';
+import { expect, test } from 'vitest';
+import { hearsay, scratch } from '../../../../test/support/sim-command.ts';
 
 test('search reports the number of violations and the coverage', async () => {
   const { out } = await hearsay(...'sim search --seeds 3 --from 7 --nodes 3'.split(' '));
@@ -16,8 +13,7 @@ test('search reports the number of violations and the coverage', async () => {
 });
 
 test('search writes the smallest scenario to a file for replay', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'hearsay-search-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = scratch()('.');
   // About one seed in ten gives a violation.
   const flags = '--first --design heartbeat --nodes 5 --seeds 25 --out'.split(' ').concat(folder);
   const { out } = await hearsay('sim', 'search', ...flags);

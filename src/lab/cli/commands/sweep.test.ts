@@ -1,11 +1,9 @@
 import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
-import { Command } from 'commander';
-import { expect, test, vi } from 'vitest';
-import { scratch } from '../../../../test/support/sim-command.ts';
+import { expect, test } from 'vitest';
+import { hearsay, scratch } from '../../../../test/support/sim-command.ts';
 import { withCode } from '../../../../test/support/with-code.ts';
 import type { SweepRow } from '../../../entries/lab.ts';
-import { parseShard, registerMerge, registerSweep } from './sweep.ts';
-import { registerCompare } from './compare.ts';
+import { parseShard } from './sweep.ts';
 
 const SCENARIO = `
 nodes: 4
@@ -14,37 +12,24 @@ timeline:
 untilMs: 30s
 `;
 
-/** A folder with the scenario, and a function that runs `hearsay sim …` there. */
-function workplace(): {
-  at: (name: string) => string;
-  sim: (...words: string[]) => Promise<string>;
-} {
+/** Gives paths in a new folder with the scenario. */
+function workplace(): (name: string) => string {
   const at = scratch();
   writeFileSync(at('crash.yaml'), SCENARIO);
-  const sim = async (...words: string[]): Promise<string> => {
-    let out = '';
-    const write = vi.spyOn(process.stdout, 'write').mockImplementation((text) => {
-      out += String(text);
-      return true;
-    });
-    const program = new Command().exitOverride().configureOutput({ writeErr: () => {} });
-    registerSweep(program);
-    registerCompare(program);
-    registerMerge(program);
-    try {
-      await program.parseAsync(words, { from: 'user' });
-    } finally {
-      write.mockRestore();
-    }
-    return out;
-  };
-  return { at, sim };
+  return at;
+}
+
+/** Runs `hearsay sim …`. Returns its output, or rejects with its error. */
+async function sim(...words: string[]): Promise<string> {
+  const { code, error, out } = await hearsay('sim', ...words);
+  if (code !== 0) throw new Error(error);
+  return out;
 }
 
 const VARY = ['--vary', 'nodes=4,6', '--vary', 'loss=0,0.2', '--runs', '2', '--workers', '1'];
 
 test('a sweep prints a row for each setting, and its parts join to the same file', async () => {
-  const { at, sim } = workplace();
+  const at = workplace();
   const out = await sim('sweep', at('crash.yaml'), ...VARY, '--out', at('all.jsonl'));
   expect(out.match(/^ +[46] +0(\.2)? .* 2$/gm)).toHaveLength(4);
   for (const part of ['1', '2', '3']) {
@@ -60,7 +45,7 @@ test('a sweep prints a row for each setting, and its parts join to the same file
 });
 
 test('an interrupted sweep goes on after the last complete line', async () => {
-  const { at, sim } = workplace();
+  const at = workplace();
   const sweep = ['sweep', at('crash.yaml'), ...VARY, '--out', at('all.jsonl')];
   await sim(...sweep);
   const whole = readFileSync(at('all.jsonl'), 'utf8');
@@ -73,14 +58,14 @@ test('an interrupted sweep goes on after the last complete line', async () => {
 });
 
 test('a part may have no runs', async () => {
-  const { at, sim } = workplace();
+  const at = workplace();
   const sweep = ['sweep', at('crash.yaml'), '--vary', 'nodes=4', '--runs', '2', '--shard', '3/3'];
   expect((await sim(...sweep, '--out', at('3.jsonl'))).trim()).toBe('2 of 2 runs are missing.');
   expect(await sim('merge', at('3.jsonl'), '--json')).toBe('[]\n');
 });
 
 test('parts may be joined, repeated, incomplete, or saved by an editor', async () => {
-  const { at, sim } = workplace();
+  const at = workplace();
   const sweep = ['sweep', at('crash.yaml'), '--vary', 'nodes=4,6', '--runs', '2'];
   const out = await sim(...sweep, '--out', at('all.jsonl'));
   const whole = readFileSync(at('all.jsonl'), 'utf8');
@@ -106,7 +91,7 @@ test('parts may be joined, repeated, incomplete, or saved by an editor', async (
 });
 
 test('a sweep that was killed at its start resumes, but no other file is overwritten', async () => {
-  const { at, sim } = workplace();
+  const at = workplace();
   const sweep = ['sweep', at('crash.yaml'), '--vary', 'nodes=4', '--runs', '1', '--resume'];
   for (const start of ['', '{"type":"hearsay-sweep","ver']) {
     writeFileSync(at('part.jsonl'), start);
@@ -121,7 +106,7 @@ test('a sweep that was killed at its start resumes, but no other file is overwri
 });
 
 test('no result overwrites the input or another result', async () => {
-  const { at, sim } = workplace();
+  const at = workplace();
   symlinkSync(at('crash.yaml'), at('link.yaml'));
   const sweep = ['sweep', at('crash.yaml'), '--vary', 'nodes=4', '--runs', '1'];
   for (const flags of [
@@ -136,20 +121,20 @@ test('no result overwrites the input or another result', async () => {
 });
 
 test('designs are compared with the same scenario', async () => {
-  const { at, sim } = workplace();
+  const at = workplace();
   const out = await sim('compare', at('crash.yaml'), '--runs', '1', '--workers', '1');
   expect(out).toMatch(/^hearsay .*\n(.*\n)*Textbook /m);
 });
 
 test('a comparison has only the given protocols', async () => {
-  const { at, sim } = workplace();
+  const at = workplace();
   const vary = ['--vary', 'design=hearsay,cassandra', '--runs', '1', '--workers', '1'];
   const rows = JSON.parse(await sim('compare', at('crash.yaml'), ...vary, '--json')) as SweepRow[];
   expect(rows.map(({ settings }) => settings['design'])).toEqual(['hearsay', 'cassandra']);
 });
 
 test('violated checks are named, and fail a complete sweep', async () => {
-  const { at, sim } = workplace();
+  const at = workplace();
   const check = 'checks: [{ type: completeness, boundMs: 1 }]';
   writeFileSync(at('strict.yaml'), `${SCENARIO.replace('crash', 'power-off')}${check}`);
   const vary = ['--vary', 'nodes=4,5', '--runs', '1', '--workers', '1'];
@@ -168,7 +153,7 @@ test.each([
   ['nodes', /name and values/],
   ['probeIntervalMs=1', /probeIntervalMs=1: /],
 ])('--vary %s is refused', async (vary, message) => {
-  const { at, sim } = workplace();
+  const at = workplace();
   await expect(sim('sweep', at('crash.yaml'), '--vary', vary)).rejects.toThrow(message);
 });
 
