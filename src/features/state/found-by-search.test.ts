@@ -139,3 +139,25 @@ test('a page of an earlier comparison does not confirm a stale map', () => {
   world.command(({ data }, env) => data.syncWith(env, world.route('b'), false));
   expect(world.sentOf('data-compare')[0]!.message.mapStatus).toBe('doubtful');
 });
+
+test.for([
+  { pauseMs: 500, count: 100 },
+  { pauseMs: 5000, count: 16 },
+])(
+  'a sync $pauseMs ms after an unfinished one starts with $count symbols',
+  ({ pauseMs, count }) => {
+    const world = new IsolatedNode().startAmong('b');
+    const compare = {
+      type: 'data-compare',
+      checksum: { high: 1, low: 1 },
+      mapStatus: 'fresh',
+    } as const;
+    world.receive('b', compare);
+    world.receive('b', { type: 'data-ask', symbolsEnd: 100, ids: [] });
+    world.run(pauseMs);
+    world.receive('b', compare);
+    expect(world.sentOf('data-symbols').at(-1)!.message.symbols.words).toHaveLength(
+      count * SYMBOL_WORDS,
+    );
+  },
+);

@@ -86,6 +86,7 @@ export class SyncInitiator {
     if (session === undefined) return undefined;
     const { bytes, changes, digests } = this.#replica.table;
     if (session.decoder === undefined) {
+      if (message.symbols.from > 0) return undefined; // They belong to an earlier sync.
       session.decoder = new SymbolDecoder(digests, message.salt, symbolsWorthSending(bytes));
       session.changes = changes;
     }

@@ -46,12 +46,12 @@ export class SyncResponder {
     coverageMark('data-differ');
     removeOldSessions(this.sessions, env.now, RESPONDER_SESSIONS_MAX);
     const encoder = new SymbolEncoder(table.digests, randomSaltKey(env.random));
+    const count = firstSymbolCount(this.sessions.get(from), env.now);
     this.sessions.delete(from);
     const session = { activeMs: env.now, encoder };
     this.sessions.set(from, session);
     this.#preparation.run(env, from, encoder, (later) => {
-      if (this.sessions.get(from) === session)
-        this.#sendSymbols(later, from, encoder, SYMBOLS_FIRST);
+      if (this.sessions.get(from) === session) this.#sendSymbols(later, from, encoder, count);
       return undefined;
     });
   }
@@ -116,6 +116,15 @@ interface ResponderSession {
   readonly encoder: SymbolEncoder;
 }
 
+/**
+ * A member that joins or leaves repeats its sync, because packets may be lost. If round trips are
+ * slow, no attempt has time for several of them. So each starts with as many symbols as the last.
+ */
+function firstSymbolCount(last: ResponderSession | undefined, now: number): number {
+  if (last === undefined || now - last.activeMs >= REPEAT_MS_MAX) return SYMBOLS_FIRST;
+  return Math.min(Math.max(SYMBOLS_FIRST, last.encoder.made), SYMBOLS_PER_MESSAGE_MAX);
+}
+
 /** Ends old sessions. Ends further ones if there is no room for a new session. */
 export function removeOldSessions(
   sessions: Map<Peer, { readonly activeMs: number }>,
@@ -128,6 +137,8 @@ export function removeOldSessions(
   }
 }
 
+/** A sync that follows another within this time counts as its repetition. */
+const REPEAT_MS_MAX = 1000;
 /** Time without a message after which a session has failed. */
 const SESSION_MS = 60_000;
 /** Each takes 40 bytes for each entry: 2.6 MB with 65,536 entries. */
