@@ -6,6 +6,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { temporaryFolder } from '../../../../test/support/temporary-folder.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import type { DiscoveryOptions } from '../../../cluster/options/join-cluster-options.ts';
+import { HearsayProtocol } from '../../../cluster/protocol/protocol.ts';
 import { SILENT } from '../../../core/logger.ts';
 import type { GuestRole } from '../../../membership/members/guest.ts';
 import { joinCluster } from '../../join-cluster.ts';
@@ -176,4 +177,13 @@ test('a process that refuses locks is not taken for one whose voters may grant t
   await cluster.join();
   const list = found.source.processes as ProcessList;
   expect([list.addresses(), list.isRefereed]).toEqual([[cluster.self.address], true]);
+});
+
+test('a node restores its files, also if the folder has been calm', async () => {
+  await start();
+  const confirm = vi.spyOn(HearsayProtocol.prototype, 'confirmProcesses');
+  await expect.poll(() => confirm.mock.calls.length, PATIENT).toBeGreaterThan(0);
+  confirm.mockRestore();
+  fs.rmSync(join(folder(), entries()[0]!));
+  await expect.poll(entries, PATIENT).toHaveLength(1);
 });
