@@ -1,24 +1,11 @@
 /** Encrypted hosts on loopback, and a relay between them that has no key. */
 import { createSocket, type Socket } from 'node:dgram';
-import { afterEach, expect, test, vi } from 'vitest';
-import { EchoHost } from '../../../test/live/net/echo-host.ts';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { echoHost, type EchoHost } from '../../../test/live/net/echo-host.ts';
 import { ANYONE, type Address, portOf } from '../../core/index.ts';
 import { drawSecret, parseKey, parseSecret } from './secret.ts';
 
-const closing: (() => unknown)[] = [];
-const SECRET = drawSecret();
-
-type Options = NonNullable<Parameters<typeof EchoHost.open>[0]>;
-
-async function host(secret?: string | string[], options: Options = {}): Promise<EchoHost> {
-  const made = await EchoHost.open(secret === undefined ? options : { ...options, secret });
-  closing.push(async () => made.host.stop());
-  return made;
-}
-
-afterEach(async () => {
-  await Promise.all(closing.splice(0).map((close) => close()));
-});
+const secret = drawSecret();
 
 async function until(done: () => boolean): Promise<void> {
   await vi.waitUntil(done, { interval: 2, timeout: 5000 });
@@ -27,7 +14,7 @@ async function until(done: () => boolean): Promise<void> {
 /** Returns a secret with another key id. */
 function otherSecret(): string {
   const text = drawSecret();
-  return parseSecret(text).id === parseSecret(SECRET).id ? otherSecret() : text;
+  return parseSecret(text).id === parseSecret(secret).id ? otherSecret() : text;
 }
 
 /** A relay that records packets, and sends any. */
@@ -50,7 +37,7 @@ class Middle {
     await new Promise<void>((resolve) => {
       socket.bind(0, '127.0.0.1', resolve);
     });
-    closing.push(() => socket.close());
+    onTestFinished(() => void socket.close());
     return new Middle(socket);
   }
 
@@ -69,7 +56,7 @@ const rejected = (of: EchoHost, reason: string): number => of.host.counters.reje
 async function between(): Promise<{ a: EchoHost; b: EchoHost; middle: Middle }> {
   const middle = await Middle.open();
   const advertise = { ip: '127.0.0.1', port: portOf(middle.address) };
-  const [a, b] = [await host(SECRET, { advertise }), await host(SECRET)];
+  const [a, b] = [await echoHost({ secret, advertise }), await echoHost({ secret })];
   return { a, b, middle };
 }
 
@@ -90,7 +77,7 @@ const heard = (of: EchoHost, text: string): number =>
   of.events.filter((event) => event.type === 'received' && event.message.text === text).length;
 
 test('only nodes with the key can exchange packets and streams', async () => {
-  const [a, b, plain] = [await host(SECRET), await host(SECRET), await host()];
+  const [a, b, plain] = [await echoHost({ secret }), await echoHost({ secret }), await echoHost()];
   a.ask(b, 'packet');
   await a.received('packet');
   a.ask(b, 'stream', 'control');
@@ -109,7 +96,7 @@ test('only nodes with the key can exchange packets and streams', async () => {
 });
 
 test('nodes with different keys cannot connect, and both report the reason', async () => {
-  const [a, b] = [await host(SECRET), await host(otherSecret())];
+  const [a, b] = [await echoHost({ secret }), await echoHost({ secret: otherSecret() })];
   a.ask(b, 'packet');
   await b.rejected('key');
   a.ask(b, 'stream', 'control', 1);
@@ -119,7 +106,7 @@ test('nodes with different keys cannot connect, and both report the reason', asy
 });
 
 test('nodes of different clusters with the same key cannot connect', async () => {
-  const [a, b] = [await host(SECRET), await host(SECRET, { cluster: 'other' })];
+  const [a, b] = [await echoHost({ secret }), await echoHost({ secret, cluster: 'other' })];
   a.send(b.address, ANYONE, { type: 'push', way: 'packet', text: 'hello' });
   await a.rejected('wrong-cluster');
   await b.rejected('wrong-cluster');
@@ -153,7 +140,11 @@ test('replayed and late packets are rejected', async () => {
 });
 
 test('packets from another address, reflected and changed packets are rejected', async () => {
-  const [a, b, middle] = [await host(SECRET), await host(SECRET), await Middle.open()];
+  const [a, b, middle] = [
+    await echoHost({ secret }),
+    await echoHost({ secret }),
+    await Middle.open(),
+  ];
   know(b, a);
   const data = await record(a, b, middle, 'text'); // Does not contain the address of a.
   middle.send(data, b);
@@ -173,7 +164,7 @@ test('an unknown sender must answer a challenge before its packets are delivered
   await until(() => b.host.counters.challenges === 1 && b.host.counters.heldDropped > 0);
   expect(heard(b, 'delayed')).toBe(0);
   expect(b.host.book.stats).toEqual(before);
-  const [c, d] = [await host(SECRET), await host(SECRET)];
+  const [c, d] = [await echoHost({ secret }), await echoHost({ secret })];
   c.ask(d, 'alive');
   await c.received('alive');
   expect([c.host.counters.challenges, d.host.counters.challenges]).toEqual([0, 1]);
@@ -183,7 +174,7 @@ test('an unknown sender must answer a challenge before its packets are delivered
 });
 
 test('packets of a member are accepted without a challenge', async () => {
-  const [a, b] = [await host(SECRET), await host(SECRET)];
+  const [a, b] = [await echoHost({ secret }), await echoHost({ secret })];
   know(b, a);
   a.ask(b, 'hello');
   await a.received('hello');
@@ -222,9 +213,9 @@ test('after a leap of the clock, no packet counter is used again', async () => {
   await until(() => heard(b, 'again') === 1);
 });
 
-test.each([SECRET, 'none'])('a key can be changed node by node, from %s', async (first) => {
+test.each([secret, 'none'])('a key can be changed node by node, from %s', async (first) => {
   const next = otherSecret();
-  const hosts = [await host(first), await host(first)] as const;
+  const hosts = [await echoHost({ secret: first }), await echoHost({ secret: first })] as const;
   const [a, b] = hosts;
   const old = parseKey(first).fingerprint;
   const talk = async (round: string): Promise<void> => {
@@ -248,7 +239,7 @@ test.each([SECRET, 'none'])('a key can be changed node by node, from %s', async 
   b.host.keyring.remove(old);
   b.host.forgetKey(old);
   await talk('removed');
-  const late = await host(first);
+  const late = await echoHost({ secret: first });
   late.ask(a, 'late');
   await a.rejected(first === 'none' ? 'plain' : 'key');
   for (const one of hosts) {
@@ -257,7 +248,7 @@ test.each([SECRET, 'none'])('a key can be changed node by node, from %s', async 
 });
 
 test('packets to the own address are no attack, and find the earlier instance gone', async () => {
-  const [a, b] = [await host(SECRET), await host(SECRET)];
+  const [a, b] = [await echoHost({ secret }), await echoHost({ secret })];
   a.send(a.address, ANYONE, { type: 'push', way: 'packet', text: 'to a seed' });
   const earlier = b.host.nodeId;
   a.host.call((_, env) => env.keep(a.host.book.peer(a.address, earlier)));

@@ -1,6 +1,6 @@
 /** Nodes with IPv4, IPv6 and both. */
-import { afterEach, expect, test } from 'vitest';
-import { EchoHost } from '../../../test/live/net/echo-host.ts';
+import { expect, test } from 'vitest';
+import { echoHost } from '../../../test/live/net/echo-host.ts';
 import { hasIpv6 } from '../../../test/live/net/ipv6.ts';
 import { skipWithout } from '../../../test/support/required-tool.ts';
 import { ANYONE, ipOf, portOf } from '../../core/index.ts';
@@ -10,21 +10,10 @@ import { drawSecret } from './secret.ts';
 const WAYS = ['packet', 'control', 'bulk'] as const;
 const V4 = { ip: '127.0.0.1', port: 0 };
 const V6 = { ip: '::1', port: 0 };
-const open: EchoHost[] = [];
-
-async function host(options: Parameters<typeof EchoHost.open>[0]): Promise<EchoHost> {
-  const made = await EchoHost.open(options);
-  open.push(made);
-  return made;
-}
-
-afterEach(async () => {
-  await Promise.all(open.splice(0).map((one) => one.host.stop()));
-});
 
 test('nodes can use IPv6 alone', async (context) => {
   skipWithout(context, 'IPv6', hasIpv6);
-  const [a, b] = [await host({ bind: V6 }), await host({ bind: V6 })];
+  const [a, b] = [await echoHost({ bind: V6 }), await echoHost({ bind: V6 })];
   expect(a.address).toMatch(/^\[::1\]:\d+$/);
   for (const way of WAYS) {
     a.ask(b, way, way);
@@ -39,11 +28,11 @@ test.for([
   'a node with IPv4 and IPv6 has one port and one advertised address: %s',
   async ([, keys], context) => {
     skipWithout(context, 'IPv6', hasIpv6);
-    const dual = await host({ bind: [V4, V6], ...keys });
+    const dual = await echoHost({ bind: [V4, V6], ...keys });
     const port = portOf(dual.address);
     expect(dual.address).toBe(`127.0.0.1:${port}`);
     for (const bind of [V4, V6]) {
-      const other = await host({ bind, ...keys });
+      const other = await echoHost({ bind, ...keys });
       const asked = bind === V4 ? dual.address : `[::1]:${port}`;
       for (const way of WAYS) {
         other.send(asked, ANYONE, { type: 'ask', way, text: way });
@@ -64,15 +53,15 @@ test.for([
 
 test('packets to an IP family without a socket are not sent, but counted', async (context) => {
   skipWithout(context, 'IPv6', hasIpv6);
-  const [a, b] = [await host({ bind: V4 }), await host({ bind: V6 })];
+  const [a, b] = [await echoHost({ bind: V4 }), await echoHost({ bind: V6 })];
   a.ask(b, 'x');
   expect(a.host.counters).toMatchObject({ unroutable: 1, packetBytesOut: 0 });
 });
 
 test('an IPv4-mapped address is the IPv4 address', async () => {
-  const a = await host({ bind: { ip: '::ffff:127.0.0.1', port: 0 } });
+  const a = await echoHost({ bind: { ip: '::ffff:127.0.0.1', port: 0 } });
   expect(ipOf(a.address)).toBe('127.0.0.1');
-  const b = await host({ bind: V4 });
+  const b = await echoHost({ bind: V4 });
   b.ask(a, 'x');
   await b.received('x');
 });
@@ -80,7 +69,7 @@ test('an IPv4-mapped address is the IPv4 address', async () => {
 test('two bind addresses of one IP family are refused', async () => {
   const refused = expect.objectContaining({ code: 'BAD_OPTION' });
   for (const bind of [[], [V4, V4], [V4, { ip: '::ffff:127.0.0.1', port: 0 }]]) {
-    await expect(EchoHost.open({ bind })).rejects.toEqual(refused);
+    await expect(echoHost({ bind })).rejects.toEqual(refused);
   }
 });
 

@@ -1,21 +1,9 @@
-import { afterEach, expect, test } from 'vitest';
-import { EchoHost } from '../../../test/live/net/echo-host.ts';
+import { expect, test } from 'vitest';
+import { echoHost } from '../../../test/live/net/echo-host.ts';
 import { Network } from '../../core/network/network.ts';
 import { ANYONE } from '../../core/index.ts';
 import { DelayLine } from './delay-line.ts';
 import { Impairments } from './impairments.ts';
-
-const open: EchoHost[] = [];
-
-async function pair(): Promise<[EchoHost, EchoHost]> {
-  const hosts: [EchoHost, EchoHost] = [await EchoHost.open(), await EchoHost.open()];
-  open.push(...hosts);
-  return hosts;
-}
-
-afterEach(async () => {
-  await Promise.all(open.splice(0).map((one) => one.host.stop()));
-});
 
 test('nothing is impaired by default', () => {
   const impairments = new Impairments();
@@ -78,10 +66,9 @@ test('invalid settings are refused with the name of the option', () => {
 });
 
 test('with a loss of 30 % streams still deliver everything', async () => {
-  const [, b] = await pair();
+  const b = await echoHost();
   // With some seeds, a connection loses so many segments that it times out.
-  const a = await EchoHost.open({ impairments: new Impairments(1) });
-  open.push(a);
+  const a = await echoHost({ impairments: new Impairments(1) });
   a.host.impairments.set({ loss: 0.3, direction: 'out' });
   for (let i = 0; i < 1000; i++) {
     a.send(b.address, b.host.nodeId, { type: 'push', way: 'packet', text: String(i) });
@@ -93,7 +80,7 @@ test('with a loss of 30 % streams still deliver everything', async () => {
 });
 
 test('a packet that is lost on its way was sent', async () => {
-  const [a, b] = await pair();
+  const [a, b] = [await echoHost(), await echoHost()];
   a.host.impairments.set({ loss: 1 });
   a.send(b.address, b.host.nodeId, { type: 'push', way: 'packet', text: 'lost' });
   const { packetBytesOut, packetsImpaired, packetsOut } = a.host.counters;
@@ -102,7 +89,7 @@ test('a packet that is lost on its way was sent', async () => {
 });
 
 test('a cut drops packets and breaks streams until it ends', async () => {
-  const [a, b] = await pair();
+  const [a, b] = [await echoHost(), await echoHost()];
   a.ask(b, 'before', 'control');
   await a.received('before');
   a.host.impairments.set({ cut: [b.address], mode: 'reject' });
@@ -120,7 +107,7 @@ test('a cut drops packets and breaks streams until it ends', async () => {
 });
 
 test('blocked UDP does not affect streams, and blocked TCP does not affect packets', async () => {
-  const [a, b] = await pair();
+  const [a, b] = [await echoHost(), await echoHost()];
   a.host.impairments.set({ block: ['udp'] });
   a.ask(b, 'stream', 'control');
   await a.received('stream');
@@ -132,7 +119,7 @@ test('blocked UDP does not affect streams, and blocked TCP does not affect packe
 });
 
 test('delayed messages arrive in both directions, and streams keep their order', async () => {
-  const [a, b] = await pair();
+  const [a, b] = [await echoHost(), await echoHost()];
   a.host.impairments.set({ delayMs: 5, jitterMs: 20 });
   for (let i = 0; i < 50; i++) {
     a.ask(b, String(i), 'control');

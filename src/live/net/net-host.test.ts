@@ -1,5 +1,5 @@
-import { afterEach, expect, test, vi } from 'vitest';
-import { EchoHost } from '../../../test/live/net/echo-host.ts';
+import { expect, test, vi } from 'vitest';
+import { echoHost } from '../../../test/live/net/echo-host.ts';
 import {
   echo,
   echoCodec,
@@ -10,22 +10,10 @@ import { RouteBook } from '../../core/transport/route-book.ts';
 import { ANYONE, portOf, UsageError, type Codec } from '../../core/index.ts';
 import { closeSockets, openSockets } from './sockets.ts';
 
-const open: EchoHost[] = [];
-
-async function host(options: Parameters<typeof EchoHost.open>[0] = {}): Promise<EchoHost> {
-  const made = await EchoHost.open(options);
-  open.push(made);
-  return made;
-}
-
-afterEach(async () => {
-  await Promise.all(open.splice(0).map((one) => one.host.stop()));
-});
-
 test.each(['packet', 'control', 'bulk'] as const)(
   'a message and its reply arrive by %s',
   async (way) => {
-    const [a, b] = [await host(), await host()];
+    const [a, b] = [await echoHost(), await echoHost()];
     a.ask(b, 'hello', way);
     const answer = await a.received('hello');
     expect([answer.address, answer.nodeId]).toEqual([b.address, b.host.nodeId]);
@@ -35,7 +23,7 @@ test.each(['packet', 'control', 'bulk'] as const)(
 );
 
 test('a message to an address without a nodeId gets a reply with the nodeId', async () => {
-  const [a, b] = [await host(), await host()];
+  const [a, b] = [await echoHost(), await echoHost()];
   for (const way of ['packet', 'control'] as const) {
     a.send(b.address, ANYONE, { type: 'ask', way, text: way });
     expect((await a.received(way)).nodeId).toBe(b.host.nodeId);
@@ -46,7 +34,7 @@ test('a message to an address without a nodeId gets a reply with the nodeId', as
 });
 
 test('other nodes see the advertised address', async () => {
-  const [a, b] = [await host({ advertise: { ip: '127.0.0.9', port: 9 } }), await host()];
+  const [a, b] = [await echoHost({ advertise: { ip: '127.0.0.9', port: 9 } }), await echoHost()];
   for (const way of ['packet', 'control'] as const) {
     a.ask(b, way, way);
     expect((await b.received(way, 'ask')).address).toBe('127.0.0.9:9');
@@ -55,7 +43,7 @@ test('other nodes see the advertised address', async () => {
 });
 
 test('after a move, both ports answer, and all messages name the new one', async () => {
-  const [a, b] = [await host({ advertise: { ip: '127.0.0.1' } }), await host()];
+  const [a, b] = [await echoHost({ advertise: { ip: '127.0.0.1' } }), await echoHost()];
   const ways = ['packet', 'control', 'bulk'] as const;
   for (const way of ways) b.ask(a, way, way);
   for (const way of ways) await b.received(way);
@@ -83,7 +71,7 @@ test('each instance is disposed of once, after its last event', async () => {
     buried.push(protocol);
     toldBefore = one.events.length;
   };
-  const one = await host({ design: { ...echo, bury } });
+  const one = await echoHost({ design: { ...echo, bury } });
   const lives = [one.host.protocol];
   one.host.restart();
   lives.push(one.host.protocol);
@@ -96,7 +84,7 @@ test('each instance is disposed of once, after its last event', async () => {
 });
 
 test('nodes of another cluster are rejected, and both sides report it', async () => {
-  const [a, b] = [await host(), await host({ cluster: 'other' })];
+  const [a, b] = [await echoHost(), await echoHost({ cluster: 'other' })];
   a.send(b.address, ANYONE, { type: 'ask', way: 'packet', text: 'x' });
   await Promise.all([a.rejected('wrong-cluster'), b.rejected('wrong-cluster')]);
   expect(a.host.counters.heldDropped).toBe(1);
@@ -107,7 +95,7 @@ test('nodes of another cluster are rejected, and both sides report it', async ()
 });
 
 test('after a restart, packets and streams to the old instance fail with `gone`', async () => {
-  const [a, b] = [await host(), await host()];
+  const [a, b] = [await echoHost(), await echoHost()];
   const before = b.host.nodeId;
   a.ask(b, 'first', 'control');
   await a.received('first');
@@ -126,7 +114,7 @@ test('after a restart, packets and streams to the old instance fail with `gone`'
 });
 
 test('failed sends of an ended instance are not reported to the next one', async () => {
-  const [a, b] = [await host(), await host()];
+  const [a, b] = [await echoHost(), await echoHost()];
   await b.host.stop();
   a.ask(b, 'x', 'control', 1);
   a.host.restart();
@@ -136,19 +124,19 @@ test('failed sends of an ended instance are not reported to the next one', async
 });
 
 test('a node that starts late gets a repeated hello and the held packets', async () => {
-  const [a, b] = [await host(), await host()];
+  const [a, b] = [await echoHost(), await echoHost()];
   const bind = { ip: '127.0.0.1', port: Number(b.address.split(':')[1]) };
   await b.host.stop();
   for (const text of ['1', '2', '3'])
     a.send(b.address, ANYONE, { type: 'ask', way: 'packet', text });
-  await host({ bind });
+  await echoHost({ bind });
   await a.received('3');
   expect(a.host.counters.packetsOut.hello).toBe(2);
   expect(a.host.counters.heldDropped).toBe(0);
 });
 
 test('a protocol that calls its own host stops the node', async () => {
-  const [a, b] = [await host(), await host()];
+  const [a, b] = [await echoHost(), await echoHost()];
   b.host.protocol.onHandler = () => b.host.call(() => undefined);
   a.ask(b, 'x');
   expect(await b.waitFor((event) => event.type === 'failed')).toMatchObject({
@@ -157,7 +145,7 @@ test('a protocol that calls its own host stops the node', async () => {
 });
 
 test('timers of an ended instance do not run in the next one', async () => {
-  const a = await host();
+  const a = await echoHost();
   a.host.call((_protocol, env) => env.after(5, 1));
   a.host.restart();
   a.host.call((_protocol, env) => env.after(10, 2));
@@ -166,7 +154,7 @@ test('timers of an ended instance do not run in the next one', async () => {
 });
 
 test('timers run in the order of their times, then of their creation', async () => {
-  const a = await host();
+  const a = await echoHost();
   a.host.call((_protocol, env) => {
     // Far apart, because a busy machine can delay each call by some milliseconds.
     for (const [arg, delayMs] of [90, 30, 60, 30, 0, -5].entries()) env.after(delayMs, 7, arg);
@@ -178,7 +166,7 @@ test('timers run in the order of their times, then of their creation', async () 
 });
 
 test('a listener may call its host, and events keep their order', async () => {
-  const [a, b] = [await host(), await host()];
+  const [a, b] = [await echoHost(), await echoHost()];
   const order: string[] = [];
   a.host.on((event) => {
     if (event.type !== 'received') return;
@@ -197,7 +185,7 @@ test('a listener may call its host, and events keep their order', async () => {
 });
 
 test('a removed listener gets no events', async () => {
-  const a = await host();
+  const a = await echoHost();
   const heard: unknown[] = [];
   const leave = a.host.on((event) => heard.push(event));
   leave();
@@ -207,7 +195,7 @@ test('a removed listener gets no events', async () => {
 });
 
 test('an error in a handler stops the node with an event', async () => {
-  const [a, b] = [await host(), await host()];
+  const [a, b] = [await echoHost(), await echoHost()];
   const error = new Error('planted');
   b.host.protocol.onHandler = () => {
     throw error;
@@ -221,7 +209,7 @@ test('an error in a handler stops the node with an event', async () => {
 });
 
 test('an error in a command reaches the caller, and the node continues', async () => {
-  const [a, b] = [await host(), await host()];
+  const [a, b] = [await echoHost(), await echoHost()];
   const command = (): never => {
     throw new RangeError('planted');
   };
@@ -231,7 +219,7 @@ test('an error in a command reaches the caller, and the node continues', async (
 });
 
 test('a protocol that stops the node sends its last messages first', async () => {
-  const [a, b] = [await host(), await host()];
+  const [a, b] = [await echoHost(), await echoHost()];
   b.host.protocol.onHandler = (env) => env.stop('planted');
   a.ask(b, 'last');
   await a.received('last');
@@ -242,7 +230,7 @@ test('a protocol that stops the node sends its last messages first', async () =>
 });
 
 test('stop sends all stream data and frees the port', async () => {
-  const [a, b] = [await host(), await host()];
+  const [a, b] = [await echoHost(), await echoHost()];
   const text = 'z'.repeat(60_000);
   a.send(b.address, b.host.nodeId, { type: 'push', way: 'bulk', text: 'warm' });
   await b.received('warm', 'push');
@@ -252,15 +240,15 @@ test('stop sends all stream data and frees the port', async () => {
   const port = Number(a.address.split(':')[1]);
   await a.host.stop();
   await b.received(`3${text}`, 'push');
-  const successor = await host({ bind: { ip: '127.0.0.1', port } });
+  const successor = await echoHost({ bind: { ip: '127.0.0.1', port } });
   expect(successor.address).toBe(a.address);
 });
 
 test('records are saved before messages are sent', async () => {
   const log: [number, boolean][] = [];
-  const b = await host();
+  const b = await echoHost();
   let sent = -1;
-  const a = await host({
+  const a = await echoHost({
     log: (record, durable) => {
       log.push([(record as Uint8Array).length, durable]);
       sent = a.host.counters.packetsOut.message;
@@ -287,7 +275,7 @@ test('a message that is too large stops the node', async () => {
     ['packet', 1361],
     ['bulk', 65_537],
   ] as const) {
-    const a = await host();
+    const a = await echoHost();
     a.send(a.address, a.host.nodeId, { type: 'push', way, text: 'x'.repeat(bytes) });
     const failed = await a.waitFor((event) => event.type === 'failed');
     expect(failed).toMatchObject({ error: { code: 'MESSAGE_TOO_LARGE' } });
@@ -305,9 +293,9 @@ test('a message to several members is encoded once', async () => {
   };
   const book = new RouteBook();
   const [a, b, c] = [
-    await host({ shared: { book, shared: book, codec } }),
-    await host(),
-    await host(),
+    await echoHost({ shared: { book, shared: book, codec } }),
+    await echoHost(),
+    await echoHost(),
   ];
   a.host.call((_protocol, env) => {
     const message = { type: 'push', way: 'packet', text: 'all' } as const;
@@ -318,12 +306,12 @@ test('a message to several members is encoded once', async () => {
 });
 
 test('the routes of an instance are released when it ends', async () => {
-  const [a, b] = [await host(), await host()];
+  const [a, b] = [await echoHost(), await echoHost()];
   const peer = a.send(b.address, b.host.nodeId, { type: 'ask', way: 'control', text: 'x' });
   await a.received('x');
   expect(a.host.book.keepCount(peer)).toBeGreaterThan(0);
   await Promise.all([a.host.stop(), b.host.stop()]);
-  const other = await host();
+  const other = await echoHost();
   other.host.call(() => undefined); // Routes lapse after a handler.
   expect(a.host.book.has(peer)).toBe(false);
 });

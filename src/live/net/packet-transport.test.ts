@@ -1,7 +1,8 @@
 import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
-import { afterEach, expect, test, vi } from 'vitest';
-import { EchoHost } from '../../../test/live/net/echo-host.ts';
+import { setImmediate as turn } from 'node:timers/promises';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { echoHost } from '../../../test/live/net/echo-host.ts';
 import { dial } from '../../../test/live/net/raw-peer.ts';
 import {
   ANYONE,
@@ -22,13 +23,6 @@ import type { NodeId, PacketHeader } from '../../core/index.ts';
 import { hashCluster } from './system-random.ts';
 
 const RAW_ID: NodeId = 'aaaaaaaaaaaaaaaa';
-const closing: (() => unknown)[] = [];
-
-async function host(): Promise<EchoHost> {
-  const made = await EchoHost.open();
-  closing.push(async () => made.host.stop());
-  return made;
-}
 
 /** A UDP socket that sends any bytes at once. */
 async function raw(): Promise<Socket> {
@@ -37,15 +31,11 @@ async function raw(): Promise<Socket> {
   await new Promise<void>((resolve) => {
     socket.bind(0, '127.0.0.1', resolve);
   });
-  closing.push(() => socket.close());
+  onTestFinished(() => void socket.close());
   return socket;
 }
 
 type Lookup = (error: NodeJS.ErrnoException | null, address: string, family: number) => void;
-
-afterEach(async () => {
-  await Promise.all(closing.splice(0).map((close) => close()));
-});
 
 function packet(header: Partial<PacketHeader>, body: (to: ByteWriter) => void): Uint8Array {
   const to = new ByteWriter();
@@ -64,18 +54,12 @@ function push(text: string, receiver: NodeId, header: Partial<PacketHeader> = {}
   });
 }
 
-async function turn(): Promise<void> {
-  return new Promise((resolve) => {
-    setImmediate(resolve);
-  });
-}
-
 async function until(done: () => boolean): Promise<void> {
   await vi.waitUntil(done, { interval: 1, timeout: 4000 });
 }
 
 test('after a pause, received packets are handled before overdue timers', async () => {
-  const a = await host();
+  const a = await echoHost();
   const socket = await raw();
   await until(() => a.host.counters.turnsWaited === 0);
   a.host.call((_protocol, env) => env.after(20, 1));
@@ -90,7 +74,7 @@ test('after a pause, received packets are handled before overdue timers', async 
 });
 
 test('a packet for another nodeId gets a `gone` answer, at a limited rate', async () => {
-  const a = await host();
+  const a = await echoHost();
   const socket = await raw();
   const answers: Uint8Array[] = [];
   socket.on('message', (data) => answers.push(data));
@@ -112,7 +96,7 @@ test('a packet for another nodeId gets a `gone` answer, at a limited rate', asyn
 });
 
 test('a `gone` answer is accepted only for a route with a recent send', async () => {
-  const a = await host();
+  const a = await echoHost();
   const socket = await raw();
   const place = `127.0.0.1:${socket.address().port}`;
   const gone = (meant: NodeId, header: Partial<PacketHeader> = {}): Uint8Array =>
@@ -137,7 +121,7 @@ test('a `gone` answer is accepted only for a route with a recent send', async ()
 });
 
 test('a hello uses no memory, and the welcome is not longer', async () => {
-  const a = await host();
+  const a = await echoHost();
   const socket = await raw();
   let bytes = 0;
   let answers = 0;
@@ -159,7 +143,7 @@ test('a hello uses no memory, and the welcome is not longer', async () => {
 });
 
 test('the advertised address names the sender, and its route lapses with the handler', async () => {
-  const a = await host();
+  const a = await echoHost();
   const socket = await raw();
   const before = a.host.book.stats.routes;
   const data = push('x', a.host.nodeId, { claimed: '[2001:db8::1]:7' });
@@ -172,8 +156,7 @@ test('the advertised address names the sender, and its route lapses with the han
 });
 
 test('the largest message arrives, also with an advertised address', async () => {
-  const [a, b] = [await EchoHost.open({ advertise: { ip: '2001:db8::1', port: 7 } }), await host()];
-  closing.push(async () => a.host.stop());
+  const [a, b] = [await echoHost({ advertise: { ip: '2001:db8::1', port: 7 } }), await echoHost()];
   const text = 'x'.repeat(PACKET_BYTES_MAX - 4);
   a.host.call((protocol, env) => {
     const to = a.host.book.peer(b.address, b.host.nodeId);
@@ -183,7 +166,7 @@ test('the largest message arrives, also with an advertised address', async () =>
 });
 
 test('a packet to an unreachable IP family is counted', async () => {
-  const a = await host();
+  const a = await echoHost();
   a.send('[2001:db8::1]:7', RAW_ID, { type: 'push', way: 'packet', text: 'x' });
   expect(a.host.counters.unroutable).toBe(1);
 });
@@ -203,7 +186,7 @@ function mutate(data: Uint8Array, random: Xoshiro128): Uint8Array {
 }
 
 test('100,000 invalid packets change nothing, and cause few reports', async () => {
-  const a = await host();
+  const a = await echoHost();
   const socket = await raw();
   const random = new Xoshiro128(2026);
   const { nodeId } = a.host;
@@ -249,7 +232,7 @@ test('100,000 invalid packets change nothing, and cause few reports', async () =
 });
 
 test('invalid stream data changes nothing', async () => {
-  const a = await host();
+  const a = await echoHost();
   const random = new Xoshiro128(7);
   for (let round = 0; round < 40; round++) {
     await Promise.all(

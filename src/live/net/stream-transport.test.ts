@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import { afterEach, expect, test } from 'vitest';
-import { EchoHost } from '../../../test/live/net/echo-host.ts';
+import { expect, onTestFinished, test } from 'vitest';
+import { echoHost, type EchoHost } from '../../../test/live/net/echo-host.ts';
 import type { EchoEvent } from '../../../test/live/net/echo.ts';
 import {
   answerOpen,
@@ -22,23 +22,11 @@ import {
 import { connectionLimits } from './connection-pool.ts';
 import { dialFailure } from './dial-failure.ts';
 
-const closing: (() => unknown)[] = [];
-
-async function host(): Promise<EchoHost> {
-  const made = await EchoHost.open();
-  closing.push(async () => made.host.stop());
-  return made;
-}
-
 async function server(...listen: Parameters<typeof RawServer.listen>): Promise<RawServer> {
   const made = await RawServer.listen(...listen);
-  closing.push(() => made.destroy());
+  onTestFinished(() => made.destroy());
   return made;
 }
-
-afterEach(async () => {
-  await Promise.all(closing.splice(0).map((close) => close()));
-});
 
 const push = { type: 'push', way: 'control', text: 'x' } as const;
 
@@ -49,7 +37,7 @@ function failures(of: EchoHost): unknown[] {
 }
 
 test('a send to a closed port fails with `refused`', async () => {
-  const [a, b] = [await host(), await host()];
+  const [a, b] = [await echoHost(), await echoHost()];
   await b.host.stop();
   a.ask(b, 'x', 'control', 1);
   expect(await a.failed(1)).toMatchObject({ to: b.address, why: 'refused' });
@@ -57,14 +45,13 @@ test('a send to a closed port fails with `refused`', async () => {
 });
 
 test('seeds that start after a refused dial do not look like a firewall', async () => {
-  const a = await host();
+  const a = await echoHost();
   for (const token of [1, 2, 3]) {
-    const { address, host: absent } = await host();
+    const { address, host: absent } = await echoHost();
     await absent.stop();
     a.send(address, ANYONE, push, token);
     await a.failed(token);
-    const seed = await EchoHost.open({ bind: { ip: ipOf(address), port: portOf(address) } });
-    closing.push(async () => seed.host.stop());
+    const seed = await echoHost({ bind: { ip: ipOf(address), port: portOf(address) } });
     seed.ask(a, 'started');
     await seed.received('started');
   }
@@ -72,7 +59,7 @@ test('seeds that start after a refused dial do not look like a firewall', async 
 });
 
 test('`afterSent` allows to send any amount, part by part', async () => {
-  const [a, b] = [await host(), await host()];
+  const [a, b] = [await echoHost(), await echoHost()];
   const parts = 30; // 1.8 MB. A connection that is being opened queues 1 MB.
   const sendPart = (number: number): void => {
     const text = `${number}`.padEnd(60_000);
@@ -89,7 +76,7 @@ test('`afterSent` allows to send any amount, part by part', async () => {
 });
 
 test('`afterSent` also calls after a failed send', async () => {
-  const [a, b] = [await host(), await host()];
+  const [a, b] = [await echoHost(), await echoHost()];
   const to = a.send(b.address, b.host.nodeId, { ...push, way: 'bulk' }, 1);
   await b.host.stop();
   a.host.call((_, env) => env.afterSent(to, 'bulk', 1, 5));
@@ -99,7 +86,7 @@ test('`afterSent` also calls after a failed send', async () => {
 });
 
 test('a send fails with `lost` if a new connection is closed at once', async () => {
-  const a = await host();
+  const a = await echoHost();
   const raw = await server((socket) => socket.destroy());
   a.send(raw.address, RAW_NODE_ID, push, 1);
   expect((await a.failed(1)).why).toBe('lost');
@@ -107,7 +94,7 @@ test('a send fails with `lost` if a new connection is closed at once', async () 
 });
 
 test('a send fails with `lost` if another program answers', async () => {
-  const a = await host();
+  const a = await echoHost();
   const raw = await server((socket) => socket.write('HTTP/1.1 400 Bad Request\r\n\r\n'));
   a.send(raw.address, RAW_NODE_ID, push, 1);
   expect((await a.failed(1)).why).toBe('lost');
@@ -115,7 +102,7 @@ test('a send fails with `lost` if another program answers', async () => {
 });
 
 test('a send fails with `gone` if another instance answers', async () => {
-  const a = await host();
+  const a = await echoHost();
   const silent = await server((socket) => answerOpen(socket, silent.address));
   a.send(silent.address, 'bbbbbbbbbbbbbbbb', push, 1);
   a.send(silent.address, 'bbbbbbbbbbbbbbbb', push, 2);
@@ -127,7 +114,7 @@ test('a send fails with `gone` if another instance answers', async () => {
 });
 
 test('a member at another address is no proof that the dialled one has ended', async () => {
-  const [a, b] = [await host(), await host()];
+  const [a, b] = [await echoHost(), await echoHost()];
   // As a wrong NAT rule does, this leads the streams for one member to another one.
   const nat = await server((socket) => {
     const diverted = connect({ host: ipOf(b.address), port: portOf(b.address) });
@@ -139,7 +126,7 @@ test('a member at another address is no proof that the dialled one has ended', a
 });
 
 test('a send is repeated if an open connection closes without a reply', async () => {
-  const a = await host();
+  const a = await echoHost();
   const heard: string[] = [];
   const raw = await server((socket, connection) => {
     answerOpen(socket, raw.address, (_frame, count) => {
@@ -161,7 +148,7 @@ test('a send is repeated if an open connection closes without a reply', async ()
 });
 
 test('a repeated send reports its failure once', async () => {
-  const a = await host();
+  const a = await echoHost();
   const raw = await server((socket) => {
     answerOpen(socket, raw.address, (_frame, count) => {
       if (count === 1) socket.write(encodeFrame(FrameKind.Message, Uint8Array.of(2, 1, 1, 0x61)));
@@ -181,7 +168,7 @@ test('a repeated send reports its failure once', async () => {
 });
 
 test('sends arrive in order, also those from before the connection was open', async () => {
-  const [a, b] = [await host(), await host()];
+  const [a, b] = [await echoHost(), await echoHost()];
   for (let i = 0; i < 200; i++) a.send(b.address, ANYONE, { ...push, text: String(i) }, 5);
   await b.received('199', 'push');
   const order = b.events.map((event) =>
@@ -192,7 +179,7 @@ test('sends arrive in order, also those from before the connection was open', as
 });
 
 test('each lane has a connection of its own, also for replies', async () => {
-  const [a, b] = [await host(), await host()];
+  const [a, b] = [await echoHost(), await echoHost()];
   a.ask(b, 'one', 'control');
   a.ask(b, 'two', 'bulk');
   await Promise.all([a.received('one'), a.received('two')]);
@@ -200,7 +187,7 @@ test('each lane has a connection of its own, also for replies', async () => {
 });
 
 test('two nodes that dial each other at the same time get all replies', async () => {
-  const [a, b] = [await host(), await host()];
+  const [a, b] = [await echoHost(), await echoHost()];
   for (let i = 0; i < 20; i++) {
     a.ask(b, `a${i}`, 'control', 1);
     b.ask(a, `b${i}`, 'control', 1);
@@ -214,7 +201,7 @@ test('two nodes that dial each other at the same time get all replies', async ()
 });
 
 test('after a simultaneous dial, both nodes keep the same connection and the order', async () => {
-  const [a, b] = [await host(), await host()];
+  const [a, b] = [await echoHost(), await echoHost()];
   const texts = Array.from({ length: 300 }, (_, i) => String(i));
   for (const text of texts) {
     a.send(b.address, b.host.nodeId, { ...push, text }, 1);
@@ -232,12 +219,12 @@ test('after a simultaneous dial, both nodes keep the same connection and the ord
 });
 
 test('a later connection of the other node wins, despite a late message on the first', async () => {
-  const a = await host();
+  const a = await echoHost();
   const ask = encodeFrame(FrameKind.Message, Uint8Array.of(0, 1, 1, 0x61));
   const answers: number[] = [];
   const open = async (number: number) => {
     const socket = await dial(a.address);
-    closing.push(() => socket.destroy());
+    onTestFinished(() => void socket.destroy());
     socket.write(openFrame('127.0.0.1:1', a.host.nodeId));
     await once(socket, 'data');
     return socket.on('data', () => answers.push(number));
@@ -251,7 +238,7 @@ test('a later connection of the other node wins, despite a late message on the f
 });
 
 test('a send fails with `local` if too much data waits', async () => {
-  const a = await host();
+  const a = await echoHost();
   const raw = await server((socket) => socket.pause());
   const text = 'x'.repeat(65_000);
   for (let token = 1; token <= 400; token++) {
@@ -265,7 +252,7 @@ test('a send fails with `local` if too much data waits', async () => {
 });
 
 test('a connection without a valid open frame is rejected', async () => {
-  const a = await host();
+  const a = await echoHost();
   const message = encodeFrame(FrameKind.Message, Uint8Array.of(0, 1, 1, 0x61));
   const tooLong = Uint8Array.of(0, 0, 0x20, 0, 1);
   const twice = openFrame('127.0.0.1:1', a.host.nodeId);
@@ -280,7 +267,7 @@ test('a connection without a valid open frame is rejected', async () => {
 });
 
 test('connections without an open frame are closed if there are too many', async () => {
-  const [a, b] = [await host(), await host()];
+  const [a, b] = [await echoHost(), await echoHost()];
   const limit = connectionLimits().unidentifiedPerIp;
   const silent = await Promise.all(Array.from({ length: limit + 16 }, async () => dial(a.address)));
   for (const socket of silent) socket.resume();

@@ -1,26 +1,15 @@
 /** Nodes without UDP send their packets over streams. */
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
-import { afterEach, expect, test } from 'vitest';
-import { EchoHost } from '../../../test/live/net/echo-host.ts';
+import { expect, test } from 'vitest';
+import { echoHost } from '../../../test/live/net/echo-host.ts';
 import { ANYONE, portOf } from '../../core/index.ts';
 import { drawSecret } from './secret.ts';
 
 const WAYS = ['packet', 'control', 'bulk'] as const;
-const open: EchoHost[] = [];
-
-async function host(options: Parameters<typeof EchoHost.open>[0] = {}): Promise<EchoHost> {
-  const made = await EchoHost.open(options);
-  open.push(made);
-  return made;
-}
-
-afterEach(async () => {
-  await Promise.all(open.splice(0).map((one) => one.host.stop()));
-});
 
 test('a node without UDP has an address that begins with tcp://', async () => {
-  const a = await host({ transport: 'tcp' });
+  const a = await echoHost({ transport: 'tcp' });
   expect(a.address).toMatch(/^tcp:\/\/127\.0\.0\.1:\d+$/);
   const udp = createSocket('udp4').bind(portOf(a.address), '127.0.0.1');
   await once(udp, 'listening');
@@ -37,8 +26,8 @@ test.each([
   'a node with %s exchanges messages with a node with %s',
   async (here, there, secret) => {
     const keys = secret === undefined ? {} : { secret };
-    const a = await host({ transport: here, ...keys });
-    const b = await host({ transport: there, ...keys });
+    const a = await echoHost({ transport: here, ...keys });
+    const b = await echoHost({ transport: there, ...keys });
     for (const way of WAYS) {
       a.send(b.address, ANYONE, { type: 'ask', way, text: way });
       expect(await a.received(way)).toMatchObject({ address: b.address, nodeId: b.host.nodeId });
@@ -52,7 +41,7 @@ test.each([
 );
 
 test('without UDP, packets are dropped if too much data waits', async () => {
-  const [a, b] = [await host({ transport: 'tcp' }), await host()];
+  const [a, b] = [await echoHost({ transport: 'tcp' }), await echoHost()];
   const text = 'x'.repeat(1300);
   for (let i = 0; i < 200; i++) {
     a.send(b.address, b.host.nodeId, { type: 'push', way: 'packet', text });
@@ -64,7 +53,7 @@ test('without UDP, packets are dropped if too much data waits', async () => {
 });
 
 test('without UDP, a packet fails only with `gone`', async () => {
-  const [a, b] = [await host({ transport: 'tcp' }), await host()];
+  const [a, b] = [await echoHost({ transport: 'tcp' }), await echoHost()];
   const before = b.host.nodeId;
   b.host.restart();
   a.send(b.address, before, { type: 'ask', way: 'packet', text: 'x' });
@@ -77,9 +66,9 @@ test('without UDP, a packet fails only with `gone`', async () => {
 });
 
 test('the longest unused of more than 64 packet streams is closed', async () => {
-  const hub = await host();
+  const hub = await echoHost();
   const others = await Promise.all(
-    Array.from({ length: 70 }, async () => host({ transport: 'tcp' })),
+    Array.from({ length: 70 }, async () => echoHost({ transport: 'tcp' })),
   );
   for (const other of others) {
     other.ask(hub, 'x');

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { beforeAll, expect, test } from 'vitest';
 import { BUILD_MS_MAX, ensureBuilt } from '../../support/ensure-built.ts';
 import { skipWithout } from '../../support/required-tool.ts';
-import { EchoHost } from './echo-host.ts';
+import { echoHost } from './echo-host.ts';
 
 beforeAll(ensureBuilt, BUILD_MS_MAX);
 
@@ -15,7 +15,7 @@ const LIMITED = 'ulimit -n 64 && exec "$@"';
 
 test('a dial without free descriptors fails as a local error', async (context) => {
   skipWithout(context, 'sh');
-  const other = await EchoHost.open();
+  const other = await echoHost();
   const program = [process.execPath, SCRIPT, other.address, other.host.nodeId];
   const child = spawn('sh', ['-c', LIMITED, 'sh', ...program], {
     stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
@@ -40,5 +40,4 @@ test('a dial without free descriptors fails as a local error', async (context) =
   child.send('stop');
   expect(await until('stopping')).toMatchObject({ failures: { refused: 0, lost: 0, local: 1 } });
   expect(await once(child, 'exit')).toEqual([0, null]);
-  await other.host.stop();
 });

@@ -1,4 +1,5 @@
 /** A node of the echo design on real sockets, with a record of its events. */
+import { onTestFinished } from 'vitest';
 import type { Address, Book, HostEvent, NodeId, Peer } from '../../../src/core/index.ts';
 import { openHost, type NetHost, type OpenHostOptions } from '../../../src/entries/net.ts';
 import { echo, type EchoEvent, type EchoMessage, type EchoProtocol, type EchoWay } from './echo.ts';
@@ -83,6 +84,13 @@ export class EchoHost {
       return event.type === 'rejected' && event.reason === reason;
     });
   }
+}
+
+/** Opens a host that stops after the test. Not for concurrent tests. */
+export async function echoHost(options?: EchoHostOptions): Promise<EchoHost> {
+  const made = await EchoHost.open(options);
+  onTestFinished(async () => made.host.stop());
+  return made;
 }
 
 export type ReceivedMessage = Extract<EchoEvent, { type: 'received' }>;

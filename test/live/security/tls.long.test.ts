@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { basename } from 'node:path';
 import { connect as connectTls } from 'node:tls';
-import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
+import { beforeEach, expect, test, vi } from 'vitest';
 import { ControlClient } from '../../../src/agent/control/control-client.ts';
 import { reloadCertificates, rotateKeys } from '../../../src/entries/hearsay.ts';
 import { connectionLimits } from '../../../src/live/net/connection-pool.ts';
@@ -12,7 +12,7 @@ import { portOf } from '../../../src/core/index.ts';
 import { Program } from '../../support/program.ts';
 import { skipWithout } from '../../support/required-tool.ts';
 import { withCode } from '../../support/with-code.ts';
-import { EchoHost } from '../net/echo-host.ts';
+import { echoHost, type EchoHost } from '../net/echo-host.ts';
 import { eventually, Nodes } from './nodes.ts';
 import { DAY_MS, TlsAuthority } from './tls-authority.ts';
 import { trialHandshake } from '../../../src/live/net/trial-handshake.ts';
@@ -42,9 +42,7 @@ async function open(texts: TlsTexts | undefined, clockDays = 0): Promise<EchoHos
   const tls = texts && new StreamTls(texts);
   trial.mockRestore();
   vi.useRealTimers();
-  const node = await EchoHost.open({ tls: () => tls });
-  onTestFinished(async () => node.host.stop());
-  return node;
+  return echoHost({ tls: () => tls });
 }
 
 test.each([
