@@ -1,8 +1,9 @@
 import { createServer } from 'node:net';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
-import { afterEach, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { FakeDns } from '../../test/live/discovery/fake-dns.ts';
+import { joinForTest } from '../../test/live/join-for-test.ts';
 import { silentAddress } from '../../test/support/silent-address.ts';
 import { withCode } from '../../test/support/with-code.ts';
 import { joinCluster } from './join-cluster.ts';
@@ -11,17 +12,7 @@ import type { ErrorCode } from '../core/errors.ts';
 import type { JoinClusterOptions } from '../cluster/options/join-cluster-options.ts';
 
 const bind = '127.0.0.1:0';
-const open: Cluster[] = [];
-
-async function join(options: JoinClusterOptions): Promise<Cluster> {
-  const cluster = await joinCluster({ bind, ...options });
-  open.push(cluster);
-  return cluster;
-}
-
-afterEach(async () => {
-  await Promise.all(open.splice(0).map(async (cluster) => cluster.leave()));
-});
+const join = async (options: JoinClusterOptions) => joinForTest({ bind, ...options });
 
 const names = (all: Iterable<{ readonly name: string }>) => [...all].map(({ name }) => name).sort();
 
@@ -120,8 +111,14 @@ test('joining fails after the timeout if no seed answers', async () => {
 test('the error names a seed that cannot be resolved', async () => {
   const server = await FakeDns.open();
   const dns = [server.server];
-  const joining = join({ name: 'a', seeds: ['unknown.internal'], dns, joinTimeoutMs: 300 });
-  await expect(joining).rejects.toThrow(withCode('JOIN_TIMEOUT', /unknown\.internal .*resolved/));
+  const seeds = ['unknown.internal', 'srv:_no._tcp.internal'];
+  const joining = join({ name: 'a', seeds, dns, joinTimeoutMs: 300 });
+  await expect(joining).rejects.toThrow(
+    withCode(
+      'JOIN_TIMEOUT',
+      /unknown\.internal .*resolved \(ENOTFOUND\), srv:_no\._tcp\.internal /,
+    ),
+  );
   await server.close();
 });
 

@@ -1,22 +1,17 @@
 /** Listeners of a real node that throw or call methods of the cluster. */
-import { afterEach, expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import type { JoinClusterOptions } from '../cluster/options/join-cluster-options.ts';
 import { LiveCluster } from './live-cluster.ts';
 
-const open: LiveCluster[] = [];
 /** Detects a failure within a second. */
 const tuning = { probeIntervalMs: 100, probeTimeoutMs: 50, gossipIntervalMs: 20, suspicionBeta: 1 };
 
 async function join(options: JoinClusterOptions): Promise<LiveCluster> {
   const live = new LiveCluster({ bind: '127.0.0.1:0', tuning, ...options });
-  open.push(live);
+  onTestFinished(async () => live.cluster.leave());
   await live.cluster.join();
   return live;
 }
-
-afterEach(async () => {
-  await Promise.all(open.splice(0).map(async ({ cluster }) => cluster.leave()));
-});
 
 test('a listener of member-failed may throw, call any method, leave and join again', async () => {
   const errors: string[] = [];

@@ -1,13 +1,12 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout } from 'node:timers/promises';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { joinForTest } from '../../test/live/join-for-test.ts';
 import { SILENT } from '../core/logger.ts';
 import { LEASE_MS } from '../features/locks/limits.ts';
-import { joinCluster } from './join-cluster.ts';
 
 test('a holder learns of its loss with the first timers after a pause', async () => {
-  const node = await joinCluster({ cluster: randomUUID(), oneMachine: true, logger: SILENT });
-  onTestFinished(() => node.leave());
+  const node = await joinForTest({ cluster: randomUUID(), oneMachine: true, logger: SILENT });
   const reason = await node.lock('x', async ({ signal }) => {
     await setTimeout(300);
     // Node.js runs overdue timers of one delay together, so no timer of the node has this delay.

@@ -3,15 +3,11 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { randomUUID } from 'node:crypto';
 import { setTimeout } from 'node:timers/promises';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { joinForTest } from '../../test/live/join-for-test.ts';
 import { withCode } from '../../test/support/with-code.ts';
 import { SILENT } from '../core/logger.ts';
-import { joinCluster } from './join-cluster.ts';
 
-async function join(cluster: string = randomUUID()) {
-  const node = await joinCluster({ cluster, oneMachine: true });
-  onTestFinished(async () => void (await node.leave()));
-  return node;
-}
+const join = async (cluster: string = randomUUID()) => joinForTest({ cluster, oneMachine: true });
 
 test('a lock inside itself is refused, also through another lock', async () => {
   const node = await join();
@@ -69,8 +65,7 @@ test('a lock that `hearsay lock` holds around this process gives a warning', asy
   vi.stubEnv('HEARSAY_LOCK', 'migrations');
   onTestFinished(() => void vi.unstubAllEnvs());
   const logger = { ...SILENT, warn: vi.fn<() => void>() };
-  const node = await joinCluster({ cluster: randomUUID(), oneMachine: true, logger });
-  onTestFinished(async () => void (await node.leave()));
+  const node = await joinForTest({ cluster: randomUUID(), oneMachine: true, logger });
   for (const name of ['other', 'migrations']) await node.lock(name, () => {});
   expect(logger.warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('"migrations"'));
 });
@@ -108,8 +103,7 @@ test('two nodes hold more locks than a packet has room for', async () => {
 
 test('a key of the map that is read and then written under a lock gives one warning', async () => {
   const logger = { ...SILENT, warn: vi.fn<() => void>() };
-  const node = await joinCluster({ cluster: randomUUID(), oneMachine: true, logger });
-  onTestFinished(async () => void (await node.leave()));
+  const node = await joinForTest({ cluster: randomUUID(), oneMachine: true, logger });
   const count = async (): Promise<void> => {
     const before = node.map.get<number>('n') ?? 0;
     await setTimeout(1);

@@ -1,54 +1,32 @@
 /** Nodes with a data directory after restarts, kills and disk failures. */
-import { spawn, type ChildProcess } from 'node:child_process';
-import { once } from 'node:events';
 import fs from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createInterface } from 'node:readline';
-import { afterEach, beforeAll, beforeEach, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { FakeDns } from '../../../test/live/discovery/fake-dns.ts';
-import { BUILD_MS_MAX, ensureBuilt, root } from '../../../test/support/ensure-built.ts';
+import { joinForTest } from '../../../test/live/join-for-test.ts';
+import { Program } from '../../../test/support/program.ts';
 import { withCode } from '../../../test/support/with-code.ts';
-import { joinCluster } from '../join-cluster.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { JoinClusterOptions } from '../../cluster/options/join-cluster-options.ts';
 import { readLog } from './log-file.ts';
 
-const open: Cluster[] = [];
-const children: ChildProcess[] = [];
+const program = new Program();
 let folder = '';
 
-beforeAll(ensureBuilt, BUILD_MS_MAX);
-
 beforeEach(() => {
-  folder = fs.mkdtempSync(join(tmpdir(), 'hearsay-data-'));
+  folder = fs.mkdtempSync(join(program.folder, 'data-'));
 });
 
-afterEach(async () => {
-  vi.restoreAllMocks();
-  await Promise.all(open.splice(0).map(async (cluster) => cluster.leave()));
-  for (const child of children.splice(0)) child.kill('SIGKILL');
-  fs.rmSync(folder, { recursive: true });
-});
+afterEach(() => vi.restoreAllMocks());
 
 async function start(name: string, options: Partial<JoinClusterOptions> = {}): Promise<Cluster> {
-  const dataDir = join(folder, name);
-  const cluster = await joinCluster({ name, bind: '127.0.0.1:0', dataDir, ...options });
-  open.push(cluster);
-  return cluster;
+  return joinForTest({ name, bind: '127.0.0.1:0', dataDir: join(folder, name), ...options });
 }
 
 /** Starts the command line program. */
 async function agent(name: string, ...more: string[]) {
-  const flags = ['--name', name, '--bind', '127.0.0.1:0', '--data-dir', join(folder, name)];
-  const socket = ['--socket', join(folder, `${name}.sock`), '--json', '--insecure', '--log=error'];
-  const main = join(root, 'dist', 'cli', 'main.js');
-  const child = spawn(process.execPath, [main, 'agent', ...flags, ...socket, ...more], {
-    stdio: ['ignore', 'pipe', 'inherit'],
-  });
-  children.push(child);
-  const [line] = (await once(createInterface(child.stdout), 'line')) as [string];
-  return { child, ...(JSON.parse(line) as { address: string; members: number; start: number }) };
+  const ready = await program.agent(name, ['--data-dir', join(folder, name), ...more]);
+  return ready as typeof ready & { start: number };
 }
 
 test('a node with another key than its saved members says why it starts alone', async () => {
@@ -66,13 +44,13 @@ test('a node with another key than its saved members says why it starts alone', 
 });
 
 test('a killed agent rejoins with only its data directory', async () => {
-  const a = await start('a');
+  const a = await start('a', { leaveTimeoutMs: 0 });
   const [b, c] = [await agent('b', '--join', a.self.address), await agent('c')];
   expect(c.members).toBe(1);
   expect(b.members).toBe(2);
   const events = a.events();
   b.child.kill('SIGKILL');
-  await once(b.child, 'exit');
+  await b.ended;
   const again = await agent('b');
   expect(again.members).toBe(2);
   expect(again.start).toBeGreaterThan(b.start);
@@ -155,8 +133,7 @@ test('a node on a full disk continues and reports it', async () => {
   const full = vi.spyOn(fs, 'writeSync').mockImplementation(() => {
     throw Object.assign(new Error('as planned'), { code: 'ENOSPC' });
   });
-  const b = await joinCluster({ name: 'b', bind: '127.0.0.1:0', seeds: [a.self.address] });
-  open.push(b);
+  await joinForTest({ name: 'b', bind: '127.0.0.1:0', seeds: [a.self.address] });
   for await (const event of events) if (event.type === 'saving-blocked') break;
   full.mockRestore();
   expect(a.phase).toBe('running');

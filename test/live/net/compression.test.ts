@@ -1,14 +1,12 @@
-import { expect, onTestFinished, test } from 'vitest';
-import { joinCluster } from '../../../src/entries/hearsay.ts';
+import { expect, test } from 'vitest';
 import { drawSecret } from '../../../src/live/net/secret.ts';
 import { withCode } from '../../support/with-code.ts';
+import { joinForTest } from '../join-for-test.ts';
 
 test.each([true, false])('a large message arrives whole (both compress: %s)', async (compress) => {
   const options = { bind: '127.0.0.1:0', secret: drawSecret() };
-  const a = await joinCluster({ ...options, name: 'a', compress: true });
-  onTestFinished(() => a.leave());
-  const b = await joinCluster({ ...options, name: 'b', compress, seeds: [a.self.address] });
-  onTestFinished(() => b.leave());
+  const a = await joinForTest({ ...options, name: 'a', compress: true });
+  const b = await joinForTest({ ...options, name: 'b', compress, seeds: [a.self.address] });
   a.receive('echo', ({ payload }) => payload);
   const text = 'gossip '.repeat(100_000);
   for (let i = 0; i < 5; i++) expect(await b.send('a', 'echo', text)).toBe(text);
@@ -16,6 +14,6 @@ test.each([true, false])('a large message arrives whole (both compress: %s)', as
 });
 
 test('compression without a secret is refused', async () => {
-  const joined = joinCluster({ name: 'a', bind: '127.0.0.1:0', compress: true });
+  const joined = joinForTest({ name: 'a', bind: '127.0.0.1:0', compress: true });
   await expect(joined).rejects.toThrow(withCode('BAD_OPTION', 'secret'));
 });

@@ -1,5 +1,5 @@
 /** Clusters with IPv4 and IPv6, NAT, changing names, blocked UDP or TCP. */
-import { afterEach, expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import type { Cluster, JoinClusterOptions } from '../../../src/entries/hearsay.ts';
 import { LiveCluster } from '../../../src/live/live-cluster.ts';
 import { portOf } from '../../../src/core/index.ts';
@@ -17,30 +17,25 @@ const tuning = {
   exchangeIntervalMs: 300,
   reconnectIntervalMs: 300,
 };
-const closing: (() => unknown)[] = [];
-
-afterEach(async () => {
-  for (const close of closing.splice(0).reverse()) await close();
-});
 
 async function join(options: JoinClusterOptions, prepare = (_: LiveCluster): void => {}): Live {
   const live = new LiveCluster({ bind: '127.0.0.1:0', tuning, ...options });
   prepare(live);
   await live.cluster.join();
-  closing.push(async () => live.cluster.leave());
+  onTestFinished(async () => live.cluster.leave());
   return live;
 }
 type Live = Promise<LiveCluster>;
 
 async function nat(target: string, port = 0): Promise<Nat> {
   const made = await Nat.open(target, '127.0.0.1', port);
-  closing.push(async () => made.close());
+  onTestFinished(async () => made.close());
   return made;
 }
 
 async function dns(): Promise<FakeDns> {
   const made = await FakeDns.open();
-  closing.push(async () => made.close());
+  onTestFinished(async () => made.close());
   return made;
 }
 
@@ -172,15 +167,6 @@ test('a silent name server delays only its own names', async () => {
   // A lookup fails after four seconds or more.
   const b = await join({ name: 'b', dns: [server.server], seeds, joinTimeoutMs: 3000 });
   await untilAgreed([a, b]);
-});
-
-test('the error names a host name that cannot be resolved', async () => {
-  const server = await dns();
-  const seeds = ['nowhere.internal', 'srv:_no._tcp.internal'];
-  const joining = join({ name: 'a', dns: [server.server], seeds, joinTimeoutMs: 300 });
-  await expect(joining).rejects.toThrow(
-    withCode('JOIN_TIMEOUT', /nowhere\.internal .*\(ENOTFOUND\), srv:_no\._tcp\.internal /),
-  );
 });
 
 test('a member keeps its instance when its advertised host name changes', async () => {
