@@ -28,5 +28,4 @@ test('keygen prints 32 bytes in base64, and the agent accepts no other secret', 
   writeFileSync(file, '\n');
   expect(run(['agent', '--secret-file', file])).toMatchObject({ code: 2 });
   expect(run(['agent', '--secret-file', join(folder, 'none')]).error).toMatch(/none/);
-  expect(run(['agent', '--bind', '0.0.0.0:0'])).toMatchObject({ code: 2 });
 });

@@ -1,25 +1,19 @@
 /** Data directories of processes that are killed while they write. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import fs from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeAll, expect, test } from 'vitest';
 import { BUILD_MS_MAX, ensureBuilt, root } from '../../../test/support/ensure-built.ts';
+import { temporaryFolder } from '../../../test/support/temporary-folder.ts';
 import { readLog } from './log-file.ts';
 
 const children: ChildProcess[] = [];
-let folder = '';
+const folder = temporaryFolder();
 
 beforeAll(ensureBuilt, BUILD_MS_MAX);
 
-beforeEach(() => {
-  folder = fs.mkdtempSync(join(tmpdir(), 'hearsay-data-'));
-});
-
 afterEach(() => {
   for (const child of children.splice(0)) child.kill('SIGKILL');
-  fs.rmSync(folder, { recursive: true });
 });
 
 /** Appends numbered records, often compacts the log, and prints which records are durable. */

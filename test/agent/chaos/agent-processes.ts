@@ -3,11 +3,12 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
 import { ControlClient } from '../../../src/agent/control/control-client.ts';
 import type { AgentInfo } from '../../../src/entries/client.ts';
+import { freePorts } from '../../systems/live/program-process.ts';
 
 const main = join(process.cwd(), 'dist', 'cli', 'main.js');
 const JOINED_MS_MAX = 60_000;
@@ -20,8 +21,7 @@ export class AgentProcesses {
 
   /** Starts `count` agents. The first three are the seeds. */
   static async start(count: number): Promise<AgentProcesses> {
-    const ports = await Promise.all(Array.from({ length: count }, freePort));
-    const agents = new AgentProcesses(ports);
+    const agents = new AgentProcesses(await freePorts(count));
     for (let agent = 0; agent < count; agent++) agents.restart(agent);
     return agents;
   }
@@ -133,22 +133,8 @@ export class AgentProcesses {
   }
 }
 
-export async function pause(ms: number): Promise<void> {
-  await new Promise((resolve) => setTimeout(resolve, ms));
-}
-
 const POLL_MS = 250;
 
 function nameOf(agent: number): string {
   return `agent-${agent}`;
-}
-
-/** A free TCP port, probably also free for UDP. */
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const { port } = server.address() as { port: number };
-  server.close();
-  await once(server, 'close');
-  return port;
 }

@@ -5,7 +5,8 @@
  * The first five agents have no faults. Their open descriptors are compared before the
  * first fault and after the last rest.
  */
-import { AgentProcesses, pause } from './agent-processes.ts';
+import { setTimeout as pause } from 'node:timers/promises';
+import { AgentProcesses } from './agent-processes.ts';
 import { chaosScript } from './fault-script.ts';
 
 export interface ChaosOptions {

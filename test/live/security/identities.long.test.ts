@@ -1,11 +1,9 @@
-import { spawnSync } from 'node:child_process';
 import { appendFileSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { reloadCertificates } from '../../../src/entries/hearsay.ts';
 import { drawSecret } from '../../../src/entries/net.ts';
 import { Agents } from '../../agent/agents.ts';
-import { root } from '../../support/ensure-built.ts';
 import { Program } from '../../support/program.ts';
 import { withCode } from '../../support/with-code.ts';
 import { certifier, listed, publicKeyOf } from './certifier.ts';
@@ -59,22 +57,18 @@ test('members say that a certificate has expired, and its node refuses all write
 
 test('the commands create files for agents, and SIGHUP revokes a key', async () => {
   const cwd = program.folder;
-  const run = (line: string) =>
-    spawnSync(process.execPath, [join(root, 'dist/cli/main.js'), ...line.split(' ')], {
-      cwd,
-      encoding: 'utf8',
-    });
+  const run = (line: string) => program.run(line.split(' '), { cwd });
   run('identity authority');
   run('identity issue a --role admin');
   const key = readFileSync(join(cwd, 'a.key'), 'utf8');
-  expect(run('identity issue a --valid 90d').stdout).toMatch(/written +a.cert\n/);
+  expect(run('identity issue a --valid 90d').out).toMatch(/written +a.cert\n/);
   for (const wrong of ['authority', 'key a', 'issue authority', 'issue a --role x']) {
-    expect(run(`identity ${wrong}`).status).toBe(2);
+    expect(run(`identity ${wrong}`).code).toBe(2);
   }
-  expect(run('identity show a.key').stdout).toBe(`${listed(key)}\n`);
+  expect(run('identity show a.key').out).toBe(`${listed(key)}\n`);
   expect(statSync(join(cwd, 'a.key')).mode & 0o777).toBe(0o600);
   const trust = join(cwd, 'trust.yaml');
-  appendFileSync(trust, `members:\n${run('identity key b').stdout}`);
+  appendFileSync(trust, `members:\n${run('identity key b').out}`);
   writeFileSync(join(cwd, 'a.yaml'), 'identity: { key: a.key, cert: a.cert }');
   const env = { HEARSAY_IDENTITY_TRUST: trust, HEARSAY_SECRET_FILE: nodes.file(drawSecret()) };
   const a = await program.agent('a', ['--config', join(cwd, 'a.yaml')], { env });

@@ -1,19 +1,18 @@
 import { execFile } from 'node:child_process';
 import { hash } from 'node:crypto';
 import fs from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { BUILD_MS_MAX, ensureBuilt, root } from '../../../../test/support/ensure-built.ts';
+import { temporaryFolder } from '../../../../test/support/temporary-folder.ts';
 import type { Referee } from '../../../cluster/options/referee.ts';
 import { refereeTests } from '../../../entries/testing.ts';
 import { fileReferee } from './file-referee.ts';
 
-const home = fs.mkdtempSync(join(tmpdir(), 'referee-'));
+const home = temporaryFolder();
 const request = { cluster: '', signal: new AbortController().signal };
-afterAll(() => fs.rmSync(home, { recursive: true }));
 
 /** Each cluster has a folder of its own, also on a disk that ignores case. */
 const folderOf = (cluster: string) => join(home, hash('sha256', cluster));
