@@ -110,48 +110,32 @@ export function unpack(from: ByteReader, depth = 0): Unpacked {
 }
 
 function unpackNumber(from: ByteReader, type: number): Unpacked {
-  const scratch = new DataView(new ArrayBuffer(8));
-  const bytes = NUMBER_BYTES[type];
-  if (bytes === undefined) {
+  const form = NUMBER_FORMS[type];
+  if (form === undefined) {
     from.fail();
     return null;
   }
-  for (let i = 0; i < bytes; i++) scratch.setUint8(i, from.u8());
-  switch (type) {
-    case 0xca:
-      return scratch.getFloat32(0);
-    case 0xcb:
-      return scratch.getFloat64(0);
-    case 0xcc:
-      return scratch.getUint8(0);
-    case 0xcd:
-      return scratch.getUint16(0);
-    case 0xce:
-      return scratch.getUint32(0);
-    case 0xcf:
-      return Number(scratch.getBigUint64(0));
-    case 0xd0:
-      return scratch.getInt8(0);
-    case 0xd1:
-      return scratch.getInt16(0);
-    case 0xd2:
-      return scratch.getInt32(0);
-    default:
-      return Number(scratch.getBigInt64(0));
-  }
+  const scratch = new DataView(new ArrayBuffer(8));
+  for (let i = 0; i < form.bytes; i++) scratch.setUint8(i, from.u8());
+  return Number(form.read(scratch));
 }
 
-const NUMBER_BYTES: Readonly<Record<number, number>> = {
-  0xca: 4,
-  0xcb: 8,
-  0xcc: 1,
-  0xcd: 2,
-  0xce: 4,
-  0xcf: 8,
-  0xd0: 1,
-  0xd1: 2,
-  0xd2: 4,
-  0xd3: 8,
+interface NumberForm {
+  readonly bytes: number;
+  readonly read: (view: DataView) => number | bigint;
+}
+
+const NUMBER_FORMS: Readonly<Record<number, NumberForm>> = {
+  0xca: { bytes: 4, read: (view) => view.getFloat32(0) },
+  0xcb: { bytes: 8, read: (view) => view.getFloat64(0) },
+  0xcc: { bytes: 1, read: (view) => view.getUint8(0) },
+  0xcd: { bytes: 2, read: (view) => view.getUint16(0) },
+  0xce: { bytes: 4, read: (view) => view.getUint32(0) },
+  0xcf: { bytes: 8, read: (view) => view.getBigUint64(0) },
+  0xd0: { bytes: 1, read: (view) => view.getInt8(0) },
+  0xd1: { bytes: 2, read: (view) => view.getInt16(0) },
+  0xd2: { bytes: 4, read: (view) => view.getInt32(0) },
+  0xd3: { bytes: 8, read: (view) => view.getBigInt64(0) },
 };
 
 function unpackList(from: ByteReader, length: number, depth: number): Unpacked {
