@@ -3,6 +3,7 @@ import {
   ANYONE,
   NODE_ID_BYTES,
   addressBytes,
+  decodeChoice,
   readAddress,
   readNodeId,
   textBytes,
@@ -89,11 +90,7 @@ export function oneOf<T>(...values: readonly T[]): WireField<T> {
   return {
     bytes: () => 1,
     write: (value, to) => to.u8(values.indexOf(value)),
-    read(from) {
-      const index = from.u8();
-      if (index >= values.length) from.fail();
-      return values[index]!;
-    },
+    read: (from) => decodeChoice(values, from.u8(), from),
   };
 }
 

@@ -11,13 +11,9 @@ export abstract class ListedMembers implements Membership {
 
   /** Checksum of the live members and their instances. */
   checksum(): number {
-    return membersChecksum(this.members());
+    let sum = 0;
+    for (const { name, start, status } of this.members())
+      if (isLive(status)) sum = (sum + hashText(name, mix32(start % 2 ** 32))) | 0;
+    return sum >>> 0;
   }
-}
-
-export function membersChecksum(members: Iterable<MemberView>): number {
-  let sum = 0;
-  for (const { name, start, status } of members)
-    if (isLive(status)) sum = (sum + hashText(name, mix32(start % 2 ** 32))) | 0;
-  return sum >>> 0;
 }

@@ -206,8 +206,7 @@ export class AkkaProtocol extends ListedMembers implements Protocol<AkkaMessage,
       const known = new Map(members).set(member.peer, member);
       this.#setState(env, changed(this.#state, this.#self, { members: known }));
     }
-    if (members !== this.#state.members || members.has(member.peer))
-      env.sendReliably(member.peer, { type: 'welcome', state: this.#state }, 0);
+    env.sendReliably(member.peer, { type: 'welcome', state: this.#state }, 0);
   }
 
   // Gossip.

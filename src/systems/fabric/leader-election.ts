@@ -17,11 +17,7 @@ export class LeaderElection {
   /** Returns the message that is due, if any. Called about once a second. */
   next(now: number): 'proposal' | 'leader' | undefined {
     if (now < this.#dueMs) return undefined;
-    if (this.state === 'leading') {
-      this.#dueMs = now + LEADER_INTERVAL_MS;
-      return 'leader';
-    }
-    if (this.state === 'proposing' && !this.#hasBetterCandidate) {
+    if (this.state === 'leading' || (this.state === 'proposing' && !this.#hasBetterCandidate)) {
       this.state = 'leading';
       this.leader = this.#name;
       this.#dueMs = now + LEADER_INTERVAL_MS;
