@@ -89,7 +89,8 @@ function observeRun<P extends Membership, E>(world: SimWorld<P, E>, lists: Membe
     const isFaulty = node.isAlive && !node.isFaultFree;
     quietSince = Math.max(quietSince, isFaulty ? Infinity : lastDisturbedAt(node));
   }
-  const timers = new TimerCounts(world);
+  let counts: TimerCounts | undefined; // Counted at the first request.
+  const timers = (): TimerCounts => (counts ??= countTimers(world));
   const nodes = new Map(
     started.map((node) => [node.index, observeNode(world, node, timers, lists)]),
   );
@@ -101,34 +102,21 @@ function observeRun<P extends Membership, E>(world: SimWorld<P, E>, lists: Membe
   };
 }
 
-/** Counts pending timers of all nodes in one pass, at the first request. */
-class TimerCounts<P, E> {
-  readonly #world: SimWorld<P, E>;
-  #counts: Map<number, number> | undefined;
+type TimerCounts = ReadonlyMap<number, number>;
 
-  constructor(world: SimWorld<P, E>) {
-    this.#world = world;
-  }
-
-  countFor(node: SimNode<P, E>): number {
-    this.#counts ??= this.#count();
-    return this.#counts.get(node.index) ?? 0;
-  }
-
-  #count(): Map<number, number> {
-    const { nodes, pool } = this.#world;
-    const counts = new Map<number, number>();
-    pool.forEachPending(EventKind.Timer, (node, instance) => {
-      if (nodes[node]!.instance === instance) counts.set(node, (counts.get(node) ?? 0) + 1);
-    });
-    return counts;
-  }
+/** Counts pending timers of all nodes in one pass. */
+function countTimers<P, E>({ nodes, pool }: SimWorld<P, E>): TimerCounts {
+  const counts = new Map<number, number>();
+  pool.forEachPending(EventKind.Timer, (node, instance) => {
+    if (nodes[node]!.instance === instance) counts.set(node, (counts.get(node) ?? 0) + 1);
+  });
+  return counts;
 }
 
 function observeNode<P extends Membership, E>(
   world: SimWorld<P, E>,
   node: SimNode<P, E>,
-  timers: TimerCounts<P, E>,
+  timers: () => TimerCounts,
   lists: MemberLists,
 ): ObservedNode {
   const isHealthy = node.isFaultFree && !world.hasNetworkFault;
@@ -149,7 +137,7 @@ function observeNode<P extends Membership, E>(
     holdings: () => protocol.holdings?.() ?? [],
     forgettings: protocol.forgettings ?? 0,
     heldData: () => protocol.heldData?.() ?? [],
-    timers: () => timers.countFor(node),
+    timers: () => timers().get(node.index) ?? 0,
     checksum: () => protocol.checksum(),
   };
 }

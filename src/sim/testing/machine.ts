@@ -4,7 +4,7 @@
  */
 import type { NodeInstanceOptions } from '../../cluster/platform.ts';
 import { HearsayError, formatAddress, isLoopback, portOf } from '../../core/index.ts';
-import type { Address, HostPort } from '../../core/index.ts';
+import type { Address } from '../../core/index.ts';
 import type { NormalizedOptions } from './node-options.ts';
 import type { ProgramRun } from './program-run.ts';
 import { SimulatedNodeInstance, type HearsaySimHost } from './simulated-node-instance.ts';
@@ -102,20 +102,17 @@ export class Machine {
       throw new HearsayError('ADDRESS_UNAVAILABLE', text);
     }
     const taken = this.#slots.filter(({ host }) => host.isUp).map(({ host }) => host.address);
-    const address = this.#address({
-      host: this.#ip,
-      port: port === 0 ? this.#ephemeralPort() : port,
-    });
+    const address = this.#addressAt(port === 0 ? this.#ephemeralPort() : port);
     if (taken.includes(address)) {
       throw new HearsayError('PORT_IN_USE', `bind: another node listens on ${address}`);
     }
     if (advertise === undefined) return address;
-    const there = { host: advertise.host, port: advertise.port || portOf(address) };
-    return formatAddress(there.host, there.port) ?? this.#address({ ...there, host: this.#ip });
+    const advertisedPort = advertise.port || portOf(address);
+    return formatAddress(advertise.host, advertisedPort) ?? this.#addressAt(advertisedPort);
   }
 
-  #address({ host, port }: HostPort): Address {
-    return formatAddress(host, port) as Address; // Host and port were checked before.
+  #addressAt(port: number): Address {
+    return formatAddress(this.#ip, port) as Address; // Host and port were checked before.
   }
 
   #ephemeralPort(): number {

@@ -1,11 +1,8 @@
 import type { Signal } from '../../cluster/io.ts';
 import { HearsayError } from '../../core/index.ts';
+import { createAbortController } from '../../membership/api/node-handle.ts';
 import type { VirtualClockDriver } from './virtual-clock-driver.ts';
 import { WorldPromise } from './world-promise.ts';
-
-declare const AbortController: {
-  new (): { readonly signal: Signal; abort(reason: unknown): void };
-};
 
 /** Clock of a machine. */
 export interface Clock {
@@ -22,7 +19,7 @@ export interface Clock {
 export class ProgramRun {
   readonly #clock: Clock;
   readonly #driver: VirtualClockDriver;
-  readonly #controller = new AbortController();
+  readonly #controller = createAbortController();
   readonly #timeHolds = new Set<object>();
   #isAlive = true;
   /** Tasks that wait, in order, while the process is paused. */

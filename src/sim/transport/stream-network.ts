@@ -56,27 +56,7 @@ export class StreamNetwork<P extends Protocol<M, E>, M, E> {
     this.#replacer = new ConnectionReplacer(world, this.#opener, this.#closer);
   }
 
-  send(node: SimNode<P, E>, to: Peer, message: M, token: number, lane: Lane): void {
-    this.#sendOnLane(node, to, message, token, lane);
-  }
-
-  /** Calls `onSent` when the kernel has all messages sent so far, or when they have failed. */
-  afterSent(node: SimNode<P, E>, to: Peer, lane: Lane, onSent: () => void): void {
-    if (node.outbox !== undefined) {
-      node.outbox.push(() => this.afterSent(node, to, lane, onSent));
-      return;
-    }
-    const connection = connectionTableOf(node).findConnection(to, LANES.indexOf(lane));
-    if (connection === undefined) onSent();
-    else connection.afterSent(onSent);
-  }
-
-  /** Sends a packet on a stream, because one of the two nodes has no UDP. */
-  sendPacket(node: SimNode<P, E>, to: Peer, message: M): void {
-    this.#sendOnLane(node, to, message, 0, 'packets');
-  }
-
-  #sendOnLane(
+  send(
     node: SimNode<P, E>,
     to: Peer,
     message: M,
@@ -113,6 +93,22 @@ export class StreamNetwork<P extends Protocol<M, E>, M, E> {
       arrived: false,
       onSent: undefined,
     });
+  }
+
+  /** Calls `onSent` when the kernel has all messages sent so far, or when they have failed. */
+  afterSent(node: SimNode<P, E>, to: Peer, lane: Lane, onSent: () => void): void {
+    if (node.outbox !== undefined) {
+      node.outbox.push(() => this.afterSent(node, to, lane, onSent));
+      return;
+    }
+    const connection = connectionTableOf(node).findConnection(to, LANES.indexOf(lane));
+    if (connection === undefined) onSent();
+    else connection.afterSent(onSent);
+  }
+
+  /** Sends a packet on a stream, because one of the two nodes has no UDP. */
+  sendPacket(node: SimNode<P, E>, to: Peer, message: M): void {
+    this.send(node, to, message, 0, 'packets');
   }
 
   /** Closes the connections of an instance that ends; `how` is what the other ends notice. */
