@@ -18,7 +18,7 @@ import { EventListeners } from './events/event-listeners.ts';
 import { EventLog } from './events/event-log.ts';
 import { SILENT } from '../core/logger.ts';
 import { ListenerErrors } from './events/listener-errors.ts';
-import { logTroubles, unusedKeysText } from './events/log-troubles.ts';
+import { logGaps, logTroubles, unusedKeysText } from './events/log-troubles.ts';
 import { Warnings } from './events/warnings.ts';
 import type { Logger } from './events/logger.ts';
 import { CallCounts } from '../membership/api/diagnostics.ts';
@@ -105,6 +105,7 @@ export class Instances implements FeatureNode {
     this.events.on(MEMBER_EVENTS, ({ member }) => {
       if (isLive(member)) this.#zoneSpelling.check(this.#last!, member);
     });
+    logGaps(this.events, logger, platform, () => this.#last!.protocol.topics.hasListened);
     logTroubles(this.events, logger, platform, this.#warnings);
     this.events.on('map-keys-unused', (event) => this.#warnings.showOnce(unusedKeysText(event)));
     this.events.on('synced-without-source', () => {

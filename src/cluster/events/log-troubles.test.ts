@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { SILENT } from '../../core/logger.ts';
 import { EventRouter, type NodeEvent } from '../../membership/api/node-handle.ts';
 import type { HearsayEvent } from '../protocol/features.ts';
-import { logTroubles } from './log-troubles.ts';
+import { logGaps, logTroubles } from './log-troubles.ts';
 import { Warnings } from './warnings.ts';
 
 test.for(['interval', 'stop'])('later blocks and gaps are logged as sums at the next %s', (end) => {
@@ -16,9 +16,12 @@ test.for(['interval', 'stop'])('later blocks and gaps are logged as sums at the 
   const logger = { ...SILENT, warn: (text: string) => lines.push(text) };
   const platform = { after, now: () => 0 };
   const warnings = new Warnings(platform, logger);
-  logTroubles(events, logger, platform, warnings);
+  let hasListened = false;
+  logGaps(events, logger, platform, () => hasListened);
   warnings.listenTo(events);
   const origin = { name: 'a', nodeId: 'a'.repeat(16) };
+  events.dispatch({ type: 'events-missed', origin, from: 3, to: 4, replayed: false });
+  hasListened = true;
   for (let i = 0; i < 4; i++) {
     events.dispatch({ type: 'events-missed', origin, from: 1, to: 2, replayed: true });
     events.dispatch({ type: 'events-missed', origin, from: 5, to: 9, replayed: false });

@@ -21,11 +21,10 @@ type Events = EventRouter<HearsayEvent | NodeEvent>;
 export function logTroubles(
   events: Events,
   logger: Logger,
-  platform: Pick<NodeHandle['platform'], 'after' | 'now'>,
+  platform: Pick<NodeHandle['platform'], 'now'>,
   warnings: Warnings,
 ): void {
   const logTimeout = (text: string): void => logger[warnings.levelOfTimeout()](text);
-  logGaps(events, logger, platform);
   // The protocol limits these for each member.
   events.on('receiver-lags', ({ name, why }) => {
     const text = `member ${name} ${LAGS[why]}`;
@@ -61,11 +60,16 @@ export function logTroubles(
   });
 }
 
-/** Warns of the first gap at once, and of the sum of later ones at the end of each interval. */
-function logGaps(
+/**
+ * Warns of the first gap at once, and of the sum of later ones at the end of each interval.
+ *
+ * @param hasListened false while the program has never listened, and so cannot miss an event
+ */
+export function logGaps(
   events: Events,
   logger: Logger,
   platform: Pick<NodeHandle['platform'], 'after'>,
+  hasListened: () => boolean,
 ): void {
   let held: { readonly last: string; readonly sum: number; readonly count: number } | undefined;
   let cancel: (() => void) | undefined;
@@ -85,7 +89,7 @@ function logGaps(
     cancel = undefined;
   });
   events.on('events-missed', ({ from, origin, replayed, to }) => {
-    if (replayed) return;
+    if (replayed || !hasListened()) return;
     const last = `${from} to ${to} of member ${origin.name}`;
     held = { last, sum: (held?.sum ?? 0) + to - from + 1, count: (held?.count ?? 0) + 1 };
     if (cancel === undefined) report();

@@ -340,6 +340,10 @@ export class TopicFeature implements Feature {
 
   // Status.
 
+  get hasListened(): boolean {
+    return this.#origins.emitsPacks;
+  }
+
   get degree(): number {
     return this.#overlay.degree;
   }
