@@ -1,5 +1,6 @@
 import type { Socket } from 'node:dgram';
 import { type Address, familyOf } from '../../core/index.ts';
+import { Fifo } from '../../core/limits/fifo.ts';
 import type { Counters } from './counters.ts';
 import type { ObservedAddresses } from './observed-addresses.ts';
 import type { Impairments } from './impairments.ts';
@@ -33,8 +34,7 @@ export class DatagramPacer {
   readonly #observedAddresses: ObservedAddresses;
   readonly #impairments: Impairments;
   readonly #delayed = new Map<NodeJS.Timeout, Datagram>();
-  #waiting: Datagram[] = [];
-  #firstWaiting = 0;
+  readonly #waiting = new Fifo<Datagram>();
   #sentThisTurn = 0;
   #turnTimer: NodeJS.Immediate | undefined;
 
@@ -66,9 +66,7 @@ export class DatagramPacer {
       this.#sendNow(datagram);
     }
     this.#delayed.clear();
-    for (const datagram of this.#waiting.slice(this.#firstWaiting)) this.#sendNow(datagram);
-    this.#waiting = [];
-    this.#firstWaiting = 0;
+    for (const datagram of this.#waiting.clear()) this.#sendNow(datagram);
   }
 
   #sendImpaired(datagram: Datagram): void {
@@ -92,7 +90,7 @@ export class DatagramPacer {
     if (this.#sentThisTurn < PER_TURN_MAX) {
       this.#sentThisTurn++;
       this.#sendNow(datagram);
-    } else if (this.#waiting.length - this.#firstWaiting < WAITING_MAX) {
+    } else if (this.#waiting.length < WAITING_MAX) {
       this.#waiting.push(datagram);
     } else {
       this.#counters.packetsDropped++;
@@ -102,13 +100,9 @@ export class DatagramPacer {
   #handleTurn(): void {
     this.#turnTimer = undefined;
     this.#sentThisTurn = 0;
-    while (this.#firstWaiting < this.#waiting.length && this.#sentThisTurn < PER_TURN_MAX) {
+    while (this.#waiting.length > 0 && this.#sentThisTurn < PER_TURN_MAX) {
       this.#sentThisTurn++;
-      this.#sendNow(this.#waiting[this.#firstWaiting++]!);
-    }
-    if (this.#firstWaiting === this.#waiting.length) {
-      this.#waiting = [];
-      this.#firstWaiting = 0;
+      this.#sendNow(this.#waiting.shift()!);
     }
     if (this.#sentThisTurn > 0) this.#turnTimer = setImmediate(() => this.#handleTurn());
   }
