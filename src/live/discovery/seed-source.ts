@@ -4,6 +4,7 @@
  * A name shows one address for a container, with one port. The process that has this port is listed
  * and votes. Its siblings listen on any port, and one takes the listed port when it is free.
  */
+import { setTimeout as wait } from 'node:timers/promises';
 import type { CheckedOptions } from '../../cluster/options/join-cluster-options.ts';
 import { familyOf, formatAddress, ipOf, isStreamed, portOf, streamed } from '../../core/index.ts';
 import { withoutStream, type Address } from '../../core/index.ts';
@@ -94,9 +95,7 @@ export class SeedSource implements ListedNode {
   async #takePortWhenFree(host: LiveHost): Promise<void> {
     const { logger, transport } = this.#options;
     for (;;) {
-      await new Promise((resolve) => {
-        setTimeout(resolve, TAKE_OVER_MS * (0.5 + Math.random())).unref();
-      });
+      await wait(TAKE_OVER_MS * (0.5 + Math.random()), undefined, { ref: false });
       if (host.isStopped) return;
       // A lasting failure shows as a listed address without a member.
       const sockets = await openSockets(this.#binds, transport).catch(() => undefined);

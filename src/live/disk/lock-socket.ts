@@ -14,6 +14,7 @@ import { once } from 'node:events';
 import fs from 'node:fs';
 import { createServer, type Server } from 'node:net';
 import { join } from 'node:path';
+import { setTimeout as wait } from 'node:timers/promises';
 import { isListening, listenAt, removeSocket } from './local-socket.ts';
 
 export class LockSocket {
@@ -72,10 +73,6 @@ async function isUsedByOthers(folder: string, own: string): Promise<boolean> {
     }),
   );
   return isRunning.includes(true);
-}
-
-async function wait(ms: number): Promise<void> {
-  await new Promise<void>((resolve) => setTimeout(resolve, ms));
 }
 
 const LOCK_NAME = /^lock-[0-9a-f]{8}$/;

@@ -1,5 +1,6 @@
 import { randomInt } from 'node:crypto';
 import { createSocket, type Socket as UdpSocket } from 'node:dgram';
+import { once } from 'node:events';
 import { createServer, isIPv4, type Server } from 'node:net';
 import { HearsayError, type Address, formatAddress, ipOf, portOf } from '../../core/index.ts';
 
@@ -213,14 +214,9 @@ function growReceiveBuffer(udp: UdpSocket): void {
  */
 async function openTcp(ip: string, port: number): Promise<Server> {
   const tcp = createServer({ noDelay: true });
-  return new Promise((resolve, reject) => {
-    tcp.once('error', reject);
-    const options = { host: ip, port, backlog: BACKLOG, exclusive: true, ipv6Only: !isIPv4(ip) };
-    tcp.listen(options, () => {
-      tcp.off('error', reject);
-      resolve(tcp);
-    });
-  });
+  tcp.listen({ host: ip, port, backlog: BACKLOG, exclusive: true, ipv6Only: !isIPv4(ip) });
+  await once(tcp, 'listening');
+  return tcp;
 }
 
 function bindError(error: unknown, { ip, port }: Bind, platform: NodeJS.Platform): unknown {

@@ -1,6 +1,7 @@
 /** Finds the cause of a failed query, and the advice that fits it. */
 import { causeText } from '../../cluster/joining/returned-seeds.ts';
 import { isObject } from '../../core/arguments.ts';
+import { codeOf } from '../net/sockets.ts';
 
 /** A failure that has no code yet, because seeds and the referee have different ones. */
 export class Problem extends Error {
@@ -55,10 +56,6 @@ function innermost(error: unknown, depth = 0): unknown {
     : {};
   const inner = [meta, cause, parent].find((each) => codeOf(each) !== '');
   return inner === undefined || depth === WRAPPERS_MAX ? error : innermost(inner, depth + 1);
-}
-
-function codeOf(error: unknown): string {
-  return isObject(error) && 'code' in error && typeof error.code === 'string' ? error.code : '';
 }
 
 /** The pattern sees the code, a space and the message. The first match counts. */
