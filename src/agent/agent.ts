@@ -115,7 +115,6 @@ export class Agent {
       locks: new ClientLocks(this.cluster),
       logger,
       info: () => this.info(),
-      leave: async () => this.cluster.leave(),
     });
   }
 

@@ -40,7 +40,7 @@ import { afterInput, TurnBudget } from './event-loop.ts';
 import { sourceIp } from './net/interface-address.ts';
 import { openHost } from './net/open-host.ts';
 import type { Bind } from './net/sockets.ts';
-import type { AdvertisedAddress, LiveHost } from './advertised-address.ts';
+import type { LiveHost } from './advertised-address.ts';
 import { Credentials } from './identity/credentials.ts';
 import { DataDir, type DataDirOptions } from './disk/data-dir.ts';
 import { logExpiry, logTrustChange } from './identity/grant-text.ts';
@@ -54,11 +54,10 @@ import { checkOptions } from '../cluster/options/options-schema.ts';
 import { ROTATION_MESSAGE } from './keys/messages.ts';
 import { RotationParticipant } from './keys/participant.ts';
 import { readSecretFile } from './keys/secret-file.ts';
-import type { OnFound, Seeds } from './discovery/seeds.ts';
+import type { OnFound } from './discovery/seeds.ts';
 import type { Discovery } from './discovery/discover.ts';
 import { DISCOVERY_QUERY, withoutVote } from './discovery/guest.ts';
 import { isObserver } from '../membership/members/guest.ts';
-import type { SourceNode } from './discovery/source.ts';
 import { historyAnswers } from './history/history-answers.ts';
 import { MemberHistory } from './history/member-history.ts';
 import { expandHome } from './files/text-file.ts';
@@ -68,10 +67,8 @@ export class LiveCluster implements Platform {
   /** Not joined yet. */
   readonly cluster: Cluster;
   readonly options: CheckedOptions;
-  readonly #seeds: Seeds;
   readonly #seedSource: SeedSource;
   readonly #sharesPort: boolean;
-  readonly #advertised: AdvertisedAddress;
   /** Addresses from the option `bind`. */
   readonly #binds: readonly Bind[];
   /** The same with the real ports, so that the next instance uses the same addresses. */
@@ -95,7 +92,7 @@ export class LiveCluster implements Platform {
   #lockContext: AsyncLocalStorage<unknown> | undefined;
   /** Host of the running instance, or of the last one. */
   #host: LiveHost | undefined;
-  readonly #processes: Platform['processes'];
+  readonly processes: Platform['processes'];
   readonly #discovery: Discovery | undefined;
   /** Ends the work of the source for the running instance. */
   #unfollow: (() => void | Promise<void>) | undefined;
@@ -116,9 +113,7 @@ export class LiveCluster implements Platform {
     this.#sharesPort = discovery?.source.sharesPort === true;
     this.#seedSource = new SeedSource(options, this.#binds, discovery !== undefined);
     const processes = discovery?.source.processes ?? this.#seedSource.processes;
-    this.#processes = isObserver(options) ? withoutVote(processes) : processes;
-    this.#seeds = this.#seedSource.seeds;
-    this.#advertised = this.#seedSource.advertised;
+    this.processes = isObserver(options) ? withoutVote(processes) : processes;
     this.#keyring = keyringOf(options.secret ?? NO_ENCRYPTION.fingerprint);
     this.keys = new Keys(this.#keyring, (fingerprint) => this.#host?.forgetKey(fingerprint));
     this.keys.file = options.secretFile;
@@ -193,10 +188,6 @@ export class LiveCluster implements Platform {
     return this.#lastBinds.map(({ ip, port }) => formatAddress(ip, port) ?? ip);
   }
 
-  get processes(): Platform['processes'] {
-    return this.#processes;
-  }
-
   get startsLocks(): boolean {
     return this.#discovery !== undefined;
   }
@@ -213,7 +204,7 @@ export class LiveCluster implements Platform {
     this.credentials.load();
     if (this.#host !== undefined) this.#readSecretFileAgain();
     const source = this.#discovery?.source;
-    if (source?.prepare) await source.prepare(this.#sourceNode);
+    if (source?.prepare) await source.prepare();
     let host: LiveHost | undefined;
     const dir = await this.#openDataDir((blocked, why) => {
       host?.tell({ type: 'saving-blocked', blocked, why });
@@ -238,22 +229,18 @@ export class LiveCluster implements Platform {
   }
 
   async #startDiscovery(host: LiveHost, { source, why }: Discovery): Promise<void> {
+    const { keys, options } = this;
     try {
-      this.#unfollow = source.follow?.(host, this.#sourceNode);
+      this.#unfollow = source.follow?.(host, { options, keys, warn: this.warnOnce });
     } catch (error) {
       await host.stop();
       throw error;
     }
-    const { cluster, logger, name } = this.options;
+    const { cluster, logger, name } = options;
     logger?.info(
       `this node is ${name} at ${host.address} in the cluster ${cluster}; ` +
         `it looks for the others ${source.place}, because ${why}`,
     );
-  }
-
-  get #sourceNode(): SourceNode {
-    const { keys, options } = this;
-    return { options, keys, seeds: this.#seeds, warn: this.warnOnce };
   }
 
   /** A rotation may have replaced the keys while this node was no member. */
@@ -276,7 +263,7 @@ export class LiveCluster implements Platform {
   }
 
   async resolve(seeds: readonly string[], onFound?: OnFound): Promise<ResolvedSeeds> {
-    return this.#advertised.resolveSeeds(seeds, onFound);
+    return this.#seedSource.advertised.resolveSeeds(seeds, onFound);
   }
 
   readonly watchPort: WatchPort = (address, report) => {
@@ -300,7 +287,7 @@ export class LiveCluster implements Platform {
     const { resolveIntervalMs: intervalMs } = this.options;
     let isOver = false;
     watchNames({
-      seeds: this.#seeds,
+      seeds: this.#seedSource.seeds,
       names,
       onChange,
       intervalMs,
@@ -343,7 +330,7 @@ export class LiveCluster implements Platform {
 
   async #openHost(start: NodeInstanceOptions, dir: DataDir | undefined): Promise<LiveHost> {
     const { name, cluster, preset, tuning, insecure, transport } = this.options;
-    const advertise = await this.#advertised.resolve();
+    const advertise = await this.#seedSource.advertised.resolve();
     const { identity } = this.credentials;
     const openAt = async (bind: readonly Bind[]): Promise<LiveHost> =>
       openHost({

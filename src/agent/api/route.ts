@@ -2,7 +2,6 @@
 import type { Context } from 'hono';
 import type { ServerResponse } from 'node:http';
 import type { z } from 'zod';
-import type { Closed } from '../../cluster/events/events.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { Logger } from '../../cluster/events/logger.ts';
 import type { AgentInfo } from '../client/agent-info.ts';
@@ -44,8 +43,6 @@ export interface AgentParts {
   readonly locks: ClientLocks;
   readonly logger: Logger;
   readonly info: () => AgentInfo;
-  /** Leaves the cluster and ends the agent. */
-  readonly leave: () => Promise<Closed>;
 }
 
 /** Names in braces in a path. */

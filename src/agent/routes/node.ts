@@ -46,7 +46,7 @@ export const nodeRoutes = [
     role: 'admin',
     summary: 'Leave the cluster and end the agent',
     answer: z.object({ undelivered: z.record(z.string(), z.unknown()).optional() }),
-    handle: async ({ agent }) => ({ undelivered: (await agent.leave()).undelivered }),
+    handle: async ({ agent }) => ({ undelivered: (await agent.cluster.leave()).undelivered }),
   }),
   route('POST', '/v1/evict', {
     role: 'admin',

@@ -8,7 +8,6 @@ import type { LiveHost } from '../advertised-address.ts';
 import type { Keys } from '../keys/keys.ts';
 import type { Application } from './application.ts';
 import type { Variables } from './plan.ts';
-import type { Seeds } from './seeds.ts';
 
 /** What a source is made from. */
 export interface SourceContext {
@@ -32,7 +31,7 @@ export interface Source {
   /** True if the source passes addresses to the protocol itself. The join waits for that. */
   readonly suppliesSeeds?: boolean;
   /** Called before each instance opens its sockets. An error fails the join. */
-  prepare?(node: SourceNode): void | Promise<void>;
+  prepare?(): Promise<void>;
   /**
    * Called with each new instance, before it has listeners: commands must wait for the next turn of
    * the event loop. An error fails the join. Returns what to call when its sockets are closed.
@@ -43,7 +42,6 @@ export interface Source {
 /** The parts of a node that a source may use. */
 export interface SourceNode {
   readonly options: CheckedOptions;
-  readonly seeds: Seeds;
   readonly keys: Keys;
   /** Warns once through the logger, or else through `process.emitWarning`. */
   readonly warn: (text: string) => void;

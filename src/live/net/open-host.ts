@@ -69,11 +69,7 @@ export interface OpenHostOptions<C, M, E, S, P extends Protocol<M, E> & Membersh
   /** Called when the sockets are closed. `stop` waits for it. */
   readonly onClosed?: () => Promise<void>;
   /** Default: shared by all nodes of this design in this process. */
-  readonly shared?: {
-    readonly book: RouteBook;
-    readonly shared: S;
-    readonly codec: Codec<M>;
-  };
+  readonly shared?: SharedDesign<M, S>;
 }
 
 /**

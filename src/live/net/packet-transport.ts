@@ -48,8 +48,8 @@ export interface PacketTransportOptions {
    * True if packets contain the advertised address, because it is not the address of the socket.
    */
   readonly claims: boolean;
-  /** Counter of the first encrypted packet. Default: 0. */
-  readonly firstCounter?: number;
+  /** Counter of the first encrypted packet. */
+  readonly firstCounter: number;
   readonly keepsRouteTo: (nodeId: NodeId) => boolean;
   readonly listener: PacketListener;
 }
@@ -73,7 +73,7 @@ export class PacketTransport {
     this.#hellos = new HelloTransport(context, this.#sendPacket);
     this.#cipher = new PacketCipher({ ...context, keepsRouteTo: options.keepsRouteTo });
     this.#replayGuard = new ReplayGuard(options.keepsRouteTo);
-    this.#replayGuard.startCounterAt(options.firstCounter ?? 0);
+    this.#replayGuard.startCounterAt(options.firstCounter);
     this.listenTo(options.udp);
   }
 
