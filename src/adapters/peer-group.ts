@@ -4,7 +4,7 @@ import { ADAPTER_PREFIX } from '../features/kit/payload.ts';
 import { isLive } from '../membership/api/member.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { ClusterEvent } from '../cluster/events/events.ts';
-import { HearsayError, UsageError, type NodeId } from '../core/index.ts';
+import { HearsayError, UsageError, type ErrorCode, type NodeId } from '../core/index.ts';
 
 /** A restarted member is removed, then added. */
 export interface PeerListener {
@@ -81,8 +81,8 @@ export class PeerGroup implements Iterable<string> {
       return await this.#cluster.send(peer, this.#key, payload, { timeoutMs });
     } catch (error) {
       // The last message of a closed adapter can arrive after the deletion of its key.
-      const isClosed = error instanceof HearsayError && error.code === 'NO_HANDLER';
-      if (isClosed && !this.#cluster.stateOf(peer).has(this.#key)) this.#remove(peer);
+      const lacksHandler = error instanceof HearsayError && error.code === 'NO_HANDLER';
+      if (lacksHandler && !this.#cluster.stateOf(peer).has(this.#key)) this.#remove(peer);
       throw error;
     }
   }
@@ -142,6 +142,21 @@ export class PeerGroup implements Iterable<string> {
   }
 }
 
+/**
+ * True if the peer or this node has stopped serving. After a crash of a process, `send` fails
+ * before its member is declared dead.
+ */
+export function isClosed({ code }: HearsayError): boolean {
+  return CLOSED_CODES.has(code);
+}
+
+const CLOSED_CODES = new Set<ErrorCode>([
+  'MEMBER_UNREACHABLE',
+  'MEMBER_LEAVING',
+  'NO_SUCH_MEMBER',
+  'NO_HANDLER',
+  'NOT_RUNNING',
+]);
 /** Not `members.on('change')`, because it waits until changes have settled. */
 const GROUP_EVENTS = [
   'member-joined',

@@ -5,9 +5,10 @@
  */
 import { z } from 'zod';
 import type { Cluster } from '../../cluster/cluster.ts';
-import { HearsayError, type ErrorCode } from '../../core/index.ts';
+import { HearsayError } from '../../core/index.ts';
 import { ADAPTER_PREFIX } from '../../features/kit/payload.ts';
 import type { Ring } from '../../features/ring/api.ts';
+import { isClosed } from '../peer-group.ts';
 import { counterOf, hasEnded, totalHits, type ClientHits, type HitCounter } from './hit-table.ts';
 import { HASH_LENGTH, WINDOW_MS_MAX, type SharedHits } from './shared-hits.ts';
 
@@ -98,7 +99,7 @@ export class OwnerCalls {
       return countSchema.safeParse(await this.#cluster.send(member, this.#name, call, OPTIONS))
         .data;
     } catch (error) {
-      if (error instanceof HearsayError && GONE_CODES.includes(error.code)) return undefined;
+      if (error instanceof HearsayError && isClosed(error)) return undefined;
       // The owner still counts for other stores, so a second one would allow the limit again.
       throw error;
     }
@@ -154,14 +155,6 @@ function isOpen(client: ClientHits, nowMs: number): boolean {
   return !hasEnded(client, nowMs) && client.counters.some(([, added]) => added > 0);
 }
 
-/** The owner or this node has stopped serving. */
-const GONE_CODES: readonly ErrorCode[] = [
-  'MEMBER_UNREACHABLE',
-  'MEMBER_LEAVING',
-  'NO_SUCH_MEMBER',
-  'NO_HANDLER',
-  'NOT_RUNNING',
-];
 /** Longest wait for a member that is not known to have a store. */
 const SEARCH_MS = 1000;
 /** Longer than failure detection in a small cluster, so a request outlasts a failed owner. */

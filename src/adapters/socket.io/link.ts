@@ -11,6 +11,7 @@
  */
 import { HearsayError } from '../../core/index.ts';
 import { Fifo } from '../../core/limits/fifo.ts';
+import { isClosed } from '../peer-group.ts';
 
 /** A message or a batch. All links share the frame of a broadcast. */
 export interface Frame {
@@ -240,18 +241,6 @@ export class Link {
   }
 }
 
-/** After a crash of a process, `send` fails before its member is declared dead. */
-export function isClosed({ code }: HearsayError): boolean {
-  return CLOSED_CODES.has(code);
-}
-
-const CLOSED_CODES = new Set([
-  'MEMBER_UNREACHABLE',
-  'MEMBER_LEAVING',
-  'NO_SUCH_MEMBER',
-  'NO_HANDLER',
-  'NOT_RUNNING',
-]);
 /** By default, clients give up on a silent server after 45 s. */
 const KEEP_MS = 60_000;
 /** What Redis keeps for a subscriber by default. */

@@ -9,8 +9,8 @@
 import { randomInt } from 'node:crypto';
 import type { BroadcastOptions, MessageType, Room, Session } from 'socket.io-adapter';
 import type { HearsayError } from '../../core/index.ts';
+import { isClosed } from '../peer-group.ts';
 import { decodeArguments, encodeArguments } from './exact-values.ts';
-import { isClosed } from './link.ts';
 import { EVENT, fromOptions, type Packet } from './local-sockets.ts';
 import { indexOf, latestStamps, PacketLog, packetOf, packetsAfter, selects } from './packet-log.ts';
 import type { Stamp, StoredPacket } from './packet-log.ts';

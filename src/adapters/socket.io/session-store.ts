@@ -1,5 +1,6 @@
 /** The sessions of disconnected clients, and what restored clients were sent at their return. */
 import type { Session } from 'socket.io-adapter';
+import { BoundedMap } from '../../core/limits/bounded-map.ts';
 import { toBinaryJson } from './binary-json.ts';
 import { selects, sizeOf } from './packet-log.ts';
 import type { Entries, Entry, OwnEntry, PacketLog, Stamp, StoredPacket } from './packet-log.ts';
@@ -30,7 +31,7 @@ export class SessionStore {
   readonly #durationMs: number;
   readonly #log: PacketLog;
   /** By private id. */
-  readonly #sessions = new Map<string, StoredSession>();
+  readonly #sessions = new BoundedMap<string, StoredSession>(SESSIONS_MAX);
   /** By socket id, oldest first. */
   readonly #replays = new Map<string, { readonly replay: Replay; readonly atMs: number }>();
   /** By origin and socket id: the count of a packet that a socket has, but the log has not. */
@@ -48,7 +49,7 @@ export class SessionStore {
 
   add(nsp: string, session: Omit<Session, 'missedPackets'>): void {
     const replay = this.#takeReplay(session.sid);
-    this.#set({ ...session, nsp, atMs: Date.now(), log: this.#log, replay });
+    this.#sessions.set(session.pid, { ...session, nsp, atMs: Date.now(), log: this.#log, replay });
   }
 
   take(nsp: string, pid: string): StoredSession | undefined {
@@ -122,7 +123,7 @@ export class SessionStore {
       },
     };
     for (const { ageMs, data, ...session } of sessions) {
-      this.#set({ ...session, data, atMs: now - Math.max(0, ageMs), log });
+      this.#sessions.set(session.pid, { ...session, data, atMs: now - Math.max(0, ageMs), log });
     }
   }
 
@@ -144,13 +145,6 @@ export class SessionStore {
     const entries = [...log.entries, ...appended];
     const progress = this.#log.progressAfter(log.progress);
     return excerptOf({ id: log.id, dropped: log.dropped, lastIndex, entries, progress }, complete);
-  }
-
-  #set(session: StoredSession): void {
-    this.#sessions.set(session.pid, session);
-    if (this.#sessions.size > SESSIONS_MAX) {
-      this.#sessions.delete(this.#sessions.keys().next().value!);
-    }
   }
 
   #takeReplay(sid: string): Replay | undefined {
