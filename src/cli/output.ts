@@ -59,6 +59,11 @@ export function terminalColumns(): number {
   return process.stdout.isTTY ? process.stdout.columns : 80;
 }
 
+/** Width at which the rows of a table are cut. A pipe gets whole rows. */
+export function tableColumns(): number {
+  return process.stdout.isTTY ? process.stdout.columns : Infinity;
+}
+
 /** The lines for standard output: with colours if it is a terminal that has them. */
 function terminalText(lines: readonly StyledLine[]): string {
   const { stdout } = process;

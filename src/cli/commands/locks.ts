@@ -4,7 +4,7 @@ import { addClusterOptions, print, withCluster } from '../control/control-option
 import type { ControlFlags } from '../control/control-options.ts';
 import { withFlagNames } from '../flag-names.ts';
 import { parseSeconds } from '../flags.ts';
-import { terminalColumns } from '../output.ts';
+import { tableColumns } from '../output.ts';
 import { lockLines } from '../text/lock-text.ts';
 import { outerLocks } from '../../live/outer-locks.ts';
 import { runLocked } from './locks/run-locked.ts';
@@ -34,7 +34,7 @@ export function registerLocks(program: Command): void {
       const report = await withCluster(flags, async (client) => client.locks()).catch(
         adviseUpgrade,
       );
-      const columns = process.stdout.isTTY ? terminalColumns() : Infinity;
+      const columns = tableColumns();
       print(
         flags,
         report,

@@ -7,7 +7,7 @@ import type { ControlFlags } from '../control/control-options.ts';
 import { memberFilter, parseStatuses } from './members/member-filter.ts';
 import type { IsWanted, MemberFilter } from './members/member-filter.ts';
 import { watchMembers } from './members/watch-members.ts';
-import { writeError, terminalColumns } from '../output.ts';
+import { writeError, tableColumns, terminalColumns } from '../output.ts';
 import { memberDetails } from '../text/member-details.ts';
 import { memberTable } from '../text/member-table.ts';
 
@@ -68,8 +68,7 @@ async function listMembers(
   }
   const members = known.filter((member) => filter(member));
   members.sort((a, b) => (a.name < b.name ? -1 : 1));
-  const columns = process.stdout.isTTY ? terminalColumns() : Infinity;
-  print(flags, members, memberTable(members, Date.now(), columns));
+  print(flags, members, memberTable(members, Date.now(), tableColumns()));
   // An agent of release 0.3 lacks this route.
   for (const one of await client.missing().catch(() => [])) writeError(missingText([one]));
 }

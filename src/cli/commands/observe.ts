@@ -5,7 +5,7 @@ import { observeCluster } from '../../systems/observe/observe-cluster.ts';
 import { definedOnly } from '../../core/defined-only.ts';
 import { contentOf } from '../../live/identity/pem-file.ts';
 import { parseMilliseconds, variableOption } from '../flags.ts';
-import { writeJson, writeLines, terminalColumns } from '../output.ts';
+import { writeJson, writeLines, tableColumns } from '../output.ts';
 import { observedTable } from '../text/member-table.ts';
 import { differingViews } from '../text/observed-event-text.ts';
 import { writeObservedEvent } from './members/write-observed-event.ts';
@@ -98,10 +98,7 @@ async function observe(
   const observer = await observeCluster(observeOptions(system, nodes, command.opts()));
   const { members } = observer;
   if (json === true) writeJson(follow === true ? { type: 'members', members } : members);
-  else {
-    const columns = process.stdout.isTTY ? terminalColumns() : Infinity;
-    writeLines([...observedTable(members, columns), ...differingViews(members)]);
-  }
+  else writeLines([...observedTable(members, tableColumns()), ...differingViews(members)]);
   if (follow !== true) {
     observer.close();
     return;

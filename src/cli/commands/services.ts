@@ -4,7 +4,7 @@ import { hasTags } from '../../membership/members/member-info.ts';
 import { addClusterOptions, print, withCluster } from '../control/control-options.ts';
 import type { ControlFlags } from '../control/control-options.ts';
 import { ExitCode } from '../exit-codes.ts';
-import { terminalColumns, writeError } from '../output.ts';
+import { tableColumns, writeError } from '../output.ts';
 import { serviceLines } from '../text/service-text.ts';
 
 interface ServiceFlags extends ControlFlags {
@@ -26,11 +26,7 @@ export function registerServices(program: Command): void {
         .filter(({ service }) => name === undefined || service === name)
         .filter(({ tags }) => hasTags(tags, where))
         .filter(({ isHealthy }) => isHealthy || flags.healthy !== true);
-      print(
-        flags,
-        instances,
-        serviceLines(instances, process.stdout.isTTY ? terminalColumns() : Infinity),
-      );
+      print(flags, instances, serviceLines(instances, tableColumns()));
       if (name === undefined || instances.some(({ isHealthy }) => isHealthy)) return;
       const filter = flags.tag === undefined ? '' : ' with these tags';
       writeError(`the service ${JSON.stringify(name)} has no healthy instance${filter}`);

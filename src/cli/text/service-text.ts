@@ -1,4 +1,5 @@
 import type { ServiceInstance } from '../../features/services/instance.ts';
+import { tagsText } from './member-table.ts';
 import { span, type StyledLine } from './paint.ts';
 import { plainTable } from './plain-table.ts';
 import { paragraph, shortened } from './width.ts';
@@ -13,9 +14,7 @@ export function serviceLines(instances: readonly ServiceInstance[], columns: num
     shortened(member, Math.floor(columns / 5)),
     String(weight),
     String(Number(load.toFixed(2))),
-    Object.entries(tags)
-      .map((tag) => tag.join('='))
-      .join(' ') || '-',
+    tagsText(tags) || '-',
   ]);
   const head = ['service', 'health', 'address', 'member', 'weight', 'load', 'tags'];
   return plainTable(head, rows, columns).flatMap((line, i) => {
