@@ -47,14 +47,9 @@ function sends(choices: Choices, options: ProgramOptions): ScenarioFault[] {
 
 /** Jobs with several callers: early, in time, and late enough for voters to restart in between. */
 function jobs(choices: Choices, options: ProgramOptions): ScenarioFault[] {
-  const { fromMs, names, untilMs } = options;
+  const { names, untilMs } = options;
   const voters = choices.pickSome(names, choices.pick(VOTER_COUNTS));
-  const disturbed = [
-    ...repeat(choices.between(1, JOBS_MAX), () => choices.between(fromMs, untilMs)),
-    ...faultsOf(choices, options, voters).map(({ atMs }) =>
-      within(options, atMs - choices.below(choices.pick(NEAR_MS))),
-    ),
-  ];
+  const disturbed = dueTimes(choices, options, voters);
   const times = [...disturbed, ...repeat(3, () => calmTime(choices, options))];
   const hasOtherList = choices.chance(OTHER_LIST);
   return times.flatMap((dueMs, job) =>
@@ -72,16 +67,11 @@ function jobs(choices: Choices, options: ProgramOptions): ScenarioFault[] {
 
 /** Rivals for one lock and for jobs without voters, and at last a lock that one node wants. */
 function locks(choices: Choices, options: ProgramOptions): ScenarioFault[] {
-  const { fromMs, names, untilMs } = options;
+  const { fromMs, names } = options;
   const call = (atMs: number, command: string, argument: string): ScenarioFault => {
     return { atMs, type: 'command', node: choices.pick(names), command, argument };
   };
-  const times = [
-    ...repeat(choices.between(1, JOBS_MAX), () => choices.between(fromMs, untilMs)),
-    ...faultsOf(choices, options, names).map(({ atMs }) =>
-      within(options, atMs - choices.below(choices.pick(NEAR_MS))),
-    ),
-  ];
+  const times = dueTimes(choices, options, names);
   const rivals = times.flatMap((dueMs, job) =>
     repeat(choices.between(1, CALLERS_MAX), () => {
       const atMs = within(options, dueMs + choices.below(choices.pick(NEAR_MS)));
@@ -172,6 +162,16 @@ function timesOf(choices: Choices, options: ProgramOptions, nodes: readonly stri
     return within(options, atMs + choices.between(-spanMs, spanMs));
   });
   return [...repeat(4, () => choices.between(options.fromMs, options.untilMs)), ...near];
+}
+
+/** Times for jobs: some random ones, and some shortly before the faults of these nodes. */
+function dueTimes(choices: Choices, options: ProgramOptions, nodes: readonly string[]): number[] {
+  return [
+    ...repeat(choices.between(1, JOBS_MAX), () => choices.between(options.fromMs, options.untilMs)),
+    ...faultsOf(choices, options, nodes).map(({ atMs }) =>
+      within(options, atMs - choices.below(choices.pick(NEAR_MS))),
+    ),
+  ];
 }
 
 /** Draws some of the faults that affect these nodes or the whole network. */

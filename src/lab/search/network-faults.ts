@@ -6,10 +6,7 @@ import type { ProgramOptions } from './data-writes.ts';
 import type { TimeSpan, FaultGenerator, ScenarioChoices } from './scenario-choices.ts';
 
 export const NETWORK_FAULTS: Readonly<Record<string, FaultGenerator>> = {
-  partition(choices) {
-    const [fromMs, untilMs] = choices.randomSpan();
-    return cut(choices, [[fromMs, untilMs]]);
-  },
+  partition: (choices) => cut(choices, [choices.randomSpan()]),
   flapping(choices) {
     const everyMs = choices.between(1_000, 20_000);
     const times = choices.between(2, 5);
@@ -45,11 +42,7 @@ export const NETWORK_FAULTS: Readonly<Record<string, FaultGenerator>> = {
   loss(choices) {
     const loss = choices.between(1, 15) / 100;
     const usual = choices.network.loss ?? 0;
-    const [atMs, untilMs] = choices.randomSpan();
-    return [
-      { atMs, type: 'loss', loss },
-      { atMs: untilMs, type: 'loss', loss: usual },
-    ];
+    return during(choices, { type: 'loss', loss }, { type: 'loss', loss: usual });
   },
   latency(choices) {
     const [atMs, untilMs] = choices.randomSpan();

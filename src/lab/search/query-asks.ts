@@ -1,17 +1,12 @@
 /** Queries in some of the random scenarios. */
 import type { Random } from '../../core/index.ts';
 import type { ScenarioFault } from '../../sim/scenario/scenario.ts';
-
-export interface QueryAsksOptions {
-  readonly names: readonly string[];
-  readonly fromMs: number;
-  readonly untilMs: number;
-}
+import type { ProgramOptions } from './data-writes.ts';
 
 /**
  * @param random a separate stream, so that the rest of a seed is the same with and without queries
  */
-export function queryAsks(random: Random, options: QueryAsksOptions): ScenarioFault[] {
+export function queryAsks(random: Random, options: ProgramOptions): ScenarioFault[] {
   const { names, fromMs, untilMs } = options;
   if (random.float() >= SHARE) return [];
   return Array.from({ length: 1 + random.below(ASKS_MAX) }, () => ({

@@ -20,7 +20,7 @@ import { largeWrites } from './large-writes.ts';
 import { packetFaults } from './packet-faults.ts';
 import { queryAsks } from './query-asks.ts';
 import { correctedClock, LAST_WRITES_MS } from './everyday-faults.ts';
-import { BOUND_MS, SEARCH_TARGETS, type SearchTarget } from './search-targets.ts';
+import { BOUND_MS, SEARCH_TARGETS, SUBJECT_NAMES, type SearchTarget } from './search-targets.ts';
 import { firstSeedFails } from './node-faults.ts';
 import { topicEvents } from './topic-events.ts';
 import { minorityFaults } from './minority-faults.ts';
@@ -63,7 +63,7 @@ export function randomScenario(options: RandomScenarioOptions): Scenario {
   // From a separate stream, so that the rest of a seed stays nearly the same.
   const security = new Xoshiro128(seed, 'security').below(2) === 0;
   const isClockCorrected =
-    target.hasState && !isFounded && new Xoshiro128(seed, 'clock').float() < CLOCK_CORRECTED;
+    target.hasFeatures && !isFounded && new Xoshiro128(seed, 'clock').float() < CLOCK_CORRECTED;
   const calmMs = isFounded ? SEED_REPLACED_MS : isClockCorrected ? LAST_WRITES_MS : 0;
   const choices = new ScenarioChoices(random, {
     nodes,
@@ -86,11 +86,11 @@ export function randomScenario(options: RandomScenarioOptions): Scenario {
   const config = target.config(choices);
   // Tombstones protect only against messages that are younger than they are.
   if (longestStarvationMs(faults) >= Number(config['tombstoneMs'])) delete config['tombstoneMs'];
-  const names = Array.from({ length: nodes }, (_, i) => `n${i}`);
+  const names = choices.allNames;
   const place = { names, fromMs: FROM_MS, untilMs: isFounded ? untilMs : choices.untilMs, faults };
   const { asks, bandwidth, bounds, calls, events, writes } = programs(target, seed, place);
   const isChecked =
-    target.hasState && areClocksNear(faults) && [...faults, ...writes].some(isStateWrite);
+    target.hasFeatures && areClocksNear(faults) && [...faults, ...writes].some(isStateWrite);
   const { tombstoneMs: rememberedMs = DAY_MS } = config;
   const errorMs = clockErrorMs([...faults, ...writes], Number(rememberedMs));
   const data = { type: 'data', boundMs: BOUND_MS, rememberedMs, errorMs } as ScenarioCheck;
@@ -118,7 +118,7 @@ export function randomScenario(options: RandomScenarioOptions): Scenario {
 
 function targetOf(design: string): SearchTarget {
   if (Object.hasOwn(SEARCH_TARGETS, design)) return SEARCH_TARGETS[design]!;
-  const known = Object.keys(SEARCH_TARGETS).join(', ');
+  const known = SUBJECT_NAMES.join(', ');
   throw new UsageError('BAD_OPTION', `no design "${design}" to search; there are ${known}`);
 }
 
@@ -166,7 +166,7 @@ function minorityScenario(options: RandomScenarioOptions, target: SearchTarget):
 
 function cacheScenario(options: RandomScenarioOptions, target: SearchTarget): Scenario {
   const { seed, design, build } = options;
-  if (!target.hasCalls)
+  if (!target.hasFeatures)
     throw new UsageError('BAD_OPTION', 'faults: cache needs the design hearsay');
   const random = new Xoshiro128(seed, 'cache');
   const nodes = options.nodes ?? 2 + random.below(4);
@@ -222,17 +222,15 @@ function newcomerScenario(options: RandomScenarioOptions, target: SearchTarget):
  * Activity of programs. Each kind has a separate random stream, so that the rest stays the same.
  */
 function programs(target: SearchTarget, seed: number, place: ProgramOptions) {
-  const { hasCalls, hasQueries, hasState, hasTopics } = target;
-  const large = hasState ? largeWrites(new Xoshiro128(seed, 'values'), place) : undefined;
+  if (!target.hasFeatures) return { writes: [], asks: [], events: [], calls: [] };
+  const large = largeWrites(new Xoshiro128(seed, 'values'), place);
   return {
-    writes: hasState
-      ? [...dataWrites(new Xoshiro128(seed, 'data'), place), ...(large?.faults ?? [])]
-      : [],
-    asks: hasQueries ? queryAsks(new Xoshiro128(seed, 'queries'), place) : [],
-    events: hasTopics ? topicEvents(new Xoshiro128(seed, 'topics'), place) : [],
-    calls: hasCalls ? featureCalls(seed, place) : [],
-    bandwidth: large?.bandwidth,
-    bounds: large?.config,
+    writes: [...dataWrites(new Xoshiro128(seed, 'data'), place), ...large.faults],
+    asks: queryAsks(new Xoshiro128(seed, 'queries'), place),
+    events: topicEvents(new Xoshiro128(seed, 'topics'), place),
+    calls: featureCalls(seed, place),
+    bandwidth: large.bandwidth,
+    bounds: large.config,
   };
 }
 
@@ -264,7 +262,6 @@ function zoneCount(random: Xoshiro128): number | undefined {
   return random.float() < ZONED ? 2 + random.below(3) : undefined;
 }
 
-/** Nodes that start later have no zone, so mixed clusters are searched, too. */
 /** In one scenario of five, half of the nodes have no channels. */
 function withOlderNodes(seed: number, nodes: readonly ScenarioNode[]): readonly ScenarioNode[] {
   const random = new Xoshiro128(seed, 'releases');
@@ -274,6 +271,7 @@ function withOlderNodes(seed: number, nodes: readonly ScenarioNode[]): readonly 
   );
 }
 
+/** Nodes that start later have no zone, so mixed clusters are searched, too. */
 function zoneConfig(zone: string | undefined): Pick<ScenarioNode, 'config'> {
   return zone === undefined ? {} : { config: { zones: true, tags: { zone } } };
 }

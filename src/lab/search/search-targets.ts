@@ -22,14 +22,8 @@ export interface SearchTarget {
   readonly rare: readonly RareFault[];
   /** Random options that a user might choose. */
   config(choices: ScenarioChoices): Record<string, unknown>;
-  /** True if the design has shared state. */
-  readonly hasState: boolean;
-  /** True if the design has queries. */
-  readonly hasQueries: boolean;
-  /** True if the design has topics. */
-  readonly hasTopics: boolean;
-  /** True if the design has the commands of `featureCalls`. */
-  readonly hasCalls: boolean;
+  /** True if the design has shared state, queries, topics and the commands of `featureCalls`. */
+  readonly hasFeatures: boolean;
   /** Checks in addition to those for all designs. */
   readonly checks: readonly ScenarioCheck[];
 }
@@ -38,9 +32,7 @@ export const SEARCH_TARGETS: Readonly<Record<string, SearchTarget>> = {
   hearsay: {
     faults: { ...NODE_FAULTS, ...NETWORK_FAULTS, ...OPERATOR_FAULTS },
     rare: [...RARE_FAULTS, ...EVERYDAY_FAULTS, ...SCALE_FAULTS],
-    hasQueries: true,
-    hasTopics: true,
-    hasCalls: true,
+    hasFeatures: true,
     config(choices) {
       const config: Record<string, unknown> = {};
       if (choices.chance(0.7)) config['tombstoneMs'] = choices.between(90_000, 120_000);
@@ -54,7 +46,6 @@ export const SEARCH_TARGETS: Readonly<Record<string, SearchTarget>> = {
       if (choices.chance(0.3)) config['zoneRelays'] = choices.between(1, 2);
       return config;
     },
-    hasState: true,
     checks: [
       { type: 'convergence', boundMs: BOUND_MS, counters: true },
       { type: 'one-life', boundMs: BOUND_MS },
@@ -66,11 +57,8 @@ export const SEARCH_TARGETS: Readonly<Record<string, SearchTarget>> = {
   heartbeat: {
     faults: { ...NODE_FAULTS, ...NETWORK_FAULTS },
     rare: [],
-    hasQueries: false,
-    hasTopics: false,
-    hasCalls: false,
+    hasFeatures: false,
     config: () => ({}),
-    hasState: false,
     checks: [{ type: 'convergence', boundMs: BOUND_MS }],
   },
 };
