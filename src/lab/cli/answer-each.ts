@@ -11,10 +11,6 @@ import { SIM_TEXTS } from './text/texts.ts';
 type ListFlag = 'nodes' | 'loss' | 'fanout';
 type Setting = Readonly<Partial<Record<ListFlag, number>>>;
 
-interface AnswerFlags extends OutputFlags {
-  readonly json?: boolean;
-}
-
 /** The result of a command for one setting. */
 export interface Answer {
   readonly json: object | readonly object[];
@@ -36,7 +32,7 @@ interface SettingAnswer extends Answer {
  *
  * @param prepare checks the flags of one setting, before any setting runs
  */
-export async function answerEach<F extends AnswerFlags>(
+export async function answerEach<F extends OutputFlags>(
   command: Command,
   lists: readonly (ListFlag & keyof F)[],
   prepare: (flags: F) => () => Answer | Promise<Answer>,

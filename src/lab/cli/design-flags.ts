@@ -29,7 +29,6 @@ export interface CommonFlags {
   readonly loss: number;
   readonly seed: number;
   readonly runs?: number;
-  readonly json?: boolean;
 }
 
 export function addCommonFlags(command: Command): Command {

@@ -11,6 +11,7 @@ import { pngProblem, chartPng, chartSvg } from './charts/render-chart.ts';
 import { ownPathOf } from './own/own-flags.ts';
 
 export interface OutputFlags {
+  readonly json?: boolean;
   readonly csv?: string;
   readonly chart?: string;
   readonly report?: string;

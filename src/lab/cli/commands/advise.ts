@@ -38,7 +38,6 @@ interface AdviseFlags extends OutputFlags {
   readonly bytesPerSecond?: number;
   readonly seed: number;
   readonly workers: number;
-  readonly json?: boolean;
 }
 
 /** Databases have smaller clusters. Cassandra cannot detect a failure within 10 s. */

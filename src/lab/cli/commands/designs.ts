@@ -14,7 +14,6 @@ import type { Language } from '../../../cli/text/language.ts';
 
 interface DesignsFlags extends OutputFlags {
   readonly design?: SystemKey;
-  readonly json?: boolean;
 }
 
 type ListedOption = {

@@ -16,7 +16,6 @@ interface LocksFlags extends OutputFlags {
   readonly kind?: LockRunKind;
   readonly first?: boolean;
   readonly trace?: boolean;
-  readonly json?: boolean;
 }
 
 /** Sums over the runs of one kind. */

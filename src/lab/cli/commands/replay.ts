@@ -38,7 +38,7 @@ export function registerReplay(sim: Command): void {
     .description('run a recorded scenario again and compare the trace')
     .option('--json', 'print JSON')
     .addHelpText('after', HELP)
-    .action(async (file: string, flags: OutputFlags & { readonly json?: boolean }) => {
+    .action(async (file: string, flags: OutputFlags) => {
       checkOutputFlags(command, flags);
       const replay = readScenarioFile(command, file, replayIn);
       const isApplication = replay.scenario.design === APPLICATION;

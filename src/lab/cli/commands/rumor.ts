@@ -28,7 +28,6 @@ interface RumorFlags extends OutputFlags {
   readonly runs?: number;
   readonly seed: number;
   readonly references?: boolean;
-  readonly json?: boolean;
 }
 
 const FANOUT_MAX = 1000;

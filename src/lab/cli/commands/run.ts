@@ -39,7 +39,6 @@ interface RunFlags extends OutputFlags {
   readonly seed?: number;
   readonly nodes?: number;
   readonly live?: number;
-  readonly json?: boolean;
 }
 
 const RUNS_DEFAULT = 5;

@@ -41,7 +41,6 @@ interface SearchFlags extends OutputFlags {
   readonly first?: boolean;
   /** In seconds. */
   readonly settle: number;
-  readonly json?: boolean;
 }
 
 /** A violation with the size of its smallest scenario. */

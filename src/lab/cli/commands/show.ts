@@ -26,7 +26,6 @@ interface ShowFlags extends OutputFlags {
   readonly member?: string;
   readonly event?: number;
   readonly seed?: number;
-  readonly json?: boolean;
 }
 
 const HELP = `

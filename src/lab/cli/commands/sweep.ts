@@ -35,10 +35,9 @@ import { ownDesign } from '../own/loaded-design.ts';
 import { addOwnDesign } from '../own/own-flags.ts';
 import { parseSweepValue } from '../../sweep/sweep-value.ts';
 
-export interface SweepOutputFlags extends OutputFlags {
+interface SweepOutputFlags extends OutputFlags {
   /** Name in JSON of the measure to show. */
   readonly measure?: string;
-  readonly json?: boolean;
 }
 
 export interface SweepFlags extends SweepOutputFlags {
@@ -198,7 +197,7 @@ async function earlierRows(
 }
 
 /** Prints and writes the results. */
-export async function printSweep(
+async function printSweep(
   command: Command,
   results: SweepResults,
   flags: SweepOutputFlags,
@@ -257,7 +256,7 @@ function comparisonReport(results: SweepResults, table: string, texts: SimTexts)
   };
 }
 
-export function measureOption(): Option {
+function measureOption(): Option {
   return new Option('--measure <name>', 'what to show, by its name in JSON').argParser((name) => {
     const names = shownMeasures(SIM_TEXTS.en).map(({ key }) => key);
     if (names.includes(name)) return name;

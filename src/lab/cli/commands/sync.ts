@@ -20,7 +20,6 @@ interface SyncFlags extends OutputFlags {
   readonly freeTrips?: boolean;
   readonly seed: number;
   readonly runs?: number;
-  readonly json?: boolean;
 }
 
 /** Memory for one entry on both sides. */

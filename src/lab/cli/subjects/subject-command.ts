@@ -13,7 +13,6 @@ import { alignedTable, wrapped } from '../text/results.ts';
 
 export interface SubjectFlags extends OutputFlags, ClusterOptions {
   readonly runs: number;
-  readonly json?: boolean;
 }
 
 export interface SubjectAnswer extends Chart {

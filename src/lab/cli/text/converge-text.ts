@@ -12,7 +12,7 @@ import { isDesignPath } from '../own/design-path.ts';
 export function convergeText(
   results: readonly ConvergeResult[],
   texts: SimTexts,
-  start = texts.converge.start(undefined),
+  start: string,
 ): string {
   const { design } = results[0]!;
   const tables = Array.from(

@@ -11,7 +11,7 @@ import { printable } from '../../../core/printable.ts';
 /** `3 nodes, 2 faults, 1 command, 60 s` */
 export function scenarioText(
   { nodes, faults, untilMs }: Pick<Scenario, 'nodes' | 'faults' | 'untilMs'>,
-  texts: SimTexts = english,
+  texts: SimTexts,
 ): string {
   const size = typeof nodes === 'number' ? nodes : nodes.length;
   const commands = faults.filter(({ type }) => type === 'command').length;

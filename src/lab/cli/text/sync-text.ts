@@ -6,6 +6,7 @@ import type { ResultReport } from '../html-report.ts';
 import { SIM_TEXTS } from './texts.ts';
 import { barRows } from '../charts/row-charts.ts';
 import { alignedTable, wrapped } from './results.ts';
+import type { CheapestFrom } from '../../state/sync-sweep.ts';
 
 /** CPU time of both nodes together, median of several sessions. */
 export interface MeasuredSync extends SyncResult {
@@ -55,10 +56,7 @@ function strategyRow(results: readonly MeasuredSync[], lang: Language): Row {
 }
 
 /** Names the strategy with the fewest bytes for each range of differences. */
-export function cheapestText(
-  changes: readonly { readonly differences: number; readonly strategy: string }[],
-  lang: Language,
-): string {
+export function cheapestText(changes: readonly CheapestFrom[], lang: Language): string {
   const { cheapest, from } = TEXTS[lang];
   const parts = changes.map(({ differences, strategy }) => from(strategy, differences));
   return `\n${wrapped(cheapest(parts))}`;
