@@ -7,11 +7,9 @@ import { equalBytes } from '../../core/index.ts';
 import { QUERY_BYTES_MAX } from '../../features/queries/messages.ts';
 import type { Checker, Observed, Report } from '../../sim/checkers/checker.ts';
 import type { HearsaySimulation, HearsaySimulationHost } from '../systems/hearsay-simulation.ts';
-import { payloadOf, type AuditedEvent } from './call-commands.ts';
-import { CALM_MS, contactOf, SETTLE_MS } from './call-log.ts';
+import { payloadOf, type AuditedEvent, type EventOf } from './call-commands.ts';
+import { CALM_MS, contactOf, replyMsMax, SETTLE_MS } from './call-log.ts';
 import { ViolationBuffer } from './violation-buffer.ts';
-
-type EventOf<T> = Extract<AuditedEvent, { readonly type: T }>;
 
 interface AuditedAsk extends EventOf<'ask-called'> {
   readonly caller: HearsaySimulationHost;
@@ -66,7 +64,7 @@ export class AnswerAudit implements Checker {
       if (atMs - quietSinceMs < CALM_MS) continue;
       const loads = this.#loads.filter((load) => load.atMs > atMs - CALM_MS);
       const loadBytes = loads.reduce((sum, { bytes }) => sum + bytes, 0);
-      if (deadlineMs < ROUND_TRIP_MS_MAX + loadBytes / BYTES_PER_MS_MIN) continue;
+      if (deadlineMs < replyMsMax(loadBytes)) continue;
       for (const name of owing.keys()) report(caller.name, `${name} did not answer at rest`);
     }
   }
@@ -100,9 +98,5 @@ export function auditAnswers(simulation: HearsaySimulation): AnswerAudit {
   return audit;
 }
 
-/** Time for a small query, with a new connection, lost packets and the slowest handler. */
-const ROUND_TRIP_MS_MAX = 20_000;
-/** Below the speed of TCP with 5 % loss and a round trip of 200 ms. */
-const BYTES_PER_MS_MIN = 20;
-/** The slowest link of the search, with 5 Mbit/s, carries so many connections of that speed. */
+/** The slowest link of the search, with 5 Mbit/s, carries so many connections of 20 kB/s. */
 const CONNECTIONS_PER_LINK = 20;

@@ -52,6 +52,7 @@ type CallEvent =
 
 /** Any event of a scenario. */
 export type AuditedEvent = HearsayEvent | HostEvent | CallEvent;
+export type EventOf<T> = Extract<AuditedEvent, { readonly type: T }>;
 
 export const CALL_COMMANDS = {
   /** Argument: `member=count*bytes@timeoutMs`. */

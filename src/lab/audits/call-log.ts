@@ -81,6 +81,15 @@ function lists({ protocol }: HearsaySimulationHost, other: HearsaySimulationHost
   return member?.nodeId === other.nodeId && isLive(member.status);
 }
 
+/** Time in which a call without faults gets its reply, if its connection carries so many bytes. */
+export function replyMsMax(bytes: number): number {
+  return ROUND_TRIP_MS_MAX + bytes / BYTES_PER_MS_MIN;
+}
+
+/** Time for a small call, with a new connection, lost packets and the slowest handler. */
+const ROUND_TRIP_MS_MAX = 20_000;
+/** Below the speed of TCP with 5 % loss and a round trip of 200 ms. */
+const BYTES_PER_MS_MIN = 20;
 /** Time after a call in which a node that was leaving or evicted has stopped. */
 export const SETTLE_MS = 10_000;
 /** Time without faults before a call, after which it must succeed. The same as for membership. */

@@ -10,11 +10,9 @@ import { healthyFor } from '../../sim/checkers/checker.ts';
 import type { Checker, Observed, ObservedNode, Report } from '../../sim/checkers/checker.ts';
 import type { ScenarioFault } from '../../sim/scenario/scenario.ts';
 import type { HearsaySimulation, HearsaySimulationHost } from '../systems/hearsay-simulation.ts';
-import { payloadOf, type AuditedEvent } from './call-commands.ts';
-import { CallLog, CALM_MS, contactOf, SETTLE_MS, type Call } from './call-log.ts';
+import { payloadOf, type AuditedEvent, type EventOf } from './call-commands.ts';
+import { CallLog, CALM_MS, contactOf, replyMsMax, SETTLE_MS, type Call } from './call-log.ts';
 import { FaultHistory } from './fault-history.ts';
-
-type EventOf<T> = Extract<AuditedEvent, { readonly type: T }>;
 
 interface AuditedMessage extends Call {
   readonly id: number;
@@ -66,7 +64,7 @@ export class SendAudit implements Checker {
       const isRival = ({ member, name, downSinceMs = Infinity }: ObservedNode): boolean =>
         member === to && name !== contact!.name && downSinceMs >= atMs;
       if (end!.outcome === 'unreachable' && run.nodes.some(isRival)) continue;
-      const isHurried = timeoutMs < ROUND_TRIP_MS_MAX + (2 * loadBytes) / BYTES_PER_MS_MIN;
+      const isHurried = timeoutMs < replyMsMax(2 * loadBytes);
       if (end!.outcome === 'timeout' ? isHurried : loadBytes > QUEUED_BYTES_MAX) continue;
       report(caller.name, `a message to ${to} ended with ${end!.outcome}, but both are healthy`);
     }
@@ -170,10 +168,6 @@ const MAY_HAVE_RUN = new Set([undefined, 'answered', 'timeout', 'unreachable']);
 const WORK_MS = [1000, 0, 0, 50, 0];
 /** Twice the precision of deadlines. */
 const LATE_MS = 40;
-/** Time for a small message, with a new connection, lost packets and the slowest handler. */
-const ROUND_TRIP_MS_MAX = 20_000;
-/** Below the speed of TCP with 5 % loss and a round trip of 200 ms. */
-const BYTES_PER_MS_MIN = 20;
 /** Upper bound of what a message needs besides its payload. */
 const OVERHEAD_BYTES = 200;
 /** Half of what may wait for one member. */

@@ -6,7 +6,6 @@ import type { Trial } from './trial.ts';
  * member lists. Times are milliseconds after the stop; null if it has not happened yet.
  */
 export class DetectionTimes {
-  readonly node: number;
   readonly #trial: Trial;
   readonly #stoppedMs: number;
   readonly #viewers: ReadonlySet<number>;
@@ -17,7 +16,6 @@ export class DetectionTimes {
 
   /** Starts at the stop of `node`. Only `viewers` count for `allDeadMs`. */
   constructor(trial: Trial, node: number, viewers: ReadonlySet<number>) {
-    this.node = node;
     this.#trial = trial;
     this.#stoppedMs = trial.elapsedMs;
     this.#viewers = viewers;

@@ -7,6 +7,9 @@ export const SPREAD_PERCENTS: readonly number[] = [
   100,
 ];
 
+/** The shares that have a measure of their own, such as `crashKnown90Ms`. */
+export const KNOWN_PERCENTS: readonly number[] = [50, 90, 99, 100];
+
 /** How the live nodes learned of all changes of one kind, in milliseconds after the change. */
 export interface SpreadTimes {
   /**

@@ -12,7 +12,7 @@ import type { DesignEvent, StatusChange } from '../membership/status-change.ts';
 import { FalseAlarms } from '../membership/false-alarms.ts';
 import type { Peer } from '../../core/index.ts';
 import { SCENARIO_DESIGNS } from './scenario-designs.ts';
-import { SPREAD_PERCENTS } from './change-spread.ts';
+import { KNOWN_PERCENTS, SPREAD_PERCENTS } from './change-spread.ts';
 import { ClaimSpread } from './claim-spread.ts';
 import { CommandResults, type CommandResult } from './command-results.ts';
 import { deliveredKey, type NodeEvent } from './event-keys.ts';
@@ -201,8 +201,6 @@ function missedMeasures(spread: SpreadTracker): Measures {
   });
   return Object.fromEntries(entries);
 }
-
-const KNOWN_PERCENTS = [50, 90, 99, 100];
 
 /** Shorter queues than those between two samples hardly matter. */
 const SAMPLE_MS = 1000;

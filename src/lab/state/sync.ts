@@ -17,8 +17,6 @@ import type { SyncPeer, ReconcileStrategy, SyncMessage, SyncMode } from './strat
 import { ENVELOPE_BYTES, PACKET_BYTES_MAX, UsageError, Xoshiro128 } from '../../core/index.ts';
 import { pureCrypto } from '../../sim/sha256.ts';
 
-export type { SyncMode } from './strategies/strategy.ts';
-
 /** The strategies, and two systems that use one of them with their own message sizes. */
 export const SYNC_STRATEGIES = [
   'full',

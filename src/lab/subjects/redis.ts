@@ -1,7 +1,8 @@
 /** Redis Cluster with a replica for each master: a slot moves, and then a master loses power. */
-import { keySlot, SLOTS } from '../../systems/redis-cluster/slots.ts';
+import { keySlot } from '../../systems/redis-cluster/slots.ts';
 import { milliseconds } from '../statistics.ts';
 import { redisClusterAdapter } from '../systems/redis-cluster.ts';
+import { redisRole } from '../systems/redis-role.ts';
 import { convergedCluster, type ClusterOptions } from './converged-cluster.ts';
 
 export const REDIS_STEPS = [
@@ -17,15 +18,9 @@ export type RedisTimes = { seed: number } & Record<(typeof REDIS_STEPS)[number],
 
 export function measureRedis(options: ClusterOptions & { readonly timeoutMs: number }): RedisTimes {
   const { nodes, seed, timeoutMs: nodeTimeoutMs } = options;
-  const masters = Math.floor(nodes / 2);
-  const firstSlot = (master: number): number => Math.floor((master * SLOTS) / masters);
-  const run = convergedCluster(redisClusterAdapter, options, (i) => {
-    const role =
-      i < masters
-        ? { slots: `${firstSlot(i)}-${firstSlot(i + 1) - 1}` }
-        : { replicaOf: `n${i % masters}` };
-    return { 'redis-cluster': { nodeTimeoutMs, ...role } };
-  });
+  const run = convergedCluster(redisClusterAdapter, options, (node) => ({
+    'redis-cluster': { nodeTimeoutMs, ...redisRole(node, nodes) },
+  }));
   // Multiples of the golden ratio spread the faults of all seeds evenly between two pings.
   const settleMs = nodeTimeoutMs * (1 + ((seed * 0.618_034) % 1));
   let fromMs = 0;

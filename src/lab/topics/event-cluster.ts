@@ -1,11 +1,10 @@
 /** A converged cluster with an overlay. It publishes events and counts what each node receives. */
-import type { HearsayEvent, HearsayMessage } from '../../cluster/protocol/features.ts';
+import type { HearsayEvent } from '../../cluster/protocol/features.ts';
 import type { HearsayProtocol } from '../../cluster/protocol/protocol.ts';
 import { Simulation } from '../../sim/simulation.ts';
-import type { SimHost } from '../../sim/sim-host.ts';
 import { hearsayAdapter } from '../systems/hearsay.ts';
 import { EventByteCounter } from './event-bytes.ts';
-import type { HearsaySimulation } from '../systems/hearsay-simulation.ts';
+import type { HearsaySimulation, HearsaySimulationHost } from '../systems/hearsay-simulation.ts';
 
 export interface EventClusterOptions {
   readonly nodes: number;
@@ -20,11 +19,10 @@ export interface EventClusterOptions {
 }
 
 export type EventCounts = HearsayProtocol['topics']['counters'];
-export type EventHost = SimHost<HearsayProtocol, HearsayMessage, HearsayEvent>;
 
 /** A published event and the nodes that received it. */
 export interface EventSpread {
-  readonly origin: EventHost;
+  readonly origin: HearsaySimulationHost;
   readonly publishedMs: number;
   /** Time at which each node received it, by index; NaN if it did not. */
   readonly gotMs: Float64Array;
@@ -35,7 +33,7 @@ export interface EventSpread {
 export class EventCluster {
   readonly bytes = new EventByteCounter();
   readonly simulation: HearsaySimulation;
-  readonly hosts: EventHost[] = [];
+  readonly hosts: HearsaySimulationHost[] = [];
   readonly spreads: EventSpread[] = [];
   /** Number of deliveries with an unexpected sequence number. */
   disordered = 0;
@@ -67,7 +65,7 @@ export class EventCluster {
     this.bytes.clear();
   }
 
-  publish(origin: EventHost): void {
+  publish(origin: HearsaySimulationHost): void {
     const number = this.spreads.length;
     const body = new Uint8Array(this.#payloadBytes);
     body[0] = number >>> 8;

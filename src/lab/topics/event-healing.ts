@@ -4,8 +4,9 @@
  * every event of the live origins, in order and once, how soon, and with how many copies.
  * Transmit-limited gossip of the same events is the comparison.
  */
-import { EventCluster, type EventHost, type EventSpread } from './event-cluster.ts';
+import { EventCluster, type EventSpread } from './event-cluster.ts';
 import { transmitLimited } from './transmit-limited.ts';
+import type { HearsaySimulationHost } from '../systems/hearsay-simulation.ts';
 
 export interface EventsHealingOptions {
   readonly nodes: number;
@@ -75,7 +76,7 @@ export function eventsHealing(options: EventsHealingOptions): EventsHealingResul
 class EventHealingRun {
   readonly #options: Required<EventsHealingOptions>;
   readonly #cluster: EventCluster;
-  readonly #origins: readonly EventHost[];
+  readonly #origins: readonly HearsaySimulationHost[];
   /** Start and end of the fault, and the time of the last event. */
   #troubleStartMs = 0;
   #troubleEndMs = 0;

@@ -1,3 +1,4 @@
+import { KNOWN_PERCENTS } from '../../scenario/change-spread.ts';
 import type { SimTexts } from './english.ts';
 
 /** Digits after the point, in the order of the table. */
@@ -33,9 +34,6 @@ const DIGITS: Readonly<Record<keyof SimTexts['measures'], number>> = {
   bytesBetweenZonesPerSecond: 0,
 };
 
-/** Shares of the live nodes for which the table says when they knew of a change. */
-const PERCENTS = [50, 90, 99, 100];
-
 /** A measure as tables and charts show it. */
 export interface ShownMeasure {
   /** Its name in JSON and CSV. */
@@ -54,7 +52,7 @@ export function shownMeasures({ changes, known, measures }: SimTexts): ShownMeas
   const byChange = Object.entries(changes).flatMap(([kind, change]) => {
     const more = [...others].filter(({ key }) => key.startsWith(kind));
     for (const measure of more) others.delete(measure);
-    const spread = PERCENTS.map((percent) => {
+    const spread = KNOWN_PERCENTS.map((percent) => {
       return { key: `${kind}Known${percent}Ms`, label: known(change, percent), digits: 0 };
     });
     return [...more, ...spread];

@@ -2,9 +2,10 @@
 import type { ObservedRun } from '../../../sim/scenario/scenario-design.ts';
 import type { Scenario, ScenarioFault, ScenarioNode } from '../../../sim/scenario/scenario.ts';
 import { addressOf } from '../../../sim/simulation.ts';
-import { keySlot, SLOTS } from '../../../systems/redis-cluster/slots.ts';
+import { keySlot } from '../../../systems/redis-cluster/slots.ts';
 import { drawPeers } from '../../membership/draw-peers.ts';
 import type { heartbeatAdapter } from '../../systems/heartbeat.ts';
+import { redisRole } from '../../systems/redis-role.ts';
 import { isCrash, type Click } from '../clicks.ts';
 import { sceneIn, type PlaygroundSettings, type SceneName } from '../settings.ts';
 
@@ -108,20 +109,11 @@ const SCENES: Record<SceneName, (settings: PlaygroundSettings, value: number) =>
         .map((node) => command(LOCK_MS, node, 'lock', `lock-${node}@500`)),
     ],
   }),
-  slots({ nodes }, nodeTimeoutMs) {
-    const masters = Math.floor(nodes / 2);
-    const first = (master: number): number => Math.floor((master * SLOTS) / masters);
-    return {
-      config: { nodeTimeoutMs },
-      nodes: named(nodes, (i) => ({
-        config:
-          i < masters
-            ? { slots: `${first(i)}-${first(i + 1) - 1}` }
-            : { replicaOf: `n${i % masters}` },
-      })),
-      faults: [command(SLOT_MOVES_MS, 0, 'take-slots', String(keySlot(SCENE_KEY)))],
-    };
-  },
+  slots: ({ nodes }, nodeTimeoutMs) => ({
+    config: { nodeTimeoutMs },
+    nodes: named(nodes, (node) => ({ config: redisRole(node, nodes) })),
+    faults: [command(SLOT_MOVES_MS, 0, 'take-slots', String(keySlot(SCENE_KEY)))],
+  }),
   zones: ({ nodes }, isAware) => ({
     config: { zones: isAware === 1 },
     nodes: named(nodes, (node) => ({ zone: node < nodes / 2 ? 'east' : 'west' })),

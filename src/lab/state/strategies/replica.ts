@@ -18,7 +18,7 @@ export class Replica {
   #bytes = 0;
 
   constructor(entries: Iterable<ReplicaEntry> = []) {
-    for (const entry of entries) this.add(entry);
+    this.addAll(entries);
   }
 
   get size(): number {
@@ -48,7 +48,7 @@ export class Replica {
     this.#bytes += entry.bytes;
   }
 
-  addAll(entries: Iterable<ReplicaEntry> = []): void {
+  addAll(entries: Iterable<ReplicaEntry>): void {
     for (const entry of entries) this.add(entry);
   }
 
