@@ -2,7 +2,6 @@
  * Links that come and go one by one, also at each election and change of voters. The list is
  * complete and needs no wait, so that a minute has many leaders.
  */
-import type { Choices } from '../search/scenario-choices.ts';
 import type { FolderSource } from './list-sources.ts';
 import type { LockWorld } from './lock-world.ts';
 
@@ -27,10 +26,10 @@ export function flipLinks(world: LockWorld): void {
   world.onMoment = () => {
     if (!choices.chance(spite)) return;
     redrawLinks(world, downShare);
-    if (choices.chance(churn)) world.after(choices.below(3), () => changeProcesses(world, choices));
+    if (choices.chance(churn)) world.after(choices.below(3), () => changeProcesses(world));
   };
   every(choices.pick([1500, 4000]), () => redrawLinks(world, downShare));
-  if (churn > 0) every(600 / churn, () => changeProcesses(world, choices));
+  if (churn > 0) every(600 / churn, () => changeProcesses(world));
   for (let i = choices.pick([3, 4, 5, 7]); i > 0; i--) {
     world.after(choices.below(5), () => startIfFree(world));
   }
@@ -52,8 +51,8 @@ function redrawLinks(world: LockWorld, downShare: number): void {
   world.simulation.apply({ type: 'reordering', fraction: byMs > 0 ? 0.3 : 0, byMs: byMs || 1 });
 }
 
-function changeProcesses(world: LockWorld, choices: Choices): void {
-  const { live, leader } = world;
+function changeProcesses(world: LockWorld): void {
+  const { choices, live, leader } = world;
   if (live.length === 0 || choices.chance(3 / 7)) return startIfFree(world);
   const process = choices.chance(0.4) && leader !== undefined ? leader : choices.pick(live);
   const stop = choices.pick(['kill', 'terminate'] as const);

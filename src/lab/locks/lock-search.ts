@@ -98,7 +98,7 @@ function recover(world: LockWorld): Violation | undefined {
       asked.add(process);
       process.run(() => world.programOf(process).touch('last', () => served.add(process)));
     }
-    world.runUntil(world.elapsedMs + STEP_MS);
+    world.runFor(STEP_MS);
     problem = problemOf(world, served);
   } while (problem !== undefined && world.violation === undefined && world.elapsedMs < endMs);
   if (problem === undefined || world.violation !== undefined) return world.violation;

@@ -244,7 +244,7 @@ export class LockWorld implements ProgramContext {
       const { holder } = this;
       if (holder === undefined || (holder === this.leader) === isAtLeader) return;
       this.programOf(holder).release(SINGLETON);
-      this.runUntil(this.elapsedMs + 50);
+      this.runFor(50);
     }
   }
 

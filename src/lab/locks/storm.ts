@@ -172,11 +172,8 @@ class Storm {
     if (!(source instanceof TableSource)) return [];
     const outage = (machines: readonly Machine[], forMs = this.#cutMs()): void => {
       world.log?.(`${namesOf(machines)} cannot reach the table for ${forMs} ms`);
-      this.#during(
-        forMs,
-        () => source.outages.add(machines),
-        () => source.outages.delete(machines),
-      );
+      source.outages.add(machines);
+      world.after(forMs, () => source.outages.delete(machines));
     };
     const cutOff = (machines: readonly Machine[]): void => {
       outage(machines);
@@ -202,12 +199,8 @@ class Storm {
     const choices = this.#choices;
     const outage = (machines: readonly Machine[], forMs = this.#durationMs()): void => {
       world.log?.(`${namesOf(machines)} cannot reach the referee for ${forMs} ms`);
-      const { outages } = referee;
-      this.#during(
-        forMs,
-        () => outages.add(machines),
-        () => outages.delete(machines),
-      );
+      referee.outages.add(machines);
+      world.after(forMs, () => referee.outages.delete(machines));
     };
     const setDelays = (requestMsMax: number, replyMsMax: number) => (): void => {
       world.log?.(`the referee takes up to ${requestMsMax} ms, and its answer ${replyMsMax} ms`);
