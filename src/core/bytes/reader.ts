@@ -186,3 +186,21 @@ export function decodeChoice<T>(table: readonly T[], number: number, from: Reade
   if (chosen === undefined) from.fail();
   return chosen ?? (table[0] as T);
 }
+
+/** Reads a count and as many items. */
+export function readList<T>(from: Reader, readItem: (from: Reader) => T): T[] {
+  return readListUpTo(Infinity, from, readItem);
+}
+
+/** Fails the reader if the list has more than `countMax` items. */
+export function readListUpTo<T>(
+  countMax: number,
+  from: Reader,
+  readItem: (from: Reader) => T,
+): T[] {
+  const count = from.varint();
+  if (count > countMax) from.fail();
+  const items: T[] = [];
+  while (items.length < count && from.ok) items.push(readItem(from));
+  return items;
+}

@@ -17,7 +17,13 @@
  * release 0.3 ignores in a reply.
  */
 import { TIMEOUT_MS_MAX } from '../../core/arguments.ts';
-import { decodeChoice, textBytes, type Reader, type Writer } from '../../core/index.ts';
+import {
+  readListUpTo,
+  decodeChoice,
+  textBytes,
+  type Reader,
+  type Writer,
+} from '../../core/index.ts';
 import type { FeatureCodec } from '../../membership/wire/feature-codec.ts';
 import { isReply } from './messages.ts';
 import { CACHE_NAME_BYTES_MAX, CACHES_MAX, KEY_BYTES_MAX, MESSAGE_MS } from './messages.ts';
@@ -50,7 +56,7 @@ export const cacheCodec: FeatureCodec<CacheMessage> = {
     const remainingMs = readUpTo(MESSAGE_MS, from);
     const since = from.varint();
     const version = from.varint();
-    const origins = readList(ORIGINS_MAX, from, () => ({
+    const origins = readListUpTo(ORIGINS_MAX, from, () => ({
       id: from.u48(),
       seq: from.varint(),
       ageMs: from.varint(),
@@ -135,7 +141,7 @@ function readBody(from: Reader): Body {
       const marked = from.varint();
       const listing = LISTINGS[Math.floor(marked / LISTING_UNIT)];
       const known = listing ? marked % LISTING_UNIT : marked;
-      const caches = readList(CACHES_MAX, from, () => ({
+      const caches = readListUpTo(CACHES_MAX, from, () => ({
         name: from.text(CACHE_NAME_BYTES_MAX),
         movedMs: readUpTo(TTL_MS_MAX, from),
       }));
@@ -199,7 +205,7 @@ function readCopy(from: Reader): Copy | undefined {
   if (form === 'none') return undefined;
   const ageMs = readUpTo(2 * TTL_MS_MAX, from);
   const leftMs = readUpTo(TTL_MS_MAX, from);
-  const tags = readList(TAGS_MAX, from, () => from.text(TAG_BYTES_MAX));
+  const tags = readListUpTo(TAGS_MAX, from, () => from.text(TAG_BYTES_MAX));
   const value =
     form === 'text'
       ? from.text(VALUE_BYTES_MAX)
@@ -217,12 +223,6 @@ function readUpTo(max: number, from: Reader): number {
   const number = from.varint();
   if (number > max) from.fail();
   return number;
-}
-
-function readList<T>(countMax: number, from: Reader, readItem: () => T): T[] {
-  const items: T[] = [];
-  for (let left = readUpTo(countMax, from); left > 0 && from.ok; left--) items.push(readItem());
-  return items;
 }
 
 // The most that the numbers and lengths of each part take.

@@ -14,9 +14,10 @@
  * | listed       | name, holder, token, waiters                                                   |
  * | other items  | call, and dueMs or ms, if they have them                                       |
  */
+import { readListUpTo } from '../../core/index.ts';
 import type { Reader, Writer } from '../../core/index.ts';
 import { extendedCodec } from '../../membership/wire/feature-codec.ts';
-import { readChoice, readList, readReportedLock, readTerm, readToken } from './fields.ts';
+import { readChoice, readReportedLock, readTerm, readToken } from './fields.ts';
 import { writeList, writeReportedLock } from './fields.ts';
 import { JOB_KEY_BYTES_MAX, LEASE_MS_MAX, LOCK_NAME_BYTES_MAX, NAMES_MAX } from './limits.ts';
 import { MANDATES } from './messages.ts';
@@ -87,7 +88,7 @@ function readParcel<T>(from: Reader, read: (from: Reader) => T): Parcel<T> {
   const first = from.varint();
   const ack = from.varint();
   const wantsAck = from.u8() > 0;
-  return { first, ack, wantsAck, items: readList(from, ITEMS_MAX, () => read(from)) };
+  return { first, ack, wantsAck, items: readListUpTo(ITEMS_MAX, from, read) };
 }
 
 function writeChange(to: Writer, change: Change): void {
@@ -111,7 +112,7 @@ function readChange(from: Reader): Change {
   const call = from.varint();
   if (type === 'release') return { type, call };
   if (type === 'job') return { type, call, key: from.text(JOB_KEY_BYTES_MAX), dueMs: from.u48() };
-  const names = readList(from, NAMES_MAX, () => from.text(LOCK_NAME_BYTES_MAX));
+  const names = readListUpTo(NAMES_MAX, from, () => from.text(LOCK_NAME_BYTES_MAX));
   const leaseMs = from.varint();
   const ifAvailable = from.u8() > 0;
   const waitedMs = from.varint();

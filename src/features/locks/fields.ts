@@ -1,5 +1,11 @@
 /** Fields that all messages of locks share. A list starts with its length as a varint. */
-import { readNodeId, writeNodeId, type Reader, type Writer } from '../../core/index.ts';
+import {
+  readListUpTo,
+  readNodeId,
+  writeNodeId,
+  type Reader,
+  type Writer,
+} from '../../core/index.ts';
 import { LOCK_NAME_BYTES_MAX, TERM_MAX } from './limits.ts';
 import { NODES_NAMED_MAX, type ReportedLock } from './messages.ts';
 
@@ -11,14 +17,6 @@ export function writeFlags(to: Writer, ...flags: readonly boolean[]): void {
 export function writeList<T>(to: Writer, items: readonly T[], writeItem: (item: T) => void): void {
   to.varint(items.length);
   for (const item of items) writeItem(item);
-}
-
-export function readList<T>(from: Reader, lengthMax: number, readItem: () => T): T[] {
-  const length = from.varint();
-  if (length > lengthMax) from.fail();
-  const items: T[] = [];
-  while (items.length < length && from.ok) items.push(readItem());
-  return items;
 }
 
 export function readChoice<T>(from: Reader, choices: readonly T[]): T {
@@ -52,6 +50,6 @@ export function readReportedLock(from: Reader): ReportedLock {
     name: from.text(LOCK_NAME_BYTES_MAX),
     holder: readNodeId(from),
     token: readToken(from),
-    waiters: readList(from, NODES_NAMED_MAX, () => readNodeId(from)),
+    waiters: readListUpTo(NODES_NAMED_MAX, from, readNodeId),
   };
 }

@@ -19,6 +19,7 @@ import { readSymbols, sizeOfSymbols, symbolCount, writeSymbols } from './reconci
 import { SALT_BYTES, type SaltKey } from './reconcile/salt.ts';
 import type { SetChecksum } from './reconcile/reconciliation-set.ts';
 import {
+  readList,
   ANYONE,
   assert,
   NODE_ID_BYTES,
@@ -183,13 +184,6 @@ export function writeEntries(entries: readonly Entry[], to: Writer): void {
 
 export function readEntries(from: Reader): readonly Entry[] {
   return readList(from, readEntry);
-}
-
-/** Reads a count, and as many items. */
-export function readList<T>(from: Reader, readItem: (from: Reader) => T): T[] {
-  const items: T[] = [];
-  for (let left = from.varint(); left > 0 && from.ok; left--) items.push(readItem(from));
-  return items;
 }
 
 /** Writes an entry for a message or a record. */

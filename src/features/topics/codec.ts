@@ -12,6 +12,7 @@
  */
 import type { PacketAck } from './overlay/send-window.ts';
 import {
+  readList,
   ENVELOPE_BYTES,
   NODE_ID_BYTES,
   STREAM_BYTES_MAX,
@@ -230,14 +231,6 @@ function readAck(from: Reader): PacketAck | undefined {
   return { last, missing, heldMs: from.u8() };
 }
 
-function readList<T>(from: Reader, readOne: (reader: Reader) => T): readonly T[] {
-  const count = from.varint();
-  if (count === 0) return NONE;
-  const list: T[] = [];
-  for (let i = 0; i < count && from.ok; i++) list.push(readOne(from));
-  return list;
-}
-
 function readNote(from: Reader): LinkNote {
   const type = decodeChoice(NOTES, from.u8(), from);
   if (type === 'have') return { type, ...readRange(from) };
@@ -267,4 +260,3 @@ function readFetchRange(from: Reader): FetchRange {
 const STEPS: readonly LinkStep[] = ['ask', 'urge', 'grant', 'refuse', 'end'];
 const NOTES: readonly LinkNote['type'][] = ['prune', 'graft', 'have'];
 const PURPOSES: readonly TopicDigest['purpose'][] = ['greeting', 'question', 'answer'];
-const NONE: readonly never[] = [];

@@ -21,10 +21,16 @@
  * |               | jobs (holder, call, hash, dueMs)                                            |
  * | route         | nodeId, address                                                             |
  */
-import { readAddress, readNodeId, unreachable, writeAddress } from '../../../core/index.ts';
+import {
+  readListUpTo,
+  readAddress,
+  readNodeId,
+  unreachable,
+  writeAddress,
+} from '../../../core/index.ts';
 import { writeNodeId, type Reader, type Writer } from '../../../core/index.ts';
 import { extendedCodec } from '../../../membership/wire/feature-codec.ts';
-import { readList, readTerm, readToken, writeFlags, writeList } from '../fields.ts';
+import { readTerm, readToken, writeFlags, writeList } from '../fields.ts';
 import { CLAIMS_MAX, RECENT_JOBS_MAX } from '../ledger.ts';
 import { JOB_KEY_BYTES_MAX, LOCK_NAME_BYTES_MAX } from '../limits.ts';
 import { MANDATES, NODES_NAMED_MAX, type Route } from '../messages.ts';
@@ -115,7 +121,7 @@ function readFields(type: VoterMessage['type'], term: number, from: Reader): Vot
       return { type, term, sentMs, mayExit: (flags & 1) > 0, mandate: MANDATES[(flags >> 1) - 1] };
     }
     case 'lock-handover':
-      return { type, term, callers: readList(from, NODES_NAMED_MAX, () => readRoute(from)) };
+      return { type, term, callers: readListUpTo(NODES_NAMED_MAX, from, readRoute) };
     case 'lock-inquiry':
       return { type, term };
     default:
@@ -136,7 +142,7 @@ function readAnswer(term: number, from: Reader): VoterMessage {
     listHash: from.u32(),
     seat: readNodeId(from),
     wallMs: from.u48(),
-    leader: readList(from, 1, () => readRoute(from))[0],
+    leader: readListUpTo(1, from, readRoute)[0],
     record: readRecord(from),
   };
 }
@@ -163,8 +169,8 @@ function readSync(term: number, from: Reader): VoterMessage {
 /** Release 0.3 lists its calls and jobs until a leader has answered. Only its session counts. */
 function skipCalls(from: Reader): void {
   const readHead = (): unknown => [from.u48(), from.text(JOB_KEY_BYTES_MAX)];
-  readList(from, SYNCED_CALLS_MAX, () => [readHead(), from.u8(), from.u48()]);
-  readList(from, SYNCED_CALLS_MAX, () => [readHead(), from.u48()]);
+  readListUpTo(SYNCED_CALLS_MAX, from, () => [readHead(), from.u8(), from.u48()]);
+  readListUpTo(SYNCED_CALLS_MAX, from, () => [readHead(), from.u48()]);
 }
 
 function writeRecord(to: Writer, record: LockRecord): void {
@@ -197,19 +203,19 @@ function readRecord(from: Reader): LockRecord {
     version: readTerm(from),
     token: readToken(from),
     mark: from.u48(),
-    voters: readList(from, SEATS_MAX, () => ({
+    voters: readListUpTo(SEATS_MAX, from, () => ({
       nodeId: readNodeId(from),
       address: readAddress(from),
       seat: readNodeId(from),
     })),
-    locks: readList(from, CLAIMS_MAX + 1, () => ({
+    locks: readListUpTo(CLAIMS_MAX + 1, from, () => ({
       holder: readNodeId(from),
       call: from.u48(),
       name: from.text(LOCK_NAME_BYTES_MAX),
       token: readToken(from),
       unheardMs: from.u16(),
     })),
-    jobs: readList(from, RECENT_JOBS_MAX, () => ({
+    jobs: readListUpTo(RECENT_JOBS_MAX, from, () => ({
       holder: readNodeId(from),
       call: from.u48(),
       hash: readNodeId(from),

@@ -23,10 +23,9 @@ import {
 } from './content.ts';
 import { ChunkSet } from './chunk-set.ts';
 import { HASH_LIST } from './content-fetch.ts';
-import { varintBytes } from '../../../core/index.ts';
+import { readList, varintBytes } from '../../../core/index.ts';
 import type { ContentReference, Reader, Writer } from '../../../core/index.ts';
 import { extendedCodec, type FeatureCodec } from '../../../membership/wire/feature-codec.ts';
-import { readList } from '../codec.ts';
 import {
   BATCH_VALUES_MAX,
   REQUESTED_CHUNKS_MAX,

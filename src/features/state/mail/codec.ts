@@ -2,9 +2,9 @@
  * A parcel as bytes: `isForAll` 1, the number of entries, and the entries as in `data-gossip`. Each
  * entry is followed by `waitId`, and by the length and the bytes of its large value.
  */
-import { ByteWriter, proofBytes, type Reader } from '../../../core/index.ts';
+import { readList, ByteWriter, proofBytes, type Reader } from '../../../core/index.ts';
 import type { FeatureCodec } from '../../../membership/wire/feature-codec.ts';
-import { readEntry, readList, writeEntry } from '../codec.ts';
+import { readEntry, writeEntry } from '../codec.ts';
 import { mailedLengthOf } from '../value.ts';
 import type { MailMessage, ParcelItem, StateParcel } from './messages.ts';
 
