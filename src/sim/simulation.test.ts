@@ -220,3 +220,16 @@ test('coverage marks are counted for the simulation that reaches them', () => {
   expect(a).toEqual({ 'start of one': 1, command: 1 });
   expect(b).toEqual({ 'start of other': 1, wake: 1 });
 });
+
+test('a listener that unsubscribes, even twice, takes no event from another', () => {
+  const simulation = pingers(1);
+  const counts = { before: 0, after: 0 };
+  simulation.on(() => counts.before++);
+  const stop = simulation.on(() => stop());
+  simulation.on(() => counts.after++);
+  simulation.run(1000);
+  stop();
+  simulation.run(1000);
+  expect(counts.before).toBeGreaterThan(0);
+  expect(counts.after).toBe(counts.before);
+});

@@ -214,13 +214,13 @@ export class Simulation<C, M, E, S, P extends Protocol<M, E> & Membership> {
 
   /** Subscribes to the events of all nodes. Returns a function that unsubscribes. */
   on(listener: (host: SimHost<P, M, E>, event: E | HostEvent) => void): () => void {
-    const { listeners } = this.#engine.handlers;
+    const { handlers } = this.#engine;
     const wrapped = (node: number, event: E | HostEvent): void => {
       listener(this.#hosts[node]!, event);
     };
-    listeners.push(wrapped);
+    handlers.listeners = [...handlers.listeners, wrapped];
     return () => {
-      listeners.splice(listeners.indexOf(wrapped), 1);
+      handlers.listeners = handlers.listeners.filter((other) => other !== wrapped);
     };
   }
 

@@ -28,7 +28,8 @@ const DISCONNECTIONS: readonly Disconnection[] = ['closed', 'reset', 'failed'];
  */
 export class HandlerRunner<P extends Protocol<M, E>, M, E> {
   readonly trace = new TraceHash();
-  readonly listeners: SimEventListener<E>[] = [];
+  /** Replaced, never changed, because a listener may unsubscribe. */
+  listeners: readonly SimEventListener<E>[] = [];
   /** Coverage marks reached in this simulation, with their counts. */
   readonly marks = new Map<string, number>();
   readonly #world: SimWorld<P, E>;

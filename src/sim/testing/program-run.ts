@@ -55,8 +55,12 @@ export class ProgramRun {
 
   after(delayMs: number, callback: () => void): () => void {
     let isCancelled = false;
+    // A timer can also be cancelled while it waits for the end of a pause.
+    const run = (): void => {
+      if (!isCancelled) callback();
+    };
     this.#clock.after(delayMs, () => {
-      if (!isCancelled) this.deliver(callback);
+      if (!isCancelled) this.deliver(run);
     });
     return () => {
       isCancelled = true;
