@@ -1,6 +1,7 @@
 /** Encryption of memberlist: AES-GCM with a shared key. */
 import { createCipheriv, createDecipheriv, randomBytes } from 'node:crypto';
-import { checkedText, listSetting } from '../../../cluster/options/setting-schema.ts';
+import { z } from 'zod';
+import { listSetting } from '../../../cluster/options/setting-schema.ts';
 import { UsageError } from '../../../core/index.ts';
 
 const NONCE_BYTES = 12;
@@ -12,9 +13,9 @@ const VERSION = 1;
 /** Bytes that encryption adds. */
 export const ENCRYPTION_BYTES = 1 + NONCE_BYTES + TAG_BYTES;
 
-export const keysSetting = listSetting(
-  checkedText((text) => /^[\w+/-]+=*$/.test(text), 'a key in base64'),
-);
+/** Does not repeat the wrong text, which is probably a key with quotes around it. */
+const ADVICE = 'give a key in base64, without quotes';
+export const keysSetting = listSetting(z.string(ADVICE).regex(/^[\w+/-]+=*$/, ADVICE));
 
 export function isKeyLength(bytes: number): boolean {
   return bytes === 16 || bytes === 24 || bytes === 32;

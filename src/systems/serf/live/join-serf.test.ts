@@ -11,6 +11,7 @@ test.each([
   [{ advertise: '10.0.0.4:0' }, withCode('BAD_OPTION', /^advertise: .*:0$/)],
   [{ bind: 'localhost' }, withCode('BAD_OPTION', /^bind: .*localhost/)],
   [{ key: 'c2hvcnQ=' }, withCode('BAD_SECRET', /^key: .*5 bytes/)],
+  [{ key: `"${'k'.repeat(32)}"` }, withCode('BAD_OPTION', /^key(?!.*kkk)/)],
   [{ cluster: 'x'.repeat(256) }, withCode('BAD_OPTION', /^cluster: /)],
   [{ tag: {} }, withCode('BAD_OPTION', /`tag`.*`tags`/)],
 ])('%j is refused', async (wrong, error) => {
