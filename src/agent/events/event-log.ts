@@ -134,7 +134,7 @@ export class EventLog {
   /** Wakes them at once, but not often: each write to each stream costs more than an event. */
   #wakeReaders(): void {
     if (this.#wakeUp !== undefined) return;
-    const waitMs = this.#wokenMs + WRITE_INTERVAL_MS - performance.now();
+    const waitMs = Math.max(0, this.#wokenMs + WRITE_INTERVAL_MS - performance.now());
     this.#wakeUp = setTimeout(() => {
       this.#wakeUp = undefined;
       this.#wokenMs = performance.now();
