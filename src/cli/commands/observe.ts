@@ -79,7 +79,8 @@ const OTHER_NAMES: Readonly<Record<string, ObservedSystem>> = {
 
 function parseSystem(text: string): ObservedSystem {
   const name = text.toLowerCase();
-  const system = OBSERVED_SYSTEMS.find((one) => one === name) ?? OTHER_NAMES[name];
+  if (Object.hasOwn(OTHER_NAMES, name)) return OTHER_NAMES[name]!;
+  const system = OBSERVED_SYSTEMS.find((one) => one === name);
   if (system === undefined) throw new InvalidArgumentError(`Give ${SYSTEMS_TEXT}.`);
   return system;
 }
