@@ -54,3 +54,8 @@ test('a begun round counts', () => {
     expect(converge({ ...small, design: 'hearsay', nodes: 2 }).rounds).toBeGreaterThan(0);
   }
 });
+
+test.for(['hearsay', 'heartbeat', 'serf', 'fabric'] as const)('%s uses the fanout', (design) => {
+  const traceOf = (fanout: number) => converge({ ...textbook, design, nodes: 8, fanout }).traceHash;
+  expect(traceOf(2)).not.toBe(traceOf(5));
+});

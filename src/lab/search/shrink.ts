@@ -258,6 +258,8 @@ const PAIRS: Readonly<Record<string, { readonly of: string; readonly ends: boole
   feed: { of: 'starve', ends: true },
   partition: { of: 'cut', ends: false },
   'one-way-cut': { of: 'cut', ends: false },
+  'pair-cut': { of: 'cut', ends: false },
+  'udp-cut': { of: 'cut', ends: false },
   heal: { of: 'cut', ends: true },
 };
 

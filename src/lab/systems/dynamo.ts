@@ -12,7 +12,7 @@ export const dynamoAdapter = designAdapter(dynamo, {
 export const dynamoScenarios = modelScenarios(dynamoAdapter, dynamoConfig, DYNAMO_DEFAULTS, {
   /** Argument: `key=value`. */
   'map-set'(protocol, env, text = '') {
-    const [key = '', value = ''] = text.split('=', 2);
+    const [key = '', value = ''] = text.split(/=(.*)/s);
     const event: PutCalled = { type: 'put-called', id: protocol.put(env, key, value) };
     env.emit(event as never);
   },

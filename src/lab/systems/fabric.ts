@@ -3,7 +3,9 @@ import { fabric } from '../../systems/fabric/protocol.ts';
 import { designAdapter, modelScenarios } from './adapter.ts';
 
 export const fabricAdapter = designAdapter(fabric, {
-  config: (name, seeds, tuning) => fabricConfig({ name, seeds, ...tuning.fabric }),
+  config(name, seeds, { fanout = FABRIC_DEFAULTS.fanout, fabric: given }) {
+    return fabricConfig({ name, seeds, fanout, ...given });
+  },
   ownEntry: (protocol) => protocol.ownMessage,
   rounds: (protocol) => protocol.rounds,
 });

@@ -13,7 +13,7 @@ export const serfAdapter = designAdapter(serf, {
 export const serfScenarios = modelScenarios(serfAdapter, serfConfig, SERF_DEFAULTS, {
   /** Argument: `name=payload`. */
   publish(protocol, env, text = '') {
-    const [name, payload = ''] = text.split('=', 2);
+    const [name, payload = ''] = text.split(/=(.*)/s);
     protocol.messages.publish(env, name || 'event', payload);
   },
   query: (protocol, env) => void protocol.messages.ask(env, 'search', ''),

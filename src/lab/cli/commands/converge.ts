@@ -173,6 +173,13 @@ function roundMs(design: ConvergeFlags['design'], times: Partial<HeartbeatConfig
   return Number(option?.default ?? 1000);
 }
 
+function hasFanout(design: ConvergeFlags['design']): boolean {
+  if (ownDesign() !== undefined) return true;
+  return DESIGN_OPTIONS[design].some(({ name }) =>
+    /^(fanout|gossipFanout|gossipNodes)$/.test(name),
+  );
+}
+
 function parseMode(text: string): HeartbeatMode {
   const mode = HEARTBEAT_MODES.find((each) => each === text);
   if (mode !== undefined) return mode;
@@ -206,6 +213,8 @@ function plannedRuns(flags: ConvergeFlags, heartbeat: Partial<HeartbeatConfig>):
   if (flags.mode && !hasModes) writeError(PROGRESS_TEXTS[flags.lang].noModes(design));
   const { nodes = [NODES_DEFAULT], fanout = [FANOUT_DEFAULT] } =
     (flags.nodes ?? flags.fanout) ? flags : SIMULATED_TABLE;
+  if ((flags.fanout || fanout.length > 1) && !hasFanout(design))
+    writeError(PROGRESS_TEXTS[flags.lang].noFanout(design));
   const isTable = nodes.length * fanout.length * (flags.mode?.length ?? 1) > 1;
   return combinations({
     mode: hasModes ? (flags.mode ?? ([isTable ? 'push' : 'push-pull'] as const)) : [undefined],
