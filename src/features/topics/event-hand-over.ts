@@ -19,6 +19,8 @@ export class EventHandOver implements FeatureHandOver {
   readonly #antiEntropy: EventAntiEntropy;
   readonly #responder: FetchResponder;
   readonly #startMs: number;
+  /** The first own event that a newcomer would fetch. */
+  readonly #replayFirst: number;
   /** Time of the last round. */
   #nowMs: number;
   /** Members that got the latest events unasked. */
@@ -40,6 +42,7 @@ export class EventHandOver implements FeatureHandOver {
     this.#antiEntropy = antiEntropy;
     this.#waitingEvents = waitingEvents;
     const { own } = topics.origins;
+    this.#replayFirst = own?.replayRange.first ?? 1;
     const recent = [...topics.origins.all()]
       .filter((origin) => origin === own || env.now - origin.lastEventMs < RECENT_MS)
       .sort((a, b) => Number(b === own) - Number(a === own) || b.lastEventMs - a.lastEventMs);
@@ -51,22 +54,19 @@ export class EventHandOver implements FeatureHandOver {
   }
 
   isDone(): boolean {
-    const isAsked =
-      this.#nowMs < Math.min(this.#topics.askedMs + ASKED_MS, this.#startMs + SERVING_MS_MAX);
-    return !isAsked && this.#waitingEvents() === 0 && this.#unshared().length === 0;
+    const isFetched = this.#nowMs < this.#topics.askedMs + ASKED_MS || this.#holdsOnlyReplay;
+    const isServing = isFetched && this.#nowMs < this.#startMs + SERVING_MS_MAX;
+    return !isServing && this.#waitingEvents() === 0 && this.#unshared().length === 0;
   }
 
   sendTo(env: TopicEnv, to: Peer): void {
     this.#nowMs = env.now;
     env.send(to, LEAVING);
-    if (this.#unshared().length === 0) return;
+    const logs = this.#holdsOnlyReplay ? [...this.#lastEvents.keys()] : this.#unshared();
+    if (logs.length === 0) return;
     if (env.now >= this.#startMs + PUSH_MS) this.#push(env, to);
     // A member answers each request with its ranges, also if it does not have the events.
-    const ranges = this.#unshared().map(({ last, nodeId }) => ({
-      nodeId,
-      from: last + 1,
-      to: last + 1,
-    }));
+    const ranges = logs.map(({ last, nodeId }) => ({ nodeId, from: last + 1, to: last + 1 }));
     env.send(to, { type: 'topic-want', ranges });
     this.#antiEntropy.requestDigest(env, to); // It fetches what the links have not brought.
   }
@@ -86,6 +86,19 @@ export class EventHandOver implements FeatureHandOver {
     const from = Math.max(known, own.last - PUSHED_EVENTS_MAX) + 1;
     if (from <= own.last)
       this.#responder.sendPages(env, to, [{ nodeId: own.nodeId, from, to: own.last }]);
+  }
+
+  /** True if members have just fetched, and none has the first own events. They may be blocked. */
+  get #holdsOnlyReplay(): boolean {
+    const { askedMs, origins, view } = this.#topics;
+    if (origins.own === undefined || askedMs < this.#startMs - SERVING_MS_MAX) return false;
+    return ![...origins.own.claims].some(
+      ([peer, { first, last }]) =>
+        last > 0 &&
+        first <= this.#replayFirst &&
+        view.roster.isLivePeer(peer) &&
+        view.keepsCopies(peer),
+    );
   }
 
   #unshared(): OriginLog[] {

@@ -364,3 +364,48 @@ test('events from after the meeting are new, however late the question comes', a
   await shop.world.run(20_000);
   expect(got).toEqual(events('a', 1, 3));
 });
+
+test.for([1, 2, 3])(
+  'a leave waits for a newcomer that pauses in its replay, seed %i',
+  async (seed) => {
+    const shop = new Shop(seed);
+    const { nodes, world } = shop;
+    await shop.join('a', []);
+    await shop.publish('a', 1000, 500);
+    await world.run(20_000);
+    await shop.join('b', ['a']);
+    await world.run(50);
+    await shop.publish('a', 1);
+    await world.run(10);
+    world.pause('b');
+    world.at(world.elapsedMs + 1300, () => world.resume('b'));
+    await world.until(nodes.a!.leave());
+    expect(await shop.stored('b')).toEqual(events('a', 1, 1001));
+  },
+);
+
+test('events expire although their publisher restarts every four minutes', async () => {
+  const shop = new Shop();
+  await shop.join('a', []);
+  await shop.join('job', ['a']);
+  await shop.publish('job', 1);
+  for (let i = 0; i < 5; i++) {
+    await shop.world.run(240_000);
+    shop.world.restart('job');
+    expect(await shop.stored('a')).toEqual(i < 3 ? ['job 1'] : []);
+  }
+});
+
+test('a newcomer that hangs does not shorten the patience with a slow member', async () => {
+  const shop = new Shop();
+  const { nodes, world } = shop;
+  for (const name of 'abcd') await shop.join(name, name === 'a' ? [] : ['a']);
+  await world.run(9000);
+  shop.start('e', ['c']);
+  while (nodes.c!.members.size < 5) await world.run(0.2);
+  world.pause('e');
+  await world.run(1000);
+  world.bandwidth(64e6, 'b');
+  await shop.publish('a', 700, 50_000);
+  expect(JSON.stringify(world.log)).not.toContain('member b takes events too slowly');
+});

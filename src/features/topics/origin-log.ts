@@ -68,6 +68,8 @@ export class OriginLog {
   /** True once an event has arrived on a link. */
   usesLinks = false;
   lastEventMs = -Infinity;
+  /** Start of the first known successor with the publisher's name. */
+  replacedMs: number | undefined;
   /** The last event that was queued on all links. The next link that opens gets later ones. */
   offeredTo = 0;
   /** The last event that another member is known to have. */

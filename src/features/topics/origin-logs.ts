@@ -337,7 +337,8 @@ export class OriginLogs {
     const { roster, tombstones } = this.#view;
     if (slot >= 0) return tombstones.get(slot);
     const successor = roster.info(roster.slot(origin.publisher.name));
-    if (successor !== undefined) return env.now - Math.max(0, env.wallMs - successor.generation);
+    if (successor !== undefined)
+      return (origin.replacedMs ??= env.now - Math.max(0, env.wallMs - successor.generation));
     // It has only published before this node joined, and even its tombstone has expired.
     return origin.last > 0 && origin.last <= origin.replayedTo ? -Infinity : undefined;
   }

@@ -14,7 +14,7 @@ import type { OriginLogs } from '../origin-logs.ts';
 import type { Overlay, OverlayListener } from './overlay.ts';
 import type { OverlayLink } from './overlay-link.ts';
 import type { TopicContext } from '../topic-context.ts';
-import { BROKEN_MS, WAITED_MS_MAX } from '../times.ts';
+import { BROKEN_MS, LINK_CHECK_MS, WAITED_MS_MAX } from '../times.ts';
 
 export class LinkMonitor implements OverlayListener {
   readonly #topics: TopicContext;
@@ -66,8 +66,11 @@ export class LinkMonitor implements OverlayListener {
     this.#sender.flush(env, link);
   }
 
-  /** Called once a second. Hosts deliver received packets before timers, so silence is real. */
+  /** Acts once a second. Hosts deliver received packets before timers, so silence is real. */
   checkLink(env: TopicEnv, link: OverlayLink): void {
+    // The overlay checks more often while it seeks links, but `LinkProgress` counts seconds.
+    if (env.now - link.checkedMs < CHECK_MS_MIN) return;
+    link.checkedMs = env.now;
     const { progress, sendWindow } = link;
     const silentCarrier = this.#silentCarrier(env, link);
     progress.noteFullness(remoteFullness(link, env.now));
@@ -155,5 +158,7 @@ const RECENT_PACKETS = 0b111;
 /** A link without traffic is tested after this time. */
 const IDLE_MS = 30_000;
 const LATE_MS = 500;
+/** Allows for a timer that fires a little early. */
+const CHECK_MS_MIN = 0.9 * LINK_CHECK_MS;
 /** Trees of publishers that were silent for longer are repaired by their next event. */
 const ACTIVE_MS = 30_000;

@@ -50,6 +50,7 @@ export class OverlayLink {
   /** Time at which the other side has probably fetched the events that were announced. */
   fetchedMs = -Infinity;
   lastReceivedMs: number;
+  checkedMs = -Infinity;
 
   constructor(peer: Peer, index: number, firstNumber: number, now: number) {
     this.peer = peer;
