@@ -161,3 +161,14 @@ test.for([
     );
   },
 );
+
+test('a repeated sync does not discard the symbols that are being prepared', () => {
+  const world = new IsolatedNode().startAmong('b');
+  const entries = Array.from({ length: 9000 }, (_, i) => mapEntry(`k${i}`));
+  world.receive('b', { type: 'data-gossip', entries });
+  world.command(({ data }, env) => data.syncWith(env, world.route('b'), false));
+  world.receive('b', firstSymbol(9001));
+  world.command(({ data }, env) => data.syncWith(env, world.route('b'), false));
+  world.run(5);
+  expect(world.sentOf('data-ask')).toHaveLength(1);
+});

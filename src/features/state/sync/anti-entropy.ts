@@ -124,7 +124,7 @@ export class AntiEntropy {
   }
 
   syncWith(env: StateEnv, to: Peer, byStream: boolean): void {
-    if (this.#isTransferring(env, to)) return;
+    if (this.#isBusyWith(env, to)) return;
     this.#replica.expireTombstones(env); // Otherwise tombstones expired on one side would differ.
     this.#initiator.sendChecksum(env, to, byStream);
   }
@@ -175,13 +175,13 @@ export class AntiEntropy {
   }
 
   /**
-   * True while many entries are on their way to this node, or from it to the peer. A sync would
-   * find the same differences and send these entries again.
+   * True while many entries are on their way to this node, or from it to the peer, or while symbols
+   * for the peer are prepared. A new sync would begin the same work again.
    */
-  #isTransferring(env: StateEnv, peer: Peer): boolean {
+  #isBusyWith(env: StateEnv, peer: Peer): boolean {
     const isReceiving = env.now - this.#lastPageMs < PAGE_MS_MAX;
     if (isReceiving && this.#pagesReceived > PACKETS_MAX) return true;
-    return this.#view.streamSender.isSending(peer, 'data-page');
+    return this.#preparation.has(peer) || this.#view.streamSender.isSending(peer, 'data-page');
   }
 
   /** During a flood, a sync finds the mail that is on its way, and sends it again. */
@@ -191,7 +191,7 @@ export class AntiEntropy {
 
   #handleChecksum(env: StateEnv, from: Peer, message: StateChecksum): void {
     this.#expectsEntries ||= message.checksum.high !== 0 || message.checksum.low !== 0;
-    if (this.#isTransferring(env, from)) return;
+    if (this.#isBusyWith(env, from)) return;
     this.#replica.expireTombstones(env);
     // The node with a stale map must be the initiator, because only the initiator drops entries.
     const isStale = this.#replica.mapStatus === 'doubtful';

@@ -14,6 +14,10 @@ export class SymbolPreparation<R> {
     readonly onReady: (env: StateEnv) => R | undefined;
   }[] = [];
 
+  has(peer: Peer): boolean {
+    return this.#waiting.some((one) => one.peer === peer);
+  }
+
   /** Returns the result of `onReady`, or undefined if that is called later. */
   run(
     env: StateEnv,
