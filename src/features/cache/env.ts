@@ -9,7 +9,7 @@ export const Timer = {
   /** Starts syncs, and ends the waits for silent members. */
   CacheTick: 110,
   /** Ends the time in which a leaving node hands its entries over. */
-  CacheHandOverEnd: 111,
+  CacheHandOverStep: 111,
 } as const;
 
 /** An `id` names one call of this instance. Each call gets exactly one event. */

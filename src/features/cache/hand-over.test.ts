@@ -109,12 +109,27 @@ test('64 MB on a slow link delay a leave by a second, and the most used arrive',
   expect((await full.settle(b.get('key500')))[0]).toHaveLength(64_000);
 });
 
-test('a member that hangs does not keep the others from getting the entries', async () => {
+test.each([2000, 2300, 2600])('members that hang at %i ms cost no entries', async (atMs) => {
   const { fill, leave, nodes, world } = await members();
   await fill(nodes.a.cache('x'));
-  const [b] = [nodes.b.cache('x'), nodes.c.cache('x')];
-  await world.run(2000);
+  const [b] = [nodes.b.cache('x'), nodes.c.cache('x'), nodes.d.cache('x')];
+  await world.run(atMs);
   world.pause('c');
+  world.pause('d');
+  await leave('a');
+  expect(b.stats.entries).toBe(KEYS.length);
+});
+
+test.each([10, 30])('a pause %i ms into a leave costs no entries', async (afterMs) => {
+  const network = { latency: { type: 'constant', ms: 10 } } as const;
+  const { fill, leave, nodes, world } = await members({ network });
+  await fill(nodes.a.cache('x'));
+  const b = nodes.b.cache('x');
+  void nodes.a.leave();
+  await world.run(afterMs);
+  world.pause('a');
+  await world.run(1050);
+  world.resume('a');
   await leave('a');
   expect(b.stats.entries).toBe(KEYS.length);
 });

@@ -5,9 +5,10 @@
  * choose none of each other. Each entry then goes to its new owner. Afterwards it also goes to the
  * next member of the ring, so that one crash does not lose it.
  *
- * A sync follows each portion. Its reply allows the next one, and shows that the member stays.
+ * A sync follows each portion. Its reply allows the next one, and shows that the member stays. While
+ * a reply is late, the next members of the ring get that member's share.
  */
-import { coverageMark } from '../../core/index.ts';
+import { coverageMark, ROUNDING_MS } from '../../core/index.ts';
 import { Fifo } from '../../core/limits/fifo.ts';
 import type { FeatureHandOver } from '../../membership/env.ts';
 import type { Contact, Contacts } from './contacts.ts';
@@ -45,10 +46,13 @@ export class CacheHandOver implements FeatureHandOver {
   readonly #receivers = new Map<Contact, Receiver>();
   /** The ring of each cache by which the queues were filled. */
   readonly #rings = new Map<LocalCache, LocalCache['ring']>();
+  /** Members that have owed a reply for a whole step. */
+  readonly #late = new Set<Contact>();
   #items: Item[] = [];
   /** Counts through the items once for each copy. */
   #next = 0;
-  #endMs: number | undefined;
+  /** Steps that have begun. They are counted instead of time, because this node may be paused. */
+  #steps = 0;
   #isDone = false;
 
   constructor(node: LeavingNode, contacts: Contacts) {
@@ -72,21 +76,30 @@ export class CacheHandOver implements FeatureHandOver {
 
   handleSynced(from: Contact, askedMs: number): void {
     const receiver = this.#receivers.get(from);
-    if (receiver?.askedMs !== undefined && askedMs >= receiver.askedMs)
-      receiver.askedMs = undefined;
+    if (receiver?.askedMs === undefined || askedMs < receiver.askedMs) return;
+    receiver.askedMs = undefined;
+    if (this.#late.delete(from)) this.#restart();
+  }
+
+  handleStep(env: CacheEnv): void {
+    if (this.#isDone || ++this.#steps > STEPS) return;
+    env.after(STEP_MS, Timer.CacheHandOverStep);
+    const { size } = this.#late;
+    for (const [contact, { askedMs = env.now }] of this.#receivers)
+      if (env.now - askedMs >= STEP_MS - ROUNDING_MS) this.#late.add(contact);
+    if (this.#late.size > size) this.#restart();
   }
 
   advance(env: CacheEnv): void {
-    if (this.#isDone || (this.#endMs === undefined && !this.isDue())) return;
-    this.#endMs ??= this.#begin(env);
-    if (env.now < this.#endMs && this.#sendPortions(env) && this.#items.length > 0) return;
+    if (this.#isDone || (this.#steps === 0 && !this.isDue())) return;
+    if (this.#steps === 0) this.#begin(env);
+    if (this.#steps <= STEPS && this.#sendPortions(env) && this.#items.length > 0) return;
     this.#isDone = true;
     this.#items = [];
     this.#receivers.clear();
   }
 
-  /** Returns the time at which the hand-over ends. */
-  #begin(env: CacheEnv): number {
+  #begin(env: CacheEnv): void {
     for (const cache of this.#node.close(env)) {
       this.#rings.set(cache, cache.ring);
       for (const [key, { uses }] of cache.store.recent(ENTRIES_MAX))
@@ -97,8 +110,7 @@ export class CacheHandOver implements FeatureHandOver {
       .toReversed()
       .sort((a, b) => b.uses - a.uses)
       .slice(0, ENTRIES_MAX);
-    env.after(HAND_OVER_MS, Timer.CacheHandOverEnd);
-    return env.now + HAND_OVER_MS;
+    this.handleStep(env);
   }
 
   /** Returns true if a reply is due. */
@@ -123,14 +135,19 @@ export class CacheHandOver implements FeatureHandOver {
     return receiver;
   }
 
-  /** Starts again with the most used entry if a member has opened or closed a cache. */
+  /** Starts again if a member has opened or closed a cache. */
   #checkRings(): void {
     for (const [cache, ring] of this.#rings) {
       if (cache.ring === ring) continue;
       this.#rings.set(cache, cache.ring);
-      this.#next = 0;
-      for (const { queue } of this.#receivers.values()) queue.clear();
+      this.#restart();
     }
+  }
+
+  /** Chooses the receivers anew, from the most used entry on. */
+  #restart(): void {
+    this.#next = 0;
+    for (const { queue } of this.#receivers.values()) queue.clear();
   }
 
   #sendPortion(env: CacheEnv, to: Contact, receiver: Receiver): void {
@@ -160,7 +177,8 @@ export class CacheHandOver implements FeatureHandOver {
     const count = this.#items.length;
     for (; queue.length === 0 && this.#next < COPIES * count; this.#next++) {
       const item = this.#items[this.#next % count]!;
-      const to = item.cache.ring.ranked(item.key)[Math.floor(this.#next / count)];
+      const ranked = item.cache.ring.ranked(item.key).filter((one) => !this.#late.has(one));
+      const to = ranked[Math.floor(this.#next / count)];
       if (to !== undefined && !item.sentTo.includes(to)) this.#receiverOf(env, to).queue.push(item);
     }
     return queue.length > 0;
@@ -168,8 +186,9 @@ export class CacheHandOver implements FeatureHandOver {
 }
 
 const NOBODY: readonly Contact[] = [];
-/** A small part of the grace period of a deploy. */
-const HAND_OVER_MS = 1000;
+/** Together they take a second, which is a small part of the grace period of a deploy. */
+const STEPS = 4;
+const STEP_MS = 250;
 /** One for the owner, and one for the member that takes its place after a crash. */
 const COPIES = 2;
 /** Bounds the time and memory for sorting the entries. */

@@ -210,6 +210,7 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
 
   handleTimer(env: CacheEnv, timer: number): void {
     if (timer === Timer.CacheTick && this.#tick.handleTimer(env.now)) this.#handleTick(env);
+    if (timer === Timer.CacheHandOverStep) this.#handOver?.handleStep(env);
     this.#handOver?.advance(env);
   }
 
