@@ -5,7 +5,6 @@ import { application } from './application/application.ts';
 import { rest } from './application/rest.ts';
 import { stateHealing } from './state/state.ts';
 import { detection } from './membership/detect.ts';
-import { determinism } from './sim/determinism.ts';
 import { eventHealing } from './topics/events-healing.ts';
 import { brokers } from './load/brokers.ts';
 import { LOAD_FLAGS, LOAD_USAGE, loadOptions } from './load/options.ts';
@@ -48,7 +47,6 @@ const GROUPS: Readonly<Record<string, Bench>> = {
   queries,
   ...STORMS,
   data: stateHealing,
-  determinism,
   'events-healing': eventHealing,
   brokers,
   soak,
