@@ -3,6 +3,9 @@
  *
  * If the newest entry of a key has a large value that has not arrived yet, the application still
  * sees the previous value. Both values stay in memory until then.
+ *
+ * A further write cancels the fetch, but not twice in a row: a key that changes faster than it is
+ * fetched would never arrive. That fetch goes on, and brings an *interim* value.
  */
 import { bytesOf, isInline, type HeldValue, type Value } from '../value.ts';
 import type { Content, ContentReference, Peer } from '../../../core/index.ts';
@@ -25,6 +28,9 @@ export class AvailableValues {
   readonly #view: MembershipView;
   readonly #owners: OwnerNames;
   readonly #pending = new PendingRows();
+  /** Pending rows that were written again, and the few of them with an interim entry. */
+  readonly #overtaken = new Set<EntryRow>();
+  readonly #interims = new Map<EntryRow, Entry>();
 
   constructor(
     view: MembershipView,
@@ -82,6 +88,7 @@ export class AvailableValues {
   removeEntry(env: StateEnv, row: EntryRow): HeldValue | undefined {
     const value = this.#withContent(row.visible?.value);
     if (this.#pending.delete(row)) this.#removeReference(env, row.entry);
+    this.#dropInterim(env, row);
     this.#removeReference(env, row.visible);
     if (row.entry.type === 'state') this.#updateTags(env, row.entry, undefined);
     return value;
@@ -114,20 +121,60 @@ export class AvailableValues {
       const holders = isStored || from === undefined ? [] : this.#holdersOf(row.entry, from);
       this.largeValues.addReference(env, reference, holders);
     }
-    if (wasPending) this.#removeReference(env, before);
+    if (wasPending && !isStored) this.#handleOvertaken(env, row, before);
+    else if (wasPending) {
+      this.#removeReference(env, before);
+      this.#dropInterim(env, row);
+    }
     if (isStored) this.#removeReference(env, visible);
     return isStored;
   }
 
+  /** Keeps at most one of the earlier entries whose values are missing. */
+  #handleOvertaken(env: StateEnv, row: EntryRow, before: Entry | undefined): void {
+    const earlier = [this.#interims.get(row), before];
+    const interim = this.#overtaken.has(row)
+      ? earlier.find((entry) => this.#isArriving(env, entry))
+      : undefined;
+    this.#overtaken.add(row);
+    if (interim === undefined) this.#interims.delete(row);
+    else this.#interims.set(row, interim);
+    for (const entry of earlier) if (entry !== interim) this.#removeReference(env, entry);
+  }
+
+  #isArriving({ now }: StateEnv, entry: Entry | undefined): boolean {
+    const reference = referenceOf(entry);
+    return (
+      reference !== undefined &&
+      this.largeValues.fetcher.fetchOf(reference)?.isStalled(now) === false
+    );
+  }
+
+  #dropInterim(env: StateEnv, row: EntryRow): void {
+    this.#removeReference(env, this.#interims.get(row));
+    this.#interims.delete(row);
+    this.#overtaken.delete(row);
+  }
+
   #handleValueArrived(env: StateEnv, content: Content): void {
     for (const row of this.#pending.waitingFor(content.reference)) {
-      const before = this.#withContent(row.visible?.value);
       this.#pending.delete(row);
-      this.#removeReference(env, row.visible);
-      row.visible = row.entry;
-      if (this.isSaved(row.entry)) env.save(content);
-      this.#emitChange(env, row.entry, before);
+      this.#dropInterim(env, row);
+      this.#show(env, row, row.entry, content);
     }
+    for (const [row, entry] of this.#interims) {
+      if (this.largeContentOf(entry) !== content) continue;
+      this.#interims.delete(row);
+      this.#show(env, row, entry, content);
+    }
+  }
+
+  #show(env: StateEnv, row: EntryRow, entry: Entry, content: Content): void {
+    const before = this.#withContent(row.visible?.value);
+    this.#removeReference(env, row.visible);
+    row.visible = entry;
+    if (this.isSaved(entry)) env.save(content);
+    this.#emitChange(env, entry, before);
   }
 
   #handleValueRefused(env: StateEnv, reference: ContentReference): void {

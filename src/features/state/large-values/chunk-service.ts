@@ -57,10 +57,11 @@ export class ChunkService {
   }
 
   /** Returns the next chunk to send. Undefined if none is requested or too many are in flight. */
-  next(now: number): ChunkToSend | undefined {
+  next(now: number, hasRoom: (to: Peer) => boolean = () => true): ChunkToSend | undefined {
     if (this.#inFlightBytes >= IN_FLIGHT_BYTES_MAX) this.expire(now);
     if (this.#inFlightBytes >= IN_FLIGHT_BYTES_MAX) return undefined;
     for (const [to, byValue] of this.#requesters) {
+      if (!hasRoom(to)) continue;
       for (const [key, requests] of byValue) {
         const index = requests.waiting.shift();
         if (index === undefined) continue;

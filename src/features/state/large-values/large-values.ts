@@ -275,14 +275,15 @@ export class LargeValues {
   /** Sends requested chunks until enough are in flight. */
   #sendChunks(env: StateEnv): void {
     const { streamSender } = this.#view;
+    // On a slow link, chunks are requested again before they have left.
+    const hasRoom = (to: Peer): boolean =>
+      streamSender.waitingCount(to, 'chunk') < CHUNKS_WAITING_MAX;
     for (let i = 0; i < CHUNKS_SENT_AT_ONCE_MAX; i++) {
-      const next = this.#chunkService.next(env.now);
+      const next = this.#chunkService.next(env.now, hasRoom);
       if (next === undefined) return;
       const { index, reference: of, to } = next;
       const bytes = this.#chunkOrList(of, index);
       if (bytes === undefined) continue; // Deleted since the request.
-      // On a slow link, chunks are requested again before they have left.
-      if (streamSender.waitingCount(to, 'chunk') >= CHUNKS_WAITING_MAX) continue;
       const chunk = { type: 'chunk', of, index, have: this.#chunkBits(of), bytes } as const;
       streamSender.send(env, to, 'chunk', preparedPages([chunk]));
     }

@@ -31,19 +31,9 @@ export class MissingValues {
     return this.#byKey.size;
   }
 
-  /** Each is a `contentKey`. */
-  get keys(): string[] {
-    return [...this.#byKey.keys()];
-  }
-
   /** Values without a fetch: least recently tried ones first, then the smallest. */
   get queue(): readonly MissingValue[] {
     return this.#queue;
-  }
-
-  /** @param key see `contentKey` */
-  has(key: string): boolean {
-    return this.#byKey.has(key);
   }
 
   get(reference: ContentReference): MissingValue | undefined {

@@ -65,16 +65,6 @@ export class ValueFetcher {
     return bytes;
   }
 
-  /** Referenced values that are not in memory, by `contentKey`. */
-  get missingKeys(): string[] {
-    return this.#missing.keys;
-  }
-
-  /** @param key see `contentKey` */
-  isMissing(key: string): boolean {
-    return this.#missing.has(key);
-  }
-
   get queuedCount(): number {
     return this.#missing.queue.length;
   }

@@ -11,6 +11,8 @@
  * announcement. Then it waits for large values that are in transfer.
  */
 import type { Address, NodeId, Peer } from '../../../core/index.ts';
+import { compareEntries, type Entry } from '../entry.ts';
+import type { EntryRow } from '../entry-table.ts';
 import { type StateEnv, Timer } from '../env.ts';
 import { SeedReplies } from '../../../membership/joining/seed-replies.ts';
 import { isGuest } from '../../../membership/members/guest.ts';
@@ -40,8 +42,8 @@ export class InitialSync {
   #silenceMs = -Infinity;
   /** Comparisons of other nodes that wait for an answer. */
   #delayed: Map<NodeId, readonly [Address, StateChecksum]> | undefined;
-  /** Large values that were missing when the entries were complete, by `contentKey`. */
-  #missingValues: string[] = [];
+  /** Rows that lacked their large value when the entries were complete, with that entry. */
+  #awaited: (readonly [EntryRow, Entry])[] = [];
 
   constructor(view: MembershipView, antiEntropy: AntiEntropy, replica: StateReplica) {
     this.#view = view;
@@ -103,7 +105,7 @@ export class InitialSync {
     if (isPartial && this.#partialSyncs++ < PARTIAL_SYNCS_MAX) return;
     this.#step = 'values';
     for (const senior of this.#seniors) this.#delayed?.delete(this.#view.book.nodeIdOf(senior));
-    this.#missingValues = this.#replica.visible.largeValues.fetcher.missingKeys;
+    this.#awaited = this.#replica.visible.pendingRows().map((row) => [row, row.entry]);
     this.#advance(env);
   }
 
@@ -212,9 +214,9 @@ export class InitialSync {
 
   #checkValues(env: StateEnv): void {
     const { fetcher } = this.#replica.visible.largeValues;
-    const keys = this.#missingValues;
-    while (keys.length > 0 && !fetcher.isMissing(keys.at(-1)!)) keys.pop();
-    if (keys.length === 0) return this.#finish(env);
+    const awaited = this.#awaited;
+    while (awaited.length > 0 && hasReached(...awaited.at(-1)!)) awaited.pop();
+    if (awaited.length === 0) return this.#finish(env);
     const isAsked = env.now - this.#silenceMs >= fetcher.retryMs + SILENCE_MS_MAX;
     if (isAsked && !fetcher.isExpecting) this.#finish(env);
   }
@@ -238,6 +240,11 @@ export class InitialSync {
     this.#view.seedReplies = undefined;
     env.emit({ type: 'synced' });
   }
+}
+
+/** True if the application sees this entry or a later one, or the row is removed. */
+function hasReached({ change, visible }: EntryRow, entry: Entry): boolean {
+  return change === 0 || (visible !== undefined && compareEntries(visible, entry) >= 0);
 }
 
 /** Duration of the first round of requests. Most round trips are shorter. */
