@@ -31,6 +31,8 @@ export class AvailableValues {
   /** Pending rows that were written again, and the few of them with an interim entry. */
   readonly #overtaken = new Set<EntryRow>();
   readonly #interims = new Map<EntryRow, Entry>();
+  /** Time at which a missing value of a row last arrived. */
+  readonly #fetchedMs = new WeakMap<EntryRow, number>();
 
   constructor(
     view: MembershipView,
@@ -119,7 +121,7 @@ export class AvailableValues {
     else this.#pending.add(row, reference);
     if (reference !== undefined) {
       const holders = isStored || from === undefined ? [] : this.#holdersOf(row.entry, from);
-      this.largeValues.addReference(env, reference, holders);
+      this.largeValues.addReference(env, reference, holders, this.#fetchedMs.get(row));
     }
     if (wasPending && !isStored) this.#handleOvertaken(env, row, before);
     else if (wasPending) {
@@ -173,6 +175,7 @@ export class AvailableValues {
     const before = this.#withContent(row.visible?.value);
     this.#removeReference(env, row.visible);
     row.visible = entry;
+    this.#fetchedMs.set(row, env.now);
     if (this.isSaved(entry)) env.save(content);
     this.#emitChange(env, entry, before);
   }

@@ -41,3 +41,15 @@ test('members follow a value that changes faster than they can fetch it', async 
   expect(got).toEqual([...new Set([...got, 100])].toSorted((a, b) => a - b));
   expect(nodes.b.load.parts['bytes of large values']).toBe(100_000);
 });
+
+test('small values that change all the time do not keep a larger one from a newcomer', async () => {
+  const network = { latency: { type: 'constant', ms: 80 } } as const;
+  const { nodes, world } = await worldCluster(['a'], {}, { network });
+  void nodes.a.map.set('k', version(1, 100_000));
+  const seen = newcomer(world);
+  for (let i = 0; i < 50; i++) {
+    for (let key = 0; key < 5; key++) void nodes.a.map.set(`k${key}`, version(i, 66_000 + key));
+    await world.run(200);
+  }
+  expect(seen).toEqual([1]);
+});

@@ -112,10 +112,15 @@ export class LargeValues {
   }
 
   /** Adds a reference from an entry. Fetches the value if it is missing; `holders` may have it. */
-  addReference(env: StateEnv, reference: ContentReference, holders: readonly Peer[]): void {
+  addReference(
+    env: StateEnv,
+    reference: ContentReference,
+    holders: readonly Peer[],
+    lastFetchMs?: number,
+  ): void {
     this.#store.addReference(reference);
     if (this.#store.has(reference)) return;
-    this.fetcher.add(env, reference, holders);
+    this.fetcher.add(env, reference, holders, lastFetchMs);
     this.#setTimer(env);
     if (reference.length > MAILED_BYTES_MAX || !this.fetcher.isQueued(reference)) return;
     // The sender comes before the author, which all other members would ask, too.
@@ -151,8 +156,10 @@ export class LargeValues {
       this.#setTimer(env);
     } else if (message.type === 'lack') {
       this.fetcher.handleUnavailable(env, from, message, chunks);
-    } else if (message.index === HASH_LIST && this.#store.has(of)) {
-      // Ends the request of `requestHolders`.
+    } else if (this.fetcher.fetchOf(of) === undefined) {
+      if (message.index !== HASH_LIST || !this.#store.has(of))
+        this.fetcher.rejected['chunks-unasked']++;
+      // Ends a request of `requestHolders`, or one that has arrived after its cancellation.
       env.send(from, { type: 'want', of, have: this.#chunkBits(of), indices: [] });
     } else if (this.fetcher.handleChunk(env, from, message, chunks)) this.#setTimer(env);
   }

@@ -44,13 +44,14 @@ export class MissingValues {
     return this.#byKey.values();
   }
 
-  add(reference: ContentReference, nowMs: number): MissingValue {
+  /** @param lastFetchMs that of an earlier value of its key, so that busy keys take turns */
+  add(reference: ContentReference, nowMs: number, lastFetchMs = -Infinity): MissingValue {
     const value: QueuedValue = {
       reference,
       holders: new Set(),
       sinceMs: nowMs,
       lackedBy: new Set(),
-      lastFetchMs: -Infinity,
+      lastFetchMs,
       isRefused: false,
       number: this.#added++,
     };

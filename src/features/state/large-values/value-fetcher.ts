@@ -102,8 +102,14 @@ export class ValueFetcher {
   }
 
   /** Adds a missing value; `holders` may have it. */
-  add(env: StateEnv, reference: ContentReference, holders: readonly Peer[]): void {
-    const missing = this.#missing.get(reference) ?? this.#missing.add(reference, env.now);
+  add(
+    env: StateEnv,
+    reference: ContentReference,
+    holders: readonly Peer[],
+    lastFetchMs?: number,
+  ): void {
+    const missing =
+      this.#missing.get(reference) ?? this.#missing.add(reference, env.now, lastFetchMs);
     for (const peer of holders) {
       if (missing.holders.size < HOLDERS_MAX) missing.holders.add(peer);
       if (this.#view.isOtherMember(peer)) this.fetchOf(reference)?.addPartner(peer);
