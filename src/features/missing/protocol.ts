@@ -144,6 +144,14 @@ export class MissingFeature implements Feature, MissingList {
     }
   }
 
+  /** True for an earlier process that has run, but stayed missing: for a tick, or to its end. */
+  #isBeyondReach({ address, forMs, isEarlier, sign }: MissingProcess): boolean {
+    if (!isEarlier || sign === undefined) return false;
+    return (
+      forMs > 0 || this.#at(address).some(({ isAbsent, missing }) => isAbsent && !missing?.sign)
+    );
+  }
+
   #update(env: MissingEnv): void {
     const { book, seedReplies, self } = this.#view;
     const own = withoutStream(book.addressOf(env.self));
@@ -151,7 +159,7 @@ export class MissingFeature implements Feature, MissingList {
     const watched = new Set<Address>();
     // A deploy beyond a partition passes the data on, so the successors count as earlier, too.
     const mayInherit =
-      seedReplies !== undefined && this.all.some(({ forMs, isEarlier }) => isEarlier && forMs > 0);
+      seedReplies !== undefined && this.all.some((one) => this.#isBeyondReach(one));
     const hadUnmet = this.metAllMs === Infinity;
     this.metAllMs = Math.min(this.metAllMs, env.now);
     for (const known of Object.values(this.#sources)) {

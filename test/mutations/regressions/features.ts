@@ -75,6 +75,14 @@ export const FEATURE_REGRESSIONS: readonly Mutation[] = [
     instead: 'false',
   },
   {
+    id: 'application-holder-ends-beyond-partition',
+    what: 'a newcomer does not wait for the successors of a missing process that ends at once',
+    checker: 'synced',
+    file: 'features/missing/protocol.ts',
+    text: 'isAbsent && !missing?.sign',
+    instead: 'false',
+  },
+  {
     id: 'application-twin-beyond-partition',
     what: 'a newcomer does not wait for a younger process that has taken the map over',
     checker: 'synced',
