@@ -92,6 +92,8 @@ export class EventReceiver {
     }
     if (by !== undefined && origin.start !== 'known')
       this.#starts.handlePush(env, origin, events[0]!.seq);
+    else if (origin.openFetch?.peer !== from && events.at(-1)!.last > origin.replayedTo)
+      this.#starts.handleUnasked(origin);
     this.#starts.find(env, origin);
     const { highest, next } = origin.log;
     const newEvents = events.filter((event) =>

@@ -83,6 +83,14 @@ export const FEATURE_REGRESSIONS: readonly Mutation[] = [
     instead: 'false',
   },
   {
+    id: 'application-leaver-pushes-old-events',
+    what: 'old events count as new if their publisher pushes them while it leaves',
+    checker: 'old-event',
+    file: 'features/topics/event-receiver.ts',
+    text: 'origin.openFetch?.peer !== from',
+    instead: 'false',
+  },
+  {
     id: 'application-twin-beyond-partition',
     what: 'a newcomer does not wait for a younger process that has taken the map over',
     checker: 'synced',

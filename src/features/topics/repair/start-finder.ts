@@ -92,7 +92,12 @@ export class StartFinder {
   handlePush(env: TopicEnv, origin: OriginLog, firstSeq: number): void {
     const isFirst = firstSeq === 1 && origin.replayedTo === 0 && !this.#searches.has(origin);
     if (isFirst && this.#isSettled(env, origin)) origin.start = 'known';
-    else if (origin.mayStartLater && origin.log.highest <= origin.last) origin.start = 'open';
+    else this.handleUnasked(origin);
+  }
+
+  /** Call it before events are stored that no fetch has asked for, as a leaving publisher sends. */
+  handleUnasked(origin: OriginLog): void {
+    if (origin.mayStartLater && origin.log.highest <= origin.last) origin.start = 'open';
   }
 
   /** Starts the search, if the start is open. */
