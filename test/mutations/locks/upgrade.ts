@@ -67,6 +67,14 @@ export const UPGRADE_MUTATIONS: readonly Mutation[] = [
     instead: 'return !this.isHeir(now) ? undefined :',
   },
   {
+    id: 'founding-ahead-of-clock',
+    what: 'voters found a cluster with a term of the referee that the clock has not reached',
+    kind: 'upgrade-one-machine',
+    file: 'features/locks/voters/election.ts',
+    text: 'aheadMs > node.list.settleMs',
+    instead: 'false',
+  },
+  {
     id: 'voters-stay',
     what: 'the winner of a vote takes the record without dropping the other voters',
     kind: 'old-voters-referee',

@@ -194,6 +194,10 @@ export class Election {
       // The list of the lowest node can be older than this one, or missing.
       this.#unblockedMs ??= env.now;
       const hasWaited = env.now - this.#unblockedMs >= PRECEDENCE_MS;
+      // A referee's first term is ahead of the clock. Tokens must not be, when the next founding
+      // takes its term from the clock alone.
+      const aheadMs = node.term - presentTime(env, round);
+      if (aheadMs > node.list.settleMs && aheadMs < 3 * SKEW_MS) return undefined;
       if (isLowest || hasWaited) this.askForVotes(env, 'founding', unknownUntilMs);
     }
     if (round.kind !== 'founding') return undefined;
