@@ -5,8 +5,8 @@
  * choose none of each other. Each entry then goes to its new owner. Afterwards it also goes to the
  * next member of the ring, so that one crash does not lose it.
  *
- * A sync follows each portion. Its reply allows the next one, and shows that the member stays. While
- * a reply is late, the next members of the ring get that member's share.
+ * A sync follows each portion. Its reply allows the next one, and shows that the member stays.
+ * While a reply is late, the next members of the ring get that member's share.
  */
 import { coverageMark, ROUNDING_MS } from '../../core/index.ts';
 import { Fifo } from '../../core/limits/fifo.ts';

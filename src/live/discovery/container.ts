@@ -1,5 +1,6 @@
 /** What the files of this machine tell about the container in which the process runs. */
-import { exists, readIfThere } from '../disk/access.ts';
+import { readFileSync } from 'node:fs';
+import { exists } from '../disk/access.ts';
 
 /**
  * Docker and Podman leave a file. Other engines mount the host name into the container. Undefined
@@ -15,4 +16,12 @@ export function isContainer(): boolean | undefined {
 /** Reads the namespace of a pod from its first search domain, such as `shop.svc.cluster.local`. */
 export function kubernetesNamespace(): string | undefined {
   return /^search\s+([^.\s]+)\.svc\./m.exec(readIfThere('/etc/resolv.conf'))?.[1];
+}
+
+function readIfThere(path: string): string {
+  try {
+    return readFileSync(path, 'utf8');
+  } catch {
+    return '';
+  }
 }

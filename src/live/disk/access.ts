@@ -13,15 +13,6 @@ export function exists(path: string): boolean | undefined {
   }
 }
 
-/** Returns the text of a file, or an empty text if the file is missing or forbidden. */
-export function readIfThere(path: string): string {
-  try {
-    return fs.readFileSync(path, 'utf8');
-  } catch {
-    return '';
-  }
-}
-
 /**
  * Returns the cause of a refused access, and its remedy. Undefined for other errors.
  *

@@ -1,5 +1,5 @@
+import { readFileSync } from 'node:fs';
 import { ipOf } from '../../core/index.ts';
-import { readIfThere } from '../disk/access.ts';
 import type { Connection } from './connection.ts';
 
 /** A seed has two connections with each joining node. */
@@ -106,10 +106,17 @@ interface ConnectionLimits {
   readonly unidentifiedPerIp: number;
 }
 
-/** Leaves half of the open files to the program. */
-export function connectionLimits(limits = readIfThere('/proc/self/limits')): ConnectionLimits {
-  // Only Linux has this file. Node.js raises the limit as far as the system allows.
+/** Leaves half of the open files to the program. `limits`: the text of `/proc/self/limits`. */
+export function connectionLimits(limits = readProcessLimits()): ConnectionLimits {
   const openFiles = Number(/^Max open files +(\d+)/m.exec(limits)?.[1] ?? Infinity);
   const all = Math.max(CONNECTIONS_MIN, Math.min(CONNECTIONS_MAX, openFiles / 2));
   return { all, unidentified: all / 4, unidentifiedPerIp: all / 8 };
+}
+
+function readProcessLimits(): string {
+  try {
+    return readFileSync('/proc/self/limits', 'utf8');
+  } catch {
+    return ''; // Not Linux. Node.js raises the limit as far as the system allows.
+  }
 }

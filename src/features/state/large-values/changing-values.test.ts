@@ -11,7 +11,7 @@ function newcomer(world: World): unknown[] {
   world.start('new', async ({ joinCluster }) => {
     const { map, synced } = await joinCluster({ name: 'new', seeds: ['a'] });
     await synced;
-    seen.push((map.get('k') as Uint8Array | undefined)?.[0]);
+    seen.push(map.get<Uint8Array>('k')?.[0]);
   });
   return seen;
 }
