@@ -92,7 +92,7 @@ export class LiveCluster implements Platform {
   #lockContext: AsyncLocalStorage<unknown> | undefined;
   /** Host of the running instance, or of the last one. */
   #host: LiveHost | undefined;
-  readonly processes: Platform['processes'];
+  readonly #processes: Platform['processes'];
   readonly #discovery: Discovery | undefined;
   /** Ends the work of the source for the running instance. */
   #unfollow: (() => void | Promise<void>) | undefined;
@@ -113,7 +113,7 @@ export class LiveCluster implements Platform {
     this.#sharesPort = discovery?.source.sharesPort === true;
     this.#seedSource = new SeedSource(options, this.#binds, discovery !== undefined);
     const processes = discovery?.source.processes ?? this.#seedSource.processes;
-    this.processes = isObserver(options) ? withoutVote(processes) : processes;
+    this.#processes = isObserver(options) ? withoutVote(processes) : processes;
     this.#keyring = keyringOf(options.secret ?? NO_ENCRYPTION.fingerprint);
     this.keys = new Keys(this.#keyring, (fingerprint) => this.#host?.forgetKey(fingerprint));
     this.keys.file = options.secretFile;
@@ -186,6 +186,10 @@ export class LiveCluster implements Platform {
   /** Addresses of the sockets. Before they are open, those from the options. */
   get places(): readonly Address[] {
     return this.#lastBinds.map(({ ip, port }) => formatAddress(ip, port) ?? ip);
+  }
+
+  get processes(): Platform['processes'] {
+    return this.#processes;
   }
 
   get startsLocks(): boolean {

@@ -8,7 +8,7 @@ export type Clocks = Pick<CacheEnv, 'now' | 'wallMs'>;
 export const Timer = {
   /** Starts syncs, and ends the waits for silent members. */
   CacheTick: 110,
-  /** Ends the time in which a leaving node hands its entries over. */
+  /** Counts the time in which a leaving node hands its entries over. */
   CacheHandOverStep: 111,
 } as const;
 
