@@ -1,4 +1,5 @@
 /** Keeps the calls of a program fair to the input that waits in the sockets. */
+import { READING_MS_MAX } from './net/timers.ts';
 
 /**
  * Calls `callback` after a delay. Returns a function that cancels this.
@@ -57,7 +58,5 @@ export class TurnBudget {
   }
 }
 
-/** Enough to read full socket buffers. */
-const READING_MS_MAX = 500;
 /** Enough for some batches of writes, and far below each timeout of the protocol. */
 const TURN_MS = 4;

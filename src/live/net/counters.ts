@@ -3,8 +3,9 @@ import type { HostCounters, MessageCounts, PacketCounts } from '../../core/index
 
 /** Counters since the host was opened; see {@link HostCounters}. */
 export class Counters implements HostCounters {
-  /** Inputs of any kind, also rejected ones. Late timers wait until it stops rising. */
+  /** Inputs of any kind, also rejected ones. Late timers wait for them. */
   inputs = 0;
+  datagrams = 0;
   readonly messagesIn: Record<string, MessageCounts> = {};
   readonly messagesOut: Record<string, MessageCounts> = {};
   readonly packetsIn: PacketCounts = { message: 0, hello: 0, welcome: 0, gone: 0 };

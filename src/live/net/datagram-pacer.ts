@@ -6,7 +6,8 @@ import type { ObservedAddresses } from './observed-addresses.ts';
 import type { Impairments } from './impairments.ts';
 import { sendDatagram } from './sockets.ts';
 
-const PER_TURN_MAX = 32;
+/** Datagrams that Node.js reads from a socket in one turn of the event loop. */
+export const PER_TURN_MAX = 32;
 
 /** For 128 turns, at most 6 MB. */
 const WAITING_MAX = 4096;

@@ -123,6 +123,7 @@ export class PacketTransport {
   #handleDatagram(data: Uint8Array, source: Address, port: number): void {
     const { counters, nodeId } = this.#context;
     counters.inputs++;
+    counters.datagrams++;
     counters.packetBytesIn += data.length;
     if (port === 0) {
       this.#countRejection('source', source); // No reply can reach port 0.

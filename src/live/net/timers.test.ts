@@ -102,6 +102,28 @@ test('a late timer waits until a turn brings no input', async () => {
   expect([counters.turnsWaited, counters.timersLate]).toEqual([6, 1]);
 });
 
+test.for([
+  {
+    name: 'a busy process runs its timers although each turn brings input',
+    datagrams: 31,
+    turns: 2,
+  },
+  { name: 'a late timer waits while more datagrams are queued', datagrams: 32, turns: 128 },
+])('$name', async ({ datagrams, turns }) => {
+  const { timers, clock, counters } = setUp();
+  vi.useFakeTimers({ toFake: ['setTimeout'] });
+  timers.after(1, () => {});
+  clock.now += 200;
+  vi.runOnlyPendingTimers().useRealTimers();
+  while (timers.pending > 0) {
+    clock.now += 150;
+    counters.inputs += datagrams;
+    counters.datagrams += datagrams;
+    await turn();
+  }
+  expect(counters.turnsWaited).toBe(turns);
+});
+
 test('a late timer waits for at most 128 turns', async () => {
   const { timers, clock, counters } = setUp();
   Object.defineProperty(counters, 'inputs', { get: () => counters.turnsWaited });
@@ -131,7 +153,7 @@ test.for([
   vi.runOnlyPendingTimers().useRealTimers();
   for (const [i, turnMs] of turnsMs.entries()) {
     clock.now += turnMs;
-    vi.spyOn(counters, 'inputs', 'get').mockReturnValue(Math.min(i + 1, turnsMs.length - 1));
+    counters.inputs = counters.datagrams = 32 * Math.min(i + 1, turnsMs.length - 1);
     await turn();
   }
   expect([blocks, timers.pending]).toEqual([blocksMs, 0]);

@@ -1,5 +1,6 @@
 import { countDuration } from '../../core/index.ts';
 import type { Counters } from './counters.ts';
+import { PER_TURN_MAX } from './datagram-pacer.ts';
 
 /** A longer delay means that the process was paused or lacked CPU. */
 const LATE_MS = 20;
@@ -15,6 +16,9 @@ const SLOW_WINDOW_MS = 5_000;
 
 /** 128 turns read 4,096 datagrams, as many as the receive buffer of 4 MiB can hold. */
 const TURNS_MAX = 128;
+
+/** Enough to accept the connections that wait, and to read them. */
+export const READING_MS_MAX = 500;
 
 /** Node.js counts whole milliseconds. Without this, one timeout in six is early and repeated. */
 const SLACK_MS = 0.5;
@@ -35,6 +39,7 @@ export interface TimersOptions {
   /** Milliseconds with fractions. Never goes back. */
   readonly now: () => number;
   readonly counters: Counters;
+
   /** True if the timers do not keep the process alive. */
   readonly unref?: boolean | undefined;
   /** Called if timers are so late that the event loop was blocked or the process paused. */
@@ -45,8 +50,8 @@ export interface TimersOptions {
  * Timers of one instance. They run in the order of their due times.
  *
  * After a pause of the process, Node.js runs timers before it reads sockets. Then a ping would time
- * out although its reply has arrived. So timers that are more than 20 ms late wait until a turn of
- * the event loop brings no input, for at most 128 turns.
+ * out although its reply has arrived. So timers that are more than 20 ms late wait until the input
+ * that waited is read. They must not wait for a quiet turn, because a busy process has none.
  */
 export class Timers {
   readonly #options: TimersOptions;
@@ -131,9 +136,11 @@ export class Timers {
     const first = this.#heap[0];
     if (first === undefined) return;
     const now = this.#options.now();
-    if (now - first.at > LATE_MS) this.#waitForInput(now, TURNS_MAX);
+    const lateMs = now - first.at;
+    if (lateMs > LATE_MS)
+      this.#waitForInput(now, now + Math.min(lateMs, READING_MS_MAX), TURNS_MAX);
     else this.#runDue(now);
-    this.#reportDelay(Math.max(0, now - first.at));
+    this.#reportDelay(Math.max(0, lateMs));
   }
 
   #reportDelay(delayMs: number): void {
@@ -154,27 +161,30 @@ export class Timers {
     this.#options.onBlocked?.(slow.sumMs, slow.count);
   }
 
-  /** Waits until a turn of the event loop brings no input, then runs the late timers. */
-  #waitForInput(since: number, turnsLeft: number): void {
+  /** Reads input for one turn, and for more while some may still wait. Then runs the late timers. */
+  #waitForInput(since: number, untilMs: number, turnsLeft: number): void {
     const { counters } = this.#options;
-    const { inputs } = counters;
+    const { datagrams, inputs } = counters;
     this.#immediate = setImmediate(() => {
       const now = this.#options.now();
       counters.turnsWaited++;
       // A busy node waits here most of the time, so this is where a pause finds it.
       if (now - since > LATE_MS) this.#reportDelay(now - since);
       this.#immediate = undefined;
-      if (counters.inputs !== inputs && turnsLeft > 1) this.#waitForInput(now, turnsLeft - 1);
-      else this.#runDue(now);
+      const isBehind = counters.datagrams - datagrams >= PER_TURN_MAX || now - since > BLOCKED_MS;
+      const mayHaveMore = counters.inputs !== inputs && (isBehind || now < untilMs);
+      if (mayHaveMore && turnsLeft > 1) this.#waitForInput(now, untilMs, turnsLeft - 1);
+      // A timer that became due in a long turn must wait for the input of that time.
+      else this.#runDue(now, Math.min(now, since + LATE_MS));
     });
   }
 
   /** Runs the due timers, but none that they create. */
-  #runDue(now: number): void {
+  #runDue(now: number, dueMs = now): void {
     const orderEnd = this.#order;
     for (;;) {
       const first = this.#heap[0];
-      if (first === undefined || first.at > now || first.order >= orderEnd) break;
+      if (first === undefined || first.at > dueMs || first.order >= orderEnd) break;
       this.#pop();
       if (now - first.at > LATE_MS) this.#options.counters.timersLate++;
       first.run();

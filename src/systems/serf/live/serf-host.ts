@@ -258,6 +258,7 @@ export class SerfHost {
 
   #handlePacket(data: Buffer, { address, port }: RemoteInfo): void {
     this.#counters.inputs++;
+    this.#counters.datagrams++;
     const source = formatAddress(address, port);
     if (source === undefined || this.#runner.isStopped) return;
     const parts = decodePacket(data, this.#options.secrets);
