@@ -19,12 +19,19 @@ export function keepProcessFor<T>(promise: Promise<T>): Promise<T> {
 }
 
 /** Leaving hands the events and writes of the guest over. `warn` gets those that nobody took. */
-export function leaveBeforeExit(cluster: Cluster, warn: (text: string) => void): void {
+export function leaveBeforeExit(
+  cluster: Cluster,
+  hasMissing: () => boolean,
+  warn: (text: string) => void,
+): void {
   const leave = async (): Promise<void> => {
+    const advice = hasMissing()
+      ? 'run it again when the application answers'
+      : 'check that the application runs in the same cluster';
     const { undelivered } = await cluster.leave();
     if (undelivered === undefined || undelivered.events + undelivered.map.length === 0) return;
     const lost = undeliveredText({ ...undelivered, state: [], tags: false });
-    warn(`this guest has ended, but ${lost}: check that the application runs in the same cluster`);
+    warn(`this guest has ended, but ${lost}: ${advice}`);
   };
   beforeExit.add(cluster, () => void leave());
 }

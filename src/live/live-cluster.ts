@@ -138,7 +138,8 @@ export class LiveCluster implements Platform {
     if (options.guest) {
       this.wrapPromise = keepProcessFor;
       // A logger gets the event `closed`, which says the same.
-      leaveBeforeExit(this.cluster, options.logger === undefined ? this.warn : () => {});
+      const warn = options.logger === undefined ? this.warn : () => {};
+      leaveBeforeExit(this.cluster, () => this.missing.length > 0, warn);
     }
     const participant = new RotationParticipant({
       cluster: this.cluster,
