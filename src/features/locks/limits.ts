@@ -15,6 +15,8 @@ export const ABORT_MARGIN_MS = 1000;
 export const CLOCK_MARGIN = 1.03;
 /** Difference between the wall clocks of machines that the loss of the ledger tolerates. */
 export const SKEW_MS = 1000;
+/** A referee without a record starts its terms this far ahead of the clock. */
+export const FIRST_TERM_LEAD_MS = 2 * SKEW_MS;
 
 export const LOCK_NAME_BYTES_MAX = 128;
 /** Locks that are held at once in a cluster. The leader needs about 500 bytes for each. */

@@ -81,7 +81,7 @@ export const REFEREE_MUTATIONS: readonly Mutation[] = [
     what: 'the term in a new record does not allow for clocks that were ahead',
     kind: 'deleted-record',
     file: 'features/locks/referee/keeper.ts',
-    text: 'timeMs += 2 * SKEW_MS;',
+    text: 'timeMs += FIRST_TERM_LEAD_MS;',
     instead: '',
   },
   {

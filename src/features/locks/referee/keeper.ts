@@ -10,7 +10,15 @@ import { coverageMark, type NodeId } from '../../../core/index.ts';
 import type { LockEnv } from '../env.ts';
 import { Leader } from '../leader/leader.ts';
 import { aged, claimOnAll, merged, NO_LEDGER } from '../ledger.ts';
-import { CALLERS_MAX, CLOCK_MARGIN, LEASE_MS, SKEW_MS, TERM_MAX, wholeMs } from '../limits.ts';
+import {
+  CALLERS_MAX,
+  CLOCK_MARGIN,
+  FIRST_TERM_LEAD_MS,
+  LEASE_MS,
+  SKEW_MS,
+  TERM_MAX,
+  wholeMs,
+} from '../limits.ts';
 import type { LocalNode } from '../local-node.ts';
 import type { Route } from '../messages.ts';
 import type { RefereeSwitch } from '../upgrade/referee-switch.ts';
@@ -266,7 +274,7 @@ export class Keeper {
       const lostMs = now - Math.max(sinceMs, this.#switch.sinceMs);
       const claims = [claimOnAll(LEASE_MS * CLOCK_MARGIN - lostMs)];
       ledger = merged(ledger, { ...NO_LEDGER, claims, mark: wholeMs(timeMs - lostMs + SKEW_MS) });
-      timeMs += 2 * SKEW_MS;
+      timeMs += FIRST_TERM_LEAD_MS;
     }
     const term = Math.max(record.term + 1, node.term + 1, Math.min(wholeMs(timeMs), TERM_MAX / 2));
     const leader = new Leader(

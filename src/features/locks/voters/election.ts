@@ -7,7 +7,7 @@
  */
 import { ANYONE, coverageMark, withoutStream, type Address } from '../../../core/index.ts';
 import { type LockEnv, Timer } from '../env.ts';
-import { SKEW_MS, TERM_MAX } from '../limits.ts';
+import { FIRST_TERM_LEAD_MS, SKEW_MS, TERM_MAX } from '../limits.ts';
 import type { Route } from '../messages.ts';
 import { Arrivals } from './arrivals.ts';
 import type { LocalVoter } from './local-voter.ts';
@@ -197,7 +197,7 @@ export class Election {
       // A referee's first term is ahead of the clock. Tokens must not be, when the next founding
       // takes its term from the clock alone.
       const aheadMs = node.term - presentTime(env, round);
-      if (aheadMs > node.list.settleMs && aheadMs < 3 * SKEW_MS) return undefined;
+      if (aheadMs > node.list.settleMs && aheadMs < FIRST_TERM_LEAD_MS + SKEW_MS) return undefined;
       if (isLowest || hasWaited) this.askForVotes(env, 'founding', unknownUntilMs);
     }
     if (round.kind !== 'founding') return undefined;
