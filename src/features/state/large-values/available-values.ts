@@ -18,7 +18,7 @@ import type { Channels } from '../../channel/protocol.ts';
 import type { OwnerNames } from '../owner-names.ts';
 import type { EntryRow, KeySpace } from '../entry-table.ts';
 import { LargeValues } from './large-values.ts';
-import { PendingRows } from '../sync/pending-rows.ts';
+import { PendingRows } from './pending-rows.ts';
 
 /** An entry with its value in memory. */
 export type VisibleEntry<E extends Entry> = Omit<E, 'value'> & { readonly value: HeldValue };

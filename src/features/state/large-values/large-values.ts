@@ -150,18 +150,19 @@ export class LargeValues {
     const { have, of } = message;
     const chunks = ChunkSet.fromBits(chunkCount(of.length), have);
     if (chunks.isFull) this.#addHolder(of, from);
+    const fetch = this.fetcher.fetchOf(of);
     if (message.type === 'want') {
       this.#handleChunkRequest(env, from, message);
       this.fetcher.handleChunkSet(env, from, of, chunks);
       this.#setTimer(env);
     } else if (message.type === 'lack') {
       this.fetcher.handleUnavailable(env, from, message, chunks);
-    } else if (this.fetcher.fetchOf(of) === undefined) {
+    } else if (fetch === undefined) {
       if (message.index !== HASH_LIST || !this.#store.has(of))
         this.fetcher.rejected['chunks-unasked']++;
       // Ends a request of `requestHolders`, or one that has arrived after its cancellation.
       env.send(from, { type: 'want', of, have: this.#chunkBits(of), indices: [] });
-    } else if (this.fetcher.handleChunk(env, from, message, chunks)) this.#setTimer(env);
+    } else if (this.fetcher.handleChunk(env, from, fetch, message, chunks)) this.#setTimer(env);
   }
 
   handleBatchMessage(env: StateEnv, from: Peer, message: BatchMessage): void {

@@ -187,13 +187,18 @@ export class ValueFetcher {
   }
 
   /** Returns true if the value is complete. */
-  handleChunk(env: StateEnv, from: Peer, message: Chunk, chunks: ChunkSet): boolean {
+  handleChunk(
+    env: StateEnv,
+    from: Peer,
+    fetch: ContentFetch,
+    message: Chunk,
+    chunks: ChunkSet,
+  ): boolean {
     const { bytes, index, of } = message;
-    const fetch = this.fetchOf(of);
-    const result = fetch?.handleChunk(from, index, bytes, env.now) ?? 'unasked';
+    const result = fetch.handleChunk(from, index, bytes, env.now);
     if (result === 'false') coverageMark('chunk-false');
     if (result !== 'taken') this.rejected[`chunks-${result}`]++;
-    if (fetch === undefined || result !== 'taken') return false;
+    if (result !== 'taken') return false;
     this.#missing.get(of)?.lackedBy.clear();
     this.#idleTicks = 0;
     this.#overdueAtMs = undefined;

@@ -1,4 +1,4 @@
-import { contentKey } from '../large-values/content.ts';
+import { contentKey } from './content.ts';
 import type { ContentReference } from '../../../core/index.ts';
 import type { EntryRow } from '../entry-table.ts';
 
