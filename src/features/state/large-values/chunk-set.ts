@@ -35,6 +35,11 @@ export class ChunkSet {
     return this.#size === this.count;
   }
 
+  isSubsetOf(other: ChunkSet): boolean {
+    for (let i = 0; i < this.count; i++) if (this.has(i) && !other.has(i)) return false;
+    return true;
+  }
+
   has(index: number): boolean {
     return this.#bits !== undefined && isSet(this.#bits, index);
   }

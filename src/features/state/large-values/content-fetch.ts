@@ -64,6 +64,11 @@ export class ContentFetch {
     return this.#partners.keys();
   }
 
+  /** Number of partners that have reported to have none of the missing chunks. */
+  get exhaustedCount(): number {
+    return [...this.#partners.values()].filter(({ have }) => have?.isSubsetOf(this.#have)).length;
+  }
+
   /** Only valid if the fetch is done. */
   get content(): Content {
     const { reference } = this;

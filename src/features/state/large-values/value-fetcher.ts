@@ -76,10 +76,10 @@ export class ValueFetcher {
 
   /** True if a chunk has arrived within the last 3 s, or a reply is owed and not overdue. */
   get isExpecting(): boolean {
-    const isAwaited = ({ reference }: ContentFetch): boolean =>
+    const reportsMin = Math.min(this.#view.roster.live - 1, HOLDERS_MAX);
+    const isAwaited = (fetch: ContentFetch): boolean =>
       this.#idleTicks <= RECENT_TICKS ||
-      (this.#overdueAtMs !== Infinity &&
-        !this.#isNowhere(this.#missing.get(reference)!, HOLDERS_MAX));
+      (this.#overdueAtMs !== Infinity && fetch.exhaustedCount < reportsMin);
     return [...this.#fetches.values()].some(isAwaited);
   }
 
@@ -257,8 +257,8 @@ export class ValueFetcher {
   }
 
   /** True if the other members have reported to have no part of a value. */
-  #isNowhere({ lackedBy }: MissingValue, reportsMax = LACKED_BY_MIN): boolean {
-    return lackedBy.size >= Math.min(this.#view.roster.live - 1, reportsMax);
+  #isNowhere({ lackedBy }: MissingValue): boolean {
+    return lackedBy.size >= Math.min(this.#view.roster.live - 1, LACKED_BY_MIN);
   }
 
   /** Values that a failed member has taken with it must not delay new ones. */
