@@ -50,6 +50,8 @@ export interface FeatureHooks {
   removeExpired(env: MembershipEnv): void;
   /** This node leaves: other members must get what only it has. */
   startHandOver(env: MembershipEnv): readonly FeatureHandOver[];
+  /** Tells the successor that this node leaves. It replies if it leaves, too. */
+  sendLeaving(env: MembershipEnv, to: Peer): void;
   /** Records that restore all that was saved. */
   snapshot(): Iterable<LogRecord>;
   resourceUsage(): readonly ResourceUsage[];

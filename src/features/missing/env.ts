@@ -8,7 +8,8 @@ export const Timer = {
   MissingTick: 120,
 } as const;
 
-/** The missing processes, or the ports to watch, may have changed. */
-export interface MissingEvent {
-  readonly type: 'missing-changed';
-}
+export type MissingEvent =
+  /** The missing processes, or the ports to watch, may have changed. */
+  | { readonly type: 'missing-changed' }
+  /** This node leaves, and needs to know of processes that have just started. */
+  | { readonly type: 'list-requested' };

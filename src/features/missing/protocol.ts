@@ -51,6 +51,10 @@ export class MissingFeature implements Feature, MissingList {
     return now < this.awaitedUntilMs && this.all.some(({ isEarlier }) => isEarlier);
   }
 
+  requestList(env: MissingEnv): void {
+    env.emit({ type: 'list-requested' });
+  }
+
   /** Takes all that a source shows at present. */
   list(env: MissingEnv, source: ProcessSource, processes: readonly ListedProcess[]): void {
     this.listedMs = env.now;

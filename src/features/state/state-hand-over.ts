@@ -28,6 +28,7 @@ export class StateHandOver implements FeatureHandOver {
     this.#antiEntropy = antiEntropy;
     this.#pendingWrites = pendingWrites;
     replica.table.markAllUnshared();
+    replica.visible.largeValues.markAllUnshared();
   }
 
   isDone(): boolean {

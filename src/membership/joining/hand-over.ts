@@ -9,10 +9,10 @@ import type { MemberInfo } from '../members/member-info.ts';
 import type { FeatureHandOver, MembershipEnv } from '../env.ts';
 import type { Undelivered } from '../events.ts';
 import type { MembershipView } from '../members/membership-view.ts';
-import { isStale } from '../members/missing-process.ts';
 
 export class HandOver {
   readonly #view: MembershipView;
+  readonly #startMs: number;
   readonly #endMs: number;
   #features: readonly FeatureHandOver[] = [];
   #successorSlot = -1;
@@ -24,8 +24,10 @@ export class HandOver {
 
   constructor(env: MembershipEnv, view: MembershipView, timeoutMs: number) {
     this.#view = view;
+    this.#startMs = env.now;
     this.#endMs = env.now + timeoutMs;
     this.#messagesReceived = view.messagesReceived;
+    view.missing?.requestList(env);
     this.#chooseSuccessor(env);
   }
 
@@ -49,7 +51,7 @@ export class HandOver {
       this.#silentRounds = 0;
     }
     const hasNobody =
-      (this.isAlone && !this.#expectsMember(now)) || this.#silentRounds >= SILENT_ROUNDS_MAX;
+      (this.isAlone && !this.#expectsMember) || this.#silentRounds >= SILENT_ROUNDS_MAX;
     if (this.#isSuccessorLeaving && !hasNobody) return false;
     return this.#features.every((each) => (hasNobody && !each.needsNoMember) || each.isDone());
   }
@@ -58,6 +60,7 @@ export class HandOver {
   sendRound(env: MembershipEnv): number {
     if (env.now >= this.#nextSuccessorMs || this.#isSuccessorLost) this.#chooseSuccessor(env);
     const { successor } = this;
+    if (successor !== undefined) this.#view.features?.sendLeaving(env, successor.peer);
     for (const feature of this.#features) {
       if (successor !== undefined && !feature.isDone()) feature.sendTo(env, successor.peer);
     }
@@ -75,21 +78,23 @@ export class HandOver {
     return isEmpty ? undefined : all;
   }
 
-  /** True if a process is missing, or may have started unseen while this node was paused. */
-  #expectsMember(now: number): boolean {
+  /** True if a process is missing, or may have started since discovery has shown its list. */
+  get #expectsMember(): boolean {
     const { missing } = this.#view;
     if (missing === undefined) return false;
-    return missing.all.length > 0 || (isStale(missing.listedMs, now) && this.#rounds < LIST_ROUNDS);
+    const isListOld = missing.listedMs > -Infinity && missing.listedMs <= this.#startMs;
+    return missing.all.length > 0 || (isListOld && this.#rounds < LIST_ROUNDS);
   }
 
   get #isSuccessorLost(): boolean {
     return !this.#view.roster.isLive(this.#successorSlot) || this.#isSuccessorLeaving;
   }
 
-  /** True if the successor has turned out to be leaving, and another member stays. */
+  /** True if the successor has turned out to be leaving, and another process may stay. */
   get #isSuccessorLeaving(): boolean {
     const peer = this.successor?.peer;
-    return peer !== undefined && this.#view.isLeaving(peer) && !this.#view.keepsCopies(peer);
+    if (peer === undefined || !this.#view.isLeaving(peer)) return false;
+    return this.#expectsMember || !this.#view.keepsCopies(peer);
   }
 
   #chooseSuccessor(env: MembershipEnv): void {

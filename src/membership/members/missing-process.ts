@@ -1,5 +1,6 @@
 /** Processes that run but are no live members here. `features/missing` keeps the list. */
 import type { Address, NodeId, Peer } from '../../core/index.ts';
+import type { MembershipEnv } from '../env.ts';
 
 export interface MissingProcess {
   readonly address: Address;
@@ -29,6 +30,8 @@ export interface MissingList {
   readonly metAllMs: number;
   /** True if the join must wait for the data of a missing process. */
   isAwaited(now: number): boolean;
+  /** Asks discovery to show its processes now. A source for which that is costly may ignore it. */
+  requestList(env: MembershipEnv): void;
 }
 
 /** Each starting process is missing for a moment, so warnings and majorities count only these. */

@@ -62,7 +62,7 @@ export class SimulatedPlatform implements Platform {
     this.#host = this.#machine.open(this.#run, this.#options, instanceStart);
     if (this.#isRegistered) {
       this.#names.registry.add(this.#host, this.#options.cluster);
-      this.after(0, () => this.#readEntries(this.#host!)); // The node has started by then.
+      this.after(0, () => this.#followEntries(this.#host!)); // The node has started by then.
     }
     return this.#host;
   }
@@ -120,12 +120,22 @@ export class SimulatedPlatform implements Platform {
     return this.#options.seeds.includes(DISCOVERED_SEED);
   }
 
+  #followEntries(host: SimulatedNodeInstance): void {
+    const poll = (): void => {
+      if (host.address !== undefined) this.after(this.#options.resolveIntervalMs, poll);
+      this.#readEntries(host);
+    };
+    host.on(({ type }) => {
+      if (type === 'list-requested') this.#readEntries(host);
+    });
+    poll();
+  }
+
   /** Stands for the table of a referee, which shows a process behind a firewall that rejects. */
   #readEntries(host: SimulatedNodeInstance): void {
-    const { cluster, resolveIntervalMs } = this.#options;
+    const { cluster } = this.#options;
     if (host.address === undefined) return;
     const entries = this.#names.registry.entriesOf(cluster, String(this.now()), host);
-    this.after(resolveIntervalMs, () => this.#readEntries(host));
     this.after(READ_MS, () => {
       if (host.address === undefined) return;
       host.call((protocol, env) => protocol.listProcesses(env, 'entries', entries));

@@ -69,6 +69,10 @@ export class ContentStore {
     }
   }
 
+  removeAllHolders(): void {
+    for (const stored of this.#contents.values()) stored.holders = undefined;
+  }
+
   /** References to the stored values that no other member is known to have. */
   *unshared(): Generator<ContentReference> {
     for (const { content, holders, reference, references } of this.#contents.values()) {

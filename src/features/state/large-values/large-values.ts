@@ -204,6 +204,11 @@ export class LargeValues {
     return new Set([...this.#store.unshared()].map(contentKey));
   }
 
+  /** Forgets who has the values, because those members may be leaving, too. */
+  markAllUnshared(): void {
+    this.#store.removeAllHolders();
+  }
+
   /** Asks a member which values it has of those that only this node may have. */
   requestHolders(env: StateEnv, to: Peer): void {
     const references = [...this.#store.unshared()].slice(0, BATCH_VALUES_MAX);

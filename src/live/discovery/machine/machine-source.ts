@@ -87,11 +87,13 @@ export class MachineSource implements Source {
         startAlone(host, waitedMs < node.options.joinTimeoutMs - waitMs);
       const delayMs =
         this.#same.checks < EAGER_CHECKS ? CHECK_INTERVAL_MS : host.protocol.untilBeat(host.now);
+      clearTimeout(timer);
       timer = setTimeout(() => void check(), Math.ceil(delayMs) + 1).unref();
     };
     host.on(({ type }) => {
       if (type === 'joined' || type === 'slept') hasJoined = type === 'joined';
       if (type === 'joined') this.#greetOthers(host);
+      if (type === 'list-requested') setImmediate(() => void check());
       // The locks of a process pass on when its files are gone. The next check reports an error.
       if (type === 'member-suspected' || type === 'member-failed')
         runningIn(this.#folder.path).catch(() => {});
