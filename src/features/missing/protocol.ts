@@ -23,6 +23,7 @@ export class MissingFeature implements Feature, MissingList {
   watched: ReadonlySet<Address> = new Set();
   listedMs = -Infinity;
   metAllMs = -Infinity;
+  hasEarlierLeft = false;
   /** The join waits for missing processes until this time. */
   awaitedUntilMs = Infinity;
   readonly #view: MembershipView;
@@ -164,6 +165,10 @@ export class MissingFeature implements Feature, MissingList {
     // A deploy beyond a partition passes the data on, so the successors count as earlier, too.
     const mayInherit =
       seedReplies !== undefined && this.all.some((one) => this.#isBeyondReach(one));
+    this.hasEarlierLeft =
+      seedReplies !== undefined &&
+      (this.hasEarlierLeft ||
+        this.#known.some((one) => one.isEarlier && one.member?.status === 'left'));
     const hadUnmet = this.metAllMs === Infinity;
     this.metAllMs = Math.min(this.metAllMs, env.now);
     for (const known of Object.values(this.#sources)) {
@@ -177,7 +182,7 @@ export class MissingFeature implements Feature, MissingList {
         // A large list of dead addresses must not take all descriptors. Others wait their turn.
         if (process.port !== 'closed' && watched.size < WATCHED_MAX) watched.add(missing.address);
         const twin = all.get(process.place);
-        const isEarlier = missing.isEarlier || twin?.isEarlier === true;
+        const isEarlier = missing.isEarlier || twin?.isEarlier === true || this.hasEarlierLeft;
         all.set(process.place, { ...(twin?.sign === undefined ? missing : twin), isEarlier });
       }
     }

@@ -28,6 +28,8 @@ export interface MissingList {
   readonly listedMs: number;
   /** Time since when no earlier process, or successor of one, is missing that was never met. */
   readonly metAllMs: number;
+  /** True if an earlier process has left during the first sync. Any other may have its data. */
+  readonly hasEarlierLeft: boolean;
   /** True if the join must wait for the data of a missing process. */
   isAwaited(now: number): boolean;
   /** Asks discovery to show its processes now. A source for which that is costly may ignore it. */

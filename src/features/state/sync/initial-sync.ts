@@ -5,6 +5,8 @@
  * (see `SeedReplies`), and delays its own answers to comparisons until it is synced. If all seeds
  * are newcomers or absent, the cluster is new, and its nodes compare with each other. But while a
  * process that started earlier is missing, the cluster is not new, and this node waits for it.
+ * A senior that has left answers until it stops. After that, any newcomer may be the successor that
+ * has its entries, so this node compares with each.
  *
  * Each seed also starts a comparison, which would bring all entries once more. So this node answers
  * the seeds only if its own first comparison fails. It compares over the same stream as its own
@@ -36,12 +38,15 @@ export class InitialSync {
   /** Counts down with the checks, not with the time, so that a lack of CPU adds no comparisons. */
   #roundLeftMs = 0;
   #partialSyncs = 0;
+  #checkedMs = -Infinity;
   /** Last time with a sign that the entries will come. */
   #progressMs = -Infinity;
   /** Last time at which an earlier process, which may have the data, did not answer. */
   #silenceMs = -Infinity;
   /** Comparisons of other nodes that wait for an answer. */
   #delayed: Map<NodeId, readonly [Address, StateChecksum]> | undefined;
+  /** Newcomers whose entries this node has got after its wait for a synced member. */
+  readonly #compared = new Set<Peer>();
   /** Rows that lacked their large value when the entries were complete, with that entry. */
   #awaited: (readonly [EntryRow, Entry])[] = [];
 
@@ -103,6 +108,10 @@ export class InitialSync {
     const isSource = peer === this.#partner || this.#replies.hasReplied(peer);
     if (this.#replies.isNewcomer(peer) && (!isSource || this.#isWaiting(env))) return;
     if (isPartial && this.#partialSyncs++ < PARTIAL_SYNCS_MAX) return;
+    if (this.#replies.isNewcomer(peer)) {
+      this.#compared.add(peer);
+      if (this.#possibleSuccessor !== undefined) return this.#advance(env);
+    }
     this.#step = 'values';
     for (const senior of this.#seniors) this.#delayed?.delete(this.#view.book.nodeIdOf(senior));
     this.#awaited = this.#replica.visible.pendingRows().map((row) => [row, row.entry]);
@@ -127,6 +136,19 @@ export class InitialSync {
     return [...replies.seniors, ...earlier.filter((peer) => !replies.isNewcomer(peer))];
   }
 
+  /** The next member that may have got the entries of a process that has left. */
+  get #possibleSuccessor(): Peer | undefined {
+    if (this.#view.missing?.hasEarlierLeft !== true) return undefined;
+    return this.#others.find((peer) => !this.#compared.has(peer));
+  }
+
+  /** The other live members, without guests. */
+  get #others(): Peer[] {
+    return [...this.#view.liveMembers()]
+      .filter((info) => this.#view.isOtherMember(info.peer) && !isGuest(info))
+      .map(({ peer }) => peer);
+  }
+
   #awaitsMissing({ now }: StateEnv): boolean {
     return this.#view.missing?.isAwaited(now) === true;
   }
@@ -139,6 +161,10 @@ export class InitialSync {
   }
 
   #advance(env: StateEnv): void {
+    // A successor may have started while this node was paused. Discovery needs time to show it.
+    const pausedMs = Math.max(0, env.now - Math.max(this.#checkedMs, this.#progressMs) - RETRY_MS);
+    if (this.#view.missing?.hasEarlierLeft === true) this.#progressMs += pausedMs;
+    this.#checkedMs = env.now;
     if (this.#awaitsMissing(env) || this.#hasEarlierSuspect()) this.#silenceMs = env.now;
     if (this.#step === 'entries') this.#compare(env);
     else if (this.#step === 'values') this.#checkValues(env);
@@ -163,14 +189,28 @@ export class InitialSync {
     const isWaiting = this.#isWaiting(env);
     // A silent seed may be the only one with the entries.
     if (isWaiting && seniors.length === 0 && (this.#server !== undefined || awaitsMissing)) return;
-    if (roster.live <= 1) return awaitsMissing ? undefined : this.#finish(env);
-    const chosen = senior ?? (isWaiting ? undefined : server);
+    const chosen = senior ?? (isWaiting ? undefined : (this.#possibleSuccessor ?? server));
+    const mayAskLeft = isWaiting && senior === undefined && this.#knowsOnlyNewcomers;
+    const left = mayAskLeft ? seniors.filter((peer) => this.#hasLeft(peer)) : [];
+    if (roster.live <= 1 && left.length === 0) return awaitsMissing ? undefined : this.#finish(env);
     if (chosen !== undefined && chosen !== this.#partner) this.#rounds = 0;
     else if (this.#roundLeftMs > 0) return;
     this.#partner = chosen ?? roster.info(this.#view.pickReachable(env.random))?.peer;
-    if (this.#partner !== undefined) this.#antiEntropy.syncWith(env, this.#partner, true);
+    for (const peer of [this.#partner, ...left])
+      if (peer !== undefined) this.#antiEntropy.syncWith(env, peer, true);
     const doublings = chosen === undefined && isWaiting ? 0 : Math.min(this.#rounds++, 3);
     this.#roundLeftMs = RETRY_MS * (1 << doublings);
+  }
+
+  /** If false, a live member may have later entries than a senior that has left. */
+  get #knowsOnlyNewcomers(): boolean {
+    return this.#others.every((peer) => this.#replies.isNewcomer(peer));
+  }
+
+  #hasLeft(peer: Peer): boolean {
+    const { roster } = this.#view;
+    const slot = roster.slotOfPeer(peer);
+    return slot >= 0 && roster.status(slot) === 'left' && !isGuest(roster.info(slot)!);
   }
 
   /** Waits for earlier members cannot form a circle, and so need no limit. */

@@ -1,0 +1,99 @@
+/** All old processes leave while the new ones start. */
+import { expect, test, type TestContext } from 'vitest';
+import type { Cluster } from '../../../entries/hearsay.ts';
+import { World } from '../../../entries/testing.ts';
+
+const KEYS = 5;
+const LARGE_BYTES = 100_000;
+const sweep = (delaysMs: number[]) =>
+  delaysMs.flatMap((ms) => [1, 3, 5].map((seed): [number, number] => [ms, seed]));
+
+/** Starts the old processes, and fills their map. */
+async function setUp({ onTestFinished }: TestContext, seed: number, valueBytes: number) {
+  const world = new World({ seed });
+  onTestFinished(() => world.close());
+  const clusters = new Map<string, Cluster>();
+  const keysAtSynced = new Map<string, number>();
+  const start = (name: string) =>
+    world.start(name, async ({ joinCluster }) => {
+      const cluster = await joinCluster();
+      clusters.set(name, cluster);
+      await cluster.synced;
+      keysAtSynced.set(name, [...cluster.map].length);
+    });
+  const synced = async (...names: string[]) => {
+    await world.until(() => names.every((name) => keysAtSynced.has(name)));
+    return names.map((name) => keysAtSynced.get(name));
+  };
+  const startNew = (): void => {
+    for (const [i, node] of ['c', 'd', 'e'].entries()) {
+      start(node);
+      world.apply({ type: 'slow', node, byMs: 1 + ((seed + i) % 4) * 15 });
+    }
+  };
+  const leaveOld = (): void => {
+    for (const name of ['a', 'b']) void clusters.get(name)!.leave();
+  };
+  for (const name of ['a', 'b']) start(name);
+  await synced('a', 'b');
+  for (let i = 0; i < KEYS; i++)
+    await world.until(clusters.get('a')!.map.set(`${i}`, `${i}`.repeat(valueBytes)));
+  await world.run(2500 + seed * 130);
+  return { world, start, startNew, leaveOld, synced };
+}
+
+test.for(sweep([1, 60, 100, 200]))(
+  'the map outlasts a leave %d ms after the starts, run %d',
+  async ([delayMs, seed], context) => {
+    const { world, startNew, leaveOld, synced } = await setUp(context, seed, LARGE_BYTES);
+    startNew();
+    await world.run(delayMs);
+    leaveOld();
+    expect(await synced('c', 'd', 'e')).toEqual([KEYS, KEYS, KEYS]);
+  },
+);
+
+test.for(sweep([30]))(
+  'a start %d ms after the leave gives lost values up soon, run %d',
+  async ([delayMs, seed], context) => {
+    const { world, startNew, leaveOld, synced } = await setUp(context, seed, LARGE_BYTES);
+    leaveOld();
+    await world.run(delayMs);
+    const startMs = world.elapsedMs;
+    startNew();
+    await synced('c', 'd', 'e');
+    expect(world.elapsedMs - startMs).toBeLessThan(7000);
+  },
+);
+
+test.for(sweep([10, 60, 200]))(
+  'a start %d ms after the leave gets the map from a process that still runs, run %d',
+  async ([delayMs, seed], context) => {
+    const { world, start, leaveOld, synced } = await setUp(context, seed, 1);
+    leaveOld();
+    await world.run(delayMs);
+    for (const name of ['c', 'd']) start(name);
+    expect(await synced('c', 'd')).toEqual([KEYS, KEYS]);
+  },
+);
+
+test.for(sweep([40, 80, 120]))(
+  'a process that is blocked after %d ms waits for a later one with the map, run %d',
+  async ([delayMs, seed], context) => {
+    const { world, start, leaveOld, synced } = await setUp(context, seed, 1);
+    leaveOld();
+    await world.run(30);
+    start('c');
+    world.apply({ type: 'slow', node: 'c', byMs: 15 });
+    await world.run(delayMs);
+    world.apply({ type: 'pause', node: 'c' });
+    start('d');
+    await synced('d');
+    world.apply({ type: 'pause', node: 'd' });
+    await world.run(1000);
+    world.apply({ type: 'resume', node: 'c' });
+    await world.run(20_000);
+    world.apply({ type: 'resume', node: 'd' });
+    expect(await synced('c', 'd')).toEqual([KEYS, KEYS]);
+  },
+);
