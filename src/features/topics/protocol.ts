@@ -187,6 +187,9 @@ export class TopicFeature implements Feature {
   // Inputs.
 
   handleMessage(env: TopicEnv, from: Peer, message: TopicMessage): void {
+    // Programs without topics send this notice, too. They must not start to keep links.
+    if (message.type === 'topic-doubt' && message.nonce === LEAVING_NONCE)
+      return this.#handleLeaving(env, from);
     this.start(env);
     this.#publisher.queueUnsent(env);
     switch (message.type) {
@@ -212,7 +215,6 @@ export class TopicFeature implements Feature {
         break;
       case 'topic-doubt':
         if (message.nonce === 0) this.#rangeRequests.handleRangeRequest(env, from);
-        else if (message.nonce === LEAVING_NONCE) this.#handleLeaving(env, from);
         else this.#startResponder.handleQuestion(env, from, message.nonce);
         break;
       case 'topic-starts':
