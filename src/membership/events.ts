@@ -177,7 +177,7 @@ export interface Undelivered {
   readonly tags: boolean;
   /** Keys of its own state. */
   readonly state: readonly string[];
-  /** Keys of the shared map that it wrote last. */
+  /** Keys of the shared map that it wrote last, or of which only it has an earlier value. */
   readonly map: readonly string[];
 }
 

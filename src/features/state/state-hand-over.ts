@@ -52,9 +52,12 @@ export class StateHandOver implements FeatureHandOver {
     };
     for (const { entry } of table.unsharedRows()) add(entry);
     const { unsharedKeys } = visible.largeValues;
-    for (const { entry } of unsharedKeys.size === 0 ? [] : table.rows()) {
-      const reference = referenceOf(entry);
-      if (reference !== undefined && unsharedKeys.has(contentKey(reference))) add(entry);
+    for (const { entry, visible: shown } of unsharedKeys.size === 0 ? [] : table.rows()) {
+      const reference = referenceOf(shown);
+      if (reference === undefined || !unsharedKeys.has(contentKey(reference))) continue;
+      // While the newest value is missing, no member can fetch the previous one.
+      if (entry.type === 'map' && shown !== entry) map.add(entry.key);
+      else add(entry);
     }
     const tags = state.delete(TAGS_KEY);
     // Services and adapters announce only what ends with this node.

@@ -39,7 +39,7 @@ async function setUp({ onTestFinished }: TestContext, seed: number, valueBytes: 
   for (let i = 0; i < KEYS; i++)
     await world.until(clusters.get('a')!.map.set(`${i}`, `${i}`.repeat(valueBytes)));
   await world.run(2500 + seed * 130);
-  return { world, start, startNew, leaveOld, synced };
+  return { world, clusters, start, startNew, leaveOld, synced };
 }
 
 test.for(sweep([1, 60, 100, 200]))(
@@ -97,3 +97,26 @@ test.for(sweep([40, 80, 120]))(
     expect(await synced('c', 'd')).toEqual([KEYS, KEYS]);
   },
 );
+
+test('a leave names a key whose new value has ended with its writer', async (context) => {
+  const { world, clusters, start, synced } = await setUp(context, 1, LARGE_BYTES);
+  void clusters.get('a')!.map.set('0', 'x'.repeat(1_000_000));
+  await world.run(1);
+  world.crash('a');
+  start('c');
+  await synced('c');
+  await world.run(20_000);
+  const { undelivered } = await world.until(clusters.get('b')!.leave());
+  expect(undelivered?.map).toEqual(['0']);
+});
+
+test('a leave starts no links for events in a program without topics', async (context) => {
+  const { world, clusters, startNew, leaveOld, synced } = await setUp(context, 1, 1);
+  startNew();
+  await synced('c', 'd', 'e');
+  leaveOld();
+  await world.run(10_000);
+  const resources = ['c', 'd', 'e'].flatMap((name) => clusters.get(name)!.counters().resources);
+  const links = resources.filter(({ what }) => what === 'links').map(({ count }) => count);
+  expect(Math.max(...links)).toBe(0);
+});
