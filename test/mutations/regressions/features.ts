@@ -91,6 +91,14 @@ export const FEATURE_REGRESSIONS: readonly Mutation[] = [
     instead: 'false',
   },
   {
+    id: 'application-late-doubt-ignored',
+    what: 'the late reply of a publisher is ignored after the start of its log was assumed',
+    checker: 'old-event',
+    file: 'features/topics/repair/start-finder.ts',
+    text: "if (isPublisher) origin.start = 'open';",
+    instead: '',
+  },
+  {
     id: 'application-twin-beyond-partition',
     what: 'a newcomer does not wait for a younger process that has taken the map over',
     checker: 'synced',

@@ -127,8 +127,8 @@ export const LAB_REGRESSIONS: readonly Mutation[] = [
     what: 'in a world, a process behind a firewall that rejects is not missing',
     checker: 'stale-value',
     file: 'sim/testing/simulated-platform.ts',
-    text: 'this.after(0, () => this.#readEntries(',
-    instead: 'void (() => this.#readEntries(',
+    text: 'this.after(0, () => this.#followEntries(',
+    instead: 'void (() => this.#followEntries(',
   },
   {
     id: 'checker-closed-without-report',

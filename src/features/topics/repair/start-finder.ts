@@ -229,6 +229,7 @@ export class StartFinder {
     if (!isPublisher || isOld) (origin.witnesses ??= new BoundedMap(ASKED_MAX)).set(from, true);
     const doubt = { ...start, last: isOld ? unsureTo : oldTo, isFinal: true };
     if (isPublisher && isOld) return this.#finish(env, origin, 'known', doubt);
+    if (isPublisher) origin.start = 'open'; // Its doubt outweighs an assumed start.
     if (origin.start !== 'open') return;
     const search = this.#searchFor(env, origin);
     search.isInRound ||= !isPublisher;
