@@ -240,6 +240,8 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
   ): void {
     const known = this.#contacts.find(before?.nodeId);
     const isSame = before?.nodeId === after?.nodeId;
+    // A short `tombstoneMs` must not turn one half of a partition into a majority.
+    if (after === undefined && known?.state === 'lost') return;
     if (known !== undefined && !(isSame && isLive(after!.status))) {
       const mayRun = isSame && after!.status === 'dead' && !hasCrashed && !known.isGuest;
       known.awaitedMs = Math.min(known.awaitedMs, env.now);
@@ -248,7 +250,11 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
       this.#contacts.setState(known, mayRun ? 'lost' : 'gone');
     }
     if (after !== undefined && isLive(after.status) && !(isSame && isLive(before!.status)))
-      this.#welcome(env, after, before === undefined);
+      this.#welcome(
+        env,
+        after,
+        before === undefined && this.#contacts.find(after.nodeId) === undefined,
+      );
     this.#react(env);
   }
 
@@ -426,9 +432,8 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
 
   #checkContacts(env: CacheEnv): void {
     for (const contact of this.#contacts.list) {
-      const isForgotten = contact.state === 'lost' && env.now - contact.awaitedMs > LOST_MS;
-      if (isForgotten) this.#contacts.giveUp(contact);
-      else this.#contacts.peerOrRemove(contact);
+      if (contact.state !== 'lost') this.#contacts.peerOrRemove(contact);
+      else if (env.now - contact.awaitedMs > LOST_MS) this.#contacts.giveUp(contact);
     }
   }
 }

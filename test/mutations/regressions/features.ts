@@ -99,6 +99,14 @@ export const FEATURE_REGRESSIONS: readonly Mutation[] = [
     instead: '',
   },
   {
+    id: 'cache-forgets-lost-member',
+    what: 'a member beyond a partition counts for the majority only as long as its tombstone',
+    checker: 'cache',
+    file: 'features/cache/protocol.ts',
+    text: "after === undefined && known?.state === 'lost'",
+    instead: 'false',
+  },
+  {
     id: 'application-twin-beyond-partition',
     what: 'a newcomer does not wait for a younger process that has taken the map over',
     checker: 'synced',
