@@ -161,7 +161,7 @@ export class Timers {
     this.#options.onBlocked?.(slow.sumMs, slow.count);
   }
 
-  /** Reads input for one turn, and for more while some may still wait. Then runs the late timers. */
+  /** Reads input for one turn, and for more while some may wait. Then runs the late timers. */
   #waitForInput(since: number, untilMs: number, turnsLeft: number): void {
     const { counters } = this.#options;
     const { datagrams, inputs } = counters;

@@ -43,6 +43,17 @@ test('a dial takes a round trip; later messages use the connection, in order', (
   expect(simulation.counters).toMatchObject({ dials: 1, streamMessages: 3, failures: 0 });
 });
 
+test('a move does not lose the connection that a node dials after the failure', () => {
+  const { simulation, a, b } = pair();
+  let failures = 0;
+  a.protocol.unreachable = (env, peer) => {
+    if (++failures < 10) env.sendReliably(peer, { text: 'again' }, 1);
+  };
+  sendReliably(a, b.self, 'one', 1);
+  simulation.apply({ type: 'move', node: 'a', address: '10.1.1.1:7946' });
+  expect(failures).toBe(1);
+});
+
 test('each lane has its own connection', () => {
   const { simulation, a, b } = pair();
   a.call((_, env) => {

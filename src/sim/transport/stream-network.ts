@@ -133,7 +133,8 @@ export class StreamNetwork<P extends Protocol<M, E>, M, E> {
   /** Loses all connections of a node that has a new address. The other ends are not notified. */
   loseConnections(node: SimNode<P, E>): void {
     this.watches.closeAt(node, true);
-    for (const connection of node.streams?.connections ?? []) {
+    // A copy, because the node may dial again for each failure.
+    for (const connection of Array.from(node.streams?.connections ?? [])) {
       connection.hasOldAddress = true;
       this.#closer.failConnection(connection, 'lost');
     }
@@ -176,6 +177,7 @@ export class StreamNetwork<P extends Protocol<M, E>, M, E> {
     const other = connection.other!;
     connection.usedAt = send.sentAt = this.#world.now;
     if (this.#world.network.links.isOn) connection.congestionWindow ??= new CongestionWindow();
+    else connection.congestionWindow = undefined;
     const bytes = send.bytes + SEALED_FRAME_OVERHEAD_BYTES;
     this.#world.countSent(connection.node.index, 0, bytes);
     const segment: Segment = {

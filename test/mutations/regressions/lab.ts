@@ -131,6 +131,14 @@ export const LAB_REGRESSIONS: readonly Mutation[] = [
     instead: 'void (() => this.#followEntries(',
   },
   {
+    id: 'window-outlasts-limit',
+    what: 'a simulated connection stays slow after the limit of its link has ended',
+    checker: 'events',
+    file: 'sim/transport/stream-network.ts',
+    text: 'else connection.congestionWindow = undefined;',
+    instead: '',
+  },
+  {
     id: 'checker-closed-without-report',
     what: 'the simulator closes a connection without reporting its messages',
     checker: 'send',
