@@ -1,6 +1,7 @@
 // A web server with WebSockets, a job each second and a task that only one process runs.
 import { once } from 'node:events';
 import { createServer } from 'node:http';
+import { Server as TcpServer } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { joinCluster } from 'hearsay';
 import { createRunCoordinator } from 'hearsay/node-cron';
@@ -41,6 +42,9 @@ function tick({ date }) {
 
 async function stop() {
   for (const task of cron.getTasks().values()) await task.stop();
+  // Close only the port first, or Node.js 26 drops connections whose request is on its way.
+  TcpServer.prototype.close.call(server);
+  await sleep(200);
   setTimeout(() => server.closeAllConnections(), 3000); // ends those that a proxy keeps busy
   await io.close();
   await cluster.leave();
