@@ -250,11 +250,7 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
       this.#contacts.setState(known, mayRun ? 'lost' : 'gone');
     }
     if (after !== undefined && isLive(after.status) && !(isSame && isLive(before!.status)))
-      this.#welcome(
-        env,
-        after,
-        before === undefined && this.#contacts.find(after.nodeId) === undefined,
-      );
+      this.#welcome(env, after, before === undefined && !this.#contacts.find(after.nodeId));
     this.#react(env);
   }
 

@@ -39,7 +39,6 @@ export interface TimersOptions {
   /** Milliseconds with fractions. Never goes back. */
   readonly now: () => number;
   readonly counters: Counters;
-
   /** True if the timers do not keep the process alive. */
   readonly unref?: boolean | undefined;
   /** Called if timers are so late that the event loop was blocked or the process paused. */
