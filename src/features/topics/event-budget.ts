@@ -6,11 +6,12 @@
 import { coverageMark } from '../../core/index.ts';
 import type { OriginLog } from './origin-log.ts';
 import { TIMEOUT_MS_MAX } from './overlay/send-window.ts';
+import type { Publishers } from './publishers.ts';
 
 /** What the budget needs to know about the logs. */
 export interface BudgetedLogs {
+  readonly publishers: Publishers;
   all(): Iterable<OriginLog>;
-  isMember(publisher: OriginLog['publisher']): boolean;
   /** The first event that any member may need, and the first that a flowing link must send. */
   neededFrom(origin: OriginLog): number;
   firstUnsent(origin: OriginLog): number;
@@ -41,8 +42,9 @@ export class EventBudget {
     for (const origin of logs.all()) this.count(origin);
     if (this.#memory > this.#bytesMax) {
       coverageMark('events-over-budget');
-      const departed = [...logs.all()].filter(({ publisher }) => !logs.isMember(publisher));
-      const live = [...logs.all()].filter(({ publisher }) => logs.isMember(publisher));
+      const isLive = ({ publisher }: OriginLog): boolean => logs.publishers.isMember(publisher);
+      const departed = [...logs.all()].filter((log) => !isLive(log));
+      const live = [...logs.all()].filter(isLive);
       const order = [...departed, ...live.sort((a, b) => b.memory - a.memory)];
       const target = this.#bytesMax * TARGET_SHARE;
       const recentFrom = ({ timeline }: OriginLog): number => timeline.lastAt(now - RECENT_MS) + 1;

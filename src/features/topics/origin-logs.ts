@@ -8,8 +8,7 @@
  * A log holds a replay, and more while a link needs it. The publisher holds more for all members,
  * because one that was away has no link, and asks the publisher before it reports a gap.
  */
-import { BoundedMap } from '../../core/limits/bounded-map.ts';
-import { Alarm, isLive, coverageMark, mix32, type NodeId, type Peer } from '../../core/index.ts';
+import { Alarm, BoundedMap, coverageMark, mix32, type NodeId } from '../../core/index.ts';
 import { BodyStore } from './body-store.ts';
 import { EventBudget } from './event-budget.ts';
 import { Timer, type TopicEnv, type TopicEvent } from './env.ts';
@@ -21,6 +20,7 @@ import { OriginLog } from './origin-log.ts';
 import type { Overlay } from './overlay/overlay.ts';
 import type { OverlayLink } from './overlay/overlay-link.ts';
 import { NEEDED_BYTES_MAX } from './publisher-event-log.ts';
+import { ENDED_MAX, Publishers } from './publishers.ts';
 import { ANTI_ENTROPY_MS } from './times.ts';
 
 export class OriginLogs {
@@ -28,7 +28,7 @@ export class OriginLogs {
   readonly #overlay: Overlay;
   readonly #origins = new Map<NodeId, OriginLog>();
   /** The last delivered event of each removed log. Members that still have the log offer it. */
-  readonly #removed = new BoundedMap<NodeId, number>(REMOVED_MAX);
+  readonly #removed = new BoundedMap<NodeId, number>(ENDED_MAX);
   /** Logs of departed publishers that all members have had time to fetch. */
   readonly #quiet = new Set<OriginLog>();
   /** Without the own log. */
@@ -39,8 +39,7 @@ export class OriginLogs {
   #calm: { readonly sinceMs: number; readonly last: number } | undefined;
   readonly #bodies = new BodyStore();
   readonly #budget: EventBudget;
-  /** Instances that are listed as dead, and whose port has refused a connection. */
-  readonly crashed = new BoundedMap<NodeId, true>(REMOVED_MAX);
+  readonly publishers: Publishers;
   /** Logs with an incomplete replay. Earlier instances come first, as in the greeting. */
   readonly replaying = new Set<OriginLog>();
   /** Runs `ReplayFetcher`. */
@@ -50,6 +49,7 @@ export class OriginLogs {
   constructor(view: MembershipView, overlay: Overlay) {
     this.#overlay = overlay;
     this.#view = view;
+    this.publishers = new Publishers(view);
     this.#budget = new EventBudget(this, view.config.eventBytesMax);
   }
 
@@ -84,7 +84,7 @@ export class OriginLogs {
     const isOwn = nodeId === self.info.nodeId;
     const publisher = { nodeId, name: isOwn ? self.name : name };
     if (this.#origins.size >= ORIGINS_MAX) {
-      if (!this.isMember(publisher) || !this.#makeRoom()) return undefined;
+      if (!this.publishers.isMember(publisher) || !this.#makeRoom()) return undefined;
     }
     const origin = new OriginLog(publisher, isOwn ? undefined : this.#total, this.#view);
     const delivered = this.#removed.get(nodeId);
@@ -183,7 +183,7 @@ export class OriginLogs {
     if (this.#total.bytes <= BYTES_MAX) return;
     for (const quiet of this.#quiet) {
       if (this.#total.bytes <= BYTES_MAX) break;
-      if (quiet !== origin && !this.isMember(quiet.publisher)) this.#remove(quiet);
+      if (quiet !== origin && !this.publishers.isMember(quiet.publisher)) this.#remove(quiet);
     }
     while (this.#total.bytes > BYTES_MAX && this.#trimLargest());
   }
@@ -203,34 +203,14 @@ export class OriginLogs {
     const { own } = this;
     if (own === undefined) return;
     const isBehind = ({ progress }: OverlayLink): boolean => progress.state !== 'flowing';
-    if (this.hasAbsentMember || [...this.#overlay.links()].some(isBehind)) return this.keepOwn();
+    if (this.publishers.hasAbsentMember || [...this.#overlay.links()].some(isBehind))
+      return this.keepOwn();
     if (this.#calm !== undefined) {
       if (env.now - this.#calm.sinceMs < QUIET_MS) return;
       this.#releasedTo = this.#calm.last;
       own.forgetKeysOf(own.log.trim(this.neededFrom(own)));
     }
     this.#calm = { sinceMs: env.now, last: own.last };
-  }
-
-  /** True if a member may be paused or cut off. One that died before this node joined is not. */
-  get hasAbsentMember(): boolean {
-    const { roster, self, tombstones } = this.#view;
-    return [...roster.slots()].some((slot) => {
-      const status = roster.status(slot);
-      if (status !== 'dead') return status === 'suspect';
-      const isEarlier = (tombstones.get(slot) ?? Infinity) < (self.firstJoinedMs ?? -Infinity);
-      return !isEarlier && !this.crashed.has(roster.info(slot)!.nodeId);
-    });
-  }
-
-  /** True if a publisher has left, crashed or been replaced, so that it cannot come back. */
-  hasEnded(origin: OriginLog): boolean {
-    const { nodeId, publisher } = origin;
-    const { roster } = this.#view;
-    const slot = this.#slotOf(origin);
-    if (slot < 0) return roster.slot(publisher.name) >= 0;
-    const status = roster.status(slot);
-    return status === 'dead' ? this.crashed.has(nodeId) : !isLive(status);
   }
 
   /** All stored events of a topic and the gaps before them, each publisher's in order. */
@@ -288,7 +268,7 @@ export class OriginLogs {
       const slot = slots.get(origin.nodeId) ?? -1;
       if (origin === this.own || roster.isLive(slot)) continue;
       if (slot < 0 && !isListComplete) continue;
-      const endedMs = this.#endedMs(env, origin, slot);
+      const endedMs = this.publishers.endedMs(env, origin, slot);
       // A replay must not count as activity, or each new member would keep the log for the next.
       const isReplay = endedMs !== undefined && endedMs < (self.joined?.now ?? -Infinity);
       const activeMs = isReplay ? endedMs : Math.max(origin.lastEventMs, endedMs ?? -Infinity);
@@ -297,50 +277,19 @@ export class OriginLogs {
     }
   }
 
-  /** The route to a publisher. Undefined if it is this node or not a live member. */
-  peerOf(origin: OriginLog): Peer | undefined {
-    const { roster, selfSlot } = this.#view;
-    const slot = this.#slotOf(origin);
-    return slot !== selfSlot && roster.isLive(slot) ? roster.info(slot)?.peer : undefined;
-  }
-
-  /** True if the member list has the publisher, also as dead or left. */
-  isListed(origin: OriginLog): boolean {
-    return this.#slotOf(origin) >= 0;
-  }
-
-  /** True if this is the current instance of a live member. */
-  isMember({ name, nodeId }: Origin): boolean {
-    const { roster, self } = this.#view;
-    if (nodeId === self.info.nodeId) return true;
-    const slot = roster.slot(name);
-    return roster.isLive(slot) && roster.info(slot)?.nodeId === nodeId;
-  }
-
   /**
    * Removes the log of the publisher that has been idle for longest, if it is not a live member.
    */
   #makeRoom(): boolean {
     let idle: OriginLog | undefined;
     for (const origin of this.#origins.values()) {
-      if (this.isMember(origin.publisher)) continue;
+      if (this.publishers.isMember(origin.publisher)) continue;
       if (idle === undefined || origin.lastEventMs < idle.lastEventMs) idle = origin;
     }
     if (idle === undefined) return false;
     coverageMark('origin-replaced');
     this.#remove(idle);
     return true;
-  }
-
-  /** Time of the tombstone of a publisher, or of the start of its successor. */
-  #endedMs(env: TopicEnv, origin: OriginLog, slot: number): number | undefined {
-    const { roster, tombstones } = this.#view;
-    if (slot >= 0) return tombstones.get(slot);
-    const successor = roster.info(roster.slot(origin.publisher.name));
-    if (successor !== undefined)
-      return (origin.replacedMs ??= env.now - Math.max(0, env.wallMs - successor.generation));
-    // It has only published before this node joined, and even its tombstone has expired.
-    return origin.last > 0 && origin.last <= origin.replayedTo ? -Infinity : undefined;
   }
 
   #remove(origin: OriginLog): void {
@@ -369,20 +318,9 @@ export class OriginLogs {
   }
 
   #missed(origin: OriginLog, from: number, to: number): TopicEvent & { type: 'events-missed' } {
-    const { nodeId, name } = origin.publisher;
-    const listedName = () => this.#view.roster.info(this.#slotOf(origin))?.name ?? '';
-    const publisher: Origin = { nodeId, name: name || listedName() };
+    const publisher: Origin = { nodeId: origin.nodeId, name: this.publishers.nameOf(origin) };
     const replayed = to <= origin.replayedTo;
     return { type: 'events-missed', origin: publisher, from, to, replayed };
-  }
-
-  /** Slot of a publisher in the member list, or −1. */
-  #slotOf(origin: OriginLog): number {
-    const { roster } = this.#view;
-    const isOwn = (slot: number): boolean => roster.info(slot)?.nodeId === origin.nodeId;
-    if (isOwn(origin.slot)) return origin.slot;
-    for (const slot of roster.slots()) if (isOwn(slot)) return (origin.slot = slot);
-    return -1;
   }
 
   /** The first event that a flowing link has still to send. */
@@ -430,5 +368,3 @@ const BYTES_MAX = 64 * 1024 * 1024;
 const IDLE_MS_MAX = 600_000;
 /** Time without events after which all members have had enough rounds to fetch a log. */
 const QUIET_MS = 12 * ANTI_ENTROPY_MS;
-/** A node remembers as many removed logs as tombstones by default. Each takes about 100 bytes. */
-const REMOVED_MAX = 16_384;

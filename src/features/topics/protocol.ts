@@ -269,7 +269,7 @@ export class TopicFeature implements Feature {
     const { roster } = this.#topics.view;
     const slot = why === 'gone' || why === 'refused' ? roster.slotOfPeer(peer) : -1;
     if (slot >= 0 && roster.status(slot) === 'dead')
-      this.#origins.crashed.set(roster.info(slot)!.nodeId, true);
+      this.#origins.publishers.crashed.set(roster.info(slot)!.nodeId, true);
   }
 
   handleJoined(env: TopicEnv): void {
@@ -303,8 +303,8 @@ export class TopicFeature implements Feature {
     if (ended !== undefined && this.#overlay.isMesh) this.#sender.announce(env, ended, env.self);
     if (ended !== undefined) this.#fetcher.scheduleFetch(env, ended, 0);
     if (isGone) this.#starts.wake(env);
-    if (after !== undefined && hasCrashed) this.#origins.crashed.set(after.nodeId, true);
-    else if (isLiveNow) this.#origins.crashed.delete(after.nodeId);
+    if (after !== undefined && hasCrashed) this.#origins.publishers.crashed.set(after.nodeId, true);
+    else if (isLiveNow) this.#origins.publishers.crashed.delete(after.nodeId);
     if (after?.status === 'alive' && before?.nodeId === after.nodeId && before.status !== 'alive')
       this.#topics.grace = 1;
     if (isLiveNow && !wasLive && before !== undefined) {

@@ -239,7 +239,7 @@ export const FEATURE_REGRESSIONS: readonly Mutation[] = [
     what: 'an old event counts as new if it comes before the entry of its publisher',
     checker: 'old-event',
     file: 'features/topics/repair/start-finder.ts',
-    text: '!origins.isListed(origin) &&',
+    text: '!origins.publishers.isListed(origin) &&',
     instead: 'false &&',
   },
 ];

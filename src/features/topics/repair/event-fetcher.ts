@@ -127,7 +127,7 @@ export class EventFetcher {
     if (patienceMs > 1 && hasNoHole && origin.tree.parent >= 0)
       return this.scheduleFetch(env, origin, patienceMs);
     if (this.#mayBeArriving(env, origin)) return this.scheduleFetch(env, origin, RETRY_MS);
-    if (!origins.isMember(origin.publisher) && !this.#nonMemberLimit.allow(env.now)) {
+    if (!origins.publishers.isMember(origin.publisher) && !this.#nonMemberLimit.allow(env.now)) {
       coverageMark('fetch-postponed');
       const delayMs = (1000 * this.#incomplete.size) / NON_MEMBER_FETCHES_PER_SECOND_MAX;
       return this.scheduleFetch(env, origin, delayMs);
@@ -239,7 +239,8 @@ export class EventFetcher {
     const laterStarts = this.#laterStarts(origin);
     let resumeAt = Math.min(lowestStored(origin), ...laterStarts);
     // Without later events, only the end of the publisher makes a gap of its last ones.
-    if (resumeAt === Infinity && !origins.hasEnded(origin)) return this.#stopFetching(origin);
+    if (resumeAt === Infinity && !origins.publishers.hasEnded(origin))
+      return this.#stopFetching(origin);
     resumeAt = Math.min(resumeAt, origin.claimedLast + 1);
     const waitedMs = env.now - missingSinceMs;
     const isConfirmed = publisherFirst > log.next;
@@ -260,7 +261,7 @@ export class EventFetcher {
   /** Shows the publisher where this node stands, so that it can name whom it has left behind. */
   #reportGap(env: TopicEnv, origin: OriginLog): void {
     const { channels, origins } = this.#topics;
-    const peer = origins.peerOf(origin);
+    const peer = origins.publishers.peerOf(origin);
     const digest = { type: 'topic-digest', purpose: 'answer', checksum: 0 } as const;
     if (peer !== undefined) channels.post(env, peer, { ...digest, ranges: [origin.range] }, 'rare');
   }
@@ -282,7 +283,11 @@ export class EventFetcher {
     const isPublisherLive = this.#rangeRequests.requestRange(env, origin);
     if (waitedMs >= GAP_MS) return witnesses > 0 || !isPublisherLive;
     const { origins, view } = this.#topics;
-    if (waitedMs >= this.#endedGapMs && origins.hasEnded(origin) && !origins.hasAbsentMember)
+    if (
+      waitedMs >= this.#endedGapMs &&
+      origins.publishers.hasEnded(origin) &&
+      !origins.publishers.hasAbsentMember
+    )
       return true;
     const others = view.roster.live - 1;
     const hasEnoughWitnesses = witnesses > 0 && witnesses >= Math.min(WITNESSES_MIN, others);

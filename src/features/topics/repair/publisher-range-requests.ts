@@ -23,7 +23,7 @@ export class PublisherRangeRequests {
    */
   requestRange(env: TopicEnv, origin: OriginLog): boolean {
     const { channels, counters, origins } = this.#topics;
-    const peer = origins.peerOf(origin);
+    const peer = origins.publishers.peerOf(origin);
     if (peer === undefined) return false;
     const waitMs = Math.min(TIMEOUT_MS_MAX, TIMEOUT_MS * (origin.openRequests + 1));
     if (env.now - origin.requestedMs < waitMs) return true;

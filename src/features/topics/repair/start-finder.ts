@@ -264,9 +264,9 @@ export class StartFinder {
   #awaitsPublisher(env: TopicEnv, origin: OriginLog, search: Search): boolean {
     const { origins } = this.#topics;
     // When two clusters merge, events can come before the entry of their publisher.
-    if (!origins.isListed(origin) && origin.claimedLast > origin.replayedTo)
+    if (!origins.publishers.isListed(origin) && origin.claimedLast > origin.replayedTo)
       return env.now - search.sinceMs < MEETING_MS;
-    const peer = origins.peerOf(origin);
+    const peer = origins.publishers.peerOf(origin);
     if (peer === undefined || this.#isOlder(peer)) return false;
     if (env.now >= search.nextMs - ROUNDING_MS) {
       this.#ask(env, peer, false, search.attempts);
@@ -316,7 +316,7 @@ export class StartFinder {
     if (unsure === undefined && this.#silent.has(nodeId)) {
       const last = Math.max(claimedLast, log.highest);
       // A live member that only this node cannot reach must not cause one gap after the other.
-      if (last > replayedTo && this.#topics.origins.peerOf(origin) !== undefined)
+      if (last > replayedTo && this.#topics.origins.publishers.peerOf(origin) !== undefined)
         this.#silent.delete(nodeId);
       return this.#finish(env, origin, 'assumed', {
         nodeId,
