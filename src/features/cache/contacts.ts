@@ -17,6 +17,7 @@ import { forRelease03, MESSAGE_MS, type Body, type CacheMessage, type Sync } fro
  * | `gone`       | it has ended, or its release has no cache   | no            | no            |
  */
 type State = 'responsive' | 'silent' | 'lost' | 'gone';
+type Instance = Pick<MemberInfo, 'name' | 'nodeId' | 'tags'>;
 
 /** An instance of a member. */
 export class Contact {
@@ -48,7 +49,7 @@ export class Contact {
   /** A later sync, which counts once these invalidations have arrived. */
   ahead: { readonly askedMs: number; readonly origins: readonly Origin[] } | undefined;
 
-  constructor(member: Pick<MemberInfo, 'name' | 'nodeId' | 'tags'>) {
+  constructor(member: Instance) {
     this.name = member.name;
     this.nodeId = member.nodeId;
     this.isGuest = isGuest(member);
@@ -96,7 +97,26 @@ export class Contacts {
     this.list = this.list.filter((other) => other !== contact);
   }
 
-  giveUp(contact: Contact): void {
+  /** Returns the contact of a member that has joined or returned. */
+  welcome(now: number, member: Instance, isNewName: boolean): Contact {
+    // Otherwise, a deploy that switches machines off would end with a minority.
+    const replaced = isNewName && this.list.find(({ state }) => state === 'lost');
+    if (replaced) this.#giveUp(replaced);
+    const contact = this.find(member.nodeId) ?? this.add(new Contact(member));
+    this.setState(contact, 'responsive');
+    contact.awaitedMs = Infinity;
+    if (isNewName) contact.joinedMs = now;
+    return contact;
+  }
+
+  removeEnded(now: number): void {
+    for (const contact of this.list) {
+      if (contact.state !== 'lost') this.peerOrRemove(contact);
+      else if (now - contact.awaitedMs > LOST_MS) this.#giveUp(contact);
+    }
+  }
+
+  #giveUp(contact: Contact): void {
     contact.isGivenUp = true;
     this.setState(contact, 'gone');
   }
@@ -129,3 +149,6 @@ export class Contacts {
     return undefined;
   }
 }
+
+/** After ten minutes a lost member counts as switched off, so that the cache works fully again. */
+const LOST_MS = 600_000;

@@ -219,7 +219,7 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
     const isBusy = this.misses.size + this.#turns.size > 0 || this.#freshness.isWaiting;
     this.#tick.set(env, untilBeat(this.#view.beatMs, env.now, isBusy ? TICK_MS : BEAT_MS));
     this.#freshness.handleTick(env);
-    this.#checkContacts(env);
+    this.#contacts.removeEnded(env.now);
     this.#contacts.hasChanged = true;
     this.#react(env);
     if (this.#freshness.isCurrent(env)) this.misses.serveOverdue(env);
@@ -262,7 +262,7 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
 
   removeExpired(env: CacheEnv): void {
     this.#history.removeExpired(env.now);
-    this.#checkContacts(env);
+    this.#contacts.removeEnded(env.now);
     for (const { fills, limits, store } of this.#caches.values()) {
       store.removeExpired(env.now - limits.staleMs);
       fills.removeExpired(env.now);
@@ -414,25 +414,9 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
 
   /** A guest becomes a contact by its first message, because most guests open no cache. */
   #welcome(env: CacheEnv, member: Member, isNewName: boolean): void {
-    const known = this.#contacts.find(member.nodeId);
-    if (known === undefined && (isGuest(member) || this.#caches.size === 0)) return;
-    // Otherwise, a deploy that switches machines off would end with a minority.
-    const replaced = isNewName && this.#contacts.list.find(({ state }) => state === 'lost');
-    if (replaced) this.#contacts.giveUp(replaced);
-    const contact = known ?? this.#contacts.add(new Contact(member));
-    this.#contacts.setState(contact, 'responsive');
-    contact.awaitedMs = Infinity;
-    if (isNewName) contact.joinedMs = env.now;
+    const isKnown = this.#contacts.find(member.nodeId) !== undefined;
+    if (!isKnown && (isGuest(member) || this.#caches.size === 0)) return;
+    const contact = this.#contacts.welcome(env.now, member, isNewName);
     if (this.#caches.size > 0) this.sendSync(env, contact);
   }
-
-  #checkContacts(env: CacheEnv): void {
-    for (const contact of this.#contacts.list) {
-      if (contact.state !== 'lost') this.#contacts.peerOrRemove(contact);
-      else if (env.now - contact.awaitedMs > LOST_MS) this.#contacts.giveUp(contact);
-    }
-  }
 }
-
-/** After ten minutes a lost member counts as switched off, so that the cache works fully again. */
-const LOST_MS = 600_000;
