@@ -153,6 +153,7 @@ test('an unusable or a second version is refused', async () => {
   const { a } = (await members()).nodes;
   for (const version of ['', NaN, null, {}, 'v'.repeat(127)] as never[])
     expect(() => a.cache('x', { version })).toThrow(withCode('BAD_OPTION', 'version'));
+  expect(() => a.cache('x', { version: NaN })).toThrow('version is NaN');
   expect(a.cache('x', { version: 1 })).toBe(a.cache('x', { ttlMs: 600_000 }));
   a.cache('y');
   for (const name of ['x', 'y'])

@@ -167,7 +167,9 @@ function problemOf(key: unknown): string {
 }
 
 function versionOf(version: string | number): string {
-  const text = Number.isFinite(version) ? String(version) : version;
+  if (typeof version === 'number' && !Number.isFinite(version))
+    throw badArgument(`cache: version is ${version}`, 'give text or a finite number');
+  const text = typeof version === 'number' ? String(version) : version;
   checkName('cache: version', text, CACHE_NAME_BYTES_MAX);
   return String(text);
 }
