@@ -153,7 +153,7 @@ export class LargeValues {
     const fetch = this.fetcher.fetchOf(of);
     if (message.type === 'want') {
       this.#handleChunkRequest(env, from, message);
-      this.fetcher.handleChunkSet(env, from, of, chunks);
+      if (fetch !== undefined) this.fetcher.handleChunkSet(env, from, fetch, chunks);
       this.#setTimer(env);
     } else if (message.type === 'lack') {
       this.fetcher.handleUnavailable(env, from, message, chunks);

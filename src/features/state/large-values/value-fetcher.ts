@@ -179,9 +179,7 @@ export class ValueFetcher {
   }
 
   /** Notes which chunks a member has. */
-  handleChunkSet(env: StateEnv, from: Peer, of: ContentReference, chunks: ChunkSet): void {
-    const fetch = this.fetchOf(of);
-    if (fetch === undefined) return;
+  handleChunkSet(env: StateEnv, from: Peer, fetch: ContentFetch, chunks: ChunkSet): void {
     fetch.handleChunkSet(from, chunks, env.now);
     this.#requestMore(env, fetch);
   }
@@ -197,8 +195,10 @@ export class ValueFetcher {
     const { bytes, index, of } = message;
     const result = fetch.handleChunk(from, index, bytes, env.now);
     if (result === 'false') coverageMark('chunk-false');
-    if (result !== 'taken') this.rejected[`chunks-${result}`]++;
-    if (result !== 'taken') return false;
+    if (result !== 'taken') {
+      this.rejected[`chunks-${result}`]++;
+      return false;
+    }
     this.#missing.get(of)?.lackedBy.clear();
     this.#idleTicks = 0;
     this.#overdueAtMs = undefined;
