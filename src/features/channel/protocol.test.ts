@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { worldCluster } from '../../../test/support/world-cluster.ts';
 import { IsolatedNode } from '../../../test/support/isolated-node.ts';
+import { callers } from '../../../test/support/channel-callers.ts';
 
 async function trio(options = {}) {
   const warnings: string[] = [];
@@ -86,4 +87,38 @@ test('the first message of a turn leaves alone, except right after a burst', () 
   expect([40, 40, 5].map(batchesOf)).toEqual([[1, 39], [32, 8], [5]]);
   isolated.run(5);
   expect(batchesOf(5)).toEqual([1, 4]);
+});
+
+function openChannel() {
+  const { call, caller, message, simulation } = callers();
+  const { channels, peer } = caller;
+  simulation.apply({ type: 'crash', node: 'n0' }); // It would relay.
+  call(6);
+  const send = () => simulation.host('n1').call((_node, env) => channels.send(env, peer, message));
+  const runUntil = (isDone: () => boolean) => {
+    for (let ms = 0; ms < 10_000 && !isDone(); ms++) simulation.run(1);
+    expect(isDone()).toBe(true);
+  };
+  return { channels, runUntil, send, simulation };
+}
+
+test('a leave also awaits the messages that wait for room', () => {
+  const { channels, runUntil, send } = openChannel();
+  let admitted = 0;
+  while (send().state === 'admitted') admitted++;
+  const last = Array.from({ length: admitted }, send).at(-1)!;
+  runUntil(channels.mark());
+  expect([last.state, last.isPast]).toEqual(['admitted', true]);
+});
+
+test('a leave skips a stalled member, but awaits it again after its first answer', () => {
+  const { channels, runUntil, send, simulation } = openChannel();
+  simulation.apply({ type: 'pause', node: 'n2' });
+  const first = send();
+  runUntil(channels.mark());
+  expect(first.isPast).toBe(false);
+  simulation.apply({ type: 'resume', node: 'n2' });
+  runUntil(() => first.isPast);
+  send();
+  expect(channels.mark()()).toBe(false);
 });
