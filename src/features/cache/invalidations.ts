@@ -106,7 +106,7 @@ export class Invalidations {
     replacesSets = false,
   ): Entry | undefined {
     if (from === this.#node.self) return Entry.of(copy, sentMs);
-    if (from.roundTripMs === Infinity) return undefined;
+    if (from.roundTripMs === Infinity || sentMs === -Infinity) return undefined;
     const entry = Entry.of(copy, sentMs - Math.floor(from.roundTripMs));
     const isOutdated = this.#history.outdates(
       from.vector,

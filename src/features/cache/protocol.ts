@@ -197,7 +197,9 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
     if (body.kind === 'synced' && body.askedMs < this.#freshness.jumpedMs) return this.#react(env);
     if (isReply(body) && from.state === 'silent') this.#contacts.setState(from, 'responsive');
     if (isReply(body) && from.state === 'responsive') from.awaitedMs = Infinity;
-    this.#handleBody(env, from, body, env.now - waitedMs - (MESSAGE_MS - remainingMs));
+    // Behind a message with a later deadline, it may have waited for longer than it can show.
+    const queuedMs = remainingMs > 0 ? MESSAGE_MS - remainingMs : Infinity;
+    this.#handleBody(env, from, body, env.now - waitedMs - queuedMs);
     if (body.kind === 'synced' && from.vector.version === progress.version)
       this.#freshness.handleSynced(
         env,

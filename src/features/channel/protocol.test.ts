@@ -94,12 +94,13 @@ function openChannel() {
   const { channels, peer } = caller;
   simulation.apply({ type: 'crash', node: 'n0' }); // It would relay.
   call(6);
-  const send = () => simulation.host('n1').call((_node, env) => channels.send(env, peer, message));
+  const send = (forMs = 10_000) =>
+    simulation.host('n1').call((_node, env) => channels.send(env, peer, message, env.now + forMs));
   const runUntil = (isDone: () => boolean) => {
     for (let ms = 0; ms < 10_000 && !isDone(); ms++) simulation.run(1);
     expect(isDone()).toBe(true);
   };
-  return { channels, runUntil, send, simulation };
+  return { channels, peer, runUntil, send, simulation };
 }
 
 test('a leave also awaits the messages that wait for room', () => {
@@ -111,14 +112,37 @@ test('a leave also awaits the messages that wait for room', () => {
   expect([last.state, last.isPast]).toEqual(['admitted', true]);
 });
 
-test('a leave skips a stalled member, but awaits it again after its first answer', () => {
-  const { channels, runUntil, send, simulation } = openChannel();
-  simulation.apply({ type: 'pause', node: 'n2' });
-  const first = send();
-  runUntil(channels.mark());
-  expect(first.isPast).toBe(false);
-  simulation.apply({ type: 'resume', node: 'n2' });
-  runUntil(() => first.isPast);
-  send();
-  expect(channels.mark()()).toBe(false);
+test.for([10_000, 2500])(
+  'a leave skips a stalled member until it answers: deadline of %i ms',
+  (forMs) => {
+    const { channels, peer, runUntil, send, simulation } = openChannel();
+    simulation.apply({ type: 'pause', node: 'n2' });
+    const first = send(forMs);
+    runUntil(channels.mark());
+    expect(first.isPast).toBe(false);
+    simulation.run(1000);
+    simulation.apply({ type: 'resume', node: 'n2' });
+    runUntil(() => first.isPast && channels.statusOf(peer).isOpen);
+    send();
+    expect(channels.mark()()).toBe(false);
+  },
+);
+
+test('a cache value and a query have no effect if they expire behind large messages', async () => {
+  const { a, b, settle, world } = await trio({ preset: 'wan' });
+  const [writer, reader] = [a, b].map((node) => node.cache('x', { ttlMs: 12_000 }));
+  const keys = Array.from({ length: 20 }, (_, i) => `key${i}`);
+  let answers = 0;
+  b.answer('count', () => ++answers);
+  await world.run(5000);
+  world.apply({ type: 'pause', node: 'b' });
+  for (let i = 0; i < 2; i++) void a.send('b', 'echo', 'x'.repeat(600_000), { timeoutMs: 60_000 });
+  await world.run(10);
+  a.query('count', 'x'.repeat(5000));
+  for (const key of keys) void writer!.set(key, 'old');
+  await world.run(12_500);
+  world.apply({ type: 'resume', node: 'b' });
+  await world.run(500);
+  const values = await settle(...keys.map((key) => reader!.get(key)));
+  expect([values.includes('old'), answers]).toEqual([false, 0]);
 });

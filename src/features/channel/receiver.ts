@@ -82,7 +82,7 @@ export class Receiver {
     const messages = channel.receive(batch, env.now);
     const waitedMs = channel.waitedMs(batch, env.now);
     const hasProgress = channel.queuedBytes < queuedBytes;
-    if (hasProgress) way.isStalled = false;
+    if (hasProgress || queuedBytes === 0) way.isStalled = false;
     if (way.relay !== undefined && !relaying.isReported && hasProgress) {
       relaying.isReported = true;
       env.emit({ type: 'relay-used', name: remote.name, relay: way.relay.name });

@@ -138,7 +138,7 @@ export class QueryFeature implements Feature {
     switch (message.type) {
       case 'query':
         // A copy that a channel has held up may be older than the memory of its query.
-        if (waitedMs <= message.remainingMs) this.#handleQuery(env, from, message);
+        if (waitedMs < message.remainingMs) this.#handleQuery(env, from, message);
         return;
       case 'query-receipt':
         if (message.of !== 'query') this.#receivedQueries.handleReplyAck(from, id, message.of);
