@@ -111,7 +111,7 @@ export class Freshness {
     return Math.max(now, this.#heldMs);
   }
 
-  /** Holds further calls until all responsive members have replied. */
+  /** Holds further calls until this node has caught up with all responsive members, or gives up. */
   hold(env: CacheEnv): void {
     this.#heldMs = this.syncTime(env.now) + HOLD_STEP_MS;
     this.#holds.push({ askedMs: this.#heldMs, calls: [] });
@@ -233,7 +233,7 @@ const SYNC_MS = 1000;
 const HOLD_STEP_MS = 0.001;
 /** Precision of the timeouts. While nothing waits, every second tick is left out. */
 export const TICK_MS = BEAT_MS / 2;
-/** Shorter than the time for which others wait for a confirmation. */
+/** This time without a tick is a pause. Others wait a little longer for a confirmation. */
 const PAUSE_MS = 900;
 /** Lists in a database are read this often. Others, such as DNS, are too rare to wait for. */
 const LIST_PERIOD_MS = 2000;

@@ -68,7 +68,7 @@ export class History {
     if (this.#recent.length > RECENT_MAX) this.#recent.shift();
   }
 
-  /** Counts all invalidations up to this one. If one of them is unknown, drop all entries. */
+  /** Counts all invalidations up to this one. If that skips any, the caller drops all entries. */
   advance({ id, seq, atMs }: Origin): void {
     this.#forget(id);
     if (this.size === ORIGINS_MAX) {

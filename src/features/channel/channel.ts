@@ -14,7 +14,7 @@
  * | unsent         | it leaves in another batch                       | awaited       |
  * | parked         | another kind of batch leaves, or a gap is known  | awaited       |
  * | awaited        | the other side reports a gap                     | unsent        |
- * | any            | it is acknowledged, or its deadline has passed   | dropped       |
+ * | any            | it is acknowledged, or is first and has expired  | dropped       |
  */
 import { coverageMark } from '../../core/index.ts';
 import { Fifo } from '../../core/limits/fifo.ts';
@@ -39,7 +39,7 @@ interface Queued {
   readonly message: CarriedMessage;
   readonly bytes: number;
   readonly queuedMs: number;
-  /** After this time it is no longer sent or retransmitted. */
+  /** After this time it is dropped once it is first in the queue. Until then it can be sent. */
   readonly deadlineMs: number;
 }
 

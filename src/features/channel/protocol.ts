@@ -58,7 +58,7 @@ export class Channels {
    * Sends a message, which may have a value of 1 MiB. It waits for a way and for room.
    * It is dropped if too much waits, or if it is no fragment and the member has no channels.
    *
-   * @param deadlineMs from then on the message is no longer sent
+   * @param deadlineMs after it, the message is dropped, or arrives with a `remainingMs` of 0
    * @param waitMs ends its wait sooner
    */
   send(

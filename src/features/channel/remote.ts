@@ -165,5 +165,5 @@ export const UNUSED: ChannelStatus = {
 };
 /** The status of all members, if this node has no channels. */
 export const TURNED_OFF: ChannelStatus = { ...UNUSED, hasChannels: false };
-/** A pause of a member or an outage of TCP counts as short up to this time, and is waited out. */
+/** Messages wait this long for a paused member or for TCP, unless the member is declared dead. */
 export const OUTAGE_MS = 10_000;

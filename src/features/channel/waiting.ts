@@ -8,7 +8,7 @@ export class Delivery {
   #channel: Channel | undefined;
   #end = 0;
 
-  /** True once the message has arrived, or was dropped. */
+  /** True once the message is acknowledged, dropped, or parked as `channel.ts` describes. */
   get isPast(): boolean {
     return this.#channel?.isPast(this.#end) ?? this.state === 'dropped';
   }

@@ -120,7 +120,7 @@ export const ANSWER_MS = 1000;
 export const ASK_MS = ANSWER_MS / 5;
 /** Silence after which a relay is looked for. TCP retransmits twice within this time. */
 export const RELAY_MS = 1000;
-/** Silence after which features use packets. A relay has had its time to answer by then. */
+/** After this silence a direct way closes, but keeps its queue. A relay has had time to answer. */
 export const STALL_MS = RELAY_MS + ANSWER_MS;
 /** Pause between two searches, which limits the packets to a member that cannot be reached. */
 export const REOPEN_MS = 2000;

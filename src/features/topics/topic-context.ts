@@ -23,8 +23,8 @@ export class TopicContext {
   /** Time at which that log has last got new events. */
   catchingUpMs = -Infinity;
   /**
-   * 1 after a member was away, and falls with each own event. Above 0, that member may still be
-   * catching up, which is no reason to refuse calls that cannot wait.
+   * This becomes 1 when a member was away, and falls with each own event, not with time. Above 0,
+   * that member may still be catching up, so its full link causes no `QUEUE_FULL`.
    */
   grace = 0;
   /** Time at which a member last fetched further events, or was offered a replay. */
@@ -49,7 +49,7 @@ export class TopicContext {
       env.emit({ type: 'receiver-lags', name, why });
   }
 
-  /** True while events are being fetched. */
+  /** True if many events wait behind a missing one, and their log has lately got new ones. */
   isFarBehind(now: number): boolean {
     const log = this.laggingLog;
     return log?.isFarBehind === true && now < this.catchingUpMs + CATCH_UP_MS;

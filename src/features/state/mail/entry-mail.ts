@@ -215,7 +215,7 @@ export class EntryMail {
     return config.channels && selfSlot >= 0 && roster.live > 1 && roster.live <= MAIL_MEMBERS_MAX;
   }
 
-  /** True if so many writes at once need no gossip. */
+  /** True if no gossip is needed: all channels are open, or a burst awaits those that open. */
   #isEnoughFor(writes: number): boolean {
     return this.#trust === 'open' || (this.#trust === 'new' && writes > LOOP_WRITES_MIN);
   }
@@ -338,7 +338,7 @@ export class EntryMail {
     if (this.#outboxes.every(({ lostEnd }, index) => positions[index]! >= lostEnd)) return;
     const { roster } = this.#view;
     const slot = roster.slotOfPeer(peer);
-    if (roster.status(slot) !== 'alive') return; // The suspicion has been reported.
+    if (roster.status(slot) !== 'alive') return; // Membership warns of a suspect member.
     receiver.isReported = true;
     this.droppedCount++;
     env.emit({ type: 'mail-dropped', name: roster.info(slot)!.name });

@@ -61,8 +61,7 @@ export class LinkMonitor implements OverlayListener {
     link.progress.handleTimer(env.now);
     // If the timer is late, this node was paused, so missing acknowledgements mean nothing.
     if (env.now - sendWindow.timeoutAtMs > LATE_MS) sendWindow.lastAckMs = env.now;
-    const lost = sendWindow.takeTimedOut(env.now);
-    if (lost.length > 0) this.#sender.requeueLost(link, lost);
+    this.#sender.requeueLost(link, sendWindow.takeTimedOut(env.now));
     this.#sender.flush(env, link);
   }
 
@@ -149,7 +148,7 @@ export class LinkMonitor implements OverlayListener {
   #handleAck(env: TopicEnv, link: OverlayLink, ack: NonNullable<TopicFlow['ack']>): void {
     const { arrived, lost } = link.sendWindow.handleAck(env.now, ack);
     if (arrived.length > 0) link.progress.handleAck();
-    if (lost.length > 0) this.#sender.requeueLost(link, lost);
+    this.#sender.requeueLost(link, lost);
   }
 }
 

@@ -25,7 +25,7 @@ const STATES = {
   /** One slow member must not set the pace of all. It fetches what this node no longer has. */
   lagging: { sendsPackets: true, holdsPublishers: false, keeps: 'nothing' },
   silent: { sendsPackets: true, holdsPublishers: false, keeps: 'all' },
-  /** The member may be paused. Packets would merely announce large events. */
+  /** The member may be paused. Events wait for its channel, as packets carry no large ones. */
   held: { sendsPackets: false, holdsPublishers: false, keeps: 'all' },
   /** The member runs again, but its channel may need a new connection. */
   resuming: { sendsPackets: false, holdsPublishers: true, keeps: 'all' },

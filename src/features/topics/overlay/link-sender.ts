@@ -332,7 +332,7 @@ const BATCHING_MS = 4;
 const PACKETS_PER_ACK = 2;
 /** An announcement waits for most retransmissions, so that a lost event is not fetched as well. */
 export const HAVE_DELAY_MS = 100;
-/** Mean pause between announcements in a mesh. At most, it is about as long as a stall. */
+/** Mean pause between announcements in a mesh. With jitter it reaches about `STALL_MS`. */
 const MESH_HAVE_MS = 1400;
 /** About the events of a packet, so that few are taken out of their pack in vain. */
 const UNPACKED_MAX = 16;
