@@ -207,8 +207,8 @@ export const FEATURE_REGRESSIONS: readonly Mutation[] = [
     what: '`synced` gives a large value up while the process that has it is cut off',
     checker: 'synced',
     file: 'features/state/sync/initial-sync.ts',
-    text: 'isAsked && !fetcher.isExpecting',
-    instead: '!fetcher.isExpecting',
+    text: '!isAsked || fetcher.isExpecting',
+    instead: 'fetcher.isExpecting',
   },
   {
     id: 'application-witness-missing-in-join',

@@ -155,7 +155,16 @@ export class ValueFetcher {
       this.#addRandomSource(env, fetch);
     }
     this.startFetches(env);
-    this.#reportIfOverdue(env);
+    if (this.#fetches.size === 0) this.#overdueAtMs = undefined;
+    else if (env.now >= (this.#overdueAtMs ??= env.now + OVERDUE_MS)) this.reportOverdue(env);
+  }
+
+  /** Reports that the running fetches get no chunks, once until a chunk arrives. */
+  reportOverdue(env: StateEnv): void {
+    if (this.#fetches.size === 0 || this.#overdueAtMs === Infinity) return;
+    this.#overdueAtMs = Infinity;
+    this.rejected['values-overdue']++;
+    env.emit({ type: 'values-overdue', count: this.#missing.size });
   }
 
   /** Starts fetches of missing values for which there is room, and continues the others. */
@@ -245,15 +254,6 @@ export class ValueFetcher {
       this.#listener.handleValueRefused(env, reference);
     }
     return missing.isRefused;
-  }
-
-  #reportIfOverdue(env: StateEnv): void {
-    if (this.#fetches.size === 0) this.#overdueAtMs = undefined;
-    else if (env.now >= (this.#overdueAtMs ??= env.now + OVERDUE_MS)) {
-      this.#overdueAtMs = Infinity;
-      this.rejected['values-overdue']++;
-      env.emit({ type: 'values-overdue', count: this.#missing.size });
-    }
   }
 
   /** True if the other members have reported to have no part of a value. */

@@ -1,5 +1,6 @@
 /** All old processes leave while the new ones start. */
 import { expect, test, type TestContext } from 'vitest';
+import { SILENT } from '../../../core/logger.ts';
 import type { Cluster } from '../../../entries/hearsay.ts';
 import { World } from '../../../entries/testing.ts';
 
@@ -14,9 +15,11 @@ async function setUp({ onTestFinished }: TestContext, seed: number, valueBytes: 
   onTestFinished(() => world.close());
   const clusters = new Map<string, Cluster>();
   const keysAtSynced = new Map<string, number>();
+  const warnings: string[] = [];
+  const logger = { ...SILENT, warn: (text: string) => void warnings.push(text) };
   const start = (name: string) =>
     world.start(name, async ({ joinCluster }) => {
-      const cluster = await joinCluster();
+      const cluster = await joinCluster({ logger });
       clusters.set(name, cluster);
       await cluster.synced;
       keysAtSynced.set(name, [...cluster.map].length);
@@ -39,7 +42,7 @@ async function setUp({ onTestFinished }: TestContext, seed: number, valueBytes: 
   for (let i = 0; i < KEYS; i++)
     await world.until(clusters.get('a')!.map.set(`${i}`, `${i}`.repeat(valueBytes)));
   await world.run(2500 + seed * 130);
-  return { world, clusters, start, startNew, leaveOld, synced };
+  return { world, clusters, start, startNew, leaveOld, synced, warnings };
 }
 
 test.for(sweep([1, 60, 100, 200]))(
@@ -54,15 +57,16 @@ test.for(sweep([1, 60, 100, 200]))(
 );
 
 test.for(sweep([30]))(
-  'a start %d ms after the leave gives lost values up soon, run %d',
+  'a start %d ms after the leave gives lost values up soon, and warns, run %d',
   async ([delayMs, seed], context) => {
-    const { world, startNew, leaveOld, synced } = await setUp(context, seed, LARGE_BYTES);
+    const { world, startNew, leaveOld, synced, warnings } = await setUp(context, seed, LARGE_BYTES);
     leaveOld();
     await world.run(delayMs);
     const startMs = world.elapsedMs;
     startNew();
     await synced('c', 'd', 'e');
     expect(world.elapsedMs - startMs).toBeLessThan(7000);
+    expect(warnings.join()).toContain('no member delivers the values');
   },
 );
 

@@ -258,7 +258,11 @@ export class InitialSync {
     while (awaited.length > 0 && hasReached(...awaited.at(-1)!)) awaited.pop();
     if (awaited.length === 0) return this.#finish(env);
     const isAsked = env.now - this.#silenceMs >= fetcher.retryMs + SILENCE_MS_MAX;
-    if (isAsked && !fetcher.isExpecting) this.#finish(env);
+    if (!isAsked || fetcher.isExpecting) return;
+    // The application is about to take the map for complete.
+    if (awaited.some(([row, entry]) => entry.type === 'map' && !hasReached(row, entry)))
+      fetcher.reportOverdue(env);
+    this.#finish(env);
   }
 
   /** Such a member is about to answer again, or to become missing. */
