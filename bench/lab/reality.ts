@@ -66,7 +66,7 @@ const MEASURES: Readonly<Record<string, string>> = {
 export async function* reality(options: BenchOptions): AsyncIterable<Measurement> {
   const predicted = pooled(seeds(100, options).map((seed) => simulate(seed)));
   const runs: Samples[] = [];
-  for (const _ of seeds(6, options)) runs.push(await runReal());
+  for (const _ of seeds(options.rounds ?? 6, options)) runs.push(await runReal());
   const real = pooled(runs);
   for (const [measure, what] of Object.entries(MEASURES)) {
     const [a, b] = [median(sorted(predicted[measure]!)), median(sorted(real[measure]!))];

@@ -20,7 +20,8 @@ export const LOAD_USAGE = `With one of these options, only --save writes the res
   --sites NAME,…    lock-faults, lock-recovery: ${Object.keys(SITES).join(', ')}
   --members N,…     locks: numbers of processes
   --rounds N        brokers, locks, cache: rounds after the warm-up (15, 7, 9);
-                    application, rest (3); import (15); lock-recovery: trials (3); released: pairs
+                    application, rest (3); import (15); reality (6);
+                    lock-recovery: trials (3); released: pairs
   --seconds N       length of a round (application 180, rest 30, brokers 0.5, locks 0.25),
                     or of soak and lock-faults (600)
   --profile FOLDER  application, rest, brokers, locks, soak: writes a CPU profile of each process`;

@@ -16,16 +16,12 @@ import { halfBrokenGroups } from './half-broken.ts';
 interface HalfBroken {
   readonly defect: Defect;
   readonly text: string;
-  /** True if the broken nodes reach each other. */
-  readonly isGroup?: boolean;
 }
 
 const RAPID = "(Rapid, ATC '18: removes each once)";
 const HALF_BROKEN: readonly HalfBroken[] = [
   { defect: 'lossy', text: `have 80 % loss ${RAPID}` },
   { defect: 'deaf', text: `have no input for 20 s of every 40 s ${RAPID}` },
-  { defect: 'deaf', text: 'receive only from each other for 20 s of every 40 s', isGroup: true },
-  { defect: 'mute', text: 'send only to each other for 20 s of every 40 s', isGroup: true },
 ];
 
 export async function* scale(options: BenchOptions): AsyncGenerator<Measurement> {
@@ -49,14 +45,13 @@ export async function* scale(options: BenchOptions): AsyncGenerator<Measurement>
   for (const loss of [0, 0.05]) yield manyPublishers(nodes / 4, loss);
 }
 
-function halfBroken(nodes: number, { defect, isGroup, text }: HalfBroken): Measurement {
+function halfBroken(nodes: number, { defect, text }: HalfBroken): Measurement {
   const cluster = new LargeCluster(nodes);
   const { names, simulation } = cluster;
   const [broken, healthy] = [names.slice(0, 10), names.slice(10)];
-  // A group is marked after its second outage.
-  const fromMs = isGroup === true ? 70_000 : 30_000;
+  const fromMs = 30_000;
   const untilMs = fromMs + 300_000;
-  cluster.halfBreak(broken, defect, untilMs, isGroup === true ? healthy : names);
+  cluster.halfBreak(broken, defect, untilMs, names);
   simulation.runUntil(fromMs);
   const right = healthy.filter((name) => cluster.soundAt(name).join() === healthy.join()).length;
   let [changes, deaths] = [0, 0];
