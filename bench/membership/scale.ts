@@ -51,7 +51,7 @@ function halfBroken(nodes: number, { defect, text }: HalfBroken): Measurement {
   const [broken, healthy] = [names.slice(0, 10), names.slice(10)];
   const fromMs = 30_000;
   const untilMs = fromMs + 300_000;
-  cluster.halfBreak(broken, defect, untilMs, names);
+  cluster.halfBreak(broken, defect, untilMs);
   simulation.runUntil(fromMs);
   const right = healthy.filter((name) => cluster.soundAt(name).join() === healthy.join()).length;
   let [changes, deaths] = [0, 0];

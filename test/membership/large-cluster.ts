@@ -66,7 +66,8 @@ export class LargeCluster {
    *
    * @param others the nodes behind the cut; default: all, so the broken ones are cut apart
    */
-  halfBreak(nodes: readonly string[], defect: Defect, untilMs: number, others = this.names): void {
+  halfBreak(nodes: readonly string[], defect: Defect, untilMs: number): void {
+    const others = this.names;
     const rhythm = defect === 'lossy' ? undefined : { brokenMs: 20_000, workingMs: 20_000 };
     const fromMs = this.simulation.elapsedMs;
     for (const fault of halfBrokenFaults({ defect, nodes, others, fromMs, untilMs, rhythm })) {
