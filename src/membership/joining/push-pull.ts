@@ -222,13 +222,14 @@ export class PushPull {
   handleState(env: MembershipEnv, from: Peer, page: PushPullState, broadcast: boolean): boolean {
     const incoming = this.#incoming?.get(from) ?? { lastPageMs: 0, updates: new Map() };
     incoming.lastPageMs = env.now;
-    const { version } = this.#view.roster;
+    const { roster } = this.#view;
+    const { version } = roster;
+    const isStranger = roster.slotOfPeer(from) < 0;
     const needsRefutation = this.#view.applyUpdates(env, page.updates, {
       from,
       broadcast,
       verifyDeaths: broadcast,
     });
-    const { roster } = this.#view;
     if (roster.version !== version) this.#repairedAtMs = env.now;
     for (const update of page.updates) {
       // Only names known here can be missing at the sender.
@@ -242,6 +243,8 @@ export class PushPull {
     this.#incoming?.delete(from);
     if (page.wantsReply && this.#replyLimit.allow(env.now)) {
       this.sendUpdates(env, from, this.#slotsMissingFrom(env, incoming), false);
+      // It may be a seed that has restarted alone, which has no entries and so asks for none.
+      if (isStranger) this.#view.features?.syncWith(env, from, true);
     }
     return needsRefutation;
   }
