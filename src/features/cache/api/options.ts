@@ -171,7 +171,7 @@ function versionOf(version: string | number): string {
     throw badArgument(`cache: version is ${version}`, 'give text or a finite number');
   const text = typeof version === 'number' ? String(version) : version;
   checkName('cache: version', text, CACHE_NAME_BYTES_MAX);
-  return String(text);
+  return text;
 }
 
 function durationOf(what: string, ms: unknown, min: number, warn: (text: string) => void): number {
