@@ -316,12 +316,18 @@ describe.concurrent('a failure names its cause', () => {
     await expectFailures(t, query, 'ended the pool');
   });
 
-  test('a pooler that is full, or lacks the database', async (t) => {
+  test('a pooler that lacks the database', async (t) => {
     skipWithout(t, 'pgbouncer');
-    const { port, stop } = await server.startPooler('max_client_conn = 1');
+    const { port, stop } = await server.startPooler();
     t.onTestFinished(stop);
     const lost = postgresReferee(server.queryOf(t, { port, database: 'nowhere' }));
     await t.expect(lost.read(SHOP)).rejects.toThrow(failure('pooler'));
+  });
+
+  test('a pooler that is full', async (t) => {
+    skipWithout(t, 'pgbouncer');
+    const { port, stop } = await server.startPooler('max_client_conn = 1');
+    t.onTestFinished(stop);
     await server.queryOf(t, { port, idleTimeoutMillis: 0 })('SELECT 1', []);
     await expectFailures(t, server.queryOf(t, { port }), 'no free connection');
   });
