@@ -218,16 +218,22 @@ export class EventFetcher {
     if (claim !== undefined) claim.failures++;
   }
 
-  /** The live member that claims to have the next event and has failed least. */
-  #chooseSource({ claims, log, publisherFirst }: OriginLog): Peer | undefined {
-    const { roster } = this.#topics.view;
+  /**
+   * The live member that claims to have the next event and has failed least. Among equals, an event
+   * of a fan-out tree is fetched over a link, because only there a loss is noticed soon.
+   */
+  #chooseSource(origin: OriginLog): Peer | undefined {
+    const { claims, log, publisherFirst } = origin;
+    const { overlay, view } = this.#topics;
+    const prefersLink = this.#topics.usesFanOut(origin);
     let least = publisherFirst > log.next ? FAILURES_MAX_EXPIRED : FAILURES_MAX;
     let best: Peer | undefined;
     for (const [peer, { failures, first, last }] of claims) {
       const hasNext = first <= log.next && last >= log.next;
-      if (!hasNext || failures >= least || !roster.isLivePeer(peer)) continue;
+      const rank = failures + (prefersLink && overlay.linkTo(peer) === undefined ? 0.5 : 0);
+      if (!hasNext || rank >= least || !view.roster.isLivePeer(peer)) continue;
       best = peer;
-      least = failures;
+      least = rank;
     }
     return best;
   }

@@ -90,9 +90,13 @@ export class StartFinder {
 
   /** Call it before events are stored that a link or a fan-out tree has brought. */
   handlePush(env: TopicEnv, origin: OriginLog, firstSeq: number): void {
-    const isFirst = firstSeq === 1 && origin.replayedTo === 0 && !this.#searches.has(origin);
-    if (isFirst && this.#isSettled(env, origin)) origin.start = 'known';
-    else this.handleUnasked(origin);
+    const search = this.#searches.get(origin);
+    // An announcement can overtake its event. The brief search that it has begun is then needless.
+    const mayBeOld = search !== undefined && (!search.isBrief || search.doubt || search.unsure);
+    const isFirst = firstSeq === 1 && origin.replayedTo === 0;
+    if (!isFirst || mayBeOld || !this.#isSettled(env, origin)) return this.handleUnasked(origin);
+    this.#searches.delete(origin);
+    origin.start = 'known';
   }
 
   /** Call it before events are stored that no fetch has asked for, as a leaving publisher sends. */
@@ -270,6 +274,10 @@ export class StartFinder {
     if (peer === undefined || this.#isOlder(peer)) return false;
     if (env.now >= search.nextMs - ROUNDING_MS) {
       this.#ask(env, peer, false, search.attempts);
+      // A fan-out tree misses members on a lossy network, where one question is often lost, too.
+      // A second packet costs less than the stream and the round that would follow.
+      if (search.attempts === 0 && search.isBrief && this.#topics.usesFanOut(origin))
+        this.#ask(env, peer, false);
       search.nextMs = env.now + RETRY_MS * Math.min(++search.attempts, RETRY_STEPS_MAX);
     }
     return env.now - search.sinceMs < (search.isBrief ? BRIEF_MS : SEARCH_MS_MAX);
