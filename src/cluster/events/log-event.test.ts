@@ -84,7 +84,7 @@ test.each<[string, ClusterEvent]>([
   ],
   ['info this node has stopped: it left the cluster', { type: 'closed', reason: 'left' }],
   [
-    'warn this node has stopped: it left the cluster, but no other member is known to have ' +
+    'warn this node has stopped: it left the cluster, but no remaining member is known to have ' +
       '2 events, state key a, map keys b, c, d, e, f and 2 more',
     {
       type: 'closed',

@@ -186,7 +186,7 @@ function closedText({ reason, error, undelivered }: Closed): string {
   return `this node has stopped: ${reasons[reason]}${rest ?? ''}`;
 }
 
-/** Example: `no other member is known to have 3 events, state key a, map keys b, c`. */
+/** Example: `no remaining member is known to have 3 events, state key a, map keys b, c`. */
 export function undeliveredText({ events, map, state, tags }: Undelivered): string {
   const keys = (what: string, all: readonly string[]): string[] => {
     if (all.length === 0) return [];
@@ -200,7 +200,7 @@ export function undeliveredText({ events, map, state, tags }: Undelivered): stri
     ...keys('state', state),
     ...keys('map', map),
   ];
-  return `no other member is known to have ${parts.join(', ')}`;
+  return `no remaining member is known to have ${parts.join(', ')}`;
 }
 
 export function secondsText(ms: number): string {
