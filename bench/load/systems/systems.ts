@@ -29,7 +29,7 @@ interface Server {
 
 export const SYSTEMS: Readonly<Record<SystemName, System>> = {
   hearsay: { title: 'hearsay' },
-  released: { title: LAST_RELEASE.commit },
+  released: { title: 'v0.3.0' },
   bare: { title: 'bare TCP', lacks: ['topics', 'writes', 'emits'] },
   redis: {
     title: 'Redis',
