@@ -5,12 +5,13 @@
 import type { Cluster } from '../../src/cluster/cluster.ts';
 import { SILENT } from '../../src/core/logger.ts';
 import { World } from '../../src/entries/testing.ts';
+import { Transcript, type Commands } from '../support/transcript.ts';
 
-export async function play(transcript: string): Promise<string> {
+export async function play(script: string): Promise<string> {
   const world = new World({ seed: 1, network: { latency: { type: 'constant', ms: 10 } } });
   const clusters = new Map<string, Cluster>();
-  const lines: string[] = [];
-  const note = (name: string, text: string) => void lines.push(`  ${name}: ${text}`);
+  const transcript = new Transcript();
+  const note = (name: string, text: string) => transcript.note(`${name}: ${text}`);
   const keys = (name: string) => `${[...clusters.get(name)!.map].length} keys`;
   const start = (name: string) =>
     world.start(name, async ({ joinCluster }) => {
@@ -25,7 +26,7 @@ export async function play(transcript: string): Promise<string> {
     await clusters.get(name)!.leave();
     note(name, 'left');
   };
-  const commands: Record<string, (...words: string[]) => unknown> = {
+  const commands: Commands = {
     start: (...names) => names.forEach(start),
     leave: (...names) => names.forEach((name) => void leave(name)),
     run: (seconds) => world.run(Number(seconds) * 1000),
@@ -39,11 +40,7 @@ export async function play(transcript: string): Promise<string> {
         await world.until(clusters.get(name)!.map.set(`${i}`, `${i}`.padEnd(Number(bytes))));
     },
   };
-  for (const line of transcript.split('\n').filter((one) => !one.startsWith(' '))) {
-    lines.push(line);
-    const [command = '', ...words] = line.split(' ');
-    if (command !== '' && command !== '#') await commands[command]!(...words);
-  }
+  const played = await transcript.play(script, commands);
   world.close();
-  return lines.join('\n');
+  return played;
 }

@@ -8,16 +8,13 @@
  */
 import type { Cluster } from '../../src/cluster/cluster.ts';
 import { World } from '../../src/entries/testing.ts';
+import { Transcript, type Commands } from '../support/transcript.ts';
 
-export async function play(transcript: string): Promise<string> {
-  const player = new Player();
-  for (const line of transcript.split('\n')) {
-    if (line.startsWith(' ')) continue;
-    player.lines.push(line);
-    if (line !== '' && !line.startsWith('#')) await player.obey(line.split(' '));
-  }
-  player.world.close();
-  return player.lines.join('\n');
+export async function play(script: string): Promise<string> {
+  const { transcript, commands, world } = new Player();
+  const played = await transcript.play(script, commands);
+  world.close();
+  return played;
 }
 
 interface Run {
@@ -27,43 +24,32 @@ interface Run {
 }
 
 class Player {
-  readonly lines: string[] = [];
+  readonly transcript = new Transcript();
   readonly world = new World({ seed: 1, network: { latency: { type: 'constant', ms: 1 } } });
   readonly #clusters = new Map<string, Cluster>();
   /** By receiver, then by publisher. */
   readonly #received = new Map<string, Map<string, Run[]>>();
 
-  async obey([command, ...words]: string[]): Promise<void> {
-    const { world } = this;
-    const [name = '', ...rest] = words;
-    switch (command) {
-      case 'join': // NAME [via SEED [cut from NAME]]
-        this.#start(name, rest.slice(1, 2));
-        if (rest[2] === 'cut') world.pairCut([[name, rest[4]!]]);
-        while (!this.#clusters.has(name)) await world.run(1);
-        return;
-      case 'publish': // NAME COUNT
-        for (let i = 0; i < Number(rest[0]); i++)
-          await world.until(this.#clusters.get(name)!.topic('t').publish(i, { wait: true }));
-        return;
-      case 'leave': // NAME…
-        return void (await world.until(Promise.all(words.map((one) => this.#leave(one)))));
-      case 'run': // SECONDS
-        return world.run(Number(name) * 1000);
-      case 'pause':
-      case 'resume':
-      case 'crash':
-        return world.apply({ type: command, node: name });
-      case 'cut': // NAME from NAME…
-        return world.pairCut(rest.slice(1).map((other) => [name, other]));
-      case 'heal':
-        return world.heal();
-      case 'status': // NAME…
-        return words.forEach((one) => this.#noteStatus(one));
-      default:
-        throw new Error(`unknown command ${command}`);
-    }
-  }
+  readonly commands: Commands = {
+    // NAME [via SEED [cut from NAME]]
+    join: async (name, ...rest) => {
+      this.#start(name, rest.slice(1, 2));
+      if (rest[2] === 'cut') this.world.pairCut([[name, rest[4]!]]);
+      while (!this.#clusters.has(name)) await this.world.run(1);
+    },
+    publish: async (name, count) => {
+      for (let i = 0; i < Number(count); i++)
+        await this.world.until(this.#clusters.get(name)!.topic('t').publish(i, { wait: true }));
+    },
+    leave: (...names) => this.world.until(Promise.all(names.map((name) => this.#leave(name)))),
+    run: (seconds) => this.world.run(Number(seconds) * 1000),
+    pause: (node) => this.world.apply({ type: 'pause', node }),
+    resume: (node) => this.world.apply({ type: 'resume', node }),
+    crash: (node) => this.world.apply({ type: 'crash', node }),
+    cut: (name, _from, ...others) => this.world.pairCut(others.map((other) => [name, other])),
+    heal: () => this.world.heal(),
+    status: (...names) => names.forEach((name) => this.#noteStatus(name)),
+  };
 
   #start(name: string, seeds: string[]): void {
     this.#received.set(name, new Map());
@@ -87,7 +73,7 @@ class Player {
 
   async #leave(name: string): Promise<void> {
     const { undelivered } = await this.#clusters.get(name)!.leave();
-    this.lines.push(`  ${name} has left, ${undelivered?.events ?? 0} events undelivered`);
+    this.transcript.note(`${name} has left, ${undelivered?.events ?? 0} events undelivered`);
   }
 
   #record(name: string, publisher: string, what: Run['what'], from: number, to = from): void {
@@ -101,13 +87,13 @@ class Player {
 
   #noteStatus(name: string): void {
     const received = this.#received.get(name)!;
-    if (received.size === 0) this.lines.push(`  ${name}: nothing`);
+    if (received.size === 0) this.transcript.note(`${name}: nothing`);
     for (const publisher of [...received.keys()].sort()) {
       const runs = received.get(publisher)!;
       const texts = runs
         .toSorted((a, b) => Number(b.what === 'old') - Number(a.what === 'old'))
         .map(({ what, from, to }) => `${what} ${from}-${to}`);
-      this.lines.push(`  ${name} from ${publisher}: ${texts.join(', ')}`);
+      this.transcript.note(`${name} from ${publisher}: ${texts.join(', ')}`);
     }
   }
 }
