@@ -1,4 +1,4 @@
-# Image of the application. First, in a checkout of hearsay:
+# The application image. First run this in a hearsay checkout:
 #   npm pack --pack-destination examples/app
 FROM node:24-alpine
 WORKDIR /app
@@ -8,5 +8,5 @@ RUN npm install ./hearsay-*.tgz node-cron@4 socket.io@4
 COPY app.mjs ./
 
 USER 1000
-# Without npm or a shell in between, so SIGTERM reaches the application.
+# No npm or shell in between, so SIGTERM reaches the application.
 CMD ["node", "app.mjs"]

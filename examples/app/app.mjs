@@ -1,4 +1,4 @@
-// A web server with WebSockets, a job each second and a task that only one process runs.
+// A web server with WebSockets, a job every second and a task that only one process runs.
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { Server as TcpServer } from 'node:net';
@@ -25,7 +25,7 @@ await cluster.lock('migrations', async ({ signal, token }) => {
 
 cluster.singleton('importer', async ({ signal, token }) => {
   console.log('holds importer with token', token);
-  await once(signal, 'abort'); // your endless work, which ends when the signal aborts
+  await once(signal, 'abort'); // your long-running work; stop when the signal aborts
   console.log('frees importer');
 });
 
@@ -42,10 +42,10 @@ function tick({ date }) {
 
 async function stop() {
   for (const task of cron.getTasks().values()) await task.stop();
-  // Close only the port first, or Node.js 26 drops connections whose request is on its way.
+  // Close only the port first, or Node.js 26 drops connections whose request is in transit.
   TcpServer.prototype.close.call(server);
   await sleep(200);
-  setTimeout(() => server.closeAllConnections(), 3000); // ends those that a proxy keeps busy
+  setTimeout(() => server.closeAllConnections(), 3000); // in case a proxy keeps them busy
   await io.close();
   await cluster.leave();
   process.exit();

@@ -2,10 +2,10 @@ services:
   web:
     build: .
     environment:
-      HEARSAY_SECRET: ${HEARSAY_SECRET:?create one with npx hearsay keygen}
-      HEARSAY_JOIN: web # The name of the service has the addresses of all its containers.
-      HEARSAY_JOIN_STALE: 30s # Declares that list complete, and at most this old.
-    ports: ['3000'] # Each container gets a free port of the machine.
+      HEARSAY_SECRET: ${HEARSAY_SECRET:?create one with hearsay keygen}
+      HEARSAY_JOIN: web # The service name resolves to all its containers.
+      HEARSAY_JOIN_STALE: 30s # Asserts that this list is complete and at most 30 s old.
+    ports: ['3000'] # Each container gets a free host port.
     deploy: { replicas: 3 }
     restart: unless-stopped
     stop_grace_period: 20s

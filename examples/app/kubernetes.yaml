@@ -1,5 +1,6 @@
 # The application as a Deployment. First create its image (Dockerfile) and its secret:
-#   kubectl create secret generic web --from-literal=HEARSAY_SECRET="$(npx hearsay keygen)"
+#   secret=$(hearsay keygen) &&
+#     kubectl create secret generic web --from-literal=HEARSAY_SECRET="$secret"
 #   kubectl apply -f kubernetes.yaml
 
 apiVersion: v1
@@ -65,10 +66,10 @@ spec:
           securityContext:
             allowPrivilegeEscalation: false
             capabilities: { drop: [ALL] }
-          # No liveness probe: a first start waits for its lock, and a restart begins the wait anew.
+          # No liveness probe: a first start waits for its lock, and a restart resets the wait.
           readinessProbe:
             httpGet: { path: /, port: 3000 }
             periodSeconds: 2
           lifecycle:
             preStop:
-              sleep: { seconds: 5 } # Until the Service sends no more requests.
+              sleep: { seconds: 5 } # Wait for the Service to stop sending requests.

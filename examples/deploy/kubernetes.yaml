@@ -1,5 +1,6 @@
 # Three agents that find each other by DNS. First create their key and the image (Dockerfile):
-#   kubectl create secret generic hearsay --from-literal=cluster.key="$(hearsay keygen)"
+#   secret=$(hearsay keygen) &&
+#     kubectl create secret generic hearsay --from-literal=cluster.key="$secret"
 #   kubectl apply -f kubernetes.yaml
 #   kubectl exec hearsay-0 -- hearsay members
 apiVersion: v1

@@ -2,8 +2,8 @@
 // Networks" (2005). Every round, each node averages its value with a random peer's. The variance
 // shrinks by a factor of about 0.3 per round, regardless of the size of the network.
 //
-//   npx hearsay sim run --design average.mjs --nodes 1000 --rounds 20 --latency 1ms
-//   npx hearsay sim search --design average.mjs
+//   hearsay sim run --design average.mjs --nodes 1000 --rounds 20 --latency 1ms
+//   hearsay sim search --design average.mjs
 
 /** @type {import('hearsay/lab').LabProgram} */
 export default function average(node, { intervalMs = 500 }) {

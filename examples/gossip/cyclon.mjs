@@ -3,8 +3,8 @@
 // swaps part of the view with its oldest entry. Crashed nodes drop out, and the in-degrees (how
 // many views contain a node) cluster around the view size, more tightly than in a random graph.
 //
-//   npx hearsay sim run --design cyclon.mjs --nodes 1000 --rounds 50
-//   npx hearsay sim search --design cyclon.mjs
+//   hearsay sim run --design cyclon.mjs --nodes 1000 --rounds 50
+//   hearsay sim search --design cyclon.mjs
 
 /** @type {import('hearsay/lab').LabProgram} */
 export default function cyclon(node, { intervalMs = 500, viewSize = 20, shuffleSize = 8 }) {

@@ -3,7 +3,7 @@
 // already knew it. The residue is the share of nodes that never hear it. Table 1 of the paper has
 // 18%, 3.7% and 1.1% for k = 1, 2 and 3, at a traffic of 1.7, 3.3 and 4.5 rumors sent per node.
 //
-//   npx hearsay sim sweep --design feedback.mjs --vary k=1,2,3 --nodes 1000 --rounds 30 --runs 30
+//   hearsay sim sweep --design feedback.mjs --vary k=1,2,3 --nodes 1000 --rounds 30 --runs 30
 
 /** @type {import('hearsay/lab').LabProgram} */
 export default function gossiper(node, { intervalMs = 500, k = 2 }) {

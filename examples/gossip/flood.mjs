@@ -2,7 +2,7 @@
 // record to all its neighbors except the sender, so the topology determines cost and latency.
 // Half of Maelstrom's operations are reads: halve the messages per write to compare with it.
 //
-//   npx hearsay sim run --design flood.mjs --nodes 25 --topology line,grid,tree \
+//   hearsay sim run --design flood.mjs --nodes 25 --topology line,grid,tree \
 //     --latency 100ms --rate 10 --rounds 20
 
 /** @type {import('hearsay/lab').LabProgram} */

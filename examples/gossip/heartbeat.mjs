@@ -2,8 +2,8 @@
 // Each node counts heartbeats, and sends its table of all heartbeats to a few others.
 // A member whose heartbeat stands still becomes suspect, then dead, and is then removed.
 //
-//   npx hearsay sim converge --classic --design heartbeat.mjs
-//   npx hearsay playground --open --design heartbeat.mjs
+//   hearsay sim converge --classic --design heartbeat.mjs
+//   hearsay playground --open --design heartbeat.mjs
 
 /** @type {import('hearsay/lab').GossipProgram} */
 export default function agent(node, options) {

@@ -3,9 +3,9 @@
 // the tree, a node only ever talks to five others, but every parent is a single point of failure.
 // For a fault-tolerant hierarchy, see van Renesse, Birman and Vogels, "Astrolabe" (2003).
 //
-//   npx hearsay sim sweep --design hierarchy.mjs --vary layout=tree,flat \
+//   hearsay sim sweep --design hierarchy.mjs --vary layout=tree,flat \
 //     --nodes 341 --rounds 20 --rate 2
-//   npx hearsay playground --open --design hierarchy.mjs --topology tree
+//   hearsay playground --open --design hierarchy.mjs --topology tree
 
 const CHILDREN = 4; // The same tree as `--topology tree`, with n0 at the root.
 

@@ -2,8 +2,8 @@
 // Each record has a key, a value and a version. In each round, a node compares its records with
 // those of a random other. It can push what the other lacks, pull what it lacks itself, or do both.
 //
-//   npx hearsay sim run --design replicas.mjs --mode pull
-//   npx hearsay sim sweep --design replicas.mjs --vary set.mode=push,pull,push-pull
+//   hearsay sim run --design replicas.mjs --mode pull
+//   hearsay sim sweep --design replicas.mjs --vary set.mode=push,pull,push-pull
 
 /** @type {import('hearsay/lab').GossipProgram} */
 export default function replica(node, { fanout = 1, intervalMs = 500, mode = 'push-pull' }) {

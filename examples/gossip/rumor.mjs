@@ -3,8 +3,8 @@
 // longer sent. This is cheap, but a node that nobody picks never hears it. The search reports that
 // as a bug, and real systems add anti-entropy. See feedback.mjs for another way to stop.
 //
-//   npx hearsay sim run --design rumor.mjs --nodes 200
-//   npx hearsay sim run --design rumor.mjs --nodes 200 --set rounds=6
+//   hearsay sim run --design rumor.mjs --nodes 200
+//   hearsay sim run --design rumor.mjs --nodes 200 --set rounds=6
 
 /** @type {import('hearsay/lab').LabProgram} */
 export default function gossiper(node, { fanout = 1, intervalMs = 500, rounds = 3 }) {

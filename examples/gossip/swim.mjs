@@ -2,8 +2,8 @@
 // Membership Protocol" (2002). Each node pings one member per round. If there is no ack, it asks
 // others to try, and only then suspects the member. A suspect that doesn't refute is declared dead.
 //
-//   npx hearsay sim detect --design swim.mjs
-//   npx hearsay sim search --design swim.mjs --strict
+//   hearsay sim detect --design swim.mjs
+//   hearsay sim search --design swim.mjs --strict
 
 const PRECEDENCE = { alive: 0, suspect: 1, dead: 2 };
 const PIGGYBACK_MAX = 6;

@@ -49,7 +49,7 @@ describePage(PAGE, {
 
     const command = sample.start({
       code: `await import(${JSON.stringify(resolve('dist/cli/main.js'))});`,
-      args: /^npx hearsay (event) (\S+) '(.*)'$/m.exec(text)!.slice(1),
+      args: /^hearsay (event) (\S+) '(.*)'$/m.exec(text)!.slice(1),
     });
     expect(await command.ended()).toBe(0);
     for (const app of apps) {

@@ -1,6 +1,6 @@
 // Exercise 1. This agent keeps its table small: it forgets a dead member at once.
 //
-//   npx hearsay sim search --design 1-forget.mjs
+//   hearsay sim search --design 1-forget.mjs
 
 export default function agent(node, { fanout = 2, intervalMs = 500, deadMs = 10_000 }) {
   const table = new Map();

@@ -1,6 +1,6 @@
 // Exercise 2. This agent needs no clock for its heartbeats: it counts them from 0.
 //
-//   npx hearsay sim search --design 2-count.mjs
+//   hearsay sim search --design 2-count.mjs
 
 export default function agent(node, { fanout = 2, intervalMs = 500, deadMs = 10_000 }) {
   const table = new Map();

@@ -1,6 +1,6 @@
 // Exercise 3. This agent spares messages: it stops gossiping to the dead.
 //
-//   npx hearsay sim search --design 3-spare.mjs
+//   hearsay sim search --design 3-spare.mjs
 
 export default function agent(node, { fanout = 2, intervalMs = 500, deadMs = 10_000 }) {
   const table = new Map();

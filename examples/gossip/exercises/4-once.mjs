@@ -1,6 +1,6 @@
 // Exercise 4. This replica is fast and quiet: it sends each value once, to all others.
 //
-//   npx hearsay sim search --design 4-once.mjs
+//   hearsay sim search --design 4-once.mjs
 
 export default function replica(node) {
   const records = new Map();

@@ -1,6 +1,6 @@
 // Exercise 5. This replica has a simple rule: the higher version wins.
 //
-//   npx hearsay sim search --design 5-version.mjs
+//   hearsay sim search --design 5-version.mjs
 
 export default function replica(node, { fanout = 1, intervalMs = 500 }) {
   const records = new Map();

@@ -1,6 +1,6 @@
 // Exercise 6. This replica is right. But it sends its whole table in each round.
 //
-//   npx hearsay sim run --design 6-table.mjs
+//   hearsay sim run --design 6-table.mjs
 
 export default function replica(node, { fanout = 1, intervalMs = 500 }) {
   const records = new Map();
