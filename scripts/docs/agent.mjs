@@ -35,5 +35,5 @@ export async function httpRoutes() {
     const names = Object.keys(query).join('&');
     return [`\`${method} ${path}${names && `?${names}`}\``, summary, role];
   });
-  return table(['route', 'does', 'role'], rows);
+  return table(['Route', 'Description', 'Role'], rows);
 }

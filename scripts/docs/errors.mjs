@@ -5,7 +5,7 @@ import { table } from './table.mjs';
 export async function errorCodes() {
   const { ERROR_CODES } = await compiled('core');
   const rows = Object.entries(ERROR_CODES).map(([code, meaning]) => [`\`${code}\``, meaning]);
-  return table(['code', 'meaning'], rows);
+  return table(['Code', 'Meaning'], rows);
 }
 
 /** Exit codes with their text from `--help` and the error codes that lead to them. */

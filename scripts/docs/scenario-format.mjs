@@ -48,5 +48,5 @@ function fieldTable({ properties, required }) {
     `\`${name}${required.includes(name) ? '' : '?'}\``,
     description ?? '–',
   ]);
-  return table(['field', 'meaning'], rows);
+  return table(['Field', 'Meaning'], rows);
 }

@@ -18,7 +18,7 @@ export async function roleTable() {
     routes.map((route) => `${code(route)} (${tokens.get(route)})`).join(', '),
   ]);
   const roles = Object.keys(BUILT_IN_ROLES).map(code);
-  return table(['field', 'allows to', ...roles, 'if left out', 'by HTTP (token)'], rows);
+  return table(['Field', 'Permission to', ...roles, 'If omitted', 'HTTP route (token)'], rows);
 }
 
 export async function troubleTable() {
