@@ -151,6 +151,40 @@ test('the value before holds again if a large value is lost', () => {
   expect(holds(nodeAt(world, 3), '', 'm', before)).toBe(true);
 });
 
+/** Three members that have the entries of 24 values whose author crashed too soon. */
+function withLostValues(): StateCluster {
+  const world = startStateCluster(4, 9);
+  mapSet(nodeAt(world, 0), 'first', large(1, 1)); // So that later writes do not wait.
+  world.run(5000);
+  world.apply({ type: 'bandwidth', node: 'n3', bitsPerSecond: 2e5 });
+  for (let i = 0; i < 24; i++) mapSet(nodeAt(world, 3), `lost${i}`, large(70_000, i));
+  while (pendingBytes(nodeAt(world, 0).protocol.data, 'lost23') === undefined) world.run(1);
+  world.apply({ type: 'crash', node: 'n3' });
+  world.run(30_000);
+  return world;
+}
+
+test('values that no member has do not hold up larger ones', () => {
+  const world = withLostValues();
+  // More than a node fetches at a time, so that some queue behind the smaller, lost ones.
+  const values = Array.from({ length: 6 }, (_, i) => large(80_000, i));
+  for (const [i, bytes] of values.entries()) mapSet(nodeAt(world, 0), `m${i}`, bytes);
+  world.run(5000);
+  world.add('late', hearsayConfig({ name: 'late', seeds: [addressOf(0)] }));
+  const hasAll = () => values.every((bytes, i) => holds(nodeAt(world, 4), '', `m${i}`, bytes));
+  // Waiting for each lost value to stall would take a minute.
+  expect(until(world, hasAll, 15_000)).toBe(true);
+});
+
+test('values that no member has are retried rarely', () => {
+  const world = withLostValues();
+  world.run(60_000);
+  const before = world.counters.packets;
+  world.run(60_000);
+  // About 720 with the probes. Moving on as soon as everyone has replied would take 6,500.
+  expect(world.counters.packets - before).toBeLessThan(900);
+});
+
 test('values over a limit are rejected at the writer and reported at a reader', () => {
   const world = startStateCluster(2, 5);
   const bound = { valueBytesMax: 100_000, valuesBytesMax: 150_000 };

@@ -76,10 +76,9 @@ export class ValueFetcher {
 
   /** True if a chunk has arrived within the last 3 s, or a reply is owed and not overdue. */
   get isExpecting(): boolean {
-    const reportsMin = Math.min(this.#view.roster.live - 1, HOLDERS_MAX);
     const isAwaited = (fetch: ContentFetch): boolean =>
       this.#idleTicks <= RECENT_TICKS ||
-      (this.#overdueAtMs !== Infinity && fetch.exhaustedCount < reportsMin);
+      (this.#overdueAtMs !== Infinity && !this.#isExhausted(fetch));
     return [...this.#fetches.values()].some(isAwaited);
   }
 
@@ -146,7 +145,7 @@ export class ValueFetcher {
   retry(env: StateEnv): void {
     this.#idleTicks++;
     for (const [key, fetch] of this.#fetches) {
-      if (this.#missing.size > this.#fetches.size && fetch.isStalled(env.now)) {
+      if (this.#shouldYield(env.now, fetch)) {
         coverageMark('fetch-set-aside');
         this.#cancelFetch(env, key); // Other missing values come first now.
         continue;
@@ -259,6 +258,24 @@ export class ValueFetcher {
   /** True if the other members have reported to have no part of a value. */
   #isNowhere({ lackedBy }: MissingValue): boolean {
     return lackedBy.size >= Math.min(this.#view.roster.live - 1, LACKED_BY_MIN);
+  }
+
+  /** True if enough partners of this fetch have replied that they have no missing chunk. */
+  #isExhausted(fetch: ContentFetch): boolean {
+    return fetch.exhaustedCount >= Math.min(this.#view.roster.live - 1, HOLDERS_MAX);
+  }
+
+  /**
+   * A stalled fetch yields to any queued value. A fetch of a value that nobody has yields sooner,
+   * but only to one that somebody may have, so that lost values alone cause little traffic.
+   */
+  #shouldYield(now: number, fetch: ContentFetch): boolean {
+    const { queue } = this.#missing;
+    if (fetch.isStalled(now)) return queue.length > 0;
+    const missing = this.#missing.get(fetch.reference);
+    if (missing === undefined || !this.#isNowhere(missing) || !this.#isExhausted(fetch))
+      return false;
+    return queue.some((queued) => !queued.isRefused && !this.#isNowhere(queued));
   }
 
   /** Values that a failed member has taken with it must not delay new ones. */
