@@ -241,7 +241,10 @@ export class OriginLogs {
     origin.skipTo(next);
     origin.lastEventMs = env.now; // Keeps the log, so that the gap is not reported again.
     coverageMark('events-missed');
-    this.#emitMissed(env, origin, from, next - 1);
+    // Listeners without `replay` either aren't owed old events, or already have a gap for them.
+    const firstNew = Math.min(Math.max(from, origin.replayedTo + 1), next);
+    if (from < firstNew) this.#emitMissed(env, origin, from, firstNew - 1);
+    if (firstNew < next) this.#emitMissed(env, origin, firstNew, next - 1);
     this.deliverEvents(env, origin);
   }
 
