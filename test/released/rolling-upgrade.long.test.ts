@@ -12,8 +12,9 @@ const nodes = new Nodes();
 const SIZE = 3;
 /** Orders that each member places between two steps of a deploy. */
 const ORDERS_PER_STEP = 5;
-/** These say nothing about the upgrade. `Server` checks each gap itself. */
-const BUSY_MACHINE = /the event loop was blocked|^missed events/;
+/** The only warning that says nothing about the upgrade. */
+const BUSY_MACHINE = /the event loop was blocked/;
+const GAP_WARNING = /^missed events/;
 
 requireRelease(LAST_RELEASE);
 
@@ -37,12 +38,13 @@ class Server {
   readonly #traffic: Promise<unknown>;
   #isRunning = true;
 
-  constructor(cluster: Cluster, shop: Shop) {
+  constructor(cluster: Cluster, shop: Shop, isOld: boolean) {
     this.cluster = cluster;
     this.#shop = shop;
     this.earlier = shop.orders.size;
-    // With slow round trips, the first events around a join are in doubt, and become a gap.
-    const mayBeInDoubt = new Set([...shop.orders.keys()].map((id) => id.split('/')[0]));
+    // 0.4 reports a gap at its own join if a publisher replies more slowly than the seed did.
+    const publishers = [...shop.orders.keys()].map((id) => id.split('/')[0]);
+    const mayBeInDoubt = new Set(isOld ? publishers : []);
     cluster.topic('orders').on((notice) => {
       const isFirst = mayBeInDoubt.delete(notice.origin);
       if (notice.type !== 'gap') this.heard.push(notice.value);
@@ -109,13 +111,15 @@ test('an upgrade and a rollback cause no loss and no warning', async (context) =
   for (const [version, join] of Object.entries({ old, new: joinCluster, back: old })) {
     for (let i = 0; i < SIZE; i++) {
       const name = `${version}-${i}`;
+      const isOld = join === old;
       const warn = (text: string): void => {
+        if (isOld && GAP_WARNING.test(text)) return; // `Server` checks each gap itself.
         if (!BUSY_MACHINE.test(text)) shop.problems.push(`${name}: ${text}`);
       };
       const logger = { debug() {}, info() {}, warn, error: warn };
       const cluster = await nodes.join(name, { ...shared, logger }, join);
       await cluster.synced;
-      servers.push(new Server(cluster, shop));
+      servers.push(new Server(cluster, shop, isOld));
       await serve();
       if (servers.length <= SIZE) continue;
       await expectAllOrders(servers[0]!, shop);

@@ -10,7 +10,7 @@
  *
  * Clocks need not agree. This node asks "which events existed `ageMs` ago?", and the reply names an
  * event and its age. Time in transit only makes the event look younger, so if it still appears to
- * predate the join, it does.
+ * predate the join (or the first listener, if that came later), it does.
  *
  * Only the publisher knows when it published an event, so its reply makes the start `known`. Other
  * members know when they received it, so with their replies the start is only `assumed`.
@@ -34,6 +34,8 @@ export class StartFinder {
   readonly #alarm = new Alarm(Timer.LogStart);
   readonly #questions: StartQuestions;
   readonly #silent: SilentPublishers;
+  /** When the first listener was added. */
+  #listenedMs: number | undefined;
 
   constructor(topics: TopicContext, onFound: (env: TopicEnv, origin: OriginLog) => void) {
     this.#topics = topics;
@@ -131,6 +133,7 @@ export class StartFinder {
 
   /** Call it when this node joins or gets a listener, or a member is gone. */
   wake(env: TopicEnv): void {
+    if (this.#isFirstListenerNew) this.#listenedMs ??= env.now;
     if (this.#searches.size > 0 || this.#isFirstListenerNew) this.#alarm.set(env, 0);
   }
 
@@ -193,7 +196,9 @@ export class StartFinder {
     const { origins, view } = this.#topics;
     const { ageMs, oldTo, unsureTo } = start;
     const existedMs = env.now - ageMs;
-    const isOld = oldTo <= origin.replayedTo || existedMs <= (view.self.firstJoinedMs ?? 0);
+    // Nobody is owed an event from before the first listener, which leaves more time for the reply.
+    const owedSinceMs = Math.max(view.self.firstJoinedMs ?? 0, this.#listenedMs ?? -Infinity);
+    const isOld = oldTo <= origin.replayedTo || existedMs <= owedSinceMs;
     if (isOld) origins.markOld(env, origin, { ...start, last: oldTo }, existedMs);
     const doubt = { ...start, last: isOld ? unsureTo : oldTo };
     if (origin.nodeId !== view.book.nodeIdOf(from))
