@@ -12,10 +12,10 @@ const ASSUMPTIONS = {
   'none: push, two peers, all tables complete': {},
   pull: { mode: 'pull' },
   'push-pull': { mode: 'push-pull' },
-  'one common seed node at the start': { peers: undefined },
-  'ten peers at the start': { peers: 10 },
+  'start from one shared seed node': { peers: undefined },
+  'start with ten peers': { peers: 10 },
   'converged when half of the tables are complete': { completeMin: 50 },
-  'one contact in a round instead of three': { fanout: 1 },
+  'one contact per round instead of three': { fanout: 1 },
 };
 
 /** Mean rounds of 100 agents, with one assumption changed in each row. */
@@ -35,7 +35,9 @@ export async function assumptionsTable() {
     rounds(change),
     rounds({ ...change, isInStep: true }),
   ]);
-  return table(['change', 'own timers', 'in step'], rows, { right: [false, true, true] });
+  return table(['change', 'independent timers', 'synchronous'], rows, {
+    right: [false, true, true],
+  });
 }
 
 export function convergePicture() {

@@ -38,7 +38,7 @@ export async function designOptions() {
       one.en,
     ]);
     const names = [key, ...aliases].map(code).join(', ');
-    return `## ${title}\n\nAs \`design\`: ${names}.\n\n${table(head, rows)}`;
+    return `## ${title}\n\nNames for \`design\`: ${names}.\n\n${table(head, rows)}`;
   });
   return sections.join('\n\n');
 }

@@ -33,10 +33,10 @@ export async function systemsTable() {
   ]);
   const head = [
     'system',
-    'dead after power failure',
-    'new member known',
+    'power failure detected',
+    'join seen by all',
     'false deaths',
-    'merged after a partition',
+    'merge after a partition',
     'bytes/s, 30 nodes',
     '100 nodes',
   ];
@@ -57,7 +57,7 @@ function twoDigits(value) {
 }
 
 function seconds(ms) {
-  if (ms === null) return 'not in time';
+  if (ms === null) return 'timed out';
   return `${(ms / 1000).toFixed(ms < 9950 ? 1 : 0)} s`;
 }
 

@@ -37,32 +37,32 @@ const HIDDEN = [
 type Meanings<D> = Readonly<Record<Exclude<keyof D, (typeof HIDDEN)[number]>, Meaning>>;
 
 const COMMON = {
-  round: { en: 'Time between two gossip rounds.', zh: '两轮 gossip 的间隔。' },
+  round: { en: 'Time between gossip rounds.', zh: '两轮 gossip 的间隔。' },
   fanout: { en: 'Nodes contacted in each round.', zh: '每轮联系的节点数。' },
-  probeInterval: { en: 'Time between two probes.', zh: '两次探测的间隔。' },
+  probeInterval: { en: 'Time between probes.', zh: '两次探测的间隔。' },
   probeTimeout: {
-    en: 'Time for a reply, before helpers are asked.',
+    en: 'Time to wait for a reply before probing indirectly.',
     zh: '等待回复的时间，超时后请其他成员代为探测。',
   },
   helpers: { en: 'Members asked for an indirect ping.', zh: '代为探测的成员数。' },
   suspicionMin: {
-    en: 'Shortest suspicion, in probe intervals times log10 of the size.',
+    en: 'Minimum suspicion timeout, in probe intervals × log10(nodes).',
     zh: '最短怀疑时间：探测间隔 × log10(节点数) 的倍数。',
   },
   suspicionMax: {
-    en: 'Longest suspicion, as a multiple of the shortest.',
+    en: 'Maximum suspicion timeout, as a multiple of the minimum.',
     zh: '最长怀疑时间是最短时间的几倍。',
   },
   transmissions: {
-    en: 'Transmissions of an update, times log10 of the size.',
+    en: 'Transmissions per update, multiplied by log10(nodes).',
     zh: '每条更新的发送次数：log10(节点数) 的倍数。',
   },
   pushPull: {
-    en: 'Time between two exchanges of all members.',
+    en: 'Time between full member list syncs.',
     zh: '两次完整交换成员列表的间隔。',
   },
-  heartbeat: { en: 'Time between two heartbeats.', zh: '两次心跳的间隔。' },
-  death: { en: 'Silence until a node is dead.', zh: '沉默多久后判定失效。' },
+  heartbeat: { en: 'Time between heartbeats.', zh: '两次心跳的间隔。' },
+  death: { en: 'Timeout before a node is declared dead.', zh: '沉默多久后判定失效。' },
   mode: { en: 'Direction: push, pull or push-pull.', zh: '方向：push、pull 或 push-pull。' },
 };
 
@@ -99,7 +99,7 @@ export const DESIGN_OPTIONS: Readonly<Record<SystemKey, readonly DesignOption[]>
     pushPullIntervalMs: { native: 'memberlist.Config.PushPullInterval', ...COMMON.pushPull },
     deadNodeReclaimMs: {
       native: 'memberlist.Config.DeadNodeReclaimTime',
-      en: 'Time until a dead name can have another address. 0: after its removal.',
+      en: 'Time until a new address can reuse a dead name. 0: once removed.',
       zh: '失效成员的名字多久后可以换地址。0：移除之后。',
     },
   }),
@@ -107,46 +107,46 @@ export const DESIGN_OPTIONS: Readonly<Record<SystemKey, readonly DesignOption[]>
     gossipIntervalMs: COMMON.round,
     phiThreshold: {
       native: 'phi_convict_threshold',
-      en: 'A node with a greater φ is down. Cassandra accepts 5 to 16.',
+      en: 'Marks a node down above this φ. Cassandra accepts 5 to 16.',
       zh: 'φ 超过该值即判定失效。Cassandra 接受 5 到 16。',
     },
     ringDelayMs: {
       native: '-Dcassandra.ring_delay_ms',
-      en: 'Time for which a leaving node still gossips.',
+      en: 'How long a leaving node keeps gossiping.',
       zh: '节点离开前继续 gossip 的时间。',
     },
   }),
   'redis-cluster': allOptionsOf(REDIS_CLUSTER_DEFAULTS, {
     nodeTimeoutMs: {
       native: 'cluster-node-timeout',
-      en: 'Time without a pong until a node is suspect.',
+      en: 'How long to wait for a pong before suspecting a node.',
       zh: '多久没有 pong 就怀疑该节点。',
     },
     replicaOf: {
       native: 'CLUSTER REPLICATE',
-      en: 'Name of the master, for a replica.',
+      en: 'The master that this replica follows.',
       zh: '从节点所属主节点的名字。',
     },
     slots: {
       native: 'CLUSTER ADDSLOTS',
-      en: 'Slots of a master, such as 0-5460. Without any: the slot of its name.',
+      en: 'Slots a master owns, such as 0-5460. Defaults to the slot of its name.',
       zh: '主节点的槽，例如 0-5460。不填则为其名字所在的槽。',
     },
   }),
   akka: allOptionsOf(AKKA_DEFAULTS, {
     intervalMs: {
       native: 'akka.cluster.gossip-interval',
-      en: 'Interval of gossip; here also of heartbeats and the leader.',
+      en: 'Gossip interval, also used for heartbeats and leader actions.',
       zh: 'gossip 的间隔；模型中也是心跳和 leader 动作的间隔。',
     },
     phiThreshold: {
       native: 'akka.cluster.failure-detector.threshold',
-      en: 'A node with a greater φ is unreachable.',
+      en: 'Marks a node unreachable above this φ.',
       zh: 'φ 超过该值即判定不可达。',
     },
     stableAfterMs: {
       native: 'akka.cluster.split-brain-resolver.stable-after',
-      en: 'Calm time until unreachable members are removed. 0: they stay.',
+      en: 'Stable period before unreachable members are removed. 0: never.',
       zh: '稳定多久后移除不可达成员。0：不移除。',
     },
   }),
@@ -160,7 +160,7 @@ export const DESIGN_OPTIONS: Readonly<Record<SystemKey, readonly DesignOption[]>
     expirationMs: { native: 'peer.gossip.aliveExpirationTimeout', ...COMMON.death },
     pullIntervalMs: {
       native: 'peer.gossip.pullInterval',
-      en: 'Time between two pulls of members and blocks.',
+      en: 'Time between pulls of members and blocks.',
       zh: '两次拉取成员和区块的间隔。',
     },
     election: {
@@ -172,15 +172,15 @@ export const DESIGN_OPTIONS: Readonly<Record<SystemKey, readonly DesignOption[]>
   dynamo: allOptionsOf(DYNAMO_DEFAULTS, {
     gossipIntervalMs: COMMON.round,
     timeoutMs: {
-      en: 'Time to answer. A slower node counts as failed.',
+      en: 'Reply timeout. A slower node counts as failed.',
       zh: '应答时限，超时即视为失效。',
     },
-    virtualNodes: { en: 'Positions of each node on the ring.', zh: '每个节点在环上的位置数。' },
+    virtualNodes: { en: 'Ring positions per node.', zh: '每个节点在环上的位置数。' },
     replicas: { native: 'N', en: 'Nodes that store a value.', zh: '存储同一个值的节点数。' },
-    reads: { native: 'R', en: 'Answers that a read needs.', zh: '一次读取需要的应答数。' },
+    reads: { native: 'R', en: 'Replies required for a read.', zh: '一次读取需要的应答数。' },
     writes: {
       native: 'W',
-      en: 'Nodes that must have stored a write.',
+      en: 'Acknowledgements required for a write.',
       zh: '一次写入需要的确认数。',
     },
   }),
@@ -189,10 +189,10 @@ export const DESIGN_OPTIONS: Readonly<Record<SystemKey, readonly DesignOption[]>
     fanout: COMMON.fanout,
     heartbeatIntervalMs: COMMON.heartbeat,
     gossipIntervalMs: COMMON.round,
-    failureTimeoutMs: { en: 'Silence until a node is suspect.', zh: '沉默多久后被怀疑。' },
+    failureTimeoutMs: { en: 'Timeout before a node is suspected.', zh: '沉默多久后被怀疑。' },
     cleanupTimeoutMs: COMMON.death,
     packetBytesMax: {
-      en: 'Largest message. A larger table is split.',
+      en: 'Maximum message size. Larger tables are split.',
       zh: '消息的最大字节数，更大的表会被拆分。',
     },
   }),
@@ -201,21 +201,21 @@ export const DESIGN_OPTIONS: Readonly<Record<SystemKey, readonly DesignOption[]>
     fanout: COMMON.fanout,
     intervalMs: COMMON.round,
     stop: {
-      en: 'Rule by which a node stops, as in `sim rumor`.',
+      en: 'When a node stops spreading, as in `sim rumor`.',
       zh: '节点停止传播的规则，同 `sim rumor`。',
     },
     k: { en: 'Parameter of the stop rule.', zh: '停止规则的参数。' },
     room: { en: 'Fraction of messages with room for the news.', zh: '能捎带这条消息的报文比例。' },
     asInTheory: {
-      en: 'Starts all rounds together, and draws contacts with replacement.',
+      en: 'Runs rounds in lockstep and samples peers with replacement.',
       zh: '所有节点同时开始每一轮，并有放回地抽取对象。',
     },
     key: {
-      en: 'Makes the news an update of the record with this key.',
+      en: 'Spreads the news as an update to this key.',
       zh: '让消息成为对这个键的一次更新。',
     },
-    value: { en: 'Value of the record at the start.', zh: '这个键的初始值。' },
-    newValue: { en: 'Value that a node writes if it publishes.', zh: '节点发布消息时写入的值。' },
+    value: { en: 'Initial value of the key.', zh: '这个键的初始值。' },
+    newValue: { en: 'Value that a node writes when it publishes.', zh: '节点发布消息时写入的值。' },
   }),
 };
 

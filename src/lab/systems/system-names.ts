@@ -6,13 +6,13 @@ import { findDesign } from '../../sim/scenario/find-design.ts';
  */
 export const SYSTEM_NAMES = {
   hearsay: { title: 'hearsay', aliases: [] },
-  serf: { title: 'Consul', aliases: ['consul', 'memberlist', 'nomad'] },
+  serf: { title: 'Serf', aliases: ['consul', 'memberlist', 'nomad'] },
   cassandra: { title: 'Cassandra', aliases: [] },
   'redis-cluster': { title: 'Redis Cluster', aliases: ['redis'] },
   akka: { title: 'Akka', aliases: ['pekko'] },
   fabric: { title: 'Fabric', aliases: ['hyperledger-fabric'] },
   dynamo: { title: 'Dynamo', aliases: [] },
-  heartbeat: { title: 'Textbook', aliases: ['textbook'] },
+  heartbeat: { title: 'Heartbeat', aliases: ['textbook'] },
   rumor: { title: 'Rumor', aliases: [] },
 } as const;
 

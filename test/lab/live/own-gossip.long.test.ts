@@ -59,7 +59,7 @@ test.for([
   ['sim converge --nodes 5', / 5 +- +packets +\d/],
   ['sim show', /declared n1 dead/],
   ['sim sweep --runs 1 --vary nodes=4 --vary set.deadMs=6000,9000', /6000[^]+9000/],
-  ['sim compare --runs 1 --vary nodes=10 --vary design=serf', /heartbeat\.mjs[^]+Consul/],
+  ['sim compare --runs 1 --vary nodes=10 --vary design=serf', /heartbeat\.mjs[^]+Serf/],
 ] as const)('%s takes a file', ([line, wanted]) => {
   expect(run(`${line} --design heartbeat.mjs`)).toMatchObject({
     code: 0,

@@ -57,10 +57,7 @@ test.for(['heartbeat', 'examples/gossip/heartbeat.mjs'])(
 
 test.for([
   ['converge --agents=5 --protocol serf --json', /"serf"[^]*"nodes": 5/],
-  [
-    'sim converge --nodes 5 --design serf,examples/gossip/heartbeat.mjs',
-    /heartbeat\.mjs[^]*Consul/,
-  ],
+  ['sim converge --nodes 5 --design serf,examples/gossip/heartbeat.mjs', /heartbeat\.mjs[^]*Serf/],
   ['sim converge --trials 3', /mean --runs/],
   ['sim spread', /hearsay sim rumor/],
   ['sim --nodes 5', /hearsay sim converge/],

@@ -22,7 +22,7 @@ test('replay repeats a recorded run and reports a different trace', async () => 
   writeFileSync(file, JSON.stringify(recordReplay(scenario, outcome)));
   const { out } = await hearsay('sim', 'replay', file);
   const [header, fault, trace] = out.split('\n');
-  expect(header).toBe('Textbook, 4 nodes, 1 fault, 30 s, seed 7');
+  expect(header).toBe('Heartbeat, 4 nodes, 1 fault, 30 s, seed 7');
   expect(fault).toBe('5000 ms: crash n2');
   expect(trace).toMatch(/^trace [0-9a-f]{16}, as recorded$/);
   expect(out).toMatch(/recorded by an older one, replayed by hearsay /);

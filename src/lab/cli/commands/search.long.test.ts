@@ -20,6 +20,6 @@ test('search writes the smallest scenario to a file for replay', async () => {
   expect(process.exitCode).toBe(1);
   const file = /hearsay sim replay (\S+)/.exec(out)?.[1] ?? '';
   expect(out).toMatch(/^seed \d+: [a-z].*\n {2}at \d+ ms, at \S+: .*\n {2}smallest scenario: /);
-  expect(out).toMatch(new RegExp(`\nTextbook, seeds 1–${/\d+/.exec(out)![0]}: 1 violation\n`));
+  expect(out).toMatch(new RegExp(`\nHeartbeat, seeds 1–${/\d+/.exec(out)![0]}: 1 violation\n`));
   expect((await hearsay('sim', 'replay', file)).out).toMatch(/as recorded\n.* violation of /);
 });

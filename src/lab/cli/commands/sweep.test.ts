@@ -116,7 +116,7 @@ test('no result overwrites the input or another result', async () => {
 test('designs are compared with the same scenario', async () => {
   const at = workplace();
   const out = await sim('compare', at('crash.yaml'), '--runs', '1', '--workers', '1');
-  expect(out).toMatch(/^hearsay .*\n(.*\n)*Textbook /m);
+  expect(out).toMatch(/^hearsay .*\n(.*\n)*Heartbeat /m);
 });
 
 test('a comparison has only the given protocols', async () => {

@@ -19,12 +19,12 @@ test('detect --json prints the documented fields', async () => {
 
 test('detect prints a table', async () => {
   const { out } = await hearsay(...'sim detect --nodes 10 --runs 2'.split(' '));
-  expect(out).toMatch(/Textbook, nodes 10, loss 0, crash 1\n\nmeasure +mean +±/);
+  expect(out).toMatch(/Heartbeat, nodes 10, loss 0, crash 1\n\nmeasure +mean +±/);
   expect(out).toMatch(/\nlisted as dead by all, ms +\d+ +\d+ +10000 +\d+ +\d+ +\d+ +2\n/);
   expect(out).toMatch(/\nseeds 1–2\n[^]*--design hearsay/);
 });
 
-test('detect takes the timeouts of the textbook protocol', async () => {
+test('detect takes the timeouts of the heartbeat protocol', async () => {
   const { out } = await hearsay(...'sim detect --nodes 5 --suspect-after 20s --json'.split(' '));
   expect(JSON.parse(out).firstSuspectedMs).toBeGreaterThan(18_000);
 });

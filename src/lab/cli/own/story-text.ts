@@ -25,8 +25,8 @@ export function ownFindingText(
 
 ${storyText(run, lang)}
 ${texts.replay}
-  npx hearsay sim replay ${recorded} --design ${design}${strict}
-  npx hearsay playground --open --run ${recorded} --design ${design}
+  hearsay sim replay ${recorded} --design ${design}${strict}
+  hearsay playground --open --run ${recorded} --design ${design}
 
 `;
 }

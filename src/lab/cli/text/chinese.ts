@@ -147,7 +147,7 @@ export const chinese: SimTexts = {
   partOf: (part, all) => `${part}/${all}`,
   percent: (fraction) => percentText(fraction).replace(' ', ''),
   system: (name) =>
-    ({ Textbook: '教科书式协议', Rumor: '谣言传播' })[systemTitle(name)] ?? systemTitle(name),
+    ({ Heartbeat: '心跳协议', Rumor: '谣言传播' })[systemTitle(name)] ?? systemTitle(name),
   yes: '是',
   no: '否',
   statistics: '“± 95%”是平均值的置信区间；95% 的运行不超过“p95”；“次数”是发生了该情况的运行数。',
@@ -162,7 +162,7 @@ export const chinese: SimTexts = {
       ...(commands === 0 ? [] : [`${commands} 条命令`]),
       `${seconds} 秒`,
     ].join('，'),
-  textbookProtocol: '这是教科书式的协议。测量 hearsay 的协议：--design hearsay',
+  textbookProtocol: '这是心跳协议。测量 hearsay 的协议：--design hearsay',
   logarithmic: '（对数刻度）',
   madeBy: (build) => `由 ${build} 生成：`,
 

@@ -158,7 +158,7 @@ export const english = {
       ...(commands === 0 ? [] : [counted(commands, 'command')]),
       `${seconds} s`,
     ].join(', '),
-  textbookProtocol: 'This is the textbook protocol. For hearsay: --design hearsay',
+  textbookProtocol: 'This is the heartbeat protocol. For hearsay: --design hearsay',
   /** Charts add it to the title of each logarithmic axis. */
   logarithmic: ' (logarithmic)',
   madeBy: (build: string) => `Made by ${build}:`,

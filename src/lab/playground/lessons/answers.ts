@@ -41,7 +41,7 @@ export function lessonAnswer(
   const { seed, step, value } = choice;
   return {
     ...FINDINGS[step](results as never, value),
-    command: `npx hearsay sim run --lesson ${step} --value ${value} --seed ${seed}`,
+    command: `hearsay sim run --lesson ${step} --value ${value} --seed ${seed}`,
   };
 }
 
