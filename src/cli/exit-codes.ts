@@ -27,14 +27,14 @@ export const EXIT_CODES_HELP = `
 Exit codes:
   0  success
   1  failed; the message gives the reason
-  2  wrong option, argument or configuration
-  3  no agent answers at the control socket
+  2  invalid option, argument or configuration
+  3  no agent is responding on the control socket
   4  the agent was evicted by an operator
   5  another live member has this name
   6  the --bind address is in use or does not belong to this machine
-  7  no node reachable, or none usable: TCP blocked, other cluster or other key
-  8  another agent uses the control socket
-  9  another process uses the data directory
+  7  no node reachable, or none usable: TCP blocked, wrong cluster or key
+  8  another agent is using the control socket
+  9  another process is using the data directory
   10 the data directory cannot be read or written
   11 no member answered the query
   12 some members answered the query, but not all that have a handler for it

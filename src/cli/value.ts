@@ -15,7 +15,7 @@ const FILE_BYTES_MAX = 64 * 2 ** 20;
 
 export function addValueType(command: Command): Command {
   return command.addOption(
-    new Option('--as <type>', 'type of the value (default: JSON if it can be kept unchanged)') //
+    new Option('--as <type>', 'value type (default: JSON if it round-trips unchanged)') //
       .choices(['text', 'json']),
   );
 }

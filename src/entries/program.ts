@@ -14,7 +14,7 @@ import { understood, withSimHint } from '../lab/cli/guesses.ts';
 
 const EXAMPLES = `Try:
   hearsay demo                         five processes, a crash and a partition
-  hearsay members                      the cluster of this folder's application
+  hearsay members                      members of this folder's application
   hearsay sim converge --nodes 10,100  how fast gossip spreads
 `;
 

@@ -37,73 +37,84 @@ export function registerAgent(program: Command): void {
 /** In the order of the help. */
 const OPTIONS: readonly Option[] = [
   variableOption('--config <file>', 'YAML file; flags and environment take precedence'),
-  variableOption(
-    '--name <name>',
-    'name of the node, unique in the cluster; --data-dir keeps it',
-  ).default(hostname()),
+  variableOption('--name <name>', 'node name, unique in the cluster; saved in --data-dir').default(
+    hostname(),
+  ),
   variableOption(
     '--cluster <name>',
-    'name of the cluster; nodes of other clusters are rejected',
+    'cluster name; nodes from other clusters are rejected',
   ).default(OPTION_DEFAULTS.cluster),
   variableOption(
     '--bind <ip:port...>',
-    'address for UDP and TCP, one per IP family; port 0: any',
+    'UDP and TCP address, one per IP family; port 0 picks a free one',
   ).default(OPTION_DEFAULTS.bind),
-  variableOption('--advertise <host:port>', 'address that other members use, for example for NAT'),
+  variableOption(
+    '--advertise <host:port>',
+    'address that other members connect to, for example behind NAT',
+  ),
   variableOption('--transport <protocol>', 'use tcp if the network blocks UDP')
     .choices(['udp', 'tcp'])
     .default(OPTION_DEFAULTS.transport),
-  variableOption('--join <host:port...>', 'seeds: members of the cluster to join').default(
+  variableOption('--join <host:port...>', 'seed addresses of the cluster to join').default(
     [],
     'none',
   ),
   variableOption(
     '--join-stale <seconds>',
-    'for locks: the names of --join show every process, at most this late',
+    'for locks: the --join names list every process within this time',
   ).argParser(parseSeconds),
-  variableOption('--dns <ip:port...>', 'name servers (default: those of the system)'),
-  new Option('--tag <key=value...>', 'tags of the node, visible to all members')
+  variableOption('--dns <ip:port...>', "DNS servers (default: the system's)"),
+  new Option('--tag <key=value...>', 'node tags, visible to all members')
     .env('HEARSAY_TAGS')
     .default([], 'none'),
-  variableOption('--zone <name>', 'keep most traffic in this zone; sets the tag zone'),
+  variableOption('--zone <name>', 'keep most traffic in this zone; sets the zone tag'),
   variableOption('--preset <preset>', 'timeouts and intervals for this kind of network')
     .choices(['lan', 'wan', 'local'])
     .default(OPTION_DEFAULTS.preset),
   variableOption('--data-dir <path>', 'keep members and state across restarts'),
-  variableOption('--join-timeout <seconds>', 'stop with an error if no seed answers in this time')
+  variableOption(
+    '--join-timeout <seconds>',
+    'exit with an error if no seed responds within this time',
+  )
     .argParser(parseSeconds)
     .default(OPTION_DEFAULTS.joinTimeoutMs / 1000),
-  variableOption('--leave-timeout <seconds>', 'when it leaves, give others this time for its data')
+  variableOption('--leave-timeout <seconds>', 'time allowed to hand off data when leaving')
     .argParser(parseSeconds)
     .default(OPTION_DEFAULTS.leaveTimeoutMs / 1000),
   variableOption(
     '--start-alone-after <seconds>',
-    'start a new cluster if no seed answers in this time, and keep trying the seeds',
+    'start a new cluster if no seed responds within this time, but keep retrying',
   ).argParser(parseSeconds),
-  new Option('--retry', 'try to join until a seed answers'),
+  new Option('--retry', 'keep retrying until a seed responds'),
   variableOption('--socket <path>', 'control socket (default: derived from the name)').argParser(
     expandHome,
   ),
   variableOption(
     '--http <host:port>',
-    'serve the HTTP API and the dashboard; a port alone: for this machine',
+    'serve the HTTP API and the dashboard; a bare port binds to localhost',
   ),
-  variableOption('--http-host <name...>', 'further host names for it, such as that of a proxy'),
-  variableOption('--http-token-file <path>', 'file with a role and its token on each line'),
-  variableOption('--http-cert <path>', 'TLS certificate of the HTTP API, in PEM'),
-  variableOption('--http-key <path>', 'key of the certificate'),
+  variableOption(
+    '--http-host <name...>',
+    "additional host names for the HTTP API, such as a proxy's",
+  ),
+  variableOption('--http-token-file <path>', 'file with one role and token per line'),
+  variableOption('--http-cert <path>', 'TLS certificate for the HTTP API, in PEM format'),
+  variableOption('--http-key <path>', 'private key for --http-cert'),
   new Option('--allow-impairments', 'let HTTP clients simulate network faults at this node'),
   variableOption('--secret <base64...>', 'keys: the first encrypts, all decrypt'),
-  variableOption('--secret-file <path>', 'file with one key on each line'),
+  variableOption('--secret-file <path>', 'file with one key per line'),
   new Option(
     '--insecure',
     'allow unencrypted traffic; with --http, everyone on the network is an admin',
   ),
-  variableOption('--tls-cert <path>', 'X.509 certificate for TLS between the nodes'),
-  variableOption('--tls-key <path>', 'key of this certificate'),
-  variableOption('--tls-ca <path>', 'authorities of the TLS certificates of all nodes'),
-  variableOption('--identity-key <path>', 'key that signs the data of this node'),
-  variableOption('--identity-cert <path>', 'its certificate, from `hearsay identity issue`'),
+  variableOption('--tls-cert <path>', 'X.509 certificate for TLS between nodes'),
+  variableOption('--tls-key <path>', 'private key for --tls-cert'),
+  variableOption('--tls-ca <path>', 'CA certificates used to verify other nodes'),
+  variableOption('--identity-key <path>', "key that signs this node's data"),
+  variableOption(
+    '--identity-cert <path>',
+    'certificate for that key, from `hearsay identity issue`',
+  ),
   variableOption('--identity-trust <path>', 'YAML file with authorities or an allow list'),
   new Option(
     '--on <name=command...>',
@@ -112,7 +123,7 @@ const OPTIONS: readonly Option[] = [
     .argParser(parseEventCommand)
     .default({}, 'none'),
   new Option('--log <level>', 'log level on stderr').choices(LOG_LEVELS).default('warn'),
-  variableOption('--log-format <format>', 'write a line of text or a JSON object for each entry')
+  variableOption('--log-format <format>', 'format of each log line')
     .choices(LOG_FORMATS)
     .default('text'),
   new Option('--json', 'print the ready message as JSON'),
@@ -131,22 +142,22 @@ Environment variables for the options:
   HEARSAY_PRESET HEARSAY_RETRY=1 HEARSAY_SECRET_FILE HEARSAY_SOCKET
   HEARSAY_START_ALONE_AFTER HEARSAY_TLS_CA HEARSAY_TLS_CERT HEARSAY_TLS_KEY
   HEARSAY_TRANSPORT HEARSAY_ZONE
-Separate several values by commas in:
+These accept comma-separated lists:
   HEARSAY_BIND HEARSAY_DNS HEARSAY_HTTP_HOST HEARSAY_HTTP_TOKENS HEARSAY_JOIN
   HEARSAY_SECRET HEARSAY_TAGS
 
-In the YAML file, --start-alone-after 30 is startAloneAfterMs: 30000, and so on.
---join, --join-stale and --tag are seeds, seedsStaleMs and tags there. --tls-key
-is key in the group tls, and --identity-key is key in the group identity.
+In the YAML file, --start-alone-after 30 becomes startAloneAfterMs: 30000, and
+so on. --join, --join-stale and --tag become seeds, seedsStaleMs and tags.
+--tls-key is key under tls, and --identity-key is key under identity.
 
 Names for --on:
-  disk           a query "disk"; the output of the command is the answer
-  event:deploy   an event of the topic "deploy"
+  disk           a query "disk"; the command's output is the answer
+  event:deploy   an event on the topic "deploy"
   member-failed  an event about a member or zone, one of:
     ${HOOK_EVENTS.slice(0, 4).join(' ')}
     ${HOOK_EVENTS.slice(4, 8).join(' ')}
     ${HOOK_EVENTS.slice(8).join(' ')}
-  service-failed an instance of a service fails; also service-healthy
+  service-failed a service instance fails; also service-healthy
 
 Examples:
   hearsay agent --name a

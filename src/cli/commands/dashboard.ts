@@ -9,16 +9,16 @@ import { writeLines } from '../output.ts';
 export function registerDashboard(program: Command): void {
   program
     .command('dashboard')
-    .description('show the cluster of the application in this folder in a browser')
-    .option('--http <port>', 'port of the page on this machine; 0 picks a free one', '0')
+    .description('serve a web dashboard for the application in this folder')
+    .option('--http <port>', 'local port to serve on; 0 picks a free one', '0')
     .addHelpText('after', HELP)
     .action(dashboard);
 }
 
 const HELP = `
-It joins the cluster as a guest that the application does not see, and only reads.
-The address contains a token, so that other users of this machine cannot look.
-An agent has its own dashboard: see \`hearsay agent --http\`.
+Joins the cluster as a read-only guest, invisible to the application. The URL
+contains a token to keep out other users on this machine. An agent has its own
+dashboard: see \`hearsay agent --http\`.
 
 Examples:
   hearsay dashboard

@@ -28,7 +28,7 @@ export function registerDemo(
     .option('--loss <p>', 'fraction of packets to drop', parseFraction, 0)
     .option(
       '--port <port>',
-      'port of the dashboard; 0: any (default: 7981 if free)',
+      'dashboard port; 0 picks a free one (default: 7981 if free)',
       integerBetween(0, 65_535),
     )
     .option('--once', 'run one round and print a summary; exit code 1 if a step fails')
@@ -38,22 +38,21 @@ export function registerDemo(
     .addHelpText(
       'after',
       `
-The demo starts agents that use UDP and TCP on free ports of 127.0.0.1. It prints
-the address of a dashboard where you can kill, restart and separate them. Ctrl-C
-stops them.
+Starts agents on free UDP and TCP ports of 127.0.0.1, and prints the URL of a
+dashboard where you can kill, restart and partition them. Press Ctrl-C to stop.
 
 --json prints nodes, loss, falseSuspicions (of running, reachable nodes) and:
   convergedMs  from the first start until all nodes knew each other
   spreadMs     from a write until all nodes had the value
-  cacheLoads   loads of a cached value that up to five nodes read at once
-  unlistedMs   from the failure of a service until no node listed it
+  cacheLoads   loads of a cached value that up to five nodes read concurrently
+  unlistedMs   from a service failure until no node listed it
   lockPassedMs from the kill until another node held the lock
   suspectedMs  from the kill until the first suspicion
-  detectedMs   from the kill until all other nodes knew of the death
+  detectedMs   from the kill until all other nodes had detected it
   rejoinedMs   from the restart until all nodes knew each other again
   halvesMs     from the partition until each half suspected all of the other
   healedMs     from the end of the partition until all knew each other again
-A figure is null if the step did not happen.
+A value is null if the step did not happen.
 
 Examples:
   hearsay demo

@@ -31,7 +31,7 @@ function adviceFor(unsignedKeys: number): string[] {
 }
 
 const HELP = `
-No record changes. The next start of this release undoes the step.
+No records are changed. Starting this release again undoes the downgrade.
 
 Example:
   hearsay downgrade /var/lib/hearsay`;

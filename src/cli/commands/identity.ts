@@ -41,7 +41,7 @@ export function registerIdentity(program: Command): void {
   const withAuthority = (name: string): Command =>
     identity
       .command(name)
-      .option('--authority <path>', 'private key of the authority', expandHome, 'authority.key')
+      .option('--authority <path>', "the authority's private key", expandHome, 'authority.key')
       .option('--trust <path>', 'file with authorities and roles', expandHome, 'trust.yaml');
   withAuthority('authority')
     .description('create an authority and a trust file')
@@ -51,11 +51,11 @@ export function registerIdentity(program: Command): void {
     .argument('<name>', 'name of the node')
     .option(
       '--role <role>',
-      'admin, member, reader, or a role of the trust file (default: as before, or member)',
+      'admin, member, reader, or a role from the trust file (default: unchanged, or member)',
     )
     .addOption(
       identity
-        .createOption('--valid <time>', 'period of validity from now')
+        .createOption('--valid <time>', 'validity period, starting now')
         .argParser(parseValidity)
         .default(parseValidity(VALIDITY_DEFAULT), VALIDITY_DEFAULT),
     )
@@ -68,7 +68,7 @@ export function registerIdentity(program: Command): void {
     .action(createNodeKey);
   identity
     .command('show')
-    .description('show a certificate, or the public key of a key')
+    .description('show a certificate, or the public half of a key')
     .argument('<file>', 'certificate or private key')
     .action(show);
   for (const command of identity.commands) command.option('--json', 'print JSON');

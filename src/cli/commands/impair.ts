@@ -20,27 +20,27 @@ interface ImpairFlags extends ControlFlags {
 export function registerImpair(program: Command): void {
   const command = addControlOptions(program.command('impair'));
   command
-    .description('test a bad network: loss, delay or a partition at one agent')
+    .description('inject packet loss, latency or a partition at one agent')
     .option('--loss <p>', 'fraction of packets to drop, below 1', parseFraction)
     .option('--delay <time>', 'delay each packet', parseMilliseconds)
-    .option('--jitter <time>', 'random extra delay, at most this', parseMilliseconds)
+    .option('--jitter <time>', 'maximum random extra delay', parseMilliseconds)
     .option('--cut <address...>', 'block all traffic with these ip:port or IP addresses')
     .addOption(new Option('--block <protocol...>', 'block a protocol').choices(['udp', 'tcp']))
-    .option('--reject', 'refuse blocked connections at once instead of dropping packets')
+    .option('--reject', 'refuse blocked connections immediately instead of dropping packets')
     .addOption(
-      new Option('--direction <way>', 'traffic that is affected (default: both)').choices([
+      new Option('--direction <way>', 'which traffic to impair (default: both)').choices([
         'in',
         'out',
         'both',
       ]),
     )
-    .option('--off', 'end all impairments')
+    .option('--off', 'clear all impairments')
     .addHelpText(
       'after',
       `
-New settings replace all earlier ones. Without options the command shows the
-current settings. A cut breaks TCP connections, loss only slows them down. A
-restart of the agent ends impairments.
+New settings replace all earlier ones. Run without options to see the current
+settings. A cut breaks TCP connections, while loss only slows them down.
+Restarting the agent clears all impairments.
 
 Examples:
   hearsay impair --name web-2 --loss 0.1 --delay 20ms

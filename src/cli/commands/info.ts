@@ -5,14 +5,14 @@ import { terminalColumns } from '../output.ts';
 
 export function registerInfo(program: Command): void {
   addClusterOptions(program.command('info'))
-    .description('show the state of an agent: phase, health, counters')
+    .description("show an agent's phase, health and counters")
     .addHelpText(
       'after',
       `
-Counters start at 0 with the agent. Some rows:
-  zones           live members of each zone; its relays gossip with other zones
+Counters reset when the agent starts. Selected rows:
+  zones           live members per zone; its relays gossip with other zones
   declared dead   failed members, by the node that declared them dead
-  declared later  such decisions that waited because this node had a problem
+  declared later  verdicts postponed because this node was unhealthy
   ignored         messages over a limit, or that this node did not expect
   rejected        invalid input, by reason
   late timers     the process was paused or short of CPU

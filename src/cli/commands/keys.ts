@@ -26,7 +26,7 @@ interface RotateFlags extends ChangeFlags {
 
 export function registerKeys(program: Command): void {
   registerKeygen(program);
-  const keys = program.command('keys').description('list and change the secret keys of an agent');
+  const keys = program.command('keys').description("manage an agent's encryption keys");
   keys.addHelpText(
     'after',
     `
@@ -34,11 +34,11 @@ export function registerKeys(program: Command): void {
   1. Run \`keys add\` with the new key on every agent.
   2. Then run \`keys use\` on every agent.
   3. Then run \`keys remove\` with the old key on every agent.
-  4. Change the key in the configuration of the agents, for their next start.
-Steps 2 and 3 are refused while another member is not ready for them.
+  4. Update the key in each agent's configuration for its next start.
+Steps 2 and 3 fail until all other members are ready for them.
 
-An agent without encryption has the key \`none\`. To begin to encrypt, follow
-these steps.
+An unencrypted agent has the key \`none\`. Follow the same steps to turn on
+encryption.
 
 Fingerprints identify keys and reveal nothing about them.
 
@@ -51,7 +51,7 @@ Examples:
   );
   registerRotate(keys);
   addControlOptions(keys.command('list'))
-    .description('list the fingerprints of the keys')
+    .description('list key fingerprints')
     .action(async (flags: ControlFlags) => {
       const all = await withAgent(flags, async (client) => client.keys());
       const lines = all.map(({ fingerprint, used }) => `${fingerprint}${used ? '  in use' : ''}`);
@@ -68,7 +68,7 @@ Examples:
   addControlOptions(keys.command('use'))
     .description('encrypt with this key from now on')
     .argument('<fingerprint>', 'fingerprint of an added key')
-    .option('--force', 'also if other members do not have the key')
+    .option('--force', "even if other members don't have the key")
     .action(async (fingerprint: string, flags: ChangeFlags) => {
       const { unconfirmed } = await withAgent(flags, async (client) =>
         client.useKey(fingerprint, flags.force === true),
@@ -79,7 +79,7 @@ Examples:
   addControlOptions(keys.command('remove'))
     .description('remove a key: messages encrypted with it are rejected')
     .argument('<fingerprint>', 'fingerprint of a key that is not in use')
-    .option('--force', 'also if other members use the key')
+    .option('--force', 'even if other members are using the key')
     .action(async (fingerprint: string, flags: ChangeFlags) => {
       const { unconfirmed } = await withAgent(flags, async (client) =>
         client.removeKey(fingerprint, flags.force === true),
@@ -93,14 +93,14 @@ function registerRotate(keys: Command): void {
   addControlOptions(keys.command('rotate'))
     .description('replace the key on all members')
     .option('--key-file <path>', 'the new key; - is standard input (default: a random key)')
-    .option('--force', 'also if failed members are locked out')
+    .option('--force', 'rotate even if that locks out failed members')
     .option('--timeout <seconds>', 'time for a member to confirm a step', parseSeconds, 5)
     .addHelpText(
       'after',
       `
-Each member saves the new key in its secret file. If a member cannot, you must
-supply the key with --key-file, and give it to that member for its next start.
-If the rotation stops, the cluster goes on working, and you can run it again.
+Each member saves the new key to its secret file. If one can't, you must pass
+the key with --key-file and configure it on that member before its next start.
+If the rotation is interrupted, the cluster keeps working and you can rerun it.
 
 Examples:
   hearsay keys rotate
@@ -161,8 +161,8 @@ function registerKeygen(program: Command): void {
     .addHelpText(
       'after',
       `
-For a rotation, set HEARSAY_SECRET to the old key. The new one then surely
-works beside it; otherwise one pair in 255 is refused.
+When rotating, set HEARSAY_SECRET to the old key to guarantee a compatible new
+one. Otherwise, one pair of keys in 255 is rejected.
 
 Examples:
   hearsay keygen > cluster.key && chmod 600 cluster.key

@@ -19,16 +19,16 @@ export function registerLocks(program: Command): void {
   // The output belongs to the command.
   command.options.find(({ long }) => long === '--json')?.hideHelp();
   command
-    .description('run a command under a lock of the cluster')
+    .description('run a command while holding a cluster-wide lock')
     .usage('[options] <lock> -- <command...>')
     .argument('<lock>', 'name of the lock')
-    .argument('[command...]', 'program and its arguments; no shell reads them')
+    .argument('[command...]', 'program and arguments, run without a shell')
     .option('--if-available', 'do not wait if the lock is taken')
     .option('--timeout <seconds>', 'wait at most this long (default: no limit)', parseSeconds)
     .addHelpText('after', LOCK_HELP)
     .action(lock);
   addClusterOptions(program.command('locks'))
-    .description('list the holders and waiters of locks')
+    .description('list lock holders and waiters')
     .addHelpText('after', LOCKS_HELP)
     .action(async (flags: ControlFlags) => {
       const report = await withCluster(flags, async (client) => client.locks()).catch(
@@ -44,14 +44,14 @@ export function registerLocks(program: Command): void {
 }
 
 const LOCK_HELP = `
-It uses an agent. Without one, or with --app, it joins the application of this
-folder. The command gets HEARSAY_LOCK and the rising fencing token
-HEARSAY_LOCK_TOKEN. Signals are passed on. If the lock is lost, the command and
-its children get SIGTERM, and SIGKILL half a second later. It can read its
-input, but cannot open /dev/tty.
+Uses an agent. If none is running, or with --app, joins the application in this
+folder. The command receives HEARSAY_LOCK and the increasing fencing token
+HEARSAY_LOCK_TOKEN. Signals are forwarded. If the lock is lost, the command and
+its children get SIGTERM, then SIGKILL half a second later. The command can read
+stdin but can't open /dev/tty.
 
-The exit code is that of the command, or 13 if the lock was taken or not granted
-in time, 14 if it was lost.
+Exits with the command's exit code, 13 if the lock was taken or not granted in
+time, or 14 if it was lost.
 
 Examples:
   hearsay lock migrations -- npm run migrate
@@ -59,8 +59,8 @@ Examples:
   hearsay lock deploy --timeout 2min -- sh -c './deploy.sh "$HEARSAY_LOCK_TOKEN"'`;
 
 const LOCKS_HELP = `
-Holders and waiters are members; waiters are in the order of their turn. While
-no lock can be granted, it lists the addresses that block all locks.
+Holders and waiters are members, with waiters in queue order. If no locks can be
+granted, lists the addresses that are blocking them.
 
 Examples:
   hearsay locks

@@ -17,24 +17,26 @@ interface MembersFlags extends ControlFlags, MemberFilter {
 
 export function registerMembers(program: Command): void {
   addClusterOptions(program.command('members'))
-    .description('list the members of the cluster, or show the history of one')
+    .description("list cluster members, or show one member's history")
     .argument('[member]', 'name of one member')
     .option('--all', 'also list dead, left and evicted members')
     .option('--tag <key=value...>', 'only members with these tags')
     .option('--status <status...>', 'only members with one of these statuses', parseStatuses)
-    .option('--watch', 'show changes until Ctrl-C: in a terminal in place, else line by line')
+    .option('--watch', 'show changes until Ctrl-C: in place on a terminal, otherwise line by line')
     .addHelpText(
       'after',
       `
-"rtt" is the usual round trip of the agent's pings, "since" the time since the
-status changed. The status "dead" means: declared failed (event member-failed).
-An "unsound" member runs, but is often suspected; in JSON this is its "quality".
---status sound lists the live members that are not unsound.
-Processes that run but are no members are named on standard error.
-For one member: its history, why it was last suspected, and what to check.
-With --watch, members that fail or leave stay in the list.
-Without an agent, it shows the cluster of the application in this folder.
-The history and "since" then come from its oldest processes.
+"rtt" is the agent's typical ping time, and "since" is the time since the status
+changed. "dead" means declared failed (the member-failed event). An "unsound"
+member is running but degraded: it is often suspected ("quality" in JSON).
+--status sound lists the other live members.
+
+Running processes that haven't joined are reported on stderr.
+Pass a name to see a member's history, why it was last suspected, and what to
+check. With --watch, members that fail or leave stay in the list.
+
+If no agent is running, this shows the application in this folder, taking the
+history and "since" from its oldest processes.
 
 Examples:
   hearsay members

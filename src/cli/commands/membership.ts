@@ -18,7 +18,7 @@ export function registerMembership(program: Command): void {
 
 function registerJoin(program: Command): void {
   addControlOptions(program.command('join'))
-    .description('make a running agent join a cluster')
+    .description('tell a running agent to join a cluster')
     .argument('<host:port...>', 'members of the cluster; one reachable address is enough')
     .addHelpText(
       'after',
@@ -37,12 +37,12 @@ Examples:
 
 function registerLeave(program: Command): void {
   addControlOptions(program.command('leave'))
-    .description('make an agent leave its cluster and stop')
+    .description('gracefully leave the cluster and stop the agent')
     .addHelpText(
       'after',
       `
-Other members see it as "left", not as failed. Before that, they get the data
-that only this agent has. The signal SIGTERM does the same.
+The agent first hands off any data that only it has. Other members then see it
+as "left" rather than failed. SIGTERM does the same.
 
 Example:
   hearsay leave --name web-2`,
@@ -61,7 +61,7 @@ function registerEvict(program: Command): void {
     .addHelpText(
       'after',
       `
-The member's agent stops with exit code 4. It can join again after a restart. An
+The member's agent exits with code 4, and can rejoin after a restart. An
 agent cannot evict itself: use \`hearsay leave\`.
 
 Example:
@@ -89,15 +89,15 @@ interface TagsFlags extends ControlFlags {
 
 function registerTags(program: Command): void {
   addControlOptions(program.command('tags'))
-    .description('show or change the tags of an agent, which all members see')
-    .argument('[key=value...]', 'tags to set; other tags stay')
+    .description("show or change an agent's tags, which are visible to all members")
+    .argument('[key=value...]', 'tags to set; others are unchanged')
     .option('--remove <key>', 'tag to remove; repeatable', collectKeys)
     .addHelpText(
       'after',
       `
-Prints the resulting tags. Other members see a change after about a second. A
-restart of the agent restores the tags of \`hearsay agent --tag\`. Exit code 1: a
-tag to remove did not exist.
+Prints the resulting tags. Other members see changes in about a second.
+Restarting the agent restores the tags from \`hearsay agent --tag\`. Exits with
+code 1 if a tag to remove doesn't exist.
 
 Examples:
   hearsay tags

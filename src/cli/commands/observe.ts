@@ -27,34 +27,31 @@ interface ObserveFlags extends Pick<ObserveOptions, 'advertise' | 'cluster' | 'k
 export function registerObserve(program: Command): void {
   program
     .command('observe')
-    .description('list the members of a Serf, Redis or Cassandra cluster, without joining it')
+    .description('list the members of a Serf, Redis or Cassandra cluster without joining it')
     .addArgument(new Argument('<system>', SYSTEMS_TEXT).argParser(parseSystem))
-    .argument(
-      '<node...>',
-      'nodes to ask, as host:port: one is enough, others replace it if it fails',
-    )
-    .option('-f, --follow', 'then print each change')
+    .argument('<node...>', 'nodes to poll, as host:port; one is enough, and the rest are fallbacks')
+    .option('-f, --follow', 'keep printing changes')
     .addOption(variableOption('--key <base64>', 'Serf: key of an encrypted cluster'))
     .option('--cluster <name>', 'Cassandra: name of the cluster; memberlist: its label')
-    .option('--advertise <ip>', 'Cassandra: address of this machine that the nodes reach')
-    .option('--user <name>', 'Redis: user of the ACL')
-    .addOption(new Option('--password <text>', 'Redis: its password').env('REDISCLI_AUTH'))
+    .option('--advertise <ip>', 'Cassandra: address at which the nodes can reach this machine')
+    .option('--user <name>', 'Redis: ACL user')
+    .addOption(new Option('--password <text>', 'Redis: password').env('REDISCLI_AUTH'))
     .option('--tls', 'Redis, Cassandra, Loki: encrypt the connections')
-    .option('--cacert <file>', 'authority that signs the certificates of the nodes')
-    .option('--cert <file>', 'certificate of this client; Cassandra requires one')
+    .option('--cacert <file>', 'CA certificate used to verify the nodes')
+    .option('--cert <file>', 'client certificate; Cassandra requires one')
     .option('--cert-key <file>', 'its private key')
-    .option('--servername <name>', 'name in the certificates of the nodes')
-    .option('--interval <time>', 'time between two readings', parseMilliseconds, 1000)
-    .option('--timeout <time>', 'longest time for a reading', parseMilliseconds, 5000)
-    .option('--json', 'print JSON; with --follow one object for each line')
+    .option('--servername <name>', "name to expect in the nodes' certificates")
+    .option('--interval <time>', 'polling interval', parseMilliseconds, 1000)
+    .option('--timeout <time>', 'timeout for each poll', parseMilliseconds, 5000)
+    .option('--json', 'print JSON; with --follow, one object per line')
     .addHelpText('after', HELP)
     .action(observe);
 }
 
 const HELP = `
 "serf" also reads Consul, Nomad, Alertmanager, Loki and others that use memberlist.
-The observer asks as members ask each other, but tells nothing: it appears in no
-member list and changes nothing.
+The observer queries the cluster like a member but never announces itself, so it
+appears in no member list and changes nothing.
 
 Examples:
   hearsay observe serf 10.0.0.4

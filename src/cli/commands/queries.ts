@@ -33,9 +33,9 @@ export function registerQueries(program: Command): void {
     .addHelpText(
       'after',
       `
-The command ends when all members have replied. Exit code 0: every member with a
-handler for the query answered. 11: no member answered, also if each handler
-failed. 12: some answered, but another handler failed or did not answer in time.
+Exits once all members have replied. The exit code is 0 if every member with a
+handler answered, 11 if none did (or every handler failed), and 12 if some
+answered but others failed or timed out.
 
 Examples:
   hearsay query info

@@ -14,9 +14,9 @@ interface ServiceFlags extends ControlFlags {
 
 export function registerServices(program: Command): void {
   addClusterOptions(program.command('services'))
-    .description('list the instances of services, with their health')
+    .description('list service instances and their health')
     .usage('[service] [options]')
-    .argument('[service]', 'only this service; fails without a healthy instance')
+    .argument('[service]', 'only this service; fails if no instance is healthy')
     .option('--healthy', 'only healthy instances')
     .option('--tag <key=value...>', 'only instances with these tags')
     .addHelpText('after', HELP)

@@ -29,17 +29,17 @@ type ScopeOf = (flags: ReadFlags) => DataScope;
 export function registerState(program: Command): void {
   const stateScope: ScopeOf = (flags) => (flags.of === undefined ? 'state' : { member: flags.of });
   const member = ['--of <member>', "read this member's state (default: the agent's own)"] as const;
-  addGet(program, stateScope, 'print the state of a member: one key, or all')
+  addGet(program, stateScope, "print a member's state, or one key of it")
     .option(...member)
     .option('--all', 'print the state of all live members')
     .addHelpText('after', GET_HELP);
   addSet(
     program,
     'state',
-    "write a key of the agent's state, which all members can read",
+    "set a key in the agent's state, which all members can read",
   ).addHelpText('after', SET_HELP);
-  addDelete(program, 'state', "delete a key of the agent's state");
-  addWatch(program, stateScope, 'print the state of a member, then its changes').option(...member);
+  addDelete(program, 'state', "delete a key from the agent's state");
+  addWatch(program, stateScope, "print a member's state, then stream changes").option(...member);
   addAggregate(program);
 
   const map = program.command('map').description('read and change the map shared by all members');
@@ -47,7 +47,7 @@ export function registerState(program: Command): void {
   addGet(map, () => 'map', 'print one key, or all');
   addSet(map, 'map', 'write a key; the last writer wins');
   addDelete(map, 'map', 'delete a key');
-  addWatch(map, () => 'map', 'print the map, then its changes');
+  addWatch(map, () => 'map', 'print the map, then stream changes');
 }
 
 function addGet(to: Command, scopeOf: ScopeOf, description: string): Command {
@@ -97,8 +97,8 @@ function parseKey(text: string): string {
 
 function addAggregate(to: Command): Command {
   return addClusterOptions(to.command('aggregate'))
-    .description('print count, sum, min, max and mean of a key over all live members')
-    .argument('<key>', 'key in the state of the members', parseKey)
+    .description('print count, sum, min, max and mean of a key across live members')
+    .argument('<key>', 'state key to aggregate', parseKey)
     .addHelpText('after', AGGREGATE_HELP)
     .action(async (key: string, flags: ControlFlags) => {
       const aggregate = await withCluster(flags, async (client) => client.aggregate(key));
@@ -125,7 +125,7 @@ function addSet(to: Command, scope: 'state' | 'map', description: string): Comma
     .description(description)
     .argument('<key>', 'name of the key, 1 to 256 bytes', parseKey)
     .argument('[value]', 'text or JSON')
-    .option('--file <path>', 'write the content of this file; -: standard input')
+    .option('--file <path>', 'read the value from this file, or - for stdin')
     .addHelpText('after', '\nAn agent with --data-dir writes the value to disk within a second.')
     .action(async (key: string, value: string | undefined, flags: WriteFlags) => {
       const content = await readValue(value, flags);
@@ -162,9 +162,9 @@ function addWatch(to: Command, scopeOf: ScopeOf, description: string): Command {
 }
 
 const GET_HELP = `
-A text or bytes are printed unchanged, other values as JSON. On a terminal,
-control characters are shown as codes. The state of a member that failed or left
-can be read for another day.
+Strings and bytes are printed as is, and other values as JSON. Control
+characters are escaped on a terminal. A member's state stays readable for a day
+after it fails or leaves.
 
 Examples:
   hearsay get
@@ -176,12 +176,12 @@ Examples:
   hearsay aggregate load
   hearsay aggregate connections --json | jq .sum`;
 const SET_HELP = `
-\`hearsay get\` prints what was set. Programs read an object, a list, true, false,
-null and a number such as 0.7 as JSON. Any other value is text, also 1.10, and
-so are all values --as text.
+\`hearsay get\` prints what was set. Programs receive objects, arrays, true,
+false, null and numbers such as 0.7 as JSON. Anything else, including 1.10, is a
+string, as is any value set with --as text.
 
-Other members see a change after about a second. The state ends with the agent,
-unless the agent has a --data-dir.
+Other members see changes in about a second. Without --data-dir, the state is
+lost when the agent stops.
 
 Examples:
   hearsay set load 0.7
@@ -190,10 +190,10 @@ Examples:
   hearsay set zone 1 --as text
   hearsay set logo --file logo.png`;
 const MAP_HELP = `
-Every member can read and write the map. Of two writes to one key, all members
-keep the later one by the writers' clocks. Writes from a clock more than five
-minutes ahead are rejected.
-Without an agent, it uses the cluster of the application in this folder.
+Every member can read and write the map. If two writes to a key conflict, the
+later one wins, based on the writers' clocks. Writes from a clock more than five
+minutes ahead are rejected. If no agent is running, this uses the application in
+this folder.
 
 Examples:
   hearsay map set flags/dark true

@@ -28,14 +28,14 @@ interface TraceFlags extends ControlFlags {
 
 export function registerTopics(program: Command): void {
   addValueType(addClusterOptions(program.command('event')))
-    .description('publish an event to all members, or print the events of a topic')
+    .description('publish an event to all members, or follow a topic')
     .argument('<topic>', 'name of the topic, 1 to 128 bytes', (text) => checkedName('topic', text))
     .argument('[value]', 'text or JSON, at most 1 MiB')
-    .option('--file <path>', 'publish the content of this file; -: standard input')
+    .option('--file <path>', 'read the value from this file, or - for stdin')
     .option('--key <key>', 'replace unsent events that have the same key')
-    .option('--trace', 'record the path to each member; `hearsay trace` shows it')
-    .option('--follow', 'print the events of the topic until the agent stops')
-    .option('--replay', 'with --follow: first print earlier events that the cluster has kept')
+    .option('--trace', 'record the path to each member, for `hearsay trace`')
+    .option('--follow', "print the topic's events until the agent stops")
+    .option('--replay', 'with --follow: first print the events the cluster has retained')
     .addHelpText('after', EVENT_HELP)
     .action(async (topic: string, value: string | undefined, flags: EventFlags) => {
       if (flags.follow === true) return followTopic(topic, value, flags);
@@ -50,9 +50,13 @@ export function registerTopics(program: Command): void {
       print(flags, { topic, ...encodeContent(content) }, []);
     });
   addControlOptions(program.command('trace'))
-    .description('show how an event that was published with --trace reached each member')
+    .description('show how an event published with --trace reached each member')
     .argument('[member]', 'publisher of the event (default: the newest traced event)')
-    .argument('[number]', "number of the event among the publisher's", integerBetween(1, 2 ** 52))
+    .argument(
+      '[number]',
+      "the event's sequence number for that publisher",
+      integerBetween(1, 2 ** 52),
+    )
     .option('--list', 'list the traced events that the agent has kept')
     .addHelpText('after', TRACE_HELP)
     .action(async (origin: string | undefined, seq: number | undefined, flags: TraceFlags) => {
@@ -85,18 +89,17 @@ async function followTopic(
 }
 
 const EVENT_HELP = `
-Each member receives the events of a publisher once and in order. After a
-network failure it fetches the missed events. The cluster keeps the last 4,096
-events or 8 MB of each publisher.
-Without an agent, it uses the cluster of the application in this folder.
+Members receive each publisher's events once and in order, and fetch missed
+events after a network failure. The cluster retains the last 4,096 events or
+8 MB per publisher.
+If no agent is running, this uses the application in this folder.
 
 Examples:
   hearsay event deploy '{"sha":"5f0c1a2b"}'
   hearsay event deploy --follow --replay
   hearsay event deploy done --trace && hearsay trace`;
 const TRACE_HELP = `
-Each member measures times by its own clock, so they are only as exact as the
-clocks agree.
+Each member uses its own clock, so clock skew affects the times.
 
 Examples:
   hearsay trace

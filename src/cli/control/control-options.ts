@@ -22,19 +22,19 @@ export interface ControlFlags extends RemoteFlags {
 export function addControlOptions(command: Command): Command {
   return command
     .addOption(
-      variableOption('--socket <path>', 'control socket of the agent').argParser(expandHome),
+      variableOption('--socket <path>', "the agent's control socket").argParser(expandHome),
     )
     .addOption(
       variableOption(
         '--name <name>',
-        'name of the agent (default: the only one here, or else the host name)',
+        'agent name (default: the only local agent, otherwise the host name)',
       ),
     )
     .addOption(
       variableOption('--agent <url>', 'HTTP API of an agent, for example on another machine'),
     )
     .addOption(variableOption('--token-file <path>', 'file with the token for --agent'))
-    .addOption(variableOption('--ca <path>', 'authority of its certificate'))
+    .addOption(variableOption('--ca <path>', 'CA certificate for --agent'))
     .option('--json', 'print JSON')
     .hook('preAction', preferFlags);
 }
@@ -43,7 +43,7 @@ export function addControlOptions(command: Command): Command {
 export function addClusterOptions(command: Command): Command {
   return addControlOptions(command).option(
     '--app',
-    'use the application of this folder, not an agent',
+    'use the application in this folder instead of an agent',
   );
 }
 

@@ -5,7 +5,7 @@ export type Language = (typeof LANGUAGES)[number];
 
 /** `--lang`; the default comes from the environment. */
 export function languageOption(): Option {
-  return new Option('--lang <language>', 'language of the output')
+  return new Option('--lang <language>', 'output language')
     .choices(LANGUAGES)
     .env('HEARSAY_LANG')
     .default(languageOf(process.env), 'from LANG');

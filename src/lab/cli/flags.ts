@@ -53,7 +53,7 @@ export function workersOption(): Option {
 }
 
 export function measureOption(names: readonly string[]): Option {
-  const help = `the main measure of table and chart, such as ${names.slice(-2).join(' or ')}`;
+  const help = `main metric for the table and chart, such as ${names.slice(-2).join(' or ')}`;
   return new Option('--measure <name>', help).argParser((name) => {
     if (names.includes(name)) return name;
     const nearest = nearestName(name, names);

@@ -20,7 +20,7 @@ interface LessonFlags {
 const FLAGS = new Set(['lesson', 'value', 'seed', 'json', 'lang']);
 
 export function addLessonFlags(command: Command): void {
-  const lesson = new Option('--lesson <step>', "instead of a file: print a lesson's answer");
+  const lesson = new Option('--lesson <step>', "print a lesson's answer instead of running a file");
   command
     .addOption(lesson.choices(COURSE.map(({ step }) => step)))
     .option('--value <v>', "with --lesson: one of the step's choices (default: the first)");

@@ -22,7 +22,7 @@ export const clusters: Experiment<ClusterSetting & { readonly clusters: number }
   parameters: {
     nodes: sizes(2, 1000, [200]),
     loss: LOSS,
-    clusters: whole('number of clusters that the nodes form', [1, 500], [1, 2, 5, 20]),
+    clusters: whole('number of clusters to split the nodes into', [1, 500], [1, 2, 5, 20]),
   },
   runs: 1,
   measures: { writingBytesPerSecond: 0, idleBytesPerSecond: 0, stateBytes: 0, members: 0 },

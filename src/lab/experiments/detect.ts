@@ -19,7 +19,7 @@ export const detect: Experiment<DetectSetting, DetectResult> = {
     nodes: sizes(1, NODES_MAX, [100]),
     loss: LOSS,
     crash: whole('number of nodes that crash', [0, NODES_MAX - 1], [1]),
-    powerOff: toggle('the machines fail too, so connections time out'),
+    powerOff: toggle('take down the whole machine, so connections time out'),
     ...TUNING,
   },
   runs: 1,

@@ -58,7 +58,7 @@ export function sizes(min: number, max: number, defaults?: readonly number[]): P
 }
 
 export function fanouts(max: number, defaults?: readonly number[]): Parameter<number> {
-  return whole('peers that a node contacts in each round', [1, max], defaults);
+  return whole('peers each node contacts per round', [1, max], defaults);
 }
 
 export const LOSS: Parameter<number> = {

@@ -52,10 +52,10 @@ const DEFAULTS = {
 const RUN_SECONDS = 30;
 
 const EXAMPLES = `
-Simulates failures of machines with different probe intervals; for Redis Cluster
-with node timeouts, for Cassandra with thresholds. Crashed processes can be
-detected sooner, because their machine refuses connections. Bytes include no
-headers of IP and UDP (28 bytes per packet). Exit code 1: no settings keep both
+Simulates machine failures with different probe intervals (node timeouts for
+Redis Cluster, thresholds for Cassandra). Process crashes can be detected
+sooner, because the machine refuses connections. Byte counts exclude IP and UDP
+headers (28 bytes per packet). Exits with code 1 if no setting meets both
 limits.
 
 Examples:
@@ -70,19 +70,21 @@ export function registerAdvise(sim: Command): void {
   addOutputFlags(command)
     .description('find settings that detect failures in time with little traffic')
     .addOption(
-      designOption('system to advise, also consul or redis', ADVISED_DESIGNS).default('hearsay'),
+      designOption('system to tune; also accepts consul and redis', ADVISED_DESIGNS).default(
+        'hearsay',
+      ),
     )
     .addOption(nodesOption('cluster sizes (default: 100; Redis and Cassandra: 12)', 2, 2000))
     .addOption(listOption('loss', LOSS))
     .option('--rtt <time>', 'round-trip time, in ms or as 40ms', parseMilliseconds, 20)
     .option(
       '--detect-within <time>',
-      'time in which all members know of a failure (default: 10s; Cassandra: 30s)',
+      'time limit for all members to detect a failure (default: 10s; Cassandra: 30s)',
       parseMilliseconds,
     )
     .option(
       '--bytes-per-second <b>',
-      'most that a node may send each second (default: 1000 for hearsay, else no limit)',
+      'traffic limit per node (default: 1000 for hearsay, else no limit)',
       integerBetween(1, 10 ** 9),
     )
     .addOption(seedOption().argParser(integerBetween(0, 2 ** 52)))

@@ -16,7 +16,7 @@ overloaded members and a partition. It takes a minute or two, with 3 runs.
 Traffic is measured at each size, and the rest only at the middle size.
 
 With a file, each protocol runs that scenario, as in \`hearsay sim sweep\`.
-Violated checks are a result of the comparison, so the exit code stays 0.
+Failed checks are reported as results, so the exit code stays 0.
 
 Examples:
   hearsay sim compare --chart designs.png --report designs.html

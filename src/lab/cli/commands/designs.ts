@@ -41,8 +41,8 @@ export function registerDesigns(sim: Command): void {
   const command = addTableFlags(sim.command('designs'))
     .description('list the systems with their options, defaults and native names')
     .argument('[name]', 'only this system')
-    .addOption(designOption('the same as the name', all))
-    .option('--json', 'print JSON: an array with one object for each system')
+    .addOption(designOption('same as the name argument', all))
+    .option('--json', 'print JSON: an array with one object per system')
     .addHelpText('after', HELP)
     .action(async (name: string | undefined, flags: DesignsFlags) => {
       checkOutputFlags(command, flags);

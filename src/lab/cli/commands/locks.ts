@@ -25,15 +25,15 @@ const SEEDS_DEFAULT = 200;
 const SEEDS_MAX = 10_000_000;
 
 const HELP = `
-Each seed gives 1 to 20 processes that take locks and run jobs, and deploys,
-crashes, pauses, partitions and wrong clocks. No lock may have two holders, no
-token may fall, and no job may run twice. After the faults, locks and jobs must
-work again. Exit code 1: there was a violation.
+Each seed generates 1 to 20 processes that take locks and run jobs through
+deploys, crashes, pauses, partitions and clock skew. A lock must never have two
+holders, tokens must never decrease, and no job may run twice. Locks and jobs
+must recover after the faults. Exits with code 1 if there was a violation.
 
-The kinds file-referee, postgres, kubernetes and idle-referee have a referee
-that can fail, lag or lose its record. In the kinds upgrade-*, deploys turn it
-on and off. The kinds dns, seeds, one-machine, table and links have voters. The
-others are scripted sequences.
+file-referee, postgres, kubernetes and idle-referee use a referee (an external
+arbiter) that can fail, lag or lose its record. In upgrade-*, deploys turn it on
+and off. dns, seeds, one-machine, table and links use voters. The other kinds
+are scripted sequences.
 
 Examples:
   hearsay sim locks --seeds 2000

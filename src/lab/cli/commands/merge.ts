@@ -11,10 +11,10 @@ import { printSweep, SWEEP_MEASURES } from './sweep.ts';
 
 export function registerMerge(sim: Command): void {
   const command = addOutputFlags(sim.command('merge'))
-    .argument('<files...>', 'files that --out has written')
+    .argument('<files...>', 'files written by --out')
     .description('show saved results, or merge their shards')
     .option('--out <file>', 'write all results to one file')
-    .option('--measure <name>', 'the main measure of table and chart')
+    .option('--measure <name>', 'main metric for the table and chart')
     .option('--json', 'print JSON')
     .addHelpText('after', '\nExample:\n  hearsay sim merge part-*.jsonl --report sweep.html')
     .action(async (files: readonly string[], flags: PlanFlags) => {

@@ -16,19 +16,21 @@ const PORT = 7980;
 export function registerPlayground(program: Command): void {
   const command: Command = program
     .command('playground')
-    .description('watch gossip in the browser: eight lessons, and a simulator with faults')
+    .description(
+      'explore gossip in the browser: eight lessons and a simulator with fault injection',
+    )
     .option(
       '--port <port>',
-      'port on this machine; 0: any, as with --design',
+      'local port; 0 picks a free one, as --design does',
       integerBetween(0, 65_535),
       PORT,
     )
     .option('--open', 'also open the page in the browser')
-    .option('--out <folder>', 'write the page to a folder for any web server, and end')
+    .option('--out <folder>', 'export the playground as static files and exit')
     .addHelpText(
       'after',
       `
-The page simulates in the browser and sends nothing.
+The simulation runs in your browser and sends no data anywhere.
 
 Examples:
   hearsay playground --open

@@ -26,8 +26,8 @@ import { examine } from '../../own/problems.ts';
 
 const HELP = `
 FILE is the JSON that \`hearsay sim search\` writes: a scenario, the version that
-ran it, and the hash of its trace. Exit code 1: the trace differs from the
-recorded one; with --design FILE, the file still fails in this run.
+ran it, and the hash of its trace. Exits with code 1 if the trace differs from
+the recording or, with --design FILE, if your protocol still fails.
 
 Examples:
   hearsay sim replay violation.json
@@ -36,7 +36,7 @@ Examples:
 export function registerReplay(sim: Command): void {
   const command = addTableFlags(sim.command('replay'))
     .argument('<file>', 'a recorded scenario')
-    .description('run a recorded scenario again and compare the trace')
+    .description('replay a recorded scenario and compare the trace')
     .option('--json', 'print JSON')
     .addHelpText('after', HELP)
     .action(async (file: string, flags: OutputFlags & { readonly strict?: boolean }) => {

@@ -62,7 +62,7 @@ const WRITE_MEASURES = ['messagesPerWrite', 'writeLatencyMedianMs', 'writeLatenc
 const HELP = `
 FILE describes a cluster, its network, and faults and commands on a timeline, in
 YAML or JSON. See docs/reference/scenarios.md, and examples/scenarios/.
-Exit code 1: a run violated a check of the file.
+Exits with code 1 if a run fails one of the file's checks.
 
 Examples:
   hearsay sim run examples/scenarios/crash-under-loss.yaml
@@ -74,18 +74,14 @@ export function registerRun(sim: Command): void {
     .argument('[file]', 'a scenario in YAML or JSON')
     .description('run a scenario file with several seeds and measure the cluster')
     .addOption(runsOption().default(RUNS_DEFAULT))
-    .option(
-      '--seed <s>',
-      'first seed (default: that of the file, or 1)',
-      integerBetween(0, SEED_MAX),
-    )
+    .option('--seed <s>', 'first seed (default: from the file, or 1)', integerBetween(0, SEED_MAX))
     .addOption(workersOption())
     .addOption(
       new Option('--live [runs]', 'also run it with real agents on this machine, and compare')
         .argParser(integerBetween(1, LIVE_RUNS_MAX))
         .preset('1'),
     )
-    .option('--json', 'print JSON: an array with one object for each run')
+    .option('--json', 'print JSON: an array with one object per run')
     .addHelpText('after', HELP)
     .action((file: string | undefined, files: OutputFlags) => {
       if (answerLesson(command)) return undefined;
@@ -101,7 +97,7 @@ export function registerRun(sim: Command): void {
         return () => answer(scenario, flags, varied);
       });
     });
-  const measure = new Option('--measure <name>', 'which of its measures --chart draws');
+  const measure = new Option('--measure <name>', 'which of your measures --chart draws');
   addOwnDesign(addScenarioFlags(command), ...workloadOptions(), measure);
   addLessonFlags(command);
 }

@@ -31,11 +31,10 @@ const SEEDS_MAX = 10_000_000;
 const NODES_MAX = 1_000;
 
 const HELP = `
-Each seed gives a cluster and some minutes of faults: crashes, pauses,
-partitions, wrong clocks, name conflicts. Afterwards the checkers look for
-violations of the guarantees. A scenario with a violation is reduced to a small
-one and written to a file for "hearsay sim replay FILE". Exit code 1: there was
-a violation.
+Each seed generates a cluster and a few minutes of faults: crashes, pauses,
+partitions, clock skew and name conflicts. The checkers then look for violated
+guarantees. A failing scenario is shrunk and saved for
+"hearsay sim replay FILE". Exits with code 1 if there was a violation.
 
 Examples:
   hearsay sim search --seeds 2000
@@ -72,7 +71,7 @@ export function registerSearch(sim: Command): void {
     )
     .option(
       '--shrink-runs <n>',
-      'maximum number of runs to reduce a scenario',
+      'maximum number of runs spent shrinking a scenario',
       integerBetween(0, 1_000_000),
       400,
     )
@@ -81,7 +80,7 @@ export function registerSearch(sim: Command): void {
     .option('--json', 'print JSON')
     .addHelpText('after', HELP)
     .action((flags: SearchFlags) => searchEach(command, flags));
-  const settle = new Option('--settle <time>', 'time from the last fault to the judgement');
+  const settle = new Option('--settle <time>', 'time between the last fault and the final checks');
   addOwnDesign(
     command,
     settle.argParser(parseSeconds).default(SEARCH_DEFAULTS.settleMs / 1000, '120s'),

@@ -29,10 +29,9 @@ interface ShowFlags extends OutputFlags {
 }
 
 const HELP = `
-Runs a scenario or a recorded run, and draws what each node thought of one
-member over time. By default that is the member that the others suspected or
-listed as dead for the longest time. With --event, it shows when an event
-reached each node, and which node sent it.
+Runs a scenario or recorded run and draws each node's view of one member over
+time. By default, it picks the member that was suspected or listed as dead the
+longest. With --event, it shows when an event reached each node, and from whom.
 
 Examples:
   hearsay sim show flapping-link.yaml
@@ -42,14 +41,14 @@ Examples:
 export function registerShow(sim: Command): void {
   const command = addOutputFlags(sim.command('show'))
     .argument('[file]', 'a scenario or a recorded run')
-    .description('draw what each node thought of a member over time')
+    .description("draw each node's view of a member over time")
     .option('--member <name>', 'the member to show')
     .addOption(
       new Option('--event <n>', 'show the n-th published event instead')
         .argParser(integerBetween(1, 1_000_000))
         .conflicts(['member', 'design']),
     )
-    .option('--seed <s>', 'random seed, instead of that of the file', integerBetween(0, SEED_MAX))
+    .option('--seed <s>', "random seed, overriding the file's", integerBetween(0, SEED_MAX))
     .option('--json', 'print JSON')
     .addHelpText('after', HELP)
     .action(async (file: string | undefined, flags: ShowFlags) => {

@@ -46,20 +46,20 @@ const SIDE_MEASURES = [
 
 const HELP = `
 Runs the scenario with each combination of the values. A parameter is nodes,
-loss, latency (ms), design, or an option of the protocol such as
+loss, latency (ms), design, or a protocol option such as
 probeIntervalMs or gossipFanout. A plus sign joins parameters that change
 together.
 
-Traffic is that of the whole run, with the start of the cluster.
+Traffic covers the whole run, including cluster startup.
 
-Exit code 1: a check was violated. A part of a sweep ends with 0 all the same;
-\`hearsay sim merge\` has exit code 1 then.
+Exits with code 1 if a check fails. Shards still exit with 0, and
+\`hearsay sim merge\` exits with 1 instead.
 
-With --out, results are kept when the sweep is interrupted, and --resume goes
-on. On several machines, each computes a part; \`hearsay sim merge\` joins them.
---shard auto/8 takes the number from a Kubernetes indexed job, --shard auto from
-a complete Slurm job array. --shard "$SLURM_ARRAY_TASK_ID/8" also works if you
-submit some parts again.
+--out keeps the results of an interrupted sweep, and --resume continues it. To
+use several machines, run one shard on each and combine them with
+\`hearsay sim merge\`. --shard auto/8 reads the index from a Kubernetes indexed
+job, and --shard auto from a complete Slurm job array. Use
+--shard "$SLURM_ARRAY_TASK_ID/8" if you resubmit only some shards.
 
 Examples:
   hearsay sim sweep crash.yaml --nodes 10,30,100 --loss 0,0.1

@@ -5,7 +5,7 @@ export const view: ViewOf<typeof aggregate> = {
   experiment: aggregate,
   description: 'error of a mean computed by push-sum, with and without loss',
   help: `
-In each round, a node sends half of its sum and weight to a random other node.
+Every round, each node sends half its sum and weight to a random peer.
 
 Examples:
   hearsay sim aggregate

@@ -3,11 +3,11 @@ import type { ViewOf } from '../runner/view.ts';
 
 export const view: ViewOf<typeof clusters> = {
   experiment: clusters,
-  description: 'one large cluster or several small ones: traffic and memory',
+  description: 'one large cluster versus several small ones: traffic and memory',
   help: `
-The nodes form equal clusters of hearsay, which know nothing of each other.
-Memory is that of the state, as tuning.dataBytesMax counts it. For the traffic
-of other systems by size, run hearsay sim compare.
+The nodes are split into independent hearsay clusters of equal size. Memory is
+the state size, as counted by tuning.dataBytesMax. To see how other systems'
+traffic scales, run hearsay sim compare.
 
 Examples:
   hearsay sim clusters

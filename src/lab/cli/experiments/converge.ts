@@ -62,7 +62,7 @@ const zh: typeof en = {
 
 export const view: ViewOf<typeof converge> = {
   experiment: converge,
-  description: 'rounds until all nodes of a new cluster know each other',
+  description: 'rounds until all nodes in a new cluster know each other',
   help: `
 Without options, this prints an overview of 5 to 1,000 nodes from the model.
 Otherwise --engine auto simulates every packet up to ${AUTO_PACKETS_MAX} nodes, and uses the

@@ -6,12 +6,12 @@ import { SIM_TEXTS } from '../text/texts.ts';
 
 export const view: ViewOf<typeof detect> = {
   experiment: detect,
-  description: 'time until all members know of a crash, and false positives',
+  description: 'time to detect a crash, and false positives',
   help: `
 All nodes know each other at the start. Times are in ms after the crash.
 
-A false suspicion or death of a healthy node counts once. "nodes that believed
-them" adds up the nodes that believed each one.
+Each false suspicion or death counts once. "nodes that believed them" is the
+total number of nodes that accepted them.
 
 Traffic is what a node sends in the 30 s before the crash. Bytes include each
 message's 40-byte envelope, but no IP, UDP or TCP headers.

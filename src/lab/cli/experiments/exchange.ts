@@ -8,7 +8,7 @@ export const view: ViewOf<typeof exchange> = {
 In each round, each node starts an exchange with --fanout random peers:
   push       entries ->
   pull       versions ->   <- missing entries
-  push-pull  versions ->   <- missing entries, wishes   wished entries ->
+  push-pull  versions ->   <- missing entries, requests   requested entries ->
 
 Examples:
   hearsay sim exchange

@@ -8,8 +8,8 @@ export const view: ViewOf<typeof fabric> = {
   experiment: fabric,
   description: 'how Fabric spreads a block by push and by pull',
   help: `
-A peer pushes a new block once, to a few random others. Every 4 s, it asks one
-other peer for blocks that it lacks. Fabric's default fanout is 3.
+A peer pushes each new block once, to a few random peers. Every 4 s, it asks one
+peer for missing blocks. Fabric's default fanout is 3.
 
 Examples:
   hearsay sim fabric

@@ -54,12 +54,13 @@ const zh: typeof en = {
 
 export const view: ViewOf<typeof quorum> = {
   experiment: quorum,
-  description: 'gossip or a quorum in a partition: map writes and locks',
+  description: 'gossip versus a quorum during a partition: map writes and locks',
   help: `
 The shared map uses gossip. Locks use a leader and a majority of at most five
-voters, as Raft does. Each second, each side tries both, for half a second. A
-write is done when all nodes in reach have it. Messages are all that the map or
-the locks send in that time, also for upkeep. A packet takes 1 to 20 ms.
+voters, as Raft does. Every second, each side tries both for half a second. A
+write completes when all reachable nodes have it. Messages include everything
+the map or locks send in that time, even background traffic. A packet takes 1 to
+20 ms.
 
 Examples:
   hearsay sim quorum

@@ -3,11 +3,11 @@ import type { ViewOf } from '../runner/view.ts';
 
 export const view: ViewOf<typeof redis> = {
   experiment: redis,
-  description: 'time of a failover and of a slot move in Redis Cluster',
+  description: 'failover and slot move times in Redis Cluster',
   help: `
-Half of the nodes are masters, and the others their replicas. One slot gets a
-new owner; its keys are not simulated. Later, that master loses its power.
-With much loss, its silence can begin earlier.
+Half the nodes are masters and the rest are their replicas. One slot moves to a
+new owner (keys aren't simulated), and that master later loses power. Under
+heavy loss, it may appear unresponsive before then.
 
 Examples:
   hearsay sim redis

@@ -54,14 +54,14 @@ export const view: ViewOf<typeof rumor> = {
   experiment: rumor,
   description: 'spread of one rumor among up to a billion nodes',
   help: `
-Rounds are synchronous. In each round a node draws its contacts at random from
-all nodes, itself included. Rounds are counted until all nodes know the rumor,
-or with a stop rule until no node sends it any more. Messages are transmissions
-of the rumor; requests for it are not counted. With --loss, requests and the
-replies that a stop rule needs are lost, too. With --latency, each message takes
-a random time; a node still spreads the rumor from the round after it arrived.
+Rounds are synchronous. Each round, a node picks its contacts at random from all
+nodes, including itself. Rounds are counted until every node knows the rumor or,
+with a stop rule, until all have stopped sending. Messages count transmissions
+of the rumor, not requests for it. --loss also drops requests and the replies
+that a stop rule needs. With --latency, each message takes a random time, and a
+node starts spreading the rumor in the round after it arrives.
 
-A node stops sending by one of these rules:
+The stop rule decides when a node stops sending:
   none              never
   infect-and-die    after one round
   blind-coin        after each round with probability 1/k

@@ -48,16 +48,16 @@ export const view: ViewOf<typeof sync> = {
   experiment: sync,
   description: 'cost of synchronizing two nodes, by strategy',
   help: `
-"bytes" are all bytes in both directions, without the first copy of each missing
-entry: these are the "entry bytes". An entry has 100 B. Each packet, and each 64
-kB of a stream, adds 40 B. "memberlist" and "chitchat" use the message sizes of
-these systems. "trips" are round trips. Only push-pull makes both sides
-complete: with push or pull, one side learns nothing.
+"bytes" counts both directions, excluding the first copy of each missing entry
+("entry bytes"). An entry is 100 B, and each packet or 64 kB of a stream adds
+40 B. "memberlist" and "chitchat" use those systems' message sizes. "trips" are
+round trips. Only push-pull updates both sides; with push or pull, one side
+learns nothing.
 
   full       sends all entries
   checksum   sends all entries if a checksum differs
   digest     sends each owner's latest version, then what is newer
-  three-way  the same, but answers only with versions that it lacks (Cassandra)
+  three-way  the same, but replies only with versions it lacks (Cassandra)
   rateless   sends coded "symbols" until the differences are found (hearsay)
 
 Examples:

@@ -27,7 +27,7 @@ export interface OwnFlags {
 export function addOwnFlags(command: Command, ...more: readonly Option[]): Command {
   const added = [
     new Option('--design <file>', 'your own protocol, such as ./agent.mjs').argParser(parsePath),
-    new Option('--set <name=value>', 'an option of the file; repeat it for more').argParser(
+    new Option('--set <name=value>', 'set an option for your protocol; repeatable').argParser(
       addOption,
     ),
     new Option('--fanout <k>', 'passed to it as options.fanout').argParser(integerBetween(1, 64)),
@@ -35,7 +35,7 @@ export function addOwnFlags(command: Command, ...more: readonly Option[]): Comma
     new Option('--interval <time>', 'passed to it as options.intervalMs').argParser(
       parseMilliseconds,
     ),
-    new Option('--peers <k>', 'each node knows only k others at first').argParser(
+    new Option('--peers <k>', 'each node starts out knowing only k others').argParser(
       integerBetween(1, 64),
     ),
     new Option(

@@ -21,7 +21,7 @@ export function workloadOptions(): Option[] {
   return [
     listOption('rounds', ROUNDS),
     listOption('rate', RATE),
-    new Option('--no-check', 'only measure: do not call its check()'),
+    new Option('--no-check', "only measure; skip the file's check()"),
   ];
 }
 

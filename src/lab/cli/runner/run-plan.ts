@@ -25,14 +25,14 @@ export interface PlanFlags extends OutputFlags {
 }
 
 export function addPlanFlags(command: Command, measure: Option, runs: string): Command {
-  const shard = new Option('--shard <part>', 'compute one part, such as 3/8, for `sim merge`');
+  const shard = new Option('--shard <part>', 'run one shard, such as 3/8, for `sim merge`');
   command
     .optionsGroup('Runs:')
     .addOption(runsOption(runs))
     .addOption(seedOption())
     .addOption(workersOption())
     .option('--out <file>', 'save each finished run as a line of JSON')
-    .option('--resume', 'continue the file of --out')
+    .option('--resume', 'resume from the --out file')
     .addOption(shard.argParser((text) => parseShard(text)))
     .optionsGroup('Output:')
     .addOption(measure)
