@@ -176,7 +176,7 @@ test('a sweep takes any name and percentages, and shows the deaths of a paused n
     file,
     ...'--runs 1 --vary design=consul,serf --vary loss=1%'.split(' '),
   );
-  expect(out).toMatch(/deaths while paused.*\n.*\nConsul +0.01 +\d+ +1.0 .*\n\n/);
+  expect(out).toMatch(/deaths while paused.*\n.*\nSerf +0.01 +\d+ +1.0 .*\n\n/);
   expect((await hearsay('sim', 'run', file, '--runs', '1')).out).toMatch(
     /^a \/\/ b\n[^]*\npublish +1 +0/,
   );
