@@ -1,64 +1,120 @@
-/** Compiles the TypeScript samples of the manual in strict mode. */
+/** Compiles the samples of the manual in strict mode. */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
+import { BUILD_MS_MAX, ensureBuilt, root } from './support/ensure-built.ts';
+import { installProject } from './support/installed-project.ts';
 
-const root = fileURLToPath(new URL('..', import.meta.url));
-const folder = join(root, '.cache', 'samples');
+const project = join(root, '.cache', 'samples');
+const folder = join(project, 'pages');
 
-/** Names that the text around a sample explains. */
+/** Pages whose JavaScript blocks must compile too. */
+const TYPESCRIPT_FIRST = /^(README|docs.(getting-started|guide))\b/;
+
+/** Names that come from an earlier sample on the page, or stand for the reader's own code. */
 const NAMES = `
-import type { Answers, Cluster, JoinClusterOptions, Topic } from 'hearsay';
+import type { Express, RequestHandler } from 'express';
+import type * as hearsay from 'hearsay';
+import type { Pool } from 'pg';
 declare global {
-  const cluster: Cluster;
-  const options: JoinClusterOptions;
-  const deploys: Topic<{ sha: string }>;
-  const answers: Answers;
+  const cluster: hearsay.Cluster;
+  const options: hearsay.JoinClusterOptions;
+  const deploys: hearsay.Topic<{ sha: string }>;
+  const answers: hearsay.Answers;
+  const users: ReturnType<typeof cluster.cache<User>>;
+  const ring: ReturnType<typeof cluster.ring>;
+  const offer: ReturnType<typeof cluster.services.offer>;
+  const assert: typeof import('node:assert/strict');
+  const worker: hearsay.Member;
+  const clusters: Record<string, hearsay.Cluster>;
+  const world: import('hearsay/testing').World;
+  const reportSize: (io: hearsay.Io, report: (size: number) => void) => Promise<void>;
+  const createStore: typeof import('hearsay/rate-limit').createStore;
+  const createAdapter: typeof import('hearsay/socket.io').createAdapter;
+  const rateLimit: typeof import('express-rate-limit').rateLimit;
+  const Server: typeof import('socket.io').Server;
+  const io: import('socket.io').Server;
+  const app: Express, logIn: RequestHandler, db: Pool;
+
+  interface User { name: string }
+  interface Offer { endsAt: number; shop: string }
+  interface Article { title: string }
+  class Order { id: number; total(): number }
+  const database: {
+    findUser(id: string): Promise<User>;
+    findOffer(id: string): Promise<Offer>;
+    rename(id: string, name: string): Promise<void>;
+  };
+  type Task = () => Promise<void>;
+  const backUp: Task, backfill: Task, cleanUp: Task, importNewItems: Task, migrate: Task;
+  const rebuildIndex: Task, reloadBans: Task, sendReport: Task;
+  const start: Task, stop: Task, store: Task, sync: Task;
+  const fetchSecret: () => Promise<string>, render: () => Promise<string>;
+  const addToIndex: (article: Article) => Promise<void>;
+  const save: (batch: string[]) => Promise<void>, batches: string[][];
+  const transfer: (from: string, to: string) => Promise<void>, from: string, to: string;
   const measure: (payload: unknown) => number;
+  const banned: Set<string>, uploads: Set<string>, visits: Map<string, number>;
+  const index: { isLoaded: boolean }, openRequests: number, position: number;
+  const tenants: string[], url: string;
 }
 `;
 
-const PROJECT = {
+const TSCONFIG = {
   compilerOptions: {
     strict: true,
+    checkJs: true,
     noEmit: true,
     target: 'es2023',
-    module: 'nodenext',
+    lib: ['es2023', 'esnext.disposable'],
+    // Next.js imports modules without their extension.
+    module: 'preserve',
+    moduleDetection: 'force',
+    // Node.js runs a sample by removing its types.
+    verbatimModuleSyntax: true,
+    erasableSyntaxOnly: true,
     types: ['node'],
     allowImportingTsExtensions: true,
     paths: {
-      hearsay: ['../../src/entries/hearsay.ts'],
-      'hearsay/*': ['../../src/entries/*.ts'],
+      hearsay: [join(root, 'dist/entries/hearsay.d.ts')],
+      'hearsay/*': [join(root, 'dist/entries/*.d.ts')],
     },
   },
 };
 
-test('all samples compile', () => {
+test('all samples compile', { timeout: BUILD_MS_MAX }, async () => {
+  ensureBuilt();
+  await installProject('test/adapters/other-caches', project);
   rmSync(folder, { recursive: true, force: true });
-  mkdirSync(folder, { recursive: true });
   // test/recipes/nest.full.test.ts compiles the samples of NestJS, because it has their packages.
   // The blocks in api/ are signatures.
-  const docs = readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' }).filter(
-    (name) => name.endsWith('.md') && !/^(api|guide.nestjs)\b/.test(name),
-  );
-  const samples = docs.flatMap(samplesOf);
-  expect(samples.length).toBeGreaterThan(10);
-  for (const { name, text } of samples) writeFileSync(join(folder, name), text);
-  writeFileSync(join(folder, 'names.d.ts'), NAMES);
-  writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify(PROJECT));
+  const docs = readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' })
+    .filter((name) => name.endsWith('.md') && !/^(api|guide.nestjs)\b/.test(name))
+    .map((name) => join('docs', name));
+  const samples = ['README.md', 'README.zh-CN.md', ...docs].flatMap(filesOf);
+  expect(samples.length).toBeGreaterThan(80);
+  for (const { path, code } of samples) write(path, code);
+  write('docs/guide/scripts/cluster.mts', "export let cluster: import('hearsay').Cluster;");
+  write('names.d.ts', NAMES);
+  write('tsconfig.json', JSON.stringify(TSCONFIG));
   const tsc = join(root, 'node_modules', 'typescript', 'bin', 'tsc');
-  const { stdout } = spawnSync(process.execPath, [tsc, '-p', folder], { encoding: 'utf8' });
-  expect(stdout).toBe('');
+  const { stdout, status } = spawnSync(process.execPath, [tsc, '-p', folder], { encoding: 'utf8' });
+  expect({ stdout, status }).toEqual({ stdout: '', status: 0 });
 });
 
-function samplesOf(page: string): { readonly name: string; readonly text: string }[] {
-  const blocks = readFileSync(join(root, 'docs', page), 'utf8')
-    .split('```ts\n')
-    .slice(1);
-  return blocks.map((block, index) => ({
-    name: `${page.replaceAll(/\W/g, '-')}-${index + 1}.ts`,
-    text: `${block.slice(0, block.indexOf('```'))}\nexport {};\n`,
-  }));
+/** Returns a file for each sample, named by its first line or else by its position. */
+function filesOf(page: string): { readonly path: string; readonly code: string }[] {
+  const text = readFileSync(join(root, page), 'utf8');
+  return [...text.matchAll(/```([jt]s)\n(.*?)```/gs)]
+    .filter(([, language]) => language === 'ts' || TYPESCRIPT_FIRST.test(page))
+    .map(([, language, code = ''], index) => {
+      const name = /^\/\/ (\S+\.m?[jt]s)\n/.exec(code)?.[1] ?? `${index + 1}.${language}`;
+      return { path: join(page.replace(/\.md$/, ''), name), code };
+    });
+}
+
+function write(path: string, text: string): void {
+  mkdirSync(dirname(join(folder, path)), { recursive: true });
+  writeFileSync(join(folder, path), text);
 }

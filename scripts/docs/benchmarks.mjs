@@ -192,7 +192,8 @@ const OTHER_LIBRARIES = [
   ['foca 2.0.0', '1 to 30 s', '10.0 s', '50 B/s', '83 B/s', '3 MB'],
 ];
 
-function libraries() {
+/** Returns the header and the rows of the comparison with other libraries. */
+export function libraryRows() {
   const columns = {
     '50 members join': /^50 agents join/,
     'a crash is known to 100': /agents crashes/,
@@ -201,10 +202,12 @@ function libraries() {
     'idle process': /^memory/,
   };
   const own = Object.values(columns).map((pattern) => figures('live', pattern)[0]);
-  return figureTable(
-    ['library', ...Object.keys(columns)],
-    [['hearsay', ...own], ...OTHER_LIBRARIES],
-  );
+  return [['library', ...Object.keys(columns)], ['hearsay', ...own], ...OTHER_LIBRARIES];
+}
+
+function libraries() {
+  const [head, ...rows] = libraryRows();
+  return figureTable(head, rows);
 }
 
 const STORMS = {

@@ -5,6 +5,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { transformSync } from 'rolldown/utils';
 import { root } from '../checkout.mjs';
 import { read } from './files.mjs';
 import { terminal } from './table.mjs';
@@ -28,12 +29,13 @@ export function demo() {
 }
 
 /**
- * Writes a program of a page to a file and returns its path. Selects the code block that begins
+ * Compiles a program of a page to a file and returns its path. Selects the code block that begins
  * with the file name, or else the first one.
  */
 function programOf(page, name) {
   const programs = [...read(page).matchAll(/```[jt]s\n([\s\S]*?)```/g)].map(([, code]) => code);
-  return placeBeside(name, programs.find((code) => code.startsWith(`// ${name}\n`)) ?? programs[0]);
+  const program = programs.find((code) => code.startsWith(`// ${name}\n`)) ?? programs[0];
+  return placeBeside(name.replace(/ts$/, 'js'), transformSync(name, program).code);
 }
 
 /** Writes a file inside the package, so it can import the package. Returns its path. */
@@ -53,11 +55,11 @@ export function run(args, env) {
 export async function firstApp() {
   const home = mkdtempSync(join(tmpdir(), 'hearsay-docs-'));
   const env = { PATH: process.env.PATH, HOME: home, HEARSAY_ONE_MACHINE: '1' };
-  const args = [programOf('docs/getting-started.md', 'first-app.mjs')];
+  const args = [programOf('docs/getting-started.md', 'first-app.mts')];
   const started = [];
   try {
     for (const awaited of [/importing/, /this is/]) {
-      started.push(new RecordedProcess('$ node first-app.mjs', args, env, (text) => text));
+      started.push(new RecordedProcess('$ node first-app.mts', args, env, (text) => text));
       await started.at(-1).prints(awaited);
     }
     const [first, second] = started;
@@ -118,8 +120,8 @@ class GuideTerminals {
     outputs.second = b.text();
     outputs.third = c.text();
     outputs.members = this.#hearsay('members --name a');
-    const program = this.#start('$ node first-cluster.mjs', [
-      programOf('docs/guide/agent.md', 'first-cluster.mjs'),
+    const program = this.#start('$ node first-cluster.mts', [
+      programOf('docs/guide/agent.md', 'first-cluster.mts'),
     ]);
     await program.prints(/(?:.*\n){4}/);
     await sleep(3000); // Until all agents have pinged each other.

@@ -7,6 +7,7 @@ import { compiled } from './files.mjs';
 import { table } from './table.mjs';
 
 export const CLASSIC = 'sim converge --classic';
+export const LARGE = `${CLASSIC} --nodes 10,100,1000,10000,100000 --fanout 3`;
 
 const ASSUMPTIONS = {
   'none: push, two peers, all tables complete': {},
@@ -40,10 +41,10 @@ export async function assumptionsTable() {
   });
 }
 
-export function convergePicture() {
+export function convergePicture(line) {
   const folder = mkdtempSync(join(tmpdir(), 'hearsay-'));
   try {
-    command(CLASSIC, '--chart', join(folder, 'chart.svg'));
+    command(line, '--chart', join(folder, 'chart.svg'));
     return `${readFileSync(join(folder, 'chart.svg'), 'utf8')}\n`;
   } finally {
     rmSync(folder, { recursive: true });

@@ -2,14 +2,15 @@
 // times of real processes. Only `npm run docs -- --all` updates them.
 import { agentOptions, httpRoutes } from './agent.mjs';
 import { BENCH_TABLES, stormTable } from './benchmarks.mjs';
-import { brokersPicture, brokersTable, headline } from './brokers.mjs';
+import { brokersPicture, brokersTable } from './brokers.mjs';
 import { command, demo, firstApp, guideOutput } from './command-output.mjs';
 import { complaintTable } from './complaints.mjs';
-import { assumptionsTable, CLASSIC, convergePicture } from './converge.mjs';
+import { assumptionsTable, CLASSIC, convergePicture, LARGE } from './converge.mjs';
 import { errorCodes, exitCodes } from './errors.mjs';
 import { eventWays } from './event-cost.mjs';
 import { featureMessages, hearsayMessages, hearsayOptions } from './hearsay.mjs';
 import { grafanaDashboard } from './grafana-dashboard.mjs';
+import { headline } from './headline.mjs';
 import { memberStates } from './member-states.mjs';
 import { mergeOrder, mergeTable, suspicionPresets, suspicionTable } from './membership.mjs';
 import { metricTable } from './monitoring.mjs';
@@ -104,7 +105,8 @@ export const sections = {
 
 export const charts = {
   'docs/charts/brokers.svg': { make: brokersPicture },
-  'docs/charts/converge.svg': { make: convergePicture },
+  'docs/charts/converge.svg': { make: () => convergePicture(CLASSIC) },
+  'docs/charts/converge-large.svg': { make: () => convergePicture(LARGE), slow: true },
   'examples/monitoring/grafana.json': { make: grafanaDashboard },
   'docs/scenario.schema.json': { make: scenarioSchemaFile },
   ...ofSystems('', systemsPicture),

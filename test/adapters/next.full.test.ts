@@ -216,9 +216,8 @@ function writeGuide(folder: string): void {
   // The first setting prevents requests to the internet. The second finds the installed packages.
   const settings = `experimental: { agentUpgrade: false },
     outputFileTracingRoot: ${JSON.stringify(join(folder, '..'))},`;
-  writeSamples('docs/guide/next.md', folder, (code) =>
-    code.replace('cacheHandler:', `${settings} $&`),
-  );
+  const change = (code: string) => code.replace('cacheHandler:', `${settings} $&`);
+  writeSamples('docs/guide/next.md', folder, change, { asJavaScript: true });
   const route = `import { revalidateTag, unstable_cache } from 'next/cache';
     const read = unstable_cache(async () => Math.random(), [], { tags: ['random'] });
     export const GET = async () => Response.json(await read());

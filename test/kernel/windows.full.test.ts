@@ -3,7 +3,8 @@ import fs from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { ExitCode } from '../../src/cli/exit-codes.ts';
-import { BUILD_MS_MAX, root } from '../support/ensure-built.ts';
+import { sampleWith, withoutTypes } from '../manual/samples.ts';
+import { BUILD_MS_MAX } from '../support/ensure-built.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 import { Wine } from './wine.ts';
 
@@ -18,8 +19,7 @@ async function hearsay(...args: string[]): Promise<string> {
 }
 
 test('the program of the README runs twice, and the second takes over after a kill', async () => {
-  const readme = fs.readFileSync(join(root, 'README.md'), 'utf8');
-  wine.write('app.mjs', /```js\n(.*?)```/s.exec(readme)![1]!);
+  wine.write('app.mjs', withoutTypes(sampleWith('README.md', '// app.mts')));
   const first = wine.node('app.mjs');
   const [, pid] = await first.line(/tick from (\d+)\n/);
   const second = wine.node('app.mjs');

@@ -7,7 +7,7 @@ import { skipWithoutNamespaces } from '../kernel/kernel-lab.ts';
 import { Namespace } from '../kernel/namespace.ts';
 import { ownHomeEnv } from '../support/own-home.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
-import { describePage } from './samples.ts';
+import { describePage, withoutTypes } from './samples.ts';
 
 const PAGE = 'docs/guide/agent.md';
 const home = temporaryFolder();
@@ -17,7 +17,7 @@ const PROGRAMS: Record<string, string[]> = {
 };
 
 describePage(PAGE, {
-  'first-cluster.mjs': async ({ code, folder }, context) => {
+  'first-cluster.mts': async ({ code, folder }, context) => {
     skipWithoutNamespaces(context, 'curl', 'setpriv');
     const namespace = new Namespace();
     context.onTestFinished(async () => namespace.close());
@@ -29,6 +29,7 @@ describePage(PAGE, {
       const [name = '', ...args] = commands
         .find((line) => line.includes(text))!
         .replaceAll("'", '')
+        .replace('.mts', '.mjs')
         .split(' ');
       const app = namespace.start([...(PROGRAMS[name] ?? [name]), ...args], { cwd: folder, env });
       context.onTestFinished(async () => app.kill());
@@ -47,8 +48,8 @@ describePage(PAGE, {
     await follower.line(/v8/);
     await type('/v1/members').line(/"name":"c"/);
     await type('/v1/map').line(/hello/);
-    writeFileSync(join(folder, 'first-cluster.mjs'), code);
-    await type('first-cluster.mjs').line(/^b .*db/);
+    writeFileSync(join(folder, 'first-cluster.mjs'), withoutTypes(code));
+    await type('first-cluster.mts').line(/^b .*db/);
 
     await b.kill();
     await a.line(/member b .* failed/);

@@ -7,14 +7,14 @@ import { hasPostgres, PostgresServer } from '../adapters/postgres-server.ts';
 import { BRIDGE_IP, ContainerNetwork } from '../kernel/container-network.ts';
 import { skipWithoutNamespaces } from '../kernel/kernel-lab.ts';
 import { skipWithout } from '../support/required-tool.ts';
-import { describePage, type Sample } from './samples.ts';
+import { describePage, withoutTypes, type Sample } from './samples.ts';
 
 async function twoHosts({ code, folder }: Sample, context: TestContext, ports: string) {
   skipWithoutNamespaces(context, 'dnsmasq', 'setpriv');
   const network = new ContainerNetwork(folder, 'web');
   context.onTestFinished(async () => network.close());
   await network.open();
-  writeFileSync(join(folder, 'app.mjs'), code);
+  writeFileSync(join(folder, 'app.mjs'), withoutTypes(code));
   const HEARSAY_SECRET = randomBytes(32).toString('base64');
   const add = async () => {
     const host = await network.add(0);

@@ -7,7 +7,17 @@ import { describePage, sampleWith } from './samples.ts';
 const env = { HEARSAY_ONE_MACHINE: undefined };
 
 describePage('README.md', {
-  '// app.mjs': async (sample) => {
+  '// agent.mts': async (sample) => {
+    const a = sample.start({ env });
+    const [, first] = await a.line(/^I am (\S+),/);
+    const b = sample.start({ env });
+    const [, second] = await b.line(/^I am (\S+),/);
+    await b.line(new RegExp(`^${first} is up$`));
+    await a.line(new RegExp(`^${second} joined$`));
+    await b.kill();
+    await a.line(new RegExp(`^${second} failed$`));
+  },
+  '// app.mts': async (sample) => {
     const a = sample.start({ env });
     await a.line(/^tick/);
     const b = sample.start({ env });
@@ -19,10 +29,10 @@ describePage('README.md', {
   },
 });
 
-const before = sampleWith('docs/getting-started.md', '// first-app.mjs');
+const before = sampleWith('docs/getting-started.md', '// first-app.mts');
 
 describePage('docs/getting-started.md', {
-  '// first-app.mjs': async (sample) => {
+  '// first-app.mts': async (sample) => {
     const a = sample.start({ env });
     const [, first] = await a.line(/^importing with token (\d+)$/);
     const b = sample.start({ env });

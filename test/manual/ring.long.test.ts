@@ -20,7 +20,7 @@ describePage(PAGE, {
     await apps[1]!.line(/^polling( t\d+){100}$/, apps[1]!.lines.length);
   },
 
-  "receive('visit'": async (sample) => {
+  'const visits': async (sample) => {
     const apps = [sample.start(options), sample.start(options)];
     for (const [index, app] of apps.entries()) {
       await becomes(app, 'ring.members.length', 2);
@@ -29,7 +29,7 @@ describePage(PAGE, {
   },
 
   "'moved'": async (sample) => {
-    const code = sampleWith(PAGE, "receive('visit'") + sample.code;
+    const code = sampleWith(PAGE, 'const visits') + sample.code;
     const first = sample.start({ ...options, code });
     await evaluate(first, VISIT_ALL);
     const second = sample.start({ ...options, code });

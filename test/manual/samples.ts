@@ -47,6 +47,13 @@ export function sampleWith(page: string, text: string): string {
   return found[0]!;
 }
 
+/** Returns a sample as JavaScript that the oldest supported Node.js runs. */
+export function withoutTypes(sample: string): string {
+  const { code, errors } = transformSync('sample.mts', sample, { target: 'node20' });
+  expect(errors).toEqual([]);
+  return code;
+}
+
 /** Defines the tests of a page. The key of a check is a text that only its sample contains. */
 export function describePage(page: string, checks: Record<string, Check>): void {
   describe(`the page ${page}`, () => {
@@ -83,12 +90,8 @@ function runnable(printed: string, homes: string, { onTestFinished }: TestContex
     start({ before = '', code = printed, after = '', args = [], env = {} } = {}) {
       const text = [before, code, after].join('\n');
       const needsCluster = /\bcluster\b/.test(text) && !/\b(join|share)Cluster\b/.test(text);
-      const program = transformSync('sample.mts', `${needsCluster ? JOIN : ''}\n${text}`, {
-        target: 'node20',
-      });
-      expect(program.errors).toEqual([]);
       const file = join(folder, `${apps.length}.mjs`);
-      writeFileSync(file, program.code);
+      writeFileSync(file, withoutTypes(`${needsCluster ? JOIN : ''}\n${text}`));
       const options = { cwd: folder, env: { ...oneMachineEnv(home), ...env } };
       apps.push(new AppProcess([file, ...args], options));
       return apps.at(-1)!;

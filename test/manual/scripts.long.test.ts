@@ -4,7 +4,7 @@ import { expect } from 'vitest';
 import { describePage } from './samples.ts';
 
 describePage('docs/guide/scripts.md', {
-  'announce.mjs': async (sample) => {
+  'announce.mts': async (sample) => {
     await sample.start().line(/this guest has ended, but/);
     const server = sample.start({
       code: `cluster.on('member-joined', () => console.log('joined'));
@@ -17,7 +17,7 @@ describePage('docs/guide/scripts.md', {
     await server.line(/^banner: Maintenance at noon$/);
     expect(server.lines).not.toContain('joined');
   },
-  'backfill.mjs': async (sample) => {
+  'backfill.mts': async (sample) => {
     const shared = `export const cluster = await (await import('hearsay')).joinCluster();
       cluster.singleton('importer', async () => console.log('imports'));`;
     writeFileSync(join(sample.folder, 'cluster.mjs'), shared);
@@ -30,7 +30,8 @@ describePage('docs/guide/scripts.md', {
         rmdirSync('inside');
         console.log('done');
       }`;
-    const start = () => sample.start({ before, env: { HEARSAY_GUEST: '1' } });
+    const code = sample.code.replace('cluster.mts', 'cluster.mjs');
+    const start = () => sample.start({ before, code, env: { HEARSAY_GUEST: '1' } });
     for (const run of [start(), start()]) {
       expect(await run.ended()).toBe(0);
       expect(run.lines).toContain('done');

@@ -3,11 +3,11 @@ import { evaluate, EVALUATOR, nameOf, waitFor } from './evaluate.ts';
 import { describePage, sampleWith } from './samples.ts';
 
 const PAGE = 'docs/guide/send.md';
-const WORKER = sampleWith(PAGE, '// worker.mjs');
+const WORKER = sampleWith(PAGE, '// worker.mts');
 const WAIT = waitFor(`cluster.members.where({ role: 'worker' }).length`);
 
 describePage(PAGE, {
-  '// worker.mjs': async (sample) => {
+  '// worker.mts': async (sample) => {
     const app = sample.start({ after: EVALUATOR });
     expect(await evaluate(app, `cluster.send(cluster.self.name, 'add', { a: 2, b: 2 })`)).toBe(4);
   },

@@ -3,12 +3,12 @@ import { becomes, evaluate, EVALUATOR, waitFor } from './evaluate.ts';
 import { describePage, sampleWith } from './samples.ts';
 
 const PAGE = 'docs/guide/services.md';
-const SERVER = sampleWith(PAGE, '// search.mjs').replace('listen(0', "$&, '127.0.0.1'");
+const SERVER = sampleWith(PAGE, '// search.mts').replace('listen(0', "$&, '127.0.0.1'");
 const COUNT = `cluster.services.list('search').length`;
 const after = EVALUATOR;
 
 describePage(PAGE, {
-  '// search.mjs': async (sample) => {
+  '// search.mts': async (sample) => {
     await becomes(sample.start({ code: SERVER, after }), COUNT, 1);
   },
 

@@ -2,7 +2,7 @@ import { expect } from 'vitest';
 import { describePage, sampleWith, type Sample } from './samples.ts';
 
 const GUIDE = 'docs/guide/testing.md';
-const WORKER = sampleWith(GUIDE, 'function worker');
+const WORKER = sampleWith(GUIDE, 'function reportSize');
 
 /** These samples have assertions of their own. */
 async function expectToPass(sample: Sample, before = ''): Promise<void> {
@@ -13,9 +13,9 @@ async function expectToPass(sample: Sample, before = ''): Promise<void> {
 describePage(GUIDE, {
   'new World': async (sample) => expectToPass(sample),
   'world.partition': async (sample) => expectToPass(sample, sampleWith(GUIDE, 'new World')),
-  'function worker': async (sample) => {
+  'function reportSize': async (sample) => {
     const after = `const world = new (await import('hearsay/testing')).World({ seed: 1 });
-      world.start('a', (io) => worker(io, console.log));
+      world.start('a', (io) => reportSize(io, console.log));
       await world.run(60_000);`;
     await sample.start({ after }).line(/^1$/, 50);
   },

@@ -5,13 +5,13 @@ import { runSample } from './run-sample.ts';
 import { describePage } from './samples.ts';
 
 describePage('docs/guide/topics.md', {
-  "topic('orders')": async (sample) => {
+  "('orders')": async (sample) => {
     const first = sample.start();
     await first.line(/^order 42$/);
     await sample.start().line(/^order 42$/);
     await first.line(/^order 42$/, 1);
   },
-  "topic('bans')": async (sample) => {
+  "('bans')": async (sample) => {
     // A gap needs a long partition, so this sample runs in simulated time.
     const code = `import { World } from 'hearsay/testing';
       const world = new World({ seed: 1 });
@@ -29,7 +29,7 @@ describePage('docs/guide/topics.md', {
       await world.run(120_000);`;
     await sample.start({ code }).line(/^reloads after eve$/);
   },
-  "topic('articles')": async (sample) => {
+  "('articles')": async (sample) => {
     const before = `const articles = cluster.topic('articles');
       setImmediate(() => articles.publish('slow'));
       async function addToIndex(value) {
@@ -39,11 +39,11 @@ describePage('docs/guide/topics.md', {
       const rebuildIndex = () => console.log('rebuilds');`;
     await sample.start({ before }).line(/^rebuilds$/);
   },
-  "topic('deploys')": async (sample) => {
+  "('deploys')": async (sample) => {
     await runSample(sample, { code: "await cluster.topic('deploys').publish('v7');" });
     await sample.start().line(/^deployed v7$/);
   },
-  "topic('rows')": async (sample) => {
+  "('rows')": async (sample) => {
     const code = "const ids = []; cluster.topic('rows').on(({ value }) => ids.push(value));";
     const listener = await runSample(sample, { code });
     await runSample(sample);

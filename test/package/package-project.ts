@@ -3,6 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { withoutTypes } from '../manual/samples.ts';
 import { root } from '../support/ensure-built.ts';
 import { packedPackage } from '../support/packed-package.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
@@ -63,12 +64,10 @@ export class PackageProject {
     }
   }
 
-  /** Writes the first program of the README to `app.mjs`. */
+  /** Writes the application from the README to `app.mjs`. */
   writeReadmeProgram(): void {
-    this.write(
-      'app.mjs',
-      /```js\n(.*?)```/s.exec(this.read('node_modules/hearsay/README.md'))![1]!,
-    );
+    const readme = this.read('node_modules/hearsay/README.md');
+    this.write('app.mjs', withoutTypes(/\/\/ app\.mts\n.*?(?=```)/s.exec(readme)![0]));
   }
 
   /** Writes `same.cjs`. It prints `true` if `import` and `require` load one copy of the code. */
