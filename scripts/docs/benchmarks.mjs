@@ -84,14 +84,14 @@ function exactLimit() {
     const [median, p99] = figures('exact-limit', new RegExp(`^wait.*${store}`));
     return [store, Math.max(...allowed.map(Number)), median, p99];
   });
-  return figureTable(['store', 'most requests allowed', 'median wait', 'p99 of the wait'], rows);
+  return figureTable(['store', 'max requests allowed', 'median latency', 'p99 latency'], rows);
 }
 
 function detection() {
   return resultTable(
     [
-      ['a real process is killed, until all of 4 members know', 'crash', /a process: .* of 4 /],
-      ['a real process is killed, until all of 100 members know', 'crash', /a process: .* of 100 /],
+      ['a real process is killed, until all 4 members know', 'crash', /a process: .* of 4 /],
+      ['a real process is killed, until all 100 members know', 'crash', /a process: .* of 100 /],
       ['a process crashes at 5 % loss, until all know', 'detect', /^process crash.*5 % loss/],
       ['a machine loses power, until the first suspicion', 'detect', /: first suspicion/, 1],
       ['a machine loses power, from the first suspicion until all know', 'detect', /from the/, 1],
@@ -110,7 +110,7 @@ function falseFailures() {
       ['Lifeguard, five minutes with 10 starved members', 'starve', /^Lifeguard:/],
       ['SWIM, five minutes with 10 starved members', 'starve', /^SWIM:/],
     ],
-    'false failures',
+    'false positives',
   );
 }
 
@@ -118,10 +118,10 @@ function node() {
   return figureTable(
     ['measure', 'result'],
     [
-      ['memory (RSS) of an idle agent', ...figures('live', /^memory/)],
-      ['CPU time of an idle agent', ...figures('live', /^CPU/)],
-      ['UDP payload that an idle agent sends', ...figures('live', /each of 10 /)],
-      ['memory (RSS) after publishing at the full rate', namedFigures(linesOf('soak').at(-1)).RSS],
+      ['idle agent memory (RSS)', ...figures('live', /^memory/)],
+      ['idle agent CPU usage', ...figures('live', /^CPU/)],
+      ['idle agent UDP payload sent', ...figures('live', /each of 10 /)],
+      ['memory (RSS) after publishing at full speed', namedFigures(linesOf('soak').at(-1)).RSS],
     ],
   );
 }
@@ -131,7 +131,7 @@ function scale() {
     ['2,000 members join through one seed, until all agree', 'scale', /^all join/],
     ['499 of 2,000 members crash, until all know', 'scale', /^499 crash/],
     ['member lists when 10 of 1,000 members have 80 % loss', 'scale', /80 % loss/],
-    ['member lists when 10 of 1,000 members are deaf half of the time', 'scale', /no input/],
+    ['member lists when 10 of 1,000 members cannot receive half the time', 'scale', /no input/],
   ]);
 }
 
@@ -153,14 +153,14 @@ function queries() {
     const [lastReply, share, bytes] = split(measured);
     return [`${members} members, ${loss}`, lastReply, share, bytes];
   });
-  return figureTable(['cluster', 'last reply', 'replies at worst', 'sent by each member'], rows);
+  return figureTable(['cluster', 'last reply', 'lowest reply rate', 'sent per member'], rows);
 }
 
 function identities() {
   return resultTable([
-    ['time to sign an entry of 100 B', 'identities', /^Ed25519/],
-    ['time to verify an entry of 100 B', 'identities', /^Ed25519/, 1],
-    ['signature and certificate of an entry or event', 'identities', /certificate/, 1],
+    ['time to sign a 100 B entry', 'identities', /^Ed25519/],
+    ['time to verify a 100 B entry', 'identities', /^Ed25519/, 1],
+    ['signature and certificate per entry or event', 'identities', /certificate/, 1],
     ['idle traffic without identities', 'identities', /without identities/, 1],
     ['idle traffic with identities', 'identities', /with identities/, 1],
   ]);
@@ -168,11 +168,11 @@ function identities() {
 
 function simulator() {
   return resultTable([
-    ['million events a second, 2,000 nodes', 'speed', /^million.*N = 2,000/],
-    ['million events a second, 10,000 nodes', 'speed', /^million.*N = 10,000/],
-    ['memory for each entry of a member list', 'speed', /^memory/],
-    ['simulated time in one second, 2,000 nodes', 'flagship', /^simulated/],
-    ['speed of a run with 2,000 nodes', 'flagship', /^simulated/, 1],
+    ['million events per second, 2,000 nodes', 'speed', /^million.*N = 2,000/],
+    ['million events per second, 10,000 nodes', 'speed', /^million.*N = 10,000/],
+    ['memory per member list entry', 'speed', /^memory/],
+    ['simulated time per real second, 2,000 nodes', 'flagship', /^simulated/],
+    ['simulation speed, 2,000 nodes', 'flagship', /^simulated/, 1],
   ]);
 }
 
@@ -196,7 +196,7 @@ const OTHER_LIBRARIES = [
 export function libraryRows() {
   const columns = {
     '50 members join': /^50 agents join/,
-    'a crash is known to 100': /agents crashes/,
+    '100 members detect a crash': /agents crashes/,
     'idle UDP, 10 members': /each of 10 idle/,
     'idle UDP, 100 members': /each of 100 idle/,
     'idle process': /^memory/,

@@ -67,7 +67,7 @@ export async function suspicionTable() {
       seconds(suspicionTimeoutMs(options, live, accusers(3, 'refused'))),
     ];
   });
-  const head = ['live', 'Min', 'accused by 1', 'by 2', 'by 3', 'by 4', 'refused to 3'];
+  const head = ['live', 'Min', '1 accuser', '2 accusers', '3 accusers', '4 accusers', '3 refused'];
   return table(head, rows, { right: head.map(() => true) });
 }
 
