@@ -48,6 +48,7 @@ export function handleMessage(
     case 'gossip':
       return applyAndRefute(parts, env, from, message.updates);
     case 'join':
+      parts.joinClient.noteNewcomer();
       return parts.joinServer.handleJoin(env, from, message);
     case 'admit':
       return handleJoinReply(parts, env, from, message);
@@ -162,7 +163,7 @@ export function handleSendFailure(
       parts.reconnector.handleReplacedInstance(env, peer);
     return;
   }
-  parts.view.seedReplies?.handleAbsence(env, parts.view.book.addressOf(peer));
+  parts.joinClient.replies?.handleSendFailure(parts.view.book.addressOf(peer));
   if (parts.prober.handleSendFailure(env, peer, token, why)) return;
   if (parts.joinServer.handleSendFailure(env, peer, token, why)) return;
   parts.joinClient.handleSendFailure(env, token, why);

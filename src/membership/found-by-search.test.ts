@@ -171,7 +171,7 @@ test('a node that joins with a full address book goes on trying its saved addres
 
 test('a newcomer announces itself to a seed that replies after the join', () => {
   const world = newcomer();
-  world.command(({ data }, env) => data.startInitialSync(env, SEEDS));
+  world.command((node, env) => node.startInitialSync(env));
   for (const seed of ['s1', 's2']) {
     admit(world, seed);
     lastPage(world, seed);

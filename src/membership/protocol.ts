@@ -3,6 +3,7 @@
  * and the reading order.
  */
 import type { MemberInfo, Tags } from './members/member-info.ts';
+import type { JoinProgress } from './joining/seed-replies.ts';
 import { NOBODY, UsageError, type LogRecord, type MemberView } from '../core/index.ts';
 import type { Address, Disconnection, ResourceUsage, Peer, SendFailure } from '../core/index.ts';
 import { checkTags, checkZone, LEAVE_TIMEOUT_MS, type HearsayConfig } from './config.ts';
@@ -345,8 +346,10 @@ export abstract class MembershipProtocol<M extends Message> {
     return this.view.broadcasts.gossipRounds;
   }
 
-  protected get askedSeeds(): Iterable<Address> {
-    return this.#parts.joinClient.asked;
+  /** Keeps this node in the phase `syncing` after the join, until the first sync ends it. */
+  protected startSyncing(env: MembershipEnv): JoinProgress {
+    this.view.phases.isSyncing = true;
+    return this.#parts.joinClient.trackReplies(env.now);
   }
 
   /** Sets `view.features` on first use. */

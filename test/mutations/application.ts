@@ -22,7 +22,7 @@ export const APPLICATION_MUTATIONS: readonly Mutation[] = [
     id: 'synced-beside-missing',
     what: '`synced` resolves although the process with the map is missing',
     checker: 'synced',
-    file: 'features/state/sync/initial-sync.ts',
+    file: 'features/state/sync/sync-sources.ts',
     text: 'return this.#view.missing?.isAwaited(now) === true;',
     instead: 'return false;',
   },

@@ -127,9 +127,9 @@ export const MUTATIONS: readonly Mutation[] = [
   {
     id: 'synced-with-newcomer',
     what: 'nodes that start together take each other for synced members',
-    file: 'features/state/sync/initial-sync.ts',
-    text: 'const SILENCE_MS_MAX = 2000;',
-    instead: 'const SILENCE_MS_MAX = 0;',
+    file: 'membership/joining/seed-replies.ts',
+    text: 'const REPLY_MS_MAX = 2000;',
+    instead: 'const REPLY_MS_MAX = 0;',
   },
   {
     id: 'sync-without-deletions',

@@ -66,7 +66,7 @@ export class HearsayProtocol
 
   /** Gets the state and the map of the cluster. Call it before the join. `synced` follows. */
   startInitialSync(env: HearsayEnv): void {
-    this.data.startInitialSync(env, this.askedSeeds);
+    if (!this.isSyncing) this.data.startInitialSync(env, this.startSyncing(env));
   }
 
   /** True from `startInitialSync` until `synced`. */

@@ -22,6 +22,7 @@ export class MissingFeature implements Feature, MissingList {
   all: readonly MissingProcess[] = [];
   /** Addresses whose ports must be watched. */
   watched: ReadonlySet<Address> = new Set();
+  readonly closedPorts = new Set<Address>();
   listedMs = -Infinity;
   metAllMs = -Infinity;
   hasEarlierLeft = false;
@@ -81,10 +82,10 @@ export class MissingFeature implements Feature, MissingList {
 
   /** The port at a watched address has accepted a connection, or has no open one. */
   handlePort(env: MissingEnv, address: Address, isOpen: boolean): void {
-    const { book, seedReplies } = this.#view;
+    const { book } = this.#view;
     for (const process of this.#at(address)) process.port = isOpen ? 'open' : 'closed';
     this.#update(env);
-    if (!isOpen) return seedReplies?.handleAbsence(env, address);
+    if (!isOpen) return;
     // An answer shows a member that advertises another address, or a node of another cluster.
     env.send(book.peer(address, ANYONE), { type: 'ping', seq: this.#view.nextSeq(), updates: [] });
   }
@@ -175,6 +176,7 @@ export class MissingFeature implements Feature, MissingList {
       phases.isSyncing &&
       (this.hasEarlierLeft ||
         this.#known.some((one) => one.isEarlier && one.member?.status === 'left'));
+    this.closedPorts.clear();
     const hadUnmet = this.metAllMs === Infinity;
     this.metAllMs = Math.min(this.metAllMs, env.now);
     for (const known of Object.values(this.#sources)) {
@@ -183,6 +185,7 @@ export class MissingFeature implements Feature, MissingList {
         process.isEarlier ||= mayInherit && !process.isMember;
         const missing = isOwn ? undefined : process.missing;
         if (!process.isListed && !process.isMember && missing === undefined) known.delete(id);
+        if (process.port === 'closed') this.closedPorts.add(process.listed.address);
         if (missing === undefined) continue;
         if (!process.isMet && (process.isEarlier || hadUnmet)) this.metAllMs = Infinity;
         // A large list of dead addresses must not take all descriptors. Others wait their turn.

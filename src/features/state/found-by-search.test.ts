@@ -34,7 +34,7 @@ function firstSymbol(entryCount: number) {
 /** A newcomer without entries, whose first comparison has shown that its seed has this many. */
 function comparing(entryCount: number): IsolatedNode {
   const world = newcomer();
-  world.command(({ data }, env) => data.startInitialSync(env, SEEDS));
+  world.command((node, env) => node.startInitialSync(env));
   admit(world);
   lastPage(world);
   world.run(1);
@@ -73,7 +73,7 @@ test.for([
     node
       .feature(missingFeature)
       .list(env, 'entries', [{ address: SEEDS[1]!, isEarlier: true, accepts: true }]);
-    node.data.startInitialSync(env, SEEDS);
+    node.startInitialSync(env);
   });
   admit(world);
   const updates = [world.update('s1', 'alive', { tags })];

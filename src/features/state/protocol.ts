@@ -5,7 +5,8 @@ import { KEY_BYTES_MAX, type Entry, type MapEntry, type StateEntry } from './ent
 import type { Tags } from '../../membership/members/member-info.ts';
 import type { SetChecksum } from './reconcile/reconciliation-set.ts';
 import { isLive, UsageError, textBytes } from '../../core/index.ts';
-import type { Address, HeldEntry, ResourceUsage, LogRecord, Peer } from '../../core/index.ts';
+import type { HeldEntry, ResourceUsage, LogRecord, Peer } from '../../core/index.ts';
+import type { JoinProgress } from '../../membership/joining/seed-replies.ts';
 import type { Member } from '../../membership/events.ts';
 import type { Feature } from '../kit/feature.ts';
 import type { FeatureHandOver } from '../../membership/env.ts';
@@ -39,7 +40,8 @@ export class StateFeature implements Feature {
   readonly #antiEntropy: AntiEntropy;
   readonly #mail: EntryMail;
   readonly #pendingWrites: PendingMapWrites;
-  readonly #initialSync: InitialSync;
+  /** Undefined for a node that joins without a first sync. */
+  #initialSync: InitialSync | undefined;
   #heldCache: { readonly changes: number; readonly entries: readonly HeldEntry[] } | undefined;
 
   constructor(view: MembershipView, shared: ProcessSharedData, channels: Channels) {
@@ -53,7 +55,6 @@ export class StateFeature implements Feature {
     this.#mail = new EntryMail(view, channels, this.#replica, this.#antiEntropy);
     this.#pendingWrites = new PendingMapWrites(view, this.#replica, this.#antiEntropy);
     this.replicaWaits = new ReplicaWaits(view, channels, this.#replica, this.#mail);
-    this.#initialSync = new InitialSync(view, this.#antiEntropy, this.#replica);
   }
 
   /**
@@ -174,8 +175,9 @@ export class StateFeature implements Feature {
   }
 
   /** Syncs when this node has joined. The event `synced` follows. */
-  startInitialSync(env: StateEnv, askedSeeds: Iterable<Address>): void {
-    this.#initialSync.start(env, askedSeeds);
+  startInitialSync(env: StateEnv, join: JoinProgress): void {
+    this.#initialSync = new InitialSync(this.#view, this.#antiEntropy, this.#replica, join);
+    if (this.#view.selfSlot >= 0) this.#initialSync.handleJoined(env);
   }
 
   restore(env: StateEnv, records: readonly LogRecord[], absentMs: number): void {
@@ -198,7 +200,7 @@ export class StateFeature implements Feature {
   handleJoined(env: StateEnv): void {
     this.#replica.handleJoined(env);
     this.#pendingWrites.handleJoined(env);
-    this.#initialSync.handleJoined(env);
+    this.#initialSync?.handleJoined(env);
     this.#antiEntropy.scheduleSync(env);
   }
 
@@ -239,9 +241,9 @@ export class StateFeature implements Feature {
         this.#handleClockSkew(env, from, message);
         break;
       default: {
-        if (message.type === 'data-compare' && this.#initialSync.delays(env, from, message)) break;
+        if (message.type === 'data-compare' && this.#initialSync?.holds(env, from, message)) break;
         this.#handleOutcome(env, this.#antiEntropy.handleMessage(env, from, message));
-        this.#initialSync.handleMessage(env, from, message);
+        this.#initialSync?.handleMessage(env, from, message);
       }
     }
     this.#replica.marks.shrink(env);
@@ -255,7 +257,7 @@ export class StateFeature implements Feature {
       this.#mail.handleTimer(env, timer);
     else if (timer === Timer.ValueBatch) this.#largeValues.batches.handleTimer(env);
     else if (timer === Timer.ReplicaRetry) this.replicaWaits.handleRetry(env);
-    else if (timer === Timer.InitialSync) this.#initialSync.handleTimer(env);
+    else if (timer === Timer.InitialSync) this.#initialSync?.handleTimer(env);
     else if (timer === Timer.SymbolPreparation)
       this.#handleOutcome(env, this.#antiEntropy.handlePreparationTimer(env));
     else if (timer === Timer.StateGossip) this.#replica.broadcast.sendRound(env);
@@ -360,7 +362,7 @@ export class StateFeature implements Feature {
     this.#replica.log.reportUnused(env);
     if (outcome === undefined) return;
     this.#pendingWrites.markReady(env);
-    this.#initialSync.handleOutcome(env, outcome);
+    this.#initialSync?.handleOutcome(env, outcome);
   }
 
   #handleGossip(env: StateEnv, from: Peer, entries: readonly Entry[]): void {

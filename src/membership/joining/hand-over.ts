@@ -5,11 +5,13 @@
  * One other member is asked again and again what it has, and gets what it lacks. Earlier copies do
  * not count, because their members may have failed or left since.
  */
+import { ROUNDING_MS } from '../../core/index.ts';
 import type { MemberInfo } from '../members/member-info.ts';
 import type { FeatureHandOver, MembershipEnv } from '../env.ts';
 import type { Undelivered } from '../events.ts';
 import type { MembershipView } from '../members/membership-view.ts';
 import { isGuest } from '../members/guest.ts';
+import { Timer } from '../timers.ts';
 
 export class HandOver {
   readonly #view: MembershipView;
@@ -18,6 +20,7 @@ export class HandOver {
   #features: readonly FeatureHandOver[] = [];
   #successorSlot = -1;
   #nextSuccessorMs = 0;
+  #nextPollMs = -Infinity;
   #rounds = 0;
   /** Rounds since a message arrived. Counted instead of time, because this node may be paused. */
   #silentRounds = 0;
@@ -57,11 +60,15 @@ export class HandOver {
     return staying.every(isSyncing) ? staying : [];
   }
 
-  /** Asks the dependents if they have finished. Returns how long to wait for them, or 0. */
-  askDependents(env: MembershipEnv): number {
+  /** True while there are dependents. Polls them, and sets `LeaveTimeout` for the next call. */
+  awaitsDependents(env: MembershipEnv): boolean {
     const dependents = env.now < this.#endMs ? this.dependents : [];
+    if (dependents.length === 0) return false;
+    if (env.now < this.#nextPollMs - ROUNDING_MS) return true;
     for (const { peer } of dependents) this.#view.phases.ask(env, peer);
-    return dependents.length === 0 ? 0 : DEPENDENTS_MS;
+    this.#nextPollMs = env.now + DEPENDENTS_MS;
+    env.after(DEPENDENTS_MS, Timer.LeaveTimeout);
+    return true;
   }
 
   /** True if others have everything, or if there is no use in waiting. */

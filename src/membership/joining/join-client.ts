@@ -7,6 +7,7 @@ import type { MembershipEnv } from '../env.ts';
 import { sample } from '../saved-records.ts';
 import { Timer } from '../timers.ts';
 import { isBurstNotice } from './join-burst.ts';
+import { type JoinProgress, SeedReplies } from './seed-replies.ts';
 import type { MembershipView } from '../members/membership-view.ts';
 
 export class JoinClient {
@@ -24,6 +25,8 @@ export class JoinClient {
   /** The instance that answered a ping at each seed, and the time of its first answer. */
   #answered: Map<Address, { readonly nodeId: NodeId; readonly sinceMs: number }> | undefined;
   #acceptedBy: Peer | undefined;
+  #replies: SeedReplies | undefined;
+  #hasNewcomers = false;
   /** True if the accepting seed has sent something since the last round. */
   #isReceiving = false;
   #nextRoundMs = 0;
@@ -46,9 +49,21 @@ export class JoinClient {
     return this.#acceptedBy;
   }
 
-  /** Seeds with an open request. */
-  get asked(): Iterable<Address> {
-    return this.#joinsSent?.values() ?? [];
+  /** Undefined unless this node is in its first sync. */
+  get replies(): SeedReplies | undefined {
+    return this.#view.phases.isSyncing ? this.#replies : undefined;
+  }
+
+  /** Starts to record the replies of the seeds, for the first sync. */
+  trackReplies(now: number): JoinProgress {
+    this.#replies = new SeedReplies(this.#view);
+    for (const seed of this.#joinsSent?.values() ?? []) this.#noteRequest(seed, now);
+    return this.#replies;
+  }
+
+  /** Call it when another node asks this one to let it join. */
+  noteNewcomer(): void {
+    this.#hasNewcomers = true;
   }
 
   /** Returns the new ones. */
@@ -178,10 +193,14 @@ export class JoinClient {
   #sendJoin(env: MembershipEnv, seed: Address): void {
     const token = this.#view.nextSeq();
     (this.#joinsSent ??= new Map()).set(token, seed);
-    this.#view.seedReplies?.noteRequest(seed, env.now);
+    this.#noteRequest(seed, env.now);
     const { phases, self } = this.#view;
     const message = { type: 'join', info: self.info, announcement: phases.own } as const;
     env.sendReliably(this.#anyPeerAt(seed), message, token, 'bulk');
+  }
+
+  #noteRequest(to: Address, now: number): void {
+    this.replies?.noteRequest(to, now, !this.seeds.has(to) && !this.previousAddresses.has(to));
   }
 
   /** False for the timer of an earlier round. */
@@ -193,7 +212,7 @@ export class JoinClient {
   handleJoinReply(env: MembershipEnv, from: Peer, reply: JoinReply): void {
     const { self, clusterClock, roster } = this.#view;
     if (reply.announcement) this.#view.phases.apply(env, from, reply.announcement);
-    this.#view.seedReplies?.handleReply(from, reply, this.seeds);
+    this.replies?.handleReply(from, env.now);
     // A node that started a cluster alone takes over the time, too, until a member shares its own.
     const isTimeShared = self.isClockConfirmed && roster.size > 1;
     const adoptsTime = this.hasJoined ? !isTimeShared : this.#acceptedBy === undefined;
@@ -334,8 +353,7 @@ export class JoinClient {
    * request would tell them that the cluster is new, so they would stop waiting for its data.
    */
   #asksOnlySeeds(round: number): boolean {
-    const replies = this.#view.seedReplies;
-    return round < ROUNDS_FOR_SEEDS && replies?.hasNewcomers === true && replies.silent.length > 0;
+    return round < ROUNDS_FOR_SEEDS && this.#hasNewcomers && this.replies?.hasSilentSeeds === true;
   }
 
   #withoutOwn(env: MembershipEnv, addresses: readonly Address[]): ReadonlySet<Address> {

@@ -44,7 +44,6 @@ export class JoinServer {
     }
     this.#pingSender.noteInboundStream(env, from); // The joining node opened a connection.
     this.#view.phases.apply(env, from, announcement);
-    this.#view.seedReplies?.handleJoin(env, from);
     this.#view.clusterClock.receiveGeneration(env, info.generation);
     for (const { joiningNode } of this.#allPending()) if (joiningNode === from) return;
     if (this.pendingCount >= PENDING_JOINS_MAX || !env.keep(from)) {

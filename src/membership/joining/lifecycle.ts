@@ -84,6 +84,7 @@ export class Lifecycle {
     // They have accepted this node, too, and end their bursts when it has announced itself.
     const otherSeeds = isInBurst ? joinClient.otherSeeds() : [];
     joinClient.markJoined();
+    if (server === undefined) joinClient.replies?.stopExpecting();
     view.self.joined = { now: env.now, wallMs: env.wallMs };
     view.self.greeter = server;
     view.self.saveGeneration(env);
@@ -105,9 +106,8 @@ export class Lifecycle {
   /** Announces this node to a seed that replies late, because the gossip about it may be over. */
   handleLastPage(env: MembershipEnv, from: Peer): void {
     const { joinClient, pushPull, view } = this.#parts;
-    const isLate = joinClient.hasJoined && view.seedReplies?.awaitsListOf(from) === true;
-    if (isLate && view.seedReplies?.isSenior(from) === true) pushPull.sendOwnUpdate(env, from);
-    view.seedReplies?.handleLastPage(env, from);
+    const isLate = joinClient.replies?.handleLastPage(from) === true && joinClient.hasJoined;
+    if (isLate && view.phases.of(from)?.hasData !== false) pushPull.sendOwnUpdate(env, from);
   }
 
   /** Starts gossip and push-pull after a burst of joins, see `join-burst.ts`. */
@@ -215,8 +215,7 @@ export class Lifecycle {
   /** Stops, but first lets new members finish a sync that only this node can serve. */
   stop(env: MembershipEnv): void {
     const handOver = this.#finishedHandOver;
-    const waitMs = handOver?.askDependents(env) ?? 0;
-    if (waitMs > 0) return env.after(waitMs, Timer.LeaveTimeout);
+    if (handOver?.awaitsDependents(env) === true) return;
     const unsynced = handOver?.dependents.map(({ name }) => name) ?? [];
     const undelivered = handOver?.undelivered(env);
     const { successor } = handOver ?? {};

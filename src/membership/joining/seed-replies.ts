@@ -1,122 +1,100 @@
-/**
- * What the seeds of a joining node turn out to be, also after one has accepted it.
- *
- * Nodes that start together accept each other. A node that asks this one to join is such a
- * newcomer. Each other seed that replies is senior: it has joined before, or joins through others.
- */
-import type { Address, Book, NodeId, Peer } from '../../core/index.ts';
-import type { MembershipEnv } from '../env.ts';
-import type { JoinReply } from '../messages.ts';
+/** Which seeds have replied to a joining node, including those that reply after it has joined. */
+import type { Address, NodeId, Peer } from '../../core/index.ts';
+import type { MembershipView } from '../members/membership-view.ts';
 
-export class SeedReplies {
-  /** Time at which a seed was last asked for the first time, or again after a failure. */
-  askedMs = -Infinity;
-  readonly #book: Book;
-  readonly #onChange: (env: MembershipEnv) => void;
+/** What the first sync needs to know about the join. */
+export interface JoinProgress {
+  /** The nodes that have accepted this one and sent their member list, fastest first. */
+  readonly acceptedBy: readonly Peer[];
+  /** True if it has accepted this node, and wasn't asked merely because it had joined through it. */
+  isSeed(peer: Peer): boolean;
+  /** True while another seed can be expected to reply. */
+  expectsReply(now: number): boolean;
+}
+
+export class SeedReplies implements JoinProgress {
+  readonly #view: MembershipView;
   readonly #seeds = new Map<Address, 'silent' | 'absent' | 'heard'>();
+  /** Members that were asked as a last resort, because no seed had replied. */
+  readonly #fallbacks = new Set<Address>();
   readonly #replies = new Map<NodeId, Reply>();
-  readonly #newcomers = new Map<NodeId, 'first' | 'second'>();
   /** Number of replies from seeds that advertise another address than the one that was asked. */
   #aliases = 0;
+  #expectedUntilMs = -Infinity;
 
-  constructor(book: Book, onChange: (env: MembershipEnv) => void) {
-    this.#book = book;
-    this.#onChange = onChange;
+  constructor(view: MembershipView) {
+    this.#view = view;
   }
 
-  /** Seeds that may still reply. */
-  get silent(): Address[] {
-    const silent = [...this.#seeds.keys()].filter((seed) => this.#seeds.get(seed) === 'silent');
-    return silent.length > this.#aliases ? silent : [];
-  }
-
-  /** Senior seeds whose member list has arrived, in the order of their replies. */
-  get seniors(): Peer[] {
+  get acceptedBy(): Peer[] {
     return [...this.#replies]
-      .filter(([nodeId, { hasList }]) => hasList && !this.#newcomers.has(nodeId))
-      .map(([nodeId, { address }]) => this.#book.peer(address, nodeId));
+      .filter(([, { hasList }]) => hasList)
+      .map(([nodeId, { address }]) => this.#view.book.peer(address, nodeId));
   }
 
-  get hasNewcomers(): boolean {
-    return this.#newcomers.size > 0;
+  get hasSilentSeeds(): boolean {
+    // The check of a port gives up on a vanished machine much sooner than a join request does.
+    const closed = this.#view.missing?.closedPorts;
+    const silent = [...this.#seeds].filter(
+      ([seed, state]) => state === 'silent' && !closed?.has(seed),
+    );
+    return silent.length > this.#aliases;
   }
 
-  isNewcomer(peer: Peer): boolean {
-    return this.#newcomers.has(this.#book.nodeIdOf(peer));
+  isSeed(peer: Peer): boolean {
+    const reply = this.#replies.get(this.#view.book.nodeIdOf(peer));
+    return reply !== undefined && !this.#fallbacks.has(reply.address);
   }
 
-  /** True for a newcomer whose request came while this node had none open there. */
-  hasAskedFirst(peer: Peer): boolean {
-    return this.#newcomers.get(this.#book.nodeIdOf(peer)) === 'first';
+  expectsReply(now: number): boolean {
+    return now < this.#expectedUntilMs && this.hasSilentSeeds;
   }
 
-  /** False for a node that was asked only because it had joined through this one. */
-  hasReplied(peer: Peer): boolean {
-    const reply = this.#replies.get(this.#book.nodeIdOf(peer));
-    return reply !== undefined && (reply.isSeed || !this.hasAskedFirst(peer));
+  /** Call it when this node starts a cluster alone, which it does only after waiting for them. */
+  stopExpecting(): void {
+    this.#expectedUntilMs = -Infinity;
   }
 
-  awaitsListOf(peer: Peer): boolean {
-    return this.#replies.get(this.#book.nodeIdOf(peer))?.hasList === false;
-  }
-
-  isSenior(peer: Peer): boolean {
-    return this.hasReplied(peer) && !this.isNewcomer(peer);
-  }
-
-  /** True if the seed had joined when it replied. */
-  wasMember(peer: Peer): boolean {
-    return this.#replies.get(this.#book.nodeIdOf(peer))?.wasMember === true;
-  }
-
-  noteRequest(seed: Address, now: number): void {
-    if (this.#isAsked(seed)) return;
+  /** Repeating an unanswered request doesn't extend the wait. */
+  noteRequest(seed: Address, now: number, isFallback: boolean): void {
+    if (isFallback) this.#fallbacks.add(seed);
+    else this.#fallbacks.delete(seed);
+    if ((this.#seeds.get(seed) ?? 'absent') !== 'absent') return;
     this.#seeds.set(seed, 'silent');
-    this.askedMs = now;
+    this.#expectedUntilMs = now + REPLY_MS_MAX;
   }
 
-  handleAbsence(env: MembershipEnv, seed: Address): void {
-    if (this.#seeds.get(seed) !== 'silent') return;
-    this.#seeds.set(seed, 'absent');
-    this.#onChange(env);
+  handleSendFailure(seed: Address): void {
+    if (this.#seeds.get(seed) === 'silent') this.#seeds.set(seed, 'absent');
   }
 
-  handleJoin(env: MembershipEnv, from: Peer): void {
-    if (this.isNewcomer(from) || this.#newcomers.size >= NODES_MAX) return;
-    const isAsked = this.#isAsked(this.#book.addressOf(from));
-    this.#newcomers.set(this.#book.nodeIdOf(from), isAsked ? 'second' : 'first');
-    this.#onChange(env);
-  }
-
-  handleReply(from: Peer, { wallMs }: JoinReply, seeds: ReadonlySet<Address>): void {
-    const book = this.#book;
+  /** The seed's member list follows its reply. */
+  handleReply(from: Peer, now: number): void {
+    const { book } = this.#view;
     const [address, nodeId] = [book.addressOf(from), book.nodeIdOf(from)];
-    if (this.#replies.has(nodeId) || this.#replies.size >= NODES_MAX) return;
-    const isSeed = seeds.has(address);
-    this.#replies.set(nodeId, { address, isSeed, wasMember: wallMs > 0, hasList: false });
+    if (this.#replies.has(nodeId) || this.#replies.size >= REPLIES_MAX) return;
+    this.#replies.set(nodeId, { address, hasList: false });
+    this.#expectedUntilMs = now + REPLY_MS_MAX;
   }
 
-  handleLastPage(env: MembershipEnv, from: Peer): void {
-    const reply = this.#replies.get(this.#book.nodeIdOf(from));
-    if (reply === undefined || reply.hasList) return;
+  /** Returns true if this page completes the reply of a seed. */
+  handleLastPage(from: Peer): boolean {
+    const reply = this.#replies.get(this.#view.book.nodeIdOf(from));
+    if (reply === undefined || reply.hasList) return false;
     reply.hasList = true;
     if (this.#seeds.has(reply.address)) this.#seeds.set(reply.address, 'heard');
     else this.#aliases++;
-    this.#onChange(env);
-  }
-
-  #isAsked(seed: Address): boolean {
-    return (this.#seeds.get(seed) ?? 'absent') !== 'absent';
+    return true;
   }
 }
 
 /** Has no `Peer`, because its route is not kept. */
 interface Reply {
   readonly address: Address;
-  readonly isSeed: boolean;
-  readonly wasMember: boolean;
   hasList: boolean;
 }
 
-/** As many as the largest burst of joins has. */
-const NODES_MAX = 4096;
+/** Wait for a silent seed. A single node without `name` waits as long before it starts alone. */
+const REPLY_MS_MAX = 2000;
+/** The largest burst of joins. */
+const REPLIES_MAX = 4096;

@@ -6,7 +6,6 @@
  */
 import { isLive, BoundedMap, coverageMark, invariantBroken } from '../../core/index.ts';
 import type { Address, NodeId } from '../../core/index.ts';
-import type { SeedReplies } from '../joining/seed-replies.ts';
 import { isRenewal, changedUpdate, equalTags, NO_ACCUSERS } from './member-info.ts';
 import type { MemberInfo, MemberUpdate, Tags } from './member-info.ts';
 import { compareUpdates } from './merge-order.ts';
@@ -23,8 +22,6 @@ import { handleUpdateAboutSelf } from './refutation.ts';
 import { encodeAddress, SAVED_ADDRESSES_MAX } from '../saved-records.ts';
 
 export class MembershipView extends MemberList {
-  /** Set until the first sync of a joining node is complete. */
-  seedReplies: SeedReplies | undefined;
   /** Start of the next probe period. Other timers align with it, see `probing/beat.ts`. */
   beatMs = 0;
   readonly #recentUpdates: (MemberUpdate | undefined)[] = Array.from({ length: RECENT_MASK + 1 });

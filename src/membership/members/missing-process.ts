@@ -24,6 +24,8 @@ export interface MissingList {
   readonly all: readonly MissingProcess[];
   /** Processes that started before this node, and are live members. */
   readonly earlierMembers: readonly Peer[];
+  /** Listed addresses at which no connection was accepted. */
+  readonly closedPorts: ReadonlySet<Address>;
   /** Time at which discovery has last shown its processes. */
   readonly listedMs: number;
   /** Time since when no earlier process, or successor of one, is missing that was never met. */

@@ -40,6 +40,25 @@ test.for<[Seeds, number]>([
   expect(await start(nodes)).toEqual([KEYS, KEYS, KEYS]);
 });
 
+test('a chain of newcomers waits as long as its first link does', async (context) => {
+  const { world, start } = setUp(context);
+  await start({ a: '' }, KEYS);
+  world.apply({ type: 'pause', node: 'a' });
+  const counts: number[] = [];
+  for (const [name, seed] of ['ba', 'cb', 'dc']) {
+    world.start(name!, async ({ joinCluster }) => {
+      const cluster = await joinCluster({ name, seeds: [addressOf(seed!)], retry: true });
+      await cluster.synced;
+      counts.push([...cluster.map].length);
+    });
+    await world.run(500);
+  }
+  await world.run(6500);
+  world.apply({ type: 'resume', node: 'a' });
+  await world.until(() => counts.length === 3);
+  expect(counts).toEqual([KEYS, KEYS, KEYS]);
+});
+
 test.for<Seeds>([
   { a: 'abc', b: 'abc', c: 'abc' },
   { a: 'ab', b: 'ab', c: 'ab' },

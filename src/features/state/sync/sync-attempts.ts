@@ -1,0 +1,76 @@
+/** Sends the requests of the first sync, and repeats them with backoff, because they may be lost. */
+import type { Peer } from '../../../core/index.ts';
+import type { MembershipView } from '../../../membership/members/membership-view.ts';
+import type { StateEnv } from '../env.ts';
+import type { StateMessage } from '../messages.ts';
+import { isSameChecksum } from '../reconcile/reconciliation-set.ts';
+import type { StateReplica } from '../state-replica.ts';
+import type { AntiEntropy } from './anti-entropy.ts';
+import type { SyncPlan } from './sync-sources.ts';
+
+export class SyncAttempts {
+  readonly #view: MembershipView;
+  readonly #antiEntropy: AntiEntropy;
+  readonly #replica: StateReplica;
+  #partner: Peer | undefined;
+  /** Requests sent to the current partner. */
+  #count = 0;
+  #retryInMs = 0;
+
+  constructor(view: MembershipView, antiEntropy: AntiEntropy, replica: StateReplica) {
+    this.#view = view;
+    this.#antiEntropy = antiEntropy;
+    this.#replica = replica;
+  }
+
+  /** True if the first request was not enough. */
+  get isRepeating(): boolean {
+    return this.#count > 1;
+  }
+
+  handleTick(tickMs: number): void {
+    this.#retryInMs -= tickMs;
+  }
+
+  /** Contacts a new partner immediately, and the same one when the retry is due. */
+  send(env: StateEnv, plan: SyncPlan): void {
+    const partners = plan.type === 'waiting' ? [] : plan.partners;
+    const isSame =
+      this.#partner === undefined ? partners.length === 0 : partners.includes(this.#partner);
+    if (isSame && this.#retryInMs > 0) return;
+    if (!isSame) [this.#partner, this.#count] = [partners[0], 0];
+    const [view, partner] = [this.#view, this.#partner];
+    // Members don't broadcast that they have the data now, so this node has to ask.
+    if (partner === undefined || this.#count > 0) this.#askRandomMember(env);
+    this.#retryInMs = RETRY_MS << (partner === undefined ? 0 : Math.min(this.#count, 3));
+    this.#count++;
+    if (partner === undefined) return;
+    if (plan.type === 'merging') view.phases.ask(env, partner);
+    // Members that have left may stop at any moment, so there is no time to try them in turn.
+    const targets = view.hasLeft(partner) ? partners : [partner];
+    for (const target of targets) this.#antiEntropy.syncWith(env, target, true);
+  }
+
+  handleMessage(env: StateEnv, from: Peer, message: StateMessage): void {
+    if (from !== this.#partner) return;
+    if (message.type === 'data-symbols' || message.type === 'data-ask') {
+      // The sync is making progress, and a retry would restart it.
+      this.#retryInMs = Math.max(this.#retryInMs, this.#view.config.probeTimeoutMs / 2);
+    } else if (message.type === 'data-page') {
+      // An empty page shows that syncs overlap, and another one would keep that going.
+      if (message.last && message.entries.length > 0) this.#antiEntropy.syncWith(env, from, true);
+    } else if (message.type === 'data-compare' && this.#view.phases.of(from)?.hasData !== false) {
+      // The source has started its own sync, and two syncs would bring every entry twice.
+      const { checksum } = this.#replica.table.digests;
+      if (!isSameChecksum(message.checksum, checksum)) this.#antiEntropy.cancelSync(from);
+    }
+  }
+
+  #askRandomMember(env: StateEnv): void {
+    const peer = this.#view.pickPeer(env.random);
+    if (peer !== undefined) this.#view.phases.ask(env, peer);
+  }
+}
+
+/** Time until the first retry. Most round trips are shorter. */
+const RETRY_MS = 250;

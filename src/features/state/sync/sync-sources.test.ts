@@ -1,0 +1,190 @@
+/** The choices of one node in its first sync, with scripted seeds s1 and s2. */
+import { describe, expect, test } from 'vitest';
+import { admit, lastPage, newcomer, SEEDS } from '../../../../test/membership/joining-node.ts';
+import { ANNOUNCEMENT_SEQ, encodeAnnouncement } from '../../../membership/wire/announcement.ts';
+import { missingFeature } from '../../missing/index.ts';
+
+const SYNCING = { level: 1, phase: 'syncing', hasData: false } as const;
+const READY = { level: 1, phase: 'ready', hasData: true } as const;
+
+function setUp() {
+  const world = newcomer({ probeIntervalMs: 60_000 });
+  world.command((node, env) => node.startInitialSync(env));
+  const announce = (name, announcement) => {
+    const seq = ANNOUNCEMENT_SEQ + 2 * encodeAnnouncement(announcement);
+    world.receive(name, { type: 'ack', seq, updates: [] });
+  };
+  const message = (type) => ({ type, checksum: world.node.data.checksum, mapStatus: 'fresh' });
+  return {
+    world,
+    announce,
+    /** A seed accepts the node. Without an announcement, it runs 0.4. */
+    accept(seed: string, announcement?, ...members: string[]) {
+      if (announcement) announce(seed, announcement);
+      admit(world, seed);
+      lastPage(world, seed, ...members);
+      world.run(20);
+    },
+    agree: (name: string) => world.receive(name, message('data-agree')),
+    request: (name: string) => world.receive(name, message('data-compare')),
+    // The routine syncs after a join are packets, which have no token.
+    isAsked: (name: string) => world.sentOf('data-compare', name).some(({ token }) => token > 0),
+    isAnswered: (name: string) => world.sentOf('data-agree', name).length > 0,
+    isSynced: () => world.eventsOf('synced').length > 0,
+  };
+}
+
+describe('copying', () => {
+  test.for([
+    ['is ready', READY],
+    ['is leaving', { ...READY, phase: 'leaving' }],
+    ['has a future level', { ...READY, level: 200 }],
+    ['runs 0.4', undefined],
+  ])('a seed that %s is enough, although another is silent', ([, announcement]) => {
+    const { accept, agree, isSynced, world } = setUp();
+    accept('s1', announcement);
+    agree('s1');
+    expect([isSynced(), world.eventsOf('synced-without-source')]).toEqual([true, []]);
+  });
+
+  test('a seed with the data is preferred to one that replied first', () => {
+    const { accept, isAsked } = setUp();
+    accept('s1', SYNCING);
+    accept('s2', READY);
+    expect([isAsked('s1'), isAsked('s2')]).toEqual([false, true]);
+  });
+
+  test('a late announcement does not undo a newer one', () => {
+    const { accept, agree, announce, isSynced } = setUp();
+    accept('s1', READY);
+    announce('s1', SYNCING);
+    agree('s1');
+    expect(isSynced()).toBe(true);
+  });
+
+  test('the request of a source is answered only if the copy needs a retry', () => {
+    const { accept, isAnswered, request, world } = setUp();
+    accept('s1', READY);
+    request('s1');
+    expect(isAnswered('s1')).toBe(false);
+    world.run(300);
+    expect(isAnswered('s1')).toBe(true);
+  });
+
+  test('another new node is answered only after the copy', () => {
+    const { accept, agree, isAnswered, request, world } = setUp();
+    accept('s1', READY);
+    accept('s2', SYNCING);
+    request('s2');
+    world.run(10_000);
+    expect(isAnswered('s2')).toBe(false);
+    agree('s1');
+    expect(isAnswered('s2')).toBe(true);
+  });
+
+  test.for([
+    { members: [], source: 's1' },
+    { members: ['m'], source: 'm' },
+  ])('beside a seed that has left and $members, the source is $source', ({ members, source }) => {
+    const { announce, isAsked, world } = setUp();
+    announce('s1', { ...READY, phase: 'leaving' });
+    admit(world);
+    const updates = [world.update('s1', 'left'), ...members.map((name) => world.update(name))];
+    world.receive('s1', { type: 'page', updates, last: true, wantsReply: false });
+    world.run(20);
+    expect(['s1', 'm'].filter(isAsked)).toEqual([source]);
+  });
+
+  test('a seed that has left and stopped is given up', () => {
+    const { accept, isSynced, world } = setUp();
+    accept('s1', READY);
+    world.run(3000);
+    world.gossip('s1', world.update('s1', 'left'));
+    world.run(1900);
+    expect(isSynced()).toBe(false);
+    world.run(200);
+    expect(isSynced()).toBe(true);
+  });
+});
+
+describe('waiting', () => {
+  test('a silent seed delays the merge by two seconds', () => {
+    const { accept, isAsked, world } = setUp();
+    accept('s1', SYNCING);
+    world.run(1900);
+    expect(isAsked('s1')).toBe(false);
+    world.run(200);
+    expect(isAsked('s1')).toBe(true);
+  });
+
+  test('a seed whose port is closed causes no delay', () => {
+    const { accept, isAsked, world } = setUp();
+    world.command((node, env) => {
+      const missing = node.feature(missingFeature);
+      missing.list(env, 'seeds', [{ address: SEEDS[1]!, isEarlier: true }]);
+      missing.handlePort(env, SEEDS[1]!, false);
+    });
+    accept('s1', SYNCING);
+    expect(isAsked('s1')).toBe(true);
+  });
+
+  test('a node keeps asking for the phase, because announcements may be lost', () => {
+    const { accept, announce, isAsked, world } = setUp();
+    accept('s1', SYNCING);
+    world.run(1000);
+    const asks = world.sentOf('ack', 's1').filter(({ message }) => message.seq % 2 === 1);
+    expect(asks.length).toBeGreaterThan(2);
+    announce('s1', READY);
+    world.run(20);
+    expect(isAsked('s1')).toBe(true);
+  });
+});
+
+describe('merging', () => {
+  function merging(...members: string[]) {
+    const node = setUp();
+    node.accept('s1', SYNCING, ...members);
+    node.accept('s2', SYNCING);
+    return node;
+  }
+
+  test('a node syncs with each of its seeds', () => {
+    const { agree, isSynced, world } = merging();
+    agree('s1');
+    expect(isSynced()).toBe(false);
+    agree('s2');
+    expect([isSynced(), world.eventsOf('synced-without-source').length]).toEqual([true, 1]);
+  });
+
+  test('a member that has announced nothing may have the data', () => {
+    const { agree, isSynced, world } = merging('m');
+    for (const seed of ['s1', 's2']) agree(seed);
+    expect(isSynced()).toBe(false);
+    agree('m');
+    expect([isSynced(), world.eventsOf('synced-without-source')]).toEqual([true, []]);
+  });
+
+  test('a node says that it has no data before it answers', () => {
+    const { isAnswered, request, world } = merging();
+    world.clearEffects();
+    request('s2');
+    const seq = ANNOUNCEMENT_SEQ + 2 * encodeAnnouncement(SYNCING);
+    expect(world.sentOf('ack', 's2')).toMatchObject([{ message: { seq } }]);
+    expect(isAnswered('s2')).toBe(true);
+  });
+
+  test.for([
+    { started: 'earlier', laterByMs: -1000, answered: true },
+    { started: 'later', laterByMs: 1000, answered: false },
+  ])('after 5 s, a dependent that started $started is answered: $answered', (each) => {
+    const { announce, isAnswered, request, world } = merging();
+    const generation = world.updateAboutSelf('alive').info.generation + each.laterByMs;
+    world.gossip('d', world.update('d', 'alive', { generation }));
+    announce('d', SYNCING);
+    request('d');
+    world.run(4000);
+    expect(isAnswered('d')).toBe(false);
+    world.run(2000);
+    expect(isAnswered('d')).toBe(each.answered);
+  });
+});

@@ -1,0 +1,161 @@
+/** Decides where a node in its first sync gets the data from, by what the members have announced. */
+import type { NodeId, Peer } from '../../../core/index.ts';
+import type { JoinProgress } from '../../../membership/joining/seed-replies.ts';
+import { isGuest } from '../../../membership/members/guest.ts';
+import type { MemberInfo } from '../../../membership/members/member-info.ts';
+import type { MembershipView } from '../../../membership/members/membership-view.ts';
+
+export type SyncPlan =
+  | { readonly type: 'waiting' }
+  /** Sync with one of `partners`, which are in order of preference. */
+  | { readonly type: 'copying' | 'merging'; readonly partners: readonly Peer[] };
+
+export class SyncSources {
+  /** How long every process that started earlier has been reachable. */
+  reachableForMs = Infinity;
+  readonly #view: MembershipView;
+  readonly #join: JoinProgress;
+  readonly #merged = new Set<NodeId>();
+  /** Time since the join, or since the last sign that the data will come. */
+  #stalledMs = 0;
+
+  constructor(view: MembershipView, join: JoinProgress) {
+    this.#view = view;
+    this.#join = join;
+  }
+
+  get hasMerged(): boolean {
+    return this.#merged.size > 0;
+  }
+
+  /** Returns undefined if there is nobody left to sync with or to wait for. */
+  plan(now: number): SyncPlan | undefined {
+    const sources = this.#liveSources(now);
+    if (sources.length > 0) {
+      this.noteProgress();
+      return { type: 'copying', partners: sources };
+    }
+    const departed = this.#departedSources(now);
+    if (departed.length > 0) return { type: 'copying', partners: departed };
+    if (this.#awaitsMissing(now)) this.noteProgress();
+    if (this.#awaitsMissing(now) || this.#join.expectsReply(now)) return { type: 'waiting' };
+    const partners = this.#mergePartners.filter((peer) => !this.#merged.has(this.#idOf(peer)));
+    return partners.length > 0 ? { type: 'merging', partners } : undefined;
+  }
+
+  /**
+   * True if a complete sync with this node ends the copy. A new node says that it has no data
+   * before it answers, so one that answers without an announcement is ready, or runs 0.4.
+   */
+  isSource(now: number, peer: Peer): boolean {
+    if (this.#view.phases.of(peer)?.hasData === false) return false;
+    // A guest may have outlived its own sources, so it can't stand in for a missing process.
+    const info = this.#infoOf(peer);
+    return info === undefined || !isGuest(info) || !this.#awaitsMissing(now);
+  }
+
+  /** True if it has announced that, or is a seed that announces nothing because it runs 0.4. */
+  hasData(peer: Peer): boolean {
+    return this.#view.phases.of(peer)?.hasData ?? this.#join.acceptedBy.includes(peer);
+  }
+
+  /**
+   * True if this node answers a new one while it is merging. Nodes that have only joined through it
+   * must wait until it is done, because its own seeds may still get the data. Seeds can form a
+   * circle, though, so the node that started earlier is answered in the end.
+   */
+  mergesWith(peer: Peer): boolean {
+    if (this.#join.isSeed(peer)) return true;
+    const generation = this.#infoOf(peer)?.generation ?? Infinity;
+    return this.#stalledMs >= NEWCOMER_MS_MAX && generation <= this.#view.self.info.generation;
+  }
+
+  noteMerged(peer: Peer): void {
+    this.#merged.add(this.#idOf(peer));
+  }
+
+  noteProgress(): void {
+    this.#stalledMs = 0;
+  }
+
+  handleTick(now: number, tickMs: number): void {
+    const { missing, roster } = this.#view;
+    // A suspect is about to answer again, or to become missing.
+    const isSuspect = (peer: Peer): boolean => roster.status(roster.slotOfPeer(peer)) === 'suspect';
+    const isReachable = !this.#awaitsMissing(now) && !missing?.earlierMembers.some(isSuspect);
+    this.reachableForMs = isReachable ? this.reachableForMs + tickMs : 0;
+    this.#stalledMs += tickMs;
+  }
+
+  /** Prefers seeds, to which a connection is open. An earlier process may have missed the join. */
+  #liveSources(now: number): Peer[] {
+    const view = this.#view;
+    const isLiveSource = (peer: Peer): boolean =>
+      view.isOtherMember(peer) && this.isSource(now, peer);
+    const seeds = this.#join.acceptedBy.filter(isLiveSource);
+    if (seeds.length > 0) return seeds;
+    const announced = this.#others.filter((peer) => view.phases.of(peer)?.hasData === true);
+    return [...announced, ...(view.missing?.earlierMembers ?? [])].filter(isLiveSource);
+  }
+
+  /** A seed that has left answers until it stops, but a live member may have newer entries. */
+  #departedSources(now: number): Peer[] {
+    if (this.#stalledMs >= DEPARTED_MS_MAX) return [];
+    const departed = this.#join.acceptedBy.filter(
+      (peer) => this.#view.hasLeft(peer) && this.isSource(now, peer) && !this.#isGuest(peer),
+    );
+    const unannounced = departed.length > 0 ? this.#unannounced : [];
+    return unannounced.length > 0 ? unannounced : departed;
+  }
+
+  /**
+   * The seeds, and the members that may turn out to have the data. If an earlier process has left,
+   * any member may be in the middle of copying from it.
+   */
+  get #mergePartners(): Peer[] {
+    const view = this.#view;
+    // A seed that is still joining is no member yet, so the failure detector would not notice its end.
+    const isJoining = (peer: Peer): boolean =>
+      this.#infoOf(peer) === undefined && this.#stalledMs < NEWCOMER_MS_MAX;
+    const seeds = this.#join.acceptedBy.filter(
+      (peer) => view.isOtherMember(peer) || isJoining(peer),
+    );
+    return [
+      ...seeds,
+      ...(view.missing?.hasEarlierLeft === true ? this.#others : this.#unannounced),
+    ];
+  }
+
+  get #unannounced(): Peer[] {
+    return this.#others.filter((peer) => this.#view.phases.of(peer) === undefined);
+  }
+
+  /** The other live members, without guests. */
+  get #others(): Peer[] {
+    return [...this.#view.liveMembers()]
+      .filter((info) => this.#view.isOtherMember(info.peer) && !isGuest(info))
+      .map(({ peer }) => peer);
+  }
+
+  #awaitsMissing(now: number): boolean {
+    return this.#view.missing?.isAwaited(now) === true;
+  }
+
+  #isGuest(peer: Peer): boolean {
+    return isGuest(this.#infoOf(peer)!);
+  }
+
+  #infoOf(peer: Peer): MemberInfo | undefined {
+    const { roster } = this.#view;
+    return roster.info(roster.slotOfPeer(peer));
+  }
+
+  #idOf(peer: Peer): NodeId {
+    return this.#view.book.nodeIdOf(peer);
+  }
+}
+
+/** A member stops within two seconds of leaving, unless it is sending data. */
+const DEPARTED_MS_MAX = 2000;
+/** Wait for another new node, in the cases in which nothing else would end the wait. */
+const NEWCOMER_MS_MAX = 5000;
