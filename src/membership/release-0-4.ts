@@ -26,7 +26,10 @@ export function readLeavingNotice(message: Message): Announcement | undefined {
   return isNotice ? { level: 0, phase: 'leaving', hasData: false } : undefined;
 }
 
-/** 0.4 marks closed caches only in its replies to a cache sync. Its requests just list none. */
-export function impliesClosedCaches(request: { readonly caches: readonly unknown[] }): boolean {
-  return request.caches.length === 0;
+/** 0.4 doesn't decline the lease in a cache sync. Its guests and empty requests take none. */
+export function impliesNoLease(
+  request: { readonly caches: readonly unknown[] },
+  sender: { readonly isGuest: boolean },
+): boolean {
+  return request.caches.length === 0 || sender.isGuest;
 }

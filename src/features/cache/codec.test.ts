@@ -32,7 +32,11 @@ test.each([
   ],
   [
     '0100000000000000008580808080801000',
-    { kind: 'synced', askedMs: 0, known: 5, caches: [], listing: 'complete' },
+    { kind: 'synced', askedMs: 0, known: 5, caches: [], lease: true },
+  ],
+  [
+    '0100000000000000008580808080802000',
+    { kind: 'synced', askedMs: 0, known: 5, caches: [], lease: false },
   ],
   [
     '0200000000000703016303016b00',

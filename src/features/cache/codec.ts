@@ -13,7 +13,7 @@
  * | stale        | cache, key, expiredMs, patienceMs, backOffMs, copy                    |
  * | copy         | form 1 (none, text, bytes), ageMs, leftMs, list of tags, value        |
  *
- * `failed` and `unshared` look like `done`. `listing` adds a multiple of 2^46 to `known`.
+ * `failed` and `unshared` look like `done`. `lease` adds a multiple of 2^46 to `known`.
  */
 import { TIMEOUT_MS_MAX } from '../../core/arguments.ts';
 import {
@@ -91,8 +91,8 @@ function writeBody(body: Body, to: Writer): void {
     case 'synced':
       to.f64(body.askedMs);
       to.varint(
-        (body.listing ? body.known % LISTING_UNIT : body.known) +
-          LISTINGS.indexOf(body.listing) * LISTING_UNIT,
+        (body.lease === undefined ? body.known : body.known % LEASE_UNIT) +
+          LEASES.indexOf(body.lease) * LEASE_UNIT,
       );
       to.varint(body.caches.length);
       for (const { name, movedMs } of body.caches) {
@@ -138,13 +138,13 @@ function readBody(from: Reader): Body {
       const askedMs = from.f64();
       if (!Number.isFinite(askedMs)) from.fail();
       const marked = from.varint();
-      const listing = LISTINGS[Math.floor(marked / LISTING_UNIT)];
-      const known = listing ? marked % LISTING_UNIT : marked;
+      const lease = LEASES[Math.floor(marked / LEASE_UNIT)];
+      const known = lease === undefined ? marked : marked % LEASE_UNIT;
       const caches = readListUpTo(CACHES_MAX, from, () => ({
         name: from.text(CACHE_NAME_BYTES_MAX),
         movedMs: readUpTo(TTL_MS_MAX, from),
       }));
-      return { kind, askedMs, known, caches, listing };
+      return { kind, askedMs, known, caches, lease };
     }
     case 'invalidate': {
       const [origin, seq, cache] = [from.u48(), from.varint(), from.text(CACHE_NAME_BYTES_MAX)];
@@ -228,7 +228,7 @@ function readUpTo(max: number, from: Reader): number {
 const HEAD_BYTES = 44;
 const ORIGIN_BYTES = 22;
 const COPY_BYTES = 12;
-const LISTING_UNIT = 2 ** 46;
+const LEASE_UNIT = 2 ** 46;
 // Never reordered: the index is the number on the wire.
 const KINDS = [
   'sync',
@@ -243,5 +243,5 @@ const KINDS = [
   'stale',
 ] as const;
 const SCOPES = ['key', 'tag', 'all', 'set-key'] as const;
-const LISTINGS = [undefined, 'complete', 'closed'] as const;
+const LEASES = [undefined, true, false] as const;
 const FORMS = ['none', 'text', 'bytes'] as const;

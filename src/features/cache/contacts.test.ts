@@ -3,20 +3,20 @@ import { caches, KEYS } from '../../../test/support/world-caches.ts';
 import type { Sync } from './messages.ts';
 import { CacheFeature } from './protocol.ts';
 
-/** Makes `c` omit the listing from one kind of sync, as an older release does. */
-function omitListing(kind: Sync['kind']): void {
+/** Makes `c` omit the lease from one kind of sync, as an older release does. */
+function omitLease(kind: Sync['kind']): void {
   // oxlint-disable-next-line typescript/unbound-method -- It is called with `this` below.
   const { send } = CacheFeature.prototype;
   const spy = vi.spyOn(CacheFeature.prototype, 'send');
   spy.mockImplementation(function (this: CacheFeature, env, to, body) {
     const isOld = this.self.name === 'c' && body.kind === kind;
-    send.call(this, env, to, isOld ? { ...body, listing: undefined } : body);
+    send.call(this, env, to, isOld ? { ...body, lease: undefined } : body);
   });
   onTestFinished(() => spy.mockRestore());
 }
 
 test('a member running 0.3 is named once and gets no values, but its deletes count', async () => {
-  omitListing('synced');
+  omitLease('synced');
   const { a, b, c, settle, warnings, world } = await caches();
   const valuesAt = async (one: typeof a) => [
     ...new Set(await settle(...KEYS.map((key) => one.get(key)))),
@@ -29,8 +29,8 @@ test('a member running 0.3 is named once and gets no values, but its deletes cou
   expect(warnings).toEqual([a, b].map(() => expect.stringContaining('member c ')));
 });
 
-test('an empty sync from 0.4 counts as closed, so older entries stay usable', async () => {
-  omitListing('sync');
+test('an empty sync from 0.4 takes no lease, so older entries stay usable', async () => {
+  omitLease('sync');
   const { fill, nodes, settle } = await caches();
   await fill('old');
   await settle(nodes.c.leave());

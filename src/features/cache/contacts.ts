@@ -6,7 +6,7 @@ import { isGuest } from '../../membership/members/guest.ts';
 import type { Channels } from '../channel/protocol.ts';
 import type { CacheEnv } from './env.ts';
 import { RemoteVector, type History, type Origin } from './history.ts';
-import { MESSAGE_MS, type Body, type CacheMessage, type Sync } from './messages.ts';
+import { MESSAGE_MS, type Body, type CacheMessage } from './messages.ts';
 
 /**
  * | state        | means                                       | gets messages | is waited for |
@@ -33,8 +33,8 @@ export class Contact {
   awaitedMs = Infinity;
   /** Ring names of its open caches, each with the time until which it has moved entries. */
   caches: ReadonlyMap<string, number> = new Map();
-  /** As in its last sync that had one. */
-  listing: Sync['listing'];
+  /** True if this node has a lease on its list of caches. Undefined before its first reply. */
+  lease: boolean | undefined;
   /** True if it runs release 0.3. It then owns no keys, and gets no values. */
   isOutdated = false;
   /** Stems of the names of all caches that it has listed. */
@@ -125,9 +125,8 @@ export class Contacts {
   }
 
   send(env: CacheEnv, to: Contact, given: Body): void {
-    // Until it has sent a listing, it may run a release that would misread a value.
-    const body =
-      to.listing === undefined && 'copy' in given ? { ...given, copy: undefined } : given;
+    // Until it has replied to a sync, it may run a release that would misread a value.
+    const body = to.lease === undefined && 'copy' in given ? { ...given, copy: undefined } : given;
     if (to.state === 'lost' || to.state === 'gone') return;
     const peer = this.peerOrRemove(to);
     if (peer === undefined) return;

@@ -1,12 +1,12 @@
 /**
  * Gives the entries of a leaving node to the members that stay, the most used first.
  *
- * The node first tells the others that it has closed its caches, so members that leave together
- * choose none of each other. Each entry then goes to its new owner. Afterwards it also goes to the
- * next member of the ring, so that one crash does not lose it.
+ * The node first withdraws from its rings, by listing none in its syncs, so members that leave
+ * together choose none of each other. Each entry then goes to its new owner. Afterwards it also
+ * goes to the next member of the ring, so that one crash does not lose it.
  *
- * Closing comes later than the phase `leaving`: events and state are handed over first, which can
- * take seconds. Until then the node stays in the rings, or others would load its entries again.
+ * Rings follow those lists, never the phase `leaving`: events and state are handed over first,
+ * which can take seconds. Until then the node owns its keys, or others would load them again.
  *
  * A sync follows each portion. Its reply allows the next one, and shows that the member stays.
  * While a reply is late, the next members of the ring get that member's share.
@@ -23,7 +23,7 @@ import { memoryOf } from './store.ts';
 
 export interface LeavingNode extends CacheNode {
   /** Takes this node out of the rings of its caches, and returns the caches. */
-  close(env: CacheEnv): readonly LocalCache[];
+  withdraw(env: CacheEnv): readonly LocalCache[];
   sendSync(env: CacheEnv, to: Contact): void;
 }
 
@@ -103,7 +103,7 @@ export class CacheHandOver implements FeatureHandOver {
   }
 
   #begin(env: CacheEnv): void {
-    for (const cache of this.#node.close(env)) {
+    for (const cache of this.#node.withdraw(env)) {
       this.#rings.set(cache, cache.ring);
       for (const [key, { uses }] of cache.store.recent(ENTRIES_MAX))
         this.#items.push({ cache, key, uses, sentTo: NOBODY });
@@ -138,7 +138,7 @@ export class CacheHandOver implements FeatureHandOver {
     return receiver;
   }
 
-  /** Starts again if a member has opened or closed a cache. */
+  /** Starts again if a member has entered or left a ring. */
   #checkRings(): void {
     for (const [cache, ring] of this.#rings) {
       if (cache.ring === ring) continue;

@@ -31,15 +31,16 @@ export interface Sync {
   /** Version of the receiver's vector that the sender knows completely. */
   readonly known: number;
   /**
-   * Empty once the sender hands its entries over. `name`: see {@link ringNameOf}. `movedMs`: time
-   * for which the sender has entries from before the last change of owners.
+   * The rings that the sender takes part in. `name`: see {@link ringNameOf}. `movedMs`: time for
+   * which the sender has entries from before the last change of owners.
    */
   readonly caches: readonly { readonly name: string; readonly movedMs: number }[];
   /**
-   * `closed`: the sender hands its entries over. Any other reply says `complete`: `caches` names
-   * all caches in use. A reply with neither comes from release 0.3.
+   * Whether the member that asks may rely on the list in the reply, see `opening.ts`. A request
+   * wants that lease unless it says `false`. A reply says whether it grants one; only release 0.3
+   * omits that.
    */
-  readonly listing?: 'complete' | 'closed' | undefined;
+  readonly lease?: boolean | undefined;
 }
 
 /** Says which entries are no longer valid. */

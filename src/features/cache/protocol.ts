@@ -50,8 +50,8 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
   readonly #writes = new Writes();
   readonly #tick = new Alarm(Timer.CacheTick);
   #handOver: CacheHandOver | undefined;
-  /** True once this node hands its entries over, and owns no keys any more. */
-  #isClosed = false;
+  /** True once this node has withdrawn from its rings. It still reads its entries. */
+  #hasWithdrawn = false;
 
   constructor(view: MembershipView, channels: Channels) {
     this.#view = view;
@@ -148,16 +148,17 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
   }
 
   sendSync(env: CacheEnv, to: Contact, request?: Sync): void {
-    const open = this.#isClosed ? [] : this.#caches.values();
-    const caches = Array.from(open, ({ ringName, movedUntilMs }) => ({
+    const listed = this.#hasWithdrawn ? [] : this.#caches.values();
+    const caches = Array.from(listed, ({ ringName, movedUntilMs }) => ({
       name: ringName,
       movedMs: Math.min(TTL_MS_MAX, Math.max(0, Math.floor(movedUntilMs - env.now))),
     }));
     const [kind, askedMs] = request
       ? (['synced', request.askedMs] as const)
       : (['sync', this.#freshness.syncTime(env.now)] as const);
-    const listing = this.#isClosed ? 'closed' : request && 'complete';
-    this.send(env, to, { kind, askedMs, known: to.vector.version, caches, listing });
+    const wish = this.#ownsKeys ? undefined : false;
+    const lease = request ? request.lease !== false && !this.#hasWithdrawn : wish;
+    this.send(env, to, { kind, askedMs, known: to.vector.version, caches, lease });
   }
 
   dropAll(env: CacheEnv): void {
@@ -169,8 +170,8 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
     this.misses.age(ms);
   }
 
-  close(env: CacheEnv): readonly LocalCache[] {
-    this.#isClosed = true;
+  withdraw(env: CacheEnv): readonly LocalCache[] {
+    this.#hasWithdrawn = true;
     this.#contacts.hasChanged = true;
     this.#react(env);
     return [...this.#caches.values()];
@@ -349,8 +350,8 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
     if (cache === undefined) return;
     const expired = copy && this.#invalidations.accept(from, cache, key, copy, sentMs);
     // What a member hands over evicts nothing.
-    const fits =
-      expired && (from.listing !== 'closed' || cache.hasRoomFor(key, expired, this.self));
+    const isHanded = !from.caches.has(cache.ringName);
+    const fits = expired && (!isHanded || cache.hasRoomFor(key, expired, this.self));
     this.#fallbacks.handleStale(cache, stale, fits ? expired : undefined, env.now);
     if (backOffMs > 0 && this.#freshness.isCurrent(env)) this.misses.handleBackOff(env, cache, key);
   }
@@ -363,11 +364,11 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
   }
 
   #handleSync(env: CacheEnv, from: Contact, sync: Sync): void {
-    if (sync.kind === 'synced' && sync.listing === undefined && !from.isOutdated) {
+    if (sync.kind === 'synced' && sync.lease === undefined && !from.isOutdated) {
       from.isOutdated = this.#contacts.hasChanged = true;
       env.emit({ type: 'member-outdated', name: from.name });
     }
-    // A member closes only all caches at once and for good, so their number shows a change.
+    // A member withdraws from all rings at once and for good, so their number shows a change.
     if (sync.caches.length !== from.caches.size) this.#contacts.hasChanged = true;
     from.caches = new Map(sync.caches.map(({ name, movedMs }) => [name, env.now + movedMs]));
     const hasAll = (): boolean =>
@@ -401,12 +402,14 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
     if (this.#freshness.hasHeldCalls) this.#tick.set(env, TICK_MS);
   }
 
+  get #ownsKeys(): boolean {
+    return !this.#hasWithdrawn && !this.self.isGuest;
+  }
+
   /** True if an invalidation need not wait for the members that lack its cache. */
   #reliesOnLists(now: number): boolean {
-    // A guest often ends without a word, so members would have to distrust their next cache.
-    if (this.#isClosed || this.self.isGuest) return false;
     // A member with a cache that seems to have ended may only be cut off, along with others.
-    return now >= this.#contacts.goneReliesUntilMs;
+    return this.#ownsKeys && now >= this.#contacts.goneReliesUntilMs;
   }
 
   #ownersOf({ name, ringName }: LocalCache): Contact[] {
@@ -414,10 +417,11 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
       (one) =>
         one.state === 'responsive' &&
         !one.isOutdated &&
+        !one.isGuest &&
         one.caches.has(ringName) &&
         isPermitted(this.#view, one.name, 'adapters', rightOf(name)),
     );
-    return (this.#isClosed ? others : [this.self, ...others]).filter((one) => !one.isGuest);
+    return this.#ownsKeys ? [this.self, ...others] : others;
   }
 
   /** A guest becomes a contact by its first message, because most guests open no cache. */

@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import { hearsay, hearsayConfig } from '../../entries/designs/hearsay.ts';
 import { Simulation } from '../../entries/sim.ts';
+import { GUEST_TAG } from '../../membership/members/guest.ts';
 import type { Command } from '../kit/feature-handle.ts';
 import { cacheFeature } from './index.ts';
 import type { LocalCache } from './local-cache.ts';
@@ -11,6 +12,7 @@ import type { CacheFeature } from './protocol.ts';
 /** Each starts with the members `a` and `b`. `a` has loaded all keys. */
 const STORIES: Record<string, string[]> = {
   join: ['c joins', 'c opens', 'c reads'],
+  guest: ['g visits', 'g opens', 'g reads', 'g leaves'],
   leave: ['a leaves', 'b reads'],
   'leave-together': ['c joins', 'c opens', 'a leaves, b leaves', 'c reads'],
   'leave-while-opening': ['c joins', 'c opens, a leaves', 'c reads'],
@@ -44,8 +46,8 @@ function stage(): (step: string) => string {
   let [id, loads] = [0, 0];
   const call = <R>(name: string, run: Command<CacheFeature, R>) =>
     hosts.get(name)!.call((protocol, env) => run(protocol.feature(cacheFeature), env));
-  const join = (name: string): void => {
-    const host = simulation.add(name, hearsayConfig({ name, seeds: ['10.0.0.1:7946'] }));
+  const join = (name: string, tags = {}): void => {
+    const host = simulation.add(name, hearsayConfig({ name, tags, seeds: ['10.0.0.1:7946'] }));
     hosts.set(name, host);
     host.on((event) => {
       if (event.type !== 'cache-load-due') return;
@@ -66,6 +68,7 @@ function stage(): (step: string) => string {
   };
   const actions: Record<string, (name: string) => unknown> = {
     joins: join,
+    visits: (name) => join(name, { [GUEST_TAG]: 'voter' }),
     pauses: (node) => simulation.apply({ type: 'pause', node }),
     leaves: (name) => hosts.get(name)!.call((protocol, env) => protocol.leave(env, 5000)),
     opens: (name) => call(name, (one, env) => caches.set(name, one.open(env, 'x', LIMITS))),
@@ -95,7 +98,7 @@ function stage(): (step: string) => string {
 function wordOf(body: Body): string {
   if ('caches' in body) {
     const names = body.caches.map(({ name }) => name).join();
-    return `${body.kind}(${body.listing === 'closed' ? 'closed' : names})`;
+    return `${body.kind}(${names})${body.lease === false ? ' no lease' : ''}`;
   }
   if (body.kind === 'done' && body.id === UNASKED_ID) return 'entry';
   return body.kind === 'answer' && body.copy ? 'copy' : body.kind;
