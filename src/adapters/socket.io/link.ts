@@ -59,7 +59,7 @@ export class Link {
   /** Ticks, not a clock, so that a pause of this process does not count. */
   #stalledTicks = 0;
   /** A leaving member refuses calls, but its clients still get broadcasts. */
-  #isLeaving = false;
+  #refusesCalls = false;
 
   constructor(server: string, start: number, host: LinkHost) {
     this.server = server;
@@ -87,7 +87,7 @@ export class Link {
 
   /** Sends a frame to this server alone. Returns false if its queue is full. */
   transmit(frame: Frame): boolean {
-    if (!frame.isCall || this.#isLeaving) return this.#host.notify(this.server, frame);
+    if (!frame.isCall || this.#refusesCalls) return this.#host.notify(this.server, frame);
     for (const chunk of frame.chunks) {
       this.#host
         .call(this.server, chunk)
@@ -176,8 +176,8 @@ export class Link {
   }
 
   #handleFailure(error: HearsayError): void {
-    if (error.code === 'MEMBER_LEAVING' && !this.#isLeaving && this.isFlowing) {
-      this.#isLeaving = true;
+    if (error.code === 'MEMBER_LEAVING' && !this.#refusesCalls && this.isFlowing) {
+      this.#refusesCalls = true;
       this.#rewind(); // A refused call has left a gap.
       this.#sendUnsent();
     }

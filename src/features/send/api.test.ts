@@ -1,6 +1,7 @@
-import { expect, test, vi } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { worldCluster } from '../../../test/support/world-cluster.ts';
 import { withCode } from '../../../test/support/with-code.ts';
+import { Phases } from '../../membership/members/phases.ts';
 
 const MIB = 2 ** 20;
 
@@ -140,6 +141,18 @@ test('a leaving member finishes its handlers, and starts no new one', async () =
   expect(await settle(a.send('b', 'work', 2))).toEqual(['MEMBER_LEAVING']);
   finish();
   expect([await settle(first), started]).toEqual([['done'], [1]]);
+});
+
+test('a refusal and the reply of a running handler need no announcement', async () => {
+  const lost = vi.spyOn(Phases.prototype, 'apply').mockImplementation(() => {});
+  onTestFinished(() => lost.mockRestore());
+  const { a, b, got, settle, sleep, world } = await pair();
+  b.receive('slow', async () => (await sleep('b', 500), 'done'));
+  const running = a.send('b', 'slow');
+  await world.run(100);
+  void b.leave();
+  expect(await settle(running, a.send('b', 'echo', 1))).toEqual(['done', 'MEMBER_LEAVING']);
+  expect(got).toEqual([]);
 });
 
 test('a member that hangs takes only its share of the open requests', async () => {

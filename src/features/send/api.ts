@@ -5,7 +5,7 @@ import {
   FORBIDDEN,
   DIRECT_BYTES_MAX,
   DIRECT_NAME_BYTES_MAX,
-  LEAVING,
+  FINAL_REFUSAL,
   NO_REPLY_ID,
 } from './messages.ts';
 import type { ReplyKind } from './messages.ts';
@@ -121,7 +121,7 @@ export class SendApi {
       const message = `send "${name}" to ${to}: the handler failed: ${text}`;
       throw new HearsayError('HANDLER_FAILED', message, { cause });
     }
-    if (outcome === 'busy' && equalBytes(value, LEAVING)) {
+    if (outcome === 'busy' && equalBytes(value, FINAL_REFUSAL)) {
       const text = `send "${name}" to ${to}: it is leaving, and the handler did not run`;
       throw new HearsayError('MEMBER_LEAVING', `${text}: choose another member`);
     }
@@ -205,7 +205,7 @@ export class SendApi {
       return number === NO_REPLY_ID ? this.#warnOfUnhandled(event) : reply('no-handler', NO_VALUE);
     }
     // This node may stop before a new handler has its result.
-    if (node.phase === 'leaving' && number !== NO_REPLY_ID) return reply('busy', LEAVING);
+    if (node.phase === 'leaving' && number !== NO_REPLY_ID) return reply('busy', FINAL_REFUSAL);
     const fail = (error: unknown, kind: ReplyKind = 'failed'): void => {
       if (number === NO_REPLY_ID)
         return node.listeners.errors.add(`notify "${name}"`, handler, error);

@@ -30,8 +30,13 @@ export interface DirectPayload extends DirectHeader {
 
 /** Id of a request that wants no reply. */
 export const NO_REPLY_ID = 0;
-/** Value of the reply `busy` from a member that leaves. */
-export const LEAVING: Uint8Array = Uint8Array.of(1);
+/**
+ * Value of the reply `busy` if a retry is useless, because the receiver starts no more handlers.
+ *
+ * It is the outcome of one request, and changes nothing in the sender's view of the member. The
+ * phase can't replace it: an announcement may be lost, and doesn't say which handlers still ran.
+ */
+export const FINAL_REFUSAL: Uint8Array = Uint8Array.of(1);
 /** Value of the reply `no-handler` if the role of the sender forbids the message. */
 export const FORBIDDEN: Uint8Array = Uint8Array.of(1);
 
