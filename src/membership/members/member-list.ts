@@ -62,6 +62,8 @@ export class MemberList {
   /** Undefined as long as no feature is used. */
   features: FeatureHooks | undefined;
   readonly phases: Phases = new Phases(this);
+  /** Result of the last search for a leaving member, and the versions that it holds for. */
+  #leaverSearch: { readonly version: number; readonly found: boolean } | undefined;
   /** Set by the protocol. */
   packetChecks: PacketChecks | undefined;
   /**
@@ -217,7 +219,14 @@ export class MemberList {
 
   /** True while a member other than a guest hands its data over. */
   get hasLeavingMember(): boolean {
-    return [...this.liveMembers()].some((info) => this.isLeaving(info.peer) && !isGuest(info));
+    const version = this.roster.version + this.phases.version;
+    if (this.#leaverSearch?.version !== version) {
+      const found = [...this.liveMembers()].some(
+        (one) => this.isLeaving(one.peer) && !isGuest(one),
+      );
+      this.#leaverSearch = { version, found };
+    }
+    return this.#leaverSearch.found;
   }
 
   #rankOf(info: MemberInfo): number {

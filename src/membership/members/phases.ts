@@ -20,6 +20,8 @@ export class Phases {
   /** True while the first sync of this node is running. */
   isSyncing = false;
   isLeaving = false;
+  /** Grows whenever a member announces something new. */
+  version = 0;
   readonly #node: PhasedNode;
   /** By instance, so a restarted member starts as unknown. Created on first use. */
   #known: BoundedMap<NodeId, Announcement> | undefined;
@@ -69,6 +71,7 @@ export class Phases {
     const after = before === undefined ? announcement : latest(before, announcement);
     if (before !== undefined && encodeAnnouncement(before) === encodeAnnouncement(after)) return;
     (this.#known ??= new BoundedMap(KNOWN_MAX)).setNewest(this.#node.book.nodeIdOf(from), after);
+    this.version++;
     // Two members that leave together must not count on each other to keep their data.
     if (this.isLeaving && after.phase === 'leaving' && before?.phase !== 'leaving')
       this.tell(env, from);
