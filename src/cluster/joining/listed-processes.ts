@@ -21,7 +21,7 @@ export function isGuestEntry({ id }: { readonly id: string }): boolean {
 export function listedProcesses(
   entries: readonly ListEntry[],
   own: Address,
-  { isFirst, renewsOften }: { readonly isFirst: boolean; readonly renewsOften: boolean },
+  { isFirst, expiryMs }: { readonly isFirst: boolean; readonly expiryMs?: number | undefined },
 ): ListedProcess[] {
   // Two processes that start together, and cannot reach each other, must not both wait.
   const ownIndex = entries.findLastIndex(({ address }) => address === own);
@@ -30,7 +30,7 @@ export function listedProcesses(
     const nodeId = /^[0-9a-f]{16}(?=-)/.exec(entry.id)?.[0];
     const isEarlier = isFirst && (ownIndex < 0 || index < ownIndex);
     const { address, id, version } = entry;
-    const listed = { address, id: nodeId ?? id, nodeId, version, isEarlier, renewsOften };
+    const listed = { address, id: nodeId ?? id, nodeId, version, isEarlier, expiryMs };
     return isGuestEntry(entry) ? [] : [listed];
   });
 }

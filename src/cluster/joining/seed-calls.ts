@@ -161,15 +161,11 @@ export class SeedCalls {
   #listResult({ listEntries }: SeedsResult, addresses: readonly Address[], own: Address): void {
     const isFirst = !this.#hasListed;
     const { expiryMs } = this.#options.seeds;
-    const renewsOften = expiryMs !== undefined;
     this.#hasListed = true;
     this.#listProcesses(
       listEntries === undefined
         ? addresses.map((address) => ({ address, isEarlier: isFirst }))
-        : listedProcesses(listEntries, own, { isFirst, renewsOften }).map((one) => ({
-            ...one,
-            expiryMs,
-          })),
+        : listedProcesses(listEntries, own, { isFirst, expiryMs }),
     );
   }
 

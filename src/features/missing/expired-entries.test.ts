@@ -20,12 +20,7 @@ function separated(isPortOpen = false) {
   /** @param rows the processes in the table. None: the database is down. */
   const isCutOffAfter = (ms: number, ...rows: (typeof a)[]): boolean => {
     for (let leftMs = ms; leftMs > 0; leftMs -= 2000) {
-      const row = {
-        isEarlier: false,
-        renewsOften: true,
-        expiryMs,
-        version: `${simulation.elapsedMs}`,
-      };
+      const row = { isEarlier: false, expiryMs, version: `${simulation.elapsedMs}` };
       const listed = rows.map(({ address, nodeId }) => ({ ...row, address, nodeId }));
       a.call((_, env) => {
         missing.list(env, 'entries', listed);

@@ -3,7 +3,7 @@ import type { Member } from '../../membership/events.ts';
 import { KnownProcess } from './known-process.ts';
 
 const row = (version: number) => {
-  return { address: '10.0.0.2:7946', isEarlier: true, renewsOften: true, version: `${version}` };
+  return { address: '10.0.0.2:7946', isEarlier: true, expiryMs: 30_000, version: `${version}` };
 };
 const member = (status: Member['status']) => ({ name: 'b', status, tags: {} }) as Member;
 

@@ -17,9 +17,7 @@ export interface ListedProcess {
   readonly accepts?: boolean;
   /** Changes with each renewal of its entry. */
   readonly version?: string;
-  /** True if it renews its entry as often as this node reads the source. */
-  readonly renewsOften?: boolean;
-  /** Lifetime of an entry, if each read of the source also renews this node's own. */
+  /** Lifetime of an entry, if every process renews its own each time it reads the source. */
   readonly expiryMs?: number | undefined;
 }
 
@@ -73,7 +71,7 @@ export class KnownProcess {
     const reads = this.isListed ? this.#readsSinceRenewal : Infinity;
     const renews = this.#hasRenewed && reads < READS_UNTIL_SILENT;
     const sign = this.#accepts || port === 'open' ? 'accepts' : renews ? 'renews' : undefined;
-    const mayRenew = listed.renewsOften === true && reads < READS_UNTIL_RENEWAL;
+    const mayRenew = listed.expiryMs !== undefined && reads < READS_UNTIL_RENEWAL;
     if (sign === undefined && port === 'closed' && !mayRenew) return undefined;
     const forMs = sign === undefined ? 0 : this.#missingMs;
     const { address, pid } = listed;

@@ -27,7 +27,7 @@ export function stayListed(seeds: SeedsFunction): NonNullable<Source['follow']> 
         const { listEntries = [], warnings = [] }: SeedsResult = await seeds(request(stop.signal));
         for (const text of warnings) warn(text);
         if (host.isStopped) return;
-        const listed = listedProcesses(listEntries, host.address, { isFirst, renewsOften: false });
+        const listed = listedProcesses(listEntries, host.address, { isFirst });
         isFirst = false;
         host.call((protocol, env) => protocol.listProcesses(env, 'entries', listed));
       } catch (error) {

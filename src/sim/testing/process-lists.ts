@@ -34,7 +34,7 @@ export class Registry {
     return [...this.#clusters].flatMap(([{ address, protocol }, own], index) => {
       if (own !== cluster || address === undefined || isGuest(protocol.self)) return [];
       const { nodeId } = protocol.self;
-      return [{ address, nodeId, version, renewsOften: true, isEarlier: index < ownIndex }];
+      return [{ address, nodeId, version, expiryMs: Infinity, isEarlier: index < ownIndex }];
     });
   }
 
