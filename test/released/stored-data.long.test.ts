@@ -3,13 +3,14 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, test, vi, type TestContext } from 'vitest';
 import * as library from '../../src/entries/hearsay.ts';
 import { drawSecret } from '../../src/entries/net.ts';
+import { readLog } from '../../src/live/disk/log-file.ts';
 import { hasPostgres, PostgresServer } from '../adapters/postgres-server.ts';
 import { certifier } from '../live/security/certifier.ts';
 import { eventually, Nodes } from '../live/security/nodes.ts';
 import { BUILD_MS_MAX, root } from '../support/ensure-built.ts';
 import { Program } from '../support/program.ts';
 import { skipWithout } from '../support/required-tool.ts';
-import { RELEASE_0_3, RELEASES, SECOND_RELEASE, type Release } from './build.ts';
+import { RELEASE_0_3, RELEASE_0_4, RELEASES, SECOND_RELEASE, type Release } from './build.ts';
 import { Shell } from './shell.ts';
 
 const nodes = new Nodes();
@@ -18,6 +19,8 @@ const certified = certifier(nodes);
 const LARGE = 'x'.repeat(100_000);
 /** A voter does not vote on a job that was due before it joined. */
 const DUE_IN_MS = 500;
+/** The log record that marks a large value as missing. Releases up to 0.4 don't know it. */
+const MISSING_VALUE = 21;
 const DAY_MS = 86_400_000;
 /** The first release has neither identities nor jobs. */
 const WITH_JOBS = RELEASES.slice(RELEASES.indexOf(SECOND_RELEASE));
@@ -102,6 +105,42 @@ describe.for(WITH_JOBS)('$commit', (release) => {
     },
   );
 });
+
+test.for([false, true])(
+  'a directory that marks a value as missing survives a rollback to 0.4, old copy on disk: %s',
+  async (hasCopy, context) => {
+    skipWithoutCommit(context, RELEASE_0_4);
+    const secret = drawSecret();
+    const dataDir = join(nodes.folder, `missing-${hasCopy}`);
+    const own = { secret, dataDir, startAloneAfterMs: 100 };
+    const before = await nodes.join('a', { ...own, tuning: { valuesBytesMax: 150_000 } });
+    if (hasCopy) await before.map.set('key', LARGE);
+    await before.map.set('key', 'small');
+    const ballast = 'y'.repeat(LARGE.length);
+    await before.map.set('ballast', ballast);
+    const writer = await nodes.join('writer', { secret });
+    await writer.synced;
+    await writer.map.set('key', LARGE); // `a` has no room for it.
+    await writer.map.set('later', 1, { replicas: 1 });
+    const kinds = () => readLog(join(dataDir, 'log'))!.records.map((record) => record[0]);
+    await eventually(() => expect(kinds()).toContain(MISSING_VALUE));
+    await writer.leave();
+    await before.leave();
+    expect(kinds()).toContain(MISSING_VALUE);
+
+    const valuesOf = ({ map }: library.Cluster) =>
+      ['key', 'ballast', 'later'].map((key) => map.get(key));
+    // 0.4 skips the mark, so it finds the newest value if that is on disk.
+    const old = await nodes.join('a', own, RELEASE_0_4.library().joinCluster);
+    expect(valuesOf(old)).toEqual([hasCopy ? LARGE : 'small', ballast, 1]);
+    await old.map.set('key', LARGE);
+    await old.leave();
+
+    // The mark is still in the log, but must not cancel a later write of the same value.
+    expect(kinds()).toContain(MISSING_VALUE);
+    expect(valuesOf(await nodes.join('a', own))).toEqual([LARGE, ballast, 1]);
+  },
+);
 
 describe.concurrent.for(
   WITH_REFEREE.flatMap((release) => [
