@@ -193,8 +193,8 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Resolves when this node has the state and the map that the cluster had when it joined, or has
-   * left. `joinCluster` waits for that, but not longer than `joinTimeoutMs`. Never rejects.
+   * Resolves when this node has copied the cluster's state and map, has found that no running
+   * process has them, or has left. `joinCluster` waits for it up to `joinTimeoutMs`. Never rejects.
    */
   get synced(): Promise<void> {
     return this.#node.wrapPromise(this.#node.synced);

@@ -68,7 +68,7 @@ export function handleMessage(
     case 'identity-refusal':
       return parts.view.refusals.handleRefusal(env, from, message.fault);
     default: {
-      const notice = readLeavingNotice(message);
+      const notice = readLeavingNotice(message, from, parts.view.phases);
       if (notice) parts.view.phases.apply(env, from, notice);
       else parts.useFeatures().handleMessage(env, from, message);
       return parts.lifecycle.checkHandOver(env);

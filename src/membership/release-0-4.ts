@@ -17,13 +17,22 @@ export function sendLeavingNotice(env: MembershipEnv, to: Peer): void {
   (env as MembershipEnv<typeof LEAVING_NOTICE>).send(to, LEAVING_NOTICE);
 }
 
-/** Undefined for any other message. */
-export function readLeavingNotice(message: Message): Announcement | undefined {
+/**
+ * Undefined for any other message. The sender counts as having the data, unless this node saw it
+ * join.
+ */
+export function readLeavingNotice(
+  message: Message,
+  from: Peer,
+  phases: { of(peer: Peer): Announcement | undefined },
+): Announcement | undefined {
   const isNotice =
     message.type === LEAVING_NOTICE.type &&
     'scope' in message &&
     message.scope === LEAVING_NOTICE.scope;
-  return isNotice ? { level: 0, phase: 'leaving', hasData: false } : undefined;
+  return isNotice
+    ? { level: 0, phase: 'leaving', hasData: phases.of(from)?.hasData ?? true }
+    : undefined;
 }
 
 /** 0.4 doesn't decline the lease in a cache sync. Its guests and empty requests take none. */

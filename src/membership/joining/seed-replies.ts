@@ -6,7 +6,7 @@ import type { MembershipView } from '../members/membership-view.ts';
 export interface JoinProgress {
   /** The nodes that have accepted this one and sent their member list, fastest first. */
   readonly acceptedBy: readonly Peer[];
-  /** True if it has accepted this node, and wasn't asked merely because it had joined through it. */
+  /** True if it has replied, unless it was only asked because it had joined through this node. */
   isSeed(peer: Peer): boolean;
   /** True while another seed can be expected to reply. */
   expectsReply(now: number): boolean;

@@ -2,7 +2,7 @@
  * The protocol level and lifecycle phase of this node, and of the members it talks to.
  *
  * Announcements are exchanged in a join, and sent to those who need to know of a change. They are
- * not gossiped and may be lost, so whoever waits for one must `ask`. Safety never depends on them.
+ * not gossiped and may be lost, so whoever waits for one must `ask`. No lock depends on them.
  */
 import { BoundedMap, type Book, type NodeId, type Peer } from '../../core/index.ts';
 import type { FeatureHooks, MembershipEnv } from '../env.ts';

@@ -157,7 +157,7 @@ export class InitialSync {
   }
 }
 
-/** Waits count ticks instead of time, so they don't run out while this node is paused or starved. */
+/** Waits count ticks instead of time, so they don't run out while this node is paused. */
 const TICK_MS = 20;
 /** Any further nodes repeat their requests. */
 const HELD_MAX = 64;

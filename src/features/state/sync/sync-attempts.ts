@@ -1,4 +1,4 @@
-/** Sends the requests of the first sync, and repeats them with backoff, because they may be lost. */
+/** Sends the requests of the first sync, and repeats them with backoff in case they are lost. */
 import type { Peer } from '../../../core/index.ts';
 import type { MembershipView } from '../../../membership/members/membership-view.ts';
 import type { StateEnv } from '../env.ts';

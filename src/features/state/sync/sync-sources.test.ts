@@ -95,6 +95,18 @@ describe('copying', () => {
     expect(['s1', 'm'].filter(isAsked)).toEqual([source]);
   });
 
+  test('a seed that runs 0.4 remains a source when it leaves', () => {
+    const { accept, agree, world } = setUp();
+    accept('s1');
+    world.receive('s1', { type: 'topic-doubt', scope: 'leaving' });
+    world.gossip('s1', world.update('s1', 'left'));
+    agree('s1');
+    expect([world.eventsOf('synced').length, world.eventsOf('synced-without-source')]).toEqual([
+      1,
+      [],
+    ]);
+  });
+
   test('a seed that has left and stopped is given up', () => {
     const { accept, isSynced, world } = setUp();
     accept('s1', READY);
@@ -162,6 +174,18 @@ describe('merging', () => {
     expect(isSynced()).toBe(false);
     agree('m');
     expect([isSynced(), world.eventsOf('synced-without-source')]).toEqual([true, []]);
+  });
+
+  test.for([
+    { started: 'earlier', laterByMs: -1000, synced: false },
+    { started: 'later', laterByMs: 1000, synced: true },
+  ])('a silent member that started $started is given up: $synced', ({ laterByMs, synced }) => {
+    const { agree, isSynced, world } = merging();
+    const generation = world.updateAboutSelf('alive').info.generation + laterByMs;
+    world.gossip('m', world.update('m', 'alive', { generation }));
+    for (const seed of ['s1', 's2']) agree(seed);
+    world.run(6000);
+    expect(isSynced()).toBe(synced);
   });
 
   test('a node says that it has no data before it answers', () => {

@@ -1,4 +1,9 @@
-/** Decides where a node in its first sync gets the data from, by what the members have announced. */
+/**
+ * Decides where a node in its first sync gets the data from, by what the members have announced.
+ *
+ * A member that has announced nothing runs 0.4, or hasn't talked to this node yet. It may have the
+ * data, so this node asks it (`isSource`). It may also be new, so it isn't answered (`hasData`).
+ */
 import type { NodeId, Peer } from '../../../core/index.ts';
 import type { JoinProgress } from '../../../membership/joining/seed-replies.ts';
 import { isGuest } from '../../../membership/members/guest.ts';
@@ -7,7 +12,7 @@ import type { MembershipView } from '../../../membership/members/membership-view
 
 export type SyncPlan =
   | { readonly type: 'waiting' }
-  /** Sync with one of `partners`, which are in order of preference. */
+  /** Sync with the first of `partners`, and stay with it while it is listed. */
   | { readonly type: 'copying' | 'merging'; readonly partners: readonly Peer[] };
 
 export class SyncSources {
@@ -31,13 +36,9 @@ export class SyncSources {
   /** Returns undefined if there is nobody left to sync with or to wait for. */
   plan(now: number): SyncPlan | undefined {
     const sources = this.#liveSources(now);
-    if (sources.length > 0) {
-      this.noteProgress();
-      return { type: 'copying', partners: sources };
-    }
+    if (sources.length > 0) return { type: 'copying', partners: sources };
     const departed = this.#departedSources(now);
     if (departed.length > 0) return { type: 'copying', partners: departed };
-    if (this.#awaitsMissing(now)) this.noteProgress();
     if (this.#awaitsMissing(now) || this.#join.expectsReply(now)) return { type: 'waiting' };
     const partners = this.#mergePartners.filter((peer) => !this.#merged.has(this.#idOf(peer)));
     return partners.length > 0 ? { type: 'merging', partners } : undefined;
@@ -65,9 +66,7 @@ export class SyncSources {
    * circle, though, so the node that started earlier is answered in the end.
    */
   mergesWith(peer: Peer): boolean {
-    if (this.#join.isSeed(peer)) return true;
-    const generation = this.#infoOf(peer)?.generation ?? Infinity;
-    return this.#stalledMs >= NEWCOMER_MS_MAX && generation <= this.#view.self.info.generation;
+    return this.#join.isSeed(peer) || (this.#isStalled && !this.#startedLater(peer));
   }
 
   noteMerged(peer: Peer): void {
@@ -84,7 +83,8 @@ export class SyncSources {
     const isSuspect = (peer: Peer): boolean => roster.status(roster.slotOfPeer(peer)) === 'suspect';
     const isReachable = !this.#awaitsMissing(now) && !missing?.earlierMembers.some(isSuspect);
     this.reachableForMs = isReachable ? this.reachableForMs + tickMs : 0;
-    this.#stalledMs += tickMs;
+    const isHopeful = this.#awaitsMissing(now) || this.#liveSources(now).length > 0;
+    this.#stalledMs = isHopeful ? 0 : this.#stalledMs + tickMs;
   }
 
   /** Prefers seeds, to which a connection is open. An earlier process may have missed the join. */
@@ -114,16 +114,23 @@ export class SyncSources {
    */
   get #mergePartners(): Peer[] {
     const view = this.#view;
-    // A seed that is still joining is no member yet, so the failure detector would not notice its end.
-    const isJoining = (peer: Peer): boolean =>
-      this.#infoOf(peer) === undefined && this.#stalledMs < NEWCOMER_MS_MAX;
+    // A seed that is still joining is no member yet, so no failure detector would end the wait.
+    const isJoining = (peer: Peer): boolean => !this.#isStalled && this.#infoOf(peer) === undefined;
     const seeds = this.#join.acceptedBy.filter(
       (peer) => view.isOtherMember(peer) || isJoining(peer),
     );
-    return [
-      ...seeds,
-      ...(view.missing?.hasEarlierLeft === true ? this.#others : this.#unannounced),
-    ];
+    if (view.missing?.hasEarlierLeft === true) return [...seeds, ...this.#others];
+    const isAwaited = (peer: Peer): boolean => !this.#isStalled || !this.#startedLater(peer);
+    return [...seeds, ...this.#unannounced.filter(isAwaited)];
+  }
+
+  /** True if new nodes may be waiting for each other. The later ones then wait for the earlier. */
+  get #isStalled(): boolean {
+    return this.#stalledMs >= NEWCOMER_MS_MAX;
+  }
+
+  #startedLater(peer: Peer): boolean {
+    return (this.#infoOf(peer)?.generation ?? Infinity) > this.#view.self.info.generation;
   }
 
   get #unannounced(): Peer[] {
