@@ -75,14 +75,6 @@ export const FEATURE_REGRESSIONS: readonly Mutation[] = [
     instead: 'false',
   },
   {
-    id: 'application-holder-ends-beyond-partition',
-    what: 'a newcomer does not wait for the successors of a missing process that ends at once',
-    checker: 'synced',
-    file: 'features/missing/protocol.ts',
-    text: 'isAbsent && !missing?.sign',
-    instead: 'false',
-  },
-  {
     id: 'application-leaver-pushes-old-events',
     what: 'old events count as new if their publisher pushes them while it leaves',
     checker: 'old-event',
@@ -104,14 +96,6 @@ export const FEATURE_REGRESSIONS: readonly Mutation[] = [
     checker: 'cache',
     file: 'features/cache/protocol.ts',
     text: "after === undefined && known?.state === 'lost'",
-    instead: 'false',
-  },
-  {
-    id: 'application-twin-beyond-partition',
-    what: 'a newcomer does not wait for a younger process that has taken the map over',
-    checker: 'synced',
-    file: 'features/missing/protocol.ts',
-    text: 'mayInherit && !process.isMember',
     instead: 'false',
   },
   {
@@ -193,14 +177,6 @@ export const FEATURE_REGRESSIONS: readonly Mutation[] = [
     file: 'features/state/sync/initial-sync.ts',
     text: "type === 'merging' && this.#sources.mergesWith(to)",
     instead: 'true',
-  },
-  {
-    id: 'application-blocked-member-listed',
-    what: 'two newcomers sync with each other while the member with the map is blocked',
-    checker: 'synced',
-    file: 'features/state/sync/sync-sources.ts',
-    text: 'if (sources.length > 0) {',
-    instead: 'if (sources.length > 0 && !this.#unannounced.includes(sources[0])) {',
   },
   {
     id: 'application-large-value-cut-off',

@@ -2,6 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { admit, lastPage, newcomer, SEEDS } from '../../../../test/membership/joining-node.ts';
 import { ANNOUNCEMENT_SEQ, encodeAnnouncement } from '../../../membership/wire/announcement.ts';
+import type { Announcement } from '../../../membership/wire/announcement.ts';
 import { missingFeature } from '../../missing/index.ts';
 
 const SYNCING = { level: 1, phase: 'syncing', hasData: false } as const;
@@ -10,16 +11,20 @@ const READY = { level: 1, phase: 'ready', hasData: true } as const;
 function setUp() {
   const world = newcomer({ probeIntervalMs: 60_000 });
   world.command((node, env) => node.startInitialSync(env));
-  const announce = (name, announcement) => {
+  const announce = (name: string, announcement: Announcement) => {
     const seq = ANNOUNCEMENT_SEQ + 2 * encodeAnnouncement(announcement);
     world.receive(name, { type: 'ack', seq, updates: [] });
   };
-  const message = (type) => ({ type, checksum: world.node.data.checksum, mapStatus: 'fresh' });
+  const message = <T extends string>(type: T) => ({
+    type,
+    checksum: world.node.data.checksum,
+    mapStatus: 'fresh' as const,
+  });
   return {
     world,
     announce,
     /** A seed accepts the node. Without an announcement, it runs 0.4. */
-    accept(seed: string, announcement?, ...members: string[]) {
+    accept(seed: string, announcement?: Announcement, ...members: string[]) {
       if (announcement) announce(seed, announcement);
       admit(world, seed);
       lastPage(world, seed, ...members);
@@ -35,7 +40,7 @@ function setUp() {
 }
 
 describe('copying', () => {
-  test.for([
+  test.for<[string, Announcement | undefined]>([
     ['is ready', READY],
     ['is leaving', { ...READY, phase: 'leaving' }],
     ['has a future level', { ...READY, level: 200 }],
@@ -52,6 +57,14 @@ describe('copying', () => {
     accept('s1', SYNCING);
     accept('s2', READY);
     expect([isAsked('s1'), isAsked('s2')]).toEqual([false, true]);
+  });
+
+  test('an earlier process is a source, although it has not replied to the join', () => {
+    const { accept, isAsked, world } = setUp();
+    const earlier = [{ address: world.address('m'), isEarlier: true }];
+    world.command((node, env) => node.feature(missingFeature).list(env, 'entries', earlier));
+    accept('s1', SYNCING, 'm');
+    expect(isAsked('m')).toBe(true);
   });
 
   test('a late announcement does not undo a newer one', () => {
@@ -138,6 +151,21 @@ describe('waiting', () => {
     });
     accept('s1', SYNCING);
     expect(isAsked('s1')).toBe(true);
+  });
+
+  test('a process that appears as an earlier one ends may have got its data', () => {
+    const { accept, isAsked, world } = setUp();
+    const old = { address: SEEDS[1]!, isEarlier: true };
+    const successor = { address: world.address('next'), isEarlier: false, accepts: true };
+    world.command((node, env) => {
+      const missing = node.feature(missingFeature);
+      missing.list(env, 'entries', [{ ...old, accepts: true }]);
+      missing.list(env, 'entries', [old, successor]);
+      missing.handlePort(env, old.address, false);
+    });
+    accept('s1', SYNCING);
+    world.run(5000);
+    expect(isAsked('s1')).toBe(false);
   });
 
   test('a node keeps asking for the phase, because announcements may be lost', () => {
