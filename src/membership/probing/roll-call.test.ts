@@ -38,6 +38,16 @@ test.each([
   expect(world.node.self.quality).toBe(quality);
 });
 
+test('a member that never answers gets five pings, and two in each repetition', () => {
+  const world = accused(30, 10);
+  const pings = () =>
+    world.sentOf('ping', 'm20').filter(({ message }) => message.seq === ROLL_CALL_SEQ);
+  world.run(1500);
+  expect(pings()).toHaveLength(5);
+  world.run(2000);
+  expect(pings()).toHaveLength(7);
+});
+
 test('the ack of a roll call carries no updates', () => {
   const world = accused(5, 5);
   world.receive('m1', { type: 'ping', seq: ROLL_CALL_SEQ, updates: [] });

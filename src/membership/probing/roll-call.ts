@@ -34,6 +34,8 @@ interface Call {
   /** Time from which a failure makes the outage long. */
   readonly longAtMs: number;
   rounds: number;
+  /** Members that didn't answer at all in the previous repetition. */
+  silent: ReadonlySet<Peer>;
 }
 
 export class RollCall {
@@ -65,6 +67,7 @@ export class RollCall {
       // The probe that has caused this call began a period ago.
       longAtMs: env.now - config.probeIntervalMs + suspicions.minMs,
       rounds: 0,
+      silent: new Set(),
     };
     this.#sendRound(env, this.#call);
   }
@@ -92,12 +95,13 @@ export class RollCall {
     coverageMark('roll-call-failed');
     const isLong = env.now >= call.longAtMs;
     call.rounds = 0;
+    call.silent = new Set([...call.acks.keys()].filter((peer) => call.acks.get(peer) === 0));
     if (isLong) this.#rest(env.now, OUTAGE_REST_PERIODS);
     else env.after(this.#list.config.probeIntervalMs, Timer.RollCall);
     return {
       live: call.live,
       isLong,
-      isAlone: [...call.acks.values()].every((count) => count === 0),
+      isAlone: call.silent.size === call.acks.size,
     };
   }
 
@@ -105,7 +109,10 @@ export class RollCall {
     const { config, roster } = this.#list;
     if (call.rounds++ === 0) for (const peer of call.acks.keys()) call.acks.set(peer, 0);
     for (const [peer, count] of call.acks) {
-      const isAsked = count < ROUNDS * ANSWERED_SHARE && roster.slotOfPeer(peer) >= 0;
+      // Across a partition, all further pings would be wasted.
+      const isGivenUp =
+        count === 0 && call.rounds > (call.silent.has(peer) ? RETRIED_ROUNDS : ACKS);
+      const isAsked = count < ACKS && !isGivenUp && roster.slotOfPeer(peer) >= 0;
       if (isAsked) env.send(peer, { type: 'ping', seq: ROLL_CALL_SEQ, updates: [] });
     }
     const awaitsAcks = call.rounds === 1 || call.rounds === ROUNDS;
@@ -128,6 +135,10 @@ function hasQuorum({ acks, quorum, rounds }: Call): boolean {
 const ROUNDS = 12;
 /** A node that loses 30 % of its packets completes more round trips, one that loses 50 % fewer. */
 const ANSWERED_SHARE = 0.4;
+/** Acks that a member needs. It gets as many pings even without an ack, as it may be slow. */
+const ACKS = Math.ceil(ROUNDS * ANSWERED_SHARE);
+/** Pings to a member that was silent in the previous repetition, unless it answers one. */
+const RETRIED_ROUNDS = 2;
 /** Shares of the period: after the first and the last round, and after each other one. */
 const WAIT_SHARE = 0.25;
 const ROUND_SHARE = 0.05;
