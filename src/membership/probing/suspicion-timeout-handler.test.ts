@@ -463,3 +463,21 @@ test('with two members, the death is not postponed', () => {
   world.run(11_000); // Min, because no other member can confirm.
   expect(world.status('x')).toBe('dead');
 });
+
+test.for([
+  { others: 8, min: 75, max: 80 }, // A regular probe cuts a few of the suspicions short.
+  { others: 80, min: 3, max: 16 },
+])('among $others others, $min to $max of 80 final probes open a connection', (each) => {
+  const names = Array.from({ length: each.others - 1 }, (_, i) => `m${i}`);
+  const world = suspected(SELDOM, ['b'], ['b', ...names.slice(1)]);
+  for (let incarnation = 1; incarnation <= 80; incarnation++) {
+    const info = { incarnation };
+    world.gossip('b', world.update('x', 'alive', info));
+    world.gossip('b', world.suspicion('x', ['b', 'm1', 'm2', 'm3'], info));
+    const pings = world.sentOf('ping', 'x').length;
+    while (world.sentOf('ping', 'x').length === pings) world.run(100);
+  }
+  const { length } = world.sentOf('probe', 'x');
+  expect(length).toBeGreaterThanOrEqual(each.min);
+  expect(length).toBeLessThanOrEqual(each.max);
+});

@@ -132,11 +132,23 @@ export class SuspicionTimeoutHandler {
     // Enough accusers found the port closed: another stream would be refused, too.
     const isRefused = hasConclusiveAccusers(suspicion.update.accusers, this.#view.suspicions.live);
     // In a very short suspicion, only that refusal shows that this node is not cut off.
-    if (this.#view.config.streamProbe && (!isRefused || suspicion.followsClose))
+    const needsStream = suspicion.followsClose || (!isRefused && this.#isDialler(env));
+    if (this.#view.config.streamProbe && needsStream)
       this.#pingSender.sendStreamPing(env, peer, seq);
+  }
+
+  /**
+   * Every member sends a final probe, so a connection from each would flood a paused process. One
+   * is enough to make a suspect that only TCP reaches refute.
+   */
+  #isDialler({ random }: MembershipEnv): boolean {
+    const others = this.#view.roster.live - 1;
+    return others <= DIALLERS || random.below(others) < DIALLERS;
   }
 }
 
+/** Expected number of members whose final probe opens a connection. None does in 1 of 3,000. */
+const DIALLERS = 8;
 /** At 5 % loss, one final probe in a million loses all six round trips. */
 const REPEATED_PINGS = 5;
 /** Share of the probe timeout between two pings. It leaves half of the timeout for the last ack. */
