@@ -121,6 +121,8 @@ export function handleTimer(parts: Parts, env: MembershipEnv, timer: number, arg
     case Timer.JoinRetry:
       if (parts.joinClient.isDue(env.now)) parts.lifecycle.tryJoin(env, arg);
       return;
+    case Timer.JoinQueue:
+      return parts.joinClient.handleQueueTimer(env);
     case Timer.JoinReplyTimeout:
       return parts.joinServer.handleReplyTimeout(env, arg);
     case Timer.JoinBurst:

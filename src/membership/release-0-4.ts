@@ -4,14 +4,19 @@
  */
 import type { Peer } from '../core/index.ts';
 import type { MembershipEnv } from './env.ts';
-import type { Message } from './messages.ts';
-import type { Announcement } from './wire/announcement.ts';
+import type { JoinReply, Message } from './messages.ts';
+import type { Announcement, Phase } from './wire/announcement.ts';
 
 /** 0.4 says that it is leaving with this message of the topics. */
 const LEAVING_NOTICE = { type: 'topic-doubt', scope: 'leaving' } as const;
 
 /** What a `join` without an announcement implies. */
 export const JOINING: Announcement = { level: 0, phase: 'syncing', hasData: false };
+
+/** What an `admit` without an announcement implies: only a member tells the time. */
+export function impliedPhase({ wallMs }: JoinReply): Phase {
+  return wallMs > 0 ? 'ready' : 'syncing';
+}
 
 export function sendLeavingNotice(env: MembershipEnv, to: Peer): void {
   (env as MembershipEnv<typeof LEAVING_NOTICE>).send(to, LEAVING_NOTICE);

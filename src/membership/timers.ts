@@ -45,6 +45,8 @@ export const Timer = {
   JoinBurst: 70,
   /** Ends the wait for the members that have joined in the same burst. */
   JoinBurstTimeout: 71,
+  /** Asks the remaining seeds, because no ready member has replied. */
+  JoinQueue: 72,
   /** Takes the next step in the checks for blocked UDP. */
   UdpCheck: 79,
   /** Sends the next round of a roll call, or ends it. */

@@ -114,7 +114,8 @@ export class MissingApi {
 
   #watchSoon(address: Address): () => void {
     const update = this.#handle.later({ whileLeaving: true });
-    let stop = this.#handle.node.platform.after(REPLY_MS, () => {
+    const delayMs = this.#watches.size < PROMPT_WATCHES ? REPLY_MS : SLOW_REPLY_MS;
+    let stop = this.#handle.node.platform.after(delayMs, () => {
       stop = this.#options.watchPort(address, (isOpen) => {
         update((missing, env) => missing.handlePort(env, address, isOpen));
       });
@@ -144,3 +145,6 @@ export function missingText(processes: readonly (MissingProcess | ShownProcess)[
 const FOREIGN = /^(plain|key|wrong-key|wrong-cluster|length|tls-.*|identity-(?!author).*)$/;
 /** Most processes are members by then, and need no connection. */
 const REPLY_MS = 50;
+/** With a long list, waiting longer saves a connection to each member if the join is slow. */
+const PROMPT_WATCHES = 8;
+const SLOW_REPLY_MS = 500;

@@ -103,8 +103,9 @@ test('of many seeds, 64 more are asked after a second, or when all requests have
   const seeds = Array.from({ length: 200 }, (_, i) => `10.2.0.${i}:7946`);
   world.command((node, env) => node.replaceSeeds(env, seeds));
   const asked = (): number => new Set(world.sentOf('join').map(({ to }) => to)).size;
+  world.run(300);
   expect(asked()).toBe(64);
-  world.run(1300);
+  world.run(1000);
   expect(asked()).toBe(128);
   for (const { to, token } of world.sentOf('join').slice(64)) world.failSend(to, token, 'refused');
   expect(asked()).toBe(192);

@@ -1,4 +1,9 @@
-/** The joining node: asks all seeds at once, and joins through the first one that accepts it. */
+/**
+ * The joining node: asks its seeds, and joins through the first one that accepts it.
+ *
+ * It starts with three of them. If a ready member replies promptly, it then asks only the seeds
+ * that this member doesn't know, which may be a separate cluster. Otherwise it asks all.
+ */
 import { ANYONE, invariantBroken, coverageMark, ROUNDING_MS } from '../../core/index.ts';
 import type { Address, NodeId, Peer, SendFailure } from '../../core/index.ts';
 import { AHEAD_MS_MAX } from '../clock/cluster-clock.ts';
@@ -7,6 +12,8 @@ import type { MembershipEnv } from '../env.ts';
 import { sample } from '../saved-records.ts';
 import { Timer } from '../timers.ts';
 import { isBurstNotice } from './join-burst.ts';
+import { impliedPhase } from '../release-0-4.ts';
+import { OPEN_REQUESTS_MAX, SeedQueue } from './seed-queue.ts';
 import { type JoinProgress, SeedReplies } from './seed-replies.ts';
 import type { MembershipView } from '../members/membership-view.ts';
 
@@ -27,6 +34,10 @@ export class JoinClient {
   #acceptedBy: Peer | undefined;
   #replies: SeedReplies | undefined;
   #hasNewcomers = false;
+  /** Undefined while there are too few seeds for any of them to wait. */
+  #queue: SeedQueue | undefined;
+  /** The first seed that has replied as a ready member. */
+  #readySeed: Peer | undefined;
   /** True if the accepting seed has sent something since the last round. */
   #isReceiving = false;
   #nextRoundMs = 0;
@@ -100,7 +111,7 @@ export class JoinClient {
     this.#awaitsSeeds = awaitsSeeds;
     const newSeeds = [...this.seeds].filter((seed) => !before.has(seed));
     if (!this.hasJoined && this.#acceptedBy === undefined) {
-      for (const seed of newSeeds.slice(0, REQUESTS_MAX)) this.#sendJoin(env, seed);
+      this.#askSeeds(env, newSeeds.slice(0, REQUESTS_MAX));
     }
     return newSeeds;
   }
@@ -115,6 +126,8 @@ export class JoinClient {
     this.#isRejoin ||= this.hasJoined;
     this.hasJoined = false;
     this.#acceptedBy = undefined;
+    this.#queue = undefined;
+    this.#readySeed = undefined;
     this.addPreviousAddresses(env, sample(addresses), env.now + this.#view.config.tombstoneMs);
   }
 
@@ -165,12 +178,42 @@ export class JoinClient {
     this.#pinged = undefined;
     this.#acceptedBy = undefined;
     this.awaitsBurst = false;
+    if (triesBefore === 0) return this.#askSeeds(env, candidates.slice(0, REQUESTS_MAX));
+    this.#queue?.release();
     const count = Math.min(candidates.length, REQUESTS_MAX);
     for (let i = 0; i < count; i++) {
       const seed = candidates[(triesBefore * count + i) % candidates.length] as Address;
       this.#sendJoin(env, seed);
-      if (triesBefore > 0) this.#sendPing(env, seed, -Infinity);
+      this.#sendPing(env, seed, -Infinity);
     }
+  }
+
+  #askSeeds(env: MembershipEnv, seeds: readonly Address[]): void {
+    const asked = this.#joinsSent?.size ?? 0;
+    if (this.#queue === undefined && asked + seeds.length > OPEN_REQUESTS_MAX) {
+      this.#queue = new SeedQueue(asked);
+      env.after(this.#view.config.probeTimeoutMs * PROMPT_SHARE, Timer.JoinQueue);
+    }
+    // A seed that hasn't been asked yet may have the data, too.
+    for (const seed of seeds) this.#noteRequest(seed, env.now);
+    for (const seed of this.#queue?.add(seeds, env.random) ?? seeds) this.#sendJoin(env, seed);
+  }
+
+  #askNextSeed(env: MembershipEnv): void {
+    if (this.#readySeed !== undefined) return;
+    for (const seed of this.#queue?.replace(env.random) ?? []) this.#sendJoin(env, seed);
+  }
+
+  /** Asks all other seeds, unless a ready member is about to say which of them it knows. */
+  handleQueueTimer(env: MembershipEnv): void {
+    if (this.#readySeed !== undefined) return;
+    for (const seed of this.#queue?.release() ?? []) this.#sendJoin(env, seed);
+  }
+
+  /** Handles the end of a member list. */
+  handleLastPage(env: MembershipEnv, from: Peer): void {
+    if (from !== this.#readySeed || this.#queue === undefined) return;
+    for (const seed of this.#view.withoutMembers(this.#queue.release())) this.#sendJoin(env, seed);
   }
 
   /**
@@ -213,6 +256,8 @@ export class JoinClient {
     const { self, clusterClock, roster } = this.#view;
     if (reply.announcement) this.#view.phases.apply(env, from, reply.announcement);
     this.replies?.handleReply(from, env.now);
+    if ((reply.announcement?.phase ?? impliedPhase(reply)) === 'ready') this.#readySeed ??= from;
+    else this.#askNextSeed(env);
     // A node that started a cluster alone takes over the time, too, until a member shares its own.
     const isTimeShared = self.isClockConfirmed && roster.size > 1;
     const adoptsTime = this.hasJoined ? !isTimeShared : this.#acceptedBy === undefined;
@@ -312,6 +357,8 @@ export class JoinClient {
     const seed = this.#joinsSent?.get(token);
     if (seed === undefined) return false;
     this.#joinsSent?.delete(token);
+    this.#askNextSeed(env);
+    if (this.hasJoined) return true;
     env.emit({ type: 'join-failed', code: 'UNREACHABLE', seed, final: false });
     if (why !== 'local') this.#sendPing(env, seed, env.now);
     const haveAllFailed = this.#joinsSent?.size === 0;
@@ -380,6 +427,8 @@ const CANDIDATES_MAX = 64;
 const MEMBERS_EACH_ROUND = 2;
 /** Requests in one round. A silent seed holds a connection for 5 s, and a host may have 512. */
 const REQUESTS_MAX = 64;
+/** Share of the probe timeout within which a seed's reply counts as prompt. */
+const PROMPT_SHARE = 0.5;
 const PREVIOUS_ADDRESS_TRIES = 3;
 /** A connection request that got no reply is sent again after 1 and 3 s. */
 const STREAM_BLOCKED_MS = 2000;

@@ -65,9 +65,10 @@ export class Lifecycle {
   }
 
   replaceSeeds(env: MembershipEnv, seeds: readonly Address[], awaitsSeeds: boolean): void {
-    const { joinClient, reconnector } = this.#parts;
+    const { joinClient, reconnector, view } = this.#parts;
     const newSeeds = joinClient.replaceSeeds(env, seeds, awaitsSeeds);
-    if (joinClient.hasJoined) reconnector.trySeeds(env, newSeeds);
+    // Discovery shows each new member to all others, which would otherwise all contact it.
+    if (joinClient.hasJoined) reconnector.trySeeds(env, view.withoutMembers(newSeeds));
     else if (!joinClient.hasCandidates(0)) this.completeJoin(env); // It is the only seed.
   }
 
@@ -108,6 +109,7 @@ export class Lifecycle {
     const { joinClient, pushPull, view } = this.#parts;
     const isLate = joinClient.replies?.handleLastPage(from) === true && joinClient.hasJoined;
     if (isLate && view.phases.of(from)?.hasData !== false) pushPull.sendOwnUpdate(env, from);
+    joinClient.handleLastPage(env, from);
   }
 
   /** Starts gossip and push-pull after a burst of joins, see `join-burst.ts`. */

@@ -90,11 +90,7 @@ export class Reconnector {
     const { book } = this.#view;
     const candidates: Peer[] = [];
     for (const { peer } of this.#view.soughtMembers(now)) candidates.push(peer);
-    const missing = this.#joinClient.expectedAddresses(now);
-    for (const { peer } of this.#view.liveMembers()) {
-      if (missing.size === 0) break;
-      missing.delete(book.addressOf(peer));
-    }
+    const missing = this.#view.withoutMembers(this.#joinClient.expectedAddresses(now));
     for (const seed of missing) candidates.push(book.peer(seed, ANYONE));
     return candidates.filter((peer) => book.addressOf(peer) !== book.addressOf(self));
   }

@@ -1,6 +1,6 @@
 import { LocalHealth } from '../probing/local-health.ts';
 import { NOBODY } from '../../core/index.ts';
-import type { Book, BoundedMap, NodeId, Peer, Random, Status } from '../../core/index.ts';
+import type { Address, Book, BoundedMap, NodeId, Peer, Random, Status } from '../../core/index.ts';
 import { MemberTable } from './member-table.ts';
 import { NO_ACCUSERS, type MemberInfo, type MemberUpdate, type Tags } from './member-info.ts';
 import type { MissingList } from './missing-process.ts';
@@ -165,6 +165,16 @@ export class MemberList {
     for (const slot of this.roster.slots()) {
       if (this.roster.isLive(slot)) yield this.roster.info(slot) as MemberInfo;
     }
+  }
+
+  /** Returns the addresses at which there is no live member. */
+  withoutMembers(addresses: Iterable<Address>): Address[] {
+    const rest = new Set(addresses);
+    for (const { peer } of this.liveMembers()) {
+      if (rest.size === 0) break;
+      rest.delete(this.book.addressOf(peer));
+    }
+    return [...rest];
   }
 
   /** Members with the status `dead`, without those that left or were evicted. */
