@@ -95,7 +95,7 @@ function requireSecret({ bind, insecure, secret, secretFile }: Options, why: str
   throw new UsageError(
     'NO_SECRET',
     `${why}, so other machines can reach this node: ` +
-      'set HEARSAY_SECRET to the same output of `npx hearsay keygen` for all processes',
+      'set HEARSAY_SECRET to the same output of `hearsay keygen` for all processes',
   );
 }
 

@@ -34,7 +34,7 @@ export function ShortProgram({ step }: { readonly step: StepName }): JSX.Element
       <a download={file} href={`data:text/javascript,${encodeURIComponent(source)}`}>
         {texts.save}
       </a>
-      <Command title={texts.animate} command={`npx hearsay playground --open --design ./${file}`} />
+      <Command title={texts.animate} command={`hearsay playground --open --design ./${file}`} />
       <pre tabIndex={0}>{source}</pre>
     </details>
   );
