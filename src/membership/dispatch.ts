@@ -118,6 +118,8 @@ export function handleTimer(parts: Parts, env: MembershipEnv, timer: number, arg
       return parts.lifecycle.repeatPushPull(env, arg);
     case Timer.Reconnect:
       return parts.reconnector.handleTimer(env);
+    case Timer.TryDiscovered:
+      return parts.reconnector.tryDiscovered(env);
     case Timer.JoinRetry:
       if (parts.joinClient.isDue(env.now)) parts.lifecycle.tryJoin(env, arg);
       return;

@@ -47,6 +47,8 @@ export const Timer = {
   JoinBurstTimeout: 71,
   /** Asks the remaining seeds, because no ready member has replied. */
   JoinQueue: 72,
+  /** Contacts the new seeds that haven't become members in the meantime. */
+  TryDiscovered: 73,
   /** Takes the next step in the checks for blocked UDP. */
   UdpCheck: 79,
   /** Sends the next round of a roll call, or ends it. */

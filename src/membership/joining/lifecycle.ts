@@ -65,10 +65,9 @@ export class Lifecycle {
   }
 
   replaceSeeds(env: MembershipEnv, seeds: readonly Address[], awaitsSeeds: boolean): void {
-    const { joinClient, reconnector, view } = this.#parts;
+    const { joinClient, reconnector } = this.#parts;
     const newSeeds = joinClient.replaceSeeds(env, seeds, awaitsSeeds);
-    // Discovery shows each new member to all others, which would otherwise all contact it.
-    if (joinClient.hasJoined) reconnector.trySeeds(env, view.withoutMembers(newSeeds));
+    if (joinClient.hasJoined) reconnector.handleDiscovered(env, newSeeds);
     else if (!joinClient.hasCandidates(0)) this.completeJoin(env); // It is the only seed.
   }
 

@@ -16,6 +16,8 @@ export class Reconnector {
   #nextReplacementMs = -Infinity;
   /** Every second round uses streams, because UDP may be blocked. */
   #byStream = false;
+  /** New seeds that wait for `Timer.TryDiscovered`. */
+  #discovered: Address[] | undefined;
 
   constructor(view: MembershipView, joinClient: JoinClient, pushPull: PushPull) {
     this.#view = view;
@@ -51,6 +53,24 @@ export class Reconnector {
     }
     if (count > 0) this.#byStream = !this.#byStream;
     this.schedule(env);
+  }
+
+  /**
+   * Contacts new seeds that aren't members. Discovery shows each new process to all members, so in
+   * a larger cluster they first wait for the gossip about it instead of all contacting it.
+   */
+  handleDiscovered(env: MembershipEnv, seeds: readonly Address[]): void {
+    const { config, roster } = this.#view;
+    if (seeds.length === 0) return;
+    const isPending = this.#discovered !== undefined;
+    this.#discovered = [...(this.#discovered ?? []), ...seeds];
+    if (roster.live <= PROMPT_MEMBERS_MAX) this.tryDiscovered(env);
+    else if (!isPending) env.after(config.gossipIntervalMs * GOSSIP_ROUNDS, Timer.TryDiscovered);
+  }
+
+  tryDiscovered(env: MembershipEnv): void {
+    this.trySeeds(env, this.#view.withoutMembers(this.#discovered ?? []));
+    this.#discovered = undefined;
   }
 
   trySeeds(env: MembershipEnv, seeds: readonly Address[]): void {
@@ -98,5 +118,9 @@ export class Reconnector {
 
 /** Attempts per missing member and interval, by all live members together. */
 const TRIES_PER_CANDIDATE = 4;
+/** Up to this size, it costs little if every member contacts a new process. */
+const PROMPT_MEMBERS_MAX = 8;
+/** Enough for a join, and for the news of it to reach a few hundred members. */
+const GOSSIP_ROUNDS = 8;
 /** Attempts of one node in each interval. */
 const TRIES_MAX = 16;

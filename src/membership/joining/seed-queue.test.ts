@@ -62,3 +62,15 @@ test('discovery does not make a member contact seeds that it already knows', () 
   world.command((node, env) => node.replaceSeeds(env, seeds));
   expect(world.sentOf('sync').map(({ to }) => to)).toEqual([world.anyoneAt('new')]);
 });
+
+test('in a larger cluster, a new seed is contacted only if gossip does not bring it', () => {
+  const world = new IsolatedNode({ reconnectIntervalMs: 86_400_000 }).startAmong(...NAMES);
+  const seeds = ['joining', 'stranger'].map((name) => world.address(name));
+  world.command((node, env) => node.replaceSeeds(env, seeds));
+  world.run(500);
+  world.gossip('s1', world.update('joining'));
+  world.run(1500);
+  const contacted = world.sentOf('sync').map(({ to }) => to);
+  expect(contacted).toContain(world.anyoneAt('stranger'));
+  expect(contacted).not.toContain(world.anyoneAt('joining'));
+});
