@@ -14,7 +14,7 @@ test('a process that is missing at the join may have old events', () => {
   const { world, view, silent } = setUp();
   const { nodeId } = world.info('x');
   view.missing = { all: [{ nodeId }] } as unknown as MissingList;
-  silent.start(world.env.random);
+  silent.start(world.env.now, world.env.random);
   expect(silent.has(nodeId)).toBe(true);
 });
 
@@ -23,9 +23,28 @@ test.for([
   { afterMs: MEETING_MS, isSilent: false },
 ])('a member that appears $afterMs ms after the join may have old events: $isSilent', (row) => {
   const { world, silent } = setUp();
-  silent.start(world.env.random);
+  silent.start(world.env.now, world.env.random);
   world.gossip('b', world.update('x', 'left'));
   const member = world.node.member('x')!;
   silent.handleMemberChange(world.env.now + row.afterMs, undefined, member);
   expect(silent.has(member.nodeId)).toBe(row.isSilent);
+});
+
+test.for([
+  { size: 32, asked: 31 },
+  { size: 33, asked: 8 },
+])('a listener asks $asked members while the cluster grows to $size', ({ asked, size }) => {
+  const names = Array.from({ length: size - 1 }, (_, i) => `m${i}`);
+  const world = new IsolatedNode().startAmong(...names.slice(0, 12));
+  world.command(({ topics }, env) => {
+    topics.emitPacks();
+    topics.start(env);
+  });
+  for (const name of names.slice(12)) {
+    world.run(20);
+    world.gossip('m0', world.update(name));
+  }
+  expect(world.sentOf('topic-doubt')).toHaveLength(8);
+  world.run(500);
+  expect(new Set(world.sentOf('topic-doubt').map(({ to }) => to)).size).toBe(asked);
 });

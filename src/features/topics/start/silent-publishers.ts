@@ -6,8 +6,18 @@
  *
  * A member that appears in a whole cluster has just started. One that appears while this node
  * meets a cluster may be of any age, and may have ended long ago.
+ *
+ * Eight of them are asked immediately. The others wait until the member list stops growing, because
+ * every cluster looks small to the first members of a mass start.
  */
-import { isLive, BoundedMap, type NodeId, type Peer, type Random } from '../../../core/index.ts';
+import {
+  isLive,
+  BoundedMap,
+  type NodeId,
+  ROUNDING_MS,
+  type Peer,
+  type Random,
+} from '../../../core/index.ts';
 import type { Member } from '../../../membership/events.ts';
 import type { MembershipView } from '../../../membership/members/membership-view.ts';
 
@@ -18,11 +28,22 @@ export class SilentPublishers {
   #metMs = -Infinity;
   /** Time at which it met its first member, or a silent one returned. */
   #metElderMs = -Infinity;
+  /** Members that are yet to be asked. */
+  readonly #unasked = new Set<NodeId>();
+  /** When the member list last grew, or was first read. */
+  #grewMs = -Infinity;
+  /** Questions since the member list was last steady. */
+  #earlyQuestions = 0;
   /** True from `start`. */
   isStarted = false;
 
   constructor(view: MembershipView) {
     this.#view = view;
+  }
+
+  /** When `takeDue` will return the remaining members. Infinity if there are none. */
+  get dueMs(): number {
+    return this.#unasked.size > 0 ? this.#grewMs + STEADY_MS : Infinity;
   }
 
   has(nodeId: NodeId): boolean {
@@ -35,6 +56,7 @@ export class SilentPublishers {
 
   delete(nodeId: NodeId): void {
     this.#nodeIds.delete(nodeId);
+    this.#unasked.delete(nodeId);
   }
 
   /** True if this node has joined, or met a cluster, within this time. */
@@ -42,8 +64,8 @@ export class SilentPublishers {
     return now < Math.max(this.#metMs, this.#pastMs(now)) + withinMs;
   }
 
-  /** Adds the dead and missing members, and the live ones that must be asked. Returns those. */
-  start(random: Random): Peer[] {
+  /** Adds the dead and missing members, and the live ones that must be asked. */
+  start(now: number, random: Random): void {
     const { missing, roster } = this.#view;
     this.isStarted = true;
     const departed = [...roster.slots()].filter((slot) => !roster.isLive(slot));
@@ -53,10 +75,30 @@ export class SilentPublishers {
     );
     for (const slot of [...departed, ...asked]) this.add(roster.info(slot)!.nodeId);
     for (const { nodeId } of missing?.all ?? []) if (nodeId !== undefined) this.add(nodeId);
-    return asked.map((slot) => roster.info(slot)!.peer);
+    for (const slot of asked) this.#unasked.add(roster.info(slot)!.nodeId);
+    this.#noteGrowth(now);
   }
 
-  /** Returns true if the member must be asked. */
+  /** Returns the members to ask now. */
+  takeDue(now: number): Peer[] {
+    if (this.#unasked.size === 0) return [];
+    const isSteady = now >= this.dueMs - ROUNDING_MS;
+    const isSmall = this.#view.roster.live <= ASKING_MEMBERS_MAX;
+    const live = new Map(Array.from(this.#view.liveMembers(), (one) => [one.nodeId, one.peer]));
+    const due: Peer[] = [];
+    for (const nodeId of this.#unasked) {
+      if (this.#earlyQuestions >= ASKED_MAX && !(isSteady && isSmall)) break;
+      this.#unasked.delete(nodeId);
+      const peer = live.get(nodeId);
+      if (peer === undefined) continue;
+      due.push(peer);
+      this.#earlyQuestions++;
+    }
+    if (!isSmall) this.#unasked.clear();
+    return due;
+  }
+
+  /** Returns true if the member must be asked, see `takeDue`. */
   handleMemberChange(now: number, before: Member | undefined, after: Member): boolean {
     const { roster, self, selfSlot } = this.#view;
     const { nodeId } = after;
@@ -69,7 +111,15 @@ export class SilentPublishers {
     if (this.isStarted && isUnknown && now < this.#pastMs(now) + MEETING_MS) this.add(nodeId);
     if (isElder) this.#metElderMs = now;
     if (hasCome && wasAlone) this.#metMs = now;
-    return hasCome && this.has(nodeId) && roster.live <= ASKING_MEMBERS_MAX;
+    if (!hasCome || !this.has(nodeId) || roster.live > ASKING_MEMBERS_MAX) return false;
+    this.#noteGrowth(now);
+    this.#unasked.add(nodeId);
+    return true;
+  }
+
+  #noteGrowth(now: number): void {
+    if (now >= this.#grewMs + STEADY_MS) this.#earlyQuestions = 0;
+    this.#grewMs = now;
   }
 
   /** The last time at which this node has learned of members from before its start. */
@@ -81,6 +131,8 @@ export class SilentPublishers {
 
 /** Time in which a node that has met a cluster gets its member list, and opens its first links. */
 export const MEETING_MS = 5000;
+/** More than two rounds of gossip, each of which brings new members during a mass start. */
+const STEADY_MS = 500;
 /** All other members of a mesh. */
 export const ASKED_MAX = 8;
 /** A member that is forgotten is asked again. */

@@ -127,8 +127,7 @@ export class StartFinder {
   }
 
   handleMemberChange(env: TopicEnv, before: Member | undefined, after: Member): void {
-    if (this.#silent.handleMemberChange(env.now, before, after))
-      this.#questions.ask(env, after.peer, 'own');
+    if (this.#silent.handleMemberChange(env.now, before, after)) this.#askSilent(env);
   }
 
   /** Call it when this node joins or gets a listener, or a member is gone. */
@@ -141,10 +140,15 @@ export class StartFinder {
     this.#alarm.handleTimer(env.now);
     if (this.#topics.view.self.firstJoinedMs === undefined) return;
     // Ask before any events arrive: a publisher that exits without having answered causes a gap.
-    if (this.#isFirstListenerNew)
-      for (const peer of this.#silent.start(env.random)) this.#questions.ask(env, peer, 'own');
+    if (this.#isFirstListenerNew) this.#silent.start(env.now, env.random);
+    this.#askSilent(env);
     this.#advanceSearches(env);
     if (this.#searches.size > 0) this.#alarm.set(env, CHECK_MS);
+  }
+
+  #askSilent(env: TopicEnv): void {
+    for (const peer of this.#silent.takeDue(env.now)) this.#questions.ask(env, peer, 'own');
+    this.#alarm.set(env, Math.max(0, this.#silent.dueMs - env.now));
   }
 
   #advanceSearches(env: TopicEnv): void {
