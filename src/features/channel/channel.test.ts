@@ -2,10 +2,15 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Channel, WINDOW_BYTES } from './channel.ts';
 import type { Batch } from './messages.ts';
+import { ACK_MS, SLOW_ACK_MS } from './way.ts';
 
 const TYPE = 'channel-batch';
 const newChannel = () =>
-  new Channel({ messages: 7, queuedBytes: 0, waitingBytes: 0 }, (one) => one?.type === 'reply');
+  new Channel(
+    { messages: 7, queuedBytes: 0, waitingBytes: 0 },
+    (one) => one?.type === 'reply',
+    (one) => one?.type === 'slow',
+  );
 const steps = fc.array(
   fc.tuple(
     fc.constantFrom('enqueue', 'send', 'deliver', 'duplicate', 'drop', 'wait'),
@@ -156,4 +161,19 @@ test('repeated reports of one gap cause one retransmission', () => {
     return a.next(TYPE, 0, 60_000).messages.length;
   });
   expect(retransmitted).toEqual([3, 0]);
+});
+
+test('only messages that allow it are acknowledged slowly, and their sender waits as much longer', () => {
+  const [sender, receiver] = [newChannel(), newChannel()];
+  const send = (type: string, now: number): void => {
+    sender.enqueue({ type }, 1, now, 10_000);
+    receiver.receive(sender.next(TYPE, now, 60_000), now);
+  };
+  send('slow', 0);
+  expect([receiver.ackDueMs, sender.silentMs(SLOW_ACK_MS)]).toEqual([SLOW_ACK_MS, ACK_MS]);
+  send('other', 200);
+  expect([receiver.ackDueMs, sender.silentMs(200), sender.silentMs(300)]).toEqual([ACK_MS, 0, 100]);
+  sender.receive(receiver.next(TYPE, 300, 60_000), 300);
+  send('slow', 1000);
+  expect([receiver.ackDueMs, sender.silentMs(1300)]).toEqual([1000 + SLOW_ACK_MS, 0]);
 });

@@ -20,7 +20,7 @@ import { coverageMark } from '../../core/index.ts';
 import { Fifo } from '../../core/limits/fifo.ts';
 import type { Message } from '../../membership/messages.ts';
 import type { Batch } from './messages.ts';
-import { ACK_MS, CHECK_MS } from './way.ts';
+import { ACK_MS, CHECK_MS, SLOW_ACK_MS } from './way.ts';
 
 /** A message with `remainingMs` leaves with the time that remains until its deadline. */
 export interface CarriedMessage extends Message {
@@ -44,13 +44,16 @@ interface Queued {
   readonly deadlineMs: number;
 }
 
+type MessageTest = (message: Message | undefined) => boolean;
+
 export class Channel {
   /** Size of the messages that are not acknowledged, sent or not. */
   queuedBytes = 0;
   /** Size of the messages that the last batch carried. */
   batchBytes = 0;
   readonly #totals: ChannelTotals;
-  readonly #isReply: (message: Message | undefined) => boolean;
+  readonly #isReply: MessageTest;
+  readonly #allowsSlowAck: MessageTest;
   readonly #unsent = new Fifo<Queued>();
   readonly #unacked = new Fifo<Queued>();
   #unackedBytes = 0;
@@ -61,6 +64,8 @@ export class Channel {
   #parkedFrom = 0;
   /** Since then the channel has awaited acknowledgements without a break. */
   #awaitingMs = 0;
+  /** Messages from this number on all allow a slow acknowledgement. */
+  #slowFrom = 0;
   #mayRetransmit = true;
   #wantsAck = false;
   /** Number of the next message to receive. */
@@ -68,12 +73,15 @@ export class Channel {
   #ack: 'sent' | 'delayed' | 'due' | 'gap' = 'sent';
   /** Since then this side owes an acknowledgement. */
   #owedMs = 0;
+  /** How long it may wait. One message that doesn't allow a slow acknowledgement shortens that. */
+  #ackDelayMs = SLOW_ACK_MS;
   /** The local clock minus that of the other side, plus the shortest delay. */
   #clockOffsetMs = Infinity;
   #probedMs = -Infinity;
 
-  constructor(totals: ChannelTotals, isReply: (message: Message | undefined) => boolean) {
+  constructor(totals: ChannelTotals, isReply: MessageTest, allowsSlowAck: MessageTest) {
     this.#isReply = isReply;
+    this.#allowsSlowAck = allowsSlowAck;
     this.#totals = totals;
     this.#oldest = totals.messages;
   }
@@ -99,7 +107,7 @@ export class Channel {
 
   /** Time at which a delayed acknowledgement must leave. */
   get ackDueMs(): number {
-    return this.#ack === 'sent' ? Infinity : this.#owedMs + ACK_MS;
+    return this.#ack === 'sent' ? Infinity : this.#owedMs + this.#ackDelayMs;
   }
 
   get #awaitsAck(): boolean {
@@ -111,9 +119,11 @@ export class Channel {
     return this.#oldest + this.#unacked.length;
   }
 
-  /** Time without an acknowledgement while messages wait for one. */
+  /** Time without an acknowledgement while messages wait for one, less any extra delay. */
   silentMs(now: number): number {
-    return this.#awaitsAck ? now - Math.max(this.#awaitingMs, this.#progressMs) : 0;
+    if (!this.#awaitsAck) return 0;
+    const extraMs = this.#oldest >= this.#slowFrom ? SLOW_ACK_MS - ACK_MS : 0;
+    return Math.max(0, now - Math.max(this.#awaitingMs, this.#progressMs) - extraMs);
   }
 
   /** Time for which the oldest message has waited for its acknowledgement. */
@@ -134,6 +144,11 @@ export class Channel {
 
   enqueue(message: Queued['message'], size: number, now: number, deadlineMs: number): void {
     if (!this.#awaitsAck) this.#awaitingMs = now;
+    if (!this.#allowsSlowAck(message)) {
+      // The extra delay of earlier messages must not turn into silence.
+      if (this.#oldest >= this.#slowFrom) this.#awaitingMs = now - this.silentMs(now);
+      this.#slowFrom = this.end + 1;
+    }
     const bytes = size + OVERHEAD_BYTES;
     this.#unsent.push({ message, bytes, queuedMs: now, deadlineMs });
     this.#totals.messages++;
@@ -163,6 +178,7 @@ export class Channel {
       messages,
     };
     this.#ack = 'sent';
+    this.#ackDelayMs = SLOW_ACK_MS;
     this.#wantsAck = false;
     return batch;
   }
@@ -214,6 +230,7 @@ export class Channel {
       return [];
     }
     if (this.#ack === 'sent') this.#owedMs = now;
+    if (!messages.every(this.#allowsSlowAck)) this.#ackDelayMs = ACK_MS;
     if (wantsAck) this.forceAck();
     else if (this.#ack === 'sent' && !areParked) this.#ack = 'delayed';
     if (seq < this.#expected) coverageMark('fragment-repeated');

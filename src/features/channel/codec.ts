@@ -66,6 +66,11 @@ export class ChannelCodec implements FeatureCodec<ChannelMessage> {
   readonly isCarriedReply = (message: Message | undefined): boolean =>
     message !== undefined && this.#byType.get(message.type)!.codec.isReply?.(message) === true;
 
+  /** See `FeatureCodec.allowsSlowAck`. */
+  readonly carriedAllowsSlowAck = (message: Message | undefined): boolean =>
+    message !== undefined &&
+    this.#byType.get(message.type)!.codec.allowsSlowAck?.(message) === true;
+
   /** Maximum size of a message in a batch. */
   carriedBytes(message: Message): number {
     return this.#byType.get(message.type)!.codec.sizeOf(message);

@@ -38,7 +38,8 @@ export class Remotes {
     let remote = this.byNodeId.get(info.nodeId);
     if (remote === undefined) {
       if (this.byNodeId.size >= REMOTES_MAX) return undefined;
-      const channel = new Channel(this.totals, this.#codec.isCarriedReply);
+      const { carriedAllowsSlowAck, isCarriedReply } = this.#codec;
+      const channel = new Channel(this.totals, isCarriedReply, carriedAllowsSlowAck);
       const turn = new Turn(this.#turnEnd, BURST_MESSAGES);
       const waiting = new WaitingMessages(this.totals);
       remote = new Remote(info, this.#view.nextSeq(), channel, waiting, turn);

@@ -126,6 +126,8 @@ export const STALL_MS = RELAY_MS + ANSWER_MS;
 export const REOPEN_MS = 2000;
 /** An acknowledgement waits this long for a message to travel with, because it costs as much. */
 export const ACK_MS = 250;
+/** The same for messages that allow it. Among 32 members, those in return are further apart. */
+export const SLOW_ACK_MS = 600;
 /** Silence on a working way until the first question. It allows for a long round trip. */
 export const QUIET_MS = ACK_MS + 150;
 /** Interval of the checks of a channel that is silent, full or being opened. */

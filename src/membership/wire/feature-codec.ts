@@ -15,6 +15,8 @@ export interface FeatureCodec<M extends { readonly type: string }> {
    * acknowledgement just for it.
    */
   isReply?(message: M): boolean;
+  /** True if a channel may delay its acknowledgement for longer. Both sides must agree on this. */
+  allowsSlowAck?(message: M): boolean;
 }
 
 /** Completes a codec with numbers from 32 to 159. `sizeOf` counts the bytes that it writes. */
