@@ -216,6 +216,7 @@ export class MessageForger {
         return forgeState(message, random, this.#options.wallMs);
       case 'topic-link':
       case 'topic-fan-out':
+      case 'topic-direct':
       case 'topic-flow':
       case 'topic-page':
       case 'topic-digest':

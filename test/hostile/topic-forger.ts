@@ -35,6 +35,10 @@ export function forgeTopic(
   switch (message.type) {
     case 'topic-fan-out':
       return { ...message, first: '0000000000000000' };
+    case 'topic-direct': {
+      const runs = message.runs.map((run) => forgedRun(run, random, known));
+      return { ...message, wantsAnnouncement: random.below(2) === 0, runs };
+    }
     case 'topic-link': {
       const step = pick(['ask', 'urge', 'grant', 'refuse', 'end'] as const, random);
       return { ...message, step, degree: random.below(256) };

@@ -13,6 +13,8 @@ export type Node = SimHost<HearsayProtocol, HearsayMessage, HearsayEvent>;
 export class TopicCluster {
   readonly simulation;
   readonly received = new Map<string, string[]>();
+  /** Messages sent so far, by type. */
+  readonly sent = new Map<string, number>();
 
   constructor(seed: number, loss = 0) {
     this.simulation = new Simulation({
@@ -23,16 +25,23 @@ export class TopicCluster {
       freeze: true,
     });
     this.simulation.on((host, event) => this.#recordEvent(host.name, event as HearsayEvent));
+    this.simulation.observeMessages({
+      handleSend: (message) => {
+        const { type } = message as HearsayMessage;
+        this.sent.set(type, (this.sent.get(type) ?? 0) + 1);
+      },
+      handleReceipt: () => {},
+    });
   }
 
   add(count: number): Node[] {
-    const before = this.simulation.hosts.length;
-    return Array.from({ length: count }, (_, i) => {
-      const name = `n${before + i}`;
-      const seeds = before + i === 0 ? [] : [this.simulation.hosts[0]!.address];
-      this.received.set(name, []);
-      return this.simulation.add(name, hearsayConfig({ name, seeds }));
-    });
+    return Array.from({ length: count }, () => this.addVia(this.simulation.hosts[0]));
+  }
+
+  addVia(seed: Node | undefined): Node {
+    const name = `n${this.simulation.hosts.length}`;
+    this.received.set(name, []);
+    return this.simulation.add(name, hearsayConfig({ name, seeds: seed ? [seed.address] : [] }));
   }
 
   addJoined(count: number): Node[] {
@@ -41,6 +50,29 @@ export class TopicCluster {
     if (!this.simulation.runUntil(all, 30_000)) throw new Error('the nodes have not joined');
     this.simulation.run(5000);
     return nodes;
+  }
+
+  /**
+   * Messages of all kinds per event and receiver, once the paths have settled. The publishers take
+   * turns, with 50 events a second in all.
+   */
+  messagesPerDelivery(size: number, publishers = size): number {
+    const nodes = this.addJoined(size);
+    const events = 6 * Math.max(publishers, 32);
+    const publishAll = (): void => {
+      for (let i = 0; i < events; i++) {
+        publish(nodes[i % publishers]!, `${i}`);
+        this.simulation.run(20);
+      }
+    };
+    publishAll();
+    this.sent.clear();
+    publishAll();
+    const messages = [...this.sent.values()].reduce((sum, count) => sum + count);
+    this.simulation.run(1000);
+    if (nodes.some((node) => this.receivedBy(node).length !== 2 * events))
+      throw new Error('some events have not arrived');
+    return messages / events / (size - 1);
   }
 
   receivedBy(node: Node): readonly string[] {

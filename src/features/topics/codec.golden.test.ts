@@ -103,6 +103,16 @@ test.each<[TopicMessage, number, string]>([
     96,
     `01 01 ${ID}0208 05 ac02 07 01`,
   ],
+  [{ type: 'topic-direct', wantsAnnouncement: true, runs: [] }, 97, '01 00'],
+  [
+    {
+      type: 'topic-direct',
+      wantsAnnouncement: false,
+      runs: [{ origin, events: [event({ seq: 1 })] }],
+    },
+    97,
+    `00 01 ${ID} 0161 01 04010174 0131`,
+  ],
   [{ type: 'topic-word', nonce: 0, first: 2, last: 301 }, 23, '00000000 02 ac02'],
   [{ type: 'topic-word', nonce: 0, first: 1, last: 0 }, 23, '00000000 01 00'],
   [

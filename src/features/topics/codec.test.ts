@@ -97,6 +97,11 @@ const message: fc.Arbitrary<TopicMessage> = fc.oneof(
     runs: fc.array(run, { maxLength: 4 }),
   }),
   fc.record({
+    type: fc.constant('topic-direct' as const),
+    wantsAnnouncement: fc.boolean(),
+    runs: fc.array(run, { maxLength: 4 }),
+  }),
+  fc.record({
     type: fc.constant('topic-page' as const),
     ranges: fc.array(span),
     runs: fc.array(run, { maxLength: 4 }),

@@ -47,10 +47,12 @@ export const topicCodec: FeatureCodec<TopicMessage> = {
     'topic-word': 23,
     'topic-fan-out': 41,
     'topic-starts': 96,
+    'topic-direct': 97,
   },
   sizeOf,
   write,
   read,
+  allowsSlowAck: ({ type }) => type === 'topic-direct',
 };
 
 /** Maximum number of bytes of a `topic-flow` without notes and runs. */
@@ -69,6 +71,8 @@ function sizeOf(message: TopicMessage): number {
       return 3;
     case 'topic-fan-out':
       return 2 + 2 * NODE_ID_BYTES + 1 + runsBytes(message.runs);
+    case 'topic-direct':
+      return 2 + 1 + varintBytes(message.runs.length) + runsBytes(message.runs);
     case 'topic-flow':
       return flowBytes(message) + runsBytes(message.runs);
     case 'topic-page':
@@ -115,6 +119,10 @@ function write(message: TopicMessage, to: Writer): void {
     case 'topic-fan-out':
       writeNodeId(to, message.first);
       writeNodeId(to, message.last);
+      writeRuns(message.runs, to);
+      return;
+    case 'topic-direct':
+      to.u8(Number(message.wantsAnnouncement));
       writeRuns(message.runs, to);
       return;
     case 'topic-page':
@@ -186,6 +194,10 @@ function read(type: TopicMessage['type'], from: Reader): TopicMessage | undefine
       const [first, last] = [readNodeId(from), readNodeId(from)];
       if (from.varint() !== 1) from.fail();
       return { type, first, last, runs: [readRun(from)] };
+    }
+    case 'topic-direct': {
+      const wantsAnnouncement = decodeChoice([false, true], from.u8(), from);
+      return { type, wantsAnnouncement, runs: readList(from, readRun) };
     }
     case 'topic-link':
       return { type, step: decodeChoice(STEPS, from.u8(), from), degree: from.u8() };

@@ -28,6 +28,8 @@ export const Timer = {
   LogStart: 36,
   /** Requests such events. */
   ReplayFetch: 37,
+  /** Checks if all members have acknowledged the events that were sent to them directly. */
+  MeshCheck: 38,
 } as const;
 
 export type TopicEvent =

@@ -6,6 +6,7 @@ import { Alarm, HearsayError } from '../../core/index.ts';
 import { Turn } from '../channel/turn.ts';
 import { Timer, type TopicEnv } from './env.ts';
 import type { EventFanOut } from './event-fan-out.ts';
+import type { EventMesh } from './event-mesh.ts';
 import { PACK_BYTES_MAX, PACK_EVENTS_MAX, packEvents } from './event-pack.ts';
 import type { OriginLog } from './origin-log.ts';
 import { ORIGINS_MAX } from './origin-logs.ts';
@@ -28,15 +29,17 @@ export class EventPublisher {
   readonly #topics: TopicContext;
   readonly #sender: LinkSender;
   readonly #fanOut: EventFanOut;
+  readonly #mesh: EventMesh;
   readonly #turn = new Turn(new Alarm(Timer.PublishTurn));
   /** The first event of the log that no link knows of yet, and the size from there on. */
   #unsentFrom = 0;
   #unsentBytes = 0;
 
-  constructor(topics: TopicContext, sender: LinkSender, fanOut: EventFanOut) {
+  constructor(topics: TopicContext, sender: LinkSender, fanOut: EventFanOut, mesh: EventMesh) {
     this.#topics = topics;
     this.#sender = sender;
     this.#fanOut = fanOut;
+    this.#mesh = mesh;
   }
 
   get hasUnsent(): boolean {
@@ -79,7 +82,7 @@ export class EventPublisher {
     for (const item of own.log.pack(this.#unsentFrom, packEvents)) {
       if (this.#fanOut.publish(env, own, item))
         this.#sender.announce(env, own, env.self, HAVE_DELAY_MS);
-      else this.#sender.forward(env, own, item);
+      else if (!this.#mesh.publish(env, own, item)) this.#sender.forward(env, own, item);
     }
     this.#topics.origins.trim(env, own);
   }

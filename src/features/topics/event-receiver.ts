@@ -7,13 +7,16 @@ import type { TopicEnv } from './env.ts';
 import { eventCount } from './event-pack.ts';
 import { BATCH_AHEAD_MAX } from './publisher-event-log.ts';
 import type { PublishedEvent } from './published-event.ts';
-import type { EventRun, LinkNote, TopicFetchReply } from './messages.ts';
+import type { EventRun, LinkNote, TopicDirect, TopicFetchReply } from './messages.ts';
 import type { EventFetcher } from './repair/event-fetcher.ts';
 import type { StartFinder } from './start/start-finder.ts';
 import { HAVE_DELAY_MS, type LinkSender } from './overlay/link-sender.ts';
 import type { OriginLog } from './origin-log.ts';
 import type { OverlayLink } from './overlay/overlay-link.ts';
 import type { TopicContext } from './topic-context.ts';
+
+/** How events have arrived. Undefined if they were fetched. */
+type Path = OverlayLink | 'fan-out' | 'direct' | undefined;
 
 export class EventReceiver {
   readonly #topics: TopicContext;
@@ -52,6 +55,15 @@ export class EventReceiver {
     }
   }
 
+  handleDirect(env: TopicEnv, from: Peer, { runs, wantsAnnouncement }: TopicDirect): void {
+    const { origins, view } = this.#topics;
+    for (const run of runs) this.handleRun(env, run, from, 'direct', true);
+    const origin = origins.get(view.book.nodeIdOf(from));
+    if (origin === undefined) return;
+    origin.isUnannounced = !wantsAnnouncement;
+    if (wantsAnnouncement) this.#sender.announce(env, origin, from, HAVE_DELAY_MS);
+  }
+
   handleFetchReply(env: TopicEnv, from: Peer, { runs, ranges }: TopicFetchReply): void {
     const { origins } = this.#topics;
     for (const run of runs) this.handleRun(env, run, from, undefined);
@@ -73,17 +85,16 @@ export class EventReceiver {
   /**
    * Handles events of one publisher. Returns true if one of them is new.
    *
-   * @param by undefined if they were fetched
-   * @param isBatch true if they came in the channel of the link
+   * @param isBatch true if they came in a channel
    */
   handleRun(
     env: TopicEnv,
     { origin: publisher, events }: EventRun,
     from: Peer,
-    by: OverlayLink | 'fan-out' | undefined,
+    by: Path,
     isBatch = false,
   ): boolean {
-    const link = by === 'fan-out' ? undefined : by;
+    const link = typeof by === 'string' ? undefined : by;
     const { counters, origins } = this.#topics;
     const origin = origins.getOrCreate(publisher.nodeId, publisher.name);
     if (origin === undefined) {
@@ -143,8 +154,9 @@ export class EventReceiver {
     origin: OriginLog,
     events: readonly PublishedEvent[],
     from: Peer,
-    by: OverlayLink | 'fan-out' | undefined,
+    by: Path,
   ): boolean {
+    if (by === 'direct') return false;
     // A member takes a pushed first event as new, but a fetched one may be of any age.
     const isOld =
       events[0]?.seq === 1 || (events.length > FORWARDED_MAX && !origin.isBusy(env.now));

@@ -7,6 +7,7 @@ export type TopicMessage =
   | TopicLink
   | TopicFlow
   | TopicFanOut
+  | TopicDirect
   | TopicFetchReply
   | TopicDigest
   | TopicFetch
@@ -47,6 +48,14 @@ export interface TopicFanOut {
   readonly first: NodeId;
   readonly last: NodeId;
   readonly runs: readonly [EventRun];
+}
+
+/** The sender's own events, which it sends to every member itself. By channel, from level 1. */
+export interface TopicDirect {
+  readonly type: 'topic-direct';
+  /** True if a member may have missed some, so the receiver must announce them on its links. */
+  readonly wantsAnnouncement: boolean;
+  readonly runs: readonly EventRun[];
 }
 
 /** Events of one publisher, in ascending order. */

@@ -67,6 +67,8 @@ export class OriginLog {
   countedMemory = 0;
   /** True once an event has arrived on a link. */
   usesLinks = false;
+  /** True if events came straight from the publisher, and no link has been told of them. */
+  isUnannounced = false;
   lastEventMs = -Infinity;
   /** Start of the first known successor with the publisher's name. */
   replacedMs: number | undefined;

@@ -6,6 +6,7 @@
  *   publisher. `LinkMonitor` handles acknowledgements and closes broken links.
  * - `EventPublisher` packs the events of this node, so that a link handles many as one.
  * - `EventFanOut` spreads the events of a rare publisher without such a tree.
+ * - `EventMesh` sends light traffic straight to every member, in clusters of up to 32.
  * - `EventReceiver` accepts events. `EventFetcher` requests missing ones from other members, which
  *   reply with `FetchResponder`. `PublisherRangeRequests` asks a publisher which events exist.
  * - `StartFinder` finds out which events were published before this node joined. `ReplayFetcher`
@@ -39,6 +40,7 @@ import type { Feature } from '../kit/feature.ts';
 import { EventAntiEntropy } from './repair/event-anti-entropy.ts';
 import { EventFanOut } from './event-fan-out.ts';
 import { EventHandOver } from './event-hand-over.ts';
+import { EventMesh } from './event-mesh.ts';
 import { EventFetcher } from './repair/event-fetcher.ts';
 import { EventReceiver } from './event-receiver.ts';
 import { FetchResponder } from './repair/fetch-responder.ts';
@@ -63,6 +65,7 @@ export class TopicFeature implements Feature {
   readonly #overlay: Overlay;
   readonly #sender: LinkSender;
   readonly #fanOut: EventFanOut;
+  readonly #mesh: EventMesh;
   readonly #publisher: EventPublisher;
   readonly #linkMonitor: LinkMonitor;
   readonly #publishBackpressure: PublishBackpressure;
@@ -93,7 +96,8 @@ export class TopicFeature implements Feature {
     this.#overlay = topics.overlay;
     this.#sender = sender;
     this.#fanOut = new EventFanOut(topics);
-    this.#publisher = new EventPublisher(topics, sender, this.#fanOut);
+    this.#mesh = new EventMesh(topics, sender);
+    this.#publisher = new EventPublisher(topics, sender, this.#fanOut, this.#mesh);
     this.#linkMonitor = new LinkMonitor(topics, sender);
     this.#publishBackpressure = new PublishBackpressure(topics, sender);
     this.#receiver = new EventReceiver(topics, sender, fetcher, starts);
@@ -199,6 +203,9 @@ export class TopicFeature implements Feature {
         if (this.#receiver.handleRun(env, message.runs[0], from, 'fan-out'))
           this.#fanOut.forward(env, message);
         break;
+      case 'topic-direct':
+        this.#receiver.handleDirect(env, from, message);
+        break;
       case 'topic-page':
         this.#receiver.handleFetchReply(env, from, message);
         this.#replayFetcher.handlePage(env, from, message);
@@ -241,6 +248,9 @@ export class TopicFeature implements Feature {
       case Timer.OverlayCheck:
         this.#overlay.handleOverlayCheck(env);
         for (const link of this.#overlay.links()) this.#linkMonitor.checkLink(env, link);
+        break;
+      case Timer.MeshCheck:
+        this.#mesh.handleTimer(env);
         break;
       case Timer.EventFetch:
         this.#fetcher.handleFetchTimer(env);
@@ -301,7 +311,8 @@ export class TopicFeature implements Feature {
     // In a mesh nobody forwards its events, and the first announcements may be lost.
     const isGone = wasLive && (!isLiveNow || after.nodeId !== before.nodeId);
     const ended = isGone ? this.#origins.get(before.nodeId) : undefined;
-    if (ended !== undefined && this.#overlay.isMesh) this.#sender.announce(env, ended, env.self);
+    if (ended !== undefined && (this.#overlay.isMesh || ended.isUnannounced))
+      this.#sender.announce(env, ended, env.self);
     if (ended !== undefined) this.#fetcher.scheduleFetch(env, ended, 0);
     if (isGone) this.#starts.wake(env);
     if (after !== undefined && hasCrashed) this.#origins.publishers.crashed.set(after.nodeId, true);
@@ -314,6 +325,7 @@ export class TopicFeature implements Feature {
     }
     if (isLiveNow && after.nodeId !== before?.nodeId && after.peer !== env.self)
       this.#linkMonitor.handleMemberJoined(env, after.peer);
+    if (isLiveNow && (!wasLive || isGone)) this.#mesh.handleNewMember(env);
     if (after !== undefined) {
       this.#startResponder.handleMemberChange(before, after);
       this.#starts.handleMemberChange(env, before, after);

@@ -25,7 +25,9 @@ const CARRIED: Readonly<Record<string, (message: never) => readonly string[]>> =
   hearsay: (message: HearsayMessage) =>
     (unbatched(message) as HearsayMessage[])
       .flatMap((each) =>
-        each.type === 'topic-flow' || each.type === 'topic-page' ? each.runs : [],
+        each.type === 'topic-flow' || each.type === 'topic-direct' || each.type === 'topic-page'
+          ? each.runs
+          : [],
       )
       .flatMap(({ origin, events }) =>
         events

@@ -79,6 +79,8 @@ function categoryOf(message: TopicMessage): Exclude<keyof EventBytes, 'bodies' |
     case 'topic-flow':
       if (message.runs.length > 0) return 'headers';
       return message.notes.length > 0 ? 'announcements' : 'acknowledgements';
+    case 'topic-direct':
+      return message.runs.length > 0 ? 'headers' : 'announcements';
     case 'topic-fan-out':
       return 'headers';
     case 'topic-want':
