@@ -6,8 +6,9 @@ test.for([33, 128])('an event costs at most 3.5 messages per receiver among %i',
   expect(new TopicCluster(1).messagesPerDelivery(size, 4)).toBeLessThan(3.5);
 });
 
+// Each of at most eight links is tested every 30 s, with two packets.
 test.for([8, 10, 16, 32, 33, 128])(
-  'idle links cost at most 0.4 messages a second among %i',
+  'idle links cost at most 0.6 messages a second among %i',
   (size) => {
     const world = new TopicCluster(1);
     for (const node of world.addJoined(size)) node.call(({ topics }, env) => topics.start(env));
@@ -15,7 +16,7 @@ test.for([8, 10, 16, 32, 33, 128])(
     world.sent.clear();
     world.simulation.run(60_000);
     const sent = (world.sent.get('topic-flow') ?? 0) + (world.sent.get('topic-link') ?? 0);
-    expect(sent / size / 60).toBeLessThan(0.4);
+    expect(sent / size / 60).toBeLessThan(0.6);
   },
 );
 
