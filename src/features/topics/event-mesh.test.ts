@@ -55,6 +55,16 @@ test.for(['drop', 'reject'] as const)('a cut pair recovers in about a second: %s
   }
 });
 
+test('an event that a refused connection has dropped is announced', () => {
+  const { expectAllAt, far, nodes, publisher, publishFor, world } = meshOf(16);
+  for (const { protocol } of nodes) silenceDigests(protocol.topics);
+  world.simulation.apply({ type: 'pair-cut', pairs: [[publisher.name, far.name]] });
+  publishFor(100);
+  publisher.call(({ direct }, env) => direct.handleSendFailure(env, far.self, 0, 'gone'));
+  world.simulation.run(1100);
+  expectAllAt(far);
+});
+
 test('the publisher returns to the mesh when a cut has healed', () => {
   const { far, marks, publisher, publishFor, world } = meshOf(12);
   world.simulation.apply({ type: 'pair-cut', pairs: [[publisher.name, far.name]] });

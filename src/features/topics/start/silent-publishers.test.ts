@@ -44,7 +44,9 @@ test.for([
     world.run(20);
     world.gossip('m0', world.update(name));
   }
+  world.stall(2000); // An overloaded process can't tell if the list has stopped growing.
+  world.run(100);
   expect(world.sentOf('topic-doubt')).toHaveLength(8);
-  world.run(500);
+  world.run(1100);
   expect(new Set(world.sentOf('topic-doubt').map(({ to }) => to)).size).toBe(asked);
 });

@@ -30,9 +30,12 @@ export class SilentPublishers {
   #metElderMs = -Infinity;
   /** Members that are yet to be asked. */
   readonly #unasked = new Set<NodeId>();
-  /** When the member list last grew, or was first read. */
+  /** When the member list last grew, and when it is next checked while questions wait. */
   #grewMs = -Infinity;
-  /** Questions since the member list was last steady. */
+  #checkMs = -Infinity;
+  /** Checks since it grew. They stretch in an overloaded process, where gossip is slow too. */
+  #steadyChecks = 0;
+  /** Questions since the member list began to grow. */
   #earlyQuestions = 0;
   /** True from `start`. */
   isStarted = false;
@@ -41,9 +44,9 @@ export class SilentPublishers {
     this.#view = view;
   }
 
-  /** When `takeDue` will return the remaining members. Infinity if there are none. */
+  /** When `takeDue` must be called again. Infinity if nobody is left to ask. */
   get dueMs(): number {
-    return this.#unasked.size > 0 ? this.#grewMs + STEADY_MS : Infinity;
+    return this.#unasked.size > 0 ? this.#checkMs : Infinity;
   }
 
   has(nodeId: NodeId): boolean {
@@ -82,7 +85,11 @@ export class SilentPublishers {
   /** Returns the members to ask now. */
   takeDue(now: number): Peer[] {
     if (this.#unasked.size === 0) return [];
-    const isSteady = now >= this.dueMs - ROUNDING_MS;
+    if (now >= this.#checkMs - ROUNDING_MS) {
+      this.#steadyChecks++;
+      this.#checkMs = now + CHECK_MS;
+    }
+    const isSteady = this.#steadyChecks >= STEADY_CHECKS;
     const isSmall = this.#view.roster.live <= ASKING_MEMBERS_MAX;
     const live = new Map(Array.from(this.#view.liveMembers(), (one) => [one.nodeId, one.peer]));
     const due: Peer[] = [];
@@ -118,8 +125,10 @@ export class SilentPublishers {
   }
 
   #noteGrowth(now: number): void {
-    if (now >= this.#grewMs + STEADY_MS) this.#earlyQuestions = 0;
+    if (now >= this.#grewMs + MEETING_MS) this.#earlyQuestions = 0;
     this.#grewMs = now;
+    this.#checkMs = now + CHECK_MS;
+    this.#steadyChecks = 0;
   }
 
   /** The last time at which this node has learned of members from before its start. */
@@ -131,8 +140,9 @@ export class SilentPublishers {
 
 /** Time in which a node that has met a cluster gets its member list, and opens its first links. */
 export const MEETING_MS = 5000;
-/** More than two rounds of gossip, each of which brings new members during a mass start. */
-const STEADY_MS = 500;
+/** A round of gossip. During a mass start, most rounds bring new members. */
+const CHECK_MS = 200;
+const STEADY_CHECKS = 5;
 /** All other members of a mesh. */
 export const ASKED_MAX = 8;
 /** A member that is forgotten is asked again. */
