@@ -163,7 +163,7 @@ test('repeated reports of one gap cause one retransmission', () => {
   expect(retransmitted).toEqual([3, 0]);
 });
 
-test('only messages that allow it are acknowledged slowly, and their sender waits as much longer', () => {
+test('only messages that allow it are acknowledged slowly, and their sender waits longer', () => {
   const [sender, receiver] = [newChannel(), newChannel()];
   const send = (type: string, now: number): void => {
     sender.enqueue({ type }, 1, now, 10_000);

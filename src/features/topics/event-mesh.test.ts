@@ -94,7 +94,7 @@ test('a newcomer gets the events that were sent before the publisher heard of it
   publisher.protocol.receive = (env, from, message) =>
     receive(env, from, 'updates' in message ? { ...message, updates: [] } : message);
   for (const { protocol } of nodes) silenceDigests(protocol.topics);
-  const newcomer = world.addVia(nodes[5]!);
+  const newcomer = world.addVia(nodes[5]);
   newcomer.call(({ topics }, env) => topics.start(env));
   world.simulation.run(1500);
   publishFor(100);
@@ -107,7 +107,7 @@ test('a newcomer gets the events that were sent before the publisher heard of it
   expectAllAt(nodes[5]!);
 });
 
-test('heavy traffic takes the tree, so the publisher sends no more copies than it has links', () => {
+test('heavy traffic takes the tree, so the publisher sends at most one copy per link', () => {
   const { expectAllAt, nodes, publisher, publishFor, world } = meshOf(16);
   publishFor(1000, 50_000);
   const { counters, degree } = publisher.protocol.topics;
