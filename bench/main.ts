@@ -1,8 +1,9 @@
 /** `npm run bench`: measures what the documentation claims, beside its targets. */
 import { cpus, loadavg } from 'node:os';
 import { parseArgs } from 'node:util';
-import { application } from './application/application.ts';
+import { application, largerApplication } from './application/application.ts';
 import { rest } from './application/rest.ts';
+import { fleet, packedFleet } from './fleet/fleet.ts';
 import { stateHealing } from './state/state.ts';
 import { detection } from './membership/detect.ts';
 import { eventHealing } from './topics/events-healing.ts';
@@ -35,7 +36,10 @@ import { STORMS } from './cluster/storms.ts';
 import { systems } from './systems/systems.ts';
 
 const GROUPS: Readonly<Record<string, Bench>> = {
+  fleet,
+  'fleet-packed': packedFleet,
   application,
+  'application-12': largerApplication,
   rest,
   detect: detection,
   quiet: falseAlarms,

@@ -5,10 +5,11 @@ import { Xoshiro128 } from '../../src/core/random.ts';
 import { until } from '../../test/systems/live/program-process.ts';
 import type { Message } from '../load/systems/client.ts';
 import { nowMs, PROFILE_STEPS, serve } from '../support/steps.ts';
-import { joinAll, onHearsay, onRedis, PROCESSES } from './services.ts';
+import { joinAll, onHearsay, onRedis } from './services.ts';
 
 export interface PeerOptions {
   readonly index: number;
+  readonly processes: number;
   /** Folder of the package of hearsay. */
   readonly folder: string;
   readonly home: string;
@@ -31,8 +32,10 @@ const LOCKS = 10;
 const DATABASE_MS = 5;
 
 process.on('disconnect', () => process.exit());
-const { index, folder, home, redisAddress } = JSON.parse(process.argv[2]!) as PeerOptions;
-const cluster = redisAddress === undefined ? await joinAll(folder, home) : undefined;
+const { index, processes, folder, home, redisAddress } = JSON.parse(
+  process.argv[2]!,
+) as PeerOptions;
+const cluster = redisAddress === undefined ? await joinAll(folder, home, processes) : undefined;
 const report = {
   delays: [] as { kind: Kind; atMs: number; ms: number }[],
   holds: [] as { name: string; fromMs: number; toMs: number }[],
@@ -40,7 +43,7 @@ const report = {
   loads: 0,
 };
 /** Number of the next message of each process. */
-const received = { event: new Uint32Array(PROCESSES), write: new Uint32Array(PROCESSES) };
+const received = { event: new Uint32Array(processes), write: new Uint32Array(processes) };
 /** Messages that arrived out of turn. A listener cannot throw, because hearsay would catch it. */
 const faults: string[] = [];
 let calls: Record<Kind, (number: number, draw: number, due: number) => Promise<unknown>>;

@@ -4,10 +4,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { quantile, sorted } from '../../src/lab/statistics.ts';
 import { installOtherCaches } from '../../test/adapters/other-caches.ts';
 import { compared, inTurn, rounded, usableSystems, type Figures } from '../load/rounds.ts';
+import type { SystemName } from '../load/systems/client.ts';
 import type { BenchOptions, Measurement } from '../support/measurement.ts';
 import { profile } from '../support/steps.ts';
 import type { Kind, Report } from './application-peer.ts';
-import { Deployment, type Costs } from './deployment.ts';
+import { Deployment, PROCESSES, type Costs } from './deployment.ts';
 
 const CPU = 'CPU time of the whole run, s';
 const DELAYS: Record<Kind, string> = {
@@ -19,13 +20,26 @@ const DELAYS: Record<Kind, string> = {
   job: 'a job',
 };
 
-export async function* application(options: BenchOptions): AsyncIterable<Measurement> {
+export function application(options: BenchOptions): AsyncIterable<Measurement> {
+  return compare(options, PROCESSES, ['hearsay', 'released', 'redis']);
+}
+
+/** The same traffic per process. The last release is left out, to keep two cores from saturating. */
+export function largerApplication(options: BenchOptions): AsyncIterable<Measurement> {
+  return compare(options, 12, ['hearsay', 'redis']);
+}
+
+async function* compare(
+  options: BenchOptions,
+  processes: number,
+  able: readonly SystemName[],
+): AsyncIterable<Measurement> {
   const { quick, rounds = quick ? 1 : 3, seconds = quick ? 12 : 180 } = options;
-  const systems = yield* usableSystems(options, ['hearsay', 'released', 'redis']);
+  const systems = yield* usableSystems(options, able);
   if (systems.includes('redis')) await installOtherCaches();
   const results = new Map(systems.map((system) => [system, [] as Figures[]]));
   for (let round = 0; round < rounds; round++) {
-    await Deployment.run(inTurn(systems, round), async (all) => {
+    const run = async (all: readonly Deployment[]): Promise<void> => {
       await Promise.all(all.map((one) => one.ask('open')));
       const saves = await Promise.all(
         all.map(({ peers, system }) => profile(peers, options.profile, `application-${system}`)),
@@ -37,9 +51,10 @@ export async function* application(options: BenchOptions): AsyncIterable<Measure
       });
       await Promise.all(runs);
       for (const save of saves) await save();
-    });
+    };
+    await Deployment.run(inTurn(systems, round), run, processes);
   }
-  yield* compared(results, `${seconds} s`, { [CPU]: { redis: 1, released: 0.67 } });
+  yield* compared(results, `${seconds} s`, { [CPU]: { redis: 1, released: 1.1 } });
 }
 
 async function measure(deployment: Deployment, seconds: number, seed: number): Promise<Figures> {

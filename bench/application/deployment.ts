@@ -9,7 +9,9 @@ import { packageFolderOf, startServer, SYSTEMS } from '../load/systems/systems.t
 import { cpuMsOf, rssBytesOf } from '../support/process-costs.ts';
 import { nowMs } from '../support/steps.ts';
 import type { PeerOptions, PeerSteps } from './application-peer.ts';
-import { PROCESSES } from './services.ts';
+
+/** Size of the ordinary application. */
+export const PROCESSES = 4;
 
 /** Sums over all processes, with the server. */
 export type Costs = Readonly<Record<'atMs' | 'cpuMs' | 'rssBytes', number>>;
@@ -24,10 +26,11 @@ export class Deployment {
   static async run<T>(
     systems: readonly SystemName[],
     use: (deployments: readonly Deployment[]) => Promise<T>,
+    processes = PROCESSES,
   ): Promise<T> {
     const all = systems.map((system) => new Deployment(system));
     try {
-      for (const one of all) await one.#start();
+      for (const one of all) await one.#start(processes);
       return await use(all);
     } finally {
       await Promise.all(all.map((one) => one.#stop()));
@@ -49,12 +52,12 @@ export class Deployment {
     return { atMs: nowMs(), cpuMs: sum(cpuMsOf), rssBytes: sum(rssBytesOf) };
   }
 
-  async #start(): Promise<void> {
+  async #start(processes: number): Promise<void> {
     const { server } = SYSTEMS[this.system];
     this.#server = server && (await startServer(server));
     const [folder, redisAddress] = [packageFolderOf(this.system), this.#server?.address];
-    for (let index = 0; index < PROCESSES; index++) {
-      const options: PeerOptions = { index, folder, home: this.#home, redisAddress };
+    for (let index = 0; index < processes; index++) {
+      const options: PeerOptions = { index, processes, folder, home: this.#home, redisAddress };
       this.peers.push(new StepProcess(join(import.meta.dirname, 'application-peer.js'), options));
     }
     await this.ask('ready');

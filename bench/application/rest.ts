@@ -4,8 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { compared, inTurn, usableSystems, type Figures } from '../load/rounds.ts';
 import type { BenchOptions, Measurement } from '../support/measurement.ts';
 import { profile } from '../support/steps.ts';
-import { Deployment } from './deployment.ts';
-import { PROCESSES } from './services.ts';
+import { Deployment, PROCESSES } from './deployment.ts';
 
 const BARE = 'an idle process, % of a core';
 const EQUIPPED = 'an idle process with a cache and a singleton, % of a core';
@@ -37,6 +36,6 @@ export async function* rest(options: BenchOptions): AsyncIterable<Measurement> {
       Promise.all(all.map((one, i) => measure(one, i < systems.length, round))),
     );
   }
-  const goals = { [BARE]: { released: 0.5 }, [EQUIPPED]: { released: 0.33 } };
+  const goals = { [BARE]: { released: 1.1 }, [EQUIPPED]: { released: 1.1 } };
   yield* compared(results, `${seconds} s, after ${waitSeconds} s`, goals);
 }

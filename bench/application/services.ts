@@ -7,8 +7,6 @@ import { until } from '../../test/systems/live/program-process.ts';
 import { CLIENTS, type Client } from '../cache/clients.ts';
 import type { Message } from '../load/systems/client.ts';
 
-export const PROCESSES = 4;
-
 export interface Services {
   readonly cache: Client;
   /** Starts to listen, and returns the function that publishes. */
@@ -22,11 +20,15 @@ export interface Services {
 type Listener = (message: Message) => void;
 
 /** Loads the package in `folder`, and finds the other processes in `home`. */
-export async function joinAll(folder: string, home: string): Promise<Library.Cluster> {
+export async function joinAll(
+  folder: string,
+  home: string,
+  processes: number,
+): Promise<Library.Cluster> {
   process.env['HEARSAY_HOME'] = home;
   const library = createRequire(join(folder, 'package.json'))('hearsay') as typeof Library;
   const cluster = await library.joinCluster({ oneMachine: true });
-  await until('all have joined', () => cluster.members.size === PROCESSES);
+  await until('all have joined', () => cluster.members.size === processes);
   return cluster;
 }
 

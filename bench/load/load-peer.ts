@@ -30,7 +30,9 @@ const TURNS_PER_WINDOW = 32;
 process.on('disconnect', () => process.exit());
 const options = JSON.parse(process.argv[2]!) as PeerOptions;
 const { work, index, processes } = options;
-const client: Client = await (await CLIENTS[options.system]()).connect(options);
+const client: Client = await (
+  await CLIENTS[options.system as keyof typeof CLIENTS]()
+).connect(options);
 const text = 'x'.repeat(work.bytes - ENVELOPE_BYTES);
 const keys = work.kind === 'writes' ? KEYS : 1;
 const bySender = Array.from({ length: processes }, () => new Deliveries(keys));

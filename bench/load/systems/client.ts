@@ -2,7 +2,7 @@
 import type { ServerOptions } from 'socket.io';
 import type { Work } from '../works.ts';
 
-export type SystemName = 'hearsay' | 'released' | 'redis' | 'nats' | 'bare';
+export type SystemName = 'hearsay' | 'released' | 'redis' | 'nats' | 'bare' | 'serf';
 
 export interface Message {
   /** Index of the sending process. */

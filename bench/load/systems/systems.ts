@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { RELEASE_0_3 } from '../../../test/released/build.ts';
+import { LAST_RELEASE } from '../../../test/released/build.ts';
 import {
   freePorts,
   startProcess,
@@ -17,6 +17,8 @@ interface System {
   readonly title: string;
   readonly lacks?: readonly Work['kind'][];
   readonly server?: Server;
+  /** Program of a system that has no server. */
+  readonly command?: string;
 }
 
 interface Server {
@@ -29,8 +31,9 @@ interface Server {
 
 export const SYSTEMS: Readonly<Record<SystemName, System>> = {
   hearsay: { title: 'hearsay' },
-  released: { title: 'v0.3.0' },
+  released: { title: 'v0.4.0' },
   bare: { title: 'bare TCP', lacks: ['topics', 'writes', 'emits'] },
+  serf: { title: 'Serf', command: 'serf' },
   redis: {
     title: 'Redis',
     server: {
@@ -59,19 +62,20 @@ export const SYSTEMS: Readonly<Record<SystemName, System>> = {
 
 /** Returns what a user must do before the system can run, if anything. */
 export function obstacleOf(name: SystemName): string | undefined {
-  if (name === 'released' && !RELEASE_0_3.isIn(process.cwd())) return 'run `git fetch --unshallow`';
-  const { server } = SYSTEMS[name];
-  return server && versionOf(server) === undefined ? `install ${server.command}` : undefined;
+  if (name === 'released' && !LAST_RELEASE.isIn(process.cwd()))
+    return 'run `git fetch --unshallow`';
+  const { server, command = server?.command } = SYSTEMS[name];
+  return command && versionOf(command) === undefined ? `install ${command}` : undefined;
 }
 
-/** Title with the version of the server. */
+/** Title with the version of its program. */
 export function fullTitleOf(name: SystemName): string {
-  const { title, server } = SYSTEMS[name];
-  return server === undefined ? title : `${title} ${versionOf(server)}`;
+  const { title, server, command = server?.command } = SYSTEMS[name];
+  return command === undefined ? title : `${title} ${versionOf(command)}`;
 }
 
 export function packageFolderOf(name: SystemName): string {
-  return name === 'released' ? RELEASE_0_3.build(process.cwd()) : process.cwd();
+  return name === 'released' ? LAST_RELEASE.build(process.cwd()) : process.cwd();
 }
 
 /** Starts a server on a free port of loopback. */
@@ -89,8 +93,8 @@ export async function startServer(server: Server): Promise<RealProgram & { addre
   }
 }
 
-/** Undefined if the server is not installed. */
-function versionOf({ command }: Server): string | undefined {
+/** Undefined if the program is not installed. */
+function versionOf(command: string): string | undefined {
   const { error, stdout } = spawnSync(command, ['--version'], { encoding: 'utf8' });
   return error === undefined ? /\d+\.\d+\.\d+/.exec(stdout)?.[0] : undefined;
 }

@@ -1,0 +1,160 @@
+/** Whole fleets through a day's events, each next to the simulator's prediction. */
+import { canCreateNamespaces } from '../../test/kernel/namespace.ts';
+import { inTurn, rounded, usableSystems } from '../load/rounds.ts';
+import type { SystemName } from '../load/systems/client.ts';
+import { fullTitleOf, packageFolderOf, SYSTEMS } from '../load/systems/systems.ts';
+import type { BenchOptions, Measurement } from '../support/measurement.ts';
+import { HearsayFleet, SerfFleet } from './agent-fleets.ts';
+import { PACKED_PROCESSES, PackedFleet } from './packed-fleet.ts';
+import { EVENTS, runPhases } from './phases.ts';
+import type { Phase, PhaseName, Phases, Schedule } from './phases.ts';
+import type { ProcessFleet } from './process-fleet.ts';
+import { SimulatedFleet } from './simulated-fleet.ts';
+
+interface Group {
+  readonly systems: readonly SystemName[];
+  readonly size: number;
+  readonly rounds: number;
+  /** Number of simulated runs. */
+  readonly seeds: number;
+  readonly hasAgents: boolean;
+  readonly schedule: Schedule;
+}
+
+/** One process per member: hearsay, the last release and Serf. */
+export function fleet(options: BenchOptions): AsyncIterable<Measurement> {
+  const { quick, members, rounds = quick ? 1 : 3, seconds = 120 } = options;
+  return compare(options, {
+    systems: ['hearsay', 'released', 'serf'],
+    size: members?.[0] ?? (quick ? 8 : 40),
+    rounds,
+    seeds: quick ? 1 : 9,
+    hasAgents: true,
+    schedule: scheduleOf(quick, seconds),
+  });
+}
+
+/** Many members in a few processes. They share two cores or so, which makes this an overload test. */
+export function packedFleet(options: BenchOptions): AsyncIterable<Measurement> {
+  const { quick, members, rounds = 1, seconds = 120 } = options;
+  return compare(options, {
+    systems: ['hearsay', 'released'],
+    size: members?.[0] ?? (quick ? 20 : 500),
+    rounds,
+    seeds: 1,
+    hasAgents: false,
+    schedule: scheduleOf(quick, seconds),
+  });
+}
+
+function scheduleOf(quick: boolean, limitSeconds: number): Schedule {
+  const limitMs = 1000 * limitSeconds;
+  return quick
+    ? { warmUpMs: 1000, idleMs: 3000, limitMs }
+    : { warmUpMs: 15_000, idleMs: 20_000, limitMs };
+}
+
+interface Column {
+  readonly title: string;
+  readonly isSimulated: boolean;
+  readonly runs: Phases[];
+}
+
+async function* compare(options: BenchOptions, group: Group): AsyncIterable<Measurement> {
+  if (!canCreateNamespaces()) throw new Error('this group needs Linux and root');
+  const { size, rounds, hasAgents, schedule } = group;
+  const systems = yield* usableSystems(options, group.systems);
+  const results = new Map(systems.map((system) => [system, [] as Phases[]]));
+  for (let round = 0; round < rounds; round++)
+    for (const system of inTurn(systems, round))
+      results.get(system)!.push(await run(system, group));
+  const columns: Column[] = [];
+  for (const [system, runs] of results) {
+    columns.push({ title: fullTitleOf(system), isSimulated: false, runs });
+    if (system === 'hearsay' || system === 'serf') columns.push(await simulate(system, group));
+  }
+  const members = hasAgents ? `${size} agents` : `${size} members in ${PACKED_PROCESSES} processes`;
+  const on = `${members}, ${rounds} round${rounds === 1 ? '' : 's'}`;
+  for (const row of ROWS) {
+    const cells = columns.map((column) => [column.title, cellOf(row, column, schedule)]);
+    if (cells.every(([, cell]) => cell === '–')) continue;
+    const measured = cells.map((cell) => cell.join(': ')).join('; ');
+    yield { what: `${row.phase}: ${row.title}`, on, measured, target: '–' };
+  }
+}
+
+async function run(system: SystemName, { size, hasAgents, schedule }: Group): Promise<Phases> {
+  process.stderr.write(`  running ${fullTitleOf(system)} …\n`);
+  const real: ProcessFleet =
+    system === 'serf'
+      ? new SerfFleet(size)
+      : new (hasAgents ? HearsayFleet : PackedFleet)(size, packageFolderOf(system));
+  try {
+    await real.open();
+    return await runPhases(real, schedule);
+  } finally {
+    await real.close();
+  }
+}
+
+async function simulate(design: 'hearsay' | 'serf', group: Group): Promise<Column> {
+  const { size, seeds, hasAgents, schedule } = group;
+  const runs: Phases[] = [];
+  for (let seed = 1; seed <= seeds; seed++)
+    runs.push(await runPhases(new SimulatedFleet(design, size, seed, hasAgents), schedule));
+  return { title: `${SYSTEMS[design].title}, predicted`, isSimulated: true, runs };
+}
+
+interface Row {
+  readonly phase: PhaseName;
+  readonly title: string;
+  readonly figureOf: (phase: Phase) => number;
+  readonly isPredicted?: boolean;
+  /** True for a time that is only known if the phase has finished. */
+  readonly isDuration?: boolean;
+}
+
+const ROWS: readonly Row[] = [
+  // Starting a process takes longer than joining, and the simulator knows nothing of it.
+  ...changeRows('start', 'until all list each other', false),
+  { phase: 'idle', title: 'CPU time per second, ms', figureOf: (p) => (1000 * p.cpuMs) / p.ms },
+  { phase: 'idle', title: 'memory (RSS) per member, MB', figureOf: (p) => p.rssBytes / 1e6 },
+  {
+    phase: 'idle',
+    title: 'traffic per member, B/s',
+    figureOf: (p) => (1000 * p.bytes) / p.ms,
+    isPredicted: true,
+  },
+  {
+    phase: 'event',
+    title: 'until all have it, ms',
+    figureOf: (p) => p.ms,
+    isPredicted: true,
+    isDuration: true,
+  },
+  { phase: 'event', title: 'CPU time, ms', figureOf: (p) => p.cpuMs / EVENTS },
+  { phase: 'event', title: 'traffic per member, kB', figureOf: (p) => p.bytes / EVENTS / 1000 },
+  ...changeRows('crash', 'until all know'),
+  ...changeRows('freeze', 'until all know'),
+  ...changeRows('partition', 'until all list only their side'),
+  ...changeRows('merge', 'until all list each other'),
+];
+
+function changeRows(phase: PhaseName, goal: string, isPredicted = true): Row[] {
+  return [
+    { phase, title: `${goal}, s`, figureOf: (p) => p.ms / 1000, isPredicted, isDuration: true },
+    { phase, title: 'CPU time, s', figureOf: (p) => p.cpuMs / 1000 },
+    { phase, title: 'traffic per member, kB', figureOf: (p) => p.bytes / 1000 },
+  ];
+}
+
+/** The median run, or the worse of the middle two. Its time is missing if it didn't finish. */
+function cellOf(row: Row, { runs, isSimulated }: Column, { limitMs }: Schedule): string {
+  const phases = runs.flatMap((phases) => phases[row.phase] ?? []);
+  const middle = phases.toSorted((a, b) => row.figureOf(a) - row.figureOf(b))[phases.length >> 1];
+  if (middle === undefined || (isSimulated && row.isPredicted !== true)) return '–';
+  const figure = rounded(row.figureOf(middle));
+  if (middle.unfinished === 0) return figure;
+  if (row.isDuration !== true) return `over ${figure}`;
+  return `not finished after ${limitMs / 1000} s (${middle.unfinished} members)`;
+}

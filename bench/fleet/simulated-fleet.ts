@@ -1,0 +1,103 @@
+import { SCENARIO_DESIGNS } from '../../src/entries/lab.ts';
+import { parseScenario } from '../../src/entries/sim.ts';
+import { statusChangeOf, type DesignEvent } from '../../src/lab/membership/status-change.ts';
+import { withAgentConditions } from '../../src/lab/cli/live/agent-conditions.ts';
+import { deliveredKey, type NodeEvent } from '../../src/lab/scenario/event-keys.ts';
+import type { ObservedRun, SteeredRun } from '../../src/sim/scenario/scenario-design.ts';
+import type { Agents, Fleet } from './phases.ts';
+import { memberOf, nameOf, sideOf, Views } from './views.ts';
+
+/** IPv4 and UDP. The simulator doesn't model TCP's headers, so it only predicts idle traffic. */
+const HEADER_BYTES = 28;
+const LOOPBACK = { latency: { type: 'uniform', minMs: 0.05, maxMs: 0.2 }, loss: 0 };
+const DAY_MS = 86_400_000;
+
+/** The same fleet in the simulator, where computing takes no time. */
+export class SimulatedFleet implements Fleet {
+  readonly size: number;
+  readonly views: Views;
+  readonly agents?: Agents;
+  nowMs = 0;
+  readonly #names: readonly string[];
+  readonly #run: SteeredRun;
+  #traffic!: ReturnType<ObservedRun['measureTraffic']>;
+  /** The next event is only published when all members have this one. */
+  #event = '';
+
+  constructor(design: 'hearsay' | 'serf', size: number, seed: number, hasAgents: boolean) {
+    this.size = size;
+    this.views = new Views(size);
+    this.#names = Array.from({ length: size }, (_, member) => nameOf(member));
+    const nodes = this.#names.map((name) => ({ name }));
+    const given = { design, seed, nodes, network: LOOPBACK, untilMs: DAY_MS };
+    const scenario = parseScenario(given, SCENARIO_DESIGNS);
+    this.#run = SCENARIO_DESIGNS[design]!.open(
+      design === 'hearsay' ? withAgentConditions(scenario) : scenario,
+      (run) => {
+        this.#traffic = run.measureTraffic();
+        run.on(({ index }, event) => this.#handleEvent(index, event));
+      },
+    );
+    if (hasAgents) this.agents = this.#agentsOf(design);
+  }
+
+  costs() {
+    let bytes = 0;
+    for (let member = 0; member < this.size; member++)
+      bytes += this.#traffic.bytesOf(member) + HEADER_BYTES * this.#traffic.messagesOf(member);
+    return { bytes, cpuMs: Number.NaN, rssBytes: Number.NaN };
+  }
+
+  async sleep(ms: number): Promise<void> {
+    this.nowMs += ms;
+    this.#run.runUntil(this.nowMs);
+  }
+
+  async start(): Promise<void> {}
+
+  async partition(): Promise<void> {
+    const half = this.#names.filter((_, member) => sideOf(member) === 0);
+    this.#run.add({ atMs: this.#soonMs, type: 'partition', groups: [half] });
+  }
+
+  async heal(): Promise<void> {
+    this.#run.add({ atMs: this.#soonMs, type: 'heal' });
+  }
+
+  /** A run only accepts faults in its future. */
+  get #soonMs(): number {
+    return this.nowMs + 0.001;
+  }
+
+  #agentsOf(design: string): Agents {
+    const command = (node: string, name: string, argument?: string): void =>
+      this.#run.add({
+        atMs: this.#soonMs,
+        type: 'command',
+        node,
+        command: name,
+        ...(argument && { argument }),
+      });
+    return {
+      listen: async () => {
+        if (design === 'hearsay') for (const node of this.#names) command(node, 'listen');
+      },
+      publish: async (event) => {
+        this.#event = event;
+        command(nameOf(0), 'publish', `${event}=${event}`);
+        return this.nowMs;
+      },
+      crash: (member) => this.#run.add({ atMs: this.#soonMs, type: 'crash', node: nameOf(member) }),
+      freeze: (member) =>
+        this.#run.add({ atMs: this.#soonMs, type: 'pause', node: nameOf(member) }),
+    };
+  }
+
+  #handleEvent(viewer: number, event: unknown): void {
+    if (deliveredKey(event as NodeEvent) !== undefined) this.views.addReceipt(viewer, this.#event);
+    const change = statusChangeOf(event as DesignEvent);
+    if (change === undefined) return;
+    const isListed = change.verdict === 'alive' || change.verdict === 'suspect';
+    this.views.setListed(viewer, memberOf(change.name), isListed);
+  }
+}
