@@ -1,5 +1,4 @@
 import type { Server } from 'node:http';
-import { createAdaptorServer } from '@hono/node-server';
 import type { Hono } from 'hono';
 import { SILENT } from '../core/logger.ts';
 import type { Closed } from '../cluster/events/events.ts';
@@ -12,6 +11,7 @@ import { listZones } from '../cluster/list-zones.ts';
 import type { Discovery } from '../live/discovery/discover.ts';
 import type { HearsayClient } from './client/hearsay-client.ts';
 import { memoryClient } from './control/memory-client.ts';
+import { controlServer } from './control/control-server.ts';
 import { ControlSocket } from './control/control-socket.ts';
 import type { AgentInfo } from './client/agent-info.ts';
 import { joinOptionsOf, type AgentOptions } from './options/agent-options.ts';
@@ -23,7 +23,7 @@ import { HttpServer } from './http/http-server.ts';
 import { EventLogs } from './events/event-logs.ts';
 import { ClientLocks } from './locks/client-locks.ts';
 import { Reloader, type ReloadedOptions } from './options/reload.ts';
-import type { ApiEnv, Caller } from './api/route.ts';
+import type { AgentParts, ApiEnv } from './api/route.ts';
 import { serveRoutes } from './api/serve-routes.ts';
 import { socketPaths } from './control/socket-path.ts';
 import { ConfiguredServices } from './services/configured-services.ts';
@@ -36,7 +36,8 @@ export class Agent {
   readonly #liveCluster: LiveCluster;
   readonly #eventCommands: EventHooks;
   readonly #reloader: Reloader;
-  readonly #api: Hono<ApiEnv>;
+  readonly #parts: AgentParts;
+  #routes: Hono<ApiEnv> | undefined;
   readonly #clients = new ClientLimits();
   #socket: ControlSocket | undefined;
   #http: HttpServer | undefined;
@@ -106,7 +107,7 @@ export class Agent {
         use: (settings) => this.#useHttpSettings(settings),
       },
     });
-    this.#api = serveRoutes({
+    this.#parts = {
       cluster: this.cluster,
       history: this.#liveCluster.history,
       events: new EventLogs(this.cluster),
@@ -115,7 +116,7 @@ export class Agent {
       locks: new ClientLocks(this.cluster),
       logger,
       info: () => this.info(),
-    });
+    };
   }
 
   get impairments(): Impairments {
@@ -196,12 +197,20 @@ export class Agent {
 
   /** Returns a client for code in the process of this agent. */
   client(): HearsayClient {
-    return memoryClient(controlServer(this.#api));
+    return memoryClient(this.#controlServer());
   }
 
   /** Closes the control socket and the HTTP API. */
   async close(): Promise<void> {
     await Promise.all([this.#socket?.close(), this.#http?.close()]);
+  }
+
+  get #api(): Hono<ApiEnv> {
+    return (this.#routes ??= serveRoutes(this.#parts));
+  }
+
+  #controlServer(): Server {
+    return controlServer(() => this.#api, this.#parts.logger);
   }
 
   /** Answer to the query `info`. A part of {@link info}, because answers are small. */
@@ -216,7 +225,7 @@ export class Agent {
     httpSettings(options); // Wrong options come before a taken socket.
     const { logger = SILENT } = this.#liveCluster.options;
     const paths = socket === undefined ? socketPaths(name) : [socket];
-    this.#socket = await ControlSocket.open({ server: controlServer(this.#api), paths, logger });
+    this.#socket = await ControlSocket.open({ server: this.#controlServer(), paths, logger });
   }
 
   async #openHttp(options: AgentOptions): Promise<void> {
@@ -238,11 +247,4 @@ export class Agent {
     this.#httpSettings = settings;
     this.#clients.closeRevokedStreams();
   }
-}
-
-/** The file mode of the control socket is its protection, so each caller may do everything. */
-function controlServer(api: Hono<ApiEnv>): Server {
-  const caller: Caller = { role: 'admin', isLocal: true, mayImpair: true };
-  const fetch = (request: Request, env: object) => api.fetch(request, { ...env, caller });
-  return createAdaptorServer({ fetch }) as Server;
 }

@@ -1,10 +1,10 @@
 import { once } from 'node:events';
-import { Hono } from 'hono';
-import { bodyLimit } from 'hono/body-limit';
+import type { Hono } from 'hono';
 import type { z } from 'zod';
 import { describeError } from '../../core/logger.ts';
 import { HearsayError, UsageError } from '../../core/index.ts';
 import { content, fields, flag } from './fields.ts';
+import { loadHono } from './load-hono.ts';
 import { checked, readBody } from './request-body.ts';
 import { ROLES, type AgentParts, type ApiContext, type ApiEnv, type Route } from './route.ts';
 import { ROUTES } from '../routes/routes.ts';
@@ -12,7 +12,7 @@ import { errorResponse, unknownRoute } from './send-error.ts';
 
 /** Returns the API of an agent, for its control socket and for HTTP. */
 export function serveRoutes(agent: AgentParts): Hono<ApiEnv> {
-  const api = new Hono<ApiEnv>();
+  const api = new (loadHono().Hono)<ApiEnv>();
   api.onError((error, { env, req }) => {
     // A client that disconnects during its body is no fault of the agent.
     if (!(error instanceof HearsayError) && env.outgoing.req.errored === null) {
@@ -100,6 +100,7 @@ function limitBody({ body }: Route) {
   const maxSize = isContent ? VALUE_BYTES_MAX : BODY_BYTES_MAX;
   const code = isContent ? 'VALUE_TOO_LARGE' : 'BAD_OPTION';
   const text = `the body exceeds ${maxSize} bytes: send less`;
+  const { bodyLimit } = loadHono();
   return bodyLimit({ maxSize, onError: () => errorResponse(new UsageError(code, text), 413) });
 }
 

@@ -1,5 +1,4 @@
-import { request as requestHttp, type IncomingMessage, type RequestOptions } from 'node:http';
-import { request as requestHttps } from 'node:https';
+import type { IncomingMessage, RequestOptions } from 'node:http';
 import { Readable, type Duplex } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { urlToHttpOptions } from 'node:url';
@@ -33,7 +32,10 @@ function fetchFrom(targetOf: (url: string) => RequestOptions): FetchLike {
   return async (url, { body, ...options }) =>
     new Promise((resolve, reject) => {
       const target = { agent: false, ...targetOf(url), ...options };
-      const request = target.protocol === 'https:' ? requestHttps : requestHttp;
+      const { request } =
+        target.protocol === 'https:'
+          ? process.getBuiltinModule('node:https')
+          : process.getBuiltinModule('node:http');
       const call = request(target, (response) => resolve(fetchResponse(response)));
       call.on('error', reject);
       call.end(body instanceof ArrayBuffer ? new Uint8Array(body) : body);

@@ -1,8 +1,9 @@
 /** Everything that an agent serves by HTTP: the API and the pages. */
 import { isIP } from 'node:net';
 import type { HttpBindings } from '@hono/node-server';
-import { Hono, type Context } from 'hono';
+import type { Context, Hono } from 'hono';
 import { HearsayError, parseHostPort } from '../../core/index.ts';
+import { loadHono } from '../api/load-hono.ts';
 import type { ApiEnv, Caller } from '../api/route.ts';
 import { errorResponse, unknownRoute } from '../api/send-error.ts';
 import { ClientLimits } from './client-limits.ts';
@@ -22,7 +23,7 @@ interface HttpEnv {
 
 export function httpApp(options: HttpAppOptions): Hono<HttpEnv> {
   const { api, settings, clients = new ClientLimits() } = options;
-  const app = new Hono<HttpEnv>();
+  const app = new (loadHono().Hono)<HttpEnv>();
   app.onError((error) => errorResponse(error));
   app.notFound(({ req }) => unknownRoute(req));
   app.use(async ({ env }, next) => {

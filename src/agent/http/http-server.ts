@@ -1,10 +1,10 @@
-import { createAdaptorServer } from '@hono/node-server';
 import type { Server } from 'node:http';
-import { createServer as createTlsServer, Server as TlsServer } from 'node:https';
+import type { Server as TlsServer } from 'node:https';
 import { isIPv6, type AddressInfo } from 'node:net';
 import { HearsayError, UsageError } from '../../core/index.ts';
 import { reachableIp } from '../../live/net/interface-address.ts';
 import { checkedSecureContext } from '../../live/net/secure-context.ts';
+import { loadHono } from '../api/load-hono.ts';
 import type { HttpSettings } from './http-options.ts';
 import { CertificateChain } from '../../live/net/certificate-chain.ts';
 
@@ -42,8 +42,8 @@ export class HttpServer {
 
   /** Uses a checked certificate for new connections. */
   renewCertificate({ tls }: HttpSettings): void {
-    if (tls === undefined || !(this.#server instanceof TlsServer)) return;
-    this.#server.setSecureContext(tls);
+    if (tls === undefined || !('setSecureContext' in this.#server)) return;
+    (this.#server as TlsServer).setSecureContext(tls);
     this.expiresMs = new CertificateChain(tls.cert).expiresMs;
   }
 
@@ -65,9 +65,11 @@ export async function closeServer(server: Server): Promise<void> {
 /** @throws UsageError BAD_OPTION */
 function createServer(settings: HttpSettings, fetch: FetchCallback): Server {
   const { tls } = settings;
+  const { createAdaptorServer } = loadHono();
   if (tls === undefined) return createAdaptorServer({ fetch, serverOptions: TIMEOUTS }) as Server;
   checkCertificate(settings);
   const serverOptions = { ...TIMEOUTS, ...tls };
+  const { createServer: createTlsServer } = process.getBuiltinModule('node:https');
   return createAdaptorServer({ fetch, createServer: createTlsServer, serverOptions }) as Server;
 }
 

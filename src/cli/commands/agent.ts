@@ -196,7 +196,6 @@ async function startAgent(
     import('../../agent/agent.ts'),
     import('../../agent/heap.ts'),
   ]);
-  tuneGarbageCollector();
   const leaving = new AbortController();
   leaveOnSignal(leaving, flags.withParent === true);
   const starting = Agent.start({ ...options, signal: leaving.signal }).catch((error) => {
@@ -212,6 +211,7 @@ async function startAgent(
   const agent = await starting;
   isJoining = false;
   if (agent === undefined) return undefined;
+  tuneGarbageCollector();
   const leave = (): void => void agent.cluster.leave();
   leaving.signal.addEventListener('abort', leave);
   if (leaving.signal.aborted) leave();

@@ -2,7 +2,7 @@
  * Serves the dashboard of the demo. Requests go to any running agent, so each one can be killed.
  * `/v1/demo` shows and controls the nodes.
  */
-import { Hono } from 'hono';
+import type { Hono } from 'hono';
 import { request, type IncomingMessage } from 'node:http';
 import { addAbortSignal, Readable } from 'node:stream';
 import { z } from 'zod';
@@ -10,6 +10,7 @@ import { httpApp } from '../../agent/http/http-app.ts';
 import { httpSettings } from '../../agent/http/http-options.ts';
 import { HttpServer } from '../../agent/http/http-server.ts';
 import { fields } from '../../agent/api/fields.ts';
+import { loadHono } from '../../agent/api/load-hono.ts';
 import { readBody } from '../../agent/api/request-body.ts';
 import type { ApiEnv } from '../../agent/api/route.ts';
 import { errorResponse } from '../../agent/api/send-error.ts';
@@ -32,7 +33,7 @@ export async function openDemoServer(controls: DemoControls, wanted?: number): P
 }
 
 function demoApi(controls: DemoControls): Hono<ApiEnv> {
-  const api = new Hono<ApiEnv>();
+  const api = new (loadHono().Hono)<ApiEnv>();
   api.onError((error) => errorResponse(error));
   api.get('/v1/access', (context) => {
     const access: Access & { isDemo: true } = { role: 'admin', mayImpair: true, isDemo: true };

@@ -1,0 +1,30 @@
+import { createServer, type RequestListener, type Server } from 'node:http';
+import type { Hono } from 'hono';
+import type { Logger } from '../../cluster/events/logger.ts';
+import { describeError } from '../../core/logger.ts';
+import { loadHono } from '../api/load-hono.ts';
+import type { ApiEnv, Caller } from '../api/route.ts';
+
+/** The file mode of the control socket is its protection, so each caller may do everything. */
+const CALLER: Caller = { role: 'admin', isLocal: true, mayImpair: true };
+
+/** Returns a server for the control socket. It only creates the API for its first request. */
+export function controlServer(createApi: () => Hono<ApiEnv>, logger: Logger): Server {
+  let listener: RequestListener | undefined;
+  return createServer((request, response) => {
+    try {
+      listener ??= listenerOf(createApi());
+    } catch (error) {
+      logger.error(`cannot load the control API: ${describeError(error)}`);
+      return void response.destroy();
+    }
+    listener(request, response);
+  });
+}
+
+function listenerOf(api: Hono<ApiEnv>): RequestListener {
+  const listener = loadHono().getRequestListener((request, env) =>
+    api.fetch(request, { ...env, caller: CALLER }),
+  );
+  return (request, response) => void listener(request, response);
+}
