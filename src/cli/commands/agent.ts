@@ -192,9 +192,9 @@ async function startAgent(
   command: Command,
   flags: AgentFlags,
 ): Promise<RunningAgent | undefined> {
-  const [{ Agent }, { tuneGarbageCollector }] = await Promise.all([
+  const [{ Agent }, { tuneV8 }] = await Promise.all([
     import('../../agent/agent.ts'),
-    import('../../agent/heap.ts'),
+    import('../../agent/tune-v8.ts'),
   ]);
   const leaving = new AbortController();
   leaveOnSignal(leaving, flags.withParent === true);
@@ -211,7 +211,7 @@ async function startAgent(
   const agent = await starting;
   isJoining = false;
   if (agent === undefined) return undefined;
-  tuneGarbageCollector();
+  tuneV8();
   const leave = (): void => void agent.cluster.leave();
   leaving.signal.addEventListener('abort', leave);
   if (leaving.signal.aborted) leave();

@@ -6,7 +6,7 @@
 import { createInterface } from 'node:readline';
 import type { AgentOptions } from '../../../agent/options/agent-options.ts';
 import { Agent } from '../../../agent/agent.ts';
-import { tuneGarbageCollector } from '../../../agent/heap.ts';
+import { tuneV8 } from '../../../agent/tune-v8.ts';
 import { MEMBER_EVENTS } from '../../../membership/api/node-handle.ts';
 import type { Member } from '../../../membership/api/member.ts';
 import { joinCluster } from '../../../live/join-cluster.ts';
@@ -57,7 +57,7 @@ class ObservedNetwork extends Network<Address> {
   }
 }
 
-tuneGarbageCollector();
+tuneV8();
 const options = JSON.parse(process.argv[2]!) as AgentProgramOptions;
 const network = new ObservedNetwork(options.network);
 const addresses = new Map(options.nodes.map(({ name, address }) => [name, address]));
