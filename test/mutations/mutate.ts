@@ -16,7 +16,7 @@ export interface Mutation {
   readonly instead: string;
   /** A command of scenarios that the bug needs. It speeds up the search for a first recording. */
   readonly command?: string;
-  /** The checker that must report a regression, or a bug of `sim search --faults application`. */
+  /** The checker that must report a regression, an application bug, or a liveness bug in locks. */
   readonly checker?: string;
   /** True if it undoes a fix. Its scenario is in `test/lab/found/`, and the search may miss it. */
   readonly isRegression?: boolean;

@@ -4,6 +4,7 @@
  */
 import { APPLICATION_MUTATIONS } from './application.ts';
 import { CACHE_MUTATIONS } from './cache.ts';
+import { CANDIDATE_MUTATIONS } from './locks/candidates.ts';
 import { ELECTION_MUTATIONS } from './locks/election.ts';
 import { FOUNDING_MUTATIONS } from './locks/founding.ts';
 import { GRANT_MUTATIONS } from './locks/grant.ts';
@@ -457,6 +458,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ...APPLICATION_MUTATIONS,
   ...ELECTION_MUTATIONS,
   ...FOUNDING_MUTATIONS,
+  ...CANDIDATE_MUTATIONS,
   ...GRANT_MUTATIONS,
   ...REFEREE_MUTATIONS,
   ...UPGRADE_MUTATIONS,

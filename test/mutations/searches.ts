@@ -102,7 +102,8 @@ function scenarioSearch(root: string, mutation: Mutation): Search<Scenario> {
 
 /** Runs of locks are scripts that only a seed varies, so there is nothing to reduce. */
 function lockSearch(root: string, mutation: Mutation): Search<number> {
-  const { id, kind } = mutation;
+  const { id, kind, checker } = mutation;
+  const expected = checker === undefined ? UNSAFE : new Set([checker]);
   const file = join(root, 'test', 'mutations', 'lock-seeds.json');
   const clean = load(root, LOCK_MODULES) as LockLab;
   const planted = load(root, LOCK_MODULES, mutation) as LockLab;
@@ -111,7 +112,7 @@ function lockSearch(root: string, mutation: Mutation): Search<number> {
 
     async withBug(seed) {
       const { violation } = planted.runLockSeed({ seed, kind });
-      return violation && UNSAFE.has(violation.checker) ? violation : undefined;
+      return violation && expected.has(violation.checker) ? violation : undefined;
     },
     withoutBug: async (seed) => clean.runLockSeed({ seed, kind }).violation,
     candidates: () => seedsTo(LOCK_SEEDS_MAX),
@@ -203,7 +204,7 @@ interface LockLab {
 }
 
 const LOCK_MODULES = ['lab/locks/lock-search.ts'];
-/** A bug of locks must break their promise. Locks that only stop working do not count. */
+/** A bug in locks must break safety, unless it names another checker. */
 const UNSAFE = new Set(['two-holders', 'token-fell', 'job-twice']);
 
 /** The number that the manual promises. */

@@ -380,7 +380,8 @@ export class LockFeature implements Feature {
     else if (!this.mayLead && !client.isServed(now) && !awaitsRecord) this.#wakeMember(env);
     const isLong =
       now - this.#unservedMs >= (isVoting || keeper?.failure ? SILENCE_MS : TAKEOVER_MS);
-    if (isLong && this.calls.size > 0) env.emit({ type: 'locks-blocked' });
+    const isCauseKnown = !isVoting || !this.voters.election.hasStaleBlockers(now);
+    if (isLong && isCauseKnown && this.calls.size > 0) env.emit({ type: 'locks-blocked' });
   }
 
   /** A founding forgets all claims, and only a listed holder without a referee can prevent one. */

@@ -4,6 +4,7 @@ import type { Violation } from '../../sim/checkers/checker.ts';
 import { WALL_START_MS } from '../../sim/engine/sim-env.ts';
 import { RunError } from '../../sim/run-error.ts';
 import { EXCEPTION } from '../search/search.ts';
+import { CANDIDATE_SEQUENCES } from './candidate-sequences.ts';
 import { flipLinks, LINKED_MACHINES } from './flipping-links.ts';
 import { SeedsSource } from './list-sources.ts';
 import type { LockProcess } from './lock-process.ts';
@@ -29,6 +30,7 @@ const KINDS = {
   'upgrade-one-machine': { source: 'one-machine', run: runUpgrades, weight: 10 },
   'upgrade-table': { source: 'table', run: runUpgrades, weight: 10 },
   ...SEQUENCES,
+  ...CANDIDATE_SEQUENCES,
   ...REFEREE_SEQUENCES,
   ...UPGRADE_SEQUENCES,
 } as const;

@@ -407,11 +407,16 @@ export function crashAtNewAddresses(world: LockWorld, lifeMs: number, downMs: nu
 function votersSlipAway(world: LockWorld): void {
   const { network } = world;
   world.hasMembers = true;
-  const machines = world.startSome(3).map(({ machine }) => machine);
-  world.runUntil(45_000);
+  world.startSome(2);
+  world.runUntil(35_000);
+  world.start();
+  const machines = world.live.map(({ machine }) => machine);
+  world.runUntil(70_000);
   const watcher = world.start();
   (world.source as DnsSource).lagsMs.set(watcher, 30_000);
-  world.runFor(1000);
+  // It polls more often than the third voter has, so it will be a candidate.
+  network.isolate([watcher.machine], 4000);
+  world.runFor(5000);
   network.cutOneWay(machines, machines, 20_000);
   world.runFor(19_000);
   network.cut([watcher.machine], [world.start().machine]);

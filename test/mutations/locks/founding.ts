@@ -95,8 +95,8 @@ export const FOUNDING_MUTATIONS: readonly Mutation[] = [
     what: 'a node founds although most voters answer',
     kind: 'blackout',
     file: 'features/locks/voters/election.ts',
-    text: 'votes.length >= majorityOf(record.voters.length)',
-    instead: 'votes.length >= majorityOf(record.voters.length) && hasSeat(record, node.seat)',
+    text: 'if (hasMajority(record, round))',
+    instead: 'if (hasMajority(record, round) && hasSeat(record, node.seat))',
   },
   {
     id: 'mark-without-clock',

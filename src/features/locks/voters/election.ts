@@ -7,9 +7,10 @@
  */
 import { ANYONE, coverageMark, withoutStream, type Address } from '../../../core/index.ts';
 import { type LockEnv, Timer } from '../env.ts';
-import { FIRST_TERM_LEAD_MS, SKEW_MS, TERM_MAX } from '../limits.ts';
+import { FIRST_TERM_LEAD_MS, SILENCE_MS, SKEW_MS, TERM_MAX } from '../limits.ts';
 import type { Route } from '../messages.ts';
 import { Arrivals } from './arrivals.ts';
+import { Candidates } from './candidates.ts';
 import type { LocalVoter } from './local-voter.ts';
 import type { Answer, Ask } from './messages.ts';
 import { hasSeat, majorityOf, NO_RECORD, reachedTime, type LockRecord } from './record.ts';
@@ -46,11 +47,14 @@ interface Round {
   /** Seats that have said yes. */
   readonly seats: Set<string>;
   readonly refused: Set<Address>;
+  /** True from the next tick on, if that starts no new round. */
+  isOver: boolean;
 }
 
 export class Election {
   /** Why the last whole poll could not found. */
   blockers: readonly LockBlocker[] = [];
+  readonly candidates: Candidates;
   readonly #node: LocalVoter;
   #round: Round | undefined;
   #rounds = 0;
@@ -61,6 +65,7 @@ export class Election {
 
   constructor(node: LocalVoter) {
     this.#node = node;
+    this.candidates = new Candidates(node);
   }
 
   /** Ends a poll or a candidacy, because another node leads or is about to. */
@@ -69,6 +74,7 @@ export class Election {
     this.#unblockedMs = undefined;
     this.blockers = [];
     this.#arrivals.clear();
+    this.candidates.reset();
   }
 
   /** Ends a candidacy, because its term, its record or its seat is outdated. */
@@ -76,11 +82,25 @@ export class Election {
     if (this.#round?.kind !== 'poll') this.#round = undefined;
   }
 
+  /** True if `blockers` may no longer apply, because this node has been standing by. */
+  hasStaleBlockers(now: number): boolean {
+    return this.blockers.length > 0 && now - (this.#round?.startMs ?? now) > 2 * SILENCE_MS;
+  }
+
+  /** Ends the last poll, and starts the next one unless other nodes do the polling. */
   poll(env: LockEnv): void {
+    const { record, seat } = this.#node;
     const round = this.#round;
-    if (round?.kind === 'poll') this.blockers = this.#explain(env, round);
-    else if (round !== undefined && env.now - round.startMs < VOTE_MS) return;
-    this.#ask(env, 'poll');
+    const isOpen = round?.isOver === false;
+    if (isOpen && round.kind !== 'poll' && env.now - round.startMs < VOTE_MS) return;
+    // Only a voter can win an election.
+    let isNeeded = hasSeat(record, seat);
+    if (isOpen && round.kind === 'poll') {
+      this.blockers = this.#explain(env, round);
+      isNeeded ||= this.#shouldStepIn(env, round);
+    }
+    if (isOpen) round.isOver = true;
+    if (isNeeded || this.candidates.isDue(env, this.#rounds, isOpen)) this.#ask(env, 'poll');
   }
 
   /** @param timeMs a term is at least the time, so that tokens rise after the loss of all nodes */
@@ -153,16 +173,24 @@ export class Election {
       senders: new Map(),
       seats: new Set(),
       refused: new Set(),
+      isOver: false,
     };
     this.#round = round;
+    this.candidates.reset();
     if (node.mayVote && kind !== 'election') env.after(REPEAT_MS, Timer.LockAskAgain, ask.round);
     const routes = [own, ...record.voters, ...members, ...(before?.senders.values() ?? [])];
     for (const route of new Map(routes.map((each) => [each.nodeId, each])).values()) {
       node.send(env, route, ask);
     }
-    // Only a connection shows a refusal.
+    // Only a connection shows a refusal. A live member first gets a chance to answer a packet,
+    // unless it's a voter, whose crash is the usual reason for a poll.
+    const untried = addressesOf(members);
+    for (const address of addressesOf([...record.voters, ...(before?.members ?? [])])) {
+      untried.delete(address);
+    }
     for (const address of kind === 'election' ? [] : [...listed, ...round.unlisted]) {
       if (address === withoutStream(own.address) || before?.answers.has(address)) continue;
+      if (untried.has(address)) continue;
       env.sendReliably(node.peerOf({ address, nodeId: ANYONE }), ask, round.token);
     }
     this.#vacancies.prune(env.now);
@@ -175,9 +203,8 @@ export class Election {
     const ownAddress = withoutStream(own.address);
     if (env.now - round.startMs > ROUND_MS) return undefined;
     if (!node.mayVote || round.answers.get(ownAddress)?.yes !== true) return undefined;
-    const votes = record.voters.filter(({ seat }) => round.seats.has(seat));
     // These voters could elect again, so nobody may found beside them.
-    if (votes.length >= majorityOf(record.voters.length)) {
+    if (hasMajority(record, round)) {
       if (round.kind !== 'poll') return { record, isFounding: false };
       if (hasSeat(record, node.seat)) this.askForVotes(env, 'election', presentTime(env, round));
       return undefined;
@@ -189,7 +216,10 @@ export class Election {
     const unknownUntilMs = presentTime(env, round) + Math.min(node.list.settleMs, SKEW_MS);
     if (round.kind === 'poll') {
       const isLowest = [...round.senders].every(
-        ([address, { nodeId }]) => nodeId >= own.nodeId || !round.answers.get(address)!.mayVote,
+        ([address, { nodeId }]) =>
+          nodeId >= own.nodeId ||
+          !round.answers.get(address)!.mayVote ||
+          !this.candidates.isPolling(address, env.now),
       );
       // The list of the lowest node can be older than this one, or missing.
       this.#unblockedMs ??= env.now;
@@ -207,13 +237,28 @@ export class Election {
     return { record: { ...NO_RECORD, voters, token: record.token, mark }, isFounding: true };
   }
 
-  /** Each address of a crash loop blocks only for a while, so its own reason would mislead. */
+  /**
+   * True if this node could found by polling on, although the candidates haven't: they may not
+   * reach everyone. Watching an empty address takes a whole wait, so they get to finish first.
+   */
+  #shouldStepIn(env: LockEnv, round: Round): boolean {
+    const { list, record, mayVote, heardMs, seatedMs } = this.#node;
+    if (!mayVote || hasMajority(record, round)) return false;
+    const isOverdue = env.now - Math.max(heardMs, seatedMs) > 2 * list.settleMs;
+    return this.blockers.every(({ reason }) => isOverdue && reason.startsWith(EMPTY));
+  }
+
+  /** Each new address blocks only for a while, so its own reason would mislead if more follow. */
   #explain(env: LockEnv, round: Round): LockBlocker[] {
     const addresses = [...round.listed, ...round.unlisted];
-    const recurring = this.#arrivals.handlePoll(addresses, env.now, this.#node.list.settleMs);
+    const { settleMs } = this.#node.list;
+    const recurring = this.#arrivals.handlePoll(addresses, round.refused, env.now, settleMs);
+    const { isCrashLoop } = this.#arrivals;
     return Array.from(this.#blockersOf(env, round), ({ address, reason }) => {
-      const isPassing = endsByItself(reason) || reason === SILENT || reason === UNLISTED;
-      return { address, reason: isPassing && recurring.has(address) ? CRASH_LOOP : reason };
+      const isPassing =
+        endsByItself(reason) || (isCrashLoop && (reason === SILENT || reason === UNLISTED));
+      if (!isPassing || !recurring.has(address)) return { address, reason };
+      return { address, reason: isCrashLoop ? CRASH_LOOP : GROWING };
     }).sort((a, b) => rankOf(a) - rankOf(b));
   }
 
@@ -242,7 +287,7 @@ export class Election {
     if (running > 1) return SHARED;
     if (answer === undefined) {
       if (!round.refused.has(address)) return SILENT;
-      if (!hasLasted) return `has had no process for less than ${wait}: wait`;
+      if (!hasLasted) return `${EMPTY} ${wait}: wait`;
       return running > 0 ? REJECTED : undefined;
     }
     if (answer.listHash !== listHash) return 'has other seeds: give all members the same ones';
@@ -252,6 +297,14 @@ export class Election {
       return `has run without a leader for less than ${wait}: wait`;
     return undefined;
   }
+}
+
+function hasMajority({ voters }: LockRecord, { seats }: Round): boolean {
+  return voters.filter(({ seat }) => seats.has(seat)).length >= majorityOf(voters.length);
+}
+
+function addressesOf(routes: readonly Route[]): Set<Address> {
+  return new Set(routes.map(({ address }) => withoutStream(address)));
 }
 
 /** Returns the time by this node's clock, as far as most answers of a round confirm it. */
@@ -265,7 +318,7 @@ function presentTime(env: LockEnv, { startMs, answers }: Round): number {
 
 /** Messages name the first blocker, so one that ends by itself must not hide the others. */
 function rankOf({ reason }: LockBlocker): number {
-  return endsByItself(reason) ? 2 : Number(reason === CRASH_LOOP);
+  return endsByItself(reason) ? 2 : Number(reason === CRASH_LOOP || reason === GROWING);
 }
 
 export function endsByItself(reason: string): boolean {
@@ -273,8 +326,12 @@ export function endsByItself(reason: string): boolean {
 }
 
 export const CRASH_LOOP =
-  'is one of several new addresses, as in a crash loop, and each begins the wait anew: ' +
+  'is one of several short-lived addresses, as in a crash loop, and each restarts the wait: ' +
   'stop the process that keeps restarting, or give it a fixed address; a `referee` prevents this';
+export const GROWING =
+  'started recently, and each new process restarts the wait for the first election: ' +
+  'start the processes together, or configure a `referee`, which avoids this wait';
+const EMPTY = 'has had no process for less than';
 const SILENT =
   'is listed but does not answer: check that it is reachable and has this release, or remove it';
 const UNLISTED =

@@ -17,7 +17,7 @@ import { Council } from './council.ts';
 import { Election, type Victory } from './election.ts';
 import type { LocalVoter } from './local-voter.ts';
 import type { Ack, Answer, Ask, Handover, Sync, Write } from './messages.ts';
-import { hasSeat, isNewer, ledgerOf, unknownLedger } from './record.ts';
+import { hasSeat, isNewer, ledgerOf, unknownLedger, VOTERS_MAX } from './record.ts';
 
 /** The ledger of an election, and the time from which its claims count. */
 interface Won {
@@ -41,6 +41,7 @@ export class Voters {
   /** What this node has won, while it drops the other voters. */
   #won: Won | undefined;
   #syncs = 0;
+  #syncedMs = -Infinity;
 
   constructor(node: LocalVoter, client: Client, outdated: OutdatedMembers) {
     this.#node = node;
@@ -77,7 +78,8 @@ export class Voters {
     const { leader, term, seat, mayVote, isLeaving } = node;
     const isUrgent = this.isSyncDue || isLeaving;
     this.isSyncDue = false;
-    if (leader === undefined) return;
+    if (leader === undefined || (!isUrgent && this.#maySkipSync(env.now))) return;
+    this.#syncedMs = env.now;
     const sync: Sync = {
       type: 'lock-sync',
       term,
@@ -139,6 +141,14 @@ export class Voters {
     this.election.stop();
   }
 
+  /** A spare that gets replies to its calls only needs to sync often enough to stay a spare. */
+  #maySkipSync(now: number): boolean {
+    const { record, seat, mandate } = this.#node;
+    const isSpare = record.voters.length === VOTERS_MAX && !hasSeat(record, seat);
+    const isServed = mandate === 'voters' && this.#client.isServed(now);
+    return isSpare && isServed && now - this.#syncedMs < SPARE_SYNC_MS;
+  }
+
   #sendAnswer(env: LockEnv, to: Route, ask: Ask, isStale: boolean): void {
     const node = this.#node;
     const hasLeader = this.council !== undefined || node.hasLeader(env.now);
@@ -149,6 +159,9 @@ export class Voters {
       node.votedFor = to.nodeId;
       // A poll of this node would end in a higher term, and depose the winner at once.
       this.election.stop();
+    }
+    if (!isOutdated && !node.isSelf(env, to)) {
+      this.election.candidates.handlePoll(to, ask.round, env.now);
     }
     const agrees = ask.isVote ? !isStale && node.votedFor === to.nodeId : !hasLeader;
     node.send(env, to, {
@@ -221,3 +234,6 @@ export class Voters {
     this.#inherited = [];
   }
 }
+
+/** With the longest tick added, this is still shorter than `SILENCE_MS`. */
+const SPARE_SYNC_MS = 1300;
