@@ -136,7 +136,7 @@ export const DESIGN_OPTIONS: Readonly<Record<SystemKey, readonly DesignOption[]>
   akka: allOptionsOf(AKKA_DEFAULTS, {
     intervalMs: {
       native: 'akka.cluster.gossip-interval',
-      en: 'Gossip interval, also used for heartbeats and leader actions.',
+      en: 'Gossip interval. This model also uses it for heartbeats and leader actions.',
       zh: 'gossip 的间隔；模型中也是心跳和 leader 动作的间隔。',
     },
     phiThreshold: {
