@@ -1,11 +1,13 @@
 /** A member sends any messages of the cache: no node stops, and the others keep their promise. */
 import fc from 'fast-check';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { hearsay, hearsayConfig } from '../../src/entries/designs/hearsay.ts';
 import { Simulation } from '../../src/entries/sim.ts';
 import { cacheFeature } from '../../src/features/cache/index.ts';
-import type { CacheFeature } from '../../src/features/cache/protocol.ts';
+import { AGES_MAX } from '../../src/features/cache/messages.ts';
+import { CacheFeature } from '../../src/features/cache/protocol.ts';
 import type { Command } from '../../src/features/kit/feature-handle.ts';
+import { cacheFleet } from '../support/world-caches.ts';
 
 const number = fc.oneof(fc.nat(5), fc.constant(Number.MAX_SAFE_INTEGER));
 const name = fc.constantFrom('c', 'c', 'c', '');
@@ -16,6 +18,11 @@ const copy = fc.record({
   ageMs: fc.nat(1e8),
   leftMs: fc.nat(1e7),
 });
+const nodeId = fc.constantFrom('0000000000000000', 'ffffffffffffffff');
+const ages = fc.oneof(
+  fc.record({ members: nodeId, steps: fc.uint8Array() }),
+  fc.array(nodeId).map((members) => ({ members, steps: new Uint8Array(members.length) })),
+);
 const body = fc.record({
   kind: fc.constantFrom(
     'sync',
@@ -44,6 +51,10 @@ const body = fc.record({
   name,
   scope: fc.constantFrom('key', 'tag', 'all'),
   caches: fc.array(fc.record({ name, movedMs: fc.nat(1e7) })),
+  lease: fc.constantFrom(undefined, true, false),
+  relaysAges: fc.constantFrom(undefined, true),
+  digest: fc.option(nodeId, { nil: undefined }),
+  ages: fc.option(ages, { nil: undefined }),
   copy: fc.option(copy, { nil: undefined }),
 });
 const origins = fc.array(fc.record({ id: fc.nat(1e6), seq: number, ageMs: number }));
@@ -98,4 +109,29 @@ test('calls end, and memory stays bounded', () => {
   const full = { what: 'origins of invalidations', count: 2048, countMax: 2048 };
   expect(a.protocol.holdings()).toContainEqual(full);
   expect(a.protocol.holdings().filter(({ count, countMax }) => count > countMax)).toEqual([]);
+});
+
+test('malformed ages are counted, and the cache keeps working', async () => {
+  // oxlint-disable-next-line typescript/unbound-method -- It is called with `this` below.
+  const { send } = CacheFeature.prototype;
+  const features = new Set<CacheFeature>();
+  let lies = 0;
+  const spy = vi.spyOn(CacheFeature.prototype, 'send');
+  spy.mockImplementation(function (this: CacheFeature, env, to, sent) {
+    features.add(this);
+    if (this.self.name !== 'n0' || sent.kind !== 'synced' || sent.ages === undefined)
+      return send.call(this, env, to, sent);
+    lies++;
+    send.call(this, env, to, { ...sent, ages: { ...sent.ages, steps: new Uint8Array(AGES_MAX) } });
+  });
+  onTestFinished(() => spy.mockRestore());
+  const { caches, settle, world } = await cacheFleet(10);
+  await settle(caches[1]!.set('k', 1));
+  await world.run(10_000);
+  spy.mockRestore();
+  await world.run(1000);
+  const counts = [...features].map((one) => one.rejectionCounts()['cacheMessages']!);
+  expect(lies).toBeGreaterThan(50);
+  expect(counts.reduce((sum, count) => sum + count)).toBe(lies);
+  expect(await settle(caches[1]!.get('k'))).toEqual([1]);
 });

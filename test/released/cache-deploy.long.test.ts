@@ -1,4 +1,5 @@
 /** A cache beside a member of the last release. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import type { Cache } from '../../src/entries/hearsay.ts';
 import { drawSecret } from '../../src/entries/net.ts';
@@ -35,6 +36,27 @@ test(
     await a.leave();
     expect(await fill(older, 'loaded')).toEqual(['loaded', 'first']);
     expect(old.counters().host?.rejected['message']).toBeUndefined();
+  },
+);
+
+test(
+  'the last release stays in sync with members that relay ages',
+  { timeout: BUILD_MS_MAX },
+  async (context) => {
+    skipWithout(context, `the commit ${LAST_RELEASE.commit}`, () => LAST_RELEASE.isIn());
+    LAST_RELEASE.build();
+    const options = { secret: drawSecret() };
+    const all = [await nodes.join('old', options, LAST_RELEASE.library().joinCluster)];
+    for (let i = 0; i < 10; i++) all.push(await nodes.join(`n${i}`, options));
+    await eventually(() => expect(all.every(({ members }) => members.size === 11)).toBe(true));
+    const caches = all.map((one) => one.cache('x'));
+    for (const cache of caches) await fill(cache, 'first');
+    // Longer than entries stay valid without a majority.
+    await sleep(6000);
+    for (const cache of caches) expect(await fill(cache, 'second')).toEqual(['first']);
+    expect((await caches[1]!.clear()).confirmed).toContain('old');
+    expect(await fill(caches[0]!, 'third')).toEqual(['third']);
+    for (const one of all) expect(one.counters().host?.rejected['message']).toBeUndefined();
   },
 );
 

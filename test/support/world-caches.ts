@@ -19,3 +19,12 @@ export async function caches(options?: CacheOptions) {
     all.settle(...[a, b, c].flatMap((one) => KEYS.map((key) => one.getOrLoad(key, () => value))));
   return { ...all, a, b, c, slowly, fill, warnings };
 }
+
+/** The members `n0`, `n1` and so on, of which the first `users` have a cache. */
+export async function cacheFleet(size: number, users = size) {
+  const names = Array.from({ length: size }, (_, i) => `n${i}`);
+  const all = await worldCluster(names, { logger: SILENT });
+  const opened = names.slice(0, users).map((name) => all.nodes[name]!.cache('x'));
+  await all.world.run(3000);
+  return { ...all, names, caches: opened };
+}

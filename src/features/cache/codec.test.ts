@@ -6,6 +6,8 @@ import { cacheCodec } from './codec.ts';
 import * as limits from './messages.ts';
 
 const copy = { value: '"é"', bytes: 4, tags: ['t'], ageMs: 1, leftMs: 2 };
+const synced = { kind: 'synced', askedMs: 0, known: 5, caches: [] };
+const ID = '0123456789abcdef';
 const HEAD = '640102010000000000070304';
 
 function messageOf(body: object, origins = [{ id: 7, seq: 3, ageMs: 4 }]) {
@@ -37,6 +39,19 @@ test.each([
   [
     '0100000000000000008580808080802000',
     { kind: 'synced', askedMs: 0, known: 5, caches: [], lease: false },
+  ],
+  [
+    '0100000000000000008580808080801800',
+    { kind: 'synced', askedMs: 0, known: 5, caches: [], lease: true, relaysAges: true },
+  ],
+  [`0a00000000000000000500${ID}`, { kind: 'sync', askedMs: 0, known: 5, caches: [], digest: ID }],
+  [
+    `0b000000000000000005000203ff00${ID}`,
+    { ...synced, ages: { members: ID, steps: Uint8Array.of(3, 255) } },
+  ],
+  [
+    `0b00000000000000000500010301${ID}`,
+    { ...synced, ages: { members: [ID], steps: Uint8Array.of(3) } },
   ],
   [
     '0200000000000703016303016b00',
@@ -88,9 +103,21 @@ test('a message at all limits fits a channel', () => {
   expect(encoded(message).length + 2048).toBeLessThan(MESSAGE_BYTES_MAX);
 });
 
+test('a list of ages above the limit is refused', () => {
+  const isRead = (count: number): boolean => {
+    const writer = new ByteWriter();
+    const ages = { members: ID, steps: new Uint8Array(count) };
+    cacheCodec.write(messageOf({ ...synced, ages }), writer);
+    const reader = new ByteReader(writer.copy());
+    cacheCodec.read('cache-message', reader);
+    return reader.ok;
+  };
+  expect([limits.AGES_MAX, limits.AGES_MAX + 1].map(isRead)).toEqual([true, false]);
+});
+
 test('any bytes are refused, or give a message that can be sent on', () => {
   fc.assert(
-    fc.property(fc.uint8Array({ max: 9, minLength: 30 }), (bytes) => {
+    fc.property(fc.uint8Array({ max: 11, minLength: 30 }), (bytes) => {
       const reader = new ByteReader(bytes);
       const message = cacheCodec.read('cache-message', reader)!;
       if (reader.ok) expect(encoded(message).length).toBe(bytes.length - reader.left);

@@ -5,6 +5,8 @@
  * | ------------ | --------------------------------------------------------------------- |
  * | message      | remainingMs, since, version, list of (id 6, seq, ageMs), kind 1, body |
  * | sync, synced | askedMs 8, known, list of (name, movedMs)                             |
+ * | sync-digest  | sync, digest 8                                                        |
+ * | synced-ages  | synced, count, an age 1 each, form 1, digest 8 or a nodeId 8 each     |
  * | invalidate   | origin 6, seq, cache, scope 1, name, copy                             |
  * | ack          | foundSeq                                                              |
  * | ask          | id, cache, key, loadMs                                                |
@@ -13,21 +15,25 @@
  * | stale        | cache, key, expiredMs, patienceMs, backOffMs, copy                    |
  * | copy         | form 1 (none, text, bytes), ageMs, leftMs, list of tags, value        |
  *
- * `failed` and `unshared` look like `done`. `lease` adds a multiple of 2^46 to `known`.
+ * `failed` and `unshared` look like `done`. `lease` adds a multiple of 2^46 to `known`, and
+ * `relaysAges` adds 2^45. Release 0.4 doesn't use the `known` of a reply.
  */
 import { TIMEOUT_MS_MAX } from '../../core/arguments.ts';
 import {
+  NODE_ID_BYTES,
   readListUpTo,
+  readNodeId,
+  writeNodeId,
   decodeChoice,
   textBytes,
   type Reader,
   type Writer,
 } from '../../core/index.ts';
 import type { FeatureCodec } from '../../membership/wire/feature-codec.ts';
-import { isReply } from './messages.ts';
+import { AGES_MAX, isReply } from './messages.ts';
 import { CACHE_NAME_BYTES_MAX, CACHES_MAX, KEY_BYTES_MAX, MESSAGE_MS } from './messages.ts';
 import { ORIGINS_MAX, TAG_BYTES_MAX, TAGS_MAX, TTL_MS_MAX, VALUE_BYTES_MAX } from './messages.ts';
-import type { Body, CacheMessage, Copy } from './messages.ts';
+import type { Ages, Body, CacheMessage, Copy, Sync } from './messages.ts';
 
 export const cacheCodec: FeatureCodec<CacheMessage> = {
   numbers: { 'cache-message': 80 },
@@ -47,7 +53,7 @@ export const cacheCodec: FeatureCodec<CacheMessage> = {
       to.varint(seq);
       to.varint(ageMs);
     }
-    to.u8(KINDS.indexOf(body.kind));
+    to.u8(KINDS.indexOf(wireKindOf(body)));
     writeBody(body, to);
   },
 
@@ -64,11 +70,16 @@ export const cacheCodec: FeatureCodec<CacheMessage> = {
   },
 };
 
+function wireKindOf(body: Body): (typeof KINDS)[number] {
+  if (body.kind === 'sync' && body.digest !== undefined) return 'sync-digest';
+  return body.kind === 'synced' && body.ages !== undefined ? 'synced-ages' : body.kind;
+}
+
 function bodyBytes(body: Body): number {
   switch (body.kind) {
     case 'sync':
     case 'synced':
-      return body.caches.reduce((sum, { name }) => sum + textBytes(name) + 6, 0);
+      return body.caches.reduce((sum, { name }) => sum + textBytes(name) + 6, agesBytes(body));
     case 'invalidate':
       return textBytes(body.cache) + textBytes(body.name) + copyBytes(body.copy);
     case 'ask':
@@ -89,17 +100,7 @@ function writeBody(body: Body, to: Writer): void {
   switch (body.kind) {
     case 'sync':
     case 'synced':
-      to.f64(body.askedMs);
-      to.varint(
-        (body.lease === undefined ? body.known : body.known % LEASE_UNIT) +
-          LEASES.indexOf(body.lease) * LEASE_UNIT,
-      );
-      to.varint(body.caches.length);
-      for (const { name, movedMs } of body.caches) {
-        to.text(name);
-        to.varint(movedMs);
-      }
-      return;
+      return writeSync(body, to);
     case 'invalidate':
       to.u48(body.origin);
       to.varint(body.seq);
@@ -134,18 +135,12 @@ function readBody(from: Reader): Body {
   const kind = decodeChoice(KINDS, from.u8(), from);
   switch (kind) {
     case 'sync':
-    case 'synced': {
-      const askedMs = from.f64();
-      if (!Number.isFinite(askedMs)) from.fail();
-      const marked = from.varint();
-      const lease = LEASES[Math.floor(marked / LEASE_UNIT)];
-      const known = lease === undefined ? marked : marked % LEASE_UNIT;
-      const caches = readListUpTo(CACHES_MAX, from, () => ({
-        name: from.text(CACHE_NAME_BYTES_MAX),
-        movedMs: readUpTo(TTL_MS_MAX, from),
-      }));
-      return { kind, askedMs, known, caches, lease };
-    }
+    case 'synced':
+      return readSync(kind, from);
+    case 'sync-digest':
+      return { ...readSync('sync', from), digest: readNodeId(from) };
+    case 'synced-ages':
+      return { ...readSync('synced', from), ages: readAges(from) };
     case 'invalidate': {
       const [origin, seq, cache] = [from.u48(), from.varint(), from.text(CACHE_NAME_BYTES_MAX)];
       const given = decodeChoice(SCOPES, from.u8(), from);
@@ -180,6 +175,57 @@ function readBody(from: Reader): Body {
     case 'ack':
       return { kind, foundSeq: from.varint() };
   }
+}
+
+function writeSync(sync: Sync, to: Writer): void {
+  const { ages, askedMs, caches, digest, kind, known, lease, relaysAges } = sync;
+  const marks = LEASES.indexOf(lease) * LEASE_UNIT + (relaysAges ? RELAY_UNIT : 0);
+  to.f64(askedMs);
+  to.varint(lease === undefined ? known : (known % RELAY_UNIT) + marks);
+  to.varint(caches.length);
+  for (const { name, movedMs } of caches) {
+    to.text(name);
+    to.varint(movedMs);
+  }
+  if (kind === 'sync' && digest !== undefined) writeNodeId(to, digest);
+  if (kind === 'synced' && ages !== undefined) writeAges(ages, to);
+}
+
+function readSync(kind: Sync['kind'], from: Reader): Sync {
+  const askedMs = from.f64();
+  if (!Number.isFinite(askedMs)) from.fail();
+  const marked = from.varint();
+  const lease = LEASES[Math.floor(marked / LEASE_UNIT)];
+  const known = lease === undefined ? marked : marked % RELAY_UNIT;
+  const relaysAges = (lease !== undefined && marked % LEASE_UNIT >= RELAY_UNIT) || undefined;
+  const caches = readListUpTo(CACHES_MAX, from, () => ({
+    name: from.text(CACHE_NAME_BYTES_MAX),
+    movedMs: readUpTo(TTL_MS_MAX, from),
+  }));
+  return { kind, askedMs, known, caches, lease, relaysAges };
+}
+
+function agesBytes({ ages, digest }: Sync): number {
+  if (ages === undefined) return digest === undefined ? 0 : NODE_ID_BYTES;
+  const ids = typeof ages.members === 'string' ? 1 : ages.members.length;
+  return AGES_BYTES + ages.steps.length + ids * NODE_ID_BYTES;
+}
+
+function writeAges({ members, steps }: Ages, to: Writer): void {
+  to.varint(steps.length);
+  to.bytes(steps);
+  to.u8(MEMBER_FORMS.indexOf(typeof members === 'string' ? 'digest' : 'list'));
+  for (const id of [members].flat()) writeNodeId(to, id);
+}
+
+function readAges(from: Reader): Ages {
+  const count = readUpTo(AGES_MAX, from);
+  const steps = new Uint8Array(from.bytes(count));
+  const isDigest = decodeChoice(MEMBER_FORMS, from.u8(), from) === 'digest';
+  return {
+    members: isDigest ? readNodeId(from) : Array.from(steps, () => readNodeId(from)),
+    steps,
+  };
 }
 
 function copyBytes(copy: Copy | undefined): number {
@@ -228,7 +274,9 @@ function readUpTo(max: number, from: Reader): number {
 const HEAD_BYTES = 44;
 const ORIGIN_BYTES = 22;
 const COPY_BYTES = 12;
+const AGES_BYTES = 3;
 const LEASE_UNIT = 2 ** 46;
+const RELAY_UNIT = 2 ** 45;
 // Never reordered: the index is the number on the wire.
 const KINDS = [
   'sync',
@@ -241,7 +289,10 @@ const KINDS = [
   'failed',
   'unshared',
   'stale',
+  'sync-digest',
+  'synced-ages',
 ] as const;
 const SCOPES = ['key', 'tag', 'all', 'set-key'] as const;
 const LEASES = [undefined, true, false] as const;
+const MEMBER_FORMS = ['digest', 'list'] as const;
 const FORMS = ['none', 'text', 'bytes'] as const;

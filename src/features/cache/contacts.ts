@@ -19,6 +19,19 @@ import { MESSAGE_MS, type Body, type CacheMessage } from './messages.ts';
 type State = 'responsive' | 'silent' | 'lost' | 'gone';
 type Instance = Pick<MemberInfo, 'name' | 'nodeId' | 'tags'>;
 
+/** How long ago the sender of a reply last caught up with a member. */
+export interface RelayedAge {
+  readonly contact: Contact;
+  readonly ageMs: number;
+}
+
+/** The reply to a sync, which counts once the invalidations of `origins` have arrived. */
+interface PendingSync {
+  readonly askedMs: number;
+  readonly origins: readonly Origin[];
+  readonly ages: readonly RelayedAge[];
+}
+
 /** An instance of a member. */
 export class Contact {
   readonly name: string;
@@ -37,6 +50,8 @@ export class Contact {
   lease: boolean | undefined;
   /** True if it runs release 0.3. It then owns no keys, and gets no values. */
   isOutdated = false;
+  /** True once it has replied that it can relay ages. */
+  relaysAges = false;
   /** Stems of the names of all caches that it has listed. */
   opened: ReadonlySet<string> = new Set();
   /** Until then it may rely on a list of this node's caches, see `opening.ts`. */
@@ -46,15 +61,21 @@ export class Contact {
   sentVersion = 0;
   /** This node has applied all that the member had applied at this time. */
   syncedMs = -Infinity;
+  /** Like `syncedMs`, but learned from other members, see `ages.ts`. */
+  relayedMs = -Infinity;
   /** Time of its fastest sync. It bounds the part of a delay that the channel cannot measure. */
   roundTripMs = Infinity;
-  /** A later sync, which counts once these invalidations have arrived. */
-  ahead: { readonly askedMs: number; readonly origins: readonly Origin[] } | undefined;
+  /** A sync later than `syncedMs`. */
+  ahead: PendingSync | undefined;
 
   constructor(member: Instance) {
     this.name = member.name;
     this.nodeId = member.nodeId;
     this.isGuest = isGuest(member);
+  }
+
+  get caughtUpMs(): number {
+    return Math.max(this.syncedMs, this.relayedMs);
   }
 }
 

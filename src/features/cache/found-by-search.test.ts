@@ -25,6 +25,8 @@ test.for([
     self: { syncedMs: 0, state: 'responsive' } as Contact,
     listedMs: env.now - listAgeMs,
     missing: [],
+    awaited: () => [],
+    sharesCaches: () => true,
     sendSync() {},
     dropAll() {},
     age() {},

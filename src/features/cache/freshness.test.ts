@@ -11,6 +11,8 @@ function heldMs({ listAgeMs, readMs }: { listAgeMs: number; readMs: number }): n
     self: { syncedMs: 0, state: 'responsive' } as Contact,
     listedMs: 60_000 - listAgeMs,
     missing: [],
+    awaited: () => [],
+    sharesCaches: () => true,
     sendSync() {},
     dropAll() {},
     age() {},

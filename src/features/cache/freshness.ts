@@ -1,6 +1,6 @@
 /**
  * Decides whether this node may trust its entries. Each second it compares its version vector with
- * those of the other members.
+ * those of other members (`sync-order.ts`), which relay what they know of the rest (`ages.ts`).
  *
  * - If one has applied an invalidation that does not arrive here, all entries are dropped.
  * - Without a recent sync with a majority, only recent entries count. That majority has a member in
@@ -15,18 +15,20 @@ import { isLasting, isStale, labelOf } from '../../membership/members/missing-pr
 import type { MissingProcess } from '../../membership/members/missing-process.ts';
 import { ANSWER_MS } from '../channel/way.ts';
 import { BEAT_MS } from '../../membership/probing/beat.ts';
-import type { Contact, Contacts } from './contacts.ts';
+import { AgeTable } from './ages.ts';
+import type { Contact, Contacts, RelayedAge } from './contacts.ts';
 import type { CacheEnv, Clocks } from './env.ts';
 import type { History } from './history.ts';
+import type { Ages, Digest } from './messages.ts';
 import { LOST_REPLY_MS } from './misses.ts';
 import type { Entry } from './store.ts';
+import { SyncOrder, type SyncingNode } from './sync-order.ts';
 
-export interface FreshnessNode {
-  readonly self: Contact;
+export interface FreshnessNode extends SyncingNode {
   /** Time at which discovery has last shown its processes. Undefined without discovery. */
   readonly listedMs: number | undefined;
   readonly missing: readonly MissingProcess[];
-  sendSync(env: CacheEnv, to: Contact): void;
+  sendSync(env: CacheEnv, to: Contact, digest?: Digest): void;
   dropAll(env: CacheEnv): void;
   /** Makes all entries and running loads older. */
   age(ms: number): void;
@@ -38,9 +40,12 @@ export class Freshness {
   isCutOff = false;
   /** Time of the last jump of the wall clock. Replies to earlier syncs have an unknown age. */
   jumpedMs = -Infinity;
+  /** Lists of ages that were malformed. */
+  rejected = 0;
   readonly #node: FreshnessNode;
   readonly #contacts: Contacts;
   readonly #history: History;
+  readonly #order: SyncOrder;
   /** This node has applied all that a majority had applied at this time. */
   #majorityMs = -Infinity;
   #askedMs = -Infinity;
@@ -60,6 +65,7 @@ export class Freshness {
     this.#node = node;
     this.#contacts = contacts;
     this.#history = history;
+    this.#order = new SyncOrder(node);
   }
 
   get hasHeldCalls(): boolean {
@@ -89,6 +95,7 @@ export class Freshness {
     this.#majorityMs -= jumpMs;
     for (const contact of this.#contacts.list) {
       contact.syncedMs -= jumpMs;
+      contact.relayedMs -= jumpMs;
       contact.ahead &&= { ...contact.ahead, askedMs: contact.ahead.askedMs - jumpMs };
       contact.roundTripMs = Infinity; // Copies that are on their way have an unknown age, too.
     }
@@ -127,14 +134,20 @@ export class Freshness {
         this.#contacts.setState(contact, 'silent');
       this.#compare(env, contact);
     }
-    if (env.now - this.#askedMs >= SYNC_MS - TICK_MS / 2) this.#askAll(env);
+    if (env.now - this.#askedMs >= SYNC_MS - TICK_MS / 2) this.#askRound(env);
   }
 
-  handleSynced(env: CacheEnv, from: Contact, askedMs: number): void {
+  /** The ages for a member whose list of members has this digest. */
+  agesFor(digest: Digest, now: number): Ages {
+    return this.#ageTable().write(digest, now);
+  }
+
+  handleSynced(env: CacheEnv, from: Contact, askedMs: number, ages: Ages | undefined): void {
     this.#compare(env, from);
     from.ahead ??= {
       askedMs,
       origins: this.#history.missing(from.vector.origins.values(), env.now),
+      ages: ages ? this.#readAges(from, ages) : [],
     };
     this.#compare(env, from);
     if (this.hasHeldCalls || this.isCutOff) this.#contacts.hasChanged = true;
@@ -153,7 +166,7 @@ export class Freshness {
     const missing = this.#node.missing.filter(
       (one) => isLasting(one) && this.#contacts.find(one.nodeId) === undefined,
     );
-    const times = voters.map(({ syncedMs }) => syncedMs).sort((a, b) => (a < b ? 1 : -1));
+    const times = voters.map(({ caughtUpMs }) => caughtUpMs).sort((a, b) => (a < b ? 1 : -1));
     times.push(...missing.map(() => -Infinity));
     // A newcomer has not replied yet, but that does not undo an earlier sync.
     const majorityMs = times[Math.floor(times.length / 2)] ?? this.#askedMs;
@@ -165,14 +178,14 @@ export class Freshness {
       this.#holds.shift();
       for (const call of calls) call(env);
     }
-    const silent = voters.filter(
-      ({ state, awaitedMs }) => state !== 'responsive' && this.#awakeMs - awaitedMs >= CUT_OFF_MS,
-    );
-    const names = [...silent.map(({ name }) => name), ...missing.map(labelOf)];
-    const isCutOff = names.length > 0 && this.#awakeMs - this.#majorityMs >= CUT_OFF_MS;
+    const silent = voters.filter(({ state }) => state !== 'responsive');
+    const isLong = (sinceMs: number): boolean => this.#awakeMs - sinceMs >= CUT_OFF_MS;
+    const hasCause = missing.length > 0 || silent.some(({ awaitedMs }) => isLong(awaitedMs));
+    const isCutOff = hasCause && isLong(this.#majorityMs);
     if (isCutOff === this.isCutOff) return;
     this.isCutOff = isCutOff;
     coverageMark('cache-cut-off');
+    const names = [...silent.map(({ name }) => name), ...missing.map(labelOf)];
     env.emit({ type: 'cache-cut-off', isCutOff, silent: names });
   }
 
@@ -208,9 +221,33 @@ export class Freshness {
     for (const contact of this.#contacts.list) this.#node.sendSync(env, contact);
   }
 
+  #askRound(env: CacheEnv): void {
+    const { list } = this.#contacts;
+    const { sampled, skipped } = this.#order.next(list, this.#heldMs);
+    const digest = sampled.size > 0 ? this.#ageTable().digest : undefined;
+    const isBehind = env.now - this.#majorityMs > BEHIND_MS;
+    this.#askedMs = this.#node.self.syncedMs = env.now;
+    for (const contact of list) {
+      if (sampled.has(contact)) this.#node.sendSync(env, contact, digest);
+      else if (isBehind || !skipped.has(contact)) this.#node.sendSync(env, contact);
+    }
+  }
+
+  #ageTable(): AgeTable {
+    return new AgeTable(this.#node.self, this.#contacts);
+  }
+
+  #readAges(from: Contact, ages: Ages): readonly RelayedAge[] {
+    // False ages could keep old entries in use, so they need the same right as a value.
+    if (!this.#node.sharesCaches(from)) return [];
+    const known = this.#ageTable().read(ages);
+    if (known === undefined) this.rejected++;
+    return known ?? [];
+  }
+
   #compare(env: CacheEnv, contact: Contact): void {
     if (contact.ahead === undefined) return;
-    const { askedMs, origins } = contact.ahead;
+    const { ages, askedMs, origins } = contact.ahead;
     const missing = this.#history.missing(origins, env.now);
     if (missing.length > 0) {
       // Usually the invalidations are on their way. But none was sent before this node was known.
@@ -220,6 +257,8 @@ export class Freshness {
       for (const origin of missing) this.#history.advance(origin);
     }
     contact.syncedMs = Math.max(contact.syncedMs, askedMs);
+    for (const { contact: other, ageMs } of ages)
+      other.relayedMs = Math.max(other.relayedMs, askedMs - ageMs);
     contact.ahead = undefined;
     if (this.hasHeldCalls) this.#contacts.hasChanged = true;
   }
@@ -229,6 +268,8 @@ export class Freshness {
 export const CUT_OFF_MS = 5000;
 /** Several syncs in a row may be late before entries stop counting. */
 const SYNC_MS = 1000;
+/** If the majority's time is older, every member is asked. That leaves two tries until cut-off. */
+const BEHIND_MS = 3000;
 /** Tells apart the holds of one moment. */
 const HOLD_STEP_MS = 0.001;
 /** Precision of the timeouts. While nothing waits, every second tick is left out. */

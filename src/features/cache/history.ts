@@ -27,6 +27,8 @@ export interface Applied extends Target {
 export class RemoteVector {
   /** No change up to this version was lost. */
   version = 0;
+  /** True if a later change was lost. The reply to a sync repeats it. */
+  hasGap = false;
   readonly origins = new BoundedMap<number, Origin>(2 * ORIGINS_MAX);
 
   seqOf(id: number): number {
@@ -36,7 +38,8 @@ export class RemoteVector {
   apply({ origins, since, version }: Progress, now: number): void {
     for (const { id, seq, ageMs } of origins)
       this.origins.setNewest(id, { id, seq, atMs: now - ageMs });
-    if (since <= this.version) this.version = version;
+    this.hasGap = since > this.version;
+    if (!this.hasGap) this.version = version;
   }
 }
 

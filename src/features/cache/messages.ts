@@ -1,3 +1,4 @@
+import type { NodeId } from '../../core/index.ts';
 import { ADAPTER_PREFIX } from '../kit/payload.ts';
 
 /** All messages of caches. In a channel. */
@@ -41,6 +42,23 @@ export interface Sync {
    * omits that.
    */
   readonly lease?: boolean | undefined;
+  /** In a reply: its sender understands `digest`. Release 0.4 ignores this, and never sets it. */
+  readonly relaysAges?: true | undefined;
+  /** In a request: asks for `ages`. Only sent to a member that has replied with `relaysAges`. */
+  readonly digest?: Digest | undefined;
+  /** In the reply to a request with a `digest`. */
+  readonly ages?: Ages | undefined;
+}
+
+/** Identifies a list of members: 64 bits, in the format of a nodeId. */
+export type Digest = string;
+
+/** How long ago the sender last caught up with each member, see `ages.ts`. */
+export interface Ages {
+  /** Their nodeIds, or the digest from the request if the sender has the same list. */
+  readonly members: Digest | readonly NodeId[];
+  /** One age per member, in units of `AGE_STEP_MS` and rounded up, or `UNKNOWN_AGE`. */
+  readonly steps: Uint8Array;
 }
 
 /** Says which entries are no longer valid. */
@@ -155,6 +173,11 @@ export const MESSAGE_MS = 10_000;
 export const TTL_MS_MAX = 24 * 3_600_000;
 /** Each sync names all caches of its sender. */
 export const CACHES_MAX = 256;
+/** The 5 s for which an age is useful fit in one byte. */
+export const AGE_STEP_MS = 20;
+export const UNKNOWN_AGE = 255;
+/** Members in one list of ages, which then takes at most 90 kB. */
+export const AGES_MAX = 10_000;
 // Together, these limits fit the largest message of a channel.
 export const VALUE_BYTES_MAX = 2 ** 20;
 export const CACHE_NAME_BYTES_MAX = 128;

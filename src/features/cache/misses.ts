@@ -66,6 +66,11 @@ export class Misses {
     return this.#byId.size;
   }
 
+  /** The members whose answers are due. */
+  get awaited(): Contact[] {
+    return [...this.#byId.values()].flatMap(({ awaited }) => awaited);
+  }
+
   /** Returns the call to which an answer belongs, if that is due from this member. */
   awaiting(from: Contact, id: number): Read | undefined {
     const miss = this.#byId.get(id);

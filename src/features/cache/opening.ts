@@ -66,8 +66,13 @@ export function noteListing(from: Contact, sync: Sync, now: number, hasAll: () =
 
 /** True if a member can use no entry of this cache that exists now. */
 export function lacksCache(contact: Contact, cache: string, now: number): boolean {
-  const { lease, opened, syncedMs } = contact;
-  return lease === true && now - syncedMs < LEASE_MS && !opened.has(stemOf(cache));
+  const { lease, syncedMs } = contact;
+  return lease === true && now - syncedMs < LEASE_MS && !hasOpened(contact, cache);
+}
+
+/** True if a member has listed any version of this cache. */
+export function hasOpened({ opened }: Contact, cache: string): boolean {
+  return opened.has(stemOf(cache));
 }
 
 /** Covers a worker that computes for seconds, and bounds the time in which a cache stays unused. */

@@ -29,9 +29,9 @@ import { History } from './history.ts';
 import { Invalidations, type LocalTarget, type Replacement } from './invalidations.ts';
 import { LocalCache, type CacheLimits } from './local-cache.ts';
 import { isReply, MESSAGE_MS, ORIGINS_MAX, rightOf, TTL_MS_MAX, UNASKED_ID } from './messages.ts';
-import type { Body, CacheMessage, Done, Stale, Sync } from './messages.ts';
+import type { Body, CacheMessage, Digest, Done, Stale, Sync } from './messages.ts';
 import { Misses, type Read } from './misses.ts';
-import { noteListing, Opening } from './opening.ts';
+import { hasOpened, noteListing, Opening } from './opening.ts';
 import type { Entry } from './store.ts';
 import { ASKERS_MAX, Turns } from './turns.ts';
 import { Writes } from './writes.ts';
@@ -147,18 +147,19 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
     else this.#contacts.send(env, to, body);
   }
 
-  sendSync(env: CacheEnv, to: Contact, request?: Sync): void {
-    const listed = this.#hasWithdrawn ? [] : this.#caches.values();
-    const caches = Array.from(listed, ({ ringName, movedUntilMs }) => ({
-      name: ringName,
-      movedMs: Math.min(TTL_MS_MAX, Math.max(0, Math.floor(movedUntilMs - env.now))),
-    }));
-    const [kind, askedMs] = request
-      ? (['synced', request.askedMs] as const)
-      : (['sync', this.#freshness.syncTime(env.now)] as const);
-    const wish = this.#ownsKeys ? undefined : false;
-    const lease = request ? request.lease !== false && !this.#hasWithdrawn : wish;
-    this.send(env, to, { kind, askedMs, known: to.vector.version, caches, lease });
+  sendSync(env: CacheEnv, to: Contact, digest?: Digest): void {
+    const askedMs = this.#freshness.syncTime(env.now);
+    const lease = this.#ownsKeys ? undefined : false;
+    this.send(env, to, { kind: 'sync', askedMs, ...this.#listing(to, env.now), lease, digest });
+  }
+
+  awaited(): Contact[] {
+    return [...this.misses.awaited, ...this.#turns.loaders];
+  }
+
+  sharesCaches(contact: Contact): boolean {
+    const names = [...this.#caches.keys()];
+    return names.every((name) => hasOpened(contact, name) && this.#permits(contact, name));
   }
 
   dropAll(env: CacheEnv): void {
@@ -206,6 +207,7 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
         env,
         from,
         Math.min(this.#freshness.syncTime(env.now), body.askedMs),
+        body.ages,
       );
     this.#react(env);
     this.#handOver?.advance(env);
@@ -295,7 +297,8 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
   }
 
   rejectionCounts(): Readonly<Record<string, number>> {
-    return { cacheMessages: this.#turns.rejected + this.#contacts.dropped };
+    const cacheMessages = this.#turns.rejected + this.#freshness.rejected + this.#contacts.dropped;
+    return { cacheMessages };
   }
 
   // Messages.
@@ -375,12 +378,29 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
       this.#history.missing(from.vector.origins.values(), env.now).length === 0;
     noteListing(from, sync, env.now, hasAll);
     if (sync.kind === 'synced') {
+      from.relaysAges = sync.relaysAges === true;
       from.roundTripMs = Math.min(from.roundTripMs, Math.max(0, env.now - sync.askedMs));
       return this.#handOver?.handleSynced(from, sync.askedMs);
     }
     this.#react(env); // A new owner hears of running loads before it starts its own.
     from.sentVersion = Math.min(from.sentVersion, sync.known);
-    this.sendSync(env, from, sync);
+    this.send(env, from, {
+      kind: 'synced',
+      askedMs: sync.askedMs,
+      ...this.#listing(from, env.now),
+      lease: sync.lease !== false && !this.#hasWithdrawn,
+      relaysAges: true,
+      ages: sync.digest === undefined ? undefined : this.#freshness.agesFor(sync.digest, env.now),
+    });
+  }
+
+  #listing(to: Contact, now: number): Pick<Sync, 'caches' | 'known'> {
+    const listed = this.#hasWithdrawn ? [] : this.#caches.values();
+    const caches = Array.from(listed, ({ ringName, movedUntilMs }) => ({
+      name: ringName,
+      movedMs: Math.min(TTL_MS_MAX, Math.max(0, Math.floor(movedUntilMs - now))),
+    }));
+    return { known: to.vector.version, caches };
   }
 
   // Members.
@@ -419,9 +439,13 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
         !one.isOutdated &&
         !one.isGuest &&
         one.caches.has(ringName) &&
-        isPermitted(this.#view, one.name, 'adapters', rightOf(name)),
+        this.#permits(one, name),
     );
     return this.#ownsKeys ? [this.self, ...others] : others;
+  }
+
+  #permits({ name }: Contact, cache: string): boolean {
+    return isPermitted(this.#view, name, 'adapters', rightOf(cache));
   }
 
   /** A guest becomes a contact by its first message, because most guests open no cache. */

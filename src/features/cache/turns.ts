@@ -45,6 +45,11 @@ export class Turns {
     this.#fallbacks = fallbacks;
   }
 
+  /** The members whose turn it is to load. */
+  get loaders(): Contact[] {
+    return [...this.#queues.values()].flatMap(({ loading }) => loading.map(({ from }) => from));
+  }
+
   handleAsk(env: CacheEnv, from: Contact, cache: LocalCache | undefined, ask: Ask): void {
     const { id, key, loadMs } = ask;
     const asker = { from, id, loadMs };
