@@ -6,7 +6,12 @@ import type { Choices, ScenarioChoices } from './scenario-choices.ts';
 
 type Call = Extract<ScenarioFault, { type: 'command' }>;
 
-export function cacheCalls(choices: Choices, options: ProgramOptions): ScenarioFault[] {
+/** @param hasReaders true if most other nodes read as well, so that members relay ages */
+export function cacheCalls(
+  choices: Choices,
+  options: ProgramOptions,
+  hasReaders = false,
+): ScenarioFault[] {
   const { faults, fromMs, names, untilMs } = options;
   const nodes = choices.pickSome(names, choices.between(2, USERS_MAX));
   const habit = choices.chance(SICKLY_SHARE) ? '!' : '';
@@ -29,7 +34,13 @@ export function cacheCalls(choices: Choices, options: ProgramOptions): ScenarioF
     const startMs = atMs - choices.below(spanMs);
     return nodes.map((node) => call(node, startMs, `12,${choices.pick([0, 30])}%@${spanMs}`));
   });
-  const calls = [...streams, ...bursts];
+  const readers = hasReaders
+    ? names.filter((node) => !nodes.includes(node) && choices.chance(READERS_SHARE))
+    : [];
+  const reads = readers.map((node) =>
+    call(node, fromMs, `60,0%@${untilMs + CACHE_CALM_MS - fromMs}`),
+  );
+  const calls = [...streams, ...bursts, ...reads];
   if (!choices.chance(VERSIONS_SHARE)) return calls;
   const newer = nodes.filter(() => choices.chance(0.5));
   return calls.map((one) =>
@@ -51,8 +62,10 @@ export function cacheDeploys(choices: ScenarioChoices): ScenarioFault[] {
 
 /** Time after the faults with only reads, which find the old values that are left. */
 export const CACHE_CALM_MS = 22_000;
-/** Each one syncs with all members every second, which takes most of the time of a run. */
+/** Nodes that also write. The syncs of each take most of the time of a run. */
 const USERS_MAX = 5;
+/** The rest have no cache, so they are asked directly. */
+const READERS_SHARE = 0.9;
 const BURSTS = 2;
 /** Fraction of scenarios in which some nodes have another version of the cache. */
 const VERSIONS_SHARE = 0.25;

@@ -6,6 +6,7 @@
  * simulator, or in the checker.
  */
 import { UsageError, Xoshiro128 } from '../../core/index.ts';
+import { SAMPLE_SIZE as CACHE_SAMPLE_SIZE } from '../../features/cache/sync-order.ts';
 import { addressOf } from '../../sim/simulation.ts';
 import type { LatencyModel } from '../../core/network/latency.ts';
 import type { NetworkModel } from '../../core/network/network.ts';
@@ -40,7 +41,7 @@ export interface RandomScenarioOptions {
   readonly nodes?: number;
   /**
    * `half-broken`: only a minority of three or more nodes has faults, and must harm no other node.
-   * `cache`: short runs of few nodes that use only a cache, with all kinds of faults.
+   * `cache`: short runs of nodes that use only a cache, with all kinds of faults.
    * Default: `all`, in which some scenarios have a broken minority, and some a cache.
    */
   readonly faults?: FaultSet;
@@ -169,7 +170,9 @@ function cacheScenario(options: RandomScenarioOptions, target: SearchTarget): Sc
   if (!target.hasFeatures)
     throw new UsageError('BAD_OPTION', 'faults: cache needs the design hearsay');
   const random = new Xoshiro128(seed, 'cache');
-  const nodes = options.nodes ?? 2 + random.below(4);
+  const fleet = new Xoshiro128(seed, 'fleet');
+  const isFleet = fleet.float() < CACHE_FLEETS;
+  const nodes = options.nodes ?? (isFleet ? 9 + fleet.below(16) : 2 + random.below(4));
   const network = randomNetwork(random);
   const span = { fromMs: FROM_MS, untilMs: FROM_MS + CACHE_FAULTS_MS };
   const plain = { seeds: 1, isSeedReplaced: false, hasFewFaults: false };
@@ -181,7 +184,8 @@ function cacheScenario(options: RandomScenarioOptions, target: SearchTarget): Sc
     ...Array.from({ length: random.below(4) }, () => choices.pick(kinds)(choices)).flat(),
     ...cacheDeploys(choices),
   ].filter(({ atMs }) => atMs >= 0 && atMs <= span.untilMs);
-  const calls = cacheCalls(choices, { names: choices.allNames, ...span, faults });
+  const place = { names: choices.allNames, ...span, faults };
+  const calls = cacheCalls(choices, place, nodes > CACHE_SAMPLE_SIZE + 1);
   return {
     version: 1,
     build,
@@ -314,6 +318,8 @@ const BROKEN_MINORITY = 0.1;
 const MINORITY_NODES_MIN = 3;
 /** Fraction of scenarios in which several nodes join at once, without other faults. */
 const NEWCOMERS = 0.03;
+/** Fraction of cache scenarios with 9 to 24 nodes, which relay ages. They take most of the time. */
+const CACHE_FLEETS = 0.2;
 /** Fraction of scenarios with the option `zones`. */
 const ZONED = 0.25;
 /** Fraction of scenarios in which the only seed is replaced at the end. */
