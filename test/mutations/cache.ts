@@ -135,7 +135,7 @@ export const CACHE_MUTATIONS: readonly Mutation[] = [
     what: 'an invalidation relies on an old list of the caches of a member',
     command: 'cache',
     file: 'features/cache/opening.ts',
-    text: 'now - syncedMs < RELIED_MS &&',
+    text: 'now - syncedMs < LEASE_MS &&',
     instead: '',
   },
   {
@@ -143,7 +143,7 @@ export const CACHE_MUTATIONS: readonly Mutation[] = [
     what: 'an invalidation does not wait for a member that has the cache',
     command: 'cache',
     file: 'features/cache/opening.ts',
-    text: '&& !opened.has(stemOf(cache))',
+    text: '&& !hasOpened(contact, cache)',
     instead: '',
   },
   {
