@@ -1,6 +1,6 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test, vi } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { withCode } from '../../../test/support/with-code.ts';
 import { Agents } from '../../../test/agent/agents.ts';
 import type { ControlClient } from '../control/control-client.ts';
@@ -78,6 +78,38 @@ test('member events run their command one after another', async () => {
   const [json = '', words] = readFileSync(file, 'utf8').split('\n');
   expect(JSON.parse(json)).toMatchObject({ type: 'member-joined', name: 'e', tags: { role: 'x' } });
   expect(words).toBe('e member-joined');
+});
+
+test("a member's leave hook waits for its join hook", async () => {
+  const [file, gate] = [join(agents.folder, 'backends'), join(agents.folder, 'gate')];
+  const on = {
+    'member-joined': `until [ -e ${gate} ]; do sleep 0.05; done; echo add >> ${file}`,
+    'member-left': `echo remove >> ${file}`,
+  };
+  const { agent, address } = await agents.start({ name: 'lb', on });
+  const brief = await agents.start({ name: 'brief', seeds: [address] });
+  await brief.agent.cluster.leave();
+  await vi.waitUntil(() => agent.cluster.members.get('brief')?.status === 'left', 20_000);
+  writeFileSync(gate, '');
+  await vi.waitUntil(() => agent.info().handlers.done === 2, 20_000);
+  expect(readFileSync(file, 'utf8')).toBe('add\nremove\n');
+});
+
+test('a hook that keeps hanging is killed each time, and warns once', async () => {
+  const setTimer = setTimeout;
+  vi.stubGlobal('setTimeout', (run: () => void, ms: number, ...args: []) =>
+    setTimer(run, ms === 60_000 ? 50 : ms, ...args),
+  );
+  onTestFinished(() => void vi.unstubAllGlobals());
+  const warnings: string[] = [];
+  const logger = { debug() {}, info() {}, warn: (text: string) => warnings.push(text), error() {} };
+  const on = { 'member-joined': 'sleep 600' };
+  const { agent, address } = await agents.start({ name: 'hangs', on, logger });
+  for (const name of ['x', 'y', 'z']) await agents.start({ name, seeds: [address] });
+  await vi.waitUntil(() => agent.info().handlers.hung === 3, 20_000);
+  expect(warnings.filter((text) => text.includes('member-joined'))).toEqual([
+    expect.stringMatching(/longer than 60 s.*member x/),
+  ]);
 });
 
 test('topic events run their command in order, and each text is a line', async () => {

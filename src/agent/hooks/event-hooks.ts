@@ -3,7 +3,7 @@
  *
  * - `--on NAME=COMMAND` answers the queries with a name. Up to {@link RUNNING_MAX} run in parallel.
  * - `--on event:TOPIC=COMMAND` handles the events of a topic, one after another.
- * - `--on member-failed=COMMAND` handles events of members and services, one after another.
+ * - `--on member-failed=COMMAND` handles member and service events, in order for each member.
  */
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { ClusterEvent } from '../../cluster/events/events.ts';
@@ -15,6 +15,7 @@ import { EVENT_LEVELS, unknownEventText } from '../../cluster/events/event-types
 import { HearsayError, UsageError } from '../../core/index.ts';
 import { SERVICE_EVENTS, type ServiceEvent } from '../../features/services/health-changes.ts';
 import { ShellCommand, ShellCommandError, type CommandOptions } from './shell-command.ts';
+import { HookQueue, Lane, SUBJECT_EVENTS_MAX, type HookLimits } from './hook-queue.ts';
 import type { CommandCounts } from '../client/agent-info.ts';
 import { HOOK_EVENTS } from '../membership/member-events.ts';
 
@@ -32,6 +33,14 @@ interface EventHook {
   command: string;
   /** Stops listening. */
   remove: () => void;
+  /** True from a timeout until the next success. */
+  hangs?: boolean;
+}
+
+/** What a command gets for one event. */
+interface HookCall extends Pick<CommandOptions, 'input' | 'environment'> {
+  /** What the event is about, such as `member web-1`. */
+  readonly subject: string;
 }
 
 export class EventHooks {
@@ -39,6 +48,8 @@ export class EventHooks {
   readonly #running = new Set<ShellCommand>();
   readonly #hooks = new Map<string, EventHook>();
   readonly #counts = { done: 0, failed: 0, hung: 0, flooded: 0, dropped: 0 };
+  readonly #queue = new HookQueue();
+  #runningQueries = 0;
 
   /** @throws UsageError BAD_OPTION or HANDLER_TAKEN */
   constructor(on: CommandsByEvent, options: EventHooksOptions) {
@@ -75,36 +86,35 @@ export class EventHooks {
     return { ...this.#counts };
   }
 
-  /** Kills all running commands. */
+  /** Kills all running commands, and discards waiting events. */
   stop(): void {
+    this.#queue.stop();
     for (const command of this.#running) command.stop();
   }
 
   #addHook(name: string, command: string): EventHook {
-    const { cluster } = this.#options;
+    const { cluster, logger } = this.#options;
     const hook: EventHook = { command, remove: () => {} };
     const type = HOOK_EVENTS.find((event) => event === name);
     const serviceType = SERVICE_EVENTS.find((event) => event === name);
     if (type !== undefined) {
-      const queue = this.#newQueue<HookEvent>(name, async (event) =>
-        this.#runForMemberOrZone(hook.command, event),
-      );
-      const listener = (event: HookEvent): void => queue.push(event);
+      const push = this.#enqueuer(name, hook, MEMBER_LIMITS);
+      const listener = (event: HookEvent): void => push(memberOrZoneCall(event));
       cluster.on(type, listener);
       hook.remove = () => cluster.off(type, listener);
     } else if (serviceType !== undefined) {
-      const queue = this.#newQueue<ServiceEvent>(name, async (event) =>
-        this.#runForService(hook.command, event),
-      );
-      hook.remove = cluster.services.on(serviceType, (event) => queue.push(event));
+      const push = this.#enqueuer(name, hook, MEMBER_LIMITS);
+      hook.remove = cluster.services.on(serviceType, (event) => push(serviceCall(event)));
     } else if (name.startsWith(TOPIC_PREFIX)) {
       const topic = cluster.topic(name.slice(TOPIC_PREFIX.length));
-      const queue = this.#newQueue<TopicNotice<Content>>(name, async (notice) => {
-        await this.#runForTopic(hook.command, topic.name, notice);
+      const push = this.#enqueuer(name, hook, TOPIC_LIMITS);
+      hook.remove = topic.on((notice) => {
+        if (notice.type !== 'gap') return push(topicCall(topic.name, notice));
+        const count = notice.to - notice.from + 1;
+        logger.warn(
+          `${count} events of ${notice.origin} are lost, possibly of topic ${topic.name}`,
+        );
       });
-      hook.remove = topic.on((notice) =>
-        queue.push(notice, Buffer.byteLength(commandInput(notice.value))),
-      );
     } else {
       checkQueryName(name);
       hook.remove = cluster.answer(name, async (query) => this.#answerQuery(hook.command, query));
@@ -112,82 +122,63 @@ export class EventHooks {
     return hook;
   }
 
-  #newQueue<E>(name: string, run: (event: E) => Promise<void>): EventHookQueue<E> {
-    return new EventHookQueue(run, (isFirst) => {
+  /** Returns a function that queues a call of the hook. */
+  #enqueuer(name: string, hook: EventHook, limits: HookLimits): (call: HookCall) => void {
+    const lane = new Lane(limits, (limit, isFirst) => {
       this.#counts.dropped++;
       if (!isFirst) return;
-      const limits = `${WAITING_MAX} events or ${WAITING_BYTES_MAX / 2 ** 20} MiB`;
-      const text = `more than ${limits} wait for the command of ${name}`;
-      this.#options.logger.warn(`${text}: further events are dropped until it has caught up`);
+      const [amount, dropped] =
+        limit === 'hook'
+          ? [`${limits.countMax} events or ${limits.bytesMax / 2 ** 20} MiB`, 'further events']
+          : [`${SUBJECT_EVENTS_MAX} events about one member or zone`, 'the oldest'];
+      const text = `more than ${amount} wait for the command of ${name}`;
+      this.#options.logger.warn(`${text}: ${dropped} are dropped until it has caught up`);
     });
+    return (call) => {
+      const run = async (): Promise<void> => this.#runForEvent(name, hook, call);
+      this.#queue.push(call.subject, { lane, bytes: Buffer.byteLength(call.input), run });
+    };
   }
 
   async #answerQuery(command: string, query: ReceivedQuery): Promise<Content> {
     const { name, payload, from, leftMs } = query;
-    if (this.#running.size >= RUNNING_MAX) {
+    if (this.#runningQueries >= RUNNING_MAX) {
       this.#counts.dropped++;
       throw new HearsayError(
         'FAILED',
         `${RUNNING_MAX} commands are running already: try again later`,
       );
     }
+    this.#runningQueries++;
     const output = await this.#run({
       command,
       input: commandInput(payload),
       environment: { HEARSAY_QUERY: name, HEARSAY_FROM: from },
       timeoutMs: leftMs - Math.min(leftMs * RESERVED_SHARE, RESERVED_MS_MAX),
       outputBytesMax: OUTPUT_BYTES_MAX,
-    });
+    }).finally(() => this.#runningQueries--);
     return outputContent(output);
   }
 
-  async #runForMemberOrZone(command: string, event: HookEvent): Promise<void> {
-    if ('zone' in event) {
-      // HEARSAY_ZONE is the zone of the agent itself.
-      const environment = { HEARSAY_EVENT: event.type, HEARSAY_EVENT_ZONE: event.zone };
-      return this.#runForEvent(command, `${JSON.stringify(event)}\n`, environment);
-    }
-    const { type, member } = event;
-    const { name, address, status, tags } = member;
-    const input = `${JSON.stringify({ type, name, address, status, tags })}\n`;
-    await this.#runForEvent(command, input, { HEARSAY_EVENT: type, HEARSAY_MEMBER: name });
-  }
-
-  async #runForService(command: string, event: ServiceEvent): Promise<void> {
-    await this.#runForEvent(command, `${JSON.stringify(event)}\n`, {
-      HEARSAY_EVENT: event.type,
-      HEARSAY_MEMBER: event.instance.member,
-      HEARSAY_EVENT_SERVICE: event.instance.service,
-    });
-  }
-
-  async #runForTopic(command: string, topic: string, notice: TopicNotice<Content>): Promise<void> {
-    const { logger } = this.#options;
-    const { origin } = notice;
-    if (notice.type === 'gap') {
-      const count = notice.to - notice.from + 1;
-      logger.warn(`${count} events of ${origin} are lost, possibly of topic ${topic}`);
-      return;
-    }
-    const { key = '', value } = notice;
-    const place = { HEARSAY_TOPIC: topic, HEARSAY_FROM: origin, HEARSAY_KEY: key };
-    await this.#runForEvent(command, commandInput(value), {
-      HEARSAY_EVENT: `${TOPIC_PREFIX}${topic}`,
-      ...place,
-    });
-  }
-
   /** Ignores the output. */
-  async #runForEvent(
-    command: string,
-    input: CommandOptions['input'],
-    environment: CommandOptions['environment'],
-  ): Promise<void> {
-    const bounds = { timeoutMs: EVENT_MS_MAX, outputBytesMax: EVENT_OUTPUT_BYTES_MAX };
-    await this.#run({ command, input, environment, ...bounds }).catch((error: unknown) => {
-      const text = (error as Error).message;
-      this.#options.logger.warn(`the command for ${environment['HEARSAY_EVENT']} failed: ${text}`);
-    });
+  async #runForEvent(name: string, hook: EventHook, call: HookCall): Promise<void> {
+    const { logger } = this.#options;
+    try {
+      await this.#run({
+        command: hook.command,
+        input: call.input,
+        environment: { HEARSAY_EVENT: name, ...call.environment },
+        timeoutMs: EVENT_MS_MAX,
+        outputBytesMax: EVENT_OUTPUT_BYTES_MAX,
+      });
+      hook.hangs = false;
+    } catch (error) {
+      const text = `the command for ${name} failed: ${(error as Error).message} (${call.subject})`;
+      if (!(error instanceof ShellCommandError) || error.why !== 'hung') return logger.warn(text);
+      if (hook.hangs === true) return logger.info(text);
+      hook.hangs = true;
+      logger.warn(`${text}. ${HANG_ADVICE}`);
+    }
   }
 
   async #run(options: CommandOptions): Promise<Uint8Array> {
@@ -216,39 +207,33 @@ export class EventHooks {
 
 type HookEvent = Extract<ClusterEvent, { readonly type: (typeof HOOK_EVENTS)[number] }>;
 
-/** Runs a command for one event after another. */
-class EventHookQueue<E> {
-  readonly #run: (event: E) => Promise<void>;
-  readonly #onDropped: (isFirst: boolean) => void;
-  readonly #waiting: { readonly event: E; readonly bytes: number }[] = [];
-  #isBusy = false;
-  #isFull = false;
-
-  /**
-   * @param onDropped called if the queue is full; `isFirst` is true once until it is empty again
-   */
-  constructor(run: (event: E) => Promise<void>, onDropped: (isFirst: boolean) => void) {
-    this.#run = run;
-    this.#onDropped = onDropped;
+function memberOrZoneCall(event: HookEvent): HookCall {
+  if ('zone' in event) {
+    // HEARSAY_ZONE is the zone of the agent itself.
+    const environment = { HEARSAY_EVENT_ZONE: event.zone };
+    return {
+      subject: `zone ${event.zone}`,
+      input: commandInput(JSON.stringify(event)),
+      environment,
+    };
   }
+  const { name, address, status, tags } = event.member;
+  const input = commandInput({ type: event.type, name, address, status, tags });
+  return { subject: `member ${name}`, input, environment: { HEARSAY_MEMBER: name } };
+}
 
-  push(event: E, bytes = 0): void {
-    const totalBytes = this.#waiting.reduce((sum, waiting) => sum + waiting.bytes, bytes);
-    const hasRoom = this.#waiting.length < WAITING_MAX && totalBytes <= WAITING_BYTES_MAX;
-    if (hasRoom) this.#waiting.push({ event, bytes });
-    else {
-      this.#onDropped(!this.#isFull);
-      this.#isFull = true;
-    }
-    if (!this.#isBusy) void this.#runWaiting();
-  }
+function serviceCall(event: ServiceEvent): HookCall {
+  const { member, service } = event.instance;
+  const environment = { HEARSAY_MEMBER: member, HEARSAY_EVENT_SERVICE: service };
+  return { subject: `member ${member}`, input: commandInput(JSON.stringify(event)), environment };
+}
 
-  async #runWaiting(): Promise<void> {
-    this.#isBusy = true;
-    while (this.#waiting.length > 0) await this.#run(this.#waiting.shift()!.event);
-    this.#isBusy = false;
-    this.#isFull = false;
-  }
+function topicCall(
+  topic: string,
+  { key = '', origin, value }: Exclude<TopicNotice<Content>, { readonly type: 'gap' }>,
+): HookCall {
+  const environment = { HEARSAY_TOPIC: topic, HEARSAY_FROM: origin, HEARSAY_KEY: key };
+  return { subject: `topic ${topic}`, input: commandInput(value), environment };
 }
 
 /** Refuses a misspelt event, because its command would wait for a query that never comes. */
@@ -289,11 +274,14 @@ const RUNNING_MAX = 16;
 /** Part of the query timeout that is left to report a killed command. */
 const RESERVED_SHARE = 0.2;
 const RESERVED_MS_MAX = 1000;
-/** Queue length of each handler. */
-const WAITING_MAX = 256;
-/** Size of the values in that queue. It is full by number first if they have at most 64 kB. */
-const WAITING_BYTES_MAX = 16 * 2 ** 20;
+/** The count is reached first if the values have at most 64 kB. */
+const TOPIC_LIMITS: HookLimits = { countMax: 256, bytesMax: 16 * 2 ** 20 };
+/** A join or a partition causes an event for every member, and a node tracks up to this many. */
+const MEMBER_LIMITS: HookLimits = { countMax: 65_536, bytesMax: 64 * 2 ** 20 };
 /** The output is ignored, but a command that writes without end is killed. */
 const EVENT_OUTPUT_BYTES_MAX = 64 * 1024;
 /** Longer work can continue in the background. */
 const EVENT_MS_MAX = 60_000;
+const HANG_ADVICE =
+  'Later events wait while it hangs, so give it a timeout or move long work to the background. ' +
+  'Until it succeeds, further timeouts are logged at the info level';
