@@ -17,7 +17,12 @@ export function splitList(text: string): string[] {
  * @throws UsageError BAD_OPTION
  */
 export function parseTags(texts: readonly string[]): Record<string, string> {
-  const tags = texts
+  return Object.fromEntries(parseTagEntries(texts));
+}
+
+/** Like `parseTags`, but keeps every value of a repeated key. */
+export function parseTagEntries(texts: readonly string[]): (readonly [string, string])[] {
+  return texts
     .flatMap((text) => splitAt(text, /(?<!\\)[,\n](?=[^,\n]*=|\s*(?:[,\n]|$))/))
     .map((text) => {
       const at = text.indexOf('=');
@@ -25,7 +30,6 @@ export function parseTags(texts: readonly string[]): Record<string, string> {
       if (key !== '') return [key, text.slice(at + 1).trim()] as const;
       throw new UsageError('BAD_OPTION', `give tags as key=value, not ${text}`);
     });
-  return Object.fromEntries(tags);
 }
 
 function splitAt(text: string, separator: RegExp): string[] {

@@ -6,6 +6,7 @@ import { cleanVariables } from '../cli/environment.ts';
 import { EXIT_CODES_HELP } from '../cli/exit-codes.ts';
 import { writeError } from '../cli/output.ts';
 import { loadCommands, underHeadings, type CommandModules } from '../cli/load-commands.ts';
+import { repeatedFlagWarnings, watchRepeatedFlags } from '../cli/repeated-flags.ts';
 import { reportError, usageText } from '../cli/report-error.ts';
 import { wantsChinese } from '../cli/text/language.ts';
 import { designPathIn } from '../lab/cli/own/design-path.ts';
@@ -112,6 +113,11 @@ try {
   } else {
     for (const register of await loadCommands(COMMANDS, wanted)) register(program);
     program.helpCommand('help [command]');
+    watchRepeatedFlags(program);
+    program.hook('preAction', (_, command) => {
+      // An agent writes them to its log, which may be JSON.
+      if (!isAgent) for (const text of repeatedFlagWarnings(command)) writeError(text);
+    });
     await program.parseAsync();
   }
 } catch (error) {

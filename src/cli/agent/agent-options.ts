@@ -10,6 +10,7 @@ import { readOption, readSecretText } from '../../live/files/text-file.ts';
 import { definedOnly } from '../../core/defined-only.ts';
 import { UsageError, HearsayError } from '../../core/index.ts';
 import { ignoredVariables } from '../environment.ts';
+import { repeatedFlagWarnings } from '../repeated-flags.ts';
 import type { Agent } from '../../agent/agent.ts';
 import type { ReloadedOptions } from '../../agent/options/reload.ts';
 import { zoneOptions } from './agent-zone.ts';
@@ -163,6 +164,7 @@ function warnOfUnusedSources(
   file: AgentConfig,
 ): void {
   for (const text of ignoredVariables(process.env, settingsOf(command))) logger.warn(text);
+  for (const text of repeatedFlagWarnings(command)) logger.warn(text);
   if (flags.config !== undefined && Object.keys(file).length === 0) {
     logger.warn(`${flags.config} sets no option: the defaults are used`);
   }

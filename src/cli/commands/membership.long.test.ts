@@ -1,4 +1,5 @@
-/** The command `tags` of the compiled program. */
+/** The commands `tags` and `evict` of the compiled program. */
+import { text } from 'node:stream/consumers';
 import { expect, test } from 'vitest';
 import { Program } from '../../../test/support/program.ts';
 
@@ -40,4 +41,42 @@ test('tags shows, sets and removes tags, and other agents see the change', async
   }
   expect(JSON.parse(tags('--json').out)).toEqual({ role: 'db', empty: '' });
   expect(run(['tags', 'x=1', '--name', 'nobody'])).toMatchObject({ code: 3, out: '' });
+});
+
+test('the last value of a repeated tag or flag wins, with a warning', async () => {
+  const twice = ['--tag', 'role=web', '--tag', 'role=db'];
+  const a = await program.agent('a', [...twice, '--log-format', 'json']);
+  const error = expect.stringMatching(/^hearsay: ignoring (--tag )?role=web.*\n$/);
+  const listed = run(['members', '--name', 'a', '--json', ...twice]);
+  expect(listed).toMatchObject({ code: 0, error });
+  expect(JSON.parse(listed.out)).toMatchObject([{ name: 'a', tags: { role: 'db' } }]);
+  for (const command of [['query', 'info'], ['services']]) {
+    expect(run([...command, '--name', 'a', ...twice])).toMatchObject({ code: 0, error });
+  }
+  const tags = run(['tags', 'role=web', 'role=db', '--name', 'a']);
+  expect(tags).toEqual({ code: 0, out: 'role=db\n', error });
+  expect(run(['leave', '--name', 'nobody', '--name', 'a'])).toMatchObject({
+    code: 0,
+    error: expect.stringMatching(/^hearsay: --name .*\n$/),
+  });
+  const log = (await text(a.child.stderr)).trim().split('\n');
+  expect(JSON.stringify(log.map((line) => JSON.parse(line) as unknown))).toContain('role=web');
+});
+
+test.for(['socket', 'HTTP'])('evict takes several names, by %s', async (way) => {
+  const a = await program.agent('a', ['--http', '0']);
+  const others = await Promise.all(
+    ['b', 'c', 'd', 'e'].map(async (name) => program.agent(name, ['--join', a.address])),
+  );
+  const target = way === 'HTTP' ? ['--agent', a.http!] : ['--name', 'a'];
+  const evict = (...args: string[]) => run(['evict', ...args, ...target]);
+  expect(evict('b', 'c', 'b')).toEqual({ code: 0, out: 'evicted b\nevicted c\n', error: '' });
+  const partly = evict('nobody', 'a', 'd', '--json');
+  expect(partly).toMatchObject({ code: 1, error: expect.stringMatching(/nobody.*\n.*itself/) });
+  expect(JSON.parse(partly.out)).toEqual({
+    evicted: false,
+    members: ['nobody', 'a', 'd'].map((name) => ({ name, evicted: name === 'd' })),
+  });
+  expect(JSON.parse(evict('e', '--json').out)).toEqual({ evicted: true });
+  expect(await Promise.all(others.map(async ({ ended }) => ended))).toEqual([4, 4, 4, 4]);
 });

@@ -6,8 +6,10 @@ import type { ControlFlags } from '../control/control-options.ts';
 import { counted } from '../text/quantities.ts';
 import { undeliveredText } from '../../cluster/events/log-event.ts';
 import { ExitCode } from '../exit-codes.ts';
-import { writeError } from '../output.ts';
-import { UsageError } from '../../core/index.ts';
+import { writeError, writeLines } from '../output.ts';
+import { repeatedTagWarnings } from '../repeated-flags.ts';
+import { HearsayError, UsageError } from '../../core/index.ts';
+import type { HearsayClient } from '../../agent/client/hearsay-client.ts';
 
 export function registerMembership(program: Command): void {
   registerJoin(program);
@@ -56,31 +58,51 @@ Example:
 
 function registerEvict(program: Command): void {
   addControlOptions(program.command('evict'))
-    .description('remove a member and stop its process')
-    .argument('<member>', 'name of the member')
+    .description('remove members and stop their processes')
+    .argument('<member...>', 'names of the members')
     .addHelpText(
       'after',
       `
-The member's agent exits with code 4, and can rejoin after a restart. An
-agent cannot evict itself: use \`hearsay leave\`.
+An evicted agent exits with code 4, and can rejoin after a restart. An agent
+cannot evict itself: use \`hearsay leave\`. If a name is unknown, the other
+members are still evicted, and the exit code is 1.
 
-Example:
-  hearsay evict web-7`,
+Examples:
+  hearsay evict web-7
+  hearsay evict $(hearsay members --status dead --json | jq -r '.[].name')`,
     )
-    .action(async (member: string, flags: ControlFlags) => {
+    .action(async (names: string[], flags: ControlFlags) => {
       await withAgent(flags, async (client) => {
-        const evicted = await client.evict(member);
-        print(flags, { evicted }, evicted ? [`evicted ${member}`] : []);
-        if (evicted) return;
-        const { name } = await client.info();
-        const text =
-          name === member
-            ? 'an agent cannot evict itself: use `hearsay leave`'
-            : `no member is named ${member}; \`hearsay members --all\` lists the names`;
-        writeError(text);
-        process.exitCode = ExitCode.Failed;
+        const isSingle = names.length === 1;
+        const members: { name: string; evicted: boolean }[] = [];
+        for (const name of new Set(names)) {
+          const evicted = await client.evict(name).catch((error: unknown) => {
+            if (isSingle || !isRefusedName(error)) throw error;
+            return false;
+          });
+          members.push({ name, evicted });
+          if (!evicted) await reportNotEvicted(client, name);
+          else if (flags.json !== true) writeLines([`evicted ${name}`]);
+        }
+        const evicted = members.every((member) => member.evicted);
+        print(flags, isSingle ? { evicted } : { evicted, members }, []);
       });
     });
+}
+
+/** Over HTTP, an agent answers with an error where its control socket answers false. */
+function isRefusedName(error: unknown): boolean {
+  return error instanceof HearsayError && ['NO_SUCH_MEMBER', 'BAD_OPTION'].includes(error.code);
+}
+
+async function reportNotEvicted(client: HearsayClient, member: string): Promise<void> {
+  const { name } = await client.info();
+  writeError(
+    name === member
+      ? 'an agent cannot evict itself: use `hearsay leave`'
+      : `no member is named ${member}; \`hearsay members --all\` lists the names`,
+  );
+  process.exitCode = ExitCode.Failed;
 }
 
 interface TagsFlags extends ControlFlags {
@@ -106,6 +128,7 @@ Examples:
     )
     .action(async (texts: string[], { remove = [], ...flags }: TagsFlags) => {
       const set = parseTags(texts);
+      for (const text of repeatedTagWarnings(texts)) writeError(text);
       const twice = remove.find((key) => Object.hasOwn(set, key));
       if (twice !== undefined) {
         throw new UsageError('BAD_OPTION', `--remove: set ${twice} or remove it, not both`);

@@ -1,0 +1,70 @@
+/** Finds values that a later flag replaces. The last one wins, but never silently. */
+import { isDeepStrictEqual } from 'node:util';
+import type { Command, Option } from 'commander';
+import { parseTagEntries } from '../core/setting-text.ts';
+
+/** Options that have lost a value. */
+const replaced = new WeakSet<Option>();
+
+/** Covers the subcommands too. Call it after adding all options, and before parsing. */
+export function watchRepeatedFlags(command: Command): void {
+  // Variadic options keep all their values.
+  for (const option of command.options.filter(({ variadic }) => !variadic)) {
+    let before: unknown;
+    // Runs after commander's own listener, and only for the command line.
+    command.on(`option:${option.name()}`, () => {
+      const value: unknown = command.getOptionValue(option.attributeName());
+      if (before !== undefined && !contains(value, before)) replaced.add(option);
+      before = value;
+    });
+  }
+  for (const subcommand of command.commands) watchRepeatedFlags(subcommand);
+}
+
+/** Leaves out the values of flags other than `--tag`, because they may be secrets. */
+export function repeatedFlagWarnings(command: Command): string[] {
+  const flags = command.options.filter((option) => replaced.has(option)).map(replacedText);
+  // `hearsay query` also accepts the query's name after the tags.
+  const { tag = [] } = command.opts<{ tag?: readonly string[] }>();
+  const tags = tag.filter((text) => text.includes('='));
+  const isFilter = command.name() !== 'agent';
+  return [...flags, ...repeatedTagWarnings(tags, '--tag ', isFilter)];
+}
+
+/** @throws UsageError BAD_OPTION */
+export function repeatedTagWarnings(
+  texts: readonly string[],
+  prefix = '',
+  isFilter = false,
+): string[] {
+  const entries = parseTagEntries(texts);
+  return [...new Map(entries)].flatMap(([key, last]) => {
+    const lost = entries.filter(([other, value]) => other === key && value !== last);
+    if (lost.length === 0) return [];
+    const shown = (value: string): string => `${prefix}${key}=${value}`;
+    const ignored = [...new Set(lost.map(([, value]) => shown(value)))];
+    const runs = [...ignored, shown(last)].map((flag) => `once with ${flag}`).join(', ');
+    const advice = isFilter
+      ? `To select ${ignored.length === 1 ? 'both' : 'all of them'}, run the command ${runs}`
+      : 'To keep several, give each its own key';
+    const why = `a tag has one value, so only ${key}=${last} is used`;
+    return [`ignoring ${ignored.join(' and ')}: ${why}. ${advice}`];
+  });
+}
+
+function replacedText({ flags, long }: Option): string {
+  if (flags.includes('=')) return `${long} sets the same name twice: only the last value is used`;
+  const advice = flags.includes(',…') ? '. To use several, separate them with commas' : '';
+  return `${long} is repeated: only the last value is used${advice}`;
+}
+
+/** True if nothing of `before` is lost, as with an option that collects its values. */
+function contains(value: unknown, before: unknown): boolean {
+  if (typeof value !== 'object' || typeof before !== 'object') return Object.is(value, before);
+  const items = itemsOf(value);
+  return itemsOf(before).every((item) => items.some((other) => isDeepStrictEqual(item, other)));
+}
+
+function itemsOf(value: object | null): readonly unknown[] {
+  return Array.isArray(value) ? value : Object.entries(value ?? {});
+}
