@@ -31,19 +31,37 @@ groups:
             Read its log: it names each seed and why it did not accept the node. Check that a seed is
             running and that its port is open for UDP and TCP.
 
+      # Nodes are scraped at different moments, so their checksums differ throughout a deploy. This
+      # fires only if lists differ although they have stopped changing, or if a node lists fewer
+      # members than there are nodes that have been running all along.
       - alert: HearsayMembersDiffer
-        expr: count by (job) (count_values by (job) ("checksum", hearsay_members_checksum)) > 1
-        for: 3m
+        expr: |-
+          count by (job) (count_values by (job) ("checksum",
+            hearsay_members_checksum == hearsay_members_checksum offset 2m
+            and changes(hearsay_members_checksum[2m]) == 0
+          )) > 1
+          or
+          count by (job) (count by (job, name) (
+            hearsay_node_info
+            and on (job, instance, member) hearsay_members_checksum offset 2m
+            unless on (job, instance, member) resets(hearsay_probes_total[2m]) > 0
+          )) > min by (job) (
+            sum without (status) (max_over_time(hearsay_members{status=~"alive|suspect"}[2m]))
+            and hearsay_members_checksum offset 2m
+          )
+        for: 1m
         labels: { severity: critical }
         annotations:
-          summary: The nodes of {{ $labels.job }} have {{ $value }} different member lists.
+          summary: The nodes of {{ $labels.job }} disagree about who is in the cluster.
           action: >-
             Compare `hearsay members` on nodes with a different `hearsay_members_checksum`. Usually a
             network or firewall separates them. The lists become equal when it is repaired.
 
+      # Every process is missing briefly when it starts, so one node must miss it in every scrape.
       - alert: HearsayProcessMissing
-        expr: max by (job) (hearsay_processes_missing) > 0
-        for: 2m
+        expr: >-
+          max by (job) (min_over_time(hearsay_processes_missing[2m])
+          and hearsay_processes_missing and hearsay_processes_missing offset 2m) > 0
         labels: { severity: critical }
         annotations:
           summary: A process of {{ $labels.job }} runs, but is no member of its cluster.
@@ -146,7 +164,7 @@ groups:
           summary: Zone {{ $labels.zone }} of {{ $labels.job }} has no live member.
           action: >-
             Check power and network of the zone. If it will not return, remove its members with
-            `hearsay evict NAME`. `hearsay members --status dead` lists them.
+            `hearsay evict NAME...`. `hearsay members --status dead` lists them.
 
       - alert: HearsayLocksBlocked
         expr: hearsay_locks_state{state="blocked"} == 1

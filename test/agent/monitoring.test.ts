@@ -114,6 +114,40 @@ test('each alert has a cause that fires only this alert', (context) => {
   expect(testRules(tests)).toBe('valid');
 });
 
+/** Four nodes, whose checksums change between any two scrapes. */
+function deploying(listed: (node: number) => number, more: object = {}): RuleTest['series'] {
+  const series = [0, 1, 2, 3].flatMap((node) => {
+    const target = `job="a",instance="${node}"`;
+    const missing = Array.from({ length: 40 }, (_, minute) => Number(minute % 4 === node));
+    return [
+      [`hearsay_node_info{${target},name="n${node}"}`, '1x40'],
+      [`hearsay_members_checksum{${target}}`, `${node}+4x40`],
+      [`hearsay_members{${target},status="alive"}`, `${listed(node)}x40`],
+      [`hearsay_processes_missing{${target}}`, missing.join(' ')],
+    ];
+  });
+  return { ...Object.fromEntries(series), ...more };
+}
+
+test('a deploy fires no alert, but a split during a deploy does', (context) => {
+  skipWithout(context, 'promtool');
+  const ever = 'count by (alertname) (count_over_time(ALERTS{alertstate="firing"}[30m]))';
+  const [quiet, split] = [{ [ever]: {} }, { [ever]: { '{alertname="HearsayMembersDiffer"}': 1 } }];
+  const restarting = { 'hearsay_probes_total{job="a",instance="3"}': '900-9x40' };
+  const scrapedTwice = {
+    'hearsay_node_info{job="a",instance="again",name="n0"}': '1x40',
+    'hearsay_members_checksum{job="a",instance="again"}': '0+4x40',
+  };
+  const tests = [
+    { series: deploying(() => 4), expected: quiet },
+    { series: deploying(() => 3, restarting), expected: quiet },
+    { series: deploying(() => 4, scrapedTwice), expected: quiet },
+    { series: deploying(() => 2), expected: split },
+    { series: deploying((node) => (node === 0 ? 1 : 3)), expected: split },
+  ];
+  expect(testRules(tests)).toBe('valid');
+});
+
 test('the alerts name only metrics that exist', () => {
   const names = readFileSync(ALERTS, 'utf8')
     .replaceAll('_bucket', '')
