@@ -228,6 +228,9 @@ export class LiveCluster implements Platform {
     this.#lastBinds = host.places.map((place) => ({ ip: ipOf(place), port: portOf(place) }));
     this.counters = host.counters;
     this.#seedSource.follow(host);
+    host.on((event) => {
+      if (event.type === 'loop-blocked' && event.count === 1) this.history.addPause(event.forMs);
+    });
     this.#host = host;
     if (this.#discovery !== undefined) await this.#startDiscovery(host, this.#discovery);
     return host;

@@ -49,6 +49,10 @@ export const memberDetails = z.object({
   member: listedMember,
   history: z.array(historyEntry),
   recordedBy: z.string().optional().describe('Set if a guest has the history from this member'),
+  pauses: z
+    .array(z.object({ from: milliseconds, to: milliseconds }))
+    .optional()
+    .describe('When the member says it was paused; missing if it did not answer'),
   why: z.array(z.string()).describe('Explains the last suspicion and what to check'),
 });
 

@@ -31,6 +31,11 @@ export interface MemberDetails {
   readonly history: readonly HistoryEntry[];
   /** The member that has recorded `history`, if that is not the answering node. */
   readonly recordedBy?: string;
+  /**
+   * When the member's process was paused for over a second, by its own account, in ms since 1970.
+   * Missing if it didn't answer.
+   */
+  readonly pauses?: readonly { readonly from: number; readonly to: number }[];
   /** Sentences that explain the last suspicion and what to check. */
   readonly why: readonly string[];
 }

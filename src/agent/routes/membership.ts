@@ -6,6 +6,7 @@ import { explainSuspicion } from '../client/explanation/explain-suspicion.ts';
 import { shownStatus } from '../client/shown-status.ts';
 import { HearsayError } from '../../core/index.ts';
 import { collectViews } from '../membership/member-views.ts';
+import { askForPauses } from '../membership/own-pauses.ts';
 import { missingProcesses, witnessedHistory } from '../membership/witnesses.ts';
 import { isGuest } from '../../membership/members/guest.ts';
 import * as answers from '../api/answers.ts';
@@ -32,9 +33,14 @@ export const memberRoutes = [
     answer: answers.memberDetails,
     handle: async ({ agent, path, query }): Promise<MemberDetails> => {
       const member = memberOf(agent.cluster, query.member || path.name);
-      const witnessed =
-        isGuest(agent.cluster.self) && (await witnessedHistory(agent.cluster, member.name));
-      const record = witnessed || { history: agent.history.entriesOf(member.name) };
+      const [witnessed, pauses] = await Promise.all([
+        isGuest(agent.cluster.self) ? witnessedHistory(agent.cluster, member.name) : undefined,
+        askForPauses(agent.cluster, member),
+      ]);
+      const record = {
+        ...(witnessed ?? { history: agent.history.entriesOf(member.name) }),
+        ...(pauses && { pauses }),
+      };
       const why = explainSuspicion({ member, ...record }, Date.now());
       return { member: listedMember(agent, member), ...record, why };
     },

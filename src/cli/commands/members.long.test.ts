@@ -1,7 +1,8 @@
-/** `hearsay members --watch` as users run it. */
+/** `hearsay members` as users run it. */
 import { createInterface } from 'node:readline';
 import { once } from 'node:events';
 import { expect, test } from 'vitest';
+import type { MemberDetails } from '../../agent/client/messages.ts';
 import { Program } from '../../../test/support/program.ts';
 
 const program = new Program();
@@ -32,4 +33,19 @@ test('changes are printed line by line, also after a restart of the agent', asyn
   expect(await next()).toMatchObject({ type: 'member-rejoined', member: { name: 'a' } });
   watch.kill('SIGINT');
   expect(await once(watch, 'exit')).toEqual([0, null]);
+});
+
+test('frozen members are not called a partition', async () => {
+  const a = await program.agent('a');
+  const joined = await Promise.all(
+    ['b', 'c', 'd', 'e'].map(async (name) => program.agent(name, ['--join', a.address])),
+  );
+  const details = () =>
+    JSON.parse(program.run(['members', 'b', '--name', 'a', '--json']).out) as MemberDetails;
+  const soon = { timeout: 40_000 };
+  for (const { child } of joined.slice(0, 2)) child.kill('SIGSTOP');
+  await expect.poll(() => details().member.status, soon).toBe('dead');
+  for (const { child } of joined.slice(0, 2)) child.kill('SIGCONT');
+  await expect.poll(() => details().why.join(), soon).toMatch(/reports that it was paused/);
+  expect(details().why.join()).not.toMatch(/partition/);
 });

@@ -12,6 +12,8 @@ export const ENTRIES_QUERY = 'hearsay:member-history';
 export const LATEST_QUERY = 'hearsay:latest-history';
 /** Asks for the ages of the `MEMBER_TIMES` of each `[name, status]`, in ms. 0 if one is unknown. */
 export const AGES_QUERY = 'hearsay:member-ages';
+/** Asks a member for its own latest pauses. */
+export const PAUSES_QUERY = 'hearsay:pauses';
 
 export function historyAnswers(history: () => MemberHistory): BuiltInAnswers {
   const agesOf = (pair: unknown): number[] => {
@@ -22,6 +24,7 @@ export function historyAnswers(history: () => MemberHistory): BuiltInAnswers {
     [VIEWS_QUERY]: ({ payload }) => answerView(history().entriesOf(String(payload))),
     [ENTRIES_QUERY]: ({ payload }) => history().entriesOf(String(payload)).slice(-ENTRIES_MAX),
     [LATEST_QUERY]: () => history().latest(ENTRIES_MAX),
+    [PAUSES_QUERY]: () => history().pauses(),
     [AGES_QUERY]: ({ payload }) => [payload].flat().slice(0, AGES_MAX).map(agesOf),
   };
 }

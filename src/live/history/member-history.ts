@@ -39,6 +39,8 @@ export class MemberHistory {
   readonly #departures = new Map<string, number>();
   /** What a witness has recorded up to a time. */
   #adopted = { entries: [] as readonly NamedHistoryEntry[], until: -Infinity };
+  /** Latest pauses of this process, with the time at which each ended. */
+  #pauses: readonly { readonly at: number; readonly forMs: number }[] = [];
 
   /** @param clock milliseconds since 1970 */
   constructor(cluster: Cluster, clock: () => number = Date.now, grantOf?: GrantOf) {
@@ -106,6 +108,19 @@ export class MemberHistory {
   /** Returns the time at which a member last became unsound, or returned as unsound. */
   unsoundSince(name: string): number | undefined {
     return this.#members.get(name)?.unsoundSince;
+  }
+
+  /** Records that this process has just resumed. */
+  addPause(forMs: number): void {
+    this.#pauses = [...this.#pauses, { at: this.#clock(), forMs }].slice(-PAUSES_MAX);
+  }
+
+  /** Uses ages instead of times, because the reader's clock may differ. */
+  pauses(): [agoMs: number, forMs: number][] {
+    return this.#pauses.map(({ at, forMs }) => [
+      Math.max(0, this.#clock() - at),
+      Math.round(forMs),
+    ]);
   }
 
   #handleEvent(event: ClusterEvent): void {
@@ -258,3 +273,5 @@ const ENDINGS: ReadonlySet<HistoryEntry['type']> = new Set(['failed', 'left', 'e
 const ENTRIES_PER_MEMBER_MAX = 64;
 /** 8 MB, at some 500 B each. */
 const ENTRIES_MAX = 16_384;
+/** As many as fit in an answer of one packet. */
+const PAUSES_MAX = 32;

@@ -30,6 +30,9 @@ export const chinese: ExplanationTexts = {
       `从 ${time} 起，${deadFor} 将 ${name} 列为死亡，最长持续 ${length}；` +
       `同一时间，${aliveFor} 认为它存活。`,
     cause: '它一直在运行，但这两边互相连不上，很可能是网络分区。请检查两边之间的连接。',
+    causeOrPause:
+      '可能是网络分区隔开了这两边，也可能是其中一边被暂停。' +
+      '请先在它的日志中查看事件循环是否被阻塞，再检查两边之间的连接。',
   },
   own: {
     reported: (time, by, status, health) =>
@@ -82,6 +85,9 @@ export const chinese: ExplanationTexts = {
   },
   conclusion: {
     restarted: '它的进程结束后又重新启动了。请查明它为什么结束。',
+    paused: (time, length) =>
+      `它报告自己从 ${time} 起暂停了 ${length}。` +
+      '请检查它的机器是否卡顿或 CPU 不足，以及它的事件循环是否被阻塞。',
     portClosed: (address) =>
       `它还活着，但到 ${address} 的 TCP 连接被拒绝。请向所有成员开放或发布该端口。`,
     rejected: (address) =>

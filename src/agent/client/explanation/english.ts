@@ -47,6 +47,9 @@ export const english = {
     cause:
       'It kept running, but these two sides could not reach each other, as in a network ' +
       'partition. Check the connection between them.',
+    causeOrPause:
+      'Either a network partition separated these two sides, or one side was paused. Look for ' +
+      'a blocked event loop in its log, then check the connection between them.',
   },
   /** Sentences for the agent's own node. */
   own: {
@@ -112,6 +115,9 @@ export const english = {
   /** Probable causes, and what to check. */
   conclusion: {
     restarted: 'Its process ended and was started again. Find out why it ended.',
+    paused: (time: string, length: string) =>
+      `It reports that it was paused for ${length} from ${time}. Check whether its machine ` +
+      'stalled or was short of CPU, and whether it blocks its event loop.',
     portClosed: (address: string) =>
       `It is alive, but TCP connections to ${address} are refused. Open or publish that port ` +
       'to all members.',

@@ -202,9 +202,13 @@ describe('after a partition', () => {
     changes: [0, ...times].map((at, i) => ({ at, status: i % 2 === 0 ? 'alive' : 'dead' })),
   });
   const sides = [view('b', 3000, 9000), view('c', 4000, 8900), view('d')];
-  const withViews = (views: RecordedView[], history: HistoryEntry[]) =>
+  const withViews = (
+    views: RecordedView[],
+    history: HistoryEntry[],
+    account: object = { pauses: [] },
+  ) =>
     explainSuspicion(
-      { member: { ...member, status: 'alive' }, history: [joined, ...history], views },
+      { member: { ...member, status: 'alive' }, history: [joined, ...history], views, ...account },
       30_000,
     );
 
@@ -230,6 +234,29 @@ describe('after a partition', () => {
       partition.views(time(3000), 'x', dead, '6.0 s', alive),
       partition.cause,
     ]);
+  });
+
+  const silent = [suspected({ suspects: 2, members: 6 }), failed(), back];
+  test.for<[string, RecordedView[], HistoryEntry[]]>([
+    ['the views of both sides', sides, silent],
+    ['many suspects', [], silent],
+    ['a report of its death', [], [{ ...accused, at: 9000 }]],
+  ])("the member's own pause outweighs %s", ([, views, history]) => {
+    const why = withViews(views, history, { pauses: [{ from: 500, to: 8900 }] });
+    expect(why.at(-1)).toBe(conclusion.paused(time(500), '8.4 s'));
+  });
+
+  test('a pause at another time, or a short one in a long partition, explains nothing', () => {
+    const pauses = [
+      { from: 4000, to: 5100 },
+      { from: 25_000, to: 29_000 },
+    ];
+    const views = [view('b', 3000, 20_000), view('d')];
+    expect(withViews(views, [], { pauses }).at(-1)).toBe(partition.cause);
+  });
+
+  test("without the member's account, both causes remain", () => {
+    expect(withViews(sides, [], {}).at(-1)).toBe(partition.causeOrPause);
   });
 
   test.for<[string, RecordedView[], HistoryEntry[]]>([

@@ -1,6 +1,7 @@
 /**
  * Explains in sentences why a member was suspected: how the probes failed, what happened next, and
- * one probable cause. Uses the events that one node has recorded, and the views of others if given.
+ * one probable cause. Uses the events that one node has recorded, and, if given, the views of
+ * others and the member's own account of its pauses.
  */
 import type { Member } from '../../../membership/api/member.ts';
 import type { Accusation } from '../../../membership/members/accusation.ts';
@@ -16,7 +17,7 @@ type HistoryEntryOf<T extends HistoryEntry['type']> = Extract<HistoryEntry, { re
 
 type NamedMember = Pick<Member, 'name' | 'address' | 'status' | 'quality' | 'trouble'>;
 
-interface MemberRecord extends Pick<MemberDetails, 'history' | 'recordedBy'> {
+interface MemberRecord extends Pick<MemberDetails, 'history' | 'recordedBy' | 'pauses'> {
   readonly member: NamedMember;
   readonly views?: readonly RecordedView[];
 }
@@ -43,20 +44,21 @@ export function explainSuspicion(
   now: number,
   texts: ExplanationTexts = english,
 ): string[] {
-  const { member, history, recordedBy } = record;
+  const { member, recordedBy } = record;
   const { name, trouble } = member;
   const witness = recordedBy === undefined ? [] : [texts.recordedBy(recordedBy)];
   const why = trouble === undefined ? texts.unsound(name) : texts.disabled(name, trouble);
   const quality = shownStatus(member) === 'unsound' ? [why] : [];
-  const story = explainPartition(record, texts) ?? explainHistory(member, history, now, texts);
+  const story = explainPartition(record, texts) ?? explainHistory(record, now, texts);
   return [...witness, ...quality, ...story];
 }
 
 /** Returns undefined unless a partition is the last thing that has happened to the member. */
 function explainPartition(
-  { member, history, recordedBy, views = [] }: MemberRecord,
-  { duration, nameList, partition: texts, time }: ExplanationTexts,
+  { member, history, pauses, recordedBy, views = [] }: MemberRecord,
+  allTexts: ExplanationTexts,
 ): string[] | undefined {
+  const { duration, nameList, partition: texts, time } = allTexts;
   const partition = lastPartition([
     { from: texts.self, changes: statusChanges(history) },
     ...views.filter((view) => view.from !== recordedBy),
@@ -70,18 +72,33 @@ function explainPartition(
   );
   if (isOutdated) return undefined;
   const [dead, alive] = [nameList(deadFor), nameList(aliveFor)];
-  return [texts.views(time(from), member.name, dead, duration(to - from), alive), texts.cause];
+  return [
+    texts.views(time(from), member.name, dead, duration(to - from), alive),
+    pauseCause(pauses, from, to, allTexts) ?? (pauses ? texts.cause : texts.causeOrPause),
+  ];
+}
+
+/** Returns undefined unless one pause covers at least half of the member's absence. */
+function pauseCause(
+  pauses: MemberRecord['pauses'],
+  from: number,
+  to: number,
+  { conclusion: causes, duration, time }: ExplanationTexts,
+): string | undefined {
+  const pause = pauses?.findLast(
+    (one) => Math.min(to, one.to + HEALING_MS) - Math.max(from, one.from) >= (to - from) / 2,
+  );
+  return pause && causes.paused(time(pause.from), duration(pause.to - pause.from));
 }
 
 function explainHistory(
-  member: NamedMember,
-  history: readonly HistoryEntry[],
+  { member, history, pauses }: MemberRecord,
   now: number,
   texts: ExplanationTexts,
 ): string[] {
   const { name } = member;
   const accused = history.filter((entry) => entry.type === 'accused');
-  if (accused.length > 0) return explainOwnSuspicion(accused, now, texts);
+  if (accused.length > 0) return explainOwnSuspicion(accused, pauses, now, texts);
   const episode = lastEpisode(member, history);
   if (episode === undefined) {
     if (member.status === 'dead' || member.status === 'suspect') return [texts.unrecorded(name)];
@@ -93,7 +110,13 @@ function explainHistory(
     const departure = texts.departed(texts.time(last.at), name, last.type);
     return [departure, outcome(episode, texts), ...probeResults(episode, texts)];
   }
-  const cause = conclusion(episode, texts) ?? singleAccuser(member, episode, texts);
+  const back = episode.rejoined ?? (episode.end?.type === 'refuted' ? episode.end : undefined);
+  const cause =
+    (back?.life === episode.first.life
+      ? pauseCause(pauses, episode.first.at, back.at, texts)
+      : undefined) ??
+    conclusion(episode, texts) ??
+    singleAccuser(member, episode, texts);
   return [
     outcome(episode, texts),
     ...probeResults(episode, texts),
@@ -105,15 +128,17 @@ function explainHistory(
 /** Explains why other members suspected this agent's own node. */
 function explainOwnSuspicion(
   accused: readonly HistoryEntryOf<'accused'>[],
+  pauses: MemberRecord['pauses'],
   now: number,
-  { conclusion: causes, nameList, own, time }: ExplanationTexts,
+  texts: ExplanationTexts,
 ): string[] {
+  const { conclusion: causes, nameList, own, time } = texts;
   const { accusers, at, health, status } = accused[accused.length - 1] as HistoryEntryOf<'accused'>;
   const lately = accused.filter((entry) => now - entry.at < HOUR_MS).length;
   const cause = accusers.some(({ met }) => met === 'refused') ? own.portClosed : own.slow;
   return [
     own.reported(time(at), nameList(accusers.map(({ by }) => by)), status, health),
-    accusers.length === 0 ? causes.reportedDead : cause,
+    pauseCause(pauses, at, at, texts) ?? (accusers.length === 0 ? causes.reportedDead : cause),
     ...(lately > 1 ? [own.repeated(lately)] : []),
   ];
 }
@@ -277,6 +302,6 @@ const END_TYPES: ReadonlySet<string> = new Set([
 ]);
 /** A node that gets no replies at all reaches this score in two or three probe periods. */
 const HEALTH_BAD = 3;
-/** Probes that began in a partition can still fail for so long after it. */
+/** Probes that began in a partition or a pause can still fail for so long after it. */
 const HEALING_MS = 3000;
 const HOUR_MS = 3_600_000;
