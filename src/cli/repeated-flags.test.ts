@@ -10,7 +10,7 @@ function warnings(line: string): string[] {
     .addOption(nodesOption('sizes'))
     .option('--password <text>', '', 'default')
     .option('--tag <key=value...>')
-    .option('--remove <key>', '', (key: string, keys: string[] = []) => [...keys, key])
+    .option('--remove <key>', '', (key: string, keys?: string[]) => [...(keys ?? []), key])
     .option('--json');
   watchRepeatedFlags(program);
   program.parse(['group', 'run', ...line.split(' ')], { from: 'user' });
