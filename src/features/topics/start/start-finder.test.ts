@@ -1,6 +1,7 @@
 /** Replies that transcripts can't stage. The node joins at time 0, and `p` is the publisher. */
 import { expect, test } from 'vitest';
 import { IsolatedNode } from '../../../../test/support/isolated-node.ts';
+import { makePublishedEvent } from '../published-event.ts';
 
 function newcomer(...others: string[]) {
   const node = new IsolatedNode({ channels: false }).startAmong('p', ...others);
@@ -89,4 +90,17 @@ test('an ordinary range report does not mark its sender as outdated', () => {
   const { node } = newcomer();
   node.receive('p', { type: 'topic-word', nonce: 0, first: 1, last: 3 });
   expect(node.eventsOf('member-outdated')).toEqual([]);
+});
+
+test('events that a leaving member pushes after an assumed start are not taken as new', () => {
+  const { node, announce, reply } = newcomer('b', 'c');
+  node.gossip('b', node.update('p', 'left'));
+  announce('b', 3);
+  reply('b', 3, 0);
+  node.run(1200);
+  const content = { topic: 't', key: '', format: 'bytes', body: Uint8Array.of(1) } as const;
+  const event = makePublishedEvent({ ...content, seq: 4, form: 'whole', trace: undefined });
+  const runs = [{ origin: { nodeId: node.info('p').nodeId, name: 'p' }, events: [event] }];
+  node.receive('c', { type: 'topic-page', ranges: [], runs });
+  expect(node.eventsOf('event-published')).toEqual([]);
 });
