@@ -24,7 +24,7 @@ export function application(options: BenchOptions): AsyncIterable<Measurement> {
   return compare(options, PROCESSES, ['hearsay', 'released', 'redis']);
 }
 
-/** The same traffic per process. The last release is left out, to keep two cores from saturating. */
+/** The same traffic per process. Leaves out the last release, to spare two cores. */
 export function largerApplication(options: BenchOptions): AsyncIterable<Measurement> {
   return compare(options, 12, ['hearsay', 'redis']);
 }

@@ -1,4 +1,4 @@
-/** Fleets with one encrypted agent per member and default settings. Their logs tell what they know. */
+/** Fleets of encrypted agents with default settings. Their logs show what they know. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

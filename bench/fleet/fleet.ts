@@ -1,4 +1,4 @@
-/** Whole fleets through a day's events, each next to the simulator's prediction. */
+/** Whole fleets from their start through failures, next to the simulator's prediction. */
 import { canCreateNamespaces } from '../../test/kernel/namespace.ts';
 import { inTurn, rounded, usableSystems } from '../load/rounds.ts';
 import type { SystemName } from '../load/systems/client.ts';
@@ -34,7 +34,7 @@ export function fleet(options: BenchOptions): AsyncIterable<Measurement> {
   });
 }
 
-/** Many members in a few processes. They share two cores or so, which makes this an overload test. */
+/** Many members in a few processes. On a small machine, this is also an overload test. */
 export function packedFleet(options: BenchOptions): AsyncIterable<Measurement> {
   const { quick, members, rounds = 1, seconds = 120 } = options;
   return compare(options, {
@@ -99,6 +99,7 @@ async function run(system: SystemName, { size, hasAgents, schedule }: Group): Pr
 
 async function simulate(design: 'hearsay' | 'serf', group: Group): Promise<Column> {
   const { size, seeds, hasAgents, schedule } = group;
+  process.stderr.write(`  simulating ${SYSTEMS[design].title} …\n`);
   const runs: Phases[] = [];
   for (let seed = 1; seed <= seeds; seed++)
     runs.push(await runPhases(new SimulatedFleet(design, size, seed, hasAgents), schedule));
