@@ -1,6 +1,6 @@
 import type { HonoRequest } from 'hono';
-import { STATUS_CODES } from 'node:http';
 import { HearsayError, UsageError, type ErrorCode } from '../../core/index.ts';
+import { loadHttp } from './load-http.ts';
 
 /**
  * Responds with `application/problem+json` (RFC 9457). Clients of version 0.1.0 read `error`.
@@ -11,7 +11,7 @@ export function errorResponse(error: Error, status = httpStatus(error)): Respons
   const isKnown = error instanceof HearsayError;
   const code: ErrorCode = isKnown ? error.code : 'FAILED';
   const message = isKnown ? error.message : 'internal error: its reason is in the log of the agent';
-  const title = STATUS_CODES[status];
+  const title = loadHttp().STATUS_CODES[status];
   const problem = { type: 'about:blank', title, status, detail: message, code };
   const headers = {
     'content-type': 'application/problem+json',

@@ -4,7 +4,7 @@ import type { z } from 'zod';
 import { describeError } from '../../core/logger.ts';
 import { HearsayError, UsageError } from '../../core/index.ts';
 import { content, fields, flag } from './fields.ts';
-import { loadHono } from './load-hono.ts';
+import { loadHono } from './load-http.ts';
 import { checked, readBody } from './request-body.ts';
 import { ROLES, type AgentParts, type ApiContext, type ApiEnv, type Route } from './route.ts';
 import { ROUTES } from '../routes/routes.ts';

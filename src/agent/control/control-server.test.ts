@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest';
 import { SILENT } from '../../core/logger.ts';
-import { loadHono } from '../api/load-hono.ts';
+import { loadHono } from '../api/load-http.ts';
 import type { ApiEnv } from '../api/route.ts';
 import { controlServer } from './control-server.ts';
 import { memoryClient } from './memory-client.ts';

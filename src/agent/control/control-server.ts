@@ -1,8 +1,8 @@
-import { createServer, type RequestListener, type Server } from 'node:http';
+import type { RequestListener, Server } from 'node:http';
 import type { Hono } from 'hono';
 import type { Logger } from '../../cluster/events/logger.ts';
 import { describeError } from '../../core/logger.ts';
-import { loadHono } from '../api/load-hono.ts';
+import { loadHono, loadHttp } from '../api/load-http.ts';
 import type { ApiEnv, Caller } from '../api/route.ts';
 
 /** The file mode of the control socket is its protection, so each caller may do everything. */
@@ -11,7 +11,7 @@ const CALLER: Caller = { role: 'admin', isLocal: true, mayImpair: true };
 /** Returns a server for the control socket. It only creates the API for its first request. */
 export function controlServer(createApi: () => Hono<ApiEnv>, logger: Logger): Server {
   let listener: RequestListener | undefined;
-  return createServer((request, response) => {
+  return loadHttp().createServer((request, response) => {
     try {
       listener ??= listenerOf(createApi());
     } catch (error) {

@@ -3,7 +3,7 @@ import { isIP } from 'node:net';
 import type { HttpBindings } from '@hono/node-server';
 import type { Context, Hono } from 'hono';
 import { HearsayError, parseHostPort } from '../../core/index.ts';
-import { loadHono } from '../api/load-hono.ts';
+import { loadHono } from '../api/load-http.ts';
 import type { ApiEnv, Caller } from '../api/route.ts';
 import { errorResponse, unknownRoute } from '../api/send-error.ts';
 import { ClientLimits } from './client-limits.ts';

@@ -4,7 +4,7 @@ import { isIPv6, type AddressInfo } from 'node:net';
 import { HearsayError, UsageError } from '../../core/index.ts';
 import { reachableIp } from '../../live/net/interface-address.ts';
 import { checkedSecureContext } from '../../live/net/secure-context.ts';
-import { loadHono } from '../api/load-hono.ts';
+import { loadHono } from '../api/load-http.ts';
 import type { HttpSettings } from './http-options.ts';
 import { CertificateChain } from '../../live/net/certificate-chain.ts';
 

@@ -1,8 +1,9 @@
 /** The checks of an agent's services: an HTTP request, a TCP connection, or a command. */
 import { once } from 'node:events';
-import { get, type IncomingMessage } from 'node:http';
+import type { IncomingMessage } from 'node:http';
 import { connect } from 'node:net';
 import { parseHostPort } from '../../core/index.ts';
+import { loadHttp } from '../api/load-http.ts';
 import { ShellCommand } from '../hooks/shell-command.ts';
 
 /** Each rejects if its target is not healthy. The signal is aborted when the check is over. */
@@ -10,8 +11,8 @@ export const CHECKS = {
   /** Follows no redirect, so a check reaches only what the operator has named. */
   async http(target: string, signal: AbortSignal, timeoutMs: number): Promise<void> {
     const url = new URL(target);
-    const send = url.protocol === 'https:' ? (await import('node:https')).get : get;
-    const request = send(url, { agent: false, headers: HEADERS }).on('error', () => {});
+    const { get } = url.protocol === 'https:' ? await import('node:https') : loadHttp();
+    const request = get(url, { agent: false, headers: HEADERS }).on('error', () => {});
     const [response] = (await once(request, 'response', { signal }).catch((error: unknown) => {
       request.destroy();
       const isPlain = (error as NodeJS.ErrnoException).code === 'EPROTO';

@@ -10,7 +10,7 @@ import { httpApp } from '../../agent/http/http-app.ts';
 import { httpSettings } from '../../agent/http/http-options.ts';
 import { HttpServer } from '../../agent/http/http-server.ts';
 import { fields } from '../../agent/api/fields.ts';
-import { loadHono } from '../../agent/api/load-hono.ts';
+import { loadHono } from '../../agent/api/load-http.ts';
 import { readBody } from '../../agent/api/request-body.ts';
 import type { ApiEnv } from '../../agent/api/route.ts';
 import { errorResponse } from '../../agent/api/send-error.ts';

@@ -17,3 +17,8 @@ export function loadHono() {
     require('@hono/node-server') as typeof NodeServer;
   return { Hono, bodyLimit, createAdaptorServer, getRequestListener };
 }
+
+/** Returns `node:http`. From Node.js 22 on, importing it would also load the Fetch API and TLS. */
+export function loadHttp() {
+  return process.getBuiltinModule('node:http');
+}
