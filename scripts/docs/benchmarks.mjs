@@ -7,11 +7,15 @@ import {
   namedFigures,
   split,
 } from './bench-results.mjs';
+import { applicationSizes, fleetTable } from './fleets.mjs';
 import { table } from './table.mjs';
 
 /** The sections `bench-NAME` of the page on performance. */
 export const BENCH_TABLES = {
   machines,
+  fleet: () => fleetTable('fleet'),
+  'fleet-packed': () => fleetTable('fleet-packed'),
+  'application-sizes': applicationSizes,
   application: () => comparison('application'),
   rest: () => comparison('rest'),
   import: () => comparison('import'),
@@ -192,8 +196,7 @@ const OTHER_LIBRARIES = [
   ['foca 2.0.0', '1 to 30 s', '10.0 s', '50 B/s', '83 B/s', '3 MB'],
 ];
 
-/** Returns the header and the rows of the comparison with other libraries. */
-export function libraryRows() {
+function libraries() {
   const columns = {
     '50 members join': /^50 agents join/,
     '100 members detect a crash': /agents crashes/,
@@ -202,12 +205,10 @@ export function libraryRows() {
     'idle process': /^memory/,
   };
   const own = Object.values(columns).map((pattern) => figures('live', pattern)[0]);
-  return [['library', ...Object.keys(columns)], ['hearsay', ...own], ...OTHER_LIBRARIES];
-}
-
-function libraries() {
-  const [head, ...rows] = libraryRows();
-  return figureTable(head, rows);
+  return figureTable(
+    ['library', ...Object.keys(columns)],
+    [['hearsay', ...own], ...OTHER_LIBRARIES],
+  );
 }
 
 const STORMS = {
