@@ -3,7 +3,7 @@ import { canCreateNamespaces } from '../../test/kernel/namespace.ts';
 import { inTurn, rounded, usableSystems } from '../load/rounds.ts';
 import type { SystemName } from '../load/systems/client.ts';
 import { fullTitleOf, packageFolderOf, SYSTEMS } from '../load/systems/systems.ts';
-import type { BenchOptions, Measurement } from '../support/measurement.ts';
+import { seconds, type BenchOptions, type Measurement } from '../support/measurement.ts';
 import { HearsayFleet, SerfFleet } from './agent-fleets.ts';
 import { PACKED_PROCESSES, PackedFleet } from './packed-fleet.ts';
 import { EVENTS, runPhases } from './phases.ts';
@@ -23,27 +23,27 @@ interface Group {
 
 /** One process per member: hearsay, the last release and Serf. */
 export function fleet(options: BenchOptions): AsyncIterable<Measurement> {
-  const { quick, members, rounds = quick ? 1 : 3, seconds = 120 } = options;
+  const { quick, members, rounds = quick ? 1 : 3, seconds: limit = 120 } = options;
   return compare(options, {
     systems: ['hearsay', 'released', 'serf'],
     size: members?.[0] ?? (quick ? 8 : 40),
     rounds,
     seeds: quick ? 1 : 9,
     hasAgents: true,
-    schedule: scheduleOf(quick, seconds),
+    schedule: scheduleOf(quick, limit),
   });
 }
 
 /** Many members in a few processes. On a small machine, this is also an overload test. */
 export function packedFleet(options: BenchOptions): AsyncIterable<Measurement> {
-  const { quick, members, rounds = 1, seconds = 120 } = options;
+  const { quick, members, rounds = 1, seconds: limit = 120 } = options;
   return compare(options, {
     systems: ['hearsay', 'released'],
     size: members?.[0] ?? (quick ? 20 : 500),
     rounds,
     seeds: 1,
     hasAgents: false,
-    schedule: scheduleOf(quick, seconds),
+    schedule: scheduleOf(quick, limit),
   });
 }
 
@@ -91,7 +91,12 @@ async function run(system: SystemName, { size, hasAgents, schedule }: Group): Pr
       : new (hasAgents ? HearsayFleet : PackedFleet)(size, packageFolderOf(system));
   try {
     await real.open();
-    return await runPhases(real, schedule);
+    const phases = await runPhases(real, schedule);
+    for (const [name, { ms, cpuMs, unfinished }] of Object.entries(phases)) {
+      const rest = unfinished === 0 ? '' : `, ${unfinished} members not finished`;
+      process.stderr.write(`    ${name}: ${seconds(ms)}, ${seconds(cpuMs)} of CPU time${rest}\n`);
+    }
+    return phases;
   } finally {
     await real.close();
   }
