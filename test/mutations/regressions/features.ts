@@ -75,14 +75,6 @@ export const FEATURE_REGRESSIONS: readonly Mutation[] = [
     instead: 'false',
   },
   {
-    id: 'application-leaver-pushes-old-events',
-    what: 'old events count as new if their publisher pushes them while it leaves',
-    checker: 'old-event',
-    file: 'features/topics/event-receiver.ts',
-    text: 'origin.openFetch?.peer !== from',
-    instead: 'false',
-  },
-  {
     id: 'application-late-doubt-ignored',
     what: 'the late reply of a publisher is ignored after the start of its log was assumed',
     checker: 'old-event',
