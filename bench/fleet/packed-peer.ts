@@ -1,6 +1,7 @@
-/** A process of `PackedFleet`. Starts its members one by one, and prints how their lists change. */
+/** A process of `PackedFleet`. Starts its members, and prints how their lists change. */
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type * as Library from '../../src/entries/hearsay.ts';
 import { IS_LISTED_AFTER, memberOf, nameOf } from './views.ts';
 
@@ -16,12 +17,19 @@ export type Change = readonly [viewer: number, member: number, isListed: boolean
 
 /** Changes are printed in batches, because 500 members make 250,000 of them. */
 const BATCH_MS = 20;
+/** Time between two starts. They overlap, because a join can wait a second or more for its sync. */
+const START_EVERY_MS = 100;
 
 const { folder, members, seed, secret } = JSON.parse(process.argv[2]!) as PackedPeerOptions;
 const { joinCluster } = createRequire(join(folder, 'package.json'))('hearsay') as typeof Library;
 const changes: Change[] = [];
 
-for (const { member: viewer, bind } of members) {
+for (const { member, bind } of members) {
+  void startMember(member, bind);
+  await sleep(START_EVERY_MS);
+}
+
+async function startMember(viewer: number, bind: string): Promise<void> {
   const seeds = bind === seed ? [] : [seed];
   const name = nameOf(viewer);
   const cluster = await joinCluster({ name, bind, seeds, secret, retry: true });
