@@ -81,13 +81,7 @@ export function handleTimer(parts: Parts, env: MembershipEnv, timer: number, arg
   if (absentMs > 0) parts.lifecycle.rejoinAfterAbsence(env, absentMs);
   switch (timer) {
     case Timer.ProbePeriod:
-      checkSilence(parts, env);
-      parts.lifecycle.changeAddress(env);
-      parts.view.handlePeriod(env);
-      parts.udpFallback.handlePeriod(env);
-      parts.streamCheck.handlePeriod(env);
-      parts.watchedMembers.handlePeriod(env);
-      return parts.prober.startPeriod(env);
+      return handlePeriod(parts, env);
     case Timer.PingTimeout:
       return parts.prober.startIndirectProbe(env, arg);
     case Timer.RefusalTimeout:
@@ -190,6 +184,16 @@ function applyAndRefute(
   updates: readonly MemberUpdate[],
 ): void {
   if (applyUpdates(parts, env, from, updates)) parts.pingSender.sendRefutation(env, from);
+}
+
+function handlePeriod(parts: Parts, env: MembershipEnv): void {
+  checkSilence(parts, env);
+  parts.lifecycle.changeAddress(env);
+  parts.view.handlePeriod(env);
+  parts.udpFallback.handlePeriod(env);
+  parts.streamCheck.handlePeriod(env);
+  parts.watchedMembers.handlePeriod(env);
+  parts.prober.startPeriod(env);
 }
 
 function handleGossipTimer(parts: Parts, env: MembershipEnv, number: number): void {

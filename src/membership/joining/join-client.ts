@@ -5,7 +5,7 @@
  * that this member doesn't know, which may be a separate cluster. Otherwise it asks all.
  */
 import { ANYONE, invariantBroken, coverageMark, ROUNDING_MS } from '../../core/index.ts';
-import type { Address, NodeId, Peer, SendFailure } from '../../core/index.ts';
+import type { Address, Peer, SendFailure } from '../../core/index.ts';
 import { AHEAD_MS_MAX } from '../clock/cluster-clock.ts';
 import type { JoinReply, PushPullState } from '../messages.ts';
 import type { MembershipEnv } from '../env.ts';
@@ -13,6 +13,7 @@ import { sample } from '../saved-records.ts';
 import { Timer } from '../timers.ts';
 import { isBurstNotice } from './join-burst.ts';
 import { impliedPhase } from '../release-0-4.ts';
+import { SeedPings } from './seed-pings.ts';
 import { OPEN_REQUESTS_MAX, SeedQueue } from './seed-queue.ts';
 import { type JoinProgress, SeedReplies } from './seed-replies.ts';
 import type { MembershipView } from '../members/membership-view.ts';
@@ -27,10 +28,8 @@ export class JoinClient {
   #previousUntilMs = -Infinity;
   /** Open join requests, by token. */
   #joinsSent: Map<number, Address> | undefined;
-  /** Pings to seeds, by sequence number. */
-  #pinged: Map<number, SeedPing> | undefined;
-  /** The instance that answered a ping at each seed, and the time of its first answer. */
-  #answered: Map<Address, { readonly nodeId: NodeId; readonly sinceMs: number }> | undefined;
+  /** Created on first use. */
+  #pings: SeedPings | undefined;
   #acceptedBy: Peer | undefined;
   #replies: SeedReplies | undefined;
   #hasNewcomers = false;
@@ -175,7 +174,7 @@ export class JoinClient {
 
   #sendRound(env: MembershipEnv, candidates: readonly Address[], triesBefore: number): void {
     this.#joinsSent = undefined;
-    this.#pinged = undefined;
+    this.#pings?.startRound();
     this.#acceptedBy = undefined;
     this.awaitsBurst = false;
     if (triesBefore === 0) return this.#askSeeds(env, candidates.slice(0, REQUESTS_MAX));
@@ -327,29 +326,12 @@ export class JoinClient {
     this.hasJoined = true;
     this.#isReceiving = false;
     this.#joinsSent = undefined;
-    this.#pinged = undefined;
-    this.#answered = undefined;
+    this.#pings = undefined;
   }
 
-  /**
-   * Reports a seed that answers packets, but no streams. A stream that failed before the seed was
-   * up proves nothing, so the first answer repeats the request. Returns false for other acks.
-   */
-  handleAck(env: MembershipEnv, from: Peer, seq: number): boolean {
-    const ping = this.#pinged?.get(seq);
-    if (ping === undefined) return false;
-    this.#pinged?.delete(seq);
-    const { seed, failedAtMs } = ping;
-    const nodeId = this.#view.book.nodeIdOf(from);
-    const answered = this.#answered?.get(seed);
-    if (answered?.nodeId !== nodeId) {
-      (this.#answered ??= new Map()).set(seed, { nodeId, sinceMs: env.now });
-      if (this.#acceptedBy === undefined) this.#sendJoin(env, seed);
-    } else if (failedAtMs - answered.sinceMs >= STREAM_BLOCKED_MS) {
-      coverageMark('stream-blocked');
-      env.emit({ type: 'join-failed', code: 'STREAM_BLOCKED', seed, final: false });
-    }
-    return true;
+  handleAck(env: MembershipEnv, from: Peer, seq: number): void {
+    const seed = this.#pings?.handleAck(env, from, seq);
+    if (seed !== undefined && this.#acceptedBy === undefined) this.#sendJoin(env, seed);
   }
 
   /** Pings a seed that no stream reached. Returns false for other sends. */
@@ -366,11 +348,8 @@ export class JoinClient {
     return true;
   }
 
-  /** @param failedAtMs time at which a stream to the seed failed */
   #sendPing(env: MembershipEnv, seed: Address, failedAtMs: number): void {
-    const seq = this.#view.nextSeq();
-    (this.#pinged ??= new Map()).set(seq, { seed, failedAtMs });
-    env.send(this.#anyPeerAt(seed), { type: 'ping', seq, updates: [] });
+    (this.#pings ??= new SeedPings(this.#view)).send(env, seed, failedAtMs);
   }
 
   #allAddresses(): Set<Address> {
@@ -385,7 +364,7 @@ export class JoinClient {
     const { book } = this.#view;
     const candidates = this.#allAddresses();
     const asked = [...(this.#joinsSent?.values() ?? [])];
-    const isSeedBusy = asked.some((seed) => this.#answered?.has(seed) === true);
+    const isSeedBusy = asked.some((seed) => this.#pings?.hasAnswered(seed) === true);
     const members = isSeedBusy || this.#asksOnlySeeds(round) ? [] : [...this.#view.liveMembers()];
     for (let i = 0; i < Math.min(members.length, MEMBERS_EACH_ROUND); i++) {
       const { peer } = members[(round * MEMBERS_EACH_ROUND + i) % members.length]!;
@@ -413,12 +392,6 @@ export class JoinClient {
   }
 }
 
-interface SeedPing {
-  readonly seed: Address;
-  /** Time at which a stream to the seed failed; -Infinity if none did. */
-  readonly failedAtMs: number;
-}
-
 /** Shared, because in a large simulation each empty set would cost memory. */
 const NO_ADDRESSES: ReadonlySet<Address> = new Set();
 /** One member among them is enough. */
@@ -430,8 +403,6 @@ const REQUESTS_MAX = 64;
 /** Share of the probe timeout within which a seed's reply counts as prompt. */
 const PROMPT_SHARE = 0.5;
 const PREVIOUS_ADDRESS_TRIES = 3;
-/** A connection request that got no reply is sent again after 1 and 3 s. */
-const STREAM_BLOCKED_MS = 2000;
 /** Rounds in which only other nodes can accept this one. They take 3 s. */
 const ROUNDS_FOR_OTHERS = 2;
 /** They take 7 to 9 s: longer than a newcomer waits for this node, and within the join timeout. */

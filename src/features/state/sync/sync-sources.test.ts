@@ -24,7 +24,7 @@ function setUp() {
     world,
     announce,
     /** A seed accepts the node. Without an announcement, it runs 0.4. */
-    accept(seed: string, announcement?: Announcement, ...members: string[]) {
+    accept: (seed: string, announcement?: Announcement, ...members: string[]) => {
       if (announcement) announce(seed, announcement);
       admit(world, seed);
       lastPage(world, seed, ...members);
