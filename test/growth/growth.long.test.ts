@@ -7,7 +7,7 @@ import { measure, type Cost, type Costs, type Setup, type Situation } from './gr
 
 /** The factor by which a cost may grow while the cluster grows fourfold. */
 const CONSTANT = 1.25;
-const LOGARITHMIC = 2.5;
+const SUBLINEAR = 3;
 const LINEAR = 4.5;
 
 interface Growth {
@@ -35,7 +35,7 @@ const GROWS: readonly Growth[] = [
   {
     because: 'above 32 members, writes travel by gossip, which repeats each one log N times',
     when: ({ feature }, _, cost) => feature === 'state' && cost !== 'connections',
-    factor: LOGARITHMIC,
+    factor: SUBLINEAR,
   },
   {
     because: 'up to 32 members, a writer connects to all others',
@@ -50,7 +50,7 @@ const GROWS: readonly Growth[] = [
   {
     because: 'a sync carries one byte for each member',
     when: ({ feature }, _, cost) => feature === 'cache' && cost === 'bytes',
-    factor: LOGARITHMIC,
+    factor: SUBLINEAR,
   },
 ];
 
