@@ -12,3 +12,11 @@ test('the total size counts no events that arrived before a later start', () => 
   origin.endReplay();
   expect(total.bytes).toBe(0);
 });
+
+test('a removed log announces no events, least of all one that was never published', () => {
+  const origin = new OriginLog({ nodeId: '00000000000000aa', name: 'a' }, { bytes: 0 });
+  origin.skipTo(6);
+  expect(origin.range.last).toBe(5);
+  origin.dropAll();
+  expect(origin.range.last).toBe(0);
+});

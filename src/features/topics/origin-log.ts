@@ -132,7 +132,7 @@ export class OriginLog {
   /** Ends at 0 while this node has nothing but a number, because no member may count on it then. */
   get range(): EventRange {
     const { first, next } = this.log;
-    const isBare = this.replay !== undefined && first === next;
+    const isBare = this.#isRemoved || (this.replay !== undefined && first === next);
     return { nodeId: this.nodeId, first: isBare ? 1 : first, last: isBare ? 0 : next - 1 };
   }
 
@@ -230,6 +230,7 @@ export class OriginLog {
 
   /** Call it when the log is removed. Its replay then counts as lost. */
   dropAll(): void {
+    this.#isRemoved = true;
     this.log.skipTo(Math.max(this.log.highest, this.last) + 2);
   }
 
