@@ -78,6 +78,8 @@ export class OriginLog {
   sharedTo = 0;
   readonly #view: Pick<MembershipView, 'keepsCopies'> | undefined;
   readonly #total: { bytes: number };
+  /** A link may still have an announcement of this log queued, which must then claim nothing. */
+  #isRemoved = false;
   /** Sequence number of the latest stored event for each topic and key. */
   #latestByKey: Map<string, number> | undefined;
 
