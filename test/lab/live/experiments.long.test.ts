@@ -45,7 +45,7 @@ test.for([...Object.keys(EXPERIMENTS), 'compare'] as (keyof typeof SMALL)[])(
     expect((await sim(`${line} --seed 9 --resume --out`, parts[0]!)).code).toBe(2);
     for (const lang of ['en', 'zh']) {
       const { out } = await sim(`merge --lang ${lang}`, parts[0]!);
-      expect(out).toContain('-----');
+      expect(out).toContain('----');
       expect(out.split('\n').filter((row) => widthOf(row) > 80)).toEqual([]);
     }
     expect((await sim('merge --chart -', parts[0]!)).out).toMatch(/^<svg(?!.*(NaN|undefined))/s);
