@@ -259,7 +259,7 @@ export class Instances implements FeatureNode {
     const joined = this.#runAttempt(attempt, leaving);
     const onTimeout = (): void => {
       const cause = this.#missing?.explainWait();
-      this.warn(cause === undefined ? AWAITS_DATA : `${AWAITS_DATA}; ${cause}`);
+      this.warn(cause === undefined ? AWAITS_DATA : `${AWAITS_DATA}; ${cause}. ${MAY_BE_LAST}`);
     };
     const wait = { timeoutMs, retry, signal: request.signal, onTimeout };
     const done = waitForData(this.platform, joined, wait);
@@ -391,6 +391,7 @@ class ClosedPromise {
   }
 }
 
+const MAY_BE_LAST = 'Without a `dataDir`, ending the last process that has the map loses it';
 const AWAITS_DATA =
   'joined, but the state and map of the cluster are still arriving: ' +
   'await cluster.synced before you write defaults for missing keys';

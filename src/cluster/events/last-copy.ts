@@ -20,7 +20,7 @@ export function lastCopyWarning(
   const map = `the map (${keys.length} ${keys.length === 1 ? 'key' : 'keys'})`;
   return isLast
     ? `this node left, and knows of no other member with ${map}: to keep it, set \`dataDir\`, ` +
-        'or start a new process before the last one stops'
+        'or stop the last old process only after a new one is ready'
     : `this node left before ${unsynced[0]} had finished copying ${map}, so keys may be lost: ` +
         'raise `leaveTimeoutMs`, or stop old processes only after a new one is ready';
 }
