@@ -106,7 +106,7 @@ test.for(sweep([40, 80, 120]))(
 test('a leave names a key whose new value has ended with its writer', async (context) => {
   const { world, clusters, start, synced } = await setUp(context, 1, LARGE_BYTES);
   void clusters.get('a')!.map.set('0', 'x'.repeat(1_000_000));
-  await world.run(1);
+  await world.run(3); // The entry has reached b, but its value hasn't.
   world.crash('a');
   start('c');
   await synced('c');
