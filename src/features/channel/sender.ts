@@ -197,7 +197,8 @@ export class Sender {
       }
     } else if (timer === Timer.ChannelCheck) {
       if (!this.#checks.handleTimer(env.now)) return;
-      for (const remote of this.#active) this.#check(env, remote);
+      const backoff = this.#backoff(env.now);
+      for (const remote of this.#active) this.#check(env, remote, backoff);
     } else {
       const remote = this.#remotes.byToken.get(token);
       if (remote === undefined) return;
@@ -220,7 +221,18 @@ export class Sender {
     return hasWay && channel.queuedBytes < 2 * WINDOW_BYTES && !isTooLarge;
   }
 
-  #check(env: ChannelEnv, remote: Remote): void {
+  /**
+   * Factor for the waits before asking. To an overloaded node, many channels look silent at once,
+   * and asking them all would keep it overloaded. A few silent ones are asked at the usual rate.
+   */
+  #backoff(now: number): number {
+    const { lagFactor } = this.#node.view.broadcasts;
+    if (lagFactor === 1) return 1;
+    const silent = [...this.#active].filter((one) => one.silentMs(now) >= one.patienceMs);
+    return Math.min(lagFactor, Math.max(1, silent.length / PROMPT_CHANNELS));
+  }
+
+  #check(env: ChannelEnv, remote: Remote, backoff: number): void {
     const { channel, waiting, way } = remote;
     const peer = this.#remotes.infoOf(remote)?.peer;
     if (peer === undefined) return this.flush(env, remote);
@@ -230,7 +242,8 @@ export class Sender {
     this.release(env, remote);
     if (!waiting.isEmpty) this.reach(env, remote, ASK_MS);
     const askMs = Math.min(ANSWER_MS, Math.max(ASK_MS, silentMs / 8));
-    if (silentMs >= remote.patienceMs && env.now >= remote.askedMs + askMs) this.#ask(env, remote);
+    const isOverdue = silentMs >= remote.patienceMs * backoff;
+    if (isOverdue && env.now >= remote.askedMs + askMs * backoff) this.#ask(env, remote);
     else this.flush(env, remote);
     way.isStalled = silentMs >= STALL_MS;
     const closes = way.isDirect && way.isStalled;
@@ -277,6 +290,8 @@ function isLarge(bytes: number): boolean {
   return bytes + OVERHEAD_BYTES > RELAYED_BYTES_MAX;
 }
 
+/** Silent channels that an overloaded node can afford to ask at the usual rate. */
+const PROMPT_CHANNELS = 2;
 /** Leaves 2 kB of a stream message for a signature and a certificate. */
 const BATCH_BYTES_MAX = 62 * 1024;
 /** Leaves another 2 kB for those of the relay. */

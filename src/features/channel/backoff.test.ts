@@ -1,0 +1,30 @@
+import { expect, test } from 'vitest';
+import { IsolatedNode } from '../../../test/support/isolated-node.ts';
+import { HELLO_SEQ } from '../../membership/messages.ts';
+
+/** Sends to some of 47 members whose channels never reply. Counts the hellos to them in 3 s. */
+function hellos(silent: number, lagFactor: number): number {
+  const names = Array.from({ length: 47 }, (_, i) => `m${i}`);
+  const isolated = new IsolatedNode().startAmong(...names);
+  const targets = names.slice(0, silent);
+  isolated.node.view.broadcasts.lagFactor = lagFactor;
+  for (const [i, to] of targets.entries()) {
+    isolated.responsive.delete(to);
+    const request = { id: 1 + i, to, name: 'n', payload: new Uint8Array(1), timeoutMs: 5000 };
+    isolated.command((node, env) => node.direct.send(env, request));
+  }
+  isolated.run(3000);
+  const peers = targets.map((name) => isolated.route(name));
+  return isolated.sent.filter(
+    ({ to, message }) => peers.includes(to) && message.type === 'ping' && message.seq === HELLO_SEQ,
+  ).length;
+}
+
+test('an overloaded node backs off if all its channels look silent', () => {
+  expect(hellos(47, 10)).toBeLessThan(hellos(47, 1) / 3);
+});
+
+test('an overloaded node asks a single silent member at the usual rate', () => {
+  expect(hellos(1, 1)).toBeGreaterThan(10);
+  expect(hellos(1, 10)).toBe(hellos(1, 1));
+});
