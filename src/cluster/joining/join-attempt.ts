@@ -20,7 +20,7 @@ import { slowRefereeError } from '../referee-calls.ts';
 import { seedsError } from './returned-seeds.ts';
 import type { SeedsListener } from './seed-calls.ts';
 import { adviceForNames, adviceForSeeds, errorCodeOf } from './seed-problems.ts';
-import { isFinal, isRefusal, PROBLEMS } from './seed-problems.ts';
+import { isFinal, isRefusal, PROBLEMS, staleSeedsWarning } from './seed-problems.ts';
 import type { ProblemCode, SeedProblem } from './seed-problems.ts';
 
 export interface JoinAttemptOptions {
@@ -315,6 +315,8 @@ export class JoinAttempt implements SeedsListener {
     if (this.#isOver || instance === undefined) return;
     if (event.type === 'joined') {
       if (event.members === 1) this.#logNewCluster(instance);
+      const warning = staleSeedsWarning(this.#addresses.length, event.members);
+      if (warning !== undefined) this.#options.logger.warn(warning);
       this.#succeed(instance);
     }
     if (event.type === 'member-joined') this.#askFirstMember(instance);

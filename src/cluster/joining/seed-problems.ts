@@ -86,3 +86,15 @@ const HINTS: Readonly<Record<Exclude<Refusal, 'WRONG_CLUSTER'>, string>> = {
   TLS_SUSPECTED: COMPARE_TLS,
   TLS_REFUSED: COMPARE_TLS,
 };
+
+/** Returns undefined unless a long seed list is mostly out of date. */
+export function staleSeedsWarning(addresses: number, members: number): string | undefined {
+  if (addresses - members < Math.max(members, STALE_SEEDS_MIN)) return undefined;
+  return (
+    `the seed list has ${addresses} addresses, but the cluster size is only ${members}: ` +
+    'remove unused addresses, because they slow down joining'
+  );
+}
+
+/** Trying this many takes a few seconds. */
+const STALE_SEEDS_MIN = 256;

@@ -185,6 +185,7 @@ export class JoinClient {
       this.#sendJoin(env, seed);
       this.#sendPing(env, seed, -Infinity);
     }
+    if (triesBefore > 1) this.#pings?.scan(env, candidates.slice((triesBefore + 1) * count));
   }
 
   #askSeeds(env: MembershipEnv, seeds: readonly Address[]): void {

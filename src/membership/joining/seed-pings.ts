@@ -1,4 +1,4 @@
-/** Pings seeds that haven't replied to a join request, to tell a blocked TCP port from no seed. */
+/** Pings seeds, to tell a blocked TCP port from no seed, and to find a live one in a long list. */
 import { ANYONE, coverageMark, type Address, type NodeId, type Peer } from '../../core/index.ts';
 import type { MembershipEnv } from '../env.ts';
 import type { MembershipView } from '../members/membership-view.ts';
@@ -9,6 +9,7 @@ export class SeedPings {
   readonly #open = new Map<number, { readonly seed: Address; readonly failedAtMs: number }>();
   /** The instance that answered at each seed, and the time of its first answer. */
   readonly #answered = new Map<Address, { readonly nodeId: NodeId; readonly sinceMs: number }>();
+  #scannedCount = 0;
 
   constructor(view: MembershipView) {
     this.#view = view;
@@ -27,6 +28,17 @@ export class SeedPings {
     const seq = this.#view.nextSeq();
     this.#open.set(seq, { seed, failedAtMs });
     env.send(this.#view.book.peer(seed, ANYONE), { type: 'ping', seq, updates: [] });
+  }
+
+  /**
+   * Until a seed answers, pings the next part of those that haven't been asked, from the end of the
+   * list. Join requests hold connections, so they can't get through a long list in time.
+   */
+  scan(env: MembershipEnv, unasked: readonly Address[]): void {
+    if (this.#answered.size > 0) return;
+    const seeds = unasked.toReversed().splice(this.#scannedCount, SCANNED_MAX);
+    this.#scannedCount += seeds.length;
+    for (const seed of seeds) this.send(env, seed, -Infinity);
   }
 
   /**
@@ -54,3 +66,5 @@ export class SeedPings {
 
 /** A connection request that got no reply is sent again after 1 and 3 s. */
 const STREAM_BLOCKED_MS = 2000;
+/** Pings per round. Unanswered ones fill Linux's ARP table of 1,024 entries for three seconds. */
+const SCANNED_MAX = 192;
