@@ -4,6 +4,10 @@ import { admit, lastPage, newcomer, SEEDS } from '../../../../test/membership/jo
 import { ANNOUNCEMENT_SEQ, encodeAnnouncement } from '../../../membership/wire/announcement.ts';
 import type { Announcement } from '../../../membership/wire/announcement.ts';
 import { missingFeature } from '../../missing/index.ts';
+import { ReconciliationSet } from '../reconcile/reconciliation-set.ts';
+import { randomSaltKey } from '../reconcile/salt.ts';
+import { SymbolEncoder } from '../reconcile/symbol-encoder.ts';
+import { SYMBOLS_FIRST } from '../reconcile/symbol-plan.ts';
 
 const SYNCING = { level: 1, phase: 'syncing', hasData: false } as const;
 const READY = { level: 1, phase: 'ready', hasData: true } as const;
@@ -82,6 +86,26 @@ describe('copying', () => {
     expect(isAnswered('s1')).toBe(false);
     world.run(300);
     expect(isAnswered('s1')).toBe(true);
+  });
+
+  test('a key that changes during every sync delays the copy by only four retries', () => {
+    const { accept, isSynced, world } = setUp();
+    accept('s1', READY);
+    const synced = [1, 2, 3, 4, 5].map((version) => {
+      const entries = new ReconciliationSet();
+      entries.add(new Uint8Array(16).fill(version), 'key');
+      const salt = randomSaltKey(world.env.random);
+      const symbols = new SymbolEncoder(entries, salt).symbols(0, SYMBOLS_FIRST);
+      const mapStatus = 'fresh';
+      world.receive('s1', { type: 'data-symbols', mapStatus, salt, entryCount: 1, symbols });
+      expect(world.sentOf('data-ask', 's1')).toHaveLength(version);
+      // The requested version is gone by now.
+      const page = { entries: [], last: true, wantsReply: false };
+      world.receive('s1', { type: 'data-page', mapStatus, ...page });
+      world.run(2500);
+      return isSynced();
+    });
+    expect(synced).toEqual([false, false, false, false, true]);
   });
 
   test('another new node is answered only after the copy', () => {
