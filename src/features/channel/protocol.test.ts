@@ -160,3 +160,24 @@ test('a message stops waiting for a channel after waitMs, even before its deadli
   simulation.run(1000);
   expect(deliveries.map(({ state }) => state)).toEqual(['dropped', 'waiting']);
 });
+
+test('a message sent by a handler does not overtake one that waited for the channel', () => {
+  const isolated = new IsolatedNode().startAmong('a');
+  const { channels } = isolated.node.feature({
+    codecs: [],
+    create: (_view, _shared, channels) => ({ channels, handleMessage() {} }),
+  });
+  const receipt = (id: string) => ({ type: 'query-receipt', id: id.repeat(16), of: 'query' });
+  const [first, second] = [receipt('1'), receipt('2')];
+  isolated.command((_node, env) => channels.send(env, isolated.route('a'), first));
+  isolated.node.queries.handleMessage = (env, from) => void channels.send(env, from, second);
+
+  // This batch opens the channel, and its handler runs before waiting messages are released.
+  const flags = { hasGap: false, wantsAck: false, readsLarge: true };
+  const header = { ...flags, ack: 0, oldest: 0, seq: 0, sentMs: 0 };
+  isolated.receive('a', { type: 'channel-batch', ...header, messages: [receipt('0')] });
+  const sent = isolated.sent.flatMap(({ message }) =>
+    'messages' in message ? message.messages : [],
+  );
+  expect(sent).toEqual([first, second]);
+});
