@@ -35,8 +35,11 @@ const LATER = [
 ];
 /** Modules that are not joined with others, and the files that replace them. */
 const APART = { 'vega.js': 'vega.js', 'load-yaml.js': 'load-yaml.cjs', 'later.cjs': 'later.cjs' };
-/** Dependencies without a CommonJS form. The CommonJS bundle contains them. */
-const ESM_ONLY = /^@noble\//;
+/**
+ * Packages that are bundled instead of installed, so they belong in `devDependencies`. zod is slow
+ * to load in full, and `@noble/hashes` has no CommonJS build.
+ */
+const BUNDLED = /^(zod|@noble\/hashes)(\/|$)/;
 
 const dist = join(root, 'dist');
 const bundle = join(dist, 'bundle');
@@ -72,11 +75,7 @@ appendFileSync(join(bundle, 'LICENSES.txt'), licences(chunks.flatMap((chunk) => 
 writeFileSync(join(bundle, 'load-yaml.cjs'), `exports.loadYaml = () => require('yaml');\n`);
 
 function writeBundle(paths, extension, output, ...plugins) {
-  const isContained = (name) =>
-    name.startsWith('.') ||
-    isAbsolute(name) ||
-    name === 'zod' ||
-    (output.format === 'cjs' && ESM_ONLY.test(name));
+  const isContained = (name) => name.startsWith('.') || isAbsolute(name) || BUNDLED.test(name);
   return build({
     cwd: root,
     input: Object.fromEntries(paths.map((path) => [path, join(dist, `${path}.js`)])),

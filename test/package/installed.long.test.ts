@@ -1,13 +1,17 @@
 /** Uses the packed package in another project. Full CI repeats this on other Node.js versions. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
+import { isBuiltin } from 'node:module';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { BUILD_MS_MAX, root } from '../support/ensure-built.ts';
 import { ownHomeEnv } from '../support/own-home.ts';
-import { ENTRIES, LATER_OUTPUT, PackageProject } from './package-project.ts';
+import { DEPENDENCIES, ENTRIES, LATER_OUTPUT, PackageProject, PEERS } from './package-project.ts';
+
+/** Captures the specifier of an `import` or `require`, unless it is a relative path. */
+const IMPORT = /(?:^(?:im|ex)port (?:[^'";]* from )?|\b(?:import|require)\()['"]([^.'"][^'"]*)/gm;
 
 const project = new PackageProject();
 
@@ -96,6 +100,36 @@ test('the command finds a packed example and draws its chart', () => {
   expect(project.read('a.svg')).toContain('role-mark');
 });
 
+describe('dependencies', () => {
+  const declared = [...Object.keys(DEPENDENCIES), ...PEERS];
+
+  test('they all accept patch releases', () => {
+    expect(Object.entries(DEPENDENCIES).filter(([, range]) => !/^[\^~]/.test(range))).toEqual([]);
+  });
+
+  test('no package is both bundled and installed', () => {
+    const bundled = [
+      ...packagesIn(/^bundle.*\.c?js$/, /^\/\/ \S*node_modules\/(.*)/gm),
+      ...packagesIn(/LICENSES\.txt$/, /^(\S+) [\d.]+ \(/gm), // Vega is minified.
+    ];
+    expect(bundled).toEqual(expect.arrayContaining(['zod', 'vega']));
+    const lockfile = project.read('package-lock.json');
+    expect(bundled.filter((name) => lockfile.includes(`node_modules/${name}"`))).toEqual([]);
+  });
+
+  test('the code imports every dependency, and no undeclared package', () => {
+    const imported = packagesIn(/^bundle.*\.c?js$/, IMPORT);
+    expect(imported.filter((name) => !PEERS.includes(name))).toEqual(Object.keys(DEPENDENCIES));
+  });
+
+  // With `skipLibCheck`, a type from a missing package would silently become `any`.
+  test('the declarations import no undeclared package', () => {
+    const imported = packagesIn(/\.d\.c?ts$/, IMPORT);
+    expect(imported).toContain('fastify');
+    expect(imported.filter((name) => !declared.includes(name))).toEqual([]);
+  });
+});
+
 test('all but the adapters load without the optional peers', () => {
   expectExports(ENTRIES.filter(({ isAdapter }) => !isAdapter));
 });
@@ -107,6 +141,16 @@ describe('with the optional peers', () => {
     expectExports(ENTRIES.filter(({ isAdapter }) => isAdapter));
   });
 });
+
+/** Returns the sorted names of the packages that `specifier` captures in the installed `files`. */
+function packagesIn(files: RegExp, specifier: RegExp): string[] {
+  const dist = join('node_modules', 'hearsay', 'dist');
+  const names = readdirSync(join(project.folder, dist), { encoding: 'utf8', recursive: true })
+    .filter((file) => files.test(file))
+    .flatMap((file) => [...project.read(join(dist, file)).matchAll(specifier)])
+    .map(([, path]) => /^(@[^/]+\/)?[^/]+/.exec(path!)![0]);
+  return [...new Set(names)].filter((name) => !isBuiltin(name)).toSorted();
+}
 
 /** Paths in src/ of the modules in a chunk. A comment names each of them. */
 function sourcesIn(code: string): string[] {

@@ -9,8 +9,10 @@ import { packedPackage } from '../support/packed-package.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 
 const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
+  dependencies: Record<string, string>;
   peerDependencies: Record<string, string>;
 };
+export const DEPENDENCIES = manifest.dependencies;
 export const PEERS = Object.keys(manifest.peerDependencies);
 
 /** The oldest supported compiler, and Node.js types that it accepts. */
